@@ -1,5 +1,16 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { folderOrder, forbiddenFor, guardedFiles, impureBuiltins, layers, operationLists, packageOwners, pureFolders, topicFolders, topics } from './layers.config.js';
+import {
+  folderOrder,
+  forbiddenFor,
+  guardedFiles,
+  impureBuiltins,
+  layers,
+  operationLists,
+  packageOwners,
+  pureFolders,
+  topicFolders,
+  topics,
+} from './layers.config.js';
 
 // Tests and folders `testing/` may import anything. Other code may not import them.
 const TESTS = String.raw`\.test\.ts$|/testing/`;
@@ -20,7 +31,9 @@ function expectOnly(path, known) {
   if (unknown !== undefined) throw new Error(`folder ${path}/${unknown} is not in layers.config.js`);
 }
 
-const topicPaths = topics.flatMap((topic) => topic === 'operations' ? foldersIn('src/operations').map((name) => `src/operations/${name}`) : [`src/${topic}`]);
+const topicPaths = topics.flatMap((topic) =>
+  topic === 'operations' ? foldersIn('src/operations').map((name) => `src/operations/${name}`) : [`src/${topic}`],
+);
 expectOnly('src', [...Object.keys(layers), ...topics]);
 for (const path of topicPaths) expectOnly(path, Object.keys(topicFolders));
 for (const [layer, order] of Object.entries(folderOrder)) expectOnly(`src/${layer}`, order);
@@ -38,7 +51,9 @@ function pathsOf(folder) {
 }
 
 const orderRules = Object.entries(folderOrder).flatMap(([layer, order]) => {
-  const paths = order.map((name) => topics.includes(name) ? `^src/${name}/${topicFolderOf(layer)}/` : `^src/${layer}/${name}/`);
+  const paths = order.map((name) =>
+    topics.includes(name) ? `^src/${name}/${topicFolderOf(layer)}/` : `^src/${layer}/${name}/`,
+  );
   return paths.slice(0, -1).map((path, index) => ({
     name: `order-${layer}`,
     comment: 'a folder may import only those before it in folderOrder (layers.config.js)',
@@ -115,7 +130,13 @@ export default {
       from: { path: pureFolders.flatMap(pathsOf), pathNot: TESTS },
       to: { dependencyTypes: ['core'], path: `^(node:)?${anyOf(impureBuiltins)}$` },
     },
-    { name: 'no-cycles', comment: 'two files may not import each other, directly or through others', severity: 'error', from: {}, to: { circular: true } },
+    {
+      name: 'no-cycles',
+      comment: 'two files may not import each other, directly or through others',
+      severity: 'error',
+      from: {},
+      to: { circular: true },
+    },
     {
       name: 'no-tests-in-code',
       comment: 'benchmarks and the simulation may use the samples of tests',
@@ -127,7 +148,9 @@ export default {
     { name: 'resolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
     {
       name: 'no-dev-dependencies-in-src',
-      comment: 'packages that kubewright needs at run time must be in dependencies. The bundle of the page contains its packages',
+      comment:
+        'packages that kubewright needs at run time must be in dependencies. ' +
+        'The bundle of the page contains its packages',
       severity: 'error',
       from: { path: '^src/', pathNot: [TESTS, '^src/page/'] },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], dependencyTypesNot: ['type-only'] },
@@ -137,6 +160,10 @@ export default {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
-    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'], extensions: ['.ts', '.tsx', '.js', '.json'] },
+    enhancedResolveOptions: {
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'node', 'default', 'types'],
+      extensions: ['.ts', '.tsx', '.js', '.json'],
+    },
   },
 };

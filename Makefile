@@ -1,4 +1,5 @@
-# On a new Debian 12 machine with Node 20, Go, gcc, make and git, two commands do everything: `make demo` and `make test`.
+# On a new Debian 12 machine with Node 20, Go, gcc, make and git, two commands do everything:
+# `make demo` and `make test`.
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 SHELL := /bin/sh
@@ -13,8 +14,9 @@ SUITE := network
 CLUSTER :=
 TOPIC_FLAG = $(if $(TOPIC),--topic='$(TOPIC)')
 SINCE_FLAG = $(if $(SINCE),--since='$(SINCE)')
-# With -n, -q or -t, make must run nothing. Otherwise this file turns on question mode. Lines that begin with + still run, but make prints no line of its own
-# if one of them fails. So the last line of `make test` is always its count. The programs that make starts must not inherit this mode.
+# With -n, -q or -t, make must run nothing. Otherwise this file turns on question mode. Lines that begin with + still
+# run, but make prints no line of its own if one of them fails. So the last line of `make test` is always its count.
+# The programs that make starts must not inherit this mode.
 ifeq (,$(findstring n,$(firstword -$(MAKEFLAGS)))$(findstring q,$(firstword -$(MAKEFLAGS)))$(findstring t,$(firstword -$(MAKEFLAGS))))
 RUN := +@
 MAKEFLAGS += --question --no-print-directory

@@ -1,6 +1,7 @@
 /**
- * The table of layers: each folder of `src/`, with the other folders that it may import. Every folder may import `util/` and `errors/`.
- * No folder may import `main/`. `.dependency-cruiser.mjs` makes its rules from this table, and fails if a folder is missing here.
+ * The table of layers: each folder of `src/`, with the other folders that it may import. Every folder may import
+ * `util/` and `errors/`. No folder may import `main/`.
+ * `.dependency-cruiser.mjs` makes its rules from this table, and fails if a folder is missing here.
  */
 const everything = '*';
 
@@ -32,7 +33,25 @@ export const layers = {
   hosts: ['shell', 'process'],
   artifacts: ['catalogue', 'process', 'hosts', 'shell'],
   lab: ['artifacts', 'hosts', 'process', 'shell', 'catalogue'],
-  app: ['contract', 'model', 'catalogue', 'spec', 'inventory', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'process', 'hosts', 'artifacts', 'lab'],
+  app: [
+    'contract',
+    'model',
+    'catalogue',
+    'spec',
+    'inventory',
+    'parts',
+    'shell',
+    'plan',
+    'facts',
+    'actions',
+    'rules',
+    'planners',
+    'engine',
+    'process',
+    'hosts',
+    'artifacts',
+    'lab',
+  ],
   render: ['contract', 'app'],
   // Runs in the browser. render: the words of the terminal. model: the quorum of etcd.
   page: ['contract', 'render', 'model'],
@@ -42,13 +61,29 @@ export const layers = {
   // The API for programs. spec: the type of a cluster file.
   library: ['contract', 'spec', 'app'],
   // A simulated world for tests and measurements. It is not part of the product.
-  sim: ['contract', 'model', 'catalogue', 'spec', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'engine', 'hosts', 'artifacts', 'app'],
+  sim: [
+    'contract',
+    'model',
+    'catalogue',
+    'spec',
+    'parts',
+    'shell',
+    'plan',
+    'facts',
+    'actions',
+    'rules',
+    'planners',
+    'engine',
+    'hosts',
+    'artifacts',
+    'app',
+  ],
   main: everything,
 };
 
 /**
- * Folders of `src/` that hold one topic through several layers. The core uses `addons`. Only operations use `adoptable`.
- * Each folder in `operations` is a topic of its own.
+ * Folders of `src/` that hold one topic through several layers. The core uses `addons`.
+ * Only operations use `adoptable`. Each folder in `operations` is a topic of its own.
  */
 export const topics = ['addons', 'adoptable', 'operations'];
 
@@ -93,7 +128,21 @@ export const folderOrder = {
 };
 
 /** Folders of pure code, which reaches no files, programs, machines or clocks. */
-export const pureFolders = ['contract', 'model', 'catalogue', 'spec', 'inventory', 'parts', 'shell', 'plan', 'facts', 'actions', 'rules', 'planners', 'errors'];
+export const pureFolders = [
+  'contract',
+  'model',
+  'catalogue',
+  'spec',
+  'inventory',
+  'parts',
+  'shell',
+  'plan',
+  'facts',
+  'actions',
+  'rules',
+  'planners',
+  'errors',
+];
 
 /** Modules of Node that reach outside the process. The folders in `pureFolders` may not import them. */
 export const impureBuiltins = [
@@ -116,8 +165,16 @@ export const packageOwners = {
 export const guardedFiles = [
   {
     file: 'src/model/cluster-scoped.ts',
-    importers: ['src/spec/', 'src/catalogue/release-of', 'src/model/flag-table', 'src/facts/decisions/', 'src/operations/audit/rules/pass-foreign'],
-    why: 'it marks run-time data as values of the whole cluster. Only these places know that a value does not belong to one node',
+    importers: [
+      'src/spec/',
+      'src/catalogue/release-of',
+      'src/model/flag-table',
+      'src/facts/decisions/',
+      'src/operations/audit/rules/pass-foreign',
+    ],
+    why:
+      'it marks run-time data as values of the whole cluster. ' +
+      'Only these places know that a value does not belong to one node',
   },
 ];
 
@@ -130,5 +187,7 @@ export function forbiddenFor(folder) {
   const allowed = layers[folder];
   if (allowed === undefined) throw new Error(`folder src/${folder} is not in the table of layers.config.js`);
   if (allowed === everything) return [];
-  return Object.keys(layers).filter((other) => other !== folder && !sharedFolders.includes(other) && !allowed.includes(other));
+  return Object.keys(layers).filter(
+    (other) => other !== folder && !sharedFolders.includes(other) && !allowed.includes(other),
+  );
 }

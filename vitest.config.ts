@@ -1,6 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import type { TestSpecification } from 'vitest/node';
-import { BaseSequencer } from 'vitest/node';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { HookTimes } from './scripts/checks/hook-times.ts';
 
 const MINUTE_MS = 60_000;
@@ -13,18 +12,28 @@ class ByName extends BaseSequencer {
   }
 }
 
-/** A log of CI has only the message of a failed test, so it must name what was found. By default, values end after 40 characters. */
+/**
+ * A log of CI has only the message of a failed test, so it must name what was found.
+ * By default, values end after 40 characters.
+ */
 const chaiConfig = { truncateThreshold: 2000 };
 
-const setupFiles = ['scripts/checks/seed-properties.ts', ...('KUBEWRIGHT_RECORD_PLANS' in process.env ? ['scripts/checks/record-plans.ts'] : [])];
+const setupFiles = [
+  'scripts/checks/seed-properties.ts',
+  ...('KUBEWRIGHT_RECORD_PLANS' in process.env ? ['scripts/checks/record-plans.ts'] : []),
+];
 
-/** All test files share their loaded modules, because loading these for each file would take longer than the tests. Tests must undo what they change in the process. */
+/**
+ * All test files share their loaded modules, because loading these for each file would take longer than the tests.
+ * Tests must undo what they change in the process.
+ */
 const oneModuleGraph = {
   chaiConfig,
   isolate: false,
   maxWorkers: 2,
   setupFiles,
-  // Keeps compiled modules by their content. Otherwise, a run of a few tests spends most of its time compiling the whole program.
+  // Keeps compiled modules by their content. Otherwise, a run of a few tests spends most of its
+  // time compiling the whole program.
   experimental: { fsModuleCache: true, fsModuleCachePath: 'node_modules/.cache/vitest' },
 };
 
@@ -68,11 +77,44 @@ export default defineConfig({
           ],
         },
       },
-      { test: { name: 'protocol', include: ['test/protocol/**/*.test.ts'], ...oneModuleGraph, testTimeout: MINUTE_MS / 2, hookTimeout: MINUTE_MS / 2 } },
-      { test: { name: 'browser', include: ['test/browser/**/*.test.ts'], ...oneModuleGraph, maxWorkers: 1, testTimeout: 2 * MINUTE_MS, hookTimeout: 2 * MINUTE_MS } },
-      { test: { name: 'artifacts', chaiConfig, include: ['test/artifacts/**/*.test.ts'], testTimeout: 5 * MINUTE_MS, hookTimeout: LAB_TIMEOUT_MS } },
+      {
+        test: {
+          name: 'protocol',
+          include: ['test/protocol/**/*.test.ts'],
+          ...oneModuleGraph,
+          testTimeout: MINUTE_MS / 2,
+          hookTimeout: MINUTE_MS / 2,
+        },
+      },
+      {
+        test: {
+          name: 'browser',
+          include: ['test/browser/**/*.test.ts'],
+          ...oneModuleGraph,
+          maxWorkers: 1,
+          testTimeout: 2 * MINUTE_MS,
+          hookTimeout: 2 * MINUTE_MS,
+        },
+      },
+      {
+        test: {
+          name: 'artifacts',
+          chaiConfig,
+          include: ['test/artifacts/**/*.test.ts'],
+          testTimeout: 5 * MINUTE_MS,
+          hookTimeout: LAB_TIMEOUT_MS,
+        },
+      },
       { test: { name: 'e2e', include: ['test/e2e/**/*.test.ts'], ...onTheLab } },
-      { test: { name: 'soak', include: ['test/soak/**/*.test.ts'], ...onTheLab, testTimeout: 60 * MINUTE_MS, hookTimeout: 60 * MINUTE_MS } },
+      {
+        test: {
+          name: 'soak',
+          include: ['test/soak/**/*.test.ts'],
+          ...onTheLab,
+          testTimeout: 60 * MINUTE_MS,
+          hookTimeout: 60 * MINUTE_MS,
+        },
+      },
     ],
   },
 });

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Checks the result of both deployments with kubectl and etcdctl: all nodes and pods are ready, the service kubernetes and etcd have every control plane, and there are metrics.
-# usage: outside-check.sh WORK (see floor.sh)
+# Checks the result of both deployments with kubectl and etcdctl: all nodes and pods are ready, the service kubernetes
+# and etcd have every control plane, and there are metrics. usage: outside-check.sh WORK (see floor.sh)
 set -eu
 work=$1
 first=$(sed -n 's/ control-plane$//p' "$work/hosts" | sed -n 1p)

@@ -1,7 +1,8 @@
 #!/bin/sh
-# Upgrades the same cluster as apply to another patch release with the same files. It runs only the commands of kubeadm, one node after another, and checks or saves nothing.
-# Like apply, it does not restart etcd, whose version stays.
-# usage: upgrade.sh WORK VERSION. scripts/bench/upgrade.ts creates the directory. It contains hosts (NAME ROLE a line), ssh_config, programs (paths), images/ROLE (paths of archives).
+# Upgrades the same cluster as apply to another patch release with the same files. It runs only the commands of kubeadm,
+# one node after another, and checks or saves nothing. Like apply, it does not restart etcd, whose version stays.
+# usage: upgrade.sh WORK VERSION. scripts/bench/upgrade.ts creates the directory.
+# It contains hosts (NAME ROLE a line), ssh_config, programs (paths), images/ROLE (paths of archives).
 set -eu
 work=$1
 version=$2

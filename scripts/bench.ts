@@ -34,7 +34,12 @@ mkdirSync('bench/results', { recursive: true });
 const wanted = process.argv.slice(2);
 for (const [name, measure] of Object.entries(measurements)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
-  const figures = { measuredAt: new Date().toISOString(), node: process.versions.node, cpus: cpus().length, ...(await measure()) };
+  const figures = {
+    measuredAt: new Date().toISOString(),
+    node: process.versions.node,
+    cpus: cpus().length,
+    ...(await measure()),
+  };
   const text = JSON.stringify(figures, undefined, 2);
   writeFileSync(`bench/results/${name}.json`, `${text}\n`);
   console.log(`${name}: ${text}`);

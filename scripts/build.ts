@@ -14,7 +14,9 @@ const { outputs } = await buildPublished(root);
 
 /** The entry, and the chunks and packages that Node loads with it. */
 const atStart = new Set(['dist/cli.js']);
-for (const file of atStart) for (const { kind, path } of outputs[file]?.imports ?? []) if (kind === 'import-statement' && !path.startsWith('node:')) atStart.add(path);
+for (const file of atStart)
+  for (const { kind, path } of outputs[file]?.imports ?? [])
+    if (kind === 'import-statement' && !path.startsWith('node:')) atStart.add(path);
 
 const startBytes = [...atStart].reduce((sum, file) => sum + (outputs[file]?.bytes ?? 0), 0);
 const totalBytes = Object.values(outputs).reduce((sum, output) => sum + output.bytes, 0);
@@ -23,8 +25,12 @@ console.log(`dist/: ${Object.keys(outputs).length} files, ${totalBytes} bytes, $
 const { messages, pkg } = await publint({ pkgDir: root, pack: 'npm', strict: true });
 const problems = [
   ...messages.map((message) => `publint: ${formatMessage(message, pkg)}`),
-  ...(startBytes > MAX_START_BYTES ? [`every start reads ${startBytes} bytes, at most ${MAX_START_BYTES} are allowed: load verbs lazily`] : []),
-  ...[...atStart].filter((name) => !(name in outputs) && !START_PACKAGES.includes(name)).map((name) => `every start loads ${name}: keep flags apart from the code of verbs`),
+  ...(startBytes > MAX_START_BYTES
+    ? [`every start reads ${startBytes} bytes, at most ${MAX_START_BYTES} are allowed: load verbs lazily`]
+    : []),
+  ...[...atStart]
+    .filter((name) => !(name in outputs) && !START_PACKAGES.includes(name))
+    .map((name) => `every start loads ${name}: keep flags apart from the code of verbs`),
 ];
 for (const problem of problems) console.error(problem);
 if (problems.length > 0) process.exitCode = 1;

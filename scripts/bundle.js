@@ -3,18 +3,25 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 
 /** Some packages are CommonJS and call `require`, which does not exist in a module. */
-const REQUIRE = "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);";
+const REQUIRE =
+  "import { createRequire as createRequireOfBundle } from 'node:module'; " +
+  'const require = createRequireOfBundle(import.meta.url);';
 
 /**
- * Bundles `src/main/cli.ts` into `outDir`. The result is a small entry chunk `cli.js`, and a chunk for each part that is loaded when it is needed.
- * With `packages: 'external'`, Node loads the npm packages at run time, as in the published package, which also has the entry `library.js`. With `'bundle'`, they are part of the bundle, which starts faster.
+ * Bundles `src/main/cli.ts` into `outDir`. The result is a small entry chunk `cli.js`, and a chunk for each part that
+ * is loaded when it is needed. With `packages: 'external'`, Node loads the npm packages at run time, as in the
+ * published package, which also has the entry `library.js`.
+ * With `'bundle'`, they are part of the bundle, which starts faster.
  * @param {{ readonly root: string, readonly outDir: string, readonly packages: 'external' | 'bundle' }} options
  */
 export async function bundle({ root, outDir, packages }) {
   await bundlePage(root, join(outDir, 'page'));
   const result = await build({
     absWorkingDir: root,
-    entryPoints: { cli: join(root, 'src/main/cli.ts'), ...(packages === 'external' && { library: join(root, 'src/main/library.ts') }) },
+    entryPoints: {
+      cli: join(root, 'src/main/cli.ts'),
+      ...(packages === 'external' && { library: join(root, 'src/main/library.ts') }),
+    },
     outdir: outDir,
     bundle: true,
     splitting: true,
@@ -32,7 +39,8 @@ export async function bundle({ root, outDir, packages }) {
 }
 
 /**
- * Bundles `src/page` for browsers, as `page.js` and `page.css`. The script ends with the licences of the packages in it, because every plan in HTML contains a copy.
+ * Bundles `src/page` for browsers, as `page.js` and `page.css`.
+ * The script ends with the licences of the packages in it, because every plan in HTML contains a copy.
  * @param {string} root
  * @param {string} outDir
  */
@@ -53,7 +61,11 @@ export async function bundlePage(root, outDir) {
   });
   const packages = new Set(Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/[^/]+/.exec(path) ?? []));
   for (const folder of packages)
-    appendFileSync(join(outDir, 'page.js'), `/*! ${folder.replace(/.*\//, '')}\n${readFileSync(join(root, folder, 'LICENSE'), 'utf8').replaceAll('\r', '')}*/\n`);
+    appendFileSync(
+      join(outDir, 'page.js'),
+      `/*! ${folder.replace(/.*\//, '')}\n` +
+        `${readFileSync(join(root, folder, 'LICENSE'), 'utf8').replaceAll('\r', '')}*/\n`,
+    );
 }
 
 /**

@@ -33,6 +33,8 @@ for (const [test, plans] of before) {
     for (const line of lines.map(general)) differences.set(line, (differences.get(line) ?? new Set()).add(test));
   }
 }
-const byStep = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number => a.slice(2).localeCompare(b.slice(2));
-for (const [line, tests] of [...differences].sort(byStep)) process.stdout.write(`${line}\t${tests.size} tests, such as ${[...tests][0]}\n`);
+const byStep = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
+  a.slice(2).localeCompare(b.slice(2));
+for (const [line, tests] of [...differences].sort(byStep))
+  process.stdout.write(`${line}\t${tests.size} tests, such as ${[...tests][0]}\n`);
 process.stdout.write(`${same} of ${compared} plans are the same\n`);

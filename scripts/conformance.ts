@@ -1,4 +1,5 @@
-// Builds upstream's test program and runs its cases, on a lab of its own or on the cluster in `--cluster FILE`. `--check` builds and runs nothing. See docs/conformance.md.
+// Builds upstream's test program and runs its cases, on a lab of its own or on the cluster in `--cluster FILE`.
+// `--check` builds and runs nothing. See docs/conformance.md.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
@@ -12,17 +13,17 @@ import type { ArtifactListJson } from '../src/contract/artifact-list.ts';
 import { AppError } from '../src/errors/app-error.ts';
 import { runProgram } from '../src/process/run-program.ts';
 import { labHosts } from './bench/lab-work.ts';
-import type { Selection } from './conformance/cases.ts';
-import { isSelected, NEEDS_NGINX, selectionOf } from './conformance/cases.ts';
+import { isSelected, NEEDS_NGINX, selectionOf, type Selection } from './conformance/cases.ts';
 import { buildTestImages, imageNames, TEST_REGISTRY } from './conformance/test-images.ts';
-import type { TestModule } from './conformance/test-program.ts';
-import { prepareTestModule } from './conformance/test-program.ts';
+import { prepareTestModule, type TestModule } from './conformance/test-program.ts';
 
 const TOOL = 'bin/kubewright';
 const LAB = 'kwconform';
 const SUBNET = '10.88.179.0/24';
 
-const { values } = parseArgs({ options: { suite: { type: 'string', default: 'network' }, cluster: { type: 'string' }, check: { type: 'boolean' } } });
+const { values } = parseArgs({
+  options: { suite: { type: 'string', default: 'network' }, cluster: { type: 'string' }, check: { type: 'boolean' } },
+});
 const ownCluster = values.cluster === undefined ? undefined : resolve(values.cluster);
 process.chdir(join(import.meta.dirname, '..'));
 const WORK = resolve('node_modules/.cache/conformance');
@@ -38,9 +39,12 @@ try {
 
 async function main(): Promise<void> {
   const { suite, check } = values;
-  if (suite !== 'network' && suite !== 'all') throw new AppError('usage', `there is no suite ${suite}`, { hint: 'write SUITE=network or SUITE=all' });
+  if (suite !== 'network' && suite !== 'all')
+    throw new AppError('usage', `there is no suite ${suite}`, { hint: 'write SUITE=network or SUITE=all' });
   if (suite === 'all' && ownCluster === undefined && check !== true)
-    throw new AppError('usage', 'the whole suite needs nodes with internet access', { hint: 'name their cluster file with CLUSTER=FILE' });
+    throw new AppError('usage', 'the whole suite needs nodes with internet access', {
+      hint: 'name their cluster file with CLUSTER=FILE',
+    });
   const cluster = ownCluster === undefined ? undefined : (await readClusterFile(ownCluster)).cluster;
   const version = cluster?.wide.kubernetesVersion ?? defaultVersion;
   const release = presumedRelease(version);
@@ -51,7 +55,8 @@ async function main(): Promise<void> {
 
   console.log(`conformance: building the tests of Kubernetes ${version}`);
   const programs = { ...(await module.build()), kubectl: await artifact('kubectl', version) };
-  if (ownCluster !== undefined) return runCases(ownCluster, programs, selection, { dnsDomain: cluster?.wide.network.dnsDomain ?? '' });
+  if (ownCluster !== undefined)
+    return runCases(ownCluster, programs, selection, { dnsDomain: cluster?.wide.network.dnsDomain ?? '' });
   try {
     const { file, registries } = await raiseLab(module);
     await runCases(file, programs, selection, { dnsDomain: 'cluster.local', registries });
@@ -62,25 +67,53 @@ async function main(): Promise<void> {
 
 /** Fails if a module is missing, or if a name in these scripts no longer exists upstream. */
 async function checkOnly({ resolve: resolvePackages, sources }: TestModule, selection: Selection): Promise<void> {
-  const listed = parse(await readFile(join(sources, 'test/conformance/testdata/conformance.yaml'), 'utf8')) as readonly { readonly codename: string }[];
+  const listed = parse(
+    await readFile(join(sources, 'test/conformance/testdata/conformance.yaml'), 'utf8'),
+  ) as readonly { readonly codename: string }[];
   const names = listed.map(({ codename }) => codename);
   const gone = NEEDS_NGINX.filter((pattern) => !names.some((name) => name.includes(pattern)));
-  if (gone.length > 0) throw new AppError('internal', 'cases that are left out no longer exist', { details: gone, hint: 'update scripts/conformance/cases.ts' });
+  if (gone.length > 0)
+    throw new AppError('internal', 'cases that are left out no longer exist', {
+      details: gone,
+      hint: 'update scripts/conformance/cases.ts',
+    });
   const nameOf = await imageNames(sources);
-  console.log(`${names.filter((name) => isSelected(name, selection)).length} of ${names.length} conformance cases are selected`);
+  console.log(
+    `${names.filter((name) => isSelected(name, selection)).length} of ${names.length} conformance cases are selected`,
+  );
   console.log(`images for a lab: ${nameOf('Agnhost')}, ${nameOf('GlibcDnsTesting')}`);
   console.log(`${await resolvePackages()} packages resolve`);
 }
 
 async function artifact(name: string, version: string): Promise<string> {
-  const { stdout } = await runProgram(TOOL, ['artifacts', 'ensure', '--source', 'go', '--kubernetes', version, '-o', 'json', name]);
+  const { stdout } = await runProgram(TOOL, [
+    'artifacts',
+    'ensure',
+    '--source',
+    'go',
+    '--kubernetes',
+    version,
+    '-o',
+    'json',
+    name,
+  ]);
   return (JSON.parse(stdout) as ArtifactListJson).artifacts.find((each) => each.name === name)?.path ?? name;
 }
 
-/** Cases need two nodes for their pods. Returns the cluster file, and the list that tells the test program where its images are. */
+/**
+ * Cases need two nodes for their pods. Returns the cluster file,
+ * and the list that tells the test program where its images are.
+ */
 async function raiseLab({ sources }: TestModule): Promise<{ readonly file: string; readonly registries: string }> {
-  const [file, registries, sshFile] = [join(WORK, 'cluster.yaml'), join(WORK, 'registries.yaml'), join(WORK, 'ssh_config')];
-  const images = await buildTestImages({ sources, agnhost: await artifact('agnhost', defaultVersion), coredns: await artifact('coredns', defaultVersion) }, WORK);
+  const [file, registries, sshFile] = [
+    join(WORK, 'cluster.yaml'),
+    join(WORK, 'registries.yaml'),
+    join(WORK, 'ssh_config'),
+  ];
+  const images = await buildTestImages(
+    { sources, agnhost: await artifact('agnhost', defaultVersion), coredns: await artifact('coredns', defaultVersion) },
+    WORK,
+  );
   await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
   await mustShow(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET, '--control-planes', '1', '--workers', '2']);
   await rm(join(WORK, 'cluster.lock'), { force: true });
@@ -88,7 +121,10 @@ async function raiseLab({ sources }: TestModule): Promise<{ readonly file: strin
   await mustShow(TOOL, ['apply', '-f', file, '--yes', '--source', 'go']);
   const { hosts, sshConfig } = await labHosts(LAB, WORK);
   await writeFile(sshFile, sshConfig);
-  for (const { name } of hosts) await runProgram('ssh', ['-F', sshFile, '-S', 'none', name, 'ctr -n k8s.io images import -'], { stdin: createReadStream(images) });
+  for (const { name } of hosts)
+    await runProgram('ssh', ['-F', sshFile, '-S', 'none', name, 'ctr -n k8s.io images import -'], {
+      stdin: createReadStream(images),
+    });
   await writeFile(registries, stringify({ promoterE2eRegistry: TEST_REGISTRY }));
   return { file, registries };
 }
@@ -105,11 +141,26 @@ async function runCases(
   await rm(REPORTS, { recursive: true, force: true });
   await mkdir(REPORTS, { recursive: true });
   const { focus, skip, parallel, timeout } = selection;
-  const ofGinkgo = [`--procs=${parallel}`, `--timeout=${timeout}`, `--focus=${focus}`, ...skip.map((pattern) => `--skip=${pattern}`)];
-  const ofTests = ['--provider=skeleton', `--kubeconfig=${kubeconfig}`, `--kubectl-path=${programs.kubectl}`, `--dns-domain=${dnsDomain}`, `--report-dir=${REPORTS}`];
+  const ofGinkgo = [
+    `--procs=${parallel}`,
+    `--timeout=${timeout}`,
+    `--focus=${focus}`,
+    ...skip.map((pattern) => `--skip=${pattern}`),
+  ];
+  const ofTests = [
+    '--provider=skeleton',
+    `--kubeconfig=${kubeconfig}`,
+    `--kubectl-path=${programs.kubectl}`,
+    `--dns-domain=${dnsDomain}`,
+    `--report-dir=${REPORTS}`,
+  ];
   try {
     await runProgram(TOOL, ['kubeconfig', '-f', file, '--out', kubeconfig]);
-    process.exitCode = await show(programs.ginkgo, [...ofGinkgo, programs.tests, '--', ...ofTests], registries === undefined ? {} : { KUBE_TEST_REPO_LIST: registries });
+    process.exitCode = await show(
+      programs.ginkgo,
+      [...ofGinkgo, programs.tests, '--', ...ofTests],
+      registries === undefined ? {} : { KUBE_TEST_REPO_LIST: registries },
+    );
     console.log(`conformance: the reports are in ${REPORTS}`);
   } finally {
     await rm(kubeconfig, { force: true });
@@ -117,12 +168,20 @@ async function runCases(
 }
 
 /** Runs a program on this terminal, and returns its exit code. */
-async function show(program: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<number> {
-  const [exitCode] = (await once(spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, ...env } }), 'close')) as [number | null];
+async function show(
+  program: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<number> {
+  const [exitCode] = (await once(
+    spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, ...env } }),
+    'close',
+  )) as [number | null];
   return exitCode ?? 1;
 }
 
 async function mustShow(program: string, args: readonly string[]): Promise<void> {
   const exitCode = await show(program, args);
-  if (exitCode !== 0) throw new AppError('program-failed', `${program} ${args.join(' ')} ended with exit code ${exitCode}`);
+  if (exitCode !== 0)
+    throw new AppError('program-failed', `${program} ${args.join(' ')} ended with exit code ${exitCode}`);
 }

@@ -1,4 +1,5 @@
-// Creates and verifies a cluster of three control planes and a worker on this machine. Uses only the command line tool, and shows every command that it runs.
+// Creates and verifies a cluster of three control planes and a worker on this machine.
+// Uses only the command line tool, and shows every command that it runs.
 import { chmod, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { spawn } from 'node:child_process';
@@ -46,7 +47,8 @@ async function demo(): Promise<void> {
   console.log(
     [
       '',
-      `A cluster of three control planes and a worker runs and is verified. This took ${seconds()} s. If you run make demo again, it takes only seconds.`,
+      'A cluster of three control planes and a worker runs and is verified. ' +
+        `This took ${seconds()} s. If you run make demo again, it takes only seconds.`,
       'Try next:',
       `  ${KUBECTL} top nodes`,
       `  ${TOOL} lab cut ${LAB}/${spare} && ${KUBECTL} get nodes && ${TOOL} lab start ${LAB}/${spare}`,
@@ -55,7 +57,10 @@ async function demo(): Promise<void> {
   );
 }
 
-/** Creates the machines. If that fails and no machine of the lab is running, removes the rest of the lab and tries again. */
+/**
+ * Creates the machines. If that fails and no machine of the lab is running,
+ * removes the rest of the lab and tries again.
+ */
 async function raiseLab(): Promise<void> {
   const up = ['lab', 'up', '--name', LAB, '--control-planes', '3', '--workers', '1'];
   try {
@@ -74,7 +79,9 @@ async function isAnyRunning(): Promise<boolean> {
 
 /** A control plane that the kubeconfig does not name. kubectl works even if this one is stopped. */
 async function controlPlaneBeside(kubeconfig: string): Promise<string> {
-  const found = (await listMachines()).find(({ name, address }) => name.startsWith('cp-') && !kubeconfig.includes(`https://${address}:`));
+  const found = (await listMachines()).find(
+    ({ name, address }) => name.startsWith('cp-') && !kubeconfig.includes(`https://${address}:`),
+  );
   return found?.name ?? 'cp-1';
 }
 
@@ -86,14 +93,21 @@ interface LabMachine {
 }
 
 async function listMachines(): Promise<readonly LabMachine[]> {
-  const { machines } = JSON.parse(await answer('lab', 'list', '-o', 'json')) as { readonly machines: readonly LabMachine[] };
+  const { machines } = JSON.parse(await answer('lab', 'list', '-o', 'json')) as {
+    readonly machines: readonly LabMachine[];
+  };
   return machines.filter(({ lab }) => lab === LAB);
 }
 
 /** Creates a short command for the kubectl in the cache, with the demo's kubeconfig. */
 async function linkKubectl(maker: string): Promise<void> {
-  const { artifacts } = JSON.parse(await answer('artifacts', 'list', '--source', maker, '-o', 'json', 'kubectl')) as { readonly artifacts: readonly { readonly path?: string }[] };
-  await writeFile(KUBECTL, `#!/bin/sh\nexec '${artifacts[0]?.path ?? 'kubectl'}' --kubeconfig '${join(process.cwd(), KUBECONFIG)}' "$@"\n`);
+  const { artifacts } = JSON.parse(await answer('artifacts', 'list', '--source', maker, '-o', 'json', 'kubectl')) as {
+    readonly artifacts: readonly { readonly path?: string }[];
+  };
+  await writeFile(
+    KUBECTL,
+    `#!/bin/sh\nexec '${artifacts[0]?.path ?? 'kubectl'}' --kubeconfig '${join(process.cwd(), KUBECONFIG)}' "$@"\n`,
+  );
   await chmod(KUBECTL, 0o755);
 }
 
@@ -113,5 +127,6 @@ async function run(program: string, words: readonly string[]): Promise<void> {
     child.once('error', reject);
     child.once('close', (code) => resolve(code ?? 1));
   });
-  if (exitCode !== 0) throw new AppError('program-failed', `${program} ${words.join(' ')} ended with exit code ${exitCode}`);
+  if (exitCode !== 0)
+    throw new AppError('program-failed', `${program} ${words.join(' ')} ended with exit code ${exitCode}`);
 }

@@ -1,4 +1,5 @@
-// Writes the pages that are generated from the source. With --check it writes nothing, and fails if a page is out of date.
+// Writes the pages that are generated from the source.
+// With --check it writes nothing, and fails if a page is out of date.
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { clusterFilePage } from './docs/cluster-file-page.ts';

@@ -25,8 +25,9 @@ const MIN_NODE = [20, 19];
 const NEWEST = 'newest';
 
 /**
- * Runs kubewright from a checkout. Bundles the sources into a directory of `node_modules/.cache/kubewright/`, unless the newest bundle there has exactly these sources. Then loads the
- * bundle in this process. With a bundle, a start takes little longer than Node alone. tsx would compile the sources at each start.
+ * Runs kubewright from a checkout. Bundles the sources into a directory of `node_modules/.cache/kubewright/`, unless
+ * the newest bundle there has exactly these sources. Then loads the bundle in this process.
+ * With a bundle, a start takes little longer than Node alone. tsx would compile the sources at each start.
  * @param {string} root the checkout
  */
 export async function launch(root) {
@@ -36,7 +37,9 @@ export async function launch(root) {
   try {
     directory = await currentBundle(root);
   } catch (error) {
-    return refuse(`the sources in ${root} cannot be bundled: ${error instanceof Error ? error.message : String(error)}`);
+    return refuse(
+      `the sources in ${root} cannot be bundled: ${error instanceof Error ? error.message : String(error)}`,
+    );
   }
   await import(pathToFileURL(join(directory, 'cli.js')).href);
 }
@@ -56,13 +59,16 @@ function refuse(problem) {
 function cannotRun(root) {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const [minMajor = 0, minMinor = 0] = MIN_NODE;
-  if (major < minMajor || (major === minMajor && minor < minMinor)) return `needs Node ${MIN_NODE.join('.')} or newer, this is ${process.versions.node}`;
-  if (!existsSync(join(root, 'node_modules/esbuild'))) return `the npm packages are not installed; run \`make setup\` in ${root}`;
+  if (major < minMajor || (major === minMajor && minor < minMinor))
+    return `needs Node ${MIN_NODE.join('.')} or newer, this is ${process.versions.node}`;
+  if (!existsSync(join(root, 'node_modules/esbuild')))
+    return `the npm packages are not installed; run \`make setup\` in ${root}`;
   return undefined;
 }
 
 /**
- * Returns the directory of a bundle of the current sources. Several processes may make one at the same time. Each has its own, and the last one becomes the newest.
+ * Returns the directory of a bundle of the current sources. Several processes may make one at the same time.
+ * Each has its own, and the last one becomes the newest.
  * @param {string} root
  */
 async function currentBundle(root) {
@@ -116,8 +122,8 @@ function isWritable(cache) {
 }
 
 /**
- * Makes a bundle for this process only, in a temporary directory. This is for checkouts of other users and read-only disks, where each start makes a new bundle. kubewright finds the
- * folder `assets` through a link.
+ * Makes a bundle for this process only, in a temporary directory. This is for checkouts of other users and read-only
+ * disks, where each start makes a new bundle. kubewright finds the folder `assets` through a link.
  * @param {string} root
  */
 async function bundleForOnce(root) {
@@ -143,7 +149,8 @@ function touch(path) {
 }
 
 /**
- * Name, size and time of each file in a bundle, one a line. This runs at each start and takes about 8 ms. A digest would take longer, because Node would load its cryptography.
+ * Name, size and time of each file in a bundle, one a line. This runs at each start and takes about 8 ms.
+ * A digest would take longer, because Node would load its cryptography.
  * @param {string} root
  */
 function describeSources(root) {

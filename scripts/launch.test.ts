@@ -1,9 +1,18 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { ProgramResult } from '../src/process/run-program.ts';
-import { runProgram } from '../src/process/run-program.ts';
+import { runProgram, type ProgramResult } from '../src/process/run-program.ts';
 
 const HERE = import.meta.dirname;
 const TWO_DAYS_AGO = new Date(Date.now() - 2 * 24 * 3600 * 1000);
@@ -16,8 +25,10 @@ let cache: string;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'launch-'));
   cache = join(root, 'node_modules/.cache/kubewright');
-  for (const directory of ['src/main', 'src/page/styles', 'scripts', 'node_modules']) mkdirSync(join(root, directory), { recursive: true });
-  for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/bundle.js']) writeFileSync(join(root, file), '{}');
+  for (const directory of ['src/main', 'src/page/styles', 'scripts', 'node_modules'])
+    mkdirSync(join(root, directory), { recursive: true });
+  for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/bundle.js'])
+    writeFileSync(join(root, file), '{}');
   for (const file of ['src/page/main.tsx', 'src/page/styles/page.css']) writeFileSync(join(root, file), '');
   writeFileSync(join(root, 'src/main/cli.ts'), "process.stdout.write('started');");
   symlinkSync(join(HERE, '../node_modules/esbuild'), join(root, 'node_modules/esbuild'));
@@ -25,8 +36,13 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 async function startIn(temporary: string): Promise<ProgramResult> {
-  const text = `const { launch } = await import(${JSON.stringify(join(HERE, 'launch.js'))}); await launch(${JSON.stringify(root)});`;
-  return runProgram(process.execPath, ['--input-type=module', '-e', text], { env: { TMPDIR: temporary }, expect: 'any' });
+  const text =
+    `const { launch } = await import(${JSON.stringify(join(HERE, 'launch.js'))}); ` +
+    `await launch(${JSON.stringify(root)});`;
+  return runProgram(process.execPath, ['--input-type=module', '-e', text], {
+    env: { TMPDIR: temporary },
+    expect: 'any',
+  });
 }
 
 const start = async (): Promise<string> => (await startIn(tmpdir())).stdout;
@@ -46,14 +62,16 @@ it(
     expect(await start()).toBe('started anew');
     expect([existsSync(join(cache, used)), existsSync(unused)]).toEqual([true, false]);
     // A bundle that somebody took away.
-    for (const name of readdirSync(cache).filter((each) => each.startsWith('bundle-'))) rmSync(join(cache, name), { recursive: true });
+    for (const name of readdirSync(cache).filter((each) => each.startsWith('bundle-')))
+      rmSync(join(cache, name), { recursive: true });
     expect(await start()).toBe('started anew');
   },
   STARTS_MS,
 );
 
 it(
-  'starts where it may keep nothing beside the sources, and leaves nothing elsewhere; where it may not write at all it says so',
+  'starts where it may keep nothing beside the sources, and leaves nothing elsewhere; ' +
+    'where it may not write at all it says so',
   async () => {
     // As good as a read-only disk, and so for root too.
     writeFileSync(join(root, 'node_modules/.cache'), '');
@@ -61,7 +79,11 @@ it(
     mkdirSync(temporary);
     expect(await startIn(temporary)).toMatchObject({ exitCode: 0, stdout: 'started' });
     expect(readdirSync(temporary)).toEqual([]);
-    expect(await startIn(join(root, 'not-there'))).toMatchObject({ exitCode: 2, stdout: '', stderr: expect.stringMatching(/^kubewright: .* cannot be bundled: .+\n$/) as string });
+    expect(await startIn(join(root, 'not-there'))).toMatchObject({
+      exitCode: 2,
+      stdout: '',
+      stderr: expect.stringMatching(/^kubewright: .* cannot be bundled: .+\n$/) as string,
+    });
   },
   STARTS_MS,
 );

@@ -11,7 +11,9 @@ const WIDTH = 1180;
 /** Rows of the critical path that are in the picture. */
 const ROWS = 3;
 
-const ui = spawn(join(root, 'bin/kubewright'), ['ui', '-f', file, '--no-open'], { stdio: ['ignore', 'pipe', 'inherit'] });
+const ui = spawn(join(root, 'bin/kubewright'), ['ui', '-f', file, '--no-open'], {
+  stdio: ['ignore', 'pipe', 'inherit'],
+});
 try {
   const lines = createInterface(ui.stdout);
   const [url] = (await Promise.race([once(lines, 'line'), once(lines, 'close')])) as [string?];

@@ -1,12 +1,11 @@
-// Writes docs/session.svg: a terminal while a cluster is created on lab machines. Needs Linux, root, and `script` of util-linux.
+// Writes docs/session.svg: a terminal while a cluster is created on lab machines.
+// Needs Linux, root, and `script` of util-linux.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../src/process/run-program.ts';
-import type { Line } from './docs/final-screen.ts';
-import { finalScreen } from './docs/final-screen.ts';
-import type { RecordedCommand } from './docs/session-svg.ts';
-import { sessionSvg } from './docs/session-svg.ts';
+import { finalScreen, type Line } from './docs/final-screen.ts';
+import { sessionSvg, type RecordedCommand } from './docs/session-svg.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const TOOL = join(ROOT, 'bin/kubewright');
@@ -24,7 +23,11 @@ try {
   const { artifacts } = JSON.parse(list) as { readonly artifacts: readonly { readonly path?: string }[] };
   const programs = { kubewright: TOOL, kubectl: artifacts[0]?.path ?? 'kubectl' };
   const recorded: RecordedCommand[] = [];
-  for (const command of ['kubewright apply --yes', 'kubewright kubeconfig --out kubeconfig', 'kubectl --kubeconfig kubeconfig get nodes'])
+  for (const command of [
+    'kubewright apply --yes',
+    'kubewright kubeconfig --out kubeconfig',
+    'kubectl --kubeconfig kubeconfig get nodes',
+  ])
     recorded.push({ command, lines: shortened(await record(command, programs)) });
   await writeFile(join(ROOT, 'docs/session.svg'), sessionSvg(recorded));
 } finally {
@@ -35,10 +38,20 @@ try {
 /** Runs a command on its own terminal. */
 async function record(command: string, programs: Readonly<Record<string, string>>): Promise<readonly Line[]> {
   const [name = '', ...words] = command.split(' ');
-  const { stdout } = await runProgram('script', ['--quiet', '--return', '--command', `stty cols ${COLUMNS} rows 50; exec ${[programs[name], ...words].join(' ')}`, '/dev/null'], {
-    cwd: directory,
-    env: { TERM: 'xterm' },
-  });
+  const { stdout } = await runProgram(
+    'script',
+    [
+      '--quiet',
+      '--return',
+      '--command',
+      `stty cols ${COLUMNS} rows 50; exec ${[programs[name], ...words].join(' ')}`,
+      '/dev/null',
+    ],
+    {
+      cwd: directory,
+      env: { TERM: 'xterm' },
+    },
+  );
   return finalScreen(stdout.replaceAll(`${homedir()}/`, '~/'));
 }
 

@@ -1,8 +1,7 @@
 // Runs a suite of checks (scripts/checks/tiers.ts) to its end.
 import { join } from 'node:path';
 import { runTiers, summarise } from './checks/run-tiers.ts';
-import type { SuiteName } from './checks/tiers.ts';
-import { suites } from './checks/tiers.ts';
+import { suites, type SuiteName } from './checks/tiers.ts';
 
 const EXIT_USAGE = 2;
 

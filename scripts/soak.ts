@@ -12,7 +12,9 @@ import { SoakRecord } from './checks/soak-record.ts';
 const EXIT_USAGE = 2;
 const root = join(import.meta.dirname, '..');
 process.chdir(root);
-const { topic, since, list } = parseArgs({ options: { topic: { type: 'string' }, since: { type: 'string' }, list: { type: 'boolean' } } }).values;
+const { topic, since, list } = parseArgs({
+  options: { topic: { type: 'string' }, since: { type: 'string' }, list: { type: 'boolean' } },
+}).values;
 const wanted = topic?.split(',');
 const unknown = wanted?.find((word) => soakNames(word).length === 0);
 
@@ -29,15 +31,23 @@ async function main(): Promise<void> {
   const names = wanted === undefined ? soakNames() : [...new Set(wanted.flatMap(soakNames))];
   const pending = await record.pending(names, since);
   if (list) for (const name of pending) console.log(`${name.padEnd(36)}${record.lastPass(name)}`);
-  console.log(`${pending.length} of ${names.length} have not passed ${since === undefined ? 'in this run' : `since ${since}`}`);
+  console.log(
+    `${pending.length} of ${names.length} have not passed ${since === undefined ? 'in this run' : `since ${since}`}`,
+  );
   if (list) return;
-  const results = await runTiers(soakTiers(pending), async (result) => (names.includes(result.name) ? record.note(result) : undefined));
+  const results = await runTiers(soakTiers(pending), async (result) =>
+    names.includes(result.name) ? record.note(result) : undefined,
+  );
   if (results.every(({ failed }) => failed === 0)) {
     record.finish(names);
     // After a topic, the saved cluster stays for the next one.
-    if (wanted === undefined) await runProgram('bin/kubewright', ['lab', 'down', '--name', SAVED_LAB_NAME], { expect: 'any' });
+    if (wanted === undefined)
+      await runProgram('bin/kubewright', ['lab', 'down', '--name', SAVED_LAB_NAME], { expect: 'any' });
   } else console.log('To continue, run the same command again. It skips what has passed with this code.');
   // docs/support.md shows the records.
-  await runProgram('node_modules/.bin/tsx', ['scripts/generate-docs.ts'], { expect: 'any', onLine: (line) => console.log(line) });
+  await runProgram('node_modules/.bin/tsx', ['scripts/generate-docs.ts'], {
+    expect: 'any',
+    onLine: (line) => console.log(line),
+  });
   summarise(results);
 }

@@ -1,4 +1,5 @@
-// Checks what differs from a commit (`--since`, by default main): types, lint and format, and the nearest of the affected tests. `--list` only names the tests.
+// Checks what differs from a commit (`--since`, by default main): types, lint and format, and the nearest of the
+// affected tests. `--list` only names the tests.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -12,7 +13,9 @@ const EXIT_USAGE = 2;
 const MOST_TEST_FILES = 30;
 const root = join(import.meta.dirname, '..');
 process.chdir(root);
-const { since, list } = parseArgs({ options: { since: { type: 'string', default: 'main' }, list: { type: 'boolean' } } }).values;
+const { since, list } = parseArgs({
+  options: { since: { type: 'string', default: 'main' }, list: { type: 'boolean' } },
+}).values;
 
 if ((await commitOf(root, since)) === undefined) {
   console.error(`this checkout has no commit ${since}. Name another one, as in: make test-changed SINCE=HEAD~1`);
@@ -24,7 +27,9 @@ async function main(): Promise<void> {
   const rings = affectedTests(changed, files, (path) => readFileSync(path, 'utf8'));
   const tests = nearest(rings, MOST_TEST_FILES);
   const affected = rings.flat().length;
-  const chosen = `${changed.length} files differ from ${since}, and affect ${affected} test files${tests.length === affected ? '' : `. This command runs the nearest ${tests.length}, and make test-fast runs all`}`;
+  const chosen =
+    `${changed.length} files differ from ${since}, and affect ${affected} test files` +
+    (tests.length === affected ? '' : `. This command runs the nearest ${tests.length}, and make test-fast runs all`);
   if (list || changed.length === 0) return console.log([...tests, chosen].join('\n'));
   const existing = changed.filter((path) => files.includes(path));
   const results = await runTiers([changedTier(existing, tests)]);

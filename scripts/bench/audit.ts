@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { auditedFrom } from '../../test/lab-support/audit.ts';
 import { mustKubewright } from '../../test/lab-support/kubewright.ts';
-import { clearLab, raiseLab, writeClusterFile } from '../../test/lab-support/test-lab.ts';
-import type { TestLab } from '../../test/lab-support/test-lab.ts';
+import { clearLab, raiseLab, writeClusterFile, type TestLab } from '../../test/lab-support/test-lab.ts';
 import { ROUNDS } from './lab-work.ts';
 
 const LAB: TestLab = { name: 'kwaudit', subnet: '10.88.187.0/24', controlPlanes: 5, workers: 0 };

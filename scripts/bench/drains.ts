@@ -6,8 +6,7 @@ import { applyOn, loadedOf, planFor } from '../../src/sim/deployment.ts';
 import { growWorld } from '../../src/sim/grow-world.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
-import type { Spent } from './median.ts';
-import { medianOf } from './median.ts';
+import { medianOf, type Spent } from './median.ts';
 import { clusterOf, remembering } from './plan-size.ts';
 
 const RUNS = 5;
@@ -25,14 +24,18 @@ interface Figures {
   readonly drains: Spent;
 }
 
-/** Measures the plan of a minor upgrade, on simulated machines that answer at once. Throws if the time grows faster than it may. */
+/**
+ * Measures the plan of a minor upgrade, on simulated machines that answer at once.
+ * Throws if the time grows faster than it may.
+ */
 export async function measureDrains(): Promise<object> {
   // The large one comes first, so that the small one does not pay for the compiler.
   const many = await measure(MANY);
   const few = await measure(FEW);
   const ratioOf = (part: keyof Figures): number => Math.round((10 * many[part].cpuMs) / few[part].cpuMs) / 10;
   const ratio = { plan: ratioOf('plan'), drains: ratioOf('drains') };
-  if (Math.max(ratio.plan, ratio.drains) > MOST_RATIO) throw new Error(`${MANY} pods take too long, compared with ${FEW}: ${JSON.stringify(ratio)}`);
+  if (Math.max(ratio.plan, ratio.drains) > MOST_RATIO)
+    throw new Error(`${MANY} pods take too long, compared with ${FEW}: ${JSON.stringify(ratio)}`);
   return { runs: RUNS, pods: { [FEW]: few, [MANY]: many }, ratio };
 }
 
@@ -46,8 +49,14 @@ async function measure(pods: number): Promise<Figures> {
   world.workloads = busyCluster(workers, pods);
   const [loaded, fleet] = [loadedOf(cluster), remembering(new SimOperator(world).fleet)];
   const { plan, snapshot, json } = await planFor(loaded, fleet);
-  const judged = (json.workloads ?? []).flatMap(({ moves, concerns }) => [...moves, ...concerns.filter(({ effect }) => effect === 'nowhere-to-go')]).length;
+  const judged = (json.workloads ?? []).flatMap(({ moves, concerns }) => [
+    ...moves,
+    ...concerns.filter(({ effect }) => effect === 'nowhere-to-go'),
+  ]).length;
   if (judged !== pods) throw new Error(`the plan judges ${judged} of ${pods} pods`);
   const context = { fleet, signal: new AbortController().signal, purpose: PREVIEW, onProgress: () => undefined };
-  return { plan: await medianOf(RUNS, () => planFor(loaded, fleet)), drains: await medianOf(RUNS, () => judgeWorkloads(plan, { cluster, snapshot }, context)) };
+  return {
+    plan: await medianOf(RUNS, () => planFor(loaded, fleet)),
+    drains: await medianOf(RUNS, () => judgeWorkloads(plan, { cluster, snapshot }, context)),
+  };
 }

@@ -14,8 +14,16 @@ it('needs no packages of a bundle that was never made', async () => {
       { name: 'host-packages', version: 'bookworm', state: 'missing' },
     ];
     const plan = planJson({ cluster: 'demo', desired: '', basis: [], steps: [], texts: {} });
-    await writeFloorWork({ directory, sshConfig: '', plan, artifacts: { artifacts }, nodes: [{ name: 'w-1', role: 'worker', address: '10.0.0.21' }] });
-    expect(readFileSync(join(directory, 'images/worker'), 'utf8')).toBe('/cache/images-node.tar\n/cache/images-policy.tar\n');
+    await writeFloorWork({
+      directory,
+      sshConfig: '',
+      plan,
+      artifacts: { artifacts },
+      nodes: [{ name: 'w-1', role: 'worker', address: '10.0.0.21' }],
+    });
+    expect(readFileSync(join(directory, 'images/worker'), 'utf8')).toBe(
+      '/cache/images-node.tar\n/cache/images-policy.tar\n',
+    );
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -9,7 +9,10 @@ import { ENCRYPTION_CONFIG } from '../../src/shell/remote-paths.ts';
 import { encryptionConfig } from '../../src/model/encryption-config.ts';
 
 const ready = z.object({ name: z.string(), sha256: z.string(), path: z.string() });
-/** Artifacts that are missing in the cache have neither digest nor path. Packages for machines without a mirror come only with the first bundle. */
+/**
+ * Artifacts that are missing in the cache have neither digest nor path.
+ * Packages for machines without a mirror come only with the first bundle.
+ */
 const artifactList = z.object({ artifacts: z.array(z.union([ready, z.object({ state: z.literal('missing') })])) });
 
 export interface FloorInput {
@@ -18,17 +21,33 @@ export interface FloorInput {
   readonly plan: PlanJson;
   /** The output of `kubewright artifacts list -o json`. */
   readonly artifacts: unknown;
-  readonly nodes: readonly { readonly name: string; readonly role: 'control-plane' | 'worker'; readonly address: string }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly role: 'control-plane' | 'worker';
+    readonly address: string;
+  }[];
 }
 
 /** Archives that machines of a role import. */
-const ARCHIVES = { 'control-plane': ['images-control-plane', 'images-node', 'images-policy'], worker: ['images-node', 'images-policy'] } as const;
+const ARCHIVES = {
+  'control-plane': ['images-control-plane', 'images-node', 'images-policy'],
+  worker: ['images-node', 'images-policy'],
+} as const;
 const MADE_BY_INIT = /@(?:cluster-ca|pki\/.*)@/;
 /** `ln -sfn /usr/local/lib/kubewright/store/SHA256/NAME PATH`, the command that a plan shows for a program. */
 const PROGRAM = /^ln -sfn \S+\/store\/([0-9a-f]{64})\/\S+ (\/\S+)$/;
 
-/** Prepares the input for `bench/floor.sh`: the files, programs and archives in a plan for bare machines, arranged as on each machine. */
-export async function writeFloorWork({ directory, sshConfig, plan, artifacts: listed, nodes }: FloorInput): Promise<void> {
+/**
+ * Prepares the input for `bench/floor.sh`: the files, programs and archives in a plan for bare machines,
+ * arranged as on each machine.
+ */
+export async function writeFloorWork({
+  directory,
+  sshConfig,
+  plan,
+  artifacts: listed,
+  nodes,
+}: FloorInput): Promise<void> {
   const artifacts = artifactList.parse(listed).artifacts.filter((artifact) => 'path' in artifact);
   const pathOf = (by: (artifact: (typeof artifacts)[number]) => boolean): string => artifacts.find(by)?.path ?? '';
   const write = async (path: string, text: string): Promise<void> => {
@@ -37,11 +56,16 @@ export async function writeFloorWork({ directory, sshConfig, plan, artifacts: li
   };
   await write('hosts', nodes.map(({ name, role }) => `${name} ${role}\n`).join(''));
   await write('ssh_config', sshConfig);
-  for (const [role, names] of Object.entries(ARCHIVES)) await write(`images/${role}`, names.map((name) => `${pathOf((artifact) => artifact.name === name)}\n`).join(''));
+  for (const [role, names] of Object.entries(ARCHIVES))
+    await write(`images/${role}`, names.map((name) => `${pathOf((artifact) => artifact.name === name)}\n`).join(''));
   const data = Object.fromEntries(nodes.map(({ name, address }) => [name, address]));
-  await write('objects/addresses.yaml', `---\n${stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: KUBELET_ADDRESSES, data })}`);
+  await write(
+    'objects/addresses.yaml',
+    `---\n${stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: KUBELET_ADDRESSES, data })}`,
+  );
   const keys = encryptionConfig([{ name: 'key-1', secret: randomBytes(32).toString('base64') }]);
-  for (const { name, role } of nodes) if (role === 'control-plane') await write(`tree/${name}${ENCRYPTION_CONFIG}`, keys);
+  for (const { name, role } of nodes)
+    if (role === 'control-plane') await write(`tree/${name}${ENCRYPTION_CONFIG}`, keys);
   const place = async (step: PlanStepJson, kind: string, { path, mode, content }: PlanFileJson): Promise<void> => {
     const node = nodeOf(step);
     const text = textOf(plan, content);

@@ -28,8 +28,8 @@ interface Round extends Afterwards {
 }
 
 /**
- * Compares deployments by `bench/floor.sh` and by apply. They alternate, each on new machines, with the same artifacts and the same check from outside at the
- * end. If no lab can be created, returns the reason.
+ * Compares deployments by `bench/floor.sh` and by apply. They alternate, each on new machines, with the same artifacts
+ * and the same check from outside at the end. If no lab can be created, returns the reason.
  */
 export async function measureFloor(): Promise<object> {
   const { problems } = await labRequirements();
@@ -38,7 +38,10 @@ export async function measureFloor(): Promise<object> {
   try {
     const rounds: Round[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
-      const floorSeconds = await onBareMachines(join(directory, `${round}`), (work) => runTimed('bench/floor.sh', [work]).seconds);
+      const floorSeconds = await onBareMachines(
+        join(directory, `${round}`),
+        (work) => runTimed('bench/floor.sh', [work]).seconds,
+      );
       let applyMemoryMb = 0;
       const applySeconds = await onBareMachines(join(directory, `${round}-apply`), async (work) => {
         const ran = runTimed(TOOL, ['apply', '-f', join(work, CLUSTER_FILE), '--yes', '--no-verify']);
@@ -46,12 +49,24 @@ export async function measureFloor(): Promise<object> {
         applyMemoryMb = memoryMb;
         return seconds;
       });
-      rounds.push({ floorSeconds, applySeconds, applyMemoryMb, ...(await afterwards(join(directory, `${round}-apply`, CLUSTER_FILE))) });
-      console.log(`round ${round + 1}: floor ${floorSeconds} s, apply ${applySeconds} s, memory of apply's processes ${applyMemoryMb} MB`);
+      rounds.push({
+        floorSeconds,
+        applySeconds,
+        applyMemoryMb,
+        ...(await afterwards(join(directory, `${round}-apply`, CLUSTER_FILE))),
+      });
+      console.log(
+        `round ${round + 1}: floor ${floorSeconds} s, apply ${applySeconds} s, ` +
+          `memory of apply's processes ${applyMemoryMb} MB`,
+      );
     }
     const floorMedian = middle(rounds.map(({ floorSeconds }) => floorSeconds));
     const applyMedian = middle(rounds.map(({ applySeconds }) => applySeconds));
-    return { rounds, medianSeconds: { floor: floorMedian, apply: applyMedian }, ratio: Math.round((applyMedian / floorMedian) * 100) / 100 };
+    return {
+      rounds,
+      medianSeconds: { floor: floorMedian, apply: applyMedian },
+      ratio: Math.round((applyMedian / floorMedian) * 100) / 100,
+    };
   } finally {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
     await rm(directory, { recursive: true, force: true });
@@ -59,8 +74,13 @@ export async function measureFloor(): Promise<object> {
 }
 
 async function afterwards(clusterFile: string): Promise<Afterwards> {
-  const timed = async (...words: readonly string[]): Promise<number> => round1(await runTimed(TOOL, [...words, '-f', clusterFile]).seconds);
-  return { verifySeconds: await timed('verify'), planSeconds: await timed('plan'), applyWithoutChangeSeconds: await timed('apply', '--yes') };
+  const timed = async (...words: readonly string[]): Promise<number> =>
+    round1(await runTimed(TOOL, [...words, '-f', clusterFile]).seconds);
+  return {
+    verifySeconds: await timed('verify'),
+    planSeconds: await timed('plan'),
+    applyWithoutChangeSeconds: await timed('apply', '--yes'),
+  };
 }
 
 /** The seconds that `bench/floor.sh` takes for three control planes and these workers. */
@@ -74,7 +94,10 @@ export async function timeFloor(workers: number, work: string): Promise<number> 
   }
 }
 
-/** Creates new machines, prepares the input, and deploys. Returns the seconds of the deployment, including the check from outside after it. */
+/**
+ * Creates new machines, prepares the input, and deploys.
+ * Returns the seconds of the deployment, including the check from outside after it.
+ */
 async function onBareMachines(work: string, deploy: (work: string) => Promise<number>): Promise<number> {
   await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
   await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET]);
@@ -91,5 +114,11 @@ async function layOut(work: string): Promise<void> {
     await runProgram(TOOL, ['artifacts', 'list', '-o', 'json']),
     await labHosts(LAB, work),
   ];
-  await writeFloorWork({ directory: work, sshConfig, plan: planSchema.parse(JSON.parse(planned.stdout)), artifacts: JSON.parse(listed.stdout), nodes: hosts });
+  await writeFloorWork({
+    directory: work,
+    sshConfig,
+    plan: planSchema.parse(JSON.parse(planned.stdout)),
+    artifacts: JSON.parse(listed.stdout),
+    nodes: hosts,
+  });
 }

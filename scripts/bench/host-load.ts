@@ -8,13 +8,15 @@ const SAMPLE_MS = 3000;
 const MOST_MS = 30_000;
 
 /** Processor time that the whole host has used. */
-export const busySeconds = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
+export const busySeconds = (): number =>
+  cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
 
 /** The unit of `/proc/stat`, and its column for stolen time (proc(5)). */
 const [TICKS_PER_SECOND, STEAL_COLUMN] = [100, 8];
 
 /** Processor time that this host wanted, and that its hypervisor gave to other machines. */
-const stolenSeconds = (): number => Number(readFileSync('/proc/stat', 'utf8').split(/\s+/)[STEAL_COLUMN]) / TICKS_PER_SECOND;
+const stolenSeconds = (): number =>
+  Number(readFileSync('/proc/stat', 'utf8').split(/\s+/)[STEAL_COLUMN]) / TICKS_PER_SECOND;
 
 /** Returns a function that tells how many percent of the processors other machines have taken since this call. */
 export function watchStolen(): () => number {
@@ -22,7 +24,10 @@ export function watchStolen(): () => number {
   return () => Math.round((100_000 * (stolenSeconds() - before)) / (performance.now() - beganMs) / cpus().length);
 }
 
-/** Waits until the cluster has finished the work that the last change caused. On a host that stays busy, it returns after half a minute. */
+/**
+ * Waits until the cluster has finished the work that the last change caused.
+ * On a host that stays busy, it returns after half a minute.
+ */
 export async function awaitIdleHost(): Promise<void> {
   const beganMs = performance.now();
   const taken = (): number => busySeconds() + stolenSeconds();

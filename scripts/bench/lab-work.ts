@@ -12,14 +12,28 @@ export interface LabHost {
 }
 
 /** The machines of a lab, and the configuration of ssh with which a plain script reaches them by name. */
-export async function labHosts(lab: string, directory: string): Promise<{ readonly hosts: readonly LabHost[]; readonly sshConfig: string }> {
+export async function labHosts(
+  lab: string,
+  directory: string,
+): Promise<{ readonly hosts: readonly LabHost[]; readonly sshConfig: string }> {
   const listed = await runProgram(TOOL, ['lab', 'list', '--name', lab, '-o', 'json']);
-  const { machines } = JSON.parse(listed.stdout) as { readonly machines: readonly { readonly name: string; readonly address: string }[] };
+  const { machines } = JSON.parse(listed.stdout) as {
+    readonly machines: readonly { readonly name: string; readonly address: string }[];
+  };
   const { stdout: file } = await runProgram(TOOL, ['lab', 'cluster-file', '--name', lab]);
   const setting = (name: string): string => new RegExp(`${name}: (\\S+)`).exec(file)?.[1] ?? '';
-  const common = `Host *\n  User root\n  IdentityFile ${setting('identityFile')}\n  UserKnownHostsFile ${setting('knownHostsFile')}\n  StrictHostKeyChecking yes\n  BatchMode yes\n  LogLevel ERROR\n`;
+  const common =
+    `Host *\n  User root\n  IdentityFile ${setting('identityFile')}\n` +
+    `  UserKnownHostsFile ${setting('knownHostsFile')}\n` +
+    '  StrictHostKeyChecking yes\n  BatchMode yes\n  LogLevel ERROR\n';
   return {
-    hosts: machines.map(({ name, address }) => ({ name, address, role: name.startsWith('cp-') ? 'control-plane' : 'worker' })),
-    sshConfig: `${machines.map(({ name, address }) => `Host ${name}\n  HostName ${address}\n`).join('')}${common}  ControlMaster auto\n  ControlPath ${directory}/%n\n  ControlPersist 60\n`,
+    hosts: machines.map(({ name, address }) => ({
+      name,
+      address,
+      role: name.startsWith('cp-') ? 'control-plane' : 'worker',
+    })),
+    sshConfig:
+      machines.map(({ name, address }) => `Host ${name}\n  HostName ${address}\n`).join('') +
+      `${common}  ControlMaster auto\n  ControlPath ${directory}/%n\n  ControlPersist 60\n`,
   };
 }

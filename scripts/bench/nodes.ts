@@ -26,13 +26,20 @@ const finished = z.looseObject({ type: z.literal('step.finished'), step: z.strin
 
 /** Reads the events that `apply -o json` prints. */
 function stepSecondsIn(events: string): Applied['stepSeconds'] {
-  const steps = events.split('\n').flatMap((line) => (line.startsWith('{') ? (finished.safeParse(JSON.parse(line)).data ?? []) : []));
+  const steps = events
+    .split('\n')
+    .flatMap((line) => (line.startsWith('{') ? (finished.safeParse(JSON.parse(line)).data ?? []) : []));
   return (step) => round1((steps.find((each) => each.step === step)?.durationMs ?? Number.NaN) / 1000);
 }
 
-const clusterFile = z.looseObject({ spec: z.looseObject({ nodes: z.array(z.looseObject({ name: z.string(), address: z.string() })) }) });
+const clusterFile = z.looseObject({
+  spec: z.looseObject({ nodes: z.array(z.looseObject({ name: z.string(), address: z.string() })) }),
+});
 
-/** Measures how long it takes to add a worker, to remove a control plane, and to add it again. If no lab can be created, returns the reason. */
+/**
+ * Measures how long it takes to add a worker, to remove a control plane, and to add it again.
+ * If no lab can be created, returns the reason.
+ */
 export async function measureNodes(): Promise<object> {
   const { problems } = await labRequirements();
   if (problems.length > 0) return { notMeasured: `it needs a lab: ${problems.join('; ')}` };
@@ -42,7 +49,11 @@ export async function measureNodes(): Promise<object> {
     await awaitIdleHost();
     const [began, stolen] = [performance.now(), watchStolen()];
     const { stdout } = await runProgram(TOOL, [...words, '-f', file, '--yes', '--no-verify', '-o', 'json']);
-    return { seconds: round1((performance.now() - began) / 1000), stolenPercent: stolen(), stepSeconds: stepSecondsIn(stdout) };
+    return {
+      seconds: round1((performance.now() - began) / 1000),
+      stolenPercent: stolen(),
+      stepSeconds: stepSecondsIn(stdout),
+    };
   };
   const apply = (...words: readonly string[]): Promise<Applied> => timed('apply', ...words);
   try {
@@ -60,13 +71,27 @@ export async function measureNodes(): Promise<object> {
     for (let round = 0; round < ROUNDS; round += 1) {
       const { seconds: addWorkerSeconds, stolenPercent: addWorker } = await timed('node', 'add', ...placed);
       await without(CONTROL_PLANE);
-      const { seconds: removeControlPlaneSeconds, stolenPercent: removeControlPlane, stepSeconds } = await apply('--allow', `remove=${CONTROL_PLANE}`);
+      const {
+        seconds: removeControlPlaneSeconds,
+        stolenPercent: removeControlPlane,
+        stepSeconds,
+      } = await apply('--allow', `remove=${CONTROL_PLANE}`);
       await without();
       const { seconds: addControlPlaneSeconds } = await apply();
       await without(WORKER);
       const { seconds: removeWorkerSeconds } = await apply('--allow', `remove=${WORKER}`);
-      const drain = { drainSeconds: stepSeconds(`${CONTROL_PLANE}/drain`), movedPodsSeconds: stepSeconds('cluster/ready') };
-      rounds.push({ addWorkerSeconds, removeControlPlaneSeconds, ...drain, addControlPlaneSeconds, removeWorkerSeconds, stolenPercent: { addWorker, removeControlPlane } });
+      const drain = {
+        drainSeconds: stepSeconds(`${CONTROL_PLANE}/drain`),
+        movedPodsSeconds: stepSeconds('cluster/ready'),
+      };
+      rounds.push({
+        addWorkerSeconds,
+        removeControlPlaneSeconds,
+        ...drain,
+        addControlPlaneSeconds,
+        removeWorkerSeconds,
+        stolenPercent: { addWorker, removeControlPlane },
+      });
       console.log(`round ${round + 1}: ${JSON.stringify(rounds.at(-1))}`);
     }
     return { rounds };

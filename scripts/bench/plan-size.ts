@@ -13,8 +13,7 @@ import { growWorld } from '../../src/sim/grow-world.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
 import { loadCluster } from '../../src/spec/load-cluster.ts';
-import type { Spent } from './median.ts';
-import { medianOf } from './median.ts';
+import { medianOf, type Spent } from './median.ts';
 
 const RUNS = 3;
 const SIZES = [100, 1000, 2000, 5000];
@@ -30,8 +29,8 @@ interface Figures extends Spent {
 }
 
 /**
- * Measures a `plan` without changes, on simulated machines that answer at once. The time includes planning the questions, reading the answers, and planning.
- * The answers are created before. Throws if the plan has steps.
+ * Measures a `plan` without changes, on simulated machines that answer at once. The time includes planning the
+ * questions, reading the answers, and planning. The answers are created before. Throws if the plan has steps.
  */
 export async function measurePlanSizes(): Promise<object> {
   const small = clusterOf(CONTROL_PLANES + 1);
@@ -50,15 +49,27 @@ async function measure(small: SimWorld, cluster: Cluster): Promise<Figures> {
   await applyOn(world, loaded);
   const fleet = remembering(new SimOperator(world).fleet, answers);
   const { plan, refused } = await planFor(loaded, fleet);
-  if (plan.steps.length + refused.length > 0) throw new Error(`${plan.steps.length} steps are planned, ${refused.length} refused: ${plan.steps[0]?.id ?? refused[0]?.why}`);
-  return { ...(await medianOf(RUNS, () => planFor(loaded, fleet))), memoryMb: await memoryFor(cluster.nodes.length, answers) };
+  if (plan.steps.length + refused.length > 0)
+    throw new Error(
+      `${plan.steps.length} steps are planned, ${refused.length} refused: ${plan.steps[0]?.id ?? refused[0]?.why}`,
+    );
+  return {
+    ...(await medianOf(RUNS, () => planFor(loaded, fleet))),
+    memoryMb: await memoryFor(cluster.nodes.length, answers),
+  };
 }
 
 async function memoryFor(size: number, answers: Answers): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), 'kubewright-bench-'));
   try {
     await writeFile(join(folder, 'answers'), serialize(answers));
-    const { stdout } = await runProgram(process.execPath, ['--import', 'tsx', join(import.meta.dirname, 'plan-memory.ts'), String(size), join(folder, 'answers')]);
+    const { stdout } = await runProgram(process.execPath, [
+      '--import',
+      'tsx',
+      join(import.meta.dirname, 'plan-memory.ts'),
+      String(size),
+      join(folder, 'answers'),
+    ]);
     return Number(stdout);
   } finally {
     await rm(folder, { recursive: true });
@@ -85,7 +96,9 @@ export function remembering(fleet: Fleet, answers: Answers = new Map()): Fleet {
 export function clusterOf(size: number, version = defaultVersion): Cluster {
   const nodes = Array.from({ length: size }, (_, index) => ({
     name: `n-${index + 1}`,
-    address: `172.${16 + Math.floor(index / PER_BLOCK ** 2)}.${Math.floor(index / PER_BLOCK) % PER_BLOCK}.${(index % PER_BLOCK) + 1}`,
+    address:
+      `172.${16 + Math.floor(index / PER_BLOCK ** 2)}.` +
+      `${Math.floor(index / PER_BLOCK) % PER_BLOCK}.${(index % PER_BLOCK) + 1}`,
     role: index < CONTROL_PLANES ? 'control-plane' : 'worker',
   }));
   const file = {

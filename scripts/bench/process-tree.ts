@@ -7,7 +7,10 @@ const LOOK_EVERY_MS = 2000;
 const WATCHED_AT_MOST_MS = 1_800_000;
 const KIB_PER_MB = 1_000_000 / 1024;
 
-/** The maximum memory, in MB, of a process and all its descendants together until it ends. Shared pages count for each process. */
+/**
+ * The maximum memory, in MB, of a process and all its descendants together until it ends.
+ * Shared pages count for each process.
+ */
 export async function watchMemory(root: number, isOver: () => boolean): Promise<number> {
   let mostKib = 0;
   const look = async (): Promise<true | undefined> => {
@@ -30,7 +33,9 @@ async function residentKib(root: number): Promise<number> {
   return processes.reduce((sum, { pid, kib }) => (tree.has(pid) ? sum + kib : sum), 0);
 }
 
-async function readStat(name: string): Promise<{ readonly pid: number; readonly parent: number; readonly kib: number } | undefined> {
+async function readStat(
+  name: string,
+): Promise<{ readonly pid: number; readonly parent: number; readonly kib: number } | undefined> {
   try {
     const stat = await readFile(`/proc/${name}/stat`, 'utf8');
     // The name of the program is in parentheses and may contain any character.

@@ -3,8 +3,14 @@ import { watchMemory } from './process-tree.ts';
 
 const SAID_CHARACTERS = 2000;
 
-/** Runs a program, and measures its seconds. `watchMb` starts to watch its memory, which costs processor time. Rejects with its last output if it fails. */
-export function runTimed(program: string, args: readonly string[]): { readonly seconds: Promise<number>; readonly watchMb: () => Promise<number> } {
+/**
+ * Runs a program, and measures its seconds. `watchMb` starts to watch its memory, which costs processor time.
+ * Rejects with its last output if it fails.
+ */
+export function runTimed(
+  program: string,
+  args: readonly string[],
+): { readonly seconds: Promise<number>; readonly watchMb: () => Promise<number> } {
   const began = performance.now();
   const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
   let said = '';
@@ -18,7 +24,10 @@ export function runTimed(program: string, args: readonly string[]): { readonly s
       else reject(new Error(`${program} ended with ${exitCode}: ${said}`));
     });
   });
-  return { seconds, watchMb: () => watchMemory(child.pid ?? 0, () => child.exitCode !== null || child.signalCode !== null) };
+  return {
+    seconds,
+    watchMb: () => watchMemory(child.pid ?? 0, () => child.exitCode !== null || child.signalCode !== null),
+  };
 }
 
 export function round1(seconds: number): number {

@@ -25,8 +25,9 @@ interface Figures {
 }
 
 /**
- * Counts the bytes that leave the workstation during a deployment: scripts, requests, and the compressed files, once for each time that one is sent. The nodes are simulated, and the
- * files have their real sizes. `make soak` measures a deployment on lab machines over a limited line.
+ * Counts the bytes that leave the workstation during a deployment: scripts, requests, and the compressed files, once
+ * for each time that one is sent. The nodes are simulated, and the files have their real sizes.
+ * `make soak` measures a deployment on lab machines over a limited line.
  */
 export async function measureSharing(): Promise<{ readonly sent: Readonly<Record<string, Figures>> }> {
   const runs: (readonly [nodes: string, sent: Sent])[] = [];
@@ -45,14 +46,19 @@ async function deploy(workers: number): Promise<Sent> {
   const cluster = clusterOf(CONTROL_PLANES + workers);
   const world = new SimWorld(cluster, new VirtualClock());
   const { outcome } = await applyOn(world, loadedOf(cluster));
-  if (outcome?.result !== 'succeeded') throw new Error(`the deployment of ${CONTROL_PLANES}+${workers} nodes ended with ${outcome?.result ?? 'nothing'}`);
+  if (outcome?.result !== 'succeeded')
+    throw new Error(`the deployment of ${CONTROL_PLANES}+${workers} nodes ended with ${outcome?.result ?? 'nothing'}`);
   return { requestBytes: outcome.traffic.reduce((sum, { bytesSent }) => sum + bytesSent, 0), files: world.uploads };
 }
 
 async function packedSizes(wanted: ReadonlySet<string>): Promise<ReadonlyMap<string, number>> {
   const release = findRelease(defaultVersion);
   if (release === undefined) throw new Error(`no release ${defaultVersion}`);
-  const packing = packedArtifacts({ root: cacheRoot(), signal: new AbortController().signal, onWarning: (line) => console.error(line) });
+  const packing = packedArtifacts({
+    root: cacheRoot(),
+    signal: new AbortController().signal,
+    onWarning: (line) => console.error(line),
+  });
   const states = await listGraph(makerGraph('go', releaseFrom('go', release)), anyClusterArtifacts);
   const simulated = [...artifactsOf(release).values()];
   const sizes = [...wanted].map(async (digest) => {
@@ -60,7 +66,10 @@ async function packedSizes(wanted: ReadonlySet<string>): Promise<ReadonlyMap<str
     if (name === undefined) throw new Error(`the simulation sent a file that is no artifact: ${digest}`);
     const artifact = states.find((state) => state.name === name)?.artifact;
     if (artifact === undefined) throw new Error(`the cache has no ${name}: run kubewright artifacts ensure`);
-    return [digest, ((await packing.images(artifact)) ?? (await packing.packed(artifact)))?.sizeBytes ?? artifact.sizeBytes] as const;
+    return [
+      digest,
+      ((await packing.images(artifact)) ?? (await packing.packed(artifact)))?.sizeBytes ?? artifact.sizeBytes,
+    ] as const;
   });
   return new Map(await Promise.all(sizes));
 }

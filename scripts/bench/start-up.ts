@@ -3,7 +3,10 @@ import { medianOf } from './median.ts';
 
 const RUNS = 15;
 
-/** Measures how long kubewright takes to start, as a built package and from a checkout. A checkout first compares its sources with those of its bundle. */
+/**
+ * Measures how long kubewright takes to start, as a built package and from a checkout.
+ * A checkout first compares its sources with those of its bundle.
+ */
 export async function measureStartUp(): Promise<object> {
   await runProgram('node_modules/.bin/tsx', ['scripts/build.ts']);
   const medians = {

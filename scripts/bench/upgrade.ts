@@ -24,8 +24,8 @@ interface Round {
 }
 
 /**
- * Compares an upgrade to another patch release by `bench/upgrade.sh` and by apply. They alternate, each on a new cluster, with the same files in the cache. If it cannot be measured
- * here, returns the reason.
+ * Compares an upgrade to another patch release by `bench/upgrade.sh` and by apply. They alternate, each on a new
+ * cluster, with the same files in the cache. If it cannot be measured here, returns the reason.
  */
 export async function measureUpgrade(): Promise<object> {
   const { problems } = await labRequirements();
@@ -46,8 +46,17 @@ export async function measureUpgrade(): Promise<object> {
       rounds.push({ scriptSeconds, applySeconds });
       console.log(`round ${round + 1}: script ${scriptSeconds} s, apply ${applySeconds} s`);
     }
-    const [script, apply] = [middle(rounds.map(({ scriptSeconds }) => scriptSeconds)), middle(rounds.map(({ applySeconds }) => applySeconds))];
-    return { from: FROM, to: TO, rounds, medianSeconds: { script, apply }, ratio: Math.round((apply / script) * 100) / 100 };
+    const [script, apply] = [
+      middle(rounds.map(({ scriptSeconds }) => scriptSeconds)),
+      middle(rounds.map(({ applySeconds }) => applySeconds)),
+    ];
+    return {
+      from: FROM,
+      to: TO,
+      rounds,
+      medianSeconds: { script, apply },
+      ratio: Math.round((apply / script) * 100) / 100,
+    };
   } finally {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
     await rm(directory, { recursive: true, force: true });
@@ -76,7 +85,8 @@ async function writeClusterFile(work: string, version: string): Promise<void> {
 async function layOut(work: string): Promise<void> {
   const { stdout } = await runProgram(TOOL, ['artifacts', 'list', '--kubernetes', TO, '-o', 'json']);
   const { artifacts } = artifactList.parse(JSON.parse(stdout));
-  const paths = (names: readonly string[]): string => artifacts.flatMap(({ name, path }) => (path !== undefined && names.includes(name) ? [`${path}\n`] : [])).join('');
+  const paths = (names: readonly string[]): string =>
+    artifacts.flatMap(({ name, path }) => (path !== undefined && names.includes(name) ? [`${path}\n`] : [])).join('');
   const { hosts, sshConfig } = await labHosts(LAB, work);
   const files = {
     hosts: hosts.map(({ name, role }) => `${name} ${role}\n`).join(''),

@@ -16,6 +16,20 @@ export async function uplinkOf(lab: string): Promise<Uplink> {
   if (link === undefined) throw new Error(`lab ${lab} has no bridge`);
   return {
     sentBytes: () => Number(readFileSync(`/sys/class/net/${link}/statistics/tx_bytes`, 'utf8')),
-    limit: (megabits) => runProgram('tc', ['qdisc', 'add', 'dev', link, 'root', 'tbf', 'rate', `${megabits}mbit`, 'burst', '256kb', 'latency', '100ms']),
+    limit: (megabits) =>
+      runProgram('tc', [
+        'qdisc',
+        'add',
+        'dev',
+        link,
+        'root',
+        'tbf',
+        'rate',
+        `${megabits}mbit`,
+        'burst',
+        '256kb',
+        'latency',
+        '100ms',
+      ]),
   };
 }

@@ -17,7 +17,11 @@ const FILES: Readonly<Record<string, string>> = {
 const affected = (...changed: readonly string[]) => affectedTests(changed, Object.keys(FILES), (path) => FILES[path]!);
 
 it('follows imports outwards, also lazy ones, but not imports of types, and needs no lab', () => {
-  expect(affected('src/core/quorum.ts')).toEqual([['src/core/quorum.test.ts'], ['src/middle/join.test.ts'], ['src/outer/apply.test.ts']]);
+  expect(affected('src/core/quorum.ts')).toEqual([
+    ['src/core/quorum.test.ts'],
+    ['src/middle/join.test.ts'],
+    ['src/outer/apply.test.ts'],
+  ]);
 });
 
 it.each([
@@ -35,4 +39,6 @@ it.each([
   [1, ['a', 'b']],
   [4, ['a', 'b', 'c']],
   [5, ['a', 'b', 'c', 'd', 'e']],
-])('takes whole rings up to %i files, and always the first', (most, tests) => expect(nearest([['a', 'b'], ['c'], ['d', 'e']], most)).toEqual(tests));
+])('takes whole rings up to %i files, and always the first', (most, tests) =>
+  expect(nearest([['a', 'b'], ['c'], ['d', 'e']], most)).toEqual(tests),
+);

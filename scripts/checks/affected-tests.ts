@@ -15,14 +15,20 @@ const READERS: readonly (readonly [changed: RegExp, tests: RegExp])[] = [
 const AFFECTS_ALL = /^(package-lock\.json|vitest\.config\.ts|tsconfig\.json|scripts\/checks\/seed-properties\.ts)$/;
 
 /**
- * The tests that the changed files can affect, in rings: first the changed tests and those next to a changed file, then those that import it, then those
- * that import it through one more file, and so on. A nearer test is more likely to notice a fault, and is usually quicker.
+ * The tests that the changed files can affect, in rings: first the changed tests and those next to a changed file, then
+ * those that import it, then those that import it through one more file, and so on.
+ * A nearer test is more likely to notice a fault, and is usually quicker.
  */
-export function affectedTests(changed: readonly string[], files: readonly string[], read: (path: string) => string): readonly (readonly string[])[] {
+export function affectedTests(
+  changed: readonly string[],
+  files: readonly string[],
+  read: (path: string) => string,
+): readonly (readonly string[])[] {
   const tests = files.filter((path) => QUICK_TEST.test(path));
   const importers = importersOf(files, read);
   const seen = new Set<string>();
-  const unseen = (paths: readonly string[]): readonly string[] => paths.filter((path) => !seen.has(path) && seen.add(path));
+  const unseen = (paths: readonly string[]): readonly string[] =>
+    paths.filter((path) => !seen.has(path) && seen.add(path));
   const rings: (readonly string[])[] = [];
   let ring = unseen(changed.flatMap((path) => [path, ...testsOf(path, tests)]));
   while (ring.length > 0) {
@@ -51,7 +57,9 @@ function importersOf(files: readonly string[], read: (path: string) => string): 
 }
 
 function testsOf(path: string, tests: readonly string[]): readonly string[] {
-  const readers = READERS.flatMap(([changed, reading]) => (changed.test(path) ? tests.filter((test) => reading.test(test)) : []));
+  const readers = READERS.flatMap(([changed, reading]) =>
+    changed.test(path) ? tests.filter((test) => reading.test(test)) : [],
+  );
   if (CODE.test(path)) return [...readers, ...tests.filter((test) => test === path.replace(CODE, '.test.ts'))];
   return readers.length > 0 ? readers : testsAround(posix.dirname(path), tests);
 }

@@ -11,13 +11,20 @@ async function git(root: string, ...args: readonly string[]): Promise<readonly s
 
 /** The id of a commit that is given by any name. Undefined if the checkout does not know it. */
 export async function commitOf(root: string, name: string): Promise<string | undefined> {
-  const { exitCode, stdout } = await runProgram('git', ['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`], { cwd: root, expect: 'any' });
+  const { exitCode, stdout } = await runProgram(
+    'git',
+    ['rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`],
+    { cwd: root, expect: 'any' },
+  );
   return exitCode === 0 ? stdout.trim() : undefined;
 }
 
 /** Whether `commit` is `since` or comes after it. False for a commit that the checkout does not know. */
 export async function isSince(root: string, commit: string, since: string): Promise<boolean> {
-  const { exitCode } = await runProgram('git', ['merge-base', '--is-ancestor', '--end-of-options', since, commit], { cwd: root, expect: 'any' });
+  const { exitCode } = await runProgram('git', ['merge-base', '--is-ancestor', '--end-of-options', since, commit], {
+    cwd: root,
+    expect: 'any',
+  });
   return exitCode === 0;
 }
 

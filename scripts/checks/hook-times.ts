@@ -5,8 +5,8 @@ const SHOWN_FROM_MS = 1000;
 const WIDTH = 60;
 
 /**
- * A vitest reporter for the duration of hooks, and of each file including its hooks. The standard reporters do not show them. With lab machines, hooks take
- * most of the time.
+ * A vitest reporter for the duration of hooks, and of each file including its hooks.
+ * The standard reporters do not show them. With lab machines, hooks take most of the time.
  */
 export class HookTimes implements Reporter {
   readonly #begun = new Map<string, number>();
@@ -14,7 +14,10 @@ export class HookTimes implements Reporter {
   readonly #print: (line: string) => void;
   readonly #now: () => number;
 
-  constructor({ print = console.log, now = () => performance.now() }: { readonly print?: (line: string) => void; readonly now?: () => number } = {}) {
+  constructor({
+    print = console.log,
+    now = () => performance.now(),
+  }: { readonly print?: (line: string) => void; readonly now?: () => number } = {}) {
     this.#print = print;
     this.#now = now;
   }
@@ -25,7 +28,11 @@ export class HookTimes implements Reporter {
 
   onHookEnd(hook: ReportedHookContext): void {
     const tookMs = this.#now() - (this.#begun.get(keyOf(hook)) ?? this.#now());
-    if (tookMs >= SHOWN_FROM_MS) this.#print(`${hook.name} of ${hook.entity.type === 'module' ? hook.entity.relativeModuleId : hook.entity.fullName}: ${inSeconds(tookMs)}`);
+    if (tookMs >= SHOWN_FROM_MS)
+      this.#print(
+        `${hook.name} of ${hook.entity.type === 'module' ? hook.entity.relativeModuleId : hook.entity.fullName}: ` +
+          inSeconds(tookMs),
+      );
   }
 
   onTestModuleStart({ relativeModuleId }: TestModule): void {
@@ -37,7 +44,8 @@ export class HookTimes implements Reporter {
   }
 
   onTestRunEnd(): void {
-    for (const [file, tookMs] of this.#files) if (tookMs >= SHOWN_FROM_MS) this.#print(`${file.padEnd(WIDTH)}${inSeconds(tookMs).padStart(9)}`);
+    for (const [file, tookMs] of this.#files)
+      if (tookMs >= SHOWN_FROM_MS) this.#print(`${file.padEnd(WIDTH)}${inSeconds(tookMs).padStart(9)}`);
   }
 }
 

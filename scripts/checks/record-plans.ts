@@ -7,7 +7,10 @@ import { outlineOf } from './plan-outline.ts';
 const MARK = Symbol.for('kubewright.recordsPlans');
 const directory = process.env['KUBEWRIGHT_RECORD_PLANS'];
 
-/** Writes the outline of every plan that a test makes into a folder. `scripts/compare-plans.ts` compares two such folders. Vitest runs this file before each test file. */
+/**
+ * Writes the outline of every plan that a test makes into a folder.
+ * `scripts/compare-plans.ts` compares two such folders. Vitest runs this file before each test file.
+ */
 if (directory !== undefined && !(MARK in DraftBoard.prototype)) {
   mkdirSync(directory, { recursive: true });
   // oxlint-disable-next-line typescript/unbound-method -- it is called with its board below.
@@ -17,7 +20,10 @@ if (directory !== undefined && !(MARK in DraftBoard.prototype)) {
     plan(this: DraftBoard, desired: string): ReturnType<typeof plan> {
       const made = plan.call(this, desired);
       const { testPath = '', currentTestName = '' } = expect.getState();
-      const record = { test: `${testPath.split('/').at(-1)}: ${currentTestName}`, lines: outlineOf(made, this.refused()) };
+      const record = {
+        test: `${testPath.split('/').at(-1)}: ${currentTestName}`,
+        lines: outlineOf(made, this.refused()),
+      };
       appendFileSync(join(directory, `${process.pid}.jsonl`), `${JSON.stringify(record)}\n`);
       return made;
     },

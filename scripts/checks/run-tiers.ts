@@ -1,7 +1,6 @@
 import pLimit from 'p-limit';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
-import type { CheckResult } from './run-check.ts';
-import { runCheck } from './run-check.ts';
+import { runCheck, type CheckResult } from './run-check.ts';
 import type { Tier } from './tiers.ts';
 
 /** Gets the result of each check that ran to its end. */
@@ -18,7 +17,8 @@ export async function runTiers(tiers: readonly Tier[], onResult?: OnResult): Pro
     const ofTier = reason === undefined ? await runTier(tier, controller.signal, onResult) : refuseTier(tier, reason);
     results.push(...ofTier);
     if (controller.signal.aborted) blockedBy = 'interrupted';
-    else if (tier.blocking && ofTier.some((result) => result.failed > 0)) blockedBy ??= `the tier ${tier.name} before it failed`;
+    else if (tier.blocking && ofTier.some((result) => result.failed > 0))
+      blockedBy ??= `the tier ${tier.name} before it failed`;
   }
   return results;
 }
@@ -57,12 +57,16 @@ export function summarise(results: readonly CheckResult[]): void {
   console.log('');
   const width = Math.max(0, ...results.map(({ name }) => name.length));
   for (const { name, passed, failed, skipped = 0, seconds, why } of results) {
-    const counts = Object.entries({ passed, failed, skipped }).map(([word, count]) => `${String(count).padStart(6)} ${word}`);
+    const counts = Object.entries({ passed, failed, skipped }).map(
+      ([word, count]) => `${String(count).padStart(6)} ${word}`,
+    );
     const reason = why === undefined ? '' : `   ${why}`;
     console.log(`${name.padEnd(width)}${counts.join('')}${seconds.toFixed(1).padStart(9)} s${reason}`);
   }
-  for (const { name, failures = [] } of results) for (const failure of failures) console.log(`FAILED [${name}] ${failure}`);
-  const total = (key: 'passed' | 'failed' | 'skipped'): number => results.reduce((sum, result) => sum + (result[key] ?? 0), 0);
+  for (const { name, failures = [] } of results)
+    for (const failure of failures) console.log(`FAILED [${name}] ${failure}`);
+  const total = (key: 'passed' | 'failed' | 'skipped'): number =>
+    results.reduce((sum, result) => sum + (result[key] ?? 0), 0);
   process.exitCode = total('failed') === 0 ? 0 : 1;
   console.log(`${total('passed')} passed, ${total('failed')} failed, ${total('skipped')} skipped`);
 }

@@ -5,7 +5,8 @@ import { defaultVersion } from '../../src/catalogue/catalogue.ts';
 import { NEEDS, soakNames, soakTiers, soakTopics } from './soak-files.ts';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
-const checksFor = (wanted: string): readonly string[] => soakTiers(soakNames(wanted)).flatMap(({ checks }) => checks.map(({ name }) => name));
+const checksFor = (wanted: string): readonly string[] =>
+  soakTiers(soakNames(wanted)).flatMap(({ checks }) => checks.map(({ name }) => name));
 const BUILD = `artifacts ensure ${defaultVersion}`;
 
 it.each([

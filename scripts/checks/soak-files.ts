@@ -2,8 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultVersion, knownVersions } from '../../src/catalogue/catalogue.ts';
 import type { Check, VitestCheck } from './check.ts';
-import { ensureRelease } from './tiers.ts';
-import type { Tier } from './tiers.ts';
+import { ensureRelease, type Tier } from './tiers.ts';
 
 /** The lab from which tests with default settings start. See `test/lab-support/saved-cluster.ts`. */
 export const SAVED_LAB_NAME = 'kwsaved';
@@ -40,10 +39,19 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
 };
 
 /** Every point of the crash sweep, and many cases of the planners' properties. `make test` takes only a few. */
-const sweep: VitestCheck = { name: 'simulation/sweep', vitestProject: 'unit', files: ['src/'], env: { KUBEWRIGHT_SWEEP: 'all' } };
+const sweep: VitestCheck = {
+  name: 'simulation/sweep',
+  vitestProject: 'unit',
+  files: ['src/'],
+  env: { KUBEWRIGHT_SWEEP: 'all' },
+};
 
 /** `make test` skips the releases that are not in the cache. */
-const catalogue: VitestCheck = { name: 'releases/catalogue', vitestProject: 'artifacts', files: ['test/artifacts/releases.test.ts'] };
+const catalogue: VitestCheck = {
+  name: 'releases/catalogue',
+  vitestProject: 'artifacts',
+  files: ['test/artifacts/releases.test.ts'],
+};
 
 /** Each file `test/soak/TOPIC/NAME.test.ts` is the check `TOPIC/NAME`, so that an interruption loses only one file. */
 function soakChecks(): readonly VitestCheck[] {
@@ -72,7 +80,8 @@ export function soakTopics(): readonly string[] {
 /** The tiers that run these tests, and prepare only what they need. */
 export function soakTiers(names: readonly string[]): readonly Tier[] {
   const checks = soakChecks().filter(({ name }) => names.includes(name));
-  const ofProject = (project: string): readonly Check[] => checks.filter(({ vitestProject }) => vitestProject === project);
+  const ofProject = (project: string): readonly Check[] =>
+    checks.filter(({ vitestProject }) => vitestProject === project);
   const needs = checks.filter((check) => check !== sweep).map(({ name }) => NEEDS[name] ?? {});
   const versions = new Set(needs.flatMap(({ releases = [] }) => [defaultVersion, ...releases]));
   const preparations = [...versions].map(ensureRelease);

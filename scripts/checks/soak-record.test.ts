@@ -8,7 +8,10 @@ import { SoakRecord } from './soak-record.ts';
 const NAMES = ['outages/cut', 'deploy/kill'];
 let root = '';
 
-const git = (...args: readonly string[]) => runProgram('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', '-c', 'commit.gpgsign=false', ...args], { cwd: root });
+const git = (...args: readonly string[]) =>
+  runProgram('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', '-c', 'commit.gpgsign=false', ...args], {
+    cwd: root,
+  });
 const write = (path: string, text: string): void => writeFileSync(join(root, path), text);
 const pending = async (since?: string) => (await SoakRecord.open(root)).pending(NAMES, since);
 const ends = async (name: string, failed = 0) => (await SoakRecord.open(root)).note({ name, failed, seconds: 1 });
@@ -55,7 +58,11 @@ it('counts passes with the given commit and later ones', async () => {
   await commit('second');
   await ends('deploy/kill');
   await commit('third');
-  expect([await pending('HEAD~2'), await pending('HEAD~1'), await pending('HEAD')]).toEqual([[], ['outages/cut'], NAMES]);
+  expect([await pending('HEAD~2'), await pending('HEAD~1'), await pending('HEAD')]).toEqual([
+    [],
+    ['outages/cut'],
+    NAMES,
+  ]);
 });
 
 it('forgets a pass after a later failure', async () => {

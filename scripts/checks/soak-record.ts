@@ -8,7 +8,10 @@ export const HISTORY = 'bench/results/soak.json';
 /** Only on this machine, and only until everything has passed: what a run with this code need not repeat. */
 const PROGRESS = '.test-results/soak-progress.json';
 
-export const historySchema = z.record(z.string(), z.object({ commit: z.string(), day: z.string(), seconds: z.number() }));
+export const historySchema = z.record(
+  z.string(),
+  z.object({ commit: z.string(), day: z.string(), seconds: z.number() }),
+);
 const progressSchema = z.object({ code: z.string(), passed: z.array(z.string()) });
 
 /** Pages and results change no outcome, and the soak writes results itself. */
@@ -32,25 +35,46 @@ export class SoakRecord {
     return new SoakRecord(root, await digestOf(root, isCode), isCommitted ? await commitOf(root, 'HEAD') : undefined);
   }
 
-  /** The checks that have passed neither in an unfinished run with this code, nor with the commit `since` or a later one. */
+  /**
+   * The checks that have passed neither in an unfinished run with this code,
+   * nor with the commit `since` or a later one.
+   */
   async pending(names: readonly string[], since?: string): Promise<readonly string[]> {
     const passed = new Set(this.#progress());
-    for (const [name, { commit }] of Object.entries(this.#history())) if (since !== undefined && (await isSince(this.#root, commit, since))) passed.add(name);
+    for (const [name, { commit }] of Object.entries(this.#history()))
+      if (since !== undefined && (await isSince(this.#root, commit, since))) passed.add(name);
     return names.filter((name) => !passed.has(name));
   }
 
   lastPass(name: string): string {
     const last = this.#history()[name];
-    return last === undefined ? 'no pass recorded' : `last passed with ${last.commit.slice(0, 8)} on ${last.day}, in ${last.seconds} s`;
+    return last === undefined
+      ? 'no pass recorded'
+      : `last passed with ${last.commit.slice(0, 8)} on ${last.day}, in ${last.seconds} s`;
   }
 
-  /** A failure cancels the last pass. A result of code that was edited during the check is of no version, and is dropped. */
-  async note({ name, failed, seconds }: { readonly name: string; readonly failed: number; readonly seconds: number }): Promise<void> {
+  /**
+   * A failure cancels the last pass. A result of code that was edited during the check is of no
+   * version, and is dropped.
+   */
+  async note({
+    name,
+    failed,
+    seconds,
+  }: {
+    readonly name: string;
+    readonly failed: number;
+    readonly seconds: number;
+  }): Promise<void> {
     if ((await digestOf(this.#root, isCode)) !== this.#code) return;
     if (failed === 0) this.#write(PROGRESS, { code: this.#code, passed: [...this.#progress(), name] });
     if (this.#commit === undefined) return;
     const entries = Object.entries(this.#history()).filter(([other]) => other !== name);
-    if (failed === 0) entries.push([name, { commit: this.#commit, day: new Date().toISOString().slice(0, 10), seconds: Math.round(seconds) }]);
+    if (failed === 0)
+      entries.push([
+        name,
+        { commit: this.#commit, day: new Date().toISOString().slice(0, 10), seconds: Math.round(seconds) },
+      ]);
     this.#write(HISTORY, Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1))));
   }
 

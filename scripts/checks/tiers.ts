@@ -15,7 +15,11 @@ export interface Tier {
 const bin = (name: string): string => `node_modules/.bin/${name}`;
 /** Path of a check's cache. Caches depend on the contents of files, and a clean checkout has none. */
 const cached = (name: string): string => `node_modules/.cache/${name}`;
-const script = (name: string, ...args: string[]): readonly [string, ...string[]] => [bin('tsx'), `scripts/${name}.ts`, ...args];
+const script = (name: string, ...args: string[]): readonly [string, ...string[]] => [
+  bin('tsx'),
+  `scripts/${name}.ts`,
+  ...args,
+];
 
 const types: Check = { name: 'types', command: [bin('tsc'), '-p', '.'] };
 /** The page has the types of a browser, which the rest must not see. */
@@ -34,7 +38,17 @@ const fast: Tier = {
     { name: 'dead code', command: [bin('knip'), '--no-progress', '--cache', '--cache-location', cached('knip')] },
     {
       name: 'layers',
-      command: [bin('depcruise'), '--config', '.dependency-cruiser.mjs', '--cache', cached('dependency-cruiser'), '--cache-strategy', 'content', 'src', 'scripts'],
+      command: [
+        bin('depcruise'),
+        '--config',
+        '.dependency-cruiser.mjs',
+        '--cache',
+        cached('dependency-cruiser'),
+        '--cache-strategy',
+        'content',
+        'src',
+        'scripts',
+      ],
     },
     { name: 'lint', command: [bin('oxlint')] },
     { name: 'format', command: [bin('oxfmt'), '--check'] },
@@ -45,10 +59,16 @@ const fast: Tier = {
 
 /** Builds the programs and images of a release that the cache lacks. */
 export function ensureRelease(version: string): Check {
-  return { name: `artifacts ensure ${version}`, command: ['bin/kubewright', 'artifacts', 'ensure', '--source', 'go', '--kubernetes', version] };
+  return {
+    name: `artifacts ensure ${version}`,
+    command: ['bin/kubewright', 'artifacts', 'ensure', '--source', 'go', '--kubernetes', version],
+  };
 }
 
-/** The tests use artifacts that are built from Go modules. Builds those that are missing in the cache, which takes a quarter of an hour the first time. */
+/**
+ * The tests use artifacts that are built from Go modules.
+ * Builds those that are missing in the cache, which takes a quarter of an hour the first time.
+ */
 const ready: Tier = {
   name: 'ready',
   atOnce: 1,
@@ -71,7 +91,8 @@ export function changedTier(files: readonly string[], tests: readonly string[]):
   const code = files.filter((path) => /\.(tsx?|js|mjs)$/.test(path));
   const isProtocol = (path: string): boolean => path.startsWith('test/protocol/');
   const over = (paths: readonly string[], check: Check): readonly Check[] => (paths.length === 0 ? [] : [check]);
-  const project = (name: string, paths: readonly string[]): readonly Check[] => over(paths, { name, vitestProject: name, files: paths });
+  const project = (name: string, paths: readonly string[]): readonly Check[] =>
+    over(paths, { name, vitestProject: name, files: paths });
   const unit = tests.filter((path) => !isProtocol(path));
   const ofPage = files.filter((path) => /^(src\/page|src\/cli\/page|test\/browser)\//.test(path));
   return {
@@ -84,7 +105,10 @@ export function changedTier(files: readonly string[], tests: readonly string[]):
       ...over(ofPage, { name: 'browser', vitestProject: 'browser' }),
       ...over(ofPage, pageTypes),
       ...over(code, { name: 'lint', command: [bin('oxlint'), '--no-error-on-unmatched-pattern', ...code] }),
-      ...over(files, { name: 'format', command: [bin('oxfmt'), '--check', '--no-error-on-unmatched-pattern', ...files] }),
+      ...over(files, {
+        name: 'format',
+        command: [bin('oxfmt'), '--check', '--no-error-on-unmatched-pattern', ...files],
+      }),
     ],
   };
 }

@@ -16,15 +16,50 @@ function report(...files: readonly (readonly [status: string, ...tests: string[]
 describe('vitestCounts', () => {
   it.each([
     ['tests that pass', report(['passed', 'passed', 'passed']), 0, { passed: 2, failed: 0 }],
-    ['a failed test', report(['failed', 'passed', 'failed'], ['passed', 'passed']), 1, { passed: 2, failed: 1, failures: ['0.test.ts > does 1'] }],
-    ['a file that does not load', report(['failed'], ['passed', 'passed']), 1, { passed: 1, failed: 1, failures: ['0.test.ts'] }],
-    ['a file whose hook fails after its tests', report(['failed', 'passed']), 1, { passed: 1, failed: 1, failures: ['0.test.ts'] }],
-    ['an error outside of tests', report(['passed', 'passed']), 1, { passed: 1, failed: 1, why: 'vitest ended with exit code 1 although no test failed' }],
+    [
+      'a failed test',
+      report(['failed', 'passed', 'failed'], ['passed', 'passed']),
+      1,
+      { passed: 2, failed: 1, failures: ['0.test.ts > does 1'] },
+    ],
+    [
+      'a file that does not load',
+      report(['failed'], ['passed', 'passed']),
+      1,
+      { passed: 1, failed: 1, failures: ['0.test.ts'] },
+    ],
+    [
+      'a file whose hook fails after its tests',
+      report(['failed', 'passed']),
+      1,
+      { passed: 1, failed: 1, failures: ['0.test.ts'] },
+    ],
+    [
+      'an error outside of tests',
+      report(['passed', 'passed']),
+      1,
+      { passed: 1, failed: 1, why: 'vitest ended with exit code 1 although no test failed' },
+    ],
     ['no test', report(), 0, { passed: 0, failed: 1, why: 'there is no test to run' }],
-    ['skipped tests alone', report(['passed', 'skipped']), 0, { passed: 0, failed: 1, skipped: 1, why: 'there is no test to run' }],
-    ['tests that did not run', report(['passed', 'passed', 'skipped', 'pending', 'todo']), 0, { passed: 1, failed: 0, skipped: 3 }],
+    [
+      'skipped tests alone',
+      report(['passed', 'skipped']),
+      0,
+      { passed: 0, failed: 1, skipped: 1, why: 'there is no test to run' },
+    ],
+    [
+      'tests that did not run',
+      report(['passed', 'passed', 'skipped', 'pending', 'todo']),
+      0,
+      { passed: 1, failed: 0, skipped: 3 },
+    ],
     ['a crash', undefined, 137, { passed: 0, failed: 1, why: 'vitest ended with exit code 137 and left no report' }],
-    ['a crash while it wrote', '{"testResults": [', 1, { passed: 0, failed: 1, why: 'vitest ended with exit code 1 and left no report' }],
+    [
+      'a crash while it wrote',
+      '{"testResults": [',
+      1,
+      { passed: 0, failed: 1, why: 'vitest ended with exit code 1 and left no report' },
+    ],
   ])('counts %s', (_what, text, exitCode, counts) => {
     expect(vitestCounts(text, exitCode)).toEqual(counts);
   });
@@ -34,14 +69,32 @@ describe('vitestCounts', () => {
       'AssertionError: expected 1 to be 2\n    at /somewhere/a.test.ts:3:4\n\n\u001B[31m- 2\u001B[39m\n+ 1',
       ...Array.from({ length: 20 }, (_, n) => `line ${n}`),
     ];
-    const text = JSON.stringify({ testResults: [{ name: resolve('a.test.ts'), status: 'failed', assertionResults: [{ fullName: 'adds', status: 'failed', failureMessages }] }] });
+    const text = JSON.stringify({
+      testResults: [
+        {
+          name: resolve('a.test.ts'),
+          status: 'failed',
+          assertionResults: [{ fullName: 'adds', status: 'failed', failureMessages }],
+        },
+      ],
+    });
     const [failure = ''] = vitestCounts(text, 1).failures ?? [];
-    expect(failure.split('\n').slice(0, 5)).toEqual(['a.test.ts > adds', '    AssertionError: expected 1 to be 2', '    - 2', '    + 1', '    line 0']);
+    expect(failure.split('\n').slice(0, 5)).toEqual([
+      'a.test.ts > adds',
+      '    AssertionError: expected 1 to be 2',
+      '    - 2',
+      '    + 1',
+      '    line 0',
+    ]);
     expect(failure.split('\n')).toHaveLength(13);
   });
 
   it('tells why a file does not load', () => {
-    const text = JSON.stringify({ testResults: [{ name: resolve('a.test.ts'), status: 'failed', message: 'Cannot find module', assertionResults: [] }] });
+    const text = JSON.stringify({
+      testResults: [
+        { name: resolve('a.test.ts'), status: 'failed', message: 'Cannot find module', assertionResults: [] },
+      ],
+    });
     expect(vitestCounts(text, 1).failures).toEqual(['a.test.ts\n    Cannot find module']);
   });
 });

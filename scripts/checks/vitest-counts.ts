@@ -10,7 +10,11 @@ interface FileResult {
   readonly name: string;
   readonly status: string;
   readonly message?: string;
-  readonly assertionResults: readonly { readonly fullName: string; readonly status: string; readonly failureMessages?: readonly string[] }[];
+  readonly assertionResults: readonly {
+    readonly fullName: string;
+    readonly status: string;
+    readonly failureMessages?: readonly string[];
+  }[];
 }
 
 /** Enough lines to show the cause of a failure, because the summary is often all that is left of a run. */
@@ -24,17 +28,22 @@ export interface Counts {
   readonly skipped?: number;
   /** The reason for a failure that no single test reports. */
   readonly why?: string;
-  /** Each failed test, and each file that failed outside of its tests, as `FILE > TEST` with the start of its message in the lines below. */
+  /**
+   * Each failed test, and each file that failed outside of its tests, as `FILE > TEST` with the start of its message in
+   * the lines below.
+   */
   readonly failures?: readonly string[];
 }
 
 /**
- * Counts the tests of a vitest run from its JSON report and its exit code. `undefined` means that it wrote no report. Each of these counts as one failure: a
- * crashed run, a file that does not load, a run without tests, and an exit code that no failed test explains.
+ * Counts the tests of a vitest run from its JSON report and its exit code. `undefined` means that it wrote no report.
+ * Each of these counts as one failure: a crashed run, a file that does not load, a run without tests, and an exit code
+ * that no failed test explains.
  */
 export function vitestCounts(report: string | undefined, exitCode: number): Counts {
   const parsed = parseReport(report);
-  if (parsed === undefined) return { passed: 0, failed: 1, why: `vitest ended with exit code ${exitCode} and left no report` };
+  if (parsed === undefined)
+    return { passed: 0, failed: 1, why: `vitest ended with exit code ${exitCode} and left no report` };
   const tests = parsed.testResults.flatMap(({ assertionResults }) => assertionResults);
   const passed = tests.filter(({ status }) => status === 'passed').length;
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed').length;
@@ -47,7 +56,8 @@ export function vitestCounts(report: string | undefined, exitCode: number): Coun
     return failed.length === 0 && status === 'failed' ? [withCause(file, message)] : failed;
   });
   if (failures.length > 0) return { ...counted, failed: failures.length, failures };
-  if (exitCode !== 0) return { ...counted, failed: 1, why: `vitest ended with exit code ${exitCode} although no test failed` };
+  if (exitCode !== 0)
+    return { ...counted, failed: 1, why: `vitest ended with exit code ${exitCode} although no test failed` };
   if (passed === 0) return { ...counted, failed: 1, why: 'there is no test to run' };
   return { ...counted, failed: 0 };
 }

@@ -23,21 +23,44 @@ export interface TestModule {
 /** Uses the same toolchain and versions of modules as source `go`, so both share compiled packages. */
 export async function prepareTestModule(release: Release, folder: string): Promise<TestModule> {
   const module = kubernetesModule(release);
-  const { GOENV: _off, ...variables } = goVariables({ module, architecture: ARCHITECTURE, toolchain: release.goToolchain });
+  const { GOENV: _off, ...variables } = goVariables({
+    module,
+    architecture: ARCHITECTURE,
+    toolchain: release.goToolchain,
+  });
   const env = { ...variables, GOOS: undefined };
-  const go = async (...args: readonly string[]): Promise<string> => (await runProgram('go', args, { cwd: folder, env })).stdout;
+  const go = async (...args: readonly string[]): Promise<string> =>
+    (await runProgram('go', args, { cwd: folder, env })).stdout;
   await mkdir(folder, { recursive: true });
   const { path, version } = module.requires[0];
-  const { GoMod, Dir } = JSON.parse(await go('mod', 'download', '-json', `${path}@${version}`)) as { readonly GoMod: string; readonly Dir: string };
+  const { GoMod, Dir } = JSON.parse(await go('mod', 'download', '-json', `${path}@${version}`)) as {
+    readonly GoMod: string;
+    readonly Dir: string;
+  };
   await writeFile(join(folder, 'own.mod'), await readFile(GoMod));
-  await writeFile(join(folder, 'go.mod'), wrapperModule(module, JSON.parse(await go('mod', 'edit', '-json', 'own.mod')) as object));
+  await writeFile(
+    join(folder, 'go.mod'),
+    wrapperModule(module, JSON.parse(await go('mod', 'edit', '-json', 'own.mod')) as object),
+  );
   const stamps = Object.entries(module.stamps ?? {}).map(([variable, value]) => `-X ${variable}=${value}`);
   const [tests, ginkgo] = [join(folder, 'e2e.test'), join(folder, 'ginkgo')];
   return {
     sources: Dir,
-    resolve: async () => new Set(`${await go('list', '-deps', '-test', TESTS)}${await go('list', '-deps', GINKGO)}`.trim().split('\n')).size,
+    resolve: async () =>
+      new Set(`${await go('list', '-deps', '-test', TESTS)}${await go('list', '-deps', GINKGO)}`.trim().split('\n'))
+        .size,
     build: async () => {
-      await go('test', '-c', '-vet=off', '-trimpath', '-ldflags', ['-s', '-w', ...stamps].join(' '), '-o', tests, TESTS);
+      await go(
+        'test',
+        '-c',
+        '-vet=off',
+        '-trimpath',
+        '-ldflags',
+        ['-s', '-w', ...stamps].join(' '),
+        '-o',
+        tests,
+        TESTS,
+      );
       await go('build', '-trimpath', '-o', ginkgo, GINKGO);
       return { tests, ginkgo };
     },

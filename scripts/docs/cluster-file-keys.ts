@@ -14,7 +14,10 @@ export interface ClusterFileKey {
 
 type JsonSchema = z.core.JSONSchema.JSONSchema;
 
-/** Every key that takes a value, in the order of the schema. A group of keys is listed itself only if it has a description. */
+/**
+ * Every key that takes a value, in the order of the schema.
+ * A group of keys is listed itself only if it has a description.
+ */
 export function clusterFileKeys(schema: z.ZodType): readonly ClusterFileKey[] {
   return keysUnder(z.toJSONSchema(schema, { io: 'input' }), '');
 }
@@ -30,7 +33,8 @@ function keysUnder({ properties = {}, required = [] }: JsonSchema, under: string
 }
 
 function innerKeys(schema: JsonSchema, path: string): readonly ClusterFileKey[] {
-  if (schema.type === 'array' && schema.items !== undefined && !Array.isArray(schema.items)) return keysUnder(objectSchema(schema.items), `${path}[]`);
+  if (schema.type === 'array' && schema.items !== undefined && !Array.isArray(schema.items))
+    return keysUnder(objectSchema(schema.items), `${path}[]`);
   const { additionalProperties } = schema;
   // A map whose keys are chosen by the user. The values of labels are texts, and pools have their own keys.
   if (typeof additionalProperties === 'object') return keysUnder(additionalProperties, `${path}.NAME`);
@@ -46,12 +50,20 @@ function takes(schema: JsonSchema): string {
   if (schema.const !== undefined) return code(schema.const);
   if (schema.enum !== undefined) return schema.enum.map(code).join(' or ');
   if (schema.anyOf !== undefined) return schema.anyOf.map((one) => takes(objectSchema(one))).join(' or ');
-  if (schema.type === 'array') return schema.items !== undefined && objectSchema(schema.items as JsonSchema | boolean).properties === undefined ? 'list of text' : 'list of maps';
+  if (schema.type === 'array')
+    return schema.items !== undefined && objectSchema(schema.items as JsonSchema | boolean).properties === undefined
+      ? 'list of text'
+      : 'list of maps';
   return schema.type === 'object' ? 'map' : typeWords(schema.type);
 }
 
 function typeWords(type: unknown): string {
-  const words: Readonly<Record<string, string>> = { string: 'text', boolean: '`true` or `false`', number: 'number', integer: 'whole number' };
+  const words: Readonly<Record<string, string>> = {
+    string: 'text',
+    boolean: '`true` or `false`',
+    number: 'number',
+    integer: 'whole number',
+  };
   const found = typeof type === 'string' ? words[type] : undefined;
   if (found === undefined) throw new Error(`the page has no description of the type ${JSON.stringify(type)}`);
   return found;
@@ -64,7 +76,8 @@ function defaultOf(schema: JsonSchema): string | undefined {
 }
 
 function objectSchema(schema: JsonSchema | boolean): JsonSchema {
-  if (typeof schema === 'boolean') throw new Error('the page has no description of a schema that allows everything or nothing');
+  if (typeof schema === 'boolean')
+    throw new Error('the page has no description of a schema that allows everything or nothing');
   return schema;
 }
 

@@ -28,5 +28,11 @@ async function sectionsOf(words: readonly string[]): Promise<readonly string[]> 
 
 /** `docs/commands.md`: the help of every command. */
 export async function commandsPage(): Promise<string> {
-  return `${['# Commands', 'Generated from the help of each command by `make generate`: do not edit.', ...(await sectionsOf([]))].join('\n\n')}\n`;
+  return (
+    [
+      '# Commands',
+      'Generated from the help of each command by `make generate`: do not edit.',
+      ...(await sectionsOf([])),
+    ].join('\n\n') + '\n'
+  );
 }

@@ -31,17 +31,48 @@ const floorFigures = z.object({
   ),
 });
 const nodeFigures = z.object({
-  rounds: z.array(z.object({ addWorkerSeconds: z.number(), removeWorkerSeconds: z.number(), addControlPlaneSeconds: z.number(), removeControlPlaneSeconds: z.number() })),
+  rounds: z.array(
+    z.object({
+      addWorkerSeconds: z.number(),
+      removeWorkerSeconds: z.number(),
+      addControlPlaneSeconds: z.number(),
+      removeControlPlaneSeconds: z.number(),
+    }),
+  ),
 });
-const upgradeFigures = z.object({ from: z.string(), to: z.string(), rounds: z.array(z.object({ scriptSeconds: z.number(), applySeconds: z.number() })) });
-const sizeFigures = z.object({ clusters: z.array(z.object({ workers: z.number(), megabits: z.number().optional(), applySeconds: z.number(), isVerified: z.boolean() })) });
+const upgradeFigures = z.object({
+  from: z.string(),
+  to: z.string(),
+  rounds: z.array(z.object({ scriptSeconds: z.number(), applySeconds: z.number() })),
+});
+const sizeFigures = z.object({
+  clusters: z.array(
+    z.object({
+      workers: z.number(),
+      megabits: z.number().optional(),
+      applySeconds: z.number(),
+      isVerified: z.boolean(),
+    }),
+  ),
+});
 const cpuTime = z.object({ cpuMs: z.number() });
-const drainFigures = z.object({ runs: z.number(), pods: z.record(z.string(), z.object({ plan: cpuTime })), ratio: z.object({ plan: z.number(), drains: z.number() }) });
-const planFigures = z.object({ runs: z.number(), nodes: z.record(z.string(), z.object({ wallMs: z.number(), memoryMb: z.number().optional() })) });
+const drainFigures = z.object({
+  runs: z.number(),
+  pods: z.record(z.string(), z.object({ plan: cpuTime })),
+  ratio: z.object({ plan: z.number(), drains: z.number() }),
+});
+const planFigures = z.object({
+  runs: z.number(),
+  nodes: z.record(z.string(), z.object({ wallMs: z.number(), memoryMb: z.number().optional() })),
+});
 const sharingFigures = z.object({ sent: z.record(z.string(), z.object({ sentMB: z.number() })) });
 const addonPlan = z.object({ wallMs: z.number(), roundTrips: z.number() });
 const addonFigures = z.object({ addons: z.number(), runs: z.number(), unchanged: addonPlan, changed: addonPlan });
-const auditFigures = z.object({ machines: z.number(), seconds: z.array(z.number()), preflightSeconds: z.array(z.number()).optional() });
+const auditFigures = z.object({
+  machines: z.number(),
+  seconds: z.array(z.number()),
+  preflightSeconds: z.array(z.number()).optional(),
+});
 const demoFigures = z.object({ coldSeconds: z.number(), warmSeconds: z.number() });
 const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewright --help': z.number() }) });
 
@@ -70,13 +101,19 @@ export function performancePage(): string {
     'A result of several runs is their median. A result of one run says nothing about the spread.',
     table,
     '## Method',
-    '`make bench` measures on a host with 2 cores, which also runs all lab machines. Clusters have the default settings. Programs and images are in the cache. Changes run with `--no-verify`: add the time of `verify` for a plain `apply`. Hosts differ in speed, so compare only rows of the same method.',
+    '`make bench` measures on a host with 2 cores, which also runs all lab machines. ' +
+      'Clusters have the default settings. Programs and images are in the cache. Changes run with `--no-verify`: ' +
+      'add the time of `verify` for a plain `apply`. Hosts differ in speed, so compare only rows of the same method.',
     found.map(({ name, day, method }) => `- **${name}**, ${day}. ${method}`).join('\n'),
   ].join('\n\n')}\n`;
 }
 
 /** Empty if nobody has measured it yet. */
-function read<T>(name: string, schema: z.ZodType<T>, describe: (figures: T) => Measurement): readonly (Measurement & { readonly name: string; readonly day: string })[] {
+function read<T>(
+  name: string,
+  schema: z.ZodType<T>,
+  describe: (figures: T) => Measurement,
+): readonly (Measurement & { readonly name: string; readonly day: string })[] {
   const path = join(RESULTS, `${name}.json`);
   if (!existsSync(path)) return [];
   const figures = z
@@ -108,7 +145,9 @@ function floor({ rounds }: z.infer<typeof floorFigures>): Measurement {
       row('`apply` without a change', column(rounds, 'applyWithoutChangeSeconds')),
     ],
     method:
-      'Three control planes and a worker, from bare machines. `bench/floor.sh` runs kubeadm with the same files, and checks nothing. Both run in turn, and their times include `bench/outside-check.sh`. The other commands run on the new cluster.',
+      'Three control planes and a worker, from bare machines. ' +
+      '`bench/floor.sh` runs kubeadm with the same files, and checks nothing. ' +
+      'Both run in turn, and their times include `bench/outside-check.sh`. The other commands run on the new cluster.',
   };
 }
 
@@ -120,25 +159,37 @@ function nodes({ rounds }: z.infer<typeof nodeFigures>): Measurement {
       row('add a control plane', column(rounds, 'addControlPlaneSeconds')),
       row('remove a control plane', column(rounds, 'removeControlPlaneSeconds')),
     ],
-    method: 'A cluster with three control planes. A removal includes the drain, and the wait until the moved pods are ready.',
+    method:
+      'A cluster with three control planes. A removal includes the drain, and the wait until the moved pods are ready.',
   };
 }
 
 function upgrade({ from, to, rounds }: z.infer<typeof upgradeFigures>): Measurement {
   return {
-    rows: [row(`upgrade 5 nodes from ${from} to ${to}`, column(rounds, 'applySeconds')), row('upgrade them with a plain script', column(rounds, 'scriptSeconds'))],
-    method: 'Three control planes and two workers. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
+    rows: [
+      row(`upgrade 5 nodes from ${from} to ${to}`, column(rounds, 'applySeconds')),
+      row('upgrade them with a plain script', column(rounds, 'scriptSeconds')),
+    ],
+    method:
+      'Three control planes and two workers. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
   };
 }
 
 /** A time counts only if the cluster passed `verify` afterwards. The method names the others. */
 function labSizes({ clusters }: z.infer<typeof sizeFigures>): Measurement {
   const failed = clusters.filter(({ isVerified }) => !isVerified).map(({ workers }) => workers + 3);
-  const overload = failed.length === 0 ? '' : ` Clusters of ${failed.join(' and ')} nodes failed \`verify\` on this host, and have no row.`;
+  const overload =
+    failed.length === 0
+      ? ''
+      : ` Clusters of ${failed.join(' and ')} nodes failed \`verify\` on this host, and have no row.`;
   return {
     rows: clusters
       .filter(({ isVerified }) => isVerified)
-      .map(({ workers, megabits, applySeconds }) => row(`create a cluster of ${workers + 3} nodes${megabits === undefined ? '' : ` over ${megabits} Mbit/s`}`, [applySeconds])),
+      .map(({ workers, megabits, applySeconds }) =>
+        row(`create a cluster of ${workers + 3} nodes${megabits === undefined ? '' : ` over ${megabits} Mbit/s`}`, [
+          applySeconds,
+        ]),
+      ),
     method: `Only \`apply\`, with three control planes, from bare machines.${overload}`,
   };
 }
@@ -158,15 +209,22 @@ function demo({ coldSeconds, warmSeconds }: z.infer<typeof demoFigures>): Measur
 
 function sharing({ sent }: z.infer<typeof sharingFigures>): Measurement {
   return {
-    rows: Object.entries(sent).map(([size, { sentMB }]) => row(`sent by the workstation for ${size} nodes`, [sentMB], 'MB')),
+    rows: Object.entries(sent).map(([size, { sentMB }]) =>
+      row(`sent by the workstation for ${size} nodes`, [sentMB], 'MB'),
+    ),
     method: 'A new cluster of control planes + workers. The nodes are simulated, and the files have their real sizes.',
   };
 }
 
 function addons({ addons: count, runs, unchanged, changed }: z.infer<typeof addonFigures>): Measurement {
   return {
-    rows: Object.entries({ unchanged, changed }).map(([state, { wallMs }]) => ({ ...row(`what ${count} ${state} charts add to \`plan\``, [wallMs / 1000]), runs })),
-    method: `Small charts, and a real API server on loopback, so the time has no SSH in it. Round trips: ${unchanged.roundTrips} without a change, and ${changed.roundTrips} with changes.`,
+    rows: Object.entries({ unchanged, changed }).map(([state, { wallMs }]) => ({
+      ...row(`what ${count} ${state} charts add to \`plan\``, [wallMs / 1000]),
+      runs,
+    })),
+    method:
+      'Small charts, and a real API server on loopback, so the time has no SSH in it. ' +
+      `Round trips: ${unchanged.roundTrips} without a change, and ${changed.roundTrips} with changes.`,
   };
 }
 
@@ -174,20 +232,31 @@ function planSize({ runs, nodes: sizes }: z.infer<typeof planFigures>): Measurem
   return {
     rows: Object.entries(sizes).flatMap(([count, { wallMs, memoryMb }]) => [
       { ...row(`\`plan\` for ${count} nodes`, [wallMs / 1000]), runs },
-      ...(memoryMb === undefined ? [] : [{ what: `memory of \`plan\` for ${count} nodes`, median: `${memoryMb} MB`, runs: 1 }]),
+      ...(memoryMb === undefined
+        ? []
+        : [{ what: `memory of \`plan\` for ${count} nodes`, median: `${memoryMb} MB`, runs: 1 }]),
     ]),
     method:
-      'A cluster without a change. The nodes are simulated, so the time has no SSH in it. The memory is the peak of a process that plans from recorded answers, without the processes of ssh.',
+      'A cluster without a change. The nodes are simulated, so the time has no SSH in it. ' +
+      'The memory is the peak of a process that plans from recorded answers, without the processes of ssh.',
   };
 }
 
 function drains({ runs, pods, ratio }: z.infer<typeof drainFigures>): Measurement {
   return {
-    rows: Object.entries(pods).map(([count, { plan }]) => ({ ...row(`processor time to plan a minor upgrade with ${count} pods`, [plan.cpuMs], 'ms'), runs })),
-    method: `Simulated workers with 50 pods each, with budgets, anti-affinity and local volumes. Ten times the pods take ${ratio.plan} times as long, and ${ratio.drains} times for only the judgement of the drains. The limit is 20.`,
+    rows: Object.entries(pods).map(([count, { plan }]) => ({
+      ...row(`processor time to plan a minor upgrade with ${count} pods`, [plan.cpuMs], 'ms'),
+      runs,
+    })),
+    method:
+      'Simulated workers with 50 pods each, with budgets, anti-affinity and local volumes. Ten times the pods take ' +
+      `${ratio.plan} times as long, and ${ratio.drains} times for only the judgement of the drains. The limit is 20.`,
   };
 }
 
 function startUp({ runs, medianMs }: z.infer<typeof startFigures>): Measurement {
-  return { rows: [{ ...row('`kubewright --help`', [medianMs['kubewright --help']], 'ms'), runs }], method: 'The built program, from its start to its end.' };
+  return {
+    rows: [{ ...row('`kubewright --help`', [medianMs['kubewright --help']], 'ms'), runs }],
+    method: 'The built program, from its start to its end.',
+  };
 }

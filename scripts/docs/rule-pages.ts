@@ -34,7 +34,9 @@ const sets: readonly RuleSet[] = [
     source: 'src/rules/preflight/',
     heading: 'Rules of preflight',
     about:
-      '`kubewright plan` and `kubewright apply` check these rules before any change. `kubewright apply --check` does only that. An error stops the run. To continue despite a warning, pass `--allow CODE` or `--allow CODE=NODE`. A notice needs nothing. Most rules apply only to machines that are not nodes yet.',
+      '`kubewright plan` and `kubewright apply` check these rules before any change. `kubewright apply --check` does ' +
+      'only that. An error stops the run. To continue despite a warning, pass `--allow CODE` or `--allow CODE=NODE`. ' +
+      'A notice needs nothing. Most rules apply only to machines that are not nodes yet.',
     rules: preflightRules,
     isRepairable: false,
   },
@@ -53,7 +55,8 @@ export function rulePages(): Readonly<Record<string, () => string>> {
 /** Names of programs and files keep their lower case. */
 const NAMES = /^(?:kube|etcd|containerd|systemd|cgroup|cloud-init|super-admin\.conf|--)/;
 
-export const sentence = (text: string): string => `${NAMES.test(text) ? text : `${text.charAt(0).toUpperCase()}${text.slice(1)}`}.`;
+export const sentence = (text: string): string =>
+  `${NAMES.test(text) ? text : `${text.charAt(0).toUpperCase()}${text.slice(1)}`}.`;
 
 const noteOf = ({ source }: RuleSet): string => `Generated from \`${source}\` by \`make generate\`: do not edit.`;
 
@@ -72,5 +75,11 @@ function listPage(set: RuleSet): string {
 function rulePage({ code, severity, grades, title, why, fix, isRepaired }: Rule<never>, set: RuleSet): string {
   const severities = [`Severity: ${severity}.`, ...(grades === undefined ? [] : [sentence(grades)])].join(' ');
   const sections = [`# \`${code}\``, noteOf(set), sentence(title), severities, `## Why it matters\n\n${sentence(why)}`];
-  return `${[...sections, `## What to do\n\n${sentence(fix)}`, ...(set.isRepairable ? [isRepaired === true ? REPAIRED : BY_HAND] : [])].join('\n\n')}\n`;
+  return (
+    [
+      ...sections,
+      `## What to do\n\n${sentence(fix)}`,
+      ...(set.isRepairable ? [isRepaired === true ? REPAIRED : BY_HAND] : []),
+    ].join('\n\n') + '\n'
+  );
 }

@@ -13,7 +13,15 @@ const MARGIN = 16;
 /** Time between two commands, which appear one after another. Without animations, all are visible from the start. */
 const SECONDS_BETWEEN = 2;
 
-const CLASSES: Readonly<Record<number, string>> = { 1: 'bold', 2: 'dim', 4: 'underline', 31: 'red', 32: 'green', 33: 'yellow', 36: 'cyan' };
+const CLASSES: Readonly<Record<number, string>> = {
+  1: 'bold',
+  2: 'dim',
+  4: 'underline',
+  31: 'red',
+  32: 'green',
+  33: 'yellow',
+  36: 'cyan',
+};
 
 const STYLE = `
 text { font: ${FONT_SIZE}px ui-monospace, SFMono-Regular, Menlo, Consolas, monospace; white-space: pre; fill: #1f2328; }
@@ -24,7 +32,8 @@ text { font: ${FONT_SIZE}px ui-monospace, SFMono-Regular, Menlo, Consolas, monos
   text { fill: #f0f6fc; } .back { fill: #151b23; stroke: #3d444d; } .dim { fill: #9198a1; }
   .red { fill: #f85149; } .green { fill: #3fb950; } .yellow { fill: #d29922; } .cyan { fill: #4493f8; }
 }
-@media (prefers-reduced-motion: no-preference) { g { animation: appear 0.4s both; } @keyframes appear { from { opacity: 0; } } }`;
+@media (prefers-reduced-motion: no-preference) { g { animation: appear 0.4s both; } \
+@keyframes appear { from { opacity: 0; } } }`;
 
 /** The commands as a picture, in the light or dark colours of the reader's system. */
 export function sessionSvg(commands: readonly RecordedCommand[]): string {
@@ -36,13 +45,16 @@ export function sessionSvg(commands: readonly RecordedCommand[]): string {
   const groups = blocks.map((block, index) => {
     const texts = block.map((line) => {
       row += 1;
-      return line.length === 0 ? '' : `<text x="${MARGIN}" y="${MARGIN + row * LINE_HEIGHT - 5}">${line.map(spanSvg).join('')}</text>\n`;
+      return line.length === 0
+        ? ''
+        : `<text x="${MARGIN}" y="${MARGIN + row * LINE_HEIGHT - 5}">${line.map(spanSvg).join('')}</text>\n`;
     });
     return `<g style="animation-delay: ${index * SECONDS_BETWEEN}s">\n${texts.join('')}</g>`;
   });
   const title = `Terminal session: ${commands.map(({ command }) => command).join(', ')}`;
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escaped(title)}">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" ` +
+      `width="${width}" height="${height}" role="img" aria-label="${escaped(title)}">`,
     `<style>${STYLE}\n</style>`,
     `<rect class="back" x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="8"/>`,
     ...groups,
@@ -52,7 +64,9 @@ export function sessionSvg(commands: readonly RecordedCommand[]): string {
 
 function spanSvg({ text, styles }: Span): string {
   const classes = styles.flatMap((code) => CLASSES[code] ?? []);
-  return classes.length === 0 ? `<tspan>${escaped(text)}</tspan>` : `<tspan class="${classes.join(' ')}">${escaped(text)}</tspan>`;
+  return classes.length === 0
+    ? `<tspan>${escaped(text)}</tspan>`
+    : `<tspan class="${classes.join(' ')}">${escaped(text)}</tspan>`;
 }
 
 function escaped(text: string): string {

@@ -7,7 +7,12 @@ export function verifyCodesPage(): string {
   const rules = verifyRules.toSorted((a, b) => compareStrings(a.code, b.code));
   const sections = rules.flatMap(({ code, severity, grades, title, why, fix }) => {
     const exceptions = grades === undefined ? '' : ` ${sentence(grades)}`;
-    return [`## \`${code}\``, `${sentence(title)} ${sentence(why)}`, `Severity: ${severity}.${exceptions}`, `**What to do.** ${sentence(fix)}`];
+    return [
+      `## \`${code}\``,
+      `${sentence(title)} ${sentence(why)}`,
+      `Severity: ${severity}.${exceptions}`,
+      `**What to do.** ${sentence(fix)}`,
+    ];
   });
   const head = [
     '# Codes of `kubewright verify`',

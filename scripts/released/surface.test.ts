@@ -4,8 +4,7 @@ import { z } from 'zod';
 import { commandSurface } from './command-surface.ts';
 import { librarySurface } from './library-surface.ts';
 import { schemaSurface } from './schema-surface.ts';
-import type { Direction, Surface } from './surface.ts';
-import { findLosses } from './surface.ts';
+import { findLosses, type Direction, type Surface } from './surface.ts';
 
 it.each<[Direction, string, z.ZodRawShape, string[]]>([
   ['output', 'a new field', { c: z.string() }, []],

@@ -1,5 +1,15 @@
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, readFileSync, readdirSync, readlinkSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  readlinkSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { userInfo } from 'node:os';
 import { execFileSync } from 'node:child_process';
@@ -34,7 +44,8 @@ function put(path: string, text: string): string {
 
 const write = (path: string, was: FileWas = { absent: true }, mode = '640'): Planned<Action> =>
   goal({ kind: 'file', path, mode, owner: OWNER, content: [{ text: sha256(NEW) }], was });
-const remove = (path: string, secret = false): Planned<Action> => goal({ kind: 'absent', path, because: 'it must go', secret });
+const remove = (path: string, secret = false): Planned<Action> =>
+  goal({ kind: 'absent', path, because: 'it must go', secret });
 const values = { [sha256(NEW)]: NEW };
 const mode = (path: string): string => (statSync(path).mode & 0o7777).toString(8);
 
@@ -53,7 +64,12 @@ describe('one script', () => {
   it('ends with the first failure, in the middle of an action, with its exit code; what comes after does not run', () => {
     root.standIn('ctr', 'exit 3');
     const blob = put(root.at('state', 'blobs', 'f00d'), 'archive');
-    const images: Planned<Action> = goal({ kind: 'images', archive: 'all', blob: { artifact: 'all', sha256: 'f00d', sizeBytes: 7 }, images: [] });
+    const images: Planned<Action> = goal({
+      kind: 'images',
+      archive: 'all',
+      blob: { artifact: 'all', sha256: 'f00d', sizeBytes: 7 },
+      images: [],
+    });
     const { exitCode, markers } = root.run([write(root.at('before')), images, write(root.at('after'))], values);
     expect(exitCode).toBe(3);
     expect(markers.map(({ type }) => type)).toEqual(['started', 'finished', 'started']);
@@ -78,7 +94,10 @@ describe('a file', () => {
   it('is never seen half-written, and never more readable than it shall be: it appears by rename', () => {
     const path = put(root.at('file'), 'old');
     const inode = statSync(path).ino;
-    root.standIn('mv', 'case $2 in *.kubewright-new) stat -c %a "$2" >> "$(dirname "$0")/../modes";; esac; exec /bin/mv "$@"');
+    root.standIn(
+      'mv',
+      'case $2 in *.kubewright-new) stat -c %a "$2" >> "$(dirname "$0")/../modes";; esac; exec /bin/mv "$@"',
+    );
     root.standIn('chmod', 'stat -c %a "$2" >> "$(dirname "$0")/../modes"; exec /bin/chmod "$@"');
     expect(root.run([write(path, { sha256: sha256('old') }, '600')], values).exitCode).toBe(0);
     expect(statSync(path).ino).not.toBe(inode);
@@ -90,8 +109,24 @@ describe('a file', () => {
     const path = put(root.at('etc', 'hosts'), 'old\n');
     root.run([write(path, { sha256: sha256('old\n') }), write(root.at('etc', 'fresh'))], values);
     expect(root.ledger()).toEqual([
-      { path, what: 'file', sha256: sha256(NEW), existed: true, backup: sha256('old\n'), was: `file 644 ${OWNER}`, run: 'run-7' },
-      { path: root.at('etc', 'fresh'), what: 'file', sha256: sha256(NEW), existed: false, backup: '', was: '', run: 'run-7' },
+      {
+        path,
+        what: 'file',
+        sha256: sha256(NEW),
+        existed: true,
+        backup: sha256('old\n'),
+        was: `file 644 ${OWNER}`,
+        run: 'run-7',
+      },
+      {
+        path: root.at('etc', 'fresh'),
+        what: 'file',
+        sha256: sha256(NEW),
+        existed: false,
+        backup: '',
+        was: '',
+        run: 'run-7',
+      },
     ]);
     expect(root.read('state', 'backup', sha256('old\n'))).toBe('old\n');
     expect(mode(root.at('state', 'ledger.jsonl'))).toBe('600');
@@ -119,7 +154,11 @@ describe('a file', () => {
     ['a file where there was none', { absent: true }, (path) => put(path, 'theirs')],
     ['no file where there was one', { sha256: sha256('old') }, () => undefined],
     ['a link in its place', { absent: true }, (path) => symlinkSync('/nowhere', path)],
-    ['a link to a file with the right bytes', { sha256: sha256('old') }, (path) => symlinkSync(put(`${path}.target`, 'old'), path)],
+    [
+      'a link to a file with the right bytes',
+      { sha256: sha256('old') },
+      (path) => symlinkSync(put(`${path}.target`, 'old'), path),
+    ],
     ['a directory in its place', { absent: true }, (path) => mkdirSync(path)],
   ])('%s: drifted, nothing is written', (_what, was, make) => {
     const path = root.at('drifting');
@@ -144,13 +183,25 @@ describe('a file that must go', () => {
     const path = put(root.at('gone'), 'bytes');
     expect(root.run([remove(path)]).exitCode).toBe(0);
     expect(existsSync(path)).toBe(false);
-    expect(root.ledger()).toEqual([{ path, what: 'removed', sha256: '', existed: true, backup: sha256('bytes'), was: `file 644 ${OWNER}`, run: 'run-7' }]);
+    expect(root.ledger()).toEqual([
+      {
+        path,
+        what: 'removed',
+        sha256: '',
+        existed: true,
+        backup: sha256('bytes'),
+        was: `file 644 ${OWNER}`,
+        run: 'run-7',
+      },
+    ]);
   });
 
   it('goes without a copy when it holds a secret', () => {
     const path = put(root.at('super-admin.conf'), 'client-key-data: SECRET');
     expect(root.run([remove(path, true)]).exitCode).toBe(0);
-    expect(root.ledger()).toEqual([{ path, what: 'secret', sha256: '', existed: true, backup: '', was: `file 644 ${OWNER}`, run: 'run-7' }]);
+    expect(root.ledger()).toEqual([
+      { path, what: 'secret', sha256: '', existed: true, backup: '', was: `file 644 ${OWNER}`, run: 'run-7' },
+    ]);
     expect(root.read('state', 'ledger.jsonl')).not.toContain('SECRET');
     expect(readdirSync(root.at('state', 'backup'))).toEqual([]);
   });
@@ -169,7 +220,9 @@ describe('a program', () => {
     expect(readlinkSync(root.at('bin', 'tool'))).toBe(stored());
     expect(mode(stored())).toBe('755');
     expect(readdirSync(root.at('state', 'blobs'))).toEqual([]);
-    expect(root.ledger()).toMatchObject([{ path: root.at('bin', 'tool'), what: 'program', sha256: 'beef', existed: false }]);
+    expect(root.ledger()).toMatchObject([
+      { path: root.at('bin', 'tool'), what: 'program', sha256: 'beef', existed: false },
+    ]);
   });
 
   it('replaces an older link, a file, and comes to the same end when it is run again', () => {
@@ -189,7 +242,12 @@ describe('a program', () => {
 });
 
 describe('packages', () => {
-  const packages: Planned<Action> = goal({ kind: 'packages', manager: 'apt', names: ['haproxy', 'socat'], keepOff: [{ package: 'haproxy', unit: 'haproxy.service' }] });
+  const packages: Planned<Action> = goal({
+    kind: 'packages',
+    manager: 'apt',
+    names: ['haproxy', 'socat'],
+    keepOff: [{ package: 'haproxy', unit: 'haproxy.service' }],
+  });
   beforeEach(() => root.standIn('systemctl'));
 
   it('come after the unit that shall stay off is masked, which the ledger knows', () => {
@@ -202,7 +260,9 @@ describe('packages', () => {
       'dpkg-query -W -f ${db:Status-Status} haproxy',
       'dpkg-query -W -f ${db:Status-Status} socat',
       expect.stringMatching(/^dpkg-query /),
-      expect.stringMatching(/^apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 .* haproxy socat$/),
+      expect.stringMatching(
+        /^apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 .* haproxy socat$/,
+      ),
       expect.stringMatching(/^dpkg-query /),
     ]);
     expect(root.ledger()).toMatchObject([
@@ -213,7 +273,13 @@ describe('packages', () => {
   });
 
   const from = { artifact: 'host-packages', sha256: sha256('archive'), sizeBytes: 7 };
-  const archived: Planned<Action> = goal({ kind: 'packages', manager: 'apt', names: ['haproxy', 'socat'], keepOff: [], from });
+  const archived: Planned<Action> = goal({
+    kind: 'packages',
+    manager: 'apt',
+    names: ['haproxy', 'socat'],
+    keepOff: [],
+    from,
+  });
   function sendArchive(): void {
     mkdirSync(root.at('archive'));
     writeFileSync(root.at('archive', 'Packages'), 'Package: haproxy\n');
@@ -224,7 +290,11 @@ describe('packages', () => {
   it('come from the archive that was sent, unpacked where apt sees it alone, and nothing of it stays', () => {
     sendArchive();
     root.standIn('dpkg-query', 'exit 1');
-    root.standIn('apt-get', `[ "$1" = update ] && cat ${root.at('state', 'packages', 'Packages')} ${root.at('state', 'packages', 'sources.list')} > ${root.at('seen')}`);
+    root.standIn(
+      'apt-get',
+      `[ "$1" = update ] && cat ${root.at('state', 'packages', 'Packages')} ` +
+        `${root.at('state', 'packages', 'sources.list')} > ${root.at('seen')}`,
+    );
     root.standIn('dpkg', 'exit 1');
     expect(root.run([archived]).exitCode).not.toBe(0);
     expect(root.read('seen')).toBe(`Package: haproxy\ndeb [trusted=yes] file:${root.at('state', 'packages')} ./\n`);
@@ -232,8 +302,14 @@ describe('packages', () => {
     expect(root.run([archived]).exitCode).toBe(0);
     const [update = '', install = '', ...rest] = root.calls().slice(-3, -1);
     expect(rest).toEqual([]);
-    for (const call of [update, install]) expect(call).toContain(`Dir::Etc::SourceParts=/dev/null -o Dir::State::Lists=${root.at('state', 'packages')}/lists`);
-    expect([existsSync(root.at('state', 'packages')), existsSync(root.at('state', 'blobs', from.sha256))]).toEqual([false, false]);
+    for (const call of [update, install])
+      expect(call).toContain(
+        `Dir::Etc::SourceParts=/dev/null -o Dir::State::Lists=${root.at('state', 'packages')}/lists`,
+      );
+    expect([existsSync(root.at('state', 'packages')), existsSync(root.at('state', 'blobs', from.sha256))]).toEqual([
+      false,
+      false,
+    ]);
   });
 
   it('leave alone the service of somebody who has the package already', () => {
@@ -267,28 +343,33 @@ describe('packages', () => {
     root.standIn('dpkg');
     root.standIn(
       'apt-get',
-      `if [ "$1" = update ]; then : > ${root.at('fetched')}; echo "E: The repository 'http://dead' does not have a Release file."; exit 100; fi; [ -e ${root.at('fetched')} ]`,
+      `if [ "$1" = update ]; then : > ${root.at('fetched')}; echo "E: ` +
+        `The repository 'http://dead' does not have a Release file."; exit 100; fi; [ -e ${root.at('fetched')} ]`,
     );
     expect(root.run([packages]).exitCode).toBe(0);
   });
 
-  it.each(['E: Could not get lock /var/lib/apt/lists/lock. It is held by process 7 (apt-get)', 'E: Unable to lock directory /var/lib/apt/lists/'])(
-    'wait for another apt that says: %s',
-    (said) => {
-      root.standIn('dpkg-query', 'exit 1');
-      root.standIn('sleep', `: > ${root.at('free')}`);
-      root.standIn('apt-get', `[ -e ${root.at('free')} ] || { echo "${said}" >&2; exit 100; }`);
-      const { exitCode, output } = root.run([packages]);
-      expect([exitCode, output]).toEqual([0, ['kubewright: another apt is running, waiting up to 300 s for it']]);
-    },
-  );
+  it.each([
+    'E: Could not get lock /var/lib/apt/lists/lock. It is held by process 7 (apt-get)',
+    'E: Unable to lock directory /var/lib/apt/lists/',
+  ])('wait for another apt that says: %s', (said) => {
+    root.standIn('dpkg-query', 'exit 1');
+    root.standIn('sleep', `: > ${root.at('free')}`);
+    root.standIn('apt-get', `[ -e ${root.at('free')} ] || { echo "${said}" >&2; exit 100; }`);
+    const { exitCode, output } = root.run([packages]);
+    expect([exitCode, output]).toEqual([0, ['kubewright: another apt is running, waiting up to 300 s for it']]);
+  });
 
   it('of an archive wait for another apt, too', () => {
     sendArchive();
     root.standIn('dpkg-query', 'exit 1');
     root.standIn('sleep', `: > ${root.at('free')}`);
     root.standIn('dpkg', 'echo "dpkg: error: dpkg frontend lock was locked by another process with pid 7" >&2; exit 2');
-    root.standIn('apt-get', `[ "$1" = update ] || [ -e ${root.at('free')} ] || { echo "E: Unable to lock directory /var/cache/apt/archives/" >&2; exit 100; }`);
+    root.standIn(
+      'apt-get',
+      `[ "$1" = update ] || [ -e ${root.at('free')} ] || ` +
+        '{ echo "E: Unable to lock directory /var/cache/apt/archives/" >&2; exit 100; }',
+    );
     const { exitCode, output } = root.run([archived]);
     expect([exitCode, output]).toEqual([0, ['kubewright: another apt is running, waiting up to 300 s for it']]);
   });
@@ -328,23 +409,58 @@ describe('a secret', () => {
 
   it('is placed for root alone, with no copy and no digest that others could guess in the ledger', () => {
     const path = put(root.at('pki', 'ca.key'), 'old key');
-    const place: Planned<Action> = { role: 'means', action: { kind: 'place-secret', path, slot: { slot: 'pki/ca.key' as never, type: 'text', secret: true, shown: 'key' } } };
+    const place: Planned<Action> = {
+      role: 'means',
+      action: {
+        kind: 'place-secret',
+        path,
+        slot: { slot: 'pki/ca.key' as never, type: 'text', secret: true, shown: 'key' },
+      },
+    };
     expect(root.run([place], { 'pki/ca.key': 'SECRET' }).exitCode).toBe(0);
     expect(readFileSync(path, 'utf8')).toBe('SECRET');
     expect(mode(path)).toBe('600');
     expect(readdirSync(root.at('pki'))).toEqual(['ca.key']);
-    expect(root.ledger()).toEqual([{ path, what: 'secret', sha256: sealed('SECRET'), existed: true, backup: '', was: `file 644 ${OWNER}`, run: 'run-7' }]);
+    expect(root.ledger()).toEqual([
+      {
+        path,
+        what: 'secret',
+        sha256: sealed('SECRET'),
+        existed: true,
+        backup: '',
+        was: `file 644 ${OWNER}`,
+        run: 'run-7',
+      },
+    ]);
     expect(readdirSync(root.at('state', 'backup'))).toEqual([]);
   });
 
   it('within a file is written likewise, and no link or directory is replaced by it', () => {
     const path = put(root.at('certs.d', 'hosts.toml'), 'old login');
     const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
-    const write = (to: string) => goal({ kind: 'file', path: to, mode: '600', owner: OWNER, content: [login], was: { hidden: true, isAsWanted: false } });
+    const write = (to: string) =>
+      goal({
+        kind: 'file',
+        path: to,
+        mode: '600',
+        owner: OWNER,
+        content: [login],
+        was: { hidden: true, isAsWanted: false },
+      });
     expect(root.run([write(path)], { login: 'SECRET' }).exitCode).toBe(0);
     expect(readFileSync(path, 'utf8')).toBe('SECRET');
     expect(mode(path)).toBe('600');
-    expect(root.ledger()).toEqual([{ path, what: 'secret', sha256: sealed('SECRET'), existed: true, backup: '', was: `file 644 ${OWNER}`, run: 'run-7' }]);
+    expect(root.ledger()).toEqual([
+      {
+        path,
+        what: 'secret',
+        sha256: sealed('SECRET'),
+        existed: true,
+        backup: '',
+        was: `file 644 ${OWNER}`,
+        run: 'run-7',
+      },
+    ]);
     expect(root.run([write(root.at('certs.d'))], { login: 'SECRET' }).exitCode).toBe(DRIFTED_EXIT);
   });
 });

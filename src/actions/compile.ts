@@ -16,11 +16,13 @@ import { LABEL_SHELL } from '../shell/machine-shell.ts';
  * - `kw_sha FILE`: prints the sha256. `kw_hash FILE` sets `$kw_hashed` to it, which needs no subshell.
  * - `kw_expect PATH SHA256|absent|'link TARGET'`: fails as drifted if the file differs.
  * - `kw_ledger`, `kw_mkdir`: see `shell/ledger-shell.ts`.
- * - `kw_put PATH MODE OWNER`: moves `$KW_IN/new` to the path by rename. Until then, its name begins with a dot, so that the kubelet does not take it for a
- *   static pod.
+ * - `kw_put PATH MODE OWNER`: moves `$KW_IN/new` to the path by rename.
+ *   Until then, its name begins with a dot, so that the kubelet does not take it for a static pod.
  * - `kw_put_secret`: like `kw_put`, but records a secret in the ledger. `kw_replace` records nothing.
- * - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it. `kw_program_back LINK` undoes that within the same step.
- * - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. The user's factor applies. `$kw_pause` sets the seconds between tries.
+ * - `kw_program BLOB SHA256 STORED LINK`: moves a blob into the store and points the link to it.
+ *   `kw_program_back LINK` undoes that within the same step.
+ * - `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. The user's factor applies.
+ *   `$kw_pause` sets the seconds between tries.
  * - `kw_fetch URL ARCHIVE_SHA256 [MEMBER SHA256]...`: makes blobs of a published file (`fetch-shell.ts`).
  * - `kw_unmount DIRECTORY`: unmounts everything below the directory.
  * - `kw_pids NAME`: see `shell/pod-processes.ts`.
@@ -30,7 +32,8 @@ kw_hash() { kw_hashed=$(exec sha256sum < "$1") || :; kw_hashed=\${kw_hashed%% *}
 kw_sha() { kw_hash "$1"; printf '%s\\n' "$kw_hashed"; }
 kw_expect() {
   if [ "\${2#link }" != "$2" ] && [ "link $(readlink "$1")" = "$2" ]; then return 0; fi
-  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
+  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then \
+printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
   if [ -f "$1" ]; then kw_hash "$1"; now=$kw_hashed; else now=absent; fi
   [ "$now" = "$2" ] || { printf '%s: expected %s, found %s\\n' "$1" "$2" "$now"; exit ${DRIFTED_EXIT}; }
 }
@@ -43,7 +46,8 @@ kw_put() {
   kw_replace "$1" "$2" "$3"
 }
 kw_put_secret() {
-  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
+  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then \
+printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
   kw_ledger "$1" secret "$(kw_seal "$KW_IN/new")"
   kw_mkdir "\${1%/*}"
   kw_replace "$1" "$2" "$3"
@@ -71,13 +75,15 @@ kw_program_back() {
 }
 ${PIDS_SHELL}
 kw_unmount() {
-  grep -aF " $1/" /proc/self/mounts | while read -r _ mount _; do case $mount in "$1"/*) printf '%b\\n' "$mount";; esac; done | sort -r | while IFS= read -r mount; do
+  grep -aF " $1/" /proc/self/mounts | while read -r _ mount _; do \
+case $mount in "$1"/*) printf '%b\\n' "$mount";; esac; done | sort -r | while IFS= read -r mount; do
     umount "$mount" 2>/dev/null || umount -l "$mount"
   done
 }
 kw_until() {
   end=$(($(date +%s) + ${limit('$1')})); awaited=$2; shift 2
-  until "$@"; do [ "$(date +%s)" -lt "$end" ] || { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep "\${kw_pause:-0.5}"; done
+  until "$@"; do [ "$(date +%s)" -lt "$end" ] \
+|| { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep "\${kw_pause:-0.5}"; done
 }`;
 
 export interface CompiledStep {
@@ -87,17 +93,22 @@ export interface CompiledStep {
 }
 
 /**
- * Compiles all actions of a step into one script, which needs one round trip. Markers surround each action, and the first failure ends the script. `cluster` is
- * the name for the ledger. Repairs do not know it.
+ * Compiles all actions of a step into one script, which needs one round trip. Markers surround each action, and the
+ * first failure ends the script. `cluster` is the name for the ledger. Repairs do not know it.
  */
 export function compileActions(actions: readonly Planned<Action>[], cluster = ''): CompiledStep {
   const scripts = actions.map(({ action }) => kindOf(action).script());
   // `set -e` has no effect in a subshell left of `||` or in an `if`. So the script checks the status afterwards.
-  const parts = scripts.map(({ shell }, index) => `kw_started ${index}\n(\nset -eu\n${shell}\n)\nkw_status=$?\n[ "$kw_status" = 0 ] || exit "$kw_status"\nkw_finished ${index}`);
+  const parts = scripts.map(
+    ({ shell }, index) =>
+      `kw_started ${index}\n(\nset -eu\n${shell}\n)\nkw_status=$?\n` +
+      `[ "$kw_status" = 0 ] || exit "$kw_status"\nkw_finished ${index}`,
+  );
   const inputs = new Map(scripts.flatMap((script) => script.inputs.map((input) => [inputName(input), input] as const)));
   return {
     script: [
-      `umask 022\nexport PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\nKW_CLUSTER=${quote(cluster)}\n${markerFunctions}\n${OWN_API_SERVER}\n${PRELUDE}`,
+      'umask 022\nexport PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n' +
+        `KW_CLUSTER=${quote(cluster)}\n${markerFunctions}\n${OWN_API_SERVER}\n${PRELUDE}`,
       ...parts,
     ].join('\n'),
     inputs: [...inputs.values()],

@@ -1,8 +1,9 @@
 import { CONTROL_PLANE_COMPONENTS } from '../facts/kubernetes-paths.ts';
 
 /**
- * How an action disturbs a control plane. A program: it restarts or does not answer for a while. `runtime`: the container runtime restarts or gets other libraries, which containers
- * usually survive. `membership`: a control plane joins or leaves.
+ * How an action disturbs a control plane. A program: it restarts or does not answer for a while. `runtime`: the
+ * container runtime restarts or gets other libraries, which containers usually survive.
+ * `membership`: a control plane joins or leaves.
  */
 export type Disruption = (typeof CONTROL_PLANE_COMPONENTS)[number] | 'runtime' | 'membership';
 

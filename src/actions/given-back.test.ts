@@ -1,7 +1,17 @@
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import type { LedgerItem } from '../facts/ledger/ledger-facts.ts';
-import { isAsBefore, isChangedByOthers } from '../facts/ledger/ledger-facts.ts';
+import { isAsBefore, isChangedByOthers, type LedgerItem } from '../facts/ledger/ledger-facts.ts';
 import type { Planned } from '../plan/plan.ts';
 import { decideWhatGoes } from '../planners/reset/what-goes.ts';
 import { goal } from '../planners/board/step-types.ts';
@@ -18,7 +28,12 @@ let root: FakeRoot;
 beforeEach(() => void (root = hostForTest()));
 
 describe('giving a machine back', () => {
-  const link: Planned<Action> = goal({ kind: 'program', path: '', version: '1', blob: { artifact: 'x', sha256: 'beef', sizeBytes: 4 } });
+  const link: Planned<Action> = goal({
+    kind: 'program',
+    path: '',
+    version: '1',
+    blob: { artifact: 'x', sha256: 'beef', sizeBytes: 4 },
+  });
 
   it('restores bytes, modes and links, removes new files, and leaves nothing to do', () => {
     const theirs = put(root.at('etc', 'theirs'), 'theirs');
@@ -33,13 +48,15 @@ describe('giving a machine back', () => {
     const { items } = root.ledgerFacts();
     const going = items.filter((item) => !isAsBefore(item) && !item.path.startsWith(root.at('store')));
     expect(root.run([giveBack(going)])).toMatchObject({ exitCode: 0 });
-    expect([readFileSync(theirs, 'utf8'), statSync(theirs).mode & 0o777, readlinkSync(program), existsSync(root.at('etc', 'made'))]).toEqual([
-      'theirs',
-      0o640,
-      '/opt/kubectl',
-      false,
-    ]);
-    expect(root.ledgerFacts().items.filter((item) => !isAsBefore(item) && !item.path.startsWith(root.at('store')))).toEqual([]);
+    expect([
+      readFileSync(theirs, 'utf8'),
+      statSync(theirs).mode & 0o777,
+      readlinkSync(program),
+      existsSync(root.at('etc', 'made')),
+    ]).toEqual(['theirs', 0o640, '/opt/kubectl', false]);
+    expect(
+      root.ledgerFacts().items.filter((item) => !isAsBefore(item) && !item.path.startsWith(root.at('store'))),
+    ).toEqual([]);
   });
 
   it.each<readonly [what: string, action: (items: readonly LedgerItem[]) => Planned<Action>]>([
@@ -53,13 +70,26 @@ describe('giving a machine back', () => {
     writeFileSync(last, 'somebody was here');
     const run = root.run([action(items.filter(({ what }) => what === 'file'))]);
     expect([run.exitCode, run.output]).toEqual([DRIFTED_EXIT, [expect.stringContaining(`${last}: expected`)]]);
-    expect([readFileSync(first, 'utf8'), readFileSync(last, 'utf8'), existsSync(root.at('calls'))]).toEqual([OURS, 'somebody was here', false]);
+    expect([readFileSync(first, 'utf8'), readFileSync(last, 'utf8'), existsSync(root.at('calls'))]).toEqual([
+      OURS,
+      'somebody was here',
+      false,
+    ]);
   });
 
   it('fails if a file changes while the units are disabled', () => {
     const path = root.at('etc', 'a');
     root.run([write(path)], values);
-    const unit: LedgerItem = { path: 'ours.service', what: 'unit', existed: true, backup: '', was: 'disabled inactive', written: [], now: 'enabled inactive', digest: '' };
+    const unit: LedgerItem = {
+      path: 'ours.service',
+      what: 'unit',
+      existed: true,
+      backup: '',
+      was: 'disabled inactive',
+      written: [],
+      now: 'enabled inactive',
+      digest: '',
+    };
     const items = [unit, itemAt(root.ledgerFacts(), path)];
     root.standIn('systemctl', `echo theirs > ${path}`);
     expect(root.run([giveBack(items)]).exitCode).toBe(DRIFTED_EXIT);
@@ -76,19 +106,25 @@ describe('giving a machine back', () => {
     expect(itemAt(root.ledgerFacts(), path)).toMatchObject({ now: `link ${root.at('etc', 'b')}`, digest: '' });
   });
 
-  it.each(['a b', 'a\\b', "it's $HOME *", 'a|b'])('removes a file with the name %j, and keeps the digests of files apart', (name) => {
-    const [odd, other] = [root.at('etc', name), root.at('etc', 'a')];
-    root.run([write(odd), write(other)], values);
-    writeFileSync(other, 'theirs');
-    const facts = root.ledgerFacts();
-    expect([itemAt(facts, odd), itemAt(facts, other)]).toMatchObject([OURS, 'theirs'].map((text) => ({ now: `file 600 ${OWNER}`, digest: sha256(text) })));
-    expect(root.run([giveBack([itemAt(facts, odd)])]).exitCode).toBe(0);
-    expect(readdirSync(root.at('etc'))).toEqual(['a']);
-  });
+  it.each(['a b', 'a\\b', "it's $HOME *", 'a|b'])(
+    'removes a file with the name %j, and keeps the digests of files apart',
+    (name) => {
+      const [odd, other] = [root.at('etc', name), root.at('etc', 'a')];
+      root.run([write(odd), write(other)], values);
+      writeFileSync(other, 'theirs');
+      const facts = root.ledgerFacts();
+      expect([itemAt(facts, odd), itemAt(facts, other)]).toMatchObject(
+        [OURS, 'theirs'].map((text) => ({ now: `file 600 ${OWNER}`, digest: sha256(text) })),
+      );
+      expect(root.run([giveBack([itemAt(facts, odd)])]).exitCode).toBe(0);
+      expect(readdirSync(root.at('etc'))).toEqual(['a']);
+    },
+  );
 
   it('restores a kernel setting only if its module is loaded', () => {
     const [there, gone] = [put(root.at('proc/sys/net/there'), '0'), put(root.at('proc/sys/net/bridge/gone'), '0')];
-    const set = (path: string) => goal({ kind: 'sysctl', name: path.slice(root.at('proc/sys/').length).replaceAll('/', '.'), value: '1' });
+    const set = (path: string) =>
+      goal({ kind: 'sysctl', name: path.slice(root.at('proc/sys/').length).replaceAll('/', '.'), value: '1' });
     root.run([set(there), set(gone)]);
     const { items } = root.ledgerFacts();
     expect(items.map(({ was, now }) => [was, now])).toEqual([
@@ -98,7 +134,9 @@ describe('giving a machine back', () => {
     rmSync(root.at('proc/sys/net/bridge'), { recursive: true });
     expect(itemAt(root.ledgerFacts(), gone)).toMatchObject({ now: 'absent' });
     expect(isAsBefore(itemAt(root.ledgerFacts(), gone))).toBe(true);
-    expect(root.run([giveBack(items.map((item) => ({ ...item, path: item.path.slice(root.path.length) })))]).exitCode).toBe(0);
+    expect(
+      root.run([giveBack(items.map((item) => ({ ...item, path: item.path.slice(root.path.length) })))]).exitCode,
+    ).toBe(0);
     expect([readFileSync(there, 'utf8').trim(), existsSync(gone)]).toEqual(['0', false]);
   });
 
@@ -106,7 +144,19 @@ describe('giving a machine back', () => {
     const path = put(root.at('certs.d', 'hosts.toml'), 'old login');
     chmodSync(path, 0o600);
     const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
-    root.run([goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [login], was: { hidden: true, isAsWanted: false } })], { login: 'ours' });
+    root.run(
+      [
+        goal({
+          kind: 'file',
+          path,
+          mode: '600',
+          owner: OWNER,
+          content: [login],
+          was: { hidden: true, isAsWanted: false },
+        }),
+      ],
+      { login: 'ours' },
+    );
     const { items, stays } = decideWhatGoes(root.ledgerFacts());
     expect(items.map((item) => item.path)).not.toContain(path);
     expect(stays[0]).toContain(`changed without a copy: ${path} (`);
@@ -115,7 +165,15 @@ describe('giving a machine back', () => {
   it('removes an unchanged secret, names a changed one, and shows the contents of neither', () => {
     const [kept, changed] = [root.at('certs.d', 'a.toml'), root.at('certs.d', 'b.toml')];
     const login = { slot: 'login' as never, type: 'text', secret: true, shown: 'login' } as const;
-    const place = (path: string) => goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [login], was: { hidden: true, isAsWanted: false } });
+    const place = (path: string) =>
+      goal({
+        kind: 'file',
+        path,
+        mode: '600',
+        owner: OWNER,
+        content: [login],
+        was: { hidden: true, isAsWanted: false },
+      });
     root.run([place(kept), place(changed)], { login: 'OURS' });
     writeFileSync(changed, 'THEIRS');
     const { items, stays } = decideWhatGoes(root.ledgerFacts());
@@ -123,10 +181,16 @@ describe('giving a machine back', () => {
       [kept],
       `changed later by other software: ${changed} (kubewright leaves them as they are)`,
     ]);
-    expect(JSON.stringify([root.read('state', 'ledger.jsonl'), items])).not.toMatch(new RegExp(`OURS|THEIRS|${sha256('OURS')}|${sha256('THEIRS')}`));
+    expect(JSON.stringify([root.read('state', 'ledger.jsonl'), items])).not.toMatch(
+      new RegExp(`OURS|THEIRS|${sha256('OURS')}|${sha256('THEIRS')}`),
+    );
     writeFileSync(kept, 'THEIRS');
     const late = root.run([giveBack(items)]);
-    expect([late.exitCode, late.output, readFileSync(kept, 'utf8')]).toEqual([DRIFTED_EXIT, [`${kept} has changed since kubewright made the plan`], 'THEIRS']);
+    expect([late.exitCode, late.output, readFileSync(kept, 'utf8')]).toEqual([
+      DRIFTED_EXIT,
+      [`${kept} has changed since kubewright made the plan`],
+      'THEIRS',
+    ]);
     writeFileSync(kept, 'OURS');
     expect(root.run([giveBack(items)]).exitCode).toBe(0);
     expect([existsSync(kept), readFileSync(changed, 'utf8')]).toEqual([false, 'THEIRS']);
@@ -139,13 +203,22 @@ describe('giving a machine back', () => {
     const { stays, keeps } = decideWhatGoes(root.ledgerFacts());
     expect([keeps, stays[0]]).toEqual([
       [sha256('theirs')],
-      `changed later by other software: ${path} (kubewright leaves it as it is. The earlier version: /var/lib/kubewright/kept/${sha256('theirs')})`,
+      `changed later by other software: ${path} (kubewright leaves it as it is. ` +
+        `The earlier version: /var/lib/kubewright/kept/${sha256('theirs')})`,
     ]);
-    root.standIn('sync', `[ ! -e ${root.at('state', 'backup')} ] || echo 'before the copies go' >> ${root.at('calls')}`);
-    const close = (names: readonly string[]) => root.run([goal({ kind: 'ledger-closed', stays, keeps: names })]).exitCode;
+    root.standIn(
+      'sync',
+      `[ ! -e ${root.at('state', 'backup')} ] || echo 'before the copies go' >> ${root.at('calls')}`,
+    );
+    const close = (names: readonly string[]) =>
+      root.run([goal({ kind: 'ledger-closed', stays, keeps: names })]).exitCode;
     expect([close(keeps), close(keeps), close([])]).toEqual([0, 0, 0]);
     expect(root.read('state', 'kept', sha256('theirs'))).toBe('theirs');
-    expect([statSync(root.at('state', 'kept')).mode & 0o777, existsSync(root.at('state', 'backup')), root.calls()[1]]).toEqual([0o700, false, 'before the copies go']);
+    expect([
+      statSync(root.at('state', 'kept')).mode & 0o777,
+      existsSync(root.at('state', 'backup')),
+      root.calls()[1],
+    ]).toEqual([0o700, false, 'before the copies go']);
   });
 
   it('leaves a file that other software has changed, and reports it', () => {
@@ -191,15 +264,39 @@ describe('giving a machine back', () => {
       digest: '',
       ...fields,
     });
-    expect(root.run([giveBack([tree(empty, { existed: true, was: `0 755 ${OWNER}` }), tree(absent, {})])]).exitCode).toBe(0);
-    expect([existsSync(`${empty}/pods`), statSync(empty).mode & 0o777, existsSync(absent)]).toEqual([false, 0o755, false]);
+    expect(
+      root.run([giveBack([tree(empty, { existed: true, was: `0 755 ${OWNER}` }), tree(absent, {})])]).exitCode,
+    ).toBe(0);
+    expect([existsSync(`${empty}/pods`), statSync(empty).mode & 0o777, existsSync(absent)]).toEqual([
+      false,
+      0o755,
+      false,
+    ]);
   });
 
   it('disables kubewright’s units before it removes their files, and restarts other units', () => {
     root.standIn('systemctl');
-    const unit = (path: string, was: string): LedgerItem => ({ path, what: 'unit', existed: true, backup: '', was, written: [], now: 'enabled inactive', digest: '' });
+    const unit = (path: string, was: string): LedgerItem => ({
+      path,
+      what: 'unit',
+      existed: true,
+      backup: '',
+      was,
+      written: [],
+      now: 'enabled inactive',
+      digest: '',
+    });
     const path = put(root.at('ours.service'), OURS);
-    const file: LedgerItem = { path, what: 'file', existed: false, backup: '', was: '', written: [sha256(OURS)], now: `file 644 ${OWNER}`, digest: sha256(OURS) };
+    const file: LedgerItem = {
+      path,
+      what: 'file',
+      existed: false,
+      backup: '',
+      was: '',
+      written: [sha256(OURS)],
+      now: `file 644 ${OWNER}`,
+      digest: sha256(OURS),
+    };
     root.standIn('rm', 'exec /bin/rm "$@"');
     root.run([giveBack([file, unit('ours.service', 'disabled inactive'), unit('theirs.service', 'enabled active')])]);
     const calls = root.calls().map((call) => call.replace(root.path, ''));

@@ -26,7 +26,13 @@ export interface BlobRef {
 
 /** Details that `plan` shows next to an action's title. */
 export interface ActionDetails {
-  readonly file?: { readonly path: string; readonly mode: string; readonly owner: string; readonly content: Content; readonly before?: string };
+  readonly file?: {
+    readonly path: string;
+    readonly mode: string;
+    readonly owner: string;
+    readonly content: Content;
+    readonly before?: string;
+  };
   readonly command?: string;
   readonly restarts?: string;
   readonly knownAfter?: string;
@@ -65,7 +71,10 @@ export interface MeansKind<A> {
   readonly lasts?: (action: A) => Duration;
   readonly blobs?: (action: A) => readonly BlobRef[];
   readonly provides?: (action: A) => readonly ProvidedSlot[];
-  /** Only for kinds that disturb a control plane that works. Kinds that stop all of them on purpose, as in a reset, have none. */
+  /**
+   * Only for kinds that disturb a control plane that works.
+   * Kinds that stop all of them on purpose, as in a reset, have none.
+   */
   readonly disrupts?: (action: A) => readonly Disruption[];
   /** The action needs new pods, or ends pods that are then replaced. */
   readonly startsPods?: true;

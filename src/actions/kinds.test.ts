@@ -1,9 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
-import type { ClusterFacts } from '../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, type ClusterFacts } from '../facts/cluster-facts.ts';
 import type { HostFacts } from '../facts/host-facts.ts';
 import type { View } from '../facts/snapshot.ts';
 import { anyCluster, anyHost, nodeFact } from '../facts/testing/fact-arbitraries.ts';
@@ -23,18 +21,26 @@ import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
 vi.setConfig({ testTimeout: 30_000 });
 
 const goalKinds = actionKinds.filter((kind) => 'progress' in registry[kind]);
-const WORKLOADS = ['kube-system/Deployment/coredns', 'kube-flannel/DaemonSet/kube-flannel-ds', 'kube-system/DaemonSet/kube-proxy'];
+const WORKLOADS = [
+  'kube-system/Deployment/coredns',
+  'kube-flannel/DaemonSet/kube-flannel-ds',
+  'kube-system/DaemonSet/kube-proxy',
+];
 const RUNS = { numRuns: 40 };
 const ROLLING = { annotations: {}, desired: 2, ready: 0, isRolledOut: false, podNodes: [] };
 const NODES = ['cp-1', 'cp-2', 'w-1'];
 
-const progressOf = (action: Action, view: View): Progress => kindOf(action).progress(readThrough(recordBasis(), { facts: view }));
+const progressOf = (action: Action, view: View): Progress =>
+  kindOf(action).progress(readThrough(recordBasis(), { facts: view }));
 
 function anyCase(kind: ActionKind): Arbitrary<{ readonly action: Action; readonly view: View }> {
   return anyAction(kind).chain((action) =>
     fc
       .record({ host: anyHost('cp-1', kindOf(action).probes()), cluster: anyCluster(NODES, WORKLOADS) })
-      .map(({ host, cluster }) => ({ action, view: { host: known(hostAtItsTurn(action, host)), cluster: known(atItsTurn(action, cluster)) } })),
+      .map(({ host, cluster }) => ({
+        action,
+        view: { host: known(hostAtItsTurn(action, host)), cluster: known(atItsTurn(action, cluster)) },
+      })),
   );
 }
 
@@ -43,23 +49,49 @@ const LATE = Date.parse('2030-01-01T00:00:00Z');
 
 /** The ledger of the host contains everything that a plan gives back. */
 function hostAtItsTurn(action: Action, host: HostFacts): HostFacts {
-  if (action.kind === 'certificates-written' || action.kind === 'kubelet-client-certificate') return { ...host, lookedAt: { fromMs: LATE, untilMs: LATE } };
-  return action.kind === 'given-back' && host.ledger !== undefined ? { ...host, ledger: { ...host.ledger, items: action.items } } : host;
+  if (action.kind === 'certificates-written' || action.kind === 'kubelet-client-certificate')
+    return { ...host, lookedAt: { fromMs: LATE, untilMs: LATE } };
+  return action.kind === 'given-back' && host.ledger !== undefined
+    ? { ...host, ledger: { ...host.ledger, items: action.items } }
+    : host;
 }
 
-/** Facts as the steps before an action leave them. Everything that it waits for or changes exists, and everything that a repair removes is gone. */
+/**
+ * Facts as the steps before an action leave them.
+ * Everything that it waits for or changes exists, and everything that a repair removes is gone.
+ */
 function atItsTurn(action: Action, cluster: ClusterFacts): ClusterFacts {
   const { nodes, workloads, etcdMembers } = cluster;
-  if (action.kind === 'nodes-ready') return { ...cluster, nodes: { ...Object.fromEntries(action.nodes.map((name) => [name, nodeFact(name, { isReady: false })])), ...nodes } };
-  if (action.kind === 'node-returned') return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node, { annotations: { [DRAINED_ANNOTATION]: 'begun' } }) } };
-  if (action.kind === 'node-drained' || action.kind === 'node-out-of-service') return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node) } };
-  if (action.kind === 'control-plane-schedulable') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
-  if (action.kind === 'kube-proxy-switched') return { ...cluster, nodes: { [action.node]: nodeFact(action.node, { annotations: { [SWITCH_DUE_ANNOTATION]: 'ipvs' } }) } };
-  if (action.kind === 'kubelet-version') return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
+  if (action.kind === 'nodes-ready')
+    return {
+      ...cluster,
+      nodes: {
+        ...Object.fromEntries(action.nodes.map((name) => [name, nodeFact(name, { isReady: false })])),
+        ...nodes,
+      },
+    };
+  if (action.kind === 'node-returned')
+    return {
+      ...cluster,
+      nodes: { ...nodes, [action.node]: nodeFact(action.node, { annotations: { [DRAINED_ANNOTATION]: 'begun' } }) },
+    };
+  if (action.kind === 'node-drained' || action.kind === 'node-out-of-service')
+    return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node) } };
+  if (action.kind === 'control-plane-schedulable')
+    return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
+  if (action.kind === 'kube-proxy-switched')
+    return {
+      ...cluster,
+      nodes: { [action.node]: nodeFact(action.node, { annotations: { [SWITCH_DUE_ANNOTATION]: 'ipvs' } }) },
+    };
+  if (action.kind === 'kubelet-version')
+    return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'node-settings' || action.kind === 'settings-back' || action.kind === 'control-plane-marked')
     return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
-  if (action.kind === 'rolled-out' || action.kind === 'workload-restarted') return { ...cluster, workloads: { [action.workload]: ROLLING, ...workloads } };
-  if (action.kind === 'kubeadm-join' && etcdMembers.state === 'known') return { ...cluster, etcdMembers: known(etcdMembers.value.filter(({ name }) => name !== action.node)) };
+  if (action.kind === 'rolled-out' || action.kind === 'workload-restarted')
+    return { ...cluster, workloads: { [action.workload]: ROLLING, ...workloads } };
+  if (action.kind === 'kubeadm-join' && etcdMembers.state === 'known')
+    return { ...cluster, etcdMembers: known(etcdMembers.value.filter(({ name }) => name !== action.node)) };
   return withOldEntries(action, cluster);
 }
 
@@ -68,7 +100,10 @@ function withOldEntries(action: Action, cluster: ClusterFacts): ClusterFacts {
   if (action.kind === 'entry-server' || action.kind === 'entry-restored')
     return {
       ...cluster,
-      configMaps: foreignObjects({ [action.configMap]: { [action.key]: 'server: https://old\n' }, [OWN_CONFIG_MAP]: { [keptKey(action)]: 'server: https://older\n' } }),
+      configMaps: foreignObjects({
+        [action.configMap]: { [action.key]: 'server: https://old\n' },
+        [OWN_CONFIG_MAP]: { [keptKey(action)]: 'server: https://older\n' },
+      }),
     };
   if (action.kind === 'endpoint-absent') return { ...cluster, apiEndpoints: [action.address] };
   return cluster;

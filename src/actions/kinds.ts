@@ -3,7 +3,17 @@ import type { ProbeRequest } from '../facts/probe-request.ts';
 import type { View } from '../facts/snapshot.ts';
 import type { Reading } from '../plan/fact.ts';
 import type { Disruption } from './disruption.ts';
-import type { ActionDetails, ActionScript, BlobRef, Duration, Kind, MeansKind, Progress, ProvidedSlot, Subject } from './kind.ts';
+import type {
+  ActionDetails,
+  ActionScript,
+  BlobRef,
+  Duration,
+  Kind,
+  MeansKind,
+  Progress,
+  ProvidedSlot,
+  Subject,
+} from './kind.ts';
 import { registry } from './registry.ts';
 
 /** The registry with each kind under the name that its actions have. Another name does not compile. */

@@ -1,4 +1,14 @@
-import { chmodSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { NO_LEDGER, hasPreflight, isAsBefore, wasFilled } from '../facts/ledger/ledger-facts.ts';
@@ -31,17 +41,30 @@ describe('the ground: what a machine was, with the first line of its ledger', ()
     root.run([write(root.at('etc', 'a'))], values);
     const facts = root.ledgerFacts();
     expect(itemAt(facts, root.at('/etc/cni'))).toMatchObject({ what: 'tree', existed: false, now: 'absent' });
-    expect(itemAt(facts, root.at('/var/lib/etcd'))).toMatchObject({ existed: true, was: `0 755 ${OWNER}`, now: `0 755 ${OWNER}` });
+    expect(itemAt(facts, root.at('/var/lib/etcd'))).toMatchObject({
+      existed: true,
+      was: `0 755 ${OWNER}`,
+      now: `0 755 ${OWNER}`,
+    });
     expect(itemAt(facts, root.at('/opt/cni'))).toMatchObject({ existed: true, was: `2 755 ${OWNER}` });
-    expect(itemAt(facts, root.at('proc/sys/net/ipv4/ip_forward'))).toMatchObject({ what: 'sysctl', was: '0', now: '0' });
+    expect(itemAt(facts, root.at('proc/sys/net/ipv4/ip_forward'))).toMatchObject({
+      what: 'sysctl',
+      was: '0',
+      now: '0',
+    });
     const names = (what: string) =>
       root
         .wholeLedger()
         .find((line) => line.what === what)
         ?.was.trim();
     expect([names('links'), names('chains'), names('tables')]).toEqual(['eth0 flannel.7', 'KUBE-OLD', 'inet/mine']);
-    expect(facts.items.filter(({ what }) => ['links', 'chains', 'tables'].includes(what)).map(({ now }) => now)).toEqual(['', '', '']);
-    expect([statSync(root.at('state', 'ledger.jsonl')).mode & 0o777, statSync(root.at('state', 'backup')).mode & 0o777]).toEqual([0o600, 0o700]);
+    expect(
+      facts.items.filter(({ what }) => ['links', 'chains', 'tables'].includes(what)).map(({ now }) => now),
+    ).toEqual(['', '', '']);
+    expect([
+      statSync(root.at('state', 'ledger.jsonl')).mode & 0o777,
+      statSync(root.at('state', 'backup')).mode & 0o777,
+    ]).toEqual([0o600, 0o700]);
   });
 
   it.each([
@@ -79,7 +102,11 @@ describe('the ground: what a machine was, with the first line of its ledger', ()
     put(`${tree}/manifests/etcd.yaml`, 'x');
     put(`${tree}/pki/ca.crt`, 'x');
     expect(root.run([giveBack([itemAt(root.ledgerFacts(), tree)])]).exitCode).toBe(0);
-    expect([readdirSync(tree), readdirSync(`${tree}/manifests`), statSync(`${tree}/manifests`).mode & 0o777]).toEqual([['manifests'], ['deep'], 0o750]);
+    expect([readdirSync(tree), readdirSync(`${tree}/manifests`), statSync(`${tree}/manifests`).mode & 0o777]).toEqual([
+      ['manifests'],
+      ['deep'],
+      0o750,
+    ]);
     expect(isAsBefore(itemAt(root.ledgerFacts(), tree))).toBe(true);
   });
 
@@ -98,7 +125,11 @@ describe('the ground: what a machine was, with the first line of its ledger', ()
     expect(items.map(({ path }) => path)).toContain(root.at('/var/lib/etcd'));
     expect(stays.join('\n')).toContain(`directories with new content: ${root.at('/var/lib/containerd')}`);
     expect(root.run([giveBack(items.filter(({ what }) => what === 'tree'))]).exitCode).toBe(0);
-    expect([readdirSync(empty), readdirSync(filled), readlinkSync(root.at('/var/lib/etcd'))]).toEqual([[], ['ours', 'theirs'], empty]);
+    expect([readdirSync(empty), readdirSync(filled), readlinkSync(root.at('/var/lib/etcd'))]).toEqual([
+      [],
+      ['ours', 'theirs'],
+      empty,
+    ]);
   });
 
   it('says that what lay there before is not the cluster’s to lose, and what came later is', () => {
@@ -135,7 +166,10 @@ describe('the ledger', () => {
   ])('keeps the original of a path whose own line was halved: %s', (_where, rest) => {
     const path = put(root.at('hosts'), 'theirs');
     root.run([write(root.at('a'))], values);
-    writeFileSync(root.at('state', 'ledger.jsonl'), `${root.read('state', 'ledger.jsonl')}${rest.startsWith('\0') ? '' : `{"path":"${path}`}${rest}`);
+    writeFileSync(
+      root.at('state', 'ledger.jsonl'),
+      `${root.read('state', 'ledger.jsonl')}${rest.startsWith('\0') ? '' : `{"path":"${path}`}${rest}`,
+    );
     expect(root.run([write(path)], values).exitCode).toBe(0);
     const item = itemAt(root.ledgerFacts(), path);
     expect(item).toMatchObject({ existed: true, backup: sha256('theirs'), written: [sha256(OURS)] });
@@ -145,7 +179,10 @@ describe('the ledger', () => {
 
   it('is read where an early version began it, which did not say what was there', () => {
     const path = put(root.at('a'), OURS);
-    writeFileSync(root.at('state', 'ledger.jsonl'), `${JSON.stringify({ path, what: 'file', sha256: sha256(OURS), existed: false, backup: '', run: 'old' })}\n`);
+    writeFileSync(
+      root.at('state', 'ledger.jsonl'),
+      `${JSON.stringify({ path, what: 'file', sha256: sha256(OURS), existed: false, backup: '', run: 'old' })}\n`,
+    );
     const facts = root.ledgerFacts();
     expect([facts.items.map((item) => item.path), hasPreflight(facts)]).toEqual([[path], false]);
   });
@@ -170,7 +207,10 @@ describe('the ledger', () => {
       ['demo', sha256('ca')],
     ]);
     const facts = root.ledgerFacts();
-    expect([facts.claim, facts.items.map(({ path }) => path)]).toEqual([{ cluster: 'demo', authority: sha256('ca') }, ['a', 'b', 'c', 'd'].map((name) => root.at(name))]);
+    expect([facts.claim, facts.items.map(({ path }) => path)]).toEqual([
+      { cluster: 'demo', authority: sha256('ca') },
+      ['a', 'b', 'c', 'd'].map((name) => root.at(name)),
+    ]);
     for (const cluster of ['other', 'demo', '']) runAs(cluster, `of ${cluster}`);
     expect(claims().slice(2)).toEqual([
       ['other', ''],
@@ -181,7 +221,10 @@ describe('the ledger', () => {
   it('has the CA with which kubeadm came to its end', () => {
     root.cluster = 'demo';
     root.standIn('kubeadm', `mkdir -p ${dirname(root.at(CLUSTER_CA))}; printf ca > ${root.at(CLUSTER_CA)}`);
-    expect(root.run([goal({ kind: 'kubeadm-join', node: 'w-1', role: 'worker', config: [{ text: sha256(OURS) }] })], values).exitCode).toBe(0);
+    expect(
+      root.run([goal({ kind: 'kubeadm-join', node: 'w-1', role: 'worker', config: [{ text: sha256(OURS) }] })], values)
+        .exitCode,
+    ).toBe(0);
     expect(root.ledgerFacts().claim).toEqual({ cluster: 'demo', authority: sha256('ca') });
   });
 
@@ -203,7 +246,11 @@ describe('the ledger', () => {
 
   it('has every directory that was made', () => {
     root.run([write(root.at('etc', 'new', 'deep', 'file'))], values);
-    expect(root.wholeLedger().flatMap(({ path, what }) => (what === 'directory' ? [path] : []))).toEqual([root.at('etc'), root.at('etc', 'new'), root.at('etc', 'new', 'deep')]);
+    expect(root.wholeLedger().flatMap(({ path, what }) => (what === 'directory' ? [path] : []))).toEqual([
+      root.at('etc'),
+      root.at('etc', 'new'),
+      root.at('etc', 'new', 'deep'),
+    ]);
   });
 
   it('keeps its lines apart whatever a path holds', () => {

@@ -38,8 +38,16 @@ describe('the packet filter', () => {
     root.standIn('iptables-nft-save', `cat ${root.at('rules')}`);
     root.standIn('iptables-nft-restore', `cat >> ${root.at('restored')}`);
     root.standIn('nft');
-    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], tables: [] })]).exitCode).toBe(0);
-    expect(root.read('restored').trim().split('\n')).toEqual(['*filter', ':KUBE-FORWARD - [0:0]', '-D INPUT -m mark --mark 0x1 -j KUBE-FORWARD', '-X KUBE-FORWARD', 'COMMIT']);
+    expect(
+      root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], tables: [] })]).exitCode,
+    ).toBe(0);
+    expect(root.read('restored').trim().split('\n')).toEqual([
+      '*filter',
+      ':KUBE-FORWARD - [0:0]',
+      '-D INPUT -m mark --mark 0x1 -j KUBE-FORWARD',
+      '-X KUBE-FORWARD',
+      'COMMIT',
+    ]);
   });
 
   it.each([
@@ -47,19 +55,37 @@ describe('the packet filter', () => {
     ['calico', 'calico'],
     ['flannel-ipv4', 'flannel-ipv6'],
   ])('loses the table %s with its rules, but keeps a shared table that has rules', (four, six) => {
-    for (const family of ['iptables', 'ip6tables']) for (const backend of ['nft', 'legacy']) root.lacks(`${family}-${backend}-save`);
+    for (const family of ['iptables', 'ip6tables'])
+      for (const backend of ['nft', 'legacy']) root.lacks(`${family}-${backend}-save`);
     root.standIn('nft', `[ "$1" != list ] || echo 'ip daddr 10.96.0.1 accept'`);
-    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/filter', `ip/${four}`, `ip6/${six}`] })]).exitCode).toBe(0);
-    expect(root.calls().filter((call) => call.includes('delete'))).toEqual([`nft delete table ip ${four}`, `nft delete table ip6 ${six}`]);
+    expect(
+      root.run([
+        goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/filter', `ip/${four}`, `ip6/${six}`] }),
+      ]).exitCode,
+    ).toBe(0);
+    expect(root.calls().filter((call) => call.includes('delete'))).toEqual([
+      `nft delete table ip ${four}`,
+      `nft delete table ip6 ${six}`,
+    ]);
   });
 
   it('loses the chains that a drain has made since the plan, but not similar ones from before the cluster', () => {
-    const [endpoint, pod, earlier] = ['KUBE-SEP-IT2ZTR26TO4XFPTO', 'KUBE-POD-FW-7QKZC4HH3RXWJQ5N', 'KUBE-SVC-NPX46M4PTMTKRN6Y'];
-    put(root.at('rules'), `*filter\n${[endpoint, pod, earlier, 'KUBE-FW-MINE'].map((chain) => `:${chain} - [0:0]\n`).join('')}COMMIT\n`);
+    const [endpoint, pod, earlier] = [
+      'KUBE-SEP-IT2ZTR26TO4XFPTO',
+      'KUBE-POD-FW-7QKZC4HH3RXWJQ5N',
+      'KUBE-SVC-NPX46M4PTMTKRN6Y',
+    ];
+    put(
+      root.at('rules'),
+      `*filter\n${[endpoint, pod, earlier, 'KUBE-FW-MINE'].map((chain) => `:${chain} - [0:0]\n`).join('')}COMMIT\n`,
+    );
     for (const program of ['iptables-legacy', 'ip6tables-legacy', 'ip6tables-nft']) root.lacks(`${program}-save`);
     root.standIn('iptables-nft-save', `cat ${root.at('rules')}`);
     root.standIn('iptables-nft-restore', `cat >> ${root.at('restored')}`);
-    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], kept: [earlier], tables: [] })]).exitCode).toBe(0);
+    expect(
+      root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], kept: [earlier], tables: [] })])
+        .exitCode,
+    ).toBe(0);
     expect(root.read('restored').match(/(?<=^-X ).*/gm)).toEqual([endpoint, pod]);
   });
 
@@ -81,10 +107,20 @@ describe('the packet filter', () => {
   });
 
   it("loses Calico's ipsets without the program ipset, its IPv6 routes and its pinned programs", () => {
-    for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+    for (const family of ['iptables', 'ip6tables'])
+      for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
     for (const program of ['rm', 'ip', 'tc', 'perl', 'umount']) root.standIn(program);
-    expect(root.run([goal({ kind: 'network-cleared', links: ['vxlan.calico', 'bpfin.cali'], chains: [], tables: [] })]).exitCode).toBe(0);
-    for (const call of [/^perl -e.* cali\[46\]/ms, /^ip -6 route flush proto 80$/m, /^rm .*bpf\/ctlb/m, /^rm .*bpf\/tcx/m]) expect(root.read('calls')).toMatch(call);
+    expect(
+      root.run([goal({ kind: 'network-cleared', links: ['vxlan.calico', 'bpfin.cali'], chains: [], tables: [] })])
+        .exitCode,
+    ).toBe(0);
+    for (const call of [
+      /^perl -e.* cali\[46\]/ms,
+      /^ip -6 route flush proto 80$/m,
+      /^rm .*bpf\/ctlb/m,
+      /^rm .*bpf\/tcx/m,
+    ])
+      expect(root.read('calls')).toMatch(call);
   });
 
   it('is read with the legacy programs if the kernel lists tables, in a file whose size is always 0', () => {
@@ -94,12 +130,15 @@ describe('the packet filter', () => {
     symlinkSync('/proc/version', root.at('proc/net/ip_tables_names'));
     root.standIn('iptables-legacy-save', `cat ${put(root.at('rules'), RULES.join('\n'))}`);
     root.standIn('iptables-legacy-restore', `cat >> ${root.at('restored')}`);
-    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], tables: [] })]).exitCode).toBe(0);
+    expect(
+      root.run([goal({ kind: 'network-cleared', links: [], chains: ['KUBE-FORWARD'], tables: [] })]).exitCode,
+    ).toBe(0);
     expect(root.read('restored')).toContain('-X KUBE-FORWARD');
   });
 
   it('loses the ipsets that rules of network policies named', () => {
-    for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+    for (const family of ['iptables', 'ip6tables'])
+      for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
     root.standIn('nft');
     root.standIn('perl');
     const run = (chains: readonly string[]): boolean => {
@@ -111,18 +150,35 @@ describe('the packet filter', () => {
   });
 
   it('has a table of another name, which others have made since: it stays, though nothing is in it', () => {
-    for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+    for (const family of ['iptables', 'ip6tables'])
+      for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
     root.standIn('nft', `[ "$1" != list ] || cat ${put(root.at('table'), 'table inet theirs {\n}')}`);
-    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['inet/theirs', 'ip/nat'] })]).exitCode).toBe(0);
+    expect(
+      root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['inet/theirs', 'ip/nat'] })]).exitCode,
+    ).toBe(0);
     expect(root.calls().filter((call) => call.startsWith('nft delete'))).toEqual(['nft delete table ip nat']);
   });
 
   it.each([
-    ['base chains alone', 'table ip nat {\n\tchain POSTROUTING {\n\t\ttype nat hook postrouting priority srcnat; policy accept;\n\t}\n}', true],
-    ['a rule of others', 'table ip nat {\n\tchain POSTROUTING {\n\t\ttype nat hook postrouting priority srcnat; policy accept;\n\t\tmasquerade\n\t}\n}', false],
-    ['a policy of others', 'table ip nat {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n}', false],
+    [
+      'base chains alone',
+      'table ip nat {\n\tchain POSTROUTING {\n\t\ttype nat hook postrouting priority srcnat; policy accept;\n\t}\n}',
+      true,
+    ],
+    [
+      'a rule of others',
+      'table ip nat {\n\tchain POSTROUTING {\n' +
+        '\t\ttype nat hook postrouting priority srcnat; policy accept;\n\t\tmasquerade\n\t}\n}',
+      false,
+    ],
+    [
+      'a policy of others',
+      'table ip nat {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n}',
+      false,
+    ],
   ])('a table with %s', (_what, table, isDeleted) => {
-    for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+    for (const family of ['iptables', 'ip6tables'])
+      for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
     root.standIn('nft', `[ "$1" != list ] || cat ${put(root.at('table'), table)}`);
     expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: ['ip/nat'] })]).exitCode).toBe(0);
     expect(root.calls().includes('nft delete table ip nat')).toBe(isDeleted);
@@ -133,13 +189,18 @@ it.each([
   ['eth0 lo ', ['cni0']],
   ['cni0 eth0 lo ', []],
   [undefined, []],
-])('removes the bridge that a pod has made since the plan, unless it may be older than the cluster: %j', (was, removed) => {
-  for (const family of ['iptables', 'ip6tables']) for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
-  root.moves('/sys/class/net');
-  for (const link of ['cni0', 'docker0', 'eth0']) mkdirSync(root.at('/sys/class/net', link), { recursive: true });
-  if (was !== undefined) put(root.at('state', 'ledger.jsonl'), `${JSON.stringify({ path: 'network interfaces', what: 'links', was })}\n`);
-  put(root.at('calls'), '');
-  root.standIn('ip');
-  expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: [] })]).exitCode).toBe(0);
-  expect(root.calls()).toEqual(removed.map((link) => `ip link delete ${link}`));
-});
+])(
+  'removes the bridge that a pod has made since the plan, unless it may be older than the cluster: %j',
+  (was, removed) => {
+    for (const family of ['iptables', 'ip6tables'])
+      for (const variant of ['nft', 'legacy']) root.lacks(`${family}-${variant}-save`);
+    root.moves('/sys/class/net');
+    for (const link of ['cni0', 'docker0', 'eth0']) mkdirSync(root.at('/sys/class/net', link), { recursive: true });
+    if (was !== undefined)
+      put(root.at('state', 'ledger.jsonl'), `${JSON.stringify({ path: 'network interfaces', what: 'links', was })}\n`);
+    put(root.at('calls'), '');
+    root.standIn('ip');
+    expect(root.run([goal({ kind: 'network-cleared', links: [], chains: [], tables: [] })]).exitCode).toBe(0);
+    expect(root.calls()).toEqual(removed.map((link) => `ip link delete ${link}`));
+  },
+);

@@ -19,11 +19,22 @@ const OWN = 'pid:[1]';
 const NESTED = 'pid:[2]';
 const SHIM = 'containerd-shim-runc-v2\0-namespace\0k8s.io\0-id\0x\0';
 
-const RUNTIME_TREE: LedgerItem = { path: '/run/containerd', what: 'tree', existed: false, backup: '', was: '', written: [], now: '9 711 root:root', digest: '' };
-const LEDGER_LINE = `${JSON.stringify({ path: '/x', what: 'module', sha256: '', existed: false, backup: '', was: '', run: 'r' })}\n`;
+const RUNTIME_TREE: LedgerItem = {
+  path: '/run/containerd',
+  what: 'tree',
+  existed: false,
+  backup: '',
+  was: '',
+  written: [],
+  now: '9 711 root:root',
+  digest: '',
+};
+const LEDGER_LINE =
+  `${JSON.stringify({ path: '/x', what: 'module', sha256: '', existed: false, backup: '', was: '', run: 'r' })}` + '\n';
 
 /** A part of the network data of a container. */
-const sandbox = (network: string): string => JSON.stringify({ linux: { namespaces: [{ type: 'pid' }, { type: 'network', path: `/var/run/netns/${network}` }] } });
+const sandbox = (network: string): string =>
+  JSON.stringify({ linux: { namespaces: [{ type: 'pid' }, { type: 'network', path: `/var/run/netns/${network}` }] } });
 
 /** Listens on a socket. Returns a function that ends it. */
 function listenOn(path: string): () => void {
@@ -37,7 +48,11 @@ beforeEach(() => {
   root.hidesProcesses();
   for (const name of ['systemctl', 'umount']) root.standIn(name);
   // A process that is ended also disappears from its cgroup.
-  root.standIn('end-process', `rm -rf ${root.at('proc')}/$1; grep -rlx "$1" ${root.at('sys/fs/cgroup')} | while read -r f; do sed -i "/^$1$/d" "$f"; done`);
+  root.standIn(
+    'end-process',
+    `rm -rf ${root.at('proc')}/$1; ` +
+      `grep -rlx "$1" ${root.at('sys/fs/cgroup')} | while read -r f; do sed -i "/^$1$/d" "$f"; done`,
+  );
   root.lacks('crictl');
   put('proc/self/mounts', '');
   mkdirSync(root.at('proc/self/ns'), { recursive: true });
@@ -66,10 +81,18 @@ const callsOf = (name: string): readonly string[] =>
 
 describe('a node that is stopped', () => {
   it('loses network namespaces and mounts of its pods, and nobody else does', () => {
-    const ours = ['/run/netns/cni-1', '/var/lib/kubelet/pods/x/volume', '/run/containerd/io.containerd.grpc.v1.cri/sandboxes/x/shm', `${TASKS_DIR}/k8s.io/x/rootfs`];
+    const ours = [
+      '/run/netns/cni-1',
+      '/var/lib/kubelet/pods/x/volume',
+      '/run/containerd/io.containerd.grpc.v1.cri/sandboxes/x/shm',
+      `${TASKS_DIR}/k8s.io/x/rootfs`,
+    ];
     const theirs = ['/run/netns/foreign', `${TASKS_DIR}/moby/x/rootfs`, '/run/containerd-theirs'];
     const isMoved = (path: string): boolean => !path.startsWith('/run/containerd') || path.startsWith(TASKS_DIR);
-    put('proc/self/mounts', [...ours, ...theirs].map((path) => `x ${isMoved(path) ? root.at(path) : path} x rw 0 0\n`).join(''));
+    put(
+      'proc/self/mounts',
+      [...ours, ...theirs].map((path) => `x ${isMoved(path) ? root.at(path) : path} x rw 0 0\n`).join(''),
+    );
     for (const name of ['cni-1', 'cni-12', 'foreign']) put(`run/netns/${name}`, '');
     put(`${TASKS_DIR}/k8s.io/x/config.json`, sandbox('cni-1'));
     put(`${TASKS_DIR}/moby/x/config.json`, sandbox('cni-12'));
@@ -82,7 +105,11 @@ describe('a node that is stopped', () => {
     for (const name of ['cni-a', 'cni-b']) put(`run/netns/${name}`, '');
     mkdirSync(dirname(root.at(RUNTIME_SOCKET)), { recursive: true });
     using _answers = { [Symbol.dispose]: listenOn(root.at(RUNTIME_SOCKET)) };
-    root.standIn('crictl', `case "$3" in pods) [ -e ${root.at('removed')} ] || echo p1;; inspectp) printf '%s' '${sandbox('cni-a')}';; rmp) touch ${root.at('removed')};; esac`);
+    root.standIn(
+      'crictl',
+      `case "$3" in pods) [ -e ${root.at('removed')} ] || echo p1;; ` +
+        `inspectp) printf '%s' '${sandbox('cni-a')}';; rmp) touch ${root.at('removed')};; esac`,
+    );
     expect(stop().exitCode).toBe(0);
     expect(readdirSync(root.at('run/netns'))).toEqual(['cni-b']);
   });
@@ -150,7 +177,10 @@ describe('a node that is stopped', () => {
     put(`${TASKS_DIR}/moby/a1/init.pid`, '31');
     put(`${TASKS_DIR}/moby/new/init.pid`, '32');
     const { exitCode, output } = stop({ items: [RUNTIME_TREE], others: ['moby/a1'] });
-    expect([exitCode, output]).toEqual([DRIFTED_EXIT, ['moby/new: a container of other software that is not in the plan']]);
+    expect([exitCode, output]).toEqual([
+      DRIFTED_EXIT,
+      ['moby/new: a container of other software that is not in the plan'],
+    ]);
     expect(existsSync(root.at('calls'))).toBe(false);
     // If the runtime existed before kubewright, its directories and its other containers stay.
     expect(stop().exitCode).toBe(0);
@@ -166,7 +196,8 @@ describe('a node that is stopped', () => {
     using _answers = { [Symbol.dispose]: listenOn(root.at(RUNTIME_SOCKET)) };
     root.standIn(
       'ctr',
-      `case "$*" in 'namespaces ls -q') printf 'k8s.io\\nmoby\\nnerd\\n';; '-n moby containers ls -q') printf 'a1\\n';; '-n nerd containers ls -q') printf 'stopped\\n';; *) echo x;; esac`,
+      `case "$*" in 'namespaces ls -q') printf 'k8s.io\\nmoby\\nnerd\\n';; '-n moby containers ls ` +
+        "-q') printf 'a1\\n';; '-n nerd containers ls -q') printf 'stopped\\n';; *) echo x;; esac",
     );
     expect(root.ledgerFacts().others).toEqual(['moby/a1', 'nerd/stopped']);
   });
@@ -181,7 +212,13 @@ describe('a node that is stopped', () => {
   });
 
   it('is predicted with all else that its ledger says: what was sent, and of which cluster it is', () => {
-    const before = { items: [RUNTIME_TREE], containers: 2, others: ['moby/a1'], uploads: 3, claim: { cluster: 'demo', authority: 'd1' } };
+    const before = {
+      items: [RUNTIME_TREE],
+      containers: 2,
+      others: ['moby/a1'],
+      uploads: 3,
+      claim: { cluster: 'demo', authority: 'd1' },
+    };
     const view: View = { host: known({ ...bareHost('w-1'), ledger: before }), cluster: unknown('not there yet') };
     const { host } = kindOf({ ...STOP, others: ['moby/a1'] }).predict(view);
     expect(host).toMatchObject({ value: { ledger: { ...before, containers: 0, others: [] } } });

@@ -5,7 +5,9 @@ import { known } from '../plan/fact.ts';
 
 /** The view with changed facts of its host. An unknown host stays unknown. */
 export function withHost(view: View, change: (host: HostFacts) => Partial<HostFacts>): View {
-  return view.host.state === 'known' ? { ...view, host: known({ ...view.host.value, ...change(view.host.value) }) } : view;
+  return view.host.state === 'known'
+    ? { ...view, host: known({ ...view.host.value, ...change(view.host.value) }) }
+    : view;
 }
 
 export function withFile(view: View, path: string, file: FileFact): View {
@@ -14,5 +16,7 @@ export function withFile(view: View, path: string, file: FileFact): View {
 
 /** The view with changed facts of its cluster. A cluster that does not exist yet stays unknown. */
 export function withCluster(view: View, change: (cluster: ClusterFacts) => Partial<ClusterFacts>): View {
-  return view.cluster.state === 'known' ? { ...view, cluster: known({ ...view.cluster.value, ...change(view.cluster.value) }) } : view;
+  return view.cluster.state === 'known'
+    ? { ...view, cluster: known({ ...view.cluster.value, ...change(view.cluster.value) }) }
+    : view;
 }

@@ -58,7 +58,13 @@ import { packagesKind } from './kinds/packages.ts';
 import { portCertificatesKind } from './kinds/port-certificates.ts';
 import { programKind } from './kinds/program.ts';
 import { peerCertificateKind } from './kinds/peer-certificate.ts';
-import { placeSecretKind, readFilesKind, tokenCreateKind, tokenGenerateKind, tokensRevokedKind } from './kinds/tokens.ts';
+import {
+  placeSecretKind,
+  readFilesKind,
+  tokenCreateKind,
+  tokenGenerateKind,
+  tokensRevokedKind,
+} from './kinds/tokens.ts';
 import { secretsEncryptedKind } from './kinds/secrets-encrypted.ts';
 import { servingNamesKind } from './kinds/serving-names.ts';
 import { sharedEntryKind } from './kinds/shared-entry.ts';
@@ -78,7 +84,12 @@ import { swapOffKind } from './kinds/swap-off.ts';
 import { dataFolderKind } from './kinds/data-folder.ts';
 import { runtimeRestartedKind } from './kinds/runtime-restarted.ts';
 import { sysctlRestoredKind } from './kinds/sysctl-restored.ts';
-import { addressFreeKind, addressGivenUpKind, addressHandedOverKind, addressServedKind } from './kinds/virtual-address.ts';
+import {
+  addressFreeKind,
+  addressGivenUpKind,
+  addressHandedOverKind,
+  addressServedKind,
+} from './kinds/virtual-address.ts';
 import { adoptKinds } from '../operations/adopt/kinds.ts';
 import { auditKinds } from '../operations/audit/kinds.ts';
 import { backupKinds } from '../operations/backup/kinds.ts';

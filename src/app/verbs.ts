@@ -30,17 +30,25 @@ import type * as RunRecords from './page/run-records.ts';
 import type * as Verify from './inspect/verify.ts';
 import type * as VerifyApplied from './deploy/verify-applied.ts';
 
-/** Loads the code of each verb when it is first needed, so that no command loads the code of another one. Tests pass fakes. */
+/**
+ * Loads the code of each verb when it is first needed, so that no command loads the code of another one.
+ * Tests pass fakes.
+ */
 export interface Verbs extends OperationVerbs {
   readonly clusterFile: () => Promise<Pick<typeof ClusterFile, 'readClusterFile'>>;
   readonly editedFile: () => Promise<Pick<typeof SaveEditedFile, 'saveEditedFile'>>;
-  readonly init: () => Promise<Pick<typeof InitClusterFile, 'newClusterFile' | 'writeClusterFile'> & Pick<typeof AvailableReleases, 'newestRelease'>>;
+  readonly init: () => Promise<
+    Pick<typeof InitClusterFile, 'newClusterFile' | 'writeClusterFile'> &
+      Pick<typeof AvailableReleases, 'newestRelease'>
+  >;
   readonly schema: () => Promise<Pick<typeof ClusterFileSchema, 'clusterFileSchemaJson'>>;
   readonly explain: () => Promise<Pick<typeof ExplainKey, 'explainKey'>>;
   readonly openFleet: () => Promise<Pick<typeof OpenFleet, 'openFleet'>>;
   readonly plan: () => Promise<Pick<typeof PlanCluster, 'planCluster'>>;
   readonly estimate: () => Promise<Pick<typeof Estimate, 'withEstimate'>>;
-  readonly page: () => Promise<Pick<typeof PageFiles, 'readPageFiles'> & Pick<typeof RunRecords, 'listRuns' | 'readRun'>>;
+  readonly page: () => Promise<
+    Pick<typeof PageFiles, 'readPageFiles'> & Pick<typeof RunRecords, 'listRuns' | 'readRun'>
+  >;
   readonly diagnose: () => Promise<Pick<typeof Diagnose, 'diagnose'>>;
   readonly reviewedPlan: () => Promise<Pick<typeof ReviewedPlan, 'readReviewedPlan'>>;
   readonly check: () => Promise<Pick<typeof CheckCluster, 'checkCluster'> & Pick<typeof CheckConsents, 'checkCodes'>>;
@@ -52,13 +60,19 @@ export interface Verbs extends OperationVerbs {
   readonly verifyApplied: () => Promise<Pick<typeof VerifyApplied, 'verifyApplied'>>;
   readonly reset: () => Promise<Pick<typeof PlanReset, 'planClusterReset'>>;
   readonly kubeconfig: () => Promise<
-    Pick<typeof Kubeconfig, 'adminKubeconfig' | 'checkKubeconfigPath' | 'withLogin' | 'writeKubeconfig'> & Pick<typeof MergeKubeconfig, 'mergeKubeconfig'>
+    Pick<typeof Kubeconfig, 'adminKubeconfig' | 'checkKubeconfigPath' | 'withLogin' | 'writeKubeconfig'> &
+      Pick<typeof MergeKubeconfig, 'mergeKubeconfig'>
   >;
   readonly artifacts: () => Promise<
-    Pick<typeof Artifacts, 'artifactNames' | 'kubernetesVersions' | 'obtainArtifacts' | 'surveyArtifacts' | 'examineArtifacts'> &
+    Pick<
+      typeof Artifacts,
+      'artifactNames' | 'kubernetesVersions' | 'obtainArtifacts' | 'surveyArtifacts' | 'examineArtifacts'
+    > &
       Pick<typeof BundleArtifacts, 'bundleArtifacts'> &
       Pick<typeof PruneArtifacts, 'findUnusedArtifacts' | 'removeUnusedArtifacts'>
   >;
-  readonly versions: () => Promise<Pick<typeof AvailableReleases, 'availableReleases'> & Pick<typeof ListReleases, 'listReleases'>>;
+  readonly versions: () => Promise<
+    Pick<typeof AvailableReleases, 'availableReleases'> & Pick<typeof ListReleases, 'listReleases'>
+  >;
   readonly lab: () => Promise<typeof Lab>;
 }

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ArtifactEvent } from './artifact-event.ts';
-import { reporter } from './artifact-event.ts';
+import { reporter, type ArtifactEvent } from './artifact-event.ts';
 
 it('tells each phase at once, details of a phase once a second, and the time since the first event', () => {
   const events: ArtifactEvent[] = [];

@@ -26,8 +26,14 @@ interface Seen {
   readonly toldMs: number;
 }
 
-/** Turns reports into events. It sends the first report of each phase at once, and further details at intervals. `clock` returns milliseconds. */
-export function reporter(onProgress: ((event: ArtifactEvent) => void) | undefined, clock: () => number = () => performance.now()): Report {
+/**
+ * Turns reports into events. It sends the first report of each phase at once, and further details at intervals.
+ * `clock` returns milliseconds.
+ */
+export function reporter(
+  onProgress: ((event: ArtifactEvent) => void) | undefined,
+  clock: () => number = () => performance.now(),
+): Report {
   const seen = new Map<ArtifactName, Seen>();
   return (artifact, phase, detail) => {
     const now = clock();

@@ -42,7 +42,10 @@ const componentOf = {
 export type BinaryName = keyof typeof componentOf;
 /** An OCI archive of all images that a role needs. */
 export type ImageArchiveName = 'images-control-plane' | 'images-node' | 'images-policy' | 'images-etcd-bridge';
-/** Layers of Debian's programs. The images of kube-proxy, flannel and kube-router share the first. Only kube-router needs the second, with ipset. */
+/**
+ * Layers of Debian's programs. The images of kube-proxy, flannel and kube-router share the first.
+ * Only kube-router needs the second, with ipset.
+ */
 export type ImageBaseName = 'image-base' | 'image-ipset';
 /** An archive of packages from the distribution, for machines that reach no mirror. */
 export type HostPackagesName = 'host-packages';
@@ -95,8 +98,8 @@ const controlPlaneArtifacts = ['etcdctl', 'images-control-plane'] as const satis
 export const clusterArtifacts: readonly ArtifactName[] = [...nodeArtifacts, ...controlPlaneArtifacts];
 
 /**
- * Only for clusters that enforce network policies. These images have their own archive, so that the archives of earlier versions in locks, bundles and caches
- * stay valid.
+ * Only for clusters that enforce network policies. These images have their own archive, so that the archives of earlier
+ * versions in locks, bundles and caches stay valid.
  */
 export const policyArtifacts: readonly ArtifactName[] = ['images-policy'];
 
@@ -106,14 +109,26 @@ export const etcdBridgeArtifacts: readonly ArtifactName[] = ['images-etcd-bridge
 /** Only for control planes that upload their snapshots of etcd. */
 export const uploadArtifacts: readonly ArtifactName[] = ['age'];
 
-/** Only for control planes of clusters with charts. Unlike the others, it is in a bundle or a lock only if the cluster file has charts. */
+/**
+ * Only for control planes of clusters with charts.
+ * Unlike the others, it is in a bundle or a lock only if the cluster file has charts.
+ */
 export const chartArtifacts: readonly ArtifactName[] = ['helm'];
 
 /** Artifacts that not every cluster uses. Bundles and locks of earlier versions do not have them. */
-export const optionalArtifacts: readonly ArtifactName[] = [...policyArtifacts, ...etcdBridgeArtifacts, ...uploadArtifacts];
+export const optionalArtifacts: readonly ArtifactName[] = [
+  ...policyArtifacts,
+  ...etcdBridgeArtifacts,
+  ...uploadArtifacts,
+];
 
 /** An architecture that only workers have does not need these. */
-export const onlyForControlPlanes: readonly ArtifactName[] = [...controlPlaneArtifacts, ...etcdBridgeArtifacts, ...uploadArtifacts, ...chartArtifacts];
+export const onlyForControlPlanes: readonly ArtifactName[] = [
+  ...controlPlaneArtifacts,
+  ...etcdBridgeArtifacts,
+  ...uploadArtifacts,
+  ...chartArtifacts,
+];
 
 /** Everything that the machines of any cluster can get. */
 export const anyClusterArtifacts: readonly ArtifactName[] = [...clusterArtifacts, ...optionalArtifacts];
@@ -143,12 +158,17 @@ export const allArtifacts: readonly ArtifactName[] = [
 /** Debian release of these layers. */
 export const imageBaseSuite = 'bookworm';
 
-/** The version of an artifact in a release. Archives end in `+2` if they are assembled in the second way, so that locks and bundles show which they have. */
+/**
+ * The version of an artifact in a release. Archives end in `+2` if they are assembled in the second way, so that locks
+ * and bundles show which they have.
+ */
 export function artifactVersion(release: Release, name: ArtifactName): string {
-  if (isBinaryName(name)) return `${release.versions[componentOf[name]]}${isStaticContainerd(release, name) ? '+static' : ''}`;
+  if (isBinaryName(name))
+    return `${release.versions[componentOf[name]]}${isStaticContainerd(release, name) ? '+static' : ''}`;
   if (name === 'host-packages') return hostPackagesOf.suite;
   if (imageBases.includes(name)) return imageBaseSuite;
-  const component = name === 'images-policy' ? 'kube-router' : name === 'images-etcd-bridge' ? 'etcd-bridge' : 'kubernetes';
+  const component =
+    name === 'images-policy' ? 'kube-router' : name === 'images-etcd-bridge' ? 'etcd-bridge' : 'kubernetes';
   return `${release.versions[component]}${release.imageSet === 'assembled-2' ? '+2' : ''}`;
 }
 

@@ -2,12 +2,9 @@ import type { Release } from '../catalogue/release.ts';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
-import type { Platform } from './architecture.ts';
-import { usualArchitecture } from './architecture.ts';
-import type { ArtifactName } from './artifact.ts';
-import { artifactVersion } from './artifact.ts';
-import type { BuildUnit } from './build-unit.ts';
-import { buildUnits } from './build-unit.ts';
+import { usualArchitecture, type Platform } from './architecture.ts';
+import { artifactVersion, type ArtifactName } from './artifact.ts';
+import { buildUnits, type BuildUnit } from './build-unit.ts';
 import { cacheRoot, entryPath } from './cache.ts';
 
 /** How the artifacts of a release are made, and where each one is in the cache. */
@@ -47,7 +44,10 @@ export function buildGraph(
     const known = ids.get(name);
     if (known !== undefined) return known;
     const unit = unitOf(name);
-    const digest = sha256(canonicalJson({ recipe: unit.recipe(name), inputs: unit.inputs.map(entryId) })).slice(0, DIGEST_CHARACTERS);
+    const digest = sha256(canonicalJson({ recipe: unit.recipe(name), inputs: unit.inputs.map(entryId) })).slice(
+      0,
+      DIGEST_CHARACTERS,
+    );
     const id = `${name}-${artifactVersion(release, name)}-${os}-${architecture}-${digest}`;
     ids.set(name, id);
     return id;

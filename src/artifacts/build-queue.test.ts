@@ -15,7 +15,11 @@ function gate(): Gate {
 it('starts the lowest priority number first, whatever the order of adding', async () => {
   const enqueue = buildQueue(1);
   const order: number[] = [];
-  await Promise.all([3, 1, 2].map((priority) => enqueue({ group: `group-${priority}`, priority, run: async () => void order.push(priority) })));
+  await Promise.all(
+    [3, 1, 2].map((priority) =>
+      enqueue({ group: `group-${priority}`, priority, run: async () => void order.push(priority) }),
+    ),
+  );
   expect(order).toEqual([1, 2, 3]);
 });
 

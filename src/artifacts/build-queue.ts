@@ -15,7 +15,8 @@ interface Waiting {
 }
 
 /**
- * Runs jobs, at most `limit` at the same time. It always takes the job with the lowest priority number whose group is free, no matter when the job was added.
+ * Runs jobs, at most `limit` at the same time. It always takes the job with the lowest priority number whose group is
+ * free, no matter when the job was added.
  */
 export function buildQueue(limit: number): Enqueue {
   const waiting: Waiting[] = [];

@@ -2,8 +2,14 @@ import { readFileSync } from 'node:fs';
 import type { Release } from '../catalogue/release.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
-import type { Artifact, ArtifactName, BinaryName, ImageArchiveName, ImageRecord } from './artifact.ts';
-import { isBinaryName } from './artifact.ts';
+import {
+  isBinaryName,
+  type Artifact,
+  type ArtifactName,
+  type BinaryName,
+  type ImageArchiveName,
+  type ImageRecord,
+} from './artifact.ts';
 import { buildGo } from './go-build.ts';
 import type { GoModule } from './go-module.ts';
 import * as modules from './go-module.ts';
@@ -19,7 +25,8 @@ import type { Tool } from './requirements.ts';
 /** Artifacts that are made together, in one run of a compiler. */
 export interface BuildUnit {
   /**
-   * Units of the same group share most of their work, so they never run at the same time, in any process. The later one finds the shared results in Go's caches.
+   * Units of the same group share most of their work, so they never run at the same time, in any process.
+   * The later one finds the shared results in Go's caches.
    */
   readonly group: string;
   readonly outputs: readonly ArtifactName[];
@@ -42,8 +49,9 @@ export interface UnitMaking {
 }
 
 /**
- * The units of a release, in the order in which machines need their outputs: a node's programs, the control plane's images, then the images of the add-ons. A
- * module with many programs has several units, so that the first programs are ready early.
+ * The units of a release, in the order in which machines need their outputs: a node's programs, the control plane's
+ * images, then the images of the add-ons. A module with many programs has several units,
+ * so that the first programs are ready early.
  */
 export function buildUnits(release: Release): readonly BuildUnit[] {
   const kubernetes = modules.kubernetesModule(release);
@@ -55,7 +63,12 @@ export function buildUnits(release: Release): readonly BuildUnit[] {
     goUnit('go-cni-plugins', modules.cniPluginsModule(release)),
     goUnit('go-crictl', modules.crictlModule(release)),
     pauseUnit,
-    ownUnit('go-kubernetes', kubernetes, ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-log-runner']),
+    ownUnit('go-kubernetes', kubernetes, [
+      'kube-apiserver',
+      'kube-controller-manager',
+      'kube-scheduler',
+      'kube-log-runner',
+    ]),
     ownUnit('go-etcd', modules.etcdModule(release)),
     archiveUnit('images-control-plane', release),
     imageBaseUnit,
@@ -76,7 +89,12 @@ export function buildUnits(release: Release): readonly BuildUnit[] {
   ];
 }
 
-type MakeGoUnit = (group: string, module: GoModule, names?: readonly BinaryName[], tools?: readonly Tool[]) => BuildUnit;
+type MakeGoUnit = (
+  group: string,
+  module: GoModule,
+  names?: readonly BinaryName[],
+  tools?: readonly Tool[],
+) => BuildUnit;
 
 function goUnitsWith(toolchain: string): MakeGoUnit {
   return (group, module, names, tools = ['go']) => {
@@ -88,7 +106,12 @@ function goUnitsWith(toolchain: string): MakeGoUnit {
       tools,
       recipe: (name) => ({ ...shared, toolchain, package: isBinaryName(name) ? packages[name] : undefined }),
       make: ({ outputs, release: _release, inputs: _inputs, ...making }) =>
-        buildGo({ ...making, module, toolchain, outputs: new Map([...outputs].flatMap(([name, path]) => (isBinaryName(name) ? [[name, path] as const] : []))) }),
+        buildGo({
+          ...making,
+          module,
+          toolchain,
+          outputs: new Map([...outputs].flatMap(([name, path]) => (isBinaryName(name) ? [[name, path] as const] : []))),
+        }),
     };
   };
 }
@@ -101,7 +124,8 @@ const pauseUnit: BuildUnit = {
   recipe: () => sha256(readFileSync(pauseSource())),
   make: async ({ release, architecture, outputs, signal, onProgress }) => {
     onProgress('building', 'pause.c');
-    for (const output of outputs.values()) await buildPause({ version: release.versions.pause, architecture, output, signal });
+    for (const output of outputs.values())
+      await buildPause({ version: release.versions.pause, architecture, output, signal });
   },
 };
 
@@ -112,7 +136,14 @@ const imageBaseUnit: BuildUnit = {
   tools: ['mmdebstrap'],
   recipe: () => imageBaseRecipe,
   make: async ({ architecture, outputs, scratch, signal, onProgress }) => {
-    for (const output of outputs.values()) await buildImageBase({ architecture, output, scratch, signal, onProgress: (detail) => onProgress('building', detail) });
+    for (const output of outputs.values())
+      await buildImageBase({
+        architecture,
+        output,
+        scratch,
+        signal,
+        onProgress: (detail) => onProgress('building', detail),
+      });
   },
 };
 
@@ -123,7 +154,14 @@ const ipsetLayerUnit: BuildUnit = {
   tools: ['mmdebstrap'],
   recipe: () => ipsetLayerRecipe,
   make: async ({ architecture, outputs, scratch, signal, onProgress }) => {
-    for (const output of outputs.values()) await buildIpsetLayer({ architecture, output, scratch, signal, onProgress: (detail) => onProgress('building', detail) });
+    for (const output of outputs.values())
+      await buildIpsetLayer({
+        architecture,
+        output,
+        scratch,
+        signal,
+        onProgress: (detail) => onProgress('building', detail),
+      });
   },
 };
 
@@ -134,7 +172,14 @@ export const hostPackagesUnit: BuildUnit = {
   tools: ['mmdebstrap'],
   recipe: () => hostPackagesRecipe,
   make: async ({ architecture, outputs, scratch, signal, onProgress }) => {
-    for (const output of outputs.values()) await buildHostPackages({ architecture, output, scratch, signal, onProgress: (detail) => onProgress('packing', detail) });
+    for (const output of outputs.values())
+      await buildHostPackages({
+        architecture,
+        output,
+        scratch,
+        signal,
+        onProgress: (detail) => onProgress('packing', detail),
+      });
   },
 };
 
@@ -149,7 +194,15 @@ function archiveUnit(name: ImageArchiveName, release: Release): BuildUnit {
     make: async ({ outputs, onProgress, ...making }) => {
       const images = new Map<ArtifactName, readonly ImageRecord[]>();
       for (const [output, path] of outputs)
-        images.set(output, await buildImageArchive({ ...making, definitions, output: path, onProgress: (detail) => onProgress('packing', detail) }));
+        images.set(
+          output,
+          await buildImageArchive({
+            ...making,
+            definitions,
+            output: path,
+            onProgress: (detail) => onProgress('packing', detail),
+          }),
+        );
       return images;
     },
   };

@@ -3,8 +3,7 @@ import { join, resolve } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import { systemWords } from '../util/system-words.ts';
-import type { Artifact, ArtifactName, ImageRecord } from './artifact.ts';
-import { allArtifacts, artifactFileName } from './artifact.ts';
+import { allArtifacts, artifactFileName, type Artifact, type ArtifactName, type ImageRecord } from './artifact.ts';
 import type { MakerName } from './maker.ts';
 
 /** The contents and the purpose of a bundle: `kubewright-bundle.json` in its folder. */
@@ -59,7 +58,10 @@ function bundledArtifact({ name, version, sha256, sizeBytes, images, gzip }: Bun
   return { name, version, sha256, sizeBytes, ...(images && { images }), ...(gzip && { gzip }) };
 }
 
-export function bundleIndex({ kubernetes, architecture, source }: Omit<BundleIndex, 'kind' | 'form' | 'artifacts'>, artifacts: readonly BundledArtifact[]): BundleIndex {
+export function bundleIndex(
+  { kubernetes, architecture, source }: Omit<BundleIndex, 'kind' | 'form' | 'artifacts'>,
+  artifacts: readonly BundledArtifact[],
+): BundleIndex {
   const form = artifacts.some(({ gzip }) => gzip !== undefined) ? COMPRESSED_FORM : PLAIN_FORM;
   return { kind: 'ArtifactBundle', form, kubernetes, architecture, source, artifacts: artifacts.map(bundledArtifact) };
 }
@@ -80,7 +82,9 @@ export async function readIndex(directory: string): Promise<BundleIndex> {
   const path = join(directory, INDEX_FILE);
   const text = await readFile(path, 'utf8').catch(async (cause: unknown) => {
     throw new AppError('bundle-unfit', `there is no bundle in ${directory}: ${await whyNone(directory, cause)}`, {
-      hint: 'name a directory made by kubewright artifacts bundle -o DIR. If that command was interrupted, run it again to complete the bundle',
+      hint:
+        'name a directory made by kubewright artifacts bundle -o DIR. ' +
+        'If that command was interrupted, run it again to complete the bundle',
       cause,
     });
   });
@@ -95,7 +99,8 @@ async function whyNone(directory: string, cause: unknown): Promise<string> {
   return hasFolder ? `the directory has no ${INDEX_FILE}` : `the directory ${resolve(directory)} does not exist`;
 }
 
-export const MAKE_AGAIN = 'copy the file again from the original bundle, or repair that one with kubewright artifacts bundle';
+export const MAKE_AGAIN =
+  'copy the file again from the original bundle, or repair that one with kubewright artifacts bundle';
 
 /** Undefined if the text is not an index of this version. */
 export function parseIndex(text: string): BundleIndex | undefined {
@@ -118,7 +123,8 @@ export function parseIndex(text: string): BundleIndex | undefined {
 /** Accepts only values that this version knows, because they become paths and arguments on hosts. */
 function isBundled(value: Partial<BundledArtifact> | null): boolean {
   const images: unknown = value?.images ?? [];
-  const isImage = (image: Partial<ImageRecord> | null): boolean => typeof image?.name === 'string' && /^sha256:[0-9a-f]{64}$/.test(String(image.digest));
+  const isImage = (image: Partial<ImageRecord> | null): boolean =>
+    typeof image?.name === 'string' && /^sha256:[0-9a-f]{64}$/.test(String(image.digest));
   return (
     allArtifacts.some((name) => name === value?.name) &&
     typeof value?.version === 'string' &&
@@ -129,4 +135,5 @@ function isBundled(value: Partial<BundledArtifact> | null): boolean {
   );
 }
 
-const isDigest = (value: Partial<FileDigest> | null): boolean => SHA256.test(String(value?.sha256)) && Number.isSafeInteger(value?.sizeBytes);
+const isDigest = (value: Partial<FileDigest> | null): boolean =>
+  SHA256.test(String(value?.sha256)) && Number.isSafeInteger(value?.sizeBytes);

@@ -24,7 +24,14 @@ beforeEach(async () => {
     names.map(async (name) => {
       const path = join(root, name);
       await writeFile(path, `bytes of ${name}`);
-      return { name, version: '1.0', path, sha256: sha256(`bytes of ${name}`), sizeBytes: `bytes of ${name}`.length, ...(name === 'images-node' && { images: [image] }) };
+      return {
+        name,
+        version: '1.0',
+        path,
+        sha256: sha256(`bytes of ${name}`),
+        sizeBytes: `bytes of ${name}`.length,
+        ...(name === 'images-node' && { images: [image] }),
+      };
     }),
   );
 });
@@ -32,7 +39,10 @@ afterEach(() => rm(root, { recursive: true }));
 
 async function write(isLinked = false, kubernetes = '1.36.3'): Promise<readonly string[]> {
   const lines: string[] = [];
-  await writeBundle({ kubernetes, architecture: 'amd64', source: 'go', artifacts, directory, isLinked }, { signal: never, onProgress: (line) => lines.push(line) });
+  await writeBundle(
+    { kubernetes, architecture: 'amd64', source: 'go', artifacts, directory, isLinked },
+    { signal: never, onProgress: (line) => lines.push(line) },
+  );
   return lines;
 }
 
@@ -44,7 +54,9 @@ describe('a bundle', () => {
     await write();
     checkIndex(directory, await readIndex(directory), use);
     const found = await read();
-    expect([...found.values()].map(({ path: _path, ...rest }) => rest)).toEqual(artifacts.map(({ path: _path, ...rest }) => rest));
+    expect([...found.values()].map(({ path: _path, ...rest }) => rest)).toEqual(
+      artifacts.map(({ path: _path, ...rest }) => rest),
+    );
     expect(found.get('cni-bridge')?.path).toBe(at('cni-bridge/bridge'));
   });
 
@@ -60,7 +72,9 @@ describe('a bundle', () => {
 
   it('is checked by sha256sum alone, too', async () => {
     await write();
-    expect(execFileSync('sha256sum', ['--check', '--strict', '--quiet', 'SHA256SUMS'], { cwd: directory, encoding: 'utf8' })).toBe('');
+    expect(
+      execFileSync('sha256sum', ['--check', '--strict', '--quiet', 'SHA256SUMS'], { cwd: directory, encoding: 'utf8' }),
+    ).toBe('');
   });
 
   it('of links takes no room', async () => {
@@ -86,30 +100,47 @@ describe('a bundle', () => {
   it('has no index while other bytes are put into it', async () => {
     await write();
     await appendFile(artifacts[0]!.path, ' rotten');
-    artifacts = artifacts.map((artifact) => (artifact.name === 'kubeadm' ? { ...artifact, sha256: sha256('bytes of another kubeadm') } : artifact));
-    await expect(write()).rejects.toMatchObject({ code: 'artifact-failed', message: expect.stringContaining(sha256('bytes of kubeadm rotten')) as string });
+    artifacts = artifacts.map((artifact) =>
+      artifact.name === 'kubeadm' ? { ...artifact, sha256: sha256('bytes of another kubeadm') } : artifact,
+    );
+    await expect(write()).rejects.toMatchObject({
+      code: 'artifact-failed',
+      message: expect.stringContaining(sha256('bytes of kubeadm rotten')) as string,
+    });
     expect(await readdir(directory)).not.toContain('kubewright-bundle.json');
   });
 
   it('is not made among the files of somebody else', async () => {
     await mkdir(directory);
     await writeFile(join(directory, 'thesis.tex'), '');
-    await expect(write()).rejects.toMatchObject({ code: 'local-file', message: expect.stringContaining('thesis.tex') as string });
+    await expect(write()).rejects.toMatchObject({
+      code: 'local-file',
+      message: expect.stringContaining('thesis.tex') as string,
+    });
     expect(await readdir(directory)).toEqual(['thesis.tex']);
   });
 
   it('is not made in the place of a file', async () => {
     await writeFile(directory, 'mine');
-    await expect(write()).rejects.toMatchObject({ code: 'local-file', message: `the bundle cannot be written to ${directory}: file already exists` });
+    await expect(write()).rejects.toMatchObject({
+      code: 'local-file',
+      message: `the bundle cannot be written to ${directory}: file already exists`,
+    });
     for (directory of ['/proc/bundle', '/proc/a/bundle'])
-      await expect(write()).rejects.toMatchObject({ code: 'local-file', message: `the bundle cannot be written to ${directory}: no such file or directory` });
+      await expect(write()).rejects.toMatchObject({
+        code: 'local-file',
+        message: `the bundle cannot be written to ${directory}: no such file or directory`,
+      });
     directory = join(root, 'a/b/c');
     expect(await write()).toHaveLength(3);
   });
 
   it('is not made in the place of one for another release', async () => {
     await write();
-    await expect(write(false, '1.99.0')).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('contains a bundle for Kubernetes') as string });
+    await expect(write(false, '1.99.0')).rejects.toMatchObject({
+      code: 'refused',
+      message: expect.stringContaining('contains a bundle for Kubernetes') as string,
+    });
     expect((await read()).size).toBe(3);
   });
 });
@@ -138,9 +169,12 @@ describe('a bundle that is not right is refused by name', () => {
       message: expect.stringContaining('3 files') as string,
       hint: expect.stringContaining('copy the file again') as string,
       details: [
-        `${at('kubeadm/kubeadm')}: it has sha256 ${sha256('bytes of kubeadn')} instead of ${sha256('bytes of kubeadm')}`,
+        `${at('kubeadm/kubeadm')}: ` +
+          `it has sha256 ${sha256('bytes of kubeadn')} instead of ${sha256('bytes of kubeadm')}`,
         `${at('cni-bridge/bridge')}: it has 5 bytes instead of 19`,
-        expect.stringContaining(`${at('images-node/images-node.tar')}: it cannot be read: no such file or directory`) as string,
+        expect.stringContaining(
+          `${at('images-node/images-node.tar')}: it cannot be read: no such file or directory`,
+        ) as string,
       ],
     });
   });
@@ -163,11 +197,16 @@ describe('a bundle that is not right is refused by name', () => {
     const key = part.split(':')[0] ?? '';
     const whole = await readFile(path, 'utf8');
     await writeFile(path, part.startsWith('{') ? part : whole.replace(new RegExp(`${key}: "[^"]*"`), part));
-    await expect(readIndex(directory)).rejects.toMatchObject({ code: 'bundle-unfit', message: expect.stringContaining(`${path} is damaged`) as string });
+    await expect(readIndex(directory)).rejects.toMatchObject({
+      code: 'bundle-unfit',
+      message: expect.stringContaining(`${path} is damaged`) as string,
+    });
   });
 });
 
 async function tree(): Promise<readonly (readonly [path: string, text: string])[]> {
-  const files = (await readdir(directory, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+  const files = (await readdir(directory, { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name));
   return Promise.all(files.sort().map(async (path) => [path, await readFile(path, 'utf8')] as const));
 }

@@ -23,7 +23,9 @@ function fill(text: string): (dir: string) => Promise<void> {
 }
 
 function startMaker(id: string, mode: 'hang' | 'orphan') {
-  return spawn(process.execPath, ['--import', 'tsx', script, root, id, mode, join(root, 'log')], { stdio: ['ignore', 'pipe', 'inherit'] });
+  return spawn(process.execPath, ['--import', 'tsx', script, root, id, mode, join(root, 'log')], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
 }
 
 async function leftOvers(): Promise<readonly string[]> {
@@ -48,7 +50,10 @@ describe('ensureEntry', () => {
   });
 
   it('leaves nothing of a failed make, and makes it anew', async () => {
-    const fails = ensureEntry({ id: 'a', make: (dir) => fill('half')(dir).then(() => Promise.reject(new Error('boom'))) }, { root, signal: never });
+    const fails = ensureEntry(
+      { id: 'a', make: (dir) => fill('half')(dir).then(() => Promise.reject(new Error('boom'))) },
+      { root, signal: never },
+    );
     await expect(fails).rejects.toThrow('boom');
     expect(existsSync(join(root, 'entries', 'a'))).toBe(false);
     expect(await leftOvers()).toEqual([]);
@@ -72,12 +77,16 @@ describe('ensureEntry', () => {
       await fill('half')(dir);
       abort.abort();
     };
-    await expect(ensureEntry({ id: 'a', make }, { root, signal: abort.signal })).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(ensureEntry({ id: 'a', make }, { root, signal: abort.signal })).rejects.toMatchObject({
+      code: 'interrupted',
+    });
     expect(existsSync(join(root, 'entries', 'a'))).toBe(false);
   });
 
   it('refuses an id that is a path', async () => {
-    await expect(ensureEntry({ id: '../a', make: fill('') }, { root, signal: never })).rejects.toThrow('plain file name');
+    await expect(ensureEntry({ id: '../a', make: fill('') }, { root, signal: never })).rejects.toThrow(
+      'plain file name',
+    );
   });
 });
 
@@ -119,7 +128,10 @@ describe('several processes', () => {
     const killed = startMaker('other', 'hang');
     await once(killed.stdout, 'data');
     const abort = new AbortController();
-    const waiting = ensureEntry({ id: 'other', make: fill('x') }, { root, signal: abort.signal, onProgress: () => abort.abort() });
+    const waiting = ensureEntry(
+      { id: 'other', make: fill('x') },
+      { root, signal: abort.signal, onProgress: () => abort.abort() },
+    );
     await expect(waiting).rejects.toMatchObject({ code: 'interrupted' });
     await ensureEntry({ id: 'a', make: fill('x') }, { root, signal: never });
     expect(await leftOvers()).toHaveLength(1);

@@ -4,12 +4,14 @@ import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
 import { discard, emptyBin } from './discard.ts';
-import type { HeldLock } from './entry-lock.ts';
-import { acquireLock, lockState } from './entry-lock.ts';
+import { acquireLock, lockState, type HeldLock } from './entry-lock.ts';
 import type { ProcessIdentity } from './is-alive.ts';
 
 export interface EntryRequest {
-  /** Identifies the content permanently. It contains everything that the content is made from (versions, a digest of the recipe). */
+  /**
+   * Identifies the content permanently. It contains everything that the content is made from (versions,
+   * a digest of the recipe).
+   */
   readonly id: string;
   /** Fills the empty directory `dir`. All processes that it started must have ended when it returns. */
   readonly make: (dir: string, signal: AbortSignal) => Promise<void>;
@@ -62,13 +64,17 @@ function plainName(id: string): string {
 /** The path of the complete directory `entries/<id>`. Makes it if it is absent. Like `ensureEntries` with one entry. */
 export async function ensureEntry(request: EntryRequest, options: EnsureOptions): Promise<string> {
   const { id } = request;
-  await ensureEntries({ lock: id, ids: [id], make: ({ dirs, signal }) => request.make(dirs.get(id) ?? '', signal) }, options);
+  await ensureEntries(
+    { lock: id, ids: [id], make: ({ dirs, signal }) => request.make(dirs.get(id) ?? '', signal) },
+    options,
+  );
   return entryPath(options.root ?? cacheRoot(), id);
 }
 
 /**
- * Makes the absent directories among `entries/<id>`. Existing ones are always complete: `make` fills directories elsewhere on the same filesystem, which are
- * then synced and renamed. Any number of processes may call this at the same time. One makes the entries, and the others wait for it, or take over if it dies.
+ * Makes the absent directories among `entries/<id>`. Existing ones are always complete: `make` fills directories
+ * elsewhere on the same filesystem, which are then synced and renamed. Any number of processes may call this at the
+ * same time. One makes the entries, and the others wait for it, or take over if it dies.
  */
 export async function ensureEntries(request: EntriesRequest, options: EnsureOptions): Promise<void> {
   const root = options.root ?? cacheRoot();
@@ -82,7 +88,9 @@ export async function ensureEntries(request: EntriesRequest, options: EnsureOpti
     });
     if (lock) await makeHolding(lock, { root, request, signal: options.signal });
   } catch (cause) {
-    throw options.signal.aborted && !(cause instanceof AppError) ? new AppError('interrupted', `the build of ${request.lock} was interrupted`, { cause }) : cause;
+    throw options.signal.aborted && !(cause instanceof AppError)
+      ? new AppError('interrupted', `the build of ${request.lock} was interrupted`, { cause })
+      : cause;
   }
 }
 
@@ -104,7 +112,11 @@ async function makeHolding(lock: HeldLock, making: Making): Promise<void> {
   }
 }
 
-async function makeAndPublish(draft: string, absent: readonly string[], { root, request, signal }: Making): Promise<void> {
+async function makeAndPublish(
+  draft: string,
+  absent: readonly string[],
+  { root, request, signal }: Making,
+): Promise<void> {
   const dirs = new Map(absent.map((id) => [id, join(draft, id)]));
   const scratch = join(draft, SCRATCH);
   try {
@@ -158,7 +170,8 @@ async function namesIn(dir: string): Promise<readonly string[]> {
 /** Only the `sync` of Linux can limit itself to one filesystem. It is faster for the many files of a lab's root. */
 async function syncDraft(draft: string, dirs: readonly string[]): Promise<void> {
   if (process.platform === 'linux') return void (await runProgram('sync', ['-f', draft]));
-  for (const dir of dirs) for (const name of ['.', ...(await readdir(dir, { recursive: true }))]) await syncPath(join(dir, name));
+  for (const dir of dirs)
+    for (const name of ['.', ...(await readdir(dir, { recursive: true }))]) await syncPath(join(dir, name));
 }
 
 async function syncPath(path: string): Promise<void> {

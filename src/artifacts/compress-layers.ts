@@ -3,11 +3,9 @@ import { AppError } from '../errors/app-error.ts';
 import type { PackedForm } from '../hosts/packed-file.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { ImageRecord } from './artifact.ts';
-import type { Image, ImageBlob } from './oci-image.ts';
-import { blob, descriptor, jsonBlob, mediaTypes } from './oci-image.ts';
+import { blob, descriptor, jsonBlob, mediaTypes, type Image, type ImageBlob } from './oci-image.ts';
 import { readTar } from './read-tar.ts';
-import type { SizedContent } from './tar.ts';
-import { bytesContent } from './tar.ts';
+import { bytesContent, type SizedContent } from './tar.ts';
 
 type Part = Pick<ImageRecord, 'digest'>;
 
@@ -23,30 +21,46 @@ export interface LayerCompression {
 }
 
 /**
- * The images of an archive with compressed layers, in the same order. Undefined if any layer is compressed already, as those of published images are. The configurations stay as
- * they are. So the images keep their IDs, and containerd still compares each unpacked layer with its digest.
+ * The images of an archive with compressed layers, in the same order. Undefined if any layer is compressed already, as
+ * those of published images are. The configurations stay as they are.
+ * So the images keep their IDs, and containerd still compares each unpacked layer with its digest.
  */
-export async function compressLayers(archive: SizedContent, images: readonly ImageRecord[], compression: () => Promise<LayerCompression>): Promise<readonly Image[] | undefined> {
+export async function compressLayers(
+  archive: SizedContent,
+  images: readonly ImageRecord[],
+  compression: () => Promise<LayerCompression>,
+): Promise<readonly Image[] | undefined> {
   const manifestOf = await readParts(archive, images, async (bytes) => JSON.parse(bytes.toString()) as Manifest);
   const manifests = images.map(manifestOf);
   const layers = manifests.flatMap((manifest) => manifest.layers);
   if (layers.some(({ mediaType }) => mediaType !== mediaTypes.layer)) return undefined;
   const { form, compress } = await compression();
   const isLayer = (wanted: string): boolean => layers.some(({ digest }) => digest === wanted);
-  const toBlob = async (bytes: Buffer, digest: string): Promise<ImageBlob> => blob(bytesContent(isLayer(digest) ? await compress(bytes) : bytes));
+  const toBlob = async (bytes: Buffer, digest: string): Promise<ImageBlob> =>
+    blob(bytesContent(isLayer(digest) ? await compress(bytes) : bytes));
   const blobOf = await readParts(archive, [...layers, ...manifests.map(({ config }) => config)], toBlob);
   return Promise.all(
     images.map(async (image) => {
       const original = manifestOf(image);
       const compressed = original.layers.map(blobOf);
-      const manifest = await jsonBlob({ ...original, layers: compressed.map((layer) => descriptor(layer, `${mediaTypes.layer}+${form}`)) });
+      const manifest = await jsonBlob({
+        ...original,
+        layers: compressed.map((layer) => descriptor(layer, `${mediaTypes.layer}+${form}`)),
+      });
       return { name: image.name, manifest, blobs: [manifest, blobOf(original.config), ...compressed] };
     }),
   );
 }
 
-/** Reads these parts of an archive one by one. The returned function throws for a part that is missing or has another digest. */
-async function readParts<T>(archive: SizedContent, parts: readonly Part[], convert: (bytes: Buffer, digest: string) => Promise<T>): Promise<(part: Part) => T> {
+/**
+ * Reads these parts of an archive one by one. The returned function throws for a part that is missing
+ * or has another digest.
+ */
+async function readParts<T>(
+  archive: SizedContent,
+  parts: readonly Part[],
+  convert: (bytes: Buffer, digest: string) => Promise<T>,
+): Promise<(part: Part) => T> {
   const wanted = new Set(parts.map(({ digest }) => digest));
   const found = new Map<string, T>();
   for await (const { path, read } of readTar(archive.read())) {
@@ -57,7 +71,8 @@ async function readParts<T>(archive: SizedContent, parts: readonly Part[], conve
   }
   return ({ digest }) => {
     const value = found.get(digest);
-    if (value === undefined) throw new AppError('artifact-failed', `the part ${digest} of an archive of images is missing or damaged`);
+    if (value === undefined)
+      throw new AppError('artifact-failed', `the part ${digest} of an archive of images is missing or damaged`);
     return value;
   };
 }

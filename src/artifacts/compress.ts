@@ -12,9 +12,16 @@ export interface Compressor {
   readonly compress: (piece: Buffer, scratch: string, signal: AbortSignal) => Promise<Buffer>;
 }
 
-type Compress = (input: Buffer, options: { readonly params: Readonly<Record<number, number>> }, callback: (error: Error | null, output: Buffer) => void) => void;
+type Compress = (
+  input: Buffer,
+  options: { readonly params: Readonly<Record<number, number>> },
+  callback: (error: Error | null, output: Buffer) => void,
+) => void;
 
-/** Files are 9 % smaller than with the default level 3. That takes longer, but only once for each file. Nodes unpack both equally fast. */
+/**
+ * Files are 9 % smaller than with the default level 3. That takes longer, but only once for each file.
+ * Nodes unpack both equally fast.
+ */
 export const ZSTD_LEVEL = 7;
 
 /** Number of the level's parameter in zstd's own interface (ZSTD_c_compressionLevel). */
@@ -24,7 +31,10 @@ const LEVEL_PARAMETER = 100;
 const nodeZstd = (zlib as { readonly zstdCompress?: Compress }).zstdCompress;
 
 /** Level 1 takes a third of the default's time, and its files are an eighth larger. */
-export const gzipCompressor: Compressor = { form: 'gzip', compress: (piece) => promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.gzip)(piece, { level: 1 }) };
+export const gzipCompressor: Compressor = {
+  form: 'gzip',
+  compress: (piece) => promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.gzip)(piece, { level: 1 }),
+};
 
 const byProgram: Compressor = {
   form: 'zstd',
@@ -39,9 +49,16 @@ const byProgram: Compressor = {
   },
 };
 
-/** zstd if this machine has it. It is twice as fast as gzip here, four times as fast on the node, and its files are smaller. */
+/**
+ * zstd if this machine has it. It is twice as fast as gzip here, four times as fast on the node,
+ * and its files are smaller.
+ */
 export async function chooseCompressor(): Promise<Compressor> {
-  if (nodeZstd !== undefined) return { form: 'zstd', compress: (piece) => promisify(nodeZstd)(piece, { params: { [LEVEL_PARAMETER]: ZSTD_LEVEL } }) };
+  if (nodeZstd !== undefined)
+    return {
+      form: 'zstd',
+      compress: (piece) => promisify(nodeZstd)(piece, { params: { [LEVEL_PARAMETER]: ZSTD_LEVEL } }),
+    };
   const isInstalled = await runProgram('zstd', ['--version']).then(
     () => true,
     (error: unknown) => {

@@ -23,15 +23,28 @@ afterEach(() => rm(root, { recursive: true }));
 
 async function write(isCompressed = true): Promise<number> {
   let added = 0;
-  const artifacts = [{ name: 'cni-bridge', version: '1.0', path: at('original'), sha256: sha256(TEXT), sizeBytes: TEXT.length }] as const;
+  const artifacts = [
+    { name: 'cni-bridge', version: '1.0', path: at('original'), sha256: sha256(TEXT), sizeBytes: TEXT.length },
+  ] as const;
   await writeBundle(
-    { kubernetes: '1.36.3', architecture: 'amd64', source: 'go', artifacts, directory: at('bundle'), isLinked: false, isCompressed },
+    {
+      kubernetes: '1.36.3',
+      architecture: 'amd64',
+      source: 'go',
+      artifacts,
+      directory: at('bundle'),
+      isLinked: false,
+      isCompressed,
+    },
     { signal, onProgress: () => added++ },
   );
   return added;
 }
 
-const read = async () => (await readBundle(at('bundle'), await readIndex(at('bundle')), ['cni-bridge'], { signal, root: at('cache') })).get('cni-bridge')!;
+const read = async () =>
+  (await readBundle(at('bundle'), await readIndex(at('bundle')), ['cni-bridge'], { signal, root: at('cache') })).get(
+    'cni-bridge',
+  )!;
 
 it('is smaller, and gives the original with its name and digest', async () => {
   await write();
@@ -56,7 +69,10 @@ it('is refused with a damaged file, also after it was unpacked, until the comman
   expect([await write(), await write()]).toEqual([1, 0]);
   await read();
   await truncate(at(STORED), 50);
-  await expect(read()).rejects.toMatchObject({ code: 'bundle-unfit', details: [expect.stringContaining(`${at(STORED)}: it has 50 bytes`)] });
+  await expect(read()).rejects.toMatchObject({
+    code: 'bundle-unfit',
+    details: [expect.stringContaining(`${at(STORED)}: it has 50 bytes`)],
+  });
   expect(await write()).toBe(1);
   await read();
 });
@@ -68,7 +84,10 @@ it.each([
   await write();
   const index = at('bundle/kubewright-bundle.json');
   await writeFile(index, (await readFile(index, 'utf8')).replace(right, wrong));
-  await expect(read()).rejects.toMatchObject({ code: 'bundle-unfit', details: [expect.stringContaining('does not unpack to')] });
+  await expect(read()).rejects.toMatchObject({
+    code: 'bundle-unfit',
+    details: [expect.stringContaining('does not unpack to')],
+  });
 });
 
 it('is not made from a damaged cache', async () => {
@@ -85,6 +104,8 @@ it('names a cache that cannot be written', async () => {
 it('replaces the files of an uncompressed bundle, and the other way round', async () => {
   for (const isCompressed of [false, true, false]) {
     await write(isCompressed);
-    expect([(await readIndex(at('bundle'))).form, await readdir(dirname(at(STORED)))]).toEqual(isCompressed ? [2, ['bridge.gz']] : [1, ['bridge']]);
+    expect([(await readIndex(at('bundle'))).form, await readdir(dirname(at(STORED)))]).toEqual(
+      isCompressed ? [2, ['bridge.gz']] : [1, ['bridge']],
+    );
   }
 });

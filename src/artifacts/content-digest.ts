@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { SizedContent } from './tar.ts';
-import { fileContent } from './tar.ts';
+import { fileContent, type SizedContent } from './tar.ts';
 
 /** Lower-case hexadecimal sha256 of a content, which is read in pieces. */
 export async function contentSha256(content: SizedContent, signal?: AbortSignal): Promise<string> {

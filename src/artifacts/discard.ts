@@ -5,8 +5,9 @@ import { join } from 'node:path';
 const REMOVE_RETRIES = 5;
 
 /**
- * Removes a directory that child processes of a dead maker may still write to. First, it moves the directory away, so that they no longer find it and end. If a
- * process writes during the removal, the rest stays in the bin until the bin is emptied.
+ * Removes a directory that child processes of a dead maker may still write to. First, it moves the directory away, so
+ * that they no longer find it and end. If a process writes during the removal,
+ * the rest stays in the bin until the bin is emptied.
  */
 export async function discard(bin: string, dir: string): Promise<void> {
   await mkdir(bin, { recursive: true });

@@ -60,7 +60,12 @@ describe('ensureGraph', () => {
   it('makes only what is asked for, names of one unit together, and records digest and size', async () => {
     const found = await ensureGraph(graph(kubernetes, pause, archive), ['kubelet', 'kubeadm'], { signal: never });
     expect(made).toEqual(['kubeadm+kubelet']);
-    expect(found.get('kubelet')).toMatchObject({ name: 'kubelet', version: '1.36.3', sha256: sha256('kubelet'), sizeBytes: 7 });
+    expect(found.get('kubelet')).toMatchObject({
+      name: 'kubelet',
+      version: '1.36.3',
+      sha256: sha256('kubelet'),
+      sizeBytes: 7,
+    });
   });
 
   it('makes inputs first, and does not need them again when what is made from them is there', async () => {
@@ -85,7 +90,11 @@ describe('ensureGraph', () => {
       outputs: ['pause'],
       // It runs at the same time as the first, which must be ready by then.
       before: async () => {
-        await pollUntil(async () => existsSync(graph(kubernetes).dirOf('kubeadm')) || undefined, { what: 'kubeadm in the cache', deadlineMs: 20_000, everyMs: 1 });
+        await pollUntil(async () => existsSync(graph(kubernetes).dirOf('kubeadm')) || undefined, {
+          what: 'kubeadm in the cache',
+          deadlineMs: 20_000,
+          everyMs: 1,
+        });
         throw new AppError('program-failed', 'gcc ended with exit code 1', { details: ['pause.c:1: error'] });
       },
     });
@@ -115,7 +124,9 @@ describe('ensureGraph', () => {
   it('ends as interrupted when the signal comes', async () => {
     const abort = new AbortController();
     const slow = unit({ group: 'pause', outputs: ['pause'], before: async () => abort.abort() });
-    await expect(ensureGraph(graph(slow), ['pause'], { signal: abort.signal })).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(ensureGraph(graph(slow), ['pause'], { signal: abort.signal })).rejects.toMatchObject({
+      code: 'interrupted',
+    });
   });
 
   it('reports waiting and ready of each artifact, and only ready of what is there', async () => {
@@ -123,13 +134,20 @@ describe('ensureGraph', () => {
     const options = { signal: never, onProgress: (event: ArtifactEvent) => events.push(event) };
     await ensureGraph(graph(kubernetes), ['kubelet'], options);
     await ensureGraph(graph(kubernetes), ['kubelet'], options);
-    expect(events.map(({ artifact, phase }) => `${artifact} ${phase}`)).toEqual(['kubelet waiting', 'kubelet ready', 'kubelet ready']);
+    expect(events.map(({ artifact, phase }) => `${artifact} ${phase}`)).toEqual([
+      'kubelet waiting',
+      'kubelet ready',
+      'kubelet ready',
+    ]);
   });
 
   it('says that an entry is damaged if its file is not of its recorded size', async () => {
     const found = await ensureGraph(graph(pause), ['pause'], { signal: never });
     await writeFile(found.get('pause')?.path ?? '', 'torn off');
-    await expect(ensureGraph(graph(pause), ['pause'], { signal: never })).rejects.toMatchObject({ code: 'artifact-failed', hint: expect.stringContaining('remove ') });
+    await expect(ensureGraph(graph(pause), ['pause'], { signal: never })).rejects.toMatchObject({
+      code: 'artifact-failed',
+      hint: expect.stringContaining('remove '),
+    });
   });
 });
 

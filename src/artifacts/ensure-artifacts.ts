@@ -1,18 +1,13 @@
 import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import type { Release } from '../catalogue/release.ts';
-import type { Artifact, ArtifactName } from './artifact.ts';
-import { artifactFileName, artifactVersion } from './artifact.ts';
+import { artifactFileName, artifactVersion, type Artifact, type ArtifactName } from './artifact.ts';
 import { readArtifact, writeRecord } from './artifact-record.ts';
-import type { BuildGraph } from './build-graph.ts';
-import { buildGraph } from './build-graph.ts';
-import type { Enqueue } from './build-queue.ts';
-import { buildQueue } from './build-queue.ts';
+import { buildGraph, type BuildGraph } from './build-graph.ts';
+import { buildQueue, type Enqueue } from './build-queue.ts';
 import type { BuildUnit } from './build-unit.ts';
-import type { EntriesMaking } from './cache.ts';
-import { ensureEntries } from './cache.ts';
-import type { ArtifactEvent, Report } from './artifact-event.ts';
-import { reporter } from './artifact-event.ts';
+import { ensureEntries, type EntriesMaking } from './cache.ts';
+import { reporter, type ArtifactEvent, type Report } from './artifact-event.ts';
 import { requireTools } from './requirements.ts';
 
 export interface EnsureArtifactsOptions {
@@ -25,13 +20,24 @@ export interface EnsureArtifactsOptions {
 /** While one compiler links or downloads, the other keeps the cores busy. */
 const CONCURRENT_BUILDS = 2;
 
-/** Gets artifacts from the cache, and makes the others. The first failure stops the rest, but finished artifacts are kept. Errors as in `startGraph`. */
-export async function ensureArtifacts(release: Release, names: readonly ArtifactName[], options: EnsureArtifactsOptions): Promise<ReadonlyMap<ArtifactName, Artifact>> {
+/**
+ * Gets artifacts from the cache, and makes the others.
+ * The first failure stops the rest, but finished artifacts are kept. Errors as in `startGraph`.
+ */
+export async function ensureArtifacts(
+  release: Release,
+  names: readonly ArtifactName[],
+  options: EnsureArtifactsOptions,
+): Promise<ReadonlyMap<ArtifactName, Artifact>> {
   return ensureGraph(buildGraph(release, options.cacheDir), names, options);
 }
 
 /** `ensureArtifacts` for a graph. */
-export async function ensureGraph(graph: BuildGraph, names: readonly ArtifactName[], options: EnsureArtifactsOptions): Promise<ReadonlyMap<ArtifactName, Artifact>> {
+export async function ensureGraph(
+  graph: BuildGraph,
+  names: readonly ArtifactName[],
+  options: EnsureArtifactsOptions,
+): Promise<ReadonlyMap<ArtifactName, Artifact>> {
   const stop = new AbortController();
   const started = startGraph(graph, names, { ...options, signal: AbortSignal.any([options.signal, stop.signal]) });
   try {
@@ -52,11 +58,20 @@ interface Run {
 }
 
 /**
- * Starts to get artifacts and returns a promise for each, so that callers can use the first ones early. If one fails, the others continue. The promises reject
- * with `artifact-failed`, `program-missing` or `interrupted`.
+ * Starts to get artifacts and returns a promise for each, so that callers can use the first ones early.
+ * If one fails, the others continue. The promises reject with `artifact-failed`, `program-missing` or `interrupted`.
  */
-export function startGraph(graph: BuildGraph, names: readonly ArtifactName[], options: EnsureArtifactsOptions): ReadonlyMap<ArtifactName, Promise<Artifact>> {
-  const run: Run = { graph, enqueue: buildQueue(CONCURRENT_BUILDS), signal: options.signal, report: reporter(options.onProgress) };
+export function startGraph(
+  graph: BuildGraph,
+  names: readonly ArtifactName[],
+  options: EnsureArtifactsOptions,
+): ReadonlyMap<ArtifactName, Promise<Artifact>> {
+  const run: Run = {
+    graph,
+    enqueue: buildQueue(CONCURRENT_BUILDS),
+    signal: options.signal,
+    report: reporter(options.onProgress),
+  };
   const promises = startAll(run, names);
   const asked = [...new Set(names)].map((name) => [name, promises.then((all) => promised(all, name))] as const);
   // Prevents unhandled rejections. A caller may await only one name, and another one may fail.
@@ -64,12 +79,21 @@ export function startGraph(graph: BuildGraph, names: readonly ArtifactName[], op
   return new Map(asked);
 }
 
-async function startAll(run: Run, names: readonly ArtifactName[]): Promise<ReadonlyMap<ArtifactName, Promise<Artifact>>> {
+async function startAll(
+  run: Run,
+  names: readonly ArtifactName[],
+): Promise<ReadonlyMap<ArtifactName, Promise<Artifact>>> {
   const { ready, missing } = await survey(run, names);
-  const promises = new Map<ArtifactName, Promise<Artifact>>([...ready].map(([name, artifact]) => [name, Promise.resolve(artifact)]));
+  const promises = new Map<ArtifactName, Promise<Artifact>>(
+    [...ready].map(([name, artifact]) => [name, Promise.resolve(artifact)]),
+  );
   for (const unit of await unitsToMake(run.graph, missing)) {
     const wanted = unit.outputs.filter((name) => missing.has(name));
-    const made = makeUnit(run, { unit, wanted, inputs: new Map(unit.inputs.map((name) => [name, promised(promises, name)])) });
+    const made = makeUnit(run, {
+      unit,
+      wanted,
+      inputs: new Map(unit.inputs.map((name) => [name, promised(promises, name)])),
+    });
     for (const name of wanted)
       promises.set(
         name,
@@ -80,22 +104,31 @@ async function startAll(run: Run, names: readonly ArtifactName[]): Promise<Reado
   return promises;
 }
 
-/** Throws `program-missing` if the workstation cannot make those of these artifacts that the cache lacks. Makes nothing. */
+/**
+ * Throws `program-missing` if the workstation cannot make those of these artifacts that the cache lacks. Makes nothing.
+ */
 export async function requireToolsFor(graph: BuildGraph, names: readonly ArtifactName[]): Promise<void> {
   const { missing } = await survey({ graph, report: () => undefined }, names);
   await unitsToMake(graph, missing);
 }
 
 /** Throws `program-missing` if the workstation lacks a tool of one of them. */
-async function unitsToMake({ units, architecture }: BuildGraph, missing: ReadonlySet<ArtifactName>): Promise<readonly BuildUnit[]> {
+async function unitsToMake(
+  { units, architecture }: BuildGraph,
+  missing: ReadonlySet<ArtifactName>,
+): Promise<readonly BuildUnit[]> {
   const pending = units.filter((unit) => unit.outputs.some((name) => missing.has(name)));
-  const isOnlyForBundles = pending.every(({ tools, outputs }) => tools.length === 0 || outputs.includes('host-packages'));
+  const isOnlyForBundles = pending.every(
+    ({ tools, outputs }) => tools.length === 0 || outputs.includes('host-packages'),
+  );
   const otherwise = isOnlyForBundles ? 'make the bundle with --no-packages' : 'use --source upstream';
   await requireTools([...new Set(pending.flatMap(({ tools }) => tools))], architecture, otherwise);
   return pending;
 }
 
-/** Finds out what is in the cache and what must be made. It looks for inputs only if something must be made from them. */
+/**
+ * Finds out what is in the cache and what must be made. It looks for inputs only if something must be made from them.
+ */
 async function survey(
   { graph, report }: Pick<Run, 'graph' | 'report'>,
   names: readonly ArtifactName[],
@@ -124,14 +157,20 @@ interface UnitRun {
 
 async function makeUnit(run: Run, { unit, wanted, inputs }: UnitRun): Promise<ReadonlyMap<ArtifactName, Artifact>> {
   const { graph, signal, report } = run;
-  const arrived = new Map(await Promise.all([...inputs].map(async ([name, artifact]) => [name, await artifact] as const)));
+  const arrived = new Map(
+    await Promise.all([...inputs].map(async ([name, artifact]) => [name, await artifact] as const)),
+  );
   const request = {
     lock: unit.group,
     ids: wanted.map(graph.entryId),
     make: (making: EntriesMaking) => fillEntries(run, { unit, wanted, inputs: arrived, making }),
   };
   const onProgress = (line: string): void => wanted.forEach((name) => report(name, 'waiting', line));
-  await run.enqueue({ group: unit.group, priority: graph.units.indexOf(unit), run: () => ensureEntries(request, { signal, root: graph.root, onProgress }) });
+  await run.enqueue({
+    group: unit.group,
+    priority: graph.units.indexOf(unit),
+    run: () => ensureEntries(request, { signal, root: graph.root, onProgress }),
+  });
   const made = await Promise.all(wanted.map(async (name) => [name, await readMade(graph, name)] as const));
   for (const name of wanted) report(name, 'ready');
   return new Map(made);
@@ -162,7 +201,12 @@ async function fillEntries({ graph, report }: Run, { unit, wanted, inputs, makin
       signal,
       onProgress: (phase, detail) => targets.forEach(({ name }) => report(name, phase, detail)),
     });
-    for (const { name, dir, file } of targets) await writeRecord(dir, { name, file, version: artifactVersion(release, name), images: images?.get(name) }, signal);
+    for (const { name, dir, file } of targets)
+      await writeRecord(
+        dir,
+        { name, file, version: artifactVersion(release, name), images: images?.get(name) },
+        signal,
+      );
   } catch (cause) {
     throw madeError([...outputs.keys()], cause);
   }
@@ -170,12 +214,19 @@ async function fillEntries({ graph, report }: Run, { unit, wanted, inputs, makin
 
 function madeError(names: readonly ArtifactName[], cause: unknown): unknown {
   if (!(cause instanceof AppError) || cause.code !== 'program-failed') return cause;
-  return new AppError('artifact-failed', `${names.join(', ')} could not be built or downloaded: ${cause.message}`, { cause, details: cause.details, retry: 'safe' });
+  return new AppError('artifact-failed', `${names.join(', ')} could not be built or downloaded: ${cause.message}`, {
+    cause,
+    details: cause.details,
+    retry: 'safe',
+  });
 }
 
 async function readMade(graph: BuildGraph, name: ArtifactName): Promise<Artifact> {
   const artifact = await readArtifact(graph.dirOf(name));
-  if (!artifact) throw new AppError('artifact-failed', `artifact ${name} was removed from the cache while kubewright used it`, { retry: 'safe' });
+  if (!artifact)
+    throw new AppError('artifact-failed', `artifact ${name} was removed from the cache while kubewright used it`, {
+      retry: 'safe',
+    });
   return artifact;
 }
 

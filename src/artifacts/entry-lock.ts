@@ -3,8 +3,7 @@ import { link, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/p
 import { join } from 'node:path';
 import { pollUntil } from '../util/poll.ts';
 import { allowMissing } from '../util/allow-missing.ts';
-import type { ProcessIdentity } from './is-alive.ts';
-import { isAlive, ownIdentity } from './is-alive.ts';
+import { isAlive, ownIdentity, type ProcessIdentity } from './is-alive.ts';
 
 /** A lock that this process holds until `release`. Each holder has a higher generation than all holders before it. */
 export interface HeldLock {
@@ -14,7 +13,10 @@ export interface HeldLock {
 
 export interface LockWait {
   readonly signal: AbortSignal;
-  /** Called before each try. If it returns true, the wait ends without the lock, because the guarded result already exists. */
+  /**
+   * Called before each try. If it returns true, the wait ends without the lock,
+   * because the guarded result already exists.
+   */
   readonly isDone: () => Promise<boolean>;
   readonly onWait: (owner: ProcessIdentity, lockFile: string) => void;
 }
@@ -31,9 +33,9 @@ const RELEASED = 'released';
 
 /**
  * Takes the inter-process lock in `dir`. Returns `undefined` if `isDone` returned true first.
- * The directory has one file per generation, made by `link`, which fails if the file exists. The highest one names the holder of the lock.
- * This file is never removed. Its holder only marks it as released. So no process can delete a lock that another one has just taken, as it can with lock files
- * that are taken over by removal.
+ * The directory has one file per generation, made by `link`, which fails if the file exists. The highest one names the
+ * holder of the lock. This file is never removed. Its holder only marks it as released. So no process can delete a lock
+ * that another one has just taken, as it can with lock files that are taken over by removal.
  */
 export async function acquireLock(dir: string, wait: LockWait): Promise<HeldLock | undefined> {
   await mkdir(dir, { recursive: true });
@@ -41,12 +43,19 @@ export async function acquireLock(dir: string, wait: LockWait): Promise<HeldLock
   const attempt = async (): Promise<HeldLock | 'done' | undefined> => {
     if (await wait.isDone()) return 'done';
     const { generation, owner } = await lockState(dir);
-    if (owner === 'free') return (await claim(dir, generation + 1)) ? { generation: generation + 1, release: () => release(dir, generation + 1) } : attempt();
+    if (owner === 'free')
+      return (await claim(dir, generation + 1))
+        ? { generation: generation + 1, release: () => release(dir, generation + 1) }
+        : attempt();
     if (told !== generation) wait.onWait(owner, join(dir, String(generation)));
     told = generation;
     return undefined;
   };
-  const result = await pollUntil(attempt, { what: `the lock ${dir}`, deadlineMs: LOCK_DEADLINE_MS, signal: wait.signal });
+  const result = await pollUntil(attempt, {
+    what: `the lock ${dir}`,
+    deadlineMs: LOCK_DEADLINE_MS,
+    signal: wait.signal,
+  });
   return result === 'done' ? undefined : result;
 }
 

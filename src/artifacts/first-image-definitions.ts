@@ -11,7 +11,12 @@ function controlPlane(role: ImageRole & BinaryName): ImageDefinition {
   return { role, files: { [`${PROGRAMS}/${role}`]: role }, directories: withTmp, entrypoint: [role] };
 }
 
-const pause: ImageDefinition = { role: 'pause', files: { pause: 'pause' }, entrypoint: ['/pause'], user: OWNER_OF_NOTHING };
+const pause: ImageDefinition = {
+  role: 'pause',
+  files: { pause: 'pause' },
+  entrypoint: ['/pause'],
+  user: OWNER_OF_NOTHING,
+};
 
 const etcd: ImageDefinition = {
   role: 'etcd',
@@ -21,14 +26,36 @@ const etcd: ImageDefinition = {
 };
 
 /** Runs only until kubeadm upgrades etcd, so it needs none of the tools. */
-const etcdBridge: ImageDefinition = { role: 'etcd-bridge', files: { [`${PROGRAMS}/etcd`]: 'etcd-bridge' }, directories: withTmp, entrypoint: ['etcd'] };
+const etcdBridge: ImageDefinition = {
+  role: 'etcd-bridge',
+  files: { [`${PROGRAMS}/etcd`]: 'etcd-bridge' },
+  directories: withTmp,
+  entrypoint: ['etcd'],
+};
 
-const kubeProxy: ImageDefinition = { role: 'kube-proxy', base: 'image-base', files: { [`${PROGRAMS}/kube-proxy`]: 'kube-proxy' }, entrypoint: ['kube-proxy'] };
+const kubeProxy: ImageDefinition = {
+  role: 'kube-proxy',
+  base: 'image-base',
+  files: { [`${PROGRAMS}/kube-proxy`]: 'kube-proxy' },
+  entrypoint: ['kube-proxy'],
+};
 
-const flannel: ImageDefinition = { role: 'flannel', base: 'image-base', files: { 'opt/bin/flanneld': 'flanneld' }, entrypoint: ['/opt/bin/flanneld'] };
+const flannel: ImageDefinition = {
+  role: 'flannel',
+  base: 'image-base',
+  files: { 'opt/bin/flanneld': 'flanneld' },
+  entrypoint: ['/opt/bin/flanneld'],
+};
 
-/** Uses the same base as flannel, because the manifest copies the plugin with `cp`. Hosts store that layer only once. */
-const flannelCniPlugin: ImageDefinition = { role: 'flannel-cni-plugin', base: 'image-base', files: { flannel: 'cni-flannel' }, entrypoint: ['/flannel'] };
+/**
+ * Uses the same base as flannel, because the manifest copies the plugin with `cp`. Hosts store that layer only once.
+ */
+const flannelCniPlugin: ImageDefinition = {
+  role: 'flannel-cni-plugin',
+  base: 'image-base',
+  files: { flannel: 'cni-flannel' },
+  entrypoint: ['/flannel'],
+};
 
 const kubeRouter: ImageDefinition = {
   role: 'kube-router',
@@ -38,18 +65,40 @@ const kubeRouter: ImageDefinition = {
   entrypoint: [`/${PROGRAMS}/kube-router`],
 };
 
-const coredns: ImageDefinition = { role: 'coredns', files: { coredns: 'coredns' }, directories: withTmp, entrypoint: ['/coredns'] };
+const coredns: ImageDefinition = {
+  role: 'coredns',
+  files: { coredns: 'coredns' },
+  directories: withTmp,
+  entrypoint: ['/coredns'],
+};
 
-const metricsServer: ImageDefinition = { role: 'metrics-server', files: { 'metrics-server': 'metrics-server' }, directories: withTmp, entrypoint: ['/metrics-server'] };
+const metricsServer: ImageDefinition = {
+  role: 'metrics-server',
+  files: { 'metrics-server': 'metrics-server' },
+  directories: withTmp,
+  entrypoint: ['/metrics-server'],
+};
 
-const agnhost: ImageDefinition = { role: 'agnhost', files: { agnhost: 'agnhost' }, directories: { ...withTmp, uploads: 0o755 }, entrypoint: ['/agnhost'], command: ['pause'] };
+const agnhost: ImageDefinition = {
+  role: 'agnhost',
+  files: { agnhost: 'agnhost' },
+  directories: { ...withTmp, uploads: 0o755 },
+  entrypoint: ['/agnhost'],
+  command: ['pause'],
+};
 
 /**
- * The images as kubewright 0.1.0 assembled them. Its locks hold clusters to these bytes, so nothing in this file may change. They get only what they need to
- * start, and differ from upstream's in users and entry points.
+ * The images as kubewright 0.1.0 assembled them. Its locks hold clusters to these bytes, so nothing in this file may
+ * change. They get only what they need to start, and differ from upstream's in users and entry points.
  */
 export const firstArchiveImages: Readonly<Record<ImageArchiveName, readonly ImageDefinition[]>> = {
-  'images-control-plane': [pause, controlPlane('kube-apiserver'), controlPlane('kube-controller-manager'), controlPlane('kube-scheduler'), etcd],
+  'images-control-plane': [
+    pause,
+    controlPlane('kube-apiserver'),
+    controlPlane('kube-controller-manager'),
+    controlPlane('kube-scheduler'),
+    etcd,
+  ],
   'images-node': [pause, kubeProxy, flannel, flannelCniPlugin, coredns, metricsServer, agnhost],
   'images-policy': [kubeRouter],
   'images-etcd-bridge': [etcdBridge],

@@ -39,7 +39,13 @@ describe('wrapperModule', () => {
   });
 
   it('keeps requirements of other modules to themselves, and adds replacements of ours', () => {
-    expect(wrapperModule(flannelModule(known), { Go: '1.25.0', Require: [{ Path: 'example.test/dep', Version: 'v1.2.3' }], Replace: null })).toMatchInlineSnapshot(`
+    expect(
+      wrapperModule(flannelModule(known), {
+        Go: '1.25.0',
+        Require: [{ Path: 'example.test/dep', Version: 'v1.2.3' }],
+        Replace: null,
+      }),
+    ).toMatchInlineSnapshot(`
       "module kubewright.dev/artifact
       go 1.25.0
       require github.com/flannel-io/flannel v0.28.4
@@ -56,7 +62,9 @@ it.each([
 ])('go build names %s %s', (path, name) => expect(programName(path)).toBe(name));
 
 it('builds with the one toolchain of the catalogue, whatever the environment says', () => {
-  expect(goVariables({ module: kubernetesModule(known), architecture: 'amd64', toolchain: known.goToolchain })).toMatchObject({
+  expect(
+    goVariables({ module: kubernetesModule(known), architecture: 'amd64', toolchain: known.goToolchain }),
+  ).toMatchObject({
     GOTOOLCHAIN: 'go1.26.8',
     GOFLAGS: '-mod=mod',
     CGO_ENABLED: '0',
@@ -72,8 +80,17 @@ it('takes nothing that decides about bytes from the environment or from what `go
     const names = ['GOAMD64', 'GOARM64', 'GOEXPERIMENT', 'GOFLAGS', 'CGO_CFLAGS', 'CGO_LDFLAGS'];
     const asked = async (env: Readonly<Record<string, string | undefined>>): Promise<unknown> =>
       JSON.parse((await runProgram('go', ['env', '-json', ...names], { cwd: home, env })).stdout) as unknown;
-    const { GOTOOLCHAIN: _other, ...ours } = goVariables({ module: kubernetesModule(known), architecture: 'amd64', toolchain: known.goToolchain });
-    expect(await asked(hostile)).toMatchObject({ GOAMD64: 'v3', GOEXPERIMENT: 'boringcrypto', CGO_CFLAGS: '-O0', CGO_LDFLAGS: '-static' });
+    const { GOTOOLCHAIN: _other, ...ours } = goVariables({
+      module: kubernetesModule(known),
+      architecture: 'amd64',
+      toolchain: known.goToolchain,
+    });
+    expect(await asked(hostile)).toMatchObject({
+      GOAMD64: 'v3',
+      GOEXPERIMENT: 'boringcrypto',
+      CGO_CFLAGS: '-O0',
+      CGO_LDFLAGS: '-static',
+    });
     expect(await asked({ ...hostile, ...ours })).toEqual({
       GOAMD64: 'v1',
       GOARM64: 'v8.0',
@@ -128,8 +145,14 @@ describe('buildUnits', () => {
   });
 
   it('has a package for every program of a Go module', () => {
-    const programs = units.filter(({ group }) => group.startsWith('go-')).flatMap((unit) => unit.outputs.map((name) => [name, unit.recipe(name)] as const));
+    const programs = units
+      .filter(({ group }) => group.startsWith('go-'))
+      .flatMap((unit) => unit.outputs.map((name) => [name, unit.recipe(name)] as const));
     for (const [name, recipe] of programs)
-      expect([name, isBinaryName(name), recipe]).toEqual([name, true, expect.objectContaining({ package: expect.stringContaining('/'), toolchain: known.goToolchain })]);
+      expect([name, isBinaryName(name), recipe]).toEqual([
+        name,
+        true,
+        expect.objectContaining({ package: expect.stringContaining('/'), toolchain: known.goToolchain }),
+      ]);
   });
 });

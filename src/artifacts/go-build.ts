@@ -24,14 +24,29 @@ interface GoModFile {
   readonly Go?: string;
   readonly Godebug?: readonly { readonly Key: string; readonly Value: string }[] | null;
   readonly Require?: readonly { readonly Path: string; readonly Version: string }[] | null;
-  readonly Replace?: readonly { readonly Old: { readonly Path: string }; readonly New: { readonly Path: string } }[] | null;
+  readonly Replace?:
+    | readonly { readonly Old: { readonly Path: string }; readonly New: { readonly Path: string } }[]
+    | null;
 }
 
 const DOWNLOADING = /^go: (?:downloading|finding|extracting) (.*)$/;
 const OLDEST_LANGUAGE = '1.24.0';
 
 /** These variables define where modules come from, how they are verified, and where they are stored. */
-const WAY_VARIABLES = ['GOPROXY', 'GONOPROXY', 'GOSUMDB', 'GONOSUMDB', 'GOPRIVATE', 'GOINSECURE', 'GOVCS', 'GOAUTH', 'GOPATH', 'GOMODCACHE', 'GOCACHE', 'GOCACHEPROG'] as const;
+const WAY_VARIABLES = [
+  'GOPROXY',
+  'GONOPROXY',
+  'GOSUMDB',
+  'GONOSUMDB',
+  'GOPRIVATE',
+  'GOINSECURE',
+  'GOVCS',
+  'GOAUTH',
+  'GOPATH',
+  'GOMODCACHE',
+  'GOCACHE',
+  'GOCACHEPROG',
+] as const;
 
 type WayVariables = Readonly<Record<(typeof WAY_VARIABLES)[number], string>>;
 
@@ -51,14 +66,27 @@ export async function buildGo(request: GoBuild): Promise<void> {
   const made = join(build.scratch, 'made');
   await mkdir(made);
   const packages = [...build.outputs.keys()].map((name) => packageOf(build.module, name));
-  await go(build, ['build', '-v', '-trimpath', '-buildvcs=false', ...buildFlags(build.module), '-o', `${made}/`, ...packages]);
+  await go(build, [
+    'build',
+    '-v',
+    '-trimpath',
+    '-buildvcs=false',
+    ...buildFlags(build.module),
+    '-o',
+    `${made}/`,
+    ...packages,
+  ]);
   for (const [name, path] of build.outputs) await rename(join(made, programName(packageOf(build.module, name))), path);
 }
 
 /** The text of the wrapper's go.mod. */
 export function wrapperModule(module: GoModule, own: GoModFile): string {
-  const staging = module.stagingVersion === undefined ? [] : (own.Replace ?? []).filter(({ New }) => New.Path.startsWith('./')).map(({ Old }) => Old.Path);
-  const inherited = module.stagingVersion === undefined ? [] : (own.Require ?? []).filter(({ Path }) => !staging.includes(Path));
+  const staging =
+    module.stagingVersion === undefined
+      ? []
+      : (own.Replace ?? []).filter(({ New }) => New.Path.startsWith('./')).map(({ Old }) => Old.Path);
+  const inherited =
+    module.stagingVersion === undefined ? [] : (own.Require ?? []).filter(({ Path }) => !staging.includes(Path));
   const stagingVersion = module.stagingVersion ?? '';
   return [
     'module kubewright.dev/artifact',
@@ -97,23 +125,36 @@ function packageOf(module: GoModule, name: BinaryName): string {
 async function ownGoMod(build: SettledBuild): Promise<GoModFile> {
   const { path, version } = build.module.requires[0];
   build.onProgress('downloading', `${path} ${version}`);
-  const { GoMod } = JSON.parse(await go(build, ['mod', 'download', '-json', `${path}@${version}`])) as { readonly GoMod: string };
+  const { GoMod } = JSON.parse(await go(build, ['mod', 'download', '-json', `${path}@${version}`])) as {
+    readonly GoMod: string;
+  };
   // Makes a copy, because the file in the module cache is named `<version>.mod` and is read-only.
   const copy = join(build.scratch, 'own.mod');
   await writeFile(copy, await readFile(GoMod));
   return JSON.parse(await go(build, ['mod', 'edit', '-json', copy])) as GoModFile;
 }
 
-/** Reads the user's module settings. The module proxy needs no trust, because the checksum database proves that modules are the published ones. */
+/**
+ * Reads the user's module settings. The module proxy needs no trust, because the checksum database proves that modules
+ * are the published ones.
+ */
 async function checkedWay(request: GoBuild): Promise<WayVariables> {
   // Settings of `go env -w` apply only to these variables.
   const { GOENV: _off, ...asked } = goVariables(request);
-  const answer = await runProgram('go', ['env', '-json', ...WAY_VARIABLES], { cwd: request.scratch, env: asked, signal: request.signal });
+  const answer = await runProgram('go', ['env', '-json', ...WAY_VARIABLES], {
+    cwd: request.scratch,
+    env: asked,
+    signal: request.signal,
+  });
   const way = JSON.parse(answer.stdout) as WayVariables;
   if (way.GOSUMDB !== 'off' && way.GONOSUMDB === '' && way.GOPRIVATE === '') return way;
-  throw new AppError('artifact-failed', 'kubewright cannot verify Go modules, because GOSUMDB, GONOSUMDB or GOPRIVATE disables the checksum database', {
-    hint: 'unset GONOSUMDB and GOPRIVATE, and GOSUMDB=off, in the environment and in `go env`',
-  });
+  throw new AppError(
+    'artifact-failed',
+    'kubewright cannot verify Go modules, because GOSUMDB, GONOSUMDB or GOPRIVATE disables the checksum database',
+    {
+      hint: 'unset GONOSUMDB and GOPRIVATE, and GOSUMDB=off, in the environment and in `go env`',
+    },
+  );
 }
 
 async function go(build: SettledBuild, args: readonly string[]): Promise<string> {
@@ -134,13 +175,28 @@ async function environment(build: SettledBuild): Promise<Readonly<Record<string,
 }
 
 /** Go variables that change the output and that no build sets. Unset, each has Go's default. */
-const UNSET = ['GOEXPERIMENT', 'GOFIPS140', 'GO111MODULE', 'GO_EXTLINK_ENABLED', 'CGO_CFLAGS', 'CGO_CPPFLAGS', 'CGO_CXXFLAGS', 'CGO_FFLAGS', 'CGO_LDFLAGS'];
+const UNSET = [
+  'GOEXPERIMENT',
+  'GOFIPS140',
+  'GO111MODULE',
+  'GO_EXTLINK_ENABLED',
+  'CGO_CFLAGS',
+  'CGO_CPPFLAGS',
+  'CGO_CXXFLAGS',
+  'CGO_FFLAGS',
+  'CGO_LDFLAGS',
+];
 
 /**
- * Variables that determine the output of Go. They override the user's environment and `go env -w`; `undefined` unsets a variable. If another toolchain than the
- * installed one is needed, Go downloads it as a module and verifies it in the same way.
+ * Variables that determine the output of Go. They override the user's environment and `go env -w`; `undefined` unsets a
+ * variable. If another toolchain than the installed one is needed,
+ * Go downloads it as a module and verifies it in the same way.
  */
-export function goVariables({ module, architecture, toolchain }: Pick<GoBuild, 'module' | 'architecture' | 'toolchain'>): Readonly<Record<string, string | undefined>> {
+export function goVariables({
+  module,
+  architecture,
+  toolchain,
+}: Pick<GoBuild, 'module' | 'architecture' | 'toolchain'>): Readonly<Record<string, string | undefined>> {
   return {
     ...Object.fromEntries(UNSET.map((name) => [name, undefined])),
     GOENV: 'off',

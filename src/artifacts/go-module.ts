@@ -9,9 +9,15 @@ export interface ModuleVersion {
   readonly version: string;
 }
 
-/** How to build the programs of one component from Go modules. A wrapper module requires these modules. All of these fields are part of the cache id. */
+/**
+ * How to build the programs of one component from Go modules. A wrapper module requires these modules.
+ * All of these fields are part of the cache id.
+ */
 export interface GoModule {
-  /** The first module defines the wrapper's language version and GODEBUG defaults. So the programs behave as if they were built in their own module. */
+  /**
+   * The first module defines the wrapper's language version and GODEBUG defaults.
+   * So the programs behave as if they were built in their own module.
+   */
   readonly requires: readonly [ModuleVersion, ...ModuleVersion[]];
   /** Version of the modules that the first module replaces with folders of its own repository (Kubernetes' staging). */
   readonly stagingVersion?: string;
@@ -39,12 +45,24 @@ function one(path: string, version: string): readonly [ModuleVersion] {
 /** The seven programs of Kubernetes, and agnhost and the entry point of their images from the same tag. */
 export function kubernetesModule({ kubernetes, versions }: Release): GoModule {
   const [major = '', minor = '', patch = ''] = kubernetes.split('.');
-  const commands = ['kubeadm', 'kubelet', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'] as const;
+  const commands = [
+    'kubeadm',
+    'kubelet',
+    'kubectl',
+    'kube-apiserver',
+    'kube-controller-manager',
+    'kube-scheduler',
+    'kube-proxy',
+  ] as const;
   const packages = Object.fromEntries(commands.map((name) => [name, `k8s.io/kubernetes/cmd/${name}`]));
   return {
     requires: one('k8s.io/kubernetes', kubernetes),
     stagingVersion: `v0.${minor}.${patch}`,
-    packages: { ...packages, agnhost: 'k8s.io/kubernetes/test/images/agnhost', 'kube-log-runner': 'k8s.io/component-base/logs/kube-log-runner' },
+    packages: {
+      ...packages,
+      agnhost: 'k8s.io/kubernetes/test/images/agnhost',
+      'kube-log-runner': 'k8s.io/component-base/logs/kube-log-runner',
+    },
     stamps: {
       ...versionStamps('k8s.io/component-base/version', { major, minor, kubernetes }),
       ...versionStamps('k8s.io/client-go/pkg/version', { major, minor, kubernetes }),
@@ -80,17 +98,30 @@ export function containerdModule({ versions }: Release): GoModule {
 /** Includes seccomp. Without it, every pod sandbox fails. */
 export function runcModule({ versions }: Release): GoModule {
   const path = 'github.com/opencontainers/runc';
-  return { requires: one(path, versions.runc), packages: { runc: path }, cgo: true, tags: ['seccomp', 'netgo', 'osusergo'] };
+  return {
+    requires: one(path, versions.runc),
+    packages: { runc: path },
+    cgo: true,
+    tags: ['seccomp', 'netgo', 'osusergo'],
+  };
 }
 
 export function crictlModule({ versions }: Release): GoModule {
   const path = 'sigs.k8s.io/cri-tools';
-  return { requires: one(path, versions.crictl), packages: { crictl: `${path}/cmd/crictl` }, stamps: { [`${path}/pkg/version.Version`]: `v${versions.crictl}` } };
+  return {
+    requires: one(path, versions.crictl),
+    packages: { crictl: `${path}/cmd/crictl` },
+    stamps: { [`${path}/pkg/version.Version`]: `v${versions.crictl}` },
+  };
 }
 
 export function ageModule({ versions }: Release): GoModule {
   const path = 'filippo.io/age';
-  return { requires: one(path, versions.age), packages: { age: `${path}/cmd/age` }, stamps: { 'main.Version': `v${versions.age}` } };
+  return {
+    requires: one(path, versions.age),
+    packages: { age: `${path}/cmd/age` },
+    stamps: { 'main.Version': `v${versions.age}` },
+  };
 }
 
 export function cniPluginsModule({ versions }: Release): GoModule {
@@ -111,7 +142,11 @@ export function cniPluginsModule({ versions }: Release): GoModule {
 }
 
 export function etcdModule({ versions }: Release): GoModule {
-  const packages = { etcd: 'go.etcd.io/etcd/server/v3', etcdctl: 'go.etcd.io/etcd/etcdctl/v3', etcdutl: 'go.etcd.io/etcd/etcdutl/v3' } as const;
+  const packages = {
+    etcd: 'go.etcd.io/etcd/server/v3',
+    etcdctl: 'go.etcd.io/etcd/etcdctl/v3',
+    etcdutl: 'go.etcd.io/etcd/etcdutl/v3',
+  } as const;
   const version = `v${versions.etcd}`;
   return {
     requires: [
@@ -168,9 +203,10 @@ export function flannelCniModule({ versions }: Release): GoModule {
 const JSON_REFERENCE = 'github.com/go-openapi/jsonreference';
 
 /**
- * Only the network policy controller, started by kubewright's own program. It uses the libraries of Kubernetes 1.36.3 instead of the older ones that it
- * requires. They have fewer known vulnerabilities, and Go has already compiled them for Kubernetes. So only 13 of 503 packages need compiling. One different
- * library (JSON_REFERENCE) would make that 201.
+ * Only the network policy controller, started by kubewright's own program. It uses the libraries of Kubernetes 1.36.3
+ * instead of the older ones that it requires. They have fewer known vulnerabilities, and Go has already compiled them
+ * for Kubernetes. So only 13 of 503 packages need compiling.
+ * One different library (JSON_REFERENCE) would make that 201.
  */
 export function kubeRouterModule({ versions }: Release): GoModule {
   return {
@@ -200,13 +236,30 @@ const BELOW_CLIENT = {
   'golang.org/x/time': 'v0.14.0',
 };
 
-/** It uses the libraries of Kubernetes 1.36.3, as kubectl does. Go has already compiled them, and they are the slowest part of Helm's build. */
+/**
+ * It uses the libraries of Kubernetes 1.36.3, as kubectl does.
+ * Go has already compiled them, and they are the slowest part of Helm's build.
+ */
 export function helmModule({ versions }: Release): GoModule {
   const path = 'helm.sh/helm/v4';
-  const libraries = ['api', 'apiextensions-apiserver', 'apimachinery', 'apiserver', 'cli-runtime', 'client-go', 'component-base', 'kubectl'];
+  const libraries = [
+    'api',
+    'apiextensions-apiserver',
+    'apimachinery',
+    'apiserver',
+    'cli-runtime',
+    'client-go',
+    'component-base',
+    'kubectl',
+  ];
   return {
-    requires: [...one(path, versions.helm), ...libraries.map((name) => ({ path: `k8s.io/${name}`, version: 'v0.36.3' }))],
-    replaces: Object.fromEntries(Object.entries(BELOW_CLIENT).map(([library, version]) => [library, { path: library, version }])),
+    requires: [
+      ...one(path, versions.helm),
+      ...libraries.map((name) => ({ path: `k8s.io/${name}`, version: 'v0.36.3' })),
+    ],
+    replaces: Object.fromEntries(
+      Object.entries(BELOW_CLIENT).map(([library, version]) => [library, { path: library, version }]),
+    ),
     packages: { helm: `${path}/cmd/helm` },
     stamps: { [`${path}/internal/version.version`]: `v${versions.helm}` },
   };

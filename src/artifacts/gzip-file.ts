@@ -17,12 +17,26 @@ export async function gzipFile(from: string, to: string, signal: AbortSignal): P
       yield chunk;
     }
   }
-  await pipeline(createReadStream(from, { highWaterMark: CHUNK_BYTES }), hashed, createGzip({ level: LEVEL, chunkSize: CHUNK_BYTES }), createWriteStream(to), { signal });
+  await pipeline(
+    createReadStream(from, { highWaterMark: CHUNK_BYTES }),
+    hashed,
+    createGzip({ level: LEVEL, chunkSize: CHUNK_BYTES }),
+    createWriteStream(to),
+    { signal },
+  );
   return hash.digest('hex');
 }
 
-/** Unpacks a file, and returns whether it has the expected contents. It writes no more than their size. Throws errors of the file system. */
-export async function gunzipFile(from: string, to: string, expected: FileDigest, signal: AbortSignal): Promise<boolean> {
+/**
+ * Unpacks a file, and returns whether it has the expected contents. It writes no more than their size.
+ * Throws errors of the file system.
+ */
+export async function gunzipFile(
+  from: string,
+  to: string,
+  expected: FileDigest,
+  signal: AbortSignal,
+): Promise<boolean> {
   const hash = createHash('sha256');
   let sizeBytes = 0;
   async function* hashed(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
@@ -33,7 +47,13 @@ export async function gunzipFile(from: string, to: string, expected: FileDigest,
     }
   }
   try {
-    await pipeline(createReadStream(from, { highWaterMark: CHUNK_BYTES }), createGunzip({ chunkSize: CHUNK_BYTES }), hashed, createWriteStream(to, { mode: 0o755 }), { signal });
+    await pipeline(
+      createReadStream(from, { highWaterMark: CHUNK_BYTES }),
+      createGunzip({ chunkSize: CHUNK_BYTES }),
+      hashed,
+      createWriteStream(to, { mode: 0o755 }),
+      { signal },
+    );
   } catch (cause) {
     if (String((cause as NodeJS.ErrnoException).code).startsWith('Z_')) return false;
     throw cause;

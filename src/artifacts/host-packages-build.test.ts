@@ -18,8 +18,17 @@ beforeAll(async () => {
     ['kw-two', '1:2.0', ''],
   ] as const) {
     await mkdir(join(root, name, 'DEBIAN'), { recursive: true });
-    await writeFile(join(root, name, 'DEBIAN/control'), `Package: ${name}\nVersion: ${version}\nArchitecture: all\nMaintainer: t <t@example.com>\n${depends}Description: d\n`);
-    execFileSync('dpkg-deb', ['--build', '--root-owner-group', join(root, name), join(root, 'found', `${name}_${version.replace(':', '%3a')}_all.deb`)]);
+    await writeFile(
+      join(root, name, 'DEBIAN/control'),
+      `Package: ${name}\nVersion: ${version}\nArchitecture: all\n` +
+        `Maintainer: t <t@example.com>\n${depends}Description: d\n`,
+    );
+    execFileSync('dpkg-deb', [
+      '--build',
+      '--root-owner-group',
+      join(root, name),
+      join(root, 'found', `${name}_${version.replace(':', '%3a')}_all.deb`),
+    ]);
   }
 });
 afterAll(() => rm(root, { recursive: true }));
@@ -33,9 +42,17 @@ it('is a repository of one folder that apt installs from, with what a package de
     /^Package: kw-one\n[^]*\nFilename: \.\/kw-one_1\.0_all\.deb\nSize: \d+\nSHA256: [0-9a-f]{64}\n\nPackage: kw-two\n/,
   );
   await writeFile(join(root, 'sources.list'), `deb [trusted=yes] file:${unpacked} ./\n`);
-  const options = [`Dir::Etc::SourceList=${root}/sources.list`, 'Dir::Etc::SourceParts=/dev/null', `Dir::State::Lists=${unpacked}/lists`, `Dir::State::status=${root}/status`];
-  const isolated = [...options, 'Dir::Cache::pkgcache=', 'Dir::Cache::srcpkgcache=', 'APT::Sandbox::User=root'].flatMap((option) => ['-o', option]);
-  const apt = (...words: readonly string[]): string => execFileSync('apt-get', [...words, '-q', ...isolated], { encoding: 'utf8' });
+  const options = [
+    `Dir::Etc::SourceList=${root}/sources.list`,
+    'Dir::Etc::SourceParts=/dev/null',
+    `Dir::State::Lists=${unpacked}/lists`,
+    `Dir::State::status=${root}/status`,
+  ];
+  const isolated = [...options, 'Dir::Cache::pkgcache=', 'Dir::Cache::srcpkgcache=', 'APT::Sandbox::User=root'].flatMap(
+    (option) => ['-o', option],
+  );
+  const apt = (...words: readonly string[]): string =>
+    execFileSync('apt-get', [...words, '-q', ...isolated], { encoding: 'utf8' });
   apt('update');
   expect(apt('install', '--simulate', '-o', 'Debug::NoLocking=1', 'kw-one').match(/^Inst .*$/gm)).toEqual([
     'Inst kw-two (1:2.0 localhost [all])',
@@ -44,7 +61,9 @@ it('is a repository of one folder that apt installs from, with what a package de
 });
 
 it('has the same bytes for the same packages', async () => {
-  expect(await contentSha256(await repository(join(root, 'found'), never))).toBe(await contentSha256(await repository(join(root, 'found'), never)));
+  expect(await contentSha256(await repository(join(root, 'found'), never))).toBe(
+    await contentSha256(await repository(join(root, 'found'), never)),
+  );
 });
 
 async function bytes(): Promise<Buffer> {

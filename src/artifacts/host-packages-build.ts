@@ -7,8 +7,7 @@ import { runProgram } from '../process/run-program.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
 import { fileSha256 } from './content-digest.ts';
-import type { TarEntry } from './tar.ts';
-import { bytesContent, fileContent, tarContent } from './tar.ts';
+import { bytesContent, fileContent, tarContent, type TarEntry } from './tar.ts';
 import { unpackingFor } from './cross-build.ts';
 
 export interface HostPackagesBuild {
@@ -19,7 +18,9 @@ export interface HostPackagesBuild {
   readonly onProgress: (detail: string) => void;
 }
 
-/** Makes the owner of apt's folders the same everywhere. Otherwise, it depends on whether apt's own user can reach them. */
+/**
+ * Makes the owner of apt's folders the same everywhere. Otherwise, it depends on whether apt's own user can reach them.
+ */
 const APT_OPTION = 'APT::Sandbox::User "root"';
 const FILE_MODE = 0o644;
 
@@ -27,10 +28,16 @@ const FILE_MODE = 0o644;
 export const hostPackagesRecipe = { suite: hostPackagesOf.suite, packages: hostPackages } as const;
 
 /**
- * Makes an archive of Debian packages with all their dependencies, down to the C library. It is an apt repository of one folder, from which a machine installs
- * missing packages. apt has verified the packages with Debian's archive keys.
+ * Makes an archive of Debian packages with all their dependencies, down to the C library. It is an apt repository of
+ * one folder, from which a machine installs missing packages. apt has verified the packages with Debian's archive keys.
  */
-export async function buildHostPackages({ architecture, output, scratch, signal, onProgress }: HostPackagesBuild): Promise<void> {
+export async function buildHostPackages({
+  architecture,
+  output,
+  scratch,
+  signal,
+  onProgress,
+}: HostPackagesBuild): Promise<void> {
   const found = join(scratch, 'packages');
   await mkdir(found, { recursive: true });
   const options = [
@@ -57,8 +64,18 @@ export async function repository(directory: string, signal: AbortSignal): Promis
   const names = (await readdir(directory)).filter((name) => name.endsWith('.deb')).sort(compareStrings);
   const stanzas: string[] = [];
   for (const name of names) stanzas.push(await stanza(join(directory, name), plainName(name), signal));
-  const packages: TarEntry = { kind: 'file', path: 'Packages', mode: FILE_MODE, content: bytesContent(Buffer.from(stanzas.join('\n'))) };
-  const files = names.map(async (name): Promise<TarEntry> => ({ kind: 'file', path: plainName(name), mode: FILE_MODE, content: await fileContent(join(directory, name)) }));
+  const packages: TarEntry = {
+    kind: 'file',
+    path: 'Packages',
+    mode: FILE_MODE,
+    content: bytesContent(Buffer.from(stanzas.join('\n'))),
+  };
+  const files = names.map(async (name): Promise<TarEntry> => ({
+    kind: 'file',
+    path: plainName(name),
+    mode: FILE_MODE,
+    content: await fileContent(join(directory, name)),
+  }));
   return tarContent([packages, ...(await Promise.all(files))]);
 }
 
@@ -70,7 +87,10 @@ function plainName(name: string): string {
 /** The entry of one package in apt's index (deb-control(5), and the three fields for its file). */
 async function stanza(path: string, name: string, signal: AbortSignal): Promise<string> {
   const { stdout } = await runProgram('dpkg-deb', ['--field', path], { signal });
-  return `${stdout.trimEnd()}\nFilename: ./${name}\nSize: ${(await stat(path)).size}\nSHA256: ${await fileSha256(path, signal)}\n`;
+  return (
+    `${stdout.trimEnd()}\nFilename: ./${name}\nSize: ${(await stat(path)).size}\n` +
+    `SHA256: ${await fileSha256(path, signal)}\n`
+  );
 }
 
 function tell(line: string, onProgress: (detail: string) => void): void {

@@ -5,10 +5,8 @@ import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
 import type { Artifact, ArtifactName, ImageRecord } from './artifact.ts';
 import type { ImageDefinition } from './image-definition.ts';
-import type { ImageBlob, Image } from './oci-image.ts';
-import { blob, image, imageArchive, layer } from './oci-image.ts';
-import type { TarEntry } from './tar.ts';
-import { bytesContent, fileContent } from './tar.ts';
+import { blob, image, imageArchive, layer, type ImageBlob, type Image } from './oci-image.ts';
+import { bytesContent, fileContent, type TarEntry } from './tar.ts';
 
 export interface ImageArchiveBuild {
   readonly release: Release;
@@ -40,17 +38,30 @@ export async function buildImageArchive(build: ImageArchiveBuild): Promise<reado
 async function imageOf(definition: ImageDefinition, build: ImageArchiveBuild): Promise<Image> {
   const own = await layer(await layerEntries(definition, build.inputs), build.signal);
   const { entrypoint, command, user, workingDirectory } = definition;
-  const config = { name: build.release.images[definition.role], architecture: build.architecture, entrypoint, command, user, workingDirectory };
+  const config = {
+    name: build.release.images[definition.role],
+    architecture: build.architecture,
+    entrypoint,
+    command,
+    user,
+    workingDirectory,
+  };
   return image(config, [...(await baseLayers(definition, build)), own]);
 }
 
 /** The files of the base and of the tools are used as layers without changes. */
-async function baseLayers({ base, tools }: ImageDefinition, { inputs, signal }: ImageArchiveBuild): Promise<readonly ImageBlob[]> {
+async function baseLayers(
+  { base, tools }: ImageDefinition,
+  { inputs, signal }: ImageArchiveBuild,
+): Promise<readonly ImageBlob[]> {
   const names = [base, tools].flatMap((name) => name ?? []);
   return Promise.all(names.map(async (name) => blob(await fileContent(input(inputs, name).path), signal)));
 }
 
-async function layerEntries(definition: ImageDefinition, inputs: ReadonlyMap<ArtifactName, Artifact>): Promise<readonly TarEntry[]> {
+async function layerEntries(
+  definition: ImageDefinition,
+  inputs: ReadonlyMap<ArtifactName, Artifact>,
+): Promise<readonly TarEntry[]> {
   const { files, bindsLowPorts, texts = {}, links = {}, without = [], directories = {} } = definition;
   const programs = Object.entries(files).map(async ([path, name]): Promise<TarEntry> => ({
     kind: 'file',
@@ -70,7 +81,12 @@ async function layerEntries(definition: ImageDefinition, inputs: ReadonlyMap<Art
 }
 
 function textEntry(path: string, text: string): TarEntry {
-  return { kind: 'file', path, mode: text.startsWith('#!') ? PROGRAM_MODE : TEXT_MODE, content: bytesContent(Buffer.from(text)) };
+  return {
+    kind: 'file',
+    path,
+    mode: text.startsWith('#!') ? PROGRAM_MODE : TEXT_MODE,
+    content: bytesContent(Buffer.from(text)),
+  };
 }
 
 function input(inputs: ReadonlyMap<ArtifactName, Artifact>, name: ArtifactName): Artifact {

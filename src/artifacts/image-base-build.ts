@@ -11,13 +11,41 @@ export interface ImageBaseBuild {
   readonly onProgress: (detail: string) => void;
 }
 
-/** BusyBox provides the shell and the `cp` that flannel's manifest uses. Upstream's images are based on Alpine, which has it too. */
+/**
+ * BusyBox provides the shell and the `cp` that flannel's manifest uses.
+ * Upstream's images are based on Alpine, which has it too.
+ */
 const packages = ['iptables', 'nftables', 'conntrack', 'iproute2', 'kmod', 'busybox-static'] as const;
-const shellCommands = ['sh', 'cp', 'mv', 'ls', 'cat', 'mkdir', 'rm', 'ln', 'chmod', 'sleep', 'grep', 'sed', 'test', 'true'] as const;
+const shellCommands = [
+  'sh',
+  'cp',
+  'mv',
+  'ls',
+  'cat',
+  'mkdir',
+  'rm',
+  'ln',
+  'chmod',
+  'sleep',
+  'grep',
+  'sed',
+  'test',
+  'true',
+] as const;
 /** These links are normally made by maintainer scripts, as Debian's alternatives. No maintainer scripts run here. */
-const firewallCommands = ['iptables', 'iptables-save', 'iptables-restore', 'ip6tables', 'ip6tables-save', 'ip6tables-restore'] as const;
+const firewallCommands = [
+  'iptables',
+  'iptables-save',
+  'iptables-restore',
+  'ip6tables',
+  'ip6tables-save',
+  'ip6tables-restore',
+] as const;
 
-/** Removes files that no program in the layer reads. Licences stay, and so do files that mmdebstrap itself removes at its end. */
+/**
+ * Removes files that no program in the layer reads.
+ * Licences stay, and so do files that mmdebstrap itself removes at its end.
+ */
 const removal = [
   'find usr/share -type f ! -path "usr/share/doc/*/copyright" -delete',
   'find usr/share -type l -delete',
@@ -27,14 +55,32 @@ const removal = [
   'rm -f usr/lib/*/libmvec* lib/*/libmvec*',
 ] as const;
 
-/** Makes the owner of apt's folders the same everywhere. Otherwise, it depends on whether apt's own user can reach them. */
+/**
+ * Makes the owner of apt's folders the same everywhere. Otherwise, it depends on whether apt's own user can reach them.
+ */
 const aptOptions = ['APT::Sandbox::User "root"'] as const;
 
 /** Everything that the layer is made from. This is part of the cache id. */
-export const imageBaseRecipe = { suite: imageBaseSuite, packages, shellCommands, firewallCommands, removal, aptOptions } as const;
+export const imageBaseRecipe = {
+  suite: imageBaseSuite,
+  packages,
+  shellCommands,
+  firewallCommands,
+  removal,
+  aptOptions,
+} as const;
 
-/** Makes the layer as a tar archive from Debian packages, which are verified with Debian's archive keys. They are unpacked, not installed. */
-export async function buildImageBase({ architecture, output, scratch, signal, onProgress }: ImageBaseBuild): Promise<void> {
+/**
+ * Makes the layer as a tar archive from Debian packages, which are verified with Debian's archive keys.
+ * They are unpacked, not installed.
+ */
+export async function buildImageBase({
+  architecture,
+  output,
+  scratch,
+  signal,
+  onProgress,
+}: ImageBaseBuild): Promise<void> {
   const links = [
     ...shellCommands.map((name) => `ln -sf busybox bin/${name}`),
     ...firewallCommands.map((name) => `ln -sf xtables-nft-multi usr/sbin/${name}`),
@@ -62,8 +108,8 @@ function tell(line: string, onProgress: (detail: string) => void): void {
 }
 
 /**
- * Root uses kubewright's scratch directory, so that a killed run leaves nothing elsewhere. For other users, mmdebstrap runs in a user namespace, which may not
- * reach that directory.
+ * Root uses kubewright's scratch directory, so that a killed run leaves nothing elsewhere.
+ * For other users, mmdebstrap runs in a user namespace, which may not reach that directory.
  */
 function ownTemporary(scratch: string): Readonly<Record<string, string>> {
   return process.getuid?.() === 0 ? { TMPDIR: scratch } : {};

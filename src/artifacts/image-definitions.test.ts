@@ -5,7 +5,15 @@ import { archiveImages, archiveNames } from './image-definitions.ts';
 const images = archiveNames.flatMap((name) => archiveImages(name, release('1.36.3')));
 
 /** From upstream's Dockerfiles, which docs/design/artifacts.md names. */
-it.each<readonly [role: string, user: string | undefined, entrypoint: string | undefined, hasShell: boolean, hasWrapper: boolean]>([
+it.each<
+  readonly [
+    role: string,
+    user: string | undefined,
+    entrypoint: string | undefined,
+    hasShell: boolean,
+    hasWrapper: boolean,
+  ]
+>([
   ['pause', '65535:65535', '/pause', false, false],
   ['kube-apiserver', undefined, '/go-runner', false, false],
   ['kube-controller-manager', undefined, '/go-runner', false, false],
@@ -29,5 +37,7 @@ it.each([
   ['1.31.4', undefined],
   ['1.32.3', ['usr/sbin/conntrack']],
 ])('kube-proxy %s has conntrack only if it runs that program', (version, hidden) => {
-  expect(archiveImages('images-node', findRelease(version)!).find(({ role }) => role === 'kube-proxy')?.without).toEqual(hidden);
+  expect(
+    archiveImages('images-node', findRelease(version)!).find(({ role }) => role === 'kube-proxy')?.without,
+  ).toEqual(hidden);
 });

@@ -5,8 +5,8 @@ import { assetPath } from './asset-path.ts';
 import { firstArchiveImages } from './first-image-definitions.ts';
 import type { ImageDefinition } from './image-definition.ts';
 
-// Each image has the user, entry point, paths and wrappers of upstream's Dockerfile, and no shell where that has none. So a manifest that works with the one
-// works with the other. docs/design/artifacts.md names the Dockerfiles.
+// Each image has the user, entry point, paths and wrappers of upstream's Dockerfile, and no shell where that has none.
+// So a manifest that works with the one works with the other. docs/design/artifacts.md names the Dockerfiles.
 
 const PROGRAMS = 'usr/local/bin';
 const FIREWALL_COMMANDS = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
@@ -15,7 +15,9 @@ const FIREWALL_COMMANDS = ['iptables', 'ip6tables'].flatMap((name) => [name, `${
 const distroless = {
   directories: { tmp: 0o1777 },
   texts: {
-    'etc/passwd': 'root:x:0:0:root:/root:/sbin/nologin\nnobody:x:65534:65534:nobody:/nonexistent:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin\n',
+    'etc/passwd':
+      'root:x:0:0:root:/root:/sbin/nologin\nnobody:x:65534:65534:nobody:/nonexistent:/sbin/nologin\n' +
+      'nonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin\n',
     'etc/group': 'root:x:0:\nnobody:x:65534:\nnonroot:x:65532:\n',
   },
 } as const;
@@ -33,7 +35,12 @@ function ofKubernetes(role: ImageRole & BinaryName): ImageDefinition {
   return { role, files: { [`${PROGRAMS}/${role}`]: role, 'go-runner': 'kube-log-runner' }, entrypoint: ['/go-runner'] };
 }
 
-const pause: ImageDefinition = { role: 'pause', files: { pause: 'pause' }, entrypoint: ['/pause'], user: '65535:65535' };
+const pause: ImageDefinition = {
+  role: 'pause',
+  files: { pause: 'pause' },
+  entrypoint: ['/pause'],
+  user: '65535:65535',
+};
 
 const etcd: ImageDefinition = {
   ...distroless,
@@ -53,16 +60,42 @@ const controlPlaneImages: readonly ImageDefinition[] = [
 ];
 
 /** Before 1.32, kube-proxy runs this program to end the UDP flows of pods that have left a service. */
-const withoutConntrack = (minor: string): Pick<ImageDefinition, 'without'> => (minor === '1.31' ? {} : { without: ['usr/sbin/conntrack'] });
+const withoutConntrack = (minor: string): Pick<ImageDefinition, 'without'> =>
+  minor === '1.31' ? {} : { without: ['usr/sbin/conntrack'] };
 
 const nodeImages = ({ minor }: Release): readonly ImageDefinition[] => [
   pause,
   { ...withWrapper('usr/sbin/iptables-wrapper'), ...ofKubernetes('kube-proxy'), ...withoutConntrack(minor) },
-  { ...withWrapper('iptables-wrapper'), role: 'flannel', files: { 'opt/bin/flanneld': 'flanneld' }, entrypoint: ['/opt/bin/flanneld'] },
+  {
+    ...withWrapper('iptables-wrapper'),
+    role: 'flannel',
+    files: { 'opt/bin/flanneld': 'flanneld' },
+    entrypoint: ['/opt/bin/flanneld'],
+  },
   { role: 'flannel-cni-plugin', base: 'image-base', files: { flannel: 'cni-flannel' }, command: ['/bin/sh'] },
-  { ...distroless, role: 'coredns', files: { coredns: 'coredns' }, bindsLowPorts: 'coredns', entrypoint: ['/coredns'], user: 'nonroot:nonroot' },
-  { ...distroless, role: 'metrics-server', files: { 'metrics-server': 'metrics-server' }, entrypoint: ['/metrics-server'], user: '65534' },
-  { role: 'agnhost', base: 'image-base', files: { agnhost: 'agnhost' }, directories: { uploads: 0o755 }, entrypoint: ['/agnhost'], command: ['pause'] },
+  {
+    ...distroless,
+    role: 'coredns',
+    files: { coredns: 'coredns' },
+    bindsLowPorts: 'coredns',
+    entrypoint: ['/coredns'],
+    user: 'nonroot:nonroot',
+  },
+  {
+    ...distroless,
+    role: 'metrics-server',
+    files: { 'metrics-server': 'metrics-server' },
+    entrypoint: ['/metrics-server'],
+    user: '65534',
+  },
+  {
+    role: 'agnhost',
+    base: 'image-base',
+    files: { agnhost: 'agnhost' },
+    directories: { uploads: 0o755 },
+    entrypoint: ['/agnhost'],
+    command: ['pause'],
+  },
 ];
 
 const kubeRouter = (): ImageDefinition => ({
@@ -98,5 +131,13 @@ export function imageNamesIn(name: ImageArchiveName, release: Release): readonly
 
 /** The artifacts that these images are made from. */
 export function inputsOf(definitions: readonly ImageDefinition[]): readonly ArtifactName[] {
-  return [...new Set(definitions.flatMap(({ base, tools, files }) => [...Object.values(files), ...(base ? [base] : []), ...(tools ? [tools] : [])]))];
+  return [
+    ...new Set(
+      definitions.flatMap(({ base, tools, files }) => [
+        ...Object.values(files),
+        ...(base ? [base] : []),
+        ...(tools ? [tools] : []),
+      ]),
+    ),
+  ];
 }

@@ -32,9 +32,14 @@ it('lists every artifact as absent in an empty cache', async () => {
 it('finds a file that was changed without changing its size, and only by hashing', async () => {
   const dir = await place('program');
   await writeRecord(dir, { name: 'cni-bridge', version: '1.9.1', file: 'bridge' }, never);
-  expect(await verifyArtifacts(known, ['cni-bridge'], { cacheDir, signal: never })).toMatchObject([{ state: 'ready', artifact: { sizeBytes: 7 } }]);
+  expect(await verifyArtifacts(known, ['cni-bridge'], { cacheDir, signal: never })).toMatchObject([
+    { state: 'ready', artifact: { sizeBytes: 7 } },
+  ]);
   await place('Program');
   expect(await listArtifacts(known, ['cni-bridge'], { cacheDir })).toMatchObject([{ state: 'ready' }]);
   const [state] = await verifyArtifacts(known, ['cni-bridge'], { cacheDir, signal: never });
-  expect(state).toMatchObject({ state: 'damaged', problem: { code: 'artifact-failed', hint: `remove ${dir} and run \`kubewright artifacts ensure\`` } });
+  expect(state).toMatchObject({
+    state: 'damaged',
+    problem: { code: 'artifact-failed', hint: `remove ${dir} and run \`kubewright artifacts ensure\`` },
+  });
 });

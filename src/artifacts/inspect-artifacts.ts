@@ -1,10 +1,8 @@
 import type { Release } from '../catalogue/release.ts';
 import { AppError } from '../errors/app-error.ts';
-import type { Artifact, ArtifactName } from './artifact.ts';
-import { allArtifacts, artifactVersion } from './artifact.ts';
+import { allArtifacts, artifactVersion, type Artifact, type ArtifactName } from './artifact.ts';
 import { damaged, readArtifact } from './artifact-record.ts';
-import type { BuildGraph } from './build-graph.ts';
-import { buildGraph } from './build-graph.ts';
+import { buildGraph, type BuildGraph } from './build-graph.ts';
 import { fileSha256 } from './content-digest.ts';
 
 /** One line of `artifacts list`. */
@@ -39,12 +37,20 @@ export async function listGraph(graph: BuildGraph, names: readonly ArtifactName[
 }
 
 /** Like `listArtifacts`, but also hashes every file and compares it with the recorded digest. */
-export async function verifyArtifacts(release: Release, names: readonly ArtifactName[] = allArtifacts, options: InspectOptions): Promise<readonly ArtifactState[]> {
+export async function verifyArtifacts(
+  release: Release,
+  names: readonly ArtifactName[] = allArtifacts,
+  options: InspectOptions,
+): Promise<readonly ArtifactState[]> {
   return verifyGraph(buildGraph(release, options.cacheDir), names, options.signal);
 }
 
 /** `verifyArtifacts` for a graph. */
-export async function verifyGraph(graph: BuildGraph, names: readonly ArtifactName[], signal: AbortSignal): Promise<readonly ArtifactState[]> {
+export async function verifyGraph(
+  graph: BuildGraph,
+  names: readonly ArtifactName[],
+  signal: AbortSignal,
+): Promise<readonly ArtifactState[]> {
   const states: ArtifactState[] = [];
   for (const state of await listGraph(graph, names)) states.push(await verified(state, signal));
   return states;
@@ -66,5 +72,9 @@ async function verified(state: ArtifactState, signal: AbortSignal): Promise<Arti
   const { name, path, sha256 } = state.artifact;
   const found = await fileSha256(path, signal);
   if (found === sha256) return state;
-  return { ...state, state: 'damaged', problem: damaged(name, state.dir, `${path} has sha256 ${found}, and had ${sha256} when it was made`) };
+  return {
+    ...state,
+    state: 'damaged',
+    problem: damaged(name, state.dir, `${path} has sha256 ${found}, and had ${sha256} when it was made`),
+  };
 }

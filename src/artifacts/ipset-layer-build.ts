@@ -5,8 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { runProgram } from '../process/run-program.ts';
 import { imageBaseSuite } from './artifact.ts';
 import type { ImageBaseBuild } from './image-base-build.ts';
-import { fileContent, tarContent } from './tar.ts';
-import type { TarEntry } from './tar.ts';
+import { fileContent, tarContent, type TarEntry } from './tar.ts';
 import { unpackingFor } from './cross-build.ts';
 
 /** The files from Debian's packages that are in the layer. The C library and libmnl are in the image base. */
@@ -20,10 +19,16 @@ const files = [
 export const ipsetLayerRecipe = { suite: imageBaseSuite, packages: ['ipset'], files } as const;
 
 /**
- * Makes a layer that adds ipset to the image base. It comes from Debian packages, which are verified with Debian's archive keys. Equal packages give equal
- * bytes.
+ * Makes a layer that adds ipset to the image base.
+ * It comes from Debian packages, which are verified with Debian's archive keys. Equal packages give equal bytes.
  */
-export async function buildIpsetLayer({ architecture, output, scratch, signal, onProgress }: ImageBaseBuild): Promise<void> {
+export async function buildIpsetLayer({
+  architecture,
+  output,
+  scratch,
+  signal,
+  onProgress,
+}: ImageBaseBuild): Promise<void> {
   const found = join(scratch, 'found');
   await mkdir(found);
   const copies = files.map(({ from }, index) => `cp -L "$1"/${from} "$KW_FOUND/${index}"`);
@@ -35,7 +40,15 @@ export async function buildIpsetLayer({ architecture, output, scratch, signal, o
     `--extract-hook=${copies.join(' && ')}`,
   ];
   onProgress('unpacking ipset');
-  await runProgram('mmdebstrap', [...options, imageBaseSuite, '/dev/null'], { env: { KW_FOUND: found, ...(process.getuid?.() === 0 && { TMPDIR: scratch }) }, signal });
-  const entries = files.map(async ({ path, mode }, index): Promise<TarEntry> => ({ kind: 'file', path, mode, content: await fileContent(join(found, String(index))) }));
+  await runProgram('mmdebstrap', [...options, imageBaseSuite, '/dev/null'], {
+    env: { KW_FOUND: found, ...(process.getuid?.() === 0 && { TMPDIR: scratch }) },
+    signal,
+  });
+  const entries = files.map(async ({ path, mode }, index): Promise<TarEntry> => ({
+    kind: 'file',
+    path,
+    mode,
+    content: await fileContent(join(found, String(index))),
+  }));
   await pipeline(tarContent(await Promise.all(entries)).read(), createWriteStream(output), { signal });
 }

@@ -15,7 +15,12 @@ const START_TICKS_FIELD = 19;
 
 /** The identity of the current process. */
 export async function ownIdentity(): Promise<ProcessIdentity> {
-  return { host: hostname(), boot: await bootId(), pid: process.pid, started: (await startOf(process.pid)) ?? 'unknown' };
+  return {
+    host: hostname(),
+    boot: await bootId(),
+    pid: process.pid,
+    started: (await startOf(process.pid)) ?? 'unknown',
+  };
 }
 
 /** Whether the process still runs. A process on another machine cannot be checked and counts as alive. */
@@ -41,7 +46,10 @@ async function startOf(pid: number): Promise<string | undefined> {
 
 async function startByPs(pid: number): Promise<string | undefined> {
   // Processes with other languages or time zones must get the same text.
-  const { stdout } = await runProgram('ps', ['-o', 'lstart=', '-p', String(pid)], { expect: 'any', env: { LC_ALL: 'C', TZ: 'UTC0' } });
+  const { stdout } = await runProgram('ps', ['-o', 'lstart=', '-p', String(pid)], {
+    expect: 'any',
+    env: { LC_ALL: 'C', TZ: 'UTC0' },
+  });
   return stdout.trim() === '' ? undefined : stdout.trim();
 }
 

@@ -3,13 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
-import type { Fetching } from './upstream/fetch-file.ts';
-import { fetchFile } from './upstream/fetch-file.ts';
+import { fetchFile, type Fetching } from './upstream/fetch-file.ts';
 import { publishedSource } from './upstream/published-file.ts';
 
 const CONSTANTS = 'cmd/kubeadm/app/constants/constants.go';
 
-/** The Go file in which kubeadm of this release names its images. It comes from the published archive of the source code. Throws `artifact-failed`. */
+/**
+ * The Go file in which kubeadm of this release names its images.
+ * It comes from the published archive of the source code. Throws `artifact-failed`.
+ */
 export async function kubeadmConstants(kubernetes: string, fetching: Fetching): Promise<string> {
   const { signal } = fetching.asking;
   const file = publishedSource(kubernetes);

@@ -3,20 +3,19 @@ import type { Release } from '../catalogue/release.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
 import type { PollClock } from '../util/poll.ts';
 import { usualArchitecture, workstationPlatform } from './architecture.ts';
-import type { ArtifactName } from './artifact.ts';
-import { anyClusterArtifacts, artifactVersion } from './artifact.ts';
-import type { BuildGraph } from './build-graph.ts';
-import { buildGraph } from './build-graph.ts';
+import { anyClusterArtifacts, artifactVersion, type ArtifactName } from './artifact.ts';
+import { buildGraph, type BuildGraph } from './build-graph.ts';
 import { buildUnits, hostPackagesUnit } from './build-unit.ts';
 import { cacheRoot } from './cache.ts';
-import type { UpstreamSites } from './upstream/sites.ts';
-import { publicSites, sitesHere } from './upstream/sites.ts';
-import type { Trust } from './upstream/trust.ts';
-import { trustHere } from './upstream/trust.ts';
+import { publicSites, sitesHere, type UpstreamSites } from './upstream/sites.ts';
+import { trustHere, type Trust } from './upstream/trust.ts';
 import { publishedEtcd, publishedHelm, publishedKubectl } from './upstream/published-file.ts';
 import { fileUnit, upstreamUnits } from './upstream/upstream-units.ts';
 
-/** Sources that fill the cache. `go` builds from Go modules, and `upstream` downloads published files. A bundle contains artifacts from one of them. */
+/**
+ * Sources that fill the cache. `go` builds from Go modules, and `upstream` downloads published files.
+ * A bundle contains artifacts from one of them.
+ */
 export type MakerName = 'go' | 'upstream';
 
 export const makerNames: readonly MakerName[] = ['go', 'upstream'];
@@ -39,17 +38,36 @@ export function makerGraph(maker: MakerName, release: Release, options: MakerOpt
   const { root = cacheRoot(), architecture = usualArchitecture(), sites = sitesHere(), trust, clock } = options;
   const platform = { os: 'linux', architecture } as const;
   if (maker === 'go') return buildGraph(release, root, buildUnits(release), platform);
-  return buildGraph(release, root, [...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root), root, clock }), hostPackagesUnit], platform);
+  return buildGraph(
+    release,
+    root,
+    [
+      ...upstreamUnits(release, architecture, { sites, trust: trust ?? trustHere(sites, root), root, clock }),
+      hostPackagesUnit,
+    ],
+    platform,
+  );
 }
 
-/** How the source makes programs that run on the workstation. On macOS, these are only etcd's, Helm and kubectl, from upstream. Undefined if it has none. */
-export function workstationGraph(maker: MakerName, release: Release, options: Omit<MakerOptions, 'architecture'> = {}): BuildGraph | undefined {
+/**
+ * How the source makes programs that run on the workstation.
+ * On macOS, these are only etcd's, Helm and kubectl, from upstream. Undefined if it has none.
+ */
+export function workstationGraph(
+  maker: MakerName,
+  release: Release,
+  options: Omit<MakerOptions, 'architecture'> = {},
+): BuildGraph | undefined {
   const platform = workstationPlatform();
   if (platform?.os === 'linux') return makerGraph(maker, release, { ...options, architecture: platform.architecture });
   if (platform === undefined || maker === 'go') return undefined;
   const { root = cacheRoot(), sites = sitesHere(), trust = trustHere(sites, root), clock } = options;
   const { etcd, helm, kubernetes } = release.versions;
-  const files = [publishedEtcd(etcd, platform, publicSites), publishedHelm(helm, platform), publishedKubectl(kubernetes, platform)];
+  const files = [
+    publishedEtcd(etcd, platform, publicSites),
+    publishedHelm(helm, platform),
+    publishedKubectl(kubernetes, platform),
+  ];
   return buildGraph(
     release,
     root,
@@ -69,14 +87,16 @@ export interface HeldArtifacts {
 }
 
 /**
- * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images or the containerd of kubewright 0.1.0 for this version of
- * Kubernetes, the release keeps them, so that an update of kubewright changes nothing in a cluster.
+ * The release with the images of this source. The name of an image shows what is inside. If `held` lists the images or
+ * the containerd of kubewright 0.1.0 for this version of Kubernetes, the release keeps them, so that an update of
+ * kubewright changes nothing in a cluster.
  */
 export function releaseFrom(maker: MakerName, release: Release, held?: HeldArtifacts): Release {
   const { current, first } = releasesFrom(maker, release);
   const telling = maker === 'go' ? 'images-node' : 'images-policy';
   if (held?.source !== maker || held.kubernetes !== release.kubernetes) return current;
-  const keeps = (wanted: ArtifactName): boolean => held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(first, wanted));
+  const keeps = (wanted: ArtifactName): boolean =>
+    held.artifacts.some(({ name, version }) => name === wanted && version === artifactVersion(first, wanted));
   // The lock of a cluster without network policies tells nothing about the images, but has containerd.
   const images = keeps(telling) ? first : current;
   return maker === 'go' ? images : { ...images, hasDynamicContainerd: keeps('containerd') };
@@ -91,5 +111,8 @@ export function releasesFrom(maker: MakerName, release: Release): Readonly<Recor
     images: { ...release.images, ...upstreamImages, 'kube-router': image },
     imageSet: 'published',
   });
-  return { current: published(upstreamPolicy), first: { ...published(firstUpstreamPolicy), hasDynamicContainerd: true } };
+  return {
+    current: published(upstreamPolicy),
+    first: { ...published(firstUpstreamPolicy), hasDynamicContainerd: true },
+  };
 }

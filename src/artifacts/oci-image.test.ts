@@ -6,10 +6,8 @@ import { pipeline } from 'node:stream/promises';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runProgram } from '../process/run-program.ts';
 import { sha256 } from '../util/sha256.ts';
-import type { Image } from './oci-image.ts';
-import { image, imageArchive, layer } from './oci-image.ts';
-import type { TarEntry } from './tar.ts';
-import { bytesContent } from './tar.ts';
+import { image, imageArchive, layer, type Image } from './oci-image.ts';
+import { bytesContent, type TarEntry } from './tar.ts';
 
 interface Descriptor {
   readonly digest: string;
@@ -24,14 +22,22 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-const program = (path: string, text: string): TarEntry => ({ kind: 'file', path, mode: 0o755, content: bytesContent(Buffer.from(text)) });
+const program = (path: string, text: string): TarEntry => ({
+  kind: 'file',
+  path,
+  mode: 0o755,
+  content: bytesContent(Buffer.from(text)),
+});
 
 async function twoImages(): Promise<readonly Image[]> {
   const base = await layer([program('bin/cp', 'cp')]);
   const config = { architecture: 'amd64', entrypoint: ['/a'] };
   return [
     await image({ ...config, name: 'example.test/a:v1' }, [base, await layer([program('usr/local/bin/a', 'a')])]),
-    await image({ ...config, name: 'example.test/b:v2', command: ['x'], user: '65535:65535' }, [base, await layer([program('b', 'b')])]),
+    await image({ ...config, name: 'example.test/b:v2', command: ['x'], user: '65535:65535' }, [
+      base,
+      await layer([program('b', 'b')]),
+    ]),
   ];
 }
 
@@ -47,7 +53,10 @@ it('holds every blob under its true digest, with its size, and a shared layer on
   const index = JSON.parse(await readFile(join(dir, 'index.json'), 'utf8')) as { manifests: Descriptor[] };
   const layers = new Set<string>();
   for (const one of index.manifests) {
-    const manifest = JSON.parse((await blobText(one.digest)).toString()) as { config: Descriptor; layers: Descriptor[] };
+    const manifest = JSON.parse((await blobText(one.digest)).toString()) as {
+      config: Descriptor;
+      layers: Descriptor[];
+    };
     for (const { digest, size } of [one, manifest.config, ...manifest.layers]) {
       const bytes = await blobText(digest);
       expect([`sha256:${sha256(bytes)}`, bytes.length]).toEqual([digest, size]);
@@ -55,7 +64,10 @@ it('holds every blob under its true digest, with its size, and a shared layer on
     manifest.layers.forEach(({ digest }) => layers.add(digest));
   }
   expect(layers.size).toBe(3);
-  expect(index.manifests.map((one) => one.annotations?.['io.containerd.image.name'])).toEqual(['example.test/a:v1', 'example.test/b:v2']);
+  expect(index.manifests.map((one) => one.annotations?.['io.containerd.image.name'])).toEqual([
+    'example.test/a:v1',
+    'example.test/b:v2',
+  ]);
 });
 
 it('makes layers that hold the directories above each file', async () => {

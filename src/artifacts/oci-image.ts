@@ -1,8 +1,7 @@
 import { dirname } from 'node:path';
 import { canonicalJson, compareStrings } from '../util/canonical-json.ts';
 import { contentSha256 } from './content-digest.ts';
-import type { SizedContent, TarEntry } from './tar.ts';
-import { bytesContent, tarContent } from './tar.ts';
+import { bytesContent, tarContent, type SizedContent, type TarEntry } from './tar.ts';
 
 /** A part of an image that is stored once under its digest (`sha256:...`). */
 export interface ImageBlob {
@@ -40,7 +39,8 @@ const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 const FILE_MODE = 0o644;
 
 /**
- * A layer with these entries, sorted, and the directories above them. It is not compressed, so that its digest does not depend on the version of a compressor.
+ * A layer with these entries, sorted, and the directories above them.
+ * It is not compressed, so that its digest does not depend on the version of a compressor.
  */
 export async function layer(entries: readonly TarEntry[], signal?: AbortSignal): Promise<ImageBlob> {
   const given = new Set(entries.map((entry) => entry.path));
@@ -55,7 +55,13 @@ export async function blob(content: SizedContent, signal?: AbortSignal): Promise
 
 /** An image of layers, lowest first (OCI image specification 1.1). */
 export async function image(config: ImageConfig, layers: readonly ImageBlob[]): Promise<Image> {
-  const settings = { Entrypoint: config.entrypoint, Env: [PATH], Cmd: config.command, User: config.user, WorkingDir: config.workingDirectory };
+  const settings = {
+    Entrypoint: config.entrypoint,
+    Env: [PATH],
+    Cmd: config.command,
+    User: config.user,
+    WorkingDir: config.workingDirectory,
+  };
   const rootfs = { type: 'layers', diff_ids: layers.map(({ digest }) => digest) };
   const configBlob = await jsonBlob({ architecture: config.architecture, os: 'linux', config: settings, rootfs });
   const manifest = await jsonBlob({
@@ -72,12 +78,19 @@ export function imageArchive(images: readonly Image[]): SizedContent {
   const index = { schemaVersion: 2, mediaType: mediaTypes.index, manifests: images.map(indexEntry) };
   const blobs = new Map(images.flatMap((one) => one.blobs).map((one) => [one.digest, one]));
   const files = [...blobs.values()].map((one): TarEntry => file(`blobs/${one.digest.replace(':', '/')}`, one.content));
-  return tarContent([file('oci-layout', json({ imageLayoutVersion: '1.0.0' })), file('index.json', json(index)), ...files.sort((a, b) => compareStrings(a.path, b.path))]);
+  return tarContent([
+    file('oci-layout', json({ imageLayoutVersion: '1.0.0' })),
+    file('index.json', json(index)),
+    ...files.sort((a, b) => compareStrings(a.path, b.path)),
+  ]);
 }
 
 function indexEntry({ name, manifest, mediaType = mediaTypes.manifest }: Image): object {
   const tag = name.slice(name.lastIndexOf(':') + 1);
-  return { ...descriptor(manifest, mediaType), annotations: { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': tag } };
+  return {
+    ...descriptor(manifest, mediaType),
+    annotations: { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': tag },
+  };
 }
 
 export function descriptor({ digest, content }: ImageBlob, mediaType: string): object {

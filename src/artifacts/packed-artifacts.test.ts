@@ -33,7 +33,9 @@ it('compresses a file once, in pieces, and knows how much will be sent', async (
   expect(await packing().packed(file)).toEqual(packed);
   expect(await bytesToSend(root, file)).toBe(packed?.sizeBytes);
   expect(packed?.sizeBytes).toBeLessThan(MIB);
-  const starts = await Promise.all([0, 16 * MIB - 1, 16 * MIB, 20 * MIB - 1, 20 * MIB].map((held) => findRecord(packed!, held)));
+  const starts = await Promise.all(
+    [0, 16 * MIB - 1, 16 * MIB, 20 * MIB - 1, 20 * MIB].map((held) => findRecord(packed!, held)),
+  );
   expect(starts.map((start) => start?.plainBytes)).toEqual([0, 0, 16 * MIB, 16 * MIB, 20 * MIB]);
   expect(starts.at(-1)?.packedBytes).toBe(packed?.sizeBytes);
 });

@@ -1,19 +1,14 @@
 import { createHash, randomUUID } from 'node:crypto';
-import type { FileHandle } from 'node:fs/promises';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rename, rm, stat, type FileHandle } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import pLimit from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
-import type { PackedFile } from '../hosts/packed-file.ts';
-import { findRecord, packedForms, recordHeader } from '../hosts/packed-file.ts';
+import { findRecord, packedForms, recordHeader, type PackedFile } from '../hosts/packed-file.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import type { Artifact } from './artifact.ts';
-import type { Compressor } from './compress.ts';
-import { ZSTD_LEVEL, chooseCompressor } from './compress.ts';
-import type { UnusedEntry } from './prune-cache.ts';
-import { unusedEntry } from './prune-cache.ts';
-import type { PackedImages } from './packed-images.ts';
-import { ensurePackedImages, packedImagesBytes } from './packed-images.ts';
+import { ZSTD_LEVEL, chooseCompressor, type Compressor } from './compress.ts';
+import { unusedEntry, type UnusedEntry } from './prune-cache.ts';
+import { ensurePackedImages, packedImagesBytes, type PackedImages } from './packed-images.ts';
 
 /** An interrupted upload repeats at most one piece. */
 const PIECE_BYTES = 16 * 1024 * 1024;
@@ -28,16 +23,26 @@ type Original = Pick<Artifact, 'path' | 'sha256' | 'sizeBytes' | 'images'>;
 
 /** Files that nodes get, in the form in which they are sent. */
 export interface PackedArtifacts {
-  /** The compressed copy in the cache. It is made if it does not exist. Undefined if the file does not shrink or cannot be compressed here. */
+  /**
+   * The compressed copy in the cache. It is made if it does not exist.
+   * Undefined if the file does not shrink or cannot be compressed here.
+   */
   readonly packed: (original: Original) => Promise<PackedFile | undefined>;
-  /** The copy of an archive of images with compressed layers. Undefined for other files, and if the layers are compressed already or cannot be compressed here. */
+  /**
+   * The copy of an archive of images with compressed layers.
+   * Undefined for other files, and if the layers are compressed already or cannot be compressed here.
+   */
   readonly images: (original: Original) => Promise<PackedImages | undefined>;
   /** Removes a copy that did not give its original. */
   readonly discard: (packed: PackedFile) => Promise<void>;
 }
 
 /** Sends every file as it is. */
-export const NO_PACKING: PackedArtifacts = { packed: async () => undefined, images: async () => undefined, discard: async () => undefined };
+export const NO_PACKING: PackedArtifacts = {
+  packed: async () => undefined,
+  images: async () => undefined,
+  discard: async () => undefined,
+};
 
 export interface PackingOptions {
   readonly root: string;
@@ -91,19 +96,33 @@ export function packedArtifacts(options: PackingOptions): PackedArtifacts {
       return packing;
     },
     images: async ({ path, sha256, images }) =>
-      images && limit(() => ensurePackedImages({ path, images }, { folder: imagesFolder(root, sha256), compressor: forImages, signal }).catch(warn)),
+      images &&
+      limit(() =>
+        ensurePackedImages(
+          { path, images },
+          { folder: imagesFolder(root, sha256), compressor: forImages, signal },
+        ).catch(warn),
+      ),
     discard: async ({ path }) => rm(path, { force: true }),
   };
 }
 
 /** Compresses files ahead of need, when the cache is filled. An upload reports what cannot be compressed. */
-export async function packAhead(originals: Iterable<Original>, { root, signal }: Pick<PackingOptions, 'root' | 'signal'>): Promise<void> {
+export async function packAhead(
+  originals: Iterable<Original>,
+  { root, signal }: Pick<PackingOptions, 'root' | 'signal'>,
+): Promise<void> {
   const packing = packedArtifacts({ root, signal, onWarning: () => undefined });
-  await Promise.all([...originals].map(async (original) => (await packing.images(original)) ?? packing.packed(original)));
+  await Promise.all(
+    [...originals].map(async (original) => (await packing.images(original)) ?? packing.packed(original)),
+  );
 }
 
 /** About how many bytes leave this machine for one copy of the file. */
-export async function bytesToSend(root: string, { sha256, sizeBytes }: Pick<Original, 'sha256' | 'sizeBytes'>): Promise<number> {
+export async function bytesToSend(
+  root: string,
+  { sha256, sizeBytes }: Pick<Original, 'sha256' | 'sizeBytes'>,
+): Promise<number> {
   const ofImages = await packedImagesBytes(imagesFolder(root, sha256));
   if (ofImages !== undefined) return ofImages;
   const found = await findPacked(root, sha256);
@@ -124,7 +143,10 @@ export async function unusedPacked(root: string, keep: ReadonlySet<string>): Pro
         .map((name) => unusedEntry(`packed-${name}`, join(folder, name))),
     );
   };
-  return [...(await unusedIn(dirname(directory), (name) => name === basename(directory))), ...(await unusedIn(directory, (name) => used.has(name)))];
+  return [
+    ...(await unusedIn(dirname(directory), (name) => name === basename(directory))),
+    ...(await unusedIn(directory, (name) => used.has(name))),
+  ];
 }
 
 async function findPacked(root: string, sha256: string): Promise<PackedFile | undefined> {
@@ -136,7 +158,9 @@ async function findPacked(root: string, sha256: string): Promise<PackedFile | un
   return undefined;
 }
 
-/** Removes a copy that is not whole, for example after a crash of this machine. A host would wait for the rest of it. */
+/**
+ * Removes a copy that is not whole, for example after a crash of this machine. A host would wait for the rest of it.
+ */
 async function findWhole(root: string, { sha256, sizeBytes }: Original): Promise<PackedFile | undefined> {
   const found = await findPacked(root, sha256);
   if (found === undefined || worthwhile(found) === undefined) return found;
@@ -147,10 +171,15 @@ async function findWhole(root: string, { sha256, sizeBytes }: Original): Promise
 }
 
 /** An empty copy records that the file does not shrink. */
-const worthwhile = (packed: PackedFile | undefined): PackedFile | undefined => (packed?.sizeBytes === 0 ? undefined : packed);
+const worthwhile = (packed: PackedFile | undefined): PackedFile | undefined =>
+  packed?.sizeBytes === 0 ? undefined : packed;
 
 /** Compresses a file, compares the original with its digest, and moves the copy to its place. */
-async function pack({ path, sha256, sizeBytes }: Original, { form, compress }: Compressor, { root, signal, pieceBytes = PIECE_BYTES }: PackingOptions): Promise<void> {
+async function pack(
+  { path, sha256, sizeBytes }: Original,
+  { form, compress }: Compressor,
+  { root, signal, pieceBytes = PIECE_BYTES }: PackingOptions,
+): Promise<void> {
   const target = join(directoryIn(root), `${sha256}.${form}`);
   const draft = `${target}.${randomUUID()}`;
   await mkdir(directoryIn(root), { recursive: true });
@@ -169,7 +198,8 @@ async function pack({ path, sha256, sizeBytes }: Original, { form, compress }: C
         await to.appendFile(record);
         packedBytes += record.length;
       }
-      if (hash.digest('hex') !== sha256) throw new AppError('artifact-failed', `${path} does not have the digest ${sha256}`);
+      if (hash.digest('hex') !== sha256)
+        throw new AppError('artifact-failed', `${path} does not have the digest ${sha256}`);
       if (packedBytes > sizeBytes * WORTHWHILE) await to.truncate(0);
       await to.sync();
     } finally {
@@ -186,5 +216,8 @@ async function readPiece(file: FileHandle, at: number, length: number): Promise<
   const piece = Buffer.alloc(length);
   const { bytesRead } = await file.read(piece, 0, length, at);
   if (bytesRead === length) return piece;
-  throw new AppError('artifact-failed', `a file became shorter while it was compressed: it ended after ${at + bytesRead} bytes`);
+  throw new AppError(
+    'artifact-failed',
+    `a file became shorter while it was compressed: it ended after ${at + bytesRead} bytes`,
+  );
 }

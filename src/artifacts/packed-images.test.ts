@@ -21,23 +21,35 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true }));
 
 const say = (line: string): void => void said.push(line);
-const packing = (signal = new AbortController().signal) => packedArtifacts({ root, signal, onWarning: say, onProgress: say, compressor: gzipCompressor });
+const packing = (signal = new AbortController().signal) =>
+  packedArtifacts({ root, signal, onWarning: say, onProgress: say, compressor: gzipCompressor });
 
 /** Two images that share a layer. */
 async function original() {
-  const layerOf = (name: string) => layer([{ kind: 'file', path: name, mode: 0o755, content: bytesContent(Buffer.alloc(100_000, name)) }]);
+  const layerOf = (name: string) =>
+    layer([{ kind: 'file', path: name, mode: 0o755, content: bytesContent(Buffer.alloc(100_000, name)) }]);
   const shared = await layerOf('shared');
-  const imageOf = async (name: string) => image({ name: `registry.k8s.io/${name}:1`, architecture: 'amd64', entrypoint: [`/${name}`] }, [shared, await layerOf(name)]);
+  const imageOf = async (name: string) =>
+    image({ name: `registry.k8s.io/${name}:1`, architecture: 'amd64', entrypoint: [`/${name}`] }, [
+      shared,
+      await layerOf(name),
+    ]);
   const images = [await imageOf('one'), await imageOf('two')];
   const bytes = await buffer(imageArchive(images).read());
   const path = join(root, 'original');
   await writeFile(path, bytes);
-  return { path, sha256: sha256(bytes), sizeBytes: bytes.length, images: images.map(({ name, manifest }) => ({ name, digest: manifest.digest })) };
+  return {
+    path,
+    sha256: sha256(bytes),
+    sizeBytes: bytes.length,
+    images: images.map(({ name, manifest }) => ({ name, digest: manifest.digest })),
+  };
 }
 
 async function partsOf(path: string): Promise<ReadonlyMap<string, Buffer>> {
   const parts = new Map<string, Buffer>();
-  for await (const entry of readTar(createReadStream(path))) parts.set(entry.path.replace('blobs/sha256/', 'sha256:'), await buffer(entry.read()));
+  for await (const entry of readTar(createReadStream(path)))
+    parts.set(entry.path.replace('blobs/sha256/', 'sha256:'), await buffer(entry.read()));
   return parts;
 }
 
@@ -52,8 +64,12 @@ it('a copy has the same configurations, and layers that unpack to the originals'
   for (const [index, { digest }] of archive.images.entries()) {
     const [was, is] = [manifestIn(before, digest), manifestIn(after, copy.images[index]!.digest)];
     expect(is.config).toEqual(was.config);
-    expect(is.layers.map((each) => `sha256:${sha256(gunzipSync(after.get(each.digest)!))}`)).toEqual(was.layers.map((each) => each.digest));
-    expect(new Set(is.layers.map(({ mediaType }) => mediaType))).toEqual(new Set(['application/vnd.oci.image.layer.v1.tar+gzip']));
+    expect(is.layers.map((each) => `sha256:${sha256(gunzipSync(after.get(each.digest)!))}`)).toEqual(
+      was.layers.map((each) => each.digest),
+    );
+    expect(new Set(is.layers.map(({ mediaType }) => mediaType))).toEqual(
+      new Set(['application/vnd.oci.image.layer.v1.tar+gzip']),
+    );
   }
   expect(copy.sha256).toBe(sha256(await readFile(copy.path)));
   expect(copy.sizeBytes).toBeLessThan(archive.sizeBytes / 10);
@@ -86,7 +102,10 @@ it('images whose layers are compressed get no copy', async () => {
 
 it('an archive with a damaged layer gets no copy', async () => {
   const archive = await original();
-  await writeFile(archive.path, Buffer.from((await readFile(archive.path, 'latin1')).replace('twotwotwo', 'twoTWOtwo'), 'latin1'));
+  await writeFile(
+    archive.path,
+    Buffer.from((await readFile(archive.path, 'latin1')).replace('twotwotwo', 'twoTWOtwo'), 'latin1'),
+  );
   expect(await packing().images(archive)).toBeUndefined();
   expect(said.at(-1)).toMatch(/the part sha256:\w+ of an archive of images is missing or damaged/);
   expect(await readdir(join(root, 'packed', 'zstd-7'))).toEqual([]);

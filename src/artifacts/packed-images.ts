@@ -1,8 +1,7 @@
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Artifact } from './artifact.ts';
-import type { LayerCompression } from './compress-layers.ts';
-import { compressLayers } from './compress-layers.ts';
+import { compressLayers, type LayerCompression } from './compress-layers.ts';
 import type { Compressor } from './compress.ts';
 import { contentSha256, fileSha256 } from './content-digest.ts';
 import { imageArchive } from './oci-image.ts';
@@ -27,10 +26,15 @@ interface Packing {
 }
 
 /** Returns the copy, and makes it if it is missing or damaged. Undefined if the layers are compressed already. */
-export async function ensurePackedImages(original: Pick<PackedImages, 'path' | 'images'>, packing: Packing): Promise<PackedImages | undefined> {
+export async function ensurePackedImages(
+  original: Pick<PackedImages, 'path' | 'images'>,
+  packing: Packing,
+): Promise<PackedImages | undefined> {
   const path = join(packing.folder, ARCHIVE);
   const found = await readRecord(packing.folder);
-  const isWhole = found !== undefined && (found.copy === undefined || found.copy.sha256 === (await fileSha256(path).catch(() => undefined)));
+  const isWhole =
+    found !== undefined &&
+    (found.copy === undefined || found.copy.sha256 === (await fileSha256(path).catch(() => undefined)));
   const { copy } = isWhole ? found : await pack(original, packing);
   return copy && { ...copy, path };
 }
@@ -48,7 +52,10 @@ function readRecord(folder: string): Promise<CopyRecord | undefined> {
 }
 
 /** Each file appears by rename, so another process can send the copy while this one makes it too. */
-async function pack(original: Pick<PackedImages, 'path' | 'images'>, { folder, compressor, signal }: Packing): Promise<CopyRecord> {
+async function pack(
+  original: Pick<PackedImages, 'path' | 'images'>,
+  { folder, compressor, signal }: Packing,
+): Promise<CopyRecord> {
   await mkdir(dirname(folder), { recursive: true });
   const draft = await mkdtemp(`${folder}.`);
   const put = async (name: string, content: string | AsyncIterable<Uint8Array>): Promise<void> => {
@@ -70,7 +77,11 @@ async function pack(original: Pick<PackedImages, 'path' | 'images'>, { folder, c
     if (images !== undefined) {
       const archive = imageArchive(images);
       await put(ARCHIVE, archive.read());
-      record.copy = { sha256: await contentSha256(archive), sizeBytes: archive.sizeBytes, images: images.map(({ name, manifest }) => ({ name, digest: manifest.digest })) };
+      record.copy = {
+        sha256: await contentSha256(archive),
+        sizeBytes: archive.sizeBytes,
+        images: images.map(({ name, manifest }) => ({ name, digest: manifest.digest })),
+      };
     }
     await put(RECORD, JSON.stringify(record));
     return record;

@@ -12,7 +12,16 @@ export interface PauseBuild {
 
 /** Compiles pause from kubewright's own source. It is static, because its image contains no other files. */
 export async function buildPause({ version, architecture, output, signal }: PauseBuild): Promise<void> {
-  const flags = ['-std=gnu11', '-Os', '-Wall', '-Werror', '-static', '-s', '-Wl,--build-id=none', `-DVERSION="${version}"`];
+  const flags = [
+    '-std=gnu11',
+    '-Os',
+    '-Wall',
+    '-Werror',
+    '-static',
+    '-s',
+    '-Wl,--build-id=none',
+    `-DVERSION="${version}"`,
+  ];
   await runProgram(compilerFor(architecture), [...flags, '-o', output, pauseSource()], { signal });
 }
 

@@ -32,7 +32,9 @@ describe('the cache', () => {
   it('tells what nothing asks for, with its size on the disk', async () => {
     await make('kubeadm-1', 'kubeadm-2', 'etcd-1');
     const unused = await unusedEntries(root, new Set([idOf('kubeadm-2')]));
-    expect(unused.map(({ id, path }) => [id, path])).toEqual(['etcd-1', 'kubeadm-1'].map(idOf).map((id) => [id, join(root, 'entries', id)]));
+    expect(unused.map(({ id, path }) => [id, path])).toEqual(
+      ['etcd-1', 'kubeadm-1'].map(idOf).map((id) => [id, join(root, 'entries', id)]),
+    );
     for (const { sizeBytes } of unused) expect(sizeBytes).toBeGreaterThanOrEqual(102_400);
   });
 
@@ -46,9 +48,16 @@ describe('the cache', () => {
 
   it('loses nothing while a process makes something in it', async () => {
     await make('a');
-    const lock = await acquireLock(join(root, 'locks', 'go-etcd'), { signal, isDone: async () => false, onWait: () => undefined });
+    const lock = await acquireLock(join(root, 'locks', 'go-etcd'), {
+      signal,
+      isDone: async () => false,
+      onWait: () => undefined,
+    });
     const unused = await unusedEntries(root, new Set());
-    await expect(removeEntries(root, unused)).rejects.toMatchObject({ code: 'locked', message: expect.stringContaining(`process ${process.pid} on `) as string });
+    await expect(removeEntries(root, unused)).rejects.toMatchObject({
+      code: 'locked',
+      message: expect.stringContaining(`process ${process.pid} on `) as string,
+    });
     expect(await readdir(join(root, 'entries'))).toEqual([idOf('a')]);
     await lock?.release();
     await removeEntries(root, unused);

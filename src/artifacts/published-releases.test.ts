@@ -12,10 +12,13 @@ afterEach(() => void vi.unstubAllEnvs());
 it('lists the releases of upstream from the newest of each minor version', async () => {
   await using upstream = Object.assign(await startUpstream(), { [Symbol.asyncDispose]: async () => upstream.close() });
   const channels = { stable: 'v1.38.1', 'stable-1.36': 'v1.36.2', 'stable-1.37': 'v1.37.0' };
-  for (const [channel, version] of Object.entries(channels)) upstream.files.set(`/dl.k8s.io/release/${channel}.txt`, Buffer.from(version));
+  for (const [channel, version] of Object.entries(channels))
+    upstream.files.set(`/dl.k8s.io/release/${channel}.txt`, Buffer.from(version));
   const found = await publishedReleases('upstream', { minors: ['1.36', '1.37'], signal, sites: upstream.sites });
   expect([...found].sort()).toEqual(['1.36.0', '1.36.1', '1.36.2', '1.37.0', '1.38.0', '1.38.1']);
-  await expect(publishedReleases('upstream', { minors: ['1.35'], signal, sites: upstream.sites })).rejects.toMatchObject({ code: 'artifact-failed' });
+  await expect(
+    publishedReleases('upstream', { minors: ['1.35'], signal, sites: upstream.sites }),
+  ).rejects.toMatchObject({ code: 'artifact-failed' });
 });
 
 it('lists the releases of a module proxy without pre-releases', async () => {

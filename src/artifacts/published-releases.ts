@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { runProgram } from '../process/run-program.ts';
 import type { MakerName } from './maker.ts';
 import { fetchText } from './upstream/download.ts';
-import type { UpstreamSites } from './upstream/sites.ts';
-import { sitesHere } from './upstream/sites.ts';
+import { sitesHere, type UpstreamSites } from './upstream/sites.ts';
 
 export interface PublishedQuery {
   /** Minor versions to ask for, such as `1.36`. The newest release of all is always part of the answer. */
@@ -18,8 +17,14 @@ export interface PublishedQuery {
 const PATIENCE_MS: Readonly<Record<MakerName, number>> = { upstream: 5000, go: 15_000 };
 const VERSION = /^v(\d+)\.(\d+)\.(\d+)$/;
 
-/** Releases of Kubernetes that a source offers, without pre-releases. Throws `artifact-failed`, `program-missing` or `program-failed` if it does not answer. */
-export async function publishedReleases(maker: MakerName, { minors, signal, sites = sitesHere() }: PublishedQuery): Promise<readonly string[]> {
+/**
+ * Releases of Kubernetes that a source offers, without pre-releases.
+ * Throws `artifact-failed`, `program-missing` or `program-failed` if it does not answer.
+ */
+export async function publishedReleases(
+  maker: MakerName,
+  { minors, signal, sites = sitesHere() }: PublishedQuery,
+): Promise<readonly string[]> {
   const limited = AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS[maker])]);
   return maker === 'go' ? taggedReleases(limited) : stableReleases(minors, sites, limited);
 }
@@ -38,8 +43,13 @@ async function taggedReleases(signal: AbortSignal): Promise<readonly string[]> {
 }
 
 /** Upstream publishes the newest release of each minor version. The earlier ones have the numbers below it. */
-async function stableReleases(minors: readonly string[], { kubernetes }: UpstreamSites, signal: AbortSignal): Promise<readonly string[]> {
-  const newestOf = async (channel: string): Promise<string> => (await fetchText(`${kubernetes}/release/${channel}.txt`, { signal })).text.trim();
+async function stableReleases(
+  minors: readonly string[],
+  { kubernetes }: UpstreamSites,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const newestOf = async (channel: string): Promise<string> =>
+    (await fetchText(`${kubernetes}/release/${channel}.txt`, { signal })).text.trim();
   const newest = await Promise.all(['stable', ...minors.map((minor) => `stable-${minor}`)].map(newestOf));
   return [...new Set(newest.flatMap(uptoPatch))];
 }

@@ -4,11 +4,9 @@ import { AppError } from '../errors/app-error.ts';
 import { count } from '../util/count.ts';
 import { systemWords } from '../util/system-words.ts';
 import type { Artifact, ArtifactName } from './artifact.ts';
-import type { BundleIndex, FileDigest } from './bundle-index.ts';
-import { MAKE_AGAIN, storedFile } from './bundle-index.ts';
+import { MAKE_AGAIN, storedFile, type BundleIndex, type FileDigest } from './bundle-index.ts';
 import { fileSha256 } from './content-digest.ts';
-import { unpackBundled } from './unpack-bundled.ts';
-import type { Unpacking } from './unpack-bundled.ts';
+import { unpackBundled, type Unpacking } from './unpack-bundled.ts';
 
 /** The cluster that a bundle must fit. */
 export interface BundleUse {
@@ -20,7 +18,11 @@ export interface BundleUse {
 export function checkIndex(directory: string, { kubernetes, artifacts }: BundleIndex, use: BundleUse): void {
   const make = `make one with: kubewright artifacts bundle --kubernetes ${use.kubernetes} -o DIR`;
   if (kubernetes !== use.kubernetes)
-    throw new AppError('bundle-unfit', `the bundle in ${directory} is for Kubernetes ${kubernetes}, but the cluster file has ${use.kubernetes}`, { hint: make });
+    throw new AppError(
+      'bundle-unfit',
+      `the bundle in ${directory} is for Kubernetes ${kubernetes}, but the cluster file has ${use.kubernetes}`,
+      { hint: make },
+    );
   const missing = use.names.filter((name) => !artifacts.some((artifact) => artifact.name === name));
   if (missing.length > 0)
     throw new AppError('bundle-unfit', `the bundle in ${directory} lacks ${missing.join(', ')}`, {
@@ -28,7 +30,10 @@ export function checkIndex(directory: string, { kubernetes, artifacts }: BundleI
     });
 }
 
-/** The artifacts of a bundle, with each file compared with its digest. Throws `bundle-unfit` with the names of all missing or damaged files. */
+/**
+ * The artifacts of a bundle, with each file compared with its digest.
+ * Throws `bundle-unfit` with the names of all missing or damaged files.
+ */
 export async function readBundle(
   directory: string,
   { artifacts }: BundleIndex,
@@ -44,16 +49,28 @@ export async function readBundle(
     const fault = await faultOf(file, stored, unpacking.signal);
     const path = fault === undefined && gzip !== undefined ? await unpackBundled(file, artifact, unpacking) : file;
     if (fault === undefined && path !== undefined) found.set(artifact.name, { ...artifact, path });
-    else faults.push(`${file}: ${fault ?? `it does not unpack to ${artifact.sizeBytes} bytes with sha256 ${artifact.sha256}`}`);
+    else
+      faults.push(
+        `${file}: ${fault ?? `it does not unpack to ${artifact.sizeBytes} bytes with sha256 ${artifact.sha256}`}`,
+      );
   }
   if (faults.length === 0) return found;
-  throw new AppError('bundle-unfit', `${count(faults.length, 'file')} of the bundle in ${directory} ${faults.length === 1 ? 'is' : 'are'} damaged; no machine was changed`, {
-    details: faults,
-    hint: MAKE_AGAIN,
-  });
+  throw new AppError(
+    'bundle-unfit',
+    `${count(faults.length, 'file')} of the bundle in ${directory} ${faults.length === 1 ? 'is' : 'are'} damaged; ` +
+      'no machine was changed',
+    {
+      details: faults,
+      hint: MAKE_AGAIN,
+    },
+  );
 }
 
-async function faultOf(path: string, { sizeBytes, sha256 }: FileDigest, signal: AbortSignal): Promise<string | undefined> {
+async function faultOf(
+  path: string,
+  { sizeBytes, sha256 }: FileDigest,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   try {
     const { size } = await stat(path);
     if (size !== sizeBytes) return `it has ${size} bytes instead of ${sizeBytes}`;

@@ -4,7 +4,11 @@ import { bytesContent, tarContent } from './tar.ts';
 
 const LONG = `${'folder/'.repeat(15)}file`;
 const files = { 'a.txt': 'some words', empty: '', [LONG]: 'x'.repeat(1000), block: 'y'.repeat(512) };
-const archive = tarContent(Object.entries(files).map(([path, text]) => ({ kind: 'file', path, mode: 0o600, content: bytesContent(Buffer.from(text)) }) as const));
+const archive = tarContent(
+  Object.entries(files).map(
+    ([path, text]) => ({ kind: 'file', path, mode: 0o600, content: bytesContent(Buffer.from(text)) }) as const,
+  ),
+);
 
 /** The bytes of an archive, in chunks of this size. */
 async function* inChunks(size: number, from = 0, to?: number): AsyncGenerator<Uint8Array> {

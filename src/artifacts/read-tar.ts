@@ -7,7 +7,10 @@ export interface TarFile {
 
 const BLOCK = 512;
 
-/** The files of a ustar archive as `tar.ts` writes it. Throws if the bytes are no such archive, or end too early. Reads everything up to the end of the source. */
+/**
+ * The files of a ustar archive as `tar.ts` writes it. Throws if the bytes are no such archive, or end too early.
+ * Reads everything up to the end of the source.
+ */
 export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerator<TarFile> {
   const bytes = new ByteReader(source);
   for (;;) {
@@ -30,10 +33,17 @@ export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerato
 }
 
 function headerIn(block: Buffer): { readonly path: string; readonly sizeBytes: number } {
-  const text = (from: number, length: number): string => block.toString('utf8', from, from + length).replace(/\0.*$/s, '');
+  const text = (from: number, length: number): string =>
+    block.toString('utf8', from, from + length).replace(/\0.*$/s, '');
   const sum = block.reduce((total, byte, at) => total + (at >= 148 && at < 156 ? 0x20 : byte), 0);
   const size = text(124, 12).trim();
-  if (text(257, 6) !== 'ustar' || Number.parseInt(text(148, 8), 8) !== sum || text(156, 1) !== '0' || !/^[0-7]+$/.test(size)) throw new Error('it is no archive of files');
+  if (
+    text(257, 6) !== 'ustar' ||
+    Number.parseInt(text(148, 8), 8) !== sum ||
+    text(156, 1) !== '0' ||
+    !/^[0-7]+$/.test(size)
+  )
+    throw new Error('it is no archive of files');
   const prefix = text(345, 155);
   return { path: `${prefix === '' ? '' : `${prefix}/`}${text(0, 100)}`, sizeBytes: Number.parseInt(size, 8) };
 }

@@ -12,7 +12,9 @@ it('lists what a machine without any tool lacks, and one command for what Debian
   await expect(requireTools(['go', 'gcc'])).rejects.toMatchObject({
     code: 'program-missing',
     message: 'your workstation lacks go, gcc, which kubewright needs to build artifacts',
-    hint: 'run: apt-get install -y --no-install-recommends gcc; install Go 1.26 or later from go.dev. The packages of Debian are older',
+    hint:
+      'run: apt-get install -y --no-install-recommends gcc; ' +
+      'install Go 1.26 or later from go.dev. The packages of Debian are older',
   });
 });
 
@@ -24,7 +26,9 @@ it.each([
   vi.stubEnv('PATH', '/nonexistent');
   await expect(requireTools(['gcc', 'libc', 'libseccomp'], wanted, 'use --source upstream')).rejects.toMatchObject({
     message: `your workstation lacks gcc, libc, libseccomp, which kubewright needs to build artifacts for ${wanted}`,
-    hint: `run: dpkg --add-architecture ${wanted} && apt-get update && apt-get install -y --no-install-recommends ${packages}; or use --source upstream`,
+    hint:
+      `run: dpkg --add-architecture ${wanted} && apt-get update && ` +
+      `apt-get install -y --no-install-recommends ${packages}; or use --source upstream`,
   });
 });
 

@@ -28,7 +28,11 @@ interface Check {
 function checksFor(architecture: Architecture): Readonly<Record<Tool, Check>> {
   const compiler = compilerFor(architecture);
   const packages = isCrossBuild(architecture)
-    ? { gcc: `gcc-${compiler.replace('-gcc', '').replace('_', '-')}`, libc: `libc6-dev-${architecture}-cross`, libseccomp: `libseccomp-dev:${architecture}` }
+    ? {
+        gcc: `gcc-${compiler.replace('-gcc', '').replace('_', '-')}`,
+        libc: `libc6-dev-${architecture}-cross`,
+        libseccomp: `libseccomp-dev:${architecture}`,
+      }
     : { gcc: 'gcc', libc: 'libc6-dev', libseccomp: 'libseccomp-dev' };
   return {
     go: { isThere: () => runs('go', 'version') },
@@ -45,27 +49,54 @@ const GO_HINT = 'install Go 1.26 or later from go.dev. The packages of Debian ar
 const allTools: readonly Tool[] = ['go', 'gcc', 'libc', 'pkg-config', 'libseccomp', 'mmdebstrap'];
 
 /** The missing tools for building artifacts, and the exact command that installs them. */
-export async function artifactRequirements(tools: readonly Tool[] = allTools, architecture: Architecture = usualArchitecture()): Promise<ArtifactRequirements> {
+export async function artifactRequirements(
+  tools: readonly Tool[] = allTools,
+  architecture: Architecture = usualArchitecture(),
+): Promise<ArtifactRequirements> {
   const checks = checksFor(architecture);
   const found = await Promise.all(tools.map((tool) => checks[tool].isThere()));
   const missing = tools.filter((_tool, index) => found[index] === false).map((tool) => missingTool(tool, checks[tool]));
   const packages = missing.flatMap(({ aptPackage }) => aptPackage ?? []);
-  const foreign = packages.some((name) => name.includes(':')) ? `dpkg --add-architecture ${architecture} && apt-get update && ` : '';
-  return { missing, ...(packages.length > 0 && { command: `${foreign}apt-get install -y --no-install-recommends ${packages.join(' ')}` }) };
+  const foreign = packages.some((name) => name.includes(':'))
+    ? `dpkg --add-architecture ${architecture} && apt-get update && `
+    : '';
+  return {
+    missing,
+    ...(packages.length > 0 && {
+      command: `${foreign}apt-get install -y --no-install-recommends ${packages.join(' ')}`,
+    }),
+  };
 }
 
 /** Throws `program-missing` with that command if a tool is missing. `otherwise` tells how to do without the tools. */
-export async function requireTools(tools: readonly Tool[], architecture: Architecture = usualArchitecture(), otherwise?: string): Promise<void> {
+export async function requireTools(
+  tools: readonly Tool[],
+  architecture: Architecture = usualArchitecture(),
+  otherwise?: string,
+): Promise<void> {
   if (process.platform !== 'linux' && tools.some((tool) => tool !== 'go'))
-    throw new AppError('program-missing', `kubewright builds C programs and packs Debian's packages only on Linux, and your workstation runs ${process.platform}`, {
-      hint: [...(otherwise === undefined ? [] : [otherwise]), 'make a bundle on Linux'].join(', or '),
-    });
+    throw new AppError(
+      'program-missing',
+      "kubewright builds C programs and packs Debian's packages only on Linux, " +
+        `and your workstation runs ${process.platform}`,
+      {
+        hint: [...(otherwise === undefined ? [] : [otherwise]), 'make a bundle on Linux'].join(', or '),
+      },
+    );
   const { missing, command: install } = await artifactRequirements(tools, architecture);
   if (missing.length === 0) return;
   const names = missing.map(({ tool }) => tool);
-  const hint = [...(install ? [`run: ${install}`] : []), ...(names.includes('go') ? [GO_HINT] : []), ...(otherwise === undefined ? [] : [`or ${otherwise}`])].join('; ');
+  const hint = [
+    ...(install ? [`run: ${install}`] : []),
+    ...(names.includes('go') ? [GO_HINT] : []),
+    ...(otherwise === undefined ? [] : [`or ${otherwise}`]),
+  ].join('; ');
   const what = isCrossBuild(architecture) ? `artifacts for ${architecture}` : 'artifacts';
-  throw new AppError('program-missing', `your workstation lacks ${names.join(', ')}, which kubewright needs to build ${what}`, { hint });
+  throw new AppError(
+    'program-missing',
+    `your workstation lacks ${names.join(', ')}, which kubewright needs to build ${what}`,
+    { hint },
+  );
 }
 
 function missingTool(tool: Tool, { aptPackage }: Check): MissingTool {

@@ -6,8 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runProgram } from '../process/run-program.ts';
-import type { TarEntry } from './tar.ts';
-import { bytesContent, fileContent, tarContent } from './tar.ts';
+import { bytesContent, fileContent, tarContent, type TarEntry } from './tar.ts';
 
 let dir: string;
 
@@ -22,7 +21,12 @@ async function write(entries: readonly TarEntry[]): Promise<string> {
   return path;
 }
 
-const text = (path: string, content: string, mode = 0o644): TarEntry => ({ kind: 'file', path, mode, content: bytesContent(Buffer.from(content)) });
+const text = (path: string, content: string, mode = 0o644): TarEntry => ({
+  kind: 'file',
+  path,
+  mode,
+  content: bytesContent(Buffer.from(content)),
+});
 
 it('is read by the system tar with names, modes, links and times as given', async () => {
   const path = await write([
@@ -42,7 +46,10 @@ it('is read by the system tar with names, modes, links and times as given', asyn
 });
 
 it('has extended attributes that the system tar reads, and counts them in its size', async () => {
-  const entries = [{ ...text('tool', 'hello'), attributes: { 'user.short': Buffer.of(0, 10, 1), 'user.long': Buffer.alloc(73, 'x') } }, text('next', '')];
+  const entries = [
+    { ...text('tool', 'hello'), attributes: { 'user.short': Buffer.of(0, 10, 1), 'user.long': Buffer.alloc(73, 'x') } },
+    text('next', ''),
+  ];
   const path = await write(entries);
   const { stdout } = await runProgram('tar', ['--xattrs', '-tvvf', path]);
   expect(stdout).toMatch(/tool\n +x: 3 user\.short\n +x: 73 user\.long\n.* next\n$/);
@@ -58,12 +65,21 @@ it('gives back every content, announces its own size, and is the same bytes each
   );
   await fc.assert(
     fc.asyncProperty(files, async (contents) => {
-      const entries = Object.entries(contents).map(([path, bytes]): TarEntry => ({ kind: 'file', path, mode: 0o644, content: bytesContent(bytes) }));
+      const entries = Object.entries(contents).map(([path, bytes]): TarEntry => ({
+        kind: 'file',
+        path,
+        mode: 0o644,
+        content: bytesContent(bytes),
+      }));
       const first = await readFile(await write(entries));
       expect(first.length).toBe(tarContent(entries).sizeBytes);
       expect((await readFile(await write(entries))).equals(first)).toBe(true);
       for (const [path, bytes] of Object.entries(contents)) {
-        const { stdout } = await runProgram('sh', ['-c', 'tar -xOf archive.tar "$1" | od -An -v -tx1 | tr -d " \\n"', 'sh', path], { cwd: dir });
+        const { stdout } = await runProgram(
+          'sh',
+          ['-c', 'tar -xOf archive.tar "$1" | od -An -v -tx1 | tr -d " \\n"', 'sh', path],
+          { cwd: dir },
+        );
         expect(stdout).toBe(Buffer.from(bytes).toString('hex'));
       }
     }),
@@ -76,7 +92,9 @@ it('fails if a file changes its size while it is archived', async () => {
   await writeFile(source, 'long');
   const content = await fileContent(source);
   await writeFile(source, 'longer');
-  await expect(write([{ kind: 'file', path: 'f', mode: 0o644, content }])).rejects.toThrow('6 bytes instead of the announced 4');
+  await expect(write([{ kind: 'file', path: 'f', mode: 0o644, content }])).rejects.toThrow(
+    '6 bytes instead of the announced 4',
+  );
 });
 
 it('refuses what ustar cannot hold', async () => {

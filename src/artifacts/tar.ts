@@ -12,7 +12,13 @@ type Attributes = Readonly<Record<string, Uint8Array>>;
 
 /** One entry of an archive. The owner is always root and the time is always 0, so equal entries give equal bytes. */
 export type TarEntry =
-  | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly content: SizedContent; readonly attributes?: Attributes }
+  | {
+      readonly kind: 'file';
+      readonly path: string;
+      readonly mode: number;
+      readonly content: SizedContent;
+      readonly attributes?: Attributes;
+    }
   | { readonly kind: 'directory'; readonly path: string; readonly mode: number }
   | { readonly kind: 'link'; readonly path: string; readonly target: string };
 
@@ -37,8 +43,13 @@ async function* writeTar(entries: readonly TarEntry[]): AsyncIterable<Uint8Array
 
 /** An archive that can be the content of another one. It gives the same bytes each time. */
 export function tarContent(entries: readonly TarEntry[]): SizedContent {
-  const sizes = entries.map((entry) => Buffer.concat(attributeBlocks(entry)).length + (entry.kind === 'file' ? entry.content.sizeBytes : 0));
-  return { sizeBytes: sizes.reduce((sum, size) => sum + BLOCK + size + padding(size), 2 * BLOCK), read: () => writeTar(entries) };
+  const sizes = entries.map(
+    (entry) => Buffer.concat(attributeBlocks(entry)).length + (entry.kind === 'file' ? entry.content.sizeBytes : 0),
+  );
+  return {
+    sizeBytes: sizes.reduce((sum, size) => sum + BLOCK + size + padding(size), 2 * BLOCK),
+    read: () => writeTar(entries),
+  };
 }
 
 export function bytesContent(bytes: Uint8Array): SizedContent {
@@ -61,14 +72,17 @@ async function* exactly(content: SizedContent, path: string): AsyncIterable<Uint
     seen += chunk.length;
     yield chunk;
   }
-  if (seen !== content.sizeBytes) throw new Error(`${path} has ${seen} bytes instead of the announced ${content.sizeBytes}`);
+  if (seen !== content.sizeBytes)
+    throw new Error(`${path} has ${seen} bytes instead of the announced ${content.sizeBytes}`);
 }
 
 function padding(size: number): number {
   return (BLOCK - (size % BLOCK)) % BLOCK;
 }
 
-/** A pax header that comes before the entry. Each record starts with its own length in decimal digits, which count too. */
+/**
+ * A pax header that comes before the entry. Each record starts with its own length in decimal digits, which count too.
+ */
 function attributeBlocks(entry: TarEntry): readonly Uint8Array[] {
   if (entry.kind !== 'file' || entry.attributes === undefined) return [];
   const records = Object.entries(entry.attributes).map(([name, value]) => {
@@ -80,7 +94,10 @@ function attributeBlocks(entry: TarEntry): readonly Uint8Array[] {
   return [header({ ...entry, content: bytesContent(bytes) }, 'attributes'), bytes, Buffer.alloc(padding(bytes.length))];
 }
 
-/** The header of POSIX.1-1988 ustar: fixed fields with octal numbers. The checksum covers the whole block, with blanks in the checksum field. */
+/**
+ * The header of POSIX.1-1988 ustar: fixed fields with octal numbers.
+ * The checksum covers the whole block, with blanks in the checksum field.
+ */
 function header(entry: TarEntry, type: keyof typeof TYPE_FLAGS): Uint8Array {
   const block = Buffer.alloc(BLOCK);
   const { name, prefix } = splitPath(entry.kind === 'directory' ? `${entry.path}/` : entry.path);
@@ -117,12 +134,14 @@ function splitPath(path: string): { readonly name: string; readonly prefix: stri
   if (Buffer.byteLength(path) <= NAME_BYTES) return { name: path, prefix: '' };
   for (let at = path.indexOf('/'); at !== -1; at = path.indexOf('/', at + 1)) {
     const [prefix, name] = [path.slice(0, at), path.slice(at + 1)];
-    if (name !== '' && Buffer.byteLength(name) <= NAME_BYTES && Buffer.byteLength(prefix) <= PREFIX_BYTES) return { name, prefix };
+    if (name !== '' && Buffer.byteLength(name) <= NAME_BYTES && Buffer.byteLength(prefix) <= PREFIX_BYTES)
+      return { name, prefix };
   }
   throw new Error(`${path} is longer than a ustar archive can hold`);
 }
 
 function checkedTarget(target: string): string {
-  if (Buffer.byteLength(target) > NAME_BYTES) throw new Error(`link target ${target} is longer than a ustar archive can hold`);
+  if (Buffer.byteLength(target) > NAME_BYTES)
+    throw new Error(`link target ${target} is longer than a ustar archive can hold`);
   return target;
 }

@@ -8,8 +8,7 @@ import { artifactFileName } from './artifact.ts';
 import type { BundledArtifact } from './bundle-index.ts';
 import { fileSha256 } from './content-digest.ts';
 import { gunzipFile } from './gzip-file.ts';
-import type { UnusedEntry } from './prune-cache.ts';
-import { unusedEntry } from './prune-cache.ts';
+import { unusedEntry, type UnusedEntry } from './prune-cache.ts';
 
 export interface Unpacking {
   /** The cache. The bundle itself may be read-only. */
@@ -19,12 +18,23 @@ export interface Unpacking {
 
 const directoryIn = (root: string): string => join(root, 'unpacked');
 
-/** The path of the unpacked copy of a bundle's file. It is made if it is missing or damaged. Undefined if the file has other contents. Throws `local-file`. */
-export async function unpackBundled(from: string, artifact: BundledArtifact, { root, signal }: Unpacking): Promise<string | undefined> {
+/**
+ * The path of the unpacked copy of a bundle's file. It is made if it is missing or damaged.
+ * Undefined if the file has other contents. Throws `local-file`.
+ */
+export async function unpackBundled(
+  from: string,
+  artifact: BundledArtifact,
+  { root, signal }: Unpacking,
+): Promise<string | undefined> {
   const path = join(directoryIn(root), artifact.sha256, artifactFileName(artifact.name));
   const draft = `${path}.${randomUUID()}`;
   try {
-    if ((await stat(path).catch(allowMissing))?.size === artifact.sizeBytes && (await fileSha256(path, signal)) === artifact.sha256) return path;
+    if (
+      (await stat(path).catch(allowMissing))?.size === artifact.sizeBytes &&
+      (await fileSha256(path, signal)) === artifact.sha256
+    )
+      return path;
     await mkdir(dirname(path), { recursive: true });
     try {
       if (!(await gunzipFile(from, draft, artifact, signal))) return undefined;

@@ -5,8 +5,19 @@ import { architectures } from '../catalogue/architectures.ts';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import type { Artifact } from './artifact.ts';
-import type { BundleIndex, BundledArtifact } from './bundle-index.ts';
-import { FILES, INDEX_FILE, SUMS_FILE, bundleIndex, bundledPath, indexText, parseIndex, sumsText, ADDONS } from './bundle-index.ts';
+import {
+  FILES,
+  INDEX_FILE,
+  SUMS_FILE,
+  bundleIndex,
+  bundledPath,
+  indexText,
+  parseIndex,
+  sumsText,
+  ADDONS,
+  type BundleIndex,
+  type BundledArtifact,
+} from './bundle-index.ts';
 import { systemWords } from '../util/system-words.ts';
 import { fileSha256 } from './content-digest.ts';
 import { gunzipFile, gzipFile } from './gzip-file.ts';
@@ -26,10 +37,10 @@ export interface BundleContext {
 }
 
 /**
- * Creates or completes the folder of a bundle. It keeps existing files with the right digest. It writes the index last, so a folder with an index is complete.
- * Equal artifacts give equal bytes, if the same version of Node compresses them.
- * Throws `artifact-failed` if an artifact in the cache has changed. Throws `local-file` if the folder has other files or cannot be created. Throws `refused` if
- * it has a bundle of another release.
+ * Creates or completes the folder of a bundle. It keeps existing files with the right digest. It writes the index last,
+ * so a folder with an index is complete. Equal artifacts give equal bytes, if the same version of Node compresses them.
+ * Throws `artifact-failed` if an artifact in the cache has changed. Throws `local-file` if the folder has other files
+ * or cannot be created. Throws `refused` if it has a bundle of another release.
  */
 export async function writeBundle(order: BundleOrder, { signal, onProgress }: BundleContext): Promise<BundleIndex> {
   const { directory, artifacts, isCompressed = false } = order;
@@ -40,7 +51,11 @@ export async function writeBundle(order: BundleOrder, { signal, onProgress }: Bu
     const to = join(directory, bundledPath(artifact.name, isCompressed));
     if (await put(artifact, to, order, signal)) onProgress(`${artifact.name}: added to the bundle`);
     await rm(join(directory, bundledPath(artifact.name, !isCompressed)), { force: true });
-    bundled.push(isCompressed ? { ...artifact, gzip: { sha256: await fileSha256(to, signal), sizeBytes: (await stat(to)).size } } : artifact);
+    bundled.push(
+      isCompressed
+        ? { ...artifact, gzip: { sha256: await fileSha256(to, signal), sizeBytes: (await stat(to)).size } }
+        : artifact,
+    );
   }
   const index = bundleIndex(order, bundled);
   await replace(join(directory, SUMS_FILE), sumsText(index));
@@ -51,10 +66,18 @@ export async function writeBundle(order: BundleOrder, { signal, onProgress }: Bu
 /** Removes an index with other content first. Until the folder is complete again, it is not a bundle. */
 async function beginIn(directory: string, wanted: BundleIndex, isCompressed: boolean): Promise<void> {
   const names = await namesIn(directory);
-  const unexpected = names.find((name) => ![FILES, ADDONS, INDEX_FILE, SUMS_FILE, ...architectures].includes(name.replace(NEW, '')));
+  const unexpected = names.find(
+    (name) => ![FILES, ADDONS, INDEX_FILE, SUMS_FILE, ...architectures].includes(name.replace(NEW, '')),
+  );
   if (unexpected !== undefined)
-    throw new AppError('local-file', `${directory} contains ${unexpected}, which is not part of a bundle; nothing was written`, { hint: 'name an empty or new directory' });
-  const found = names.includes(INDEX_FILE) ? parseIndex(await readFile(join(directory, INDEX_FILE), 'utf8')) : undefined;
+    throw new AppError(
+      'local-file',
+      `${directory} contains ${unexpected}, which is not part of a bundle; nothing was written`,
+      { hint: 'name an empty or new directory' },
+    );
+  const found = names.includes(INDEX_FILE)
+    ? parseIndex(await readFile(join(directory, INDEX_FILE), 'utf8'))
+    : undefined;
   const hasForm = found?.artifacts.every(({ gzip }) => (gzip !== undefined) === isCompressed) === true;
   if (hasForm && contentsText(found) === contentsText(wanted)) return;
   refuseOther(directory, found, wanted);
@@ -80,7 +103,9 @@ async function namesIn(directory: string): Promise<readonly string[]> {
   }
 }
 
-/** Creates missing parent folders one by one. Node's recursive option never returns where no folder can be made (/proc). */
+/**
+ * Creates missing parent folders one by one. Node's recursive option never returns where no folder can be made (/proc).
+ */
 async function makeFolder(directory: string): Promise<void> {
   const failure = await mkdir(directory).then(
     () => undefined,
@@ -97,12 +122,20 @@ async function makeFolder(directory: string): Promise<void> {
   await mkdir(directory);
 }
 
-/** Throws `refused` if the folder has a complete bundle of another release or architecture, because somebody may still need it. */
+/**
+ * Throws `refused` if the folder has a complete bundle of another release or architecture,
+ * because somebody may still need it.
+ */
 function refuseOther(directory: string, there: BundleIndex | undefined, wanted: BundleIndex): void {
-  if (there === undefined || (there.kubernetes === wanted.kubernetes && there.architecture === wanted.architecture)) return;
-  throw new AppError('refused', `${directory} contains a bundle for Kubernetes ${there.kubernetes} on ${there.architecture}; nothing was written`, {
-    hint: `name another directory for ${wanted.kubernetes} on ${wanted.architecture}, or remove this one first`,
-  });
+  if (there === undefined || (there.kubernetes === wanted.kubernetes && there.architecture === wanted.architecture))
+    return;
+  throw new AppError(
+    'refused',
+    `${directory} contains a bundle for Kubernetes ${there.kubernetes} on ${there.architecture}; nothing was written`,
+    {
+      hint: `name another directory for ${wanted.kubernetes} on ${wanted.architecture}, or remove this one first`,
+    },
+  );
 }
 
 /** Returns whether the file was missing or wrong. */
@@ -115,22 +148,38 @@ async function put(artifact: Artifact, to: string, order: BundleOrder, signal: A
   const found = await copy(path, draft, order, signal);
   if (found !== sha256) {
     await rm(draft);
-    throw new AppError('artifact-failed', `artifact ${name} in the cache is damaged: ${path} has sha256 ${found}, and had ${sha256} when it was made`, {
-      hint: `remove ${dirname(path)} and run the command again`,
-    });
+    throw new AppError(
+      'artifact-failed',
+      `artifact ${name} in the cache is damaged: ${path} has sha256 ${found}, and had ${sha256} when it was made`,
+      {
+        hint: `remove ${dirname(path)} and run the command again`,
+      },
+    );
   }
   await rename(draft, to);
   return true;
 }
 
-async function holds(file: string, artifact: Artifact, { isCompressed = false }: BundleOrder, signal: AbortSignal): Promise<boolean> {
+async function holds(
+  file: string,
+  artifact: Artifact,
+  { isCompressed = false }: BundleOrder,
+  signal: AbortSignal,
+): Promise<boolean> {
   const size = (await stat(file).catch(allowMissing))?.size;
   if (size === undefined) return false;
-  return isCompressed ? gunzipFile(file, devNull, artifact, signal) : size === artifact.sizeBytes && (await fileSha256(file, signal)) === artifact.sha256;
+  return isCompressed
+    ? gunzipFile(file, devNull, artifact, signal)
+    : size === artifact.sizeBytes && (await fileSha256(file, signal)) === artifact.sha256;
 }
 
 /** Returns the sha256 of the contents. */
-async function copy(path: string, to: string, { isLinked, isCompressed = false }: BundleOrder, signal: AbortSignal): Promise<string> {
+async function copy(
+  path: string,
+  to: string,
+  { isLinked, isCompressed = false }: BundleOrder,
+  signal: AbortSignal,
+): Promise<string> {
   if (isCompressed) return gzipFile(path, to, signal);
   if (!isLinked || !(await linked(path, to))) await copyFile(path, to);
   return fileSha256(to, signal);

@@ -1,9 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { speaksOfOneMachine } from '../model/flag-help.ts';
-import { classifyField, listedFields, listedFlags } from '../model/flag-table.ts';
-import type { ClassifiedComponent, ConfigurationKind } from '../model/flag-table.ts';
+import {
+  classifyField,
+  listedFields,
+  listedFlags,
+  type ClassifiedComponent,
+  type ConfigurationKind,
+} from '../model/flag-table.ts';
 import { mergedSettings } from '../model/known-settings.ts';
-import { defaultVersion, everyRelease, findRelease, knownVersions, minorOf, minors, presumedRelease, release, releases } from './catalogue.ts';
+import {
+  defaultVersion,
+  everyRelease,
+  findRelease,
+  knownVersions,
+  minorOf,
+  minors,
+  presumedRelease,
+  release,
+  releases,
+} from './catalogue.ts';
 
 describe.each(knownVersions())('release %s', (version) => {
   const found = release(version);
@@ -47,22 +62,34 @@ it.each([
 describe('the flag table and the releases', () => {
   const known = mergedSettings(everyRelease.map(({ settings }) => settings));
 
-  it.each(Object.keys(known.flags) as readonly ClassifiedComponent[])('lists no flag of %s that no release has', (component) => {
-    expect(listedFlags(component).filter((flag) => !known.flags[component].includes(flag))).toEqual([]);
-  });
+  it.each(Object.keys(known.flags) as readonly ClassifiedComponent[])(
+    'lists no flag of %s that no release has',
+    (component) => {
+      expect(listedFlags(component).filter((flag) => !known.flags[component].includes(flag))).toEqual([]);
+    },
+  );
 
-  it.each(Object.keys(known.fields) as readonly ConfigurationKind[])('lists no field of %s that no release has', (kind) => {
-    expect(listedFields(kind).filter((field) => !Object.hasOwn(known.fields[kind], field))).toEqual([]);
-  });
+  it.each(Object.keys(known.fields) as readonly ConfigurationKind[])(
+    'lists no field of %s that no release has',
+    (kind) => {
+      expect(listedFields(kind).filter((field) => !Object.hasOwn(known.fields[kind], field))).toEqual([]);
+    },
+  );
 
-  it.each(Object.keys(known.fields) as readonly ConfigurationKind[])('has a decision for every field of %s that may be one machine’s', (kind) => {
-    const speaking = Object.keys(known.fields[kind]).filter((field) => speaksOfOneMachine({ name: wordsOf(field), help: '' }));
-    expect(speaking.length).toBeGreaterThan(5);
-    expect(speaking.filter((field) => !classifyField(kind, field).listed)).toEqual([]);
-  });
+  it.each(Object.keys(known.fields) as readonly ConfigurationKind[])(
+    'has a decision for every field of %s that may be one machine’s',
+    (kind) => {
+      const speaking = Object.keys(known.fields[kind]).filter((field) =>
+        speaksOfOneMachine({ name: wordsOf(field), help: '' }),
+      );
+      expect(speaking.length).toBeGreaterThan(5);
+      expect(speaking.filter((field) => !classifyField(kind, field).listed)).toEqual([]);
+    },
+  );
 });
 
-it('deploys by default a release that it has', () => expect(releases.map(({ kubernetes }) => kubernetes)).toContain(defaultVersion));
+it('deploys by default a release that it has', () =>
+  expect(releases.map(({ kubernetes }) => kubernetes)).toContain(defaultVersion));
 
 it('does not guess for a version it does not have', () => expect(findRelease('1.36.4')).toBeUndefined());
 

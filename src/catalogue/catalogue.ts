@@ -10,11 +10,13 @@ import type { KubeadmTags, Minor, Release } from './release.ts';
 export const minors: readonly Minor[] = [...olderMinors, kubernetes135, kubernetes136, kubernetes137];
 
 /** Those with which kubewright creates clusters. */
-export const minorsForNewClusters: readonly Minor[] = minors.filter(({ isOnlyForAdoption }) => isOnlyForAdoption !== true);
+export const minorsForNewClusters: readonly Minor[] = minors.filter(
+  ({ isOnlyForAdoption }) => isOnlyForAdoption !== true,
+);
 
 /**
- * Releases that kubewright knows without asking their kubeadm: those that its tests use. `test/artifacts` compares the tags with what kubeadm prints. Newest last, and at least one
- * of each minor version for new clusters.
+ * Releases that kubewright knows without asking their kubeadm: those that its tests use. `test/artifacts` compares the
+ * tags with what kubeadm prints. Newest last, and at least one of each minor version for new clusters.
  */
 const recorded = {
   '1.35.12': { etcd: '3.6.6-0', coredns: 'v1.13.1', pause: '3.10.1' },
@@ -36,7 +38,8 @@ export type KnownVersion = keyof typeof recorded;
 /** The release that `make test` builds and deploys (docs/design/artifacts.md, "Releases"). Labs use it. */
 export const defaultVersion = '1.36.3' satisfies KnownVersion;
 
-const releasesOf = (all: Readonly<Record<string, KubeadmTags>>): readonly Release[] => Object.entries(all).flatMap(([version, tags]) => patchRelease(version, tags) ?? []);
+const releasesOf = (all: Readonly<Record<string, KubeadmTags>>): readonly Release[] =>
+  Object.entries(all).flatMap(([version, tags]) => patchRelease(version, tags) ?? []);
 
 /** The releases of the catalogue for new clusters, newest last. */
 export const releases: readonly Release[] = releasesOf(recorded);
@@ -79,8 +82,8 @@ export function patchRelease(version: string, tags: KubeadmTags): Release | unde
 }
 
 /**
- * The release of a version whose kubeadm was not asked yet, with the tags of the newest known release of its minor version. Only what does not depend on the tags may be read from
- * it, such as how to get its kubeadm.
+ * The release of a version whose kubeadm was not asked yet, with the tags of the newest known release of its minor
+ * version. Only what does not depend on the tags may be read from it, such as how to get its kubeadm.
  */
 export function presumedRelease(version: string): Release | undefined {
   const minor = minorOf(version);

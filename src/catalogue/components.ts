@@ -4,8 +4,8 @@ import { constant } from '../model/scope.ts';
 export const componentsToolchain = '1.26.8';
 
 /**
- * Components that kubewright chooses. They are the same for all releases of Kubernetes, so these releases share the programs, in the cache and on nodes. flannel has the version in
- * its manifest.
+ * Components that kubewright chooses. They are the same for all releases of Kubernetes, so these releases share the
+ * programs, in the cache and on nodes. flannel has the version in its manifest.
  */
 export const components = {
   'etcd-bridge': '3.6.16',
@@ -25,8 +25,9 @@ export const components = {
 export const componentImages = {
   'etcd-bridge': constant('registry.k8s.io/etcd:3.6.16-0'),
   flannel: constant('ghcr.io/flannel-io/flannel:v0.28.4'),
-  // kubewright's own name. Upstream's image is ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel1, whose code is not available as a Go module. This image has the plugin from
-  // its former home, containernetworking/plugins 0.9.1, and its name says so.
+  // kubewright's own name. Upstream's image is ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel1, whose code is not
+  // available as a Go module. This image has the plugin from its former home, containernetworking/plugins 0.9.1, and
+  // its name says so.
   'flannel-cni-plugin': constant('kubewright.dev/flannel-cni-plugin:v0.9.1'),
   // Upstream's program also has a router and a service proxy. This image has only its network policy controller.
   'kube-router': constant('kubewright.dev/kube-router-netpol:v2.1.0'),
@@ -38,7 +39,16 @@ export const upstreamImages = {
 } as const;
 
 /** Upstream's image of the policy controller. It is based on Alpine 3.24. */
-export const upstreamPolicy = { version: '2.11.1', image: constant('docker.io/cloudnativelabs/kube-router:v2.11.1') } as const;
+export const upstreamPolicy = {
+  version: '2.11.1',
+  image: constant('docker.io/cloudnativelabs/kube-router:v2.11.1'),
+} as const;
 
-/** The one in locks and bundles of kubewright 0.1.0. Its iptables 1.8.10 does not find existing rules (kube-router issue 1676). */
-export const firstUpstreamPolicy = { version: '2.1.0', image: constant('docker.io/cloudnativelabs/kube-router:v2.1.0') } as const;
+/**
+ * The one in locks and bundles of kubewright 0.1.0.
+ * Its iptables 1.8.10 does not find existing rules (kube-router issue 1676).
+ */
+export const firstUpstreamPolicy = {
+  version: '2.1.0',
+  image: constant('docker.io/cloudnativelabs/kube-router:v2.1.0'),
+} as const;

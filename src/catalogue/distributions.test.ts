@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Support } from './distributions.ts';
-import { everyHostPackage, familyOf, supportOf, supportedWords } from './distributions.ts';
+import { everyHostPackage, familyOf, supportOf, supportedWords, type Support } from './distributions.ts';
 
 const os = (osId: string, osVersion: string, ...osLike: readonly string[]) => ({ osId, osLike, osVersion });
 
@@ -39,7 +38,10 @@ describe('a distribution', () => {
 });
 
 it('names the tested and the untested distributions', () =>
-  expect(supportedWords).toBe('Debian 12 and 13, Ubuntu 22.04, 24.04 and 26.04. Untested: RHEL, Rocky Linux, AlmaLinux and CentOS Stream 9 and 10'));
+  expect(supportedWords).toBe(
+    'Debian 12 and 13, Ubuntu 22.04, 24.04 and 26.04. ' +
+      'Untested: RHEL, Rocky Linux, AlmaLinux and CentOS Stream 9 and 10',
+  ));
 
 it('names haproxy, socat and openssl in every family: other parts ask for them by these names', () => {
   for (const release of [os('debian', '12'), os('ubuntu', '24.04'), os('rocky', '9.4')])
@@ -47,4 +49,5 @@ it('names haproxy, socat and openssl in every family: other parts ask for them b
   expect(new Set(everyHostPackage).size).toBe(everyHostPackage.length);
 });
 
-it('installs Perl where it is not essential, because recover needs it', () => expect(familyOf(os('rocky', '10.0'))?.hostPackages).toContain('perl-interpreter'));
+it('installs Perl where it is not essential, because recover needs it', () =>
+  expect(familyOf(os('rocky', '10.0'))?.hostPackages).toContain('perl-interpreter'));

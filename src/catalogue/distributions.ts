@@ -12,11 +12,16 @@ export interface DistributionFamily {
   /** ID of each distribution whose releases are listed below. */
   readonly ids: readonly string[];
   readonly packageManager: PackageManager;
-  /** Packages that nodes need from their distribution. haproxy's own unit stays off, because kubewright's unit runs it. */
+  /**
+   * Packages that nodes need from their distribution. haproxy's own unit stays off, because kubewright's unit runs it.
+   */
   readonly hostPackages: readonly string[];
   /** Releases on which kubewright has made clusters. */
   readonly tried: readonly string[];
-  /** Releases whose traits lab machines imitate with Debian's packages. Clusters were made on the imitation, not on the release itself. */
+  /**
+   * Releases whose traits lab machines imitate with Debian's packages.
+   * Clusters were made on the imitation, not on the release itself.
+   */
   readonly imitated: readonly string[];
   /** Releases known only from recorded names, paths and program output. No cluster was made on them. */
   readonly recorded: readonly string[];
@@ -28,7 +33,10 @@ export interface DistributionFamily {
   readonly kubeletEnvironment: string;
   /** Matches kernels that the distribution maintains longer than kernel.org does. */
   readonly ownKernel?: RegExp;
-  /** The package with the modules that small installations of this kernel lack. It needs no reboot, and updates of the kernel bring it along. */
+  /**
+   * The package with the modules that small installations of this kernel lack.
+   * It needs no reboot, and updates of the kernel bring it along.
+   */
   readonly extraModules?: (kernel: string) => string | undefined;
   readonly remedies: {
     /** For a kernel that lacks modules. */
@@ -41,7 +49,19 @@ export interface DistributionFamily {
 const debian: DistributionFamily = {
   ids: ['debian'],
   packageManager: 'apt',
-  hostPackages: ['ca-certificates', 'conntrack', 'curl', 'ebtables', 'ethtool', 'haproxy', 'iproute2', 'iptables', 'kmod', 'openssl', 'socat'],
+  hostPackages: [
+    'ca-certificates',
+    'conntrack',
+    'curl',
+    'ebtables',
+    'ethtool',
+    'haproxy',
+    'iproute2',
+    'iptables',
+    'kmod',
+    'openssl',
+    'socat',
+  ],
   tried: ['12', '13'],
   imitated: [],
   recorded: [],
@@ -49,7 +69,8 @@ const debian: DistributionFamily = {
   words: { tried: 'Debian 12 and 13' },
   kubeletEnvironment: '/etc/default/kubelet',
   remedies: {
-    fullKernel: "install the distribution's full kernel (linux-image-amd64 instead of a cloud or minimal flavour) and restart",
+    fullKernel:
+      "install the distribution's full kernel (linux-image-amd64 instead of a cloud or minimal flavour) and restart",
     removeOthers: 'apt-get purge containerd containerd.io docker.io docker-ce cri-o kubelet kubeadm',
   },
 };
@@ -60,15 +81,33 @@ const ubuntu: DistributionFamily = {
   tried: [],
   imitated: ['22.04', '24.04', '26.04'],
   words: { imitated: 'Ubuntu 22.04, 24.04 and 26.04' },
-  remedies: { ...debian.remedies, fullKernel: 'apt-get install linux-image-generic linux-modules-extra-$(uname -r), and restart if the kernel is another then' },
+  remedies: {
+    ...debian.remedies,
+    fullKernel:
+      'apt-get install linux-image-generic linux-modules-extra-$(uname -r), and restart if the kernel is another then',
+  },
 };
 
 const rhel: DistributionFamily = {
   ids: ['rhel', 'rocky', 'almalinux', 'centos'],
   packageManager: 'dnf',
-  // curl by its path: minimal systems have curl-minimal, which conflicts with the package curl. iptables-nft includes ebtables, and there is no legacy iptables. Minimal systems
-  // lack tar, which nodes need to unpack downloads, and Perl, with which `recover` reads the log of etcd.
-  hostPackages: ['/usr/bin/curl', 'ca-certificates', 'conntrack-tools', 'ethtool', 'haproxy', 'iproute', 'iptables-nft', 'kmod', 'openssl', 'perl-interpreter', 'socat', 'tar'],
+  // curl by its path: minimal systems have curl-minimal, which conflicts with the package curl. iptables-nft includes
+  // ebtables, and there is no legacy iptables. Minimal systems lack tar, which nodes need to unpack downloads, and
+  // Perl, with which `recover` reads the log of etcd.
+  hostPackages: [
+    '/usr/bin/curl',
+    'ca-certificates',
+    'conntrack-tools',
+    'ethtool',
+    'haproxy',
+    'iproute',
+    'iptables-nft',
+    'kmod',
+    'openssl',
+    'perl-interpreter',
+    'socat',
+    'tar',
+  ],
   tried: [],
   imitated: [],
   recorded: ['9', '10'],
@@ -97,17 +136,25 @@ const relatives: ReadonlyMap<string, DistributionFamily> = new Map([
 /** The family of Debian itself, for which archives of packages are made. */
 export const debianFamily = debian;
 
-/** Every package that any family needs. A look asks for all of them, because it does not know the machine's distribution yet. */
-export const everyHostPackage: readonly string[] = [...new Set(families.flatMap(({ hostPackages }) => hostPackages))].sort();
+/**
+ * Every package that any family needs. A look asks for all of them,
+ * because it does not know the machine's distribution yet.
+ */
+export const everyHostPackage: readonly string[] = [
+  ...new Set(families.flatMap(({ hostPackages }) => hostPackages)),
+].sort();
 
-const ownFamily = ({ osId }: Pick<OsRelease, 'osId'>): DistributionFamily | undefined => families.find(({ ids }) => ids.includes(osId));
+const ownFamily = ({ osId }: Pick<OsRelease, 'osId'>): DistributionFamily | undefined =>
+  families.find(({ ids }) => ids.includes(osId));
 
 /** The family of a distribution. If it has none, the first known family in its ID_LIKE, or undefined. */
 export function familyOf(os: OsRelease): DistributionFamily | undefined {
   return ownFamily(os) ?? [os.osId, ...os.osLike].map((id) => relatives.get(id)).find((family) => family !== undefined);
 }
 
-/** `untried`: newer than the known releases, or only related to a known distribution. `unsupported`: older, or unknown. */
+/**
+ * `untried`: newer than the known releases, or only related to a known distribution. `unsupported`: older, or unknown.
+ */
 export type Support = 'tried' | 'imitated' | 'recorded' | 'untried' | 'unsupported';
 
 export function supportOf(os: OsRelease): Support {
@@ -121,7 +168,8 @@ export function supportOf(os: OsRelease): Support {
   return Number(release) < Math.min(...known) && release !== '' ? 'unsupported' : 'untried';
 }
 
-const wordsOf = (of: keyof DistributionFamily['words']): string => families.flatMap(({ words }) => words[of] ?? []).join(', ');
+const wordsOf = (of: keyof DistributionFamily['words']): string =>
+  families.flatMap(({ words }) => words[of] ?? []).join(', ');
 
 /** The supported distributions, for messages. */
 export const supportedWords = `${wordsOf('tried')}, ${wordsOf('imitated')}. Untested: ${wordsOf('recorded')}`;

@@ -1,7 +1,8 @@
-import type { FieldTypes } from '../model/field-type.ts';
-import { typed } from '../model/field-type.ts';
+import { typed, type FieldTypes } from '../model/field-type.ts';
 
-/** Every field of KubeProxyConfiguration v1alpha1 in Kubernetes 1.36.3. kube-proxy does not start with any other field. */
+/**
+ * Every field of KubeProxyConfiguration v1alpha1 in Kubernetes 1.36.3. kube-proxy does not start with any other field.
+ */
 export const kubeProxyFields136: FieldTypes = {
   ...typed('boolean', [
     'bindAddressHardFail',

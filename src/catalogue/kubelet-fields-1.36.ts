@@ -1,7 +1,8 @@
-import type { FieldTypes } from '../model/field-type.ts';
-import { typed } from '../model/field-type.ts';
+import { typed, type FieldTypes } from '../model/field-type.ts';
 
-/** Every field of KubeletConfiguration v1beta1 in Kubernetes 1.36.3. The kubelet does not start with any other field. */
+/**
+ * Every field of KubeletConfiguration v1beta1 in Kubernetes 1.36.3. The kubelet does not start with any other field.
+ */
 export const kubeletFields136: FieldTypes = {
   ...typed('boolean', [
     'enableServer',
@@ -119,7 +120,13 @@ export const kubeletFields136: FieldTypes = {
     'memorySwap.swapBehavior',
     'crashLoopBackOff.maxContainerRestartPeriod',
   ]),
-  ...typed('list of text', ['tlsCipherSuites', 'clusterDNS', 'enforceNodeAllocatable', 'allowedUnsafeSysctls', 'preloadedImagesVerificationAllowlist']),
+  ...typed('list of text', [
+    'tlsCipherSuites',
+    'clusterDNS',
+    'enforceNodeAllocatable',
+    'allowedUnsafeSysctls',
+    'preloadedImagesVerificationAllowlist',
+  ]),
   ...typed('list', ['tlsCurvePreferences', 'shutdownGracePeriodByPodPriority', 'reservedMemory', 'registerWithTaints']),
   ...typed('map of text', [
     'cpuManagerPolicyOptions',

@@ -9,5 +9,8 @@ export const kubernetes136 = {
   minor: '1.36',
   goToolchain: '1.26.8',
   agnhost: constant('2.63.0'),
-  settings: { flags: flags136, fields: { KubeletConfiguration: kubeletFields136, KubeProxyConfiguration: kubeProxyFields136 } },
+  settings: {
+    flags: flags136,
+    fields: { KubeletConfiguration: kubeletFields136, KubeProxyConfiguration: kubeProxyFields136 },
+  },
 } as const satisfies Minor;

@@ -1,6 +1,5 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
-import { constant, text } from '../model/scope.ts';
-import type { ClusterScoped } from '../model/scope.ts';
+import { constant, text, type ClusterScoped } from '../model/scope.ts';
 import { componentImages, components, componentsToolchain } from './components.ts';
 import type { KubeadmComponent, KubeadmTags, Minor, Release } from './release.ts';
 
@@ -20,13 +19,19 @@ export function isTag(tag: unknown): tag is string {
 }
 
 /** `3.6.8-0` for `registry.k8s.io/etcd:3.6.8-0`. */
-export const tagOf = (image: ClusterScoped<string>): ClusterScoped<string> => clusterScoped(image.slice(image.lastIndexOf(':') + 1));
+export const tagOf = (image: ClusterScoped<string>): ClusterScoped<string> =>
+  clusterScoped(image.slice(image.lastIndexOf(':') + 1));
 
 /** A patch release of a minor version. `tags` are those that its own kubeadm names, or that were recorded from it. */
-export function releaseOf({ minor, goToolchain, agnhost, settings, etcdBridge }: Minor, kubernetes: string, tags: KubeadmTags): Release {
+export function releaseOf(
+  { minor, goToolchain, agnhost, settings, etcdBridge }: Minor,
+  kubernetes: string,
+  tags: KubeadmTags,
+): Release {
   const versionOf = (component: KubeadmComponent): string => TAG.exec(tags[component])?.[1] ?? tags[component];
   const own = clusterScoped(`v${kubernetes}`);
-  const named = (component: KubeadmComponent) => text`${kubeadmRepositories[component]}:${clusterScoped(tags[component])}`;
+  const named = (component: KubeadmComponent) =>
+    text`${kubeadmRepositories[component]}:${clusterScoped(tags[component])}`;
   return {
     kubernetes: clusterScoped(kubernetes),
     minor,

@@ -44,7 +44,10 @@ export type KubeadmTags = Readonly<Record<KubeadmComponent, string>>;
 export interface Minor {
   /** Such as `1.36`. */
   readonly minor: string;
-  /** The Go toolchain that builds Kubernetes, etcd and CoreDNS, without the leading `go`. It never changes, because another one builds programs with other digests. */
+  /**
+   * The Go toolchain that builds Kubernetes, etcd and CoreDNS, without the leading `go`.
+   * It never changes, because another one builds programs with other digests.
+   */
   readonly goToolchain: string;
   /** The version in test/images/agnhost/VERSION, which patch releases do not change. */
   readonly agnhost: ClusterScoped<string>;
@@ -56,7 +59,10 @@ export interface Minor {
   readonly isOnlyForAdoption?: boolean;
 }
 
-/** Who made the images: their publishers, or source `go`. The number counts the ways in which kubewright has assembled them. */
+/**
+ * Who made the images: their publishers, or source `go`.
+ * The number counts the ways in which kubewright has assembled them.
+ */
 export type ImageSet = 'published' | 'assembled-1' | 'assembled-2';
 
 /** One Kubernetes version and everything that belongs to it. Versions have no leading `v`. */
@@ -69,7 +75,10 @@ export interface Release extends Pick<Minor, 'minor' | 'settings' | 'goToolchain
   /** Full image names with tags, as manifests and the container runtime use them. */
   readonly images: Readonly<Record<ImageRole, ClusterScoped<string>>>;
   readonly imageSet: ImageSet;
-  /** kubewright 0.1.0 downloaded the containerd that needs glibc 2.35, which RHEL 9 lacks. Its locks and bundles keep it. */
+  /**
+   * kubewright 0.1.0 downloaded the containerd that needs glibc 2.35, which RHEL 9 lacks.
+   * Its locks and bundles keep it.
+   */
   readonly hasDynamicContainerd?: boolean;
   /** The tags that kubeadm of this release names. */
   readonly tags: KubeadmTags;

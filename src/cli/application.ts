@@ -1,5 +1,11 @@
-import type { Application, ApplicationText } from '@stricli/core';
-import { buildApplication, buildRouteMap, help, version as versionFlag } from '@stricli/core';
+import {
+  buildApplication,
+  buildRouteMap,
+  help,
+  version as versionFlag,
+  type Application,
+  type ApplicationText,
+} from '@stricli/core';
 import { applyCommand } from './deploy/apply-command.ts';
 import { auditCommand } from '../operations/audit/cli/audit-command.ts';
 import { adoptCommand } from '../operations/adopt/cli/adopt-command.ts';
@@ -36,10 +42,16 @@ export interface CliIdentity {
   readonly text: ApplicationText;
 }
 
-/** Prefers missing and swapped letters over others, because a wrong suggestion is worse than none. `--control-plane` is at distance 6 from `controlPlanes`. */
+/**
+ * Prefers missing and swapped letters over others, because a wrong suggestion is worse than none.
+ * `--control-plane` is at distance 6 from `controlPlanes`.
+ */
 const CLOSE_ENOUGH = { threshold: 6, weights: { insertion: 1, deletion: 2, substitution: 3, transposition: 1 } };
 
-/** All commands. Their descriptions and flags are loaded at once, for help. The code of a command is loaded when the command runs. */
+/**
+ * All commands. Their descriptions and flags are loaded at once, for help.
+ * The code of a command is loaded when the command runs.
+ */
 export function buildCli({ name, version, text }: CliIdentity): Application<CliContext> {
   const root = buildRouteMap<string, CliContext>({
     routes: {
@@ -73,7 +85,9 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
     },
     docs: describeCommand({
       brief: 'builds and keeps highly available Kubernetes clusters on your own machines',
-      text: 'Builds and keeps highly available Kubernetes clusters on your own machines, over SSH, with upstream kubeadm, from one file.',
+      text:
+        'Builds and keeps highly available Kubernetes clusters on your own machines, ' +
+        'over SSH, with upstream kubeadm, from one file.',
       examples: [
         'kubewright init                 write a first cluster file',
         'kubewright plan                 show what apply would do',
@@ -82,7 +96,11 @@ export function buildCli({ name, version, text }: CliIdentity): Application<CliC
       ],
     }),
   });
-  const scanner = { caseStyle: 'allow-kebab-for-camel', allowArgumentEscapeSequence: true, distanceOptions: CLOSE_ENOUGH } as const;
+  const scanner = {
+    caseStyle: 'allow-kebab-for-camel',
+    allowArgumentEscapeSequence: true,
+    distanceOptions: CLOSE_ENOUGH,
+  } as const;
   return buildApplication(
     root,
     { name, localization: { text }, scanner },

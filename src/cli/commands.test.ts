@@ -2,11 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { LabContext, MachineChoice } from '../app/lab/lab.ts';
 import { artifactListJson } from '../contract/artifact-list.ts';
 import { artifactPruneJson } from '../contract/artifact-prune.ts';
-import type { LabListJson } from '../contract/lab-list.ts';
-import { labListJson } from '../contract/lab-list.ts';
+import { labListJson, type LabListJson } from '../contract/lab-list.ts';
 import { planSchema } from '../contract/plan.ts';
-import type { ReportJson, ReportSeverity } from '../contract/report.ts';
-import { reportJson } from '../contract/report.ts';
+import { reportJson, type ReportJson, type ReportSeverity } from '../contract/report.ts';
 import { AppError } from '../errors/app-error.ts';
 import { runOnBench } from './testing/cli-bench.ts';
 import { plannedWorld } from './testing/planned-cluster.ts';
@@ -26,7 +24,9 @@ describe('plan', () => {
     `);
     calls.length = 0;
     expect((await runOnBench(['plan', '--details'], { verbs })).stdout).toContain('1. prepare the machine');
-    expect(planSchema.parse(JSON.parse((await runOnBench(['plan', '-o', 'json'], { verbs })).stdout)).steps).toHaveLength(2);
+    expect(
+      planSchema.parse(JSON.parse((await runOnBench(['plan', '-o', 'json'], { verbs })).stdout)).steps,
+    ).toHaveLength(2);
     expect(calls.slice(0, 4)).toEqual(['read default', 'open', 'plan', 'close']);
   });
 
@@ -46,7 +46,10 @@ it('says once what is skipped on several nodes for one reason', async () => {
     { id: `${hostId}/images`, hostId, why: `needs ${hostId}/prepare, which is skipped` },
     { id: `${hostId}/join`, hostId, why: `needs ${hostId}/prepare, which is skipped`, isImplied: true },
   ]);
-  const { stderr } = await runOnBench(['plan'], { verbs: plannedWorld({ refused: [...refused, { id: 'cluster/ready', why: 'needs w-1/prepare, which is skipped' }] }).verbs });
+  const { stderr } = await runOnBench(['plan'], {
+    verbs: plannedWorld({ refused: [...refused, { id: 'cluster/ready', why: 'needs w-1/prepare, which is skipped' }] })
+      .verbs,
+  });
   expect(stderr).toMatchInlineSnapshot(`
     "skipped prepare on w-1 to w-3: the machine could not be checked
     skipped images on w-1 to w-3: needs prepare, which is skipped
@@ -57,7 +60,10 @@ it('says once what is skipped on several nodes for one reason', async () => {
 
 describe('verify', () => {
   const finding = (severity: ReportSeverity) => ({ code: 'x', severity, title: 't', evidence: [], why: 'w', fix: 'f' });
-  const reporting = (report: ReportJson): Partial<Verbs> => ({ ...plannedWorld().verbs, verify: async () => ({ verifyCluster: async () => report }) });
+  const reporting = (report: ReportJson): Partial<Verbs> => ({
+    ...plannedWorld().verbs,
+    verify: async () => ({ verifyCluster: async () => report }),
+  });
 
   it.each([
     ['verify', reportJson([], []), 0],
@@ -76,10 +82,21 @@ describe('verify', () => {
 
 describe('artifacts', () => {
   const list = artifactListJson([
-    { name: 'kubeadm', version: '1.36.3', state: 'ready', sha256: '0123456789abcdef', sizeBytes: 73_300_000, path: '/cache/kubeadm' },
+    {
+      name: 'kubeadm',
+      version: '1.36.3',
+      state: 'ready',
+      sha256: '0123456789abcdef',
+      sizeBytes: 73_300_000,
+      path: '/cache/kubeadm',
+    },
     { name: 'etcd', version: '3.6.8', state: 'missing' },
   ]);
-  const survey = { json: list, problems: [new AppError('artifact-failed', 'artifact etcd is damaged', { hint: 'remove it' })], isWanting: true };
+  const survey = {
+    json: list,
+    problems: [new AppError('artifact-failed', 'artifact etcd is damaged', { hint: 'remove it' })],
+    isWanting: true,
+  };
   const verbs: Partial<Verbs> = {
     artifacts: async () => ({
       bundleArtifacts: async () => Promise.reject(new Error('not asked for')),
@@ -145,7 +162,10 @@ describe('lab', () => {
 
   it.each([
     ['up', { name: 'demo', controlPlanes: 3, workers: 1, subnet: undefined }],
-    ['up --name two --control-planes 1 --workers 0 --subnet 10.88.9.0/24', { name: 'two', controlPlanes: 1, workers: 0, subnet: '10.88.9.0/24' }],
+    [
+      'up --name two --control-planes 1 --workers 0 --subnet 10.88.9.0/24',
+      { name: 'two', controlPlanes: 1, workers: 0, subnet: '10.88.9.0/24' },
+    ],
     ['down', 'demo'],
     ['list', undefined],
     ['list --name two', 'two'],
@@ -157,7 +177,10 @@ describe('lab', () => {
     ['save --name two', 'two'],
     ['restore', 'demo'],
     ['ssh cp-1', { machine: 'cp-1', lab: undefined, argv: [] }],
-    ['ssh --name two cp-1 -- ls -la --help -- x', { machine: 'cp-1', lab: 'two', argv: ['ls', '-la', '--help', '--', 'x'] }],
+    [
+      'ssh --name two cp-1 -- ls -la --help -- x',
+      { machine: 'cp-1', lab: 'two', argv: ['ls', '-la', '--help', '--', 'x'] },
+    ],
   ])('%s', async (line, request) => {
     const { asked, verbs } = labThatNotes();
     const { stderr } = await runOnBench(['lab', ...line.split(' ')], { verbs });
@@ -177,10 +200,15 @@ describe('lab', () => {
       "
     `);
     expect(stderr).toBe('cp-1: starting\nnext: kubewright lab cluster-file --name demo > cluster.yaml\n');
-    expect(JSON.parse((await runOnBench(['lab', 'list', '-o', 'json'], { verbs: labThatNotes().verbs })).stdout)).toEqual(one);
+    expect(
+      JSON.parse((await runOnBench(['lab', 'list', '-o', 'json'], { verbs: labThatNotes().verbs })).stdout),
+    ).toEqual(one);
   });
 
   it('prints a cluster file alone', async () => {
-    expect(await runOnBench(['lab', 'cluster-file', '--name', 'two'], { verbs: labThatNotes().verbs })).toMatchObject({ stdout: 'metadata: { name: two }\n', stderr: '' });
+    expect(await runOnBench(['lab', 'cluster-file', '--name', 'two'], { verbs: labThatNotes().verbs })).toMatchObject({
+      stdout: 'metadata: { name: two }\n',
+      stderr: '',
+    });
   });
 });

@@ -7,30 +7,73 @@ import { statusJson } from '../contract/status.ts';
 import { AppError } from '../errors/app-error.ts';
 import { toHostId } from '../plan/plan.ts';
 import { sha256 } from '../util/sha256.ts';
-import type { CliRun } from './testing/cli-bench.ts';
-import { runOnBench } from './testing/cli-bench.ts';
+import { runOnBench, type CliRun } from './testing/cli-bench.ts';
 import { plannedWorld } from './testing/planned-cluster.ts';
 import type { Verbs } from '../app/verbs.ts';
 
-/** Texts that nodes may send in place of words. They move the cursor, hide text, reverse its direction, and start new lines. */
+/**
+ * Texts that nodes may send in place of words. They move the cursor, hide text, reverse its direction,
+ * and start new lines.
+ */
 const pieces = [
   ...['ok', 'cp-1', ' ', '\n', '\r\n', '\r', '\t', '\u0007', '\b', '\u007F', '\u0085', '\u009B2J', '\u2028', '\u2029'],
-  ...['\u001B[2J', '\u001B[1A', '\u001B[32mok\u001B[0m', '\u001B]0;title\u0007', '\u001B]8;;http://x\u001B\\', '\u001B', '\u001B\u001B[31m[31m'],
+  ...[
+    '\u001B[2J',
+    '\u001B[1A',
+    '\u001B[32mok\u001B[0m',
+    '\u001B]0;title\u0007',
+    '\u001B]8;;http://x\u001B\\',
+    '\u001B',
+    '\u001B\u001B[31m[31m',
+  ],
   ...['\u202E', '\u2066', '\u2069', '\u200F', '\u061C', '\uFEFF', '\u{E0041}', '\nerror: forged'],
 ];
-const hostile = fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 6 }).map((words) => `a${words.join('')}z`);
+const hostile = fc
+  .array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 6 })
+  .map((words) => `a${words.join('')}z`);
 
-/** Everything from nodes that people may see, with `text` wherever nodes choose the words. `lines` contains the fields that may have several lines. */
+/**
+ * Everything from nodes that people may see, with `text` wherever nodes choose the words.
+ * `lines` contains the fields that may have several lines.
+ */
 function verbsSaying(text: string, lines: string): Partial<Verbs> {
   const step: PlanStepJson = {
-    ...{ id: text, on: { lane: text }, title: text, why: text, needs: [{ step: `other ${text}`, when: 'succeeded' }], gates: [text], effect: {} },
+    ...{
+      id: text,
+      on: { lane: text },
+      title: text,
+      why: text,
+      needs: [{ step: `other ${text}`, when: 'succeeded' }],
+      gates: [text],
+      effect: {},
+    },
     actions: [
       { kind: 'command', role: 'goal', title: text, command: lines, restarts: text, knownAfter: text },
-      { kind: 'file', role: 'goal', title: text, file: { path: text, mode: text, owner: text, before: `old\n${lines}`, isNew: false, content: [{ text: sha256('new') }] } },
+      {
+        kind: 'file',
+        role: 'goal',
+        title: text,
+        file: {
+          path: text,
+          mode: text,
+          owner: text,
+          before: `old\n${lines}`,
+          isNew: false,
+          content: [{ text: sha256('new') }],
+        },
+      },
     ],
   };
   const unknown = [{ node: text, what: text, why: text }];
-  const finding = { code: text, severity: 'error', node: text, title: text, evidence: [text, text], why: text, fix: text } as const;
+  const finding = {
+    code: text,
+    severity: 'error',
+    node: text,
+    title: text,
+    evidence: [text, text],
+    why: text,
+    fix: text,
+  } as const;
   const report = reportJson([finding], [{ node: text, what: text, why: text, advice: [text] }]);
   const status = statusJson({
     ...{
@@ -57,17 +100,38 @@ function verbsSaying(text: string, lines: string): Partial<Verbs> {
       },
     ],
     etcd: [{ id: text, name: text, leader: true, learner: false, healthy: true, alarms: [] }],
-    lastRun: { startedAt: '2026-06-01T00:00:00.000Z', command: text, result: null, stepsRun: null, unfinished: [text], journal: text },
+    lastRun: {
+      startedAt: '2026-06-01T00:00:00.000Z',
+      command: text,
+      result: null,
+      stepsRun: null,
+      unfinished: [text],
+      journal: text,
+    },
     locks: [{ node: text, owner: text, runId: text, since: text, expires: text }],
   });
   const ofStep = { step: text, title: text, node: toHostId(text) };
   const events: readonly RunEvent[] = [
     { seq: 1, time: '2026-06-01T00:00:00.000Z', type: 'step.waiting', ...ofStep, why: text },
-    { seq: 2, time: '2026-06-01T00:00:00.000Z', type: 'step.failed', ...ofStep, code: text, message: text, hint: text, details: [lines] },
+    {
+      seq: 2,
+      time: '2026-06-01T00:00:00.000Z',
+      type: 'step.failed',
+      ...ofStep,
+      code: text,
+      message: text,
+      hint: text,
+      details: [lines],
+    },
     { seq: 3, time: '2026-06-01T00:00:00.000Z', type: 'step.skipped', ...ofStep, because: text },
   ];
   const { verbs } = plannedWorld({
-    ...{ steps: [step], texts: { [sha256('new')]: `new\n${lines}\n` }, refused: [{ id: text, why: text }], warnings: [text] },
+    ...{
+      steps: [step],
+      texts: { [sha256('new')]: `new\n${lines}\n` },
+      refused: [{ id: text, why: text }],
+      warnings: [text],
+    },
     carryOut: async ({ emit, onWarning }) => {
       events.forEach((event) => emit?.(event));
       onWarning?.(text);
@@ -93,7 +157,10 @@ function effectsOf({ stdout, stderr }: CliRun): unknown {
   return all.match(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}\p{Cf}](?:\[[\d?;]*[A-Za-z])?/gu);
 }
 
-const commands = ['status', 'plan', 'verify', 'apply --yes', 'lab list'].map((command) => ({ command, words: command.split(' ') }));
+const commands = ['status', 'plan', 'verify', 'apply --yes', 'lab list'].map((command) => ({
+  command,
+  words: command.split(' '),
+}));
 const isTerminal = { isTerminal: true, env: { TERM: 'xterm' } };
 
 describe('words of nodes do nothing to a terminal but stand there', () => {
@@ -112,7 +179,10 @@ describe('words of nodes do nothing to a terminal but stand there', () => {
   it.each(commands)('in the JSON of $command, which keeps them', async ({ words }) => {
     await fc.assert(
       fc.asyncProperty(hostile, async (text) => {
-        const { stdout } = await runOnBench([...words, '-o', 'json'], { ...isTerminal, verbs: verbsSaying(text, text) });
+        const { stdout } = await runOnBench([...words, '-o', 'json'], {
+          ...isTerminal,
+          verbs: verbsSaying(text, text),
+        });
         expect(stdout.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}\p{Cf}]/u);
         expect(
           stdout
@@ -126,7 +196,9 @@ describe('words of nodes do nothing to a terminal but stand there', () => {
   });
 
   it('nor do texts of several lines, whose lines are all marked as theirs', async () => {
-    const { stdout } = await runOnBench(['plan', '--details'], { verbs: verbsSaying('words', 'a\u202Eb\n\u001B[2Jforged') });
+    const { stdout } = await runOnBench(['plan', '--details'], {
+      verbs: verbsSaying('words', 'a\u202Eb\n\u001B[2Jforged'),
+    });
     expect(stdout.split('\n').filter((line) => line.includes('forged'))).toMatchInlineSnapshot(`
       [
         "         $ forged",

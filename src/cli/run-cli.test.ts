@@ -7,7 +7,10 @@ it.each([['-ojson'], ['-o=json'], ['-o', 'json']])('takes %s %s for JSON, as kub
   const { exitCode, stdout } = await runOnBench(['plan', ...words], {
     verbs: { clusterFile: async () => ({ readClusterFile: () => Promise.reject(new AppError('refused', 'no')) }) },
   });
-  expect({ exitCode, code: (JSON.parse(stdout) as { readonly error: { readonly code: string } }).error.code }).toEqual({ exitCode: 5, code: 'refused' });
+  expect({ exitCode, code: (JSON.parse(stdout) as { readonly error: { readonly code: string } }).error.code }).toEqual({
+    exitCode: 5,
+    code: 'refused',
+  });
 });
 
 describe('help', () => {
@@ -93,7 +96,8 @@ describe('help', () => {
     expect(await runOnBench(['help'])).toMatchObject({ stdout, exitCode });
   });
 
-  it('is also asked for as in other tools', async () => expect(await runOnBench(['help', 'lab', 'up'])).toEqual(await runOnBench(['lab', 'up', '--help'])));
+  it('is also asked for as in other tools', async () =>
+    expect(await runOnBench(['help', 'lab', 'up'])).toEqual(await runOnBench(['lab', 'up', '--help'])));
 
   it('describes a command', async () => {
     expect((await runOnBench(['apply', '--help'])).stdout).toMatchInlineSnapshot(`
@@ -187,7 +191,20 @@ describe('help', () => {
     ['artifacts'],
     ...['ensure', 'list', 'verify', 'bundle', 'lock', 'prune'].map((verb) => ['artifacts', verb]),
     ['lab'],
-    ...['up', 'down', 'list', 'ssh', 'cluster-file', 'start', 'stop', 'cut', 'partition', 'heal', 'save', 'restore'].map((verb) => ['lab', verb]),
+    ...[
+      'up',
+      'down',
+      'list',
+      'ssh',
+      'cluster-file',
+      'start',
+      'stop',
+      'cut',
+      'partition',
+      'heal',
+      'save',
+      'restore',
+    ].map((verb) => ['lab', verb]),
   ])('of %s %s has examples and loads nothing', async (...command) => {
     const { stdout, stderr, exitCode } = await runOnBench([...command, '--help']);
     expect(stdout).toContain(`EXAMPLES\n  kubewright ${command.join(' ')}`);
@@ -198,7 +215,10 @@ describe('help', () => {
 
   it.each([
     ['plan', '  -f --file FILE                       cluster file, or - for standard input [default = cluster.yaml]'],
-    ['plan', '  kubewright plan [--file FILE] [--source SOURCE] [--dead NODE]... [--until NODE] [--exit-code] [--details]'],
+    [
+      'plan',
+      '  kubewright plan [--file FILE] [--source SOURCE] [--dead NODE]... [--until NODE] [--exit-code] [--details]',
+    ],
     ['status', '     --interval SECONDS         with --watch: seconds between two updates [default = 5]'],
     ['reset', '  kubewright reset [--file FILE] [--node NAME[=ADDRESS]]... [--dry-run] [--allow CODE=NAME]... [--yes]'],
     ['kubeconfig', '     --merge [FILE]             add it to this kubeconfig'],
@@ -206,10 +226,16 @@ describe('help', () => {
     ['init', '  kubewright init [--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... '],
     ['artifacts', '  kubewright artifacts ensure [NAME...]\n'],
     ['artifacts', '  kubewright artifacts bundle --out DIR\n'],
-    ['artifacts ensure', '  kubewright artifacts ensure [--kubernetes VERSION] [--source go|upstream] [--arch amd64|arm64]... [NAME...]\n'],
+    [
+      'artifacts ensure',
+      '  kubewright artifacts ensure [--kubernetes VERSION] [--source go|upstream] [--arch amd64|arm64]... [NAME...]\n',
+    ],
     ['artifacts ensure', 'ARGUMENTS\n  [NAME...]  an artifact'],
     ['artifacts bundle', '     --packages/--no-packages  include the Debian packages that nodes need [default = true]'],
-    ['artifacts bundle', '  -o --out DIR                 folder for the bundle; complete files in it are kept [required]'],
+    [
+      'artifacts bundle',
+      '  -o --out DIR                 folder for the bundle; complete files in it are kept [required]',
+    ],
     ['lab start', '  kubewright lab start [--name LAB] MACHINE\n'],
     ['completion', '  kubewright completion SHELL\n'],
   ])('of %s says what flags and arguments take: %j', async (command, line) => {
@@ -228,20 +254,48 @@ describe('a wrong command line', () => {
     ['lab upp', 'unknown command kubewright lab upp', 'did you mean `up`? see kubewright lab --help'],
     ['remove w-1', 'unknown command kubewright remove', 'did you mean node remove? see kubewright --help'],
     ['node rm w-2', 'unknown command kubewright node rm', 'did you mean remove? see kubewright node --help'],
-    ['node rename w-2 db-1', 'unknown command kubewright node rename', 'change the name of the node in the cluster file, then run kubewright plan'],
-    ['upgrade', 'unknown command kubewright upgrade', 'raise spec.kubernetes.version in the cluster file, then run kubewright plan'],
+    [
+      'node rename w-2 db-1',
+      'unknown command kubewright node rename',
+      'change the name of the node in the cluster file, then run kubewright plan',
+    ],
+    [
+      'upgrade',
+      'unknown command kubewright upgrade',
+      'raise spec.kubernetes.version in the cluster file, then run kubewright plan',
+    ],
     ['reboot w-1', 'unknown command kubewright reboot', 'did you mean node reboot? see kubewright --help'],
-    ['node cordon w-1', 'unknown command kubewright node cordon', 'kubewright node drain cordons a node and moves its pods. To only cordon it, run kubectl cordon NODE'],
+    [
+      'node cordon w-1',
+      'unknown command kubewright node cordon',
+      'kubewright node drain cordons a node and moves its pods. To only cordon it, run kubectl cordon NODE',
+    ],
     ['os upgrade', 'unknown command kubewright os upgrade', 'did you mean kubewright os update?'],
-    ['node drain w-1 --timeout 5', 'unknown flag --timeout', 'set the time limit of drains in the cluster file, as spec.rollout.drain.timeoutSeconds'],
-    ['node drain w-1 --ignore-daemonsets', 'unknown flag --ignore-daemonsets', 'remove it. A drain always leaves the pods of DaemonSets, and deletes emptyDir volumes'],
+    [
+      'node drain w-1 --timeout 5',
+      'unknown flag --timeout',
+      'set the time limit of drains in the cluster file, as spec.rollout.drain.timeoutSeconds',
+    ],
+    [
+      'node drain w-1 --ignore-daemonsets',
+      'unknown flag --ignore-daemonsets',
+      'remove it. A drain always leaves the pods of DaemonSets, and deletes emptyDir volumes',
+    ],
     ['node remove --pool storage', 'unknown flag --pool', 'name each node that leaves'],
     ['apply --dry-run', 'unknown flag --dry-run', 'run kubewright plan'],
     ['ps', 'unknown command kubewright ps', 'see kubewright --help'],
     ['destroy', 'unknown command kubewright destroy', 'see kubewright --help'],
     ['plan --outptu text', 'unknown flag --outptu', 'did you mean --output? see kubewright plan --help'],
-    ['lab up --control-plane 1', 'unknown flag --control-plane', 'did you mean --control-planes? see kubewright lab up --help'],
-    ['plan --allow remove=w-1', 'unknown flag --allow', 'plan changes nothing and needs no consent. Pass --allow to kubewright apply'],
+    [
+      'lab up --control-plane 1',
+      'unknown flag --control-plane',
+      'did you mean --control-planes? see kubewright lab up --help',
+    ],
+    [
+      'plan --allow remove=w-1',
+      'unknown flag --allow',
+      'plan changes nothing and needs no consent. Pass --allow to kubewright apply',
+    ],
     ['plan -x', 'unknown flag -x', 'see kubewright plan --help'],
     ['plan -o yaml', '--output takes text, json, markdown or html, not "yaml"', 'see kubewright plan --help'],
     ['lab up --workers many', '--workers "many": write a whole number', 'see kubewright lab up --help'],
@@ -266,7 +320,10 @@ describe('a wrong command line', () => {
     expect(text.stderr).toContain(`error: ${message}`);
     expect(text.stderr).toContain(`next: ${hint}\n`);
     expect(json).toMatchObject({ exitCode: 2, stderr: '' });
-    expect(errorSchema.parse(JSON.parse(json.stdout)).error).toMatchObject({ code: 'usage', hint: expect.stringContaining(hint) as string });
+    expect(errorSchema.parse(JSON.parse(json.stdout)).error).toMatchObject({
+      code: 'usage',
+      hint: expect.stringContaining(hint) as string,
+    });
   });
 
   it('has all its problems said at once', async () => {
@@ -281,7 +338,9 @@ describe('a wrong command line', () => {
 
 describe('an error of a command', () => {
   const failing = (error: unknown) => ({ clusterFile: async () => ({ readClusterFile: () => Promise.reject(error) }) });
-  const invalid = new AppError('cluster-file-invalid', 'cluster.yaml has 1 problem', { details: ['cluster.yaml:9:5: unknown key'] });
+  const invalid = new AppError('cluster-file-invalid', 'cluster.yaml has 1 problem', {
+    details: ['cluster.yaml:9:5: unknown key'],
+  });
 
   it('is shown with its code, and gives the exit code', async () => {
     const { exitCode, stdout, stderr } = await runOnBench(['plan'], { verbs: failing(invalid) });
@@ -297,7 +356,12 @@ describe('an error of a command', () => {
   it('is one JSON value on stdout when asked for', async () => {
     const { exitCode, stdout, stderr } = await runOnBench(['plan', '-o', 'json'], { verbs: failing(invalid) });
     expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: '' });
-    expect(errorSchema.parse(JSON.parse(stdout)).error).toEqual({ code: 'cluster-file-invalid', message: invalid.message, hint: invalid.hint, details: invalid.details });
+    expect(errorSchema.parse(JSON.parse(stdout)).error).toEqual({
+      code: 'cluster-file-invalid',
+      message: invalid.message,
+      hint: invalid.hint,
+      details: invalid.details,
+    });
   });
 
   it('that is a defect says so, with where', async () => {
@@ -322,8 +386,12 @@ describe('an error of a command', () => {
     const red = '\u001B[31m';
     expect((await runOnBench(['plan'], options)).stderr).toContain(red);
     expect((await runOnBench(['plan', '--no-color'], options)).stderr).not.toContain(red);
-    expect((await runOnBench(['plan'], { ...options, env: { NO_COLOR: '1', TERM: 'xterm' } })).stderr).not.toContain(red);
+    expect((await runOnBench(['plan'], { ...options, env: { NO_COLOR: '1', TERM: 'xterm' } })).stderr).not.toContain(
+      red,
+    );
     expect((await runOnBench(['--help'], options)).stdout).toContain('\u001B[');
-    expect((await runOnBench(['--help'], { ...options, env: { NO_COLOR: '1', TERM: 'xterm' } })).stdout).not.toContain('\u001B[');
+    expect((await runOnBench(['--help'], { ...options, env: { NO_COLOR: '1', TERM: 'xterm' } })).stdout).not.toContain(
+      '\u001B[',
+    );
   });
 });

@@ -1,5 +1,4 @@
-import type { ApplicationText, StricliProcess } from '@stricli/core';
-import { run, text_en } from '@stricli/core';
+import { run, text_en, type ApplicationText, type StricliProcess } from '@stricli/core';
 import type { AppError } from '../errors/app-error.ts';
 import { exitCodes } from '../errors/codes.ts';
 import { harmless } from '../render/harmless.ts';
@@ -9,8 +8,7 @@ import { COMPLETE_COMMAND } from './completion/completion-scripts.ts';
 import type { CliContext, Interruption } from './context.ts';
 import { combined } from './failures/combined.ts';
 import { toAppError } from '../app/flow/to-app-error.ts';
-import type { Streams, Terminal } from './terminal.ts';
-import { fitted, terminalOf, withSpacedOutput } from './terminal.ts';
+import { fitted, terminalOf, withSpacedOutput, type Streams, type Terminal } from './terminal.ts';
 import { unknownCommand, usageError } from './failures/usage-error.ts';
 import type { Verbs } from '../app/verbs.ts';
 
@@ -28,21 +26,30 @@ export interface CliSurroundings {
 const NAME = 'kubewright';
 
 /** Runs one command line and returns the exit code. Never throws. */
-export async function runCli(given: readonly string[], { streams, interruption, verbs, ask, askSecret, takeVariable, version }: CliSurroundings): Promise<number> {
+export async function runCli(
+  given: readonly string[],
+  { streams, interruption, verbs, ask, askSecret, takeVariable, version }: CliSurroundings,
+): Promise<number> {
   const argv = withSpacedOutput(given[0] === 'help' ? [...given.slice(1), '--help'] : given);
   const terminal = terminalOf(argv, streams);
   const failures: AppError[] = [];
   let command: readonly string[] = [NAME];
   const process = processFor(terminal);
-  const text = collectInto(failures, interruption.signal, (input) => [command, argv.slice(0, input === undefined ? 0 : argv.indexOf(input))].flat().join(' '));
+  const text = collectInto(failures, interruption.signal, (input) =>
+    [command, argv.slice(0, input === undefined ? 0 : argv.indexOf(input))].flat().join(' '),
+  );
   const forCommand = ({ prefix }: { readonly prefix: readonly string[] }): CliContext => {
     command = prefix;
-    const asking = { ask: (question: string) => ask(harmless(question)), askSecret: (question: string) => askSecret(harmless(question)) };
+    const asking = {
+      ask: (question: string) => ask(harmless(question)),
+      askSecret: (question: string) => askSecret(harmless(question)),
+    };
     return { process, terminal, interruption, verbs, version, ...asking, takeVariable };
   };
   const application = buildCli({ name: NAME, version, text });
   if (argv[0] === COMPLETE_COMMAND) {
-    for (const line of await completionLines(application, argv.slice(1), { process, forCommand })) terminal.stdout.write(`${line}\n`);
+    for (const line of await completionLines(application, argv.slice(1), { process, forCommand }))
+      terminal.stdout.write(`${line}\n`);
     return exitCodes.ok;
   }
   await run(application, argv, { process, forCommand });
@@ -58,11 +65,21 @@ export async function runCli(given: readonly string[], { streams, interruption, 
 /** stricli's own errors are collected, so it writes only help. */
 function processFor({ stdout, env, paint }: Terminal): StricliProcess {
   const hasColor = paint.bold('x') !== 'x';
-  return { env, stdout: { write: (text) => void stdout.write(fitted(text, stdout)), getColorDepth: () => (hasColor ? 4 : 1) }, stderr: { write: () => undefined } };
+  return {
+    env,
+    stdout: { write: (text) => void stdout.write(fitted(text, stdout)), getColorDepth: () => (hasColor ? 4 : 1) },
+    stderr: { write: () => undefined },
+  };
 }
 
-/** Texts for stricli that collect every error. The errors are shown after the command has ended, in words or as JSON. */
-function collectInto(failures: AppError[], signal: AbortSignal, commandOf: (input?: string) => string): ApplicationText {
+/**
+ * Texts for stricli that collect every error. The errors are shown after the command has ended, in words or as JSON.
+ */
+function collectInto(
+  failures: AppError[],
+  signal: AbortSignal,
+  commandOf: (input?: string) => string,
+): ApplicationText {
   const keep = (error: AppError): string => {
     failures.push(error);
     return error.message;

@@ -1,6 +1,5 @@
 import { harmless, harmlessValue, ownSequencesOnly } from '../render/harmless.ts';
-import type { Paint } from '../render/paint.ts';
-import { paintFor, wantsColor } from '../render/paint.ts';
+import { paintFor, wantsColor, type Paint } from '../render/paint.ts';
 import type { ProgressStream } from '../render/progress.ts';
 import { wrapText } from '../render/wrap.ts';
 import { visibleJson } from '../util/hidden-characters.ts';
@@ -36,10 +35,13 @@ export interface Terminal {
 }
 
 /**
- * Reads the two flags that all commands share from the raw command line. An error in the command line must also be shown in the requested format. Whether these
- * flags are valid is checked later, with the rest.
+ * Reads the two flags that all commands share from the raw command line. An error in the command line must also be
+ * shown in the requested format. Whether these flags are valid is checked later, with the rest.
  */
-export function terminalOf(argv: readonly string[], { stdin, stdout, stderr, env: given, hasReader = () => true }: Streams): Terminal {
+export function terminalOf(
+  argv: readonly string[],
+  { stdin, stdout, stderr, env: given, hasReader = () => true }: Streams,
+): Terminal {
   const end = argv.indexOf('--');
   const words = end === -1 ? argv : argv.slice(0, end);
   const env = words.includes('--no-color') ? { ...given, NO_COLOR: '1' } : given;
@@ -66,7 +68,9 @@ export function withSpacedOutput(argv: readonly string[]): readonly string[] {
 }
 
 function formatOf(words: readonly string[]): OutputFormat {
-  const isJson = words.some((word, index) => /^(-o|--output)=json$/.test(word) || (/^(-o|--output)$/.test(word) && words[index + 1] === 'json'));
+  const isJson = words.some(
+    (word, index) => /^(-o|--output)=json$/.test(word) || (/^(-o|--output)$/.test(word) && words[index + 1] === 'json'),
+  );
   return isJson ? 'json' : 'text';
 }
 
@@ -84,7 +88,9 @@ export function fitted(text: string, stream: ProgressStream): string {
   return columns === undefined ? text : wrapText(text, columns);
 }
 
-/** A stream that makes foreign control sequences harmless. Text from a node can therefore never control the terminal. */
+/**
+ * A stream that makes foreign control sequences harmless. Text from a node can therefore never control the terminal.
+ */
 function guarded(stream: ProgressStream): ProgressStream {
   return {
     // Read each time, because a window can change its size.

@@ -19,7 +19,9 @@ const object = z.strictObject({
 /** What a plan does to one add-on. */
 export const addonChangeSchema = z.strictObject({
   name: z.string(),
-  operation: z.enum(['install', 'upgrade', 'repair', 'remove', 'note', 'forget']).describe('`repair`: its files are the same, but the cluster differs'),
+  operation: z
+    .enum(['install', 'upgrade', 'repair', 'remove', 'note', 'forget'])
+    .describe('`repair`: its files are the same, but the cluster differs'),
   why: z.string(),
   objects: z.array(object).readonly(),
   regenerated: z.array(z.string()).readonly().describe('fields that differ in every rendering of the chart'),

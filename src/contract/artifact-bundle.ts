@@ -1,7 +1,12 @@
 import { z } from 'zod';
 import { API_VERSION, headerOf } from './header.ts';
 
-const artifact = z.strictObject({ name: z.string(), version: z.string(), sha256: z.string(), sizeBytes: z.number().nonnegative() });
+const artifact = z.strictObject({
+  name: z.string(),
+  version: z.string(),
+  sha256: z.string(),
+  sizeBytes: z.number().nonnegative(),
+});
 const part = z.strictObject({ architecture: z.string(), artifacts: z.array(artifact).readonly() });
 
 /** The answer of `artifacts bundle`. */
@@ -20,7 +25,14 @@ export const artifactBundleSchema = z.strictObject({
 
 export type ArtifactBundleJson = z.infer<typeof artifactBundleSchema>;
 
-export function artifactBundleJson(bundle: Omit<ArtifactBundleJson, 'apiVersion' | 'kind' | 'sizeBytes'>): ArtifactBundleJson {
+export function artifactBundleJson(
+  bundle: Omit<ArtifactBundleJson, 'apiVersion' | 'kind' | 'sizeBytes'>,
+): ArtifactBundleJson {
   const artifacts = [bundle, ...(bundle.otherArchitectures ?? [])].flatMap((each) => each.artifacts);
-  return { apiVersion: API_VERSION, kind: 'ArtifactBundle', ...bundle, sizeBytes: artifacts.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) };
+  return {
+    apiVersion: API_VERSION,
+    kind: 'ArtifactBundle',
+    ...bundle,
+    sizeBytes: artifacts.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+  };
 }

@@ -12,7 +12,10 @@ const artifact = z.strictObject({
 });
 
 /** The answer of `artifacts list` and `artifacts verify`. */
-export const artifactListSchema = z.strictObject({ ...headerOf('ArtifactList'), artifacts: z.array(artifact).readonly() });
+export const artifactListSchema = z.strictObject({
+  ...headerOf('ArtifactList'),
+  artifacts: z.array(artifact).readonly(),
+});
 
 export type ArtifactListJson = z.infer<typeof artifactListSchema>;
 export type ArtifactJson = ArtifactListJson['artifacts'][number];

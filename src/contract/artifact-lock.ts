@@ -10,19 +10,35 @@ const artifact = z.strictObject({
 
 const part = z.strictObject({ architecture: z.string(), artifacts: z.array(artifact).readonly() });
 
-export const lockedImageSchema = z.strictObject({ name: z.string().regex(/^\w[\w.:/@-]*$/), architecture: z.string(), digest: z.string().regex(/^sha256:[0-9a-f]{64}$/) });
+export const lockedImageSchema = z.strictObject({
+  name: z.string().regex(/^\w[\w.:/@-]*$/),
+  architecture: z.string(),
+  digest: z.string().regex(/^sha256:[0-9a-f]{64}$/),
+});
 
 export const lockedAddonSchema = z.strictObject({
   name: z.string(),
-  source: z.string().optional().describe('address and version of its chart or file; absent if that is on the workstation'),
+  source: z
+    .string()
+    .optional()
+    .describe('address and version of its chart or file; absent if that is on the workstation'),
   sha256: artifact.shape.sha256.optional(),
-  images: z.array(lockedImageSchema).readonly().optional().describe('absent until `artifacts lock` or a bundle has pinned them'),
+  images: z
+    .array(lockedImageSchema)
+    .readonly()
+    .optional()
+    .describe('absent until `artifacts lock` or a bundle has pinned them'),
 });
 
 /** Tags as in image names, such as `3.6.8-0` for etcd. */
-const kubeadm = z.strictObject({ etcd: z.string(), coredns: z.string(), pause: z.string() }).describe('tags of the images that kubeadm of this release names');
+const kubeadm = z
+  .strictObject({ etcd: z.string(), coredns: z.string(), pause: z.string() })
+  .describe('tags of the images that kubeadm of this release names');
 
-/** The lock file next to a cluster file, and the answer of `artifacts lock`. It records the digests of the artifacts for the cluster. */
+/**
+ * The lock file next to a cluster file, and the answer of `artifacts lock`.
+ * It records the digests of the artifacts for the cluster.
+ */
 export const artifactLockSchema = z.strictObject({
   ...headerOf('ArtifactLock'),
   kubernetes: z.string(),
@@ -31,7 +47,11 @@ export const artifactLockSchema = z.strictObject({
   kubeadm: kubeadm.optional().describe('absent if kubewright knows the release without asking its kubeadm'),
   artifacts: z.array(artifact).readonly(),
   otherArchitectures: z.array(part).readonly().optional().describe('absent if all nodes have the same architecture'),
-  addons: z.array(lockedAddonSchema).readonly().optional().describe('charts and manifests; absent if there is nothing to pin'),
+  addons: z
+    .array(lockedAddonSchema)
+    .readonly()
+    .optional()
+    .describe('charts and manifests; absent if there is nothing to pin'),
 });
 
 export type ArtifactLockJson = z.infer<typeof artifactLockSchema>;

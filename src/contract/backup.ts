@@ -7,7 +7,11 @@ const etcd = z.strictObject({
   node: z.string().describe('control plane whose etcd member made the snapshot'),
   version: z.string(),
   clusterId: z.string().describe('hexadecimal'),
-  revision: z.int().describe('the snapshot has at least this revision. The next three fields are what the running member answered for it'),
+  revision: z
+    .int()
+    .describe(
+      'the snapshot has at least this revision. The next three fields are what the running member answered for it',
+    ),
   keys: z.int(),
   hash: z.int().describe('HashKV of etcd'),
   compactRevision: z.int(),

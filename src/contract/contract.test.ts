@@ -9,11 +9,9 @@ import { sha256 } from '../util/sha256.ts';
 import { certificateListSchema } from './certificate-list.ts';
 import { artifactListJson, artifactListSchema } from './artifact-list.ts';
 import { errorJson, errorSchema } from './error.ts';
-import type { EventFields } from './event.ts';
-import { eventJson, eventSchema } from './event.ts';
+import { eventJson, eventSchema, type EventFields } from './event.ts';
 import { labListJson, labListSchema } from './lab-list.ts';
-import type { ContentJson, PlanJson } from './plan.ts';
-import { planDigest, planJson, planSchema } from './plan.ts';
+import { planDigest, planJson, planSchema, type ContentJson, type PlanJson } from './plan.ts';
 import { auditReportJson, reportJson, reportSchema } from './report.ts';
 import { ruleSchema } from './rule.ts';
 
@@ -31,7 +29,12 @@ const plan: Omit<PlanJson, 'apiVersion' | 'kind' | 'digest'> = {
       needs: [],
       effect: { disruption: 'none' },
       actions: [
-        { kind: 'file', role: 'goal', title: 'write 99.conf', file: { path: '/etc/sysctl.d/99.conf', mode: '0644', owner: 'root:root', content: [{ text: sha256(text) }] } },
+        {
+          kind: 'file',
+          role: 'goal',
+          title: 'write 99.conf',
+          file: { path: '/etc/sysctl.d/99.conf', mode: '0644', owner: 'root:root', content: [{ text: sha256(text) }] },
+        },
       ],
     },
   ],
@@ -62,7 +65,10 @@ describe('events', () => {
     const events: RunEvent[] = [];
     const steps = [
       fakeStep('a', { gates: [{ opensAtMs: 300, deadlineMs: 1000 }] }),
-      fakeStep('b', { hostId: 'n-2', actions: [{ role: 'goal', action: { takesMs: 1, fails: true, says: () => ['bad'] } }] }),
+      fakeStep('b', {
+        hostId: 'n-2',
+        actions: [{ role: 'goal', action: { takesMs: 1, fails: true, says: () => ['bad'] } }],
+      }),
       fakeStep('c', { needs: [{ step: 'b', when: 'succeeded' }] }),
     ];
     const options = {
@@ -76,7 +82,12 @@ describe('events', () => {
     };
     await clock.drive(runPlan({ desired: '', basis: [], steps, texts: {} }, new FakeWorld(clock).ports(), options));
     expect(new Set(events.map(({ type }) => type)).size).toBeGreaterThan(8);
-    for (const event of events) expect(eventSchema.parse(eventJson(event))).toEqual({ apiVersion: 'kubewright.dev/v1alpha1', kind: 'Event', ...event });
+    for (const event of events)
+      expect(eventSchema.parse(eventJson(event))).toEqual({
+        apiVersion: 'kubewright.dev/v1alpha1',
+        kind: 'Event',
+        ...event,
+      });
   });
 });
 
@@ -112,7 +123,9 @@ describe('a report', () => {
 });
 
 it('writes no more of an error than its words', () => {
-  const error = errorJson(Object.assign(new Error('it broke'), { code: 'internal', hint: 'report it', details: ['d'] }));
+  const error = errorJson(
+    Object.assign(new Error('it broke'), { code: 'internal', hint: 'report it', details: ['d'] }),
+  );
   expect(errorSchema.parse(error)).toEqual(error);
   expect(Object.keys(error.error)).toEqual(['code', 'message', 'hint', 'details']);
 });

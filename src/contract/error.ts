@@ -4,7 +4,12 @@ import { API_VERSION, headerOf } from './header.ts';
 /** The answer of a command that failed. */
 export const errorSchema = z.strictObject({
   ...headerOf('Error'),
-  error: z.strictObject({ code: z.string(), message: z.string(), hint: z.string(), details: z.array(z.string()).readonly() }),
+  error: z.strictObject({
+    code: z.string(),
+    message: z.string(),
+    hint: z.string(),
+    details: z.array(z.string()).readonly(),
+  }),
 });
 
 export type ErrorJson = z.infer<typeof errorSchema>;

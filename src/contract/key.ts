@@ -3,11 +3,17 @@ import { API_VERSION, headerOf } from './header.ts';
 
 const source = {
   value: z.unknown(),
-  from: z.enum(['node', 'pool', 'cluster', 'derived', 'default']).describe('the place in the cluster file, another key, or a default'),
+  from: z
+    .enum(['node', 'pool', 'cluster', 'derived', 'default'])
+    .describe('the place in the cluster file, another key, or a default'),
   where: z.string().describe('FILE:LINE, the other key, or the program whose default it is'),
 };
 
-const value = z.strictObject({ key: z.string(), ...source, overrides: z.array(z.strictObject(source)).readonly().describe('values that it replaces, the strongest first') });
+const value = z.strictObject({
+  key: z.string(),
+  ...source,
+  overrides: z.array(z.strictObject(source)).readonly().describe('values that it replaces, the strongest first'),
+});
 
 /** The answer of `explain`. */
 export const keySchema = z.strictObject({

@@ -5,7 +5,8 @@ import type { PlanJson } from './plan.ts';
 import type { ReportJson } from './report.ts';
 import type { StatusJson } from './status.ts';
 
-// What `kubewright ui` and its page exchange. The values inside are those of `-o json`. The envelopes are not stable, because both sides come from one build.
+// What `kubewright ui` and its page exchange. The values inside are those of `-o json`.
+// The envelopes are not stable, because both sides come from one build.
 
 /** A plan, with what its readers need in addition. */
 export interface PlanReport {

@@ -9,7 +9,12 @@ const digest = z.string().regex(/^[0-9a-f]{64}$/);
 const textPart = z.strictObject({ text: digest.describe('sha256 of the text: a key of `texts`') });
 
 function slotPart<const T extends 'text' | 'bytes'>(type: T) {
-  return z.strictObject({ slot: z.string(), type: z.literal(type), secret: z.boolean(), shown: z.string().describe('the name that people see instead') });
+  return z.strictObject({
+    slot: z.string(),
+    type: z.literal(type),
+    secret: z.boolean(),
+    shown: z.string().describe('the name that people see instead'),
+  });
 }
 
 /** A list of texts and slots, or a single slot. The value of a slot exists only during a run. */
@@ -40,7 +45,11 @@ const step = z.strictObject({
   title: z.string(),
   why: z.string(),
   needs: z.array(z.strictObject({ step: z.string(), when: z.enum(['succeeded', 'finished']) })).readonly(),
-  takesDown: z.array(z.string()).readonly().optional().describe('parts of a control plane that may not work meanwhile; steps with one in common run one after another'),
+  takesDown: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('parts of a control plane that may not work meanwhile; steps with one in common run one after another'),
   gates: z.array(z.string()).readonly().optional().describe('conditions right before the step, as text'),
   effect: z.json(),
   actions: z.array(action).readonly(),
@@ -57,31 +66,68 @@ const body = {
 };
 
 /** Not part of the digest, because they depend on the workstation. */
-const sendsBytes = z.number().nonnegative().optional().describe('about how many bytes this workstation sends to the nodes; absent if none');
-const sharesBytes = z.number().nonnegative().optional().describe('about how many bytes nodes then send to each other; absent if none');
+const sendsBytes = z
+  .number()
+  .nonnegative()
+  .optional()
+  .describe('about how many bytes this workstation sends to the nodes; absent if none');
+const sharesBytes = z
+  .number()
+  .nonnegative()
+  .optional()
+  .describe('about how many bytes nodes then send to each other; absent if none');
 /** Not part of the digest, because it describes what follows this plan. */
 const stages = z
   .array(z.string())
   .readonly()
   .optional()
-  .describe('versions of an upgrade over several minor versions: this plan reaches the first one, and later plans the others. `1.36` stands for one of its patch releases');
+  .describe(
+    'versions of an upgrade over several minor versions: this plan reaches the first one, ' +
+      'and later plans the others. `1.36` stands for one of its patch releases',
+  );
 
 const role = z.enum(['control-plane', 'worker']);
 const change = z.union([
   z.strictObject({ change: z.enum(['joins', 'leaves']), node: z.string(), role }),
-  z.strictObject({ change: z.literal('rejoins'), node: z.string(), role, to: z.string().describe('its name in the cluster file'), why: z.string() }),
+  z.strictObject({
+    change: z.literal('rejoins'),
+    node: z.string(),
+    role,
+    to: z.string().describe('its name in the cluster file'),
+    why: z.string(),
+  }),
   z.strictObject({ change: z.literal('node-setting'), node: z.string(), component: z.string() }),
   z.strictObject({ change: z.literal('strange'), node: z.string(), why: z.string() }),
   z.strictObject({ change: z.literal('version'), from: z.string(), to: z.string() }),
   z.strictObject({ change: z.literal('setting'), field: z.string(), from: z.json(), to: z.json() }),
 ]);
-/** Not part of the digest, because they only explain the steps. Plans of older versions and of other commands lack them. */
-const changes = z.array(change).readonly().optional().describe('differences between the cluster file and the cluster, without nodes that stay');
-const allow = z.array(z.string()).readonly().optional().describe('values of `--allow` that `apply` needs for this plan');
-const workloads = z.array(nodeWorkloadsSchema).readonly().optional().describe('what happens to the pods and volumes of nodes that are drained, removed or restarted');
+/**
+ * Not part of the digest, because they only explain the steps. Plans of older versions and of other commands lack them.
+ */
+const changes = z
+  .array(change)
+  .readonly()
+  .optional()
+  .describe('differences between the cluster file and the cluster, without nodes that stay');
+const allow = z
+  .array(z.string())
+  .readonly()
+  .optional()
+  .describe('values of `--allow` that `apply` needs for this plan');
+const workloads = z
+  .array(nodeWorkloadsSchema)
+  .readonly()
+  .optional()
+  .describe('what happens to the pods and volumes of nodes that are drained, removed or restarted');
 
-/** Not part of the digest, because live objects change during a run. The steps have the digests of the add-ons' files. */
-const addons = z.array(addonChangeSchema).readonly().optional().describe('changes of add-ons, compared with their live objects; absent if there are none');
+/**
+ * Not part of the digest, because live objects change during a run. The steps have the digests of the add-ons' files.
+ */
+const addons = z
+  .array(addonChangeSchema)
+  .readonly()
+  .optional()
+  .describe('changes of add-ons, compared with their live objects; absent if there are none');
 
 /** Not part of the digest, because it comes from the journals on this workstation. */
 const estimate = z.strictObject({

@@ -13,7 +13,9 @@ const release = z.strictObject({
 /** The answer of `versions`. */
 export const releaseListSchema = z.strictObject({
   ...headerOf('ReleaseList'),
-  complete: z.boolean().describe('false if no source could be asked. The list then has only what this workstation knows'),
+  complete: z
+    .boolean()
+    .describe('false if no source could be asked. The list then has only what this workstation knows'),
   cluster: z.string().nullable().describe('the cluster whose nodes were asked; null without a cluster file'),
   releases: z.array(release).readonly().describe('newest first'),
   unknown: z.array(z.strictObject({ node: z.string().optional(), what: z.string(), why: z.string() })).readonly(),

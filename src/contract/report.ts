@@ -10,14 +10,21 @@ export const findingSchema = z.strictObject({
   evidence: z.array(z.string()).readonly().describe('the evidence, one line each'),
   why: z.string().describe('why it matters'),
   fix: z.string().describe('what to do, imperative'),
-  repair: z.looseObject({ kind: z.string() }).optional().describe('if kubewright can repair the finding: data for the planner'),
+  repair: z
+    .looseObject({ kind: z.string() })
+    .optional()
+    .describe('if kubewright can repair the finding: data for the planner'),
 });
 
 export const unseenSchema = z.strictObject({
   node: z.string().optional(),
   what: z.string(),
   why: z.string(),
-  advice: z.array(z.string()).readonly().optional().describe('for an unreachable machine: its messages, and what to do'),
+  advice: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('for an unreachable machine: its messages, and what to do'),
 });
 
 /** The answer of `verify`, `audit` and a failed preflight. */
@@ -33,23 +40,47 @@ export type FindingJson = ReportJson['findings'][number];
 export type UnknownJson = ReportJson['unknown'][number];
 export type ReportSeverity = FindingJson['severity'];
 
-/** A report is ok if it has no error, and if the checks could see everything that they needed. Findings are sorted by rank, code and node. */
-export function reportJson(findings: readonly FindingJson[], unknown: readonly UnknownJson[], rankOf: (finding: FindingJson) => number = () => 0): ReportJson {
+/**
+ * A report is ok if it has no error, and if the checks could see everything that they needed.
+ * Findings are sorted by rank, code and node.
+ */
+export function reportJson(
+  findings: readonly FindingJson[],
+  unknown: readonly UnknownJson[],
+  rankOf: (finding: FindingJson) => number = () => 0,
+): ReportJson {
   const ok = unknown.length === 0 && findings.every(({ severity }) => severity !== 'error');
-  const sorted = [...findings].sort((a, b) => rankOf(a) - rankOf(b) || compareStrings(a.code, b.code) || compareStrings(a.node ?? '', b.node ?? ''));
+  const sorted = [...findings].sort(
+    (a, b) => rankOf(a) - rankOf(b) || compareStrings(a.code, b.code) || compareStrings(a.node ?? '', b.node ?? ''),
+  );
   return { apiVersion: API_VERSION, kind: 'Report', ok, findings: sorted, unknown };
 }
 
 /**
- * The report of preflight, with the most severe findings first. `ok` says whether a deployment may start, which also depends on `--allow`. Facts that could not
- * be seen are listed, but do not count.
+ * The report of preflight, with the most severe findings first. `ok` says whether a deployment may start, which also
+ * depends on `--allow`. Facts that could not be seen are listed, but do not count.
  */
-export function judgedReportJson(findings: readonly FindingJson[], unknown: readonly UnknownJson[], ok: boolean): ReportJson {
-  const sorted = (['error', 'warning', 'notice'] as const).flatMap((severity) => findings.filter((finding) => finding.severity === severity));
+export function judgedReportJson(
+  findings: readonly FindingJson[],
+  unknown: readonly UnknownJson[],
+  ok: boolean,
+): ReportJson {
+  const sorted = (['error', 'warning', 'notice'] as const).flatMap((severity) =>
+    findings.filter((finding) => finding.severity === severity),
+  );
   return { apiVersion: API_VERSION, kind: 'Report', ok, findings: sorted, unknown };
 }
 
-/** The report of an audit. Findings keep their order, with the most severe first. Facts that could not be seen are listed, but do not count. */
+/**
+ * The report of an audit. Findings keep their order, with the most severe first.
+ * Facts that could not be seen are listed, but do not count.
+ */
 export function auditReportJson(findings: readonly FindingJson[], unknown: readonly UnknownJson[]): ReportJson {
-  return { apiVersion: API_VERSION, kind: 'Report', ok: findings.every(({ severity }) => severity !== 'error'), findings, unknown };
+  return {
+    apiVersion: API_VERSION,
+    kind: 'Report',
+    ok: findings.every(({ severity }) => severity !== 'error'),
+    findings,
+    unknown,
+  };
 }

@@ -13,7 +13,11 @@ const certificate = z.strictObject({
   daysLeft: z.int().describe('whole days; negative once it has expired'),
 });
 
-const snapshot = z.strictObject({ time: z.iso.datetime(), sizeBytes: z.int(), kept: z.int().describe('snapshots on the disk of the control plane') });
+const snapshot = z.strictObject({
+  time: z.iso.datetime(),
+  sizeBytes: z.int(),
+  kept: z.int().describe('snapshots on the disk of the control plane'),
+});
 
 const upload = z.strictObject({
   time: z.iso.datetime().describe('when the snapshot in it was taken'),
@@ -32,15 +36,31 @@ const node = z.strictObject({
   notReadyBecause: z
     .enum(['silent', 'network'])
     .optional()
-    .describe('silent: its kubelet has stopped reporting; network: its network plugin is not ready. Absent for other reasons'),
-  schedulable: z.boolean().nullable().describe('false for a cordoned node; null if there is no Node object, or if unknown'),
+    .describe(
+      'silent: its kubelet has stopped reporting; network: its network plugin is not ready. Absent for other reasons',
+    ),
+  schedulable: z
+    .boolean()
+    .nullable()
+    .describe('false for a cordoned node; null if there is no Node object, or if unknown'),
   conditions: z.array(z.string()).readonly().describe('conditions that keep pods away, such as DiskPressure'),
   reached: z.boolean().describe('whether the machine itself answered'),
-  slow: z.literal(true).optional().describe('the machine accepted the connection, but did not answer within the ten seconds of status'),
-  rebootFor: z.array(z.string()).readonly().optional().describe('packages and kernels that take effect only after a reboot; absent if the machine needs none'),
+  slow: z
+    .literal(true)
+    .optional()
+    .describe('the machine accepted the connection, but did not answer within the ten seconds of status'),
+  rebootFor: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('packages and kernels that take effect only after a reboot; absent if the machine needs none'),
   components: z.array(component).readonly(),
-  lastSnapshot: snapshot.optional().describe('the last good snapshot of etcd that this control plane took; absent if there is none'),
-  lastUpload: upload.optional().describe('the last snapshot that this control plane has uploaded; absent if there is none'),
+  lastSnapshot: snapshot
+    .optional()
+    .describe('the last good snapshot of etcd that this control plane took; absent if there is none'),
+  lastUpload: upload
+    .optional()
+    .describe('the last snapshot that this control plane has uploaded; absent if there is none'),
   failedUpload: failedUpload.optional().describe('why the last upload failed; absent if it did not'),
   firstToExpire: certificate.nullable().describe('its certificate that expires first'),
 });
@@ -69,7 +89,10 @@ const member = z.strictObject({
 const lastRun = z.strictObject({
   startedAt: z.iso.datetime(),
   command: z.string().nullable().describe('the command; null for a run of an earlier version'),
-  result: z.enum(['succeeded', 'failed', 'refused', 'cancelled']).nullable().describe('null while it runs, or if it was killed'),
+  result: z
+    .enum(['succeeded', 'failed', 'refused', 'cancelled'])
+    .nullable()
+    .describe('null while it runs, or if it was killed'),
   stepsRun: z.int().nonnegative().nullable(),
   unfinished: z.array(z.string()).readonly().describe('steps that started and have no known end'),
   journal: z.string(),
@@ -82,7 +105,10 @@ const lock = z.strictObject({
   runId: z.string(),
   since: z.string(),
   expires: z.string(),
-  ended: z.literal(true).optional().describe('the run was on this workstation and has ended. The lock expires by itself'),
+  ended: z
+    .literal(true)
+    .optional()
+    .describe('the run was on this workstation and has ended. The lock expires by itself'),
 });
 const addon = z.strictObject({
   name: z.string(),
@@ -106,14 +132,21 @@ export const statusSchema = z.strictObject({
     server: z.string(),
     apiServers: z.array(z.string()).readonly().describe('ready ones, by node name or address'),
     virtualAddress: z
-      .strictObject({ address: z.string(), heldBy: z.array(z.string()).readonly().describe('machines that answered and have it; one is right') })
+      .strictObject({
+        address: z.string(),
+        heldBy: z.array(z.string()).readonly().describe('machines that answered and have it; one is right'),
+      })
       .optional()
       .describe('absent if the cluster file has none'),
     external: z.string().optional().describe('from the cluster file: HOST:PORT'),
   }),
   nodes: z.array(node).readonly(),
   etcd: z.array(member).readonly(),
-  addons: z.array(addon).readonly().optional().describe('charts and manifests; absent if there are none, or if the API does not answer'),
+  addons: z
+    .array(addon)
+    .readonly()
+    .optional()
+    .describe('charts and manifests; absent if there are none, or if the API does not answer'),
   snapshotsEveryHours: z.int().optional().describe('from the cluster file; absent if control planes take no snapshots'),
   uploadsTo: z.string().optional().describe('from the cluster file: where control planes upload their snapshots'),
   lastRun: lastRun.nullable().describe('of this user on this workstation; null if there is none, or if unknown'),

@@ -12,7 +12,12 @@ export const nodeWorkloadsSchema = z.strictObject({
   node: z.string(),
   operation: z.enum(['drain', 'removal', 'kubelet-restart', 'restore']),
   moves: z
-    .array(z.strictObject({ pod: z.string().describe('NAMESPACE/NAME'), owner: z.string().describe('KIND/NAME of its controller') }))
+    .array(
+      z.strictObject({
+        pod: z.string().describe('NAMESPACE/NAME'),
+        owner: z.string().describe('KIND/NAME of its controller'),
+      }),
+    )
     .readonly()
     .describe('pods whose replacements start on other nodes'),
   concerns: z.array(concern).readonly(),

@@ -1,4 +1,7 @@
-/** Settles like the promise, or rejects with `whenAborted()` as soon as the signal aborts. So a port that ignores the signal cannot block the run. */
+/**
+ * Settles like the promise, or rejects with `whenAborted()` as soon as the signal aborts.
+ * So a port that ignores the signal cannot block the run.
+ */
 export function abortable<T>(promise: Promise<T>, signal: AbortSignal, whenAborted: () => Error): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(whenAborted());

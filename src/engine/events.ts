@@ -23,14 +23,34 @@ export type EventBody =
       /** About how much nodes send to each other. */ readonly sharesBytes?: number;
       /** About how long the run takes. */ readonly leftMs?: number;
     }
-  | (OfStep & { readonly type: 'step.waiting'; readonly why: string; /** The step fails after this time. */ readonly mostMs?: number })
-  | (OfStep & { readonly type: 'gate.judged'; readonly gate: number; readonly open: boolean; readonly why?: string; readonly details?: readonly string[] })
+  | (OfStep & {
+      readonly type: 'step.waiting';
+      readonly why: string;
+      /** The step fails after this time. */ readonly mostMs?: number;
+    })
+  | (OfStep & {
+      readonly type: 'gate.judged';
+      readonly gate: number;
+      readonly open: boolean;
+      readonly why?: string;
+      readonly details?: readonly string[];
+    })
   | (OfStep & { readonly type: 'step.started'; /** The step whose end let this one begin. */ readonly after?: string })
-  | (OfStep & { readonly type: 'action.started'; readonly action: number; readonly what?: string; readonly usualMs?: number; readonly mostMs?: number })
+  | (OfStep & {
+      readonly type: 'action.started';
+      readonly action: number;
+      readonly what?: string;
+      readonly usualMs?: number;
+      readonly mostMs?: number;
+    })
   | (OfStep & { readonly type: 'action.finished'; readonly action: number })
   | (OfStep & { readonly type: 'action.output'; readonly action: number; readonly line: string })
   | (OfStep & { readonly type: 'transfer.progressed'; readonly sentBytes: number; readonly totalBytes: number })
-  | (OfStep & { readonly type: 'step.finished'; readonly durationMs: number; /** About how long the run still takes. */ readonly leftMs?: number })
+  | (OfStep & {
+      readonly type: 'step.finished';
+      readonly durationMs: number;
+      /** About how long the run still takes. */ readonly leftMs?: number;
+    })
   | (OfStep & {
       readonly type: 'step.failed';
       readonly code: string;
@@ -40,13 +60,22 @@ export type EventBody =
       readonly cause?: FoundCause;
     })
   | (OfStep & { readonly type: 'step.skipped'; readonly because: string; readonly failed?: string })
-  | { readonly type: 'run.finished'; readonly result: RunOutcome; readonly stepsRun: number; readonly durationMs: number };
+  | {
+      readonly type: 'run.finished';
+      readonly result: RunOutcome;
+      readonly stepsRun: number;
+      readonly durationMs: number;
+    };
 
 /** One event of a run. `seq` counts from 1 without gaps, and `time` is ISO 8601 in UTC. */
 export type RunEvent = EventBody & { readonly seq: number; readonly time: string };
 
 /** Adds number and time to events. All events pass through here, so `redact` sees every text. */
-export function stampEvents(emit: (event: RunEvent) => void, clock: Clock, redact: (text: string) => string): (body: EventBody) => void {
+export function stampEvents(
+  emit: (event: RunEvent) => void,
+  clock: Clock,
+  redact: (text: string) => string,
+): (body: EventBody) => void {
   let seq = 0;
   return (body) => {
     seq += 1;
@@ -59,5 +88,7 @@ function redactTexts(value: unknown, redact: (text: string) => string): unknown 
   if (typeof value === 'string') return redact(value);
   if (Array.isArray(value)) return value.map((item: unknown) => redactTexts(item, redact));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, key === 'type' ? inner : redactTexts(inner as unknown, redact)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, inner]) => [key, key === 'type' ? inner : redactTexts(inner as unknown, redact)]),
+  );
 }

@@ -19,8 +19,8 @@ export interface GateLook<G> {
 }
 
 /**
- * Waits until all gates are open in the same look. Throws `refused` if waiting cannot open a gate. Throws `gate-closed` if a gate is still closed at its deadline, which counts
- * from this call. Returns `stopped` if the signal aborts first.
+ * Waits until all gates are open in the same look. Throws `refused` if waiting cannot open a gate. Throws `gate-closed`
+ * if a gate is still closed at its deadline, which counts from this call. Returns `stopped` if the signal aborts first.
  */
 export async function awaitGates<G>(gates: readonly G[], look: GateLook<G>): Promise<'open' | 'stopped'> {
   const sinceMs = look.clock.now();
@@ -61,7 +61,11 @@ async function firstClosed<G>(gates: readonly G[], look: GateLook<G>): Promise<F
 
 async function judgeUnlessStopped<G>(gate: G, look: GateLook<G>): Promise<GateVerdict | 'stopped'> {
   try {
-    return await abortable(look.judge(gate, look.signal), look.signal, () => new AppError('interrupted', 'the check was interrupted'));
+    return await abortable(
+      look.judge(gate, look.signal),
+      look.signal,
+      () => new AppError('interrupted', 'the check was interrupted'),
+    );
   } catch (error) {
     if (look.signal.aborted) return 'stopped';
     throw error;

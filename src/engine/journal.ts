@@ -13,12 +13,18 @@ export function isJournalled(event: RunEvent): boolean {
   return event.type !== 'transfer.progressed';
 }
 
-/** Encodes an event as one line of JSON that is safe to show on a terminal. Events are already redacted, and contain no bytes of slots. */
+/**
+ * Encodes an event as one line of JSON that is safe to show on a terminal.
+ * Events are already redacted, and contain no bytes of slots.
+ */
 export function encodeRecord(event: RunEvent): string {
   return `${visibleJson(event)}\n`;
 }
 
-/** Reads records up to the first incomplete one. Each record is synced before the next is written, so only the last one can be incomplete. */
+/**
+ * Reads records up to the first incomplete one. Each record is synced before the next is written, so only the last one
+ * can be incomplete.
+ */
 export function decodeJournal(text: string): JournalContent {
   const lines = text.split('\n');
   const rest = lines.pop();
@@ -32,12 +38,15 @@ export function decodeJournal(text: string): JournalContent {
 }
 
 /** Steps that started and have no known end. Either the run died, or it was stopped and left them running. */
-export function suspectsIn(events: readonly RunEvent[]): readonly { readonly step: string; readonly node: string | undefined }[] {
+export function suspectsIn(
+  events: readonly RunEvent[],
+): readonly { readonly step: string; readonly node: string | undefined }[] {
   const open = new Map<string, { readonly step: string; readonly node: string | undefined }>();
   for (const event of events) {
     if (event.type === 'step.started') open.set(event.step, { step: event.step, node: event.node });
     const isLeft = event.type === 'step.failed' && event.code === 'interrupted';
-    if (event.type === 'step.finished' || event.type === 'step.skipped' || (event.type === 'step.failed' && !isLeft)) open.delete(event.step);
+    if (event.type === 'step.finished' || event.type === 'step.skipped' || (event.type === 'step.failed' && !isLeft))
+      open.delete(event.step);
   }
   return [...open.values()];
 }

@@ -26,7 +26,10 @@ export class SlotStore implements Outputs {
     this.forget();
   }
 
-  /** Drops the values without zeroing them. If a step was left running, its port may still send them, and zeros must not reach a host. */
+  /**
+   * Drops the values without zeroing them. If a step was left running, its port may still send them,
+   * and zeros must not reach a host.
+   */
   forget(): void {
     this.#values.clear();
   }

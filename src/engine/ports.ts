@@ -11,7 +11,10 @@ export interface RunFence {
   readonly token: number;
 }
 
-/** Renews itself until it is disposed. `lost` aborts when another run takes the lock. Disposing does not throw: a lock that cannot be released expires. */
+/**
+ * Renews itself until it is disposed. `lost` aborts when another run takes the lock.
+ * Disposing does not throw: a lock that cannot be released expires.
+ */
 export interface Lock extends AsyncDisposable {
   readonly fence: RunFence;
   readonly lost: AbortSignal;
@@ -30,7 +33,13 @@ export type GateVerdict =
     };
 
 export type ActionEvent =
-  | { readonly type: 'action.started'; readonly index: number; readonly what?: string; readonly usualMs?: number; readonly mostMs?: number }
+  | {
+      readonly type: 'action.started';
+      readonly index: number;
+      readonly what?: string;
+      readonly usualMs?: number;
+      readonly mostMs?: number;
+    }
   | { readonly type: 'action.output'; readonly index: number; readonly line: string }
   | { readonly type: 'action.finished'; readonly index: number }
   | { readonly type: 'slot.provided'; readonly slot: SlotId; readonly bytes: Uint8Array }
@@ -40,19 +49,42 @@ export type ActionEvent =
 export interface Explainer {
   /** Maximum duration of a look. */
   readonly mostMs: number;
-  /** Returns an error with the cause, or undefined if there is nothing to look at. If the look fails, the first error stays. */
+  /**
+   * Returns an error with the cause, or undefined if there is nothing to look at.
+   * If the look fails, the first error stays.
+   */
   readonly look: (hostId: HostId, error: AppError, signal: AbortSignal) => Promise<AppError> | undefined;
 }
 
 /** Connects the engine to the world: real hosts, or simulated ones. */
 export interface Ports<A, G> {
-  /** Picks a healthy host of the pool, if possible one that is not `busy`. If the host is busy, the engine asks again when it is free. */
-  readonly pick: (pool: string, signal: AbortSignal, busy: ReadonlySet<HostId>, onWaiting: (why: string, mostMs: number) => void) => Promise<HostId>;
-  /** The hosts of a pool. While all of them are busy, the engine does not call `pick`. A waiting step chooses again when one of them becomes free. */
+  /**
+   * Picks a healthy host of the pool, if possible one that is not `busy`.
+   * If the host is busy, the engine asks again when it is free.
+   */
+  readonly pick: (
+    pool: string,
+    signal: AbortSignal,
+    busy: ReadonlySet<HostId>,
+    onWaiting: (why: string, mostMs: number) => void,
+  ) => Promise<HostId>;
+  /**
+   * The hosts of a pool. While all of them are busy, the engine does not call `pick`.
+   * A waiting step chooses again when one of them becomes free.
+   */
   readonly hostsOf?: (pool: string) => readonly HostId[];
-  /** Ends when all actions have ended. Throws an `AppError` if one fails. If the signal aborts, it stops following, and the script continues on the host. */
-  readonly run: (hostId: HostId, step: Step<A, G>, context: { readonly outputs: Outputs; readonly fence: RunFence; readonly signal: AbortSignal }) => AsyncIterable<ActionEvent>;
-  /** Checks a gate once on fresh facts, with a timeout of its own. The engine repeats this until the gate's deadline. */
+  /**
+   * Ends when all actions have ended. Throws an `AppError` if one fails.
+   * If the signal aborts, it stops following, and the script continues on the host.
+   */
+  readonly run: (
+    hostId: HostId,
+    step: Step<A, G>,
+    context: { readonly outputs: Outputs; readonly fence: RunFence; readonly signal: AbortSignal },
+  ) => AsyncIterable<ActionEvent>;
+  /**
+   * Checks a gate once on fresh facts, with a timeout of its own. The engine repeats this until the gate's deadline.
+   */
   readonly judge: (gate: G, signal: AbortSignal) => Promise<GateVerdict>;
   readonly explain?: Explainer;
   /** Locks the hosts of the plan. The port adds the hosts of pools. Throws `locked` if another run holds one. */

@@ -8,7 +8,9 @@ function redacted(text: string, ...secrets: readonly string[]): string {
 }
 
 it('removes all of a secret that contains an earlier one', () => {
-  expect(redacted('backup logs in with backup-7f3k', 'backup', 'backup-7f3k')).toBe('[redacted] logs in with [redacted]');
+  expect(redacted('backup logs in with backup-7f3k', 'backup', 'backup-7f3k')).toBe(
+    '[redacted] logs in with [redacted]',
+  );
 });
 
 it.each([

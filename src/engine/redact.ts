@@ -3,7 +3,10 @@ import { SecretFragments } from './secret-fragments.ts';
 const REDACTED = '[redacted]';
 /** Shorter values are not real secrets, and replacing them would make every line unreadable. */
 const SHORTEST_SECRET = 6;
-/** Matches the random-looking parts in values of several lines, such as keys and kubeconfigs. The rest of such a value is not secret. */
+/**
+ * Matches the random-looking parts in values of several lines, such as keys and kubeconfigs.
+ * The rest of such a value is not secret.
+ */
 const RANDOM_LOOKING = /[A-Za-z0-9+/_=.-]{20,}/g;
 const HAS_DIGIT_AND_CAPITAL = /(?=.*\d)(?=.*[A-Z])/;
 const BASE64_ALIGNMENTS = [0, 1, 2] as const;
@@ -17,8 +20,16 @@ export class Redactor {
   /** Redacts the value, its random-looking parts, and its escaped and base64 forms from now on. */
   add(bytes: Uint8Array): void {
     const text = Buffer.from(bytes).toString('utf8');
-    const needles = [text.trim(), ...escapedForms(text.trim()), ...randomParts(text), ...base64Forms(bytes), ...base64Forms(Buffer.from(text.trim()))];
-    this.#needles = [...new Set([...this.#needles, ...needles])].filter(({ length }) => length >= SHORTEST_SECRET).sort((a, b) => b.length - a.length);
+    const needles = [
+      text.trim(),
+      ...escapedForms(text.trim()),
+      ...randomParts(text),
+      ...base64Forms(bytes),
+      ...base64Forms(Buffer.from(text.trim())),
+    ];
+    this.#needles = [...new Set([...this.#needles, ...needles])]
+      .filter(({ length }) => length >= SHORTEST_SECRET)
+      .sort((a, b) => b.length - a.length);
   }
 
   /** For a secret that passes through templates. `redactOutput` then removes its parts too. */
@@ -52,7 +63,10 @@ function randomParts(text: string): readonly string[] {
   return (text.match(RANDOM_LOOKING) ?? []).filter((part) => HAS_DIGIT_AND_CAPITAL.test(part));
 }
 
-/** Base64 of the bytes at each possible position in a longer base64 text. Characters that also encode neighbouring bytes are left out. */
+/**
+ * Base64 of the bytes at each possible position in a longer base64 text.
+ * Characters that also encode neighbouring bytes are left out.
+ */
 function base64Forms(bytes: Uint8Array): readonly string[] {
   return BASE64_ALIGNMENTS.map((offset) => {
     const encoded = Buffer.concat([Buffer.alloc(offset), bytes])

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { AppError } from '../errors/app-error.ts';
-import type { Need, Slot, SlotId } from '../plan/plan.ts';
-import { slotId } from '../plan/plan.ts';
+import { slotId, type Need, type Slot, type SlotId } from '../plan/plan.ts';
 import type { RunEvent } from './events.ts';
 import type { Explainer } from './ports.ts';
 import type { RunResult } from './run-result.ts';
 import { runPlan } from './run-plan.ts';
-import type { FakeAction, FakeGate, FakeStep } from './testing/fake-world.ts';
-import { FakeWorld, fakeStep } from './testing/fake-world.ts';
+import { FakeWorld, fakeStep, type FakeAction, type FakeGate, type FakeStep } from './testing/fake-world.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 const after = (...steps: string[]): Need[] => steps.map((step) => ({ step, when: 'succeeded' }));
 const finishing = (...steps: string[]): Need[] => steps.map((step) => ({ step, when: 'finished' }));
-const doing = (action: Partial<FakeAction>): FakeStep['actions'] => [{ role: 'goal', action: { takesMs: 1000, ...action } }];
+const doing = (action: Partial<FakeAction>): FakeStep['actions'] => [
+  { role: 'goal', action: { takesMs: 1000, ...action } },
+];
 const failing = doing({ fails: true });
 const token: Slot<'text'> = { slot: slotId('token'), type: 'text', secret: true, shown: 'join token' };
 const secret = 'abcdef.0123456789abcdef';
@@ -40,7 +40,8 @@ async function tryRun(trial: Trial): Promise<Outcome> {
   const world = new FakeWorld(clock, trial.pools);
   const [soft, hard] = [new AbortController(), new AbortController()];
   const never = new AbortController().signal;
-  const abortAt = (atMs: number | undefined, controller: AbortController): void => void (atMs !== undefined && clock.sleep(atMs, never).then(() => controller.abort()));
+  const abortAt = (atMs: number | undefined, controller: AbortController): void =>
+    void (atMs !== undefined && clock.sleep(atMs, never).then(() => controller.abort()));
   abortAt(trial.abortAtMs, soft);
   abortAt(trial.hardAtMs, hard);
   abortAt(trial.lostAtMs, world.lost);
@@ -58,17 +59,30 @@ async function tryRun(trial: Trial): Promise<Outcome> {
     clock,
   };
   const result = await clock.drive(
-    runPlan({ desired: '', basis: [], steps: trial.steps, texts: {} }, { ...world.ports(), ...(trial.explain && { explain: { mostMs: 15_000, look: trial.explain } }) }, options),
+    runPlan(
+      { desired: '', basis: [], steps: trial.steps, texts: {} },
+      { ...world.ports(), ...(trial.explain && { explain: { mostMs: 15_000, look: trial.explain } }) },
+      options,
+    ),
   );
   return { world, events, result };
 }
 
-const spans = ({ world }: Outcome): string[] => world.seen.map(({ what, step, hostId, atMs }) => `${atMs} ${what} ${step} on ${hostId}`);
-const types = ({ events }: Outcome, step: string): string[] => events.flatMap((event) => ('step' in event && event.step === step ? [event.type] : []));
+const spans = ({ world }: Outcome): string[] =>
+  world.seen.map(({ what, step, hostId, atMs }) => `${atMs} ${what} ${step} on ${hostId}`);
+const types = ({ events }: Outcome, step: string): string[] =>
+  events.flatMap((event) => ('step' in event && event.step === step ? [event.type] : []));
 
 describe('order and hosts', () => {
   it('starts what can start at once, one step per host', async () => {
-    const outcome = await tryRun({ steps: [fakeStep('a'), fakeStep('b'), fakeStep('c', { hostId: 'n-2', needs: after('a') }), fakeStep('d', { hostId: 'n-3' })] });
+    const outcome = await tryRun({
+      steps: [
+        fakeStep('a'),
+        fakeStep('b'),
+        fakeStep('c', { hostId: 'n-2', needs: after('a') }),
+        fakeStep('d', { hostId: 'n-3' }),
+      ],
+    });
     expect(spans(outcome)).toMatchInlineSnapshot(`
       [
         "0 began a on n-1",
@@ -81,7 +95,13 @@ describe('order and hosts', () => {
         "2000 ended c on n-2",
       ]
     `);
-    expect(outcome.result).toMatchObject({ result: 'succeeded', stepsRun: 4, failed: [], skipped: [], durationMs: 2000 });
+    expect(outcome.result).toMatchObject({
+      result: 'succeeded',
+      stepsRun: 4,
+      failed: [],
+      skipped: [],
+      durationMs: 2000,
+    });
     expect(outcome.world.locked).toEqual([['n-1', 'n-2', 'n-3']]);
     expect(outcome.world.released).toBe(1);
   });
@@ -93,27 +113,46 @@ describe('order and hosts', () => {
 
   it('spreads steps of a pool over its hosts, and waits where all are busy', async () => {
     const on = { anyOf: 'control-plane' };
-    const outcome = await tryRun({ pools: { 'control-plane': ['n-1', 'n-2'] }, steps: [fakeStep('own'), fakeStep('a', { on }), fakeStep('b', { on })] });
+    const outcome = await tryRun({
+      pools: { 'control-plane': ['n-1', 'n-2'] },
+      steps: [fakeStep('own'), fakeStep('a', { on }), fakeStep('b', { on })],
+    });
     expect(outcome.result).toMatchObject({ result: 'succeeded', stepsRun: 3 });
-    expect(outcome.world.seen.filter(({ what }) => what === 'began').map(({ step, hostId }) => `${step} on ${hostId}`)).toEqual(['own on n-1', 'a on n-2', 'b on n-1']);
+    expect(
+      outcome.world.seen.filter(({ what }) => what === 'began').map(({ step, hostId }) => `${step} on ${hostId}`),
+    ).toEqual(['own on n-1', 'a on n-2', 'b on n-1']);
   });
 
   it('gives a waiting step the host of its pool that is free first', async () => {
-    const lasting = (hostId: string, takesMs: number) => fakeStep(hostId, { hostId, actions: [{ role: 'goal', action: { takesMs } }] });
-    const outcome = await tryRun({ pools: { pool: ['n-1', 'n-2'] }, steps: [lasting('n-1', 9000), lasting('n-2', 100), fakeStep('a', { on: { anyOf: 'pool' } })] });
+    const lasting = (hostId: string, takesMs: number) =>
+      fakeStep(hostId, { hostId, actions: [{ role: 'goal', action: { takesMs } }] });
+    const outcome = await tryRun({
+      pools: { pool: ['n-1', 'n-2'] },
+      steps: [lasting('n-1', 9000), lasting('n-2', 100), fakeStep('a', { on: { anyOf: 'pool' } })],
+    });
     expect(outcome.world.seen.find(({ step }) => step === 'a')?.hostId).toBe('n-2');
   });
 
-  it.each(['before', 'after'])('chooses no host while all of the pool are busy, if their step comes %s it in the plan', async (place) => {
-    const steps = [fakeStep('own'), fakeStep('a', { on: { anyOf: 'pool' } })];
-    const outcome = await tryRun({ pools: { pool: ['n-1'] }, steps: place === 'before' ? steps : steps.toReversed() });
-    expect(outcome.result).toMatchObject({ result: 'succeeded', stepsRun: 2 });
-    expect(outcome.world.picks).toBe(1);
-  });
+  it.each(['before', 'after'])(
+    'chooses no host while all of the pool are busy, if their step comes %s it in the plan',
+    async (place) => {
+      const steps = [fakeStep('own'), fakeStep('a', { on: { anyOf: 'pool' } })];
+      const outcome = await tryRun({
+        pools: { pool: ['n-1'] },
+        steps: place === 'before' ? steps : steps.toReversed(),
+      });
+      expect(outcome.result).toMatchObject({ result: 'succeeded', stepsRun: 2 });
+      expect(outcome.world.picks).toBe(1);
+    },
+  );
 
   it('fails a step of a pool in which no host can serve', async () => {
     const outcome = await tryRun({ steps: [fakeStep('a', { on: { anyOf: 'control-plane' } })] });
-    expect(outcome.result).toMatchObject({ result: 'failed', stepsRun: 0, failed: [{ step: 'a', error: { code: 'cluster-unreachable' } }] });
+    expect(outcome.result).toMatchObject({
+      result: 'failed',
+      stepsRun: 0,
+      failed: [{ step: 'a', error: { code: 'cluster-unreachable' } }],
+    });
   });
 
   it('takes no lock for an empty plan', async () => {
@@ -147,19 +186,56 @@ describe('failures', () => {
   });
 
   it('cleans up only after something that began', async () => {
-    const outcome = await tryRun({ steps: [fakeStep('a', { actions: failing }), fakeStep('b', { needs: after('a') }), fakeStep('clean', { needs: finishing('a', 'b') })] });
+    const outcome = await tryRun({
+      steps: [
+        fakeStep('a', { actions: failing }),
+        fakeStep('b', { needs: after('a') }),
+        fakeStep('clean', { needs: finishing('a', 'b') }),
+      ],
+    });
     expect(types(outcome, 'clean')).toContain('step.finished');
-    const before = await tryRun({ steps: [fakeStep('a', { actions: failing }), fakeStep('b', { needs: after('a') }), fakeStep('clean', { needs: finishing('b') })] });
+    const before = await tryRun({
+      steps: [
+        fakeStep('a', { actions: failing }),
+        fakeStep('b', { needs: after('a') }),
+        fakeStep('clean', { needs: finishing('b') }),
+      ],
+    });
     expect(types(before, 'clean')).toEqual(['step.skipped']);
-    const idle = await tryRun({ abortAtMs: 500, steps: [fakeStep('a'), fakeStep('b'), fakeStep('clean', { needs: finishing('b') })] });
+    const idle = await tryRun({
+      abortAtMs: 500,
+      steps: [fakeStep('a'), fakeStep('b'), fakeStep('clean', { needs: finishing('b') })],
+    });
     expect(idle.result.skipped.map(({ step }) => step)).toEqual(['b', 'clean']);
   });
 
   it('tells the cause of a failure where one is found, without secrets', async () => {
-    const explain = (): Promise<AppError> => Promise.resolve(new AppError('step-failed', 'the disk is full', { details: [secret], found: { code: 'disk-full', node: 'n-1' } }));
-    const { events, result } = await tryRun({ steps: [fakeStep('a', { actions: failing })], explain, slots: [token], given: new Map([[token.slot, Buffer.from(secret)]]) });
-    expect(events.map(({ type }) => type)).toEqual(['run.started', 'step.started', 'action.started', 'step.waiting', 'step.failed', 'run.finished']);
-    expect(events.find(({ type }) => type === 'step.failed')).toMatchObject({ message: 'the disk is full', details: ['[redacted]'], cause: { code: 'disk-full', node: 'n-1' } });
+    const explain = (): Promise<AppError> =>
+      Promise.resolve(
+        new AppError('step-failed', 'the disk is full', {
+          details: [secret],
+          found: { code: 'disk-full', node: 'n-1' },
+        }),
+      );
+    const { events, result } = await tryRun({
+      steps: [fakeStep('a', { actions: failing })],
+      explain,
+      slots: [token],
+      given: new Map([[token.slot, Buffer.from(secret)]]),
+    });
+    expect(events.map(({ type }) => type)).toEqual([
+      'run.started',
+      'step.started',
+      'action.started',
+      'step.waiting',
+      'step.failed',
+      'run.finished',
+    ]);
+    expect(events.find(({ type }) => type === 'step.failed')).toMatchObject({
+      message: 'the disk is full',
+      details: ['[redacted]'],
+      cause: { code: 'disk-full', node: 'n-1' },
+    });
     expect(result.failed[0]?.error.found).toEqual({ code: 'disk-full', node: 'n-1' });
   });
 
@@ -180,22 +256,43 @@ describe('failures', () => {
 describe('gates', () => {
   it('waits, tells why once, and starts when all are open', async () => {
     const outcome = await tryRun({ steps: [fakeStep('a', { gates: [{ opensAtMs: 600, deadlineMs: 5000 }] })] });
-    expect(types(outcome, 'a')).toEqual(['step.waiting', 'gate.judged', 'step.started', 'action.started', 'action.finished', 'step.finished']);
+    expect(types(outcome, 'a')).toEqual([
+      'step.waiting',
+      'gate.judged',
+      'step.started',
+      'action.started',
+      'action.finished',
+      'step.finished',
+    ]);
     expect(spans(outcome)[0]).toBe('750 began a on n-1');
   });
 
   it('gives up at the deadline, not before and not after', async () => {
     const outcome = await tryRun({ steps: [fakeStep('a', { gates: [{ opensAtMs: Infinity, deadlineMs: 1100 }] })] });
-    expect(outcome.result).toMatchObject({ result: 'failed', stepsRun: 0, durationMs: 1100, failed: [{ error: { code: 'gate-closed', message: 'not yet open (waited 1 s)' } }] });
+    expect(outcome.result).toMatchObject({
+      result: 'failed',
+      stepsRun: 0,
+      durationMs: 1100,
+      failed: [{ error: { code: 'gate-closed', message: 'not yet open (waited 1 s)' } }],
+    });
   });
 
   it('refuses at once what waiting cannot open', async () => {
-    const outcome = await tryRun({ steps: [fakeStep('a', { gates: [{ opensAtMs: 0, deadlineMs: 9000, refuses: true }] })] });
-    expect(outcome.result).toMatchObject({ result: 'refused', stepsRun: 0, durationMs: 0, failed: [{ error: { code: 'refused', details: ['2 of 3 members left'] } }] });
+    const outcome = await tryRun({
+      steps: [fakeStep('a', { gates: [{ opensAtMs: 0, deadlineMs: 9000, refuses: true }] })],
+    });
+    expect(outcome.result).toMatchObject({
+      result: 'refused',
+      stepsRun: 0,
+      durationMs: 0,
+      failed: [{ error: { code: 'refused', details: ['2 of 3 members left'] } }],
+    });
   });
 
   it('takes a step without actions for a proof: its gates are its run', async () => {
-    const outcome = await tryRun({ steps: [fakeStep('proof', { actions: [], gates: [{ opensAtMs: 500, deadlineMs: 900 }] })] });
+    const outcome = await tryRun({
+      steps: [fakeStep('proof', { actions: [], gates: [{ opensAtMs: 500, deadlineMs: 900 }] })],
+    });
     expect(types(outcome, 'proof')).toEqual(['step.started', 'step.waiting', 'gate.judged', 'step.finished']);
     expect(outcome.result).toMatchObject({ stepsRun: 1, durationMs: 500 });
     expect(outcome.world.seen).toEqual([]);
@@ -212,25 +309,48 @@ describe('stopping', () => {
 
   it('awaits what runs, starts nothing new, but cleans up', async () => {
     const outcome = await tryRun({ steps, abortAtMs: 1500 });
-    expect(outcome.result).toMatchObject({ result: 'cancelled', stepsRun: 3, failed: [], skipped: [{ step: 'next', because: 'the run was interrupted' }], durationMs: 3000 });
+    expect(outcome.result).toMatchObject({
+      result: 'cancelled',
+      stepsRun: 3,
+      failed: [],
+      skipped: [{ step: 'next', because: 'the run was interrupted' }],
+      durationMs: 3000,
+    });
   });
 
   it('leaves what runs to its host at the second request', async () => {
     const outcome = await tryRun({ steps, abortAtMs: 1500, hardAtMs: 1600 });
-    expect(outcome.result).toMatchObject({ result: 'cancelled', durationMs: 1600, failed: [{ step: 'join', error: { code: 'interrupted' } }] });
+    expect(outcome.result).toMatchObject({
+      result: 'cancelled',
+      durationMs: 1600,
+      failed: [{ step: 'join', error: { code: 'interrupted' } }],
+    });
     expect(outcome.result.skipped.map(({ step }) => step)).toEqual(['next', 'revoke']);
     expect(outcome.world.released).toBe(1);
   });
 
   it('starts nothing, not even cleaners, when another run has the lock', async () => {
     const outcome = await tryRun({ steps, lostAtMs: 1500 });
-    expect(outcome.result).toMatchObject({ result: 'failed', stepsRun: 2, error: { code: 'locked' }, durationMs: 2000 });
+    expect(outcome.result).toMatchObject({
+      result: 'failed',
+      stepsRun: 2,
+      error: { code: 'locked' },
+      durationMs: 2000,
+    });
     expect(outcome.result.skipped.map(({ step }) => step)).toEqual(['next', 'revoke']);
   });
 
   it('stops waiting for a gate', async () => {
-    const outcome = await tryRun({ steps: [fakeStep('a', { gates: [{ opensAtMs: Infinity, deadlineMs: 60_000 }] })], abortAtMs: 900 });
-    expect(outcome.result).toMatchObject({ result: 'cancelled', durationMs: 900, failed: [], skipped: [{ step: 'a' }] });
+    const outcome = await tryRun({
+      steps: [fakeStep('a', { gates: [{ opensAtMs: Infinity, deadlineMs: 60_000 }] })],
+      abortAtMs: 900,
+    });
+    expect(outcome.result).toMatchObject({
+      result: 'cancelled',
+      durationMs: 900,
+      failed: [],
+      skipped: [{ step: 'a' }],
+    });
   });
 
   it('has succeeded when a request to stop came too late to matter', async () => {
@@ -244,12 +364,19 @@ describe('slots', () => {
   const leak = (fails: boolean): FakeStep =>
     fakeStep('leak', {
       needs: after('make'),
-      actions: doing({ fails, says: (outputs) => [`token ${Buffer.from(outputs.bytes(token)).toString()}`, `base64 ${Buffer.from(`x${secret}y`).toString('base64')}`] }),
+      actions: doing({
+        fails,
+        says: (outputs) => [
+          `token ${Buffer.from(outputs.bytes(token)).toString()}`,
+          `base64 ${Buffer.from(`x${secret}y`).toString('base64')}`,
+        ],
+      }),
     });
 
   it('gives values to later steps, redacts them everywhere, and zeroes them', async () => {
     const outcome = await tryRun({ steps: [make, leak(true)], slots: [token] });
-    expect(outcome.events.flatMap((event) => (event.type === 'action.output' ? [event.line] : []))).toMatchInlineSnapshot(`
+    expect(outcome.events.flatMap((event) => (event.type === 'action.output' ? [event.line] : [])))
+      .toMatchInlineSnapshot(`
       [
         "token [redacted]",
         "base64 eG[redacted]eQ==",
@@ -276,8 +403,14 @@ describe('slots', () => {
 
   it('hands on, redacts and zeroes what the run brings along, before any step has ended', async () => {
     const bytes = new TextEncoder().encode(secret);
-    const outcome = await tryRun({ steps: [{ ...leak(false), needs: [] }], slots: [token], given: new Map([[token.slot, bytes]]) });
-    expect(outcome.events.flatMap((event) => (event.type === 'action.output' ? [event.line] : []))[0]).toBe('token [redacted]');
+    const outcome = await tryRun({
+      steps: [{ ...leak(false), needs: [] }],
+      slots: [token],
+      given: new Map([[token.slot, bytes]]),
+    });
+    expect(outcome.events.flatMap((event) => (event.type === 'action.output' ? [event.line] : []))[0]).toBe(
+      'token [redacted]',
+    );
     expect(JSON.stringify([outcome.events, outcome.result])).not.toContain(secret);
     expect(bytes.every((byte) => byte === 0)).toBe(true);
   });
@@ -299,11 +432,23 @@ it('ends with what emit threw, once what runs has ended', async () => {
   const emit = (event: RunEvent): void => {
     if (event.type === 'step.finished') throw new Error('disk full');
   };
-  const options = { signal: new AbortController().signal, emit, limits: { parallel: 2 }, gateEveryMs: 250, deadlineMs: () => 0, slotsOf: () => [], clock };
+  const options = {
+    signal: new AbortController().signal,
+    emit,
+    limits: { parallel: 2 },
+    gateEveryMs: 250,
+    deadlineMs: () => 0,
+    slotsOf: () => [],
+    clock,
+  };
   const plan = {
     desired: '',
     basis: [],
-    steps: [fakeStep('a'), fakeStep('b', { hostId: 'n-2', actions: doing({ takesMs: 3000 }) }), fakeStep('c', { needs: after('a') })],
+    steps: [
+      fakeStep('a'),
+      fakeStep('b', { hostId: 'n-2', actions: doing({ takesMs: 3000 }) }),
+      fakeStep('c', { needs: after('a') }),
+    ],
     texts: {},
   };
   await expect(clock.drive(runPlan(plan, world.ports(), options))).rejects.toThrow('disk full');

@@ -1,9 +1,6 @@
-import type { Plan, Slot, SlotId } from '../plan/plan.ts';
-import { TEMPLATED_SLOTS } from '../plan/plan.ts';
-import type { Clock } from './clock.ts';
-import { systemClock } from './clock.ts';
-import type { RunEvent } from './events.ts';
-import { stampEvents } from './events.ts';
+import { TEMPLATED_SLOTS, type Plan, type Slot, type SlotId } from '../plan/plan.ts';
+import { systemClock, type Clock } from './clock.ts';
+import { stampEvents, type RunEvent } from './events.ts';
 import { SlotStore } from './outputs.ts';
 import type { Ports } from './ports.ts';
 import { Redactor } from './redact.ts';
@@ -26,21 +23,29 @@ export interface RunOptions<A, G> {
   readonly deadlineMs: (gate: G) => number;
   /** Slots that an action refers to. A slot is redacted unless the plan marks it as public. */
   readonly slotsOf: (action: A) => readonly Slot[];
-  /** Values that no step provides, because they come from the user. The engine takes ownership of them and zeroes them at the end. */
+  /**
+   * Values that no step provides, because they come from the user.
+   * The engine takes ownership of them and zeroes them at the end.
+   */
   readonly given?: ReadonlyMap<SlotId, Uint8Array>;
   readonly clock?: Clock;
 }
 
 /**
- * Runs a valid plan (`checkPlan`) to its end, even if steps fail. Their errors are in the result. Throws only if the lock cannot be taken (`locked`) or if `emit` throws. An empty
- * plan takes no lock.
+ * Runs a valid plan (`checkPlan`) to its end, even if steps fail. Their errors are in the result.
+ * Throws only if the lock cannot be taken (`locked`) or if `emit` throws. An empty plan takes no lock.
  */
 export function runPlan<A, G>(plan: Plan<A, G>, ports: Ports<A, G>, options: RunOptions<A, G>): Promise<RunResult> {
   return runPlanWith(nextMoves, plan, ports, options);
 }
 
 /** `runPlan` with another scheduler. Tests use it to prove that they notice a wrong one. */
-export async function runPlanWith<A, G>(moves: typeof nextMoves, plan: Plan<A, G>, ports: Ports<A, G>, options: RunOptions<A, G>): Promise<RunResult> {
+export async function runPlanWith<A, G>(
+  moves: typeof nextMoves,
+  plan: Plan<A, G>,
+  ports: Ports<A, G>,
+  options: RunOptions<A, G>,
+): Promise<RunResult> {
   const clock = options.clock ?? systemClock;
   const redactor = new Redactor();
   const emit = stampEvents(options.emit, clock, (text) => redactor.redact(text));
@@ -56,7 +61,17 @@ export async function runPlanWith<A, G>(moves: typeof nextMoves, plan: Plan<A, G
   }
   try {
     const stop = stopSignals(options, lock.lost);
-    const shared = { ports, fence: lock.fence, stop, outputs, redactor, emit, clock, gateEveryMs: options.gateEveryMs, deadlineMs: options.deadlineMs };
+    const shared = {
+      ports,
+      fence: lock.fence,
+      stop,
+      outputs,
+      redactor,
+      emit,
+      clock,
+      gateEveryMs: options.gateEveryMs,
+      deadlineMs: options.deadlineMs,
+    };
     const run = new Run(plan.steps, { ...shared, isSecret, parallel: options.limits.parallel, moves });
     return await run.toEnd();
   } finally {

@@ -17,7 +17,10 @@ export interface SkippedStep {
 }
 
 export interface RunResult {
-  /** `refused`: gates refused steps, and nothing else failed. `cancelled`: a signal stopped the run before everything was done. */
+  /**
+   * `refused`: gates refused steps, and nothing else failed.
+   * `cancelled`: a signal stopped the run before everything was done.
+   */
   readonly result: RunOutcome;
   /** Number of steps that started. */
   readonly stepsRun: number;

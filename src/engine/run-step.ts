@@ -8,11 +8,12 @@ import type { SlotStore } from './outputs.ts';
 import type { ActionEvent, RunFence, Ports } from './ports.ts';
 import type { Redactor } from './redact.ts';
 import { isCleaner } from './scheduler.ts';
-import type { StopSignals } from './stop.ts';
-import { mayNotStart } from './stop.ts';
+import { mayNotStart, type StopSignals } from './stop.ts';
 
 /** `left`: the script continues on the host without the run. `stopped`: the step never started. */
-export type StepEnd = { readonly end: 'succeeded' | 'stopped' } | { readonly end: 'left' | 'failed'; readonly error: AppError };
+export type StepEnd =
+  | { readonly end: 'succeeded' | 'stopped' }
+  | { readonly end: 'left' | 'failed'; readonly error: AppError };
 
 /** Context that all steps of a run share. */
 export interface StepContext<A, G> {
@@ -31,7 +32,10 @@ export interface StepContext<A, G> {
   readonly after: string | undefined;
 }
 
-/** Checks the step's gates, runs its actions on the host, and stores the slots that they provide. Emits all events of the step except its end. */
+/**
+ * Checks the step's gates, runs its actions on the host, and stores the slots that they provide.
+ * Emits all events of the step except its end.
+ */
 export async function runStep<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<A, G>): Promise<StepEnd> {
   const { stop } = context;
   try {
@@ -53,11 +57,23 @@ export async function runStep<A, G>(step: Step<A, G>, hostId: HostId, context: S
 }
 
 /** Looks for the cause of a failure. Stops looking if the run is stopped, so that the user does not have to wait. */
-async function explainFailure<A, G>(step: Step<A, G>, hostId: HostId, error: AppError, { ports, stop, emit }: StepContext<A, G>): Promise<AppError> {
+async function explainFailure<A, G>(
+  step: Step<A, G>,
+  hostId: HostId,
+  error: AppError,
+  { ports, stop, emit }: StepContext<A, G>,
+): Promise<AppError> {
   const signal = AbortSignal.any([stop.signal, stop.hardSignal, stop.lost]);
   const look = signal.aborted ? undefined : ports.explain?.look(hostId, error, signal);
   if (look === undefined) return error;
-  emit({ type: 'step.waiting', step: step.id, title: step.title, node: hostId, why: 'it failed, looking for the cause', mostMs: ports.explain?.mostMs ?? 0 });
+  emit({
+    type: 'step.waiting',
+    step: step.id,
+    title: step.title,
+    node: hostId,
+    why: 'it failed, looking for the cause',
+    mostMs: ports.explain?.mostMs ?? 0,
+  });
   return abortable(look, signal, () => error).catch(() => error);
 }
 
@@ -75,14 +91,24 @@ function openGates<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<
     clock: context.clock,
     signal: mayNotStart(context.stop, isCleaner(step)),
     onWaiting: (why, mostMs) => context.emit({ type: 'step.waiting', ...of, why, mostMs }),
-    onJudged: (gate, verdict) => context.emit({ type: 'gate.judged', ...of, gate, open: verdict.open, ...(!verdict.open && { why: verdict.why, details: verdict.details }) }),
+    onJudged: (gate, verdict) =>
+      context.emit({
+        type: 'gate.judged',
+        ...of,
+        gate,
+        open: verdict.open,
+        ...(!verdict.open && { why: verdict.why, details: verdict.details }),
+      }),
   });
 }
 
 async function followActions<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<A, G>): Promise<void> {
   const { ports, outputs, fence, stop } = context;
   const events = ports.run(hostId, step, { outputs, fence, signal: stop.hardSignal })[Symbol.asyncIterator]();
-  const left = (): AppError => new AppError('interrupted', `stopped following ${step.id}, which finishes on ${hostId} by itself`, { retry: 'safe' });
+  const left = (): AppError =>
+    new AppError('interrupted', `stopped following ${step.id}, which finishes on ${hostId} by itself`, {
+      retry: 'safe',
+    });
   try {
     for (;;) {
       const next = await abortable(events.next(), stop.hardSignal, left);
@@ -100,13 +126,19 @@ function acceptEvent<A, G>(step: Step<A, G>, hostId: HostId, event: ActionEvent,
   const of = { step: step.id, title: step.title, node: hostId };
   switch (event.type) {
     case 'slot.provided':
-      if (!step.provides.includes(event.slot)) throw new AppError('internal', `step ${step.id} returned ${event.slot}, which is not one of its slots`);
+      if (!step.provides.includes(event.slot))
+        throw new AppError('internal', `step ${step.id} returned ${event.slot}, which is not one of its slots`);
       if (context.isSecret(event.slot)) context.redactor.add(event.bytes);
       return context.outputs.provide(event.slot, event.bytes);
     case 'transfer.progressed':
       return context.emit({ ...of, ...event });
     case 'action.output':
-      return context.emit({ ...of, type: event.type, action: event.index, line: context.redactor.redactOutput(event.line) });
+      return context.emit({
+        ...of,
+        type: event.type,
+        action: event.index,
+        line: context.redactor.redactOutput(event.line),
+      });
     case 'action.started': {
       const { type, index, ...about } = event;
       return context.emit({ ...of, type, action: index, ...about });

@@ -3,10 +3,8 @@ import type { HostId, Step } from '../plan/plan.ts';
 import { abortable } from './abortable.ts';
 import type { EventBody } from './events.ts';
 import type { RunResult } from './run-result.ts';
-import type { StepContext, StepEnd } from './run-step.ts';
-import { asAppError, runStep } from './run-step.ts';
-import type { nextMoves } from './scheduler.ts';
-import { isCleaner } from './scheduler.ts';
+import { asAppError, runStep, type StepContext, type StepEnd } from './run-step.ts';
+import { isCleaner, type nextMoves } from './scheduler.ts';
 import { Scoreboard } from './scoreboard.ts';
 import { mayNotStart, stageOf, stopReason } from './stop.ts';
 
@@ -67,7 +65,17 @@ export class Run<A, G> {
       const room = parallel - this.#running;
       const stage = stageOf(stop);
       const open = stage === 'running' ? due : pending;
-      const { skip, start } = moves({ steps, open, states, causes, busy: this.#busy, down: this.#down, awaited: this.#awaited, room, stage });
+      const { skip, start } = moves({
+        steps,
+        open,
+        states,
+        causes,
+        busy: this.#busy,
+        down: this.#down,
+        awaited: this.#awaited,
+        room,
+        stage,
+      });
       this.#guard(() => skip.forEach(({ step, cause }) => this.#board.skip(step, cause)));
       // All hosts are taken before the first step of a pool chooses one.
       for (const { on } of start) if ('hostId' in on) this.#busy.add(on.hostId);
@@ -121,11 +129,15 @@ export class Run<A, G> {
     }
   }
 
-  /** Returns the host and marks it as busy. Returns undefined if the step has failed, was stopped, or must wait for the chosen host. */
+  /**
+   * Returns the host and marks it as busy. Returns undefined if the step has failed, was stopped,
+   * or must wait for the chosen host.
+   */
   async #pickHost(step: Step<A, G>): Promise<HostId | undefined> {
     if (!('anyOf' in step.on)) return undefined;
     const { ports, stop, emit } = this.#context;
-    const onWaiting = (why: string, mostMs: number): void => emit({ type: 'step.waiting', step: step.id, title: step.title, why, mostMs });
+    const onWaiting = (why: string, mostMs: number): void =>
+      emit({ type: 'step.waiting', step: step.id, title: step.title, why, mostMs });
     const signal = mayNotStart(stop, isCleaner(step));
     const pool = step.on.anyOf;
     // Listed before the choice, because one of them may become free during it.
@@ -134,7 +146,11 @@ export class Run<A, G> {
     // A choice costs a round trip, and would be outdated when a host becomes free.
     if (taken.length > 0 && taken.length === hostIds.length) return this.#await(step, taken);
     try {
-      const hostId = await abortable(ports.pick(pool, signal, this.#busy, onWaiting), signal, () => new AppError('interrupted', stopReason(stop)));
+      const hostId = await abortable(
+        ports.pick(pool, signal, this.#busy, onWaiting),
+        signal,
+        () => new AppError('interrupted', stopReason(stop)),
+      );
       if (!this.#busy.has(hostId)) {
         this.#busy.add(hostId);
         return hostId;

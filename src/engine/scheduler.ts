@@ -10,7 +10,10 @@ export type SkipCause = { readonly failed: string } | { readonly stopped: true }
 /** The state of a run, with everything that decides the next moves. */
 export interface Board<S extends AnyStep> {
   readonly steps: ReadonlyMap<string, S>;
-  /** Ids of `pending` steps to check. Steps that cannot be decided yet may be missing. If hosts or room are short, earlier ids come first. */
+  /**
+   * Ids of `pending` steps to check. Steps that cannot be decided yet may be missing.
+   * If hosts or room are short, earlier ids come first.
+   */
   readonly open: ReadonlySet<string>;
   readonly states: ReadonlyMap<string, StepState>;
   /** Why steps were skipped. */
@@ -35,7 +38,10 @@ export function isCleaner(step: AnyStep): boolean {
   return step.needs.some((need) => need.when === 'finished');
 }
 
-/** Decides which steps to skip or to start. If it skips any, it starts none: a skip may settle needs of other steps, so the caller asks again. */
+/**
+ * Decides which steps to skip or to start. If it skips any, it starts none: a skip may settle needs of other steps, so
+ * the caller asks again.
+ */
 export function nextMoves<S extends AnyStep>(board: Board<S>): Moves<S> {
   const skip: { step: S; cause: SkipCause }[] = [];
   for (const id of board.open) {
@@ -53,7 +59,12 @@ function chooseStarts<S extends AnyStep>(board: Board<S>): readonly S[] {
   for (const id of board.open) {
     if (start.length >= board.room) break;
     const step = board.steps.get(id);
-    if (step === undefined || !isFree(step, busy, board.awaited) || !step.needs.every((need) => isSettled(board, need.step))) continue;
+    if (
+      step === undefined ||
+      !isFree(step, busy, board.awaited) ||
+      !step.needs.every((need) => isSettled(board, need.step))
+    )
+      continue;
     const { takesDown = [] } = step;
     if (takesDown.some((what) => down.has(what))) continue;
     for (const what of takesDown) down.add(what);

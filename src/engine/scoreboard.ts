@@ -4,8 +4,7 @@ import type { EventBody, RunOutcome } from './events.ts';
 import type { Redactor } from './redact.ts';
 import type { FailedStep, RunResult, SkippedStep } from './run-result.ts';
 import type { AnyStep, SkipCause, StepState } from './scheduler.ts';
-import type { StopSignals } from './stop.ts';
-import { stopReason } from './stop.ts';
+import { stopReason, type StopSignals } from './stop.ts';
 
 export interface ScoreboardContext {
   readonly emit: (body: EventBody) => void;
@@ -96,16 +95,26 @@ export class Scoreboard<S extends AnyStep> {
     this.#cutShort ||= isStopped;
     this.#settle(step, 'skipped');
     this.causes.set(step.id, cause);
-    const why = isStopped ? { because: stopReason(this.#context.stop) } : { because: `${cause.failed} failed`, failed: cause.failed };
+    const why = isStopped
+      ? { because: stopReason(this.#context.stop) }
+      : { because: `${cause.failed} failed`, failed: cause.failed };
     this.#skipped.push({ step: step.id, ...why });
-    this.#context.emit({ type: 'step.skipped', step: step.id, title: step.title, ...('hostId' in step.on && { node: step.on.hostId }), ...why });
+    this.#context.emit({
+      type: 'step.skipped',
+      step: step.id,
+      title: step.title,
+      ...('hostId' in step.on && { node: step.on.hostId }),
+      ...why,
+    });
   }
 
   report(durationMs: number): RunResult {
     const isLost = this.#context.stop.lost.aborted && this.#cutShort;
     const result = isLost ? 'failed' : this.#outcome();
     this.#context.emit({ type: 'run.finished', result, stepsRun: this.#began, durationMs });
-    const error = isLost ? { error: new AppError('locked', 'another run has taken the lock, so this run stopped') } : {};
+    const error = isLost
+      ? { error: new AppError('locked', 'another run has taken the lock, so this run stopped') }
+      : {};
     return { result, stepsRun: this.#began, failed: this.#failed, skipped: this.#skipped, durationMs, ...error };
   }
 
@@ -126,7 +135,8 @@ export class Scoreboard<S extends AnyStep> {
   #countDown(dependant: S, ended: string, state: StepState): void {
     const open = (this.#open.get(dependant.id) ?? 0) - 1;
     this.#open.set(dependant.id, open);
-    const isBroken = state !== 'succeeded' && dependant.needs.some((need) => need.step === ended && need.when === 'succeeded');
+    const isBroken =
+      state !== 'succeeded' && dependant.needs.some((need) => need.step === ended && need.when === 'succeeded');
     if ((open === 0 || isBroken) && this.pending.has(dependant.id)) this.due.add(dependant.id);
   }
 }
@@ -136,5 +146,10 @@ function redactError(error: AppError, redactor: Redactor): AppError {
   const message = redactor.redact(error.message);
   const details = error.details.map((line) => redactor.redactOutput(line));
   if (message === error.message && details.every((line, index) => line === error.details[index])) return error;
-  return new AppError(error.code, message, { hint: redactor.redact(error.hint), retry: error.retry, details, ...(error.found !== undefined && { found: error.found }) });
+  return new AppError(error.code, message, {
+    hint: redactor.redact(error.hint),
+    retry: error.retry,
+    details,
+    ...(error.found !== undefined && { found: error.found }),
+  });
 }

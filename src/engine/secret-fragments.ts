@@ -51,7 +51,8 @@ export class SecretFragments {
     const essences = words.map(essenceOf);
     const text = essences.join('');
     const wordAt = essences.flatMap(({ length }, index) => Array.from({ length }, () => index));
-    const continues = (inner: number, outer: number): boolean => wordAt[inner] === wordAt[outer] && LETTER_OR_DIGIT.test(text.charAt(outer));
+    const continues = (inner: number, outer: number): boolean =>
+      wordAt[inner] === wordAt[outer] && LETTER_OR_DIGIT.test(text.charAt(outer));
     for (const [length, fragments] of this.#byLength)
       for (let at = 0; at + length <= text.length; at += 1) {
         const end = at + length;

@@ -12,7 +12,10 @@ export interface StopSignals {
   readonly lost: AbortSignal;
 }
 
-export function stopSignals(given: { readonly signal: AbortSignal; readonly hardSignal?: AbortSignal }, lost: AbortSignal): StopSignals {
+export function stopSignals(
+  given: { readonly signal: AbortSignal; readonly hardSignal?: AbortSignal },
+  lost: AbortSignal,
+): StopSignals {
   const { signal, hardSignal = new AbortController().signal } = given;
   // Each running step and each transfer listens to it.
   setMaxListeners(0, hardSignal);
@@ -31,7 +34,10 @@ export function stopReason(stop: StopSignals): string {
 
 const combined = new WeakMap<StopSignals, AbortSignal>();
 
-/** Aborts when a step that has not started its actions may no longer start them. Usual steps of a run get the same signal, so that their gates can share a look. */
+/**
+ * Aborts when a step that has not started its actions may no longer start them.
+ * Usual steps of a run get the same signal, so that their gates can share a look.
+ */
 export function mayNotStart(stop: StopSignals, isCleaner: boolean): AbortSignal {
   if (isCleaner) return AbortSignal.any([stop.hardSignal, stop.lost]);
   const signal = combined.get(stop) ?? AbortSignal.any([stop.hardSignal, stop.lost, stop.signal]);

@@ -1,10 +1,14 @@
-import type { ErrorCode } from './codes.ts';
-import { errorCodes } from './codes.ts';
+import { errorCodes, type ErrorCode } from './codes.ts';
 
-/** Whether a failed run may be repeated. `never`: a person must change something first. `safe`: it can be run again as it is. */
+/**
+ * Whether a failed run may be repeated. `never`: a person must change something first.
+ * `safe`: it can be run again as it is.
+ */
 export type Retry = 'never' | 'safe';
 
-/** The cause of a failure, if a look at the machines found it. The message describes it, and the hint says what to do. */
+/**
+ * The cause of a failure, if a look at the machines found it. The message describes it, and the hint says what to do.
+ */
 export interface FoundCause {
   /** Stable, such as `disk-full`. */
   readonly code: string;

@@ -1,5 +1,4 @@
-import { objectName } from '../model/part-lists.ts';
-import type { ObjectRef } from '../model/part-lists.ts';
+import { objectName, type ObjectRef } from '../model/part-lists.ts';
 import { listedObjects } from './observe/listed-objects.ts';
 
 /** The name of a kind in paths of the API. */
@@ -10,7 +9,10 @@ function pluralOf(kind: string): string {
 }
 
 export function apiPathOf({ apiVersion, kind, name, namespace }: ObjectRef): string {
-  return `/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${pluralOf(kind)}/${name}`;
+  return (
+    `/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}` +
+    `${namespace === undefined ? '' : `/namespaces/${namespace}`}/${pluralOf(kind)}/${name}`
+  );
 }
 
 /** The part of an API object that contains its name. */
@@ -29,7 +31,11 @@ export type AddonObjects = Readonly<Record<string, object | null>>;
 
 /** Reads the API's answer about these objects. Throws if it is not JSON. */
 export function parseAddonObjects(asked: readonly ObjectRef[], answer: string): AddonObjects {
-  const found = new Map(listedObjects<Partial<Named>>(answer).flatMap((item) => (isNamed(item) ? [[nameOfObject(item), item] as const] : [])));
+  const found = new Map(
+    listedObjects<Partial<Named>>(answer).flatMap((item) =>
+      isNamed(item) ? [[nameOfObject(item), item] as const] : [],
+    ),
+  );
   return Object.fromEntries(asked.map(objectName).map((name) => [name, found.get(name) ?? null]));
 }
 

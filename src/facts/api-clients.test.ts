@@ -27,4 +27,6 @@ it('finds the workloads whose service accounts have permissions, and pods that n
   }));
 
 it('takes every workload if all service accounts have permissions', () =>
-  expect(parseApiClients(`subject|Group||system:serviceaccounts|<no value>\n${ANSWER}`).workloads).toContain('shop/Deployment/web'));
+  expect(parseApiClients(`subject|Group||system:serviceaccounts|<no value>\n${ANSWER}`).workloads).toContain(
+    'shop/Deployment/web',
+  ));

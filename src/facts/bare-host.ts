@@ -1,19 +1,28 @@
 import { known, unknown } from '../plan/fact.ts';
 import type { HostId } from '../plan/plan.ts';
 import type { HostFacts } from './host-facts.ts';
-import type { ProbeRequest } from './probe-request.ts';
-import { mergeProbes } from './probe-request.ts';
+import { mergeProbes, type ProbeRequest } from './probe-request.ts';
 import type { Snapshot } from './snapshot.ts';
 
 const DEFAULT_OPEN_FILES = 1_048_576;
 const HOSTS_FILE = '/etc/hosts';
 
-/** Facts of a machine on which nothing is installed: everything requested is absent. kubewright plans for such machines first, to find out which facts it needs from real ones. */
+/**
+ * Facts of a machine on which nothing is installed: everything requested is absent. kubewright plans for such machines
+ * first, to find out which facts it needs from real ones.
+ */
 export function bareHost(name: string, requests: readonly ProbeRequest[] = []): HostFacts {
   const probes = mergeProbes(requests);
-  const each = <T>(names: readonly string[], value: T): Readonly<Record<string, T>> => Object.fromEntries(names.map((key) => [key, value]));
+  const each = <T>(names: readonly string[], value: T): Readonly<Record<string, T>> =>
+    Object.fromEntries(names.map((key) => [key, value]));
   return {
-    identity: { hostname: name, machineId: '', productUuid: unknown('nothing was observed'), macs: {}, sshHostKeys: [] },
+    identity: {
+      hostname: name,
+      machineId: '',
+      productUuid: unknown('nothing was observed'),
+      macs: {},
+      sshHostKeys: [],
+    },
     platform: {
       osId: 'debian',
       osLike: [],
@@ -35,7 +44,14 @@ export function bareHost(name: string, requests: readonly ProbeRequest[] = []): 
     addresses: [],
     files: {
       ...each(probes.files, { type: 'absent' }),
-      [HOSTS_FILE]: { type: 'file', sha256: '', sizeBytes: 0, mode: '644', owner: 'root:root', text: `127.0.0.1 localhost\n127.0.1.1 ${name}\n` },
+      [HOSTS_FILE]: {
+        type: 'file',
+        sha256: '',
+        sizeBytes: 0,
+        mode: '644',
+        owner: 'root:root',
+        text: `127.0.0.1 localhost\n127.0.1.1 ${name}\n`,
+      },
     },
     units: each(probes.units, { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 }),
     sysctls: each(probes.sysctls, '0'),
@@ -53,5 +69,8 @@ export function bareHost(name: string, requests: readonly ProbeRequest[] = []): 
 }
 
 export function bareSnapshot(hostIds: readonly HostId[], requests: readonly ProbeRequest[] = []): Snapshot {
-  return { hosts: Object.fromEntries(hostIds.map((hostId) => [hostId, known(bareHost(hostId, requests))])), cluster: unknown('there is no cluster') };
+  return {
+    hosts: Object.fromEntries(hostIds.map((hostId) => [hostId, known(bareHost(hostId, requests))])),
+    cluster: unknown('there is no cluster'),
+  };
 }

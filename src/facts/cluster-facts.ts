@@ -19,13 +19,18 @@ export interface ServingRequest {
 export const NODE_PRESSURES = ['DiskPressure', 'MemoryPressure', 'PIDPressure', 'NetworkUnavailable'] as const;
 export type NodePressure = (typeof NODE_PRESSURES)[number];
 
-/** The reason of the runtime in the message of the condition Ready, if it has no usable network plugin (containerd, CRI status). */
+/**
+ * The reason of the runtime in the message of the condition Ready,
+ * if it has no usable network plugin (containerd, CRI status).
+ */
 export const NO_NETWORK = 'NetworkPluginNotReady';
 
 export interface NodeFact {
   readonly name: string;
   readonly isReady: boolean;
-  /** Its kubelet has not reported in time: the condition Ready is Unknown. A kubelet that reports a fault is not silent. */
+  /**
+   * Its kubelet has not reported in time: the condition Ready is Unknown. A kubelet that reports a fault is not silent.
+   */
   readonly isSilent?: true;
   /** It is not Ready, and its kubelet names the network plugin as a reason. */
   readonly lacksNetwork?: true;
@@ -70,7 +75,10 @@ export interface EtcdMemberFact {
   readonly alarms?: readonly EtcdAlarm[];
 }
 
-/** Annotation of a workload whose configuration was changed or was about to be changed. Its pods must still restart to use it. */
+/**
+ * Annotation of a workload whose configuration was changed or was about to be changed.
+ * Its pods must still restart to use it.
+ */
 export const RESTART_DUE_ANNOTATION = 'kubewright.dev/restart-due';
 
 /**
@@ -83,14 +91,18 @@ export const DRAINED_ANNOTATION = 'kubewright.dev/drained';
 
 export const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
-const hasMoved = ({ annotations }: NodeFact): boolean => ['true', 'cordoned-before'].includes(annotations[DRAINED_ANNOTATION] ?? '');
+const hasMoved = ({ annotations }: NodeFact): boolean =>
+  ['true', 'cordoned-before'].includes(annotations[DRAINED_ANNOTATION] ?? '');
 
 /** Whether the pods and volumes of a node that is down were released. */
 export function isReleased(node: NodeFact): boolean {
   return hasMoved(node) && node.taints.some(({ key }) => key === OUT_OF_SERVICE);
 }
 
-/** Whether the pods of a leaving node have moved, and none can have come back. The annotation stays if a person uncordons the node. */
+/**
+ * Whether the pods of a leaving node have moved, and none can have come back.
+ * The annotation stays if a person uncordons the node.
+ */
 export function isDrained(node: NodeFact): boolean {
   return (hasMoved(node) && node.isCordoned === true) || isReleased(node);
 }
@@ -116,7 +128,10 @@ export interface BootstrapTokenFact {
   readonly expires?: string;
 }
 
-/** The cluster as one healthy control plane reported it. Texts of shared objects are `Foreign`, because they may contain anything. */
+/**
+ * The cluster as one healthy control plane reported it.
+ * Texts of shared objects are `Foreign`, because they may contain anything.
+ */
 export interface ClusterFacts {
   readonly via: HostId;
   /** UID of the namespace `kube-system`, which identifies the cluster. */

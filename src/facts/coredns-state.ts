@@ -2,7 +2,10 @@ import { amountOf } from '../model/quantity.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { KUBEADM_ADDONS } from './kubeadm-addons.ts';
 
-/** Annotation of the Deployment of CoreDNS. It lists the fields that the cluster file sets, with commas. They get kubeadm's values back when the file stops doing that. */
+/**
+ * Annotation of the Deployment of CoreDNS. It lists the fields that the cluster file sets, with commas.
+ * They get kubeadm's values back when the file stops doing that.
+ */
 export const DNS_FIELDS_ANNOTATION = 'kubewright.dev/dns-fields';
 export const COREDNS_OBJECT = 'deployment/coredns';
 
@@ -19,7 +22,11 @@ export interface CoreDnsState {
 }
 
 interface DeploymentJson {
-  readonly spec?: { readonly template?: { readonly spec?: { readonly containers?: readonly { readonly name?: string; readonly resources?: Resources }[] } } };
+  readonly spec?: {
+    readonly template?: {
+      readonly spec?: { readonly containers?: readonly { readonly name?: string; readonly resources?: Resources }[] };
+    };
+  };
 }
 
 /** Undefined if the cluster has no Deployment of CoreDNS. */
@@ -37,14 +44,23 @@ export function coreDnsStateOf({ workloads, configMaps, objects }: ClusterFacts)
   };
 }
 
-/** Whether the Deployment has another value than the file sets. The API server writes amounts in its own way, such as `1024Mi` as `1Gi`. */
-export function differsIn(field: 'replicas' | 'resources', { replicas, resources }: CoreDnsState, dns: { readonly replicas?: number; readonly resources?: Resources }): boolean {
+/**
+ * Whether the Deployment has another value than the file sets.
+ * The API server writes amounts in its own way, such as `1024Mi` as `1Gi`.
+ */
+export function differsIn(
+  field: 'replicas' | 'resources',
+  { replicas, resources }: CoreDnsState,
+  dns: { readonly replicas?: number; readonly resources?: Resources },
+): boolean {
   if (field === 'replicas') return dns.replicas !== undefined && dns.replicas !== replicas;
   return dns.resources !== undefined && resources !== undefined && !isSame(resources, dns.resources);
 }
 
 function isSame(found: Resources, wanted: Resources): boolean {
   return (['requests', 'limits'] as const).every((group) =>
-    (['cpu', 'memory'] as const).every((name) => amountOf(name, found[group]?.[name]) === amountOf(name, wanted[group]?.[name])),
+    (['cpu', 'memory'] as const).every(
+      (name) => amountOf(name, found[group]?.[name]) === amountOf(name, wanted[group]?.[name]),
+    ),
   );
 }

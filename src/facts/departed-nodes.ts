@@ -2,7 +2,10 @@ import { parseReported } from '../model/reported.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { KUBELET_ADDRESSES } from './kubelet-addresses.ts';
 
-/** ConfigMap with the names and addresses of nodes that were removed while their machines were unreachable. If such a machine comes back, it is still configured as a node. */
+/**
+ * ConfigMap with the names and addresses of nodes that were removed while their machines were unreachable.
+ * If such a machine comes back, it is still configured as a node.
+ */
 export const DEPARTED_NODES = { namespace: 'kube-system', name: 'kubewright-departed' } as const;
 
 export type DepartedNodes = Readonly<Record<string, string>>;
@@ -17,7 +20,8 @@ export function departedIn(data: Readonly<Record<string, string>> = {}): Departe
   );
 }
 
-export const departedOf = ({ configMaps }: Pick<ClusterFacts, 'configMaps'>): DepartedNodes => departedIn(configMaps[`${DEPARTED_NODES.namespace}/${DEPARTED_NODES.name}`]);
+export const departedOf = ({ configMaps }: Pick<ClusterFacts, 'configMaps'>): DepartedNodes =>
+  departedIn(configMaps[`${DEPARTED_NODES.namespace}/${DEPARTED_NODES.name}`]);
 
 /** The address of a machine that has departed, if the last `apply` gave its name to a machine at another address. */
 export function replacedAddress(cluster: Pick<ClusterFacts, 'configMaps'>, node: string): string | undefined {

@@ -9,9 +9,10 @@ import type { ProbeRequest } from './probe-request.ts';
 const DAY_MS = 86_400_000;
 
 /** Certificates that `kubeadm certs renew all` renews. CAs are not among them, and kubelets renew their own. */
-const CERTIFICATES = [...['apiserver', 'apiserver-etcd-client', 'apiserver-kubelet-client', 'front-proxy-client'], ...['etcd/healthcheck-client', 'etcd/peer', 'etcd/server']].map(
-  (name) => `${PKI_DIR}/${name}.crt`,
-);
+const CERTIFICATES = [
+  ...['apiserver', 'apiserver-etcd-client', 'apiserver-kubelet-client', 'front-proxy-client'],
+  ...['etcd/healthcheck-client', 'etcd/peer', 'etcd/server'],
+].map((name) => `${PKI_DIR}/${name}.crt`);
 const KUBECONFIGS = [ADMIN_CONF, `${KUBERNETES_DIR}/controller-manager.conf`, `${KUBERNETES_DIR}/scheduler.conf`];
 
 /** The same files, for scripts. */
@@ -27,7 +28,8 @@ export const expiryProbes: readonly ProbeRequest[] = [
 ];
 
 /** When the first certificate of a control plane expires, if that is soon; otherwise empty. */
-export const firstExpiryKey = (days = RENEWAL_DAYS) => platformKey(`certificates that expire within ${days} days`, (host) => firstExpiry(host, days));
+export const firstExpiryKey = (days = RENEWAL_DAYS) =>
+  platformKey(`certificates that expire within ${days} days`, (host) => firstExpiry(host, days));
 /** When the first certificate of a control plane expired; empty if all are valid. */
 export const expiredKey = platformKey('certificates that have expired', (host) => firstExpiry(host, 0));
 export const renewalMarkKey = fileKey(RENEWAL_MARK);
@@ -37,26 +39,44 @@ export const authorityProbes: readonly ProbeRequest[] = AUTHORITIES.map((path) =
 /** The file of a CA that has expired; empty if all are valid. Nobody accepts certificates of such a CA. */
 export const expiredAuthorityKey = platformKey(
   'CA that has expired',
-  ({ certificates, lookedAt }) => AUTHORITIES.find((path) => lookedAt !== undefined && Date.parse(certificates[path]?.notAfter ?? '') < lookedAt.untilMs) ?? '',
+  ({ certificates, lookedAt }) =>
+    AUTHORITIES.find(
+      (path) => lookedAt !== undefined && Date.parse(certificates[path]?.notAfter ?? '') < lookedAt.untilMs,
+    ) ?? '',
 );
 
 function firstExpiry({ certificates, kubeconfigs, lookedAt }: HostFacts, days: number): string {
   if (lookedAt === undefined) return '';
-  const dates = [...CERTIFICATES.map((path) => certificates[path]?.notAfter), ...KUBECONFIGS.map((path) => kubeconfigs[path]?.clientCertificate?.notAfter)];
-  const soon = dates.filter((date): date is string => date !== undefined && Date.parse(date) < lookedAt.untilMs + days * DAY_MS);
+  const dates = [
+    ...CERTIFICATES.map((path) => certificates[path]?.notAfter),
+    ...KUBECONFIGS.map((path) => kubeconfigs[path]?.clientCertificate?.notAfter),
+  ];
+  const soon = dates.filter(
+    (date): date is string => date !== undefined && Date.parse(date) < lookedAt.untilMs + days * DAY_MS,
+  );
   return soon.toSorted((a, b) => Date.parse(a) - Date.parse(b))[0] ?? '';
 }
 
 const inOneYear = ({ lookedAt }: HostFacts): string => new Date((lookedAt?.untilMs ?? 0) + 365 * DAY_MS).toISOString();
 
-/** The facts of a control plane whose certificates were written again at the time of the look. Its components may still use the old ones. */
+/**
+ * The facts of a control plane whose certificates were written again at the time of the look.
+ * Its components may still use the old ones.
+ */
 export function withWrittenCertificates(host: HostFacts): Pick<HostFacts, 'certificates' | 'kubeconfigs'> {
   const notAfter = inOneYear(host);
-  const certificates = Object.fromEntries(Object.entries(host.certificates).map(([path, fact]) => [path, CERTIFICATES.includes(path) ? { ...fact, notAfter } : fact]));
+  const certificates = Object.fromEntries(
+    Object.entries(host.certificates).map(([path, fact]) => [
+      path,
+      CERTIFICATES.includes(path) ? { ...fact, notAfter } : fact,
+    ]),
+  );
   const kubeconfigs = Object.fromEntries(
     Object.entries(host.kubeconfigs).map(([path, fact]) => [
       path,
-      KUBECONFIGS.includes(path) && fact.clientCertificate !== undefined ? { ...fact, clientCertificate: { ...fact.clientCertificate, notAfter } } : fact,
+      KUBECONFIGS.includes(path) && fact.clientCertificate !== undefined
+        ? { ...fact, clientCertificate: { ...fact.clientCertificate, notAfter } }
+        : fact,
     ]),
   );
   return { certificates, kubeconfigs };
@@ -72,15 +92,26 @@ export const kubeletExpiryProbes: readonly ProbeRequest[] = [
   { probe: 'kubeconfig', path: KUBELET_CONF },
 ];
 
-/** The certificates with which a kubelet logs in. Its kubeconfig may contain one of its own instead of the path to the file (kubernetes 71825). */
+/**
+ * The certificates with which a kubelet logs in.
+ * Its kubeconfig may contain one of its own instead of the path to the file (kubernetes 71825).
+ */
 function kubeletLogins({ certificates, kubeconfigs }: HostFacts): readonly CertificateFact[] {
-  return [certificates[KUBELET_CLIENT_CERTIFICATE], kubeconfigs[KUBELET_CONF]?.clientCertificate].filter((fact) => fact !== undefined);
+  return [certificates[KUBELET_CLIENT_CERTIFICATE], kubeconfigs[KUBELET_CONF]?.clientCertificate].filter(
+    (fact) => fact !== undefined,
+  );
 }
 
-/** When the kubelet's client certificate expired; empty if it is valid. With an expired one, the kubelet does not start. */
+/**
+ * When the kubelet's client certificate expired; empty if it is valid. With an expired one, the kubelet does not start.
+ */
 export const kubeletExpiredKey = platformKey('expired client certificate of the kubelet', (host) => {
   const { lookedAt } = host;
-  return (lookedAt !== undefined && kubeletLogins(host).find(({ notAfter }) => Date.parse(notAfter) < lookedAt.untilMs)?.notAfter) || '';
+  return (
+    (lookedAt !== undefined &&
+      kubeletLogins(host).find(({ notAfter }) => Date.parse(notAfter) < lookedAt.untilMs)?.notAfter) ||
+    ''
+  );
 });
 
 /** The facts of a node whose kubelet got a new client certificate at the time of the look. */
@@ -91,6 +122,8 @@ export function withKubeletCertificate(host: HostFacts): Partial<HostFacts> {
   const conf = host.kubeconfigs[KUBELET_CONF];
   return {
     certificates: { ...host.certificates, [KUBELET_CLIENT_CERTIFICATE]: clientCertificate },
-    ...(conf !== undefined && { kubeconfigs: { ...host.kubeconfigs, [KUBELET_CONF]: { server: conf.server, clientCertificate } } }),
+    ...(conf !== undefined && {
+      kubeconfigs: { ...host.kubeconfigs, [KUBELET_CONF]: { server: conf.server, clientCertificate } },
+    }),
   };
 }

@@ -9,10 +9,20 @@ import type { RuntimeFile } from './machine/runtime-config.ts';
 import type { ManifestCopy } from './manifest-copies.ts';
 import type { RebootState } from './machine/reboot-state.ts';
 
-/** The state of a file. `later`: a step will write it, so its content is known only after that step. Its mode may be known before. */
+/**
+ * The state of a file. `later`: a step will write it, so its content is known only after that step.
+ * Its mode may be known before.
+ */
 export type FileFact =
   | { readonly type: 'absent' }
-  | { readonly type: 'file'; readonly sha256: string; readonly sizeBytes: number; readonly mode: string; readonly owner: string; readonly text?: string }
+  | {
+      readonly type: 'file';
+      readonly sha256: string;
+      readonly sizeBytes: number;
+      readonly mode: string;
+      readonly owner: string;
+      readonly text?: string;
+    }
   | { readonly type: 'link'; readonly target: string; readonly targetSizeBytes: number | undefined }
   | { readonly type: 'directory'; readonly mode: string; readonly owner: string }
   | { readonly type: 'later'; readonly after: string; readonly mode?: string };

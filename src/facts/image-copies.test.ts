@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { originalDigest, originalLabel } from './image-copies.ts';
 
-const LABELS = `io.cri-containerd.pinned=pinned,${originalLabel('sha256:c1', 'sha256:o1')},${originalLabel('sha256:c2', 'sha256:o2')}`;
+const LABELS =
+  `io.cri-containerd.pinned=pinned,${originalLabel('sha256:c1', 'sha256:o1')},` +
+  originalLabel('sha256:c2', 'sha256:o2');
 
 it.each([
   ['a copy counts as its own original', 'sha256:c2', LABELS, 'sha256:o2'],

@@ -20,9 +20,14 @@ export type JoinState =
   | 'unknown';
 
 export const nodeKey = (name: string) =>
-  clusterKey(`node ${name}`, ({ nodes }) => (name in nodes ? (nodes[name]?.isControlPlane === true ? 'control plane' : 'worker') : 'none'), String);
+  clusterKey(
+    `node ${name}`,
+    ({ nodes }) => (name in nodes ? (nodes[name]?.isControlPlane === true ? 'control plane' : 'worker') : 'none'),
+    String,
+  );
 
-export const memberKey = (name: string) => clusterKey(`etcd member ${name}`, (cluster) => memberState(cluster, name), String);
+export const memberKey = (name: string) =>
+  clusterKey(`etcd member ${name}`, (cluster) => memberState(cluster, name), String);
 
 const etcdDataKey = platformKey('data of an etcd member', ({ hasEtcdData }) => hasEtcdData);
 
@@ -44,10 +49,16 @@ export function hostTraces(reading: Reading<View>): 'none' | 'some' | 'unknown' 
 
 /** Whether a host has files of kubeadm but no mark of an interrupted kubewright run. This needs no cluster. */
 export function isUnrecognised(reading: Reading<View>): boolean {
-  return hostTraces(reading) === 'some' && [INIT_MARK, JOIN_MARK].every((mark) => halfDone(mark, reading) === 'foreign');
+  return (
+    hostTraces(reading) === 'some' && [INIT_MARK, JOIN_MARK].every((mark) => halfDone(mark, reading) === 'foreign')
+  );
 }
 
-function traces(reading: Reading<View>): { readonly any: boolean; readonly has: (path: string) => boolean; readonly known: boolean } {
+function traces(reading: Reading<View>): {
+  readonly any: boolean;
+  readonly has: (path: string) => boolean;
+  readonly known: boolean;
+} {
   const facts = new Map<string, Fact<FileFact>>(KUBEADM_TRACES.map((path) => [path, reading.read(fileKey(path))]));
   const data = reading.read(etcdDataKey);
   const has = (path: string): boolean => isFile(facts.get(path) ?? { state: 'unknown', why: '' });
@@ -57,11 +68,17 @@ function traces(reading: Reading<View>): { readonly any: boolean; readonly has: 
 
 /** Parts of a node that has joined completely. */
 const WHOLE = {
-  'control-plane': { node: 'control plane', member: 'voting', files: [KUBELET_CONF, ...CONTROL_PLANE_COMPONENTS.map(manifestPath)] },
+  'control-plane': {
+    node: 'control plane',
+    member: 'voting',
+    files: [KUBELET_CONF, ...CONTROL_PLANE_COMPONENTS.map(manifestPath)],
+  },
   worker: { node: 'worker', member: 'none', files: [KUBELET_CONF] },
 } as const;
 
-/** How far `name` has joined the cluster in the view. `unknown` if the host has traces but the cluster cannot be seen. */
+/**
+ * How far `name` has joined the cluster in the view. `unknown` if the host has traces but the cluster cannot be seen.
+ */
 export function joinState(name: string, role: 'control-plane' | 'worker', reading: Reading<View>): JoinState {
   const host = traces(reading);
   if (!host.known) return 'unknown';
@@ -82,20 +99,23 @@ interface SeenMember {
 }
 
 const hasFiles = ({ role, host }: SeenMember): boolean => WHOLE[role].files.every(host.has);
-const isWhole = (seen: SeenMember): boolean => seen.member === WHOLE[seen.role].member && seen.node === WHOLE[seen.role].node && hasFiles(seen);
+const isWhole = (seen: SeenMember): boolean =>
+  seen.member === WHOLE[seen.role].member && seen.node === WHOLE[seen.role].node && hasFiles(seen);
 
 function notWhole(seen: SeenMember, reading: Reading<View>): JoinState {
   const { role, node, member, host } = seen;
   if (isDamagedMember(seen, reading)) return 'joined';
-  // A voting member with all manifests but without a Node object still serves. Only an interrupted join may be cleaned: its kubelet registers after its member got the vote.
-  if (role === 'control-plane' && member === 'voting' && node === 'none' && hasFiles(seen)) return hasOnlyJoinMark(reading) ? 'partial' : 'unknown';
+  // A voting member with all manifests but without a Node object still serves.
+  // Only an interrupted join may be cleaned: its kubelet registers after its member got the vote.
+  if (role === 'control-plane' && member === 'voting' && node === 'none' && hasFiles(seen))
+    return hasOnlyJoinMark(reading) ? 'partial' : 'unknown';
   const isNothing = node === 'none' && member === 'none' && !host.any;
   return isNothing ? 'absent' : halfDone(JOIN_MARK, reading);
 }
 
 /**
- * A node that had joined and has since lost its Node object, the label of its role, or manifests. Its kubelet's certificate proves its identity. A control plane must also still
- * have etcd's data.
+ * A node that had joined and has since lost its Node object, the label of its role, or manifests.
+ * Its kubelet's certificate proves its identity. A control plane must also still have etcd's data.
  */
 function isDamagedMember({ name, role, member, host }: SeenMember, reading: Reading<View>): boolean {
   if (member !== WHOLE[role].member || !host.has(KUBELET_CONF)) return false;
@@ -118,7 +138,8 @@ function halfDone(mark: string, reading: Reading<View>): JoinState {
 function hasInitResults(cluster: ClusterFacts): boolean {
   const { workloads, configMaps } = cluster;
   // A cluster that is only predicted has no texts yet.
-  const hasKubeProxy = 'kube-system/DaemonSet/kube-proxy' in workloads || isKubeProxyDisabled(cluster) || cluster.uid === STARTED_LATER;
+  const hasKubeProxy =
+    'kube-system/DaemonSet/kube-proxy' in workloads || isKubeProxyDisabled(cluster) || cluster.uid === STARTED_LATER;
   // kubeadm creates CoreDNS before kube-proxy, if at all. A later step creates a missing one.
   return hasKubeProxy && 'kube-public/cluster-info' in configMaps;
 }
@@ -126,8 +147,9 @@ function hasInitResults(cluster: ClusterFacts): boolean {
 const initKey = clusterKey('results of kubeadm init', hasInitResults, String);
 
 /**
- * The state of the node on which init runs or ran. If no API answers, files that init left on the host mean that it is half-done.
- * If the cluster answers only partly, the state is unknown. A mark may then come from an init that was killed after it had finished.
+ * The state of the node on which init runs or ran. If no API answers, files that init left on the host mean that it is
+ * half-done. If the cluster answers only partly, the state is unknown.
+ * A mark may then come from an init that was killed after it had finished.
  */
 export function initState(name: string, reading: Reading<View>): JoinState {
   const host = traces(reading);
@@ -139,4 +161,7 @@ export function initState(name: string, reading: Reading<View>): JoinState {
   return host.any ? halfDone(INIT_MARK, reading) : 'absent';
 }
 
-export const joinProbes = [...[...KUBEADM_TRACES, INIT_MARK, JOIN_MARK].map((path) => ({ probe: 'file', path, text: false }) as const), ...ownKubeletProbes] as const;
+export const joinProbes = [
+  ...[...KUBEADM_TRACES, INIT_MARK, JOIN_MARK].map((path) => ({ probe: 'file', path, text: false }) as const),
+  ...ownKubeletProbes,
+] as const;

@@ -1,11 +1,9 @@
-import { known, unknown } from '../plan/fact.ts';
-import type { Fact, FactKey } from '../plan/fact.ts';
+import { known, unknown, type Fact, type FactKey } from '../plan/fact.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import type { FileFact, HostFacts, UnitFact } from './host-facts.ts';
 import type { EncryptionFacts } from './encryption/encryption-facts.ts';
 import type { OwnEtcdFacts } from './own-etcd/own-etcd.ts';
-import { hasRemains } from './ledger/ledger-facts.ts';
-import type { LedgerFacts } from './ledger/ledger-facts.ts';
+import { hasRemains, type LedgerFacts } from './ledger/ledger-facts.ts';
 import type { View } from './snapshot.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { ProcessFact } from './machine/machine-facts.ts';
@@ -16,11 +14,16 @@ function hostKey<T>(key: string, of: (host: HostFacts) => Fact<T>, show: (value:
 }
 
 /** A fact about the whole cluster. */
-export function clusterKey<T>(key: string, of: (cluster: ClusterFacts) => T, show: (value: T) => string): FactKey<View, T> {
+export function clusterKey<T>(
+  key: string,
+  of: (cluster: ClusterFacts) => T,
+  show: (value: T) => string,
+): FactKey<View, T> {
   return { key, pick: ({ cluster }) => (cluster.state === 'known' ? known(of(cluster.value)) : cluster), show };
 }
 
-export const fileKey = (path: string): FactKey<View, FileFact> => hostKey(`file ${path}`, ({ files }) => asked(files[path], path), showFile);
+export const fileKey = (path: string): FactKey<View, FileFact> =>
+  hostKey(`file ${path}`, ({ files }) => asked(files[path], path), showFile);
 
 export const unitKey = (unit: string): FactKey<View, UnitFact> =>
   hostKey(
@@ -49,17 +52,28 @@ export const certificateKey = (path: string): FactKey<View, readonly string[]> =
     `names in ${path}`,
     ({ certificates }) => {
       const certificate = certificates[path];
-      return certificate === undefined ? unknown(`${path} holds no certificate or was not looked at`) : known([...certificate.names, ...certificate.addresses]);
+      return certificate === undefined
+        ? unknown(`${path} holds no certificate or was not looked at`)
+        : known([...certificate.names, ...certificate.addresses]);
     },
     (names) => names.join(' '),
   );
 
 /** The server of a kubeconfig. */
-export const kubeconfigKey = (path: string): FactKey<View, string> => hostKey(`server in ${path}`, ({ kubeconfigs }) => asked(kubeconfigs[path]?.server, path), String);
+export const kubeconfigKey = (path: string): FactKey<View, string> =>
+  hostKey(`server in ${path}`, ({ kubeconfigs }) => asked(kubeconfigs[path]?.server, path), String);
 
 /** A fact about all processes with one name. */
-export const processKey = <T extends string | boolean | number>(name: string, of: (processes: readonly ProcessFact[]) => T, question: string): FactKey<View, T> =>
-  hostKey(`processes ${name} ${question}`, ({ processes }) => known(of(processes.filter((process) => process.name === name))), String);
+export const processKey = <T extends string | boolean | number>(
+  name: string,
+  of: (processes: readonly ProcessFact[]) => T,
+  question: string,
+): FactKey<View, T> =>
+  hostKey(
+    `processes ${name} ${question}`,
+    ({ processes }) => known(of(processes.filter((process) => process.name === name))),
+    String,
+  );
 
 export const modulesKey: FactKey<View, readonly string[]> = hostKey(
   'kernel modules',
@@ -67,7 +81,10 @@ export const modulesKey: FactKey<View, readonly string[]> = hostKey(
   (names) => names.join(' '),
 );
 
-/** If the runtime does not answer, it counts as having no images. The step that starts it comes first, and a second import is harmless. */
+/**
+ * If the runtime does not answer, it counts as having no images.
+ * The step that starts it comes first, and a second import is harmless.
+ */
 export const imageKey = (name: string): FactKey<View, string | undefined> =>
   hostKey(
     `image ${name}`,
@@ -79,7 +96,10 @@ export const imageKey = (name: string): FactKey<View, string | undefined> =>
 export const ledgerKey: FactKey<View, LedgerFacts> = hostKey(
   'ledger',
   ({ ledger }) => asked(ledger, 'the ledger'),
-  (ledger) => (hasRemains(ledger) ? `${ledger.items.length} entries, sha256 ${sha256(JSON.stringify(ledger)).slice(0, 12)}` : 'none'),
+  (ledger) =>
+    hasRemains(ledger)
+      ? `${ledger.items.length} entries, sha256 ${sha256(JSON.stringify(ledger)).slice(0, 12)}`
+      : 'none',
 );
 
 /** The names of the keys, and which configuration is in use. */
@@ -93,12 +113,15 @@ export const encryptionFactsKey: FactKey<View, EncryptionFacts> = hostKey(
 export const ownEtcdKey: FactKey<View, OwnEtcdFacts> = hostKey(
   'etcd on the machine',
   ({ ownEtcd }) => asked(ownEtcd, 'etcd on the machine'),
-  ({ log, members }) => (log === undefined ? 'no data' : `term ${log.term}, index ${log.committed}, ${members.length} members`),
+  ({ log, members }) =>
+    log === undefined ? 'no data' : `term ${log.term}, index ${log.committed}, ${members.length} members`,
 );
 
 /** Any fact about the platform. The planner chooses it. */
-export const platformKey = <T extends string | boolean | number>(question: string, of: (host: HostFacts) => T): FactKey<View, T> =>
-  hostKey(question, (host) => known(of(host)), String);
+export const platformKey = <T extends string | boolean | number>(
+  question: string,
+  of: (host: HostFacts) => T,
+): FactKey<View, T> => hostKey(question, (host) => known(of(host)), String);
 
 function asked<T>(value: T | undefined, what: string): Fact<T> {
   return value === undefined ? unknown(`${what} was not looked at`) : known(value);

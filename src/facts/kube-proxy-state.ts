@@ -1,6 +1,5 @@
 import { parseDocument } from 'yaml';
-import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
-import type { KubeProxyMode } from '../model/kube-proxy-mode.ts';
+import { kubeProxyModes, type KubeProxyMode } from '../model/kube-proxy-mode.ts';
 import type { ClusterFacts, NodeFact } from './cluster-facts.ts';
 import { clusterKey } from './keys.ts';
 import { KUBEADM_ADDONS } from './kubeadm-addons.ts';
@@ -10,7 +9,8 @@ const { workload, configMap } = KUBEADM_ADDONS['kube-proxy'];
 /** Annotation of a node whose rules for services may still be those of another mode. Its value is the new mode. */
 export const SWITCH_DUE_ANNOTATION = 'kubewright.dev/kube-proxy-due';
 
-export const isSwitchDue = ({ annotations }: Pick<NodeFact, 'annotations'>): boolean => SWITCH_DUE_ANNOTATION in annotations;
+export const isSwitchDue = ({ annotations }: Pick<NodeFact, 'annotations'>): boolean =>
+  SWITCH_DUE_ANNOTATION in annotations;
 
 const valueIn = (text: string | undefined, path: readonly string[]): unknown => parseDocument(text ?? '').getIn(path);
 
@@ -24,7 +24,10 @@ export function kubeProxyField({ configMaps }: Pick<ClusterFacts, 'configMaps'>,
   return valueIn(configMaps[configMap]?.['config.conf'], [field]);
 }
 
-/** The mode in which new pods of kube-proxy start. Undefined if somebody has deleted kube-proxy or its configuration, or if a plan has yet to create them. */
+/**
+ * The mode in which new pods of kube-proxy start.
+ * Undefined if somebody has deleted kube-proxy or its configuration, or if a plan has yet to create them.
+ */
 export function configuredMode(cluster: Pick<ClusterFacts, 'configMaps' | 'workloads'>): KubeProxyMode | undefined {
   if (!(workload in cluster.workloads)) return isKubeProxyDisabled(cluster) ? 'none' : undefined;
   if (cluster.configMaps[configMap]?.['config.conf'] === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * The ConfigMap with the addresses that each node's kubelet may have in its serving certificate. It has one entry for each node.
- * Only administrators can write in kube-system. A kubelet's own report would prove nothing.
+ * The ConfigMap with the addresses that each node's kubelet may have in its serving certificate. It has one entry for
+ * each node. Only administrators can write in kube-system. A kubelet's own report would prove nothing.
  */
 export const KUBELET_ADDRESSES = { namespace: 'kube-system', name: 'kubewright-addresses' } as const;
 

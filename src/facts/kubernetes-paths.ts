@@ -12,17 +12,40 @@ export const BOOTSTRAP_KUBELET_CONF = `${KUBERNETES_DIR}/bootstrap-kubelet.conf`
 export const KUBELET_CONFIG = '/var/lib/kubelet/config.yaml';
 export const KUBELET_FLAGS = '/var/lib/kubelet/kubeadm-flags.env';
 export const ETCD_DATA = '/var/lib/etcd';
-export const CONTROL_PLANE_COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'] as const;
+export const CONTROL_PLANE_COMPONENTS = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'etcd',
+] as const;
 
 export function manifestPath(component: (typeof CONTROL_PLANE_COMPONENTS)[number]): string {
   return `${MANIFESTS_DIR}/${component}.yaml`;
 }
 
-/** Files that a control plane gets from another one before it joins: the certificate and key of each CA, and the keys for service accounts. */
-export const SHARED_PKI_FILES = ['ca.crt', 'ca.key', 'sa.pub', 'sa.key', 'front-proxy-ca.crt', 'front-proxy-ca.key', 'etcd/ca.crt', 'etcd/ca.key'] as const;
+/**
+ * Files that a control plane gets from another one before it joins: the certificate and key of each CA, and the keys
+ * for service accounts.
+ */
+export const SHARED_PKI_FILES = [
+  'ca.crt',
+  'ca.key',
+  'sa.pub',
+  'sa.key',
+  'front-proxy-ca.crt',
+  'front-proxy-ca.key',
+  'etcd/ca.crt',
+  'etcd/ca.key',
+] as const;
 
 /** Files that show how far kubeadm got on a host. */
-export const KUBEADM_TRACES = [...CONTROL_PLANE_COMPONENTS.map(manifestPath), KUBELET_CONF, BOOTSTRAP_KUBELET_CONF, ADMIN_CONF, KUBELET_CONFIG] as const;
+export const KUBEADM_TRACES = [
+  ...CONTROL_PLANE_COMPONENTS.map(manifestPath),
+  KUBELET_CONF,
+  BOOTSTRAP_KUBELET_CONF,
+  ADMIN_CONF,
+  KUBELET_CONFIG,
+] as const;
 
 /** The client certificate and key with which a kubelet connects to the API server. The kubelet renews them. */
 export const KUBELET_CLIENT_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-current.pem';

@@ -1,15 +1,18 @@
 import type { ForeignObjects } from '../model/foreign.ts';
-import type { Reported } from '../model/reported.ts';
-import { reportedIn } from '../model/reported.ts';
+import { reportedIn, type Reported } from '../model/reported.ts';
 
-/** Labels and taints that kubewright has set on a node. If one leaves the cluster file, kubewright removes it from the node. */
+/**
+ * Labels and taints that kubewright has set on a node.
+ * If one leaves the cluster file, kubewright removes it from the node.
+ */
 export interface NodeRecord {
   readonly labels: readonly Reported<'label-key'>[];
   readonly taints: readonly Reported<'taint-id'>[];
 }
 
 /**
- * Each node has its own ConfigMap in kube-system, where only administrators can write. A new node therefore changes no other node's record, and parallel runs do not conflict.
+ * Each node has its own ConfigMap in kube-system, where only administrators can write. A new node therefore changes no
+ * other node's record, and parallel runs do not conflict.
  * Annotations of the Node would not be safe, because the accounts of network plugins and kubelets can change them.
  */
 export const RECORD_NAMESPACE = 'kube-system';
@@ -55,14 +58,18 @@ interface AnnotatedNode {
 }
 
 /**
- * The record of a node from an earlier version, which kept it in annotations. Not only administrators can change those. The record counts until kubewright writes the cluster's
- * settings again.
+ * The record of a node from an earlier version, which kept it in annotations. Not only administrators can change those.
+ * The record counts until kubewright writes the cluster's settings again.
  * It never counts for keys of Kubernetes and taints of control planes, because they protect the cluster.
  */
 export function oldRecord(node: AnnotatedNode, configMaps: ForeignObjects): NodeRecord | undefined {
   const settings = configMaps[SETTINGS];
   const [labels, taints] = [node.annotations[OLD_ANNOTATIONS.labels], node.annotations[OLD_ANNOTATIONS.taints]];
-  if (settings === undefined || settings[RECORDS_ENTRY] !== undefined || (labels === undefined && taints === undefined)) return undefined;
+  if (settings === undefined || settings[RECORDS_ENTRY] !== undefined || (labels === undefined && taints === undefined))
+    return undefined;
   const said = recordOf(labels ?? '', node.isControlPlane ? '' : (taints ?? ''));
-  return { labels: said.labels.filter((key) => !IS_OF_KUBERNETES.test(key)), taints: said.taints.filter((id) => !IS_OF_KUBERNETES.test(id)) };
+  return {
+    labels: said.labels.filter((key) => !IS_OF_KUBERNETES.test(key)),
+    taints: said.taints.filter((id) => !IS_OF_KUBERNETES.test(id)),
+  };
 }

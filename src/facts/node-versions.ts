@@ -1,10 +1,8 @@
 import { foreign } from '../model/foreign.ts';
-import { known } from '../plan/fact.ts';
-import type { FactKey } from '../plan/fact.ts';
+import { known, type FactKey } from '../plan/fact.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { clusterKey, fileKey } from './keys.ts';
-import type { CONTROL_PLANE_COMPONENTS } from './kubernetes-paths.ts';
-import { manifestPath } from './kubernetes-paths.ts';
+import { manifestPath, type CONTROL_PLANE_COMPONENTS } from './kubernetes-paths.ts';
 import type { View } from './snapshot.ts';
 
 /** The ConfigMap in which kubeadm keeps the configuration of the cluster. */
@@ -16,13 +14,21 @@ export function configuredVersion({ configMaps }: Pick<ClusterFacts, 'configMaps
   return VERSION_LINE.exec(configMaps[KUBEADM_CONFIG]?.['ClusterConfiguration'] ?? '')?.[1] ?? '';
 }
 
-export const configuredVersionKey: FactKey<View, string> = clusterKey('version that kubeadm keeps', configuredVersion, String);
+export const configuredVersionKey: FactKey<View, string> = clusterKey(
+  'version that kubeadm keeps',
+  configuredVersion,
+  String,
+);
 
 /** The version of a running kubelet, as it reports it, with its leading `v`. Empty if the node has not registered. */
-export const kubeletVersionKey = (node: string): FactKey<View, string> => clusterKey(`version of the kubelet of ${node}`, ({ nodes }) => nodes[node]?.kubeletVersion ?? '', String);
+export const kubeletVersionKey = (node: string): FactKey<View, string> =>
+  clusterKey(`version of the kubelet of ${node}`, ({ nodes }) => nodes[node]?.kubeletVersion ?? '', String);
 
 /** The cluster after kubeadm has changed that version. */
-export function withConfiguredVersion({ configMaps }: Pick<ClusterFacts, 'configMaps'>, version: string): Pick<ClusterFacts, 'configMaps'> {
+export function withConfiguredVersion(
+  { configMaps }: Pick<ClusterFacts, 'configMaps'>,
+  version: string,
+): Pick<ClusterFacts, 'configMaps'> {
   const entries = configMaps[KUBEADM_CONFIG];
   const text: string = entries?.['ClusterConfiguration'] ?? '';
   const line = `kubernetesVersion: ${version}`;
@@ -30,7 +36,10 @@ export function withConfiguredVersion({ configMaps }: Pick<ClusterFacts, 'config
   return { configMaps: { ...configMaps, [KUBEADM_CONFIG]: { ...entries, ClusterConfiguration: foreign(changed) } } };
 }
 
-/** A manifest of kubeadm has one container, so it has one image. Planners ask too often for a YAML parser, which takes more than a millisecond. */
+/**
+ * A manifest of kubeadm has one container, so it has one image.
+ * Planners ask too often for a YAML parser, which takes more than a millisecond.
+ */
 const IMAGE = /(?:^|[{,])[ -]*"?image"?: *"?([^\s",}]+)/m;
 
 /** The image in the manifest of a static pod. Empty if the text has none. */
@@ -38,18 +47,24 @@ export function imageIn(manifest: string): string {
   return IMAGE.exec(manifest)?.[1] ?? '';
 }
 
-/** The version in the tag of an image, such as `3.6.8` for `registry.k8s.io/etcd:3.6.8-0`. Empty if the tag has none. */
+/**
+ * The version in the tag of an image, such as `3.6.8` for `registry.k8s.io/etcd:3.6.8-0`. Empty if the tag has none.
+ */
 export function imageVersion(image: string): string {
   return /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? '';
 }
 
 /** The version of etcd in the manifest of a static pod. Undefined for other programs. */
-export function etcdVersionIn(program: (typeof CONTROL_PLANE_COMPONENTS)[number], manifest: string): string | undefined {
+export function etcdVersionIn(
+  program: (typeof CONTROL_PLANE_COMPONENTS)[number],
+  manifest: string,
+): string | undefined {
   return program === 'etcd' ? imageVersion(imageIn(manifest)) : undefined;
 }
 
 /**
- * The image of a static pod of this host. Undefined if kubeadm will write the manifest. Empty if there is none, and after a planned step that changes only its settings.
+ * The image of a static pod of this host. Undefined if kubeadm will write the manifest. Empty if there is none, and
+ * after a planned step that changes only its settings.
  * In that case, the plan may contain an upgrade that changes nothing.
  */
 export function podImageKey(component: (typeof CONTROL_PLANE_COMPONENTS)[number]): FactKey<View, string | undefined> {

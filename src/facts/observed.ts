@@ -1,5 +1,4 @@
-import type { Fact } from '../plan/fact.ts';
-import { unknown } from '../plan/fact.ts';
+import { unknown, type Fact } from '../plan/fact.ts';
 import type { HostFacts } from './host-facts.ts';
 import type { Snapshot } from './snapshot.ts';
 

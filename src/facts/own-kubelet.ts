@@ -14,12 +14,17 @@ export type KubeletIdentity =
   | 'other-cluster'
   | 'unproven';
 
-const subjectKey = platformKey(`subject of ${KUBELET_CLIENT_CERTIFICATE}`, ({ certificates }) => certificates[KUBELET_CLIENT_CERTIFICATE]?.subject ?? '');
+const subjectKey = platformKey(
+  `subject of ${KUBELET_CLIENT_CERTIFICATE}`,
+  ({ certificates }) => certificates[KUBELET_CLIENT_CERTIFICATE]?.subject ?? '',
+);
 
 /** The CA in `kube-public/cluster-info`. Empty if there is none. */
 const authorityKey = clusterKey(
   'CA in kube-public/cluster-info',
-  ({ configMaps }) => /certificate-authority-data: *([\w+/=]+)/.exec(configMaps['kube-public/cluster-info']?.['kubeconfig'] ?? '')?.[1] ?? '',
+  ({ configMaps }) =>
+    /certificate-authority-data: *([\w+/=]+)/.exec(configMaps['kube-public/cluster-info']?.['kubeconfig'] ?? '')?.[1] ??
+    '',
   (encoded) => (encoded === '' ? 'none' : `${encoded.length} characters`),
 );
 
@@ -27,7 +32,10 @@ const digestsOf = (text: string): ReadonlySet<string> => authorityDigests({ sha2
 
 const known = <T>(fact: Fact<T>): T | undefined => (fact.state === 'known' ? fact.value : undefined);
 
-/** The name alone is not enough, because two clusters may both have a node `w-1`. The CA on the machine must also be the cluster's. */
+/**
+ * The name alone is not enough, because two clusters may both have a node `w-1`.
+ * The CA on the machine must also be the cluster's.
+ */
 export function kubeletIdentity(node: string, reading: Reading<View>): KubeletIdentity {
   const subject = known(reading.read(subjectKey)) ?? '';
   const authority = known(reading.read(authorityKey)) ?? '';

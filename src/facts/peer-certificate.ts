@@ -17,7 +17,10 @@ export const peerNamesKey = platformKey('names in the etcd peer certificate', ({
 
 const MARK = '.temporary.kubewright.internal';
 
-/** A name in the certificate that marks an address in it as temporary. So the certificate itself shows an interrupted run what is left to do. */
+/**
+ * A name in the certificate that marks an address in it as temporary.
+ * So the certificate itself shows an interrupted run what is left to do.
+ */
 export const markOf = (address: string): string => `${address}${MARK}`;
 
 /** The addresses that the certificate has only while control planes move. */
@@ -34,6 +37,9 @@ export function lastingNames(names: readonly string[]): readonly string[] {
 /** The IPv4 addresses of a machine outside these ranges, which belong to pods and services. Separated by spaces. */
 export function ownAddressesKey(ranges: readonly string[]): FactKey<View, string> {
   const others = ['127.0.0.0/8', ...ranges].flatMap((range) => parseRange(range) ?? []);
-  const isOwn = (address: string): boolean => isIPv4Address(address) && !others.some((range) => rangeContains(range, address));
-  return platformKey(`addresses outside ${ranges.join(' and ')}`, ({ addresses }) => [...new Set(addresses.map(({ address }) => address))].filter(isOwn).sort().join(' '));
+  const isOwn = (address: string): boolean =>
+    isIPv4Address(address) && !others.some((range) => rangeContains(range, address));
+  return platformKey(`addresses outside ${ranges.join(' and ')}`, ({ addresses }) =>
+    [...new Set(addresses.map(({ address }) => address))].filter(isOwn).sort().join(' '),
+  );
 }

@@ -2,7 +2,9 @@
 export type ProbeRequest =
   /** `text`: also reads the content, up to 64 KiB. Never use it for a path that may contain a secret. */
   | { readonly probe: 'file'; readonly path: string; readonly text: boolean }
-  /** The entries of a folder that have plain names, as files. It also reads the texts of those that end with `.yaml`. */
+  /**
+   * The entries of a folder that have plain names, as files. It also reads the texts of those that end with `.yaml`.
+   */
   | { readonly probe: 'folder'; readonly path: string }
   | { readonly probe: 'unit'; readonly unit: string }
   | { readonly probe: 'sysctl'; readonly name: string }
@@ -51,8 +53,17 @@ export interface MergedProbes {
 }
 
 export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
-  const all = <P extends ProbeRequest['probe']>(probe: P, of: (request: Extract<ProbeRequest, { probe: P }>) => string | undefined) =>
-    [...new Set(requests.flatMap((request) => (request.probe === probe ? (of(request as Extract<ProbeRequest, { probe: P }>) ?? []) : [])))].sort();
+  const all = <P extends ProbeRequest['probe']>(
+    probe: P,
+    of: (request: Extract<ProbeRequest, { probe: P }>) => string | undefined,
+  ) =>
+    [
+      ...new Set(
+        requests.flatMap((request) =>
+          request.probe === probe ? (of(request as Extract<ProbeRequest, { probe: P }>) ?? []) : [],
+        ),
+      ),
+    ].sort();
   return {
     files: all('file', (request) => request.path),
     texts: all('file', (request) => (request.text ? request.path : undefined)),
@@ -68,7 +79,9 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     preflight: requests.some(({ probe }) => probe === 'preflight'),
     ledger: requests.some(({ probe }) => probe === 'ledger'),
     machine: requests.some(({ probe }) => probe === 'machine'),
-    encryption: requests.some(({ probe }) => probe === 'encryption') || (requests.some(({ probe }) => probe === 'encryption-keys') && 'keys'),
+    encryption:
+      requests.some(({ probe }) => probe === 'encryption') ||
+      (requests.some(({ probe }) => probe === 'encryption-keys') && 'keys'),
     ownEtcd: requests.some(({ probe }) => probe === 'own-etcd'),
   };
 }

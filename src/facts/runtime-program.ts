@@ -4,4 +4,5 @@ import type { FileFact } from './host-facts.ts';
 export const CONTAINERD_PROGRAM = '/usr/local/bin/containerd';
 
 /** Whether kubewright has installed this program. */
-export const isFromStore = (program: FileFact): boolean => program.type === 'link' && program.target.startsWith(`${STORE_DIR}/`);
+export const isFromStore = (program: FileFact): boolean =>
+  program.type === 'link' && program.target.startsWith(`${STORE_DIR}/`);

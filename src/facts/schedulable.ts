@@ -7,6 +7,7 @@ export const NO_BALANCER_LABEL = 'node.kubernetes.io/exclude-from-external-load-
 /** kubewright has removed both from this node. Without the annotation, it leaves them as the user has set them. */
 export const OPENED_ANNOTATION = 'kubewright.dev/schedulable';
 
-export const isControlPlaneTaint = ({ key, effect }: NodeFact['taints'][number]): boolean => key === CONTROL_PLANE_TAINT && effect === 'NoSchedule';
+export const isControlPlaneTaint = ({ key, effect }: NodeFact['taints'][number]): boolean =>
+  key === CONTROL_PLANE_TAINT && effect === 'NoSchedule';
 
 export const wasOpened = (node: NodeFact | undefined): boolean => OPENED_ANNOTATION in (node?.annotations ?? {});

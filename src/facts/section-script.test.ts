@@ -53,8 +53,16 @@ describe('what a script keeps in memory', () => {
 
   /** Starts a script like a host does, under `timeout`, and waits until it works. */
   async function start(run: string) {
-    const child = spawn('timeout', ['-k', '5', '60', 'sh', '-c', blocked.replaceAll('/run/kubewright', run)], { stdio: 'ignore', detached: true });
-    await pollUntil(async () => readdirSync(run)[0], { what: 'the script to begin', deadlineMs: 5000, everyMs: 10, signal: new AbortController().signal });
+    const child = spawn('timeout', ['-k', '5', '60', 'sh', '-c', blocked.replaceAll('/run/kubewright', run)], {
+      stdio: 'ignore',
+      detached: true,
+    });
+    await pollUntil(async () => readdirSync(run)[0], {
+      what: 'the script to begin',
+      deadlineMs: 5000,
+      everyMs: 10,
+      signal: new AbortController().signal,
+    });
     const ended = once(child, 'exit');
     return (signal: 'SIGTERM' | 'SIGKILL') => {
       process.kill(signal === 'SIGKILL' ? -child.pid! : child.pid!, signal);

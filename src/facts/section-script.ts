@@ -11,8 +11,9 @@ export const TEXT_LIMIT_BYTES = 65_536;
 const OLD_MINUTES = 60;
 
 /**
- * Shell that makes `$d`, a directory in memory that is removed when the script ends. Without it, the script stops, because its sections would write elsewhere.
- * The directory's name contains the script's process id. The next script can therefore remove the directory of a killed one.
+ * Shell that makes `$d`, a directory in memory that is removed when the script ends. Without it, the script stops,
+ * because its sections would write elsewhere. The directory's name contains the script's process id.
+ * The next script can therefore remove the directory of a killed one.
  */
 export const OWN_DIRECTORY = [
   'export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
@@ -35,8 +36,8 @@ export function runSection({ name, shell }: ScriptSection): string {
 }
 
 /**
- * Shell that prints all finished sections as one JSON object. `NAME` has the output, `NAME.error` the end of the error output, if there is any, and `NAME.exit` the exit code as a
- * number. The texts are in base64.
+ * Shell that prints all finished sections as one JSON object. `NAME` has the output, `NAME.error` the end of the error
+ * output, if there is any, and `NAME.exit` the exit code as a number. The texts are in base64.
  * It starts few processes for each section, because there are many sections and the machines have other work.
  */
 export function printSections(names: readonly string[]): string {
@@ -44,16 +45,25 @@ export function printSections(names: readonly string[]): string {
     [
       `{ read -r x < "$d/${name}.exit"; } 2>/dev/null && printf '"${name}.exit":%s,' "$x"`,
       `printf '"${name}":"'; base64 -w0 < "$d/${name}"; printf '"'`,
-      `[ -s "$d/${name}.error" ] && { printf ',"${name}.error":"'; tail -c 2000 "$d/${name}.error" | base64 -w0; printf '"'; }`,
+      `[ -s "$d/${name}.error" ] && { printf ',"${name}.error":"'; ` +
+        `tail -c 2000 "$d/${name}.error" | base64 -w0; printf '"'; }`,
     ].join('\n'),
   );
   return ["printf '{'", printed.join("\nprintf ','\n"), "printf '}\\n'"].join('\n');
 }
 
-/** Shell that runs the sections in parallel, then runs `after`, which may read the first results in `$d`. It prints all answers. */
+/**
+ * Shell that runs the sections in parallel, then runs `after`, which may read the first results in `$d`.
+ * It prints all answers.
+ */
 export function sectionsShell(sections: readonly ScriptSection[], after: readonly ScriptSection[] = []): string {
-  const sideBySide = (some: readonly ScriptSection[]): readonly string[] => (some.length === 0 ? [] : [...some.map((section) => `${runSection(section)} &`), 'wait']);
-  return [...sideBySide(sections), ...sideBySide(after), printSections([...sections, ...after].map(({ name }) => name))].join('\n');
+  const sideBySide = (some: readonly ScriptSection[]): readonly string[] =>
+    some.length === 0 ? [] : [...some.map((section) => `${runSection(section)} &`), 'wait'];
+  return [
+    ...sideBySide(sections),
+    ...sideBySide(after),
+    printSections([...sections, ...after].map(({ name }) => name)),
+  ].join('\n');
 }
 
 /** A whole script that runs the sections in parallel. `before` is shell that runs first and may use `$d`. */

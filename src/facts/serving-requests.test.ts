@@ -7,8 +7,10 @@ import { servingRequestsShell, withServingRequests } from './serving-requests.ts
 import { nodeFact } from './testing/fact-arbitraries.ts';
 
 const nodes = { 'w-1': nodeFact('w-1', {}), 'w-2': nodeFact('w-2', {}) };
-const lineOf = (user: string, name: string, conditions = '', second = '1'): string => `system%3Anode%3A${user}|2026-01-01T00:00:0${second}Z|${name}|${conditions}`;
-const stateOf = (...lines: readonly string[]) => withServingRequests(nodes, lines.join('\n'))['w-1']?.servingRequest?.state;
+const lineOf = (user: string, name: string, conditions = '', second = '1'): string =>
+  `system%3Anode%3A${user}|2026-01-01T00:00:0${second}Z|${name}|${conditions}`;
+const stateOf = (...lines: readonly string[]) =>
+  withServingRequests(nodes, lines.join('\n'))['w-1']?.servingRequest?.state;
 
 it.each([
   ['pending', lineOf('w-1', 'csr-a')],
@@ -19,14 +21,18 @@ it.each([
   [undefined, ''],
 ])('finds the request of w-1 %s: %s', (state, line) => expect(stateOf(line)).toBe(state));
 
-it('leaves requests of nodes that the cluster does not have', () => expect(withServingRequests(nodes, lineOf('w-9', 'csr-a'))).toEqual(nodes));
+it('leaves requests of nodes that the cluster does not have', () =>
+  expect(withServingRequests(nodes, lineOf('w-9', 'csr-a'))).toEqual(nodes));
 
 it('prints the newest request of each node only', () => {
   const directory = mkdtempSync(join(tmpdir(), 'kw-requests-'));
   try {
     const lines = [lineOf('w-1', 'csr-z'), lineOf('w-1', 'csr-a', 'Approved,', '9'), lineOf('w-2', 'csr-b')];
     const shell = servingRequestsShell(() => `printf '%s\\n' ${lines.map((line) => `'${line}'`).join(' ')}`);
-    const printed = execFileSync('/bin/sh', ['-c', shell], { env: { PATH: process.env['PATH'], d: directory }, encoding: 'utf8' });
+    const printed = execFileSync('/bin/sh', ['-c', shell], {
+      env: { PATH: process.env['PATH'], d: directory },
+      encoding: 'utf8',
+    });
     expect(printed.trim().split('\n').toSorted()).toEqual([lines[1], lines[2]]);
   } finally {
     rmSync(directory, { recursive: true });

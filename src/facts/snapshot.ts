@@ -1,5 +1,4 @@
-import type { Fact } from '../plan/fact.ts';
-import { unknown } from '../plan/fact.ts';
+import { unknown, type Fact } from '../plan/fact.ts';
 import type { HostId } from '../plan/plan.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import type { HostFacts } from './host-facts.ts';
@@ -10,7 +9,10 @@ export interface Snapshot {
   readonly cluster: Fact<ClusterFacts>;
 }
 
-/** Facts that the planner of one step may read: those of its host and of the cluster. The host is unknown if any host of a pool may run the step. */
+/**
+ * Facts that the planner of one step may read: those of its host and of the cluster.
+ * The host is unknown if any host of a pool may run the step.
+ */
 export interface View {
   readonly host: Fact<HostFacts>;
   readonly cluster: Fact<ClusterFacts>;
@@ -22,5 +24,7 @@ export function hostOf(snapshot: Snapshot, hostId: HostId): Fact<HostFacts> {
 
 /** Every host whose facts are known. */
 export function knownHosts({ hosts }: Pick<Snapshot, 'hosts'>): readonly (readonly [HostId, HostFacts])[] {
-  return Object.entries(hosts).flatMap(([hostId, fact]) => (fact.state === 'known' ? [[hostId as HostId, fact.value] as const] : []));
+  return Object.entries(hosts).flatMap(([hostId, fact]) =>
+    fact.state === 'known' ? [[hostId as HostId, fact.value] as const] : [],
+  );
 }

@@ -13,8 +13,14 @@ export type Standing =
   | 'ours'
   | 'unseen';
 
-/** If kubewright has already prepared a machine, it is never `strange`. It may belong to one of kubewright's clusters that is down. */
-export function standingOf({ name, role }: { readonly name: string; readonly role: 'control-plane' | 'worker' }, snapshot: Snapshot): Standing {
+/**
+ * If kubewright has already prepared a machine, it is never `strange`.
+ * It may belong to one of kubewright's clusters that is down.
+ */
+export function standingOf(
+  { name, role }: { readonly name: string; readonly role: 'control-plane' | 'worker' },
+  snapshot: Snapshot,
+): Standing {
   const host = hostOfNode(snapshot, name);
   if (host.state !== 'known') return 'unseen';
   const reading: Reading<View> = { read: (key) => key.pick({ host, cluster: snapshot.cluster }) };

@@ -12,7 +12,8 @@ const INTERFACE = /^\w[\w.-]{0,14}$/;
 
 type Addresses = Pick<HostFacts, 'addresses'>;
 
-export const holds = ({ addresses }: Addresses, address: string): boolean => addresses.some((each) => each.address === address);
+export const holds = ({ addresses }: Addresses, address: string): boolean =>
+  addresses.some((each) => each.address === address);
 
 /** The interface with this address. */
 export function interfaceWith({ addresses }: Addresses, address: string): string | undefined {
@@ -21,6 +22,11 @@ export function interfaceWith({ addresses }: Addresses, address: string): string
 
 /** The interface in whose network an address lies. The one with the node's own address comes first. */
 export function interfaceFor({ addresses }: Addresses, address: string, own: string): string | undefined {
-  const fitting = addresses.filter((each) => each.address !== address && INTERFACE.test(each.interface) && isWithinRange(address, `${each.address}/${each.prefixLength}`));
+  const fitting = addresses.filter(
+    (each) =>
+      each.address !== address &&
+      INTERFACE.test(each.interface) &&
+      isWithinRange(address, `${each.address}/${each.prefixLength}`),
+  );
   return (fitting.find((each) => each.address === own) ?? fitting[0])?.interface;
 }

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { AnswerPart } from './answer-parser.ts';
-import { AnswerParser } from './answer-parser.ts';
+import { AnswerParser, type AnswerPart } from './answer-parser.ts';
 
 /** The parts of a text that arrives in pieces, which are cut at these places. */
 function parse(text: string | Buffer, cuts: readonly number[] = []): readonly AnswerPart[] {
@@ -20,11 +19,16 @@ test('login noise before the beginning is passed over', () => {
 });
 
 test('an answer may end without having begun', () => {
-  expect(parse('noise\n##kw-end abc present\n')).toEqual([{ type: 'ended', outcome: 'present', rest: Buffer.alloc(0) }]);
+  expect(parse('noise\n##kw-end abc present\n')).toEqual([
+    { type: 'ended', outcome: 'present', rest: Buffer.alloc(0) },
+  ]);
 });
 
 test("another request's trailer is output", () => {
-  expect(parse('##kw-run abc 1\n##kw-end other exited 0\n')).toContainEqual({ type: 'lines', bytes: Buffer.from('##kw-end other exited 0\n') });
+  expect(parse('##kw-run abc 1\n##kw-end other exited 0\n')).toContainEqual({
+    type: 'lines',
+    bytes: Buffer.from('##kw-end other exited 0\n'),
+  });
 });
 
 test('a trailer cut short is no end', () => {
@@ -39,7 +43,9 @@ test('output comes out byte for byte, however the answer is cut into pieces', ()
         bytes,
         cuts.map((cut) => cut % bytes.length),
       );
-      const seen = parts.map((part) => (part.type === 'lines' ? part.bytes : part.type === 'ended' ? part.rest : Buffer.alloc(0)));
+      const seen = parts.map((part) =>
+        part.type === 'lines' ? part.bytes : part.type === 'ended' ? part.rest : Buffer.alloc(0),
+      );
       expect(Buffer.concat(seen).equals(Buffer.from(output))).toBe(true);
       expect(parts.at(-1)).toMatchObject({ type: 'ended', outcome: 'exited 3' });
     }),

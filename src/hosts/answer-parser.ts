@@ -1,4 +1,7 @@
-/** The answer of a host: `begun` with a note from the operation, then output as it arrives, then `ended` with the outcome. */
+/**
+ * The answer of a host: `begun` with a note from the operation, then output as it arrives,
+ * then `ended` with the outcome.
+ */
 export type AnswerPart =
   | { readonly type: 'begun'; readonly note: string }
   /** Whole lines, with their newlines. */
@@ -12,7 +15,9 @@ const BEGIN = '##kw-run ';
 /** Whether this text contains the start of an answer from a program of kubewright. */
 export const isAnswer = (text: string): boolean => text.includes(BEGIN);
 
-/** Splits standard output into parts. Skips everything that a login shell prints before the first line with the nonce. */
+/**
+ * Splits standard output into parts. Skips everything that a login shell prints before the first line with the nonce.
+ */
 export class AnswerParser {
   readonly #begin: Buffer;
   readonly #end: Buffer;
@@ -48,7 +53,9 @@ export class AnswerParser {
     yield { type: 'ended', outcome: lineFrom(output, end + this.#end.length), rest: before.subarray(restStart) };
   }
 
-  /** Yields the `begun` part if it is in these lines, and returns the lines after it. Otherwise, it returns all lines. */
+  /**
+   * Yields the `begun` part if it is in these lines, and returns the lines after it. Otherwise, it returns all lines.
+   */
   *#beginning(lines: Buffer): Generator<AnswerPart, Buffer> {
     const at = lines.indexOf(this.#begin);
     if (at < 0) return lines;

@@ -1,6 +1,5 @@
 import { AppError } from '../errors/app-error.ts';
-import type { Contact, Exchange } from './contact.ts';
-import { ANSWER_LIMIT_BYTES, contactSurely, tooMuch } from './contact.ts';
+import { ANSWER_LIMIT_BYTES, contactSurely, tooMuch, type Contact, type Exchange } from './contact.ts';
 import type { HostTarget } from './host.ts';
 import { throwIfInterrupted } from './ssh-link.ts';
 
@@ -11,7 +10,10 @@ export interface Answer {
   readonly remarks: readonly string[];
 }
 
-/** Sends a request that is safe to repeat, and returns the whole answer. If the connection is lost, it reconnects and tries once more. */
+/**
+ * Sends a request that is safe to repeat, and returns the whole answer.
+ * If the connection is lost, it reconnects and tries once more.
+ */
 export async function ask(exchange: Exchange): Promise<Answer> {
   const first = await askOnce(exchange);
   if (!(first instanceof AppError)) return first;
@@ -36,7 +38,8 @@ async function collect({ call, first, parts }: Contact, target: HostTarget): Pro
   let size = 0;
   if (first.type === 'ended') return { output: first.rest, outcome: first.outcome, remarks: await call.remarks() };
   for await (const part of parts) {
-    if (part.type === 'ended') return { output: Buffer.concat([...chunks, part.rest]), outcome: part.outcome, remarks: await call.remarks() };
+    if (part.type === 'ended')
+      return { output: Buffer.concat([...chunks, part.rest]), outcome: part.outcome, remarks: await call.remarks() };
     if (part.type !== 'lines') continue;
     size += part.bytes.length;
     if (size > ANSWER_LIMIT_BYTES) throw tooMuch(target);

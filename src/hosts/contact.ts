@@ -1,13 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { AppError } from '../errors/app-error.ts';
 import { pollUntil } from '../util/poll.ts';
-import type { AnswerPart } from './answer-parser.ts';
-import { AnswerParser } from './answer-parser.ts';
-import type { Frame } from './frame.ts';
-import { encodeFrame } from './frame.ts';
+import { AnswerParser, type AnswerPart } from './answer-parser.ts';
+import { encodeFrame, type Frame } from './frame.ts';
 import type { HostTarget } from './host.ts';
-import type { SshLink } from './ssh-link.ts';
-import { throwIfInterrupted } from './ssh-link.ts';
+import { throwIfInterrupted, type SshLink } from './ssh-link.ts';
 import type { SshCall } from './ssh-call.ts';
 
 const RECONNECT_EVERY_MS = 500;
@@ -30,15 +27,22 @@ export interface Exchange {
   readonly link: SshLink;
   readonly request: Request;
   readonly signal: AbortSignal;
-  /** Ends standard input after the frame, and the session with the program. For programs whose processes may read it, or may write after the trailer. */
+  /**
+   * Ends standard input after the frame, and the session with the program.
+   * For programs whose processes may read it, or may write after the trailer.
+   */
   readonly endsSession?: boolean;
-  /** Called in each try: when the request is on its way over an open connection, and when the host has started its program. */
+  /**
+   * Called in each try: when the request is on its way over an open connection,
+   * and when the host has started its program.
+   */
   readonly onStage?: (stage: 'sent' | 'begun') => void;
 }
 
 /**
- * Sends a request and waits for the first part of the answer. If the connection is lost before that, it returns the error. Throws if no connection is possible,
- * or if the host cannot carry out requests at all. A session that was lost while it was idle does not count.
+ * Sends a request and waits for the first part of the answer. If the connection is lost before that, it returns the
+ * error. Throws if no connection is possible, or if the host cannot carry out requests at all.
+ * A session that was lost while it was idle does not count.
  */
 async function contact(exchange: Exchange): Promise<Contact | AppError> {
   const { link, signal } = exchange;
@@ -87,7 +91,12 @@ export async function contactAgain(exchange: Exchange, deadlineMs: number): Prom
     return undefined;
   };
   try {
-    return await pollUntil(once, { what: `${exchange.link.target.name} to answer again`, deadlineMs, everyMs: RECONNECT_EVERY_MS, signal: exchange.signal });
+    return await pollUntil(once, {
+      what: `${exchange.link.target.name} to answer again`,
+      deadlineMs,
+      everyMs: RECONNECT_EVERY_MS,
+      signal: exchange.signal,
+    });
   } catch (error) {
     throw error instanceof AppError && error.code === 'gate-closed' && last ? last : error;
   }
@@ -103,7 +112,10 @@ function passing(error: unknown): AppError {
   throw error;
 }
 
-/** Throws `remote-failed` if the host sends too much without completing a part. Otherwise, an endless line would fill the memory. */
+/**
+ * Throws `remote-failed` if the host sends too much without completing a part.
+ * Otherwise, an endless line would fill the memory.
+ */
 async function* parse(call: SshCall, nonce: string, target: HostTarget): AsyncGenerator<AnswerPart> {
   const parser = new AnswerParser(nonce);
   let sincePartBytes = 0;

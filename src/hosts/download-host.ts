@@ -4,8 +4,7 @@ import { newNonce } from './contact.ts';
 import { encodeFrame } from './frame.ts';
 import type { Download, DownloadOptions } from './host.ts';
 import { hungError } from './patience.ts';
-import type { SshLink } from './ssh-link.ts';
-import { throwIfInterrupted } from './ssh-link.ts';
+import { throwIfInterrupted, type SshLink } from './ssh-link.ts';
 import type { SshCall } from './ssh-call.ts';
 import { StallWatch } from './stall-watch.ts';
 import { scaled } from './timeout-factor.ts';
@@ -30,7 +29,10 @@ interface Head {
   readonly rest: Buffer;
 }
 
-/** Starts the script and waits until its file is complete on the host. Nothing is repeated: after a lost connection, the caller starts again. */
+/**
+ * Starts the script and waits until its file is complete on the host.
+ * Nothing is repeated: after a lost connection, the caller starts again.
+ */
 export async function downloadFile(request: Request, script: string): Promise<Download> {
   const { link, program, signal, timeoutMs, limitBytes, stallMs } = request;
   await link.closeIdleSessions();
@@ -38,10 +40,15 @@ export async function downloadFile(request: Request, script: string): Promise<Do
   watch.goesOn(timeoutMs + scaled(DIGEST_MS));
   const nonce = newNonce();
   const secs = Math.max(1, Math.ceil(timeoutMs / 1000));
-  const call = await link.open(encodeFrame({ program, words: [nonce, secs, limitBytes], texts: [script] }), AbortSignal.any([signal, watch.signal])).catch((error: unknown) => {
-    watch[Symbol.dispose]();
-    throw error;
-  });
+  const call = await link
+    .open(
+      encodeFrame({ program, words: [nonce, secs, limitBytes], texts: [script] }),
+      AbortSignal.any([signal, watch.signal]),
+    )
+    .catch((error: unknown) => {
+      watch[Symbol.dispose]();
+      throw error;
+    });
   const transfer: Transfer = { ...request, call, watch, chunks: call.output() };
   const close = async (): Promise<void> => {
     watch[Symbol.dispose]();
@@ -50,7 +57,12 @@ export async function downloadFile(request: Request, script: string): Promise<Do
   try {
     call.endInput();
     const head = await readHead(transfer, nonce);
-    return { sizeBytes: head.sizeBytes, sha256: head.sha256, bytes: () => fileBytes(transfer, head), [Symbol.asyncDispose]: close };
+    return {
+      sizeBytes: head.sizeBytes,
+      sha256: head.sha256,
+      bytes: () => fileBytes(transfer, head),
+      [Symbol.asyncDispose]: close,
+    };
   } catch (error) {
     await close();
     throw error;
@@ -79,14 +91,18 @@ async function readHead(transfer: Transfer, nonce: string): Promise<Head> {
     if (sha256 === '' || Number(size) > limitBytes) break;
     return { sizeBytes: Number(size), sha256, rest: begun.rest };
   }
-  throw new AppError('remote-failed', `${link.target.name} did not announce the file that it was to send`, { retry: 'safe' });
+  throw new AppError('remote-failed', `${link.target.name} did not announce the file that it was to send`, {
+    retry: 'safe',
+  });
 }
 
 /** The rest of the line after `mark`, and everything after that line. Undefined until the line is complete. */
 function lineAfter(bytes: Buffer, mark: string): { readonly line: string; readonly rest: Buffer } | undefined {
   const at = bytes.indexOf(mark);
   const end = at < 0 ? -1 : bytes.indexOf(NEWLINE, at);
-  return end < 0 ? undefined : { line: bytes.toString('utf8', at + mark.length, end).trim(), rest: bytes.subarray(end + 1) };
+  return end < 0
+    ? undefined
+    : { line: bytes.toString('utf8', at + mark.length, end).trim(), rest: bytes.subarray(end + 1) };
 }
 
 async function* fileBytes(transfer: Transfer, { sizeBytes, sha256, rest }: Head): AsyncGenerator<Uint8Array> {
@@ -104,19 +120,34 @@ async function* fileBytes(transfer: Transfer, { sizeBytes, sha256, rest }: Head)
     if (next.done === true) throw await lost(transfer);
     chunk = next.value;
   }
-  if (hash.digest('hex') !== sha256) throw new AppError('remote-failed', `the file from ${link.target.name} arrived with another digest than it had there`, { retry: 'safe' });
+  if (hash.digest('hex') !== sha256)
+    throw new AppError(
+      'remote-failed',
+      `the file from ${link.target.name} arrived with another digest than it had there`,
+      { retry: 'safe' },
+    );
 }
 
 /** Why the output ended before the file did. */
 async function lost({ link, call, signal, watch, stallMs }: Transfer): Promise<AppError> {
   throwIfInterrupted(link.target, signal);
-  if (watch.signal.aborted) return hungError(link.target, `sent nothing more of a file for ${stallMs / 1000} s or longer`);
+  if (watch.signal.aborted)
+    return hungError(link.target, `sent nothing more of a file for ${stallMs / 1000} s or longer`);
   return call.failure();
 }
 
 async function refusal({ link, call, timeoutMs, limitBytes }: Transfer, outcome: string): Promise<AppError> {
   const { name } = link.target;
-  if (outcome === 'deadline') return new AppError('remote-failed', `a script on ${name} did not end within ${timeoutMs / 1000} s`, { retry: 'safe' });
-  if (outcome.startsWith('large ')) return new AppError('remote-failed', `${name} has a file of ${outcome.slice('large '.length)} bytes to send, and ${limitBytes} is the limit`);
-  return new AppError('remote-failed', `a script on ${name} ended with exit code ${outcome.replace('exited ', '')}`, { details: await call.remarks() });
+  if (outcome === 'deadline')
+    return new AppError('remote-failed', `a script on ${name} did not end within ${timeoutMs / 1000} s`, {
+      retry: 'safe',
+    });
+  if (outcome.startsWith('large '))
+    return new AppError(
+      'remote-failed',
+      `${name} has a file of ${outcome.slice('large '.length)} bytes to send, and ${limitBytes} is the limit`,
+    );
+  return new AppError('remote-failed', `a script on ${name} ended with exit code ${outcome.replace('exited ', '')}`, {
+    details: await call.remarks(),
+  });
 }

@@ -7,8 +7,15 @@ function load(bytes: Uint8Array): string {
 }
 
 test('the loader runs the program, which finds the rest on its standard input', () => {
-  const program = 'read -r word length count; head -c "$length"; echo ":$word:$count"; read -r name size; head -c "$size" | od -An -tx1';
-  const bytes = encodeFrame({ program, words: ['w'], texts: ['ä text\n\n'], inputs: new Map([['blob', Uint8Array.of(0, 10, 255)]]) });
+  const program =
+    'read -r word length count; head -c "$length"; echo ":$word:$count"; ' +
+    'read -r name size; head -c "$size" | od -An -tx1';
+  const bytes = encodeFrame({
+    program,
+    words: ['w'],
+    texts: ['ä text\n\n'],
+    inputs: new Map([['blob', Uint8Array.of(0, 10, 255)]]),
+  });
   expect(load(bytes)).toBe('ä text:w:1\n 00 0a ff\n');
 });
 
@@ -22,7 +29,9 @@ test.each(['two words', '', '$x', 'a/b'])('%j cannot stand in a header', (word) 
 });
 
 test.each(['../x', 'a b', '.hidden', ''])('%j cannot name an input', (name) => {
-  expect(() => encodeFrame({ program: ':', words: [], inputs: new Map([[name, new Uint8Array()]]) })).toThrow('not the name');
+  expect(() => encodeFrame({ program: ':', words: [], inputs: new Map([[name, new Uint8Array()]]) })).toThrow(
+    'not the name',
+  );
 });
 
 test('a script with a NUL byte is refused', () => {

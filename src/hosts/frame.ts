@@ -10,16 +10,25 @@ export interface Frame {
   readonly inputs?: ReadonlyMap<string, Uint8Array>;
 }
 
-/** A shell that reads the program of a frame and runs it. It does not run an incomplete program, because `rm -rf "$a/b"` without its end is a different command. */
+/**
+ * A shell that reads the program of a frame and runs it.
+ * It does not run an incomplete program, because `rm -rf "$a/b"` without its end is a different command.
+ */
 export const LOAD_SHELL = `/bin/sh -c 'IFS= read -r n && p=$(head -c "$n") && [ "\${#p}" -eq "$n" ] && eval "$p"'`;
 
-/** The remote command of every session. It contains nothing of a request, so no process has request data in its arguments. */
+/**
+ * The remote command of every session. It contains nothing of a request,
+ * so no process has request data in its arguments.
+ */
 export const LOADER = `exec ${LOAD_SHELL}`;
 
 const SAFE_WORD = /^[A-Za-z0-9._:+-]+$/;
 const SAFE_NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]*$/;
 
-/** The bytes of a request: program length, program, header line, texts. Each input follows with a header line of its own. */
+/**
+ * The bytes of a request: program length, program, header line, texts.
+ * Each input follows with a header line of its own.
+ */
 export function encodeFrame(frame: Frame): Uint8Array {
   const program = textBytes(frame.program);
   const texts = (frame.texts ?? []).map(textBytes);
@@ -35,7 +44,10 @@ export function encodeFrame(frame: Frame): Uint8Array {
   ]);
 }
 
-/** Checks that a shell variable can hold the text. It may not contain NUL or end with newlines, because `$(...)` drops them. */
+/**
+ * Checks that a shell variable can hold the text.
+ * It may not contain NUL or end with newlines, because `$(...)` drops them.
+ */
 function textBytes(text: string): Uint8Array {
   if (text.includes('\0')) throw new Error('a script cannot hold a NUL byte');
   return Buffer.from(text.replace(/\n+$/, ''), 'utf8');

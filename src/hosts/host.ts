@@ -36,15 +36,18 @@ export interface RunRequest {
   /** Id of the step. Together with `fence.runId`, it names the run on the host. */
   readonly stepId: string;
   /**
-   * POSIX shell. Its inputs are files at `$KW_IN/<name>`. It prints markers with the nonce `$KW_NONCE` (`shell/markers.ts`): action started, action finished,
-   * slot provided.
+   * POSIX shell. Its inputs are files at `$KW_IN/<name>`.
+   * It prints markers with the nonce `$KW_NONCE` (`shell/markers.ts`): action started, action finished, slot provided.
    */
   readonly script: string;
-  /** Secrets and other input files of this run, by name. They have mode 0600, are in `/run`, and are removed at the end. */
+  /**
+   * Secrets and other input files of this run, by name. They have mode 0600, are in `/run`, and are removed at the end.
+   */
   readonly inputs: ReadonlyMap<string, Uint8Array>;
   /**
    * `detached`: runs as a transient systemd unit. A lost connection or a killed kubewright neither ends nor repeats it.
-   * `attached`: runs within the connection and stores nothing. It is for scripts that print secrets (slots) and are safe to repeat.
+   * `attached`: runs within the connection and stores nothing.
+   * It is for scripts that print secrets (slots) and are safe to repeat.
    */
   readonly mode: 'detached' | 'attached';
   readonly deadlineMs: number;
@@ -70,11 +73,17 @@ export interface Blob {
 
 export interface UploadOptions {
   readonly signal: AbortSignal;
-  /** Called with the bytes that this upload has sent, and with all that it will send. The second number changes when the host tells what it has. */
+  /**
+   * Called with the bytes that this upload has sent, and with all that it will send.
+   * The second number changes when the host tells what it has.
+   */
   readonly onProgress?: (sentBytes: number, totalBytes: number) => void;
   /** Called if the compressed copy does not give the blob. The upload continues without it. */
   readonly onDamaged?: (packed: PackedFile) => void;
-  /** If given, the host keeps the compressed copy for other nodes while it shares files. Called if it has the whole copy. */
+  /**
+   * If given, the host keeps the compressed copy for other nodes while it shares files.
+   * Called if it has the whole copy.
+   */
   readonly onKept?: (() => void) | undefined;
 }
 
@@ -105,14 +114,17 @@ export interface LockHolder {
 }
 
 /**
- * `before`: the number of another run that had the lock last. `held: false`: the lock has expired or was released, but the request's number is not higher than
- * that of the last holder.
+ * `before`: the number of another run that had the lock last. `held: false`: the lock has expired or was released, but
+ * the request's number is not higher than that of the last holder.
  */
-export type LockAnswer = { readonly taken: true; readonly before?: number } | { readonly taken: false; readonly held: boolean; readonly holder: LockHolder };
+export type LockAnswer =
+  | { readonly taken: true; readonly before?: number }
+  | { readonly taken: false; readonly held: boolean; readonly holder: LockHolder };
 
 /**
- * One machine. Every call throws `host-unreachable` if the machine is unreachable or rejects the login. The host multiplies every time limit by the user's factor
- * (`timeout-factor.ts`), and gives the factor to scripts (`shell/time-limit.ts`).
+ * One machine. Every call throws `host-unreachable` if the machine is unreachable or rejects the login. The host
+ * multiplies every time limit by the user's factor (`timeout-factor.ts`), and gives the factor to scripts
+ * (`shell/time-limit.ts`).
  */
 export interface Host {
   readonly target: HostTarget;
@@ -123,11 +135,17 @@ export interface Host {
   readonly isConnected?: () => boolean;
   /** Runs a script that changes nothing, and returns its standard output. Needs one round trip. */
   read(script: string, options: { readonly signal: AbortSignal; readonly timeoutMs: number }): Promise<string>;
-  /** Starts a run and follows it until it ends. Throws `locked` if the host has seen a higher number or another run holds the lock. */
+  /**
+   * Starts a run and follows it until it ends. Throws `locked` if the host has seen a higher number
+   * or another run holds the lock.
+   */
   run(request: RunRequest, signal: AbortSignal): AsyncIterable<HostRunEvent>;
   /** Follows a detached run on the host from its first line. The run may be active, or finished and still stored. */
   follow(run: { readonly runId: string; readonly stepId: string }, signal: AbortSignal): AsyncIterable<HostRunEvent>;
-  /** Stores the blob on the host. Continues a partial upload, verifies the digest on the host, and sends nothing that is already there. */
+  /**
+   * Stores the blob on the host. Continues a partial upload, verifies the digest on the host,
+   * and sends nothing that is already there.
+   */
   upload(blob: Blob, options: UploadOptions): Promise<void>;
   /** Lets the host share files with other nodes until the run ends, or `unshare` is called. */
   share(request: ShareRequest, signal: AbortSignal): Promise<ShareState>;
@@ -135,12 +153,13 @@ export interface Host {
   /** Lets the host download files from another node, and store them like uploaded ones. */
   fetch(request: FetchRequest): Promise<FetchOutcome>;
   /**
-   * Runs a script that changes nothing and writes a file to the path in `$KW_OUT`, and sends that file. The file never has a name on the host's disk, so nothing
-   * of it stays, however the script or the machine ends.
+   * Runs a script that changes nothing and writes a file to the path in `$KW_OUT`, and sends that file.
+   * The file never has a name on the host's disk, so nothing of it stays, however the script or the machine ends.
    */
   download(script: string, options: DownloadOptions): Promise<Download>;
   /**
-   * Takes or renews the host's lock for `holder`. Fails if another holder's lock has not expired, unless that holder is the run `over`. Numbers only increase.
+   * Takes or renews the host's lock for `holder`. Fails if another holder's lock has not expired, unless that holder is
+   * the run `over`. Numbers only increase.
    */
   lock(holder: LockHolder, signal: AbortSignal, over?: string): Promise<LockAnswer>;
   unlock(fence: Fence, signal: AbortSignal): Promise<void>;

@@ -1,6 +1,9 @@
 import type { SshSession } from './ssh-session.ts';
 
-/** Sessions of one host that wait for another request. A new one would cost an ssh process, a round trip, a login shell and sudo. */
+/**
+ * Sessions of one host that wait for another request.
+ * A new one would cost an ssh process, a round trip, a login shell and sudo.
+ */
 export class IdleSessions {
   readonly #idleMs: number;
   /** Each session with the end of its wait. The newest is last. */

@@ -12,8 +12,8 @@ import { LONGEST_TIMER_MS, scaled } from './timeout-factor.ts';
 import { uploadBlob } from './upload-host.ts';
 
 /**
- * A machine that is reached with the system's OpenSSH. An abort stops only the following of a run. A detached script continues on the host. `follow` finds it
- * again, and so does `run` with the same run and step.
+ * A machine that is reached with the system's OpenSSH. An abort stops only the following of a run.
+ * A detached script continues on the host. `follow` finds it again, and so does `run` with the same run and step.
  */
 export function openSshHost(link: SshLink, programs: HostPrograms, patience: Patience): Host {
   const { reconnectMs, loginMs, lockMs, endMs, followMs } = patience;
@@ -23,21 +23,50 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
     traffic: () => link.meter.traffic(),
     connectAhead: (signal) => link.connectAhead(signal),
     isConnected: () => link.isConnected,
-    read: (script, { signal, timeoutMs }) => readHost(link, programs.read, script, { signal, timeoutMs: scaled(timeoutMs), loginMs }),
+    read: (script, { signal, timeoutMs }) =>
+      readHost(link, programs.read, script, { signal, timeoutMs: scaled(timeoutMs), loginMs }),
     run: (given, signal) => {
       const request = { ...given, deadlineMs: scaled(given.deadlineMs) };
       const { fence, stepId } = request;
       // Before the script starts, the host may wait equally long for the previous script to end.
       const hungMs = Math.min(2 * request.deadlineMs + endMs, LONGEST_TIMER_MS);
-      if (request.mode === 'attached') return runJob({ link, stepId, reconnectMs, hungMs, start: attachedFrame(programs, request), follow: undefined }, signal);
-      return runJob({ link, stepId, reconnectMs, hungMs, start: startFrame(programs, request), follow: followFrame(programs, fence.runId, stepId) }, signal);
+      if (request.mode === 'attached')
+        return runJob(
+          { link, stepId, reconnectMs, hungMs, start: attachedFrame(programs, request), follow: undefined },
+          signal,
+        );
+      return runJob(
+        {
+          link,
+          stepId,
+          reconnectMs,
+          hungMs,
+          start: startFrame(programs, request),
+          follow: followFrame(programs, fence.runId, stepId),
+        },
+        signal,
+      );
     },
-    follow: ({ runId, stepId }, signal) => runJob({ link, stepId, reconnectMs, hungMs: followMs, start: undefined, follow: followFrame(programs, runId, stepId) }, signal),
+    follow: ({ runId, stepId }, signal) =>
+      runJob(
+        { link, stepId, reconnectMs, hungMs: followMs, start: undefined, follow: followFrame(programs, runId, stepId) },
+        signal,
+      ),
     upload: (blob, options) => uploadBlob({ ...options, link, blob, patience, program: programs.upload }),
     share: (request, signal) => openShare(caller, request, signal),
     unshare: (runId, signal) => closeShare(caller, runId, signal),
     fetch: (request) => fetchFiles(caller, request),
-    download: (script, options) => downloadFile({ ...options, timeoutMs: scaled(options.timeoutMs), link, program: programs.download, stallMs: patience.stallMs }, script),
+    download: (script, options) =>
+      downloadFile(
+        {
+          ...options,
+          timeoutMs: scaled(options.timeoutMs),
+          link,
+          program: programs.download,
+          stallMs: patience.stallMs,
+        },
+        script,
+      ),
     lock: (holder, signal, over) => lockHost({ link, programs, signal, timeoutMs: lockMs }, holder, over),
     unlock: (fence, signal) => unlockHost({ link, programs, signal, timeoutMs: lockMs }, fence),
   };

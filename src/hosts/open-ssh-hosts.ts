@@ -1,22 +1,22 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { LimitFunction } from 'p-limit';
-import pLimit from 'p-limit';
-import type { HostLayout } from '../shell/host-layout.ts';
-import { hostLayout } from '../shell/host-layout.ts';
+import pLimit, { type LimitFunction } from 'p-limit';
+import { hostLayout, type HostLayout } from '../shell/host-layout.ts';
 import type { Host, HostTarget } from './host.ts';
 import { hostPrograms } from './host-programs.ts';
 import { onlyNamedKeys } from './only-named-keys.ts';
 import { openSshHost } from './open-ssh-host.ts';
-import type { Patience } from './patience.ts';
-import { defaultPatience } from './patience.ts';
+import { defaultPatience, type Patience } from './patience.ts';
 import { makeSocketDirectory } from './socket-directory.ts';
 import { SshLink } from './ssh-link.ts';
 import { SudoTrials } from './sudo-trials.ts';
 
 const CONNECT_SECONDS = 10;
 const MAX_CONNECTING = 16;
-/** sshd drops some logins if there are more than 10 at the same time (its default is `MaxStartups 10:30:100`). Other users may also log in to the jump host. */
+/**
+ * sshd drops some logins if there are more than 10 at the same time (its default is `MaxStartups 10:30:100`).
+ * Other users may also log in to the jump host.
+ */
 const MAX_CONNECTING_BY_JUMP = 8;
 
 export interface OpenSshOptions {
@@ -24,7 +24,10 @@ export interface OpenSshOptions {
   readonly signal: AbortSignal;
   /** Additional arguments for every ssh, such as `-p 2222`. */
   readonly sshArguments?: readonly string[];
-  /** Time within which a machine must accept the connection. The user's factor does not apply: even a slow kernel does that at once. */
+  /**
+   * Time within which a machine must accept the connection.
+   * The user's factor does not apply: even a slow kernel does that at once.
+   */
   readonly connectSeconds?: number | undefined;
   /** For users other than root whose sudo asks for a password. */
   readonly sudoPassword?: string | undefined;
@@ -48,9 +51,16 @@ export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOpt
   const { sshArguments = [], connectSeconds = CONNECT_SECONDS, sudoPassword, sudoTrials = new SudoTrials() } = options;
   const patience = { ...defaultPatience(), ...options.patience };
   const settings = { sudoPassword, sudoTrials, connectSeconds, patience };
-  const argumentsFor = ({ knownHostsFile }: HostTarget): readonly string[] => (knownHostsFile === undefined ? sshArguments : [...sshArguments, ...onlyNamedKeys()]);
+  const argumentsFor = ({ knownHostsFile }: HostTarget): readonly string[] =>
+    knownHostsFile === undefined ? sshArguments : [...sshArguments, ...onlyNamedKeys()];
   const links = targets.map(
-    (target, index) => new SshLink(target, { ...settings, sshArguments: argumentsFor(target), connecting: connecting(target), socketPath: join(directory, String(index)) }),
+    (target, index) =>
+      new SshLink(target, {
+        ...settings,
+        sshArguments: argumentsFor(target),
+        connecting: connecting(target),
+        socketPath: join(directory, String(index)),
+      }),
   );
   const hosts = links.map((link) => [link.target.name, openSshHost(link, programs, patience)] as const);
   let closing: Promise<void> | undefined;
@@ -59,7 +69,10 @@ export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOpt
   return { hosts: new Map(hosts), [Symbol.asyncDispose]: close };
 }
 
-/** How many hosts may connect at the same time. All machines that are reached directly share one limit, and each jump host has its own. */
+/**
+ * How many hosts may connect at the same time. All machines that are reached directly share one limit, and each jump
+ * host has its own.
+ */
 function limits(): (target: HostTarget) => LimitFunction {
   const direct = pLimit(MAX_CONNECTING);
   const byJump = new Map<string, LimitFunction>();

@@ -5,7 +5,10 @@ import { moreTimeHint, scaled } from './timeout-factor.ts';
 
 /** How long a connected host may delay a request. */
 export interface Patience {
-  /** How long a session waits for another request. Meanwhile, it is a process on the workstation and a root shell on the host. */
+  /**
+   * How long a session waits for another request. Meanwhile, it is a process on the workstation and a
+   * root shell on the host.
+   */
   readonly idleMs: number;
   /** How long to try to reconnect before a run or upload fails. */
   readonly reconnectMs: number;

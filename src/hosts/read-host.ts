@@ -17,10 +17,15 @@ export interface ReadOptions {
 }
 
 /**
- * Runs a script that changes nothing. Throws `remote-failed` if its exit code is not 0 or if it takes too long. The script's time starts when the host starts
- * it. The connection and the login have their own limits.
+ * Runs a script that changes nothing. Throws `remote-failed` if its exit code is not 0 or if it takes too long.
+ * The script's time starts when the host starts it. The connection and the login have their own limits.
  */
-export async function readHost(link: SshLink, program: string, script: string, { signal, timeoutMs, loginMs }: ReadOptions): Promise<string> {
+export async function readHost(
+  link: SshLink,
+  program: string,
+  script: string,
+  { signal, timeoutMs, loginMs }: ReadOptions,
+): Promise<string> {
   const secs = Math.max(1, Math.ceil(timeoutMs / 1000));
   using late = new StallWatch(loginMs);
   late.goesOn(Number.POSITIVE_INFINITY);
@@ -30,15 +35,26 @@ export async function readHost(link: SshLink, program: string, script: string, {
     late.goesOn(hasBegun ? timeoutMs + scaled(SLACK_MS) - loginMs : 0);
   };
   const request: Request = (nonce) => ({ program, words: [nonce, secs], texts: [script] });
-  const answer = await ask({ link, signal: AbortSignal.any([signal, late.signal]), onStage, request }).catch((error: unknown) => {
-    if (!late.signal.aborted || signal.aborted) throw error;
-    throw hasBegun ? tooLate(link, secs) : hungError(link.target, `did not start a command within ${loginMs / 1000} s`);
-  });
+  const answer = await ask({ link, signal: AbortSignal.any([signal, late.signal]), onStage, request }).catch(
+    (error: unknown) => {
+      if (!late.signal.aborted || signal.aborted) throw error;
+      throw hasBegun
+        ? tooLate(link, secs)
+        : hungError(link.target, `did not start a command within ${loginMs / 1000} s`);
+    },
+  );
   if (answer.outcome === 'exited 0') return answer.output.toString('utf8');
   if (answer.outcome === 'deadline') throw tooLate(link, secs);
-  throw new AppError('remote-failed', `a script on ${link.target.name} ended with exit code ${answer.outcome.replace('exited ', '')}`, { details: answer.remarks });
+  throw new AppError(
+    'remote-failed',
+    `a script on ${link.target.name} ended with exit code ${answer.outcome.replace('exited ', '')}`,
+    { details: answer.remarks },
+  );
 }
 
 function tooLate({ target }: SshLink, secs: number): AppError {
-  return new AppError('remote-failed', `a script on ${target.name} did not end within ${secs} s`, { retry: 'safe', hint: loadHint(target) });
+  return new AppError('remote-failed', `a script on ${target.name} did not end within ${secs} s`, {
+    retry: 'safe',
+    hint: loadHint(target),
+  });
 }

@@ -25,11 +25,15 @@ test('a marker behind words without a newline counts', () => {
 });
 
 test('markers with another nonce are output', () => {
-  expect(events('##kw other finished 0\n')).toEqual([{ type: 'output', index: undefined, line: '##kw other finished 0' }]);
+  expect(events('##kw other finished 0\n')).toEqual([
+    { type: 'output', index: undefined, line: '##kw other finished 0' },
+  ]);
 });
 
 test('a slot comes with its bytes and is no output', () => {
-  expect(events('', '##kw n1 slot ca AAEC')).toEqual([{ type: 'slot.provided', slot: 'ca', bytes: Buffer.from([0, 1, 2]) }]);
+  expect(events('', '##kw n1 slot ca AAEC')).toEqual([
+    { type: 'slot.provided', slot: 'ca', bytes: Buffer.from([0, 1, 2]) },
+  ]);
 });
 
 test('every byte of the output is counted', () => {

@@ -5,7 +5,10 @@ const NEWLINE = 0x0a;
 /** Longer lines are cut, because people read them and the journal stores them. */
 const LONGEST_LINE = 10_000;
 
-/** Turns the output of a run into events. It counts the bytes, so that reading can continue at the same byte after a lost connection. */
+/**
+ * Turns the output of a run into events. It counts the bytes, so that reading can continue at the same byte after a
+ * lost connection.
+ */
 export class RunEventParser {
   #nonce = '';
   #index: number | undefined;

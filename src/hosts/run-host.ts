@@ -1,11 +1,9 @@
 import { AppError } from '../errors/app-error.ts';
-import type { Contact, Exchange } from './contact.ts';
-import { contactAgain, contactSurely } from './contact.ts';
+import { contactAgain, contactSurely, type Contact, type Exchange } from './contact.ts';
 import type { HostRunEvent } from './host.ts';
 import { hungError } from './patience.ts';
 import { RunEventParser } from './run-event-parser.ts';
-import type { RunEnd } from './run-outcome.ts';
-import { runEnd } from './run-outcome.ts';
+import { runEnd, type RunEnd } from './run-outcome.ts';
 import type { Frame } from './frame.ts';
 import type { SshLink } from './ssh-link.ts';
 
@@ -26,14 +24,20 @@ export interface Job {
   readonly hungMs: number;
 }
 
-/** Runs the job and yields its events. Throws `host-unreachable` if the connection stays open but the job does not end in time. */
+/**
+ * Runs the job and yields its events. Throws `host-unreachable` if the connection stays open but the
+ * job does not end in time.
+ */
 export async function* runJob(job: Job, signal: AbortSignal): AsyncGenerator<HostRunEvent> {
   const late = AbortSignal.timeout(job.hungMs);
   try {
     yield* runToEnd(job, AbortSignal.any([signal, late]));
   } catch (error) {
     if (!late.aborted || signal.aborted) throw error;
-    throw hungError(job.link.target, `did not end ${job.stepId} within ${job.hungMs / 1000} s, which is after its deadline`);
+    throw hungError(
+      job.link.target,
+      `did not end ${job.stepId} within ${job.hungMs / 1000} s, which is after its deadline`,
+    );
   }
 }
 
@@ -56,20 +60,33 @@ async function* runToEnd(job: Job, signal: AbortSignal): AsyncGenerator<HostRunE
 type Ended = { readonly outcome: string; readonly rest: Buffer };
 
 /** Events until the trailer. Returns undefined if the connection is lost. Always gives the session back. */
-async function* eventsOf(answering: Contact, events: RunEventParser, { link, stepId }: Job): AsyncGenerator<HostRunEvent, Ended | undefined> {
+async function* eventsOf(
+  answering: Contact,
+  events: RunEventParser,
+  { link, stepId }: Job,
+): AsyncGenerator<HostRunEvent, Ended | undefined> {
   await using contact = answering;
   if (contact.first.type === 'ended') return contact.first;
   if (contact.first.type === 'begun') events.begin(contact.first.note);
   for await (const part of contact.parts) {
     if (part.type === 'ended') return part;
     if (part.type === 'lines') yield* events.lines(part.bytes);
-    if (events.seenBytes > OUTPUT_LIMIT_BYTES) throw new AppError('remote-failed', `${stepId} on ${link.target.name} wrote more than ${OUTPUT_LIMIT_BYTES} bytes`);
+    if (events.seenBytes > OUTPUT_LIMIT_BYTES)
+      throw new AppError(
+        'remote-failed',
+        `${stepId} on ${link.target.name} wrote more than ${OUTPUT_LIMIT_BYTES} bytes`,
+      );
   }
   return undefined;
 }
 
 /** The last events. Returns undefined if the host has more output than was received. */
-async function* finish(job: Job, { call }: Contact, ended: Ended, events: RunEventParser): AsyncGenerator<HostRunEvent, RunEnd | undefined> {
+async function* finish(
+  job: Job,
+  { call }: Contact,
+  ended: Ended,
+  events: RunEventParser,
+): AsyncGenerator<HostRunEvent, RunEnd | undefined> {
   const end = runEnd(ended.outcome, { host: job.link.target.name, stepId: job.stepId }, await call.remarks());
   if (end.sizeBytes !== undefined && events.seenBytes + ended.rest.length < end.sizeBytes) return undefined;
   yield* events.rest(ended.rest);
@@ -84,5 +101,7 @@ function exchange(job: Job, frame: Job['start'], offset: number, signal: AbortSi
 
 function interrupted(job: Job): AppError {
   const fate = job.follow ? 'its script continues there, and the next run waits for it' : 'the script can run again';
-  return new AppError('interrupted', `stopped following ${job.stepId} on ${job.link.target.name}: ${fate}`, { retry: 'safe' });
+  return new AppError('interrupted', `stopped following ${job.stepId} on ${job.link.target.name}: ${fate}`, {
+    retry: 'safe',
+  });
 }

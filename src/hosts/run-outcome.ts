@@ -21,7 +21,8 @@ interface Names {
 /** Parses the trailer. Throws unless the script itself ended. */
 export function runEnd(outcome: string, { host, stepId }: Names, remarks: readonly string[] = []): RunEnd {
   const [word = '', first = '', second] = outcome.split(' ');
-  const stopped = (what: string): AppError => new AppError('step-failed', `${stepId} on ${host} ${what}`, { retry: 'safe', details: remarks });
+  const stopped = (what: string): AppError =>
+    new AppError('step-failed', `${stepId} on ${host} ${what}`, { retry: 'safe', details: remarks });
   switch (word) {
     case 'exited':
       return { exitCode: Number(first), sizeBytes: second === undefined ? undefined : Number(second) };
@@ -34,21 +35,31 @@ export function runEnd(outcome: string, { host, stepId }: Names, remarks: readon
     case 'killed':
       throw stopped(`was stopped by something else (${first})`);
     case 'absent':
-      throw new AppError('step-failed', `${stepId} on ${host} ${RESTARTED}`, { retry: 'safe', hint: `wait until ${host} has started, then continue the run` });
+      throw new AppError('step-failed', `${stepId} on ${host} ${RESTARTED}`, {
+        retry: 'safe',
+        hint: `wait until ${host} has started, then continue the run`,
+      });
     case 'lost':
       throw stopped('ended without a result');
     case 'unstarted':
       throw stopped('could not be started: systemd refused the unit');
     default:
-      throw new AppError('remote-failed', `${host} reported an invalid result of ${stepId}: ${outcome.slice(0, LONGEST_SHOWN)}`);
+      throw new AppError(
+        'remote-failed',
+        `${host} reported an invalid result of ${stepId}: ${outcome.slice(0, LONGEST_SHOWN)}`,
+      );
   }
 }
 
 function fenced(host: string, outcome: string): AppError {
   const holder = parseLockFile(outcome.slice('fenced '.length), host);
-  return new AppError('locked', `another run has locked ${host}: ${holder.owner}, number ${holder.token}, since ${holder.since}`, {
-    details: [`run ${holder.runId}, lock expires ${holder.expires}`],
-  });
+  return new AppError(
+    'locked',
+    `another run has locked ${host}: ${holder.owner}, number ${holder.token}, since ${holder.since}`,
+    {
+      details: [`run ${holder.runId}, lock expires ${holder.expires}`],
+    },
+  );
 }
 
 /** The holder in a host's lock file. Throws `remote-failed` if the file is invalid. */
@@ -62,7 +73,8 @@ function holderIn(text: string): LockHolder | undefined {
   try {
     const { holder } = JSON.parse(text) as { readonly holder?: Partial<LockHolder> };
     const { runId, token, owner, since, expires } = holder ?? {};
-    const isWhole = [runId, owner, since, expires].every((word) => typeof word === 'string') && typeof token === 'number';
+    const isWhole =
+      [runId, owner, since, expires].every((word) => typeof word === 'string') && typeof token === 'number';
     return isWhole ? (holder as LockHolder) : undefined;
   } catch {
     // Not JSON, or not an object.

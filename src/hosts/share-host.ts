@@ -4,8 +4,7 @@ import { ask } from './ask.ts';
 import { contactSurely } from './contact.ts';
 import type { HostPrograms } from './host-programs.ts';
 import type { FetchOutcome, FetchRequest, ShareRequest, ShareState } from './shared-files.ts';
-import type { SshLink } from './ssh-link.ts';
-import { throwIfInterrupted } from './ssh-link.ts';
+import { throwIfInterrupted, type SshLink } from './ssh-link.ts';
 import { StallWatch } from './stall-watch.ts';
 import { syncWord } from './programs/receive.ts';
 import { scaled } from './timeout-factor.ts';
@@ -17,17 +16,29 @@ interface Caller {
   readonly stallMs: number;
 }
 
-export async function openShare({ link, programs }: Caller, { runId, address, port, allowed }: ShareRequest, signal: AbortSignal): Promise<ShareState> {
+export async function openShare(
+  { link, programs }: Caller,
+  { runId, address, port, allowed }: ShareRequest,
+  signal: AbortSignal,
+): Promise<ShareState> {
   const { outcome } = await ask({
     link,
     signal,
-    request: (nonce) => ({ program: programs.share, words: [nonce, encodeRunName(runId), address, port], texts: [allowed.join(' ')] }),
+    request: (nonce) => ({
+      program: programs.share,
+      words: [nonce, encodeRunName(runId), address, port],
+      texts: [allowed.join(' ')],
+    }),
   });
   return outcome === 'open' || outcome === 'mute' ? outcome : 'unable';
 }
 
 export async function closeShare({ link, programs }: Caller, runId: string, signal: AbortSignal): Promise<void> {
-  await ask({ link, signal, request: (nonce) => ({ program: programs.unshare, words: [nonce, encodeRunName(runId)] }) });
+  await ask({
+    link,
+    signal,
+    request: (nonce) => ({ program: programs.unshare, words: [nonce, encodeRunName(runId)] }),
+  });
 }
 
 /** Time for a host to unpack and verify a file. */
@@ -35,12 +46,19 @@ const UNPACK_MS = 120_000;
 
 const OUTCOMES: readonly FetchOutcome[] = ['done', 'silent', 'broken', 'wrong'];
 
-/** Lets the host download files from another node. Throws `host-unreachable` if the connection to the host itself is lost or hangs. */
+/**
+ * Lets the host download files from another node.
+ * Throws `host-unreachable` if the connection to the host itself is lost or hangs.
+ */
 export async function fetchFiles({ link, programs, stallMs }: Caller, request: FetchRequest): Promise<FetchOutcome> {
   const { from, files, signal } = request;
   using watch = new StallWatch(stallMs);
   const text = files
-    .map(({ sha256, sizeBytes, copy, isKept, isTemporary }) => [sha256, sizeBytes, copy.form, copy.sizeBytes, copy.sha256, isKept ? 'keep' : '-', syncWord(isTemporary)].join(' '))
+    .map(({ sha256, sizeBytes, copy, isKept, isTemporary }) =>
+      [sha256, sizeBytes, copy.form, copy.sizeBytes, copy.sha256, isKept ? 'keep' : '-', syncWord(isTemporary)].join(
+        ' ',
+      ),
+    )
     .join('\n');
   await using contact = await contactSurely({
     link,
@@ -58,7 +76,12 @@ export async function fetchFiles({ link, programs, stallMs }: Caller, request: F
     if (part.type === 'ended') return OUTCOMES.find((known) => part.outcome.split(' ')[0] === known) ?? 'unable';
   }
   throwIfInterrupted(link.target, signal);
-  if (watch.signal.aborted) throw new AppError('host-unreachable', `${link.target.name} reported nothing about its download for ${stallMs / 1000} s`, { retry: 'safe' });
+  if (watch.signal.aborted)
+    throw new AppError(
+      'host-unreachable',
+      `${link.target.name} reported nothing about its download for ${stallMs / 1000} s`,
+      { retry: 'safe' },
+    );
   throw await contact.call.failure();
 }
 

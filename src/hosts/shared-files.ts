@@ -1,6 +1,9 @@
 import type { PackedForm } from './packed-file.ts';
 
-/** A host has started to share files. `mute`: it can download, but other nodes cannot download from it. `unable`: neither. */
+/**
+ * A host has started to share files. `mute`: it can download, but other nodes cannot download from it.
+ * `unable`: neither.
+ */
 export type ShareState = 'open' | 'mute' | 'unable';
 
 export interface ShareRequest {
@@ -40,7 +43,8 @@ export interface FetchRequest {
 }
 
 /**
- * How a download from another node ended. `silent`: no connection or no answer. `broken`: it stopped in the middle of a file. `wrong`: it sent other bytes. `unable`: the reason is the
- * host that downloads. Files before the failed one are stored.
+ * How a download from another node ended. `silent`: no connection or no answer. `broken`: it stopped in the middle of a
+ * file. `wrong`: it sent other bytes. `unable`: the reason is the host that downloads.
+ * Files before the failed one are stored.
  */
 export type FetchOutcome = 'done' | 'silent' | 'broken' | 'wrong' | 'unable';

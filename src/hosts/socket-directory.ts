@@ -7,8 +7,8 @@ const MAX_BASE_LENGTH = 50;
 const NAME = /^kw-(\d+)-[A-Za-z0-9]{6}$/;
 
 /**
- * A directory for the control sockets of this process. Its mode is 0700, because anybody who can open a socket is logged in. Also removes empty directories of
- * killed processes.
+ * A directory for the control sockets of this process. Its mode is 0700, because anybody who can open a socket is
+ * logged in. Also removes empty directories of killed processes.
  */
 export function makeSocketDirectory(): string {
   const base = socketBase();

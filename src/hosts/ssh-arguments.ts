@@ -9,8 +9,9 @@ const ALIVE_TRIES = 3;
 const PERSIST_SECONDS = 120;
 
 /**
- * Options of every connection. The user's ssh configuration still applies, except for settings that change the standard streams or ask questions. With
- * `BatchMode`, ssh's default `StrictHostKeyChecking=ask` rejects unknown host keys. Another value from the user still applies.
+ * Options of every connection. The user's ssh configuration still applies, except for settings that change the standard
+ * streams or ask questions. With `BatchMode`, ssh's default `StrictHostKeyChecking=ask` rejects unknown host keys.
+ * Another value from the user still applies.
  */
 const COMMON = [
   '-T',
@@ -26,19 +27,44 @@ const COMMON = [
   }),
 ];
 
-/** Arguments that limit how long a machine may take to accept the connection and to send sshd's greeting, also through jump hosts. */
+/**
+ * Arguments that limit how long a machine may take to accept the connection and to send sshd's greeting,
+ * also through jump hosts.
+ */
 export function connectWithin(seconds: number): readonly string[] {
   return options({ ConnectTimeout: seconds });
 }
 
-/** Opens the connection that all sessions share. The command returns when it is open, because `-f` moves ssh to the background after the login. */
+/**
+ * Opens the connection that all sessions share. The command returns when it is open, because `-f` moves ssh to the
+ * background after the login.
+ */
 export function masterArguments(target: HostTarget, socketPath: string, extra: readonly string[]): readonly string[] {
-  return ['-M', '-N', '-f', ...options({ ControlPersist: PERSIST_SECONDS * timeoutFactor() }), ...connection(target, socketPath, extra), '--', target.address];
+  return [
+    '-M',
+    '-N',
+    '-f',
+    ...options({ ControlPersist: PERSIST_SECONDS * timeoutFactor() }),
+    ...connection(target, socketPath, extra),
+    '--',
+    target.address,
+  ];
 }
 
 /** One remote command over the shared connection. */
-export function sessionArguments(target: HostTarget, socketPath: string, extra: readonly string[], remoteCommand: string): readonly string[] {
-  return [...options({ ControlMaster: 'no' }), ...connection(target, socketPath, extra), '--', target.address, remoteCommand];
+export function sessionArguments(
+  target: HostTarget,
+  socketPath: string,
+  extra: readonly string[],
+  remoteCommand: string,
+): readonly string[] {
+  return [
+    ...options({ ControlMaster: 'no' }),
+    ...connection(target, socketPath, extra),
+    '--',
+    target.address,
+    remoteCommand,
+  ];
 }
 
 /** Ends the shared connection. */
@@ -46,25 +72,49 @@ export function closeArguments(target: HostTarget, socketPath: string): readonly
   return ['-O', 'exit', ...options({ ControlPath: sshPath(socketPath), LogLevel: 'QUIET' }), '--', target.address];
 }
 
-/** A command with which a person can reproduce the failure and see ssh's own messages and questions. It uses a terminal if the remote command is not `true`. */
+/**
+ * A command with which a person can reproduce the failure and see ssh's own messages and questions.
+ * It uses a terminal if the remote command is not `true`.
+ */
 export function manualCommand(target: HostTarget, remote = 'true'): string {
-  return command('ssh', ...(remote === 'true' ? [] : ['-t']), ...access(target), `${target.user}@${target.address}`, remote);
+  return command(
+    'ssh',
+    ...(remote === 'true' ? [] : ['-t']),
+    ...access(target),
+    `${target.user}@${target.address}`,
+    remote,
+  );
 }
 
 function connection(target: HostTarget, socketPath: string, extra: readonly string[]): readonly string[] {
   // If an option is given twice, ssh uses the first value.
-  return [...extra, ...COMMON, ...options({ ServerAliveInterval: ALIVE_SECONDS * timeoutFactor(), ControlPath: sshPath(socketPath) }), '-l', target.user, ...access(target)];
+  return [
+    ...extra,
+    ...COMMON,
+    ...options({ ServerAliveInterval: ALIVE_SECONDS * timeoutFactor(), ControlPath: sshPath(socketPath) }),
+    '-l',
+    target.user,
+    ...access(target),
+  ];
 }
 
 function access(target: HostTarget): readonly string[] {
   return [
     ...(target.port === undefined ? [] : options({ Port: target.port })),
     ...(target.jump === undefined ? [] : options({ ProxyJump: target.jump })),
-    ...(target.identityFile === undefined ? [] : options({ IdentityFile: sshPath(target.identityFile), IdentitiesOnly: 'yes' })),
-    ...(target.onlyKnownKey === true && target.knownHostsFile === undefined ? options({ StrictHostKeyChecking: 'yes' }) : []),
+    ...(target.identityFile === undefined
+      ? []
+      : options({ IdentityFile: sshPath(target.identityFile), IdentitiesOnly: 'yes' })),
+    ...(target.onlyKnownKey === true && target.knownHostsFile === undefined
+      ? options({ StrictHostKeyChecking: 'yes' })
+      : []),
     ...(target.knownHostsFile === undefined
       ? []
-      : options({ UserKnownHostsFile: sshPath(target.knownHostsFile), GlobalKnownHostsFile: '/dev/null', StrictHostKeyChecking: 'yes' })),
+      : options({
+          UserKnownHostsFile: sshPath(target.knownHostsFile),
+          GlobalKnownHostsFile: '/dev/null',
+          StrictHostKeyChecking: 'yes',
+        })),
   ];
 }
 

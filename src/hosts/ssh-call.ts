@@ -2,8 +2,7 @@ import { AppError } from '../errors/app-error.ts';
 import { isAnswer } from './answer-parser.ts';
 import type { HostTarget } from './host.ts';
 import { isPasswordExpired, lastLines, loginAnswered, sshFailure } from './ssh-failure.ts';
-import type { SshEnd } from './ssh-process.ts';
-import { SSH_FAILED } from './ssh-process.ts';
+import { SSH_FAILED, type SshEnd } from './ssh-process.ts';
 import type { SshSession } from './ssh-session.ts';
 import { sudoFailure, withoutMarks } from './sudo.ts';
 import { scaled } from './timeout-factor.ts';
@@ -16,7 +15,10 @@ const DONE_WITHIN_MS = 500;
 /** Gives a session back to its link. `isReady`: it can take another request. */
 export type Release = (isReady: boolean) => Promise<void>;
 
-/** One request in a session, with its input, its output, and the reason if it ended without an answer. Disposing gives the session back. */
+/**
+ * One request in a session, with its input, its output, and the reason if it ended without an answer.
+ * Disposing gives the session back.
+ */
 export class SshCall implements AsyncDisposable {
   readonly #isInUsedSession: boolean;
   readonly #session: SshSession;
@@ -37,7 +39,10 @@ export class SshCall implements AsyncDisposable {
     this.#end.catch(() => undefined);
   }
 
-  /** Standard output as it arrives. It ends with the session. The caller must stop at the trailer, unless it has ended the input. */
+  /**
+   * Standard output as it arrives. It ends with the session.
+   * The caller must stop at the trailer, unless it has ended the input.
+   */
   async *output(): AsyncGenerator<Buffer> {
     for (let chunk = await this.#session.read(); chunk !== undefined; chunk = await this.#session.read()) {
       if (this.#heard.length < HEARD_LIMIT) this.#heard += chunk.toString('utf8', 0, HEARD_LIMIT);
@@ -72,9 +77,13 @@ export class SshCall implements AsyncDisposable {
     if (refusal) return refusal;
     const said = lastLines(this.#heard);
     if (said.length > 0 && !isAnswer(this.#heard)) return loginAnswered(this.#target, said);
-    return new AppError('remote-failed', `${this.#target.name} could not run a request: its shell ended with exit code ${exitCode}`, {
-      details: lastLines(withoutMarks(stderr)),
-    });
+    return new AppError(
+      'remote-failed',
+      `${this.#target.name} could not run a request: its shell ended with exit code ${exitCode}`,
+      {
+        details: lastLines(withoutMarks(stderr)),
+      },
+    );
   }
 
   /** Whether the session may have been dead before this request. Call it only if the output ended without an answer. */
@@ -99,7 +108,9 @@ export class SshCall implements AsyncDisposable {
   }
 
   #endInTime(): Promise<SshEnd | undefined> {
-    const late = new Promise<undefined>((resolve) => AbortSignal.timeout(scaled(DONE_WITHIN_MS)).addEventListener('abort', () => resolve(undefined), { once: true }));
+    const late = new Promise<undefined>((resolve) =>
+      AbortSignal.timeout(scaled(DONE_WITHIN_MS)).addEventListener('abort', () => resolve(undefined), { once: true }),
+    );
     return Promise.race([this.#end.catch(() => undefined), late]);
   }
 }

@@ -31,12 +31,20 @@ test('a changed key behind a jump on another port: the commands to go on with na
 });
 
 test('behind a jump the failure may be that of the jump host', () => {
-  const { message } = sshFailure({ ...target, port: 2222, jump: 'ops@bastion' }, 'ssh: connect to host bastion port 22: Connection refused');
-  expect(message).toBe('cp-1 (10.0.0.11:2222) refused the connection; the connection goes through ops@bastion, so the messages of ssh below may be about that host');
+  const { message } = sshFailure(
+    { ...target, port: 2222, jump: 'ops@bastion' },
+    'ssh: connect to host bastion port 22: Connection refused',
+  );
+  expect(message).toBe(
+    'cp-1 (10.0.0.11:2222) refused the connection; ' +
+      'the connection goes through ops@bastion, so the messages of ssh below may be about that host',
+  );
 });
 
 test.each([undefined, 22])('with port %s a host stands in known_hosts without brackets', (port) => {
-  expect(sshFailure({ ...target, ...(port !== undefined && { port }) }, 'REMOTE HOST IDENTIFICATION HAS CHANGED').hint).toContain('ssh-keygen -R 10.0.0.11.');
+  expect(
+    sshFailure({ ...target, ...(port !== undefined && { port }) }, 'REMOTE HOST IDENTIFICATION HAS CHANGED').hint,
+  ).toContain('ssh-keygen -R 10.0.0.11.');
 });
 
 test.each([

@@ -25,7 +25,8 @@ const FAILURES: readonly Failure[] = [
     words: 'has another host key than the known one: it was installed again, or someone intercepts the connection',
     passing: false,
     hint: (target) =>
-      `if it was installed again, remove the old key with ssh-keygen -R ${knownName(target)}${inFile(target)}. Then log in once and check the new key: ${manualCommand(target)}`,
+      `if it was installed again, remove the old key with ssh-keygen -R ${knownName(target)}${inFile(target)}. ` +
+      `Then log in once and check the new key: ${manualCommand(target)}`,
   },
   {
     pattern: /Host key verification failed|host key is known for/i,
@@ -33,7 +34,8 @@ const FAILURES: readonly Failure[] = [
     passing: false,
     hint: (target) =>
       target.knownHostsFile === undefined
-        ? `log in once and check the key that ssh shows: ${manualCommand(target)}. Or name a file with the key in knownHostsFile`
+        ? `log in once and check the key that ssh shows: ${manualCommand(target)}. ` +
+          'Or name a file with the key in knownHostsFile'
         : `add the host key to ${target.knownHostsFile}`,
   },
   {
@@ -46,14 +48,17 @@ const FAILURES: readonly Failure[] = [
     pattern: /Load key .*: bad permissions.*Permission denied/is,
     words: 'rejected the login',
     passing: false,
-    hint: (target) => `ssh ignored a key file that others can read. Run chmod 600 on it, and name the private key, not the .pub file; ${byHand(target)}`,
+    hint: (target) =>
+      'ssh ignored a key file that others can read. ' +
+      `Run chmod 600 on it, and name the private key, not the .pub file; ${byHand(target)}`,
   },
   {
     pattern: /Permission denied|Too many authentication failures|No supported authentication methods/i,
     words: 'rejected the login',
     passing: false,
     hint: (target) =>
-      `check the user (${target.user}) and the SSH key. kubewright asks for no password, and a key with a passphrase must be in your ssh agent (ssh-add); ${byHand(target)}`,
+      `check the user (${target.user}) and the SSH key. kubewright asks for no password, ` +
+      `and a key with a passphrase must be in your ssh agent (ssh-add); ${byHand(target)}`,
   },
   {
     pattern: /Could not resolve hostname/i,
@@ -62,7 +67,11 @@ const FAILURES: readonly Failure[] = [
     hint: (target) => `check the address in the cluster file; ${byHand(target)}`,
   },
   {
-    pattern: /Bad (owner or permissions|configuration option)|keyword .* extra arguments|unsupported option|Load key|UNPROTECTED PRIVATE KEY/i,
+    pattern: new RegExp(
+      'Bad (owner or permissions|configuration option)|keyword .* extra arguments|' +
+        'unsupported option|Load key|UNPROTECTED PRIVATE KEY',
+      'i',
+    ),
     words: 'was not contacted: ssh rejects its configuration or the key file on your workstation',
     passing: false,
     hint: (target) => `fix what ssh reports below; ${byHand(target)}`,
@@ -108,12 +117,17 @@ function inFile(target: HostTarget): string {
 
 /** With jump hosts, ssh's messages do not show which host failed. */
 function throughJump({ jump }: HostTarget): string {
-  return jump === undefined ? '' : `; the connection goes through ${jump}, so the messages of ssh below may be about that host`;
+  return jump === undefined
+    ? ''
+    : `; the connection goes through ${jump}, so the messages of ssh below may be about that host`;
 }
 
 const DETAIL_LINES = 10;
 
-/** Translates the messages of ssh after a failed or lost connection. `retry: 'safe'` if another try may succeed without changes. */
+/**
+ * Translates the messages of ssh after a failed or lost connection.
+ * `retry: 'safe'` if another try may succeed without changes.
+ */
 export function sshFailure(target: HostTarget, stderr: string): AppError {
   const failure = FAILURES.find(({ pattern }) => pattern.test(stderr));
   const words = failure?.words ?? 'closed the connection';
@@ -125,20 +139,29 @@ export function sshFailure(target: HostTarget, stderr: string): AppError {
 }
 
 /**
- * The error for a login that does not run the requested command, such as root's on cloud images. Causes are `command=` in authorized_keys, `ForceCommand`, or a
- * shell that allows no logins.
+ * The error for a login that does not run the requested command, such as root's on cloud images.
+ * Causes are `command=` in authorized_keys, `ForceCommand`, or a shell that allows no logins.
  */
 export function loginAnswered(target: HostTarget, said: readonly string[]): AppError {
-  return new AppError('host-unreachable', `${target.name} (${dialled(target)}) lets ${target.user} log in, but runs no commands: "${said[0] ?? ''}"`, {
-    hint: `use the login that the message names (ssh.user in the cluster file), or remove command= from the key in authorized_keys of ${target.user}; ${byHand(target)}`,
-    retry: 'never',
-    details: said,
-  });
+  return new AppError(
+    'host-unreachable',
+    `${target.name} (${dialled(target)}) lets ${target.user} log in, but runs no commands: "${said[0] ?? ''}"`,
+    {
+      hint:
+        'use the login that the message names (ssh.user in the cluster file), ' +
+        `or remove command= from the key in authorized_keys of ${target.user}; ${byHand(target)}`,
+      retry: 'never',
+      details: said,
+    },
+  );
 }
 
 /** Whether an sshd closed the connection before authentication. It may be that of the machine or of a jump host. */
 export function isDropped(stderr: string): boolean {
-  return /kex_exchange_identification: |Connection (closed|reset) by (remote host|UNKNOWN|\S+) port/i.test(stderr) && !/Permission denied|Host key/i.test(stderr);
+  return (
+    /kex_exchange_identification: |Connection (closed|reset) by (remote host|UNKNOWN|\S+) port/i.test(stderr) &&
+    !/Permission denied|Host key/i.test(stderr)
+  );
 }
 
 /** Whether sshd ran no command, because it first wants a new password. */

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { LimitFunction } from 'p-limit';
-import pLimit from 'p-limit';
+import pLimit, { type LimitFunction } from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import type { HostTarget } from './host.ts';
 import { IdleSessions } from './idle-sessions.ts';
@@ -36,7 +35,9 @@ export interface LinkSettings {
   readonly patience: Patience;
 }
 
-/** The connection to one host. It is opened when first needed, opened again if it is lost, and shared by all sessions. */
+/**
+ * The connection to one host. It is opened when first needed, opened again if it is lost, and shared by all sessions.
+ */
 export class SshLink {
   readonly target: HostTarget;
   readonly meter = new TrafficMeter();
@@ -45,8 +46,8 @@ export class SshLink {
   readonly #idle: IdleSessions;
   #connecting: Promise<void> | undefined;
   /**
-   * Until one session has become root with the password, sessions try one after another. If the host rejects the password, it is not tried again, because that
-   * could lock the account.
+   * Until one session has become root with the password, sessions try one after another.
+   * If the host rejects the password, it is not tried again, because that could lock the account.
    */
   readonly #first = pLimit(1);
   #isLetIn = false;
@@ -62,7 +63,8 @@ export class SshLink {
   }
 
   /**
-   * Sends a request, in an idle session if there is one. Throws `host-unreachable` if no connection is possible, and `sudo-refused` if the user cannot become root.
+   * Sends a request, in an idle session if there is one.
+   * Throws `host-unreachable` if no connection is possible, and `sudo-refused` if the user cannot become root.
    */
   async open(frame: Uint8Array, signal: AbortSignal): Promise<SshCall> {
     const free = await this.#slot(signal);
@@ -90,7 +92,10 @@ export class SshLink {
     return this.#login?.isAccepted ?? existsSync(this.#settings.socketPath);
   }
 
-  /** For a caller that found an idle session dead, or that does not repeat its request. An idle session may have lost its connection. */
+  /**
+   * For a caller that found an idle session dead, or that does not repeat its request.
+   * An idle session may have lost its connection.
+   */
   closeIdleSessions(): Promise<void> {
     return this.#idle.closeAll();
   }
@@ -146,11 +151,21 @@ export class SshLink {
 
   #startSession(): SshSession {
     const { socketPath, sshArguments, connectSeconds, sudoPassword } = this.#settings;
-    const child = spawnSsh(sessionArguments(this.target, socketPath, [...connectWithin(connectSeconds), ...sshArguments], remoteCommand(this.target, sudoPassword !== undefined)));
+    const child = spawnSsh(
+      sessionArguments(
+        this.target,
+        socketPath,
+        [...connectWithin(connectSeconds), ...sshArguments],
+        remoteCommand(this.target, sudoPassword !== undefined),
+      ),
+    );
     return new SshSession(child, this.target, this.meter);
   }
 
-  /** Reserves one of the host's sessions. The caller must release it. If the caller is interrupted while it waits, it leaves the queue. */
+  /**
+   * Reserves one of the host's sessions. The caller must release it.
+   * If the caller is interrupted while it waits, it leaves the queue.
+   */
   async #slot(signal: AbortSignal): Promise<() => void> {
     const taken = new Promise<() => void>((resolve) => {
       void this.#sessions(() => new Promise<void>((release) => resolve(release)));
@@ -190,7 +205,8 @@ function killOnAbort(session: SshSession, signal: AbortSignal): () => void {
 }
 
 export function throwIfInterrupted(target: HostTarget, signal: AbortSignal): void {
-  if (signal.aborted) throw new AppError('interrupted', `interrupted while working on ${target.name}`, { retry: 'safe' });
+  if (signal.aborted)
+    throw new AppError('interrupted', `interrupted while working on ${target.name}`, { retry: 'safe' });
 }
 
 async function unlessInterrupted<T>(work: Promise<T>, target: HostTarget, signal: AbortSignal): Promise<T> {

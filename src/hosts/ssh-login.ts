@@ -4,14 +4,16 @@ import type { HostTarget } from './host.ts';
 import { hungError } from './patience.ts';
 import { connectWithin, masterArguments } from './ssh-arguments.ts';
 import { isDropped, isGreetingLate, sshFailure } from './ssh-failure.ts';
-import type { SshProcess } from './ssh-process.ts';
-import { endSsh, spawnSsh, sshEnd } from './ssh-process.ts';
+import { endSsh, spawnSsh, sshEnd, type SshProcess } from './ssh-process.ts';
 import { timeoutFactor } from './timeout-factor.ts';
 
 /** Number of tries if sshd drops a login. It does that when there are many at the same time (MaxStartups). */
 const MAX_TRIES = 4;
 
-/** An sshd that has accepted the connection gets this many times the limit of the connection for its greeting, up to the maximum. */
+/**
+ * An sshd that has accepted the connection gets this many times the limit of the connection for its greeting,
+ * up to the maximum.
+ */
 const [GREETING_TIMES, MOST_GREETING_SECONDS] = [3, 15];
 
 /** Time for ssh to start, and to end after its own limit. */
@@ -26,8 +28,9 @@ export interface LoginSettings {
 }
 
 /**
- * Opens the shared connection to a host. ssh has one limit for the TCP connection and for sshd's greeting. The first try has a short one, so that a machine that
- * is off is reported soon. If only the greeting was late, the machine is slow, and gets another try with a long limit.
+ * Opens the shared connection to a host. ssh has one limit for the TCP connection and for sshd's greeting. The first
+ * try has a short one, so that a machine that is off is reported soon.
+ * If only the greeting was late, the machine is slow, and gets another try with a long limit.
  */
 export class SshLogin {
   readonly #target: HostTarget;
@@ -79,15 +82,20 @@ export class SshLogin {
     if (late.aborted) throw hungError(this.#target, `did not complete the login within ${loginMs / 1000} s`);
     if (seconds === connectSeconds && isGreetingLate(stderr)) {
       this.#isSlow = await isDirect(args);
-      // Behind a jump host or a proxy, a machine that is off looks the same. It gets more time only if the user asks for that.
-      if (this.#isSlow || timeoutFactor() > 1) return this.#try(Math.min(GREETING_TIMES * connectSeconds, MOST_GREETING_SECONDS) * timeoutFactor(), triesLeft);
+      // Behind a jump host or a proxy, a machine that is off looks the same.
+      // It gets more time only if the user asks for that.
+      if (this.#isSlow || timeoutFactor() > 1)
+        return this.#try(Math.min(GREETING_TIMES * connectSeconds, MOST_GREETING_SECONDS) * timeoutFactor(), triesLeft);
     }
     if (triesLeft > 1 && isDropped(stderr)) return this.#try(seconds, triesLeft - 1);
     throw sshFailure(this.#target, stderr);
   }
 }
 
-/** Whether ssh itself connects to the host. The user's configuration may name a jump host or a proxy, so ssh is asked for the settings that apply. */
+/**
+ * Whether ssh itself connects to the host. The user's configuration may name a jump host or a proxy, so ssh is asked
+ * for the settings that apply.
+ */
 async function isDirect(args: readonly string[]): Promise<boolean> {
   const child = spawnSsh(['-G', ...args]);
   child.stdin.end();

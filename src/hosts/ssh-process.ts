@@ -1,5 +1,4 @@
-import type { ChildProcessByStdio } from 'node:child_process';
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import { AppError } from '../errors/app-error.ts';
 import { childEnvironment } from '../process/child-environment.ts';
@@ -12,7 +11,9 @@ export interface SshEnd {
 }
 
 export const STDERR_LIMIT = 64 * 1024;
-/** Exit code of ssh's own failures, and of remote commands that a signal ended. kubewright's programs end with 0 or 1. */
+/**
+ * Exit code of ssh's own failures, and of remote commands that a signal ended. kubewright's programs end with 0 or 1.
+ */
 export const SSH_FAILED = 255;
 
 /** Starts the system's ssh in a session of its own. So Ctrl-C reaches only kubewright, not its connections. */
@@ -24,8 +25,8 @@ export function spawnSsh(args: readonly string[]): SshProcess {
 export const END_GRACE_MS = 500;
 
 /**
- * Ends an ssh and everything that it started, because a `ProxyCommand` would keep its streams open. Works at once and in any state. Scripts on the host
- * continue.
+ * Ends an ssh and everything that it started, because a `ProxyCommand` would keep its streams open.
+ * Works at once and in any state. Scripts on the host continue.
  */
 export function endSsh(child: SshProcess): void {
   signalGroup(child, 'SIGTERM');

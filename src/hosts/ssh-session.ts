@@ -2,10 +2,16 @@ import { randomBytes } from 'node:crypto';
 import { encodeFrame } from './frame.ts';
 import type { HostTarget } from './host.ts';
 import { KEY_LENGTH, doneMark, serveProgram } from './programs/serve.ts';
-import type { SshEnd, SshProcess } from './ssh-process.ts';
-import { END_GRACE_MS, SSH_FAILED, STDERR_LIMIT, endSsh, sshEnd } from './ssh-process.ts';
-import { SUDO_ASKS, SUDO_LETS_IN, endedAfterPassword, silentSudo, sudoFailure, wrongPassword } from './sudo.ts';
-import type { SudoVerdict } from './sudo.ts';
+import { END_GRACE_MS, SSH_FAILED, STDERR_LIMIT, endSsh, sshEnd, type SshEnd, type SshProcess } from './ssh-process.ts';
+import {
+  SUDO_ASKS,
+  SUDO_LETS_IN,
+  endedAfterPassword,
+  silentSudo,
+  sudoFailure,
+  wrongPassword,
+  type SudoVerdict,
+} from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
 import { scaled } from './timeout-factor.ts';
 import type { TrafficMeter } from './traffic-meter.ts';
@@ -37,12 +43,16 @@ export class SshSession {
     // Callers check the end only after the output. Until then, a failed start must not count as an unhandled rejection.
     const ended = (): boolean => (this.#isEnded = true);
     this.#end.then(ended, ended);
-    // A remote command may end before it has read everything. Its answer shows the result, so the broken pipe does not matter.
+    // A remote command may end before it has read everything.
+    // Its answer shows the result, so the broken pipe does not matter.
     child.stdin.on('error', () => undefined);
     child.stderr.on('data', (text: string) => this.#hear(text));
   }
 
-  /** Becomes root. Sends the password to sudo once, when sudo asks and it is this machine's turn. If the result is 'lost', `failure` has the reason. */
+  /**
+   * Becomes root. Sends the password to sudo once, when sudo asks and it is this machine's turn.
+   * If the result is 'lost', `failure` has the reason.
+   */
   async become(password: string, trials: SudoTrials): Promise<SudoVerdict> {
     const before = await this.#saidBySudo('', 1);
     if (before.includes(SUDO_LETS_IN)) return 'in';
@@ -52,7 +62,8 @@ export class SshSession {
       isTold = true;
       return this.#tell(password, before);
     });
-    // If the command ends before its turn, it leaves the queue. If the password was already sent, the verdict still counts.
+    // If the command ends before its turn, it leaves the queue.
+    // If the password was already sent, the verdict still counts.
     const ended = (): SudoVerdict | Promise<SudoVerdict> => (isTold ? told : 'lost');
     return await Promise.race([told, this.#end.then(ended, ended)]);
   }
@@ -100,7 +111,10 @@ export class SshSession {
     return this.#requests > 0;
   }
 
-  /** Sends a request. Resolves with its own standard error, when its program has ended with exit code 0 or when the session has ended. */
+  /**
+   * Sends a request. Resolves with its own standard error, when its program has ended with exit code 0 or when the
+   * session has ended.
+   */
   send(frame: Uint8Array): Promise<SshEnd> {
     if (this.isUsed) this.#stderr = '';
     else void this.write(encodeFrame({ program: serveProgram(), words: [this.#key] }));
@@ -132,7 +146,9 @@ export class SshSession {
     return next.value;
   }
 
-  /** Resolves when ssh has all the bytes, so that their memory can be used again, or when the command no longer reads. */
+  /**
+   * Resolves when ssh has all the bytes, so that their memory can be used again, or when the command no longer reads.
+   */
   async write(bytes: Uint8Array): Promise<void> {
     const { stdin } = this.#child;
     if (!stdin.writable) return;
@@ -157,7 +173,10 @@ export class SshSession {
     AbortSignal.timeout(END_GRACE_MS).addEventListener('abort', drop, { once: true });
   }
 
-  /** Lets the remote command end after its current program, and drops its output. ssh counts as ended only when its output has been read. */
+  /**
+   * Lets the remote command end after its current program, and drops its output. ssh counts as ended only when its
+   * output has been read.
+   */
   async finish(): Promise<void> {
     this.endInput();
     while ((await this.read().catch(() => undefined)) !== undefined);

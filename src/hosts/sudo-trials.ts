@@ -1,12 +1,11 @@
-import type { LimitFunction } from 'p-limit';
-import pLimit from 'p-limit';
+import pLimit, { type LimitFunction } from 'p-limit';
 import type { HostTarget } from './host.ts';
-import type { SudoVerdict } from './sudo.ts';
-import { notTold } from './sudo.ts';
+import { notTold, type SudoVerdict } from './sudo.ts';
 
 /**
- * Decides which machine gets a password. Machines may share a user directory that counts failed logins. So for each user, only one machine gets the password
- * first, and the others follow if it was not wrong there. Machines whose sudo asks for no password do not wait.
+ * Decides which machine gets a password. Machines may share a user directory that counts failed logins. So for each
+ * user, only one machine gets the password first, and the others follow if it was not wrong there.
+ * Machines whose sudo asks for no password do not wait.
  */
 export class SudoTrials {
   readonly #first = new Map<string, LimitFunction>();

@@ -20,8 +20,9 @@ export function needsSudo({ user }: HostTarget): boolean {
 }
 
 /**
- * The remote command of every operation: the loader, run as root. Without a password, sudo may not ask for one. With a password, sudo prints the prompt
- * `SUDO_ASKS` and reads from standard input instead of a terminal. The loader reports when it runs, so sudo reads only the password.
+ * The remote command of every operation: the loader, run as root. Without a password, sudo may not ask for one. With a
+ * password, sudo prints the prompt `SUDO_ASKS` and reads from standard input instead of a terminal.
+ * The loader reports when it runs, so sudo reads only the password.
  */
 export function remoteCommand(target: HostTarget, hasPassword: boolean): string {
   if (!needsSudo(target)) return LOADER;
@@ -38,7 +39,8 @@ interface Refusal {
 }
 
 const HOW_TO_GIVE = 'give the password with --ask-sudo-password, --sudo-password-file FILE or --sudo-password-env NAME';
-const rightFor = ({ user }: HostTarget): string => `let ${user} run every command as root there (with visudo: ${user} ALL=(ALL:ALL) ALL), or log in as root (ssh.user)`;
+const rightFor = ({ user }: HostTarget): string =>
+  `let ${user} run every command as root there (with visudo: ${user} ALL=(ALL:ALL) ALL), or log in as root (ssh.user)`;
 
 const WRONG: Refusal = {
   pattern: /incorrect (password|authentication) attempt|try again/i,
@@ -48,7 +50,11 @@ const WRONG: Refusal = {
 
 /** sudo prints this only after it has accepted the password. */
 const NO_RIGHT: Refusal = {
-  pattern: /not in the sudoers file|is not allowed to|may not run sudo|not permitted|account validation failure|I'm afraid I can't do that/i,
+  pattern: new RegExp(
+    'not in the sudoers file|is not allowed to|may not run sudo|' +
+      "not permitted|account validation failure|I'm afraid I can't do that",
+    'i',
+  ),
   words: ({ user }) => `does not let ${user} become root with sudo`,
   hint: rightFor,
 };
@@ -59,12 +65,14 @@ const REFUSALS: readonly Refusal[] = [
   {
     pattern: /you must have a tty|no tty present and no askpass/i,
     words: ({ user }) => `allows sudo for ${user} only on a terminal`,
-    hint: ({ user }) => `switch requiretty off for ${user} (with visudo: Defaults:${user} !requiretty), then run the command again`,
+    hint: ({ user }) =>
+      `switch requiretty off for ${user} (with visudo: Defaults:${user} !requiretty), then run the command again`,
   },
   {
     pattern: /a password is required|interactive authentication is required/i,
     words: ({ user }) => `needs a sudo password for ${user}`,
-    hint: ({ user }) => `${HOW_TO_GIVE}. Or allow sudo without a password (with visudo: ${user} ALL=(ALL:ALL) NOPASSWD: ALL)`,
+    hint: ({ user }) =>
+      `${HOW_TO_GIVE}. Or allow sudo without a password (with visudo: ${user} ALL=(ALL:ALL) NOPASSWD: ALL)`,
   },
   WRONG,
   {
@@ -90,15 +98,17 @@ export function sudoFailure(target: HostTarget, { exitCode, stderr }: SudoEnd): 
 }
 
 /**
- * The verdict if sudo ended after it got the password. The password counts as rejected, whatever the message is, unless the user only lacks the right to use
- * sudo.
+ * The verdict if sudo ended after it got the password.
+ * The password counts as rejected, whatever the message is, unless the user only lacks the right to use sudo.
  */
 export function endedAfterPassword(target: HostTarget, end: SudoEnd): SudoVerdict {
   const isRight = NO_RIGHT.pattern.test(withoutMarks(end.stderr));
   return { error: sudoFailure(target, end) ?? refused(target, end.stderr, WRONG), isOfPassword: !isRight };
 }
 
-/** The result of sudo: success, a lost connection, or an error. `isOfPassword` means that sudo rejected the password. */
+/**
+ * The result of sudo: success, a lost connection, or an error. `isOfPassword` means that sudo rejected the password.
+ */
 export type SudoVerdict = 'in' | 'lost' | { readonly error: AppError; readonly isOfPassword: boolean };
 
 /** The error if sudo asks again for the same password. */
@@ -111,7 +121,8 @@ export function silentSudo(target: HostTarget, stderr: string): AppError {
   return refused(target, stderr, {
     words: ({ user }) => `did not show the password prompt of sudo for ${user}`,
     hint: (host) =>
-      `check what sudo asks: ${manualCommand(host, 'sudo -k -v')}. kubewright cannot enter a second factor: allow sudo without one for ${host.user}, or log in as root (ssh.user)`,
+      `check what sudo asks: ${manualCommand(host, 'sudo -k -v')}. ` +
+      `kubewright cannot enter a second factor: allow sudo without one for ${host.user}, or log in as root (ssh.user)`,
   });
 }
 
@@ -119,7 +130,8 @@ export function silentSudo(target: HostTarget, stderr: string): AppError {
 export function notTold(target: HostTarget, first: HostTarget): AppError {
   return new AppError(
     'sudo-refused',
-    `kubewright did not send the sudo password of ${target.user} to ${target.name} (${target.address}): ${first.name} (${first.address}) rejected it`,
+    `kubewright did not send the sudo password of ${target.user} to ${target.name} ` +
+      `(${target.address}): ${first.name} (${first.address}) rejected it`,
     {
       hint: WRONG.hint(first),
     },
@@ -128,7 +140,10 @@ export function notTold(target: HostTarget, first: HostTarget): AppError {
 
 function refused(target: HostTarget, stderr: string, { words, hint }: Omit<Refusal, 'pattern'>): AppError {
   const details = lastLines(withoutMarks(stderr));
-  return new AppError('sudo-refused', `${target.name} (${target.address}) ${words(target)}`, { hint: hint(target), details });
+  return new AppError('sudo-refused', `${target.name} (${target.address}) ${words(target)}`, {
+    hint: hint(target),
+    details,
+  });
 }
 
 /** Standard error without the prompts, and without everything before sudo started the program, such as its lecture. */

@@ -12,12 +12,18 @@ export function timeoutFactor(env: Readonly<Record<string, string | undefined>> 
   // Whole numbers only, because the shells of the nodes calculate with it.
   const factor = /^\d+$/.test(text) ? Number(text) : 0;
   if (factor >= 1 && factor <= MOST_FACTOR) return factor;
-  throw new AppError('usage', `${VARIABLE} is ${JSON.stringify(text)}, but must be a whole number from 1 to ${MOST_FACTOR}`, {
-    hint: `set ${VARIABLE}=3 to give nodes three times as long, or unset it`,
-  });
+  throw new AppError(
+    'usage',
+    `${VARIABLE} is ${JSON.stringify(text)}, but must be a whole number from 1 to ${MOST_FACTOR}`,
+    {
+      hint: `set ${VARIABLE}=3 to give nodes three times as long, or unset it`,
+    },
+  );
 }
 
-/** A time limit in milliseconds, multiplied by the user's factor. `Host` does this itself for the limits that it gets. */
+/**
+ * A time limit in milliseconds, multiplied by the user's factor. `Host` does this itself for the limits that it gets.
+ */
 export function scaled(limitMs: number): number {
   return Math.min(limitMs * timeoutFactor(), LONGEST_TIMER_MS);
 }

@@ -1,14 +1,10 @@
 import { open, stat } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
-import type { Contact, Exchange } from './contact.ts';
-import { contactAgain, contactSurely } from './contact.ts';
+import { contactAgain, contactSurely, type Contact, type Exchange } from './contact.ts';
 import type { Blob, UploadOptions } from './host.ts';
-import type { PackedForm } from './packed-file.ts';
-import { findRecord } from './packed-file.ts';
-import type { Patience } from './patience.ts';
-import { hungError } from './patience.ts';
-import type { SshLink } from './ssh-link.ts';
-import { throwIfInterrupted } from './ssh-link.ts';
+import { findRecord, type PackedForm } from './packed-file.ts';
+import { hungError, type Patience } from './patience.ts';
+import { throwIfInterrupted, type SshLink } from './ssh-link.ts';
 import type { SshCall } from './ssh-call.ts';
 import { StallWatch } from './stall-watch.ts';
 import { syncWord } from './programs/receive.ts';
@@ -37,8 +33,8 @@ interface WatchedUpload extends Upload {
 }
 
 /**
- * Stores the blob on the host. Throws `artifact-failed` if the local file is not the blob or if the host cannot store it. Throws `host-unreachable` if the host
- * accepts no more data.
+ * Stores the blob on the host. Throws `artifact-failed` if the local file is not the blob or if the host cannot store
+ * it. Throws `host-unreachable` if the host accepts no more data.
  */
 export async function uploadBlob(upload: Upload): Promise<void> {
   const { blob, link, signal, patience } = upload;
@@ -48,18 +44,33 @@ export async function uploadBlob(upload: Upload): Promise<void> {
     await send({ ...upload, watch, sent: { bytes: 0 }, signal: AbortSignal.any([signal, watch.signal]) });
   } catch (error) {
     if (!watch.signal.aborted || signal.aborted) throw error;
-    throw hungError(link.target, `accepted no more data of blob ${blob.sha256.slice(0, 12)} for ${patience.stallMs / 1000} s`);
+    throw hungError(
+      link.target,
+      `accepted no more data of blob ${blob.sha256.slice(0, 12)} for ${patience.stallMs / 1000} s`,
+    );
   }
 }
 
-/** Sends until the blob is stored. Uses as many connections as necessary. After damaged bytes, it sends the blob as it is. */
+/**
+ * Sends until the blob is stored. Uses as many connections as necessary.
+ * After damaged bytes, it sends the blob as it is.
+ */
 async function send(upload: WatchedUpload): Promise<void> {
   const { link, signal, watch, patience } = upload;
   let { blob } = upload;
   const exchange: Exchange = {
     link,
     signal,
-    request: (nonce) => ({ program: upload.program, words: [nonce, blob.sha256, blob.sizeBytes, upload.onKept === undefined ? '-' : copySize(blob), syncWord(blob.isTemporary)] }),
+    request: (nonce) => ({
+      program: upload.program,
+      words: [
+        nonce,
+        blob.sha256,
+        blob.sizeBytes,
+        upload.onKept === undefined ? '-' : copySize(blob),
+        syncWord(blob.isTemporary),
+      ],
+    }),
   };
   let answering = await contactSurely(exchange);
   const tries: Tries = { corrupt: 0, fruitless: 0, reached: -1 };
@@ -67,7 +78,8 @@ async function send(upload: WatchedUpload): Promise<void> {
     const result = await transfer({ ...upload, blob }, answering);
     throwIfInterrupted(link.target, signal);
     if (result.outcome === 'stored kept') upload.onKept?.();
-    if (['stored', 'stored kept', 'present'].includes(result.outcome ?? '')) return upload.onProgress?.(upload.sent.bytes, upload.sent.bytes);
+    if (['stored', 'stored kept', 'present'].includes(result.outcome ?? ''))
+      return upload.onProgress?.(upload.sent.bytes, upload.sent.bytes);
     const damaged = isDamaged(result) ? blob.packed : undefined;
     if (damaged !== undefined) {
       upload.onDamaged?.(damaged);
@@ -84,8 +96,11 @@ async function send(upload: WatchedUpload): Promise<void> {
 /** Size of the copy that a host keeps: the compressed one if there is one. */
 const copySize = ({ packed, sizeBytes }: Blob): number => packed?.sizeBytes ?? sizeBytes;
 
-/** Whether the compressed copy is wrong. After a continued upload, the part that was there before may be wrong instead. */
-const isDamaged = ({ outcome, form, offset }: Transfer): boolean => outcome === 'damaged' || (outcome === 'corrupt' && form !== 'plain' && offset === 0);
+/**
+ * Whether the compressed copy is wrong. After a continued upload, the part that was there before may be wrong instead.
+ */
+const isDamaged = ({ outcome, form, offset }: Transfer): boolean =>
+  outcome === 'damaged' || (outcome === 'corrupt' && form !== 'plain' && offset === 0);
 
 interface Tries {
   corrupt: number;
@@ -143,21 +158,39 @@ async function chooseRest(note: string, upload: Upload): Promise<Rest> {
   const { packed, path, sizeBytes } = upload.blob;
   const [held = '', ...forms] = note.split(' ');
   const heldCount = heldBytes(held, upload);
-  const record = packed !== undefined && forms.includes(packed.form) ? await findRecord(packed, heldCount).catch(() => undefined) : undefined;
-  if (packed === undefined || record === undefined) return { form: 'plain', offset: heldCount, path, start: heldCount, end: sizeBytes, isComplete: true };
+  const record =
+    packed !== undefined && forms.includes(packed.form)
+      ? await findRecord(packed, heldCount).catch(() => undefined)
+      : undefined;
+  if (packed === undefined || record === undefined)
+    return { form: 'plain', offset: heldCount, path, start: heldCount, end: sizeBytes, isComplete: true };
   const last = await findRecord(packed, sizeBytes).catch(() => undefined);
-  return { form: packed.form, offset: record.plainBytes, path: packed.path, start: record.packedBytes, end: packed.sizeBytes, isComplete: last?.plainBytes === sizeBytes };
+  return {
+    form: packed.form,
+    offset: record.plainBytes,
+    path: packed.path,
+    start: record.packedBytes,
+    end: packed.sizeBytes,
+    isComplete: last?.plainBytes === sizeBytes,
+  };
 }
 
 /** Number of bytes of the blob that the host reports to have. */
 function heldBytes(note: string, { blob, link }: Upload): number {
   const held = Number(note);
   if (Number.isInteger(held) && held >= 0 && held <= blob.sizeBytes) return held;
-  throw new AppError('remote-failed', `${link.target.name} reports ${note} received bytes of a blob of ${blob.sizeBytes}`);
+  throw new AppError(
+    'remote-failed',
+    `${link.target.name} reports ${note} received bytes of a blob of ${blob.sizeBytes}`,
+  );
 }
 
 /** False if the local file ends too early. */
-async function sendRest({ signal, watch, onProgress, sent }: WatchedUpload, call: SshCall, { path, start, end }: Rest): Promise<boolean> {
+async function sendRest(
+  { signal, watch, onProgress, sent }: WatchedUpload,
+  call: SshCall,
+  { path, start, end }: Rest,
+): Promise<boolean> {
   let left = end - start;
   const tell = (): void => onProgress?.(sent.bytes, sent.bytes + left);
   watch.goesOn(left > 0 ? 0 : scaled(STORE_MS));
@@ -193,13 +226,19 @@ async function checkLocal(blob: Blob): Promise<void> {
   const { size } = await stat(blob.path).catch((cause: unknown) => {
     throw new AppError('artifact-failed', `${blob.path} cannot be read`, { cause });
   });
-  if (size !== blob.sizeBytes) throw new AppError('artifact-failed', `${blob.path} has ${size} bytes, not ${blob.sizeBytes}`);
+  if (size !== blob.sizeBytes)
+    throw new AppError('artifact-failed', `${blob.path} has ${size} bytes, not ${blob.sizeBytes}`);
 }
 
 /** The end of the message if a machine cannot store what it gets. The problem is then on that machine. */
 export const NOT_WRITABLE = 'its disk is full or not writable';
 
 function notStored({ link, blob }: Upload, outcome: string, details: readonly string[]): AppError {
-  const why = outcome === 'unwritable' ? NOT_WRITABLE : `the received data has another digest. ${blob.path} may have changed`;
-  return new AppError('artifact-failed', `${link.target.name} could not store blob ${blob.sha256.slice(0, 12)}: ${why}`, { details, retry: 'safe' });
+  const why =
+    outcome === 'unwritable' ? NOT_WRITABLE : `the received data has another digest. ${blob.path} may have changed`;
+  return new AppError(
+    'artifact-failed',
+    `${link.target.name} could not store blob ${blob.sha256.slice(0, 12)}: ${why}`,
+    { details, retry: 'safe' },
+  );
 }

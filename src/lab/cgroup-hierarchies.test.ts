@@ -6,7 +6,8 @@ const V2 = '41 31 0:38 / /sys/fs/cgroup rw,nosuid shared:4 - cgroup2 cgroup2 rw,
 const HYBRID = `31 23 0:28 / /sys/fs/cgroup rw - tmpfs tmpfs rw,mode=755
 32 31 0:29 / /sys/fs/cgroup/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct
 31 31 0:31 / /sys/fs/cgroup/cpuset rw - cgroup cgroup rw,cpuset,clone_children
-40 31 0:37 / /sys/fs/cgroup/systemd rw - cgroup cgroup rw,xattr,release_agent=/lib/systemd/systemd-cgroups-agent,name=systemd
+40 31 0:37 / /sys/fs/cgroup/systemd rw - cgroup cgroup \
+rw,xattr,release_agent=/lib/systemd/systemd-cgroups-agent,name=systemd
 41 31 0:38 / /sys/fs/cgroup/unified rw - cgroup2 cgroup2 rw
 `;
 
@@ -19,7 +20,9 @@ describe('cgroup hierarchies', () => {
 
   it('finds all of a hybrid host, and what they hold', () => {
     const found = hierarchiesOf(parseMounts(HYBRID));
-    expect(found.map(({ mountPoint, version, controllers }) => `${mountPoint} ${version} ${controllers.join('+')}`)).toEqual([
+    expect(
+      found.map(({ mountPoint, version, controllers }) => `${mountPoint} ${version} ${controllers.join('+')}`),
+    ).toEqual([
       '/sys/fs/cgroup/cpu,cpuacct v1 cpu+cpuacct',
       '/sys/fs/cgroup/cpuset v1 cpuset',
       '/sys/fs/cgroup/systemd v1 name=systemd',
@@ -44,14 +47,31 @@ describe('freezerOf', () => {
 
   it('takes the one of v1 where there is one, and reads its state', () => {
     const freezer = freezerOf([v2, v1], 'lab-a');
-    expect(freezer).toMatchObject({ switch: '/sys/fs/cgroup/freezer/lab-a/freezer.state', on: 'FROZEN', off: 'THAWED' });
-    expect(['FROZEN\n', 'FREEZING\n', 'THAWED\n', ''].map((state) => freezer?.isFrozen(state))).toEqual([true, false, false, false]);
+    expect(freezer).toMatchObject({
+      switch: '/sys/fs/cgroup/freezer/lab-a/freezer.state',
+      on: 'FROZEN',
+      off: 'THAWED',
+    });
+    expect(['FROZEN\n', 'FREEZING\n', 'THAWED\n', ''].map((state) => freezer?.isFrozen(state))).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
   });
 
   it('takes that of v2 else', () => {
     const freezer = freezerOf([v2], 'lab-a');
-    expect(freezer).toMatchObject({ switch: '/sys/fs/cgroup/lab-a/cgroup.freeze', on: '1', off: '0', state: '/sys/fs/cgroup/lab-a/cgroup.events' });
-    expect(['populated 1\nfrozen 1\n', 'populated 1\nfrozen 0\n'].map((state) => freezer?.isFrozen(state))).toEqual([true, false]);
+    expect(freezer).toMatchObject({
+      switch: '/sys/fs/cgroup/lab-a/cgroup.freeze',
+      on: '1',
+      off: '0',
+      state: '/sys/fs/cgroup/lab-a/cgroup.events',
+    });
+    expect(['populated 1\nfrozen 1\n', 'populated 1\nfrozen 0\n'].map((state) => freezer?.isFrozen(state))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it('has none where nothing is mounted', () => expect(freezerOf([], 'lab-a')).toBeUndefined());

@@ -1,16 +1,29 @@
 import { join } from 'node:path';
-import type { Mount } from './mount-table.ts';
-import { readMounts } from './mount-table.ts';
+import { readMounts, type Mount } from './mount-table.ts';
 
-/** One mounted cgroup hierarchy. A cgroup v2 host has one, a v1 host has one per controller, and a hybrid host has both kinds. */
+/**
+ * One mounted cgroup hierarchy. A cgroup v2 host has one, a v1 host has one per controller,
+ * and a hybrid host has both kinds.
+ */
 export interface Hierarchy {
   readonly mountPoint: string;
   readonly version: 'v1' | 'v2';
-  /** Controllers of a v1 hierarchy, including `name=systemd`. Empty for v2, whose controllers are listed in the cgroup itself. */
+  /**
+   * Controllers of a v1 hierarchy, including `name=systemd`.
+   * Empty for v2, whose controllers are listed in the cgroup itself.
+   */
   readonly controllers: readonly string[];
 }
 
-const V1_OPTIONS: ReadonlySet<string> = new Set(['rw', 'ro', 'xattr', 'noprefix', 'clone_children', 'cpuset_v2_mode', 'favordynmods']);
+const V1_OPTIONS: ReadonlySet<string> = new Set([
+  'rw',
+  'ro',
+  'xattr',
+  'noprefix',
+  'clone_children',
+  'cpuset_v2_mode',
+  'favordynmods',
+]);
 
 export async function readHierarchies(): Promise<readonly Hierarchy[]> {
   return hierarchiesOf(await readMounts());
@@ -42,7 +55,13 @@ export function freezerOf(hierarchies: readonly Hierarchy[], name: string): Free
   const v2 = hierarchies.find(({ version }) => version === 'v2');
   if (v2 === undefined) return undefined;
   const directory = join(v2.mountPoint, name);
-  return { switch: join(directory, 'cgroup.freeze'), on: '1', off: '0', state: join(directory, 'cgroup.events'), isFrozen: (state) => /^frozen 1$/m.test(state) };
+  return {
+    switch: join(directory, 'cgroup.freeze'),
+    on: '1',
+    off: '0',
+    state: join(directory, 'cgroup.events'),
+    isFrozen: (state) => /^frozen 1$/m.test(state),
+  };
 }
 
 /** The hierarchies among these mounts. One that is mounted twice counts once. */
@@ -59,6 +78,8 @@ export function hierarchiesOf(mounts: readonly Mount[]): readonly Hierarchy[] {
 function hierarchyOf(mount: Mount): Hierarchy | undefined {
   if (mount.type === 'cgroup2') return { mountPoint: mount.target, version: 'v2', controllers: [] };
   if (mount.type !== 'cgroup') return undefined;
-  const controllers = mount.superOptions.filter((option) => !V1_OPTIONS.has(option) && !option.startsWith('release_agent='));
+  const controllers = mount.superOptions.filter(
+    (option) => !V1_OPTIONS.has(option) && !option.startsWith('release_agent='),
+  );
   return { mountPoint: mount.target, version: 'v1', controllers };
 }

@@ -2,8 +2,7 @@ import type { Dirent } from 'node:fs';
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
-import type { Hierarchy } from './cgroup-hierarchies.ts';
-import { freezerOf, isUnified, readHierarchies } from './cgroup-hierarchies.ts';
+import { freezerOf, isUnified, readHierarchies, type Hierarchy } from './cgroup-hierarchies.ts';
 import { isMissing } from './lab-state.ts';
 import { waitUntil } from './wait-until.ts';
 
@@ -21,13 +20,16 @@ export interface MachineCgroups {
 }
 
 /**
- * Creates the cgroup in every hierarchy and returns the directories. The machine's first process must enter all of them before it becomes systemd-nspawn. Only
- * then does the machine get its own cgroup namespace, so that kubelets do not see each other's pods.
+ * Creates the cgroup in every hierarchy and returns the directories. The machine's first process must enter all of them
+ * before it becomes systemd-nspawn. Only then does the machine get its own cgroup namespace, so that kubelets do not
+ * see each other's pods.
  */
 export async function ensureCgroup(name: string): Promise<MachineCgroups> {
   const hierarchies = await readHierarchies();
   // In systemd's own hierarchy, the machine sees only the cgroup that systemd-nspawn makes next to the launcher's.
-  const tracking = hierarchies.find(({ version, controllers }) => version === 'v2' || controllers.includes('name=systemd')) ?? hierarchies[0];
+  const tracking =
+    hierarchies.find(({ version, controllers }) => version === 'v2' || controllers.includes('name=systemd')) ??
+    hierarchies[0];
   if (tracking === undefined)
     throw new AppError('lab-unsupported', 'this host has no mounted cgroup hierarchy', {
       hint: 'mount cgroups (every host with systemd has them), or use your own machines',
@@ -44,25 +46,35 @@ async function ensureIn(hierarchy: Hierarchy, name: string): Promise<string> {
   return directory;
 }
 
-/** A new v1 cpuset is empty and accepts no processes. The kernel fills the cpusets of its children, which are the machine's pods. */
+/**
+ * A new v1 cpuset is empty and accepts no processes.
+ * The kernel fills the cpusets of its children, which are the machine's pods.
+ */
 async function fillCpuset(parent: string, directory: string): Promise<void> {
-  for (const file of ['cpuset.cpus', 'cpuset.mems']) await writeFile(join(directory, file), await readFile(join(parent, file), 'utf8'));
+  for (const file of ['cpuset.cpus', 'cpuset.mems'])
+    await writeFile(join(directory, file), await readFile(join(parent, file), 'utf8'));
   await writeFile(join(directory, 'cgroup.clone_children'), '1');
 }
 
 /**
- * A machine gets only the controllers that the top cgroup enables for its children. Untested on hosts with only cgroup v2. It was tried only on hybrid hosts,
- * where nothing needs enabling.
+ * A machine gets only the controllers that the top cgroup enables for its children.
+ * Untested on hosts with only cgroup v2. It was tried only on hybrid hosts, where nothing needs enabling.
  */
 async function handDownControllers(hierarchy: Hierarchy): Promise<void> {
   const available = (await readFile(join(hierarchy.mountPoint, 'cgroup.controllers'), 'utf8')).trim().split(' ');
   const wanted = V2_CONTROLLERS.filter((controller) => available.includes(controller));
-  if (wanted.length > 0) await writeFile(join(hierarchy.mountPoint, 'cgroup.subtree_control'), wanted.map((controller) => `+${controller}`).join(' '));
+  if (wanted.length > 0)
+    await writeFile(
+      join(hierarchy.mountPoint, 'cgroup.subtree_control'),
+      wanted.map((controller) => `+${controller}`).join(' '),
+    );
 }
 
 /** Ids of all processes in the cgroup and its children, in all hierarchies. Empty if the cgroup does not exist. */
 export async function processesOf(name: string): Promise<readonly number[]> {
-  const lists = await Promise.all((await readHierarchies()).map((hierarchy) => processesUnder(join(hierarchy.mountPoint, name))));
+  const lists = await Promise.all(
+    (await readHierarchies()).map((hierarchy) => processesUnder(join(hierarchy.mountPoint, name))),
+  );
   return [...new Set(lists.flat())];
 }
 
@@ -78,7 +90,10 @@ async function processesUnder(directory: string): Promise<readonly number[]> {
   ];
 }
 
-/** Pauses or continues all processes in the cgroup and its children, and waits until that is done. Does nothing if the cgroup does not exist. */
+/**
+ * Pauses or continues all processes in the cgroup and its children, and waits until that is done.
+ * Does nothing if the cgroup does not exist.
+ */
 export async function setFrozen(name: string, isFrozen: boolean, signal?: AbortSignal): Promise<void> {
   const freezer = freezerOf(await readHierarchies(), name);
   if (freezer === undefined) throw new AppError('lab-unsupported', 'the cgroups of this host cannot freeze processes');
@@ -112,13 +127,17 @@ export async function thawTree(name: string): Promise<void> {
 
 /** Names of the top-level cgroups of all hierarchies. */
 export async function topCgroups(): Promise<readonly string[]> {
-  const lists = await Promise.all((await readHierarchies()).map(async (hierarchy) => (await readdir(hierarchy.mountPoint, { withFileTypes: true })).filter(isDirectory)));
+  const lists = await Promise.all(
+    (await readHierarchies()).map(async (hierarchy) =>
+      (await readdir(hierarchy.mountPoint, { withFileTypes: true })).filter(isDirectory),
+    ),
+  );
   return [...new Set(lists.flat().map((entry) => entry.name))];
 }
 
 /**
- * Removes the cgroup and its children from every hierarchy. Its processes must have ended. Otherwise, cgroups of dead containers would delay the next start of
- * the kubelet by minutes (in cAdvisor, before any static pod).
+ * Removes the cgroup and its children from every hierarchy. Its processes must have ended. Otherwise, cgroups of dead
+ * containers would delay the next start of the kubelet by minutes (in cAdvisor, before any static pod).
  */
 export async function removeCgroup(name: string, signal?: AbortSignal): Promise<void> {
   await waitUntil(async () => (await removeFromAll(name)).length === 0, {
@@ -130,11 +149,16 @@ export async function removeCgroup(name: string, signal?: AbortSignal): Promise<
 }
 
 async function removeFromAll(name: string): Promise<readonly string[]> {
-  const left = await Promise.all((await readHierarchies()).map((hierarchy) => removeTree(join(hierarchy.mountPoint, name))));
+  const left = await Promise.all(
+    (await readHierarchies()).map((hierarchy) => removeTree(join(hierarchy.mountPoint, name))),
+  );
   return left.flat();
 }
 
-/** Returns the directories that could not be removed yet. The kernel keeps a cgroup busy for a moment after its last process has ended. */
+/**
+ * Returns the directories that could not be removed yet.
+ * The kernel keeps a cgroup busy for a moment after its last process has ended.
+ */
 async function removeTree(directory: string): Promise<readonly string[]> {
   const left = await Promise.all((await childrenOf(directory)).map(removeTree));
   if (left.flat().length > 0) return left.flat();

@@ -15,8 +15,10 @@ describe('debianSources', () => {
     expect(debianSources(TARGETS, 'bookworm')).toBe(
       [
         'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://debian.example/debian/ bookworm main',
-        'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://debian.example/debian/ bookworm-updates main',
-        'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://security.example/debian-security/ bookworm-security main',
+        'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ' +
+          'http://debian.example/debian/ bookworm-updates main',
+        'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ' +
+          'http://security.example/debian-security/ bookworm-security main',
         '',
       ].join('\n'),
     );

@@ -7,21 +7,29 @@ const OWN_SUITE = /^(?:bookworm|trixie)(?<part>|-updates|-security)$/;
 const FORMAT = '$(REPO_URI) $(RELEASE) $(COMPONENT)';
 
 /**
- * The sources of a Debian release as lines of a sources list, with the mirrors that this host uses. Empty if the host has none. mmdebstrap then uses its own
- * default.
+ * The sources of a Debian release as lines of a sources list, with the mirrors that this host uses.
+ * Empty if the host has none. mmdebstrap then uses its own default.
  */
 export async function hostDebianSources(suite: Suite, signal: AbortSignal): Promise<string> {
-  const { exitCode, stdout } = await runProgram('apt-get', ['indextargets', '--format', FORMAT, 'Created-By: Packages'], { expect: 'any', signal });
+  const { exitCode, stdout } = await runProgram(
+    'apt-get',
+    ['indextargets', '--format', FORMAT, 'Created-By: Packages'],
+    { expect: 'any', signal },
+  );
   return exitCode === 0 ? debianSources(stdout, suite) : '';
 }
 
-/** Machines get only Debian's own suites from the host's sources, and each must be signed by Debian. A mirror has all releases in the same place. */
+/**
+ * Machines get only Debian's own suites from the host's sources, and each must be signed by Debian.
+ * A mirror has all releases in the same place.
+ */
 export function debianSources(indexTargets: string, suite: Suite): string {
   const lines = indexTargets.split('\n').flatMap((line) => {
     const [uri, release = '', component] = line.trim().split(' ');
     const part = OWN_SUITE.exec(release)?.groups?.['part'];
     return part === undefined || component !== 'main' ? [] : [`deb [signed-by=${KEYRING}] ${uri} ${suite}${part} main`];
   });
-  // Returns an empty list if the suite itself is missing, because no system could be made from the rest. A host of another release may have one stray line.
+  // Returns an empty list if the suite itself is missing, because no system could be made from the rest.
+  // A host of another release may have one stray line.
   return lines.some((line) => line.includes(` ${suite} `)) ? `${[...new Set(lines)].join('\n')}\n` : '';
 }

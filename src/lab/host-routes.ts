@@ -12,6 +12,8 @@ export async function hostRanges(): Promise<readonly string[]> {
 
 /** Ranges in the output of `ip -json route`. A single address becomes a range with 32 bits. */
 export function rangesOf(routes: readonly Route[]): readonly string[] {
-  const ranges = routes.filter((route) => route.dst !== 'default').map((route) => (route.dst.includes('/') ? route.dst : `${route.dst}/32`));
+  const ranges = routes
+    .filter((route) => route.dst !== 'default')
+    .map((route) => (route.dst.includes('/') ? route.dst : `${route.dst}/32`));
   return [...new Set(ranges)];
 }

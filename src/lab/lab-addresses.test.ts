@@ -1,6 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { addressOf, checkSubnet, chooseSubnet, gatewayOf, MAX_CONTROL_PLANES, MAX_LAB_INDEX, MAX_WORKERS, overlapping, POD_CIDR, SERVICE_CIDR } from './lab-addresses.ts';
+import {
+  addressOf,
+  checkSubnet,
+  chooseSubnet,
+  gatewayOf,
+  MAX_CONTROL_PLANES,
+  MAX_LAB_INDEX,
+  MAX_WORKERS,
+  overlapping,
+  POD_CIDR,
+  SERVICE_CIDR,
+} from './lab-addresses.ts';
 import { machineNames } from './lab-names.ts';
 
 const index = fc.integer({ min: 0, max: MAX_LAB_INDEX });
@@ -31,14 +42,17 @@ describe('chooseSubnet', () => {
 
 describe('checkSubnet', () => {
   it('takes a free /24', () => expect(() => checkSubnet('10.88.200.0/24', ['192.168.0.0/16'])).not.toThrow());
-  it.each(['10.88.200.0', '10.88.200.0/16', '10.88.200.1/24', '10.88/24', 'fd00::/24', 'x'])('refuses %s as no range', (subnet) =>
-    expect(() => checkSubnet(subnet, [])).toThrow(/is not a range for a lab/),
+  it.each(['10.88.200.0', '10.88.200.0/16', '10.88.200.1/24', '10.88/24', 'fd00::/24', 'x'])(
+    'refuses %s as no range',
+    (subnet) => expect(() => checkSubnet(subnet, [])).toThrow(/is not a range for a lab/),
   );
   it.each([
     ['10.244.7.0/24', []],
     ['10.96.7.0/24', []],
     ['192.0.2.0/24', ['192.0.2.0/24']],
-  ])('refuses %s, which is in use', (subnet, taken) => expect(() => checkSubnet(subnet, taken)).toThrow(/which is in use/));
+  ])('refuses %s, which is in use', (subnet, taken) =>
+    expect(() => checkSubnet(subnet, taken)).toThrow(/which is in use/),
+  );
 });
 
 describe('addresses', () => {
@@ -49,7 +63,9 @@ describe('addresses', () => {
   });
 
   it('gives no address twice in the biggest lab', () => {
-    const addresses = machineNames(MAX_CONTROL_PLANES, MAX_WORKERS).map((machine) => addressOf('10.88.0.0/24', machine));
+    const addresses = machineNames(MAX_CONTROL_PLANES, MAX_WORKERS).map((machine) =>
+      addressOf('10.88.0.0/24', machine),
+    );
     expect(new Set([...addresses, gatewayOf('10.88.0.0/24')]).size).toBe(MAX_CONTROL_PLANES + MAX_WORKERS + 1);
   });
 });

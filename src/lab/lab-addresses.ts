@@ -22,9 +22,15 @@ export function chooseSubnet(index: number, taken: readonly string[]): string | 
 
 /** Throws unless `subnet` is an IPv4 /24 without host bits that overlaps neither `taken` nor the cluster's ranges. */
 export function checkSubnet(subnet: string, taken: readonly string[]): void {
-  if (!isLabSubnet(subnet)) throw new AppError('usage', `${subnet} is not a range for a lab`, { hint: 'use an IPv4 /24 range, such as 10.88.200.0/24' });
+  if (!isLabSubnet(subnet))
+    throw new AppError('usage', `${subnet} is not a range for a lab`, {
+      hint: 'use an IPv4 /24 range, such as 10.88.200.0/24',
+    });
   const other = overlapping(subnet, [POD_CIDR, SERVICE_CIDR, ...taken]);
-  if (other !== undefined) throw new AppError('refused', `range ${subnet} overlaps ${other}, which is in use`, { hint: 'use another range, or remove --subnet' });
+  if (other !== undefined)
+    throw new AppError('refused', `range ${subnet} overlaps ${other}, which is in use`, {
+      hint: 'use another range, or remove --subnet',
+    });
 }
 
 function isLabSubnet(subnet: string): boolean {

@@ -54,7 +54,11 @@ it('keeps the version a text', () => {
 });
 
 it('proposes no lab that could not be made', () =>
-  expect(labClusterFile('t')).rejects.toMatchObject({ code: 'usage', message: '"t" is not a valid name for a lab', hint: expect.stringContaining('2 to 31') }));
+  expect(labClusterFile('t')).rejects.toMatchObject({
+    code: 'usage',
+    message: '"t" is not a valid name for a lab',
+    hint: expect.stringContaining('2 to 31'),
+  }));
 
 it('logs in to an imitated system as the user of its cloud image', () => {
   const lab: LabState = { ...LAB, machines: [LAB.machines[0]!, { ...LAB.machines[1]!, system: 'ubuntu-26.04-like' }] };
@@ -67,6 +71,8 @@ it.each([
   [{ system: 'rocky-9-like' }, { firewall: 'open' }],
   [{ system: 'ubuntu-24.04-like' }, undefined],
 ] as const)('lets kubewright prepare a machine with %j: %j', (kind, machines) => {
-  const { spec } = parse(clusterFileOf({ ...LAB, machines: [LAB.machines[0]!, { ...LAB.machines[1]!, ...kind }] })) as { spec: { machines?: object } };
+  const { spec } = parse(clusterFileOf({ ...LAB, machines: [LAB.machines[0]!, { ...LAB.machines[1]!, ...kind }] })) as {
+    spec: { machines?: object };
+  };
   expect(spec.machines).toEqual(machines);
 });

@@ -2,8 +2,7 @@ import { stringify } from 'yaml';
 import { defaultVersion } from '../catalogue/catalogue.ts';
 import { POD_CIDR, SERVICE_CIDR, ipv6Of } from './lab-addresses.ts';
 import { labPaths } from './lab-paths.ts';
-import type { LabMachineState, LabState } from './lab-state.ts';
-import { requireLabState, systemOf } from './lab-state.ts';
+import { requireLabState, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
 import { describeSystem } from './lab-systems.ts';
 
 /** The text of a cluster file for the lab's machines. Throws `usage` if the lab does not exist. */
@@ -22,7 +21,12 @@ export function clusterFileOf(lab: LabState): string {
     spec: {
       kubernetes: { version: defaultVersion },
       endpoint: { mode: 'local' },
-      network: { plugin: 'flannel', podCIDR: POD_CIDR, serviceCIDR: SERVICE_CIDR, ...(lab.hasIPv6 === true && { ipv6: {} }) },
+      network: {
+        plugin: 'flannel',
+        podCIDR: POD_CIDR,
+        serviceCIDR: SERVICE_CIDR,
+        ...(lab.hasIPv6 === true && { ipv6: {} }),
+      },
       ssh: { user: 'root', identityFile, knownHostsFile },
       ...(Object.keys(machines).length > 0 && { machines }),
       addons: { metricsServer: { enabled: true } },
@@ -43,5 +47,11 @@ function preparationOf(lab: LabState): object {
 function nodeOf(lab: LabState, machine: LabMachineState): object {
   const { name, address, role } = machine;
   const { user } = describeSystem(systemOf(lab, machine));
-  return { name, address, ...(lab.hasIPv6 === true && { ipv6Address: ipv6Of(lab.index, address) }), role, ...(user !== undefined && { ssh: { user } }) };
+  return {
+    name,
+    address,
+    ...(lab.hasIPv6 === true && { ipv6Address: ipv6Of(lab.index, address) }),
+    role,
+    ...(user !== undefined && { ssh: { user } }),
+  };
 }

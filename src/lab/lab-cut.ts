@@ -1,7 +1,5 @@
-import type { LabRun } from './lab-lock.ts';
-import { withLabLock } from './lab-lock.ts';
-import type { MachineRef } from './lab-names.ts';
-import { linkName } from './lab-names.ts';
+import { withLabLock, type LabRun } from './lab-lock.ts';
+import { linkName, type MachineRef } from './lab-names.ts';
 import { requireLabHost } from './lab-requirements.ts';
 import { requireLabState } from './lab-state.ts';
 import { cutMachine } from './machine-cut.ts';
@@ -12,7 +10,8 @@ export async function labCut(machine: MachineRef, run: LabRun): Promise<void> {
   await requireLabHost();
   await withLabLock(machine.lab, run, async () => {
     await cutMachine(machine, run.signal);
-    // The kernel sometimes keeps the network of dead processes for minutes. It would then reject connections in the machine's name.
+    // The kernel sometimes keeps the network of dead processes for minutes.
+    // It would then reject connections in the machine's name.
     const { index } = await requireLabState(machine.lab);
     await removeLink(linkName(index, machine.name));
   });

@@ -2,13 +2,11 @@ import { existsSync } from 'node:fs';
 import pLimit from 'p-limit';
 import { runProgram } from '../process/run-program.ts';
 import { topCgroups } from './cgroups.ts';
-import type { LabRun } from './lab-lock.ts';
-import { withLabLock } from './lab-lock.ts';
+import { withLabLock, type LabRun } from './lab-lock.ts';
 import { checkLabName, machineOfCgroup } from './lab-names.ts';
 import { labPaths } from './lab-paths.ts';
 import { requireLabHost } from './lab-requirements.ts';
-import type { LabState } from './lab-state.ts';
-import { readLabState, readLabStates } from './lab-state.ts';
+import { readLabState, readLabStates, type LabState } from './lab-state.ts';
 import { cutMachine } from './machine-cut.ts';
 import { unmountUnder } from './mounts.ts';
 import { removeBridge } from './network.ts';
@@ -17,8 +15,8 @@ import { removeNspawnDirectories } from './nspawn-remains.ts';
 const MACHINES_AT_ONCE = 8;
 
 /**
- * Removes everything of a lab: processes, cgroups, mounts, bridge and links, files. It finds leftovers of a killed run by name, even without the lab's state.
- * Does nothing if there is nothing to remove.
+ * Removes everything of a lab: processes, cgroups, mounts, bridge and links, files.
+ * It finds leftovers of a killed run by name, even without the lab's state. Does nothing if there is nothing to remove.
  */
 export async function labDown(name: string, run: LabRun): Promise<void> {
   checkLabName(name);
@@ -52,7 +50,9 @@ async function knownState(lab: string): Promise<LabState | undefined> {
   return readLabState(lab).catch(() => undefined);
 }
 
-/** Unmounts everything in the directory before it removes files, because a machine's root is the shared root filesystem. */
+/**
+ * Unmounts everything in the directory before it removes files, because a machine's root is the shared root filesystem.
+ */
 async function removeFiles(directory: string): Promise<void> {
   await unmountUnder(directory);
   await runProgram('rm', ['-rf', '--one-file-system', directory]);

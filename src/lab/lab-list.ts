@@ -1,8 +1,6 @@
 import { checkLabName } from './lab-names.ts';
-import type { LabState } from './lab-state.ts';
-import { readLabStates, requireLabState } from './lab-state.ts';
-import type { LabMachine } from './lab-machine.ts';
-import { observeMachine } from './lab-machine.ts';
+import { readLabStates, requireLabState, type LabState } from './lab-state.ts';
+import { observeMachine, type LabMachine } from './lab-machine.ts';
 
 /** Current machines of one lab, or of all labs of this user. */
 export async function labList(name?: string): Promise<readonly LabMachine[]> {

@@ -19,7 +19,8 @@ export async function withLabLock<T>(lab: string, run: LabRun, change: () => Pro
   const lock = await acquireLock(join(`${labsDirectory()}.locks`, lab), {
     signal: run.signal,
     isDone: async () => false,
-    onWait: (owner) => run.onProgress?.({ message: `waiting for process ${owner.pid} on ${owner.host}, which changes lab ${lab}` }),
+    onWait: (owner) =>
+      run.onProgress?.({ message: `waiting for process ${owner.pid} on ${owner.host}, which changes lab ${lab}` }),
   });
   try {
     return await change();

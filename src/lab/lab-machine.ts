@@ -2,10 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { AppError } from '../errors/app-error.ts';
 import { processesOf } from './cgroups.ts';
-import type { LabRole, MachineRef } from './lab-names.ts';
-import { cgroupName } from './lab-names.ts';
-import type { LabMachineState } from './lab-state.ts';
-import { readLabStates } from './lab-state.ts';
+import { cgroupName, type LabRole, type MachineRef } from './lab-names.ts';
+import { readLabStates, type LabMachineState } from './lab-state.ts';
 import { machinePaths } from './lab-paths.ts';
 import { QEMU_PROCESS } from './vm/qemu.ts';
 
@@ -48,7 +46,10 @@ export async function machineProcesses(machine: MachineRef): Promise<MachineProc
   };
 }
 
-/** The name of a process and its ids in inner pid namespaces, from `/proc/PID/status`. A machine's init has one id, 1. A process in its pods has more. */
+/**
+ * The name of a process and its ids in inner pid namespaces, from `/proc/PID/status`. A machine's init has one id, 1.
+ * A process in its pods has more.
+ */
 export function parseStatus(status: string): { readonly name: string; readonly innerPids: readonly string[] } {
   const field = (name: string): string => new RegExp(`^${name}:\\s*(.*)$`, 'm').exec(status)?.[1] ?? '';
   return { name: field('Name'), innerPids: field('NSpid').split(/\s+/).slice(1) };
@@ -63,10 +64,15 @@ async function readStatus(pid: number): Promise<string> {
 export async function findMachine(reference: string): Promise<LabMachine> {
   const [name = '', lab] = reference.split('/').reverse();
   const states = (await readLabStates()).filter((state) => lab === undefined || state.name === lab);
-  const found = states.flatMap((state) => state.machines.filter((machine) => machine.name === name).map((machine) => ({ lab: state.name, machine })));
+  const found = states.flatMap((state) =>
+    state.machines.filter((machine) => machine.name === name).map((machine) => ({ lab: state.name, machine })),
+  );
   const [only, another] = found;
   if (!only) throw new AppError('usage', `there is no lab machine ${reference}`, { hint: 'see kubewright lab list' });
-  if (another) throw new AppError('usage', `several labs have a machine ${name}`, { hint: `use one of ${found.map((each) => `${each.lab}/${name}`).join(', ')}` });
+  if (another)
+    throw new AppError('usage', `several labs have a machine ${name}`, {
+      hint: `use one of ${found.map((each) => `${each.lab}/${name}`).join(', ')}`,
+    });
   return observeMachine(only.lab, only.machine);
 }
 

@@ -1,6 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bridgeName, cgroupName, checkLabName, linkName, machineNames, machineOfCgroup, nspawnName } from './lab-names.ts';
+import {
+  bridgeName,
+  cgroupName,
+  checkLabName,
+  linkName,
+  machineNames,
+  machineOfCgroup,
+  nspawnName,
+} from './lab-names.ts';
 import { MAX_CONTROL_PLANES, MAX_LAB_INDEX, MAX_WORKERS } from './lab-addresses.ts';
 
 const INTERFACE_NAME_MAX = 15;
@@ -9,11 +17,17 @@ const machineName = fc.constantFrom(...machineNames(3, 3).map((machine) => machi
 
 describe('machine names', () => {
   it('counts control planes and workers from 1', () => {
-    expect(machineNames(3, 1).map((machine) => `${machine.name} ${machine.role}`)).toEqual(['cp-1 control-plane', 'cp-2 control-plane', 'cp-3 control-plane', 'w-1 worker']);
+    expect(machineNames(3, 1).map((machine) => `${machine.name} ${machine.role}`)).toEqual([
+      'cp-1 control-plane',
+      'cp-2 control-plane',
+      'cp-3 control-plane',
+      'w-1 worker',
+    ]);
   });
 
   it('keeps every interface name within what the kernel takes', () => {
-    for (const { name } of machineNames(MAX_CONTROL_PLANES, MAX_WORKERS)) expect(linkName(MAX_LAB_INDEX, name).length).toBeLessThanOrEqual(INTERFACE_NAME_MAX);
+    for (const { name } of machineNames(MAX_CONTROL_PLANES, MAX_WORKERS))
+      expect(linkName(MAX_LAB_INDEX, name).length).toBeLessThanOrEqual(INTERFACE_NAME_MAX);
     expect(bridgeName(MAX_LAB_INDEX).length).toBeLessThanOrEqual(INTERFACE_NAME_MAX);
   });
 

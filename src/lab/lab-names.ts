@@ -21,7 +21,9 @@ const CGROUP_PREFIX = 'kubewright-lab-';
 /** Throws `usage` if a lab may not have this name. The name is used in cgroups, paths and the cluster's name. */
 export function checkLabName(name: string): void {
   if (LAB_NAME.test(name)) return;
-  throw new AppError('usage', `${JSON.stringify(name)} is not a valid name for a lab`, { hint: 'use 2 to 31 lower-case letters, digits and hyphens, starting with a letter' });
+  throw new AppError('usage', `${JSON.stringify(name)} is not a valid name for a lab`, {
+    hint: 'use 2 to 31 lower-case letters, digits and hyphens, starting with a letter',
+  });
 }
 
 /** `cp-1`..`cp-N` and `w-1`..`w-N`. */
@@ -33,7 +35,10 @@ function numbered(prefix: string, role: LabRole, count: number): readonly Machin
   return Array.from({ length: count }, (_, index) => ({ name: `${prefix}-${index + 1}`, role, number: index + 1 }));
 }
 
-/** The machine's own cgroup, with the same name in every hierarchy. A machine's name always has two parts, so two labs never have the same cgroup. */
+/**
+ * The machine's own cgroup, with the same name in every hierarchy.
+ * A machine's name always has two parts, so two labs never have the same cgroup.
+ */
 export function cgroupName(machine: MachineRef): string {
   return `${CGROUP_PREFIX}${machine.lab}-${machine.name}`;
 }
@@ -45,7 +50,10 @@ export function machineOfCgroup(lab: string, cgroup: string): string | undefined
   return /^(cp|w)-\d+$/.test(name) ? name : undefined;
 }
 
-/** Bridge of the lab with this index. Interface names have at most 15 characters, so the lab's name is in the link's alias. */
+/**
+ * Bridge of the lab with this index. Interface names have at most 15 characters,
+ * so the lab's name is in the link's alias.
+ */
 export function bridgeName(index: number): string {
   return `kw${index}-br`;
 }

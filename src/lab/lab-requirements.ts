@@ -32,14 +32,21 @@ const VM_PROGRAMS: readonly Need[] = [
   { path: 'mke2fs', aptPackage: 'e2fsprogs' },
   { path: 'mkswap', aptPackage: 'util-linux' },
 ];
-const FILES: readonly Need[] = [{ path: '/usr/share/keyrings/debian-archive-keyring.gpg', aptPackage: 'debian-archive-keyring' }];
+const FILES: readonly Need[] = [
+  { path: '/usr/share/keyrings/debian-archive-keyring.gpg', aptPackage: 'debian-archive-keyring' },
+];
 const ELSEWHERE = 'run this as root on a Linux host, or write your own machines into a cluster file';
 
 /** Finds what is missing to run a lab, with the exact command that installs it. */
 export async function labRequirements({ isVm = false }: Wanted = {}): Promise<LabRequirements> {
-  if (process.platform !== 'linux') return { problems: [`this host runs ${process.platform}, not Linux`], command: undefined };
+  if (process.platform !== 'linux')
+    return { problems: [`this host runs ${process.platform}, not Linux`], command: undefined };
   if (process.geteuid?.() !== 0) return { problems: ['you are not root'], command: undefined };
-  const checked = await Promise.all([...PROGRAMS, ...(isVm ? VM_PROGRAMS : []), ...FILES].map(async (need) => ((await isInstalled(need.path)) ? undefined : need)));
+  const checked = await Promise.all(
+    [...PROGRAMS, ...(isVm ? VM_PROGRAMS : []), ...FILES].map(async (need) =>
+      (await isInstalled(need.path)) ? undefined : need,
+    ),
+  );
   const missing = checked.filter((need) => need !== undefined);
   const packages = [...new Set(missing.map((need) => need.aptPackage))];
   return {
@@ -52,14 +59,21 @@ export async function labRequirements({ isVm = false }: Wanted = {}): Promise<La
 export async function requireLabHost(wanted: Wanted = {}): Promise<void> {
   const { problems, command } = await labRequirements(wanted);
   if (wanted.isVm === true && process.arch !== 'x64')
-    throw new AppError('lab-unsupported', `virtual lab machines need an amd64 host, and this one is ${process.arch}`, { hint: 'remove --vm to get containers' });
+    throw new AppError('lab-unsupported', `virtual lab machines need an amd64 host, and this one is ${process.arch}`, {
+      hint: 'remove --vm to get containers',
+    });
   const [first] = problems;
   if (first === undefined) return;
-  throw new AppError('lab-unsupported', `this host cannot run a lab: ${first}`, { hint: command ?? ELSEWHERE, details: problems });
+  throw new AppError('lab-unsupported', `this host cannot run a lab: ${first}`, {
+    hint: command ?? ELSEWHERE,
+    details: problems,
+  });
 }
 
 async function isInstalled(program: string): Promise<boolean> {
-  const paths = program.startsWith('/') ? [program] : (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, program));
+  const paths = program.startsWith('/')
+    ? [program]
+    : (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, program));
   const found = await Promise.all(
     paths.map((path) =>
       access(path).then(

@@ -1,5 +1,4 @@
-import type { LabRun } from './lab-lock.ts';
-import { withLabLock } from './lab-lock.ts';
+import { withLabLock, type LabRun } from './lab-lock.ts';
 import { labList } from './lab-list.ts';
 import { requireLabHost } from './lab-requirements.ts';
 import { startMachines } from './lab-start.ts';
@@ -9,7 +8,10 @@ import { cutMachine } from './machine-cut.ts';
 import { writeKnownHosts } from './machine-files.ts';
 import { putSavedBack, readSaved } from './saved-lab.ts';
 
-/** Restores the saved state of a lab. Removes machines that were created since, and starts those that ran when the lab was saved. */
+/**
+ * Restores the saved state of a lab. Removes machines that were created since,
+ * and starts those that ran when the lab was saved.
+ */
 export async function labRestore(name: string, run: LabRun): Promise<readonly LabMachine[]> {
   await requireLabHost();
   return withLabLock(name, run, async () => {

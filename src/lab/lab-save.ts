@@ -1,7 +1,6 @@
 import { setFrozen } from './cgroups.ts';
 import { labList } from './lab-list.ts';
-import type { LabRun } from './lab-lock.ts';
-import { withLabLock } from './lab-lock.ts';
+import { withLabLock, type LabRun } from './lab-lock.ts';
 import { cgroupName } from './lab-names.ts';
 import { requireLabHost } from './lab-requirements.ts';
 import { requireLabState } from './lab-state.ts';
@@ -9,14 +8,17 @@ import type { LabMachine } from './lab-machine.ts';
 import { writeSaved } from './saved-lab.ts';
 
 /**
- * Saves the current state of the lab and replaces the last saved one. It pauses the machines for some seconds while it copies their files, and then they
- * continue. The saved state is the same as after a power cut of all machines at that moment.
+ * Saves the current state of the lab and replaces the last saved one. It pauses the machines for some seconds while it
+ * copies their files, and then they continue. The saved state is the same as after a power cut of all
+ * machines at that moment.
  */
 export async function labSave(name: string, run: LabRun): Promise<readonly LabMachine[]> {
   await requireLabHost();
   return withLabLock(name, run, async () => {
     const lab = await requireLabState(name);
-    const running = (await labList(name)).filter((machine) => machine.state === 'running').map((machine) => machine.name);
+    const running = (await labList(name))
+      .filter((machine) => machine.state === 'running')
+      .map((machine) => machine.name);
     const freeze = (isFrozen: boolean, signal?: AbortSignal): Promise<unknown> =>
       Promise.all(running.map((machine) => setFrozen(cgroupName({ lab: name, name: machine }), isFrozen, signal)));
     try {

@@ -1,15 +1,11 @@
 import pLimit from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import { setFrozen } from './cgroups.ts';
-import type { LabRun } from './lab-lock.ts';
-import { withLabLock } from './lab-lock.ts';
-import type { MachineRef } from './lab-names.ts';
-import { bridgeName, cgroupName, linkName } from './lab-names.ts';
+import { withLabLock, type LabRun } from './lab-lock.ts';
+import { bridgeName, cgroupName, linkName, type MachineRef } from './lab-names.ts';
 import { requireLabHost } from './lab-requirements.ts';
-import type { LabMachineState, LabState } from './lab-state.ts';
-import { requireLabState, rootfsOf } from './lab-state.ts';
-import type { LabMachine } from './lab-machine.ts';
-import { consoleTail, machineProcesses, observeMachine } from './lab-machine.ts';
+import { requireLabState, rootfsOf, type LabMachineState, type LabState } from './lab-state.ts';
+import { consoleTail, machineProcesses, observeMachine, type LabMachine } from './lab-machine.ts';
 import { startMachine } from './machine-start.ts';
 import { attachLink, ensureBridge } from './network.ts';
 import { requireRootfs } from './rootfs.ts';
@@ -33,12 +29,18 @@ export async function labStart(machine: MachineRef, run: LabRun): Promise<LabMac
 }
 
 /** Starts the named machines at the same time and waits for their sshd. The caller must hold the lab's lock. */
-export async function startMachines(lab: LabState, names: readonly string[], run: LabRun): Promise<readonly LabMachine[]> {
+export async function startMachines(
+  lab: LabState,
+  names: readonly string[],
+  run: LabRun,
+): Promise<readonly LabMachine[]> {
   const machines = lab.machines.filter((machine) => names.includes(machine.name));
   if (machines.some(({ isVm }) => isVm)) await requireLabHost({ isVm: true });
   for (const rootfs of new Set(names.map((name) => rootfsOf(lab, name)))) await requireRootfs(lab.name, rootfs);
   if (!(await ensureBridge(lab)))
-    throw new AppError('lab-failed', `another lab now uses the bridge of lab ${lab.name}`, { hint: `remove the lab with: kubewright lab down --name ${lab.name}` });
+    throw new AppError('lab-failed', `another lab now uses the bridge of lab ${lab.name}`, {
+      hint: `remove the lab with: kubewright lab down --name ${lab.name}`,
+    });
   const limit = pLimit(MACHINES_AT_ONCE);
   return Promise.all(machines.map((machine) => limit(() => startAndWait(lab, machine, run))));
 }
@@ -58,7 +60,10 @@ async function startAndWait(lab: LabState, machine: LabMachineState, run: LabRun
     signal,
     details: () => consoleTail(ref),
   });
-  onProgress?.({ machine: machine.name, message: wasRunning ? 'already running' : `started; SSH answers at ${machine.address}` });
+  onProgress?.({
+    machine: machine.name,
+    message: wasRunning ? 'already running' : `started; SSH answers at ${machine.address}`,
+  });
   return observeMachine(lab.name, machine);
 }
 
@@ -66,5 +71,8 @@ async function startAndWait(lab: LabState, machine: LabMachineState, run: LabRun
 async function answersOrFails(ref: MachineRef, address: string): Promise<boolean> {
   if (await sshAnswers(address)) return true;
   if ((await machineProcesses(ref)).all.length > 0) return false;
-  throw new AppError('lab-failed', `machine ${ref.name} of lab ${ref.lab} stopped during its start`, { details: await consoleTail(ref), retry: 'safe' });
+  throw new AppError('lab-failed', `machine ${ref.name} of lab ${ref.lab} stopped during its start`, {
+    details: await consoleTail(ref),
+    retry: 'safe',
+  });
 }

@@ -1,8 +1,7 @@
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
-import type { LabRole } from './lab-names.ts';
-import { checkLabName } from './lab-names.ts';
+import { checkLabName, type LabRole } from './lab-names.ts';
 import type { LabSystem } from './lab-systems.ts';
 import { labPaths, labsDirectory } from './lab-paths.ts';
 
@@ -52,7 +51,9 @@ export async function requireLabState(name: string): Promise<LabState> {
   // Checks the name first. Otherwise, the suggested command would fail.
   checkLabName(name);
   const names = await labNames();
-  throw new AppError('usage', `there is no lab ${name}`, { hint: names.length > 0 ? `labs here: ${names.join(', ')}` : `create it with: kubewright lab up --name ${name}` });
+  throw new AppError('usage', `there is no lab ${name}`, {
+    hint: names.length > 0 ? `labs here: ${names.join(', ')}` : `create it with: kubewright lab up --name ${name}`,
+  });
 }
 
 /** Writes by rename, so that a reader sees either the old or the new state. */
@@ -71,7 +72,11 @@ export async function readLabStates(): Promise<readonly LabState[]> {
 
 async function labNames(): Promise<readonly string[]> {
   const entries = await readdir(labsDirectory()).catch(emptyIfMissing);
-  const found = await Promise.all(entries.map(async (name) => ((await readdir(join(labsDirectory(), name)).catch(emptyIfMissing)).includes('lab.json') ? name : undefined)));
+  const found = await Promise.all(
+    entries.map(async (name) =>
+      (await readdir(join(labsDirectory(), name)).catch(emptyIfMissing)).includes('lab.json') ? name : undefined,
+    ),
+  );
   return found.filter((name) => name !== undefined).sort();
 }
 
@@ -90,7 +95,13 @@ export function rootfsOf(lab: LabState, name: string): string {
   return lab.machines.find((machine) => machine.name === name)?.rootfs ?? lab.rootfs;
 }
 
-/** The system of a machine, or of the lab's own root filesystem. If the state does not name it, it is a Debian, and the path shows which. */
-export function systemOf(lab: LabState, { system, rootfs = lab.rootfs }: Pick<LabMachineState, 'system' | 'rootfs'> = lab): LabSystem {
+/**
+ * The system of a machine, or of the lab's own root filesystem.
+ * If the state does not name it, it is a Debian, and the path shows which.
+ */
+export function systemOf(
+  lab: LabState,
+  { system, rootfs = lab.rootfs }: Pick<LabMachineState, 'system' | 'rootfs'> = lab,
+): LabSystem {
   return system ?? (rootfs.includes('/lab-rootfs-trixie-') ? 'debian-13' : 'debian-12');
 }

@@ -1,5 +1,4 @@
-import type { NetworkFiles } from './systems/network-files.ts';
-import { netplanFiles, networkdFiles, networkManagerFiles } from './systems/network-files.ts';
+import { netplanFiles, networkdFiles, networkManagerFiles, type NetworkFiles } from './systems/network-files.ts';
 import { ROCKY_USER, rockyLike } from './systems/rocky-like.ts';
 import type { Traits } from './systems/traits.ts';
 import { UBUNTU_USER, ubuntuLike } from './systems/ubuntu-like.ts';

@@ -2,18 +2,23 @@ import { mkdir, statfs } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
 import { topCgroups } from './cgroups.ts';
 import { hostRanges } from './host-routes.ts';
-import { addressOf, checkSubnet, chooseSubnet, MAX_CONTROL_PLANES, MAX_LAB_INDEX, MAX_WORKERS, overlapping } from './lab-addresses.ts';
-import type { LabRun } from './lab-lock.ts';
+import {
+  addressOf,
+  checkSubnet,
+  chooseSubnet,
+  MAX_CONTROL_PLANES,
+  MAX_LAB_INDEX,
+  MAX_WORKERS,
+  overlapping,
+} from './lab-addresses.ts';
 import { raiseKernelLimits } from './kernel-limits.ts';
-import { withLabLock } from './lab-lock.ts';
+import { withLabLock, type LabRun } from './lab-lock.ts';
 import { bridgeName, checkLabName, machineNames, machineOfCgroup } from './lab-names.ts';
 import { labPaths, labsDirectory } from './lab-paths.ts';
 import { requireLabHost } from './lab-requirements.ts';
 import { startMachines } from './lab-start.ts';
-import type { LabState } from './lab-state.ts';
-import type { LabSystem } from './lab-systems.ts';
-import { DEFAULT_SYSTEM } from './lab-systems.ts';
-import { readLabState, readLabStates, systemOf, writeLabState } from './lab-state.ts';
+import { DEFAULT_SYSTEM, type LabSystem } from './lab-systems.ts';
+import { readLabState, readLabStates, systemOf, writeLabState, type LabState } from './lab-state.ts';
 import type { LabMachine } from './lab-machine.ts';
 import { ensureLabKey, ensureMachineFiles, writeKnownHosts } from './machine-files.ts';
 import { checkMountablePath } from './mounts.ts';
@@ -38,8 +43,9 @@ export interface LabRequest {
 const OVERLAYFS_MAGIC = 0x794c7630;
 
 /**
- * Creates missing machines of a lab and starts stopped ones. Resolves with all machines when each sshd answers. It never removes machines, even if the request
- * has fewer. Throws `lab-unsupported`, `lab-failed`, `usage`, `refused`, `artifact-failed`, `interrupted`.
+ * Creates missing machines of a lab and starts stopped ones. Resolves with all machines when each sshd answers. It
+ * never removes machines, even if the request has fewer.
+ * Throws `lab-unsupported`, `lab-failed`, `usage`, `refused`, `artifact-failed`, `interrupted`.
  */
 export async function labUp(request: LabRequest, run: LabRun): Promise<readonly LabMachine[]> {
   checkRequest(request);
@@ -62,7 +68,8 @@ export async function labUp(request: LabRequest, run: LabRun): Promise<readonly 
 function checkRequest({ name, controlPlanes, workers }: LabRequest): void {
   checkLabName(name);
   const isCount = (count: number, most: number): boolean => Number.isInteger(count) && count >= 0 && count <= most;
-  if (isCount(controlPlanes, MAX_CONTROL_PLANES) && isCount(workers, MAX_WORKERS) && controlPlanes + workers > 0) return;
+  if (isCount(controlPlanes, MAX_CONTROL_PLANES) && isCount(workers, MAX_WORKERS) && controlPlanes + workers > 0)
+    return;
   throw new AppError('usage', `a lab cannot have ${controlPlanes} control planes and ${workers} workers`, {
     hint: `use at most ${MAX_CONTROL_PLANES} control planes and ${MAX_WORKERS} workers`,
   });
@@ -78,7 +85,10 @@ async function checkStorage(name: string): Promise<void> {
   });
 }
 
-/** The lab's state with the requested machines. It is written before anything else is created, so that `lab down` finds everything after a killed run. */
+/**
+ * The lab's state with the requested machines. It is written before anything else is created, so that `lab down` finds
+ * everything after a killed run.
+ */
 async function ensureState(request: LabRequest, run: LabRun): Promise<LabState> {
   const known = await readLabState(request.name);
   if (known && request.subnet !== undefined && request.subnet !== known.subnet)
@@ -86,7 +96,9 @@ async function ensureState(request: LabRequest, run: LabRun): Promise<LabState> 
       hint: `remove --subnet, or delete the lab with: kubewright lab down --name ${known.name}`,
     });
   if (known && request.hasIPv6 === true && known.hasIPv6 !== true)
-    throw new AppError('refused', `lab ${known.name} has no IPv6`, { hint: `remove --ipv6, or delete the lab with: kubewright lab down --name ${known.name}` });
+    throw new AppError('refused', `lab ${known.name} has no IPv6`, {
+      hint: `remove --ipv6, or delete the lab with: kubewright lab down --name ${known.name}`,
+    });
   const lab = await withMachines(known ?? (await newState(request, run)), request, run);
   await writeLabState(lab);
   return lab;
@@ -105,7 +117,16 @@ async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
   for (let index = 0; index <= MAX_LAB_INDEX; index += 1) {
     const subnet = request.subnet ?? chooseSubnet(index, taken);
     if (subnet === undefined || usedIndexes.has(index) || usedBridges.has(bridgeName(index))) continue;
-    const lab: LabState = { name: request.name, index, subnet, rootfs, system, ...(isVm && { isVm }), ...(request.hasIPv6 === true && { hasIPv6: true }), machines: [] };
+    const lab: LabState = {
+      name: request.name,
+      index,
+      subnet,
+      rootfs,
+      system,
+      ...(isVm && { isVm }),
+      ...(request.hasIPv6 === true && { hasIPv6: true }),
+      machines: [],
+    };
     await writeLabState(lab);
     if (await ensureBridge(lab)) return lab;
   }
@@ -115,14 +136,21 @@ async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
   });
 }
 
-/** Throws if machines of this lab run but there is no state. They belong to another user's lab or to a lab in another directory. */
+/**
+ * Throws if machines of this lab run but there is no state.
+ * They belong to another user's lab or to a lab in another directory.
+ */
 async function refuseForeignRemains(name: string): Promise<void> {
   const remains = (await topCgroups()).filter((cgroup) => machineOfCgroup(name, cgroup) !== undefined);
   if (remains.length === 0) return;
-  throw new AppError('refused', `this host has machines of another lab ${name}, whose files are not in ${labPaths(name).directory}`, {
-    hint: `choose another name, or remove these machines with: kubewright lab down --name ${name}`,
-    details: remains,
-  });
+  throw new AppError(
+    'refused',
+    `this host has machines of another lab ${name}, whose files are not in ${labPaths(name).directory}`,
+    {
+      hint: `choose another name, or remove these machines with: kubewright lab down --name ${name}`,
+      details: remains,
+    },
+  );
 }
 
 async function withMachines(lab: LabState, request: LabRequest, run: LabRun): Promise<LabState> {
@@ -130,11 +158,23 @@ async function withMachines(lab: LabState, request: LabRequest, run: LabRun): Pr
   const present = new Set(lab.machines.map((machine) => machine.name));
   const added = machineNames(request.controlPlanes, request.workers).filter((machine) => !present.has(machine.name));
   if (added.length === 0) {
-    if (isVm || request.system !== undefined) run.onProgress?.({ message: 'no machine is new, and --os and --vm apply only to new machines' });
+    if (isVm || request.system !== undefined)
+      run.onProgress?.({ message: 'no machine is new, and --os and --vm apply only to new machines' });
     return lab;
   }
   const isLikeLab = request.system === undefined && isVm === (lab.isVm ?? false);
   const rootfs = isLikeLab ? lab.rootfs : await ensureRootfs({ system, isVm }, run);
   const kind = { ...(rootfs !== lab.rootfs && { rootfs }), system, ...(isVm && { isVm }) };
-  return { ...lab, machines: [...lab.machines, ...added.map((machine) => ({ name: machine.name, role: machine.role, address: addressOf(lab.subnet, machine), ...kind }))] };
+  return {
+    ...lab,
+    machines: [
+      ...lab.machines,
+      ...added.map((machine) => ({
+        name: machine.name,
+        role: machine.role,
+        address: addressOf(lab.subnet, machine),
+        ...kind,
+      })),
+    ],
+  };
 }

@@ -6,8 +6,10 @@ import { identityFiles } from './machine-files.ts';
 const LAB: LabState = { name: 'demo', index: 3, subnet: '10.88.3.0/24', rootfs: '/cache/rootfs', machines: [] };
 const MACHINE: LabMachineState = { name: 'cp-1', role: 'control-plane', address: '10.88.3.11' };
 
-const ownFiles = (machine: LabMachineState): Record<string, string> => Object.fromEntries(Object.entries(identityFiles(LAB, machine)).filter(([, content]) => content !== ''));
-const masks = (machine: LabMachineState): readonly string[] => Object.entries(identityFiles(LAB, machine)).flatMap(([path, content]) => (content === '' ? [path] : []));
+const ownFiles = (machine: LabMachineState): Record<string, string> =>
+  Object.fromEntries(Object.entries(identityFiles(LAB, machine)).filter(([, content]) => content !== ''));
+const masks = (machine: LabMachineState): readonly string[] =>
+  Object.entries(identityFiles(LAB, machine)).flatMap(([path, content]) => (content === '' ? [path] : []));
 
 it('makes a machine itself: name, hosts, resolver and network', () => {
   expect(ownFiles(MACHINE)).toMatchInlineSnapshot(`
@@ -33,17 +35,29 @@ it('makes a machine itself: name, hosts, resolver and network', () => {
 });
 
 it('leaves resolv.conf to the resolver of an imitated system', () => {
-  expect(Object.keys(ownFiles({ ...MACHINE, system: 'rocky-9-like' }))).toEqual(['etc/hostname', 'etc/hosts', 'etc/NetworkManager/system-connections/host0.nmconnection']);
-  expect(Object.keys(ownFiles({ ...MACHINE, system: 'ubuntu-24.04-like' }))).toEqual(['etc/hostname', 'etc/hosts', 'etc/netplan/50-cloud-init.yaml']);
+  expect(Object.keys(ownFiles({ ...MACHINE, system: 'rocky-9-like' }))).toEqual([
+    'etc/hostname',
+    'etc/hosts',
+    'etc/NetworkManager/system-connections/host0.nmconnection',
+  ]);
+  expect(Object.keys(ownFiles({ ...MACHINE, system: 'ubuntu-24.04-like' }))).toEqual([
+    'etc/hostname',
+    'etc/hosts',
+    'etc/netplan/50-cloud-init.yaml',
+  ]);
 });
 
 it('gives a virtual machine swap, and the address on its own kind of link', () => {
   const files = identityFiles(LAB, { ...MACHINE, system: 'ubuntu-24.04-like', isVm: true });
   expect(files['etc/fstab']).toMatch(/ none swap /);
-  expect(parse(files['etc/netplan/50-cloud-init.yaml']!)).toMatchObject({ network: { ethernets: { eth0: { addresses: ['10.88.3.11/24'] } } } });
+  expect(parse(files['etc/netplan/50-cloud-init.yaml']!)).toMatchObject({
+    network: { ethernets: { eth0: { addresses: ['10.88.3.11/24'] } } },
+  });
 });
 
 it("masks settings of the host's kernel in a container, but not in a virtual machine", () => {
-  expect(masks(MACHINE)).toEqual(expect.arrayContaining(['etc/sysctl.d/50-pid-max.conf', 'etc/systemd/system/systemd-binfmt.service']));
+  expect(masks(MACHINE)).toEqual(
+    expect.arrayContaining(['etc/sysctl.d/50-pid-max.conf', 'etc/systemd/system/systemd-binfmt.service']),
+  );
   expect(masks({ ...MACHINE, isVm: true })).toEqual([]);
 });

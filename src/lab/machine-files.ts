@@ -2,10 +2,9 @@ import { access, chmod, chown, mkdir, readFile, rename, rm, writeFile } from 'no
 import { dirname, join } from 'node:path';
 import { runProgram } from '../process/run-program.ts';
 import { gatewayOf, ipv6Of } from './lab-addresses.ts';
-import type { LabMachineState, LabState } from './lab-state.ts';
 import { labPaths, machinePaths, machinePathsIn } from './lab-paths.ts';
 import type { LabRun } from './lab-lock.ts';
-import { rootfsOf, systemOf } from './lab-state.ts';
+import { rootfsOf, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
 import { describeSystem } from './lab-systems.ts';
 import { unmountUnder } from './mounts.ts';
 import { isPrivate } from './systems/network-files.ts';
@@ -13,12 +12,15 @@ import { USER_ID } from './systems/traits.ts';
 import { VM_DEVICE } from './vm/vm-command.ts';
 import { makeDisks, VM_FSTAB } from './vm/vm-disks.ts';
 
-/** Directories outside the overlay, because the kernel does not allow the containers' overlays on top of another overlay. */
+/**
+ * Directories outside the overlay, because the kernel does not allow the containers' overlays on
+ * top of another overlay.
+ */
 export const DATA_DIRECTORIES = ['containerd', 'kubelet', 'etcd'] as const;
 const HOST_KEY = 'etc/ssh/ssh_host_ed25519_key';
 /**
- * A container can write to the kernel of its host. An empty file masks each of Debian's settings that the host would share. It also masks the unit that would
- * replace the host's formats of programs with Python's.
+ * A container can write to the kernel of its host. An empty file masks each of Debian's settings that the host would
+ * share. It also masks the unit that would replace the host's formats of programs with Python's.
  */
 const HOST_KERNEL_MASKS: Readonly<Record<string, string>> = {
   'etc/sysctl.d/10-coredump-debian.conf': '',
@@ -36,9 +38,14 @@ export async function ensureLabKey(lab: string): Promise<void> {
 }
 
 /**
- * Creates the machine's directory if it does not exist. It has the files that differ from the shared root filesystem. An existing directory is always complete.
+ * Creates the machine's directory if it does not exist. It has the files that differ from the shared root filesystem.
+ * An existing directory is always complete.
  */
-export async function ensureMachineFiles(lab: LabState, machine: LabMachineState, { signal, onProgress }: LabRun): Promise<void> {
+export async function ensureMachineFiles(
+  lab: LabState,
+  machine: LabMachineState,
+  { signal, onProgress }: LabRun,
+): Promise<void> {
   const { directory } = machinePaths(lab.name, machine.name);
   if (await exists(directory)) return;
   const draft = machinePathsIn(`${directory}.new`);
@@ -48,7 +55,8 @@ export async function ensureMachineFiles(lab: LabState, machine: LabMachineState
   const { upper, data } = draft;
   for (const name of DATA_DIRECTORIES) await makeDirectory(join(data, name), 0o755);
   await makeDirectory(upper, 0o755);
-  for (const [path, content] of Object.entries(identityFiles(lab, machine))) await writeInto(upper, path, content, isPrivate(path) ? 0o600 : 0o644);
+  for (const [path, content] of Object.entries(identityFiles(lab, machine)))
+    await writeInto(upper, path, content, isPrivate(path) ? 0o600 : 0o644);
   const authorizedKeys = await readFile(`${labPaths(lab.name).identityFile}.pub`, 'utf8');
   await makeHome(join(upper, 'root'), 0, authorizedKeys);
   const { user } = describeSystem(systemOf(lab, machine));
@@ -69,9 +77,15 @@ export async function ensureMachineFiles(lab: LabState, machine: LabMachineState
 export function identityFiles(lab: LabState, machine: LabMachineState): Readonly<Record<string, string>> {
   const { name, address, isVm = false } = machine;
   const gateway = gatewayOf(lab.subnet);
-  const ipv6 = lab.hasIPv6 === true && { ipv6: { address: ipv6Of(lab.index, address), gateway: ipv6Of(lab.index, gateway) } };
+  const ipv6 = lab.hasIPv6 === true && {
+    ipv6: { address: ipv6Of(lab.index, address), gateway: ipv6Of(lab.index, gateway) },
+  };
   const link = { device: isVm ? VM_DEVICE : 'host0', address, gateway, ...ipv6 };
-  return { 'etc/hostname': `${name}\n`, ...describeSystem(systemOf(lab, machine)).networkFiles(name, link), ...(isVm ? { 'etc/fstab': VM_FSTAB } : HOST_KERNEL_MASKS) };
+  return {
+    'etc/hostname': `${name}\n`,
+    ...describeSystem(systemOf(lab, machine)).networkFiles(name, link),
+    ...(isVm ? { 'etc/fstab': VM_FSTAB } : HOST_KERNEL_MASKS),
+  };
 }
 
 async function makeHome(home: string, owner: number, authorizedKeys: string): Promise<void> {
@@ -81,7 +95,10 @@ async function makeHome(home: string, owner: number, authorizedKeys: string): Pr
   for (const path of ['', '.ssh', '.ssh/authorized_keys']) await chown(join(home, path), owner, owner);
 }
 
-/** Writes the lab's known_hosts. All host keys are known before the first connection, so none is accepted without a check. */
+/**
+ * Writes the lab's known_hosts. All host keys are known before the first connection,
+ * so none is accepted without a check.
+ */
 export async function writeKnownHosts(lab: LabState): Promise<void> {
   const { knownHostsFile } = labPaths(lab.name);
   const lines = await Promise.all(lab.machines.map((machine) => knownHost(lab.name, machine)));

@@ -25,7 +25,12 @@ export async function stopMachine(machine: MachineRef, signal?: AbortSignal): Pr
     }
     return all.length === 0;
   };
-  await waitUntil(hasEnded, { what: `${machine.name} to shut down`, deadlineMs: STOP_TIMEOUT_MS, signal, details: () => consoleTail(machine) });
+  await waitUntil(hasEnded, {
+    what: `${machine.name} to shut down`,
+    deadlineMs: STOP_TIMEOUT_MS,
+    signal,
+    details: () => consoleTail(machine),
+  });
   await clearMachine(machine, signal);
 }
 

@@ -20,8 +20,12 @@ describe('parseMounts', () => {
   it('undoes the octal escapes', () => expect(mounts.at(-1)?.target).toBe('/mnt/with blank'));
 
   it('gives mounts under a directory, the deepest first, and no other lab', () => {
-    expect(mountPointsUnder(mounts, '/labs/demo')).toEqual(['/labs/demo/machines/cp-1/root/run', '/labs/demo/machines/cp-1/root']);
+    expect(mountPointsUnder(mounts, '/labs/demo')).toEqual([
+      '/labs/demo/machines/cp-1/root/run',
+      '/labs/demo/machines/cp-1/root',
+    ]);
   });
 
-  it('counts a mount on the directory itself', () => expect(mountPointsUnder(mounts, '/labs/demo-2/machines/cp-1/root')).toHaveLength(1));
+  it('counts a mount on the directory itself', () =>
+    expect(mountPointsUnder(mounts, '/labs/demo-2/machines/cp-1/root')).toHaveLength(1));
 });

@@ -19,7 +19,9 @@ export function parseMounts(mountinfo: string): readonly Mount[] {
     const [own = '', rest] = line.split(' - ');
     const target = own.split(' ')[4];
     const [type, , options = ''] = rest?.split(' ') ?? [];
-    return target === undefined || type === undefined ? [] : [{ target: unescapeOctal(target), type, superOptions: options.split(',') }];
+    return target === undefined || type === undefined
+      ? []
+      : [{ target: unescapeOctal(target), type, superOptions: options.split(',') }];
   });
 }
 
@@ -27,8 +29,13 @@ function unescapeOctal(path: string): string {
   return path.replace(/\\([0-7]{3})/g, (_all, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)));
 }
 
-/** Mount points at or below a directory, the deepest first, which is the order for unmounting. A target that is mounted twice appears twice. */
+/**
+ * Mount points at or below a directory, the deepest first, which is the order for unmounting.
+ * A target that is mounted twice appears twice.
+ */
 export function mountPointsUnder(mounts: readonly Mount[], directory: string): readonly string[] {
-  const targets = mounts.map((mount) => mount.target).filter((target) => target === directory || target.startsWith(`${directory}/`));
+  const targets = mounts
+    .map((mount) => mount.target)
+    .filter((target) => target === directory || target.startsWith(`${directory}/`));
   return targets.sort((a, b) => compareStrings(b, a));
 }

@@ -11,14 +11,22 @@ export async function mountRoot(rootfs: string, paths: MachinePaths): Promise<vo
   if ((await mountedUnder(paths.root)).length > 0) return;
   await mkdir(paths.work, { recursive: true });
   // index=off: a restored machine has a copy of the upper directory, which the kernel would reject with an index.
-  await runProgram('mount', ['-t', 'overlay', 'overlay', '-o', `index=off,lowerdir=${rootfs},upperdir=${paths.upper},workdir=${paths.work}`, paths.root]);
+  await runProgram('mount', [
+    '-t',
+    'overlay',
+    'overlay',
+    '-o',
+    `index=off,lowerdir=${rootfs},upperdir=${paths.upper},workdir=${paths.work}`,
+    paths.root,
+  ]);
 }
 
 /** Unmounts everything at and below a directory, so that it is safe to remove. Throws if something is still mounted. */
 export async function unmountUnder(directory: string): Promise<void> {
   for (const target of await mountedUnder(directory)) await runProgram('umount', [target]);
   const left = await mountedUnder(directory);
-  if (left.length > 0) throw new AppError('lab-failed', `${left[0] ?? directory} cannot be unmounted`, { details: left });
+  if (left.length > 0)
+    throw new AppError('lab-failed', `${left[0] ?? directory} cannot be unmounted`, { details: left });
 }
 
 /** Uses the real path, as the kernel does in its list of mounts. A home directory may be a symbolic link. */

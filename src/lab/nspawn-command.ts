@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { isUnified, readHierarchies } from './cgroup-hierarchies.ts';
 import { bridgeName, nspawnName } from './lab-names.ts';
 import { machinePaths } from './lab-paths.ts';
-import type { LabState } from './lab-state.ts';
-import { rootfsOf } from './lab-state.ts';
+import { rootfsOf, type LabState } from './lab-state.ts';
 import { DATA_DIRECTORIES } from './machine-files.ts';
 import { mountRoot } from './mounts.ts';
 
@@ -19,7 +18,11 @@ export async function prepareContainer(lab: LabState, machine: string): Promise<
     'systemd-nspawn',
     // The machine gets its own terminal. On a pipe, systemd prints nothing, and the console log would be empty.
     ...['--quiet', '--settings=no', '--boot', '--console=read-only', `--directory=${root}`],
-    ...[`--machine=${nspawnName(lab.index, machine)}`, `--hostname=${machine}`, `--network-bridge=${bridgeName(lab.index)}`],
+    ...[
+      `--machine=${nspawnName(lab.index, machine)}`,
+      `--hostname=${machine}`,
+      `--network-bridge=${bridgeName(lab.index)}`,
+    ],
     // Does not use the host's service manager, so that the machine stays in its cgroups.
     ...['--register=no', '--keep-unit', '--link-journal=no', '--resolv-conf=off', '--timezone=off'],
     // A node's container runtime needs the rights of a whole machine.

@@ -3,10 +3,16 @@ import { join } from 'node:path';
 import { nspawnName } from './lab-names.ts';
 import { emptyIfMissing, isMissing } from './lab-state.ts';
 
-/** systemd-nspawn keeps one lock file per root directory here, and one empty directory per machine. If it is killed, they remain. */
+/**
+ * systemd-nspawn keeps one lock file per root directory here, and one empty directory per machine.
+ * If it is killed, they remain.
+ */
 const NSPAWN_RUN = '/run/systemd/nspawn';
 
-/** Removes the lock file of the machine's root. Call it before unmounting, because the file is named after device and inode. */
+/**
+ * Removes the lock file of the machine's root. Call it before unmounting,
+ * because the file is named after device and inode.
+ */
 export async function removeNspawnLock(root: string): Promise<void> {
   const found = await stat(root).catch((cause: unknown) => {
     if (isMissing(cause)) return undefined;

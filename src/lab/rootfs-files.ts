@@ -5,8 +5,9 @@ export interface RootfsFile {
 }
 
 /**
- * On a cgroup v1 host, systemd-nspawn leaves the controllers read-only, but kubelet and container runtime must write to them. Mounts must be shared, so that
- * volumes reach containers. The unit runs before basic.target, so that no service starts earlier.
+ * On a cgroup v1 host, systemd-nspawn leaves the controllers read-only, but kubelet and container runtime must write to
+ * them. Mounts must be shared, so that volumes reach containers.
+ * The unit runs before basic.target, so that no service starts earlier.
  */
 const PREPARE_UNIT = `[Unit]
 Description=Make cgroups writable and mounts shared
@@ -34,14 +35,20 @@ mount --make-rshared /
 export const PREPARE_UNIT_NAME = 'kubewright-lab.service';
 
 /** An executable program of the machine. */
-export const PREPARE_SCRIPT_FILE: RootfsFile = { path: 'usr/local/lib/kubewright-lab/prepare', content: PREPARE_SCRIPT };
+export const PREPARE_SCRIPT_FILE: RootfsFile = {
+  path: 'usr/local/lib/kubewright-lab/prepare',
+  content: PREPARE_SCRIPT,
+};
 
 export const ROOTFS_FILES: readonly RootfsFile[] = [
   { path: `etc/systemd/system/${PREPARE_UNIT_NAME}`, content: PREPARE_UNIT },
   // Each machine gets its own id at its first boot.
   { path: 'etc/machine-id', content: '' },
   // Logs survive a power cut. You can read them from the host with journalctl -D.
-  { path: 'etc/systemd/journald.conf.d/lab.conf', content: '[Journal]\nStorage=persistent\nSystemMaxUse=200M\nSyncIntervalSec=5s\n' },
+  {
+    path: 'etc/systemd/journald.conf.d/lab.conf',
+    content: '[Journal]\nStorage=persistent\nSystemMaxUse=200M\nSyncIntervalSec=5s\n',
+  },
   // A container's first process may ignore SIGTERM. A shutdown then waits for this time instead of 90 s.
   { path: 'etc/systemd/system.conf.d/lab.conf', content: '[Manager]\nDefaultTimeoutStopSec=15s\n' },
   // No name server knows the machines. Without this, each login would wait for one.

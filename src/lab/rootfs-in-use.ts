@@ -5,8 +5,8 @@ import { readMounts } from './mount-table.ts';
 import { rootfsId } from './rootfs.ts';
 
 /**
- * Ids of cache entries that labs need: the root filesystems of this version, those of all labs of this user, and all that are mounted. A lab keeps the root
- * filesystem with which it was created.
+ * Ids of cache entries that labs need: the root filesystems of this version, those of all labs of this user, and all
+ * that are mounted. A lab keeps the root filesystem with which it was created.
  */
 export async function rootfsInUse(cacheRoot: string): Promise<readonly string[]> {
   const entries = join(cacheRoot, 'entries');
@@ -25,7 +25,11 @@ async function mountedIds(entries: string): Promise<readonly string[]> {
     throw cause;
   });
   return mounts
-    .flatMap(({ superOptions }) => superOptions.flatMap((option) => (option.startsWith('lowerdir=') ? option.slice('lowerdir='.length).split(':') : [])))
+    .flatMap(({ superOptions }) =>
+      superOptions.flatMap((option) =>
+        option.startsWith('lowerdir=') ? option.slice('lowerdir='.length).split(':') : [],
+      ),
+    )
     .flatMap((path) => idUnder(entries, path));
 }
 

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LabState } from './lab-state.ts';
-import { systemOf } from './lab-state.ts';
+import { systemOf, type LabState } from './lab-state.ts';
 import { labSystems } from './lab-systems.ts';
 import { rootfsId } from './rootfs.ts';
 
@@ -18,5 +17,9 @@ it('has one root filesystem for each system and kind of machine', () => {
 it('knows the systems in a lab of kubewright 0.1.0, whose state has only paths', () => {
   const newer = pathOf(rootfsId({ system: 'debian-13', isVm: false }));
   const lab: LabState = { name: 'demo', index: 0, subnet: '10.88.0.0/24', rootfs: newer, machines: [] };
-  expect([systemOf(lab), systemOf(lab, {}), systemOf(lab, { rootfs: pathOf(rootfsId()) })]).toEqual(['debian-13', 'debian-13', 'debian-12']);
+  expect([systemOf(lab), systemOf(lab, {}), systemOf(lab, { rootfs: pathOf(rootfsId()) })]).toEqual([
+    'debian-13',
+    'debian-13',
+    'debian-12',
+  ]);
 });

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { AppError } from '../errors/app-error.ts';
 import { runProgram } from '../process/run-program.ts';
 import { labPaths, machinePathsIn } from './lab-paths.ts';
-import type { LabState } from './lab-state.ts';
-import { isMissing } from './lab-state.ts';
+import { isMissing, type LabState } from './lab-state.ts';
 
 /** The saved state of a lab. The machines' files are next to it. */
 export interface SavedLab {
@@ -13,13 +12,20 @@ export interface SavedLab {
   readonly running: readonly string[];
 }
 
-/** Saves the machines' files. No process may write to them meanwhile. If this is interrupted, the last saved state stays valid. */
+/**
+ * Saves the machines' files. No process may write to them meanwhile.
+ * If this is interrupted, the last saved state stays valid.
+ */
 export async function writeSaved(saved: SavedLab, signal: AbortSignal): Promise<void> {
   const paths = labPaths(saved.lab.name);
   const draft = `${paths.saved}.new`;
   await removeTree(draft);
   await mkdir(join(draft, 'machines'), { recursive: true, mode: 0o700 });
-  await Promise.all(saved.lab.machines.map(({ name }) => copyMachine(join(paths.machines, name), join(draft, 'machines', name), signal)));
+  await Promise.all(
+    saved.lab.machines.map(({ name }) =>
+      copyMachine(join(paths.machines, name), join(draft, 'machines', name), signal),
+    ),
+  );
   await writeFile(join(draft, 'saved.json'), `${JSON.stringify(saved, undefined, 2)}\n`);
   await replaceTree(paths.saved, draft);
 }
@@ -31,7 +37,9 @@ export async function readSaved(lab: string): Promise<SavedLab> {
     return JSON.parse(await readFile(file, 'utf8')) as SavedLab;
   } catch (cause) {
     if (!isMissing(cause)) throw new AppError('lab-failed', `${file} cannot be read`, { cause });
-    throw new AppError('usage', `lab ${lab} has no saved state`, { hint: `save it with: kubewright lab save --name ${lab}` });
+    throw new AppError('usage', `lab ${lab} has no saved state`, {
+      hint: `save it with: kubewright lab save --name ${lab}`,
+    });
   }
 }
 
@@ -42,11 +50,16 @@ export async function putSavedBack(lab: string, signal: AbortSignal): Promise<vo
   const draft = `${machines}.new`;
   await removeTree(draft);
   await mkdir(draft, { recursive: true, mode: 0o700 });
-  await Promise.all(state.machines.map(({ name }) => copyMachine(join(saved, 'machines', name), join(draft, name), signal)));
+  await Promise.all(
+    state.machines.map(({ name }) => copyMachine(join(saved, 'machines', name), join(draft, name), signal)),
+  );
   await replaceTree(machines, draft);
 }
 
-/** Copies the files that a machine wrote: its layer on top of the root filesystem, and the directories next to it. Keeps whiteouts and their attributes. */
+/**
+ * Copies the files that a machine wrote: its layer on top of the root filesystem, and the directories next to it.
+ * Keeps whiteouts and their attributes.
+ */
 async function copyMachine(from: string, to: string, signal: AbortSignal): Promise<void> {
   await mkdir(to, { recursive: true, mode: 0o755 });
   const { upper, data } = machinePathsIn(from);

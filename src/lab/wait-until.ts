@@ -10,8 +10,14 @@ export interface WaitOptions {
   readonly details: () => Promise<readonly string[]>;
 }
 
-/** Polls until `isTrue` returns true. Throws `lab-failed` with the details at the deadline, and `interrupted` if the signal aborts. */
-export async function waitUntil(isTrue: () => Promise<boolean>, { what, deadlineMs, signal, details }: WaitOptions): Promise<void> {
+/**
+ * Polls until `isTrue` returns true. Throws `lab-failed` with the details at the deadline,
+ * and `interrupted` if the signal aborts.
+ */
+export async function waitUntil(
+  isTrue: () => Promise<boolean>,
+  { what, deadlineMs, signal, details }: WaitOptions,
+): Promise<void> {
   try {
     await pollUntil(async () => ((await isTrue()) ? true : undefined), { what, deadlineMs, ...(signal && { signal }) });
   } catch (cause) {

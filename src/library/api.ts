@@ -29,7 +29,10 @@ export interface Cluster {
 }
 
 export interface DefineOptions {
-  /** Where the file would be. Relative paths start there, and `cluster.lock` is kept there. Default: the working directory, and no lock. */
+  /**
+   * Where the file would be. Relative paths start there, and `cluster.lock` is kept there.
+   * Default: the working directory, and no lock.
+   */
   readonly path?: string | undefined;
 }
 

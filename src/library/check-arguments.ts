@@ -25,7 +25,10 @@ const FORMS: Readonly<Record<keyof ApplyOptions, Form>> = {
   verify: ['true or false', (value) => typeof value === 'boolean'],
 };
 
-/** Not every program has types. With an ignored option, such as `dryRun` or a misspelled `confirm`, `apply` would change machines. Throws `usage`. */
+/**
+ * Not every program has types. With an ignored option, such as `dryRun` or a misspelled `confirm`, `apply` would change
+ * machines. Throws `usage`.
+ */
 export function checkOptions(options: Options): void {
   checkFields(options, FORMS);
 }
@@ -35,13 +38,18 @@ export function checkDefineOptions(options: DefineOptions): void {
   checkFields(options, { path: TEXT });
 }
 
-/** ssh would otherwise dial a host with the name `undefined`, or trust other host keys than the program has named. Throws `usage`. */
+/**
+ * ssh would otherwise dial a host with the name `undefined`, or trust other host keys than the program has named.
+ * Throws `usage`.
+ */
 export function checkAuditHosts(target: Partial<AuditHosts>): void {
   checkFields(target, { hosts: ['a list', Array.isArray], identityFile: TEXT, knownHostsFile: TEXT });
   const { hosts = [] } = target;
-  if (hosts.length === 0) throw new AppError('usage', 'hosts is empty', { hint: 'name at least one machine of the cluster' });
+  if (hosts.length === 0)
+    throw new AppError('usage', 'hosts is empty', { hint: 'name at least one machine of the cluster' });
   for (const host of hosts) {
-    if (!isObject(host) || !isText(host.address)) throw new AppError('usage', 'an entry of hosts has no address', { hint: "write { address: 'ADDRESS' }" });
+    if (!isObject(host) || !isText(host.address))
+      throw new AppError('usage', 'an entry of hosts has no address', { hint: "write { address: 'ADDRESS' }" });
     checkFields(host, { address: TEXT, user: TEXT });
   }
 }
@@ -54,12 +62,18 @@ function checkFields(options: object, known: Readonly<Record<string, Form>>): vo
     const form = forms.get(name);
     if (form === undefined) throw new AppError('usage', `unknown option ${name}`, { hint });
     const [words, fits] = form;
-    if (value !== undefined && !fits(value)) throw new AppError('usage', `${name} must be ${words}`, { hint: 'correct it, or leave it out' });
+    if (value !== undefined && !fits(value))
+      throw new AppError('usage', `${name} must be ${words}`, { hint: 'correct it, or leave it out' });
   }
 }
 
-/** Without a path and a text, the reader would take cluster.yaml of the working directory, which may be another cluster. Throws `usage`. */
+/**
+ * Without a path and a text, the reader would take cluster.yaml of the working directory, which may be another cluster.
+ * Throws `usage`.
+ */
 export function checkedCluster(cluster: Cluster): Cluster {
   if (isObject(cluster) && isText(cluster.path) && isText(cluster.text)) return cluster;
-  throw new AppError('usage', 'the first argument is not a cluster', { hint: 'pass the result of await readCluster(path) or await defineCluster(definition)' });
+  throw new AppError('usage', 'the first argument is not a cluster', {
+    hint: 'pass the result of await readCluster(path) or await defineCluster(definition)',
+  });
 }

@@ -4,35 +4,61 @@ import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { OpenFleet } from '../app/fleet/open-fleet.ts';
 import type { Verbs } from '../app/verbs.ts';
 import type { Cluster, ClusterDefinition, DefineOptions } from './api.ts';
-import type { Call } from './call.ts';
-import { call } from './call.ts';
+import { call, type Call } from './call.ts';
 import { checkDefineOptions, checkedCluster } from './check-arguments.ts';
 
 /** As for standard input: relative paths start at the working directory, and there is no lock. */
 const NO_PATH = '-';
 
 export function readCluster(verbs: Verbs, path: string): Promise<Cluster> {
-  return call({}, async ({ signal }) => clusterOf(await (await verbs.clusterFile()).readClusterFile(resolve(path), signal)));
+  return call({}, async ({ signal }) =>
+    clusterOf(await (await verbs.clusterFile()).readClusterFile(resolve(path), signal)),
+  );
 }
 
-export function defineCluster(verbs: Verbs, definition: ClusterDefinition, options: DefineOptions = {}): Promise<Cluster> {
+export function defineCluster(
+  verbs: Verbs,
+  definition: ClusterDefinition,
+  options: DefineOptions = {},
+): Promise<Cluster> {
   return call({}, async ({ signal }) => {
     checkDefineOptions(options);
     const { path } = options;
     const text = stringify(definition, { aliasDuplicateObjects: false, lineWidth: 0 });
-    return clusterOf(await (await verbs.clusterFile()).readClusterFile(path === undefined ? NO_PATH : resolve(path), signal, { text }));
+    return clusterOf(
+      await (await verbs.clusterFile()).readClusterFile(path === undefined ? NO_PATH : resolve(path), signal, { text }),
+    );
   });
 }
 
-const clusterOf = ({ cluster, path, text, warnings }: LoadedCluster): Cluster => ({ name: cluster.wide.name, path, text, warnings });
+const clusterOf = ({ cluster, path, text, warnings }: LoadedCluster): Cluster => ({
+  name: cluster.wide.name,
+  path,
+  text,
+  warnings,
+});
 
 export interface OpenCluster extends OpenFleet {
   readonly loaded: LoadedCluster;
 }
 
 /** Checks the files and secrets that the cluster refers to, and prepares SSH access to its machines. */
-export async function openCluster(verbs: Verbs, given: Cluster, { signal, hardSignal, sudoPassword }: Call, use: 'look' | 'plan' | 'run'): Promise<OpenCluster> {
+export async function openCluster(
+  verbs: Verbs,
+  given: Cluster,
+  { signal, hardSignal, sudoPassword }: Call,
+  use: 'look' | 'plan' | 'run',
+): Promise<OpenCluster> {
   const { path, text } = checkedCluster(given);
-  const loaded = await (await verbs.clusterFile()).readClusterFile(path, signal, { text, isDialled: true, secrets: use !== 'look' });
-  return { ...(await verbs.openFleet()).openFleet(loaded.cluster, { signal: hardSignal, onlyLooks: use !== 'run', sudoPassword }), loaded };
+  const loaded = await (
+    await verbs.clusterFile()
+  ).readClusterFile(path, signal, { text, isDialled: true, secrets: use !== 'look' });
+  return {
+    ...(await verbs.openFleet()).openFleet(loaded.cluster, {
+      signal: hardSignal,
+      onlyLooks: use !== 'run',
+      sudoPassword,
+    }),
+    loaded,
+  };
 }

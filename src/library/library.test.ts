@@ -30,7 +30,10 @@ const definitionOf = (...nodes: ClusterDefinition['spec']['nodes']): ClusterDefi
   metadata: { name: 'demo' },
   spec: { kubernetes: { version: '1.36.3' }, nodes },
 });
-const cluster = await defineCluster(realVerbs, definitionOf(controlPlane, { name: 'w-1', address: '10.0.0.21', role: 'worker' }));
+const cluster = await defineCluster(
+  realVerbs,
+  definitionOf(controlPlane, { name: 'w-1', address: '10.0.0.21', role: 'worker' }),
+);
 const { cluster: model } = await readClusterFile(cluster.path, undefined, { text: cluster.text });
 
 /** Only these verbs exist, so no call can open a real connection. */
@@ -54,27 +57,47 @@ describe('a cluster', () => {
   });
 
   it('gets all checks of a file', async () => {
-    await expect(defineCluster(realVerbs, definitionOf(controlPlane, { ...controlPlane, name: 'cp-2' }))).rejects.toMatchObject({ code: 'cluster-file-invalid', exitCode: 3 });
+    await expect(
+      defineCluster(realVerbs, definitionOf(controlPlane, { ...controlPlane, name: 'cp-2' })),
+    ).rejects.toMatchObject({ code: 'cluster-file-invalid', exitCode: 3 });
   });
 });
 
 describe('apply', () => {
   it('builds the cluster, and emits the events of the command', async () => {
-    expect(first).toMatchObject({ ok: true, result: 'succeeded', exitCode: 0, stepsRun: first.plan.steps.length, failures: [], skipped: [], verification: { ok: true } });
+    expect(first).toMatchObject({
+      ok: true,
+      result: 'succeeded',
+      exitCode: 0,
+      stepsRun: first.plan.steps.length,
+      failures: [],
+      skipped: [],
+      verification: { ok: true },
+    });
     expect(await judgeWorld(deployed, model)).toEqual([]);
-    expect(events.map((event) => eventSchema.parse(event)).at(-1)).toMatchObject({ type: 'run.finished', verification: { ok: true } });
+    expect(events.map((event) => eventSchema.parse(event)).at(-1)).toMatchObject({
+      type: 'run.finished',
+      verification: { ok: true },
+    });
     expect(await apply(on(deployed), cluster)).toMatchObject({ ok: true, stepsRun: 0, verification: undefined });
   });
 
   it('changes nothing if the program declines', async () => {
     const world = bare();
-    expect(await apply(on(world), cluster, { confirm: async () => false })).toMatchObject({ ok: false, result: 'declined', exitCode: 130 });
+    expect(await apply(on(world), cluster, { confirm: async () => false })).toMatchObject({
+      ok: false,
+      result: 'declined',
+      exitCode: 130,
+    });
     expect(planSchema.parse((await plan(on(world), cluster)).plan).digest).toBe(first.plan.digest);
   });
 
   it('rejects steps that were not reviewed', async () => {
     const reviewed = { ...first.plan, steps: first.plan.steps.slice(1) };
-    await expect(apply(on(bare()), cluster, { reviewed })).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('not the reviewed one') as string });
+    await expect(apply(on(bare()), cluster, { reviewed })).rejects.toMatchObject({
+      code: 'refused',
+      message: expect.stringContaining('not the reviewed one') as string,
+    });
   });
 
   it('removes a node only with the consent that the plan names', async () => {
@@ -90,7 +113,10 @@ describe('apply', () => {
   it('stops at its signal', async () => {
     const stop = new AbortController();
     const onEvent = ({ type }: RunEvent): void => (type === 'step.started' ? stop.abort() : undefined);
-    expect(await apply(on(bare()), cluster, { signal: stop.signal, onEvent })).toMatchObject({ ok: false, result: 'cancelled' });
+    expect(await apply(on(bare()), cluster, { signal: stop.signal, onEvent })).toMatchObject({
+      ok: false,
+      result: 'cancelled',
+    });
     await expect(plan(on(bare()), cluster, { signal: stop.signal })).rejects.toMatchObject({ code: 'interrupted' });
   });
 
@@ -101,7 +127,9 @@ describe('apply', () => {
       throw own;
     };
     await expect(apply(on(world), cluster, { confirm: fail })).rejects.toBe(own);
-    await expect(apply(on(world), cluster, { onEvent: ({ type }) => (type === 'step.started' ? fail() : undefined) })).rejects.toBe(own);
+    await expect(
+      apply(on(world), cluster, { onEvent: ({ type }) => (type === 'step.started' ? fail() : undefined) }),
+    ).rejects.toBe(own);
     expect(world.cluster).toBeUndefined();
     expect(await apply(on(world), cluster)).toMatchObject({ ok: true });
   });
@@ -119,7 +147,9 @@ describe('apply', () => {
   it('stops at its signal while confirm has not answered', { timeout: 30_000 }, async () => {
     const [world, stop] = [bare(), new AbortController()];
     const confirm = (): Promise<boolean> => new Promise(() => stop.abort());
-    await expect(apply(on(world), cluster, { signal: stop.signal, confirm })).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(apply(on(world), cluster, { signal: stop.signal, confirm })).rejects.toMatchObject({
+      code: 'interrupted',
+    });
     expect(world.cluster).toBeUndefined();
   });
 
@@ -127,23 +157,37 @@ describe('apply', () => {
     'changes nothing with %o from a program without types',
     async (options) => {
       const world = bare();
-      await expect(apply(on(world), cluster, options as never)).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining(Object.keys(options).join()) as string });
+      await expect(apply(on(world), cluster, options as never)).rejects.toMatchObject({
+        code: 'usage',
+        message: expect.stringContaining(Object.keys(options).join()) as string,
+      });
       expect(world.cluster).toBeUndefined();
     },
   );
 
-  it.each(['other.yaml', Promise.resolve(cluster), definitionOf(controlPlane)])('does not take cluster.yaml of the working directory for wrong argument %#', async (wrong) => {
-    for (const run of [apply, audit])
-      await expect(run(on(bare()), wrong as never)).rejects.toMatchObject({ code: 'usage', hint: expect.stringContaining('readCluster') as string });
-  });
+  it.each(['other.yaml', Promise.resolve(cluster), definitionOf(controlPlane)])(
+    'does not take cluster.yaml of the working directory for wrong argument %#',
+    async (wrong) => {
+      for (const run of [apply, audit])
+        await expect(run(on(bare()), wrong as never)).rejects.toMatchObject({
+          code: 'usage',
+          hint: expect.stringContaining('readCluster') as string,
+        });
+    },
+  );
 
-  it.each([{ allow: ['Swap On'] }, { source: 'bundle:' }, { sudoPassword: '' }, { reviewed: {} as never }] as const)('rejects the option %j', async (options) => {
-    await expect(apply(on(bare()), cluster, options)).rejects.toMatchObject({ code: 'usage' });
-  });
+  it.each([{ allow: ['Swap On'] }, { source: 'bundle:' }, { sudoPassword: '' }, { reviewed: {} as never }] as const)(
+    'rejects the option %j',
+    async (options) => {
+      await expect(apply(on(bare()), cluster, options)).rejects.toMatchObject({ code: 'usage' });
+    },
+  );
 });
 
 it('status shows the nodes', async () => {
-  const verbs = on(deployed, { status: async () => ({ clusterStatus: (request) => deployed.clock.drive(clusterStatus(request)) }) });
+  const verbs = on(deployed, {
+    status: async () => ({ clusterStatus: (request) => deployed.clock.drive(clusterStatus(request)) }),
+  });
   expect((await status(verbs, cluster)).nodes.map(({ name }) => name)).toEqual(['cp-1', 'w-1']);
 });
 
@@ -153,12 +197,17 @@ it('verify checks all machines of the cluster', async () => {
       [],
       [...fleet.keys()].map((node) => ({ node, what: 'pods', why: 'simulated' })),
     );
-  expect((await verify(on(deployed, { verify: async () => ({ verifyCluster }) }), cluster)).unknown.map(({ node }) => node)).toEqual(['cp-1', 'w-1']);
+  expect(
+    (await verify(on(deployed, { verify: async () => ({ verifyCluster }) }), cluster)).unknown.map(({ node }) => node),
+  ).toEqual(['cp-1', 'w-1']);
 });
 
-it.each([[[]], [[{ address: '-oProxyCommand=true' }]]])('audit rejects the hosts %j before it connects', async (hosts) => {
-  await expect(audit(on(deployed), { hosts })).rejects.toMatchObject({ code: 'usage' });
-});
+it.each([[[]], [[{ address: '-oProxyCommand=true' }]]])(
+  'audit rejects the hosts %j before it connects',
+  async (hosts) => {
+    await expect(audit(on(deployed), { hosts })).rejects.toMatchObject({ code: 'usage' });
+  },
+);
 
 it.each([
   { hosts: ['10.0.0.11'] },
@@ -170,6 +219,11 @@ it.each([
   await expect(audit({} as Verbs, target as never)).rejects.toMatchObject({ code: 'usage' });
 });
 
-it.each(['prod/cluster.yaml', { file: 'prod/cluster.yaml' }])('defineCluster rejects %j, which would leave the cluster without its lock', async (options) => {
-  await expect(defineCluster(realVerbs, definitionOf(controlPlane), options as never)).rejects.toMatchObject({ code: 'usage' });
-});
+it.each(['prod/cluster.yaml', { file: 'prod/cluster.yaml' }])(
+  'defineCluster rejects %j, which would leave the cluster without its lock',
+  async (options) => {
+    await expect(defineCluster(realVerbs, definitionOf(controlPlane), options as never)).rejects.toMatchObject({
+      code: 'usage',
+    });
+  },
+);

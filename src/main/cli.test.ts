@@ -2,8 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { ProgramResult } from '../process/run-program.ts';
-import { runProgram } from '../process/run-program.ts';
+import { runProgram, type ProgramResult } from '../process/run-program.ts';
 
 const root = join(import.meta.dirname, '../..');
 const minimal = readFileSync(join(root, 'examples/minimal.yaml'), 'utf8');
@@ -14,7 +13,11 @@ let trace = '';
 
 /** kubewright as a process. The first `ssh` in its PATH leaves a trace and opens no connection. */
 async function kubewright(...args: readonly string[]): Promise<ProgramResult> {
-  const env = { PATH: `${directory}:${process.env['PATH'] ?? ''}`, XDG_STATE_HOME: join(directory, 'state'), KUBEWRIGHT_CACHE: join(directory, 'cache') };
+  const env = {
+    PATH: `${directory}:${process.env['PATH'] ?? ''}`,
+    XDG_STATE_HOME: join(directory, 'state'),
+    KUBEWRIGHT_CACHE: join(directory, 'cache'),
+  };
   return runProgram(join(root, 'bin/kubewright'), args, { cwd: directory, env, expect: 'any' });
 }
 
@@ -46,21 +49,34 @@ it('exits with 3 without a cluster file, and names the one that it looked for', 
 });
 
 it('takes the cluster file from standard input', async () => {
-  const { exitCode, stderr } = await runProgram('sh', ['-c', `echo 'kind: Cluster' | '${join(root, 'bin/kubewright')}' plan -f -`], { expect: 'any' });
-  expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: expect.stringContaining('cluster file - has') as string });
+  const { exitCode, stderr } = await runProgram(
+    'sh',
+    ['-c', `echo 'kind: Cluster' | '${join(root, 'bin/kubewright')}' plan -f -`],
+    { expect: 'any' },
+  );
+  expect({ exitCode, stderr }).toEqual({
+    exitCode: 3,
+    stderr: expect.stringContaining('cluster file - has') as string,
+  });
 });
 
-it.each(['plan', 'apply', 'verify', 'kubeconfig'])('%s refuses a node-scoped flag in cluster scope with its place, and opens no connection', async (command) => {
-  const file = join(directory, 'leak.yaml');
-  const leak = minimal.replace(/^spec:\n/m, 'spec:\n  controlPlane:\n    apiServer:\n      extraArgs:\n        advertise-address: 10.0.0.11\n');
-  writeFileSync(file, leak);
-  const { exitCode, stderr } = await kubewright(command, '-f', file);
-  expect(exitCode).toBe(3);
-  const line = leak.split('\n').findIndex((text) => text.includes('advertise-address')) + 1;
-  expect(stderr).toContain(`${file}:${line}:9`);
-  expect(stderr).toContain('advertise-address');
-  expect(existsSync(trace)).toBe(false);
-});
+it.each(['plan', 'apply', 'verify', 'kubeconfig'])(
+  '%s refuses a node-scoped flag in cluster scope with its place, and opens no connection',
+  async (command) => {
+    const file = join(directory, 'leak.yaml');
+    const leak = minimal.replace(
+      /^spec:\n/m,
+      'spec:\n  controlPlane:\n    apiServer:\n      extraArgs:\n        advertise-address: 10.0.0.11\n',
+    );
+    writeFileSync(file, leak);
+    const { exitCode, stderr } = await kubewright(command, '-f', file);
+    expect(exitCode).toBe(3);
+    const line = leak.split('\n').findIndex((text) => text.includes('advertise-address')) + 1;
+    expect(stderr).toContain(`${file}:${line}:9`);
+    expect(stderr).toContain('advertise-address');
+    expect(existsSync(trace)).toBe(false);
+  },
+);
 
 it('would have left a trace if it had opened one', async () => {
   const file = join(directory, 'valid.yaml');
@@ -70,6 +86,10 @@ it('would have left a trace if it had opened one', async () => {
 });
 
 it('survives a reader that has seen enough', async () => {
-  const { exitCode, stderr } = await runProgram('sh', ['-c', `'${join(root, 'bin/kubewright')}' lab --help | head -n 1`], { expect: 'any' });
+  const { exitCode, stderr } = await runProgram(
+    'sh',
+    ['-c', `'${join(root, 'bin/kubewright')}' lab --help | head -n 1`],
+    { expect: 'any' },
+  );
   expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
 });

@@ -3,11 +3,22 @@ import { listenForInterruption } from './interruption.ts';
 
 type Signal = 'SIGINT' | 'SIGTERM';
 
-function signals(): { readonly send: (signal: Signal) => void; readonly exits: number[]; readonly state: () => readonly unknown[] } {
+function signals(): {
+  readonly send: (signal: Signal) => void;
+  readonly exits: number[];
+  readonly state: () => readonly unknown[];
+} {
   const listeners = new Map<Signal, () => void>();
   const exits: number[] = [];
-  const interruption = listenForInterruption({ on: (signal, listener) => listeners.set(signal, listener), exit: (code) => exits.push(code) });
-  return { send: (signal) => listeners.get(signal)?.(), exits, state: () => [interruption.signal.aborted, interruption.hardSignal.aborted, interruption.exitCode()] };
+  const interruption = listenForInterruption({
+    on: (signal, listener) => listeners.set(signal, listener),
+    exit: (code) => exits.push(code),
+  });
+  return {
+    send: (signal) => listeners.get(signal)?.(),
+    exits,
+    state: () => [interruption.signal.aborted, interruption.hardSignal.aborted, interruption.exitCode()],
+  };
 }
 
 it('stops softly, then hard, then at once', () => {

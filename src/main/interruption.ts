@@ -9,8 +9,9 @@ export interface SignalSource {
 }
 
 /**
- * The first SIGINT asks the command to stop. The second one asks it to leave without waiting. SIGTERM asks for both, because its sender does not wait for
- * minutes. One more signal ends the process, which is safe because nothing on a machine depends on it.
+ * The first SIGINT asks the command to stop. The second one asks it to leave without waiting. SIGTERM asks for both,
+ * because its sender does not wait for minutes. One more signal ends the process, which is safe because nothing on a
+ * machine depends on it.
  */
 export function listenForInterruption(source: SignalSource): Interruption {
   const soft = new AbortController();

@@ -1,5 +1,18 @@
-// The entry of the package for programs. Its declarations are made from this file alone, so every export needs explicit types.
-import type { ApplyOptions, ApplyResult, AuditHosts, Cluster, ClusterDefinition, DefineOptions, Options, PlanOptions, PlanResult, Report, Status } from '../library/api.ts';
+// The entry of the package for programs. Its declarations are made from this file alone,
+// so every export needs explicit types.
+import type {
+  ApplyOptions,
+  ApplyResult,
+  AuditHosts,
+  Cluster,
+  ClusterDefinition,
+  DefineOptions,
+  Options,
+  PlanOptions,
+  PlanResult,
+  Report,
+  Status,
+} from '../library/api.ts';
 import * as clusters from '../library/clusters.ts';
 import * as deploy from '../library/deploy.ts';
 import * as inspect from '../library/inspect.ts';
@@ -13,13 +26,16 @@ export type * from '../library/api.ts';
 export const readCluster = (path: string): Promise<Cluster> => clusters.readCluster(verbs, path);
 
 /** Checks a definition like a cluster file. Opens no connection and writes no file. */
-export const defineCluster = (definition: ClusterDefinition, options?: DefineOptions): Promise<Cluster> => clusters.defineCluster(verbs, definition, options);
+export const defineCluster = (definition: ClusterDefinition, options?: DefineOptions): Promise<Cluster> =>
+  clusters.defineCluster(verbs, definition, options);
 
 /** Looks at the machines, and returns what `apply` would do. Does not change them. */
-export const plan = (cluster: Cluster, options?: PlanOptions): Promise<PlanResult> => deploy.plan(verbs, cluster, options);
+export const plan = (cluster: Cluster, options?: PlanOptions): Promise<PlanResult> =>
+  deploy.plan(verbs, cluster, options);
 
 /** Creates the cluster, or changes it to match its file. Throws if it cannot start. Failed steps are in the result. */
-export const apply = (cluster: Cluster, options?: ApplyOptions): Promise<ApplyResult> => deploy.apply(verbs, cluster, options);
+export const apply = (cluster: Cluster, options?: ApplyOptions): Promise<ApplyResult> =>
+  deploy.apply(verbs, cluster, options);
 
 /** The nodes, etcd and certificates at this moment. */
 export const status = (cluster: Cluster, options?: Options): Promise<Status> => inspect.status(verbs, cluster, options);
@@ -28,4 +44,5 @@ export const status = (cluster: Cluster, options?: Options): Promise<Status> => 
 export const verify = (cluster: Cluster, options?: Options): Promise<Report> => inspect.verify(verbs, cluster, options);
 
 /** Finds settings that will break a cluster later. Also works on clusters that kubewright did not create. */
-export const audit = (target: Cluster | AuditHosts, options?: Options): Promise<Report> => auditing.audit(verbs, target, options);
+export const audit = (target: Cluster | AuditHosts, options?: Options): Promise<Report> =>
+  auditing.audit(verbs, target, options);

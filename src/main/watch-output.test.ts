@@ -20,7 +20,11 @@ it('knows from a write that failed that nobody reads any more, which is no failu
   expect(hasReader()).toBe(true);
   stdout.emit('error', Object.assign(new Error('write EPIPE'), { code: 'EPIPE' }));
   process.emit('exit');
-  expect({ isRead: hasReader(), exitCode: process.exitCode, said: stderr.written }).toEqual({ isRead: false, exitCode: undefined, said: [] });
+  expect({ isRead: hasReader(), exitCode: process.exitCode, said: stderr.written }).toEqual({
+    isRead: false,
+    exitCode: undefined,
+    said: [],
+  });
 });
 
 it('tells at the end of words that are lost', () => {

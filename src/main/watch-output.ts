@@ -14,9 +14,10 @@ export interface OutputStream {
 }
 
 /**
- * Keeps the process running if its output cannot be written. A reader that ends early (`| head`) is not an error. Other lost output, for example on a full
- * disk, is reported at the end, and the command fails. A failure of the last output is known only when the process ends. Returns whether standard output still
- * has a reader, as far as is known, because node's own stream forgets failed writes.
+ * Keeps the process running if its output cannot be written. A reader that ends early (`| head`) is not an error. Other
+ * lost output, for example on a full disk, is reported at the end, and the command fails. A failure of the last output
+ * is known only when the process ends. Returns whether standard output still has a reader, as far as is known, because
+ * node's own stream forgets failed writes.
  */
 export function watchOutput(process: OutputProcess): () => boolean {
   const { stdout, stderr } = process;

@@ -25,7 +25,10 @@ export interface SecretValue {
   readonly source: SecretSource;
 }
 
-/** Fields that kubewright leaves to other software. A path names keys only, and stands for every item of a list on its way. */
+/**
+ * Fields that kubewright leaves to other software.
+ * A path names keys only, and stands for every item of a list on its way.
+ */
 export interface IgnoredFields {
   readonly kind: string;
   readonly name?: string | undefined;
@@ -63,7 +66,10 @@ export interface ChartEntry extends Entry {
 
 export interface ManifestsEntry extends Entry {
   readonly type: 'manifests';
-  readonly from: LocalSource | { readonly at: 'url'; readonly url: string } | { readonly at: 'preset'; readonly objects: readonly object[] };
+  readonly from:
+    | LocalSource
+    | { readonly at: 'url'; readonly url: string }
+    | { readonly at: 'preset'; readonly objects: readonly object[] };
 }
 
 /** A chart or a set of manifests of the cluster file. */
@@ -96,7 +102,9 @@ export function neededBy(some: readonly Needing[], all: readonly Needing[]): Rea
 }
 
 /** The secrets that the workstation must have for an entry, each with its place in the entry. */
-export function secretsOfEntry(entry: AddonEntry): readonly { readonly place: readonly string[]; readonly source: SecretSource }[] {
+export function secretsOfEntry(
+  entry: AddonEntry,
+): readonly { readonly place: readonly string[]; readonly source: SecretSource }[] {
   if (entry.type !== 'chart') return [];
   const login = entry.from.at === 'remote' ? entry.from.login : undefined;
   return [

@@ -1,5 +1,4 @@
-import type { ApiObject } from './api-object.ts';
-import { below, CRD, groupOf, itemsOf, textOf } from './api-object.ts';
+import { below, CRD, groupOf, itemsOf, textOf, type ApiObject } from './api-object.ts';
 import type { ObjectRef } from './part-lists.ts';
 
 /** One version of a kind that an API server serves. */
@@ -13,9 +12,12 @@ export interface ApiKind {
 
 /** Kinds that people apply and that every supported release serves. Those after `|` have no namespace. */
 const STABLE: Readonly<Record<string, string>> = {
-  v1: 'ConfigMap Endpoints LimitRange PersistentVolumeClaim Pod PodTemplate ReplicationController ResourceQuota Secret Service ServiceAccount | Namespace Node PersistentVolume',
+  v1:
+    'ConfigMap Endpoints LimitRange PersistentVolumeClaim Pod PodTemplate ReplicationController ' +
+    'ResourceQuota Secret Service ServiceAccount | Namespace Node PersistentVolume',
   'admissionregistration.k8s.io/v1':
-    '| MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration',
+    '| MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration ' +
+    'ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration',
   'apiextensions.k8s.io/v1': `| ${CRD}`,
   'apiregistration.k8s.io/v1': '| APIService',
   'apps/v1': 'DaemonSet Deployment ReplicaSet StatefulSet |',
@@ -36,7 +38,11 @@ const STABLE: Readonly<Record<string, string>> = {
 };
 
 export const stableKinds: readonly ApiKind[] = Object.entries(STABLE).flatMap(([apiVersion, kinds]) =>
-  kinds.split('|').flatMap((some, part) => (some.match(/\w+/g) ?? []).map((kind) => ({ apiVersion, kind, isNamespaced: part === 0 }))),
+  kinds
+    .split('|')
+    .flatMap((some, part) =>
+      (some.match(/\w+/g) ?? []).map((kind) => ({ apiVersion, kind, isNamespaced: part === 0 })),
+    ),
 );
 
 const BUILT_IN_GROUPS: ReadonlySet<string> = new Set([...stableKinds.map(groupOf), 'extensions']);
@@ -44,7 +50,10 @@ const BUILT_IN_GROUPS: ReadonlySet<string> = new Set([...stableKinds.map(groupOf
 /** False for custom resources. */
 export const isBuiltIn = (ref: Pick<ObjectRef, 'apiVersion'>): boolean => BUILT_IN_GROUPS.has(groupOf(ref));
 
-/** Versions that an API server serves only on request, with the first minor version of Kubernetes that lacks them (k8s.io/api, `APILifecycleRemoved`). */
+/**
+ * Versions that an API server serves only on request, with the first minor version of Kubernetes that lacks them
+ * (k8s.io/api, `APILifecycleRemoved`).
+ */
 const REMOVED_IN: Readonly<Record<string, number>> = {
   'certificates.k8s.io/v1alpha1/ClusterTrustBundle': 37,
   'networking.k8s.io/v1beta1/IPAddress': 37,
@@ -52,7 +61,8 @@ const REMOVED_IN: Readonly<Record<string, number>> = {
   'storage.k8s.io/v1beta1/VolumeAttributesClass': 37,
 };
 
-export const kindName = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): string => `${apiVersion}/${kind}`;
+export const kindName = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): string =>
+  `${apiVersion}/${kind}`;
 
 /** Those of these kinds that remain in a release of Kubernetes, such as `1.37.2`. */
 export function kindsIn(kubernetes: string, kinds: readonly ApiKind[]): readonly ApiKind[] {
@@ -78,7 +88,8 @@ export function kindsDefinedBy(objects: readonly ApiObject[]): readonly ApiKind[
 /** Gives an object the namespace that it will have. An unknown kind counts as one with namespaces. */
 export function placed(object: ApiObject, namespace: string, kinds: readonly ApiKind[]): ApiObject {
   const { namespace: own, ...metadata } = object.metadata;
-  const isNamespaced = kinds.find((each) => each.kind === object.kind && groupOf(each) === groupOf(object))?.isNamespaced ?? true;
+  const isNamespaced =
+    kinds.find((each) => each.kind === object.kind && groupOf(each) === groupOf(object))?.isNamespaced ?? true;
   return { ...object, metadata: isNamespaced ? { ...metadata, namespace: textOf(own) || namespace } : metadata };
 }
 
@@ -86,5 +97,8 @@ export function placed(object: ApiObject, namespace: string, kinds: readonly Api
 export function apiPathIn(kinds: readonly ApiKind[], ref: ObjectRef): string | undefined {
   const plural = kinds.find((each) => kindName(each) === kindName(ref) && each.plural !== undefined)?.plural;
   const namespace = ref.namespace === undefined ? '' : `/namespaces/${encodeURIComponent(ref.namespace)}`;
-  return plural && `/${groupOf(ref) === '' ? 'api' : 'apis'}/${ref.apiVersion}${namespace}/${plural}/${encodeURIComponent(ref.name)}`;
+  return (
+    plural &&
+    `/${groupOf(ref) === '' ? 'api' : 'apis'}/${ref.apiVersion}${namespace}/${plural}/${encodeURIComponent(ref.name)}`
+  );
 }

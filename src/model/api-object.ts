@@ -16,7 +16,8 @@ export interface ApiObject {
 
 export const CRD = 'CustomResourceDefinition';
 
-export const groupOf = ({ apiVersion }: Pick<ObjectRef, 'apiVersion'>): string => (apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '');
+export const groupOf = ({ apiVersion }: Pick<ObjectRef, 'apiVersion'>): string =>
+  apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
 
 export function refOf({ apiVersion, kind, metadata: { name, namespace } }: ApiObject): ObjectRef {
   return { apiVersion, kind, name, ...(namespace !== undefined && { namespace }) };
@@ -26,15 +27,20 @@ export function refOf({ apiVersion, kind, metadata: { name, namespace } }: ApiOb
 export const identityOf = (ref: ObjectRef): string => `${groupOf(ref)}/${ref.kind}/${ref.namespace ?? ''}/${ref.name}`;
 
 /** `Deployment shop/web`. */
-export const objectWords = ({ kind, namespace, name }: ObjectRef): string => `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
+export const objectWords = ({ kind, namespace, name }: ObjectRef): string =>
+  `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 
-export const isWorkload = (ref: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean => groupOf(ref) === 'apps' && ['DaemonSet', 'Deployment', 'StatefulSet'].includes(ref.kind);
+export const isWorkload = (ref: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean =>
+  groupOf(ref) === 'apps' && ['DaemonSet', 'Deployment', 'StatefulSet'].includes(ref.kind);
 
-export const isJobOrPod = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean => ['batch/v1 Job', 'v1 Pod'].includes(`${apiVersion} ${kind}`);
+export const isJobOrPod = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean =>
+  ['batch/v1 Job', 'v1 Pod'].includes(`${apiVersion} ${kind}`);
 
-export const isClaim = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean => apiVersion === 'v1' && kind === 'PersistentVolumeClaim';
+export const isClaim = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'kind'>): boolean =>
+  apiVersion === 'v1' && kind === 'PersistentVolumeClaim';
 
-export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null && !Array.isArray(value);
+export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** The value below these keys, if maps lead there. */
 export function below(value: unknown, ...keys: readonly string[]): unknown {

@@ -5,7 +5,8 @@ import type { Cluster, ClusterNode } from './cluster.ts';
 
 /**
  * Digest of the desired cluster. Equal clusters have equal digests, however their files are written.
- * It leaves out how the workstation reaches the nodes, because two users with their own SSH keys still want the same cluster.
+ * It leaves out how the workstation reaches the nodes, because two users with their own SSH keys
+ * still want the same cluster.
  */
 export function digestOfCluster(cluster: Cluster): string {
   // Reviewed plans contain digests in which add-ons stand next to the other settings.
@@ -23,7 +24,13 @@ export function digestOfCluster(cluster: Cluster): string {
 /** Without paths on the workstation. The steps of a plan have the digests of the files. */
 function plainEntry(entry: AddonEntry): object {
   const { name, namespace, needs, from } = entry;
-  return { name, namespace, needs, ...(from.at === 'remote' && { chart: from.chart, version: from.version }), ...(entry.type === 'chart' && { values: entry.values }) };
+  return {
+    name,
+    namespace,
+    needs,
+    ...(from.at === 'remote' && { chart: from.chart, version: from.version }),
+    ...(entry.type === 'chart' && { values: entry.values }),
+  };
 }
 
 function plainNode(node: ClusterNode): object {

@@ -9,8 +9,7 @@ import type { MachineSettings } from './machines.ts';
 import type { KubeProxyMode } from './kube-proxy-mode.ts';
 import type { ControlPlaneFile, FileSources } from './control-plane-files.ts';
 import type { DnsSettings } from './dns.ts';
-import type { NodeSystem } from './node-system.ts';
-import { PLAIN_SYSTEM } from './node-system.ts';
+import { PLAIN_SYSTEM, type NodeSystem } from './node-system.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -23,8 +22,18 @@ export interface ComponentArg<S> {
 
 export type ComponentArgs<S> = Readonly<Record<ControlPlaneComponent, readonly ComponentArg<S>[]>>;
 
-/** Settings that may enter shared state, such as `kubelet.config` and `kubeProxy.config`. A map is a list of entries with scoped keys. */
-export type SharedSetting = ClusterScoped<string> | ClusterScoped<number> | ClusterScoped<true> | ClusterScoped<false> | null | readonly SharedSetting[] | SharedSettings;
+/**
+ * Settings that may enter shared state, such as `kubelet.config` and `kubeProxy.config`.
+ * A map is a list of entries with scoped keys.
+ */
+export type SharedSetting =
+  | ClusterScoped<string>
+  | ClusterScoped<number>
+  | ClusterScoped<true>
+  | ClusterScoped<false>
+  | null
+  | readonly SharedSetting[]
+  | SharedSettings;
 export interface SharedSettings {
   readonly entries: readonly (readonly [key: ClusterScoped<string>, value: SharedSetting])[];
 }
@@ -39,7 +48,10 @@ export interface OutboundProxy {
 
 /** Nodes download published files themselves. Without this, the workstation uploads them. */
 export interface Pull {
-  /** URL of a mirror, which has the files under the host names of their publishers. Without it, nodes ask the publishers. */
+  /**
+   * URL of a mirror, which has the files under the host names of their publishers.
+   * Without it, nodes ask the publishers.
+   */
   readonly mirror?: ClusterScoped<string>;
 }
 
@@ -75,7 +87,10 @@ export interface SshAccess {
 }
 
 export interface NodeSshAccess extends SshAccess {
-  /** The host that ssh connects to, if it is not the address that other nodes use. It is an address, a name, or a `Host` of the user's ssh configuration. */
+  /**
+   * The host that ssh connects to, if it is not the address that other nodes use.
+   * It is an address, a name, or a `Host` of the user's ssh configuration.
+   */
   readonly host?: string;
 }
 
@@ -112,7 +127,9 @@ export interface ClusterWide {
   readonly name: ClusterScoped<string>;
   /** `1.36.3`, without `v`. */
   readonly kubernetesVersion: ClusterScoped<string>;
-  /** The name and port of the API in every kubeconfig, cluster-info and kube-proxy. The name belongs to no single node. */
+  /**
+   * The name and port of the API in every kubeconfig, cluster-info and kube-proxy. The name belongs to no single node.
+   */
   readonly endpoint: {
     readonly host: ClusterScoped<string>;
     readonly port: ClusterScoped<number>;
@@ -123,7 +140,10 @@ export interface ClusterWide {
   readonly virtualAddress?: ClusterScoped<string>;
   /** The user's DNS name or load balancer for the API. `certSANs` contains its host. */
   readonly external?: { readonly host: ClusterScoped<string>; readonly port: ClusterScoped<number> };
-  /** The user's files for the components of control planes. A file comes after those that it refers to. Absent if there are none. */
+  /**
+   * The user's files for the components of control planes. A file comes after those that it refers to.
+   * Absent if there are none.
+   */
   readonly files?: readonly ControlPlaneFile[];
   /** The folder of the file's `--audit-log-path`. Absent if it has no such flag. */
   readonly auditLogFolder?: ClusterScoped<string>;
@@ -151,7 +171,10 @@ export interface ClusterWide {
   readonly kubeProxyMode?: KubeProxyMode;
   /** Control planes run applications too. */
   readonly isSchedulable?: true;
-  /** Other machines and pods may read the metrics of the components. `args` and `kubeProxyConfig` already have the addresses for that. */
+  /**
+   * Other machines and pods may read the metrics of the components.
+   * `args` and `kubeProxyConfig` already have the addresses for that.
+   */
   readonly exposesMetrics?: true;
   /** If absent, pods are restricted only in namespaces that have their own labels. */
   readonly podSecurity?: PodSecurityStandard;
@@ -200,7 +223,9 @@ export interface ControlPlanePeer {
   readonly address: string;
 }
 
-/** The desired cluster: a resolved cluster file. `nodes` is sorted by name, so the order in the file does not matter. */
+/**
+ * The desired cluster: a resolved cluster file. `nodes` is sorted by name, so the order in the file does not matter.
+ */
 export interface Cluster {
   readonly wide: ClusterWide;
   /** For machines that the file does not name. */
@@ -211,9 +236,15 @@ export interface Cluster {
   readonly logins: ReadonlyMap<string, RegistryLogin>;
   /** Set if control planes upload snapshots. Like `logins`, only for the workstation. */
   readonly uploadLogin?: UploadLogin;
-  /** Set if the file names files for control planes. `unread`: they are missing or wrong, so `wide` lacks them, and nothing may plan their flags. */
+  /**
+   * Set if the file names files for control planes.
+   * `unread`: they are missing or wrong, so `wide` lacks them, and nothing may plan their flags.
+   */
   readonly fileSources?: FileSources | 'unread';
-  /** Charts and manifests, each after those that it needs. Absent if there are none. Only the workstation reads their files. */
+  /**
+   * Charts and manifests, each after those that it needs. Absent if there are none.
+   * Only the workstation reads their files.
+   */
   readonly addonEntries?: readonly AddonEntry[];
   readonly nodes: readonly ClusterNode[];
   readonly controlPlanes: Membership<ControlPlanePeer>;
@@ -221,7 +252,9 @@ export interface Cluster {
   readonly rollout: readonly RolloutGroup[];
 }
 
-/** Data that the planner of one node may see: that node, the cluster scope and the membership, but not the other nodes. */
+/**
+ * Data that the planner of one node may see: that node, the cluster scope and the membership, but not the other nodes.
+ */
 export interface NodeContext {
   readonly node: ClusterNode;
   readonly wide: ClusterWide;

@@ -1,4 +1,7 @@
-/** Programs that run as static pods on a control plane, by their keys in the cluster file and in kubeadm's ClusterConfiguration. */
+/**
+ * Programs that run as static pods on a control plane, by their keys in the cluster file and in kubeadm's
+ * ClusterConfiguration.
+ */
 export const CONTROL_PLANE_PROGRAMS = {
   apiServer: 'kube-apiserver',
   controllerManager: 'kube-controller-manager',
@@ -8,8 +11,20 @@ export const CONTROL_PLANE_PROGRAMS = {
 
 export type ControlPlaneComponent = keyof typeof CONTROL_PLANE_PROGRAMS;
 
-export const controlPlaneComponents: readonly ControlPlaneComponent[] = ['apiServer', 'controllerManager', 'scheduler', 'etcd'];
+export const controlPlaneComponents: readonly ControlPlaneComponent[] = [
+  'apiServer',
+  'controllerManager',
+  'scheduler',
+  'etcd',
+];
 
-export function eachComponent<T>(value: (component: ControlPlaneComponent) => T): Readonly<Record<ControlPlaneComponent, T>> {
-  return { apiServer: value('apiServer'), controllerManager: value('controllerManager'), scheduler: value('scheduler'), etcd: value('etcd') };
+export function eachComponent<T>(
+  value: (component: ControlPlaneComponent) => T,
+): Readonly<Record<ControlPlaneComponent, T>> {
+  return {
+    apiServer: value('apiServer'),
+    controllerManager: value('controllerManager'),
+    scheduler: value('scheduler'),
+    etcd: value('etcd'),
+  };
 }

@@ -1,7 +1,10 @@
 import type { ClusterScoped } from './scope.ts';
 
 /** Folders of control planes that contain only the user's files. Each is mounted into its component. */
-export const FILE_FOLDERS = { apiServer: '/etc/kubewright/api-server/files', scheduler: '/etc/kubewright/scheduler' } as const;
+export const FILE_FOLDERS = {
+  apiServer: '/etc/kubewright/api-server/files',
+  scheduler: '/etc/kubewright/scheduler',
+} as const;
 export type FileReader = keyof typeof FILE_FOLDERS;
 
 /** The keys below `spec.controlPlane.files`, each with the flag that names its file. */
@@ -20,7 +23,10 @@ export const FILE_FLAGS = {
 export type ControlPlaneFileKey = keyof typeof FILE_FLAGS;
 export const controlPlaneFileKeys = Object.keys(FILE_FLAGS) as readonly ControlPlaneFileKey[];
 
-/** A file of the user as every control plane has it. Its name contains its digest, so it never changes under a component that runs. */
+/**
+ * A file of the user as every control plane has it.
+ * Its name contains its digest, so it never changes under a component that runs.
+ */
 export interface ControlPlaneFile {
   readonly component: FileReader;
   /** Absent if only another file refers to it. */
@@ -43,7 +49,8 @@ export function keyOfFlag(component: string, flag: string): ControlPlaneFileKey 
   return controlPlaneFileKeys.find((key) => FILE_FLAGS[key].component === component && FILE_FLAGS[key].flag === flag);
 }
 
-export const isInFileFolder = (path: string): boolean => Object.values(FILE_FOLDERS).some((folder) => path.startsWith(`${folder}/`));
+export const isInFileFolder = (path: string): boolean =>
+  Object.values(FILE_FOLDERS).some((folder) => path.startsWith(`${folder}/`));
 
 /** A path or name without its digest and suffix. All versions of a file have the same. */
 export const withoutVersion = (path: string): string => path.replace(/(-[0-9a-f]{16})?\.[a-z]+$/, '');

@@ -48,15 +48,25 @@ const isWord = (token: string): boolean => !['{', '}', '\n'].includes(token) && 
 
 /** The zones of a server block that it serves with plain DNS on port 53, such as `.` and `corp.example`. */
 export function zonesOf({ words }: Directive): readonly string[] {
-  const keys = words.flatMap((word) => word.toLowerCase().split(',')).map((key) => key.replace(/^dns:\/\//, '').replace(/:53$/, ''));
-  return keys.filter((key) => key !== '' && !key.includes(':')).map((zone) => (zone === '.' ? zone : zone.replace(/\.$/, '')));
+  const keys = words
+    .flatMap((word) => word.toLowerCase().split(','))
+    .map((key) => key.replace(/^dns:\/\//, '').replace(/:53$/, ''));
+  return keys
+    .filter((key) => key !== '' && !key.includes(':'))
+    .map((zone) => (zone === '.' ? zone : zone.replace(/\.$/, '')));
 }
 
 /** The Corefile of a new cluster (kubeadm phases/addons/dns/manifests.go). */
 export function defaultCorefile(domain: string): string {
   const plugins = [
     ['errors', 'health {', '   lameduck 5s', '}', 'ready'],
-    [`kubernetes ${domain} in-addr.arpa ip6.arpa {`, '   pods insecure', '   fallthrough in-addr.arpa ip6.arpa', '   ttl 30', '}'],
+    [
+      `kubernetes ${domain} in-addr.arpa ip6.arpa {`,
+      '   pods insecure',
+      '   fallthrough in-addr.arpa ip6.arpa',
+      '   ttl 30',
+      '}',
+    ],
     ['prometheus :9153', 'forward . /etc/resolv.conf {', '   max_concurrent 1000', '}'],
     ['cache 30 {', `   disable success ${domain}`, `   disable denial ${domain}`, '}', 'loop', 'reload', 'loadbalance'],
   ];
@@ -68,7 +78,8 @@ const END = '# kubewright: end of spec.dns';
 /** Precedes the line that the next one replaces. */
 const REPLACED = '# kubewright: without spec.dns.upstreams: ';
 
-const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => (line === '' ? '' : `    ${line}`));
+const indented = (lines: readonly string[]): readonly string[] =>
+  lines.map((line) => (line === '' ? '' : `    ${line}`));
 const linesOf = (text: string | undefined): readonly string[] => (text === undefined ? [] : text.trimEnd().split('\n'));
 const marked = (lines: readonly string[]): readonly string[] => (lines.length === 0 ? [] : [BEGIN, ...lines, END]);
 
@@ -93,14 +104,21 @@ function ownLines(corefile: string): readonly string[] | undefined {
 }
 
 /**
- * The Corefile with these settings and no earlier ones. Comments mark what kubewright adds, so all other lines stay as they are. Without settings and marks, the text is
- * unchanged, whatever it contains.
+ * The Corefile with these settings and no earlier ones. Comments mark what kubewright adds, so all other lines stay as
+ * they are. Without settings and marks, the text is unchanged, whatever it contains.
  */
-export function corefileWith(corefile: string, settings: CorefileSettings): { readonly text: string } | { readonly why: string } {
+export function corefileWith(
+  corefile: string,
+  settings: CorefileSettings,
+): { readonly text: string } | { readonly why: string } {
   const own = ownLines(corefile);
   if (own === undefined) return { why: 'the comments that start with "# kubewright:" are no longer complete' };
   const { upstreams, stubDomains = [], extraPlugins, extraServers } = settings;
-  const stubs = stubDomains.flatMap(({ domain, servers }) => [`${domain}:53 {`, ...indented(['errors', 'cache 30', `forward . ${servers.join(' ')}`]), '}']);
+  const stubs = stubDomains.flatMap(({ domain, servers }) => [
+    `${domain}:53 {`,
+    ...indented(['errors', 'cache 30', `forward . ${servers.join(' ')}`]),
+    '}',
+  ]);
   const servers = [...stubs, ...linesOf(extraServers)];
   if (upstreams === undefined && extraPlugins === undefined && servers.length === 0) return { text: own.join('\n') };
   const blocks = parseCorefile(own.join('\n'));
@@ -114,9 +132,18 @@ export function corefileWith(corefile: string, settings: CorefileSettings): { re
   return { text: lines.toSpliced(end, 0, ...marked(servers)).join('\n') };
 }
 
-function withMainBlock(lines: readonly string[], blocks: readonly Directive[], { upstreams, extraPlugins }: CorefileSettings): readonly string[] | undefined {
+function withMainBlock(
+  lines: readonly string[],
+  blocks: readonly Directive[],
+  { upstreams, extraPlugins }: CorefileSettings,
+): readonly string[] | undefined {
   const main = blocks.find((block) => zonesOf(block).includes('.'));
-  if (main === undefined || main.inner.some(({ line, lastLine }) => line === main.line || lastLine === main.lastLine) || main.lastLine === main.line) return undefined;
+  if (
+    main === undefined ||
+    main.inner.some(({ line, lastLine }) => line === main.line || lastLine === main.lastLine) ||
+    main.lastLine === main.line
+  )
+    return undefined;
   const wanted = upstreams && `forward . ${upstreams.join(' ')}`;
   const forward = main.inner.find(({ words }) => words[0] === 'forward' && words[1] === '.');
   const plugins = [...(wanted !== undefined && forward === undefined ? [wanted] : []), ...linesOf(extraPlugins)];
@@ -124,5 +151,10 @@ function withMainBlock(lines: readonly string[], blocks: readonly Directive[], {
   if (wanted === undefined || forward === undefined) return longer;
   const old = lines[forward.line] ?? '';
   const [, indent = '', options = ''] = /^(\s*)[^#]*?(\s\{(?:\s.*)?)?(?:#.*)?$/.exec(old) ?? [];
-  return longer.toSpliced(forward.line, 1, `${indent}${REPLACED}${old.slice(indent.length)}`, `${indent}${wanted}${options}`);
+  return longer.toSpliced(
+    forward.line,
+    1,
+    `${indent}${REPLACED}${old.slice(indent.length)}`,
+    `${indent}${wanted}${options}`,
+  );
 }

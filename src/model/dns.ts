@@ -6,26 +6,40 @@ export const DEFAULT_DNS_DOMAIN = 'cluster.local';
 export const DNS_INDEX = 10;
 
 /** Whether the DNS service has another address than kubeadm gives it. */
-export function hasOwnDnsAddress({ serviceCIDR, dnsAddress }: { readonly serviceCIDR: string; readonly dnsAddress: string }): boolean {
+export function hasOwnDnsAddress({
+  serviceCIDR,
+  dnsAddress,
+}: {
+  readonly serviceCIDR: string;
+  readonly dnsAddress: string;
+}): boolean {
   return dnsAddress !== addressInRange(serviceCIDR, DNS_INDEX);
 }
 
 /** `resources` of a container. */
-export type DnsResources = Readonly<Partial<Record<'requests' | 'limits', Readonly<Partial<Record<'cpu' | 'memory', ClusterScoped<string>>>>>>>;
+export type DnsResources = Readonly<
+  Partial<Record<'requests' | 'limits', Readonly<Partial<Record<'cpu' | 'memory', ClusterScoped<string>>>>>>
+>;
 
 /** What the cluster file adds to the Corefile. */
 export interface CorefileSettings {
   /** If absent, the Corefile keeps its own. */
   readonly upstreams?: readonly ClusterScoped<string>[];
   /** Sorted by domain. */
-  readonly stubDomains?: readonly { readonly domain: ClusterScoped<string>; readonly servers: readonly ClusterScoped<string>[] }[];
+  readonly stubDomains?: readonly {
+    readonly domain: ClusterScoped<string>;
+    readonly servers: readonly ClusterScoped<string>[];
+  }[];
   /** Lines for the server block of all names. */
   readonly extraPlugins?: ClusterScoped<string>;
   /** Further server blocks. */
   readonly extraServers?: ClusterScoped<string>;
 }
 
-/** `spec.dns` without the domain and the address, which are part of the network. Each field is absent if the file does not set it. */
+/**
+ * `spec.dns` without the domain and the address, which are part of the network.
+ * Each field is absent if the file does not set it.
+ */
 export interface DnsSettings extends CorefileSettings {
   /** The user runs the DNS servers. kubewright neither creates nor changes them. */
   readonly provider?: 'none';

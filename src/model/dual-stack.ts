@@ -1,9 +1,11 @@
 import type { ClusterNode, ClusterWide } from './cluster.ts';
-import { text } from './scope.ts';
-import type { ClusterScoped } from './scope.ts';
+import { text, type ClusterScoped } from './scope.ts';
 
 /** The ranges of the pods or the services as Kubernetes takes them. IPv4 comes first, so it is the primary family. */
-export function rangesOf(network: Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR' | 'ipv6'>, key: 'podCIDR' | 'serviceCIDR'): ClusterScoped<string> {
+export function rangesOf(
+  network: Pick<ClusterWide['network'], 'podCIDR' | 'serviceCIDR' | 'ipv6'>,
+  key: 'podCIDR' | 'serviceCIDR',
+): ClusterScoped<string> {
   return network.ipv6 === undefined ? network[key] : text`${network[key]},${network.ipv6[key]}`;
 }
 

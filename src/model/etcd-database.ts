@@ -23,5 +23,8 @@ export function freeBytesOf({ sizeBytes, usedBytes }: EtcdDatabase): number {
 /** Whether a defragmentation gives back enough: a tenth of the file, and a hundredth of the quota. */
 export function isWorthDefragmenting(database: EtcdDatabase): boolean {
   const free = freeBytesOf(database);
-  return free >= LEAST_SHARE_OF_FILE * database.sizeBytes && free >= LEAST_SHARE_OF_QUOTA * (database.quotaBytes ?? DEFAULT_QUOTA_BYTES);
+  return (
+    free >= LEAST_SHARE_OF_FILE * database.sizeBytes &&
+    free >= LEAST_SHARE_OF_QUOTA * (database.quotaBytes ?? DEFAULT_QUOTA_BYTES)
+  );
 }

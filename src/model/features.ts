@@ -1,6 +1,7 @@
 /**
- * Defaults that not every cluster has, by the name that `spec.defaults` takes. A running cluster keeps the features of its creation until its file asks for more. The number is
- * the first version of the defaults with the feature. It exists only for the record in the cluster: all other code asks for names.
+ * Defaults that not every cluster has, by the name that `spec.defaults` takes. A running cluster keeps the features of
+ * its creation until its file asks for more. The number is the first version of the defaults with the feature.
+ * It exists only for the record in the cluster: all other code asks for names.
  */
 const SINCE = {
   'audit-log': 2,
@@ -54,13 +55,20 @@ export interface FeatureRecord {
 }
 
 export function recordOf(features: Features): FeatureRecord {
-  const version = defaultsVersions.find((each) => [...featuresOfVersion(each)].every((name) => features.has(name))) ?? 1;
+  const version =
+    defaultsVersions.find((each) => [...featuresOfVersion(each)].every((name) => features.has(name))) ?? 1;
   const later = featureNames.filter((name) => features.has(name) && SINCE[name] > version);
   return { ...(version > 1 && { defaults: version }), ...(later.length > 0 && { features: later }) };
 }
 
 /** Reads a record. It ignores what only a later kubewright knows. */
-export function featuresOfRecord({ defaults, features }: { readonly defaults?: unknown; readonly features?: unknown }): Features {
+export function featuresOfRecord({
+  defaults,
+  features,
+}: {
+  readonly defaults?: unknown;
+  readonly features?: unknown;
+}): Features {
   const named = featureNames.filter((name) => Array.isArray(features) && features.includes(name));
   return withAsked(featuresOfVersion(typeof defaults === 'number' ? defaults : 1), named);
 }

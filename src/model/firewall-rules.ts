@@ -1,15 +1,16 @@
 import { compareStrings } from '../util/canonical-json.ts';
-import type { ClusterWide, Role } from './cluster.ts';
-import { API_SERVER_PORT } from './cluster.ts';
+import { API_SERVER_PORT, type ClusterWide, type Role } from './cluster.ts';
 import type { FirewallSettings } from './machines.ts';
-import type { NodePort, PortSettings } from './node-ports.ts';
-import { portsOf, sharePort } from './node-ports.ts';
+import { portsOf, sharePort, type NodePort, type PortSettings } from './node-ports.ts';
 import { isIPv4Address, isWithinRange } from './ranges.ts';
 
 export const firewalls = ['firewalld', 'ufw'] as const;
 export type Firewall = (typeof firewalls)[number];
 
-/** A rule that accepts packets: `6443/tcp from 10.0.0.1`, `vrrp from 10.0.0.1`, `forward from 10.244.0.0/16` or `forward to 10.244.0.0/16`. */
+/**
+ * A rule that accepts packets: `6443/tcp from 10.0.0.1`, `vrrp from 10.0.0.1`, `forward from 10.244.0.0/16` or
+ * `forward to 10.244.0.0/16`.
+ */
 export type FirewallRule = string;
 
 export type RuleParts =
@@ -17,14 +18,19 @@ export type RuleParts =
   | { readonly chain: 'input'; readonly port?: undefined; readonly protocol: 'vrrp'; readonly range: string }
   | { readonly chain: 'forward'; readonly side: 'from' | 'to'; readonly range: string };
 
-const RULE = /^(?:(\d{1,5})\/(tcp|udp) from|vrrp from|forward (from|to)) (\d{1,3}(?:\.\d{1,3}){3}(?:\/\d{1,2})?|[\da-f]*:[\da-f:]+(?:\/\d{1,3})?)$/;
+const RULE = new RegExp(
+  String.raw`^(?:(\d{1,5})/(tcp|udp) from|vrrp from|` +
+    String.raw`forward (from|to)) (\d{1,3}(?:\.\d{1,3}){3}(?:/\d{1,2})?|[\da-f]*:[\da-f:]+(?:/\d{1,3})?)$`,
+);
 
 /** Undefined if the text is no rule. The parts contain only digits, letters, dots, colons and a slash. */
 export function partsOfRule(rule: FirewallRule): RuleParts | undefined {
   const [, port, protocol = '', side, range] = RULE.exec(rule) ?? [];
   if (range === undefined) return undefined;
   if (rule.startsWith('vrrp ')) return { chain: 'input', protocol: 'vrrp', range };
-  return port === undefined ? { chain: 'forward', side: side === 'to' ? 'to' : 'from', range } : { chain: 'input', port, protocol, range };
+  return port === undefined
+    ? { chain: 'forward', side: side === 'to' ? 'to' : 'from', range }
+    : { chain: 'input', port, protocol, range };
 }
 
 export const familyOfRule = ({ range }: RuleParts): 'ipv4' | 'ipv6' => (range.includes(':') ? 'ipv6' : 'ipv4');
@@ -43,10 +49,16 @@ interface RuleSettings extends PortSettings {
 const SINGLE_ADDRESS = /(?<=\.\d+)\/32$|\/128$/;
 
 /** ufw shows a range of one address as the address. */
-const inputRule = ({ port, protocol }: Pick<NodePort, 'port' | 'protocol'>, range: string): FirewallRule => `${port}/${protocol} from ${range.replace(SINGLE_ADDRESS, '')}`;
+const inputRule = ({ port, protocol }: Pick<NodePort, 'port' | 'protocol'>, range: string): FirewallRule =>
+  `${port}/${protocol} from ${range.replace(SINGLE_ADDRESS, '')}`;
 
 /** Rules for a node of this role. `peers`: the control planes, and nodes that the settings do not contain. */
-export function rulesFor(role: Role, wide: RuleSettings, { nodeNetworks, otherNodes, apiClients }: FirewallSettings, peers: readonly Peer[]): readonly FirewallRule[] {
+export function rulesFor(
+  role: Role,
+  wide: RuleSettings,
+  { nodeNetworks, otherNodes, apiClients }: FirewallSettings,
+  peers: readonly Peer[],
+): readonly FirewallRule[] {
   const families = [wide.network, ...(wide.network.ipv6 === undefined ? [] : [wide.network.ipv6])];
   const controlPlanes = peers.filter((peer) => peer.role === 'control-plane').map(({ address }) => address);
   const nodes = [...nodeNetworks, ...otherNodes.members, ...peers.map(({ address }) => address)];
@@ -56,9 +68,22 @@ export function rulesFor(role: Role, wide: RuleSettings, { nodeNetworks, otherNo
     const pods = port.protocol === 'tcp' && port !== sharePort ? families.map(({ podCIDR }) => podCIDR) : [];
     return [...nodes, ...pods, ...(port.port === API_SERVER_PORT ? apiClients : [])];
   };
-  const input = [...portsOf(role, wide), sharePort].flatMap((port) => widest(sourcesOf(port)).map((range) => inputRule(port, range)));
-  const vrrp = role === 'control-plane' && wide.virtualAddress !== undefined ? controlPlanes.filter(isIPv4Address).map((address) => `vrrp from ${address}`) : [];
-  return sortedRules([...input, ...vrrp, ...families.flatMap(({ podCIDR, serviceCIDR }) => [`forward from ${podCIDR}`, `forward to ${podCIDR}`, `forward to ${serviceCIDR}`])]);
+  const input = [...portsOf(role, wide), sharePort].flatMap((port) =>
+    widest(sourcesOf(port)).map((range) => inputRule(port, range)),
+  );
+  const vrrp =
+    role === 'control-plane' && wide.virtualAddress !== undefined
+      ? controlPlanes.filter(isIPv4Address).map((address) => `vrrp from ${address}`)
+      : [];
+  return sortedRules([
+    ...input,
+    ...vrrp,
+    ...families.flatMap(({ podCIDR, serviceCIDR }) => [
+      `forward from ${podCIDR}`,
+      `forward to ${podCIDR}`,
+      `forward to ${serviceCIDR}`,
+    ]),
+  ]);
 }
 
 /** Leaves out sources that another one contains. */
@@ -72,7 +97,11 @@ export function sortedRules(rules: readonly FirewallRule[]): readonly FirewallRu
 }
 
 /** Whether one of the rules lets this address reach the port. */
-export function admits(rules: readonly FirewallRule[], address: string, { port, protocol }: Pick<NodePort, 'port' | 'protocol'>): boolean {
+export function admits(
+  rules: readonly FirewallRule[],
+  address: string,
+  { port, protocol }: Pick<NodePort, 'port' | 'protocol'>,
+): boolean {
   const start = `${port}/${protocol} from `;
   return rules.some((rule) => rule.startsWith(start) && isWithinRange(address, rule.slice(start.length)));
 }

@@ -9,7 +9,11 @@ const FLAG_LINE = /^ {1,8}(?:etcd (?:-h \| )?|-\w, )?--(?<name>[a-zA-Z][\w.-]*)(
 const BOILERPLATE = [/\(?DEPRECATED: .*/g, /This parameter is ignored if a config file is specified.*/g];
 const ADDRESS = /\b(addr(ess(es)?)?|ips?|cidrs?|interfaces?|listen(ing)?|bind|urls?|uri|endpoints?)\b/i;
 const HOST = /\b(hosts?|host ?names?)\b/i;
-const PATH = /\b(paths?|file ?names?|files?|dirs?|director(y|ies)|sockets?|kubeconfig|manifests?|ca ?file|cert ?file|key ?file)\b/i;
+const PATH = new RegExp(
+  String.raw`\b(paths?|file ?names?|files?|dirs?|director(y|ies)|sockets?|` +
+    String.raw`kubeconfig|manifests?|ca ?file|cert ?file|key ?file)\b`,
+  'i',
+);
 const IDENTITY = /\b(identit(y|ies)|identif(y|ies|iers?|ication)|unique|certs?|certificates?)\b/i;
 
 /** The flags in a help text of Kubernetes' programs or of etcd. The two layouts place the help differently. */

@@ -1,6 +1,9 @@
 import type { FitsAll } from './wildcards.ts';
 
-/** Scope of a flag or configuration field. `node`: it has a value of one node. `managed`: kubewright sets it. `cluster`: the user sets it for the whole cluster. */
+/**
+ * Scope of a flag or configuration field. `node`: it has a value of one node. `managed`: kubewright sets it.
+ * `cluster`: the user sets it for the whole cluster.
+ */
 export type FlagScope = 'node' | 'managed' | 'cluster';
 
 /** One rule of the flag table. */

@@ -1,5 +1,4 @@
-import type { FlagRules } from './flag-rule.ts';
-import { cluster, each, file, managed } from './flag-rule.ts';
+import { cluster, each, file, managed, type FlagRules } from './flag-rule.ts';
 
 /** Flags that the Kubernetes programs share: serving, metrics, logging. */
 export const commonFlagRules: FlagRules = {
@@ -10,12 +9,24 @@ export const commonFlagRules: FlagRules = {
   ...each(file('a file that every control plane must have'), ['allow-metric-labels-manifest', 'tls-sni-cert-key']),
 };
 
-/** Flags that kube-controller-manager and kube-scheduler share. Both serve on loopback, and are clients of the API server on their node. */
+/**
+ * Flags that kube-controller-manager and kube-scheduler share.
+ * Both serve on loopback, and are clients of the API server on their node.
+ */
 export const controllerFlags: FlagRules = {
   ...commonFlagRules,
-  ...each(managed('kubeadm sets it to the API server on the same control plane'), ['kubeconfig', 'authentication-kubeconfig', 'authorization-kubeconfig', 'master']),
+  ...each(managed('kubeadm sets it to the API server on the same control plane'), [
+    'kubeconfig',
+    'authentication-kubeconfig',
+    'authorization-kubeconfig',
+    'master',
+  ]),
   ...each(managed('kubeadm sets it, to files that it creates'), ['client-ca-file', 'requestheader-client-ca-file']),
-  ...each(file('a file or directory that every control plane must have'), ['cert-dir', 'tls-cert-file', 'tls-private-key-file']),
+  ...each(file('a file or directory that every control plane must have'), [
+    'cert-dir',
+    'tls-cert-file',
+    'tls-private-key-file',
+  ]),
   'secure-port': managed('the kubelet and the checks use it for health checks'),
   'leader-elect': managed('it runs on every control plane, and only one instance may be active'),
   'authentication-skip-lookup': cluster('whether the process uses the kubeconfig, not which one'),

@@ -1,10 +1,12 @@
-import type { FlagRules } from './flag-rule.ts';
-import { cluster, each, fixed, managed, node } from './flag-rule.ts';
+import { cluster, each, fixed, managed, node, type FlagRules } from './flag-rule.ts';
 import { isEtcdMetricsWildcard } from './wildcards.ts';
 
 const OWN = 'remove it: kubeadm derives it on each control plane';
 const NODE_ARGS = 'write it under each node: spec.nodes[].etcd.extraArgs';
-/** Where the kubelet checks the health of the member, as kubeadm configures it (kubeadm util/staticpod, GetEtcdProbeEndpoint). */
+/**
+ * Where the kubelet checks the health of the member, as kubeadm configures it (kubeadm util/staticpod,
+ * GetEtcdProbeEndpoint).
+ */
 const PROBED_URL = 'http://127.0.0.1:2381';
 const ADDRESS = 'spec.nodes[].address';
 
@@ -12,19 +14,31 @@ const ADDRESS = 'spec.nodes[].address';
 export const etcdFlags: FlagRules = {
   name: node('the name of this member. etcd would confuse two members with the same name', OWN, 'spec.nodes[].name'),
   'advertise-client-urls': node(
-    'the address of this member. kubeadm also writes it into --etcd-servers of every API server, and all of them would depend on this member',
+    'the address of this member. ' +
+      'kubeadm also writes it into --etcd-servers of every API server, and all of them would depend on this member',
     OWN,
     ADDRESS,
   ),
   'initial-advertise-peer-urls': node('the address that other members use for this one', OWN, ADDRESS),
-  ...each(node('an address of this machine. etcd on another machine cannot listen on it', OWN, ADDRESS), ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls']),
+  ...each(node('an address of this machine. etcd on another machine cannot listen on it', OWN, ADDRESS), [
+    'listen-peer-urls',
+    'listen-client-urls',
+    'listen-client-http-urls',
+  ]),
   'listen-metrics-urls': {
     ...node('addresses of this machine. The kubelet checks the health of the member on loopback', NODE_ARGS),
     mustHold: PROBED_URL,
     fitsAll: isEtcdMetricsWildcard,
   },
-  ...each(fixed('settings for the first start of this member', OWN), ['initial-cluster', 'initial-cluster-state', 'initial-cluster-token']),
-  ...each(node('the identity of this member', NODE_ARGS), ['distributed-tracing-instance-id', 'experimental-distributed-tracing-instance-id']),
+  ...each(fixed('settings for the first start of this member', OWN), [
+    'initial-cluster',
+    'initial-cluster-state',
+    'initial-cluster-token',
+  ]),
+  ...each(node('the identity of this member', NODE_ARGS), [
+    'distributed-tracing-instance-id',
+    'experimental-distributed-tracing-instance-id',
+  ]),
 
   ...each(managed('members join one by one through existing members, never by discovery'), [
     'discovery',
@@ -91,5 +105,8 @@ export const etcdFlags: FlagRules = {
   'host-whitelist': cluster('host names that HTTP clients may use, the same for each member'),
   'self-signed-cert-validity': cluster('a length of time'),
   ...each(cluster('how the process opens a port, not where'), ['socket-reuse-port', 'socket-reuse-address']),
-  ...each(cluster('the collector for traces. By default, each machine has its own'), ['distributed-tracing-address', 'experimental-distributed-tracing-address']),
+  ...each(cluster('the collector for traces. By default, each machine has its own'), [
+    'distributed-tracing-address',
+    'experimental-distributed-tracing-address',
+  ]),
 };

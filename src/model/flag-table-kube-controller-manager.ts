@@ -1,5 +1,4 @@
-import type { FlagRules } from './flag-rule.ts';
-import { cluster, each, file, managed, node } from './flag-rule.ts';
+import { cluster, each, file, managed, node, type FlagRules } from './flag-rule.ts';
 import { controllerFlags } from './flag-table-common.ts';
 import { isWildcard } from './wildcards.ts';
 
@@ -14,14 +13,30 @@ export const kubeControllerManagerFlags: FlagRules = {
   ...controllerFlags,
   'bind-address': { ...node('an address of this machine. The default is loopback', NODE_ARGS), fitsAll: isWildcard },
   'flex-volume-plugin-dir': {
-    ...node('a directory that depends on the operating system. With a read-only /usr, the default cannot be created', 'remove it: the pod gets no files of the machine'),
+    ...node(
+      'a directory that depends on the operating system. With a read-only /usr, the default cannot be created',
+      'remove it: the pod gets no files of the machine',
+    ),
     names: 'file',
   },
   ...each(
-    managed('the pod range and its parts are the network of the cluster', 'write the range as spec.network.podCIDR, and the size of its parts as spec.network.nodePodPrefix'),
-    ['allocate-node-cidrs', 'cidr-allocator-type', 'cluster-cidr', 'node-cidr-mask-size', 'node-cidr-mask-size-ipv4', 'node-cidr-mask-size-ipv6'],
+    managed(
+      'the pod range and its parts are the network of the cluster',
+      'write the range as spec.network.podCIDR, and the size of its parts as spec.network.nodePodPrefix',
+    ),
+    [
+      'allocate-node-cidrs',
+      'cidr-allocator-type',
+      'cluster-cidr',
+      'node-cidr-mask-size',
+      'node-cidr-mask-size-ipv4',
+      'node-cidr-mask-size-ipv6',
+    ],
   ),
-  'service-cluster-ip-range': managed('the range of services is part of the network', 'write it as spec.network.serviceCIDR'),
+  'service-cluster-ip-range': managed(
+    'the range of services is part of the network',
+    'write it as spec.network.serviceCIDR',
+  ),
   'cluster-name': managed('it is the name of the cluster', 'write it as metadata.name'),
   controllers: managed('kubeadm lists the bootstrap signer and the token cleaner here, which the joins of nodes need'),
   ...each(managed('kubeadm sets it, to files that it creates'), [
@@ -31,7 +46,9 @@ export const kubeControllerManagerFlags: FlagRules = {
     'service-account-private-key-file',
     ...SIGNERS,
   ]),
-  'use-service-account-credentials': managed('kubeadm sets it. Without it, every controller has the rights of all controllers'),
+  'use-service-account-credentials': managed(
+    'kubeadm sets it. Without it, every controller has the rights of all controllers',
+  ),
   ...each(file('a file that every control plane must have'), [
     'cloud-config',
     'leader-migration-config',

@@ -1,17 +1,25 @@
-import type { FlagRules } from './flag-rule.ts';
-import { cluster, each, managed, node } from './flag-rule.ts';
+import { cluster, each, managed, node, type FlagRules } from './flag-rule.ts';
 import { areNetworks, listensEverywhere } from './wildcards.ts';
 
 const ADDRESS = 'an address of one machine';
 const SHARED = 'remove it: kube-proxy has one configuration for all nodes';
 
-/** Fields of KubeProxyConfiguration (kubeproxy.config.k8s.io/v1alpha1), by path. A rule also holds for all fields below it. */
+/**
+ * Fields of KubeProxyConfiguration (kubeproxy.config.k8s.io/v1alpha1), by path.
+ * A rule also holds for all fields below it.
+ */
 export const kubeProxyConfigurationFields: FlagRules = {
   hostnameOverride: node('the name of one node. Every kube-proxy would use it as its own name', SHARED),
   bindAddress: { ...node(ADDRESS, SHARED), fitsAll: (value) => value === '0.0.0.0' },
   healthzBindAddress: { ...node(ADDRESS, 'write 0.0.0.0:10256, or remove it'), fitsAll: listensEverywhere(10_256) },
-  metricsBindAddress: { ...node(ADDRESS, 'write 0.0.0.0:10249, or use spec.monitoring.exposeMetrics'), fitsAll: listensEverywhere(10_249) },
-  nodePortAddresses: { ...node(ADDRESS, 'write [primary], or ranges that fit all nodes, like [10.0.0.0/24]'), fitsAll: areNetworks },
+  metricsBindAddress: {
+    ...node(ADDRESS, 'write 0.0.0.0:10249, or use spec.monitoring.exposeMetrics'),
+    fitsAll: listensEverywhere(10_249),
+  },
+  nodePortAddresses: {
+    ...node(ADDRESS, 'write [primary], or ranges that fit all nodes, like [10.0.0.0/24]'),
+    fitsAll: areNetworks,
+  },
   detectLocal: node('names of interfaces of one machine', SHARED),
   ...each(node('it depends on the kernel of one machine', SHARED), ['oomScoreAdj', 'winkernel']),
 

@@ -1,12 +1,15 @@
-import type { FlagRules } from './flag-rule.ts';
-import { cluster, each, managed, node } from './flag-rule.ts';
+import { cluster, each, managed, node, type FlagRules } from './flag-rule.ts';
 
 const DERIVED = 'remove it: kubewright derives it on each node';
 
 /** Flags of the kubelet in the Kubernetes releases of the catalogue. Most are also fields of KubeletConfiguration. */
 export const kubeletFlags: FlagRules = {
   'node-ip': node('the address of this node', DERIVED, 'spec.nodes[].address'),
-  'hostname-override': node('the name of this node. If all kubelets had it, all would be the same node', DERIVED, 'spec.nodes[].name'),
+  'hostname-override': node(
+    'the name of this node. If all kubelets had it, all would be the same node',
+    DERIVED,
+    'spec.nodes[].name',
+  ),
   'node-labels': node('labels of this node', DERIVED, 'spec.nodes[].labels'),
   'register-with-taints': node('taints of this node', DERIVED, 'spec.nodes[].taints'),
   'provider-id': node('the identity of this machine at its provider', DERIVED),
@@ -22,7 +25,11 @@ export const kubeletFlags: FlagRules = {
     'container-hints',
     'experimental-mounter-path',
   ]),
-  ...each(node('the container runtime of this machine', DERIVED), ['container-runtime-endpoint', 'image-service-endpoint', 'containerd']),
+  ...each(node('the container runtime of this machine', DERIVED), [
+    'container-runtime-endpoint',
+    'image-service-endpoint',
+    'containerd',
+  ]),
   ...each(node('static pods of this machine', DERIVED), ['manifest-url', 'manifest-url-header']),
   ...each(node('it depends on the kernel and the cgroups of this machine', DERIVED), [
     'fail-swap-on',
@@ -48,16 +55,32 @@ export const kubeletFlags: FlagRules = {
     'client-ca-file',
     'pod-manifest-path',
   ]),
-  ...each(managed('kubeadm sets it. It decides who has access to a kubelet'), ['anonymous-auth', 'authentication-token-webhook', 'authorization-mode']),
+  ...each(managed('kubeadm sets it. It decides who has access to a kubelet'), [
+    'anonymous-auth',
+    'authentication-token-webhook',
+    'authorization-mode',
+  ]),
   ...each(managed('it follows from the network of the cluster'), ['cluster-dns', 'cluster-domain', 'pod-cidr']),
   'cgroup-driver': managed('the container runtime must have the same'),
-  ...each(managed('kubeadm, the API server and the checks connect to the kubelet there'), ['port', 'healthz-port', 'enable-server']),
+  ...each(managed('kubeadm, the API server and the checks connect to the kubelet there'), [
+    'port',
+    'healthz-port',
+    'enable-server',
+  ]),
   ...each(managed('a node that does not register is not in the cluster'), ['register-node', 'runonce']),
-  ...each(managed('kubeadm configures how the cluster signs certificates of kubelets'), ['rotate-certificates', 'rotate-server-certificates']),
+  ...each(managed('kubeadm configures how the cluster signs certificates of kubelets'), [
+    'rotate-certificates',
+    'rotate-server-certificates',
+  ]),
   ...each(managed('the process would only print something and exit'), ['help', 'version', 'exit-on-lock-contention']),
 
   ...each(cluster('numbers of log files'), ['container-log-max-files', 'container-log-max-size']),
-  ...each(cluster('amounts, not resources of one machine'), ['kube-reserved', 'system-reserved', 'max-open-files', 'file-check-frequency']),
+  ...each(cluster('amounts, not resources of one machine'), [
+    'kube-reserved',
+    'system-reserved',
+    'max-open-files',
+    'file-check-frequency',
+  ]),
   ...each(cluster('a way to do it, not a place'), [
     'enable-debugging-handlers',
     'hairpin-mode',

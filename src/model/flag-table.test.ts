@@ -1,9 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import type { ConfigurationKind, ClassifiedComponent } from './flag-table.ts';
 import { flagsOfHelp } from './flag-help.ts';
-import { classifyField, classifyFlag, listedFlags, sharedArgs, unclassified } from './flag-table.ts';
+import {
+  classifyField,
+  classifyFlag,
+  listedFlags,
+  sharedArgs,
+  unclassified,
+  type ConfigurationKind,
+  type ClassifiedComponent,
+} from './flag-table.ts';
 
-const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd', 'kubelet'] as const satisfies readonly ClassifiedComponent[];
+const components = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'etcd',
+  'kubelet',
+] as const satisfies readonly ClassifiedComponent[];
 
 /** Values of one node that were found in the shared settings of real clusters. */
 const leakingFlags: readonly (readonly [ClassifiedComponent, string])[] = [
@@ -40,9 +53,14 @@ const leakingFields: readonly (readonly [ConfigurationKind, string])[] = [
     'failSwapOn',
     'memorySwap.swapBehavior',
   ].map((field) => ['KubeletConfiguration', field] as const),
-  ...['hostnameOverride', 'bindAddress', 'healthzBindAddress', 'metricsBindAddress', 'nodePortAddresses', 'detectLocal.bridgeInterface'].map(
-    (field) => ['KubeProxyConfiguration', field] as const,
-  ),
+  ...[
+    'hostnameOverride',
+    'bindAddress',
+    'healthzBindAddress',
+    'metricsBindAddress',
+    'nodePortAddresses',
+    'detectLocal.bridgeInterface',
+  ].map((field) => ['KubeProxyConfiguration', field] as const),
 ];
 const managedFlags: readonly (readonly [ClassifiedComponent, string])[] = [
   ...[
@@ -77,7 +95,13 @@ describe('the flag table', () => {
     expect(classifyFlag(component, flag)).toMatchObject({ scope: 'managed', listed: true });
   });
 
-  it.each(['advertise-address', '--advertise-address', 'advertise_address', '--Advertise_Address ', '-advertise-address'])('knows a flag written as %j', (written) => {
+  it.each([
+    'advertise-address',
+    '--advertise-address',
+    'advertise_address',
+    '--Advertise_Address ',
+    '-advertise-address',
+  ])('knows a flag written as %j', (written) => {
     expect(classifyFlag('kube-apiserver', written)).toMatchObject({ name: 'advertise-address', scope: 'node' });
   });
 
@@ -87,9 +111,13 @@ describe('the flag table', () => {
   });
 
   it('says of a field what it says of the field above it', () => {
-    expect(classifyField('KubeletConfiguration', 'authentication.anonymous.enabled')).toMatchObject({ scope: 'managed' });
+    expect(classifyField('KubeletConfiguration', 'authentication.anonymous.enabled')).toMatchObject({
+      scope: 'managed',
+    });
     expect(classifyField('KubeProxyConfiguration', 'conntrack.maxPerCore')).toMatchObject({ scope: 'managed' });
-    expect(classifyField('KubeProxyConfiguration', 'conntrack.tcpEstablishedTimeout')).toMatchObject({ scope: 'cluster' });
+    expect(classifyField('KubeProxyConfiguration', 'conntrack.tcpEstablishedTimeout')).toMatchObject({
+      scope: 'cluster',
+    });
   });
 
   it.each(components)('says for each flag of %s why, and where it belongs if it is not the cluster’s', (component) => {
@@ -118,12 +146,16 @@ Generic flags:
   });
 
   it('is read in the layout of etcd too', () => {
-    const etcd = "Member:\n  --name 'default'\n    Human-readable name for this member.\n  --backup-to ''\n    Path to a directory.\n  --rounds '3'\n    A number.\n";
+    const etcd =
+      "Member:\n  --name 'default'\n    Human-readable name for this member.\n" +
+      "  --backup-to ''\n    Path to a directory.\n  --rounds '3'\n    A number.\n";
     expect(unclassified('etcd', etcd)).toEqual(['backup-to']);
   });
 
   it('may speak of a flag at the beginning of a line', () => {
-    const etcd = "etcd [flags]\n    Times in the file (for\n    --rounds) are numbers.\n\nMember:\n  --rounds '3'\n    A number.\n";
+    const etcd =
+      'etcd [flags]\n    Times in the file (for\n' +
+      "    --rounds) are numbers.\n\nMember:\n  --rounds '3'\n    A number.\n";
     expect(flagsOfHelp(etcd)).toEqual([{ name: 'rounds', help: "'3' A number." }]);
   });
 });

@@ -37,9 +37,15 @@ export interface Classification extends FlagRule {
   readonly listed: boolean;
 }
 
-const BY_DEFAULT: FlagRule = { scope: 'cluster', reason: 'its name and help mention no address, host, path or identity' };
+const BY_DEFAULT: FlagRule = {
+  scope: 'cluster',
+  reason: 'its name and help mention no address, host, path or identity',
+};
 
-/** The name as the component reads it: without leading dashes, and with `-` for `_` (Kubernetes configures Go's pflag that way). */
+/**
+ * The name as the component reads it: without leading dashes, and with `-` for `_` (Kubernetes
+ * configures Go's pflag that way).
+ */
 export function flagName(written: string): string {
   return written.trim().replace(/^-+/, '').replaceAll('_', '-').toLowerCase();
 }
@@ -96,7 +102,10 @@ export interface SortedArgs {
   readonly refused: readonly RefusedArg[];
 }
 
-/** Checks flags before they enter shared state. The cluster's own flags become `ClusterScoped`. All others are returned as refused. */
+/**
+ * Checks flags before they enter shared state. The cluster's own flags become `ClusterScoped`.
+ * All others are returned as refused.
+ */
 export function sharedArgs(component: ClassifiedComponent, args: readonly ComponentArg<string>[]): SortedArgs {
   const passed: ComponentArg<ClusterScoped<string>>[] = [];
   const refused: RefusedArg[] = [];

@@ -1,8 +1,9 @@
 declare const foreignBrand: unique symbol;
 
 /**
- * A text from an object that all nodes share, as the cluster has it. It may contain a value of one node, so it can be read but not written anywhere. Shared state accepts only
- * `ClusterScoped` values. Only the flag table converts one into the other (`operations/audit/rules/pass-foreign.ts`).
+ * A text from an object that all nodes share, as the cluster has it. It may contain a value of one node, so it can be
+ * read but not written anywhere. Shared state accepts only `ClusterScoped` values.
+ * Only the flag table converts one into the other (`operations/audit/rules/pass-foreign.ts`).
  */
 export type Foreign = string & { readonly [foreignBrand]: true };
 

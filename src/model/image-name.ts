@@ -1,8 +1,12 @@
-const IMAGE = /^(?:([a-zA-Z0-9.-]+(?::\d+)?)\/)?([a-z0-9][a-z0-9._/-]*)(?::(\w[\w.-]{0,127}))?(?:@(sha256:[0-9a-f]{64}))?$/;
+const IMAGE =
+  /^(?:([a-zA-Z0-9.-]+(?::\d+)?)\/)?([a-z0-9][a-z0-9._/-]*)(?::(\w[\w.-]{0,127}))?(?:@(sha256:[0-9a-f]{64}))?$/;
 
 export const isImageName = (text: string): boolean => IMAGE.test(text);
 
-/** The name under which a container runtime looks for an image: with its registry, and with its digest or else its tag. Other texts stay as they are. */
+/**
+ * The name under which a container runtime looks for an image: with its registry, and with its digest or else its tag.
+ * Other texts stay as they are.
+ */
 export function fullImageName(text: string): string {
   const [, first = '', rest, tag = 'latest', digest] = IMAGE.exec(text) ?? [];
   if (rest === undefined) return text;

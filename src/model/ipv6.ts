@@ -14,7 +14,10 @@ export function isIPv6Range(text: string): boolean {
   return rest.length === 0 && isIPv6Address(address) && /^(0|[1-9]\d{0,2})$/.test(prefix) && Number(prefix) <= 128;
 }
 
-/** An address or a range in the spelling of Go and iproute2 (RFC 5952), so that texts can be compared. Other texts stay as they are. */
+/**
+ * An address or a range in the spelling of Go and iproute2 (RFC 5952), so that texts can be compared.
+ * Other texts stay as they are.
+ */
 export function canonicalIPv6(text: string): string {
   const [address = '', ...rest] = text.split('/');
   return isIPv6Address(address) ? [ipaddr.IPv6.parse(address).toRFC5952String(), ...rest].join('/') : text;

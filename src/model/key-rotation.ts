@@ -5,14 +5,17 @@ import { PLAIN_TEXT } from './encryption-config.ts';
 export type HeldKeys = readonly string[];
 
 /**
- * The name of the key that replaces this one. It is derived from the old name, so that two keys show which is newer, and an interrupted rotation continues in the right direction.
- * It reveals nothing about either key.
+ * The name of the key that replaces this one. It is derived from the old name, so that two keys show which is newer,
+ * and an interrupted rotation continues in the right direction. It reveals nothing about either key.
  */
 export function nextKeyName(name: string): string {
   return `key-${sha256(name).slice(0, 8)}`;
 }
 
-/** Keys on every control plane, one state after another. API servers in neighbouring states can read each other's Secrets. Others may not. */
+/**
+ * Keys on every control plane, one state after another.
+ * API servers in neighbouring states can read each other's Secrets. Others may not.
+ */
 function statesOf(old: string, next: string): readonly HeldKeys[] {
   return [[old], [old, next], [next, old], [next]];
 }
@@ -26,11 +29,15 @@ export interface KeyRotation {
   readonly isBegun: boolean;
 }
 
-/** The rest of a rotation, from the keys of all control planes. If all have the same single key, a new rotation starts. Undefined for keys that no rotation leaves behind. */
+/**
+ * The rest of a rotation, from the keys of all control planes. If all have the same single key, a new rotation starts.
+ * Undefined for keys that no rotation leaves behind.
+ */
 export function rotationOf(held: readonly HeldKeys[]): KeyRotation | undefined {
   const names = [...new Set(held.flat())];
   // An adopted cluster may read plain text next to a key with any name.
-  const adopted = names.length === 2 && names.includes(PLAIN_TEXT) ? names.find((name) => name !== PLAIN_TEXT) : undefined;
+  const adopted =
+    names.length === 2 && names.includes(PLAIN_TEXT) ? names.find((name) => name !== PLAIN_TEXT) : undefined;
   const old = adopted === undefined ? oldestOf(names) : PLAIN_TEXT;
   if (old === undefined) return undefined;
   const next = adopted ?? nextKeyName(old);

@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { KnownSettings } from './known-settings.ts';
-import { changedSettings, mergedSettings, names } from './known-settings.ts';
+import { changedSettings, mergedSettings, names, type KnownSettings } from './known-settings.ts';
 
 const before: KnownSettings = {
-  flags: { 'kube-apiserver': ['a', 'm'], 'kube-controller-manager': [], 'kube-scheduler': [], etcd: ['old'], kubelet: [] },
+  flags: {
+    'kube-apiserver': ['a', 'm'],
+    'kube-controller-manager': [],
+    'kube-scheduler': [],
+    etcd: ['old'],
+    kubelet: [],
+  },
   fields: { KubeletConfiguration: { address: 'text', maxPods: 'number' }, KubeProxyConfiguration: {} },
 };
 const after = changedSettings(before, {
@@ -22,7 +27,10 @@ describe('a release told by its changes', () => {
   it.each([
     ['adds what was there', { flags: { etcd: { added: ['old'], removed: [] } }, fields: {} }],
     ['removes what was not', { flags: { etcd: { added: [], removed: ['older'] } }, fields: {} }],
-    ['removes a field that was not', { flags: {}, fields: { KubeProxyConfiguration: { added: {}, removed: ['mode'] } } }],
+    [
+      'removes a field that was not',
+      { flags: {}, fields: { KubeProxyConfiguration: { added: {}, removed: ['mode'] } } },
+    ],
   ])('is wrong where it %s', (_what, changes) => {
     expect(() => changedSettings(before, changes)).toThrow('no change of');
   });

@@ -1,7 +1,9 @@
 import type { FieldTypes } from './field-type.ts';
 import type { ClassifiedComponent, ConfigurationKind } from './flag-table.ts';
 
-/** Settings that the programs of a release accept: flags, sorted and named as in `--help`, and fields of configurations. */
+/**
+ * Settings that the programs of a release accept: flags, sorted and named as in `--help`, and fields of configurations.
+ */
 export interface KnownSettings {
   readonly flags: Readonly<Record<ClassifiedComponent, readonly string[]>>;
   readonly fields: Readonly<Record<ConfigurationKind, FieldTypes>>;
@@ -23,7 +25,10 @@ export function names(lines: readonly string[]): readonly string[] {
   return lines.flatMap((line) => line.split(' '));
 }
 
-/** The settings of a minor version, from its differences to another one. Throws if that one already has an added name, or lacks a removed one. */
+/**
+ * The settings of a minor version, from its differences to another one.
+ * Throws if that one already has an added name, or lacks a removed one.
+ */
 export function changedSettings({ flags, fields }: KnownSettings, changes: SettingChanges): KnownSettings {
   return {
     flags: mapped(flags, (before, component) => {
@@ -55,6 +60,11 @@ export function mergedSettings(all: readonly KnownSettings[]): KnownSettings {
   }));
 }
 
-function mapped<K extends string, V>(values: Readonly<Record<K, V>>, map: (value: V, key: K) => V): Readonly<Record<K, V>> {
-  return Object.fromEntries(Object.entries<V>(values).map(([key, value]) => [key, map(value, key as K)])) as Readonly<Record<K, V>>;
+function mapped<K extends string, V>(
+  values: Readonly<Record<K, V>>,
+  map: (value: V, key: K) => V,
+): Readonly<Record<K, V>> {
+  return Object.fromEntries(Object.entries<V>(values).map(([key, value]) => [key, map(value, key as K)])) as Readonly<
+    Record<K, V>
+  >;
 }

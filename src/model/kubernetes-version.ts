@@ -34,5 +34,8 @@ export function nextMinor(version: string): string {
 /** The minor versions between two releases, without a patch: `1.36` between `1.35.4` and `1.37.2`. */
 export function minorsOnTheWay(from: string, to: string): readonly string[] {
   const [major, minor] = numbersOf(from) ?? [0, 0];
-  return Array.from({ length: Math.max(0, minorsBetween(from, to) - 1) }, (_, index) => `${major}.${minor + index + 1}`);
+  return Array.from(
+    { length: Math.max(0, minorsBetween(from, to) - 1) },
+    (_, index) => `${major}.${minor + index + 1}`,
+  );
 }

@@ -11,7 +11,9 @@ export interface FirewallSettings {
   readonly apiClients: readonly ClusterScoped<string>[];
 }
 
-/** Changes to stock machines that the cluster file permits. If a field is absent, kubewright leaves that part as it is. */
+/**
+ * Changes to stock machines that the cluster file permits. If a field is absent, kubewright leaves that part as it is.
+ */
 export interface MachineSettings {
   readonly swap?: 'disable';
   readonly selinux?: 'label' | 'permissive';

@@ -1,6 +1,9 @@
 import { compareStrings } from '../util/canonical-json.ts';
 
-/** A sorted set over all nodes. It changes when a node joins or leaves, so it may enter files on nodes but never shared state. */
+/**
+ * A sorted set over all nodes. It changes when a node joins or leaves,
+ * so it may enter files on nodes but never shared state.
+ */
 export interface Membership<T> {
   readonly members: readonly T[];
 }

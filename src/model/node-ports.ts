@@ -16,9 +16,18 @@ export interface PortSettings {
   readonly ports: readonly NodePort[];
 }
 
-/** On this port, nodes share files during a run. If others cannot reach it, the workstation sends the files. So it is not among the ports that a node needs. */
+/**
+ * On this port, nodes share files during a run. If others cannot reach it, the workstation sends the files.
+ * So it is not among the ports that a node needs.
+ */
 export const SHARE_PORT = 7444;
-export const sharePort: NodePort = { port: SHARE_PORT, protocol: 'tcp', owner: 'kubewright, while nodes share files', on: 'all', from: 'all' };
+export const sharePort: NodePort = {
+  port: SHARE_PORT,
+  protocol: 'tcp',
+  owner: 'kubewright, while nodes share files',
+  on: 'all',
+  from: 'all',
+};
 
 /** Every port that a node of this role listens on. */
 export function portsOf(role: Role, { ports }: PortSettings): readonly NodePort[] {

@@ -1,4 +1,7 @@
-/** What the cluster file asks of one node's operating system, container runtime and disks. It is merged from the cluster, the pool and the node. */
+/**
+ * What the cluster file asks of one node's operating system, container runtime and disks.
+ * It is merged from the cluster, the pool and the node.
+ */
 export interface NodeSystem {
   /** Packages of the distribution, sorted. */
   readonly packages: readonly string[];
@@ -19,7 +22,10 @@ export const PLAIN_SYSTEM: NodeSystem = { packages: [], modules: [], sysctls: {}
 /** Where the two programs keep their data by default. */
 export const DATA_DIRS = { containerd: '/var/lib/containerd', kubelet: '/var/lib/kubelet' } as const;
 
-/** The file of a kernel setting. In a name, `/` stands for a dot within one part, as in `net.ipv4.conf.eth0/100.rp_filter` (sysctl.d(5)). */
+/**
+ * The file of a kernel setting. In a name, `/` stands for a dot within one part, as in
+ * `net.ipv4.conf.eth0/100.rp_filter` (sysctl.d(5)).
+ */
 export function sysctlPath(name: string): string {
   return `/proc/sys/${name.replaceAll(/[./]/g, (mark) => (mark === '.' ? '/' : '.'))}`;
 }
@@ -29,8 +35,15 @@ export function sysctlValue(value: string): string {
   return value.trim().replaceAll(/\s+/g, ' ');
 }
 
-/** The part that applies to a machine. A container has the kernel of its host, and only its network settings are its own. */
+/**
+ * The part that applies to a machine. A container has the kernel of its host,
+ * and only its network settings are its own.
+ */
 export function systemOn(system: NodeSystem, { container }: { readonly container: string }): NodeSystem {
   if (container === 'none') return system;
-  return { ...system, modules: [], sysctls: Object.fromEntries(Object.entries(system.sysctls).filter(([name]) => name.startsWith('net.'))) };
+  return {
+    ...system,
+    modules: [],
+    sysctls: Object.fromEntries(Object.entries(system.sysctls).filter(([name]) => name.startsWith('net.'))),
+  };
 }

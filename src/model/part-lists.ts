@@ -16,8 +16,9 @@ export interface Workload {
   /** `namespace/Kind/name`. */
   readonly name: string;
   /**
-   * What `verify` requires. `runs`: it exists, and a pod is ready. `spread`: two replicas are ready on different nodes. `policies`: a ready pod enforces NetworkPolicies on every
-   * node. `kubeadm`: it exists, with the other objects that kubeadm creates for it.
+   * What `verify` requires. `runs`: it exists, and a pod is ready. `spread`: two replicas are ready on different nodes.
+   * `policies`: a ready pod enforces NetworkPolicies on every node.
+   * `kubeadm`: it exists, with the other objects that kubeadm creates for it.
    */
   readonly check: 'runs' | 'spread' | 'policies' | 'kubeadm';
   /** A new node takes other pods only when its pod of this DaemonSet is ready. */

@@ -35,7 +35,9 @@ export function certificateBlocks(text: string): readonly string[] {
 /** Only the certificates in a text. Undefined if there are none, or if one cannot be read. */
 export function certificatesIn(text: string): string | undefined {
   const blocks = blocksOf(text).filter(({ label }) => label === 'CERTIFICATE');
-  return blocks.length > 0 && blocks.every(({ pem }) => isReadable(() => new X509Certificate(pem))) ? blocks.map(({ pem }) => pem).join('') : undefined;
+  return blocks.length > 0 && blocks.every(({ pem }) => isReadable(() => new X509Certificate(pem)))
+    ? blocks.map(({ pem }) => pem).join('')
+    : undefined;
 }
 
 /** The private key in a text, if there is exactly one. The text around it is dropped. */

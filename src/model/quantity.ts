@@ -10,6 +10,8 @@ export function amountOf(resource: string, quantity: unknown): number {
   const [, digits, exponent, decimal = '', binary] = QUANTITY.exec(String(quantity)) ?? [];
   if (digits === undefined) return 0;
   // The exponent is part of the text, because 1.1 * 1000 is more than 1100.
-  const number = Number(`${digits}e${(exponent === undefined ? (DECIMAL[decimal] ?? 0) : Number(exponent)) + (resource === 'cpu' ? 3 : 0)}`);
+  const number = Number(
+    `${digits}e${(exponent === undefined ? (DECIMAL[decimal] ?? 0) : Number(exponent)) + (resource === 'cpu' ? 3 : 0)}`,
+  );
   return Math.ceil(binary === undefined ? number : number * 1024 ** (BINARY.indexOf(binary) + 1));
 }

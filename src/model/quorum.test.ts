@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { QuorumMember, QuorumVerdict } from './quorum.ts';
-import { hasQuorum, judgeQuorum, majority, tolerance } from './quorum.ts';
+import { hasQuorum, judgeQuorum, majority, tolerance, type QuorumMember, type QuorumVerdict } from './quorum.ts';
 
 it.each([
   [0, 1, 0],
@@ -40,8 +39,13 @@ const writes = (members: readonly QuorumMember[]): boolean => {
 };
 
 /** Every state within a permitted step, including the last one. A run may end in any of them. */
-function statesOf(members: readonly QuorumMember[], change: 'joins' | 'stops' | 'leaves', own: QuorumMember): readonly (readonly QuorumMember[])[] {
-  if (change === 'stops') return [members.map((member) => (member === own ? { ...member, isHealthy: false } : member)), members];
+function statesOf(
+  members: readonly QuorumMember[],
+  change: 'joins' | 'stops' | 'leaves',
+  own: QuorumMember,
+): readonly (readonly QuorumMember[])[] {
+  if (change === 'stops')
+    return [members.map((member) => (member === own ? { ...member, isHealthy: false } : member)), members];
   if (change === 'leaves') return [members, members.filter((member) => member !== own)];
   const fresh = { name: 'new', isHealthy: true, isLearner: true };
   return [
@@ -54,12 +58,17 @@ function statesOf(members: readonly QuorumMember[], change: 'joins' | 'stops' | 
 /** Searches for members and a permitted step that stops writes. Undefined if there is none. */
 function breaking(judge: Judge): unknown {
   const member = fc.record({ isHealthy: fc.boolean(), isLearner: fc.boolean() });
-  const members = fc.array(member, { minLength: 1, maxLength: 7 }).map((all) => all.map((each, index) => ({ ...each, name: `cp-${index + 1}` })));
+  const members = fc
+    .array(member, { minLength: 1, maxLength: 7 })
+    .map((all) => all.map((each, index) => ({ ...each, name: `cp-${index + 1}` })));
   const { counterexample } = fc.check(
     fc.property(members, fc.constantFrom('joins', 'stops', 'leaves'), fc.nat(), (all, change, place) => {
       const own = all[place % all.length] as QuorumMember;
       fc.pre(writes(all));
-      const verdict: QuorumVerdict = judge(all, change === 'joins' ? { change } : { change, node: own.name, isOwn: (each) => each === own });
+      const verdict: QuorumVerdict = judge(
+        all,
+        change === 'joins' ? { change } : { change, node: own.name, isOwn: (each) => each === own },
+      );
       // If one of two members restarts, writes wait. The verdict reports that as `spare`.
       if (!verdict.isPermitted || verdict.spare < 0) return true;
       return statesOf(all, change, own).every(writes);
@@ -85,7 +94,11 @@ describe('a permitted step', () => {
   it('lets writes wait only where one of two members stops, or nobody is left besides', () => {
     const three = ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, isHealthy: true, isLearner: false }));
     const spares = [3, 2, 1].map((count) => {
-      const verdict = judgeQuorum(three.slice(0, count), { change: 'stops', node: 'cp-1', isOwn: ({ name }) => name === 'cp-1' });
+      const verdict = judgeQuorum(three.slice(0, count), {
+        change: 'stops',
+        node: 'cp-1',
+        isOwn: ({ name }) => name === 'cp-1',
+      });
       return verdict.isPermitted && verdict.spare;
     });
     expect(spares).toEqual([0, -1, -1]);
@@ -94,16 +107,30 @@ describe('a permitted step', () => {
 
 describe('with one of three members down', () => {
   const members = ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, isHealthy: name !== 'cp-2', isLearner: false }));
-  const leaves = (node: string): QuorumVerdict => judgeQuorum(members, { change: 'leaves', node, isOwn: ({ name }) => name === node });
+  const leaves = (node: string): QuorumVerdict =>
+    judgeQuorum(members, { change: 'leaves', node, isOwn: ({ name }) => name === node });
 
   it('the dead one may leave', () => expect(leaves('cp-2')).toEqual({ isPermitted: true, spare: 0 }));
   it('no other one may, with the arithmetic and the name', () =>
-    expect(leaves('cp-3')).toEqual({ isPermitted: false, why: 'without cp-3, only 1 of 2 etcd members would be healthy, and 2 are needed: cp-2 must be healthy first' }));
-  it('none may join', () => expect(judgeQuorum(members, { change: 'joins' })).toMatchObject({ isPermitted: false, why: expect.stringContaining('cp-2 is not healthy') as string }));
+    expect(leaves('cp-3')).toEqual({
+      isPermitted: false,
+      why: 'without cp-3, only 1 of 2 etcd members would be healthy, and 2 are needed: cp-2 must be healthy first',
+    }));
+  it('none may join', () =>
+    expect(judgeQuorum(members, { change: 'joins' })).toMatchObject({
+      isPermitted: false,
+      why: expect.stringContaining('cp-2 is not healthy') as string,
+    }));
 });
 
 it('the last member never leaves', () =>
-  expect(judgeQuorum([{ name: 'cp-1', isHealthy: true, isLearner: false }], { change: 'leaves', node: 'cp-1', isOwn: () => true })).toMatchObject({
+  expect(
+    judgeQuorum([{ name: 'cp-1', isHealthy: true, isLearner: false }], {
+      change: 'leaves',
+      node: 'cp-1',
+      isOwn: () => true,
+    }),
+  ).toMatchObject({
     isPermitted: false,
     why: expect.stringContaining('only voting etcd member') as string,
   }));

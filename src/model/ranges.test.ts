@@ -1,6 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatRange, isIPv4Address, nodeCapacity, parseRange, prefixForNodes, rangeContains, rangesOverlap, sizeOfRange } from './ranges.ts';
+import {
+  formatRange,
+  isIPv4Address,
+  nodeCapacity,
+  parseRange,
+  prefixForNodes,
+  rangeContains,
+  rangesOverlap,
+  sizeOfRange,
+} from './ranges.ts';
 
 const octet = fc.integer({ min: 0, max: 255 });
 const address = fc.tuple(octet, octet, octet, octet).map((octets) => octets.join('.'));
@@ -12,7 +21,19 @@ const parsed = (text: string) => {
 };
 
 describe('an IPv4 address', () => {
-  it.each(['10.1', '010.0.0.1', '0x0a.0.0.1', '10.0.0.256', '10.0.0.1 ', '167772161', '::1', '::ffff:10.0.0.1', '10.0.0', '1.2.3.4.5', ''])('is not %j', (text) => {
+  it.each([
+    '10.1',
+    '010.0.0.1',
+    '0x0a.0.0.1',
+    '10.0.0.256',
+    '10.0.0.1 ',
+    '167772161',
+    '::1',
+    '::ffff:10.0.0.1',
+    '10.0.0',
+    '1.2.3.4.5',
+    '',
+  ])('is not %j', (text) => {
     expect(isIPv4Address(text)).toBe(false);
   });
 
@@ -26,7 +47,17 @@ describe('an IPv4 address', () => {
 });
 
 describe('a range', () => {
-  it.each(['10.0.0.0', '10.0.0.0/33', '10.0.0.0/08', '10.0.0.0/-1', '10.0/16', '10.0.0.0/16/16', 'fd00::/64', '10.0.0.0/', '/16'])('is not %j', (text) => {
+  it.each([
+    '10.0.0.0',
+    '10.0.0.0/33',
+    '10.0.0.0/08',
+    '10.0.0.0/-1',
+    '10.0/16',
+    '10.0.0.0/16/16',
+    'fd00::/64',
+    '10.0.0.0/',
+    '/16',
+  ])('is not %j', (text) => {
     expect(parseRange(text)).toBeUndefined();
   });
 

@@ -10,7 +10,9 @@ export interface IPv4Range {
   readonly last: number;
 }
 
-/** Prefix length of the pod range that kube-controller-manager gives to each node (`--node-cidr-mask-size` for IPv4). */
+/**
+ * Prefix length of the pod range that kube-controller-manager gives to each node (`--node-cidr-mask-size` for IPv4).
+ */
 export const NODE_POD_RANGE_PREFIX = 24;
 
 const ADDRESS_BITS = 32;
@@ -24,13 +26,22 @@ export function isIPv4Address(text: string): boolean {
   return OCTETS.test(text) && ipaddr.IPv4.isValidFourPartDecimal(text);
 }
 
-/** Undefined if the text is not `address/prefix`. Host bits are dropped. To reject them, compare the text with `formatRange`. */
+/**
+ * Undefined if the text is not `address/prefix`. Host bits are dropped.
+ * To reject them, compare the text with `formatRange`.
+ */
 export function parseRange(text: string): IPv4Range | undefined {
   const [address = '', prefix = '', ...rest] = text.split('/');
-  if (rest.length > 0 || !isIPv4Address(address) || !PREFIX.test(prefix) || Number(prefix) > ADDRESS_BITS) return undefined;
+  if (rest.length > 0 || !isIPv4Address(address) || !PREFIX.test(prefix) || Number(prefix) > ADDRESS_BITS)
+    return undefined;
   const network = ipaddr.IPv4.networkAddressFromCIDR(text);
   const last = ipaddr.IPv4.broadcastAddressFromCIDR(text);
-  return { network: network.toString(), prefix: Number(prefix), first: toNumber(network.octets), last: toNumber(last.octets) };
+  return {
+    network: network.toString(),
+    prefix: Number(prefix),
+    first: toNumber(network.octets),
+    last: toNumber(last.octets),
+  };
 }
 
 /** `10.244.0.0/16`. */
@@ -54,7 +65,9 @@ export function rangeContains(range: IPv4Range, address: string): boolean {
   return range.first <= number && number <= range.last;
 }
 
-/** Whether all of `inner` lies in `outer`. Each is a range or a single address, of either family. False for other texts. */
+/**
+ * Whether all of `inner` lies in `outer`. Each is a range or a single address, of either family. False for other texts.
+ */
 export function isWithinRange(inner: string, outer: string): boolean {
   if (outer.includes(':')) return ipv6Overlap(inner, outer) && ipv6Prefix(inner) >= ipv6Prefix(outer);
   const [small, large] = [inner, outer].map((text) => parseRange(text.includes('/') ? text : `${text}/32`));

@@ -2,8 +2,7 @@ import fc from 'fast-check';
 import { expect, it, test } from 'vitest';
 import { certificateTextOf, encryptionTextOf, privateKeyOf, publicKeyOf } from '../sim/pki-texts.ts';
 import { MARK, hostileValue } from './testing/hostile-values.ts';
-import type { ReportedKind } from './reported.ts';
-import { acceptReported, parseReported } from './reported.ts';
+import { acceptReported, parseReported, type ReportedKind } from './reported.ts';
 
 const CERTIFICATE = certificateTextOf('kubernetes');
 const [PRIVATE_KEY, PUBLIC_KEY] = [privateKeyOf('a'), publicKeyOf('a')];
@@ -61,7 +60,9 @@ test.each([
 ] as const)('%s: %j is rejected', (kind, value) => expect(parseReported(kind, value)).toBeUndefined());
 
 it('takes a certificate out of the text around it', () => {
-  expect(parseReported('certificates', `Certificate:\n  Issuer: x\n${CERTIFICATE.replaceAll('\n', '\r\n')}# end`)).toBe(CERTIFICATE);
+  expect(parseReported('certificates', `Certificate:\n  Issuer: x\n${CERTIFICATE.replaceAll('\n', '\r\n')}# end`)).toBe(
+    CERTIFICATE,
+  );
 });
 
 it('an error names the node and the kind, says what to do, and does not show the value', () => {

@@ -23,7 +23,8 @@ const matching =
   (text: string): string | undefined =>
     form.test(text) ? text : undefined;
 
-const addressIn = (text: string): string | undefined => (isIPv4Address(text) || (/^[\da-f:.]*:[\da-f:.]*$/.test(text) && ipaddr.IPv6.isValid(text)) ? text : undefined);
+const addressIn = (text: string): string | undefined =>
+  isIPv4Address(text) || (/^[\da-f:.]*:[\da-f:.]*$/.test(text) && ipaddr.IPv6.isValid(text)) ? text : undefined;
 const nameIn = (text: string): string | undefined => (isSubdomain(text) && !/^[\d.]+$/.test(text) ? text : undefined);
 const hostIn = (text: string): string | undefined => addressIn(text) ?? nameIn(text);
 
@@ -33,15 +34,24 @@ function portIn(text: string): string | undefined {
 
 /** `https://HOST:PORT`, without a path. */
 function serverIn(text: string): string | undefined {
-  const { name, address, port = '' } = /^https?:\/\/((?<name>[^\s/:[\]]+)|\[(?<address>[^\s/[\]]+)\]):(?<port>\d+)$/.exec(text)?.groups ?? {};
-  const isHost = name === undefined ? address?.includes(':') === true && addressIn(address) !== undefined : hostIn(name) !== undefined;
+  const {
+    name,
+    address,
+    port = '',
+  } = /^https?:\/\/((?<name>[^\s/:[\]]+)|\[(?<address>[^\s/[\]]+)\]):(?<port>\d+)$/.exec(text)?.groups ?? {};
+  const isHost =
+    name === undefined
+      ? address?.includes(':') === true && addressIn(address) !== undefined
+      : hostIn(name) !== undefined;
   return isHost && portIn(port) !== undefined ? text : undefined;
 }
 
 /** `dedicated:NoSchedule`, as kubectl names a taint that it removes. */
 function taintIn(text: string): string | undefined {
   const [key = '', effect = '', ...rest] = text.split(':');
-  return rest.length === 0 && isLabelKey(key) && ['NoSchedule', 'PreferNoSchedule', 'NoExecute'].includes(effect) ? text : undefined;
+  return rest.length === 0 && isLabelKey(key) && ['NoSchedule', 'PreferNoSchedule', 'NoExecute'].includes(effect)
+    ? text
+    : undefined;
 }
 
 /** Kinds of values that pass from one node to others. Each has exactly one parser. */
@@ -51,7 +61,11 @@ const kinds = {
   host: { words: 'a host name or an IP address', longest: LONGEST_NAME, parse: hostIn },
   port: { words: 'a port', longest: 5, parse: portIn },
   server: { words: 'the URL of a server', longest: 300, parse: serverIn },
-  servers: { words: 'a list of URLs of servers', longest: 10_000, parse: (text) => (text.split(',').every((each) => serverIn(each) !== undefined) ? text : undefined) },
+  servers: {
+    words: 'a list of URLs of servers',
+    longest: 10_000,
+    parse: (text) => (text.split(',').every((each) => serverIn(each) !== undefined) ? text : undefined),
+  },
   'label-key': { words: 'the key of a label', longest: 317, parse: (text) => (isLabelKey(text) ? text : undefined) },
   'taint-id': { words: 'the key and the effect of a taint', longest: 334, parse: taintIn },
   token: { words: 'a bootstrap token', longest: 23, parse: matching(/^[a-z0-9]{6}\.[a-z0-9]{16}$/) },
@@ -71,12 +85,16 @@ export type ReportedKind = keyof typeof kinds;
 declare const reportedBrand: unique symbol;
 
 /**
- * A value that a node or a control plane reported, as its parser returned it. Files, arguments and objects of other nodes are made only from such values. A raw text could contain
- * a newline, and so add a line to another node's configuration.
+ * A value that a node or a control plane reported, as its parser returned it. Files, arguments and objects of other
+ * nodes are made only from such values. A raw text could contain a newline,
+ * and so add a line to another node's configuration.
  */
 export type Reported<K extends ReportedKind> = string & { readonly [reportedBrand]: K };
 
-/** The only way to turn a reported value into one that other nodes may get. Undefined for everything that is not of this kind. */
+/**
+ * The only way to turn a reported value into one that other nodes may get.
+ * Undefined for everything that is not of this kind.
+ */
 export function parseReported<K extends ReportedKind>(kind: K, value: unknown): Reported<K> | undefined {
   const { longest, parse }: KindOfValue = kinds[kind];
   return typeof value === 'string' && value.length <= longest ? (parse(value) as Reported<K> | undefined) : undefined;
@@ -87,12 +105,21 @@ export function reportedIn<K extends ReportedKind>(kind: K, values: readonly unk
   return values.flatMap((value) => parseReported(kind, value) ?? []);
 }
 
-/** Like `parseReported`, but throws `answer-rejected` with the node's name for any other value. It never shows the value, which may be a secret. */
-export function acceptReported<K extends ReportedKind>(kind: K, value: unknown, { node, what }: { readonly node: string; readonly what: string }): Reported<K> {
+/**
+ * Like `parseReported`, but throws `answer-rejected` with the node's name for any other value.
+ * It never shows the value, which may be a secret.
+ */
+export function acceptReported<K extends ReportedKind>(
+  kind: K,
+  value: unknown,
+  { node, what }: { readonly node: string; readonly what: string },
+): Reported<K> {
   const accepted = parseReported(kind, value);
   if (accepted !== undefined) return accepted;
   const { words } = kinds[kind];
   throw new AppError('answer-rejected', `${node} reported ${what} that is not ${words}. kubewright did not use it`, {
-    hint: `find out why ${node} reports this: the node may be broken or compromised. Repair or replace it, then run the command again`,
+    hint:
+      `find out why ${node} reports this: the node may be broken or compromised. ` +
+      'Repair or replace it, then run the command again',
   });
 }

@@ -10,7 +10,10 @@ export interface RolloutGroup {
 
 /** The limit of a group as a number. A share is rounded down, and at least one worker may always be unavailable. */
 export function mostUnavailable({ maxUnavailable, workers }: RolloutGroup): number {
-  const most = typeof maxUnavailable === 'number' ? maxUnavailable : Math.floor((Number.parseInt(maxUnavailable, 10) * workers.length) / 100);
+  const most =
+    typeof maxUnavailable === 'number'
+      ? maxUnavailable
+      : Math.floor((Number.parseInt(maxUnavailable, 10) * workers.length) / 100);
   return Math.max(1, most);
 }
 
@@ -18,7 +21,10 @@ export function mostUnavailable({ maxUnavailable, workers }: RolloutGroup): numb
 export interface DrainPolicy {
   /** For all pods of the node together. */
   readonly timeoutSeconds: number;
-  /** After that time. `stop`: the run fails. `delete`: without regard for budgets. `leave`: the run goes on with them on the node. */
+  /**
+   * After that time. `stop`: the run fails. `delete`: without regard for budgets.
+   * `leave`: the run goes on with them on the node.
+   */
   readonly podsThatStay: 'stop' | 'delete' | 'leave';
   /** For the volumes of the evicted pods to detach. The run goes on afterwards. */
   readonly volumeTimeoutSeconds: number;

@@ -32,11 +32,19 @@ export class NodeScoped<T> {
   }
 }
 
-type Leaf<T> = T extends string ? ({} extends Record<T, 1> ? ClusterScoped<T> : T) : T extends number ? (number extends T ? ClusterScoped<T> : T) : T;
+type Leaf<T> = T extends string
+  ? {} extends Record<T, 1>
+    ? ClusterScoped<T>
+    : T
+  : T extends number
+    ? number extends T
+      ? ClusterScoped<T>
+      : T
+    : T;
 
 /**
- * Type of a shared document. Open-ended strings, numbers and booleans must be `ClusterScoped`, and literal unions stay. An open map becomes a list of entries with scoped keys.
- * `unknown` does not compile.
+ * Type of a shared document. Open-ended strings, numbers and booleans must be `ClusterScoped`, and literal unions stay.
+ * An open map becomes a list of entries with scoped keys. `unknown` does not compile.
  * The type cannot detect leaks by control flow. Property tests look for those.
  */
 export type Shared<D> = unknown extends D
@@ -51,8 +59,17 @@ export type Shared<D> = unknown extends D
           ? readonly (readonly [key: ClusterScoped<string>, value: Shared<D[keyof D]>])[]
           : { readonly [K in keyof D]: Shared<D[K]> };
 
-// `boolean` must come first and as a whole. `T extends ...` would split it into true and false, which are both constants.
-type IsConstant<T extends string | number | boolean> = boolean extends T ? never : T extends string ? ({} extends Record<T, 1> ? never : T) : number extends T ? never : T;
+// `boolean` must come first and as a whole. `T extends ...` would split it into true and false,
+// which are both constants.
+type IsConstant<T extends string | number | boolean> = boolean extends T
+  ? never
+  : T extends string
+    ? {} extends Record<T, 1>
+      ? never
+      : T
+    : number extends T
+      ? never
+      : T;
 
 /** A literal in the source text, which is the same for every node. */
 export function constant<const T extends string | number | boolean>(value: T & IsConstant<T>): ClusterScoped<T> {
@@ -60,7 +77,10 @@ export function constant<const T extends string | number | boolean>(value: T & I
 }
 
 /** The only concatenation that keeps the brand. */
-export function text(parts: TemplateStringsArray, ...values: readonly ClusterScoped<string | number>[]): ClusterScoped<string> {
+export function text(
+  parts: TemplateStringsArray,
+  ...values: readonly ClusterScoped<string | number>[]
+): ClusterScoped<string> {
   return String.raw({ raw: parts }, ...values) as ClusterScoped<string>;
 }
 
@@ -73,7 +93,10 @@ export interface SharedDocument {
 
 type AnyFunction = (...args: never) => unknown;
 
-/** Documents that `sharedDocument` accepts. Every leaf is a literal in the source text or `ClusterScoped`. Open maps, functions and `unknown` are not allowed. */
+/**
+ * Documents that `sharedDocument` accepts. Every leaf is a literal in the source text or `ClusterScoped`.
+ * Open maps, functions and `unknown` are not allowed.
+ */
 export type SharedLeaves<T> = unknown extends T
   ? never
   : boolean extends T

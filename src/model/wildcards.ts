@@ -15,14 +15,20 @@ export function listensEverywhere(port: number): FitsAll {
 
 const ETCD_METRICS_EVERYWHERE = 'http://0.0.0.0:2381';
 
-/** It includes loopback, where the kubelet checks the member. etcd could not listen on loopback a second time, so no list is allowed. */
-export const isEtcdMetricsWildcard: FitsAll = (value) => value === ETCD_METRICS_EVERYWHERE || value === 'http://[::]:2381';
+/**
+ * It includes loopback, where the kubelet checks the member. etcd could not listen on loopback a second time, so no
+ * list is allowed.
+ */
+export const isEtcdMetricsWildcard: FitsAll = (value) =>
+  value === ETCD_METRICS_EVERYWHERE || value === 'http://[::]:2381';
 
 /** kube-proxy's `primary`, or ranges with more than one address. */
-export const areNetworks: FitsAll = (value) => Array.isArray(value) && ((value.length === 1 && value[0] === 'primary') || value.every(isNetwork));
+export const areNetworks: FitsAll = (value) =>
+  Array.isArray(value) && ((value.length === 1 && value[0] === 'primary') || value.every(isNetwork));
 
 function isNetwork(text: unknown): boolean {
-  if (typeof text !== 'string' || !(ipaddr.IPv4.isValidCIDRFourPartDecimal(text) || ipaddr.IPv6.isValidCIDR(text))) return false;
+  if (typeof text !== 'string' || !(ipaddr.IPv4.isValidCIDRFourPartDecimal(text) || ipaddr.IPv6.isValidCIDR(text)))
+    return false;
   const [address, prefix] = ipaddr.parseCIDR(text);
   return prefix < address.toByteArray().length * 8;
 }

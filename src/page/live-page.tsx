@@ -5,10 +5,8 @@ import { ClusterView } from './cluster/cluster-view.tsx';
 import { useClusterLooks } from './cluster/use-cluster-looks.ts';
 import { ask } from './data/ask.ts';
 import { repeat } from './data/clock.ts';
-import type { Look } from './data/use-look.ts';
-import { useLook } from './data/use-look.ts';
-import type { View } from './data/use-route.ts';
-import { useRoute, VIEWS } from './data/use-route.ts';
+import { useLook, type Look } from './data/use-look.ts';
+import { useRoute, VIEWS, type View } from './data/use-route.ts';
 import { Frame } from './parts/frame.tsx';
 import { Awaited, FailureNote, Refresh } from './parts/look-state.tsx';
 import { Heading, Mark } from './parts/surfaces.tsx';
@@ -20,7 +18,9 @@ const TITLES: Readonly<Record<View, string>> = { cluster: 'Cluster', plan: 'Plan
 
 const lastEnded = ({ runs }: RunList): string => runs.find(({ state }) => state !== 'running')?.id ?? 'no run';
 
-/** The page of `kubewright ui`. It keeps the answers of all views, and asks the machines only for the one that is shown. */
+/**
+ * The page of `kubewright ui`. It keeps the answers of all views, and asks the machines only for the one that is shown.
+ */
 export function LivePage(): VNode {
   const { view, item } = useRoute();
   const { list, failure } = useRunList();
@@ -47,7 +47,14 @@ function Navigation({ view, runs }: { readonly view: View; readonly runs: RunLis
     <>
       <nav aria-label="Views">
         {VIEWS.map((name, index) => (
-          <a key={name} href={`#${name}`} aria-current={name === view ? 'page' : undefined} aria-keyshortcuts={String(index + 1)} data-key={index + 1} title={`Key ${index + 1}`}>
+          <a
+            key={name}
+            href={`#${name}`}
+            aria-current={name === view ? 'page' : undefined}
+            aria-keyshortcuts={String(index + 1)}
+            data-key={index + 1}
+            title={`Key ${index + 1}`}
+          >
             {TITLES[name]}
           </a>
         ))}
@@ -80,7 +87,10 @@ function useRunList(): { readonly list?: RunList | undefined; readonly failure?:
     return repeat(async () => {
       const answer = await ask<RunList>('runs');
       const text = JSON.stringify(answer);
-      if (text !== last) setState(({ list }) => ('value' in answer ? { list: answer.value } : { list: list ?? { cluster: '', runs: [] }, failure: answer }));
+      if (text !== last)
+        setState(({ list }) =>
+          'value' in answer ? { list: answer.value } : { list: list ?? { cluster: '', runs: [] }, failure: answer },
+        );
       last = text;
     }, RUNS_EVERY_MS);
   }, []);

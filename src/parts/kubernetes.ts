@@ -2,7 +2,13 @@ import { API_SERVER_PORT } from '../model/cluster.ts';
 import type { NodePort } from '../model/node-ports.ts';
 import type { Part } from './part.ts';
 
-export const kubeletPort: NodePort = { port: 10250, protocol: 'tcp', owner: 'the kubelet', on: 'all', from: 'control-plane' };
+export const kubeletPort: NodePort = {
+  port: 10250,
+  protocol: 'tcp',
+  owner: 'the kubelet',
+  on: 'all',
+  from: 'control-plane',
+};
 
 /** The components of control planes, without etcd. */
 export const controlPlane: Part = {
@@ -21,6 +27,11 @@ export const kubelet: Part = {
   owner: 'kubewright',
   ports: [{ port: 10248, protocol: 'tcp', owner: "the kubelet's health", on: 'all', from: 'itself' }, kubeletPort],
   // Every node needs them, whoever provides its services.
-  kernelFeatures: { br_netfilter: 'services between pods of one node', nf_conntrack: 'services', nft_compat: 'rules of iptables', xt_comment: 'rules of iptables' },
+  kernelFeatures: {
+    br_netfilter: 'services between pods of one node',
+    nf_conntrack: 'services',
+    nft_compat: 'rules of iptables',
+    xt_comment: 'rules of iptables',
+  },
   leftovers: { directories: ['/var/lib/kubelet', '/var/log/containers', '/var/log/pods'], chains: ['KUBE-FIREWALL'] },
 };

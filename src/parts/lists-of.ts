@@ -2,8 +2,7 @@ import type { ImageRole } from '../catalogue/release.ts';
 import type { NodePort } from '../model/node-ports.ts';
 import type { PartLists, Watched } from '../model/part-lists.ts';
 import type { OwnArchive, Part } from './part.ts';
-import { allOf, everyAppliedPart } from './parts-of.ts';
-import type { Parts } from './parts-of.ts';
+import { allOf, everyAppliedPart, type Parts } from './parts-of.ts';
 
 /** The lists that rules judge a cluster by. */
 export function listsOf(parts: Parts): PartLists {
@@ -27,22 +26,34 @@ function merged(ports: readonly NodePort[]): readonly NodePort[] {
   return [...byNumber.values()];
 }
 
-/** What a look at any cluster reads. It comes before the parts are known, because the cluster's record decides about some of them. */
+/**
+ * What a look at any cluster reads. It comes before the parts are known,
+ * because the cluster's record decides about some of them.
+ */
 export function watchedObjects(): Watched {
   const all = everyAppliedPart();
-  return { objects: all.flatMap(({ objects = [] }) => objects), workloads: all.flatMap(({ workloads = [] }) => workloads.map(({ name }) => name)) };
+  return {
+    objects: all.flatMap(({ objects = [] }) => objects),
+    workloads: all.flatMap(({ workloads = [] }) => workloads.map(({ name }) => name)),
+  };
 }
 
 /** DaemonSets whose pods a new node needs before it can take others. A cluster may lack some of them. */
 export function networkWorkloads(): readonly string[] {
-  return everyAppliedPart().flatMap(({ workloads = [] }) => workloads.flatMap(({ name, isOfNetwork }) => (isOfNetwork === true ? [name] : [])));
+  return everyAppliedPart().flatMap(({ workloads = [] }) =>
+    workloads.flatMap(({ name, isOfNetwork }) => (isOfNetwork === true ? [name] : [])),
+  );
 }
 
 /** Deployments whose replicas must run on different nodes. A cluster may lack some of them. */
 export function spreadWorkloads(): readonly string[] {
-  return everyAppliedPart().flatMap(({ workloads = [] }) => workloads.flatMap(({ name, check }) => (check === 'spread' ? [name] : [])));
+  return everyAppliedPart().flatMap(({ workloads = [] }) =>
+    workloads.flatMap(({ name, check }) => (check === 'spread' ? [name] : [])),
+  );
 }
 
-export const nodeImagesOf = (parts: Parts): readonly ImageRole[] => allOf(parts).flatMap(({ artifacts }) => artifacts?.nodeImages ?? []);
-export const archivesOf = (parts: readonly Part[]): readonly OwnArchive[] => parts.flatMap(({ artifacts }) => artifacts?.archive ?? []);
+export const nodeImagesOf = (parts: Parts): readonly ImageRole[] =>
+  allOf(parts).flatMap(({ artifacts }) => artifacts?.nodeImages ?? []);
+export const archivesOf = (parts: readonly Part[]): readonly OwnArchive[] =>
+  parts.flatMap(({ artifacts }) => artifacts?.archive ?? []);
 export const programsOf = ({ artifacts }: Part): readonly string[] => artifacts?.programs ?? [];

@@ -29,7 +29,9 @@ export interface PartArtifacts {
 
 export interface OwnArchive {
   readonly name: string;
-  /** For the error about a bundle that lacks it: "It lacks NAME, WHY", and what the user can do instead of a new bundle. */
+  /**
+   * For the error about a bundle that lacks it: "It lacks NAME, WHY", and what the user can do instead of a new bundle.
+   */
   readonly why: string;
   readonly otherwise: string;
 }

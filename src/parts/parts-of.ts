@@ -29,14 +29,21 @@ export interface Parts {
   readonly unwanted: readonly Addon[];
 }
 
-export const networkPlugins: Readonly<Record<ClusterWide['network']['plugin'], NetworkPlugin>> = { flannel, cilium, calico, addon: addonPlugin, none: usersPlugin };
+export const networkPlugins: Readonly<Record<ClusterWide['network']['plugin'], NetworkPlugin>> = {
+  flannel,
+  cilium,
+  calico,
+  addon: addonPlugin,
+  none: usersPlugin,
+};
 
 /** The only place that turns the settings of a cluster into its parts. */
 export function partsOf(choices: Choices): Parts {
   const { wide } = choices;
   const network = networkPlugins[wide.network.plugin];
   const services = kubeProxyFor(wide.kubeProxyMode, network.owner);
-  const isWanted = (addon: Addon): boolean => (addon.key === undefined || wide.addons[addon.key] === true) && addon.isWanted?.(choices, network) !== false;
+  const isWanted = (addon: Addon): boolean =>
+    (addon.key === undefined || wide.addons[addon.key] === true) && addon.isWanted?.(choices, network) !== false;
   return {
     etcd: stackedEtcd,
     runtime: containerd,

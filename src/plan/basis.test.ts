@@ -1,20 +1,25 @@
 import { expect, it } from 'vitest';
 import { readThrough, recordBasis } from './basis.ts';
-import type { Fact, FactKey } from './fact.ts';
-import { known, unknown } from './fact.ts';
+import { known, unknown, type Fact, type FactKey } from './fact.ts';
 import { toHostId } from './plan.ts';
 
 interface Facts {
   readonly swap: Fact<{ readonly on: boolean; readonly size: number }>;
 }
 
-const swap: FactKey<Facts, { readonly on: boolean; readonly size: number }> = { key: 'swap', pick: (facts) => facts.swap, show: (value) => (value.on ? 'on' : 'off') };
+const swap: FactKey<Facts, { readonly on: boolean; readonly size: number }> = {
+  key: 'swap',
+  pick: (facts) => facts.swap,
+  show: (value) => (value.on ? 'on' : 'off'),
+};
 const facts = (on: boolean): Facts => ({ swap: known({ on, size: 1 }) });
 
 it('notes what was observed at the first read, and answers with what is predicted', () => {
   const basis = recordBasis();
   const hostId = toHostId('cp-1');
-  expect(readThrough(basis, { facts: facts(false), observed: facts(true), hostId }).read(swap)).toEqual(known({ on: false, size: 1 }));
+  expect(readThrough(basis, { facts: facts(false), observed: facts(true), hostId }).read(swap)).toEqual(
+    known({ on: false, size: 1 }),
+  );
   readThrough(basis, { facts: facts(false), hostId }).read(swap);
   expect(basis.relied()).toMatchInlineSnapshot(`
     [

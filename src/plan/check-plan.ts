@@ -14,19 +14,28 @@ export interface References<A> {
 }
 
 /**
- * Returns all problems of a plan, or an empty list. Slots and cycles are checked only if ids and needs are correct. `given`: slots whose values come with the run, not from a step.
+ * Returns all problems of a plan, or an empty list. Slots and cycles are checked only if ids and needs are correct.
+ * `given`: slots whose values come with the run, not from a step.
  */
-export function checkPlan<A, G>(plan: Plan<A, G>, references: References<A>, given: ReadonlySet<SlotId> = new Set()): readonly PlanProblem[] {
+export function checkPlan<A, G>(
+  plan: Plan<A, G>,
+  references: References<A>,
+  given: ReadonlySet<SlotId> = new Set(),
+): readonly PlanProblem[] {
   const problems = [...checkIds(plan.steps), ...checkNeeds(plan.steps), ...checkTexts(plan, references)];
   if (problems.length > 0) return problems;
   const ordered = orderSteps(plan.steps);
   const settled = new Set(ordered);
   const looped = plan.steps.filter((step) => !settled.has(step));
-  if (looped.length > 0) return looped.map((step) => ({ step: step.id, problem: 'needs itself, directly or through other steps' }));
+  if (looped.length > 0)
+    return looped.map((step) => ({ step: step.id, problem: 'needs itself, directly or through other steps' }));
   return [...checkProviders(plan.steps), ...checkSlots(ordered, references, given), ...checkExclusion(ordered)];
 }
 
-/** The engine keeps steps apart that take down the same thing. Only needs decide which comes first, and keep the second from starting after the first has failed. */
+/**
+ * The engine keeps steps apart that take down the same thing.
+ * Only needs decide which comes first, and keep the second from starting after the first has failed.
+ */
 function checkExclusion(ordered: readonly Step<unknown, unknown>[]): readonly PlanProblem[] {
   const steps = new Map(ordered.map((step) => [step.id, step]));
   const last = new Map<string, string>();
@@ -34,7 +43,9 @@ function checkExclusion(ordered: readonly Step<unknown, unknown>[]): readonly Pl
     takesDown.flatMap((what) => {
       const other = last.get(what);
       last.set(what, id);
-      return other === undefined || waitsFor(needs, other, steps) ? [] : [{ step: id, problem: `takes down ${what}, and does not wait for ${other}, which does too` }];
+      return other === undefined || waitsFor(needs, other, steps)
+        ? []
+        : [{ step: id, problem: `takes down ${what}, and does not wait for ${other}, which does too` }];
     }),
   );
 }
@@ -50,13 +61,19 @@ function checkIds(steps: readonly Step<unknown, unknown>[]): readonly PlanProble
 
 function checkNeeds(steps: readonly Step<unknown, unknown>[]): readonly PlanProblem[] {
   const ids = new Set(steps.map((step) => step.id));
-  return steps.flatMap((step) => step.needs.filter((need) => !ids.has(need.step)).map((need) => ({ step: step.id, problem: `needs ${need.step}, which is not in the plan` })));
+  return steps.flatMap((step) =>
+    step.needs
+      .filter((need) => !ids.has(need.step))
+      .map((need) => ({ step: step.id, problem: `needs ${need.step}, which is not in the plan` })),
+  );
 }
 
 function checkTexts<A, G>(plan: Plan<A, G>, { textsOf }: References<A>): readonly PlanProblem[] {
   return plan.steps.flatMap((step) => {
     const texts = step.actions.flatMap((planned) => textsOf(planned.action));
-    return texts.filter(({ text }) => !Object.hasOwn(plan.texts, text)).map(({ text }) => ({ step: step.id, problem: `refers to text ${text}, which is not in the plan` }));
+    return texts
+      .filter(({ text }) => !Object.hasOwn(plan.texts, text))
+      .map(({ text }) => ({ step: step.id, problem: `refers to text ${text}, which is not in the plan` }));
   });
 }
 
@@ -71,14 +88,32 @@ function checkProviders(steps: readonly Step<unknown, unknown>[]): readonly Plan
   );
 }
 
-/** A slot is sure to have a value only if the step that provides it has succeeded before. A `finished` need does not guarantee that. */
-function checkSlots<A>(ordered: readonly Step<A, unknown>[], { slotsOf }: References<A>, given: ReadonlySet<SlotId>): readonly PlanProblem[] {
+/**
+ * A slot is sure to have a value only if the step that provides it has succeeded before.
+ * A `finished` need does not guarantee that.
+ */
+function checkSlots<A>(
+  ordered: readonly Step<A, unknown>[],
+  { slotsOf }: References<A>,
+  given: ReadonlySet<SlotId>,
+): readonly PlanProblem[] {
   const providedAfter = new Map<string, ReadonlySet<SlotId>>();
   return ordered.flatMap((step) => {
-    const before = new Set(step.needs.filter((need) => need.when === 'succeeded').flatMap((need) => [...(providedAfter.get(need.step) ?? [])]));
+    const before = new Set(
+      step.needs
+        .filter((need) => need.when === 'succeeded')
+        .flatMap((need) => [...(providedAfter.get(need.step) ?? [])]),
+    );
     providedAfter.set(step.id, new Set([...before, ...step.provides]));
-    const missing = new Set(step.actions.flatMap((planned) => slotsOf(planned.action).map(({ slot }) => slot)).filter((slot) => !before.has(slot) && !given.has(slot)));
-    return [...missing].map((slot) => ({ step: step.id, problem: `uses ${slot}, but none of its needed steps provides it` }));
+    const missing = new Set(
+      step.actions
+        .flatMap((planned) => slotsOf(planned.action).map(({ slot }) => slot))
+        .filter((slot) => !before.has(slot) && !given.has(slot)),
+    );
+    return [...missing].map((slot) => ({
+      step: step.id,
+      problem: `uses ${slot}, but none of its needed steps provides it`,
+    }));
   });
 }
 

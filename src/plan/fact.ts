@@ -6,7 +6,10 @@ export type Fact<T> = { readonly state: 'known'; readonly value: T } | UnknownFa
 export interface UnknownFact {
   readonly state: 'unknown' | 'unreachable';
   readonly why: string;
-  /** The kind of failure, if the machine was reached: the user may not become root, or a command that promises an answer in time could not wait for it. */
+  /**
+   * The kind of failure, if the machine was reached: the user may not become root, or a command that promises an answer
+   * in time could not wait for it.
+   */
   readonly code?: 'sudo-refused' | 'slow';
   /** Advice for the user, one or more lines. It does not affect decisions. */
   readonly advice?: string;

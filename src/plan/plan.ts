@@ -22,13 +22,18 @@ export interface TextRef {
 /** Content of a file: texts of the plan and slots in order, or a single slot. */
 export type Content = readonly (TextRef | Slot<'text'>)[] | Slot<'bytes'>;
 
-/** A goal is a state that can be observed. A means helps to reach it, and runs only while a goal of its step is not met. */
+/**
+ * A goal is a state that can be observed. A means helps to reach it, and runs only while a goal of its step is not met.
+ */
 export interface Planned<A> {
   readonly role: 'goal' | 'means';
   readonly action: A;
 }
 
-/** `succeeded`: the step starts only if the other one succeeded. `finished`: the step cleans up, and runs even if the other one failed. */
+/**
+ * `succeeded`: the step starts only if the other one succeeded.
+ * `finished`: the step cleans up, and runs even if the other one failed.
+ */
 export interface Need {
   readonly step: string;
   readonly when: 'succeeded' | 'finished';
@@ -44,7 +49,10 @@ export interface Step<A, G> {
   readonly on: { readonly hostId: HostId } | { readonly anyOf: string };
   readonly needs: readonly Need[];
   readonly provides: readonly SlotId[];
-  /** What may not work while the step runs, in the planner's own words. Steps with a word in common never run at the same time. */
+  /**
+   * What may not work while the step runs, in the planner's own words.
+   * Steps with a word in common never run at the same time.
+   */
   readonly takesDown?: readonly string[];
   /** Checked on fresh facts right before the step. A step without actions is a proof: it only checks its gates. */
   readonly gates: readonly G[];

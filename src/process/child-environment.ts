@@ -4,8 +4,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const withheld = new Set<string>();
 
 /**
- * Hides a variable from all programs that start later. The others stay, because a `ProxyCommand` or a `Match exec` in the user's ssh configuration may need any
- * of them.
+ * Hides a variable from all programs that start later.
+ * The others stay, because a `ProxyCommand` or a `Match exec` in the user's ssh configuration may need any of them.
  */
 export function withholdVariable(name: string): void {
   withheld.add(name);

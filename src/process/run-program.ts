@@ -29,8 +29,15 @@ const DEADLINE_MS = 2 * 60 * 60_000;
 /** Maximum output of a program, because all of it is kept in memory. */
 const OUTPUT_LIMIT_BYTES = 64 * 1024 * 1024;
 
-/** Runs a local program to its end. Throws `program-missing`, `program-failed` (with the last lines of its output) or `interrupted`. */
-export async function runProgram(program: string, args: readonly string[], options: ProgramOptions = {}): Promise<ProgramResult> {
+/**
+ * Runs a local program to its end. Throws `program-missing`, `program-failed` (with the last lines of
+ * its output) or `interrupted`.
+ */
+export async function runProgram(
+  program: string,
+  args: readonly string[],
+  options: ProgramOptions = {},
+): Promise<ProgramResult> {
   const { cwd, stdin, signal, onLine, deadlineMs = DEADLINE_MS } = options;
   const tooMuch = new AbortController();
   const late = AbortSignal.timeout(deadlineMs);
@@ -49,8 +56,22 @@ export async function runProgram(program: string, args: readonly string[], optio
       child.stdout?.destroy();
       child.stderr?.destroy();
       if (signal?.aborted) reject(new AppError('interrupted', `${program} was interrupted`, { cause }));
-      else if (tooMuch.signal.aborted) reject(new AppError('program-failed', `${program} was stopped because it printed more than ${OUTPUT_LIMIT_BYTES} bytes`, { cause }));
-      else if (late.aborted) reject(new AppError('program-failed', `${program} was stopped because it did not finish within ${deadlineMs / 1000} s`, { cause, retry: 'safe' }));
+      else if (tooMuch.signal.aborted)
+        reject(
+          new AppError(
+            'program-failed',
+            `${program} was stopped because it printed more than ${OUTPUT_LIMIT_BYTES} bytes`,
+            { cause },
+          ),
+        );
+      else if (late.aborted)
+        reject(
+          new AppError(
+            'program-failed',
+            `${program} was stopped because it did not finish within ${deadlineMs / 1000} s`,
+            { cause, retry: 'safe' },
+          ),
+        );
       else reject(spawnError(program, cause));
     });
     child.once('close', (code, killer) => resolve(code ?? (killer === null ? 1 : 128)));
@@ -94,11 +115,15 @@ function collect(stream: Readable | null, name: 'stdout' | 'stderr', { onLine, t
 }
 
 function spawnError(program: string, cause: NodeJS.ErrnoException): AppError {
-  if (cause.code === MISSING_PROGRAM) return new AppError('program-missing', `program ${program} is not installed`, { cause });
+  if (cause.code === MISSING_PROGRAM)
+    return new AppError('program-missing', `program ${program} is not installed`, { cause });
   return new AppError('program-failed', `${program} could not be started: ${cause.message}`, { cause });
 }
 
 function failure(program: string, args: readonly string[], result: ProgramResult): AppError {
   const output = `${result.stdout}\n${result.stderr}`.split('\n').filter((line) => line.trim() !== '');
-  return new AppError('program-failed', `${program} ${args[0] ?? ''} ended with exit code ${result.exitCode}`, { details: output.slice(-DETAIL_LINES), retry: 'safe' });
+  return new AppError('program-failed', `${program} ${args[0] ?? ''} ended with exit code ${result.exitCode}`, {
+    details: output.slice(-DETAIL_LINES),
+    retry: 'safe',
+  });
 }

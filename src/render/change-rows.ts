@@ -19,11 +19,17 @@ export function changeRows(changes: readonly ChangeJson[]): readonly Row[] {
   const settings = changes.flatMap((change) => (change.change === 'setting' ? [settingWords(change)] : []));
   const more = settings.length - SHOWN_SETTINGS;
   return [
-    { label: 'version', work: changes.flatMap((change) => (change.change === 'version' ? [`${change.from} -> ${change.to}`] : [])) },
+    {
+      label: 'version',
+      work: changes.flatMap((change) => (change.change === 'version' ? [`${change.from} -> ${change.to}`] : [])),
+    },
     { label: 'joins', work: nodes('joins') },
     { label: 'leaves', work: nodes('leaves') },
     { label: 'joins again', work: nodes('rejoins') },
-    ...[...settings.slice(0, SHOWN_SETTINGS), ...(more > 0 ? [`and ${more} more`] : [])].map((words) => ({ label: 'setting', work: [words] })),
+    ...[...settings.slice(0, SHOWN_SETTINGS), ...(more > 0 ? [`and ${more} more`] : [])].map((words) => ({
+      label: 'setting',
+      work: [words],
+    })),
   ].filter(({ work }) => work.length > 0);
 }
 

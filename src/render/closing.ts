@@ -37,25 +37,39 @@ export function renderClosing(closing: Closing, paint: Paint): string {
   const { traffic, journal, elapsedMs } = closing;
   const record = journal === undefined ? [] : [`journal: ${journal}`];
   const table = traffic === undefined ? [] : [trafficTable(traffic, paint).trimEnd()];
-  return `${[`${resultWords(closing, paint)}Total time: ${formatDuration(elapsedMs)}`, ...record, ...prefixed(table), ...prefixed(nextLines(closing))].join('\n')}\n`;
+  return (
+    [
+      `${resultWords(closing, paint)}Total time: ${formatDuration(elapsedMs)}`,
+      ...record,
+      ...prefixed(table),
+      ...prefixed(nextLines(closing)),
+    ].join('\n') + '\n'
+  );
 }
 
 function resultWords({ result, exitCode, stepsRun, goal, namesResult, checkAgain }: Closing, paint: Paint): string {
   if (exitCode === 0 && stepsRun === 0) return `${paint.green('nothing to do')}: ${goal}. `;
   if (namesResult !== true) return '';
   if (exitCode === 0) return `${paint.green('done')}: ${goal}. `;
-  if (result === 'succeeded' && checkAgain !== undefined) return `${paint.red('not verified')}: all steps succeeded, but the checks did not pass. `;
+  if (result === 'succeeded' && checkAgain !== undefined)
+    return `${paint.red('not verified')}: all steps succeeded, but the checks did not pass. `;
   return `${paint.red('not done')}: ${result === 'cancelled' ? 'the run was stopped' : 'see the problems above'}. `;
 }
 
 function trafficTable(traffic: readonly Traffic[], paint: Paint): string {
-  const rows = traffic.map(({ host, roundTrips, bytesSent, bytesReceived }) => [host, String(roundTrips), kilobytes(bytesSent), kilobytes(bytesReceived)]);
+  const rows = traffic.map(({ host, roundTrips, bytesSent, bytesReceived }) => [
+    host,
+    String(roundTrips),
+    kilobytes(bytesSent),
+    kilobytes(bytesReceived),
+  ]);
   return renderTable(['host', 'round trips', 'sent', 'received'], rows, paint);
 }
 
 function nextLines({ result, exitCode, again, checkAgain, next }: Closing): readonly string[] {
   if (result === 'cancelled') return [`next: to continue, run ${again}`];
-  if (result === 'succeeded' && checkAgain !== undefined) return [`next: fix the problems above, then run ${checkAgain}`];
+  if (result === 'succeeded' && checkAgain !== undefined)
+    return [`next: fix the problems above, then run ${checkAgain}`];
   if (exitCode !== 0) return [`next: fix the problems above. Then continue with ${again}`];
   return next;
 }

@@ -19,7 +19,10 @@ export function estimateWords({ durationMs, unknownSteps }: EstimateJson): strin
 
 /** Where an estimate comes from. */
 export function estimateBasisWords({ runs, unknownSteps }: EstimateJson): string {
-  return `from ${count(runs, 'earlier run')}${unknownSteps === 0 ? '' : `, without ${count(unknownSteps, 'step')} that never ran`}`;
+  return (
+    `from ${count(runs, 'earlier run')}` +
+    (unknownSteps === 0 ? '' : `, without ${count(unknownSteps, 'step')} that never ran`)
+  );
 }
 
 /** `about 40s left`. Undefined without an estimate, or after its time has passed. */

@@ -4,16 +4,50 @@ import { renderReport } from './findings.ts';
 import { paintFor } from './paint.ts';
 
 const paint = paintFor(false);
-const finding = { why: 'the member is dead', fix: 'run apply', evidence: ['etcd members: cp-1, cp-2', 'nodes: cp-1, cp-2, cp-3'] };
+const finding = {
+  why: 'the member is dead',
+  fix: 'run apply',
+  evidence: ['etcd members: cp-1, cp-2', 'nodes: cp-1, cp-2, cp-3'],
+};
 
 it('shows the gravest first, then what is not known, then the sum', () => {
   const findings = [
-    { ...finding, code: 'certificate-ends', severity: 'warning' as const, node: 'cp-1', title: 'a certificate ends in 20 days' },
-    { ...finding, code: 'etcd-member-missing', severity: 'error' as const, node: 'cp-3', title: 'etcd has no member for cp-3' },
-    { ...finding, code: 'certificate-ends', severity: 'warning' as const, node: 'cp-0', title: 'a certificate ends in 20 days', evidence: [] },
+    {
+      ...finding,
+      code: 'certificate-ends',
+      severity: 'warning' as const,
+      node: 'cp-1',
+      title: 'a certificate ends in 20 days',
+    },
+    {
+      ...finding,
+      code: 'etcd-member-missing',
+      severity: 'error' as const,
+      node: 'cp-3',
+      title: 'etcd has no member for cp-3',
+    },
+    {
+      ...finding,
+      code: 'certificate-ends',
+      severity: 'warning' as const,
+      node: 'cp-0',
+      title: 'a certificate ends in 20 days',
+      evidence: [],
+    },
   ];
-  expect(renderReport(reportJson(findings, [{ node: 'w-1', what: 'its proxy', why: 'it could not be reached', advice: ['no route to host', 'next: look at its network'] }]), paint))
-    .toMatchInlineSnapshot(`
+  expect(
+    renderReport(
+      reportJson(findings, [
+        {
+          node: 'w-1',
+          what: 'its proxy',
+          why: 'it could not be reached',
+          advice: ['no route to host', 'next: look at its network'],
+        },
+      ]),
+      paint,
+    ),
+  ).toMatchInlineSnapshot(`
       "error  etcd-member-missing  cp-3
         etcd has no member for cp-3
         seen: etcd members: cp-1, cp-2
@@ -40,8 +74,20 @@ it('shows the gravest first, then what is not known, then the sum', () => {
 
 it('tells once what was found on several nodes, and of each what is its own', () => {
   const shared = { ...finding, severity: 'notice' as const, evidence: ['cgroup v1 is mounted'] };
-  const cgroups = ['w-3', 'w-1', 'w-2', 'cp-1'].map((node) => ({ ...shared, code: 'cgroup-unfit', node, title: 'the node has cgroup v1' }));
-  const disks = ['cp-1', 'w-1'].map((node) => ({ ...shared, code: 'disk-full', node, title: 'too little space', evidence: [`/var has ${node.length} MiB`], fix: `grow ${node}` }));
+  const cgroups = ['w-3', 'w-1', 'w-2', 'cp-1'].map((node) => ({
+    ...shared,
+    code: 'cgroup-unfit',
+    node,
+    title: 'the node has cgroup v1',
+  }));
+  const disks = ['cp-1', 'w-1'].map((node) => ({
+    ...shared,
+    code: 'disk-full',
+    node,
+    title: 'too little space',
+    evidence: [`/var has ${node.length} MiB`],
+    fix: `grow ${node}`,
+  }));
   const unseen = ['cp-1', 'cp-2'].map((node) => ({ node, what: 'product_uuid', why: "it is the host's" }));
   expect(renderReport(reportJson([...cgroups, ...disks], unseen), paint)).toMatchInlineSnapshot(`
     "notice  cgroup-unfit  cp-1, w-1 to w-3

@@ -4,23 +4,37 @@ import { nameRanges } from '../util/name-ranges.ts';
 import type { Paint } from './paint.ts';
 
 const severities = ['error', 'warning', 'notice'] as const satisfies readonly ReportSeverity[];
-const colorOf = { error: 'red', warning: 'yellow', notice: 'cyan' } as const satisfies Record<ReportSeverity, keyof Paint>;
+const colorOf = { error: 'red', warning: 'yellow', notice: 'cyan' } as const satisfies Record<
+  ReportSeverity,
+  keyof Paint
+>;
 
 /**
- * A report for people: findings by severity, then everything that could not be seen, then one line as a summary. Findings that several nodes share appear once.
- * Ends with a newline.
+ * A report for people: findings by severity, then everything that could not be seen, then one line as a summary.
+ * Findings that several nodes share appear once. Ends with a newline.
  */
 export function renderReport(report: ReportJson, paint: Paint): string {
   const sorted = severities.flatMap((severity) => report.findings.filter((finding) => finding.severity === severity));
-  const blocks = [...groupsOf(sorted, headOf).map((group) => findingLines(group, paint)), ...unknownBlock(report.unknown, paint), [sumUp(report, paint)]];
+  const blocks = [
+    ...groupsOf(sorted, headOf).map((group) => findingLines(group, paint)),
+    ...unknownBlock(report.unknown, paint),
+    [sumUp(report, paint)],
+  ];
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-/** The key by which findings are grouped. They may differ in their node, evidence and fix. Findings without a node are not grouped. */
-const headOf = ({ severity, code, node, title, why }: FindingJson): readonly unknown[] | undefined => (node === undefined ? undefined : [severity, code, title, why]);
+/**
+ * The key by which findings are grouped. They may differ in their node, evidence and fix.
+ * Findings without a node are not grouped.
+ */
+const headOf = ({ severity, code, node, title, why }: FindingJson): readonly unknown[] | undefined =>
+  node === undefined ? undefined : [severity, code, title, why];
 
 /** Groups entries with the same key, at the position of the first one. */
-export function groupsOf<T>(entries: readonly T[], keyOf: (entry: T) => readonly unknown[] | undefined): readonly (readonly [T, ...T[]])[] {
+export function groupsOf<T>(
+  entries: readonly T[],
+  keyOf: (entry: T) => readonly unknown[] | undefined,
+): readonly (readonly [T, ...T[]])[] {
   const groups = new Map<unknown, [T, ...T[]]>();
   for (const entry of entries) {
     const key = keyOf(entry);
@@ -32,7 +46,8 @@ export function groupsOf<T>(entries: readonly T[], keyOf: (entry: T) => readonly
   return [...groups.values()];
 }
 
-const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): string => nameRanges(entries.flatMap(({ node }) => node ?? []));
+const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): string =>
+  nameRanges(entries.flatMap(({ node }) => node ?? []));
 
 function findingLines(findings: readonly [FindingJson, ...FindingJson[]], paint: Paint): readonly string[] {
   const [{ severity, code, title, why }] = findings;
@@ -48,15 +63,22 @@ function findingLines(findings: readonly [FindingJson, ...FindingJson[]], paint:
 }
 
 /** Lines that all nodes share appear as they are. If the lines differ, each starts with the names of its nodes. */
-export function byNode(findings: readonly FindingJson[], linesOf: (finding: FindingJson) => readonly string[]): readonly string[] {
+export function byNode(
+  findings: readonly FindingJson[],
+  linesOf: (finding: FindingJson) => readonly string[],
+): readonly string[] {
   const groups = groupsOf(findings, linesOf);
-  return groups.flatMap((group) => linesOf(group[0]).map((line) => `${groups.length === 1 ? '' : `${nodesOf(group)}: `}${line}`));
+  return groups.flatMap((group) =>
+    linesOf(group[0]).map((line) => `${groups.length === 1 ? '' : `${nodesOf(group)}: `}${line}`),
+  );
 }
 
 /** Everything that could not be seen, as lines under a title. Empty if there is nothing. */
 export function unknownBlock(unknown: readonly UnknownJson[], paint: Paint): readonly (readonly string[])[] {
   if (unknown.length === 0) return [];
-  const lines = groupsOf(unknown, ({ node, what, why, advice }) => (node === undefined ? undefined : [what, why, advice])).flatMap((group) => {
+  const lines = groupsOf(unknown, ({ node, what, why, advice }) =>
+    node === undefined ? undefined : [what, why, advice],
+  ).flatMap((group) => {
     const [{ what, why, advice = [] }] = group;
     const nodes = nodesOf(group);
     return [`  ${nodes === '' ? '' : `${nodes}: `}${what}: ${why}`, ...advice.map((line) => `    ${line}`)];

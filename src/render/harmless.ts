@@ -1,14 +1,20 @@
 import { stripVTControlCharacters } from 'node:util';
 import { HIDDEN_CHARACTER } from '../util/hidden-characters.ts';
 
-/** Fields in command output whose texts have several lines, each after the field that contains it. Renderers put a mark or an indent before each line. */
+/**
+ * Fields in command output whose texts have several lines, each after the field that contains it.
+ * Renderers put a mark or an indent before each line.
+ */
 const OUTPUTS: ReadonlySet<string> = new Set(['.details', 'error.details', 'actions.command']);
 /** The same for texts that are compared. Nothing is removed from them, because a diff must show every difference. */
 const COMPARED: ReadonlySet<string> = new Set(['.texts', 'file.before', 'edited.before', 'edited.after']);
 
 const HIDDEN = new RegExp(HIDDEN_CHARACTER, 'gu');
 const CONTROL = /\p{Cc}/gu;
-/** Sequences that kubewright itself sends to a terminal: styles (`paint.ts`) and redrawn lines (`progress.ts`, `status --watch`). */
+/**
+ * Sequences that kubewright itself sends to a terminal: styles (`paint.ts`) and redrawn lines (`progress.ts`,
+ * `status --watch`).
+ */
 const OWN_SEQUENCE = String.raw`\u001B\[(?:\d+m|\?25[lh]|\d+A|0J|H|2J)`;
 const OWN_OR_HIDDEN = new RegExp(`(${OWN_SEQUENCE})|${HIDDEN_CHARACTER}`, 'gu');
 
@@ -17,7 +23,10 @@ export function harmless(text: string): string {
   return stripVTControlCharacters(text).replaceAll('\t', '  ').replaceAll(CONTROL, ' ').replaceAll(HIDDEN, named);
 }
 
-/** Makes all texts in a value harmless, before a renderer gets it. Only the fields above keep several lines, so that no other text can forge a line. */
+/**
+ * Makes all texts in a value harmless, before a renderer gets it.
+ * Only the fields above keep several lines, so that no other text can forge a line.
+ */
 export function harmlessValue<T>(value: T): T {
   return clean(value, '') as T;
 }
@@ -28,8 +37,8 @@ export function ownSequencesOnly(text: string): string {
 }
 
 /**
- * `field` is the name of the field that contains the value, and `holder` that of the field around it. Items of a list have the same `field` and `holder` as the
- * list.
+ * `field` is the name of the field that contains the value, and `holder` that of the field around it.
+ * Items of a list have the same `field` and `holder` as the list.
  */
 function clean(value: unknown, holder: string, field = ''): unknown {
   const place = `${holder}.${field}`;
@@ -41,7 +50,12 @@ function clean(value: unknown, holder: string, field = ''): unknown {
   if (typeof value !== 'object' || value === null) return value;
   // The names in a record of texts are digests.
   const isRecord = COMPARED.has(place);
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [harmless(name), isRecord ? clean(item, holder, field) : clean(item, field, name)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, item]) => [
+      harmless(name),
+      isRecord ? clean(item, holder, field) : clean(item, field, name),
+    ]),
+  );
 }
 
 /** `<U+202E>`, as `less` shows it. */

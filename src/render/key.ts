@@ -11,7 +11,10 @@ function originOf({ from, where }: Source): string {
   return from === 'node' || from === 'pool' ? `${where} (${from})` : where;
 }
 
-/** The part of a name below the key, or else its last part. That one is in brackets if it has dots of its own, like `["vm.swappiness"]`. */
+/**
+ * The part of a name below the key, or else its last part.
+ * That one is in brackets if it has dots of its own, like `["vm.swappiness"]`.
+ */
 function shortName(name: string, key: string): string {
   if (name.startsWith(`${key}.`)) return name.slice(key.length + 1);
   if (name.startsWith(`${key}[`)) return name.slice(key.length);
@@ -35,7 +38,9 @@ export function renderKey({ key, type, description, keys, node, values, notes }:
   return [
     head,
     ...(below.length === 0 ? [] : [renderTable(['key', 'description'], below, paint)]),
-    ...(rows.length === 0 ? [] : [renderTable(['key', node === undefined ? 'value' : 'value on the node', 'from'], rows, paint)]),
+    ...(rows.length === 0
+      ? []
+      : [renderTable(['key', node === undefined ? 'value' : 'value on the node', 'from'], rows, paint)]),
     ...(notes.length === 0 ? [] : [`${notes.join('\n')}\n`]),
   ].join('\n');
 }

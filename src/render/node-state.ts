@@ -22,7 +22,9 @@ const REASONS = { silent: 'kubelet does not report', network: 'network plugin is
 
 /** What the cluster sees counts only if the machine shows no cause. */
 function causesOf({ components, notReadyBecause, reached, inFile }: StatusNodeJson): readonly string[] {
-  const stopped = components.filter(({ name, running }) => running === false && SERVICES.includes(name)).map(({ name }) => `${name} is stopped`);
+  const stopped = components
+    .filter(({ name, running }) => running === false && SERVICES.includes(name))
+    .map(({ name }) => `${name} is stopped`);
   const isExplained = stopped.length > 0 || (inFile && !reached);
   return isExplained || notReadyBecause === undefined ? stopped : [REASONS[notReadyBecause]];
 }

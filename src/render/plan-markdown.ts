@@ -2,10 +2,8 @@ import type { PlanJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
 import { harmless, harmlessValue } from './harmless.ts';
 import { paintFor } from './paint.ts';
-import type { PlanView } from './plan.ts';
-import { renderPlan } from './plan.ts';
-import type { SummaryView } from './summary.ts';
-import { renderSummary } from './summary.ts';
+import { renderPlan, type PlanView } from './plan.ts';
+import { renderSummary, type SummaryView } from './summary.ts';
 
 /** A comment on GitHub has at most 65,536 characters. The sum of these leaves room for the rest. */
 const MOST_CHARACTERS = { summary: 10_000, skipped: 5000, details: 45_000 };
@@ -15,7 +13,10 @@ export interface MarkdownView extends Omit<SummaryView, 'paint'>, Pick<PlanView,
   readonly skipped: readonly string[];
 }
 
-/** A plan as a comment for a pull request. All text from users and nodes is inside code blocks, where Markdown and HTML mean nothing. */
+/**
+ * A plan as a comment for a pull request. All text from users and nodes is inside code blocks,
+ * where Markdown and HTML mean nothing.
+ */
 export function renderPlanMarkdown(given: PlanJson, { skipped, ownValues = {}, ...view }: MarkdownView): string {
   const plan = harmlessValue(given);
   const paint = paintFor(false);
@@ -23,9 +24,23 @@ export function renderPlanMarkdown(given: PlanJson, { skipped, ownValues = {}, .
   const hasSteps = plan.steps.length > 0;
   const blocks = [
     `### kubewright plan: ${hasSteps ? count(plan.steps.length, 'step') : 'no steps'}`,
-    codeBlock(hasSteps ? renderSummary(plan, { paint, ...view }) : `cluster ${plan.cluster}: ${details}`, MOST_CHARACTERS.summary),
-    ...(skipped.length === 0 ? [] : ['**This plan is not complete.** kubewright skipped these steps:', codeBlock(skipped.map(harmless).join('\n'), MOST_CHARACTERS.skipped)]),
-    ...(hasSteps ? ['<details>\n<summary>All steps, with file diffs and commands</summary>', codeBlock(details, MOST_CHARACTERS.details), '</details>'] : []),
+    codeBlock(
+      hasSteps ? renderSummary(plan, { paint, ...view }) : `cluster ${plan.cluster}: ${details}`,
+      MOST_CHARACTERS.summary,
+    ),
+    ...(skipped.length === 0
+      ? []
+      : [
+          '**This plan is not complete.** kubewright skipped these steps:',
+          codeBlock(skipped.map(harmless).join('\n'), MOST_CHARACTERS.skipped),
+        ]),
+    ...(hasSteps
+      ? [
+          '<details>\n<summary>All steps, with file diffs and commands</summary>',
+          codeBlock(details, MOST_CHARACTERS.details),
+          '</details>',
+        ]
+      : []),
   ];
   return `${blocks.join('\n\n')}\n`;
 }
@@ -39,5 +54,10 @@ function codeBlock(text: string, mostCharacters: number): string {
   let size = 0;
   const shown = lines.filter((line) => (size += line.length + 1) <= mostCharacters);
   const rest = lines.length - shown.length;
-  return ['```text', ...shown, '```', ...(rest === 0 ? [] : ['', `Not shown: ${count(rest, 'line')}. To see all, run \`kubewright plan --details\`.`])].join('\n');
+  return [
+    '```text',
+    ...shown,
+    '```',
+    ...(rest === 0 ? [] : ['', `Not shown: ${count(rest, 'line')}. To see all, run \`kubewright plan --details\`.`]),
+  ].join('\n');
 }

@@ -12,14 +12,18 @@ export interface Place {
 export function placesOf(steps: readonly PlanStepJson[]): readonly Place[] {
   const places = new Map<string, Place>();
   for (const step of steps) {
-    const place = 'lane' in step.on ? { label: step.on.lane, node: step.on.lane } : { label: `any of ${step.on.anyOf}` };
+    const place =
+      'lane' in step.on ? { label: step.on.lane, node: step.on.lane } : { label: `any of ${step.on.anyOf}` };
     const before = places.get(place.label)?.steps ?? [];
     places.set(place.label, { ...place, steps: [...before, step] });
   }
   return [...places.values()];
 }
 
-/** Groups nodes whose output differs only in their names and own values. The groups are in the order of their first nodes. */
+/**
+ * Groups nodes whose output differs only in their names and own values.
+ * The groups are in the order of their first nodes.
+ */
 export function groupEqual(
   places: readonly Place[],
   show: (place: Place) => string,
@@ -27,7 +31,8 @@ export function groupEqual(
 ): readonly (readonly [Place, ...Place[]])[] {
   const groups = new Map<string, [Place, ...Place[]]>();
   for (const place of places) {
-    const key = place.node === undefined ? place.label : withoutOwn(show(place), [place.node, ...(ownValues[place.node] ?? [])]);
+    const key =
+      place.node === undefined ? place.label : withoutOwn(show(place), [place.node, ...(ownValues[place.node] ?? [])]);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [place]);
     else group.push(place);
@@ -37,7 +42,11 @@ export function groupEqual(
 
 /** Replaces only whole words: `w-1` is not part of `w-10`, and `10.0.0.1` is not part of `10.0.0.11`. */
 function withoutOwn(text: string, own: readonly string[]): string {
-  return own.reduce((left, value, index) => left.replaceAll(new RegExp(String.raw`(?<![\w.-])${escapeForRegExp(value)}(?![\w-]|\.\w)`, 'g'), `\0${index}`), text);
+  return own.reduce(
+    (left, value, index) =>
+      left.replaceAll(new RegExp(String.raw`(?<![\w.-])${escapeForRegExp(value)}(?![\w-]|\.\w)`, 'g'), `\0${index}`),
+    text,
+  );
 }
 
 function escapeForRegExp(text: string): string {

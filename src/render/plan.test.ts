@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ContentJson, PlanFileJson, PlanJson, PlanStepJson } from '../contract/plan.ts';
-import { planJson } from '../contract/plan.ts';
+import { planJson, type ContentJson, type PlanFileJson, type PlanJson, type PlanStepJson } from '../contract/plan.ts';
 import { collectTexts } from '../plan/texts.ts';
 import { paintFor } from './paint.ts';
 import { renderPlan } from './plan.ts';
@@ -9,12 +8,26 @@ const texts = collectTexts();
 const paint = paintFor(false);
 
 function step(id: string, fields: Partial<PlanStepJson> = {}): PlanStepJson {
-  return { id, on: { lane: id.split('/')[0] ?? id }, title: `Do ${id}`, why: 'it is not done', needs: [], effect: {}, actions: [], ...fields };
+  return {
+    id,
+    on: { lane: id.split('/')[0] ?? id },
+    title: `Do ${id}`,
+    why: 'it is not done',
+    needs: [],
+    effect: {},
+    actions: [],
+    ...fields,
+  };
 }
 
 function writing(content: ContentJson, fields: Partial<PlanFileJson> = {}): PlanStepJson['actions'][number] {
   const path = fields.path ?? '/etc/demo.conf';
-  return { kind: 'file', role: 'goal', title: `write ${path}`, file: { path, mode: '0644', owner: 'root:root', content, ...fields } };
+  return {
+    kind: 'file',
+    role: 'goal',
+    title: `write ${path}`,
+    file: { path, mode: '0644', owner: 'root:root', content, ...fields },
+  };
 }
 
 function show(steps: readonly PlanStepJson[], ownValues?: Readonly<Record<string, readonly string[]>>): string {
@@ -31,11 +44,26 @@ it('shows steps per node with files, commands, restarts and why', () => {
       why: '/etc/demo.conf has other content',
       actions: [
         writing(texts.contentOf(before.replace('e', 'E')), { before, isNew: false }),
-        writing([...texts.contentOf('token: '), token, ...texts.contentOf('\n')], { path: '/etc/token', mode: '0600', isNew: true }),
-        { kind: 'unit', role: 'goal', title: 'restart demo.service', command: 'systemctl restart demo.service', restarts: 'demo.service' },
+        writing([...texts.contentOf('token: '), token, ...texts.contentOf('\n')], {
+          path: '/etc/token',
+          mode: '0600',
+          isNew: true,
+        }),
+        {
+          kind: 'unit',
+          role: 'goal',
+          title: 'restart demo.service',
+          command: 'systemctl restart demo.service',
+          restarts: 'demo.service',
+        },
       ],
     }),
-    step('token', { on: { anyOf: 'control-plane' }, title: 'Make a join token', needs: [{ step: 'cp-1/files', when: 'succeeded' }], gates: ['etcd keeps its quorum'] }),
+    step('token', {
+      on: { anyOf: 'control-plane' },
+      title: 'Make a join token',
+      needs: [{ step: 'cp-1/files', when: 'succeeded' }],
+      gates: ['etcd keeps its quorum'],
+    }),
     step('revoke', {
       on: { anyOf: 'control-plane' },
       title: 'Revoke it',
@@ -83,13 +111,20 @@ it('shows steps per node with files, commands, restarts and why', () => {
 it('claims of a plan without steps no more than was seen', () => {
   const nothing: PlanJson = planJson({ cluster: 'demo', desired: '', basis: [], steps: [], texts: {} });
   expect(renderPlan(nothing, { paint })).toBe('nothing to do: 0 steps, the cluster matches the cluster file\n');
-  expect(renderPlan(nothing, { paint, isPartial: true })).toBe('nothing to do: 0 steps, for the part of the cluster that could be checked\n');
-  expect(show([step('labels', { on: { anyOf: 'control-plane' } })])).toContain('1 step through any healthy control plane\n');
+  expect(renderPlan(nothing, { paint, isPartial: true })).toBe(
+    'nothing to do: 0 steps, for the part of the cluster that could be checked\n',
+  );
+  expect(show([step('labels', { on: { anyOf: 'control-plane' } })])).toContain(
+    '1 step through any healthy control plane\n',
+  );
 });
 
 it('shows nodes once that do the same but for their name', () => {
   const joining = (node: string, address: string): PlanStepJson =>
-    step(`${node}/join`, { title: `Join ${node}`, actions: [writing(texts.contentOf(`name: ${node}\nip: ${address}\n`), { isNew: true })] });
+    step(`${node}/join`, {
+      title: `Join ${node}`,
+      actions: [writing(texts.contentOf(`name: ${node}\nip: ${address}\n`), { isNew: true })],
+    });
   const steps = [joining('w-1', '10.0.0.1'), joining('w-10', '10.0.0.10'), step('w-2/other')];
   const own = { 'w-1': ['10.0.0.1'], 'w-10': ['10.0.0.10'] };
   expect(show(steps, own)).toMatchInlineSnapshot(`

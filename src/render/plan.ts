@@ -4,8 +4,7 @@ import { addonLines } from './addon-changes.ts';
 import { estimateWords } from './estimate-words.ts';
 import { fileLines } from './file-diff.ts';
 import type { Paint } from './paint.ts';
-import type { Place } from './plan-places.ts';
-import { groupEqual, placesOf } from './plan-places.ts';
+import { groupEqual, placesOf, type Place } from './plan-places.ts';
 import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
 import { workloadBlocks } from './workloads.ts';
@@ -22,11 +21,20 @@ export interface PlanView {
   readonly isPartial?: boolean;
 }
 
-/** A plan for people: the steps of each node in order, with their reasons. Nodes with equal steps appear once. Ends with a newline. */
-export function renderPlan(plan: PlanJson, { paint, ownValues = {}, nothing = 'the cluster matches the cluster file', isPartial = false }: PlanView): string {
+/**
+ * A plan for people: the steps of each node in order, with their reasons. Nodes with equal steps appear once.
+ * Ends with a newline.
+ */
+export function renderPlan(
+  plan: PlanJson,
+  { paint, ownValues = {}, nothing = 'the cluster matches the cluster file', isPartial = false }: PlanView,
+): string {
   const groups = groupEqual(placesOf(plan.steps), (place) => blockLines(place, plan, paint).join('\n'), ownValues);
   const blocks = groups.map((group) => [heading(group, paint), ...blockLines(group[0], plan, paint)].join('\n'));
-  const last = [summary(plan, isPartial ? 'for the part of the cluster that could be checked' : nothing), ...stagesWords(plan)].join('\n');
+  const last = [
+    summary(plan, isPartial ? 'for the part of the cluster that could be checked' : nothing),
+    ...stagesWords(plan),
+  ].join('\n');
   const addons = plan.addons === undefined ? [] : [addonLines(plan.addons, paint, 'full').join('\n')];
   return `${[...blocks, ...addons, ...workloadBlocks(plan.workloads ?? [], paint), last].join('\n\n')}\n`;
 }
@@ -37,13 +45,20 @@ function summary(plan: PlanJson, nothing: string): string {
   if (steps.length === 0) return `nothing to do: 0 steps, ${nothing}`;
   const takes = plan.estimate === undefined ? '' : `, takes ${estimateWords(plan.estimate)}`;
   const nodes = new Set(steps.flatMap(({ on }) => ('lane' in on ? [on.lane] : [])));
-  return `${count(steps.length, 'step')} ${nodes.size === 0 ? 'through any healthy control plane' : `on ${count(nodes.size, 'node')}`}${sendsWords(plan)}${takes}`;
+  return (
+    `${count(steps.length, 'step')} ` +
+    (nodes.size === 0 ? 'through any healthy control plane' : `on ${count(nodes.size, 'node')}`) +
+    `${sendsWords(plan)}${takes}`
+  );
 }
 
 function heading(group: readonly [Place, ...Place[]], paint: Paint): string {
   const [first, ...others] = group;
   if (others.length === 0) return paint.bold(first.label);
-  return `${paint.bold(group.map(({ label }) => label).join(', '))}\n  ${paint.dim(`same steps on ${count(group.length, 'node')}; shown for ${first.label}`)}`;
+  return (
+    `${paint.bold(group.map(({ label }) => label).join(', '))}\n` +
+    `  ${paint.dim(`same steps on ${count(group.length, 'node')}; shown for ${first.label}`)}`
+  );
 }
 
 function blockLines(place: Place, plan: PlanJson, paint: Paint): readonly string[] {
@@ -71,7 +86,9 @@ function stepLines(step: PlanStepJson, number: string, context: Context): readon
 /** Steps of other nodes that it waits for. Steps of its own node are listed above it anyway. */
 function needsLine(step: PlanStepJson, { place }: Context): readonly string[] {
   const own = new Set(place.steps.map(({ id }) => id));
-  const others = step.needs.filter(({ step: id }) => !own.has(id)).map(({ step: id, when }) => (when === 'finished' ? `${id} (even if it fails)` : id));
+  const others = step.needs
+    .filter(({ step: id }) => !own.has(id))
+    .map(({ step: id, when }) => (when === 'finished' ? `${id} (even if it fails)` : id));
   if (others.length === 0) return [];
   const more = others.length - NEEDS_SHOWN;
   return [`after: ${others.slice(0, NEEDS_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}`];

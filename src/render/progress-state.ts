@@ -1,7 +1,6 @@
 import type { EventFields } from '../contract/event.ts';
 import { OWN_WARNING, OWN_WORDS } from '../util/own-words.ts';
-import type { TransferProgress } from './transfer-words.ts';
-import { transferWords } from './transfer-words.ts';
+import { transferWords, type TransferProgress } from './transfer-words.ts';
 
 type StepEvent = Extract<EventFields, { readonly step: string }>;
 
@@ -39,13 +38,26 @@ export interface ProgressState {
   readonly endMs?: number | undefined;
 }
 
-export const initialProgress: ProgressState = { sinceMs: 0, steps: 0, ended: 0, live: new Map(), transfers: new Map(), expectedBytes: 0 };
+export const initialProgress: ProgressState = {
+  sinceMs: 0,
+  steps: 0,
+  ended: 0,
+  live: new Map(),
+  transfers: new Map(),
+  expectedBytes: 0,
+};
 
 /** Returns the state after an event. */
 export function reduceProgress(state: ProgressState, event: EventFields): ProgressState {
   switch (event.type) {
     case 'run.started':
-      return { ...initialProgress, sinceMs: Date.parse(event.time), steps: event.steps, expectedBytes: expectedBytes(event), endMs: expectedEnd(event) };
+      return {
+        ...initialProgress,
+        sinceMs: Date.parse(event.time),
+        steps: event.steps,
+        expectedBytes: expectedBytes(event),
+        endMs: expectedEnd(event),
+      };
     case 'run.finished':
       return { ...state, live: new Map() };
     case 'step.finished':
@@ -78,7 +90,10 @@ export function expectedEnd(event: EventFields): number | undefined {
 const isOfWait = (line: string): boolean => line.startsWith(OWN_WORDS) && !line.startsWith(OWN_WARNING);
 
 /** What the workstation sends, and what nodes send to each other. */
-const expectedBytes = ({ sendsBytes = 0, sharesBytes = 0 }: Extract<EventFields, { readonly type: 'run.started' }>): number => sendsBytes + sharesBytes;
+const expectedBytes = ({
+  sendsBytes = 0,
+  sharesBytes = 0,
+}: Extract<EventFields, { readonly type: 'run.started' }>): number => sendsBytes + sharesBytes;
 
 /** The duration of a step counts from the start of its actions, not from the start of its wait. */
 function begun(state: ProgressState, event: StepEvent): ProgressState {
@@ -97,13 +112,22 @@ function without(live: ProgressState['live'], step: string): ProgressState['live
   return rest;
 }
 
-function actionWords({ what, usualMs, mostMs }: Extract<EventFields, { readonly type: 'action.started' }>): Omit<Doing, 'sinceMs'> | undefined {
+function actionWords({
+  what,
+  usualMs,
+  mostMs,
+}: Extract<EventFields, { readonly type: 'action.started' }>): Omit<Doing, 'sinceMs'> | undefined {
   return what === undefined ? undefined : { what, usualMs, mostMs };
 }
 
-function transferring(state: ProgressState, event: Extract<EventFields, { readonly type: 'transfer.progressed' }>): ProgressState {
+function transferring(
+  state: ProgressState,
+  event: Extract<EventFields, { readonly type: 'transfer.progressed' }>,
+): ProgressState {
   const { sentBytes, totalBytes } = event;
   const untilMs = Date.parse(event.time);
   const transfer = { sentBytes, totalBytes, sinceMs: state.transfers.get(event.step)?.sinceMs ?? untilMs, untilMs };
-  return doing({ ...state, transfers: new Map(state.transfers).set(event.step, transfer) }, event, { what: transferWords(transfer) });
+  return doing({ ...state, transfers: new Map(state.transfers).set(event.step, transfer) }, event, {
+    what: transferWords(transfer),
+  });
 }

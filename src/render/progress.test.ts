@@ -1,8 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from 'vitest';
 import type { EventFields } from '../contract/event.ts';
-import type { ProgressOptions } from './progress.ts';
-import { showProgress } from './progress.ts';
+import { showProgress, type ProgressOptions } from './progress.ts';
 
 type Body<T> = T extends unknown ? Omit<T, 'seq' | 'time'> : never;
 
@@ -34,7 +33,16 @@ const events = eventsOf(
       details: Array.from({ length: 22 }, (_, index) => `line ${index}`),
     },
   ],
-  [75_000, { type: 'step.skipped', step: 'proof', title: 'Prove identity', because: 'worker-1/join failed', failed: 'worker-1/join' }],
+  [
+    75_000,
+    {
+      type: 'step.skipped',
+      step: 'proof',
+      title: 'Prove identity',
+      because: 'worker-1/join failed',
+      failed: 'worker-1/join',
+    },
+  ],
   [75_000, { type: 'run.finished', result: 'failed', stepsRun: 2, durationMs: 75_000 }],
 );
 
@@ -44,7 +52,10 @@ interface Shown {
   readonly options: ProgressOptions;
 }
 
-function screen(fields: { readonly isTTY?: boolean; readonly columns?: number; readonly rows?: number }, env: Record<string, string> = { NO_COLOR: '1' }): Shown {
+function screen(
+  fields: { readonly isTTY?: boolean; readonly columns?: number; readonly rows?: number },
+  env: Record<string, string> = { NO_COLOR: '1' },
+): Shown {
   const writes: string[] = [];
   let nowMs = start;
   let redraw: () => void = () => undefined;
@@ -56,7 +67,17 @@ function screen(fields: { readonly isTTY?: boolean; readonly columns?: number; r
     nowMs = start + atMs;
     redraw();
   };
-  return { writes, tick, options: { stream: { ...fields, write: (text: string) => writes.push(text) }, format: 'text', env, now: () => nowMs, repeat } };
+  return {
+    writes,
+    tick,
+    options: {
+      stream: { ...fields, write: (text: string) => writes.push(text) },
+      format: 'text',
+      env,
+      now: () => nowMs,
+      repeat,
+    },
+  };
 }
 
 const ESCAPE = '\u001B';
@@ -119,7 +140,15 @@ it('says the cause of a failure and what to do about it before the output', () =
   const { writes, options } = screen({});
   const cause = { code: 'disk-full', node: 'worker-1' };
   const details = ['import 5 images: exit code 1 on worker-1', 'no space left on device'];
-  const failed = { type: 'step.failed', ...join, code: 'step-failed', message: 'the disk at /var of worker-1 is full', hint: 'free space there', details, cause } as const;
+  const failed = {
+    type: 'step.failed',
+    ...join,
+    code: 'step-failed',
+    message: 'the disk at /var of worker-1 is full',
+    hint: 'free space there',
+    details,
+    cause,
+  } as const;
   for (const event of eventsOf([0, failed])) showProgress(options).accept(event);
   expect(writes.join('')).toMatchInlineSnapshot(`
     "failed  worker-1  Join the worker  [step-failed]
@@ -199,7 +228,10 @@ it('says how long something usually takes, then at most, and passes on only its 
   const shownAt = (atMs: number): string => (tick(atMs), onScreen(writes)[0]!);
   const [begun, acts, says] = eventsOf(
     [0, { type: 'step.started', ...prepare }],
-    [1000, { type: 'action.started', ...prepare, action: 0, what: 'create the cluster', usualMs: 20_000, mostMs: 240_000 }],
+    [
+      1000,
+      { type: 'action.started', ...prepare, action: 0, what: 'create the cluster', usualMs: 20_000, mostMs: 240_000 },
+    ],
     [60_000, { type: 'action.output', ...prepare, action: 0, line: 'kubewright: another apt is at work' }],
   );
   progress.accept(begun!);
@@ -217,13 +249,24 @@ it.each([
   ['a log', {}],
 ])('keeps a warning of a step that continues, in %s', (_, stream) => {
   const written: string[] = [];
-  const display = showProgress({ stream: { ...stream, write: (text) => written.push(text) }, format: 'text', env: { NO_COLOR: '1' }, repeat: () => () => undefined });
+  const display = showProgress({
+    stream: { ...stream, write: (text) => written.push(text) },
+    format: 'text',
+    env: { NO_COLOR: '1' },
+    repeat: () => () => undefined,
+  });
   const output = (line: string) => ({ type: 'action.output', ...prepare, action: 0, line }) as const;
-  for (const event of eventsOf([0, { type: 'step.started', ...prepare }], [1, output('warning: of apt')], [2, output('kubewright: warning: CoreDNS is not ready')]))
+  for (const event of eventsOf(
+    [0, { type: 'step.started', ...prepare }],
+    [1, output('warning: of apt')],
+    [2, output('kubewright: warning: CoreDNS is not ready')],
+  ))
     display.accept(event);
   display.end();
   const lines = stripVTControlCharacters(written.join('')).split('\n');
-  expect(lines.filter((line) => line.includes('warning'))).toEqual([`warning ${prepare.node}  ${prepare.title}  CoreDNS is not ready`]);
+  expect(lines.filter((line) => line.includes('warning'))).toEqual([
+    `warning ${prepare.node}  ${prepare.title}  CoreDNS is not ready`,
+  ]);
 });
 
 it('says a line beside the events, above the live ones; never among JSON', () => {
@@ -241,7 +284,14 @@ it('never draws wider or higher than the terminal', () => {
   const { writes, tick, options } = screen({ isTTY: true, columns: 20, rows: 5 });
   const progress = showProgress(options);
   for (const event of eventsOf(
-    ...Array.from({ length: 9 }, (_, index) => [index, { type: 'step.started', step: `s${index}`, title: '準備する準備する準備する', node: `n-${index}` }] as const),
+    ...Array.from(
+      { length: 9 },
+      (_, index) =>
+        [
+          index,
+          { type: 'step.started', step: `s${index}`, title: '準備する準備する準備する', node: `n-${index}` },
+        ] as const,
+    ),
   ))
     progress.accept(event);
   tick(2000);
@@ -272,7 +322,9 @@ it('writes one JSON value per line when asked for', () => {
   const progress = showProgress({ ...options, format: 'json' });
   for (const event of events) progress.accept(event);
   progress.end();
-  expect(writes.map((line) => JSON.parse(line) as unknown)).toEqual(events.map((event) => ({ apiVersion: 'kubewright.dev/v1alpha1', kind: 'Event', ...event })));
+  expect(writes.map((line) => JSON.parse(line) as unknown)).toEqual(
+    events.map((event) => ({ apiVersion: 'kubewright.dev/v1alpha1', kind: 'Event', ...event })),
+  );
 });
 
 it('draws as many live lines whatever a machine says', () => {
@@ -280,7 +332,10 @@ it('draws as many live lines whatever a machine says', () => {
     const { writes, tick, options } = screen({ isTTY: true, columns: 1000 }, {});
     const progress = showProgress(options);
     const ofStep = { step: 'cp-1/prepare', title: words, node: words };
-    for (const event of eventsOf([0, { type: 'step.started', ...ofStep }], [1, { type: 'action.output', ...ofStep, action: 0, line: `kubewright: ${words}` }]))
+    for (const event of eventsOf(
+      [0, { type: 'step.started', ...ofStep }],
+      [1, { type: 'action.output', ...ofStep, action: 0, line: `kubewright: ${words}` }],
+    ))
       progress.accept(event);
     tick(2000);
     progress.say(words);

@@ -1,5 +1,4 @@
-import type { EventFields } from '../contract/event.ts';
-import { eventJson } from '../contract/event.ts';
+import { eventJson, type EventFields } from '../contract/event.ts';
 import { visibleJson } from '../util/hidden-characters.ts';
 import { harmless, harmlessValue } from './harmless.ts';
 import { paintFor, wantsColor } from './paint.ts';
@@ -20,7 +19,10 @@ export interface ProgressOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Milliseconds since the epoch, from the same clock as the times of events. Default: the system clock. */
   readonly now?: () => number;
-  /** Calls `redraw` repeatedly until the returned function is called. Default: an interval that does not keep the process alive. */
+  /**
+   * Calls `redraw` repeatedly until the returned function is called.
+   * Default: an interval that does not keep the process alive.
+   */
   readonly repeat?: (redraw: () => void, everyMs: number) => () => void;
 }
 
@@ -39,7 +41,8 @@ const SHOW_CURSOR = '\u001B[?25h';
 
 /** Live lines on a terminal, plain lines elsewhere, or one JSON value per line if requested. */
 export function showProgress(options: ProgressOptions): ProgressDisplay {
-  if (options.format === 'json') return { ...writeEach(options.stream, (event) => [visibleJson(eventJson(event))]), say: () => undefined };
+  if (options.format === 'json')
+    return { ...writeEach(options.stream, (event) => [visibleJson(eventJson(event))]), say: () => undefined };
   const paint = paintFor(wantsColor(options.stream, options.env));
   const canRedraw = options.stream.isTTY === true && options.env['TERM'] !== 'dumb';
   return canRedraw ? drawLive(options) : writeEach(options.stream, (event) => plainLines(harmlessValue(event), paint));

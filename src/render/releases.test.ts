@@ -30,7 +30,11 @@ const status = {
   ],
   unknown: [{ node: 'w-3', what: 'the machine', why: 'no route to host' }],
 } as unknown as StatusJson;
-const available = { versions: ['1.33.1', '1.35.12', '1.36.3', '1.36.8', '1.37.3', '1.38.0', '1.38.1'], isComplete: true, failures: [] };
+const available = {
+  versions: ['1.33.1', '1.35.12', '1.36.3', '1.36.8', '1.37.3', '1.38.0', '1.38.1'],
+  isComplete: true,
+  failures: [],
+};
 
 it('marks the newest releases, the unsupported ones, and what each node runs', async () => {
   const list = await listReleases(available, status, root);

@@ -7,9 +7,17 @@ import { renderTable } from './table.ts';
 /** The releases of Kubernetes for people. Ends with a newline. */
 export function renderReleases({ releases, cluster, complete, unknown }: ReleaseListJson, paint: Paint): string {
   const head = ['Kubernetes', 'state', ...(cluster === null ? [] : [`nodes of ${cluster}`])];
-  const rows = releases.map((release) => [release.version, stateOf(release, paint), ...(cluster === null ? [] : [nameRanges(release.nodes)])]);
+  const rows = releases.map((release) => [
+    release.version,
+    stateOf(release, paint),
+    ...(cluster === null ? [] : [nameRanges(release.nodes)]),
+  ]);
   const rest = complete ? [] : [`${paint.yellow('No source answered.')} There may be newer releases.\n`];
-  return [renderTable(head, rows, paint), ...rest, ...unknownBlock(unknown, paint).map((lines) => `${lines.join('\n')}\n`)].join('\n');
+  return [
+    renderTable(head, rows, paint),
+    ...rest,
+    ...unknownBlock(unknown, paint).map((lines) => `${lines.join('\n')}\n`),
+  ].join('\n');
 }
 
 function stateOf({ version, newest, supported, why = '', cached }: ReleaseJson, paint: Paint): string {

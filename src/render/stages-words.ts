@@ -4,5 +4,8 @@ import type { PlanJson } from '../contract/plan.ts';
 export function stagesWords({ stages = [] }: Pick<PlanJson, 'stages'>): readonly string[] {
   const [version, ...following] = stages;
   if (version === undefined || following.length === 0) return [];
-  return [`this plan upgrades the cluster to ${version}. apply verifies that, then plans the upgrade to ${following.join(', then to ')}`];
+  return [
+    `this plan upgrades the cluster to ${version}. ` +
+      `apply verifies that, then plans the upgrade to ${following.join(', then to ')}`,
+  ];
 }

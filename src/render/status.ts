@@ -6,7 +6,15 @@ import { nodeStateWords } from './node-state.ts';
 import type { Paint } from './paint.ts';
 import { renderTable } from './table.ts';
 
-const COMPONENTS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd', 'kubelet', 'containerd', 'api-proxy'] as const;
+const COMPONENTS = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'etcd',
+  'kubelet',
+  'containerd',
+  'api-proxy',
+] as const;
 const TITLES = ['API server', 'controllers', 'scheduler', 'etcd', 'kubelet', 'containerd', 'API proxy'];
 const SOON_DAYS = 30;
 const HOUR_MS = 3_600_000;
@@ -30,7 +38,13 @@ export function renderStatus(status: StatusJson, paint: Paint): string {
 function addonsTable({ addons = [] }: StatusJson, paint: Paint): string {
   const rows = addons.map(({ name, type, namespace, version, inFile, state, problems: [first, ...more] }) => {
     const words = [state.replace('-', ' '), ...(inFile ? [] : ['not in the cluster file'])].join(', ');
-    return [name, type, namespace, version, state === 'unhealthy' ? `${words}: ${first ?? ''}${more.length === 0 ? '' : `, and ${more.length} more`}` : words];
+    return [
+      name,
+      type,
+      namespace,
+      version,
+      state === 'unhealthy' ? `${words}: ${first ?? ''}${more.length === 0 ? '' : `, and ${more.length} more`}` : words,
+    ];
   });
   return rows.length === 0 ? '' : renderTable(['add-on', 'type', 'namespace', 'version', 'state'], rows, paint);
 }
@@ -38,26 +52,52 @@ function addonsTable({ addons = [] }: StatusJson, paint: Paint): string {
 /** Whether an API server is running, or a kubelet that will start it. */
 function isStarting(nodes: readonly StatusNodeJson[]): boolean {
   return nodes.some(
-    ({ role, components }) => role === 'control-plane' && components.some(({ name, running }) => running === true && (name === 'kube-apiserver' || name === 'kubelet')),
+    ({ role, components }) =>
+      role === 'control-plane' &&
+      components.some(({ name, running }) => running === true && (name === 'kube-apiserver' || name === 'kubelet')),
   );
 }
 
 function headOf({ cluster, time, kubernetes, via, endpoint, nodes }: StatusJson, paint: Paint): string {
-  const seen = via === null ? paint.yellow(isStarting(nodes) ? 'the API does not answer yet' : 'the API does not answer') : `Kubernetes ${kubernetes ?? ''}, reported by ${via}`;
+  const seen =
+    via === null
+      ? paint.yellow(isStarting(nodes) ? 'the API does not answer yet' : 'the API does not answer')
+      : `Kubernetes ${kubernetes ?? ''}, reported by ${via}`;
   const servers = via === null ? '' : `; API servers: ${endpoint.apiServers.join(', ') || paint.red('none')}`;
-  return `cluster ${paint.bold(cluster)} at ${time}: ${seen}\nendpoint ${endpoint.server}${servers}\n${outsideLines(endpoint, paint)}`;
+  return (
+    `cluster ${paint.bold(cluster)} at ${time}: ${seen}\n` +
+    `endpoint ${endpoint.server}${servers}\n${outsideLines(endpoint, paint)}`
+  );
 }
 
 function outsideLines({ virtualAddress, external }: StatusJson['endpoint'], paint: Paint): string {
-  const holders = virtualAddress?.heldBy.length === 1 ? virtualAddress.heldBy.join() : paint.red(virtualAddress?.heldBy.join(' and ') || 'no reachable node');
-  return `${virtualAddress === undefined ? '' : `virtual address ${virtualAddress.address} on ${holders}\n`}${external === undefined ? '' : `external name ${external}\n`}`;
+  const holders =
+    virtualAddress?.heldBy.length === 1
+      ? virtualAddress.heldBy.join()
+      : paint.red(virtualAddress?.heldBy.join(' and ') || 'no reachable node');
+  return (
+    (virtualAddress === undefined ? '' : `virtual address ${virtualAddress.address} on ${holders}\n`) +
+    (external === undefined ? '' : `external name ${external}\n`)
+  );
 }
 
 function nodesTable({ nodes, via }: StatusJson, paint: Paint): string {
-  const rows = nodes.map((node) => [node.name, node.role, nodeStateWords(node, via !== null).join(', '), node.address ?? '', expiryOf(node)]);
+  const rows = nodes.map((node) => [
+    node.name,
+    node.role,
+    nodeStateWords(node, via !== null).join(', '),
+    node.address ?? '',
+    expiryOf(node),
+  ]);
   const returned = nodes.filter(({ inFile, reached }) => !inFile && reached);
-  const advice = returned.map(({ name, address }) => `wipe the machine of ${name} with kubewright reset --node ${name}=${address ?? 'ADDRESS'}\n`);
-  return [renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paint), ...advice, ...rebootLines(nodes)].join('');
+  const advice = returned.map(
+    ({ name, address }) => `wipe the machine of ${name} with kubewright reset --node ${name}=${address ?? 'ADDRESS'}\n`,
+  );
+  return [
+    renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paint),
+    ...advice,
+    ...rebootLines(nodes),
+  ].join('');
 }
 
 const SHOWN_REASONS = 4;
@@ -96,9 +136,14 @@ function etcdTable({ etcd }: StatusJson, paint: Paint): string {
     id,
     leader ? 'leader' : learner ? 'learner' : 'follower',
     healthy ? 'yes' : 'NO',
-    ...(database === undefined ? ['', ''] : [sizeOf(database), percent(database.sizeBytes - database.usedBytes, database.sizeBytes)]),
+    ...(database === undefined
+      ? ['', '']
+      : [sizeOf(database), percent(database.sizeBytes - database.usedBytes, database.sizeBytes)]),
   ]);
-  return `${renderTable(['etcd member', 'id', 'role', 'healthy', 'database', 'fragmented'], rows, paint)}${alarmLines(etcd, paint)}`;
+  return (
+    `${renderTable(['etcd member', 'id', 'role', 'healthy', 'database', 'fragmented'], rows, paint)}` +
+    alarmLines(etcd, paint)
+  );
 }
 
 type Member = StatusJson['etcd'][number];
@@ -107,7 +152,9 @@ const percent = (part: number, whole: number): string => `${whole === 0 ? 0 : Ma
 
 /** `21.3 MB of 2147.5 MB (1%)`. */
 function sizeOf({ sizeBytes, quotaBytes }: NonNullable<Member['database']>): string {
-  return quotaBytes === undefined ? megabytes(sizeBytes) : `${megabytes(sizeBytes)} of ${megabytes(quotaBytes)} (${percent(sizeBytes, quotaBytes)})`;
+  return quotaBytes === undefined
+    ? megabytes(sizeBytes)
+    : `${megabytes(sizeBytes)} of ${megabytes(quotaBytes)} (${percent(sizeBytes, quotaBytes)})`;
 }
 
 const ALARMS: Readonly<Record<Member['alarms'][number], string>> = {
@@ -116,17 +163,30 @@ const ALARMS: Readonly<Record<Member['alarms'][number], string>> = {
 };
 
 function alarmLines(etcd: readonly Member[], paint: Paint): string {
-  return etcd.flatMap(({ name, alarms }) => alarms.map((alarm) => `${paint.red(`alarm ${alarm} of ${name}: ${ALARMS[alarm]}`)}\n`)).join('');
+  return etcd
+    .flatMap(({ name, alarms }) =>
+      alarms.map((alarm) => `${paint.red(`alarm ${alarm} of ${name}: ${ALARMS[alarm]}`)}\n`),
+    )
+    .join('');
 }
 
 /** The age of the last good snapshot. Yellow if the next one is overdue. */
 function snapshotLine({ nodes, snapshotsEveryHours, time }: StatusJson, paint: Paint): string {
-  const all = nodes.flatMap(({ name, lastSnapshot }) => (lastSnapshot === undefined ? [] : [{ name, ...lastSnapshot }]));
+  const all = nodes.flatMap(({ name, lastSnapshot }) =>
+    lastSnapshot === undefined ? [] : [{ name, ...lastSnapshot }],
+  );
   const [last] = all.sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
-  if (last === undefined) return snapshotsEveryHours === undefined ? '' : `${paint.yellow('snapshots of etcd: none yet')}\n`;
+  if (last === undefined)
+    return snapshotsEveryHours === undefined ? '' : `${paint.yellow('snapshots of etcd: none yet')}\n`;
   const ageMs = Date.parse(time) - Date.parse(last.time);
-  const words = `snapshots of etcd: last good one ${formatAge(ageMs)} ago on ${last.name}, ${megabytes(last.sizeBytes)}; ${all.map(({ name, kept }) => `${name} has ${kept}`).join(', ')}`;
-  return `${snapshotsEveryHours !== undefined && ageMs > 2 * snapshotsEveryHours * HOUR_MS ? paint.yellow(`${words}. The next one is overdue`) : words}\n`;
+  const words =
+    `snapshots of etcd: last good one ${formatAge(ageMs)} ago on ${last.name}, ${megabytes(last.sizeBytes)}; ` +
+    all.map(({ name, kept }) => `${name} has ${kept}`).join(', ');
+  return `${
+    snapshotsEveryHours !== undefined && ageMs > 2 * snapshotsEveryHours * HOUR_MS
+      ? paint.yellow(`${words}. The next one is overdue`)
+      : words
+  }\n`;
 }
 
 /** The age of the newest snapshot in the object store, and why uploads fail. */
@@ -136,9 +196,15 @@ function uploadLines({ nodes, snapshotsEveryHours = 0, uploadsTo, time }: Status
   const [last] = nodes
     .flatMap(({ name, lastUpload }) => (lastUpload === undefined ? [] : [{ node: name, ...lastUpload }]))
     .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
-  const words = `uploads to ${uploadsTo}: ${last === undefined ? 'none yet' : `the last good one is of ${age(last.time)} ago, ${megabytes(last.sizeBytes)} from ${last.node}`}`;
+  const words =
+    `uploads to ${uploadsTo}: ` +
+    (last === undefined
+      ? 'none yet'
+      : `the last good one is of ${age(last.time)} ago, ${megabytes(last.sizeBytes)} from ${last.node}`);
   const isLate = last === undefined || Date.parse(time) - Date.parse(last.time) > 2 * snapshotsEveryHours * HOUR_MS;
-  const failed = nodes.flatMap(({ name, failedUpload: failure }) => (failure === undefined ? [] : [paint.yellow(`  ${name} failed ${age(failure.time)} ago: ${failure.why}`)]));
+  const failed = nodes.flatMap(({ name, failedUpload: failure }) =>
+    failure === undefined ? [] : [paint.yellow(`  ${name} failed ${age(failure.time)} ago: ${failure.why}`)],
+  );
   return [isLate ? paint.yellow(words) : words, ...failed, ''].join('\n');
 }
 
@@ -148,15 +214,22 @@ function runLines({ lastRun, lastRunUnread, locks, working, time }: StatusJson, 
   const run =
     lastRun === null
       ? none
-      : `${lastRun.command === null ? '' : `${lastRun.command} `}${lastRun.result ?? paint.yellow('not finished')}, started ${age(lastRun.startedAt)} ago${stepsOf(lastRun)}; ${lastRun.journal}`;
+      : `${lastRun.command === null ? '' : `${lastRun.command} `}${lastRun.result ?? paint.yellow('not finished')}` +
+        `, started ${age(lastRun.startedAt)} ago${stepsOf(lastRun)}; ${lastRun.journal}`;
   return [
     `last run: ${run}`,
     ...(lastRun?.unfinished ?? []).map((step) => `  started and not finished: ${step}`),
-    ...(lastRun === null || lastRun.command === null || lastRun.result === 'succeeded' || locks.some(({ ended }) => ended !== true)
+    ...(lastRun === null ||
+    lastRun.command === null ||
+    lastRun.result === 'succeeded' ||
+    locks.some(({ ended }) => ended !== true)
       ? []
       : [`  to continue, run kubewright ${lastRun.command}`]),
     ...locks.map(({ node, owner, since, expires, ended }) =>
-      paint.yellow(`locked: ${node} by ${owner}, ${ended === true ? `which has ended. The lock expires at ${expires}` : `since ${since}`}`),
+      paint.yellow(
+        `locked: ${node} by ${owner}, ` +
+          (ended === true ? `which has ended. The lock expires at ${expires}` : `since ${since}`),
+      ),
     ),
     ...working.map(({ node, step }) => `running: ${node}: ${step}`),
     '',
@@ -169,5 +242,9 @@ function stepsOf({ stepsRun }: NonNullable<StatusJson['lastRun']>): string {
 
 function unseenLines({ unknown }: StatusJson, paint: Paint): string {
   if (unknown.length === 0) return '';
-  return [paint.yellow('could not be checked'), ...unknown.map(({ node, what, why }) => `  ${node === undefined ? '' : `${node}: `}${what}: ${why}`), ''].join('\n');
+  return [
+    paint.yellow('could not be checked'),
+    ...unknown.map(({ node, what, why }) => `  ${node === undefined ? '' : `${node}: `}${what}: ${why}`),
+    '',
+  ].join('\n');
 }

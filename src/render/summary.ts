@@ -2,8 +2,7 @@ import type { PlanJson, PlanStepJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
 import { nameRanges } from '../util/name-ranges.ts';
 import { addonLines } from './addon-changes.ts';
-import { changeRows } from './change-rows.ts';
-import type { Row } from './change-rows.ts';
+import { changeRows, type Row } from './change-rows.ts';
 import { estimateBasisWords, estimateWords } from './estimate-words.ts';
 import { harmlessValue } from './harmless.ts';
 import { stagesWords } from './stages-words.ts';
@@ -26,7 +25,10 @@ export interface SummaryView {
   readonly consents?: readonly string[];
 }
 
-/** A plan in a few lines: the changes of each node, restarts, and flags that the user must give. Empty without steps, else ends with a newline. */
+/**
+ * A plan in a few lines: the changes of each node, restarts, and flags that the user must give.
+ * Empty without steps, else ends with a newline.
+ */
 export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): string {
   if (plan.steps.length === 0) return '';
   const { members, consents = [] } = harmlessValue(view);
@@ -36,12 +38,21 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
     ...workRows(plan.steps, new Set(members)),
     ...restartRows(plan.steps, new Set(members)),
     ...workloadRows(plan.workloads ?? []),
-    ...(plan.estimate === undefined ? [] : [{ label: 'takes', work: [`${estimateWords(plan.estimate)}, ${estimateBasisWords(plan.estimate)}`] }]),
+    ...(plan.estimate === undefined
+      ? []
+      : [{ label: 'takes', work: [`${estimateWords(plan.estimate)}, ${estimateBasisWords(plan.estimate)}`] }]),
     ...(consents.length === 0 ? [] : [{ label: 'apply needs', work: consents }]),
   ];
   const width = Math.min(LONGEST_LABEL, Math.max(...rows.map(({ label }) => label.length)));
   const lines = rows.map(({ label, work }) => `  ${paint.bold(label.padEnd(width))}  ${work.join('; ')}`);
-  return `${[`cluster ${plan.cluster}: ${sizeOf(plan.steps)}${sendsWords(plan)}`, ...lines, ...addonLines(plan.addons ?? [], paint, 'brief'), ...stagesWords(plan)].join('\n')}\n`;
+  return (
+    [
+      `cluster ${plan.cluster}: ${sizeOf(plan.steps)}${sendsWords(plan)}`,
+      ...lines,
+      ...addonLines(plan.addons ?? [], paint, 'brief'),
+      ...stagesWords(plan),
+    ].join('\n') + '\n'
+  );
 }
 
 /** A longer list of nodes shifts only its own line. */
@@ -70,18 +81,25 @@ function workRows(steps: readonly PlanStepJson[], members: ReadonlySet<string>):
 
 /** Whether a step only helps or proves other steps, and has no lasting effect. */
 function isHelper({ actions, gates = [] }: PlanStepJson): boolean {
-  return actions.length === 0 ? gates.length > 0 : actions.every(({ role, kind }) => (role === 'means' && !LASTING.has(kind)) || PASSING.has(kind));
+  return actions.length === 0
+    ? gates.length > 0
+    : actions.every(({ role, kind }) => (role === 'means' && !LASTING.has(kind)) || PASSING.has(kind));
 }
 
 /** On a new node everything changes, so its changes are not listed. */
 function wordsOf({ on, title, actions }: PlanStepJson, members: ReadonlySet<string>): string {
   if (!('lane' in on) || !members.has(on.lane)) return title;
-  const changes = actions.flatMap(({ role, title: change }) => (role === 'goal' && !repeats(change, title, on.lane) ? [change] : []));
+  const changes = actions.flatMap(({ role, title: change }) =>
+    role === 'goal' && !repeats(change, title, on.lane) ? [change] : [],
+  );
   if (changes.length === 0) return title;
   return `${title} (${changes.length > SHOWN_CHANGES ? `${changes.length} changes` : changes.join(', ')})`;
 }
 
-/** Whether a change only repeats the title of its step, perhaps with the name of the node. That name would give every node a row of its own. */
+/**
+ * Whether a change only repeats the title of its step, perhaps with the name of the node.
+ * That name would give every node a row of its own.
+ */
 function repeats(change: string, title: string, node: string): boolean {
   const nameless = change.replace(`${node}'s `, 'the ').replace(` of ${node} `, ' ');
   return change === title || (nameless !== change && nameless.startsWith(title));
@@ -92,7 +110,9 @@ function restartRows(steps: readonly PlanStepJson[], members: ReadonlySet<string
   const nodesOf = new Map<string, string[]>();
   for (const { on, actions } of steps) {
     if ('lane' in on && !members.has(on.lane)) continue;
-    for (const { restarts } of actions) if (restarts !== undefined) nodesOf.set(restarts, [...(nodesOf.get(restarts) ?? []), ...('lane' in on ? [on.lane] : [])]);
+    for (const { restarts } of actions)
+      if (restarts !== undefined)
+        nodesOf.set(restarts, [...(nodesOf.get(restarts) ?? []), ...('lane' in on ? [on.lane] : [])]);
   }
   const work = [...nodesOf].map(([what, nodes]) => `${what}${nodes.length === 0 ? '' : ` on ${nameRanges(nodes)}`}`);
   return work.length === 0 ? [] : [{ label: 'restarts', work }];

@@ -7,12 +7,17 @@ const GAP = '  ';
 
 type Cells = readonly string[];
 
-/** Rows under a header. Columns are as wide as their widest cell. On a narrow terminal, cells have several lines. Ends with a newline. */
+/**
+ * Rows under a header. Columns are as wide as their widest cell. On a narrow terminal, cells have several lines.
+ * Ends with a newline.
+ */
 export function renderTable(head: Cells, rows: readonly Cells[], paint: Paint): string {
   const titles = head.map((title) => title.toUpperCase());
   const widths = fittedWidths([titles, ...rows], paint.columns);
   const linesOf = (cells: Cells): Cells => {
-    const wrapped = widths.map((width, column) => wrapWords(cells[column] ?? '', width, { width: (text) => stringWidth(text) }));
+    const wrapped = widths.map((width, column) =>
+      wrapWords(cells[column] ?? '', width, { width: (text) => stringWidth(text) }),
+    );
     const height = Math.max(...wrapped.map(({ length }) => length));
     return Array.from({ length: height }, (_, line) =>
       widths
@@ -26,7 +31,8 @@ export function renderTable(head: Cells, rows: readonly Cells[], paint: Paint): 
 
 /** Widths of the columns. The widest ones shrink first, but no column is narrower than its longest word. */
 function fittedWidths(rows: readonly Cells[], columns = Number.POSITIVE_INFINITY): readonly number[] {
-  const ofColumn = (width: (cell: string) => number): readonly number[] => (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => width(row[column] ?? ''))));
+  const ofColumn = (width: (cell: string) => number): readonly number[] =>
+    (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => width(row[column] ?? ''))));
   const widths = [...ofColumn((cell) => stringWidth(cell))];
   const least = ofColumn((cell) => Math.max(...cell.split(' ').map((word) => stringWidth(word))));
   const total = (): number => widths.reduce((sum, width) => sum + width, GAP.length * (widths.length - 1));

@@ -37,5 +37,7 @@ export function sumOfTransfers(transfers: readonly TransferProgress[], expectedB
 /** `, sends about 313.0 MB, and nodes share 938.5 MB`. Empty if the plan sends nothing. */
 export function sendsWords({ sendsBytes = 0, sharesBytes = 0 }: PlanJson): string {
   if (sendsBytes === 0) return '';
-  return `, sends about ${megabytes(sendsBytes)}${sharesBytes === 0 ? '' : `, and nodes share ${megabytes(sharesBytes)}`}`;
+  return (
+    `, sends about ${megabytes(sendsBytes)}` + (sharesBytes === 0 ? '' : `, and nodes share ${megabytes(sharesBytes)}`)
+  );
 }

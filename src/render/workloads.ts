@@ -32,9 +32,18 @@ export function workloadRows(workloads: readonly NodeWorkloadsJson[]): readonly 
     .flatMap(({ node, concerns }) => concerns.map((concern) => ({ node, ...concern })))
     .toSorted((a, b) => Number(a.allow === undefined) - Number(b.allow === undefined));
   return [
-    ...(moves.length === 0 ? [] : [{ label: 'moves', work: [`${count(moves.length, 'pod')} from ${nameRanges(moving.map(({ node }) => node))}${names}`] }]),
+    ...(moves.length === 0
+      ? []
+      : [
+          {
+            label: 'moves',
+            work: [`${count(moves.length, 'pod')} from ${nameRanges(moving.map(({ node }) => node))}${names}`],
+          },
+        ]),
     ...Object.entries(EFFECTS).flatMap(([effect, label]) => {
-      const lines = all.filter((concern) => concern.effect === effect).map(({ node, object, why }) => `${object} on ${node}: ${why}`);
+      const lines = all
+        .filter((concern) => concern.effect === effect)
+        .map(({ node, object, why }) => `${object} on ${node}: ${why}`);
       const more = lines.length > SHOWN ? [`and ${lines.length - SHOWN} more, which the details list`] : [];
       return [...lines.slice(0, SHOWN), ...more].map((line) => ({ label, work: [line] }));
     }),
@@ -48,7 +57,11 @@ export function workloadBlocks(workloads: readonly NodeWorkloadsJson[], paint: P
     .map(({ node, operation, moves, concerns }) =>
       [
         paint.bold(`workloads of ${node} (${OPERATIONS[operation]})`),
-        ...concerns.map(({ effect, object, why, allow }) => `  ${paint.yellow(EFFECTS[effect])}: ${object}: ${why}${allow === undefined ? '' : ` (needs --allow ${allow})`}`),
+        ...concerns.map(
+          ({ effect, object, why, allow }) =>
+            `  ${paint.yellow(EFFECTS[effect])}: ${object}: ` +
+            `${why}${allow === undefined ? '' : ` (needs --allow ${allow})`}`,
+        ),
         ...moves.map(({ pod, owner }) => `  moves: pod ${pod}  ${paint.dim(owner)}`),
       ].join('\n'),
     );

@@ -13,7 +13,11 @@ it.each([
     '  why: nearly everything that runs in a cluster finds its peers',
     ['  why: nearly everything that runs in a', '    cluster finds its peers'],
   ],
-  ['a text behind its label', '  cp-1 to cp-3  prepare the machine; import images', ['  cp-1 to cp-3  prepare the machine;', '                import images']],
+  [
+    'a text behind its label',
+    '  cp-1 to cp-3  prepare the machine; import images',
+    ['  cp-1 to cp-3  prepare the machine;', '                import images'],
+  ],
   ['a word that is too long', `see ${'x'.repeat(50)} there`, ['see', `  ${'x'.repeat(50)}`, '  there']],
   ['what fits', 'nothing to do', ['nothing to do']],
 ])('breaks between words: %s', (_what, line, lines) => expect(wrapText(line, COLUMNS).split('\n')).toEqual(lines));
@@ -40,7 +44,8 @@ it('fits a table into a terminal: the widest columns give way, and no word is br
     ['cp-1', 'control-plane', 'Ready', '10.0.0.11', '364 days, apiserver.crt'],
     ['w-1', 'worker', 'NotReady, machine unreachable', '10.0.0.21', ''],
   ];
-  expect(renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paintFor(false, 64))).toMatchInlineSnapshot(`
+  expect(renderTable(['node', 'role', 'state', 'address', 'next certificate to expire'], rows, paintFor(false, 64)))
+    .toMatchInlineSnapshot(`
     "NODE  ROLE           STATE            ADDRESS    NEXT
                                                      CERTIFICATE TO
                                                      EXPIRE

@@ -1,11 +1,16 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** Commands stay on one line, because people copy them to a shell. Usage lines are wrapped, because no one copies them. */
+/**
+ * Commands stay on one line, because people copy them to a shell. Usage lines are wrapped, because no one copies them.
+ */
 const COMMAND = /^\s*([a-z]+: +)?(\$|kubewright|kubectl|ssh|sudo) (?!.*\[)/;
 const WORD = / *[^ ]+/g;
 const WIDE = /[\p{Script=Han}\p{Script=Hangul}\p{Script=Hiragana}\p{Script=Katakana}\p{Emoji_Presentation}]/gu;
 
-/** Width of a text in columns, exact enough to wrap lines. `string-width`, which tables use, would triple the start-up time of every command. */
+/**
+ * Width of a text in columns, exact enough to wrap lines.
+ * `string-width`, which tables use, would triple the start-up time of every command.
+ */
 function widthOf(text: string): number {
   const plain = stripVTControlCharacters(text).replaceAll(/\p{Mark}/gu, '');
   return [...plain].length + (plain.match(WIDE)?.length ?? 0);
@@ -25,7 +30,10 @@ function wrapLine(line: string, columns: number): readonly string[] {
   return wrapWords(line, columns, { hang: hangOf(plain, columns) });
 }
 
-/** Puts words on lines of at most `columns` columns, unless a single word is wider. All lines except the first are indented. */
+/**
+ * Puts words on lines of at most `columns` columns, unless a single word is wider.
+ * All lines except the first are indented.
+ */
 export function wrapWords(
   text: string,
   columns: number,
@@ -43,7 +51,9 @@ export function wrapWords(
   return [...lines, line];
 }
 
-/** Indent of continued lines: the start of the text after a label and a gap, else two columns more than the line itself. */
+/**
+ * Indent of continued lines: the start of the text after a label and a gap, else two columns more than the line itself.
+ */
 function hangOf(plain: string, columns: number): number {
   const indent = plain.length - plain.trimStart().length;
   const gap = /^ *\S+(?: \S+)*? {2,}(?=\S)/.exec(plain)?.[0];

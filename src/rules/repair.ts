@@ -25,7 +25,10 @@ export interface DisputedValue extends Omit<NodeValue, 'to'> {
 
 /** The data that a planner needs to repair a finding. */
 export type Repair =
-  /** A flag for single nodes is in shared state. First remove it there, then give each node its own value, one control plane at a time. */
+  /**
+   * A flag for single nodes is in shared state. First remove it there, then give each node its own value, one control
+   * plane at a time.
+   */
   | {
       readonly kind: 'own-flag';
       readonly component: string;
@@ -34,12 +37,20 @@ export type Repair =
       readonly nodes: readonly NodeValue[];
       readonly disputed?: readonly DisputedValue[];
     }
-  /** Servers that name one machine. They all change to the endpoint's name, after every API server's certificate contains it. */
+  /**
+   * Servers that name one machine. They all change to the endpoint's name,
+   * after every API server's certificate contains it.
+   */
   | { readonly kind: 'stable-endpoint'; readonly shared: readonly SharedPlace[]; readonly nodes: readonly NodeValue[] }
   /** A field of a shared object. It is removed if `to` is undefined. */
   | { readonly kind: 'shared-value'; readonly shared: readonly SharedPlace[]; readonly to?: string }
   /** The list of etcd members that API servers use. */
-  | { readonly kind: 'etcd-servers'; readonly servers: readonly string[]; readonly shared: readonly SharedPlace[]; readonly nodes: readonly NodeValue[] }
+  | {
+      readonly kind: 'etcd-servers';
+      readonly servers: readonly string[];
+      readonly shared: readonly SharedPlace[];
+      readonly nodes: readonly NodeValue[];
+    }
   | { readonly kind: 'remove-files'; readonly files: readonly { readonly node: string; readonly path: string }[] }
   | { readonly kind: 'delete-tokens'; readonly ids: readonly string[] }
   /** Variables from someone's shell, in a workload and in manifests. */

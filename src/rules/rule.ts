@@ -61,16 +61,32 @@ export function resultOf(rule: RuleWords, verdicts: readonly Verdict[]): RuleRes
 
 function findingOf(rule: RuleWords, complaint: Complaint): Finding {
   const { evidence, node, title = rule.title, severity = rule.severity, fix = rule.fix, repair } = complaint;
-  return { code: rule.code, severity, ...(node !== undefined && { node }), title, evidence, why: rule.why, fix, ...(repair !== undefined && { repair }) };
+  return {
+    code: rule.code,
+    severity,
+    ...(node !== undefined && { node }),
+    title,
+    evidence,
+    why: rule.why,
+    fix,
+    ...(repair !== undefined && { repair }),
+  };
 }
 
 /** Judges a fact if it was seen. Otherwise reports it as unknown, which never counts as a pass. */
-export function judgeSeen<V>(fact: Observed<V>, unseen: { readonly what: string; readonly node?: string }, judge: (value: V) => readonly Verdict[]): readonly Verdict[] {
+export function judgeSeen<V>(
+  fact: Observed<V>,
+  unseen: { readonly what: string; readonly node?: string },
+  judge: (value: V) => readonly Verdict[],
+): readonly Verdict[] {
   return fact.state === 'known' ? judge(fact.value) : [{ ...unseen, why: fact.why }];
 }
 
 /** Returns one complaint with all evidence, or none if there is no evidence. */
-export function complainOf(evidence: readonly string[], complaint: Omit<Complaint, 'evidence'> = {}): readonly Complaint[] {
+export function complainOf(
+  evidence: readonly string[],
+  complaint: Omit<Complaint, 'evidence'> = {},
+): readonly Complaint[] {
   return evidence.length === 0 ? [] : [{ ...complaint, evidence }];
 }
 
@@ -92,7 +108,10 @@ export function mergeResults(results: readonly RuleResult[]): RuleResult {
     const key = JSON.stringify([unseen.node, unseen.why]);
     const before = reasons.get(key);
     const whats = before === undefined ? [] : before.what.split(', ');
-    reasons.set(key, { ...unseen, what: whats.includes(unseen.what) ? whats.join(', ') : [...whats, unseen.what].join(', ') });
+    reasons.set(key, {
+      ...unseen,
+      what: whats.includes(unseen.what) ? whats.join(', ') : [...whats, unseen.what].join(', '),
+    });
   }
   return { findings: results.flatMap(({ findings }) => findings), unknown: [...reasons.values()] };
 }

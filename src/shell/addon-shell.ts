@@ -5,7 +5,10 @@ import { limit } from './time-limit.ts';
 /** Not in the PATH, where users may have their own. */
 export const HELM = '/usr/local/lib/kubewright/helm';
 
-/** Labels of Helm's records. Helm copies labels to later revisions, so a revision is kubewright's only if the first has its number. */
+/**
+ * Labels of Helm's records. Helm copies labels to later revisions,
+ * so a revision is kubewright's only if the first has its number.
+ */
 export const REVISION_LABEL = 'kubewright.dev/revision';
 /** A digest of the secret values. It is on Helm's Secret, because those who can read that can read the values too. */
 export const SECRETS_LABEL = 'kubewright.dev/secret-values';
@@ -20,7 +23,8 @@ const COLUMNS = [
   '{.metadata.name}',
   '{.metadata.uid}',
   '{.metadata.resourceVersion}',
-  String.raw`{.metadata.annotations.meta\.helm\.sh/release-namespace}/{.metadata.annotations.meta\.helm\.sh/release-name}`,
+  String.raw`{.metadata.annotations.meta\.helm\.sh/release-namespace}` +
+    String.raw`/{.metadata.annotations.meta\.helm\.sh/release-name}`,
   String.raw`{.metadata.annotations.helm\.sh/resource-policy}`,
   '{.status.readyReplicas}{.status.numberReady}',
   '{.spec.replicas}{.status.desiredNumberScheduled}',
@@ -28,8 +32,19 @@ const COLUMNS = [
   String.raw`{range .metadata.managedFields[?(@.operation=="Apply")]}{.manager}={.fieldsV1}{"\t"}{end}`,
 ];
 
-/** Words of kubectl that print one line for each object of standard input that exists. No contents of Secrets are among it. */
-export const LISTING = ['get', '-f', '-', '--ignore-not-found', '--show-managed-fields', '-o', `jsonpath={range .items[*]}${COLUMNS.join('{"\\t"}')}{"\\n"}{end}`];
+/**
+ * Words of kubectl that print one line for each object of standard input that exists.
+ * No contents of Secrets are among it.
+ */
+export const LISTING = [
+  'get',
+  '-f',
+  '-',
+  '--ignore-not-found',
+  '--show-managed-fields',
+  '-o',
+  `jsonpath={range .items[*]}${COLUMNS.join('{"\\t"}')}{"\\n"}{end}`,
+];
 
 /** A text in JSON. awk and JavaScript read this pattern alike. */
 const JSON_TEXT = /"([^"\\]|\\.)*"/g;
@@ -40,7 +55,8 @@ export const withoutFieldNames = (fields: string): string => fields.replaceAll(J
 /** A filter that does the same for each manager in the lines of `LISTING`. */
 export const WITHOUT_FIELD_NAMES = command(
   'awk',
-  String.raw`BEGIN { FS = OFS = "\t" } { for (i = ${COLUMNS.length}; i <= NF; i++) gsub(/${JSON_TEXT.source}/, "\"\"", $i); print }`,
+  String.raw`BEGIN { FS = OFS = "\t" } { for (i = ${COLUMNS.length}; ` +
+    String.raw`i <= NF; i++) gsub(/${JSON_TEXT.source}/, "\"\"", $i); print }`,
 );
 
 /** Shell function `helm` for a step. It asks the node's own API server, and leaves no files. */
@@ -54,15 +70,23 @@ export const HELM_SHELL = `helm() {
 const LATE = 'failed calling webhook|no matches for kind|could not find the requested resource';
 
 /**
- * Shell function `patiently COMMAND...`. It repeats the command while something that it needs is late. After a failure, it shows why pods of the namespace do
- * not work, and then the error.
+ * Shell function `patiently COMMAND...`. It repeats the command while something that it needs is late.
+ * After a failure, it shows why pods of the namespace do not work, and then the error.
  */
 export function patientShell(namespace: string, seconds: number): string {
   const inNamespace = (...words: readonly string[]): string => kubectl('-n', namespace, 'get', ...words);
-  return `settled() { status=0; "$@" > /dev/null 2> "$KW_IN/error" || status=$?; [ "$status" = 0 ] || ! grep -qE ${quote(LATE)} "$KW_IN/error"; }
+  return `settled() { status=0; "$@" > /dev/null 2> "$KW_IN/error" || status=$?; \
+[ "$status" = 0 ] || ! grep -qE ${quote(LATE)} "$KW_IN/error"; }
 patiently() {
   kw_pause=2 kw_until ${seconds} 'webhooks and new kinds' settled "$@" && [ "$status" = 0 ] && return 0
-  { ${inNamespace('events', '--field-selector=type=Warning', '--sort-by=.lastTimestamp', '-o', 'custom-columns=:.involvedObject.name,:.message', '--no-headers')} 2> /dev/null || :; } | tail -n 7
+  { ${inNamespace(
+    'events',
+    '--field-selector=type=Warning',
+    '--sort-by=.lastTimestamp',
+    '-o',
+    'custom-columns=:.involvedObject.name,:.message',
+    '--no-headers',
+  )} 2> /dev/null || :; } | tail -n 7
   tail -n 7 "$KW_IN/error"; return 1
 }`;
 }

@@ -10,16 +10,18 @@ const NAME = 'kubernetes';
 
 /**
  * Shell function `api`: curl as an administrator, to the API server on the same node.
- * A look sends about a dozen requests. With one kubectl for each, it would take ten times as much CPU time on busy nodes.
- * Needs `$d`, the script's own directory in memory. The key stays there until the script ends.
+ * A look sends about a dozen requests. With one kubectl for each, it would take ten times as much CPU time on busy
+ * nodes. Needs `$d`, the script's own directory in memory. The key stays there until the script ends.
  */
 export const API_ACCESS = [
   `own=$(exec sed -n '/^ *server: *https:../ { s///p; q; }' ${CONTROLLER_KUBECONFIG} ${ADMIN_KUBECONFIG} 2> /dev/null)`,
-  `for part in certificate key; do sed -n "/^ *client-$part-data: */ { s///p; q; }" ${ADMIN_KUBECONFIG} 2> /dev/null | base64 -d; done > "$d/admin"`,
+  'for part in certificate key; do ' +
+    `sed -n "/^ *client-$part-data: */ { s///p; q; }" ${ADMIN_KUBECONFIG} 2> /dev/null | base64 -d; done > "$d/admin"`,
   'api() {',
   `  [ -s "$d/admin" ] || { echo 'there is no ${ADMIN_KUBECONFIG}' >&2; return 1; }`,
   // With curl's own user agent, the API server would indent its answers.
-  `  curl -sS -g -A kubewright --noproxy '*' --max-time ${limit(ANSWER_SECONDS)} --cacert ${AUTHORITY_FILE} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`,
+  `  curl -sS -g -A kubewright --noproxy '*' --max-time ${limit(ANSWER_SECONDS)} ` +
+    `--cacert ${AUTHORITY_FILE} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`,
   '}',
 ].join('\n');
 
@@ -37,5 +39,8 @@ export function apiAs(mediaType: string, path: string): string {
 
 /** Shell that prints the API's answers for these paths, over one connection, in the form that `listedObjects` reads. */
 export function apiList(...paths: readonly string[]): string {
-  return `printf '{"items":['; ${command('api', '--fail-early', '-w', ',', ...paths.map(urlOf))}; e=$?; printf '{"kind":"Status","code":404}]}'; exit $e`;
+  return (
+    `printf '{"items":['; ${command('api', '--fail-early', '-w', ',', ...paths.map(urlOf))}; ` +
+    `e=$?; printf '{"kind":"Status","code":404}]}'; exit $e`
+  );
 }

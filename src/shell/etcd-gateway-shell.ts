@@ -5,15 +5,31 @@ import { limitWord } from './time-limit.ts';
 export type EtcdLogin = readonly [ca: string, certificate: string, key: string];
 
 /**
- * Defines `gateway_list`, `gateway_health` and `gateway_status`. They print what etcdctl prints as JSON for `member list`, and for `endpoint health` and `endpoint status` of the
- * whole cluster. They use curl and the JSON gateway of etcd, because Kubespray installs etcdctl only next to members. The gateway writes large numbers as strings, and may add
- * blanks after commas.
+ * Defines `gateway_list`, `gateway_health` and `gateway_status`. They print what etcdctl prints as JSON for
+ * `member list`, and for `endpoint health` and `endpoint status` of the whole cluster. They use curl and the JSON
+ * gateway of etcd, because Kubespray installs etcdctl only next to members.
+ * The gateway writes large numbers as strings, and may add blanks after commas.
  */
 export const etcdGatewayShell = ([ca, certificate, key]: EtcdLogin, servers: readonly string[]): string => `gateway() {
-  said=$(${command('curl', '-q', '-gsSf', '--noproxy', '*', '--max-time', limitWord(5), '--cacert', ca, '--cert', certificate, '--key', key)} "$@") || return 1
+  said=$(${command(
+    'curl',
+    '-q',
+    '-gsSf',
+    '--noproxy',
+    '*',
+    '--max-time',
+    limitWord(5),
+    '--cacert',
+    ca,
+    '--cert',
+    certificate,
+    '--key',
+    key,
+  )} "$@") || return 1
   printf %s "$said" | tr -d '\\n' | sed -e 's/, *"/,"/g' -e 's/"\\(dbSize[A-Za-z]*\\)":"\\([0-9]*\\)"/"\\1":\\2/g'
 }
-gateway_list() { for url in ${command(...servers)}; do gateway -d '{}' "$url/v3/cluster/member/list" && return 0; done; return 1; }
+gateway_list() { for url in ${command(...servers)}; do \
+gateway -d '{}' "$url/v3/cluster/member/list" && return 0; done; return 1; }
 gateway_each() {
   comma=; printf '['
   for url in $(gateway_list | grep -o '"clientURLs":\\[[^]]*' | grep -o 'https://[A-Za-z0-9.:-]*'); do

@@ -1,6 +1,7 @@
 /**
- * `kw_ip_sets_away PATTERN`: destroys the ipsets with such names, whose rules are already gone. Nodes have no `ipset` program, so Perl asks the kernel itself (ipset's protocol 6 over
- * netlink). Debian always has Perl. Without it, the ipsets stay until the next boot and do nothing.
+ * `kw_ip_sets_away PATTERN`: destroys the ipsets with such names, whose rules are already gone. Nodes have no `ipset`
+ * program, so Perl asks the kernel itself (ipset's protocol 6 over netlink). Debian always has Perl.
+ * Without it, the ipsets stay until the next boot and do nothing.
  */
 export const IP_SETS_SHELL = `
 kw_ip_sets_away() {
@@ -10,8 +11,10 @@ kw_ip_sets_away() {
     alarm 10;
     my ($request, $ack, $dump, $destroy, $list) = (1, 4, 0x300, 0x603, 0x607);
     socket(my $kernel, 16, SOCK_RAW, 12) or exit;
-    sub attribute { my ($type, $value) = @_; my $size = 4 + length $value; pack("SSa*", $size, $type, $value) . "\\0" x (-$size % 4) }
-    sub ask { my ($type, $flags, @more) = @_; my $body = pack("CCn", 2, 0, 0) . join "", attribute(1, pack "C", 6), @more; send $kernel, pack("LSSLL", 16 + length $body, $type, $flags, 0, 0) . $body, 0 }
+    sub attribute { my ($type, $value) = @_; my $size = 4 + length $value; \
+pack("SSa*", $size, $type, $value) . "\\0" x (-$size % 4) }
+    sub ask { my ($type, $flags, @more) = @_; my $body = pack("CCn", 2, 0, 0) . join "", \
+attribute(1, pack "C", 6), @more; send $kernel, pack("LSSLL", 16 + length $body, $type, $flags, 0, 0) . $body, 0 }
     ask($list, $request | $dump) or exit;
     my %sets;
     READ: while (defined recv $kernel, my $answer, 1 << 20, 0) {
@@ -22,6 +25,7 @@ kw_ip_sets_away() {
         $answer = substr $answer, ($size + 3) & ~3;
       }
     }
-    for my $set (keys %sets) { ask($destroy, $request | $ack, attribute(2, "$set\\0")); recv $kernel, my $done, 4096, 0 }
+    for my $set (keys %sets) { ask($destroy, $request | $ack, attribute(2, "$set\\0")); \
+recv $kernel, my $done, 4096, 0 }
   ' "$1" || :
 }`.trim();

@@ -1,5 +1,4 @@
-import type { Word } from './quote.ts';
-import { command } from './quote.ts';
+import { command, type Word } from './quote.ts';
 import { timeFlag } from './time-limit.ts';
 
 export const ADMIN_KUBECONFIG = '/etc/kubernetes/admin.conf';
@@ -24,18 +23,23 @@ export function fieldLines(...fields: readonly string[]): string {
 export const OWN_URL = `own=$(sed -n 's/^ *server: *//p' ${CONTROLLER_KUBECONFIG} 2>/dev/null | head -n 1)`;
 
 /**
- * Shell that makes every later `kubectl` ask the node's own API server. kubeadm wrote its address into the controller manager's kubeconfig.
- * The answer then comes from this control plane. It also comes before the endpoint is served there, and while the proxy is down.
- * `kubernetes` is a name in every API server's certificate (kubeadm, phases/certs).
+ * Shell that makes every later `kubectl` ask the node's own API server. kubeadm wrote its address into the controller
+ * manager's kubeconfig. The answer then comes from this control plane. It also comes before the endpoint is served
+ * there, and while the proxy is down. `kubernetes` is a name in every API server's certificate (kubeadm, phases/certs).
  */
 export const OWN_API_SERVER = `kubectl() {
   ${OWN_URL}
-  if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; else command kubectl "$@"; fi
+  if [ -n "$own" ]; then command kubectl --server "$own" --tls-server-name kubernetes "$@"; \
+else command kubectl "$@"; fi
 }`;
 
 /** The etcd member on the same node. */
 export const OWN_MEMBER = 'https://127.0.0.1:2379';
-const ETCD_LOGIN = [`--cacert=${ETCD_PKI}/ca.crt`, `--cert=${ETCD_PKI}/healthcheck-client.crt`, `--key=${ETCD_PKI}/healthcheck-client.key`];
+const ETCD_LOGIN = [
+  `--cacert=${ETCD_PKI}/ca.crt`,
+  `--cert=${ETCD_PKI}/healthcheck-client.crt`,
+  `--key=${ETCD_PKI}/healthcheck-client.key`,
+];
 const [DIAL_SECONDS, COMMAND_SECONDS] = [2, 4];
 
 /** An etcdctl command line for the shell of a control plane. It asks the etcd member on the same node. */
@@ -45,7 +49,14 @@ export function etcdctl(...words: readonly Word[]): string {
 
 /** The same for members at these URLs. Only an adoption asks others, while control planes have no members yet. */
 export function etcdctlAt(servers: readonly string[], ...words: readonly Word[]): string {
-  return command('etcdctl', `--endpoints=${servers.join(',')}`, ...ETCD_LOGIN, timeFlag('--dial-timeout', DIAL_SECONDS), timeFlag('--command-timeout', COMMAND_SECONDS), ...words);
+  return command(
+    'etcdctl',
+    `--endpoints=${servers.join(',')}`,
+    ...ETCD_LOGIN,
+    timeFlag('--dial-timeout', DIAL_SECONDS),
+    timeFlag('--command-timeout', COMMAND_SECONDS),
+    ...words,
+  );
 }
 
 /** The same without the user's factor for time limits: for programs that stay on a node, and for plans. */
@@ -54,5 +65,12 @@ export function fixedEtcdctl(...words: readonly string[]): string {
 }
 
 export function fixedEtcdctlAt(server: string, ...words: readonly string[]): string {
-  return command('etcdctl', `--endpoints=${server}`, ...ETCD_LOGIN, `--dial-timeout=${DIAL_SECONDS}s`, `--command-timeout=${COMMAND_SECONDS}s`, ...words);
+  return command(
+    'etcdctl',
+    `--endpoints=${server}`,
+    ...ETCD_LOGIN,
+    `--dial-timeout=${DIAL_SECONDS}s`,
+    `--command-timeout=${COMMAND_SECONDS}s`,
+    ...words,
+  );
 }

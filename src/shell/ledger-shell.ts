@@ -7,12 +7,27 @@ import { MACHINE_STATE_SHELL, STATE_SUBJECTS } from './machine-shell.ts';
 const LATER_TREES = ['/var/log/kubernetes'] as const;
 
 /**
- * Directories that kubeadm, the kubelet, containerd and CNI plugins fill. The ledger records how much they contained before the first change to the machine. If one was absent or
- * empty, everything in it later belongs to the cluster.
+ * Directories that kubeadm, the kubelet, containerd and CNI plugins fill. The ledger records how much they contained
+ * before the first change to the machine. If one was absent or empty, everything in it later belongs to the cluster.
  */
 export const CLUSTER_TREES = [
-  ...['/etc/cni', '/etc/kubernetes', '/opt/cni', '/opt/containerd', '/usr/libexec/kubernetes', '/usr/local/lib/kubewright'],
-  ...['/var/lib/cni', '/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/log/containers', ...LATER_TREES, '/var/log/pods'],
+  ...[
+    '/etc/cni',
+    '/etc/kubernetes',
+    '/opt/cni',
+    '/opt/containerd',
+    '/usr/libexec/kubernetes',
+    '/usr/local/lib/kubewright',
+  ],
+  ...[
+    '/var/lib/cni',
+    '/var/lib/containerd',
+    '/var/lib/etcd',
+    '/var/lib/kubelet',
+    '/var/log/containers',
+    ...LATER_TREES,
+    '/var/log/pods',
+  ],
   ...['/run/containerd', '/run/flannel', '/run/nri'],
 ] as const;
 
@@ -28,12 +43,30 @@ export const ACCEPT_REDIRECTS = '/proc/sys/net/ipv4/conf/all/accept_redirects';
 
 /** Kernel settings that the kubelet, kube-proxy and network plugins change by themselves. */
 const CLUSTER_SYSCTLS = [
-  ...['kernel/keys/root_maxbytes', 'kernel/keys/root_maxkeys', 'kernel/panic', 'kernel/panic_on_oops', 'vm/overcommit_memory', 'vm/panic_on_oom'],
-  ...['net/ipv4/conf/all/route_localnet', 'net/ipv4/ip_forward', 'net/ipv6/conf/all/forwarding', 'net/bridge/bridge-nf-call-iptables'],
-  ...['net/netfilter/nf_conntrack_max', 'net/netfilter/nf_conntrack_tcp_timeout_close_wait', 'net/netfilter/nf_conntrack_tcp_timeout_established'],
+  ...[
+    'kernel/keys/root_maxbytes',
+    'kernel/keys/root_maxkeys',
+    'kernel/panic',
+    'kernel/panic_on_oops',
+    'vm/overcommit_memory',
+    'vm/panic_on_oom',
+  ],
+  ...[
+    'net/ipv4/conf/all/route_localnet',
+    'net/ipv4/ip_forward',
+    'net/ipv6/conf/all/forwarding',
+    'net/bridge/bridge-nf-call-iptables',
+  ],
+  ...[
+    'net/netfilter/nf_conntrack_max',
+    'net/netfilter/nf_conntrack_tcp_timeout_close_wait',
+    'net/netfilter/nf_conntrack_tcp_timeout_established',
+  ],
 ].map((name) => `/proc/sys/${name}`);
 
-/** Entries of the ledger for network interfaces, and for chains and tables of the packet filter, that existed before. */
+/**
+ * Entries of the ledger for network interfaces, and for chains and tables of the packet filter, that existed before.
+ */
 const LEDGER_LINKS = 'network interfaces';
 const LEDGER_CHAINS = 'packet filter chains';
 const LEDGER_TABLES = 'packet filter tables';
@@ -44,35 +77,46 @@ export const CLUSTER_CHAINS = '((KUBE|FLANNEL|CNI)-[A-Za-z0-9-]+|(OLD_)?CILIUM_[
 /** Tables of nftables that these programs make, or that iptables makes for them, as `FAMILY/NAME`. */
 export const CLUSTER_TABLES = '(ip|ip6)/(filter|nat|mangle|raw|security|kube-proxy|calico|flannel-ipv[46])';
 
-/** Network interfaces that kube-proxy and CNI plugins make, as a pattern of `case`. Interfaces of pods disappear with the pods. */
-export const CLUSTER_LINKS = 'cni0 | flannel.* | flannel-v6.* | kube-ipvs0 | cilium_* | lxc_health | vxlan.calico | vxlan-v6.calico | bpfin.cali | bpfout.cali';
+/**
+ * Network interfaces that kube-proxy and CNI plugins make, as a pattern of `case`.
+ * Interfaces of pods disappear with the pods.
+ */
+export const CLUSTER_LINKS =
+  'cni0 | flannel.* | flannel-v6.* | kube-ipvs0 | cilium_* | ' +
+  'lxc_health | vxlan.calico | vxlan-v6.calico | bpfin.cali | bpfout.cali';
 
 /** containerd's directory of running tasks, as `NAMESPACE/ID`, and its socket. */
 export const TASKS_DIR = '/run/containerd/io.containerd.runtime.v2.task';
 export const RUNTIME_SOCKET = '/run/containerd/containerd.sock';
 
 /**
- * - `kw_shims [NAMESPACES]`: shims of containerd that watch containers of Kubernetes, and of the namespaces in this pattern. It leaves out other pid namespaces: those belong to
- *   clusters in a container or a lab on this machine.
- * - `kw_contained`: processes of pods. The kubelet has its pods at the root of the control groups, or with v1 of each hierarchy. A kubelet in a container has them below that container's group.
- * - `kw_others`: containers in other namespaces of this containerd, as `NAMESPACE/ID`. Directories show the running ones. containerd lists the others, if it answers.
- * - `kw_inits NAMESPACE/ID...`: the first process of each. The control group shows whether the process number was reused.
+ * - `kw_shims [NAMESPACES]`: shims of containerd that watch containers of Kubernetes, and of the namespaces in this
+ *   pattern. It leaves out other pid namespaces: those belong to clusters in a container or a lab on this machine.
+ * - `kw_contained`: processes of pods. The kubelet has its pods at the root of the control groups, or with v1 of each
+ *   hierarchy. A kubelet in a container has them below that container's group.
+ * - `kw_others`: containers in other namespaces of this containerd, as `NAMESPACE/ID`.
+ *   Directories show the running ones. containerd lists the others, if it answers.
+ * - `kw_inits NAMESPACE/ID...`: the first process of each.
+ *   The control group shows whether the process number was reused.
  */
 export const CONTAINERS_SHELL = `
 kw_shims() {
   own=$(readlink /proc/self/ns/pid)
-  for p in $(grep -laE "containerd-shim-[a-z0-9-]+[[:cntrl:]]-namespace[[:cntrl:]](k8s\\.io\${1:+|$1})[[:cntrl:]]" /proc/[0-9]*/cmdline 2>/dev/null); do
+  for p in $(grep -laE "containerd-shim-[a-z0-9-]+[[:cntrl:]]-namespace[[:cntrl:]](k8s\\.io\${1:+|$1})[[:cntrl:]]" \
+/proc/[0-9]*/cmdline 2>/dev/null); do
     p=\${p%/cmdline}
     [ "$(readlink "$p/ns/pid")" != "$own" ] || printf '%s ' "\${p##*/}"
   done
   :
 }
-kw_contained() { find /sys/fs/cgroup/kubepods* /sys/fs/cgroup/systemd/kubepods* -name cgroup.procs -exec cat {} + 2>/dev/null || :; }
+kw_contained() { find /sys/fs/cgroup/kubepods* /sys/fs/cgroup/systemd/kubepods* \
+-name cgroup.procs -exec cat {} + 2>/dev/null || :; }
 kw_others() {
   {
     for task in ${TASKS_DIR}/*/*; do [ ! -d "$task" ] || printf '%s\\n' "\${task#${TASKS_DIR}/}"; done
     if [ -S ${RUNTIME_SOCKET} ] && command -v ctr > /dev/null; then
-      for space in $(timeout ${limit(10)} ctr namespaces ls -q 2>/dev/null); do [ "$space" = k8s.io ] || timeout ${limit(10)} ctr -n "$space" containers ls -q 2>/dev/null | sed "s|^|$space/|"; done
+      for space in $(timeout ${limit(10)} ctr namespaces ls -q 2>/dev/null); do \
+[ "$space" = k8s.io ] || timeout ${limit(10)} ctr -n "$space" containers ls -q 2>/dev/null | sed "s|^|$space/|"; done
     fi
   } | sed '/^k8s\\.io\\//d' | sort -u | tr '\\n' ' '
 }
@@ -84,11 +128,12 @@ kw_inits() {
 }`.trim();
 
 /**
- * - `kw_filters`: packet filter programs of this machine, as prefixes of `-save` and `-restore`. It reads legacy tables only if the kernel has some, because reading would create
- *   them.
+ * - `kw_filters`: packet filter programs of this machine, as prefixes of `-save` and `-restore`.
+ *   It reads legacy tables only if the kernel has some, because reading would create them.
  * - `kw_chains`, `kw_tables`: names, separated by blanks.
  * - `kw_unit_state UNIT`: whether the unit starts at boot, and whether it runs or tries to.
- * - `kw_sealed FILE`: a digest with this machine's salt. Without the salt, a short secret could be guessed from its digest.
+ * - `kw_sealed FILE`: a digest with this machine's salt.
+ *   Without the salt, a short secret could be guessed from its digest.
  */
 export const STATE_SHELL = `
 ${MACHINE_STATE_SHELL}
@@ -100,28 +145,37 @@ kw_filters() {
   done
   :
 }
-kw_chains() { for filter in $(kw_filters); do $filter-save 2>/dev/null | sed -nE 's/^:(${CLUSTER_CHAINS}) .*/\\1/p'; done | sort -u | tr '\\n' ' '; }
+kw_chains() { for filter in $(kw_filters); do \
+$filter-save 2>/dev/null | sed -nE 's/^:(${CLUSTER_CHAINS}) .*/\\1/p'; done | sort -u | tr '\\n' ' '; }
 kw_unit_state() {
   enabled=disabled; if [ "$(systemctl is-enabled "$1" 2>/dev/null)" = enabled ]; then enabled=enabled; fi
-  case $(systemctl is-active "$1" 2>/dev/null) in active | activating | reloading) printf '%s active' $enabled ;; *) printf '%s inactive' $enabled ;; esac
+  case $(systemctl is-active "$1" 2>/dev/null) in active | activating | reloading) printf '%s active' $enabled ;; \
+*) printf '%s inactive' $enabled ;; esac
 }
 kw_sealed() { cat ${SALT} "$1" | sha256sum | cut -d' ' -f1; }
 kw_tables() { command -v nft > /dev/null && nft list tables 2>/dev/null | awk '{printf "%s/%s ", $2, $3}'; }`.trim();
 
-/** Exists after the first new line of a script. Later lines skip the checks of the whole ledger, which start a dozen processes. Only the CA may change within a script. */
+/**
+ * Exists after the first new line of a script. Later lines skip the checks of the whole ledger, which start a dozen
+ * processes. Only the CA may change within a script.
+ */
 const CHECKED = '"$KW_IN/ledger-checked"';
 
 /**
- * The ledger is the only record of the machine before kubewright. It has one line for a path and content, and one copy for a path, so it does not grow with runs. Each line is on
- * the disk before the change that it describes.
- * - `kw_ledger PATH WHAT [SHA256]`: records that `reset` must undo this change. The line says what will be at the path. The first line for a path also says what was there. That
- *   is a file's digest, mode and owner, a link's target, a unit's state, or a kernel setting's value. The ledger keeps a copy of the old file, except for a `secret`.
+ * The ledger is the only record of the machine before kubewright. It has one line for a path and content, and one copy
+ * for a path, so it does not grow with runs. Each line is on the disk before the change that it describes.
+ * - `kw_ledger PATH WHAT [SHA256]`: records that `reset` must undo this change. The line says what will be at the path.
+ *   The first line for a path also says what was there. That is a file's digest, mode and owner, a link's target, a
+ *   unit's state, or a kernel setting's value. The ledger keeps a copy of the old file, except for a `secret`.
  * - `kw_json TEXT`: sets `$json` to the text as it stands between the quotes of a line.
  * - `kw_seal FILE`: the digest to record for a secret.
  * - `kw_mkdir DIRECTORY`: makes a directory and its parents, and records each.
- * - `kw_ground`: starts the ledger with the contents of directories that a cluster fills, network interfaces, the packet filter and kernel settings.
- * - `kw_later_trees`: adds the trees that an earlier version did not record. A ledger without any tree gets none, because `reset` must still reject it.
- * - `kw_claim`: records the machine's cluster by its name (`KW_CLUSTER`) and, as soon as it exists, its CA. The last of these lines counts.
+ * - `kw_ground`: starts the ledger with the contents of directories that a cluster fills, network interfaces, the
+ *   packet filter and kernel settings.
+ * - `kw_later_trees`: adds the trees that an earlier version did not record.
+ *   A ledger without any tree gets none, because `reset` must still reject it.
+ * - `kw_claim`: records the machine's cluster by its name (`KW_CLUSTER`) and, as soon as it exists, its CA.
+ *   The last of these lines counts.
  */
 export const LEDGER_SHELL = `
 ${STATE_SHELL}
@@ -133,16 +187,19 @@ kw_json() {
 }
 kw_line() {
   kw_json "$1"; json_path=$json; kw_json "$6"
-  printf '{"path":"%s","what":"%s","sha256":"%s","existed":%s,"backup":"%s","was":"%s","run":"%s"}\\n' "$json_path" "$2" "$3" "$4" "$5" "$json" "\${KW_RUN:-}"
+  printf '{"path":"%s","what":"%s","sha256":"%s","existed":%s,"backup":"%s","was":"%s","run":"%s"}\\n' \
+"$json_path" "$2" "$3" "$4" "$5" "$json" "\${KW_RUN:-}"
 }
 kw_seal() {
   kw_ground
-  [ -s ${SALT} ] || { (umask 077; head -c 32 /dev/urandom > ${SALT}.new); sync -d ${SALT}.new; mv -f ${SALT}.new ${SALT}; }
+  [ -s ${SALT} ] || { (umask 077; head -c 32 /dev/urandom > ${SALT}.new); \
+sync -d ${SALT}.new; mv -f ${SALT}.new ${SALT}; }
   kw_sealed "$1"
 }
 kw_keep() {
   backup=$(kw_sha "$1")
-  cp -p "$1" "${BACKUP_DIR}/$backup.new"; sync "${BACKUP_DIR}/$backup.new"; mv -f "${BACKUP_DIR}/$backup.new" "${BACKUP_DIR}/$backup"
+  cp -p "$1" "${BACKUP_DIR}/$backup.new"; sync "${BACKUP_DIR}/$backup.new"; \
+mv -f "${BACKUP_DIR}/$backup.new" "${BACKUP_DIR}/$backup"
 }
 # Of a tree, which may be a link to one, in which nothing but directories lies: these.
 kw_directories() {
@@ -150,7 +207,8 @@ kw_directories() {
   find "$1/" -mindepth 1 -printf ' %m,%u:%g,%P'
 }
 kw_tree_line() {
-  if [ -d "$1" ]; then kw_line "$1" tree '' true '' "$(find "$1/" -mindepth 1 | wc -l) $(stat -Lc '%a %U:%G' "$1")$(kw_directories "$1")"; else kw_line "$1" tree '' false '' ''; fi
+  if [ -d "$1" ]; then kw_line "$1" tree '' true '' "$(find "$1/" -mindepth 1 \
+| wc -l) $(stat -Lc '%a %U:%G' "$1")$(kw_directories "$1")"; else kw_line "$1" tree '' false '' ''; fi
 }
 kw_ground() {
   [ ! -e ${LEDGER} ] || return 0
@@ -158,8 +216,10 @@ kw_ground() {
     umask 077; mkdir -p ${STATE_DIR} ${BACKUP_DIR}; chmod 0700 ${STATE_DIR}; rm -f ${CHECKED}
     {
       for tree in ${command(...CLUSTER_TREES)}; do kw_tree_line "$tree"; done
-      for directory in ${command(...CLUSTER_DIRECTORIES)}; do [ -d "$directory" ] || kw_line "$directory" directory '' false '' ''; done
-      for setting in ${command(...CLUSTER_SYSCTLS, ACCEPT_REDIRECTS)}; do [ ! -r "$setting" ] || kw_line "$setting" sysctl '' true '' "$(cat "$setting")"; done
+      for directory in ${command(...CLUSTER_DIRECTORIES)}; do \
+[ -d "$directory" ] || kw_line "$directory" directory '' false '' ''; done
+      for setting in ${command(...CLUSTER_SYSCTLS, ACCEPT_REDIRECTS)}; do \
+[ ! -r "$setting" ] || kw_line "$setting" sysctl '' true '' "$(cat "$setting")"; done
       kw_line '${LEDGER_LINKS}' links '' true '' "$(ls /sys/class/net | tr '\\n' ' ')"
       kw_line '${LEDGER_CHAINS}' chains '' true '' "$(kw_chains)"
       kw_line '${LEDGER_TABLES}' tables '' true '' "$(kw_tables)"
@@ -182,7 +242,8 @@ kw_before() {
       fi ;;
   esac
 }
-# A line that a power cut has halved tells of a change that was never made. An earlier version has ended such lines, so that only whole ones count.
+# A line that a power cut has halved tells of a change that was never made. \
+An earlier version has ended such lines, so that only whole ones count.
 kw_whole_lines() {
   [ -s ${LEDGER} ] && [ "$(tail -c 1 ${LEDGER} | wc -l)" = 0 ] || return 0
   (umask 077; sed '$d' ${LEDGER} > ${LEDGER}.new); sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
@@ -198,7 +259,8 @@ kw_claim() {
 }
 kw_later_trees() {
   for later_tree in ${command(...LATER_TREES)}; do
-    if ! grep -qaF "{\\"path\\":\\"$later_tree\\"," ${LEDGER} && kw_has '"what":"tree"'; then kw_tree_line "$later_tree" >> ${LEDGER}; fi
+    if ! grep -qaF "{\\"path\\":\\"$later_tree\\"," ${LEDGER} \
+&& kw_has '"what":"tree"'; then kw_tree_line "$later_tree" >> ${LEDGER}; fi
   done
 }
 kw_ledger() {
@@ -207,7 +269,8 @@ kw_ledger() {
   kw_json "$1"; line="{\\"path\\":\\"$json\\","
   is_known=; if grep -qaF "$line" ${LEDGER} && kw_has "$line"; then is_known=yes; fi
   if [ -n "$is_known" ] && kw_has "$line\\"what\\":\\"$2\\",\\"sha256\\":\\"\${3:-}\\""; then return 0; fi
-  if [ ! -e ${CHECKED} ]; then kw_claim; kw_later_trees; : > ${CHECKED}; elif [ -f ${AUTHORITY_FILE} ]; then kw_claim; fi
+  if [ ! -e ${CHECKED} ]; then kw_claim; kw_later_trees; \
+: > ${CHECKED}; elif [ -f ${AUTHORITY_FILE} ]; then kw_claim; fi
   existed=false; backup=; was=
   if [ -z "$is_known" ]; then kw_before "$1" "$2"; fi
   kw_line "$1" "$2" "\${3:-}" "$existed" "$backup" "$was" >> ${LEDGER}

@@ -1,4 +1,12 @@
-import { HAS_POLICIES, IS_FIREWALLD_ACTIVE, RELOAD_FIREWALLD, TAKE_ZONE, UFW_MARK, UFW_RULES, UFW_RULES_AWAY } from './firewall-shell.ts';
+import {
+  HAS_POLICIES,
+  IS_FIREWALLD_ACTIVE,
+  RELOAD_FIREWALLD,
+  TAKE_ZONE,
+  UFW_MARK,
+  UFW_RULES,
+  UFW_RULES_AWAY,
+} from './firewall-shell.ts';
 import { command, quote } from './quote.ts';
 import { CONFIG_DIR } from './remote-paths.ts';
 
@@ -11,11 +19,16 @@ export const PROGRAMS_DIR = '/usr/local/lib/kubewright';
 
 export const HAS_SELINUX_MODULE = `grep -qsF '${PROGRAMS_DIR}(' /etc/selinux/*/contexts/files/file_contexts`;
 
-/** `kw_label PATH`: gives a file the label that the policy has for its path. A moved file would keep the label of its old place, and a new one gets that of its directory. */
+/**
+ * `kw_label PATH`: gives a file the label that the policy has for its path.
+ * A moved file would keep the label of its old place, and a new one gets that of its directory.
+ */
 export const LABEL_SHELL = `kw_label() { [ ! -e ${SELINUX_MODE} ] || restorecon "$1" || :; }`;
 
 /** Swap and SELinux belong to the kernel, which a container shares with its host. */
-export const NOT_IN_CONTAINER = `if systemd-detect-virt -q --container; then echo 'this machine is a container, and its kernel belongs to its host'; exit 1; fi`;
+export const NOT_IN_CONTAINER =
+  'if systemd-detect-virt -q --container; then ' +
+  "echo 'this machine is a container, and its kernel belongs to its host'; exit 1; fi";
 
 /** A part of a machine that is no file. */
 interface MachineState {
@@ -34,11 +47,14 @@ const swapPaths = (was: string): readonly string[] =>
   was
     .split(' ')
     .filter((name) => name.startsWith('/'))
-    .map((name) => name.replaceAll(/\\([0-7]{3})/g, (_all, octal: string) => String.fromCodePoint(Number.parseInt(octal, 8))));
+    .map((name) =>
+      name.replaceAll(/\\([0-7]{3})/g, (_all, octal: string) => String.fromCodePoint(Number.parseInt(octal, 8))),
+    );
 
 /** The unit comes first, because it knows the priority and sets zram up again. */
 const swapOn = (path: string): string =>
-  `[ ! -e ${quote(path)} ] || swapon --show=NAME --noheadings | grep -qxF ${quote(path)} || systemctl start "$(${command('systemd-escape', '-p', '--suffix=swap', path)})" 2> /dev/null || ${command('swapon', path)}`;
+  `[ ! -e ${quote(path)} ] || swapon --show=NAME --noheadings | grep -qxF ${quote(path)} || systemctl start ` +
+  `"$(${command('systemd-escape', '-p', '--suffix=swap', path)})" 2> /dev/null || ${command('swapon', path)}`;
 
 /** By their subject in the ledger. */
 export const MACHINE_STATES = {
@@ -94,4 +110,5 @@ ${Object.entries(MACHINE_STATES)
 }`;
 
 /** Shell that records the state in the ledger before a change. */
-export const recordState = (subject: StateSubject): string => command('kw_ledger', MACHINE_STATES[subject].path, subject);
+export const recordState = (subject: StateSubject): string =>
+  command('kw_ledger', MACHINE_STATES[subject].path, subject);

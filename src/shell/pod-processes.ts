@@ -1,8 +1,8 @@
 /**
- * `kw_foreign /proc/PID`: whether a process belongs to a pod that was made through the API, or to the login of a user other than root. Such a process can have any name and
- * arguments, so it says nothing about its node.
- * The control group decides, because no pod can leave its own. A pod from the API has a uid of five parts. The uid of a static pod is one digest (kubelet,
- * `pkg/kubelet/config/common.go`). systemd's names have `_` for `-`.
+ * `kw_foreign /proc/PID`: whether a process belongs to a pod that was made through the API, or to the login of a user
+ * other than root. Such a process can have any name and arguments, so it says nothing about its node.
+ * The control group decides, because no pod can leave its own. A pod from the API has a uid of five parts.
+ * The uid of a static pod is one digest (kubelet, `pkg/kubelet/config/common.go`). systemd's names have `_` for `-`.
  */
 export const FOREIGN_PROCESS_SHELL = `
 kw_foreign() {
@@ -13,8 +13,9 @@ kw_foreign() {
 } 2>/dev/null`.trim();
 
 /**
- * `kw_pids NAME`: processes of the program with exactly this name. The kernel cuts names after 15 letters, which makes kube-controller-manager and Calico's kube-controllers equal.
- * Skips processes in a pod's network, which belong to another cluster, and all that a pod from the API can have started.
+ * `kw_pids NAME`: processes of the program with exactly this name. The kernel cuts names after 15 letters, which makes
+ * kube-controller-manager and Calico's kube-controllers equal. Skips processes in a pod's network, which belong to
+ * another cluster, and all that a pod from the API can have started.
  */
 export const PIDS_SHELL = `${FOREIGN_PROCESS_SHELL}
 kw_pids() {

@@ -1,7 +1,10 @@
 /** kubewright's paths on a host. */
 export const STATE_DIR = '/var/lib/kubewright';
 export const CONFIG_DIR = '/etc/kubewright';
-/** Files that the API server reads besides its PKI. Its static pod mounts the whole directory, because a single mounted file would never change there. */
+/**
+ * Files that the API server reads besides its PKI.
+ * Its static pod mounts the whole directory, because a single mounted file would never change there.
+ */
 export const API_SERVER_DIR = `${CONFIG_DIR}/api-server` as const;
 export const AUDIT_POLICY = `${API_SERVER_DIR}/audit-policy.yaml` as const;
 /** Exists only if the cluster file sets a Pod Security Standard. */
@@ -28,12 +31,15 @@ export const KEPT_DIR = `${STATE_DIR}/kept`;
 /** Where development versions kept the snapshots from before an upgrade. */
 export const OLD_SNAPSHOT_DIR = `${STATE_DIR}/etcd-snapshots`;
 /**
- * Marks that exist from before kubeadm starts until it has succeeded. On a host with such a mark, kubewright may clean up what kubeadm left. Without one, the host may be a member
- * of any cluster, and kubewright does not touch it.
+ * Marks that exist from before kubeadm starts until it has succeeded. On a host with such a mark, kubewright may clean
+ * up what kubeadm left. Without one, the host may be a member of any cluster, and kubewright does not touch it.
  */
 export const INIT_MARK = `${STATE_DIR}/init-begun`;
 export const JOIN_MARK = `${STATE_DIR}/join-begun`;
-/** Exists from before etcd gets the data of a backup until the whole cluster is restored. It contains the digest of the backup's manifest. */
+/**
+ * Exists from before etcd gets the data of a backup until the whole cluster is restored.
+ * It contains the digest of the backup's manifest.
+ */
 export const RESTORE_MARK = `${STATE_DIR}/restore-begun`;
 /** Programs by digest. PATH has links into it, so the target of a link shows the digest. */
 export const STORE_DIR = '/usr/local/lib/kubewright/store';
@@ -49,5 +55,7 @@ export const INPUTS_DIR = '/run/kubewright/inputs';
 /** Where the API proxy answers questions about its upstreams. Only root can ask. */
 export const API_PROXY_SOCKET = '/run/kubewright/api-proxy.sock';
 
-/** The old manifests of a control plane during its upgrade. While the directory exists, that upgrade is not finished. */
+/**
+ * The old manifests of a control plane during its upgrade. While the directory exists, that upgrade is not finished.
+ */
 export const UPGRADE_DIR = `${STATE_DIR}/upgrade`;

@@ -2,11 +2,13 @@ const PLAIN = /[A-Za-z0-9.-]/;
 const MAX_LENGTH = 120;
 
 /**
- * Encodes the id of a run or step as a safe name for files, units and the shell. Other characters become `_` and two hex digits for each byte, so that two ids never share a name.
+ * Encodes the id of a run or step as a safe name for files, units and the shell.
+ * Other characters become `_` and two hex digits for each byte, so that two ids never share a name.
  */
 export function encodeRunName(id: string): string {
   const name = [...Buffer.from(id, 'utf8')].map((byte, position) => encodeByte(byte, position)).join('');
-  if (name === '' || name.length > MAX_LENGTH) throw new Error(`id of ${id.length} characters cannot name a run: ${id}`);
+  if (name === '' || name.length > MAX_LENGTH)
+    throw new Error(`id of ${id.length} characters cannot name a run: ${id}`);
   return name;
 }
 

@@ -2,8 +2,9 @@
 const ETCD_SECONDS = 30;
 
 /**
- * `kw_still`: ends the control plane on this machine, and keeps it from starting again until the end of the action. Without etcd, the API server can finish no request, so only etcd
- * gets time to write its data. At the end, `kw_resume` starts the kubelet again, also if the action fails. The kubelet then starts what the manifests say.
+ * `kw_still`: ends the control plane on this machine, and keeps it from starting again until the end of the action.
+ * Without etcd, the API server can finish no request, so only etcd gets time to write its data. At the end, `kw_resume`
+ * starts the kubelet again, also if the action fails. The kubelet then starts what the manifests say.
  */
 export const STILL_CONTROL_PLANE = `
 kw_ended() { [ -z "$(kw_pids etcd)" ]; }
@@ -15,5 +16,6 @@ kw_still() {
   systemctl stop kubelet
   for component in kube-apiserver kube-controller-manager kube-scheduler; do kw_end -KILL "$component"; done
   kw_end -TERM etcd
-  kw_until ${ETCD_SECONDS} 'etcd has ended' kw_ended || { kw_end -KILL etcd; kw_until ${ETCD_SECONDS} 'etcd has ended' kw_ended; }
+  kw_until ${ETCD_SECONDS} 'etcd has ended' kw_ended \
+|| { kw_end -KILL etcd; kw_until ${ETCD_SECONDS} 'etcd has ended' kw_ended; }
 }`.trim();

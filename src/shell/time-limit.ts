@@ -4,8 +4,9 @@ import type { Expansion } from './quote.ts';
 export const FACTOR_VARIABLE = 'KW_FACTOR';
 
 /**
- * Shell for a time limit in seconds, multiplied by the user's factor. The node calculates it, so a plan is the same with any factor.
- * `seconds` is a number or a shell variable. Files that stay on a node never get a factor, and use plain numbers.
+ * Shell for a time limit in seconds, multiplied by the user's factor. The node calculates it, so a plan is the same
+ * with any factor. `seconds` is a number or a shell variable.
+ * Files that stay on a node never get a factor, and use plain numbers.
  */
 export function limit(seconds: number | `$${string}`): string {
   return `$((${seconds} * \${${FACTOR_VARIABLE}:-1}))`;

@@ -3,14 +3,20 @@ import type { Fleet } from '../app/fleet/fleet.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Cluster } from '../model/cluster.ts';
-import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planFor } from './deployment.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 
-const node = (name: string, last: number, role: 'control-plane' | 'worker' = 'worker') => ({ name, address: `10.0.0.${last}`, role, labels: {}, taints: [] });
-const clusterWith = (...more: readonly ReturnType<typeof node>[]): Cluster => clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, ...more] });
+const node = (name: string, last: number, role: 'control-plane' | 'worker' = 'worker') => ({
+  name,
+  address: `10.0.0.${last}`,
+  role,
+  labels: {},
+  taints: [],
+});
+const clusterWith = (...more: readonly ReturnType<typeof node>[]): Cluster =>
+  clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, ...more] });
 
 interface Looked {
   readonly planned: PlannedCluster;
@@ -34,15 +40,27 @@ async function planFrom(before: Cluster, after: Cluster, changed: readonly strin
       return [hostId, { ...host, read }];
     }),
   );
-  const planned = await world.clock.drive(planFor(loadedOf(after), fleet, { collect: true, changed: new Set(changed), onProgress: (line) => said.push(line) }));
+  const planned = await world.clock.drive(
+    planFor(loadedOf(after), fleet, {
+      collect: true,
+      changed: new Set(changed),
+      onProgress: (line) => said.push(line),
+    }),
+  );
   return { planned, asked: [...asked].toSorted(), said };
 }
 
-const hostIdsOf = ({ plan }: PlannedCluster): readonly string[] => [...new Set(plan.steps.flatMap(({ on }) => ('hostId' in on ? [on.hostId as string] : [])))];
+const hostIdsOf = ({ plan }: PlannedCluster): readonly string[] => [
+  ...new Set(plan.steps.flatMap(({ on }) => ('hostId' in on ? [on.hostId as string] : []))),
+];
 
 describe('a node is added to a running cluster', () => {
   it('a worker: only it and the control planes are looked at', async () => {
-    const { planned, asked, said } = await planFrom(clusterWith(node('w-2', 22)), clusterWith(node('w-2', 22), node('w-3', 23)), ['w-3']);
+    const { planned, asked, said } = await planFrom(
+      clusterWith(node('w-2', 22)),
+      clusterWith(node('w-2', 22), node('w-3', 23)),
+      ['w-3'],
+    );
     expect(asked).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-3']);
     expect(planned.refused).toEqual([]);
     expect(hostIdsOf(planned)).toContain('w-3');
@@ -52,7 +70,11 @@ describe('a node is added to a running cluster', () => {
   });
 
   it('a worker with a label: the others are still not looked at', async () => {
-    const { planned, asked } = await planFrom(clusterWith(), clusterWith({ ...node('w-2', 22), labels: { disk: 'fast' } }), ['w-2']);
+    const { planned, asked } = await planFrom(
+      clusterWith(),
+      clusterWith({ ...node('w-2', 22), labels: { disk: 'fast' } }),
+      ['w-2'],
+    );
     expect(asked).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-2']);
     expect(planned.plan.steps.map(({ id }) => id)).toContain('w-2/settings');
   });
@@ -65,10 +87,20 @@ describe('a node is added to a running cluster', () => {
 
   it.each<readonly [what: string, change: Partial<ClusterEntry>, step: string]>([
     ['a setting of all kubelets', { kubelet: { maxPods: 200 } }, 'w-1/kubelet'],
-    ['a label of another worker', { nodes: plainEntry.nodes.map((entry) => (entry.name === 'w-1' ? { ...entry, labels: { disk: 'fast' } } : entry)) }, 'w-1/settings'],
+    [
+      'a label of another worker',
+      {
+        nodes: plainEntry.nodes.map((entry) => (entry.name === 'w-1' ? { ...entry, labels: { disk: 'fast' } } : entry)),
+      },
+      'w-1/settings',
+    ],
   ])('a worker, while the file changes %s too: all are looked at', async (_what, change, step) => {
     const changed = { ...plainEntry, ...change };
-    const { planned, asked, said } = await planFrom(clusterWith(), clusterOf({ ...changed, nodes: [...changed.nodes, node('w-2', 22)] }), ['w-2']);
+    const { planned, asked, said } = await planFrom(
+      clusterWith(),
+      clusterOf({ ...changed, nodes: [...changed.nodes, node('w-2', 22)] }),
+      ['w-2'],
+    );
     expect(asked).toContain('w-1');
     expect(planned.plan.steps.map(({ id }) => id)).toContain(step);
     expect(said.join('\n')).not.toContain('not looked at');

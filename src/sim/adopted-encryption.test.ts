@@ -18,9 +18,15 @@ import { sweepCommand } from './testing/sweep-command.ts';
 vi.setConfig({ testTimeout: 600_000 });
 
 const KEY = nextKeyName(PLAIN_TEXT);
-const adopting = (cluster: Cluster): Cluster => ({ ...cluster, wide: { ...cluster.wide, defaults: ['encrypted-secrets'] } });
+const adopting = (cluster: Cluster): Cluster => ({
+  ...cluster,
+  wide: { ...cluster.wide, defaults: ['encrypted-secrets'] },
+});
 const cluster = clusterOf(plainEntry);
-const larger = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, { name: 'cp-4', address: '10.0.0.14', role: 'control-plane', labels: {}, taints: [] }] });
+const larger = clusterOf({
+  ...plainEntry,
+  nodes: [...plainEntry.nodes, { name: 'cp-4', address: '10.0.0.14', role: 'control-plane', labels: {}, taints: [] }],
+});
 const loaded = loadedOf(adopting(cluster));
 
 const older = new SimWorld(cluster, new VirtualClock());
@@ -34,12 +40,21 @@ function copyOf(wanted = cluster): SimWorld {
   return world;
 }
 
-const keysOfSecrets = (world: SimWorld): readonly string[] => [...new Set(Object.values(world.cluster?.secrets ?? {}).map((key) => key.split(' ')[0]!))];
+const keysOfSecrets = (world: SimWorld): readonly string[] => [
+  ...new Set(Object.values(world.cluster?.secrets ?? {}).map((key) => key.split(' ')[0]!)),
+];
 
-/** Applies the file, and returns everything that is wrong afterwards. The world notes each moment at which an API server cannot read a Secret. */
+/**
+ * Applies the file, and returns everything that is wrong afterwards.
+ * The world notes each moment at which an API server cannot read a Secret.
+ */
 async function finish(world: SimWorld, wanted = adopting(cluster)): Promise<readonly string[]> {
   const { outcome } = await applyOn(world, loadedOf(wanted));
-  const files = new Set(wanted.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => world.machine(name).text(ENCRYPTION_CONFIG)));
+  const files = new Set(
+    wanted.nodes
+      .filter(({ role }) => role === 'control-plane')
+      .map(({ name }) => world.machine(name).text(ENCRYPTION_CONFIG)),
+  );
   const held = [...files].flatMap((text) => encryptionKeysIn(text)?.map(({ name }) => name) ?? ['none']);
   return [
     ...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message}`),
@@ -61,20 +76,27 @@ async function killedAfter(step: string, wanted = cluster): Promise<SimWorld> {
   return world;
 }
 
-it('one apply encrypts the Secrets of a running cluster, adopts nothing else, and leaves a key that can be replaced', async () => {
-  const { world, end } = swept;
-  expect(keysOfSecrets(older)).toEqual([PLAIN_TEXT]);
-  expect(end.outcome?.exitCode).toBe(0);
-  expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
-  expect(await finish(world)).toEqual([]);
-  expect(world.machine('cp-1').command('kube-apiserver').join(' ')).not.toContain('audit-log');
-  expect((await rotateOn(world, loaded)).outcome?.exitCode).toBe(0);
-  expect(keysOfSecrets(world)).toEqual([nextKeyName(KEY)]);
-});
+it(
+  'one apply encrypts the Secrets of a running cluster, ' +
+    'adopts nothing else, and leaves a key that can be replaced',
+  async () => {
+    const { world, end } = swept;
+    expect(keysOfSecrets(older)).toEqual([PLAIN_TEXT]);
+    expect(end.outcome?.exitCode).toBe(0);
+    expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
+    expect(await finish(world)).toEqual([]);
+    expect(world.machine('cp-1').command('kube-apiserver').join(' ')).not.toContain('audit-log');
+    expect((await rotateOn(world, loaded)).outcome?.exitCode).toBe(0);
+    expect(keysOfSecrets(world)).toEqual([nextKeyName(KEY)]);
+  },
+);
 
-it.each(swept.turns)('the next run finishes it though $name right after a record', async (mishap) => expect(await swept.afterMishaps(mishap)).toEqual([]));
+it.each(swept.turns)('the next run finishes it though $name right after a record', async (mishap) =>
+  expect(await swept.afterMishaps(mishap)).toEqual([]),
+);
 
-it('the next run finishes it though the power goes within a script', async () => expect(await swept.afterCuts()).toEqual([]));
+it('the next run finishes it though the power goes within a script', async () =>
+  expect(await swept.afterCuts()).toEqual([]));
 
 it('apply finishes it though the file no longer asks for it, and no rotation starts before', async () => {
   const world = await killedAfter('cp-1/new-key-first');
@@ -82,9 +104,11 @@ it('apply finishes it though the file no longer asks for it, and no rotation sta
   expect(await finish(world, cluster)).toEqual([]);
 });
 
-it('a control plane that joins in the same run takes part', async () => expect(await finish(copyOf(larger), adopting(larger))).toEqual([]));
+it('a control plane that joins in the same run takes part', async () =>
+  expect(await finish(copyOf(larger), adopting(larger))).toEqual([]));
 
-it('so does one that joins between two rounds', async () => expect(await finish(await killedAfter('cp-1/new-key-known', larger), adopting(larger))).toEqual([]));
+it('so does one that joins between two rounds', async () =>
+  expect(await finish(await killedAfter('cp-1/new-key-known', larger), adopting(larger))).toEqual([]));
 
 it('no API server encrypts while a control plane is unreachable', async () => {
   const world = copyOf();
@@ -105,7 +129,10 @@ it('Secrets would be unreadable if a round did not wait for the one before', asy
   const world = copyOf();
   const hasty = (plan: DeployPlan): DeployPlan => ({
     ...plan,
-    steps: plan.steps.map((step) => ({ ...step, gates: step.gates.filter(({ gate }) => gate !== 'encryption-in-use') })),
+    steps: plan.steps.map((step) => ({
+      ...step,
+      gates: step.gates.filter(({ gate }) => gate !== 'encryption-in-use'),
+    })),
   });
   await applyOn(world, loaded, { change: hasty });
   for (let seconds = 0; seconds < 120; seconds += 5) {

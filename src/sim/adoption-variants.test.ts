@@ -1,5 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
-import { KUBELET_CONF, KUBELET_CONFIG, MANIFESTS_DIR, PKI_DIR, SUPER_ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
+import {
+  KUBELET_CONF,
+  KUBELET_CONFIG,
+  MANIFESTS_DIR,
+  PKI_DIR,
+  SUPER_ADMIN_CONF,
+  manifestPath,
+} from '../facts/kubernetes-paths.ts';
 import { KUBELET_UNIT_PATH } from '../adoptable/plan/kubelet-paths.ts';
 import { API_PROXY_INPUTS, API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import { HOSTS_FILE, endpointsIn, hostsText } from '../planners/files/system.ts';
@@ -7,17 +14,37 @@ import { keptManifest } from '../shell/adoption-paths.ts';
 import { copyWorld } from './grow-world.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
-import { NODES, adoptOn, adopted, completedFile, deployed, draft, fileOf, finishOn, foreign, load, reasonsAgainst, run, undoOn } from './testing/adopting.ts';
+import {
+  NODES,
+  adoptOn,
+  adopted,
+  completedFile,
+  deployed,
+  draft,
+  fileOf,
+  finishOn,
+  foreign,
+  load,
+  reasonsAgainst,
+  run,
+  undoOn,
+} from './testing/adopting.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 
 const API_SERVER = manifestPath('kube-apiserver');
-const edit = (machine: SimMachine, path: string, from: string | RegExp, to: string): void => machine.write(path, machine.text(path).replace(from, to));
+const edit = (machine: SimMachine, path: string, from: string | RegExp, to: string): void =>
+  machine.write(path, machine.text(path).replace(from, to));
 
 function certify(world: SimWorld, names: readonly string[], addresses: readonly string[] = []): void {
   for (const machine of world.machines.values()) {
     const now = machine.facts.certificates[`${PKI_DIR}/apiserver.crt`];
-    if (now !== undefined) machine.certify(`${PKI_DIR}/apiserver.crt`, { ...now, names: [...now.names, ...names], addresses: [...now.addresses, ...addresses] });
+    if (now !== undefined)
+      machine.certify(`${PKI_DIR}/apiserver.crt`, {
+        ...now,
+        names: [...now.names, ...names],
+        addresses: [...now.addresses, ...addresses],
+      });
   }
 }
 
@@ -42,13 +69,33 @@ describe('the check', () => {
     certify(world, ['api.example.com'], ['10.0.1.5']);
     const addresses = [...worker.facts.addresses, { interface: 'eth1', address: '10.0.1.5', prefixLength: 24 }];
     worker.facts = { ...worker.facts, addresses, identity: { ...worker.facts.identity, hostname: 'api' } };
-    expect((await completedFile(world)).cluster.wide.certSANs).toEqual(expect.arrayContaining(['api.example.com', '10.0.1.5']));
+    expect((await completedFile(world)).cluster.wide.certSANs).toEqual(
+      expect.arrayContaining(['api.example.com', '10.0.1.5']),
+    );
   });
 
   it.each<[string, string, string, string | RegExp, string]>([
-    ['IPAddressDeny, IPAddressAllow', 'w-1', KUBELET_UNIT_PATH, /$/, '[Service]\nExecStart=/usr/local/bin/kubelet \\\n  a=b\nIPAddressDeny=any\nIPAddressAllow=10.0.0.0/24\n'],
-    ['127.0.0.1:8443', 'w-1', '/etc/nginx/nginx.conf', /$/, 'stream {\n  server {\n    listen        127.0.0.1:8443;\n  }\n}\n'],
-    ['hostAliases', 'cp-2', API_SERVER, '"spec":{', '"spec":{"hostAliases":[{"ip":"10.0.0.5","hostnames":["login.example.com"]}],'],
+    [
+      'IPAddressDeny, IPAddressAllow',
+      'w-1',
+      KUBELET_UNIT_PATH,
+      /$/,
+      '[Service]\nExecStart=/usr/local/bin/kubelet \\\n  a=b\nIPAddressDeny=any\nIPAddressAllow=10.0.0.0/24\n',
+    ],
+    [
+      '127.0.0.1:8443',
+      'w-1',
+      '/etc/nginx/nginx.conf',
+      /$/,
+      'stream {\n  server {\n    listen        127.0.0.1:8443;\n  }\n}\n',
+    ],
+    [
+      'hostAliases',
+      'cp-2',
+      API_SERVER,
+      '"spec":{',
+      '"spec":{"hostAliases":[{"ip":"10.0.0.5","hostnames":["login.example.com"]}],',
+    ],
     ['lifecycle', 'cp-2', API_SERVER, '"command":', '"lifecycle":{"preStop":{"sleep":{"seconds":5}}},"command":'],
   ])('rejects a node that would lose %s', async (...row) => {
     const [words, node, path, from, to] = row;
@@ -60,8 +107,15 @@ describe('the check', () => {
 
 it("adopts a cluster behind kube-vip, with the flags and mirrors of Kubespray's releases, and goes back", async () => {
   const world = foreign('kubespray');
-  const [first, worker, pod, server] = [world.machine('cp-1'), world.machine('w-1'), `${MANIFESTS_DIR}/kube-vip.yml`, 'https://lb-apiserver.kubernetes.local:6443'];
-  const mirror = 'server = "https://docker.io"\n[host."https://registry-1.docker.io"]\ncapabilities = ["pull","resolve"]\nskip_verify = false\noverride_path = false\n';
+  const [first, worker, pod, server] = [
+    world.machine('cp-1'),
+    world.machine('w-1'),
+    `${MANIFESTS_DIR}/kube-vip.yml`,
+    'https://lb-apiserver.kubernetes.local:6443',
+  ];
+  const mirror =
+    'server = "https://docker.io"\n[host."https://registry-1.docker.io"]\n' +
+    'capabilities = ["pull","resolve"]\nskip_verify = false\noverride_path = false\n';
   for (const machine of world.machines.values()) {
     machine.write('/etc/containerd/certs.d/docker.io/hosts.toml', mirror);
     machine.configure(KUBELET_CONF, { ...machine.facts.kubeconfigs[KUBELET_CONF], server });
@@ -69,7 +123,10 @@ it("adopts a cluster behind kube-vip, with the flags and mirrors of Kubespray's 
   }
   certify(world, ['lb-apiserver.kubernetes.local'], ['10.0.0.100']);
   worker.remove(`${MANIFESTS_DIR}/nginx-proxy.yml`);
-  first.facts = { ...first.facts, addresses: [...first.facts.addresses, { interface: 'eth0', address: '10.0.0.100', prefixLength: 32 }] };
+  first.facts = {
+    ...first.facts,
+    addresses: [...first.facts.addresses, { interface: 'eth0', address: '10.0.0.100', prefixLength: 32 }],
+  };
   first.write(pod, `path: ${SUPER_ADMIN_CONF}\n`);
   expect(await reasonsAgainst(world)).toBe(`adopt-setting cp-1: ${pod} uses ${SUPER_ADMIN_CONF}`);
   edit(first, pod, 'super-', '');
@@ -82,34 +139,46 @@ it("adopts a cluster behind kube-vip, with the flags and mirrors of Kubespray's 
 
 it('repairs the shared address of a control plane that has left, but rejects another address on one node', async () => {
   const world = foreign('kubespray');
-  const advertise = (node: string): void => edit(world.machine(node), API_SERVER, /--advertise-address=[\d.]+/, '--advertise-address=10.0.0.10');
+  const advertise = (node: string): void =>
+    edit(world.machine(node), API_SERVER, /--advertise-address=[\d.]+/, '--advertise-address=10.0.0.10');
   advertise('cp-2');
   expect(await reasonsAgainst(world)).toContain('advertise-address');
   for (const node of ['cp-1', 'cp-3']) advertise(node);
   expect(await reasonsAgainst(world)).toBe('');
   expect(await adopted(world, await completedFile(world))).toEqual([]);
-  for (const n of [1, 2, 3]) expect(world.machine(`cp-${n}`).command('kube-apiserver')).toContain(`--advertise-address=10.0.0.1${n}`);
+  for (const n of [1, 2, 3])
+    expect(world.machine(`cp-${n}`).command('kube-apiserver')).toContain(`--advertise-address=10.0.0.1${n}`);
 });
 
-it.each(['demo', 'other'])('gives the endpoint of audit --fix for %s back, though others have edited /etc/hosts', async (name) => {
-  const world = foreign('kubespray');
-  const { endpoint } = (await load(draft.text.replace('name: demo', `name: ${name}`))).cluster.wide;
-  const worker = world.machine('w-1');
-  for (const machine of world.machines.values()) {
-    for (const path of API_PROXY_INPUTS) machine.write(path, deployed.machine(machine.name).text(path));
-    machine.write(HOSTS_FILE, hostsText(machine.text(HOSTS_FILE), { host: endpoint.host }));
-    machine.enable(API_PROXY_UNIT);
-    machine.start(API_PROXY_UNIT);
-  }
-  certify(world, [endpoint.host]);
-  worker.configure(KUBELET_CONF, { ...worker.facts.kubeconfigs[KUBELET_CONF], server: `https://${endpoint.host}:${endpoint.port}` });
-  const loaded = await completedFile(world);
-  expect(await adopted(world, loaded)).toEqual([]);
-  edit(worker, HOSTS_FILE, /$/, '10.0.0.5 storage\n');
-  expect(await run(undoOn, world, loaded)).toEqual([]);
-  expect(worker.text(HOSTS_FILE)).toContain('storage');
-  for (const machine of world.machines.values()) expect([endpointsIn(machine.text(HOSTS_FILE)), machine.isRunning(API_PROXY_UNIT)]).toEqual([[endpoint.host], true]);
-});
+it.each(['demo', 'other'])(
+  'gives the endpoint of audit --fix for %s back, though others have edited /etc/hosts',
+  async (name) => {
+    const world = foreign('kubespray');
+    const { endpoint } = (await load(draft.text.replace('name: demo', `name: ${name}`))).cluster.wide;
+    const worker = world.machine('w-1');
+    for (const machine of world.machines.values()) {
+      for (const path of API_PROXY_INPUTS) machine.write(path, deployed.machine(machine.name).text(path));
+      machine.write(HOSTS_FILE, hostsText(machine.text(HOSTS_FILE), { host: endpoint.host }));
+      machine.enable(API_PROXY_UNIT);
+      machine.start(API_PROXY_UNIT);
+    }
+    certify(world, [endpoint.host]);
+    worker.configure(KUBELET_CONF, {
+      ...worker.facts.kubeconfigs[KUBELET_CONF],
+      server: `https://${endpoint.host}:${endpoint.port}`,
+    });
+    const loaded = await completedFile(world);
+    expect(await adopted(world, loaded)).toEqual([]);
+    edit(worker, HOSTS_FILE, /$/, '10.0.0.5 storage\n');
+    expect(await run(undoOn, world, loaded)).toEqual([]);
+    expect(worker.text(HOSTS_FILE)).toContain('storage');
+    for (const machine of world.machines.values())
+      expect([endpointsIn(machine.text(HOSTS_FILE)), machine.isRunning(API_PROXY_UNIT)]).toEqual([
+        [endpoint.host],
+        true,
+      ]);
+  },
+);
 
 describe('the end of an adoption', async () => {
   const after = foreign('kubespray');
@@ -119,16 +188,22 @@ describe('the end of an adoption', async () => {
 
   it('rejects --undo with a file in which a control plane is a worker', async () => {
     const changed = await fileOf({ nodes: NODES.with(2, { ...NODES[2], role: 'worker' }) });
-    await expect(undoOn(copy(), changed).then(() => 'ran')).rejects.toMatchObject({ details: ['cp-3: its role is worker in the file, but not in the cluster'] });
+    await expect(undoOn(copy(), changed).then(() => 'ran')).rejects.toMatchObject({
+      details: ['cp-3: its role is worker in the file, but not in the cluster'],
+    });
   });
 
   it('rejects --finish with a file that lacks a node', async () => {
-    await expect(finishOn(copy(), await fileOf({ nodes: NODES.slice(0, 3) })).then(() => 'ran')).rejects.toMatchObject({ details: [expect.stringContaining('has w-1')] });
+    await expect(finishOn(copy(), await fileOf({ nodes: NODES.slice(0, 3) })).then(() => 'ran')).rejects.toMatchObject({
+      details: [expect.stringContaining('has w-1')],
+    });
   });
 
   it('rejects --undo without the old manifest, because the new one needs files that go', async () => {
     const world = copy();
     world.machine('cp-2').remove(keptManifest(API_SERVER));
-    await expect(undoOn(world, loaded).then(() => 'ran')).rejects.toMatchObject({ details: expect.arrayContaining([expect.stringContaining(keptManifest(API_SERVER))]) });
+    await expect(undoOn(world, loaded).then(() => 'ran')).rejects.toMatchObject({
+      details: expect.arrayContaining([expect.stringContaining(keptManifest(API_SERVER))]),
+    });
   });
 });

@@ -3,14 +3,15 @@ import { VirtualClock } from '../engine/virtual-clock.ts';
 import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 import { KEEPALIVED_CONFIG, VIRTUAL_ADDRESS_UNIT } from '../facts/virtual-address.ts';
 import { FILE_FOLDERS } from '../model/control-plane-files.ts';
-import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
 
 const TOKEN = 'hunter2';
-const WEBHOOK = `{ clusters: [{ name: a, cluster: { server: "https://audit.example.com" } }], users: [{ name: a, user: { token: ${TOKEN} } }] }`;
+const WEBHOOK =
+  '{ clusters: [{ name: a, cluster: { server: "https://audit.example.com" } }], ' +
+  `users: [{ name: a, user: { token: ${TOKEN} } }] }`;
 const policy = (level: string): string => `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: ${level} }]\n`;
 const SCHEDULER = 'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n';
 const NAMES = ['cp-1', 'cp-2', 'cp-3'];
@@ -27,14 +28,18 @@ async function apply(world: SimWorld, wanted: ClusterEntry) {
   return { plan: planned.plan, order, failed: outcome?.failed.map(({ step }) => step) ?? [] };
 }
 
-const stepsFor = async (world: SimWorld, wanted: ClusterEntry): Promise<readonly string[]> => (await planOn(world, loadedOf(clusterOf(wanted)))).plan.steps.map(({ id }) => id);
-const filesOn = (world: SimWorld, node: string): readonly string[] => Object.values(FILE_FOLDERS).flatMap((folder) => world.machine(node).paths(folder));
+const stepsFor = async (world: SimWorld, wanted: ClusterEntry): Promise<readonly string[]> =>
+  (await planOn(world, loadedOf(clusterOf(wanted)))).plan.steps.map(({ id }) => id);
+const filesOn = (world: SimWorld, node: string): readonly string[] =>
+  Object.values(FILE_FOLDERS).flatMap((folder) => world.machine(node).paths(folder));
 const namesOn = (world: SimWorld, node: string): readonly string[] => {
   const { names = [], addresses = [] } = world.machine(node).facts.certificates[`${PKI_DIR}/apiserver.crt`] ?? {};
   return [...names, ...addresses];
 };
 const unitActions = ({ steps }: typeof first.plan, node: string) =>
-  steps.find(({ id }) => id === `${node}/virtual-address`)?.actions.flatMap(({ action }) => (action.kind === 'unit' ? [action.onChange] : []));
+  steps
+    .find(({ id }) => id === `${node}/virtual-address`)
+    ?.actions.flatMap(({ action }) => (action.kind === 'unit' ? [action.onChange] : []));
 
 function running(as: ClusterEntry = entry): SimWorld {
   const world = copyWorld(deployed, clusterOf(as));
@@ -64,8 +69,13 @@ describe('a cluster with a virtual address and files', () => {
     const [world, wanted] = [running(), { ...entry, files: { ...files, auditPolicy: policy('Request') } }];
     const { plan, failed } = await apply(world, wanted);
     expect(failed).toEqual([]);
-    const actions = plan.steps.find(({ id }) => id === 'cp-1/kube-apiserver')?.actions.map(({ action }) => action) ?? [];
-    expect(actions.slice(0, 3)).toMatchObject([{ kind: 'address-handed-over' }, { kind: 'file', replaces: policy('Metadata') }, { kind: 'component-settings' }]);
+    const actions =
+      plan.steps.find(({ id }) => id === 'cp-1/kube-apiserver')?.actions.map(({ action }) => action) ?? [];
+    expect(actions.slice(0, 3)).toMatchObject([
+      { kind: 'address-handed-over' },
+      { kind: 'file', replaces: policy('Metadata') },
+      { kind: 'component-settings' },
+    ]);
     for (const node of NAMES) expect(filesOn(world, node)).toHaveLength(3);
     expect(await stepsFor(world, wanted)).toEqual([]);
   });
@@ -101,11 +111,16 @@ describe('a cluster with a virtual address and files', () => {
   it('gives both up, and gets them again', async () => {
     const world = running();
     expect((await apply(world, plain)).failed).toEqual([]);
-    for (const node of NAMES) expect([filesOn(world, node), world.machine(node).facts.units[VIRTUAL_ADDRESS_UNIT]?.active]).toEqual([[], 'inactive']);
+    for (const node of NAMES)
+      expect([filesOn(world, node), world.machine(node).facts.units[VIRTUAL_ADDRESS_UNIT]?.active]).toEqual([
+        [],
+        'inactive',
+      ]);
     expect(world.machine('cp-1').text(manifestPath('kube-scheduler'))).not.toContain(FILE_FOLDERS.scheduler);
     const { order, failed } = await apply(world, entry);
     expect(failed).toEqual([]);
-    for (const earlier of ['cp-1/address-free', 'cp-3/serving-certificate']) expect(order.slice(0, order.indexOf('cp-1/virtual-address'))).toContain(earlier);
+    for (const earlier of ['cp-1/address-free', 'cp-3/serving-certificate'])
+      expect(order.slice(0, order.indexOf('cp-1/virtual-address'))).toContain(earlier);
     expect(await stepsFor(world, entry)).toEqual([]);
   });
 });
@@ -122,19 +137,28 @@ describe('the address for people', () => {
     expect(await stepsFor(world, wanted)).toEqual([]);
   });
 
-  it.each(['c.example.com', undefined])('leaves no name of a failed run in the certificates, if the next file has %s', async (external) => {
-    const world = running();
-    const own = NAMES.map((node) => namesOn(world, node));
-    const between = { ...entry, endpoint: { ...entry.endpoint, external: 'b.example.com' }, files: { ...files, auditPolicy: policy('Wrong') } };
-    const broken = clusterOf(between).wide.files?.find(({ key }) => key === 'auditPolicy')?.path ?? '';
-    world.obstacleTo = (text) => (text.includes(broken) ? 'unknown level' : undefined);
-    expect((await apply(world, between)).failed).toEqual(['cp-1/kube-apiserver']);
-    expect(namesOn(world, 'cp-1')).toContain('b.example.com');
-    const wanted = { ...entry, endpoint: { ...entry.endpoint, external } };
-    expect((await apply(world, wanted)).failed).toEqual([]);
-    expect(NAMES.map((node) => namesOn(world, node).toSorted())).toEqual(own.map((names) => names.concat(external ?? []).toSorted()));
-    expect(await stepsFor(world, wanted)).toEqual([]);
-  });
+  it.each(['c.example.com', undefined])(
+    'leaves no name of a failed run in the certificates, if the next file has %s',
+    async (external) => {
+      const world = running();
+      const own = NAMES.map((node) => namesOn(world, node));
+      const between = {
+        ...entry,
+        endpoint: { ...entry.endpoint, external: 'b.example.com' },
+        files: { ...files, auditPolicy: policy('Wrong') },
+      };
+      const broken = clusterOf(between).wide.files?.find(({ key }) => key === 'auditPolicy')?.path ?? '';
+      world.obstacleTo = (text) => (text.includes(broken) ? 'unknown level' : undefined);
+      expect((await apply(world, between)).failed).toEqual(['cp-1/kube-apiserver']);
+      expect(namesOn(world, 'cp-1')).toContain('b.example.com');
+      const wanted = { ...entry, endpoint: { ...entry.endpoint, external } };
+      expect((await apply(world, wanted)).failed).toEqual([]);
+      expect(NAMES.map((node) => namesOn(world, node).toSorted())).toEqual(
+        own.map((names) => names.concat(external ?? []).toSorted()),
+      );
+      expect(await stepsFor(world, wanted)).toEqual([]);
+    },
+  );
 
   it('can be an external one, which comes, changes and goes without a restart', async () => {
     const world = running();
@@ -149,7 +173,9 @@ describe('the address for people', () => {
       const wanted = { ...entry, endpoint: { ...entry.endpoint, external } };
       const { plan, failed } = await apply(world, wanted);
       expect([failed, plan.steps.flatMap(({ takesDown }) => takesDown ?? [])]).toEqual([[], []]);
-      expect(NAMES.map((node) => namesOn(world, node).toSorted())).toEqual(own.map((names) => [...names, ...added].toSorted()));
+      expect(NAMES.map((node) => namesOn(world, node).toSorted())).toEqual(
+        own.map((names) => [...names, ...added].toSorted()),
+      );
       expect(await stepsFor(world, wanted)).toEqual([]);
     }
   });

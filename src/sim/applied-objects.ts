@@ -22,10 +22,24 @@ function objectsIn(text: string): readonly ApiObject[] {
 /** Stores the objects of an applied text, like the API server. The state of workloads comes from `predict`. */
 export function appliedObjects(cluster: SimCluster, text: string): void {
   const objects = objectsIn(text);
-  cluster.objects = { ...cluster.objects, ...Object.fromEntries(objects.map((object) => [nameOfObject(object), object])) };
+  cluster.objects = {
+    ...cluster.objects,
+    ...Object.fromEntries(objects.map((object) => [nameOfObject(object), object])),
+  };
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
   // A server-side apply keeps the entries that an adoption wrote, because they have another manager.
-  const kept = Object.entries(cluster.configMaps[OWN_CONFIG_MAP] ?? {}).filter(([key]) => key === STATE_ENTRY || CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key));
-  cluster.configMaps = { ...cluster.configMaps, ...foreignObjects(Object.fromEntries(maps.map(({ metadata, data }) => [`${metadata.namespace}/${metadata.name}`, data ?? {}]))) };
-  if (kept.length > 0) cluster.configMaps = { ...cluster.configMaps, [OWN_CONFIG_MAP]: { ...cluster.configMaps[OWN_CONFIG_MAP], ...Object.fromEntries(kept) } };
+  const kept = Object.entries(cluster.configMaps[OWN_CONFIG_MAP] ?? {}).filter(
+    ([key]) => key === STATE_ENTRY || CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
+  );
+  cluster.configMaps = {
+    ...cluster.configMaps,
+    ...foreignObjects(
+      Object.fromEntries(maps.map(({ metadata, data }) => [`${metadata.namespace}/${metadata.name}`, data ?? {}])),
+    ),
+  };
+  if (kept.length > 0)
+    cluster.configMaps = {
+      ...cluster.configMaps,
+      [OWN_CONFIG_MAP]: { ...cluster.configMaps[OWN_CONFIG_MAP], ...Object.fromEntries(kept) },
+    };
 }

@@ -4,8 +4,7 @@ import { CA_ROTATION_DIR } from '../facts/ca-rotation.ts';
 import { CLUSTER_CA, PKI_DIR } from '../facts/kubernetes-paths.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
-import type { AttemptEnd } from './deployment.ts';
-import { applyOn, loadedOf, planOn, rotateCaOn, rotateCaUntil } from './deployment.ts';
+import { applyOn, loadedOf, planOn, rotateCaOn, rotateCaUntil, type AttemptEnd } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { mishaps, withMishap } from './mishaps.ts';
@@ -33,14 +32,19 @@ async function judge(world: SimWorld): Promise<readonly string[]> {
   const { plan } = await planOn(world, loaded);
   return [
     ...(files.size === 1 ? [] : ['the nodes have different CAs']),
-    ...[...files].filter((text) => text.includes(before) || text.match(/BEGIN/g)?.length !== 1).map(() => 'the old CA is left'),
-    ...machines.flatMap((machine) => machine.paths(CA_ROTATION_DIR).map((path) => `${path} is left on ${machine.name}`)),
+    ...[...files]
+      .filter((text) => text.includes(before) || text.match(/BEGIN/g)?.length !== 1)
+      .map(() => 'the old CA is left'),
+    ...machines.flatMap((machine) =>
+      machine.paths(CA_ROTATION_DIR).map((path) => `${path} is left on ${machine.name}`),
+    ),
     ...plan.steps.map(({ id, why }) => `apply would do ${id}: ${why}`),
     ...(await judgeWorld(world, cluster)),
   ];
 }
 
-const failures = ({ outcome }: AttemptEnd): readonly string[] => (outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`);
+const failures = ({ outcome }: AttemptEnd): readonly string[] =>
+  (outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`);
 
 /** Runs the rotation once more after a failure. `apply` before it must do nothing. */
 async function goOn(world: SimWorld, { isApplied }: { readonly isApplied: boolean }): Promise<readonly string[]> {
@@ -50,12 +54,14 @@ async function goOn(world: SimWorld, { isApplied }: { readonly isApplied: boolea
 
 const swept = await sweepCommand({ loaded, command: rotateCaOn, copyOf, goOn });
 /** The end of a step. A script would outlive a kill, and restart its node while a test cuts another one. */
-const middle = 1 + swept.end.records.findIndex(({ type }, index, all) => type === 'step.finished' && index >= all.length / 2);
+const middle =
+  1 + swept.end.records.findIndex(({ type }, index, all) => type === 'step.finished' && index >= all.length / 2);
 
 it('replaces the CAs of a running cluster in three rounds', async () => {
   const { outcome, planned } = swept.end;
   expect(outcome?.failed).toEqual([]);
-  expect(planned.plan.steps.map(({ id, needs }) => `${id} < ${needs.map(({ step }) => step).join(' ')}`)).toMatchInlineSnapshot(`
+  expect(planned.plan.steps.map(({ id, needs }) => `${id} < ${needs.map(({ step }) => step).join(' ')}`))
+    .toMatchInlineSnapshot(`
     [
       "cluster/new-ca < ",
       "cp-1/trust-new-ca < cluster/new-ca",
@@ -103,9 +109,12 @@ it('replaces the CAs of a running cluster in three rounds', async () => {
   expect(await judge(swept.world)).toEqual([]);
 });
 
-it.each(swept.turns)('is finished by the next run though $name right after a record', async (mishap) => expect(await swept.afterMishaps(mishap)).toEqual([]));
+it.each(swept.turns)('is finished by the next run though $name right after a record', async (mishap) =>
+  expect(await swept.afterMishaps(mishap)).toEqual([]),
+);
 
-it('is finished by the next run though the power goes within a script, and the operator with it', async () => expect(await swept.afterCuts()).toEqual([]));
+it('is finished by the next run though the power goes within a script, and the operator with it', async () =>
+  expect(await swept.afterCuts()).toEqual([]));
 
 it('only prepares the nodes if asked, does nothing more then, and replaces the CAs later', async () => {
   const world = copyOf();
@@ -122,7 +131,9 @@ it('would cut nodes off if a round did not wait for the one before', async () =>
   const hasty = (plan: DeployPlan): DeployPlan => ({
     ...plan,
     steps: plan.steps.map((step) =>
-      step.id === 'cp-1/new-certificates' ? { ...step, needs: step.needs.slice(0, 0).concat({ step: 'cp-1/trust-new-ca', when: 'succeeded' }) } : step,
+      step.id === 'cp-1/new-certificates'
+        ? { ...step, needs: step.needs.slice(0, 0).concat({ step: 'cp-1/trust-new-ca', when: 'succeeded' }) }
+        : step,
     ),
   });
   await rotateCaOn(world, loaded, { change: hasty });
@@ -137,9 +148,14 @@ it('starts no round without a node that went away, and names it', async () => {
       if (last?.type === 'step.finished' && last.step === 'cp-2/trust-new-ca') world.machine('w-1').cut();
     },
   });
-  expect(outcome?.failed.map(({ step, error }) => [step, error.code])).toEqual([['w-1/trust-new-ca', 'host-unreachable']]);
+  expect(outcome?.failed.map(({ step, error }) => [step, error.code])).toEqual([
+    ['w-1/trust-new-ca', 'host-unreachable'],
+  ]);
   expect(world.machine('cp-1').text(CLUSTER_CA).startsWith(before)).toBe(true);
-  await expect(rotateCaOn(world, loaded)).rejects.toMatchObject({ code: 'host-unreachable', message: expect.stringContaining('w-1 could not be checked') });
+  await expect(rotateCaOn(world, loaded)).rejects.toMatchObject({
+    code: 'host-unreachable',
+    message: expect.stringContaining('w-1 could not be checked'),
+  });
   world.machine('w-1').boot();
   expect(await goOn(world, { isApplied: false })).toEqual([]);
 });
@@ -154,20 +170,34 @@ it('lets a lost node leave before it is finished, and continues without it', asy
   const left = copyWorld(world, smaller);
   expect(failures(await rotateCaOn(left, loadedOf(smaller)))).toEqual([]);
   expect([...world.violations, ...left.violations]).toEqual([]);
-  expect([...left.machines.values()].map((machine) => machine.text(CLUSTER_CA).includes(before))).toEqual([false, false, false]);
+  expect([...left.machines.values()].map((machine) => machine.text(CLUSTER_CA).includes(before))).toEqual([
+    false,
+    false,
+    false,
+  ]);
 });
 
 it('lets no node join before it is finished', async () => {
-  const larger = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, { name: 'w-9', address: '10.0.0.99', role: 'worker', labels: {}, taints: [] }] });
+  const larger = clusterOf({
+    ...plainEntry,
+    nodes: [...plainEntry.nodes, { name: 'w-9', address: '10.0.0.99', role: 'worker', labels: {}, taints: [] }],
+  });
   const world = copyWorld(deployed, larger);
   world.deeds.push(...deployed.deeds);
   await withMishap(world, loaded, { mishap: mishaps.killed, at: middle, command: rotateCaOn });
-  await expect(applyOn(world, loadedOf(larger))).rejects.toMatchObject({ code: 'refused', hint: expect.stringContaining('certs rotate-ca') });
+  await expect(applyOn(world, loadedOf(larger))).rejects.toMatchObject({
+    code: 'refused',
+    hint: expect.stringContaining('certs rotate-ca'),
+  });
 });
 
 it.each<[string, (world: SimWorld) => void, object]>([
   ['a node that is away', (world) => world.machine('w-1').cut(), { code: 'host-unreachable' }],
-  ['a CA whose key is elsewhere', (world) => world.machine('cp-2').remove(`${PKI_DIR}/ca.key`), { message: expect.stringContaining('cp-2 has no /etc/kubernetes/pki/ca.key') }],
+  [
+    'a CA whose key is elsewhere',
+    (world) => world.machine('cp-2').remove(`${PKI_DIR}/ca.key`),
+    { message: expect.stringContaining('cp-2 has no /etc/kubernetes/pki/ca.key') },
+  ],
   [
     'a second CA that a person added',
     (world) => world.machines.forEach((machine) => machine.write(CLUSTER_CA, before + certificateTextOf('own'))),

@@ -1,6 +1,12 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { kindOf } from '../actions/kinds.ts';
-import { RENEWAL_MARK, expiredKey, withKubeletCertificate, withRenewedCertificates, withWrittenCertificates } from '../facts/expiring-certificates.ts';
+import {
+  RENEWAL_MARK,
+  expiredKey,
+  withKubeletCertificate,
+  withRenewedCertificates,
+  withWrittenCertificates,
+} from '../facts/expiring-certificates.ts';
 import type { HostFacts } from '../facts/host-facts.ts';
 import { KUBELET_CLIENT_CERTIFICATE, PKI_DIR } from '../facts/kubernetes-paths.ts';
 import { ETCD_PEER_CERTIFICATE } from '../facts/peer-certificate.ts';
@@ -10,8 +16,7 @@ import { clientCertificate } from './client-certificate.ts';
 import { certificateTextOf, publicKeyOf } from './pki-texts.ts';
 import { awaitOn, restartControlPlane } from './run-phases.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { ScriptFailed, textOf } from './work.ts';
-import type { Effect } from './work.ts';
+import { ScriptFailed, textOf, type Effect } from './work.ts';
 
 const KEY = '/run/kubewright/kubelet-key/key.pem';
 
@@ -20,7 +25,10 @@ function change(machine: SimMachine, to: (host: HostFacts) => Partial<HostFacts>
   machine.facts = { ...machine.facts, ...to({ ...machine.facts, lookedAt: { fromMs: now, untilMs: now } }) };
 }
 
-/** Effects of the actions that renew certificates. Components read new files at once, but each control plane proves it with a restart. */
+/**
+ * Effects of the actions that renew certificates.
+ * Components read new files at once, but each control plane proves it with a restart.
+ */
 export const certificateEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'certificates-written': async ({ node }, { machine, pause }) => {
     machine.write(RENEWAL_MARK, '');
@@ -42,9 +50,15 @@ export const certificateEffects: { readonly [K in ActionKind]?: Effect<ActionByK
     if (!machine.has(`${PKI_DIR}/etcd/ca.key`)) throw new ScriptFailed('etcd/ca.key: No such file');
     const { host } = kindOf(action).predict({ host: known(machine.facts), cluster: unknown('not asked') });
     const made = host.state === 'known' ? host.value.certificates[ETCD_PEER_CERTIFICATE] : undefined;
-    if (made !== undefined) machine.certify(ETCD_PEER_CERTIFICATE, { ...clientCertificate(action.node), names: made.names, addresses: made.addresses });
+    if (made !== undefined)
+      machine.certify(ETCD_PEER_CERTIFICATE, {
+        ...clientCertificate(action.node),
+        names: made.names,
+        addresses: made.addresses,
+      });
   },
-  'port-certificates': ({ ports }, work) => awaitOn(work, 180, () => ports.every(({ certificate }) => !work.machine.hasExpired(certificate))),
+  'port-certificates': ({ ports }, work) =>
+    awaitOn(work, 180, () => ports.every(({ certificate }) => !work.machine.hasExpired(certificate))),
   'kubelet-key': ({ node, slot }, { machine, provide }) => {
     machine.write(KEY, publicKeyOf(`kubelet of ${node}`));
     provide(slot, machine.text(KEY));

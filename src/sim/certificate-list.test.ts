@@ -12,7 +12,8 @@ const cluster = clusterOf(plainEntry);
 it('certificates are listed while no API server answers', async () => {
   const world = new SimWorld(cluster, new VirtualClock());
   await applyOn(world, loadedOf(cluster));
-  const list = () => listCertificates({ cluster, fleet: new SimOperator(world).fleet, signal: new AbortController().signal });
+  const list = () =>
+    listCertificates({ cluster, fleet: new SimOperator(world).fleet, signal: new AbortController().signal });
   const before = await list();
   expect(new Set(before.certificates.map(({ node }) => node))).toEqual(new Set(['cp-1', 'cp-2', 'cp-3', 'w-1']));
   for (const machine of world.machines.values()) machine.remove(manifestPath('kube-apiserver'));

@@ -30,11 +30,15 @@ function worldWith(names: readonly string[], days: number, of: (path: string) =>
     const { certificates, kubeconfigs }: HostFacts = machine.facts;
     machine.facts = {
       ...machine.facts,
-      certificates: Object.fromEntries(Object.entries(certificates).map(([path, fact]) => [path, isConcerned(path) ? { ...fact, notAfter } : fact])),
+      certificates: Object.fromEntries(
+        Object.entries(certificates).map(([path, fact]) => [path, isConcerned(path) ? { ...fact, notAfter } : fact]),
+      ),
       kubeconfigs: Object.fromEntries(
         Object.entries(kubeconfigs).map(([path, fact]) => [
           path,
-          fact.clientCertificate === undefined || !isConcerned(path) ? fact : { ...fact, clientCertificate: { ...fact.clientCertificate, notAfter } },
+          fact.clientCertificate === undefined || !isConcerned(path)
+            ? fact
+            : { ...fact, clientCertificate: { ...fact.clientCertificate, notAfter } },
         ]),
       ),
     };
@@ -43,7 +47,8 @@ function worldWith(names: readonly string[], days: number, of: (path: string) =>
 }
 
 const everybody = ['cp-1', 'cp-2', 'cp-3', 'w-1'];
-const stepsOf = ({ planned }: Awaited<ReturnType<typeof renewOn>>): readonly string[] => planned.plan.steps.map(({ id }) => id);
+const stepsOf = ({ planned }: Awaited<ReturnType<typeof renewOn>>): readonly string[] =>
+  planned.plan.steps.map(({ id }) => id);
 
 /** Problems after one more run. */
 async function goOnRenewing(world: SimWorld): Promise<readonly string[]> {
@@ -72,7 +77,9 @@ it('apply skips the renewal while a control plane is off, because etcd would los
   const world = worldWith(everybody, 10);
   world.machine('cp-2').cut();
   const { planned, outcome } = await applyOn(world, loaded);
-  expect(planned.refused.find(({ id }) => id === 'cp-1/certificates')?.why).toContain('only 1 of 3 etcd members would be healthy');
+  expect(planned.refused.find(({ id }) => id === 'cp-1/certificates')?.why).toContain(
+    'only 1 of 3 etcd members would be healthy',
+  );
   expect(outcome?.failed).toEqual([]);
 });
 
@@ -91,7 +98,12 @@ it('certs renew renews valid certificates too, one control plane after another, 
     ['cp-2/certificates', ['cp-1/certificates']],
     ['cp-3/certificates', ['cp-2/certificates']],
   ]);
-  expect(stepsOf(end).slice(3)).toEqual(['cp-1/kubelet-port', 'cp-2/kubelet-port', 'cp-3/kubelet-port', 'cluster/nodes-ready']);
+  expect(stepsOf(end).slice(3)).toEqual([
+    'cp-1/kubelet-port',
+    'cp-2/kubelet-port',
+    'cp-3/kubelet-port',
+    'cluster/nodes-ready',
+  ]);
   expect(end.outcome).toMatchObject({ result: 'succeeded', exitCode: 0 });
   expect(await judgeWorld(world, cluster)).toEqual([]);
 });
@@ -99,8 +111,16 @@ it('certs renew renews valid certificates too, one control plane after another, 
 it.each([
   { what: 'everything', names: everybody, of: () => true },
   { what: 'everything on one control plane', names: ['cp-2'], of: () => true },
-  { what: 'the certificates of control planes but not those of kubelets', names: everybody, of: (path: string) => path.startsWith(PKI_DIR) },
-  { what: 'only what kubelets log in with', names: everybody, of: (path: string) => path === KUBELET_CLIENT_CERTIFICATE },
+  {
+    what: 'the certificates of control planes but not those of kubelets',
+    names: everybody,
+    of: (path: string) => path.startsWith(PKI_DIR),
+  },
+  {
+    what: 'only what kubelets log in with',
+    names: everybody,
+    of: (path: string) => path === KUBELET_CLIENT_CERTIFICATE,
+  },
   { what: 'the login of a worker', names: ['w-1'], of: () => true },
 ])('certs renew brings the cluster back after these expired: $what', async ({ names, of }) => {
   const world = worldWith(names, -1, of);
@@ -133,7 +153,9 @@ it('renews two of three control planes while the third is off, and names it', as
   const world = worldWith(everybody, -1);
   world.machine('cp-3').cut();
   const { planned, outcome } = await renewOn(world, loaded);
-  expect(planned.refused.map(({ id, why }) => [id, why])).toEqual([['cp-3/certificates', expect.stringContaining('could not be checked')]]);
+  expect(planned.refused.map(({ id, why }) => [id, why])).toEqual([
+    ['cp-3/certificates', expect.stringContaining('could not be checked')],
+  ]);
   expect(world.clusterVia(world.machine('cp-1')).state).toBe('known');
   expect(outcome?.failed.map(({ step, error }) => [step, error.code])).toEqual([['cp-1/certificates', 'gate-closed']]);
   world.machine('cp-3').boot();
@@ -141,10 +163,23 @@ it('renews two of three control planes while the third is off, and names it', as
 });
 
 it.each([
-  { what: 'too few control planes', change: (world: SimWorld) => ['cp-1', 'cp-2'].forEach((name) => world.machine(name).cut()), days: -1, why: 'only 1 of 3 control planes' },
-  { what: 'another cause', change: (world: SimWorld) => ['cp-1', 'cp-2'].forEach((name) => world.machine(name).stop('kubelet.service')), days: 300, why: 'not because of expired' },
+  {
+    what: 'too few control planes',
+    change: (world: SimWorld) => ['cp-1', 'cp-2'].forEach((name) => world.machine(name).cut()),
+    days: -1,
+    why: 'only 1 of 3 control planes',
+  },
+  {
+    what: 'another cause',
+    change: (world: SimWorld) => ['cp-1', 'cp-2'].forEach((name) => world.machine(name).stop('kubelet.service')),
+    days: 300,
+    why: 'not because of expired',
+  },
 ])('refuses without an API server and with $what', async ({ change, days, why }) => {
   const world = worldWith(everybody, days);
   change(world);
-  await expect(renewOn(world, loaded)).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining(why) });
+  await expect(renewOn(world, loaded)).rejects.toMatchObject({
+    code: 'refused',
+    message: expect.stringContaining(why),
+  });
 });

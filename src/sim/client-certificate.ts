@@ -6,7 +6,14 @@ const NOT_AFTER = '2046-01-01T00:00:00.000Z';
 
 /** A client certificate for this name. It contains no names of machines. */
 export function clientCertificate(name: string): CertificateFact {
-  return { subject: `CN=${name}`, issuer: 'CN=kubernetes', names: [], addresses: [], notAfter: NOT_AFTER, fingerprint: '' };
+  return {
+    subject: `CN=${name}`,
+    issuer: 'CN=kubernetes',
+    names: [],
+    addresses: [],
+    notAfter: NOT_AFTER,
+    fingerprint: '',
+  };
 }
 
 /** Gives a machine's kubelet its own certificate, and a kubeconfig that refers to it. */

@@ -3,16 +3,20 @@ import { STATE_DIR } from '../shell/remote-paths.ts';
 import type { SimMachine } from './sim-machine.ts';
 
 /**
- * Everything on a machine that a reset must restore, in words. It leaves out what a reset keeps: packages, modules, and kubewright's own directory except for
- * ledger and copies.
+ * Everything on a machine that a reset must restore, in words.
+ * It leaves out what a reset keeps: packages, modules, and kubewright's own directory except for ledger and copies.
  */
 export function contentsOf(machine: SimMachine): readonly string[] {
   const { facts, memory, ledger } = machine;
   const images = facts.images.state === 'known' ? Object.keys(facts.images.value) : [];
   return [
     ...machine.paths('/').map((path) => `${path}: ${fileWords(machine.file(path))}`),
-    ...[...machine.directories].filter((directory) => !directory.startsWith(STATE_DIR)).map((directory) => `${directory}/`),
-    ...Object.entries(facts.units).flatMap(([unit, { enabled, active }]) => (enabled === 'enabled' || active === 'active' ? [`${unit}: ${enabled} ${active}`] : [])),
+    ...[...machine.directories]
+      .filter((directory) => !directory.startsWith(STATE_DIR))
+      .map((directory) => `${directory}/`),
+    ...Object.entries(facts.units).flatMap(([unit, { enabled, active }]) =>
+      enabled === 'enabled' || active === 'active' ? [`${unit}: ${enabled} ${active}`] : [],
+    ),
     ...Object.entries(facts.sysctls).map(([name, value]) => `${name} = ${value}`),
     ...[...memory.links].map((link) => `interface ${link}`),
     ...[...memory.chains].map((chain) => `chain ${chain}`),
@@ -35,5 +39,8 @@ function fileWords(file: FileFact): string {
 /** Entries that are in only one of the two lists. */
 export function changesBetween(before: readonly string[], after: readonly string[]): readonly string[] {
   const [was, is] = [new Set(before), new Set(after)];
-  return [...before.filter((line) => !is.has(line)).map((line) => `gone: ${line}`), ...after.filter((line) => !was.has(line)).map((line) => `new: ${line}`)];
+  return [
+    ...before.filter((line) => !is.has(line)).map((line) => `gone: ${line}`),
+    ...after.filter((line) => !was.has(line)).map((line) => `new: ${line}`),
+  ];
 }

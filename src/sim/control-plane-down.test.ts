@@ -2,8 +2,7 @@ import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Cluster } from '../model/cluster.ts';
-import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { powerUp } from './mishaps.ts';
@@ -38,7 +37,10 @@ describe('with one of three control planes down', () => {
   it('rejects the join of a control plane before any change', async () => {
     await expect(planOn(running(larger, 'cp-2'), loadedOf(larger))).rejects.toMatchObject({
       code: 'refused',
-      details: [`node cp-4: it cannot join etcd: only 2 of 3 etcd members are healthy voters. All must be before another one joins: cp-2 is not healthy. ${way}`],
+      details: [
+        'node cp-4: it cannot join etcd: only 2 of 3 etcd members are healthy voters. ' +
+          `All must be before another one joins: cp-2 is not healthy. ${way}`,
+      ],
     });
   });
 
@@ -47,7 +49,8 @@ describe('with one of three control planes down', () => {
       code: 'refused',
       details: ['cp-1', 'cp-3'].map(
         (node) =>
-          `node ${node}: it cannot change the settings of etcd: while ${node} restarts, only 1 of 3 etcd members would be healthy, and 2 are needed: cp-2 must be healthy first. ${way}`,
+          `node ${node}: it cannot change the settings of etcd: while ${node} restarts, ` +
+          `only 1 of 3 etcd members would be healthy, and 2 are needed: cp-2 must be healthy first. ${way}`,
       ),
     });
   });
@@ -57,7 +60,9 @@ describe('with one of three control planes down', () => {
     ['controllerManager', 'kube-controller-manager'],
     ['apiServer', 'kube-apiserver'],
   ] as const)('changes a flag of the %s on the others, and on that one when it is back', async (component, program) => {
-    const wanted = changed(component === 'apiServer' ? { extraArgs: { v: '3' } } : { [component]: { extraArgs: { v: '3' } } });
+    const wanted = changed(
+      component === 'apiServer' ? { extraArgs: { v: '3' } } : { [component]: { extraArgs: { v: '3' } } },
+    );
     const world = running(wanted, 'cp-2');
     const { planned, outcome } = await applyOn(world, loadedOf(wanted));
     expect(outcome?.failed).toEqual([]);
@@ -72,7 +77,9 @@ describe('with one of three control planes down', () => {
     const world = running(wanted, 'cp-2');
     const { planned, outcome } = await applyOn(world, loadedOf(wanted));
     expect(Object.keys(world.cluster?.nodes ?? {})).toContain('w-2');
-    expect(planned.plan.steps.flatMap(({ actions }) => actions.map(({ action }) => action))).toContainEqual(expect.objectContaining({ kind: 'nodes-ready', nodes: ['w-2'] }));
+    expect(planned.plan.steps.flatMap(({ actions }) => actions.map(({ action }) => action))).toContainEqual(
+      expect.objectContaining({ kind: 'nodes-ready', nodes: ['w-2'] }),
+    );
     expect(outcome?.failed).toEqual([]);
   });
 
@@ -95,7 +102,9 @@ describe('with one of three control planes down', () => {
 it('says that one more failure stops writes while one of three members restarts', async () => {
   const world = running(otherEtcd);
   await planOn(world, loadedOf(otherEtcd));
-  expect(world.said).toContain('while etcd may restart on cp-1 to cp-3, one at a time, the failure of one more control plane stops all writes');
+  expect(world.said).toContain(
+    'while etcd may restart on cp-1 to cp-3, one at a time, the failure of one more control plane stops all writes',
+  );
 });
 
 it('reports no risk for a fourth control plane, or for a new cluster', async () => {

@@ -2,8 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
-import type { AttemptEnd } from './deployment.ts';
-import { applyOn, loadedOf, planOn } from './deployment.ts';
+import { applyOn, loadedOf, planOn, type AttemptEnd } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
 import { cutWithin, mishaps, withMishap } from './mishaps.ts';
 import { SimWorld } from './sim-world.ts';
@@ -16,7 +15,10 @@ const loaded = loadedOf(cluster);
 const newWorld = (): SimWorld => new SimWorld(cluster, new VirtualClock());
 vi.setConfig({ testTimeout: 1_200_000 });
 
-async function sweep(points: readonly number[], apply: (world: SimWorld, at: number) => Promise<AttemptEnd>): Promise<readonly string[]> {
+async function sweep(
+  points: readonly number[],
+  apply: (world: SimWorld, at: number) => Promise<AttemptEnd>,
+): Promise<readonly string[]> {
   const problems: string[] = [];
   for (const at of points) {
     const world = newWorld();
@@ -45,11 +47,22 @@ describe('three control planes and a worker', async () => {
     expect(await judgeWorld(whole, cluster)).toEqual([]);
   });
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('are deployed though $name right after a record', async ({ turn, ...mishap }) => {
-    expect(await sweep(pointsOf(all, ofMembership, { sample: SAMPLE, turn }), (world, at) => withMishap(world, loaded, { mishap, at }))).toEqual([]);
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'are deployed though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      expect(
+        await sweep(pointsOf(all, ofMembership, { sample: SAMPLE, turn }), (world, at) =>
+          withMishap(world, loaded, { mishap, at }),
+        ),
+      ).toEqual([]);
+    },
+  );
 
   it('are deployed though the power goes within a script, and the operator with it', async () => {
-    expect(await sweep(pointsOf(moments, halfDone, { sample: SAMPLE, turn: 1 }), (world, at) => cutWithin(world, loaded, at))).toEqual([]);
+    expect(
+      await sweep(pointsOf(moments, halfDone, { sample: SAMPLE, turn: 1 }), (world, at) =>
+        cutWithin(world, loaded, at),
+      ),
+    ).toEqual([]);
   });
 });

@@ -14,7 +14,9 @@ vi.setConfig({ testTimeout: 120_000 });
 
 const whole = clusterOf({
   ...plainEntry,
-  nodes: plainEntry.nodes.map((node) => (node.name === 'w-1' ? { ...node, labels: { disk: 'fast' }, taints: ['dedicated=storage:NoSchedule'] } : node)),
+  nodes: plainEntry.nodes.map((node) =>
+    node.name === 'w-1' ? { ...node, labels: { disk: 'fast' }, taints: ['dedicated=storage:NoSchedule'] } : node,
+  ),
 });
 const deployed = new SimWorld(whole, new VirtualClock());
 await applyOn(deployed, loadedOf(whole));

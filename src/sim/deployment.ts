@@ -1,6 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { applyCluster } from '../app/run/apply-cluster.ts';
-import type { ApplyOutcome } from '../app/run/apply-cluster.ts';
+import { applyCluster, type ApplyOutcome } from '../app/run/apply-cluster.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { Fleet } from '../app/fleet/fleet.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
@@ -15,8 +14,7 @@ import { planClusterRecovery } from '../operations/backup/run/plan-cluster-recov
 import { planEtcdDefragmentation } from '../operations/backup/run/plan-etcd-defragmentation.ts';
 import { planEncryptionKeyRotation } from '../operations/keys/run/plan-encryption-key-rotation.ts';
 import type { RunnablePlan } from '../app/plans/runnable-plan.ts';
-import type { Artifact, ImageArchiveName } from '../artifacts/artifact.ts';
-import { anyClusterArtifacts, artifactVersion } from '../artifacts/artifact.ts';
+import { anyClusterArtifacts, artifactVersion, type Artifact, type ImageArchiveName } from '../artifacts/artifact.ts';
 import { archiveNames, imageNamesIn } from '../artifacts/image-definitions.ts';
 import { minorOf } from '../catalogue/catalogue.ts';
 import type { Release } from '../catalogue/release.ts';
@@ -34,21 +32,38 @@ import { NO_PACKING } from '../artifacts/packed-artifacts.ts';
 import { PREVIEW, TRIAL } from '../app/consents/purpose.ts';
 import type { RunWatcher } from '../app/flow/run-and-verify.ts';
 import { runOperation } from '../app/flow/run-operation.ts';
-import { planNodeCordons, planNodeReboots } from '../operations/reboot/run/plan-maintenance.ts';
-import type { CordonRequest, RebootRequest } from '../operations/reboot/run/plan-maintenance.ts';
+import {
+  planNodeCordons,
+  planNodeReboots,
+  type CordonRequest,
+  type RebootRequest,
+} from '../operations/reboot/run/plan-maintenance.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
 export function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
   return new Map(
     anyClusterArtifacts.map((name) => {
       const version = artifactVersion(release, name);
-      const images = isArchive(name) ? { images: imageNamesIn(name, release).map((image) => ({ name: image, digest: `sha256:${sha256(image)}` })) } : {};
-      return [name, { name, version, path: `/artifacts/${name.replace(/^cni-/, '')}`, sha256: sha256(`${name} ${version.split('+')[0]}`), sizeBytes: name.length, ...images }];
+      const images = isArchive(name)
+        ? { images: imageNamesIn(name, release).map((image) => ({ name: image, digest: `sha256:${sha256(image)}` })) }
+        : {};
+      return [
+        name,
+        {
+          name,
+          version,
+          path: `/artifacts/${name.replace(/^cni-/, '')}`,
+          sha256: sha256(`${name} ${version.split('+')[0]}`),
+          sizeBytes: name.length,
+          ...images,
+        },
+      ];
     }),
   );
 }
 
-const isArchive = (name: Artifact['name']): name is ImageArchiveName => archiveNames.some((archive) => archive === name);
+const isArchive = (name: Artifact['name']): name is ImageArchiveName =>
+  archiveNames.some((archive) => archive === name);
 
 interface MadeRelease {
   readonly release: Release;
@@ -98,8 +113,19 @@ function never(): AbortSignal {
 }
 
 /** `kubewright plan`. */
-export function planOn(world: SimWorld, loaded: LoadedCluster, { operator = new SimOperator(world), collect = false } = {}): Promise<PlannedCluster> {
-  return world.clock.drive(planFor(loaded, operator.fleet, { collect, dead: world.dead, until: world.until, onProgress: (line) => world.said.push(line) }));
+export function planOn(
+  world: SimWorld,
+  loaded: LoadedCluster,
+  { operator = new SimOperator(world), collect = false } = {},
+): Promise<PlannedCluster> {
+  return world.clock.drive(
+    planFor(loaded, operator.fleet, {
+      collect,
+      dead: world.dead,
+      until: world.until,
+      onProgress: (line) => world.said.push(line),
+    }),
+  );
 }
 
 /** Like `planOn`, for machines that do not need the world's clock. */
@@ -122,7 +148,16 @@ export function planFor(
     readonly onProgress?: (line: string) => void;
   } = {},
 ): Promise<PlannedCluster> {
-  return planWithArtifacts(loaded, madeFor, { fleet, signal: never(), onProgress, purpose: collect ? TRIAL : PREVIEW, dead, changed, until, restoring });
+  return planWithArtifacts(loaded, madeFor, {
+    fleet,
+    signal: never(),
+    onProgress,
+    purpose: collect ? TRIAL : PREVIEW,
+    dead,
+    changed,
+    until,
+    restoring,
+  });
 }
 
 export interface Hooks {
@@ -136,11 +171,14 @@ export interface Hooks {
 export type Command = (world: SimWorld, loaded: LoadedCluster, hooks?: Hooks) => Promise<AttemptEnd>;
 
 /** One plan of `kubewright apply --yes`. */
-export const applyOnceOn: Command = (world, loaded, hooks) => carryOut(world, (operator) => planOn(world, loaded, { operator, collect: true }), hooks);
+export const applyOnceOn: Command = (world, loaded, hooks) =>
+  carryOut(world, (operator) => planOn(world, loaded, { operator, collect: true }), hooks);
 
 /** `kubewright apply --yes`. An upgrade over several minor versions has one plan for each. */
 export const applyOn: Command = (world, loaded, hooks) =>
-  carryOut(world, (operator) => planOn(world, loaded, { operator, collect: true }), hooks, { plansAgain: world.until === undefined });
+  carryOut(world, (operator) => planOn(world, loaded, { operator, collect: true }), hooks, {
+    plansAgain: world.until === undefined,
+  });
 
 /** `kubewright restore --yes` with this backup. */
 export const restoreOn =
@@ -150,7 +188,9 @@ export const restoreOn =
       world,
       async ({ fleet }) => {
         const restoring = restoringOf();
-        const planned = await world.clock.drive(planFor(loaded, fleet, { collect: true, restoring, onProgress: (line) => world.said.push(line) }));
+        const planned = await world.clock.drive(
+          planFor(loaded, fleet, { collect: true, restoring, onProgress: (line) => world.said.push(line) }),
+        );
         return { ...planned, ownFiles: new Map([[restoring.restoration?.blob.artifact ?? '', '/backup']]) };
       },
       hooks,
@@ -160,19 +200,39 @@ export const restoreOn =
 export const resetOn: Command = (world, loaded, hooks) => resetMachinesOn(world, loaded, undefined, hooks);
 
 /** `kubewright reset --yes --node NAME` for each of these nodes, or for the whole cluster. */
-export const resetMachinesOn = (world: SimWorld, loaded: LoadedCluster, only: readonly string[] | undefined, hooks?: Hooks): Promise<AttemptEnd> => {
+export const resetMachinesOn = (
+  world: SimWorld,
+  loaded: LoadedCluster,
+  only: readonly string[] | undefined,
+  hooks?: Hooks,
+): Promise<AttemptEnd> => {
   const onProgress = (line: string): void => {
     world.said.push(line);
     if (line.includes('the file is believed')) world.violations.push(line);
   };
-  return carryOut(world, ({ fleet }) => world.clock.drive(planClusterReset(loaded, { fleet, signal: never(), onProgress, purpose: TRIAL, allowed: [], only })), hooks);
+  return carryOut(
+    world,
+    ({ fleet }) =>
+      world.clock.drive(
+        planClusterReset(loaded, { fleet, signal: never(), onProgress, purpose: TRIAL, allowed: [], only }),
+      ),
+    hooks,
+  );
 };
 
 /** `kubewright rotate encryption-key --yes`. */
 export const rotateOn: Command = (world, loaded, hooks) =>
   carryOut(
     world,
-    ({ fleet }) => world.clock.drive(planEncryptionKeyRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL })),
+    ({ fleet }) =>
+      world.clock.drive(
+        planEncryptionKeyRotation(loaded, {
+          fleet,
+          signal: never(),
+          onProgress: (line) => world.said.push(line),
+          purpose: TRIAL,
+        }),
+      ),
     hooks,
   );
 
@@ -185,7 +245,16 @@ export const rotateCaUntil =
   (world, loaded, hooks) =>
     carryOut(
       world,
-      ({ fleet }) => world.clock.drive(planClusterCaRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL, onlyPrepares })),
+      ({ fleet }) =>
+        world.clock.drive(
+          planClusterCaRotation(loaded, {
+            fleet,
+            signal: never(),
+            onProgress: (line) => world.said.push(line),
+            purpose: TRIAL,
+            onlyPrepares,
+          }),
+        ),
       hooks,
     );
 
@@ -198,17 +267,44 @@ export const rotateSaKeyUntil =
   (world, loaded, hooks) =>
     carryOut(
       world,
-      ({ fleet }) => world.clock.drive(planClusterSaKeyRotation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL, until })),
+      ({ fleet }) =>
+        world.clock.drive(
+          planClusterSaKeyRotation(loaded, {
+            fleet,
+            signal: never(),
+            onProgress: (line) => world.said.push(line),
+            purpose: TRIAL,
+            until,
+          }),
+        ),
       hooks,
     );
 
 /** `kubewright certs renew --yes`. */
 export const renewOn: Command = (world, loaded, hooks) =>
-  carryOut(world, ({ fleet }) => world.clock.drive(planCertsRenewal(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL })), hooks);
+  carryOut(
+    world,
+    ({ fleet }) =>
+      world.clock.drive(
+        planCertsRenewal(loaded, {
+          fleet,
+          signal: never(),
+          onProgress: (line) => world.said.push(line),
+          purpose: TRIAL,
+        }),
+      ),
+    hooks,
+  );
 
 /** `kubewright recover --yes`, with `--dead` for the world's dead nodes. */
 export const recoverOn: Command = (world, loaded, hooks) => {
-  const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL, dead: world.dead, clock: pollClockOf(world.clock) };
+  const context = {
+    signal: never(),
+    onProgress: (line: string) => world.said.push(line),
+    purpose: TRIAL,
+    dead: world.dead,
+    clock: pollClockOf(world.clock),
+  };
   return carryOut(world, ({ fleet }) => world.clock.drive(planClusterRecovery(loaded, { ...context, fleet })), hooks);
 };
 
@@ -216,7 +312,15 @@ export const recoverOn: Command = (world, loaded, hooks) => {
 export const defragOn: Command = (world, loaded, hooks) =>
   carryOut(
     world,
-    ({ fleet }) => world.clock.drive(planEtcdDefragmentation(loaded, { fleet, signal: never(), onProgress: (line) => world.said.push(line), purpose: TRIAL })),
+    ({ fleet }) =>
+      world.clock.drive(
+        planEtcdDefragmentation(loaded, {
+          fleet,
+          signal: never(),
+          onProgress: (line) => world.said.push(line),
+          purpose: TRIAL,
+        }),
+      ),
     hooks,
   );
 
@@ -224,8 +328,18 @@ export const defragOn: Command = (world, loaded, hooks) =>
 export const rebootsOn =
   (request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'>): Command =>
   (world, loaded, hooks) => {
-    const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL, deadlineMs: 300_000, clock: pollClockOf(world.clock) };
-    return carryOut(world, ({ fleet }) => world.clock.drive(planNodeReboots(loaded, { ...request, ...context, fleet })), hooks);
+    const context = {
+      signal: never(),
+      onProgress: (line: string) => world.said.push(line),
+      purpose: TRIAL,
+      deadlineMs: 300_000,
+      clock: pollClockOf(world.clock),
+    };
+    return carryOut(
+      world,
+      ({ fleet }) => world.clock.drive(planNodeReboots(loaded, { ...request, ...context, fleet })),
+      hooks,
+    );
   };
 
 /** `kubewright node drain --yes` or `kubewright node uncordon --yes`. */
@@ -233,7 +347,11 @@ export const cordonsOn =
   (request: Pick<CordonRequest, 'choice' | 'want'>): Command =>
   (world, loaded, hooks) => {
     const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL };
-    return carryOut(world, ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...request, ...context, fleet })), hooks);
+    return carryOut(
+      world,
+      ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...request, ...context, fleet })),
+      hooks,
+    );
   };
 
 /** Runs the product's flow in one process, for a user who agrees to every plan. */
@@ -259,8 +377,17 @@ export async function carryOut(
   };
   const end = await runOperation(
     { command, runsDuringAdoption, plan: planNow, planNext: plansAgain ? planNow : undefined },
-    { show: (planned) => plans.push(planned), agrees: async () => true, watch: () => UNWATCHED, onProgress: () => undefined },
-    { fleet: operator.fleet, signal: never(), applyCluster: (planned) => runOn(world, planned, { operator, records }, onEvent) },
+    {
+      show: (planned) => plans.push(planned),
+      agrees: async () => true,
+      watch: () => UNWATCHED,
+      onProgress: () => undefined,
+    },
+    {
+      fleet: operator.fleet,
+      signal: never(),
+      applyCluster: (planned) => runOn(world, planned, { operator, records }, onEvent),
+    },
   ).catch(unlessKilled);
   operator.kill();
   const planned = plans.at(-1);
@@ -272,7 +399,12 @@ export async function carryOut(
 const UNWATCHED: RunWatcher = { onEvent: () => undefined, onLine: () => undefined, [Symbol.dispose]: () => undefined };
 
 /** Runs one plan in the world's time, with a journal in memory. Throws `Killed`. */
-async function runOn(world: SimWorld, planned: RunnablePlan, { operator, records }: Attempt, emit: (event: RunEvent) => void): Promise<ApplyOutcome> {
+async function runOn(
+  world: SimWorld,
+  planned: RunnablePlan,
+  { operator, records }: Attempt,
+  emit: (event: RunEvent) => void,
+): Promise<ApplyOutcome> {
   world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));
   const earlier = records.length;
   let journal = '';
@@ -294,7 +426,8 @@ async function runOn(world: SimWorld, planned: RunnablePlan, { operator, records
     packing: NO_PACKING,
   });
   const outcome = await world.clock.drive(work.catch(unlessKilled));
-  if (planned.plan.steps.length > 0 && decodeJournal(journal).events.length !== records.length - earlier) world.violations.push('the journal does not hold what happened');
+  if (planned.plan.steps.length > 0 && decodeJournal(journal).events.length !== records.length - earlier)
+    world.violations.push('the journal does not hold what happened');
   if (outcome === undefined) throw new Killed();
   return outcome;
 }

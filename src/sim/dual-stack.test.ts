@@ -1,8 +1,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
-import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
@@ -26,7 +25,9 @@ beforeAll(async () => {
 
 it('gives the cluster both families, and a second run nothing to do', async () => {
   expect(world.cluster?.nodes['w-1']?.internalIPs).toEqual(['10.0.0.21', '2001:db8::21']);
-  expect(world.machine('cp-1').text(manifestPath('kube-controller-manager'))).toContain('--cluster-cidr=10.244.0.0/16,fd00:10:244::/56');
+  expect(world.machine('cp-1').text(manifestPath('kube-controller-manager'))).toContain(
+    '--cluster-cidr=10.244.0.0/16,fd00:10:244::/56',
+  );
   expect(world.machine('w-1').facts.sysctls['net.ipv6.conf.all.forwarding']).toBe('1');
   expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
   expect(await judgeWorld(world, cluster)).toEqual([]);
@@ -36,7 +37,9 @@ it('writes the IPv6 address of a node only into its own configuration', () => {
   const holders = texts.filter((text) => text.includes('2001:db8::21'));
   expect(holders).toHaveLength(1);
   expect(holders[0]).toContain('name: w-1');
-  const shared = Object.entries(world.cluster?.configMaps ?? {}).filter(([name]) => !name.endsWith('/kubewright-addresses'));
+  const shared = Object.entries(world.cluster?.configMaps ?? {}).filter(
+    ([name]) => !name.endsWith('/kubewright-addresses'),
+  );
   expect(JSON.stringify(shared)).not.toContain('2001:db8:');
 });
 

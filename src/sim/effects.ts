@@ -12,11 +12,9 @@ import { sha256 } from '../util/sha256.ts';
 import { asksCluster } from './asks-cluster.ts';
 import { resetPhases } from './kubeadm-reset.ts';
 import { encryptionTextOf } from './pki-texts.ts';
-import type { ClusterDocument } from './kubeadm-documents.ts';
-import { readKubeadmDocuments, parseYamlOnce } from './kubeadm-documents.ts';
+import { readKubeadmDocuments, parseYamlOnce, type ClusterDocument } from './kubeadm-documents.ts';
 import { writeEtcdManifest, writeManifests } from './kubeadm-files.ts';
-import type { Phase } from './kubeadm-init.ts';
-import { initPhases } from './kubeadm-init.ts';
+import { initPhases, type Phase } from './kubeadm-init.ts';
 import { joinPhases } from './kubeadm-join.ts';
 import { noteAction } from './ledger-entries.ts';
 import { appliedObjects } from './applied-objects.ts';
@@ -33,13 +31,15 @@ import { noteClaim } from './sim-ledger.ts';
 import type { SimWorld } from './sim-world.ts';
 import { recoveryEffects } from './recovery-effects.ts';
 import { expectNewServers, upgradeEffects } from './upgrade-effects.ts';
-import { ScriptFailed, textOf } from './work.ts';
-import type { Effect, Work } from './work.ts';
+import { ScriptFailed, textOf, type Effect, type Work } from './work.ts';
 import { systemEffects } from './system-effects.ts';
 import { rebootEffects } from '../operations/reboot/testing/reboot-effects.ts';
 import { adoptionEffects } from '../operations/adopt/testing/adoption-effects.ts';
 
-/** Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting. All other kinds do what they predict. */
+/**
+ * Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting.
+ * All other kinds do what they predict.
+ */
 const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   ...resetEffects,
   ...adoptionEffects,
@@ -78,7 +78,10 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     if (blobs.delete(action.blob.sha256)) store.add(action.blob.sha256);
     if (!store.has(action.blob.sha256)) throw new ScriptFailed(`${action.path} is neither uploaded nor in the store`);
     const { machine } = work;
-    machine.replaced = { ...machine.replaced, [action.path]: { file: machine.file(action.path), version: machine.versions[action.path] ?? '' } };
+    machine.replaced = {
+      ...machine.replaced,
+      [action.path]: { file: machine.file(action.path), version: machine.versions[action.path] ?? '' },
+    };
     machine.versions = { ...machine.versions, [action.path]: action.version };
     asPredicted(action, work);
   },
@@ -96,9 +99,17 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     if (action.want === 'running') work.machine.start(action.unit);
   },
   'kubeadm-init': (action, work) =>
-    kubeadm(work, INIT_MARK, { what: 'init', node: action.node, phases: initPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work))) }),
+    kubeadm(work, INIT_MARK, {
+      what: 'init',
+      node: action.node,
+      phases: initPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work))),
+    }),
   'kubeadm-join': (action, work) =>
-    kubeadm(work, JOIN_MARK, { what: 'join', node: action.node, phases: joinPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work))) }),
+    kubeadm(work, JOIN_MARK, {
+      what: 'join',
+      node: action.node,
+      phases: joinPhases(work.world, work.machine, readKubeadmDocuments(textOf(action.config, work))),
+    }),
   'kubeadm-manifest': ({ component, config }, work) => {
     const { machine } = work;
     const { own, shared } = readKubeadmDocuments(textOf(config, work));
@@ -111,7 +122,8 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     if (world.cluster?.nodes[node] === undefined) machine.start(KUBELET_UNIT);
   },
   'kubeadm-reset': async (action, work) => {
-    if (!work.machine.has(INIT_MARK) && !work.machine.has(JOIN_MARK)) throw new ScriptFailed(`${action.node} has joined since the plan was made`, DRIFTED_EXIT);
+    if (!work.machine.has(INIT_MARK) && !work.machine.has(JOIN_MARK))
+      throw new ScriptFailed(`${action.node} has joined since the plan was made`, DRIFTED_EXIT);
     await runPhases(work, resetPhases(work.world, work.machine, action));
     work.world.done('reset', action.node);
   },
@@ -121,7 +133,8 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     const cluster = ownCluster(work);
     const gone = cluster.members.filter(({ name, peerURL }) => name === action.node || peerURL === action.peerURL);
     for (const member of gone) {
-      if (!member.isLearner && !world.hasQuorum(member)) world.violations.push(`etcd loses its quorum with the member of ${action.node}`);
+      if (!member.isLearner && !world.hasQuorum(member))
+        world.violations.push(`etcd loses its quorum with the member of ${action.node}`);
       cluster.members = cluster.members.filter(({ id }) => id !== member.id);
       world.done('member removed', action.node);
     }
@@ -145,25 +158,35 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     }
     if (pin !== undefined) provide(pin.slot, `sha256:${sha256(machine.text(pin.path))}`);
   },
-  'place-secret': ({ path, slot }, work) => work.machine.write(path, textOf([{ ...slot, type: 'text' }], work), { mode: path.endsWith('.key') ? '600' : '644' }),
-  'nodes-ready': ({ nodes, deadlineSeconds }, work) => awaitTruth(work, deadlineSeconds, (cluster) => nodes.every((name) => cluster.nodes[name]?.isReady === true)),
+  'place-secret': ({ path, slot }, work) =>
+    work.machine.write(path, textOf([{ ...slot, type: 'text' }], work), {
+      mode: path.endsWith('.key') ? '600' : '644',
+    }),
+  'nodes-ready': ({ nodes, deadlineSeconds }, work) =>
+    awaitTruth(work, deadlineSeconds, (cluster) => nodes.every((name) => cluster.nodes[name]?.isReady === true)),
   'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
   'component-settings': (action, work) => {
     const { component } = action;
     const write = (): Promise<void> => rewrite(action, work, () => undefined);
     return component === 'etcd' || component === 'kube-apiserver' ? whileDown(work, component, write) : write();
   },
-  'kubelet-certificate': ({ deadlineSeconds }, work) => awaitOn(work, deadlineSeconds, () => work.machine.has(KUBELET_SERVING_CERTIFICATE)),
-  'rolled-out': ({ workload, deadlineSeconds }, work) => awaitTruth(work, deadlineSeconds, (cluster) => cluster.workloads[workload]?.isRolledOut === true),
+  'kubelet-certificate': ({ deadlineSeconds }, work) =>
+    awaitOn(work, deadlineSeconds, () => work.machine.has(KUBELET_SERVING_CERTIFICATE)),
+  'rolled-out': ({ workload, deadlineSeconds }, work) =>
+    awaitTruth(work, deadlineSeconds, (cluster) => cluster.workloads[workload]?.isRolledOut === true),
 };
 
 type Rewriting = Pick<ActionByKind['kubelet-settings'], 'path' | 'content' | 'was'>;
 
-/** Writes a file of kubeadm and starts the program that reads it. If that program rejects the file, the old one is restored. */
+/**
+ * Writes a file of kubeadm and starts the program that reads it.
+ * If that program rejects the file, the old one is restored.
+ */
 async function rewrite({ path, content, was }: Rewriting, work: Work, start: () => void): Promise<void> {
   const { machine, world, pause } = work;
   const [before, now] = [machine.text(path), machine.file(path)];
-  if (now.type !== 'file' || sha256(before) !== was.sha256) throw new ScriptFailed(`${path}: found ${sha256(before)}`, DRIFTED_EXIT);
+  if (now.type !== 'file' || sha256(before) !== was.sha256)
+    throw new ScriptFailed(`${path}: found ${sha256(before)}`, DRIFTED_EXIT);
   const text = textOf([content], work);
   const obstacle = world.obstacleTo(text);
   for (const each of obstacle === undefined ? [text] : [text, before]) {
@@ -190,7 +213,8 @@ function expectUnchanged({ path, was }: ActionByKind['file'], { machine }: Work)
   const now = machine.file(path);
   const found = now.type === 'file' ? now.sha256 : now.type;
   if ('hidden' in was || 'link' in was) return;
-  if (found !== ('absent' in was ? 'absent' : was.sha256)) throw new ScriptFailed(`${path}: found ${found}`, DRIFTED_EXIT);
+  if (found !== ('absent' in was ? 'absent' : was.sha256))
+    throw new ScriptFailed(`${path}: found ${found}`, DRIFTED_EXIT);
 }
 
 function viewAfter(action: Action, { world, machine }: Work): View {
@@ -207,17 +231,27 @@ function asPredicted(action: Action, work: Work): void {
 /** Changes the objects as predicted. Only separate kinds change etcd members. */
 function changeCluster(action: Action, work: Work): void {
   const cluster = ownCluster(work);
-  if (cluster.members.some(({ alarms = [] }) => alarms.length > 0)) throw new ScriptFailed('etcdserver: mvcc: database space exceeded');
+  if (cluster.members.some(({ alarms = [] }) => alarms.length > 0))
+    throw new ScriptFailed('etcdserver: mvcc: database space exceeded');
   if (action.kind === 'node-absent' && action.node in cluster.nodes) work.world.done('node deleted', action.node);
   const { cluster: after } = viewAfter(action, work);
   if (after.state !== 'known') return;
   const { nodes, configMaps, workloads, services = [], dnsAddress, bootstrapTokens, addonRecords = {} } = after.value;
   const left = new Set(bootstrapTokens.map(({ id }) => id));
-  Object.assign(cluster, { nodes, configMaps, workloads, services, dnsAddress, addonRecords, tokens: cluster.tokens.filter(({ id }) => left.has(id)) });
+  Object.assign(cluster, {
+    nodes,
+    configMaps,
+    workloads,
+    services,
+    dnsAddress,
+    addonRecords,
+    tokens: cluster.tokens.filter(({ id }) => left.has(id)),
+  });
 }
 
 function ownCluster({ world, machine }: Work): SimCluster {
-  if (world.cluster === undefined || !machine.has(ADMIN_CONF) || !world.isServing(machine)) throw new ScriptFailed('the connection to the server was refused');
+  if (world.cluster === undefined || !machine.has(ADMIN_CONF) || !world.isServing(machine))
+    throw new ScriptFailed('the connection to the server was refused');
   return world.cluster;
 }
 

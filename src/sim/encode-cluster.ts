@@ -1,5 +1,4 @@
-import type { AddonRecord } from '../addons/facts/addon-records.ts';
-import { addonRecordName, ADDON_LABEL } from '../addons/facts/addon-records.ts';
+import { addonRecordName, ADDON_LABEL, type AddonRecord } from '../addons/facts/addon-records.ts';
 import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { recordName } from '../facts/node-record.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
@@ -9,7 +8,19 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 
 /** Sections of `clusterScript` without which an answer is useless. */
-const NEEDED = ['version', 'uid', 'nodes', 'system', 'public', 'slices', 'workloads', 'pods', 'tokens', 'records', 'members'] as const;
+const NEEDED = [
+  'version',
+  'uid',
+  'nodes',
+  'system',
+  'public',
+  'slices',
+  'workloads',
+  'pods',
+  'tokens',
+  'records',
+  'members',
+] as const;
 
 /** The answer to `clusterScript` from a control plane that sees these facts. `parseCluster` reads it. */
 export function encodeCluster(facts: ClusterFacts): string {
@@ -23,31 +34,47 @@ export function encodeCluster(facts: ClusterFacts): string {
     slices: JSON.stringify({ items: [{ endpoints: facts.apiEndpoints.map((address) => ({ addresses: [address] })) }] }),
     workloads: JSON.stringify({ items: Object.entries(facts.workloads).map(([name, value]) => workload(name, value)) }),
     ...addons(facts),
-    'addon-records': JSON.stringify({ items: Object.entries(facts.addonRecords ?? {}).map(([name, record]) => addonRecord(name, record)) }),
+    'addon-records': JSON.stringify({
+      items: Object.entries(facts.addonRecords ?? {}).map(([name, record]) => addonRecord(name, record)),
+    }),
     pods: Object.entries(facts.workloads)
       .flatMap(([name, { podNodes }]) => podNodes.map((on) => pod(name, on)))
       .join(''),
     tokens: facts.bootstrapTokens.map(({ id, description }) => `${base64(id)}|${base64(description)}\n`).join(''),
     records: JSON.stringify({
       items: Object.values(facts.nodes).flatMap(({ name, record }) =>
-        record === undefined ? [] : [{ metadata: { name: recordName(name) }, data: { labels: record.labels.join(','), taints: record.taints.join(',') } }],
+        record === undefined
+          ? []
+          : [
+              {
+                metadata: { name: recordName(name) },
+                data: { labels: record.labels.join(','), taints: record.taints.join(',') },
+              },
+            ],
       ),
     }),
     ...etcd(facts.etcdMembers.state === 'known' ? facts.etcdMembers.value : []),
   };
-  const failing = facts.etcdMembers.state === 'known' ? new Map<string, string>() : new Map([['members', facts.etcdMembers.why]]);
+  const failing =
+    facts.etcdMembers.state === 'known' ? new Map<string, string>() : new Map([['members', facts.etcdMembers.why]]);
   return answer(sections, failing);
 }
 
 function addonRecord(name: string, { about, digest }: AddonRecord): object {
-  return { metadata: { name: addonRecordName(name), labels: { [ADDON_LABEL]: name } }, data: { about: JSON.stringify(about), digest } };
+  return {
+    metadata: { name: addonRecordName(name), labels: { [ADDON_LABEL]: name } },
+    data: { about: JSON.stringify(about), digest },
+  };
 }
 
 /** The answer to `liveAddonsScript`. Without kinds, a plan makes no dry run. */
-export const encodeLiveAddons = (): string => answer({ objects: '', releases: '{}', core: '{}', groups: '{}', images: '' }, new Map());
+export const encodeLiveAddons = (): string =>
+  answer({ objects: '', releases: '{}', core: '{}', groups: '{}', images: '' }, new Map());
 
 function addons({ objects }: ClusterFacts): Readonly<Record<string, string>> {
-  return objects === undefined ? {} : { addons: JSON.stringify({ items: Object.values(objects).filter((object) => object !== null) }) };
+  return objects === undefined
+    ? {}
+    : { addons: JSON.stringify({ items: Object.values(objects).filter((object) => object !== null) }) };
 }
 
 /** The answer of a machine without a ready API server. */
@@ -69,12 +96,27 @@ function answer(sections: Readonly<Record<string, string>>, failing: ReadonlyMap
   return JSON.stringify(Object.fromEntries(names.flatMap(of)));
 }
 
-function node({ name, isReady, isCordoned, pressures = [], isControlPlane, internalIPs, labels, annotations, taints, podCIDR, kubeletVersion }: NodeFact): object {
+function node({
+  name,
+  isReady,
+  isCordoned,
+  pressures = [],
+  isControlPlane,
+  internalIPs,
+  labels,
+  annotations,
+  taints,
+  podCIDR,
+  kubeletVersion,
+}: NodeFact): object {
   return {
     metadata: { name, labels: { ...labels, ...(isControlPlane && { [CONTROL_PLANE_LABEL]: '' }) }, annotations },
     spec: { podCIDR, taints, unschedulable: isCordoned },
     status: {
-      conditions: [{ type: 'Ready', status: isReady ? 'True' : 'Unknown' }, ...pressures.map((type) => ({ type, status: 'True' }))],
+      conditions: [
+        { type: 'Ready', status: isReady ? 'True' : 'Unknown' },
+        ...pressures.map((type) => ({ type, status: 'True' })),
+      ],
       addresses: internalIPs.map((address) => ({ type: 'InternalIP', address })),
       nodeInfo: { kubeletVersion },
     },
@@ -84,15 +126,24 @@ function node({ name, isReady, isCordoned, pressures = [], isControlPlane, inter
 function configMaps({ configMaps: all }: ClusterFacts, namespace: string, only?: string): readonly object[] {
   return Object.entries(all).flatMap(([full, data]) => {
     const [of = '', name = ''] = full.split('/');
-    return of === namespace && (only === undefined || only === name) ? [{ metadata: { namespace: of, name }, data }] : [];
+    return of === namespace && (only === undefined || only === name)
+      ? [{ metadata: { namespace: of, name }, data }]
+      : [];
   });
 }
 
 function services({ services: all = [DNS_SERVICE], dnsAddress }: ClusterFacts): readonly object[] {
-  return all.map((full) => ({ kind: 'Service', metadata: { namespace: full.split('/')[0], name: full.split('/')[1] }, spec: { clusterIP: dnsAddress } }));
+  return all.map((full) => ({
+    kind: 'Service',
+    metadata: { namespace: full.split('/')[0], name: full.split('/')[1] },
+    spec: { clusterIP: dnsAddress },
+  }));
 }
 
-function workload(full: string, { annotations, desired, ready, isRolledOut, images: [image] = [], proxyVariables = [] }: WorkloadFact): object {
+function workload(
+  full: string,
+  { annotations, desired, ready, isRolledOut, images: [image] = [], proxyVariables = [] }: WorkloadFact,
+): object {
   const [namespace, kind, name] = full.split('/');
   const updated = isRolledOut ? desired : desired + 1;
   const status =
@@ -100,7 +151,12 @@ function workload(full: string, { annotations, desired, ready, isRolledOut, imag
       ? { desiredNumberScheduled: desired, numberReady: ready, updatedNumberScheduled: updated }
       : { replicas: desired, readyReplicas: ready, updatedReplicas: updated };
   const template = { spec: { containers: [{ image, env: proxyVariables.map((variable) => ({ name: variable })) }] } };
-  return { kind, metadata: { namespace, name, annotations, generation: 1 }, spec: { replicas: desired, template }, status: { ...status, observedGeneration: 1 } };
+  return {
+    kind,
+    metadata: { namespace, name, annotations, generation: 1 },
+    spec: { replicas: desired, template },
+    status: { ...status, observedGeneration: 1 },
+  };
 }
 
 /** The pods of a Deployment belong to a ReplicaSet that is named after it. */
@@ -116,13 +172,25 @@ function etcd(members: readonly EtcdMemberFact[]): Readonly<Record<string, strin
     const { name, peerURLs, clientURLs, isLearner } = member;
     return `{"ID":${decimal(member)},${JSON.stringify({ name, peerURLs, clientURLs, isLearner }).slice(1)}`;
   });
-  const endpoints = members.flatMap(({ clientURLs, isHealthy }) => clientURLs.map((endpoint) => ({ endpoint, health: isHealthy })));
+  const endpoints = members.flatMap(({ clientURLs, isHealthy }) =>
+    clientURLs.map((endpoint) => ({ endpoint, health: isHealthy })),
+  );
   const leader = members.find(({ isLeader }) => isLeader);
   const statuses = members.map((member) => {
     const { database, alarms = [] } = member;
-    const sizes = database && { dbSize: database.sizeBytes, dbSizeInUse: database.usedBytes, dbSizeQuota: database.quotaBytes };
-    const rest = JSON.stringify({ ...sizes, errors: alarms.map((alarm) => `memberID:${decimal(member)} alarm:${alarm} `) }).slice(1);
-    return `{"Status":{"header":{"member_id":${decimal(member)}},${leader === undefined ? '' : `"leader":${decimal(leader)},`}${rest}}`;
+    const sizes = database && {
+      dbSize: database.sizeBytes,
+      dbSizeInUse: database.usedBytes,
+      dbSizeQuota: database.quotaBytes,
+    };
+    const rest = JSON.stringify({
+      ...sizes,
+      errors: alarms.map((alarm) => `memberID:${decimal(member)} alarm:${alarm} `),
+    }).slice(1);
+    return (
+      `{"Status":{"header":{"member_id":${decimal(member)}},` +
+      `${leader === undefined ? '' : `"leader":${decimal(leader)},`}${rest}}`
+    );
   });
   return {
     members: `{"members":[${list.join(',')}]}`,

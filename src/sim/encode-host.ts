@@ -16,7 +16,10 @@ const CAP_SYS_RESOURCE = 1n << 24n;
 const KIBIBYTE = 1024;
 const CLOCK_SECONDS = 1_000_000;
 
-/** The items that a script requests. The answer has texts, certificates and kubeconfigs of only these files. It has all of these units, even those that do not exist. */
+/**
+ * The items that a script requests. The answer has texts, certificates and kubeconfigs of only these files.
+ * It has all of these units, even those that do not exist.
+ */
 export interface Asked {
   readonly texts: readonly string[];
   readonly units: readonly string[];
@@ -38,7 +41,10 @@ export function askedBy(script: string): Asked {
 
 const NOT_FOUND: UnitFact = { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 };
 
-/** The answer to `hostScript` from a machine with these facts and this ledger answer. `parseHost` reads it, and ignores files that were not requested. */
+/**
+ * The answer to `hostScript` from a machine with these facts and this ledger answer.
+ * `parseHost` reads it, and ignores files that were not requested.
+ */
 export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string {
   const { units } = asked;
   const texts = new Set(asked.texts);
@@ -49,28 +55,67 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     identity: identity(facts),
     platform: platform(facts.platform),
     modules: lines(facts.platform.kernelModules),
-    addresses: lines(facts.addresses.map(({ interface: name, address, prefixLength }, index) => `${index + 1}: ${name}    inet ${address}/${prefixLength} scope global ${name}`)),
+    addresses: lines(
+      facts.addresses.map(
+        ({ interface: name, address, prefixLength }, index) =>
+          `${index + 1}: ${name}    inet ${address}/${prefixLength} scope global ${name}`,
+      ),
+    ),
     stat: lines([...files.map(([path, file]) => `${path}|${stat(file)}`), COMPLETE_MARK]),
-    links: lines(files.flatMap(([path, file]) => (file.type === 'link' ? [`${path}|${file.target}|${file.targetSizeBytes ?? ''}`] : []))),
+    links: lines(
+      files.flatMap(([path, file]) =>
+        file.type === 'link' ? [`${path}|${file.target}|${file.targetSizeBytes ?? ''}`] : [],
+      ),
+    ),
     sha256: lines(files.flatMap(([path, file]) => (file.type === 'file' ? [`${file.sha256}  ${path}`] : []))),
-    texts: printTexts(files.flatMap(([path, file]) => (file.type === 'file' && file.text !== undefined && isAsked(path) ? [[path, file.text] as const] : []))),
+    texts: printTexts(
+      files.flatMap(([path, file]) =>
+        file.type === 'file' && file.text !== undefined && isAsked(path) ? [[path, file.text] as const] : [],
+      ),
+    ),
     units: unitFacts
-      .map(([id, unit]) => lines([`MainPID=${unit.mainPid}`, `Id=${id}`, `LoadState=${unit.load}`, `ActiveState=${unit.active}`, `UnitFileState=${unit.enabled}`]))
+      .map(([id, unit]) =>
+        lines([
+          `MainPID=${unit.mainPid}`,
+          `Id=${id}`,
+          `LoadState=${unit.load}`,
+          `ActiveState=${unit.active}`,
+          `UnitFileState=${unit.enabled}`,
+        ]),
+      )
       .join('\n'),
-    inputs: lines(Object.entries(facts.units).flatMap(([id, { startedWith }]) => (startedWith === undefined ? [] : [`${id}|${base64(startedWith)}`]))),
+    inputs: lines(
+      Object.entries(facts.units).flatMap(([id, { startedWith }]) =>
+        startedWith === undefined ? [] : [`${id}|${base64(startedWith)}`],
+      ),
+    ),
     othermanifests: lines(files.flatMap(([path, file]) => otherManifest(path, file))),
     sysctls: pairs(facts.sysctls),
-    packages: lines(Object.entries(facts.packages).flatMap(([name, version]) => (version === undefined ? [] : [`${name}|installed|${version}`]))),
+    packages: lines(
+      Object.entries(facts.packages).flatMap(([name, version]) =>
+        version === undefined ? [] : [`${name}|installed|${version}`],
+      ),
+    ),
     images:
-      facts.images.state === 'known' ? lines(['REF TYPE DIGEST', ...Object.entries(facts.images.value).map(([name, digest]) => `${name} manifest ${digest}`), COMPLETE_MARK]) : '',
-    processes: lines(facts.processes.map(({ pid, startTicks, args }) => `${pid}|${startTicks}|${base64(`${args.join('\0')}\0`)}`)),
+      facts.images.state === 'known'
+        ? lines([
+            'REF TYPE DIGEST',
+            ...Object.entries(facts.images.value).map(([name, digest]) => `${name} manifest ${digest}`),
+            COMPLETE_MARK,
+          ])
+        : '',
+    processes: lines(
+      facts.processes.map(({ pid, startTicks, args }) => `${pid}|${startTicks}|${base64(`${args.join('\0')}\0`)}`),
+    ),
     certificates: only(facts.certificates, asked.certificates)
       .map(([path, certificate]) => `#${path}\n${certificatePem(certificate)}`)
       .join(''),
     kubeconfigs: only(facts.kubeconfigs, asked.kubeconfigs)
       .map(([path, kubeconfig]) => `#${path}\n${kubeconfigLines(kubeconfig)}`)
       .join(''),
-    podhosts: printTexts(Object.entries(facts.podHosts).map(([uid, text]) => [`/var/lib/kubelet/pods/${uid}/etc-hosts`, text])),
+    podhosts: printTexts(
+      Object.entries(facts.podHosts).map(([uid, text]) => [`/var/lib/kubelet/pods/${uid}/etc-hosts`, text]),
+    ),
     // For preflight, all simulated machines are suitable.
     preflight: '',
     machine: '',
@@ -88,12 +133,18 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
 
 function runtimeConfig({ files }: HostFacts): string {
   const dropIns = Object.keys(files).filter((path) => path.startsWith(`${DROP_INS_DIR}/`));
-  return lines([CONTAINERD_CONFIG, ...dropIns.toSorted()].flatMap((path) => (files[path]?.type === 'file' ? [`#${path}`, files[path].text ?? ''] : [])));
+  return lines(
+    [CONTAINERD_CONFIG, ...dropIns.toSorted()].flatMap((path) =>
+      files[path]?.type === 'file' ? [`#${path}`, files[path].text ?? ''] : [],
+    ),
+  );
 }
 
 function rebootState({ files }: HostFacts): string {
   const wanted = files[REBOOT_WANTED];
-  return `${files[REBOOTING]?.type === 'file' ? '#rebooting\n' : ''}${wanted?.type === 'file' ? (wanted.text ?? '') : ''}`;
+  return (
+    (files[REBOOTING]?.type === 'file' ? '#rebooting\n' : '') + (wanted?.type === 'file' ? (wanted.text ?? '') : '')
+  );
 }
 
 function only<T>(map: Readonly<Record<string, T>>, keys: readonly string[]): readonly (readonly [string, T])[] {
@@ -102,7 +153,13 @@ function only<T>(map: Readonly<Record<string, T>>, keys: readonly string[]): rea
 
 function identity({ identity: { hostname, machineId, productUuid, macs, sshHostKeys } }: HostFacts): string {
   const uuid = productUuid.state === 'known' ? productUuid.value : '';
-  return lines([hostname, machineId, uuid, ...Object.entries(macs).map(([name, mac]) => `mac|${name}|${mac}`), ...sshHostKeys.map((key) => `key|${key}`)]);
+  return lines([
+    hostname,
+    machineId,
+    uuid,
+    ...Object.entries(macs).map(([name, mac]) => `mac|${name}|${mac}`),
+    ...sshHostKeys.map((key) => `key|${key}`),
+  ]);
 }
 
 function platform(facts: PlatformFacts): string {
@@ -132,7 +189,10 @@ function pairs(values: Readonly<Record<string, string | undefined>>): string {
 
 function kubeconfigLines({ server, clientCertificate }: KubeconfigFact): string {
   const certificate = (fact: CertificateFact): string => `0:client-certificate-data: ${base64(certificatePem(fact))}`;
-  return lines([`5:    server: ${server}`, ...(clientCertificate === undefined ? [] : [certificate(clientCertificate)])]);
+  return lines([
+    `5:    server: ${server}`,
+    ...(clientCertificate === undefined ? [] : [certificate(clientCertificate)]),
+  ]);
 }
 
 function run({ runId, stepId, token, state, exitCode }: RunFact): string {
@@ -142,10 +202,15 @@ function run({ runId, stepId, token, state, exitCode }: RunFact): string {
 /** The lock file as the host's lock program writes it, followed by the host's clock. */
 function lock({ token, runId, owner, since, expires, isHeld }: LockFact): string {
   const until = isHeld ? CLOCK_SECONDS + 1 : 0;
-  return lines([JSON.stringify({ token, runId, until, holder: { runId, token, owner, since, expires } }), String(CLOCK_SECONDS)]);
+  return lines([
+    JSON.stringify({ token, runId, until, holder: { runId, token, owner, since, expires } }),
+    String(CLOCK_SECONDS),
+  ]);
 }
 
 function otherManifest(path: string, file: FileFact): readonly string[] {
-  const isOther = path.startsWith(`${MANIFESTS_DIR}/`) && !CONTROL_PLANE_COMPONENTS.some((component) => path === manifestPath(component));
+  const isOther =
+    path.startsWith(`${MANIFESTS_DIR}/`) &&
+    !CONTROL_PLANE_COMPONENTS.some((component) => path === manifestPath(component));
   return isOther && file.type === 'file' ? [`file|${base64(path)}|${file.sizeBytes}|${base64(file.text ?? '')}`] : [];
 }

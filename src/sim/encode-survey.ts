@@ -13,7 +13,8 @@ export const ETCD_UNIT_COMMAND = '/etc/etcd.env';
 /** The version of that unit's program, unless it is 3.6.8. */
 export const ETCD_UNIT_VERSION = '/etc/etcd.version';
 
-const etcdVersionOn = (machine: SimMachine): string => etcdVersionIn('etcd', machine.text(manifestPath('etcd'))) || machine.text(ETCD_UNIT_VERSION) || '3.6.8';
+const etcdVersionOn = (machine: SimMachine): string =>
+  etcdVersionIn('etcd', machine.text(manifestPath('etcd'))) || machine.text(ETCD_UNIT_VERSION) || '3.6.8';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const RUNC = "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n";
@@ -23,17 +24,31 @@ export function encodeMembersAt(world: SimWorld, machine: SimMachine, script: st
   const servers = /--endpoints=(https:\/\/(?!127\.)[^\s']+)/.exec(script)?.[1]?.split(',');
   if (servers === undefined || script !== etcdScript(servers)) return undefined;
   const seen = world.clusterVia(machine);
-  const isAnswered = seen.state === 'known' && world.answersAt(servers) && machine.has(`${PKI_DIR}/etcd/healthcheck-client.crt`);
-  return isAnswered ? encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) }) : encodeNoCluster('context deadline exceeded');
+  const isAnswered =
+    seen.state === 'known' && world.answersAt(servers) && machine.has(`${PKI_DIR}/etcd/healthcheck-client.crt`);
+  return isAnswered
+    ? encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) })
+    : encodeNoCluster('context deadline exceeded');
 }
 
 /** The answer to `surveyScript`. It has the texts of all files. */
 export function encodeSurvey(world: SimWorld, machine: SimMachine): string {
-  const running = machine.observed(0).processes.map(({ name, args }) => ({ args, unit: name === 'kubelet' ? 'kubelet.service' : '' }));
-  const ofUnit = machine.isRunning(ETCD_UNIT) && !machine.has(manifestPath('etcd')) ? [{ args: machine.text(ETCD_UNIT_COMMAND).split('\n'), unit: ETCD_UNIT }] : [];
+  const running = machine
+    .observed(0)
+    .processes.map(({ name, args }) => ({ args, unit: name === 'kubelet' ? 'kubelet.service' : '' }));
+  const ofUnit =
+    machine.isRunning(ETCD_UNIT) && !machine.has(manifestPath('etcd'))
+      ? [{ args: machine.text(ETCD_UNIT_COMMAND).split('\n'), unit: ETCD_UNIT }]
+      : [];
   const processes = [...running, ...ofUnit, { args: ['/usr/local/bin/containerd'], unit: 'containerd.service' }];
   const seen = world.clusterVia(machine);
-  const ofCluster = seen.state === 'known' ? (JSON.parse(encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) })) as Record<string, string>) : {};
+  const ofCluster =
+    seen.state === 'known'
+      ? (JSON.parse(encodeCluster({ ...seen.value, etcdMembers: known(world.memberFacts()) })) as Record<
+          string,
+          string
+        >)
+      : {};
   const status = Buffer.from(ofCluster['status'] ?? '', 'base64').toString('utf8');
   const sections = {
     texts: printTexts(machine.paths('/').map((path) => [path, machine.text(path)] as const)),
@@ -41,8 +56,15 @@ export function encodeSurvey(world: SimWorld, machine: SimMachine): string {
     runtime: 'containerd github.com/containerd/containerd/v2 v2.3.4\n',
     defaults: `${RUNC}SystemdCgroup = false\n`,
     settings: `${RUNC}SystemdCgroup = true\n`,
-    ...(seen.state === 'known' && { dns: '10.96.0.3\n', plugin: '', status: status.replaceAll('"Status":{', `"Status":{"version":"${etcdVersionOn(machine)}",`) }),
+    ...(seen.state === 'known' && {
+      dns: '10.96.0.3\n',
+      plugin: '',
+      status: status.replaceAll('"Status":{', `"Status":{"version":"${etcdVersionOn(machine)}",`),
+    }),
   };
-  const answered = Object.entries(sections).flatMap(([name, text]) => [[name, base64(text)] as const, [`${name}.exit`, 0] as const]);
+  const answered = Object.entries(sections).flatMap(([name, text]) => [
+    [name, base64(text)] as const,
+    [`${name}.exit`, 0] as const,
+  ]);
   return JSON.stringify({ ...ofCluster, ...Object.fromEntries(answered) });
 }

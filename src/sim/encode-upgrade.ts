@@ -17,10 +17,14 @@ export interface BeforeUpgrade {
   readonly apis: readonly string[];
 }
 
-const memberJson = ({ id, name, peerURL, isLearner }: SimMember): string => `{"ID":${BigInt(`0x${id}`)},${JSON.stringify({ name, peerURLs: [peerURL], isLearner }).slice(1)}`;
+const memberJson = ({ id, name, peerURL, isLearner }: SimMember): string =>
+  `{"ID":${BigInt(`0x${id}`)},${JSON.stringify({ name, peerURLs: [peerURL], isLearner }).slice(1)}`;
 
 /** The answer to such a script. `parseUpgrade` reads it. `members` is undefined if no etcd runs on the node. */
-export function encodeUpgrade({ freeMebibytes, apis }: BeforeUpgrade, members: readonly SimMember[] | undefined): string {
+export function encodeUpgrade(
+  { freeMebibytes, apis }: BeforeUpgrade,
+  members: readonly SimMember[] | undefined,
+): string {
   const sections = {
     space: `${freeMebibytes * 1024}|/\n`.repeat(2),
     etcd: '20480\n',
@@ -28,5 +32,9 @@ export function encodeUpgrade({ freeMebibytes, apis }: BeforeUpgrade, members: r
     clients: '',
     ...(members && { members: `{"members":[${members.map(memberJson).join(',')}]}` }),
   };
-  return JSON.stringify(Object.fromEntries(Object.entries(sections).flatMap(([name, value]) => [[name, text(value)] as const, [`${name}.exit`, 0] as const])));
+  return JSON.stringify(
+    Object.fromEntries(
+      Object.entries(sections).flatMap(([name, value]) => [[name, text(value)] as const, [`${name}.exit`, 0] as const]),
+    ),
+  );
 }

@@ -27,8 +27,10 @@ function worldWith(sizeBytes: number, usedBytes: number, alarms?: readonly EtcdA
   return world;
 }
 
-const sizesOf = ({ cluster: seen }: SimWorld): readonly (number | undefined)[] => seen?.members.map(({ database }) => database?.sizeBytes) ?? [];
-const stepsOf = ({ planned }: Awaited<ReturnType<typeof defragOn>>): readonly string[] => planned.plan.steps.map(({ id }) => id);
+const sizesOf = ({ cluster: seen }: SimWorld): readonly (number | undefined)[] =>
+  seen?.members.map(({ database }) => database?.sizeBytes) ?? [];
+const stepsOf = ({ planned }: Awaited<ReturnType<typeof defragOn>>): readonly string[] =>
+  planned.plan.steps.map(({ id }) => id);
 
 describe('etcd defrag', () => {
   it('handles one member after another, the leader last, and has nothing to do afterwards', async () => {
@@ -36,20 +38,36 @@ describe('etcd defrag', () => {
     const first = await defragOn(world, loaded);
     expect(first.outcome).toMatchObject({ result: 'succeeded' });
     expect(stepsOf(first)).toEqual(['cp-2/defragment-etcd', 'cp-3/defragment-etcd', 'cp-1/defragment-etcd']);
-    expect({ sizes: sizesOf(world), violations: world.violations }).toEqual({ sizes: [200 * MB, 200 * MB, 200 * MB], violations: [] });
+    expect({ sizes: sizesOf(world), violations: world.violations }).toEqual({
+      sizes: [200 * MB, 200 * MB, 200 * MB],
+      violations: [],
+    });
     expect(stepsOf(await defragOn(world, loaded))).toEqual([]);
   });
 
-  it('leaves a database alone that would gain little', async () => expect(stepsOf(await defragOn(worldWith(900 * MB, 890 * MB), loaded))).toEqual([]));
+  it('leaves a database alone that would gain little', async () =>
+    expect(stepsOf(await defragOn(worldWith(900 * MB, 890 * MB), loaded))).toEqual([]));
 
   it('makes a full etcd writable again, also after the operator was killed at any record', async () => {
     const whole = await defragOn(worldWith(2 * GB, 1.99 * GB, ['NOSPACE']), loaded);
-    expect(stepsOf(whole)).toEqual(['cluster/compact-etcd', 'cp-2/defragment-etcd', 'cp-3/defragment-etcd', 'cp-1/defragment-etcd', 'cluster/disarm-etcd']);
+    expect(stepsOf(whole)).toEqual([
+      'cluster/compact-etcd',
+      'cp-2/defragment-etcd',
+      'cp-3/defragment-etcd',
+      'cp-1/defragment-etcd',
+      'cluster/disarm-etcd',
+    ]);
     for (const at of [2, 5, 9, whole.records.length - 1]) {
       const world = worldWith(2 * GB, 1.99 * GB, ['NOSPACE']);
-      await defragOn(world, loaded, { onRecord: ({ operator, records }) => void (records.length === at && operator.kill()) });
+      await defragOn(world, loaded, {
+        onRecord: ({ operator, records }) => void (records.length === at && operator.kill()),
+      });
       const { outcome } = await defragOn(world, loaded);
-      expect({ at, result: outcome?.result, violations: world.violations }).toEqual({ at, result: 'succeeded', violations: [] });
+      expect({ at, result: outcome?.result, violations: world.violations }).toEqual({
+        at,
+        result: 'succeeded',
+        violations: [],
+      });
       expect(world.cluster?.members.flatMap(({ alarms = [] }) => alarms)).toEqual([]);
       expect((await planOn(world, loaded)).plan.steps).toEqual([]);
     }
@@ -63,7 +81,12 @@ describe('etcd defrag', () => {
   });
 
   it.each([
-    ['a member is down', (world: SimWorld) => world.machine('cp-3').cut(), undefined, /only 1 of 3 etcd members would be healthy/],
+    [
+      'a member is down',
+      (world: SimWorld) => world.machine('cp-3').cut(),
+      undefined,
+      /only 1 of 3 etcd members would be healthy/,
+    ],
     ['a member has corrupt data', () => undefined, ['CORRUPT'] as const, /cp-2 is corrupt/],
   ])('changes nothing while %s', async (_what, damage, alarms, why) => {
     const world = worldWith(900 * MB, 200 * MB, alarms);
@@ -75,18 +98,27 @@ describe('etcd defrag', () => {
 
 describe('snapshots of etcd', () => {
   const wanted = loadedOf({ ...cluster, wide: { ...cluster.wide, backup: { everyHours: 6, keep: 3 } } });
-  const running = (world: SimWorld): readonly string[] => [...world.machines.values()].filter((machine) => machine.isRunning(ETCD_SNAPSHOTS_UNIT)).map(({ name }) => name);
+  const running = (world: SimWorld): readonly string[] =>
+    [...world.machines.values()].filter((machine) => machine.isRunning(ETCD_SNAPSHOTS_UNIT)).map(({ name }) => name);
 
   it('are taken on every control plane while the file asks for them', async () => {
     const world = worldWith(900 * MB, 890 * MB);
     expect((await applyOn(world, wanted)).outcome).toMatchObject({ result: 'succeeded' });
-    expect({ on: running(world), again: (await planOn(world, wanted)).plan.steps }).toEqual({ on: ['cp-1', 'cp-2', 'cp-3'], again: [] });
+    expect({ on: running(world), again: (await planOn(world, wanted)).plan.steps }).toEqual({
+      on: ['cp-1', 'cp-2', 'cp-3'],
+      again: [],
+    });
     expect((await applyOn(world, loaded)).outcome).toMatchObject({ result: 'succeeded' });
     expect({ on: running(world), again: (await planOn(world, loaded)).plan.steps }).toEqual({ on: [], again: [] });
   });
 
   it('are uploaded while the file asks for it, and nothing of that stays afterwards', async () => {
-    const upload = { address: 's3://backups', url: 'https://s3.example.com/backups', region: 'us-east-1', recipients: ['age1x'] };
+    const upload = {
+      address: 's3://backups',
+      url: 'https://s3.example.com/backups',
+      region: 'us-east-1',
+      recipients: ['age1x'],
+    };
     const login = { from: 'environment', variable: 'PATH' } as const;
     const { wide } = wanted.cluster;
     const uploading = loadedOf({
@@ -106,9 +138,17 @@ describe('snapshots of etcd', () => {
     expect((await planOn(world, uploading)).plan.steps).toEqual([]);
     const other = copyWorld(world, uploading.cluster);
     expect((await resetOn(other, uploading)).outcome).toMatchObject({ result: 'succeeded' });
-    expect([...other.machines.values()].filter((machine) => [AGE, UPLOAD_LOGIN, UPLOAD_SNAPSHOTS].some((path) => machine.has(path)))).toEqual([]);
+    expect(
+      [...other.machines.values()].filter((machine) =>
+        [AGE, UPLOAD_LOGIN, UPLOAD_SNAPSHOTS].some((path) => machine.has(path)),
+      ),
+    ).toEqual([]);
     expect((await applyOn(world, wanted)).outcome).toMatchObject({ result: 'succeeded' });
-    expect({ left: [...has(AGE), ...has(UPLOAD_LOGIN)].filter(Boolean), on: running(world), again: (await planOn(world, wanted)).plan.steps }).toEqual({
+    expect({
+      left: [...has(AGE), ...has(UPLOAD_LOGIN)].filter(Boolean),
+      on: running(world),
+      again: (await planOn(world, wanted)).plan.steps,
+    }).toEqual({
       left: [],
       on: ['cp-1', 'cp-2', 'cp-3'],
       again: [],

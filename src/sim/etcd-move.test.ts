@@ -6,9 +6,22 @@ import { ETCD_UNIT } from '../shell/adoption-paths.ts';
 import { copyWorld } from './grow-world.ts';
 import { powerUp } from './mishaps.ts';
 import type { SimWorld } from './sim-world.ts';
-import { NODES, adoptOn, adopted, checkOn, completedFile, fileOf, finishOn, foreign, layoutOf, preview, reasonsAgainst, run, undoOn } from './testing/adopting.ts';
-import { placeEtcd } from './testing/etcd-elsewhere.ts';
-import type { EtcdPlaces } from './testing/etcd-elsewhere.ts';
+import {
+  NODES,
+  adoptOn,
+  adopted,
+  checkOn,
+  completedFile,
+  fileOf,
+  finishOn,
+  foreign,
+  layoutOf,
+  preview,
+  reasonsAgainst,
+  run,
+  undoOn,
+} from './testing/adopting.ts';
+import { placeEtcd, type EtcdPlaces } from './testing/etcd-elsewhere.ts';
 import { sweepCommand } from './testing/sweep-command.ts';
 import { isWhole } from './testing/sweep-points.ts';
 
@@ -25,15 +38,27 @@ function worldWith(places: EtcdPlaces): SimWorld {
 /** Also checks that exactly the control planes have members. */
 async function moved(world: SimWorld, loaded: LoadedCluster): Promise<readonly string[]> {
   const problems = await adopted(world, loaded);
-  const members = world.cluster?.members.map(({ name, isLearner }) => `${name}${isLearner ? ' learns' : ''}`).toSorted() ?? [];
-  return [...problems, ...(members.join(' ') === 'cp-1 cp-2 cp-3' ? [] : members), ...(world.machine('w-1').isRunning(ETCD_UNIT) ? ['etcd runs on w-1'] : [])];
+  const members =
+    world.cluster?.members.map(({ name, isLearner }) => `${name}${isLearner ? ' learns' : ''}`).toSorted() ?? [];
+  return [
+    ...problems,
+    ...(members.join(' ') === 'cp-1 cp-2 cp-3' ? [] : members),
+    ...(world.machine('w-1').isRunning(ETCD_UNIT) ? ['etcd runs on w-1'] : []),
+  ];
 }
 
 describe('etcd on a worker, a control plane and another machine', async () => {
   const before = worldWith({ members: ['w-1', 'cp-1', '10.0.0.31'] });
   const loaded = await completedFile(before);
   const goOn = (world: SimWorld): Promise<readonly string[]> => moved(world, loaded);
-  const swept = await sweepCommand({ loaded, command: adoptOn, copyOf: () => copyWorld(before, loaded.cluster), goOn, sample: 1, steps: /add-etcd|remove-etcd|stop-etcd/ });
+  const swept = await sweepCommand({
+    loaded,
+    command: adoptOn,
+    copyOf: () => copyWorld(before, loaded.cluster),
+    goOn,
+    sample: 1,
+    steps: /add-etcd|remove-etcd|stop-etcd/,
+  });
 
   it("moves to the control planes with the old members' flags, and cannot go back", async () => {
     const { world, end } = swept;
@@ -41,11 +66,15 @@ describe('etcd on a worker, a control plane and another machine', async () => {
     expect(world.machine('cp-3').command('etcd')).toContain('--election-timeout=5000');
     await expect(undoOn(world, loaded)).rejects.toThrow('changed the members of etcd, which cannot be undone');
     expect(await run(finishOn, world, loaded)).toEqual([]);
-    expect([world.machine('w-1').etcdMemberId, world.machine('w-1').has(UNIT_ETCD_CA.authorityKey)]).toEqual([undefined, false]);
+    expect([world.machine('w-1').etcdMemberId, world.machine('w-1').has(UNIT_ETCD_CA.authorityKey)]).toEqual([
+      undefined,
+      false,
+    ]);
   });
 
   it('survives kills and power cuts', async () => {
-    for (const mishap of isWhole ? swept.turns : swept.turns.slice(1, 2)) expect(await swept.afterMishaps(mishap)).toEqual([]);
+    for (const mishap of isWhole ? swept.turns : swept.turns.slice(1, 2))
+      expect(await swept.afterMishaps(mishap)).toEqual([]);
     expect(isWhole ? await swept.afterCuts() : []).toEqual([]);
   });
 
@@ -53,7 +82,8 @@ describe('etcd on a worker, a control plane and another machine', async () => {
     const world = copyWorld(before, loaded.cluster);
     const onRecord: NonNullable<Parameters<typeof adoptOn>[2]>['onRecord'] = ({ records }) => {
       const last = records.at(-1);
-      if (last?.type === 'step.finished' && last.step.startsWith('cluster/remove-etcd')) for (const name of ['cp-2', 'cp-3']) world.machine(name).cut();
+      if (last?.type === 'step.finished' && last.step.startsWith('cluster/remove-etcd'))
+        for (const name of ['cp-2', 'cp-3']) world.machine(name).cut();
     };
     const { outcome } = await adoptOn(world, loaded, { onRecord });
     expect([outcome?.failed.length, world.cluster?.members.length, world.violations]).toEqual([1, 4, []]);
@@ -68,14 +98,18 @@ describe('etcd on three other machines', async () => {
     const { report, flags } = await checkOn(before);
     expect(flags).toEqual(['--allow move-etcd', '--allow adopt-untried']);
     const evidence = report.findings.find(({ code }) => code === 'move-etcd')?.evidence.join('\n');
-    expect(evidence).toMatch(/cp-1 gets a new member[^]*the member etcd3 \(https:\/\/10.0.0.33:2380\) is removed[^]*Stop etcd there/);
+    expect(evidence).toMatch(
+      /cp-1 gets a new member[^]*the member etcd3 \(https:\/\/10.0.0.33:2380\) is removed[^]*Stop etcd there/,
+    );
     expect(loaded.text).toContain('quota-backend-bytes: "8589934592"');
   });
 
   it('can go back while no new member has a vote', async () => {
     const world = copyWorld(before, loaded.cluster);
     world.obstacleTo = (text) => (text.includes('--initial-cluster=') ? 'the disk is full' : undefined);
-    expect(await run(adoptOn, world, loaded)).toEqual([expect.stringMatching(/^cp-1\/add-etcd failed.*the disk is full/)]);
+    expect(await run(adoptOn, world, loaded)).toEqual([
+      expect.stringMatching(/^cp-1\/add-etcd failed.*the disk is full/),
+    ]);
     expect(await run(undoOn, world, loaded)).toEqual([]);
     expect(layoutOf(world)).toEqual(layoutOf(before));
   });
@@ -113,10 +147,12 @@ it('lists what prevents a move', async () => {
   const world = worldWith({ members: OTHERS });
   const { cluster } = world;
   const [first, second, third] = cluster!.members;
-  cluster!.members = [{ ...first!, name: 'cp-1' }, { ...second!, elsewhere: 'down' as const }, third!].map((member) => ({
-    ...member,
-    database: { sizeBytes: 3e9, usedBytes: 1e9 },
-  }));
+  cluster!.members = [{ ...first!, name: 'cp-1' }, { ...second!, elsewhere: 'down' as const }, third!].map(
+    (member) => ({
+      ...member,
+      database: { sizeBytes: 3e9, usedBytes: 1e9 },
+    }),
+  );
   world.machine('cp-3').etcdMemberId = 'dead';
   const reasons = await reasonsAgainst(world);
   const expected = [
@@ -134,6 +170,8 @@ it('does not move etcd to fewer than three control planes', async () => {
   const world = copyWorld(worldWith({ members: OTHERS, keyOn: 'cp-1' }), smaller.cluster);
   const { 'cp-3': _gone, ...nodes } = world.cluster!.nodes;
   world.cluster!.nodes = nodes;
-  expect(await reasonsAgainst(world, smaller)).toMatch(/^adopt-etcd : the members of etcd are etcd1 .*, and the cluster has 2 control planes$/);
+  expect(await reasonsAgainst(world, smaller)).toMatch(
+    /^adopt-etcd : the members of etcd are etcd1 .*, and the cluster has 2 control planes$/,
+  );
   await expect(preview(world, smaller)).rejects.toThrow('1 reason against');
 });

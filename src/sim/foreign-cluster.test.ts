@@ -17,14 +17,22 @@ const deployed = new SimWorld(cluster, new VirtualClock());
 await applyOn(deployed, loaded);
 
 function dropRecord({ cluster: seen }: SimWorld): void {
-  if (seen !== undefined) seen.configMaps = Object.fromEntries(Object.entries(seen.configMaps).filter(([name]) => name !== 'kube-system/kubewright'));
+  if (seen !== undefined)
+    seen.configMaps = Object.fromEntries(
+      Object.entries(seen.configMaps).filter(([name]) => name !== 'kube-system/kubewright'),
+    );
 }
 
 function installByHand(world: SimWorld, ...nodes: readonly string[]): void {
-  for (const node of nodes) for (const program of ['kubeadm', 'kubelet', 'kubectl']) world.machine(node).write(`/usr/local/bin/${program}`, program, { mode: '755' });
+  for (const node of nodes)
+    for (const program of ['kubeadm', 'kubelet', 'kubectl'])
+      world.machine(node).write(`/usr/local/bin/${program}`, program, { mode: '755' });
 }
 
-/** The hardest case: `audit --fix` has left kubewright's endpoint, its proxy and a ledger on every node, and the file matches the cluster in everything. */
+/**
+ * The hardest case: `audit --fix` has left kubewright's endpoint, its proxy and a ledger on every node, and the file
+ * matches the cluster in everything.
+ */
 function madeByKubeadm(): SimWorld {
   const world = copyWorld(deployed, cluster);
   dropRecord(world);
@@ -33,7 +41,11 @@ function madeByKubeadm(): SimWorld {
 }
 
 describe('a cluster that kubeadm made, and whose endpoint audit --fix has moved', () => {
-  const refusal = { code: 'refused', message: expect.stringContaining('kubewright did not create') as string, hint: expect.stringContaining('kubewright adopt') as string };
+  const refusal = {
+    code: 'refused',
+    message: expect.stringContaining('kubewright did not create') as string,
+    hint: expect.stringContaining('kubewright adopt') as string,
+  };
 
   it('is rejected by apply before any change', async () => {
     const world = madeByKubeadm();
@@ -45,7 +57,12 @@ describe('a cluster that kubeadm made, and whose endpoint audit --fix has moved'
   it('is rejected by plan and by apply --check', async () => {
     const world = madeByKubeadm();
     await expect(planOn(world, loaded)).rejects.toMatchObject(refusal);
-    const context = { fleet: new SimOperator(world).fleet, signal: new AbortController().signal, onProgress: () => undefined, consents: { allowed: [] } };
+    const context = {
+      fleet: new SimOperator(world).fleet,
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+      consents: { allowed: [] },
+    };
     await expect(world.clock.drive(checkCluster(loaded, context))).rejects.toMatchObject(refusal);
   });
 

@@ -6,8 +6,9 @@ import type { SimMachine } from './sim-machine.ts';
 import { SimWorld } from './sim-world.ts';
 
 /**
- * Builds the world of a larger cluster from a small deployed one with the same control planes. Each new worker is a copy of `pattern` with its own name and
- * address. This is for measurements, because thousands of deployments would take long and show nothing more.
+ * Builds the world of a larger cluster from a small deployed one with the same control planes. Each new worker is a
+ * copy of `pattern` with its own name and address.
+ * This is for measurements, because thousands of deployments would take long and show nothing more.
  */
 export function growWorld(small: SimWorld, larger: Cluster, pattern: string): SimWorld {
   const world = new SimWorld(larger, small.clock);
@@ -17,7 +18,8 @@ export function growWorld(small: SimWorld, larger: Cluster, pattern: string): Si
   for (const machine of world.machines.values()) {
     const same = small.machines.get(toHostId(machine.name));
     becomeLike(machine, same ?? from);
-    if (same === undefined && node !== undefined) small.cluster?.put({ ...node, name: machine.name, internalIPs: [machine.address] });
+    if (same === undefined && node !== undefined)
+      small.cluster?.put({ ...node, name: machine.name, internalIPs: [machine.address] });
   }
   settleWorld(world);
   return world;
@@ -25,7 +27,8 @@ export function growWorld(small: SimWorld, larger: Cluster, pattern: string): Si
 
 function becomeLike(machine: SimMachine, from: SimMachine): void {
   const { identity, addresses } = machine.facts;
-  const own = (text: string): string => text.replaceAll(from.name, machine.name).replaceAll(from.address, machine.address);
+  const own = (text: string): string =>
+    text.replaceAll(from.name, machine.name).replaceAll(from.address, machine.address);
   const certificates = JSON.parse(own(JSON.stringify(from.facts.certificates))) as SimMachine['facts']['certificates'];
   machine.facts = { ...from.facts, identity, addresses, certificates };
   machine.etcdMemberId = from.etcdMemberId;

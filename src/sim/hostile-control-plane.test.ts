@@ -14,9 +14,14 @@ describe('one of three control planes that has another CA', () => {
     const world = await runningWorld();
     breakInto(world, HOSTILE, posing);
     const { snapshot, controlPlanes } = await planOn(world, grown);
-    expect(snapshot.cluster).toMatchObject({ state: 'known', value: { via: expect.stringMatching(/^cp-[23]$/) as string } });
+    expect(snapshot.cluster).toMatchObject({
+      state: 'known',
+      value: { via: expect.stringMatching(/^cp-[23]$/) as string },
+    });
     expect(controlPlanes).toEqual(['cp-2', 'cp-3']);
-    expect(world.said).toContainEqual(expect.stringContaining('kubewright ignores what cp-1 reports about the cluster'));
+    expect(world.said).toContainEqual(
+      expect.stringContaining('kubewright ignores what cp-1 reports about the cluster'),
+    );
   });
 
   it('gives a new node nothing of its own', async () => {

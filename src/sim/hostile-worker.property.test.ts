@@ -6,12 +6,10 @@ import { AppError } from '../errors/app-error.ts';
 import { controlPlaneIds } from '../facts/decisions/control-plane-authorities.ts';
 import { toHostId } from '../plan/plan.ts';
 import { awaitNetworkPods } from '../planners/nodes/await-joined.ts';
-import { goal } from '../planners/board/step-types.ts';
-import type { DeployPlan } from '../planners/board/step-types.ts';
+import { goal, type DeployPlan } from '../planners/board/step-types.ts';
 import { applyOn, planOn, resetOn } from './deployment.ts';
 import { SimOperator } from './sim-operator.ts';
-import { anyBehaviour } from './testing/hostile-machine.ts';
-import type { Behaviour } from './testing/hostile-machine.ts';
+import { anyBehaviour, type Behaviour } from './testing/hostile-machine.ts';
 import { breakInto, foundElsewhere, grown, runningWorld } from './testing/hostile-worlds.ts';
 import { isWhole } from './testing/sweep-points.ts';
 
@@ -30,16 +28,26 @@ function elsewhere({ steps }: DeployPlan): Readonly<Record<string, string>> {
 
 const expected = elsewhere((await planOn(world, grown)).plan);
 const joining = Object.keys(expected).flatMap((id) => /^(.*)\/join$/.exec(id)?.[1] ?? []);
-/** `cluster/ready` waits for all nodes. If one could not be checked, the plan waits only for the honest nodes that join. */
+/**
+ * `cluster/ready` waits for all nodes. If one could not be checked, the plan waits only for the honest nodes that join.
+ */
 const { 'cluster/ready': _ofAllNodes, ...others } = expected;
 const withoutOne = {
   ...others,
-  'cluster/joined-ready': JSON.stringify(joining.flatMap((node) => [goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: 180 }), awaitNetworkPods(node)])),
+  'cluster/joined-ready': JSON.stringify(
+    joining.flatMap((node) => [
+      goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: 180 }),
+      awaitNetworkPods(node),
+    ]),
+  ),
 };
 
 /** If the worker prevents a plan, the error names it. */
 function namesIt(error: unknown): boolean {
-  return error instanceof AppError && [error.message, ...error.details, JSON.stringify(error.answer ?? '')].some((line) => line.includes(HOSTILE));
+  return (
+    error instanceof AppError &&
+    [error.message, ...error.details, JSON.stringify(error.answer ?? '')].some((line) => line.includes(HOSTILE))
+  );
 }
 
 function unlessNamed(error: unknown): void {
@@ -54,7 +62,10 @@ async function whatIsWrong(behaviour: Behaviour, loaded = grown): Promise<readon
     const found = elsewhere(plan);
     const wanted: Readonly<Record<string, string>> = 'cluster/ready' in found ? expected : withoutOne;
     const ids = [...new Set([...Object.keys(wanted), ...Object.keys(found)])];
-    const isTold = refused.length > 0 || world.said.some((line) => line.includes(HOSTILE)) || plan.steps.some(({ on }) => 'hostId' in on && on.hostId === HOSTILE);
+    const isTold =
+      refused.length > 0 ||
+      world.said.some((line) => line.includes(HOSTILE)) ||
+      plan.steps.some(({ on }) => 'hostId' in on && on.hostId === HOSTILE);
     return [
       ...ids.filter((id) => found[id] !== wanted[id]).map((id) => `${id} is another one`),
       ...(behaviour.poses && !isTold ? ['nobody is told of the machine'] : []),
@@ -69,7 +80,12 @@ async function whatIsWrong(behaviour: Behaviour, loaded = grown): Promise<readon
 /** A cluster file with the hostile machine as a control plane, so that kubewright also asks it about the cluster. */
 const listed = {
   ...grown,
-  cluster: { ...grown.cluster, nodes: grown.cluster.nodes.map((node) => (node.name === HOSTILE ? { ...node, role: 'control-plane' as const } : node)) },
+  cluster: {
+    ...grown.cluster,
+    nodes: grown.cluster.nodes.map((node) =>
+      node.name === HOSTILE ? { ...node, role: 'control-plane' as const } : node,
+    ),
+  },
 };
 
 describe('one hostile worker', () => {
@@ -100,7 +116,12 @@ describe('one hostile worker', () => {
     const status = async (behaviour: Behaviour) => {
       breakInto(world, HOSTILE, behaviour);
       const { fleet } = new SimOperator(world);
-      const look = { fleet, controlPlanes: controlPlaneIds(grown.cluster.nodes), probes: () => [], signal: new AbortController().signal };
+      const look = {
+        fleet,
+        controlPlanes: controlPlaneIds(grown.cluster.nodes),
+        probes: () => [],
+        signal: new AbortController().signal,
+      };
       const { cluster, hosts } = await world.clock.drive(observeStatus(look));
       return {
         nodes: cluster.state === 'known' ? cluster.value.nodes : cluster.why,
@@ -138,13 +159,21 @@ describe('a worker that poses as a control plane', () => {
   const asked = async (behaviour: Behaviour, loaded: typeof grown): Promise<string> => {
     breakInto(world, HOSTILE, behaviour, { othersAnswer: false });
     const { fleet } = new SimOperator(world);
-    const { cluster } = await world.clock.drive(observeFleet(fleet, [], { controlPlanes: controlPlaneIds(loaded.cluster.nodes), signal: new AbortController().signal }));
+    const { cluster } = await world.clock.drive(
+      observeFleet(fleet, [], {
+        controlPlanes: controlPlaneIds(loaded.cluster.nodes),
+        signal: new AbortController().signal,
+      }),
+    );
     return cluster.state === 'known' ? `followed ${cluster.value.via}` : cluster.why;
   };
 
-  it('is not asked', async () => expect(await asked(posing, grown)).toMatch(/^no control plane answered: cp-1: .*cp-2: .*cp-3: /));
+  it('is not asked', async () =>
+    expect(await asked(posing, grown)).toMatch(/^no control plane answered: cp-1: .*cp-2: .*cp-3: /));
 
-  it('is not followed where the file lists it, since its CA differs', async () => expect(await asked(posing, listed)).toMatch(/^no control plane answered: /));
+  it('is not followed where the file lists it, since its CA differs', async () =>
+    expect(await asked(posing, listed)).toMatch(/^no control plane answered: /));
 
-  it('is followed without both guards', async () => expect(await asked({ ...posing, ca: 'of the cluster' }, listed)).toBe('followed w-1'));
+  it('is followed without both guards', async () =>
+    expect(await asked({ ...posing, ca: 'of the cluster' }, listed)).toBe('followed w-1'));
 });

@@ -17,10 +17,16 @@ it('the proof of a node whose kubelet has stopped says so, and suspects no other
   await applyOn(world, loadedOf(cluster));
   const { fleet } = new SimOperator(world);
   const reader = new ClusterReader(fleet, [toHostId('cp-1')], { hosts: {}, cluster: unknown('not looked at') });
-  const judge = () => world.clock.drive(judgeGate(identityOf('w-1'), { fleet, expected: expectedOf(cluster), reader }, new AbortController().signal));
+  const judge = () =>
+    world.clock.drive(
+      judgeGate(identityOf('w-1'), { fleet, expected: expectedOf(cluster), reader }, new AbortController().signal),
+    );
   expect(await judge()).toEqual({ open: true });
   const machine = world.machine('w-1');
   const { units } = machine.facts;
-  machine.facts = { ...machine.facts, units: { ...units, 'kubelet.service': { ...units['kubelet.service']!, active: 'inactive', mainPid: 0 } } };
+  machine.facts = {
+    ...machine.facts,
+    units: { ...units, 'kubelet.service': { ...units['kubelet.service']!, active: 'inactive', mainPid: 0 } },
+  };
   expect(await judge()).toMatchObject({ open: false, mayOpen: true, why: 'the kubelet does not run on w-1' });
 });

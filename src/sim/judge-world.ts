@@ -7,12 +7,10 @@ import { BOOTSTRAP_KUBELET_CONF, SUPER_ADMIN_CONF, manifestPath } from '../facts
 import { controlPlaneIds } from '../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
 import { unknown } from '../plan/fact.ts';
-import type { Cluster } from '../model/cluster.ts';
-import { roles } from '../model/cluster.ts';
+import { roles, type Cluster } from '../model/cluster.ts';
 import { apiEndpoints } from '../rules/verify/api-endpoints.ts';
 import { etcdHealth } from '../rules/verify/etcd-health.ts';
-import { expectedOf } from '../rules/verify/expected-cluster.ts';
-import type { ExpectedCluster, ExpectedNode } from '../rules/verify/expected-cluster.ts';
+import { expectedOf, type ExpectedCluster, type ExpectedNode } from '../rules/verify/expected-cluster.ts';
 import { kubeletCertificate } from '../rules/verify/kubelet-certificate.ts';
 import { nodeReady } from '../rules/verify/node-ready.ts';
 import { nodeSet } from '../rules/verify/node-set.ts';
@@ -30,7 +28,13 @@ const OF_ALL_MEMBERS: ReadonlySet<string> = new Set(['/etc/kubewright/api-proxy.
 export async function judgeWorld(world: SimWorld, cluster: Cluster): Promise<readonly string[]> {
   const expected = expectedOf(cluster);
   const findings = await verifyWorld(world, cluster);
-  return [...world.violations, ...judgeDeeds(world, expected), ...judgeRemains(world), ...findings, ...judgeBytes(world, expected)];
+  return [
+    ...world.violations,
+    ...judgeDeeds(world, expected),
+    ...judgeRemains(world),
+    ...findings,
+    ...judgeBytes(world, expected),
+  ];
 }
 
 /** What `verify` finds, as far as that needs no pods. */
@@ -48,11 +52,12 @@ export async function verifyWorld(world: SimWorld, cluster: Cluster): Promise<re
 }
 
 /**
- * Checks that single actions happened at most once: init in the whole cluster, and for each other node its join and its etcd member. A join that died at its
- * very end still counts as complete.
+ * Checks that single actions happened at most once: init in the whole cluster, and for each other node its join and its
+ * etcd member. A join that died at its very end still counts as complete.
  */
 function judgeDeeds({ deeds, cluster }: SimWorld, { nodes }: ExpectedCluster): readonly string[] {
-  const count = (what: string, node?: string): number => deeds.filter((deed) => deed.what === what && (node === undefined || deed.node === node)).length;
+  const count = (what: string, node?: string): number =>
+    deeds.filter((deed) => deed.what === what && (node === undefined || deed.node === node)).length;
   const [init] = deeds.flatMap(({ what, node }) => (what === 'init' ? [node] : []));
   return [
     ...(count('init') === 1 ? [] : [`init succeeded ${count('init')} times`]),
@@ -63,18 +68,26 @@ function judgeDeeds({ deeds, cluster }: SimWorld, { nodes }: ExpectedCluster): r
       const members = role === 'control-plane' ? 1 : 0;
       return [
         ...(count('join', name) <= most ? [] : [`${name} joined ${count('join', name)} times`]),
-        ...(added - count('member removed', name) === members ? [] : [`members of ${name}: added ${added}, removed ${count('member removed', name)}`]),
+        ...(added - count('member removed', name) === members
+          ? []
+          : [`members of ${name}: added ${added}, removed ${count('member removed', name)}`]),
       ];
     }),
-    ...(cluster?.members.length === nodes.filter(({ role }) => role === 'control-plane').length ? [] : [`etcd has ${cluster?.members.length} members`]),
+    ...(cluster?.members.length === nodes.filter(({ role }) => role === 'control-plane').length
+      ? []
+      : [`etcd has ${cluster?.members.length} members`]),
   ];
 }
 
 function judgeRemains({ machines, cluster }: SimWorld): readonly string[] {
   const left = [INIT_MARK, JOIN_MARK, SUPER_ADMIN_CONF, BOOTSTRAP_KUBELET_CONF];
   return [
-    ...(cluster?.tokens ?? []).filter(({ description }) => description === TOKEN_DESCRIPTION).map(({ id }) => `token ${id} is not revoked`),
-    ...[...machines.values()].flatMap((machine) => left.filter((path) => machine.has(path)).map((path) => `${path} is left on ${machine.name}`)),
+    ...(cluster?.tokens ?? [])
+      .filter(({ description }) => description === TOKEN_DESCRIPTION)
+      .map(({ id }) => `token ${id} is not revoked`),
+    ...[...machines.values()].flatMap((machine) =>
+      left.filter((path) => machine.has(path)).map((path) => `${path} is left on ${machine.name}`),
+    ),
   ];
 }
 
@@ -82,7 +95,15 @@ function judgeRemains({ machines, cluster }: SimWorld): readonly string[] {
 function judgeRules(expected: ExpectedCluster, snapshot: Snapshot, { wide }: Cluster): readonly string[] {
   const parts = partListsOf({ wide }, snapshot);
   const input = { expected, parts, snapshot, reach: {}, podView: unknown('there are no pods here'), now: new Date() };
-  const rules = [...identityRules, kubeletCertificate, sharedConfig, etcdHealth, nodeSet, apiEndpoints, ...(parts.network.owner === 'user' ? [] : [nodeReady])];
+  const rules = [
+    ...identityRules,
+    kubeletCertificate,
+    sharedConfig,
+    etcdHealth,
+    nodeSet,
+    apiEndpoints,
+    ...(parts.network.owner === 'user' ? [] : [nodeReady]),
+  ];
   return rules.flatMap((rule) => {
     const { findings, unknown: unseen } = rule.check(input);
     return [
@@ -93,22 +114,30 @@ function judgeRules(expected: ExpectedCluster, snapshot: Snapshot, { wide }: Clu
 }
 
 /**
- * Finds names and addresses of nodes in shared objects and in files of other nodes. It skips the lists that contain nodes by design, such as the kubelets'
- * addresses.
+ * Finds names and addresses of nodes in shared objects and in files of other nodes.
+ * It skips the lists that contain nodes by design, such as the kubelets' addresses.
  */
 function judgeBytes({ machines, cluster }: SimWorld, { nodes }: ExpectedCluster): readonly string[] {
   const shared = Object.entries(cluster?.configMaps ?? {})
-    .filter(([name]) => ![KUBELET_ADDRESSES, DEPARTED_NODES, KEPT_SETTINGS].some((list) => name === `${list.namespace}/${list.name}`))
+    .filter(
+      ([name]) =>
+        ![KUBELET_ADDRESSES, DEPARTED_NODES, KEPT_SETTINGS].some((list) => name === `${list.namespace}/${list.name}`),
+    )
     .map(([name, data]) => [name, Object.values(data).join('\n')] as const);
-  const carries = (text: string, { name, address }: ExpectedNode): boolean => holdsWord(text, name) || holdsWord(text, address);
+  const carries = (text: string, { name, address }: ExpectedNode): boolean =>
+    holdsWord(text, name) || holdsWord(text, address);
   return [
-    ...shared.flatMap(([map, text]) => nodes.filter((node) => carries(text, node)).map(({ name }) => `ConfigMap ${map} holds a value of ${name}`)),
+    ...shared.flatMap(([map, text]) =>
+      nodes.filter((node) => carries(text, node)).map(({ name }) => `ConfigMap ${map} holds a value of ${name}`),
+    ),
     ...[...machines.values()].flatMap((machine) =>
       machine
         .paths('/')
         .filter((path) => !OF_ALL_MEMBERS.has(path))
         .flatMap((path) =>
-          nodes.filter((node) => node.name !== machine.name && carries(machine.text(path), node)).map(({ name }) => `${path} on ${machine.name} holds a value of ${name}`),
+          nodes
+            .filter((node) => node.name !== machine.name && carries(machine.text(path), node))
+            .map(({ name }) => `${path} on ${machine.name} holds a value of ${name}`),
         ),
     ),
   ];

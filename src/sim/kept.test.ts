@@ -10,19 +10,23 @@ import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { foreignObjects } from '../model/foreign.ts';
 import { toHostId } from '../plan/plan.ts';
 import { planDeploy } from '../planners/deploy/plan-deploy.ts';
-import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { inputFor } from '../planners/testing/deploy-input.ts';
 import { withHost } from '../planners/testing/running.ts';
-import type { Command } from './deployment.ts';
-import { applyOn, loadedOf, planOn, restoreOn, rotateCaOn, rotateSaKeyOn } from './deployment.ts';
+import { applyOn, loadedOf, planOn, restoreOn, rotateCaOn, rotateSaKeyOn, type Command } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
 import { backupOf } from './testing/backup-of.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-const workers = [2, 3].map((number): NodeEntry => ({ name: `w-${number}`, address: `10.0.0.2${number}`, role: 'worker', labels: {}, taints: [] }));
+const workers = [2, 3].map((number): NodeEntry => ({
+  name: `w-${number}`,
+  address: `10.0.0.2${number}`,
+  role: 'worker',
+  labels: {},
+  taints: [],
+}));
 const entry: ClusterEntry = { ...plainEntry, nodes: [...plainEntry.nodes, ...workers] };
 const whole = clusterOf(entry);
 const deployed = new SimWorld(whole, new VirtualClock());
@@ -33,7 +37,8 @@ const changed = (change: Partial<ClusterEntry>) => loadedOf(clusterOf({ ...entry
 const withW1 = (change: Partial<NodeEntry>, rest: Partial<ClusterEntry> = {}) =>
   changed({ ...rest, nodes: entry.nodes.map((node) => (node.name === 'w-1' ? { ...node, ...change } : node)) });
 const stepsOf = async (...given: Parameters<typeof planOn>) => (await planOn(...given)).plan.steps;
-const kindsOf = (step: { readonly actions: readonly { readonly action: Action }[] } | undefined) => step?.actions.map(({ action }) => action.kind);
+const kindsOf = (step: { readonly actions: readonly { readonly action: Action }[] } | undefined) =>
+  step?.actions.map(({ action }) => action.kind);
 
 describe('settings of kubelets', () => {
   const STATIC = { kubelet: { config: { cpuManagerPolicy: 'static', reservedSystemCPUs: '0' } } };
@@ -49,8 +54,15 @@ describe('settings of kubelets', () => {
     const world = running();
     const { planned, outcome } = await applyOn(world, withW1(STATIC));
     const { steps } = planned.plan;
-    expect(steps.map(({ id }) => id)).toEqual(['w-1/prepare', 'w-1/drain-for-kubelet', 'w-1/kubelet', 'w-1/return-after-kubelet']);
-    expect(kindOf(steps[2]!.actions[1]!.action).script().shell).toMatch(/systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_change /);
+    expect(steps.map(({ id }) => id)).toEqual([
+      'w-1/prepare',
+      'w-1/drain-for-kubelet',
+      'w-1/kubelet',
+      'w-1/return-after-kubelet',
+    ]);
+    expect(kindOf(steps[2]!.actions[1]!.action).script().shell).toMatch(
+      /systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_change /,
+    );
     expect(outcome?.failed).toEqual([]);
     expect(await stepsOf(world, withW1(STATIC))).toEqual([]);
     expect((await stepsOf(world, withW1({}))).map(({ id }) => id)).toContain('w-1/drain-for-kubelet');
@@ -60,7 +72,10 @@ describe('settings of kubelets', () => {
     const world = running();
     await applyOn(world, changed({ metricsServer: false }));
     const steps = await stepsOf(world, withW1(STATIC));
-    expect(steps.find(({ id }) => id === 'cluster/ready')?.needs).toContainEqual({ step: 'w-1/return-after-kubelet', when: 'succeeded' });
+    expect(steps.find(({ id }) => id === 'cluster/ready')?.needs).toContainEqual({
+      step: 'w-1/return-after-kubelet',
+      when: 'succeeded',
+    });
   });
 
   it('get that drain before the upgrade of their node, which would start the new kubelet with the old state file', async () => {
@@ -69,7 +84,8 @@ describe('settings of kubelets', () => {
     await applyOn(world, changed({ version: '1.36.77' }));
     world.until = undefined;
     const { plan } = await planOn(world, withW1(STATIC, { version: '1.36.77', kubelet: { maxPods: 50 } }));
-    const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[1]?.action as Action<'kubelet-settings'>;
+    const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[1]
+      ?.action as Action<'kubelet-settings'>;
     expect(settings.states).toEqual(['cpu_manager_state']);
     expect(parse(plan.texts[settings.content.text]!)).toMatchObject(STATIC.kubelet.config);
     expect(plan.texts[settings.content.text]).not.toContain('maxPods');
@@ -80,12 +96,19 @@ describe('settings of kubelets', () => {
 it.each<readonly [string, Command, string]>([
   ['pod-tokens', rotateSaKeyOn, 'pod-tokens'],
   ['trust-new-ca', rotateCaOn, 'kubelet-cas'],
-])('the step %s of a rotation restarts one worker first, and fails if it loses pods', async (name, command, restart) => {
-  const { planned } = await command(running(), loadedOf(whole), { onRecord: ({ operator }) => operator.kill() });
-  const steps = planned.plan.steps.filter(({ id }) => id.endsWith(`/${name}`));
-  expect(steps.map((step) => kindsOf(step)?.slice(-3))).toEqual(whole.nodes.map(() => ['pods-noted', restart, 'pods-kept']));
-  expect(steps.slice(-3).map(({ needs }) => needs)).toEqual(['cp-3', 'w-1', 'w-1'].map((node) => [{ step: `${node}/${name}`, when: 'succeeded' }]));
-});
+])(
+  'the step %s of a rotation restarts one worker first, and fails if it loses pods',
+  async (name, command, restart) => {
+    const { planned } = await command(running(), loadedOf(whole), { onRecord: ({ operator }) => operator.kill() });
+    const steps = planned.plan.steps.filter(({ id }) => id.endsWith(`/${name}`));
+    expect(steps.map((step) => kindsOf(step)?.slice(-3))).toEqual(
+      whole.nodes.map(() => ['pods-noted', restart, 'pods-kept']),
+    );
+    expect(steps.slice(-3).map(({ needs }) => needs)).toEqual(
+      ['cp-3', 'w-1', 'w-1'].map((node) => [{ step: `${node}/${name}`, when: 'succeeded' }]),
+    );
+  },
+);
 
 describe('a component of a control plane', () => {
   const path = manifestPath('kube-scheduler');
@@ -93,7 +116,9 @@ describe('a component of a control plane', () => {
   it('does not change while a copy of its manifest is next to it, and every plan names the copy', async () => {
     const world = running();
     world.machine('cp-2').write(`${path}.bak`, '{ apiVersion: v1, kind: Pod, metadata: { name: kube-scheduler } }');
-    await expect(planOn(world, changed({ scheduler: { extraArgs: { v: '2' } } }))).rejects.toMatchObject({ details: [expect.stringMatching(/cp-2.*kube-scheduler.yaml.bak/)] });
+    await expect(planOn(world, changed({ scheduler: { extraArgs: { v: '2' } } }))).rejects.toMatchObject({
+      details: [expect.stringMatching(/cp-2.*kube-scheduler.yaml.bak/)],
+    });
     expect(await stepsOf(world, loadedOf(whole))).toEqual([]);
     expect(world.said.join('\n')).toContain('is a second manifest of kube-scheduler');
   });
@@ -101,21 +126,30 @@ describe('a component of a control plane', () => {
   it('is in the plan if its process has other flags than its manifest', async () => {
     const { snapshot } = await planOn(running(), loadedOf(whole));
     const stale = withHost(snapshot, 'cp-2', ({ processes }) => ({
-      processes: processes.map((each) => (each.name === 'kube-scheduler' ? { ...each, args: each.args.slice(0, -1) } : each)),
+      processes: processes.map((each) =>
+        each.name === 'kube-scheduler' ? { ...each, args: each.args.slice(0, -1) } : each,
+      ),
     }));
-    expect(kindsOf(planDeploy(inputFor(whole, stale)).plan.steps.find(({ id }) => id === 'cp-2/kube-scheduler'))).toEqual(['component-running']);
+    expect(
+      kindsOf(planDeploy(inputFor(whole, stale)).plan.steps.find(({ id }) => id === 'cp-2/kube-scheduler')),
+    ).toEqual(['component-running']);
   });
 });
 
 it('a plugin that kubeadm does not know stops an upgrade before the first change, and kubeadm gets the exception', async () => {
   const world = running();
-  const Corefile = `${world.cluster!.configMaps['kube-system/coredns']!['Corefile']}blocked.example:53 {\n    template ANY ANY {\n        rcode NXDOMAIN\n    }\n}\n`;
+  const Corefile =
+    `${world.cluster!.configMaps['kube-system/coredns']!['Corefile']}blocked.example:53 {\n` +
+    '    template ANY ANY {\n        rcode NXDOMAIN\n    }\n}\n';
   const ignores = async (version: string) => {
     const { plan, consentsNeeded } = await planOn(world, changed({ version }));
     return [consentsNeeded, Object.values(plan.texts).some((text) => text.includes('- CoreDNSUnsupportedPlugins'))];
   };
   expect(await ignores('1.37.2')).toEqual([[], false]);
-  world.cluster!.configMaps = { ...world.cluster!.configMaps, ...foreignObjects({ 'kube-system/coredns': { Corefile } }) };
+  world.cluster!.configMaps = {
+    ...world.cluster!.configMaps,
+    ...foreignObjects({ 'kube-system/coredns': { Corefile } }),
+  };
   expect(await ignores('1.36.77')).toEqual([[], false]);
   expect(await ignores('1.37.2')).toEqual([['--allow kubeadm-check'], true]);
   expect(world.said.join('\n')).toContain('CoreDNSUnsupportedPlugins: the Corefile has the plugin template');
@@ -127,16 +161,24 @@ describe('labels and taints that others have set', () => {
   it('come back after a rejoin, also in a later run, and the file has precedence', async () => {
     const world = running();
     const labels = { 'kubernetes.io/hostname': 'w-1', disk: 'ssd', rack: 'old', '$(hostile)': 'x' };
-    world.cluster!.put({ ...world.cluster!.nodes['w-1']!, labels, taints: [dedicated, { key: 'node.kubernetes.io/unreachable', value: '', effect: 'NoExecute' }] });
+    world.cluster!.put({
+      ...world.cluster!.nodes['w-1']!,
+      labels,
+      taints: [dedicated, { key: 'node.kubernetes.io/unreachable', value: '', effect: 'NoExecute' }],
+    });
     world.machines.set(toHostId('db-1'), world.machine('w-1'));
     const steps = await stepsOf(world, withW1({ name: 'db-1', labels: { rack: 'new' } }));
     expect(steps.slice(1).every(({ needs }) => needs.some(({ step }) => step === 'cluster/keep-labels'))).toBe(true);
-    expect(steps.find(({ id }) => id === 'db-1/labels-back')?.why).toBe('still to do: give db-1 back: label disk=ssd, taint dedicated=db:PreferNoSchedule');
+    expect(steps.find(({ id }) => id === 'db-1/labels-back')?.why).toBe(
+      'still to do: give db-1 back: label disk=ssd, taint dedicated=db:PreferNoSchedule',
+    );
 
     const later = running();
     later.cluster!.configMaps = {
       ...later.cluster!.configMaps,
-      ...foreignObjects({ [KEPT_SETTINGS_NAME]: { 'w-1': JSON.stringify({ labels: { disk: 'ssd' }, taints: [dedicated] }) } }),
+      ...foreignObjects({
+        [KEPT_SETTINGS_NAME]: { 'w-1': JSON.stringify({ labels: { disk: 'ssd' }, taints: [dedicated] }) },
+      }),
     };
     await applyOn(later, loadedOf(whole));
     expect(later.cluster?.nodes['w-1']).toMatchObject({ labels: { disk: 'ssd' }, taints: [dedicated] });
@@ -144,7 +186,11 @@ describe('labels and taints that others have set', () => {
   });
 
   it('come back after a restore', async () => {
-    const restoringOf = backupOf(deployed, loadedOf(whole), new Map([['w-1', { labels: { disk: 'ssd' }, taints: [dedicated] }]]));
+    const restoringOf = backupOf(
+      deployed,
+      loadedOf(whole),
+      new Map([['w-1', { labels: { disk: 'ssd' }, taints: [dedicated] }]]),
+    );
     const world = new SimWorld(whole, new VirtualClock());
     world.countOnFrom(deployed);
     world.backup = running().cluster;
@@ -158,14 +204,25 @@ it.each<readonly [string, boolean]>([
   ['goes on if the backup has no CoreDNS', false],
 ])('a restore %s', async (_what, hasDns) => {
   const world = new SimWorld(whole, new VirtualClock());
-  const { planned } = await restoreOn(backupOf(deployed, loadedOf(whole)))(world, loadedOf(whole), { onRecord: ({ operator }) => operator.kill() });
-  const init = planned.plan.steps.flatMap(({ actions }) => actions).filter(({ action }) => action.kind === 'kubeadm-init');
+  const { planned } = await restoreOn(backupOf(deployed, loadedOf(whole)))(world, loadedOf(whole), {
+    onRecord: ({ operator }) => operator.kill(),
+  });
+  const init = planned.plan.steps
+    .flatMap(({ actions }) => actions)
+    .filter(({ action }) => action.kind === 'kubeadm-init');
   const root = new FakeRoot();
   onTestFinished(() => root.remove());
   root.moves('/etc/kubernetes');
   root.standIn('kubeadm');
-  root.standIn('kubectl', `case "$*" in *' get deployment/coredns '*) ${hasDns ? 'echo deployment.apps/coredns' : ':'} ;; esac`);
+  root.standIn(
+    'kubectl',
+    `case "$*" in *' get deployment/coredns '*) ${hasDns ? 'echo deployment.apps/coredns' : ':'} ;; esac`,
+  );
   expect(root.run(init).exitCode).toBe(0);
   const changes = root.calls().flatMap((call) => /kubeadm init|set image .*/.exec(call) ?? []);
-  expect(changes).toEqual(['kubeadm init', 'kubeadm init', ...(hasDns ? [`set image deployment/coredns coredns=${release(defaultVersion).images.coredns}`] : [])]);
+  expect(changes).toEqual([
+    'kubeadm init',
+    'kubeadm init',
+    ...(hasDns ? [`set image deployment/coredns coredns=${release(defaultVersion).images.coredns}`] : []),
+  ]);
 });

@@ -5,8 +5,7 @@ import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { CONTROL_PLANE_TAINT } from '../facts/schedulable.ts';
 import { DraftBoard } from '../planners/board/draft-board.ts';
 import { sansOfNodes } from '../planners/changes/sans-of-nodes.ts';
-import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
@@ -15,7 +14,10 @@ import { SWITCH_DUE_ANNOTATION } from '../facts/kube-proxy-state.ts';
 import { modeRisks } from '../planners/settings/kube-proxy-risks.ts';
 
 const DAEMON_SET = 'kube-system/DaemonSet/kube-proxy';
-const small: ClusterEntry = { ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => ['cp-1', 'w-1'].includes(name)) };
+const small: ClusterEntry = {
+  ...plainEntry,
+  nodes: plainEntry.nodes.filter(({ name }) => ['cp-1', 'w-1'].includes(name)),
+};
 const fileWith = (change: Partial<ClusterEntry>) => clusterOf({ ...small, ...change });
 
 /** Applies the file, and expects that a second run has nothing to do. Returns the steps of the first. */
@@ -43,7 +45,8 @@ function running(): SimWorld {
   return world;
 }
 
-const configOf = ({ cluster }: SimWorld): unknown => parse(cluster?.configMaps['kube-system/kube-proxy']?.['config.conf'] ?? '');
+const configOf = ({ cluster }: SimWorld): unknown =>
+  parse(cluster?.configMaps['kube-system/kube-proxy']?.['config.conf'] ?? '');
 
 describe('a new cluster', () => {
   it('gets its mode without a drain', async () => {
@@ -56,13 +59,17 @@ describe('a new cluster', () => {
   it('gets no kube-proxy with the mode none', async () => {
     const world = await created({ plugin: 'none', kubeProxyMode: 'none' });
     expect(world.cluster?.workloads).not.toHaveProperty([DAEMON_SET]);
-    expect(parse(world.cluster?.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '')).toMatchObject({ proxy: { disabled: true } });
+    expect(
+      parse(world.cluster?.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? ''),
+    ).toMatchObject({ proxy: { disabled: true } });
   });
 });
 
 describe('a running cluster', () => {
   const turnOf = (node: string): readonly string[] =>
-    ['drain-for-kube-proxy', 'kube-proxy-pod', 'kube-proxy-rules', 'kube-proxy-done', 'return-after-kube-proxy'].map((step) => `${node}/${step}`);
+    ['drain-for-kube-proxy', 'kube-proxy-pod', 'kube-proxy-rules', 'kube-proxy-done', 'return-after-kube-proxy'].map(
+      (step) => `${node}/${step}`,
+    );
 
   it('goes to nftables and back, one drained node after another', async () => {
     const world = running();
@@ -88,7 +95,9 @@ describe('a running cluster', () => {
   });
 
   it('rejects ipvs with an image that lacks ipset', async () => {
-    await expect(planOn(running(), loadedOf(fileWith({ kubeProxyMode: 'ipvs' })))).rejects.toMatchObject({ details: expect.arrayContaining([expect.stringContaining('ipset')]) });
+    await expect(planOn(running(), loadedOf(fileWith({ kubeProxyMode: 'ipvs' })))).rejects.toMatchObject({
+      details: expect.arrayContaining([expect.stringContaining('ipset')]),
+    });
   });
 
   it('loses kube-proxy without a drain, and gets it back', async () => {
@@ -103,7 +112,8 @@ describe('a running cluster', () => {
 });
 
 describe('applications on control planes', () => {
-  const isTainted = (world: SimWorld): boolean => world.cluster!.nodes['cp-1']!.taints.some(({ key }) => key === CONTROL_PLANE_TAINT);
+  const isTainted = (world: SimWorld): boolean =>
+    world.cluster!.nodes['cp-1']!.taints.some(({ key }) => key === CONTROL_PLANE_TAINT);
 
   it('are allowed from the start, and no longer after the key has gone', async () => {
     const world = await created({ schedulable: true });
@@ -121,9 +131,16 @@ describe('applications on control planes', () => {
 
 it('exposes metrics, and closes them again', async () => {
   const world = running();
-  const manifests = (): string => (['kube-scheduler', 'kube-controller-manager', 'etcd'] as const).map((name) => world.machine('cp-1').text(manifestPath(name))).join('');
+  const manifests = (): string =>
+    (['kube-scheduler', 'kube-controller-manager', 'etcd'] as const)
+      .map((name) => world.machine('cp-1').text(manifestPath(name)))
+      .join('');
   await settle(world, { exposeMetrics: true });
-  expect(manifests().match(/--[a-z-]+=\S*0\.0\.0\.0(:\d+)?/g)).toEqual(['--bind-address=0.0.0.0', '--bind-address=0.0.0.0', '--listen-metrics-urls=http://0.0.0.0:2381']);
+  expect(manifests().match(/--[a-z-]+=\S*0\.0\.0\.0(:\d+)?/g)).toEqual([
+    '--bind-address=0.0.0.0',
+    '--bind-address=0.0.0.0',
+    '--listen-metrics-urls=http://0.0.0.0:2381',
+  ]);
   expect(configOf(world)).toMatchObject({ metricsBindAddress: '0.0.0.0:10249' });
   await settle(world, {});
   expect(manifests()).not.toContain('0.0.0.0');
@@ -138,11 +155,16 @@ it('rejects a certificate name that a control plane leaves behind', async () => 
   const nodes = small.nodes.map((node) => (node.name === 'cp-1' ? { ...node, name: 'cp-9' } : node));
   const cluster = fileWith({ nodes, certSANs: ['cp-1'] });
   const board = new DraftBoard((await planOn(running(), loadedOf(fileWith({})))).snapshot);
-  expect(sansOfNodes(cluster.wide, board)).toMatchObject([{ why: expect.stringContaining('cp-1 belongs to a control plane that leaves') }]);
+  expect(sansOfNodes(cluster.wide, board)).toMatchObject([
+    { why: expect.stringContaining('cp-1 belongs to a control plane that leaves') },
+  ]);
 });
 
 it('accepts wildcards in shared settings', () => {
-  const { wide } = fileWith({ scheduler: { extraArgs: { 'bind-address': '::' } }, kubeProxy: { metricsBindAddress: '0.0.0.0:10249', nodePortAddresses: ['10.0.0.0/24'] } });
+  const { wide } = fileWith({
+    scheduler: { extraArgs: { 'bind-address': '::' } },
+    kubeProxy: { metricsBindAddress: '0.0.0.0:10249', nodePortAddresses: ['10.0.0.0/24'] },
+  });
   expect(wide.args.scheduler).toEqual([{ name: 'bind-address', value: '::' }]);
   expect(wide.kubeProxyConfig.entries.map(([field]) => field)).toEqual(['metricsBindAddress', 'nodePortAddresses']);
 });

@@ -27,9 +27,19 @@ interface OwnDocument {
   readonly kind: string;
   readonly localAPIEndpoint?: { readonly advertiseAddress: string };
   readonly controlPlane?: { readonly localAPIEndpoint: { readonly advertiseAddress: string } };
-  readonly nodeRegistration: { readonly name: string; readonly kubeletExtraArgs?: readonly Arg[]; readonly ignorePreflightErrors?: readonly string[] };
+  readonly nodeRegistration: {
+    readonly name: string;
+    readonly kubeletExtraArgs?: readonly Arg[];
+    readonly ignorePreflightErrors?: readonly string[];
+  };
   readonly bootstrapTokens?: readonly { readonly token: string }[];
-  readonly discovery?: { readonly bootstrapToken: { readonly token: string; readonly caCertHashes: readonly string[]; readonly apiServerEndpoint: string } };
+  readonly discovery?: {
+    readonly bootstrapToken: {
+      readonly token: string;
+      readonly caCertHashes: readonly string[];
+      readonly apiServerEndpoint: string;
+    };
+  };
 }
 
 interface Volume {
@@ -48,7 +58,11 @@ export interface ClusterDocument {
   readonly networking?: { readonly podSubnet?: string; readonly serviceSubnet?: string; readonly dnsDomain?: string };
   readonly controlPlaneEndpoint: string;
   readonly proxy?: { readonly disabled?: boolean };
-  readonly apiServer?: { readonly certSANs?: readonly string[]; readonly extraArgs?: readonly Arg[]; readonly extraVolumes?: readonly Volume[] };
+  readonly apiServer?: {
+    readonly certSANs?: readonly string[];
+    readonly extraArgs?: readonly Arg[];
+    readonly extraVolumes?: readonly Volume[];
+  };
   readonly controllerManager?: { readonly extraArgs?: readonly Arg[] };
   readonly scheduler?: { readonly extraArgs?: readonly Arg[]; readonly extraVolumes?: readonly Volume[] };
   readonly etcd?: { readonly local?: { readonly extraArgs?: readonly Arg[]; readonly imageTag?: string } };
@@ -64,13 +78,25 @@ export function parseYamlOnce<T>(text: string): T {
 
 export function readKubeadmDocuments(text: string): KubeadmDocuments {
   const documents = text.split('---\n').map((each) => ({ text: each, value: parseYamlOnce<OwnDocument>(each) }));
-  const isOwn = ({ value }: { readonly value: OwnDocument }): boolean => value.kind === 'InitConfiguration' || value.kind === 'JoinConfiguration';
+  const isOwn = ({ value }: { readonly value: OwnDocument }): boolean =>
+    value.kind === 'InitConfiguration' || value.kind === 'JoinConfiguration';
   const own = documents.find(isOwn)?.value;
   if (own === undefined) throw new Error('the configuration is of no node');
-  return { own: ownOf(own), shared: Object.fromEntries(documents.filter((document) => !isOwn(document)).map(({ text: each, value }) => [value.kind, each])) };
+  return {
+    own: ownOf(own),
+    shared: Object.fromEntries(
+      documents.filter((document) => !isOwn(document)).map(({ text: each, value }) => [value.kind, each]),
+    ),
+  };
 }
 
-function ownOf({ nodeRegistration, localAPIEndpoint, controlPlane, bootstrapTokens, discovery }: OwnDocument): KubeadmDocuments['own'] {
+function ownOf({
+  nodeRegistration,
+  localAPIEndpoint,
+  controlPlane,
+  bootstrapTokens,
+  discovery,
+}: OwnDocument): KubeadmDocuments['own'] {
   const join = discovery?.bootstrapToken;
   return {
     name: nodeRegistration.name,

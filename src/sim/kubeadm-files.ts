@@ -1,15 +1,20 @@
 import { stringify } from 'yaml';
-import { ADMIN_CONF, KUBELET_CONFIG, KUBELET_FLAGS, KUBERNETES_DIR, PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import {
+  ADMIN_CONF,
+  KUBELET_CONFIG,
+  KUBELET_FLAGS,
+  KUBERNETES_DIR,
+  PKI_DIR,
+  manifestPath,
+} from '../facts/kubernetes-paths.ts';
 import { imageVersion } from '../facts/node-versions.ts';
 import { ETCD_PEER_CERTIFICATE } from '../facts/peer-certificate.ts';
-import { CONTROL_PLANE_PROGRAMS } from '../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../model/control-plane-components.ts';
+import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../model/control-plane-components.ts';
 import { COMMAND_END, KUBELET_PATCH, componentPatch } from '../planners/documents/patches.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { kubeadmFlags } from '../planners/settings/kubeadm-flags.ts';
 import { clientCertificate } from './client-certificate.ts';
-import type { ClusterDocument, KubeadmDocuments } from './kubeadm-documents.ts';
-import { parseYamlOnce } from './kubeadm-documents.ts';
+import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { releaseNamed } from './versions.ts';
 
@@ -19,23 +24,44 @@ const CONTROLLER_MANAGER_CONF = `${KUBERNETES_DIR}/controller-manager.conf`;
 const SCHEDULER_CONF = `${KUBERNETES_DIR}/scheduler.conf`;
 
 /** Writes the serving and client certificates of a control plane. The CAs must already exist. */
-export function writeCertificates(machine: SimMachine, own: Own, { controlPlaneEndpoint, apiServer }: ClusterDocument): void {
+export function writeCertificates(
+  machine: SimMachine,
+  own: Own,
+  { controlPlaneEndpoint, apiServer }: ClusterDocument,
+): void {
   const address = own.advertiseAddress ?? '';
   const isAddress = (name: string): boolean => /^[\d.]+$/.test(name);
-  const all = [own.name, controlPlaneEndpoint.split(':')[0] ?? '', '10.96.0.1', address, ...(apiServer?.certSANs ?? [])];
-  const serving = { ...clientCertificate('kube-apiserver'), names: all.filter((name) => !isAddress(name)), addresses: all.filter(isAddress) };
+  const all = [
+    own.name,
+    controlPlaneEndpoint.split(':')[0] ?? '',
+    '10.96.0.1',
+    address,
+    ...(apiServer?.certSANs ?? []),
+  ];
+  const serving = {
+    ...clientCertificate('kube-apiserver'),
+    names: all.filter((name) => !isAddress(name)),
+    addresses: all.filter(isAddress),
+  };
   machine.certify(`${PKI_DIR}/apiserver.crt`, serving);
   const peer = { ...clientCertificate(own.name), names: [own.name, 'localhost'], addresses: [address, '127.0.0.1'] };
   machine.certify(`${PKI_DIR}/etcd/server.crt`, peer);
   const now = machine.facts.certificates[ETCD_PEER_CERTIFICATE];
   if (now === undefined) machine.certify(ETCD_PEER_CERTIFICATE, peer);
-  else if (![own.name, 'localhost'].every((name) => now.names.includes(name)) || !now.addresses.includes(address)) throw new Error('certificate etcd/peer is invalid');
+  else if (![own.name, 'localhost'].every((name) => now.names.includes(name)) || !now.addresses.includes(address))
+    throw new Error('certificate etcd/peer is invalid');
 }
 
 export function writeKubeconfigs(machine: SimMachine, own: Own, { controlPlaneEndpoint }: ClusterDocument): void {
   const beside = `https://${own.advertiseAddress}:6443`;
-  machine.configure(ADMIN_CONF, { server: `https://${controlPlaneEndpoint}`, clientCertificate: clientCertificate('kubernetes-admin') });
-  machine.configure(CONTROLLER_MANAGER_CONF, { server: beside, clientCertificate: clientCertificate('system:kube-controller-manager') });
+  machine.configure(ADMIN_CONF, {
+    server: `https://${controlPlaneEndpoint}`,
+    clientCertificate: clientCertificate('kubernetes-admin'),
+  });
+  machine.configure(CONTROLLER_MANAGER_CONF, {
+    server: beside,
+    clientCertificate: clientCertificate('system:kube-controller-manager'),
+  });
   machine.configure(SCHEDULER_CONF, { server: beside, clientCertificate: clientCertificate('system:kube-scheduler') });
 }
 
@@ -48,9 +74,19 @@ interface Pod {
 
 function manifest({ command, image }: Pod, extra: Volumes = []): string {
   const volumes = extra.map(({ name, hostPath, pathType }) => ({ hostPath: { path: hostPath, type: pathType }, name }));
-  const volumeMounts = extra.map(({ name, mountPath, readOnly }) => ({ mountPath, name, ...(readOnly === true && { readOnly }) }));
+  const volumeMounts = extra.map(({ name, mountPath, readOnly }) => ({
+    mountPath,
+    name,
+    ...(readOnly === true && { readOnly }),
+  }));
   const byName = (a: { readonly name: string }, b: { readonly name: string }): number => (a.name < b.name ? -1 : 1);
-  return JSON.stringify({ kind: 'Pod', spec: { containers: [{ command, image, volumeMounts: volumeMounts.toSorted(byName) }], volumes: volumes.toSorted(byName) } });
+  return JSON.stringify({
+    kind: 'Pod',
+    spec: {
+      containers: [{ command, image, volumeMounts: volumeMounts.toSorted(byName) }],
+      volumes: volumes.toSorted(byName),
+    },
+  });
 }
 
 interface Arg {
@@ -59,16 +95,28 @@ interface Arg {
 }
 
 /**
- * The command of a component. kubeadm's own flags come first, without those in the shared configuration (kubeadm 3175). Then come the flags of that
- * configuration, and patches are last.
+ * The command of a component. kubeadm's own flags come first, without those in the shared configuration (kubeadm 3175).
+ * Then come the flags of that configuration, and patches are last.
  */
-function commandOf(component: ControlPlaneComponent, { own, document }: Source, joining: readonly Arg[] = []): readonly string[] {
+function commandOf(
+  component: ControlPlaneComponent,
+  { own, document }: Source,
+  joining: readonly Arg[] = [],
+): readonly string[] {
   const extra = (component === 'etcd' ? document.etcd?.local : document[component])?.extraArgs ?? [];
   const { podSubnet = '', serviceSubnet = '', dnsDomain = '' } = document.networking ?? {};
-  const source = { node: own.name, address: own.advertiseAddress ?? '', clusterName: document.clusterName ?? '', podCIDR: podSubnet, serviceCIDR: serviceSubnet, dnsDomain };
-  const defaults = [...kubeadmFlags(component, { ...source, etcdVersion: imageVersion(imageOf('etcd', document)) }), ...joining].filter(
-    ({ name }) => !extra.some((arg) => arg.name === name),
-  );
+  const source = {
+    node: own.name,
+    address: own.advertiseAddress ?? '',
+    clusterName: document.clusterName ?? '',
+    podCIDR: podSubnet,
+    serviceCIDR: serviceSubnet,
+    dnsDomain,
+  };
+  const defaults = [
+    ...kubeadmFlags(component, { ...source, etcdVersion: imageVersion(imageOf('etcd', document)) }),
+    ...joining,
+  ].filter(({ name }) => !extra.some((arg) => arg.name === name));
   return [CONTROL_PLANE_PROGRAMS[component], ...[...defaults, ...extra].map(({ name, value }) => `--${name}=${value}`)];
 }
 
@@ -87,7 +135,8 @@ interface Source {
 /** The flags that this machine's patches add to the command of a component. */
 function patchesOf(machine: SimMachine, component: ControlPlaneComponent): readonly string[] {
   const text = machine.text(componentPatch(component));
-  const operations = text === '' ? [] : parseYamlOnce<readonly { readonly path: string; readonly value: string }[]>(text);
+  const operations =
+    text === '' ? [] : parseYamlOnce<readonly { readonly path: string; readonly value: string }[]>(text);
   return operations.flatMap(({ path, value }) => (path === COMMAND_END ? [value] : []));
 }
 
@@ -98,14 +147,23 @@ function writeManifest(
 ): void {
   const name = CONTROL_PLANE_PROGRAMS[component];
   const image = imageOf(component, document);
-  const volumes = component === 'apiServer' || component === 'scheduler' ? document[component]?.extraVolumes : undefined;
-  machine.write(manifestPath(name), manifest({ command: [...command, ...patchesOf(machine, component)], image }, volumes));
+  const volumes =
+    component === 'apiServer' || component === 'scheduler' ? document[component]?.extraVolumes : undefined;
+  machine.write(
+    manifestPath(name),
+    manifest({ command: [...command, ...patchesOf(machine, component)], image }, volumes),
+  );
 }
 
 const SERVERS = ['apiServer', 'controllerManager', 'scheduler'] as const;
 
 /** Writes the manifests of the API server, the controller manager and the scheduler, or only of these programs. */
-export function writeManifests(machine: SimMachine, own: Own, document: ClusterDocument, only?: readonly string[]): void {
+export function writeManifests(
+  machine: SimMachine,
+  own: Own,
+  document: ClusterDocument,
+  only?: readonly string[],
+): void {
   for (const component of SERVERS.filter((each) => only?.includes(CONTROL_PLANE_PROGRAMS[each]) !== false))
     writeManifest(machine, component, { command: commandOf(component, { own, document }), document });
 }
@@ -118,7 +176,11 @@ interface EtcdSource {
   readonly isExisting?: boolean;
 }
 
-export function writeEtcdManifest(machine: SimMachine, own: Own, { document, others, isExisting = others.length > 0 }: EtcdSource): void {
+export function writeEtcdManifest(
+  machine: SimMachine,
+  own: Own,
+  { document, others, isExisting = others.length > 0 }: EtcdSource,
+): void {
   const joining = [
     { name: 'initial-cluster', value: [...others, `${own.name}=https://${own.advertiseAddress}:2380`].join(',') },
     ...(isExisting ? [{ name: 'initial-cluster-state', value: 'existing' }] : []),
@@ -131,7 +193,9 @@ const patchedTexts = new Map<string, string>();
 /** Computes each pair only once, because a sweep has the same pairs many times. */
 function patchedKubelet(shared: string, patch: string): string {
   const pair = `${shared}---\n${patch}`;
-  const text = patchedTexts.get(pair) ?? stringify(Object.assign({}, ...[shared, patch].map((each) => (each === '' ? {} : parseYamlOnce<object>(each)))));
+  const text =
+    patchedTexts.get(pair) ??
+    stringify(Object.assign({}, ...[shared, patch].map((each) => (each === '' ? {} : parseYamlOnce<object>(each)))));
   patchedTexts.set(pair, text);
   return text;
 }
@@ -139,12 +203,18 @@ function patchedKubelet(shared: string, patch: string): string {
 /** Writes the kubelet's configuration, which is the shared one with this machine's patch. */
 export function writeKubeletConfig(machine: SimMachine, kubeletConfiguration: string): void {
   const now = machine.file(KUBELET_CONFIG);
-  machine.write(KUBELET_CONFIG, patchedKubelet(kubeletConfiguration, machine.text(KUBELET_PATCH)), { mode: now.type === 'file' ? now.mode : '644' });
+  machine.write(KUBELET_CONFIG, patchedKubelet(kubeletConfiguration, machine.text(KUBELET_PATCH)), {
+    mode: now.type === 'file' ? now.mode : '644',
+  });
 }
 
 /** Writes the files of the kubelet, and starts it with them. */
 export function startKubelet(machine: SimMachine, own: Own, kubeletConfiguration: string): void {
   writeKubeletConfig(machine, kubeletConfiguration);
-  machine.write(KUBELET_FLAGS, `KUBELET_KUBEADM_ARGS="${own.kubeletArgs.map(({ name, value }) => `--${name}=${value}`).join(' ')}"\n`, { mode: '644' });
+  machine.write(
+    KUBELET_FLAGS,
+    `KUBELET_KUBEADM_ARGS="${own.kubeletArgs.map(({ name, value }) => `--${name}=${value}`).join(' ')}"\n`,
+    { mode: '644' },
+  );
   machine.start(KUBELET_UNIT);
 }

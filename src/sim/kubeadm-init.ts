@@ -1,12 +1,24 @@
 import { foreign, foreignObjects } from '../model/foreign.ts';
 import { TOKEN_DESCRIPTION } from '../actions/kinds/tokens.ts';
 import type { WorkloadFact } from '../facts/cluster-facts.ts';
-import { ADMIN_CONF, CLUSTER_CA, KUBEADM_TRACES, PKI_DIR, SHARED_PKI_FILES, SUPER_ADMIN_CONF } from '../facts/kubernetes-paths.ts';
+import {
+  ADMIN_CONF,
+  CLUSTER_CA,
+  KUBEADM_TRACES,
+  PKI_DIR,
+  SHARED_PKI_FILES,
+  SUPER_ADMIN_CONF,
+} from '../facts/kubernetes-paths.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { admitKubelet, clientCertificate } from './client-certificate.ts';
-import type { ClusterDocument, KubeadmDocuments } from './kubeadm-documents.ts';
-import { parseYamlOnce } from './kubeadm-documents.ts';
-import { startKubelet, writeCertificates, writeEtcdManifest, writeKubeconfigs, writeManifests } from './kubeadm-files.ts';
+import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
+import {
+  startKubelet,
+  writeCertificates,
+  writeEtcdManifest,
+  writeKubeconfigs,
+  writeManifests,
+} from './kubeadm-files.ts';
 import { pkiText } from './pki-texts.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -26,12 +38,14 @@ const WORKLOAD: WorkloadFact = { annotations: {}, desired: 1, ready: 0, isRolled
 export function refuseRemains(machine: SimMachine, ignored: readonly string[] = []): void {
   const found = KUBEADM_TRACES.filter((path) => path !== ADMIN_CONF && machine.has(path));
   if (found.length > 0) throw new Error(`[ERROR FileAvailable] ${found.join(', ')} already exists`);
-  if (machine.etcdMemberId !== undefined && !ignored.includes('DirAvailable--var-lib-etcd')) throw new Error('[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty');
+  if (machine.etcdMemberId !== undefined && !ignored.includes('DirAvailable--var-lib-etcd'))
+    throw new Error('[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty');
 }
 
 /** The cluster through the API server on the same machine. */
 export function ownApi(world: SimWorld, machine: SimMachine): SimCluster {
-  if (world.cluster === undefined || !world.isServing(machine)) throw new Error('the API server beside it does not answer');
+  if (world.cluster === undefined || !world.isServing(machine))
+    throw new Error('the API server beside it does not answer');
   return world.cluster;
 }
 
@@ -49,7 +63,10 @@ export function initPhases(world: SimWorld, machine: SimMachine, { own, shared }
     { name: 'wait-control-plane', run: () => void api() },
     { name: 'upload-config', run: () => uploadConfiguration(api(), shared) },
     { name: 'mark-control-plane', run: () => markControlPlane(api(), own.name) },
-    { name: 'bootstrap-token', run: () => storeToken(api(), own.token, { document, authority: machine.text(CLUSTER_CA) }) },
+    {
+      name: 'bootstrap-token',
+      run: () => storeToken(api(), own.token, { document, authority: machine.text(CLUSTER_CA) }),
+    },
     { name: 'kubelet-finalize', run: () => machine.start(KUBELET_UNIT) },
     { name: 'addon', run: () => installBuiltIns(api(), shared) },
   ];
@@ -85,7 +102,11 @@ export function markControlPlane(cluster: SimCluster, name: string): void {
   const node = cluster.nodes[name];
   if (node === undefined) throw new Error(`nodes "${name}" not found`);
   const taint = { key: 'node-role.kubernetes.io/control-plane', value: '', effect: 'NoSchedule' };
-  cluster.put({ ...node, isControlPlane: true, taints: [...node.taints.filter(({ key }) => key !== taint.key), taint] });
+  cluster.put({
+    ...node,
+    isControlPlane: true,
+    taints: [...node.taints.filter(({ key }) => key !== taint.key), taint],
+  });
 }
 
 interface Published {
@@ -93,24 +114,43 @@ interface Published {
   readonly authority: string;
 }
 
-function storeToken(cluster: SimCluster, token: string, { document: { controlPlaneEndpoint }, authority }: Published): void {
+function storeToken(
+  cluster: SimCluster,
+  token: string,
+  { document: { controlPlaneEndpoint }, authority }: Published,
+): void {
   const data = Buffer.from(authority).toString('base64');
   cluster.tokens = [...cluster.tokens, { id: token.split('.')[0] ?? '', token, description: TOKEN_DESCRIPTION }];
   cluster.configMaps = {
     ...cluster.configMaps,
-    'kube-public/cluster-info': { kubeconfig: foreign(`clusters:\n- cluster:\n    certificate-authority-data: ${data}\n    server: https://${controlPlaneEndpoint}\n`) },
+    'kube-public/cluster-info': {
+      kubeconfig: foreign(
+        `clusters:\n- cluster:\n    certificate-authority-data: ${data}\n    server: https://${controlPlaneEndpoint}\n`,
+      ),
+    },
   };
 }
 
 function installBuiltIns(cluster: SimCluster, shared: KubeadmDocuments['shared']): void {
-  const { kubernetesVersion = '', networking, dns, proxy } = parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '');
+  const {
+    kubernetesVersion = '',
+    networking,
+    dns,
+    proxy,
+  } = parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? '');
   const { images } = releaseNamed(kubernetesVersion);
   const workload = (image: string): WorkloadFact => ({ ...WORKLOAD, images: [image] });
   if (dns?.disabled !== true) {
     cluster.workloads = { 'kube-system/Deployment/coredns': workload(images.coredns), ...cluster.workloads };
-    cluster.configMaps = { ...foreignObjects({ 'kube-system/coredns': { Corefile: defaultCorefile(networking?.dnsDomain ?? '') } }), ...cluster.configMaps };
+    cluster.configMaps = {
+      ...foreignObjects({ 'kube-system/coredns': { Corefile: defaultCorefile(networking?.dnsDomain ?? '') } }),
+      ...cluster.configMaps,
+    };
   }
   if (proxy?.disabled === true) return;
   cluster.workloads = { ...cluster.workloads, 'kube-system/DaemonSet/kube-proxy': workload(images['kube-proxy']) };
-  cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ 'kube-system/kube-proxy': { 'config.conf': shared['KubeProxyConfiguration'] ?? '' } }) };
+  cluster.configMaps = {
+    ...cluster.configMaps,
+    ...foreignObjects({ 'kube-system/kube-proxy': { 'config.conf': shared['KubeProxyConfiguration'] ?? '' } }),
+  };
 }

@@ -8,7 +8,11 @@ import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 
 /** The phases of `kubeadm reset` without the one for etcd, and the files that the action removes afterwards. */
-export function resetPhases(world: SimWorld, machine: SimMachine, { endsCluster }: KubeadmResetAction): readonly Phase[] {
+export function resetPhases(
+  world: SimWorld,
+  machine: SimMachine,
+  { endsCluster }: KubeadmResetAction,
+): readonly Phase[] {
   return [
     { name: 'stop', run: () => machine.stop(KUBELET_UNIT) },
     { name: 'manifests', run: () => machine.remove(...machine.paths(`${KUBERNETES_DIR}/manifests/`)) },
@@ -19,11 +23,16 @@ export function resetPhases(world: SimWorld, machine: SimMachine, { endsCluster 
   ];
 }
 
-/** Records a violation if a listed etcd member loses its data. A member that has forgotten its votes must never start again. */
+/**
+ * Records a violation if a listed etcd member loses its data.
+ * A member that has forgotten its votes must never start again.
+ */
 function wipe(world: SimWorld, machine: SimMachine, endsCluster: boolean): void {
   const member = world.memberOf(machine);
-  if (member !== undefined && !endsCluster) world.violations.push(`the data of member ${member.name} is wiped while it is listed`);
-  if (endsCluster && (world.cluster?.members.length ?? 0) > 1) world.violations.push(`${machine.name} ends a cluster that has other members`);
+  if (member !== undefined && !endsCluster)
+    world.violations.push(`the data of member ${member.name} is wiped while it is listed`);
+  if (endsCluster && (world.cluster?.members.length ?? 0) > 1)
+    world.violations.push(`${machine.name} ends a cluster that has other members`);
   machine.etcdMemberId = undefined;
   if (endsCluster) world.cluster = undefined;
 }

@@ -1,8 +1,7 @@
 import type { ActionByKind } from '../actions/action.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { configuredVersion, withConfiguredVersion } from '../facts/node-versions.ts';
-import type { ClusterDocument, KubeadmDocuments } from './kubeadm-documents.ts';
-import { parseYamlOnce } from './kubeadm-documents.ts';
+import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from './kubeadm-documents.ts';
 import { writeEtcdManifest, writeKubeletConfig, writeManifests } from './kubeadm-files.ts';
 import type { Phase } from './kubeadm-init.ts';
 import type { SimCluster } from './sim-cluster.ts';
@@ -36,18 +35,27 @@ export function upgradePhases(world: SimWorld, machine: SimMachine, upgrade: Upg
       { name: `${name}: move the old manifest`, run: () => machine.remove(manifestPath(name)) },
       { name: `${name}: move the new manifest`, run: () => writeNew(world, machine, { ...upgrade, name, before }) },
     ]),
-    ...(isFirst ? [{ name: 'upload-config', run: () => Object.assign(endpointOf(world), withConfiguredVersion(endpointOf(world), version)) }] : []),
+    ...(isFirst
+      ? [
+          {
+            name: 'upload-config',
+            run: () => Object.assign(endpointOf(world), withConfiguredVersion(endpointOf(world), version)),
+          },
+        ]
+      : []),
     { name: 'kubelet-config', run: () => writeSharedConfig(world, machine) },
   ];
 }
 
 /** The cluster through the endpoint, which any API server serves. */
 function endpointOf(world: SimWorld): SimCluster {
-  if (world.cluster === undefined || ![...world.machines.values()].some((machine) => world.isServing(machine))) throw new Error('the endpoint does not answer');
+  if (world.cluster === undefined || ![...world.machines.values()].some((machine) => world.isServing(machine)))
+    throw new Error('the endpoint does not answer');
   return world.cluster;
 }
 
-const configurationOf = ({ configMaps }: SimCluster): string => configMaps[KUBEADM_CONFIG]?.['ClusterConfiguration'] ?? '';
+const configurationOf = ({ configMaps }: SimCluster): string =>
+  configMaps[KUBEADM_CONFIG]?.['ClusterConfiguration'] ?? '';
 
 function checkProgram(machine: SimMachine, version: string): void {
   const program = `v${machine.versions['/usr/local/bin/kubeadm']}`;
@@ -56,13 +64,20 @@ function checkProgram(machine: SimMachine, version: string): void {
 
 function check(world: SimWorld, machine: SimMachine, { isFirst, version, pods }: Upgrade): void {
   const cluster = endpointOf(world);
-  if (!isFirst && configuredVersion(cluster) !== version) throw new Error(`the cluster has ${configuredVersion(cluster)}, not ${version}`);
+  if (!isFirst && configuredVersion(cluster) !== version)
+    throw new Error(`the cluster has ${configuredVersion(cluster)}, not ${version}`);
   checkProgram(machine, version);
-  const away = Object.values(cluster.nodes).filter(({ name, isControlPlane }) => isControlPlane && !world.isReady(name));
-  if (away.length > 0) throw new Error(`there are NotReady control-planes in the cluster: ${away.map(({ name }) => name).join(', ')}`);
+  const away = Object.values(cluster.nodes).filter(
+    ({ name, isControlPlane }) => isControlPlane && !world.isReady(name),
+  );
+  if (away.length > 0)
+    throw new Error(`there are NotReady control-planes in the cluster: ${away.map(({ name }) => name).join(', ')}`);
   const { images } = machine.facts;
   const missing = pods.filter(({ image }) => images.state !== 'known' || !(image in images.value));
-  if (missing.length > 0) throw new Error(`[ERROR ImagePull]: ${missing.map(({ image }) => image).join(', ')} is missing, and the policy is Never`);
+  if (missing.length > 0)
+    throw new Error(
+      `[ERROR ImagePull]: ${missing.map(({ image }) => image).join(', ')} is missing, and the policy is Never`,
+    );
 }
 
 interface NewPod extends Upgrade {
@@ -70,12 +85,31 @@ interface NewPod extends Upgrade {
   readonly before: ReadonlyMap<Upgrade['pods'][number]['name'], string>;
 }
 
-/** kubeadm has read the configuration before it stops anything. If a component does not start, all get their old manifests back, except etcd. */
-function writeNew({ cluster, obstacleTo }: SimWorld, machine: SimMachine, { node, version, name, before }: NewPod): void {
-  const document: ClusterDocument = { ...(cluster && parseYamlOnce<ClusterDocument>(configurationOf(cluster))), controlPlaneEndpoint: '', kubernetesVersion: version };
-  // kubeadm reads the address from the running API server. A node that has moved has another one than its machine had at first.
+/**
+ * kubeadm has read the configuration before it stops anything.
+ * If a component does not start, all get their old manifests back, except etcd.
+ */
+function writeNew(
+  { cluster, obstacleTo }: SimWorld,
+  machine: SimMachine,
+  { node, version, name, before }: NewPod,
+): void {
+  const document: ClusterDocument = {
+    ...(cluster && parseYamlOnce<ClusterDocument>(configurationOf(cluster))),
+    controlPlaneEndpoint: '',
+    kubernetesVersion: version,
+  };
+  // kubeadm reads the address from the running API server.
+  // A node that has moved has another one than its machine had at first.
   const advertiseAddress = cluster?.nodes[node]?.internalIPs[0] ?? machine.address;
-  const own: KubeadmDocuments['own'] = { name: node, advertiseAddress, kubeletArgs: [], token: '', pins: [], endpoint: '' };
+  const own: KubeadmDocuments['own'] = {
+    name: node,
+    advertiseAddress,
+    kubeletArgs: [],
+    token: '',
+    pins: [],
+    endpoint: '',
+  };
   if (name === 'etcd') return writeEtcdManifest(machine, own, { document, others: [], isExisting: true });
   writeManifests(machine, own, document, [name]);
   const obstacle = obstacleTo(machine.text(manifestPath(name)));

@@ -8,8 +8,7 @@ import { withCluster, withHost } from '../planners/testing/running.ts';
 import { planDeploy } from '../planners/deploy/plan-deploy.ts';
 import { clusterStatus } from '../app/inspect/status.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
-import type { NodeFact } from '../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, type NodeFact } from '../facts/cluster-facts.ts';
 import { manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../facts/snapshot.ts';
 import { toHostId } from '../plan/plan.ts';
@@ -27,15 +26,23 @@ vi.setConfig({ testTimeout: 120_000 });
 
 const whole = clusterOf(plainEntry);
 const changed = (name: string, change: object) =>
-  loadedOf(clusterOf({ ...plainEntry, nodes: plainEntry.nodes.map((node) => (node.name === name ? { ...node, ...change } : node)) }));
-const without = (name: string) => loadedOf(clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter((node) => node.name !== name) }));
+  loadedOf(
+    clusterOf({
+      ...plainEntry,
+      nodes: plainEntry.nodes.map((node) => (node.name === name ? { ...node, ...change } : node)),
+    }),
+  );
+const without = (name: string) =>
+  loadedOf(clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter((node) => node.name !== name) }));
 
 const deployed = new SimWorld(whole, new VirtualClock());
 await applyOn(deployed, loadedOf(whole));
 const running = (): SimWorld => copyWorld(deployed, whole);
 
-const stepsOf = async (...given: Parameters<typeof planOn>): Promise<readonly string[]> => (await planOn(...given)).plan.steps.map(({ id }) => id);
-const edit = ({ cluster }: SimWorld, name: string, change: Partial<NodeFact>): void => cluster!.put({ ...cluster!.nodes[name]!, ...change });
+const stepsOf = async (...given: Parameters<typeof planOn>): Promise<readonly string[]> =>
+  (await planOn(...given)).plan.steps.map(({ id }) => id);
+const edit = ({ cluster }: SimWorld, name: string, change: Partial<NodeFact>): void =>
+  cluster!.put({ ...cluster!.nodes[name]!, ...change });
 
 /** Gives the name of a node to a bare machine, and returns the old one. */
 function succeed(world: SimWorld, name: string, address: string): SimMachine {
@@ -92,7 +99,9 @@ it('drains a control plane whose etcd member is down while its kubelet reports',
   const { planned, outcome } = await applyOn(world, left);
   const own = planned.plan.steps.map(({ id }) => id).filter((id) => id.startsWith('cp-2/'));
   expect(own).toEqual(['cp-2/leave-etcd', 'cp-2/drain', 'cp-2/reset', 'cp-2/free', 'cp-2/forget']);
-  expect(planned.plan.steps.find(({ id }) => id === 'cp-2/drain')?.actions).toMatchObject([{ action: { isCutOff: true } }]);
+  expect(planned.plan.steps.find(({ id }) => id === 'cp-2/drain')?.actions).toMatchObject([
+    { action: { isCutOff: true } },
+  ]);
   expect(outcome).toMatchObject({ exitCode: 0 });
   expect(await judgeWorld(world, left.cluster)).toEqual([]);
 });
@@ -103,14 +112,21 @@ it('names the old machine of a dead node that was replaced under its name, in th
   const old = succeed(world, 'cp-2', '10.0.0.82');
   const wanted = changed('cp-2', { address: '10.0.0.82' });
   const { planned } = await applyOn(world, wanted);
-  expect(world.said.join('\n')).toContain('The old machine at 10.0.0.12 stays as it is: wipe it before it starts again');
-  expect(planned.plan.steps.find(({ id }) => id === 'cp-2/forget')?.needs).toContainEqual(expect.objectContaining({ step: 'cluster/departed' }));
+  expect(world.said.join('\n')).toContain(
+    'The old machine at 10.0.0.12 stays as it is: wipe it before it starts again',
+  );
+  expect(planned.plan.steps.find(({ id }) => id === 'cp-2/forget')?.needs).toContainEqual(
+    expect.objectContaining({ step: 'cluster/departed' }),
+  );
   expect(await stepsOf(world, wanted)).toEqual([]);
   old.boot();
   const { fleet } = new SimOperator(world);
-  const reach = (machines: readonly { readonly name: string }[]): Fleet => new Map(machines.map(({ name }) => [toHostId(name), fleet.get(toHostId(`former ${name}`))!]));
+  const reach = (machines: readonly { readonly name: string }[]): Fleet =>
+    new Map(machines.map(({ name }) => [toHostId(name), fleet.get(toHostId(`former ${name}`))!]));
   const inFile = new Map([...fleet].filter(([hostId]) => !hostId.startsWith('former ')));
-  const { nodes } = await world.clock.drive(clusterStatus({ cluster: wanted.cluster, fleet: inFile, reach, signal: new AbortController().signal }));
+  const { nodes } = await world.clock.drive(
+    clusterStatus({ cluster: wanted.cluster, fleet: inFile, reach, signal: new AbortController().signal }),
+  );
   expect(nodes.filter((node) => !node.inFile)).toMatchObject([{ name: 'cp-2', address: '10.0.0.12' }]);
 });
 
@@ -128,7 +144,9 @@ describe('the old machine of a replaced node acts as that node', () => {
   }
 
   const withOldAddress = (snapshot: Snapshot): Snapshot =>
-    withCluster(snapshot, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, internalIPs: reportedIn('address', ['10.0.0.21']) } } }));
+    withCluster(snapshot, ({ nodes }) => ({
+      nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, internalIPs: reportedIn('address', ['10.0.0.21']) } },
+    }));
 
   it('if that machine is off again, the node can be declared dead', async () => {
     const world = await replaced();
@@ -136,8 +154,14 @@ describe('the old machine of a replaced node acts as that node', () => {
     settleWorld(world);
     world.dead = ['w-1'];
     const { snapshot } = await planOn(world, without('w-1'));
-    const { unsupported, removals } = planDeploy({ ...inputFor(without('w-1').cluster, withOldAddress(snapshot)), dead: new Set(['w-1']) });
-    expect({ unsupported, removals }).toMatchObject({ unsupported: [], removals: [{ node: 'w-1', consent: 'dead', abandoned: '10.0.0.21' }] });
+    const { unsupported, removals } = planDeploy({
+      ...inputFor(without('w-1').cluster, withOldAddress(snapshot)),
+      dead: new Set(['w-1']),
+    });
+    expect({ unsupported, removals }).toMatchObject({
+      unsupported: [],
+      removals: [{ node: 'w-1', consent: 'dead', abandoned: '10.0.0.21' }],
+    });
   });
 
   it.each([
@@ -148,7 +172,9 @@ describe('the old machine of a replaced node acts as that node', () => {
     const { snapshot } = await planOn(world, wanted);
     const { unsupported, removals } = planDeploy(inputFor(cluster, withOldAddress(snapshot)));
     expect(removals).toEqual([]);
-    expect(unsupported).toEqual([{ where: 'node w-1', why: expect.stringContaining('kubewright reset --node w-1=10.0.0.21') as string }]);
+    expect(unsupported).toEqual([
+      { where: 'node w-1', why: expect.stringContaining('kubewright reset --node w-1=10.0.0.21') as string },
+    ]);
   });
 
   /** `loaded` has the address from `--node`, and `unedited` is the file. */
@@ -168,12 +194,17 @@ describe('the old machine of a replaced node acts as that node', () => {
   it.each([
     ['has', wanted],
     ['no longer has', without('w-1')],
-  ])('reset accepts its address, but not that of the new machine, if the file %s the node', async (_what, { cluster: unedited }) => {
-    const world = await replaced();
-    expect((await reset(world, { ...loadedOf(whole), unedited }, 'former w-1')).plan.steps.map(({ id }) => id)).toEqual(['w-1/reset']);
-    await expect(reset(world, { ...wanted, unedited }, 'w-1')).rejects.toMatchObject({ code: 'refused' });
-    await expect(reset(world, wanted, 'w-1')).rejects.toMatchObject({ code: 'refused' });
-  });
+  ])(
+    'reset accepts its address, but not that of the new machine, if the file %s the node',
+    async (_what, { cluster: unedited }) => {
+      const world = await replaced();
+      expect(
+        (await reset(world, { ...loadedOf(whole), unedited }, 'former w-1')).plan.steps.map(({ id }) => id),
+      ).toEqual(['w-1/reset']);
+      await expect(reset(world, { ...wanted, unedited }, 'w-1')).rejects.toMatchObject({ code: 'refused' });
+      await expect(reset(world, wanted, 'w-1')).rejects.toMatchObject({ code: 'refused' });
+    },
+  );
 
   it('a dead worker that nobody has replaced and that has registered again is removed, not reset', async () => {
     const world = running();
@@ -185,13 +216,18 @@ describe('the old machine of a replaced node acts as that node', () => {
     world.machine('w-1').boot();
     world.cluster!.put({ ...node, isReady: true });
     settleWorld(world);
-    await expect(reset(world, { ...loadedOf(whole), unedited: left.cluster }, 'w-1')).rejects.toMatchObject({ code: 'refused' });
+    await expect(reset(world, { ...loadedOf(whole), unedited: left.cluster }, 'w-1')).rejects.toMatchObject({
+      code: 'refused',
+    });
     expect(await stepsOf(world, left)).toEqual(expect.arrayContaining(['w-1/drain', 'w-1/reset', 'w-1/forget']));
   });
 });
 
 it('starts every kubelet with the name of its node, whatever the host name is', () => {
-  for (const { name } of whole.nodes) expect(deployed.machine(name).text('/etc/systemd/system/kubelet.service.d/10-kubeadm.conf')).toContain(` --hostname-override=${name} `);
+  for (const { name } of whole.nodes)
+    expect(deployed.machine(name).text('/etc/systemd/system/kubelet.service.d/10-kubeadm.conf')).toContain(
+      ` --hostname-override=${name} `,
+    );
 });
 
 it.each([
@@ -200,9 +236,17 @@ it.each([
 ])('does not wait for the silent kubelet of a control plane whose etcd member is healthy%s', async (_when, isBegun) => {
   const left = without('cp-2');
   const { snapshot } = await planOn(running(), left);
-  const seen = isBegun ? withHost(snapshot, 'cp-2', ({ files }) => ({ files: { ...files, [manifestPath('kube-apiserver')]: { type: 'absent' } } })) : snapshot;
-  const silent = withCluster(seen, ({ nodes }) => ({ nodes: { ...nodes, 'cp-2': { ...nodes['cp-2']!, isReady: false, isSilent: true } } }));
-  const actions = planDeploy(inputFor(left.cluster, silent)).plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
+  const seen = isBegun
+    ? withHost(snapshot, 'cp-2', ({ files }) => ({
+        files: { ...files, [manifestPath('kube-apiserver')]: { type: 'absent' } },
+      }))
+    : snapshot;
+  const silent = withCluster(seen, ({ nodes }) => ({
+    nodes: { ...nodes, 'cp-2': { ...nodes['cp-2']!, isReady: false, isSilent: true } },
+  }));
+  const actions = planDeploy(inputFor(left.cluster, silent)).plan.steps.flatMap((step) =>
+    step.actions.map(({ action }) => action),
+  );
   expect(actions).toContainEqual({ kind: 'node-out-of-service', node: 'cp-2' });
   expect(actions).toContainEqual({ kind: 'node-drained', node: 'cp-2', isCutOff: true });
   expect(actions).toContainEqual({ kind: 'control-plane-retired', node: 'cp-2', isSilent: true });
@@ -211,14 +255,21 @@ it.each([
 it('says how to remove a node that needs its own SSH settings', async () => {
   const world = running();
   world.machine('w-1').cut();
-  await expect(planOn(world, without('w-1'))).rejects.toMatchObject({ hint: expect.stringMatching(/own SSH settings.*kubewright node remove/) as string });
+  await expect(planOn(world, without('w-1'))).rejects.toMatchObject({
+    hint: expect.stringMatching(/own SSH settings.*kubewright node remove/) as string,
+  });
 });
 
 describe('the plan', () => {
-  const saidFor = async (world: SimWorld, loaded: Parameters<typeof planOn>[1]): Promise<string> => (await planOn(world, loaded), world.said.join('\n'));
+  const saidFor = async (world: SimWorld, loaded: Parameters<typeof planOn>[1]): Promise<string> => (
+    await planOn(world, loaded),
+    world.said.join('\n')
+  );
 
   it('warns about kubeconfigs only if an address loses its API server', async () => {
-    const warning = 'kubeconfigs with the address 10.0.0.11 of cp-1 stop working. Get a new one afterwards with kubewright kubeconfig';
+    const warning =
+      'kubeconfigs with the address 10.0.0.11 of cp-1 stop working. ' +
+      'Get a new one afterwards with kubewright kubeconfig';
     expect(await saidFor(running(), without('cp-1'))).toContain(warning);
     expect(await saidFor(running(), changed('cp-1', { role: 'worker' }))).toContain(warning);
     const moving = running();
@@ -233,6 +284,8 @@ describe('the plan', () => {
     edit(world, 'w-1', { labels: { 'kubernetes.io/hostname': 'w-1', disk: 'fast', rack: 'a' }, taints });
     world.machines.set(toHostId('db-1'), world.machine('w-1'));
     const { plan } = await planOn(world, changed('w-1', { name: 'db-1', labels: { rack: 'a' } }));
-    expect(plan.steps.map(({ why }) => why)).toContain('still to do: give db-1 back: label disk=fast, taint gpu:NoSchedule');
+    expect(plan.steps.map(({ why }) => why)).toContain(
+      'still to do: give db-1 back: label disk=fast, taint gpu:NoSchedule',
+    );
   });
 });

@@ -3,38 +3,52 @@ import { INIT_MARK, JOIN_MARK, STORE_DIR } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import { keysTextOf } from './key-effects.ts';
 import { encryptionTextOf } from './pki-texts.ts';
-import type { LedgerChange } from './sim-ledger.ts';
-import { noteChange, noteClaim, noteDirectory } from './sim-ledger.ts';
-import { textOf } from './work.ts';
-import type { Work } from './work.ts';
+import { noteChange, noteClaim, noteDirectory, type LedgerChange } from './sim-ledger.ts';
+import { textOf, type Work } from './work.ts';
 
 /**
- * The changes that scripts record in the ledger before they make them. Kinds that only repairs use are not simulated. All other missing kinds change nothing on
- * the machine's disk.
+ * The changes that scripts record in the ledger before they make them. Kinds that only repairs use are not simulated.
+ * All other missing kinds change nothing on the machine's disk.
  */
 const changes: { readonly [K in ActionKind]?: (action: ActionByKind[K], work: Work) => readonly LedgerChange[] } = {
   absent: ({ path, secret }) => [{ path, what: secret ? 'secret' : 'removed' }],
-  'encryption-key': ({ path }, { machine }) => [{ path, what: 'secret', sha256: sha256(encryptionTextOf(machine.name)) }],
-  'encryption-keys': (action, work) => [{ path: action.path, what: 'secret', sha256: sha256(keysTextOf(action, work)) }],
-  file: ({ path, content, was }, work) => [{ path, what: 'hidden' in was ? 'secret' : 'file', sha256: sha256(textOf(content, work)) }],
+  'encryption-key': ({ path }, { machine }) => [
+    { path, what: 'secret', sha256: sha256(encryptionTextOf(machine.name)) },
+  ],
+  'encryption-keys': (action, work) => [
+    { path: action.path, what: 'secret', sha256: sha256(keysTextOf(action, work)) },
+  ],
+  file: ({ path, content, was }, work) => [
+    { path, what: 'hidden' in was ? 'secret' : 'file', sha256: sha256(textOf(content, work)) },
+  ],
   'kubeadm-init': () => [{ path: INIT_MARK, what: 'mark' }],
   'kubeadm-join': () => [{ path: JOIN_MARK, what: 'mark' }],
   module: ({ name }) => [{ path: name, what: 'module' }],
   packages: ({ names, keepOff }, { machine }) => {
     const isMissing = (name: string): boolean => machine.facts.packages[name] === undefined;
     return [
-      ...keepOff.filter((off) => isMissing(off.package)).map(({ unit }): LedgerChange => ({ path: `/etc/systemd/system/${unit}`, what: 'masked' })),
+      ...keepOff
+        .filter((off) => isMissing(off.package))
+        .map(({ unit }): LedgerChange => ({ path: `/etc/systemd/system/${unit}`, what: 'masked' })),
       ...names.filter(isMissing).map((path): LedgerChange => ({ path, what: 'package' })),
     ];
   },
-  'place-secret': ({ path, slot }, work) => [{ path, what: 'secret', sha256: sha256(textOf([{ ...slot, type: 'text' }], work)) }],
+  'place-secret': ({ path, slot }, work) => [
+    { path, what: 'secret', sha256: sha256(textOf([{ ...slot, type: 'text' }], work)) },
+  ],
   program: ({ path, blob }) => [{ path, what: 'program', sha256: blob.sha256 }],
   sysctl: ({ name }) => [{ path: `/proc/sys/${name.replaceAll('.', '/')}`, what: 'sysctl' }],
   unit: ({ unit }) => [{ path: unit, what: 'unit' }],
 };
 
 /** Kinds whose scripts create the directory of their file. */
-const MAKES_DIRECTORY: ReadonlySet<ActionKind> = new Set<ActionKind>(['encryption-key', 'encryption-keys', 'file', 'place-secret', 'program']);
+const MAKES_DIRECTORY: ReadonlySet<ActionKind> = new Set<ActionKind>([
+  'encryption-key',
+  'encryption-keys',
+  'file',
+  'place-secret',
+  'program',
+]);
 
 /** Records the changes of an action in the machine's ledger. */
 export function noteAction(action: Action, work: Work): void {
@@ -42,7 +56,8 @@ export function noteAction(action: Action, work: Work): void {
   for (const change of noted?.(action, work) ?? []) {
     noteChange(work.machine, change);
     noteClaim(work.machine, work.world.name);
-    if (MAKES_DIRECTORY.has(action.kind)) noteDirectory(work.machine, change.path.slice(0, change.path.lastIndexOf('/')));
+    if (MAKES_DIRECTORY.has(action.kind))
+      noteDirectory(work.machine, change.path.slice(0, change.path.lastIndexOf('/')));
   }
   if (action.kind === 'program') noteDirectory(work.machine, `${STORE_DIR}/${action.blob.sha256}`);
 }

@@ -1,12 +1,14 @@
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { RunEvent } from '../engine/events.ts';
-import type { Attempt, AttemptEnd, Command } from './deployment.ts';
-import { applyOn } from './deployment.ts';
+import { applyOn, type Attempt, type AttemptEnd, type Command } from './deployment.ts';
 import { settleWorld } from './sim-controllers.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 
-/** A failure during a command, right after a record of its journal. People repair its consequences before the next command. */
+/**
+ * A failure during a command, right after a record of its journal.
+ * People repair its consequences before the next command.
+ */
 export interface Mishap {
   readonly name: string;
   readonly befall: (attempt: Attempt, machine: SimMachine) => void;
@@ -22,7 +24,10 @@ export const mishaps = {
     },
   },
   cut: { name: 'the machine at work loses its power', befall: (_attempt, machine) => machine.cut() },
-  lost: { name: 'the connection to the machine at work is lost, its script goes on', befall: ({ operator }, machine) => operator.lose(machine) },
+  lost: {
+    name: 'the connection to the machine at work is lost, its script goes on',
+    befall: ({ operator }, machine) => operator.lose(machine),
+  },
 } as const satisfies Readonly<Record<string, Mishap>>;
 
 interface When {
@@ -33,7 +38,11 @@ interface When {
 }
 
 /** Runs a command with a failure right after its record `at`. Afterwards, machines without power are started again. */
-export async function withMishap(world: SimWorld, loaded: LoadedCluster, { mishap, at, command = applyOn }: When): Promise<AttemptEnd> {
+export async function withMishap(
+  world: SimWorld,
+  loaded: LoadedCluster,
+  { mishap, at, command = applyOn }: When,
+): Promise<AttemptEnd> {
   const onRecord = (attempt: Attempt): void => {
     const record = attempt.records[at - 1];
     if (attempt.records.length === at && record !== undefined) mishap.befall(attempt, machineOf(world, record));
@@ -44,10 +53,15 @@ export async function withMishap(world: SimWorld, loaded: LoadedCluster, { misha
 }
 
 /**
- * Runs a command, kills its operator, and cuts the power of its machine at the moment `at` within the scripts. The half-done work of kubeadm and other programs
- * stays.
+ * Runs a command, kills its operator, and cuts the power of its machine at the moment `at` within the scripts.
+ * The half-done work of kubeadm and other programs stays.
  */
-export async function cutWithin(world: SimWorld, loaded: LoadedCluster, at: number, command = applyOn): Promise<AttemptEnd> {
+export async function cutWithin(
+  world: SimWorld,
+  loaded: LoadedCluster,
+  at: number,
+  command = applyOn,
+): Promise<AttemptEnd> {
   let kill: () => void = () => undefined;
   world.onMoment = (machine, moments) => {
     if (moments !== at) return;

@@ -11,14 +11,29 @@ import { SimWorld } from './sim-world.ts';
 
 const SPEC = `network: { plugin: addon }
 kubeProxy: { mode: none }
-addons: { manifests: { net: { path: net, networkPlugin: true, needs: [kinds] }, kinds: { path: kinds }, shop: { path: shop } } }`;
+addons: { manifests: { net: { path: net, networkPlugin: true, needs: [kinds] }, \
+kinds: { path: kinds }, shop: { path: shop } } }`;
 
 /** Each entry gets one DaemonSet in place of its folder. */
 function fileOf(version: string, spec = SPEC): Cluster {
-  const result = loadCluster(clusterText({ version, spec, nodes: [controlPlane(1), worker('labels: {}')] }), 'cluster.yaml', loadOptions);
+  const result = loadCluster(
+    clusterText({ version, spec, nodes: [controlPlane(1), worker('labels: {}')] }),
+    'cluster.yaml',
+    loadOptions,
+  );
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  const from = (name: string): ManifestsEntry['from'] => ({ at: 'preset', objects: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name } }] });
-  return { ...result.cluster, addonEntries: (result.cluster.addonEntries ?? []).map((entry) => ({ ...entry, type: 'manifests', from: from(entry.name) })) };
+  const from = (name: string): ManifestsEntry['from'] => ({
+    at: 'preset',
+    objects: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name } }],
+  });
+  return {
+    ...result.cluster,
+    addonEntries: (result.cluster.addonEntries ?? []).map((entry) => ({
+      ...entry,
+      type: 'manifests',
+      from: from(entry.name),
+    })),
+  };
 }
 
 it('a cluster whose network plugin is an add-on, without kube-proxy, is created, upgraded and reset', async () => {
@@ -34,12 +49,22 @@ it('a cluster whose network plugin is an add-on, without kube-proxy, is created,
   };
   const steps = await settle(old);
   const waits = (step: string, other: string): boolean => waitsFor(steps.get(step)!.needs, other, steps);
-  expect([waits('cluster/addon-net', 'cluster/addon-kinds'), waits('cluster/addon-net', 'w-1/join')]).toEqual([true, false]);
+  expect([waits('cluster/addon-net', 'cluster/addon-kinds'), waits('cluster/addon-net', 'w-1/join')]).toEqual([
+    true,
+    false,
+  ]);
   expect(steps.get('cluster/addon-net')?.actions.map(({ action }) => action.kind)).not.toContain('addon-ready');
-  expect([waits('cluster/network-ready', 'w-1/join'), waits('cluster/ready', 'cluster/network-ready'), waits('cluster/addon-shop', 'cluster/ready')]).toEqual([true, true, true]);
+  expect([
+    waits('cluster/network-ready', 'w-1/join'),
+    waits('cluster/ready', 'cluster/network-ready'),
+    waits('cluster/addon-shop', 'cluster/ready'),
+  ]).toEqual([true, true, true]);
 
   const otherPlugin = fileOf('1.36.3', SPEC.replace('net: { path', 'other: { path'));
-  await expect(planOn(world, loadedOf(otherPlugin))).rejects.toMatchObject({ code: 'refused', details: [expect.stringContaining('net is the network plugin')] });
+  await expect(planOn(world, loadedOf(otherPlugin))).rejects.toMatchObject({
+    code: 'refused',
+    details: [expect.stringContaining('net is the network plugin')],
+  });
 
   expect([...(await settle(next)).keys()].filter((id) => id.includes('addon-'))).toEqual([]);
   expect(world.said).toContain('checking the add-ons against Kubernetes 1.37.2');
@@ -51,10 +76,15 @@ it('the plan shows the changed field of a built-in add-on', async () => {
   const { addonEntries: _none, ...cluster } = fileOf('1.36.3', '');
   const world = new SimWorld(cluster, new VirtualClock());
   await applyOn(world, loadedOf(cluster));
-  const edited = JSON.stringify(world.cluster!.objects['deployment/metrics-server']).replace(/"image":"[^"]*"/, '"image":"example.com/other:1"');
+  const edited = JSON.stringify(world.cluster!.objects['deployment/metrics-server']).replace(
+    /"image":"[^"]*"/,
+    '"image":"example.com/other:1"',
+  );
   world.cluster!.objects = { ...world.cluster!.objects, 'deployment/metrics-server': JSON.parse(edited) as object };
   const fields = [{ path: 'spec.template.spec.containers[metrics-server].image', from: '"example.com/other:1"' }];
-  expect((await planOn(world, loadedOf(cluster))).json.addons).toMatchObject([{ name: 'metrics-server', operation: 'repair', objects: [{ fields, restarts: true }] }]);
+  expect((await planOn(world, loadedOf(cluster))).json.addons).toMatchObject([
+    { name: 'metrics-server', operation: 'repair', objects: [{ fields, restarts: true }] },
+  ]);
 });
 
 it.each([
@@ -64,10 +94,15 @@ it.each([
   const cluster = fileOf('1.36.3', spec);
   const world = new SimWorld(cluster, new VirtualClock());
   const machine = world.machine('w-1');
-  const replace = (): void => ['host-local', 'loopback', 'portmap', 'tuning'].forEach((name) => machine.write(`/opt/cni/bin/${name}`, 'other', { mode: '755' }));
+  const replace = (): void =>
+    ['host-local', 'loopback', 'portmap', 'tuning'].forEach((name) =>
+      machine.write(`/opt/cni/bin/${name}`, 'other', { mode: '755' }),
+    );
   const programs = async (): Promise<readonly string[]> => {
     const actions = (await planOn(world, loadedOf(cluster))).plan.steps.flatMap((step) => step.actions);
-    return actions.flatMap(({ action }) => (action.kind === 'program' ? [action.path.replace('/opt/cni/bin/', '')] : [])).toSorted();
+    return actions
+      .flatMap(({ action }) => (action.kind === 'program' ? [action.path.replace('/opt/cni/bin/', '')] : []))
+      .toSorted();
   };
   replace();
   expect((await applyOn(world, loadedOf(cluster))).outcome?.failed).toEqual([]);

@@ -28,17 +28,28 @@ const greeter: Addon = {
   key: 'greeter',
   steps: { install: 'install the greeter', remove: 'remove the greeter' },
   ports: [{ port: 7946, protocol: 'udp', owner: 'the greeter', on: 'all', from: 'all' }],
-  objects: [{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', name: 'cards' }, ...objectRefs('greetings', [['DaemonSet', 'greeter']])],
+  objects: [
+    { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', name: 'cards' },
+    ...objectRefs('greetings', [['DaemonSet', 'greeter']]),
+  ],
   workloads: [{ name: WORKLOAD, check: 'runs' }],
   documents: () => [
-    sharedDocument({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: 'cards' }, provisioner: 'example.com/cards' }),
+    sharedDocument({
+      apiVersion: 'storage.k8s.io/v1',
+      kind: 'StorageClass',
+      metadata: { name: 'cards' },
+      provisioner: 'example.com/cards',
+    }),
     sharedDocument({ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'greeter', namespace: 'greetings' } }),
   ],
 };
 
 const plain = clusterOf(plainEntry);
 /** The cluster of a file with the add-on's key in the schema. */
-const withGreeter = (isEnabled: boolean): Cluster => ({ ...plain, wide: { ...plain.wide, addons: { ...plain.wide.addons, greeter: isEnabled } } });
+const withGreeter = (isEnabled: boolean): Cluster => ({
+  ...plain,
+  wide: { ...plain.wide, addons: { ...plain.wide.addons, greeter: isEnabled } },
+});
 
 async function actionsOf(world: SimWorld, cluster: Cluster): Promise<readonly string[]> {
   const { planned, outcome } = await applyOn(world, loadedOf(cluster));
@@ -50,7 +61,9 @@ async function actionsOf(world: SimWorld, cluster: Cluster): Promise<readonly st
 async function findingsOf(world: SimWorld, cluster: Cluster): Promise<readonly string[]> {
   const look = { signal: new AbortController().signal, controlPlanes: controlPlaneIds(cluster.nodes) };
   const snapshot = await world.clock.drive(observeFleet(new SimOperator(world).fleet, [], look));
-  return addonDown.check({ ...healthyInput, snapshot, parts: partListsOf(cluster, snapshot) }).findings.flatMap(({ evidence }) => evidence);
+  return addonDown
+    .check({ ...healthyInput, snapshot, parts: partListsOf(cluster, snapshot) })
+    .findings.flatMap(({ evidence }) => evidence);
 }
 
 it('an add-on with a line in the list is planned, observed, awaited, verified and removed', async () => {
@@ -63,16 +76,24 @@ it('an add-on with a line in the list is planned, observed, awaited, verified an
   expect([await findingsOf(world, off), await findingsOf(world, on)]).toEqual([[], [`${WORKLOAD} is absent`]]);
   expect(portsBetween('worker', 'worker', partListsOf(on)).map(({ port }) => port)).toContain(7946);
 
-  expect(await actionsOf(world, on)).toEqual(['cluster/greeter: apply the greeter', `cluster/ready: wait until ${WORKLOAD} is rolled out`]);
+  expect(await actionsOf(world, on)).toEqual([
+    'cluster/greeter: apply the greeter',
+    `cluster/ready: wait until ${WORKLOAD} is rolled out`,
+  ]);
   expect(await findingsOf(world, on)).toEqual([]);
 
   const script = clusterScript(watchedObjects());
-  for (const path of ['/apis/storage.k8s.io/v1/storageclasses/cards', '/apis/apps/v1/namespaces/greetings/daemonsets']) expect(script).toContain(path);
+  for (const path of ['/apis/storage.k8s.io/v1/storageclasses/cards', '/apis/apps/v1/namespaces/greetings/daemonsets'])
+    expect(script).toContain(path);
   world.cluster!.objects = { ...world.cluster!.objects, 'storageclass/cards': null };
-  expect(await actionsOf(world, on)).toContain('cluster/greeter: apply the greeter, because storageclass/cards was changed');
+  expect(await actionsOf(world, on)).toContain(
+    'cluster/greeter: apply the greeter, because storageclass/cards was changed',
+  );
 
   const { plan } = await planOn(world, loadedOf(off));
-  expect(plan.steps.flatMap(({ actions }) => actions)).toMatchObject([{ action: { kind: 'objects-absent', workload: WORKLOAD, others: ['storageclass/cards'] } }]);
+  expect(plan.steps.flatMap(({ actions }) => actions)).toMatchObject([
+    { action: { kind: 'objects-absent', workload: WORKLOAD, others: ['storageclass/cards'] } },
+  ]);
   await actionsOf(world, off);
   expect(world.cluster!.workloads).not.toHaveProperty([WORKLOAD]);
 });

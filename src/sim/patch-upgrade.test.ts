@@ -24,7 +24,11 @@ it('a cluster gets a patch release of its minor version while all pods stay', as
   const started = records.flatMap((record) => (record.type === 'step.started' ? [record.step] : []));
   expect(started.filter((step) => !/\/(prepare|images)$/.test(step))).toEqual([
     'cp-3/save-etcd',
-    ...['cp-1', 'cp-2', 'cp-3'].flatMap((node) => [`${node}/upgrade`, `${node}/upgrade-kubelet`, `${node}/prove-upgrade`]),
+    ...['cp-1', 'cp-2', 'cp-3'].flatMap((node) => [
+      `${node}/upgrade`,
+      `${node}/upgrade-kubelet`,
+      `${node}/prove-upgrade`,
+    ]),
     'cluster/upgrade-addons',
     'w-1/upgrade-kubelet',
     'cluster/ready',

@@ -6,7 +6,12 @@ import { clientCertificate } from './client-certificate.ts';
 /** The bytes before the 32 bytes of an Ed25519 key in PKCS #8 (RFC 8410). */
 const ED25519_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
-const keyOf = (seed: string) => createPrivateKey({ key: Buffer.concat([ED25519_PREFIX, createHash('sha256').update(seed).digest()]), format: 'der', type: 'pkcs8' });
+const keyOf = (seed: string) =>
+  createPrivateKey({
+    key: Buffer.concat([ED25519_PREFIX, createHash('sha256').update(seed).digest()]),
+    format: 'der',
+    type: 'pkcs8',
+  });
 
 export function certificateTextOf(name: string): string {
   return certificatePem(clientCertificate(name));

@@ -18,10 +18,13 @@ function signingKeyOn(machine: SimMachine): string {
   return found;
 }
 
-const serversIn = (world: SimWorld): readonly SimMachine[] => [...world.machines.values()].filter((machine) => world.isServing(machine));
+const serversIn = (world: SimWorld): readonly SimMachine[] =>
+  [...world.machines.values()].filter((machine) => world.isServing(machine));
 
 /** The keys with which API servers sign at this moment. Clients may ask any of them for a token. */
-export const signingKeysIn = (world: SimWorld): readonly string[] => [...new Set(serversIn(world).flatMap((server) => tokensOn(server).apiServer?.signs ?? []))];
+export const signingKeysIn = (world: SimWorld): readonly string[] => [
+  ...new Set(serversIn(world).flatMap((server) => tokensOn(server).apiServer?.signs ?? [])),
+];
 
 /** Starts the controller manager. It gets its own tokens from any API server. */
 export function startControllers(world: SimWorld, machine: SimMachine): void {
@@ -29,14 +32,19 @@ export function startControllers(world: SimWorld, machine: SimMachine): void {
 }
 
 /**
- * Simulates pods on every node that use the API all the time. New ones start all the time too, with a token of any API server. A token that some API server rejects is a violation.
+ * Simulates pods on every node that use the API all the time. New ones start all the time too, with a token of any API
+ * server. A token that some API server rejects is a violation.
  * Only a rotation of the key can cause one, so nothing is simulated without it.
  */
 export function watchTokens(world: SimWorld): void {
-  if (world.cluster === undefined || [...world.machines.values()].every((machine) => !machine.has(NEW_SA_PUBLIC_KEY))) return;
+  if (world.cluster === undefined || [...world.machines.values()].every((machine) => !machine.has(NEW_SA_PUBLIC_KEY)))
+    return;
   const servers = serversIn(world);
   for (const server of servers)
-    if (tokensOn(server).apiServer === undefined) setTokens(server, { apiServer: { signs: signingKeyOn(server), accepts: publicKeyBlocks(server.text(SA_PUBLIC_KEYS)) } });
+    if (tokensOn(server).apiServer === undefined)
+      setTokens(server, {
+        apiServer: { signs: signingKeyOn(server), accepts: publicKeyBlocks(server.text(SA_PUBLIC_KEYS)) },
+      });
   for (const server of servers) if (tokensOn(server).controllers === undefined) startControllers(world, server);
   world.cluster.secretToken ??= tokensOn(servers[0] as SimMachine).controllers?.signs;
   const [signing, nowMs] = [signingKeysIn(world), world.clock.now()];
@@ -44,9 +52,14 @@ export function watchTokens(world: SimWorld): void {
     const { files: before, usedUntilMs } = tokensOn(machine);
     const files = [...new Set([...before, ...signing])];
     const used = Object.entries(usedUntilMs).filter(([, untilMs]) => untilMs >= nowMs);
-    setTokens(machine, { files, usedUntilMs: Object.fromEntries([...used, ...files.map((key) => [key, nowMs + READ_AGAIN_MS] as const)]) });
+    setTokens(machine, {
+      files,
+      usedUntilMs: Object.fromEntries([...used, ...files.map((key) => [key, nowMs + READ_AGAIN_MS] as const)]),
+    });
   }
-  for (const server of servers) for (const problem of rejectedBy(server, world)) if (!world.violations.includes(problem)) world.violations.push(problem);
+  for (const server of servers)
+    for (const problem of rejectedBy(server, world))
+      if (!world.violations.includes(problem)) world.violations.push(problem);
 }
 
 function rejectedBy(server: SimMachine, { machines, cluster }: SimWorld): readonly string[] {
@@ -56,10 +69,16 @@ function rejectedBy(server: SimMachine, { machines, cluster }: SimWorld): readon
     ...[...machines.values()].flatMap((machine) => {
       const { usedUntilMs, controllers } = tokensOn(machine);
       return [
-        ...(Object.keys(usedUntilMs).some(isRejected) ? [`the API server of ${server.name} rejects tokens of pods on ${machine.name}`] : []),
-        ...(controllers?.tokens.some(isRejected) === true ? [`the API server of ${server.name} rejects the controller manager of ${machine.name}`] : []),
+        ...(Object.keys(usedUntilMs).some(isRejected)
+          ? [`the API server of ${server.name} rejects tokens of pods on ${machine.name}`]
+          : []),
+        ...(controllers?.tokens.some(isRejected) === true
+          ? [`the API server of ${server.name} rejects the controller manager of ${machine.name}`]
+          : []),
       ];
     }),
-    ...(cluster?.secretToken !== undefined && isRejected(cluster.secretToken) ? [`the API server of ${server.name} rejects the token in a Secret`] : []),
+    ...(cluster?.secretToken !== undefined && isRejected(cluster.secretToken)
+      ? [`the API server of ${server.name} rejects the token in a Secret`]
+      : []),
   ];
 }

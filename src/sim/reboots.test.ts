@@ -8,8 +8,16 @@ import { paintFor } from '../render/paint.ts';
 import { renderSummary } from '../render/summary.ts';
 import { loadCluster } from '../spec/load-cluster.ts';
 import { clusterText, controlPlane, loadOptions } from '../spec/testing/cluster-texts.ts';
-import type { AttemptEnd, Command, Hooks } from './deployment.ts';
-import { applyOn, cordonsOn, loadedOf, planOn, rebootsOn } from './deployment.ts';
+import {
+  applyOn,
+  cordonsOn,
+  loadedOf,
+  planOn,
+  rebootsOn,
+  type AttemptEnd,
+  type Command,
+  type Hooks,
+} from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { MIRROR } from '../operations/reboot/testing/reboot-effects.ts';
 import { SimWorld } from './sim-world.ts';
@@ -17,7 +25,11 @@ import { SimWorld } from './sim-world.ts';
 const NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'];
 const text = clusterText({
   spec: 'pools: { fast: { role: worker } }',
-  nodes: [...[1, 2, 3].map((number) => controlPlane(number)), '{ name: w-1, address: 10.0.0.21, role: worker }', '{ name: w-2, address: 10.0.0.22, pool: fast }'],
+  nodes: [
+    ...[1, 2, 3].map((number) => controlPlane(number)),
+    '{ name: w-1, address: 10.0.0.21, role: worker }',
+    '{ name: w-2, address: 10.0.0.22, pool: fast }',
+  ],
 });
 const result = loadCluster(text, 'cluster.yaml', loadOptions);
 if (!result.ok) throw new Error(JSON.stringify(result.problems));
@@ -41,9 +53,12 @@ function running(offered = ''): SimWorld {
   return world;
 }
 
-const rebootsIn = ({ deeds }: SimWorld): readonly string[] => deeds.flatMap(({ what, node }) => (what === 'reboot' ? [node] : []));
-const cordonedIn = ({ cluster }: SimWorld): readonly string[] => NODES.filter((name) => cluster?.nodes[name]?.isCordoned === true);
-const failuresOf = ({ outcome }: AttemptEnd): readonly string[] | undefined => outcome?.failed.map(({ step, error }) => `${step}: ${error.message}`);
+const rebootsIn = ({ deeds }: SimWorld): readonly string[] =>
+  deeds.flatMap(({ what, node }) => (what === 'reboot' ? [node] : []));
+const cordonedIn = ({ cluster }: SimWorld): readonly string[] =>
+  NODES.filter((name) => cluster?.nodes[name]?.isCordoned === true);
+const failuresOf = ({ outcome }: AttemptEnd): readonly string[] | undefined =>
+  outcome?.failed.map(({ step, error }) => `${step}: ${error.message}`);
 
 /** Kills the run when this step has ended or waits. */
 const killedAt = (step: string, type: string): Hooks => ({
@@ -90,16 +105,25 @@ describe.each<readonly [string, Command]>([
     const world = offering();
     await command(world, loaded, killedAt('cp-2/reboot', 'step.finished'));
     world.dead = ['cp-2'];
-    await expect(rebootsOn({ choice: named('cp-3'), reboots: 'always', updates: false })(world, loaded)).rejects.toMatchObject({ code: 'host-unreachable' });
+    await expect(
+      rebootsOn({ choice: named('cp-3'), reboots: 'always', updates: false })(world, loaded),
+    ).rejects.toMatchObject({ code: 'host-unreachable' });
     expect(rebootsIn(world)).not.toContain('cp-3');
   });
 
   it('stops at a node that does not return, with its name, until it is back', async () => {
     const world = offering();
     world.dead = ['cp-2'];
-    expect(failuresOf(await command(world, loaded))).toEqual([expect.stringMatching(/^cp-2\/await-return: cp-2 has not come back from its reboot/)]);
-    await expect(command(world, loaded)).rejects.toMatchObject({ code: 'host-unreachable', message: expect.stringContaining('cp-2 has not come back') });
-    await expect(rebootsOn({ choice: named('cp-3'), reboots: 'always', updates: false })(world, loaded)).rejects.toMatchObject({ code: 'refused' });
+    expect(failuresOf(await command(world, loaded))).toEqual([
+      expect.stringMatching(/^cp-2\/await-return: cp-2 has not come back from its reboot/),
+    ]);
+    await expect(command(world, loaded)).rejects.toMatchObject({
+      code: 'host-unreachable',
+      message: expect.stringContaining('cp-2 has not come back'),
+    });
+    await expect(
+      rebootsOn({ choice: named('cp-3'), reboots: 'always', updates: false })(world, loaded),
+    ).rejects.toMatchObject({ code: 'refused' });
     expect(rebootsIn(world)).toEqual(['cp-1', 'cp-2']);
     world.dead = [];
     world.machine('cp-2').boot();
@@ -121,10 +145,16 @@ it('reboots after an update only where the system asks for it', async () => {
 
 it('ends with a wait for the replicas of add-ons that a drain has moved', async () => {
   const [world, name] = [running(), 'kube-system/Deployment/coredns'];
-  world.cluster!.workloads = { ...world.cluster!.workloads, [name]: { ...world.cluster!.workloads[name]!, podNodes: ['cp-1', 'w-1'] } };
+  world.cluster!.workloads = {
+    ...world.cluster!.workloads,
+    [name]: { ...world.cluster!.workloads[name]!, podNodes: ['cp-1', 'w-1'] },
+  };
   const end = await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(world, loaded);
   await expectWhole(world, end);
-  expect(end.planned.plan.steps.at(-1)).toMatchObject({ id: 'cluster/addons-back', actions: [{ action: { kind: 'rolled-out', workload: name } }] });
+  expect(end.planned.plan.steps.at(-1)).toMatchObject({
+    id: 'cluster/addons-back',
+    actions: [{ action: { kind: 'rolled-out', workload: name } }],
+  });
 });
 
 it.each([
@@ -138,9 +168,19 @@ it.each([
   if (snapshot.cluster.state !== 'known') throw new Error(snapshot.cluster.why);
   const { value } = snapshot.cluster;
   const waitsWith = (podNodes: readonly string[]): boolean => {
-    const workloads = { ...value.workloads, [name]: { ...value.workloads[name]!, desired: 2, ready: 1, isRolledOut: false, podNodes } };
+    const workloads = {
+      ...value.workloads,
+      [name]: { ...value.workloads[name]!, desired: 2, ready: 1, isRolledOut: false, podNodes },
+    };
     const seen = { ...snapshot, cluster: { state: 'known', value: { ...value, workloads } } } as const;
-    const { plan } = planReboots({ ...loaded, snapshot: seen, chosen: new Set(['w-1']), reboots: 'always', deadlineMs: 1000, nowMs: 0 });
+    const { plan } = planReboots({
+      ...loaded,
+      snapshot: seen,
+      chosen: new Set(['w-1']),
+      reboots: 'always',
+      deadlineMs: 1000,
+      nowMs: 0,
+    });
     return plan.steps.at(-1)?.id === 'cluster/addons-back';
   };
   // The last one is broken for another reason.
@@ -148,8 +188,15 @@ it.each([
 });
 
 it('warns of a static memory policy on the nodes that reboot (kubernetes#131253)', async () => {
-  const nodes = loaded.cluster.nodes.map((node) => (node.role === 'worker' ? { ...node, kubeletConfig: new NodeScoped(node.name, { memoryManagerPolicy: 'Static' }) } : node));
-  const { planned } = await rebootsOn({ choice: named('cp-1', 'w-1'), reboots: 'always', updates: false })(running(), loadedOf({ ...loaded.cluster, nodes }));
+  const nodes = loaded.cluster.nodes.map((node) =>
+    node.role === 'worker'
+      ? { ...node, kubeletConfig: new NodeScoped(node.name, { memoryManagerPolicy: 'Static' }) }
+      : node,
+  );
+  const { planned } = await rebootsOn({ choice: named('cp-1', 'w-1'), reboots: 'always', updates: false })(
+    running(),
+    loadedOf({ ...loaded.cluster, nodes }),
+  );
   expect(planned).toHaveProperty('notes', [
     expect.stringContaining('etcd may restart'),
     expect.stringMatching(/^warning: memoryManagerPolicy is Static on w-1\. .*memory_manager_state/),
@@ -158,8 +205,14 @@ it('warns of a static memory policy on the nodes that reboot (kubernetes#131253)
 
 it('plan names the node that an interrupted reboot has left drained', async () => {
   const world = running();
-  await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(world, loaded, killedAt('w-1/drain-for-reboot', 'step.finished'));
-  expect(renderSummary((await planOn(world, loaded)).json, { paint: paintFor(false), members: NODES })).toContain('uncordon w-1, which an earlier run drained');
+  await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(
+    world,
+    loaded,
+    killedAt('w-1/drain-for-reboot', 'step.finished'),
+  );
+  expect(renderSummary((await planOn(world, loaded)).json, { paint: paintFor(false), members: NODES })).toContain(
+    'uncordon w-1, which an earlier run drained',
+  );
 });
 
 it('leaves reboots for later, and then does only those that are needed', async () => {
@@ -175,17 +228,31 @@ it('goes no further while the package manager of a drained node is broken', asyn
   const world = running('curl 2');
   await osUpdate(world, loaded, killedAt('cp-1/update-os', 'step.started'));
   world.machine('cp-1').write(MIRROR, '--broken 2');
-  await expect(osUpdate(world, loaded)).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('has drained cp-1') });
+  await expect(osUpdate(world, loaded)).rejects.toMatchObject({
+    code: 'refused',
+    message: expect.stringContaining('has drained cp-1'),
+  });
 });
 
 describe('with conditions, after a run that has left w-1 drained', () => {
-  const conditions = { all: [{ resource: 'volumes.longhorn.io', for: 'jsonpath={.status.robustness}=healthy' }], timeoutSeconds: 60 };
-  const careful = loadedOf({ ...loaded.cluster, wide: { ...loaded.cluster.wide, conditions }, rollout: [{ maxUnavailable: 2, workers: ['w-1', 'w-2'] }] });
+  const conditions = {
+    all: [{ resource: 'volumes.longhorn.io', for: 'jsonpath={.status.robustness}=healthy' }],
+    timeoutSeconds: 60,
+  };
+  const careful = loadedOf({
+    ...loaded.cluster,
+    wide: { ...loaded.cluster.wide, conditions },
+    rollout: [{ maxUnavailable: 2, workers: ['w-1', 'w-2'] }],
+  });
 
   /** The volume does not recover, so no further node may go down. */
   async function interrupted(): Promise<SimWorld> {
     const world = running('libc6 2');
-    await rebootsOn({ choice: named('w-1'), reboots: 'needed', updates: true })(world, loaded, killedAt('w-1/prove-return', 'step.started'));
+    await rebootsOn({ choice: named('w-1'), reboots: 'needed', updates: true })(
+      world,
+      loaded,
+      killedAt('w-1/prove-return', 'step.started'),
+    );
     world.conditions = () => '0\tlonghorn-system/pvc-1\tdegraded\t\n0\tok\n';
     return world;
   }
@@ -210,23 +277,46 @@ it('does not wait for a silent kubelet to confirm the end of its pods before a r
   const { planned } = await rebootAll(running(), loaded);
   const { cluster } = planned.snapshot;
   if (cluster.state !== 'known') throw new Error(cluster.why);
-  const nodes = { ...cluster.value.nodes, 'w-1': { ...cluster.value.nodes['w-1']!, isReady: false, isSilent: true as const } };
+  const nodes = {
+    ...cluster.value.nodes,
+    'w-1': { ...cluster.value.nodes['w-1']!, isReady: false, isSilent: true as const },
+  };
   const snapshot = { ...planned.snapshot, cluster: { ...cluster, value: { ...cluster.value, nodes } } };
-  const { plan } = planReboots({ ...loaded, snapshot, chosen: new Set(NODES), reboots: 'always', deadlineMs: 1000, nowMs: 0 });
+  const { plan } = planReboots({
+    ...loaded,
+    snapshot,
+    chosen: new Set(NODES),
+    reboots: 'always',
+    deadlineMs: 1000,
+    nowMs: 0,
+  });
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
-  expect(actions.flatMap((action) => (action.kind === 'node-drained' && action.isCutOff === true ? [action.node] : []))).toEqual(['w-1']);
+  expect(
+    actions.flatMap((action) => (action.kind === 'node-drained' && action.isCutOff === true ? [action.node] : [])),
+  ).toEqual(['w-1']);
 });
 
 it('leaves out a worker that was down before, and says so in its exit code', async () => {
   const world = running();
   world.machine('w-1').cut();
-  const { outcome, planned } = await rebootsOn({ choice: named('w-1', 'w-2'), reboots: 'always', updates: false })(world, loaded);
-  expect([outcome?.exitCode, planned.refused.map(({ id }) => id), rebootsIn(world)]).toEqual([4, ['w-1/reboot'], ['w-2']]);
+  const { outcome, planned } = await rebootsOn({ choice: named('w-1', 'w-2'), reboots: 'always', updates: false })(
+    world,
+    loaded,
+  );
+  expect([outcome?.exitCode, planned.refused.map(({ id }) => id), rebootsIn(world)]).toEqual([
+    4,
+    ['w-1/reboot'],
+    ['w-2'],
+  ]);
 });
 
 it('keeps drained nodes cordoned through apply and a reboot, until they are uncordoned', async () => {
   const world = running();
-  expect(failuresOf(await cordonsOn({ choice: { names: ['w-1'], pools: ['fast'], isAll: false }, want: 'drained' })(world, loaded))).toEqual([]);
+  expect(
+    failuresOf(
+      await cordonsOn({ choice: { names: ['w-1'], pools: ['fast'], isAll: false }, want: 'drained' })(world, loaded),
+    ),
+  ).toEqual([]);
   await applyOn(world, loaded);
   await rebootsOn({ choice: named('w-1'), reboots: 'always', updates: false })(world, loaded);
   expect(cordonedIn(world)).toEqual(['w-1', 'w-2']);
@@ -243,7 +333,10 @@ it('drains and uncordons all nodes that have joined, and rejects the name of ano
   expect(failuresOf(await cordonsOn({ choice: ALL, want: 'uncordoned' })(world, loaded))).toEqual([]);
   expect(cordonedIn(world)).toEqual([]);
   for (const choice of [named('w-1', 'w-2'), { ...named(), pools: ['fast'] }])
-    await expect(cordonsOn({ choice, want: 'drained' })(world, loaded)).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('has no node w-2') });
+    await expect(cordonsOn({ choice, want: 'drained' })(world, loaded)).rejects.toMatchObject({
+      code: 'refused',
+      message: expect.stringContaining('has no node w-2'),
+    });
 });
 
 it.each<readonly [NodeChoice, string]>([
@@ -252,5 +345,8 @@ it.each<readonly [NodeChoice, string]>([
   [named('w1'), 'no node "w1"'],
   [{ ...named(), pools: ['slow'] }, 'no node in the pool "slow"'],
 ])('rejects the choice %j', (choice, message) =>
-  expect(cordonsOn({ choice, want: 'drained' })(running(), loaded)).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining(message) }),
+  expect(cordonsOn({ choice, want: 'drained' })(running(), loaded)).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringContaining(message),
+  }),
 );

@@ -4,10 +4,10 @@ import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../facts/kubernetes-path
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { JOIN_MARK, RESTORE_MARK } from '../shell/remote-paths.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { ScriptFailed } from './work.ts';
-import type { Effect } from './work.ts';
+import { ScriptFailed, type Effect } from './work.ts';
 
-const isRunningMember = (machine: SimMachine): boolean => machine.etcdMemberId !== undefined && machine.hasKubelet && machine.has(manifestPath('etcd'));
+const isRunningMember = (machine: SimMachine): boolean =>
+  machine.etcdMemberId !== undefined && machine.hasKubelet && machine.has(manifestPath('etcd'));
 
 /** Both ways to set a member aside stop the kubelet first, and forget the member last. */
 async function setEtcdAside(machine: SimMachine, pause: () => Promise<void>): Promise<void> {
@@ -38,7 +38,10 @@ export const recoveryEffects: { readonly [K in ActionKind]?: Effect<ActionByKind
     machine.stop(KUBELET_UNIT);
     await pause();
     const running = [...world.machines.values()].filter((other) => other !== machine && isRunningMember(other));
-    if (running.length > 0) world.violations.push(`${node} starts a new cluster while ${running.map(({ name }) => name).join(', ')} runs with the old one`);
+    if (running.length > 0)
+      world.violations.push(
+        `${node} starts a new cluster while ${running.map(({ name }) => name).join(', ')} runs with the old one`,
+      );
     const cluster = replica.cluster.copy();
     for (const { name, id } of cluster.members) if (id !== own.id) world.done('member removed', name);
     cluster.members = [own];

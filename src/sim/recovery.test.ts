@@ -26,7 +26,10 @@ function copyOf(): SimWorld {
 
 /** A user writes to the cluster. */
 function write(world: SimWorld, name: string): void {
-  world.cluster!.configMaps = { ...world.cluster!.configMaps, ...foreignObjects({ [`default/${name}`]: { key: 'value' } }) };
+  world.cluster!.configMaps = {
+    ...world.cluster!.configMaps,
+    ...foreignObjects({ [`default/${name}`]: { key: 'value' } }),
+  };
   settleWorld(world);
 }
 
@@ -93,20 +96,30 @@ describe('two of three control planes are destroyed', () => {
   async function goOnRecovering(world: SimWorld): Promise<readonly string[]> {
     const { outcome } = await recoverOn(world, loaded);
     replace(world);
-    return [...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message}`), ...(await goOn(world, loaded))];
+    return [
+      ...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message}`),
+      ...(await goOn(world, loaded)),
+    ];
   }
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('the next run finishes it though $name right after a record', async ({ turn, ...mishap }) => {
-    const { records } = await ended();
-    const all = records.map((_record, index) => index + 1);
-    const problems: string[] = [];
-    for (const at of pointsOf(all, all, { sample: SAMPLE, turn })) {
-      const world = lose(copyOf(), 'cp-2', 'cp-3');
-      await withMishap(world, loaded, { mishap, at, command: recoverOn });
-      problems.push(...(await goOnRecovering(world)).map((problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`));
-    }
-    expect(problems).toEqual([]);
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'the next run finishes it though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      const { records } = await ended();
+      const all = records.map((_record, index) => index + 1);
+      const problems: string[] = [];
+      for (const at of pointsOf(all, all, { sample: SAMPLE, turn })) {
+        const world = lose(copyOf(), 'cp-2', 'cp-3');
+        await withMishap(world, loaded, { mishap, at, command: recoverOn });
+        problems.push(
+          ...(await goOnRecovering(world)).map(
+            (problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`,
+          ),
+        );
+      }
+      expect(problems).toEqual([]);
+    },
+  );
 
   it('the next run finishes it though the power goes within a script, and the operator with it', async () => {
     const { moments } = await ended();
@@ -125,11 +138,17 @@ it('is refused while a machine that could start would be enough, and names it', 
   world.dead = [];
   await expect(recoverOn(world, loaded)).rejects.toMatchObject({
     code: 'refused',
-    message: 'etcd needs 2 of its 3 members, and only cp-1 can be reached. It is enough to start one of cp-2 and cp-3, and nothing is lost then; nothing was changed',
-    hint: 'if that is impossible, because they will never come back: kubewright recover -f cluster.yaml --dead cp-2 --dead cp-3',
+    message:
+      'etcd needs 2 of its 3 members, and only cp-1 can be reached. ' +
+      'It is enough to start one of cp-2 and cp-3, and nothing is lost then; nothing was changed',
+    hint:
+      'if that is impossible, because they will never come back: ' +
+      'kubewright recover -f cluster.yaml --dead cp-2 --dead cp-3',
   });
   world.dead = ['cp-2'];
-  await expect(recoverOn(world, loaded)).rejects.toMatchObject({ message: expect.stringContaining('It is enough to start cp-3') as string });
+  await expect(recoverOn(world, loaded)).rejects.toMatchObject({
+    message: expect.stringContaining('It is enough to start cp-3') as string,
+  });
 });
 
 it('is refused while enough members only lack a service, and says how to start it', async () => {
@@ -138,7 +157,9 @@ it('is refused while enough members only lack a service, and says how to start i
   settleWorld(world);
   await expect(recoverOn(world, loaded)).rejects.toMatchObject({
     message: expect.stringContaining('cp-1 and cp-2 have their data. Nothing is lost') as string,
-    details: expect.arrayContaining(['kubelet does not run on cp-2 (systemctl enable --now kubelet)']) as readonly string[],
+    details: expect.arrayContaining([
+      'kubelet does not run on cp-2 (systemctl enable --now kubelet)',
+    ]) as readonly string[],
   });
 });
 
@@ -151,7 +172,8 @@ it('says first that an unreachable member has more recent data', async () => {
   lose(world, 'cp-2', 'cp-3');
   world.machine('cp-1').boot();
   settleWorld(world);
-  const first = 'cp-2 has more recent data than cp-1: its API server worked for 10 minutes after the one of cp-1 had stopped';
+  const first =
+    'cp-2 has more recent data than cp-1: its API server worked for 10 minutes after the one of cp-1 had stopped';
   const { outcome } = await recoverOn(world, loaded);
   expect(outcome).toMatchObject({ exitCode: 0 });
   expect(world.said.slice(-5)[0]).toBe(first);
@@ -160,7 +182,13 @@ it('says first that an unreachable member has more recent data', async () => {
 });
 
 describe('of five control planes, three are destroyed', async () => {
-  const more = [4, 5].map((number) => ({ name: `cp-${number}`, address: `10.0.0.${10 + number}`, role: 'control-plane' as const, labels: {}, taints: [] }));
+  const more = [4, 5].map((number) => ({
+    name: `cp-${number}`,
+    address: `10.0.0.${10 + number}`,
+    role: 'control-plane' as const,
+    labels: {},
+    taints: [],
+  }));
   const five = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, ...more] });
   const ofFive = loadedOf(five);
   const whole = new SimWorld(five, new VirtualClock());
@@ -190,6 +218,8 @@ it('leaves a cluster with a quorum alone', async () => {
   const world = copyOf();
   expect((await recoverOn(world, loaded)).planned.plan.steps).toEqual([]);
   lose(world, 'cp-3');
-  await expect(recoverOn(world, loaded)).rejects.toMatchObject({ hint: 'remove the dead node: kubewright node remove --dead cp-3' });
+  await expect(recoverOn(world, loaded)).rejects.toMatchObject({
+    hint: 'remove the dead node: kubewright node remove --dead cp-3',
+  });
   expect((await planOn(copyOf(), loaded)).plan.steps).toEqual([]);
 });

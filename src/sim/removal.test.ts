@@ -8,8 +8,7 @@ import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { judgeWorld } from './judge-world.ts';
-import type { Mishap } from './mishaps.ts';
-import { mishaps, withMishap } from './mishaps.ts';
+import { mishaps, withMishap, type Mishap } from './mishaps.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimWorld } from './sim-world.ts';
@@ -21,8 +20,12 @@ vi.setConfig({ testTimeout: 1_200_000 });
 
 const whole = clusterOf(plainEntry);
 const changed = (name: string, change: object): Cluster =>
-  clusterOf({ ...plainEntry, nodes: plainEntry.nodes.map((node) => (node.name === name ? { ...node, ...change } : node)) });
-const without = (...names: readonly string[]): Cluster => clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => !names.includes(name)) });
+  clusterOf({
+    ...plainEntry,
+    nodes: plainEntry.nodes.map((node) => (node.name === name ? { ...node, ...change } : node)),
+  });
+const without = (...names: readonly string[]): Cluster =>
+  clusterOf({ ...plainEntry, nodes: plainEntry.nodes.filter(({ name }) => !names.includes(name)) });
 
 async function running(): Promise<SimWorld> {
   const world = new SimWorld(whole, new VirtualClock());
@@ -47,31 +50,43 @@ describe.each<readonly [what: string, ...names: string[]]>([
       expect([of('drain') < of('reset'), of('reset') < of('forget')]).toEqual([true, true]);
       expect(world.machines.get(toHostId(name))?.paths('/etc/kubernetes')).toEqual([]);
     }
-    expect(Object.keys(world.cluster?.nodes ?? {}).toSorted()).toEqual(left.nodes.map(({ name }) => name as string).toSorted());
+    expect(Object.keys(world.cluster?.nodes ?? {}).toSorted()).toEqual(
+      left.nodes.map(({ name }) => name as string).toSorted(),
+    );
     expect((await planOn(world, loadedOf(left))).plan.steps).toEqual([]);
     expect(await judgeWorld(world, left)).toEqual([]);
   });
 });
 
-it('all proxies forget a control plane in one step each, those of control planes first, before its API server stops', async () => {
-  const { steps } = (await planOn(await running(), loadedOf(without('cp-1')))).plan;
-  const needsOf = (id: string) => steps.find((step) => step.id === id)?.needs.map(({ step }) => step);
-  const proxies = ['cp-2/proxy', 'cp-3/proxy', 'w-1/proxy'];
-  expect(steps.filter(({ id }) => id.endsWith('/prepare'))).toEqual([]);
-  expect(proxies.map(needsOf)).toEqual([[], [], ['cp-2/proxy', 'cp-3/proxy']]);
-  expect(needsOf('cp-1/drain')).toEqual([]);
-  expect(needsOf('cp-1/retire')).toEqual(expect.arrayContaining(proxies));
-});
+it(
+  'all proxies forget a control plane in one step each, ' +
+    'those of control planes first, before its API server stops',
+  async () => {
+    const { steps } = (await planOn(await running(), loadedOf(without('cp-1')))).plan;
+    const needsOf = (id: string) => steps.find((step) => step.id === id)?.needs.map(({ step }) => step);
+    const proxies = ['cp-2/proxy', 'cp-3/proxy', 'w-1/proxy'];
+    expect(steps.filter(({ id }) => id.endsWith('/prepare'))).toEqual([]);
+    expect(proxies.map(needsOf)).toEqual([[], [], ['cp-2/proxy', 'cp-3/proxy']]);
+    expect(needsOf('cp-1/drain')).toEqual([]);
+    expect(needsOf('cp-1/retire')).toEqual(expect.arrayContaining(proxies));
+  },
+);
 
 it('all nodes forget their connections to a control plane after it has left, unless its address serves again', async () => {
   const forgetting = async (wanted: Cluster, world?: SimWorld) =>
-    (await planOn(world ?? (await running()), loadedOf(wanted))).plan.steps.filter(({ actions }) => actions.some(({ action }) => action.kind === 'connections-forgotten'));
+    (await planOn(world ?? (await running()), loadedOf(wanted))).plan.steps.filter(({ actions }) =>
+      actions.some(({ action }) => action.kind === 'connections-forgotten'),
+    );
   const ofEach = { needs: [{ step: 'cp-1/leave-etcd' }], actions: [{ action: { address: '10.0.0.11' } }] };
-  expect(await forgetting(without('cp-1'))).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach })));
+  expect(await forgetting(without('cp-1'))).toMatchObject(
+    ['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach })),
+  );
   const interrupted = await running();
   interrupted.machine('cp-1').remove(manifestPath('kube-apiserver'));
   interrupted.cluster!.members = interrupted.cluster!.members.filter(({ name }) => name !== 'cp-1');
-  expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach, needs: [] })));
+  expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(
+    ['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach, needs: [] })),
+  );
   // Without its member and its machine, only its own kubelet has reported the address.
   interrupted.machine('cp-1').cut();
   interrupted.dead = ['cp-1'];
@@ -93,7 +108,9 @@ interface Operation {
 const NEW_ADDRESS = { 'cp-1': '10.0.0.81', 'cp-2': '10.0.0.82', 'cp-3': '10.0.0.83' } as const;
 const moved = clusterOf({
   ...plainEntry,
-  nodes: plainEntry.nodes.map((node) => (node.name in NEW_ADDRESS ? { ...node, address: NEW_ADDRESS[node.name as keyof typeof NEW_ADDRESS] } : node)),
+  nodes: plainEntry.nodes.map((node) =>
+    node.name in NEW_ADDRESS ? { ...node, address: NEW_ADDRESS[node.name as keyof typeof NEW_ADDRESS] } : node,
+  ),
 });
 
 /** The simulation finds the machine of a node by its name. */
@@ -118,7 +135,10 @@ const operations: Readonly<Record<string, Operation>> = {
       world.dead = ['w-1'];
     },
   },
-  'a worker gets another address': { wanted: changed('w-1', { address: '10.0.0.91' }), happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91') },
+  'a worker gets another address': {
+    wanted: changed('w-1', { address: '10.0.0.91' }),
+    happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91'),
+  },
   'a control plane gets another address, and its old one is gone': {
     wanted: changed('cp-1', { address: '10.0.0.81' }),
     happens: (world) => world.machine('cp-1').setAddresses('10.0.0.81'),
@@ -126,13 +146,20 @@ const operations: Readonly<Record<string, Operation>> = {
   'all control planes get other addresses': {
     wanted: moved,
     happens: (world) => {
-      for (const [name, address] of Object.entries(NEW_ADDRESS)) world.machine(name).setAddresses(world.machine(name).address, address);
+      for (const [name, address] of Object.entries(NEW_ADDRESS))
+        world.machine(name).setAddresses(world.machine(name).address, address);
     },
   },
   'a worker becomes a control plane': { wanted: changed('w-1', { role: 'control-plane' }) },
   'a control plane becomes a worker': { wanted: changed('cp-3', { role: 'worker' }) },
-  'a worker gets another name': { wanted: changed('w-1', { name: 'db-1' }), happens: (world) => rename(world, 'w-1', 'db-1') },
-  'a control plane gets another name': { wanted: changed('cp-3', { name: 'cp-9' }), happens: (world) => rename(world, 'cp-3', 'cp-9') },
+  'a worker gets another name': {
+    wanted: changed('w-1', { name: 'db-1' }),
+    happens: (world) => rename(world, 'w-1', 'db-1'),
+  },
+  'a control plane gets another name': {
+    wanted: changed('cp-3', { name: 'cp-9' }),
+    happens: (world) => rename(world, 'cp-3', 'cp-9'),
+  },
   'another machine takes the name of a worker that runs': {
     wanted: changed('w-1', { address: '10.0.0.91' }),
     happens: (world) => {
@@ -167,32 +194,39 @@ const mishapsFor = (place: number): readonly Mishap[] => {
   return isWhole ? all : all.slice(place % all.length, (place % all.length) + 1);
 };
 
-describe.each(Object.entries(operations).map(([name, operation], place) => ({ name, operation, place })))('$name', ({ operation, place }) => {
-  const loaded = loadedOf(operation.wanted);
+describe.each(Object.entries(operations).map(([name, operation], place) => ({ name, operation, place })))(
+  '$name',
+  ({ operation, place }) => {
+    const loaded = loadedOf(operation.wanted);
 
-  it('comes to the wanted cluster in one run', async () => {
-    const world = await begin(operation);
-    const { outcome } = await applyOn(world, loaded);
-    expect(outcome?.failed ?? []).toEqual([]);
-    expect(outcome).toMatchObject({ result: 'succeeded', exitCode: 0 });
-    expect((await planOn(world, loaded)).plan.steps.map(({ id, why }) => `${id}: ${why}`)).toEqual([]);
-    expect(await judgeWorld(world, operation.wanted)).toEqual([]);
-  });
+    it('comes to the wanted cluster in one run', async () => {
+      const world = await begin(operation);
+      const { outcome } = await applyOn(world, loaded);
+      expect(outcome?.failed ?? []).toEqual([]);
+      expect(outcome).toMatchObject({ result: 'succeeded', exitCode: 0 });
+      expect((await planOn(world, loaded)).plan.steps.map(({ id, why }) => `${id}: ${why}`)).toEqual([]);
+      expect(await judgeWorld(world, operation.wanted)).toEqual([]);
+    });
 
-  it('comes to it by the next apply, wherever the first one is broken off', async () => {
-    const { records } = await applyOn(await begin(operation), loaded);
-    const all = records.map((_record, index) => index + 1);
-    const problems: string[] = [];
-    for (const [turn, mishap] of mishapsFor(place).entries()) {
-      for (const at of pointsOf(all, all, { sample: SAMPLE, turn: turn + place })) {
-        const world = await begin(operation);
-        await withMishap(world, loaded, { mishap, at });
-        problems.push(...(await goOn(world, loaded)).map((problem) => `${mishap.name} at ${at}, last record ${JSON.stringify(records[at - 1])}: ${problem}`));
+    it('comes to it by the next apply, wherever the first one is broken off', async () => {
+      const { records } = await applyOn(await begin(operation), loaded);
+      const all = records.map((_record, index) => index + 1);
+      const problems: string[] = [];
+      for (const [turn, mishap] of mishapsFor(place).entries()) {
+        for (const at of pointsOf(all, all, { sample: SAMPLE, turn: turn + place })) {
+          const world = await begin(operation);
+          await withMishap(world, loaded, { mishap, at });
+          problems.push(
+            ...(await goOn(world, loaded)).map(
+              (problem) => `${mishap.name} at ${at}, last record ${JSON.stringify(records[at - 1])}: ${problem}`,
+            ),
+          );
+        }
       }
-    }
-    expect(problems).toEqual([]);
-  });
-});
+      expect(problems).toEqual([]);
+    });
+  },
+);
 
 it('where too many control planes have lost their addresses, both addresses and the arithmetic are told', async () => {
   const world = await running();
@@ -201,7 +235,9 @@ it('where too many control planes have lost their addresses, both addresses and 
   settleWorld(world);
   await expect(planOn(world, loadedOf(moved))).rejects.toMatchObject({
     code: 'cluster-unreachable',
-    message: expect.stringMatching(/cp-1 from 10\.0\.0\.11 to 10\.0\.0\.81, cp-2 .*.*1 of 3 etcd members .* needs 2/) as string,
+    message: expect.stringMatching(
+      /cp-1 from 10\.0\.0\.11 to 10\.0\.0\.81, cp-2 .*.*1 of 3 etcd members .* needs 2/,
+    ) as string,
   });
 });
 
@@ -219,7 +255,11 @@ it('with a control plane down no other one leaves, with the arithmetic', async (
   world.machine('cp-2').cut();
   await expect(planOn(world, loadedOf(without('cp-3')))).rejects.toMatchObject({
     code: 'refused',
-    details: [expect.stringContaining('only 1 of 2 etcd members would be healthy, and 2 are needed: cp-2 must be healthy first')],
+    details: [
+      expect.stringContaining(
+        'only 1 of 2 etcd members would be healthy, and 2 are needed: cp-2 must be healthy first',
+      ),
+    ],
   });
 });
 
@@ -233,7 +273,9 @@ it('when a dead machine returns, no proxy leads to it, and a worker is seen as a
     world.machine(name).boot();
     settleWorld(world);
     const { address } = world.machine(name);
-    const leading = [...world.machines.values()].filter((machine) => machine.name !== name && machine.text('/etc/kubewright/api-proxy.cfg').includes(`${address}:`));
+    const leading = [...world.machines.values()].filter(
+      (machine) => machine.name !== name && machine.text('/etc/kubewright/api-proxy.cfg').includes(`${address}:`),
+    );
     expect(leading.map((machine) => machine.name)).toEqual([]);
     expect(world.isServing(world.machine(name))).toBe(false);
     expect(name in (world.cluster?.nodes ?? {})).toBe(name === 'w-1');
@@ -248,7 +290,8 @@ it('status names a machine that is back after its node was removed as dead, and 
   await applyOn(world, left);
   const namesNow = async (): Promise<readonly string[]> => {
     const { fleet } = new SimOperator(world);
-    const hostsOf = (names: readonly string[]): Fleet => new Map([...fleet].filter(([hostId]) => names.includes(hostId)));
+    const hostsOf = (names: readonly string[]): Fleet =>
+      new Map([...fleet].filter(([hostId]) => names.includes(hostId)));
     const status = await world.clock.drive(
       clusterStatus({
         cluster: left.cluster,
@@ -280,6 +323,8 @@ it('plans no second cluster if the file has the old workers and only new control
   settleWorld(world);
   await expect(planOn(world, loadedOf(whole))).rejects.toMatchObject({
     code: 'refused',
-    details: expect.arrayContaining([expect.stringContaining('node w-1: it belongs to a cluster of this name, but no control plane in the file does')]),
+    details: expect.arrayContaining([
+      expect.stringContaining('node w-1: it belongs to a cluster of this name, but no control plane in the file does'),
+    ]),
   });
 });

@@ -1,13 +1,11 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { DRIFTED_EXIT } from '../actions/kind.ts';
 import { inOrder } from '../actions/kinds/given-back.ts';
-import { formOf } from '../facts/ledger/ledger-facts.ts';
-import type { LedgerItem } from '../facts/ledger/ledger-facts.ts';
+import { formOf, type LedgerItem } from '../facts/ledger/ledger-facts.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import { settingAt, stateOf } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { ScriptFailed } from './work.ts';
-import type { Effect } from './work.ts';
+import { ScriptFailed, type Effect } from './work.ts';
 
 /** The effects of a reset's scripts, in their order. The power may fail between any two of them. */
 export const resetEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
@@ -21,7 +19,8 @@ export const resetEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
     machine.memory = { ...machine.memory, containers: 0 };
   },
   'network-cleared': async ({ links, chains }, { machine, pause }) => {
-    const without = (names: ReadonlySet<string>, gone: readonly string[]): ReadonlySet<string> => new Set([...names].filter((name) => !gone.includes(name)));
+    const without = (names: ReadonlySet<string>, gone: readonly string[]): ReadonlySet<string> =>
+      new Set([...names].filter((name) => !gone.includes(name)));
     for (const link of links) {
       await pause();
       machine.memory = { ...machine.memory, links: without(machine.memory.links, [link]) };
@@ -44,7 +43,13 @@ export const resetEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
   },
   'ledger-closed': async ({ keeps }, { machine, pause }) => {
     const { copies, kept } = machine.ledger;
-    machine.ledger = { ...machine.ledger, kept: { ...kept, ...Object.fromEntries(keeps.flatMap((name) => (copies[name] === undefined ? [] : [[name, copies[name]]]))) } };
+    machine.ledger = {
+      ...machine.ledger,
+      kept: {
+        ...kept,
+        ...Object.fromEntries(keeps.flatMap((name) => (copies[name] === undefined ? [] : [[name, copies[name]]]))),
+      },
+    };
     await pause();
     machine.ledger = { ...machine.ledger, copies: {} };
     machine.blobs.clear();
@@ -58,7 +63,8 @@ export const resetEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
 function expectAsPlanned(machine: SimMachine, { path, what, now, digest }: LedgerItem): void {
   if (formOf({ what }) !== 'file') return;
   const [state, bytes] = stateOf(machine, path, what);
-  if (state !== now || (digest !== '' && bytes !== digest)) throw new ScriptFailed(`${path} has changed since kubewright made the plan`, DRIFTED_EXIT);
+  if (state !== now || (digest !== '' && bytes !== digest))
+    throw new ScriptFailed(`${path} has changed since kubewright made the plan`, DRIFTED_EXIT);
 }
 
 function giveBack(machine: SimMachine, item: LedgerItem): void {
@@ -69,7 +75,8 @@ function giveBack(machine: SimMachine, item: LedgerItem): void {
       // The only fact about the directory itself is the mode that a cluster gave it.
       machine.remove(path);
       if (!existed) machine.removeDirectory(path);
-      for (const words of was.split(' ').slice(3)) machine.makeDirectory(`${path}/${words.split(',').slice(2).join(',')}`);
+      for (const words of was.split(' ').slice(3))
+        machine.makeDirectory(`${path}/${words.split(',').slice(2).join(',')}`);
       break;
     case 'directory':
       if (machine.countBelow(path) === 0) machine.removeDirectory(path);
@@ -92,7 +99,8 @@ function giveBack(machine: SimMachine, item: LedgerItem): void {
 
 function restore(machine: SimMachine, { path, existed, was, backup }: LedgerItem): void {
   if (!existed) return machine.remove(path);
-  if (was.startsWith('link ')) return machine.put({ [path]: { type: 'link', target: was.slice('link '.length), targetSizeBytes: undefined } });
+  if (was.startsWith('link '))
+    return machine.put({ [path]: { type: 'link', target: was.slice('link '.length), targetSizeBytes: undefined } });
   const copy = machine.ledger.copies[backup];
   if (copy === undefined) throw new ScriptFailed(`cp: cannot stat '${backup}'`);
   const [, mode = '', owner = ''] = was.split(' ');

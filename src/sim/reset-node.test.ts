@@ -2,8 +2,7 @@ import { expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { toHostId } from '../plan/plan.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
-import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
-import type { ResetContext } from '../app/reset/plan-cluster-reset.ts';
+import { planClusterReset, type ResetContext } from '../app/reset/plan-cluster-reset.ts';
 import { contentsOf } from './contents.ts';
 import { applyOn, loadedOf, resetMachinesOn } from './deployment.ts';
 import { NO_LINES } from './ledger-on-disk.ts';
@@ -35,25 +34,44 @@ it('one machine that the cluster no longer has is given back, and no other chang
 
 it.each(['w-1', 'cp-1'])('%s, which still serves, is not reset', async (name) => {
   const world = await running();
-  await expect(resetMachinesOn(world, loaded, [name])).rejects.toMatchObject({ code: 'refused', hint: expect.stringContaining(`kubewright node remove ${name} -f cluster.yaml`) });
+  await expect(resetMachinesOn(world, loaded, [name])).rejects.toMatchObject({
+    code: 'refused',
+    hint: expect.stringContaining(`kubewright node remove ${name} -f cluster.yaml`),
+  });
 });
 
 const planOf = (world: SimWorld, context: Partial<ResetContext>) =>
   world.clock.drive(
-    planClusterReset(loaded, { fleet: new SimOperator(world).fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed: [], ...context }),
+    planClusterReset(loaded, {
+      fleet: new SimOperator(world).fleet,
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+      purpose: PREVIEW,
+      allowed: [],
+      ...context,
+    }),
   );
 
 it('a node that only the cluster has leaves it with the next apply', async () =>
-  expect(planOf(await running(), { only: ['w-1'], added: ['w-1'] })).rejects.toMatchObject({ code: 'refused', hint: expect.stringContaining('kubewright apply -f cluster.yaml') }));
+  expect(planOf(await running(), { only: ['w-1'], added: ['w-1'] })).rejects.toMatchObject({
+    code: 'refused',
+    hint: expect.stringContaining('kubewright apply -f cluster.yaml'),
+  }));
 
 it('no machine is reset while no control plane shows whether it is a node, and the hint names the file', async () => {
   const world = await running();
   for (const name of ['cp-1', 'cp-2', 'cp-3']) world.machine(name).cut();
-  await expect(planOf(world, { only: ['w-1'] })).rejects.toMatchObject({ code: 'cluster-unreachable', hint: expect.stringContaining('kubewright reset -f cluster.yaml') });
+  await expect(planOf(world, { only: ['w-1'] })).rejects.toMatchObject({
+    code: 'cluster-unreachable',
+    hint: expect.stringContaining('kubewright reset -f cluster.yaml'),
+  });
 });
 
 it('a machine that somebody else made a node is reset with the program that did so', async () => {
   const world = await running();
   world.machine('w-1').ledger = NO_LINES;
-  await expect(planOf(world, {})).rejects.toMatchObject({ code: 'refused', hint: expect.stringMatching(/remove w-1 from cluster\.yaml.*kubeadm reset/) });
+  await expect(planOf(world, {})).rejects.toMatchObject({
+    code: 'refused',
+    hint: expect.stringMatching(/remove w-1 from cluster\.yaml.*kubeadm reset/),
+  });
 });

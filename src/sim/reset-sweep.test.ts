@@ -20,7 +20,10 @@ const loaded = loadedOf(cluster);
 const CRICTL = '/etc/crictl.yaml';
 const THEIRS = 'theirs\n';
 
-/** Machines with other software: files and links at kubewright's paths, empty directories, another runtime on cp-3, and another plugin on w-1. */
+/**
+ * Machines with other software: files and links at kubewright's paths, empty directories, another runtime on cp-3, and
+ * another plugin on w-1.
+ */
 function usedWorld(): SimWorld {
   const world = new SimWorld(cluster, new VirtualClock());
   for (const machine of world.machines.values()) {
@@ -68,9 +71,16 @@ describe('machines from which their cluster is taken', async () => {
     const original = sha256(THEIRS);
     expect(Object.fromEntries(changes)).toEqual({
       'cp-1': [],
-      'cp-2': [`gone: /etc/hosts: ${sha256(hosts)} 644 root:root`, `new: /etc/hosts: ${sha256(`${hosts}${LATER}`)} 644 root:root`],
+      'cp-2': [
+        `gone: /etc/hosts: ${sha256(hosts)} 644 root:root`,
+        `new: /etc/hosts: ${sha256(`${hosts}${LATER}`)} 644 root:root`,
+      ],
       'cp-3': [],
-      'w-1': [`gone: ${CRICTL}: ${original} 640 root:root`, `new: ${CRICTL}: ${sha256('changed since\n')} 644 root:root`, `new: kept ${original}`],
+      'w-1': [
+        `gone: ${CRICTL}: ${original} 640 root:root`,
+        `new: ${CRICTL}: ${sha256('changed since\n')} 644 root:root`,
+        `new: kept ${original}`,
+      ],
     });
   });
 
@@ -81,15 +91,22 @@ describe('machines from which their cluster is taken', async () => {
     expect(await judgeWorld(whole, cluster)).toEqual([]);
   });
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('are so though $name right after a record', async ({ turn, ...mishap }) => {
-    const problems: string[] = [];
-    for (const at of pointsAmong(records, turn)) {
-      const world = copyWorld(deployed, cluster);
-      await withMishap(world, loaded, { mishap, at, command: resetOn });
-      problems.push(...(await goOnResetting(world, loaded, wanted)).map((problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`));
-    }
-    expect(problems).toEqual([]);
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'are so though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      const problems: string[] = [];
+      for (const at of pointsAmong(records, turn)) {
+        const world = copyWorld(deployed, cluster);
+        await withMishap(world, loaded, { mishap, at, command: resetOn });
+        problems.push(
+          ...(await goOnResetting(world, loaded, wanted)).map(
+            (problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`,
+          ),
+        );
+      }
+      expect(problems).toEqual([]);
+    },
+  );
 
   it('are so though the power goes within a script, and the operator with it', async () => {
     const problems: string[] = [];
@@ -112,7 +129,11 @@ describe('machines from which their cluster is taken', async () => {
     for (const at of pointsAmong(ofDeployment, 2)) {
       const world = copyWorld(used, cluster);
       await withMishap(world, loaded, { mishap: mishaps.killedAndCut, at });
-      problems.push(...(await goOnResetting(world, loaded, before)).map((problem) => `at ${at}, record ${JSON.stringify(ofDeployment[at - 1])}: ${problem}`));
+      problems.push(
+        ...(await goOnResetting(world, loaded, before)).map(
+          (problem) => `at ${at}, record ${JSON.stringify(ofDeployment[at - 1])}: ${problem}`,
+        ),
+      );
     }
     expect(problems).toEqual([]);
   });

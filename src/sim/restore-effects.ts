@@ -1,8 +1,7 @@
 import type { ActionByKind } from '../actions/action.ts';
 import { DRIFTED_EXIT } from '../actions/kind.ts';
 import { INIT_MARK, RESTORE_MARK } from '../shell/remote-paths.ts';
-import type { Effect } from './work.ts';
-import { ScriptFailed, textOf } from './work.ts';
+import { ScriptFailed, textOf, type Effect } from './work.ts';
 
 /** Effects of the actions that only a restore has. */
 export const restoreEffects = {
@@ -14,7 +13,13 @@ export const restoreEffects = {
     machine.write(INIT_MARK, '', { mode: '644' });
     await pause();
     if (world.cluster !== undefined) world.violations.push(`${node} begins a second etcd cluster`);
-    const member = { id: world.nextId(), name: node, peerURL, clientURL: peerURL.replace(':2380', ':2379'), isLearner: false };
+    const member = {
+      id: world.nextId(),
+      name: node,
+      peerURL,
+      clientURL: peerURL.replace(':2380', ':2379'),
+      isLearner: false,
+    };
     world.cluster = world.backup?.copy();
     if (world.cluster === undefined) throw new ScriptFailed('the snapshot is empty');
     Object.assign(world.cluster, { members: [member], nodes: {} });

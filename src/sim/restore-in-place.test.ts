@@ -3,8 +3,7 @@ import { VirtualClock } from '../engine/virtual-clock.ts';
 import { foreignObjects } from '../model/foreign.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { RESTORE_MARK } from '../shell/remote-paths.ts';
-import type { Attempt } from './deployment.ts';
-import { applyOn, loadedOf, planOn, restoreOn } from './deployment.ts';
+import { applyOn, loadedOf, planOn, restoreOn, type Attempt } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { cutWithin, mishaps, withMishap } from './mishaps.ts';
@@ -21,7 +20,10 @@ const loaded = loadedOf(cluster);
 const names = cluster.nodes.map(({ name }) => name);
 
 function write(world: SimWorld, name: string): void {
-  world.cluster!.configMaps = { ...world.cluster!.configMaps, ...foreignObjects({ [`shop/${name}`]: { key: 'value' } }) };
+  world.cluster!.configMaps = {
+    ...world.cluster!.configMaps,
+    ...foreignObjects({ [`shop/${name}`]: { key: 'value' } }),
+  };
   settleWorld(world);
 }
 
@@ -44,7 +46,9 @@ describe('a backup on the machines of its cluster', async () => {
     return [
       ...('shop/before' in objects ? [] : ['the objects of the backup are missing']),
       ...('shop/after' in objects ? ['the old cluster continues'] : []),
-      ...[...world.machines.values()].filter((machine) => machine.has(RESTORE_MARK)).map(({ name }) => `the mark is left on ${name}`),
+      ...[...world.machines.values()]
+        .filter((machine) => machine.has(RESTORE_MARK))
+        .map(({ name }) => `the mark is left on ${name}`),
       ...(await planOn(world, loaded)).plan.steps.map(({ id, why }) => `still to do: ${id}: ${why}`),
       ...(await judgeWorld(world, cluster)),
     ];
@@ -52,7 +56,12 @@ describe('a backup on the machines of its cluster', async () => {
 
   const goOn = async (world: SimWorld): Promise<readonly string[]> => {
     const again = await restore(world, loaded);
-    return [...(again.outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`), ...(await problemsOf(world))];
+    return [
+      ...(again.outcome?.failed ?? []).map(
+        ({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`,
+      ),
+      ...(await problemsOf(world)),
+    ];
   };
 
   const whole = running();
@@ -61,16 +70,25 @@ describe('a backup on the machines of its cluster', async () => {
   const { records, outcome, planned } = await restore(whole, loaded);
   const all = records.map((_record, index) => index + 1);
   /** Later records are those of any new cluster. */
-  const early = all.slice(0, records.findIndex((record) => record.type === 'step.finished' && record.step === 'cp-1/init') + 1);
+  const early = all.slice(
+    0,
+    records.findIndex((record) => record.type === 'step.finished' && record.step === 'cp-1/init') + 1,
+  );
 
   it('replaces the cluster while it runs. First etcd is saved, and everything stops', async () => {
     expect(outcome?.failed ?? []).toEqual([]);
     expect(outcome).toMatchObject({ result: 'succeeded', exitCode: 0 });
     expect(await problemsOf(whole)).toEqual([]);
     const ids = planned.plan.steps.map(({ id }) => id);
-    expect(ids.slice(0, 2 + names.length)).toEqual(['cluster/save-etcd', ...names.map((name) => `${name}/set-aside`), 'cluster/stopped']);
+    expect(ids.slice(0, 2 + names.length)).toEqual([
+      'cluster/save-etcd',
+      ...names.map((name) => `${name}/set-aside`),
+      'cluster/stopped',
+    ]);
     const others = planned.plan.steps.slice(2 + names.length);
-    expect(others.filter(({ needs }) => !needs.some(({ step, when }) => step === 'cluster/stopped' && when === 'succeeded'))).toEqual([]);
+    expect(
+      others.filter(({ needs }) => !needs.some(({ step, when }) => step === 'cluster/stopped' && when === 'succeeded')),
+    ).toEqual([]);
   });
 
   it('replaces what is left of it, without a snapshot, if etcd has no quorum', async () => {
@@ -87,7 +105,8 @@ describe('a backup on the machines of its cluster', async () => {
     const world = running();
     const newer = loadedOf(clusterOf({ ...plainEntry, version: '1.37.2' }));
     const half = (attempt: Attempt): void => {
-      if (attempt.records.some((record) => record.type === 'step.finished' && record.step === 'cp-1/upgrade')) attempt.operator.kill();
+      if (attempt.records.some((record) => record.type === 'step.finished' && record.step === 'cp-1/upgrade'))
+        attempt.operator.kill();
     };
     await applyOn(world, newer, { onRecord: half });
     expect(leftBehind(world, '1.36.3')).not.toEqual([]);
@@ -99,15 +118,20 @@ describe('a backup on the machines of its cluster', async () => {
     expect(await problemsOf(world)).toEqual([]);
   });
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('is restored though $name right after a record', async ({ turn, ...mishap }) => {
-    const problems: string[] = [];
-    for (const at of pointsOf(all, early, { sample: SAMPLE, turn })) {
-      const world = running();
-      await withMishap(world, loaded, { mishap, at, command: restore });
-      problems.push(...(await goOn(world)).map((problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`));
-    }
-    expect(problems).toEqual([]);
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'is restored though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      const problems: string[] = [];
+      for (const at of pointsOf(all, early, { sample: SAMPLE, turn })) {
+        const world = running();
+        await withMishap(world, loaded, { mishap, at, command: restore });
+        problems.push(
+          ...(await goOn(world)).map((problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`),
+        );
+      }
+      expect(problems).toEqual([]);
+    },
+  );
 
   it('is restored though the power goes within a script, and apply makes no empty cluster meanwhile', async () => {
     const problems: string[] = [];

@@ -17,7 +17,10 @@ const THEIRS = 'shop/settings';
 
 /** The old machines, and new ones with other addresses. */
 const before = clusterOf(plainEntry);
-const after = clusterOf({ ...plainEntry, nodes: plainEntry.nodes.map((node) => ({ ...node, address: node.address.replace(/^10\.\d+/, '10.99') })) });
+const after = clusterOf({
+  ...plainEntry,
+  nodes: plainEntry.nodes.map((node) => ({ ...node, address: node.address.replace(/^10\.\d+/, '10.99') })),
+});
 const loaded = loadedOf(after);
 
 /** A cluster with objects of its users, and a backup of it. */
@@ -55,7 +58,9 @@ describe('a backup on new machines with other addresses', async () => {
   const problemsOf = async (world: SimWorld): Promise<readonly string[]> => [
     ...(world.cluster?.configMaps[THEIRS]?.['colour'] === 'blue' ? [] : ['the objects of the backup are missing']),
     ...(world.cluster?.uid === whole.backup?.uid ? [] : ['it is another cluster']),
-    ...[...world.machines.values()].filter((machine) => machine.has(RESTORE_MARK)).map(({ name }) => `the mark is left on ${name}`),
+    ...[...world.machines.values()]
+      .filter((machine) => machine.has(RESTORE_MARK))
+      .map(({ name }) => `the mark is left on ${name}`),
     ...(await planOn(world, loaded)).plan.steps.map(({ id, why }) => `still to do: ${id}: ${why}`),
     ...(await judgeWorld(world, after)),
   ];
@@ -63,36 +68,53 @@ describe('a backup on new machines with other addresses', async () => {
   /** Restores again after a failure. */
   const goOn = async (world: SimWorld): Promise<readonly string[]> => {
     const again = await restore(world, loaded);
-    return [...(again.outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`), ...(await problemsOf(world))];
+    return [
+      ...(again.outcome?.failed ?? []).map(
+        ({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`,
+      ),
+      ...(await problemsOf(world)),
+    ];
   };
 
   it('is restored with its objects and keys, and nothing is left to do', async () => {
     expect(outcome).toMatchObject({ result: 'succeeded', exitCode: 0 });
     expect(await problemsOf(whole)).toEqual([]);
     const secrets = [...restoringOf().secrets.values()].map((bytes) => bytes.toString().trim());
-    expect(secrets.filter((secret) => JSON.stringify([planned.plan, planned.json, records]).includes(JSON.stringify(secret).slice(1, -1)))).toEqual([]);
+    expect(
+      secrets.filter((secret) =>
+        JSON.stringify([planned.plan, planned.json, records]).includes(JSON.stringify(secret).slice(1, -1)),
+      ),
+    ).toEqual([]);
   });
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('is restored though $name right after a record', async ({ turn, ...mishap }) => {
-    const problems: string[] = [];
-    const late = all.filter((at) => !JSON.stringify(records[at - 1]).includes('/prepare"'));
-    for (const at of pointsOf(all, late, { sample: SAMPLE, turn })) {
-      const world = newWorld();
-      await withMishap(world, loaded, { mishap, at, command: restore });
-      problems.push(...(await goOn(world)).map((problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`));
-    }
-    expect(problems).toEqual([]);
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'is restored though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      const problems: string[] = [];
+      const late = all.filter((at) => !JSON.stringify(records[at - 1]).includes('/prepare"'));
+      for (const at of pointsOf(all, late, { sample: SAMPLE, turn })) {
+        const world = newWorld();
+        await withMishap(world, loaded, { mishap, at, command: restore });
+        problems.push(
+          ...(await goOn(world)).map((problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`),
+        );
+      }
+      expect(problems).toEqual([]);
+    },
+  );
 
   it('is restored though the power goes within a script, and no other command makes an empty cluster meanwhile', async () => {
     const problems: string[] = [];
     for (const at of pointsOf(moments, halfDone, { sample: SAMPLE, turn: 0 })) {
       const world = newWorld();
       await cutWithin(world, loaded, at, restore);
-      const isCreated = world.cluster !== undefined && [...world.machines.values()].some((machine) => world.isServing(machine));
+      const isCreated =
+        world.cluster !== undefined && [...world.machines.values()].some((machine) => world.isServing(machine));
       const isBegun = [...world.machines.values()].some((machine) => machine.has(RESTORE_MARK));
-      const planned = isBegun && !isCreated ? await planOn(world, loaded).catch(({ message }: Error) => message) : 'interrupted';
-      if (typeof planned !== 'string' || !planned.includes('interrupted')) problems.push(`at ${at}: apply would create an empty cluster`);
+      const planned =
+        isBegun && !isCreated ? await planOn(world, loaded).catch(({ message }: Error) => message) : 'interrupted';
+      if (typeof planned !== 'string' || !planned.includes('interrupted'))
+        problems.push(`at ${at}: apply would create an empty cluster`);
       problems.push(...(await goOn(world)).map((problem) => `at ${at}: ${problem}`));
     }
     expect(problems).toEqual([]);
@@ -102,7 +124,10 @@ describe('a backup on new machines with other addresses', async () => {
     const world = new SimWorld(after, new VirtualClock());
     world.countOnFrom(newWorld());
     await applyOn(world, loaded);
-    await expect(restore(world, loaded)).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('nodes of another cluster') as string });
+    await expect(restore(world, loaded)).rejects.toMatchObject({
+      code: 'refused',
+      message: expect.stringContaining('nodes of another cluster') as string,
+    });
     expect(await judgeWorld(world, after)).toEqual([]);
   });
 });

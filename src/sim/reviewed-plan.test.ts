@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { refuseUnreviewed } from '../app/refusals/refuse-unreviewed.ts';
-import type { PlanJson } from '../contract/plan.ts';
-import { planSchema } from '../contract/plan.ts';
+import { planSchema, type PlanJson } from '../contract/plan.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { AppError } from '../errors/app-error.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
@@ -13,7 +12,8 @@ const loaded = loadedOf(cluster);
 const newWorld = (): SimWorld => new SimWorld(cluster, new VirtualClock());
 
 /** The current plan, written to a file and read again. */
-const planNow = async (world: SimWorld, wanted = loaded): Promise<PlanJson> => planSchema.parse(JSON.parse(JSON.stringify((await planOn(world, wanted, { collect: true })).json)));
+const planNow = async (world: SimWorld, wanted = loaded): Promise<PlanJson> =>
+  planSchema.parse(JSON.parse(JSON.stringify((await planOn(world, wanted, { collect: true })).json)));
 
 /** The message of the error, or nothing. */
 function refusal(plan: PlanJson, reviewed: PlanJson): readonly string[] {
@@ -30,7 +30,9 @@ it('accepts the reviewed plan, and what is left of it after a run that was kille
   const world = newWorld();
   const reviewed = await planNow(world);
   expect(refusal(await planNow(world), reviewed)).toEqual([]);
-  await applyOn(world, loaded, { onRecord: ({ operator, records }) => void (records.some(({ type }) => type === 'step.finished') && operator.kill()) });
+  await applyOn(world, loaded, {
+    onRecord: ({ operator, records }) => void (records.some(({ type }) => type === 'step.finished') && operator.kill()),
+  });
   const left = await planNow(world);
   expect(left.steps.length).toBeGreaterThan(0);
   expect(left.digest).not.toBe(reviewed.digest);
@@ -55,6 +57,8 @@ it('rejects what was not reviewed, with the facts that have changed since', asyn
 it('rejects a plan for another cluster file', async () => {
   const world = newWorld();
   const reviewed = await planNow(world);
-  const other = loadedOf(clusterOf({ ...plainEntry, nodes: plainEntry.nodes.map((node) => ({ ...node, labels: { disk: 'fast' } })) }));
+  const other = loadedOf(
+    clusterOf({ ...plainEntry, nodes: plainEntry.nodes.map((node) => ({ ...node, labels: { disk: 'fast' } })) }),
+  );
   expect(refusal(await planNow(world, other), reviewed)).toContain('changed since: the cluster file');
 });

@@ -32,7 +32,11 @@ function keysOf(world: SimWorld): readonly string[] {
 
 /** Problems after a complete rotation. */
 async function judge(world: SimWorld, before: readonly string[]): Promise<readonly string[]> {
-  const files = new Set(cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => world.machine(name).text(ENCRYPTION_CONFIG)));
+  const files = new Set(
+    cluster.nodes
+      .filter(({ role }) => role === 'control-plane')
+      .map(({ name }) => world.machine(name).text(ENCRYPTION_CONFIG)),
+  );
   const keys = keysOf(world);
   return [
     ...(files.size === 1 ? [] : ['the control planes have different keys']),
@@ -43,18 +47,30 @@ async function judge(world: SimWorld, before: readonly string[]): Promise<readon
 }
 
 /** Runs the rotation once more after a failure. `apply` may run before it, and must not change the keys. */
-async function goOnRotating(world: SimWorld, before: readonly string[], { isApplied }: { readonly isApplied: boolean }): Promise<readonly string[]> {
+async function goOnRotating(
+  world: SimWorld,
+  before: readonly string[],
+  { isApplied }: { readonly isApplied: boolean },
+): Promise<readonly string[]> {
   if (isApplied) {
     const { planned } = await applyOn(world, loaded);
     if (planned.plan.steps.length > 0) return [`apply would do ${planned.plan.steps.map(({ id }) => id).join(', ')}`];
   }
   const { outcome } = await rotateOn(world, loaded);
-  return [...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message}`), ...(await judge(world, before))];
+  return [
+    ...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message}`),
+    ...(await judge(world, before)),
+  ];
 }
 
 describe('the key of Secrets', async () => {
   const before = keysOf(deployed);
-  const swept = await sweepCommand({ loaded, command: rotateOn, copyOf, goOn: (world, how) => goOnRotating(world, before, how) });
+  const swept = await sweepCommand({
+    loaded,
+    command: rotateOn,
+    copyOf,
+    goOn: (world, how) => goOnRotating(world, before, how),
+  });
   const { world: whole, end } = swept;
 
   it('is replaced while Secrets are read and written through every API server, and again by the next run', async () => {
@@ -64,9 +80,12 @@ describe('the key of Secrets', async () => {
     expect(await goOnRotating(whole, [...before, ...keysOf(whole)], { isApplied: false })).toEqual([]);
   });
 
-  it.each(swept.turns)('is replaced by the next run though $name right after a record', async (mishap) => expect(await swept.afterMishaps(mishap)).toEqual([]));
+  it.each(swept.turns)('is replaced by the next run though $name right after a record', async (mishap) =>
+    expect(await swept.afterMishaps(mishap)).toEqual([]),
+  );
 
-  it('is replaced by the next run though the power goes within a script, and the operator with it', async () => expect(await swept.afterCuts()).toEqual([]));
+  it('is replaced by the next run though the power goes within a script, and the operator with it', async () =>
+    expect(await swept.afterCuts()).toEqual([]));
 
   it('begins no round without a control plane that went away, and names it', async () => {
     const world = copyOf();
@@ -76,7 +95,9 @@ describe('the key of Secrets', async () => {
         if (last?.type === 'step.started' && last.step === 'cluster/new-key-known') world.machine('cp-2').cut();
       },
     });
-    expect(ended?.failed.map(({ step, error }) => [step, error.code])).toEqual([['cluster/new-key-known', 'gate-closed']]);
+    expect(ended?.failed.map(({ step, error }) => [step, error.code])).toEqual([
+      ['cluster/new-key-known', 'gate-closed'],
+    ]);
     expect(ended?.failed[0]?.error.message).toContain('cp-2 did not answer');
     expect(
       ['cp-1', 'cp-3'].map(
@@ -92,7 +113,10 @@ describe('the key of Secrets', async () => {
 
   it('would make Secrets unreadable if a round did not wait for the one before', async () => {
     const world = copyOf();
-    const hasty = (plan: DeployPlan): DeployPlan => ({ ...plan, steps: plan.steps.map((step) => ({ ...step, gates: [] })) });
+    const hasty = (plan: DeployPlan): DeployPlan => ({
+      ...plan,
+      steps: plan.steps.map((step) => ({ ...step, gates: [] })),
+    });
     await rotateOn(world, loaded, { change: hasty });
     for (let seconds = 0; seconds < 120; seconds += 5) {
       await world.clock.drive(world.clock.sleep(5000, new AbortController().signal));
@@ -103,7 +127,10 @@ describe('the key of Secrets', async () => {
 });
 
 describe('a control plane that joins after an interrupted rotation', async () => {
-  const larger = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, { name: 'cp-4', address: '10.0.0.14', role: 'control-plane', labels: {}, taints: [] }] });
+  const larger = clusterOf({
+    ...plainEntry,
+    nodes: [...plainEntry.nodes, { name: 'cp-4', address: '10.0.0.14', role: 'control-plane', labels: {}, taints: [] }],
+  });
   const grown = loadedOf(larger);
   const { records } = await rotateOn(copyOf(), loaded);
   const all = records.map((_record, index) => index + 1);

@@ -5,8 +5,7 @@ import { settleWorld } from './sim-controllers.ts';
 import { JobDied, SimJob } from './sim-job.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
-import { ScriptFailed } from './work.ts';
-import type { Work } from './work.ts';
+import { ScriptFailed, type Work } from './work.ts';
 
 const PAUSE_MS = 20;
 
@@ -20,16 +19,24 @@ interface Script {
 export function startScript(world: SimWorld, machine: SimMachine, script: Script): SimJob {
   const job = new SimJob(script.request);
   machine.jobs = [...machine.jobs, job];
-  void runActions(world, machine, job, script).catch((error: unknown) => world.violations.push(`the simulation is wrong: ${String(error)}`));
+  void runActions(world, machine, job, script).catch((error: unknown) =>
+    world.violations.push(`the simulation is wrong: ${String(error)}`),
+  );
   return job;
 }
 
-async function runActions(world: SimWorld, machine: SimMachine, job: SimJob, { request, actions }: Script): Promise<void> {
+async function runActions(
+  world: SimWorld,
+  machine: SimMachine,
+  job: SimJob,
+  { request, actions }: Script,
+): Promise<void> {
   const work: Work = {
     world,
     machine,
     inputs: new Map([...request.inputs].map(([name, bytes]) => [name, Uint8Array.from(bytes)])),
-    provide: (slot, text) => job.emit({ type: 'slot.provided', slot: slot.slot.replaceAll('/', '_'), bytes: Buffer.from(text) }),
+    provide: (slot, text) =>
+      job.emit({ type: 'slot.provided', slot: slot.slot.replaceAll('/', '_'), bytes: Buffer.from(text) }),
     pause: () => pause(world, machine, job),
   };
   try {

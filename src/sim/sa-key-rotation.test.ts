@@ -5,8 +5,16 @@ import { NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS, SA_ROTATION_DIR } from '../o
 import { publicKeyBlocks } from '../model/pem.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
-import type { AttemptEnd, Command } from './deployment.ts';
-import { applyOn, loadedOf, planOn, rotateCaOn, rotateSaKeyOn, rotateSaKeyUntil } from './deployment.ts';
+import {
+  applyOn,
+  loadedOf,
+  planOn,
+  rotateCaOn,
+  rotateSaKeyOn,
+  rotateSaKeyUntil,
+  type AttemptEnd,
+  type Command,
+} from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { mishaps, withMishap } from './mishaps.ts';
@@ -29,19 +37,28 @@ function copyOf(wanted = cluster): SimWorld {
 
 /** What is wrong after a rotation has ended. */
 async function judge(world: SimWorld, wanted = cluster): Promise<readonly string[]> {
-  const controlPlanes = wanted.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => world.machine(name));
-  const [keys, accepted] = [SA_KEY, SA_PUBLIC_KEYS].map((path) => new Set(controlPlanes.map((machine) => machine.text(path))));
+  const controlPlanes = wanted.nodes
+    .filter(({ role }) => role === 'control-plane')
+    .map(({ name }) => world.machine(name));
+  const [keys, accepted] = [SA_KEY, SA_PUBLIC_KEYS].map(
+    (path) => new Set(controlPlanes.map((machine) => machine.text(path))),
+  );
   const { plan } = await planOn(world, loadedOf(wanted));
   return [
     ...(keys?.size === 1 && accepted?.size === 1 ? [] : ['the control planes have different keys']),
-    ...[...(accepted ?? [])].filter((text) => text.includes(before) || publicKeyBlocks(text).length !== 1).map(() => 'the old key is left'),
-    ...[...world.machines.values()].flatMap((machine) => machine.paths(SA_ROTATION_DIR).map((path) => `${path} is left on ${machine.name}`)),
+    ...[...(accepted ?? [])]
+      .filter((text) => text.includes(before) || publicKeyBlocks(text).length !== 1)
+      .map(() => 'the old key is left'),
+    ...[...world.machines.values()].flatMap((machine) =>
+      machine.paths(SA_ROTATION_DIR).map((path) => `${path} is left on ${machine.name}`),
+    ),
     ...plan.steps.map(({ id, why }) => `apply would do ${id}: ${why}`),
     ...(await judgeWorld(world, wanted)),
   ];
 }
 
-const failures = ({ outcome }: AttemptEnd): readonly string[] => (outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`);
+const failures = ({ outcome }: AttemptEnd): readonly string[] =>
+  (outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`);
 
 /** Runs the rotation once more after a failure. `apply` before it must do nothing. */
 async function goOn(world: SimWorld, { isApplied }: { readonly isApplied: boolean }): Promise<readonly string[]> {
@@ -53,7 +70,8 @@ const swept = await sweepCommand({ loaded, command: rotateSaKeyOn, copyOf, goOn 
 
 it('replaces the key of a running cluster in rounds', async () => {
   expect(failures(swept.end)).toEqual([]);
-  expect(swept.end.planned.plan.steps.map(({ id, needs }) => `${id} < ${needs.map(({ step }) => step).join(' ')}`)).toMatchInlineSnapshot(`
+  expect(swept.end.planned.plan.steps.map(({ id, needs }) => `${id} < ${needs.map(({ step }) => step).join(' ')}`))
+    .toMatchInlineSnapshot(`
     [
       "cluster/new-sa-key < ",
       "cp-1/accept-new-key < cluster/new-sa-key",
@@ -85,9 +103,12 @@ it('replaces the key of a running cluster in rounds', async () => {
   expect(await judge(swept.world)).toEqual([]);
 });
 
-it.each(swept.turns)('is finished by the next run though $name right after a record', async (mishap) => expect(await swept.afterMishaps(mishap)).toEqual([]));
+it.each(swept.turns)('is finished by the next run though $name right after a record', async (mishap) =>
+  expect(await swept.afterMishaps(mishap)).toEqual([]),
+);
 
-it('is finished by the next run though the power goes within a script, and the operator with it', async () => expect(await swept.afterCuts()).toEqual([]));
+it('is finished by the next run though the power goes within a script, and the operator with it', async () =>
+  expect(await swept.afterCuts()).toEqual([]));
 
 it('can end after each round, does nothing more then, and rejects the old key later', async () => {
   const world = copyOf();
@@ -107,14 +128,26 @@ it('can end after each round, does nothing more then, and rejects the old key la
 /** These steps do nothing. */
 const idle =
   (which: RegExp) =>
-  (plan: DeployPlan): DeployPlan => ({ ...plan, steps: plan.steps.map((each) => (which.test(each.id) ? { ...each, actions: [] } : each)) });
+  (plan: DeployPlan): DeployPlan => ({
+    ...plan,
+    steps: plan.steps.map((each) => (which.test(each.id) ? { ...each, actions: [] } : each)),
+  });
 
 const hurried =
   (step: string, need: string) =>
-  (plan: DeployPlan): DeployPlan => ({ ...plan, steps: plan.steps.map((each) => (each.id === step ? { ...each, needs: [{ step: need, when: 'succeeded' }] } : each)) });
+  (plan: DeployPlan): DeployPlan => ({
+    ...plan,
+    steps: plan.steps.map((each) =>
+      each.id === step ? { ...each, needs: [{ step: need, when: 'succeeded' }] } : each,
+    ),
+  });
 
 it.each<[string, (plan: DeployPlan) => DeployPlan, RegExp]>([
-  ['an API server signs with the new key before all accept it', hurried('cp-1/sign-with-new-key', 'cp-1/accept-new-key'), /the API server of cp-\d rejects tokens of pods/],
+  [
+    'an API server signs with the new key before all accept it',
+    hurried('cp-1/sign-with-new-key', 'cp-1/accept-new-key'),
+    /the API server of cp-\d rejects tokens of pods/,
+  ],
   ['kubelets keep their old tokens', idle(/pod-tokens/), /rejects tokens of pods on w-1/],
   ['programs have no time to read their new tokens', idle(/tokens-read/), /rejects tokens of pods/],
   ['controller managers do not restart', idle(/controllers|secret-tokens/), /rejects the controller manager of cp-/],
@@ -133,7 +166,9 @@ it('starts no round without a control plane that went away, and names it', async
       if (last?.type === 'step.finished' && last.step === 'cp-1/sign-with-new-key') world.machine('cp-3').cut();
     },
   });
-  expect(outcome?.failed.map(({ step, error }) => [step, error.message])).toEqual([['cp-2/sign-with-new-key', expect.stringContaining('cp-3')]]);
+  expect(outcome?.failed.map(({ step, error }) => [step, error.message])).toEqual([
+    ['cp-2/sign-with-new-key', expect.stringContaining('cp-3')],
+  ]);
   expect(world.violations).toEqual([]);
 });
 
@@ -178,11 +213,17 @@ it('restarts programs that may never read a new token, if the tokens of pods are
     machine.write(path, machine.text(path).replace('extend-token-expiration=false', 'extend-token-expiration=true'));
   }
   const { planned } = await rotateSaKeyOn(world, loaded);
-  expect(planned.plan.steps.find(({ id }) => id === 'cluster/api-clients')?.needs.map(({ step }) => step)).toContain('w-1/pod-tokens');
+  expect(planned.plan.steps.find(({ id }) => id === 'cluster/api-clients')?.needs.map(({ step }) => step)).toContain(
+    'w-1/pod-tokens',
+  );
 });
 
 it.each<[string, (world: SimWorld) => void, object]>([
-  ['a node that is away', (world) => world.machine('w-1').cut(), { code: 'host-unreachable', message: expect.stringContaining('w-1 could not be checked') }],
+  [
+    'a node that is away',
+    (world) => world.machine('w-1').cut(),
+    { code: 'host-unreachable', message: expect.stringContaining('w-1 could not be checked') },
+  ],
   [
     'keys in other files',
     (world) => {

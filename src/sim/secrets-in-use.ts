@@ -1,6 +1,5 @@
 import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
-import type { EncryptionKey } from '../model/encryption-config.ts';
-import { ENCRYPTION_FLAG, encryptionKeysIn, PLAIN_TEXT } from '../model/encryption-config.ts';
+import { ENCRYPTION_FLAG, encryptionKeysIn, PLAIN_TEXT, type EncryptionKey } from '../model/encryption-config.ts';
 import { ENCRYPTION_CONFIG } from '../shell/remote-paths.ts';
 import { keepRecent } from '../util/keep-recent.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -17,19 +16,26 @@ const idOf = ({ name, secret }: EncryptionKey): string => `${name} ${secret}`;
 /** The simulation asks for the keys of each API server at every moment. */
 const recent = keepRecent<readonly string[]>(20);
 
-const hasFlag = (server: SimMachine): boolean => server.text(manifestPath('kube-apiserver')).includes(`--${ENCRYPTION_FLAG}=${ENCRYPTION_CONFIG}`);
+const hasFlag = (server: SimMachine): boolean =>
+  server.text(manifestPath('kube-apiserver')).includes(`--${ENCRYPTION_FLAG}=${ENCRYPTION_CONFIG}`);
 
 /** The keys that the API server on this machine has loaded. */
 export function keysInUse(server: SimMachine): readonly string[] {
-  if (!hasFlag(server)) return (encryptionKeysIn(server.text(FOREIGN_KEYS)) ?? [{ name: PLAIN_TEXT, secret: '' }]).map(idOf);
+  if (!hasFlag(server))
+    return (encryptionKeysIn(server.text(FOREIGN_KEYS)) ?? [{ name: PLAIN_TEXT, secret: '' }]).map(idOf);
   const text = server.memory.encryption?.text ?? '';
   return recent(text, () => (encryptionKeysIn(text) ?? []).map(idOf));
 }
 
-/** Simulates clients that constantly write a Secret through each API server, and read all Secrets through each one. An unreadable Secret is a violation. */
+/**
+ * Simulates clients that constantly write a Secret through each API server, and read all Secrets through each one.
+ * An unreadable Secret is a violation.
+ */
 export function useSecrets(world: SimWorld): void {
   const { cluster } = world;
-  const servers = [...world.machines.values()].filter((machine) => world.isServing(machine) && (machine.has(ENCRYPTION_CONFIG) || !hasFlag(machine)));
+  const servers = [...world.machines.values()].filter(
+    (machine) => world.isServing(machine) && (machine.has(ENCRYPTION_CONFIG) || !hasFlag(machine)),
+  );
   if (cluster === undefined || servers.length === 0) return;
   for (const server of servers.filter(hasFlag)) readConfiguration(server, world.clock.now());
   const written = servers.flatMap((server) =>
@@ -41,7 +47,11 @@ export function useSecrets(world: SimWorld): void {
   for (const server of servers) {
     const keys = keysInUse(server);
     const unreadable = Object.entries(cluster.secrets).find(([, key]) => !keys.includes(key));
-    if (unreadable !== undefined) world.violations.push(`the API server of ${server.name} cannot read Secret ${unreadable[0]}, which ${unreadable[1].split(' ')[0]} has encrypted`);
+    if (unreadable !== undefined)
+      world.violations.push(
+        `the API server of ${server.name} cannot read Secret ${unreadable[0]}, ` +
+          `which ${unreadable[1].split(' ')[0]} has encrypted`,
+      );
   }
 }
 
@@ -51,5 +61,6 @@ function readConfiguration(server: SimMachine, nowMs: number): void {
   // Simulated machines start within the same second, but real ones do not. So this spreads the starts.
   const startedMs = now?.startedMs ?? nowMs - Number(server.address.split('.').at(-1)) * SPREAD_MS;
   const looks = Math.floor((nowMs - startedMs) / LOOK_EVERY_MS);
-  if (now?.looks !== looks) server.memory = { ...server.memory, encryption: { text: server.text(ENCRYPTION_CONFIG), startedMs, looks } };
+  if (now?.looks !== looks)
+    server.memory = { ...server.memory, encryption: { text: server.text(ENCRYPTION_CONFIG), startedMs, looks } };
 }

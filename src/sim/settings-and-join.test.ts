@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
@@ -12,7 +11,9 @@ await applyOn(deployed, loadedOf(clusterOf(plainEntry)));
 
 const joining = { name: 'cp-4', address: '10.0.0.14', role: 'control-plane', labels: {}, taints: [] } as const;
 const quota = { extraArgs: { 'quota-backend-bytes': '4294967296' } };
-const metricsOn = (address: string) => ({ extraArgs: { 'listen-metrics-urls': `http://127.0.0.1:2381,http://${address}:2381` } });
+const metricsOn = (address: string) => ({
+  extraArgs: { 'listen-metrics-urls': `http://127.0.0.1:2381,http://${address}:2381` },
+});
 
 it.each<readonly [what: string, program: string, change: Partial<ClusterEntry>]>([
   ['a flag of etcd', 'etcd', { etcd: quota }],
@@ -20,7 +21,11 @@ it.each<readonly [what: string, program: string, change: Partial<ClusterEntry>]>
   [
     'a flag that each control plane sets for its own etcd',
     'etcd',
-    { nodes: plainEntry.nodes.map((node) => (node.role === 'worker' ? node : { ...node, etcd: metricsOn(node.address) })) },
+    {
+      nodes: plainEntry.nodes.map((node) =>
+        node.role === 'worker' ? node : { ...node, etcd: metricsOn(node.address) },
+      ),
+    },
   ],
 ])('%s changes on one control plane after another, before a new one joins', async (_what, program, change) => {
   const wanted = clusterOf({ ...plainEntry, ...change, nodes: [...(change.nodes ?? plainEntry.nodes), joining] });
@@ -28,7 +33,11 @@ it.each<readonly [what: string, program: string, change: Partial<ClusterEntry>]>
   world.deeds.push(...deployed.deeds);
   const { records } = await applyOn(world, loadedOf(wanted));
   const steps = [...['cp-1', 'cp-2', 'cp-3'].map((node) => `${node}/${program}`), 'cp-4/join'];
-  const turns = records.flatMap((record) => ((record.type === 'step.started' || record.type === 'step.finished') && steps.includes(record.step) ? [record.step] : []));
+  const turns = records.flatMap((record) =>
+    (record.type === 'step.started' || record.type === 'step.finished') && steps.includes(record.step)
+      ? [record.step]
+      : [],
+  );
   expect(turns).toEqual(steps.flatMap((step) => [step, step]));
   expect(await judgeWorld(world, wanted)).toEqual([]);
 });

@@ -11,11 +11,19 @@ import { SimWorld } from './sim-world.ts';
 import { goOn } from './testing/go-on.ts';
 import { pointsOf } from './testing/sweep-points.ts';
 import { ADMISSION_CONFIG } from '../shell/remote-paths.ts';
-import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 
-const workers = [1, 2, 3, 4, 5].map((number): NodeEntry => ({ name: `w-${number}`, address: `10.0.0.${20 + number}`, role: 'worker', labels: {}, taints: [] }));
-const entry: ClusterEntry = { ...plainEntry, nodes: [...plainEntry.nodes.filter(({ role }) => role === 'control-plane'), ...workers] };
+const workers = [1, 2, 3, 4, 5].map((number): NodeEntry => ({
+  name: `w-${number}`,
+  address: `10.0.0.${20 + number}`,
+  role: 'worker',
+  labels: {},
+  taints: [],
+}));
+const entry: ClusterEntry = {
+  ...plainEntry,
+  nodes: [...plainEntry.nodes.filter(({ role }) => role === 'control-plane'), ...workers],
+};
 const cluster = clusterOf(entry);
 let deployed: SimWorld;
 
@@ -40,23 +48,39 @@ interface Applied {
 async function apply(world: SimWorld, wanted: Cluster): Promise<Applied> {
   const { planned, records, outcome } = await applyOn(world, loadedOf(wanted));
   const started = records.flatMap((record) => (record.type === 'step.started' ? [record.step] : []));
-  return { steps: planned.plan.steps.map(({ id }) => id), started, failed: outcome?.failed.map(({ step }) => step) ?? [] };
+  return {
+    steps: planned.plan.steps.map(({ id }) => id),
+    started,
+    failed: outcome?.failed.map(({ step }) => step) ?? [],
+  };
 }
 
 describe('a changed setting of all kubelets', () => {
   const wanted = changed({ kubelet: { maxPods: 200, syncFrequency: '90s' } });
 
-  it('reaches control planes one after another, then workers in small groups, then what kubeadm gives to nodes that join', async () => {
-    const world = running();
-    const { steps, failed } = await apply(world, wanted);
-    expect(failed).toEqual([]);
-    expect(steps).toEqual(['cluster/dns', ...['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2', 'w-3', 'w-4', 'w-5'].map((node) => `${node}/kubelet`), 'cluster/kubelet-settings']);
-    for (const machine of world.machines.values())
-      expect(parse(machine.text(KUBELET_CONFIG))).toMatchObject({ maxPods: 200, syncFrequency: '90s', clusterDomain: 'cluster.local' });
-    expect(world.cluster?.configMaps['kube-system/kubelet-config']?.['kubelet']).toContain('maxPods: 200');
-    expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
-    expect(await judgeWorld(world, wanted)).toEqual([]);
-  });
+  it(
+    'reaches control planes one after another, ' +
+      'then workers in small groups, then what kubeadm gives to nodes that join',
+    async () => {
+      const world = running();
+      const { steps, failed } = await apply(world, wanted);
+      expect(failed).toEqual([]);
+      expect(steps).toEqual([
+        'cluster/dns',
+        ...['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2', 'w-3', 'w-4', 'w-5'].map((node) => `${node}/kubelet`),
+        'cluster/kubelet-settings',
+      ]);
+      for (const machine of world.machines.values())
+        expect(parse(machine.text(KUBELET_CONFIG))).toMatchObject({
+          maxPods: 200,
+          syncFrequency: '90s',
+          clusterDomain: 'cluster.local',
+        });
+      expect(world.cluster?.configMaps['kube-system/kubelet-config']?.['kubelet']).toContain('maxPods: 200');
+      expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
+      expect(await judgeWorld(world, wanted)).toEqual([]);
+    },
+  );
 
   it('stops at the first node that is not Ready with it, and leaves that as it was', async () => {
     const world = running();
@@ -70,7 +94,9 @@ describe('a changed setting of all kubelets', () => {
 });
 
 it('a changed setting of one kubelet changes that node only', async () => {
-  const nodes = entry.nodes.map((node) => (node.name === 'w-2' ? { ...node, kubelet: { config: { maxPods: 50 } } } : node));
+  const nodes = entry.nodes.map((node) =>
+    node.name === 'w-2' ? { ...node, kubelet: { config: { maxPods: 50 } } } : node,
+  );
   const { steps } = await apply(running(), changed({ nodes }));
   expect(steps).toEqual(['w-2/prepare', 'w-2/kubelet']);
 });
@@ -79,7 +105,11 @@ it('a configuration that somebody has changed by hand is shown with the differen
   const world = running();
   const machine = world.machine('w-3');
   const before = parse(machine.text(KUBELET_CONFIG)) as object;
-  machine.write(KUBELET_CONFIG, stringify({ ...before, readOnlyPort: 10_255, authentication: { anonymous: { enabled: true } } }), { mode: '600' });
+  machine.write(
+    KUBELET_CONFIG,
+    stringify({ ...before, readOnlyPort: 10_255, authentication: { anonymous: { enabled: true } } }),
+    { mode: '600' },
+  );
   const { plan } = await planOn(world, loadedOf(cluster));
   expect(plan.steps.map(({ id }) => id)).toEqual(['w-3/kubelet']);
   await apply(world, cluster);
@@ -151,10 +181,15 @@ it.each([
   ['::', 'https://127.0.0.1:10257'],
   ['::1', 'https://[::1]:10257'],
 ])('a component that serves at %s is asked for its health at %s', async (address, server) => {
-  const nodes = entry.nodes.map((node) => (node.name === 'cp-2' ? { ...node, controllerManager: { extraArgs: { 'bind-address': address } } } : node));
+  const nodes = entry.nodes.map((node) =>
+    node.name === 'cp-2' ? { ...node, controllerManager: { extraArgs: { 'bind-address': address } } } : node,
+  );
   const { plan } = await planOn(running(), loadedOf(changed({ nodes })));
   const actions = plan.steps.flatMap((step) => step.actions.map(({ action }) => action));
-  expect(actions.find(({ kind }) => kind === 'component-settings')).toMatchObject({ component: 'kube-controller-manager', health: { server } });
+  expect(actions.find(({ kind }) => kind === 'component-settings')).toMatchObject({
+    component: 'kube-controller-manager',
+    health: { server },
+  });
 });
 
 it('a new name of the API gets into the certificate of each control plane, without a restart', async () => {
@@ -162,13 +197,18 @@ it('a new name of the API gets into the certificate of each control plane, witho
   const world = running();
   const { steps, failed } = await apply(world, wanted);
   expect(failed).toEqual([]);
-  expect(steps).toEqual([...['cp-1', 'cp-2', 'cp-3'].map((node) => `${node}/serving-certificate`), 'cluster/control-plane-settings']);
+  expect(steps).toEqual([
+    ...['cp-1', 'cp-2', 'cp-3'].map((node) => `${node}/serving-certificate`),
+    'cluster/control-plane-settings',
+  ]);
   expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
   const back = await apply(world, cluster);
   expect(back).toMatchObject({ steps, failed: [] });
   for (const name of ['cp-1', 'cp-2', 'cp-3']) {
     const { names, addresses } = world.machine(name).facts.certificates['/etc/kubernetes/pki/apiserver.crt']!;
-    expect([...names, ...addresses]).not.toEqual(expect.arrayContaining([expect.stringMatching(/example\.com|203\.0\.113/)]));
+    expect([...names, ...addresses]).not.toEqual(
+      expect.arrayContaining([expect.stringMatching(/example\.com|203\.0\.113/)]),
+    );
     expect(names).toContain(name);
   }
   expect((await planOn(world, loadedOf(cluster))).plan.steps).toEqual([]);
@@ -198,7 +238,11 @@ it('an object of an add-on that somebody has changed or deleted is put back', as
   const { cluster: held } = world;
   if (held === undefined) throw new Error('there is no cluster');
   const service = held.objects['service/metrics-server'];
-  held.objects = { ...held.objects, 'service/metrics-server': { ...service, spec: { selector: {} } }, 'clusterrole/flannel': null };
+  held.objects = {
+    ...held.objects,
+    'service/metrics-server': { ...service, spec: { selector: {} } },
+    'clusterrole/flannel': null,
+  };
   const { plan } = await planOn(world, loadedOf(cluster));
   expect(plan.steps.slice(0, 2).map(({ id, why }) => `${id}: ${why}`)).toEqual([
     'cluster/network: still to do: apply flannel, because clusterrole/flannel was changed',
@@ -226,23 +270,31 @@ it('a Pod Security Standard comes to the API servers, and goes', async () => {
 
 it('after the restart of an API server, its step waits for the node and its pods', async () => {
   const { plan } = await planOn(running(), loadedOf(changed({ extraArgs: { v: '3' } })));
-  const lastActions = plan.steps.filter(({ id }) => id.endsWith('/kube-apiserver')).map(({ actions }) => actions.at(-1)?.action);
+  const lastActions = plan.steps
+    .filter(({ id }) => id.endsWith('/kube-apiserver'))
+    .map(({ actions }) => actions.at(-1)?.action);
   expect(lastActions).toMatchObject(['cp-1', 'cp-2', 'cp-3'].map((node) => ({ kind: 'node-reporting', node })));
 });
 
-it('before the restart of an API server, its step waits for the pods of control planes that an earlier run may have changed', async () => {
-  const world = running();
-  const [machine, path] = [world.machine('cp-2'), manifestPath('kube-apiserver')];
-  machine.write(path, machine.text(path).replace('--authorization-mode=Node,RBAC', '--authorization-mode=RBAC'));
-  const { plan } = await planOn(world, loadedOf(cluster));
-  expect(plan.steps.find(({ id }) => id.endsWith('/kube-apiserver'))).toMatchObject({
-    id: 'cp-2/kube-apiserver',
-    actions: { 0: { action: { kind: 'node-reporting', node: 'cp-1' } } },
-  });
-});
+it(
+  'before the restart of an API server, ' +
+    'its step waits for the pods of control planes that an earlier run may have changed',
+  async () => {
+    const world = running();
+    const [machine, path] = [world.machine('cp-2'), manifestPath('kube-apiserver')];
+    machine.write(path, machine.text(path).replace('--authorization-mode=Node,RBAC', '--authorization-mode=RBAC'));
+    const { plan } = await planOn(world, loadedOf(cluster));
+    expect(plan.steps.find(({ id }) => id.endsWith('/kube-apiserver'))).toMatchObject({
+      id: 'cp-2/kube-apiserver',
+      actions: { 0: { action: { kind: 'node-reporting', node: 'cp-1' } } },
+    });
+  },
+);
 
 describe('an interrupted change of etcd, the API server and the kubelets', () => {
-  const loaded = loadedOf(changed({ etcd: { extraArgs: { 'snapshot-count': '5000' } }, extraArgs: { v: '3' }, kubelet: { maxPods: 200 } }));
+  const loaded = loadedOf(
+    changed({ etcd: { extraArgs: { 'snapshot-count': '5000' } }, extraArgs: { v: '3' }, kubelet: { maxPods: 200 } }),
+  );
   let all: readonly number[];
   let ofRestarts: readonly number[];
 
@@ -252,11 +304,15 @@ describe('an interrupted change of etcd, the API server and the kubelets', () =>
     ofRestarts = all.filter((at) => /"cp-\d\/(?:etcd|kube-apiserver|kubelet)"/.test(JSON.stringify(records[at - 1])));
   });
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('is finished by the next run if $name', { timeout: 1_200_000 }, async ({ turn, ...mishap }) => {
-    for (const at of pointsOf(all, ofRestarts, { sample: 2, turn })) {
-      const world = running();
-      await withMishap(world, loaded, { mishap, at });
-      expect({ at, problems: await goOn(world, loaded) }).toEqual({ at, problems: [] });
-    }
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'is finished by the next run if $name',
+    { timeout: 1_200_000 },
+    async ({ turn, ...mishap }) => {
+      for (const at of pointsOf(all, ofRestarts, { sample: 2, turn })) {
+        const world = running();
+        await withMishap(world, loaded, { mishap, at });
+        expect({ at, problems: await goOn(world, loaded) }).toEqual({ at, problems: [] });
+      }
+    },
+  );
 });

@@ -12,8 +12,8 @@ import { watchTrust } from './trust.ts';
 import { watchVersions } from './watch-versions.ts';
 
 /**
- * Applies everything that happens by itself after a change. Static pods start, etcd members start to vote or learn, and kubelets get access and create their
- * Node objects.
+ * Applies everything that happens by itself after a change.
+ * Static pods start, etcd members start to vote or learn, and kubelets get access and create their Node objects.
  */
 export function settleWorld(world: SimWorld): void {
   for (const machine of world.machines.values()) {
@@ -22,7 +22,8 @@ export function settleWorld(world: SimWorld): void {
   }
   // The contents of etcd exist as long as any member has data.
   const isElsewhere = world.cluster?.members.some(({ elsewhere }) => elsewhere !== undefined) === true;
-  if (!isElsewhere && [...world.machines.values()].every(({ etcdMemberId }) => etcdMemberId === undefined)) world.cluster = undefined;
+  if (!isElsewhere && [...world.machines.values()].every(({ etcdMemberId }) => etcdMemberId === undefined))
+    world.cluster = undefined;
   for (const machine of world.machines.values()) {
     bootstrap(world, machine);
     register(world, machine);
@@ -41,11 +42,18 @@ const flag = (machine: SimMachine, name: string): string =>
     .find((word) => word.startsWith(`--${name}=`))
     ?.slice(name.length + 3) ?? '';
 
-/** Starts etcd. With an empty data directory, it creates a cluster, or becomes a member that was already added. With data, it continues as the same member. */
+/**
+ * Starts etcd. With an empty data directory, it creates a cluster, or becomes a member that was already added.
+ * With data, it continues as the same member.
+ */
 function startEtcd(world: SimWorld, machine: SimMachine): void {
   if (!machine.hasKubelet || !machine.has(manifestPath('etcd')) || machine.etcdMemberId !== undefined) return;
   machine.makeDirectory('/var/lib/etcd');
-  const own = { name: flag(machine, 'name'), peerURL: flag(machine, 'initial-advertise-peer-urls'), clientURL: flag(machine, 'advertise-client-urls') };
+  const own = {
+    name: flag(machine, 'name'),
+    peerURL: flag(machine, 'initial-advertise-peer-urls'),
+    clientURL: flag(machine, 'advertise-client-urls'),
+  };
   if (flag(machine, 'initial-cluster-state') !== 'existing') {
     const first = { ...own, id: world.nextId(), isLearner: false };
     if (world.cluster !== undefined) world.violations.push(`${machine.name} begins a second etcd cluster`);
@@ -62,31 +70,53 @@ function startEtcd(world: SimWorld, machine: SimMachine): void {
 /** Gives a kubelet its own certificate if the cluster knows its token. */
 function bootstrap(world: SimWorld, machine: SimMachine): void {
   const conf = machine.facts.kubeconfigs[BOOTSTRAP_KUBELET_CONF];
-  if (!machine.hasKubelet || conf === undefined || machine.has(KUBELET_CONF) || !world.reaches(machine, conf.server)) return;
-  const isKnown = world.cluster?.tokens.some(({ token }) => machine.text(BOOTSTRAP_KUBELET_CONF).includes(token)) === true;
+  if (!machine.hasKubelet || conf === undefined || machine.has(KUBELET_CONF) || !world.reaches(machine, conf.server))
+    return;
+  const isKnown =
+    world.cluster?.tokens.some(({ token }) => machine.text(BOOTSTRAP_KUBELET_CONF).includes(token)) === true;
   if (isKnown) admitKubelet(machine, machine.name, conf.server);
 }
 
 /** A kubelet registers once per start. If its Node object is deleted meanwhile, the object does not come back. */
 function register(world: SimWorld, machine: SimMachine): void {
   const conf = machine.facts.kubeconfigs[KUBELET_CONF];
-  if (!machine.hasKubelet || machine.hasRegistered || conf === undefined || !world.reaches(machine, conf.server)) return;
+  if (!machine.hasKubelet || machine.hasRegistered || conf === undefined || !world.reaches(machine, conf.server))
+    return;
   const kubelet = machine.observed(0).processes.find(({ name }) => name === 'kubelet');
   const address = kubelet?.args.find((word) => word.startsWith('--node-ip='))?.slice('--node-ip='.length);
-  const fresh = { name: machine.name, isReady: false, isControlPlane: false, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: '' };
+  const fresh = {
+    name: machine.name,
+    isReady: false,
+    isControlPlane: false,
+    internalIPs: [],
+    labels: {},
+    annotations: {},
+    taints: [],
+    podCIDR: '',
+    kubeletVersion: '',
+  };
   const node = world.cluster?.nodes[machine.name] ?? fresh;
   world.cluster?.put({ ...node, internalIPs: address?.split(',') ?? [], kubeletVersion: machine.kubeletVersion });
   machine.hasRegistered = true;
 }
 
-/** Gives a kubelet the serving certificate that it requests. This needs a control plane that approves requests, and the kubelet's address in the list. */
+/**
+ * Gives a kubelet the serving certificate that it requests.
+ * This needs a control plane that approves requests, and the kubelet's address in the list.
+ */
 function certifyKubelet(world: SimWorld, machine: SimMachine): void {
   const wants = machine.text(KUBELET_CONFIG).includes('serverTLSBootstrap: true');
   const isValid = machine.has(KUBELET_SERVING_CERTIFICATE) && !machine.hasExpired(KUBELET_SERVING_CERTIFICATE);
   if (!machine.hasRegistered || !wants || isValid) return;
-  const isApproved = [...world.machines.values()].some((other) => other.isRunning(KUBELET_APPROVER_UNIT) && world.isServing(other));
+  const isApproved = [...world.machines.values()].some(
+    (other) => other.isRunning(KUBELET_APPROVER_UNIT) && world.isServing(other),
+  );
   const addresses = world.cluster?.nodes[machine.name]?.internalIPs ?? [];
   const listed = world.cluster?.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]?.[machine.name];
   if (isApproved && listed !== undefined && addresses.join(',') === listed)
-    machine.certify(KUBELET_SERVING_CERTIFICATE, { ...clientCertificate(`system:node:${machine.name}`), names: [machine.name], addresses });
+    machine.certify(KUBELET_SERVING_CERTIFICATE, {
+      ...clientCertificate(`system:node:${machine.name}`),
+      names: [machine.name],
+      addresses,
+    });
 }

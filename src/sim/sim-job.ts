@@ -25,7 +25,13 @@ export class SimJob {
   fact(): RunFact {
     const { fence, stepId } = this.request;
     const state = this.isRunning ? 'running' : this.#isDead ? 'lost' : 'ended';
-    return { runId: fence.runId, stepId, token: fence.token, state, ...(this.#exitCode !== undefined && { exitCode: this.#exitCode }) };
+    return {
+      runId: fence.runId,
+      stepId,
+      token: fence.token,
+      state,
+      ...(this.#exitCode !== undefined && { exitCode: this.#exitCode }),
+    };
   }
 
   emit(event: HostRunEvent): void {
@@ -43,7 +49,8 @@ export class SimJob {
   die(): void {
     if (!this.isRunning) return;
     this.#isDead = true;
-    for (const follower of this.#followers) follower.fail(new AppError('host-unreachable', `the connection was lost during ${this.request.stepId}`));
+    for (const follower of this.#followers)
+      follower.fail(new AppError('host-unreachable', `the connection was lost during ${this.request.stepId}`));
   }
 
   /** All events of the script from the first one until its end. */

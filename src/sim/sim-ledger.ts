@@ -1,7 +1,6 @@
 import type { UnitFact } from '../facts/host-facts.ts';
 import { CLUSTER_CA } from '../facts/kubernetes-paths.ts';
-import { formOf } from '../facts/ledger/ledger-facts.ts';
-import type { LedgerSubject } from '../facts/ledger/ledger-facts.ts';
+import { formOf, type LedgerSubject } from '../facts/ledger/ledger-facts.ts';
 import { CLUSTER_CHAINS, CLUSTER_LINKS, CLUSTER_TREES } from '../shell/ledger-shell.ts';
 import type { LedgerLine, RegularFile } from './ledger-on-disk.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -13,8 +12,8 @@ export interface LedgerChange {
 }
 
 /**
- * `kw_ledger`: before a change, records the new content. For the first change of a path, it also records the old content. Before the first change of all, it
- * records the state of the machine.
+ * `kw_ledger`: before a change, records the new content. For the first change of a path, it also records the old
+ * content. Before the first change of all, it records the state of the machine.
  */
 export function noteChange(machine: SimMachine, { path, what, sha256 = '' }: LedgerChange): void {
   if (machine.ledger.lines.length === 0) machine.ledger = { ...machine.ledger, lines: preflightOf(machine) };
@@ -22,8 +21,12 @@ export function noteChange(machine: SimMachine, { path, what, sha256 = '' }: Led
   const own = lines.filter((line) => line.path === path);
   if (own.some((line) => line.what === what && line.sha256 === sha256)) return;
   const before = own.length > 0 ? NOTHING : beforeOf(machine, path, what);
-  if (before.copy !== undefined) machine.ledger = { ...machine.ledger, copies: { ...machine.ledger.copies, [before.backup]: before.copy } };
-  machine.ledger = { ...machine.ledger, lines: [...lines, { path, what, sha256, existed: before.existed, backup: before.backup, was: before.was }] };
+  if (before.copy !== undefined)
+    machine.ledger = { ...machine.ledger, copies: { ...machine.ledger.copies, [before.backup]: before.copy } };
+  machine.ledger = {
+    ...machine.ledger,
+    lines: [...lines, { path, what, sha256, existed: before.existed, backup: before.backup, was: before.was }],
+  };
 }
 
 /** `kw_claim`: records the cluster of the machine. If the CA is gone, its old record stays. */
@@ -58,7 +61,9 @@ function beforeOf(machine: SimMachine, path: string, what: LedgerSubject): Befor
   if (was === 'absent') return NOTHING;
   const file = machine.file(path);
   if (form !== 'file' || file.type !== 'file') return { existed: true, backup: '', was };
-  return what === 'secret' ? { existed: true, backup: '', was } : { existed: true, backup: file.sha256, was, copy: file };
+  return what === 'secret'
+    ? { existed: true, backup: '', was }
+    : { existed: true, backup: file.sha256, was, copy: file };
 }
 
 function preflightOf(machine: SimMachine): readonly LedgerLine[] {
@@ -71,7 +76,9 @@ function preflightOf(machine: SimMachine): readonly LedgerLine[] {
     was: was === 'absent' ? '' : was,
   });
   return [
-    ...CLUSTER_TREES.map((tree) => line(tree, 'tree', `${stateOf(machine, tree, 'tree')[0]}${emptyDirectories(machine, tree)}`)),
+    ...CLUSTER_TREES.map((tree) =>
+      line(tree, 'tree', `${stateOf(machine, tree, 'tree')[0]}${emptyDirectories(machine, tree)}`),
+    ),
     ...Object.entries(machine.facts.sysctls).map(([name, value]) => line(settingPath(name), 'sysctl', value ?? '')),
     line('network interfaces', 'links', [...machine.memory.links].join(' ')),
     line('packet filter chains', 'chains', namesOf(machine, 'chains').join(' ')),
@@ -82,7 +89,9 @@ function preflightOf(machine: SimMachine): readonly LedgerLine[] {
 /** The directories in a tree, if it contains nothing else. */
 function emptyDirectories(machine: SimMachine, tree: string): string {
   const directories = [...machine.directories].filter((directory) => directory.startsWith(`${tree}/`));
-  return directories.length === machine.countBelow(tree) ? directories.map((directory) => ` 755,root:root,${directory.slice(tree.length + 1)}`).join('') : '';
+  return directories.length === machine.countBelow(tree)
+    ? directories.map((directory) => ` 755,root:root,${directory.slice(tree.length + 1)}`).join('')
+    : '';
 }
 
 const CHAIN = new RegExp(`^${CLUSTER_CHAINS}$`);
@@ -92,8 +101,15 @@ const settingPath = (name: string): string => `/proc/sys/${name.replaceAll('.', 
 /** Name of the kernel setting for a path below `/proc/sys`. */
 export const settingAt = (path: string): string => path.slice('/proc/sys/'.length).replaceAll('/', '.');
 
-/** The current state of a path in the ledger, and the digest if it is a file. The format is that of the observation script. */
-export function stateOf(machine: SimMachine, path: string, what: LedgerSubject): readonly [now: string, digest: string] {
+/**
+ * The current state of a path in the ledger, and the digest if it is a file.
+ * The format is that of the observation script.
+ */
+export function stateOf(
+  machine: SimMachine,
+  path: string,
+  what: LedgerSubject,
+): readonly [now: string, digest: string] {
   switch (formOf({ what })) {
     case 'tree':
       return [machine.directories.has(path) ? `${machine.countBelow(path)} 755 root:root` : 'absent', ''];
@@ -138,7 +154,20 @@ export function ledgerAnswer(machine: SimMachine): string {
   const { lines, claim } = machine.ledger;
   const uploads = machine.blobs.size;
   if (lines.length + uploads === 0) return '';
-  const ofCluster = claim === undefined ? [] : [JSON.stringify({ path: claim.cluster, what: 'cluster', sha256: claim.authority, existed: false, backup: '', was: '', run: 'sim' })];
+  const ofCluster =
+    claim === undefined
+      ? []
+      : [
+          JSON.stringify({
+            path: claim.cluster,
+            what: 'cluster',
+            sha256: claim.authority,
+            existed: false,
+            backup: '',
+            was: '',
+            run: 'sim',
+          }),
+        ];
   const places = new Map(lines.map((line) => [line.path, line.what] as const));
   const now = [...places].map(([path, what]) => {
     const [state, digest] = stateOf(machine, path, what);

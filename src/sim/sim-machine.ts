@@ -1,6 +1,12 @@
 import { bareHost } from '../facts/bare-host.ts';
 import type { FileFact, HostFacts, LockFact, UnitFact } from '../facts/host-facts.ts';
-import { CONTROL_PLANE_COMPONENTS, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONFIG, KUBELET_FLAGS, manifestPath } from '../facts/kubernetes-paths.ts';
+import {
+  CONTROL_PLANE_COMPONENTS,
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONFIG,
+  KUBELET_FLAGS,
+  manifestPath,
+} from '../facts/kubernetes-paths.ts';
 import type { EncryptionFacts } from '../facts/encryption/encryption-facts.ts';
 import type { CertificateFact, KubeconfigFact, ProcessFact } from '../facts/machine/machine-facts.ts';
 import { inputsRecord } from '../facts/unit-inputs.ts';
@@ -11,8 +17,7 @@ import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { ENCRYPTION_CONFIG, RECORD_INPUTS, STORE_DIR } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import { parseYamlOnce } from './kubeadm-documents.ts';
-import { NO_LINES } from './ledger-on-disk.ts';
-import type { SimLedger } from './ledger-on-disk.ts';
+import { NO_LINES, type SimLedger } from './ledger-on-disk.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import type { TokensInUse } from './tokens-in-use.ts';
 import type { SimJob } from './sim-job.ts';
@@ -21,12 +26,28 @@ import { ETCD_SWITCH, ETCD_UNIT } from '../shell/adoption-paths.ts';
 const ABSENT: FileFact = { type: 'absent' };
 const STOPPED: UnitFact = { load: 'loaded', active: 'inactive', enabled: 'disabled', mainPid: 0 };
 /** Settings that every kernel has. On a real machine, the bridge's setting exists only with its module. */
-const SYSCTLS = { 'kernel.panic': '0', 'net.ipv4.ip_forward': '0', 'net.netfilter.nf_conntrack_max': '262144', 'net.bridge.bridge-nf-call-iptables': '0' };
+const SYSCTLS = {
+  'kernel.panic': '0',
+  'net.ipv4.ip_forward': '0',
+  'net.netfilter.nf_conntrack_max': '262144',
+  'net.bridge.bridge-nf-call-iptables': '0',
+};
 /** Settings that the kubelet and kube-proxy change by themselves. */
 const SYSCTLS_OF_KUBERNETES = { 'kernel.panic': '10', 'net.netfilter.nf_conntrack_max': '131072' };
 const UNITS_DIR = '/etc/systemd/system';
 const DIRECTORIES: ReadonlySet<string> = new Set(
-  [UNITS_DIR, '/etc/sysctl.d', '/etc/modules-load.d', '/opt', '/run', '/usr/local/bin', '/usr/local/lib', '/usr/libexec', '/var/lib', '/var/log'].flatMap(withAbove),
+  [
+    UNITS_DIR,
+    '/etc/sysctl.d',
+    '/etc/modules-load.d',
+    '/opt',
+    '/run',
+    '/usr/local/bin',
+    '/usr/local/lib',
+    '/usr/libexec',
+    '/var/lib',
+    '/var/log',
+  ].flatMap(withAbove),
 );
 
 /** State in memory that is not in the facts. It is lost when the power fails. */
@@ -112,7 +133,13 @@ export class SimMachine {
     const bare = bareHost(name);
     this.facts = {
       ...bare,
-      identity: { ...bare.identity, machineId: `machine-${name}`, productUuid: known(`uuid-${name}`), macs: { eth0: `02:${name}` }, sshHostKeys: [`ssh-ed25519 ${name}`] },
+      identity: {
+        ...bare.identity,
+        machineId: `machine-${name}`,
+        productUuid: known(`uuid-${name}`),
+        macs: { eth0: `02:${name}` },
+        sshHostKeys: [`ssh-ed25519 ${name}`],
+      },
       platform: { ...bare.platform, bootId: `${name}-1`, memoryBytes: 4 * 1024 ** 3 },
       addresses: [{ interface: 'eth0', address, prefixLength: 16 }],
       sysctls: SYSCTLS,
@@ -127,7 +154,10 @@ export class SimMachine {
 
   /** Simulates a person who changes the machine's addresses. */
   setAddresses(...addresses: readonly string[]): void {
-    this.facts = { ...this.facts, addresses: addresses.map((address) => ({ interface: 'eth0', address, prefixLength: 16 })) };
+    this.facts = {
+      ...this.facts,
+      addresses: addresses.map((address) => ({ interface: 'eth0', address, prefixLength: 16 })),
+    };
   }
 
   /** Simulates a person who installs the machine again. */
@@ -169,14 +199,28 @@ export class SimMachine {
 
   write(path: string, text: string, { mode = '600', owner = 'root:root' }: FileKind = {}): void {
     this.makeDirectory(above(path));
-    this.put({ [path]: { type: 'file', sha256: sha256(text), sizeBytes: Buffer.byteLength(text), mode: path === '/etc/hosts' ? '644' : mode, owner, text } });
+    this.put({
+      [path]: {
+        type: 'file',
+        sha256: sha256(text),
+        sizeBytes: Buffer.byteLength(text),
+        mode: path === '/etc/hosts' ? '644' : mode,
+        owner,
+        text,
+      },
+    });
   }
 
   remove(...paths: readonly string[]): void {
     if (paths.length === 0) return;
     this.put(Object.fromEntries(paths.map((path) => [path, ABSENT])));
-    const without = <T>(map: Readonly<Record<string, T>>): Readonly<Record<string, T>> => Object.fromEntries(Object.entries(map).filter(([path]) => !paths.includes(path)));
-    this.facts = { ...this.facts, certificates: without(this.facts.certificates), kubeconfigs: without(this.facts.kubeconfigs) };
+    const without = <T>(map: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
+      Object.fromEntries(Object.entries(map).filter(([path]) => !paths.includes(path)));
+    this.facts = {
+      ...this.facts,
+      certificates: without(this.facts.certificates),
+      kubeconfigs: without(this.facts.kubeconfigs),
+    };
   }
 
   paths(prefix: string): readonly string[] {
@@ -190,7 +234,11 @@ export class SimMachine {
   /** Number of files and directories at any depth in a directory. */
   countBelow(path: string): number {
     const isBelow = (place: string): boolean => place.startsWith(`${path}/`);
-    return [...this.directories].filter(isBelow).length + this.paths(`${path}/`).length + this.#onlyIn(path).filter(({ isThere }) => isThere).length;
+    return (
+      [...this.directories].filter(isBelow).length +
+      this.paths(`${path}/`).length +
+      this.#onlyIn(path).filter(({ isThere }) => isThere).length
+    );
   }
 
   emptyDirectory(path: string): void {
@@ -207,7 +255,11 @@ export class SimMachine {
   #onlyIn(path: string): readonly { readonly isThere: boolean; readonly remove: () => void }[] {
     const { images } = this.facts;
     const all = [
-      { at: '/var/lib/etcd/member', isThere: this.etcdMemberId !== undefined, remove: () => (this.etcdMemberId = undefined) },
+      {
+        at: '/var/lib/etcd/member',
+        isThere: this.etcdMemberId !== undefined,
+        remove: () => (this.etcdMemberId = undefined),
+      },
       {
         at: '/var/lib/containerd/images',
         isThere: images.state === 'known' && Object.keys(images.value).length > 0,
@@ -220,11 +272,18 @@ export class SimMachine {
 
   /** Creates what the runtime, the kubelet and its pods create while they run. */
   fill(): void {
-    if (this.isRunning(CONTAINERD_UNIT) && this.has(`${UNITS_DIR}/${CONTAINERD_UNIT}`)) for (const path of ['/run/containerd', '/var/lib/containerd']) this.makeDirectory(path);
+    if (this.isRunning(CONTAINERD_UNIT) && this.has(`${UNITS_DIR}/${CONTAINERD_UNIT}`))
+      for (const path of ['/run/containerd', '/var/lib/containerd']) this.makeDirectory(path);
     if (!this.hasKubelet || this.memory.containers > 0) return;
-    for (const path of ['/etc/cni/net.d', '/run/flannel', '/var/lib/cni', '/var/lib/kubelet/pods', '/var/log/pods']) this.makeDirectory(path);
+    for (const path of ['/etc/cni/net.d', '/run/flannel', '/var/lib/cni', '/var/lib/kubelet/pods', '/var/log/pods'])
+      this.makeDirectory(path);
     const { links, chains } = this.memory;
-    this.memory = { ...this.memory, links: new Set([...links, 'cni0', 'flannel.1']), chains: new Set([...chains, 'KUBE-FORWARD', 'FLANNEL-FWD']), containers: 2 };
+    this.memory = {
+      ...this.memory,
+      links: new Set([...links, 'cni0', 'flannel.1']),
+      chains: new Set([...chains, 'KUBE-FORWARD', 'FLANNEL-FWD']),
+      containers: 2,
+    };
     this.set(SYSCTLS_OF_KUBERNETES);
   }
 
@@ -246,9 +305,17 @@ export class SimMachine {
     return this.isUp && this.facts.units[unit]?.active === 'active';
   }
 
-  /** Whether a kubelet runs with its configuration and a valid certificate. Otherwise the unit fails and restarts again and again. */
+  /**
+   * Whether a kubelet runs with its configuration and a valid certificate.
+   * Otherwise the unit fails and restarts again and again.
+   */
   get hasKubelet(): boolean {
-    return this.isRunning(KUBELET_UNIT) && this.isRunning(CONTAINERD_UNIT) && this.has(KUBELET_CONFIG) && !this.hasExpired(KUBELET_CLIENT_CERTIFICATE);
+    return (
+      this.isRunning(KUBELET_UNIT) &&
+      this.isRunning(CONTAINERD_UNIT) &&
+      this.has(KUBELET_CONFIG) &&
+      !this.hasExpired(KUBELET_CLIENT_CERTIFICATE)
+    );
   }
 
   /** Whether the certificate in this file has expired. */
@@ -270,7 +337,13 @@ export class SimMachine {
     const now = this.facts.units[unit] ?? STOPPED;
     const startedWith = this.#recordOf(unit);
     this.#pids += 1;
-    this.#setUnit(unit, { ...now, load: 'loaded', active: 'active', mainPid: this.#pids, ...(startedWith !== undefined && { startedWith }) });
+    this.#setUnit(unit, {
+      ...now,
+      load: 'loaded',
+      active: 'active',
+      mainPid: this.#pids,
+      ...(startedWith !== undefined && { startedWith }),
+    });
     if (unit !== KUBELET_UNIT) return;
     this.hasRegistered = false;
     this.kubeletVersion = `v${this.versions['/usr/local/bin/kubelet'] ?? ''}`;
@@ -304,8 +377,10 @@ export class SimMachine {
     this.facts = { ...this.facts, platform: { ...this.facts.platform, bootId: `${this.name}-${this.#boots}` } };
     const settings = this.paths('/etc/sysctl.d/').flatMap((path) => [...this.text(path).matchAll(/^(\S+) = (.*)$/gm)]);
     this.set(Object.fromEntries(settings.map(([, name = '', value = '']) => [name, value])));
-    const isSwitchedOff = (unit: string): boolean => unit === ETCD_UNIT && this.has(ETCD_SWITCH) && this.has(manifestPath('etcd'));
-    for (const [unit, { enabled }] of Object.entries(this.facts.units)) if (enabled === 'enabled' && !isSwitchedOff(unit) && this.has(`${UNITS_DIR}/${unit}`)) this.start(unit);
+    const isSwitchedOff = (unit: string): boolean =>
+      unit === ETCD_UNIT && this.has(ETCD_SWITCH) && this.has(manifestPath('etcd'));
+    for (const [unit, { enabled }] of Object.entries(this.facts.units))
+      if (enabled === 'enabled' && !isSwitchedOff(unit) && this.has(`${UNITS_DIR}/${unit}`)) this.start(unit);
   }
 
   /** Command line of a static pod, or an empty list if there is none. */
@@ -313,7 +388,9 @@ export class SimMachine {
     const text = this.text(manifestPath(component));
     return text === ''
       ? []
-      : (parseYamlOnce<{ readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] } }>(text).spec.containers[0]?.command ?? []);
+      : (parseYamlOnce<{ readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] } }>(
+          text,
+        ).spec.containers[0]?.command ?? []);
   }
 
   put(files: Readonly<Record<string, FileFact>>): void {
@@ -322,8 +399,34 @@ export class SimMachine {
 
   /** Copies the state of another machine with the same name. */
   becomeCopyOf(other: SimMachine): void {
-    const { facts, etcdMemberId, replica, served, hasRegistered, versions, kubeletVersion, directories, memory, ledger, jobs, lock } = other;
-    Object.assign(this, { facts, etcdMemberId, replica, served, hasRegistered, versions, kubeletVersion, directories, memory, ledger, jobs, lock });
+    const {
+      facts,
+      etcdMemberId,
+      replica,
+      served,
+      hasRegistered,
+      versions,
+      kubeletVersion,
+      directories,
+      memory,
+      ledger,
+      jobs,
+      lock,
+    } = other;
+    Object.assign(this, {
+      facts,
+      etcdMemberId,
+      replica,
+      served,
+      hasRegistered,
+      versions,
+      kubeletVersion,
+      directories,
+      memory,
+      ledger,
+      jobs,
+      lock,
+    });
     for (const digest of other.blobs) this.blobs.add(digest);
     for (const digest of other.store) this.store.add(digest);
     this.#boots = other.#boots;
@@ -337,21 +440,33 @@ export class SimMachine {
   /** The record of the input files that the unit's `ExecStartPre` names, in the unit or its drop-ins. */
   #recordOf(unit: string): string | undefined {
     const definition = this.paths(`${UNITS_DIR}/${unit}`).map((path) => this.text(path));
-    const [, words] = new RegExp(`^ExecStartPre=-${RECORD_INPUTS} ${unit} (.*)$`, 'm').exec(definition.join('\n')) ?? [];
+    const [, words] =
+      new RegExp(`^ExecStartPre=-${RECORD_INPUTS} ${unit} (.*)$`, 'm').exec(definition.join('\n')) ?? [];
     return words === undefined ? undefined : inputsRecord(words.split(' ').map((path) => [path, this.file(path)]));
   }
 
   #encryption(): EncryptionFacts {
     const digestOf = (text: string | undefined): string => (text === undefined || text === '' ? '' : sha256(text));
     const text = this.text(ENCRYPTION_CONFIG);
-    return { keys: (encryptionKeysIn(text) ?? []).map(({ name }) => name), digest: digestOf(text), loaded: digestOf(this.memory.encryption?.text) };
+    return {
+      keys: (encryptionKeysIn(text) ?? []).map(({ name }) => name),
+      digest: digestOf(text),
+      loaded: digestOf(this.memory.encryption?.text),
+    };
   }
 
   #processes(): readonly ProcessFact[] {
     if (!this.isUp) return [];
     const flags = /"(.*)"/.exec(this.text(KUBELET_FLAGS))?.[1]?.split(' ') ?? [];
     const kubelet = this.hasKubelet ? [['/usr/local/bin/kubelet', `--config=${KUBELET_CONFIG}`, ...flags]] : [];
-    const pods = this.hasKubelet ? CONTROL_PLANE_COMPONENTS.map((component) => this.command(component)).filter(({ length }) => length > 0) : [];
-    return [...kubelet, ...pods].map((args, index) => ({ name: args[0]?.split('/').at(-1) ?? '', pid: 1000 + index, startTicks: this.#boots, args }));
+    const pods = this.hasKubelet
+      ? CONTROL_PLANE_COMPONENTS.map((component) => this.command(component)).filter(({ length }) => length > 0)
+      : [];
+    return [...kubelet, ...pods].map((args, index) => ({
+      name: args[0]?.split('/').at(-1) ?? '',
+      pid: 1000 + index,
+      startTicks: this.#boots,
+      args,
+    }));
   }
 }

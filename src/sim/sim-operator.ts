@@ -38,7 +38,9 @@ import { encodeMembersAt, encodeSurvey } from './encode-survey.ts';
 const DEAD_PID = 'pid 4194305';
 
 /** The answer about pods that may use the API. */
-const API_CLIENTS = 'subject|ServiceAccount|kube-system|kube-proxy|<no value>\nworkload|kube-system/DaemonSet/kube-proxy|kube-proxy|RollingUpdate|<no value>\n';
+const API_CLIENTS =
+  'subject|ServiceAccount|kube-system|kube-proxy|<no value>\n' +
+  'workload|kube-system/DaemonSet/kube-proxy|kube-proxy|RollingUpdate|<no value>\n';
 
 const PROGRAMS = hostPrograms(hostLayout);
 
@@ -61,19 +63,25 @@ export class SimOperator {
 
   constructor(world: SimWorld) {
     this.#world = world;
-    this.fleet = new Map([...world.machines].map(([hostId, machine]) => [hostId, world.disguise(this.#host(hostId, machine))]));
+    this.fleet = new Map(
+      [...world.machines].map(([hostId, machine]) => [hostId, world.disguise(this.#host(hostId, machine))]),
+    );
   }
 
   get isAlive(): boolean {
     return this.#isAlive;
   }
 
-  /** Ends the process. Scripts within its connections end, and all others continue. Its locks then belong to a dead process. */
+  /**
+   * Ends the process. Scripts within its connections end, and all others continue.
+   * Its locks then belong to a dead process.
+   */
   kill(): void {
     this.#isAlive = false;
     for (const machine of this.#world.machines.values()) {
       this.#lose(machine, new Error('the operator was killed'));
-      if (machine.lock !== undefined) machine.lock = { ...machine.lock, owner: machine.lock.owner.replace(/pid \d+$/, DEAD_PID) };
+      if (machine.lock !== undefined)
+        machine.lock = { ...machine.lock, owner: machine.lock.owner.replace(/pid \d+$/, DEAD_PID) };
     }
   }
 
@@ -93,7 +101,11 @@ export class SimOperator {
     return {
       target: { name: hostId, address: machine.address, user: 'root' },
       traffic: () => meter.traffic(),
-      read: async (script) => (meter.sent(PROGRAMS.read.length + script.length), await this.#reach(machine), this.#read(machine, script)),
+      read: async (script) => (
+        meter.sent(PROGRAMS.read.length + script.length),
+        await this.#reach(machine),
+        this.#read(machine, script)
+      ),
       run: (request) => (meter.sent(sizeOf(request)), this.#run(machine, request)),
       follow: (run) => this.#follow(machine, run),
       upload: async ({ sha256 }, { onKept }) => {
@@ -116,12 +128,17 @@ export class SimOperator {
         await this.#reach(machine);
         machine.sharing = undefined;
       },
-      fetch: async (request) => (meter.sent(PROGRAMS.fetch.length + request.files.length * FETCH_LINE_BYTES), await this.#reach(machine), this.#fetch(machine, request)),
+      fetch: async (request) => (
+        meter.sent(PROGRAMS.fetch.length + request.files.length * FETCH_LINE_BYTES),
+        await this.#reach(machine),
+        this.#fetch(machine, request)
+      ),
       download: () => Promise.reject(new Error('simulated machines have no files to send')),
       lock: async (holder, _signal, over) => (await this.#reach(machine), this.#lock(machine, holder, over)),
       unlock: async ({ runId, token }) => {
         await this.#reach(machine);
-        if (machine.lock?.runId === runId && machine.lock.token === token) machine.lock = { ...machine.lock, untilMs: 0 };
+        if (machine.lock?.runId === runId && machine.lock.token === token)
+          machine.lock = { ...machine.lock, untilMs: 0 };
       },
     };
   }
@@ -140,7 +157,8 @@ export class SimOperator {
   async #reach(machine: SimMachine): Promise<void> {
     await Promise.resolve();
     if (!this.#isAlive) throw new Error('the operator was killed');
-    if (!machine.isUp || this.#unreached.has(machine)) throw new AppError('host-unreachable', `${machine.name}: no route to host`);
+    if (!machine.isUp || this.#unreached.has(machine))
+      throw new AppError('host-unreachable', `${machine.name}: no route to host`);
   }
 
   #read(machine: SimMachine, script: string): string {
@@ -162,7 +180,11 @@ export class SimOperator {
     if (members !== undefined) return members;
     if (script.includes('/readyz')) return world.isServing(machine) ? 'ok' : 'no';
     useSecrets(world);
-    return encodeHost({ ...machine.observed(world.clock.now()), ownEtcd: ownEtcdOf(world, machine) }, askedBy(script), script.includes(LEDGER_STATE) ? ledgerAnswer(machine) : '');
+    return encodeHost(
+      { ...machine.observed(world.clock.now()), ownEtcd: ownEtcdOf(world, machine) },
+      askedBy(script),
+      script.includes(LEDGER_STATE) ? ledgerAnswer(machine) : '',
+    );
   }
 
   /** Like the host's lock program. Numbers only increase, and the expiry is a duration, not a time. */
@@ -181,8 +203,10 @@ export class SimOperator {
   async *#run(machine: SimMachine, request: RunRequest): AsyncGenerator<HostRunEvent> {
     await this.#reach(machine);
     const { lock } = machine;
-    if (lock !== undefined && lock.token > request.fence.token) throw new AppError('locked', `another run has locked ${machine.name}`);
-    if (machine.jobs.some(({ isRunning }) => isRunning)) throw new AppError('locked', `another script is still running on ${machine.name}`);
+    if (lock !== undefined && lock.token > request.fence.token)
+      throw new AppError('locked', `another run has locked ${machine.name}`);
+    if (machine.jobs.some(({ isRunning }) => isRunning))
+      throw new AppError('locked', `another script is still running on ${machine.name}`);
     const step = this.#world.steps.get(request.stepId);
     if (step === undefined || compileActions(step.actions, this.#world.name).script !== request.script)
       throw new Error(`${request.stepId} is not the script of a step that was planned`);
@@ -191,10 +215,14 @@ export class SimOperator {
     yield* this.#followJob(machine, job);
   }
 
-  async *#follow(machine: SimMachine, run: { readonly runId: string; readonly stepId: string }): AsyncGenerator<HostRunEvent> {
+  async *#follow(
+    machine: SimMachine,
+    run: { readonly runId: string; readonly stepId: string },
+  ): AsyncGenerator<HostRunEvent> {
     await this.#reach(machine);
     const job = machine.jobs.find(({ request }) => request.fence.runId === run.runId && request.stepId === run.stepId);
-    if (job === undefined) throw new AppError('step-failed', `${run.stepId} was lost because the machine restarted`, { retry: 'safe' });
+    if (job === undefined)
+      throw new AppError('step-failed', `${run.stepId} was lost because the machine restarted`, { retry: 'safe' });
     yield* this.#followJob(machine, job);
   }
 
@@ -215,14 +243,21 @@ export class SimOperator {
 
 function listedOn(world: SimWorld, machine: SimMachine): readonly SimMember[] | undefined {
   const own = world.memberOf(machine);
-  return own !== undefined && world.isAlive(own) ? world.listedBy(machine.name, world.cluster?.members ?? []) : undefined;
+  return own !== undefined && world.isAlive(own)
+    ? world.listedBy(machine.name, world.cluster?.members ?? [])
+    : undefined;
 }
 
 /** Two digests, two sizes and two words. */
 const FETCH_LINE_BYTES = 160;
 
 function sizeOf({ script, inputs }: RunRequest): number {
-  return PROGRAMS.start.length + PROGRAMS.runner.length + script.length + [...inputs.values()].reduce((sum, { length }) => sum + length, 0);
+  return (
+    PROGRAMS.start.length +
+    PROGRAMS.runner.length +
+    script.length +
+    [...inputs.values()].reduce((sum, { length }) => sum + length, 0)
+  );
 }
 
 /** A connection that follows one script. */

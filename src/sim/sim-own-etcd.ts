@@ -8,7 +8,9 @@ const SIZE_BYTES = 64 * 1024 ** 2;
 const FREE_BYTES = 1024 ** 4;
 const SECOND_MS = 1000;
 
-/** Brings every running member up to date while etcd has a quorum, and notes since when API servers are ready or not. */
+/**
+ * Brings every running member up to date while etcd has a quorum, and notes since when API servers are ready or not.
+ */
 export function replicate(world: SimWorld): void {
   const { cluster, machines } = world;
   const index = Math.max(0, ...[...machines.values()].map(({ replica }) => replica?.index ?? 0)) + 1;
@@ -16,7 +18,8 @@ export function replicate(world: SimWorld): void {
     const isReady = world.isServing(machine);
     if (isReady !== machine.served.isReady) machine.served = { isReady, sinceMs: world.clock.now() };
     const member = world.memberOf(machine);
-    if (cluster !== undefined && member !== undefined && world.isAlive(member) && world.hasQuorum()) machine.replica = { cluster: cluster.copy(), index };
+    if (cluster !== undefined && member !== undefined && world.isAlive(member) && world.hasQuorum())
+      machine.replica = { cluster: cluster.copy(), index };
     if (machine.etcdMemberId === undefined) machine.replica = undefined;
   }
 }
@@ -27,16 +30,31 @@ export function ownEtcdOf(world: SimWorld, machine: SimMachine): OwnEtcdFacts {
   const isAnswering = machine.hasKubelet && machine.has(manifestPath('etcd')) && etcdMemberId !== undefined;
   const listed = isAnswering ? (replica?.cluster.members ?? []) : [];
   const hasProxy = machine.isRunning('kubewright-api-proxy.service');
-  const upstreams = hasProxy ? [...machine.text('/etc/kubewright/api-proxy.cfg').matchAll(/^ {2}server ([\w-]+) /gm)].map(([, name = '']) => name) : [];
+  const upstreams = hasProxy
+    ? [...machine.text('/etc/kubewright/api-proxy.cfg').matchAll(/^ {2}server ([\w-]+) /gm)].map(
+        ([, name = '']) => name,
+      )
+    : [];
   return {
-    ...(etcdMemberId !== undefined && replica !== undefined && { log: { memberId: etcdMemberId, clusterId: 'c1', term: TERM, committed: replica.index, last: replica.index } }),
+    ...(etcdMemberId !== undefined &&
+      replica !== undefined && {
+        log: { memberId: etcdMemberId, clusterId: 'c1', term: TERM, committed: replica.index, last: replica.index },
+      }),
     ...{ sizeBytes: etcdMemberId === undefined ? 0 : SIZE_BYTES, freeBytes: FREE_BYTES },
     isAnswering,
     hasLeader: isAnswering && world.memberOf(machine) !== undefined && world.hasQuorum(),
     members: listed.map(({ id, name, isLearner }) => ({ id, name, isLearner })),
     upstreams: [...new Set(upstreams)].flatMap((name) => {
       const other = [...world.machines.values()].find((each) => each.name === name);
-      return other === undefined ? [] : [{ name, isReady: world.isServing(other), seconds: Math.round((world.clock.now() - other.served.sinceMs) / SECOND_MS) }];
+      return other === undefined
+        ? []
+        : [
+            {
+              name,
+              isReady: world.isServing(other),
+              seconds: Math.round((world.clock.now() - other.served.sinceMs) / SECOND_MS),
+            },
+          ];
     }),
   };
 }

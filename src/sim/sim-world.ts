@@ -1,13 +1,11 @@
 import type { VirtualClock } from '../engine/virtual-clock.ts';
-import type { ClusterFacts, EtcdMemberFact } from '../facts/cluster-facts.ts';
+import type { ClusterFacts, EtcdMemberFact, WorkloadFact } from '../facts/cluster-facts.ts';
 import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { hasQuorum } from '../model/quorum.ts';
-import type { Fact } from '../plan/fact.ts';
-import { known, unknown } from '../plan/fact.ts';
-import type { HostId } from '../plan/plan.ts';
-import { toHostId } from '../plan/plan.ts';
+import { known, unknown, type Fact } from '../plan/fact.ts';
+import { toHostId, type HostId } from '../plan/plan.ts';
 import { API_PROXY_UNIT } from '../planners/files/api-proxy.ts';
 import type { DeployStep } from '../planners/board/step-types.ts';
 import type { BeforeUpgrade } from './encode-upgrade.ts';
@@ -15,7 +13,6 @@ import type { SimCluster, SimMember } from './sim-cluster.ts';
 import { SimMachine } from './sim-machine.ts';
 import { apiServerVersion } from './versions.ts';
 import type { ListedWorkloads } from './encode-workloads.ts';
-import type { WorkloadFact } from '../facts/cluster-facts.ts';
 import { DNS_FIELDS_ANNOTATION } from '../facts/coredns-state.ts';
 import { addressesOf } from '../model/dual-stack.ts';
 import { ETCD_UNIT } from '../shell/adoption-paths.ts';
@@ -66,9 +63,14 @@ export class SimWorld {
   conditions: () => string = () => '';
   /** What every node shows before an upgrade. */
   beforeUpgrade: BeforeUpgrade = { freeMebibytes: 20_480, apis: [] };
-  /** The steps of the current plan. The simulation finds a script's actions by its step, because it does not run shell. */
+  /**
+   * The steps of the current plan. The simulation finds a script's actions by its step, because it does not run shell.
+   */
   steps: ReadonlyMap<string, DeployStep> = new Map();
-  /** Called at each moment when the power could fail within a script. It gets the machine and the number of such moments so far. */
+  /**
+   * Called at each moment when the power could fail within a script.
+   * It gets the machine and the number of such moments so far.
+   */
   onMoment: (machine: SimMachine, moments: number) => void = () => undefined;
   readonly #restarting = new Map<SimMachine, Restarting>();
   #moments = 0;
@@ -77,8 +79,11 @@ export class SimWorld {
   constructor(cluster: Cluster, clock: VirtualClock) {
     this.name = cluster.wide.name;
     this.clock = clock;
-    this.machines = new Map(cluster.nodes.map(({ name, address }) => [toHostId(name), new SimMachine(name, address.openFor(name))]));
-    for (const node of cluster.nodes) if (node.ipv6Address !== undefined) this.machine(node.name).setAddresses(...addressesOf(node));
+    this.machines = new Map(
+      cluster.nodes.map(({ name, address }) => [toHostId(name), new SimMachine(name, address.openFor(name))]),
+    );
+    for (const node of cluster.nodes)
+      if (node.ipv6Address !== undefined) this.machine(node.name).setAddresses(...addressesOf(node));
   }
 
   machine(name: string): SimMachine {
@@ -98,17 +103,24 @@ export class SimWorld {
     this.#ids = other.#ids;
   }
 
-  /** Takes the etcd member or the API server of a machine down until `endRestart`. Records what the cluster loses by that. */
+  /**
+   * Takes the etcd member or the API server of a machine down until `endRestart`.
+   * Records what the cluster loses by that.
+   */
   startRestart(machine: SimMachine, what: Restarting): void {
-    const others = [...this.machines.values()].filter((other) => other !== machine && this.memberOf(other) !== undefined);
+    const others = [...this.machines.values()].filter(
+      (other) => other !== machine && this.memberOf(other) !== undefined,
+    );
     const [hadQuorum, served] = [this.hasQuorum(), this.isServing(machine)];
     const voters = this.cluster?.members.filter(({ isLearner }) => !isLearner).length ?? 0;
-    for (const other of this.#restarting.keys()) this.violations.push(`${machine.name} restarts while ${other.name} restarts`);
+    for (const other of this.#restarting.keys())
+      this.violations.push(`${machine.name} restarts while ${other.name} restarts`);
     this.#restarting.set(machine, what);
     // One of two members cannot restart without a pause, and the plan says so.
     if (voters <= 2 && what === 'etcd') return;
     if (hadQuorum && !this.hasQuorum()) this.violations.push(`etcd loses its quorum while ${machine.name} restarts`);
-    if (served && others.length > 0 && !others.some((other) => this.isServing(other))) this.violations.push(`${machine.name} stops the last API server`);
+    if (served && others.length > 0 && !others.some((other) => this.isServing(other)))
+      this.violations.push(`${machine.name} stops the last API server`);
   }
 
   endRestart(machine: SimMachine): void {
@@ -147,17 +159,26 @@ export class SimWorld {
     return hasQuorum(voters.length, voters.filter((member) => this.isAlive(member)).length);
   }
 
-  /** Whether the API server on this machine is ready. It needs a voter that sees a quorum. Only before an adoption may that be on another machine. */
+  /**
+   * Whether the API server on this machine is ready. It needs a voter that sees a quorum.
+   * Only before an adoption may that be on another machine.
+   */
   isServing(machine: SimMachine): boolean {
     if (this.#restarting.has(machine)) return false;
     const servers = etcdServersOf(machine);
     const hasVoter = servers === undefined ? this.#hasOwnVoter(machine) : machine.hasKubelet && this.answersAt(servers);
-    return hasVoter && machine.command('kube-apiserver').length > 0 && !machine.hasExpired(API_SERVER) && this.hasQuorum();
+    return (
+      hasVoter && machine.command('kube-apiserver').length > 0 && !machine.hasExpired(API_SERVER) && this.hasQuorum()
+    );
   }
 
   /** Whether a running voter has one of these client URLs. */
   answersAt(servers: readonly string[]): boolean {
-    return this.cluster?.members.some((member) => servers.includes(member.clientURL) && !member.isLearner && this.isAlive(member)) === true;
+    return (
+      this.cluster?.members.some(
+        (member) => servers.includes(member.clientURL) && !member.isLearner && this.isAlive(member),
+      ) === true
+    );
   }
 
   memberFacts(): readonly EtcdMemberFact[] {
@@ -171,19 +192,27 @@ export class SimWorld {
 
   /** Whether a connection from this machine to this server gets an answer. */
   reaches(machine: SimMachine, server: string): boolean {
-    if (machine.facts.addresses.some(({ address }) => server === `https://${address}:6443`)) return this.isServing(machine);
+    if (machine.facts.addresses.some(({ address }) => server === `https://${address}:6443`))
+      return this.isServing(machine);
     const named = [...this.machines.values()].find(({ address }) => server === `https://${address}:6443`);
     if (named !== undefined) return this.isServing(named);
-    return (machine.isRunning(API_PROXY_UNIT) || LOCAL_BALANCERS.some((path) => machine.has(path))) && [...this.machines.values()].some((other) => this.isServing(other));
+    return (
+      (machine.isRunning(API_PROXY_UNIT) || LOCAL_BALANCERS.some((path) => machine.has(path))) &&
+      [...this.machines.values()].some((other) => this.isServing(other))
+    );
   }
 
   /** The cluster as the API server on this machine shows it. */
   clusterVia(machine: SimMachine): Fact<ClusterFacts> {
     const { cluster } = this;
     if (cluster === undefined || !this.isServing(machine)) return unknown('the connection to the server was refused');
-    const nodes = Object.values(cluster.nodes).map((node) => [node.name, { ...node, isReady: this.isReady(node.name) }] as const);
+    const nodes = Object.values(cluster.nodes).map(
+      (node) => [node.name, { ...node, isReady: this.isReady(node.name) }] as const,
+    );
     const allReady = nodes.length > 0 && nodes.every(([, { isReady }]) => isReady);
-    const workloads = Object.entries(cluster.workloads).map(([name, workload]) => [name, { ...workload, ...podsOf(workload, allReady), isRolledOut: allReady }] as const);
+    const workloads = Object.entries(cluster.workloads).map(
+      ([name, workload]) => [name, { ...workload, ...podsOf(workload, allReady), isRolledOut: allReady }] as const,
+    );
     return known({
       via: toHostId(machine.name),
       uid: cluster.uid,
@@ -192,7 +221,9 @@ export class SimWorld {
       configMaps: cluster.configMaps,
       apiEndpoints: this.#endpoints(),
       etcdMembers:
-        etcdServersOf(machine) === undefined || (this.#hasOwnVoter(machine) && machine.has(ETCD_PEER)) ? known(this.memberFacts()) : unknown('etcdctl reaches no member'),
+        etcdServersOf(machine) === undefined || (this.#hasOwnVoter(machine) && machine.has(ETCD_PEER))
+          ? known(this.memberFacts())
+          : unknown('etcdctl reaches no member'),
       workloads: Object.fromEntries(workloads),
       services: cluster.services,
       ...(cluster.dnsAddress !== undefined && { dnsAddress: cluster.dnsAddress }),
@@ -206,7 +237,13 @@ export class SimWorld {
   #endpoints(): readonly string[] {
     const serving = [...this.machines.values()].filter((machine) => this.isServing(machine));
     return serving
-      .flatMap((machine) => machine.command('kube-apiserver').flatMap((word) => (word.startsWith('--advertise-address=') ? [word.slice('--advertise-address='.length)] : [])))
+      .flatMap((machine) =>
+        machine
+          .command('kube-apiserver')
+          .flatMap((word) =>
+            word.startsWith('--advertise-address=') ? [word.slice('--advertise-address='.length)] : [],
+          ),
+      )
       .sort();
   }
 
@@ -214,7 +251,16 @@ export class SimWorld {
     const { id, name, peerURL, clientURL, isLearner, database, alarms } = member;
     const isHealthy = this.isAlive(member);
     const more = { ...(isHealthy && database !== undefined && { database }), ...(alarms !== undefined && { alarms }) };
-    return { id, name, peerURLs: [peerURL], clientURLs: clientURL === '' ? [] : [clientURL], isLearner, isHealthy, isLeader: index === 0 && isHealthy, ...more };
+    return {
+      id,
+      name,
+      peerURLs: [peerURL],
+      clientURLs: clientURL === '' ? [] : [clientURL],
+      isLearner,
+      isHealthy,
+      isLeader: index === 0 && isHealthy,
+      ...more,
+    };
   }
 
   /** A node is Ready if its kubelet has registered and there is a network plugin. */
@@ -222,7 +268,12 @@ export class SimWorld {
     const hasNetwork =
       Object.keys(this.cluster?.workloads ?? {}).some((workload) => /flannel|calico-node/.test(workload)) ||
       Object.values(this.cluster?.addonRecords ?? {}).some(({ about }) => about.isNetwork);
-    return hasNetwork && [...this.machines.values()].some((machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered);
+    return (
+      hasNetwork &&
+      [...this.machines.values()].some(
+        (machine) => machine.name === name && machine.hasKubelet && machine.hasRegistered,
+      )
+    );
   }
 }
 

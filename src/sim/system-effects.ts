@@ -3,8 +3,7 @@ import { OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
 import { sysctlPath } from '../model/node-system.ts';
 import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
 import { noteChange, noteDirectory } from './sim-ledger.ts';
-import { ScriptFailed, textOf } from './work.ts';
-import type { Effect } from './work.ts';
+import { ScriptFailed, textOf, type Effect } from './work.ts';
 
 /** Effects of the settings of a node's system. */
 export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
@@ -20,7 +19,8 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     await work.pause();
     const obstacle = world.obstacleTo(machine.text(OWN_DROP_IN));
     if (obstacle !== undefined && before === 'absent') machine.remove(OWN_DROP_IN);
-    if (obstacle !== undefined && typeof before === 'object') machine.write(OWN_DROP_IN, textOf([before], work), { mode: '644' });
+    if (obstacle !== undefined && typeof before === 'object')
+      machine.write(OWN_DROP_IN, textOf([before], work), { mode: '644' });
     machine.start(CONTAINERD_UNIT);
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },

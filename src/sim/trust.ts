@@ -14,7 +14,9 @@ const FIRST_ISSUER = clientCertificate('').issuer;
 const IS_FIRST = /^CN=\S+ of /;
 const known = new Map<string, readonly string[]>();
 
-/** Names of the CAs in a text, as issuers of certificates. Computed once, because a sweep has the same texts many times. */
+/**
+ * Names of the CAs in a text, as issuers of certificates. Computed once, because a sweep has the same texts many times.
+ */
 export function issuersIn(text: string): readonly string[] {
   const found = known.get(text) ?? certificateBlocks(text).map((pem) => new X509Certificate(pem).subject);
   known.set(text, found);
@@ -22,7 +24,8 @@ export function issuersIn(text: string): readonly string[] {
 }
 
 /** The CA with which a control plane signs. */
-export const issuerOn = (machine: SimMachine, name: string): string => issuersIn(machine.text(`${PKI_DIR}/${name}.crt`))[0] ?? '';
+export const issuerOn = (machine: SimMachine, name: string): string =>
+  issuersIn(machine.text(`${PKI_DIR}/${name}.crt`))[0] ?? '';
 
 /** Connections that fail because one side does not know the CA of the other. */
 export function distrustIn(world: SimWorld): readonly string[] {
@@ -30,12 +33,18 @@ export function distrustIn(world: SimWorld): readonly string[] {
   const servers = nodes.filter((machine) => world.isServing(machine));
   const check = (from: SimMachine, file: string, to: SimMachine, path: string): readonly string[] => {
     const issuer = to.facts.certificates[path]?.issuer;
-    return issuer === undefined || issuersIn(from.text(file)).includes(issuer) ? [] : [`${from.name} does not trust ${path} of ${to.name} (${file} lacks ${issuer})`];
+    return issuer === undefined || issuersIn(from.text(file)).includes(issuer)
+      ? []
+      : [`${from.name} does not trust ${path} of ${to.name} (${file} lacks ${issuer})`];
   };
   return servers.flatMap((server) => [
     ...nodes.flatMap((node) => [
-      ...[CLUSTER_CA, API_PROXY_CA].flatMap((file) => (node.has(file) ? check(node, file, server, `${PKI_DIR}/apiserver.crt`) : [])),
-      ...[KUBELET_CLIENT_CERTIFICATE, KUBELET_SERVING_CERTIFICATE].flatMap((path) => check(server, CLUSTER_CA, node, path)),
+      ...[CLUSTER_CA, API_PROXY_CA].flatMap((file) =>
+        node.has(file) ? check(node, file, server, `${PKI_DIR}/apiserver.crt`) : [],
+      ),
+      ...[KUBELET_CLIENT_CERTIFICATE, KUBELET_SERVING_CERTIFICATE].flatMap((path) =>
+        check(server, CLUSTER_CA, node, path),
+      ),
     ]),
     ...servers.flatMap((other) => check(other, `${PKI_DIR}/etcd/ca.crt`, server, ETCD_PEER_CERTIFICATE)),
   ]);

@@ -1,10 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { Cluster } from '../model/cluster.ts';
-import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
-import type { Attempt } from './deployment.ts';
-import { applyOn, applyOnceOn, loadedOf, planOn } from './deployment.ts';
+import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
+import { applyOn, applyOnceOn, loadedOf, planOn, type Attempt } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
 import { mishaps, withMishap } from './mishaps.ts';
@@ -18,7 +16,8 @@ vi.setConfig({ testTimeout: 1_200_000 });
 /** Each point needs two upgrades of four nodes, and their repetition. */
 const SAMPLE = 1;
 const [FROM, BETWEEN, TO] = ['1.35.12', '1.36.3', '1.37.2'] as const;
-const at = (version: string, change: Partial<ClusterEntry> = {}): Cluster => clusterOf({ ...plainEntry, ...change, version });
+const at = (version: string, change: Partial<ClusterEntry> = {}): Cluster =>
+  clusterOf({ ...plainEntry, ...change, version });
 const wanted = at(TO);
 const loaded = loadedOf(wanted);
 const deployed = new SimWorld(at(FROM), new VirtualClock());
@@ -45,7 +44,10 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
   });
 
   it('stops after the first one with --until, and the next apply upgrades the other workers before it continues', async () => {
-    const nodes: readonly NodeEntry[] = [...plainEntry.nodes, { name: 'w-2', address: '10.0.0.22', role: 'worker', labels: {}, taints: [] }];
+    const nodes: readonly NodeEntry[] = [
+      ...plainEntry.nodes,
+      { name: 'w-2', address: '10.0.0.22', role: 'worker', labels: {}, taints: [] },
+    ];
     const world = new SimWorld(at(FROM, { nodes }), new VirtualClock());
     await applyOn(world, loadedOf(at(FROM, { nodes })));
     const file = loadedOf(at(TO, { nodes }));
@@ -55,7 +57,9 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
     expect((await planOn(world, file)).plan.steps).toEqual([]);
     world.until = undefined;
     const { planned } = await applyOnceOn(world, file);
-    expect(planned.plan.steps.map(({ id }) => id).filter((id) => id.endsWith('/upgrade-kubelet'))).toEqual(['w-1/upgrade-kubelet']);
+    expect(planned.plan.steps.map(({ id }) => id).filter((id) => id.endsWith('/upgrade-kubelet'))).toEqual([
+      'w-1/upgrade-kubelet',
+    ]);
     expect([...(await goOn(world, file)), ...leftBehind(world, TO)]).toEqual([]);
   });
 });
@@ -65,15 +69,22 @@ describe('an interrupted upgrade is finished by the next apply', async () => {
   const all = records.map((_record, index) => index + 1);
   const ofUpgrade = all.filter((index) => !/\/(prepare|images)"/.test(JSON.stringify(records[index - 1])));
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('though $name right after a record', async ({ turn, ...mishap }) => {
-    const problems: string[] = [];
-    for (const index of pointsOf(all, ofUpgrade, { sample: SAMPLE, turn })) {
-      const world = running();
-      await withMishap(world, loaded, { mishap, at: index });
-      problems.push(...[...(await goOn(world, loaded)), ...leftBehind(world, TO)].map((problem) => `at ${index}, ${JSON.stringify(records[index - 1])}: ${problem}`));
-    }
-    expect(problems).toEqual([]);
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      const problems: string[] = [];
+      for (const index of pointsOf(all, ofUpgrade, { sample: SAMPLE, turn })) {
+        const world = running();
+        await withMishap(world, loaded, { mishap, at: index });
+        problems.push(
+          ...[...(await goOn(world, loaded)), ...leftBehind(world, TO)].map(
+            (problem) => `at ${index}, ${JSON.stringify(records[index - 1])}: ${problem}`,
+          ),
+        );
+      }
+      expect(problems).toEqual([]);
+    },
+  );
 
   it('though ten runs are killed one after another', async () => {
     const world = running();
@@ -90,7 +101,9 @@ describe('an interrupted upgrade is finished by the next apply', async () => {
 it('a cluster whose control planes were all replaced has the same members as before', async () => {
   const controlPlanes = plainEntry.nodes.filter(({ role }) => role === 'control-plane');
   const newAddress = ({ address }: NodeEntry): string => address.replace('10.0.0.1', '10.0.0.8');
-  const moved = plainEntry.nodes.map((node) => (controlPlanes.includes(node) ? { ...node, address: newAddress(node) } : node));
+  const moved = plainEntry.nodes.map((node) =>
+    controlPlanes.includes(node) ? { ...node, address: newAddress(node) } : node,
+  );
   const world = running();
   for (const node of controlPlanes) world.machine(node.name).setAddresses(node.address, newAddress(node));
   expect((await applyOn(world, loadedOf(at(FROM, { nodes: moved })))).outcome).toMatchObject({ result: 'succeeded' });
@@ -102,15 +115,19 @@ it('a cluster whose control planes were all replaced has the same members as bef
   expect(world.cluster?.members).toEqual(members);
 });
 
-it.each(isWhole ? [BETWEEN, TO] : [BETWEEN])('a control plane that vanishes during the upgrade to %s leaves, and the others continue', async (version) => {
-  const world = running();
-  const vanish = ({ records }: Attempt): void => {
-    const last = records.at(-1);
-    if (last?.type === 'step.started' && last.step === 'cp-1/upgrade-kubelet' && last.title.endsWith(`v${version}`)) world.machine('cp-3').cut();
-  };
-  const { outcome } = await applyOn(world, loaded, { onRecord: vanish });
-  expect(outcome?.result).toBe('failed');
-  const nodes = plainEntry.nodes.filter(({ name }) => name !== 'cp-3');
-  world.dead = ['cp-3'];
-  expect([...(await goOn(world, loadedOf(at(TO, { nodes })))), ...leftBehind(world, TO)]).toEqual([]);
-});
+it.each(isWhole ? [BETWEEN, TO] : [BETWEEN])(
+  'a control plane that vanishes during the upgrade to %s leaves, and the others continue',
+  async (version) => {
+    const world = running();
+    const vanish = ({ records }: Attempt): void => {
+      const last = records.at(-1);
+      if (last?.type === 'step.started' && last.step === 'cp-1/upgrade-kubelet' && last.title.endsWith(`v${version}`))
+        world.machine('cp-3').cut();
+    };
+    const { outcome } = await applyOn(world, loaded, { onRecord: vanish });
+    expect(outcome?.result).toBe('failed');
+    const nodes = plainEntry.nodes.filter(({ name }) => name !== 'cp-3');
+    world.dead = ['cp-3'];
+    expect([...(await goOn(world, loadedOf(at(TO, { nodes })))), ...leftBehind(world, TO)]).toEqual([]);
+  },
+);

@@ -6,14 +6,21 @@ import { upgradePhases, workerPhases } from './kubeadm-upgrade.ts';
 import { awaitOn, runPhases, restartControlPlane } from './run-phases.ts';
 import type { SimWorld } from './sim-world.ts';
 import { apiServerVersion } from './versions.ts';
-import { ScriptFailed } from './work.ts';
-import type { Effect } from './work.ts';
+import { ScriptFailed, type Effect } from './work.ts';
 
-/** kubeadm changes no add-on while a control plane of the cluster has another version (phases/upgrade/postupgrade.go). The script notices that and fails. */
+/**
+ * kubeadm changes no add-on while a control plane of the cluster has another version (phases/upgrade/postupgrade.go).
+ * The script notices that and fails.
+ */
 export function expectNewServers({ cluster, machines }: SimWorld): void {
   const wanted = configuredVersion({ configMaps: cluster?.configMaps ?? {} });
-  const old = [...machines.values()].filter((machine) => cluster?.nodes[machine.name]?.isControlPlane === true && apiServerVersion(machine) !== wanted);
-  if (old.length > 0) throw new ScriptFailed(`kubeadm skipped the add-ons, because ${old.map(({ name }) => name).join(', ')} has not been upgraded`);
+  const old = [...machines.values()].filter(
+    (machine) => cluster?.nodes[machine.name]?.isControlPlane === true && apiServerVersion(machine) !== wanted,
+  );
+  if (old.length > 0)
+    throw new ScriptFailed(
+      `kubeadm skipped the add-ons, because ${old.map(({ name }) => name).join(', ')} has not been upgraded`,
+    );
 }
 
 /** Effects of the actions that upgrade a node. */
@@ -31,8 +38,12 @@ export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[
   },
   'etcd-saved': async ({ node, server }, { world, machine, pause }) => {
     await pause();
-    const member = server === undefined ? world.memberOf(machine) : world.cluster?.members.find(({ clientURL }) => clientURL === server);
-    if (member === undefined || !world.isAlive(member)) throw new ScriptFailed(`the etcd member of ${node} is not healthy`);
+    const member =
+      server === undefined
+        ? world.memberOf(machine)
+        : world.cluster?.members.find(({ clientURL }) => clientURL === server);
+    if (member === undefined || !world.isAlive(member))
+      throw new ScriptFailed(`the etcd member of ${node} is not healthy`);
   },
   'upgrade-proven': (_action, work) => awaitOn(work, 60, () => work.world.isServing(work.machine)),
   'kubelet-prepared': (_action, work) => runPhases(work, workerPhases(work.world, work.machine)),

@@ -11,18 +11,38 @@ const old = clusterOf(plainEntry);
 const wanted = clusterOf({ ...plainEntry, version: '1.37.2' });
 const deployed = new SimWorld(old, new VirtualClock());
 await applyOn(deployed, loadedOf(old));
-const removed: SimMember = { id: 'dead', name: 'cp-0', peerURL: 'https://10.0.0.10:2380', clientURL: 'https://10.0.0.10:2379', isLearner: false };
+const removed: SimMember = {
+  id: 'dead',
+  name: 'cp-0',
+  peerURL: 'https://10.0.0.10:2380',
+  clientURL: 'https://10.0.0.10:2379',
+  isLearner: false,
+};
 
 it.each<readonly [string, SimWorld['listedBy'], string]>([
-  ['one member lists a removed one', (node, all) => (node === 'cp-3' ? [...all, removed] : all), 'cp-0 (dead, https://10.0.0.10:2380) is listed by cp-3, but not by cp-1, cp-2'],
-  ['all list a member without a node', (_node, all) => [...all, removed], 'cp-0 (dead, https://10.0.0.10:2380) belongs to no control plane'],
-  ['a voter is a learner again', (_node, all) => all.map((each) => ({ ...each, isLearner: each.name === 'cp-2' })), 'cp-2 is not a voting member in its own list'],
+  [
+    'one member lists a removed one',
+    (node, all) => (node === 'cp-3' ? [...all, removed] : all),
+    'cp-0 (dead, https://10.0.0.10:2380) is listed by cp-3, but not by cp-1, cp-2',
+  ],
+  [
+    'all list a member without a node',
+    (_node, all) => [...all, removed],
+    'cp-0 (dead, https://10.0.0.10:2380) belongs to no control plane',
+  ],
+  [
+    'a voter is a learner again',
+    (_node, all) => all.map((each) => ({ ...each, isLearner: each.name === 'cp-2' })),
+    'cp-2 is not a voting member in its own list',
+  ],
 ])('an upgrade is refused before any change if %s', async (_what, listedBy, words) => {
   const world = copyWorld(deployed, wanted);
   world.listedBy = listedBy;
   await expect(planOn(world, loadedOf(wanted))).rejects.toMatchObject({
     code: 'refused',
-    answer: { findings: [{ code: 'etcd-members-differ', evidence: expect.arrayContaining([expect.stringContaining(words)]) }] },
+    answer: {
+      findings: [{ code: 'etcd-members-differ', evidence: expect.arrayContaining([expect.stringContaining(words)]) }],
+    },
   });
 });
 
@@ -31,8 +51,10 @@ it.each([
   ['cp-3', 'cluster/upgrade-addons'],
 ])('if the new etcd of %s brings back a removed member, this run and the next stop before %s', async (name, next) => {
   const world = copyWorld(deployed, wanted);
-  world.listedBy = (node, all) => (node === name && apiServerVersion(world.machine(node)) === 'v1.37.2' ? [...all, removed] : all);
-  const failures = async () => (await applyOn(world, loadedOf(wanted))).outcome?.failed.map(({ step, error }) => [step, error.message]);
+  world.listedBy = (node, all) =>
+    node === name && apiServerVersion(world.machine(node)) === 'v1.37.2' ? [...all, removed] : all;
+  const failures = async () =>
+    (await applyOn(world, loadedOf(wanted))).outcome?.failed.map(({ step, error }) => [step, error.message]);
   const stopped = [[next, expect.stringContaining('cp-0')]];
   expect([await failures(), await failures()]).toEqual([stopped, stopped]);
   world.listedBy = (_node, all) => all;

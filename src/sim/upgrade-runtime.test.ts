@@ -18,17 +18,29 @@ await applyOn(deployed, loadedOf(old));
 const RUNC = '/usr/local/bin/runc';
 const changing = ({ steps }: DeployPlan): readonly string[] =>
   steps
-    .filter(({ actions }) => actions.some(({ action }) => (action.kind === 'unit' && action.unit === CONTAINERD_UNIT) || (action.kind === 'program' && action.path === RUNC)))
+    .filter(({ actions }) =>
+      actions.some(
+        ({ action }) =>
+          (action.kind === 'unit' && action.unit === CONTAINERD_UNIT) ||
+          (action.kind === 'program' && action.path === RUNC),
+      ),
+    )
     .map(({ id }) => id);
 
 it('the runtime of a node changes in its turn, between the drain and the new kubelet', async () => {
   const world = copyWorld(deployed, wanted);
   const worker = world.machine('w-1');
-  worker.facts = { ...worker.facts, files: { ...worker.facts.files, [RUNC]: { type: 'link', target: '/older/runc', targetSizeBytes: 9 } } };
+  worker.facts = {
+    ...worker.facts,
+    files: { ...worker.facts.files, [RUNC]: { type: 'link', target: '/older/runc', targetSizeBytes: 9 } },
+  };
   const { planned, outcome } = await applyOn(world, loaded);
   const step = (name: string) => planned.plan.steps.find(({ id }) => id === name);
   expect(changing(planned.plan)).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-1'].map((node) => `${node}/upgrade-runtime`));
-  expect(step('w-1/upgrade-runtime')).toMatchObject({ needs: [{ step: 'w-1/drain' }], why: expect.stringContaining(RUNC) });
+  expect(step('w-1/upgrade-runtime')).toMatchObject({
+    needs: [{ step: 'w-1/drain' }],
+    why: expect.stringContaining(RUNC),
+  });
   expect(step('w-1/upgrade-kubelet')?.needs).toMatchObject([{ step: 'w-1/upgrade-runtime' }]);
   expect(step('cp-2/upgrade-runtime')?.gates.map(({ gate }) => gate)).toContain('etcd-spared');
   expect(outcome?.failed).toEqual([]);

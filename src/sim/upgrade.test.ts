@@ -1,8 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
-import type { ClusterEntry, NodeEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { judgeWorld } from './judge-world.ts';
@@ -36,7 +35,8 @@ describe('three control planes and two workers get the next minor version', () =
     const { planned, outcome, records } = await applyOn(world, loaded);
     expect(outcome?.failed.map(({ step, error }) => [step, error.message, error.details])).toEqual([]);
     const started = records.flatMap((record) => (record.type === 'step.started' ? [record.step] : []));
-    const turn = (node: string, ...first: readonly string[]): readonly string[] => [...first, 'drain', 'upgrade-kubelet', 'return'].map((step) => `${node}/${step}`);
+    const turn = (node: string, ...first: readonly string[]): readonly string[] =>
+      [...first, 'drain', 'upgrade-kubelet', 'return'].map((step) => `${node}/${step}`);
     expect(started.filter((step) => !/\/(prepare|images)$/.test(step))).toEqual([
       'cp-3/save-etcd',
       ...['cp-1', 'cp-2', 'cp-3'].map((node) => `${node}/bridge-etcd`),
@@ -61,17 +61,26 @@ describe('an upgrade is finished by the next run', async () => {
   const { records } = await applyOn(whole, loaded);
   const all = records.map((_record, index) => index + 1);
   const ofUpgrade = all.filter((at) => !/\/(prepare|images)"/.test(JSON.stringify(records[at - 1])));
-  const first = records.findIndex((record) => record.type === 'step.started' && record.step === 'cp-1/bridge-etcd') / records.length;
+  const first =
+    records.findIndex((record) => record.type === 'step.started' && record.step === 'cp-1/bridge-etcd') /
+    records.length;
 
-  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))('though $name right after a record', async ({ turn, ...mishap }) => {
-    const problems: string[] = [];
-    for (const at of pointsOf(all, ofUpgrade, { sample: SAMPLE, turn })) {
-      const world = running();
-      await withMishap(world, loaded, { mishap, at });
-      problems.push(...[...(await goOn(world, loaded)), ...leftBehind(world, '1.37.2')].map((problem) => `at ${at}, ${JSON.stringify(records[at - 1])}: ${problem}`));
-    }
-    expect(problems).toEqual([]);
-  });
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      const problems: string[] = [];
+      for (const at of pointsOf(all, ofUpgrade, { sample: SAMPLE, turn })) {
+        const world = running();
+        await withMishap(world, loaded, { mishap, at });
+        problems.push(
+          ...[...(await goOn(world, loaded)), ...leftBehind(world, '1.37.2')].map(
+            (problem) => `at ${at}, ${JSON.stringify(records[at - 1])}: ${problem}`,
+          ),
+        );
+      }
+      expect(problems).toEqual([]);
+    },
+  );
 
   it('though the power goes within a script, and the operator with it', async () => {
     const problems: string[] = [];
@@ -79,7 +88,9 @@ describe('an upgrade is finished by the next run', async () => {
     for (const at of pointsOf(moments, late, { sample: 3 * SAMPLE, turn: 1 })) {
       const world = running();
       await cutWithin(world, loaded, at);
-      problems.push(...[...(await goOn(world, loaded)), ...leftBehind(world, '1.37.2')].map((problem) => `at ${at}: ${problem}`));
+      problems.push(
+        ...[...(await goOn(world, loaded)), ...leftBehind(world, '1.37.2')].map((problem) => `at ${at}: ${problem}`),
+      );
     }
     expect(problems).toEqual([]);
   });
@@ -96,19 +107,27 @@ it('stops at a control plane whose new API server does not work, which gets the 
   expect([...(await goOn(world, loaded)), ...leftBehind(world, '1.37.2')]).toEqual([]);
 });
 
-it('is refused before any change if a disk is full, or if the API servers show a client of an API that will be gone', async () => {
-  const world = running();
-  world.beforeUpgrade = { freeMebibytes: 100, apis: [] };
-  await expect(planOn(world, loaded)).rejects.toMatchObject({
-    code: 'refused',
-    answer: { findings: expect.arrayContaining([expect.objectContaining({ code: 'upgrade-space', node: 'w-1' })]) },
-  });
-  const requested = 'apiserver_requested_deprecated_apis{group="networking.k8s.io",removed_release="1.37",resource="servicecidrs",subresource="",version="v1beta1"} 1';
-  world.beforeUpgrade = { freeMebibytes: 20_480, apis: [requested] };
-  const { consentsNeeded } = await planOn(world, loaded);
-  expect(consentsNeeded).toEqual(['--allow removed-apis-used']);
-  expect(world.said.join('\n')).toContain('networking.k8s.io/v1beta1 servicecidrs: requested, but no audit log names the client');
-});
+it(
+  'is refused before any change if a disk is full, ' +
+    'or if the API servers show a client of an API that will be gone',
+  async () => {
+    const world = running();
+    world.beforeUpgrade = { freeMebibytes: 100, apis: [] };
+    await expect(planOn(world, loaded)).rejects.toMatchObject({
+      code: 'refused',
+      answer: { findings: expect.arrayContaining([expect.objectContaining({ code: 'upgrade-space', node: 'w-1' })]) },
+    });
+    const requested =
+      'apiserver_requested_deprecated_apis{group="networking.k8s.io",' +
+      'removed_release="1.37",resource="servicecidrs",subresource="",version="v1beta1"} 1';
+    world.beforeUpgrade = { freeMebibytes: 20_480, apis: [requested] };
+    const { consentsNeeded } = await planOn(world, loaded);
+    expect(consentsNeeded).toEqual(['--allow removed-apis-used']);
+    expect(world.said.join('\n')).toContain(
+      'networking.k8s.io/v1beta1 servicecidrs: requested, but no audit log names the client',
+    );
+  },
+);
 
 it('stops at a worker whose new kubelet does not work, which gets the old one back', async () => {
   const world = running();
@@ -136,8 +155,12 @@ it('upgrades only the control planes and one worker with --until, and the others
 
 it('upgrades two workers at the same time if the file allows it', async () => {
   const world = running();
-  const { records } = await applyOn(world, loadedOf({ ...wanted, rollout: [{ maxUnavailable: 2, workers: ['w-1', 'w-2'] }] }));
-  const at = (type: 'step.started' | 'step.finished', step: string): number => records.findIndex((record) => record.type === type && 'step' in record && record.step === step);
+  const { records } = await applyOn(
+    world,
+    loadedOf({ ...wanted, rollout: [{ maxUnavailable: 2, workers: ['w-1', 'w-2'] }] }),
+  );
+  const at = (type: 'step.started' | 'step.finished', step: string): number =>
+    records.findIndex((record) => record.type === type && 'step' in record && record.step === step);
   expect(at('step.started', 'w-2/drain')).toBeLessThan(at('step.finished', 'w-1/upgrade-kubelet'));
   expect(leftBehind(world, '1.37.2')).toEqual([]);
 });
@@ -146,7 +169,12 @@ it('would stop control planes together if one did not wait for the other', async
   const world = running();
   const hasty = (plan: DeployPlan): DeployPlan => {
     const { needs } = plan.steps.find(({ id }) => id === 'cp-2/upgrade')!;
-    return { ...plan, steps: plan.steps.map((step) => (step.id === 'cp-3/upgrade' ? { ...step, gates: [], takesDown: [], needs } : step)) };
+    return {
+      ...plan,
+      steps: plan.steps.map((step) =>
+        step.id === 'cp-3/upgrade' ? { ...step, gates: [], takesDown: [], needs } : step,
+      ),
+    };
   };
   await applyOn(world, loaded, { change: hasty });
   expect(world.violations.join('\n')).toContain('does not serve');
@@ -154,18 +182,30 @@ it('would stop control planes together if one did not wait for the other', async
 
 /** Runs the upgrade until the first control plane has the new version. */
 async function upgradeFirst(world: SimWorld): Promise<void> {
-  await applyOn(world, loaded, { change: (plan) => ({ ...plan, steps: plan.steps.slice(0, plan.steps.findIndex(({ id }) => id === 'cp-1/upgrade') + 1) }) });
+  await applyOn(world, loaded, {
+    change: (plan) => ({
+      ...plan,
+      steps: plan.steps.slice(0, plan.steps.findIndex(({ id }) => id === 'cp-1/upgrade') + 1),
+    }),
+  });
 }
 
 describe('a control plane that has the old version', () => {
-  const goesOn = async (nodes: readonly NodeEntry[], happens: (world: SimWorld) => void = () => undefined): Promise<readonly string[]> => {
+  const goesOn = async (
+    nodes: readonly NodeEntry[],
+    happens: (world: SimWorld) => void = () => undefined,
+  ): Promise<readonly string[]> => {
     const world = running();
     await upgradeFirst(world);
     happens(world);
-    return [...(await goOn(world, loadedOf(clusterOf({ ...entry, nodes, version: '1.37.2' })))), ...leftBehind(world, '1.37.2')];
+    return [
+      ...(await goOn(world, loadedOf(clusterOf({ ...entry, nodes, version: '1.37.2' })))),
+      ...leftBehind(world, '1.37.2'),
+    ];
   };
 
-  it('may leave during the upgrade', async () => expect(await goesOn(entry.nodes.filter(({ name }) => name !== 'cp-3'))).toEqual([]));
+  it('may leave during the upgrade', async () =>
+    expect(await goesOn(entry.nodes.filter(({ name }) => name !== 'cp-3'))).toEqual([]));
 
   it('may get another address during the upgrade', async () => {
     const nodes = entry.nodes.map((node) => (node.name === 'cp-3' ? { ...node, address: '10.0.0.83' } : node));
@@ -185,12 +225,15 @@ it.each([
     },
   ],
   ['a setting of kubelets', { kubelet: { maxPods: 200 } }],
-] satisfies readonly (readonly [string, Partial<ClusterEntry>])[])('goes on after a correction of %s between two control planes', async (_what, change) => {
-  const world = running();
-  await upgradeFirst(world);
-  const corrected = loadedOf(clusterOf({ ...entry, ...change, version: '1.37.2' }));
-  expect([...(await goOn(world, corrected)), ...leftBehind(world, '1.37.2')]).toEqual([]);
-});
+] satisfies readonly (readonly [string, Partial<ClusterEntry>])[])(
+  'goes on after a correction of %s between two control planes',
+  async (_what, change) => {
+    const world = running();
+    await upgradeFirst(world);
+    const corrected = loadedOf(clusterOf({ ...entry, ...change, version: '1.37.2' }));
+    expect([...(await goOn(world, corrected)), ...leftBehind(world, '1.37.2')]).toEqual([]);
+  },
+);
 
 it('is refused before any change while a kubelet takes no pods because of its disk', async () => {
   const world = running();

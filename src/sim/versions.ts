@@ -4,7 +4,10 @@ import { manifestPath } from '../facts/kubernetes-paths.ts';
 import { imageIn } from '../facts/node-versions.ts';
 import type { SimMachine } from './sim-machine.ts';
 
-/** The release of a version with its leading `v`. Patch releases that the catalogue does not have are like the newest one that it has. */
+/**
+ * The release of a version with its leading `v`.
+ * Patch releases that the catalogue does not have are like the newest one that it has.
+ */
 export function releaseNamed(version: string): Release {
   const found = findRelease(version.slice(1)) ?? presumedRelease(version.slice(1));
   if (found === undefined) throw new Error(`there is no release ${version}`);

@@ -6,12 +6,18 @@ import { planNodeCordons } from '../operations/reboot/run/plan-maintenance.ts';
 import { PREVIEW } from '../app/consents/purpose.ts';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { DRAINED_ANNOTATION } from '../facts/cluster-facts.ts';
-import { budgetJson, claiming, localVolumeJson, nodeJson, podJson, requesting } from '../facts/workloads/testing/api-objects.ts';
+import {
+  budgetJson,
+  claiming,
+  localVolumeJson,
+  nodeJson,
+  podJson,
+  requesting,
+} from '../facts/workloads/testing/api-objects.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import { NodeScoped } from '../model/scope.ts';
 import { DEFAULT_DRAIN } from '../model/rollout.ts';
-import type { ClusterEntry } from '../planners/testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../planners/testing/any-cluster.ts';
 import { paintFor } from '../render/paint.ts';
 import { renderPlanMarkdown } from '../render/plan-markdown.ts';
 import { renderSummary } from '../render/summary.ts';
@@ -23,7 +29,8 @@ import { SimWorld } from './sim-world.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-const worker = (number: number) => ({ name: `w-${number}`, address: `10.0.0.2${number}`, role: 'worker', labels: {}, taints: [] }) as const;
+const worker = (number: number) =>
+  ({ name: `w-${number}`, address: `10.0.0.2${number}`, role: 'worker', labels: {}, taints: [] }) as const;
 const entry: ClusterEntry = { ...plainEntry, nodes: [plainEntry.nodes[0]!, worker(1), worker(2)] };
 const whole = clusterOf(entry);
 const deployed = new SimWorld(whole, new VirtualClock());
@@ -42,7 +49,11 @@ function running(lists: ListedWorkloads = {}): SimWorld {
   return world;
 }
 
-const contextIn = (world: SimWorld) => ({ fleet: new SimOperator(world).fleet, signal: new AbortController().signal, onProgress: (line: string) => world.said.push(line) });
+const contextIn = (world: SimWorld) => ({
+  fleet: new SimOperator(world).fleet,
+  signal: new AbortController().signal,
+  onProgress: (line: string) => world.said.push(line),
+});
 
 function planToRun(world: SimWorld, loaded: LoadedCluster, ...allow: readonly string[]) {
   const purpose = { kind: 'run', consents: { allowed: allow.map(parseConsent) } } as const;
@@ -50,8 +61,17 @@ function planToRun(world: SimWorld, loaded: LoadedCluster, ...allow: readonly st
 }
 
 const primary = { pods: [podJson('primary-1', 'w-1')], budgets: [budgetJson('primary', [1, 1])] };
-const database = { pods: [podJson('db-0', 'w-1', { spec: claiming('db') }), podJson('web-1', 'w-1')], volumes: [localVolumeJson('db', 'w-1')] };
-const owned = { pods: [podJson('owned-1', 'w-1', { metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner' }] } })] };
+const database = {
+  pods: [podJson('db-0', 'w-1', { spec: claiming('db') }), podJson('web-1', 'w-1')],
+  volumes: [localVolumeJson('db', 'w-1')],
+};
+const owned = {
+  pods: [
+    podJson('owned-1', 'w-1', {
+      metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner' }] },
+    }),
+  ],
+};
 
 describe.each([
   ['a budget that an operator lifts', primary, 'blocked-drain', 'pod shop/primary-1: its disruption budget primary'],
@@ -60,25 +80,37 @@ describe.each([
 ])('the removal of a node with %s', (_what, lists, code, words) => {
   const less = fileWith(WITHOUT);
 
-  it('is planned, with the flag that it needs', async () => expect((await planOn(running(lists), less)).json.allow).toEqual(['remove=w-1', `${code}=w-1`]));
+  it('is planned, with the flag that it needs', async () =>
+    expect((await planOn(running(lists), less)).json.allow).toEqual(['remove=w-1', `${code}=w-1`]));
 
   it('runs only with that flag for that node', async () => {
-    const refusal = { code: 'refused', details: [expect.stringContaining(`w-1: ${words}`)], hint: expect.stringContaining(`--allow ${code}=w-1`) };
+    const refusal = {
+      code: 'refused',
+      details: [expect.stringContaining(`w-1: ${words}`)],
+      hint: expect.stringContaining(`--allow ${code}=w-1`),
+    };
     await expect(planToRun(running(lists), less, 'remove=w-1', `${code}=w-2`)).rejects.toMatchObject(refusal);
-    const [preview, run] = [await planOn(running(lists), less), await planToRun(running(lists), less, 'remove=w-1', `${code}=w-1`)];
+    const [preview, run] = [
+      await planOn(running(lists), less),
+      await planToRun(running(lists), less, 'remove=w-1', `${code}=w-1`),
+    ];
     expect(run.json.steps).toEqual(preview.json.steps);
   });
 });
 
 it('a drain may end only the pods without a controller that the plan names', async () => {
   const { plan } = await planOn(running(owned), fileWith(WITHOUT));
-  expect(plan.steps.find(({ id }) => id === 'w-1/drain')?.actions).toEqual([{ role: 'goal', action: { kind: 'node-drained', node: 'w-1', ends: ['shop/owned-1'] } }]);
+  expect(plan.steps.find(({ id }) => id === 'w-1/drain')?.actions).toEqual([
+    { role: 'goal', action: { kind: 'node-drained', node: 'w-1', ends: ['shop/owned-1'] } },
+  ]);
 });
 
 it('the plan shows what moves and what is lost, as text and as Markdown', async () => {
   const { json } = await planOn(running(database), fileWith(WITHOUT));
   const summary = renderSummary(json, { paint: paintFor(false), members: ['w-1'] });
-  expect(summary).toMatch(/moves +1 pod from w-1: shop\/web-1\n +loses data +volume db on w-1: .*\n +nowhere to go +pod shop\/db-0 on w-1/);
+  expect(summary).toMatch(
+    /moves +1 pod from w-1: shop\/web-1\n +loses data +volume db on w-1: .*\n +nowhere to go +pod shop\/db-0 on w-1/,
+  );
   expect(renderPlanMarkdown(json, { members: ['w-1'], skipped: [] })).toMatch(
     /workloads of w-1 \(removal\)\n {2}loses data: .*\(needs --allow data-loss=w-1\)\n.*\n {2}moves: pod shop\/web-1/,
   );
@@ -101,34 +133,69 @@ it('a crashing replica needs no flag only in a plan that ends the drain of an in
   });
   world.cluster!.put({ ...world.cluster!.nodes['w-1']!, isCordoned: true, annotations });
   const choice = { names: ['w-2'], pools: [], isAll: false };
-  const drain = await world.clock.drive(planNodeCordons(fileWith({}), { ...contextIn(world), purpose: PREVIEW, choice, want: 'drained' }));
+  const drain = await world.clock.drive(
+    planNodeCordons(fileWith({}), { ...contextIn(world), purpose: PREVIEW, choice, want: 'drained' }),
+  );
   expect(drain.json.allow).toEqual(['blocked-drain=w-2']);
   const { json } = await planOn(world, fileWith(NEXT));
   expect(json.allow).toEqual([]);
-  expect(json.workloads?.at(-1)?.concerns).toMatchObject([{ effect: 'delays', why: expect.stringContaining('shop/web-2 is ready (CrashLoopBackOff)') }]);
+  expect(json.workloads?.at(-1)?.concerns).toMatchObject([
+    { effect: 'delays', why: expect.stringContaining('shop/web-2 is ready (CrashLoopBackOff)') },
+  ]);
 });
 
 it('reports an --allow for a node that neither the file nor the cluster has', async () => {
   const world = running(database);
-  await planToRun(world, fileWith(WITHOUT), 'remove=w-1', 'data-loss=w-1', 'data-loss=w-9', 'pod-loss=w-2', 'blocked-drain');
-  expect(world.said.filter((line) => line.includes('no effect'))).toEqual(['--allow data-loss=w-9 has no effect, because neither the cluster nor its file has a node w-9']);
+  await planToRun(
+    world,
+    fileWith(WITHOUT),
+    'remove=w-1',
+    'data-loss=w-1',
+    'data-loss=w-9',
+    'pod-loss=w-2',
+    'blocked-drain',
+  );
+  expect(world.said.filter((line) => line.includes('no effect'))).toEqual([
+    '--allow data-loss=w-9 has no effect, because neither the cluster nor its file has a node w-9',
+  ]);
 });
 
 it('a minor upgrade can start with a budget that an operator lifts, and a patch upgrade needs no flag', async () => {
-  await expect(planToRun(running(primary), fileWith(NEXT))).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('cannot move away from w-1') });
-  expect((await planToRun(running(primary), fileWith(NEXT), 'blocked-drain')).json.workloads?.map(({ node }) => node)).toEqual(['cp-1', 'w-1', 'w-2']);
+  await expect(planToRun(running(primary), fileWith(NEXT))).rejects.toMatchObject({
+    code: 'refused',
+    message: expect.stringContaining('cannot move away from w-1'),
+  });
+  expect(
+    (await planToRun(running(primary), fileWith(NEXT), 'blocked-drain')).json.workloads?.map(({ node }) => node),
+  ).toEqual(['cp-1', 'w-1', 'w-2']);
   expect((await planOn(running(primary), fileWith({ version: '1.36.8' }))).json).not.toHaveProperty('workloads');
 });
 
 it('a kubelet that would not admit its pods with more reserved CPU does not end them unasked', async () => {
-  const nodes = whole.nodes.map((node) => (node.name === 'w-1' ? { ...node, kubeletConfig: new NodeScoped(node.name, { systemReserved: { cpu: '1' } }) } : node));
-  const { json } = await planOn(running({ pods: [podJson('busy-1', 'w-1', { spec: requesting({ cpu: '1200m' }) })] }), loadedOf({ ...whole, nodes }));
+  const nodes = whole.nodes.map((node) =>
+    node.name === 'w-1'
+      ? { ...node, kubeletConfig: new NodeScoped(node.name, { systemReserved: { cpu: '1' } }) }
+      : node,
+  );
+  const { json } = await planOn(
+    running({ pods: [podJson('busy-1', 'w-1', { spec: requesting({ cpu: '1200m' }) })] }),
+    loadedOf({ ...whole, nodes }),
+  );
   expect(json.allow).toEqual(['pod-loss=w-1']);
-  expect(json.workloads).toMatchObject([{ node: 'w-1', operation: 'kubelet-restart', concerns: [{ object: 'pod shop/busy-1', why: expect.stringContaining('OutOfcpu') }] }]);
+  expect(json.workloads).toMatchObject([
+    {
+      node: 'w-1',
+      operation: 'kubelet-restart',
+      concerns: [{ object: 'pod shop/busy-1', why: expect.stringContaining('OutOfcpu') }],
+    },
+  ]);
 });
 
 describe('the conditions of a rollout (longhorn#1798, rancher#38856)', () => {
-  const conditions = { all: [{ resource: 'volumes.longhorn.io', for: 'jsonpath={.status.robustness}=healthy' }], timeoutSeconds: 60 };
+  const conditions = {
+    all: [{ resource: 'volumes.longhorn.io', for: 'jsonpath={.status.robustness}=healthy' }],
+    timeoutSeconds: 60,
+  };
   const answer = (state: string): string => `0\tlonghorn-system/pvc-1\t${state}\t\n0\tok\n`;
 
   it('stop an upgrade before the next node, and a later run continues', async () => {
@@ -139,7 +206,11 @@ describe('the conditions of a rollout (longhorn#1798, rancher#38856)', () => {
     expect(outcome?.failed.map(({ step, error }) => [step, error.message])).toEqual([
       ['w-2/conditions-for-upgrade', expect.stringContaining('longhorn-system/pvc-1 has degraded')],
     ]);
-    expect([isUpgraded('w-2'), world.cluster!.nodes['w-1']!.isCordoned, world.cluster!.nodes['w-2']!.isCordoned]).toEqual([false, undefined, undefined]);
+    expect([
+      isUpgraded('w-2'),
+      world.cluster!.nodes['w-1']!.isCordoned,
+      world.cluster!.nodes['w-2']!.isCordoned,
+    ]).toEqual([false, undefined, undefined]);
     world.conditions = () => answer('healthy');
     expect((await applyOn(world, fileWith(NEXT, { conditions }))).outcome?.exitCode).toBe(0);
     expect(isUpgraded('w-2')).toBe(true);
@@ -149,7 +220,9 @@ describe('the conditions of a rollout (longhorn#1798, rancher#38856)', () => {
     const drain = { ...DEFAULT_DRAIN, timeoutSeconds: 90 };
     const world = running();
     world.conditions = () => answer('degraded');
-    const step = (await planOn(world, fileWith(WITHOUT, { conditions, drain }))).json.steps.find(({ id }) => id === 'w-1/drain');
+    const step = (await planOn(world, fileWith(WITHOUT, { conditions, drain }))).json.steps.find(
+      ({ id }) => id === 'w-1/drain',
+    );
     expect(step?.needs).toContainEqual({ step: 'w-1/conditions-for-removal', when: 'succeeded' });
     expect(step?.actions[0]?.command).toContain('--timeout=90s');
     expect(world.said.join('\n')).toContain('does not hold now');
@@ -157,7 +230,11 @@ describe('the conditions of a rollout (longhorn#1798, rancher#38856)', () => {
 
   it.each([WITHOUT, NEXT])('do not wait for a node that an interrupted run has drained', async (change) => {
     const world = running();
-    world.cluster!.put({ ...world.cluster!.nodes['w-1']!, isCordoned: true, annotations: { [DRAINED_ANNOTATION]: 'begun' } });
+    world.cluster!.put({
+      ...world.cluster!.nodes['w-1']!,
+      isCordoned: true,
+      annotations: { [DRAINED_ANNOTATION]: 'begun' },
+    });
     const ids = (await planOn(world, fileWith(change, { conditions }))).plan.steps.map(({ id }) => id);
     expect(ids.filter((id) => /^w-1\/(drain|conditions)/.test(id))).toEqual(['w-1/drain']);
   });

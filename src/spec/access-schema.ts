@@ -5,22 +5,41 @@ import type { ProblemCode } from './problem-codes.ts';
 import { parseExternal } from './resolve-endpoint.ts';
 import { isUsablePath } from './value-forms.ts';
 
-const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
+const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString =>
+  z.string().refine(isRight, { error: code });
 
 export const endpointSchema = z.strictObject({
   mode: z.literal('local').default('local').describe('local: a proxy on every node forwards to healthy control planes'),
-  workerPort: z.literal(6443).optional().describe('workers also serve the API at 127.0.0.1:6443, as with Kubespray. Network plugins that replace kube-proxy may use that address'),
+  workerPort: z
+    .literal(6443)
+    .optional()
+    .describe(
+      'workers also serve the API at 127.0.0.1:6443, as with Kubespray. ' +
+        'Network plugins that replace kube-proxy may use that address',
+    ),
   virtualAddress: form('virtual-address-invalid', isIPv4Address)
     .optional()
-    .describe('a free IPv4 address in the network of the control planes, for people and outside programs. One control plane with a ready API server holds it'),
+    .describe(
+      'a free IPv4 address in the network of the control planes, for people and outside programs. ' +
+        'One control plane with a ready API server holds it',
+    ),
   external: form('external-invalid', (text) => parseExternal(text) !== undefined)
     .optional()
-    .describe('your DNS name or load balancer for the API, as HOST or HOST:PORT. The default port is 6443. Certificates and kubewright kubeconfig use it'),
+    .describe(
+      'your DNS name or load balancer for the API, as HOST or HOST:PORT. ' +
+        'The default port is 6443. Certificates and kubewright kubeconfig use it',
+    ),
 });
 
-const source = z.union([form('file-path-invalid', isUsablePath), z.strictObject({ content: z.string().describe('the text itself, if it contains no secret') })], {
-  error: 'file-path-invalid' satisfies ProblemCode,
-});
+const source = z.union(
+  [
+    form('file-path-invalid', isUsablePath),
+    z.strictObject({ content: z.string().describe('the text itself, if it contains no secret') }),
+  ],
+  {
+    error: 'file-path-invalid' satisfies ProblemCode,
+  },
+);
 const file = (what: string): z.ZodOptional<typeof source> => source.optional().describe(what);
 
 export const filesSchema = z.strictObject({

@@ -5,7 +5,8 @@ import type { ProblemCode } from './problem-codes.ts';
 import { secret } from './secret-schema.ts';
 import { isClusterName } from './value-forms.ts';
 
-const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
+const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString =>
+  z.string().refine(isRight, { error: code });
 
 const MOST_SECONDS = 3600;
 const SECONDS_WRONG = { error: 'addon-timeout-invalid' satisfies ProblemCode };
@@ -38,30 +39,62 @@ const common = {
     .optional()
     .describe('namespace of objects that name none. kubewright creates it. The default is `default`'),
   needs: z.array(z.string()).default([]).describe('names of charts and manifests that must work first'),
-  networkPlugin: z.boolean().default(false).describe('with spec.network.plugin: addon, this is the plugin. kubewright installs it before nodes must be Ready'),
-  bootstrapOnly: z.boolean().default(false).describe('install it once, then leave it to other software, such as Argo CD or Flux'),
-  privileged: z.boolean().default(false).describe('label the namespace so that it admits pods with access to their node'),
+  networkPlugin: z
+    .boolean()
+    .default(false)
+    .describe('with spec.network.plugin: addon, this is the plugin. kubewright installs it before nodes must be Ready'),
+  bootstrapOnly: z
+    .boolean()
+    .default(false)
+    .describe('install it once, then leave it to other software, such as Argo CD or Flux'),
+  privileged: z
+    .boolean()
+    .default(false)
+    .describe('label the namespace so that it admits pods with access to their node'),
   wait: z.boolean().default(true).describe('wait until its workloads are ready'),
-  timeoutSeconds: z.int().min(1, SECONDS_WRONG).max(MOST_SECONDS, SECONDS_WRONG).default(600).describe('limit for each wait'),
-  images: z.array(form('image-invalid', isImageName)).default([]).describe('further images for locks and bundles, such as those that an operator starts'),
+  timeoutSeconds: z
+    .int()
+    .min(1, SECONDS_WRONG)
+    .max(MOST_SECONDS, SECONDS_WRONG)
+    .default(600)
+    .describe('limit for each wait'),
+  images: z
+    .array(form('image-invalid', isImageName))
+    .default([])
+    .describe('further images for locks and bundles, such as those that an operator starts'),
   ignore: z.array(ignored).default([]).describe('fields that kubewright never sets, because other software owns them'),
 };
 
 export const chartSchema = z.strictObject({
-  chart: path.optional().describe('folder or archive on your workstation, address with oci://, or name in the repository. A preset has its own'),
+  chart: path
+    .optional()
+    .describe(
+      'folder or archive on your workstation, address with oci://, or name in the repository. A preset has its own',
+    ),
   repository: url.optional().describe('URL of a chart repository'),
   version: form('chart-version-invalid', (text) => /^v?\d+\.\d+\.\d+(?:-[\w.-]+)?(?:\+[\w.-]+)?$/.test(text))
     .optional()
     .describe('exact version of a chart in a repository or registry'),
   credentials: z
-    .strictObject({ username: z.string().describe('user name for the login'), password: secret.describe('password or access token: { fromFile: PATH } or { fromEnv: NAME }') })
+    .strictObject({
+      username: z.string().describe('user name for the login'),
+      password: secret.describe('password or access token: { fromFile: PATH } or { fromEnv: NAME }'),
+    })
     .optional()
-    .describe('login of your workstation for the repository or registry. For oci://, the default is that of spec.registries'),
+    .describe(
+      'login of your workstation for the repository or registry. For oci://, the default is that of spec.registries',
+    ),
   caFile: path.optional().describe('file with the CA of the repository or registry'),
   plainHttp: z.boolean().default(false).describe('the OCI registry has no TLS'),
   valuesFiles: z.array(path).default([]).describe('files with values. Later ones override earlier ones'),
-  values: z.record(z.string(), z.json()).default({}).describe('values of the chart. They override the files, and may contain templates'),
-  secretValues: z.record(keys, secret).default({}).describe('values that plans hide, by their keys with dots between them: { fromFile: PATH } or { fromEnv: NAME }'),
+  values: z
+    .record(z.string(), z.json())
+    .default({})
+    .describe('values of the chart. They override the files, and may contain templates'),
+  secretValues: z
+    .record(keys, secret)
+    .default({})
+    .describe('values that plans hide, by their keys with dots between them: { fromFile: PATH } or { fromEnv: NAME }'),
   ...common,
 });
 
@@ -83,7 +116,11 @@ export const addonEntriesShape = {
     .optional()
     .describe('MetalLB gives addresses to services of the type LoadBalancer'),
   gateway: z
-    .strictObject({ address: form('address-invalid', isIPv4Address).optional().describe('its address, one of those of loadBalancer. By default, any of them') })
+    .strictObject({
+      address: form('address-invalid', isIPv4Address)
+        .optional()
+        .describe('its address, one of those of loadBalancer. By default, any of them'),
+    })
     .optional()
     .describe('Traefik serves Ingresses and the routes of one Gateway. Write {} for the defaults'),
   storage: z
@@ -94,7 +131,10 @@ export const addonEntriesShape = {
     })
     .optional()
     .describe('local-path is the default storage class. Write {} for the defaults'),
-  charts: z.record(name, chartSchema).default({}).describe('Helm charts, by the name of their release. An entry with the name of a preset adds to that preset'),
+  charts: z
+    .record(name, chartSchema)
+    .default({})
+    .describe('Helm charts, by the name of their release. An entry with the name of a preset adds to that preset'),
   manifests: z.record(name, manifestsSchema).default({}).describe('sets of manifests, by a name of your choice'),
 };
 

@@ -4,7 +4,10 @@ const GENERATOR = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
 const PREFIX = [3, 3, 3, 0, 1, 7, 5];
 const RECIPIENT = new RegExp(`^age1[${ALPHABET}]{58}$`);
 
-/** Whether a text is a public key that `age-keygen` prints. Its checksum shows typing errors, which otherwise only the nodes would notice (BIP 173, Bech32). */
+/**
+ * Whether a text is a public key that `age-keygen` prints.
+ * Its checksum shows typing errors, which otherwise only the nodes would notice (BIP 173, Bech32).
+ */
 export function isAgeRecipient(text: string): boolean {
   if (!RECIPIENT.test(text)) return false;
   const values = [...PREFIX, ...Array.from(text.slice('age1'.length), (letter) => ALPHABET.indexOf(letter))];

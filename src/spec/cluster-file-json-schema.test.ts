@@ -16,7 +16,12 @@ function node(change: Schema = {}): Schema {
 }
 
 function file(change: Schema = {}): Schema {
-  return { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' }, spec: { kubernetes: { version: '1.36.3' }, nodes: [node()], ...change } };
+  return {
+    apiVersion: 'kubewright.dev/v1alpha1',
+    kind: 'Cluster',
+    metadata: { name: 'demo' },
+    spec: { kubernetes: { version: '1.36.3' }, nodes: [node()], ...change },
+  };
 }
 
 /** Every schema inside a schema, with its place. */
@@ -52,16 +57,30 @@ describe('the JSON Schema of the cluster file', () => {
 
   it('closes every map of fixed keys, and says what each value of a key means', () => {
     const maps = schemasIn(schema).filter(([, { properties }]) => properties !== undefined);
-    expect(maps.filter(([, { additionalProperties }]) => additionalProperties !== false).map(([place]) => place)).toEqual([]);
+    expect(
+      maps.filter(([, { additionalProperties }]) => additionalProperties !== false).map(([place]) => place),
+    ).toEqual([]);
     const values = maps.flatMap(([place, { properties }]) =>
-      Object.entries(properties as Readonly<Record<string, Schema>>).map(([key, value]) => [`${place}/${key}`, value] as const),
+      Object.entries(properties as Readonly<Record<string, Schema>>).map(
+        ([key, value]) => [`${place}/${key}`, value] as const,
+      ),
     );
-    const untold = values.filter(([, { description, properties, const: constant }]) => description === undefined && properties === undefined && constant === undefined);
+    const untold = values.filter(
+      ([, { description, properties, const: constant }]) =>
+        description === undefined && properties === undefined && constant === undefined,
+    );
     expect(untold.map(([place]) => place)).toEqual([]);
   });
 
   it('offers an editor the values of a key', () => {
-    const offered = Object.fromEntries(schemasIn(schema).flatMap(([place, { enum: values }]) => (values === undefined ? [] : [[place.split('/').at(-1), values]])));
-    expect(offered).toMatchObject({ role: ['control-plane', 'worker'], plugin: ['flannel', 'cilium', 'calico', 'addon', 'none'] });
+    const offered = Object.fromEntries(
+      schemasIn(schema).flatMap(([place, { enum: values }]) =>
+        values === undefined ? [] : [[place.split('/').at(-1), values]],
+      ),
+    );
+    expect(offered).toMatchObject({
+      role: ['control-plane', 'worker'],
+      plugin: ['flannel', 'cilium', 'calico', 'addon', 'none'],
+    });
   });
 });

@@ -5,8 +5,8 @@ import { ANCHOR_KEY_PATTERN } from './yaml-aliases.ts';
 const VERSION = 'properties/spec/properties/kubernetes/properties/version';
 
 /**
- * The schema of the cluster file as JSON Schema for editors. It is draft 7, which all editors support. Rules that a schema cannot express (ranges, scopes of
- * flags) are checked when a file is loaded.
+ * The schema of the cluster file as JSON Schema for editors. It is draft 7, which all editors support.
+ * Rules that a schema cannot express (ranges, scopes of flags) are checked when a file is loaded.
  */
 export function clusterFileJsonSchema(minors: readonly string[]): Readonly<Record<string, unknown>> {
   const { $schema, ...schema } = z.toJSONSchema(clusterFileSchema, {
@@ -14,8 +14,14 @@ export function clusterFileJsonSchema(minors: readonly string[]): Readonly<Recor
     // The schema of the input, where keys with a default may be missing.
     io: 'input',
     override: ({ jsonSchema, path }) => {
-      if (path.join('/') === VERSION) jsonSchema.pattern = `^v?(${minors.map((minor) => minor.replace('.', '\\.')).join('|')})\\.(0|[1-9][0-9]*)$`;
+      if (path.join('/') === VERSION)
+        jsonSchema.pattern = `^v?(${minors.map((minor) => minor.replace('.', '\\.')).join('|')})\\.(0|[1-9][0-9]*)$`;
     },
   });
-  return { $schema, title: 'kubewright cluster file', ...schema, patternProperties: { [ANCHOR_KEY_PATTERN]: { description: 'holds anchors, and has no effect itself' } } };
+  return {
+    $schema,
+    title: 'kubewright cluster file',
+    ...schema,
+    patternProperties: { [ANCHOR_KEY_PATTERN]: { description: 'holds anchors, and has no effect itself' } },
+  };
 }

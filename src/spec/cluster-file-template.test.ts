@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { minors } from '../catalogue/catalogue.ts';
-import type { ClusterFileChoices } from './cluster-file-template.ts';
-import { clusterFileTemplate } from './cluster-file-template.ts';
+import { clusterFileTemplate, type ClusterFileChoices } from './cluster-file-template.ts';
 import { loadCluster } from './load-cluster.ts';
 import { DEFAULT_RANGES } from './schema.ts';
 

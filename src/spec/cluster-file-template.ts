@@ -19,46 +19,92 @@ For editors, run kubewright schema > cluster.schema.json, and add this as the fi
 
 const ABOVE = {
   name: 'Part of the name of the endpoint, api.NAME.kubewright.internal. It cannot change later.',
-  network: 'Ranges that the network of the nodes does not use. They cannot change later. Each node gets a /24 of the pod range.',
-  ssh: 'How your workstation reaches the nodes. port, jump and knownHostsFile are possible too. For everything else, your ssh configuration applies: keys, agents, bastions, known hosts.',
-  controlPlane: 'There are no workers, so the control planes run your applications. Add further keys of controlPlane here.',
+  network:
+    'Ranges that the network of the nodes does not use. ' +
+    'They cannot change later. Each node gets a /24 of the pod range.',
+  ssh:
+    'How your workstation reaches the nodes. port, jump and knownHostsFile are possible too. ' +
+    'For everything else, your ssh configuration applies: keys, agents, bastions, known hosts.',
+  controlPlane:
+    'There are no workers, so the control planes run your applications. Add further keys of controlPlane here.',
   nodes: 'The machines, in any order. Other nodes use these addresses.',
 };
 
 /** Settings that many clusters need later, each with its purpose. */
 const FURTHER: readonly (readonly [why: string, settings: object])[] = [
   [
-    'Names for access to the API servers from outside, for their certificates, and flags for all control planes. Flags for one control plane belong under its node.',
-    { controlPlane: { certSANs: ['k8s.example.com'], apiServer: { extraArgs: { 'event-ttl': '2h' } }, etcd: { extraArgs: { 'quota-backend-bytes': 4_294_967_296 } } } },
+    'Names for access to the API servers from outside, for their certificates, and flags for all control planes. ' +
+      'Flags for one control plane belong under its node.',
+    {
+      controlPlane: {
+        certSANs: ['k8s.example.com'],
+        apiServer: { extraArgs: { 'event-ttl': '2h' } },
+        etcd: { extraArgs: { 'quota-backend-bytes': 4_294_967_296 } },
+      },
+    },
   ],
-  ['Fields of KubeletConfiguration for every node. Fields for one node belong under it, as kubelet.', { kubelet: { config: { maxPods: 200 } } }],
+  [
+    'Fields of KubeletConfiguration for every node. Fields for one node belong under it, as kubelet.',
+    { kubelet: { config: { maxPods: 200 } } },
+  ],
   [
     'Settings for several nodes. A node gets them with pool: storage instead of its role.',
-    { pools: { storage: { role: 'worker', labels: { disk: 'fast' }, taints: ['example.com/dedicated=storage:NoSchedule'] } } },
+    {
+      pools: {
+        storage: { role: 'worker', labels: { disk: 'fast' }, taints: ['example.com/dedicated=storage:NoSchedule'] },
+      },
+    },
   ],
   [
-    'How nodes reach registries. The file names the place of the password, and never contains it. For an HTTP proxy, see spec.proxy.',
-    { registries: { 'registry.example.com': { credentials: { username: 'nodes', password: { fromFile: './registry-password' } } } } },
+    'How nodes reach registries. The file names the place of the password, and never contains it. ' +
+      'For an HTTP proxy, see spec.proxy.',
+    {
+      registries: {
+        'registry.example.com': { credentials: { username: 'nodes', password: { fromFile: './registry-password' } } },
+      },
+    },
   ],
   [
-    'Changes that kubewright may make to the machines. Without these keys, it only reports swap, SELinux and firewalls.',
+    'Changes that kubewright may make to the machines. ' +
+      'Without these keys, it only reports swap, SELinux and firewalls.',
     { machines: { swap: 'disable', selinux: 'label', firewall: 'open' } },
   ],
   ['kubectl top needs metrics-server, which is enabled by default.', { addons: { metricsServer: { enabled: false } } }],
 ];
 
 /** The text of a cluster file with comments. It is not checked here, so the given values may be wrong. */
-export function clusterFileTemplate({ name, kubernetesVersion, podCIDR, serviceCIDR, user, identityFile, nodes }: ClusterFileChoices): string {
+export function clusterFileTemplate({
+  name,
+  kubernetesVersion,
+  podCIDR,
+  serviceCIDR,
+  user,
+  identityFile,
+  nodes,
+}: ClusterFileChoices): string {
   const ssh = { user, ...(identityFile !== undefined && { identityFile }) };
   const hasWorkers = nodes.some(({ role }) => role === 'worker');
   const network = { plugin: 'flannel', podCIDR, serviceCIDR };
-  const spec = { kubernetes: { version: kubernetesVersion }, network, ssh, ...(!hasWorkers && { controlPlane: { schedulable: true } }), nodes };
+  const spec = {
+    kubernetes: { version: kubernetesVersion },
+    network,
+    ssh,
+    ...(!hasWorkers && { controlPlane: { schedulable: true } }),
+    nodes,
+  };
   // yaml-1.1: other YAML readers may not take `on` or `12:30` for text.
-  const document = new Document({ apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name }, spec }, { compat: 'yaml-1.1' });
+  const document = new Document(
+    { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name }, spec },
+    { compat: 'yaml-1.1' },
+  );
   document.commentBefore = comment(ABOUT);
   above(document, ['metadata', 'name'], ABOVE.name);
   for (const key of ['network', 'ssh'] as const) above(document, ['spec', key], ABOVE[key]);
-  above(document, ['spec', 'nodes'], [...FURTHER.map(([why, settings]) => `${why}\n${stringify(settings)}`), ABOVE.nodes].join('\n'));
+  above(
+    document,
+    ['spec', 'nodes'],
+    [...FURTHER.map(([why, settings]) => `${why}\n${stringify(settings)}`), ABOVE.nodes].join('\n'),
+  );
   if (!hasWorkers) above(document, ['spec', 'controlPlane'], ABOVE.controlPlane);
   flowNodes(document);
   return document.toString({ lineWidth: 0, flowCollectionPadding: true });
@@ -71,7 +117,9 @@ function comment(text: string): string {
 /** Adds a comment above a key. Within a group, it also adds an empty line above the comment. */
 function above(document: Document, path: readonly string[], text: string): void {
   const map = document.getIn(path.slice(0, -1));
-  const key = isMap(map) ? map.items.map((pair) => pair.key).find((scalar) => isScalar(scalar) && scalar.value === path.at(-1)) : undefined;
+  const key = isMap(map)
+    ? map.items.map((pair) => pair.key).find((scalar) => isScalar(scalar) && scalar.value === path.at(-1))
+    : undefined;
   if (!isScalar(key)) throw new Error(`the template has no key ${path.join('.')}`);
   key.commentBefore = comment(text);
   key.spaceBefore = isMap(map) && map.items[0]?.key !== key;

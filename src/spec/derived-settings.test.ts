@@ -11,9 +11,14 @@ function kubeProxyConfigOf(spec: string): unknown {
 
 it.each([
   ['mode: ipvs', 'mode: ipvs, config: { ipvs: { strictARP: true } }'],
-  ['mode: ipvs, config: { ipvs: { scheduler: lc } }', 'mode: ipvs, config: { ipvs: { strictARP: true, scheduler: lc } }'],
+  [
+    'mode: ipvs, config: { ipvs: { scheduler: lc } }',
+    'mode: ipvs, config: { ipvs: { strictARP: true, scheduler: lc } }',
+  ],
   ['mode: ipvs, config: { ipvs: { strictARP: false } }', 'mode: ipvs, config: { ipvs: { strictARP: false } }'],
   ['mode: nftables', 'mode: nftables'],
 ])('with MetalLB, "%s" means "%s"', (written, meant) => {
-  expect(kubeProxyConfigOf(`kubeProxy: { ${written} }\n${METAL_LB}`)).toEqual(kubeProxyConfigOf(`kubeProxy: { ${meant} }`));
+  expect(kubeProxyConfigOf(`kubeProxy: { ${written} }\n${METAL_LB}`)).toEqual(
+    kubeProxyConfigOf(`kubeProxy: { ${meant} }`),
+  );
 });

@@ -30,7 +30,10 @@ const NO_AMOUNT = wrong('dns-amount-invalid');
 const amounts = z.strictObject({
   cpu: z
     .union(
-      [z.number().min(0.001, NO_AMOUNT).max(1000, NO_AMOUNT).multipleOf(0.001, NO_AMOUNT), z.string().regex(/^([1-9]\d{0,5}m|(?=.*[1-9])\d{1,3}(\.\d{1,3})?)$/, NO_AMOUNT)],
+      [
+        z.number().min(0.001, NO_AMOUNT).max(1000, NO_AMOUNT).multipleOf(0.001, NO_AMOUNT),
+        z.string().regex(/^([1-9]\d{0,5}m|(?=.*[1-9])\d{1,3}(\.\d{1,3})?)$/, NO_AMOUNT),
+      ],
       NO_AMOUNT,
     )
     .optional()
@@ -42,23 +45,39 @@ const amounts = z.strictObject({
     .describe('like 170Mi'),
 });
 
-const corefileText = z.string().refine((text) => parseCorefile(text) !== undefined && !/[^\P{Cc}\n\t]|# kubewright:/u.test(text), wrong('corefile-invalid'));
+const corefileText = z
+  .string()
+  .refine(
+    (text) => parseCorefile(text) !== undefined && !/[^\P{Cc}\n\t]|# kubewright:/u.test(text),
+    wrong('corefile-invalid'),
+  );
 
 /** `spec.dns`. */
 export const dnsSchema = z.strictObject({
-  provider: z.enum(['coredns', 'none']).default('coredns').describe('with none, you run the DNS servers of the cluster. kubewright neither creates, changes nor upgrades them'),
+  provider: z
+    .enum(['coredns', 'none'])
+    .default('coredns')
+    .describe(
+      'with none, you run the DNS servers of the cluster. kubewright neither creates, changes nor upgrades them',
+    ),
   domain: domain.default(DEFAULT_DNS_DOMAIN).describe('DNS domain of services and pods. It cannot change later'),
   address: z
     .string()
     .refine(isIPv4Address, wrong('address-invalid'))
     .optional()
-    .describe('address of the DNS service, in spec.network.serviceCIDR. By default, the tenth of that range. It cannot change later'),
+    .describe(
+      'address of the DNS service, in spec.network.serviceCIDR. ' +
+        'By default, the tenth of that range. It cannot change later',
+    ),
   clusterDNS: z
     .array(z.string().refine(isAddress, wrong('address-invalid')))
     .min(1, wrong('dns-server-count'))
     .max(MOST_OF_PODS, wrong('dns-server-count'))
     .optional()
-    .describe('name servers that kubelets give to new pods, such as your DNS cache on each node. By default, the address of the DNS service'),
+    .describe(
+      'name servers that kubelets give to new pods, such as your DNS cache on each node. ' +
+        'By default, the address of the DNS service',
+    ),
   replicas: z
     .int()
     .min(1, wrong('dns-replicas-invalid'))
@@ -66,11 +85,20 @@ export const dnsSchema = z.strictObject({
     .optional()
     .describe('number of CoreDNS pods. Without it, a cluster starts with 2, and you or an autoscaler may change that'),
   resources: z
-    .strictObject({ requests: amounts.optional().describe('what each pod reserves'), limits: amounts.optional().describe('what each pod may use') })
+    .strictObject({
+      requests: amounts.optional().describe('what each pod reserves'),
+      limits: amounts.optional().describe('what each pod may use'),
+    })
     .optional()
     .describe("resources of CoreDNS. They replace all of kubeadm's: requests of 100m and 70Mi, and a limit of 170Mi"),
-  upstreams: servers.optional().describe('name servers for names outside the cluster, each as ADDRESS or ADDRESS:PORT. By default, those of the nodes'),
+  upstreams: servers
+    .optional()
+    .describe(
+      'name servers for names outside the cluster, each as ADDRESS or ADDRESS:PORT. By default, those of the nodes',
+    ),
   stubDomains: z.record(domain, servers).default({}).describe('name servers for single domains, by domain'),
-  extraPlugins: corefileText.optional().describe('lines for the server block ".:53" of the Corefile, such as the plugins log, hosts or rewrite'),
+  extraPlugins: corefileText
+    .optional()
+    .describe('lines for the server block ".:53" of the Corefile, such as the plugins log, hosts or rewrite'),
   extraServers: corefileText.optional().describe('further server blocks of the Corefile'),
 });

@@ -10,11 +10,16 @@ const range = z
 /** `spec.network.ipv6`. */
 export const ipv6Schema = z
   .strictObject({
-    podCIDR: range.default('fd00:10:244::/56').describe('IPv6 range of the pods. Each node gets a /64 of it. It cannot change later'),
+    podCIDR: range
+      .default('fd00:10:244::/56')
+      .describe('IPv6 range of the pods. Each node gets a /64 of it. It cannot change later'),
     serviceCIDR: range.default('fd00:10:96::/112').describe('IPv6 range of the services. It cannot change later'),
   })
   .optional()
-  .describe('makes a new cluster dual-stack: pods and services also get IPv6 addresses. Every node then needs an ipv6Address. It cannot be added or removed later');
+  .describe(
+    'makes a new cluster dual-stack: pods and services also get IPv6 addresses. ' +
+      'Every node then needs an ipv6Address. It cannot be added or removed later',
+  );
 
 /** `spec.nodes[].ipv6Address`. */
 export const ipv6AddressSchema = z
@@ -22,4 +27,7 @@ export const ipv6AddressSchema = z
   .refine(isIPv6Address, { error: 'ipv6-address-invalid' satisfies ProblemCode })
   .overwrite(canonicalIPv6)
   .optional()
-  .describe('with spec.network.ipv6: IPv6 address that other nodes use, on the same interface as address. If you change it, the node leaves the cluster and joins again');
+  .describe(
+    'with spec.network.ipv6: IPv6 address that other nodes use, on the same interface as address. ' +
+      'If you change it, the node leaves the cluster and joins again',
+  );

@@ -1,6 +1,9 @@
 /** The meaning of a key from another tool. */
 export interface KeyMeaning {
-  /** Ends of paths in the cluster file without list positions, the most likely first. Empty if kubewright needs no such setting. */
+  /**
+   * Ends of paths in the cluster file without list positions, the most likely first.
+   * Empty if kubewright needs no such setting.
+   */
   readonly to: readonly string[];
   /** What to write, if the path does not explain it. */
   readonly how?: string;
@@ -9,30 +12,80 @@ export interface KeyMeaning {
 const to = (...places: readonly string[]): KeyMeaning => ({ to: places });
 
 const NODE_FORM = '{ name: NAME, address: ADDRESS, role: ROLE }';
-const ALL_NODES: KeyMeaning = { to: ['spec.nodes'], how: `list all machines under spec.nodes, each as ${NODE_FORM}, ROLE being control-plane or worker` };
-const CONTROL_PLANES: KeyMeaning = { to: ['spec.nodes'], how: `list these machines under spec.nodes, each as ${NODE_FORM.replace('ROLE', 'control-plane')}` };
-const WORKERS: KeyMeaning = { to: ['spec.nodes'], how: `list these machines under spec.nodes, each as ${NODE_FORM.replace('ROLE', 'worker')}` };
+const ALL_NODES: KeyMeaning = {
+  to: ['spec.nodes'],
+  how: `list all machines under spec.nodes, each as ${NODE_FORM}, ROLE being control-plane or worker`,
+};
+const CONTROL_PLANES: KeyMeaning = {
+  to: ['spec.nodes'],
+  how: `list these machines under spec.nodes, each as ${NODE_FORM.replace('ROLE', 'control-plane')}`,
+};
+const WORKERS: KeyMeaning = {
+  to: ['spec.nodes'],
+  how: `list these machines under spec.nodes, each as ${NODE_FORM.replace('ROLE', 'worker')}`,
+};
 const ENDPOINT: KeyMeaning = {
   to: [],
-  how: 'write a load balancer or DNS name as spec.endpoint.external, or an address that the control planes hold as spec.endpoint.virtualAddress. Nodes use their own proxies',
+  how:
+    'write a load balancer or DNS name as spec.endpoint.external, ' +
+    'or an address that the control planes hold as spec.endpoint.virtualAddress. Nodes use their own proxies',
 };
-const ENDPOINT_PORT: KeyMeaning = { to: [], how: 'remove it: the API servers always listen on port 6443, and the proxy of each node on port 7443' };
-const ENDPOINT_INTERFACE: KeyMeaning = { to: [], how: 'remove it: each control plane uses its interface in the network of the virtual address' };
+const ENDPOINT_PORT: KeyMeaning = {
+  to: [],
+  how: 'remove it: the API servers always listen on port 6443, and the proxy of each node on port 7443',
+};
+const ENDPOINT_INTERFACE: KeyMeaning = {
+  to: [],
+  how: 'remove it: each control plane uses its interface in the network of the virtual address',
+};
 const DUAL_STACK: KeyMeaning = { to: [], how: 'write ipv6: {} under spec.network, and give each node an ipv6Address' };
 const ETCD_NODES: KeyMeaning = { to: [], how: 'remove it: every node with role: control-plane runs an etcd member' };
-const KUBELET_FLAGS: KeyMeaning = { to: ['kubelet.config'], how: 'write kubelet: { config: { FIELD: VALUE } } with fields of KubeletConfiguration, like maxPods: 200' };
+const KUBELET_FLAGS: KeyMeaning = {
+  to: ['kubelet.config'],
+  how: 'write kubelet: { config: { FIELD: VALUE } } with fields of KubeletConfiguration, like maxPods: 200',
+};
 
-/** Meanings by key, in lower case and without "-" and "_". The keys are from Kubespray, k0sctl, KubeOne, Talos, RKE and kubeadm, or are common guesses. */
+/**
+ * Meanings by key, in lower case and without "-" and "_".
+ * The keys are from Kubespray, k0sctl, KubeOne, Talos, RKE and kubeadm, or are common guesses.
+ */
 const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['hosts', 'servers', 'instances', 'inventory', 'all', 'children', 'k8scluster'], ALL_NODES),
-  machines: { to: ['spec.machines'], how: 'write swap, selinux and firewall under spec.machines, and the list of machines under spec.nodes' },
-  ...each(['masters', 'master', 'controlplanes', 'controlplanenodes', 'controllers', 'kubecontrolplane', 'kubemaster', 'managers'], CONTROL_PLANES),
+  machines: {
+    to: ['spec.machines'],
+    how: 'write swap, selinux and firewall under spec.machines, and the list of machines under spec.nodes',
+  },
+  ...each(
+    [
+      'masters',
+      'master',
+      'controlplanes',
+      'controlplanenodes',
+      'controllers',
+      'kubecontrolplane',
+      'kubemaster',
+      'managers',
+    ],
+    CONTROL_PLANES,
+  ),
   ...each(['workers', 'worker', 'workernodes', 'staticworkers', 'agents', 'minions', 'kubenode', 'kubenodes'], WORKERS),
   ...each(['etcdnodes', 'etcdhosts', 'etcdmembers'], ETCD_NODES),
 
   ...each(['hostname', 'hostnameoverride', 'nodename', 'clustername'], to('name')),
   ...each(
-    ['address', 'host', 'ip', 'ipaddress', 'privateip', 'privateaddress', 'internaladdress', 'internalip', 'accessip', 'addr', 'nodeip'],
+    [
+      'address',
+      'host',
+      'ip',
+      'ipaddress',
+      'privateip',
+      'privateaddress',
+      'internaladdress',
+      'internalip',
+      'accessip',
+      'addr',
+      'nodeip',
+    ],
     to('nodes.address', 'nodes.ssh.host'),
   ),
   ...each(['ansiblehost', 'publicaddress', 'publicip', 'externalip'], to('nodes.ssh.host')),
@@ -43,7 +96,19 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['sshuser', 'sshusername', 'ansibleuser', 'username', 'login', 'remoteuser'], to('ssh.user')),
   ...each(['sshport', 'ansibleport'], to('ssh.port')),
   ...each(
-    ['keypath', 'key', 'keyfile', 'sshkey', 'sshkeypath', 'sshkeyfile', 'sshprivatekeyfile', 'ansiblesshprivatekeyfile', 'privatekey', 'privatekeyfile', 'identity'],
+    [
+      'keypath',
+      'key',
+      'keyfile',
+      'sshkey',
+      'sshkeypath',
+      'sshkeyfile',
+      'sshprivatekeyfile',
+      'ansiblesshprivatekeyfile',
+      'privatekey',
+      'privatekeyfile',
+      'identity',
+    ],
     to('ssh.identityFile'),
   ),
   ...each(['bastion', 'bastionhost', 'proxyjump', 'jumphost', 'gateway'], to('ssh.jump')),
@@ -52,8 +117,14 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['kubernetesversion', 'kubeversion', 'k8sversion', 'versions'], to('kubernetes.version')),
   ...each(['k8s', 'k0s', 'rke', 'k3s'], to('spec.kubernetes')),
   ...each(['cni', 'provider', 'networkplugin', 'kubenetworkplugin'], to('network.plugin')),
-  ...each(['podsubnet', 'podsubnets', 'podnetwork', 'podnetworkcidr', 'clustercidr', 'kubepodssubnet', 'pods'], to('network.podCIDR')),
-  ...each(['servicesubnet', 'servicesubnets', 'serviceclusteriprange', 'kubeserviceaddresses', 'services'], to('network.serviceCIDR')),
+  ...each(
+    ['podsubnet', 'podsubnets', 'podnetwork', 'podnetworkcidr', 'clustercidr', 'kubepodssubnet', 'pods'],
+    to('network.podCIDR'),
+  ),
+  ...each(
+    ['servicesubnet', 'servicesubnets', 'serviceclusteriprange', 'kubeserviceaddresses', 'services'],
+    to('network.serviceCIDR'),
+  ),
   ...each(['networking', 'clusternetwork'], to('spec.network')),
   ...each(['dnsdomain', 'clusterdomain', 'servicedomainname'], to('dns.domain')),
   ...each(['dnsaddress', 'dnsip', 'clusterdnsserver', 'skydnsserver'], to('dns.address')),
@@ -62,32 +133,63 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['dualstack', 'enabledualstacknetworks', 'ipv6stack', 'ipfamilies'], DUAL_STACK),
   ...each(['networkpolicy', 'networkpolicies'], to('network.policy')),
 
-  ...each(['controlplaneendpoint', 'apiendpoint', 'loadbalancer', 'loadbalancerapiserver', 'vip', 'virtualip', 'kubevip', 'externaladdress'], ENDPOINT),
-  ...each(['sans', 'tlssans', 'apiservercertsans', 'supplementaryaddressesinsslkeys', 'alternativenames'], to('controlPlane.certSANs')),
+  ...each(
+    [
+      'controlplaneendpoint',
+      'apiendpoint',
+      'loadbalancer',
+      'loadbalancerapiserver',
+      'vip',
+      'virtualip',
+      'kubevip',
+      'externaladdress',
+    ],
+    ENDPOINT,
+  ),
+  ...each(
+    ['sans', 'tlssans', 'apiservercertsans', 'supplementaryaddressesinsslkeys', 'alternativenames'],
+    to('controlPlane.certSANs'),
+  ),
   ...each(['allowscheduling', 'allowschedulingoncontrolplanes', 'notaints', 'untaint'], to('controlPlane.schedulable')),
-  extravolumes: { to: [], how: 'name each file under spec.controlPlane.files: kubewright copies it to the control planes, and mounts it' },
+  extravolumes: {
+    to: [],
+    how: 'name each file under spec.controlPlane.files: kubewright copies it to the control planes, and mounts it',
+  },
   runtimetype: { to: [], how: 'write it as type, under the name of the runtime in containerd.runtimes' },
   ...each(['args', 'flags', 'extraflags', 'extravars'], to('extraArgs')),
   ...each(['maxpods', 'kubeletmaxpods', 'kubeletextraargs', 'kubeletconfiguration', 'kubeletconfig'], KUBELET_FLAGS),
   ...each(['http'], to('proxy.httpProxy')),
   ...each(['https'], to('proxy.httpsProxy')),
-  ...each(['privateregistries', 'registryconfiguration', 'containerdregistriesmirrors', 'registrymirrors'], to('spec.registries')),
+  ...each(
+    ['privateregistries', 'registryconfiguration', 'containerdregistriesmirrors', 'registrymirrors'],
+    to('spec.registries'),
+  ),
 };
 
-const ofKubelet = (key: string): KeyMeaning | undefined => (/^(extra)?(args|flags)$/.test(key) ? KUBELET_FLAGS : undefined);
+const ofKubelet = (key: string): KeyMeaning | undefined =>
+  /^(extra)?(args|flags)$/.test(key) ? KUBELET_FLAGS : undefined;
 const ofOs = (key: string): KeyMeaning | undefined => (key === 'kernelmodules' ? to('os.modules') : undefined);
 const ofSwitch =
   (meaning: KeyMeaning) =>
   (key: string): KeyMeaning | undefined =>
     /^(en|dis)abled?$/.test(key) ? meaning : undefined;
-const FORCED_DRAIN: KeyMeaning = { to: ['drain.podsThatStay'], how: 'to delete pods despite their budgets after the time limit, write podsThatStay: delete' };
+const FORCED_DRAIN: KeyMeaning = {
+  to: ['drain.podsThatStay'],
+  how: 'to delete pods despite their budgets after the time limit, write podsThatStay: delete',
+};
 
 /** Meanings that depend on the map, by its path without list positions. */
 const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefined>> = {
   ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.kubelet`, ofKubelet])),
-  'spec.rollout.drain': (key) => (key === 'timeout' ? to('drain.timeoutSeconds') : key === 'force' || key === 'disableeviction' ? FORCED_DRAIN : undefined),
+  'spec.rollout.drain': (key) =>
+    key === 'timeout'
+      ? to('drain.timeoutSeconds')
+      : key === 'force' || key === 'disableeviction'
+        ? FORCED_DRAIN
+        : undefined,
   'spec.rollout.conditions': (key) => (key === 'kind' || key === 'type' ? to('conditions.resource') : undefined),
-  'spec.endpoint': (key) => (key.endsWith('port') ? ENDPOINT_PORT : key.endsWith('interface') ? ENDPOINT_INTERFACE : ENDPOINT),
+  'spec.endpoint': (key) =>
+    key.endsWith('port') ? ENDPOINT_PORT : key.endsWith('interface') ? ENDPOINT_INTERFACE : ENDPOINT,
   ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.os`, ofOs])),
   'spec.kubeProxy': ofSwitch({ to: [], how: 'remove it. For a cluster without kube-proxy, write mode: none' }),
   'spec.dns': ofSwitch({ to: [], how: 'remove it. For a cluster without CoreDNS, write provider: none' }),
@@ -101,13 +203,28 @@ function each(keys: readonly string[], meaning: KeyMeaning): Readonly<Record<str
 
 const plain = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '');
 
-/** The meaning of a key that a cluster file does not have at this place. `place` is the path of its map, such as `spec.nodes`. */
+/**
+ * The meaning of a key that a cluster file does not have at this place.
+ * `place` is the path of its map, such as `spec.nodes`.
+ */
 export function meaningOfKey(key: string, place: string): KeyMeaning | undefined {
   const word = plain(key);
-  return MEANINGS_AT[place.replace(/^spec\.pools\.[^.]+/, 'spec.pools.NAME')]?.(word) ?? (Object.hasOwn(MEANINGS, word) ? MEANINGS[word] : undefined);
+  return (
+    MEANINGS_AT[place.replace(/^spec\.pools\.[^.]+/, 'spec.pools.NAME')]?.(word) ??
+    (Object.hasOwn(MEANINGS, word) ? MEANINGS[word] : undefined)
+  );
 }
 
-const CONTROL_PLANE_WORDS = ['master', 'controller', 'controlplane', 'server', 'manager', 'etcd', 'single', 'controller+worker'];
+const CONTROL_PLANE_WORDS = [
+  'master',
+  'controller',
+  'controlplane',
+  'server',
+  'manager',
+  'etcd',
+  'single',
+  'controller+worker',
+];
 const WORKER_WORDS = ['agent', 'node', 'minion', 'compute'];
 const OTHER_PLUGINS = ['canal', 'weave', 'antrea', 'kuberouter', 'kubeovn', 'multus', 'custom', 'external'];
 
@@ -117,7 +234,10 @@ export function meaningOfValue(key: string, value: string): string | undefined {
   if (key === 'role' && CONTROL_PLANE_WORDS.includes(word)) return 'write control-plane';
   if (key === 'role' && WORKER_WORDS.includes(word)) return 'write worker';
   if (key === 'plugin' && OTHER_PLUGINS.includes(word))
-    return 'write addon, and mark its chart under spec.addons with networkPlugin: true; or write none, and install your network plugin after apply';
+    return (
+      'write addon, and mark its chart under spec.addons with networkPlugin: true; ' +
+      'or write none, and install your network plugin after apply'
+    );
   return key === 'apiVersion' || key === 'kind' ? OTHER_FILE : undefined;
 }
 

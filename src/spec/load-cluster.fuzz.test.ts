@@ -51,7 +51,11 @@ const nasty = fc.constantFrom(
   '10.0.0.11',
   '${A}',
 );
-const edit: fc.Arbitrary<Edit> = fc.record({ at: fc.nat(), removed: fc.integer({ min: 0, max: 40 }), inserted: fc.oneof(nasty, fc.string({ maxLength: 5 }), fc.constant('')) });
+const edit: fc.Arbitrary<Edit> = fc.record({
+  at: fc.nat(),
+  removed: fc.integer({ min: 0, max: 40 }),
+  inserted: fc.oneof(nasty, fc.string({ maxLength: 5 }), fc.constant('')),
+});
 
 function apply(text: string, edits: readonly Edit[]): string {
   return edits.reduce((changed, { at, removed, inserted }) => {
@@ -93,7 +97,19 @@ const keys = [
 const tree = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 5 },
-    fc.constantFrom<unknown>('demo', '10.0.0.11', '10.244.0.0/16', 'control-plane', '1.36.3', 'a=b:NoSchedule', 1, 1.5, true, null, ''),
+    fc.constantFrom<unknown>(
+      'demo',
+      '10.0.0.11',
+      '10.244.0.0/16',
+      'control-plane',
+      '1.36.3',
+      'a=b:NoSchedule',
+      1,
+      1.5,
+      true,
+      null,
+      '',
+    ),
     fc.array(tie('value'), { maxLength: 3 }),
     fc.dictionary(fc.constantFrom(...keys), tie('value'), { maxKeys: 6 }),
   ),
@@ -105,13 +121,19 @@ function faultsOfAnswer(text: string): readonly string[] {
   const lines = text.split(/\r\n|\n|\r/).length;
   const problems = result.ok ? result.warnings : result.problems;
   const isRefusal = problems.some(({ severity }) => severity === 'error');
-  return [...(isRefusal === result.ok ? ['the answer and its problems disagree'] : []), ...problems.flatMap((problem) => faultsOfProblem(problem, lines))];
+  return [
+    ...(isRefusal === result.ok ? ['the answer and its problems disagree'] : []),
+    ...problems.flatMap((problem) => faultsOfProblem(problem, lines)),
+  ];
 }
 
 function faultsOfProblem({ line, column, path, message, why, fix }: Problem, lines: number): readonly string[] {
   const isPlaced = line >= 1 && line <= lines && column >= 1;
   const words = [path, message, why, fix];
-  return [...(isPlaced ? [] : [`no place: ${line}:${column}`]), ...words.filter((text) => text === '' || text.includes('\n') || /undefined|\[object/.test(text))];
+  return [
+    ...(isPlaced ? [] : [`no place: ${line}:${column}`]),
+    ...words.filter((text) => text === '' || text.includes('\n') || /undefined|\[object/.test(text)),
+  ];
 }
 
 describe('any text gets an answer, each problem of it with a place', () => {

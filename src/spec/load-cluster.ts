@@ -5,23 +5,17 @@ import { mergedSettings } from '../model/known-settings.ts';
 import type { SecretSource } from '../model/secret-source.ts';
 import { plainVersion } from '../util/plain-version.ts';
 import { allChecks } from './checks/all-checks.ts';
-import type { Origins } from './origins.ts';
-import { originsOf } from './origins.ts';
-import { formatPath } from './document-path.ts';
-import type { DocumentPath } from './document-path.ts';
+import { originsOf, type Origins } from './origins.ts';
+import { formatPath, type DocumentPath } from './document-path.ts';
 import { withPools } from './pools.ts';
-import type { Problem, SpecFinding } from './problem.ts';
-import { isError, sortProblems, toProblem } from './problem.ts';
+import { isError, sortProblems, toProblem, type Problem, type SpecFinding } from './problem.ts';
 import { readDocument } from './read-document.ts';
 import { absolutePath, resolveCluster } from './resolve-cluster.ts';
 import { salvage } from './salvage.ts';
 import { issuesOf, schemaFindings } from './schema-findings.ts';
-import type { ClusterFile } from './schema.ts';
-import { clusterFileSchema } from './schema.ts';
-import type { LocatedDocument } from './yaml-document.ts';
-import { isWritten, locate } from './yaml-document.ts';
-import type { ReadFile } from './files/read-files.ts';
-import { readFiles } from './files/read-files.ts';
+import { clusterFileSchema, type ClusterFile } from './schema.ts';
+import { isWritten, locate, type LocatedDocument } from './yaml-document.ts';
+import { readFiles, type ReadFile } from './files/read-files.ts';
 
 const SSH_FILES = ['identityFile', 'knownHostsFile'] as const;
 export type SshFile = (typeof SSH_FILES)[number];
@@ -34,7 +28,10 @@ export interface LoadOptions {
   readonly home: string;
   /** Returns why a secret is not available. Absent if the values of secrets are not needed. */
   readonly whyMissing?: (source: SecretSource, form?: 'any text') => string | undefined;
-  /** Reads the files for control planes. Problems in them are errors only together with `whyMissing`, so that they block no command that works without them. */
+  /**
+   * Reads the files for control planes. Problems in them are errors only together with `whyMissing`, so that they block
+   * no command that works without them.
+   */
   readonly readFile?: ReadFile;
   /** Returns why ssh could not read one of its files. Absent if there will be no connections. */
   readonly whyUnreadable?: (path: string, kind: SshFile) => string | undefined;
@@ -45,7 +42,10 @@ export type LoadResult =
   /** All problems of the file, including warnings, sorted by position. */
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-/** Turns the text of a cluster file into the desired cluster. It is pure and never throws, because problems are part of the result. */
+/**
+ * Turns the text of a cluster file into the desired cluster.
+ * It is pure and never throws, because problems are part of the result.
+ */
 export function loadCluster(text: string, fileName: string, options: LoadOptions): LoadResult {
   const read = readDocument(text, fileName);
   if (read.located === undefined) return { ok: false, problems: sortProblems(read.problems) };
@@ -59,34 +59,83 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   const { minors } = options;
   const minor = minors.find((each) => plainVersion(right.spec?.kubernetes?.version ?? '').startsWith(`${each.minor}.`));
   const settings = minor?.settings ?? mergedSettings(minors.map((each) => each.settings));
-  const context = { minors, minor, settings, written, isRefused: (path: DocumentPath) => refused.has(formatPath(path)) };
+  const context = {
+    minors,
+    minor,
+    settings,
+    written,
+    isRefused: (path: DocumentPath) => refused.has(formatPath(path)),
+  };
   const findings = [...told, ...allChecks.flatMap((check) => check(right, context))];
   const problems = sortProblems([...read.problems, ...findings.map((finding) => withPlace(finding, located))]);
   if (!parsed.success || problems.some(isError)) return { ok: false, problems };
-  const { cluster, findings: ofFiles } = withFiles(resolveCluster(withPools(parsed.data), located, options.home), parsed.data, located.file, options);
-  const missing = [...ofFiles, ...missingSecrets(cluster, options), ...unreadableFiles(parsed.data, located.file, options)].map((finding) => withPlace(finding, located));
+  const { cluster, findings: ofFiles } = withFiles(
+    resolveCluster(withPools(parsed.data), located, options.home),
+    parsed.data,
+    located.file,
+    options,
+  );
+  const missing = [
+    ...ofFiles,
+    ...missingSecrets(cluster, options),
+    ...unreadableFiles(parsed.data, located.file, options),
+  ].map((finding) => withPlace(finding, located));
   if (missing.length > 0) return { ok: false, problems: sortProblems([...problems, ...missing]) };
   return { ok: true, cluster, warnings: problems, origins: originsOf(parsed.data, located) };
 }
 
-function withFiles(cluster: Cluster, { spec }: ClusterFile, file: string, options: LoadOptions): { readonly cluster: Cluster; readonly findings: readonly SpecFinding[] } {
+function withFiles(
+  cluster: Cluster,
+  { spec }: ClusterFile,
+  file: string,
+  options: LoadOptions,
+): { readonly cluster: Cluster; readonly findings: readonly SpecFinding[] } {
   const named = spec.controlPlane.files;
   if (Object.keys(named).length === 0) return { cluster, findings: [] };
-  const read = options.readFile && readFiles({ cluster: cluster.wide.name, named, absolute: absolutePath(file, options.home), read: options.readFile });
-  if (read?.findings.length === 0) return { cluster: { ...cluster, wide: { ...cluster.wide, files: read.files }, fileSources: read.sources }, findings: [] };
-  return { cluster: { ...cluster, fileSources: 'unread' }, findings: options.whyMissing === undefined ? [] : (read?.findings ?? []) };
+  const read =
+    options.readFile &&
+    readFiles({
+      cluster: cluster.wide.name,
+      named,
+      absolute: absolutePath(file, options.home),
+      read: options.readFile,
+    });
+  if (read?.findings.length === 0)
+    return {
+      cluster: { ...cluster, wide: { ...cluster.wide, files: read.files }, fileSources: read.sources },
+      findings: [],
+    };
+  return {
+    cluster: { ...cluster, fileSources: 'unread' },
+    findings: options.whyMissing === undefined ? [] : (read?.findings ?? []),
+  };
 }
 
-function missingSecrets({ logins, uploadLogin, addonEntries = [] }: Cluster, { whyMissing = () => undefined }: LoadOptions): readonly SpecFinding[] {
+function missingSecrets(
+  { logins, uploadLogin, addonEntries = [] }: Cluster,
+  { whyMissing = () => undefined }: LoadOptions,
+): readonly SpecFinding[] {
   const findings = (source: SecretSource, what: string, place: DocumentPath): readonly SpecFinding[] => {
     const why = whyMissing(source, place.includes('secretValues') ? 'any text' : undefined);
-    return why === undefined ? [] : [{ code: 'secret-missing', path: [...place, source.from === 'file' ? 'fromFile' : 'fromEnv'], message: `${what} is missing: ${why}` }];
+    return why === undefined
+      ? []
+      : [
+          {
+            code: 'secret-missing',
+            path: [...place, source.from === 'file' ? 'fromFile' : 'fromEnv'],
+            message: `${what} is missing: ${why}`,
+          },
+        ];
   };
   const upload = ['spec', 'backup', 'upload', 'credentials'];
   return [
-    ...[...logins].flatMap(([name, { password }]) => findings(password, `the password for ${name}`, ['spec', 'registries', name, 'credentials', 'password'])),
+    ...[...logins].flatMap(([name, { password }]) =>
+      findings(password, `the password for ${name}`, ['spec', 'registries', name, 'credentials', 'password']),
+    ),
     ...addonEntries.flatMap((entry) =>
-      secretsOfEntry(entry).flatMap(({ place, source }) => findings(source, `a secret of ${entry.name}`, ['spec', 'addons', 'charts', entry.name, ...place])),
+      secretsOfEntry(entry).flatMap(({ place, source }) =>
+        findings(source, `a secret of ${entry.name}`, ['spec', 'addons', 'charts', entry.name, ...place]),
+      ),
     ),
     ...(uploadLogin === undefined
       ? []
@@ -97,8 +146,15 @@ function missingSecrets({ logins, uploadLogin, addonEntries = [] }: Cluster, { w
   ];
 }
 
-/** Checks files for ssh. If ssh cannot read one, it does not report that. It only says that the host key is unknown or the login failed. */
-function unreadableFiles({ spec }: ClusterFile, file: string, { home, whyUnreadable = () => undefined }: LoadOptions): readonly SpecFinding[] {
+/**
+ * Checks files for ssh. If ssh cannot read one, it does not report that.
+ * It only says that the host key is unknown or the login failed.
+ */
+function unreadableFiles(
+  { spec }: ClusterFile,
+  file: string,
+  { home, whyUnreadable = () => undefined }: LoadOptions,
+): readonly SpecFinding[] {
   const absolute = absolutePath(file, home);
   const places: readonly (readonly [path: DocumentPath, ssh: SshFiles | undefined])[] = [
     [['spec', 'ssh'], spec.ssh],
@@ -109,7 +165,9 @@ function unreadableFiles({ spec }: ClusterFile, file: string, { home, whyUnreada
     SSH_FILES.flatMap((key): readonly SpecFinding[] => {
       const named = ssh?.[key];
       const why = named === undefined ? undefined : whyUnreadable(absolute(named), key);
-      return why === undefined ? [] : [{ code: 'ssh-file-missing', path: [...path, key], message: `${key} ${named} cannot be read: ${why}` }];
+      return why === undefined
+        ? []
+        : [{ code: 'ssh-file-missing', path: [...path, key], message: `${key} ${named} cannot be read: ${why}` }];
     }),
   );
 }

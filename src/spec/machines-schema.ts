@@ -11,7 +11,9 @@ const hasNoHostBits = (text: string): boolean => {
 
 const range = z
   .string()
-  .refine((text) => parseRange(text) !== undefined || isIPv6Range(text), { error: 'range-invalid' satisfies ProblemCode })
+  .refine((text) => parseRange(text) !== undefined || isIPv6Range(text), {
+    error: 'range-invalid' satisfies ProblemCode,
+  })
   .refine(hasNoHostBits, { error: 'network-host-bits' satisfies ProblemCode })
   .overwrite(canonicalIPv6);
 
@@ -21,17 +23,30 @@ export const machinesSchema = z.strictObject({
   selinux: z
     .enum(['keep', 'label', 'permissive'])
     .default('keep')
-    .describe('label: install a policy module for the programs and the API proxy, and leave the mode as it is. permissive: change the mode, now and at every boot'),
-  kernelModules: z.enum(['keep', 'install']).default('keep').describe('install: on release 10 of the RHEL family, install kernel-modules-extra if the kernel lacks modules'),
+    .describe(
+      'label: install a policy module for the programs and the API proxy, and leave the mode as it is. ' +
+        'permissive: change the mode, now and at every boot',
+    ),
+  kernelModules: z
+    .enum(['keep', 'install'])
+    .default('keep')
+    .describe('install: on release 10 of the RHEL family, install kernel-modules-extra if the kernel lacks modules'),
   firewall: z
     .enum(['keep', 'open'])
     .default('keep')
-    .describe('open: where ufw or firewalld is active, add the rules that the cluster needs, and update them when nodes join or leave'),
+    .describe(
+      'open: where ufw or firewalld is active, ' +
+        'add the rules that the cluster needs, and update them when nodes join or leave',
+    ),
   nodeNetworks: z
     .array(range)
     .default([])
     .describe(
-      'with firewall: open, ranges that the rules admit instead of single nodes. A worker in them joins without a change on other workers. etcd still admits only control planes',
+      'with firewall: open, ranges that the rules admit instead of single nodes. ' +
+        'A worker in them joins without a change on other workers. etcd still admits only control planes',
     ),
-  apiClients: z.array(range).default(['0.0.0.0/0']).describe('with firewall: open, ranges from which people reach the API servers'),
+  apiClients: z
+    .array(range)
+    .default(['0.0.0.0/0'])
+    .describe('with firewall: open, ranges from which people reach the API servers'),
 });

@@ -6,7 +6,11 @@ type Parts = Parameters<typeof clusterText>[0];
 
 function unknownKeysOf(parts: Parts): readonly string[] {
   const result = loadCluster(clusterText(parts), 'cluster.yaml', loadOptions);
-  return result.ok ? [] : result.problems.filter(({ code }) => code === 'key-unknown' || code === 'value-not-allowed').map(({ message, fix }) => `${message} -> ${fix}`);
+  return result.ok
+    ? []
+    : result.problems
+        .filter(({ code }) => code === 'key-unknown' || code === 'value-not-allowed')
+        .map(({ message, fix }) => `${message} -> ${fix}`);
 }
 
 const inSpec = (spec: string): Parts => ({ spec });
@@ -15,56 +19,118 @@ const node = (text: string): Parts => ({ nodes: [controlPlane(1), text] });
 
 describe('a wrong key is answered with the right one', () => {
   it.each([
-    ['a port of ssh under a node', inNode('port: 2222'), 'did you mean ssh.port? -> write it as spec.nodes[0].ssh.port'],
+    [
+      'a port of ssh under a node',
+      inNode('port: 2222'),
+      'did you mean ssh.port? -> write it as spec.nodes[0].ssh.port',
+    ],
     ['a user under a node', inNode('user: ops'), 'did you mean ssh.user? -> write it as spec.nodes[0].ssh.user'],
     ['a port of ssh for all', inSpec('port: 2222'), 'did you mean ssh.port? -> write it as spec.ssh.port'],
-    ['a port under a pool', inSpec('pools: { edge: { port: 2222 } }'), 'did you mean ssh.port? -> write it as spec.pools.edge.ssh.port'],
-    ['masters', inSpec('masters: []'), 'did you mean nodes? -> list these machines under spec.nodes, each as { name: NAME, address: ADDRESS, role: control-plane }'],
+    [
+      'a port under a pool',
+      inSpec('pools: { edge: { port: 2222 } }'),
+      'did you mean ssh.port? -> write it as spec.pools.edge.ssh.port',
+    ],
+    [
+      'masters',
+      inSpec('masters: []'),
+      'did you mean nodes? -> list these machines under spec.nodes, ' +
+        'each as { name: NAME, address: ADDRESS, role: control-plane }',
+    ],
     ['workers', inSpec('workers: []'), 'role: worker }'],
-    ['machines in another place', inNode('machines: { swap: disable }'), 'did you mean spec.machines? -> write swap, selinux and firewall under spec.machines'],
+    [
+      'machines in another place',
+      inNode('machines: { swap: disable }'),
+      'did you mean spec.machines? -> write swap, selinux and firewall under spec.machines',
+    ],
     ['hosts', inSpec('hosts: []'), 'did you mean nodes? -> list all machines under spec.nodes'],
     [
       'a port of the endpoint',
       inSpec('endpoint: { port: 6443 }'),
-      'unknown key "port" -> remove it: the API servers always listen on port 6443, and the proxy of each node on port 7443',
+      'unknown key "port" -> remove it: ' +
+        'the API servers always listen on port 6443, and the proxy of each node on port 7443',
     ],
-    ['an address of the endpoint', inSpec('endpoint: { address: 10.0.0.9 }'), 'unknown key "address" -> write a load balancer or DNS name as spec.endpoint.external'],
+    [
+      'an address of the endpoint',
+      inSpec('endpoint: { address: 10.0.0.9 }'),
+      'unknown key "address" -> write a load balancer or DNS name as spec.endpoint.external',
+    ],
     ['an endpoint of kubeadm', inSpec('controlPlaneEndpoint: 10.0.0.9:6443'), 'spec.endpoint.external'],
-    ['a setting of the kubelet beside its configuration', inSpec('kubelet: { maxPods: 200 }'), 'kubelet: { config: { FIELD: VALUE } }'],
+    [
+      'a setting of the kubelet beside its configuration',
+      inSpec('kubelet: { maxPods: 200 }'),
+      'kubelet: { config: { FIELD: VALUE } }',
+    ],
     [
       'any field of the kubelet beside its configuration',
       inSpec('kubelet: { readOnlyPort: 0 }'),
       'did you mean config.readOnlyPort? -> write it as spec.kubelet.config.readOnlyPort',
     ],
-    ['a flag beside extraArgs', inSpec('controlPlane: { apiServer: { event-ttl: 2h } }'), 'write it as spec.controlPlane.apiServer.extraArgs.event-ttl'],
-    ['flags of the kubelet', inSpec('kubelet: { extraArgs: { max-pods: 5 } }'), 'kubelet: { config: { FIELD: VALUE } }'],
-    ['flags of the kubelets of a pool', inSpec('pools: { a: { kubelet: { flags: {} } } }'), 'kubelet: { config: { FIELD: VALUE } }'],
+    [
+      'a flag beside extraArgs',
+      inSpec('controlPlane: { apiServer: { event-ttl: 2h } }'),
+      'write it as spec.controlPlane.apiServer.extraArgs.event-ttl',
+    ],
+    [
+      'flags of the kubelet',
+      inSpec('kubelet: { extraArgs: { max-pods: 5 } }'),
+      'kubelet: { config: { FIELD: VALUE } }',
+    ],
+    [
+      'flags of the kubelets of a pool',
+      inSpec('pools: { a: { kubelet: { flags: {} } } }'),
+      'kubelet: { config: { FIELD: VALUE } }',
+    ],
     ['the time limit of kubectl drain', inSpec('rollout: { drain: { timeout: 60 } }'), 'did you mean timeoutSeconds?'],
     ['a forced drain', inSpec('rollout: { drain: { force: true } }'), 'write podsThatStay: delete'],
-    ['the kind of an object', inSpec('rollout: { conditions: [{ kind: Pod, for: condition=Ready }] }'), 'did you mean resource?'],
+    [
+      'the kind of an object',
+      inSpec('rollout: { conditions: [{ kind: Pod, for: condition=Ready }] }'),
+      'did you mean resource?',
+    ],
     ['a switch for kube-proxy', inSpec('kubeProxy: { enabled: false }'), 'write mode: none'],
     ['a switch for DNS', inSpec('dns: { disabled: true }'), 'write provider: none'],
     ['a switch for monitoring', inSpec('monitoring: { enabled: true }'), 'did you mean exposeMetrics?'],
     ['a switch for IPv6', inSpec('network: { ipv6: { enabled: true } }'), 'write ipv6: {}'],
     ['dual stack', inSpec('network: { dualStack: true }'), 'write ipv6: {}'],
-    ['the interface of the virtual address', inSpec('endpoint: { interface: eth0 }'), 'each control plane uses its interface'],
+    [
+      'the interface of the virtual address',
+      inSpec('endpoint: { interface: eth0 }'),
+      'each control plane uses its interface',
+    ],
     ['volumes of kubeadm', inSpec('controlPlane: { apiServer: { extraVolumes: [] } }'), 'spec.controlPlane.files'],
-    ['applications on control planes', inSpec('controlPlane: { allowSchedulingOnControlPlanes: true }'), 'did you mean schedulable?'],
+    [
+      'applications on control planes',
+      inSpec('controlPlane: { allowSchedulingOnControlPlanes: true }'),
+      'did you mean schedulable?',
+    ],
     ['kernel modules', inSpec('pools: { a: { os: { kernelModules: [a] } } }'), 'did you mean modules?'],
     ['the type of a runtime', inSpec('containerd: { runtimes: { a: { runtime_type: b } } }'), 'write it as type'],
     ['a slip', inSpec('networks: {}'), 'did you mean network? -> write network'],
-    ['something that nothing is like', inSpec('frobnicate: 1'), 'unknown key "frobnicate" -> remove it; the keys here are kubernetes, '],
+    [
+      'something that nothing is like',
+      inSpec('frobnicate: 1'),
+      'unknown key "frobnicate" -> remove it; the keys here are kubernetes, ',
+    ],
   ])('%s', (_what, parts, answer) => expect(unknownKeysOf(parts)).toContainEqual(expect.stringContaining(answer)));
 });
 
 describe('words of other tools are understood', () => {
   it.each([
-    ['Kubespray', node('{ name: w-1, ansible_host: 10.0.0.21, address: 10.0.0.21, role: worker }'), 'did you mean ssh.host?'],
+    [
+      'Kubespray',
+      node('{ name: w-1, ansible_host: 10.0.0.21, address: 10.0.0.21, role: worker }'),
+      'did you mean ssh.host?',
+    ],
     ['Kubespray', node('{ name: w-1, ip: 10.0.0.21, role: worker }'), 'did you mean address?'],
     ['Kubespray', inSpec('kube_pods_subnet: 10.244.0.0/16'), 'did you mean network.podCIDR?'],
     ['Kubespray', inSpec('kube_network_plugin: calico'), 'did you mean network.plugin?'],
     ['k0sctl', node('{ name: w-1, role: worker, ssh: { address: 10.0.0.21 } }'), 'did you mean spec.nodes[1].address?'],
-    ['k0sctl', worker1('ssh: { keyPath: id }'), 'did you mean identityFile? -> write it as spec.nodes[1].ssh.identityFile'],
+    [
+      'k0sctl',
+      worker1('ssh: { keyPath: id }'),
+      'did you mean identityFile? -> write it as spec.nodes[1].ssh.identityFile',
+    ],
     ['k0sctl', node('{ name: w-1, address: 10.0.0.21, role: controller }'), 'write control-plane'],
     ['k0sctl', inSpec('k0s: { version: 1.36.3 }'), 'remove it: spec.kubernetes already has this setting'],
     ['KubeOne', worker1('sshUsername: ops'), 'did you mean ssh.user?'],
@@ -84,7 +150,10 @@ function worker1(settings: string): Parts {
 it.each([
   ['defaults: 2', []],
   ['defaults: [audit-log, encrypted-secrets]', []],
-  ['defaults: [audit-log, encrypt-secrets]', [expect.stringMatching(/^defaults "encrypt-secrets" is not .* -> write encrypted-secrets$/)]],
+  [
+    'defaults: [audit-log, encrypt-secrets]',
+    [expect.stringMatching(/^defaults "encrypt-secrets" is not .* -> write encrypted-secrets$/)],
+  ],
   ['defaults: 4', [expect.stringContaining('defaults 4 is not a list of names')]],
   ['defaults: audit-log', [expect.stringContaining('-> write names in brackets')]],
 ])('%s', (spec, problems) => expect(unknownKeysOf(inSpec(spec))).toEqual(problems));

@@ -1,5 +1,4 @@
-import type { DocumentPath } from './document-path.ts';
-import { formatPath, valueAt } from './document-path.ts';
+import { formatPath, valueAt, type DocumentPath } from './document-path.ts';
 import { meaningOfKey } from './key-meanings.ts';
 import { clusterFileSchema } from './schema.ts';
 import { ANY_ITEM, ANY_NAME, freeMapAt, keysAt, placesOfKey } from './schema-walk.ts';
@@ -22,8 +21,8 @@ interface Candidate {
 }
 
 /**
- * Guesses the meaning of the unknown key at `path`. It tries the most certain guess first: a typo of one letter, a key of another tool, a key that belongs
- * elsewhere, a similar word. `raw` is the tree with the key.
+ * Guesses the meaning of the unknown key at `path`. It tries the most certain guess first: a typo of one letter, a key
+ * of another tool, a key that belongs elsewhere, a similar word. `raw` is the tree with the key.
  */
 export function meantKey(path: DocumentPath, raw: unknown): MeantKey {
   const key = String(path.at(-1));
@@ -32,7 +31,8 @@ export function meantKey(path: DocumentPath, raw: unknown): MeantKey {
   const slip = known.find((candidate) => editDistance(key.toLowerCase(), candidate.toLowerCase()) <= 1);
   if (slip !== undefined) return { meant: slip, fix: `write ${slip}` };
   // The nearest key of this name would switch another add-on.
-  if (key === 'enabled' && around[1] === 'addons' && around.length > 2) return { fix: 'remove it; an add-on is installed as long as it is in the file' };
+  if (key === 'enabled' && around[1] === 'addons' && around.length > 2)
+    return { fix: 'remove it; an add-on is installed as long as it is in the file' };
   return meantElsewhere(key, around, raw) ?? alikeHere(key, around, known);
 }
 
@@ -46,9 +46,12 @@ function alikeHere(key: string, around: DocumentPath, known: readonly string[]):
 
 function meantElsewhere(key: string, around: DocumentPath, raw: unknown): MeantKey | undefined {
   const meaning = meaningOfKey(key, withoutPositions(around));
-  const kinds = meaning === undefined ? [candidatesFor(key, around)] : meaning.to.map((end) => candidatesFor(end, around));
+  const kinds =
+    meaning === undefined ? [candidatesFor(key, around)] : meaning.to.map((end) => candidatesFor(end, around));
   const found = kinds.flatMap((candidates) => candidates.slice(0, 1));
-  const free = found.find(({ path, isOpen }) => isOpen || valueAt(raw, path) === undefined || meaning?.how !== undefined);
+  const free = found.find(
+    ({ path, isOpen }) => isOpen || valueAt(raw, path) === undefined || meaning?.how !== undefined,
+  );
   if (free !== undefined) return written(free, around, meaning?.how);
   if (meaning?.how !== undefined) return { fix: meaning.how };
   const [taken] = found;
@@ -66,10 +69,16 @@ function candidatesFor(end: string, around: DocumentPath): readonly Candidate[] 
 
 function candidateAt(place: DocumentPath, around: DocumentPath): Candidate {
   const isShared = (part: string | number, index: number): boolean =>
-    part === around[index] || (part === ANY_NAME && typeof around[index] === 'string') || (part === ANY_ITEM && typeof around[index] === 'number');
+    part === around[index] ||
+    (part === ANY_NAME && typeof around[index] === 'string') ||
+    (part === ANY_ITEM && typeof around[index] === 'number');
   const differs = place.findIndex((part, index) => !isShared(part, index));
   const shared = differs === -1 ? place.length : differs;
-  return { path: [...around.slice(0, shared), ...place.slice(shared)], shared, isOpen: place.slice(shared).includes(ANY_ITEM) };
+  return {
+    path: [...around.slice(0, shared), ...place.slice(shared)],
+    shared,
+    isOpen: place.slice(shared).includes(ANY_ITEM),
+  };
 }
 
 function withoutPositions(path: DocumentPath): string {
@@ -78,5 +87,8 @@ function withoutPositions(path: DocumentPath): string {
 
 function written({ path, shared, isOpen }: Candidate, around: DocumentPath, how: string | undefined): MeantKey {
   const whole = isOpen ? formatPath(path).replace(`[${ANY_ITEM}]`, '[]') : formatPath(path);
-  return { meant: shared === around.length ? formatPath(path.slice(shared)) : whole, fix: how ?? `write it as ${whole}` };
+  return {
+    meant: shared === around.length ? formatPath(path.slice(shared)) : whole,
+    fix: how ?? `write it as ${whole}`,
+  };
 }

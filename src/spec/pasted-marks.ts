@@ -1,8 +1,6 @@
 import { isScalar, visit } from 'yaml';
-import type { Problem } from './problem.ts';
-import { toProblem } from './problem.ts';
-import type { YamlDocument } from './yaml-document.ts';
-import { positionOf } from './yaml-document.ts';
+import { toProblem, type Problem } from './problem.ts';
+import { positionOf, type YamlDocument } from './yaml-document.ts';
 import type { TextPlace } from './yaml-problems.ts';
 
 /** Special spaces from web pages, word processors and chats. */
@@ -16,7 +14,11 @@ interface Mark {
 }
 
 const MARKS: readonly Mark[] = [
-  { pattern: /^[ \t]*(?<mark>```|~~~)/gm, what: 'the file contains a Markdown fence', fix: 'remove the lines that start with ``` or ~~~' },
+  {
+    pattern: /^[ \t]*(?<mark>```|~~~)/gm,
+    what: 'the file contains a Markdown fence',
+    fix: 'remove the lines that start with ``` or ~~~',
+  },
   {
     pattern: /^(?<mark><{7}|={7}|>{7})(?= |\r?$)/gm,
     what: 'the file contains a merge conflict',
@@ -27,18 +29,31 @@ const MARKS: readonly Mark[] = [
     what: 'a special space, such as a no-break space, is before a value',
     fix: 'replace it with a normal space',
   },
-  { pattern: /^ *(?<mark>[–—•]) +[^\s#:]+:/gm, what: 'a list has a dash or a bullet instead of a hyphen', fix: 'write "-" instead' },
+  {
+    pattern: /^ *(?<mark>[–—•]) +[^\s#:]+:/gm,
+    what: 'a list has a dash or a bullet instead of a hyphen',
+    fix: 'write "-" instead',
+  },
 ];
 
 const STRUCTURE = new RegExp(`^(?:${OTHER_SPACE}|[–—•] )|:${OTHER_SPACE}`, 'u');
 
-/** Whether YAML reads the text differently than it looks. Then it found errors, or read a key with its value as one word. */
+/**
+ * Whether YAML reads the text differently than it looks.
+ * Then it found errors, or read a key with its value as one word.
+ */
 export function hidesStructure(documents: readonly YamlDocument[]): boolean {
   return documents.some((document) => {
     let isHidden = document.errors.length > 0;
     visit(document, {
       Scalar: (_key, node) => {
-        if (!isScalar<unknown>(node) || node.type !== 'PLAIN' || typeof node.value !== 'string' || !STRUCTURE.test(node.value)) return undefined;
+        if (
+          !isScalar<unknown>(node) ||
+          node.type !== 'PLAIN' ||
+          typeof node.value !== 'string' ||
+          !STRUCTURE.test(node.value)
+        )
+          return undefined;
         isHidden = true;
         return visit.BREAK;
       },

@@ -4,12 +4,17 @@ import { parseTaint } from './value-forms.ts';
 
 type PartlyNode = Partly<NodeEntry>;
 
-/** The file with the values of each node's pool copied to the node. Labels and taints are merged. Otherwise, the node's own values take precedence. */
+/**
+ * The file with the values of each node's pool copied to the node. Labels and taints are merged.
+ * Otherwise, the node's own values take precedence.
+ */
 export function withPools<F extends PartlyClusterFile>(file: F): F {
   const { spec } = file;
   const pools = spec?.pools;
   if (spec?.nodes === undefined || pools === undefined) return file;
-  const nodes = spec.nodes.map((node) => (node?.pool === undefined ? node : fromPool(node, Object.hasOwn(pools, node.pool) ? pools[node.pool] : undefined)));
+  const nodes = spec.nodes.map((node) =>
+    node?.pool === undefined ? node : fromPool(node, Object.hasOwn(pools, node.pool) ? pools[node.pool] : undefined),
+  );
   return { ...file, spec: { ...spec, nodes } };
 }
 

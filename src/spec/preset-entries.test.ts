@@ -3,32 +3,51 @@ import { loadCluster } from './load-cluster.ts';
 import { clusterText, loadOptions } from './testing/cluster-texts.ts';
 
 function withoutKubeProxy(plugin: string) {
-  const result = loadCluster(clusterText({ spec: `network: { plugin: ${plugin} }\nkubeProxy: { mode: none }` }), 'cluster.yaml', loadOptions);
+  const result = loadCluster(
+    clusterText({ spec: `network: { plugin: ${plugin} }\nkubeProxy: { mode: none }` }),
+    'cluster.yaml',
+    loadOptions,
+  );
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return { entries: result.cluster.addonEntries, endpoint: result.cluster.wide.endpoint };
 }
 
 it("Cilium without kube-proxy reaches the API through each node's proxy", () => {
   const { entries, endpoint } = withoutKubeProxy('cilium');
-  expect(entries).toMatchObject([{ isNetwork: true, presetValues: { kubeProxyReplacement: true, k8sServiceHost: endpoint.host, k8sServicePort: endpoint.port } }]);
+  expect(entries).toMatchObject([
+    {
+      isNetwork: true,
+      presetValues: { kubeProxyReplacement: true, k8sServiceHost: endpoint.host, k8sServicePort: endpoint.port },
+    },
+  ]);
 });
 
 it("Calico without kube-proxy reaches the API through each node's proxy", () => {
   const { entries, endpoint } = withoutKubeProxy('calico');
-  const presetValues = { installation: { calicoNetwork: { linuxDataplane: 'BPF' } }, kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) } };
+  const presetValues = {
+    installation: { calicoNetwork: { linuxDataplane: 'BPF' } },
+    kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) },
+  };
   expect(entries).toMatchObject([{ isNetwork: true, presetValues }]);
 });
 
 it("Calico's pools have every field that its operator would fill in", () => {
   const spec = 'network: { plugin: calico, ipv6: { podCIDR: "fd00:1::/56", serviceCIDR: "fd00:2::/112" } }';
   const nodes = ['{ name: cp-1, address: 10.0.0.11, ipv6Address: "fd00::11", role: control-plane }'];
-  const filled = { allowedUses: ['Workload', 'Tunnel'], assignmentMode: 'Automatic', disableNewAllocations: false, nodeSelector: 'all()' };
+  const filled = {
+    allowedUses: ['Workload', 'Tunnel'],
+    assignmentMode: 'Automatic',
+    disableNewAllocations: false,
+    nodeSelector: 'all()',
+  };
   const ipPools = [
     { ...filled, name: 'default-ipv4-ippool', blockSize: 26 },
     { ...filled, name: 'default-ipv6-ippool', blockSize: 122, cidr: 'fd00:1::/56' },
   ];
   const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
-  expect(result.ok ? result.cluster.addonEntries : result.problems).toMatchObject([{ presetValues: { installation: { calicoNetwork: { ipPools } } } }]);
+  expect(result.ok ? result.cluster.addonEntries : result.problems).toMatchObject([
+    { presetValues: { installation: { calicoNetwork: { ipPools } } } },
+  ]);
 });
 
 it.each([
@@ -37,5 +56,7 @@ it.each([
   ['cilium', '{}', []],
 ])('%s without kube-proxy and with the entry %s has the warnings %j', (plugin, entry, codes) => {
   const spec = `network: { plugin: ${plugin} }\nkubeProxy: { mode: none }\naddons: { charts: { ${plugin}: ${entry} } }`;
-  expect(loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions)).toMatchObject({ warnings: codes.map((code) => ({ code })) });
+  expect(loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions)).toMatchObject({
+    warnings: codes.map((code) => ({ code })),
+  });
 });

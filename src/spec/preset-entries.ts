@@ -1,5 +1,4 @@
-import type { PresetChart } from '../catalogue/presets.ts';
-import { GATEWAY_API_URL, presetCharts, STORAGE_HELPER } from '../catalogue/presets.ts';
+import { GATEWAY_API_URL, presetCharts, STORAGE_HELPER, type PresetChart } from '../catalogue/presets.ts';
 import type { ManifestsEntry, PresetKey, Values } from '../model/addon-entry.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import type { ClusterFile } from './schema.ts';
@@ -18,7 +17,9 @@ export type ChartPreset = Preset & PresetChart & { readonly values: Values };
 export type ManifestsPreset = Preset & Pick<ManifestsEntry, 'from'>;
 
 /** The names of the entries that each preset stands for. */
-const NAMES: Readonly<Record<PresetKey | 'cilium' | 'calico', { readonly chart: string; readonly manifests?: string }>> = {
+const NAMES: Readonly<
+  Record<PresetKey | 'cilium' | 'calico', { readonly chart: string; readonly manifests?: string }>
+> = {
   cilium: { chart: 'cilium' },
   calico: { chart: 'calico' },
   loadBalancer: { chart: 'metallb', manifests: 'metallb-addresses' },
@@ -27,12 +28,16 @@ const NAMES: Readonly<Record<PresetKey | 'cilium' | 'calico', { readonly chart: 
 };
 
 /** The names of the entries of these presets. */
-export function presetNames(isOn: (key: keyof typeof NAMES) => boolean): Readonly<Record<'charts' | 'manifests', readonly string[]>> {
+export function presetNames(
+  isOn: (key: keyof typeof NAMES) => boolean,
+): Readonly<Record<'charts' | 'manifests', readonly string[]>> {
   const all = (Object.keys(NAMES) as (keyof typeof NAMES)[]).filter(isOn).map((key) => NAMES[key]);
   return { charts: all.map(({ chart }) => chart), manifests: all.flatMap(({ manifests }) => manifests ?? []) };
 }
 
-/** Agents reach the API through the proxy of their node, so they need neither kube-proxy nor a certain control plane. */
+/**
+ * Agents reach the API through the proxy of their node, so they need neither kube-proxy nor a certain control plane.
+ */
 function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
   const values = {
     ipam: { mode: 'kubernetes' },
@@ -51,15 +56,29 @@ function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWi
 }
 
 /** The images that the operator starts with these values. */
-const CALICO_IMAGES = ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-flexvol'].map((name) => `quay.io/calico/${name}:${presetCharts.calico.version}`);
+const CALICO_IMAGES = ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-flexvol'].map(
+  (name) => `quay.io/calico/${name}:${presetCharts.calico.version}`,
+);
 
 /**
- * The operator writes its defaults for missing fields into the list of pools (pkg/controller/ippool/defaults.go). That list has only one owner, so every plan
- * would want to remove them again.
+ * The operator writes its defaults for missing fields into the list of pools (pkg/controller/ippool/defaults.go).
+ * That list has only one owner, so every plan would want to remove them again.
  */
 function calicoPool(cidr: string, family: 4 | 6): Values {
-  const defaults = { allowedUses: ['Workload', 'Tunnel'], assignmentMode: 'Automatic', disableNewAllocations: false, nodeSelector: 'all()' };
-  return { ...defaults, name: `default-ipv${family}-ippool`, blockSize: family === 4 ? 26 : 122, cidr, encapsulation: 'VXLAN', natOutgoing: 'Enabled' };
+  const defaults = {
+    allowedUses: ['Workload', 'Tunnel'],
+    assignmentMode: 'Automatic',
+    disableNewAllocations: false,
+    nodeSelector: 'all()',
+  };
+  return {
+    ...defaults,
+    name: `default-ipv${family}-ippool`,
+    blockSize: family === 4 ? 26 : 122,
+    cidr,
+    encapsulation: 'VXLAN',
+    natOutgoing: 'Enabled',
+  };
 }
 
 /** Without kube-proxy, Calico's eBPF data plane implements services. */
@@ -73,10 +92,15 @@ function calico({ network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset 
         linuxDataplane: dataplane,
         nodeAddressAutodetectionV4: { kubernetes: 'NodeInternalIP' },
         ...(network.ipv6 !== undefined && { nodeAddressAutodetectionV6: { kubernetes: 'NodeInternalIP' } }),
-        ipPools: [calicoPool(network.podCIDR, 4), ...(network.ipv6 === undefined ? [] : [calicoPool(network.ipv6.podCIDR, 6)])],
+        ipPools: [
+          calicoPool(network.podCIDR, 4),
+          ...(network.ipv6 === undefined ? [] : [calicoPool(network.ipv6.podCIDR, 6)]),
+        ],
       },
     },
-    ...(kubeProxyMode === 'none' && { kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) } }),
+    ...(kubeProxyMode === 'none' && {
+      kubernetesServiceEndpoint: { host: endpoint.host, port: String(endpoint.port) },
+    }),
     apiServer: { enabled: false },
     goldmane: { enabled: false },
     whisker: { enabled: false },
@@ -88,14 +112,29 @@ function traefik({ addons: { gateway, loadBalancer } }: Spec): ChartPreset {
   const values = {
     providers: { kubernetesGateway: { enabled: true } },
     gateway: { listeners: { web: { namespacePolicy: { from: 'All' } } } },
-    ...(gateway?.address !== undefined && { service: { annotations: { 'metallb.io/loadBalancerIPs': gateway.address } } }),
+    ...(gateway?.address !== undefined && {
+      service: { annotations: { 'metallb.io/loadBalancerIPs': gateway.address } },
+    }),
   };
-  return { ...presetCharts.traefik, needs: ['gateway-api', ...(loadBalancer === undefined ? [] : ['metallb-addresses'])], values };
+  return {
+    ...presetCharts.traefik,
+    needs: ['gateway-api', ...(loadBalancer === undefined ? [] : ['metallb-addresses'])],
+    values,
+  };
 }
 
 function localPath(path: string): ChartPreset {
-  const values = { storageClass: { defaultClass: true }, nodePathMap: [{ node: 'DEFAULT_PATH_FOR_NON_LISTED_NODES', paths: [path] }], helperImage: STORAGE_HELPER };
-  return { ...presetCharts['local-path'], isPrivileged: true, images: [`${STORAGE_HELPER.repository}:${STORAGE_HELPER.tag}`], values };
+  const values = {
+    storageClass: { defaultClass: true },
+    nodePathMap: [{ node: 'DEFAULT_PATH_FOR_NON_LISTED_NODES', paths: [path] }],
+    helperImage: STORAGE_HELPER,
+  };
+  return {
+    ...presetCharts['local-path'],
+    isPrivileged: true,
+    images: [`${STORAGE_HELPER.repository}:${STORAGE_HELPER.tag}`],
+    values,
+  };
 }
 
 /** The charts of the presets that the file switches on, by name. */
@@ -105,20 +144,37 @@ export function chartPresets(spec: Spec, wide: ClusterWide): Readonly<Record<str
     ...(spec.network.plugin === 'cilium' && { cilium: cilium(spec, wide) }),
     ...(spec.network.plugin === 'calico' && { calico: calico(wide) }),
     // Layer 2 needs no FRR.
-    ...(loadBalancer !== undefined && { metallb: { ...presetCharts.metallb, isPrivileged: true, values: { frrk8s: { enabled: false } } } }),
+    ...(loadBalancer !== undefined && {
+      metallb: { ...presetCharts.metallb, isPrivileged: true, values: { frrk8s: { enabled: false } } },
+    }),
     ...(gateway !== undefined && { traefik: traefik(spec) }),
     ...(storage !== undefined && { 'local-path': localPath(storage.path) }),
   };
 }
 
-export function manifestsPresets({ addons: { loadBalancer, gateway } }: Spec): Readonly<Record<string, ManifestsPreset>> {
+export function manifestsPresets({
+  addons: { loadBalancer, gateway },
+}: Spec): Readonly<Record<string, ManifestsPreset>> {
   const pool = (addresses: readonly string[]): readonly object[] => [
     { apiVersion: 'metallb.io/v1beta1', kind: 'IPAddressPool', metadata: { name: 'default' }, spec: { addresses } },
-    { apiVersion: 'metallb.io/v1beta1', kind: 'L2Advertisement', metadata: { name: 'default' }, spec: { ipAddressPools: ['default'] } },
+    {
+      apiVersion: 'metallb.io/v1beta1',
+      kind: 'L2Advertisement',
+      metadata: { name: 'default' },
+      spec: { ipAddressPools: ['default'] },
+    },
   ];
   const { namespace } = presetCharts.metallb;
   return {
-    ...(loadBalancer !== undefined && { 'metallb-addresses': { namespace, needs: ['metallb'], from: { at: 'preset', objects: pool(loadBalancer.addresses) } } }),
-    ...(gateway !== undefined && { 'gateway-api': { namespace: 'default', from: { at: 'url', url: GATEWAY_API_URL } } }),
+    ...(loadBalancer !== undefined && {
+      'metallb-addresses': {
+        namespace,
+        needs: ['metallb'],
+        from: { at: 'preset', objects: pool(loadBalancer.addresses) },
+      },
+    }),
+    ...(gateway !== undefined && {
+      'gateway-api': { namespace: 'default', from: { at: 'url', url: GATEWAY_API_URL } },
+    }),
   };
 }

@@ -9,7 +9,28 @@ export interface ProblemCodeEntry {
   readonly says?: string;
 }
 
-export const error = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'error', meaning, why, fix });
-export const warning = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'warning', meaning, why, fix });
-export const notice = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'notice', meaning, why, fix });
-export const form = (says: string, why: string, fix: string): ProblemCodeEntry => ({ severity: 'error', meaning: `a value ${says}`, why, fix, says });
+export const error = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({
+  severity: 'error',
+  meaning,
+  why,
+  fix,
+});
+export const warning = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({
+  severity: 'warning',
+  meaning,
+  why,
+  fix,
+});
+export const notice = (meaning: string, why: string, fix: string): ProblemCodeEntry => ({
+  severity: 'notice',
+  meaning,
+  why,
+  fix,
+});
+export const form = (says: string, why: string, fix: string): ProblemCodeEntry => ({
+  severity: 'error',
+  meaning: `a value ${says}`,
+  why,
+  fix,
+  says,
+});

@@ -1,18 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { loadCluster } from './load-cluster.ts';
-import type { ProblemCode } from './problem-codes.ts';
-import { problemCodes } from './problem-codes.ts';
+import { problemCodes, type ProblemCode } from './problem-codes.ts';
 import { clusterText, controlPlane, loadOptions, unmark, worker } from './testing/cluster-texts.ts';
 
 const BYTES_ABOVE_A_MEBIBYTE = 1024 * 1024 + 1;
 const NESTED = 65;
 
-const flags = (flag: string, component = 'apiServer'): string => clusterText({ spec: `controlPlane: { ${component}: { extraArgs: { ${flag} } } }` });
-const nodeFlags = (flag: string, component: string): string => clusterText({ nodes: [controlPlane(1, `${component}: { extraArgs: { ${flag} } }`)] });
+const flags = (flag: string, component = 'apiServer'): string =>
+  clusterText({ spec: `controlPlane: { ${component}: { extraArgs: { ${flag} } } }` });
+const nodeFlags = (flag: string, component: string): string =>
+  clusterText({ nodes: [controlPlane(1, `${component}: { extraArgs: { ${flag} } }`)] });
 const kubelet = (field: string): string => clusterText({ spec: `kubelet: { config: { ${field} } }` });
 const kubeProxy = (field: string): string => clusterText({ spec: `kubeProxy: { config: { ${field} } }` });
-const nodeKubelet = (field: string): string => clusterText({ nodes: [controlPlane(1), worker(`kubelet: { config: { ${field} } }`)] });
-const registry = (text: string, name = 'r.example.com'): string => clusterText({ spec: `registries: { ${name}: { ${text} } }` });
+const nodeKubelet = (field: string): string =>
+  clusterText({ nodes: [controlPlane(1), worker(`kubelet: { config: { ${field} } }`)] });
+const registry = (text: string, name = 'r.example.com'): string =>
+  clusterText({ spec: `registries: { ${name}: { ${text} } }` });
 const password = (text: string): string => registry(`credentials: { username: ops, password: ${text} }`);
 const spec = (text: string): string => clusterText({ spec: text });
 const network = (range: string): string => clusterText({ spec: `network: { ${range} }` });
@@ -20,10 +23,14 @@ const dns = (settings: string): string => clusterText({ spec: `dns: { ${settings
 const nodes = (...list: readonly string[]): string => clusterText({ nodes: list });
 
 const endpoint = (setting: string): string => clusterText({ spec: `endpoint: { ${setting} }` });
-const inline = (key: string, content: string): string => clusterText({ spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: v1, ${content} }" } } }` });
+const inline = (key: string, content: string): string =>
+  clusterText({ spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: v1, ${content} }" } } }` });
 
 const dual = (ranges: string, ...addresses: readonly string[]): string =>
-  clusterText({ spec: `network: { ipv6: { ${ranges} } }`, nodes: addresses.map((address, index) => controlPlane(index + 1, `ipv6Address: ${address}`)) });
+  clusterText({
+    spec: `network: { ipv6: { ${ranges} } }`,
+    nodes: addresses.map((address, index) => controlPlane(index + 1, `ipv6Address: ${address}`)),
+  });
 
 const addons = (text: string): string => clusterText({ spec: `addons: { ${text} }` });
 const chart = (text: string): string => addons(`charts: { shop: { chart: ./shop, ${text} } }`);
@@ -48,23 +55,62 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'yaml-tab': ['spec:\n¦\tnodes: []\n'],
   'yaml-pasted': ['¦```yaml\nkind: Cluster\n```\n', clusterText({ metadata: 'name:¦\u00A0demo' })],
   'yaml-duplicate-key': [clusterText({ metadata: 'name: demo\n  ¦name: other' })],
-  'yaml-alias': [clusterText({ metadata: 'name: ¦*other' }), clusterText({ metadata: '&m { name: ¦*m }' }), clusterText({ metadata: '{ <<: ¦demo }' })],
+  'yaml-alias': [
+    clusterText({ metadata: 'name: ¦*other' }),
+    clusterText({ metadata: '&m { name: ¦*m }' }),
+    clusterText({ metadata: '{ <<: ¦demo }' }),
+  ],
   'yaml-tag': [clusterText({ metadata: 'name: !!str ¦demo' }), clusterText({ metadata: 'name: !secret ¦demo' })],
   'yaml-key': ['? ¦[a]\n: b\n', clusterText({ metadata: 'name: demo\n  ¦__proto__: {}' })],
 
-  'key-unknown': [clusterText({ spec: '¦netwrk: {}' }), clusterText({ spec: '¦podCIDR: 10.244.0.0/16' }), nodes(controlPlane(1, '¦pol: storage'))],
-  'key-missing': [nodes('{ ¦name: cp-1, address: 10.0.0.11 }').replace('¦name', '{MARK}name').replace('{ {MARK}', '¦{ ')],
-  'type-wrong': [clusterText({ spec: 'controlPlane: { certSANs: ¦k8s.example.com }' }), flags('¦event-ttl:'), nodes(controlPlane(1), '¦cp-2')],
-  'value-not-allowed': [nodes('{ name: cp-1, address: 10.0.0.11, role: ¦master }'), clusterText({ spec: 'endpoint: { mode: ¦vip }' })],
-  'string-needed': [clusterText({ version: '¦1.36' }), nodes(worker('labels: { disk: ¦1 }')), nodes(worker('labels: { ¦disk: }'))],
-  'interpolation-refused': [clusterText({ metadata: 'name: ¦${CLUSTER}' }), clusterText({ metadata: "name: ¦'{{ name }}'" })],
-  'secret-value': [flags('service-account-issuer: ¦abcdef.0123456789abcdef'), clusterText({ spec: 'ssh:\n  identityFile: ¦|\n    -----BEGIN OPENSSH PRIVATE KEY-----\n    abc' })],
+  'key-unknown': [
+    clusterText({ spec: '¦netwrk: {}' }),
+    clusterText({ spec: '¦podCIDR: 10.244.0.0/16' }),
+    nodes(controlPlane(1, '¦pol: storage')),
+  ],
+  'key-missing': [
+    nodes('{ ¦name: cp-1, address: 10.0.0.11 }').replace('¦name', '{MARK}name').replace('{ {MARK}', '¦{ '),
+  ],
+  'type-wrong': [
+    clusterText({ spec: 'controlPlane: { certSANs: ¦k8s.example.com }' }),
+    flags('¦event-ttl:'),
+    nodes(controlPlane(1), '¦cp-2'),
+  ],
+  'value-not-allowed': [
+    nodes('{ name: cp-1, address: 10.0.0.11, role: ¦master }'),
+    clusterText({ spec: 'endpoint: { mode: ¦vip }' }),
+  ],
+  'string-needed': [
+    clusterText({ version: '¦1.36' }),
+    nodes(worker('labels: { disk: ¦1 }')),
+    nodes(worker('labels: { ¦disk: }')),
+  ],
+  'interpolation-refused': [
+    clusterText({ metadata: 'name: ¦${CLUSTER}' }),
+    clusterText({ metadata: "name: ¦'{{ name }}'" }),
+  ],
+  'secret-value': [
+    flags('service-account-issuer: ¦abcdef.0123456789abcdef'),
+    clusterText({ spec: 'ssh:\n  identityFile: ¦|\n    -----BEGIN OPENSSH PRIVATE KEY-----\n    abc' }),
+  ],
 
-  'cluster-name-invalid': [clusterText({ metadata: 'name: ¦Demo' }), clusterText({ metadata: `name: ¦${'a'.repeat(41)}` })],
-  'node-name-invalid': [nodes('{ name: ¦cp_1, address: 10.0.0.11, role: control-plane }'), nodes('{ name: ¦10.0.0.11, address: 10.0.0.11, role: control-plane }')],
+  'cluster-name-invalid': [
+    clusterText({ metadata: 'name: ¦Demo' }),
+    clusterText({ metadata: `name: ¦${'a'.repeat(41)}` }),
+  ],
+  'node-name-invalid': [
+    nodes('{ name: ¦cp_1, address: 10.0.0.11, role: control-plane }'),
+    nodes('{ name: ¦10.0.0.11, address: 10.0.0.11, role: control-plane }'),
+  ],
   'node-name-duplicate': [nodes(controlPlane(1), '{ name: ¦cp-1, address: 10.0.0.12, role: worker }')],
-  'address-invalid': [nodes('{ name: cp-1, address: ¦10.0.0.256, role: control-plane }'), nodes('{ name: cp-1, address: ¦cp-1.example.com, role: control-plane }')],
-  'address-unusable': [nodes('{ name: cp-1, address: ¦127.0.0.1, role: control-plane }'), nodes('{ name: cp-1, address: ¦224.0.0.1, role: control-plane }')],
+  'address-invalid': [
+    nodes('{ name: cp-1, address: ¦10.0.0.256, role: control-plane }'),
+    nodes('{ name: cp-1, address: ¦cp-1.example.com, role: control-plane }'),
+  ],
+  'address-unusable': [
+    nodes('{ name: cp-1, address: ¦127.0.0.1, role: control-plane }'),
+    nodes('{ name: cp-1, address: ¦224.0.0.1, role: control-plane }'),
+  ],
   'address-duplicate': [nodes(controlPlane(1), '{ name: w-1, address: ¦10.0.0.11, role: worker }')],
 
   'version-invalid': [clusterText({ version: '¦v1.36' }), clusterText({ version: '¦latest' })],
@@ -73,9 +119,12 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'addon-name-invalid': [addons('charts: { ¦Shop: { chart: ./shop } }')],
   'addon-name-taken': [addons('gateway: {}, manifests: { ¦traefik: { path: ./m } }')],
   'addon-source': [
-    ...['{}', '{ chart: shop, repository: "https://example.com" }', '{ chart: ./shop, version: 1.0.0 }', '{ chart: "oci://u:p@example.com/shop", version: 1.0.0 }'].map((entry) =>
-      addons(`charts: { ¦shop: ${entry} }`),
-    ),
+    ...[
+      '{}',
+      '{ chart: shop, repository: "https://example.com" }',
+      '{ chart: ./shop, version: 1.0.0 }',
+      '{ chart: "oci://u:p@example.com/shop", version: 1.0.0 }',
+    ].map((entry) => addons(`charts: { ¦shop: ${entry} }`)),
     addons('manifests: { ¦base: {} }'),
     addons('manifests: { ¦base: { path: "https://example.com/a.yaml" } }'),
   ],
@@ -85,33 +134,66 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'addon-path-invalid': [addons('manifests: { base: { path: ¦"" } }')],
   'addon-url-invalid': [chart('repository: ¦"https://u:p@example.com"')],
   'addon-keys-invalid': [chart('secretValues: { ¦"a..b": { fromEnv: A } }')],
-  'addon-keys-overlap': ['a: { fromEnv: A }, ¦a.b: { fromEnv: B }', '¦a.b.c: { fromEnv: A }, a.b: { fromEnv: B }'].map((values) => chart(`secretValues: { ${values} }`)),
-  'addon-ignore-identity': ['metadata', 'metadata.name', 'kind'].map((field) => chart(`ignore: [{ kind: Pod, fields: [¦${field}] }]`)),
+  'addon-keys-overlap': ['a: { fromEnv: A }, ¦a.b: { fromEnv: B }', '¦a.b.c: { fromEnv: A }, a.b: { fromEnv: B }'].map(
+    (values) => chart(`secretValues: { ${values} }`),
+  ),
+  'addon-ignore-identity': ['metadata', 'metadata.name', 'kind'].map((field) =>
+    chart(`ignore: [{ kind: Pod, fields: [¦${field}] }]`),
+  ),
   'addon-timeout-invalid': [chart('timeoutSeconds: ¦0')],
   'chart-version-invalid': [chart('version: ¦^1.0.0')],
   'namespace-invalid': [chart('namespace: ¦Shop')],
   'image-invalid': [chart('images: [¦"a b"]')],
-  'addresses-invalid': [addons('loadBalancer: { addresses: [¦192.0.2.1] }'), addons('loadBalancer: { addresses: ¦[] }')],
-  'addresses-unusable': ['¦10.0.0.0/24', '¦10.0.0.21-10.0.0.30', '¦10.0.0.250-10.0.0.240', '10.0.0.240/28, ¦10.0.0.255-10.0.1.3', '¦10.96.0.0/28', '¦10.244.3.0/28'].map((ranges) =>
-    addons(`loadBalancer: { addresses: [${ranges}] }`),
+  'addresses-invalid': [
+    addons('loadBalancer: { addresses: [¦192.0.2.1] }'),
+    addons('loadBalancer: { addresses: ¦[] }'),
+  ],
+  'addresses-unusable': [
+    '¦10.0.0.0/24',
+    '¦10.0.0.21-10.0.0.30',
+    '¦10.0.0.250-10.0.0.240',
+    '10.0.0.240/28, ¦10.0.0.255-10.0.1.3',
+    '¦10.96.0.0/28',
+    '¦10.244.3.0/28',
+  ].map((ranges) => addons(`loadBalancer: { addresses: [${ranges}] }`)),
+  'gateway-address-outside': ['', 'loadBalancer: { addresses: [10.0.0.240/28] }, '].map((pool) =>
+    addons(`${pool}gateway: { address: ¦10.0.0.100 }`),
   ),
-  'gateway-address-outside': ['', 'loadBalancer: { addresses: [10.0.0.240/28] }, '].map((pool) => addons(`${pool}gateway: { address: ¦10.0.0.100 }`)),
   'storage-path-invalid': [addons('storage: { path: ¦volumes }')],
 
   'policy-without-flannel': [network('plugin: none, policy: ¦enabled'), network('plugin: cilium, policy: ¦enabled')],
 
-  'dns-domain-invalid': [dns('domain: ¦Corp_Example'), dns('domain: ¦corp.example.'), dns('stubDomains: { ¦"a b": [192.0.2.1] }')],
+  'dns-domain-invalid': [
+    dns('domain: ¦Corp_Example'),
+    dns('domain: ¦corp.example.'),
+    dns('stubDomains: { ¦"a b": [192.0.2.1] }'),
+  ],
   'dns-address-unusable': [dns('address: ¦10.97.0.10'), dns('address: ¦10.96.0.1'), dns('address: ¦10.96.255.255')],
-  'dns-server-invalid': [dns('upstreams: [¦dns.example]'), dns('upstreams: [¦"192.0.2.1:70000"]'), dns('stubDomains: { a.example: [¦"192.0.2.1 }"] }')],
+  'dns-server-invalid': [
+    dns('upstreams: [¦dns.example]'),
+    dns('upstreams: [¦"192.0.2.1:70000"]'),
+    dns('stubDomains: { a.example: [¦"192.0.2.1 }"] }'),
+  ],
   'dns-server-count': [dns('upstreams: ¦[]'), dns('clusterDNS: ¦[192.0.2.1, 192.0.2.2, 192.0.2.3, 192.0.2.4]')],
-  'dns-loop': [dns('upstreams: [¦127.0.0.53]'), dns('upstreams: [192.0.2.1, ¦10.96.0.10]'), dns('clusterDNS: [169.254.25.10], stubDomains: { a.example: [¦169.254.25.10] }')],
+  'dns-loop': [
+    dns('upstreams: [¦127.0.0.53]'),
+    dns('upstreams: [192.0.2.1, ¦10.96.0.10]'),
+    dns('clusterDNS: [169.254.25.10], stubDomains: { a.example: [¦169.254.25.10] }'),
+  ],
   'dns-zone-taken': [dns('stubDomains: { cluster.local: ¦[192.0.2.1] }'), dns('extraServers: ¦".:53 { log }"')],
   'dns-replicas-invalid': [dns('replicas: ¦0')],
   'dns-one-replica': [dns('replicas: ¦1')],
-  'dns-amount-invalid': [dns('resources: { limits: { memory: ¦512m } }'), dns('resources: { requests: { cpu: ¦1core } }')],
+  'dns-amount-invalid': [
+    dns('resources: { limits: { memory: ¦512m } }'),
+    dns('resources: { requests: { cpu: ¦1core } }'),
+  ],
   'dns-request-over-limit': [dns('resources: { requests: { memory: ¦1Gi }, limits: { memory: 1G } }')],
   'dns-setting-unused': [dns('provider: none, replicas: ¦3')],
-  'corefile-misplaced': [dns('extraPlugins: ¦"forward . 192.0.2.1"'), dns('extraPlugins: ¦"a.example:53 { log }"'), dns('extraServers: ¦log')],
+  'corefile-misplaced': [
+    dns('extraPlugins: ¦"forward . 192.0.2.1"'),
+    dns('extraPlugins: ¦"a.example:53 { log }"'),
+    dns('extraServers: ¦log'),
+  ],
   'corefile-invalid': [dns('extraPlugins: ¦"hosts {"'), dns('extraPlugins: ¦"} a.example {"')],
 
   'range-invalid': [network('podCIDR: ¦10.244.0.0'), network('serviceCIDR: ¦fd00::/108')],
@@ -120,13 +202,23 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'node-networks-missing': [
     clusterText({
       spec: 'machines: { firewall: ¦open }',
-      nodes: [controlPlane(1), ...Array.from({ length: 50 }, (_, index) => `{ name: w-${index}, address: 10.0.1.${index + 1}, role: worker }`)],
+      nodes: [
+        controlPlane(1),
+        ...Array.from({ length: 50 }, (_, index) => `{ name: w-${index}, address: 10.0.1.${index + 1}, role: worker }`),
+      ],
     }),
   ],
   'range-reserved': [network('podCIDR: ¦127.0.0.0/16')],
-  'range-size': [network('podCIDR: ¦10.244.0.0/25'), network('serviceCIDR: ¦10.96.0.0/29'), network('serviceCIDR: ¦172.0.0.0/8')],
+  'range-size': [
+    network('podCIDR: ¦10.244.0.0/25'),
+    network('serviceCIDR: ¦10.96.0.0/29'),
+    network('serviceCIDR: ¦172.0.0.0/8'),
+  ],
   'ranges-overlap': [network('podCIDR: 10.96.0.0/12, serviceCIDR: ¦10.100.0.0/16'), network('podCIDR: ¦10.96.0.0/12')],
-  'range-over-node': [nodes('{ name: cp-1, address: ¦10.244.0.11, role: control-plane }'), nodes('{ name: cp-1, address: ¦10.96.0.11, role: control-plane }')],
+  'range-over-node': [
+    nodes('{ name: cp-1, address: ¦10.244.0.11, role: control-plane }'),
+    nodes('{ name: cp-1, address: ¦10.96.0.11, role: control-plane }'),
+  ],
   'pod-range-too-small': [network('podCIDR: ¦10.244.0.0/23')],
   'max-pods-over-range': [network('nodePodPrefix: ¦26'), kubelet('maxPods: ¦300'), nodeKubelet('maxPods: ¦300')],
 
@@ -135,45 +227,83 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'package-invalid': [spec('os: { packages: [¦haproxy-] }'), spec('pools: { a: { os: { packages: [¦--purge] } } }')],
   'module-invalid': [nodes(controlPlane(1, 'os: { modules: [¦nbd max_part=8] }'))],
   'sysctl-invalid': [spec('os: { sysctls: { ¦swappiness: 1 } }'), spec('os: { sysctls: { ¦net.//.x: 1 } }')],
-  'sysctl-value-invalid': [spec('os: { sysctls: { vm.swappiness: ¦true } }'), spec('os: { sysctls: { vm.swappiness: ¦"1\\nkernel.panic = 0" } }')],
+  'sysctl-value-invalid': [
+    spec('os: { sysctls: { vm.swappiness: ¦true } }'),
+    spec('os: { sysctls: { vm.swappiness: ¦"1\\nkernel.panic = 0" } }'),
+  ],
   'sysctl-managed': [spec('os: { sysctls: { vm.overcommit_memory: ¦2 } }')],
   'sysctl-of-kube-proxy': [spec('os: { sysctls: { ¦net.netfilter.nf_conntrack_max: 1000000 } }')],
   'runtime-name-invalid': [spec('containerd: { runtimes: { ¦Kata_1: {} } }')],
   'containerd-config-invalid': [spec('containerd: { config: ¦"[debug" }')],
-  'containerd-config-version': [spec('containerd: { config: ¦"version = 2" }'), spec(`containerd: { config: ¦"[plugins.'io.containerd.grpc.v1.cri'.containerd]" }`)],
+  'containerd-config-version': [
+    spec('containerd: { config: ¦"version = 2" }'),
+    spec(`containerd: { config: ¦"[plugins.'io.containerd.grpc.v1.cri'.containerd]" }`),
+  ],
   'containerd-config-managed': [spec(`pools: { a: { containerd: { config: ¦"root = '/data'" } } }`)],
   'data-dir-invalid': [spec('containerd: { dataDir: ¦data }'), spec('kubelet: { dataDir: ¦/data/../etc }')],
-  'data-dir-taken': [spec('containerd: { dataDir: ¦/var/lib }'), spec('containerd: { dataDir: /data }\nkubelet: { dataDir: ¦/data/kubelet }')],
+  'data-dir-taken': [
+    spec('containerd: { dataDir: ¦/var/lib }'),
+    spec('containerd: { dataDir: /data }\nkubelet: { dataDir: ¦/data/kubelet }'),
+  ],
   'ca-invalid': [registry('ca: ¦ca.pem')],
 
-  'no-control-plane': [clusterText({ nodes: [worker('labels: {}')] }).replace('nodes:', '¦nodes:'), clusterText({ nodes: [] }).replace('nodes:', 'nodes: ¦[]')],
+  'no-control-plane': [
+    clusterText({ nodes: [worker('labels: {}')] }).replace('nodes:', '¦nodes:'),
+    clusterText({ nodes: [] }).replace('nodes:', 'nodes: ¦[]'),
+  ],
   'control-planes-even': [nodes(controlPlane(1), controlPlane(2)).replace('nodes:', '¦nodes:')],
-  'control-planes-many': [nodes(...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((number) => controlPlane(number))).replace('nodes:', '¦nodes:')],
+  'control-planes-many': [
+    nodes(...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((number) => controlPlane(number))).replace('nodes:', '¦nodes:'),
+  ],
 
   'san-invalid': [clusterText({ spec: 'controlPlane: { certSANs: [k8s.example.com, ¦"https://k8s.example.com"] }' })],
-  'san-of-node': ['10.0.0.21', 'w-1'].map((san) => clusterText({ spec: `controlPlane: { certSANs: [¦${san}] }`, nodes: [controlPlane(1), worker('labels: {}')] })),
-  'san-of-control-plane': [clusterText({ spec: 'controlPlane: { certSANs: [¦10.0.0.11] }' }), clusterText({ spec: 'controlPlane: { certSANs: [¦cp-2] }' })],
-  'ipv6-range-invalid': [dual('podCIDR: ¦10.0.0.0/16', '"2001:db8::1"'), dual('serviceCIDR: ¦"fd00::/129"', '"2001:db8::1"')],
+  'san-of-node': ['10.0.0.21', 'w-1'].map((san) =>
+    clusterText({ spec: `controlPlane: { certSANs: [¦${san}] }`, nodes: [controlPlane(1), worker('labels: {}')] }),
+  ),
+  'san-of-control-plane': [
+    clusterText({ spec: 'controlPlane: { certSANs: [¦10.0.0.11] }' }),
+    clusterText({ spec: 'controlPlane: { certSANs: [¦cp-2] }' }),
+  ],
+  'ipv6-range-invalid': [
+    dual('podCIDR: ¦10.0.0.0/16', '"2001:db8::1"'),
+    dual('serviceCIDR: ¦"fd00::/129"', '"2001:db8::1"'),
+  ],
   'ipv6-address-invalid': [dual('', '¦"fe80::1%eth0"'), dual('', '¦10.0.0.11')],
   'ipv6-address-missing': [clusterText({ spec: 'network: { ipv6: {} }', nodes: [`¦${controlPlane(1)}`] })],
   'ipv6-address-unused': [nodes(controlPlane(1, '¦ipv6Address: "2001:db8::1"'))],
   'kube-proxy-needed': [clusterText({ spec: 'kubeProxy: { mode: ¦none }' })],
   'calico-endpoint-local': [spec('network: { plugin: calico }\nkubeProxy: { mode: ¦none }')],
-  'kube-proxy-config-unused': [kubeProxy('¦ipvs: { strictARP: true }'), clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' })],
+  'kube-proxy-config-unused': [
+    kubeProxy('¦ipvs: { strictARP: true }'),
+    clusterText({ spec: 'kubeProxy: { mode: none, config: { ¦iptables: { masqueradeAll: true } } }' }),
+  ],
 
   'virtual-address-invalid': [endpoint('virtualAddress: ¦10.0.0.100/24'), endpoint('virtualAddress: ¦k8s.example.com')],
   'virtual-address-unusable': [
     endpoint('virtualAddress: ¦127.0.0.1'),
     endpoint('virtualAddress: ¦10.96.0.5'),
-    ...['10.0.0.96/28', '10.0.0.90-10.0.0.100'].map((pool) => spec(`endpoint: { virtualAddress: ¦10.0.0.100 }\naddons: { loadBalancer: { addresses: [${pool}] } }`)),
+    ...['10.0.0.96/28', '10.0.0.90-10.0.0.100'].map((pool) =>
+      spec(`endpoint: { virtualAddress: ¦10.0.0.100 }\naddons: { loadBalancer: { addresses: [${pool}] } }`),
+    ),
   ],
   'virtual-address-unserved': [
-    clusterText({ spec: 'endpoint: { virtualAddress: 10.0.0.100 }', nodes: [controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.11 } }')] }),
+    clusterText({
+      spec: 'endpoint: { virtualAddress: 10.0.0.100 }',
+      nodes: [controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.11 } }')],
+    }),
   ],
-  'external-invalid': ['https://k8s.example.com', '*.example.com', 'k8s.example.com:0', 'k8s.example.com:65536', '[cafe]'].map((text) => endpoint(`external: ¦"${text}"`)),
+  'external-invalid': [
+    'https://k8s.example.com',
+    '*.example.com',
+    'k8s.example.com:0',
+    'k8s.example.com:65536',
+    '[cafe]',
+  ].map((text) => endpoint(`external: ¦"${text}"`)),
   'endpoint-of-node': [endpoint('virtualAddress: ¦10.0.0.21'), endpoint('external: ¦cp-1:443')],
 
-  'file-path-invalid': ['""', '{ fromFile: a.yaml }', '7'].map((text) => clusterText({ spec: `controlPlane: { files: { admission: ¦${text} } }` })),
+  'file-path-invalid': ['""', '{ fromFile: a.yaml }', '7'].map((text) =>
+    clusterText({ spec: `controlPlane: { files: { admission: ¦${text} } }` }),
+  ),
   'file-missing': [
     clusterText({ spec: 'controlPlane: { files: { auditPolicy: ¦audit.yaml } }' }),
     inline('admission', 'kind: AdmissionConfiguration, plugins: [{ path: a.yaml }]'),
@@ -185,14 +315,24 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   ],
   'file-conflict': [
     clusterText({ spec: 'controlPlane: { files: { ¦oidcCA: ca.crt } }' }),
-    clusterText({ spec: 'controlPlane: { files: { ¦authentication: a.yaml }, apiServer: { extraArgs: { oidc-client-id: a } } }' }),
+    clusterText({
+      spec: 'controlPlane: { files: { ¦authentication: a.yaml }, apiServer: { extraArgs: { oidc-client-id: a } } }',
+    }),
     clusterText({ spec: 'podSecurity: baseline\ncontrolPlane: { files: { ¦admission: a.yaml } }' }),
   ],
-  'file-denies-anonymous': [inline('authentication', 'kind: AuthenticationConfiguration, anonymous: { enabled: false }')],
+  'file-denies-anonymous': [
+    inline('authentication', 'kind: AuthenticationConfiguration, anonymous: { enabled: false }'),
+  ],
   'file-lacks-authorizer': [inline('authorization', 'kind: AuthorizationConfiguration, authorizers: [{ type: RBAC }]')],
-  'file-lacks-default-scheduler': [inline('scheduler', 'kind: KubeSchedulerConfiguration, profiles: [{ schedulerName: mine }]')],
+  'file-lacks-default-scheduler': [
+    inline('scheduler', 'kind: KubeSchedulerConfiguration, profiles: [{ schedulerName: mine }]'),
+  ],
   'file-rejects-system-pods': [
-    inline('admission', 'kind: AdmissionConfiguration, plugins: [{ configuration: { kind: PodSecurityConfiguration, defaults: { enforce: baseline } } }]'),
+    inline(
+      'admission',
+      'kind: AdmissionConfiguration, plugins: ' +
+        '[{ configuration: { kind: PodSecurityConfiguration, defaults: { enforce: baseline } } }]',
+    ),
   ],
 
   'flag-unknown': [
@@ -213,7 +353,10 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     flags('¦bind-address: 10.0.0.11', 'scheduler'),
     flags('¦listen-metrics-urls: "http://127.0.0.1:2381"', 'etcd'),
   ],
-  'flag-cluster-scoped': [nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦event-ttl: 2h } }')), nodeFlags('¦quota-backend-bytes: 4294967296', 'etcd')],
+  'flag-cluster-scoped': [
+    nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦event-ttl: 2h } }')),
+    nodeFlags('¦quota-backend-bytes: 4294967296', 'etcd'),
+  ],
   'flag-managed': [
     flags('¦anonymous-auth: false'),
     nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦advertise-address: 10.0.0.11 } }')),
@@ -229,9 +372,18 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     flags('config: ¦/etc/kubernetes/scheduler.yaml', 'scheduler'),
     nodeFlags('flex-volume-plugin-dir: ¦/opt', 'controllerManager'),
   ],
-  'flag-value-lacks': [flags('enable-admission-plugins: ¦PodNodeSelector'), nodeFlags('listen-metrics-urls: ¦"http://10.0.0.11:2381"', 'etcd')],
-  'component-on-worker': [nodes(controlPlane(1), worker('¦apiServer: { extraArgs: {} }')), nodes(controlPlane(1), worker('¦etcd: {}'))],
-  'address-of-other-node': [nodes(controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.21 } }'), worker('labels: {}')), nodeKubelet('address: ¦10.0.0.11')],
+  'flag-value-lacks': [
+    flags('enable-admission-plugins: ¦PodNodeSelector'),
+    nodeFlags('listen-metrics-urls: ¦"http://10.0.0.11:2381"', 'etcd'),
+  ],
+  'component-on-worker': [
+    nodes(controlPlane(1), worker('¦apiServer: { extraArgs: {} }')),
+    nodes(controlPlane(1), worker('¦etcd: {}')),
+  ],
+  'address-of-other-node': [
+    nodes(controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.21 } }'), worker('labels: {}')),
+    nodeKubelet('address: ¦10.0.0.11'),
+  ],
   'node-address-in-cluster-scope': [
     flags('oidc-issuer-url: ¦"https://10.0.0.21:8443/"'),
     kubelet('tracing: ¦{ endpoint: "10.0.0.21:4317" }'),
@@ -288,11 +440,17 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     nodes(worker('labels: { ¦kubewright.dev/a: x }')),
   ],
   'taint-invalid': [nodes(worker('taints: [¦dedicated]')), nodes(worker('taints: [¦"a=b:Never"]'))],
-  'taint-reserved': [nodes(worker('taints: [¦"node-role.kubernetes.io/control-plane:NoSchedule"]')), nodes(worker('taints: [¦"node.kubernetes.io/unreachable:NoExecute"]'))],
+  'taint-reserved': [
+    nodes(worker('taints: [¦"node-role.kubernetes.io/control-plane:NoSchedule"]')),
+    nodes(worker('taints: [¦"node.kubernetes.io/unreachable:NoExecute"]')),
+  ],
   'taint-duplicate': [nodes(worker('taints: ["a=b:NoSchedule", ¦"a=c:NoSchedule"]'))],
 
   'pool-name-invalid': [clusterText({ spec: 'pools: { ¦Storage: { role: worker } }' })],
-  'max-unavailable-invalid': [clusterText({ spec: 'rollout: { workers: { maxUnavailable: ¦0 } }' }), clusterText({ spec: 'pools: { storage: { maxUnavailable: ¦150% } }' })],
+  'max-unavailable-invalid': [
+    clusterText({ spec: 'rollout: { workers: { maxUnavailable: ¦0 } }' }),
+    clusterText({ spec: 'pools: { storage: { maxUnavailable: ¦150% } }' }),
+  ],
   'pool-unknown': [nodes(controlPlane(1), '{ name: w-1, address: 10.0.0.21, pool: ¦storage }')],
   'proxy-url-invalid': [
     clusterText({ spec: 'proxy: { httpProxy: ¦"http://ops:secret@proxy:3128" }' }),
@@ -300,7 +458,9 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     clusterText({ spec: 'proxy: { httpsProxy: ¦"http://proxy:3128/path" }' }),
   ],
   'proxy-empty': [clusterText({ spec: '¦proxy: { noProxy: [10.0.0.0/8] }' })],
-  'no-proxy-invalid': [clusterText({ spec: 'proxy: { httpProxy: "http://proxy:3128", noProxy: [10.0.0.0/8, ¦"a b"] }' })],
+  'no-proxy-invalid': [
+    clusterText({ spec: 'proxy: { httpProxy: "http://proxy:3128", noProxy: [10.0.0.0/8, ¦"a b"] }' }),
+  ],
   'registry-name-invalid': [registry('mirrors: []', '¦library'), registry('mirrors: []', '¦"https://r.example.com"')],
   'mirror-unused': [clusterText({ spec: 'distribution: { ¦mirror: "https://mirror.example.com" }' })],
   'mirror-url-invalid': [
@@ -310,15 +470,29 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   ],
   'registry-user-invalid': [registry('credentials: { username: ¦"a:b", password: { fromEnv: A } }')],
   'secret-written': [password('¦hunter2'), password('¦12345'), upload('credentials: { secretAccessKey: ¦hunter2 }')],
-  'secret-reference': [upload('credentials: { accessKeyId: ¦{} }'), password('¦{}'), password('¦{ fromEnv: A, fromFile: a }')],
-  'ssh-file-missing': [clusterText({ spec: 'ssh: { identityFile: ¦/none/key }' }), clusterText({ spec: 'ssh: { knownHostsFile: ¦/none/hosts }' })],
+  'secret-reference': [
+    upload('credentials: { accessKeyId: ¦{} }'),
+    password('¦{}'),
+    password('¦{ fromEnv: A, fromFile: a }'),
+  ],
+  'ssh-file-missing': [
+    clusterText({ spec: 'ssh: { identityFile: ¦/none/key }' }),
+    clusterText({ spec: 'ssh: { knownHostsFile: ¦/none/hosts }' }),
+  ],
   'secret-missing': [password('{ fromEnv: ¦UNSET }'), upload('credentials: { secretAccessKey: { fromEnv: ¦UNSET } }')],
   'secret-path-invalid': [password('{ fromFile: ¦"" }'), password('{ fromFile: ¦~ops/a }')],
   'secret-variable-invalid': [password('{ fromEnv: ¦a-b }')],
 
-  'renewal-days-invalid': ['29', '301'].map((days) => clusterText({ spec: `controlPlane: { certificateRenewalDays: ¦${days} }` })),
+  'renewal-days-invalid': ['29', '301'].map((days) =>
+    clusterText({ spec: `controlPlane: { certificateRenewalDays: ¦${days} }` }),
+  ),
   'hours-invalid': [clusterText({ spec: 'backup: { everyHours: ¦0 }' })],
-  'bucket-invalid': [upload('to: ¦https://s3.example.com/backups'), upload('to: ¦s3://Backups'), upload('to: ¦s3://backups/a/../b'), upload('to: ¦s3://key:word@backups')],
+  'bucket-invalid': [
+    upload('to: ¦https://s3.example.com/backups'),
+    upload('to: ¦s3://Backups'),
+    upload('to: ¦s3://backups/a/../b'),
+    upload('to: ¦s3://key:word@backups'),
+  ],
   'recipient-invalid': [
     upload('recipients: ¦[]'),
     upload('recipients: [¦ssh-ed25519 AAAA]'),
@@ -326,13 +500,23 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     upload(`recipients: [${RECIPIENT}, ¦${RECIPIENT.replace('14up', '14uq')}]`),
   ],
   'store-url-invalid': [upload('endpoint: ¦s3.example.com'), upload('endpoint: ¦ftp://s3.example.com')],
-  'seconds-invalid': [clusterText({ spec: 'rollout: { drain: { timeoutSeconds: ¦0 } }' }), clusterText({ spec: 'rollout: { conditionTimeoutSeconds: ¦86401 }' })],
-  'condition-invalid': ['Ready', 'delete', '"jsonpath=.status.phase=Running"', '"jsonpath={.a}{end}"', '"jsonpath={.a}==b"', `"jsonpath={.a}='b'"`].map((state) =>
-    clusterText({ spec: `rollout: { conditions: [{ resource: pods, for: ¦${state} }] }` }),
-  ),
-  'condition-object-invalid': ['resource: ¦--all', 'resource: pods, name: ¦a/b', 'resource: pods, selector: ¦"a;b"'].map((objects) =>
-    clusterText({ spec: `rollout: { conditions: [{ ${objects}, for: condition=Ready }] }` }),
-  ),
+  'seconds-invalid': [
+    clusterText({ spec: 'rollout: { drain: { timeoutSeconds: ¦0 } }' }),
+    clusterText({ spec: 'rollout: { conditionTimeoutSeconds: ¦86401 }' }),
+  ],
+  'condition-invalid': [
+    'Ready',
+    'delete',
+    '"jsonpath=.status.phase=Running"',
+    '"jsonpath={.a}{end}"',
+    '"jsonpath={.a}==b"',
+    `"jsonpath={.a}='b'"`,
+  ].map((state) => clusterText({ spec: `rollout: { conditions: [{ resource: pods, for: ¦${state} }] }` })),
+  'condition-object-invalid': [
+    'resource: ¦--all',
+    'resource: pods, name: ¦a/b',
+    'resource: pods, selector: ¦"a;b"',
+  ].map((objects) => clusterText({ spec: `rollout: { conditions: [{ ${objects}, for: condition=Ready }] }` })),
   'region-invalid': [upload('region: ¦"eu central"')],
   'snapshots-invalid': [clusterText({ spec: 'backup: { keep: ¦0 }' }), clusterText({ spec: 'backup: { keep: ¦169 }' })],
   'port-invalid': [
@@ -341,14 +525,23 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     nodes(controlPlane(1, 'ssh: { port: ¦65536 }')),
     clusterText({ spec: 'pools: { a: { ssh: { port: ¦70000 } } }' }),
   ],
-  'ssh-user-invalid': [clusterText({ spec: 'ssh: { user: ¦ops@bastion }' }), nodes(controlPlane(1, 'ssh: { user: ¦"-l" }'))],
-  'ssh-host-invalid': [nodes(controlPlane(1, 'ssh: { host: ¦root@cp-1.example.com }')), nodes(controlPlane(1, 'ssh: { host: ¦-oProxyCommand=x }'))],
+  'ssh-user-invalid': [
+    clusterText({ spec: 'ssh: { user: ¦ops@bastion }' }),
+    nodes(controlPlane(1, 'ssh: { user: ¦"-l" }')),
+  ],
+  'ssh-host-invalid': [
+    nodes(controlPlane(1, 'ssh: { host: ¦root@cp-1.example.com }')),
+    nodes(controlPlane(1, 'ssh: { host: ¦-oProxyCommand=x }')),
+  ],
   'ssh-jump-invalid': [
     clusterText({ spec: 'ssh: { jump: ¦"bastion -v" }' }),
     nodes(controlPlane(1, 'ssh: { jump: ¦"bastion -v" }')),
     clusterText({ spec: 'pools: { a: { ssh: { jump: ¦"ops@bastion:0" } } }' }),
   ],
-  'ssh-path-invalid': [clusterText({ spec: 'ssh: { identityFile: ¦~ops/.ssh/id }' }), clusterText({ spec: 'ssh: { knownHostsFile: ¦"" }' })],
+  'ssh-path-invalid': [
+    clusterText({ spec: 'ssh: { identityFile: ¦~ops/.ssh/id }' }),
+    clusterText({ spec: 'ssh: { knownHostsFile: ¦"" }' }),
+  ],
 };
 
 describe.each(Object.entries(cases))('%s', (code, texts) => {
@@ -356,19 +549,23 @@ describe.each(Object.entries(cases))('%s', (code, texts) => {
     const { text, line, column } = unmark(marked);
     const result = loadCluster(text, 'cluster.yaml', loadOptions);
     const problems = result.ok ? result.warnings : result.problems;
-    const places = problems.filter((problem) => problem.code === code).map((problem) => `${problem.line}:${problem.column}`);
+    const places = problems
+      .filter((problem) => problem.code === code)
+      .map((problem) => `${problem.line}:${problem.column}`);
     expect(places, JSON.stringify(problems, null, 1)).toContain(`${line}:${column}`);
   });
 });
 
-it.each([password('hunter2'), password('[hunter2]'), password('{ value: hunter2 }'), clusterText({ spec: 'proxy: { httpProxy: "http://ops:hunter2@proxy:3128" }' })])(
-  'repeats no secret that stands in the file (%#)',
-  (text) => {
-    const result = loadCluster(text, 'cluster.yaml', loadOptions);
-    expect(result.ok ? [] : result.problems).not.toEqual([]);
-    expect(JSON.stringify(result)).not.toContain('hunter2');
-  },
-);
+it.each([
+  password('hunter2'),
+  password('[hunter2]'),
+  password('{ value: hunter2 }'),
+  clusterText({ spec: 'proxy: { httpProxy: "http://ops:hunter2@proxy:3128" }' }),
+])('repeats no secret that stands in the file (%#)', (text) => {
+  const result = loadCluster(text, 'cluster.yaml', loadOptions);
+  expect(result.ok ? [] : result.problems).not.toEqual([]);
+  expect(JSON.stringify(result)).not.toContain('hunter2');
+});
 
 it('says for every code what, why and what to write', () => {
   for (const [code, { meaning, why, fix }] of Object.entries(problemCodes)) {
@@ -377,9 +574,15 @@ it('says for every code what, why and what to write', () => {
 });
 
 it.each([
-  [spec('rollout: { drain: { timeoutSeconds: 1.5 } }'), 'timeoutSeconds is 1.5, not a whole number -> write a whole number'],
+  [
+    spec('rollout: { drain: { timeoutSeconds: 1.5 } }'),
+    'timeoutSeconds is 1.5, not a whole number -> write a whole number',
+  ],
   [dns('clusterDNS: 169.254.25.10'), 'clusterDNS is "169.254.25.10", not a list -> write a list'],
-  [kubelet('systemReserved: { cpu: 1 }'), 'KubeletConfiguration field systemReserved has 1 for "cpu", not text -> put it in quotes: "1"'],
+  [
+    kubelet('systemReserved: { cpu: 1 }'),
+    'KubeletConfiguration field systemReserved has 1 for "cpu", not text -> put it in quotes: "1"',
+  ],
 ])('reports a wrong type once, and names the right one (%#)', (text, words) => {
   const result = loadCluster(text, 'cluster.yaml', loadOptions);
   expect(result.ok ? [] : result.problems.map(({ message, fix }) => `${message} -> ${fix}`)).toEqual([words]);

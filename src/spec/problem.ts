@@ -1,8 +1,6 @@
 import { AppError } from '../errors/app-error.ts';
-import type { DocumentPath } from './document-path.ts';
-import { formatPath } from './document-path.ts';
-import type { ProblemCode } from './problem-codes.ts';
-import { problemCodes } from './problem-codes.ts';
+import { formatPath, type DocumentPath } from './document-path.ts';
+import { problemCodes, type ProblemCode } from './problem-codes.ts';
 import type { Position } from './yaml-document.ts';
 
 /** One problem in a cluster file: its place, its reason, and what to write instead. */
@@ -38,7 +36,16 @@ export interface SpecFinding {
 /** Adds the position and the texts of the code to a finding. */
 export function toProblem(finding: SpecFinding, file: string, position: Position): Problem {
   const { severity, why, fix } = problemCodes[finding.code];
-  return { code: finding.code, severity, path: formatPath(finding.path), file, ...position, message: finding.message, why: finding.why ?? why, fix: finding.fix ?? fix };
+  return {
+    code: finding.code,
+    severity,
+    path: formatPath(finding.path),
+    file,
+    ...position,
+    message: finding.message,
+    why: finding.why ?? why,
+    fix: finding.fix ?? fix,
+  };
 }
 
 export function isError(problem: Problem): boolean {
@@ -50,7 +57,9 @@ export function sortProblems(problems: readonly Problem[]): readonly Problem[] {
   return [...problems].sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/** `cluster.yaml:12:9: error: name "Bad_Name" is not ... [node-name-invalid]`, followed by the reason and what to write. */
+/**
+ * `cluster.yaml:12:9: error: name "Bad_Name" is not ... [node-name-invalid]`, followed by the reason and what to write.
+ */
 export function formatProblem(problem: Problem): readonly string[] {
   const { file, line, column, severity, message, code, why, fix } = problem;
   return [`${file}:${line}:${column}: ${severity}: ${message} [${code}]`, `  why: ${why}`, `  fix: ${fix}`];
@@ -60,5 +69,9 @@ export function formatProblem(problem: Problem): readonly string[] {
 export function clusterFileError(problems: readonly Problem[]): AppError {
   const count = problems.filter(isError).length;
   const file = problems[0]?.file ?? '';
-  return new AppError('cluster-file-invalid', `cluster file ${file} has ${count === 1 ? 'a problem' : `${count} problems`}`, { details: problems.flatMap(formatProblem) });
+  return new AppError(
+    'cluster-file-invalid',
+    `cluster file ${file} has ${count === 1 ? 'a problem' : `${count} problems`}`,
+    { details: problems.flatMap(formatProblem) },
+  );
 }

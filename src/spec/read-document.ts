@@ -2,10 +2,8 @@ import { isScalar } from 'yaml';
 import { hidesStructure, pastedMarks } from './pasted-marks.ts';
 import type { Problem } from './problem.ts';
 import { expandAliases } from './yaml-aliases.ts';
-import type { LocatedDocument, ParsedYaml, YamlDocument } from './yaml-document.ts';
-import { parseYaml, withLineFeeds } from './yaml-document.ts';
-import type { TextPlace } from './yaml-problems.ts';
-import { refusedNodes, syntaxProblems, textProblem } from './yaml-problems.ts';
+import { parseYaml, withLineFeeds, type LocatedDocument, type ParsedYaml, type YamlDocument } from './yaml-document.ts';
+import { refusedNodes, syntaxProblems, textProblem, type TextPlace } from './yaml-problems.ts';
 
 const LARGEST_BYTES = 1024 * 1024;
 const BYTE_ORDER_MARK = '\uFEFF';
@@ -17,7 +15,12 @@ export type ReadDocument =
 
 export function readDocument(text: string, file: string): ReadDocument {
   const sizeBytes = Buffer.byteLength(text);
-  if (sizeBytes > LARGEST_BYTES) return { problems: [textProblem('file-too-large', { file, lines: parseYaml('').lines }, 0, `the file has ${sizeBytes} bytes`)] };
+  if (sizeBytes > LARGEST_BYTES)
+    return {
+      problems: [
+        textProblem('file-too-large', { file, lines: parseYaml('').lines }, 0, `the file has ${sizeBytes} bytes`),
+      ],
+    };
   const content = withLineFeeds(text.startsWith(BYTE_ORDER_MARK) ? text.slice(BYTE_ORDER_MARK.length) : text);
   const parsed = parseYaml(content);
   const place = { file, lines: parsed.lines };
@@ -26,12 +29,18 @@ export function readDocument(text: string, file: string): ReadDocument {
   const refused = refusedWhole(parsed, place);
   if (refused !== undefined) return { problems: [refused] };
   const [document] = parsed.documents;
-  if (document === undefined || isEmpty(document)) return { problems: [textProblem('file-empty', place, 0, 'the file is empty')] };
+  if (document === undefined || isEmpty(document))
+    return { problems: [textProblem('file-empty', place, 0, 'the file is empty')] };
   const written = [...syntaxProblems(document, place), ...refusedNodes(document, place)];
   const ofAliases = document.errors.length === 0 ? expandAliases(document).problems : [];
-  const problems = [...written, ...ofAliases.map(({ code, offset, message }) => textProblem(code, place, offset, message))];
+  const problems = [
+    ...written,
+    ...ofAliases.map(({ code, offset, message }) => textProblem(code, place, offset, message)),
+  ];
   const isReadable = problems.every(({ code }) => code === 'secret-value' || code === 'interpolation-refused');
-  return isReadable ? { located: { file, document, lines: parsed.lines }, raw: document.toJS(), problems } : { problems };
+  return isReadable
+    ? { located: { file, document, lines: parsed.lines }, raw: document.toJS(), problems }
+    : { problems };
 }
 
 function isEmpty({ contents, errors }: YamlDocument): boolean {
@@ -39,7 +48,10 @@ function isEmpty({ contents, errors }: YamlDocument): boolean {
 }
 
 function refusedWhole({ documents, tooDeepAt }: ParsedYaml, place: TextPlace): Problem | undefined {
-  if (tooDeepAt !== undefined) return textProblem('file-too-deep', place, tooDeepAt, 'maps or lists nest more than 64 levels');
+  if (tooDeepAt !== undefined)
+    return textProblem('file-too-deep', place, tooDeepAt, 'maps or lists nest more than 64 levels');
   const second = documents[1];
-  return second === undefined ? undefined : textProblem('file-several-documents', place, second.range[0], `the file has ${documents.length} documents`);
+  return second === undefined
+    ? undefined
+    : textProblem('file-several-documents', place, second.range[0], `the file has ${documents.length} documents`);
 }

@@ -1,11 +1,14 @@
-import type { AddonEntry, ChartEntry, ManifestsEntry } from '../model/addon-entry.ts';
-import { inOrderOfNeeds, keysOfPath } from '../model/addon-entry.ts';
+import {
+  inOrderOfNeeds,
+  keysOfPath,
+  type AddonEntry,
+  type ChartEntry,
+  type ManifestsEntry,
+} from '../model/addon-entry.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import { compareStrings } from '../util/canonical-json.ts';
-import type { WrittenChart, WrittenManifests } from './addons-schema.ts';
-import { chartSchema, manifestsSchema } from './addons-schema.ts';
-import type { ChartPreset, ManifestsPreset } from './preset-entries.ts';
-import { chartPresets, manifestsPresets } from './preset-entries.ts';
+import { chartSchema, manifestsSchema, type WrittenChart, type WrittenManifests } from './addons-schema.ts';
+import { chartPresets, manifestsPresets, type ChartPreset, type ManifestsPreset } from './preset-entries.ts';
 import { sourceOf } from './resolve-registries.ts';
 import type { ClusterFile } from './schema.ts';
 
@@ -17,18 +20,27 @@ export function resolveAddons(spec: Spec, wide: ClusterWide, absolute: Absolute)
   const [charts, manifests] = [chartPresets(spec, wide), manifestsPresets(spec)];
   const { addons } = spec;
   const entries = [
-    ...Object.keys({ ...charts, ...addons.charts }).map((name) => chartOf(name, own(addons.charts, name) ?? chartSchema.parse({}), own(charts, name), { spec, absolute })),
+    ...Object.keys({ ...charts, ...addons.charts }).map((name) =>
+      chartOf(name, own(addons.charts, name) ?? chartSchema.parse({}), own(charts, name), { spec, absolute }),
+    ),
     ...Object.keys({ ...manifests, ...addons.manifests }).map((name) =>
       manifestsOf(name, own(addons.manifests, name) ?? manifestsSchema.parse({}), own(manifests, name), absolute),
     ),
   ];
   // The user's applications may need an address, a Gateway or a volume, without naming the presets.
-  return inOrderOfNeeds(entries.toSorted((a, b) => Number(b.isPreset) - Number(a.isPreset) || compareStrings(a.name, b.name)));
+  return inOrderOfNeeds(
+    entries.toSorted((a, b) => Number(b.isPreset) - Number(a.isPreset) || compareStrings(a.name, b.name)),
+  );
 }
 
-const own = <T>(map: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(map, name) ? map[name] : undefined);
+const own = <T>(map: Readonly<Record<string, T>>, name: string): T | undefined =>
+  Object.hasOwn(map, name) ? map[name] : undefined;
 
-function commonOf(name: string, written: WrittenChart | WrittenManifests, preset: ChartPreset | ManifestsPreset | undefined): Omit<ManifestsEntry, 'type' | 'from'> {
+function commonOf(
+  name: string,
+  written: WrittenChart | WrittenManifests,
+  preset: ChartPreset | ManifestsPreset | undefined,
+): Omit<ManifestsEntry, 'type' | 'from'> {
   const isNetwork = written.networkPlugin || preset?.isNetwork === true;
   return {
     name,
@@ -50,7 +62,12 @@ interface Surroundings {
   readonly absolute: Absolute;
 }
 
-function chartOf(name: string, written: WrittenChart, preset: ChartPreset | undefined, surroundings: Surroundings): ChartEntry {
+function chartOf(
+  name: string,
+  written: WrittenChart,
+  preset: ChartPreset | undefined,
+  surroundings: Surroundings,
+): ChartEntry {
   const { absolute } = surroundings;
   return {
     ...commonOf(name, written, preset),
@@ -70,10 +87,18 @@ function addressOf(
   { chart, repository, version }: WrittenChart,
   preset: ChartPreset | undefined,
 ): { readonly chart: string; readonly repository: string | undefined; readonly version: string } {
-  return { chart: chart ?? preset?.chart ?? '', repository: repository ?? (chart === undefined ? preset?.repository : undefined), version: version ?? preset?.version ?? '' };
+  return {
+    chart: chart ?? preset?.chart ?? '',
+    repository: repository ?? (chart === undefined ? preset?.repository : undefined),
+    version: version ?? preset?.version ?? '',
+  };
 }
 
-function chartSource(written: WrittenChart, preset: ChartPreset | undefined, { spec, absolute }: Surroundings): ChartEntry['from'] {
+function chartSource(
+  written: WrittenChart,
+  preset: ChartPreset | undefined,
+  { spec, absolute }: Surroundings,
+): ChartEntry['from'] {
   const { chart, repository, version } = addressOf(written, preset);
   const registry = /^oci:\/\/([^/]+)/.exec(chart)?.[1];
   if (repository === undefined && registry === undefined) return { at: 'local', path: absolute(chart) };
@@ -83,15 +108,27 @@ function chartSource(written: WrittenChart, preset: ChartPreset | undefined, { s
     ...(repository !== undefined && { repository: repository.replace(/\/+$/, '') }),
     chart,
     version,
-    ...(credentials !== undefined && { login: { username: credentials.username, password: sourceOf(credentials.password, absolute) } }),
+    ...(credentials !== undefined && {
+      login: { username: credentials.username, password: sourceOf(credentials.password, absolute) },
+    }),
     ...(written.caFile !== undefined && { caFile: absolute(written.caFile) }),
     ...(written.plainHttp && { isPlainHttp: true }),
   };
 }
 
-function manifestsOf(name: string, written: WrittenManifests, preset: ManifestsPreset | undefined, absolute: Absolute): ManifestsEntry {
+function manifestsOf(
+  name: string,
+  written: WrittenManifests,
+  preset: ManifestsPreset | undefined,
+  absolute: Absolute,
+): ManifestsEntry {
   const { path, url } = written;
-  const from = path === undefined ? (url === undefined ? preset?.from : ({ at: 'url', url } as const)) : ({ at: 'local', path: absolute(path) } as const);
+  const from =
+    path === undefined
+      ? url === undefined
+        ? preset?.from
+        : ({ at: 'url', url } as const)
+      : ({ at: 'local', path: absolute(path) } as const);
   if (from === undefined) throw new Error(`the manifests ${name} are nowhere, and the file was taken for valid`);
   return { ...commonOf(name, written, preset), type: 'manifests', from };
 }

@@ -21,8 +21,7 @@ import { membership } from '../model/membership.ts';
 import { NODE_POD_RANGE_PREFIX, addressInRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import type { MaxUnavailable, RolloutGroup } from '../model/rollout.ts';
-import type { NodeName } from '../model/scope.ts';
-import { NodeScoped, constant, text } from '../model/scope.ts';
+import { NodeScoped, constant, text, type NodeName } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { componentArgs } from './component-args.ts';
 import { resolveAddons } from './resolve-addons.ts';
@@ -47,14 +46,19 @@ export function absolutePath(file: string, home: string): (path: string) => stri
   return (path) => (path.startsWith('~/') ? resolve(home, path.slice(2)) : resolve(dirname(file), path));
 }
 
-/** Turns a valid cluster file into the desired cluster. Everything without a defined order is sorted, so the order in the file does not matter. */
+/**
+ * Turns a valid cluster file into the desired cluster.
+ * Everything without a defined order is sorted, so the order in the file does not matter.
+ */
 export function resolveCluster(file: ClusterFile, located: LocatedDocument, home: string): Cluster {
   const { spec } = file;
   const absolute = absolutePath(located.file, home);
   const ssh = resolveSsh(spec.ssh, absolute);
   const systemOf = systemResolver(spec);
   const nodes = spec.nodes
-    .map((entry, index) => resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) }))
+    .map((entry, index) =>
+      resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) }),
+    )
     .sort((a, b) => compareStrings(a.name, b.name));
   const wide = resolveWide(withDerivedSettings(file), located);
   const addonEntries = resolveAddons(spec, wide, absolute);
@@ -78,9 +82,13 @@ function resolveRollout({ rollout, pools, nodes }: ClusterFile['spec']): readonl
     .sort(compareStrings);
   return [...limited, undefined].map((name) => ({
     // The schema allows only percentages as texts.
-    maxUnavailable: (name === undefined ? rollout.workers.maxUnavailable : (pools[name]?.maxUnavailable ?? 1)) as MaxUnavailable,
+    maxUnavailable: (name === undefined
+      ? rollout.workers.maxUnavailable
+      : (pools[name]?.maxUnavailable ?? 1)) as MaxUnavailable,
     workers: nodes
-      .filter((entry) => roleOf(entry) === 'worker' && (limited.includes(entry.pool ?? '') ? entry.pool : undefined) === name)
+      .filter(
+        (entry) => roleOf(entry) === 'worker' && (limited.includes(entry.pool ?? '') ? entry.pool : undefined) === name,
+      )
       .map((entry) => entry.name)
       .sort(compareStrings),
   }));
@@ -113,7 +121,9 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),
     addons: Object.fromEntries(Object.entries(spec.addons).flatMap(([key, written]) => switchOf(key, written))),
     ...(controlPlane.certificateRenewalDays !== RENEWAL_DAYS && { renewalDays: controlPlane.certificateRenewalDays }),
-    ...(spec.defaults !== undefined && { defaults: typeof spec.defaults === 'number' ? spec.defaults : [...new Set(spec.defaults)].sort(compareStrings) }),
+    ...(spec.defaults !== undefined && {
+      defaults: typeof spec.defaults === 'number' ? spec.defaults : [...new Set(spec.defaults)].sort(compareStrings),
+    }),
     ...(spec.proxy !== undefined && { proxy: resolveProxy(spec.proxy) }),
     ...(spec.backup !== undefined && { backup: resolveBackup(spec.backup) }),
     registries: resolveRegistries(spec.registries),
@@ -130,14 +140,20 @@ function resolveNetwork({ network, dns }: ClusterFile['spec']): ClusterWide['net
     podCIDR: clusterScoped(network.podCIDR),
     ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),
     serviceCIDR: clusterScoped(network.serviceCIDR),
-    ...(network.ipv6 !== undefined && { ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) } }),
+    ...(network.ipv6 !== undefined && {
+      ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) },
+    }),
     dnsDomain: clusterScoped(dns.domain),
     dnsAddress: clusterScoped(dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
   };
 }
 
 /** Each is absent for its default, so that a cluster without these keys keeps its digest. */
-function resolveSwitches({ kubeProxy, controlPlane, monitoring }: ClusterFile['spec']): Pick<ClusterWide, 'kubeProxyMode' | 'isSchedulable' | 'exposesMetrics'> {
+function resolveSwitches({
+  kubeProxy,
+  controlPlane,
+  monitoring,
+}: ClusterFile['spec']): Pick<ClusterWide, 'kubeProxyMode' | 'isSchedulable' | 'exposesMetrics'> {
   return {
     ...(kubeProxy.mode !== undefined && { kubeProxyMode: kubeProxy.mode }),
     ...(controlPlane.schedulable && { isSchedulable: true }),
@@ -145,10 +161,15 @@ function resolveSwitches({ kubeProxy, controlPlane, monitoring }: ClusterFile['s
   };
 }
 
-/** kubeadm puts the name and the address of each control plane into its own certificate. They must not get into those of the others. */
+/**
+ * kubeadm puts the name and the address of each control plane into its own certificate.
+ * They must not get into those of the others.
+ */
 function sharedSans({ controlPlane, endpoint, nodes }: ClusterFile['spec']): readonly string[] {
   const ofNodes = new Set(nodes.flatMap(({ name, address }) => [name, address]));
-  return [...new Set([...controlPlane.certSANs, ...endpointNames(endpoint)])].filter((san) => !ofNodes.has(san)).sort(compareStrings);
+  return [...new Set([...controlPlane.certSANs, ...endpointNames(endpoint)])]
+    .filter((san) => !ofNodes.has(san))
+    .sort(compareStrings);
 }
 
 /** Built-in add-ons have the field `enabled`. A preset is on if the file has its key. */
@@ -175,8 +196,14 @@ function resolveBackup({ everyHours, keep, upload }: BackupEntry): SnapshotSched
   };
 }
 
-function resolveUploadLogin({ credentials }: NonNullable<BackupEntry['upload']>, absolute: (path: string) => string): UploadLogin {
-  return { accessKeyId: sourceOf(credentials.accessKeyId, absolute), secretAccessKey: sourceOf(credentials.secretAccessKey, absolute) };
+function resolveUploadLogin(
+  { credentials }: NonNullable<BackupEntry['upload']>,
+  absolute: (path: string) => string,
+): UploadLogin {
+  return {
+    accessKeyId: sourceOf(credentials.accessKeyId, absolute),
+    secretAccessKey: sourceOf(credentials.secretAccessKey, absolute),
+  };
 }
 
 function resolvePull({ mirror }: ClusterFile['spec']['distribution']): Pull {
@@ -197,18 +224,28 @@ interface Inherited {
   readonly system: NodeSystem | undefined;
 }
 
-function resolveNode(entry: NodeEntry, index: number, located: LocatedDocument, { kubeletConfig, system }: Inherited): ClusterNode {
+function resolveNode(
+  entry: NodeEntry,
+  index: number,
+  located: LocatedDocument,
+  { kubeletConfig, system }: Inherited,
+): ClusterNode {
   const name = nodeName(entry);
   return {
     name,
     role: roleOf(entry),
     address: new NodeScoped(name, entry.address),
     ...(entry.ipv6Address !== undefined && { ipv6Address: new NodeScoped(name, entry.ipv6Address) }),
-    labels: new NodeScoped(name, Object.fromEntries(Object.entries(entry.labels).sort(([a], [b]) => compareStrings(a, b)))),
+    labels: new NodeScoped(
+      name,
+      Object.fromEntries(Object.entries(entry.labels).sort(([a], [b]) => compareStrings(a, b))),
+    ),
     taints: new NodeScoped(name, entry.taints.flatMap((taint) => parseTaint(taint) ?? []).sort(compareTaints)),
     args: new NodeScoped(
       name,
-      eachComponent((key) => componentArgs(entry[key]?.extraArgs ?? {}, located, ['spec', 'nodes', index, key, 'extraArgs'])),
+      eachComponent((key) =>
+        componentArgs(entry[key]?.extraArgs ?? {}, located, ['spec', 'nodes', index, key, 'extraArgs']),
+      ),
     ),
     kubeletConfig: new NodeScoped(name, kubeletConfig),
     ...(system !== undefined && { system: new NodeScoped(name, system) }),
@@ -234,7 +271,10 @@ function roleOf({ name, role }: NodeEntry): Role {
   return role;
 }
 
-function resolveNodeSsh({ user, host, port, jump, identityFile }: NonNullable<NodeEntry['ssh']> = {}, absolute: (path: string) => string): Partial<NodeSshAccess> {
+function resolveNodeSsh(
+  { user, host, port, jump, identityFile }: NonNullable<NodeEntry['ssh']> = {},
+  absolute: (path: string) => string,
+): Partial<NodeSshAccess> {
   return {
     ...(user !== undefined && { user }),
     ...(host !== undefined && { host }),

@@ -7,10 +7,20 @@ import type { ClusterFile } from './schema.ts';
 
 type DnsEntry = ClusterFile['spec']['dns'];
 
-const scoped = (texts: readonly string[]): readonly ClusterScoped<string>[] => [...new Set(texts)].map((text) => clusterScoped(text));
+const scoped = (texts: readonly string[]): readonly ClusterScoped<string>[] =>
+  [...new Set(texts)].map((text) => clusterScoped(text));
 
 /** Empty if the file sets nothing, so that such a cluster keeps its digest. */
-export function resolveDns({ provider, clusterDNS, replicas, resources, upstreams, stubDomains, extraPlugins = '', extraServers = '' }: DnsEntry): Pick<ClusterWide, 'dns'> {
+export function resolveDns({
+  provider,
+  clusterDNS,
+  replicas,
+  resources,
+  upstreams,
+  stubDomains,
+  extraPlugins = '',
+  extraServers = '',
+}: DnsEntry): Pick<ClusterWide, 'dns'> {
   const stubs = Object.entries(stubDomains).sort(([a], [b]) => compareStrings(a, b));
   const dns: DnsSettings = {
     ...(provider === 'none' && { provider }),
@@ -18,7 +28,9 @@ export function resolveDns({ provider, clusterDNS, replicas, resources, upstream
     ...(replicas !== undefined && { replicas: clusterScoped(replicas) }),
     ...(resources !== undefined && { resources: resolveResources(resources) }),
     ...(upstreams !== undefined && { upstreams: scoped(upstreams) }),
-    ...(stubs.length > 0 && { stubDomains: stubs.map(([domain, servers]) => ({ domain: clusterScoped(domain), servers: scoped(servers) })) }),
+    ...(stubs.length > 0 && {
+      stubDomains: stubs.map(([domain, servers]) => ({ domain: clusterScoped(domain), servers: scoped(servers) })),
+    }),
     ...(extraPlugins.trim() !== '' && { extraPlugins: clusterScoped(extraPlugins) }),
     ...(extraServers.trim() !== '' && { extraServers: clusterScoped(extraServers) }),
   };

@@ -1,5 +1,4 @@
-import type { ClusterWide } from '../model/cluster.ts';
-import { API_SERVER_PORT } from '../model/cluster.ts';
+import { API_SERVER_PORT, type ClusterWide } from '../model/cluster.ts';
 import { clusterScoped } from '../model/cluster-scoped.ts';
 import { LAST_PORT, isCertSan } from './value-forms.ts';
 
@@ -10,7 +9,8 @@ interface EndpointEntry {
 
 /** Parses `k8s.example.com`, `10.0.0.5:443` or `[fd00::5]:443`. */
 export function parseExternal(text: string): { readonly host: string; readonly port: number } | undefined {
-  const { plain, inBrackets, port } = /^((?<plain>[^:*[\]]+)|\[(?<inBrackets>[0-9a-f]*:[0-9a-f:]*)\])(:(?<port>[1-9]\d{0,4}))?$/.exec(text)?.groups ?? {};
+  const { plain, inBrackets, port } =
+    /^((?<plain>[^:*[\]]+)|\[(?<inBrackets>[0-9a-f]*:[0-9a-f:]*)\])(:(?<port>[1-9]\d{0,4}))?$/.exec(text)?.groups ?? {};
   const host = plain ?? inBrackets;
   const number = port === undefined ? API_SERVER_PORT : Number(port);
   return host !== undefined && isCertSan(host) && number <= LAST_PORT ? { host, port: number } : undefined;
@@ -26,6 +26,8 @@ export function resolveEndpoint(entry: EndpointEntry): Pick<ClusterWide, 'virtua
   const external = parseExternal(entry.external ?? '');
   return {
     ...(entry.virtualAddress !== undefined && { virtualAddress: clusterScoped(entry.virtualAddress) }),
-    ...(external !== undefined && { external: { host: clusterScoped(external.host), port: clusterScoped(external.port) } }),
+    ...(external !== undefined && {
+      external: { host: clusterScoped(external.host), port: clusterScoped(external.port) },
+    }),
   };
 }

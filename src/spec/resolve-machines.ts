@@ -23,7 +23,11 @@ function resolveFirewall({ machines: { nodeNetworks, apiClients }, nodes }: Clus
   const outside = nodes
     .flatMap(({ address, ipv6Address }) => [address, ...(ipv6Address === undefined ? [] : [ipv6Address])])
     .filter((address) => !nodeNetworks.some((network) => isWithinRange(address, network)));
-  return { nodeNetworks: sorted(nodeNetworks), otherNodes: membership(outside, String), apiClients: sorted(apiClients) };
+  return {
+    nodeNetworks: sorted(nodeNetworks),
+    otherNodes: membership(outside, String),
+    apiClients: sorted(apiClients),
+  };
 }
 
 function sorted(ranges: readonly string[]): readonly ClusterScoped<string>[] {

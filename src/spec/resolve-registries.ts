@@ -20,10 +20,15 @@ export function resolveRegistries(entries: Entries): readonly Registry[] {
 }
 
 /** Logins by name of the registry, with absolute paths. The file must be valid. */
-export function resolveLogins(entries: Entries, absolute: (path: string) => string): ReadonlyMap<string, RegistryLogin> {
+export function resolveLogins(
+  entries: Entries,
+  absolute: (path: string) => string,
+): ReadonlyMap<string, RegistryLogin> {
   return new Map(
     Object.entries(entries).flatMap(([name, { credentials }]) =>
-      credentials === undefined ? [] : [[name, { username: credentials.username, password: sourceOf(credentials.password, absolute) }] as const],
+      credentials === undefined
+        ? []
+        : [[name, { username: credentials.username, password: sourceOf(credentials.password, absolute) }] as const],
     ),
   );
 }

@@ -1,17 +1,21 @@
-import type { NodeSystem } from '../model/node-system.ts';
-import { DATA_DIRS, PLAIN_SYSTEM, sysctlValue } from '../model/node-system.ts';
+import { DATA_DIRS, PLAIN_SYSTEM, sysctlValue, type NodeSystem } from '../model/node-system.ts';
 import { canonicalJson, compareStrings } from '../util/canonical-json.ts';
-import type { Tree } from '../util/merge-trees.ts';
-import { mergeTrees } from '../util/merge-trees.ts';
+import { mergeTrees, type Tree } from '../util/merge-trees.ts';
 import { containerdDropIn } from './containerd-toml.ts';
 import type { ClusterFile, NodeEntry, PoolEntry } from './schema.ts';
 
 type Spec = ClusterFile['spec'];
-type Level = Pick<NodeEntry, 'os' | 'containerd'> & { readonly kubelet?: { readonly dataDir?: string | undefined } | undefined };
+type Level = Pick<NodeEntry, 'os' | 'containerd'> & {
+  readonly kubelet?: { readonly dataDir?: string | undefined } | undefined;
+};
 
-const poolOf = ({ pools }: Spec, { pool }: NodeEntry): PoolEntry | undefined => (pool !== undefined && Object.hasOwn(pools, pool) ? pools[pool] : undefined);
+const poolOf = ({ pools }: Spec, { pool }: NodeEntry): PoolEntry | undefined =>
+  pool !== undefined && Object.hasOwn(pools, pool) ? pools[pool] : undefined;
 
-/** Returns a function that gives the settings of a node, or undefined if the file has none for it. Lists add up. Otherwise, the node precedes its pool, and that the cluster. */
+/**
+ * Returns a function that gives the settings of a node, or undefined if the file has none for it. Lists add up.
+ * Otherwise, the node precedes its pool, and that the cluster.
+ */
 export function systemResolver(spec: Spec): (node: NodeEntry) => NodeSystem | undefined {
   const resolved = new Map<string, NodeSystem | undefined>();
   return (node) => {
@@ -33,7 +37,11 @@ function merged(levels: readonly Level[]): NodeSystem | undefined {
     levels.flatMap(({ containerd }) => containerd ?? []),
     containerdDataDir,
   );
-  const sysctls = new Map(oses.flatMap((os) => Object.entries(os.sysctls).map(([name, value]) => [name, sysctlValue(String(value))] as const)));
+  const sysctls = new Map(
+    oses.flatMap((os) =>
+      Object.entries(os.sysctls).map(([name, value]) => [name, sysctlValue(String(value))] as const),
+    ),
+  );
   const system: NodeSystem = {
     packages: sortedSet(oses.flatMap(({ packages }) => packages)),
     modules: sortedSet(oses.flatMap(({ modules }) => modules.map((name) => name.replaceAll('-', '_')))),

@@ -11,7 +11,8 @@ const CONDITION_SECONDS = 1800;
 const WRONG_SECONDS = { error: 'seconds-invalid' satisfies ProblemCode };
 const seconds = (least: number): z.ZodNumber => z.int().min(least, WRONG_SECONDS).max(MOST_SECONDS, WRONG_SECONDS);
 
-const part = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString => z.string().refine(isRight, { error: code });
+const part = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString =>
+  z.string().refine(isRight, { error: code });
 
 const STATE = /^(?:condition=[\w./-]+(?:=\w+)?|jsonpath=\{\.[ -z|~]+\}(?:=(?:\{\.[ -z|~]+\}|[ -z|~]+))?)$/;
 /** kubewright would compare with a value that has these characters, so the condition would never hold. */
@@ -19,14 +20,19 @@ const STRAY_MARK = /\}=[="' ]/;
 const SELECTOR = /^[\w!][\w./=!(), -]*$/;
 
 const condition = z.strictObject({
-  resource: part('condition-object-invalid', (text) => isSubdomain(text.toLowerCase())).describe('type of the objects, as for kubectl get: volumes.longhorn.io'),
-  namespace: part('condition-object-invalid', isDnsLabel).optional().describe('their namespace. By default, all namespaces'),
+  resource: part('condition-object-invalid', (text) => isSubdomain(text.toLowerCase())).describe(
+    'type of the objects, as for kubectl get: volumes.longhorn.io',
+  ),
+  namespace: part('condition-object-invalid', isDnsLabel)
+    .optional()
+    .describe('their namespace. By default, all namespaces'),
   name: part('condition-object-invalid', isSubdomain).optional().describe('one object. By default, all of the type'),
   selector: part('condition-object-invalid', (text) => SELECTOR.test(text))
     .optional()
     .describe('only objects with these labels: app=db'),
   for: part('condition-invalid', (text) => STATE.test(text) && !STRAY_MARK.test(text)).describe(
-    'the state of each object, as for kubectl wait: condition=Ready, or jsonpath={.status.robustness}=healthy. The value may be a list like healthy|unknown, or another field: jsonpath={.status.readyReplicas}={.spec.replicas}',
+    'the state of each object, as for kubectl wait: condition=Ready, or jsonpath={.status.robustness}=healthy. The ' +
+      'value may be a list like healthy|unknown, or another field: jsonpath={.status.readyReplicas}={.spec.replicas}',
   ),
 });
 
@@ -34,16 +40,29 @@ const condition = z.strictObject({
 export const workloadKeys = {
   drain: z
     .strictObject({
-      timeoutSeconds: seconds(1).default(DEFAULT_DRAIN.timeoutSeconds).describe('how long a drain waits for all pods of a node together'),
+      timeoutSeconds: seconds(1)
+        .default(DEFAULT_DRAIN.timeoutSeconds)
+        .describe('how long a drain waits for all pods of a node together'),
       podsThatStay: z
         .enum(['stop', 'delete', 'leave'])
         .default(DEFAULT_DRAIN.podsThatStay)
-        .describe('what happens after that time. stop: the run fails. delete: kubewright deletes the pods despite their budgets. leave: the run goes on with them on the node'),
+        .describe(
+          'what happens after that time. stop: the run fails. ' +
+            'delete: kubewright deletes the pods despite their budgets. leave: the run goes on with them on the node',
+        ),
       volumeTimeoutSeconds: seconds(0)
         .default(DEFAULT_DRAIN.volumeTimeoutSeconds)
         .describe('how long a drain then waits for volumes to detach. Afterwards, the run goes on with a warning'),
     })
     .prefault({}),
-  conditions: z.array(condition).default([]).describe('states that must hold before an upgrade, a reboot or a removal starts with the next node, such as healthy storage replicas'),
-  conditionTimeoutSeconds: seconds(1).default(CONDITION_SECONDS).describe('how long the run waits for the conditions each time, before it stops'),
+  conditions: z
+    .array(condition)
+    .default([])
+    .describe(
+      'states that must hold before an upgrade, ' +
+        'a reboot or a removal starts with the next node, such as healthy storage replicas',
+    ),
+  conditionTimeoutSeconds: seconds(1)
+    .default(CONDITION_SECONDS)
+    .describe('how long the run waits for the conditions each time, before it stops'),
 };

@@ -1,12 +1,14 @@
 import type { z } from 'zod';
-import type { DocumentPath } from './document-path.ts';
-import { valueAt } from './document-path.ts';
-import type { ClusterFile } from './schema.ts';
-import { clusterFileSchema } from './schema.ts';
+import { valueAt, type DocumentPath } from './document-path.ts';
+import { clusterFileSchema, type ClusterFile } from './schema.ts';
 import { withDefaults } from './schema-walk.ts';
 
 /** A tree in which any part may be missing. */
-export type Partly<T> = T extends readonly (infer E)[] ? readonly (Partly<E> | undefined)[] : T extends object ? { readonly [K in keyof T]?: Partly<T[K]> | undefined } : T;
+export type Partly<T> = T extends readonly (infer E)[]
+  ? readonly (Partly<E> | undefined)[]
+  : T extends object
+    ? { readonly [K in keyof T]?: Partly<T[K]> | undefined }
+    : T;
 
 /** The valid parts of a cluster file. Checks use it, so that one wrong value hides no other problem. */
 export type PartlyClusterFile = Partly<ClusterFile>;

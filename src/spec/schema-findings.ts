@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { DocumentPath } from './document-path.ts';
-import { formatPath, valueAt } from './document-path.ts';
+import { formatPath, valueAt, type DocumentPath } from './document-path.ts';
 import type { SpecFinding } from './problem.ts';
 import { meaningOfValue } from './key-meanings.ts';
 import { meantKey } from './meant-key.ts';
@@ -22,7 +21,9 @@ const TYPE_WORDS: Readonly<Record<string, string>> = {
 
 /** All issues of the schema. If the schema rejects a key, it does not check the value below it, so this does. */
 export function issuesOf(refused: z.ZodError | undefined, raw: unknown): readonly z.core.$ZodIssue[] {
-  return (refused?.issues ?? []).flatMap((issue) => (issue.code === 'invalid_key' ? [issue, ...issuesBelow(issue, raw)] : [issue]));
+  return (refused?.issues ?? []).flatMap((issue) =>
+    issue.code === 'invalid_key' ? [issue, ...issuesBelow(issue, raw)] : [issue],
+  );
 }
 
 function issuesBelow({ path }: z.core.$ZodIssue, raw: unknown): readonly z.core.$ZodIssue[] {
@@ -36,7 +37,8 @@ function issuesBelow({ path }: z.core.$ZodIssue, raw: unknown): readonly z.core.
 export function schemaFindings(issues: readonly z.core.$ZodIssue[], raw: unknown): readonly SpecFinding[] {
   const mistyped = new Set(issues.flatMap(({ code, path }) => (code === 'invalid_type' ? [JSON.stringify(path)] : [])));
   // The schema also applies the length of a list to a text in its place.
-  const isConsequence = ({ code, path }: z.core.$ZodIssue): boolean => (code === 'too_big' || code === 'too_small') && mistyped.has(JSON.stringify(path));
+  const isConsequence = ({ code, path }: z.core.$ZodIssue): boolean =>
+    (code === 'too_big' || code === 'too_small') && mistyped.has(JSON.stringify(path));
   return issues.flatMap((issue) => (isConsequence(issue) ? [] : issueFindings(issue, raw)));
 }
 
@@ -44,7 +46,8 @@ function issueFindings(issue: z.core.$ZodIssue, raw: unknown): readonly SpecFind
   const path = issue.path.map((part) => (typeof part === 'symbol' ? String(part) : part));
   const value = valueAt(raw, path);
   if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey([...path, key], raw));
-  if (issue.code === 'invalid_key') return [formFinding(issue.issues[0]?.message ?? '', path, String(path.at(-1)), 'key')];
+  if (issue.code === 'invalid_key')
+    return [formFinding(issue.issues[0]?.message ?? '', path, String(path.at(-1)), 'key')];
   if (isProblemCode(issue.message)) return [formFinding(issue.message, path, value, 'value')];
   if (value === undefined) return [missingKey(path, issue)];
   if (issue.code === 'invalid_value') return [notAllowed(path, value, issue.values.map(String))];
@@ -54,9 +57,15 @@ function issueFindings(issue: z.core.$ZodIssue, raw: unknown): readonly SpecFind
 }
 
 /** For a key that takes a list of names, or one of some values. None for other unions. */
-function choiceFindings({ errors }: z.core.$ZodIssueInvalidUnion, path: DocumentPath, raw: unknown): readonly SpecFinding[] {
+function choiceFindings(
+  { errors }: z.core.$ZodIssueInvalidUnion,
+  path: DocumentPath,
+  raw: unknown,
+): readonly SpecFinding[] {
   const refused = errors.flat().filter(({ code }) => code === 'invalid_value');
-  const ofItems = refused.filter((issue) => issue.path.length > 0).flatMap((issue) => issueFindings({ ...issue, path: [...path, ...issue.path] }, raw));
+  const ofItems = refused
+    .filter((issue) => issue.path.length > 0)
+    .flatMap((issue) => issueFindings({ ...issue, path: [...path, ...issue.path] }, raw));
   if (ofItems.length > 0 || refused.length === 0) return ofItems;
   return [
     {
@@ -71,24 +80,48 @@ function choiceFindings({ errors }: z.core.$ZodIssueInvalidUnion, path: Document
 function unknownKey(path: DocumentPath, raw: unknown): SpecFinding {
   const key = String(path.at(-1));
   const { meant, fix } = meantKey(path, raw);
-  return { code: 'key-unknown', path, at: 'key', message: `unknown key ${shown(key)}${meant === undefined ? '' : `: did you mean ${meant}?`}`, fix };
+  return {
+    code: 'key-unknown',
+    path,
+    at: 'key',
+    message: `unknown key ${shown(key)}${meant === undefined ? '' : `: did you mean ${meant}?`}`,
+    fix,
+  };
 }
 
 function missingKey(path: DocumentPath, issue: z.core.$ZodIssue): SpecFinding {
-  return { code: 'key-missing', path, at: 'key', message: `${formatPath(path)} is missing`, fix: howToWrite(lastKey(path), issue) };
+  return {
+    code: 'key-missing',
+    path,
+    at: 'key',
+    message: `${formatPath(path)} is missing`,
+    fix: howToWrite(lastKey(path), issue),
+  };
 }
 
 function howToWrite(key: string, issue: z.core.$ZodIssue): string {
-  if (issue.code === 'invalid_value') return `write ${key}: ${issue.values.length === 1 ? String(issue.values[0]) : `with one of ${issue.values.map(String).join(', ')}`}`;
+  if (issue.code === 'invalid_value')
+    return (
+      `write ${key}: ` +
+      (issue.values.length === 1 ? String(issue.values[0]) : `with one of ${issue.values.map(String).join(', ')}`)
+    );
   const wanted = issue.code === 'invalid_type' ? TYPE_WORDS[issue.expected] : undefined;
-  return wanted === undefined ? problemCodes['key-missing'].fix : `write ${key}, ${wanted}. For a complete example, run kubewright init --out -`;
+  return wanted === undefined
+    ? problemCodes['key-missing'].fix
+    : `write ${key}, ${wanted}. For a complete example, run kubewright init --out -`;
 }
 
 function formFinding(code: string, path: DocumentPath, value: unknown, at: 'key' | 'value'): SpecFinding {
   const known = isProblemCode(code) ? code : 'type-wrong';
   const { says, meaning, fix } = problemCodes[known];
   const read = typeof value === 'object' && value !== null ? `is ${shown(value)}, which` : shown(value);
-  return { code: known, path, at, message: says === undefined ? meaning : `${lastKey(path, at)} ${read} ${says}`, fix: ownFix(known, path, value) ?? fix };
+  return {
+    code: known,
+    path,
+    at,
+    message: says === undefined ? meaning : `${lastKey(path, at)} ${read} ${says}`,
+    fix: ownFix(known, path, value) ?? fix,
+  };
 }
 
 /** For values in the form that kubeadm takes. */
@@ -102,8 +135,14 @@ function ownFix(code: string, path: DocumentPath, value: unknown): string | unde
 function notAllowed(path: DocumentPath, value: unknown, allowed: readonly string[]): SpecFinding {
   const meant = typeof value === 'string' ? suggest(value, allowed) : undefined;
   const known = typeof value === 'string' ? meaningOfValue(lastKey(path), value) : undefined;
-  const fix = known ?? (allowed.length === 1 ? `write ${allowed[0]}` : `write ${meant ?? `one of ${allowed.join(', ')}`}`);
-  return { code: 'value-not-allowed', path, message: `${lastKey(path)} ${shown(value)} is not ${allowed.join(' or ')}`, fix };
+  const fix =
+    known ?? (allowed.length === 1 ? `write ${allowed[0]}` : `write ${meant ?? `one of ${allowed.join(', ')}`}`);
+  return {
+    code: 'value-not-allowed',
+    path,
+    message: `${lastKey(path)} ${shown(value)} is not ${allowed.join(' or ')}`,
+    fix,
+  };
 }
 
 function wrongType(path: DocumentPath, value: unknown, expected: string): SpecFinding {
@@ -118,7 +157,8 @@ function wrongType(path: DocumentPath, value: unknown, expected: string): SpecFi
 function stringNeeded(path: DocumentPath, value: number | boolean | null): SpecFinding {
   const read = value === null ? 'has no value' : `is the ${typeof value} ${String(value)}, not text`;
   const ofVersion = problemCodes[path[2] === 'charts' ? 'chart-version-invalid' : 'version-invalid'].fix;
-  const fix = lastKey(path) === 'version' ? ofVersion : value === null ? 'write the value' : problemCodes['string-needed'].fix;
+  const fix =
+    lastKey(path) === 'version' ? ofVersion : value === null ? 'write the value' : problemCodes['string-needed'].fix;
   return { code: 'string-needed', path, message: `${lastKey(path)} ${read}`, fix };
 }
 

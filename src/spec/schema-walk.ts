@@ -5,7 +5,8 @@ type AnySchema = z.core.$ZodType;
 
 /** The inner schema, without its defaults and `optional`. */
 function unwrap(schema: AnySchema): AnySchema {
-  if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodOptional) return unwrap(schema.unwrap());
+  if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodOptional)
+    return unwrap(schema.unwrap());
   return schema;
 }
 
@@ -22,7 +23,10 @@ function childSchema(schema: AnySchema, part: string | number): AnySchema | unde
 
 /** The schema of the value at a path, or undefined if the path is not allowed. */
 export function schemaAt(schema: AnySchema, path: DocumentPath): AnySchema | undefined {
-  return path.reduce<AnySchema | undefined>((inner, part) => (inner === undefined ? undefined : childSchema(inner, part)), schema);
+  return path.reduce<AnySchema | undefined>(
+    (inner, part) => (inner === undefined ? undefined : childSchema(inner, part)),
+    schema,
+  );
 }
 
 /** Keys that the schema has at a path. Empty if it accepts any key. */
@@ -32,7 +36,10 @@ export function keysAt(schema: AnySchema, path: DocumentPath): readonly string[]
   return inner instanceof z.ZodObject ? Object.keys(shapeOf(inner)) : [];
 }
 
-/** The only key of a map, or its key `config`, if any keys are allowed below it. Keys that were written next to it belong below it. */
+/**
+ * The only key of a map, or its key `config`, if any keys are allowed below it.
+ * Keys that were written next to it belong below it.
+ */
 export function freeMapAt(schema: AnySchema, path: DocumentPath): string | undefined {
   const keys = keysAt(schema, path);
   const key = keys.length === 1 ? keys[0] : keys.find((each) => each === 'config');
@@ -60,9 +67,11 @@ export function placesOfKey(schema: AnySchema, key: string, under: DocumentPath 
 /** A copy with defaults for missing keys. Values of a wrong type stay as they are. */
 export function withDefaults(schema: AnySchema, value: unknown): unknown {
   if (value === undefined && schema instanceof z.ZodDefault) return schema.def.defaultValue;
-  if (value === undefined && schema instanceof z.ZodPrefault) return withDefaults(schema.unwrap(), schema.def.defaultValue);
+  if (value === undefined && schema instanceof z.ZodPrefault)
+    return withDefaults(schema.unwrap(), schema.def.defaultValue);
   const inner = unwrap(schema);
-  if (inner instanceof z.ZodArray && Array.isArray(value)) return value.map((item) => withDefaults(inner.element, item));
+  if (inner instanceof z.ZodArray && Array.isArray(value))
+    return value.map((item) => withDefaults(inner.element, item));
   if (!(inner instanceof z.ZodObject) || !isPlainMap(value)) return value;
   const filled = Object.entries(shapeOf(inner)).map(([key, child]) => [key, withDefaults(child, value[key])] as const);
   return { ...value, ...Object.fromEntries(filled.filter(([, item]) => item !== undefined)) };

@@ -3,7 +3,10 @@ import type { ProblemCode } from './problem-codes.ts';
 import { isVariableName } from './url-forms.ts';
 import { isUsablePath } from './value-forms.ts';
 
-/** The file contains only the source of a secret, never the secret. If another value is there, messages do not repeat it. */
+/**
+ * The file contains only the source of a secret, never the secret.
+ * If another value is there, messages do not repeat it.
+ */
 export const secret = z.strictObject(
   {
     fromFile: z
@@ -17,5 +20,8 @@ export const secret = z.strictObject(
       .optional()
       .describe('variable in the environment of kubewright'),
   },
-  { error: ({ input, code }) => (input === undefined || code === 'unrecognized_keys' ? undefined : ('secret-written' satisfies ProblemCode)) },
+  {
+    error: ({ input, code }) =>
+      input === undefined || code === 'unrecognized_keys' ? undefined : ('secret-written' satisfies ProblemCode),
+  },
 );

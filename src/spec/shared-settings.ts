@@ -2,7 +2,10 @@ import { clusterScoped } from '../model/cluster-scoped.ts';
 import type { SharedSetting, SharedSettings } from '../model/cluster.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 
-/** Marks a tree of settings as shared by the cluster, and sorts its keys. The caller must have checked each field with the flag table. */
+/**
+ * Marks a tree of settings as shared by the cluster, and sorts its keys.
+ * The caller must have checked each field with the flag table.
+ */
 export function sharedSettings(tree: Readonly<Record<string, unknown>>): SharedSettings {
   const sorted = Object.entries(tree).sort(([a], [b]) => compareStrings(a, b));
   return { entries: sorted.map(([key, value]) => [clusterScoped(key), sharedSetting(value)] as const) };

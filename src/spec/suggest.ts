@@ -1,7 +1,10 @@
 const LETTERS_PER_ERROR = 3;
 const LEAST_ERRORS = 2;
 
-/** The known word that was probably meant. It differs in few letters and is nearer than all others. Undefined if there is none. */
+/**
+ * The known word that was probably meant. It differs in few letters and is nearer than all others.
+ * Undefined if there is none.
+ */
 export function suggest(word: string, known: readonly string[]): string | undefined {
   const written = word.toLowerCase();
   const allowed = Math.max(LEAST_ERRORS, Math.floor(word.length / LETTERS_PER_ERROR));

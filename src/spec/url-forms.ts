@@ -11,12 +11,18 @@ function isHostAndPort(text: string): boolean {
   return isHost && (port === undefined || (Number(port) >= 1 && Number(port) <= LAST_PORT));
 }
 
-/** The name of a registry in image names. Except for `localhost`, a single word without a port is a folder of `docker.io`. */
+/**
+ * The name of a registry in image names. Except for `localhost`,
+ * a single word without a port is a folder of `docker.io`.
+ */
 export function isRegistryName(text: string): boolean {
   return isHostAndPort(text) && (/[.:]/.test(text) || text === 'localhost');
 }
 
-/** `http://host:port`, with or without a slash at the end. It may not contain a user, because the file contains no secrets. */
+/**
+ * `http://host:port`, with or without a slash at the end.
+ * It may not contain a user, because the file contains no secrets.
+ */
 export function isProxyUrl(text: string): boolean {
   const { rest = '' } = /^https?:\/\/(?<rest>[^/]*)\/?$/.exec(text)?.groups ?? {};
   return isHostAndPort(rest);
@@ -28,7 +34,9 @@ export function isMirrorUrl(text: string): boolean {
   return isHostAndPort(rest);
 }
 
-/** Formats that both Go programs and curl accept: a name or address with or without a port, `.domain`, an IPv4 range. */
+/**
+ * Formats that both Go programs and curl accept: a name or address with or without a port, `.domain`, an IPv4 range.
+ */
 export function isNoProxyEntry(text: string): boolean {
   return isHostAndPort(text.replace(/^\*?\./, '')) || parseRange(text) !== undefined;
 }

@@ -4,14 +4,20 @@ import { LONGEST_LABEL, isDnsLabel, isLabelKey, isLabelValue, isSubdomain } from
 import { isIPv4Address } from '../model/ranges.ts';
 
 const TAINT = /^(?<key>[^=:]+)(=(?<value>[^=:]*))?:(?<effect>NoSchedule|PreferNoSchedule|NoExecute)$/;
-/** `api.NAME.kubewright.internal` is also a common name in certificates, which may have at most 64 characters (RFC 5280, ub-common-name). */
+/**
+ * `api.NAME.kubewright.internal` is also a common name in certificates, which may have at most 64 characters (RFC 5280,
+ * ub-common-name).
+ */
 const LONGEST_CLUSTER_NAME = 40;
 
 export function isClusterName(text: string): boolean {
   return text.length <= LONGEST_CLUSTER_NAME && isDnsLabel(text);
 }
 
-/** A node name is also the value of `kubernetes.io/hostname`, so it may have at most 63 characters. An address is not allowed. */
+/**
+ * A node name is also the value of `kubernetes.io/hostname`, so it may have at most 63 characters.
+ * An address is not allowed.
+ */
 export function isNodeName(text: string): boolean {
   return text.length <= LONGEST_LABEL && isSubdomain(text) && !isIPv4Address(text) && text !== 'localhost';
 }
@@ -45,7 +51,10 @@ export function isSshHost(text: string): boolean {
   return /^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$/.test(text) || (text.includes(':') && ipaddr.IPv6.isValid(text));
 }
 
-/** A login name as in useradd(8), and with dots and capitals for directory services. ssh and sudo must not take it for anything else. */
+/**
+ * A login name as in useradd(8), and with dots and capitals for directory services. ssh and sudo must
+ * not take it for anything else.
+ */
 export function isSshUser(text: string): boolean {
   return /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/.test(text);
 }
@@ -53,7 +62,8 @@ export function isSshUser(text: string): boolean {
 /** `[user@]host[:port]`, or several with commas, in the format of ssh's `-J`. */
 export function isJump(text: string): boolean {
   return text.split(',').every((hop) => {
-    const { host = '', port } = /^([A-Za-z0-9_][A-Za-z0-9_.-]*@)?(?<host>[^@:]+|\[[^\]]+\])(:(?<port>\d{1,5}))?$/.exec(hop)?.groups ?? {};
+    const { host = '', port } =
+      /^([A-Za-z0-9_][A-Za-z0-9_.-]*@)?(?<host>[^@:]+|\[[^\]]+\])(:(?<port>\d{1,5}))?$/.exec(hop)?.groups ?? {};
     const isPort = port === undefined || (Number(port) >= 1 && Number(port) <= LAST_PORT);
     return isSshHost(host.replace(/^\[(.*)\]$/, '$1')) && isPort;
   });

@@ -1,9 +1,11 @@
-import type { Alias, Node, Pair } from 'yaml';
-import { isAlias, isCollection, isMap, isNode, isScalar, isSeq } from 'yaml';
+import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, type Alias, type Node, type Pair } from 'yaml';
 import type { YamlDocument } from './yaml-document.ts';
 import { DEEPEST } from './yaml-tokens.ts';
 
-/** Characters that all aliases together may stand for. That is 2 KiB for each of 1,000 nodes. A few lines of nested aliases can stand for gigabytes. */
+/**
+ * Characters that all aliases together may stand for. That is 2 KiB for each of 1,000 nodes.
+ * A few lines of nested aliases can stand for gigabytes.
+ */
 const MOST_EXPANDED = 2 * 1024 * 1024;
 
 /** Keys at the top of a file that only hold anchors, as in Compose files. */
@@ -34,8 +36,9 @@ export interface Expanded {
 type MergeWinner = 'first' | 'last';
 
 /**
- * Changes a document so that it has no aliases, no merge keys (`<<`) and no keys that only hold anchors. Each value keeps its position in the text, and the
- * value of an alias gets that of the alias. With problems, the document is not usable.
+ * Changes a document so that it has no aliases, no merge keys (`<<`) and no keys that only hold anchors. Each value
+ * keeps its position in the text, and the value of an alias gets that of the alias.
+ * With problems, the document is not usable.
  */
 export function expandAliases(document: YamlDocument, winner: MergeWinner = 'first'): Expanded {
   const expansion = new Expansion(winner);
@@ -69,7 +72,10 @@ class Expansion implements Expanded {
     this.#winner = winner;
   }
 
-  /** Returns the value that takes the place of `node`. Aliases share the parts of their value, so this takes no more time than the limit allows. */
+  /**
+   * Returns the value that takes the place of `node`.
+   * Aliases share the parts of their value, so this takes no more time than the limit allows.
+   */
   expand(node: unknown, depth: number, overridden?: ReadonlySet<string>): unknown {
     if (isAlias(node)) return this.#resolve(node, depth, overridden);
     if (!isNode(node)) return node;
@@ -80,7 +86,8 @@ class Expansion implements Expanded {
     if (isSeq(node)) node.items = node.items.map((item) => this.expand(item, depth + 1, overridden));
     if (isMap(node)) node.items = this.#pairs(node.items, depth + 1);
     const characters = (range ? range[1] - range[0] : 0) + this.#characters - before.characters;
-    if (anchor !== undefined && this.#anchors.get(anchor) === 'open') this.#anchors.set(anchor, { node, characters, levels: this.#deepest - depth });
+    if (anchor !== undefined && this.#anchors.get(anchor) === 'open')
+      this.#anchors.set(anchor, { node, characters, levels: this.#deepest - depth });
     this.#deepest = Math.max(this.#deepest, before.deepest);
     return node;
   }
@@ -91,11 +98,16 @@ class Expansion implements Expanded {
     if (anchored === undefined) return this.#reject('yaml-alias', alias, 'an alias has no anchor before it');
     if (anchored === 'open') return this.#reject('yaml-alias', alias, 'an alias is inside the value of its own anchor');
     this.#characters += anchored.characters;
-    if (this.#characters > MOST_EXPANDED) return this.#reject('yaml-alias', alias, 'the aliases up to here stand for more than 2 MiB of text');
-    if (depth + anchored.levels > DEEPEST) return this.#reject('file-too-deep', alias, `with this alias, maps or lists nest more than ${DEEPEST} levels`);
+    if (this.#characters > MOST_EXPANDED)
+      return this.#reject('yaml-alias', alias, 'the aliases up to here stand for more than 2 MiB of text');
+    if (depth + anchored.levels > DEEPEST)
+      return this.#reject('file-too-deep', alias, `with this alias, maps or lists nest more than ${DEEPEST} levels`);
     this.#deepest = Math.max(this.#deepest, depth + anchored.levels);
     this.uses.push({ alias, target: anchored.node, ...(overridden !== undefined && { overridden }) });
-    const copy = Object.create(Object.getPrototypeOf(anchored.node) as object, Object.getOwnPropertyDescriptors(anchored.node)) as Node;
+    const copy = Object.create(
+      Object.getPrototypeOf(anchored.node) as object,
+      Object.getOwnPropertyDescriptors(anchored.node),
+    ) as Node;
     return Object.assign(copy, { range: alias.range });
   }
 
@@ -108,7 +120,12 @@ class Expansion implements Expanded {
       pair.value = this.expand(pair.value, depth, isMerge(pair) ? own : undefined);
     }
     const merges = (this.#winner === 'first' ? pairs : pairs.toReversed()).filter(isMerge);
-    const added = new Map(merges.map((pair) => [pair, this.#merged(pair).filter((merged) => !taken.has(keyOf(merged)) && taken.add(keyOf(merged)))]));
+    const added = new Map(
+      merges.map((pair) => [
+        pair,
+        this.#merged(pair).filter((merged) => !taken.has(keyOf(merged)) && taken.add(keyOf(merged))),
+      ]),
+    );
     return pairs.flatMap((pair) => added.get(pair) ?? [pair]);
   }
 
@@ -116,7 +133,12 @@ class Expansion implements Expanded {
     return (isSeq(value) ? value.items : [value]).flatMap((source) => {
       if (isMap(source)) return source.items;
       // An alias that is still there has its own problem.
-      if (!isAlias(source)) this.#reject('yaml-alias', isCollection(source) || isScalar(source) ? source : key, 'the value of << is not a map or a list of maps');
+      if (!isAlias(source))
+        this.#reject(
+          'yaml-alias',
+          isCollection(source) || isScalar(source) ? source : key,
+          'the value of << is not a map or a list of maps',
+        );
       return [];
     });
   }

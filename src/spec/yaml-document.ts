@@ -1,5 +1,17 @@
-import type { Document, Node, Pair, ParsedNode, YAMLMap } from 'yaml';
-import { Composer, LineCounter, isMap, isNode, isPair, isScalar, isSeq } from 'yaml';
+import {
+  Composer,
+  LineCounter,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  type Document,
+  type Node,
+  type Pair,
+  type ParsedNode,
+  type YAMLMap,
+} from 'yaml';
 import type { DocumentPath } from './document-path.ts';
 import { tokensOf } from './yaml-tokens.ts';
 
@@ -25,14 +37,22 @@ export interface ParsedYaml {
 }
 
 /**
- * Parses all documents of a text, each with its own errors. Never throws. Duplicate keys are checked elsewhere, because the parser's check takes quadratic
- * time.
+ * Parses all documents of a text, each with its own errors. Never throws.
+ * Duplicate keys are checked elsewhere, because the parser's check takes quadratic time.
  */
 export function parseYaml(text: string): ParsedYaml {
   const lines = new LineCounter();
   const read = tokensOf(text, lines.addNewLine);
   if ('tooDeepAt' in read) return { documents: [], lines, tooDeepAt: read.tooDeepAt };
-  const composer = new Composer<ParsedNode, true>({ version: '1.2', schema: 'core', strict: true, uniqueKeys: false, stringKeys: true, prettyErrors: false, logLevel: 'silent' });
+  const composer = new Composer<ParsedNode, true>({
+    version: '1.2',
+    schema: 'core',
+    strict: true,
+    uniqueKeys: false,
+    stringKeys: true,
+    prettyErrors: false,
+    logLevel: 'silent',
+  });
   return { documents: [...composer.compose(read.tokens)], lines };
 }
 
@@ -47,7 +67,10 @@ export function positionOf(lines: LineCounter, offset: number): Position {
   return { line: Math.max(line, 1), column: Math.max(col, 1) };
 }
 
-/** Position of the value or key at a path. If the value has no text, the position of its key. If the path is not in the file, that of its nearest parent. */
+/**
+ * Position of the value or key at a path. If the value has no text, the position of its key.
+ * If the path is not in the file, that of its nearest parent.
+ */
 export function locate(located: LocatedDocument, path: DocumentPath, at: 'key' | 'value' = 'value'): Position {
   const top = located.document.contents;
   const steps = stepsTo(top, path);
@@ -99,11 +122,16 @@ function childOf(node: unknown, part: string | number): Pair | Node | undefined 
 
 const indexed = new WeakMap<YAMLMap, ReadonlyMap<string, Pair>>();
 
-/** Key-value pairs of a map by the text of the key. They are stored, because files with thousands of nodes are searched for every problem. */
+/**
+ * Key-value pairs of a map by the text of the key.
+ * They are stored, because files with thousands of nodes are searched for every problem.
+ */
 function pairsOf(map: YAMLMap): ReadonlyMap<string, Pair> {
   const known = indexed.get(map);
   if (known !== undefined) return known;
-  const made = new Map(map.items.flatMap((pair) => (isScalar(pair.key) ? [[String(pair.key.value), pair] as const] : [])));
+  const made = new Map(
+    map.items.flatMap((pair) => (isScalar(pair.key) ? [[String(pair.key.value), pair] as const] : [])),
+  );
   indexed.set(map, made);
   return made;
 }

@@ -1,11 +1,19 @@
-import type { LineCounter, Node, Scalar, YAMLError, YAMLMap } from 'yaml';
-import { isMap, isNode, isPair, isScalar, visit } from 'yaml';
-import type { Problem } from './problem.ts';
-import { toProblem } from './problem.ts';
+import {
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  visit,
+  type LineCounter,
+  type Node,
+  type Scalar,
+  type YAMLError,
+  type YAMLMap,
+} from 'yaml';
+import { toProblem, type Problem } from './problem.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { secretIn, shown } from './shown-value.ts';
-import type { YamlDocument } from './yaml-document.ts';
-import { positionOf } from './yaml-document.ts';
+import { positionOf, type YamlDocument } from './yaml-document.ts';
 
 /** Where to report a problem of the text. It has a position, but no path. */
 export interface TextPlace {
@@ -36,7 +44,10 @@ export function textProblem(code: ProblemCode, place: TextPlace, offset: number,
 export function syntaxProblems(document: YamlDocument, place: TextPlace): readonly Problem[] {
   const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT');
   return (tabs.length > 0 ? tabs : document.errors).map((found) => {
-    const { code, message } = CODES[found.code] ?? { code: 'yaml-syntax', message: inLowerCase(found.message.replace(REPEATED_SOURCE, '')) };
+    const { code, message } = CODES[found.code] ?? {
+      code: 'yaml-syntax',
+      message: inLowerCase(found.message.replace(REPEATED_SOURCE, '')),
+    };
     return textProblem(code, place, found.pos[0], message);
   });
 }
@@ -48,7 +59,11 @@ export function refusedNodes(document: YamlDocument, place: TextPlace): readonly
     if (isMap(node)) problems.push(...refusedKeys(node, place));
     if (!isNode(node)) return;
     const found = refusedNode(node, (code, message) => textProblem(code, place, node.range?.[0] ?? 0, message));
-    problems.push(...found.filter(({ code }) => code !== 'interpolation-refused' || !(isCorefileText(parents.at(-1)) || isInValues(parents))));
+    problems.push(
+      ...found.filter(
+        ({ code }) => code !== 'interpolation-refused' || !(isCorefileText(parents.at(-1)) || isInValues(parents)),
+      ),
+    );
   });
   return problems;
 }
@@ -60,12 +75,17 @@ function isCorefileText(parent: unknown): boolean {
 
 /** Charts expand templates in their values, and pass variables on to shells. */
 function isInValues(above: readonly unknown[]): boolean {
-  const [spec, addons, charts, , values] = above.filter(isPair).map(({ key }) => (isScalar(key) ? key.value : undefined));
+  const [spec, addons, charts, , values] = above
+    .filter(isPair)
+    .map(({ key }) => (isScalar(key) ? key.value : undefined));
   return spec === 'spec' && addons === 'addons' && charts === 'charts' && values === 'values';
 }
 
 function refusedNode(node: Node, report: Report): readonly Problem[] {
-  return [...(node.tag === undefined ? [] : [report('yaml-tag', 'a tag is used')]), ...(isScalar(node) ? refusedText(node, report) : [])];
+  return [
+    ...(node.tag === undefined ? [] : [report('yaml-tag', 'a tag is used')]),
+    ...(isScalar(node) ? refusedText(node, report) : []),
+  ];
 }
 
 function refusedKeys(map: YAMLMap, place: TextPlace): readonly Problem[] {
@@ -87,7 +107,9 @@ function refusedText(node: Scalar, report: Report): readonly Problem[] {
   const secret = secretIn(node.value);
   if (secret !== undefined) return [report('secret-value', `a value contains ${secret}`)];
   const found = SUBSTITUTION.exec(node.value)?.[0];
-  return found === undefined ? [] : [report('interpolation-refused', `a value contains ${JSON.stringify(found.slice(0, LONGEST_SHOWN))}`)];
+  return found === undefined
+    ? []
+    : [report('interpolation-refused', `a value contains ${JSON.stringify(found.slice(0, LONGEST_SHOWN))}`)];
 }
 
 function inLowerCase(message: string): string {

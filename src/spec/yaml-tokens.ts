@@ -1,5 +1,4 @@
-import type { CST } from 'yaml';
-import { Lexer, Parser } from 'yaml';
+import { Lexer, Parser, type CST } from 'yaml';
 
 /** Maximum depth of maps and lists. A cluster file has six levels, and a kubelet setting in it has a few more. */
 export const DEEPEST = 64;
@@ -7,8 +6,9 @@ export const DEEPEST = 64;
 export type Tokens = { readonly tokens: readonly CST.Token[] } | { readonly tooDeepAt: number };
 
 /**
- * The tokens of a text, or the position where its nesting is too deep. This is checked before the composer reads the text, because the composer is recursive. A
- * hundred thousand brackets would end the whole process there (yaml 2.9, Node 20), not only the call.
+ * The tokens of a text, or the position where its nesting is too deep. This is checked before the composer reads the
+ * text, because the composer is recursive. A hundred thousand brackets would end the whole process there (yaml 2.9,
+ * Node 20), not only the call.
  */
 export function tokensOf(text: string, onNewLine: (offset: number) => void): Tokens {
   const parser = new Parser(onNewLine);

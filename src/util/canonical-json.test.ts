@@ -11,7 +11,11 @@ it('is the JSON of the value', () => {
 });
 
 it.each<readonly [what: string, value: unknown, expected: string]>([
-  ['keys in the order of their code units', { b: 1, a: { d: 2, c: [{ f: 3, e: 4 }] }, B: 5 }, '{"B":5,"a":{"c":[{"e":4,"f":3}],"d":2},"b":1}'],
+  [
+    'keys in the order of their code units',
+    { b: 1, a: { d: 2, c: [{ f: 3, e: 4 }] }, B: 5 },
+    '{"B":5,"a":{"c":[{"e":4,"f":3}],"d":2},"b":1}',
+  ],
   ['what is undefined is left out of an object', { a: undefined, b: null }, '{"b":null}'],
   ['and is null in a list', [undefined, 1], '[null,1]'],
   ['undefined itself', undefined, 'null'],

@@ -4,12 +4,13 @@ export function canonicalJson(value: unknown): string {
 }
 
 /**
- * Does not use `JSON.stringify` with a sorting replacer, which takes several times as long. Plans of large clusters contain much JSON. Undefined if JSON cannot
- * express the value.
+ * Does not use `JSON.stringify` with a sorting replacer, which takes several times as long.
+ * Plans of large clusters contain much JSON. Undefined if JSON cannot express the value.
  */
 function written(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if ('toJSON' in value && typeof value.toJSON === 'function') return written((value as { toJSON: () => unknown }).toJSON());
+  if ('toJSON' in value && typeof value.toJSON === 'function')
+    return written((value as { toJSON: () => unknown }).toJSON());
   if (Array.isArray(value)) return `[${value.map((inner) => written(inner) ?? 'null').join(',')}]`;
   const entries: string[] = [];
   for (const key of Object.keys(value).sort(compareStrings)) {

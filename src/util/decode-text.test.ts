@@ -4,7 +4,8 @@ import { decodeText } from './decode-text.ts';
 const TEXT = 'kind: Cluster # für München\n';
 const wide = Buffer.from(TEXT, 'utf16le');
 const swapped = Buffer.from(wide).swap16();
-const marked = (...parts: readonly (readonly number[] | Buffer)[]): Uint8Array => Buffer.concat(parts.map((part) => Buffer.from(part)));
+const marked = (...parts: readonly (readonly number[] | Buffer)[]): Uint8Array =>
+  Buffer.concat(parts.map((part) => Buffer.from(part)));
 
 it.each([
   ['UTF-8', Buffer.from(TEXT)],

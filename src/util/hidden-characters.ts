@@ -1,6 +1,7 @@
 /**
- * Characters that control a terminal or change how people read the text around them, except tab and newline. These are control characters, marks of writing
- * direction (Unicode UAX 9, the "Trojan Source" attack), line separators, and invisible characters.
+ * Characters that control a terminal or change how people read the text around them, except tab and newline. These are
+ * control characters, marks of writing direction (Unicode UAX 9, the "Trojan Source" attack), line separators, and
+ * invisible characters.
  */
 const HIDDEN = [
   '\\u0000-\\u0008\\u000B-\\u001F\\u007F-\\u009F', // control characters of C0 and C1

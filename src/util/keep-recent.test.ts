@@ -8,6 +8,13 @@ it('works again only for the key that was used longest ago', () => {
     worked.push(key);
     return key.toUpperCase();
   };
-  expect(['a', 'b', 'a', 'c', 'a', 'b'].map((key) => recent(key, () => work(key)))).toEqual(['A', 'B', 'A', 'C', 'A', 'B']);
+  expect(['a', 'b', 'a', 'c', 'a', 'b'].map((key) => recent(key, () => work(key)))).toEqual([
+    'A',
+    'B',
+    'A',
+    'C',
+    'A',
+    'B',
+  ]);
   expect(worked).toEqual(['a', 'b', 'c', 'b']);
 });

@@ -1,6 +1,6 @@
 /**
- * A cache for work whose result depends only on the key. It keeps the results of the `size` keys that were used last. Callers share a result, so they must
- * not change it.
+ * A cache for work whose result depends only on the key. It keeps the results of the `size` keys that were used last.
+ * Callers share a result, so they must not change it.
  */
 export function keepRecent<T>(size: number): (key: string, work: () => T) => T {
   const kept = new Map<string, T>();

@@ -15,7 +15,9 @@ function numbered(name: string): Numbered {
 
 /** Names of nodes for a sentence: `cp-1, cp-2, w-1 to w-9`. Each name appears once, sorted by number. */
 export function nameRanges(names: readonly string[]): string {
-  const sorted = [...new Set(names)].map(numbered).sort((a, b) => compare(a.stem, b.stem) || (a.number ?? -1) - (b.number ?? -1));
+  const sorted = [...new Set(names)]
+    .map(numbered)
+    .sort((a, b) => compare(a.stem, b.stem) || (a.number ?? -1) - (b.number ?? -1));
   const runs: Numbered[][] = [];
   for (const each of sorted) {
     const run = runs.at(-1);
@@ -24,7 +26,13 @@ export function nameRanges(names: readonly string[]): string {
     if (run !== undefined && follows) run.push(each);
     else runs.push([each]);
   }
-  return runs.flatMap((run) => (run.length < LEAST_IN_RANGE ? run.map(({ name }) => name) : [`${run[0]?.name ?? ''} to ${run.at(-1)?.name ?? ''}`])).join(', ');
+  return runs
+    .flatMap((run) =>
+      run.length < LEAST_IN_RANGE
+        ? run.map(({ name }) => name)
+        : [`${run[0]?.name ?? ''} to ${run.at(-1)?.name ?? ''}`],
+    )
+    .join(', ');
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

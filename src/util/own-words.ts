@@ -1,6 +1,6 @@
 /**
- * Prefix of script output in which kubewright itself reports a wait. Users see such lines at once. They see the output of other programs only if something
- * fails.
+ * Prefix of script output in which kubewright itself reports a wait. Users see such lines at once.
+ * They see the output of other programs only if something fails.
  */
 export const OWN_WORDS = 'kubewright: ';
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PollClock } from './poll.ts';
-import { pollUntil } from './poll.ts';
+import { pollUntil, type PollClock } from './poll.ts';
 
 /** A clock that skips every delay. */
 function jumpingClock(): PollClock & { readonly delays: number[] } {
@@ -36,7 +35,12 @@ describe('pollUntil', () => {
 
   it('asks a last time at the deadline, then says what was awaited and why', async () => {
     const clock = jumpingClock();
-    const answer = pollUntil(after(99, 0), { what: 'cp-1 to answer', deadlineMs: 600, clock, why: () => ['connection refused'] });
+    const answer = pollUntil(after(99, 0), {
+      what: 'cp-1 to answer',
+      deadlineMs: 600,
+      clock,
+      why: () => ['connection refused'],
+    });
     await expect(answer).rejects.toMatchObject({
       code: 'gate-closed',
       message: 'timed out after 0.6 s waiting for cp-1 to answer',
@@ -53,7 +57,9 @@ describe('pollUntil', () => {
   });
 
   it('passes on what the check throws', async () => {
-    await expect(pollUntil(() => Promise.reject(new Error('broken')), { what: 'it', deadlineMs: 1000, clock: jumpingClock() })).rejects.toThrow('broken');
+    await expect(
+      pollUntil(() => Promise.reject(new Error('broken')), { what: 'it', deadlineMs: 1000, clock: jumpingClock() }),
+    ).rejects.toThrow('broken');
   });
 
   it('starts no check when it is aborted already', async () => {
@@ -62,7 +68,9 @@ describe('pollUntil', () => {
       checks += 1;
       return Promise.resolve(undefined);
     };
-    await expect(pollUntil(check, { what: 'it', deadlineMs: 1000, signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(pollUntil(check, { what: 'it', deadlineMs: 1000, signal: AbortSignal.abort() })).rejects.toMatchObject(
+      { code: 'interrupted' },
+    );
     expect(checks).toBe(0);
   });
 
@@ -72,8 +80,16 @@ describe('pollUntil', () => {
       queueMicrotask(() => controller.abort());
       return Promise.resolve(undefined);
     };
-    const answer = pollUntil(check, { what: 'cp-1 to answer', deadlineMs: 60_000, everyMs: 60_000, signal: controller.signal });
-    await expect(answer).rejects.toMatchObject({ code: 'interrupted', message: 'interrupted while waiting for cp-1 to answer' });
+    const answer = pollUntil(check, {
+      what: 'cp-1 to answer',
+      deadlineMs: 60_000,
+      everyMs: 60_000,
+      signal: controller.signal,
+    });
+    await expect(answer).rejects.toMatchObject({
+      code: 'interrupted',
+      message: 'interrupted while waiting for cp-1 to answer',
+    });
   });
 
   it('waits on the real clock', async () => {

@@ -28,9 +28,10 @@ const systemClock: PollClock = {
 };
 
 /**
- * Calls `check` every `everyMs` (default 250) until it returns something other than `undefined`. This file is the only place that waits for time, so every wait has
- * a condition and a deadline. Throws `gate-closed`, with the awaited condition, at the deadline. Throws `interrupted` on abort. Errors of `check` are passed on
- * at once. `check` runs at least once, and the deadline does not stop a running one. To stop it, pass it the signal.
+ * Calls `check` every `everyMs` (default 250) until it returns something other than `undefined`. This file is the only
+ * place that waits for time, so every wait has a condition and a deadline. Throws `gate-closed`, with the awaited
+ * condition, at the deadline. Throws `interrupted` on abort. Errors of `check` are passed on at once.
+ * `check` runs at least once, and the deadline does not stop a running one. To stop it, pass it the signal.
  */
 export async function pollUntil<T>(check: () => Promise<T | undefined>, options: PollOptions): Promise<T> {
   const clock = options.clock ?? systemClock;
@@ -57,7 +58,10 @@ export async function pause(ms: number, options: Pick<PollOptions, 'what' | 'sig
 
 function tooLate(options: PollOptions): AppError {
   const seconds = Math.round(options.deadlineMs / 100) / 10;
-  return new AppError('gate-closed', `timed out after ${seconds} s waiting for ${options.what}`, { retry: 'safe', details: options.why?.() ?? [] });
+  return new AppError('gate-closed', `timed out after ${seconds} s waiting for ${options.what}`, {
+    retry: 'safe',
+    details: options.why?.() ?? [],
+  });
 }
 
 function interrupted(options: Pick<PollOptions, 'what'>, cause?: unknown): AppError {

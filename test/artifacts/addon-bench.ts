@@ -4,14 +4,12 @@ import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from
 import { dirname, join } from 'node:path';
 import { compileActions } from '../../src/actions/compile.ts';
 import { inputName } from '../../src/actions/kind.ts';
-import type { AddonPlan, AddonRequest } from '../../src/addons/run/plan-addons.ts';
-import { planAddons } from '../../src/addons/run/plan-addons.ts';
+import { planAddons, type AddonPlan, type AddonRequest } from '../../src/addons/run/plan-addons.ts';
 import { Workshop } from '../../src/addons/run/workshop.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
-import type { AddonRecords } from '../../src/addons/facts/addon-records.ts';
-import { addonRecordsSection, parseAddonRecords } from '../../src/addons/facts/addon-records.ts';
+import { addonRecordsSection, parseAddonRecords, type AddonRecords } from '../../src/addons/facts/addon-records.ts';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import { sectionsOf } from '../../src/facts/observe/sections.ts';
 import { sectionScript } from '../../src/facts/section-script.ts';
@@ -32,7 +30,10 @@ export interface StepResult {
   readonly output: string;
 }
 
-/** Plans and applies add-ons with the real API server, Helm and kubectl. No controller and no kubelet runs, so no pod ever starts. */
+/**
+ * Plans and applies add-ons with the real API server, Helm and kubectl.
+ * No controller and no kubelet runs, so no pod ever starts.
+ */
 export class AddonBench {
   readonly #local = new LocalPrograms();
   #programs = { helm: '', kubectl: '' };
@@ -41,14 +42,22 @@ export class AddonBench {
 
   async start(): Promise<void> {
     const local = this.#local;
-    const [, made] = await Promise.all([local.prepare(), ensureArtifacts(release(defaultVersion), ['helm', 'kubectl'], { signal: NEVER })]);
+    const [, made] = await Promise.all([
+      local.prepare(),
+      ensureArtifacts(release(defaultVersion), ['helm', 'kubectl'], { signal: NEVER }),
+    ]);
     this.#programs = { helm: made.get('helm')!.path, kubectl: made.get('kubectl')!.path };
     mkdirSync(this.at('programs'));
     for (const [name, path] of Object.entries(this.#programs)) symlinkSync(path, this.at('programs', name));
     const ca = local.root.at(CLUSTER_CA);
     openssl('req', '-x509', ...NEW_KEY, '-days', '9', '-subj', '/CN=ca', '-keyout', local.at('ca.key'), '-out', ca);
     for (const [name, subject] of Object.entries({ apiserver: '/CN=api', admin: '/O=system:masters/CN=admin' })) {
-      const extensions = ['-addext', 'subjectAltName=IP:127.0.0.1,DNS:kubernetes', '-addext', 'basicConstraints=CA:FALSE'];
+      const extensions = [
+        '-addext',
+        'subjectAltName=IP:127.0.0.1,DNS:kubernetes',
+        '-addext',
+        'basicConstraints=CA:FALSE',
+      ];
       openssl(
         'req',
         '-x509',
@@ -85,10 +94,13 @@ export class AddonBench {
     const data = (path: string): string => readFileSync(path).toString('base64');
     const text = [
       'apiVersion: v1\nkind: Config\ncurrent-context: x\ncontexts:\n- name: x\n  context: { cluster: x, user: x }',
-      `clusters:\n- name: x\n  cluster:\n    certificate-authority-data: ${data(ca)}\n    server: https://127.0.0.1:${local.ports.api}`,
-      `users:\n- name: x\n  user:\n    client-certificate-data: ${data(local.at('admin.crt'))}\n    client-key-data: ${data(local.at('admin.key'))}\n`,
+      `clusters:\n- name: x\n  cluster:\n    certificate-authority-data: ${data(ca)}\n` +
+        `    server: https://127.0.0.1:${local.ports.api}`,
+      `users:\n- name: x\n  user:\n    client-certificate-data: ${data(local.at('admin.crt'))}\n` +
+        `    client-key-data: ${data(local.at('admin.key'))}\n`,
     ].join('\n');
-    for (const name of ['admin.conf', 'controller-manager.conf']) writeFileSync(local.root.at(dirname(ADMIN_CONF), name), text, { mode: 0o600 });
+    for (const name of ['admin.conf', 'controller-manager.conf'])
+      writeFileSync(local.root.at(dirname(ADMIN_CONF), name), text, { mode: 0o600 });
   }
 
   remove(): Promise<void> {
@@ -104,7 +116,12 @@ export class AddonBench {
   write(files: Readonly<Record<string, string | Uint8Array | readonly object[]>>): void {
     for (const [path, content] of Object.entries(files)) {
       mkdirSync(dirname(this.at(path)), { recursive: true });
-      writeFileSync(this.at(path), typeof content === 'string' || content instanceof Uint8Array ? content : content.map((object) => JSON.stringify(object)).join('\n---\n'));
+      writeFileSync(
+        this.at(path),
+        typeof content === 'string' || content instanceof Uint8Array
+          ? content
+          : content.map((object) => JSON.stringify(object)).join('\n---\n'),
+      );
     }
   }
 
@@ -113,7 +130,12 @@ export class AddonBench {
   }
 
   async helm(...words: readonly string[]): Promise<string> {
-    return (await runProgram(this.#programs.helm, ['--kubeconfig', this.at(ADMIN_CONF), ...words], { cwd: this.at(), env: { HOME: this.at() } })).stdout;
+    return (
+      await runProgram(this.#programs.helm, ['--kubeconfig', this.at(ADMIN_CONF), ...words], {
+        cwd: this.at(),
+        env: { HOME: this.at() },
+      })
+    ).stdout;
   }
 
   #moved(script: string): string {
@@ -130,14 +152,23 @@ export class AddonBench {
   };
 
   async records(): Promise<AddonRecords> {
-    return parseAddonRecords(sectionsOf(await this.read(sectionScript([addonRecordsSection], API_ACCESS)))).addonRecords ?? {};
+    return (
+      parseAddonRecords(sectionsOf(await this.read(sectionScript([addonRecordsSection], API_ACCESS)))).addonRecords ??
+      {}
+    );
   }
 
   /** `spec` is added to that of a small cluster. */
   async cluster(spec: object): Promise<Cluster> {
     const nodes = [{ name: 'cp-1', address: '192.0.2.11', role: 'control-plane' }];
-    const file = { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' }, spec: { kubernetes: { version: defaultVersion }, nodes, ...spec } };
-    return (await readClusterFile(this.at('cluster.yaml'), NEVER, { text: JSON.stringify(file), secrets: true })).cluster;
+    const file = {
+      apiVersion: 'kubewright.dev/v1alpha1',
+      kind: 'Cluster',
+      metadata: { name: 'demo' },
+      spec: { kubernetes: { version: defaultVersion }, nodes, ...spec },
+    };
+    return (await readClusterFile(this.at('cluster.yaml'), NEVER, { text: JSON.stringify(file), secrets: true }))
+      .cluster;
   }
 
   workshop(options?: { readonly isOffline: boolean }): Workshop {
@@ -149,29 +180,64 @@ export class AddonBench {
   }
 
   /** Plans only these entries. Those of other tests stay as they are, unless `leaving` names them. */
-  async plan(spec: object, { leaving = [], ...changes }: Partial<AddonRequest> & { readonly leaving?: readonly string[] } = {}): Promise<AddonPlan> {
+  async plan(
+    spec: object,
+    { leaving = [], ...changes }: Partial<AddonRequest> & { readonly leaving?: readonly string[] } = {},
+  ): Promise<AddonPlan> {
     const { addonEntries: entries = [] } = await this.cluster(spec);
     const names = new Set([...leaving, ...entries.map(({ name }) => name)]);
     const records = Object.fromEntries(Object.entries(await this.records()).filter(([name]) => names.has(name)));
     Object.assign(this.used, { roundTrips: 0, programs: 0 });
     await using workshop = this.workshop();
-    const usual = { kubernetes: defaultVersion, upgradesTo: [], builtIn: [], architectures: ['amd64'], encryptsSecrets: true, ownImages: [], registries: [], locked: [] } as const;
-    return await planAddons({ ...usual, entries, records, host: this, workshop, onProgress: () => undefined, ...changes });
+    const usual = {
+      kubernetes: defaultVersion,
+      upgradesTo: [],
+      builtIn: [],
+      architectures: ['amd64'],
+      encryptsSecrets: true,
+      ownImages: [],
+      registries: [],
+      locked: [],
+    } as const;
+    return await planAddons({
+      ...usual,
+      entries,
+      records,
+      host: this,
+      workshop,
+      onProgress: () => undefined,
+      ...changes,
+    });
   }
 
-  /** Runs the steps of a plan until one fails. `killWhen` is asked all the time, and ends the script with all its programs, as a power cut would. */
-  async run({ work, given }: AddonPlan, killWhen?: (output: string) => boolean | Promise<boolean>): Promise<StepResult> {
+  /**
+   * Runs the steps of a plan until one fails. `killWhen` is asked all the time, and ends the script with all its
+   * programs, as a power cut would.
+   */
+  async run(
+    { work, given }: AddonPlan,
+    killWhen?: (output: string) => boolean | Promise<boolean>,
+  ): Promise<StepResult> {
     let output = '';
     for (const each of work) {
       const { script, inputs } = compileActions(addonActions(each));
       const folder = mkdtempSync(this.at('in-'));
-      for (const input of inputs) writeFileSync(join(folder, inputName(input)), 'slot' in input ? given.get(input.slot)! : '');
+      for (const input of inputs)
+        writeFileSync(join(folder, inputName(input)), 'slot' in input ? given.get(input.slot)! : '');
       writeFileSync(join(folder, 'script'), `exec 2>&1\n${this.#moved(script)}`);
-      const child = spawn('sh', [join(folder, 'script')], { env: { KW_IN: folder, KW_NONCE: 'n', HOME: this.at() }, stdio: ['ignore', 'pipe', 'ignore'], detached: true });
+      const child = spawn('sh', [join(folder, 'script')], {
+        env: { KW_IN: folder, KW_NONCE: 'n', HOME: this.at() },
+        stdio: ['ignore', 'pipe', 'ignore'],
+        detached: true,
+      });
       child.stdout.setEncoding('utf8').on('data', (text: string) => void (output += text));
       const closed = once(child, 'close') as Promise<[number | null]>;
       if (killWhen !== undefined) {
-        await pollUntil(async () => child.exitCode !== null || (await killWhen(output)) || undefined, { what: 'the moment for the kill', deadlineMs: 200_000, everyMs: 20 });
+        await pollUntil(async () => child.exitCode !== null || (await killWhen(output)) || undefined, {
+          what: 'the moment for the kill',
+          deadlineMs: 200_000,
+          everyMs: 20,
+        });
         if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
       }
       const [exitCode] = await closed;

@@ -10,8 +10,7 @@ import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { release } from '../../src/catalogue/catalogue.ts';
 import { CONTAINERD_CONFIG, DROP_INS_DIR, OWN_DROP_IN } from '../../src/facts/machine/runtime-config.ts';
 import { registryCaPath } from '../../src/facts/machine/system-files.ts';
-import type { Cluster } from '../../src/model/cluster.ts';
-import { systemOf } from '../../src/model/cluster.ts';
+import { systemOf, type Cluster } from '../../src/model/cluster.ts';
 import { ALL_FEATURES } from '../../src/model/features.ts';
 import { hostsToml, registryPath } from '../../src/planners/files/registries.ts';
 import { runtimeFiles } from '../../src/planners/files/runtime.ts';
@@ -33,9 +32,16 @@ function clusterWith(spec: string): Cluster {
 async function startWith(name: string, { nodes, wide }: Cluster, more: Readonly<Record<string, string>> = {}) {
   const top = join(scratch, name);
   const socket = join(top, 'c.sock');
-  const [main] = runtimeFiles('registry.k8s.io/pause:3.10', {}, { platform: { hasCapSysResource: false, openFilesHardLimit: 1024 } }, ALL_FEATURES);
-  const apart = `version = 3\nroot = '${top}/root'\nstate = '${top}/state'\ndisabled_plugins = ['io.containerd.nri.v1.nri']\n[grpc]\naddress = '${socket}'
-[plugins.'io.containerd.internal.v1.opt']\npath = '${top}/opt'\n[plugins.'io.containerd.cri.v1.images']\nsnapshotter = 'native'\n[plugins.'io.containerd.cri.v1.runtime'.cni]\nconf_dir = '${top}/cni'\n`;
+  const [main] = runtimeFiles(
+    'registry.k8s.io/pause:3.10',
+    {},
+    { platform: { hasCapSysResource: false, openFilesHardLimit: 1024 } },
+    ALL_FEATURES,
+  );
+  const apart = `version = 3\nroot = '${top}/root'\nstate = '${top}/state'\n\
+disabled_plugins = ['io.containerd.nri.v1.nri']\n[grpc]\naddress = '${socket}'
+[plugins.'io.containerd.internal.v1.opt']\npath = '${top}/opt'\n[plugins.'io.containerd.cri.v1.images']\n\
+snapshotter = 'native'\n[plugins.'io.containerd.cri.v1.runtime'.cni]\nconf_dir = '${top}/cni'\n`;
   const files = {
     [CONTAINERD_CONFIG]: main!.text,
     [`${DROP_INS_DIR}/00-test.toml`]: apart,
@@ -55,15 +61,25 @@ async function startWith(name: string, { nodes, wide }: Cluster, more: Readonly<
     mkdirSync(dirname(top + path), { recursive: true });
     writeFileSync(top + path, text.replaceAll('/etc/', `${top}/etc/`));
   }
-  const artifacts = await ensureArtifacts(release('1.36.3'), ['containerd', 'ctr', 'crictl'], { signal: new AbortController().signal });
+  const artifacts = await ensureArtifacts(release('1.36.3'), ['containerd', 'ctr', 'crictl'], {
+    signal: new AbortController().signal,
+  });
   const runtime = spawn(artifacts.get('containerd')!.path, ['-c', top + CONTAINERD_CONFIG], { stdio: 'ignore' });
   const ended = once(runtime, 'exit');
   onTestFinished(async () => void (runtime.kill(), await ended));
-  const plugins = async (): Promise<string | undefined> => (await runProgram(artifacts.get('ctr')!.path, ['-a', socket, 'plugins', 'ls'], { expect: 'any' })).stdout || undefined;
+  const plugins = async (): Promise<string | undefined> =>
+    (await runProgram(artifacts.get('ctr')!.path, ['-a', socket, 'plugins', 'ls'], { expect: 'any' })).stdout ||
+    undefined;
   return {
-    isServing: new RegExp(SERVING_LINE, 'm').test(await pollUntil(plugins, { what: 'containerd to answer', deadlineMs: 60_000 })),
+    isServing: new RegExp(SERVING_LINE, 'm').test(
+      await pollUntil(plugins, { what: 'containerd to answer', deadlineMs: 60_000 }),
+    ),
     crictl: (...words: readonly string[]) =>
-      runProgram(artifacts.get('crictl')!.path, ['-t', '30s', '-r', `unix://${socket}`, '-i', `unix://${socket}`, ...words], { expect: 'any' }),
+      runProgram(
+        artifacts.get('crictl')!.path,
+        ['-t', '30s', '-r', `unix://${socket}`, '-i', `unix://${socket}`, ...words],
+        { expect: 'any' },
+      ),
   };
 }
 
@@ -71,10 +87,16 @@ it('containerd merges the main file, the settings of the cluster file and a drop
   const cluster = clusterWith(`containerd:
   dataDir: /var/tmp/data
   runtimes: { fast: { options: { BinaryName: /usr/bin/crun } } }
-  config: "plugins.'io.containerd.cri.v1.runtime' = { enable_unprivileged_ports = false, max_container_log_line_size = 4096 }"`);
+  config: "plugins.'io.containerd.cri.v1.runtime' = { enable_unprivileged_ports = false, \
+max_container_log_line_size = 4096 }"`);
   const dropIn = systemOf(cluster.nodes[0]!).containerdConfig!.replace('/var/tmp/data', join(scratch, 'data'));
-  const gpu = "version = 3\n[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.gpu]\nruntime_type = 'io.containerd.runc.v2'\n";
-  const { isServing, crictl } = await startWith('merged', cluster, { [OWN_DROP_IN]: dropIn, [`${DROP_INS_DIR}/99-gpu.toml`]: gpu });
+  const gpu =
+    "version = 3\n[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.gpu]\n" +
+    "runtime_type = 'io.containerd.runc.v2'\n";
+  const { isServing, crictl } = await startWith('merged', cluster, {
+    [OWN_DROP_IN]: dropIn,
+    [`${DROP_INS_DIR}/99-gpu.toml`]: gpu,
+  });
   expect(isServing).toBe(true);
   expect(JSON.parse((await crictl('info')).stdout)).toMatchObject({
     config: {
@@ -82,7 +104,13 @@ it('containerd merges the main file, the settings of the cluster file and a drop
       enableUnprivilegedPorts: false,
       maxContainerLogLineSize: 4096,
       restrictOOMScoreAdj: true,
-      containerd: { runtimes: { runc: { options: { SystemdCgroup: true } }, fast: { options: { BinaryName: '/usr/bin/crun', SystemdCgroup: true } }, gpu: {} } },
+      containerd: {
+        runtimes: {
+          runc: { options: { SystemdCgroup: true } },
+          fast: { options: { BinaryName: '/usr/bin/crun', SystemdCgroup: true } },
+          gpu: {},
+        },
+      },
     },
   });
 });
@@ -93,7 +121,24 @@ it('containerd starts with a default runtime that does not exist, and the check 
 it('containerd trusts a private CA for its own host, and for no other', async () => {
   const [key, cert] = [join(scratch, 'key.pem'), join(scratch, 'cert.pem')];
   const subject = ['-subj', '/CN=registry', '-addext', 'subjectAltName=IP:127.0.0.1'];
-  execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key, '-out', cert, ...subject], { stdio: 'ignore' });
+  execFileSync(
+    'openssl',
+    [
+      'req',
+      '-x509',
+      '-newkey',
+      'ec',
+      '-pkeyopt',
+      'ec_paramgen_curve:P-256',
+      '-nodes',
+      '-keyout',
+      key,
+      '-out',
+      cert,
+      ...subject,
+    ],
+    { stdio: 'ignore' },
+  );
   const asked = new Set<string>();
   const listen = async (): Promise<string> => {
     const server = createServer(
@@ -106,7 +151,11 @@ it('containerd trusts a private CA for its own host, and for no other', async ()
   };
   const [trusted, other] = [await listen(), await listen()];
   // containerd checks no certificate of a registry on loopback, but it checks those of mirrors.
-  const registries = { [trusted]: { ca: readFileSync(cert, 'utf8') }, '127.0.0.1:1': { mirrors: [`https://${trusted}`] }, '127.0.0.1:2': { mirrors: [`https://${other}`] } };
+  const registries = {
+    [trusted]: { ca: readFileSync(cert, 'utf8') },
+    '127.0.0.1:1': { mirrors: [`https://${trusted}`] },
+    '127.0.0.1:2': { mirrors: [`https://${other}`] },
+  };
   const { crictl } = await startWith('ca', clusterWith(`registries: ${JSON.stringify(registries)}`));
   for (const image of ['127.0.0.1:1/mirrored', '127.0.0.1:2/untrusted']) await crictl('pull', `${image}:1`);
   expect([...asked]).toEqual(['mirrored']);

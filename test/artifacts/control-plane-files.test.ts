@@ -12,8 +12,7 @@ import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
 import { FILE_FLAGS } from '../../src/model/control-plane-files.ts';
 import { readFiles } from '../../src/spec/files/read-files.ts';
 import { pollUntil } from '../../src/util/poll.ts';
-import type { OidcServer } from '../lab-support/oidc-server.ts';
-import { authenticationFor, startOidcServer } from '../lab-support/oidc-server.ts';
+import { authenticationFor, startOidcServer, type OidcServer } from '../lab-support/oidc-server.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -27,23 +26,37 @@ const url = (): string => `https://127.0.0.1:${local.ports.api}`;
 
 /** Does not block this process, in which the identity provider runs. */
 async function ask(path: string, ...words: readonly string[]): Promise<string> {
-  return (await promisify(execFile)('curl', ['-sk', '--noproxy', '*', '-w', '\n%{http_code}', ...words, `${url()}${path}`])).stdout;
+  return (
+    await promisify(execFile)('curl', ['-sk', '--noproxy', '*', '-w', '\n%{http_code}', ...words, `${url()}${path}`])
+  ).stdout;
 }
 
 const whoIs = (...login: readonly string[]): Promise<string> =>
-  ask('/apis/authentication.k8s.io/v1/selfsubjectreviews', '--json', '{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}', ...login);
+  ask(
+    '/apis/authentication.k8s.io/v1/selfsubjectreviews',
+    '--json',
+    '{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}',
+    ...login,
+  );
 
 /** Puts the files where a control plane has them, and returns the flags that name them. */
 function install(documents: Readonly<Record<string, object>>): Readonly<Record<string, string>> {
   for (const [name, document] of Object.entries(documents)) writeFileSync(at(name), stringify(document));
-  const named = Object.fromEntries(Object.keys(documents).flatMap((name) => (name in FILE_FLAGS ? [[name, name]] : [])));
+  const named = Object.fromEntries(
+    Object.keys(documents).flatMap((name) => (name in FILE_FLAGS ? [[name, name]] : [])),
+  );
   const { files, sources, findings } = readFiles({ cluster: 'demo', named, absolute: at, read: readControlPlaneFile });
   expect(findings).toEqual([]);
   for (const { path, text: shown } of files) {
     mkdirSync(dirname(root.at(path)), { recursive: true });
-    writeFileSync(root.at(path), (shown ?? sources.secrets.get(path) ?? '').replaceAll('/etc/kubewright', root.at('/etc/kubewright')));
+    writeFileSync(
+      root.at(path),
+      (shown ?? sources.secrets.get(path) ?? '').replaceAll('/etc/kubewright', root.at('/etc/kubewright')),
+    );
   }
-  return Object.fromEntries(files.flatMap(({ key, path }) => (key === undefined ? [] : [[FILE_FLAGS[key].flag, root.at(path)]])));
+  return Object.fromEntries(
+    files.flatMap(({ key, path }) => (key === undefined ? [] : [[FILE_FLAGS[key].flag, root.at(path)]])),
+  );
 }
 
 function documents(): Readonly<Record<string, object>> {
@@ -56,7 +69,10 @@ function documents(): Readonly<Record<string, object>> {
   };
   const connectionInfo = { type: 'KubeConfigFile', kubeConfigFile: '/etc/kubernetes/hook.conf' };
   const webhook = { timeout: '1s', failurePolicy: 'NoOpinion', subjectAccessReviewVersion: 'v1', connectionInfo };
-  const authorizers = [...['Node', 'RBAC'].map((type) => ({ type, name: type.toLowerCase() })), { type: 'Webhook', name: 'hook', webhook }];
+  const authorizers = [
+    ...['Node', 'RBAC'].map((type) => ({ type, name: type.toLowerCase() })),
+    { type: 'Webhook', name: 'hook', webhook },
+  ];
   return {
     'hook.conf': hook,
     'pods.yaml': {
@@ -67,8 +83,16 @@ function documents(): Readonly<Record<string, object>> {
     },
     authentication: authenticationFor(oidc),
     authorization: { apiVersion: CONFIG, kind: 'AuthorizationConfiguration', authorizers },
-    admission: { apiVersion: CONFIG, kind: 'AdmissionConfiguration', plugins: [{ name: 'PodSecurity', path: 'pods.yaml' }] },
-    auditPolicy: { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'Metadata', users: ['oidc:alice'] }] },
+    admission: {
+      apiVersion: CONFIG,
+      kind: 'AdmissionConfiguration',
+      plugins: [{ name: 'PodSecurity', path: 'pods.yaml' }],
+    },
+    auditPolicy: {
+      apiVersion: 'audit.k8s.io/v1',
+      kind: 'Policy',
+      rules: [{ level: 'Metadata', users: ['oidc:alice'] }],
+    },
     auditWebhook: hook,
   };
 }
@@ -76,7 +100,25 @@ function documents(): Readonly<Record<string, object>> {
 beforeAll(async () => {
   await local.prepare();
   oidc = await startOidcServer(at(''), '127.0.0.1');
-  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '9', '-subj', '/CN=ca', '-keyout', at('ca.key'), '-out', at('ca.crt')], { stdio: 'ignore' });
+  execFileSync(
+    'openssl',
+    [
+      'req',
+      '-x509',
+      '-newkey',
+      'rsa:2048',
+      '-nodes',
+      '-days',
+      '9',
+      '-subj',
+      '/CN=ca',
+      '-keyout',
+      at('ca.key'),
+      '-out',
+      at('ca.crt'),
+    ],
+    { stdio: 'ignore' },
+  );
   flags = {
     'etcd-servers': local.startEtcd(),
     'secure-port': String(local.ports.api),
@@ -102,13 +144,18 @@ afterAll(async () => {
 
 it('a real API server takes the login of a real identity provider with a private CA, and audits it', async () => {
   const header = `Authorization: Bearer ${await oidc.login('alice')}`;
-  const user = await pollUntil(() => whoIs('-H', header).then((answer) => (answer.endsWith('201') ? answer : undefined)), { what: 'the login', deadlineMs: 60_000, everyMs: 500 });
+  const user = await pollUntil(
+    () => whoIs('-H', header).then((answer) => (answer.endsWith('201') ? answer : undefined)),
+    { what: 'the login', deadlineMs: 60_000, everyMs: 500 },
+  );
   expect(user).toMatch(/"oidc:alice"[^]*"oidc:developers"/);
   await local.waitFor('the event', () => readFileSync(at('audit.log'), 'utf8').includes('oidc:alice'));
 });
 
 it('answers anonymous requests only to the paths that the check demands', async () => {
-  const statuses = await Promise.all(['/readyz', '/livez', '/healthz', '/version'].map(async (path) => (await ask(path)).slice(-3)));
+  const statuses = await Promise.all(
+    ['/readyz', '/livez', '/healthz', '/version'].map(async (path) => (await ask(path)).slice(-3)),
+  );
   expect(statuses).toEqual(['200', '200', '200', '401']);
 });
 
@@ -117,11 +164,29 @@ it('finds the file that the admission configuration refers to', () => {
 });
 
 it('lets a real controller manager sign a short-lived login', async () => {
-  const signer = { 'cluster-signing-cert-file': at('ca.crt'), 'cluster-signing-key-file': at('ca.key'), controllers: 'certificatesigningrequest-signing-controller' };
-  local.start('kube-controller-manager', { kubeconfig: root.at(ADMIN_CONF), 'secure-port': 0, 'leader-elect': 'false', ...signer });
-  const here = (script: string): string => script.replace(/^PATH=/, `PATH=${root.at('bin')}:`).replaceAll(/\/etc\/kubernetes|\/run\/kubewright/g, (path) => root.at(path));
-  const read = async (script: string): Promise<string> => (await promisify(execFile)('sh', ['-c', here(script)])).stdout;
-  const { certificate, key, expires } = await issueLogin({ read }, url(), { user: "Zoë O'Hara", groups: ['ops', 'a/b'], seconds: 3600 }, new AbortController().signal);
+  const signer = {
+    'cluster-signing-cert-file': at('ca.crt'),
+    'cluster-signing-key-file': at('ca.key'),
+    controllers: 'certificatesigningrequest-signing-controller',
+  };
+  local.start('kube-controller-manager', {
+    kubeconfig: root.at(ADMIN_CONF),
+    'secure-port': 0,
+    'leader-elect': 'false',
+    ...signer,
+  });
+  const here = (script: string): string =>
+    script
+      .replace(/^PATH=/, `PATH=${root.at('bin')}:`)
+      .replaceAll(/\/etc\/kubernetes|\/run\/kubewright/g, (path) => root.at(path));
+  const read = async (script: string): Promise<string> =>
+    (await promisify(execFile)('sh', ['-c', here(script)])).stdout;
+  const { certificate, key, expires } = await issueLogin(
+    { read },
+    url(),
+    { user: "Zoë O'Hara", groups: ['ops', 'a/b'], seconds: 3600 },
+    new AbortController().signal,
+  );
   writeFileSync(at('login.pem'), certificate + key);
   expect(await whoIs('--cert', at('login.pem'))).toMatch(/"Zoë O'Hara"[^]*"a\/b"[^]*"ops"/);
   expect(Math.abs(expires.getTime() - Date.now() - 3_600_000)).toBeLessThan(120_000);
@@ -131,7 +196,11 @@ it('lets a real controller manager sign a short-lived login', async () => {
 it('ends at its start with a broken file, and says why', async () => {
   const broken = local.start(
     'kube-apiserver',
-    { ...flags, 'secure-port': local.ports.manager, ...install({ authentication: { ...authenticationFor(oidc), jwts: [] } }) },
+    {
+      ...flags,
+      'secure-port': local.ports.manager,
+      ...install({ authentication: { ...authenticationFor(oidc), jwts: [] } }),
+    },
     { messages: 'pipe' },
   );
   const [said, [exitCode]] = await Promise.all([text(broken.stderr!), once(broken, 'exit')]);

@@ -19,7 +19,12 @@ const KUBEADM = [
     localAPIEndpoint: { advertiseAddress: '192.0.2.1' },
     nodeRegistration: { criSocket: 'unix:///run/none.sock' },
   },
-  { apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'ClusterConfiguration', kubernetesVersion: defaultVersion, networking: { serviceSubnet: '10.96.0.0/16', dnsDomain: 'corp.local' } },
+  {
+    apiVersion: 'kubeadm.k8s.io/v1beta4',
+    kind: 'ClusterConfiguration',
+    kubernetesVersion: defaultVersion,
+    networking: { serviceSubnet: '10.96.0.0/16', dnsDomain: 'corp.local' },
+  },
 ];
 const config = [{ text: 'config' }];
 const values = { config: KUBEADM.map((document) => JSON.stringify(document)).join('\n---\n') };
@@ -39,7 +44,11 @@ beforeAll(async () => {
   const made = await ensureArtifacts(release(defaultVersion), ['kubeadm'], { signal: new AbortController().signal });
   local.root.standIn('kubeadm', `exec '${made.get('kubeadm')!.path}' "$@"`);
   execFileSync('openssl', ['genrsa', '-out', local.at('sa.key'), '2048'], { stdio: 'ignore' });
-  await local.serve({ 'service-account-issuer': 'https://demo', 'service-account-key-file': local.at('sa.key'), 'service-account-signing-key-file': local.at('sa.key') });
+  await local.serve({
+    'service-account-issuer': 'https://demo',
+    'service-account-key-file': local.at('sa.key'),
+    'service-account-signing-key-file': local.at('sa.key'),
+  });
 });
 
 afterAll(() => local.remove());
@@ -52,32 +61,71 @@ it("creates kubeadm's CoreDNS at another address, with the Corefile that plans e
 });
 
 it('keeps replicas, resources and volumes when it applies its own changes, repairs CoreDNS or upgrades it', () => {
-  const template = { spec: { volumes: [{ name: 'zones', emptyDir: {} }], containers: [{ name: 'coredns', resources: { limits: { memory: '512Mi' } } }] } };
+  const template = {
+    spec: {
+      volumes: [{ name: 'zones', emptyDir: {} }],
+      containers: [{ name: 'coredns', resources: { limits: { memory: '512Mi' } } }],
+    },
+  };
   system('patch', 'deployment/coredns', '-p', JSON.stringify({ spec: { replicas: 4, template } }));
-  const objects = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: coredns, namespace: kube-system }\nspec:\n  replicas: 2\n';
-  run({ kind: 'objects', title: 'spread', objects: { text: 'objects' }, digestHolder: 'kube-system/Deployment/coredns', digest: 'd' }, { objects });
+  const objects =
+    'apiVersion: apps/v1\nkind: Deployment\n' +
+    'metadata: { name: coredns, namespace: kube-system }\nspec:\n  replicas: 2\n';
+  run(
+    {
+      kind: 'objects',
+      title: 'spread',
+      objects: { text: 'objects' },
+      digestHolder: 'kube-system/Deployment/coredns',
+      digest: 'd',
+    },
+    { objects },
+  );
   system('delete', 'serviceaccount/coredns');
   run({ kind: 'kubeadm-addon', addon: 'coredns', dnsAddress: '10.96.0.3', config });
-  const upgrade = upgradeCoreDns(config, 'coredns:next').replaceAll(ADMIN_CONF, local.root.at(ADMIN_CONF)).replaceAll('/run/kubewright', local.root.at('run'));
-  execFileSync('sh', ['-eu', '-c', upgrade], { env: { PATH: `${local.root.at('bin')}:/usr/bin:/bin`, KW_IN: local.root.at('in') }, stdio: 'pipe' });
-  expect(field('deployment/coredns', `.spec.replicas} {${CONTAINER}.resources.limits.memory} {${CONTAINER}.image} {..volumes[*].name`)).toBe(
-    '4 512Mi coredns:next zones config-volume',
-  );
+  const upgrade = upgradeCoreDns(config, 'coredns:next')
+    .replaceAll(ADMIN_CONF, local.root.at(ADMIN_CONF))
+    .replaceAll('/run/kubewright', local.root.at('run'));
+  execFileSync('sh', ['-eu', '-c', upgrade], {
+    env: { PATH: `${local.root.at('bin')}:/usr/bin:/bin`, KW_IN: local.root.at('in') },
+    stdio: 'pipe',
+  });
+  expect(
+    field(
+      'deployment/coredns',
+      `.spec.replicas} {${CONTAINER}.resources.limits.memory} {${CONTAINER}.image} {..volumes[*].name`,
+    ),
+  ).toBe('4 512Mi coredns:next zones config-volume');
   expect(field('serviceaccount/coredns', '.metadata.name')).toBe('coredns');
 });
 
 it('changes the Corefile and the resources, and puts both back if a new pod ends again and again', () => {
   const change = (extraPlugins: string, memory: string, isProven: boolean) => {
     const was = corefile();
-    const { text } = corefileWith(was, { extraPlugins: extraPlugins as ClusterScoped<string> }) as { readonly text: string };
+    const { text } = corefileWith(was, { extraPlugins: extraPlugins as ClusterScoped<string> }) as {
+      readonly text: string;
+    };
     const containers = [{ name: 'coredns', resources: { $patch: 'replace', limits: { memory } } }];
-    const patch = JSON.stringify({ metadata: { annotations: { 'kubewright.dev/dns-fields': 'resources' } }, spec: { template: { spec: { containers } } } });
-    const action: Action = { kind: 'dns-settings', changes: [], corefile: { text, was, content: { text: 'corefile' } }, patch: { text: 'patch' }, fields: 'resources', isProven };
+    const patch = JSON.stringify({
+      metadata: { annotations: { 'kubewright.dev/dns-fields': 'resources' } },
+      spec: { template: { spec: { containers } } },
+    });
+    const action: Action = {
+      kind: 'dns-settings',
+      changes: [],
+      corefile: { text, was, content: { text: 'corefile' } },
+      patch: { text: 'patch' },
+      fields: 'resources',
+      isProven,
+    };
     return { text, ...local.run(action, { corefile: text, patch }) };
   };
   const first = change('log . "\\" $HOME é {remote}"\n\t# a tab', '1024Mi', false);
   expect(first.exitCode, first.output).toBe(0);
-  expect([corefile(), field('deployment/coredns', `${CONTAINER}.resources`)]).toEqual([first.text, '{"limits":{"memory":"1Gi"}}']);
+  expect([corefile(), field('deployment/coredns', `${CONTAINER}.resources`)]).toEqual([
+    first.text,
+    '{"limits":{"memory":"1Gi"}}',
+  ]);
 
   // kubectl would not restart a paused Deployment.
   system('rollout', 'pause', 'deployment/coredns');
@@ -86,9 +134,13 @@ it('changes the Corefile and the resources, and puts both back if a new pod ends
   const real = readFileSync(local.root.at('bin', 'kubectl'), 'utf8').trim().split('\n').at(-1) ?? '';
   local.root.standIn(
     'kubectl',
-    `case "$*" in *' rollout status '*) : > ${local.root.at('restarted')}; exit 1 ;; *' get pods '*) [ ! -e ${local.root.at('restarted')} ] || echo 'new false 2'; exit ;; esac\n${real}`,
+    `case "$*" in *' rollout status '*) : > ${local.root.at('restarted')}; exit 1 ;; ` +
+      `*' get pods '*) [ ! -e ${local.root.at('restarted')} ] || echo 'new false 2'; exit ;; esac\n${real}`,
   );
-  expect(change('nonsense', '2Gi', true)).toMatchObject({ exitCode: 1, output: expect.stringContaining('kubewright restored the old ones') });
+  expect(change('nonsense', '2Gi', true)).toMatchObject({
+    exitCode: 1,
+    output: expect.stringContaining('kubewright restored the old ones'),
+  });
   expect([corefile(), field('deployment/coredns', '.metadata.annotations} {.spec')]).toEqual([first.text, before]);
 });
 
@@ -97,7 +149,11 @@ it("sees before an upgrade whether the API server rejects kubeadm's Job", () => 
     .replaceAll(ADMIN_CONF, local.root.at(ADMIN_CONF))
     .replaceAll('/run/kubewright', local.root.at('run'))
     .replaceAll('/etc/kubernetes/controller', '/nowhere/');
-  const ask = () => spawnSync('sh', ['-c', shell], { encoding: 'utf8', env: { PATH: `${local.root.at('bin')}:/usr/bin:/bin`, d: local.root.at('in') } });
+  const ask = () =>
+    spawnSync('sh', ['-c', shell], {
+      encoding: 'utf8',
+      env: { PATH: `${local.root.at('bin')}:/usr/bin:/bin`, d: local.root.at('in') },
+    });
   system('create', 'serviceaccount', 'default');
   expect(ask()).toMatchObject({ status: 0, stdout: '', stderr: '' });
   local.kubectl('label', 'namespace', 'kube-system', 'pod-security.kubernetes.io/enforce=restricted');

@@ -1,4 +1,5 @@
-// The shell of drains and of verify against a real API server, controller manager and kubectl. No kubelet runs, so the tests set the status of pods.
+// The shell of drains and of verify against a real API server, controller manager and kubectl.
+// No kubelet runs, so the tests set the status of pods.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -11,8 +12,7 @@ import { conditionsScript, unmetConditions } from '../../src/facts/workloads/con
 import { judgeMaintenance } from '../../src/facts/workloads/judge-maintenance.ts';
 import { parseWorkloads } from '../../src/facts/workloads/parse-workloads.ts';
 import { WORKLOADS_SCRIPT } from '../../src/facts/workloads/workloads-script.ts';
-import type { DrainPolicy } from '../../src/model/rollout.ts';
-import { DEFAULT_DRAIN } from '../../src/model/rollout.ts';
+import { DEFAULT_DRAIN, type DrainPolicy } from '../../src/model/rollout.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -24,7 +24,8 @@ function create(...items: readonly object[]): void {
   local.kubectl('create', '--validate=false', '-f', root.at('objects.json'));
 }
 
-const setStatus = (object: string, status: object): string => local.kubectl('patch', object, '--subresource=status', '--type=merge', '-p', JSON.stringify({ status }));
+const setStatus = (object: string, status: object): string =>
+  local.kubectl('patch', object, '--subresource=status', '--type=merge', '-p', JSON.stringify({ status }));
 const READY = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
 const OWNER = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'owner', uid: '1' };
 
@@ -36,21 +37,42 @@ function pod(name: string, metadata: object = {}, spec: object = {}): object {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name, labels: { app: name }, ownerReferences: [{ ...OWNER, controller: true }], ...metadata },
-    spec: { nodeName: name.replace(/-[^-]*$/, ''), terminationGracePeriodSeconds: 0, containers: [{ name: 'p', image: 'p' }], ...spec },
+    spec: {
+      nodeName: name.replace(/-[^-]*$/, ''),
+      terminationGracePeriodSeconds: 0,
+      containers: [{ name: 'p', image: 'p' }],
+      ...spec,
+    },
   };
 }
 
 /** A ready pod whose budget allows no disruption. */
 function createProtected(name: string): void {
-  create(pod(name), { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name }, spec: { minAvailable: 1, selector: { matchLabels: { app: name } } } });
+  create(pod(name), {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name },
+    spec: { minAvailable: 1, selector: { matchLabels: { app: name } } },
+  });
   setStatus(`pod/${name}`, READY);
-  setStatus(`pdb/${name}`, { observedGeneration: 1, disruptionsAllowed: 0, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1 });
+  setStatus(`pdb/${name}`, {
+    observedGeneration: 1,
+    disruptionsAllowed: 0,
+    currentHealthy: 1,
+    desiredHealthy: 1,
+    expectedPods: 1,
+  });
 }
 
 /** Runs a script that only reads, with the directories of the node moved. */
 function sh(script: string): string {
-  const moved = script.replaceAll(/\/(etc\/kubernetes|run\/kubewright)/g, `${root.path}/$1`).replace(/PATH=\/usr\/local\S*/, `PATH=${root.at('bin')}:/usr/bin:/bin`);
-  const { status, stdout, stderr } = spawnSync('sh', ['-c', moved], { encoding: 'utf8', env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, KW_IN: root.path, HOME: root.path } });
+  const moved = script
+    .replaceAll(/\/(etc\/kubernetes|run\/kubewright)/g, `${root.path}/$1`)
+    .replace(/PATH=\/usr\/local\S*/, `PATH=${root.at('bin')}:/usr/bin:/bin`);
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', moved], {
+    encoding: 'utf8',
+    env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, KW_IN: root.path, HOME: root.path },
+  });
   expect(status, stderr).toBe(0);
   return stdout;
 }
@@ -60,7 +82,8 @@ const drain = (name: string, policy: Partial<DrainPolicy> = {}): Extract<Action,
   node: name,
   policy: { ...DEFAULT_DRAIN, ...policy },
 });
-const isCordoned = (name: string): boolean => local.kubectl('get', 'node', name, '-o', 'jsonpath={.spec.unschedulable}') === 'true';
+const isCordoned = (name: string): boolean =>
+  local.kubectl('get', 'node', name, '-o', 'jsonpath={.spec.unschedulable}') === 'true';
 const exists = (object: string): boolean => local.kubectl('get', object, '--ignore-not-found', '-o', 'name') !== '';
 
 beforeAll(async () => {
@@ -69,18 +92,43 @@ beforeAll(async () => {
   openssl('req', '-x509', ...key, '-subj', '/CN=ca', '-keyout', local.at('ca.key'), '-out', root.at(CLUSTER_CA));
   // One certificate serves the API and logs the administrator in.
   const [crt, pem] = [local.at('own.crt'), local.at('own.key')];
-  const signed = ['-CA', root.at(CLUSTER_CA), '-CAkey', local.at('ca.key'), '-addext', 'subjectAltName=IP:127.0.0.1,DNS:kubernetes'];
+  const signed = [
+    '-CA',
+    root.at(CLUSTER_CA),
+    '-CAkey',
+    local.at('ca.key'),
+    '-addext',
+    'subjectAltName=IP:127.0.0.1,DNS:kubernetes',
+  ];
   openssl('req', '-x509', ...key, '-subj', '/O=system:masters/CN=admin', ...signed, '-keyout', pem, '-out', crt);
   const data = (path: string): string => readFileSync(path).toString('base64');
-  const cluster = `    certificate-authority-data: ${data(root.at(CLUSTER_CA))}\n    server: https://127.0.0.1:${local.ports.api}`;
+  const cluster =
+    `    certificate-authority-data: ${data(root.at(CLUSTER_CA))}\n` +
+    `    server: https://127.0.0.1:${local.ports.api}`;
   const user = `    client-certificate-data: ${data(crt)}\n    client-key-data: ${data(pem)}`;
-  const config = `clusters:\n- name: x\n  cluster:\n${cluster}\nusers:\n- name: x\n  user:\n${user}\ncontexts: [{ name: x, context: { cluster: x, user: x } }]\ncurrent-context: x\n`;
+  const config =
+    `clusters:\n- name: x\n  cluster:\n${cluster}\nusers:\n- name: x\n  user:\n${user}\n` +
+    'contexts: [{ name: x, context: { cluster: x, user: x } }]\ncurrent-context: x\n';
   for (const path of [ADMIN_CONF, '/etc/kubernetes/controller-manager.conf']) writeFileSync(root.at(path), config);
   await local.serve({
-    ...{ 'tls-cert-file': crt, 'tls-private-key-file': pem, 'client-ca-file': root.at(CLUSTER_CA), 'disable-admission-plugins': 'ServiceAccount' },
-    ...{ 'service-account-issuer': 'https://kubernetes.default.svc', 'service-account-key-file': pem, 'service-account-signing-key-file': pem },
+    ...{
+      'tls-cert-file': crt,
+      'tls-private-key-file': pem,
+      'client-ca-file': root.at(CLUSTER_CA),
+      'disable-admission-plugins': 'ServiceAccount',
+    },
+    ...{
+      'service-account-issuer': 'https://kubernetes.default.svc',
+      'service-account-key-file': pem,
+      'service-account-signing-key-file': pem,
+    },
   });
-  local.start('kube-controller-manager', { kubeconfig: root.at(ADMIN_CONF), 'secure-port': 0, 'leader-elect': 'false', controllers: 'namespace' });
+  local.start('kube-controller-manager', {
+    kubeconfig: root.at(ADMIN_CONF),
+    'secure-port': 0,
+    'leader-elect': 'false',
+    controllers: 'namespace',
+  });
 });
 
 afterAll(() => local.remove());
@@ -90,11 +138,17 @@ it('a drain names the pod and the budget that it waits for, and ends when an ope
   createProtected('lifted-primary');
   const run = root.runBeside([{ role: 'means', action: drain('lifted', { timeoutSeconds: 120 }) }]);
   // The second list of pods is the first look during the drain, and the third one shows that it is over.
-  await local.waitFor('two looks at the pods', () => root.calls().filter((call) => call.includes('spec.nodeName=lifted')).length >= 3);
+  await local.waitFor(
+    'two looks at the pods',
+    () => root.calls().filter((call) => call.includes('spec.nodeName=lifted')).length >= 3,
+  );
   expect(isCordoned('lifted')).toBe(true);
   local.kubectl('delete', 'pdb', 'lifted-primary');
   const { exitCode, output } = await run;
-  expect(output).toContain('kubewright: waiting for pod default/lifted-primary on lifted: The disruption budget lifted-primary needs 1 healthy pods and has 1 currently');
+  expect(output).toContain(
+    'kubewright: waiting for pod default/lifted-primary on lifted: ' +
+      'The disruption budget lifted-primary needs 1 healthy pods and has 1 currently',
+  );
   expect([exitCode, exists('pod/lifted-primary')]).toEqual([0, false]);
 });
 
@@ -107,34 +161,65 @@ it.each([
   createProtected(`${podsThatStay}-db`);
   const ran = local.run(drain(podsThatStay, { timeoutSeconds: 2, podsThatStay }));
   expect(ran.output).toMatch(words);
-  expect([ran.exitCode, isCordoned(podsThatStay), exists(`pod/${podsThatStay}-db`)]).toEqual([exitCode, staysCordoned, stays]);
+  expect([ran.exitCode, isCordoned(podsThatStay), exists(`pod/${podsThatStay}-db`)]).toEqual([
+    exitCode,
+    staysCordoned,
+    stays,
+  ]);
 });
 
 it('a drain tries again while an admission policy rejects the eviction (kured#1269)', async () => {
-  const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods/eviction'], resourceNames: ['kafka-0'] };
-  const of = (kind: string, spec: object): object => ({ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name: 'cleaner' }, spec });
+  const rule = {
+    apiGroups: [''],
+    apiVersions: ['v1'],
+    operations: ['CREATE'],
+    resources: ['pods/eviction'],
+    resourceNames: ['kafka-0'],
+  };
+  const of = (kind: string, spec: object): object => ({
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind,
+    metadata: { name: 'cleaner' },
+    spec,
+  });
   create(
-    of('ValidatingAdmissionPolicy', { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: 'false', message: 'the operator moves it' }] }),
+    of('ValidatingAdmissionPolicy', {
+      matchConstraints: { resourceRules: [rule] },
+      validations: [{ expression: 'false', message: 'the operator moves it' }],
+    }),
     of('ValidatingAdmissionPolicyBinding', { policyName: 'cleaner', validationActions: ['Deny'] }),
     node('kafka'),
     pod('kafka-0'),
   );
-  await local.waitFor('the policy', () => sh(`kubectl --kubeconfig ${ADMIN_CONF} drain kafka --dry-run=server 2>&1 || :`).includes('the operator moves it'));
+  await local.waitFor('the policy', () =>
+    sh(`kubectl --kubeconfig ${ADMIN_CONF} drain kafka --dry-run=server 2>&1 || :`).includes('the operator moves it'),
+  );
   const run = root.runBeside([{ role: 'means', action: drain('kafka', { timeoutSeconds: 120 }) }]);
-  await local.waitFor('a second try', () => root.calls().filter((call) => call.includes(' drain kafka --ignore')).length >= 2);
+  await local.waitFor(
+    'a second try',
+    () => root.calls().filter((call) => call.includes(' drain kafka --ignore')).length >= 2,
+  );
   local.kubectl('delete', 'pod', 'kafka-0');
-  expect(await run).toMatchObject({ exitCode: 0, output: expect.arrayContaining([expect.stringMatching(/waiting for pod default\/kafka-0 .*the operator moves it/)]) });
-});
-
-it.each([drain('held'), { kind: 'node-out-of-service', node: 'dead' } as const])('$kind does not wait for the finalizer of a pod that has ended', (action) => {
-  create(node(action.node), pod(`${action.node}-1`, { finalizers: ['example.com/hold'] }));
-  setStatus(`pod/${action.node}-1`, { phase: 'Failed' });
-  local.kubectl('delete', 'pod', `${action.node}-1`, '--wait=false');
-  expect(local.run(action)).toMatchObject({
+  expect(await run).toMatchObject({
     exitCode: 0,
-    output: expect.stringContaining(`pod default/${action.node}-1 has ended, but the finalizer example.com/hold keeps its object`),
+    output: expect.arrayContaining([expect.stringMatching(/waiting for pod default\/kafka-0 .*the operator moves it/)]),
   });
 });
+
+it.each([drain('held'), { kind: 'node-out-of-service', node: 'dead' } as const])(
+  '$kind does not wait for the finalizer of a pod that has ended',
+  (action) => {
+    create(node(action.node), pod(`${action.node}-1`, { finalizers: ['example.com/hold'] }));
+    setStatus(`pod/${action.node}-1`, { phase: 'Failed' });
+    local.kubectl('delete', 'pod', `${action.node}-1`, '--wait=false');
+    expect(local.run(action)).toMatchObject({
+      exitCode: 0,
+      output: expect.stringContaining(
+        `pod default/${action.node}-1 has ended, but the finalizer example.com/hold keeps its object`,
+      ),
+    });
+  },
+);
 
 it('a drain waits a limited time for volumes, but not for those of pods that stay (cluster-api#6285)', () => {
   const attachment = (name: string): object => ({
@@ -143,34 +228,72 @@ it('a drain waits a limited time for volumes, but not for those of pods that sta
     metadata: { name },
     spec: { attacher: 'csi.example.com', nodeName: 'disks', source: { persistentVolumeName: name } },
   });
-  const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/x' }, claimRef: { namespace: 'default', name: 'logs' } };
-  const staying = pod('disks-agent', { annotations: { 'kubernetes.io/config.mirror': 'x' } }, { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'logs' } }] });
-  create(node('disks'), attachment('slow'), attachment('logs'), { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'logs' }, spec }, staying);
+  const spec = {
+    capacity: { storage: '1Gi' },
+    accessModes: ['ReadWriteOnce'],
+    hostPath: { path: '/x' },
+    claimRef: { namespace: 'default', name: 'logs' },
+  };
+  const staying = pod(
+    'disks-agent',
+    { annotations: { 'kubernetes.io/config.mirror': 'x' } },
+    { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'logs' } }] },
+  );
+  create(
+    node('disks'),
+    attachment('slow'),
+    attachment('logs'),
+    { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'logs' }, spec },
+    staying,
+  );
   const { exitCode, output } = local.run(drain('disks', { volumeTimeoutSeconds: 4 }));
-  expect(output).toMatch(/warning: these volumes are still attached to disks, so their pods may not start elsewhere: slow$/m);
+  expect(output).toMatch(
+    /warning: these volumes are still attached to disks, so their pods may not start elsewhere: slow$/m,
+  );
   expect(exitCode).toBe(0);
 });
 
-it('the judgement reads all pages and agrees with kubectl about a pod without a controller, which ends only if the plan names it', () => {
-  create(node('bare'), pod('bare-owned', { ownerReferences: [OWNER] }));
-  const facts = parseWorkloads(sh(WORKLOADS_SCRIPT.replace('limit=500', 'limit=2')));
-  expect(facts.nodes.map(({ name }) => `node/${name}`)).toEqual(local.kubectl('get', 'nodes', '-o', 'name').trim().split('\n'));
-  const [verdict] = judgeMaintenance({ nodes: [{ node: 'bare', drain: { how: 'evicts', together: '', canWait: false } }], arrivals: [], policy: DEFAULT_DRAIN }, facts);
-  expect(verdict?.concerns).toMatchObject([{ object: 'pod default/bare-owned', needs: 'pod-loss' }]);
-  expect(() => local.kubectl('drain', 'bare', '--dry-run=client')).toThrow(/declare no controller/);
-  expect(local.run({ ...drain('bare'), ends: ['default/other'] })).toMatchObject({
-    exitCode: 1,
-    output: expect.stringContaining('pod default/bare-owned on bare has no controller'),
-  });
-  expect([local.run({ ...drain('bare'), ends: ['default/bare-owned'] }).exitCode, exists('pod/bare-owned')]).toEqual([0, false]);
-});
+it(
+  'the judgement reads all pages and agrees with kubectl about a pod without a controller, ' +
+    'which ends only if the plan names it',
+  () => {
+    create(node('bare'), pod('bare-owned', { ownerReferences: [OWNER] }));
+    const facts = parseWorkloads(sh(WORKLOADS_SCRIPT.replace('limit=500', 'limit=2')));
+    expect(facts.nodes.map(({ name }) => `node/${name}`)).toEqual(
+      local.kubectl('get', 'nodes', '-o', 'name').trim().split('\n'),
+    );
+    const [verdict] = judgeMaintenance(
+      {
+        nodes: [{ node: 'bare', drain: { how: 'evicts', together: '', canWait: false } }],
+        arrivals: [],
+        policy: DEFAULT_DRAIN,
+      },
+      facts,
+    );
+    expect(verdict?.concerns).toMatchObject([{ object: 'pod default/bare-owned', needs: 'pod-loss' }]);
+    expect(() => local.kubectl('drain', 'bare', '--dry-run=client')).toThrow(/declare no controller/);
+    expect(local.run({ ...drain('bare'), ends: ['default/other'] })).toMatchObject({
+      exitCode: 1,
+      output: expect.stringContaining('pod default/bare-owned on bare has no controller'),
+    });
+    expect([local.run({ ...drain('bare'), ends: ['default/bare-owned'] }).exitCode, exists('pod/bare-owned')]).toEqual([
+      0,
+      false,
+    ]);
+  },
+);
 
 it('conditions hold only if objects exist and all have the state', () => {
   create(pod('any-ready'), pod('any-new'));
   setStatus('pod/any-ready', READY);
   const conditions = [
     { resource: 'pods', name: 'any-ready', for: 'condition=ready' },
-    { resource: 'pods', namespace: 'default', selector: 'app in (any-ready,any-new)', for: 'jsonpath={.status.phase}=Running|Pending' },
+    {
+      resource: 'pods',
+      namespace: 'default',
+      selector: 'app in (any-ready,any-new)',
+      for: 'jsonpath={.status.phase}=Running|Pending',
+    },
     { resource: 'pods', name: 'any-new', for: 'jsonpath={.metadata.name}={.metadata.labels.app}' },
     { resource: 'pods', selector: 'app in (any-ready,any-new)', for: 'condition=Ready' },
     { resource: 'pods', name: 'misspelt', for: 'condition=Ready' },
@@ -184,16 +307,32 @@ it('conditions hold only if objects exist and all have the state', () => {
 });
 
 it('verify gets its namespace while an aggregated API is down, and names the API (kubernetes#60807)', async () => {
-  const spec = { group: 'custom.metrics.k8s.io', version: 'v1beta1', groupPriorityMinimum: 100, versionPriority: 100, service: { namespace: 'default', name: 'gone' } };
-  create({ apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata: { name: 'v1beta1.custom.metrics.k8s.io' }, spec });
+  const spec = {
+    group: 'custom.metrics.k8s.io',
+    version: 'v1beta1',
+    groupPriorityMinimum: 100,
+    versionPriority: 100,
+    service: { namespace: 'default', name: 'gone' },
+  };
+  create({
+    apiVersion: 'apiregistration.k8s.io/v1',
+    kind: 'APIService',
+    metadata: { name: 'v1beta1.custom.metrics.k8s.io' },
+    spec,
+  });
   const run = { runId: 'first', through: 'cp-1' };
   writeFileSync(root.at(NAMESPACE_INPUT), namespaceManifest(run));
   const take = (): string => sh(`${takeNamespace(run)}\necho "$ns"`).trim();
   const sickness = () => parseSickness(new Map(SICKNESS_SECTIONS.map(({ name, shell }) => [name, sh(shell)])));
   expect(take()).toBe('kubewright-verify');
   local.kubectl('delete', 'namespace', 'kubewright-verify', '--wait=false');
-  await local.waitFor('the namespace to be stuck', () => sickness().endingNamespaces?.[0]?.why.includes('custom.metrics.k8s.io') === true);
-  expect(sickness().unservedApis).toEqual([{ name: 'v1beta1.custom.metrics.k8s.io', why: expect.stringContaining('service/gone') }]);
+  await local.waitFor(
+    'the namespace to be stuck',
+    () => sickness().endingNamespaces?.[0]?.why.includes('custom.metrics.k8s.io') === true,
+  );
+  expect(sickness().unservedApis).toEqual([
+    { name: 'v1beta1.custom.metrics.k8s.io', why: expect.stringContaining('service/gone') },
+  ]);
   expect(take()).toBe('kubewright-verify');
   expect(sickness()).not.toHaveProperty('endingNamespaces');
 });

@@ -1,13 +1,10 @@
-import type { ChildProcess } from 'node:child_process';
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
-import type { CompiledRun } from '../../src/actions/testing/run-compiled.ts';
-import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
+import { FakeRoot, type CompiledRun } from '../../src/actions/testing/run-compiled.ts';
 import { writePki } from '../../src/actions/testing/write-pki.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
@@ -44,7 +41,12 @@ beforeAll(async () => {
   checker = made.get('etcdutl')!.path;
   const ports = await freePorts(6);
   const url = (index: number): string => `http://127.0.0.1:${ports[index]}`;
-  members = ['cp-1', 'cp-2', 'cp-3'].map((name, index) => ({ name, client: url(index), peer: url(index + 3), root: rootOf(url(index)) }));
+  members = ['cp-1', 'cp-2', 'cp-3'].map((name, index) => ({
+    name,
+    client: url(index),
+    peer: url(index + 3),
+    root: rootOf(url(index)),
+  }));
   for (const member of members) start(member, QUOTA_BYTES);
   await allHealthy();
 });
@@ -57,17 +59,35 @@ afterAll(() => {
 
 function start({ name, client, peer }: Member, quotaBytes: number): void {
   const flags = {
-    ...{ name, 'data-dir': join(folder, name), 'listen-client-urls': client, 'advertise-client-urls': client, 'listen-peer-urls': peer, 'log-level': 'error' },
-    ...{ 'initial-advertise-peer-urls': peer, 'initial-cluster': members.map((each) => `${each.name}=${each.peer}`).join(',') },
+    ...{
+      name,
+      'data-dir': join(folder, name),
+      'listen-client-urls': client,
+      'advertise-client-urls': client,
+      'listen-peer-urls': peer,
+      'log-level': 'error',
+    },
+    ...{
+      'initial-advertise-peer-urls': peer,
+      'initial-cluster': members.map((each) => `${each.name}=${each.peer}`).join(','),
+    },
     // The machine may be busy.
-    ...{ 'quota-backend-bytes': quotaBytes, 'unsafe-no-fsync': true, 'heartbeat-interval': 1000, 'election-timeout': 10_000 },
+    ...{
+      'quota-backend-bytes': quotaBytes,
+      'unsafe-no-fsync': true,
+      'heartbeat-interval': 1000,
+      'election-timeout': 10_000,
+    },
   };
   const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
   running.set(name, spawn(etcd, words, { stdio: 'ignore' }));
 }
 
 const allHealthy = (): Promise<true> =>
-  pollUntil(async () => (seen().filter(({ isHealthy }) => isHealthy).length === members.length ? true : undefined), { what: 'etcd', deadlineMs: 120_000 });
+  pollUntil(async () => (seen().filter(({ isHealthy }) => isHealthy).length === members.length ? true : undefined), {
+    what: 'etcd',
+    deadlineMs: 120_000,
+  });
 
 async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
@@ -81,17 +101,30 @@ async function freePorts(count: number): Promise<readonly number[]> {
 function rootOf(client: string): FakeRoot {
   const root = new FakeRoot();
   mkdirSync(root.at('var/lib/etcd'), { recursive: true });
-  const own = `case $word in --endpoints=*|--cacert=*|--cert=*|--key=*|--dial-timeout=*|--command-timeout=4s) ;; *) set -- "$@" "$word" ;; esac`;
-  root.standIn('etcdctl', `for word; do shift; ${own}; done\nexec '${program}' --endpoints=${client} --dial-timeout=30s --command-timeout=60s "$@"`);
+  const own =
+    'case $word in --endpoints=*|--cacert=*|--cert=*|--key=*|--dial-timeout=*|--command-timeout=4s) ;; ' +
+    '*) set -- "$@" "$word" ;; esac';
+  root.standIn(
+    'etcdctl',
+    `for word; do shift; ${own}; done\n` +
+      `exec '${program}' --endpoints=${client} --dial-timeout=30s --command-timeout=60s "$@"`,
+  );
   return root;
 }
 
 function ctl(...words: readonly string[]): { readonly exitCode: number; readonly output: string } {
   try {
-    const output = execFileSync(program, [`--endpoints=${members[0]!.client}`, '--command-timeout=30s', ...words], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
+    const output = execFileSync(program, [`--endpoints=${members[0]!.client}`, '--command-timeout=30s', ...words], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     return { exitCode: 0, output };
   } catch (error) {
-    const { status, stdout, stderr } = error as { readonly status: number; readonly stdout: string; readonly stderr: string };
+    const { status, stdout, stderr } = error as {
+      readonly status: number;
+      readonly stdout: string;
+      readonly stderr: string;
+    };
     return { exitCode: status, output: `${stdout}${stderr}` };
   }
 }
@@ -112,7 +145,8 @@ function seen(): readonly EtcdMemberFact[] {
 /** Writes until etcd accepts no more. */
 function fill(keyOf: (index: number) => string, valueBytes = VALUE_BYTES): void {
   const value = 'x'.repeat(valueBytes);
-  for (let index = 0; index < 100; index += 1) if (ctl('put', keyOf(index), value).output.includes('database space exceeded')) return;
+  for (let index = 0; index < 100; index += 1)
+    if (ctl('put', keyOf(index), value).output.includes('database space exceeded')) return;
   throw new Error('etcd accepts everything');
 }
 
@@ -128,15 +162,25 @@ it('a control plane takes a snapshot of its member that etcdutl accepts', () => 
   ctl('put', 'word', 'x');
   writePki(root.at('pki'));
   for (let times = 0; times < 2; times += 1) {
-    const input = script!.text.replaceAll(STATE_DIR, root.at('state')).replaceAll('/etc/kubernetes/pki', root.at('pki'));
-    expect(spawnSync('/bin/sh', ['-s', 'once', '1'], { env: { PATH: `${root.at('bin')}:${process.env['PATH']}` }, input, encoding: 'utf8' })).toMatchObject({
+    const input = script!.text
+      .replaceAll(STATE_DIR, root.at('state'))
+      .replaceAll('/etc/kubernetes/pki', root.at('pki'));
+    expect(
+      spawnSync('/bin/sh', ['-s', 'once', '1'], {
+        env: { PATH: `${root.at('bin')}:${process.env['PATH']}` },
+        input,
+        encoding: 'utf8',
+      }),
+    ).toMatchObject({
       status: 0,
       stdout: '',
     });
   }
   const files = readdirSync(root.at('state/snapshots')).filter((file) => file.endsWith('.db'));
   expect(files).toHaveLength(1);
-  const status = execFileSync(checker, ['snapshot', 'status', root.at('state/snapshots', files[0]!), '-w', 'json'], { encoding: 'utf8' });
+  const status = execFileSync(checker, ['snapshot', 'status', root.at('state/snapshots', files[0]!), '-w', 'json'], {
+    encoding: 'utf8',
+  });
   expect(JSON.parse(status), name).toMatchObject({ totalKey: 1 });
 });
 
@@ -172,6 +216,9 @@ it('an etcd that is full of objects keeps its alarm', async () => {
   start(first, QUOTA_BYTES / 3);
   await allHealthy();
   const { exitCode, output } = run(second.name, { kind: 'etcd-alarm-absent' });
-  expect({ exitCode, output }).toEqual({ exitCode: 1, output: [expect.stringMatching(/^the database of etcd still has \d of \d MiB after the defragmentation$/)] });
+  expect({ exitCode, output }).toEqual({
+    exitCode: 1,
+    output: [expect.stringMatching(/^the database of etcd still has \d of \d MiB after the defragmentation$/)],
+  });
   expect(seen().flatMap(({ alarms = [] }) => alarms)).toContain('NOSPACE');
 });

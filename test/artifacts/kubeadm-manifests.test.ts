@@ -16,38 +16,61 @@ import { clusterOf, plainEntry } from '../../src/planners/testing/any-cluster.ts
 import { runProgram } from '../../src/process/run-program.ts';
 
 const files = {
-  authorization: '{ apiVersion: apiserver.config.k8s.io/v1, kind: AuthorizationConfiguration, authorizers: [{ type: Node }, { type: RBAC }] }',
+  authorization:
+    '{ apiVersion: apiserver.config.k8s.io/v1, kind: AuthorizationConfiguration, ' +
+    'authorizers: [{ type: Node }, { type: RBAC }] }',
   scheduler: 'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration',
 };
 
 describe.each([{}, { files }])('with the settings %j', (settings) => {
   const directory = mkdtempSync(join(tmpdir(), 'kubewright-manifests-'));
-  const cluster = clusterOf({ ...plainEntry, ...settings, extraArgs: { 'event-ttl': '2h' }, scheduler: { extraArgs: { 'kube-api-qps': '60' } } });
+  const cluster = clusterOf({
+    ...plainEntry,
+    ...settings,
+    extraArgs: { 'event-ttl': '2h' },
+    scheduler: { extraArgs: { 'kube-api-qps': '60' } },
+  });
   const context = contextOf(cluster, cluster.nodes[0]!);
   const address = context.node.address.openFor(context.node.name);
 
   /** The manifests that the real kubeadm writes for a control plane, in a directory of this test. */
   beforeAll(async () => {
-    const artifacts = await ensureArtifacts(release(defaultVersion), ['kubeadm'], { signal: new AbortController().signal });
+    const artifacts = await ensureArtifacts(release(defaultVersion), ['kubeadm'], {
+      signal: new AbortController().signal,
+    });
     const nodeRegistration = { name: context.node.name, criSocket: 'unix:///run/containerd/containerd.sock' };
-    const init = { apiVersion: KUBEADM_API, kind: 'InitConfiguration', localAPIEndpoint: { advertiseAddress: address, bindPort: 6443 }, nodeRegistration };
+    const init = {
+      apiVersion: KUBEADM_API,
+      kind: 'InitConfiguration',
+      localAPIEndpoint: { advertiseAddress: address, bindPort: 6443 },
+      nodeRegistration,
+    };
     const config = join(directory, 'kubeadm.yaml');
     writeFileSync(config, `${nodeText(init)}---\n${sharedText(clusterConfiguration(cluster.wide, ALL_FEATURES))}`);
     for (const phase of [
       ['control-plane', 'all'],
       ['etcd', 'local'],
     ])
-      await runProgram(artifacts.get('kubeadm')?.path ?? 'kubeadm', ['init', 'phase', ...phase, '--dry-run', '--config', config], { env: { KUBEADM_INIT_DRYRUN_DIR: directory } });
+      await runProgram(
+        artifacts.get('kubeadm')?.path ?? 'kubeadm',
+        ['init', 'phase', ...phase, '--dry-run', '--config', config],
+        { env: { KUBEADM_INIT_DRYRUN_DIR: directory } },
+      );
   });
 
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  it.each(controlPlaneComponents)('what kubeadm writes for %s is what a running control plane is compared with', (component) => {
-    const program = CONTROL_PLANE_PROGRAMS[component];
-    const text = readFileSync(join(directory, `${program}.yaml`), 'utf8');
-    const found = commandIn(text, program) ?? [];
-    const command = wantedCommand(component, context, { found, defaults: ALL_FEATURES });
-    expect([...found].sort()).toEqual([...command].sort());
-    expect(changedManifest(text, { component, command, volumes: volumesOf(component, cluster.wide, ALL_FEATURES) })).toBeUndefined();
-  });
+  it.each(controlPlaneComponents)(
+    'what kubeadm writes for %s is what a running control plane is compared with',
+    (component) => {
+      const program = CONTROL_PLANE_PROGRAMS[component];
+      const text = readFileSync(join(directory, `${program}.yaml`), 'utf8');
+      const found = commandIn(text, program) ?? [];
+      const command = wantedCommand(component, context, { found, defaults: ALL_FEATURES });
+      expect([...found].sort()).toEqual([...command].sort());
+      expect(
+        changedManifest(text, { component, command, volumes: volumesOf(component, cluster.wide, ALL_FEATURES) }),
+      ).toBeUndefined();
+    },
+  );
 });

@@ -1,5 +1,4 @@
-import type { ChildProcess } from 'node:child_process';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Action } from '../../src/actions/action.ts';
 import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
@@ -22,7 +21,9 @@ interface Started {
 
 const FOREVER = 'pids=$1; shift; while [ ! -e "$pids.over" ]; do "$@" & echo $! > "$pids"; wait $!; done';
 
-/** The real programs of a control plane on the loopback of this machine. A directory stands for the disk of its node. */
+/**
+ * The real programs of a control plane on the loopback of this machine. A directory stands for the disk of its node.
+ */
 export class LocalPrograms {
   readonly root = new FakeRoot();
   readonly #running: ChildProcess[] = [];
@@ -32,7 +33,9 @@ export class LocalPrograms {
   async prepare(): Promise<void> {
     const made = await ensureArtifacts(release(defaultVersion), NAMES, { signal: new AbortController().signal });
     this.#programs = Object.fromEntries(NAMES.map((name) => [name, made.get(name)!.path]));
-    const [etcd = 0, peer = 0, api = 0, manager = 0] = await Promise.all(['etcd', 'peer', 'api', 'manager'].map(freePort));
+    const [etcd = 0, peer = 0, api = 0, manager = 0] = await Promise.all(
+      ['etcd', 'peer', 'api', 'manager'].map(freePort),
+    );
     this.ports = { etcd, peer, api, manager };
     const { root } = this;
     root.moves('/etc/kubernetes', '/run/kubewright');
@@ -40,8 +43,15 @@ export class LocalPrograms {
     root.standIn('kubectl', `exec '${this.#programs['kubectl']}' "$@"`);
     writeFileSync(this.at('tokens.csv'), 'token,admin,1,system:masters\n');
     const cluster = { server: `https://127.0.0.1:${api}`, 'insecure-skip-tls-verify': true };
-    const config = { clusters: [{ name: 'x', cluster }], users: [{ name: 'x', user: { token: 'token' } }], contexts: [{ name: 'x', context: { cluster: 'x', user: 'x' } }] };
-    writeFileSync(root.at(ADMIN_CONF), JSON.stringify({ apiVersion: 'v1', kind: 'Config', ...config, 'current-context': 'x' }));
+    const config = {
+      clusters: [{ name: 'x', cluster }],
+      users: [{ name: 'x', user: { token: 'token' } }],
+      contexts: [{ name: 'x', context: { cluster: 'x', user: 'x' } }],
+    };
+    writeFileSync(
+      root.at(ADMIN_CONF),
+      JSON.stringify({ apiVersion: 'v1', kind: 'Config', ...config, 'current-context': 'x' }),
+    );
   }
 
   /** A file in kubeadm's directory for certificates. */
@@ -57,7 +67,9 @@ export class LocalPrograms {
     });
   }
 
-  /** Starts a program. With `pipe`, the test must read its messages, because the program stops when the pipe is full. */
+  /**
+   * Starts a program. With `pipe`, the test must read its messages, because the program stops when the pipe is full.
+   */
   start(name: (typeof NAMES)[number], flags: Flags, { messages, pids }: Started = {}): ChildProcess {
     const command = [this.#programs[name] ?? '', ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)];
     const [program = '', ...words] = pids === undefined ? command : ['sh', '-c', FOREVER, 'sh', pids, ...command];
@@ -69,7 +81,13 @@ export class LocalPrograms {
   startEtcd(): string {
     const client = `http://127.0.0.1:${this.ports.etcd}`;
     const peer = `http://127.0.0.1:${this.ports.peer}`;
-    this.start('etcd', { 'data-dir': this.root.at('etcd'), 'listen-client-urls': client, 'advertise-client-urls': client, 'listen-peer-urls': peer, 'log-level': 'error' });
+    this.start('etcd', {
+      'data-dir': this.root.at('etcd'),
+      'listen-client-urls': client,
+      'advertise-client-urls': client,
+      'listen-peer-urls': peer,
+      'log-level': 'error',
+    });
     return client;
   }
 
@@ -78,8 +96,18 @@ export class LocalPrograms {
     this.start(
       'kube-apiserver',
       {
-        ...{ 'etcd-servers': this.startEtcd(), 'secure-port': this.ports.api, 'bind-address': '127.0.0.1', 'advertise-address': '10.9.9.9', 'cert-dir': this.root.at('api') },
-        ...{ 'service-cluster-ip-range': '10.96.0.0/16', 'authorization-mode': 'RBAC', 'token-auth-file': this.at('tokens.csv') },
+        ...{
+          'etcd-servers': this.startEtcd(),
+          'secure-port': this.ports.api,
+          'bind-address': '127.0.0.1',
+          'advertise-address': '10.9.9.9',
+          'cert-dir': this.root.at('api'),
+        },
+        ...{
+          'service-cluster-ip-range': '10.96.0.0/16',
+          'authorization-mode': 'RBAC',
+          'token-auth-file': this.at('tokens.csv'),
+        },
         ...flags,
       },
       started,
@@ -101,7 +129,12 @@ export class LocalPrograms {
   /** Ends everything that it started. */
   async remove(): Promise<void> {
     for (const { pid } of this.#running) if (pid !== undefined) end(pid);
-    await Promise.all(this.#running.map(async (child) => (child.exitCode ?? child.signalCode) === null && new Promise((resolve) => child.once('exit', resolve))));
+    await Promise.all(
+      this.#running.map(
+        async (child) =>
+          (child.exitCode ?? child.signalCode) === null && new Promise((resolve) => child.once('exit', resolve)),
+      ),
+    );
     this.root.remove();
   }
 
@@ -111,7 +144,9 @@ export class LocalPrograms {
     values: Readonly<Record<string, string>> = {},
   ): { readonly exitCode: number | null; readonly output: string; readonly slots: Readonly<Record<string, string>> } {
     const { exitCode, output, markers } = this.root.run([{ role: 'means', action }], values);
-    const slots = markers.flatMap((marker) => (marker.type === 'slot' ? [[marker.slot, Buffer.from(marker.base64, 'base64').toString('utf8')] as const] : []));
+    const slots = markers.flatMap((marker) =>
+      marker.type === 'slot' ? [[marker.slot, Buffer.from(marker.base64, 'base64').toString('utf8')] as const] : [],
+    );
     return { exitCode, output: output.join('\n'), slots: Object.fromEntries(slots) };
   }
 }

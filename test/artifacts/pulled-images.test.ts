@@ -1,5 +1,4 @@
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +15,7 @@ import type { Action } from '../../src/actions/action.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import type { SmallRegistry } from '../lab-support/small-registry.ts';
-import { startRegistry } from '../lab-support/small-registry.ts';
+import { startRegistry, type SmallRegistry } from '../lab-support/small-registry.ts';
 
 const MIRRORED = 'registry.example.internal';
 const LOGIN = 'cm9ib3Q6c2VjcmV0';
@@ -33,12 +31,17 @@ describe('images that the runtime pulls itself', () => {
   let crictl = '';
 
   beforeAll(async () => {
-    const artifacts = await ensureArtifacts(release('1.36.3'), ['containerd', 'ctr', 'crictl'], { signal: new AbortController().signal });
+    const artifacts = await ensureArtifacts(release('1.36.3'), ['containerd', 'ctr', 'crictl'], {
+      signal: new AbortController().signal,
+    });
     const path = (name: string): string => artifacts.get(name as 'ctr')?.path ?? name;
     [ctr, crictl] = [path('ctr'), path('crictl')];
     writeFileSync(join(scratch, 'config.toml'), configOf(scratch, socket));
     runtime = spawn(path('containerd'), ['-c', join(scratch, 'config.toml')], { stdio: 'ignore' });
-    await pollUntil(async () => (existsSync(socket) && (await isServing(crictl, socket)) ? true : undefined), { what: 'containerd to serve', deadlineMs: 60_000 });
+    await pollUntil(async () => (existsSync(socket) && (await isServing(crictl, socket)) ? true : undefined), {
+      what: 'containerd to serve',
+      deadlineMs: 60_000,
+    });
   });
   afterAll(async () => {
     const ended = once(runtime, 'exit');
@@ -58,9 +61,21 @@ describe('images that the runtime pulls itself', () => {
 
   const pull = (digest = registry.digest, from = registry.host): readonly Planned<Action>[] => {
     const images = [{ name: `${from}/pause:3.10`, digest }];
-    return [{ role: 'goal', action: { kind: 'images', archive: 'images-node', blob: { artifact: 'images-node', sha256: 'd1', sizeBytes: 1 }, images, isPulled: true } }];
+    return [
+      {
+        role: 'goal',
+        action: {
+          kind: 'images',
+          archive: 'images-node',
+          blob: { artifact: 'images-node', sha256: 'd1', sizeBytes: 1 },
+          images,
+          isPulled: true,
+        },
+      },
+    ];
   };
-  const listed = async (): Promise<string> => (await runProgram(ctr, ['-a', socket, '-n', 'k8s.io', 'images', 'ls'])).stdout;
+  const listed = async (): Promise<string> =>
+    (await runProgram(ctr, ['-a', socket, '-n', 'k8s.io', 'images', 'ls'])).stdout;
 
   it('have the digest that was planned under the name that is used, are pinned, and may be pulled again', async () => {
     expect((await root.runBeside(pull())).exitCode).toBe(0);
@@ -83,7 +98,10 @@ describe('images that the runtime pulls itself', () => {
     const { wide } = clusterOf({ ...plainEntry, registries });
     const written = wide.registries.filter(({ name }) => name === MIRRORED).flatMap((each) => hostsToml(each, wide));
     mkdirSync(join(scratch, 'certs.d', MIRRORED), { recursive: true });
-    writeFileSync(join(scratch, 'certs.d', MIRRORED, 'hosts.toml'), written.map((part) => (typeof part === 'string' ? part : LOGIN)).join(''));
+    writeFileSync(
+      join(scratch, 'certs.d', MIRRORED, 'hosts.toml'),
+      written.map((part) => (typeof part === 'string' ? part : LOGIN)).join(''),
+    );
     expect((await root.runBeside(pull(registry.digest, MIRRORED))).exitCode).toBe(0);
     expect(await listed()).toContain(`${MIRRORED}/pause:3.10`);
     expect(new Set(registry.requests.map(({ authorization }) => authorization))).toEqual(new Set([`Basic ${LOGIN}`]));
@@ -92,7 +110,12 @@ describe('images that the runtime pulls itself', () => {
 
 /** The nodes' own configuration, with registries in the scratch directory. */
 function nodeConfig(scratch: string): string {
-  const [config] = runtimeFiles('registry.k8s.io/pause:3.10', {}, { platform: { hasCapSysResource: true, openFilesHardLimit: 1024 } }, ALL_FEATURES);
+  const [config] = runtimeFiles(
+    'registry.k8s.io/pause:3.10',
+    {},
+    { platform: { hasCapSysResource: true, openFilesHardLimit: 1024 } },
+    ALL_FEATURES,
+  );
   const text = config?.text ?? '';
   expect(text).toContain(REGISTRIES_DIR);
   return text.replace('version = 3\n', '').replaceAll(REGISTRIES_DIR, join(scratch, 'certs.d'));
@@ -122,5 +145,8 @@ function configOf(scratch: string, socket: string): string {
 }
 
 async function isServing(crictl: string, socket: string): Promise<boolean> {
-  return (await runProgram(crictl, ['-r', `unix://${socket}`, '-i', `unix://${socket}`, 'images'], { expect: 'any' })).exitCode === 0;
+  return (
+    (await runProgram(crictl, ['-r', `unix://${socket}`, '-i', `unix://${socket}`, 'images'], { expect: 'any' }))
+      .exitCode === 0
+  );
 }

@@ -18,9 +18,21 @@ const DIRECTORY = '/var/lib/kubewright/kept/etcd-2-28';
 /** A manifest as kubeadm writes it, but without TLS, and with ports of its own for each member. */
 function manifest(member: number): string {
   const flags = {
-    ...{ 'advertise-client-urls': url(member, 79), 'data-dir': join(root, member === 1 ? 'etcd' : `etcd-${member}`), 'feature-gates': 'InitialCorruptCheck=true' },
-    ...{ 'initial-advertise-peer-urls': url(member, 80), 'initial-cluster': MEMBERS.map((each) => `cp-${each}=${url(each, 80)}`).join(',') },
-    ...{ 'listen-client-urls': url(member, 79), 'listen-metrics-urls': url(member, 81), 'listen-peer-urls': url(member, 80), name: `cp-${member}` },
+    ...{
+      'advertise-client-urls': url(member, 79),
+      'data-dir': join(root, member === 1 ? 'etcd' : `etcd-${member}`),
+      'feature-gates': 'InitialCorruptCheck=true',
+    },
+    ...{
+      'initial-advertise-peer-urls': url(member, 80),
+      'initial-cluster': MEMBERS.map((each) => `cp-${each}=${url(each, 80)}`).join(','),
+    },
+    ...{
+      'listen-client-urls': url(member, 79),
+      'listen-metrics-urls': url(member, 81),
+      'listen-peer-urls': url(member, 80),
+      name: `cp-${member}`,
+    },
   };
   const lines = Object.entries(flags).map(([name, value]) => `    - --${name}=${value}\n`);
   return `spec:\n  containers:\n  - command:\n    - etcd\n${lines.join('')}    image: registry.k8s.io/etcd:3.6.8-0\n`;
@@ -29,13 +41,22 @@ function manifest(member: number): string {
 /** Replaces systemd, which starts a member as the kubelet does, and containerd, which has the image of etcd. */
 const programs = (etcd: string): Readonly<Record<string, string>> => ({
   etcdOf: `set -- $(sed -n 's/^ *- \\(--.*\\)/\\1/p' "$1"); exec '${etcd}' "$@"`,
-  systemctl: `[ "$*" != 'start kubelet' ] || [ ! -e '${root}/kubernetes/manifests/etcd.yaml' ] || setsid '${root}/bin/etcdOf' '${root}/kubernetes/manifests/etcd.yaml' > '${root}/log' 2>&1 &`,
-  ctr: `for last; do :; done; case "$*" in *unmount*) rm -r "$last/usr" ;; *) mkdir -p "$last/usr/local/bin"; ln -s '${etcd}' "$last/usr/local/bin/etcd" ;; esac`,
+  systemctl:
+    `[ "$*" != 'start kubelet' ] || [ ! -e '${root}/kubernetes/manifests/etcd.yaml' ] || ` +
+    `setsid '${root}/bin/etcdOf' '${root}/kubernetes/manifests/etcd.yaml' > '${root}/log' 2>&1 &`,
+  ctr:
+    'for last; do :; done; case "$*" in *unmount*) rm -r "$last/usr" ;; ' +
+    `*) mkdir -p "$last/usr/local/bin"; ln -s '${etcd}' "$last/usr/local/bin/etcd" ;; esac`,
 });
 
 /** Scripts for nodes, with the paths and the port of this test. */
 function here(script: string): string {
-  const places = { '/var/lib/etcd': 'etcd', '/var/lib/kubewright': 'state', '/run/kubewright': 'run', '/etc/kubernetes': 'kubernetes' };
+  const places = {
+    '/var/lib/etcd': 'etcd',
+    '/var/lib/kubewright': 'state',
+    '/run/kubewright': 'run',
+    '/etc/kubernetes': 'kubernetes',
+  };
   const moved = Object.entries(places).reduce((text, [path, name]) => text.replaceAll(path, join(root, name)), script);
   const withoutTls = moved.replaceAll('https://127.0.0.1:2379', url(1, 79)).replaceAll(/ --(cacert|cert|key)=\S+/g, '');
   return withoutTls.replaceAll('export PATH=', `export PATH=${root}/bin:`);
@@ -68,30 +89,42 @@ told left ls ${root}/etcd ${root}/kubernetes/manifests ${root}/state/kept/*
 `;
 
 let lines: readonly string[] = [];
-const of = (name: string): string => lines.flatMap((line) => (line.startsWith(`${name}: `) ? [line.slice(name.length + 2)] : [])).join('\n');
+const of = (name: string): string =>
+  lines.flatMap((line) => (line.startsWith(`${name}: `) ? [line.slice(name.length + 2)] : [])).join('\n');
 
 /** Everything runs in namespaces of its own: scripts that end etcd see no other processes. */
 beforeAll(async () => {
   const { signal } = new AbortController();
   const made = await ensureArtifacts(release(defaultVersion), ['etcd', 'etcdctl'], { signal });
-  for (const name of ['bin', 'etcd', 'state', 'run', 'kubernetes/manifests']) mkdirSync(join(root, name), { recursive: true });
+  for (const name of ['bin', 'etcd', 'state', 'run', 'kubernetes/manifests'])
+    mkdirSync(join(root, name), { recursive: true });
   const write = (name: string, text: string): void => writeFileSync(join(root, name), text, { mode: 0o755 });
-  for (const [name, text] of Object.entries(programs(made.get('etcd')!.path))) write(`bin/${name}`, `#!/bin/sh\n${text}\n`);
+  for (const [name, text] of Object.entries(programs(made.get('etcd')!.path)))
+    write(`bin/${name}`, `#!/bin/sh\n${text}\n`);
   write('bin/etcdctl', `#!/bin/sh\nexec '${made.get('etcdctl')!.path}' "$@"\n`);
   for (const member of MEMBERS) write(`member-${member}`, manifest(member));
   write('kubernetes/manifests/etcd.yaml', manifest(1));
-  const script = (action: Parameters<typeof compileActions>[0][number]['action']): string => here(compileActions([{ role: 'goal', action }]).script);
+  const script = (action: Parameters<typeof compileActions>[0][number]['action']): string =>
+    here(compileActions([{ role: 'goal', action }]).script);
   write('state.sh', here(OWN_ETCD_STATE));
   write('alone.sh', script({ kind: 'etcd-alone', node: 'cp-1', others: ['cp-2', 'cp-3'], directory: DIRECTORY }));
   write('aside.sh', script({ kind: 'etcd-set-aside', node: 'cp-1', directory: `${DIRECTORY}-later` }));
   write('story.sh', STORY);
-  const { stdout } = spawnSync('unshare', ['--pid', '--net', '--mount', '--fork', '--mount-proc', 'sh', join(root, 'story.sh')], { cwd: root, encoding: 'utf8', maxBuffer: 1e8 });
+  const { stdout } = spawnSync(
+    'unshare',
+    ['--pid', '--net', '--mount', '--fork', '--mount-proc', 'sh', join(root, 'story.sh')],
+    { cwd: root, encoding: 'utf8', maxBuffer: 1e8 },
+  );
   lines = stdout.split('\n');
 }, 600_000);
 
 it('the log of etcd shows how recent its data is, without a quorum', () => {
   const { log, isAnswering, hasLeader, members } = parseOwnEtcd(of('before'));
-  expect({ isAnswering, hasLeader, members: members.map(({ name }) => name).toSorted() }).toEqual({ isAnswering: true, hasLeader: false, members: ['cp-1', 'cp-2', 'cp-3'] });
+  expect({ isAnswering, hasLeader, members: members.map(({ name }) => name).toSorted() }).toEqual({
+    isAnswering: true,
+    hasLeader: false,
+    members: ['cp-1', 'cp-2', 'cp-3'],
+  });
   expect(log).toMatchObject({ memberId: members.find(({ name }) => name === 'cp-1')?.id });
   // Three members, their names, the version of the cluster and the writes.
   expect(log?.committed).toBeGreaterThanOrEqual(27);

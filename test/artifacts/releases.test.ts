@@ -10,19 +10,27 @@ import { listArtifacts } from '../../src/artifacts/inspect-artifacts.ts';
 import { defaultVersion, releases } from '../../src/catalogue/catalogue.ts';
 import type { FieldTypes } from '../../src/model/field-type.ts';
 import { flagsOfHelp } from '../../src/model/flag-help.ts';
-import type { ClassifiedComponent } from '../../src/model/flag-table.ts';
-import { unclassified } from '../../src/model/flag-table.ts';
+import { unclassified, type ClassifiedComponent } from '../../src/model/flag-table.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { compareStrings } from '../../src/util/canonical-json.ts';
 
-const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'etcd'] as const satisfies readonly (ClassifiedComponent & BinaryName)[];
+const components = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubelet',
+  'etcd',
+] as const satisfies readonly (ClassifiedComponent & BinaryName)[];
 const programs = [...components, 'kubeadm'] as const;
 /** Each program has more flags than this. With fewer, the help text was cut off or has another layout. */
 const LEAST_FLAGS = 50;
 const LEAST_FIELDS = 15;
 const IMAGES_OF_KUBEADM = 7;
 
-/** The default release is built. Others are tested if the cache has their programs, so that `make test` ends in time. `make soak` builds all of them first. */
+/**
+ * The default release is built. Others are tested if the cache has their programs, so that `make test` ends in time.
+ * `make soak` builds all of them first.
+ */
 const tried = await Promise.all(
   releases.map(async (release) => {
     const isReady = (await listArtifacts(release, programs)).every(({ state }) => state === 'ready');
@@ -43,7 +51,13 @@ describe.each(tried)('the catalogue against the programs of Kubernetes $version'
         outputs.set(key, name === 'kubeadm' ? stdout : `${stderr}\n${stdout}`);
       };
       await Promise.all(components.map((name) => output(name, name, ['--help'])));
-      await output('fields', 'kubeadm', ['config', 'print', 'init-defaults', '--component-configs', 'KubeletConfiguration,KubeProxyConfiguration']);
+      await output('fields', 'kubeadm', [
+        'config',
+        'print',
+        'init-defaults',
+        '--component-configs',
+        'KubeletConfiguration,KubeProxyConfiguration',
+      ]);
       await output('images', 'kubeadm', ['config', 'images', 'list', '--kubernetes-version', `v${release.kubernetes}`]);
     });
 
@@ -58,22 +72,40 @@ describe.each(tried)('the catalogue against the programs of Kubernetes $version'
       expect(settings.flags[component]).toEqual([...new Set(names)].sort(compareStrings));
     });
 
-    it.each(['KubeletConfiguration', 'KubeProxyConfiguration'] as const)('every field that kubeadm sets in a %s is known', (kind) => {
-      const documents = parseAllDocuments(outputs.get('fields') ?? '').map((document) => document.toJS() as Readonly<Record<string, unknown>>);
-      const printed = documents.find((document) => document['kind'] === kind) ?? {};
-      expect(Object.keys(printed).length).toBeGreaterThan(LEAST_FIELDS);
-      expect(pathsOf(printed, settings.fields[kind]).filter((path) => !Object.hasOwn(settings.fields[kind], path))).toEqual([]);
-    });
+    it.each(['KubeletConfiguration', 'KubeProxyConfiguration'] as const)(
+      'every field that kubeadm sets in a %s is known',
+      (kind) => {
+        const documents = parseAllDocuments(outputs.get('fields') ?? '').map(
+          (document) => document.toJS() as Readonly<Record<string, unknown>>,
+        );
+        const printed = documents.find((document) => document['kind'] === kind) ?? {};
+        expect(Object.keys(printed).length).toBeGreaterThan(LEAST_FIELDS);
+        expect(
+          pathsOf(printed, settings.fields[kind]).filter((path) => !Object.hasOwn(settings.fields[kind], path)),
+        ).toEqual([]);
+      },
+    );
 
     it('kubewright finds the recorded tags in the answer of kubeadm', async () => {
-      const { kubeadm } = Object.fromEntries(await ensureArtifacts(release, ['kubeadm'], { signal: new AbortController().signal }));
-      expect(await askKubeadm(kubeadm?.path ?? '', release.kubernetes, new AbortController().signal)).toEqual(release.tags);
+      const { kubeadm } = Object.fromEntries(
+        await ensureArtifacts(release, ['kubeadm'], { signal: new AbortController().signal }),
+      );
+      expect(await askKubeadm(kubeadm?.path ?? '', release.kubernetes, new AbortController().signal)).toEqual(
+        release.tags,
+      );
     });
 
     it('kubewright finds the same tags in the source code of kubeadm', async () => {
-      const found = await runProgram('go', ['mod', 'download', '-json', `k8s.io/kubernetes@v${release.kubernetes}`], { cwd: tmpdir() });
+      const found = await runProgram('go', ['mod', 'download', '-json', `k8s.io/kubernetes@v${release.kubernetes}`], {
+        cwd: tmpdir(),
+      });
       const { Dir } = JSON.parse(found.stdout) as { readonly Dir: string };
-      expect(tagsInConstants(await readFile(join(Dir, 'cmd/kubeadm/app/constants/constants.go'), 'utf8'), release.kubernetes)).toEqual(release.tags);
+      expect(
+        tagsInConstants(
+          await readFile(join(Dir, 'cmd/kubeadm/app/constants/constants.go'), 'utf8'),
+          release.kubernetes,
+        ),
+      ).toEqual(release.tags);
     });
 
     it('the images are those that kubeadm names', () => {

@@ -1,5 +1,4 @@
-import type { ChildProcess } from 'node:child_process';
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +21,12 @@ const BACKUP = 'ab'.repeat(32);
 const BUMP = 1_000_000_000;
 
 const CONFIGURATION = 'clusterName: demo\nkubernetesVersion: v1.36.3\n';
-const pod = (name: string, more: object = {}) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { ...more, containers: [{ name: 'a', image: 'x' }] } });
+const pod = (name: string, more: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
+  spec: { ...more, containers: [{ name: 'a', image: 'x' }] },
+});
 const OBJECTS: readonly object[] = [
   {
     apiVersion: 'v1',
@@ -31,13 +35,21 @@ const OBJECTS: readonly object[] = [
     spec: { taints: [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }] },
   },
   { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } },
-  { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'kubeadm-config', namespace: 'kube-system' }, data: { ClusterConfiguration: CONFIGURATION } },
+  {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'kubeadm-config', namespace: 'kube-system' },
+    data: { ClusterConfiguration: CONFIGURATION },
+  },
   pod('bound', { nodeName: 'w-1' }),
   pod('waiting'),
   pod('waiting-not', { nodeName: 'w-1' }),
   {
     ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' } },
-    spec: { selector: { matchLabels: { a: 'b' } }, template: { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'a', image: 'x' }] } } },
+    spec: {
+      selector: { matchLabels: { a: 'b' } },
+      template: { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'a', image: 'x' }] } },
+    },
   },
   { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: 'w-1', namespace: 'kube-node-lease' } },
   { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', metadata: { name: 'w-1' }, spec: { drivers: [] } },
@@ -78,22 +90,53 @@ async function stopAll(): Promise<void> {
 
 const url = (index: number): string => `http://127.0.0.1:${ports[index]}`;
 const etcdctl = (...words: readonly string[]): string =>
-  execFileSync(programs.etcdctl, ['--endpoints', url(0), ...words], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+  execFileSync(programs.etcdctl, ['--endpoints', url(0), ...words], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
 
 function kubectl(words: readonly string[], input = ''): string {
-  const access = ['--server', `https://127.0.0.1:${ports[2]}`, '--token', 'token', '--insecure-skip-tls-verify', '--cache-dir', join(folder, 'cache')];
-  return execFileSync(programs.kubectl, [...access, ...words], { encoding: 'utf8', input, stdio: ['pipe', 'pipe', 'pipe'] });
+  const access = [
+    '--server',
+    `https://127.0.0.1:${ports[2]}`,
+    '--token',
+    'token',
+    '--insecure-skip-tls-verify',
+    '--cache-dir',
+    join(folder, 'cache'),
+  ];
+  return execFileSync(programs.kubectl, [...access, ...words], {
+    encoding: 'utf8',
+    input,
+    stdio: ['pipe', 'pipe', 'pipe'],
+  });
 }
 
 /** Starts etcd with this data, and an API server. Both listen on the loopback only. */
 async function serve(data: string, member: string): Promise<void> {
   const urls = ['--listen-client-urls', url(0), '--advertise-client-urls', url(0), '--listen-peer-urls', url(1)];
   const own = ['--name', member, '--initial-advertise-peer-urls', url(1), '--initial-cluster', `${member}=${url(1)}`];
-  running.push(spawn(programs.etcd, ['--data-dir', data, ...urls, ...own, '--log-level', 'error'], { stdio: 'ignore' }));
+  running.push(
+    spawn(programs.etcd, ['--data-dir', data, ...urls, ...own, '--log-level', 'error'], { stdio: 'ignore' }),
+  );
   const flags = {
-    ...{ 'etcd-servers': url(0), 'cert-dir': join(folder, 'certificates'), 'secure-port': ports[2], 'bind-address': '127.0.0.1', 'advertise-address': '10.9.9.9' },
-    ...{ 'service-cluster-ip-range': '10.96.0.0/16', 'service-account-issuer': 'https://demo', 'authorization-mode': 'RBAC', 'token-auth-file': join(folder, 'tokens.csv') },
-    ...{ 'service-account-key-file': join(folder, 'sa.pub'), 'service-account-signing-key-file': join(folder, 'sa.key') },
+    ...{
+      'etcd-servers': url(0),
+      'cert-dir': join(folder, 'certificates'),
+      'secure-port': ports[2],
+      'bind-address': '127.0.0.1',
+      'advertise-address': '10.9.9.9',
+    },
+    ...{
+      'service-cluster-ip-range': '10.96.0.0/16',
+      'service-account-issuer': 'https://demo',
+      'authorization-mode': 'RBAC',
+      'token-auth-file': join(folder, 'tokens.csv'),
+    },
+    ...{
+      'service-account-key-file': join(folder, 'sa.pub'),
+      'service-account-signing-key-file': join(folder, 'sa.key'),
+    },
   };
   running.push(
     spawn(
@@ -113,10 +156,14 @@ async function serve(data: string, member: string): Promise<void> {
 }
 
 /** Runs the action in a directory instead of the whole machine. Its `ctr` mounts an image by links to the programs. */
-function restoreOn(action: Action<'etcd-restored'>, passphrase: string): { readonly status: number | null; readonly stdout: string } {
+function restoreOn(
+  action: Action<'etcd-restored'>,
+  passphrase: string,
+): { readonly status: number | null; readonly stdout: string } {
   root.standIn(
     'ctr',
-    `for last; do :; done; case " $* " in *' mount '*) mkdir -p "$last/usr/local/bin"; ln -sf '${programs.etcd}' '${programs.etcdutl}' "$last/usr/local/bin" ;; *' unmount '*) rm -rf "$last" ;; esac`,
+    `for last; do :; done; case " $* " in *' mount '*) mkdir -p "$last/usr/local/bin"; ` +
+      `ln -sf '${programs.etcd}' '${programs.etcdutl}' "$last/usr/local/bin" ;; *' unmount '*) rm -rf "$last" ;; esac`,
   );
   root.standIn('etcdctl', `exec '${programs.etcdctl}' "$@"`);
   writeFileSync(root.at('in', inputName(SNAPSHOT_KEY)), passphrase);
@@ -124,12 +171,22 @@ function restoreOn(action: Action<'etcd-restored'>, passphrase: string): { reado
     .scriptOf([{ role: 'goal', action }])
     .replaceAll(/(?<![\w-])\/var\/lib\/etcd/g, root.at('var/lib/etcd'))
     .replaceAll('/run/kubewright', root.at('run'));
-  return spawnSync('sh', ['-c', `exec 2>&1\n${script}`], { encoding: 'utf8', env: { KW_IN: root.at('in'), KW_NONCE: 'n', KW_RUN: 'r', HOME: folder }, cwd: '/' });
+  return spawnSync('sh', ['-c', `exec 2>&1\n${script}`], {
+    encoding: 'utf8',
+    env: { KW_IN: root.at('in'), KW_NONCE: 'n', KW_RUN: 'r', HOME: folder },
+    cwd: '/',
+  });
 }
 
 /** The revision of etcd, as the API server reports it. kubectl leaves it out of lists, except with `--raw`. */
 const revisionNow = (): number =>
-  Number((JSON.parse(kubectl(['get', '--raw', '/api/v1/configmaps?limit=1'])) as { readonly metadata: { readonly resourceVersion: string } }).metadata.resourceVersion);
+  Number(
+    (
+      JSON.parse(kubectl(['get', '--raw', '/api/v1/configmaps?limit=1'])) as {
+        readonly metadata: { readonly resourceVersion: string };
+      }
+    ).metadata.resourceVersion,
+  );
 
 const names = (...words: readonly string[]): readonly string[] =>
   kubectl(['get', ...words, '-o', 'name'])
@@ -137,7 +194,8 @@ const names = (...words: readonly string[]): readonly string[] =>
     .split('\n')
     .filter(Boolean);
 const objectsOf = (kinds: string): readonly string[] => names(kinds, '-A').toSorted();
-const KEPT = 'configmaps,serviceaccounts,namespaces,deployments,clusterroles,clusterrolebindings,services,priorityclasses';
+const KEPT =
+  'configmaps,serviceaccounts,namespaces,deployments,clusterroles,clusterrolebindings,services,priorityclasses';
 
 it('a snapshot of a real API server is restored without the machines of before, with raised revisions', async () => {
   await serve(join(folder, 'before'), 'cp-1');
@@ -149,7 +207,10 @@ it('a snapshot of a real API server is restored without the machines of before, 
     claimRef: { namespace: 'default', name: 'db' },
     ...pinnedTo(HOSTNAME, 'w-1'),
   };
-  kubectl(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'db' }, spec: disk }));
+  kubectl(
+    ['apply', '-f', '-'],
+    JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'db' }, spec: disk }),
+  );
   kubectl(['create', 'configmap', 'deleted']);
   kubectl(['delete', 'configmap', 'deleted']);
   kubectl([
@@ -170,25 +231,51 @@ it('a snapshot of a real API server is restored without the machines of before, 
   const found = await readBackupObjects(snapshot, signal);
   expect(found).toMatchObject({
     nodes: { 'w-1': '10.0.0.21' },
-    nodeSettings: new Map([['w-1', { labels: { disk: 'ssd' }, taints: [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }] }]]),
+    nodeSettings: new Map([
+      ['w-1', { labels: { disk: 'ssd' }, taints: [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }] }],
+    ]),
     configMaps: { 'kube-system/kubeadm-config': { ClusterConfiguration: CONFIGURATION } },
     pods: [
       { name: 'default/bound', node: 'w-1', hasOwner: false },
       { name: 'default/waiting', node: '', hasOwner: false },
       { name: 'default/waiting-not', node: 'w-1', hasOwner: false },
     ],
-    volumes: [{ name: 'db', claim: 'default/db', path: '/srv/db', nodeTerms: [{ matchExpressions: [{ key: HOSTNAME, operator: 'In', values: ['w-1'] }] }] }],
+    volumes: [
+      {
+        name: 'db',
+        claim: 'default/db',
+        path: '/srv/db',
+        nodeTerms: [{ matchExpressions: [{ key: HOSTNAME, operator: 'In', values: ['w-1'] }] }],
+      },
+    ],
     workloads: new Set(['default/web']),
   });
 
-  const sealed = await sealSnapshot(snapshot, join(folder, 'sealed'), { backup: BACKUP, secret: Buffer.from('key') }, signal);
+  const sealed = await sealSnapshot(
+    snapshot,
+    join(folder, 'sealed'),
+    { backup: BACKUP, secret: Buffer.from('key') },
+    signal,
+  );
   const bytes = readFileSync(sealed.path);
   expect(bytes.includes('kubeadm-config')).toBe(false);
   execFileSync('mkdir', ['-p', root.at('state', 'blobs')]);
   writeFileSync(root.at('state', 'blobs', sealed.sha256), bytes);
   const action: Action<'etcd-restored'> = {
-    ...{ kind: 'etcd-restored', node: 'cp-9', peerURL: 'https://10.0.0.99:2380', image: 'etcd', backup: BACKUP, blob: { artifact: 'snapshot', ...sealed } },
-    ...{ sizeBytes: readFileSync(snapshot).length, key: SNAPSHOT_KEY, bumpRevisions: BUMP, waitingPods: ['default/waiting'] },
+    ...{
+      kind: 'etcd-restored',
+      node: 'cp-9',
+      peerURL: 'https://10.0.0.99:2380',
+      image: 'etcd',
+      backup: BACKUP,
+      blob: { artifact: 'snapshot', ...sealed },
+    },
+    ...{
+      sizeBytes: readFileSync(snapshot).length,
+      key: SNAPSHOT_KEY,
+      bumpRevisions: BUMP,
+      waitingPods: ['default/waiting'],
+    },
   };
   const run = restoreOn(action, sealed.passphrase);
   expect(run, run.stdout).toMatchObject({ status: 0 });

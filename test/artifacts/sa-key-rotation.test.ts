@@ -3,12 +3,10 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
-import type { SaKeyState } from '../../src/operations/keys/facts/sa-keys.ts';
-import { NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS } from '../../src/operations/keys/facts/sa-keys.ts';
+import { NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS, type SaKeyState } from '../../src/operations/keys/facts/sa-keys.ts';
 import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets } from '../../src/operations/keys/facts/token-secrets.ts';
 import { keyIdOf, publicKeyBlocks } from '../../src/model/pem.ts';
-import type { Slot } from '../../src/plan/plan.ts';
-import { slotId } from '../../src/plan/plan.ts';
+import { slotId, type Slot } from '../../src/plan/plan.ts';
 import { LocalPrograms } from './local-programs.ts';
 
 const local = new LocalPrograms();
@@ -29,15 +27,44 @@ function run(action: Action, values?: Readonly<Record<string, string>>): Readonl
 const url = (): string => `https://127.0.0.1:${local.ports.api}`;
 /** The status of a request that needs no login. An API server still rejects a wrong token. */
 const statusWith = (token: string): string =>
-  execFileSync('curl', ['-sk', '--noproxy', '*', '-o', '/dev/null', '-w', '%{http_code}', '-H', `Authorization: Bearer ${token}`, `${url()}/version`], { encoding: 'utf8' });
+  execFileSync(
+    'curl',
+    [
+      '-sk',
+      '--noproxy',
+      '*',
+      '-o',
+      '/dev/null',
+      '-w',
+      '%{http_code}',
+      '-H',
+      `Authorization: Bearer ${token}`,
+      `${url()}/version`,
+    ],
+    { encoding: 'utf8' },
+  );
 const newToken = (): string => local.kubectl('-n', 'kube-system', 'create', 'token', 'default').trim();
-const secretToken = (): string => Buffer.from(local.kubectl('get', 'secret', 'build', '-o', 'jsonpath={.data.token}'), 'base64').toString('utf8');
-const keyOf = (token: string): string => (JSON.parse(Buffer.from(token.split('.')[0] ?? '', 'base64url').toString('utf8')) as { readonly kid: string }).kid;
+const secretToken = (): string =>
+  Buffer.from(local.kubectl('get', 'secret', 'build', '-o', 'jsonpath={.data.token}'), 'base64').toString('utf8');
+const keyOf = (token: string): string =>
+  (JSON.parse(Buffer.from(token.split('.')[0] ?? '', 'base64url').toString('utf8')) as { readonly kid: string }).kid;
 
 /** As the plan has it for this state. */
 function turn(state: Exclude<SaKeyState, 'old'>): void {
-  const accepted = { both: [{ text: 'old' }, publicKey], signing: [publicKey, { text: 'old' }], new: [publicKey] }[state];
-  run({ kind: 'sa-keys', node: 'cp-1', state, accepted, next: { key, publicKey }, health: { server: url(), path: '/readyz' } }, { ...next, old });
+  const accepted = { both: [{ text: 'old' }, publicKey], signing: [publicKey, { text: 'old' }], new: [publicKey] }[
+    state
+  ];
+  run(
+    {
+      kind: 'sa-keys',
+      node: 'cp-1',
+      state,
+      accepted,
+      next: { key, publicKey },
+      health: { server: url(), path: '/readyz' },
+    },
+    { ...next, old },
+  );
   // A control plane that joined after an interruption does not have this file.
   rmSync(root.at(NEW_SA_PUBLIC_KEY));
   run({ kind: 'sa-keys-proven', state, apiServers: [url()], ...(state === 'both' && { next: publicKey }) }, next);
@@ -46,9 +73,35 @@ function turn(state: Exclude<SaKeyState, 'old'>): void {
 beforeAll(async () => {
   await local.prepare();
   writeFileSync(root.at('extensions'), 'subjectAltName=IP:127.0.0.1\n');
-  openssl('req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '9', '-subj', '/CN=ca', '-keyout', at('ca.key'), '-out', root.at(CLUSTER_CA));
+  openssl(
+    'req',
+    '-x509',
+    '-newkey',
+    'rsa:2048',
+    '-nodes',
+    '-days',
+    '9',
+    '-subj',
+    '/CN=ca',
+    '-keyout',
+    at('ca.key'),
+    '-out',
+    root.at(CLUSTER_CA),
+  );
   for (const name of ['apiserver', 'apiserver-kubelet-client']) {
-    openssl('req', '-new', '-newkey', 'rsa:2048', '-nodes', '-subj', `/CN=${name}`, '-keyout', at(`${name}.key`), '-out', at(`${name}.csr`));
+    openssl(
+      'req',
+      '-new',
+      '-newkey',
+      'rsa:2048',
+      '-nodes',
+      '-subj',
+      `/CN=${name}`,
+      '-keyout',
+      at(`${name}.key`),
+      '-out',
+      at(`${name}.csr`),
+    );
     openssl(
       'x509',
       '-req',
@@ -70,11 +123,21 @@ beforeAll(async () => {
   old = readFileSync(root.at(SA_PUBLIC_KEYS), 'utf8');
   // A shell starts the programs again after their end, as the kubelet does it.
   const ofManager = `*manager*) [ "$1" = ps ] && echo manager || kill -9 $(cat ${root.at('manager.pid')}) ;;`;
-  root.standIn('crictl', `case "$*" in ${ofManager} *) [ "$1" = ps ] && echo api || kill -9 $(cat ${root.at('api.pid')}) ;; esac`);
+  root.standIn(
+    'crictl',
+    `case "$*" in ${ofManager} *) [ "$1" = ps ] && echo api || kill -9 $(cat ${root.at('api.pid')}) ;; esac`,
+  );
   await local.serve(
     {
-      ...{ 'tls-cert-file': at('apiserver.crt'), 'tls-private-key-file': at('apiserver.key'), 'client-ca-file': root.at(CLUSTER_CA) },
-      ...{ 'service-account-issuer': 'https://kubernetes.default.svc.cluster.local', 'service-account-extend-token-expiration': 'false' },
+      ...{
+        'tls-cert-file': at('apiserver.crt'),
+        'tls-private-key-file': at('apiserver.key'),
+        'client-ca-file': root.at(CLUSTER_CA),
+      },
+      ...{
+        'service-account-issuer': 'https://kubernetes.default.svc.cluster.local',
+        'service-account-extend-token-expiration': 'false',
+      },
       ...{ 'service-account-key-file': root.at(SA_PUBLIC_KEYS), 'service-account-signing-key-file': root.at(SA_KEY) },
     },
     { pids: root.at('api.pid') },
@@ -82,12 +145,26 @@ beforeAll(async () => {
   local.start(
     'kube-controller-manager',
     {
-      ...{ kubeconfig: root.at(ADMIN_CONF), 'authentication-skip-lookup': 'true', 'bind-address': '127.0.0.1', 'secure-port': local.ports.manager, 'leader-elect': 'false' },
-      ...{ 'cert-dir': root.at('manager'), 'root-ca-file': root.at(CLUSTER_CA), 'service-account-private-key-file': root.at(SA_KEY), 'use-service-account-credentials': 'true' },
+      ...{
+        kubeconfig: root.at(ADMIN_CONF),
+        'authentication-skip-lookup': 'true',
+        'bind-address': '127.0.0.1',
+        'secure-port': local.ports.manager,
+        'leader-elect': 'false',
+      },
+      ...{
+        'cert-dir': root.at('manager'),
+        'root-ca-file': root.at(CLUSTER_CA),
+        'service-account-private-key-file': root.at(SA_KEY),
+        'use-service-account-credentials': 'true',
+      },
     },
     { pids: root.at('manager.pid') },
   );
-  await local.waitFor('the service account', () => local.kubectl('-n', 'kube-system', 'get', 'serviceaccount', 'default', '-o', 'name') !== '');
+  await local.waitFor(
+    'the service account',
+    () => local.kubectl('-n', 'kube-system', 'get', 'serviceaccount', 'default', '-o', 'name') !== '',
+  );
   const build = {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -101,40 +178,62 @@ beforeAll(async () => {
 
 afterAll(() => local.remove());
 
-it('a real API server and a real controller manager take the new key in rounds, and reject only in the last one what the old key has signed', async () => {
-  const before = { token: newToken(), inSecret: secretToken() };
-  const oldKeys = publicKeyBlocks(old).map(keyIdOf);
-  expect([keyOf(before.token), keyOf(before.inSecret)]).toEqual([...oldKeys, ...oldKeys]);
-  run({ kind: 'new-sa-key' });
-  next = run({
-    kind: 'read-files',
-    title: 'the new key',
-    files: [
-      { path: '/etc/kubernetes/pki/sa-key-rotation/new.key', slot: key },
-      { path: '/etc/kubernetes/pki/sa-key-rotation/new.pub', slot: publicKey },
-    ],
-  });
-  const newKey = keyIdOf(next['pub'] ?? '');
+it(
+  'a real API server and a real controller manager take the new key in rounds, ' +
+    'and reject only in the last one what the old key has signed',
+  async () => {
+    const before = { token: newToken(), inSecret: secretToken() };
+    const oldKeys = publicKeyBlocks(old).map(keyIdOf);
+    expect([keyOf(before.token), keyOf(before.inSecret)]).toEqual([...oldKeys, ...oldKeys]);
+    run({ kind: 'new-sa-key' });
+    next = run({
+      kind: 'read-files',
+      title: 'the new key',
+      files: [
+        { path: '/etc/kubernetes/pki/sa-key-rotation/new.key', slot: key },
+        { path: '/etc/kubernetes/pki/sa-key-rotation/new.pub', slot: publicKey },
+      ],
+    });
+    const newKey = keyIdOf(next['pub'] ?? '');
 
-  turn('both');
-  expect([keyOf(newToken()), statusWith(before.token), statusWith(before.inSecret)]).toEqual([...oldKeys, '200', '200']);
+    turn('both');
+    expect([keyOf(newToken()), statusWith(before.token), statusWith(before.inSecret)]).toEqual([
+      ...oldKeys,
+      '200',
+      '200',
+    ]);
 
-  turn('signing');
-  const after = newToken();
-  expect([keyOf(after), statusWith(after), statusWith(before.token), statusWith(before.inSecret)]).toEqual([newKey, '200', '200', '200']);
+    turn('signing');
+    const after = newToken();
+    expect([keyOf(after), statusWith(after), statusWith(before.token), statusWith(before.inSecret)]).toEqual([
+      newKey,
+      '200',
+      '200',
+      '200',
+    ]);
 
-  run({ kind: 'controllers-restarted', node: 'cp-1', health: { server: `https://127.0.0.1:${local.ports.manager}`, path: '/healthz' } });
-  for (const _again of [1, 2]) run({ kind: 'secret-tokens', oldKeys });
-  expect([keyOf(secretToken()), statusWith(secretToken())]).toEqual([newKey, '200']);
-  // API servers remember for ten seconds that they have accepted a token.
-  await local.waitFor('the end of the old token', () => statusWith(before.inSecret) === '401');
+    run({
+      kind: 'controllers-restarted',
+      node: 'cp-1',
+      health: { server: `https://127.0.0.1:${local.ports.manager}`, path: '/healthz' },
+    });
+    for (const _again of [1, 2]) run({ kind: 'secret-tokens', oldKeys });
+    expect([keyOf(secretToken()), statusWith(secretToken())]).toEqual([newKey, '200']);
+    // API servers remember for ten seconds that they have accepted a token.
+    await local.waitFor('the end of the old token', () => statusWith(before.inSecret) === '401');
 
-  turn('new');
-  expect([statusWith(after), statusWith(secretToken()), statusWith(before.token)]).toEqual(['200', '200', '401']);
-});
+    turn('new');
+    expect([statusWith(after), statusWith(secretToken()), statusWith(before.token)]).toEqual(['200', '200', '401']);
+  },
+);
 
 it('lists Secrets with tokens, and when they were last used', () => {
   const script = TOKEN_SECRETS_SCRIPT.replaceAll(/(?<![\w/.-])\/(etc\/kubernetes|run\/kubewright)/g, `${root.path}/$1`);
-  const answer = execFileSync('sh', ['-c', script], { encoding: 'utf8', env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, HOME: root.path } });
-  expect(parseTokenSecrets(answer)).toEqual([{ name: 'default/build', lastUsed: new Date().toISOString().slice(0, 10) }]);
+  const answer = execFileSync('sh', ['-c', script], {
+    encoding: 'utf8',
+    env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, HOME: root.path },
+  });
+  expect(parseTokenSecrets(answer)).toEqual([
+    { name: 'default/build', lastUsed: new Date().toISOString().slice(0, 10) },
+  ]);
 });

@@ -1,5 +1,4 @@
-import type { ChildProcess } from 'node:child_process';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, type ChildProcess } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
@@ -7,7 +6,15 @@ import { parseApiClients, API_CLIENTS_SCRIPT } from '../../src/facts/api-clients
 import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
 import { LocalPrograms } from './local-programs.ts';
 
-const EXTENSIONS = ['-n', 'kube-system', 'get', 'configmap', 'extension-apiserver-authentication', '-o', 'jsonpath={.data.client-ca-file}'];
+const EXTENSIONS = [
+  '-n',
+  'kube-system',
+  'get',
+  'configmap',
+  'extension-apiserver-authentication',
+  '-o',
+  'jsonpath={.data.client-ca-file}',
+];
 
 const local = new LocalPrograms();
 const { root } = local;
@@ -24,8 +31,19 @@ const manager = (signing: string, messages?: 'pipe'): ChildProcess =>
   local.start(
     'kube-controller-manager',
     {
-      ...{ kubeconfig: root.at(ADMIN_CONF), 'authentication-skip-lookup': 'true', 'bind-address': '127.0.0.1', 'secure-port': local.ports.manager, 'leader-elect': 'false' },
-      ...{ 'cert-dir': root.at('manager'), 'root-ca-file': root.at(CLUSTER_CA), 'cluster-signing-cert-file': signing, 'cluster-signing-key-file': at('old.key') },
+      ...{
+        kubeconfig: root.at(ADMIN_CONF),
+        'authentication-skip-lookup': 'true',
+        'bind-address': '127.0.0.1',
+        'secure-port': local.ports.manager,
+        'leader-elect': 'false',
+      },
+      ...{
+        'cert-dir': root.at('manager'),
+        'root-ca-file': root.at(CLUSTER_CA),
+        'cluster-signing-cert-file': signing,
+        'cluster-signing-key-file': at('old.key'),
+      },
       ...{ 'service-account-private-key-file': at('sa.key') },
     },
     messages && { messages },
@@ -34,9 +52,27 @@ const manager = (signing: string, messages?: 'pipe'): ChildProcess =>
 beforeAll(async () => {
   await local.prepare();
   for (const name of ['old', 'new'])
-    execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '9', '-subj', `/CN=${name}`, '-keyout', at(`${name}.key`), '-out', at(`${name}.crt`)], {
-      stdio: 'ignore',
-    });
+    execFileSync(
+      'openssl',
+      [
+        'req',
+        '-x509',
+        '-newkey',
+        'rsa:2048',
+        '-nodes',
+        '-days',
+        '9',
+        '-subj',
+        `/CN=${name}`,
+        '-keyout',
+        at(`${name}.key`),
+        '-out',
+        at(`${name}.crt`),
+      ],
+      {
+        stdio: 'ignore',
+      },
+    );
   execFileSync('openssl', ['genrsa', '-out', at('sa.key'), '2048'], { stdio: 'ignore' });
   writeFileSync(root.at(CLUSTER_CA), readFileSync(at('old.crt'), 'utf8') + readFileSync(at('new.crt'), 'utf8'));
   writeFileSync(at('front-proxy-ca.crt'), readFileSync(at('new.crt')));
@@ -54,7 +90,10 @@ it('a controller manager signs with one CA only, and publishes both; an API serv
   const failing = manager(root.at(CLUSTER_CA), 'pipe');
   failing.stderr?.on('data', (text: Buffer) => void (said += text.toString()));
   await local.waitFor('the end of a controller manager with two CAs for signing', () => failing.exitCode !== null);
-  expect({ exitCode: failing.exitCode, isReason: said.includes('expected 1 certificate') }).toEqual({ exitCode: 1, isReason: true });
+  expect({ exitCode: failing.exitCode, isReason: said.includes('expected 1 certificate') }).toEqual({
+    exitCode: 1,
+    isReason: true,
+  });
   const working = manager(at('old.crt'));
   await local.waitFor('the published CAs', () => kubectl('get', 'configmap', 'kube-root-ca.crt', '-o', 'name') !== '');
   run({ kind: 'published-cas', isLast: false });
@@ -72,8 +111,13 @@ it('finds workloads that may use the API, and restarts their pods', () => {
   kubectl('set', 'serviceaccount', 'deployment/operator', 'operator');
   kubectl('create', 'rolebinding', 'operator', '--clusterrole=view', '--serviceaccount=default:operator');
   const script = API_CLIENTS_SCRIPT.replaceAll(/(?<![\w/.-])\/(etc\/kubernetes|run\/kubewright)/g, `${root.path}/$1`);
-  const answer = execFileSync('sh', ['-c', script], { encoding: 'utf8', env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, HOME: root.path } });
+  const answer = execFileSync('sh', ['-c', script], {
+    encoding: 'utf8',
+    env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, HOME: root.path },
+  });
   expect(parseApiClients(answer)).toEqual({ workloads: ['default/Deployment/operator'], others: [] });
   run({ kind: 'api-clients-restarted', workloads: ['default/Deployment/operator'], digest: 'CA after x' });
-  expect(kubectl('get', 'deployment', 'operator', '-o', 'jsonpath={.spec.template.metadata.annotations}')).toContain('CA after x');
+  expect(kubectl('get', 'deployment', 'operator', '-o', 'jsonpath={.spec.template.metadata.annotations}')).toContain(
+    'CA after x',
+  );
 });

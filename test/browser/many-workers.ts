@@ -13,23 +13,36 @@ export function withWorkers<T extends object>(entries: readonly T[]): readonly T
   });
 }
 
-/** The answers of a cluster with 1,000 nodes, made from those of one with a single worker. Simulating all machines takes much longer, and shows no more of the page. */
+/**
+ * The answers of a cluster with 1,000 nodes, made from those of one with a single worker.
+ * Simulating all machines takes much longer, and shows no more of the page.
+ */
 export function withManyWorkers(verbs: Partial<Verbs>, notReady: readonly string[]): Partial<Verbs> {
   return {
     ...verbs,
     status: async () => ({
       clusterStatus: async (request) => {
         const status = await (await verbs.status!()).clusterStatus(request);
-        return { ...status, nodes: withWorkers(status.nodes).map((node) => ({ ...node, ready: !notReady.includes(node.name) })) };
+        return {
+          ...status,
+          nodes: withWorkers(status.nodes).map((node) => ({ ...node, ready: !notReady.includes(node.name) })),
+        };
       },
     }),
     certs: async () => {
       const certs = await verbs.certs!();
-      return { ...certs, listCertificates: (request) => certs.listCertificates(request).then((list) => ({ ...list, certificates: withWorkers(list.certificates) })) };
+      return {
+        ...certs,
+        listCertificates: (request) =>
+          certs.listCertificates(request).then((list) => ({ ...list, certificates: withWorkers(list.certificates) })),
+      };
     },
     estimate: async () => {
       const { withEstimate } = await verbs.estimate!();
-      return { withEstimate: (planned) => withEstimate({ ...planned, json: { ...planned.json, steps: withWorkers(planned.json.steps) } }) };
+      return {
+        withEstimate: (planned) =>
+          withEstimate({ ...planned, json: { ...planned.json, steps: withWorkers(planned.json.steps) } }),
+      };
     },
   };
 }

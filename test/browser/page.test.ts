@@ -33,10 +33,14 @@ afterAll(async () => {
 });
 
 const card = (page: Page, name: string): Locator => page.getByRole('region', { name, exact: true });
-const heading = (page: Page, name: string | RegExp): Promise<void> => page.getByRole('heading', { level: 1, name }).waitFor();
+const heading = (page: Page, name: string | RegExp): Promise<void> =>
+  page.getByRole('heading', { level: 1, name }).waitFor();
 const focused = (page: Page): Promise<string> => page.locator(':focus').innerText();
 
-async function deployed(name: string, workers: number): Promise<{ readonly site: SimulatedSite; readonly events: readonly RunEvent[] }> {
+async function deployed(
+  name: string,
+  workers: number,
+): Promise<{ readonly site: SimulatedSite; readonly events: readonly RunEvent[] }> {
   const site = new SimulatedSite(name, scratch, files);
   await site.describe({ workers });
   return { site, events: await site.apply() };
@@ -105,7 +109,8 @@ it('follows a cluster from its first plan, through its deployment, to a step tha
   await card(page, 'Changes').getByText('kubelet.service').waitFor();
   await picture('changed-plan');
 
-  site.world.obstacleTo = (text) => (text.includes('maxPods') ? 'failed to run Kubelet: maxPods is refused' : undefined);
+  site.world.obstacleTo = (text) =>
+    text.includes('maxPods') ? 'failed to run Kubelet: maxPods is refused' : undefined;
   site.journal(0)(await site.apply());
   await page.keyboard.press('3');
   await heading(page, 'apply failed');
@@ -139,7 +144,9 @@ it('follows a cluster from its first plan, through its deployment, to a step tha
 it('shows 1,000 nodes, with the troubled ones first, and draws only a part of each list', async () => {
   const { site, events } = await deployed('large', 1);
   await site.describe({ workers: 1, spec: MORE_PODS });
-  const ofSteps = withWorkers(events.filter(({ type }) => type.startsWith('step.'))).toSorted((a, b) => compareStrings(a.time, b.time));
+  const ofSteps = withWorkers(events.filter(({ type }) => type.startsWith('step.'))).toSorted((a, b) =>
+    compareStrings(a.time, b.time),
+  );
   const steps = ofSteps.filter(({ type }) => type === 'step.finished').length;
   site.journal(10 * MINUTE_MS)([{ ...events[0]!, steps } as RunEvent, ...ofSteps, events.at(-1)!]);
   await using ui = await site.ui(withManyWorkers(site.verbs(), ['w-412', 'w-733']));
@@ -174,14 +181,29 @@ it('shows reviewers the pods that move, and first those that need their consent'
   const { site } = await deployed('drained', 1);
   await site.describe({ workers: 1, spec: MORE_PODS });
   const moves = Array.from({ length: 12 }, (_, index) => ({ pod: `shop/web-${index}`, owner: 'Deployment/web' }));
-  const concerns = [{ effect: 'loses-data', object: 'pod shop/cache-0', why: 'it has an emptyDir volume', allow: 'data-loss=w-1' }] as const;
+  const concerns = [
+    { effect: 'loses-data', object: 'pod shop/cache-0', why: 'it has an emptyDir volume', allow: 'data-loss=w-1' },
+  ] as const;
   const workloads = [{ node: 'w-1', operation: 'drain', moves, concerns }] as const;
-  const objects = [{ object: 'Deployment shop/web', change: 'update', restarts: true, fields: [{ path: 'spec.replicas', from: '2', to: '3' }] }] as const;
-  const addons = [{ name: 'shop', operation: 'upgrade', why: 'its values changed', objects, regenerated: [], hooks: [], notes: [] }] as const;
-  const estimate: Verbs['estimate'] = async () => ({ withEstimate: (planned) => ({ ...planned, json: { ...planned.json, workloads, addons } }) });
+  const objects = [
+    {
+      object: 'Deployment shop/web',
+      change: 'update',
+      restarts: true,
+      fields: [{ path: 'spec.replicas', from: '2', to: '3' }],
+    },
+  ] as const;
+  const addons = [
+    { name: 'shop', operation: 'upgrade', why: 'its values changed', objects, regenerated: [], hooks: [], notes: [] },
+  ] as const;
+  const estimate: Verbs['estimate'] = async () => ({
+    withEstimate: (planned) => ({ ...planned, json: { ...planned.json, workloads, addons } }),
+  });
   await using watched = await watchPage(browser, await planFile(site, { ...site.verbs(), estimate }));
   const { page } = watched;
-  expect(await card(page, 'Workloads').getByRole('row').nth(1).innerText()).toMatch(/Loses data\s+pod shop\/cache-0\s+w-1.*--allow data-loss=w-1/s);
+  expect(await card(page, 'Workloads').getByRole('row').nth(1).innerText()).toMatch(
+    /Loses data\s+pod shop\/cache-0\s+w-1.*--allow data-loss=w-1/s,
+  );
   expect(await card(page, 'Steps').innerText()).toContain('12 pods move');
   // The kubelets of the shared lane restart in turns.
   expect(
@@ -198,29 +220,57 @@ describe('a node that reports markup in every field', () => {
   const MARKUP = `</script></pre><script>alert(1)</script><img src=x onerror=alert(2)><!--"'\u202E`;
   const SHOWN = MARKUP.replace('\u202E', '<U+202E>');
   /** Fields that kubewright fills from a fixed set of words, or with times and digests. */
-  const OWN = /^(apiVersion|kind|type|role|result|severity|change|when|time|notAfter|notReadyBecause|text|owner|effect|operation|state)$/;
-  const poisoned = <T>(value: T): T => JSON.parse(JSON.stringify(value, (key, inner: unknown) => (typeof inner === 'string' && !OWN.test(key) ? `${inner}${MARKUP}` : inner))) as T;
+  const OWN = new RegExp(
+    '^(apiVersion|kind|type|role|result|severity|change|when|time|' +
+      'notAfter|notReadyBecause|text|owner|effect|operation|state)$',
+  );
+  const poisoned = <T>(value: T): T =>
+    JSON.parse(
+      JSON.stringify(value, (key, inner: unknown) =>
+        typeof inner === 'string' && !OWN.test(key) ? `${inner}${MARKUP}` : inner,
+      ),
+    ) as T;
 
   /** Adds what the simulation does not have. */
   const withMore = (status: StatusJson): StatusJson => ({
     ...status,
     endpoint: { ...status.endpoint, virtualAddress: { address: '172.16.0.100', heldBy: ['cp-2'] } },
-    addons: [{ name: 'shop', type: 'chart', namespace: 'shop', version: '1.2.0', inFile: true, state: 'unhealthy', problems: ['no pod is ready'] }],
+    addons: [
+      {
+        name: 'shop',
+        type: 'chart',
+        namespace: 'shop',
+        version: '1.2.0',
+        inFile: true,
+        state: 'unhealthy',
+        problems: ['no pod is ready'],
+      },
+    ],
   });
 
   function lying(verbs: Partial<Verbs>): Partial<Verbs> {
     return {
       ...verbs,
-      status: async () => ({ clusterStatus: async (request) => poisoned(withMore(await (await verbs.status!()).clusterStatus(request))) }),
-      verify: async () => ({ verifyCluster: async (request) => poisoned(await (await verbs.verify!()).verifyCluster(request)) }),
-      certs: async () => ({ ...(await verbs.certs!()), listCertificates: async (request) => poisoned(await (await verbs.certs!()).listCertificates(request)) }),
+      status: async () => ({
+        clusterStatus: async (request) => poisoned(withMore(await (await verbs.status!()).clusterStatus(request))),
+      }),
+      verify: async () => ({
+        verifyCluster: async (request) => poisoned(await (await verbs.verify!()).verifyCluster(request)),
+      }),
+      certs: async () => ({
+        ...(await verbs.certs!()),
+        listCertificates: async (request) => poisoned(await (await verbs.certs!()).listCertificates(request)),
+      }),
       estimate: async () => ({ withEstimate: (planned) => ({ ...planned, json: poisoned(planned.json) }) }),
     };
   }
 
   async function expectOnlyText(page: Page, scripts: number): Promise<void> {
     expect(await page.getByRole('dialog').innerText()).toContain(SHOWN);
-    expect({ scripts: await page.locator('script').count(), images: await page.locator('img').count() }).toEqual({ scripts, images: 0 });
+    expect({ scripts: await page.locator('script').count(), images: await page.locator('img').count() }).toEqual({
+      scripts,
+      images: 0,
+    });
     expect(await page.content()).not.toContain('\u202E');
   }
 
@@ -253,7 +303,9 @@ describe('a node that reports markup in every field', () => {
 
     // The policy is a second guard, for a defect in the page.
     await expect(page.evaluate('document.body.innerHTML = "<b>x</b>"')).rejects.toThrow('TrustedHTML');
-    await expect(page.evaluate(`fetch(${JSON.stringify(ui.url.replace('127.0.0.1', 'localhost'))}, { mode: 'no-cors' })`)).rejects.toThrow('Failed to fetch');
+    await expect(
+      page.evaluate(`fetch(${JSON.stringify(ui.url.replace('127.0.0.1', 'localhost'))}, { mode: 'no-cors' })`),
+    ).rejects.toThrow('Failed to fetch');
     expect(watched.problems.join('\n')).toContain("connect-src 'self'");
     site.world.machine('w-1').boot();
   });

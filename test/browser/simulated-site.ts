@@ -27,23 +27,35 @@ const SLOWER = 100;
 
 export async function buildPage(folder: string): Promise<PageFiles> {
   await bundlePage(join(import.meta.dirname, '../..'), folder);
-  return { script: readFileSync(join(folder, 'page.js'), 'utf8'), style: readFileSync(join(folder, 'page.css'), 'utf8') };
+  return {
+    script: readFileSync(join(folder, 'page.js'), 'utf8'),
+    style: readFileSync(join(folder, 'page.css'), 'utf8'),
+  };
 }
 
 /** The simulation has no pods, no network and only some certificates, so the checks of these always fail in it. */
 function withinSimulation(report: ReportJson): ReportJson {
   const findings = report.findings.filter(({ code }) => !['network-policies', 'replicas-spread'].includes(code));
-  return { ...report, findings, unknown: report.unknown.filter(({ what }) => !/^(what it reaches of the API|certificate in)/.test(what)) };
+  return {
+    ...report,
+    findings,
+    unknown: report.unknown.filter(({ what }) => !/^(what it reaches of the API|certificate in)/.test(what)),
+  };
 }
 
-/** Simulated machines list only the processes that planners read. `status` also looks for those of the runtime and the proxy. */
+/**
+ * Simulated machines list only the processes that planners read.
+ * `status` also looks for those of the runtime and the proxy.
+ */
 function showServices(machine: SimMachine): void {
   if (Object.hasOwn(machine, 'observed')) return;
   const observed = machine.observed.bind(machine);
   machine.observed = (nowMs) => {
     const facts = observed(nowMs);
     const kubelets = facts.processes.filter(({ name }) => name === 'kubelet');
-    const services = kubelets.flatMap((kubelet) => ['containerd', 'haproxy'].map((name, index) => ({ ...kubelet, name, pid: 9000 + index, args: [name] })));
+    const services = kubelets.flatMap((kubelet) =>
+      ['containerd', 'haproxy'].map((name, index) => ({ ...kubelet, name, pid: 9000 + index, args: [name] })),
+    );
     return { ...facts, processes: [...facts.processes, ...services] };
   };
 }
@@ -74,7 +86,11 @@ export class SimulatedSite {
   /** Writes the file. The first call also creates the machines. */
   async describe({ workers, spec }: Shape): Promise<void> {
     const nodes = [
-      ...[1, 2, 3].map((number) => ({ name: `cp-${number}`, address: `172.16.0.${10 + number}`, role: 'control-plane' })),
+      ...[1, 2, 3].map((number) => ({
+        name: `cp-${number}`,
+        address: `172.16.0.${10 + number}`,
+        role: 'control-plane',
+      })),
       ...Array.from({ length: workers }, (_, index) => ({
         name: `w-${index + 1}`,
         address: `172.16.1.${index + 1}`,
@@ -82,7 +98,12 @@ export class SimulatedSite {
       })),
     ];
     const network = { podCIDR: '10.0.0.0/10', serviceCIDR: '10.128.0.0/16' };
-    const file = { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: this.#name }, spec: { kubernetes: { version: '1.36.3' }, network, nodes, ...spec } };
+    const file = {
+      apiVersion: 'kubewright.dev/v1alpha1',
+      kind: 'Cluster',
+      metadata: { name: this.#name },
+      spec: { kubernetes: { version: '1.36.3' }, network, nodes, ...spec },
+    };
     writeFileSync(this.file, stringify(file));
     const { cluster } = await readClusterFile(this.file);
     this.#world ??= new SimWorld(cluster, new VirtualClock());
@@ -94,7 +115,11 @@ export class SimulatedSite {
       ...simulatedVerbs(this.world),
       // Closing the connections for an old file must not end those for the new one.
       openFleet: async () => ({
-        openFleet: () => ({ fleet: new SimOperator(this.world).fleet, reach: () => new Map(), [Symbol.asyncDispose]: async () => undefined }),
+        openFleet: () => ({
+          fleet: new SimOperator(this.world).fleet,
+          reach: () => new Map(),
+          [Symbol.asyncDispose]: async () => undefined,
+        }),
       }),
       status: realVerbs.status,
       verify: async () => ({ verifyCluster: async (request) => withinSimulation(await verifyCluster(request)) }),
@@ -106,8 +131,12 @@ export class SimulatedSite {
 
   /** Runs `apply`, and returns its events. They are in no journal yet. */
   async apply(): Promise<readonly RunEvent[]> {
-    const { stdout, stderr } = await runOnBench(['apply', '-f', this.file, '--yes', '-o', 'json'], { verbs: simulatedVerbs(this.world) });
-    const events = stdout.split('\n').flatMap((line) => (line.includes('"Event"') ? [JSON.parse(line) as RunEvent] : []));
+    const { stdout, stderr } = await runOnBench(['apply', '-f', this.file, '--yes', '-o', 'json'], {
+      verbs: simulatedVerbs(this.world),
+    });
+    const events = stdout
+      .split('\n')
+      .flatMap((line) => (line.includes('"Event"') ? [JSON.parse(line) as RunEvent] : []));
     if (events.length === 0) throw new Error(`${stdout}${stderr}`);
     return events;
   }
@@ -132,7 +161,11 @@ export class SimulatedSite {
     setMaxListeners(0, stop.signal);
     let ended: Promise<unknown> = Promise.resolve();
     const url = await new Promise<string>((onStdout, reject) => {
-      ended = runOnBench(['ui', '-f', this.file], { verbs, onStdout, interruption: { ...undisturbed, signal: stop.signal } }).then(({ stderr }) => reject(new Error(stderr)));
+      ended = runOnBench(['ui', '-f', this.file], {
+        verbs,
+        onStdout,
+        interruption: { ...undisturbed, signal: stop.signal },
+      }).then(({ stderr }) => reject(new Error(stderr)));
     });
     return { url: url.trim(), [Symbol.asyncDispose]: async () => (stop.abort(), void (await ended)) };
   }

@@ -19,14 +19,20 @@ export async function watchPage(browser: Browser, url: string): Promise<WatchedP
   page.on('pageerror', (error) => problems.push(error.stack ?? error.message));
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
   page.on('dialog', (dialog) => (problems.push(`dialog: ${dialog.message()}`), void dialog.dismiss()));
-  page.on('request', (request) => request.url().startsWith(url.replace(/#.*/, '')) || problems.push(`request for ${request.url()}`));
+  page.on(
+    'request',
+    (request) => request.url().startsWith(url.replace(/#.*/, '')) || problems.push(`request for ${request.url()}`),
+  );
   await page.goto(url);
   const picture = async (name: string): Promise<void> => {
     const folder = process.env['KUBEWRIGHT_SCREENSHOTS'];
     if (folder === undefined) return;
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: join(folder, `${name}-${colorScheme}.png`), fullPage: (await page.getByRole('dialog').count()) === 0 });
+      await page.screenshot({
+        path: join(folder, `${name}-${colorScheme}.png`),
+        fullPage: (await page.getByRole('dialog').count()) === 0,
+      });
     }
   };
   return { page, problems, picture, [Symbol.asyncDispose]: () => page.close() };

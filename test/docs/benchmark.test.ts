@@ -6,7 +6,21 @@ import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.
 import { benchmarkRows } from './benchmark-table.ts';
 
 /** The checks of kube-bench with CIS 1.12 that fail on a control plane and a worker with only kubeadm's defaults. */
-const CHECKS = ['1.1.11', '1.1.12', '1.2.5', '1.2.15', '1.2.16', '1.2.17', '1.2.18', '1.2.19', '1.2.30', '1.3.2', '1.4.1', '4.1.1', '4.1.9'];
+const CHECKS = [
+  '1.1.11',
+  '1.1.12',
+  '1.2.5',
+  '1.2.15',
+  '1.2.16',
+  '1.2.17',
+  '1.2.18',
+  '1.2.19',
+  '1.2.30',
+  '1.3.2',
+  '1.4.1',
+  '4.1.1',
+  '4.1.9',
+];
 
 interface Component {
   readonly extraArgs: readonly { readonly name: string; readonly value: string }[];
@@ -17,16 +31,28 @@ const { plan } = planDeploy(inputFor(cluster, bareMachines(cluster)));
 const documents = Object.values(plan.texts)
   .filter((text) => text.includes('ClusterConfiguration'))
   .flatMap((text) => parseAllDocuments(text).map((document) => document.toJS() as Readonly<Record<string, unknown>>));
-const configuration = documents.find(({ kind }) => kind === 'ClusterConfiguration') as Readonly<Record<string, Component>>;
-const FIELDS: Readonly<Record<string, string>> = { 'kube-apiserver': 'apiServer', 'kube-controller-manager': 'controllerManager', 'kube-scheduler': 'scheduler' };
+const configuration = documents.find(({ kind }) => kind === 'ClusterConfiguration') as Readonly<
+  Record<string, Component>
+>;
+const FIELDS: Readonly<Record<string, string>> = {
+  'kube-apiserver': 'apiServer',
+  'kube-controller-manager': 'controllerManager',
+  'kube-scheduler': 'scheduler',
+};
 
 /** The settings that kubeadm gets for a component, or those of a file on all nodes that have it. */
 function settingsOf(of: string): readonly string[] {
   const field = FIELDS[of];
   if (field !== undefined) return configuration[field]!.extraArgs.map(({ name, value }) => `--${name}=${value}`);
-  const modes = plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => ('path' in action && action.path === of && 'mode' in action ? [`mode ${action.mode}`] : [])));
+  const modes = plan.steps.flatMap(({ actions }) =>
+    actions.flatMap(({ action }) =>
+      'path' in action && action.path === of && 'mode' in action ? [`mode ${action.mode}`] : [],
+    ),
+  );
   const holders = cluster.nodes.filter(({ role }) => role === 'control-plane' || !of.includes('etcd'));
-  return modes.length === holders.length ? [...new Set(modes)] : [`${modes.length} of ${holders.length} nodes have a mode`];
+  return modes.length === holders.length
+    ? [...new Set(modes)]
+    : [`${modes.length} of ${holders.length} nodes have a mode`];
 }
 
 const rows = benchmarkRows();
@@ -36,4 +62,6 @@ it('the page has every check that kubeadm alone fails, and the reason of each ex
   for (const { check, setting, reason } of rows) expect(setting !== '' || reason.length > 20, check).toBe(true);
 });
 
-test.each(rows.filter(({ setting }) => setting !== ''))('$check: new clusters have $setting', ({ of, setting }) => expect(settingsOf(of)).toContain(setting));
+test.each(rows.filter(({ setting }) => setting !== ''))('$check: new clusters have $setting', ({ of, setting }) =>
+  expect(settingsOf(of)).toContain(setting),
+);

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { runOnBench } from '../../src/cli/testing/cli-bench.ts';
-import type { NamedCommand } from './documents.ts';
-import { argumentsOf, codeSpans, pages, readRepository, runnableLines } from './documents.ts';
+import { argumentsOf, codeSpans, pages, readRepository, runnableLines, type NamedCommand } from './documents.ts';
 
 const named = pages().flatMap((page) => [...runnableLines(page), ...codeSpans(page)]);
 const commandLines = unique(named.flatMap((command) => argumentsOf('kubewright', command.line)?.join(' ') ?? []));
-const targets = unique(named.flatMap(({ line }) => argumentsOf('make', line)?.filter((word) => !word.includes('=')) ?? []));
+const targets = unique(
+  named.flatMap(({ line }) => argumentsOf('make', line)?.filter((word) => !word.includes('=')) ?? []),
+);
 
 /** A valid command line either prints help, or starts to load its command, which the bench rejects. */
 async function understood(line: string): Promise<string> {
@@ -22,7 +23,15 @@ async function isNamed(line: string): Promise<string> {
 
 describe('pages name only what there is', () => {
   it('finds the commands of the README', () => {
-    expect(commandLines).toEqual(expect.arrayContaining(['plan', 'apply', 'verify', 'kubeconfig --out kubeconfig', 'lab up --name demo --control-planes 3 --workers 1']));
+    expect(commandLines).toEqual(
+      expect.arrayContaining([
+        'plan',
+        'apply',
+        'verify',
+        'kubeconfig --out kubeconfig',
+        'lab up --name demo --control-planes 3 --workers 1',
+      ]),
+    );
     expect(targets).toEqual(expect.arrayContaining(['demo', 'test']));
   });
 
@@ -40,9 +49,12 @@ describe('pages name only what there is', () => {
   });
 });
 
-it.each(['plan --no-such-flag', 'lab up --control-plane 3', 'no-such-command', 'lab start'])('would notice: kubewright %s', async (line) => {
-  expect(await understood(line)).toContain('[usage]');
-});
+it.each(['plan --no-such-flag', 'lab up --control-plane 3', 'no-such-command', 'lab start'])(
+  'would notice: kubewright %s',
+  async (line) => {
+    expect(await understood(line)).toContain('[usage]');
+  },
+);
 
 function programOf({ line }: NamedCommand): string {
   return line.split(' ').find((word) => !/^[A-Z_]+=/.test(word)) ?? '';

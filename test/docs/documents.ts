@@ -24,8 +24,12 @@ const COMMAND_END = /\s(?:[|>&;]|#|2>)/;
 /** All Markdown pages at the top of the repository and in docs/. */
 export function pages(): readonly Page[] {
   const atTop = readdirSync(ROOT).filter((name) => name.endsWith('.md'));
-  const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
-  return [...atTop, ...inDocs.map((name) => join('docs', name))].sort().map((path) => ({ path, text: readRepository(path) }));
+  const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.md'),
+  );
+  return [...atTop, ...inDocs.map((name) => join('docs', name))]
+    .sort()
+    .map((path) => ({ path, text: readRepository(path) }));
 }
 
 /** Text of a file of the repository. */
@@ -36,7 +40,11 @@ export function readRepository(path: string): string {
 /** Lines of code blocks marked `sh`, which readers run. */
 export function runnableLines({ path, text }: Page): readonly NamedCommand[] {
   const blocks = [...text.matchAll(FENCE)].filter(({ groups }) => groups?.['language'] === 'sh');
-  return blocks.flatMap(({ groups }) => (groups?.['body'] ?? '').split('\n').flatMap((line) => (line.trim() === '' ? [] : [{ page: path, line: line.trim() }])));
+  return blocks.flatMap(({ groups }) =>
+    (groups?.['body'] ?? '')
+      .split('\n')
+      .flatMap((line) => (line.trim() === '' ? [] : [{ page: path, line: line.trim() }])),
+  );
 }
 
 /** Code in sentences and tables. */

@@ -7,7 +7,9 @@ import { readRepository } from './documents.ts';
 function rowsUnder(path: string, heading: string): Readonly<Record<string, string>> {
   const [, section = ''] = readRepository(path).split(`\n${heading}\n`);
   const [table = ''] = section.split(/\n## /);
-  const cells = table.split('\n').flatMap((line) => (line.startsWith('| ') ? [line.split('|').map((cell) => cell.trim())] : []));
+  const cells = table
+    .split('\n')
+    .flatMap((line) => (line.startsWith('| ') ? [line.split('|').map((cell) => cell.trim())] : []));
   return Object.fromEntries(cells.slice(2).map(([, exit = '', meaning = '']) => [exit, meaning]));
 }
 

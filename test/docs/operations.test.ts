@@ -48,12 +48,18 @@ interface Situation {
 }
 
 async function run(world: SimWorld, line: string) {
-  const { exitCode, stdout, stderr } = await runOnBench([...line.split(' ').slice(1), '-f', path], { verbs: simulatedVerbs(world), isTerminal: true, agrees: true });
+  const { exitCode, stdout, stderr } = await runOnBench([...line.split(' ').slice(1), '-f', path], {
+    verbs: simulatedVerbs(world),
+    isTerminal: true,
+    agrees: true,
+  });
   return { exitCode, printed: `${stderr}${stdout}`.replaceAll(path, 'cluster.yaml') };
 }
 
 const situations: Readonly<Record<string, Situation>> = {
-  'add-node.md#add-a-node': { happens: ({ machines }) => machines.set(toHostId('w-4'), new SimMachine('w-4', '10.0.0.24')) },
+  'add-node.md#add-a-node': {
+    happens: ({ machines }) => machines.set(toHostId('w-4'), new SimMachine('w-4', '10.0.0.24')),
+  },
   'remove-node.md#remove-a-node': {},
   'remove-node.md#remove-it-in-the-cluster-file': { file: FILE.replace(/.*w-2.*\n/, '') },
   'remove-dead-node.md#remove-a-dead-node': { happens: (world) => world.machine('w-2').cut() },
@@ -69,7 +75,9 @@ const situations: Readonly<Record<string, Situation>> = {
     file: FILE.replace('10.0.0.11', '10.0.0.81'),
     happens: (world) => world.machine('cp-1').setAddresses('10.0.0.11', '10.0.0.81'),
   },
-  'move-node.md#move-a-node-with-one-command': { happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91') },
+  'move-node.md#move-a-node-with-one-command': {
+    happens: (world) => world.machine('w-1').setAddresses('10.0.0.21', '10.0.0.91'),
+  },
   'move-node.md#change-a-role-or-a-name': {
     file: FILE.replace('10.0.0.21, role: worker', '10.0.0.21, role: control-plane').replace('w-2', 'db-1'),
     // The simulation finds the machine of a node by its name.
@@ -78,11 +86,19 @@ const situations: Readonly<Record<string, Situation>> = {
       world.machines.delete(toHostId('w-2'));
     },
   },
-  'replace-node.md#put-another-machine-in-its-place': { happens: ({ machines }) => machines.set(toHostId('w-9'), new SimMachine('w-9', '10.0.0.39')) },
+  'replace-node.md#put-another-machine-in-its-place': {
+    happens: ({ machines }) => machines.set(toHostId('w-9'), new SimMachine('w-9', '10.0.0.39')),
+  },
   'replace-node.md#reinstall-or-replace-a-machine': { happens: (world) => world.machine('w-1').reinstall() },
-  'control-plane-down.md#work-with-a-control-plane-that-is-down': { happens: (world) => world.machine('cp-2').cut(), exitCodes: [5, 0] },
+  'control-plane-down.md#work-with-a-control-plane-that-is-down': {
+    happens: (world) => world.machine('cp-2').cut(),
+    exitCodes: [5, 0],
+  },
   'settings.md#change-settings': { file: `${FILE}  kubelet:\n    config: { maxPods: 150 }\n` },
-  'repair.md#find-and-undo-manual-changes': { happens: (world) => world.machine('w-1').write(KUBELET_CONFIG, `${world.machine('w-1').text(KUBELET_CONFIG)}maxPods: 20\n`) },
+  'repair.md#find-and-undo-manual-changes': {
+    happens: (world) =>
+      world.machine('w-1').write(KUBELET_CONFIG, `${world.machine('w-1').text(KUBELET_CONFIG)}maxPods: 20\n`),
+  },
   'reboot.md#update-the-operating-system': {
     happens: (world) => {
       world.machine('w-1').write(MIRROR, 'curl 2');
@@ -94,23 +110,26 @@ const situations: Readonly<Record<string, Situation>> = {
 
 const blocksOf = (section: string, language: string): readonly string[] => blocksUnder(`docs/${section}`, language);
 
-it.each(Object.entries(situations))('%s: the commands work, and print what the page shows', async (section, { file = FILE, happens, exitCodes = [] }) => {
-  const world = copyWorld(deployed, loaded.cluster);
-  writeFileSync(path, file);
-  await happens?.(world);
-  settleWorld(world);
-  let all = '';
-  const commands = blocksOf(section, 'sh').flatMap((block) => block.trim().split('\n'));
-  for (const [index, line] of commands.entries()) {
-    const { exitCode, printed } = await run(world, line);
-    expect(exitCode, `${line}\n${printed}`).toBe(exitCodes[index] ?? 0);
-    all += printed;
-  }
-  const shown = blocksOf(section, 'text').flatMap((block) => block.split('...\n'));
-  expect(shown).not.toEqual([]);
-  for (const part of shown) expect(all).toContain(part);
-  expect((await run(world, 'kubewright plan')).printed).toContain('nothing to do');
-});
+it.each(Object.entries(situations))(
+  '%s: the commands work, and print what the page shows',
+  async (section, { file = FILE, happens, exitCodes = [] }) => {
+    const world = copyWorld(deployed, loaded.cluster);
+    writeFileSync(path, file);
+    await happens?.(world);
+    settleWorld(world);
+    let all = '';
+    const commands = blocksOf(section, 'sh').flatMap((block) => block.trim().split('\n'));
+    for (const [index, line] of commands.entries()) {
+      const { exitCode, printed } = await run(world, line);
+      expect(exitCode, `${line}\n${printed}`).toBe(exitCodes[index] ?? 0);
+      all += printed;
+    }
+    const shown = blocksOf(section, 'text').flatMap((block) => block.split('...\n'));
+    expect(shown).not.toEqual([]);
+    for (const part of shown) expect(all).toContain(part);
+    expect((await run(world, 'kubewright plan')).printed).toContain('nothing to do');
+  },
+);
 
 it('rejects --dead for a node whose machine answers under a new name', async () => {
   const world = copyWorld(deployed, loaded.cluster);
@@ -123,7 +142,10 @@ it('rejects --dead for a node whose machine answers under a new name', async () 
 
 async function runFresh(line: string, happens?: (world: SimWorld) => unknown) {
   const world = copyWorld(deployed, loaded.cluster);
-  writeFileSync(path, `${FILE.replace('22, role: worker', '22, pool: storage')}  pools: { storage: { role: worker } }\n`);
+  writeFileSync(
+    path,
+    `${FILE.replace('22, role: worker', '22, pool: storage')}  pools: { storage: { role: worker } }\n`,
+  );
   happens?.(world);
   return run(world, `kubewright ${line}`);
 }
@@ -141,14 +163,18 @@ it.each([
   ['node reboot w-1 --dry-run --allow pod-loss=w-9', 'its nodes are cp-1, cp-2, cp-3, w-1, w-2'],
   ['os update --allow dead-package-sorce', 'did you mean --allow dead-package-source?'],
   ['os update --all w-1', 'name nodes, or pools with --pool POOL, or use only --all'],
-])('rejects %s with a hint', async (line, hint) => expect(await runFresh(line)).toEqual({ exitCode: 2, printed: expect.stringContaining(`next: ${hint}\n`) }));
+])('rejects %s with a hint', async (line, hint) =>
+  expect(await runFresh(line)).toEqual({ exitCode: 2, printed: expect.stringContaining(`next: ${hint}\n`) }),
+);
 
 it.each([
   ['--all', '--all'],
   ['--verify', '--all'],
   ['--pool storage', '--pool storage'],
 ])('after os update %s --no-reboot, proposes to reboot the same nodes', async (flags, choice) => {
-  const { printed } = await runFresh(`os update ${flags} --no-reboot`, (world) => world.machine('w-2').write(MIRROR, 'libc6 2'));
+  const { printed } = await runFresh(`os update ${flags} --no-reboot`, (world) =>
+    world.machine('w-2').write(MIRROR, 'libc6 2'),
+  );
   expect(printed).toContain(`kubewright node reboot ${choice} --if-needed`);
 });
 
@@ -162,8 +188,15 @@ it.each([
   ['blocked-drain=w-1', undefined],
   ['blocked-drain=w-2', 'a run needs --allow blocked-drain=w-1'],
 ])('--dry-run with --allow %s asks only for the missing flags', async (allow, asked) => {
-  const workloads = { nodes: [nodeJson('w-1'), nodeJson('w-2')], pods: [podJson('db-1', 'w-1')], budgets: [budgetJson('db', [1, 1])] };
-  const { printed } = await runFresh(`node drain w-1 --dry-run --allow ${allow}`, (world) => (world.workloads = workloads));
+  const workloads = {
+    nodes: [nodeJson('w-1'), nodeJson('w-2')],
+    pods: [podJson('db-1', 'w-1')],
+    budgets: [budgetJson('db', [1, 1])],
+  };
+  const { printed } = await runFresh(
+    `node drain w-1 --dry-run --allow ${allow}`,
+    (world) => (world.workloads = workloads),
+  );
   expect(printed).toContain('cannot move: pod shop/db-1');
   expect(/a run needs.*/.exec(printed)?.[0]).toBe(asked);
 });

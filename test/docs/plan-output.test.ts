@@ -15,13 +15,17 @@ if (!loaded.ok) throw new Error(`the cluster file in the README has problems: ${
 const { cluster } = loaded;
 const { plan } = planDeploy(inputFor(cluster, bareMachines(cluster)));
 const json = toJson('docs', plan);
-const printed = `${renderSummary(json, { paint: paintFor(false), members: [] })}${renderPlan(json, { paint: paintFor(false) })}`;
+const printed =
+  `${renderSummary(json, { paint: paintFor(false), members: [] })}` + renderPlan(json, { paint: paintFor(false) });
 
 /** Lines that depend on the size of the files, or come from the command itself. */
 const FROM_ELSEWHERE = /^(cluster docs: |details: |next: |$)/;
 
-test.each(blocksUnder('docs/apply.md#see-what-would-change', 'text'))('a plan for the cluster file in the README prints what the page shows: %#', (block) => {
-  const shown = block.split('\n').filter((line) => line !== '...' && !FROM_ELSEWHERE.test(line));
-  expect(shown.length).toBeGreaterThan(4);
-  for (const line of shown) expect(printed).toContain(line.replace(/\.\.\.$/, ''));
-});
+test.each(blocksUnder('docs/apply.md#see-what-would-change', 'text'))(
+  'a plan for the cluster file in the README prints what the page shows: %#',
+  (block) => {
+    const shown = block.split('\n').filter((line) => line !== '...' && !FROM_ELSEWHERE.test(line));
+    expect(shown.length).toBeGreaterThan(4);
+    for (const line of shown) expect(printed).toContain(line.replace(/\.\.\.$/, ''));
+  },
+);

@@ -14,14 +14,19 @@ import type { SimWorld } from '../../src/sim/sim-world.ts';
 import { NO_PACKING } from '../../src/artifacts/packed-artifacts.ts';
 import { planNodeCordons, planNodeReboots } from '../../src/operations/reboot/run/plan-maintenance.ts';
 
-/** The verbs of one command line, with a real cluster file and simulated machines. The checks after a run need pods, so they find nothing here. */
+/**
+ * The verbs of one command line, with a real cluster file and simulated machines.
+ * The checks after a run need pods, so they find nothing here.
+ */
 export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
   const { clock } = world;
   const operator = new SimOperator(world);
   const reach: Reach = (wanted) =>
     new Map(
       wanted.flatMap(({ name, address }) =>
-        [...world.machines].filter(([, machine]) => machine.hasAddress(address)).map(([hostId]) => [toHostId(name), operator.fleet.get(hostId)!] as const),
+        [...world.machines]
+          .filter(([, machine]) => machine.hasAddress(address))
+          .map(([hostId]) => [toHostId(name), operator.fleet.get(hostId)!] as const),
       ),
     );
   return {
@@ -37,9 +42,13 @@ export function simulatedVerbs(world: SimWorld): Partial<Verbs> {
     plan: async () => ({ planCluster: (loaded, context) => clock.drive(planWithArtifacts(loaded, madeFor, context)) }),
     // Simulated runs leave no journals.
     estimate: async () => ({ withEstimate: (planned) => planned }),
-    reset: async () => ({ ...reset, planClusterReset: (loaded, context) => clock.drive(reset.planClusterReset(loaded, context)) }),
+    reset: async () => ({
+      ...reset,
+      planClusterReset: (loaded, context) => clock.drive(reset.planClusterReset(loaded, context)),
+    }),
     maintenance: async () => ({
-      planNodeReboots: (loaded, request) => clock.drive(planNodeReboots(loaded, { ...request, clock: pollClockOf(clock) })),
+      planNodeReboots: (loaded, request) =>
+        clock.drive(planNodeReboots(loaded, { ...request, clock: pollClockOf(clock) })),
       planNodeCordons: (loaded, request) => clock.drive(planNodeCordons(loaded, request)),
     }),
     apply: async () => ({

@@ -7,7 +7,10 @@ const MAX_LIMITS = 20;
 const GENERATED = /^docs\/(cluster-file\.md|commands\.md|errors\.md|support\.md|verify-codes\.md|rules\/)/;
 
 it.each(pages().filter(({ path }) => !GENERATED.test(path)))('$path is short enough to read', ({ text }) => {
-  expect(text.trim().split(/\s+/).length, 'words, as `wc -w` counts them. Give each task or topic its own page').toBeLessThanOrEqual(MAX_WORDS);
+  expect(
+    text.trim().split(/\s+/).length,
+    'words, as `wc -w` counts them. Give each task or topic its own page',
+  ).toBeLessThanOrEqual(MAX_WORDS);
 });
 
 it('limits.md has only the limits that decide whether someone can use kubewright', () => {

@@ -14,7 +14,14 @@ import { etcdMembers } from '../lab-support/etcd.ts';
 import { nodesOf, podsOf } from '../lab-support/cluster-objects.ts';
 import { BY_SUDO } from '../lab-support/shared-settings.ts';
 import { SUDO_USER } from '../lab-support/sudo-users.ts';
-import { deployedCluster, isControlPlane, operatorOf, sharedCluster, sharedFile, whyNotDeployed } from '../lab-support/shared-cluster.ts';
+import {
+  deployedCluster,
+  isControlPlane,
+  operatorOf,
+  sharedCluster,
+  sharedFile,
+  whyNotDeployed,
+} from '../lab-support/shared-cluster.ts';
 
 /** The kubelet checks a static pod 10 s after its start, and then again. */
 const READY_DEADLINE_MS = 30_000;
@@ -23,7 +30,10 @@ const READY_DEADLINE_MS = 30_000;
 describe('apply on bare machines', () => {
   beforeAll(() => {
     const { applySeconds, labSeconds, roundTrips } = deployedCluster();
-    console.log(`machines after ${labSeconds.toFixed(1)} s, cluster after ${applySeconds.toFixed(1)} s more; remote commands: ${JSON.stringify(roundTrips)}`);
+    console.log(
+      `machines after ${labSeconds.toFixed(1)} s, cluster after ${applySeconds.toFixed(1)} s more; ` +
+        `remote commands: ${JSON.stringify(roundTrips)}`,
+    );
   });
 
   it('ends with 0', () => {
@@ -35,8 +45,20 @@ describe('apply on bare machines', () => {
   it('makes every machine a Ready node under its own name and address', async () => {
     const cluster = sharedCluster();
     const nodes = await nodesOf(await operatorOf(cluster));
-    const expected = cluster.machines.map(({ name, address, role }) => ({ name, addresses: [address], isReady: true, isControlPlane: role === 'control-plane' }));
-    expect(nodes.map(({ name, addresses, isReady, isControlPlane: isMember }) => ({ name, addresses, isReady, isControlPlane: isMember }))).toEqual(expected);
+    const expected = cluster.machines.map(({ name, address, role }) => ({
+      name,
+      addresses: [address],
+      isReady: true,
+      isControlPlane: role === 'control-plane',
+    }));
+    expect(
+      nodes.map(({ name, addresses, isReady, isControlPlane: isMember }) => ({
+        name,
+        addresses,
+        isReady,
+        isControlPlane: isMember,
+      })),
+    ).toEqual(expected);
   });
 
   it('leaves every pod running, and ready as soon as its kubelet has asked it', async () => {
@@ -45,18 +67,26 @@ describe('apply on bare machines', () => {
     expect(pods.filter(({ phase }) => phase !== 'Running')).toEqual([]);
     expect(pods.length).toBeGreaterThanOrEqual(20);
     const unready = async () => (await podsOf(operator)).filter(({ isReady }) => !isReady).map(({ name }) => name);
-    await pollUntil(async () => ((await unready()).length === 0 ? true : undefined), { what: 'every pod to be ready', deadlineMs: READY_DEADLINE_MS });
+    await pollUntil(async () => ((await unready()).length === 0 ? true : undefined), {
+      what: 'every pod to be ready',
+      deadlineMs: READY_DEADLINE_MS,
+    });
   });
 
   it('took one machine as a user who becomes root with sudo', async () => {
     const machine = sharedCluster().machines.find(({ name }) => name === BY_SUDO)!;
-    const commands = await read(machine, `journalctl --quiet --no-pager _COMM=sudo | grep -c '${SUDO_USER} : .*USER=root.*COMMAND=' || :`);
+    const commands = await read(
+      machine,
+      `journalctl --quiet --no-pager _COMM=sudo | grep -c '${SUDO_USER} : .*USER=root.*COMMAND=' || :`,
+    );
     expect(Number(commands)).toBeGreaterThan(0);
   });
 
   it('starts the pod network once on every node: it waits for no rule of kube-proxy', async () => {
     const pods = await podsOf(await operatorOf(sharedCluster()), 'kube-flannel');
-    expect(pods.map(({ node, restarts }) => ({ node, restarts })).toSorted((a, b) => (a.node < b.node ? -1 : 1))).toEqual(
+    expect(
+      pods.map(({ node, restarts }) => ({ node, restarts })).toSorted((a, b) => (a.node < b.node ? -1 : 1)),
+    ).toEqual(
       sharedCluster()
         .machines.map(({ name }) => ({ node: name, restarts: 0 }))
         .toSorted((a, b) => (a.node < b.node ? -1 : 1)),
@@ -72,18 +102,28 @@ describe('apply on bare machines', () => {
     const { machines } = sharedCluster();
     const controlPlanes = machines.filter(isControlPlane);
     const members = await etcdMembers(controlPlanes[0]!);
-    const expected = controlPlanes.map(({ name, address }) => ({ name, peerURLs: [`https://${address}:2380`], isLearner: false }));
+    const expected = controlPlanes.map(({ name, address }) => ({
+      name,
+      peerURLs: [`https://${address}:2380`],
+      isLearner: false,
+    }));
     expect(members.map(({ name, peerURLs, isLearner }) => ({ name, peerURLs, isLearner }))).toEqual(expected);
   });
 
   it('shows its nodes with the last command of the README', async () => {
     const cluster = sharedCluster();
-    const { stdout } = await start(await cachedKubectl(cluster.directory), readmeCommands().kubectl, { cwd: cluster.directory }).ended;
-    expect([...stdout.matchAll(/^(\S+) +Ready /gm)].map(([, name]) => name)).toEqual(cluster.machines.map(({ name }) => name));
+    const { stdout } = await start(await cachedKubectl(cluster.directory), readmeCommands().kubectl, {
+      cwd: cluster.directory,
+    }).ended;
+    expect([...stdout.matchAll(/^(\S+) +Ready /gm)].map(([, name]) => name)).toEqual(
+      cluster.machines.map(({ name }) => name),
+    );
   });
 
   it('is downloaded, because the servers answer', () => {
-    expect(sharedFile(sharedCluster(), 'planErrors')).toMatch(/source upstream: its servers are reachable[^]*kubelet: downloading: /);
+    expect(sharedFile(sharedCluster(), 'planErrors')).toMatch(
+      /source upstream: its servers are reachable[^]*kubelet: downloading: /,
+    );
   });
 
   it.skipIf(FROM_PUBLISHERS)('is downloaded despite every kind of fault', () => {
@@ -102,8 +142,12 @@ describe('apply on bare machines', () => {
     // Only an upgrade needs another etcd, and this cluster uploads no snapshots.
     const unused: readonly string[] = [...etcdBridgeArtifacts, ...uploadArtifacts];
     expect(lock.source).toBe('upstream');
-    expect(locked).toEqual(artifacts.filter(({ name }) => !unused.includes(name)).map(({ name, sha256 }) => `${name} ${sha256}`));
-    expect((await kubewright(['plan', '-f', clusterFile, '--source', `bundle:${bundle}`, '--exit-code'])).exitCode).toBe(0);
+    expect(locked).toEqual(
+      artifacts.filter(({ name }) => !unused.includes(name)).map(({ name, sha256 }) => `${name} ${sha256}`),
+    );
+    expect(
+      (await kubewright(['plan', '-f', clusterFile, '--source', `bundle:${bundle}`, '--exit-code'])).exitCode,
+    ).toBe(0);
   });
 
   it('leaves no bootstrap token', async () => {

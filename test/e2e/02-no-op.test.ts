@@ -1,12 +1,10 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { fileListing, listingChanges } from '../lab-support/file-listing.ts';
-import { kubewright } from '../lab-support/kubewright.ts';
-import type { Ended } from '../lab-support/kubewright.ts';
+import { kubewright, type Ended } from '../lab-support/kubewright.ts';
 import { askEach } from '../lab-support/on-machine.ts';
 import { processStarts } from '../lab-support/process-starts.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { sharedCluster } from '../lab-support/shared-cluster.ts';
-import type { SharedCluster } from '../lab-support/shared-cluster.ts';
+import { sharedCluster, type SharedCluster } from '../lab-support/shared-cluster.ts';
 import { untilPodsSettled } from '../lab-support/settled-pods.ts';
 import { logSsh } from '../lab-support/ssh-log.ts';
 
@@ -21,7 +19,10 @@ describe('apply again', () => {
   let ended: Ended;
   let listed: number;
   let files: readonly (readonly [machine: string, changes: readonly string[]])[];
-  let starts: { readonly before: ReadonlyMap<string, readonly string[]>; readonly after: ReadonlyMap<string, readonly string[]> };
+  let starts: {
+    readonly before: ReadonlyMap<string, readonly string[]>;
+    readonly after: ReadonlyMap<string, readonly string[]>;
+  };
 
   beforeAll(async () => {
     cluster = sharedCluster();
@@ -33,7 +34,9 @@ describe('apply again', () => {
     files = machines.map(({ name }) => [name, listingChanges(before.files.get(name)!, after.get(name)!)]);
     listed = Math.min(...machines.map(({ name }) => after.get(name)!.size));
     starts = { before: before.starts, after: await askEach(machines, processStarts) };
-    console.log(`apply without change: ${ended.seconds.toFixed(1)} s; remote commands: ${JSON.stringify(log.roundTrips())}`);
+    console.log(
+      `apply without change: ${ended.seconds.toFixed(1)} s; remote commands: ${JSON.stringify(log.roundTrips())}`,
+    );
   });
 
   it('runs no step and ends with 0', () => {
@@ -48,7 +51,10 @@ describe('apply again', () => {
 
   it('has nothing to plan', async () => {
     const { exitCode, stdout } = await kubewright(['plan', '-f', cluster.clusterFile, '--exit-code', '-o', 'json']);
-    expect({ exitCode, steps: (JSON.parse(stdout) as { readonly steps: readonly unknown[] }).steps }).toEqual({ exitCode: 0, steps: [] });
+    expect({ exitCode, steps: (JSON.parse(stdout) as { readonly steps: readonly unknown[] }).steps }).toEqual({
+      exitCode: 0,
+      steps: [],
+    });
   });
 
   it('asks each machine at most 3 times', () => {
@@ -62,7 +68,12 @@ describe('apply again', () => {
   it('restarts no process', () => {
     expect(starts.after).toEqual(starts.before);
     for (const { name, role } of cluster.machines) {
-      const expected = ['containerd', 'haproxy', 'kubelet', ...(role === 'control-plane' ? ['etcd', 'kube-apiserver'] : [])];
+      const expected = [
+        'containerd',
+        'haproxy',
+        'kubelet',
+        ...(role === 'control-plane' ? ['etcd', 'kube-apiserver'] : []),
+      ];
       expect(starts.after.get(name)!.map((line) => line.split(' ')[0])).toEqual(expect.arrayContaining(expected));
     }
   });

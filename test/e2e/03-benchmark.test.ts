@@ -13,9 +13,12 @@ describe('a new cluster', () => {
 
   it('lets root alone read what kubelets and etcd keep', async () => {
     const files =
-      '/var/lib/etcd /var/lib/kubelet/config.yaml /etc/systemd/system/kubelet.service /etc/systemd/system/kubelet.service.d/10-kubeadm.conf /etc/kubewright/api-server/*';
+      '/var/lib/etcd /var/lib/kubelet/config.yaml /etc/systemd/system/kubelet.service ' +
+      '/etc/systemd/system/kubelet.service.d/10-kubeadm.conf /etc/kubewright/api-server/*';
     const modes = await askEach(controlPlanes(), (machine) => read(machine, `stat -c %a ${files} | tr '\\n' ' '`));
-    expect([...modes.values()].map((each) => each.trim())).toEqual(controlPlanes().map(() => '700 600 600 600 600 600'));
+    expect([...modes.values()].map((each) => each.trim())).toEqual(
+      controlPlanes().map(() => '700 600 600 600 600 600'),
+    );
   });
 
   it('runs its components with the flags that the page about security lists', async () => {
@@ -23,7 +26,8 @@ describe('a new cluster', () => {
     const missing = await askEach(controlPlanes(), async (machine) => {
       const running = await read(
         machine,
-        `for name in ${[...new Set(flags.map(({ of }) => of))].join(' ')}; do printf '\\n%s ' "$name"; tr '\\0' ' ' < "/proc/$(pgrep -o -f "^$name ")/cmdline"; done`,
+        `for name in ${[...new Set(flags.map(({ of }) => of))].join(' ')}; do ` +
+          `printf '\\n%s ' "$name"; tr '\\0' ' ' < "/proc/$(pgrep -o -f "^$name ")/cmdline"; done`,
       );
       const lineOf = (name: string): readonly string[] =>
         running
@@ -39,11 +43,15 @@ describe('a new cluster', () => {
     const [first] = controlPlanes();
     await read(first!, `${KUBECTL} create secret generic benchmark --from-literal=word='${NEEDLE}'`);
     try {
-      expect(await read(first!, `${etcdctl('get', '/registry/secrets/default/benchmark')} | tr -cd '[:print:]'`)).toMatch(
-        /k8s:enc:secretbox:v1:key-[0-9a-f]{8}:(?!.*nobody may read)/,
-      );
+      expect(
+        await read(first!, `${etcdctl('get', '/registry/secrets/default/benchmark')} | tr -cd '[:print:]'`),
+      ).toMatch(/k8s:enc:secretbox:v1:key-[0-9a-f]{8}:(?!.*nobody may read)/);
       const words = await askEach(controlPlanes(), (machine) =>
-        read(machine, `${KUBECTL} --server https://${machine.address}:6443 get secret benchmark -o 'jsonpath={.data.word}' | base64 -d`),
+        read(
+          machine,
+          `${KUBECTL} --server https://${machine.address}:6443 get secret benchmark ` +
+            "-o 'jsonpath={.data.word}' | base64 -d",
+        ),
       );
       expect(new Set(words.values())).toEqual(new Set([NEEDLE]));
     } finally {
@@ -54,7 +62,11 @@ describe('a new cluster', () => {
   it('logs who changed what, without what is in Secrets', async () => {
     const [first] = controlPlanes();
     const kubectl = `${KUBECTL} --server https://${first!.address}:6443`;
-    await read(first!, `${kubectl} create configmap benchmark --from-literal=word=logged-needle && ${kubectl} delete configmap benchmark`);
+    await read(
+      first!,
+      `${kubectl} create configmap benchmark --from-literal=word=logged-needle && ` +
+        `${kubectl} delete configmap benchmark`,
+    );
     const log = await read(first!, `grep '"name":"benchmark"' /var/log/kubernetes/audit/audit.log`);
     expect(log).toContain('"username":"kubernetes-admin"');
     expect(log).toContain('"verb":"delete"');

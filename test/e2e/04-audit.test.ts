@@ -1,21 +1,25 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { audited, auditedFrom } from '../lab-support/audit.ts';
-import type { Audited } from '../lab-support/audit.ts';
+import { audited, auditedFrom, type Audited } from '../lab-support/audit.ts';
 import { corruptionTests } from '../lab-support/corruptions/corruption-tests.ts';
 import { corruptionNamed } from '../lab-support/corruptions/corruptions.ts';
 import { fileListing, listingChanges } from '../lab-support/file-listing.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
 import { processStarts } from '../lab-support/process-starts.ts';
 import { untilPodsSettled } from '../lab-support/settled-pods.ts';
-import { isControlPlane, sharedCluster } from '../lab-support/shared-cluster.ts';
-import type { SharedCluster } from '../lab-support/shared-cluster.ts';
+import { isControlPlane, sharedCluster, type SharedCluster } from '../lab-support/shared-cluster.ts';
 
-/** On a healthy cluster of kubewright, the audit finds nothing and changes nothing. `make soak` also tests five control planes. */
+/**
+ * On a healthy cluster of kubewright, the audit finds nothing and changes nothing.
+ * `make soak` also tests five control planes.
+ */
 describe('the audit of a healthy cluster of ours', () => {
   let cluster: SharedCluster;
   let seen: Audited;
   let files: readonly (readonly [machine: string, changes: readonly string[]])[];
-  let starts: { readonly before: ReadonlyMap<string, readonly string[]>; readonly after: ReadonlyMap<string, readonly string[]> };
+  let starts: {
+    readonly before: ReadonlyMap<string, readonly string[]>;
+    readonly after: ReadonlyMap<string, readonly string[]>;
+  };
 
   beforeAll(async () => {
     cluster = sharedCluster();
@@ -28,9 +32,16 @@ describe('the audit of a healthy cluster of ours', () => {
     starts = { before: before.starts, after: await askEach(machines, processStarts) };
   });
 
-  it('finds nothing, and has seen everything', () => expect({ exitCode: seen.exitCode, ...seen.report }).toMatchObject({ exitCode: 0, ok: true, findings: [], unknown: [] }));
+  it('finds nothing, and has seen everything', () =>
+    expect({ exitCode: seen.exitCode, ...seen.report }).toMatchObject({
+      exitCode: 0,
+      ok: true,
+      findings: [],
+      unknown: [],
+    }));
 
-  it('finds the same with the cluster file', async () => expect((await audited(['-f', cluster.clusterFile])).report).toEqual(seen.report));
+  it('finds the same with the cluster file', async () =>
+    expect((await audited(['-f', cluster.clusterFile])).report).toEqual(seen.report));
 
   it('writes no file on any machine', () => expect(files).toEqual(cluster.machines.map(({ name }) => [name, []])));
 

@@ -5,13 +5,14 @@ import { kubewright } from '../lab-support/kubewright.ts';
 import { askEach, read } from '../lab-support/on-machine.ts';
 import { holdsAny, needlesOf } from '../lab-support/secret-needles.ts';
 import { findPlanted, keysOf, leaksOn, rightPlacesOn } from '../lab-support/secret-search.ts';
-import { isControlPlane, sharedCluster, sharedFile } from '../lab-support/shared-cluster.ts';
-import type { SharedCluster } from '../lab-support/shared-cluster.ts';
+import { isControlPlane, sharedCluster, sharedFile, type SharedCluster } from '../lab-support/shared-cluster.ts';
 import { registryPassword } from '../lab-support/shared-settings.ts';
-import { SHARED_LAB, journalDirectory, machinesOf } from '../lab-support/test-lab.ts';
-import type { Machine } from '../lab-support/test-lab.ts';
+import { SHARED_LAB, journalDirectory, machinesOf, type Machine } from '../lab-support/test-lab.ts';
 
-/** Minimum number of keys on a control plane: those of the CAs, serving and client keys, kubeconfigs, and the kubelet's own. */
+/**
+ * Minimum number of keys on a control plane: those of the CAs, serving and client keys, kubeconfigs,
+ * and the kubelet's own.
+ */
 const KEYS_OF_A_CONTROL_PLANE = 12;
 
 /** Searches for the real values of tokens, keys and the password of a registry in all places where they must not be. */
@@ -26,7 +27,11 @@ describe('secrets', () => {
     machines = await machinesOf(SHARED_LAB.name);
     const found = await askEach(machines, keysOf);
     keys = new Map([...found].map(([name, secrets]) => [name, secrets.length]));
-    const texts = [...[...found.values()].flat().map(({ text }) => text), ...(cluster.token === undefined ? [] : [cluster.token]), registryPassword(cluster.directory)];
+    const texts = [
+      ...[...found.values()].flat().map(({ text }) => text),
+      ...(cluster.token === undefined ? [] : [cluster.token]),
+      registryPassword(cluster.directory),
+    ];
     needles = [...new Set(texts.flatMap(needlesOf))];
   });
 
@@ -34,11 +39,15 @@ describe('secrets', () => {
 
   it('are all known here: a token of the deployment and every key', () => {
     expect(cluster.token).toMatch(/^[a-z0-9]{6}\.[a-z0-9]{16}$/);
-    for (const machine of machines.filter(isControlPlane)) expect(keys.get(machine.name)).toBeGreaterThanOrEqual(KEYS_OF_A_CONTROL_PLANE);
+    for (const machine of machines.filter(isControlPlane))
+      expect(keys.get(machine.name)).toBeGreaterThanOrEqual(KEYS_OF_A_CONTROL_PLANE);
   });
 
   it('are found where they rightly lie, so that the search can find them', async () => {
-    for (const machine of machines) expect((await rightPlacesOn(machine, needles)).join('\n'), machine.name).toContain('/var/lib/kubelet/pki/kubelet-client-');
+    for (const machine of machines)
+      expect((await rightPlacesOn(machine, needles)).join('\n'), machine.name).toContain(
+        '/var/lib/kubelet/pki/kubelet-client-',
+      );
     expect(isClean(readFileSync(cluster.kubeconfig, 'utf8'))).toBe(false);
   });
 
@@ -47,7 +56,13 @@ describe('secrets', () => {
       machines.find((machine) => !isControlPlane(machine))!,
       cluster.since,
     );
-    for (const place of ['journal', 'a log: /var/log/planted', 'runs: /run/kubewright/planted', 'own files: /tmp/planted', 'others may read: /etc/planted'])
+    for (const place of [
+      'journal',
+      'a log: /var/log/planted',
+      'runs: /run/kubewright/planted',
+      'own files: /tmp/planted',
+      'others may read: /etc/planted',
+    ])
       expect(found.join('\n')).toContain(place);
   });
 
@@ -86,6 +101,7 @@ describe('secrets', () => {
   });
 
   it('of bootstrap are gone', async () => {
-    for (const machine of machines.filter(isControlPlane)) expect(await read(machine, 'kubeadm --kubeconfig /etc/kubernetes/admin.conf token list'), machine.name).toBe('');
+    for (const machine of machines.filter(isControlPlane))
+      expect(await read(machine, 'kubeadm --kubeconfig /etc/kubernetes/admin.conf token list'), machine.name).toBe('');
   });
 });

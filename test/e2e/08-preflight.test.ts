@@ -5,8 +5,7 @@ import { listingChanges } from '../lab-support/file-listing.ts';
 import { kubewright } from '../lab-support/kubewright.ts';
 import { read } from '../lab-support/on-machine.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
-import type { Machine } from '../lab-support/test-lab.ts';
+import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../lab-support/test-lab.ts';
 import { inflict, machineState } from '../lab-support/unfit-machines.ts';
 
 /** A short version of `test/soak/preflight/unfit-machines.test.ts`. */
@@ -38,7 +37,11 @@ describe('two machines, one of them not fit', () => {
       ['range-over-route', 'cp-1'],
     ]);
     expect(exitCode).toBe(5);
-    expect(machines.flatMap(({ name }, index) => listingChanges(before[index]!, after[index]!).map((change) => `${name}: ${change}`))).toEqual([]);
+    expect(
+      machines.flatMap(({ name }, index) =>
+        listingChanges(before[index]!, after[index]!).map((change) => `${name}: ${change}`),
+      ),
+    ).toEqual([]);
   });
 
   it('pass when they are mended', async () => {
@@ -56,7 +59,9 @@ describe('two machines, one of them not fit', () => {
     await inflict(machine('w-1'), 'oldDropIn', 'oldNetworkPlugin', 'rejectedForwarding');
     const { exitCode, stdout } = await kubewright(['apply', '--check', '-f', clusterFile, '-o', 'json']);
     const { findings } = reportSchema.parse(JSON.parse(stdout));
-    expect(findings.filter(({ code }) => code !== 'cgroup-unfit').map(({ code, node, severity }) => [node, severity, code])).toEqual([
+    expect(
+      findings.filter(({ code }) => code !== 'cgroup-unfit').map(({ code, node, severity }) => [node, severity, code]),
+    ).toEqual([
       ['w-1', 'error', 'cni-config-first'],
       ['w-1', 'error', 'unit-overridden'],
       ['cp-1', 'error', 'kubelet-flags-left'],

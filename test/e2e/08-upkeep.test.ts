@@ -14,20 +14,21 @@ import { failuresOf, nameInPods } from '../lab-support/kubeadm/story-tests.ts';
 import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
 import { argumentsOf } from '../lab-support/process-starts.ts';
 import { machineOfInit } from '../lab-support/node-of-init.ts';
-import { kubectl } from '../lab-support/operator-kubectl.ts';
-import type { OperatorKubectl } from '../lab-support/operator-kubectl.ts';
+import { kubectl, type OperatorKubectl } from '../lab-support/operator-kubectl.ts';
 import { offerName, startProbePods } from '../lab-support/probe-pods.ts';
 import { complaintsOf, eventsOf } from '../lab-support/run-events.ts';
 import { allGood, sampleDuring } from '../lab-support/samples.ts';
 import { endSharedCluster, isControlPlane, operatorOf, sharedCluster } from '../lab-support/shared-cluster.ts';
-import { SHARED_LAB, raiseLab, readClusterFile } from '../lab-support/test-lab.ts';
-import type { Machine } from '../lab-support/test-lab.ts';
+import { SHARED_LAB, raiseLab, readClusterFile, type Machine } from '../lab-support/test-lab.ts';
 
 const WELL_WITHIN_MS = 120_000;
 const AFTERWARDS = 'made-afterwards';
 const QUOTA_BYTES = 6_442_450_944;
 
-/** The life of a cluster after its first day. Each test continues with the cluster of the test before, and this is the last file that uses the shared cluster. */
+/**
+ * The life of a cluster after its first day. Each test continues with the cluster of the test before, and this is the
+ * last file that uses the shared cluster.
+ */
 describe('a running cluster', () => {
   let file: string;
   let first: Machine;
@@ -48,38 +49,66 @@ describe('a running cluster', () => {
 
   afterAll(async () => endSharedCluster());
 
-  it('changes a flag of etcd while a control plane joins: two members always serve, and a write succeeds in every 5 s', async () => {
-    const joining = machines.find((machine) => isControlPlane(machine) && !members.some(({ name }) => name === machine.name))!;
-    const document = parseDocument(readFileSync(file, 'utf8'));
-    document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
-    document.addIn(
-      ['spec', 'nodes'],
-      (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === joining.name),
-    );
-    writeFileSync(file, String(document));
-    const controlPlanes = [members[0]!, ...members.slice(1), joining] as const;
-    const writer = writerFor(operator.kubeconfig, controlPlanes);
-    const attempts = { write: writer.send, members: await membersServe(2, controlPlanes) };
+  it(
+    'changes a flag of etcd while a control plane joins: ' +
+      'two members always serve, and a write succeeds in every 5 s',
+    async () => {
+      const joining = machines.find(
+        (machine) => isControlPlane(machine) && !members.some(({ name }) => name === machine.name),
+      )!;
+      const document = parseDocument(readFileSync(file, 'utf8'));
+      document.setIn(['spec', 'controlPlane', 'etcd', 'extraArgs', 'quota-backend-bytes'], QUOTA_BYTES);
+      document.addIn(
+        ['spec', 'nodes'],
+        (await readClusterFile(SHARED_LAB.name)).spec.nodes.find((node) => node['name'] === joining.name),
+      );
+      writeFileSync(file, String(document));
+      const controlPlanes = [members[0]!, ...members.slice(1), joining] as const;
+      const writer = writerFor(operator.kubeconfig, controlPlanes);
+      const attempts = { write: writer.send, members: await membersServe(2, controlPlanes) };
 
-    const { result, samples } = await sampleDuring(() => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']), 500, attempts);
+      const { result, samples } = await sampleDuring(
+        () => kubewright(['apply', '-f', file, '--yes', '--no-verify', '-o', 'json']),
+        500,
+        attempts,
+      );
 
-    expect(complaintsOf('apply', result)).toEqual([]);
-    const [{ accepted, longestGapMs }, looks] = [writer.report(), samples.get('members')!];
-    console.log(`${Math.round(result.seconds)} s; ${accepted} writes accepted, longest gap ${longestGapMs} ms; ${looks.length} looks at the members`);
-    expect(looks.filter(({ isGood }) => !isGood)).toEqual([]);
-    expect(longestGapMs).toBeLessThan(5000);
-    const steps = [...members.map(({ name }) => `${name}/etcd`), `${joining.name}/join`];
-    const turns = eventsOf(result.stdout).flatMap((event) => ((event.type === 'step.started' || event.type === 'step.finished') && steps.includes(event.step) ? [event.step] : []));
-    expect(turns).toEqual(steps.flatMap((step) => [step, step]));
-    for (const machine of controlPlanes) expect((await argumentsOf(machine, 'etcd')).flat()).toContain(`--quota-backend-bytes=${QUOTA_BYTES}`);
-  });
+      expect(complaintsOf('apply', result)).toEqual([]);
+      const [{ accepted, longestGapMs }, looks] = [writer.report(), samples.get('members')!];
+      console.log(
+        `${Math.round(result.seconds)} s; ${accepted} writes accepted, longest gap ${longestGapMs} ms; ` +
+          `${looks.length} looks at the members`,
+      );
+      expect(looks.filter(({ isGood }) => !isGood)).toEqual([]);
+      expect(longestGapMs).toBeLessThan(5000);
+      const steps = [...members.map(({ name }) => `${name}/etcd`), `${joining.name}/join`];
+      const turns = eventsOf(result.stdout).flatMap((event) =>
+        (event.type === 'step.started' || event.type === 'step.finished') && steps.includes(event.step)
+          ? [event.step]
+          : [],
+      );
+      expect(turns).toEqual(steps.flatMap((step) => [step, step]));
+      for (const machine of controlPlanes)
+        expect((await argumentsOf(machine, 'etcd')).flat()).toContain(`--quota-backend-bytes=${QUOTA_BYTES}`);
+    },
+  );
 
   it('loses the control plane that ran init, while kubectl, the API by its service, names and metrics go on', async () => {
     const others = machines.filter(({ name }) => name !== first.name);
     const remaining = { machines: others, operator, pods: await startProbePods(operator) };
     await allGood(everythingOf(remaining), WELL_WITHIN_MS);
 
-    const remove = ['node', 'remove', first.name, '-f', file, '--yes', '--allow', `remove=${first.name}`, '--no-verify'];
+    const remove = [
+      'node',
+      'remove',
+      first.name,
+      '-f',
+      file,
+      '--yes',
+      '--allow',
+      `remove=${first.name}`,
+      '--no-verify',
+    ];
     const { result, samples } = await sampleDuring(() => kubewright(remove), 500 * hostPace(), everythingOf(remaining));
 
     expect(complaintsOf('node remove', result)).toEqual([]);
@@ -98,12 +127,31 @@ describe('a running cluster', () => {
     const [identity, key] = [join(directory, 'backup.key'), await generateX25519Identity()];
     writeFileSync(identity, `${key}\n`, { mode: 0o600 });
     await kubectl(operator, 'create', 'secret', 'generic', 'password', '--from-literal=word=xyzzy');
-    const made = await mustKubewright(['backup', '--out', join(directory, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
+    const made = await mustKubewright([
+      'backup',
+      '--out',
+      join(directory, 'backups'),
+      '--recipient',
+      await identityToRecipient(key),
+      '-f',
+      file,
+      '--output',
+      'json',
+    ]);
     await kubectl(operator, 'delete', 'secret', 'password');
     await kubectl(operator, 'create', 'namespace', 'later');
 
     const allowed = ['restore', 'replace'].flatMap((code) => ['--allow', `${code}=${SHARED_LAB.name}`]);
-    const restored = await kubewright(['restore', (JSON.parse(made.stdout) as BackupJson).path, '--identity', identity, '-f', file, '--yes', ...allowed]);
+    const restored = await kubewright([
+      'restore',
+      (JSON.parse(made.stdout) as BackupJson).path,
+      '--identity',
+      identity,
+      '-f',
+      file,
+      '--yes',
+      ...allowed,
+    ]);
 
     expect(complaintsOf('restore', restored)).toEqual([]);
     expect(atob(await kubectl(operator, 'get', 'secret', 'password', '-o', 'jsonpath={.data.word}'))).toBe('xyzzy');

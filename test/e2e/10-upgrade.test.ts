@@ -4,13 +4,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { knownVersions } from '../../src/catalogue/catalogue.ts';
 import type { ArtifactLockJson } from '../../src/contract/artifact-lock.ts';
 import type { ReleaseListJson } from '../../src/contract/release-list.ts';
-import { kubewright, mustKubewright } from '../lab-support/kubewright.ts';
-import type { Ended } from '../lab-support/kubewright.ts';
-import { cachedKubectl, kubectlJson } from '../lab-support/operator-kubectl.ts';
-import type { OperatorKubectl } from '../lab-support/operator-kubectl.ts';
+import { kubewright, mustKubewright, type Ended } from '../lab-support/kubewright.ts';
+import { cachedKubectl, kubectlJson, type OperatorKubectl } from '../lab-support/operator-kubectl.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import { PATCH_LAB, clearLab, raiseLab, writeClusterFile } from '../lab-support/test-lab.ts';
-import type { Machine } from '../lab-support/test-lab.ts';
+import { PATCH_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../lab-support/test-lab.ts';
 
 /** The catalogue lacks the second release, so kubewright must ask its kubeadm. */
 const [FROM, TO] = ['1.36.3', '1.36.8'] as const;
@@ -25,7 +22,10 @@ interface Pods {
   }[];
 }
 interface Nodes {
-  readonly items: readonly { readonly metadata: { readonly name: string }; readonly status: { readonly nodeInfo: { readonly kubeletVersion: string } } }[];
+  readonly items: readonly {
+    readonly metadata: { readonly name: string };
+    readonly status: { readonly nodeInfo: { readonly kubeletVersion: string } };
+  }[];
 }
 
 describe(`a cluster goes from ${FROM} to ${TO}`, () => {
@@ -35,11 +35,18 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
   let machines: readonly Machine[] = [];
   let operator: OperatorKubectl;
   const run = (...words: readonly string[]): Promise<Ended> => kubewright([...words, '-f', clusterFile]);
-  const write = (version: string): Promise<void> => writeClusterFile(PATCH_LAB.name, clusterFile, {}, { kubernetes: { version } });
+  const write = (version: string): Promise<void> =>
+    writeClusterFile(PATCH_LAB.name, clusterFile, {}, { kubernetes: { version } });
   /** Pods that no upgrade replaces, and how often their containers have started again. */
   const stayingPods = async (): Promise<readonly string[]> => {
     const { items } = await kubectlJson<Pods>(operator, 'get', 'pods', '--namespace', 'kube-flannel');
-    return items.map(({ metadata, status }) => `${metadata.name} ${metadata.uid} ${String(status.containerStatuses?.map(({ restartCount }) => restartCount))}`).sort();
+    return items
+      .map(
+        ({ metadata, status }) =>
+          `${metadata.name} ${metadata.uid} ` +
+          String(status.containerStatuses?.map(({ restartCount }) => restartCount)),
+      )
+      .sort();
   };
 
   beforeAll(() => mustKubewright(['artifacts', 'ensure', '--kubernetes', TO, '--source', 'go']), BUILT_WITHIN_MS);
@@ -69,11 +76,15 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
 
   it('and runs the new version on every node', async () => {
     const { items } = await kubectlJson<Nodes>(operator, 'get', 'nodes');
-    expect(items.map(({ metadata, status }) => `${metadata.name} ${status.nodeInfo.kubeletVersion}`)).toEqual(machines.map(({ name }) => `${name} v${TO}`));
+    expect(items.map(({ metadata, status }) => `${metadata.name} ${status.nodeInfo.kubeletVersion}`)).toEqual(
+      machines.map(({ name }) => `${name} v${TO}`),
+    );
     const { exitCode, stdout, stderr } = await run('versions', '--source', 'go', '-o', 'json');
     expect(exitCode, stderr).toBe(0);
     const { releases } = JSON.parse(stdout) as ReleaseListJson;
-    expect(releases.filter(({ nodes }) => nodes.length > 0)).toMatchObject([{ version: TO, supported: true, cached: true, nodes: machines.map(({ name }) => name) }]);
+    expect(releases.filter(({ nodes }) => nodes.length > 0)).toMatchObject([
+      { version: TO, supported: true, cached: true, nodes: machines.map(({ name }) => name) },
+    ]);
   });
 
   it('keeps what kubeadm has answered in the lock file', async () => {

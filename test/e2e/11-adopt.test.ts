@@ -19,7 +19,9 @@ describe("a cluster in Kubespray's layout", () => {
   });
 
   it('runs etcd as a static pod, with the encrypted Secret from before', async () => {
-    expect(await read(lab.nodes[0]!, 'systemctl is-active etcd; crictl pods --name ^etcd- --state ready -q | wc -l')).toBe('inactive\n1\n');
+    expect(
+      await read(lab.nodes[0]!, 'systemctl is-active etcd; crictl pods --name ^etcd- --state ready -q | wc -l'),
+    ).toBe('inactive\n1\n');
     expect(await kubectl(lab.operator, 'get', 'secret', 'before', '-o', 'jsonpath={.data.word}')).toBe(btoa('kept'));
   });
 

@@ -44,12 +44,19 @@ describe('objects that kubewright 0.1.0 wrote in a cluster', () => {
 
   it('the ConfigMap has the applied settings, and means the first defaults', () => {
     const board = new DraftBoard(withCluster(runningSnapshot(clusterOf(plainEntry)), () => ({ configMaps })));
-    expect(appliedSettings(board)).toEqual({ networkPlugin: 'flannel', kubelet: { maxPods: 120 }, kubeProxy: { conntrack: { tcpCloseWaitTimeout: '30m' } } });
+    expect(appliedSettings(board)).toEqual({
+      networkPlugin: 'flannel',
+      kubelet: { maxPods: 120 },
+      kubeProxy: { conntrack: { tcpCloseWaitTimeout: '30m' } },
+    });
     expect(defaultsOfCluster(board)).toEqual(new Set());
   });
 
   it('the annotations of a Node name the labels and taints that kubewright has set', () => {
     const annotations = JSON.parse(recorded('objects/node-annotations.json')) as Record<string, string>;
-    expect(oldRecord({ isControlPlane: false, annotations }, configMaps)).toEqual({ labels: ['disk', 'rack'], taints: ['example.com/dedicated:PreferNoSchedule'] });
+    expect(oldRecord({ isControlPlane: false, annotations }, configMaps)).toEqual({
+      labels: ['disk', 'rack'],
+      taints: ['example.com/dedicated:PreferNoSchedule'],
+    });
   });
 });

@@ -9,11 +9,18 @@ import { release } from '../../src/catalogue/catalogue.ts';
 import { artifactLockJson } from '../../src/contract/artifact-lock.ts';
 
 type Archives = readonly { readonly name: ImageArchiveName; readonly version: string; readonly recipe: string }[];
-const recorded = JSON.parse(readFileSync(join(import.meta.dirname, 'recorded', 'image-recipes.json'), 'utf8')) as Readonly<Record<MakerName, Archives>>;
+const recorded = JSON.parse(
+  readFileSync(join(import.meta.dirname, 'recorded', 'image-recipes.json'), 'utf8'),
+) as Readonly<Record<MakerName, Archives>>;
 const { signal } = new AbortController();
 
 const lockOf = (source: MakerName, archives: Archives) =>
-  artifactLockJson({ kubernetes: '1.36.3', architecture: 'amd64', source, artifacts: archives.map((archive) => ({ ...archive, sha256: '0'.repeat(64) })) });
+  artifactLockJson({
+    kubernetes: '1.36.3',
+    architecture: 'amd64',
+    source,
+    artifacts: archives.map((archive) => ({ ...archive, sha256: '0'.repeat(64) })),
+  });
 
 describe.each([
   ['go', 'kubewright.dev/kube-router-netpol:v2.1.0', '2.1.0+2'],
@@ -23,7 +30,12 @@ describe.each([
 
   it('keeps its images, so that apply finds no difference', async () => {
     const source = await chooseSource(release('1.36.3'), undefined, { signal, lock });
-    const artifacts = recorded[maker].map(({ name }) => ({ name, version: source.versionOf(name), recipe: source.recipeOf(name, 'amd64') ?? '', sha256: undefined }));
+    const artifacts = recorded[maker].map(({ name }) => ({
+      name,
+      version: source.versionOf(name),
+      recipe: source.recipeOf(name, 'amd64') ?? '',
+      sha256: undefined,
+    }));
     expect(artifacts).toEqual(recorded[maker]);
     expect(lockDifferences(lock, { ...lock, artifacts, otherArchitectures: undefined })).toEqual([]);
     expect(source.release.images['kube-router']).toBe(image);

@@ -7,7 +7,9 @@ import { anyClusterArtifacts, clusterArtifacts } from '../../src/artifacts/artif
 import { release } from '../../src/catalogue/catalogue.ts';
 import { artifactLockSchema } from '../../src/contract/artifact-lock.ts';
 
-const recorded = artifactLockSchema.parse(JSON.parse(readFileSync(join(import.meta.dirname, 'recorded/upstream/cluster.lock'), 'utf8')));
+const recorded = artifactLockSchema.parse(
+  JSON.parse(readFileSync(join(import.meta.dirname, 'recorded/upstream/cluster.lock'), 'utf8')),
+);
 const signal = new AbortController().signal;
 
 // The recipe is also the end of the name of a cache entry.
@@ -15,7 +17,10 @@ it.each([
   ['all artifacts', anyClusterArtifacts],
   ['only those of a cluster without network policies', clusterArtifacts],
 ])('a lock of source upstream with %s keeps its versions and its recipes', async (_what, names) => {
-  const lock = { ...recorded, artifacts: recorded.artifacts.filter((artifact) => names.some((name) => name === artifact.name)) };
+  const lock = {
+    ...recorded,
+    artifacts: recorded.artifacts.filter((artifact) => names.some((name) => name === artifact.name)),
+  };
   const source = await chooseSource(release('1.36.3'), undefined, { signal, lock });
   const now = names.map((name) => ({ name, version: source.versionOf(name), recipe: source.recipeOf(name, 'amd64') }));
   expect(now).toEqual(lock.artifacts.map(({ sha256: _sha256, ...rest }) => rest));
@@ -30,6 +35,13 @@ it.each([
     url: expect.stringMatching(/\/containerd-static-2\.3\.4-linux-arm64\.tar\.gz$/) as string,
     archiveSha256: expect.stringMatching(/^ad21f456a69b/) as string,
   });
-  const artifacts = clusterArtifacts.map((name) => ({ name, version: source.versionOf(name), recipe: source.recipeOf(name, 'amd64'), sha256: undefined }));
-  expect(lock && lockDifferences(lock, { kubernetes, source: 'upstream', architecture: 'amd64', artifacts })).toEqual(lock && []);
+  const artifacts = clusterArtifacts.map((name) => ({
+    name,
+    version: source.versionOf(name),
+    recipe: source.recipeOf(name, 'amd64'),
+    sha256: undefined,
+  }));
+  expect(lock && lockDifferences(lock, { kubernetes, source: 'upstream', architecture: 'amd64', artifacts })).toEqual(
+    lock && [],
+  );
 });

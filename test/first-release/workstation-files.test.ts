@@ -36,7 +36,10 @@ describe('files that kubewright 0.1.0 wrote on a workstation', () => {
       network: { plugin: 'flannel', podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16' },
     });
     expect([cluster.wide.defaults, cluster.wide.network.policy]).toEqual([undefined, undefined]);
-    expect(cluster.nodes.map(({ name, role, address }) => `${name} ${role} ${address.openFor(name)}`)).toEqual(['cp-1 control-plane 10.88.212.11', 'w-1 worker 10.88.212.21']);
+    expect(cluster.nodes.map(({ name, role, address }) => `${name} ${role} ${address.openFor(name)}`)).toEqual([
+      'cp-1 control-plane 10.88.212.11',
+      'w-1 worker 10.88.212.21',
+    ]);
   });
 
   it('the lock file accepts the same artifacts, and no other bytes', async () => {
@@ -49,22 +52,34 @@ describe('files that kubewright 0.1.0 wrote on a workstation', () => {
       sha256: index.artifacts.find((each) => each.name === name)?.sha256,
     }));
     expect(lockDifferences(lock, { ...lock, artifacts })).toEqual([]);
-    const changed = artifacts.map((artifact) => (artifact.name === 'kubelet' ? { ...artifact, sha256: '0'.repeat(64) } : artifact));
-    expect(lockDifferences(lock, { ...lock, artifacts: changed })).toEqual([expect.stringMatching(/^kubelet: sha256 9206effe0ba6/)]);
+    const changed = artifacts.map((artifact) =>
+      artifact.name === 'kubelet' ? { ...artifact, sha256: '0'.repeat(64) } : artifact,
+    );
+    expect(lockDifferences(lock, { ...lock, artifacts: changed })).toEqual([
+      expect.stringMatching(/^kubelet: sha256 9206effe0ba6/),
+    ]);
   });
 
   it('the bundle has everything for a cluster without network policies', async () => {
     const index = await readIndex(recorded('bundle'));
     expect(() => checkIndex('bundle', index, { kubernetes: '1.36.3', names: clusterArtifacts })).not.toThrow();
-    expect(index.artifacts.flatMap(({ images = [] }) => images.map(({ name }) => name))).toContainEqual(expect.stringMatching(/\/kube-apiserver:v1\.36\.3$/));
+    expect(index.artifacts.flatMap(({ images = [] }) => images.map(({ name }) => name))).toContainEqual(
+      expect.stringMatching(/\/kube-apiserver:v1\.36\.3$/),
+    );
     const source = { words: 'the bundle', names: index.artifacts.map(({ name }) => name) };
-    expect(neededArtifacts(source, { parts: plainParts({ policy: 'disabled' }), etcdBridge: false, uploads: false })).toEqual(source.names);
-    expect(() => neededArtifacts(source, { parts: plainParts(), etcdBridge: false, uploads: false })).toThrow('It lacks images-policy');
+    expect(
+      neededArtifacts(source, { parts: plainParts({ policy: 'disabled' }), etcdBridge: false, uploads: false }),
+    ).toEqual(source.names);
+    expect(() => neededArtifacts(source, { parts: plainParts(), etcdBridge: false, uploads: false })).toThrow(
+      'It lacks images-policy',
+    );
   });
 
   it('the journal shows the last run', () => {
     vi.stubEnv('XDG_STATE_HOME', recorded('state'));
-    expect(lastRunOf(journalDirectory('kwfirst'))).toMatchObject({ lastRun: { command: 'apply', result: 'succeeded', stepsRun: 1, unfinished: [] } });
+    expect(lastRunOf(journalDirectory('kwfirst'))).toMatchObject({
+      lastRun: { command: 'apply', result: 'succeeded', stepsRun: 1, unfinished: [] },
+    });
     expect(leftByLastRun(journalDirectory('kwfirst'))).toBeUndefined();
   });
 

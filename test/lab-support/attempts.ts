@@ -1,6 +1,5 @@
 import { ask } from './on-machine.ts';
-import { tryKubectl } from './operator-kubectl.ts';
-import type { OperatorKubectl } from './operator-kubectl.ts';
+import { tryKubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import { resolveFromPod } from './probe-pods.ts';
 import type { Attempt } from './samples.ts';
 import type { Machine } from './test-lab.ts';
@@ -11,9 +10,15 @@ const ANSWER_SECONDS = 5;
 
 type Tried = Awaited<ReturnType<Attempt>>;
 
-/** Uses the machine's own kubeconfig. That of a worker belongs to its kubelet, which may read only its own node (Node authorizer, Kubernetes 1.34). */
+/**
+ * Uses the machine's own kubeconfig. That of a worker belongs to its kubelet, which may read only its own node (Node
+ * authorizer, Kubernetes 1.34).
+ */
 export async function getNodes(machine: Machine): Promise<Tried> {
-  const words = machine.role === 'control-plane' ? '--kubeconfig /etc/kubernetes/admin.conf get nodes' : `--kubeconfig /etc/kubernetes/kubelet.conf get node ${machine.name}`;
+  const words =
+    machine.role === 'control-plane'
+      ? '--kubeconfig /etc/kubernetes/admin.conf get nodes'
+      : `--kubeconfig /etc/kubernetes/kubelet.conf get node ${machine.name}`;
   const { exitCode, stderr } = await ask(machine, `kubectl ${words}`);
   return { isGood: exitCode === 0, detail: stderr.trim() };
 }
@@ -24,15 +29,27 @@ export async function operatorTry(operator: OperatorKubectl, ...words: readonly 
   return { isGood: exitCode === 0, detail: stderr.trim() };
 }
 
-/** Asks the API through the service `kubernetes`, like pods do. kube-proxy chooses an endpoint for each connection. Whether etcd answers there in time does not matter. */
+/**
+ * Asks the API through the service `kubernetes`, like pods do. kube-proxy chooses an endpoint for each connection.
+ * Whether etcd answers there in time does not matter.
+ */
 export async function askApiService(machine: Machine): Promise<Tried> {
-  const { exitCode, stdout, stderr } = await ask(machine, `curl -ksS --noproxy '*' --max-time ${ANSWER_SECONDS} ${API_SERVICE}/readyz`);
-  return { isGood: exitCode === 0 && (stdout === 'ok' || stdout.includes('[+]ping ok')), detail: `${stdout} ${stderr}`.trim() };
+  const { exitCode, stdout, stderr } = await ask(
+    machine,
+    `curl -ksS --noproxy '*' --max-time ${ANSWER_SECONDS} ${API_SERVICE}/readyz`,
+  );
+  return {
+    isGood: exitCode === 0 && (stdout === 'ok' || stdout.includes('[+]ping ok')),
+    detail: `${stdout} ${stderr}`.trim(),
+  };
 }
 
 /** Asks one API server at its own address, from another machine. */
 export async function askApiServer(from: Machine, { address }: Machine): Promise<Tried> {
-  const { exitCode, stdout, stderr } = await ask(from, `curl -ksS --noproxy '*' --max-time ${ANSWER_SECONDS} https://${address}:6443/readyz`);
+  const { exitCode, stdout, stderr } = await ask(
+    from,
+    `curl -ksS --noproxy '*' --max-time ${ANSWER_SECONDS} https://${address}:6443/readyz`,
+  );
   return { isGood: exitCode === 0 && stdout === 'ok', detail: `${stdout} ${stderr}`.trim() };
 }
 
@@ -44,9 +61,15 @@ export interface Remaining {
   readonly pods: ReadonlyMap<string, string>;
 }
 
-/** What must keep working while a test changes the cluster: kubectl, the service of the API and names in pods on every machine that stays, and metrics. */
+/**
+ * What must keep working while a test changes the cluster: kubectl, the service of the API and names in pods on every
+ * machine that stays, and metrics.
+ */
 export function everythingOf({ machines, operator, pods }: Remaining): Readonly<Record<string, Attempt>> {
-  const onEach = (what: string, attempt: (machine: Machine) => Promise<Tried>): readonly (readonly [string, Attempt])[] =>
+  const onEach = (
+    what: string,
+    attempt: (machine: Machine) => Promise<Tried>,
+  ): readonly (readonly [string, Attempt])[] =>
     machines.map((machine) => [`${what}, ${machine.name}`, () => attempt(machine)]);
   return Object.fromEntries([
     ...onEach('kubectl get nodes', getNodes),

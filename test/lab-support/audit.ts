@@ -1,7 +1,6 @@
 import type { FindingJson, ReportJson } from '../../src/contract/report.ts';
 import { labPaths } from '../../src/lab/lab-paths.ts';
-import { kubewright } from './kubewright.ts';
-import type { Ended } from './kubewright.ts';
+import { kubewright, type Ended } from './kubewright.ts';
 import type { Machine } from './test-lab.ts';
 
 /** Flags with which the audit reaches the cluster of a lab machine without a cluster file. */

@@ -5,8 +5,10 @@ import type { Machine } from './test-lab.ts';
 const LOOK_EVERY_MS = 1500;
 
 const TOKENS = `[ -f /etc/kubernetes/admin.conf ] && command -v kubectl > /dev/null || exit 0
-kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=3s -n kube-system get secrets --field-selector type=bootstrap.kubernetes.io/token \\
-  -o 'jsonpath={range .items[*]}{.data.token-id}.{.data.token-secret}{"\\n"}{end}' 2> /dev/null | while IFS=. read -r id secret; do
+kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=3s \
+-n kube-system get secrets --field-selector type=bootstrap.kubernetes.io/token \\
+  -o 'jsonpath={range .items[*]}{.data.token-id}.{.data.token-secret}{"\\n"}{end}' 2> /dev/null \
+| while IFS=. read -r id secret; do
   printf '%s.%s\\n' "$(printf %s "$id" | base64 -d)" "$(printf %s "$secret" | base64 -d)"
 done`;
 

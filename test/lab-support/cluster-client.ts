@@ -6,12 +6,10 @@ import { defaultVersion, findRelease } from '../../src/catalogue/catalogue.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { ROOT, mustKubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
-import { cachedKubectl, kubectl } from './operator-kubectl.ts';
-import type { OperatorKubectl } from './operator-kubectl.ts';
+import { cachedKubectl, kubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import { favourPods } from './pod-weight.ts';
 import { PROBE_RESOURCES } from './probe-pods.ts';
-import { clearLab, raiseLab, writeClusterFile } from './test-lab.ts';
-import type { Machine, TestLab } from './test-lab.ts';
+import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from './test-lab.ts';
 
 const NAMESPACE = 'kubewright-client';
 const FOLDER = '/opt/kubewright-client';
@@ -41,25 +39,40 @@ export interface ClientReport {
   readonly failures: readonly ClientFailure[];
 }
 
-/** Builds the client and starts it on a machine, with an HTTP service of two replicas. Their disruption budget allows one of them to leave. */
-export async function startClient(operator: OperatorKubectl, { name }: Machine, machines: readonly Machine[], version: string = defaultVersion): Promise<void> {
+/**
+ * Builds the client and starts it on a machine, with an HTTP service of two replicas.
+ * Their disruption budget allows one of them to leave.
+ */
+export async function startClient(
+  operator: OperatorKubectl,
+  { name }: Machine,
+  machines: readonly Machine[],
+  version: string = defaultVersion,
+): Promise<void> {
   const machine = machines.find((each) => each.name === name)!;
   await install(operator, machine, objects(name, version, []));
 }
 
 /** Like `startClient`. The client also patches a ConfigMap about three times a second. */
 export async function startWritingClient(operator: OperatorKubectl, machine: Machine): Promise<void> {
-  const [namespace, ...others] = objects(machine.name, defaultVersion, [`/api/v1/namespaces/${NAMESPACE}/configmaps/${WRITTEN}`]);
+  const [namespace, ...others] = objects(machine.name, defaultVersion, [
+    `/api/v1/namespaces/${NAMESPACE}/configmaps/${WRITTEN}`,
+  ]);
   await install(operator, machine, [namespace!, ...writtenObjects(), ...others]);
 }
 
 async function install(operator: OperatorKubectl, machine: Machine, items: readonly object[]): Promise<void> {
   const program = join(`${operator.kubeconfig}.client`);
   const source = join(ROOT, 'test/lab-support/cluster-client/main.go');
-  await promisify(execFile)('go', ['build', '-o', program, '-ldflags', '-s -w', source], { env: { ...process.env, CGO_ENABLED: '0' } });
+  await promisify(execFile)('go', ['build', '-o', program, '-ldflags', '-s -w', source], {
+    env: { ...process.env, CGO_ENABLED: '0' },
+  });
   await favourPods(machine.lab);
   const bytes = readFileSync(program).toString('base64');
-  await read(machine, `mkdir -p ${FOLDER}; base64 -d >${FOLDER}/client <<'END'\n${bytes}\nEND\nchmod 755 ${FOLDER}/client`);
+  await read(
+    machine,
+    `mkdir -p ${FOLDER}; base64 -d >${FOLDER}/client <<'END'\n${bytes}\nEND\nchmod 755 ${FOLDER}/client`,
+  );
   const file = `${operator.kubeconfig}.client.json`;
   writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   await kubectl(operator, 'apply', '--filename', file);
@@ -74,7 +87,9 @@ interface Watched {
   readonly fromMs: number;
 }
 
-/** Deploys a cluster on new machines, and starts the client on the first worker. The directory gets the cluster file. */
+/**
+ * Deploys a cluster on new machines, and starts the client on the first worker. The directory gets the cluster file.
+ */
 export async function deployWithClient(lab: TestLab, directory: string): Promise<Watched> {
   const clusterFile = join(directory, 'cluster.yaml');
   await clearLab(lab);
@@ -99,7 +114,11 @@ export async function watchWithClient(machines: readonly Machine[], directory: s
 
 /** Returns the time from which a failure counts. The first requests may come before the proxies know the service. */
 export async function clientSettled(operator: OperatorKubectl): Promise<number> {
-  await pollUntil(async () => ((await reportOfClient(operator)).counts.http > 200 ? true : undefined), { what: 'requests of the client', deadlineMs: 60_000, everyMs: 2000 });
+  await pollUntil(async () => ((await reportOfClient(operator)).counts.http > 200 ? true : undefined), {
+    what: 'requests of the client',
+    deadlineMs: 60_000,
+    everyMs: 2000,
+  });
   return Date.now();
 }
 
@@ -117,9 +136,14 @@ export async function reportOfClient(operator: OperatorKubectl): Promise<ClientR
     'jsonpath={.items[*].status.containerStatuses[*].restartCount}',
   );
   if (restarts !== '0') throw new Error(`the client has restarted ${restarts} times, so its log lacks requests`);
-  const lines = (await kubectl(operator, '--namespace', NAMESPACE, 'logs', 'daemonset/client')).split('\n').filter((line) => line.startsWith('{'));
+  const lines = (await kubectl(operator, '--namespace', NAMESPACE, 'logs', 'daemonset/client'))
+    .split('\n')
+    .filter((line) => line.startsWith('{'));
   const said = lines.map((line) => JSON.parse(line) as ClientFailure & { readonly counts?: ClientReport['counts'] });
-  return { counts: said.findLast(({ counts }) => counts !== undefined)?.counts ?? { dns: 0, http: 0, api: 0 }, failures: said.filter(({ counts }) => counts === undefined) };
+  return {
+    counts: said.findLast(({ counts }) => counts !== undefined)?.counts ?? { dns: 0, http: 0, api: 0 },
+    failures: said.filter(({ counts }) => counts === undefined),
+  };
 }
 
 function writtenObjects(): readonly object[] {
@@ -128,8 +152,19 @@ function writtenObjects(): readonly object[] {
   const subjects = [{ kind: 'ServiceAccount', name: 'default', namespace: NAMESPACE }];
   return [
     { apiVersion: 'v1', kind: 'ConfigMap', metadata },
-    { apiVersion: `${apiGroup}/v1`, kind: 'Role', metadata, rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [WRITTEN], verbs: ['patch'] }] },
-    { apiVersion: `${apiGroup}/v1`, kind: 'RoleBinding', metadata, roleRef: { apiGroup, kind: 'Role', name: WRITTEN }, subjects },
+    {
+      apiVersion: `${apiGroup}/v1`,
+      kind: 'Role',
+      metadata,
+      rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [WRITTEN], verbs: ['patch'] }],
+    },
+    {
+      apiVersion: `${apiGroup}/v1`,
+      kind: 'RoleBinding',
+      metadata,
+      roleRef: { apiGroup, kind: 'Role', name: WRITTEN },
+      subjects,
+    },
   ];
 }
 
@@ -139,7 +174,14 @@ function objects(node: string, version: string, moreArguments: readonly string[]
   const metadata = (name: string): object => ({ name, namespace: NAMESPACE });
   const web = {
     terminationGracePeriodSeconds: 30,
-    topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'ScheduleAnyway', labelSelector: { matchLabels: WEB } }],
+    topologySpreadConstraints: [
+      {
+        maxSkew: 1,
+        topologyKey: 'kubernetes.io/hostname',
+        whenUnsatisfiable: 'ScheduleAnyway',
+        labelSelector: { matchLabels: WEB },
+      },
+    ],
     containers: [
       {
         name: 'web',
@@ -157,7 +199,12 @@ function objects(node: string, version: string, moreArguments: readonly string[]
       {
         name: 'client',
         image,
-        command: [`${FOLDER}/client`, `web.${NAMESPACE}.svc.cluster.local`, `http://web.${NAMESPACE}.svc.cluster.local./`, ...moreArguments],
+        command: [
+          `${FOLDER}/client`,
+          `web.${NAMESPACE}.svc.cluster.local`,
+          `http://web.${NAMESPACE}.svc.cluster.local./`,
+          ...moreArguments,
+        ],
         volumeMounts: [{ name: 'client', mountPath: FOLDER }],
         resources: PROBE_RESOURCES,
       },
@@ -174,8 +221,18 @@ function objects(node: string, version: string, moreArguments: readonly string[]
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' },
       subjects: [subject],
     },
-    { apiVersion: 'v1', kind: 'Service', metadata: metadata('web'), spec: { selector: WEB, ports: [{ port: 80, targetPort: PORT }] } },
-    { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: metadata('web'), spec: { minAvailable: 1, selector: { matchLabels: WEB } } },
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: metadata('web'),
+      spec: { selector: WEB, ports: [{ port: 80, targetPort: PORT }] },
+    },
+    {
+      apiVersion: 'policy/v1',
+      kind: 'PodDisruptionBudget',
+      metadata: metadata('web'),
+      spec: { minAvailable: 1, selector: { matchLabels: WEB } },
+    },
     {
       apiVersion: 'apps/v1',
       kind: 'Deployment',

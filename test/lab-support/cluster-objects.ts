@@ -1,5 +1,4 @@
-import { kubectlJson } from './operator-kubectl.ts';
-import type { OperatorKubectl } from './operator-kubectl.ts';
+import { kubectlJson, type OperatorKubectl } from './operator-kubectl.ts';
 
 interface Condition {
   readonly type: string;
@@ -8,7 +7,10 @@ interface Condition {
 
 interface NodeObject {
   readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
-  readonly status: { readonly conditions: readonly Condition[]; readonly addresses: readonly { readonly type: string; readonly address: string }[] };
+  readonly status: {
+    readonly conditions: readonly Condition[];
+    readonly addresses: readonly { readonly type: string; readonly address: string }[];
+  };
 }
 
 interface PodObject {
@@ -34,7 +36,13 @@ export interface SeenNode {
 
 /** Nodes as kubectl shows them, by name. */
 export async function nodesOf(operator: OperatorKubectl): Promise<readonly SeenNode[]> {
-  const { items } = await kubectlJson<{ readonly items: readonly NodeObject[] }>(operator, 'get', 'nodes', '--sort-by', '.metadata.name');
+  const { items } = await kubectlJson<{ readonly items: readonly NodeObject[] }>(
+    operator,
+    'get',
+    'nodes',
+    '--sort-by',
+    '.metadata.name',
+  );
   return items.map(({ metadata, status }) => ({
     name: metadata.name,
     isReady: holds(status.conditions, 'Ready'),

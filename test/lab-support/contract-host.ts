@@ -40,7 +40,10 @@ export interface ContractWorld {
   readonly record: ContractRecord;
 }
 
-/** A fleet whose hosts read their own facts before and after every step, and compare them with the predictions of the actions. */
+/**
+ * A fleet whose hosts read their own facts before and after every step,
+ * and compare them with the predictions of the actions.
+ */
 export function contractFleet(world: ContractWorld): Fleet {
   return new Map([...world.fleet].map(([hostId, host]) => [hostId, contractHost(host, world)]));
 }
@@ -62,7 +65,12 @@ function contractHost(host: Host, world: ContractWorld): Host {
   };
 }
 
-async function* runHeld(host: Host, request: RunRequest, world: ContractWorld, signal: AbortSignal): AsyncGenerator<HostRunEvent> {
+async function* runHeld(
+  host: Host,
+  request: RunRequest,
+  world: ContractWorld,
+  signal: AbortSignal,
+): AsyncGenerator<HostRunEvent> {
   const step = world.steps.find(({ id }) => id === request.stepId);
   const actions = step?.actions.map(({ action }) => action) ?? [];
   const before = await look(host, actions, world, signal);
@@ -77,7 +85,9 @@ async function* runHeld(host: Host, request: RunRequest, world: ContractWorld, s
         world.record.note(
           request.stepId,
           action,
-          role === 'goal' ? predictionErrors(action, { predicted, after }, request.inputs) : meansErrors(action, after, { inputs: request.inputs, outputs }),
+          role === 'goal'
+            ? predictionErrors(action, { predicted, after }, request.inputs)
+            : meansErrors(action, after, { inputs: request.inputs, outputs }),
         );
       }
     }
@@ -85,13 +95,21 @@ async function* runHeld(host: Host, request: RunRequest, world: ContractWorld, s
   }
 }
 
-async function look(host: Host, actions: readonly Action[], { fleet, observer }: ContractWorld, signal: AbortSignal): Promise<View> {
+async function look(
+  host: Host,
+  actions: readonly Action[],
+  { fleet, observer }: ContractWorld,
+  signal: AbortSignal,
+): Promise<View> {
   const probes = actions.flatMap((action) => [...kindOf(action).probes(), ...placed(action)]);
   const through = fleet.get(observer);
   if (through === undefined) throw new Error(`${observer} is not in the fleet`);
   const seen = await observeHost(host, probes, signal);
   const isAsked = actions.some((action) => action.kind === 'token-create' || asksCluster(action, seen));
-  return { host: seen, cluster: isAsked ? await readCluster(observer, through, signal) : unknown('no action of the step asks for it') };
+  return {
+    host: seen,
+    cluster: isAsked ? await readCluster(observer, through, signal) : unknown('no action of the step asks for it'),
+  };
 }
 
 /** kubewright does not read the places of secrets. */

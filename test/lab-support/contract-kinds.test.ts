@@ -7,6 +7,10 @@ import { KINDS_AFTER_DEPLOYMENT, KINDS_ELSEWHERE } from './contract-kinds.ts';
 
 it('lists every kind of action that a deployment lacks', () => {
   const cluster = clusterOf(plainEntry);
-  const deployed = planDeploy(inputFor(cluster, bareMachines(cluster))).plan.steps.flatMap(({ actions }) => actions.map(({ action }) => action.kind));
-  expect([...new Set([...deployed, ...KINDS_AFTER_DEPLOYMENT, ...KINDS_ELSEWHERE])].toSorted()).toEqual(actionKinds.toSorted());
+  const deployed = planDeploy(inputFor(cluster, bareMachines(cluster))).plan.steps.flatMap(({ actions }) =>
+    actions.map(({ action }) => action.kind),
+  );
+  expect([...new Set([...deployed, ...KINDS_AFTER_DEPLOYMENT, ...KINDS_ELSEWHERE])].toSorted()).toEqual(
+    actionKinds.toSorted(),
+  );
 });

@@ -4,7 +4,8 @@ import { ROOT, mustKubewright, start } from './kubewright.ts';
 export async function withDemoLab<T>(work: (lab: string) => Promise<T>): Promise<T> {
   const { stdout } = await mustKubewright(['lab', 'list', '-o', 'json']);
   const { machines } = JSON.parse(stdout) as { readonly machines: readonly { readonly lab: string }[] };
-  if (machines.some(({ lab }) => lab === 'demo')) throw new Error('there is a lab demo, and somebody may use it: remove it with kubewright lab down --name demo');
+  if (machines.some(({ lab }) => lab === 'demo'))
+    throw new Error('there is a lab demo, and somebody may use it: remove it with kubewright lab down --name demo');
   try {
     return await work('demo');
   } finally {

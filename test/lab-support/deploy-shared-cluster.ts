@@ -6,24 +6,24 @@ import { parse } from 'yaml';
 import { defaultVersion } from '../../src/catalogue/catalogue.ts';
 import { captureToken } from './capture-tokens.ts';
 import { downloadInto } from './downloading-workstation.ts';
-import { kubewright, mustKubewright } from './kubewright.ts';
-import type { Ended } from './kubewright.ts';
+import { kubewright, mustKubewright, type Ended } from './kubewright.ts';
 import { readmeCommands, withValues } from './readme-commands.ts';
-import type { SharedCluster } from './shared-cluster.ts';
-import { KEPT_IN, SHARED_FILES, isControlPlane } from './shared-cluster.ts';
+import { KEPT_IN, SHARED_FILES, isControlPlane, type SharedCluster } from './shared-cluster.ts';
 import { logSsh } from './ssh-log.ts';
 import { lockTestLabs } from './lock-test-labs.ts';
 import { BY_SUDO, writeSharedClusterFile } from './shared-settings.ts';
 import { addSudoUser } from './sudo-users.ts';
-import { SHARED_LAB, clearLab, raiseLab } from './test-lab.ts';
-import type { Machine } from './test-lab.ts';
+import { SHARED_LAB, clearLab, raiseLab, type Machine } from './test-lab.ts';
 import type { UpstreamMirror } from './upstream-mirror.ts';
 import { watchArguments } from './watch-arguments.ts';
 
 /** Set this to work on a test that creates its own lab. The shared cluster is then not deployed. */
 const IS_ALONE = process.env['KUBEWRIGHT_TEST_ALONE'] === '1';
 
-/** Deploys the cluster that tests share on bare machines, and removes it at the end of all tests. The tests themselves report what is wrong with it. */
+/**
+ * Deploys the cluster that tests share on bare machines, and removes it at the end of all tests.
+ * The tests themselves report what is wrong with it.
+ */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   if (IS_ALONE) return (await lockTestLabs()).release;
   const kept = KEPT_IN === undefined ? undefined : readKept(KEPT_IN);
@@ -41,10 +41,14 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
     }
   };
   try {
-    // The cluster of `make test` is downloaded, as the README shows. That of `make soak` comes from a bundle of source go.
+    // The cluster of `make test` is downloaded, as the README shows.
+    // That of `make soak` comes from a bundle of source go.
     const isDownloaded = project.name === 'e2e';
     if (kept === undefined && isDownloaded) mirror = await downloadInto(directory);
-    project.provide('sharedCluster', kept ?? (await deploy(directory, isDownloaded ? startFromReadme : startFromBundle, mirror)));
+    project.provide(
+      'sharedCluster',
+      kept ?? (await deploy(directory, isDownloaded ? startFromReadme : startFromBundle, mirror)),
+    );
     return remove;
   } catch (error) {
     await remove();
@@ -62,15 +66,24 @@ function readKept(directory: string): SharedCluster | undefined {
 /** Writes the cluster file and gets the artifacts. Returns the words of `apply`. */
 type Start = (clusterFile: string, machines: readonly Machine[]) => Promise<readonly string[]>;
 
-/** The README's `init` and `plan`. In between, the file gets the lab's SSH key and the settings that the tests look for. */
+/**
+ * The README's `init` and `plan`. In between, the file gets the lab's SSH key and the settings that the tests look for.
+ */
 const startFromReadme: Start = async (clusterFile, machines) => {
   const { init, plan, apply } = readmeCommands();
   const cwd = dirname(clusterFile);
-  const addresses = (isWanted: boolean): string => machines.flatMap((machine) => (isControlPlane(machine) === isWanted ? [machine.address] : [])).join(',');
-  const own = withValues(init, { '--name': SHARED_LAB.name, '--control-plane': addresses(true), '--worker': addresses(false) });
+  const addresses = (isWanted: boolean): string =>
+    machines.flatMap((machine) => (isControlPlane(machine) === isWanted ? [machine.address] : [])).join(',');
+  const own = withValues(init, {
+    '--name': SHARED_LAB.name,
+    '--control-plane': addresses(true),
+    '--worker': addresses(false),
+  });
   // Only this release is built for the tests.
   await mustKubewright([...own, '--kubernetes-version', defaultVersion], { cwd });
-  const { ssh: _ssh, ...spec } = (parse(readFileSync(clusterFile, 'utf8')) as { readonly spec: Record<string, unknown> }).spec;
+  const { ssh: _ssh, ...spec } = (
+    parse(readFileSync(clusterFile, 'utf8')) as { readonly spec: Record<string, unknown> }
+  ).spec;
   await writeSharedClusterFile(clusterFile, machines, spec);
   writeFileSync(join(cwd, SHARED_FILES.planErrors), (await mustKubewright(plan, { cwd })).stderr);
   return apply;
@@ -107,7 +120,8 @@ async function deploy(directory: string, begin: Start, mirror: UpstreamMirror | 
     applyExitCode: ended.exitCode,
     roundTrips: log.roundTrips(),
   };
-  if (ended.exitCode === 0) await mustKubewright(withValues(readmeCommands().kubeconfig, { '--out': cluster.kubeconfig }), { cwd: directory });
+  if (ended.exitCode === 0)
+    await mustKubewright(withValues(readmeCommands().kubeconfig, { '--out': cluster.kubeconfig }), { cwd: directory });
   writeFileSync(join(directory, SHARED_FILES.record), JSON.stringify(cluster), { mode: 0o600 });
   return cluster;
 }
@@ -129,7 +143,8 @@ async function applyWatched(
   const ended = await kubewright([...apply, '--yes', '--no-verify', '-o', 'json'], { cwd: directory, env });
   over.abort();
   watch.stop();
-  const write = (file: keyof typeof SHARED_FILES, text: string): void => writeFileSync(join(directory, SHARED_FILES[file]), text, { mode: 0o600 });
+  const write = (file: keyof typeof SHARED_FILES, text: string): void =>
+    writeFileSync(join(directory, SHARED_FILES[file]), text, { mode: 0o600 });
   write('events', ended.stdout);
   write('errors', ended.stderr);
   write('seenArguments', [...watch.seen].join('\n'));

@@ -4,8 +4,7 @@ import { kubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
 import { SAVED_LAB, startSavedCluster, stopSavedCluster } from './saved-cluster.ts';
 import { scratchDirectory } from './scratch-directory.ts';
-import { writeClusterFile } from './test-lab.ts';
-import type { Machine } from './test-lab.ts';
+import { writeClusterFile, type Machine } from './test-lab.ts';
 
 export const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
@@ -36,7 +35,15 @@ export class EditedCluster {
 
   async tryApply({ spec, nodes, flags = [] }: Edit): Promise<{ exitCode: number | null; said: string }> {
     await writeClusterFile(SAVED_LAB.name, this.file, nodes, spec);
-    const { exitCode, stdout, stderr } = await kubewright(['apply', '--yes', '--source', 'go', '-f', this.file, ...flags]);
+    const { exitCode, stdout, stderr } = await kubewright([
+      'apply',
+      '--yes',
+      '--source',
+      'go',
+      '-f',
+      this.file,
+      ...flags,
+    ]);
     return { exitCode, said: `${stdout}${stderr}` };
   }
 

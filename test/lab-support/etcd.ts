@@ -3,7 +3,9 @@ import type { Answer } from './machine-shell.ts';
 import type { Machine } from './test-lab.ts';
 
 const PKI = '/etc/kubernetes/pki/etcd';
-const ETCDCTL = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${PKI}/ca.crt --cert=${PKI}/healthcheck-client.crt --key=${PKI}/healthcheck-client.key`;
+const ETCDCTL =
+  `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${PKI}/ca.crt ` +
+  `--cert=${PKI}/healthcheck-client.crt --key=${PKI}/healthcheck-client.key`;
 
 export interface Member {
   readonly id: string;
@@ -12,13 +14,18 @@ export interface Member {
   readonly isLearner: boolean;
 }
 
-/** The members of etcd as the one on this machine lists them, by name. Ids are decimal texts, because JSON numbers are not exact enough. */
+/**
+ * The members of etcd as the one on this machine lists them, by name.
+ * Ids are decimal texts, because JSON numbers are not exact enough.
+ */
 export async function etcdMembers(machine: Machine): Promise<readonly Member[]> {
   const text = await read(machine, `${ETCDCTL} -w json member list`);
   const { members } = JSON.parse(text.replaceAll(/"ID":(\d+)/g, '"ID":"$1"')) as {
     readonly members: readonly { ID: string; name?: string; peerURLs: string[]; isLearner?: boolean }[];
   };
-  return members.map(({ ID, name = '', peerURLs, isLearner = false }) => ({ id: ID, name, peerURLs, isLearner })).sort((a, b) => a.name.localeCompare(b.name));
+  return members
+    .map(({ ID, name = '', peerURLs, isLearner = false }) => ({ id: ID, name, peerURLs, isLearner }))
+    .sort((a, b) => a.name.localeCompare(b.name));
 }
 
 /** Runs etcdctl on a control plane with the credentials of its member. */

@@ -10,5 +10,8 @@ export function keepFigures(name: string, figures: object): void {
   const directory = join(ROOT, 'bench/results');
   mkdirSync(directory, { recursive: true });
   const machine = { cpus: cpus().length, memoryGiB: Math.round(totalmem() / GIB), node: process.versions.node };
-  writeFileSync(join(directory, `${name}.json`), `${JSON.stringify({ measuredAt: new Date().toISOString(), machine, ...figures }, undefined, 2)}\n`);
+  writeFileSync(
+    join(directory, `${name}.json`),
+    `${JSON.stringify({ measuredAt: new Date().toISOString(), machine, ...figures }, undefined, 2)}\n`,
+  );
 }

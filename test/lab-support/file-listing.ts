@@ -1,7 +1,10 @@
 import { readLines } from './on-machine.ts';
 import type { Machine } from './test-lab.ts';
 
-/** Paths that the running cluster and services of the machine write all the time, each with its writer. Everything else must stay unchanged. */
+/**
+ * Paths that the running cluster and services of the machine write all the time, each with its writer.
+ * Everything else must stay unchanged.
+ */
 const WRITTEN_BY_OTHERS: Readonly<Record<string, string>> = {
   '/proc': 'the kernel',
   '/sys': 'the kernel',
@@ -20,16 +23,22 @@ const PRUNED = Object.keys(WRITTEN_BY_OTHERS)
   .join(' -o ');
 
 /**
- * Every file, directory and link of a machine with size, inode, mode and times. `%C@` changes with any change, also of name or mode. `/tmp` itself is left out,
- * because it changes with each file of runc.
+ * Every file, directory and link of a machine with size, inode, mode and times. `%C@` changes with any change, also of
+ * name or mode. `/tmp` itself is left out, because it changes with each file of runc.
  */
 export async function fileListing(machine: Machine): Promise<ReadonlyMap<string, string>> {
-  const lines = await readLines(machine, `find / \\( ${PRUNED} \\) -prune -o -path /tmp -o -printf '%p\\t%y %s %i %m %T@ %C@\\n' 2>/dev/null; true`);
+  const lines = await readLines(
+    machine,
+    `find / \\( ${PRUNED} \\) -prune -o -path /tmp -o -printf '%p\\t%y %s %i %m %T@ %C@\\n' 2>/dev/null; true`,
+  );
   return new Map(lines.map((line) => [line.slice(0, line.indexOf('\t')), line.slice(line.indexOf('\t') + 1)]));
 }
 
 /** The differences between two listings, one a line. */
-export function listingChanges(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): readonly string[] {
+export function listingChanges(
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): readonly string[] {
   const gone = [...before.keys()].filter((path) => !after.has(path)).map((path) => `gone: ${path}`);
   const changed = [...after]
     .filter(([path, state]) => before.get(path) !== state)

@@ -14,10 +14,13 @@ export interface FirstRelease {
 /** Makes a git worktree of kubewright 0.1.0 in a new directory. It uses the npm packages of this checkout. */
 export async function checkOutFirstRelease(directory: string): Promise<FirstRelease> {
   await outputOf('git', ['-C', ROOT, 'worktree', 'add', '--detach', directory, COMMIT]);
-  // With one link to all of node_modules, both versions would share `.cache`, and the old one would find the current assets.
+  // With one link to all of node_modules, both versions would share `.cache`,
+  // and the old one would find the current assets.
   const packages = (await readdir(join(ROOT, 'node_modules'))).filter((name) => !name.startsWith('.'));
   await mkdir(join(directory, 'node_modules'));
-  await Promise.all(packages.map((name) => symlink(join(ROOT, 'node_modules', name), join(directory, 'node_modules', name))));
+  await Promise.all(
+    packages.map((name) => symlink(join(ROOT, 'node_modules', name), join(directory, 'node_modules', name))),
+  );
   return {
     run: (...words) => outputOf(join(directory, 'bin', 'kubewright'), words),
     remove: () => outputOf('git', ['-C', ROOT, 'worktree', 'remove', '--force', directory]),

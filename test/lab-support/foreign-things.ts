@@ -2,8 +2,8 @@ import { read } from './on-machine.ts';
 import type { Machine } from './test-lab.ts';
 
 /**
- * Creates things of other software on a machine: network namespaces with names, one of them named like those of CNI plugins, files that a deployment replaces or
- * does not know, and a directory tree without files, as packages make it.
+ * Creates things of other software on a machine: network namespaces with names, one of them named like those of CNI
+ * plugins, files that a deployment replaces or does not know, and a directory tree without files, as packages make it.
  */
 export async function plantForeignThings(machine: Machine): Promise<void> {
   await read(
@@ -31,12 +31,20 @@ export async function startGuest(machine: Machine): Promise<void> {
     [
       'set -e',
       'mkdir -p /srv/guest/bin; cp "$(readlink -f "$(command -v kubectl)")" /srv/guest/bin/guest-waits',
-      `ctr -n ${space} run --detach --null-io --rootfs /srv/guest ${name} /bin/guest-waits proxy --port=8099 --server=http://127.0.0.1:9`,
+      `ctr -n ${space} run --detach --null-io --rootfs /srv/guest ${name} /bin/guest-waits proxy ` +
+        '--port=8099 --server=http://127.0.0.1:9',
     ].join('\n'),
   );
 }
 
-/** The content of one of the namespaces, if both can still be entered. Their files may exist although the namespaces do not work. */
+/**
+ * The content of one of the namespaces, if both can still be entered.
+ * Their files may exist although the namespaces do not work.
+ */
 export async function enterForeignNamespace(machine: Machine): Promise<string> {
-  return read(machine, 'nsenter --net=/run/netns/foreign true && nsenter --net=/run/netns/cni-foreign cat /proc/net/dev 2>&1 || echo "cannot be entered"');
+  return read(
+    machine,
+    'nsenter --net=/run/netns/foreign true && ' +
+      'nsenter --net=/run/netns/cni-foreign cat /proc/net/dev 2>&1 || echo "cannot be entered"',
+  );
 }

@@ -13,7 +13,10 @@ function medianStartMs(): number {
   return times.toSorted((a, b) => a - b)[Math.floor(RUNS / 2)] ?? REFERENCE_MS;
 }
 
-/** How much slower this host is now than that one, at least 1. Tests multiply their limits with it, because these are for kubewright and not for the processor. */
+/**
+ * How much slower this host is now than that one, at least 1.
+ * Tests multiply their limits with it, because these are for kubewright and not for the processor.
+ */
 export function hostPace(): number {
   return Math.max(1, medianStartMs() / REFERENCE_MS);
 }

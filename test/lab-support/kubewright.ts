@@ -1,5 +1,4 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { collectText } from './on-machine.ts';
@@ -33,12 +32,18 @@ export interface RunOptions {
 /** Starts a program with additional environment variables, and collects its output. */
 export function start(program: string, args: readonly string[], { cwd, env, onLine }: RunOptions = {}): Running {
   const began = performance.now();
-  const child = spawn(program, args, { ...(cwd !== undefined && { cwd }), env: { ...process.env, NO_COLOR: '1', ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(program, args, {
+    ...(cwd !== undefined && { cwd }),
+    env: { ...process.env, NO_COLOR: '1', ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   const stdout = collectText(child.stdout, onLine);
   const stderr = collectText(child.stderr);
   const ended = new Promise<Ended>((resolve, reject) => {
     child.once('error', reject);
-    child.once('close', (exitCode) => resolve({ exitCode, stdout: stdout(), stderr: stderr(), seconds: (performance.now() - began) / 1000 }));
+    child.once('close', (exitCode) =>
+      resolve({ exitCode, stdout: stdout(), stderr: stderr(), seconds: (performance.now() - began) / 1000 }),
+    );
   });
   return { child, ended };
 }
@@ -61,9 +66,13 @@ export async function kubewright(args: readonly string[], options: RunOptions = 
   return startKubewright(args, options).ended;
 }
 
-/** Runs kubewright for something that the test needs but does not judge. Throws with its output if it does not end with 0. */
+/**
+ * Runs kubewright for something that the test needs but does not judge.
+ * Throws with its output if it does not end with 0.
+ */
 export async function mustKubewright(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
   const ended = await kubewright(args, options);
-  if (ended.exitCode !== 0) throw new Error(`kubewright ${args.join(' ')} ended with ${ended.exitCode}\n${ended.stderr}\n${ended.stdout}`);
+  if (ended.exitCode !== 0)
+    throw new Error(`kubewright ${args.join(' ')} ended with ${ended.exitCode}\n${ended.stderr}\n${ended.stdout}`);
   return ended;
 }

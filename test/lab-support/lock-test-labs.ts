@@ -1,12 +1,16 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { HeldLock } from '../../src/artifacts/entry-lock.ts';
-import { acquireLock, lockState } from '../../src/artifacts/entry-lock.ts';
+import { acquireLock, lockState, type HeldLock } from '../../src/artifacts/entry-lock.ts';
 
-/** One lock for the whole host, for all checkouts and users. The bridges, ranges and cgroups of labs belong to the host. */
+/**
+ * One lock for the whole host, for all checkouts and users. The bridges, ranges and cgroups of labs belong to the host.
+ */
 const LOCK = join(tmpdir(), 'kubewright-test-labs.lock');
 
-/** Takes the lock for a run of the tests. The lock of a dead run is free. Throws at once, with the holder, because two runs would remove each other's machines. */
+/**
+ * Takes the lock for a run of the tests. The lock of a dead run is free.
+ * Throws at once, with the holder, because two runs would remove each other's machines.
+ */
 export async function lockTestLabs(directory: string = LOCK): Promise<HeldLock> {
   const { owner } = await lockState(directory);
   if (owner !== 'free') throw held(owner, directory);
@@ -27,5 +31,8 @@ export async function lockTestLabs(directory: string = LOCK): Promise<HeldLock> 
 }
 
 function held({ pid, host }: { readonly pid: number; readonly host: string }, directory: string): Error {
-  return new Error(`tests on lab machines run already, as process ${pid} on ${host} (lock ${directory}): two runs at once would remove each other's machines; wait for it to end`);
+  return new Error(
+    `tests on lab machines run already, as process ${pid} on ${host} (lock ${directory}): ` +
+      "two runs at once would remove each other's machines; wait for it to end",
+  );
 }

@@ -1,5 +1,4 @@
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 
 export interface Answer {
@@ -15,8 +14,8 @@ interface Question {
 }
 
 /**
- * A shell on a machine for one script after another. A new ssh for each question would cost more processor time than most questions, and a test that watches a
- * cluster must not slow it down.
+ * A shell on a machine for one script after another. A new ssh for each question would cost more processor time than
+ * most questions, and a test that watches a cluster must not slow it down.
  */
 export class MachineShell {
   readonly #child: ChildProcessWithoutNullStreams;
@@ -67,13 +66,16 @@ export class MachineShell {
       stdout.on('data', onOut);
       stderr.on('data', onErrors);
       this.#child.once('close', onClose).once('error', reject);
-      stdin.write(`sh -s <<'${mark}'\n${script}\n${mark}\nprintf '\\n%s %s\\n' ${mark} $?; printf '\\n%s -\\n' ${mark} >&2\n`);
+      stdin.write(
+        `sh -s <<'${mark}'\n${script}\n${mark}\nprintf '\\n%s %s\\n' ${mark} $?; printf '\\n%s -\\n' ${mark} >&2\n`,
+      );
     });
   }
 
   #refer(how: 'ref' | 'unref'): void {
     this.#child[how]();
-    for (const stream of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) (stream as unknown as Record<typeof how, () => void>)[how]();
+    for (const stream of [this.#child.stdin, this.#child.stdout, this.#child.stderr])
+      (stream as unknown as Record<typeof how, () => void>)[how]();
   }
 }
 

@@ -13,9 +13,14 @@ export interface Exchanged {
 
 const TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
 
-/** Compares the effect of a means with its purpose. No fact shows whether a means is done. Returns the problems, one a line. */
+/**
+ * Compares the effect of a means with its purpose. No fact shows whether a means is done.
+ * Returns the problems, one a line.
+ */
 export function meansErrors(action: Action, after: View, exchanged: Exchanged): readonly string[] {
-  return [...outputErrors(action, exchanged), ...effectErrors(action, after, exchanged)].map((error) => `${kindOf(action).words()}: ${error}`);
+  return [...outputErrors(action, exchanged), ...effectErrors(action, after, exchanged)].map(
+    (error) => `${kindOf(action).words()}: ${error}`,
+  );
 }
 
 function outputErrors(action: Action, { outputs }: Exchanged): readonly string[] {
@@ -29,7 +34,10 @@ function effectErrors(action: Action, after: View, { inputs, outputs }: Exchange
   if (action.kind === 'place-secret') return placedErrors(action.path, after, inputs.get(inputName(action.slot)));
   if (action.kind === 'token-generate' || action.kind === 'token-create') {
     const token = Buffer.from(outputs.get(action.slot.slot) ?? '').toString('utf8');
-    return [...(TOKEN.test(token) ? [] : ['that is no bootstrap token']), ...(action.kind === 'token-create' ? storedErrors(token, after) : [])];
+    return [
+      ...(TOKEN.test(token) ? [] : ['that is no bootstrap token']),
+      ...(action.kind === 'token-create' ? storedErrors(token, after) : []),
+    ];
   }
   return [];
 }
@@ -43,5 +51,7 @@ function placedErrors(path: string, { host }: View, bytes: Uint8Array | undefine
 
 function storedErrors(token: string, { cluster }: View): readonly string[] {
   const tokens = cluster.state === 'known' ? cluster.value.bootstrapTokens : [];
-  return tokens.some(({ id, description }) => token.startsWith(`${id}.`) && description === TOKEN_DESCRIPTION) ? [] : ['the cluster does not have it'];
+  return tokens.some(({ id, description }) => token.startsWith(`${id}.`) && description === TOKEN_DESCRIPTION)
+    ? []
+    : ['the cluster does not have it'];
 }

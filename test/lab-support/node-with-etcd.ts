@@ -4,8 +4,7 @@ import { dirname, join } from 'node:path';
 import type { Fleet } from '../../src/app/fleet/fleet.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import { toHostId } from '../../src/plan/plan.ts';
-import type { HostBench } from '../protocol/host-bench.ts';
-import { program } from '../protocol/host-bench.ts';
+import { program, type HostBench } from '../protocol/host-bench.ts';
 
 /** Where the files of Kubernetes are on the machine of a bench. */
 export const kubernetesOf = ({ root }: HostBench): string => join(root, 'etc/kubernetes');
@@ -23,16 +22,33 @@ export function writeKeys(bench: HostBench): void {
   const pki = join(kubernetesOf(bench), 'pki');
   mkdirSync(join(pki, 'etcd'), { recursive: true });
   for (const ca of CAS)
-    execFileSync('openssl', ['req', '-x509', ...EC, '-days', '10', '-subj', `/CN=${ca.replace('/', '-')}`, '-keyout', join(pki, `${ca}.key`), '-out', join(pki, `${ca}.crt`)], {
-      stdio: 'ignore',
-    });
+    execFileSync(
+      'openssl',
+      [
+        'req',
+        '-x509',
+        ...EC,
+        '-days',
+        '10',
+        '-subj',
+        `/CN=${ca.replace('/', '-')}`,
+        '-keyout',
+        join(pki, `${ca}.key`),
+        '-out',
+        join(pki, `${ca}.crt`),
+      ],
+      {
+        stdio: 'ignore',
+      },
+    );
   for (const name of ['sa.key', 'sa.pub']) writeFileSync(join(pki, name), `${name} of the cluster\n`);
   const encryption = join(bench.root, 'etc/kubewright/encryption.json');
   for (const [path, text] of [
     [encryption, ENCRYPTION_TEXT],
     [
       join(kubernetesOf(bench), 'manifests/kube-apiserver.yaml'),
-      `  - command:\n    - kube-apiserver\n    - --encryption-provider-config=${encryption}\n    image: registry.k8s.io/kube-apiserver:v${RUNNING}\n`,
+      `  - command:\n    - kube-apiserver\n    - --encryption-provider-config=${encryption}\n` +
+        `    image: registry.k8s.io/kube-apiserver:v${RUNNING}\n`,
     ],
   ] as const) {
     mkdirSync(dirname(path), { recursive: true });
@@ -43,26 +59,44 @@ export function writeKeys(bench: HostBench): void {
 /** Writes a certificate that the CA of etcd has signed. */
 export function certify(bench: HostBench, name: string): void {
   const folder = join(kubernetesOf(bench), 'pki/etcd');
-  const [key, request, extensions] = ['key', 'csr', 'ext'].map((extension) => join(folder, `${name}.${extension}`)) as [string, string, string];
+  const [key, request, extensions] = ['key', 'csr', 'ext'].map((extension) => join(folder, `${name}.${extension}`)) as [
+    string,
+    string,
+    string,
+  ];
   writeFileSync(extensions, 'subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n');
-  execFileSync('openssl', ['req', '-new', ...EC, '-subj', `/CN=${name}`, '-keyout', key, '-out', request], { stdio: 'ignore' });
+  execFileSync('openssl', ['req', '-new', ...EC, '-subj', `/CN=${name}`, '-keyout', key, '-out', request], {
+    stdio: 'ignore',
+  });
   const by = ['-CA', join(folder, 'ca.crt'), '-CAkey', join(folder, 'ca.key'), '-CAcreateserial', '-days', '10'];
-  execFileSync('openssl', ['x509', '-req', '-in', request, ...by, '-extfile', extensions, '-out', join(folder, `${name}.crt`)], { stdio: 'ignore' });
+  execFileSync(
+    'openssl',
+    ['x509', '-req', '-in', request, ...by, '-extfile', extensions, '-out', join(folder, `${name}.crt`)],
+    { stdio: 'ignore' },
+  );
 }
 
 /** The bench's machine as `cp-1` of a cluster. Scripts find its files below its own root, and its etcd on `port`. */
 export function fleetOf(bench: HostBench, host: Host, port = 2379): Fleet {
-  const here = (script: string): string => script.replaceAll('/etc/kubernetes', kubernetesOf(bench)).replaceAll('127.0.0.1:2379', `127.0.0.1:${port}`);
-  const read: Host['read'] = async (script, options) => (await host.read(here(script), options)).replaceAll(kubernetesOf(bench), '/etc/kubernetes');
+  const here = (script: string): string =>
+    script.replaceAll('/etc/kubernetes', kubernetesOf(bench)).replaceAll('127.0.0.1:2379', `127.0.0.1:${port}`);
+  const read: Host['read'] = async (script, options) =>
+    (await host.read(here(script), options)).replaceAll(kubernetesOf(bench), '/etc/kubernetes');
   const moved: Host = { ...host, read, download: (script, options) => host.download(here(script), options) };
   return new Map([[toHostId('cp-1'), moved]]);
 }
 
 const STATUS =
-  '[{"Endpoint":"x","Status":{"header":{"cluster_id":11710190807044126690,"member_id":17741569153292400255,"revision":6,"raft_term":2},"version":"3.6.8","dbSize":24576,"leader":17741569153292400255,"raftIndex":9,"raftTerm":2,"raftAppliedIndex":9}}]';
-const HASH = '[{"Endpoint":"x","HashKV":{"header":{"revision":6},"hash":2459500784,"compact_revision":-1,"hash_revision":6}}]';
+  '[{"Endpoint":"x","Status":{"header":{"cluster_id":11710190807044126690,' +
+  '"member_id":17741569153292400255,"revision":6,"raft_term":2},"version":"3.6.8","dbSize":24576,' +
+  '"leader":17741569153292400255,"raftIndex":9,"raftTerm":2,"raftAppliedIndex":9}}]';
+const HASH =
+  '[{"Endpoint":"x","HashKV":{"header":{"revision":6},"hash":2459500784,"compact_revision":-1,"hash_revision":6}}]';
 
-/** Puts an etcdctl on the machine that answers like a healthy member. Its snapshot has any bytes, and the digest that etcd appends. */
+/**
+ * Puts an etcdctl on the machine that answers like a healthy member.
+ * Its snapshot has any bytes, and the digest that etcd appends.
+ */
 export function fakeEtcdctl({ root }: HostBench, more = ''): void {
   program(
     root,

@@ -24,11 +24,34 @@ export interface OidcServer extends AsyncDisposable {
 
 function makeCertificates(directory: string, address: string): Readonly<Record<'ca' | 'cert' | 'key', string>> {
   const make = (name: string, ...words: readonly string[]): unknown => {
-    const pair = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', `${name}.key`, '-out', `${name}.crt`];
-    return execFileSync('openssl', ['req', '-x509', '-days', '2', '-subj', `/CN=${name}`, ...pair, ...words], { cwd: directory, stdio: 'pipe' });
+    const pair = [
+      '-newkey',
+      'ec',
+      '-pkeyopt',
+      'ec_paramgen_curve:P-256',
+      '-nodes',
+      '-keyout',
+      `${name}.key`,
+      '-out',
+      `${name}.crt`,
+    ];
+    return execFileSync('openssl', ['req', '-x509', '-days', '2', '-subj', `/CN=${name}`, ...pair, ...words], {
+      cwd: directory,
+      stdio: 'pipe',
+    });
   };
   make('oidc-ca');
-  make('oidc', '-CA', 'oidc-ca.crt', '-CAkey', 'oidc-ca.key', '-addext', `subjectAltName=IP:${address}`, '-addext', 'basicConstraints=CA:FALSE');
+  make(
+    'oidc',
+    '-CA',
+    'oidc-ca.crt',
+    '-CAkey',
+    'oidc-ca.key',
+    '-addext',
+    `subjectAltName=IP:${address}`,
+    '-addext',
+    'basicConstraints=CA:FALSE',
+  );
   const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
   return { ca: read('oidc-ca.crt'), cert: read('oidc.crt'), key: read('oidc.key') };
 }
@@ -45,7 +68,10 @@ export async function startOidcServer(directory: string, address: string): Promi
     claims: { openid: ['sub', 'groups'] },
     conformIdTokenClaims: false,
     cookies: { keys: [randomUUID()] },
-    findAccount: (_context: unknown, accountId: string) => ({ accountId, claims: () => ({ sub: accountId, groups: ['developers'] }) }),
+    findAccount: (_context: unknown, accountId: string) => ({
+      accountId,
+      claims: () => ({ sub: accountId, groups: ['developers'] }),
+    }),
   });
   const handle = provider.callback();
   server.on('request', (asked: IncomingMessage, answer: ServerResponse) => void handle(asked, answer));
@@ -59,23 +85,38 @@ export async function startOidcServer(directory: string, address: string): Promi
 /** The authorization code flow with PKCE, through the forms for the login and the consent. */
 async function logIn(issuer: string, ca: string, user: string): Promise<string> {
   const cookies = new Map<string, string>();
-  const ask = async (path: string, form?: Readonly<Record<string, string>>): Promise<{ readonly next: string; readonly body: string }> => {
+  const ask = async (
+    path: string,
+    form?: Readonly<Record<string, string>>,
+  ): Promise<{ readonly next: string; readonly body: string }> => {
     const headers = { cookie: [...cookies.values()].join('; '), 'content-type': 'application/x-www-form-urlencoded' };
-    const asked = request(new URL(path, issuer), { ca, headers, method: form === undefined ? 'GET' : 'POST' }).end(form && String(new URLSearchParams(form)));
+    const asked = request(new URL(path, issuer), { ca, headers, method: form === undefined ? 'GET' : 'POST' }).end(
+      form && String(new URLSearchParams(form)),
+    );
     const [answer] = (await once(asked, 'response')) as [IncomingMessage];
-    for (const [cookie = ''] of (answer.headers['set-cookie'] ?? []).map((line) => line.split(';'))) cookies.set(cookie.split('=')[0] ?? '', cookie);
+    for (const [cookie = ''] of (answer.headers['set-cookie'] ?? []).map((line) => line.split(';')))
+      cookies.set(cookie.split('=')[0] ?? '', cookie);
     return { next: answer.headers.location ?? '', body: await text(answer) };
   };
   const verifier = randomUUID() + randomUUID();
   const client = { client_id: OIDC_CLIENT, redirect_uri: REDIRECT };
-  const challenge = { code_challenge: createHash('sha256').update(verifier).digest('base64url'), code_challenge_method: 'S256' };
-  let place = `/auth?${String(new URLSearchParams({ ...client, ...challenge, response_type: 'code', scope: 'openid' }))}`;
+  const challenge = {
+    code_challenge: createHash('sha256').update(verifier).digest('base64url'),
+    code_challenge_method: 'S256',
+  };
+  let place =
+    '/auth?' + String(new URLSearchParams({ ...client, ...challenge, response_type: 'code', scope: 'openid' }));
   for (let left = MOST_REDIRECTS; left > 0 && !place.startsWith(REDIRECT); left -= 1) {
     const { next, body } = await ask(place);
     const prompt = /name="prompt" value="(\w+)"/.exec(body)?.[1];
     place = prompt === undefined ? next : (await ask(place, { prompt, login: user, password: 'any' })).next;
   }
-  const { body } = await ask('/token', { ...client, grant_type: 'authorization_code', code: new URL(place, issuer).searchParams.get('code') ?? '', code_verifier: verifier });
+  const { body } = await ask('/token', {
+    ...client,
+    grant_type: 'authorization_code',
+    code: new URL(place, issuer).searchParams.get('code') ?? '',
+    code_verifier: verifier,
+  });
   const { id_token: token } = JSON.parse(body) as { readonly id_token?: string };
   if (token === undefined) throw new Error(`the identity provider gave no token: ${body}`);
   return token;
@@ -89,7 +130,10 @@ export function authenticationFor({ issuer, ca }: OidcServer, prefix = 'oidc:'):
     kind: 'AuthenticationConfiguration',
     anonymous: { enabled: true, conditions: paths.map((path) => ({ path })) },
     jwt: [
-      { issuer: { url: issuer, audiences: [OIDC_CLIENT], certificateAuthority: ca }, claimMappings: { username: { claim: 'sub', prefix }, groups: { claim: 'groups', prefix } } },
+      {
+        issuer: { url: issuer, audiences: [OIDC_CLIENT], certificateAuthority: ca },
+        claimMappings: { username: { claim: 'sub', prefix }, groups: { claim: 'groups', prefix } },
+      },
     ],
   };
 }

@@ -3,8 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sshArguments } from '../../src/lab/lab-ssh.ts';
-import type { Answer } from './machine-shell.ts';
-import { MachineShell } from './machine-shell.ts';
+import { MachineShell, type Answer } from './machine-shell.ts';
 import type { Machine } from './test-lab.ts';
 
 const DEADLINE_MS = 120_000;
@@ -19,10 +18,22 @@ export interface AskOptions {
   readonly onLine?: (line: string) => void;
 }
 
-/** Keeps one connection for each machine, because a test may ask several times a second. Idle connections end by themselves. */
+/**
+ * Keeps one connection for each machine, because a test may ask several times a second.
+ * Idle connections end by themselves.
+ */
 const sockets = mkdtempSync(join(tmpdir(), 'kwt-'));
 process.once('exit', () => rmSync(sockets, { recursive: true, force: true }));
-const OPTIONS = ['-o', 'ConnectTimeout=4', '-o', 'ServerAliveInterval=2', '-o', 'ServerAliveCountMax=2', '-o', 'BatchMode=yes'];
+const OPTIONS = [
+  '-o',
+  'ConnectTimeout=4',
+  '-o',
+  'ServerAliveInterval=2',
+  '-o',
+  'ServerAliveCountMax=2',
+  '-o',
+  'BatchMode=yes',
+];
 
 function socketOf(machine: Machine): string {
   return join(sockets, `${machine.lab}-${machine.name}`);
@@ -31,7 +42,17 @@ function socketOf(machine: Machine): string {
 /** Opens the connection that later questions share. If that fails, each question opens its own. */
 async function connect(machine: Machine): Promise<void> {
   if (existsSync(socketOf(machine))) return;
-  const args = ['-M', '-N', '-f', ...OPTIONS, '-o', `ControlPath=${socketOf(machine)}`, '-o', 'ControlPersist=60', ...sshArguments(machine, [])];
+  const args = [
+    '-M',
+    '-N',
+    '-f',
+    ...OPTIONS,
+    '-o',
+    `ControlPath=${socketOf(machine)}`,
+    '-o',
+    'ControlPersist=60',
+    ...sshArguments(machine, []),
+  ];
   const child = spawn('ssh', args, { stdio: 'ignore' });
   await new Promise<void>((resolve, reject) => {
     child.once('error', reject);
@@ -42,12 +63,28 @@ async function connect(machine: Machine): Promise<void> {
 /** Idle shells, by the path of their connection. */
 const idle = new Map<string, MachineShell[]>();
 
-/** Runs a shell script on a machine over ssh, also if it fails. The script goes through standard input, so its content is in no argument. */
-export async function ask(machine: Machine, script: string, { deadlineMs = DEADLINE_MS, onLine }: AskOptions = {}): Promise<Answer> {
+/**
+ * Runs a shell script on a machine over ssh, also if it fails.
+ * The script goes through standard input, so its content is in no argument.
+ */
+export async function ask(
+  machine: Machine,
+  script: string,
+  { deadlineMs = DEADLINE_MS, onLine }: AskOptions = {},
+): Promise<Answer> {
   await connect(machine);
   const path = socketOf(machine);
   const free = (idle.get(path) ?? []).filter(({ isOpen }) => isOpen);
-  const shell = free.pop() ?? new MachineShell([...OPTIONS, '-o', 'ControlMaster=no', '-o', `ControlPath=${path}`, ...sshArguments(machine, ['sh', '-s'])]);
+  const shell =
+    free.pop() ??
+    new MachineShell([
+      ...OPTIONS,
+      '-o',
+      'ControlMaster=no',
+      '-o',
+      `ControlPath=${path}`,
+      ...sshArguments(machine, ['sh', '-s']),
+    ]);
   idle.set(path, free);
   const answer = await shell.run(`${SHELL_SETTINGS}\n${script}`, { deadlineMs, onLine });
   if (shell.isOpen) idle.get(path)?.push(shell);
@@ -60,13 +97,19 @@ export async function read(machine: Machine, script: string, options: AskOptions
   const { exitCode, stdout, stderr } = await ask(machine, script, options);
   if (exitCode !== 0) {
     const shown = options.isSecret === true ? 'a script' : `\n${script.slice(0, SHOWN)}`;
-    throw new Error(`on ${machine.name}: exit code ${exitCode} of ${shown}\n${stdout.slice(-SHOWN)}\n${stderr.slice(-SHOWN)}`);
+    throw new Error(
+      `on ${machine.name}: exit code ${exitCode} of ${shown}\n${stdout.slice(-SHOWN)}\n${stderr.slice(-SHOWN)}`,
+    );
   }
   return stdout;
 }
 
 /** The lines that a script on a machine prints, without empty ones. */
-export async function readLines(machine: Machine, script: string, options: AskOptions = {}): Promise<readonly string[]> {
+export async function readLines(
+  machine: Machine,
+  script: string,
+  options: AskOptions = {},
+): Promise<readonly string[]> {
   return linesOf(await read(machine, script, options));
 }
 
@@ -75,7 +118,10 @@ export function linesOf(text: string): readonly string[] {
 }
 
 /** Asks several machines at the same time. Returns the answers by name. */
-export async function askEach<T>(machines: readonly Machine[], question: (machine: Machine) => Promise<T>): Promise<ReadonlyMap<string, T>> {
+export async function askEach<T>(
+  machines: readonly Machine[],
+  question: (machine: Machine) => Promise<T>,
+): Promise<ReadonlyMap<string, T>> {
   return new Map(await Promise.all(machines.map(async (machine) => [machine.name, await question(machine)] as const)));
 }
 

@@ -1,5 +1,4 @@
-import { ROOT, mustKubewright, start } from './kubewright.ts';
-import type { Ended } from './kubewright.ts';
+import { ROOT, mustKubewright, start, type Ended } from './kubewright.ts';
 
 /** kubectl on the workstation, with a kubeconfig from kubewright. */
 export interface OperatorKubectl {
@@ -19,8 +18,12 @@ export async function cachedKubectl(cwd: string = ROOT): Promise<string> {
 }
 
 /** Runs kubectl to its end, also if it fails. */
-export async function tryKubectl({ program, kubeconfig, server }: OperatorKubectl, ...words: readonly string[]): Promise<Ended> {
-  return start(program, ['--kubeconfig', kubeconfig, ...(server === undefined ? [] : ['--server', server]), ...words]).ended;
+export async function tryKubectl(
+  { program, kubeconfig, server }: OperatorKubectl,
+  ...words: readonly string[]
+): Promise<Ended> {
+  return start(program, ['--kubeconfig', kubeconfig, ...(server === undefined ? [] : ['--server', server]), ...words])
+    .ended;
 }
 
 /** The output of kubectl. Throws if it does not end with 0. */

@@ -1,13 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { audited } from './audit.ts';
-import type { Audited } from './audit.ts';
+import { audited, type Audited } from './audit.ts';
 import { hostPace } from './host-pace.ts';
 import { kubewright, mustKubewright } from './kubewright.ts';
 import { LOOKED_WITHIN_SECONDS, LOOKS, lookDuringOutage } from './outage-looks.ts';
 import type { OperatorKubectl } from './operator-kubectl.ts';
 import { isControlPlane, operatorOf, sharedCluster } from './shared-cluster.ts';
-import type { Outage } from './power-cut.ts';
-import { SETTLED_AFTER_MS, awaitLoss, startAndAwait, watchOutage } from './power-cut.ts';
+import { SETTLED_AFTER_MS, awaitLoss, startAndAwait, watchOutage, type Outage } from './power-cut.ts';
 import { removeProbePods, startProbePods } from './probe-pods.ts';
 import { failed, from, inWords, slowest } from './samples.ts';
 import type { Machine } from './test-lab.ts';
@@ -21,7 +19,10 @@ export interface OutageOptions {
   readonly report?: (figures: OutageFigures) => void;
 }
 
-/** Tests of what must hold when a control plane loses its power and starts again. They belong to the group that calls this. */
+/**
+ * Tests of what must hold when a control plane loses its power and starts again.
+ * They belong to the group that calls this.
+ */
 export function outageTests({ choose, watchedMs, report = () => undefined }: OutageOptions): void {
   let outage: Outage;
   let seen: Audited;
@@ -59,7 +60,8 @@ export function outageTests({ choose, watchedMs, report = () => undefined }: Out
   });
 
   it('kubectl top nodes works without one failure from 60 s on', () => {
-    for (const [what, samples] of triesOf('top nodes')) expect(failed(from(samples, SETTLED_AFTER_MS)), what).toEqual([]);
+    for (const [what, samples] of triesOf('top nodes'))
+      expect(failed(from(samples, SETTLED_AFTER_MS)), what).toEqual([]);
   });
 
   it('the audit completes, finds the node that is down, and says what it could not see', () => {
@@ -82,7 +84,11 @@ export function outageTests({ choose, watchedMs, report = () => undefined }: Out
     const { exitCode, stdout, stderr } = await kubewright(['verify', '-f', sharedCluster().clusterFile]);
     expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
     console.log(`${victim.name} started; all ready after ${seconds.toFixed(1)} s`);
-    report({ victim: victim.name, tries: Object.fromEntries([...outage].map(([what, samples]) => [what, inWords(samples)])), readyAfterSeconds: Math.round(seconds) });
+    report({
+      victim: victim.name,
+      tries: Object.fromEntries([...outage].map(([what, samples]) => [what, inWords(samples)])),
+      readyAfterSeconds: Math.round(seconds),
+    });
   });
 
   it('and there is nothing to do for apply', async () => {

@@ -1,6 +1,10 @@
 /** Small charts and objects for tests. */
 
-export const configMap = (name: string, data: Readonly<Record<string, string>> = {}, metadata: object = {}): object => ({
+export const configMap = (
+  name: string,
+  data: Readonly<Record<string, string>> = {},
+  metadata: object = {},
+): object => ({
   apiVersion: 'v1',
   kind: 'ConfigMap',
   metadata: { name, ...metadata },
@@ -19,16 +23,33 @@ export function crd(kind: string, versions: readonly string[] = ['v1'], fields: 
       group: 'example.com',
       scope: 'Namespaced',
       names: { kind, plural },
-      versions: versions.map((name, index) => ({ name, served: true, storage: index === 0, schema: { openAPIV3Schema: { type: 'object', properties } } })),
+      versions: versions.map((name, index) => ({
+        name,
+        served: true,
+        storage: index === 0,
+        schema: { openAPIV3Schema: { type: 'object', properties } },
+      })),
     },
   };
 }
 
-export const resource = (kind: string, fields: object = { size: 1 }): object => ({ apiVersion: 'example.com/v1', kind, metadata: { name: 'one' }, ...fields });
+export const resource = (kind: string, fields: object = { size: 1 }): object => ({
+  apiVersion: 'example.com/v1',
+  kind,
+  metadata: { name: 'one' },
+  ...fields,
+});
 
 /** The files of a chart in the folder `name`. */
-export function chartFiles(name: string, templates: string | readonly object[], more = ''): Readonly<Record<string, string | readonly object[]>> {
-  return { [`${name}/Chart.yaml`]: `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n${more}`, [`${name}/templates/all.yaml`]: templates };
+export function chartFiles(
+  name: string,
+  templates: string | readonly object[],
+  more = '',
+): Readonly<Record<string, string | readonly object[]>> {
+  return {
+    [`${name}/Chart.yaml`]: `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n${more}`,
+    [`${name}/templates/all.yaml`]: templates,
+  };
 }
 
 /** A web server with a password, a random key, a hook and one ConfigMap for each name in the value `maps`. */
@@ -49,7 +70,8 @@ spec:
           image: {{ .Values.image | default "registry.example.com/web:1" }}
           args: [netexec, --http-port=8080]
           env: [{ name: GREETING, value: {{ tpl (.Values.greeting | default "hello") . | quote }} }]
-          readinessProbe: { tcpSocket: { port: 8080 }, initialDelaySeconds: {{ .Values.delay | default 1 }}, periodSeconds: 1 }
+          readinessProbe: \
+{ tcpSocket: { port: 8080 }, initialDelaySeconds: {{ .Values.delay | default 1 }}, periodSeconds: 1 }
 ---
 apiVersion: v1
 kind: Secret

@@ -11,7 +11,10 @@ export const MIRRORED_PACKAGE = 'kubewright-test-driver';
 export interface PackageMirror {
   /** Shell that makes it the only source of a machine. */
   readonly use: string;
-  /** Offers only this version from now on. Its script asks for a reboot when it replaces another one, as those of kernels do on Ubuntu. */
+  /**
+   * Offers only this version from now on. Its script asks for a reboot when it replaces another one, as those of
+   * kernels do on Ubuntu.
+   */
   readonly offer: (version: string) => void;
   readonly close: () => void;
 }
@@ -26,15 +29,25 @@ export async function startMirror(scratch: string, address: string): Promise<Pac
   await once(server.listen(0, address), 'listening');
   const source = `deb [trusted=yes] http://${address}:${(server.address() as AddressInfo).port}/ ./`;
   const offer = (version: string): void => {
-    const control = `Package: ${MIRRORED_PACKAGE}\nVersion: ${version}\nArchitecture: all\nMaintainer: tests <tests@example.com>\nDescription: asks for a reboot\n`;
+    const control =
+      `Package: ${MIRRORED_PACKAGE}\nVersion: ${version}\nArchitecture: all\n` +
+      'Maintainer: tests <tests@example.com>\nDescription: asks for a reboot\n';
     const [folder, name] = [join(scratch, 'package'), `driver-${version}.deb`];
     mkdirSync(join(folder, 'DEBIAN'), { recursive: true, mode: 0o755 });
     writeFileSync(join(folder, 'DEBIAN/control'), control);
     writeFileSync(join(folder, MIRRORED_PACKAGE), version);
-    writeFileSync(join(folder, 'DEBIAN/postinst'), '#!/bin/sh\n[ -z "$2" ] || touch /run/reboot-required\n', { mode: 0o755 });
+    writeFileSync(join(folder, 'DEBIAN/postinst'), '#!/bin/sh\n[ -z "$2" ] || touch /run/reboot-required\n', {
+      mode: 0o755,
+    });
     execFileSync('dpkg-deb', ['--build', '--root-owner-group', folder, join(scratch, name)], { stdio: 'ignore' });
     const bytes = readFileSync(join(scratch, name));
-    files.set(name, bytes).set('Packages', Buffer.from(`${control}Filename: ./${name}\nSize: ${bytes.length}\nSHA256: ${sha256(bytes)}\n`));
+    files
+      .set(name, bytes)
+      .set('Packages', Buffer.from(`${control}Filename: ./${name}\nSize: ${bytes.length}\nSHA256: ${sha256(bytes)}\n`));
   };
-  return { use: `rm -f /etc/apt/sources.list.d/*; echo '${source}' > /etc/apt/sources.list`, offer, close: () => server.close().closeAllConnections() };
+  return {
+    use: `rm -f /etc/apt/sources.list.d/*; echo '${source}' > /etc/apt/sources.list`,
+    offer,
+    close: () => server.close().closeAllConnections(),
+  };
 }

@@ -5,13 +5,13 @@ import { nodesOf, podsOf } from './cluster-objects.ts';
 import { mustKubewright } from './kubewright.ts';
 import type { OperatorKubectl } from './operator-kubectl.ts';
 import { resolveFromPod } from './probe-pods.ts';
-import type { Sample, Sampling } from './samples.ts';
-import { sample } from './samples.ts';
+import { sample, type Sample, type Sampling } from './samples.ts';
 import type { Machine } from './test-lab.ts';
 
 /**
- * Until then, requests may still go to pods of a dead node. If the leader died with the node, another controller manager takes over within 17 s. It waits for
- * node-monitor-grace-period (30 s, checked every 5 s), and then every kube-proxy follows.
+ * Until then, requests may still go to pods of a dead node. If the leader died with the node, another controller
+ * manager takes over within 17 s. It waits for node-monitor-grace-period (30 s, checked every 5 s), and then every
+ * kube-proxy follows.
  */
 export const SETTLED_AFTER_MS = 60_000;
 const WELL_AGAIN_DEADLINE_MS = 240_000;
@@ -40,7 +40,11 @@ export async function watchOutage({ machines, victim, operator, pods, watchedMs 
     ['nodes, from the operator', sample(sampling, () => operatorTry(operator, 'get', 'nodes'))] as const,
     ['top nodes, from the operator', sample(sampling, () => operatorTry(operator, 'top', 'nodes'))] as const,
     ...others.map(
-      (machine) => [`a name, from a pod on ${machine.name}`, sample({ ...sampling, everyMs: NAME_EVERY_MS }, () => resolveFromPod(machine, pods.get(machine.name) ?? ''))] as const,
+      (machine) =>
+        [
+          `a name, from a pod on ${machine.name}`,
+          sample({ ...sampling, everyMs: NAME_EVERY_MS }, () => resolveFromPod(machine, pods.get(machine.name) ?? '')),
+        ] as const,
     ),
   ];
   return new Map(await Promise.all(tries.map(async ([what, samples]) => [what, await samples] as const)));
@@ -57,12 +61,18 @@ export async function startAndAwait({ lab, name }: Machine, operator: OperatorKu
     missing = [...nodes, ...pods];
     return missing.length === 0 ? true : undefined;
   };
-  await pollUntil(isWell, { what: 'every node and pod to be ready again', deadlineMs: WELL_AGAIN_DEADLINE_MS, everyMs: 1000, why: () => missing });
+  await pollUntil(isWell, {
+    what: 'every node and pod to be ready again',
+    deadlineMs: WELL_AGAIN_DEADLINE_MS,
+    everyMs: 1000,
+    why: () => missing,
+  });
   return (performance.now() - began) / 1000;
 }
 
 /** Waits until the cluster reports the node of a machine without power as not ready. */
 export async function awaitLoss({ name }: Machine, operator: OperatorKubectl): Promise<void> {
-  const isLost = async (): Promise<true | undefined> => ((await nodesOf(operator)).some((node) => node.name === name && !node.isReady) ? true : undefined);
+  const isLost = async (): Promise<true | undefined> =>
+    (await nodesOf(operator)).some((node) => node.name === name && !node.isReady) ? true : undefined;
   await pollUntil(isLost, { what: `node ${name} to be lost`, deadlineMs: SETTLED_AFTER_MS, everyMs: 1000 });
 }

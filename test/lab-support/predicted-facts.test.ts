@@ -7,14 +7,24 @@ import { known, unknown } from '../../src/plan/fact.ts';
 import { predictAll, predictionErrors } from './predicted-facts.ts';
 
 const DIGEST = 'a'.repeat(64);
-const write: Action = { kind: 'file', path: '/etc/one', mode: '644', owner: 'root:root', content: [{ text: DIGEST }], was: { absent: true } };
+const write: Action = {
+  kind: 'file',
+  path: '/etc/one',
+  mode: '644',
+  owner: 'root:root',
+  content: [{ text: DIGEST }],
+  was: { absent: true },
+};
 const remove: Action = { kind: 'absent', path: '/etc/two', because: 'of the test', secret: false };
 
 function viewOf(files: HostFacts['files']): View {
   return { host: known({ ...bareHost('one'), files }), cluster: unknown('there is none') };
 }
 
-const before = viewOf({ '/etc/one': { type: 'absent' }, '/etc/two': { type: 'file', sha256: DIGEST, sizeBytes: 1, mode: '644', owner: 'root:root' } });
+const before = viewOf({
+  '/etc/one': { type: 'absent' },
+  '/etc/two': { type: 'file', sha256: DIGEST, sizeBytes: 1, mode: '644', owner: 'root:root' },
+});
 const written = { type: 'file', sha256: DIGEST, sizeBytes: 7, mode: '644', owner: 'root:root' } as const;
 
 describe('a prediction', () => {
@@ -31,7 +41,11 @@ describe('a prediction', () => {
     ['a file that was not written', { '/etc/one': { type: 'absent' }, '/etc/two': { type: 'absent' } }],
     ['a file that was not looked at', { '/etc/two': { type: 'absent' } }],
     ['a file that is still there', { '/etc/one': written, '/etc/two': written }],
-  ])('fails for %s', (_, files) => expect([write, remove].flatMap((action) => predictionErrors(action, { predicted, after: viewOf(files) }))).not.toEqual([]));
+  ])('fails for %s', (_, files) =>
+    expect(
+      [write, remove].flatMap((action) => predictionErrors(action, { predicted, after: viewOf(files) })),
+    ).not.toEqual([]),
+  );
 
   it('fails where the action predicts nothing', () => {
     const after = viewOf({ '/etc/one': written, '/etc/two': { type: 'absent' } });

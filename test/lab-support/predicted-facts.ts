@@ -7,7 +7,9 @@ import type { Fact, FactKey, Reading } from '../../src/plan/fact.ts';
 import { sha256 } from '../../src/util/sha256.ts';
 
 /** Facts that other programs change while a step runs. Only the action itself can tell whether they are right. */
-const CHANGED_BY_OTHERS: Partial<Record<Action['kind'], string>> = { 'node-settings': 'the kubelet and the controllers label and taint nodes too' };
+const CHANGED_BY_OTHERS: Partial<Record<Action['kind'], string>> = {
+  'node-settings': 'the kubelet and the controllers label and taint nodes too',
+};
 
 /** The facts of a host or of the cluster after the actions of a step, as planners predict them. */
 export function predictAll(actions: readonly Action[], before: View): View {
@@ -15,8 +17,8 @@ export function predictAll(actions: readonly Action[], before: View): View {
 }
 
 /**
- * Compares the predicted result of a goal with the real one. Both must meet the goal, and each fact that its kind reads must be equal. Returns the differences,
- * one a line. `inputs`: the inputs of the step's script, by name.
+ * Compares the predicted result of a goal with the real one. Both must meet the goal, and each fact that its kind reads
+ * must be equal. Returns the differences, one a line. `inputs`: the inputs of the step's script, by name.
  */
 export function predictionErrors(
   action: Action,
@@ -25,17 +27,32 @@ export function predictionErrors(
 ): readonly string[] {
   const expected = readingOf(predicted);
   const seen = readingOf(after);
-  const progress = { predicted: kindOf(action).progress(expected.reading), seen: kindOf(filledIn(action, inputs)).progress(seen.reading) };
-  const undone = Object.entries(progress).flatMap(([where, state]) => (state === 'done' ? [] : [`${kindOf(action).words()}: ${state} in the facts that were ${where}`]));
-  const differing = action.kind in CHANGED_BY_OTHERS ? [] : [...expected.answers].filter(([key, answer]) => !isSame(answer, seen.answers.get(key)));
-  return [...undone, ...differing.map(([key, answer]) => `${kindOf(action).words()}: ${key}: predicted ${answer}, found ${seen.answers.get(key)}`)];
+  const progress = {
+    predicted: kindOf(action).progress(expected.reading),
+    seen: kindOf(filledIn(action, inputs)).progress(seen.reading),
+  };
+  const undone = Object.entries(progress).flatMap(([where, state]) =>
+    state === 'done' ? [] : [`${kindOf(action).words()}: ${state} in the facts that were ${where}`],
+  );
+  const differing =
+    action.kind in CHANGED_BY_OTHERS
+      ? []
+      : [...expected.answers].filter(([key, answer]) => !isSame(answer, seen.answers.get(key)));
+  return [
+    ...undone,
+    ...differing.map(
+      ([key, answer]) => `${kindOf(action).words()}: ${key}: predicted ${answer}, found ${seen.answers.get(key)}`,
+    ),
+  ];
 }
 
 /** The digest of a file with values of the run is known only now. */
 function filledIn(action: Action, inputs: ReadonlyMap<string, Uint8Array>): Action {
   if (action.kind !== 'file') return action;
   const parts = inputsOf(action.content).map((input) => inputs.get(inputName(input)));
-  return parts.includes(undefined) ? action : { ...action, content: [{ text: sha256(Buffer.concat(parts.filter((part) => part !== undefined))) }] };
+  return parts.includes(undefined)
+    ? action
+    : { ...action, content: [{ text: sha256(Buffer.concat(parts.filter((part) => part !== undefined))) }] };
 }
 
 /** Predicted answers that are known only after the step. Any real value is then right. */

@@ -2,8 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { podsOf } from './cluster-objects.ts';
 import { ask } from './on-machine.ts';
-import { kubectl } from './operator-kubectl.ts';
-import type { OperatorKubectl } from './operator-kubectl.ts';
+import { kubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import type { Machine } from './test-lab.ts';
 
 export const PROBE_NAMESPACE = 'kubewright-test';
@@ -12,7 +11,10 @@ export const PROBE_PORT = 8080;
 const LABELS = { app: NAME };
 const ANSWER_SECONDS = 5;
 
-/** A pod without a request gets 2 shares of the processor, next to 800 of a control plane. On a busy host it then needs seconds to answer, which looks like a fault of the cluster. */
+/**
+ * A pod without a request gets 2 shares of the processor, next to 800 of a control plane.
+ * On a busy host it then needs seconds to answer, which looks like a fault of the cluster.
+ */
 export const PROBE_RESOURCES = { requests: { cpu: '100m' } };
 
 /** A service that leads each pod to the one on its own node, so that only the name can fail. */
@@ -65,7 +67,10 @@ export async function removeProbePods(operator: OperatorKubectl): Promise<void> 
   await kubectl(operator, 'delete', 'namespace', PROBE_NAMESPACE, '--ignore-not-found');
 }
 
-/** Creates a service that nobody has asked for. Only a CoreDNS that still reaches the API knows its name, and only such a kube-proxy knows its address. */
+/**
+ * Creates a service that nobody has asked for. Only a CoreDNS that still reaches the API knows its name, and only such
+ * a kube-proxy knows its address.
+ */
 export async function offerName(operator: OperatorKubectl, name: string): Promise<void> {
   const file = `${operator.kubeconfig}.${name}.json`;
   writeFileSync(file, JSON.stringify(serviceNamed(name)));
@@ -73,8 +78,15 @@ export async function offerName(operator: OperatorKubectl, name: string): Promis
 }
 
 /** Lets the pod of a machine resolve the name of a service with its own resolver, and connect to it. */
-export async function resolveFromPod(machine: Machine, podAddress: string, name = NAME): Promise<{ readonly isGood: boolean; readonly detail: string }> {
+export async function resolveFromPod(
+  machine: Machine,
+  podAddress: string,
+  name = NAME,
+): Promise<{ readonly isGood: boolean; readonly detail: string }> {
   const query = `host=${name}.${PROBE_NAMESPACE}.svc.cluster.local&port=80&request=hostname`;
-  const { stdout, stderr } = await ask(machine, `curl -sS --noproxy '*' --max-time ${ANSWER_SECONDS} 'http://${podAddress}:${PROBE_PORT}/dial?${query}'`);
+  const { stdout, stderr } = await ask(
+    machine,
+    `curl -sS --noproxy '*' --max-time ${ANSWER_SECONDS} 'http://${podAddress}:${PROBE_PORT}/dial?${query}'`,
+  );
   return { isGood: /"responses":\["echo-/.test(stdout), detail: `${stdout} ${stderr}`.trim() };
 }

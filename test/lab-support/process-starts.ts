@@ -1,15 +1,34 @@
 import { readLines } from './on-machine.ts';
 import type { Machine } from './test-lab.ts';
 
-const PROGRAMS = ['containerd', 'kubelet', 'haproxy', 'etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'flanneld', 'kube-proxy', 'coredns', 'metrics-server'];
+const PROGRAMS = [
+  'containerd',
+  'kubelet',
+  'haproxy',
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'flanneld',
+  'kube-proxy',
+  'coredns',
+  'metrics-server',
+];
 
-/** Field 22 of `stat` is the start in clock ticks since boot. The name before it may contain blanks (proc(5)), and is cut after 15 bytes. */
+/**
+ * Field 22 of `stat` is the start in clock ticks since boot.
+ * The name before it may contain blanks (proc(5)), and is cut after 15 bytes.
+ */
 const LIST = `for p in /proc/[0-9]*; do
   read -r name < "$p/comm" 2>/dev/null || continue
-  case "$name" in ${PROGRAMS.map((name) => name.slice(0, 15)).join('|')}) printf '%s pid %s started %s\\n' "$name" "\${p#/proc/}" "$(sed 's/^.*) //' "$p/stat" | cut -d' ' -f20)" ;; esac
+  case "$name" in ${PROGRAMS.map((name) => name.slice(0, 15)).join('|')}) printf \
+'%s pid %s started %s\\n' "$name" "\${p#/proc/}" "$(sed 's/^.*) //' "$p/stat" | cut -d' ' -f20)" ;; esac
 done | sort`;
 
-/** One line for each process of the cluster on a machine: its name, pid and start time. After a restart, the line differs. */
+/**
+ * One line for each process of the cluster on a machine: its name, pid and start time.
+ * After a restart, the line differs.
+ */
 export async function processStarts(machine: Machine): Promise<readonly string[]> {
   return readLines(machine, LIST);
 }
@@ -17,18 +36,27 @@ export async function processStarts(machine: Machine): Promise<readonly string[]
 /** `USER_HZ` is 100 on Linux. */
 const TICK_MS = 10;
 
-/** When the processes with this name started, in milliseconds since 1970. A new process gives the ticks for the current time. */
+/**
+ * When the processes with this name started, in milliseconds since 1970.
+ * A new process gives the ticks for the current time.
+ */
 export async function startTimesOf(machine: Machine, name: string): Promise<readonly number[]> {
-  const [now = '', ...lines] = await readLines(machine, `echo "$(cut -d' ' -f22 /proc/self/stat) $(date +%s%3N)"\n${LIST}`);
+  const [now = '', ...lines] = await readLines(
+    machine,
+    `echo "$(cut -d' ' -f22 /proc/self/stat) $(date +%s%3N)"\n${LIST}`,
+  );
   const [ticks = NaN, nowMs = NaN] = now.split(' ').map(Number);
-  return lines.filter((line) => line.startsWith(`${name.slice(0, 15)} `)).map((line) => nowMs - (ticks - Number(line.split(' ').at(-1))) * TICK_MS);
+  return lines
+    .filter((line) => line.startsWith(`${name.slice(0, 15)} `))
+    .map((line) => nowMs - (ticks - Number(line.split(' ').at(-1))) * TICK_MS);
 }
 
 /** Arguments of the processes with this name. */
 export async function argumentsOf(machine: Machine, name: string): Promise<readonly (readonly string[])[]> {
   const lines = await readLines(
     machine,
-    `for p in /proc/[0-9]*; do read -r n < "$p/comm" 2>/dev/null || continue; [ "$n" = ${name.slice(0, 15)} ] && { base64 -w0 < "$p/cmdline"; echo; }; done; true`,
+    'for p in /proc/[0-9]*; do read -r n < "$p/comm" 2>/dev/null || continue; ' +
+      `[ "$n" = ${name.slice(0, 15)} ] && { base64 -w0 < "$p/cmdline"; echo; }; done; true`,
   );
   return lines.map((line) =>
     Buffer.from(line, 'base64')
@@ -41,5 +69,9 @@ export async function argumentsOf(machine: Machine, name: string): Promise<reado
 /** Environment variables of the processes with this name, if the names of the variables end like this. */
 export async function environmentOf(machine: Machine, name: string, ending: string): Promise<readonly string[]> {
   const each = `tr '\\0' '\\n' < "$p/environ" | grep -i '^[a-z_]*${ending}=' || true`;
-  return readLines(machine, `for p in /proc/[0-9]*; do read -r n < "$p/comm" 2>/dev/null || continue; [ "$n" = ${name.slice(0, 15)} ] && { ${each}; }; done; true`);
+  return readLines(
+    machine,
+    'for p in /proc/[0-9]*; do read -r n < "$p/comm" 2>/dev/null || continue; ' +
+      `[ "$n" = ${name.slice(0, 15)} ] && { ${each}; }; done; true`,
+  );
 }

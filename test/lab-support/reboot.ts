@@ -1,6 +1,5 @@
 import { pollUntil } from '../../src/util/poll.ts';
-import { kubewright } from './kubewright.ts';
-import type { Ended } from './kubewright.ts';
+import { kubewright, type Ended } from './kubewright.ts';
 import type { Machine } from './test-lab.ts';
 
 const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';

@@ -1,5 +1,4 @@
-import { connect, createServer } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
 /** A port that leads to a server until it is closed. */
 export interface Relay {
@@ -8,7 +7,10 @@ export interface Relay {
 }
 
 /** Passes connections on. So a server can disappear at one address and stay at its own. */
-export async function startRelay(address: string, to: { readonly host: string; readonly port: number }): Promise<Relay> {
+export async function startRelay(
+  address: string,
+  to: { readonly host: string; readonly port: number },
+): Promise<Relay> {
   const sockets = new Set<Socket>();
   const server = createServer((incoming) => {
     const outgoing = connect(to);

@@ -2,8 +2,7 @@ import { pollUntil } from '../../src/util/poll.ts';
 import { etcdMembers, etcdctl, tryEtcdctl } from './etcd.ts';
 import { mustKubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
-import { kubectl } from './operator-kubectl.ts';
-import type { OperatorKubectl } from './operator-kubectl.ts';
+import { kubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import { processStarts } from './process-starts.ts';
 import type { Machine } from './test-lab.ts';
 
@@ -19,25 +18,31 @@ export interface Removal {
 }
 
 /**
- * Removes a control plane as a careful person does, with kubectl, etcdctl and kubeadm. Drains the node, stops its API server properly, removes its member from
- * etcd, resets the host, deletes the Node object and cuts the power.
+ * Removes a control plane as a careful person does, with kubectl, etcdctl and kubeadm. Drains the node, stops its API
+ * server properly, removes its member from etcd, resets the host, deletes the Node object and cuts the power.
  */
 export async function removeControlPlane({ victim, observer, operator }: Removal): Promise<void> {
   await kubectl(operator, 'drain', victim.name, '--ignore-daemonsets', '--delete-emptydir-data', '--timeout=120s');
   await stopApiServer(victim);
   await removeMember(victim, observer);
-  // Skips the phase for etcd. Without a manifest of the API server, kubeadm takes this node for a worker and would not remove the member. The member is gone already, so its
-  // data may be deleted.
-  await read(victim, 'kubeadm reset --force --skip-phases=remove-etcd-member && rm -rf /var/lib/etcd/member', { deadlineMs: RESET_DEADLINE_MS });
+  // Skips the phase for etcd. Without a manifest of the API server, kubeadm takes this node for a worker and would not
+  // remove the member. The member is gone already, so its data may be deleted.
+  await read(victim, 'kubeadm reset --force --skip-phases=remove-etcd-member && rm -rf /var/lib/etcd/member', {
+    deadlineMs: RESET_DEADLINE_MS,
+  });
   await kubectl(operator, 'delete', 'node', victim.name);
   // Nothing on it is needed now.
   await mustKubewright(['lab', 'cut', '--name', victim.lab, victim.name]);
 }
 
-/** Moves the manifest out of its directory. The kubelet ends the API server properly, and its address leaves the endpoints of the service. */
+/**
+ * Moves the manifest out of its directory. The kubelet ends the API server properly, and its address leaves the
+ * endpoints of the service.
+ */
 async function stopApiServer(victim: Machine): Promise<void> {
   await read(victim, 'mv /etc/kubernetes/manifests/kube-apiserver.yaml /root/');
-  const isGone = async (): Promise<true | undefined> => ((await processStarts(victim)).some((line) => line.startsWith('kube-apiserver ')) ? undefined : true);
+  const isGone = async (): Promise<true | undefined> =>
+    (await processStarts(victim)).some((line) => line.startsWith('kube-apiserver ')) ? undefined : true;
   await pollUntil(isGone, { what: `the API server of ${victim.name} to end`, deadlineMs: STOPPED_WITHIN_MS });
 }
 

@@ -22,7 +22,10 @@ export type Attempt = () => Promise<{ readonly isGood: boolean; readonly detail:
 /** Maximum duration of repeated tries. */
 const LONGEST_MS = 30 * 60_000;
 
-/** Repeats the try until the time is over, and once after it. A try that throws has failed. `since` is a value of `performance.now`. */
+/**
+ * Repeats the try until the time is over, and once after it. A try that throws has failed.
+ * `since` is a value of `performance.now`.
+ */
 export async function sample({ since, forMs, everyMs }: Sampling, attempt: Attempt): Promise<readonly Sample[]> {
   return sampleUntil(() => performance.now() - since >= forMs, { since, everyMs, deadlineMs: 2 * forMs }, attempt);
 }
@@ -34,11 +37,19 @@ export interface Watched<T> {
 }
 
 /** Repeats the tries during the work, and once more after it. */
-export async function sampleDuring<T>(work: () => Promise<T>, everyMs: number, attempts: Readonly<Record<string, Attempt>>): Promise<Watched<T>> {
+export async function sampleDuring<T>(
+  work: () => Promise<T>,
+  everyMs: number,
+  attempts: Readonly<Record<string, Attempt>>,
+): Promise<Watched<T>> {
   const since = performance.now();
   let isOver = false;
   const sampling = { since, everyMs, deadlineMs: LONGEST_MS };
-  const samples = Promise.all(Object.entries(attempts).map(async ([what, attempt]) => [what, await sampleUntil(() => isOver, sampling, attempt)] as const));
+  const samples = Promise.all(
+    Object.entries(attempts).map(
+      async ([what, attempt]) => [what, await sampleUntil(() => isOver, sampling, attempt)] as const,
+    ),
+  );
   const result = await work().finally(() => {
     isOver = true;
   });
@@ -51,7 +62,11 @@ interface UntilSampling {
   readonly deadlineMs: number;
 }
 
-async function sampleUntil(isOver: () => boolean, { since, everyMs, deadlineMs }: UntilSampling, attempt: Attempt): Promise<readonly Sample[]> {
+async function sampleUntil(
+  isOver: () => boolean,
+  { since, everyMs, deadlineMs }: UntilSampling,
+  attempt: Attempt,
+): Promise<readonly Sample[]> {
   const samples: Sample[] = [];
   const once = async (): Promise<true | undefined> => {
     const isLast = isOver();
@@ -65,16 +80,26 @@ async function sampleUntil(isOver: () => boolean, { since, everyMs, deadlineMs }
 }
 
 /** Repeats all tries for a while. */
-export async function sampleAll(forMs: number, everyMs: number, attempts: Readonly<Record<string, Attempt>>): Promise<ReadonlyMap<string, readonly Sample[]>> {
+export async function sampleAll(
+  forMs: number,
+  everyMs: number,
+  attempts: Readonly<Record<string, Attempt>>,
+): Promise<ReadonlyMap<string, readonly Sample[]>> {
   const sampling = { since: performance.now(), forMs, everyMs };
-  return new Map(await Promise.all(Object.entries(attempts).map(async ([what, attempt]) => [what, await sample(sampling, attempt)] as const)));
+  return new Map(
+    await Promise.all(
+      Object.entries(attempts).map(async ([what, attempt]) => [what, await sample(sampling, attempt)] as const),
+    ),
+  );
 }
 
 /** Waits until all tries succeed in one round. */
 export async function allGood(attempts: Readonly<Record<string, Attempt>>, deadlineMs: number): Promise<void> {
   let bad: readonly string[] = [];
   const round = async (): Promise<true | undefined> => {
-    const answers = await Promise.all(Object.entries(attempts).map(async ([what, attempt]) => ({ what, ...(await attempt()) })));
+    const answers = await Promise.all(
+      Object.entries(attempts).map(async ([what, attempt]) => ({ what, ...(await attempt()) })),
+    );
     bad = answers.filter(({ isGood }) => !isGood).map(({ what, detail }) => `${what}: ${detail}`);
     return bad.length === 0 ? true : undefined;
   };
@@ -82,7 +107,8 @@ export async function allGood(attempts: Readonly<Record<string, Attempt>>, deadl
 }
 
 export const failed = (samples: readonly Sample[]): readonly Sample[] => samples.filter(({ isGood }) => !isGood);
-export const from = (samples: readonly Sample[], atMs: number): readonly Sample[] => samples.filter((each) => each.atMs >= atMs);
+export const from = (samples: readonly Sample[], atMs: number): readonly Sample[] =>
+  samples.filter((each) => each.atMs >= atMs);
 export const slowest = (samples: readonly Sample[]): number => Math.max(0, ...samples.map(({ tookMs }) => tookMs));
 
 /** A summary of samples: their number, the failures with their times, and the longest duration. */

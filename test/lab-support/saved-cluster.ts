@@ -6,8 +6,15 @@ import { labPaths } from '../../src/lab/lab-paths.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { ROOT, mustKubewright } from './kubewright.ts';
 import { ask } from './on-machine.ts';
-import { clearLab, journalDirectory, machinesOf, raiseLab, writeClusterFile } from './test-lab.ts';
-import type { Machine, TestLab } from './test-lab.ts';
+import {
+  clearLab,
+  journalDirectory,
+  machinesOf,
+  raiseLab,
+  writeClusterFile,
+  type Machine,
+  type TestLab,
+} from './test-lab.ts';
 
 /** For tests that begin with a running cluster with default settings. It stays after them, switched off. */
 export const SAVED_LAB: TestLab = { name: SAVED_LAB_NAME, subnet: '10.88.248.0/24', controlPlanes: 3, workers: 1 };
@@ -20,11 +27,13 @@ const SERVES_WITHIN_MS = 300_000;
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 5s';
 
 const shapesTheCluster = (path: string): boolean =>
-  /^(src\/|assets\/|package-lock\.json$|test\/lab-support\/(saved-cluster|test-lab)\.ts$)/.test(path) && !path.endsWith('.test.ts');
+  /^(src\/|assets\/|package-lock\.json$|test\/lab-support\/(saved-cluster|test-lab)\.ts$)/.test(path) &&
+  !path.endsWith('.test.ts');
 
 /**
- * Brings back a cluster that this code has deployed and verified, and writes its cluster file and lock file. Deploys and saves it first if there is none.
- * Every test gets it as after a restart of all machines, also the first one, so that the order of the tests does not matter.
+ * Brings back a cluster that this code has deployed and verified, and writes its cluster file and lock file. Deploys
+ * and saves it first if there is none. Every test gets it as after a restart of all machines, also the first one, so
+ * that the order of the tests does not matter.
  */
 export async function startSavedCluster(clusterFile: string): Promise<readonly Machine[]> {
   const code = await digestOf(ROOT, shapesTheCluster);
@@ -34,7 +43,10 @@ export async function startSavedCluster(clusterFile: string): Promise<readonly M
   const { seconds } = await mustKubewright(['lab', 'restore', '--name', SAVED_LAB.name]);
   const machines = await machinesOf(SAVED_LAB.name);
   await untilServing(machines[0]!, beganMs);
-  console.log(`the saved cluster serves after ${Math.round((Date.now() - beganMs) / 1000)} s, of which lab restore took ${Math.round(seconds)} s`);
+  console.log(
+    `the saved cluster serves after ${Math.round((Date.now() - beganMs) / 1000)} s, ` +
+      `of which lab restore took ${Math.round(seconds)} s`,
+  );
   await writeClusterFile(SAVED_LAB.name, clusterFile);
   copyFileSync(join(KEPT, 'cluster.lock'), clusterFile.replace(/yaml$/, 'lock'));
   return machines;
@@ -55,7 +67,9 @@ async function deployAndSave(code: string): Promise<void> {
   const applied = await mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
   const saved = await mustKubewright(['lab', 'save', '--name', SAVED_LAB.name]);
   writeFileSync(MADE_BY, code);
-  console.log(`deployed the cluster in ${Math.round(applied.seconds)} s, and saved it in ${Math.round(saved.seconds)} s`);
+  console.log(
+    `deployed the cluster in ${Math.round(applied.seconds)} s, and saved it in ${Math.round(saved.seconds)} s`,
+  );
 }
 
 interface Listed {
@@ -67,17 +81,28 @@ interface Listed {
   };
 }
 
-/** At first, the API still shows what was true when the lab was saved. So only containers that started since then count. */
+/**
+ * At first, the API still shows what was true when the lab was saved. So only containers that started since then count.
+ */
 async function untilServing(controlPlane: Machine, sinceMs: number): Promise<void> {
   let late: readonly string[] = [];
   const serves = ({ kind, status: { conditions = [], containerStatuses = [] } }: Listed): boolean =>
-    conditions.some(({ type, status }) => type === (kind === 'APIService' ? 'Available' : 'Ready') && status === 'True') &&
-    containerStatuses.every(({ state }) => Date.parse(state.running?.startedAt ?? '') >= sinceMs);
+    conditions.some(
+      ({ type, status }) => type === (kind === 'APIService' ? 'Available' : 'Ready') && status === 'True',
+    ) && containerStatuses.every(({ state }) => Date.parse(state.running?.startedAt ?? '') >= sinceMs);
   const look = async (): Promise<true | undefined> => {
-    const { exitCode, stdout, stderr } = await ask(controlPlane, `${KUBECTL} get nodes,apiservices,pods --all-namespaces -o json`);
+    const { exitCode, stdout, stderr } = await ask(
+      controlPlane,
+      `${KUBECTL} get nodes,apiservices,pods --all-namespaces -o json`,
+    );
     const listed = exitCode === 0 ? (JSON.parse(stdout) as { readonly items: readonly Listed[] }).items : undefined;
     late = listed?.filter((each) => !serves(each)).map(({ kind, metadata }) => `${kind} ${metadata.name}`) ?? [stderr];
     return late.length === 0 ? true : undefined;
   };
-  await pollUntil(look, { what: 'the saved cluster to serve', deadlineMs: SERVES_WITHIN_MS, everyMs: 2000, why: () => late });
+  await pollUntil(look, {
+    what: 'the saved cluster to serve',
+    deadlineMs: SERVES_WITHIN_MS,
+    everyMs: 2000,
+    why: () => late,
+  });
 }

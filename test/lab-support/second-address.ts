@@ -11,7 +11,8 @@ export async function addSecondAddress(machine: Machine): Promise<string> {
   const next = `${network}.${Number(parts[3]) + FURTHER}`;
   await read(
     machine,
-    `link=$(ip -o -4 address show to ${machine.address} | awk '{print $2}'); ip address add ${next}/24 dev "$link"; ip route replace ${network}.0/24 dev "$link" proto kernel scope link src ${next}`,
+    `link=$(ip -o -4 address show to ${machine.address} | awk '{print $2}'); ip address add ${next}/24 ` +
+      `dev "$link"; ip route replace ${network}.0/24 dev "$link" proto kernel scope link src ${next}`,
   );
   return next;
 }

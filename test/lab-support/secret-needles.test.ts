@@ -2,8 +2,12 @@ import { generateKeyPairSync } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { holdsAny, needlesOf } from './secret-needles.ts';
 
-const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
-const other = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
+const key = generateKeyPairSync('rsa', { modulusLength: 2048 })
+  .privateKey.export({ type: 'pkcs1', format: 'pem' })
+  .toString();
+const other = generateKeyPairSync('rsa', { modulusLength: 2048 })
+  .privateKey.export({ type: 'pkcs1', format: 'pem' })
+  .toString();
 const TOKEN = 'abcdef.0123456789abcdef';
 
 const isFound = (secret: string, text: string): boolean => holdsAny(text, needlesOf(secret));
@@ -13,11 +17,20 @@ it.each<readonly [what: string, secret: string, text: string]>([
   ['a third of a key', key, `log: ${key.split('\n').slice(5, 14).join(' ')}`],
   ['a key in a kubeconfig', key, `client-key-data: ${Buffer.from(key).toString('base64')}`],
   ['a key in base64 after other bytes', key, Buffer.from(`xy${key}`).toString('base64')],
-  ['a certificate and its key in base64', key, Buffer.from(`-----BEGIN CERTIFICATE-----\nx\n-----END CERTIFICATE-----\n${key}`).toString('base64')],
+  [
+    'a certificate and its key in base64',
+    key,
+    Buffer.from(`-----BEGIN CERTIFICATE-----\nx\n-----END CERTIFICATE-----\n${key}`).toString('base64'),
+  ],
   ['a token', TOKEN, `--token ${TOKEN}`],
   ['the secret part of a token', TOKEN, 'token-secret: 0123456789abcdef'],
   ...[0, 1, 2].map(
-    (offset) => [`a token in base64, ${offset} bytes after its beginning`, TOKEN, Buffer.from(`${'x'.repeat(offset)}${TOKEN} and more`).toString('base64')] as const,
+    (offset) =>
+      [
+        `a token in base64, ${offset} bytes after its beginning`,
+        TOKEN,
+        Buffer.from(`${'x'.repeat(offset)}${TOKEN} and more`).toString('base64'),
+      ] as const,
   ),
 ])('finds %s', (_, secret, text) => expect(isFound(secret, text)).toBe(true));
 

@@ -7,12 +7,16 @@ const ALIGNMENTS = [0, 1, 2] as const;
 const KEY_BLOCK = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----\n([\s\S]*?)-----END \1-----/g;
 
 /**
- * Texts that show a secret in any place: each line of a key's PEM block, and the secret part of a token. Each is also there in base64, for the three positions at
- * which it may begin in a longer text. Only random parts are used, because the format of a key and the id of a token are public.
+ * Texts that show a secret in any place: each line of a key's PEM block, and the secret part of a token. Each is also
+ * there in base64, for the three positions at which it may begin in a longer text.
+ * Only random parts are used, because the format of a key and the id of a token are public.
  */
 export function needlesOf(text: string): readonly string[] {
   const blocks = [...text.matchAll(KEY_BLOCK)];
-  const needles = blocks.length > 0 ? blocks.flatMap(([whole, , body = '']) => [...linesOfKey(body), ...piecesInBase64(whole)]) : tokenNeedles(text.trim());
+  const needles =
+    blocks.length > 0
+      ? blocks.flatMap(([whole, , body = '']) => [...linesOfKey(body), ...piecesInBase64(whole)])
+      : tokenNeedles(text.trim());
   return [...new Set(needles)];
 }
 
@@ -32,7 +36,10 @@ function piecesInBase64(block: string): readonly string[] {
   return ALIGNMENTS.flatMap((offset) => pieces(inBase64(body, offset)));
 }
 
-/** The base64 form of the bytes at this offset from a group of three, without the characters that also encode neighbouring bytes. */
+/**
+ * The base64 form of the bytes at this offset from a group of three, without the characters that also encode
+ * neighbouring bytes.
+ */
 function inBase64(bytes: Buffer, offset: (typeof ALIGNMENTS)[number]): string {
   const encoded = Buffer.concat([Buffer.alloc(offset), bytes])
     .toString('base64')
@@ -55,7 +62,8 @@ function spread(all: readonly string[]): readonly string[] {
 export function holdsAny(text: string, needles: readonly string[]): boolean {
   const width = Math.min(...needles.map(({ length }) => length));
   const byBeginning = new Map<string, string[]>();
-  for (const needle of needles) byBeginning.set(needle.slice(0, width), [...(byBeginning.get(needle.slice(0, width)) ?? []), needle]);
+  for (const needle of needles)
+    byBeginning.set(needle.slice(0, width), [...(byBeginning.get(needle.slice(0, width)) ?? []), needle]);
   for (let at = 0; at + width <= text.length; at += 1) {
     const candidates = byBeginning.get(text.slice(at, at + width));
     if (candidates?.some((needle) => text.startsWith(needle, at))) return true;

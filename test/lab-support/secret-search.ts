@@ -8,22 +8,35 @@ export interface Secret {
   readonly text: string;
 }
 
-const KEY_FILES = `find /etc/kubernetes /etc/kubewright /var/lib/kubelet/pki -type f \\( -name '*.key' -o -name '*.pem' -o -name '*.conf' -o -name 'encryption.json' \\)`;
+const KEY_FILES =
+  'find /etc/kubernetes /etc/kubewright /var/lib/kubelet/pki ' +
+  "-type f \\( -name '*.key' -o -name '*.pem' -o -name '*.conf' -o -name 'encryption.json' \\)";
 
-/** Every private key on a machine: those of CAs, etcd, service accounts, kubeconfigs and the kubelet, and those that encrypt Secrets. */
+/**
+ * Every private key on a machine: those of CAs, etcd, service accounts, kubeconfigs and the kubelet, and those that
+ * encrypt Secrets.
+ */
 export async function keysOf(machine: Machine): Promise<readonly Secret[]> {
-  const lines = await readLines(machine, `${KEY_FILES} | while read -r f; do printf '%s %s\\n' "$f" "$(base64 -w0 < "$f")"; done`);
+  const lines = await readLines(
+    machine,
+    `${KEY_FILES} | while read -r f; do printf '%s %s\\n' "$f" "$(base64 -w0 < "$f")"; done`,
+  );
   return lines.flatMap((line) => {
     const [path = '', base64 = ''] = line.split(' ');
     const text = Buffer.from(base64, 'base64').toString('utf8');
-    const inKubeconfig = [...text.matchAll(/client-key-data: (\S+)/g)].map(([, data = '']) => Buffer.from(data, 'base64').toString('utf8'));
+    const inKubeconfig = [...text.matchAll(/client-key-data: (\S+)/g)].map(([, data = '']) =>
+      Buffer.from(data, 'base64').toString('utf8'),
+    );
     const ofSecrets = [...text.matchAll(/"secret": "(\S+)"/g)].map(([, key = '']) => key);
     const keys = text.includes('PRIVATE KEY-----') ? [text, ...inKubeconfig] : [...inKubeconfig, ...ofSecrets];
     return keys.map((key) => ({ name: `${machine.name}:${path}`, text: key }));
   });
 }
 
-/** Places on a machine that must contain no secret. Each script prints the names of those that contain a needle. Only root can read the file `$needles`. */
+/**
+ * Places on a machine that must contain no secret. Each script prints the names of those that contain a needle.
+ * Only root can read the file `$needles`.
+ */
 const PLACES: Readonly<Record<string, (since: number) => string>> = {
   'the journal': () => `journalctl --no-pager --all --output export | grep -aqF -f "$needles" && echo journald`,
   'a log': () => 'grep -ralF -f "$needles" /var/log',
@@ -31,7 +44,9 @@ const PLACES: Readonly<Record<string, (since: number) => string>> = {
   "root's own files": () => 'grep -ralF -f "$needles" /root /tmp /var/tmp',
   // Searches as an unprivileged user would. The digests of programs in the store are known, so these are left out.
   'a file that others may read': (since) =>
-    `setpriv --reuid 65534 --regid 65534 --clear-groups find / \\( -path /proc -o -path /sys -o -path /dev -o -path /usr/local/lib/kubewright/store \\) -prune -o -type f -readable -newerct @${since} -print0 | xargs -0 -r grep -alF -f "$needles"`,
+    'setpriv --reuid 65534 --regid 65534 --clear-groups find / \\( -path /proc -o -path /sys -o -path /dev ' +
+    `-o -path /usr/local/lib/kubewright/store \\) -prune -o -type f -readable -newerct @${since} -print0 | ` +
+    'xargs -0 -r grep -alF -f "$needles"',
 };
 
 /** A search in files that do contain the secrets. It proves that the search works. */
@@ -46,17 +61,28 @@ ${body}
 true`;
 }
 
-/** Places on a machine that contain a needle and must not. Files that have not changed since `since` (in seconds since the epoch) are not from kubewright. */
+/**
+ * Places on a machine that contain a needle and must not.
+ * Files that have not changed since `since` (in seconds since the epoch) are not from kubewright.
+ */
 export async function leaksOn(machine: Machine, needles: readonly string[], since: number): Promise<readonly string[]> {
-  const searches = Object.entries(PLACES).map(([place, shell]) => `{ ${shell(since)}\n} 2> /dev/null | sed 's|^|${place.replaceAll("'", '’')}: |'`);
+  const searches = Object.entries(PLACES).map(
+    ([place, shell]) => `{ ${shell(since)}\n} 2> /dev/null | sed 's|^|${place.replaceAll("'", '’')}: |'`,
+  );
   return readLines(machine, withNeedles(needles, searches.join('\n')), { isSecret: true });
 }
 
-/** Puts an invented secret into each searched place, and returns where the search finds it. Removes everything afterwards except the line in the journal. */
+/**
+ * Puts an invented secret into each searched place, and returns where the search finds it.
+ * Removes everything afterwards except the line in the journal.
+ */
 export async function findPlanted(machine: Machine, since: number): Promise<readonly string[]> {
   const planted = `planted-${randomUUID()}`;
   const files = ['/var/log/planted', '/run/kubewright/planted', '/tmp/planted', '/etc/planted'];
-  await read(machine, [...files.map((file) => `echo ${planted} > ${file}`), `logger ${planted}`, 'journalctl --sync'].join('\n'));
+  await read(
+    machine,
+    [...files.map((file) => `echo ${planted} > ${file}`), `logger ${planted}`, 'journalctl --sync'].join('\n'),
+  );
   const found = await leaksOn(machine, [planted], since);
   await read(machine, `rm ${files.join(' ')}`);
   return found;

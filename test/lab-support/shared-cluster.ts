@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inject } from 'vitest';
-import type { OperatorKubectl } from './operator-kubectl.ts';
-import { cachedKubectl } from './operator-kubectl.ts';
-import { SHARED_LAB, clearLab } from './test-lab.ts';
-import type { Machine } from './test-lab.ts';
+import { cachedKubectl, type OperatorKubectl } from './operator-kubectl.ts';
+import { SHARED_LAB, clearLab, type Machine } from './test-lab.ts';
 
 /** The cluster that most tests share, and what was seen during its deployment. Its files are in their own directory. */
 export interface SharedCluster {
@@ -27,9 +25,18 @@ export interface SharedCluster {
 }
 
 /** Names of files in the cluster's directory. */
-export const SHARED_FILES = { events: 'apply.jsonl', errors: 'apply.err', planErrors: 'plan.err', seenArguments: 'arguments.txt', record: 'cluster.json' } as const;
+export const SHARED_FILES = {
+  events: 'apply.jsonl',
+  errors: 'apply.err',
+  planErrors: 'plan.err',
+  seenArguments: 'arguments.txt',
+  record: 'cluster.json',
+} as const;
 
-/** Names a directory. Lab and cluster then stay after the tests, and the next run uses them. This helps while you work on a test. */
+/**
+ * Names a directory. Lab and cluster then stay after the tests, and the next run uses them.
+ * This helps while you work on a test.
+ */
 export const KEPT_IN = process.env['KUBEWRIGHT_TEST_KEEP'];
 
 declare module 'vitest' {
@@ -43,11 +50,18 @@ const LINES_TOLD = 10;
 /** The cluster as it was deployed, also if that failed. */
 export function deployedCluster(): SharedCluster {
   const cluster = inject('sharedCluster') as SharedCluster | undefined;
-  if (cluster === undefined) throw new Error('this test needs the shared cluster: run it without KUBEWRIGHT_TEST_ALONE, and list a long test in scripts/checks/soak-files.ts');
+  if (cluster === undefined)
+    throw new Error(
+      'this test needs the shared cluster: run it without KUBEWRIGHT_TEST_ALONE, ' +
+        'and list a long test in scripts/checks/soak-files.ts',
+    );
   return cluster;
 }
 
-/** The failed steps with their errors, or the last messages if no step failed. A log of CI keeps only the first lines of a failure. */
+/**
+ * The failed steps with their errors, or the last messages if no step failed.
+ * A log of CI keeps only the first lines of a failure.
+ */
 export function whyNotDeployed(cluster: SharedCluster): string {
   const failed = sharedFile(cluster, 'events').match(/^.*"type":"step\.failed".*$/gm);
   return (failed ?? sharedFile(cluster, 'errors').trimEnd().split('\n').slice(-LINES_TOLD)).join('\n');

@@ -2,8 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { SUDO_USER } from './sudo-users.ts';
-import type { Machine } from './test-lab.ts';
-import { SHARED_LAB, writeClusterFile } from './test-lab.ts';
+import { SHARED_LAB, writeClusterFile, type Machine } from './test-lab.ts';
 
 const PASSWORD_FILE = 'registry-password';
 export const PROXY = 'http://10.88.220.1:9';
@@ -16,7 +15,10 @@ export const SET_APART = { controlPlane: 'cp-2', worker: 'w-1' } as const;
 export const BY_SUDO = 'cp-3';
 export const OWN_MAX_PODS = 120;
 
-/** One setting of every kind, for all nodes. No server answers at the address of the proxy, so requests within the cluster would fail if they went there. */
+/**
+ * One setting of every kind, for all nodes. No server answers at the address of the proxy, so requests within the
+ * cluster would fail if they went there.
+ */
 const FOR_ALL = {
   controlPlane: {
     controllerManager: { extraArgs: { 'terminated-pod-gc-threshold': 1000 } },
@@ -37,8 +39,15 @@ const ownSettings = (address: string): object => ({
   etcd: { extraArgs: { 'listen-metrics-urls': `http://127.0.0.1:2381,http://${address}:2381` } },
 });
 
-/** Writes the shared cluster's file, and next to it, once, the password that it refers to. `spec` replaces the lab's own keys. */
-export async function writeSharedClusterFile(path: string, machines: readonly Machine[], spec: object = {}): Promise<void> {
+/**
+ * Writes the shared cluster's file, and next to it, once, the password that it refers to.
+ * `spec` replaces the lab's own keys.
+ */
+export async function writeSharedClusterFile(
+  path: string,
+  machines: readonly Machine[],
+  spec: object = {},
+): Promise<void> {
   const password = join(dirname(path), PASSWORD_FILE);
   if (!existsSync(password)) writeFileSync(password, `${randomBytes(24).toString('hex')}\n`, { mode: 0o600 });
   const address = machines.find(({ name }) => name === SET_APART.controlPlane)?.address ?? '';

@@ -40,7 +40,11 @@ export async function startRegistry(scratch: string, address = '127.0.0.1'): Pro
     config: {},
     rootfs: { type: 'layers', diff_ids: [digestOf(readFileSync(tar))] },
   });
-  const part = (bytes: Uint8Array, mediaType: string): object => ({ mediaType, digest: digestOf(bytes), size: bytes.length });
+  const part = (bytes: Uint8Array, mediaType: string): object => ({
+    mediaType,
+    digest: digestOf(bytes),
+    size: bytes.length,
+  });
   const manifest = encode({
     schemaVersion: 2,
     mediaType: `${OCI}.manifest.v1+json`,

@@ -2,7 +2,10 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { delimiter, join } from 'node:path';
 import { programOf } from './program-of.ts';
 
-/** Runs in place of ssh, and notes the machine of each remote command. `-M` marks the shared connection itself, and `-O` only concerns its local end. */
+/**
+ * Runs in place of ssh, and notes the machine of each remote command.
+ * `-M` marks the shared connection itself, and `-O` only concerns its local end.
+ */
 const WRAPPER = `#!/bin/sh
 kind=session target=
 for word; do
@@ -37,13 +40,18 @@ export function logSsh(directory: string): SshLog {
   writeFileSync(join(bin, 'ssh'), WRAPPER);
   chmodSync(join(bin, 'ssh'), 0o755);
   const path = process.env['PATH'] ?? '';
-  const lines = (): readonly string[] => (existsSync(log) ? readFileSync(log, 'utf8').split('\n') : []).filter((line) => line !== '' && !line.startsWith('local '));
+  const lines = (): readonly string[] =>
+    (existsSync(log) ? readFileSync(log, 'utf8').split('\n') : []).filter(
+      (line) => line !== '' && !line.startsWith('local '),
+    );
   return {
     env: { PATH: `${bin}${delimiter}${path}`, KW_SSH: programOf('ssh'), KW_SSH_LOG: log },
     count: () => lines().length,
     roundTrips: () => {
       const targets = lines().flatMap((line) => (line.startsWith('session ') ? [line.slice('session '.length)] : []));
-      return Object.fromEntries([...new Set(targets)].map((target) => [target, targets.filter((each) => each === target).length]));
+      return Object.fromEntries(
+        [...new Set(targets)].map((target) => [target, targets.filter((each) => each === target).length]),
+      );
     },
   };
 }

@@ -20,5 +20,10 @@ export async function addSudoUser(machine: Machine, password?: string): Promise<
 
 /** How often sudo on the machine has rejected a password. */
 export async function refusedPasswords(machine: Machine): Promise<number> {
-  return Number(await read(machine, `journalctl --quiet --no-pager _COMM=sudo | grep -c 'pam_unix(sudo:auth): authentication failure' || :`));
+  return Number(
+    await read(
+      machine,
+      `journalctl --quiet --no-pager _COMM=sudo | grep -c 'pam_unix(sudo:auth): authentication failure' || :`,
+    ),
+  );
 }

@@ -22,7 +22,13 @@ export interface Machine {
 }
 
 /** The lab that most tests share. */
-export const SHARED_LAB: TestLab = { name: 'kwtest', subnet: '10.88.220.0/24', controlPlanes: 3, workers: 1, newerWorker: true };
+export const SHARED_LAB: TestLab = {
+  name: 'kwtest',
+  subnet: '10.88.220.0/24',
+  controlPlanes: 3,
+  workers: 1,
+  newerWorker: true,
+};
 /** For the comparison of each action with its prediction. */
 export const CONTRACT_LAB: TestLab = { name: 'kwcontract', subnet: '10.88.221.0/24', controlPlanes: 1, workers: 1 };
 /** For tests that kill kubewright. */
@@ -30,7 +36,13 @@ export const KILL_LAB: TestLab = { name: 'kwkill', subnet: '10.88.222.0/24', con
 /** For machines that do not meet the requirements. */
 export const UNFIT_LAB: TestLab = { name: 'kwunfit', subnet: '10.88.227.0/24', controlPlanes: 1, workers: 1 };
 /** For machines about which preflight reports nothing. */
-export const HEALTHY_LAB: TestLab = { name: 'kwhealthy', subnet: '10.88.250.0/24', controlPlanes: 1, workers: 2, newerWorker: true };
+export const HEALTHY_LAB: TestLab = {
+  name: 'kwhealthy',
+  subnet: '10.88.250.0/24',
+  controlPlanes: 1,
+  workers: 2,
+  newerWorker: true,
+};
 /** For faults during a deployment. */
 export const FAILING_LAB: TestLab = { name: 'kwfailing', subnet: '10.88.249.0/24', controlPlanes: 1, workers: 3 };
 /** For machines with different kinds of logins. */
@@ -49,7 +61,9 @@ export const HOSTILE_LAB: TestLab = { name: 'kwhostile', subnet: '10.88.245.0/24
 /** For a cluster in which things are deleted, stopped and filled. */
 export const DAMAGE_LAB: TestLab = { name: 'kwdamage', subnet: '10.88.247.0/24', controlPlanes: 1, workers: 2 };
 
-/** Three of its four control planes are nodes. The fourth takes the place of one of them while clients use the cluster. */
+/**
+ * Three of its four control planes are nodes. The fourth takes the place of one of them while clients use the cluster.
+ */
 export const CLIENT_LAB: TestLab = { name: 'kwclient', subnet: '10.88.252.0/24', controlPlanes: 4, workers: 2 };
 
 /** For control planes that join and leave. */
@@ -68,7 +82,12 @@ export const PATCH_LAB: TestLab = { name: 'kwpatch', subnet: '10.88.231.0/24', c
 export const TWO_MINORS_LAB: TestLab = { name: 'kwminors', subnet: '10.88.230.0/24', controlPlanes: 3, workers: 2 };
 
 /** For an upgrade that fails and is killed. Three of the control planes replace the others before it. */
-export const TROUBLED_UPGRADE_LAB: TestLab = { name: 'kwkillup', subnet: '10.88.229.0/24', controlPlanes: 6, workers: 2 };
+export const TROUBLED_UPGRADE_LAB: TestLab = {
+  name: 'kwkillup',
+  subnet: '10.88.229.0/24',
+  controlPlanes: 6,
+  workers: 2,
+};
 
 /** For snapshots that a control plane uploads. */
 export const UPLOAD_LAB: TestLab = { name: 'kwupload', subnet: '10.88.213.0/24', controlPlanes: 1, workers: 0 };
@@ -102,9 +121,27 @@ export async function clearLab({ name }: TestLab): Promise<void> {
 }
 
 /** Creates the lab or its missing machines, and starts them. Returns all machines. */
-export async function raiseLab({ name, subnet, controlPlanes, workers, newerWorker = false }: TestLab): Promise<readonly Machine[]> {
+export async function raiseLab({
+  name,
+  subnet,
+  controlPlanes,
+  workers,
+  newerWorker = false,
+}: TestLab): Promise<readonly Machine[]> {
   const up = (count: number, ...words: readonly string[]): Promise<unknown> =>
-    mustKubewright(['lab', 'up', '--name', name, '--control-planes', String(controlPlanes), '--workers', String(count), '--subnet', subnet, ...words]);
+    mustKubewright([
+      'lab',
+      'up',
+      '--name',
+      name,
+      '--control-planes',
+      String(controlPlanes),
+      '--workers',
+      String(count),
+      '--subnet',
+      subnet,
+      ...words,
+    ]);
   if (newerWorker) {
     await up(workers - 1);
     await up(workers, '--os', 'debian-13');
@@ -116,7 +153,12 @@ export async function raiseLab({ name, subnet, controlPlanes, workers, newerWork
 export async function machinesOf(lab: string): Promise<readonly Machine[]> {
   const { stdout } = await mustKubewright(['lab', 'list', '--name', lab, '-o', 'json']);
   const { machines } = JSON.parse(stdout) as { readonly machines: readonly Omit<Machine, 'role'>[] };
-  return machines.map(({ name, address }) => ({ lab, name, address, role: name.startsWith('cp-') ? 'control-plane' : 'worker' }));
+  return machines.map(({ name, address }) => ({
+    lab,
+    name,
+    address,
+    role: name.startsWith('cp-') ? 'control-plane' : 'worker',
+  }));
 }
 
 /** The lab's cluster file. */
@@ -126,7 +168,12 @@ export async function readClusterFile(lab: string): Promise<ClusterFile> {
 }
 
 /** Writes the lab's cluster file with additional settings for single nodes and for all. */
-export async function writeClusterFile(lab: string, path: string, ofNode: Readonly<Record<string, object>> = {}, ofAll: object = {}): Promise<void> {
+export async function writeClusterFile(
+  lab: string,
+  path: string,
+  ofNode: Readonly<Record<string, object>> = {},
+  ofAll: object = {},
+): Promise<void> {
   const file = await readClusterFile(lab);
   const spec = { ...file.spec, ...ofAll };
   const nodes = spec.nodes.map((node) => ({ ...node, ...ofNode[String(node['name'])] }));

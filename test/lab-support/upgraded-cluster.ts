@@ -3,15 +3,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import { stringify } from 'yaml';
 import { etcdctl } from './etcd.ts';
-import { kubewright, mustKubewright } from './kubewright.ts';
-import type { Ended } from './kubewright.ts';
+import { kubewright, mustKubewright, type Ended } from './kubewright.ts';
 import { read } from './on-machine.ts';
-import { cachedKubectl, kubectl } from './operator-kubectl.ts';
-import type { OperatorKubectl } from './operator-kubectl.ts';
+import { cachedKubectl, kubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import { scratchDirectory } from './scratch-directory.ts';
 import { KEPT_IN, isControlPlane } from './shared-cluster.ts';
-import { clearLab, raiseLab, readClusterFile } from './test-lab.ts';
-import type { Machine, TestLab } from './test-lab.ts';
+import { clearLab, raiseLab, readClusterFile, type Machine, type TestLab } from './test-lab.ts';
 
 interface Beginning {
   /** The cluster starts with the first one. All are built beforehand. */
@@ -23,7 +20,10 @@ interface Beginning {
 
 const NODES = ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'];
 
-/** Three control planes and two workers, which the tests of one `describe` upgrade. They are deployed before the first test, and removed after the last one. */
+/**
+ * Three control planes and two workers, which the tests of one `describe` upgrade.
+ * They are deployed before the first test, and removed after the last one.
+ */
 export class UpgradedCluster {
   readonly file: string;
   machines: readonly Machine[] = [];
@@ -39,11 +39,16 @@ export class UpgradedCluster {
     this.#lab = lab;
     this.#flags = apiServerFlags;
     beforeAll(async () => {
-      for (const version of versions) await mustKubewright(['artifacts', 'ensure', '--kubernetes', version, '--source', 'go']);
+      for (const version of versions)
+        await mustKubewright(['artifacts', 'ensure', '--kubernetes', version, '--source', 'go']);
       const isKept = existsSync(kubeconfig);
       if (!isKept) await clearLab(lab);
       this.machines = (await raiseLab(lab)).filter(({ name }) => NODES.includes(name));
-      this.operator = { program: await cachedKubectl(), kubeconfig, server: `https://${this.machine('cp-1').address}:6443` };
+      this.operator = {
+        program: await cachedKubectl(),
+        kubeconfig,
+        server: `https://${this.machine('cp-1').address}:6443`,
+      };
       if (isKept) return;
       mkdirSync(directory, { recursive: true });
       await this.write(versions[0], nodes);
@@ -64,7 +69,18 @@ export class UpgradedCluster {
   async write(version: string, names: readonly string[] = NODES): Promise<void> {
     const whole = await readClusterFile(this.#lab.name);
     const nodes = whole.spec.nodes.filter(({ name }) => names.includes(String(name)));
-    writeFileSync(this.file, stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version }, controlPlane: { apiServer: { extraArgs: this.#flags } }, nodes } }));
+    writeFileSync(
+      this.file,
+      stringify({
+        ...whole,
+        spec: {
+          ...whole.spec,
+          kubernetes: { version },
+          controlPlane: { apiServer: { extraArgs: this.#flags } },
+          nodes,
+        },
+      }),
+    );
   }
 
   run(...words: readonly string[]): Promise<Ended> {
@@ -73,30 +89,65 @@ export class UpgradedCluster {
 
   /** The versions that the running API servers report. */
   apiServers(): Promise<readonly string[]> {
-    const ask = "kubectl --kubeconfig /etc/kubernetes/controller-manager.conf get --raw /version | grep gitVersion | grep -o '1[0-9.]*'";
+    const ask =
+      'kubectl --kubeconfig /etc/kubernetes/controller-manager.conf get --raw /version | ' +
+      "grep gitVersion | grep -o '1[0-9.]*'";
     return Promise.all(this.controlPlanes.map(async (machine) => (await read(machine, ask)).trim()));
   }
 
   etcds(): Promise<readonly (string | undefined)[]> {
-    return Promise.all(this.controlPlanes.map(async (machine) => /"version":"([^"]+)"/.exec(await etcdctl(machine, 'endpoint status -w json'))?.[1]));
+    return Promise.all(
+      this.controlPlanes.map(
+        async (machine) => /"version":"([^"]+)"/.exec(await etcdctl(machine, 'endpoint status -w json'))?.[1],
+      ),
+    );
   }
 
   /** In the order of the nodes' names. */
   async kubelets(): Promise<readonly string[]> {
-    return (await kubectl(this.operator, 'get', 'nodes', '-o', 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}')).replaceAll('v', '').split(' ');
+    return (await kubectl(this.operator, 'get', 'nodes', '-o', 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'))
+      .replaceAll('v', '')
+      .split(' ');
   }
 
   /** Everything that does not fit a finished upgrade to this version. */
   async complaints(version: string): Promise<readonly string[]> {
-    const images = await kubectl(this.operator, '-n', 'kube-system', 'get', 'pods', '-o', 'jsonpath={.items[*].spec.containers[*].image}');
+    const images = await kubectl(
+      this.operator,
+      '-n',
+      'kube-system',
+      'get',
+      'pods',
+      '-o',
+      'jsonpath={.items[*].spec.containers[*].image}',
+    );
     const tags = [...images.matchAll(/registry\.k8s\.io\/kube-\S+:v(\S+)/g)].map(([, tag]) => tag);
-    const { kubernetes: locked } = JSON.parse(readFileSync(this.file.replace(/yaml$/, 'lock'), 'utf8')) as { readonly kubernetes: string };
-    const versions = { 'API servers': await this.apiServers(), kubelets: await this.kubelets(), images: tags, 'cluster.lock': [locked] };
-    const cordoned = await kubectl(this.operator, 'get', 'nodes', '--field-selector', 'spec.unschedulable=true', '-o', 'name');
-    const copies = await Promise.all(this.controlPlanes.map((machine) => read(machine, 'ls -A /etc/kubernetes/tmp 2>/dev/null || :')));
+    const { kubernetes: locked } = JSON.parse(readFileSync(this.file.replace(/yaml$/, 'lock'), 'utf8')) as {
+      readonly kubernetes: string;
+    };
+    const versions = {
+      'API servers': await this.apiServers(),
+      kubelets: await this.kubelets(),
+      images: tags,
+      'cluster.lock': [locked],
+    };
+    const cordoned = await kubectl(
+      this.operator,
+      'get',
+      'nodes',
+      '--field-selector',
+      'spec.unschedulable=true',
+      '-o',
+      'name',
+    );
+    const copies = await Promise.all(
+      this.controlPlanes.map((machine) => read(machine, 'ls -A /etc/kubernetes/tmp 2>/dev/null || :')),
+    );
     const ran = [await this.run('verify'), await this.run('audit'), await this.run('plan', '--details', '--exit-code')];
     return [
-      ...Object.entries(versions).flatMap(([what, found]) => ([...new Set(found)].join(' ') === version ? [] : [`${what}: ${found.join(' ')}`])),
+      ...Object.entries(versions).flatMap(([what, found]) =>
+        [...new Set(found)].join(' ') === version ? [] : [`${what}: ${found.join(' ')}`],
+      ),
       ...[cordoned, ...copies].filter((text) => text !== ''),
       ...ran.filter(({ exitCode }) => exitCode !== 0).map(({ stdout, stderr }) => `${stdout}\n${stderr}`),
     ];

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Upstream's charts are not in this repository. This variable names a folder that has each of them under its name. With the value `internet`, tests take them
- * from their publishers.
+ * Upstream's charts are not in this repository. This variable names a folder that has each of them under its name.
+ * With the value `internet`, tests take them from their publishers.
  */
 const VARIABLE = 'KUBEWRIGHT_TEST_CHARTS';
 const place = process.env[VARIABLE] ?? '';
@@ -15,7 +15,10 @@ const hasMirror = (process.env[MIRROR] ?? '') !== '';
 
 const NEEDS = {
   charts: { isMet: place !== '', value: 'a folder with the charts, or to internet' },
-  images: { isMet: hasInternet || (place !== '' && hasMirror), value: `internet, or to a folder with the charts and ${MIRROR} to a mirror with their images` },
+  images: {
+    isMet: hasInternet || (place !== '' && hasMirror),
+    value: `internet, or to a folder with the charts and ${MIRROR} to a mirror with their images`,
+  },
   internet: { isMet: hasInternet, value: 'internet' },
 };
 
@@ -32,7 +35,10 @@ function local(name: string): string {
 }
 
 /** The keys of an entry that name a chart. A preset knows its own publisher. */
-export function upstreamChart(name: string, published: { readonly repository?: string; readonly version?: string } = {}): object {
+export function upstreamChart(
+  name: string,
+  published: { readonly repository?: string; readonly version?: string } = {},
+): object {
   if (!hasInternet) return { chart: local(name) };
   return published.repository === undefined ? {} : { chart: name, ...published };
 }

@@ -10,8 +10,8 @@ export interface ArgumentWatch {
 }
 
 /**
- * Reads the arguments of every process on this host again and again. These are the processes of kubewright, its connections, and all lab machines. It may miss
- * processes that end quickly.
+ * Reads the arguments of every process on this host again and again.
+ * These are the processes of kubewright, its connections, and all lab machines. It may miss processes that end quickly.
  */
 export function watchArguments(): ArgumentWatch {
   const seen = new Set<string>();

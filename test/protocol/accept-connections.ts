@@ -20,10 +20,18 @@ const [program = '', ...words] = settingOf(socketUnit.replace('.socket', '@.serv
 
 /** Like systemd, if it may: the service cannot read files of root. */
 const isRoot = process.getuid?.() === 0;
-const uid = isRoot ? Number(execFileSync('id', ['-u', settingOf(socketUnit.replace('.socket', '@.service'), 'User')], { encoding: 'utf8' })) : undefined;
+const uid = isRoot
+  ? Number(
+      execFileSync('id', ['-u', settingOf(socketUnit.replace('.socket', '@.service'), 'User')], { encoding: 'utf8' }),
+    )
+  : undefined;
 
 const server = createServer({ allowHalfOpen: true }, (socket) => {
-  const child = spawn(program, words, { stdio: ['pipe', 'pipe', 'ignore'], env: { REMOTE_ADDR: socket.remoteAddress }, ...(uid !== undefined && { uid }) });
+  const child = spawn(program, words, {
+    stdio: ['pipe', 'pipe', 'ignore'],
+    env: { REMOTE_ADDR: socket.remoteAddress },
+    ...(uid !== undefined && { uid }),
+  });
   for (const stream of [socket, child.stdin]) stream.on('error', () => undefined);
   socket.pipe(child.stdin);
   child.stdout.pipe(socket);

@@ -1,15 +1,11 @@
-import type { ChildProcess } from 'node:child_process';
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import type { Server } from 'node:https';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
-import { connect as connectTcp } from 'node:net';
+import { createServer, type Server } from 'node:https';
+import { connect as connectTcp, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TLSSocket } from 'node:tls';
-import { connect } from 'node:tls';
+import { connect, type TLSSocket } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { membership } from '../../src/model/membership.ts';
 import { API_PROXY_CA, apiProxyFiles } from '../../src/planners/files/api-proxy.ts';
@@ -28,8 +24,27 @@ beforeAll(() => {
     execFileSync(
       'openssl',
       [
-        ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '2', '-subj', `/CN=${name}`],
-        ...['-addext', `subjectAltName=DNS:${HOST}`, '-keyout', join(directory, `${name}.key`), '-out', join(directory, `${name}.crt`)],
+        ...[
+          'req',
+          '-x509',
+          '-newkey',
+          'ec',
+          '-pkeyopt',
+          'ec_paramgen_curve:prime256v1',
+          '-nodes',
+          '-days',
+          '2',
+          '-subj',
+          `/CN=${name}`,
+        ],
+        ...[
+          '-addext',
+          `subjectAltName=DNS:${HOST}`,
+          '-keyout',
+          join(directory, `${name}.key`),
+          '-out',
+          join(directory, `${name}.crt`),
+        ],
       ],
       { stdio: 'ignore' },
     );
@@ -42,7 +57,9 @@ afterAll(() => rmSync(directory, { recursive: true }));
 /** An API server that is ready if `isReady` returns true. */
 async function apiServer(name: 'cluster' | 'stranger', state: { isReady: boolean }): Promise<number> {
   const [key, cert] = ['key', 'crt'].map((kind) => readFileSync(join(directory, `${name}.${kind}`)));
-  const server: Server = createServer({ key, cert }, (_request, response) => response.writeHead(state.isReady ? 200 : 500).end());
+  const server: Server = createServer({ key, cert }, (_request, response) =>
+    response.writeHead(state.isReady ? 200 : 500).end(),
+  );
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   ended.push(() => {
@@ -69,7 +86,10 @@ async function proxyTo(ports: readonly number[]): Promise<number> {
     ports.map((to, index) => ({ name: `cp-${index + 1}`, address: '127.0.0.1', port: to })),
     ({ name }) => name,
   );
-  const text = apiProxyFiles({ role: 'control-plane', endpoint: { host: HOST, port }, upstreams } as unknown as Parameters<typeof apiProxyFiles>[0])[0]?.text ?? '';
+  const text =
+    apiProxyFiles({ role: 'control-plane', endpoint: { host: HOST, port }, upstreams } as unknown as Parameters<
+      typeof apiProxyFiles
+    >[0])[0]?.text ?? '';
   const [file, socket] = [join(directory, `${port}.cfg`), join(directory, `${port}.sock`)];
   writeFileSync(
     file,
@@ -78,7 +98,10 @@ async function proxyTo(ports: readonly number[]): Promise<number> {
       .replaceAll(API_PROXY_CA, join(directory, 'cluster.crt'))
       .replaceAll(API_PROXY_SOCKET, socket),
   );
-  const child: ChildProcess = spawn('haproxy', ['-db', '-f', file], { env: { ...process.env, PATH: SYSTEM_PATH }, stdio: 'ignore' });
+  const child: ChildProcess = spawn('haproxy', ['-db', '-f', file], {
+    env: { ...process.env, PATH: SYSTEM_PATH },
+    stdio: 'ignore',
+  });
   ended.push(() => child.kill('SIGKILL'));
   await until('the first checks', async () => {
     const said = await askSocket(socket);
@@ -100,7 +123,12 @@ async function askSocket(path: string): Promise<string> {
 }
 
 async function until(what: string, isSo: () => Promise<boolean> | boolean): Promise<void> {
-  await pollUntil(async () => ((await isSo()) ? true : undefined), { what, deadlineMs: 20_000, everyMs: 50, signal: new AbortController().signal });
+  await pollUntil(async () => ((await isSo()) ? true : undefined), {
+    what,
+    deadlineMs: 20_000,
+    everyMs: 50,
+    signal: new AbortController().signal,
+  });
 }
 
 /** The name in the certificate of the server that answers at the proxy, or nobody. */
@@ -113,7 +141,10 @@ async function whoAnswers(port: number): Promise<{ readonly who: string; readonl
 
 describe.skipIf(!hasHaproxy)('the API proxy of a node, with a real HAProxy', () => {
   it('gives no connection to who has no certificate of this cluster, even if nobody is ready', async () => {
-    const port = await proxyTo([await apiServer('stranger', { isReady: true }), await apiServer('cluster', { isReady: false })]);
+    const port = await proxyTo([
+      await apiServer('stranger', { isReady: true }),
+      await apiServer('cluster', { isReady: false }),
+    ]);
     const answers = await Promise.all(Array.from({ length: 8 }, () => whoAnswers(port)));
     expect(new Set(answers.map(({ who }) => who))).toEqual(new Set(['cluster']));
     const alone = await proxyTo([await apiServer('stranger', { isReady: true })]);

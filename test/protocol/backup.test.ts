@@ -5,21 +5,24 @@ import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encr
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { readIdentities, readRecipients } from '../../src/operations/backup/run/age.ts';
 import { backUpCluster } from '../../src/operations/backup/run/back-up-cluster.ts';
-import type { BackupReading } from '../../src/operations/backup/run/read-backup.ts';
-import { readBackup } from '../../src/operations/backup/run/read-backup.ts';
+import { readBackup, type BackupReading } from '../../src/operations/backup/run/read-backup.ts';
 import { verifyBackup } from '../../src/operations/backup/run/verify-backup.ts';
-import { readClusterFile } from '../../src/app/files/cluster-file.ts';
-import type { LoadedCluster } from '../../src/app/files/cluster-file.ts';
+import { readClusterFile, type LoadedCluster } from '../../src/app/files/cluster-file.ts';
 import { startS3Bench } from '../../src/operations/backup/testing/s3-bench.ts';
 import { bytesContent, tarContent } from '../../src/artifacts/tar.ts';
-import type { BackupJson } from '../../src/contract/backup.ts';
-import { backupCheckSchema, backupSchema } from '../../src/contract/backup.ts';
+import { backupCheckSchema, backupSchema, type BackupJson } from '../../src/contract/backup.ts';
 import type { Host } from '../../src/hosts/host.ts';
 import type { OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
 import { sha256 } from '../../src/util/sha256.ts';
-import { ENCRYPTION_TEXT, RUNNING, fakeEtcdctl, fleetOf, kubernetesOf, writeKeys } from '../lab-support/node-with-etcd.ts';
-import type { HostBench } from './host-bench.ts';
-import { containing, startHostBench } from './host-bench.ts';
+import {
+  ENCRYPTION_TEXT,
+  RUNNING,
+  fakeEtcdctl,
+  fleetOf,
+  kubernetesOf,
+  writeKeys,
+} from '../lab-support/node-with-etcd.ts';
+import { containing, startHostBench, type HostBench } from './host-bench.ts';
 
 const { signal } = new AbortController();
 const CLUSTER_FILE = `apiVersion: kubewright.dev/v1alpha1
@@ -59,7 +62,14 @@ beforeEach(() => {
 afterEach(() => opened[Symbol.asyncDispose]());
 
 const backUp = (host: Host = opened.host): Promise<BackupJson> =>
-  backUpCluster({ loaded, fleet: fleetOf(bench, host), directory, recipients: [recipient], signal, onProgress: () => undefined });
+  backUpCluster({
+    loaded,
+    fleet: fleetOf(bench, host),
+    directory,
+    recipients: [recipient],
+    signal,
+    onProgress: () => undefined,
+  });
 
 test('a backup in an object store can be checked and opened there, and a damaged one is noticed', async () => {
   await using store = await startS3Bench();
@@ -76,11 +86,15 @@ test('a backup in an object store can be checked and opened there, and a damaged
   expect(await verify(path)).toMatchObject({ path, cluster: 'demo' });
   const object = join(store.directory, `${path.slice('s3://backups/'.length)}._S3rver_object`);
   writeFileSync(object, readFileSync(object).subarray(0, -100));
-  await expect(verify(path)).rejects.toMatchObject({ code: 'backup-unfit', message: containing(`${path} is no usable backup`) });
+  await expect(verify(path)).rejects.toMatchObject({
+    code: 'backup-unfit',
+    message: containing(`${path} is no usable backup`),
+  });
   expect(readdirSync(directory)).toEqual([]);
 });
 
-const verify = (path: string, key = identity) => verifyBackup({ path, identity: key, signal, onProgress: () => undefined, findPrograms: async () => undefined });
+const verify = (path: string, key = identity) =>
+  verifyBackup({ path, identity: key, signal, onProgress: () => undefined, findPrograms: async () => undefined });
 
 test('a backup holds everything, is encrypted, and can be checked', async () => {
   const made = backupSchema.parse(await backUp());
@@ -93,7 +107,8 @@ test('a backup holds everything, is encrypted, and can be checked', async () => 
   expect(readdirSync(directory)).toEqual([made.path.slice(directory.length + 1)]);
   expect(statSync(made.path).mode & 0o777).toBe(0o600);
   const bytes = readFileSync(made.path);
-  for (const secret of ['PRIVATE KEY', 'key-of-secrets', 'sa.key of the cluster', 'cp-1']) expect(bytes.includes(secret)).toBe(false);
+  for (const secret of ['PRIVATE KEY', 'key-of-secrets', 'sa.key of the cluster', 'cp-1'])
+    expect(bytes.includes(secret)).toBe(false);
   expect(backupCheckSchema.parse(await verify(made.path))).toMatchObject({
     cluster: 'demo',
     checked: ['the digest of every file', 'the digest of the snapshot', 'the keys of the CAs'],
@@ -103,8 +118,17 @@ test('a backup holds everything, is encrypted, and can be checked', async () => 
 
 test('a backup holds the files of the control plane next to the cluster file', async () => {
   writeFileSync(join(bench.root, 'audit.yaml'), '{ apiVersion: audit.k8s.io/v1, kind: Policy }');
-  const withFiles = await readClusterFile(loaded.path, signal, { text: `${CLUSTER_FILE}  controlPlane: { files: { auditPolicy: audit.yaml } }\n` });
-  const { path } = await backUpCluster({ loaded: withFiles, fleet: fleetOf(bench, opened.host), directory, recipients: [recipient], signal, onProgress: () => undefined });
+  const withFiles = await readClusterFile(loaded.path, signal, {
+    text: `${CLUSTER_FILE}  controlPlane: { files: { auditPolicy: audit.yaml } }\n`,
+  });
+  const { path } = await backUpCluster({
+    loaded: withFiles,
+    fleet: fleetOf(bench, opened.host),
+    directory,
+    recipients: [recipient],
+    signal,
+    onProgress: () => undefined,
+  });
   expect((await read(path)).files.map((file) => file.path)).toContain('cluster/audit.yaml');
 });
 
@@ -120,12 +144,23 @@ test('other software can read it: age and tar, with the files as they were on th
   const encryption = `encryption${bench.root}/etc/kubewright/encryption.json`;
   expect(listed).toEqual([
     ...['manifest.json', 'cluster/cluster.yaml', 'cluster/cluster.lock'],
-    ...['ca.crt', 'ca.key', 'sa.pub', 'sa.key', 'front-proxy-ca.crt', 'front-proxy-ca.key', 'etcd/ca.crt', 'etcd/ca.key'].map((name) => `pki/${name}`),
+    ...[
+      'ca.crt',
+      'ca.key',
+      'sa.pub',
+      'sa.key',
+      'front-proxy-ca.crt',
+      'front-proxy-ca.key',
+      'etcd/ca.crt',
+      'etcd/ca.key',
+    ].map((name) => `pki/${name}`),
     ...[encryption, 'etcd/snapshot.db'],
   ]);
   expect(readFileSync(join(directory, encryption), 'utf8')).toBe(ENCRYPTION_TEXT);
   expect(readFileSync(join(directory, 'cluster/cluster.yaml'), 'utf8')).toBe(CLUSTER_FILE);
-  expect(readFileSync(join(directory, 'pki/etcd/ca.key'))).toEqual(readFileSync(join(kubernetesOf(bench), 'pki/etcd/ca.key')));
+  expect(readFileSync(join(directory, 'pki/etcd/ca.key'))).toEqual(
+    readFileSync(join(kubernetesOf(bench), 'pki/etcd/ca.key')),
+  );
 });
 
 describe('verify rejects', () => {
@@ -137,10 +172,22 @@ describe('verify rejects', () => {
   });
 
   const DAMAGES: readonly (readonly [string, (bytes: Buffer) => Uint8Array, string])[] = [
-    ['one changed byte in the middle', (bytes) => bytes.fill(bytes[2_000_000]! ^ 1, 2_000_000, 2_000_001), 'damaged or incomplete'],
-    ['one changed byte at the end', (bytes) => bytes.fill(bytes.at(-1)! ^ 1, bytes.length - 1), 'damaged or incomplete'],
+    [
+      'one changed byte in the middle',
+      (bytes) => bytes.fill(bytes[2_000_000]! ^ 1, 2_000_000, 2_000_001),
+      'damaged or incomplete',
+    ],
+    [
+      'one changed byte at the end',
+      (bytes) => bytes.fill(bytes.at(-1)! ^ 1, bytes.length - 1),
+      'damaged or incomplete',
+    ],
     ['a missing end', (bytes) => bytes.subarray(0, bytes.length - 100), 'damaged or incomplete'],
-    ['a missing half, cut where a chunk of age ends', (bytes) => bytes.subarray(0, bytes.indexOf('\n--- ') + 1 + 47 + 1 + 16 + 20 * (65_536 + 16)), 'damaged or incomplete'],
+    [
+      'a missing half, cut where a chunk of age ends',
+      (bytes) => bytes.subarray(0, bytes.indexOf('\n--- ') + 1 + 47 + 1 + 16 + 20 * (65_536 + 16)),
+      'damaged or incomplete',
+    ],
     ['an empty file', () => Buffer.alloc(0), 'not encrypted with age'],
     ['another file', () => Buffer.from('PK\u0003\u0004 some archive'), 'not encrypted with age'],
   ];
@@ -153,7 +200,10 @@ describe('verify rejects', () => {
     const other = join(directory, 'other.key');
     writeFileSync(other, await generateX25519Identity());
     writeFileSync(path, good!);
-    await expect(verify(path, other)).rejects.toMatchObject({ code: 'backup-unfit', message: containing('encrypted for other keys') });
+    await expect(verify(path, other)).rejects.toMatchObject({
+      code: 'backup-unfit',
+      message: containing('encrypted for other keys'),
+    });
   });
 
   test.each([
@@ -166,17 +216,35 @@ describe('verify rejects', () => {
   });
 
   test('a manifest that only another version can read, and says so', async () => {
-    await writeArchive(path, await archiveOf({ 'manifest.json': '{"apiVersion":"kubewright.dev/v9","kind":"BackupManifest"}' }));
-    await expect(verify(path)).rejects.toMatchObject({ code: 'backup-unfit', message: containing('another version of kubewright made it') });
+    await writeArchive(
+      path,
+      await archiveOf({ 'manifest.json': '{"apiVersion":"kubewright.dev/v9","kind":"BackupManifest"}' }),
+    );
+    await expect(verify(path)).rejects.toMatchObject({
+      code: 'backup-unfit',
+      message: containing('another version of kubewright made it'),
+    });
   });
 });
 
 const read = async (path: string, more: Partial<BackupReading> = {}) =>
-  readBackup({ path, decrypter: await readIdentities(identity, signal), signal, onManifest: async () => undefined, sink: () => undefined, ...more });
+  readBackup({
+    path,
+    decrypter: await readIdentities(identity, signal),
+    signal,
+    onManifest: async () => undefined,
+    sink: () => undefined,
+    ...more,
+  });
 
 test('a backup of a later version with more fields can be read', async () => {
   const manifest = await read((await backUp()).path);
-  const later = { ...manifest, more: 1, etcd: { ...manifest.etcd, more: 1 }, files: [{ path: 'new', sizeBytes: 1, sha256: sha256(Buffer.from('x')), more: 1 }] };
+  const later = {
+    ...manifest,
+    more: 1,
+    etcd: { ...manifest.etcd, more: 1 },
+    files: [{ path: 'new', sizeBytes: 1, sha256: sha256(Buffer.from('x')), more: 1 }],
+  };
   const path = join(directory, 'later.tar.age');
   await writeArchive(path, await archiveOf({ 'manifest.json': JSON.stringify(later), new: 'x' }));
   expect(await read(path)).toMatchObject({ cluster: 'demo', etcd: manifest.etcd });
@@ -196,7 +264,9 @@ async function writeArchive(path: string, content: Buffer): Promise<void> {
 }
 
 async function archiveOf(files: Readonly<Record<string, string>>): Promise<Buffer> {
-  const entries = Object.entries(files).map(([path, text]) => ({ kind: 'file', path, mode: 0o600, content: bytesContent(Buffer.from(text)) }) as const);
+  const entries = Object.entries(files).map(
+    ([path, text]) => ({ kind: 'file', path, mode: 0o600, content: bytesContent(Buffer.from(text)) }) as const,
+  );
   const chunks: Uint8Array[] = [];
   for await (const chunk of tarContent(entries).read()) chunks.push(chunk);
   return Buffer.concat(chunks);
@@ -204,14 +274,20 @@ async function archiveOf(files: Readonly<Record<string, string>>): Promise<Buffe
 
 describe('a backup that fails leaves no file', () => {
   test('when etcdctl fails, and the error has its words', async () => {
-    fakeEtcdctl(bench, `case " $* " in *' snapshot save '*) echo secret > "$KW_OUT"; echo 'Error: no space left' >&2; exit 1 ;; esac`);
+    fakeEtcdctl(
+      bench,
+      `case " $* " in *' snapshot save '*) echo secret > "$KW_OUT"; echo 'Error: no space left' >&2; exit 1 ;; esac`,
+    );
     await expect(backUp()).rejects.toMatchObject({ code: 'remote-failed', details: [containing('no space left')] });
     expect([readdirSync(directory), readdirSync(bench.layout.stateDir)]).toEqual([[], []]);
   });
 
   test('when no member is healthy', async () => {
     fakeEtcdctl(bench, `case " $* " in *' status '*) echo 'Error: context deadline exceeded' >&2; exit 1 ;; esac`);
-    await expect(backUp()).rejects.toMatchObject({ code: 'cluster-unreachable', details: [containing('cp-1: etcd does not answer: Error: context deadline exceeded')] });
+    await expect(backUp()).rejects.toMatchObject({
+      code: 'cluster-unreachable',
+      details: [containing('cp-1: etcd does not answer: Error: context deadline exceeded')],
+    });
   });
 
   test('when the connection is lost while the snapshot arrives', async () => {
@@ -257,7 +333,10 @@ describe('recipients', () => {
     [['ssh-ed25519 AAAA'], 'no recipient of age'],
     [['age1qqqq'], 'no recipient of age'],
   ])('%j are refused', async (named, why) => {
-    await expect(readRecipients(named, undefined, signal)).rejects.toMatchObject({ code: 'usage', message: containing(why) });
+    await expect(readRecipients(named, undefined, signal)).rejects.toMatchObject({
+      code: 'usage',
+      message: containing(why),
+    });
   });
 
   test('that are secret keys are refused, and no error shows them', async () => {
@@ -271,7 +350,10 @@ describe('recipients', () => {
     const secret = await generateX25519Identity();
     const file = join(directory, 'backup.pub');
     writeFileSync(file, `${before}${secret}\n`);
-    for (const read of [() => readRecipients([], file, signal), () => readRecipients([`${before}${secret}`], undefined, signal)]) {
+    for (const read of [
+      () => readRecipients([], file, signal),
+      () => readRecipients([`${before}${secret}`], undefined, signal),
+    ]) {
       const error = await read().catch((cause: unknown) => cause);
       expect(error).toMatchObject({ code: 'usage', message: containing('secret key of age') });
       expect(inspect(error)).not.toContain(secret.slice(20));
@@ -290,7 +372,10 @@ describe('recipients', () => {
   test('are no identities', async () => {
     const file = join(directory, 'backup.pub');
     writeFileSync(file, recipient);
-    await expect(verify('any', file)).rejects.toMatchObject({ code: 'local-file', message: containing('no identity file of age') });
+    await expect(verify('any', file)).rejects.toMatchObject({
+      code: 'local-file',
+      message: containing('no identity file of age'),
+    });
     expect(existsSync('any')).toBe(false);
   });
 });

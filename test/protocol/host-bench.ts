@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { Host, HostTarget, HostRunEvent, RunRequest } from '../../src/hosts/host.ts';
-import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostLayout } from '../../src/shell/host-layout.ts';
-import { hostLayout } from '../../src/shell/host-layout.ts';
+import { openSshHosts, type OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
+import { hostLayout, type HostLayout } from '../../src/shell/host-layout.ts';
 import { markerFunctions } from '../../src/shell/markers.ts';
-import type { SshTestServer } from './ssh-test-server.ts';
-import { startSshTestServer } from './ssh-test-server.ts';
+import { startSshTestServer, type SshTestServer } from './ssh-test-server.ts';
 
-/** Replaces systemd, which may not run where the tests do. Starts the command in the background, and runs `ExecStopPost` at its end. */
+/**
+ * Replaces systemd, which may not run where the tests do.
+ * Starts the command in the background, and runs `ExecStopPost` at its end.
+ */
 const SYSTEMD_RUN = `#!/bin/sh
 while [ "$#" -gt 0 ]; do
   case $1 in
@@ -40,16 +40,31 @@ export interface HostBench {
 /** `loginPath`: the `PATH` of a login, from the host's root directory. */
 export async function startHostBench(loginPath: (root: string) => string = () => hostLayout.path): Promise<HostBench> {
   const root = mkdtempSync(join(tmpdir(), 'kw-bench-'));
-  const layout = { runDir: join(root, 'run'), stateDir: join(root, 'state'), path: `${join(root, 'bin')}:${hostLayout.path}` };
+  const layout = {
+    runDir: join(root, 'run'),
+    stateDir: join(root, 'state'),
+    path: `${join(root, 'bin')}:${hostLayout.path}`,
+  };
   mkdirSync(join(root, 'bin'));
   program(root, 'systemd-run', SYSTEMD_RUN);
   program(root, 'systemctl', '#!/bin/sh\nexit 3\n');
   const authorizedKey = makeKey(join(root, 'id'));
   const hostPublicKey = makeKey(join(root, 'host-key'));
-  const server = await startSshTestServer({ authorizedKey, hostKey: readFileSync(join(root, 'host-key'), 'utf8'), path: loginPath(root) });
+  const server = await startSshTestServer({
+    authorizedKey,
+    hostKey: readFileSync(join(root, 'host-key'), 'utf8'),
+    path: loginPath(root),
+  });
   const knownHostsFile = join(root, 'known_hosts');
   writeFileSync(knownHostsFile, `[127.0.0.1]:${server.port} ${hostPublicKey}\n`);
-  const target = { name: 'cp-1', address: '127.0.0.1', user: 'root', port: server.port, identityFile: join(root, 'id'), knownHostsFile };
+  const target = {
+    name: 'cp-1',
+    address: '127.0.0.1',
+    user: 'root',
+    port: server.port,
+    identityFile: join(root, 'id'),
+    knownHostsFile,
+  };
   const open = (overrides: Partial<HostTarget> = {}, reconnectMs = 20_000) => {
     const opened = openSshHosts([{ ...target, ...overrides }], {
       signal: new AbortController().signal,
@@ -79,7 +94,15 @@ export function program(root: string, name: string, text: string): void {
 
 /** A request with defaults for everything that a test does not set. The marker functions come before the script. */
 export function request(script: string, rest: Partial<RunRequest> = {}): RunRequest {
-  return { fence: { runId: 'r-1', token: 1 }, stepId: 'cp-1/step', inputs: new Map(), mode: 'detached', deadlineMs: 30_000, ...rest, script: `${markerFunctions}\n${script}` };
+  return {
+    fence: { runId: 'r-1', token: 1 },
+    stepId: 'cp-1/step',
+    inputs: new Map(),
+    mode: 'detached',
+    deadlineMs: 30_000,
+    ...rest,
+    script: `${markerFunctions}\n${script}`,
+  };
 }
 
 export async function collect(events: AsyncIterable<HostRunEvent>): Promise<readonly HostRunEvent[]> {

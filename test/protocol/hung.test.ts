@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Blob, Host, LockHolder } from '../../src/hosts/host.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostBench } from './host-bench.ts';
-import { collect, containing, request, startHostBench } from './host-bench.ts';
+import { collect, containing, request, startHostBench, type HostBench } from './host-bench.ts';
 
 /** A host that accepts the connection, but whose programs hang. */
 let bench: HostBench;
@@ -24,8 +23,11 @@ function replace(name: string, script: string): void {
   chmodSync(path, 0o755);
 }
 
-/** Replaces the `dd` that copies a blob. The host also uses it for the few bytes with which it tries its decompressors. */
-const replaceCopy = (script: string): void => replace('dd', `case $2 in count=??) exec /bin/dd "$@" ;; esac\n${script}`);
+/**
+ * Replaces the `dd` that copies a blob. The host also uses it for the few bytes with which it tries its decompressors.
+ */
+const replaceCopy = (script: string): void =>
+  replace('dd', `case $2 in count=??) exec /bin/dd "$@" ;; esac\n${script}`);
 
 async function impatiently<T>(use: (host: Host) => Promise<T>): Promise<T> {
   const patience = { lockMs: 1000, stallMs: 1000, endMs: 500 };
@@ -41,7 +43,13 @@ function blob(sizeBytes: number): Blob {
   return { sha256, sizeBytes, path };
 }
 
-const holder: LockHolder = { runId: 'r', token: 1, owner: 'ops@desk pid 1', since: '', expires: new Date(Date.now() + 60_000).toISOString() };
+const holder: LockHolder = {
+  runId: 'r',
+  token: 1,
+  owner: 'ops@desk pid 1',
+  since: '',
+  expires: new Date(Date.now() + 60_000).toISOString(),
+};
 const hung = { code: 'host-unreachable', retry: 'safe', hint: containing('ssh ') };
 
 test('a lock that is not answered ends in an error, and so does giving one back', async () => {
@@ -51,20 +59,31 @@ test('a lock that is not answered ends in an error, and so does giving one back'
   await expect(impatiently((host) => host.unlock({ runId: 'r', token: 1 }, signal))).rejects.toMatchObject(hung);
 });
 
-test.each(['attached', 'detached'] as const)('a script whose end the machine never tells ends in an error: %s', async (mode) => {
-  replace('flock', 'exec sleep 4');
-  const running = impatiently((host) => collect(host.run(request('true', { mode, deadlineMs: 250 }), signal)));
-  await expect(running).rejects.toMatchObject({ ...hung, message: 'cp-1 (127.0.0.1) is connected, but did not end cp-1/step within 1 s, which is after its deadline' });
-});
+test.each(['attached', 'detached'] as const)(
+  'a script whose end the machine never tells ends in an error: %s',
+  async (mode) => {
+    replace('flock', 'exec sleep 4');
+    const running = impatiently((host) => collect(host.run(request('true', { mode, deadlineMs: 250 }), signal)));
+    await expect(running).rejects.toMatchObject({
+      ...hung,
+      message: 'cp-1 (127.0.0.1) is connected, but did not end cp-1/step within 1 s, which is after its deadline',
+    });
+  },
+);
 
 test('an upload of which nothing is taken ends in an error', async () => {
   replaceCopy('exec sleep 8');
   const message = containing('cp-1 (127.0.0.1) is connected, but accepted no more data of blob ');
-  await expect(impatiently((host) => host.upload(blob(8 * MIB), { signal }))).rejects.toMatchObject({ ...hung, message });
+  await expect(impatiently((host) => host.upload(blob(8 * MIB), { signal }))).rejects.toMatchObject({
+    ...hung,
+    message,
+  });
 });
 
 test('an upload that is slow and goes on does not', async () => {
-  replaceCopy('n=0; while [ $n -lt 12 ]; do /bin/dd bs=256k count=1 iflag=fullblock status=none; sleep 0.2; n=$((n + 1)); done');
+  replaceCopy(
+    'n=0; while [ $n -lt 12 ]; do /bin/dd bs=256k count=1 iflag=fullblock status=none; sleep 0.2; n=$((n + 1)); done',
+  );
   const sent = blob(3 * MIB);
   const beganMs = performance.now();
   await impatiently((host) => host.upload(sent, { signal }));
@@ -74,5 +93,7 @@ test('an upload that is slow and goes on does not', async () => {
 
 test('a request of whoever was interrupted is not taken for one that a host did not answer', async () => {
   replace('flock', 'exec sleep 4');
-  await expect(impatiently((host) => host.lock(holder, AbortSignal.timeout(300)))).rejects.toMatchObject({ code: 'interrupted' });
+  await expect(impatiently((host) => host.lock(holder, AbortSignal.timeout(300)))).rejects.toMatchObject({
+    code: 'interrupted',
+  });
 });

@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import type { AddressInfo, Server } from 'node:net';
+import { createServer, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -31,13 +30,23 @@ function clusterFile(): string {
 async function stopWhileConnecting(command: string, isConnecting: () => boolean, path: string) {
   const tool = spawn(join(root, 'bin/kubewright'), [command, '-f', clusterFile()], {
     cwd: directory,
-    env: { ...process.env, PATH: path, XDG_STATE_HOME: join(directory, 'state'), KUBEWRIGHT_CACHE: join(directory, 'cache') },
+    env: {
+      ...process.env,
+      PATH: path,
+      XDG_STATE_HOME: join(directory, 'state'),
+      KUBEWRIGHT_CACHE: join(directory, 'cache'),
+    },
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   let stderr = '';
   tool.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
   const ended = once(tool, 'close') as Promise<[number | null]>;
-  await pollUntil(async () => isConnecting() || undefined, { what: 'ssh to be started', why: () => [stderr], deadlineMs: 20_000, signal });
+  await pollUntil(async () => isConnecting() || undefined, {
+    what: 'ssh to be started',
+    why: () => [stderr],
+    deadlineMs: 20_000,
+    signal,
+  });
   const askedAt = performance.now();
   tool.kill('SIGINT');
   const [exitCode] = await ended;
@@ -57,22 +66,37 @@ function alive(): readonly number[] {
 }
 
 describe('the first Ctrl-C while machines are only being looked at', () => {
-  it.each(['plan', 'verify', 'kubeconfig'])('ends %s at once, and with it an ssh that hangs, ignores signals and has children', async (command) => {
-    const pids = join(directory, 'pids');
-    const ssh = `#!/bin/sh\ntrap '' TERM INT\nsleep 300 &\necho $$ $! >> '${pids}'\nwait\nwait\n`;
-    writeFileSync(join(directory, 'bin', 'ssh'), ssh, { mode: 0o755 });
-    const { exitCode, tookMs } = await stopWhileConnecting(command, () => existsSync(pids), `${join(directory, 'bin')}:${process.env['PATH'] ?? ''}`);
-    expect(exitCode).toBe(130);
-    expect(tookMs).toBeLessThan(AT_ONCE_MS);
-    expect(alive()).toEqual([]);
-  });
+  it.each(['plan', 'verify', 'kubeconfig'])(
+    'ends %s at once, and with it an ssh that hangs, ignores signals and has children',
+    async (command) => {
+      const pids = join(directory, 'pids');
+      const ssh = `#!/bin/sh\ntrap '' TERM INT\nsleep 300 &\necho $$ $! >> '${pids}'\nwait\nwait\n`;
+      writeFileSync(join(directory, 'bin', 'ssh'), ssh, { mode: 0o755 });
+      const { exitCode, tookMs } = await stopWhileConnecting(
+        command,
+        () => existsSync(pids),
+        `${join(directory, 'bin')}:${process.env['PATH'] ?? ''}`,
+      );
+      expect(exitCode).toBe(130);
+      expect(tookMs).toBeLessThan(AT_ONCE_MS);
+      expect(alive()).toEqual([]);
+    },
+  );
 
   it('ends the real ssh at once that waits for a server without a word', async () => {
     const { server, port, connections } = await silentServer();
     const real = (process.env['PATH'] ?? '').split(':').find((entry) => existsSync(join(entry, 'ssh')));
-    writeFileSync(join(directory, 'bin', 'ssh'), `#!/bin/sh\nexec '${real ?? ''}/ssh' -o HostName=127.0.0.1 -p ${port} "$@"\n`, { mode: 0o755 });
+    writeFileSync(
+      join(directory, 'bin', 'ssh'),
+      `#!/bin/sh\nexec '${real ?? ''}/ssh' -o HostName=127.0.0.1 -p ${port} "$@"\n`,
+      { mode: 0o755 },
+    );
     try {
-      const { exitCode, tookMs } = await stopWhileConnecting('plan', () => connections() > 0, `${join(directory, 'bin')}:${process.env['PATH'] ?? ''}`);
+      const { exitCode, tookMs } = await stopWhileConnecting(
+        'plan',
+        () => connections() > 0,
+        `${join(directory, 'bin')}:${process.env['PATH'] ?? ''}`,
+      );
       expect(exitCode).toBe(130);
       expect(tookMs).toBeLessThan(AT_ONCE_MS);
     } finally {
@@ -81,7 +105,11 @@ describe('the first Ctrl-C while machines are only being looked at', () => {
   });
 });
 
-async function silentServer(): Promise<{ readonly server: Server; readonly port: number; readonly connections: () => number }> {
+async function silentServer(): Promise<{
+  readonly server: Server;
+  readonly port: number;
+  readonly connections: () => number;
+}> {
   let connections = 0;
   const server = createServer((socket) => {
     connections += 1;

@@ -5,7 +5,9 @@ const TOOL = fileURLToPath(new URL('run-until-killed.ts', import.meta.url));
 
 /** Runs a step in a process of its own, and kills that process when the script has printed `line`. */
 export async function startKilledTool(requestFile: string, line: string): Promise<void> {
-  const child = spawn(process.execPath, ['--import', 'tsx', TOOL, requestFile], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, ['--import', 'tsx', TOOL, requestFile], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const killed = new Promise<void>((resolve) => child.once('close', () => resolve()));
   let seen = false;
   for await (const chunk of child.stdout.setEncoding('utf8') as AsyncIterable<string>) {

@@ -2,8 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostBench } from './host-bench.ts';
-import { containing, startHostBench } from './host-bench.ts';
+import { containing, startHostBench, type HostBench } from './host-bench.ts';
 
 let bench: HostBench;
 beforeAll(async () => void (bench = await startHostBench()));
@@ -15,7 +14,11 @@ async function read(configuration: string, known: string): Promise<string> {
   writeFileSync(config, `Host *\n  ${configuration}\n`);
   writeFileSync(knownHostsFile, known);
   const { signal } = new AbortController();
-  await using opened = openSshHosts([{ ...bench.target, knownHostsFile }], { signal, sshArguments: ['-F', config], layout: bench.layout });
+  await using opened = openSshHosts([{ ...bench.target, knownHostsFile }], {
+    signal,
+    sshArguments: ['-F', config],
+    layout: bench.layout,
+  });
   return (await opened.hosts.get('cp-1')?.read('echo in', { signal, timeoutMs: 10_000 })) ?? '';
 }
 
@@ -25,7 +28,10 @@ test.each([
   ['another file', () => `UserKnownHostsFile ${bench.target.knownHostsFile}`],
   ['no check at all', () => 'StrictHostKeyChecking no'],
 ])('only the named known hosts count, whatever the user has set: %s', async (_words, configuration) => {
-  await expect(read(configuration(), '')).rejects.toMatchObject({ code: 'host-unreachable', message: containing('has an unknown host key') });
+  await expect(read(configuration(), '')).rejects.toMatchObject({
+    code: 'host-unreachable',
+    message: containing('has an unknown host key'),
+  });
 });
 
 test('a host that is in the named file is reached, and changes nothing in it', async () => {

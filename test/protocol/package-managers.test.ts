@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
 import type { PackagesAction } from '../../src/actions/kinds/packages.ts';
-import type { TestPackage } from '../../src/actions/testing/package-root.ts';
-import { inRoot, prepareApt, prepareDnf } from '../../src/actions/testing/package-root.ts';
+import { inRoot, prepareApt, prepareDnf, type TestPackage } from '../../src/actions/testing/package-root.ts';
 import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
 import { OWN_WARNING } from '../../src/util/own-words.ts';
 import { sha256 } from '../../src/util/sha256.ts';
@@ -30,7 +29,8 @@ function run(action: Action, expectedExit = 0): readonly string[] {
   return output;
 }
 
-const warningsOf = (output: readonly string[]): readonly string[] => output.filter((line) => line.startsWith(OWN_WARNING)).map((line) => line.slice(OWN_WARNING.length));
+const warningsOf = (output: readonly string[]): readonly string[] =>
+  output.filter((line) => line.startsWith(OWN_WARNING)).map((line) => line.slice(OWN_WARNING.length));
 
 const byApt = (...names: string[]): PackagesAction => ({ kind: 'packages', manager: 'apt', names, keepOff: [] });
 const byDnf = (...names: string[]): PackagesAction => ({ ...byApt(...names), manager: 'dnf' });
@@ -56,7 +56,10 @@ describe('the real apt', () => {
 
   it('changes only what missing packages need, names it, and keeps an edited file', () => {
     inRoot(root, 'echo mine > system/etc/openssl-libs.conf');
-    expect(warningsOf(run(byApt('openssl', 'haproxy', 'chrony')))).toEqual(['the installation removed package ntp 1', 'the installation changed package openssl-libs from 1 to 2']);
+    expect(warningsOf(run(byApt('openssl', 'haproxy', 'chrony')))).toEqual([
+      'the installation removed package ntp 1',
+      'the installation changed package openssl-libs from 1 to 2',
+    ]);
     expect(newPackages()).toBe('chrony haproxy openssl-libs');
     expect(root.read('system/etc/openssl-libs.conf')).toBe('mine\n');
   });
@@ -69,7 +72,10 @@ describe('the real apt', () => {
 
   it.each([
     ['failed its test before', 'exit 255'],
-    ['waits for its socket afterwards', '! dpkg-query -W socat || { echo Missing privilege separation directory: /run/sshd; exit 255; }'],
+    [
+      'waits for its socket afterwards',
+      '! dpkg-query -W socat || { echo Missing privilege separation directory: /run/sshd; exit 255; }',
+    ],
   ])('accepts an sshd that %s', (_name, shell) => {
     root.standIn('sshd', shell);
     run(byApt('socat'));
@@ -102,11 +108,11 @@ describe('the real dnf', () => {
     expect(root.calls().filter((call) => call.startsWith('dnf install -y'))).toHaveLength(1);
   });
 
-  it.each<Action>([byDnf('haproxy'), { kind: 'updates-installed', manager: 'dnf', packages: [{ name: 'openssl-libs.noarch', to: '2-1' }] }])(
-    'fails if $kind breaks sshd',
-    (action) => {
-      inRoot(root, "echo 'exclude=openssh*' >> dnf.conf");
-      expect(run(action, 1).join('\n')).toContain('sshd -t fails since the packages changed: OpenSSL version mismatch');
-    },
-  );
+  it.each<Action>([
+    byDnf('haproxy'),
+    { kind: 'updates-installed', manager: 'dnf', packages: [{ name: 'openssl-libs.noarch', to: '2-1' }] },
+  ])('fails if $kind breaks sshd', (action) => {
+    inRoot(root, "echo 'exclude=openssh*' >> dnf.conf");
+    expect(run(action, 1).join('\n')).toContain('sshd -t fails since the packages changed: OpenSSL version mismatch');
+  });
 });

@@ -1,21 +1,48 @@
 import { randomBytes } from 'node:crypto';
-import { accessSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { gzipCompressor } from '../../src/artifacts/compress.ts';
-import type { PackedArtifacts } from '../../src/artifacts/packed-artifacts.ts';
-import { packedArtifacts } from '../../src/artifacts/packed-artifacts.ts';
+import { packedArtifacts, type PackedArtifacts } from '../../src/artifacts/packed-artifacts.ts';
 import type { Blob, Host } from '../../src/hosts/host.ts';
 import type { PackedFile } from '../../src/hosts/packed-file.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
 import { sha256 } from '../../src/util/sha256.ts';
-import type { HostBench } from './host-bench.ts';
-import { containing, program, startHostBench } from './host-bench.ts';
+import { containing, program, startHostBench, type HostBench } from './host-bench.ts';
 
 const MIB = 1024 * 1024;
 const { signal } = new AbortController();
 /** All programs that the upload needs on a minimal Debian. */
-const TOOLS = ['cat', 'chmod', 'cut', 'date', 'dd', 'dpkg-deb', 'flock', 'gzip', 'head', 'mkdir', 'mv', 'openssl', 'rm', 'sh', 'sleep', 'stat', 'sync', 'truncate', 'wc'];
+const TOOLS = [
+  'cat',
+  'chmod',
+  'cut',
+  'date',
+  'dd',
+  'dpkg-deb',
+  'flock',
+  'gzip',
+  'head',
+  'mkdir',
+  'mv',
+  'openssl',
+  'rm',
+  'sh',
+  'sleep',
+  'stat',
+  'sync',
+  'truncate',
+  'wc',
+];
 
 let bench: HostBench;
 let packing: PackedArtifacts;
@@ -36,7 +63,10 @@ afterEach(() => {
 });
 
 /** A file of several pieces that compression makes half as large. */
-async function packedBlob({ by = packing, sizeBytes = 12 * MIB }: { readonly by?: PackedArtifacts; readonly sizeBytes?: number } = {}): Promise<
+async function packedBlob({
+  by = packing,
+  sizeBytes = 12 * MIB,
+}: { readonly by?: PackedArtifacts; readonly sizeBytes?: number } = {}): Promise<
   Blob & { readonly packed: PackedFile }
 > {
   const bytes = Buffer.from(randomBytes(sizeBytes / 2).toString('hex'));
@@ -103,7 +133,13 @@ test.each([
 });
 
 test('a workstation without zstd sends gzip', async () => {
-  const by = packedArtifacts({ root: join(bench.root, 'cache'), signal, pieceBytes: MIB, onWarning: refuse, compressor: gzipCompressor });
+  const by = packedArtifacts({
+    root: join(bench.root, 'cache'),
+    signal,
+    pieceBytes: MIB,
+    onWarning: refuse,
+    compressor: gzipCompressor,
+  });
   const blob = await packedBlob({ by, sizeBytes: 4 * MIB });
   const { bytesSent } = await onHost(bench.layout.path, async (host) => {
     await host.upload(blob, { signal });
@@ -115,7 +151,8 @@ test('a workstation without zstd sends gzip', async () => {
 
 test('an archive that a power cut has spoilt is sent again, and a right one is not', async () => {
   const blob = { ...(await packedBlob({ sizeBytes: 2 * MIB })), isTemporary: true };
-  const sent = () => onHost(bench.layout.path, (host) => host.upload(blob, { signal }).then(() => host.traffic().bytesSent));
+  const sent = () =>
+    onHost(bench.layout.path, (host) => host.upload(blob, { signal }).then(() => host.traffic().bytesSent));
   await sent();
   writeFileSync(remote(blob.sha256), Buffer.alloc(blob.sizeBytes));
   await sent();
@@ -182,14 +219,22 @@ test('a full disk is named, nothing is installed, and the part takes no space', 
     message: containing('its disk is full or not writable'),
     details: [containing('No space left on device')],
   });
-  expect(readdirSync(join(bench.layout.stateDir, 'blobs')).filter((name) => name.startsWith(blob.sha256) && !/\.(part|pid)$/.test(name))).toEqual([]);
+  expect(
+    readdirSync(join(bench.layout.stateDir, 'blobs')).filter(
+      (name) => name.startsWith(blob.sha256) && !/\.(part|pid)$/.test(name),
+    ),
+  ).toEqual([]);
   expect(statSync(part).size).toBe(0);
 });
 
 test('a blob that would fill the disk is not sent, and its part takes no space', async () => {
   const blob = await packedBlob({ sizeBytes: 4 * MIB });
   const part = leavePart(blob, 2 * MIB);
-  program(bench.root, 'stat', `#!/bin/sh\nif [ "$1" = -f ]; then echo '16384 4096'; else exec /usr/bin/stat "$@"; fi\n`);
+  program(
+    bench.root,
+    'stat',
+    `#!/bin/sh\nif [ "$1" = -f ]; then echo '16384 4096'; else exec /usr/bin/stat "$@"; fi\n`,
+  );
   await onHost(bench.layout.path, async (host) => {
     await expect(host.upload(blob, { signal })).rejects.toMatchObject({
       code: 'artifact-failed',

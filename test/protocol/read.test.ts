@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../src/hosts/host.ts';
 import type { OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostBench } from './host-bench.ts';
-import { containing, startHostBench } from './host-bench.ts';
+import { containing, startHostBench, type HostBench } from './host-bench.ts';
 
 let bench: HostBench;
 let opened: OpenSshHosts & { readonly host: Host };
@@ -34,7 +33,9 @@ test('a child that reads standard input finds it empty and swallows nothing', as
 });
 
 test('scripts run with an empty environment', async () => {
-  expect(await opened.host.read('env | sort', options)).toBe(`HOME=/root\nKW_FACTOR=1\nLC_ALL=C\nPATH=${bench.layout.path}\nPWD=/\n`);
+  expect(await opened.host.read('env | sort', options)).toBe(
+    `HOME=/root\nKW_FACTOR=1\nLC_ALL=C\nPATH=${bench.layout.path}\nPWD=/\n`,
+  );
 });
 
 test('nothing of a request is in the remote command', async () => {
@@ -52,11 +53,17 @@ test.each([1, 127, 255])("exit code %i is the script's, with what it said", asyn
 });
 
 test('a script that does not end is stopped', async () => {
-  await expect(opened.host.read('sleep 30', { ...options, timeoutMs: 500 })).rejects.toMatchObject({ code: 'remote-failed', message: 'a script on cp-1 did not end within 1 s' });
+  await expect(opened.host.read('sleep 30', { ...options, timeoutMs: 500 })).rejects.toMatchObject({
+    code: 'remote-failed',
+    message: 'a script on cp-1 did not end within 1 s',
+  });
 });
 
 test('an endless answer is refused', async () => {
-  await expect(opened.host.read('yes', options)).rejects.toMatchObject({ code: 'remote-failed', message: containing('more than 16777216 bytes') });
+  await expect(opened.host.read('yes', options)).rejects.toMatchObject({
+    code: 'remote-failed',
+    message: containing('more than 16777216 bytes'),
+  });
 });
 
 test('an abort ends a read', async () => {
@@ -69,7 +76,9 @@ test('an abort ends a read', async () => {
 });
 
 test('more reads at once than a host takes sessions all end', async () => {
-  const answers = await Promise.all(Array.from({ length: 20 }, (_, index) => opened.host.read(`echo ${index}`, options)));
+  const answers = await Promise.all(
+    Array.from({ length: 20 }, (_, index) => opened.host.read(`echo ${index}`, options)),
+  );
   expect(answers).toEqual(Array.from({ length: 20 }, (_, index) => `${index}\n`));
 });
 

@@ -16,5 +16,8 @@ const { signal } = new AbortController();
 await using opened = openSshHosts([target], { signal, layout });
 const host = opened.hosts.get(target.name);
 if (!host) throw new Error(`no host ${target.name}`);
-const events = host.run({ fence: { runId: 'r-1', token: 1 }, stepId, script, inputs: new Map(), mode: 'detached', deadlineMs: 30_000 }, signal);
+const events = host.run(
+  { fence: { runId: 'r-1', token: 1 }, stepId, script, inputs: new Map(), mode: 'detached', deadlineMs: 30_000 },
+  signal,
+);
 for await (const event of events) if (event.type === 'output') console.log(event.line);

@@ -7,8 +7,7 @@ import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
 import { KEY_LENGTH, serveProgram } from '../../src/hosts/programs/serve.ts';
 import { hostLayout } from '../../src/shell/host-layout.ts';
 import { sha256 } from '../../src/util/sha256.ts';
-import type { HostBench } from './host-bench.ts';
-import { collect, linesOf, program, request, startHostBench } from './host-bench.ts';
+import { collect, linesOf, program, request, startHostBench, type HostBench } from './host-bench.ts';
 
 let bench: HostBench;
 const { signal } = new AbortController();
@@ -45,7 +44,12 @@ test('reads, locks, uploads and detached steps share one session', async () => {
   const blob = { sha256: sha256(bytes), sizeBytes: bytes.length, path: join(bench.root, 'blob') };
   const fence = { runId: 'r-1', token: 1 };
   expect(await host.read('echo first', options)).toBe('first\n');
-  expect(await host.lock({ ...fence, owner: 'a@b', since: new Date().toISOString(), expires: new Date(Date.now() + 60_000).toISOString() }, signal)).toEqual({ taken: true });
+  expect(
+    await host.lock(
+      { ...fence, owner: 'a@b', since: new Date().toISOString(), expires: new Date(Date.now() + 60_000).toISOString() },
+      signal,
+    ),
+  ).toEqual({ taken: true });
   await host.upload(blob, { signal });
   await host.upload(blob, { signal });
   expect(linesOf(await collect(host.run(request('echo step'), signal)))).toEqual(['step']);
@@ -90,7 +94,9 @@ test('an idle session that was lost uses up no try', async () => {
   await using opened = bench.open();
   await opened.host.read(':', options);
   expectPrograms('kill $$', 'kill $$');
-  expect(linesOf(await collect(opened.host.run(request('echo ran', { fence: { runId: 'r-3', token: 3 } }), signal)))).toEqual(['ran']);
+  expect(
+    linesOf(await collect(opened.host.run(request('echo ran', { fence: { runId: 'r-3', token: 3 } }), signal))),
+  ).toEqual(['ran']);
 });
 
 test('a program that fails in a used session is not repeated', async () => {
@@ -108,12 +114,24 @@ test('a download succeeds after idle sessions have lost their connection', async
   expect(download.sizeBytes).toBe(5);
 });
 
-test.each(['2>&1', '2> /dev/null'])('requests work if the login redirects standard error with %s', async (redirection) => {
-  await using opened = bench.open({ user: 'ops' });
-  program(bench.root, 'sudo', `#!/bin/sh\nshift 2\nexec "$@" ${redirection}`);
-  expect(await opened.host.read('echo first', options)).toBe('first\n');
-  expect(linesOf(await collect(opened.host.run(request('echo ran', { stepId: `step-${redirection.length}`, fence: { runId: 'r-4', token: 4 } }), signal)))).toEqual(['ran']);
-});
+test.each(['2>&1', '2> /dev/null'])(
+  'requests work if the login redirects standard error with %s',
+  async (redirection) => {
+    await using opened = bench.open({ user: 'ops' });
+    program(bench.root, 'sudo', `#!/bin/sh\nshift 2\nexec "$@" ${redirection}`);
+    expect(await opened.host.read('echo first', options)).toBe('first\n');
+    expect(
+      linesOf(
+        await collect(
+          opened.host.run(
+            request('echo ran', { stepId: `step-${redirection.length}`, fence: { runId: 'r-4', token: 4 } }),
+            signal,
+          ),
+        ),
+      ),
+    ).toEqual(['ran']);
+  },
+);
 
 test('closing does not wait for a master that hangs', { timeout: 15_000 }, async () => {
   const opened = bench.open();
@@ -149,7 +167,13 @@ test.each([
   const mark = join(bench.root, 'ran');
   const leaves = encodeFrame({ program: 'read -r header; echo "$header"', words: ['first'] });
   const left = encodeFrame({ program: `touch ${mark}`, words: ['second'] });
-  const input = Buffer.concat([encodeFrame({ program: serveProgram(), words: [key] }), Buffer.from(key), leaves, Buffer.from(before), left]);
+  const input = Buffer.concat([
+    encodeFrame({ program: serveProgram(), words: [key] }),
+    Buffer.from(key),
+    leaves,
+    Buffer.from(before),
+    left,
+  ]);
   expect(spawnSync('sh', ['-c', LOADER], { input, encoding: 'utf8' }).stdout).toBe('first\n');
   expect(existsSync(mark)).toBe(false);
 });

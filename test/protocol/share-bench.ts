@@ -2,14 +2,14 @@ import { chmodSync, existsSync, readFileSync, readdirSync, readlinkSync } from '
 import { join } from 'node:path';
 import type { Host } from '../../src/hosts/host.ts';
 import type { OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostBench } from './host-bench.ts';
-import { program, startHostBench } from './host-bench.ts';
+import { program, startHostBench, type HostBench } from './host-bench.ts';
 
 /** Replaces `systemd-run`, with the parts of a unit that sharing uses. */
 const SYSTEMD_RUN = `#!/bin/sh
 while [ "$#" -gt 0 ]; do
   case $1 in
-    -p) shift; case $1 in ExecStartPre=*) before=\${1#ExecStartPre=} ;; ExecStopPost=*) after=\${1#ExecStopPost=} ;; esac ;;
+    -p) shift; case $1 in ExecStartPre=*) before=\${1#ExecStartPre=} ;; \
+ExecStopPost=*) after=\${1#ExecStopPost=} ;; esac ;;
     --unit=*) unit=\${1#--unit=} ;;
     --*) ;;
     *) break ;;
@@ -19,7 +19,8 @@ done
 ran=$(dirname "$0")/../units; mkdir -p "$ran"
 $before < /dev/null || { $after; exit 1; }
 export ran unit after
-setsid --fork sh -c '(echo $(exec sh -c "echo \\$PPID") > "$ran/$unit"; exec "$@"); $after; rm -f "$ran/$unit"' unit "$@" < /dev/null > /dev/null 2>&1
+setsid --fork sh -c '(echo $(exec sh -c "echo \\$PPID") > "$ran/$unit"; exec "$@"); \
+$after; rm -f "$ran/$unit"' unit "$@" < /dev/null > /dev/null 2>&1
 until [ -s "$ran/$unit" ]; do sleep 0.02; done
 `;
 
@@ -29,7 +30,9 @@ ran=$(dirname "$0")/../units; mkdir -p "$ran"
 what=$1; shift
 case $what in
   start)
-    setsid --fork ${join(import.meta.dirname, '../../node_modules/.bin/tsx')} ${join(import.meta.dirname, 'accept-connections.ts')} "$(dirname "$0")/../systemd/system" "$1" "$ran/$1" < /dev/null > /dev/null 2>&1
+    setsid --fork ${join(import.meta.dirname, '../../node_modules/.bin/tsx')} \
+${join(import.meta.dirname, 'accept-connections.ts')} \
+"$(dirname "$0")/../systemd/system" "$1" "$ran/$1" < /dev/null > /dev/null 2>&1
     until [ -s "$ran/$1" ]; do sleep 0.02; done
     if [ "$(cat "$ran/$1")" = failed ]; then rm "$ran/$1"; exit 1; fi ;;
   stop)

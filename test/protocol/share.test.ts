@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import type { Socket } from 'node:net';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { packedArtifacts } from '../../src/artifacts/packed-artifacts.ts';
@@ -9,8 +8,7 @@ import type { Blob } from '../../src/hosts/host.ts';
 import type { FetchOutcome, SharedFile } from '../../src/hosts/shared-files.ts';
 import { pollUntil } from '../../src/util/poll.ts';
 import { sha256 } from '../../src/util/sha256.ts';
-import type { ShareBench } from './share-bench.ts';
-import { startShareBench } from './share-bench.ts';
+import { startShareBench, type ShareBench } from './share-bench.ts';
 
 const MIB = 1024 * 1024;
 const PORT = 20_000 + (process.pid % 10_000);
@@ -39,25 +37,44 @@ afterEach(async () => {
 
 let tokens = 0;
 function holderOf(forMs: number) {
-  return { runId, token: tokens, owner: 'ops@desk pid 1', since: '', expires: new Date(Date.now() + forMs).toISOString() };
+  return {
+    runId,
+    token: tokens,
+    owner: 'ops@desk pid 1',
+    since: '',
+    expires: new Date(Date.now() + forMs).toISOString(),
+  };
 }
 
 /** Nothing of the sharing is left on the host. */
 const gone = (bench: ShareBench): Promise<true> =>
-  pollUntil(async () => (bench.left().length === 0 ? true : undefined), { what: 'the sharing to end', deadlineMs: 30_000, why: () => bench.left() });
+  pollUntil(async () => (bench.left().length === 0 ? true : undefined), {
+    what: 'the sharing to end',
+    deadlineMs: 30_000,
+    why: () => bench.left(),
+  });
 
 /** On loopback, clients have this address, unless they choose another. */
 const CLIENT = '127.0.0.1';
-const open = ({ host, address }: ShareBench, allowed = [CLIENT]) => host.share({ runId, address, port: PORT, allowed }, signal);
+const open = ({ host, address }: ShareBench, allowed = [CLIENT]) =>
+  host.share({ runId, address, port: PORT, allowed }, signal);
 
 /** A file of several pieces that compression makes half as large, or one that it does not shrink. */
 async function makeFile(shrinks = true, isKept = true): Promise<{ readonly blob: Blob; readonly file: SharedFile }> {
   const bytes = shrinks ? Buffer.from(randomBytes(2 * MIB).toString('hex')) : randomBytes(2 * MIB);
   const blob = { sha256: sha256(bytes), sizeBytes: bytes.length, path: join(benches[0]!.root, 'local') };
   writeFileSync(blob.path, bytes);
-  const packed = await packedArtifacts({ root: join(benches[0]!.root, 'cache'), signal, pieceBytes: MIB, onWarning: () => undefined }).packed(blob);
+  const packed = await packedArtifacts({
+    root: join(benches[0]!.root, 'cache'),
+    signal,
+    pieceBytes: MIB,
+    onWarning: () => undefined,
+  }).packed(blob);
   expect(packed !== undefined).toBe(shrinks);
-  const copy = packed === undefined ? { form: 'plain' as const, ...blob } : { ...packed, sha256: sha256(readFileSync(packed.path)) };
+  const copy =
+    packed === undefined
+      ? { form: 'plain' as const, ...blob }
+      : { ...packed, sha256: sha256(readFileSync(packed.path)) };
   return { blob: { ...blob, packed }, file: { sha256: blob.sha256, sizeBytes: blob.sizeBytes, copy, isKept } };
 }
 
@@ -68,12 +85,18 @@ interface Fetched {
 
 async function fetchFrom(address: string, to: ShareBench, files: readonly SharedFile[]): Promise<Fetched> {
   const stored: (readonly [string, boolean])[] = [];
-  const outcome = await to.host.fetch({ from: { address, port: PORT }, files, signal, onStored: (sha, isKept) => stored.push([sha, isKept]) });
+  const outcome = await to.host.fetch({
+    from: { address, port: PORT },
+    files,
+    signal,
+    onStored: (sha, isKept) => stored.push([sha, isKept]),
+  });
   return { outcome, stored };
 }
 
 const blobOn = ({ layout }: ShareBench, sha: string): string => join(layout.stateDir, 'blobs', sha);
-const has = (bench: ShareBench, { sha256: sha, path }: Blob): boolean => existsSync(blobOn(bench, sha)) && readFileSync(blobOn(bench, sha)).equals(readFileSync(path));
+const has = (bench: ShareBench, { sha256: sha, path }: Blob): boolean =>
+  existsSync(blobOn(bench, sha)) && readFileSync(blobOn(bench, sha)).equals(readFileSync(path));
 
 /** A neighbour on loopback that answers each request as the test wants. */
 async function pretend(address: string, answer: (socket: Socket) => void): Promise<AsyncDisposable> {
@@ -102,7 +125,10 @@ it.each([
   await one.host.upload(blob, { signal, onKept: () => (isKept = true) });
   expect(isKept).toBe(true);
   expect(await fetchFrom(one.address, two, [file])).toEqual({ outcome: 'done', stored: [[blob.sha256, true]] });
-  expect(await fetchFrom(two.address, three, [{ ...file, isKept: false }])).toEqual({ outcome: 'done', stored: [[blob.sha256, false]] });
+  expect(await fetchFrom(two.address, three, [{ ...file, isKept: false }])).toEqual({
+    outcome: 'done',
+    stored: [[blob.sha256, false]],
+  });
   for (const bench of benches) expect(has(bench, blob)).toBe(true);
   expect([one, two, three].map(({ copies }) => readdirSync(copies))).toEqual([[blob.sha256], [blob.sha256], []]);
   expect(three.host.traffic().bytesSent).toBeLessThan(MIB);
@@ -117,7 +143,11 @@ function trickle(socket: Socket, right: Buffer): void {
 describe('a neighbour that', () => {
   it.each<[string, FetchOutcome, (socket: Socket, right: Buffer) => void]>([
     ['sends other bytes', 'wrong', (socket, right) => socket.end(randomBytes(right.length))],
-    ['changes one byte', 'wrong', (socket, right) => socket.end(Buffer.concat([right.subarray(0, -1), Buffer.from([right.at(-1)! ^ 1])]))],
+    [
+      'changes one byte',
+      'wrong',
+      (socket, right) => socket.end(Buffer.concat([right.subarray(0, -1), Buffer.from([right.at(-1)! ^ 1])])),
+    ],
     ['sends too little', 'broken', (socket, right) => socket.end(right.subarray(0, 1000))],
     ['hangs in the middle', 'broken', (socket, right) => void socket.write(right.subarray(0, 100_000))],
     ['sends a little now and then', 'broken', trickle],
@@ -131,7 +161,10 @@ describe('a neighbour that', () => {
     expect(await fetchFrom('127.0.0.84', two, [file])).toEqual({ outcome, stored: [] });
     expect(readdirSync(join(two.layout.stateDir, 'blobs')).filter((name) => name.startsWith(blob.sha256))).toEqual([]);
     // The program prints the outcome, and removes the file when it ends.
-    await pollUntil(async () => (readdirSync(two.copies).length === 0 ? true : undefined), { what: 'the end of the copy', deadlineMs: 10_000 });
+    await pollUntil(async () => (readdirSync(two.copies).length === 0 ? true : undefined), {
+      what: 'the end of the copy',
+      deadlineMs: 10_000,
+    });
     await two.host.upload(blob, { signal });
     expect(has(two, blob)).toBe(true);
   });
@@ -144,7 +177,11 @@ describe('a neighbour that', () => {
     const [chunk, most] = [Buffer.alloc(MIB, 7), 100];
     const flood = (socket: Socket, times = 0): void => {
       // The program may remove a file between the list and the look at it.
-      sizes.push(...readdirSync(two.copies).map((name) => statSync(join(two.copies, name), { throwIfNoEntry: false })?.size ?? 0));
+      sizes.push(
+        ...readdirSync(two.copies).map(
+          (name) => statSync(join(two.copies, name), { throwIfNoEntry: false })?.size ?? 0,
+        ),
+      );
       if (!socket.destroyed && times < most) socket.write(chunk, (error) => void (error ?? flood(socket, times + 1)));
     };
     await using _server = await pretend('127.0.0.84', (socket) => flood(socket));
@@ -160,7 +197,10 @@ describe('a neighbour that', () => {
     const first = await makeFile();
     await one.host.upload(first.blob, { signal, onKept: () => undefined });
     const second = await makeFile();
-    expect(await fetchFrom(one.address, two, [first.file, second.file])).toEqual({ outcome: 'silent', stored: [[first.blob.sha256, true]] });
+    expect(await fetchFrom(one.address, two, [first.file, second.file])).toEqual({
+      outcome: 'silent',
+      stored: [[first.blob.sha256, true]],
+    });
     expect(await fetchFrom('127.0.0.85', two, [second.file])).toEqual({ outcome: 'silent', stored: [] });
   });
 });

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
-import type { AddressInfo, Socket } from 'node:net';
-import { connect, createServer } from 'node:net';
-import type { Connection, ServerChannel } from 'ssh2';
-import ssh2 from 'ssh2';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import ssh2, { type Connection, type ServerChannel } from 'ssh2';
 
-/** A busy sshd greets late. A slow user directory delays the authentication. PAM and the user's profile delay every session. */
+/**
+ * A busy sshd greets late. A slow user directory delays the authentication.
+ * PAM and the user's profile delay every session.
+ */
 export type LoginPart = 'greeting' | 'authentication' | 'session';
 
 /** Does something, after the delay of this part if it has one. */
@@ -49,9 +50,17 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
   const sockets = new Set<Socket>();
   const commands: string[] = [];
   const forwarded: string[] = [];
-  const state = { connections: 0, refusals: 0, loggingIn: 0, mostLogins: Number.POSITIVE_INFINITY, dropped: 0, forced: undefined as string | undefined };
+  const state = {
+    connections: 0,
+    refusals: 0,
+    loggingIn: 0,
+    mostLogins: Number.POSITIVE_INFINITY,
+    dropped: 0,
+    forced: undefined as string | undefined,
+  };
   const delays = new Map<LoginPart, number>();
-  const after: After = (part, act) => (delays.has(part) ? AbortSignal.timeout(delays.get(part)!).addEventListener('abort', act) : act());
+  const after: After = (part, act) =>
+    delays.has(part) ? AbortSignal.timeout(delays.get(part)!).addEventListener('abort', act) : act();
   const server = new ssh2.Server({ hostKeys: [options.hostKey] }, (client) => {
     state.connections += 1;
     accept(client, options, after, (command) => {
@@ -113,14 +122,20 @@ function once(act: () => void): () => void {
 }
 
 /** `ordered` notes a command, and returns the one to run. */
-function accept(client: Connection, options: SshTestServerOptions, after: After, ordered: (command: string) => string): void {
+function accept(
+  client: Connection,
+  options: SshTestServerOptions,
+  after: After,
+  ordered: (command: string) => string,
+): void {
   const allowed = ssh2.utils.parseKey(options.authorizedKey);
   if (allowed instanceof Error) throw allowed;
   client.on('error', () => undefined);
   client.on('authentication', (context) => {
     const known = context.method === 'publickey' && context.key.data.equals(allowed.getPublicSSH());
     if (known && context.signature === undefined) context.accept();
-    else if (known && allowed.verify(context.blob!, context.signature!, context.hashAlgo) === true) after('authentication', () => context.accept());
+    else if (known && allowed.verify(context.blob!, context.signature!, context.hashAlgo) === true)
+      after('authentication', () => context.accept());
     else context.reject(['publickey']);
   });
   client.on('session', (acceptSession) => {

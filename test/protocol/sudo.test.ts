@@ -3,11 +3,18 @@ import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { Host } from '../../src/hosts/host.ts';
-import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
+import { openSshHosts, type OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
 import { hostLayout } from '../../src/shell/host-layout.ts';
-import type { HostBench } from './host-bench.ts';
-import { collect, containing, exitCodeOf, linesOf, program, request, startHostBench } from './host-bench.ts';
+import {
+  collect,
+  containing,
+  exitCodeOf,
+  linesOf,
+  program,
+  request,
+  startHostBench,
+  type HostBench,
+} from './host-bench.ts';
 
 const RIGHT = "it's a 'right' word";
 const { signal } = new AbortController();
@@ -55,11 +62,20 @@ beforeEach(() => {
 });
 afterAll(() => bench.close());
 
-function open(mode: string, sudoPassword?: string, others: readonly string[] = []): OpenSshHosts & { readonly host: Host } {
+function open(
+  mode: string,
+  sudoPassword?: string,
+  others: readonly string[] = [],
+): OpenSshHosts & { readonly host: Host } {
   writeFileSync(file('mode'), mode);
   const debugging = ['-o', 'LogLevel=DEBUG3', '-E', file('ssh.log')];
   const targets = ['cp-1', ...others].map((name) => ({ ...bench.target, name, user: 'ops' }));
-  const opened = openSshHosts(targets, { signal: new AbortController().signal, layout: bench.layout, sshArguments: debugging, sudoPassword });
+  const opened = openSshHosts(targets, {
+    signal: new AbortController().signal,
+    layout: bench.layout,
+    sshArguments: debugging,
+    sudoPassword,
+  });
   return { ...opened, host: opened.hosts.get('cp-1')! };
 }
 
@@ -78,7 +94,12 @@ test.each([
   expect(await opened.host.read('cat; echo read', options)).toBe('read\n');
   const inputs = new Map([['secret', Buffer.from('for the script')]]);
   for (const running of ['attached', 'detached'] as const) {
-    const events = await collect(opened.host.run(request('cat "$KW_IN/secret"; echo', { mode: running, stepId: `cp-1/${mode}-${password}`, inputs }), signal));
+    const events = await collect(
+      opened.host.run(
+        request('cat "$KW_IN/secret"; echo', { mode: running, stepId: `cp-1/${mode}-${password}`, inputs }),
+        signal,
+      ),
+    );
     expect([linesOf(events), exitCodeOf(events)]).toEqual([['for the script'], 0]);
   }
   const bytes = Buffer.from(`${mode} ${password} \u0000\n`);
@@ -119,7 +140,11 @@ test.each([
 ])('a sudo that ends %s after the password is told it once', async (_, mode, details) => {
   await using opened = open(mode, RIGHT);
   for (let time = 0; time < 2; time += 1) {
-    await expect(opened.host.read(':', options)).rejects.toMatchObject({ code: 'sudo-refused', message: containing('rejected the sudo password of ops'), details });
+    await expect(opened.host.read(':', options)).rejects.toMatchObject({
+      code: 'sudo-refused',
+      message: containing('rejected the sudo password of ops'),
+      details,
+    });
   }
   expect(tried()).toEqual([RIGHT]);
 });
@@ -130,28 +155,46 @@ test.each([
   ['sudo-rs-0.2.8', undefined],
 ])('%s rejects a user without rights in its own words, with the password %s', async (mode, password) => {
   await using opened = open(mode, password);
-  await expect(opened.host.read(':', options)).rejects.toMatchObject({ code: 'sudo-refused', message: containing('does not let ops become root with sudo') });
+  await expect(opened.host.read(':', options)).rejects.toMatchObject({
+    code: 'sudo-refused',
+    message: containing('does not let ops become root with sudo'),
+  });
 });
 
 const FLEET = ['cp-2', 'w-1'] as const;
 
 test('a wrong password is told to one machine of all that a user logs in to', async () => {
   await using opened = open('password', 'wrong', FLEET);
-  const read = (): Promise<readonly unknown[]> => Promise.all([...opened.hosts.values()].map((host) => host.read(':', options).catch((error: Error) => error.message)));
+  const read = (): Promise<readonly unknown[]> =>
+    Promise.all(
+      [...opened.hosts.values()].map((host) => host.read(':', options).catch((error: Error) => error.message)),
+    );
   const said = await read();
   expect(said).toHaveLength(3);
-  expect(said.filter((message) => String(message).includes('rejected the sudo password of ops. kubewright tried it once'))).toHaveLength(1);
-  expect(said.filter((message) => /did not send the sudo password of ops to .*rejected it$/.test(String(message)))).toHaveLength(2);
+  expect(
+    said.filter((message) => String(message).includes('rejected the sudo password of ops. kubewright tried it once')),
+  ).toHaveLength(1);
+  expect(
+    said.filter((message) => /did not send the sudo password of ops to .*rejected it$/.test(String(message))),
+  ).toHaveLength(2);
   expect(await read()).toEqual(said);
   expect(tried()).toEqual(['wrong']);
 });
 
 test.each([
   ['takes it', 'password', 'read\n'],
-  ['takes it and lets nobody become root', 'lacking', expect.stringContaining('does not let ops become root with sudo') as unknown],
+  [
+    'takes it and lets nobody become root',
+    'lacking',
+    expect.stringContaining('does not let ops become root with sudo') as unknown,
+  ],
 ])('all machines are told the password once the first %s', async (_, mode, end) => {
   await using opened = open(mode, RIGHT, FLEET);
-  const said = await Promise.all([...opened.hosts.values()].map((host) => host.read('cat; echo read', options).catch((error: Error) => error.message)));
+  const said = await Promise.all(
+    [...opened.hosts.values()].map((host) =>
+      host.read('cat; echo read', options).catch((error: Error) => error.message),
+    ),
+  );
   expect(said).toEqual(Array.from({ length: 3 }, () => end));
   expect(tried()).toEqual(Array.from({ length: 3 }, () => RIGHT));
 });
@@ -162,7 +205,11 @@ test.each([
   ['terminal', 'allows sudo for ops only on a terminal', '!requiretty'],
 ])('%s: without a password it is told what is lacking, and nothing is tried', async (mode, words, remedy) => {
   await using opened = open(mode);
-  await expect(opened.host.read(':', options)).rejects.toMatchObject({ code: 'sudo-refused', message: `cp-1 (127.0.0.1) ${words}`, hint: containing(remedy) });
+  await expect(opened.host.read(':', options)).rejects.toMatchObject({
+    code: 'sudo-refused',
+    message: `cp-1 (127.0.0.1) ${words}`,
+    hint: containing(remedy),
+  });
   expect(tried()).toEqual([]);
 });
 
@@ -178,7 +225,10 @@ test.each([undefined, RIGHT])('a machine without sudo, password %s', async (pass
 
 test('a user who may not become root is told so when a password is given too', async () => {
   await using opened = open('forbidden', RIGHT);
-  await expect(opened.host.read(':', options)).rejects.toMatchObject({ code: 'sudo-refused', message: containing('does not let ops become root') });
+  await expect(opened.host.read(':', options)).rejects.toMatchObject({
+    code: 'sudo-refused',
+    message: containing('does not let ops become root'),
+  });
 });
 
 test('a connection that is lost before sudo has answered is made anew', async () => {

@@ -1,14 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import type { AddressInfo, Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { HostTarget } from '../../src/hosts/host.ts';
 import { openSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostBench } from './host-bench.ts';
-import { containing, makeKey, startHostBench } from './host-bench.ts';
+import { containing, makeKey, startHostBench, type HostBench } from './host-bench.ts';
 
 let bench: HostBench;
 const { signal } = new AbortController();
@@ -50,7 +48,9 @@ test("an unknown host key with the user's own configuration", async () => {
 });
 
 test('a changed host key', async () => {
-  expect(await failure({ knownHostsFile: knownHosts('known_other', makeKey(join(bench.root, 'other-host'))) })).toMatchObject({
+  expect(
+    await failure({ knownHostsFile: knownHosts('known_other', makeKey(join(bench.root, 'other-host'))) }),
+  ).toMatchObject({
     code: 'host-unreachable',
     retry: 'never',
     message: containing('has another host key'),
@@ -70,7 +70,10 @@ test('a key that may not log in', async () => {
 });
 
 test('a name that does not resolve', async () => {
-  expect(await failure({ address: 'no-such-host.invalid' })).toMatchObject({ code: 'host-unreachable', message: containing('does not resolve') });
+  expect(await failure({ address: 'no-such-host.invalid' })).toMatchObject({
+    code: 'host-unreachable',
+    message: containing('does not resolve'),
+  });
 });
 
 test('nobody listens', async () => {
@@ -93,7 +96,10 @@ test('a server that hangs up', async () => {
 
 test('a host without the tools that a request needs', async () => {
   await using opened = openSshHosts([bench.target], { signal, layout: { ...bench.layout, path: '/nonexistent' } });
-  await expect(opened.hosts.get('cp-1')!.read(':', { signal, timeoutMs: 5000 })).rejects.toMatchObject({ code: 'remote-failed', details: [containing('not found')] });
+  await expect(opened.hosts.get('cp-1')!.read(':', { signal, timeoutMs: 5000 })).rejects.toMatchObject({
+    code: 'remote-failed',
+    details: [containing('not found')],
+  });
 });
 
 test('an abort closes the connections, and so does disposing', async () => {
@@ -140,7 +146,9 @@ test('a machine that takes the connection and says nothing is not waited for whe
   const began = performance.now();
   {
     await using opened = openSshHosts([{ ...bench.target, port: machine.port }], { signal });
-    await expect(opened.hosts.get('cp-1')!.read(':', { signal: taken.signal, timeoutMs: 60_000 })).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(
+      opened.hosts.get('cp-1')!.read(':', { signal: taken.signal, timeoutMs: 60_000 }),
+    ).rejects.toMatchObject({ code: 'interrupted' });
   }
   // ssh itself would wait for ten seconds.
   expect(performance.now() - began).toBeLessThan(8000);
@@ -176,9 +184,15 @@ test('a login that runs a program of its own: what it said is the reason', async
 test('a login whose password has expired', async () => {
   const forced = await startHostBench();
   try {
-    forced.server.force("printf 'WARNING: Your password has expired.\\nPassword change required but no TTY available.\\n' >&2; exit 1");
+    forced.server.force(
+      "printf 'WARNING: Your password has expired.\\nPassword change required but no TTY available.\\n' >&2; exit 1",
+    );
     await using opened = forced.open();
-    await expect(opened.host.read(':', { signal, timeoutMs: 5000 })).rejects.toMatchObject({ code: 'host-unreachable', retry: 'never', hint: containing('set a new password') });
+    await expect(opened.host.read(':', { signal, timeoutMs: 5000 })).rejects.toMatchObject({
+      code: 'host-unreachable',
+      retry: 'never',
+      hint: containing('set a new password'),
+    });
   } finally {
     await forced.close();
   }

@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { Blob, Host } from '../../src/hosts/host.ts';
 import type { OpenSshHosts } from '../../src/hosts/open-ssh-hosts.ts';
-import type { HostBench } from './host-bench.ts';
-import { containing, startHostBench } from './host-bench.ts';
+import { containing, startHostBench, type HostBench } from './host-bench.ts';
 
 const MIB = 1024 * 1024;
 let bench: HostBench;
@@ -39,7 +38,11 @@ function remote(sha256: string): string {
 /** Whether the host has the complete blob, readable only for root, and nothing next to it. */
 function isStored({ sha256, path }: Blob): boolean {
   const beside = readdirSync(join(bench.layout.stateDir, 'blobs')).filter((name) => name.startsWith(`${sha256}.`));
-  return beside.length === 0 && (statSync(remote(sha256)).mode & 0o777) === 0o600 && readFileSync(remote(sha256)).equals(readFileSync(path));
+  return (
+    beside.length === 0 &&
+    (statSync(remote(sha256)).mode & 0o777) === 0o600 &&
+    readFileSync(remote(sha256)).equals(readFileSync(path))
+  );
 }
 
 test('a blob is stored under its digest, in one round trip, with progress', async () => {
@@ -98,15 +101,23 @@ test('a connection cut in mid-transfer is taken up again at the byte it reached'
 test('a file that is not what its digest says is refused, and nothing of it stays', async () => {
   const sent = blob(MIB);
   writeFileSync(sent.path, randomBytes(MIB));
-  await expect(opened.host.upload(sent, { signal })).rejects.toMatchObject({ code: 'artifact-failed', message: containing('has another digest') });
+  await expect(opened.host.upload(sent, { signal })).rejects.toMatchObject({
+    code: 'artifact-failed',
+    message: containing('has another digest'),
+  });
   expect(existsSync(remote(sent.sha256))).toBe(false);
-  await expect(opened.host.upload({ ...sent, sizeBytes: 5 }, { signal })).rejects.toMatchObject({ code: 'artifact-failed' });
+  await expect(opened.host.upload({ ...sent, sizeBytes: 5 }, { signal })).rejects.toMatchObject({
+    code: 'artifact-failed',
+  });
 });
 
 test('a host that cannot write it says why', async () => {
   const sent = blob(MIB);
   mkdirSync(`${remote(sent.sha256)}.part`);
-  await expect(opened.host.upload(sent, { signal })).rejects.toMatchObject({ code: 'remote-failed', details: [containing('.part')] });
+  await expect(opened.host.upload(sent, { signal })).rejects.toMatchObject({
+    code: 'remote-failed',
+    details: [containing('.part')],
+  });
 });
 
 test('several uploads to one host at once, two of the same blob', async () => {
@@ -120,10 +131,14 @@ test('a writer whose connection died unnoticed is put aside', async () => {
   const sent = blob(2 * MIB);
   const part = `${remote(sent.sha256)}.part`;
   // Like an abandoned upload on the host: a shell that has the part open and waits for bytes.
-  const writer = spawn('sh', ['-c', `exec 8>>${part}; flock -n 8; echo $$ > ${remote(sent.sha256)}.pid; echo held; head -c 10 >&8`], {
-    stdio: ['pipe', 'pipe', 'inherit'],
-    detached: true,
-  });
+  const writer = spawn(
+    'sh',
+    ['-c', `exec 8>>${part}; flock -n 8; echo $$ > ${remote(sent.sha256)}.pid; echo held; head -c 10 >&8`],
+    {
+      stdio: ['pipe', 'pipe', 'inherit'],
+      detached: true,
+    },
+  );
   const ended = once(writer, 'close');
   await once(writer.stdout, 'data');
   await opened.host.upload(sent, { signal });
@@ -134,7 +149,10 @@ test('a writer whose connection died unnoticed is put aside', async () => {
 test('an abort ends an upload, the next goes on with it', async () => {
   const sent = blob(24 * MIB);
   const controller = new AbortController();
-  const uploading = opened.host.upload(sent, { signal: controller.signal, onProgress: (bytes) => void (bytes > 8 * MIB && controller.abort()) });
+  const uploading = opened.host.upload(sent, {
+    signal: controller.signal,
+    onProgress: (bytes) => void (bytes > 8 * MIB && controller.abort()),
+  });
   await expect(uploading).rejects.toMatchObject({ code: 'interrupted' });
   await opened.host.upload(sent, { signal });
   expect(isStored(sent)).toBe(true);

@@ -1,8 +1,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import { productSurface } from '../../scripts/released/product-surface.ts';
 import { readRecords } from '../../scripts/released/records.ts';
-import type { Surface } from '../../scripts/released/surface.ts';
-import { findLosses } from '../../scripts/released/surface.ts';
+import { findLosses, type Surface } from '../../scripts/released/surface.ts';
 
 /** Its pattern grows with each minor version. Patterns are compared as text, so it has its own test. */
 const VERSION = 'file.spec.kubernetes.version string';

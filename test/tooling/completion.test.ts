@@ -3,10 +3,12 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { completionScripts } from '../../src/cli/completion/completion-scripts.ts';
-import type { Shell } from '../../src/cli/completion/completion-scripts.ts';
+import { completionScripts, type Shell } from '../../src/cli/completion/completion-scripts.ts';
 
-/** Answers like kubewright: proposals for a command or a value, none for a file. If the last word is `words`, it prints all words that it got. */
+/**
+ * Answers like kubewright: proposals for a command or a value, none for a file.
+ * If the last word is `words`, it prints all words that it got.
+ */
 const PROGRAM = `#!/bin/sh
 shift
 for last; do :; done
@@ -22,7 +24,8 @@ let directory = '';
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), 'completion-'));
   writeFileSync(join(directory, 'kubewright'), PROGRAM, { mode: 0o755 });
-  for (const [shell, script] of Object.entries(completionScripts)) writeFileSync(join(directory, `${shell}-script`), script);
+  for (const [shell, script] of Object.entries(completionScripts))
+    writeFileSync(join(directory, `${shell}-script`), script);
   writeFileSync(join(directory, 'file.yaml'), '');
 });
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -43,7 +46,12 @@ describe('bash', () => {
   /** The proposals of bash. `words` are split like bash does it, with `=` as a word. */
   const offered = (...words: readonly string[]): readonly string[] => {
     const list = ['kubewright', ...words].map((word) => `'${word}'`).join(' ');
-    return printedBy('bash', ['--norc'], `. ./bash-script; COMP_WORDS=(${list}); COMP_CWORD=${words.length}; _kubewright; printf '%s\\n' "\${COMPREPLY[@]}"`);
+    return printedBy(
+      'bash',
+      ['--norc'],
+      `. ./bash-script; COMP_WORDS=(${list}); COMP_CWORD=${words.length}; ` +
+        `_kubewright; printf '%s\\n' "\${COMPREPLY[@]}"`,
+    );
   };
 
   it.each([
@@ -70,7 +78,9 @@ describe('bash', () => {
   });
 
   it('has the function registered, with files where nothing is proposed', () => {
-    expect(printedBy('bash', ['--norc'], '. ./bash-script; complete -p kubewright')).toEqual(['complete -o default -F _kubewright kubewright']);
+    expect(printedBy('bash', ['--norc'], '. ./bash-script; complete -p kubewright')).toEqual([
+      'complete -o default -F _kubewright kubewright',
+    ]);
   });
 });
 
@@ -79,15 +89,29 @@ describe.runIf(isInstalled('zsh'))('zsh', () => {
   const offered = (...words: readonly string[]): readonly string[] => {
     const own = '_describe() { print -rl -- "${(@P)2}" }; _files() { print files }; compdef() { print "compdef $@" }';
     const list = ['kubewright', ...words].map((word) => `'${word}'`).join(' ');
-    return printedBy('zsh', ['-f'], `${own}; . ./zsh-script; words=(${list}); CURRENT=${words.length + 1}; _kubewright`);
+    return printedBy(
+      'zsh',
+      ['-f'],
+      `${own}; . ./zsh-script; words=(${list}); CURRENT=${words.length + 1}; _kubewright`,
+    );
   };
 
   it('registers itself, and offers words with what they mean', () => {
-    expect(offered('lab', 'st')).toEqual(['compdef _kubewright kubewright', String.raw`start:what: it does`, 'stop:what: it does']);
+    expect(offered('lab', 'st')).toEqual([
+      'compdef _kubewright kubewright',
+      String.raw`start:what: it does`,
+      'stop:what: it does',
+    ]);
   });
 
   it('asks with every word up to the cursor, empty ones too', () => {
-    expect(offered('a', '', '--name=two', 'b c', 'words').slice(1)).toEqual(['<a>:one word', '<>:one word', '<--name=two>:one word', '<b c>:one word', '<words>:one word']);
+    expect(offered('a', '', '--name=two', 'b c', 'words').slice(1)).toEqual([
+      '<a>:one word',
+      '<>:one word',
+      '<--name=two>:one word',
+      '<b c>:one word',
+      '<words>:one word',
+    ]);
   });
 
   it('offers files where nothing is proposed', () => {
@@ -96,7 +120,8 @@ describe.runIf(isInstalled('zsh'))('zsh', () => {
 });
 
 describe.runIf(isInstalled('fish'))('fish', () => {
-  const offered = (line: string): readonly string[] => printedBy('fish', ['--no-config'], `source ./fish-script; complete -C '${line}'`);
+  const offered = (line: string): readonly string[] =>
+    printedBy('fish', ['--no-config'], `source ./fish-script; complete -C '${line}'`);
 
   it.each([
     ['kubewright lab st', ['start\twhat: it does', 'stop\twhat: it does']],

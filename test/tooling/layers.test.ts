@@ -1,8 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { cruise } from 'dependency-cruiser';
-import type { ICruiseOptions, ICruiseResult } from 'dependency-cruiser';
+import { cruise, type ICruiseOptions, type ICruiseResult } from 'dependency-cruiser';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import config from '../../.dependency-cruiser.mjs';
 
@@ -60,7 +59,9 @@ const cases: readonly (readonly [file: string, imports: string, rule: string | u
   ['src/main/all.ts', '../render/target.ts', undefined],
 ];
 
-const targets = ['facts', 'engine', 'hosts', 'actions', 'render', 'app', 'planners', 'main', 'errors', 'lab'].map((folder) => `src/${folder}/target.ts`);
+const targets = ['facts', 'engine', 'hosts', 'actions', 'render', 'app', 'planners', 'main', 'errors', 'lab'].map(
+  (folder) => `src/${folder}/target.ts`,
+);
 
 function importLine(imports: string): string {
   return imports.startsWith('type:')
@@ -82,7 +83,14 @@ describe('the layer rules', () => {
     for (const [file, imports] of cases) write(file, importLine(imports));
     write('src/util/ring-b.ts', importLine('./ring-a.ts'));
     write('tsconfig.json', '{}');
-    write('package.json', JSON.stringify({ type: 'module', dependencies: { zod: '*', '@stricli/core': '*' }, devDependencies: { ssh2: '*' } }));
+    write(
+      'package.json',
+      JSON.stringify({
+        type: 'module',
+        dependencies: { zod: '*', '@stricli/core': '*' },
+        devDependencies: { ssh2: '*' },
+      }),
+    );
     for (const name of ['zod', '@stricli/core', 'ssh2']) {
       write(`node_modules/${name}/package.json`, JSON.stringify({ name, version: '1.0.0', main: 'index.js' }));
       write(`node_modules/${name}/index.js`, NOTHING);
@@ -102,9 +110,15 @@ describe('the layer rules', () => {
 
 /** Names of the rules that each file breaks. */
 async function violations(tree: string): Promise<ReadonlyMap<string, readonly string[]>> {
-  const options = { ...config.options, ruleSet: { forbidden: config.forbidden }, validate: true, baseDir: tree } as ICruiseOptions;
+  const options = {
+    ...config.options,
+    ruleSet: { forbidden: config.forbidden },
+    validate: true,
+    baseDir: tree,
+  } as ICruiseOptions;
   const { output } = await cruise(['src', 'scripts'], options, undefined, { tsConfig: { options: {} } });
   const byFile = new Map<string, string[]>();
-  for (const { from, rule } of (output as ICruiseResult).summary.violations) byFile.set(from, [...(byFile.get(from) ?? []), rule.name]);
+  for (const { from, rule } of (output as ICruiseResult).summary.violations)
+    byFile.set(from, [...(byFile.get(from) ?? []), rule.name]);
   return byFile;
 }

@@ -1,8 +1,7 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -11,7 +10,17 @@ import manifest from '../../package.json' with { type: 'json' };
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 240_000 });
 
 const ROOT = join(import.meta.dirname, '../..');
-const SOURCES = ['package.json', 'package-lock.json', 'tsconfig.json', 'README.md', 'LICENSE', 'scripts', 'src', 'assets', 'examples'];
+const SOURCES = [
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+  'README.md',
+  'LICENSE',
+  'scripts',
+  'src',
+  'assets',
+  'examples',
+];
 
 const scratch = mkdtempSync(join(tmpdir(), 'package-'));
 const project = join(scratch, 'project');
@@ -59,21 +68,42 @@ it('what npm packs holds the program, though nothing was built before', () => {
 });
 
 it('the example program reads a cluster file, and reports a machine that refuses the connection', async () => {
-  const nodes = [{ name: 'cp-1', address: '10.0.0.11', role: 'control-plane', ssh: { host: '127.0.0.1', port: await closedPort() } }];
-  const file = { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' }, spec: { kubernetes: { version: '1.36.3' }, nodes } };
+  const nodes = [
+    { name: 'cp-1', address: '10.0.0.11', role: 'control-plane', ssh: { host: '127.0.0.1', port: await closedPort() } },
+  ];
+  const file = {
+    apiVersion: 'kubewright.dev/v1alpha1',
+    kind: 'Cluster',
+    metadata: { name: 'demo' },
+    spec: { kubernetes: { version: '1.36.3' }, nodes },
+  };
   writeFileSync(join(project, 'cluster.yaml'), JSON.stringify(file));
   const { status, stdout, stderr } = node('deploy.js', 'cluster.yaml', 'go');
-  expect({ status, stdout }, stderr).toEqual({ status: 4, stdout: expect.stringMatching(/^cluster demo\nhost-unreachable: preflight found 1 error/) as string });
+  expect({ status, stdout }, stderr).toEqual({
+    status: 4,
+    stdout: expect.stringMatching(/^cluster demo\nhost-unreachable: preflight found 1 error/) as string,
+  });
 });
 
 it('the packed file serves the page, with the licences of the packages in it', async () => {
   const nodes = [{ name: 'cp-1', address: '10.0.0.11', role: 'control-plane' }];
-  const file = { apiVersion: 'kubewright.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'demo' }, spec: { kubernetes: { version: '1.36.3' }, nodes } };
-  const ui = spawn(process.execPath, [join(installed, 'dist/cli.js'), 'ui', '-f', '-'], { cwd: project, env, stdio: ['pipe', 'pipe', 'ignore'] });
+  const file = {
+    apiVersion: 'kubewright.dev/v1alpha1',
+    kind: 'Cluster',
+    metadata: { name: 'demo' },
+    spec: { kubernetes: { version: '1.36.3' }, nodes },
+  };
+  const ui = spawn(process.execPath, [join(installed, 'dist/cli.js'), 'ui', '-f', '-'], {
+    cwd: project,
+    env,
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
   const ended = once(ui, 'close');
   ui.stdin.end(JSON.stringify(file));
   const url = String((await Promise.race([once(ui.stdout, 'data'), ended]))[0]).trim();
-  const [page, runs] = await Promise.all([url, `${url}runs`].map(async (each) => (await fetch(each)).text())).finally(() => ui.kill('SIGINT'));
+  const [page, runs] = await Promise.all([url, `${url}runs`].map(async (each) => (await fetch(each)).text())).finally(
+    () => ui.kill('SIGINT'),
+  );
   expect(page).toMatch(/Critical path[^]*preact\nThe MIT License/);
   expect(runs).toBe('{"value":{"cluster":"demo","runs":[]}}\n');
   expect(await ended).toEqual([130, null]);
@@ -82,8 +112,33 @@ it('the packed file serves the page, with the licences of the packages in it', a
 it('the declarations accept the example and the page, and reject mistakes', () => {
   const [, page = ''] = /```ts\n(.*?)```/s.exec(readFileSync(join(ROOT, 'docs/library.md'), 'utf8')) ?? [];
   writeFileSync(join(project, 'page.ts'), page);
-  writeFileSync(join(project, 'wrong.ts'), page.replace("'control-plane'", "'master'").replace('event.title', 'event.line'));
-  const options = ['--noEmit', '--strict', '--allowJs', '--checkJs', '--module', 'nodenext', '--target', 'es2023', '--types', 'node', '--pretty', 'false'];
-  const { stdout } = node(join(ROOT, 'node_modules/typescript/bin/tsc'), ...options, 'deploy.js', 'page.ts', 'wrong.ts');
-  expect(stdout.split('\n').filter((line) => line.includes('error TS'))).toEqual([expect.stringMatching(/^wrong\.ts.*"master"/), expect.stringMatching(/^wrong\.ts.*'line'/)]);
+  writeFileSync(
+    join(project, 'wrong.ts'),
+    page.replace("'control-plane'", "'master'").replace('event.title', 'event.line'),
+  );
+  const options = [
+    '--noEmit',
+    '--strict',
+    '--allowJs',
+    '--checkJs',
+    '--module',
+    'nodenext',
+    '--target',
+    'es2023',
+    '--types',
+    'node',
+    '--pretty',
+    'false',
+  ];
+  const { stdout } = node(
+    join(ROOT, 'node_modules/typescript/bin/tsc'),
+    ...options,
+    'deploy.js',
+    'page.ts',
+    'wrong.ts',
+  );
+  expect(stdout.split('\n').filter((line) => line.includes('error TS'))).toEqual([
+    expect.stringMatching(/^wrong\.ts.*"master"/),
+    expect.stringMatching(/^wrong\.ts.*'line'/),
+  ]);
 });

@@ -23,7 +23,8 @@ describe('make on a new machine', () => {
     };
     const traced = (name: string): string => `echo "${name} $*" >> '${trace}'`;
     mkdirSync(join(checkout, 'scripts'));
-    for (const path of ['Makefile', 'scripts/setup.sh', 'scripts/host-packages.txt']) copyFileSync(join(root, path), join(checkout, path));
+    for (const path of ['Makefile', 'scripts/setup.sh', 'scripts/host-packages.txt'])
+      copyFileSync(join(root, path), join(checkout, path));
     program(join(checkout, 'node_modules/.bin/tsx'), traced('tsx'));
     program(join(bin, 'npm'), traced('npm'));
     program(join(bin, 'node'), 'exit 0');
@@ -32,8 +33,13 @@ describe('make on a new machine', () => {
       program(join(bin, 'dpkg-query'), 'exit 1');
       program(join(bin, 'apt-get'), traced('apt-get'));
     }
-    for (const name of BASIC_PROGRAMS) symlinkSync(execFileSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).trim(), join(bin, name));
-    const { exitCode, stdout } = await runProgram('make', [target], { cwd: checkout, env: { PATH: bin, MAKEFLAGS: undefined, MAKELEVEL: undefined }, expect: 'any' });
+    for (const name of BASIC_PROGRAMS)
+      symlinkSync(execFileSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).trim(), join(bin, name));
+    const { exitCode, stdout } = await runProgram('make', [target], {
+      cwd: checkout,
+      env: { PATH: bin, MAKEFLAGS: undefined, MAKELEVEL: undefined },
+      expect: 'any',
+    });
     const lines = readFileSync(trace, 'utf8').trimEnd().split('\n');
     const installed = lines.flatMap((line) => line.split('--no-install-recommends ')[1]?.split(' ') ?? []);
     return { exitCode, stdout, ran: lines.map((line) => line.split(' ')[0]), installed };
@@ -65,6 +71,8 @@ describe('make on a new machine', () => {
     const listed = readFileSync(join(root, 'scripts/host-packages.txt'), 'utf8').match(/^[a-z]\S*/gm);
     const all = [...new Set(listed)];
     expect((await make('soak', 'Debian')).installed).toEqual(all);
-    expect((await make('test', 'Debian')).installed).toEqual(all.filter((name) => !['qemu-system-x86', 'e2fsprogs'].includes(name)));
+    expect((await make('test', 'Debian')).installed).toEqual(
+      all.filter((name) => !['qemu-system-x86', 'e2fsprogs'].includes(name)),
+    );
   });
 });

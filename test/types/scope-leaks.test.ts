@@ -28,7 +28,10 @@ function casesOf(text: string): readonly Case[] {
   return starts.map((start, index) => ({ ...start, lastLine: (starts[index + 1]?.firstLine ?? lines.length) - 1 }));
 }
 
-/** Compiles the cases without their expectations. `replaced` has other texts for some files. Returns the lines with errors. */
+/**
+ * Compiles the cases without their expectations. `replaced` has other texts for some files.
+ * Returns the lines with errors.
+ */
 function linesWithErrors(replaced: ReadonlyMap<string, string>): readonly number[] {
   const options: ts.CompilerOptions = {
     target: ts.ScriptTarget.ES2023,
@@ -48,11 +51,14 @@ function linesWithErrors(replaced: ReadonlyMap<string, string>): readonly number
   const program = ts.createProgram([CASES_FILE], options, host);
   const file = program.getSourceFile(CASES_FILE);
   if (file === undefined) throw new Error(`${CASES_FILE} is not in the program`);
-  return [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)].map((found) => file.getLineAndCharacterOfPosition(found.start ?? 0).line);
+  return [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)].map(
+    (found) => file.getLineAndCharacterOfPosition(found.start ?? 0).line,
+  );
 }
 
-const withoutExpectations = source.replaceAll(/^\/\/ @ts-expect-error.*$/gm, '//');
-const doesNotCompile = ({ firstLine, lastLine }: Case, errors: readonly number[]): boolean => errors.some((line) => line >= firstLine && line <= lastLine);
+const withoutExpectations = source.replaceAll(/^ *\/\/ @ts-expect-error.*$/gm, '//');
+const doesNotCompile = ({ firstLine, lastLine }: Case, errors: readonly number[]): boolean =>
+  errors.some((line) => line >= firstLine && line <= lastLine);
 
 describe('scopes at compile time', () => {
   let errors: readonly number[] = [];
@@ -69,44 +75,64 @@ describe('scopes at compile time', () => {
   });
 
   it('has errors in no other place', () => {
-    expect(errors.filter((line) => !cases.some(({ firstLine, lastLine }) => line >= firstLine && line <= lastLine))).toEqual([]);
+    expect(
+      errors.filter((line) => !cases.some(({ firstLine, lastLine }) => line >= firstLine && line <= lastLine)),
+    ).toEqual([]);
   });
 
-  it('would let leaks through if a scoped value were a plain one (the mutant that turns these tests red)', { timeout: COMPILE_TIMEOUT_MS }, () => {
-    const brand = "export type ClusterScoped<T> = T & { readonly [scope]: 'cluster' };";
-    const scopeSource = readFileSync(SCOPE_FILE, 'utf8');
-    expect(scopeSource).toContain(brand);
-    const mutant = linesWithErrors(
-      new Map([
-        [CASES_FILE, withoutExpectations],
-        [SCOPE_FILE, scopeSource.replace(brand, 'export type ClusterScoped<T> = T;')],
-      ]),
-    );
-    const open = cases.filter((leak) => leak.kind === 'leak' && !doesNotCompile(leak, mutant)).map(({ name }) => name);
-    expect(open).toEqual(
-      expect.arrayContaining([
-        'an opened value',
-        'a template string',
-        'concatenation by plus',
-        'in an array',
-        'a boolean of one host',
-        'a key of a map',
-        'an observed text as an entry of a ConfigMap',
-      ]),
-    );
-  });
+  it(
+    'would let leaks through if a scoped value were a plain one (the mutant that turns these tests red)',
+    { timeout: COMPILE_TIMEOUT_MS },
+    () => {
+      const brand = "export type ClusterScoped<T> = T & { readonly [scope]: 'cluster' };";
+      const scopeSource = readFileSync(SCOPE_FILE, 'utf8');
+      expect(scopeSource).toContain(brand);
+      const mutant = linesWithErrors(
+        new Map([
+          [CASES_FILE, withoutExpectations],
+          [SCOPE_FILE, scopeSource.replace(brand, 'export type ClusterScoped<T> = T;')],
+        ]),
+      );
+      const open = cases
+        .filter((leak) => leak.kind === 'leak' && !doesNotCompile(leak, mutant))
+        .map(({ name }) => name);
+      expect(open).toEqual(
+        expect.arrayContaining([
+          'an opened value',
+          'a template string',
+          'concatenation by plus',
+          'in an array',
+          'a boolean of one host',
+          'a key of a map',
+          'an observed text as an entry of a ConfigMap',
+        ]),
+      );
+    },
+  );
 
-  it('would let reported values through if they were plain texts (the mutant for these)', { timeout: COMPILE_TIMEOUT_MS }, () => {
-    const brand = 'string & { readonly [reportedBrand]: K }';
-    const reportedSource = readFileSync(REPORTED_FILE, 'utf8');
-    expect(reportedSource).toContain(brand);
-    const mutant = linesWithErrors(
-      new Map([
-        [CASES_FILE, withoutExpectations],
-        [REPORTED_FILE, reportedSource.replace(brand, 'string')],
-      ]),
-    );
-    const open = cases.filter((leak) => leak.kind === 'leak' && !doesNotCompile(leak, mutant)).map(({ name }) => name);
-    expect(open).toEqual(expect.arrayContaining(['a reported address in the proxies of other nodes', 'a value of another kind', 'a reported text in a manifest of other nodes']));
-  });
+  it(
+    'would let reported values through if they were plain texts (the mutant for these)',
+    { timeout: COMPILE_TIMEOUT_MS },
+    () => {
+      const brand = 'string & { readonly [reportedBrand]: K }';
+      const reportedSource = readFileSync(REPORTED_FILE, 'utf8');
+      expect(reportedSource).toContain(brand);
+      const mutant = linesWithErrors(
+        new Map([
+          [CASES_FILE, withoutExpectations],
+          [REPORTED_FILE, reportedSource.replace(brand, 'string')],
+        ]),
+      );
+      const open = cases
+        .filter((leak) => leak.kind === 'leak' && !doesNotCompile(leak, mutant))
+        .map(({ name }) => name);
+      expect(open).toEqual(
+        expect.arrayContaining([
+          'a reported address in the proxies of other nodes',
+          'a value of another kind',
+          'a reported text in a manifest of other nodes',
+        ]),
+      );
+    },
+  );
 });

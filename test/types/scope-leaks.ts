@@ -1,7 +1,8 @@
 /**
- * The ways in which one node's value could get into shared state, each of which must not compile. Every case is a comment
- * `leak: NAME` and one statement below it; `scope-leaks.test.ts` compiles them without the expectation and lists them by name.
- * So are values that a node reported and that would get to other nodes past their parsers. Cases named `fine:` are the same documents as they should be written.
+ * The ways in which one node's value could get into shared state, each of which must not compile. Every case is a
+ * comment `leak: NAME` and one statement below it; `scope-leaks.test.ts` compiles them without the expectation and
+ * lists them by name. So are values that a node reported and that would get to other nodes past their parsers.
+ * Cases named `fine:` are the same documents as they should be written.
  */
 import { configMapEntry } from '../../src/actions/kinds/config-map-entry.ts';
 import type { ProvidedSlot } from '../../src/actions/kind.ts';
@@ -10,10 +11,16 @@ import type { FileFact } from '../../src/facts/host-facts.ts';
 import type { ComponentArg, ControlPlanePeer, SharedSetting, SharedSettings } from '../../src/model/cluster.ts';
 import type { Foreign } from '../../src/model/foreign.ts';
 import type { Membership } from '../../src/model/membership.ts';
-import type { Reported } from '../../src/model/reported.ts';
-import { parseReported } from '../../src/model/reported.ts';
-import type { ClusterScoped, NodeName, NodeScoped, Shared } from '../../src/model/scope.ts';
-import { constant, sharedDocument, text } from '../../src/model/scope.ts';
+import { parseReported, type Reported } from '../../src/model/reported.ts';
+import {
+  constant,
+  sharedDocument,
+  text,
+  type ClusterScoped,
+  type NodeName,
+  type NodeScoped,
+  type Shared,
+} from '../../src/model/scope.ts';
 import type { Slot } from '../../src/plan/plan.ts';
 import type { ApiUpstream } from '../../src/planners/files/api-proxy.ts';
 import { hostsText } from '../../src/planners/files/system.ts';
@@ -37,7 +44,11 @@ interface ConfigMap {
 }
 
 declare const scoped: ClusterScoped<string>;
-declare const node: { readonly name: NodeName; readonly address: NodeScoped<string>; readonly labels: NodeScoped<Record<string, string>> };
+declare const node: {
+  readonly name: NodeName;
+  readonly address: NodeScoped<string>;
+  readonly labels: NodeScoped<Record<string, string>>;
+};
 declare const swapIsOn: boolean;
 declare const processors: number;
 declare const members: Membership<ControlPlanePeer>;
@@ -61,13 +72,19 @@ export const fine1 = {
 } satisfies Shared<ClusterConfiguration>;
 
 // fine: literal unions and constants
-export const fine2 = { failSwapOn: constant(true), maxPods: constant(110), cgroupDriver: 'systemd' } satisfies Shared<KubeletConfiguration>;
+export const fine2 = {
+  failSwapOn: constant(true),
+  maxPods: constant(110),
+  cgroupDriver: 'systemd',
+} satisfies Shared<KubeletConfiguration>;
 
 // fine: an open map as entries
 export const fine3 = { data: [[constant('Corefile'), text`${scoped}`]] } satisfies Shared<ConfigMap>;
 
 // fine: a tree of settings
-export const fine4: SharedSettings = { entries: [[constant('evictionHard'), { entries: [[constant('memory.available'), constant('5%')]] }]] };
+export const fine4: SharedSettings = {
+  entries: [[constant('evictionHard'), { entries: [[constant('memory.available'), constant('5%')]] }]],
+};
 
 // fine: a flag
 export const fine5: ComponentArg<ClusterScoped<string>> = { name: constant('event-ttl'), value: scoped };
@@ -86,8 +103,11 @@ export const fine6 = sharedDocument({
 export const leak1 = { controlPlaneEndpoint: opened, apiServer: rest } satisfies Shared<ClusterConfiguration>;
 
 // leak: a value opened in place
-// @ts-expect-error
-export const leak2 = { controlPlaneEndpoint: node.address.openFor(node.name), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak2 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: node.address.openFor(node.name),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: the box itself
 // @ts-expect-error
@@ -106,84 +126,137 @@ export const leak5 = { controlPlaneEndpoint: `${scoped}:6443`, apiServer: rest }
 export const leak6 = { controlPlaneEndpoint: scoped + opened, apiServer: rest } satisfies Shared<ClusterConfiguration>;
 
 // leak: concat
-// @ts-expect-error
-export const leak7 = { controlPlaneEndpoint: scoped.concat(opened), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak7 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: scoped.concat(opened),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: replace within a scoped value
-// @ts-expect-error
-export const leak8 = { controlPlaneEndpoint: scoped.replace('demo', opened), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak8 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: scoped.replace('demo', opened),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: join
-// @ts-expect-error
-export const leak9 = { controlPlaneEndpoint: [scoped, opened].join(':'), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak9 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: [scoped, opened].join(':'),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: String()
-// @ts-expect-error
-export const leak10 = { controlPlaneEndpoint: String(node.address), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak10 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: String(node.address),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: JSON.stringify
-// @ts-expect-error
-export const leak11 = { controlPlaneEndpoint: JSON.stringify(node), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak11 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: JSON.stringify(node),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: our own template function with an opened value
-// @ts-expect-error
-export const leak12 = { controlPlaneEndpoint: text`${opened}:${constant(6443)}`, apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak12 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: text`${opened}:${constant(6443)}`,
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: our own template function with a node name
-// @ts-expect-error
-export const leak13 = { controlPlaneEndpoint: text`${node.name}.example.com`, apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak13 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: text`${node.name}.example.com`,
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: our own template function with the box
-// @ts-expect-error
-export const leak14 = { controlPlaneEndpoint: text`${node.address}`, apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak14 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: text`${node.address}`,
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: a node name
 // @ts-expect-error
 export const leak15 = { controlPlaneEndpoint: node.name, apiServer: rest } satisfies Shared<ClusterConfiguration>;
 
 // leak: a node name as a constant
-// @ts-expect-error
-export const leak16 = { controlPlaneEndpoint: constant(node.name), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak16 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: constant(node.name),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: an opened value as a constant
-// @ts-expect-error
-export const leak17 = { controlPlaneEndpoint: constant(opened), apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak17 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: constant(opened),
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: one of two by a condition
-// @ts-expect-error
-export const leak18 = { controlPlaneEndpoint: swapIsOn ? opened : scoped, apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak18 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: swapIsOn ? opened : scoped,
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: a default by ??
-// @ts-expect-error
-export const leak19 = { controlPlaneEndpoint: node.labels.openFor(node.name)['zone'] ?? scoped, apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak19 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: node.labels.openFor(node.name)['zone'] ?? scoped,
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: in an array
-// @ts-expect-error
-export const leak20 = { controlPlaneEndpoint: scoped, apiServer: { certSANs: [scoped, opened] } } satisfies Shared<ClusterConfiguration>;
+export const leak20 = {
+  controlPlaneEndpoint: scoped,
+  // @ts-expect-error
+  apiServer: { certSANs: [scoped, opened] },
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: an array spread into an array
-// @ts-expect-error
-export const leak21 = { controlPlaneEndpoint: scoped, apiServer: { certSANs: [...[scoped], ...[opened]] } } satisfies Shared<ClusterConfiguration>;
+export const leak21 = {
+  controlPlaneEndpoint: scoped,
+  // @ts-expect-error
+  apiServer: { certSANs: [...[scoped], ...[opened]] },
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: an object spread
 // @ts-expect-error
 export const leak22 = { ...fine1, ...{ controlPlaneEndpoint: opened } } satisfies Shared<ClusterConfiguration>;
 
 // leak: an array by map
-// @ts-expect-error
-export const leak23 = { controlPlaneEndpoint: scoped, apiServer: { certSANs: [scoped].map((san) => `${san}.${opened}`) } } satisfies Shared<ClusterConfiguration>;
+export const leak23 = {
+  controlPlaneEndpoint: scoped,
+  // @ts-expect-error
+  apiServer: { certSANs: [scoped].map((san) => `${san}.${opened}`) },
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: the addresses of all control planes
-// @ts-expect-error
-export const leak24 = { controlPlaneEndpoint: scoped, apiServer: { certSANs: members.members.map((member) => member.address) } } satisfies Shared<ClusterConfiguration>;
+export const leak24 = {
+  controlPlaneEndpoint: scoped,
+  // @ts-expect-error
+  apiServer: { certSANs: members.members.map((member) => member.address) },
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: the first control plane's name
-// @ts-expect-error
-export const leak25 = { controlPlaneEndpoint: members.members[0]?.name ?? scoped, apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak25 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: members.members[0]?.name ?? scoped,
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // leak: the value of a flag
 // @ts-expect-error
-export const leak26 = [{ name: constant('advertise-address'), value: opened }] satisfies Shared<{ name: string; value: string }[]>;
+export const leak26 = [{ name: constant('advertise-address'), value: opened }] satisfies Shared<
+  { name: string; value: string }[]
+>;
 
 // leak: the value of a flag of the cluster
 // @ts-expect-error
@@ -191,7 +264,9 @@ export const leak27: ComponentArg<ClusterScoped<string>> = { name: constant('adv
 
 // leak: the flags of a node as flags of the cluster
 // @ts-expect-error
-export const leak28: readonly ComponentArg<ClusterScoped<string>>[] = [{ name: 'v', value: '4' }] as readonly ComponentArg<string>[];
+export const leak28: readonly ComponentArg<ClusterScoped<string>>[] = [
+  { name: 'v', value: '4' },
+] as readonly ComponentArg<string>[];
 
 // leak: a boolean of one host
 // @ts-expect-error
@@ -314,35 +389,56 @@ export const leak57 = sharedDocument({ node });
 export const leak58 = sharedDocument({ toJSON: () => opened });
 
 // leak: an entry of a ConfigMap as a cluster has it
-// @ts-expect-error
-export const leak59 = sharedDocument({ kind: 'ConfigMap', data: { ClusterConfiguration: observed.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '' } });
+export const leak59 = sharedDocument({
+  kind: 'ConfigMap',
+  // @ts-expect-error
+  data: { ClusterConfiguration: observed.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '' },
+});
 
 // leak: all entries of a ConfigMap as a cluster has it
 // @ts-expect-error
-export const leak60 = sharedDocument({ kind: 'ConfigMap', ...{ data: observed.configMaps['kube-system/kubelet-config'] } });
+export const leak60 = sharedDocument({
+  kind: 'ConfigMap',
+  ...{ data: observed.configMaps['kube-system/kubelet-config'] },
+});
 
 // leak: a label that a cluster has
 // @ts-expect-error
 export const leak61 = sharedDocument({ nodeSelector: { disk: observed.nodes['w-1']?.labels['disk'] } });
 
 // leak: an address by which a cluster is reached
-// @ts-expect-error
-export const leak62 = { controlPlaneEndpoint: observed.apiEndpoints[0] ?? scoped, apiServer: rest } satisfies Shared<ClusterConfiguration>;
+export const leak62 = {
+  // @ts-expect-error
+  controlPlaneEndpoint: observed.apiEndpoints[0] ?? scoped,
+  apiServer: rest,
+} satisfies Shared<ClusterConfiguration>;
 
 // fine: an entry of a ConfigMap of scoped text, in the place of what was observed
-export const fine7 = configMapEntry({ configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: text`mode: ${scoped}` }, kept);
+export const fine7 = configMapEntry(
+  { configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: text`mode: ${scoped}` },
+  kept,
+);
 
 // leak: an observed text as an entry of a ConfigMap
-// @ts-expect-error
-export const leak63 = configMapEntry({ configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: foreignText }, kept);
+export const leak63 = configMapEntry(
+  // @ts-expect-error
+  { configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: foreignText },
+  kept,
+);
 
 // leak: an observed text with something changed as an entry of a ConfigMap
-// @ts-expect-error
-export const leak64 = configMapEntry({ configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: foreignText.replace('a', 'b') }, kept);
+export const leak64 = configMapEntry(
+  // @ts-expect-error
+  { configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: foreignText.replace('a', 'b') },
+  kept,
+);
 
 // leak: an observed text within scoped text
-// @ts-expect-error
-export const leak65 = configMapEntry({ configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: text`${foreignText}` }, kept);
+export const leak65 = configMapEntry(
+  // @ts-expect-error
+  { configMap: 'kube-system/kube-proxy', key: 'config.conf', was: foreignText, text: text`${foreignText}` },
+  kept,
+);
 
 // leak: an observed text in a shared document
 // @ts-expect-error
@@ -353,11 +449,16 @@ export const leak66 = sharedDocument({ kind: 'ConfigMap', data: { config: foreig
 export const leak67: ComponentArg<ClusterScoped<string>> = { name: constant('etcd-servers'), value: foreignText };
 
 // leak: the refusal of the flag table
-// @ts-expect-error
-export const leak68: ClusterScoped<string> = passForeign(view, { configMap: 'kube-system/kube-proxy', key: 'config.conf' }, foreignText).text;
+export const leak68: ClusterScoped<string> = passForeign(
+  view,
+  { configMap: 'kube-system/kube-proxy', key: 'config.conf' },
+  foreignText,
+  // @ts-expect-error
+).text;
 
 // fine: values of a node in the proxies of others, as their parsers gave them
-export const fine8: Omit<ApiUpstream, 'port'> | undefined = host === undefined || address === undefined ? undefined : { name: host, address };
+export const fine8: Omit<ApiUpstream, 'port'> | undefined =
+  host === undefined || address === undefined ? undefined : { name: host, address };
 
 // leak: a reported address in the proxies of other nodes
 // @ts-expect-error

@@ -22,6 +22,9 @@ export const absentKind: Kind<AbsentAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.type === 'absent' ? 'done' : 'absent';
   },
-  script: ({ path, secret }) => ({ shell: `${command('kw_ledger', path, secret ? 'secret' : 'removed')}\n${command('rm', '-f', '--', path)}`, inputs: [] }),
+  script: ({ path, secret }) => ({
+    shell: `${command('kw_ledger', path, secret ? 'secret' : 'removed')}\n${command('rm', '-f', '--', path)}`,
+    inputs: [],
+  }),
   predict: ({ path }, view) => withFile(view, path, { type: 'absent' }),
 };

@@ -3,8 +3,7 @@ import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords, inputsOf } from '../kind.ts';
+import { inputWords, inputsOf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { upgradeCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
@@ -22,7 +21,10 @@ export interface AddonsUpgradedAction {
   readonly config: Content;
   /** The configuration with which kubeadm prints the objects of CoreDNS. */
   readonly dnsConfig: Content;
-  /** A strategic patch for the DaemonSet of kube-proxy. kubeadm takes none for it, so it follows at once, before the new pods reach a second node. */
+  /**
+   * A strategic patch for the DaemonSet of kube-proxy. kubeadm takes none for it, so it follows at once, before the new
+   * pods reach a second node.
+   */
   readonly kubeProxyPatch?: Content;
 }
 
@@ -46,7 +48,10 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     const fact = reading.read(
       clusterKey(
         `add-ons without ${Object.values(images).join(' ')}`,
-        ({ workloads }) => Object.entries(images).flatMap(([name, image]) => (workloads[name] === undefined || workloads[name].images?.includes(image) === true ? [] : [name])),
+        ({ workloads }) =>
+          Object.entries(images).flatMap(([name, image]) =>
+            workloads[name] === undefined || workloads[name].images?.includes(image) === true ? [] : [name],
+          ),
         (names) => names.join(' ') || 'none',
       ),
     );
@@ -59,11 +64,18 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
       `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
       ...(images[COREDNS] === undefined ? [] : [upgradeCoreDns(dnsConfig, images[COREDNS]), AWAIT_COREDNS]),
       `${CLEAN_ENVIRONMENT} ${PHASE} kube-proxy --config "$KW_IN/kubeadm.yaml"`,
-      ...(kubeProxyPatch === undefined ? [] : [`cat ${inputWords(kubeProxyPatch)} | ${kubectl('-n', 'kube-system', 'patch', 'daemonset/kube-proxy', '--patch-file=/dev/stdin')}`]),
+      ...(kubeProxyPatch === undefined
+        ? []
+        : [
+            `cat ${inputWords(kubeProxyPatch)} | ` +
+              kubectl('-n', 'kube-system', 'patch', 'daemonset/kube-proxy', '--patch-file=/dev/stdin'),
+          ]),
       AWAIT_KUBE_PROXY,
       // kubeadm succeeds without a change if it takes a control plane for an old one.
       ...Object.entries(images).map(
-        ([workload, image]) => `[ "$(${imageOf(workload)})" = ${quote(image)} ] || { echo ${quote(`${workload} does not have the image ${image}`)}; exit 1; }`,
+        ([workload, image]) =>
+          `[ "$(${imageOf(workload)})" = ${quote(image)} ] || ` +
+          `{ echo ${quote(`${workload} does not have the image ${image}`)}; exit 1; }`,
       ),
     ].join('\n'),
     inputs: [...inputsOf(config), ...inputsOf(dnsConfig), ...inputsOf(kubeProxyPatch ?? [])],
@@ -73,7 +85,14 @@ export const addonsUpgradedKind: Kind<AddonsUpgradedAction> = {
     withCluster(view, ({ workloads }) => {
       const upgraded = Object.entries(images).flatMap(([name, image]) => {
         const now = workloads[name];
-        return now === undefined ? [] : [[name, { ...now, annotations: name === COREDNS ? now.annotations : {}, isRolledOut: false, images: [image] }] as const];
+        return now === undefined
+          ? []
+          : [
+              [
+                name,
+                { ...now, annotations: name === COREDNS ? now.annotations : {}, isRolledOut: false, images: [image] },
+              ] as const,
+            ];
       });
       return { workloads: { ...workloads, ...Object.fromEntries(upgraded) } };
     }),

@@ -5,7 +5,9 @@ import { timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
-/** An API server that is ready at its own address, and whose address is an endpoint of the service `default/kubernetes`. */
+/**
+ * An API server that is ready at its own address, and whose address is an endpoint of the service `default/kubernetes`.
+ */
 export interface ApiServingAction {
   readonly kind: 'api-serving';
   readonly node: string;
@@ -14,17 +16,29 @@ export interface ApiServingAction {
   readonly server: string;
 }
 
-/** The API server starts within seconds. The reconciler of endpoints runs every ten seconds (kube-apiserver, controlplane/controller/kubernetesservice). */
+/**
+ * The API server starts within seconds. The reconciler of endpoints runs every ten seconds (kube-apiserver,
+ * controlplane/controller/kubernetesservice).
+ */
 const DEADLINE_SECONDS = 120;
 
 const ENDPOINTS = ['-n', 'default', 'get', 'endpointslices', '-l', 'kubernetes.io/service-name=kubernetes'];
 
 export const apiServingKind: Kind<ApiServingAction> = {
-  words: ({ node, address }) => `wait until the API server of ${node} is ready and ${address} is an endpoint of the service kubernetes`,
-  details: ({ server }) => ({ command: `${kubectl('--server', server, 'get', '--raw', '/readyz')}\n${kubectl(...ENDPOINTS)}` }),
+  words: ({ node, address }) =>
+    `wait until the API server of ${node} is ready and ${address} is an endpoint of the service kubernetes`,
+  details: ({ server }) => ({
+    command: `${kubectl('--server', server, 'get', '--raw', '/readyz')}\n${kubectl(...ENDPOINTS)}`,
+  }),
   probes: () => [],
   progress: ({ address }, reading) => {
-    const fact = reading.read(clusterKey(`${address} is an endpoint of the service kubernetes`, ({ apiEndpoints }) => apiEndpoints.includes(address), String));
+    const fact = reading.read(
+      clusterKey(
+        `${address} is an endpoint of the service kubernetes`,
+        ({ apiEndpoints }) => apiEndpoints.includes(address),
+        String,
+      ),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -33,11 +47,16 @@ export const apiServingKind: Kind<ApiServingAction> = {
     shell: [
       `ask() { ${kubectl(timeFlag('--request-timeout', 5))} "$@" --server ${quote(server)} 2>/dev/null; }`,
       'is_ready() { [ "$(ask get --raw /readyz)" = ok ]; }',
-      `is_endpoint() { ask ${[...ENDPOINTS, '-o', 'jsonpath={range .items[*].endpoints[*]}{.addresses[0]}{"\\n"}{end}'].map(quote).join(' ')} | grep -qxF -e ${quote(address)}; }`,
+      'is_endpoint() { ask ' +
+        [...ENDPOINTS, '-o', 'jsonpath={range .items[*].endpoints[*]}{.addresses[0]}{"\\n"}{end}']
+          .map(quote)
+          .join(' ') +
+        ` | grep -qxF -e ${quote(address)}; }`,
       `kw_until ${DEADLINE_SECONDS} ${quote(`the API server of ${node} is ready at ${server}`)} is_ready`,
       `kw_until ${DEADLINE_SECONDS} ${quote(`${address} is an endpoint of the service kubernetes`)} is_endpoint`,
     ].join('\n'),
     inputs: [],
   }),
-  predict: ({ address }, view) => withCluster(view, ({ apiEndpoints }) => ({ apiEndpoints: [...new Set([...apiEndpoints, address])].sort() })),
+  predict: ({ address }, view) =>
+    withCluster(view, ({ apiEndpoints }) => ({ apiEndpoints: [...new Set([...apiEndpoints, address])].sort() })),
 };

@@ -1,10 +1,15 @@
-import { expiryProbes, firstExpiryKey, renewalMarkKey, withRenewedCertificates, RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
+import {
+  expiryProbes,
+  firstExpiryKey,
+  renewalMarkKey,
+  withRenewedCertificates,
+  RENEWAL_MARK,
+} from '../../facts/expiring-certificates.ts';
 import { quote } from '../../shell/quote.ts';
 import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
-import type { ComponentHealth } from './component-health.ts';
-import { healthShell } from './component-health.ts';
+import { healthShell, type ComponentHealth } from './component-health.ts';
 import { COMPONENT_READY_SECONDS, IS_CURRENT, RESTART, WRITE_CERTIFICATES } from './renewal-shell.ts';
 
 /** The certificates of a control plane are valid for another year, and its components use them. */
@@ -20,8 +25,14 @@ export interface CertificatesRenewedAction {
 }
 
 export const certificatesRenewedKind: Kind<CertificatesRenewedAction> = {
-  words: ({ node, areWritten }) => (areWritten === true ? `restart the components of ${node} that still use old certificates` : `renew the certificates of ${node}`),
-  details: ({ components, areWritten }) => ({ ...(areWritten !== true && { command: 'kubeadm certs renew all' }), restarts: components.map(({ name }) => name).join(', ') }),
+  words: ({ node, areWritten }) =>
+    areWritten === true
+      ? `restart the components of ${node} that still use old certificates`
+      : `renew the certificates of ${node}`,
+  details: ({ components, areWritten }) => ({
+    ...(areWritten !== true && { command: 'kubeadm certs renew all' }),
+    restarts: components.map(({ name }) => name).join(', '),
+  }),
   disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   probes: () => expiryProbes,
   progress: ({ days }, reading) => {

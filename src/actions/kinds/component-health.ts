@@ -9,11 +9,28 @@ export interface ComponentHealth {
 }
 
 /** The health check needs no login, but kubectl without credentials asks for a password. */
-const CLIENT = ['--client-certificate', `${PKI_DIR}/apiserver-kubelet-client.crt`, '--client-key', `${PKI_DIR}/apiserver-kubelet-client.key`];
+const CLIENT = [
+  '--client-certificate',
+  `${PKI_DIR}/apiserver-kubelet-client.crt`,
+  '--client-key',
+  `${PKI_DIR}/apiserver-kubelet-client.key`,
+];
 
 /** Shell that prints the component's answer. */
 export function askComponent({ server, path }: ComponentHealth): string {
-  const words = ['kubectl', '--kubeconfig', '/dev/null', ...CLIENT, '--insecure-skip-tls-verify', timeFlag('--request-timeout', 5), '--server', server, 'get', '--raw', path];
+  const words = [
+    'kubectl',
+    '--kubeconfig',
+    '/dev/null',
+    ...CLIENT,
+    '--insecure-skip-tls-verify',
+    timeFlag('--request-timeout', 5),
+    '--server',
+    server,
+    'get',
+    '--raw',
+    path,
+  ];
   return `command ${command(...words)}`;
 }
 

@@ -1,6 +1,5 @@
 import { processKey } from '../../facts/keys.ts';
-import { manifestPath } from '../../facts/kubernetes-paths.ts';
-import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
+import { manifestPath, type CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
 import { quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -20,14 +19,18 @@ const STARTED_SECONDS = 90;
 const digestOf = (words: readonly string[]): string => sha256(words.map((word) => `${word}\n`).join(''));
 
 /** A manifest may add `args` to its command. */
-export const hasCommand = ({ args }: ProcessFact, command: readonly string[]): boolean => command.every((word, index) => args[index] === word);
+export const hasCommand = ({ args }: ProcessFact, command: readonly string[]): boolean =>
+  command.every((word, index) => args[index] === word);
 
 export const componentRunningKind: Kind<ComponentRunningAction> = {
-  words: ({ component }) => `wait until ${component} runs with the flags of its manifest, because its process has others`,
+  words: ({ component }) =>
+    `wait until ${component} runs with the flags of its manifest, because its process has others`,
   details: () => ({}),
   probes: () => [],
   progress: ({ component, command }, reading) => {
-    const fact = reading.read(processKey(component, (all) => all.some((process) => hasCommand(process, command)), 'match their manifest'));
+    const fact = reading.read(
+      processKey(component, (all) => all.some((process) => hasCommand(process, command)), 'match their manifest'),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -35,16 +38,25 @@ export const componentRunningKind: Kind<ComponentRunningAction> = {
   script: ({ component, command }) => ({
     shell: `has_flags() {
   for p in $(kw_pids ${quote(component)}); do
-    [ "$(tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | head -n ${command.length} | sha256sum | cut -d' ' -f1)" != ${digestOf(command)} ] || return 0
+    [ "$(tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | head -n ${command.length} \
+| sha256sum | cut -d' ' -f1)" != ${digestOf(command)} ] || return 0
   done
   return 1
 }
-kw_until ${STARTED_SECONDS} ${quote(`${component} to run with the flags of ${manifestPath(component)}. The kubelet does not use that file`)} has_flags || {
-  journalctl -u kubelet --no-pager -o cat -n 500 2>&1 | grep -F ${quote(component)} | grep -E '^[EF][0-9]{4}' | tail -n 2 | cut -c 1-500
+kw_until ${STARTED_SECONDS} \
+${quote(`${component} to run with the flags of ${manifestPath(component)}. The kubelet does not use that file`)} \
+has_flags || {
+  journalctl -u kubelet --no-pager -o cat -n 500 2>&1 \
+| grep -F ${quote(component)} | grep -E '^[EF][0-9]{4}' | tail -n 2 | cut -c 1-500
   exit 1
 }`,
     inputs: [],
   }),
   predict: ({ component, command: args }, view) =>
-    withHost(view, ({ processes }) => ({ processes: [...processes.filter(({ name }) => name !== component), { name: component, pid: 0, startTicks: 0, args }] })),
+    withHost(view, ({ processes }) => ({
+      processes: [
+        ...processes.filter(({ name }) => name !== component),
+        { name: component, pid: 0, startTicks: 0, args },
+      ],
+    })),
 };

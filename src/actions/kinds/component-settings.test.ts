@@ -1,5 +1,4 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Planned } from '../../plan/plan.ts';
@@ -29,23 +28,37 @@ afterEach(() => {
   root.remove();
 });
 
-/** Does what a kubelet does with a new manifest: starts its process, or restarts a container that ends again and again. */
+/**
+ * Does what a kubelet does with a new manifest: starts its process, or restarts a container that ends again and again.
+ */
 function kubelet(isFit: boolean): void {
   running.push(spawn(root.at(NAME), ['60'], { argv0: NAME, stdio: 'ignore' }));
   const start = isFit
     ? `exec -a ${NAME} ${root.at(NAME)} 61`
-    : `echo broken > ${root.at('state-of-pod')}; until grep -q old ${root.at('pod.yaml')}; do sleep 0.1; done; rm ${root.at('state-of-pod')}`;
-  running.push(spawn('bash', ['-c', `until grep -q new ${root.at('pod.yaml')}; do sleep 0.1; done; ${start}`], { stdio: 'ignore' }));
+    : `echo broken > ${root.at('state-of-pod')}; until grep -q old ${root.at('pod.yaml')}; do ` +
+      `sleep 0.1; done; rm ${root.at('state-of-pod')}`;
+  running.push(
+    spawn('bash', ['-c', `until grep -q new ${root.at('pod.yaml')}; do sleep 0.1; done; ${start}`], {
+      stdio: 'ignore',
+    }),
+  );
   root.standIn(
     'crictl',
-    `case "$*" in logs*) echo 'Error: unknown flag: --x' ;; *Exited*) ! grep -q broken ${root.at('state-of-pod')} 2> /dev/null || printf 'a1\\na2\\n' ;; *) echo a0 ;; esac`,
+    `case "$*" in logs*) echo 'Error: unknown flag: --x' ;; *Exited*) ! grep ` +
+      `-q broken ${root.at('state-of-pod')} 2> /dev/null || printf 'a1\\na2\\n' ;; *) echo a0 ;; esac`,
   );
 }
 
 const settings = (): Planned<Action> => ({
   role: 'goal',
   action: {
-    ...{ kind: 'component-settings', component: NAME, path: root.at('pod.yaml'), content: { text: sha256(NEW) }, was: { sha256: sha256(OLD), text: OLD } },
+    ...{
+      kind: 'component-settings',
+      component: NAME,
+      path: root.at('pod.yaml'),
+      content: { text: sha256(NEW) },
+      was: { sha256: sha256(OLD), text: OLD },
+    },
     ...{ command: [NAME, '61'], health: { server: 'https://127.0.0.1:1', path: '/readyz' } },
   },
 });
@@ -56,7 +69,9 @@ it('waits until the component runs with the command of its new manifest and is h
   expect(run()).toMatchObject({ exitCode: 0 });
   expect(readFileSync(root.at('pod.yaml'), 'utf8')).toBe(NEW);
   // Without credentials, kubectl waits for a password.
-  expect(root.calls().find((call) => call.endsWith('--server https://127.0.0.1:1 get --raw /readyz'))).toContain('--client-certificate');
+  expect(root.calls().find((call) => call.endsWith('--server https://127.0.0.1:1 get --raw /readyz'))).toContain(
+    '--client-certificate',
+  );
 });
 
 it('puts the old manifest back where the component does not start, and says why', () => {

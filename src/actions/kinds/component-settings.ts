@@ -4,15 +4,16 @@ import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { restartOf } from '../disruption.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords } from '../kind.ts';
+import { inputWords, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
-import type { ComponentHealth } from './component-health.ts';
-import { healthShell } from './component-health.ts';
+import { healthShell, type ComponentHealth } from './component-health.ts';
 import { PUT_BACK_SHELL } from './put-back.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 
-/** A control plane component that is healthy with the command of this manifest. If it is not, the action restores the old manifest. */
+/**
+ * A control plane component that is healthy with the command of this manifest.
+ * If it is not, the action restores the old manifest.
+ */
 export interface ComponentSettingsAction {
   readonly kind: 'component-settings';
   /** Its program: `kube-apiserver`. */
@@ -27,21 +28,28 @@ export interface ComponentSettingsAction {
   readonly health: ComponentHealth;
 }
 
-/** The kubelet ends the old process within its grace period of 30 s. A new etcd process may also have to wait for its place among the members. */
+/**
+ * The kubelet ends the old process within its grace period of 30 s.
+ * A new etcd process may also have to wait for its place among the members.
+ */
 const HEALTHY_SECONDS = 180;
 /** The first process may end because the old one still holds the port. */
 const MOST_ENDS = 2;
 
-/** `is_started`: a new process runs with the wanted command. `gone`: containers of the component that have ended since. */
+/**
+ * `is_started`: a new process runs with the wanted command. `gone`: containers of the component that have ended since.
+ */
 function watchShell({ component, command: words, health }: ComponentSettingsAction): readonly string[] {
   const containers = `crictl ps -a -q --name ${quote(`^${component}$`)}`;
   return [
     `before=$(${containers} | tr '\\n' ' '); old=$(kw_pids ${quote(component)})`,
-    `gone() { for c in $(${containers} --state Exited); do case " $before " in *" $c "*) ;; *) echo "$c" ;; esac; done; }`,
+    `gone() { for c in $(${containers} --state Exited); do case " $before " in *" $c "*) ;; ` +
+      '*) echo "$c" ;; esac; done; }',
     'is_started() {',
     `  for p in $(kw_pids ${quote(component)}); do`,
     `    case " $old " in *" $p "*) continue ;; esac`,
-    `    [ "$(tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | sha256sum | cut -d' ' -f1)" != ${sha256(words.map((word) => `${word}\n`).join(''))} ] || return 0`,
+    `    [ "$(tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | sha256sum | ` +
+      `cut -d' ' -f1)" != ${sha256(words.map((word) => `${word}\n`).join(''))} ] || return 0`,
     '  done',
     '  return 1',
     '}',
@@ -73,8 +81,12 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
       'until is_started && is_healthy; do',
       ...(action.component === 'etcd' ? ['  kw_free_etcd'] : []),
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(gone | wc -l)" -ge ${MOST_ENDS} ]; then`,
-      `    printf '%s\\n' ${quote(`${action.component} does not work with the new settings. kubewright restored the old ones. Its messages:`)}`,
-      `    for c in $(gone | head -n 1); do crictl logs --tail 200 "$c" 2>&1 | grep -E '^[EF][0-9]{4}|"level":"(error|fatal)"|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done`,
+      "    printf '%s\\n' " +
+        quote(
+          `${action.component} does not work with the new settings. kubewright restored the old ones. Its messages:`,
+        ),
+      '    for c in $(gone | head -n 1); do crictl logs --tail 200 "$c" 2>&1 | grep ' +
+        `-E '^[EF][0-9]{4}|"level":"(error|fatal)"|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done`,
       `    ${command('kw_put_back', action.path)}`,
       `    kw_until ${HEALTHY_SECONDS} ${quote(`${action.component} works again with the old settings`)} is_healthy`,
       '    exit 1',
@@ -87,7 +99,9 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
   predict: ({ component, path, content, command: args }, view) => {
     const now = view.host.state === 'known' ? view.host.value.files[path] : undefined;
     const [mode, owner] = now?.type === 'file' ? [now.mode, now.owner] : ['600', 'root:root'];
-    const started = withHost(view, ({ processes }) => ({ processes: processes.map((process) => (process.name === component ? { ...process, args } : process)) }));
+    const started = withHost(view, ({ processes }) => ({
+      processes: processes.map((process) => (process.name === component ? { ...process, args } : process)),
+    }));
     return withFile(started, path, { type: 'file', sha256: content.text, sizeBytes: 0, mode, owner });
   },
 };

@@ -48,7 +48,9 @@ it('stops a silent kubelet first, and then ends the API server itself', async ()
   for (const name of ['self', String(server.pid)]) symlinkSync(`/proc/${name}`, root.at('proc', name));
   root.standIn('etcdctl');
   root.standIn('systemctl', `[ -e /proc/${server.pid}/exe ]`);
-  expect(runMoved(root, { kind: 'control-plane-retired', node: 'cp-1', isSilent: true }, ['/etc/kubernetes']).exitCode).toBe(0);
+  expect(
+    runMoved(root, { kind: 'control-plane-retired', node: 'cp-1', isSilent: true }, ['/etc/kubernetes']).exitCode,
+  ).toBe(0);
   expect(root.calls()).toContain('systemctl stop kubelet.service');
   expect(await once(server, 'exit')).toEqual([null, 'SIGTERM']);
 });

@@ -7,8 +7,9 @@ import { withFile, withHost } from '../predict.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 
 /**
- * A control plane whose API server, controller manager and scheduler have stopped cleanly, and whose etcd member is not the leader. The member still runs,
- * because the API server needs it to remove its address from the service `kubernetes`.
+ * A control plane whose API server, controller manager and scheduler have stopped cleanly, and whose etcd member is not
+ * the leader. The member still runs, because the API server needs it to remove its address
+ * from the service `kubernetes`.
  */
 export interface ControlPlaneRetiredAction {
   readonly kind: 'control-plane-retired';
@@ -27,8 +28,9 @@ const runsKey = processKey('kube-apiserver', (processes) => processes.length > 0
 const ENDED_WITHIN_SECONDS = 90;
 
 /**
- * Waits until the API server no longer needs its etcd. With `shutdown-send-retry-after`, it closes its port after its last request, and then only waits for idle connections. Without
- * it, requests continue until the process ends (apiserver, `server/genericapiserver.go`).
+ * Waits until the API server no longer needs its etcd. With `shutdown-send-retry-after`, it closes its port after its
+ * last request, and then only waits for idle connections.
+ * Without it, requests continue until the process ends (apiserver, `server/genericapiserver.go`).
  */
 const AWAIT_END = `is_closed() { ports=$(ss -Hltn 'sport = :${API_SERVER_PORT}') && [ -z "$ports" ]; }
 is_done() { [ ! -e "/proc/$1/exe" ] || { [ "$closes_last" = true ] && is_closed; }; }
@@ -42,7 +44,8 @@ const END_WITHOUT_KUBELET = `systemctl stop kubelet.service
 for pid in ${PROGRAMS.map((program) => `$(kw_pids ${program})`).join(' ')}; do kill "$pid" 2> /dev/null || :; done`;
 
 export const controlPlaneRetiredKind: Kind<ControlPlaneRetiredAction> = {
-  words: ({ node }) => `hand over the leadership of etcd, and stop the API server, controller manager and scheduler of ${node}`,
+  words: ({ node }) =>
+    `hand over the leadership of etcd, and stop the API server, controller manager and scheduler of ${node}`,
   details: () => ({}),
   disrupts: () => ['membership'],
   probes: () => SERVED.map((path) => ({ probe: 'file', path, text: false }) as const),

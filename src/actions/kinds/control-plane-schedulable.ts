@@ -1,6 +1,12 @@
 import type { NodeFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
-import { CONTROL_PLANE_TAINT, NO_BALANCER_LABEL, OPENED_ANNOTATION, isControlPlaneTaint, wasOpened } from '../../facts/schedulable.ts';
+import {
+  CONTROL_PLANE_TAINT,
+  NO_BALANCER_LABEL,
+  OPENED_ANNOTATION,
+  isControlPlaneTaint,
+  wasOpened,
+} from '../../facts/schedulable.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
@@ -17,7 +23,8 @@ const TAINT = `${CONTROL_PLANE_TAINT}:NoSchedule`;
 /** The annotation comes first and goes last, so that the next run can finish or undo the work. */
 function commands({ node, isSchedulable }: ControlPlaneSchedulableAction): readonly string[] {
   const set = (verb: string, word: string): string => kubectl(verb, 'node', node, '--overwrite', word);
-  if (!isSchedulable) return [set('taint', TAINT), set('label', `${NO_BALANCER_LABEL}=`), set('annotate', `${OPENED_ANNOTATION}-`)];
+  if (!isSchedulable)
+    return [set('taint', TAINT), set('label', `${NO_BALANCER_LABEL}=`), set('annotate', `${OPENED_ANNOTATION}-`)];
   const taints = kubectl('get', 'node', node, '-o', 'jsonpath={range .spec.taints[*]} {.key}:{.effect} {end}');
   return [
     set('annotate', `${OPENED_ANNOTATION}=true`),
@@ -38,11 +45,19 @@ function changed({ isSchedulable }: ControlPlaneSchedulableAction, node: NodeFac
   const { [NO_BALANCER_LABEL]: _excluded, ...labels } = node.labels;
   const taints = node.taints.filter((taint) => !isControlPlaneTaint(taint));
   if (isSchedulable) return { ...node, labels, taints, annotations: { ...annotations, [OPENED_ANNOTATION]: 'true' } };
-  return { ...node, annotations, labels: { ...labels, [NO_BALANCER_LABEL]: '' }, taints: [...taints, { key: CONTROL_PLANE_TAINT, value: '', effect: 'NoSchedule' }] };
+  return {
+    ...node,
+    annotations,
+    labels: { ...labels, [NO_BALANCER_LABEL]: '' },
+    taints: [...taints, { key: CONTROL_PLANE_TAINT, value: '', effect: 'NoSchedule' }],
+  };
 }
 
 export const controlPlaneSchedulableKind: Kind<ControlPlaneSchedulableAction> = {
-  words: ({ node, isSchedulable }) => (isSchedulable ? `let ${node} run applications` : `keep new pods of applications away from ${node}; running pods stay`),
+  words: ({ node, isSchedulable }) =>
+    isSchedulable
+      ? `let ${node} run applications`
+      : `keep new pods of applications away from ${node}; running pods stay`,
   details: (action) => ({ command: commands(action).join('\n') }),
   probes: () => [],
   progress: (action, reading) => {
@@ -55,6 +70,8 @@ export const controlPlaneSchedulableKind: Kind<ControlPlaneSchedulableAction> = 
   predict: (action, view) =>
     withCluster(view, ({ nodes }) => {
       const now = nodes[action.node];
-      return now === undefined || isAsWanted(action, now) ? {} : { nodes: { ...nodes, [action.node]: changed(action, now) } };
+      return now === undefined || isAsWanted(action, now)
+        ? {}
+        : { nodes: { ...nodes, [action.node]: changed(action, now) } };
     }),
 };

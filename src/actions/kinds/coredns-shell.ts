@@ -5,8 +5,9 @@ import { inputWords } from '../kind.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 
 /*
- * kubeadm's phase for CoreDNS replaces the Deployment as a whole, and fails for a service with another address than the tenth. It also replaces a Corefile that differs from an
- * old default only in its upstream servers (kubeadm phases/addons/dns/dns.go). So after the creation of a cluster, kubewright lets kubeadm only print its objects.
+ * kubeadm's phase for CoreDNS replaces the Deployment as a whole, and fails for a service with another address than the
+ * tenth. It also replaces a Corefile that differs from an old default only in its upstream servers (kubeadm
+ * phases/addons/dns/dns.go). So after the creation of a cluster, kubewright lets kubeadm only print its objects.
  */
 
 const MANIFEST = '"$KW_IN/coredns.yaml"';
@@ -14,9 +15,15 @@ const MANIFEST = '"$KW_IN/coredns.yaml"';
 const printed = (config: Content): string => `(umask 077; cat ${inputWords(config)} > "$KW_IN/dns.yaml")
 ${CLEAN_ENVIRONMENT} kubeadm init phase addon coredns --print-manifest --config "$KW_IN/dns.yaml" > ${MANIFEST}`;
 
-/** Creates those objects of CoreDNS that are missing, and leaves the others as they are. `config` has an InitConfiguration and a ClusterConfiguration. */
+/**
+ * Creates those objects of CoreDNS that are missing, and leaves the others as they are.
+ * `config` has an InitConfiguration and a ClusterConfiguration.
+ */
 export function createMissingCoreDns(config: Content, address: string | undefined): string {
-  const addressed = address === undefined ? `cat ${MANIFEST}` : `sed ${quote(`s/^  clusterIP: .*/  clusterIP: ${address}/`)} ${MANIFEST}`;
+  const addressed =
+    address === undefined
+      ? `cat ${MANIFEST}`
+      : `sed ${quote(`s/^  clusterIP: .*/  clusterIP: ${address}/`)} ${MANIFEST}`;
   return `${printed(config)}
 ${addressed} | awk -v to="$KW_IN/coredns-" '/^---$/ { n++; next } { print > (to n ".yaml") }'
 for object in "$KW_IN"/coredns-*.yaml; do

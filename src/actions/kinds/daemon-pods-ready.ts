@@ -19,7 +19,8 @@ export const daemonPodsReadyKind: MeansKind<DaemonPodsReadyAction> = {
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   script: ({ node, workloads, deadlineSeconds }) => ({
     shell: `${nodeWorksShell(node, workloads)}
-kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the pods of the network on ${node}`)} works || { printf '%s: %s\\n' ${quote(node)} "$why"; exit 1; }`,
+kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the pods of the network on ${node}`)} works \
+|| { printf '%s: %s\\n' ${quote(node)} "$why"; exit 1; }`,
     inputs: [],
   }),
 };

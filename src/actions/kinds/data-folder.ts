@@ -2,7 +2,10 @@ import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
 import type { MeansKind } from '../kind.ts';
 
-/** Records in the ledger what a data folder contains before its program first starts. If it was absent or empty, `reset` empties it. */
+/**
+ * Records in the ledger what a data folder contains before its program first starts.
+ * If it was absent or empty, `reset` empties it.
+ */
 export interface DataFolderAction {
   readonly kind: 'data-folder';
   readonly path: string;

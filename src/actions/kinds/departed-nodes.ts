@@ -22,7 +22,13 @@ export const departedNodesKind: Kind<DepartedNodesAction> = {
   details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
   probes: () => [],
   progress: ({ nodes }, reading) => {
-    const fact = reading.read(clusterKey(`${FULL_NAME} lists these nodes`, (cluster) => canonicalJson(departedOf(cluster)) === canonicalJson(nodes), String));
+    const fact = reading.read(
+      clusterKey(
+        `${FULL_NAME} lists these nodes`,
+        (cluster) => canonicalJson(departedOf(cluster)) === canonicalJson(nodes),
+        String,
+      ),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -38,5 +44,8 @@ export const departedNodesKind: Kind<DepartedNodesAction> = {
       inputs: [],
     };
   },
-  predict: ({ nodes }, view) => withCluster(view, ({ configMaps }) => ({ configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: nodes }) } })),
+  predict: ({ nodes }, view) =>
+    withCluster(view, ({ configMaps }) => ({
+      configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: nodes }) },
+    })),
 };

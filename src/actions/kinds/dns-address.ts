@@ -2,12 +2,14 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
-import { inputsOf } from '../kind.ts';
+import { inputsOf, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { createMissingCoreDns } from './coredns-shell.ts';
 
-/** The service of CoreDNS has this address. kubeadm always gives it the tenth of the service range, and the address of a service cannot change. */
+/**
+ * The service of CoreDNS has this address. kubeadm always gives it the tenth of the service range, and the address of a
+ * service cannot change.
+ */
 export interface DnsAddressAction {
   readonly kind: 'dns-address';
   readonly address: string;

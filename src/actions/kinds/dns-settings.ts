@@ -1,27 +1,33 @@
-import { COREDNS_OBJECT, DNS_FIELDS_ANNOTATION, coreDnsStateOf, differsIn } from '../../facts/coredns-state.ts';
-import type { Resources } from '../../facts/coredns-state.ts';
+import {
+  COREDNS_OBJECT,
+  DNS_FIELDS_ANNOTATION,
+  coreDnsStateOf,
+  differsIn,
+  type Resources,
+} from '../../facts/coredns-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import { quote } from '../../shell/quote.ts';
-import type { Word } from '../../shell/quote.ts';
+import { quote, type Word } from '../../shell/quote.ts';
 import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { Kind } from '../kind.ts';
-import { DRIFTED_EXIT, inputWords } from '../kind.ts';
+import { DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /**
- * CoreDNS runs with the settings of `spec.dns`. It reads a changed Corefile by itself, but ignores a broken one until its next start. So its pods restart, and if the new ones do
- * not become ready, the old settings come back.
+ * CoreDNS runs with the settings of `spec.dns`. It reads a changed Corefile by itself, but ignores a broken one until
+ * its next start. So its pods restart, and if the new ones do not become ready, the old settings come back.
  */
 export interface DnsSettingsAction {
   readonly kind: 'dns-settings';
   /** What changes, in words. */
   readonly changes: readonly string[];
-  /** `was`: the text that the plan saw. If the cluster has another one, the action fails as drifted. Absent if kubeadm writes it in this run. */
+  /**
+   * `was`: the text that the plan saw. If the cluster has another one, the action fails as drifted.
+   * Absent if kubeadm writes it in this run.
+   */
   readonly corefile?: { readonly text: string; readonly content: TextRef; readonly was?: string };
   /** A strategic patch for the Deployment, as JSON. */
   readonly patch: TextRef;
@@ -42,23 +48,45 @@ const patchFrom = (file: string): string => `${system('patch', COREDNS_OBJECT, '
 
 /** The patch that kubectl prints has only the entry `Corefile`, so other entries stay. */
 const PUT_COREFILE = `put_corefile() {
-  ${system('create', 'configmap', 'coredns', '--dry-run=client', '-o', 'go-template={"data":{"Corefile":{{printf "%q" .data.Corefile}}}}')} --from-file=Corefile="$1" > "$KW_IN/corefile.yaml"
+  ${system(
+    'create',
+    'configmap',
+    'coredns',
+    '--dry-run=client',
+    '-o',
+    'go-template={"data":{"Corefile":{{printf "%q" .data.Corefile}}}}',
+  )} --from-file=Corefile="$1" > "$KW_IN/corefile.yaml"
   ${system('patch', 'configmap/coredns', '--type=merge', '--patch-file')} "$KW_IN/corefile.yaml"
 }`;
 
-/** Not `kubectl rollout restart`: it fails for a paused Deployment and twice in one second, and the new Corefile would then stay without a proof. */
-const RESTART = `printf '{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"%s"}}}}}' "$(date -u +%FT%T.%NZ)" > "$KW_IN/restart.json"
+/**
+ * Not `kubectl rollout restart`: it fails for a paused Deployment and twice in one second, and the new Corefile would
+ * then stay without a proof.
+ */
+const RESTART = `printf \
+'{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"%s"}}}}}' \
+"$(date -u +%FT%T.%NZ)" > "$KW_IN/restart.json"
 ${patchFrom('"$KW_IN/restart.json"')}`;
 
-const UNDO = `jsonpath={"{"}"metadata":{"{"}"annotations":{"{"}"${DNS_FIELDS_ANNOTATION}":"{.metadata.annotations.${DNS_FIELDS_ANNOTATION.replace('.', '\\.')}}"{"}}"},"spec":{"{"}"replicas":{.spec.replicas},"template":{.spec.template}{"}}"}`;
-const PODS = 'jsonpath={range .items[*]}{.metadata.name} {.status.containerStatuses[0].ready} {.status.containerStatuses[0].restartCount}{"\\n"}{end}';
+const UNDO =
+  'jsonpath={"{"}"metadata":{"{"}"annotations":' +
+  `{"{"}"${DNS_FIELDS_ANNOTATION}":"{.metadata.annotations.${DNS_FIELDS_ANNOTATION.replace('.', '\\.')}}"{"}}"},` +
+  '"spec":{"{"}"replicas":{.spec.replicas},"template":{.spec.template}{"}}"}';
+const PODS =
+  'jsonpath={range .items[*]}{.metadata.name} {.status.containerStatuses[0].ready} ' +
+  '{.status.containerStatuses[0].restartCount}{"\\n"}{end}';
 
 function corefileShell({ text, content, was }: NonNullable<DnsSettingsAction['corefile']>): readonly string[] {
   const drifted = quote(`the Corefile in ConfigMap ${CONFIG_MAP} has changed since the plan was made`);
   return [
     PUT_COREFILE,
     `${system('get', 'configmap/coredns', '-o', 'go-template={{.data.Corefile}}')} > "$KW_IN/corefile"`,
-    ...(was === undefined ? [] : [`case $(kw_sha "$KW_IN/corefile") in ${sha256(was)} | ${sha256(text)}) ;; *) echo ${drifted}; exit ${DRIFTED_EXIT} ;; esac`]),
+    ...(was === undefined
+      ? []
+      : [
+          `case $(kw_sha "$KW_IN/corefile") in ${sha256(was)} | ${sha256(text)}) ;; ` +
+            `*) echo ${drifted}; exit ${DRIFTED_EXIT} ;; esac`,
+        ]),
     `put_corefile ${inputWords([content])}`,
   ];
 }
@@ -66,7 +94,8 @@ function corefileShell({ text, content, was }: NonNullable<DnsSettingsAction['co
 /** Fails as soon as a new pod has ended twice. A large Deployment gets more time as long as it gains ready pods. */
 const proofShell = (
   hasCorefile: boolean,
-): string => `new_pods() { ${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} | awk 'FILENAME != "-" { old[$1]; next } !($1 in old)' "$KW_IN/pods" -; }
+): string => `new_pods() { ${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} \
+| awk 'FILENAME != "-" { old[$1]; next } !($1 in old)' "$KW_IN/pods" -; }
 most=-1
 until ${system('rollout', 'status', COREDNS_OBJECT, timeFlag('--timeout', 3))} > /dev/null 2>&1; do
   new_pods > "$KW_IN/new-pods"
@@ -77,7 +106,13 @@ until ${system('rollout', 'status', COREDNS_OBJECT, timeFlag('--timeout', 3))} >
   [ -n "$failed" ] || failed=$(awk '$2 != "true" { print $1; exit }' "$KW_IN/new-pods")
   echo 'CoreDNS did not become ready with the settings of spec.dns. kubewright restored the old ones.'
   if [ -n "$failed" ]; then
-    { ${system('logs', '--tail=2')} "$failed"; ${system('get', 'pod', '-o', 'jsonpath={.status.containerStatuses[0].lastState.terminated.reason} {.status.conditions[?(@.type=="PodScheduled")].message}{"\\n"}')} "$failed"; } 2>&1 | cut -c 1-500
+    { ${system('logs', '--tail=2')} "$failed"; ${system(
+      'get',
+      'pod',
+      '-o',
+      'jsonpath={.status.containerStatuses[0].lastState.terminated.reason} ' +
+        '{.status.conditions[?(@.type=="PodScheduled")].message}{"\\n"}',
+    )} "$failed"; } 2>&1 | cut -c 1-500
   fi
   ${hasCorefile ? 'put_corefile "$KW_IN/corefile"' : ':'} > /dev/null
   sed 's/"template":{/&"$patch":"replace",/' "$KW_IN/undo" > "$KW_IN/undo.json"
@@ -91,7 +126,13 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
     file:
       corefile === undefined
         ? { path: 'kube-system/Deployment/coredns: patch', mode: 'Deployment', owner: 'of all nodes', content: [patch] }
-        : { path: `${CONFIG_MAP}: Corefile`, mode: 'ConfigMap', owner: 'of all nodes', content: [corefile.content], ...(corefile.was !== undefined && { before: corefile.was }) },
+        : {
+            path: `${CONFIG_MAP}: Corefile`,
+            mode: 'ConfigMap',
+            owner: 'of all nodes',
+            content: [corefile.content],
+            ...(corefile.was !== undefined && { before: corefile.was }),
+          },
   }),
   probes: () => [],
   progress: (action, reading) => {
@@ -100,7 +141,8 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
       `CoreDNS has the settings ${sha256(JSON.stringify([corefile?.text, replicas, resources, fields])).slice(0, 12)}`,
       (cluster) => {
         const now = coreDnsStateOf(cluster);
-        if (now === undefined || differsIn('replicas', now, action) || differsIn('resources', now, action)) return false;
+        if (now === undefined || differsIn('replicas', now, action) || differsIn('resources', now, action))
+          return false;
         return now.fields.join(',') === fields && (corefile === undefined || now.corefile === corefile.text);
       },
       String,
@@ -112,9 +154,16 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
   lasts: ({ isProven }) => (isProven ? { usualSeconds: 15 } : {}),
   script: ({ corefile, patch, isProven }) => ({
     shell: [
-      ...(isProven ? [`${system('get', COREDNS_OBJECT, '-o', UNDO)} > "$KW_IN/undo"`, `${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} > "$KW_IN/pods"`] : []),
+      ...(isProven
+        ? [
+            `${system('get', COREDNS_OBJECT, '-o', UNDO)} > "$KW_IN/undo"`,
+            `${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} > "$KW_IN/pods"`,
+          ]
+        : []),
       // A patch that the API server rejects must leave the Corefile as it is.
-      ...(corefile === undefined ? [] : [`${patchFrom(inputWords([patch]))} --dry-run=server > /dev/null`, ...corefileShell(corefile)]),
+      ...(corefile === undefined
+        ? []
+        : [`${patchFrom(inputWords([patch]))} --dry-run=server > /dev/null`, ...corefileShell(corefile)]),
       patchFrom(inputWords([patch])),
       ...(corefile === undefined ? [] : [RESTART]),
       ...(isProven ? [proofShell(corefile !== undefined)] : []),
@@ -125,11 +174,20 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
   predict: ({ corefile, replicas, fields }, view) =>
     withCluster(view, ({ workloads, configMaps, objects }) => {
       const now = workloads[WORKLOAD] ?? { annotations: {}, desired: 0, ready: 0, podNodes: [] };
-      const after = { ...now, desired: replicas ?? now.desired, isRolledOut: false, annotations: { ...now.annotations, [DNS_FIELDS_ANNOTATION]: fields } };
+      const after = {
+        ...now,
+        desired: replicas ?? now.desired,
+        isRolledOut: false,
+        annotations: { ...now.annotations, [DNS_FIELDS_ANNOTATION]: fields },
+      };
       return {
         workloads: { ...workloads, [WORKLOAD]: after },
-        ...(corefile !== undefined && { configMaps: { ...configMaps, [CONFIG_MAP]: { ...configMaps[CONFIG_MAP], Corefile: foreign(corefile.text) } } }),
-        ...(objects !== undefined && { objects: Object.fromEntries(Object.entries(objects).filter(([name]) => name !== COREDNS_OBJECT)) }),
+        ...(corefile !== undefined && {
+          configMaps: { ...configMaps, [CONFIG_MAP]: { ...configMaps[CONFIG_MAP], Corefile: foreign(corefile.text) } },
+        }),
+        ...(objects !== undefined && {
+          objects: Object.fromEntries(Object.entries(objects).filter(([name]) => name !== COREDNS_OBJECT)),
+        }),
       };
     }),
 };

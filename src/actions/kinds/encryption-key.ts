@@ -2,7 +2,10 @@ import { encryptionConfig } from '../../model/encryption-config.ts';
 import { command } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
 
-/** The configuration that API servers use to encrypt Secrets, with a key generated on this host. It must exist before the first API server starts. */
+/**
+ * The configuration that API servers use to encrypt Secrets, with a key generated on this host.
+ * It must exist before the first API server starts.
+ */
 export interface EncryptionKeyAction {
   readonly kind: 'encryption-key';
   readonly path: string;
@@ -23,5 +26,8 @@ export const encryptionKeyKind: MeansKind<EncryptionKeyAction> = {
   words: () => 'make the key that encrypts Secrets',
   details: () => ({}),
   probes: () => [],
-  script: ({ path }) => ({ shell: `(umask 077; ${MAKE} > "$KW_IN/new")\n${command('kw_put_secret', path, '600', 'root:root')}`, inputs: [] }),
+  script: ({ path }) => ({
+    shell: `(umask 077; ${MAKE} > "$KW_IN/new")\n${command('kw_put_secret', path, '600', 'root:root')}`,
+    inputs: [],
+  }),
 };

@@ -2,17 +2,20 @@ import { encryptionFactsKey } from '../../facts/keys.ts';
 import { PLAIN_TEXT, encryptionConfig } from '../../model/encryption-config.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
-import { DRIFTED_EXIT, inputName } from '../kind.ts';
+import { DRIFTED_EXIT, inputName, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
-/** The API server of this control plane uses these keys for Secrets. It loads them within a minute, without a restart. */
+/**
+ * The API server of this control plane uses these keys for Secrets. It loads them within a minute, without a restart.
+ */
 export interface EncryptionKeysAction {
   readonly kind: 'encryption-keys';
   readonly path: string;
   /** Names. The first key encrypts, and all of them decrypt. */
   readonly keys: readonly string[];
-  /** A key that the host may not have yet. The host takes the others from its own file, so that no key is sent twice. */
+  /**
+   * A key that the host may not have yet. The host takes the others from its own file, so that no key is sent twice.
+   */
   readonly given?: GivenKey;
 }
 
@@ -27,21 +30,35 @@ const SECRET = '^ *"secret": "\\([A-Za-z0-9+/]\\{43\\}=\\)"$';
 
 /** Shell that prints the secret of this key without a newline. It keeps the secret out of variables and arguments. */
 export function printSecret(path: string, name: string): string {
-  return `sed -n ${quote(`/"name": "${name}"/{n;s/${SECRET.replaceAll('/]', '\\/]')}/\\1/p;}`)} ${quote(path)} | tr -d '\\n'`;
+  return (
+    `sed -n ${quote(`/"name": "${name}"/{n;s/${SECRET.replaceAll('/]', '\\/]')}/\\1/p;}`)} ` +
+    `${quote(path)} | tr -d '\\n'`
+  );
 }
 
 const realKeys = (keys: readonly string[]): readonly string[] => keys.filter((name) => name !== PLAIN_TEXT);
 
 function wordsOf([first = '', ...others]: readonly string[]): string {
-  if (first === PLAIN_TEXT) return `store Secrets in plain text for now${others.length === 0 ? '' : `, and also decrypt those of ${others.join(', ')}`}`;
+  if (first === PLAIN_TEXT)
+    return (
+      'store Secrets in plain text for now' +
+      (others.length === 0 ? '' : `, and also decrypt those of ${others.join(', ')}`)
+    );
   if (others.includes(PLAIN_TEXT)) return `encrypt Secrets with ${first}, and also read those in plain text`;
-  return `encrypt Secrets with ${first}${others.length === 0 ? ' only' : `, and also decrypt those of ${others.join(', ')}`}`;
+  return (
+    `encrypt Secrets with ${first}` +
+    (others.length === 0 ? ' only' : `, and also decrypt those of ${others.join(', ')}`)
+  );
 }
 
 function writeConfig({ path, keys, given }: EncryptionKeysAction): string {
   const [before = '', ...others] = encryptionConfig(keys.map((name) => ({ name, secret: MARK }))).split(MARK);
-  const secret = (name: string): string => (given?.name === name ? `cat "$KW_IN/${inputName(given.slot)}"` : printSecret(path, name));
-  return [command('printf', '%s', before), ...others.flatMap((text, index) => [secret(realKeys(keys)[index] ?? ''), command('printf', '%s', text)])].join('\n  ');
+  const secret = (name: string): string =>
+    given?.name === name ? `cat "$KW_IN/${inputName(given.slot)}"` : printSecret(path, name);
+  return [
+    command('printf', '%s', before),
+    ...others.flatMap((text, index) => [secret(realKeys(keys)[index] ?? ''), command('printf', '%s', text)]),
+  ].join('\n  ');
 }
 
 export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
@@ -56,10 +73,12 @@ export const encryptionKeysKind: Kind<EncryptionKeysAction> = {
   script: (action) => ({
     shell: [
       `(umask 077; {\n  ${writeConfig(action)}\n} > "$KW_IN/new")`,
-      `[ "$(grep -c ${quote(SECRET.replace('$', ''))} "$KW_IN/new")" = ${realKeys(action.keys).length} ] || { printf '%s lacks a key\\n' ${quote(action.path)}; exit ${DRIFTED_EXIT}; }`,
+      `[ "$(grep -c ${quote(SECRET.replace('$', ''))} "$KW_IN/new")" = ${realKeys(action.keys).length} ] || ` +
+        `{ printf '%s lacks a key\\n' ${quote(action.path)}; exit ${DRIFTED_EXIT}; }`,
       command('kw_put_secret', action.path, '600', 'root:root'),
     ].join('\n'),
     inputs: action.given === undefined ? [] : [action.given.slot],
   }),
-  predict: ({ keys }, view) => withHost(view, () => ({ encryption: { keys, digest: 'known after the step', loaded: '' } })),
+  predict: ({ keys }, view) =>
+    withHost(view, () => ({ encryption: { keys, digest: 'known after the step', loaded: '' } })),
 };

@@ -1,6 +1,5 @@
 import type { Slot } from '../../plan/plan.ts';
-import type { MeansKind } from '../kind.ts';
-import { inputName } from '../kind.ts';
+import { inputName, type MeansKind } from '../kind.ts';
 import { printSecret } from './encryption-keys.ts';
 
 /** A key for Secrets that other control planes get. It is new, or this host already has it. */
@@ -17,7 +16,9 @@ export const encryptionSecretKind: MeansKind<EncryptionSecretAction> = {
   details: () => ({}),
   probes: () => [],
   script: ({ key, slot, from }) => ({
-    shell: `${from === undefined ? "head -c 32 /dev/urandom | base64 | tr -d '\\n'" : printSecret(from, key)} | kw_slot ${inputName(slot).slice('slot-'.length)}`,
+    shell:
+      `${from === undefined ? "head -c 32 /dev/urandom | base64 | tr -d '\\n'" : printSecret(from, key)} | ` +
+      `kw_slot ${inputName(slot).slice('slot-'.length)}`,
     inputs: [],
   }),
   provides: ({ slot }) => [{ slot, value: 'encryption-secret' }],

@@ -31,7 +31,9 @@ export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
   details: () => ({ command: SLICES }),
   probes: () => [],
   progress: ({ address }, reading) => {
-    const fact = reading.read(clusterKey(`${address} serves the API`, ({ apiEndpoints }) => apiEndpoints.includes(address), String));
+    const fact = reading.read(
+      clusterKey(`${address} serves the API`, ({ apiEndpoints }) => apiEndpoints.includes(address), String),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'absent' : 'done';
   },
@@ -39,11 +41,13 @@ export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
   script: ({ address }) => ({
     // If the list cannot be read, the address counts as present.
     shell: `left=${limit(GONE_WITHIN_SECONDS)}
-while addresses=$(${SLICES}) || addresses=${quote(address)}; printf '%s\\n' "$addresses" | grep -qxF ${quote(address)}; do
+while addresses=$(${SLICES}) || addresses=${quote(address)}; \
+printf '%s\\n' "$addresses" | grep -qxF ${quote(address)}; do
   [ "$left" -gt 0 ] || { echo ${quote(`the service kubernetes still contains ${address}`)}; exit 1; }
   left=$((left - 1)); sleep 1
 done`,
     inputs: [],
   }),
-  predict: ({ address }, view) => withCluster(view, ({ apiEndpoints }) => ({ apiEndpoints: apiEndpoints.filter((other) => other !== address) })),
+  predict: ({ address }, view) =>
+    withCluster(view, ({ apiEndpoints }) => ({ apiEndpoints: apiEndpoints.filter((other) => other !== address) })),
 };

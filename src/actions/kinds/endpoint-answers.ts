@@ -2,8 +2,7 @@ import { isAddress } from '../../facts/machine/addresses.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { MeansKind } from '../kind.ts';
-import { inputWords } from '../kind.ts';
+import { inputWords, type MeansKind } from '../kind.ts';
 
 /** A means: an API server of this cluster answers at the endpoint, as seen from this machine. */
 export interface EndpointAnswersAction {
@@ -21,14 +20,18 @@ const DEADLINE_SECONDS = 60;
 const TRY_SECONDS = 5;
 
 export const endpointAnswersKind: MeansKind<EndpointAnswersAction> = {
-  words: ({ host, port }) => `wait until ${host}:${port} answers with a certificate of the cluster for this ${isAddress(host) ? 'address' : 'name'}`,
+  words: ({ host, port }) =>
+    `wait until ${host}:${port} answers ` +
+    `with a certificate of the cluster for this ${isAddress(host) ? 'address' : 'name'}`,
   details: (action) => ({ command: `${handshake(action)} -CAfile ca.crt` }),
   probes: () => [],
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
   script: (action) => ({
     shell: [
-      `command -v openssl > /dev/null || { printf 'openssl is missing on this machine, so kubewright cannot check whether %s answers\\n' ${quote(action.host)}; exit 1; }`,
-      `answers() { timeout ${limit(TRY_SECONDS)} ${handshake(action)} -CAfile ${inputWords([action.authority])} < /dev/null > /dev/null 2>&1; }`,
+      "command -v openssl > /dev/null || { printf 'openssl is missing on this machine, " +
+        `so kubewright cannot check whether %s answers\\n' ${quote(action.host)}; exit 1; }`,
+      `answers() { timeout ${limit(TRY_SECONDS)} ${handshake(action)} ` +
+        `-CAfile ${inputWords([action.authority])} < /dev/null > /dev/null 2>&1; }`,
       `kw_until ${DEADLINE_SECONDS} ${quote(`${action.host}:${action.port} answers`)} answers`,
     ].join('\n'),
     inputs: [action.authority],
@@ -38,5 +41,14 @@ export const endpointAnswersKind: MeansKind<EndpointAnswersAction> = {
 /** Fails if the server shows no certificate for that host. The caller adds the CA. */
 export function handshake({ host, port }: Pick<EndpointAnswersAction, 'host' | 'port'>): string {
   const expected = isAddress(host) ? ['-verify_ip', host] : ['-servername', host, '-verify_hostname', host];
-  return ['openssl', 's_client', '-connect', `${host.includes(':') ? `[${host}]` : host}:${port}`, ...expected, '-verify_return_error'].map(quote).join(' ');
+  return [
+    'openssl',
+    's_client',
+    '-connect',
+    `${host.includes(':') ? `[${host}]` : host}:${port}`,
+    ...expected,
+    '-verify_return_error',
+  ]
+    .map(quote)
+    .join(' ');
 }

@@ -6,13 +6,12 @@ import { command, quote } from '../../shell/quote.ts';
 import { BLOB_DIR, INIT_MARK, RESTORE_MARK, STATE_DIR } from '../../shell/remote-paths.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { BlobRef, Kind } from '../kind.ts';
-import { DRIFTED_EXIT, inputName } from '../kind.ts';
+import { DRIFTED_EXIT, inputName, type BlobRef, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /**
- * etcd's data directory holds the snapshot of a backup, for a cluster with this node as its only member. Nodes, their pods and everything that expires is
- * removed, so that no API server ever shows the machines of before.
+ * etcd's data directory holds the snapshot of a backup, for a cluster with this node as its only member.
+ * Nodes, their pods and everything that expires is removed, so that no API server ever shows the machines of before.
  */
 export interface EtcdRestoredAction {
   readonly kind: 'etcd-restored';
@@ -42,8 +41,13 @@ const ANSWER_SECONDS = 120;
 /** The log of a new member, and room for it to work. */
 const SPARE_KIB = 256 * 1024;
 
-/** Objects that belong to nodes or expire by themselves, by their names in etcd: nodes, leases of nodes and of leaders, addresses of API servers, and events. */
-const OF_MACHINES = ['minions', 'csinodes', 'leases', 'masterleases', 'peerserverleases', 'events'].map((kind) => `/registry/${kind}/`);
+/**
+ * Objects that belong to nodes or expire by themselves, by their names in etcd: nodes, leases of nodes and of leaders,
+ * addresses of API servers, and events.
+ */
+const OF_MACHINES = ['minions', 'csinodes', 'leases', 'masterleases', 'peerserverleases', 'events'].map(
+  (kind) => `/registry/${kind}/`,
+);
 const PODS = '/registry/pods/';
 /** The byte after `/`, so this is the end of all keys that begin with `PODS`. */
 const PODS_END = '/registry/pods0';
@@ -66,10 +70,21 @@ function restoreShell({ node, peerURL, bumpRevisions, backup }: EtcdRestoredActi
     `restored-${backup.slice(0, 12)}`,
   ];
   const raised = ['--bump-revision', String(bumpRevisions), '--mark-compacted'];
-  const program = (name: string, ...words: readonly string[]): string => command(`${IMAGE_DIR}/usr/local/bin/${name}`, ...words);
-  const listen = ['--listen-client-urls', CLIENT, '--advertise-client-urls', CLIENT, '--listen-peer-urls', 'unix://peer:1', '--log-level', 'error'];
+  const program = (name: string, ...words: readonly string[]): string =>
+    command(`${IMAGE_DIR}/usr/local/bin/${name}`, ...words);
+  const listen = [
+    '--listen-client-urls',
+    CLIENT,
+    '--advertise-client-urls',
+    CLIENT,
+    '--listen-peer-urls',
+    'unix://peer:1',
+    '--log-level',
+    'error',
+  ];
   return [
-    `${program('etcdutl', 'snapshot', 'restore', 'snapshot.db', '--data-dir', 'data', ...member, ...raised)} > restore.log 2>&1 || { tail -n 3 restore.log; exit 1; }`,
+    `${program('etcdutl', 'snapshot', 'restore', 'snapshot.db', '--data-dir', 'data', ...member, ...raised)} ` +
+      '> restore.log 2>&1 || { tail -n 3 restore.log; exit 1; }',
     'rm -f snapshot.db',
     `${program('etcd', '--data-dir', 'data', ...member, ...listen)} > etcd.log 2>&1 &`,
     'etcd=$!',
@@ -77,13 +92,22 @@ function restoreShell({ node, peerURL, bumpRevisions, backup }: EtcdRestoredActi
 }
 
 /** Asks the restored etcd, which listens only on sockets in its own directory. */
-const ask = (...words: readonly string[]): string => command('etcdctl', `--endpoints=${CLIENT}`, timeFlag('--command-timeout', 600), ...words);
+const ask = (...words: readonly string[]): string =>
+  command('etcdctl', `--endpoints=${CLIENT}`, timeFlag('--command-timeout', 600), ...words);
 
 export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
   words: ({ node }) => `restore the snapshot of etcd on ${node}, without the nodes and pods of before`,
   details: ({ bumpRevisions, waitingPods }) => ({
     command: [
-      command('etcdutl', 'snapshot', 'restore', 'SNAPSHOT', '--bump-revision', String(bumpRevisions), '--mark-compacted'),
+      command(
+        'etcdutl',
+        'snapshot',
+        'restore',
+        'SNAPSHOT',
+        '--bump-revision',
+        String(bumpRevisions),
+        '--mark-compacted',
+      ),
       ...OF_MACHINES.map((prefix) => command('etcdctl', 'del', '--prefix', prefix)),
       ...rangesWithout(waitingPods).map((range) => command('etcdctl', 'del', '--range', ...range)),
     ].join('\n'),
@@ -105,12 +129,16 @@ export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
       `${command(...CTR, 'unmount', '--rm', IMAGE_DIR)} > /dev/null 2>&1 || :; rm -rf ${WORK_DIR}`,
       `mkdir -p ${WORK_DIR} ${IMAGE_DIR}; cd ${WORK_DIR}`,
       `free=$(df -Pk . | awk 'NR == 2 { print $4 }'); needed=${Math.ceil((2 * action.sizeBytes) / 1024) + SPARE_KIB}`,
-      `[ "$free" -ge "$needed" ] || { echo "${ETCD_DATA}: $((free / 1024)) MiB free, $((needed / 1024)) MiB needed"; exit 1; }`,
-      `etcd=; trap '[ -z "$etcd" ] || kill -9 "$etcd" 2> /dev/null || :; cd /; ${command(...CTR, 'unmount', '--rm', IMAGE_DIR)} > /dev/null 2>&1 || :' EXIT`,
+      '[ "$free" -ge "$needed" ] || ' +
+        `{ echo "${ETCD_DATA}: $((free / 1024)) MiB free, $((needed / 1024)) MiB needed"; exit 1; }`,
+      `etcd=; trap '[ -z "$etcd" ] || kill -9 "$etcd" 2> /dev/null || :; cd /; ` +
+        `${command(...CTR, 'unmount', '--rm', IMAGE_DIR)} > /dev/null 2>&1 || :' EXIT`,
       `${command(...CTR, 'mount', action.image, IMAGE_DIR)} > /dev/null`,
-      `openssl enc -d -aes-256-ctr -pbkdf2 -pass "file:$KW_IN/${inputName(action.key)}" -in ${quote(`${BLOB_DIR}/${action.blob.sha256}`)} | gzip -dc > snapshot.db`,
+      `openssl enc -d -aes-256-ctr -pbkdf2 -pass "file:$KW_IN/${inputName(action.key)}" ` +
+        `-in ${quote(`${BLOB_DIR}/${action.blob.sha256}`)} | gzip -dc > snapshot.db`,
       ...restoreShell(action),
-      `answers() { kill -0 "$etcd" 2> /dev/null || { tail -n 3 etcd.log; exit 1; }; ${command('etcdctl', `--endpoints=${CLIENT}`, 'endpoint', 'health')} > /dev/null 2>&1; }`,
+      'answers() { kill -0 "$etcd" 2> /dev/null || { tail -n 3 etcd.log; exit 1; }; ' +
+        `${command('etcdctl', `--endpoints=${CLIENT}`, 'endpoint', 'health')} > /dev/null 2>&1; }`,
       `kw_until ${ANSWER_SECONDS} 'the restored etcd answers' answers`,
       ...OF_MACHINES.map((prefix) => `${ask('del', '--prefix', prefix)} > /dev/null`),
       ...rangesWithout(action.waitingPods).map((range) => `${ask('del', '--range', ...range)} > /dev/null`),
@@ -121,10 +149,21 @@ export const etcdRestoredKind: Kind<EtcdRestoredAction> = {
     inputs: [action.key],
   }),
   blobs: ({ blob }) => [blob],
-  predict: ({ backup }, view) => withHost(view, ({ files }) => ({ hasEtcdData: true, files: { ...files, [INIT_MARK]: markOf(''), [RESTORE_MARK]: markOf(backup) } })),
+  predict: ({ backup }, view) =>
+    withHost(view, ({ files }) => ({
+      hasEtcdData: true,
+      files: { ...files, [INIT_MARK]: markOf(''), [RESTORE_MARK]: markOf(backup) },
+    })),
 };
 
-const markOf = (text: string): FileFact => ({ type: 'file', sha256: sha256(text), sizeBytes: text.length, mode: '644', owner: 'root:root', text });
+const markOf = (text: string): FileFact => ({
+  type: 'file',
+  sha256: sha256(text),
+  sizeBytes: text.length,
+  mode: '644',
+  owner: 'root:root',
+  text,
+});
 
 /** The backup whose data etcd has. Empty if it has none, or another one. */
 const restoredKey = platformKey('restored backup', ({ files, hasEtcdData }) => {

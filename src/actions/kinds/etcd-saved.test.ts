@@ -20,12 +20,17 @@ beforeEach(() => {
 afterEach(() => root.remove());
 
 const run = () =>
-  runMoved(root, { kind: 'etcd-saved', node: 'cp-3', name: 'before-1.37.2-etcd-3.6.8', keepsOnly: 'before-1.37.2-' }, ['/etc/kubewright/api-server', '/etc/kubernetes/pki']);
-const snapshots = (): readonly string[] => readdirSync(root.at('state/snapshots')).filter((name) => name.endsWith('.db'));
+  runMoved(root, { kind: 'etcd-saved', node: 'cp-3', name: 'before-1.37.2-etcd-3.6.8', keepsOnly: 'before-1.37.2-' }, [
+    '/etc/kubewright/api-server',
+    '/etc/kubernetes/pki',
+  ]);
+const snapshots = (): readonly string[] =>
+  readdirSync(root.at('state/snapshots')).filter((name) => name.endsWith('.db'));
 
 /** Writes what etcd sends: the database and its digest. */
 const save = (more = ''): string =>
-  `for last; do :; done\ncase " $* " in *' save '*) printf data > "$last"; openssl dgst -sha256 -binary "$last" > "$last.digest"; cat "$last.digest" >> "$last"; rm "$last.digest"; ${more} ;; esac`;
+  `for last; do :; done\ncase " $* " in *' save '*) printf data > "$last"; openssl dgst -sha256 ` +
+  `-binary "$last" > "$last.digest"; cat "$last.digest" >> "$last"; rm "$last.digest"; ${more} ;; esac`;
 
 it('keeps a complete snapshot that only root can read, and removes those of earlier upgrades', () => {
   root.standIn('etcdctl', save());

@@ -30,7 +30,12 @@ export const etcdSavedKind: MeansKind<EtcdSavedAction> = {
   probes: () => [],
   lasts: () => ({ mostSeconds: SNAPSHOT_SECONDS }),
   script: ({ name, keepsOnly, server = OWN_MEMBER }) => ({
-    shell: ['umask 077', snapshotShell(server), `kw_snapshot ${quote(name)}`, ...(keepsOnly === undefined ? [] : [removeOthers(keepsOnly)])].join('\n'),
+    shell: [
+      'umask 077',
+      snapshotShell(server),
+      `kw_snapshot ${quote(name)}`,
+      ...(keepsOnly === undefined ? [] : [removeOthers(keepsOnly)]),
+    ].join('\n'),
     inputs: [],
   }),
 };

@@ -1,15 +1,17 @@
 import type { DrainPolicy } from '../../model/rollout.ts';
 import { API_ACCESS } from '../../shell/api-requests.ts';
 import { OWN_URL, kubectl } from '../../shell/kubectl.ts';
-import type { Word } from '../../shell/quote.ts';
-import { quote } from '../../shell/quote.ts';
+import { quote, type Word } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import { HAS_ENDED, READ_POD, WARN_OF_FINALIZERS, listPods } from './node-pods-shell.ts';
 
 export interface Eviction {
   readonly node: string;
-  /** The kubelet never confirms that a pod has ended. It is silent, or it runs on a control plane without an etcd member, and talks only to the API server there. */
+  /**
+   * The kubelet never confirms that a pod has ended.
+   * It is silent, or it runs on a control plane without an etcd member, and talks only to the API server there.
+   */
   readonly isCutOff?: true;
   /** Pods without a controller that the user has allowed to end, as `namespace/name`. */
   readonly ends?: readonly string[];
@@ -25,24 +27,39 @@ const NAMED_PODS = 8;
 export const DELETE_SECONDS = 120;
 
 export const drainCommand = ({ node, isCutOff, ends }: Eviction, ...more: readonly Word[]): string =>
-  kubectl('drain', node, '--ignore-daemonsets', '--delete-emptydir-data', ...more, ...(isCutOff === true ? [UNCONFIRMED] : []), ...(ends === undefined ? [] : ['--force']));
+  kubectl(
+    'drain',
+    node,
+    '--ignore-daemonsets',
+    '--delete-emptydir-data',
+    ...more,
+    ...(isCutOff === true ? [UNCONFIRMED] : []),
+    ...(ends === undefined ? [] : ['--force']),
+  );
 
-/** kubectl does not print which budget rejects an eviction. The API's answer to a dry run names it. Call it in a subshell. */
+/**
+ * kubectl does not print which budget rejects an eviction. The API's answer to a dry run names it.
+ * Call it in a subshell.
+ */
 const WHY_STAYS = `why_stays() {
   if [ "$deleted" != - ]; then
-    echo "it has not ended yet, and its grace period ends at $deleted\${finalizers:+. It has the finalizer $finalizers}"; return
+    echo "it has not ended yet, and its grace period ends at $deleted\${finalizers:+. \
+It has the finalizer $finalizers}"; return
   fi
   set +e; umask 077
   ${API_ACCESS}
-  answer=$(api -H 'Content-Type: application/json' -d '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"'"\${pod#*/}"'"}}' \\
-    "https://kubernetes/api/v1/namespaces/\${pod%/*}/pods/\${pod#*/}/eviction?dryRun=All" 2> /dev/null | sed -n 's/.*"message":"\\(\\([^"\\\\]\\|\\\\.\\)*\\)".*/\\1/p' | tr -d '\\\\' | cut -c 1-300)
+  answer=$(api -H 'Content-Type: application/json' \
+-d '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"'"\${pod#*/}"'"}}' \\
+    "https://kubernetes/api/v1/namespaces/\${pod%/*}/pods/\${pod#*/}/eviction?dryRun=All" 2> /dev/null \
+| sed -n 's/.*"message":"\\(\\([^"\\\\]\\|\\\\.\\)*\\)".*/\\1/p' | tr -d '\\\\' | cut -c 1-300)
   rm -f "$d/admin"
   printf '%s\\n' "\${answer:-it is not evicted yet}"
 }`;
 
 /**
- * Shell function `evict`, which fails if pods stay. `kubectl drain` evicts, while the script looks at the pods that were there at the start. So it can name what it waits for,
- * and need not wait for objects that only a finalizer keeps. Needs `TELL`.
+ * Shell function `evict`, which fails if pods stay. `kubectl drain` evicts, while the script looks at the pods that
+ * were there at the start. So it can name what it waits for, and need not wait for objects that only a finalizer keeps.
+ * Needs `TELL`.
  */
 export function evictShell(eviction: Eviction, policy: DrainPolicy): string {
   const { node, isCutOff, ends = [] } = eviction;
@@ -60,12 +77,14 @@ explain() { staying | head -n "$1" | while ${READ_POD}; do printf '%s\\n' "pod $
 unexpected() {
   printf '%s\\n' "$first" | while ${READ_POD}; do
     case ${quote(` ${ends.join(' ')} `)} in *" $pod "*) continue ;; esac
-    [ "$sort $deleted" != 'bare -' ] || ${HAS_ENDED} || echo "pod $pod on ${node} has no controller, and the plan did not name it"
+    [ "$sort $deleted" != 'bare -' ] || ${HAS_ENDED} \
+|| echo "pod $pod on ${node} has no controller, and the plan did not name it"
   done
 }
 round() {
   ${OWN_URL}
-  (exec ${drainCommand(eviction, { shell: '"--timeout=$1s"' }, { shell: '${2:-}' })} \${own:+--server "$own" --tls-server-name kubernetes}) > /dev/null 2> "$d/errors" &
+  (exec ${drainCommand(eviction, { shell: '"--timeout=$1s"' }, { shell: '${2:-}' })} \${own:+--server "$own" \
+--tls-server-name kubernetes}) > /dev/null 2> "$d/errors" &
   drainer=$!; look=$(($(date +%s) + ${LOOK_SECONDS}))
   while kill -0 "$drainer" 2> /dev/null; do
     sleep 0.2
@@ -74,7 +93,8 @@ round() {
     now=$(${listPods(node)}) || continue
     pods=$now; count=$(staying | wc -l)
     # A node without such pods may not be cordoned yet.
-    if [ "$count" = 0 ] && is_cordoned; then kill "$drainer" 2> /dev/null || :; wait "$drainer" 2> /dev/null || :; ${WARN_OF_FINALIZERS}; return 0; fi
+    if [ "$count" = 0 ] && is_cordoned; then kill "$drainer" 2> /dev/null || :; \
+wait "$drainer" 2> /dev/null || :; ${WARN_OF_FINALIZERS}; return 0; fi
     [ "$count" = 0 ] || tell "$(explain 1)$([ "$count" = 1 ] || echo " (and $((count - 1)) more)")"
   done
   wait "$drainer"

@@ -5,16 +5,20 @@ import type { Reading } from '../../plan/fact.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
 import type { Content } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
-import type { Kind, Progress } from '../kind.ts';
-import { inputWords, inputsOf } from '../kind.ts';
+import { inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withFile } from '../predict.ts';
 
 /** The state of the path as the plan saw it. If the host has something else, the action fails as drifted. */
-export type FileWas = { readonly absent: true } | { readonly link: string } | { readonly sha256: string; readonly text?: string } | HiddenWas;
+export type FileWas =
+  | { readonly absent: true }
+  | { readonly link: string }
+  | { readonly sha256: string; readonly text?: string }
+  | HiddenWas;
 
 /**
- * For a file that may hold a secret. The plan contains neither its text nor its digest, because a short secret can be guessed from the digest. kubewright keeps
- * no copy. `isAsWanted`: before the plan was made, the file was equal to the content with its slots resolved. For content without slots, the facts decide.
+ * For a file that may hold a secret. The plan contains neither its text nor its digest, because a short secret can be
+ * guessed from the digest. kubewright keeps no copy. `isAsWanted`: before the plan was made, the file was equal to the
+ * content with its slots resolved. For content without slots, the facts decide.
  */
 export interface HiddenWas {
   readonly hidden: true;
@@ -36,8 +40,9 @@ export interface FileAction {
 }
 
 /**
- * The action for a file. `now` is what was observed at the path. A link is replaced and its target stays unchanged, because systemd masks a unit with a link to
- * `/dev/null`. A directory counts as absent, and the script on the host rejects it.
+ * The action for a file. `now` is what was observed at the path. A link is replaced and its target stays unchanged,
+ * because systemd masks a unit with a link to `/dev/null`.
+ * A directory counts as absent, and the script on the host rejects it.
  */
 export function fileAction(wanted: Omit<FileAction, 'kind' | 'was'>, now: FileFact | undefined): FileAction {
   return { kind: 'file', ...wanted, was: wasOf(now) };
@@ -77,7 +82,14 @@ function hiddenProgress(action: FileAction, { isAsWanted }: HiddenWas, reading: 
 export const fileKind: Kind<FileAction> = {
   words: ({ path, was }) => `write ${path}${'link' in was ? ` in place of the link to ${was.link}` : ''}`,
   details: ({ path, mode, owner, content, was, replaces }) => ({
-    file: { path, mode, owner, content, ...(replaces !== undefined && { before: replaces }), ...('text' in was && was.text !== undefined && { before: shownText(was.text) }) },
+    file: {
+      path,
+      mode,
+      owner,
+      content,
+      ...(replaces !== undefined && { before: replaces }),
+      ...('text' in was && was.text !== undefined && { before: shownText(was.text) }),
+    },
     ...(textDigest(content) === undefined && { knownAfter: 'holds values that exist only during the run' }),
   }),
   probes: ({ path, isPrivate, was }) => [{ probe: 'file', path, text: isPrivate !== true && !('hidden' in was) }],
@@ -89,7 +101,9 @@ export const fileKind: Kind<FileAction> = {
     const digest = textDigest(content);
     const { value } = fact;
     if (digest === undefined && value.type === 'later') return 'done';
-    return value.type === 'file' && value.sha256 === digest && value.mode === mode && value.owner === owner ? 'done' : 'absent';
+    return value.type === 'file' && value.sha256 === digest && value.mode === mode && value.owner === owner
+      ? 'done'
+      : 'absent';
   },
   script: ({ path, mode, owner, content, was }) => {
     const gathered = `cat ${inputWords(content)} > "$KW_IN/new"`;
@@ -101,6 +115,12 @@ export const fileKind: Kind<FileAction> = {
   },
   predict: ({ path, mode, owner, content }, view) => {
     const digest = textDigest(content);
-    return withFile(view, path, digest === undefined ? { type: 'later', after: quote(path) } : { type: 'file', sha256: digest, sizeBytes: 0, mode, owner });
+    return withFile(
+      view,
+      path,
+      digest === undefined
+        ? { type: 'later', after: quote(path) }
+        : { type: 'file', sha256: digest, sizeBytes: 0, mode, owner },
+    );
   },
 };

@@ -1,14 +1,32 @@
 import { firewallKey } from '../../facts/machine/machine-keys.ts';
-import type { Firewall, FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
-import { familyOfRule, partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { HAS_POLICIES, POLICIES, RELOAD_FIREWALLD, UFW_COMMENT, UFW_IPV6_RULES, UFW_MARK, UFW_RULES, giveZone } from '../../shell/firewall-shell.ts';
+import {
+  familyOfRule,
+  partsOfRule,
+  sortedRules,
+  type Firewall,
+  type FirewallRule,
+  type RuleParts,
+} from '../../model/firewall-rules.ts';
+import {
+  HAS_POLICIES,
+  POLICIES,
+  RELOAD_FIREWALLD,
+  UFW_COMMENT,
+  UFW_IPV6_RULES,
+  UFW_MARK,
+  UFW_RULES,
+  giveZone,
+} from '../../shell/firewall-shell.ts';
 import { recordState } from '../../shell/machine-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
-/** Changes kubewright's rules in a running firewall. ufw stores them itself. firewalld gets them at boot from the files of its policies, which come first in the step. */
+/**
+ * Changes kubewright's rules in a running firewall. ufw stores them itself. firewalld gets them at boot from the files
+ * of its policies, which come first in the step.
+ */
 export interface FirewallRulesAction {
   readonly kind: 'firewall-rules';
   readonly firewall: Firewall;
@@ -16,55 +34,107 @@ export interface FirewallRulesAction {
   readonly remove: readonly FirewallRule[];
 }
 
-const partsOf = (rules: readonly FirewallRule[]): readonly RuleParts[] => rules.flatMap((rule) => partsOfRule(rule) ?? []);
+const partsOf = (rules: readonly FirewallRule[]): readonly RuleParts[] =>
+  rules.flatMap((rule) => partsOfRule(rule) ?? []);
 
 /** New rules come before the user's, which may deny everything else. */
 function ufwCommand(verb: 'prepend' | 'delete', rule: RuleParts): string {
   const comment = verb === 'prepend' ? ['comment', UFW_COMMENT] : [];
   if (rule.chain === 'forward') return command('ufw', 'route', verb, 'allow', rule.side, rule.range, ...comment);
   if (rule.port === undefined) {
-    const [narrow, wide] = [['proto', 'vrrp'], []].map((protocol) => command('ufw', verb, 'allow', ...protocol, 'from', rule.range, ...comment));
+    const [narrow, wide] = [['proto', 'vrrp'], []].map((protocol) =>
+      command('ufw', verb, 'allow', ...protocol, 'from', rule.range, ...comment),
+    );
     // Old versions of ufw do not know the protocol, and take no number for it.
-    return verb === 'prepend' ? `${narrow} || ${wide}` : `${narrow} || :; ! grep -qF ${quote(` allow any any 0.0.0.0/0 any ${rule.range} in ${UFW_MARK}`)} ${UFW_RULES} || ${wide}`;
+    return verb === 'prepend'
+      ? `${narrow} || ${wide}`
+      : `${narrow} || :; ! grep ` +
+          `-qF ${quote(` allow any any 0.0.0.0/0 any ${rule.range} in ${UFW_MARK}`)} ${UFW_RULES} || ${wide}`;
   }
-  return command('ufw', verb, 'allow', 'proto', rule.protocol, 'from', rule.range, 'to', 'any', 'port', rule.port, ...comment);
+  return command(
+    'ufw',
+    verb,
+    'allow',
+    'proto',
+    rule.protocol,
+    'from',
+    rule.range,
+    'to',
+    'any',
+    'port',
+    rule.port,
+    ...comment,
+  );
 }
 
 /** ufw skips a rule without an error if it has one for the same packets with another action. */
 function ufwCheck(rule: RuleParts): string {
   const [anywhere, file] = familyOfRule(rule) === 'ipv4' ? ['0.0.0.0/0', UFW_RULES] : ['::/0', UFW_IPV6_RULES];
-  const ends = rule.chain === 'forward' && rule.side === 'to' ? `${rule.range} any ${anywhere}` : `${anywhere} any ${rule.range}`;
+  const ends =
+    rule.chain === 'forward' && rule.side === 'to' ? `${rule.range} any ${anywhere}` : `${anywhere} any ${rule.range}`;
   const tuple =
-    rule.chain === 'forward' ? `route:allow[^ ]* any any ${ends}` : `allow[^ ]* ${rule.port === undefined ? '(vrrp|any) any' : `${rule.protocol} ${rule.port}`} ${ends}`;
-  return `grep -qE ${quote(`^### tuple ### ${tuple} in( |$)`)} ${file} || { echo ${quote(`another rule of ufw blocks the same packets. Delete it, to make room for: ${ufwCommand('prepend', rule)}`)}; exit 1; }`;
+    rule.chain === 'forward'
+      ? `route:allow[^ ]* any any ${ends}`
+      : `allow[^ ]* ${rule.port === undefined ? '(vrrp|any) any' : `${rule.protocol} ${rule.port}`} ${ends}`;
+  return (
+    `grep -qE ${quote(`^### tuple ### ${tuple} in( |$)`)} ${file} || { echo ` +
+    quote(`another rule of ufw blocks the same packets. Delete it, to make room for: ${ufwCommand('prepend', rule)}`) +
+    '; exit 1; }'
+  );
 }
 
 function richRule(rule: RuleParts): string {
-  if (rule.chain === 'forward') return `rule family="${familyOfRule(rule)}" ${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}" accept`;
+  if (rule.chain === 'forward')
+    return (
+      `rule family="${familyOfRule(rule)}" ` +
+      `${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}" accept`
+    );
   if (rule.port === undefined) return `rule family="ipv4" source address="${rule.range}" protocol value="vrrp" accept`;
-  return `rule family="${familyOfRule(rule)}" source address="${rule.range}" port port="${rule.port}" protocol="${rule.protocol}" accept`;
+  return (
+    `rule family="${familyOfRule(rule)}" source address="${rule.range}" ` +
+    `port port="${rule.port}" protocol="${rule.protocol}" accept`
+  );
 }
 
 /** One call for each policy, because each takes half a second. A rule that is there already causes only a warning. */
 function firewalldCommands(verb: 'add' | 'remove', rules: readonly FirewallRule[]): readonly string[] {
   return Object.entries(POLICIES).flatMap(([chain, policy]) => {
-    const flags = partsOf(rules).flatMap((rule) => (rule.chain === chain ? [`--${verb}-rich-rule=${richRule(rule)}`] : []));
+    const flags = partsOf(rules).flatMap((rule) =>
+      rule.chain === chain ? [`--${verb}-rich-rule=${richRule(rule)}`] : [],
+    );
     return flags.length === 0 ? [] : [command('firewall-cmd', '--policy', policy, ...flags)];
   });
 }
 
-const podRanges = (rules: readonly FirewallRule[]): readonly string[] => partsOf(rules).flatMap((rule) => (rule.chain === 'forward' && rule.side === 'from' ? [rule.range] : []));
+const podRanges = (rules: readonly FirewallRule[]): readonly string[] =>
+  partsOf(rules).flatMap((rule) => (rule.chain === 'forward' && rule.side === 'from' ? [rule.range] : []));
 
 function commandsOf({ firewall, add, remove }: FirewallRulesAction): readonly string[] {
-  if (firewall === 'firewalld') return [...firewalldCommands('add', add), ...podRanges(add).flatMap(giveZone), ...firewalldCommands('remove', remove)];
-  return [...partsOf(add).map((rule) => ufwCommand('prepend', rule)), ...partsOf(remove).map((rule) => ufwCommand('delete', rule))];
+  if (firewall === 'firewalld')
+    return [
+      ...firewalldCommands('add', add),
+      ...podRanges(add).flatMap(giveZone),
+      ...firewalldCommands('remove', remove),
+    ];
+  return [
+    ...partsOf(add).map((rule) => ufwCommand('prepend', rule)),
+    ...partsOf(remove).map((rule) => ufwCommand('delete', rule)),
+  ];
 }
 
 export const firewallRulesKind: Kind<FirewallRulesAction> = {
   words: ({ firewall, add, remove }) =>
-    `${[...(add.length === 0 ? [] : [`add ${count(add.length, 'rule')}`]), ...(remove.length === 0 ? [] : [`remove ${count(remove.length, 'rule')}`])].join(' and ')} in ${firewall}`,
+    [
+      ...(add.length === 0 ? [] : [`add ${count(add.length, 'rule')}`]),
+      ...(remove.length === 0 ? [] : [`remove ${count(remove.length, 'rule')}`]),
+    ].join(' and ') + ` in ${firewall}`,
   details: (action) => ({
-    command: [...(action.firewall === 'firewalld' ? ['firewall-cmd --reload   # only if it has not loaded the policies yet'] : []), ...commandsOf(action)].join('\n'),
+    command: [
+      ...(action.firewall === 'firewalld'
+        ? ['firewall-cmd --reload   # only if it has not loaded the policies yet']
+        : []),
+      ...commandsOf(action),
+    ].join('\n'),
   }),
   probes: () => [{ probe: 'machine' }],
   progress: ({ firewall, add, remove }, reading) => {
@@ -88,6 +158,14 @@ export const firewallRulesKind: Kind<FirewallRulesAction> = {
       if (machine === undefined) return {};
       const { own = [], others = [] } = machine.firewalls[firewall] ?? {};
       const gone = new Set(remove);
-      return { machine: { ...machine, firewalls: { ...machine.firewalls, [firewall]: { own: sortedRules([...own.filter((rule) => !gone.has(rule)), ...add]), others } } } };
+      return {
+        machine: {
+          ...machine,
+          firewalls: {
+            ...machine.firewalls,
+            [firewall]: { own: sortedRules([...own.filter((rule) => !gone.has(rule)), ...add]), others },
+          },
+        },
+      };
     }),
 };

@@ -1,7 +1,6 @@
 import { ledgerKey } from '../../facts/keys.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
-import { formOf, isAsBefore, treeWas } from '../../facts/ledger/ledger-facts.ts';
-import type { LedgerForm, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
+import { formOf, isAsBefore, treeWas, type LedgerForm, type LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { BACKUP_DIR } from '../../shell/remote-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
@@ -12,8 +11,9 @@ import { machineState } from '../../shell/machine-shell.ts';
 import { ACCEPT_REDIRECTS } from '../../shell/ledger-shell.ts';
 
 /**
- * Restores paths of the ledger to their state before the first change. New files are removed, and old ones get their bytes, mode and owner back. If a file
- * differs from what the plan saw, the action fails as drifted before it changes anything.
+ * Restores paths of the ledger to their state before the first change. New files are removed, and old ones get their
+ * bytes, mode and owner back. If a file differs from what the plan saw,
+ * the action fails as drifted before it changes anything.
  */
 export interface GivenBackAction {
   readonly kind: 'given-back';
@@ -25,7 +25,8 @@ const backupOf = ({ backup }: LedgerItem): string => `${BACKUP_DIR}/${backup}`;
 const FUNCTIONS = `
 kw_copy_back() {
   beside=$(dirname "$1")/.$(basename "$1").kubewright-new
-  mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"; chmod "$3" "$beside"; mv -f "$beside" "$1"; kw_label "$1"
+  mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"; \
+chmod "$3" "$beside"; mv -f "$beside" "$1"; kw_label "$1"
 }
 kw_link_back() {
   mkdir -p "$(dirname "$1")"; ln -sfn "$2" "$1.kubewright-new"; mv -fT "$1.kubewright-new" "$1"
@@ -42,12 +43,17 @@ function shellOf(item: LedgerItem): string {
   const { path, existed, was } = item;
   switch (formOf(item)) {
     case 'tree':
-      return `${command('kw_empty', path)}\n${existed ? modeBack(item) : `[ ! -d ${quote(path)} ] || ${command('rmdir', path)}`}`;
+      return (
+        `${command('kw_empty', path)}\n` +
+        (existed ? modeBack(item) : `[ ! -d ${quote(path)} ] || ${command('rmdir', path)}`)
+      );
     case 'directory':
       // The directory stays if other software has put something into it.
       return `[ ! -d ${quote(path)} ] || ${command('rmdir', '--ignore-fail-on-non-empty', path)}`;
     case 'unit':
-      return was.startsWith('enabled') ? ':' : `${command('systemctl', '--no-reload', 'disable', '-q', path)} 2>/dev/null || :`;
+      return was.startsWith('enabled')
+        ? ':'
+        : `${command('systemctl', '--no-reload', 'disable', '-q', path)} 2>/dev/null || :`;
     case 'setting':
       // The setting exists only while its module is loaded.
       return `[ ! -e ${quote(path)} ] || printf '%s\\n' ${quote(was)} > ${quote(path)}`;
@@ -67,9 +73,15 @@ function modeBack({ path, was }: LedgerItem): string {
   const within = directories.map((words) => {
     const [itsMode = '', itsOwner = '', ...name] = words.split(',');
     const directory = `${path}/${name.join(',')}`;
-    return `${command('mkdir', '-p', directory)}; ${command('chown', itsOwner, directory)}; ${command('chmod', itsMode, directory)}; `;
+    return (
+      `${command('mkdir', '-p', directory)}; ${command('chown', itsOwner, directory)}; ` +
+      `${command('chmod', itsMode, directory)}; `
+    );
   });
-  return `[ ! -d ${quote(path)} ] || { ${within.join('')}${command('chown', owner, path)}; ${command('chmod', mode, path)}; }`;
+  return (
+    `[ ! -d ${quote(path)} ] || ` +
+    `{ ${within.join('')}${command('chown', owner, path)}; ${command('chmod', mode, path)}; }`
+  );
 }
 
 function restoreOf(item: LedgerItem): string {
@@ -82,15 +94,24 @@ function restoreOf(item: LedgerItem): string {
 /** Starts units again that other software relied on, once their files are back. */
 function unitBack({ path, was }: LedgerItem): readonly string[] {
   const [enabled, active] = was.split(' ');
-  return [...(enabled === 'enabled' ? [command('systemctl', 'enable', '-q', path)] : []), ...(active === 'active' ? [command('systemctl', 'restart', path)] : [])];
+  return [
+    ...(enabled === 'enabled' ? [command('systemctl', 'enable', '-q', path)] : []),
+    ...(active === 'active' ? [command('systemctl', 'restart', path)] : []),
+  ];
 }
 
 const ORDER: readonly LedgerForm[] = ['unit', 'file', 'tree', 'directory', 'setting', 'state'];
 
-/** Units are disabled while their files still exist. Directories are removed once they are empty, innermost first. A setting that another one changes comes after it. */
+/**
+ * Units are disabled while their files still exist. Directories are removed once they are empty, innermost first.
+ * A setting that another one changes comes after it.
+ */
 export function inOrder(items: readonly LedgerItem[]): readonly LedgerItem[] {
   const place = (item: LedgerItem): number => ORDER.indexOf(formOf(item)) + (item.path === ACCEPT_REDIRECTS ? 0.5 : 0);
-  return [...items].sort((a, b) => place(a) - place(b) || (a.what === 'directory' ? compareStrings(b.path, a.path) : compareStrings(a.path, b.path)));
+  return [...items].sort(
+    (a, b) =>
+      place(a) - place(b) || (a.what === 'directory' ? compareStrings(b.path, a.path) : compareStrings(a.path, b.path)),
+  );
 }
 
 /** Shell that runs these at the same time. It waits for all, and then fails if one has failed. */
@@ -118,7 +139,9 @@ function shownOf(item: LedgerItem): string {
       return machineState(item.what)?.shown(was) ?? '';
     case 'file':
       if (!existed) return command('rm', path);
-      return was.startsWith('link ') ? command('ln', '-sfn', was.slice('link '.length), path) : `${command('cp', '-p', backupOf(item), path)}   # ${was}`;
+      return was.startsWith('link ')
+        ? command('ln', '-sfn', was.slice('link '.length), path)
+        : `${command('cp', '-p', backupOf(item), path)}   # ${was}`;
     case 'names':
     case 'kept':
       return '';
@@ -136,7 +159,10 @@ function givenBackItem(item: LedgerItem): LedgerItem {
 export const givenBackKind: Kind<GivenBackAction> = {
   words: ({ items }) => {
     const back = items.filter((item) => item.existed && formOf(item) === 'file');
-    return `remove files and settings of kubewright (${items.length - back.length})${back.length === 0 ? '' : `; restore ${back.map(({ path }) => path).join(', ')}`}`;
+    return (
+      `remove files and settings of kubewright (${items.length - back.length})` +
+      (back.length === 0 ? '' : `; restore ${back.map(({ path }) => path).join(', ')}`)
+    );
   },
   details: ({ items }) => ({ command: inOrder(items).map(shownOf).join('\n') }),
   probes: () => [{ probe: 'ledger' }],
@@ -149,7 +175,8 @@ export const givenBackKind: Kind<GivenBackAction> = {
   script: ({ items }) => {
     const made = inOrder(items).filter((item) => formOf(item) === 'file' && !item.existed);
     const others = inOrder(items).filter((item) => !made.includes(item));
-    const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] => others.flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
+    const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] =>
+      others.flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
     const shell = [
       ...[FUNCTIONS, asPlanned(items), ...shellsOf('unit')],
       ...[asPlanned(made), command('rm', '-f', '--', ...made.map(({ path }) => path)), ...shellsOf('file')],
@@ -165,7 +192,11 @@ export const givenBackKind: Kind<GivenBackAction> = {
       if (ledger === undefined) return {};
       const wanted = new Set(items.map(({ path }) => path));
       const gone: Record<string, FileFact> = {};
-      for (const { existed, path } of items) if (!existed && Object.hasOwn(files, path)) gone[path] = { type: 'absent' };
-      return { ledger: { ...ledger, items: ledger.items.map((item) => (wanted.has(item.path) ? givenBackItem(item) : item)) }, files: { ...files, ...gone } };
+      for (const { existed, path } of items)
+        if (!existed && Object.hasOwn(files, path)) gone[path] = { type: 'absent' };
+      return {
+        ledger: { ...ledger, items: ledger.items.map((item) => (wanted.has(item.path) ? givenBackItem(item) : item)) },
+        files: { ...files, ...gone },
+      };
     }),
 };

@@ -9,16 +9,20 @@ export interface ImagesReleasedAction {
 }
 
 /** An empty value removes the label. */
-const unpin = (image: string): string => command('ctr', '-n', 'k8s.io', 'images', 'label', '--', image, 'io.cri-containerd.pinned=');
+const unpin = (image: string): string =>
+  command('ctr', '-n', 'k8s.io', 'images', 'label', '--', image, 'io.cri-containerd.pinned=');
 
 export const imagesReleasedKind: MeansKind<ImagesReleasedAction> = {
   words: ({ images }) => `unpin ${count(images.length, 'image')} that no add-on needs any more`,
   details: ({ images }) => ({ command: images.map(unpin).join('\n') }),
   probes: () => [],
   script: ({ images }) => ({
-    shell: ['all=$(ctr -n k8s.io images ls -q)', ...images.map((image) => `! printf '%s\\n' "$all" | ${command('grep', '-qxF', '--', image)} || ${unpin(image)} > /dev/null`)].join(
-      '\n',
-    ),
+    shell: [
+      'all=$(ctr -n k8s.io images ls -q)',
+      ...images.map(
+        (image) => `! printf '%s\\n' "$all" | ${command('grep', '-qxF', '--', image)} || ${unpin(image)} > /dev/null`,
+      ),
+    ].join('\n'),
     inputs: [],
   }),
 };

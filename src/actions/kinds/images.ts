@@ -21,7 +21,10 @@ export interface ImagesAction {
   readonly images: readonly ImageRef[];
   /** The images in `blob`, if it is a copy with compressed layers. */
   readonly copies?: readonly ImageRef[];
-  /** The machine's runtime pulls each image by its digest, with its own mirrors, logins and proxy. Without this, kubewright sends the archive. */
+  /**
+   * The machine's runtime pulls each image by its digest, with its own mirrors, logins and proxy.
+   * Without this, kubewright sends the archive.
+   */
   readonly isPulled?: true;
 }
 
@@ -30,30 +33,41 @@ const CTR = ['ctr', '-n', 'k8s.io', 'images'];
 /** `registry/name@sha256:...` of `registry/name:tag`. */
 const byDigest = ({ name, digest }: ImageRef): string => `${name.slice(0, name.lastIndexOf(':'))}@${digest}`;
 
-/** Label of pinned images (containerd CRI). When the disk fills, the kubelet would remove other images, and nothing could pull them again. */
+/**
+ * Label of pinned images (containerd CRI). When the disk fills, the kubelet would remove other images, and nothing
+ * could pull them again.
+ */
 const PINNED = 'io.cri-containerd.pinned=pinned';
 
 /** The runtime compares the image with the requested digest. Then the image gets its usual name. */
 function pullShell(image: ImageRef): readonly string[] {
   const given = byDigest(image);
-  const words = [command('crictl', 'pull', given), command(...CTR, 'tag', '--local', '--force', given, image.name), command(...CTR, 'label', image.name, PINNED)];
+  const words = [
+    command('crictl', 'pull', given),
+    command(...CTR, 'tag', '--local', '--force', given, image.name),
+    command(...CTR, 'label', image.name, PINNED),
+  ];
   return words.map((word) => `${word} > /dev/null`);
 }
 
 /**
- * The kubelet gives up a new container after two minutes, and containerd then unpacks its image from the start. On a machine that needs this long for the import, pods that
- * unpack side by side would never start.
+ * The kubelet gives up a new container after two minutes, and containerd then unpacks its image from the start.
+ * On a machine that needs this long for the import, pods that unpack side by side would never start.
  */
 const SLOW_IMPORT_SECONDS = 20;
 
 /**
- * On a new node that is not slow, an image is unpacked during the join or when the first pod needs it. On others, all images are unpacked now, so that no component waits for that when it
- * restarts. So are the images of a control plane, because control planes join one after another. The archive is as large as all images together, and the host no longer needs it.
+ * On a new node that is not slow, an image is unpacked during the join or when the first pod needs it. On others, all
+ * images are unpacked now, so that no component waits for that when it restarts. So are the images of a control plane,
+ * because control planes join one after another.
+ * The archive is as large as all images together, and the host no longer needs it.
  */
 function importShell({ archive: name, blob, images, copies = [] }: ImagesAction): string {
   const archive = `${BLOB_DIR}/${blob.sha256}`;
   const isNeededAtOnce = name === 'images-control-plane';
-  const originals = images.flatMap((image) => copies.filter((copy) => copy.name === image.name).map((copy) => originalLabel(copy.digest, image.digest)));
+  const originals = images.flatMap((image) =>
+    copies.filter((copy) => copy.name === image.name).map((copy) => originalLabel(copy.digest, image.digest)),
+  );
   const labels = [PINNED, ...originals].flatMap((label) => ['--label', label]);
   const digests = new Set(images.map((image) => (copies.find((copy) => copy.name === image.name) ?? image).digest));
   return `unpack=${isNeededAtOnce ? '' : '; systemctl is-active -q kubelet.service || unpack=--no-unpack'}
@@ -66,7 +80,8 @@ ${command('rm', '-f', archive)}`;
 }
 
 export const imagesKind: Kind<ImagesAction> = {
-  words: ({ archive, images: list, isPulled }) => `${isPulled === true ? 'pull' : 'import'} ${count(list.length, 'image')} (${archive})`,
+  words: ({ archive, images: list, isPulled }) =>
+    `${isPulled === true ? 'pull' : 'import'} ${count(list.length, 'image')} (${archive})`,
   details: ({ images: list, isPulled }) => ({
     command:
       isPulled === true
@@ -79,10 +94,16 @@ export const imagesKind: Kind<ImagesAction> = {
     if (facts.some(({ fact }) => fact.state !== 'known')) return 'unknown';
     return facts.every(({ fact, digest }) => fact.state === 'known' && fact.value === digest) ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: action.isPulled === true ? action.images.flatMap(pullShell).join('\n') : importShell(action), inputs: [] }),
+  script: (action) => ({
+    shell: action.isPulled === true ? action.images.flatMap(pullShell).join('\n') : importShell(action),
+    inputs: [],
+  }),
   blobs: ({ blob, isPulled }) => (isPulled === true ? [] : [blob]),
   predict: ({ images: list }, view) =>
     withHost(view, ({ images: now }) => ({
-      images: known({ ...(now.state === 'known' ? now.value : {}), ...Object.fromEntries(list.map(({ name, digest }) => [name, digest])) }),
+      images: known({
+        ...(now.state === 'known' ? now.value : {}),
+        ...Object.fromEntries(list.map(({ name, digest }) => [name, digest])),
+      }),
     })),
 };

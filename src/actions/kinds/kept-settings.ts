@@ -1,6 +1,5 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
-import { KEPT_SETTINGS, KEPT_SETTINGS_NAME, keptTextOf } from '../../facts/kept-settings.ts';
-import type { KeptSettings } from '../../facts/kept-settings.ts';
+import { KEPT_SETTINGS, KEPT_SETTINGS_NAME, keptTextOf, type KeptSettings } from '../../facts/kept-settings.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { foreign } from '../../model/foreign.ts';
 import { kubectl } from '../../shell/kubectl.ts';
@@ -8,7 +7,10 @@ import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { taintId, taintWord } from './node-settings.ts';
 
-/** The cluster records these labels and taints for a node that will join under this name. A run that ends in between therefore loses none. */
+/**
+ * The cluster records these labels and taints for a node that will join under this name.
+ * A run that ends in between therefore loses none.
+ */
 export interface SettingsKeptAction extends KeptSettings {
   readonly kind: 'settings-kept';
   readonly node: string;
@@ -22,28 +24,54 @@ export interface SettingsBackAction extends KeptSettings {
 
 const { namespace, name } = KEPT_SETTINGS;
 const found = kubectl('-n', namespace, 'get', 'configmap', name, '--ignore-not-found', '-o', 'name');
-const patch = (node: string, text: string | null): string => kubectl('-n', namespace, 'patch', 'configmap', name, '--type=merge', '-p', JSON.stringify({ data: { [node]: text } }));
+const patch = (node: string, text: string | null): string =>
+  kubectl(
+    '-n',
+    namespace,
+    'patch',
+    'configmap',
+    name,
+    '--type=merge',
+    '-p',
+    JSON.stringify({ data: { [node]: text } }),
+  );
 
 const textOf = ({ labels, taints }: KeptSettings): string => JSON.stringify({ labels, taints });
-const labelWords = ({ labels }: KeptSettings): readonly string[] => Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+const labelWords = ({ labels }: KeptSettings): readonly string[] =>
+  Object.entries(labels).map(([key, value]) => `${key}=${value}`);
 const wordsOf = (kept: KeptSettings): string =>
-  [...labelWords(kept).map((word) => `label ${word}`), ...kept.taints.map((taint) => `taint ${taintWord(taint)}`)].join(', ') || 'nothing';
+  [...labelWords(kept).map((word) => `label ${word}`), ...kept.taints.map((taint) => `taint ${taintWord(taint)}`)].join(
+    ', ',
+  ) || 'nothing';
 
 export const settingsKeptKind: Kind<SettingsKeptAction> = {
   words: (action) => `keep for ${action.node}: ${wordsOf(action)}`,
   details: (action) => ({ command: patch(action.node, textOf(action)) }),
   probes: () => [],
   progress: (action, reading) => {
-    const fact = reading.read(clusterKey(`labels and taints are kept for ${action.node}`, (cluster) => keptTextOf(cluster, action.node) === textOf(action), String));
+    const fact = reading.read(
+      clusterKey(
+        `labels and taints are kept for ${action.node}`,
+        (cluster) => keptTextOf(cluster, action.node) === textOf(action),
+        String,
+      ),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
   script: (action) => ({
-    shell: `found=$(${found})\n[ -n "$found" ] || ${kubectl('-n', namespace, 'create', 'configmap', name)}\n${patch(action.node, textOf(action))}`,
+    shell:
+      `found=$(${found})\n[ -n "$found" ] || ${kubectl('-n', namespace, 'create', 'configmap', name)}\n` +
+      patch(action.node, textOf(action)),
     inputs: [],
   }),
   predict: (action, view) =>
-    withCluster(view, ({ configMaps }) => ({ configMaps: { ...configMaps, [KEPT_SETTINGS_NAME]: { ...configMaps[KEPT_SETTINGS_NAME], [action.node]: foreign(textOf(action)) } } })),
+    withCluster(view, ({ configMaps }) => ({
+      configMaps: {
+        ...configMaps,
+        [KEPT_SETTINGS_NAME]: { ...configMaps[KEPT_SETTINGS_NAME], [action.node]: foreign(textOf(action)) },
+      },
+    })),
 };
 
 function backCommands(action: SettingsBackAction): readonly string[] {
@@ -58,7 +86,10 @@ function backCommands(action: SettingsBackAction): readonly string[] {
 function isBack({ node, labels, taints }: SettingsBackAction, cluster: ClusterFacts): boolean {
   const now = cluster.nodes[node];
   if (now === undefined || keptTextOf(cluster, node) !== undefined) return false;
-  return Object.entries(labels).every(([key, value]) => now.labels[key] === value) && taints.every((taint) => now.taints.map(taintWord).includes(taintWord(taint)));
+  return (
+    Object.entries(labels).every(([key, value]) => now.labels[key] === value) &&
+    taints.every((taint) => now.taints.map(taintWord).includes(taintWord(taint)))
+  );
 }
 
 export const settingsBackKind: Kind<SettingsBackAction> = {
@@ -66,11 +97,16 @@ export const settingsBackKind: Kind<SettingsBackAction> = {
   details: (action) => ({ command: backCommands(action).join('\n') }),
   probes: () => [],
   progress: (action, reading) => {
-    const fact = reading.read(clusterKey(`${action.node} has its labels and taints back`, (cluster) => isBack(action, cluster), String));
+    const fact = reading.read(
+      clusterKey(`${action.node} has its labels and taints back`, (cluster) => isBack(action, cluster), String),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: [...backCommands(action), `found=$(${found})`, `[ -z "$found" ] || ${patch(action.node, null)}`].join('\n'), inputs: [] }),
+  script: (action) => ({
+    shell: [...backCommands(action), `found=$(${found})`, `[ -z "$found" ] || ${patch(action.node, null)}`].join('\n'),
+    inputs: [],
+  }),
   predict: ({ node, labels, taints }, view) =>
     withCluster(view, ({ nodes, configMaps }) => {
       const [now, kept] = [nodes[node], configMaps[KEPT_SETTINGS_NAME]];
@@ -78,7 +114,12 @@ export const settingsBackKind: Kind<SettingsBackAction> = {
       const others = now.taints.filter((taint) => !taints.map(taintId).includes(taintId(taint)));
       return {
         nodes: { ...nodes, [node]: { ...now, labels: { ...now.labels, ...labels }, taints: [...others, ...taints] } },
-        ...(kept !== undefined && { configMaps: { ...configMaps, [KEPT_SETTINGS_NAME]: Object.fromEntries(Object.entries(kept).filter(([key]) => key !== node)) } }),
+        ...(kept !== undefined && {
+          configMaps: {
+            ...configMaps,
+            [KEPT_SETTINGS_NAME]: Object.fromEntries(Object.entries(kept).filter(([key]) => key !== node)),
+          },
+        }),
       };
     }),
 };

@@ -19,8 +19,14 @@ export const moduleKind: Kind<ModuleAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.includes(name) ? 'done' : 'absent';
   },
-  script: ({ name }) => ({ shell: `${command('kw_ledger', name, 'module')}\n${command('modprobe', name)}`, inputs: [] }),
-  predict: ({ name }, view) => withHost(view, ({ platform }) => ({ platform: { ...platform, kernelModules: [...new Set([...platform.kernelModules, name])].sort() } })),
+  script: ({ name }) => ({
+    shell: `${command('kw_ledger', name, 'module')}\n${command('modprobe', name)}`,
+    inputs: [],
+  }),
+  predict: ({ name }, view) =>
+    withHost(view, ({ platform }) => ({
+      platform: { ...platform, kernelModules: [...new Set([...platform.kernelModules, name])].sort() },
+    })),
 };
 
 /** The current value of a kernel setting. A file in `sysctl.d` sets it again at boot. */
@@ -39,6 +45,11 @@ export const sysctlKind: Kind<SysctlAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value !== undefined && sysctlValue(fact.value) === sysctlValue(value) ? 'done' : 'absent';
   },
-  script: ({ name, value }) => ({ shell: `${command('kw_ledger', sysctlPath(name), 'sysctl')}\nprintf '%s\\n' ${quote(value)} > ${quote(sysctlPath(name))}`, inputs: [] }),
+  script: ({ name, value }) => ({
+    shell:
+      `${command('kw_ledger', sysctlPath(name), 'sysctl')}\n` +
+      `printf '%s\\n' ${quote(value)} > ${quote(sysctlPath(name))}`,
+    inputs: [],
+  }),
   predict: ({ name, value }, view) => withHost(view, ({ sysctls }) => ({ sysctls: { ...sysctls, [name]: value } })),
 };

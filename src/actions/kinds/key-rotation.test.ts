@@ -2,8 +2,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { PLAIN_TEXT, encryptionConfig, encryptionKeysIn } from '../../model/encryption-config.ts';
 import { parseReported } from '../../model/reported.ts';
-import type { Planned, Slot } from '../../plan/plan.ts';
-import { slotId } from '../../plan/plan.ts';
+import { slotId, type Planned, type Slot } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
 import { DRIFTED_EXIT } from '../kind.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
@@ -26,7 +25,10 @@ describe('the keys of a control plane', () => {
   const path = (): string => root.at('encryption.json');
   const hold = (...keys: readonly (typeof OLD)[]): void => writeFileSync(path(), encryptionConfig(keys));
   const give = (keys: readonly string[], isGiven = false) =>
-    root.run([means({ kind: 'encryption-keys', path: path(), keys, ...(isGiven && { given: { name: NEXT.name, slot } }) })], { [slot.slot]: NEXT.secret });
+    root.run(
+      [means({ kind: 'encryption-keys', path: path(), keys, ...(isGiven && { given: { name: NEXT.name, slot } }) })],
+      { [slot.slot]: NEXT.secret },
+    );
 
   it('change in three rounds, of which only the first needs the new key', () => {
     hold(OLD);
@@ -57,7 +59,9 @@ describe('the keys of a control plane', () => {
     ];
     for (const [round, { keys, providers }] of rounds.entries()) {
       expect(give(keys, round === 1)).toMatchObject({ exitCode: 0, output: [] });
-      expect(JSON.parse(readFileSync(path(), 'utf8'))).toMatchObject({ resources: [{ resources: ['secrets'], providers }] });
+      expect(JSON.parse(readFileSync(path(), 'utf8'))).toMatchObject({
+        resources: [{ resources: ['secrets'], providers }],
+      });
       expect(encryptionKeysIn(readFileSync(path(), 'utf8'))?.map(({ name }) => name)).toEqual(keys);
     }
   });
@@ -71,8 +75,12 @@ describe('the keys of a control plane', () => {
   it('are made new, or read from the control plane that has them', () => {
     hold(OLD, NEXT);
     const valueOf = (from?: string): string => {
-      const { markers } = root.run([means({ kind: 'encryption-secret', key: NEXT.name, slot, ...(from !== undefined && { from }) })]);
-      return markers.flatMap((marker) => (marker.type === 'slot' ? [Buffer.from(marker.base64, 'base64').toString()] : [])).join();
+      const { markers } = root.run([
+        means({ kind: 'encryption-secret', key: NEXT.name, slot, ...(from !== undefined && { from }) }),
+      ]);
+      return markers
+        .flatMap((marker) => (marker.type === 'slot' ? [Buffer.from(marker.base64, 'base64').toString()] : []))
+        .join();
     };
     expect(valueOf(path())).toBe(NEXT.secret);
     const made = valueOf();
@@ -101,13 +109,17 @@ describe('Secrets that another key has encrypted', () => {
   ];
   const run = () => root.run([means({ kind: 'secrets-encrypted', key: NEXT.name })]);
 
-  /** An etcdctl that shows the lines of a file in pages, and a kubectl that encrypts what it patches. It does not encrypt `default/stuck`, and does not find `default/gone`. */
+  /**
+   * An etcdctl that shows the lines of a file in pages, and a kubectl that encrypts what it patches.
+   * It does not encrypt `default/stuck`, and does not find `default/gone`.
+   */
   beforeEach(() => {
     root.standIn('sleep');
     root.standIn(
       'etcdctl',
       `eval "from=\\\${$(($# - 1))}"; limit=$(printf '%s\\n' "$@" | sed -n 's/^--limit=//p')
-awk -v from="$from" '("/registry/secrets/" $1) >= from' ${root.at('etcd')} | head -n "$limit" | while read -r name value; do
+awk -v from="$from" '("/registry/secrets/" $1) >= from' ${root.at('etcd')} \
+| head -n "$limit" | while read -r name value; do
   printf '"Key" : "/registry/secrets/%s"\\n"Version" : 1\\n"Value" : "%s\\\\x00\\\\n\\\\"Key"\\n' "$name" "$value"
 done`,
     );
@@ -115,14 +127,19 @@ done`,
       'kubectl',
       `sed 's/.*"namespace":"\\([^"]*\\)","name":"\\([^"]*\\)".*/\\1\\/\\2/' > ${root.at('named')}
 echo 'Error from server (NotFound): secrets "gone" not found' >&2
-awk 'FNR == NR { named[$1]; next } $1 == "default/gone" { next } ($1 in named) && $1 != "default/stuck" { $2 = "${by(NEXT)}" } 1' ${root.at('named')} ${root.at('etcd')} > ${root.at('next')}
+awk 'FNR == NR { named[$1]; next } $1 == "default/gone" { next } ($1 in named) \
+&& $1 != "default/stuck" { $2 = "${by(NEXT)}" } 1' ${root.at('named')} ${root.at('etcd')} > ${root.at('next')}
 mv ${root.at('next')} ${root.at('etcd')}; exit 1`,
     );
   });
 
   it('are written again, in pages, though some end meanwhile', () => {
     const names = Array.from({ length: 450 }, (_, index) => `default/s-${1000 + index}`);
-    store({ 'default/gone': by(OLD), ...Object.fromEntries(names.map((name) => [name, by(OLD)])), 'kube-system/plain': 'k8s' });
+    store({
+      'default/gone': by(OLD),
+      ...Object.fromEntries(names.map((name) => [name, by(OLD)])),
+      'kube-system/plain': 'k8s',
+    });
     expect(run()).toMatchObject({ exitCode: 0, output: [] });
     expect(stored()).toEqual([by(NEXT)]);
     expect(root.calls().filter((call) => call.startsWith('kubectl'))).toHaveLength(1);

@@ -1,12 +1,9 @@
-import { missingParts, withAddon } from '../../facts/kubeadm-addons.ts';
-import type { KubeadmAddon } from '../../facts/kubeadm-addons.ts';
+import { missingParts, withAddon, type KubeadmAddon } from '../../facts/kubeadm-addons.ts';
 import { clusterKey, fileKey } from '../../facts/keys.ts';
-import { manifestPath } from '../../facts/kubernetes-paths.ts';
-import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
+import { manifestPath, type CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords, inputsOf } from '../kind.ts';
+import { inputWords, inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withFile } from '../predict.ts';
 import { createMissingCoreDns } from './coredns-shell.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
@@ -36,12 +33,17 @@ const MANIFEST_PHASES = {
   etcd: 'etcd local',
 } as const satisfies Readonly<Record<Component, string>>;
 
-const ADDON_WORDS = { coredns: 'CoreDNS', 'kube-proxy': 'kube-proxy' } as const satisfies Readonly<Record<KubeadmAddon, string>>;
+const ADDON_WORDS = { coredns: 'CoreDNS', 'kube-proxy': 'kube-proxy' } as const satisfies Readonly<
+  Record<KubeadmAddon, string>
+>;
 
 const command = (phase: string, config: string): string => `kubeadm init phase ${phase} --config ${config}`;
 
 function phaseScript(phase: string, config: Content): string {
-  return `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")\n${CLEAN_ENVIRONMENT} ${command(phase, '"$KW_IN/kubeadm.yaml"')}`;
+  return (
+    `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")\n` +
+    `${CLEAN_ENVIRONMENT} ${command(phase, '"$KW_IN/kubeadm.yaml"')}`
+  );
 }
 
 const configFile = (content: Content) => ({ path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content });
@@ -66,12 +68,16 @@ export const kubeadmAddonKind: Kind<KubeadmAddonAction> = {
     inputs: inputsOf(config),
   }),
   startsPods: true,
-  predict: ({ addon }, view) => withCluster(view, (cluster) => (missingParts(cluster, addon).length === 0 ? {} : withAddon(cluster, addon))),
+  predict: ({ addon }, view) =>
+    withCluster(view, (cluster) => (missingParts(cluster, addon).length === 0 ? {} : withAddon(cluster, addon))),
 };
 
 export const kubeadmManifestKind: Kind<KubeadmManifestAction> = {
   words: ({ component }) => `write ${manifestPath(component)} again; the kubelet starts ${component} with it`,
-  details: ({ component, config }) => ({ command: command(MANIFEST_PHASES[component], 'kubeadm.yaml'), file: configFile(config) }),
+  details: ({ component, config }) => ({
+    command: command(MANIFEST_PHASES[component], 'kubeadm.yaml'),
+    file: configFile(config),
+  }),
   probes: ({ component }) => [{ probe: 'file', path: manifestPath(component), text: false }],
   progress: ({ component }, reading) => {
     const fact = reading.read(fileKey(manifestPath(component)));
@@ -80,7 +86,9 @@ export const kubeadmManifestKind: Kind<KubeadmManifestAction> = {
   },
   // Keeps the file if somebody has put it back since the plan was made.
   script: ({ component, config }) => ({
-    shell: `if [ ! -e ${quote(manifestPath(component))} ]; then\n${phaseScript(MANIFEST_PHASES[component], config)}\nfi`,
+    shell:
+      `if [ ! -e ${quote(manifestPath(component))} ]; then\n` +
+      `${phaseScript(MANIFEST_PHASES[component], config)}\nfi`,
     inputs: inputsOf(config),
   }),
   predict: ({ component }, view) => withFile(view, manifestPath(component), { type: 'later', after: 'kubeadm' }),

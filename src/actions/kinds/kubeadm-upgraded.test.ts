@@ -8,7 +8,8 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const MANIFESTS = '/etc/kubernetes/manifests';
 const NO_LEASES = 'case "$*" in *lease*) exit 1;; esac';
-const nodeSays = (ready: string): string => `case "$*" in *kube-node-lease*) date -u +%FT%TZ; exit;; *'get node'*) ${ready}; exit;; esac`;
+const nodeSays = (ready: string): string =>
+  `case "$*" in *kube-node-lease*) date -u +%FT%TZ; exit;; *'get node'*) ${ready}; exit;; esac`;
 const NODE_WORKS = nodeSays('echo True');
 const health = { server: 'https://10.0.0.11:6443', path: '/readyz' };
 const upgrade: KubeadmUpgradedAction = {
@@ -19,10 +20,15 @@ const upgrade: KubeadmUpgradedAction = {
 let root: FakeRoot;
 beforeEach(() => {
   root = new FakeRoot();
-  for (const directory of [MANIFESTS, '/etc/kubewright/patches', '/run/kubewright']) mkdirSync(root.at(directory), { recursive: true });
+  for (const directory of [MANIFESTS, '/etc/kubewright/patches', '/run/kubewright'])
+    mkdirSync(root.at(directory), { recursive: true });
   writeFileSync(root.at('/etc/kubewright/patches/a'), '');
-  for (const { name } of upgrade.pods) writeFileSync(root.at(MANIFESTS, `${name}.yaml`), `old ${name}`, { mode: 0o600 });
-  root.standIn('kubeadm', `for name in etcd kube-apiserver; do echo "new $name" > ${root.at(MANIFESTS)}/$name.yaml; done`);
+  for (const { name } of upgrade.pods)
+    writeFileSync(root.at(MANIFESTS, `${name}.yaml`), `old ${name}`, { mode: 0o600 });
+  root.standIn(
+    'kubeadm',
+    `for name in etcd kube-apiserver; do echo "new $name" > ${root.at(MANIFESTS)}/$name.yaml; done`,
+  );
   root.standIn('sleep');
   root.standIn('ss');
 });
@@ -30,29 +36,50 @@ afterEach(() => root.remove());
 
 const run = (action = upgrade) => runMoved(root, action, ['/etc/kubernetes', '/etc/kubewright', '/run/kubewright']);
 const manifest = (name: string): string => readFileSync(root.at(MANIFESTS, `${name}.yaml`), 'utf8').trim();
-const phases = (): readonly string[] => root.calls().flatMap((call) => (call.startsWith('kubeadm') ? [/--skip-phases=(\S+)/.exec(call)?.[1] ?? ''] : []));
+const phases = (): readonly string[] =>
+  root.calls().flatMap((call) => (call.startsWith('kubeadm') ? [/--skip-phases=(\S+)/.exec(call)?.[1] ?? ''] : []));
 
 it('changes what all nodes share only after the new static pods work, and no add-on', () => {
   root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
   expect(run()).toMatchObject({ exitCode: 0 });
-  expect(phases()).toEqual(['kubelet-config,post-upgrade,upload-config,bootstrap-token,addon', 'preflight,control-plane,addon']);
+  expect(phases()).toEqual([
+    'kubelet-config,post-upgrade,upload-config,bootstrap-token,addon',
+    'preflight,control-plane,addon',
+  ]);
   expect([manifest('etcd'), manifest('kube-apiserver')]).toEqual(['new etcd', 'new kube-apiserver']);
 });
 
 it('starts kubeadm only after the scheduler and the controller manager lead again', () => {
   const looks = root.at('looks');
-  const leases = `echo >> ${looks}; n=$(wc -l < ${looks}); echo "kube-scheduler|$n"; echo "kube-controller-manager|$((n / 4))"`;
+  const leases =
+    `echo >> ${looks}; n=$(wc -l < ${looks}); echo "kube-scheduler|$n"; ` + 'echo "kube-controller-manager|$((n / 4))"';
   root.standIn('kubectl', `case "$*" in *lease*) ${leases};; *) echo '"gitVersion": "v1.37.2"';; esac`);
   expect(run()).toMatchObject({ exitCode: 0 });
-  expect(root.calls().flatMap((call) => /^kubeadm|lease/.exec(call) ?? [])).toEqual(['lease', 'lease', 'lease', 'lease', 'kubeadm', 'kubeadm']);
+  expect(root.calls().flatMap((call) => /^kubeadm|lease/.exec(call) ?? [])).toEqual([
+    'lease',
+    'lease',
+    'lease',
+    'lease',
+    'kubeadm',
+    'kubeadm',
+  ]);
 });
 
 it('restores the old API server if the new one ends again and again, although kubeadm succeeds', () => {
   const works = `grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`;
-  root.standIn('kubectl', `${NODE_WORKS}; ${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 0; }\n${works}`);
-  root.standIn('crictl', `case "$*" in logs*) echo 'Error: unknown flag: --x' ;; *) [ ! -e ${root.at('asked')} ] || echo c$$ ;; esac`);
+  root.standIn(
+    'kubectl',
+    `${NODE_WORKS}; ${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 0; }\n${works}`,
+  );
+  root.standIn(
+    'crictl',
+    `case "$*" in logs*) echo 'Error: unknown flag: --x' ;; *) [ ! -e ${root.at('asked')} ] || echo c$$ ;; esac`,
+  );
   const { exitCode, output } = run();
-  expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/kube-apiserver does not work on cp-1 with v1\.37\.2.*\n.*unknown flag: --x/)]);
+  expect([exitCode, output.join('\n')]).toEqual([
+    1,
+    expect.stringMatching(/kube-apiserver does not work on cp-1 with v1\.37\.2.*\n.*unknown flag: --x/),
+  ]);
   expect([manifest('etcd'), manifest('kube-apiserver')]).toEqual(['new etcd', 'old kube-apiserver']);
   expect(phases()).toHaveLength(1);
 });
@@ -61,10 +88,17 @@ it('does not wait for kubeadm while the new API server cannot start, and leaves 
   const copy = root.at('/etc/kubernetes/tmp/kubeadm-backup-etcd');
   root.standIn('kubeadm', `echo new > ${root.at(MANIFESTS)}/kube-apiserver.yaml; mkdir -p ${copy}; exec /bin/sleep 50`);
   root.standIn('kubectl', NODE_WORKS);
-  root.standIn('crictl', `case "$*" in inspect*) echo 'StartError exec format error' ;; logs*) ;; *) [ ! -e ${copy} ] && [ "$4" != -l ] || echo c$$ ;; esac`);
+  root.standIn(
+    'crictl',
+    `case "$*" in inspect*) echo 'StartError exec format error' ;; ` +
+      `logs*) ;; *) [ ! -e ${copy} ] && [ "$4" != -l ] || echo c$$ ;; esac`,
+  );
   const began = performance.now();
   const { exitCode, output } = run();
-  expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/kube-apiserver does not work on cp-1.*\n.*exec format error/)]);
+  expect([exitCode, output.join('\n')]).toEqual([
+    1,
+    expect.stringMatching(/kube-apiserver does not work on cp-1.*\n.*exec format error/),
+  ]);
   expect([manifest('kube-apiserver'), existsSync(copy)]).toEqual(['old kube-apiserver', false]);
   expect(performance.now() - began).toBeLessThan(40_000);
 });
@@ -79,7 +113,11 @@ it('ends a restore only when the node is Ready again, because the next run would
 });
 
 it('waits for a component whose containers ended before this run', () => {
-  root.standIn('kubectl', `${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 1; }\necho '"gitVersion": "v1.37.2"'`);
+  root.standIn(
+    'kubectl',
+    `${NO_LEASES}; [ -e ${root.at('asked')} ] || { touch ${root.at('asked')}; exit 1; }\n` +
+      `echo '"gitVersion": "v1.37.2"'`,
+  );
   root.standIn('crictl', `case "$*" in *json*) echo '  "attempt": 3' ;; *) printf 'c1\\nc2\\nc3\\n' ;; esac`);
   expect(run()).toMatchObject({ exitCode: 0 });
 });
@@ -94,7 +132,9 @@ it("removes the copies of etcd's data before the proof, which may fail", () => {
 it('renews the certificates of an etcd that keeps running', () => {
   root.standIn('kubectl', `echo '"gitVersion": "v1.37.2"'`);
   expect(run({ ...upgrade, keepsEtcd: true })).toMatchObject({ exitCode: 0 });
-  expect(root.calls().filter((call) => call.includes('certs renew'))).toEqual(['server', 'peer', 'healthcheck-client'].map((name) => `kubeadm certs renew etcd-${name}`));
+  expect(root.calls().filter((call) => call.includes('certs renew'))).toEqual(
+    ['server', 'peer', 'healthcheck-client'].map((name) => `kubeadm certs renew etcd-${name}`),
+  );
 });
 
 it("closes the kubelet's hanging connections while etcd is gone", () => {

@@ -5,16 +5,14 @@ import type { Content } from '../../plan/plan.ts';
 import { quote } from '../../shell/quote.ts';
 import { CONFIG_DIR, STATE_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
 import { restartOf } from '../disruption.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords, inputsOf } from '../kind.ts';
+import { inputWords, inputsOf, type Kind } from '../kind.ts';
 import { withCluster, withHost } from '../predict.ts';
 import { healthShell } from './component-health.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 import { AWAIT_LEADERS } from './leaders-shell.ts';
 import { nodeWorksShell } from './node-works-shell.ts';
-import type { UpgradedPod } from './upgrade-proof-shell.ts';
-import { READY_SECONDS, proofShell, watchShell } from './upgrade-proof-shell.ts';
+import { READY_SECONDS, proofShell, watchShell, type UpgradedPod } from './upgrade-proof-shell.ts';
 import { fileKey } from '../../facts/keys.ts';
 
 /** The static pods of this control plane have the version, and work. */
@@ -35,27 +33,35 @@ export interface KubeadmUpgradedAction {
 /** kubeadm waits up to 5 minutes for each static pod, and as long again if it puts the old ones back. */
 const MOST_SECONDS = 3000;
 
-/** Removes the copies that `kubeadm upgrade` leaves. Those of a control plane contain etcd's data, and with it all Secrets. */
+/**
+ * Removes the copies that `kubeadm upgrade` leaves.
+ * Those of a control plane contain etcd's data, and with it all Secrets.
+ */
 const REMOVE_COPIES = `rm -rf ${KUBERNETES_DIR}/tmp/kubeadm-*`;
 
-const verb = ({ isFirst }: Pick<KubeadmUpgradedAction, 'isFirst'>): string => (isFirst ? 'upgrade apply --yes' : 'upgrade node');
+const verb = ({ isFirst }: Pick<KubeadmUpgradedAction, 'isFirst'>): string =>
+  isFirst ? 'upgrade apply --yes' : 'upgrade node';
 
 /** The patches with which kubeadm upgrades a control plane. */
 export const UPGRADE_PATCHES = '/run/kubewright/upgrade-patches';
 
 /**
- * The node's own patches and one more. kubeadm writes the manifest of etcd for a member that starts a cluster. If the disk was emptied later, it would do that, and the proxies would
- * lead clients to it.
+ * The node's own patches and one more. kubeadm writes the manifest of etcd for a member that starts a cluster.
+ * If the disk was emptied later, it would do that, and the proxies would lead clients to it.
  */
 const PATCHES_SHELL = [
   `rm -rf ${UPGRADE_PATCHES}; mkdir -p ${UPGRADE_PATCHES}`,
   `cp ${CONFIG_DIR}/patches/* ${UPGRADE_PATCHES}/`,
-  `echo '[{"op": "add", "path": "/spec/containers/0/command/-", "value": "--initial-cluster-state=existing"}]' > ${UPGRADE_PATCHES}/etcd9+json.yaml`,
+  `echo '[{"op": "add", "path": "/spec/containers/0/command/-", "value": "--initial-cluster-state=existing"}]' ` +
+    `> ${UPGRADE_PATCHES}/etcd9+json.yaml`,
 ].join('\n');
 
 /** Phases of `kubeadm upgrade` that change the static pods. */
 const OF_PODS: readonly string[] = ['preflight', 'control-plane'];
-/** The other phases, which both commands have. `kubeconfig` runs each time, because kubeadm hides it and may drop it. It does no harm. */
+/**
+ * The other phases, which both commands have. `kubeconfig` runs each time, because kubeadm hides it and may drop it.
+ * It does no harm.
+ */
 const OF_NODE: readonly string[] = ['kubelet-config', 'post-upgrade'];
 /** Of the first control plane only. They change what all nodes share. */
 const OF_CLUSTER: readonly string[] = ['upload-config', 'bootstrap-token'];
@@ -76,37 +82,66 @@ export function upgradeShell(config: Content): string {
 /** The data of etcd has the new format, so its old version could not read it. */
 const restored = (pods: readonly UpgradedPod[]): readonly UpgradedPod[] => pods.filter(({ name }) => name !== 'etcd');
 
-const changed = ({ pods, keepsEtcd }: KubeadmUpgradedAction): readonly UpgradedPod[] => (keepsEtcd === true ? restored(pods) : pods);
+const changed = ({ pods, keepsEtcd }: KubeadmUpgradedAction): readonly UpgradedPod[] =>
+  keepsEtcd === true ? restored(pods) : pods;
 
 export const upgradeProbe = { probe: 'file', path: UPGRADE_DIR, text: false } as const;
 
-/** Keeps the old manifests on the disk. After a power cut, some are new already, and their copies from the earlier run stay. */
+/**
+ * Keeps the old manifests on the disk. After a power cut, some are new already,
+ * and their copies from the earlier run stay.
+ */
 function keepShell(pods: readonly UpgradedPod[]): string {
   const keep = ({ name, image }: UpgradedPod): string =>
-    `f=${manifestPath(name)}; [ ! -s "$f" ] || grep -qwF ${quote(image)} "$f" || { cp -p "$f" ${UPGRADE_DIR}/; sync "${UPGRADE_DIR}/\${f##*/}"; }`;
-  return [`(umask 077; mkdir -p ${UPGRADE_DIR})`, ...restored(pods).map(keep), `sync ${UPGRADE_DIR} ${STATE_DIR}`].join('\n');
+    `f=${manifestPath(name)}; [ ! -s "$f" ] || grep -qwF ${quote(image)} "$f" || ` +
+    `{ cp -p "$f" ${UPGRADE_DIR}/; sync "${UPGRADE_DIR}/\${f##*/}"; }`;
+  return [`(umask 077; mkdir -p ${UPGRADE_DIR})`, ...restored(pods).map(keep), `sync ${UPGRADE_DIR} ${STATE_DIR}`].join(
+    '\n',
+  );
 }
 
-/** kubeadm restores the old static pods only if a new one is not created. It does not notice one that ends again and again. */
+/**
+ * kubeadm restores the old static pods only if a new one is not created.
+ * It does not notice one that ends again and again.
+ */
 function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
   const server = restored(pods).find(({ name }) => name === 'kube-apiserver')?.health;
   return [
-    `printf '%s does not work on %s with %s. kubewright restores the old static pods, except etcd. Its messages:\\n' "$failed" ${quote(node)} ${version}`,
-    `for c in $(crictl ps -a -q -l --name "^$failed\\$"); do { crictl inspect -o go-template --template '{{.status.reason}} {{.status.message}}' "$c" | grep StartError || :; crictl logs --tail 200 "$c"; } 2>&1 | grep -E '^[EF][0-9]{4}|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done`,
-    `for f in ${UPGRADE_DIR}/*.yaml; do to=${manifestPath('kube-apiserver').replace(/[^/]*$/, '')}; cp -p "$f" "$to.\${f##*/}.kubewright-new"; mv -f "$to.\${f##*/}.kubewright-new" "$to\${f##*/}"; done`,
-    ...(server === undefined ? [] : [`is_ready() { ${healthShell(server)}; }; kw_until ${READY_SECONDS} 'the old API server to be ready again' is_ready`]),
+    "printf '%s does not work on %s with %s. kubewright restores the old static pods, except etcd. " +
+      `Its messages:\\n' "$failed" ${quote(node)} ${version}`,
+    'for c in $(crictl ps -a -q -l --name "^$failed\\$"); do { crictl inspect -o go-template --template ' +
+      `'{{.status.reason}} {{.status.message}}' "$c" | grep StartError || :; crictl logs --tail 200 "$c"; } 2>&1 | ` +
+      "grep -E '^[EF][0-9]{4}|[Ee]rror|[Uu]nknown|[Ii]nvalid' | tail -n 4 | cut -c 1-400; done",
+    `for f in ${UPGRADE_DIR}/*.yaml; do to=${manifestPath('kube-apiserver').replace(/[^/]*$/, '')}; ` +
+      'cp -p "$f" "$to.${f##*/}.kubewright-new"; mv -f "$to.${f##*/}.kubewright-new" "$to${f##*/}"; done',
+    ...(server === undefined
+      ? []
+      : [
+          `is_ready() { ${healthShell(server)}; }; ` +
+            `kw_until ${READY_SECONDS} 'the old API server to be ready again' is_ready`,
+        ]),
     `rm -rf ${UPGRADE_DIR}`,
-    // The kubelet reports only to its own API server, so the node may be NotReady by now. The next run would refuse to upgrade it.
+    // The kubelet reports only to its own API server, so the node may be NotReady by now.
+    // The next run would refuse to upgrade it.
     nodeWorksShell(node, []),
-    `kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready again`)} works || printf '%s: %s\\n' ${quote(node)} "$why"`,
+    `kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready again`)} works || ` +
+      `printf '%s: %s\\n' ${quote(node)} "$why"`,
     'exit 1',
   ].join('\n  ');
 }
 
-/** kubeadm renews the certificates of etcd only together with its pod (kubeadm 2989). etcd reads them again for each connection. */
-const RENEW_ETCD = `for name in server peer healthcheck-client; do ${CLEAN_ENVIRONMENT} kubeadm certs renew "etcd-$name" > /dev/null; done`;
+/**
+ * kubeadm renews the certificates of etcd only together with its pod (kubeadm 2989). etcd reads them
+ * again for each connection.
+ */
+const RENEW_ETCD =
+  'for name in server peer healthcheck-client; do ' +
+  `${CLEAN_ENVIRONMENT} kubeadm certs renew "etcd-$name" > /dev/null; done`;
 
-/** Lets kubeadm replace the static pods, and watches it. kubeadm would wait five minutes for an API server that does not start, and would not report why. */
+/**
+ * Lets kubeadm replace the static pods, and watches it. kubeadm would wait five minutes for an API server that does not
+ * start, and would not report why.
+ */
 function podsShell(action: KubeadmUpgradedAction): string {
   const servers = action.pods.filter(({ name }) => name === 'kube-apiserver');
   return [
@@ -115,7 +150,11 @@ function podsShell(action: KubeadmUpgradedAction): string {
     'upgrader=$!',
     'while kill -0 "$upgrader" 2> /dev/null; do',
     ...(action.keepsEtcd === true ? [] : ['  kw_free_etcd']),
-    ...servers.map((pod) => `  ${watchShell(pod)}; if kw_crashes; then kill "$upgrader" || :; wait "$upgrader" 2> /dev/null || :; ${REMOVE_COPIES}; kw_restore; fi`),
+    ...servers.map(
+      (pod) =>
+        `  ${watchShell(pod)}; if kw_crashes; then kill "$upgrader" || :; ` +
+        `wait "$upgrader" 2> /dev/null || :; ${REMOVE_COPIES}; kw_restore; fi`,
+    ),
     '  sleep 1',
     'done',
     'wait "$upgrader"',
@@ -132,7 +171,10 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       .join(', '),
   }),
   disrupts: ({ pods }) => restartOf(...pods.map(({ name }) => name)),
-  probes: ({ pods }) => [upgradeProbe, ...pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true }) as const)],
+  probes: ({ pods }) => [
+    upgradeProbe,
+    ...pods.map(({ name }) => ({ probe: 'file', path: manifestPath(name), text: true }) as const),
+  ],
   progress: ({ version, isFirst, pods }, reading) => {
     const images = pods.map(({ name, image }) => ({ image, fact: reading.read(podImageKey(name)) }));
     const configured = reading.read(configuredVersionKey);
@@ -140,7 +182,9 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
     const kept = reading.read(fileKey(UPGRADE_DIR));
     if (kept.state === 'known' && kept.value.type === 'directory') return 'absent';
     // An earlier step of this plan writes a manifest without an image yet, and it will have this one.
-    const areNew = images.every(({ image, fact }) => fact.state === 'known' && (fact.value === image || fact.value === undefined));
+    const areNew = images.every(
+      ({ image, fact }) => fact.state === 'known' && (fact.value === image || fact.value === undefined),
+    );
     return areNew && (!isFirst || configured.value === version) ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
@@ -166,7 +210,9 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
   predict: (action, view) => {
     const { version, isFirst } = action;
     const paths = [KUBELET_CONFIG, ...changed(action).map(({ name }) => manifestPath(name))];
-    const after = withHost(view, ({ files }) => ({ files: { ...writtenAgain(paths, files), [UPGRADE_DIR]: { type: 'absent' } } }));
+    const after = withHost(view, ({ files }) => ({
+      files: { ...writtenAgain(paths, files), [UPGRADE_DIR]: { type: 'absent' } },
+    }));
     return isFirst ? withCluster(after, (cluster) => withConfiguredVersion(cluster, version)) : after;
   },
 };
@@ -175,7 +221,14 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
 export function writtenAgain(paths: readonly string[], files: HostFacts['files']): HostFacts['files'] {
   const written = paths.map((path) => {
     const now = files[path];
-    return [path, { type: 'later', after: 'kubeadm', ...(now !== undefined && 'mode' in now && now.mode !== undefined && { mode: now.mode }) }] as const;
+    return [
+      path,
+      {
+        type: 'later',
+        after: 'kubeadm',
+        ...(now !== undefined && 'mode' in now && now.mode !== undefined && { mode: now.mode }),
+      },
+    ] as const;
   });
   return { ...files, ...Object.fromEntries(written) };
 }

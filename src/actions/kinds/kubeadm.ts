@@ -1,8 +1,7 @@
 import { CLUSTER_LINKS, RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
-import { hostTraces, initState, joinProbes, joinState } from '../../facts/join-state.ts';
-import type { JoinState } from '../../facts/join-state.ts';
+import { hostTraces, initState, joinProbes, joinState, type JoinState } from '../../facts/join-state.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import {
   ADMIN_CONF,
@@ -19,14 +18,12 @@ import {
 } from '../../facts/kubernetes-paths.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import type { Content } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type Content } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { TOKEN_DESCRIPTION } from './tokens.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
-import type { Kind, Progress } from '../kind.ts';
-import { DRIFTED_EXIT, inputWords, inputsOf } from '../kind.ts';
+import { DRIFTED_EXIT, inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
 import { unpackMeanwhile } from './unpack-images-shell.ts';
@@ -38,7 +35,9 @@ export interface KubeadmInitAction {
   readonly node: string;
   /** etcd has the data of a backup. kubeadm must not replace its CoreDNS. */
   readonly keepsDns?: true;
-  /** The image that this CoreDNS gets. A backup from the middle of an upgrade has an older one, which new machines lack. */
+  /**
+   * The image that this CoreDNS gets. A backup from the middle of an upgrade has an older one, which new machines lack.
+   */
   readonly dnsImage?: string;
   readonly config: Content;
   /** The configuration disables kube-proxy. */
@@ -55,7 +54,10 @@ export interface KubeadmJoinAction {
   readonly firstImages?: readonly string[];
 }
 
-/** Removes everything of a cluster from the host. It does not change etcd's membership: an earlier step removes the member through another one. */
+/**
+ * Removes everything of a cluster from the host.
+ * It does not change etcd's membership: an earlier step removes the member through another one.
+ */
 export interface KubeadmResetAction {
   readonly kind: 'kubeadm-reset';
   readonly node: string;
@@ -63,7 +65,13 @@ export interface KubeadmResetAction {
   readonly endsCluster: boolean;
 }
 
-const progressOf: Record<JoinState, Progress> = { absent: 'absent', partial: 'partial', joined: 'done', foreign: 'unknown', unknown: 'unknown' };
+const progressOf: Record<JoinState, Progress> = {
+  absent: 'absent',
+  partial: 'partial',
+  joined: 'done',
+  foreign: 'unknown',
+  unknown: 'unknown',
+};
 
 const LATER: FileFact = { type: 'later', after: 'kubeadm' };
 const ABSENT: FileFact = { type: 'absent' };
@@ -72,12 +80,16 @@ const MARKS_GONE = { [INIT_MARK]: ABSENT, [JOIN_MARK]: ABSENT };
 /** kubeadm copies the proxy variables of its shell into shared objects (kubeadm util/env.go), so it gets none. */
 export const CLEAN_ENVIRONMENT = 'env -i PATH="$PATH" HOME=/root LC_ALL=C';
 
-const RUN = (words: string): string => `${CLEAN_ENVIRONMENT} kubeadm ${words.replace('CONFIG', '--config "$KW_IN/kubeadm.yaml"')}`;
+const RUN = (words: string): string =>
+  `${CLEAN_ENVIRONMENT} kubeadm ${words.replace('CONFIG', '--config "$KW_IN/kubeadm.yaml"')}`;
 
 const COMMANDS = {
   init: RUN('init CONFIG --skip-token-print'),
-  // With the phase skipped, kubeadm stores that the cluster has no CoreDNS (cmd/init.go). The second command corrects that.
-  'init without DNS': `${RUN('init CONFIG --skip-token-print --skip-phases=show-join-command,addon/coredns')}\n${RUN('init phase upload-config kubeadm CONFIG')}`,
+  // With the phase skipped, kubeadm stores that the cluster has no CoreDNS (cmd/init.go).
+  // The second command corrects that.
+  'init without DNS':
+    `${RUN('init CONFIG --skip-token-print --skip-phases=show-join-command,addon/coredns')}\n` +
+    RUN('init phase upload-config kubeadm CONFIG'),
   join: repeatJoin(RUN('join CONFIG')),
 } as const;
 
@@ -89,7 +101,8 @@ interface Around {
 
 /** The next step creates a CoreDNS that the backup lacks. */
 const setDnsImage = (image: string): string =>
-  `[ -z "$(${kubectl('-n', 'kube-system', 'get', 'deployment/coredns', '--ignore-not-found', '-o', 'name')})" ] || ${kubectl('-n', 'kube-system', 'set', 'image', 'deployment/coredns', `coredns=${image}`)}`;
+  `[ -z "$(${kubectl('-n', 'kube-system', 'get', 'deployment/coredns', '--ignore-not-found', '-o', 'name')})" ] || ` +
+  kubectl('-n', 'kube-system', 'set', 'image', 'deployment/coredns', `coredns=${image}`);
 
 function kubeadmScript(
   verb: keyof typeof COMMANDS,
@@ -100,7 +113,8 @@ function kubeadmScript(
   return {
     shell: [
       `(umask 077; cat ${inputWords(config)} > "$KW_IN/kubeadm.yaml")`,
-      // The mark is on the disk before kubeadm changes anything. After a power cut, kubewright then recognises its own half-done work.
+      // The mark is on the disk before kubeadm changes anything.
+      // After a power cut, kubewright then recognises its own half-done work.
       `${command('kw_ledger', mark, 'mark')}\n: > ${mark}\nsync ${mark} ${mark.slice(0, mark.lastIndexOf('/'))}`,
       ...meanwhile,
       COMMANDS[verb],
@@ -116,41 +130,91 @@ function kubeadmScript(
 function nextToJoin({ role, firstImages = [] }: KubeadmJoinAction): readonly string[] {
   if (role === 'control-plane') return [WAKE_KUBELET];
   // kubeadm makes this directory only on control planes. Without it, the kubelet logs an error every second.
-  return [command('mkdir', '-p', '-m', '700', MANIFESTS_DIR), ...(firstImages.length === 0 ? [] : [unpackMeanwhile(firstImages)])];
+  return [
+    command('mkdir', '-p', '-m', '700', MANIFESTS_DIR),
+    ...(firstImages.length === 0 ? [] : [unpackMeanwhile(firstImages)]),
+  ];
 }
 
 function filesAfter(role: 'control-plane' | 'worker', files: HostFacts['files']): HostFacts['files'] {
   const ofControlPlane = role === 'worker' ? [] : [...CONTROL_PLANE_COMPONENTS.map(manifestPath), ADMIN_CONF];
   const written = [...ofControlPlane, KUBELET_CONF, KUBELET_CONFIG, KUBELET_FLAGS, CLUSTER_CA];
-  return { ...files, ...Object.fromEntries(written.map((path) => [path, LATER])), [BOOTSTRAP_KUBELET_CONF]: ABSENT, ...MARKS_GONE };
+  return {
+    ...files,
+    ...Object.fromEntries(written.map((path) => [path, LATER])),
+    [BOOTSTRAP_KUBELET_CONF]: ABSENT,
+    ...MARKS_GONE,
+  };
 }
 
 function nodeAfter(node: string, isControlPlane: boolean): NodeFact {
-  return { name: node, isReady: false, isControlPlane, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: '' };
+  return {
+    name: node,
+    isReady: false,
+    isControlPlane,
+    internalIPs: [],
+    labels: {},
+    annotations: {},
+    taints: [],
+    podCIDR: '',
+    kubeletVersion: '',
+  };
 }
 
 function joinedHost({ files, units }: HostFacts, role: 'control-plane' | 'worker'): Partial<HostFacts> {
-  const kubelet = { load: 'loaded', enabled: 'enabled', mainPid: 0, ...units['kubelet.service'], active: 'active', startedWith: STARTED_LATER };
-  return { files: filesAfter(role, files), units: { ...units, 'kubelet.service': kubelet }, ...(role === 'control-plane' && { hasEtcdData: true }) };
+  const kubelet = {
+    load: 'loaded',
+    enabled: 'enabled',
+    mainPid: 0,
+    ...units['kubelet.service'],
+    active: 'active',
+    startedWith: STARTED_LATER,
+  };
+  return {
+    files: filesAfter(role, files),
+    units: { ...units, 'kubelet.service': kubelet },
+    ...(role === 'control-plane' && { hasEtcdData: true }),
+  };
 }
 
 function joinedCluster(cluster: ClusterFacts, node: string, role: 'control-plane' | 'worker'): ClusterFacts {
   const nodes = { ...cluster.nodes, [node]: nodeAfter(node, role === 'control-plane') };
   const workloads = withoutPodsOfNewNode(cluster.workloads);
   if (role === 'worker' || cluster.etcdMembers.state !== 'known') return { ...cluster, nodes, workloads };
-  const member = { id: '', name: node, peerURLs: [], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false };
-  return { ...cluster, nodes, workloads, etcdMembers: known([...cluster.etcdMembers.value.filter(({ name }) => name !== node), member]) };
+  const member = {
+    id: '',
+    name: node,
+    peerURLs: [],
+    clientURLs: [],
+    isLearner: false,
+    isHealthy: true,
+    isLeader: false,
+  };
+  return {
+    ...cluster,
+    nodes,
+    workloads,
+    etcdMembers: known([...cluster.etcdMembers.value.filter(({ name }) => name !== node), member]),
+  };
 }
 
 /** Each DaemonSet needs one more pod. The node can be Ready before that pod is. */
 function withoutPodsOfNewNode(workloads: ClusterFacts['workloads']): ClusterFacts['workloads'] {
-  return Object.fromEntries(Object.entries(workloads).map(([name, fact]) => [name, name.includes('/DaemonSet/') ? { ...fact, isRolledOut: false } : fact]));
+  return Object.fromEntries(
+    Object.entries(workloads).map(([name, fact]) => [
+      name,
+      name.includes('/DaemonSet/') ? { ...fact, isRolledOut: false } : fact,
+    ]),
+  );
 }
 
 const workload = { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] };
 
 type OfKubeProxy = Pick<ClusterFacts, 'configMaps' | 'workloads'>;
-const WITH_KUBE_PROXY: OfKubeProxy = { configMaps: { 'kube-system/kube-proxy': {} }, workloads: { 'kube-system/DaemonSet/kube-proxy': workload } };
+const WITH_KUBE_PROXY: OfKubeProxy = {
+  configMaps: { 'kube-system/kube-proxy': {} },
+  workloads: { 'kube-system/DaemonSet/kube-proxy': workload },
+};
 const WITHOUT_KUBE_PROXY: OfKubeProxy = { configMaps: {}, workloads: {} };
 
 /** The cluster that init creates, with the facts that later steps read. */
@@ -161,7 +225,12 @@ function initialCluster({ node, lacksKubeProxy }: KubeadmInitAction): ClusterFac
     uid: STARTED_LATER,
     version: STARTED_LATER,
     nodes: {},
-    configMaps: { 'kube-public/cluster-info': {}, 'kube-system/coredns': {}, 'kube-system/kubeadm-config': {}, ...ofProxy.configMaps },
+    configMaps: {
+      'kube-public/cluster-info': {},
+      'kube-system/coredns': {},
+      'kube-system/kubeadm-config': {},
+      ...ofProxy.configMaps,
+    },
     apiEndpoints: [],
     etcdMembers: known([]),
     workloads: { ...ofProxy.workloads, 'kube-system/Deployment/coredns': workload },
@@ -179,16 +248,23 @@ export const kubeadmInitKind: Kind<KubeadmInitAction> = {
   probes: () => [...joinProbes, { probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   progress: ({ node }, reading) => progressOf[initState(node, reading)],
   script: ({ config, keepsDns, dnsImage }) =>
-    kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config, { after: dnsImage === undefined ? [] : [setDnsImage(dnsImage)] }),
+    kubeadmScript(keepsDns === true ? 'init without DNS' : 'init', config, {
+      after: dnsImage === undefined ? [] : [setDnsImage(dnsImage)],
+    }),
   predict: (action, view) => {
-    const { host } = withHost(view, (facts) => joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'));
+    const { host } = withHost(view, (facts) =>
+      joinedHost({ ...facts, files: { ...facts.files, [SUPER_ADMIN_CONF]: LATER } }, 'control-plane'),
+    );
     return { host, cluster: known(initialCluster(action)) };
   },
 };
 
 export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   words: ({ node, role }) => `join ${node} as ${role === 'worker' ? 'a worker' : 'a control plane'} with kubeadm join`,
-  details: ({ config }) => ({ command: 'kubeadm join --config kubeadm.yaml', file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config } }),
+  details: ({ config }) => ({
+    command: 'kubeadm join --config kubeadm.yaml',
+    file: { path: 'kubeadm.yaml', mode: '0600', owner: 'root:root', content: config },
+  }),
   disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
@@ -201,12 +277,20 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
 };
 
 /**
- * Files that reset leaves and that a new join must not find. The first is named in the last lines that `kubeadm reset` prints. With the last one, pods would get addresses from the
- * range that the node had before.
+ * Files that reset leaves and that a new join must not find. The first is named in the last lines that `kubeadm reset`
+ * prints. With the last one, pods would get addresses from the range that the node had before.
  */
-const LEFT_BY_RESET = ['/etc/cni/net.d/*', '/etc/kubernetes/*.conf', '/etc/kubernetes/pki', '/var/lib/etcd/member', '/run/flannel'];
+const LEFT_BY_RESET = [
+  '/etc/cni/net.d/*',
+  '/etc/kubernetes/*.conf',
+  '/etc/kubernetes/pki',
+  '/var/lib/etcd/member',
+  '/run/flannel',
+];
 /** The bridge plugin keeps the address of an existing bridge, which does not fit the node's new range. */
-const REMOVE_LINKS = `for link in /sys/class/net/*; do case ${'$'}{link##*/} in ${CLUSTER_LINKS}) ip link delete "${'$'}{link##*/}" 2> /dev/null || : ;; esac; done`;
+const REMOVE_LINKS =
+  'for link in /sys/class/net/*; do ' +
+  `case ${'$'}{link##*/} in ${CLUSTER_LINKS}) ip link delete "${'$'}{link##*/}" 2> /dev/null || : ;; esac; done`;
 
 const RESET_PROGRESS = { none: 'done', some: 'absent', unknown: 'unknown' } as const satisfies Record<string, Progress>;
 
@@ -217,10 +301,13 @@ export const kubeadmResetKind: Kind<KubeadmResetAction> = {
   progress: (_action, reading) => RESET_PROGRESS[hostTraces(reading)],
   script: ({ node }) => ({
     shell: [
-      // The plan may be old, because somebody was asked before the run. The script cleans only half-done work of kubewright.
-      `[ -e ${INIT_MARK} ] || [ -e ${JOIN_MARK} ] || { printf '%s has joined since the plan was made\\n' ${quote(node)}; exit ${DRIFTED_EXIT}; }`,
+      // The plan may be old, because somebody was asked before the run.
+      // The script cleans only half-done work of kubewright.
+      `[ -e ${INIT_MARK} ] || [ -e ${JOIN_MARK} ] || ` +
+        `{ printf '%s has joined since the plan was made\\n' ${quote(node)}; exit ${DRIFTED_EXIT}; }`,
       // No etcd member depends on this data any more. An earlier step removed the member and checked that it is gone.
-      `${CLEAN_ENVIRONMENT} kubeadm reset --force --skip-phases=remove-etcd-member --cri-socket unix://${RUNTIME_SOCKET}`,
+      `${CLEAN_ENVIRONMENT} kubeadm reset --force ` +
+        `--skip-phases=remove-etcd-member --cri-socket unix://${RUNTIME_SOCKET}`,
       `rm -rf ${LEFT_BY_RESET.join(' ')}`,
       REMOVE_LINKS,
       `rm -f ${INIT_MARK} ${JOIN_MARK}`,
@@ -231,8 +318,18 @@ export const kubeadmResetKind: Kind<KubeadmResetAction> = {
     cluster: endsCluster ? unknown('there is no cluster yet') : view.cluster,
     host: withHost(view, ({ files, certificates }) => ({
       hasEtcdData: false,
-      certificates: Object.fromEntries(Object.entries(certificates).filter(([path]) => path !== KUBELET_SERVING_CERTIFICATE)),
-      files: { ...files, ...Object.fromEntries([...KUBEADM_TRACES, CLUSTER_CA, SUPER_ADMIN_CONF, INIT_MARK, JOIN_MARK].map((path) => [path, { type: 'absent' }])) },
+      certificates: Object.fromEntries(
+        Object.entries(certificates).filter(([path]) => path !== KUBELET_SERVING_CERTIFICATE),
+      ),
+      files: {
+        ...files,
+        ...Object.fromEntries(
+          [...KUBEADM_TRACES, CLUSTER_CA, SUPER_ADMIN_CONF, INIT_MARK, JOIN_MARK].map((path) => [
+            path,
+            { type: 'absent' },
+          ]),
+        ),
+      },
     })).host,
   }),
 };

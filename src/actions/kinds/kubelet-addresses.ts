@@ -21,11 +21,19 @@ const { namespace, name } = KUBELET_ADDRESSES;
 const FULL_NAME = `${namespace}/${name}`;
 
 export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
-  words: ({ addresses }) => `list the addresses of ${count(Object.keys(addresses).length, 'node')} for the serving certificates of their kubelets`,
+  words: ({ addresses }) =>
+    `list the addresses of ${count(Object.keys(addresses).length, 'node')} ` +
+    'for the serving certificates of their kubelets',
   details: () => ({ command: kubectl('-n', namespace, 'replace', 'configmap', name) }),
   probes: () => [],
   progress: ({ addresses }, reading) => {
-    const fact = reading.read(clusterKey(`${FULL_NAME} lists these nodes`, ({ configMaps }) => canonicalJson(configMaps[FULL_NAME] ?? {}) === canonicalJson(addresses), String));
+    const fact = reading.read(
+      clusterKey(
+        `${FULL_NAME} lists these nodes`,
+        ({ configMaps }) => canonicalJson(configMaps[FULL_NAME] ?? {}) === canonicalJson(addresses),
+        String,
+      ),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -36,12 +44,16 @@ export const kubeletAddressesKind: Kind<KubeletAddressesAction> = {
         `${command('printf', '%s', JSON.stringify(map))} > "$KW_IN/addresses.json"`,
         // Does not use `kubectl apply`, which would keep entries that somebody has added.
         `write() { ${kubectl()} "$1" --validate=false -f "$KW_IN/addresses.json"; }`,
-        `said=$(write replace 2>&1) || case $said in *'(NotFound)'*) write create ;; *) printf '%s\\n' "$said"; exit 1 ;; esac`,
+        "said=$(write replace 2>&1) || case $said in *'(NotFound)'*) write create ;; " +
+          `*) printf '%s\\n' "$said"; exit 1 ;; esac`,
         // The approver looks rarely at requests that stay pending, and often after a start.
         command('systemctl', 'try-restart', approver),
       ].join('\n'),
       inputs: [],
     };
   },
-  predict: ({ addresses }, view) => withCluster(view, ({ configMaps }) => ({ configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: addresses }) } })),
+  predict: ({ addresses }, view) =>
+    withCluster(view, ({ configMaps }) => ({
+      configMaps: { ...configMaps, ...foreignObjects({ [FULL_NAME]: addresses }) },
+    })),
 };

@@ -29,7 +29,10 @@ export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
   probes: () => [{ probe: 'certificate', path: KUBELET_SERVING_CERTIFICATE }],
   progress: ({ address }, reading) => {
     const fact = reading.read(
-      platformKey(`the kubelet has a serving certificate for ${address}`, ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(address) ?? false),
+      platformKey(
+        `the kubelet has a serving certificate for ${address}`,
+        ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(address) ?? false,
+      ),
     );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
@@ -38,12 +41,17 @@ export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
   script: ({ address, deadlineSeconds }) => ({
     shell: [
       `end=$(($(date +%s) + ${limit(deadlineSeconds)}))`,
-      `until [ -e ${KUBELET_SERVING_CERTIFICATE} ] && openssl x509 -in ${KUBELET_SERVING_CERTIFICATE} -noout -checkip ${quote(address)} 2>/dev/null | grep -q 'does match'; do`,
-      `  [ "$(date +%s)" -lt "$end" ] || { echo 'no control plane has approved its request. For the reason, run journalctl -u kubewright-kubelet-approver on the control planes'; exit 1; }`,
+      `until [ -e ${KUBELET_SERVING_CERTIFICATE} ] && openssl x509 -in ${KUBELET_SERVING_CERTIFICATE} ` +
+        `-noout -checkip ${quote(address)} 2>/dev/null | grep -q 'does match'; do`,
+      `  [ "$(date +%s)" -lt "$end" ] || { echo 'no control plane has approved its request. ` +
+        "For the reason, run journalctl -u kubewright-kubelet-approver on the control planes'; exit 1; }",
       '  sleep 0.2',
       'done',
     ].join('\n'),
     inputs: [],
   }),
-  predict: (action, view) => withHost(view, ({ certificates }) => ({ certificates: { ...certificates, [KUBELET_SERVING_CERTIFICATE]: certificateAfter(action) } })),
+  predict: (action, view) =>
+    withHost(view, ({ certificates }) => ({
+      certificates: { ...certificates, [KUBELET_SERVING_CERTIFICATE]: certificateAfter(action) },
+    })),
 };

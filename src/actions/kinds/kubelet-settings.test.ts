@@ -25,12 +25,21 @@ afterEach(() => root.remove());
 function kubelet(refuses: string): void {
   const isRefused = `grep -qF '${refuses}' ${root.at('config.yaml')}`;
   root.standIn('systemctl', `[ "$1" = show ] || exit 0; if ${isRefused}; then echo 3; else echo 0; fi`);
-  root.standIn('kubectl', `if ${isRefused}; then echo 'True 2000-01-01T00:00:00Z'; else echo "True $(date -u +%Y-%m-%dT%H:%M:%SZ)"; fi`);
+  root.standIn(
+    'kubectl',
+    `if ${isRefused}; then echo 'True 2000-01-01T00:00:00Z'; else echo "True $(date -u +%Y-%m-%dT%H:%M:%SZ)"; fi`,
+  );
 }
 
 const settings = (): Planned<Action> => ({
   role: 'goal',
-  action: { kind: 'kubelet-settings', node: 'w-1', path: root.at('config.yaml'), content: { text: sha256(NEW) }, was: { sha256: sha256(OLD), text: OLD } },
+  action: {
+    kind: 'kubelet-settings',
+    node: 'w-1',
+    path: root.at('config.yaml'),
+    content: { text: sha256(NEW) },
+    was: { sha256: sha256(OLD), text: OLD },
+  },
 });
 const run = () => root.run([settings()], { [sha256(NEW)]: NEW });
 const restarts = (): number => root.calls().filter((call) => call === 'systemctl restart kubelet.service').length;
@@ -38,7 +47,11 @@ const restarts = (): number => root.calls().filter((call) => call === 'systemctl
 it('starts the kubelet with the new settings and keeps the mode of the file', () => {
   kubelet('nothing');
   expect(run()).toMatchObject({ exitCode: 0 });
-  expect([readFileSync(root.at('config.yaml'), 'utf8'), statSync(root.at('config.yaml')).mode % 0o1000, restarts()]).toEqual([NEW, MODE, 1]);
+  expect([
+    readFileSync(root.at('config.yaml'), 'utf8'),
+    statSync(root.at('config.yaml')).mode % 0o1000,
+    restarts(),
+  ]).toEqual([NEW, MODE, 1]);
 });
 
 it('puts the old settings back where the kubelet does not start, and says why', () => {
@@ -46,7 +59,11 @@ it('puts the old settings back where the kubelet does not start, and says why', 
   const { exitCode, output } = run();
   expect(exitCode).toBe(1);
   expect(output.join('\n')).toContain('maxPods is wrong');
-  expect([readFileSync(root.at('config.yaml'), 'utf8'), statSync(root.at('config.yaml')).mode % 0o1000, restarts()]).toEqual([OLD, MODE, 2]);
+  expect([
+    readFileSync(root.at('config.yaml'), 'utf8'),
+    statSync(root.at('config.yaml')).mode % 0o1000,
+    restarts(),
+  ]).toEqual([OLD, MODE, 2]);
 });
 
 it('changes nothing where somebody has changed the file since', () => {

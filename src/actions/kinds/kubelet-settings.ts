@@ -5,15 +5,16 @@ import type { TextRef } from '../../plan/plan.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords } from '../kind.ts';
+import { inputWords, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { PUT_BACK_SHELL } from './put-back.ts';
 
 /** A file in which the kubelet records what it has assigned to pods. */
 export type KubeletState = 'cpu_manager_state' | 'memory_manager_state';
 
-/** A kubelet that runs with this configuration, and whose node is Ready. If it is not, the action restores the old file. */
+/**
+ * A kubelet that runs with this configuration, and whose node is Ready. If it is not, the action restores the old file.
+ */
 export interface KubeletSettingsAction {
   readonly kind: 'kubelet-settings';
   readonly node: string;
@@ -32,15 +33,23 @@ const MOST_STARTS = 3;
 
 const READY = '{range .status.conditions[?(@.type=="Ready")]}{.status} {.lastHeartbeatTime}{end}';
 
-/** A kubelet that runs would write the files again. Without them it starts with any policy, so they go before the settings change. */
+/**
+ * A kubelet that runs would write the files again.
+ * Without them it starts with any policy, so they go before the settings change.
+ */
 function withoutStates(states: readonly KubeletState[]): readonly string[] {
   return states.length === 0
     ? []
-    : [KUBELET_DATA_SHELL, `systemctl stop ${UNIT}`, `rm -f ${states.map((name) => `"$kw_kubelet_data/${name}"`).join(' ')}; sync "$kw_kubelet_data"`];
+    : [
+        KUBELET_DATA_SHELL,
+        `systemctl stop ${UNIT}`,
+        `rm -f ${states.map((name) => `"$kw_kubelet_data/${name}"`).join(' ')}; sync "$kw_kubelet_data"`,
+      ];
 }
 
 export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
-  words: ({ node, states = [] }) => `change the settings of ${node}'s kubelet${states.length === 0 ? '' : `, and remove its ${states.join(' and ')}`}`,
+  words: ({ node, states = [] }) =>
+    `change the settings of ${node}'s kubelet${states.length === 0 ? '' : `, and remove its ${states.join(' and ')}`}`,
   details: ({ path, content, was }) => ({
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: UNIT,
@@ -56,10 +65,13 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       command('kw_expect', path, was.sha256),
       PUT_BACK_SHELL,
       'restarts() { systemctl show -p NRestarts --value ' + UNIT + '; }',
-      // Uses the kubelet's own credentials, because a worker has no others. The last heartbeat must come from the process that was started with the new file.
+      // Uses the kubelet's own credentials, because a worker has no others.
+      // The last heartbeat must come from the process that was started with the new file.
       `is_ready() {`,
-      `  set -- $(command kubectl --kubeconfig ${KUBELET_CONF} --cache-dir /run/kubewright/kubectl-cache --request-timeout=${limit(5)}s ${command('get', 'node', node, '-o', `jsonpath=${READY}`)} 2>/dev/null)`,
-      `  [ "\${1:-}" = True ] && [ "$(printf '%s\\n' "$begin" "\${2:-}" | sort | head -n 1)" = "$begin" ] && [ "$(restarts)" = 0 ]`,
+      `  set -- $(command kubectl --kubeconfig ${KUBELET_CONF} --cache-dir /run/kubewright/kubectl-cache ` +
+        `--request-timeout=${limit(5)}s ${command('get', 'node', node, '-o', `jsonpath=${READY}`)} 2>/dev/null)`,
+      '  [ "${1:-}" = True ] && ' +
+        `[ "$(printf '%s\\n' "$begin" "\${2:-}" | sort | head -n 1)" = "$begin" ] && [ "$(restarts)" = 0 ]`,
       `}`,
       `begin=$(date -u +%Y-%m-%dT%H:%M:%SZ)`,
       ...withoutStates(states),
@@ -68,8 +80,13 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       `end=$(($(date +%s) + ${limit(READY_SECONDS)}))`,
       'until is_ready; do',
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(restarts)" -ge ${MOST_STARTS} ]; then`,
-      `    printf '%s\\n' ${quote(`${node} did not become Ready with the new settings of its kubelet. kubewright restored the old ones. Its messages:`)}`,
-      `    journalctl -u ${UNIT} --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}|err=' | tail -n 2 | cut -c 1-500`,
+      "    printf '%s\\n' " +
+        quote(
+          `${node} did not become Ready with the new settings of its kubelet. ` +
+            'kubewright restored the old ones. Its messages:',
+        ),
+      `    journalctl -u ${UNIT} --no-pager -o cat -n 200 2>&1 | ` +
+        "grep -E '^[EF][0-9]{4}|err=' | tail -n 2 | cut -c 1-500",
       ...withoutStates(states),
       `    ${command('kw_put_back', path)}`,
       `    systemctl restart ${UNIT}`,
@@ -87,7 +104,9 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       const unit = units[UNIT];
       return {
         files: { ...files, [path]: { type: 'file', sha256: content.text, sizeBytes: 0, mode, owner } },
-        ...(unit !== undefined && { units: { ...units, [UNIT]: { ...unit, active: 'active', startedWith: STARTED_LATER } } }),
+        ...(unit !== undefined && {
+          units: { ...units, [UNIT]: { ...unit, active: 'active', startedWith: STARTED_LATER } },
+        }),
       };
     }),
 };

@@ -11,7 +11,8 @@ let root: FakeRoot;
 beforeEach(() => {
   root = new FakeRoot();
   mkdirSync(root.at('/usr/local/bin'), { recursive: true });
-  for (const version of ['v1.36.3', 'v1.37.2']) writeFileSync(root.at(version), `#!/bin/sh\necho "Kubernetes ${version}"\n`, { mode: 0o755 });
+  for (const version of ['v1.36.3', 'v1.37.2'])
+    writeFileSync(root.at(version), `#!/bin/sh\necho "Kubernetes ${version}"\n`, { mode: 0o755 });
   symlinkSync(root.at('v1.37.2'), root.at(KUBELET));
   root.standIn('sleep');
   root.standIn('journalctl', `echo 'E1222 "command failed" err="unknown field"'`);
@@ -26,7 +27,10 @@ it('restores the kubelet that the step has replaced if the new one does not star
   root.standIn('systemctl', 'case $1 in show) echo 5 ;; esac');
   root.standIn('kubectl', `[ "$(readlink ${root.at(KUBELET)})" = ${root.at('v1.36.3')} ] && echo 'v1.36.3 True'`);
   const { exitCode, output } = run();
-  expect([exitCode, output.join('\n')]).toEqual([1, expect.stringMatching(/unknown field[^]*kubewright restored the old kubelet/)]);
+  expect([exitCode, output.join('\n')]).toEqual([
+    1,
+    expect.stringMatching(/unknown field[^]*kubewright restored the old kubelet/),
+  ]);
   expect(readlinkSync(root.at(KUBELET))).toBe(root.at('v1.36.3'));
   expect(root.calls()).toContain('systemctl restart kubelet.service');
 });

@@ -5,7 +5,10 @@ import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
-/** The running kubelet has this version, and its node is Ready. If that fails, the kubelet gets the program back that this step has replaced. */
+/**
+ * The running kubelet has this version, and its node is Ready.
+ * If that fails, the kubelet gets the program back that this step has replaced.
+ */
 export interface KubeletVersionAction {
   readonly kind: 'kubelet-version';
   readonly node: string;
@@ -23,7 +26,20 @@ const STATUS = 'jsonpath={.status.nodeInfo.kubeletVersion} {.status.conditions[?
 
 /** Uses the kubelet's own credentials, because a worker has no others. */
 const ask = (node: string): string =>
-  `command ${command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', STATUS)}`;
+  'command ' +
+  command(
+    'kubectl',
+    '--kubeconfig',
+    KUBELET_CONF,
+    '--cache-dir',
+    '/run/kubewright/kubectl-cache',
+    timeFlag('--request-timeout', 5),
+    'get',
+    'node',
+    node,
+    '-o',
+    STATUS,
+  );
 
 export const kubeletVersionKind: Kind<KubeletVersionAction> = {
   words: ({ node, version }) => `wait until the kubelet of ${node} runs ${version} and the node is Ready`,
@@ -43,7 +59,8 @@ export const kubeletVersionKind: Kind<KubeletVersionAction> = {
       'until is_new; do',
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(restarts)" -ge ${MOST_RESTARTS} ]; then`,
       `    printf '%s\\n' ${quote(`${node} did not become Ready with the kubelet ${version}. Its messages:`)}`,
-      `    journalctl -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}|err=|[Ee]rror' | tail -n 4 | cut -c 1-400`,
+      '    journalctl -u kubelet --no-pager -o cat -n 200 2>&1 | ' +
+        "grep -E '^[EF][0-9]{4}|err=|[Ee]rror' | tail -n 4 | cut -c 1-400",
       // An earlier run may have installed it. Then this step has nothing to restore.
       `    kw_program_back ${KUBELET} || exit 1`,
       `    kw_program_back ${KUBECTL} || :`,
@@ -51,7 +68,8 @@ export const kubeletVersionKind: Kind<KubeletVersionAction> = {
       `    old="$(${KUBELET} --version | cut -d' ' -f2) True"`,
       `    is_back() { [ "$(${ask(node)} 2>/dev/null)" = "$old" ]; }`,
       `    kw_until ${READY_SECONDS} ${quote(`${node} to be Ready again with its old kubelet`)} is_back`,
-      `    printf 'kubewright restored the old kubelet. %s takes no pods until an upgrade succeeds, or until: kubectl uncordon %s\\n' ${quote(node)} ${quote(node)}`,
+      "    printf 'kubewright restored the old kubelet. " +
+        `%s takes no pods until an upgrade succeeds, or until: kubectl uncordon %s\\n' ${quote(node)} ${quote(node)}`,
       '    exit 1',
       '  fi',
       '  sleep 1',

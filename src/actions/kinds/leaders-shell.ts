@@ -15,9 +15,11 @@ const LEASES = kubectl(
 );
 
 /**
- * Waits until the controller manager and the scheduler have both renewed their leases. They end when the only etcd member restarts, and then need about 20 s
- * to lead again. kubeadm's check `CreateJob` allows 15 s. It never fails, because the election can be switched off.
+ * Waits until the controller manager and the scheduler have both renewed their leases. They end when the only etcd
+ * member restarts, and then need about 20 s to lead again. kubeadm's check `CreateJob` allows 15 s.
+ * It never fails, because the election can be switched off.
  */
 export const AWAIT_LEADERS = `kw_leases() { ${LEASES} 2> /dev/null | grep -F '|'; }
 kw_are_renewed() { renewed=$(kw_leases) && ! echo "$renewed" | grep -qxF "$leases"; }
-if leases=$(kw_leases); then kw_pause=1 kw_until ${LEADER_SECONDS} 'the controller manager and the scheduler to lead' kw_are_renewed || :; fi`;
+if leases=$(kw_leases); then \
+kw_pause=1 kw_until ${LEADER_SECONDS} 'the controller manager and the scheduler to lead' kw_are_renewed || :; fi`;

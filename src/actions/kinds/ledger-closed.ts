@@ -1,22 +1,50 @@
 import { ledgerKey } from '../../facts/keys.ts';
 import { NO_LEDGER, hasRemains } from '../../facts/ledger/ledger-facts.ts';
-import { BACKUP_DIR, BLOB_DIR, INIT_MARK, INPUTS_DIR, JOIN_MARK, KEPT_DIR, LEDGER, OLD_SNAPSHOT_DIR, SALT, SNAPSHOT_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import {
+  BACKUP_DIR,
+  BLOB_DIR,
+  INIT_MARK,
+  INPUTS_DIR,
+  JOIN_MARK,
+  KEPT_DIR,
+  LEDGER,
+  OLD_SNAPSHOT_DIR,
+  SALT,
+  SNAPSHOT_DIR,
+  UPGRADE_DIR,
+} from '../../shell/remote-paths.ts';
 import { command } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
-/** Removes the ledger, because everything in it is undone. The number of the last run stays, so that the host still rejects earlier runs. */
+/**
+ * Removes the ledger, because everything in it is undone.
+ * The number of the last run stays, so that the host still rejects earlier runs.
+ */
 export interface LedgerClosedAction {
   readonly kind: 'ledger-closed';
   /** Descriptions of things that stay on the host. */
   readonly stays: readonly string[];
-  /** Names of copies that were not restored, because other software has changed the originals. They are moved to a directory that no later reset removes. */
+  /**
+   * Names of copies that were not restored, because other software has changed the originals.
+   * They are moved to a directory that no later reset removes.
+   */
   readonly keeps: readonly string[];
 }
 
 // The ledger goes last. While it exists, the next run continues one that died here.
 const REMOVE = [
-  command('rm', '-rf', BACKUP_DIR, BLOB_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, UPGRADE_DIR, INPUTS_DIR, '/run/kubewright/kubectl-cache'),
+  command(
+    'rm',
+    '-rf',
+    BACKUP_DIR,
+    BLOB_DIR,
+    SNAPSHOT_DIR,
+    OLD_SNAPSHOT_DIR,
+    UPGRADE_DIR,
+    INPUTS_DIR,
+    '/run/kubewright/kubectl-cache',
+  ),
   command('rm', '-f', INIT_MARK, JOIN_MARK, SALT, LEDGER),
 ].join('\n');
 
@@ -31,7 +59,9 @@ function keep(names: readonly string[]): readonly string[] {
 
 export const ledgerClosedKind: Kind<LedgerClosedAction> = {
   words: ({ stays }) => `close the ledger; what stays here: ${stays.join('; ') || 'nothing'}`,
-  details: ({ keeps }) => ({ command: [...keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)), REMOVE].join('\n') }),
+  details: ({ keeps }) => ({
+    command: [...keeps.map((name) => command('mv', `${BACKUP_DIR}/${name}`, KEPT_DIR)), REMOVE].join('\n'),
+  }),
   probes: () => [{ probe: 'ledger' }],
   progress: (_action, reading) => {
     const fact = reading.read(ledgerKey);

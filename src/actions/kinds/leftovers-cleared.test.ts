@@ -71,7 +71,10 @@ describe('the file of a masked unit', () => {
   it('is not written where the link leads elsewhere by now', () => {
     const path = root.at('containerd.service');
     symlinkSync('/opt/theirs', path);
-    const { exitCode } = root.run([goal(fileAction(wanted(path), { type: 'link', target: '/dev/null', targetSizeBytes: 0 }))], { [sha256(UNIT)]: UNIT });
+    const { exitCode } = root.run(
+      [goal(fileAction(wanted(path), { type: 'link', target: '/dev/null', targetSizeBytes: 0 }))],
+      { [sha256(UNIT)]: UNIT },
+    );
     expect([exitCode, readlinkSync(path)]).toEqual([75, '/opt/theirs']);
   });
 });

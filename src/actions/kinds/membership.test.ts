@@ -24,8 +24,12 @@ it.each([
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'etcdctl'), ETCDCTL, { mode: 0o755 });
   writeFileSync(join(directory, 'members'), OTHER + member);
-  const { script } = compileActions([{ role: 'goal', action: { kind: 'member-absent', node: '10.0.0.14:2380', peerURL: PEER, isUnstarted: true } }]);
+  const { script } = compileActions([
+    { role: 'goal', action: { kind: 'member-absent', node: '10.0.0.14:2380', peerURL: PEER, isUnstarted: true } },
+  ]);
   const shell = script.replace(/^export PATH=.*$/m, `export PATH=${directory}:/usr/bin:/bin`);
-  expect(spawnSync('sh', ['-c', shell], { cwd: directory, env: { KW_IN: directory, KW_NONCE: 'n' } }).status).toBe(exitCode);
+  expect(spawnSync('sh', ['-c', shell], { cwd: directory, env: { KW_IN: directory, KW_NONCE: 'n' } }).status).toBe(
+    exitCode,
+  );
   expect(readFileSync(join(directory, 'members'), 'utf8')).toBe(exitCode === 0 ? OTHER : OTHER + member);
 });

@@ -1,8 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { etcdctl, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
-import { DRIFTED_EXIT } from '../kind.ts';
+import { DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** Removes this node's etcd member through another member, and checks that it is gone. */
@@ -11,7 +10,9 @@ export interface MemberAbsentAction {
   readonly node: string;
   /** `https://10.0.0.12:2380`. It identifies a member that never started and therefore has no name. */
   readonly peerURL: string;
-  /** The plan saw a member that never finished its join. If it has become a voter since, it stays, and the action fails. */
+  /**
+   * The plan saw a member that never finished its join. If it has become a voter since, it stays, and the action fails.
+   */
   readonly isUnstarted?: true;
 }
 
@@ -33,7 +34,10 @@ export const memberAbsentKind: Kind<MemberAbsentAction> = {
     const fact = reading.read(
       clusterKey(
         `etcd members of ${node}`,
-        ({ etcdMembers }) => (etcdMembers.state === 'known' ? etcdMembers.value.filter(({ name, peerURLs }) => name === node || peerURLs.includes(peerURL)).length : undefined),
+        ({ etcdMembers }) =>
+          etcdMembers.state === 'known'
+            ? etcdMembers.value.filter(({ name, peerURLs }) => name === node || peerURLs.includes(peerURL)).length
+            : undefined,
         (count) => String(count ?? 'unknown'),
       ),
     );
@@ -41,10 +45,12 @@ export const memberAbsentKind: Kind<MemberAbsentAction> = {
     return fact.value === 0 ? 'done' : 'absent';
   },
   script: ({ node, peerURL, isUnstarted }) => ({
-    // `member list` prints ID, status, name, peer URLs, client URLs, learner. If the list cannot be read, the script fails.
+    // `member list` prints ID, status, name, peer URLs, client URLs, learner.
+    // If the list cannot be read, the script fails.
     shell: [
       `export KW_NODE=${quote(node)} KW_URL=${quote(peerURL)}`,
-      `ids() { printf '%s\\n' "$1" | awk -F', ' '$3 == ENVIRON["KW_NODE"] || index("," $4 ",", "," ENVIRON["KW_URL"] ",") {print $1}'; }`,
+      `ids() { printf '%s\\n' "$1" | awk -F', ' '$3 == ENVIRON["KW_NODE"] || ` +
+        `index("," $4 ",", "," ENVIRON["KW_URL"] ",") {print $1}'; }`,
       `members=$(${etcdctl('member', 'list')})`,
       ...(isUnstarted === true ? [STILL_UNSTARTED] : []),
       `for id in $(ids "$members"); do ${etcdctl('member', 'remove')} "$id"; done`,
@@ -56,7 +62,12 @@ export const memberAbsentKind: Kind<MemberAbsentAction> = {
   predict: ({ node, peerURL }, view) =>
     withCluster(view, ({ etcdMembers }) => ({
       etcdMembers:
-        etcdMembers.state === 'known' ? { state: 'known', value: etcdMembers.value.filter(({ name, peerURLs }) => name !== node && !peerURLs.includes(peerURL)) } : etcdMembers,
+        etcdMembers.state === 'known'
+          ? {
+              state: 'known',
+              value: etcdMembers.value.filter(({ name, peerURLs }) => name !== node && !peerURLs.includes(peerURL)),
+            }
+          : etcdMembers,
     })),
 };
 
@@ -72,5 +83,8 @@ export const nodeAbsentKind: Kind<NodeAbsentAction> = {
     return fact.value ? 'absent' : 'done';
   },
   script: ({ node }) => ({ shell: kubectl('delete', 'node', node, '--ignore-not-found'), inputs: [] }),
-  predict: ({ node }, view) => withCluster(view, ({ nodes }) => ({ nodes: Object.fromEntries(Object.entries(nodes).filter(([name]) => name !== node)) })),
+  predict: ({ node }, view) =>
+    withCluster(view, ({ nodes }) => ({
+      nodes: Object.fromEntries(Object.entries(nodes).filter(([name]) => name !== node)),
+    })),
 };

@@ -14,7 +14,9 @@ export interface ModeAction {
 
 function withMode(file: FileFact | undefined, { path, mode: wanted }: ModeAction): FileFact {
   if (file?.type === 'link') return file;
-  return file === undefined || file.type === 'absent' ? { type: 'later', after: path, mode: wanted } : { ...file, mode: wanted };
+  return file === undefined || file.type === 'absent'
+    ? { type: 'later', after: path, mode: wanted }
+    : { ...file, mode: wanted };
 }
 
 export const modeKind: Kind<ModeAction> = {
@@ -28,5 +30,10 @@ export const modeKind: Kind<ModeAction> = {
     return value.type === 'link' || ('mode' in value && value.mode === action.mode) ? 'done' : 'absent';
   },
   script: (action) => ({ shell: command('chmod', '--', action.mode, action.path), inputs: [] }),
-  predict: (action, view) => withFile(view, action.path, withMode(view.host.state === 'known' ? view.host.value.files[action.path] : undefined, action)),
+  predict: (action, view) =>
+    withFile(
+      view,
+      action.path,
+      withMode(view.host.state === 'known' ? view.host.value.files[action.path] : undefined, action),
+    ),
 };

@@ -10,8 +10,8 @@ import { withHost } from '../predict.ts';
 import { pluginCleanup } from './plugin-leftovers.ts';
 
 /**
- * Removes the cluster's network: its interfaces, its chains in the packet filter, and rules that lead to them. Also removes tables that are now empty and did
- * not exist before.
+ * Removes the cluster's network: its interfaces, its chains in the packet filter, and rules that lead to them.
+ * Also removes tables that are now empty and did not exist before.
  */
 export interface NetworkClearedAction {
   readonly kind: 'network-cleared';
@@ -25,44 +25,61 @@ export interface NetworkClearedAction {
 }
 
 /**
- * Turns a saved rule set into input for a restore. The restore removes these chains and the rules that lead to them, and keeps everything else. `KW_CHAINS` has
- * the names, with a blank before and after each.
- * It also removes chains whose names end with a digest, unless they are in `KW_KEPT`. kube-proxy makes such chains for each new pod of a service, and kube-router renames its own
- * after each change. So the drain of a node makes chains that the plan could not know.
+ * Turns a saved rule set into input for a restore. The restore removes these chains and the rules that lead to them,
+ * and keeps everything else. `KW_CHAINS` has the names, with a blank before and after each.
+ * It also removes chains whose names end with a digest, unless they are in `KW_KEPT`. kube-proxy makes such chains for
+ * each new pod of a service, and kube-router renames its own after each change.
+ * So the drain of a node makes chains that the plan could not know.
  */
 const REMOVE_CHAINS = `
 function listed(name, list) { return index(ENVIRON[list], " " name " ") > 0 }
-function generated(name) { return (match(name, /^KUBE-(SVC|SVL|EXT|FW|SEP|POD-FW|NWPLCY)-/) && length(name) == RLENGTH + 16) || (name ~ /^cali-/ && listed("cali-INPUT", "KW_CHAINS")) }
+function generated(name) { return (match(name, /^KUBE-(SVC|SVL|EXT|FW|SEP|POD-FW|NWPLCY)-/) \
+&& length(name) == RLENGTH + 16) || (name ~ /^cali-/ && listed("cali-INPUT", "KW_CHAINS")) }
 function ours(name) { return listed(name, "KW_CHAINS") || (generated(name) && !listed(name, "KW_KEPT")) }
 /^\\*/ { print; count = 0; next }
 /^:/ { name = substr($1, 2); if (ours(name)) { chains[++count] = name; print ":" name " - [0:0]" } next }
 /^-A/ && !ours($2) {
   # What a comment says is no part of the rule.
   bare = $0; gsub(/"([^"\\\\]|\\\\.)*"/, "", bare); n = split(bare, word, " ")
-  for (i = 3; i < n; i++) if ((word[i] == "-j" || word[i] == "-g") && ours(word[i + 1])) { sub(/^-A/, "-D"); print; break }
+  for (i = 3; i < n; i++) if ((word[i] == "-j" || word[i] == "-g") \
+&& ours(word[i + 1])) { sub(/^-A/, "-D"); print; break }
   next
 }
 /^COMMIT/ { for (i = 1; i <= count; i++) print "-X " chains[i]; print }`;
 
-/** The first pod of a node makes `cni0`, perhaps after the plan. With its old address, no pod would start after the node has joined again. */
+/**
+ * The first pod of a node makes `cni0`, perhaps after the plan.
+ * With its old address, no pod would start after the node has joined again.
+ */
 const REMOVE_LATER_LINKS = `if earlier=$(grep -sF '"what":"links"' ${LEDGER}); then
   for link in /sys/class/net/*; do
     link=\${link##*/}
-    case $link in ${CLUSTER_LINKS}) echo "$earlier" | grep -qwF "$link" || ip link delete "$link" 2> /dev/null || : ;; esac
+    case $link in ${CLUSTER_LINKS}) echo "$earlier" | grep -qwF "$link" \
+|| ip link delete "$link" 2> /dev/null || : ;; esac
   done
 fi`;
 
 /** `is_empty FAMILY NAME`: the table has no rules, only base chains that accept. */
-const IS_EMPTY = `is_empty() { ! nft list table "$1" "$2" 2>/dev/null | grep -qvE '^(table |[[:space:]]*(chain .*|type .* policy accept;|\\})?$)'; }`;
+const IS_EMPTY =
+  'is_empty() { ! nft list table "$1" "$2" 2>/dev/null | ' +
+  "grep -qvE '^(table |[[:space:]]*(chain .*|type .* policy accept;|\\})?$)'; }";
 
 export const networkClearedKind: Kind<NetworkClearedAction> = {
-  words: ({ links, chains }) => `remove the network of the cluster: ${count(links.length, 'interface')}, ${count(chains.length, 'chain')} of the packet filter`,
+  words: ({ links, chains }) =>
+    `remove the network of the cluster: ${count(links.length, 'interface')}, ` +
+    `${count(chains.length, 'chain')} of the packet filter`,
   details: ({ links, chains, tables }) => ({
     command: [
       ...pluginCleanup([...links, ...chains]).shown,
       ...links.map((link) => command('ip', 'link', 'delete', link)),
       ...(chains.length === 0 ? [] : [`iptables-restore --noflush   # without ${chains.join(' ')}`]),
-      ...tables.filter(isOfCluster).map((table) => `${command('nft', 'delete', 'table', ...table.split('/'))}${isUnshared(table) ? '' : '   # if no rule is left in it'}`),
+      ...tables
+        .filter(isOfCluster)
+        .map(
+          (table) =>
+            command('nft', 'delete', 'table', ...table.split('/')) +
+            (isUnshared(table) ? '' : '   # if no rule is left in it'),
+        ),
     ].join('\n'),
   }),
   probes: () => [{ probe: 'ledger' }],
@@ -78,24 +95,37 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
       ...pluginCleanup([...links, ...chains]).before,
       // If an interface is gone, it was removed together with its other end.
       ...links.map(
-        (link) => `if [ -e ${quote(`/sys/class/net/${link}`)} ]; then ${command('ip', 'link', 'delete', link)} 2>/dev/null || [ ! -e ${quote(`/sys/class/net/${link}`)} ]; fi`,
+        (link) =>
+          `if [ -e ${quote(`/sys/class/net/${link}`)} ]; then ` +
+          `${command('ip', 'link', 'delete', link)} 2>/dev/null || [ ! -e ${quote(`/sys/class/net/${link}`)} ]; fi`,
       ),
       REMOVE_LATER_LINKS,
       `export KW_CHAINS=${quote(` ${chains.filter((chain) => IS_CHAIN.test(chain)).join(' ')} `)}`,
       `export KW_KEPT=${quote(` ${kept.join(' ')} `)}`,
-      `for filter in $(kw_filters); do $filter-save 2>/dev/null | awk ${quote(REMOVE_CHAINS)} | $filter-restore --noflush; done`,
+      'for filter in $(kw_filters); do ' +
+        `$filter-save 2>/dev/null | awk ${quote(REMOVE_CHAINS)} | $filter-restore --noflush; done`,
       ...pluginCleanup([...links, ...chains]).after,
       ...(chains.includes(POLICY_CHAIN) ? [IP_SETS_SHELL, command('kw_ip_sets_away', POLICY_SETS)] : []),
       ...tables.filter(isOfCluster).map((table) => {
         const words = command(...table.split('/'));
-        return `if command -v nft > /dev/null${isUnshared(table) ? '' : ` && is_empty ${words}`}; then nft delete table ${words} 2>/dev/null || :; fi`;
+        return (
+          `if command -v nft > /dev/null${isUnshared(table) ? '' : ` && is_empty ${words}`}; then ` +
+          `nft delete table ${words} 2>/dev/null || :; fi`
+        );
       }),
     ].join('\n'),
     inputs: [],
   }),
   predict: (_action, view) =>
     withHost(view, ({ ledger }) =>
-      ledger === undefined ? {} : { ledger: { ...ledger, items: ledger.items.map((item) => (formOf(item) === 'names' ? { ...item, now: '' } : item)) } },
+      ledger === undefined
+        ? {}
+        : {
+            ledger: {
+              ...ledger,
+              items: ledger.items.map((item) => (formOf(item) === 'names' ? { ...item, now: '' } : item)),
+            },
+          },
     ),
 };
 

@@ -20,7 +20,8 @@ case "$*" in
   *' annotate '*=*) printf %s "\${last#*=}" > mark ;;
   *' annotate '*) : > mark ;;
   *' uncordon '*) rm -f cordoned ;;
-  *' drain '*) cp mark mark-at-drain; : > cordoned; [ ! -e blocked ] || { echo 'cannot delete Pods that declare no controller' >&2; exit 1; } ;;
+  *' drain '*) cp mark mark-at-drain; : > cordoned; \
+[ ! -e blocked ] || { echo 'cannot delete Pods that declare no controller' >&2; exit 1; } ;;
   *) echo "unexpected: $*" >&2; exit 2 ;;
 esac
 `;
@@ -34,9 +35,18 @@ function drain({ mark, isCordoned }: NodeState, isBlocked: boolean) {
   if (isCordoned) writeFileSync(at('cordoned'), '');
   if (isBlocked) writeFileSync(at('blocked'), '');
   const { script } = compileActions([{ role: 'means', action: { kind: 'node-drained', node: 'w-1' } }]);
-  const shell = script.replace(/^export PATH=.*$/m, `export PATH=${directory}:/usr/bin:/bin`).replaceAll('/run/kubewright', directory);
-  const { status } = spawnSync('sh', ['-c', `cd ${directory}\n${shell}`], { env: { KW_IN: directory, KW_NONCE: 'n', HOME: directory } });
-  return { status, markAtDrain: readFileSync(at('mark-at-drain'), 'utf8'), mark: readFileSync(at('mark'), 'utf8'), isCordoned: existsSync(at('cordoned')) };
+  const shell = script
+    .replace(/^export PATH=.*$/m, `export PATH=${directory}:/usr/bin:/bin`)
+    .replaceAll('/run/kubewright', directory);
+  const { status } = spawnSync('sh', ['-c', `cd ${directory}\n${shell}`], {
+    env: { KW_IN: directory, KW_NONCE: 'n', HOME: directory },
+  });
+  return {
+    status,
+    markAtDrain: readFileSync(at('mark-at-drain'), 'utf8'),
+    mark: readFileSync(at('mark'), 'utf8'),
+    isCordoned: existsSync(at('cordoned')),
+  };
 }
 
 const OURS = [

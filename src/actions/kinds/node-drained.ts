@@ -1,5 +1,4 @@
-import { DRAINED_ANNOTATION, isDrained } from '../../facts/cluster-facts.ts';
-import type { NodeFact } from '../../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, isDrained, type NodeFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { FactKey } from '../../plan/fact.ts';
@@ -8,42 +7,60 @@ import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
-import type { DrainPolicy } from '../../model/rollout.ts';
-import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import type { Eviction } from './evict-shell.ts';
-import { DELETE_SECONDS, drainCommand, evictShell } from './evict-shell.ts';
+import { DEFAULT_DRAIN, type DrainPolicy } from '../../model/rollout.ts';
+import { DELETE_SECONDS, drainCommand, evictShell, type Eviction } from './evict-shell.ts';
 import { TELL, awaitDetached } from './node-pods-shell.ts';
 
 /** Evicts the pods of workloads from a node within their disruption budgets, and waits for their volumes to detach. */
 export interface NodeDrainedAction extends Eviction {
   readonly kind: 'node-drained';
-  /** The node stays cordoned as if a person had done it, so no later run uncordons it. Nothing shows that such a drain has happened. */
+  /**
+   * The node stays cordoned as if a person had done it, so no later run uncordons it.
+   * Nothing shows that such a drain has happened.
+   */
   readonly stays?: true;
   /** If absent, `DEFAULT_DRAIN`. */
   readonly policy?: DrainPolicy;
 }
 
 /** Marks a node that leaves. An empty mark removes the annotation. */
-export const markShell = (node: string, mark: string): string => kubectl('annotate', 'node', node, '--overwrite', `${DRAINED_ANNOTATION}${mark === '' ? '-' : `=${mark}`}`);
-export const readMarkShell = (node: string): string => kubectl('get', 'node', node, '-o', `jsonpath={.metadata.annotations.${DRAINED_ANNOTATION.replaceAll('.', '\\.')}}`);
+export const markShell = (node: string, mark: string): string =>
+  kubectl('annotate', 'node', node, '--overwrite', `${DRAINED_ANNOTATION}${mark === '' ? '-' : `=${mark}`}`);
+export const readMarkShell = (node: string): string =>
+  kubectl('get', 'node', node, '-o', `jsonpath={.metadata.annotations.${DRAINED_ANNOTATION.replaceAll('.', '\\.')}}`);
 
-const hasPodsKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} has pods to move`, ({ nodes }) => nodes[node] !== undefined && !isDrained(nodes[node]), String);
+const hasPodsKey = (node: string): FactKey<View, boolean> =>
+  clusterKey(`${node} has pods to move`, ({ nodes }) => nodes[node] !== undefined && !isDrained(nodes[node]), String);
 
-/** The view after the node's pods have moved. Workloads that had pods there are not ready until the new ones are. `closed` keeps new pods away. */
+/**
+ * The view after the node's pods have moved. Workloads that had pods there are not ready until the new ones are.
+ * `closed` keeps new pods away.
+ */
 export function withDrained(view: View, node: string, closed: (now: NodeFact) => Partial<NodeFact>): View {
   return withCluster(view, ({ nodes, workloads }) => {
     const now = nodes[node];
     if (now === undefined) return {};
-    const moved = Object.entries(workloads).map(([name, fact]) => [name, !isDrained(now) && fact.podNodes.includes(node) ? { ...fact, isRolledOut: false } : fact] as const);
+    const moved = Object.entries(workloads).map(
+      ([name, fact]) =>
+        [name, !isDrained(now) && fact.podNodes.includes(node) ? { ...fact, isRolledOut: false } : fact] as const,
+    );
     const annotations = isDrained(now) ? now.annotations : { ...now.annotations, [DRAINED_ANNOTATION]: 'true' };
-    return { nodes: { ...nodes, [node]: { ...now, annotations, ...closed(now) } }, workloads: Object.fromEntries(moved) };
+    return {
+      nodes: { ...nodes, [node]: { ...now, annotations, ...closed(now) } },
+      workloads: Object.fromEntries(moved),
+    };
   });
 }
 
 /** The mark shows whether a later step may uncordon the node. */
-function annotationsAfter({ stays }: NodeDrainedAction, { annotations, isCordoned }: NodeFact): NodeFact['annotations'] {
+function annotationsAfter(
+  { stays }: NodeDrainedAction,
+  { annotations, isCordoned }: NodeFact,
+): NodeFact['annotations'] {
   const { [DRAINED_ANNOTATION]: mark = 'cordoned-before', ...others } = annotations;
-  return stays === true ? others : { ...others, [DRAINED_ANNOTATION]: isCordoned === true && mark === 'cordoned-before' ? mark : 'true' };
+  return stays === true
+    ? others
+    : { ...others, [DRAINED_ANNOTATION]: isCordoned === true && mark === 'cordoned-before' ? mark : 'true' };
 }
 
 const TIMED_OUT = { stop: '', delete: ', and then delete those that stay', leave: ', as far as they can' } as const;
@@ -57,20 +74,27 @@ function drainShell(action: NodeDrainedAction): string {
     evictShell(action, policy),
     `mark=$(${readMarkShell(node)})`,
     `was=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.spec.unschedulable}')})`,
-    // The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node. If a person cordoned it, it stays
-    // cordoned.
-    `case $was/$mark in true/ | true/cordoned-before) end=cordoned-before ;; *) end=true; ${markShell(node, 'begun')} ;; esac`,
-    `evict || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ${markShell(node, '')}; } > /dev/null; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
+    // The mark comes before the cordon. If the run dies here, the next one knows that kubewright cordoned the node.
+    // If a person cordoned it, it stays cordoned.
+    'case $was/$mark in true/ | true/cordoned-before) end=cordoned-before ;; ' +
+      `*) end=true; ${markShell(node, 'begun')} ;; esac`,
+    `evict || { [ "$end" = cordoned-before ] || { ${kubectl('uncordon', node)}; ` +
+      `${markShell(node, '')}; } > /dev/null; echo ${quote(`${node} could not be drained`)}; exit 1; }`,
     // A kubelet that is cut off confirms no unmounts. The volumes are released after its machine has stopped.
     ...(isCutOff === true ? [] : [awaitDetached(node, policy.volumeTimeoutSeconds)]),
-    stays === true ? markShell(node, '') : `if [ "$end" = true ]; then ${markShell(node, 'true')}; else ${markShell(node, 'cordoned-before')}; fi`,
+    stays === true
+      ? markShell(node, '')
+      : `if [ "$end" = true ]; then ${markShell(node, 'true')}; else ${markShell(node, 'cordoned-before')}; fi`,
   ].join('\n');
 }
 
 export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   words: ({ node, ends, policy = DEFAULT_DRAIN }) =>
-    `move the pods of ${node} to other nodes${TIMED_OUT[policy.podsThatStay]}${ends === undefined ? '' : `, and end ${ends.join(', ')}`}`,
-  details: (action) => ({ command: drainCommand(action, `--timeout=${(action.policy ?? DEFAULT_DRAIN).timeoutSeconds}s`) }),
+    `move the pods of ${node} to other nodes${TIMED_OUT[policy.podsThatStay]}` +
+    (ends === undefined ? '' : `, and end ${ends.join(', ')}`),
+  details: (action) => ({
+    command: drainCommand(action, `--timeout=${(action.policy ?? DEFAULT_DRAIN).timeoutSeconds}s`),
+  }),
   subject: ({ node }) => ({ node, advice: 'fix what keeps these pods, or change spec.rollout.drain' }),
   probes: () => [],
   progress: ({ node, stays }, reading) => {
@@ -83,5 +107,6 @@ export const nodeDrainedKind: Kind<NodeDrainedAction> = {
   }),
   script: (action) => ({ shell: drainShell(action), inputs: [] }),
   startsPods: true,
-  predict: (action, view) => withDrained(view, action.node, (now) => ({ isCordoned: true, annotations: annotationsAfter(action, now) })),
+  predict: (action, view) =>
+    withDrained(view, action.node, (now) => ({ isCordoned: true, annotations: annotationsAfter(action, now) })),
 };

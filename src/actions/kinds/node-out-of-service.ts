@@ -8,9 +8,9 @@ import { markShell, withDrained } from './node-drained.ts';
 import { HAS_ENDED, READ_POD, TELL, WARN_OF_FINALIZERS, awaitDetached, listPods } from './node-pods-shell.ts';
 
 /**
- * Lets the pods and volumes of a dead node start elsewhere. Kubernetes would wait forever for its kubelet, unless the node has the taint out-of-service. With
- * the taint, it deletes the pods by force and detaches their volumes (Kubernetes documentation, non-graceful node shutdown). On a node that still runs, the
- * taint causes data loss.
+ * Lets the pods and volumes of a dead node start elsewhere. Kubernetes would wait forever for its kubelet, unless the
+ * node has the taint out-of-service. With the taint, it deletes the pods by force and detaches their volumes
+ * (Kubernetes documentation, non-graceful node shutdown). On a node that still runs, the taint causes data loss.
  */
 export interface NodeOutOfServiceAction {
   readonly kind: 'node-out-of-service';
@@ -22,9 +22,13 @@ const TAINT = { key: OUT_OF_SERVICE, value: 'nodeshutdown', effect: 'NoExecute' 
 /** The controller that deletes these pods runs every 20 s. Storage drivers may need longer. */
 const FREE_WITHIN_SECONDS = 300;
 
-const taint = (node: string): string => kubectl('taint', 'node', node, '--overwrite', `${TAINT.key}=${TAINT.value}:${TAINT.effect}`);
+const taint = (node: string): string =>
+  kubectl('taint', 'node', node, '--overwrite', `${TAINT.key}=${TAINT.value}:${TAINT.effect}`);
 
-/** Pods that tolerate the taint stay until the Node object is deleted. A pod that was deleted by force has ended, even if a finalizer keeps its object. */
+/**
+ * Pods that tolerate the taint stay until the Node object is deleted.
+ * A pod that was deleted by force has ended, even if a finalizer keeps its object.
+ */
 const HOLDING = `holding() {
   printf '%s\\n' "$pods" | while ${READ_POD}; do
     [ "$taint" != obeys ] || [ "$sort" = static ] || ${HAS_ENDED} || printf ' pod %s' "$pod"
@@ -34,11 +38,20 @@ const HOLDING = `holding() {
 export const nodeOutOfServiceKind: Kind<NodeOutOfServiceAction> = {
   words: ({ node }) => `let the pods and volumes of ${node}, which is down, start elsewhere`,
   details: ({ node }) => ({ command: taint(node) }),
-  subject: ({ node }) => ({ node, advice: 'check the controller manager, or delete these pods with kubectl delete pod --force' }),
+  subject: ({ node }) => ({
+    node,
+    advice: 'check the controller manager, or delete these pods with kubectl delete pod --force',
+  }),
   probes: () => [],
   lasts: () => ({ mostSeconds: 2 * FREE_WITHIN_SECONDS }),
   progress: ({ node }, reading) => {
-    const fact = reading.read(clusterKey(`${node} has pods to release`, ({ nodes }) => nodes[node] !== undefined && !isReleased(nodes[node]), String));
+    const fact = reading.read(
+      clusterKey(
+        `${node} has pods to release`,
+        ({ nodes }) => nodes[node] !== undefined && !isReleased(nodes[node]),
+        String,
+      ),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'absent' : 'done';
   },
@@ -50,7 +63,8 @@ ${TELL}
 ${HOLDING}
 until=$(($(date +%s) + ${limit(FREE_WITHIN_SECONDS)}))
 while pods=$(${listPods(node)}) && held=$(holding) || held=' pods that the API server did not list'; [ -n "$held" ]; do
-  [ "$(date +%s)" -lt "$until" ] || { printf '%s still holds%s. The controller manager has not deleted them\\n' ${quote(node)} "$held"; exit 1; }
+  [ "$(date +%s)" -lt "$until" ] \
+|| { printf '%s still holds%s. The controller manager has not deleted them\\n' ${quote(node)} "$held"; exit 1; }
   tell "the controller manager to delete$held"; sleep 2
 done
 ${WARN_OF_FINALIZERS}
@@ -58,5 +72,8 @@ ${awaitDetached(node, FREE_WITHIN_SECONDS)}
 ${markShell(node, 'true')}`,
     inputs: [],
   }),
-  predict: ({ node }, view) => withDrained(view, node, ({ taints }) => ({ taints: [...taints.filter(({ key }) => key !== OUT_OF_SERVICE), TAINT] })),
+  predict: ({ node }, view) =>
+    withDrained(view, node, ({ taints }) => ({
+      taints: [...taints.filter(({ key }) => key !== OUT_OF_SERVICE), TAINT],
+    })),
 };

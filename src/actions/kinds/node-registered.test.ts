@@ -24,8 +24,10 @@ beforeEach(() => {
 });
 afterEach(() => root.remove());
 
-const register = () => root.run([{ role: 'goal', action: { kind: 'node-registered', node: 'w-1', hasFlannel: false } }]);
-const verbs = (): readonly string[] => root.calls().flatMap((call) => /get node|delete pod .*|systemctl .*/.exec(call)?.[0] ?? []);
+const register = () =>
+  root.run([{ role: 'goal', action: { kind: 'node-registered', node: 'w-1', hasFlannel: false } }]);
+const verbs = (): readonly string[] =>
+  root.calls().flatMap((call) => /get node|delete pod .*|systemctl .*/.exec(call)?.[0] ?? []);
 
 it('ends the pods of the deleted object before the kubelet is restarted, and none of a manifest', () => {
   const { exitCode, output } = register();

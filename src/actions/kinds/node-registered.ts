@@ -9,11 +9,17 @@ import { withCluster } from '../predict.ts';
 export interface NodeRegisteredAction {
   readonly kind: 'node-registered';
   readonly node: string;
-  /** The new object gets another range of pod addresses. The interface that flannel made for the old range would keep pods from starting. */
+  /**
+   * The new object gets another range of pod addresses.
+   * The interface that flannel made for the old range would keep pods from starting.
+   */
   readonly hasFlannel: boolean;
 }
 
-/** Labels and taint of a control plane, as `kubeadm init phase mark-control-plane` sets them. A kubelet may not set them itself. */
+/**
+ * Labels and taint of a control plane, as `kubeadm init phase mark-control-plane` sets them.
+ * A kubelet may not set them itself.
+ */
 export interface ControlPlaneMarkedAction {
   readonly kind: 'control-plane-marked';
   readonly node: string;
@@ -23,12 +29,13 @@ const PODS_SECONDS = 90;
 const REGISTERED_SECONDS = 60;
 
 /** Uses the node's own credentials, because a worker has no others. */
-const asNode = (...words: readonly string[]): string => command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', ...words);
+const asNode = (...words: readonly string[]): string =>
+  command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', ...words);
 const ofNode = (node: string): readonly string[] => ['--all-namespaces', '--field-selector', `spec.nodeName=${node}`];
 
 /**
- * Ends the pods of the old object first. The cluster has already released their addresses, and would delete the pods within a minute. Mirror pods of manifests
- * stay.
+ * Ends the pods of the old object first. The cluster has already released their addresses, and would delete the pods
+ * within a minute. Mirror pods of manifests stay.
  */
 function endPods(node: string): readonly string[] {
   const list = asNode(
@@ -36,19 +43,25 @@ function endPods(node: string): readonly string[] {
     'pods',
     ...ofNode(node),
     '--output',
-    'jsonpath={range .items[*]}{.metadata.namespace}{" "}{.metadata.name}{" "}{.metadata.annotations.kubernetes\\.io/config\\.source}{"\\n"}{end}',
+    'jsonpath={range .items[*]}{.metadata.namespace}{" "}{.metadata.name}{" ' +
+      '"}{.metadata.annotations.kubernetes\\.io/config\\.source}{"\\n"}{end}',
   );
   return [
     `pods() { all=$(${list}) && printf '%s\\n' "$all" | awk 'NF > 0 && $3 != "file" { print $1, $2 }'; }`,
     `none_left() { left=$(pods) && [ -z "$left" ]; }`,
-    `pods | while read -r space pod; do ${asNode('delete', 'pod', '--wait=false', '--ignore-not-found', '--namespace')} "$space" "$pod" < /dev/null; done`,
+    'pods | while read -r space pod; do ' +
+      `${asNode('delete', 'pod', '--wait=false', '--ignore-not-found', '--namespace')} ` +
+      '"$space" "$pod" < /dev/null; done',
     `kw_until ${PODS_SECONDS} ${quote(`the pods that ${node} had have ended`)} none_left`,
   ];
 }
 
 export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   words: ({ node }) => `restart the kubelet of ${node}, which then registers the node again`,
-  details: () => ({ command: 'systemctl restart kubelet.service', restarts: 'kubelet.service, after the pods of the deleted Node object have ended' }),
+  details: () => ({
+    command: 'systemctl restart kubelet.service',
+    restarts: 'kubelet.service, after the pods of the deleted Node object have ended',
+  }),
   probes: () => [],
   progress: ({ node }, reading) => {
     const fact = reading.read(clusterKey(`Node object ${node}`, ({ nodes }) => node in nodes, String));
@@ -63,7 +76,8 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
       'systemctl stop kubelet.service',
       ...(hasFlannel ? ['[ ! -e /sys/class/net/cni0 ] || ip link delete cni0', 'rm -f /run/flannel/subnet.env'] : []),
       'systemctl start kubelet.service',
-      `kw_until ${REGISTERED_SECONDS} ${quote(`${node} has registered`)} is_registered || { journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }`,
+      `kw_until ${REGISTERED_SECONDS} ${quote(`${node} has registered`)} is_registered || ` +
+        '{ journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }',
       'fi',
     ].join('\n'),
     inputs: [],
@@ -72,7 +86,17 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   predict: ({ node }, view) =>
     withCluster(view, ({ nodes }) => ({
       nodes: {
-        [node]: { name: node, isReady: false, isControlPlane: false, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: '' },
+        [node]: {
+          name: node,
+          isReady: false,
+          isControlPlane: false,
+          internalIPs: [],
+          labels: {},
+          annotations: {},
+          taints: [],
+          podCIDR: '',
+          kubeletVersion: '',
+        },
         ...nodes,
       },
     })),
@@ -82,14 +106,19 @@ const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
 const NO_BALANCER = 'node.kubernetes.io/exclude-from-external-load-balancers';
 
 const markCommands = (node: string): string =>
-  [kubectl('label', 'node', node, '--overwrite', `${CONTROL_PLANE}=`, `${NO_BALANCER}=`), kubectl('taint', 'node', node, '--overwrite', `${CONTROL_PLANE}:NoSchedule`)].join('\n');
+  [
+    kubectl('label', 'node', node, '--overwrite', `${CONTROL_PLANE}=`, `${NO_BALANCER}=`),
+    kubectl('taint', 'node', node, '--overwrite', `${CONTROL_PLANE}:NoSchedule`),
+  ].join('\n');
 
 export const controlPlaneMarkedKind: Kind<ControlPlaneMarkedAction> = {
   words: ({ node }) => `mark ${node} as a control plane`,
   details: ({ node }) => ({ command: markCommands(node) }),
   probes: () => [],
   progress: ({ node }, reading) => {
-    const fact = reading.read(clusterKey(`${node} is marked as a control plane`, ({ nodes }) => nodes[node]?.isControlPlane ?? false, String));
+    const fact = reading.read(
+      clusterKey(`${node} is marked as a control plane`, ({ nodes }) => nodes[node]?.isControlPlane ?? false, String),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -98,7 +127,10 @@ export const controlPlaneMarkedKind: Kind<ControlPlaneMarkedAction> = {
     withCluster(view, ({ nodes }) => {
       const now = nodes[node];
       if (now === undefined || now.isControlPlane) return {};
-      const taints = [...now.taints.filter(({ key }) => key !== CONTROL_PLANE), { key: CONTROL_PLANE, value: '', effect: 'NoSchedule' }];
+      const taints = [
+        ...now.taints.filter(({ key }) => key !== CONTROL_PLANE),
+        { key: CONTROL_PLANE, value: '', effect: 'NoSchedule' },
+      ];
       return { nodes: { ...nodes, [node]: { ...now, isControlPlane: true, taints } } };
     }),
 };

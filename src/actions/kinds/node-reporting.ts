@@ -5,8 +5,9 @@ import type { MeansKind } from '../kind.ts';
 import { podsOn, nodeWorksShell } from './node-works-shell.ts';
 
 /**
- * Waits until a control plane serves its pods again after the restart of its API server. Its kubelet reports only to that server. If the restart takes longer than the node's grace
- * period, the controller manager marks the node and its pods as not ready, and services drop those pods.
+ * Waits until a control plane serves its pods again after the restart of its API server. Its kubelet reports only to
+ * that server. If the restart takes longer than the node's grace period, the controller manager marks the node and its
+ * pods as not ready, and services drop those pods.
  */
 export interface NodeReportingAction {
   readonly kind: 'node-reporting';

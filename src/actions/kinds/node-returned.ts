@@ -16,7 +16,9 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
   details: ({ node }) => ({ command: kubectl('uncordon', node) }),
   probes: () => [],
   progress: ({ node }, reading) => {
-    const fact = reading.read(clusterKey(`${node} was to leave`, ({ nodes }) => DRAINED_ANNOTATION in (nodes[node]?.annotations ?? {}), String));
+    const fact = reading.read(
+      clusterKey(`${node} was to leave`, ({ nodes }) => DRAINED_ANNOTATION in (nodes[node]?.annotations ?? {}), String),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'absent' : 'done';
   },
@@ -34,9 +36,16 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
     withCluster(view, ({ nodes }) => {
       const now = nodes[node];
       if (now === undefined) return {};
-      const annotations = Object.fromEntries(Object.entries(now.annotations).filter(([name]) => name !== DRAINED_ANNOTATION));
+      const annotations = Object.fromEntries(
+        Object.entries(now.annotations).filter(([name]) => name !== DRAINED_ANNOTATION),
+      );
       const { isCordoned: _cordon, ...open } = now;
       const kept = now.annotations[DRAINED_ANNOTATION] === 'cordoned-before' ? now : open;
-      return { nodes: { ...nodes, [node]: { ...kept, annotations, taints: now.taints.filter(({ key }) => key !== OUT_OF_SERVICE) } } };
+      return {
+        nodes: {
+          ...nodes,
+          [node]: { ...kept, annotations, taints: now.taints.filter(({ key }) => key !== OUT_OF_SERVICE) },
+        },
+      };
     }),
 };

@@ -9,7 +9,12 @@ vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
 const KEPT = '/var/lib/kubewright/kept/before-restore-1';
 const MEMBER = '/var/lib/etcd/member/snap/db';
-const FILES = ['/etc/kubernetes/manifests/etcd.yaml', '/etc/kubernetes/pki/ca.key', '/etc/kubewright/api-server/encryption.json', MEMBER];
+const FILES = [
+  '/etc/kubernetes/manifests/etcd.yaml',
+  '/etc/kubernetes/pki/ca.key',
+  '/etc/kubewright/api-server/encryption.json',
+  MEMBER,
+];
 
 let root: FakeRoot;
 beforeEach(() => {
@@ -24,17 +29,30 @@ beforeEach(() => {
 afterEach(() => root.remove());
 
 /** Runs the action on a machine whose directories are all below the fake root. */
-function run(role: 'control-plane' | 'worker' = 'control-plane'): { readonly status: number | null; readonly stdout: string } {
+function run(role: 'control-plane' | 'worker' = 'control-plane'): {
+  readonly status: number | null;
+  readonly stdout: string;
+} {
   const moved = new RegExp(`(?<!${root.path})/(etc/kube|var/lib/etcd)`, 'g');
-  const script = root.scriptOf([{ role: 'means', action: { kind: 'node-set-aside', node: 'cp-1', role, directory: KEPT, unknownPods: [] } }]).replaceAll(moved, `${root.path}/$1`);
-  return spawnSync('sh', ['-c', `exec 2>&1\n${script}`], { encoding: 'utf8', env: { KW_IN: root.path, KW_NONCE: 'n', KW_RUN: 'r' }, cwd: '/' });
+  const script = root
+    .scriptOf([
+      { role: 'means', action: { kind: 'node-set-aside', node: 'cp-1', role, directory: KEPT, unknownPods: [] } },
+    ])
+    .replaceAll(moved, `${root.path}/$1`);
+  return spawnSync('sh', ['-c', `exec 2>&1\n${script}`], {
+    encoding: 'utf8',
+    env: { KW_IN: root.path, KW_NONCE: 'n', KW_RUN: 'r' },
+    cwd: '/',
+  });
 }
 
 const kept = (path: string): string => readFileSync(root.at('state/kept/before-restore-1', path), 'utf8');
 
 it('keeps the data and the keys, and leaves nothing from which the old cluster could start', () => {
   expect(run()).toMatchObject({ status: 0 });
-  expect(['kubernetes/manifests/etcd.yaml', 'kubernetes/pki/ca.key', 'encryption.json', 'member/snap/db'].map(kept)).toEqual(FILES.map((path) => `old ${path}`));
+  expect(
+    ['kubernetes/manifests/etcd.yaml', 'kubernetes/pki/ca.key', 'encryption.json', 'member/snap/db'].map(kept),
+  ).toEqual(FILES.map((path) => `old ${path}`));
   expect([FILES[0]!, FILES[2]!, MEMBER].filter((path) => existsSync(root.at(path)))).toEqual([]);
   expect(root.read('state/restore-begun')).toBe(SET_ASIDE);
   expect(root.calls()).toEqual(['systemctl stop kubelet']);
@@ -53,7 +71,10 @@ it('starts the kubelet again, and keeps the data in its place, if the copy fails
   const { status, stdout } = run();
   expect([status, stdout]).toEqual([1, expect.stringContaining('No space left')]);
   expect(FILES.filter((path) => !existsSync(root.at(path)))).toEqual([]);
-  expect(root.calls().filter((call) => call.startsWith('systemctl'))).toEqual(['systemctl stop kubelet', 'systemctl start kubelet']);
+  expect(root.calls().filter((call) => call.startsWith('systemctl'))).toEqual([
+    'systemctl stop kubelet',
+    'systemctl start kubelet',
+  ]);
   expect(existsSync(root.at('state/restore-begun'))).toBe(false);
 });
 

@@ -9,8 +9,9 @@ import type { MeansKind } from '../kind.ts';
 import { expectSpace } from './etcd-set-aside.ts';
 
 /**
- * The node has stopped for good, because a backup replaces its cluster. The data of etcd, the keys and all files of kubeadm are kept in a directory. The machine has the mark of an
- * interrupted join, so that the next action may clean it.
+ * The node has stopped for good, because a backup replaces its cluster. The data of etcd, the keys and all files of
+ * kubeadm are kept in a directory. The machine has the mark of an interrupted join,
+ * so that the next action may clean it.
  */
 export interface NodeSetAsideAction {
   readonly kind: 'node-set-aside';
@@ -29,16 +30,28 @@ const SHOWN = 10;
 function podWords(pods: readonly string[]): string {
   if (pods.length === 0) return '';
   const more = pods.length > SHOWN ? ` and ${pods.length - SHOWN} more` : '';
-  return `. ${count(pods.length, 'pod')} that the backup does not know ${pods.length === 1 ? 'ends' : 'end'}: ${pods.slice(0, SHOWN).join(', ')}${more}`;
+  return (
+    `. ${count(pods.length, 'pod')} that the backup does not know ${pods.length === 1 ? 'ends' : 'end'}: ` +
+    `${pods.slice(0, SHOWN).join(', ')}${more}`
+  );
 }
 
-/** No other command may create an empty cluster here until the backup is restored. The mark comes after etcd's data has gone, because with data it would mean that the restore has begun. */
-const MARK = [command('kw_ledger', RESTORE_MARK, 'mark'), `printf %s ${quote(SET_ASIDE)} > ${RESTORE_MARK}; sync ${RESTORE_MARK}`];
+/**
+ * No other command may create an empty cluster here until the backup is restored.
+ * The mark comes after etcd's data has gone, because with data it would mean that the restore has begun.
+ */
+const MARK = [
+  command('kw_ledger', RESTORE_MARK, 'mark'),
+  `printf %s ${quote(SET_ASIDE)} > ${RESTORE_MARK}; sync ${RESTORE_MARK}`,
+];
 
 export const nodeSetAsideKind: MeansKind<NodeSetAsideAction> = {
-  words: ({ node, directory, unknownPods }) => `stop everything on ${node}, and keep its data of etcd and its keys in ${directory}${podWords(unknownPods)}`,
+  words: ({ node, directory, unknownPods }) =>
+    `stop everything on ${node}, and keep its data of etcd and its keys in ${directory}${podWords(unknownPods)}`,
   details: ({ node, directory }) => ({
-    command: [command('cp', '-a', KUBERNETES_DIR, directory), command('mv', `${ETCD_DATA}/member`, directory)].join('\n'),
+    command: [command('cp', '-a', KUBERNETES_DIR, directory), command('mv', `${ETCD_DATA}/member`, directory)].join(
+      '\n',
+    ),
     restarts: `all pods on ${node}`,
   }),
   probes: () => joinProbes,
@@ -50,8 +63,10 @@ export const nodeSetAsideKind: MeansKind<NodeSetAsideAction> = {
       command('kw_ledger', JOIN_MARK, 'mark'),
       `: > ${JOIN_MARK}; sync ${JOIN_MARK}`,
       'kw_still',
-      `[ -e "$kept/kubernetes" ] || [ ! -d ${KUBERNETES_DIR} ] || { rm -rf "$kept/part"; cp -a ${KUBERNETES_DIR} "$kept/part"; sync; mv "$kept/part" "$kept/kubernetes"; }`,
-      `[ -e "$kept/encryption.json" ] || [ ! -e ${ENCRYPTION_CONFIG} ] || cp -a ${ENCRYPTION_CONFIG} "$kept/encryption.json"`,
+      `[ -e "$kept/kubernetes" ] || [ ! -d ${KUBERNETES_DIR} ] || ` +
+        `{ rm -rf "$kept/part"; cp -a ${KUBERNETES_DIR} "$kept/part"; sync; mv "$kept/part" "$kept/kubernetes"; }`,
+      `[ -e "$kept/encryption.json" ] || [ ! -e ${ENCRYPTION_CONFIG} ] || ` +
+        `cp -a ${ENCRYPTION_CONFIG} "$kept/encryption.json"`,
       // After a power failure, the kubelet would start an empty etcd from its manifest.
       `trap - EXIT; ${command('rm', '-f', ...MANIFESTS)}; sync`,
       // The backup may be older than the keys. Secrets in plain text could not be read with them.

@@ -1,7 +1,14 @@
 import { clusterKey } from '../../facts/keys.ts';
 import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
-import type { NodeRecord } from '../../facts/node-record.ts';
-import { OLD_ANNOTATIONS, RECORD_LABEL, RECORD_NAMESPACE, oldRecord, recordName, recordOf } from '../../facts/node-record.ts';
+import {
+  OLD_ANNOTATIONS,
+  RECORD_LABEL,
+  RECORD_NAMESPACE,
+  oldRecord,
+  recordName,
+  recordOf,
+  type NodeRecord,
+} from '../../facts/node-record.ts';
 import type { View } from '../../facts/snapshot.ts';
 import type { FactKey } from '../../plan/fact.ts';
 import { kubectl } from '../../shell/kubectl.ts';
@@ -31,11 +38,12 @@ export interface NodeSettingsAction {
 }
 
 export const taintId = ({ key, effect }: NodeTaint): string => `${key}:${effect}`;
-export const taintWord = ({ key, value, effect }: NodeTaint): string => (value === '' ? `${key}:${effect}` : `${key}=${value}:${effect}`);
+export const taintWord = ({ key, value, effect }: NodeTaint): string =>
+  value === '' ? `${key}:${effect}` : `${key}=${value}:${effect}`;
 
 /**
- * Labels and taints that kubewright has set and the cluster file no longer has. Contains only those that still exist, because kubectl fails to remove a missing
- * taint.
+ * Labels and taints that kubewright has set and the cluster file no longer has.
+ * Contains only those that still exist, because kubectl fails to remove a missing taint.
  */
 export interface Leftovers {
   readonly dropLabels: readonly string[];
@@ -45,13 +53,19 @@ export interface Leftovers {
   readonly dropsAnnotations: boolean;
 }
 
-function leftovers({ labels, taints }: Pick<NodeSettingsAction, 'labels' | 'taints'>, node: NodeFact | undefined, configMaps: ClusterFacts['configMaps']): Leftovers {
+function leftovers(
+  { labels, taints }: Pick<NodeSettingsAction, 'labels' | 'taints'>,
+  node: NodeFact | undefined,
+  configMaps: ClusterFacts['configMaps'],
+): Leftovers {
   const old = node && oldRecord(node, configMaps);
   const record = node?.record ?? old;
   const wanted = new Set(taints.map(taintId));
   const present = new Set(node?.taints.map(taintId));
   return {
-    dropLabels: (record?.labels ?? []).filter((key) => !Object.hasOwn(labels, key) && Object.hasOwn(node?.labels ?? {}, key)),
+    dropLabels: (record?.labels ?? []).filter(
+      (key) => !Object.hasOwn(labels, key) && Object.hasOwn(node?.labels ?? {}, key),
+    ),
     dropTaints: (record?.taints ?? []).filter((id) => !wanted.has(id) && present.has(id)),
     isRecorded: record !== undefined,
     dropsAnnotations: old !== undefined,
@@ -59,7 +73,11 @@ function leftovers({ labels, taints }: Pick<NodeSettingsAction, 'labels' | 'tain
 }
 
 /** Finds what `NodeSettingsAction` must remove. */
-export function droppedSettingsKey(node: string, labels: NodeSettingsAction['labels'], taints: readonly NodeTaint[]): FactKey<View, Leftovers> {
+export function droppedSettingsKey(
+  node: string,
+  labels: NodeSettingsAction['labels'],
+  taints: readonly NodeTaint[],
+): FactKey<View, Leftovers> {
   return clusterKey(
     `labels and taints of kubewright to remove from ${node}`,
     ({ nodes, configMaps }) => leftovers({ labels, taints }, nodes[node], configMaps),
@@ -73,35 +91,48 @@ function recordOfAction({ labels, taints }: NodeSettingsAction): NodeRecord | un
   return record.labels.length + record.taints.length === 0 ? undefined : record;
 }
 
-const hasOldAnnotations = ({ annotations }: NodeFact): boolean => Object.values(OLD_ANNOTATIONS).some((name) => Object.hasOwn(annotations, name));
+const hasOldAnnotations = ({ annotations }: NodeFact): boolean =>
+  Object.values(OLD_ANNOTATIONS).some((name) => Object.hasOwn(annotations, name));
 
 function isAsWanted(action: NodeSettingsAction, node: NodeFact | undefined): boolean {
   if (node === undefined) return false;
   const taints = new Set(node.taints.flatMap((taint) => [taintWord(taint), taintId(taint)]));
-  const hasWanted = Object.entries(action.labels).every(([key, value]) => node.labels[key] === value) && action.taints.every((taint) => taints.has(taintWord(taint)));
-  const hasDropped = action.dropLabels.some((key) => Object.hasOwn(node.labels, key)) || action.dropTaints.some((id) => taints.has(id));
+  const hasWanted =
+    Object.entries(action.labels).every(([key, value]) => node.labels[key] === value) &&
+    action.taints.every((taint) => taints.has(taintWord(taint)));
+  const hasDropped =
+    action.dropLabels.some((key) => Object.hasOwn(node.labels, key)) || action.dropTaints.some((id) => taints.has(id));
   const isRecorded = canonicalJson(node.record ?? null) === canonicalJson(recordOfAction(action) ?? null);
   return hasWanted && !hasDropped && isRecorded && !(action.dropsAnnotations === true && hasOldAnnotations(node));
 }
 
 /** `1 label and 2 taints`; empty if there are none. */
 function countsOf(labels: number, taints: number): string {
-  return [...(labels === 0 ? [] : [count(labels, 'label')]), ...(taints === 0 ? [] : [count(taints, 'taint')])].join(' and ');
+  return [...(labels === 0 ? [] : [count(labels, 'label')]), ...(taints === 0 ? [] : [count(taints, 'taint')])].join(
+    ' and ',
+  );
 }
 
 export const nodeSettingsKind: Kind<NodeSettingsAction> = {
   words: ({ node, labels, taints, dropLabels, dropTaints }) => {
     const set = countsOf(Object.keys(labels).length, taints.length);
     const removed = countsOf(dropLabels.length, dropTaints.length);
-    return [...(removed === '' ? [] : [`remove ${removed} from ${node}`]), ...(set === '' && removed !== '' ? [] : [`set ${set || 'no label and no taint'} on ${node}`])].join(
-      ', ',
-    );
+    return [
+      ...(removed === '' ? [] : [`remove ${removed} from ${node}`]),
+      ...(set === '' && removed !== '' ? [] : [`set ${set || 'no label and no taint'} on ${node}`]),
+    ].join(', ');
   },
   details: (action) => ({ command: commands(action).join('\n') }),
   probes: () => [],
   progress: (action, reading) => {
     // Reads only a yes or no, because the cluster itself adds and removes taints.
-    const fact = reading.read(clusterKey(`labels and taints of ${action.node} are as wanted`, ({ nodes }) => isAsWanted(action, nodes[action.node]), String));
+    const fact = reading.read(
+      clusterKey(
+        `labels and taints of ${action.node} are as wanted`,
+        ({ nodes }) => isAsWanted(action, nodes[action.node]),
+        String,
+      ),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -118,20 +149,31 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
       const annotations = Object.fromEntries(Object.entries(now.annotations).filter(([name]) => !old.has(name)));
       const { record: _before, ...rest } = now;
       const record = recordOfAction(action);
-      const after = { ...rest, labels: { ...Object.fromEntries(kept), ...labels }, taints: [...keptTaints, ...taints], annotations, ...(record !== undefined && { record }) };
+      const after = {
+        ...rest,
+        labels: { ...Object.fromEntries(kept), ...labels },
+        taints: [...keptTaints, ...taints],
+        annotations,
+        ...(record !== undefined && { record }),
+      };
       return { nodes: { ...nodes, [node]: after } };
     }),
 };
 
 function commands(action: NodeSettingsAction): readonly string[] {
   const { node, labels, taints, dropLabels, dropTaints } = action;
-  const labelWords = [...Object.entries(labels).map(([key, value]) => `${key}=${value}`), ...dropLabels.map((key) => `${key}-`)];
+  const labelWords = [
+    ...Object.entries(labels).map(([key, value]) => `${key}=${value}`),
+    ...dropLabels.map((key) => `${key}-`),
+  ];
   const taintWords = [...taints.map(taintWord), ...dropTaints.map((id) => `${id}-`)];
   return [
     ...(labelWords.length === 0 ? [] : [kubectl('label', 'node', node, '--overwrite', ...labelWords)]),
     ...(taintWords.length === 0 ? [] : [kubectl('taint', 'node', node, '--overwrite', ...taintWords)]),
     ...recordCommands(action),
-    ...(action.dropsAnnotations === true ? [kubectl('annotate', 'node', node, ...Object.values(OLD_ANNOTATIONS).map((name) => `${name}-`))] : []),
+    ...(action.dropsAnnotations === true
+      ? [kubectl('annotate', 'node', node, ...Object.values(OLD_ANNOTATIONS).map((name) => `${name}-`))]
+      : []),
   ];
 }
 
@@ -143,12 +185,18 @@ function recordCommands(action: NodeSettingsAction): readonly string[] {
   const [name, record] = [recordName(node), recordOfAction(action)];
   if (record === undefined) return [kubectl('-n', RECORD_NAMESPACE, 'delete', 'configmap', name, '--ignore-not-found')];
   const metadata = {
-    ...{ name, namespace: RECORD_NAMESPACE, labels: { 'app.kubernetes.io/managed-by': 'kubewright', [RECORD_LABEL.key]: RECORD_LABEL.value } },
+    ...{
+      name,
+      namespace: RECORD_NAMESPACE,
+      labels: { 'app.kubernetes.io/managed-by': 'kubewright', [RECORD_LABEL.key]: RECORD_LABEL.value },
+    },
     ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: node, uid: UID_MARK }],
   };
   const data = { labels: record.labels.join(','), taints: record.taints.join(',') };
   return [
     `uid=$(${kubectl('get', 'node', node, '-o', 'jsonpath={.metadata.uid}')})`,
-    `${command('printf', '%s', JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }))} | sed "s/${UID_MARK}/$uid/" | ${kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-')}`,
+    `${command('printf', '%s', JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }))} | ` +
+      `sed "s/${UID_MARK}/$uid/" | ` +
+      kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
   ];
 }

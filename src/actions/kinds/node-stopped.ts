@@ -1,28 +1,29 @@
 import { ledgerKey } from '../../facts/keys.ts';
-import { holdsContainers, losesRuntime } from '../../facts/ledger/ledger-facts.ts';
-import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
+import { holdsContainers, losesRuntime, type LedgerFacts, type LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { CONTAINERS_SHELL, RUNTIME_SOCKET, TASKS_DIR } from '../../shell/ledger-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { Kind } from '../kind.ts';
-import { DRIFTED_EXIT } from '../kind.ts';
+import { DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { asPlanned } from './as-planned.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 
 /**
- * Stops everything of a cluster on the host: the kubelet, all containers, and kubewright's runtime. It ignores etcd's membership, because the whole cluster
- * ends.
+ * Stops everything of a cluster on the host: the kubelet, all containers, and kubewright's runtime.
+ * It ignores etcd's membership, because the whole cluster ends.
  */
 export interface NodeStoppedAction {
   readonly kind: 'node-stopped';
   /** Units of the ledger, in the order in which they stop. Units that start containers come first. */
   readonly units: readonly string[];
-  /** Paths that are restored afterwards. If a file among them differs from what the plan saw, the script fails before it stops anything. */
+  /**
+   * Paths that are restored afterwards. If a file among them differs from what the plan saw,
+   * the script fails before it stops anything.
+   */
   readonly items: readonly LedgerItem[];
   /**
-   * Other software's containers, as `NAMESPACE/ID`. They end with the runtime, because its directories are removed. If the host has more of them, the script
-   * fails before it stops anything.
+   * Other software's containers, as `NAMESPACE/ID`. They end with the runtime, because its directories are removed.
+   * If the host has more of them, the script fails before it stops anything.
    */
   readonly others: readonly string[];
 }
@@ -34,13 +35,15 @@ const ASKED_SECONDS = 30;
 const ENDED_SECONDS = 30;
 
 /**
- * Everything below these is mounted by the kubelet, or by the runtime for its containers. Other software's containers are in other namespaces of containerd.
+ * Everything below these is mounted by the kubelet, or by the runtime for its containers.
+ * Other software's containers are in other namespaces of containerd.
  */
 const MOUNTED_BELOW = ['/var/lib/kubelet', `${TASKS_DIR}/k8s.io`, '/run/containerd/io.containerd.grpc.v1.cri'];
 
 /**
- * `kw_networks`: names of the pods' network namespaces. They come from the configuration of the containers and, if it answers, from the runtime. Only the
- * runtime knows those of pods whose containers have ended. Other users of CNI plugins have similar names in the same directory.
+ * `kw_networks`: names of the pods' network namespaces. They come from the configuration of the containers and, if it
+ * answers, from the runtime. Only the runtime knows those of pods whose containers have ended.
+ * Other users of CNI plugins have similar names in the same directory.
  */
 const NETWORKS = `
 kw_networks() {
@@ -48,18 +51,26 @@ kw_networks() {
   {
     cat ${TASKS_DIR}/k8s.io/*/config.json 2>/dev/null || :
     if [ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then
-      pods=$(timeout ${limit(ASKED_SECONDS)} ${command(...CRICTL)} pods -q 2>/dev/null) && [ -n "$pods" ] && timeout ${limit(ASKED_SECONDS)} ${command(...CRICTL)} inspectp $pods 2>/dev/null || :
+      pods=$(timeout ${limit(ASKED_SECONDS)} ${command(...CRICTL)} pods -q 2>/dev/null) && [ -n "$pods" ] \
+&& timeout ${limit(ASKED_SECONDS)} ${command(...CRICTL)} inspectp $pods 2>/dev/null || :
     fi
   } | grep -oE '/netns/cni-[A-Za-z0-9-]+"' | sed 's|^/netns/||; s|"$||' | sort -u
 }`.trim();
 
-/** Fails as drifted if other software has started a container since the plan was made, because no `--allow` covers it. */
+/**
+ * Fails as drifted if other software has started a container since the plan was made, because no `--allow` covers it.
+ */
 function noMoreOf(others: readonly string[]): string {
   const come = `printf '%s: a container of other software that is not in the plan\\n' "$one"; exit ${DRIFTED_EXIT}`;
-  return `for one in $(kw_others); do case ${quote(` ${others.join(' ')} `)} in *" $one "*) ;; *) ${come} ;; esac; done`;
+  return (
+    'for one in $(kw_others); do ' + `case ${quote(` ${others.join(' ')} `)} in *" $one "*) ;; *) ${come} ;; esac; done`
+  );
 }
 
-/** `kw_is_contained`: whether `kw_contained` finds all containers of Kubernetes. With `cgroupRoot`, the kubelet puts them elsewhere. */
+/**
+ * `kw_is_contained`: whether `kw_contained` finds all containers of Kubernetes.
+ * With `cgroupRoot`, the kubelet puts them elsewhere.
+ */
 const IS_CONTAINED = `
 kw_is_contained() {
   inside=" $(kw_contained | tr '\\n' ' ')"
@@ -70,24 +81,36 @@ kw_is_contained() {
 }`.trim();
 
 /**
- * Through the runtime, the network plugin gets the addresses of pods back, and the runtime forgets them. Neither is needed if all pods use the host's network and the runtime's
- * directories are removed. The script then ends the processes itself, if it finds all of them.
+ * Through the runtime, the network plugin gets the addresses of pods back, and the runtime forgets them. Neither is
+ * needed if all pods use the host's network and the runtime's directories are removed.
+ * The script then ends the processes itself, if it finds all of them.
  */
 function removePods(givenBack: readonly LedgerItem[]): string {
   const isNeeded = losesRuntime(givenBack) ? '{ [ -n "$networks" ] || ! kw_is_contained; } && ' : '';
-  const remove = `timeout ${limit(PODS_SECONDS)} ${command(...REMOVE_PODS)} > /dev/null || printf 'the container runtime could not remove all pods. kubewright kills their processes\\n'`;
+  const remove =
+    `timeout ${limit(PODS_SECONDS)} ${command(...REMOVE_PODS)} > /dev/null || ` +
+    "printf 'the container runtime could not remove all pods. kubewright kills their processes\\n'";
   return `${IS_CONTAINED}\nif ${isNeeded}[ -S ${RUNTIME_SOCKET} ] && command -v crictl > /dev/null; then ${remove}; fi`;
 }
 
 /** Pattern for the namespaces of these containers. */
-const namespacesOf = (others: readonly string[]): string => [...new Set(others.map((one) => one.split('/')[0] ?? ''))].map((name) => name.replaceAll('.', '\\.')).join('|');
+const namespacesOf = (others: readonly string[]): string =>
+  [...new Set(others.map((one) => one.split('/')[0] ?? ''))].map((name) => name.replaceAll('.', '\\.')).join('|');
 
 const isStopped = ({ items, containers, others: left }: LedgerFacts, { units, others }: NodeStoppedAction): boolean =>
-  containers === 0 && !others.some((one) => left.includes(one)) && items.every(({ what, path, now }) => what !== 'unit' || !units.includes(path) || now.endsWith(' inactive'));
+  containers === 0 &&
+  !others.some((one) => left.includes(one)) &&
+  items.every(({ what, path, now }) => what !== 'unit' || !units.includes(path) || now.endsWith(' inactive'));
 
 export const nodeStoppedKind: Kind<NodeStoppedAction> = {
-  words: ({ units, others }) => `stop ${[...units, 'every container of Kubernetes', ...others.map((one) => `container ${one} of other software`)].join(', ')}`,
-  details: ({ units }) => ({ command: [...units.map((unit) => command('systemctl', 'stop', unit)), command(...REMOVE_PODS)].join('\n') }),
+  words: ({ units, others }) =>
+    'stop ' +
+    [...units, 'every container of Kubernetes', ...others.map((one) => `container ${one} of other software`)].join(
+      ', ',
+    ),
+  details: ({ units }) => ({
+    command: [...units.map((unit) => command('systemctl', 'stop', unit)), command(...REMOVE_PODS)].join('\n'),
+  }),
   probes: () => [{ probe: 'ledger' }],
   progress: (action, reading) => {
     const fact = reading.read(ledgerKey);
@@ -114,14 +137,21 @@ export const nodeStoppedKind: Kind<NodeStoppedAction> = {
       `systemctl stop kubepods.slice 2>/dev/null || :`,
       KUBELET_DATA_SHELL,
       `for below in ${command(...MOUNTED_BELOW)} "$kw_kubelet_data"; do kw_unmount "$below"; done`,
-      `for network in $networks; do pod=/run/netns/$network; [ ! -e "$pod" ] || { umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }; done`,
+      'for network in $networks; do pod=/run/netns/$network; [ ! -e "$pod" ] || ' +
+        '{ umount "$pod" 2>/dev/null || umount -l "$pod" 2>/dev/null || :; rm -f "$pod"; }; done',
     ].join('\n'),
     inputs: [],
   }),
   predict: ({ units, others }, view) =>
     withHost(view, ({ ledger }) => {
       if (ledger === undefined) return {};
-      const items = ledger.items.map((item) => (item.what === 'unit' && units.includes(item.path) ? { ...item, now: `${item.now.split(' ')[0] ?? ''} inactive` } : item));
-      return { ledger: { ...ledger, items, containers: 0, others: ledger.others.filter((one) => !others.includes(one)) } };
+      const items = ledger.items.map((item) =>
+        item.what === 'unit' && units.includes(item.path)
+          ? { ...item, now: `${item.now.split(' ')[0] ?? ''} inactive` }
+          : item,
+      );
+      return {
+        ledger: { ...ledger, items, containers: 0, others: ledger.others.filter((one) => !others.includes(one)) },
+      };
     }),
 };

@@ -3,8 +3,7 @@ import type { ClusterFacts, WorkloadFact } from '../../facts/cluster-facts.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords } from '../kind.ts';
+import { inputWords, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** Annotation with the digest of what was applied. kubewright recognises applied objects by it. */
@@ -15,7 +14,10 @@ export interface ObjectsAction {
   readonly kind: 'objects';
   readonly title: string;
   readonly objects: TextRef;
-  /** `namespace/Kind/name` of the workload that has the annotation, or `namespace/ConfigMap/name`, which has the digest as an entry. */
+  /**
+   * `namespace/Kind/name` of the workload that has the annotation, or `namespace/ConfigMap/name`,
+   * which has the digest as an entry.
+   */
   readonly digestHolder: string;
   readonly digest: string;
   /** Objects that somebody has changed or deleted since, as `kind/name`. */
@@ -32,7 +34,9 @@ function configMapOf(digestHolder: string): string | undefined {
 
 function appliedDigest({ workloads, configMaps }: ClusterFacts, digestHolder: string): string | undefined {
   const map = configMapOf(digestHolder);
-  return map === undefined ? workloads[digestHolder]?.annotations[APPLIED_ANNOTATION] : configMaps[map]?.[APPLIED_DIGEST_ENTRY];
+  return map === undefined
+    ? workloads[digestHolder]?.annotations[APPLIED_ANNOTATION]
+    : configMaps[map]?.[APPLIED_DIGEST_ENTRY];
 }
 
 /** The digest that was last applied with this object. */
@@ -45,17 +49,22 @@ export const appliedKey = (digestHolder: string) =>
 
 const EMPTY: WorkloadFact = { annotations: {}, desired: 0, ready: 0, isRolledOut: false, podNodes: [] };
 
-/** The command that prints the objects. People and autoscalers may scale the Deployment of an add-on, so it keeps its number of replicas unless that is 0. */
+/**
+ * The command that prints the objects. People and autoscalers may scale the Deployment of an add-on, so it keeps its
+ * number of replicas unless that is 0.
+ */
 function withItsReplicas(digestHolder: string): string {
   const [namespace, kind, name = ''] = digestHolder.split('/');
   if (namespace !== 'kube-system' || kind !== 'Deployment') return 'cat';
-  return `replicas=$(${kubectl('-n', namespace, 'get', 'deployment', name, '--ignore-not-found', '-o', 'jsonpath={.spec.replicas}')})
+  return `replicas=\
+$(${kubectl('-n', namespace, 'get', 'deployment', name, '--ignore-not-found', '-o', 'jsonpath={.spec.replicas}')})
 case $replicas in '' | 0 | *[!0-9]*) scaled= ;; *) scaled="s/^  replicas: .*/  replicas: $replicas/" ;; esac
 sed "$scaled"`;
 }
 
 export const objectsKind: Kind<ObjectsAction> = {
-  words: ({ title, changed = [] }) => `apply ${title}${changed.length === 0 ? '' : `, because ${changed.join(', ')} was changed`}`,
+  words: ({ title, changed = [] }) =>
+    `apply ${title}${changed.length === 0 ? '' : `, because ${changed.join(', ')} was changed`}`,
   details: ({ title, objects: content }) => ({
     command: kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
     file: { path: `${title}.yaml`, mode: '0600', owner: 'root:root', content: [content] },
@@ -65,21 +74,49 @@ export const objectsKind: Kind<ObjectsAction> = {
     const fact = reading.read(appliedKey(digestHolder));
     if (fact.state !== 'known') return 'unknown';
     const isChanged =
-      changed.length > 0 && reading.read(clusterKey(`${changed.join(', ')} changed`, ({ objects: seen }) => changed.some((name) => seen?.[name] !== undefined), String));
-    return fact.value === digest && (isChanged === false || (isChanged.state === 'known' && !isChanged.value)) ? 'done' : 'absent';
+      changed.length > 0 &&
+      reading.read(
+        clusterKey(
+          `${changed.join(', ')} changed`,
+          ({ objects: seen }) => changed.some((name) => seen?.[name] !== undefined),
+          String,
+        ),
+      );
+    return fact.value === digest && (isChanged === false || (isChanged.state === 'known' && !isChanged.value))
+      ? 'done'
+      : 'absent';
   },
   script: ({ objects: content, digestHolder }) => ({
-    shell: `${withItsReplicas(digestHolder)} ${inputWords([content])} | ${kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-')}`,
+    shell:
+      `${withItsReplicas(digestHolder)} ${inputWords([content])} | ` +
+      kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-'),
     inputs: [content],
   }),
   startsPods: true,
   predict: ({ digestHolder, digest, changed = [] }, view) =>
     withCluster(view, ({ workloads, configMaps, objects: seen }) => {
       // Removes the changed objects from the facts. Their new state is known only after the next look.
-      const left = seen && changed.length > 0 ? { objects: Object.fromEntries(Object.entries(seen).filter(([name]) => !changed.includes(name))) } : {};
+      const left =
+        seen && changed.length > 0
+          ? { objects: Object.fromEntries(Object.entries(seen).filter(([name]) => !changed.includes(name))) }
+          : {};
       const map = configMapOf(digestHolder);
-      if (map !== undefined) return { ...left, configMaps: { ...configMaps, [map]: { ...configMaps[map], [APPLIED_DIGEST_ENTRY]: foreign(digest) } } };
+      if (map !== undefined)
+        return {
+          ...left,
+          configMaps: { ...configMaps, [map]: { ...configMaps[map], [APPLIED_DIGEST_ENTRY]: foreign(digest) } },
+        };
       const now = workloads[digestHolder] ?? EMPTY;
-      return { ...left, workloads: { ...workloads, [digestHolder]: { ...now, isRolledOut: false, annotations: { ...now.annotations, [APPLIED_ANNOTATION]: digest } } } };
+      return {
+        ...left,
+        workloads: {
+          ...workloads,
+          [digestHolder]: {
+            ...now,
+            isRolledOut: false,
+            annotations: { ...now.annotations, [APPLIED_ANNOTATION]: digest },
+          },
+        },
+      };
     }),
 };

@@ -14,16 +14,25 @@ export interface PackagesAction {
   readonly manager: 'apt' | 'dnf';
   readonly names: readonly string[];
   /**
-   * Units of these packages that must never run. They are masked before the installation. If a package is already installed, its unit belongs to somebody else
-   * and stays as it is.
+   * Units of these packages that must never run. They are masked before the installation.
+   * If a package is already installed, its unit belongs to somebody else and stays as it is.
    */
   readonly keepOff: readonly { readonly package: string; readonly unit: string }[];
-  /** An archive of the packages, as an apt repository of one folder. Without it, they come from the machine's own mirror. */
+  /**
+   * An archive of the packages, as an apt repository of one folder.
+   * Without it, they come from the machine's own mirror.
+   */
   readonly from?: BlobRef;
 }
 
-function maskUnlessInstalled({ isInstalled }: PackageManagerShell, { package: name, unit }: PackagesAction['keepOff'][number]): string {
-  return `${isInstalled(name)} || { ${command('kw_ledger', `/etc/systemd/system/${unit}`, 'masked')}; ${command('systemctl', 'mask', '-q', unit)}; }`;
+function maskUnlessInstalled(
+  { isInstalled }: PackageManagerShell,
+  { package: name, unit }: PackagesAction['keepOff'][number],
+): string {
+  return (
+    `${isInstalled(name)} || { ${command('kw_ledger', `/etc/systemd/system/${unit}`, 'masked')}; ` +
+    `${command('systemctl', 'mask', '-q', unit)}; }`
+  );
 }
 
 /** Adds a missing package to `"$@"`. apt and dnf would upgrade an installed one if they got its name. */
@@ -45,7 +54,8 @@ export const packagesKind: Kind<PackagesAction> = {
     const shell = managers[manager];
     const dropArchive = from === undefined ? ':' : command('rm', '-f', `${BLOB_DIR}/${from.sha256}`);
     return {
-      // Debian starts a service when it installs it, so unwanted units are masked before. A killed run then leaves nothing to clean up.
+      // Debian starts a service when it installs it, so unwanted units are masked before.
+      // A killed run then leaves nothing to clean up.
       shell: [
         ...keepOff.map((each) => maskUnlessInstalled(shell, each)),
         'set --',
@@ -57,5 +67,8 @@ export const packagesKind: Kind<PackagesAction> = {
     };
   },
   blobs: ({ from }) => (from === undefined ? [] : [from]),
-  predict: ({ names }, view) => withHost(view, ({ packages: now }) => ({ packages: { ...now, ...Object.fromEntries(names.map((name) => [name, "the distribution's"])) } })),
+  predict: ({ names }, view) =>
+    withHost(view, ({ packages: now }) => ({
+      packages: { ...now, ...Object.fromEntries(names.map((name) => [name, "the distribution's"])) },
+    })),
 };

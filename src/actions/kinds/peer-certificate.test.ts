@@ -11,11 +11,18 @@ vi.setConfig({ testTimeout: 60_000 });
 const PKI = '/etc/kubernetes/pki/etcd';
 const OLD = '10.0.0.11';
 const NEW = '10.0.0.81';
-const joining: PeerCertificateAction = { kind: 'peer-certificate', node: 'cp-1', names: ['cp-1', 'localhost', NEW, '127.0.0.1', '::1'], temporary: [OLD], others: [] };
+const joining: PeerCertificateAction = {
+  kind: 'peer-certificate',
+  node: 'cp-1',
+  names: ['cp-1', 'localhost', NEW, '127.0.0.1', '::1'],
+  temporary: [OLD],
+  others: [],
+};
 const final: PeerCertificateAction = { ...joining, temporary: [], others: ['10.0.0.82'] };
 
 let root: FakeRoot;
-const openssl = (...words: readonly string[]): string => execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+const openssl = (...words: readonly string[]): string =>
+  execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 const at = (file: string): string => root.at(PKI, file);
 const shown = (...words: readonly string[]): string => openssl('x509', '-noout', ...words, '-in', at('peer.crt'));
 
@@ -25,7 +32,21 @@ const run = (action: PeerCertificateAction) => runMoved(root, action, ['/etc/kub
 beforeEach(() => {
   root = new FakeRoot();
   mkdirSync(root.at(PKI), { recursive: true });
-  openssl('req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '2', '-subj', '/CN=etcd-ca', '-keyout', at('ca.key'), '-out', at('ca.crt'));
+  openssl(
+    'req',
+    '-x509',
+    '-newkey',
+    'rsa:2048',
+    '-nodes',
+    '-days',
+    '2',
+    '-subj',
+    '/CN=etcd-ca',
+    '-keyout',
+    at('ca.key'),
+    '-out',
+    at('ca.crt'),
+  );
 });
 afterEach(() => root.remove());
 
@@ -35,7 +56,9 @@ describe('the peer certificate of an etcd member', () => {
     expect(openssl('verify', '-CAfile', at('ca.crt'), at('peer.crt'))).toContain('OK');
     expect(openssl('pkey', '-pubout', '-in', at('peer.key'))).toBe(shown('-pubkey'));
     for (const address of [OLD, NEW, '127.0.0.1', '::1']) expect(shown('-checkip', address)).toContain('does match');
-    expect(shown('-subject', '-nameopt', 'RFC2253', '-ext', 'extendedKeyUsage')).toMatch(/subject=CN=cp-1\n[^]*TLS Web Server Authentication, TLS Web Client Authentication/);
+    expect(shown('-subject', '-nameopt', 'RFC2253', '-ext', 'extendedKeyUsage')).toMatch(
+      /subject=CN=cp-1\n[^]*TLS Web Server Authentication, TLS Web Client Authentication/,
+    );
   });
 
   it('loses the old address at the end, and keeps its key and subject', () => {
@@ -53,7 +76,10 @@ describe('the peer certificate of an etcd member', () => {
   it('keeps the old address while the machine connects from it', () => {
     run(joining);
     root.standIn('ip', `echo "10.0.0.82 dev eth0 src ${OLD} uid 0"`);
-    expect(run(final)).toMatchObject({ exitCode: 1, output: expect.arrayContaining([expect.stringContaining(`still connects to 10.0.0.82 from ${OLD}`)]) as string[] });
+    expect(run(final)).toMatchObject({
+      exitCode: 1,
+      output: expect.arrayContaining([expect.stringContaining(`still connects to 10.0.0.82 from ${OLD}`)]) as string[],
+    });
     expect(shown('-checkip', OLD)).toContain('does match');
   });
 });

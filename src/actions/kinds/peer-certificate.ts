@@ -1,12 +1,19 @@
-import { ETCD_PEER_CERTIFICATE, lastingNames, markOf, peerNamesKey, temporaryAddresses } from '../../facts/peer-certificate.ts';
+import {
+  ETCD_PEER_CERTIFICATE,
+  lastingNames,
+  markOf,
+  peerNamesKey,
+  temporaryAddresses,
+} from '../../facts/peer-certificate.ts';
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
 /**
- * An etcd member whose peer certificate has exactly these names. Members accept a connection only from an address that is in the certificate of the caller. While control planes
- * get other addresses, each of them may connect from its old or its new one.
+ * An etcd member whose peer certificate has exactly these names. Members accept a connection only from an address that
+ * is in the certificate of the caller. While control planes get other addresses,
+ * each of them may connect from its old or its new one.
  */
 export interface PeerCertificateAction {
   readonly kind: 'peer-certificate';
@@ -15,7 +22,10 @@ export interface PeerCertificateAction {
   readonly names: readonly string[];
   /** Addresses that the certificate has only until all control planes have moved. */
   readonly temporary: readonly string[];
-  /** Addresses of the other members. The action fails if the machine connects to one of them from an address that the certificate would lack. */
+  /**
+   * Addresses of the other members. The action fails if the machine connects to one of them from an address that the
+   * certificate would lack.
+   */
   readonly others: readonly string[];
 }
 
@@ -34,14 +44,18 @@ const EXTENSIONS = [
 ];
 
 const isAddress = (name: string): boolean => /^[\d.]+$/.test(name) || name.includes(':');
-const isSame = (some: readonly string[], others: readonly string[]): boolean => some.length === others.length && some.every((each) => others.includes(each));
-const allNames = ({ names, temporary }: PeerCertificateAction): readonly string[] => [...new Set([...names, ...temporary, ...temporary.map(markOf)])];
+const isSame = (some: readonly string[], others: readonly string[]): boolean =>
+  some.length === others.length && some.every((each) => others.includes(each));
+const allNames = ({ names, temporary }: PeerCertificateAction): readonly string[] => [
+  ...new Set([...names, ...temporary, ...temporary.map(markOf)]),
+];
 
 export const peerCertificateKind: Kind<PeerCertificateAction> = {
   words: ({ node, temporary }) =>
     temporary.length === 0
       ? `remove temporary addresses from the etcd peer certificate of ${node}`
-      : `issue the etcd peer certificate of ${node} with ${temporary.join(', ')} too, until all control planes have their new addresses`,
+      : `issue the etcd peer certificate of ${node} with ${temporary.join(', ')} too, ` +
+        'until all control planes have their new addresses',
   details: () => ({ command: `openssl x509 -req -CA ${CA}.crt -CAkey ${CA}.key -out ${ETCD_PEER_CERTIFICATE}` }),
   probes: () => [{ probe: 'certificate', path: ETCD_PEER_CERTIFICATE }],
   progress: ({ temporary, names }, reading) => {
@@ -56,25 +70,45 @@ export const peerCertificateKind: Kind<PeerCertificateAction> = {
   script: (action) => ({ shell: [sourcesShell(action), signShell(action), placeShell].join('\n'), inputs: [] }),
   predict: (action, view) =>
     withHost(view, ({ certificates }) => {
-      const now = certificates[ETCD_PEER_CERTIFICATE] ?? { subject: `CN=${action.node}`, issuer: 'CN=etcd-ca', notAfter: '', fingerprint: '' };
+      const now = certificates[ETCD_PEER_CERTIFICATE] ?? {
+        subject: `CN=${action.node}`,
+        issuer: 'CN=etcd-ca',
+        notAfter: '',
+        fingerprint: '',
+      };
       const all = allNames(action);
-      return { certificates: { ...certificates, [ETCD_PEER_CERTIFICATE]: { ...now, names: all.filter((name) => !isAddress(name)), addresses: all.filter(isAddress) } } };
+      return {
+        certificates: {
+          ...certificates,
+          [ETCD_PEER_CERTIFICATE]: {
+            ...now,
+            names: all.filter((name) => !isAddress(name)),
+            addresses: all.filter(isAddress),
+          },
+        },
+      };
     }),
 };
 
-/** The kernel chooses the address from which a machine connects. Without it in the certificate, the other members would reject this one. */
+/**
+ * The kernel chooses the address from which a machine connects.
+ * Without it in the certificate, the other members would reject this one.
+ */
 function sourcesShell({ names, temporary, others }: PeerCertificateAction): string {
   if (others.length === 0) return ':';
   return [
     `for other in ${others.map(quote).join(' ')}; do`,
     `  from=$(ip -o route get "$other" | sed -n 's/.* src \\([^ ]*\\).*/\\1/p')`,
     `  case ${quote(` ${[...names, ...temporary].join(' ')} `)} in *" $from "*) continue ;; esac`,
-    `  printf 'this machine still connects to %s from %s. Remove that address from the machine, or change its routes, and run apply again\\n' "$other" "$from"; exit 1`,
+    "  printf 'this machine still connects to %s from %s. " +
+      `Remove that address from the machine, or change its routes, and run apply again\\n' "$other" "$from"; exit 1`,
     'done',
   ].join('\n');
 }
 
-/** An existing key stays. etcd reads both files at each connection, so only the certificate may change while it runs. */
+/**
+ * An existing key stays. etcd reads both files at each connection, so only the certificate may change while it runs.
+ */
 function signShell(action: PeerCertificateAction): string {
   const d = WORK_DIR;
   const alternative = allNames(action).map((name) => `${isAddress(name) ? 'IP' : 'DNS'}:${name}`);
@@ -96,7 +130,8 @@ function signShell(action: PeerCertificateAction): string {
 }
 
 const placeShell = [
-  `if [ -e ${WORK_DIR}/key ]; then (umask 077; cat ${WORK_DIR}/key > "$KW_IN/new"); kw_put_secret ${KEY} 600 root:root; fi`,
+  `if [ -e ${WORK_DIR}/key ]; then (umask 077; cat ${WORK_DIR}/key > "$KW_IN/new"); ` +
+    `kw_put_secret ${KEY} 600 root:root; fi`,
   `cat ${WORK_DIR}/certificate > "$KW_IN/new"`,
   `kw_put ${ETCD_PEER_CERTIFICATE} 644 root:root`,
 ].join('\n');

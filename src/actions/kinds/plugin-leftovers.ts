@@ -38,13 +38,18 @@ const PLUGINS: readonly PluginLeftovers[] = [
     pinnedMaps: ['/sys/fs/bpf/tc/globals/cali_*'],
     paths: ['/run/calico', '/run/nodeagent', '/var/lib/calico', '/var/log/calico'],
     // Felix marks its routes with the protocol 80.
-    before: ['kw_unmount /run/calico', 'ip route flush proto 80 2> /dev/null || :', 'ip -6 route flush proto 80 2> /dev/null || :'],
+    before: [
+      'kw_unmount /run/calico',
+      'ip route flush proto 80 2> /dev/null || :',
+      'ip -6 route flush proto 80 2> /dev/null || :',
+    ],
     after: [IP_SETS_SHELL, command('kw_ip_sets_away', 'cali[46][!-~]+')],
   },
 ];
 
 /** The plugins that these interfaces and chains belong to. */
-const pluginsOf = (names: readonly string[]): readonly PluginLeftovers[] => PLUGINS.filter(({ mark }) => names.some((name) => mark.test(name)));
+const pluginsOf = (names: readonly string[]): readonly PluginLeftovers[] =>
+  PLUGINS.filter(({ mark }) => names.some((name) => mark.test(name)));
 
 const removal = (paths: readonly string[]): string => `${command('rm', '-rf', '--one-file-system')} ${paths.join(' ')}`;
 
@@ -69,7 +74,9 @@ function shownRemoval({ name, programs, pinnedLinks, pinnedMaps, paths }: Plugin
 }
 
 /** Shell for before and after the removal of the interfaces and chains, and the same for people. */
-export function pluginCleanup(names: readonly string[]): Readonly<Record<'before' | 'after' | 'shown', readonly string[]>> {
+export function pluginCleanup(
+  names: readonly string[],
+): Readonly<Record<'before' | 'after' | 'shown', readonly string[]>> {
   const plugins = pluginsOf(names);
   return {
     before: plugins.flatMap((plugin) => [...bpfRemoval(plugin), ...plugin.before, removal(plugin.paths)]),

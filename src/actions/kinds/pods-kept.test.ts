@@ -25,7 +25,8 @@ function restart(after: string, expected: readonly string[] = [], log = '', logE
   root.standIn('sleep');
   root.standIn(
     'kubectl',
-    `if [ "$(grep -c ^kubectl ${root.at('calls')})" -lt 3 ]; then cat ${root.at('before')}; else cat ${root.at('after')}; touch -d tomorrow '${volume}/..data'; fi`,
+    `if [ "$(grep -c ^kubectl ${root.at('calls')})" -lt 3 ]; then cat ${root.at('before')}; ` +
+      `else cat ${root.at('after')}; touch -d tomorrow '${volume}/..data'; fi`,
   );
   return root.run([
     { role: 'means', action: { kind: 'pods-noted', node: 'w-1' } },
@@ -36,19 +37,29 @@ function restart(after: string, expected: readonly string[] = [], log = '', logE
 const LOST = BEFORE.replace('shop/db Running -', 'shop/db Failed OutOfcpu');
 
 it('fails and names a pod that the kubelet ends only after it is Ready', () => {
-  expect(restart(LOST)).toMatchObject({ exitCode: 1, output: [expect.stringContaining('the kubelet of w-1 ended these pods'), 'shop/db (OutOfcpu)'] });
+  expect(restart(LOST)).toMatchObject({
+    exitCode: 1,
+    output: [expect.stringContaining('the kubelet of w-1 ended these pods'), 'shop/db (OutOfcpu)'],
+  });
 });
 
 const REPLACED = BEFORE.replace('u2 shop/db Running', 'u9 shop/db Pending');
 const denied = (uid: string): string =>
-  `I0101 00:00:00.1 7 allocation_manager.go:619] "Pod admission denied" podUID="${uid}" pod="shop/db" reason="UnexpectedAdmissionError" message="Allocate failed"\n`;
+  `I0101 00:00:00.1 7 allocation_manager.go:619] "Pod admission denied" podUID="${uid}" ` +
+  'pod="shop/db" reason="UnexpectedAdmissionError" message="Allocate failed"\n';
 
 it.each([
   ['UnexpectedAdmissionError', denied('u2')],
-  ['OutOfcpu', '{"msg":"Pod admission denied","podUID":"u2","pod":{"name":"db","namespace":"shop"},"reason":"OutOfcpu"}\n'],
+  [
+    'OutOfcpu',
+    '{"msg":"Pod admission denied","podUID":"u2","pod":{"name":"db","namespace":"shop"},"reason":"OutOfcpu"}\n',
+  ],
   ['Preempting', 'I0101 00:00:00.1 7 preemption.go:127] "Pod evicted successfully" pod="shop/db"\n'],
 ])('names a pod that its controller has deleted after the kubelet ended it: %s (kubernetes#133382)', (reason, log) => {
-  expect(restart(REPLACED, [], log)).toMatchObject({ exitCode: 1, output: [expect.any(String), `shop/db (${reason})`] });
+  expect(restart(REPLACED, [], log)).toMatchObject({
+    exitCode: 1,
+    output: [expect.any(String), `shop/db (${reason})`],
+  });
   expect(restart(REPLACED, ['shop/db'], log)).toMatchObject({ exitCode: 0, output: [] });
 });
 
@@ -60,15 +71,23 @@ it.each([
   ['fails', 'Started kubelet.service\n', 1],
   ['has no lines', '', 0],
 ])('warns of a pod that is gone if journalctl %s', (_what, log, exitCode) => {
-  const warning = `${OWN_WARNING}journalctl shows no log of the kubelet of w-1, so kubewright does not know whether it ended these pods: shop/db`;
+  const warning =
+    `${OWN_WARNING}journalctl shows no log of the kubelet of w-1, ` +
+    'so kubewright does not know whether it ended these pods: shop/db';
   expect(restart(REPLACED, [], log, exitCode)).toMatchObject({ exitCode: 0, output: [warning] });
   expect(restart(REPLACED, ['shop/db'], log, exitCode)).toMatchObject({ exitCode: 0, output: [] });
 });
 
 it('accepts an allowed loss, and pods that fail by themselves', () => {
-  expect(restart(LOST.replace('shop/job Running', 'shop/job Failed'), ['shop/db'])).toMatchObject({ exitCode: 0, output: [] });
+  expect(restart(LOST.replace('shop/job Running', 'shop/job Failed'), ['shop/db'])).toMatchObject({
+    exitCode: 0,
+    output: [],
+  });
 });
 
 it('does not blame the kubelet for a pod that has reached its own deadline', () => {
-  expect(restart(BEFORE.replace('shop/job Running -', 'shop/job Failed DeadlineExceeded'))).toMatchObject({ exitCode: 0, output: [] });
+  expect(restart(BEFORE.replace('shop/job Running -', 'shop/job Failed DeadlineExceeded'))).toMatchObject({
+    exitCode: 0,
+    output: [],
+  });
 });

@@ -11,7 +11,10 @@ export interface PodsNotedAction {
   readonly node: string;
 }
 
-/** The kubelet has admitted the noted pods again after its restart. It ends those that no longer fit, and no disruption budget holds it back. */
+/**
+ * The kubelet has admitted the noted pods again after its restart.
+ * It ends those that no longer fit, and no disruption budget holds it back.
+ */
 export interface PodsKeptAction {
   readonly kind: 'pods-kept';
   readonly node: string;
@@ -23,46 +26,69 @@ const JUDGED_SECONDS = 30;
 const SHOWN = 20;
 
 const PODS =
-  'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} {{.metadata.namespace}}/{{.metadata.name}} {{.status.phase}} {{or .status.reason "-"}}{{"\\n"}}{{end}}{{end}}';
+  'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} ' +
+  '{{.metadata.namespace}}/{{.metadata.name}} {{.status.phase}} {{or .status.reason "-"}}{{"\\n"}}{{end}}{{end}}';
 
 /** Uses the kubelet's own credentials, because a worker has no others. */
 const list = (node: string): string =>
-  `command ${command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 10), 'get', 'pods', '-A', `--field-selector=spec.nodeName=${node}`, '-o', PODS)}`;
+  'command ' +
+  command(
+    'kubectl',
+    '--kubeconfig',
+    KUBELET_CONF,
+    '--cache-dir',
+    '/run/kubewright/kubectl-cache',
+    timeFlag('--request-timeout', 10),
+    'get',
+    'pods',
+    '-A',
+    `--field-selector=spec.nodeName=${node}`,
+    '-o',
+    PODS,
+  );
 
 export const podsNotedKind: MeansKind<PodsNotedAction> = {
   words: ({ node }) => `note the running pods of ${node}`,
   details: () => ({}),
   probes: () => [],
   // The restart may be what repairs the node, so it goes on without an answer.
-  script: ({ node }) => ({ shell: `${list(node)} 2> /dev/null | awk '$3 == "Running"' > "$KW_IN/pods-before"`, inputs: [] }),
+  script: ({ node }) => ({
+    shell: `${list(node)} 2> /dev/null | awk '$3 == "Running"' > "$KW_IN/pods-before"`,
+    inputs: [],
+  }),
 };
 
 /**
- * The controllers of StatefulSets and DaemonSets delete a Failed pod at once. Then only the kubelet's log tells its loss from a deletion by its owner (`canAdmitPod`, and
- * `evictPodsToFreeRequests` for the victims of a critical pod). Adds such pods to `pods-now`.
+ * The controllers of StatefulSets and DaemonSets delete a Failed pod at once. Then only the kubelet's log tells its
+ * loss from a deletion by its owner (`canAdmitPod`, and `evictPodsToFreeRequests` for the victims of a critical pod).
+ * Adds such pods to `pods-now`.
  */
-const ADD_DELETED = String.raw`has_log=yes
-journalctl -u kubelet.service --no-pager -o cat --since "@$(stat -c %Y "$KW_IN/pods-before")" > "$KW_IN/kubelet-log" 2> /dev/null && [ -s "$KW_IN/kubelet-log" ] || has_log=
+const ADD_DELETED = `has_log=yes
+journalctl -u kubelet.service --no-pager -o cat --since "@$(stat -c %Y "$KW_IN/pods-before")" > "$KW_IN/kubelet-log" \
+2> /dev/null && [ -s "$KW_IN/kubelet-log" ] || has_log=
 grep -E 'Pod admission denied|Pod evicted successfully' "$KW_IN/kubelet-log" > "$KW_IN/pods-log" || :
 while read -r uid pod _; do
   ! grep -q "^$uid " "$KW_IN/pods-now" || continue
-  reason=$(sed -n "/\"$uid\"/ s/.*[ \"]reason\"*[=:]\"\([^\" ]*\)\".*/\1/p" "$KW_IN/pods-log" | head -n 1)
-  ! grep -qF "successfully\" pod=\"$pod\"" "$KW_IN/pods-log" || reason=Preempting
+  reason=$(sed -n "/\\"$uid\\"/ s/.*[ \\"]reason\\"*[=:]\\"\\([^\\" ]*\\)\\".*/\\1/p" "$KW_IN/pods-log" | head -n 1)
+  ! grep -qF "successfully\\" pod=\\"$pod\\"" "$KW_IN/pods-log" || reason=Preempting
   [ -z "$reason" ] || echo "$uid $pod Failed $reason" >> "$KW_IN/pods-now"
 done < "$KW_IN/pods-before"`;
 
 /** A kubelet that starts always writes lines. Without them, a pod that is gone may have ended for either reason. */
 function warnOfUnjudged(node: string, allowed: string): string {
-  const warning = `${OWN_WARNING}journalctl shows no log of the kubelet of ${node}, so kubewright does not know whether it ended these pods:`;
+  const warning =
+    `${OWN_WARNING}journalctl shows no log of the kubelet of ${node}, ` +
+    'so kubewright does not know whether it ended these pods:';
   return `if [ -z "$has_log" ]; then
-  gone=$(awk -v allowed=${allowed} 'FILENAME == ARGV[1] { now[$1]; next } !($1 in now) && !index(allowed, " " $2 " ") && ++n <= ${SHOWN} { printf " %s", $2 }' "$KW_IN/pods-now" "$KW_IN/pods-before")
+  gone=$(awk -v allowed=${allowed} 'FILENAME == ARGV[1] { now[$1]; next } !($1 in now) \
+&& !index(allowed, " " $2 " ") && ++n <= ${SHOWN} { printf " %s", $2 }' "$KW_IN/pods-now" "$KW_IN/pods-before")
   [ -z "$gone" ] || printf '%s%s\\n' ${quote(warning)} "$gone"
 fi`;
 }
 
 /**
- * A kubelet can be Ready before it has judged its pods. It gives each pod that it admits a new token, and marks the others as Failed with a reason. Pods without a token are
- * judged at the same time as the others.
+ * A kubelet can be Ready before it has judged its pods. It gives each pod that it admits a new token, and marks the
+ * others as Failed with a reason. Pods without a token are judged at the same time as the others.
  */
 function keptShell({ node, expected = [] }: PodsKeptAction): string {
   const allowed = quote(` ${expected.join(' ')} `);
@@ -72,16 +98,21 @@ are_judged() {
   ${list(node)} > "$KW_IN/pods-listed" 2> /dev/null || return 1
   awk 'NR == FNR { ran[$1]; next } $1 in ran' "$KW_IN/pods-before" "$KW_IN/pods-listed" > "$KW_IN/pods-now"
   for uid in $(awk '$3 == "Running" { print $1 }' "$KW_IN/pods-now"); do
-    [ -z "$(find "$kw_kubelet_data/pods/$uid/volumes" -maxdepth 3 -path '*/kube-api-access-*/..data' ! -newer "$KW_IN/pods-before" 2> /dev/null)" ] || return 1
+    [ -z "$(find "$kw_kubelet_data/pods/$uid/volumes" -maxdepth 3 \
+-path '*/kube-api-access-*/..data' ! -newer "$KW_IN/pods-before" 2> /dev/null)" ] || return 1
   done
 }
 : > "$KW_IN/pods-now"
 kw_pause=1; kw_until ${JUDGED_SECONDS} 'the kubelet to judge its pods' are_judged > /dev/null || :; kw_pause=
 ${ADD_DELETED}
 ${warnOfUnjudged(node, allowed)}
-awk -v allowed=${allowed} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" && !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
+awk -v allowed=${allowed} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" \
+&& !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
 if [ -s "$KW_IN/pods-lost" ]; then
-  printf '%s\\n' ${quote(`the kubelet of ${node} ended these pods when it restarted. The change stays on this node, and no further node follows:`)}
+  printf '%s\\n' ${quote(
+    `the kubelet of ${node} ended these pods when it restarted. ` +
+      'The change stays on this node, and no further node follows:',
+  )}
   head -n ${SHOWN} "$KW_IN/pods-lost"
   exit 1
 fi

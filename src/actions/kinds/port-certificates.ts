@@ -25,8 +25,10 @@ function shownShell(address: string, { port, certificate, client }: CertifiedPor
   const login = client === undefined ? '' : ` -cert ${quote(client)} -key ${quote(client.replace(/\.crt$/, '.key'))}`;
   return [
     'shows() {',
-    `  wanted=$(openssl x509 -noout -fingerprint -sha256 -checkend 0 -in ${quote(certificate)} 2>/dev/null) || return 1`,
-    `  shown=$(openssl s_client -connect ${quote(at)}${login} < /dev/null 2>/dev/null | openssl x509 -noout -fingerprint -sha256 2>/dev/null)`,
+    '  wanted=$(openssl x509 -noout -fingerprint -sha256 ' +
+      `-checkend 0 -in ${quote(certificate)} 2>/dev/null) || return 1`,
+    `  shown=$(openssl s_client -connect ${quote(at)}${login} < /dev/null 2>/dev/null | ` +
+      'openssl x509 -noout -fingerprint -sha256 2>/dev/null)',
     `  [ "$shown" = "$(printf '%s\\n' "$wanted" | grep -i fingerprint)" ]`,
     '}',
     `kw_until ${SHOWN_SECONDS} ${quote(`${at} to show the valid certificate in ${certificate}`)} shows`,
@@ -34,9 +36,13 @@ function shownShell(address: string, { port, certificate, client }: CertifiedPor
 }
 
 export const portCertificatesKind: MeansKind<PortCertificatesAction> = {
-  words: ({ node, ports }) => `check the certificates that ${node} shows on port ${ports.map(({ port }) => port).join(', ')}`,
+  words: ({ node, ports }) =>
+    `check the certificates that ${node} shows on port ${ports.map(({ port }) => port).join(', ')}`,
   details: () => ({}),
   probes: () => [],
   lasts: ({ ports }) => ({ mostSeconds: ports.length * SHOWN_SECONDS }),
-  script: ({ address, ports }) => ({ shell: ports.flatMap((port) => shownShell(address, port)).join('\n'), inputs: [] }),
+  script: ({ address, ports }) => ({
+    shell: ports.flatMap((port) => shownShell(address, port)).join('\n'),
+    inputs: [],
+  }),
 };

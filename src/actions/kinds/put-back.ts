@@ -1,6 +1,6 @@
 /**
- * `kw_change PATH INPUTS...`: writes the inputs to a file of kubeadm and keeps its mode and owner. `kw_put_back PATH`: restores the old content. The ledger
- * does not record these files, because they are removed with their directories.
+ * `kw_change PATH INPUTS...`: writes the inputs to a file of kubeadm and keeps its mode and owner. `kw_put_back PATH`:
+ * restores the old content. The ledger does not record these files, because they are removed with their directories.
  */
 export const PUT_BACK_SHELL = `
 kw_rewrite() { kw_replace "$1" "$(stat -c %a "$1")" "$(stat -c %U:%G "$1")"; }

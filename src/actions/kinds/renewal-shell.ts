@@ -10,19 +10,21 @@ export const STOP_SECONDS = 30;
 /** kubeadm embeds only the first CA in kubeconfigs. While the CAs are replaced, there are two. */
 const EMBED_BOTH_CAS = [
   `if [ -f ${CLUSTER_CA} ] && [ "$(grep -c 'BEGIN CERTIFICATE' ${CLUSTER_CA})" -gt 1 ]; then`,
-  `  for f in ${command(...RENEWED_FILES.filter((path) => path.endsWith('.conf')))}; do sed -i "s|certificate-authority-data: .*|certificate-authority-data: $(base64 -w0 < ${CLUSTER_CA})|" "$f"; done`,
+  `  for f in ${command(...RENEWED_FILES.filter((path) => path.endsWith('.conf')))}; do ` +
+    `sed -i "s|certificate-authority-data: .*|certificate-authority-data: $(base64 -w0 < ${CLUSTER_CA})|" "$f"; done`,
   'fi',
 ].join('\n');
 
 /**
- * Shell that issues all certificates of a control plane again. kubeadm also does that while no API server answers. It succeeds without writing anything if the key of a CA is not on
- * this machine.
+ * Shell that issues all certificates of a control plane again. kubeadm also does that while no API server answers.
+ * It succeeds without writing anything if the key of a CA is not on this machine.
  */
 export const WRITE_CERTIFICATES = [
   `mkdir -p ${STATE_DIR}; touch ${RENEWAL_MARK}`,
   `${CLEAN_ENVIRONMENT} kubeadm certs renew all`,
   `for f in ${command(...RENEWED_FILES)}; do`,
-  `  [ ! -e "$f" ] || [ "$f" -nt ${RENEWAL_MARK} ] || { printf 'kubeadm did not renew %s. Is the key of its CA on this control plane?\\n' "$f"; exit 1; }`,
+  `  [ ! -e "$f" ] || [ "$f" -nt ${RENEWAL_MARK} ] || ` +
+    `{ printf 'kubeadm did not renew %s. Is the key of its CA on this control plane?\\n' "$f"; exit 1; }`,
   'done',
   EMBED_BOTH_CAS,
 ].join('\n');
@@ -31,8 +33,9 @@ export const WRITE_CERTIFICATES = [
 export const COMPONENT_READY_SECONDS = 180;
 
 /**
- * `restart NAME`: ends the containers of the component, and waits for a new process. The controller manager and the scheduler read their kubeconfigs only when they start. The others
- * read new files, but a restart proves that they work with them.
+ * `restart NAME`: ends the containers of the component, and waits for a new process. The controller manager and the
+ * scheduler read their kubeconfigs only when they start.
+ * The others read new files, but a restart proves that they work with them.
  */
 export const RESTART = `restart() {
   before=$(kw_pids "$1")
@@ -43,8 +46,8 @@ export const RESTART = `restart() {
 is_new() { for p in $(kw_pids "$1"); do case " $before " in *" $p "*) ;; *) return 0 ;; esac; done; return 1; }`;
 
 /**
- * `is_current NAME`: the component runs, and started after its certificates were written. Times have whole seconds, so a process that started right after them counts as older and is
- * restarted once more.
+ * `is_current NAME`: the component runs, and started after its certificates were written.
+ * Times have whole seconds, so a process that started right after them counts as older and is restarted once more.
  */
 export const IS_CURRENT = `newest=$(stat -c %Y ${command(...RENEWED_FILES)} 2>/dev/null | sort -n | tail -n 1)
 is_current() {

@@ -10,12 +10,27 @@ afterEach(() => root.remove());
 
 const NO_MEMBERS = 'etcd-join: error creating local etcd static pod manifest file: context deadline exceeded';
 
-/** Joins with a kubeadm that prints this error the first `times` times. Returns the exit code, and the skipped phases of each attempt. */
+/**
+ * Joins with a kubeadm that prints this error the first `times` times.
+ * Returns the exit code, and the skipped phases of each attempt.
+ */
 function join(error: string, times: number) {
-  root.standIn('kubeadm', `[ "$(grep -c '^kubeadm join' ${root.at('calls')})" -gt ${times} ] || { echo 'error: error execution phase ${error}' >&2; exit 3; }`);
-  const { exitCode, output } = root.run([{ role: 'goal', action: { kind: 'kubeadm-join', node: 'w-1', role: 'worker', config: [{ text: 'head' }] } }], { head: '' });
+  root.standIn(
+    'kubeadm',
+    `[ "$(grep -c '^kubeadm join' ${root.at('calls')})" -gt ${times} ] || ` +
+      `{ echo 'error: error execution phase ${error}' >&2; exit 3; }`,
+  );
+  const { exitCode, output } = root.run(
+    [{ role: 'goal', action: { kind: 'kubeadm-join', node: 'w-1', role: 'worker', config: [{ text: 'head' }] } }],
+    { head: '' },
+  );
   expect(output).toContain(`error: error execution phase ${error}`);
-  return { exitCode, skipped: root.calls().flatMap((call) => (call.startsWith('kubeadm join') ? [call.split('--skip-phases=')[1] ?? ''] : [])) };
+  return {
+    exitCode,
+    skipped: root
+      .calls()
+      .flatMap((call) => (call.startsWith('kubeadm join') ? [call.split('--skip-phases=')[1] ?? ''] : [])),
+  };
 }
 
 it.each([
@@ -30,7 +45,10 @@ it('gives up after three attempts, with the exit code of kubeadm', () => {
   expect(join(NO_MEMBERS, 9)).toEqual({ exitCode: 3, skipped: ['', expect.any(String), expect.any(String)] });
 });
 
-it.each(['preflight: [preflight] Some fatal errors occurred', 'kubelet-wait-bootstrap: failed while waiting for TLS bootstrap'])('does not repeat %s', (error) => {
+it.each([
+  'preflight: [preflight] Some fatal errors occurred',
+  'kubelet-wait-bootstrap: failed while waiting for TLS bootstrap',
+])('does not repeat %s', (error) => {
   expect(join(error, 1)).toEqual({ exitCode: 3, skipped: [''] });
 });
 

@@ -13,8 +13,9 @@ const CONTINUED: readonly (readonly [error: string, ended: readonly string[]])[]
 ];
 
 /**
- * Shell that runs `kubeadm join`, and continues it at the failed phase if it gave up at once. kubeadm sends some requests only once, and an API server or a member of etcd that
- * has just joined may fail one. In 1.36.3, one slow list of the members ends the join after the learner was added (`listMembers` in util/etcd/etcd.go).
+ * Shell that runs `kubeadm join`, and continues it at the failed phase if it gave up at once. kubeadm sends some
+ * requests only once, and an API server or a member of etcd that has just joined may fail one. In 1.36.3, one slow list
+ * of the members ends the join after the learner was added (`listMembers` in util/etcd/etcd.go).
  */
 export function repeatJoin(join: string): string {
   return `attempt=1; skipped=
@@ -25,7 +26,11 @@ while :; do
   [ "$status" != 0 ] || break
   [ "$attempt" -lt ${ATTEMPTS} ] && [ $(($(date +%s) - began)) -lt ${limit(OWN_RETRIES_SECONDS)} ] || exit "$status"
   case $(cat "$KW_IN/join.log") in
-${CONTINUED.map(([error, ended]) => `    *'error execution phase ${error}'*) skipped=${ended.length === 0 ? '' : `--skip-phases=${ended.join(',')}`} ;;`).join('\n')}
+${CONTINUED.map(
+  ([error, ended]) =>
+    `    *'error execution phase ${error}'*) skipped=` +
+    `${ended.length === 0 ? '' : `--skip-phases=${ended.join(',')}`} ;;`,
+).join('\n')}
     *) exit "$status" ;;
   esac
   attempt=$((attempt + 1))

@@ -5,7 +5,8 @@ import { adoptionExamples } from '../../operations/adopt/testing/adoption-exampl
 import { caRotationExamples } from '../../operations/keys/testing/ca-rotation-examples.ts';
 import { saKeyExamples } from '../../operations/keys/testing/sa-key-examples.ts';
 
-const wordsOf = (actions: readonly Action[]): string => `\n${actions.map((action) => kindOf(action).words()).join('\n')}\n`;
+const wordsOf = (actions: readonly Action[]): string =>
+  `\n${actions.map((action) => kindOf(action).words()).join('\n')}\n`;
 
 it('says each action of a rotation of the CAs in words', () => {
   expect(wordsOf(caRotationExamples)).toMatchInlineSnapshot(`

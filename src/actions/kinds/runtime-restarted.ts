@@ -5,17 +5,21 @@ import type { TextRef } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { command } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords } from '../kind.ts';
+import { inputWords, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
-import type { UnitAction } from './unit.ts';
-import { unitKind } from './unit.ts';
+import { unitKind, type UnitAction } from './unit.ts';
 
-/** containerd runs with its current files, and serves Kubernetes. It also starts if that part of it fails, so a restart alone proves nothing. */
+/**
+ * containerd runs with its current files, and serves Kubernetes.
+ * It also starts if that part of it fails, so a restart alone proves nothing.
+ */
 export interface RuntimeRestartedAction {
   readonly kind: 'runtime-restarted';
   readonly inputs: readonly string[];
-  /** kubewright's drop-in before this step. It comes back if containerd does not work. Absent if the step does not change it. */
+  /**
+   * kubewright's drop-in before this step. It comes back if containerd does not work.
+   * Absent if the step does not change it.
+   */
   readonly before?: TextRef | 'absent';
   /** containerd gets another data folder, which has no images. */
   readonly isEmptied?: true;
@@ -24,15 +28,29 @@ export interface RuntimeRestartedAction {
 const UNIT = NODE_SERVICES.containerd;
 const SERVING_SECONDS = 20;
 
-const asUnit = ({ inputs }: RuntimeRestartedAction): UnitAction => ({ kind: 'unit', unit: UNIT, want: 'running', inputs, onChange: 'restart' });
+const asUnit = ({ inputs }: RuntimeRestartedAction): UnitAction => ({
+  kind: 'unit',
+  unit: UNIT,
+  want: 'running',
+  inputs,
+  onChange: 'restart',
+});
 
-/** In `ctr plugins ls`, because crictl may come later. A plugin that failed is listed with `error`, and one that is disabled is not listed. */
+/**
+ * In `ctr plugins ls`, because crictl may come later.
+ * A plugin that failed is listed with `error`, and one that is disabled is not listed.
+ */
 export const SERVING_LINE = String.raw`^io\.containerd\.grpc\.v1 +cri +[^ ]+ +ok`;
-const SERVES = `serves() { timeout ${limit(10)} ctr --address ${RUNTIME_SOCKET} plugins ls 2> /dev/null | grep -Eq '${SERVING_LINE}'; }`;
+const SERVES =
+  `serves() { timeout ${limit(10)} ctr --address ${RUNTIME_SOCKET} plugins ls 2> /dev/null | ` +
+  `grep -Eq '${SERVING_LINE}'; }`;
 
 function putBack({ before }: RuntimeRestartedAction): string {
   if (before === undefined) return ':';
-  const restore = before === 'absent' ? command('rm', '-f', OWN_DROP_IN) : `cat ${inputWords([before])} > "$KW_IN/new"; ${command('kw_put', OWN_DROP_IN, '644', 'root:root')}`;
+  const restore =
+    before === 'absent'
+      ? command('rm', '-f', OWN_DROP_IN)
+      : `cat ${inputWords([before])} > "$KW_IN/new"; ${command('kw_put', OWN_DROP_IN, '644', 'root:root')}`;
   return `${restore}; echo 'the node has its earlier settings of containerd back'`;
 }
 
@@ -47,9 +65,11 @@ export const runtimeRestartedKind: Kind<RuntimeRestartedAction> = {
     shell: [
       SERVES,
       `put_back() { ${putBack(action)}; }`,
-      `said=$(containerd config dump 2>&1 > /dev/null) || { printf '%s\\n' "$said" | tail -n 5; put_back; echo 'containerd rejects its settings, so it was not restarted'; exit 1; }`,
+      `said=$(containerd config dump 2>&1 > /dev/null) || { printf '%s\\n' "$said" | tail -n 5; ` +
+        "put_back; echo 'containerd rejects its settings, so it was not restarted'; exit 1; }",
       unitKind.script({ ...asUnit(action), want: 'enabled' }).shell,
-      `${command('systemctl', 'restart', UNIT)} && kw_until ${SERVING_SECONDS} 'containerd serves Kubernetes' serves && exit 0`,
+      `${command('systemctl', 'restart', UNIT)} && ` +
+        `kw_until ${SERVING_SECONDS} 'containerd serves Kubernetes' serves && exit 0`,
       `journalctl -u ${UNIT} --no-pager -o cat -n 300 | grep -E 'failed to load plugin|^containerd: ' | tail -n 5`,
       'put_back',
       ...(action.before === undefined ? [] : [`${command('systemctl', 'restart', UNIT)} || :`]),

@@ -3,14 +3,14 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, SA_KEY, SA_ROTATION_DIR } from '../../operations/keys/facts/sa-keys.ts';
 import type { Action } from '../action.ts';
-import { FakeRoot } from '../testing/run-compiled.ts';
-import type { CompiledRun } from '../testing/run-compiled.ts';
+import { FakeRoot, type CompiledRun } from '../testing/run-compiled.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
 let root: FakeRoot;
 const run = (action: Action): CompiledRun => root.run([{ role: 'means', action }]);
-const openssl = (...words: readonly string[]): string => execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+const openssl = (...words: readonly string[]): string =>
+  execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 
 beforeEach(() => {
   root = new FakeRoot();
@@ -34,7 +34,8 @@ it.each([
 });
 
 describe('new tokens for pods', () => {
-  const tokenOf = (kid: string): string => `${Buffer.from(JSON.stringify({ alg: 'RS256', kid })).toString('base64url')}.e30.AAAA`;
+  const tokenOf = (kid: string): string =>
+    `${Buffer.from(JSON.stringify({ alg: 'RS256', kid })).toString('base64url')}.e30.AAAA`;
   const POD = '11111111-2222-3333-4444-555555555555';
   const give = (name: string, text: string): void => {
     const directory = root.at(`/var/lib/kubelet/pods/${POD}/volumes/kubernetes.io~projected/kube-api-access-x/..2026`);
@@ -59,7 +60,12 @@ describe('new tokens for pods', () => {
   });
 
   it.each([
-    ['names a pod that got none', `${POD} shop/web-1\n66666666-2222-3333-4444-555555555555 shop/other`, 1, 'run the command again: shop/web-1'],
+    [
+      'names a pod that got none',
+      `${POD} shop/web-1\n66666666-2222-3333-4444-555555555555 shop/other`,
+      1,
+      'run the command again: shop/web-1',
+    ],
     ['ignores a pod that is ending', '', 0, 'timed out waiting for: new tokens for all pods'],
   ])('%s', (_what, running, exitCode, words) => {
     give('token', tokenOf('o1d-_key'));

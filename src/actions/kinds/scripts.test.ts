@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Planned, Slot } from '../../plan/plan.ts';
-import { slotId } from '../../plan/plan.ts';
+import { slotId, type Planned, type Slot } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
 import { hostileWords } from '../testing/any-action.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
@@ -19,17 +18,26 @@ afterEach(() => root.remove());
 const means = (action: Action): Planned<Action> => ({ role: 'means', action });
 const slot = (name: string): Slot<'text'> => ({ slot: slotId(name), type: 'text', secret: true, shown: name });
 const provided = (run: ReturnType<FakeRoot['run']>): Readonly<Record<string, string>> =>
-  Object.fromEntries(run.markers.flatMap((marker) => (marker.type === 'slot' ? [[marker.slot, Buffer.from(marker.base64, 'base64').toString()]] : [])));
+  Object.fromEntries(
+    run.markers.flatMap((marker) =>
+      marker.type === 'slot' ? [[marker.slot, Buffer.from(marker.base64, 'base64').toString()]] : [],
+    ),
+  );
 
 describe('the removal of a member', () => {
   const action: Planned<Action> = means({ kind: 'member-absent', node: 'cp-2', peerURL: 'https://10.0.0.12:2380' });
-  const member = (id: string, name: string, urls: string): string => `${id}, started, ${name}, ${urls}, https://10.0.0.99:2379, false`;
+  const member = (id: string, name: string, urls: string): string =>
+    `${id}, started, ${name}, ${urls}, https://10.0.0.99:2379, false`;
   const others = [member('a1', 'cp-1', 'https://10.0.0.1:2380'), member('a3', 'cp-22', 'https://10.0.0.120:2380')];
 
   /** An etcdctl whose members are lines of a file. Removed members disappear from it. */
   function etcd(...members: readonly string[]): void {
     writeFileSync(root.at('members'), members.map((line) => `${line}\n`).join(''));
-    root.standIn('etcdctl', `case "$*" in *'member list') cat ${root.at('members')};; *'member remove '*) for id; do :; done; sed -i "/^$id,/d" ${root.at('members')};; esac`);
+    root.standIn(
+      'etcdctl',
+      `case "$*" in *'member list') cat ${root.at('members')};; ` +
+        `*'member remove '*) for id; do :; done; sed -i "/^$id,/d" ${root.at('members')};; esac`,
+    );
   }
 
   it.each([
@@ -55,7 +63,11 @@ describe('the removal of a member', () => {
 
   it('fails when the members cannot be listed afterwards', () => {
     etcd(member('b2', 'cp-2', 'https://10.0.0.12:2380'));
-    root.standIn('etcdctl', `case "$*" in *'member list') [ ! -e ${root.at('removed')} ] || exit 1; cat ${root.at('members')};; *) : > ${root.at('removed')};; esac`);
+    root.standIn(
+      'etcdctl',
+      `case "$*" in *'member list') [ ! -e ${root.at('removed')} ] || exit 1; ` +
+        `cat ${root.at('members')};; *) : > ${root.at('removed')};; esac`,
+    );
     expect(root.run([action]).exitCode).toBe(1);
   });
 
@@ -69,17 +81,29 @@ describe('the removal of a member', () => {
 });
 
 describe('the list of the addresses of kubelets', () => {
-  const action: Planned<Action> = means({ kind: 'kubelet-addresses', addresses: { 'w-1': '10.0.0.21' }, approver: 'approver.service' });
+  const action: Planned<Action> = means({
+    kind: 'kubelet-addresses',
+    addresses: { 'w-1': '10.0.0.21' },
+    approver: 'approver.service',
+  });
 
   it.each([
     ['is replaced', ':', ['replace'], 0],
-    ['is created if there is none', `echo 'Error from server (NotFound): configmaps "x" not found' >&2; exit 1`, ['replace', 'create'], 0],
+    [
+      'is created if there is none',
+      `echo 'Error from server (NotFound): configmaps "x" not found' >&2; exit 1`,
+      ['replace', 'create'],
+      0,
+    ],
     ['is not created after another error', `echo 'Error from server (Forbidden)' >&2; exit 1`, ['replace'], 1],
   ])('%s', (_what, replace, verbs, exitCode) => {
     root.standIn('systemctl');
     root.standIn('kubectl', `case "$*" in *' replace '*) ${replace};; esac`);
     const run = root.run([action]);
-    expect([root.calls().flatMap((call) => / (replace|create) /.exec(call)?.[1] ?? []), run.exitCode]).toEqual([verbs, exitCode]);
+    expect([root.calls().flatMap((call) => / (replace|create) /.exec(call)?.[1] ?? []), run.exitCode]).toEqual([
+      verbs,
+      exitCode,
+    ]);
     expect(run.output.includes('Error from server (Forbidden)')).toBe(exitCode === 1);
   });
 });
@@ -96,7 +120,10 @@ describe('connections to a control plane that has left', () => {
     ['are not deleted forever', VANISHED, VANISHED, [20, 1]],
     ['stay if conntrack fails, and so does the step', fails('Operation failed: invalid parameters'), ':', [1, 1]],
   ])('%s', (_what, first, later, [calls, exitCode]) => {
-    root.standIn('conntrack', `if [ -e ${root.at('again')} ]; then ${later}; else : > ${root.at('again')}; ${first}; fi`);
+    root.standIn(
+      'conntrack',
+      `if [ -e ${root.at('again')} ]; then ${later}; else : > ${root.at('again')}; ${first}; fi`,
+    );
     const run = root.run([action]);
     expect([root.calls().length, run.exitCode]).toEqual([calls, exitCode]);
     expect(run.output.join('').includes('Operation failed')).toBe(exitCode === 1);
@@ -114,14 +141,25 @@ describe('the end of tokens', () => {
       'bootstrap-token-ccc ',
       `bootstrap-token-ddd ${base64('kubewright')}`,
     ];
-    root.standIn('kubectl', `case "$*" in *' get '*) printf '%s\\n' ${lines.map((line) => `'${line}'`).join(' ')};; esac`);
+    root.standIn(
+      'kubectl',
+      `case "$*" in *' get '*) printf '%s\\n' ${lines.map((line) => `'${line}'`).join(' ')};; esac`,
+    );
     expect(root.run([action]).exitCode).toBe(0);
-    expect(root.calls().flatMap((call) => /delete secret (\S+)/.exec(call)?.[1] ?? [])).toEqual(['bootstrap-token-aaa', 'bootstrap-token-ddd']);
+    expect(root.calls().flatMap((call) => /delete secret (\S+)/.exec(call)?.[1] ?? [])).toEqual([
+      'bootstrap-token-aaa',
+      'bootstrap-token-ddd',
+    ]);
   });
 
   it.each([
     ['the list cannot be had', 'exit 4', 4],
-    ['one cannot be deleted', `case "$*" in *' get '*) echo 'bootstrap-token-aaa ${Buffer.from('kubewright').toString('base64')}';; *) exit 5;; esac`, 5],
+    [
+      'one cannot be deleted',
+      `case "$*" in *' get '*) echo 'bootstrap-token-aaa ${Buffer.from('kubewright').toString('base64')}';; ` +
+        '*) exit 5;; esac',
+      5,
+    ],
   ])('fails when %s', (_what, shell, exitCode) => {
     root.standIn('kubectl', shell);
     expect(root.run([action]).exitCode).toBe(exitCode);
@@ -130,7 +168,8 @@ describe('the end of tokens', () => {
 
 describe('slots', () => {
   it('a token is made up of the right characters, anew each time', () => {
-    const make = (): string => provided(root.run([means({ kind: 'token-generate', slot: slot('join-token') })]))['join-token'] ?? '';
+    const make = (): string =>
+      provided(root.run([means({ kind: 'token-generate', slot: slot('join-token') })]))['join-token'] ?? '';
     const [first, second] = [make(), make()];
     expect(first).toMatch(/^[a-z0-9]{6}\.[a-z0-9]{16}$/);
     expect(second).not.toBe(first);
@@ -152,16 +191,36 @@ describe('slots', () => {
   it('files and the pin are read as they are; the pin is that of kubeadm: sha256 of the public key', () => {
     execFileSync(
       'openssl',
-      ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-subj', '/CN=kubernetes', '-keyout', root.at('ca.key'), '-out', root.at('ca.crt')],
+      [
+        'req',
+        '-x509',
+        '-newkey',
+        'ec',
+        '-pkeyopt',
+        'ec_paramgen_curve:prime256v1',
+        '-nodes',
+        '-subj',
+        '/CN=kubernetes',
+        '-keyout',
+        root.at('ca.key'),
+        '-out',
+        root.at('ca.crt'),
+      ],
       {
         stdio: 'ignore',
       },
     );
     const files = ['ca.crt', 'ca.key'].map((name) => ({ path: root.at(name), slot: slot(`pki/${name}`) }));
-    const run = root.run([means({ kind: 'read-files', title: 'all', files, pin: { path: root.at('ca.crt'), slot: slot('ca-pin') } })]);
+    const run = root.run([
+      means({ kind: 'read-files', title: 'all', files, pin: { path: root.at('ca.crt'), slot: slot('ca-pin') } }),
+    ]);
     const der = execFileSync('openssl', ['pkey', '-in', root.at('ca.key'), '-pubout', '-outform', 'der']);
     const pin = execFileSync('sha256sum', { input: der, encoding: 'utf8' }).slice(0, 64);
-    expect(provided(run)).toEqual({ 'pki_ca.crt': root.read('ca.crt'), 'pki_ca.key': root.read('ca.key'), 'ca-pin': `sha256:${pin}` });
+    expect(provided(run)).toEqual({
+      'pki_ca.crt': root.read('ca.crt'),
+      'pki_ca.key': root.read('ca.key'),
+      'ca-pin': `sha256:${pin}`,
+    });
   });
 
   it.each([
@@ -169,7 +228,12 @@ describe('slots', () => {
     ['a certificate that is none', 'empty.crt'],
   ])('%s fails the step', (_what, name) => {
     writeFileSync(root.at('empty.crt'), '');
-    const action: Action = { kind: 'read-files', title: 'x', files: [{ path: root.at(name), slot: slot('ca') }], pin: { path: root.at(name), slot: slot('pin') } };
+    const action: Action = {
+      kind: 'read-files',
+      title: 'x',
+      files: [{ path: root.at(name), slot: slot('ca') }],
+      pin: { path: root.at(name), slot: slot('pin') },
+    };
     expect(root.run([means(action)]).exitCode).not.toBe(0);
   });
 });
@@ -179,7 +243,12 @@ describe('kubeadm', () => {
 
   it('gets its configuration whole, unreadable to others, and an empty environment', () => {
     root.standIn('kubeadm', `cp -p "$3" ${root.at('config')}; env | cut -d= -f1 | sort > ${root.at('env')}`);
-    expect(root.run([means({ kind: 'kubeadm-join', node: 'cp-2', role: 'worker', config })], { head: 'token: ', 'join-token': 'abc.def' }).exitCode).toBe(0);
+    expect(
+      root.run([means({ kind: 'kubeadm-join', node: 'cp-2', role: 'worker', config })], {
+        head: 'token: ',
+        'join-token': 'abc.def',
+      }).exitCode,
+    ).toBe(0);
     expect(root.read('config')).toBe('token: abc.def');
     expect(execFileSync('stat', ['-c', '%a', root.at('config')], { encoding: 'utf8' }).trim()).toBe('600');
     expect(
@@ -193,7 +262,10 @@ describe('kubeadm', () => {
 
   it('its failure is the failure of the step', () => {
     root.standIn('kubeadm', 'echo "error execution phase preflight"; exit 1');
-    const { exitCode, output } = root.run([means({ kind: 'kubeadm-init', node: 'cp-1', config })], { head: '', 'join-token': '' });
+    const { exitCode, output } = root.run([means({ kind: 'kubeadm-init', node: 'cp-1', config })], {
+      head: '',
+      'join-token': '',
+    });
     expect([exitCode, output]).toEqual([1, ['error execution phase preflight']]);
   });
 });
@@ -212,7 +284,15 @@ describe('values', () => {
     };
     expect(root.run([means(action)]).exitCode).toBe(0);
     const words = readFileSync(root.at('words'), 'utf8').split('\n');
-    expect(words).toEqual(expect.arrayContaining([`disk=${word}`, 'old-', `k=${word}:NoSchedule`, 'gone:NoExecute-', 'kubewright.dev/labels-']));
+    expect(words).toEqual(
+      expect.arrayContaining([
+        `disk=${word}`,
+        'old-',
+        `k=${word}:NoSchedule`,
+        'gone:NoExecute-',
+        'kubewright.dev/labels-',
+      ]),
+    );
   });
 });
 
@@ -228,9 +308,16 @@ describe('a unit', () => {
 
   it('that does not start fails the step, with the end of its log', () => {
     root.standIn('systemctl', 'case "$1" in restart) exit 1;; status) echo "it says why";; esac');
-    const { exitCode, output } = root.run([means({ kind: 'unit', unit: 'x.service', want: 'running', inputs: [], onChange: 'restart' })]);
+    const { exitCode, output } = root.run([
+      means({ kind: 'unit', unit: 'x.service', want: 'running', inputs: [], onChange: 'restart' }),
+    ]);
     expect([exitCode, output]).toEqual([1, ['it says why']]);
-    expect(root.calls()).toEqual([...LOOKS, 'systemctl enable -q x.service', 'systemctl restart x.service', 'systemctl status --no-pager -n 20 x.service']);
+    expect(root.calls()).toEqual([
+      ...LOOKS,
+      'systemctl enable -q x.service',
+      'systemctl restart x.service',
+      'systemctl status --no-pager -n 20 x.service',
+    ]);
   });
 
   it('that shall be enabled is not started', () => {
@@ -243,7 +330,11 @@ describe('a unit', () => {
     ['/etc', 'systemctl enable -q --no-reload x.service'],
     ['/lib', 'systemctl enable -q x.service'],
   ])('on a new machine needs a reload only if systemd has another file: %s', (folder, call) => {
-    root.standIn('systemctl', `[ "$1" != show ] || printf '%s\\n' LoadState=loaded ActiveState=inactive FragmentPath=${folder}/systemd/system/x.service NeedDaemonReload=no`);
+    root.standIn(
+      'systemctl',
+      `[ "$1" != show ] || printf '%s\\n' LoadState=loaded ActiveState=inactive ` +
+        `FragmentPath=${folder}/systemd/system/x.service NeedDaemonReload=no`,
+    );
     root.run([means({ kind: 'unit', unit: 'x.service', want: 'enabled', inputs: [], onChange: 'restart' })]);
     expect(root.calls().at(-1)).toBe(call);
   });
@@ -252,18 +343,22 @@ describe('a unit', () => {
     ['/lib', '/etc', true],
     ['/etc', '/lib', true],
     ['/etc', '/etc', false],
-  ])("with its file from %s and its drop-in from %s is read again if files in /etc shadow a package's", (ofUnit, ofDropIn, isRead) => {
-    const at = (folder: string, name: string): string => root.at(`${folder}/systemd/system/${name}`);
-    root.moves('/etc/systemd/system');
-    mkdirSync(at('/etc', 'x.service.d'), { recursive: true });
-    for (const name of ['x.service', 'x.service.d/a.conf']) writeFileSync(at('/etc', name), '');
-    root.standIn(
-      'systemctl',
-      `case "$*" in is-enabled*) echo enabled;; *DropInPaths*) echo ${at(ofUnit, 'x.service')} ${at(ofDropIn, 'x.service.d/a.conf')};; show*) echo no;; esac`,
-    );
-    root.run([means({ kind: 'unit', unit: 'x.service', want: 'running', inputs: [], onChange: 'restart' })]);
-    expect(root.calls().includes('systemctl enable -q x.service')).toBe(isRead);
-  });
+  ])(
+    "with its file from %s and its drop-in from %s is read again if files in /etc shadow a package's",
+    (ofUnit, ofDropIn, isRead) => {
+      const at = (folder: string, name: string): string => root.at(`${folder}/systemd/system/${name}`);
+      root.moves('/etc/systemd/system');
+      mkdirSync(at('/etc', 'x.service.d'), { recursive: true });
+      for (const name of ['x.service', 'x.service.d/a.conf']) writeFileSync(at('/etc', name), '');
+      root.standIn(
+        'systemctl',
+        `case "$*" in is-enabled*) echo enabled;; *DropInPaths*) echo ${at(ofUnit, 'x.service')} ` +
+          `${at(ofDropIn, 'x.service.d/a.conf')};; show*) echo no;; esac`,
+      );
+      root.run([means({ kind: 'unit', unit: 'x.service', want: 'running', inputs: [], onChange: 'restart' })]);
+      expect(root.calls().includes('systemctl enable -q x.service')).toBe(isRead);
+    },
+  );
 
   it('that is enabled already is enabled again only if systemd must read its files', () => {
     const timesEnabled = (needsReload: string): number => {

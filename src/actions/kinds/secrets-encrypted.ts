@@ -3,7 +3,10 @@ import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { MeansKind } from '../kind.ts';
 
-/** A means: etcd holds no Secret that is encrypted with another key. It runs right before each removal of a key, even if it ran earlier. */
+/**
+ * A means: etcd holds no Secret that is encrypted with another key.
+ * It runs right before each removal of a key, even if it ran earlier.
+ */
 export interface SecretsEncryptedAction {
   readonly kind: 'secrets-encrypted';
   readonly key: string;
@@ -17,18 +20,21 @@ const MOST_NAMED = 10;
 const [BEGIN, END] = ['/registry/secrets/', '/registry/secrets0'];
 
 /**
- * An empty patch. The API server reads the Secret, sees that it is encrypted with another key, and writes it again unless somebody has changed it meanwhile.
- * The content does not leave the server, and the fields that `kubectl apply` compares do not change.
+ * An empty patch. The API server reads the Secret, sees that it is encrypted with another key, and writes it again
+ * unless somebody has changed it meanwhile. The content does not leave the server, and the fields that `kubectl apply`
+ * compares do not change.
  */
 const PATCH = kubectl('patch', '--type=merge', '--patch={}', '--output=name', '--filename=-');
 
 /**
- * Prints `key NAMESPACE/NAME` and `value PREFIX` for each entry of a page of etcd that starts at `$1`. Prints `end` after a whole page. Each page starts with
- * the last key of the page before.
+ * Prints `key NAMESPACE/NAME` and `value PREFIX` for each entry of a page of etcd that starts at `$1`.
+ * Prints `end` after a whole page. Each page starts with the last key of the page before.
  */
 const READ_PAGE = `kw_page() {
-  { ${etcdctl(timeFlag('--command-timeout', 30), '--write-out=fields', 'get', `--limit=${PAGE}`)} "$1" ${END} && echo end; } |
-    sed -n -e '/^end$/p' -e 's|^"Key" : "${BEGIN}\\(.*\\)"$|key \\1|p' -e 's/^"Value" : "\\(k8s:enc:[a-z0-9]*:v[0-9]*:[^:"\\\\]*:\\).*$/value \\1/p' -e 's/^"Value" : .*$/value plain/p'
+  { ${etcdctl(timeFlag('--command-timeout', 30), '--write-out=fields', 'get', `--limit=${PAGE}`)} "$1" ${END} \
+&& echo end; } |
+    sed -n -e '/^end$/p' -e 's|^"Key" : "${BEGIN}\\(.*\\)"$|key \\1|p' -e 's/^"Value" : \
+"\\(k8s:enc:[a-z0-9]*:v[0-9]*:[^:"\\\\]*:\\).*$/value \\1/p' -e 's/^"Value" : .*$/value plain/p'
 }`;
 
 /** Writes the names of Secrets that another key has encrypted into `$KW_IN/others`. */
@@ -65,7 +71,8 @@ export const secretsEncryptedKind: MeansKind<SecretsEncryptedAction> = {
       'while :; do',
       `  kw_others ${quote(`k8s:enc:secretbox:v1:${key}:`)} || { printf 'etcd could not be read\\n'; exit 1; }`,
       '  [ -s "$KW_IN/others" ] || break',
-      `  [ "$passes" -lt ${MOST_PASSES} ] || { tail -n ${MOST_NAMED} "$KW_IN/complaints"; printf 'kubewright could not encrypt these Secrets again: %s\\n' "$(head -n ${MOST_NAMED} "$KW_IN/others" | tr '\\n' ' ')"; exit 1; }`,
+      `  [ "$passes" -lt ${MOST_PASSES} ] || { tail -n ${MOST_NAMED} "$KW_IN/complaints"; printf 'kubewright could ` +
+        `not encrypt these Secrets again: %s\\n' "$(head -n ${MOST_NAMED} "$KW_IN/others" | tr '\\n' ' ')"; exit 1; }`,
       '  [ "$passes" = 0 ] || sleep 2',
       '  passes=$((passes + 1)); kw_pass',
       'done',

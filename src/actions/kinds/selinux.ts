@@ -4,7 +4,10 @@ import { command } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
-/** `labelled`: the policy has the module from kubewright's file, and the programs have its label. `permissive`: the mode until the next boot. */
+/**
+ * `labelled`: the policy has the module from kubewright's file, and the programs have its label.
+ * `permissive`: the mode until the next boot.
+ */
 export interface SelinuxAction {
   readonly kind: 'selinux';
   readonly want: 'labelled' | 'permissive';
@@ -16,7 +19,10 @@ const COMMANDS = {
 } as const;
 
 export const selinuxKind: Kind<SelinuxAction> = {
-  words: ({ want }) => (want === 'labelled' ? 'install the SELinux module kubewright, and label the programs' : 'set SELinux to permissive mode'),
+  words: ({ want }) =>
+    want === 'labelled'
+      ? 'install the SELinux module kubewright, and label the programs'
+      : 'set SELinux to permissive mode',
   details: ({ want }) => ({ command: COMMANDS[want] }),
   probes: () => [{ probe: 'machine' }],
   progress: ({ want }, reading) => {
@@ -24,7 +30,14 @@ export const selinuxKind: Kind<SelinuxAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value === false || fact.value === 'enforcing' ? 'absent' : 'done';
   },
-  script: ({ want }) => ({ shell: [NOT_IN_CONTAINER, recordState(want === 'labelled' ? 'semodule' : 'enforce'), COMMANDS[want]].join('\n'), inputs: [] }),
+  script: ({ want }) => ({
+    shell: [NOT_IN_CONTAINER, recordState(want === 'labelled' ? 'semodule' : 'enforce'), COMMANDS[want]].join('\n'),
+    inputs: [],
+  }),
   predict: ({ want }, view) =>
-    withHost(view, ({ machine }) => (machine === undefined ? {} : { machine: want === 'labelled' ? { ...machine, isLabelled: true } : { ...machine, selinux: 'permissive' } })),
+    withHost(view, ({ machine }) =>
+      machine === undefined
+        ? {}
+        : { machine: want === 'labelled' ? { ...machine, isLabelled: true } : { ...machine, selinux: 'permissive' } },
+    ),
 };

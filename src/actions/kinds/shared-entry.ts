@@ -3,14 +3,13 @@ import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { Kind } from '../kind.ts';
-import { DRIFTED_EXIT, inputWords } from '../kind.ts';
-import { configMapEntryKey, restartDueShell, withEntry } from './config-map-entry.ts';
-import type { ConfigMapEntryAction } from './config-map-entry.ts';
+import { DRIFTED_EXIT, inputWords, type Kind } from '../kind.ts';
+import { configMapEntryKey, restartDueShell, withEntry, type ConfigMapEntryAction } from './config-map-entry.ts';
 
 /**
- * One entry of a ConfigMap with a text that comes only from the cluster file. The control plane that writes it keeps the old text in another ConfigMap. The
- * plan has only the digest of the old text, because a lying control plane may have reported it.
+ * One entry of a ConfigMap with a text that comes only from the cluster file. The control plane that writes it keeps
+ * the old text in another ConfigMap. The plan has only the digest of the old text, because a lying control plane may
+ * have reported it.
  */
 export interface SharedEntryAction extends Pick<ConfigMapEntryAction, 'configMap' | 'key' | 'restartDue'> {
   readonly kind: 'shared-entry';
@@ -22,18 +21,25 @@ export interface SharedEntryAction extends Pick<ConfigMapEntryAction, 'configMap
 }
 
 const KEPT_DIGITS = 10;
-const keptAs = ({ configMap, was }: SharedEntryAction): string => `${configMap.split('/')[1] ?? ''}-before-${was.slice(0, KEPT_DIGITS)}`;
+const keptAs = ({ configMap, was }: SharedEntryAction): string =>
+  `${configMap.split('/')[1] ?? ''}-before-${was.slice(0, KEPT_DIGITS)}`;
 
 /** Shell that applies one entry of a ConfigMap from a file. Other entries stay. */
 function applyEntry({ configMap, key }: SharedEntryAction, name: string, file: string): string {
   const [namespace = ''] = configMap.split('/');
   const made = kubectl('-n', namespace, 'create', 'configmap', name, '--dry-run=client', '-o', 'yaml');
-  return `${made} --from-file=${quote(key)}="$KW_IN/${file}" | ${kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-')}`;
+  return (
+    `${made} --from-file=${quote(key)}="$KW_IN/${file}" | ` +
+    kubectl('apply', '--server-side', '--force-conflicts', '--field-manager=kubewright', '-f', '-')
+  );
 }
 
 export const sharedEntryKind: Kind<SharedEntryAction> = {
-  words: (action) => `change ${action.key} of ConfigMap ${action.configMap}; the old value is kept as ${keptAs(action)}`,
-  details: ({ configMap, key, content }) => ({ file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content] } }),
+  words: (action) =>
+    `change ${action.key} of ConfigMap ${action.configMap}; the old value is kept as ${keptAs(action)}`,
+  details: ({ configMap, key, content }) => ({
+    file: { path: `${configMap}: ${key}`, mode: 'ConfigMap', owner: 'of all nodes', content: [content] },
+  }),
   probes: () => [],
   progress: ({ configMap, key, text }, reading) => {
     const fact = reading.read(configMapEntryKey(configMap, key));
@@ -45,11 +51,20 @@ export const sharedEntryKind: Kind<SharedEntryAction> = {
     const [namespace = '', name = ''] = configMap.split('/');
     return {
       shell: [
-        `${kubectl('get', '-n', namespace, 'configmap', name, '-o', `go-template={{index .data ${JSON.stringify(key)}}}`)} > "$KW_IN/now"`,
+        `${kubectl(
+          'get',
+          '-n',
+          namespace,
+          'configmap',
+          name,
+          '-o',
+          `go-template={{index .data ${JSON.stringify(key)}}}`,
+        )} > "$KW_IN/now"`,
         `cat ${inputWords([content])} > "$KW_IN/wanted"`,
         'now=$(kw_sha "$KW_IN/now")',
         `if [ "$now" != ${content.text} ]; then`,
-        `[ "$now" = ${was} ] || { printf '%s: expected %s, found %s\\n' ${quote(`ConfigMap ${configMap}, ${key}`)} ${was} "$now"; exit ${DRIFTED_EXIT}; }`,
+        `[ "$now" = ${was} ] || { printf '%s: expected %s, ` +
+          `found %s\\n' ${quote(`ConfigMap ${configMap}, ${key}`)} ${was} "$now"; exit ${DRIFTED_EXIT}; }`,
         applyEntry(action, keptAs(action), 'now'),
         ...restartDueShell(action),
         applyEntry(action, name, 'wanted'),
@@ -63,6 +78,10 @@ export const sharedEntryKind: Kind<SharedEntryAction> = {
 };
 
 /** The action for an entry that now holds `was`. `add` adds a text to the plan. */
-export function sharedEntryOf(entry: Pick<SharedEntryAction, 'configMap' | 'key' | 'text'>, was: string, add: (text: string) => TextRef): SharedEntryAction {
+export function sharedEntryOf(
+  entry: Pick<SharedEntryAction, 'configMap' | 'key' | 'text'>,
+  was: string,
+  add: (text: string) => TextRef,
+): SharedEntryAction {
   return { kind: 'shared-entry', ...entry, content: add(entry.text), was: sha256(was) };
 }

@@ -1,5 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Planned } from '../../plan/plan.ts';
@@ -64,7 +63,11 @@ it('writes the manifest and waits for the process that was started with it', () 
 /** Does what a kubelet does: when the first process has ended, it starts one with the flags of the new manifest. */
 function startThenAgain(): void {
   spawnSync('chmod', ['+x', root.at(NAME)]);
-  running.push(spawn('sh', ['-c', `"$1" 60 & wait $!; echo $? > "$2"; exec "$1" 60 61`, 'sh', root.at(NAME), root.at('ended')], { stdio: 'ignore' }));
+  running.push(
+    spawn('sh', ['-c', `"$1" 60 & wait $!; echo $? > "$2"; exec "$1" 60 61`, 'sh', root.at(NAME), root.at('ended')], {
+      stdio: 'ignore',
+    }),
+  );
 }
 
 it('kills what runs once the manifest is in place, and ends well though it is gone', () => {

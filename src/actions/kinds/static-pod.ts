@@ -3,8 +3,7 @@ import type { ProcessFact } from '../../facts/machine/machine-facts.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { restartOf } from '../disruption.ts';
-import type { Kind } from '../kind.ts';
-import { inputWords } from '../kind.ts';
+import { inputWords, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 
 /** The manifest of a static pod, and a process that was started with it. */
@@ -24,12 +23,19 @@ export interface StaticPodAction {
   readonly kill?: string;
 }
 
-/** The kubelet sees the manifest within a second, ends the old process within its grace period, and starts the new one. The image is already there. */
+/**
+ * The kubelet sees the manifest within a second, ends the old process within its grace period, and starts the new one.
+ * The image is already there.
+ */
 const DEADLINE_SECONDS = 180;
 
-const hasFlags = ({ args }: ProcessFact, flags: readonly string[]): boolean => flags.every((flag) => args.includes(flag));
+const hasFlags = ({ args }: ProcessFact, flags: readonly string[]): boolean =>
+  flags.every((flag) => args.includes(flag));
 
-/** Pauses the process, writes the manifest, and kills the process. So the process cannot undo what others rely on, and cannot restart with the old manifest. */
+/**
+ * Pauses the process, writes the manifest, and kills the process.
+ * So the process cannot undo what others rely on, and cannot restart with the old manifest.
+ */
 function placeKilling(action: StaticPodAction): readonly string[] {
   const put = command('kw_put', action.path, action.mode, action.owner);
   return [
@@ -43,9 +49,17 @@ function placeKilling(action: StaticPodAction): readonly string[] {
 
 /** `started`: a process runs with these flags. Without flags, it must be a new process. */
 function startedShell(component: string, flags: readonly string[]): string {
-  const checks = flags.map((flag) => `tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | grep -qxF -e ${quote(flag)} || continue`);
+  const checks = flags.map(
+    (flag) => `tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | grep -qxF -e ${quote(flag)} || continue`,
+  );
   const isNew = flags.length > 0 ? [] : [`case " $old " in *" $p "*) continue;; esac`];
-  return [`started() { for p in $(kw_pids ${quote(component)}); do`, ...isNew, ...checks, 'return 0', 'done; return 1; }'].join('\n');
+  return [
+    `started() { for p in $(kw_pids ${quote(component)}); do`,
+    ...isNew,
+    ...checks,
+    'return 0',
+    'done; return 1; }',
+  ].join('\n');
 }
 
 export const staticPodKind: Kind<StaticPodAction> = {
@@ -58,10 +72,22 @@ export const staticPodKind: Kind<StaticPodAction> = {
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ component, path, mode, owner, content, flags }, reading) => {
     const fact = reading.read(fileKey(path));
-    const running = reading.read(processKey(component, (processes) => processes.some((process) => hasFlags(process, flags)), `with ${flags.join(' ') || 'any flags'}`));
+    const running = reading.read(
+      processKey(
+        component,
+        (processes) => processes.some((process) => hasFlags(process, flags)),
+        `with ${flags.join(' ') || 'any flags'}`,
+      ),
+    );
     if (fact.state !== 'known' || running.state !== 'known') return 'unknown';
     const { value } = fact;
-    return value.type === 'file' && value.sha256 === content.text && value.mode === mode && value.owner === owner && running.value ? 'done' : 'absent';
+    return value.type === 'file' &&
+      value.sha256 === content.text &&
+      value.mode === mode &&
+      value.owner === owner &&
+      running.value
+      ? 'done'
+      : 'absent';
   },
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
   script: (action) => ({
@@ -70,8 +96,12 @@ export const staticPodKind: Kind<StaticPodAction> = {
       startedShell(action.component, action.flags),
       `old=$(kw_pids ${quote(action.component)})`,
       `cat ${inputWords([action.content])} > "$KW_IN/new"`,
-      ...(action.kill === undefined ? [command('kw_put', action.path, action.mode, action.owner)] : placeKilling(action)),
-      `kw_until ${DEADLINE_SECONDS} ${quote(`${action.component} started with ${action.path}`)} started || { crictl ps -a --name ${quote(action.component)} 2>&1 | head -n 5; journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }`,
+      ...(action.kill === undefined
+        ? [command('kw_put', action.path, action.mode, action.owner)]
+        : placeKilling(action)),
+      `kw_until ${DEADLINE_SECONDS} ${quote(`${action.component} started with ${action.path}`)} started || ` +
+        `{ crictl ps -a --name ${quote(action.component)} 2>&1 | head -n 5; ` +
+        'journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }',
     ].join('\n'),
     inputs: [action.content],
   }),

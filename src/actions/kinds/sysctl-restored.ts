@@ -16,7 +16,8 @@ export const sysctlRestoredKind: MeansKind<SysctlRestoredAction> = {
   script: ({ name }) => ({
     shell: [
       `setting=${quote(sysctlPath(name))}`,
-      `was=$(${command('grep', '-aF', '-m', '1', `{"path":"${sysctlPath(name)}","what":"sysctl",`, LEDGER)} | sed -n 's/.*"existed":true,"backup":"","was":"\\(.*\\)","run":.*/=\\1/p' | sed 's/\\\\\\(.\\)/\\1/g')`,
+      `was=$(${command('grep', '-aF', '-m', '1', `{"path":"${sysctlPath(name)}","what":"sysctl",`, LEDGER)} | ` +
+        `sed -n 's/.*"existed":true,"backup":"","was":"\\(.*\\)","run":.*/=\\1/p' | sed 's/\\\\\\(.\\)/\\1/g')`,
       // The setting exists only while its module is loaded.
       `[ -z "$was" ] || [ ! -e "$setting" ] || printf '%s\\n' "\${was#=}" > "$setting"`,
     ].join('\n'),

@@ -5,8 +5,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
-import type { Kind, MeansKind } from '../kind.ts';
-import { inputName, inputWords } from '../kind.ts';
+import { inputName, inputWords, type Kind, type MeansKind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
 /** Description of every bootstrap token that kubewright makes. It identifies tokens of runs that died. */
@@ -36,28 +35,49 @@ export const tokenGenerateKind: MeansKind<TokenGenerateAction> = {
   words: () => 'make a bootstrap token',
   details: () => ({}),
   probes: () => [],
-  script: ({ slot }) => ({ shell: `printf '%s.%s' "${random(6)}" "${random(16)}" | kw_slot ${inputName(slot).slice('slot-'.length)}`, inputs: [] }),
+  script: ({ slot }) => ({
+    shell: `printf '%s.%s' "${random(6)}" "${random(16)}" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
+    inputs: [],
+  }),
   provides: ({ slot }) => [{ slot, value: 'token' }],
 };
 
 export const tokenCreateKind: MeansKind<TokenCreateAction> = {
-  words: ({ minutes }) => `make a bootstrap token for ${minutes % 60 === 0 ? count(minutes / 60, 'hour') : count(minutes, 'minute')}`,
-  details: ({ minutes }) => ({ command: command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION) }),
+  words: ({ minutes }) =>
+    `make a bootstrap token for ${minutes % 60 === 0 ? count(minutes / 60, 'hour') : count(minutes, 'minute')}`,
+  details: ({ minutes }) => ({
+    command: command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION),
+  }),
   probes: () => [],
   script: ({ slot, minutes }) => ({
-    shell: `token=$(env -i PATH="$PATH" HOME=/root ${command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION)})\nprintf %s "$token" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
+    shell:
+      'token=$(env -i PATH="$PATH" HOME=/root ' +
+      `${command('kubeadm', 'token', 'create', '--ttl', `${minutes}m`, '--description', TOKEN_DESCRIPTION)})\n` +
+      `printf %s "$token" | kw_slot ${inputName(slot).slice('slot-'.length)}`,
     inputs: [],
   }),
   provides: ({ slot }) => [{ slot, value: 'token' }],
   predict: (_action, view) =>
-    withCluster(view, ({ bootstrapTokens }) => ({ bootstrapTokens: [...bootstrapTokens, { id: 'known after the step', description: TOKEN_DESCRIPTION }] })),
+    withCluster(view, ({ bootstrapTokens }) => ({
+      bootstrapTokens: [...bootstrapTokens, { id: 'known after the step', description: TOKEN_DESCRIPTION }],
+    })),
 };
 
 // Reads the list before the loop. In a pipe, a failure would look like an empty list.
 const REVOKE = [
-  `tokens=$(${kubectl('-n', 'kube-system', 'get', 'secrets', '--field-selector', 'type=bootstrap.kubernetes.io/token', '-o', 'jsonpath={range .items[*]}{.metadata.name} {.data.description}{"\\n"}{end}')})`,
+  `tokens=$(${kubectl(
+    '-n',
+    'kube-system',
+    'get',
+    'secrets',
+    '--field-selector',
+    'type=bootstrap.kubernetes.io/token',
+    '-o',
+    'jsonpath={range .items[*]}{.metadata.name} {.data.description}{"\\n"}{end}',
+  )})`,
   `printf '%s\\n' "$tokens" | while read -r name description; do`,
-  `  if [ "$(printf %s "$description" | base64 -d)" = ${TOKEN_DESCRIPTION} ]; then ${kubectl('-n', 'kube-system', 'delete', 'secret')} "$name" --wait=false; fi`,
+  `  if [ "$(printf %s "$description" | base64 -d)" = ${TOKEN_DESCRIPTION} ]; then ` +
+    `${kubectl('-n', 'kube-system', 'delete', 'secret')} "$name" --wait=false; fi`,
   'done',
 ].join('\n');
 
@@ -69,7 +89,8 @@ export const tokensRevokedKind: Kind<TokensRevokedAction> = {
     const fact = reading.read(
       clusterKey(
         'bootstrap tokens of this tool',
-        ({ bootstrapTokens }) => bootstrapTokens.filter(({ description }) => description === TOKEN_DESCRIPTION).map(({ id }) => id),
+        ({ bootstrapTokens }) =>
+          bootstrapTokens.filter(({ description }) => description === TOKEN_DESCRIPTION).map(({ id }) => id),
         (ids) => ids.join(' ') || 'none',
       ),
     );
@@ -77,7 +98,10 @@ export const tokensRevokedKind: Kind<TokensRevokedAction> = {
     return fact.value.length === 0 ? 'done' : 'absent';
   },
   script: () => ({ shell: REVOKE, inputs: [] }),
-  predict: (_action, view) => withCluster(view, ({ bootstrapTokens }) => ({ bootstrapTokens: bootstrapTokens.filter(({ description }) => description !== TOKEN_DESCRIPTION) })),
+  predict: (_action, view) =>
+    withCluster(view, ({ bootstrapTokens }) => ({
+      bootstrapTokens: bootstrapTokens.filter(({ description }) => description !== TOKEN_DESCRIPTION),
+    })),
 };
 
 /** Files of a control plane, read for nodes that join. The values exist only in your workstation's memory. */
@@ -106,15 +130,23 @@ export const readFilesKind: MeansKind<ReadFilesAction> = {
       ...(pin === undefined
         ? []
         : [
-            `key=$(openssl x509 -pubkey -noout -in ${command(pin.path)})\nprintf 'sha256:%s' "$(printf '%s\\n' "$key" | openssl pkey -pubin -outform der | sha256sum | cut -d' ' -f1)" | kw_slot ${inputName(pin.slot).slice('slot-'.length)}`,
+            `key=$(openssl x509 -pubkey -noout -in ${command(pin.path)})\n` +
+              `printf 'sha256:%s' "$(printf '%s\\n' "$key" | openssl pkey -pubin -outform der | ` +
+              `sha256sum | cut -d' ' -f1)" | kw_slot ${inputName(pin.slot).slice('slot-'.length)}`,
           ]),
     ].join('\n'),
     inputs: [],
   }),
-  provides: ({ files, pin }) => [...files.map(({ path, slot }) => ({ slot, value: valueOfFile(path) })), ...(pin === undefined ? [] : [{ slot: pin.slot, value: 'pin' as const }])],
+  provides: ({ files, pin }) => [
+    ...files.map(({ path, slot }) => ({ slot, value: valueOfFile(path) })),
+    ...(pin === undefined ? [] : [{ slot: pin.slot, value: 'pin' as const }]),
+  ],
 };
 
-/** A secret file that later actions of the same step need. It is always a means, so kubewright never compares or shows it. */
+/**
+ * A secret file that later actions of the same step need.
+ * It is always a means, so kubewright never compares or shows it.
+ */
 export interface PlaceSecretAction {
   readonly kind: 'place-secret';
   readonly path: string;
@@ -123,10 +155,15 @@ export interface PlaceSecretAction {
 
 export const placeSecretKind: MeansKind<PlaceSecretAction> = {
   words: ({ path, slot }) => `place ${path} (${slot.shown})`,
-  details: ({ path, slot }) => ({ file: { path, mode: '0600', owner: 'root:root', content: [{ ...slot, type: 'text' }] } }),
+  details: ({ path, slot }) => ({
+    file: { path, mode: '0600', owner: 'root:root', content: [{ ...slot, type: 'text' }] },
+  }),
   probes: () => [],
   script: ({ path, slot }) => ({
-    shell: [`(umask 077; cat ${inputWords([{ ...slot, type: 'text' }])} > "$KW_IN/new")`, command('kw_put_secret', path, '600', 'root:root')].join('\n'),
+    shell: [
+      `(umask 077; cat ${inputWords([{ ...slot, type: 'text' }])} > "$KW_IN/new")`,
+      command('kw_put_secret', path, '600', 'root:root'),
+    ].join('\n'),
     inputs: [slot],
   }),
 };

@@ -12,8 +12,16 @@ export interface UnitAbsentAction {
 
 export const unitAbsentKind: Kind<UnitAbsentAction> = {
   words: ({ unit }) => `remove ${unit}`,
-  details: ({ unit, files }) => ({ command: [command('systemctl', 'disable', '--now', unit), ...(files.length === 0 ? [] : [command('rm', '-f', ...files)])].join('\n') }),
-  probes: ({ unit, files }) => [{ probe: 'unit', unit }, ...files.map((path) => ({ probe: 'file', path, text: false }) as const)],
+  details: ({ unit, files }) => ({
+    command: [
+      command('systemctl', 'disable', '--now', unit),
+      ...(files.length === 0 ? [] : [command('rm', '-f', ...files)]),
+    ].join('\n'),
+  }),
+  probes: ({ unit, files }) => [
+    { probe: 'unit', unit },
+    ...files.map((path) => ({ probe: 'file', path, text: false }) as const),
+  ],
   progress: ({ unit, files }, reading) => {
     const seen = reading.read(unitKey(unit));
     const found = files.map((path) => reading.read(fileKey(path)));
@@ -32,6 +40,8 @@ export const unitAbsentKind: Kind<UnitAbsentAction> = {
   predict: ({ unit, files }, view) =>
     files.reduce(
       (seen, path) => withFile(seen, path, { type: 'absent' }),
-      withHost(view, ({ units }) => ({ units: { ...units, [unit]: { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 } } })),
+      withHost(view, ({ units }) => ({
+        units: { ...units, [unit]: { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 } },
+      })),
     ),
 };

@@ -10,8 +10,8 @@ import { withHost } from '../predict.ts';
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 
 /**
- * A systemd unit. `running`: the process was started (or reloaded) with the current input files. So no restart is lost if a run dies after it changed a file.
- * `enabled`: the unit starts at boot, whether it runs now or not.
+ * A systemd unit. `running`: the process was started (or reloaded) with the current input files. So no restart is lost
+ * if a run dies after it changed a file. `enabled`: the unit starts at boot, whether it runs now or not.
  */
 export interface UnitAction {
   readonly kind: 'unit';
@@ -43,46 +43,74 @@ function progress(action: UnitAction, reading: Reading<View>): Progress {
 /** `reload-or-restart` starts a unit that does not run. */
 const verb = ({ onChange }: UnitAction): string => (onChange === 'reload' ? 'reload-or-restart' : 'restart');
 
-/** Shell that succeeds if systemd knows all files of the unit in `/etc`. `NeedDaemonReload` stays `no` if new ones shadow those of a package. */
+/**
+ * Shell that succeeds if systemd knows all files of the unit in `/etc`.
+ * `NeedDaemonReload` stays `no` if new ones shadow those of a package.
+ */
 function knowsFiles(unit: string): string {
   const path = quote(`/etc/systemd/system/${unit}`);
   const loaded = command('systemctl', 'show', '-p', 'FragmentPath,DropInPaths', '--value', unit);
-  return `(loaded=$(${loaded} | tr ' ' '\\n'); for file in ${path} ${path}.d/*.conf; do [ ! -f "$file" ] || echo "$loaded" | grep -qxF "$file" || exit 1; done)`;
+  return (
+    `(loaded=$(${loaded} | tr ' ' '\\n'); for file in ${path} ${path}.d/*.conf; do ` +
+    '[ ! -f "$file" ] || echo "$loaded" | grep -qxF "$file" || exit 1; done)'
+  );
 }
 
 /** Shell that succeeds if the unit starts at boot and systemd has read its files since their last change. */
 const isCurrent = (unit: string): string =>
-  `{ [ "$(systemctl is-enabled ${quote(unit)} 2>/dev/null) $(systemctl show -p NeedDaemonReload --value ${quote(unit)})" = 'enabled no' ] && ${knowsFiles(unit)}; }`;
+  `{ [ "$(systemctl is-enabled ${quote(unit)} 2>/dev/null) $(systemctl show ` +
+  `-p NeedDaemonReload --value ${quote(unit)})" = 'enabled no' ] && ${knowsFiles(unit)}; }`;
 
 /**
- * Shell that enables a unit without a reload, if the machine is not a node yet and systemd has just read the unit's current file. It fails otherwise. systemd reads a unit when it is
- * first asked for it, and kubeadm reloads all units before it starts the kubelet. With the variable, systemctl makes the links itself.
+ * Shell that enables a unit without a reload, if the machine is not a node yet and systemd has just read the unit's
+ * current file. It fails otherwise. systemd reads a unit when it is first asked for it, and kubeadm reloads all units
+ * before it starts the kubelet. With the variable, systemctl makes the links itself.
  */
 function enableNew(unit: string): string {
-  const state = `$(${command('systemctl', 'show', '-p', 'ActiveState,FragmentPath,LoadState,NeedDaemonReload', unit)} | sort | tr '\\n' ' ')`;
+  const state =
+    `$(${command('systemctl', 'show', '-p', 'ActiveState,FragmentPath,LoadState,NeedDaemonReload', unit)} | ` +
+    "sort | tr '\\n' ' ')";
   const fresh = `ActiveState=inactive FragmentPath=/etc/systemd/system/${unit} LoadState=loaded NeedDaemonReload=no `;
-  return `{ [ ! -e ${KUBELET_CONF} ] && [ "${state}" = ${quote(fresh)} ] && SYSTEMCTL_INSTALL_CLIENT_SIDE=1 ${command('systemctl', 'enable', '-q', '--no-reload', unit)}; }`;
+  return (
+    `{ [ ! -e ${KUBELET_CONF} ] && [ "${state}" = ${quote(fresh)} ] && ` +
+    `SYSTEMCTL_INSTALL_CLIENT_SIDE=1 ${command('systemctl', 'enable', '-q', '--no-reload', unit)}; }`
+  );
 }
 
 export const unitKind: Kind<UnitAction> = {
   words: (action) => (action.want === 'enabled' ? `enable ${action.unit}` : `${verb(action)} ${action.unit}`),
   details: (action) =>
-    action.want === 'enabled' ? { command: command('systemctl', 'enable', action.unit) } : { command: command('systemctl', verb(action), action.unit), restarts: action.unit },
+    action.want === 'enabled'
+      ? { command: command('systemctl', 'enable', action.unit) }
+      : { command: command('systemctl', verb(action), action.unit), restarts: action.unit },
   disrupts: ({ unit, want }) => (unit === NODE_SERVICES.containerd && want === 'running' ? ['runtime'] : []),
-  probes: (action) => [{ probe: 'unit', unit: action.unit }, ...action.inputs.map((path) => ({ probe: 'file', path, text: false }) as const)],
+  probes: (action) => [
+    { probe: 'unit', unit: action.unit },
+    ...action.inputs.map((path) => ({ probe: 'file', path, text: false }) as const),
+  ],
   progress,
   script: (action) => ({
     shell: [
       command('kw_ledger', action.unit, 'unit'),
       // The last one also makes systemd read all changed units again, which takes longer than most restarts.
       `${enableNew(action.unit)} || ${isCurrent(action.unit)} || ${command('systemctl', 'enable', '-q', action.unit)}`,
-      ...(action.want === 'running' ? [`${command('systemctl', verb(action), action.unit)} || { systemctl status --no-pager -n 20 ${action.unit}; exit 1; }`] : []),
+      ...(action.want === 'running'
+        ? [
+            `${command('systemctl', verb(action), action.unit)} || ` +
+              `{ systemctl status --no-pager -n 20 ${action.unit}; exit 1; }`,
+          ]
+        : []),
     ].join('\n'),
     inputs: [],
   }),
   predict: (action, view) =>
     withHost(view, ({ units, files }) => {
-      const now: UnitFact = units[action.unit] ?? { load: 'loaded', active: 'inactive', enabled: 'disabled', mainPid: 0 };
+      const now: UnitFact = units[action.unit] ?? {
+        load: 'loaded',
+        active: 'inactive',
+        enabled: 'disabled',
+        mainPid: 0,
+      };
       const inputs = action.inputs.flatMap((path) => (files[path] === undefined ? [] : [[path, files[path]] as const]));
       const record = inputs.length === action.inputs.length ? inputsRecord(inputs) : undefined;
       const running = action.want === 'running' ? { active: 'active', startedWith: record ?? STARTED_LATER } : {};

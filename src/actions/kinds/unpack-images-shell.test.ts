@@ -10,19 +10,28 @@ beforeEach(() => {
 });
 afterEach(() => root.remove());
 
-const LIST = String.raw`printf 'REF TYPE DIGEST SIZE\npause:1 manifest sha256:aa 1 KiB\nproxy:2 manifest sha256:bb 2 MiB\n'`;
+const LIST =
+  String.raw`printf 'REF TYPE DIGEST SIZE\npause:1 manifest sha256:aa 1 KiB\n` +
+  String.raw`proxy:2 manifest sha256:bb 2 MiB\n'`;
 const UNPACKED = ['ctr -n k8s.io snapshots unpack sha256:aa', 'ctr -n k8s.io snapshots unpack sha256:bb'];
 
 /** Joins a worker. `unpack` is what ctr does with an image. */
 function join({ unpack, kubeadm }: Record<'unpack' | 'kubeadm', string>) {
   root.standIn('ctr', `case "$*" in *' images ls '*) ${LIST} ;; *) ${unpack} ;; esac`);
   root.standIn('kubeadm', kubeadm);
-  const action = { kind: 'kubeadm-join', node: 'w-1', role: 'worker', config: [{ text: 'head' }], firstImages: ['pause:1', 'proxy:2'] } as const;
+  const action = {
+    kind: 'kubeadm-join',
+    node: 'w-1',
+    role: 'worker',
+    config: [{ text: 'head' }],
+    firstImages: ['pause:1', 'proxy:2'],
+  } as const;
   const { exitCode } = root.run([{ role: 'goal', action }], { head: '' });
   return { exitCode, calls: root.calls().filter((call) => call.startsWith('ctr')) };
 }
 
-const awaitCall = (words: string) => `timeout 20 sh -c 'until grep -q "${words}" ${root.at('calls')}; do sleep 0.02; done'`;
+const awaitCall = (words: string) =>
+  `timeout 20 sh -c 'until grep -q "${words}" ${root.at('calls')}; do sleep 0.02; done'`;
 
 it('unpacks the first images while kubeadm runs', () => {
   const ran = join({ unpack: awaitCall('^kubeadm'), kubeadm: awaitCall('unpack sha256:bb') });

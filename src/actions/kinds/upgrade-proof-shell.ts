@@ -1,8 +1,7 @@
 import type { CONTROL_PLANE_COMPONENTS } from '../../facts/kubernetes-paths.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { ComponentHealth } from './component-health.ts';
-import { askComponent, healthShell } from './component-health.ts';
+import { askComponent, healthShell, type ComponentHealth } from './component-health.ts';
 
 /** A static pod of a control plane after the upgrade. */
 export interface UpgradedPod {
@@ -20,16 +19,26 @@ const MOST_ENDS = 3;
 export const watchShell = ({ name, image }: UpgradedPod): string => `failed=${name} image=${quote(image)}`;
 
 /**
- * - `kw_crashes`: whether the component ends again and again with its new image. It counts only ends since this shell began, because the kubelet's own count includes reboots and
- *   earlier runs. It collects them in a file, because the kubelet keeps only the last container.
- * - `kw_works`: proves that the components work, and that the process of the API server has the new version. An annotation or a manifest would not show it.
+ * - `kw_crashes`: whether the component ends again and again with its new image. It counts only ends since this shell
+ *   began, because the kubelet's own count includes reboots and earlier runs.
+ *   It collects them in a file, because the kubelet keeps only the last container.
+ * - `kw_works`: proves that the components work, and that the process of the API server has the new version.
+ *   An annotation or a manifest would not show it.
  *
  * `$failed` is the component that does not work.
  */
-export function proofShell({ version, pods }: { readonly version: string; readonly pods: readonly UpgradedPod[] }): string {
+export function proofShell({
+  version,
+  pods,
+}: {
+  readonly version: string;
+  readonly pods: readonly UpgradedPod[];
+}): string {
   const isNew = ({ health: { server } }: UpgradedPod): string =>
-    `${askComponent({ server, path: '/version' })} 2>/dev/null | grep -F gitVersion | grep -qF ${quote(`"${version}"`)}`;
-  const isReady = (pod: UpgradedPod): string => [healthShell(pod.health), ...(pod.name === 'kube-apiserver' ? [isNew(pod)] : [])].join(' && ');
+    `${askComponent({ server, path: '/version' })} 2>/dev/null | ` +
+    `grep -F gitVersion | grep -qF ${quote(`"${version}"`)}`;
+  const isReady = (pod: UpgradedPod): string =>
+    [healthShell(pod.health), ...(pod.name === 'kube-apiserver' ? [isNew(pod)] : [])].join(' && ');
   return [
     'kw_ended() { crictl ps -a -q --state Exited "$@" 2> /dev/null || :; }',
     'kw_ended > "$KW_IN/ended"',
@@ -37,7 +46,8 @@ export function proofShell({ version, pods }: { readonly version: string; readon
     '  kw_ended --name "^$failed\\$" --image "$image" >> "$KW_IN/ended-$failed"',
     `  [ "$(sort -u "$KW_IN/ended-$failed" | grep -vxFf "$KW_IN/ended" | wc -l)" -ge ${MOST_ENDS} ]`,
     '}',
-    `kw_settles() { end=$(($(date +%s) + ${limit(READY_SECONDS)})); until is_ready; do if [ "$(date +%s)" -ge "$end" ] || kw_crashes; then return 1; fi; sleep 1; done; }`,
+    `kw_settles() { end=$(($(date +%s) + ${limit(READY_SECONDS)})); until is_ready; do ` +
+      'if [ "$(date +%s)" -ge "$end" ] || kw_crashes; then return 1; fi; sleep 1; done; }',
     'kw_works() {',
     ...pods.map((pod) => `  ${watchShell(pod)}; is_ready() { ${isReady(pod)}; }; kw_settles || return 1`),
     '  return 0',

@@ -7,7 +7,10 @@ import { limitWord } from '../../shell/time-limit.ts';
 import type { Kind, MeansKind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
-/** Another control plane holds the virtual address, if one can. It stays there, because no control plane takes it from a holder that works. */
+/**
+ * Another control plane holds the virtual address, if one can.
+ * It stays there, because no control plane takes it from a holder that works.
+ */
 export interface AddressHandedOverAction {
   readonly kind: 'address-handed-over';
   readonly node: string;
@@ -35,13 +38,18 @@ export interface AddressServedAction {
 const RESTART = command('systemctl', 'try-restart', VIRTUAL_ADDRESS_UNIT);
 const STOP = command('systemctl', 'stop', VIRTUAL_ADDRESS_UNIT);
 
-/** The first check of the API server, and three advertisements that do not come. A second holder appears within this time. */
+/**
+ * The first check of the API server, and three advertisements that do not come.
+ * A second holder appears within this time.
+ */
 const ELECTION_SECONDS = 6;
 const SERVED_SECONDS = 60;
 /** The exit code of curl if nothing answers in time. */
 const SILENT = 28;
 
-/** Every API server has this name in its certificate. An address that has left the cluster file may be gone from there. */
+/**
+ * Every API server has this name in its certificate. An address that has left the cluster file may be gone from there.
+ */
 const ANY_API_SERVER = `kubernetes:${API_SERVER_PORT}`;
 
 export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
@@ -49,14 +57,16 @@ export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
   details: () => ({ command: RESTART }),
   probes: () => [],
   // The address comes from the node, because the cluster file may have the next one already.
-  // keepalived announces its end, so another one takes over at once. If none can, the step goes on: it may be their repair.
+  // keepalived announces its end, so another one takes over at once.
+  // If none can, the step goes on: it may be their repair.
   script: ({ node }) => ({
     shell: `address=$(sed -n 's|^ *\\([0-9.]*\\)/32 dev .*|\\1|p' ${KEEPALIVED_CONFIG} 2> /dev/null) || :
 holds() { [ -n "$address" ] && [ -n "$(ip -4 -o address show to "$address/32")" ]; }
 answers() { ${readyAt(ANY_API_SERVER, limitWord(2))} --resolve "${ANY_API_SERVER}:$address"; }
 if holds && ${command('systemctl', 'is-active', '-q', VIRTUAL_ADDRESS_UNIT)}; then
   ${RESTART}
-  if kw_pause=0.1 kw_until ${ELECTION_SECONDS} "an API server at $address" answers && ! holds; then :; else printf 'no other control plane has taken %s from %s\\n' "$address" ${quote(node)}; fi
+  if kw_pause=0.1 kw_until ${ELECTION_SECONDS} "an API server at $address" answers && ! holds; then \
+:; else printf 'no other control plane has taken %s from %s\\n' "$address" ${quote(node)}; fi
 fi`,
     inputs: [],
   }),
@@ -75,21 +85,37 @@ export const addressGivenUpKind: Kind<AddressGivenUpAction> = {
   predict: (_action, view) =>
     withHost(view, ({ units }) => {
       const now = units[VIRTUAL_ADDRESS_UNIT];
-      return now === undefined ? {} : { units: { ...units, [VIRTUAL_ADDRESS_UNIT]: { ...now, active: 'inactive', mainPid: 0 } } };
+      return now === undefined
+        ? {}
+        : { units: { ...units, [VIRTUAL_ADDRESS_UNIT]: { ...now, active: 'inactive', mainPid: 0 } } };
     }),
 };
 
 export const addressFreeKind: MeansKind<AddressFreeAction> = {
   words: ({ address }) => `check that no machine has ${address}`,
-  details: ({ address, interface: name }) => ({ command: command('ip', 'neighbour', 'show', 'to', address, 'dev', name) }),
+  details: ({ address, interface: name }) => ({
+    command: command('ip', 'neighbour', 'show', 'to', address, 'dev', name),
+  }),
   probes: () => [],
   // Some networks answer ARP for every address. So only a machine that also accepts or rejects a connection counts.
   // A new cluster has no CA yet, and a curl that misses its CA file may end before it connects.
   script: ({ address, interface: name }) => ({
     shell: `${command('ip', 'neighbour', 'flush', 'to', address, 'dev', name)}
-status=0; ${command('curl', '-q', '-s', '-o', '/dev/null', '--noproxy', '*', '--max-time', limitWord(2), `https://${address}:${API_SERVER_PORT}/`)} || status=$?
+status=0; ${command(
+      'curl',
+      '-q',
+      '-s',
+      '-o',
+      '/dev/null',
+      '--noproxy',
+      '*',
+      '--max-time',
+      limitWord(2),
+      `https://${address}:${API_SERVER_PORT}/`,
+    )} || status=$?
 mac=$(${command('ip', 'neighbour', 'show', 'to', address, 'dev', name)} | sed -n 's/.*lladdr \\([0-9a-f:]*\\).*/\\1/p')
-if [ -n "$mac" ] && [ "$status" != ${SILENT} ]; then printf 'the machine with the MAC address %s already has %s. Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)}; exit 1; fi`,
+if [ -n "$mac" ] && [ "$status" != ${SILENT} ]; then printf 'the machine with the MAC address %s already has %s. \
+Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)}; exit 1; fi`,
     inputs: [],
   }),
 };
@@ -101,8 +127,10 @@ export const addressServedKind: MeansKind<AddressServedAction> = {
   lasts: () => ({ usualSeconds: ELECTION_SECONDS, mostSeconds: SERVED_SECONDS }),
   script: ({ address }) => ({
     shell: `answers() { ${readyAt(`${address}:${API_SERVER_PORT}`, limitWord(2))}; }
-is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) && [ "$(($(date +%s) - started))" -ge ${ELECTION_SECONDS} ] && answers; }
-kw_until ${SERVED_SECONDS} ${quote(`an API server at ${address}`)} is_served || { journalctl --no-pager -o cat -n 10 -u ${VIRTUAL_ADDRESS_UNIT}; exit 1; }`,
+is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) \
+&& [ "$(($(date +%s) - started))" -ge ${ELECTION_SECONDS} ] && answers; }
+kw_until ${SERVED_SECONDS} ${quote(`an API server at ${address}`)} is_served \
+|| { journalctl --no-pager -o cat -n 10 -u ${VIRTUAL_ADDRESS_UNIT}; exit 1; }`,
     inputs: [],
   }),
 };

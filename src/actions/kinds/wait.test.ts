@@ -15,13 +15,20 @@ function awaitRollout(status: string) {
   root.standIn('sleep');
   root.standIn('date', `${count}; echo $((1000 + 10 * n))`);
   root.standIn('kubectl', `case "$*" in *' rollout status '*) ${count}; ${status} ;; esac`);
-  const { exitCode } = root.run([{ role: 'goal', action: { kind: 'rolled-out', workload: 'kube-system/Deployment/coredns', deadlineSeconds: 30 } }]);
+  const { exitCode } = root.run([
+    { role: 'goal', action: { kind: 'rolled-out', workload: 'kube-system/Deployment/coredns', deadlineSeconds: 30 } },
+  ]);
   return { exitCode, limits: root.calls().flatMap((call) => /--timeout=(\S+)/.exec(call)?.[1] ?? []) };
 }
 
 it('waits for a replica that had no node for more than ten minutes', () =>
-  expect(awaitRollout(`[ "$n" -gt 1 ] || { echo '${LATE}' >&2; exit 1; }`)).toEqual({ exitCode: 0, limits: ['30s', '20s'] }));
+  expect(awaitRollout(`[ "$n" -gt 1 ] || { echo '${LATE}' >&2; exit 1; }`)).toEqual({
+    exitCode: 0,
+    limits: ['30s', '20s'],
+  }));
 
-it('gives up such a replica at its own limit', () => expect(awaitRollout(`echo '${LATE}' >&2; exit 1`)).toEqual({ exitCode: 1, limits: ['30s', '20s', '10s'] }));
+it('gives up such a replica at its own limit', () =>
+  expect(awaitRollout(`echo '${LATE}' >&2; exit 1`)).toEqual({ exitCode: 1, limits: ['30s', '20s', '10s'] }));
 
-it('fails at once for another error', () => expect(awaitRollout('echo NotFound >&2; exit 1')).toEqual({ exitCode: 1, limits: ['30s'] }));
+it('fails at once for another error', () =>
+  expect(awaitRollout('echo NotFound >&2; exit 1')).toEqual({ exitCode: 1, limits: ['30s'] }));

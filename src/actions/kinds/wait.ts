@@ -22,7 +22,9 @@ export interface RolledOutAction {
 
 export const nodesReadyKind: Kind<NodesReadyAction> = {
   words: ({ nodes }) => `wait until ${nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'} Ready`,
-  details: ({ nodes, deadlineSeconds }) => ({ command: kubectl('wait', '--for=condition=Ready', `--timeout=${deadlineSeconds}s`, 'node', ...nodes) }),
+  details: ({ nodes, deadlineSeconds }) => ({
+    command: kubectl('wait', '--for=condition=Ready', `--timeout=${deadlineSeconds}s`, 'node', ...nodes),
+  }),
   probes: () => [],
   progress: ({ nodes: wanted }, reading) => {
     const fact = reading.read(
@@ -37,12 +39,19 @@ export const nodesReadyKind: Kind<NodesReadyAction> = {
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   script: ({ nodes, deadlineSeconds }) => ({
-    shell: `${kubectl('wait', '--for=condition=Ready', timeFlag('--timeout', deadlineSeconds), 'node', ...nodes)} || { ${kubectl('describe', 'nodes', ...nodes)} | grep -A 12 '^Conditions' ; exit 1; }`,
+    shell:
+      `${kubectl('wait', '--for=condition=Ready', timeFlag('--timeout', deadlineSeconds), 'node', ...nodes)} || ` +
+      `{ ${kubectl('describe', 'nodes', ...nodes)} | grep -A 12 '^Conditions' ; exit 1; }`,
     inputs: [],
   }),
   predict: ({ nodes: wanted }, view) =>
     withCluster(view, ({ nodes }) => ({
-      nodes: { ...nodes, ...Object.fromEntries(wanted.flatMap((name) => (nodes[name] === undefined ? [] : [[name, { ...nodes[name], isReady: true }]]))) },
+      nodes: {
+        ...nodes,
+        ...Object.fromEntries(
+          wanted.flatMap((name) => (nodes[name] === undefined ? [] : [[name, { ...nodes[name], isReady: true }]])),
+        ),
+      },
     })),
 };
 
@@ -57,7 +66,9 @@ export const rolledOutKind: Kind<RolledOutAction> = {
   details: ({ workload, deadlineSeconds }) => ({ command: rolloutCommand(workload, `--timeout=${deadlineSeconds}s`) }),
   probes: () => [],
   progress: ({ workload }, reading) => {
-    const fact = reading.read(clusterKey(`rollout of ${workload}`, ({ workloads }) => workloads[workload]?.isRolledOut ?? false, String));
+    const fact = reading.read(
+      clusterKey(`rollout of ${workload}`, ({ workloads }) => workloads[workload]?.isRolledOut ?? false, String),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
@@ -65,18 +76,24 @@ export const rolledOutKind: Kind<RolledOutAction> = {
   script: ({ workload, deadlineSeconds }) => {
     const [namespace] = resourceOf(workload);
     return {
-      shell: `${awaitRollout(workload, deadlineSeconds)} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
+      shell:
+        `${awaitRollout(workload, deadlineSeconds)} || { ${kubectl('-n', namespace, 'get', 'pods', '-o', 'wide')}; ` +
+        `${kubectl('-n', namespace, 'get', 'events', '--sort-by=.lastTimestamp')} | tail -n 15; exit 1; }`,
       inputs: [],
     };
   },
   startsPods: true,
   predict: ({ workload }, view) =>
-    withCluster(view, ({ workloads }) => (workloads[workload] === undefined ? {} : { workloads: { ...workloads, [workload]: { ...workloads[workload], isRolledOut: true } } })),
+    withCluster(view, ({ workloads }) =>
+      workloads[workload] === undefined
+        ? {}
+        : { workloads: { ...workloads, [workload]: { ...workloads[workload], isRolledOut: true } } },
+    ),
 };
 
 /**
- * kubectl fails at once for a Deployment that has made no progress for ten minutes. A replica that had to wait that long for its node still starts, so only the limit of the
- * action ends the wait.
+ * kubectl fails at once for a Deployment that has made no progress for ten minutes.
+ * A replica that had to wait that long for its node still starts, so only the limit of the action ends the wait.
  */
 function awaitRollout(workload: string, seconds: number): string {
   return `rolled_out() {

@@ -17,8 +17,19 @@ afterEach(() => root.remove());
 
 /** Joins with a kubeadm that ends when `program` was called. */
 function join(program: string, exitCode: number) {
-  root.standIn('kubeadm', `timeout 20 sh -c 'until grep -q ^${program} ${root.at('calls')}; do sleep 0.02; done'; exit ${exitCode}`);
-  const ran = root.run([{ role: 'goal', action: { kind: 'kubeadm-join', node: 'cp-2', role: 'control-plane', config: [{ text: 'head' }] } }], { head: '' });
+  root.standIn(
+    'kubeadm',
+    `timeout 20 sh -c 'until grep -q ^${program} ${root.at('calls')}; do sleep 0.02; done'; exit ${exitCode}`,
+  );
+  const ran = root.run(
+    [
+      {
+        role: 'goal',
+        action: { kind: 'kubeadm-join', node: 'cp-2', role: 'control-plane', config: [{ text: 'head' }] },
+      },
+    ],
+    { head: '' },
+  );
   return { exitCode: ran.exitCode, restarts: root.calls().filter((call) => call.startsWith('systemctl')) };
 }
 

@@ -7,7 +7,11 @@ import { actionKinds, kindOf } from '../kinds.ts';
 
 it('has an example of every kind', () =>
   expect(new Set(examples.map(({ kind }) => kind))).toEqual(
-    new Set(actionKinds.filter((kind) => ![...adoptionExamples, ...caRotationExamples, ...saKeyExamples].some((other) => other.kind === kind))),
+    new Set(
+      actionKinds.filter(
+        (kind) => ![...adoptionExamples, ...caRotationExamples, ...saKeyExamples].some((other) => other.kind === kind),
+      ),
+    ),
   ));
 
 it('says each action in words', () => {
@@ -148,7 +152,13 @@ it('says each action in words', () => {
 it('shows of each action what it runs, restarts and writes', () => {
   const shown = examples.map((action) => {
     const { command, restarts, knownAfter, file } = kindOf(action).details();
-    return [action.kind, command, restarts && `restarts ${restarts}`, knownAfter, file && `${file.path} ${file.mode} ${file.owner}`]
+    return [
+      action.kind,
+      command,
+      restarts && `restarts ${restarts}`,
+      knownAfter,
+      file && `${file.path} ${file.mode} ${file.owner}`,
+    ]
       .filter((part) => part !== undefined)
       .join(' | ');
   });

@@ -1,5 +1,4 @@
-import { RESTART_DUE_ANNOTATION } from '../../facts/cluster-facts.ts';
-import type { WorkloadFact } from '../../facts/cluster-facts.ts';
+import { RESTART_DUE_ANNOTATION, type WorkloadFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Kind } from '../kind.ts';
@@ -19,7 +18,9 @@ export interface WorkloadRestartedAction {
 
 /** Undefined while a restart is due. */
 function restartedFor(workload: WorkloadFact | undefined): string | undefined {
-  return workload === undefined || RESTART_DUE_ANNOTATION in workload.annotations ? undefined : workload.annotations[RESTARTED_ANNOTATION];
+  return workload === undefined || RESTART_DUE_ANNOTATION in workload.annotations
+    ? undefined
+    : workload.annotations[RESTARTED_ANNOTATION];
 }
 
 /** A patch that restarts the pods of a workload, unless they have restarted for this digest. */
@@ -37,7 +38,10 @@ function patchCommand(action: WorkloadRestartedAction): string {
 
 export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
   words: ({ workload }) => `restart the pods of ${workload}`,
-  details: (action) => ({ command: patchCommand(action), restarts: `the pods of ${action.workload}, one after another` }),
+  details: (action) => ({
+    command: patchCommand(action),
+    restarts: `the pods of ${action.workload}, one after another`,
+  }),
   probes: () => [],
   progress: ({ workload, digest }, reading) => {
     const fact = reading.read(
@@ -57,6 +61,11 @@ export const workloadRestartedKind: Kind<WorkloadRestartedAction> = {
       const now = workloads[workload];
       if (now === undefined || restartedFor(now) === digest) return {};
       const { [RESTART_DUE_ANNOTATION]: _, ...annotations } = now.annotations;
-      return { workloads: { ...workloads, [workload]: { ...now, isRolledOut: false, annotations: { ...annotations, [RESTARTED_ANNOTATION]: digest } } } };
+      return {
+        workloads: {
+          ...workloads,
+          [workload]: { ...now, isRolledOut: false, annotations: { ...annotations, [RESTARTED_ANNOTATION]: digest } },
+        },
+      };
     }),
 };

@@ -21,19 +21,32 @@ const INSTALL_MISSING = [...INSTALL, ...ONLY_NEEDED, ...APT_KEEPS_FILES];
 
 const REPOSITORY = `${STATE_DIR}/packages`;
 
-/** apt uses only the unpacked archive as a source and keeps nothing of it. The machine's own sources and lists do not change. */
+/**
+ * apt uses only the unpacked archive as a source and keeps nothing of it.
+ * The machine's own sources and lists do not change.
+ */
 const ARCHIVE_ONLY = [
-  ['-o', `Dir::Etc::SourceList=${REPOSITORY}/sources.list`, '-o', 'Dir::Etc::SourceParts=/dev/null', '-o', `Dir::State::Lists=${REPOSITORY}/lists`],
+  [
+    '-o',
+    `Dir::Etc::SourceList=${REPOSITORY}/sources.list`,
+    '-o',
+    'Dir::Etc::SourceParts=/dev/null',
+    '-o',
+    `Dir::State::Lists=${REPOSITORY}/lists`,
+  ],
   // The archive has no signature. The host compared it with its digest when it arrived, and only root can read it.
   ['-o', 'Dir::Cache::pkgcache=', '-o', 'Dir::Cache::srcpkgcache=', '-o', 'APT::Sandbox::User=root'],
 ].flat();
 
-/** debconf asks no questions. needrestart, which Ubuntu servers have, asks none either, and restarts no other software's services. */
+/**
+ * debconf asks no questions. needrestart, which Ubuntu servers have, asks none either,
+ * and restarts no other software's services.
+ */
 const SILENT = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l';
 
 /**
- * `kw_apt COMMAND...`: runs the command again while another apt holds a lock. apt itself waits only for dpkg's lock, not for those of its lists and archives.
- * `dpkg --configure` waits for none.
+ * `kw_apt COMMAND...`: runs the command again while another apt holds a lock. apt itself waits only for dpkg's lock,
+ * not for those of its lists and archives. `dpkg --configure` waits for none.
  */
 const APT = `kw_apt() {
   end=$(($(date +%s) + ${LOCK_SECONDS}))
@@ -60,8 +73,9 @@ function installFromArchive({ sha256 }: BlobRef): readonly string[] {
 }
 
 /**
- * Completes an installation that a power cut interrupted, and updates the package lists, which may be old or missing. One dead source makes `apt-get update`
- * fail, although it has fetched all other lists. So only the installation shows whether the packages are available.
+ * Completes an installation that a power cut interrupted, and updates the package lists, which may be old or missing.
+ * One dead source makes `apt-get update` fail, although it has fetched all other lists.
+ * So only the installation shows whether the packages are available.
  */
 function installFromMirror(): readonly string[] {
   const install = `kw_apt ${command(...INSTALL_MISSING)} "$@"`;
@@ -71,7 +85,10 @@ function installFromMirror(): readonly string[] {
 const updateCommand = (packages: readonly PackageUpdate[], ...options: readonly string[]): string =>
   command(...INSTALL, '--no-remove', ...options, ...packages.map(({ name, to }) => `${name}=${to}`));
 
-/** apt-get install marks packages as wanted by a person, and autoremove would then keep old kernels forever. So the marks come back, also after a failure. */
+/**
+ * apt-get install marks packages as wanted by a person, and autoremove would then keep old kernels forever.
+ * So the marks come back, also after a failure.
+ */
 function update(packages: readonly PackageUpdate[]): readonly string[] {
   return [
     SILENT,
@@ -79,7 +96,8 @@ function update(packages: readonly PackageUpdate[]): readonly string[] {
     `${CONFIGURE} || :`,
     'apt-mark showmanual > "$KW_IN/manual"',
     `ended=0; kw_apt ${updateCommand(packages, ...APT_KEEPS_FILES)} || ended=$?`,
-    `${command('printf', '%s\\n', ...packages.map(({ name }) => name))} | grep -vxFf "$KW_IN/manual" | xargs -r apt-mark auto > /dev/null || :`,
+    `${command('printf', '%s\\n', ...packages.map(({ name }) => name))} | ` +
+      'grep -vxFf "$KW_IN/manual" | xargs -r apt-mark auto > /dev/null || :',
     'exit "$ended"',
   ];
 }
@@ -87,7 +105,8 @@ function update(packages: readonly PackageUpdate[]): readonly string[] {
 const LIST = command('dpkg-query', '-W', '-f', '${db:Status-Status} ${binary:Package} ${Version}\\n');
 
 export const aptManager: PackageManagerShell = {
-  isInstalled: (name) => `[ "$(${command('dpkg-query', '-W', '-f', '${db:Status-Status}', name)} 2>/dev/null)" = installed ]`,
+  isInstalled: (name) =>
+    `[ "$(${command('dpkg-query', '-W', '-f', '${db:Status-Status}', name)} 2>/dev/null)" = installed ]`,
   listInstalled: `${LIST} | sed -E '/^(config-files|not-installed) /d; s/^[^ ]+ //'`,
   installCommand: (names) => command(...INSTALL, '--no-upgrade', ...names),
   install: (from) => [SILENT, ...(from === undefined ? installFromMirror() : installFromArchive(from))],

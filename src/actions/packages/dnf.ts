@@ -21,12 +21,24 @@ const INSTALL_MISSING = `kw_dnf_install() {
 }`;
 
 /** `NAME-VERSION.ARCH`, from `NAME.ARCH`. */
-const exact = ({ name, to }: PackageUpdate): string => name.replace(/(\.\w+)?$/, (architecture) => `-${to}${architecture}`);
+const exact = ({ name, to }: PackageUpdate): string =>
+  name.replace(/(\.\w+)?$/, (architecture) => `-${to}${architecture}`);
 
-/** Unlike install, upgrade keeps the reason for which a package is there. It takes only updates, and brings their dependencies along. A dead source was accepted with the plan. */
+/**
+ * Unlike install, upgrade keeps the reason for which a package is there.
+ * It takes only updates, and brings their dependencies along. A dead source was accepted with the plan.
+ */
 function updateCommand(packages: readonly PackageUpdate[], ...options: readonly string[]): string {
   const named = packages.filter(({ isDependency }) => isDependency !== true).map(exact);
-  return command('dnf', 'upgrade', '-y', '--setopt=install_weak_deps=False', '--setopt=*.skip_if_unavailable=True', ...options, ...named);
+  return command(
+    'dnf',
+    'upgrade',
+    '-y',
+    '--setopt=install_weak_deps=False',
+    '--setopt=*.skip_if_unavailable=True',
+    ...options,
+    ...named,
+  );
 }
 
 export const dnfManager: PackageManagerShell = {
@@ -40,6 +52,7 @@ export const dnfManager: PackageManagerShell = {
   // dnf succeeds if it finds only some of them.
   update: (packages) => [
     updateCommand(packages, '--setopt=metadata_expire=-1'),
-    `${command('rpm', '-q', ...packages.map(exact))} > "$KW_IN/found" || { grep 'not installed' "$KW_IN/found"; exit 1; }`,
+    `${command('rpm', '-q', ...packages.map(exact))} > "$KW_IN/found" || ` +
+      `{ grep 'not installed' "$KW_IN/found"; exit 1; }`,
   ],
 };

@@ -1,36 +1,71 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import type { LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { foreign } from '../../model/foreign.ts';
-import type { ClusterScoped } from '../../model/scope.ts';
-import type { Content, Slot } from '../../plan/plan.ts';
-import { slotId } from '../../plan/plan.ts';
+import { slotId, type Content, type Slot } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Action, ActionKind } from '../action.ts';
 import { kubeProxyModes } from '../../model/kube-proxy-mode.ts';
 import { EXAMPLE_ABOUT, EXAMPLE_BYTES } from '../../addons/testing/addon-examples.ts';
-import { constant } from '../../model/scope.ts';
+import { constant, type ClusterScoped } from '../../model/scope.ts';
 
 /** Words that break badly quoted shell: quotes, expansions, separators, globs, options, white space. */
-export const hostileWords = ["it's", '"', '$(touch /x)', '`x`', '${HOME}', ';true', '&', '|x', '>y', '*', '~', '\\', '-rf', '#', '!', 'a b', 'ä€', '%s%n', '', "'\\''"];
-const word = fc.oneof(fc.constantFrom(...hostileWords), fc.string({ minLength: 1, maxLength: 12, unit: 'grapheme-ascii' }));
-const path = fc.array(word, { minLength: 1, maxLength: 3 }).map((parts) => `/etc/${parts.join('x').replaceAll('/', '-') || 'file'}`);
+export const hostileWords = [
+  "it's",
+  '"',
+  '$(touch /x)',
+  '`x`',
+  '${HOME}',
+  ';true',
+  '&',
+  '|x',
+  '>y',
+  '*',
+  '~',
+  '\\',
+  '-rf',
+  '#',
+  '!',
+  'a b',
+  'ä€',
+  '%s%n',
+  '',
+  "'\\''",
+];
+const word = fc.oneof(
+  fc.constantFrom(...hostileWords),
+  fc.string({ minLength: 1, maxLength: 12, unit: 'grapheme-ascii' }),
+);
+const path = fc
+  .array(word, { minLength: 1, maxLength: 3 })
+  .map((parts) => `/etc/${parts.join('x').replaceAll('/', '-') || 'file'}`);
 const node = fc.constantFrom('cp-1', 'cp-2', 'w-1');
 const text = fc.constantFrom('one', 'two').map((words) => ({ text: sha256(words) }));
-const slot: Arbitrary<Slot<'text'>> = fc.constantFrom('join-token', 'pki/etcd/ca.key').map((name) => ({ slot: slotId(name), type: 'text', secret: true, shown: `the ${name}` }));
+const slot: Arbitrary<Slot<'text'>> = fc
+  .constantFrom('join-token', 'pki/etcd/ca.key')
+  .map((name) => ({ slot: slotId(name), type: 'text', secret: true, shown: `the ${name}` }));
 const content: Arbitrary<Content> = fc.oneof(
   text.map((only) => [only]),
   fc.tuple(text, slot, text),
   slot.map((only) => [only]),
 );
 const blob = fc.record({ artifact: word, sha256: fc.constantFrom('a', 'b').map(sha256), sizeBytes: fc.nat() });
-const taints = fc.uniqueArray(fc.record({ key: fc.constantFrom('dedicated', 'gpu'), value: word, effect: fc.constantFrom('NoSchedule', 'NoExecute') }), {
-  selector: ({ key, effect }) => `${key}:${effect}`,
-  maxLength: 3,
-});
+const taints = fc.uniqueArray(
+  fc.record({
+    key: fc.constantFrom('dedicated', 'gpu'),
+    value: word,
+    effect: fc.constantFrom('NoSchedule', 'NoExecute'),
+  }),
+  {
+    selector: ({ key, effect }) => `${key}:${effect}`,
+    maxLength: 3,
+  },
+);
 const updates = fc.record({
   manager: fc.constantFrom('apt', 'dnf'),
-  packages: fc.array(fc.record({ name: word, from: word, to: word }, { requiredKeys: ['name', 'to'] }), { minLength: 1, maxLength: 3 }),
+  packages: fc.array(fc.record({ name: word, from: word, to: word }, { requiredKeys: ['name', 'to'] }), {
+    minLength: 1,
+    maxLength: 3,
+  }),
 });
 const encryptionKeys = ['key-0a1b2c3d', 'key-4e5f6071'];
 const deadlineSeconds = fc.integer({ min: 1, max: 600 });
@@ -53,13 +88,23 @@ const ledgerItems = fc.uniqueArray(
 );
 const fetchRef = fc.record({
   url: word,
-  programs: fc.array(fc.record({ member: word, sha256: fc.constant(sha256('b')) }, { requiredKeys: ['sha256'] }), { minLength: 1, maxLength: 3 }),
+  programs: fc.array(fc.record({ member: word, sha256: fc.constant(sha256('b')) }, { requiredKeys: ['sha256'] }), {
+    minLength: 1,
+    maxLength: 3,
+  }),
   proxy: fc.dictionary(fc.constantFrom('http_proxy', 'no_proxy'), word),
 });
-const upgradedPods = fc.uniqueArray(fc.record({ name: fc.constantFrom('kube-apiserver', 'etcd'), image: word, health: fc.record({ server: word, path: word }) }), {
-  selector: ({ name }) => name,
-  minLength: 1,
-});
+const upgradedPods = fc.uniqueArray(
+  fc.record({
+    name: fc.constantFrom('kube-apiserver', 'etcd'),
+    image: word,
+    health: fc.record({ server: word, path: word }),
+  }),
+  {
+    selector: ({ name }) => name,
+    minLength: 1,
+  },
+);
 const caState = fc.constantFrom('both', 'issued', 'new');
 const saKeyState = fc.constantFrom('both', 'signing', 'new');
 const oldKeys = fc.subarray(['o1d-Key_x', 'older']);
@@ -74,12 +119,35 @@ const ofRelease = { release: word, namespace: word, deadlineSeconds };
 
 const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> } = {
   absent: fc.record({ path, because: word, secret: fc.boolean() }),
-  'addons-upgraded': fc.record({ images: fc.dictionary(workload, word, { minKeys: 1 }), config: content, dnsConfig: content, kubeProxyPatch: content, nodeCount: fc.nat(9) }),
-  'addon-begun': fc.record({ addon: word, about, pending: fc.array(objectRef), namespace: fc.constantFrom('plain', 'privileged') }),
-  'addon-object-absent': fc.record({ ...ofAddon, object: objectRef, path: word, uid: word, unlessApplied: fc.boolean(), ownPods: fc.array(word) }),
+  'addons-upgraded': fc.record({
+    images: fc.dictionary(workload, word, { minKeys: 1 }),
+    config: content,
+    dnsConfig: content,
+    kubeProxyPatch: content,
+    nodeCount: fc.nat(9),
+  }),
+  'addon-begun': fc.record({
+    addon: word,
+    about,
+    pending: fc.array(objectRef),
+    namespace: fc.constantFrom('plain', 'privileged'),
+  }),
+  'addon-object-absent': fc.record({
+    ...ofAddon,
+    object: objectRef,
+    path: word,
+    uid: word,
+    unlessApplied: fc.boolean(),
+    ownPods: fc.array(word),
+  }),
   'addon-objects': fc.record({ ...ofAddon, objects: bytes, forces: fc.boolean(), crds: fc.array(word) }),
   'addon-ready': fc.record({ ...ofAddon, workloads: fc.array(objectRef) }),
-  'addon-recorded': fc.record({ addon: word, state: fc.constantFrom('applied', 'noted', 'gone'), about, digest: fc.constantFrom('0123', '89ab') }),
+  'addon-recorded': fc.record({
+    addon: word,
+    state: fc.constantFrom('applied', 'noted', 'gone'),
+    about,
+    digest: fc.constantFrom('0123', '89ab'),
+  }),
   'helm-release': fc.record({
     ...ofRelease,
     chart: bytes,
@@ -91,14 +159,24 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     takesOver: fc.boolean(),
     withoutIgnored: word,
   }),
-  'helm-release-absent': fc.record({ ...ofRelease, crds: fc.array(word), hooks: fc.record({ run: fc.boolean(), jobs: fc.array(objectRef) }) }),
+  'helm-release-absent': fc.record({
+    ...ofRelease,
+    crds: fc.array(word),
+    hooks: fc.record({ run: fc.boolean(), jobs: fc.array(objectRef) }),
+  }),
   'images-released': fc.record({ images: fc.array(word) }),
   'adoption-begun': fc.record({ record: text, manifests: fc.array(path, { maxLength: 2 }) }),
   'adoption-closed': fc.record({ how: fc.constantFrom('finished', 'undone'), hadEtcdUnit: fc.boolean() }),
-  'adoption-state': fc.record({ state: fc.constantFrom('none', 'begun', 'converted', 'undoing', 'finishing', 'finished') }),
+  'adoption-state': fc.record({
+    state: fc.constantFrom('none', 'begun', 'converted', 'undoing', 'finishing', 'finished'),
+  }),
   'balancer-absent': fc.record({ path }),
   'entry-restored': fc.record({ configMap: fc.constant('kube-system/kube-proxy'), key: word }),
-  'entry-server': fc.record({ configMap: fc.constant('kube-system/kube-proxy'), key: word, to: fc.constant(constant('https://api.demo.kubewright.internal:7443')) }),
+  'entry-server': fc.record({
+    configMap: fc.constant('kube-system/kube-proxy'),
+    key: word,
+    to: fc.constant(constant('https://api.demo.kubewright.internal:7443')),
+  }),
   'etcd-certificates': fc.record({ authority: path, authorityKey: path, config: text }),
   'etcd-joined': fc.record({ node, peerURL: word, servers: fc.array(word), image: word, config: content }),
   'etcd-lead-taken': fc.record({ member: word, server: word }),
@@ -114,12 +192,16 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'cas-proven': fc.record({
     state: caState,
     apiServers: fc.array(fc.record({ url: word })),
-    kubelets: fc.array(fc.record({ node, url: word, isSelfSigned: fc.constant(true as const) }, { requiredKeys: ['node', 'url'] })),
+    kubelets: fc.array(
+      fc.record({ node, url: word, isSelfSigned: fc.constant(true as const) }, { requiredKeys: ['node', 'url'] }),
+    ),
   }),
   'certificates-renewed': fc.record(
     {
       node,
-      components: fc.array(fc.record({ name: fc.constantFrom('kube-scheduler', 'etcd'), health: fc.record({ server: word, path: word }) })),
+      components: fc.array(
+        fc.record({ name: fc.constantFrom('kube-scheduler', 'etcd'), health: fc.record({ server: word, path: word }) }),
+      ),
       days: fc.constantFrom(30, 300),
       areWritten: fc.constant(true as const),
     },
@@ -147,13 +229,21 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'control-plane-cas': fc.record({
     node,
     state: caState,
-    components: fc.array(fc.record({ name: fc.constantFrom('kube-controller-manager', 'etcd'), health: fc.record({ server: word, path: word }) })),
+    components: fc.array(
+      fc.record({
+        name: fc.constantFrom('kube-controller-manager', 'etcd'),
+        health: fc.record({ server: word, path: word }),
+      }),
+    ),
     given: fc.array(fc.record({ file: fc.constantFrom('ca.crt', 'etcd/ca.key'), slot })),
   }),
   'control-plane-marked': fc.record({ node }),
   'control-plane-retired': fc.record({ node }),
   'controllers-restarted': fc.record({ node, health }),
-  'component-running': fc.record({ component: fc.constantFrom('etcd', 'kube-scheduler'), command: fc.array(word, { minLength: 1 }) }),
+  'component-running': fc.record({
+    component: fc.constantFrom('etcd', 'kube-scheduler'),
+    command: fc.array(word, { minLength: 1 }),
+  }),
   'pods-kept': fc.record({ node, expected: fc.array(word) }),
   'pods-noted': fc.record({ node }),
   'settings-back': fc.record({ node, labels: fc.dictionary(fc.constantFrom('disk', 'rack'), word), taints }),
@@ -167,16 +257,25 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     fields: fc.constantFrom('', 'replicas'),
     isProven: fc.boolean(),
   }),
-  'departed-nodes': fc.record({ nodes: fc.dictionary(fc.constantFrom('cp-1', 'w-1'), fc.constantFrom('10.0.0.1', '10.0.0.2'), { minKeys: 1 }) }),
+  'departed-nodes': fc.record({
+    nodes: fc.dictionary(fc.constantFrom('cp-1', 'w-1'), fc.constantFrom('10.0.0.1', '10.0.0.2'), { minKeys: 1 }),
+  }),
   'endpoint-absent': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1') }),
   'etcd-alone': fc.record({ node, others: fc.subarray(['cp-2', 'cp-3']), directory: path }),
   'etcd-set-aside': fc.record({ node, directory: path }),
   'encryption-key': fc.record({ path }),
   'encryption-keys': fc.record(
-    { path, keys: fc.subarray(encryptionKeys, { minLength: 1 }), given: fc.record({ name: fc.constantFrom(...encryptionKeys), slot }) },
+    {
+      path,
+      keys: fc.subarray(encryptionKeys, { minLength: 1 }),
+      given: fc.record({ name: fc.constantFrom(...encryptionKeys), slot }),
+    },
     { requiredKeys: ['path', 'keys'] },
   ),
-  'encryption-secret': fc.record({ key: fc.constantFrom(...encryptionKeys), slot, from: path }, { requiredKeys: ['key', 'slot'] }),
+  'encryption-secret': fc.record(
+    { key: fc.constantFrom(...encryptionKeys), slot, from: path },
+    { requiredKeys: ['key', 'slot'] },
+  ),
   'etcd-alarm-absent': fc.constant({}),
   'etcd-compacted': fc.constant({}),
   'address-free': fc.record({ address: node, interface: node }),
@@ -192,7 +291,11 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     directory: fc.constant('/var/lib/kubewright/kept/x'),
     unknownPods: fc.constant(['shop/cart-1']),
   }),
-  'etcd-saved': fc.record({ node, name: fc.constant('before-1.37.2-etcd-3.6.8'), keepsOnly: fc.constant('before-1.37.2-') }),
+  'etcd-saved': fc.record({
+    node,
+    name: fc.constant('before-1.37.2-etcd-3.6.8'),
+    keepsOnly: fc.constant('before-1.37.2-'),
+  }),
   'etcd-restored': fc.record({
     node,
     peerURL: node.map((name) => `https://${name}.example:2380`),
@@ -209,14 +312,22 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     mode: fc.constantFrom('600', '644'),
     owner: fc.constant('root:root'),
     content,
-    was: fc.oneof(fc.constant({ absent: true } as const), fc.record({ sha256: fc.constant(sha256('c')), text: word }), fc.constant({ hidden: true, isAsWanted: false } as const)),
+    was: fc.oneof(
+      fc.constant({ absent: true } as const),
+      fc.record({ sha256: fc.constant(sha256('c')), text: word }),
+      fc.constant({ hidden: true, isAsWanted: false } as const),
+    ),
   }),
   'given-back': fc.record({ items: ledgerItems }),
   images: fc.record(
     {
       archive: word,
       blob,
-      images: fc.uniqueArray(fc.record({ name: word, digest: fc.constant('sha256:1') }), { selector: ({ name }) => name, minLength: 1, maxLength: 3 }),
+      images: fc.uniqueArray(fc.record({ name: word, digest: fc.constant('sha256:1') }), {
+        selector: ({ name }) => name,
+        minLength: 1,
+        maxLength: 3,
+      }),
       isPulled: fc.constant(true as const),
     },
     { requiredKeys: ['archive', 'blob', 'images'] },
@@ -228,8 +339,16 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'kube-proxy-switched': fc.record({ node }),
   'kubeadm-addon': fc.record({ addon: fc.constantFrom('coredns', 'kube-proxy'), config: content }),
   'kubeadm-init': fc.record({ node, config: content }),
-  'kubeadm-join': fc.record({ node, role: fc.constantFrom('control-plane', 'worker'), config: content, firstImages: fc.array(word, { maxLength: 2 }) }),
-  'kubeadm-manifest': fc.record({ component: fc.constantFrom('kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'), config: content }),
+  'kubeadm-join': fc.record({
+    node,
+    role: fc.constantFrom('control-plane', 'worker'),
+    config: content,
+    firstImages: fc.array(word, { maxLength: 2 }),
+  }),
+  'kubeadm-manifest': fc.record({
+    component: fc.constantFrom('kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'),
+    config: content,
+  }),
   'kubeadm-reset': fc.record({ node, endsCluster: fc.boolean() }),
   'kubeadm-upgraded': fc.record({
     node,
@@ -244,11 +363,18 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
       path,
       from: word,
       to: word,
-      reader: fc.constantFrom({ unit: 'kubelet.service', healthz: '127.0.0.1:10248' }, { unit: 'kubelet.service', healthz: '' }, { program: 'kube-scheduler' }),
+      reader: fc.constantFrom(
+        { unit: 'kubelet.service', healthz: '127.0.0.1:10248' },
+        { unit: 'kubelet.service', healthz: '' },
+        { program: 'kube-scheduler' },
+      ),
     },
     { requiredKeys: ['path', 'from', 'to'] },
   ),
-  'kubelet-addresses': fc.record({ addresses: fc.dictionary(node, fc.constantFrom('10.0.0.1', 'fd00::1')), approver: fc.constant('approver.service') }),
+  'kubelet-addresses': fc.record({
+    addresses: fc.dictionary(node, fc.constantFrom('10.0.0.1', 'fd00::1')),
+    approver: fc.constant('approver.service'),
+  }),
   'kubelet-cas': fc.record(
     {
       node,
@@ -263,11 +389,22 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'kubelet-client-certificate': fc.record({ node, certificate: slot }),
   'kubelet-key': fc.record({ node, slot }),
   'kubelet-prepared': fc.record({ node, config: content }),
-  'kubelet-settings': fc.record({ node, path, content: text, was: fc.record({ sha256: fc.constant(sha256('c')), text: word }) }),
-  'kubelet-signature': fc.record({ node, publicKey: slot, slot, serves: fc.constantFrom('10.0.0.1', 'fd00::1') }, { requiredKeys: ['node', 'publicKey', 'slot'] }),
+  'kubelet-settings': fc.record({
+    node,
+    path,
+    content: text,
+    was: fc.record({ sha256: fc.constant(sha256('c')), text: word }),
+  }),
+  'kubelet-signature': fc.record(
+    { node, publicKey: slot, slot, serves: fc.constantFrom('10.0.0.1', 'fd00::1') },
+    { requiredKeys: ['node', 'publicKey', 'slot'] },
+  ),
   'kubelet-version': fc.record({ node, version: fc.constantFrom('v1.36.3', 'v1.37.2') }),
   'ledger-closed': fc.record({ stays: fc.subarray(['packages', 'a lock']), keeps: fc.subarray(['c0']) }),
-  'leftovers-cleared': fc.record({ links: fc.subarray(['cni0', 'flannel.1']), directories: fc.subarray(['/var/lib/etcd/lost+found']) }),
+  'leftovers-cleared': fc.record({
+    links: fc.subarray(['cni0', 'flannel.1']),
+    directories: fc.subarray(['/var/lib/etcd/lost+found']),
+  }),
   'member-absent': fc.record({ node, peerURL: node.map((name) => `https://${name}.example:2380`) }),
   mode: fc.record({ path, mode: fc.constantFrom('600', '700') }),
   module: fc.record({ name: word }),
@@ -285,7 +422,10 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
       labels: fc.dictionary(fc.constantFrom('disk', 'zone'), word),
       taints,
       dropLabels: fc.subarray(['old', 'older']),
-      dropTaints: fc.subarray(['node-role.kubernetes.io/control-plane:NoSchedule', 'node-role.kubernetes.io/control-plane:NoExecute']),
+      dropTaints: fc.subarray([
+        'node-role.kubernetes.io/control-plane:NoSchedule',
+        'node-role.kubernetes.io/control-plane:NoExecute',
+      ]),
       dropsAnnotations: fc.constant(true as const),
     },
     { requiredKeys: ['node', 'labels', 'taints', 'dropLabels', 'dropTaints'] },
@@ -316,15 +456,30 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   'port-certificates': fc.record({
     node,
     address: fc.constantFrom('10.0.0.1', 'fd00::1'),
-    ports: fc.array(fc.record({ port: fc.constantFrom(6443, 2379), certificate: path, client: path }, { requiredKeys: ['port', 'certificate'] }), { minLength: 1, maxLength: 2 }),
+    ports: fc.array(
+      fc.record(
+        { port: fc.constantFrom(6443, 2379), certificate: path, client: path },
+        { requiredKeys: ['port', 'certificate'] },
+      ),
+      { minLength: 1, maxLength: 2 },
+    ),
   }),
   program: fc.record({ path, version: word, blob, fetch: fetchRef }, { requiredKeys: ['path', 'version', 'blob'] }),
   'published-cas': fc.record({ isLast: fc.boolean() }),
   'read-files': fc.record({ title: word, files: fc.array(fc.record({ path, slot }), { minLength: 1, maxLength: 3 }) }),
   'rolled-out': fc.record({ workload, deadlineSeconds }),
   'sa-key-rotation-ended': fc.record({ node }),
-  'sa-keys': fc.record({ node, state: saKeyState, accepted: content, next: fc.record({ key: slot, publicKey: slot }), health }),
-  'sa-keys-proven': fc.record({ state: saKeyState, apiServers: fc.array(word), next: slot }, { requiredKeys: ['state', 'apiServers'] }),
+  'sa-keys': fc.record({
+    node,
+    state: saKeyState,
+    accepted: content,
+    next: fc.record({ key: slot, publicKey: slot }),
+    health,
+  }),
+  'sa-keys-proven': fc.record(
+    { state: saKeyState, apiServers: fc.array(word), next: slot },
+    { requiredKeys: ['state', 'apiServers'] },
+  ),
   'secret-tokens': fc.record({ oldKeys }),
   'secrets-encrypted': fc.record({ key: fc.constantFrom(...encryptionKeys) }),
   'serving-names': fc.record({
@@ -364,11 +519,16 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
   }),
   selinux: fc.record({ want: fc.constantFrom('labelled', 'permissive') }),
   'data-folder': fc.record({ path }),
-  'runtime-restarted': fc.record({ inputs: fc.array(path, { maxLength: 2 }), before: fc.oneof(text, fc.constant('absent' as const)) }, { requiredKeys: ['inputs'] }),
+  'runtime-restarted': fc.record(
+    { inputs: fc.array(path, { maxLength: 2 }), before: fc.oneof(text, fc.constant('absent' as const)) },
+    { requiredKeys: ['inputs'] },
+  ),
   'kubelet-back': fc.record({ node }),
   'node-cordon': fc.record({ node, isCordoned: fc.boolean() }),
   reboot: fc.record({ bootId: word, isOptional: fc.constant(true as const) }, { requiredKeys: ['bootId'] }),
-  'reboots-noted': fc.record({ nodes: fc.array(fc.record({ node, bootId: word }, { requiredKeys: ['node'] }), { minLength: 1, maxLength: 3 }) }),
+  'reboots-noted': fc.record({
+    nodes: fc.array(fc.record({ node, bootId: word }, { requiredKeys: ['node'] }), { minLength: 1, maxLength: 3 }),
+  }),
   'updates-downloaded': updates,
   'updates-installed': updates,
   'sysctl-restored': fc.record({ name: word }),
@@ -385,10 +545,16 @@ const byKind: { readonly [K in ActionKind]: Arbitrary<Omit<Action<K>, 'kind'>> }
     inputs: fc.subarray(['/etc/a', '/etc/b']),
     onChange: fc.constantFrom('restart', 'reload'),
   }),
-  'unit-absent': fc.record({ unit: fc.constantFrom('a.service', 'b@x.service'), files: fc.subarray(['/etc/a', '/etc/b']) }),
+  'unit-absent': fc.record({
+    unit: fc.constantFrom('a.service', 'b@x.service'),
+    files: fc.subarray(['/etc/a', '/etc/b']),
+  }),
   'objects-absent': fc.record({ title: word, workload, others: fc.constant(['configmap/x', 'clusterrole/y']) }),
   'workload-restarted': fc.record({ workload, digest: fc.constantFrom('0123', '89ab') }),
-  'workload-variables-absent': fc.record({ workload, variables: fc.subarray(['HTTP_PROXY', 'no_proxy'], { minLength: 1 }) }),
+  'workload-variables-absent': fc.record({
+    workload,
+    variables: fc.subarray(['HTTP_PROXY', 'no_proxy'], { minLength: 1 }),
+  }),
 };
 
 /** Any action of one kind, with values that break careless scripts. */

@@ -30,7 +30,14 @@ export function put(path: string, text: string): string {
 
 export const write = (path: string): Planned<Action> => {
   const now = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
-  return goal({ kind: 'file', path, mode: '600', owner: OWNER, content: [{ text: sha256(OURS) }], was: now === undefined ? { absent: true } : { sha256: sha256(now) } });
+  return goal({
+    kind: 'file',
+    path,
+    mode: '600',
+    owner: OWNER,
+    content: [{ text: sha256(OURS) }],
+    was: now === undefined ? { absent: true } : { sha256: sha256(now) },
+  });
 };
 export const giveBack = (items: readonly LedgerItem[]): Planned<Action> => goal({ kind: 'given-back', items });
 

@@ -72,7 +72,10 @@ export function prepareDnf(root: FakeRoot, packages: readonly TestPackage[]): vo
     const head = `Name: all\nVersion: ${version}\nRelease: 1\nSummary: test\nLicense: none\nBuildArch: noarch`;
     write(root.at(`v${version}.spec`), [head, '%description', ...sections]);
   }
-  write(root.at('dnf.conf'), ['[main]\nbest=True\nplugins=0\nreposdir=/dev/null', `[test]\nname=test\ngpgcheck=0\nbaseurl=file://${root.at('v2')}`]);
+  write(root.at('dnf.conf'), [
+    '[main]\nbest=True\nplugins=0\nreposdir=/dev/null',
+    `[test]\nname=test\ngpgcheck=0\nbaseurl=file://${root.at('v2')}`,
+  ]);
   const asRoot = process.getuid?.() === 0 ? 'exec' : 'exec unshare --map-root-user';
   root.standIn('rpm', `${asRoot} /usr/bin/rpm --root ${system} "$@"`);
   root.standIn('dnf', `${asRoot} /usr/bin/dnf -c ${root.at('dnf.conf')} --installroot ${system} --releasever 9 "$@"`);

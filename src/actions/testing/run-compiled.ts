@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseMarker } from '../../shell/markers.ts';
-import type { Marker } from '../../shell/markers.ts';
+import { parseMarker, type Marker } from '../../shell/markers.ts';
 import type { LedgerFacts } from '../../facts/ledger/ledger-facts.ts';
 import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
 import { LEDGER_STATE } from '../../facts/ledger/ledger-script.ts';
@@ -37,7 +36,10 @@ export interface CompiledRun {
   readonly output: readonly string[];
 }
 
-/** A directory that stands for a host. kubewright's own directories are moved below it, and stand-ins replace programs that must not run. */
+/**
+ * A directory that stands for a host. kubewright's own directories are moved below it, and stand-ins replace programs
+ * that must not run.
+ */
 export class FakeRoot {
   readonly path = mkdtempSync(join(inMemory(), 'kw-actions-'));
   readonly #inputs = join(this.path, 'in');
@@ -49,7 +51,8 @@ export class FakeRoot {
   #moved: RegExp | undefined;
 
   constructor() {
-    for (const directory of [this.#inputs, this.#bin, this.at('proc', 'sys', 'net'), this.at('usr', 'sbin')]) mkdirSync(directory, { recursive: true });
+    for (const directory of [this.#inputs, this.#bin, this.at('proc', 'sys', 'net'), this.at('usr', 'sbin')])
+      mkdirSync(directory, { recursive: true });
     mkdirSync(this.at('state', 'backup'), { recursive: true, mode: 0o700 });
     writeFileSync(this.at('state', 'ledger.jsonl'), '', { mode: 0o600 });
   }
@@ -75,7 +78,10 @@ export class FakeRoot {
     this.#lacking.add(name);
   }
 
-  /** Scripts see only the processes, mounts and containers below this directory. They end none of them: `end-process` replaces `kill`. */
+  /**
+   * Scripts see only the processes, mounts and containers below this directory.
+   * They end none of them: `end-process` replaces `kill`.
+   */
   hidesProcesses(): void {
     this.#hidesProcesses = true;
   }
@@ -112,7 +118,10 @@ export class FakeRoot {
 
   /** The ledger, compared with the files below this directory. */
   ledgerFacts(): LedgerFacts {
-    const { stdout } = spawnSync('sh', ['-c', this.#below(LEDGER_STATE, true)], { encoding: 'utf8', env: { PATH: this.#path() } });
+    const { stdout } = spawnSync('sh', ['-c', this.#below(LEDGER_STATE, true)], {
+      encoding: 'utf8',
+      env: { PATH: this.#path() },
+    });
     return parseLedger(stdout);
   }
 
@@ -135,7 +144,10 @@ export class FakeRoot {
   /** Hides the processes of this machine, because there may be many. */
   #hidden(shell: string): string {
     return shell
-      .replaceAll(/(?<![\w-])\/(proc\/\[0-9\]\*|proc\/self\/|proc\/\$pid\/|sys\/fs\/cgroup\/|run\/netns\/)/g, `${this.path}/$1`)
+      .replaceAll(
+        /(?<![\w-])\/(proc\/\[0-9\]\*|proc\/self\/|proc\/\$pid\/|sys\/fs\/cgroup\/|run\/netns\/)/g,
+        `${this.path}/$1`,
+      )
       .replaceAll(TASKS_DIR, this.at(TASKS_DIR))
       .replaceAll(RUNTIME_SOCKET, this.at(RUNTIME_SOCKET))
       .replaceAll('kill -9', 'end-process');
@@ -148,8 +160,14 @@ export class FakeRoot {
   }
 
   /** Like `run`, but lets a server in this process answer meanwhile. */
-  async runBeside(actions: readonly Planned<Action>[], values: Readonly<Record<string, string>> = {}): Promise<CompiledRun> {
-    const child = spawn('sh', this.#prepare(actions, values), { ...this.#options, stdio: ['ignore', 'pipe', 'ignore'] });
+  async runBeside(
+    actions: readonly Planned<Action>[],
+    values: Readonly<Record<string, string>> = {},
+  ): Promise<CompiledRun> {
+    const child = spawn('sh', this.#prepare(actions, values), {
+      ...this.#options,
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
     let stdout = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => void (stdout += text));
     const [status] = (await once(child, 'close')) as [number | null];
@@ -164,7 +182,8 @@ export class FakeRoot {
     // As on a host, each script gets a new directory.
     rmSync(this.#inputs, { recursive: true });
     mkdirSync(this.#inputs);
-    for (const input of compileActions(actions).inputs) writeFileSync(join(this.#inputs, inputName(input)), values['text' in input ? input.text : input.slot] ?? '');
+    for (const input of compileActions(actions).inputs)
+      writeFileSync(join(this.#inputs, inputName(input)), values['text' in input ? input.text : input.slot] ?? '');
     return ['-c', `exec 2>&1\n${this.scriptOf(actions)}`];
   }
 
@@ -175,7 +194,11 @@ export class FakeRoot {
 
 function runOf(status: number | null, stdout: string): CompiledRun {
   const lines = linesOf(stdout).map((line) => ({ line, marker: parseMarker(line, NONCE) }));
-  return { exitCode: status, markers: lines.flatMap(({ marker }) => marker ?? []), output: lines.flatMap(({ line, marker }) => (marker === undefined ? [line] : [])) };
+  return {
+    exitCode: status,
+    markers: lines.flatMap(({ marker }) => marker ?? []),
+    output: lines.flatMap(({ line, marker }) => (marker === undefined ? [line] : [])),
+  };
 }
 
 /** Scripts wait until their files are on the disk. On a busy disk, this would cost seconds and test nothing more. */

@@ -5,8 +5,7 @@ import { listAppliedShell, managerOf, patientShell } from '../../shell/addon-she
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import type { MeansKind } from '../../actions/kind.ts';
-import { inputName, inputWords } from '../../actions/kind.ts';
+import { inputName, inputWords, type MeansKind } from '../../actions/kind.ts';
 
 interface OfAddon {
   readonly addon: string;
@@ -37,9 +36,15 @@ export interface AddonObjectAbsentAction extends OfAddon {
   /** In the API. */
   readonly path: string;
   readonly uid: string;
-  /** The object stays if the step has applied it. A chart that asks the cluster can have other objects than the plan saw. */
+  /**
+   * The object stays if the step has applied it. A chart that asks the cluster can have other
+   * objects than the plan saw.
+   */
   readonly unlessApplied: boolean;
-  /** Only for a claim that is made again: the add-on's own Pod objects in its namespace. A claim stays while pods mount it, so the action deletes those. */
+  /**
+   * Only for a claim that is made again: the add-on's own Pod objects in its namespace.
+   * A claim stays while pods mount it, so the action deletes those.
+   */
   readonly ownPods?: readonly string[];
 }
 
@@ -58,12 +63,22 @@ export const addonObjectsKind: MeansKind<AddonObjectsAction> = {
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 2 * deadlineSeconds }),
   script: (action) => {
     const { namespace, deadlineSeconds, objects, crds } = action;
-    const established = kubectl('wait', '--for=condition=Established', timeFlag('--timeout', deadlineSeconds), ...crds.map((name) => `crd/${name}`));
+    const established = kubectl(
+      'wait',
+      '--for=condition=Established',
+      timeFlag('--timeout', deadlineSeconds),
+      ...crds.map((name) => `crd/${name}`),
+    );
     const lines = [
       patientShell(namespace, deadlineSeconds),
       `patiently ${kubectl(...applyWords(action))} ${inputWords(objects)}`,
       // kubectl fails while a new CRD has no conditions at all.
-      ...(crds.length === 0 ? [] : [`established() { ${established} > /dev/null 2>&1; }`, `kw_until ${deadlineSeconds} 'the API server to serve the new kinds' established`]),
+      ...(crds.length === 0
+        ? []
+        : [
+            `established() { ${established} > /dev/null 2>&1; }`,
+            `kw_until ${deadlineSeconds} 'the API server to serve the new kinds' established`,
+          ]),
       `ln -f ${inputWords(objects)} "$KW_IN/applied.${inputName(objects)}"`,
     ];
     return { shell: lines.join('\n'), inputs: [objects] };
@@ -80,7 +95,16 @@ export const addonReadyKind: MeansKind<AddonReadyAction> = {
       ':',
       ...workloads.flatMap(({ kind, name, namespace = 'default' }) => [
         patientShell(namespace, deadlineSeconds),
-        `patiently ${kubectl('-n', namespace, 'rollout', 'status', `${kind.toLowerCase()}/${name}`, timeFlag('--timeout', deadlineSeconds))} || { ${command('printf', '%s\\n', `${kind} ${namespace}/${name} is not ready`)}; exit 1; }`,
+        'patiently ' +
+          kubectl(
+            '-n',
+            namespace,
+            'rollout',
+            'status',
+            `${kind.toLowerCase()}/${name}`,
+            timeFlag('--timeout', deadlineSeconds),
+          ) +
+          ` || { ${command('printf', '%s\\n', `${kind} ${namespace}/${name} is not ready`)}; exit 1; }`,
       ]),
     ].join('\n'),
     inputs: [],
@@ -89,39 +113,70 @@ export const addonReadyKind: MeansKind<AddonReadyAction> = {
 };
 
 /**
- * Shell function `is_freed`. It deletes the pods that mount a claim, whose successors then wait for the new one. Before that, the script fails for a running pod that
- * nothing would make again, because the deletion of a claim cannot be undone.
+ * Shell function `is_freed`. It deletes the pods that mount a claim, whose successors then wait for the new one. Before
+ * that, the script fails for a running pod that nothing would make again,
+ * because the deletion of a claim cannot be undone.
  */
 function freeingShell(claim: ObjectRef, ownPods: readonly string[]): string {
   const { name, namespace = 'default' } = claim;
-  const columns = fieldLines('.metadata.name', '.status.phase', '.metadata.ownerReferences[*].kind', '.spec.volumes[*].persistentVolumeClaim.claimName');
-  const lost = command('printf', 'Pod %s/%s mounts %s, and nothing would make that pod again. Delete it, and apply again\\n', namespace, { shell: '"$pod"' }, objectWords(claim));
+  const columns = fieldLines(
+    '.metadata.name',
+    '.status.phase',
+    '.metadata.ownerReferences[*].kind',
+    '.spec.volumes[*].persistentVolumeClaim.claimName',
+  );
+  const lost = command(
+    'printf',
+    'Pod %s/%s mounts %s, and nothing would make that pod again. Delete it, and apply again\\n',
+    namespace,
+    { shell: '"$pod"' },
+    objectWords(claim),
+  );
   return `each_user() {
-  ${kubectl('-n', namespace, 'get', 'pods', '--field-selector=spec.nodeName!=', '-o', columns)} > "$KW_IN/pods" || return
-  while IFS='|' read -r pod phase owner claims; do case " $claims " in *${quote(` ${name} `)}*) "$1" || return ;; esac; done < "$KW_IN/pods"
+  ${kubectl('-n', namespace, 'get', 'pods', '--field-selector=spec.nodeName!=', '-o', columns)} \
+> "$KW_IN/pods" || return
+  while IFS='|' read -r pod phase owner claims; do \
+case " $claims " in *${quote(` ${name} `)}*) "$1" || return ;; esac; done < "$KW_IN/pods"
 }
-may_go() { case "$owner|$phase|$pod" in ${["?*'|'*'|'*", "'|Succeeded|'*", "'|Failed|'*", ...ownPods.map((pod) => `*${quote(`|${pod}`)}`)].join(' | ')}) ;; *) ${lost}; return 1 ;; esac; }
-end_pod() { ${kubectl('-n', namespace, 'delete', { shell: '"pod/$pod"' }, '--ignore-not-found', '--wait=false')} > /dev/null; }
+may_go() { case "$owner|$phase|$pod" in \
+${["?*'|'*'|'*", "'|Succeeded|'*", "'|Failed|'*", ...ownPods.map((pod) => `*${quote(`|${pod}`)}`)].join(' | ')}) ;; \
+*) ${lost}; return 1 ;; esac; }
+end_pod() { ${kubectl('-n', namespace, 'delete', { shell: '"pod/$pod"' }, '--ignore-not-found', '--wait=false')} \
+> /dev/null; }
 is_freed() { is_gone || { each_user end_pod; return 1; }; }
 each_user may_go || exit 1`;
 }
 
 export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
-  words: ({ object, ownPods }) => `delete ${objectWords(object)}${ownPods === undefined ? '' : ' and the pods that mount it'}`,
+  words: ({ object, ownPods }) =>
+    `delete ${objectWords(object)}${ownPods === undefined ? '' : ' and the pods that mount it'}`,
   details: ({ path, uid }) => ({ command: `${kubectl('delete', '--raw', path)}   # only with the UID ${uid}` }),
   probes: () => [],
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
   script: ({ namespace, object, path, uid, unlessApplied, ownPods, deadlineSeconds }) => {
     const why = isClaim(object) ? 'It stays while a pod mounts it' : 'Its finalizers need their controller';
-    const options = JSON.stringify({ apiVersion: 'v1', kind: 'DeleteOptions', propagationPolicy: 'Background', preconditions: { uid } });
+    const options = JSON.stringify({
+      apiVersion: 'v1',
+      kind: 'DeleteOptions',
+      propagationPolicy: 'Background',
+      preconditions: { uid },
+    });
     const lines = [
-      ...(unlessApplied ? [listAppliedShell(namespace), 'list_applied', `! ${command('grep', '-qF', '--', uid)} "$KW_IN/listing" || exit 0`] : []),
+      ...(unlessApplied
+        ? [
+            listAppliedShell(namespace),
+            'list_applied',
+            `! ${command('grep', '-qF', '--', uid)} "$KW_IN/listing" || exit 0`,
+          ]
+        : []),
       ...(ownPods === undefined ? [] : [freeingShell(object, ownPods)]),
       `answer=$(${command('printf', '%s', options)} | ${kubectl('delete', '--raw', path, '-f', '-')} 2>&1) ||`,
       `  case $answer in *'(NotFound)'* | *'(Conflict)'*) ;; *) printf '%s\\n' "$answer"; exit 1 ;; esac`,
       `case $answer in *'"status":"Success"'*) exit 0 ;; esac`,
-      `is_gone() { if now=$(${kubectl('get', '--raw', path)} 2>&1); then case $now in *${quote(`"uid":"${uid}"`)}*) false ;; esac; else case $now in *'(NotFound)'*) ;; *) false ;; esac; fi; }`,
-      `kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the end of ${objectWords(object)}. ${why}`)} ${ownPods === undefined ? 'is_gone' : 'is_freed'}`,
+      `is_gone() { if now=$(${kubectl('get', '--raw', path)} 2>&1); then case $now in ` +
+        `*${quote(`"uid":"${uid}"`)}*) false ;; esac; else case $now in *'(NotFound)'*) ;; *) false ;; esac; fi; }`,
+      `kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the end of ${objectWords(object)}. ${why}`)} ` +
+        (ownPods === undefined ? 'is_gone' : 'is_freed'),
     ];
     return { shell: lines.join('\n'), inputs: [] };
   },

@@ -1,5 +1,4 @@
-import type { AddonAbout } from '../facts/addon-records.ts';
-import { ADDON_LABEL, recordIn, addonRecordName } from '../facts/addon-records.ts';
+import { ADDON_LABEL, recordIn, addonRecordName, type AddonAbout } from '../facts/addon-records.ts';
 import { refLines } from '../facts/object-listing.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
@@ -10,7 +9,10 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Kind, MeansKind } from '../../actions/kind.ts';
 import { withCluster } from '../../actions/predict.ts';
 
-/** Marks an add-on as unfinished, and lists every object that the step may make. After an interruption, the next run can therefore find them all. */
+/**
+ * Marks an add-on as unfinished, and lists every object that the step may make.
+ * After an interruption, the next run can therefore find them all.
+ */
 export interface AddonBegunAction {
   readonly kind: 'addon-begun';
   readonly addon: string;
@@ -20,7 +22,10 @@ export interface AddonBegunAction {
   readonly namespace?: 'plain' | 'privileged';
 }
 
-/** The last action of an add-on's step. `applied`: lists the objects as they are now. `noted`: keeps the list. `gone`: deletes the record. */
+/**
+ * The last action of an add-on's step. `applied`: lists the objects as they are now. `noted`: keeps the list.
+ * `gone`: deletes the record.
+ */
 export interface AddonRecordedAction {
   readonly kind: 'addon-recorded';
   readonly addon: string;
@@ -31,9 +36,18 @@ export interface AddonRecordedAction {
 
 const RECORD_NAMESPACE = 'kube-system';
 
-function recordText(addon: string, about: AddonAbout, data: { readonly digest: string; readonly pending: string }): string {
+function recordText(
+  addon: string,
+  about: AddonAbout,
+  data: { readonly digest: string; readonly pending: string },
+): string {
   const metadata = { name: addonRecordName(addon), namespace: RECORD_NAMESPACE, labels: { [ADDON_LABEL]: addon } };
-  return canonicalJson({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { about: canonicalJson(about), ...data } });
+  return canonicalJson({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata,
+    data: { about: canonicalJson(about), ...data },
+  });
 }
 
 /** The list of objects has its own manager, so that writes without it leave it in place. */
@@ -45,17 +59,24 @@ function namespaceShell(name: string, form: AddonBegunAction['namespace']): read
   const exists = `${kubectl('get', 'namespace', name)} > /dev/null 2>&1`;
   const label = kubectl('label', '--overwrite', 'namespace', name, 'pod-security.kubernetes.io/enforce=privileged');
   // Another control plane may create it at the same time.
-  return [`${exists} || ${kubectl('create', 'namespace', name)} > /dev/null || ${exists}`, ...(form === 'privileged' ? [`${label} > /dev/null`] : [])];
+  return [
+    `${exists} || ${kubectl('create', 'namespace', name)} > /dev/null || ${exists}`,
+    ...(form === 'privileged' ? [`${label} > /dev/null`] : []),
+  ];
 }
 
 export const addonBegunKind: MeansKind<AddonBegunAction> = {
   words: ({ addon, about, namespace }) =>
-    `record that ${addon} is changing${namespace === undefined ? '' : `, and ensure the ${namespace === 'plain' ? '' : 'privileged '}namespace ${about.namespace}`}`,
+    `record that ${addon} is changing` +
+    (namespace === undefined
+      ? ''
+      : `, and ensure the ${namespace === 'plain' ? '' : 'privileged '}namespace ${about.namespace}`),
   details: () => ({}),
   probes: () => [],
   script: ({ addon, about, pending, namespace }) => ({
     shell: [
-      `${command('printf', '%s', recordText(addon, about, { digest: '', pending: refLines(pending) }))} | ${write('kubewright.notes')}`,
+      `${command('printf', '%s', recordText(addon, about, { digest: '', pending: refLines(pending) }))} | ` +
+        write('kubewright.notes'),
       ...namespaceShell(about.namespace, namespace),
     ].join('\n'),
     inputs: [],
@@ -63,7 +84,11 @@ export const addonBegunKind: MeansKind<AddonBegunAction> = {
 };
 
 function recordedShell({ addon, state, about, digest }: AddonRecordedAction): string {
-  if (state === 'gone') return `${kubectl('-n', RECORD_NAMESPACE, 'delete', '--ignore-not-found', 'configmap', addonRecordName(addon))} > /dev/null`;
+  if (state === 'gone')
+    return (
+      `${kubectl('-n', RECORD_NAMESPACE, 'delete', '--ignore-not-found', 'configmap', addonRecordName(addon))} ` +
+      '> /dev/null'
+    );
   const text = recordText(addon, about, { digest, pending: '' });
   if (state === 'noted') return `${command('printf', '%s', text)} | ${write('kubewright.notes')}`;
   // A chart can make a key from a secret value, and more people can read a ConfigMap than a Secret.
@@ -71,7 +96,8 @@ function recordedShell({ addon, state, about, digest }: AddonRecordedAction): st
   return `${listAppliedShell(about.namespace)}
 list_applied
 ${filter} < "$KW_IN/listing" > "$KW_IN/recorded"
-${command('printf', '%s,"binaryData":{"objects":"%s"}}', text.slice(0, -1))} "$(gzip -n < "$KW_IN/recorded" | base64 -w0)" | ${write('kubewright')}`;
+${command('printf', '%s,"binaryData":{"objects":"%s"}}', text.slice(0, -1))} "$(gzip -n < "$KW_IN/recorded" \
+| base64 -w0)" | ${write('kubewright')}`;
 }
 
 /** The digest of an add-on whose objects are as recorded. */
@@ -87,7 +113,9 @@ const currentKey = (addon: string) =>
 
 export const addonRecordedKind: Kind<AddonRecordedAction> = {
   words: ({ addon, state, about, digest }) =>
-    state === 'gone' ? `end the add-on ${addon}` : `bring the add-on ${addon} to ${about.version === '' ? '' : `${about.version}, `}digest ${digest}`,
+    state === 'gone'
+      ? `end the add-on ${addon}`
+      : `bring the add-on ${addon} to ${about.version === '' ? '' : `${about.version}, `}digest ${digest}`,
   details: () => ({}),
   probes: () => [],
   progress: ({ addon, state, digest }, reading) => {
@@ -99,6 +127,8 @@ export const addonRecordedKind: Kind<AddonRecordedAction> = {
   predict: ({ addon, state, about, digest }, view) =>
     withCluster(view, ({ addonRecords = {} }) => {
       const { [addon]: _before, ...others } = addonRecords;
-      return { addonRecords: state === 'gone' ? others : { ...others, [addon]: { about, digest, objects: [], pending: [] } } };
+      return {
+        addonRecords: state === 'gone' ? others : { ...others, [addon]: { about, digest, objects: [], pending: [] } },
+      };
     }),
 };

@@ -9,7 +9,11 @@ describe.each([
 ])('the wait for %s', (name, shell) => {
   /** `named`: what kubectl does when it is asked for the workload. */
   const said = (rollout: string, named: string): string =>
-    execFileSync('sh', ['-euc', `kubectl() { case "$*" in *' rollout '*) ${rollout} ;; *) ${named} ;; esac; }\n${shell}`], { encoding: 'utf8' });
+    execFileSync(
+      'sh',
+      ['-euc', `kubectl() { case "$*" in *' rollout '*) ${rollout} ;; *) ${named} ;; esac; }\n${shell}`],
+      { encoding: 'utf8' },
+    );
 
   it.each([
     ['the pods are not ready', 'echo workload'],

@@ -1,13 +1,11 @@
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { HELM_SHELL, patientShell, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
-import type { Deletable } from '../../shell/helm-guard-shell.ts';
-import { helmGuardShell } from '../../shell/helm-guard-shell.ts';
+import { helmGuardShell, type Deletable } from '../../shell/helm-guard-shell.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
-import type { MeansKind } from '../../actions/kind.ts';
-import { inputWords } from '../../actions/kind.ts';
+import { inputWords, type MeansKind } from '../../actions/kind.ts';
 
 interface OfRelease {
   readonly release: string;
@@ -55,21 +53,30 @@ function upgradeFlags({ namespace, waits, forces }: HelmReleaseAction): readonly
 }
 
 /**
- * Shell function `recover`. It deletes the records that would stop Helm, and sets `$next` to the number of the next revision. The objects stay, and Helm finds them by
- * their annotations. A release that never worked starts again as an installation, so that its hooks for an installation run.
+ * Shell function `recover`. It deletes the records that would stop Helm, and sets `$next` to the number of the next
+ * revision. The objects stay, and Helm finds them by their annotations.
+ * A release that never worked starts again as an installation, so that its hooks for an installation run.
  */
 function recoverShell({ release, namespace, takesOver }: HelmReleaseAction): string {
   const selector = `owner=helm,name=${release}`;
-  const columns = String.raw`jsonpath={range .items[*].metadata.labels}{.version} {.status} {.${REVISION_LABEL.replaceAll('.', String.raw`\.`)}}{"\n"}{end}`;
-  const drop = (more: string): string => `${kubectl('-n', namespace, 'delete', 'secrets', '-l')} ${quote(selector)}${more} || return`;
+  const columns =
+    'jsonpath={range .items[*].metadata.labels}{.version} {.status} ' +
+    String.raw`{.${REVISION_LABEL.replaceAll('.', String.raw`\.`)}}{"\n"}{end}`;
+  const drop = (more: string): string =>
+    `${kubectl('-n', namespace, 'delete', 'secrets', '-l')} ${quote(selector)}${more} || return`;
   return `recover() {
   all=$(${kubectl('-n', namespace, 'get', 'secrets', '-l', selector, '-o', columns)}) || return
   set -- $(printf '%s\\n' "$all" | sort -n | tail -n 1); next=1
   [ $# -gt 0 ] || return 0
-  case $2 in pending-*) ${takesOver ? ':' : `[ "$1" = "\${3:-}" ] || { echo "somebody else has begun revision $1 since the plan" >&2; return 1; }`} ;; esac
+  case $2 in pending-*) ${
+    takesOver
+      ? ':'
+      : `[ "$1" = "\${3:-}" ] || { echo "somebody else has begun revision $1 since the plan" >&2; return 1; }`
+  } ;; esac
   case "$2 $all" in
     uninstall*) ${drop('')} ;;
-    pending-*deployed* | pending-*superseded*) ${drop('",version=$1"')}; next=$(printf '%s\\n' "$all" | sort -n | tail -n 2 | { read -r before _; echo $((before + 1)); }) ;;
+    pending-*deployed* | pending-*superseded*) ${drop('",version=$1"')}; \
+next=$(printf '%s\\n' "$all" | sort -n | tail -n 2 | { read -r before _; echo $((before + 1)); }) ;;
     *deployed* | *superseded*) next=$(($1 + 1)) ;;
     *) ${drop('')} ;;
   esac
@@ -83,14 +90,32 @@ const BASE_REVISION = String.raw`$(printf '%s\n' "$all" | sort -n |
 /** Helm 4 takes a post-renderer only as a plugin. */
 function pluginShell(kustomization: string): string {
   const platformCommand = [{ command: 'sh', args: ['${HELM_PLUGIN_DIR}/run'] }];
-  const plugin = { apiVersion: 'v1', type: 'postrenderer/v1', name: 'ignore', version: '1.0.0', runtime: 'subprocess', runtimeConfig: { platformCommand } };
-  const files = { 'plugin.yaml': JSON.stringify(plugin), 'kustomization.yaml': kustomization, run: 'cd "${0%/*}" && cat > all.yaml && exec kubectl kustomize .' };
-  return ['mkdir -p "$KW_IN/plugins/ignore"', ...Object.entries(files).map(([name, text]) => `${command('printf', '%s\\n', text)} > "$KW_IN/plugins/ignore/${name}"`)].join('\n');
+  const plugin = {
+    apiVersion: 'v1',
+    type: 'postrenderer/v1',
+    name: 'ignore',
+    version: '1.0.0',
+    runtime: 'subprocess',
+    runtimeConfig: { platformCommand },
+  };
+  const files = {
+    'plugin.yaml': JSON.stringify(plugin),
+    'kustomization.yaml': kustomization,
+    run: 'cd "${0%/*}" && cat > all.yaml && exec kubectl kustomize .',
+  };
+  return [
+    'mkdir -p "$KW_IN/plugins/ignore"',
+    ...Object.entries(files).map(
+      ([name, text]) => `${command('printf', '%s\\n', text)} > "$KW_IN/plugins/ignore/${name}"`,
+    ),
+  ].join('\n');
 }
 
 export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
   words: ({ release, namespace }) => `install or upgrade the release ${namespace}/${release}`,
-  details: (action) => ({ command: command('helm', 'upgrade', '--install', action.release, 'CHART', ...upgradeFlags(action)) }),
+  details: (action) => ({
+    command: command('helm', 'upgrade', '--install', action.release, 'CHART', ...upgradeFlags(action)),
+  }),
   probes: () => [],
   // Hooks before, the objects and hooks after each have the limit.
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 3 * deadlineSeconds }),
@@ -110,7 +135,8 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
       helmGuardShell(action),
       ...(withoutIgnored === undefined ? [] : [pluginShell(withoutIgnored)]),
       `ln -f ${inputWords(chart)} "$KW_IN/chart.tgz"`,
-      `release() { ${command('helm', 'upgrade', '--install', release)} "$KW_IN/chart.tgz" ${command(...flags)} --labels ${labels} -f ${inputWords(values)} -f ${inputWords(secretValues)} "$@"; }`,
+      `release() { ${command('helm', 'upgrade', '--install', release)} "$KW_IN/chart.tgz" ${command(...flags)} ` +
+        `--labels ${labels} -f ${inputWords(values)} -f ${inputWords(secretValues)} "$@"; }`,
       `upgrade() { recover && keeps_to_plan "${BASE_REVISION}" release && release; }`,
       'patiently upgrade',
       `${command('helm', 'get', 'manifest', release, `--namespace=${namespace}`)} > "$KW_IN/applied.release"`,
@@ -120,29 +146,57 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
 };
 
 function uninstallWords({ release, namespace, hooks }: HelmReleaseAbsentAction): readonly string[] {
-  return ['helm', 'uninstall', release, `--namespace=${namespace}`, '--ignore-not-found', '--wait', ...(hooks?.run === false ? ['--no-hooks'] : [])];
+  return [
+    'helm',
+    'uninstall',
+    release,
+    `--namespace=${namespace}`,
+    '--ignore-not-found',
+    '--wait',
+    ...(hooks?.run === false ? ['--no-hooks'] : []),
+  ];
 }
 
-const HOOK_STATE = String.raw`jsonpath={.metadata.annotations.helm\.sh/hook}|{.status.phase}{.status.conditions[?(@.type=="Failed")].status}`;
+const HOOK_STATE =
+  String.raw`jsonpath={.metadata.annotations.helm\.sh/hook}|` +
+  '{.status.phase}{.status.conditions[?(@.type=="Failed")].status}';
 
-/** Helm may take a failed Job of an earlier try for the result of this one. If the hooks are skipped, no Job of them may start later either. */
+/**
+ * Helm may take a failed Job of an earlier try for the result of this one.
+ * If the hooks are skipped, no Job of them may start later either.
+ */
 function oldJobShell({ kind, name, namespace = 'default' }: ObjectRef, runsHooks: boolean): string {
-  const of = (verb: string, ...words: readonly string[]): string => kubectl(`--namespace=${namespace}`, verb, `${kind.toLowerCase()}/${name}`, '--ignore-not-found', ...words);
-  return `state=$(${of('get', '-o', HOOK_STATE)})\ncase $state in ${runsHooks ? "?*'|Failed' | ?*'|True'" : "?*'|'*"}) ${of('delete')} > /dev/null ;; esac`;
+  const of = (verb: string, ...words: readonly string[]): string =>
+    kubectl(`--namespace=${namespace}`, verb, `${kind.toLowerCase()}/${name}`, '--ignore-not-found', ...words);
+  return (
+    `state=$(${of('get', '-o', HOOK_STATE)})\n` +
+    `case $state in ${runsHooks ? "?*'|Failed' | ?*'|True'" : "?*'|'*"}) ${of('delete')} > /dev/null ;; esac`
+  );
 }
 
 export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
-  words: ({ release, namespace, hooks }) => `uninstall the release ${namespace}/${release}${hooks?.run === false ? ' without its hooks' : ''}`,
+  words: ({ release, namespace, hooks }) =>
+    `uninstall the release ${namespace}/${release}${hooks?.run === false ? ' without its hooks' : ''}`,
   details: (action) => ({ command: command(...uninstallWords(action)) }),
   probes: () => [],
   lasts: ({ deadlineSeconds, crds }) => ({ mostSeconds: (crds.length === 0 ? 3 : 4) * deadlineSeconds }),
   script: (action) => {
     const { release, namespace, crds, hooks, deadlineSeconds } = action;
     const timeout = timeFlag('--timeout', deadlineSeconds);
-    const emptied = crds.length === 0 ? [] : [`patiently ${kubectl('delete', crds.join(','), '--all', '--all-namespaces', timeout)}`];
+    const emptied =
+      crds.length === 0 ? [] : [`patiently ${kubectl('delete', crds.join(','), '--all', '--all-namespaces', timeout)}`];
     const oldJobs = hooks?.jobs.map((job) => oldJobShell(job, hooks.run)) ?? [];
-    const way = command('printf', '%s\\n', `if a delete hook cannot succeed, apply again with --allow skip-hooks=${release}`);
-    const uninstall = `patiently ${command(...uninstallWords(action), timeout)}${hooks?.run === true ? ` || { ${way}; exit 1; }` : ''}`;
-    return { shell: [HELM_SHELL, patientShell(namespace, deadlineSeconds), ...oldJobs, ...emptied, uninstall].join('\n'), inputs: [] };
+    const way = command(
+      'printf',
+      '%s\\n',
+      `if a delete hook cannot succeed, apply again with --allow skip-hooks=${release}`,
+    );
+    const uninstall =
+      `patiently ${command(...uninstallWords(action), timeout)}` +
+      (hooks?.run === true ? ` || { ${way}; exit 1; }` : '');
+    return {
+      shell: [HELM_SHELL, patientShell(namespace, deadlineSeconds), ...oldJobs, ...emptied, uninstall].join('\n'),
+      inputs: [],
+    };
   },
 };

@@ -1,7 +1,6 @@
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import { identityOf, isWorkload, objectWords } from '../../model/api-object.ts';
-import type { AddonRecord, AddonRecords } from './addon-records.ts';
-import { recordIn } from './addon-records.ts';
+import { recordIn, type AddonRecord, type AddonRecords } from './addon-records.ts';
 import type { LiveAddons } from './live-addons.ts';
 
 /** The state of one chart or set of manifests. */
@@ -20,26 +19,48 @@ export interface AddonHealth {
 type Named = Pick<AddonEntry, 'name' | 'type' | 'namespace'>;
 
 /** All add-ons of the file and of the cluster. `live` is undefined if it could not be read. */
-export function addonHealth(entries: readonly Named[], records: AddonRecords, live: LiveAddons | undefined): readonly AddonHealth[] {
+export function addonHealth(
+  entries: readonly Named[],
+  records: AddonRecords,
+  live: LiveAddons | undefined,
+): readonly AddonHealth[] {
   const inFile = (name: string): boolean => entries.some((entry) => entry.name === name);
-  const others = Object.entries(records).flatMap(([name, { about }]) => (inFile(name) ? [] : [{ name, type: about.type, namespace: about.namespace }]));
+  const others = Object.entries(records).flatMap(([name, { about }]) =>
+    inFile(name) ? [] : [{ name, type: about.type, namespace: about.namespace }],
+  );
   return [...entries, ...others].map(({ name, type, namespace }) => {
     const record = recordIn(records, name);
-    return { name, type, namespace, version: record?.about.version ?? '', inFile: inFile(name), ...stateOf(name, record, live) };
+    return {
+      name,
+      type,
+      namespace,
+      version: record?.about.version ?? '',
+      inFile: inFile(name),
+      ...stateOf(name, record, live),
+    };
   });
 }
 
-function stateOf(name: string, record: AddonRecord | undefined, live: LiveAddons | undefined): Pick<AddonHealth, 'state' | 'problems'> {
+function stateOf(
+  name: string,
+  record: AddonRecord | undefined,
+  live: LiveAddons | undefined,
+): Pick<AddonHealth, 'state' | 'problems'> {
   if (record === undefined) return { state: 'absent', problems: ['it is not installed'] };
   if (record.digest === '') return { state: 'unfinished', problems: ['its last change did not finish'] };
   if (record.about.isBootstrapOnly) return { state: 'handed-over', problems: [] };
   if (live === undefined) return { state: 'unknown', problems: [] };
-  const status = record.about.type === 'chart' ? (live.releases.get(`${record.about.namespace}/${name}`)?.status ?? 'absent') : 'deployed';
+  const status =
+    record.about.type === 'chart'
+      ? (live.releases.get(`${record.about.namespace}/${name}`)?.status ?? 'absent')
+      : 'deployed';
   const ofObjects = record.objects.flatMap(({ ref }) => {
     const now = live.objects.get(identityOf(ref));
     // Jobs may delete themselves.
     if (now === undefined) return ref.kind === 'Job' ? [] : [`${objectWords(ref)} is absent`];
-    return isWorkload(ref) && now.pods.ready < now.pods.wanted ? [`${objectWords(ref)} has ${now.pods.ready} of ${now.pods.wanted} pods ready`] : [];
+    return isWorkload(ref) && now.pods.ready < now.pods.wanted
+      ? [`${objectWords(ref)} has ${now.pods.ready} of ${now.pods.wanted} pods ready`]
+      : [];
   });
   const problems = [...(status === 'deployed' ? [] : [`its release is ${status}`]), ...ofObjects];
   return { state: problems.length === 0 ? 'healthy' : 'unhealthy', problems };

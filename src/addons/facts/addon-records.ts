@@ -3,10 +3,8 @@ import { below, isJobOrPod, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { apiList } from '../../shell/api-requests.ts';
 import { listedObjects } from '../../facts/observe/listed-objects.ts';
-import type { ScriptSection } from '../../facts/section-script.ts';
-import { whyUnanswered } from '../../facts/section-script.ts';
-import type { ListedObject } from './object-listing.ts';
-import { parseListing } from './object-listing.ts';
+import { whyUnanswered, type ScriptSection } from '../../facts/section-script.ts';
+import { parseListing, type ListedObject } from './object-listing.ts';
 
 /** Each chart and set of manifests has one ConfigMap in kube-system. This label has the add-on's name. */
 export const ADDON_LABEL = 'kubewright.dev/addon';
@@ -32,7 +30,10 @@ export interface AddonAbout {
   readonly deleteHooks: readonly string[];
   /** The Jobs and pods among these hooks. Absent if there are none. */
   readonly deleteJobs?: readonly ObjectRef[];
-  /** Objects of a chart that `helm uninstall` leaves, by `identityOf`. It reads only its own record for that, not the annotations in the cluster. */
+  /**
+   * Objects of a chart that `helm uninstall` leaves, by `identityOf`.
+   * It reads only its own record for that, not the annotations in the cluster.
+   */
   readonly outlasting: readonly string[];
 }
 
@@ -53,15 +54,22 @@ export type AddonRecords = Readonly<Record<string, AddonRecord>>;
 const SECTION = 'addon-records';
 const LARGEST_BYTES = 32 * 1024 * 1024;
 
-export const addonRecordsSection: ScriptSection = { name: SECTION, shell: apiList(`/api/v1/namespaces/kube-system/configmaps?labelSelector=${encodeURIComponent(ADDON_LABEL)}`) };
+export const addonRecordsSection: ScriptSection = {
+  name: SECTION,
+  shell: apiList(`/api/v1/namespaces/kube-system/configmaps?labelSelector=${encodeURIComponent(ADDON_LABEL)}`),
+};
 
-/** Throws if the API server did not answer. A damaged record counts as none, so the user must allow kubewright to take the add-on over again. */
+/**
+ * Throws if the API server did not answer. A damaged record counts as none, so the user must allow kubewright to take
+ * the add-on over again.
+ */
 export function parseAddonRecords(sections: ReadonlyMap<string, string>): { readonly addonRecords?: AddonRecords } {
   const why = sections.has(SECTION) ? whyUnanswered(sections, [SECTION]) : undefined;
   if (why !== undefined) throw new Error(why);
   const records = listedObjects<object>(sections.get(SECTION) ?? '').flatMap((map) => {
     const name = textOf(below(map, 'metadata', 'labels', ADDON_LABEL));
-    const record = /^[a-z0-9-]+$/.test(name) && below(map, 'metadata', 'name') === addonRecordName(name) ? recordOf(map) : undefined;
+    const record =
+      /^[a-z0-9-]+$/.test(name) && below(map, 'metadata', 'name') === addonRecordName(name) ? recordOf(map) : undefined;
     return record === undefined ? [] : [[name, record] as const];
   });
   return records.length === 0 ? {} : { addonRecords: Object.fromEntries(records) };
@@ -72,8 +80,18 @@ function recordOf(map: object): AddonRecord | undefined {
   const packed = textOf(below(map, 'binaryData', 'objects'));
   try {
     const about = aboutOf(JSON.parse(entry('about')));
-    const objects = packed === '' ? '' : gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: LARGEST_BYTES }).toString('utf8');
-    return about && { about, digest: entry('digest'), objects: parseListing(objects), pending: parseListing(entry('pending')).map(({ ref }) => ref) };
+    const objects =
+      packed === ''
+        ? ''
+        : gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: LARGEST_BYTES }).toString('utf8');
+    return (
+      about && {
+        about,
+        digest: entry('digest'),
+        objects: parseListing(objects),
+        pending: parseListing(entry('pending')).map(({ ref }) => ref),
+      }
+    );
   } catch {
     // It is no JSON, or no gzip.
     return undefined;
@@ -105,12 +123,20 @@ function aboutOf(json: unknown): AddonAbout | undefined {
 
 function jobOf(json: unknown): readonly ObjectRef[] {
   const field = (key: string): string => textOf(below(json, key));
-  const ref = { apiVersion: field('apiVersion'), kind: field('kind'), namespace: field('namespace'), name: field('name') };
+  const ref = {
+    apiVersion: field('apiVersion'),
+    kind: field('kind'),
+    namespace: field('namespace'),
+    name: field('name'),
+  };
   return isJobOrPod(ref) && ref.name !== '' && ref.namespace !== '' ? [ref] : [];
 }
 
 /** Every object that may belong to the add-on. */
-export const recordedRefs = ({ objects, pending }: AddonRecord): readonly ObjectRef[] => [...objects.map(({ ref }) => ref), ...pending];
+export const recordedRefs = ({ objects, pending }: AddonRecord): readonly ObjectRef[] => [
+  ...objects.map(({ ref }) => ref),
+  ...pending,
+];
 
 /** The record of an add-on. Its name may be any word, also `constructor`. */
 export const recordIn = (records: AddonRecords | undefined, name: string): AddonRecord | undefined =>

@@ -2,7 +2,8 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { parseDryRuns } from './dry-run.ts';
 
-const status = (code: number, message: string): string => gzipSync(`${JSON.stringify({ kind: 'Status', message })}\n#${code}\n`).toString('base64');
+const status = (code: number, message: string): string =>
+  gzipSync(`${JSON.stringify({ kind: 'Status', message })}\n#${code}\n`).toString('base64');
 
 /** The answer for one object that does not exist. */
 function answer(code: number, message: string): string {
@@ -18,9 +19,13 @@ function answer(code: number, message: string): string {
 }
 
 it('reads why the API server rejects an object', () => {
-  expect(parseDryRuns(answer(422, 'spec.replicas: Invalid value'), 1)).toMatchObject([{ live: undefined, result: { code: 422, message: 'spec.replicas: Invalid value' } }]);
+  expect(parseDryRuns(answer(422, 'spec.replicas: Invalid value'), 1)).toMatchObject([
+    { live: undefined, result: { code: 422, message: 'spec.replicas: Invalid value' } },
+  ]);
 });
 
 it.each([429, 503, 504])('does not take the status %d for a fault of the object', (code) => {
-  expect(() => parseDryRuns(answer(code, 'later'), 1)).toThrow(expect.objectContaining({ code: 'remote-failed', retry: 'safe' }));
+  expect(() => parseDryRuns(answer(code, 'later'), 1)).toThrow(
+    expect.objectContaining({ code: 'remote-failed', retry: 'safe' }),
+  );
 });

@@ -1,7 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { AppError } from '../../errors/app-error.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { below, itemsOf, textOf } from '../../model/api-object.ts';
+import { below, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
 import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
 import { command } from '../../shell/quote.ts';
 import { limitWord } from '../../shell/time-limit.ts';
@@ -36,14 +35,25 @@ const ANSWER_SECONDS = 40;
 const NOT_FOUND = 404;
 
 /**
- * Reads each object, and applies it server-side as a dry run, without and with force. Each of the three takes one connection for all objects. Helm's own dry
- * run validates no objects.
+ * Reads each object, and applies it server-side as a dry run, without and with force.
+ * Each of the three takes one connection for all objects. Helm's own dry run validates no objects.
  */
 export function dryRunScript(requests: readonly DryRunRequest[]): string {
   const bodies = gzipSync(requests.map(({ object }) => `${JSON.stringify(object)}\n`).join('')).toString('base64');
   const all = (name: string, words: readonly string[]): { readonly name: string; readonly shell: string } => ({
     name,
-    shell: `cd "$d" && ${command('api', '--max-time', limitWord(ANSWER_SECONDS), '--fail-early', '-w', String.raw`\n#%{http_code}\n`, ...words)} > ${name}.raw && gzip -1 < ${name}.raw | base64 -w0`,
+    shell:
+      'cd "$d" && ' +
+      command(
+        'api',
+        '--max-time',
+        limitWord(ANSWER_SECONDS),
+        '--fail-early',
+        '-w',
+        String.raw`\n#%{http_code}\n`,
+        ...words,
+      ) +
+      ` > ${name}.raw && gzip -1 < ${name}.raw | base64 -w0`,
   });
   const patches = (force: boolean): readonly string[] => [
     ...['-X', 'PATCH', '-H', 'Content-Type: application/apply-patch+yaml', '-H', 'Expect:'],
@@ -66,22 +76,40 @@ interface Answer {
 /** Too many requests, unavailable, and a timeout. These say nothing about the object. */
 const BUSY = new Set([429, 503, 504]);
 
-/** In the order of the requests. Throws `remote-failed` if an answer is missing, or if the API server was too busy for one. */
+/**
+ * In the order of the requests. Throws `remote-failed` if an answer is missing,
+ * or if the API server was too busy for one.
+ */
 export function parseDryRuns(answer: string, count: number): readonly DryRun[] {
   const sections = sectionsOf(answer);
   const why = whyUnanswered(sections, ['live', 'polite', 'forced']);
   if (why !== undefined) throw unreadable(`the dry run of the add-ons failed: ${why}`);
-  const [live, polite, forced] = [answersIn(sections.get('live')), answersIn(sections.get('polite')), answersIn(sections.get('forced'))];
+  const [live, polite, forced] = [
+    answersIn(sections.get('live')),
+    answersIn(sections.get('polite')),
+    answersIn(sections.get('forced')),
+  ];
   return Array.from({ length: count }, (_each, index) => {
     const [now, tried, made] = [live[index], polite[index], forced[index]];
-    if (now === undefined || tried === undefined || made === undefined) throw unreadable('the dry run of the add-ons is not complete');
+    if (now === undefined || tried === undefined || made === undefined)
+      throw unreadable('the dry run of the add-ons is not complete');
     const busy = [now, tried, made].find(({ code }) => BUSY.has(code));
     if (busy !== undefined)
-      throw new AppError('remote-failed', `the API server could not check an object of an add-on: ${messageOf(busy)}`, { hint: 'run the command again', retry: 'safe' });
-    if (!isObject(now.body) && now.code !== NOT_FOUND) throw unreadable(`an object of an add-on could not be read: ${messageOf(now)}`);
+      throw new AppError('remote-failed', `the API server could not check an object of an add-on: ${messageOf(busy)}`, {
+        hint: 'run the command again',
+        retry: 'safe',
+      });
+    if (!isObject(now.body) && now.code !== NOT_FOUND)
+      throw unreadable(`an object of an add-on could not be read: ${messageOf(now)}`);
     return {
       live: isObject(now.body) ? now.body : undefined,
-      result: isObject(made.body) ? { object: made.body } : { code: made.code, message: messageOf(made), causes: causesIn(made).map((cause) => textOf(below(cause, 'message'))) },
+      result: isObject(made.body)
+        ? { object: made.body }
+        : {
+            code: made.code,
+            message: messageOf(made),
+            causes: causesIn(made).map((cause) => textOf(below(cause, 'message'))),
+          },
       conflicts: conflictsIn(tried),
     };
   });
@@ -99,7 +127,8 @@ function answersIn(packed = ''): readonly Answer[] {
   }
 }
 
-const isObject = (body: unknown): body is ApiObject => below(body, 'kind') !== 'Status' && typeof below(body, 'metadata', 'name') === 'string';
+const isObject = (body: unknown): body is ApiObject =>
+  below(body, 'kind') !== 'Status' && typeof below(body, 'metadata', 'name') === 'string';
 const messageOf = ({ code, body }: Answer): string => textOf(below(body, 'message')) || `status ${code}`;
 
 const causesIn = ({ body }: Answer): readonly unknown[] => itemsOf(below(body, 'details', 'causes'));
@@ -107,5 +136,8 @@ const causesIn = ({ body }: Answer): readonly unknown[] => itemsOf(below(body, '
 function conflictsIn(answer: Answer): DryRun['conflicts'] {
   return causesIn(answer)
     .filter((cause) => below(cause, 'reason') === 'FieldManagerConflict')
-    .map((cause) => ({ field: textOf(below(cause, 'field')), manager: /"([^"]*)"/.exec(textOf(below(cause, 'message')))?.[1] ?? 'another manager' }));
+    .map((cause) => ({
+      field: textOf(below(cause, 'field')),
+      manager: /"([^"]*)"/.exec(textOf(below(cause, 'message')))?.[1] ?? 'another manager',
+    }));
 }

@@ -8,10 +8,8 @@ import { command } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { linesOf, sectionsOf, unreadable } from '../../facts/observe/sections.ts';
 import { sectionScript, whyUnanswered } from '../../facts/section-script.ts';
-import type { AddonRecords } from './addon-records.ts';
-import { recordedRefs } from './addon-records.ts';
-import type { ListedObject } from './object-listing.ts';
-import { parseListing } from './object-listing.ts';
+import { recordedRefs, type AddonRecords } from './addon-records.ts';
+import { parseListing, type ListedObject } from './object-listing.ts';
 
 /** The last revision of a release of Helm. */
 export interface ReleaseFact {
@@ -31,7 +29,10 @@ export interface LiveAddons {
   readonly objects: ReadonlyMap<string, ListedObject>;
   /** All releases, by `namespace/name`. */
   readonly releases: ReadonlyMap<string, ReleaseFact>;
-  /** The objects in revisions that somebody else has made, by `namespace/name` of the release. Absent unless a plan has read them. */
+  /**
+   * The objects in revisions that somebody else has made, by `namespace/name` of the release.
+   * Absent unless a plan has read them.
+   */
   readonly inherited?: ReadonlyMap<string, readonly ObjectRef[]>;
   readonly kinds: readonly ApiKind[];
   /** Images of all pods. Empty unless asked for. */
@@ -60,7 +61,8 @@ function askedFor({ apiVersion, kind, name, namespace }: ObjectRef): string {
 /** A kind that the cluster no longer has is no error: its objects are gone. */
 function listingShell(refs: readonly ObjectRef[]): string {
   if (refs.length === 0) return ':';
-  return `${command('printf', '%s\\n', ...new Set(refs.map(askedFor)))} | ${kubectl(TIMEOUT, ...LISTING)} 2> "$d/complaints" && exit 0
+  return `${command('printf', '%s\\n', ...new Set(refs.map(askedFor)))} \
+| ${kubectl(TIMEOUT, ...LISTING)} 2> "$d/complaints" && exit 0
 [ -s "$d/complaints" ] && ! grep -vE 'no matches for kind|^ensure CRDs|^Warning:|^[EW][0-9]{4} ' "$d/complaints" >&2`;
 }
 
@@ -72,7 +74,14 @@ interface Extras {
 
 /** One script for all add-ons. It changes nothing. */
 export function liveAddonsScript(records: AddonRecords, { withImages = false, more = [] }: Extras = {}): string {
-  const images = kubectl(TIMEOUT, 'get', 'pods', '-A', '-o', String.raw`jsonpath={range .items[*].spec['containers','initContainers'][*]}{.image}{"\n"}{end}`);
+  const images = kubectl(
+    TIMEOUT,
+    'get',
+    'pods',
+    '-A',
+    '-o',
+    String.raw`jsonpath={range .items[*].spec['containers','initContainers'][*]}{.image}{"\n"}{end}`,
+  );
   const sections = [
     { name: 'objects', shell: listingShell([...Object.values(records).flatMap(recordedRefs), ...more]) },
     { name: 'releases', shell: apiAs(METADATA, '/api/v1/secrets?labelSelector=owner%3Dhelm') },
@@ -115,7 +124,9 @@ function releasesOf(secrets: readonly unknown[]): ReadonlyMap<string, ReleaseFac
       status,
       isOwn: label(secret, REVISION_LABEL) === label(secret, 'version'),
       secretsDigest: label(secret, SECRETS_LABEL),
-      wasDeployed: !status.startsWith('uninstall') && (releases.get(key)?.wasDeployed === true || status === 'deployed' || status === 'superseded'),
+      wasDeployed:
+        !status.startsWith('uninstall') &&
+        (releases.get(key)?.wasDeployed === true || status === 'deployed' || status === 'superseded'),
     });
   }
   return releases;
@@ -132,5 +143,7 @@ function kindsOf(group: unknown): readonly ApiKind[] {
         plural: textOf(below(resource, 'resource')),
       })),
     )
-    .filter(({ apiVersion, kind, plural }) => /^[a-z0-9][a-z0-9./-]* \w+ [a-z0-9-]+$/.test(`${apiVersion} ${kind} ${plural}`));
+    .filter(({ apiVersion, kind, plural }) =>
+      /^[a-z0-9][a-z0-9./-]* \w+ [a-z0-9-]+$/.test(`${apiVersion} ${kind} ${plural}`),
+    );
 }

@@ -27,8 +27,19 @@ export function parseListing(text: string): readonly ListedObject[] {
   });
 }
 
-function stateOf([uid = '', resourceVersion = '', release = '', policy, ready, wanted, claims, ...managers]: readonly string[]): Omit<ListedObject, 'ref'> {
-  const fields = managers.filter((each) => each.includes('=')).map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const);
+function stateOf([
+  uid = '',
+  resourceVersion = '',
+  release = '',
+  policy,
+  ready,
+  wanted,
+  claims,
+  ...managers
+]: readonly string[]): Omit<ListedObject, 'ref'> {
+  const fields = managers
+    .filter((each) => each.includes('='))
+    .map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const);
   return {
     uid,
     resourceVersion,
@@ -41,5 +52,7 @@ function stateOf([uid = '', resourceVersion = '', release = '', policy, ready, w
 }
 
 export function refLines(refs: readonly ObjectRef[]): string {
-  return refs.map(({ apiVersion, kind, namespace = '', name }) => `${[apiVersion, kind, namespace, name].join('\t')}\n`).join('');
+  return refs
+    .map(({ apiVersion, kind, namespace = '', name }) => `${[apiVersion, kind, namespace, name].join('\t')}\n`)
+    .join('');
 }

@@ -25,7 +25,12 @@ const LABEL = 'kubewright.dev/proof';
 const HOST = 'proof.kubewright.invalid';
 const PORT = 9376;
 
-function pod(name: string, image: string, args: readonly string[], more: { readonly spec?: object; readonly container?: object } = {}): object {
+function pod(
+  name: string,
+  image: string,
+  args: readonly string[],
+  more: { readonly spec?: object; readonly container?: object } = {},
+): object {
   const securityContext = { runAsNonRoot: true, runAsUser: 65_534, seccompProfile: { type: 'RuntimeDefault' } };
   const container = {
     name,
@@ -35,41 +40,77 @@ function pod(name: string, image: string, args: readonly string[], more: { reado
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
     ...more.container,
   };
-  const spec = { restartPolicy: 'Never', terminationGracePeriodSeconds: 0, automountServiceAccountToken: false, securityContext, containers: [container], ...more.spec };
+  const spec = {
+    restartPolicy: 'Never',
+    terminationGracePeriodSeconds: 0,
+    automountServiceAccountToken: false,
+    securityContext,
+    containers: [container],
+    ...more.spec,
+  };
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: name } }, spec };
 }
 
 /** The objects of each proof. Their web server only tells its name, because other machines can reach it. */
-function objectsOf({ presets, image, gateway }: ProofRequest): Readonly<Record<'web' | 'gateway' | 'storage', readonly object[]>> {
+function objectsOf({
+  presets,
+  image,
+  gateway,
+}: ProofRequest): Readonly<Record<'web' | 'gateway' | 'storage', readonly object[]>> {
   // A pool may have only the one address of the Gateway, so that address proves both presets.
   const type = presets.includes('gateway') ? 'ClusterIP' : 'LoadBalancer';
-  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec: { type, selector: { app: 'web' }, ports: [{ port: 80, targetPort: PORT }] } };
-  const routing = { parentRefs: [{ name: gateway.name, namespace: gateway.namespace }], hostnames: [HOST], rules: [{ backendRefs: [{ name: 'web', port: 80 }] }] };
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'web' },
+    spec: { type, selector: { app: 'web' }, ports: [{ port: 80, targetPort: PORT }] },
+  };
+  const routing = {
+    parentRefs: [{ name: gateway.name, namespace: gateway.namespace }],
+    hostnames: [HOST],
+    rules: [{ backendRefs: [{ name: 'web', port: 80 }] }],
+  };
   const claim = {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: { name: 'data' },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
   };
-  const mounted = { spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] }, container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] } };
+  const mounted = {
+    spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+    container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+  };
   return {
     web: [pod('web', image, ['serve-hostname', `--port=${PORT}`]), service],
-    gateway: [{ apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', metadata: { name: 'web' }, spec: routing }],
-    storage: [claim, pod('writer', image, ['mounttest', '--new_file_0644=/data/proof', '--file_content=/data/proof'], mounted)],
+    gateway: [
+      { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', metadata: { name: 'web' }, spec: routing },
+    ],
+    storage: [
+      claim,
+      pod('writer', image, ['mounttest', '--new_file_0644=/data/proof', '--file_content=/data/proof'], mounted),
+    ],
   };
 }
 
-/** The script that uses each preset as an application would, in a namespace of its own. It removes that namespace, and those of killed runs. */
+/**
+ * The script that uses each preset as an application would, in a namespace of its own.
+ * It removes that namespace, and those of killed runs.
+ */
 export function presetProofScript(request: ProofRequest): string {
   const { presets, id, gateway, seconds } = request;
   const namespace = `kubewright-proof-${id}`;
   const own = (...words: readonly string[]): string => kubectl('-n', namespace, ...words);
   const objects = objectsOf(request);
-  const create = (some: readonly object[]): string => `create ${quote(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: some }))}`;
+  const create = (some: readonly object[]): string =>
+    `create ${quote(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: some }))}`;
   const address = (space: string, service: string, field: string): string =>
     `address=$(${kubectl('-n', space, 'get', 'service', service, '-o', `jsonpath={${field}}`)}) && [ -n "$address" ]`;
   const outer = '.status.loadBalancer.ingress[0].ip';
-  const ofGateway = address(gateway.namespace, gateway.service, presets.includes('loadBalancer') ? outer : '.spec.clusterIP');
+  const ofGateway = address(
+    gateway.namespace,
+    gateway.service,
+    presets.includes('loadBalancer') ? outer : '.spec.clusterIP',
+  );
   const shells: Readonly<Record<PresetKey, string>> = {
     storage: `${create(objects.storage)}
 written() { [ "$(${own('get', 'pod', 'writer', '-o', 'jsonpath={.status.phase}')})" = Succeeded ]; }
@@ -80,7 +121,8 @@ within routed || fail "a new route of the Gateway did not answer at \${address:-
     loadBalancer: presets.includes('gateway')
       ? `given() { ${ofGateway}; }\nwithin given || fail 'the service of the Gateway has no address'`
       : `${create(objects.web)}
-full() { warning | grep -q 'no available IPs' && [ -n "$(${kubectl('get', 'services', '-A', '-o', `jsonpath={.items[*]${outer}}`)})" ]; }
+full() { warning | grep -q 'no available IPs' \
+&& [ -n "$(${kubectl('get', 'services', '-A', '-o', `jsonpath={.items[*]${outer}}`)})" ]; }
 served() { { ${address(namespace, 'web', outer)} && answers; } || full; }
 within served || fail "a new service of the type LoadBalancer did not answer at \${address:-any address}$(warning)"`,
   };
@@ -92,8 +134,16 @@ end=$(($(date +%s) + ${limit(seconds)}))
 within() { until "$@"; do [ "$(date +%s)" -lt "$end" ] || return 1; sleep 1; done; }
 fail() { printf '%s\\n' "$1"; exit 1; }
 create() { said=$(printf %s "$1" | ${own('create', '-f', '-')} 2>&1 > /dev/null) || fail "$said"; }
-warning() { ${own('get', 'events', '--field-selector=type=Warning', '--sort-by=.lastTimestamp', '-o', 'jsonpath={range .items[*]}: {.message}{"\\n"}{end}')} | tail -n 1; }
-answers() { case $address in *:*) address="[$address]" ;; esac; [ "$(curl -sg --noproxy '*' --max-time ${limit(3)} -H 'Host: ${HOST}' "http://$address/")" = web ]; }
+warning() { ${own(
+    'get',
+    'events',
+    '--field-selector=type=Warning',
+    '--sort-by=.lastTimestamp',
+    '-o',
+    'jsonpath={range .items[*]}: {.message}{"\\n"}{end}',
+  )} | tail -n 1; }
+answers() { case $address in *:*) address="[$address]" ;; esac; \
+[ "$(curl -sg --noproxy '*' --max-time ${limit(3)} -H 'Host: ${HOST}' "http://$address/")" = web ]; }
 clean() { ${remove}; rm -rf "$d"; }
 ${remove}; trap clean EXIT
 printf %s ${quote(JSON.stringify(manifest))} | ${kubectl('create', '-f', '-')} > /dev/null || exit 1

@@ -3,8 +3,7 @@ import { below, itemsOf, textOf } from '../../model/api-object.ts';
 import { API_ACCESS, apiGet } from '../../shell/api-requests.ts';
 import { sectionsOf, unreadable } from '../../facts/observe/sections.ts';
 import { sectionScript, whyUnanswered } from '../../facts/section-script.ts';
-import type { ReleaseName } from './live-addons.ts';
-import { releaseKey } from './live-addons.ts';
+import { releaseKey, type ReleaseName } from './live-addons.ts';
 
 const LARGEST_BYTES = 64 * 1024 * 1024;
 const sectionOf = (index: number): string => `release${index}`;
@@ -13,12 +12,17 @@ const sectionOf = (index: number): string => `release${index}`;
 export function releaseManifestsScript(releases: readonly ReleaseName[]): string {
   const sections = releases.map(({ namespace, name }, index) => ({
     name: sectionOf(index),
-    shell: apiGet(`/api/v1/namespaces/${namespace}/secrets?labelSelector=${encodeURIComponent(`owner=helm,name=${name},status!=superseded`)}`),
+    shell: apiGet(
+      `/api/v1/namespaces/${namespace}/secrets?labelSelector=` +
+        encodeURIComponent(`owner=helm,name=${name},status!=superseded`),
+    ),
   }));
   return sectionScript(sections, API_ACCESS);
 }
 
-/** The objects of each release as YAML, in the order of the releases. They may contain secrets. Throws `remote-failed`. */
+/**
+ * The objects of each release as YAML, in the order of the releases. They may contain secrets. Throws `remote-failed`.
+ */
 export function parseReleaseManifests(answer: string, releases: readonly ReleaseName[]): readonly string[] {
   const sections = sectionsOf(answer);
   return releases.map((release, index) => {
@@ -36,5 +40,10 @@ export function parseReleaseManifests(answer: string, releases: readonly Release
 /** Helm stores base64 of gzip of JSON, and the API encodes that once more. */
 function manifestOf(secret: unknown): string {
   const stored = Buffer.from(textOf(below(secret, 'data', 'release')), 'base64').toString('utf8');
-  return textOf(below(JSON.parse(gunzipSync(Buffer.from(stored, 'base64'), { maxOutputLength: LARGEST_BYTES }).toString('utf8')), 'manifest'));
+  return textOf(
+    below(
+      JSON.parse(gunzipSync(Buffer.from(stored, 'base64'), { maxOutputLength: LARGEST_BYTES }).toString('utf8')),
+      'manifest',
+    ),
+  );
 }

@@ -2,16 +2,24 @@ import type { Action } from '../../actions/action.ts';
 import { CRD, isClaim } from '../../model/api-object.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { goal, means } from '../../planners/board/step-types.ts';
-import type { AddonWork, ApplyWork, Doomed, RemoveWork } from '../../planners/planning/addon-work.ts';
-import { addonSlot } from '../../planners/planning/addon-work.ts';
+import {
+  addonSlot,
+  type AddonWork,
+  type ApplyWork,
+  type Doomed,
+  type RemoveWork,
+} from '../../planners/planning/addon-work.ts';
 
 /** The entry of an add-on that leaves the file is gone, and its own limit with it. */
 const REMOVAL_SECONDS = 600;
 
-/** The actions of an add-on's step. The record lists new objects before they exist, and old ones until they are gone. */
+/**
+ * The actions of an add-on's step. The record lists new objects before they exist, and old ones until they are gone.
+ */
 export function addonActions(work: AddonWork): readonly Planned<Action>[] {
   const { name: addon, about, digest } = work;
-  const recorded = (state: 'applied' | 'noted' | 'gone'): Planned<Action> => goal({ kind: 'addon-recorded', addon, state, about, digest });
+  const recorded = (state: 'applied' | 'noted' | 'gone'): Planned<Action> =>
+    goal({ kind: 'addon-recorded', addon, state, about, digest });
   switch (work.operation) {
     case 'note':
       return [recorded('noted')];
@@ -28,10 +36,15 @@ export function addonActions(work: AddonWork): readonly Planned<Action>[] {
 
 /** Waits for the workloads, if there are any. */
 export function readyActions({ name: addon, entry, workloads }: ApplyWork): readonly Action[] {
-  return entry.waits && workloads.length > 0 ? [{ kind: 'addon-ready', addon, namespace: entry.namespace, deadlineSeconds: entry.timeoutSeconds, workloads }] : [];
+  return entry.waits && workloads.length > 0
+    ? [{ kind: 'addon-ready', addon, namespace: entry.namespace, deadlineSeconds: entry.timeoutSeconds, workloads }]
+    : [];
 }
 
-/** A network plugin gets the label without asking. Its manifests often name their own namespaces, and `default` must then keep its Pod Security level. */
+/**
+ * A network plugin gets the label without asking.
+ * Its manifests often name their own namespaces, and `default` must then keep its Pod Security level.
+ */
 function needsPrivileges({ entry: { isPrivileged, isNetwork, namespace }, pending }: ApplyWork): boolean {
   return isPrivileged && (!isNetwork || namespace !== 'default' || pending.some((ref) => ref.namespace === namespace));
 }
@@ -39,22 +52,48 @@ function needsPrivileges({ entry: { isPrivileged, isNetwork, namespace }, pendin
 function application(work: ApplyWork): readonly Action[] {
   const { name: addon, entry, about, pending, first, forces, isEarly } = work;
   const place = { namespace: entry.namespace, deadlineSeconds: entry.timeoutSeconds };
-  const absent = (doomed: Doomed, unlessApplied: boolean): Action<'addon-object-absent'> => ({ kind: 'addon-object-absent', addon, ...place, ...doomed, unlessApplied });
-  const podsIn = (namespace: string | undefined): readonly string[] => pending.filter((ref) => ref.kind === 'Pod' && ref.namespace === namespace).map(({ name }) => name);
-  const apply = (input: 'first' | 'objects', crds: readonly string[]): Action => ({ kind: 'addon-objects', addon, ...place, objects: addonSlot(addon, input), forces, crds });
+  const absent = (doomed: Doomed, unlessApplied: boolean): Action<'addon-object-absent'> => ({
+    kind: 'addon-object-absent',
+    addon,
+    ...place,
+    ...doomed,
+    unlessApplied,
+  });
+  const podsIn = (namespace: string | undefined): readonly string[] =>
+    pending.filter((ref) => ref.kind === 'Pod' && ref.namespace === namespace).map(({ name }) => name);
+  const apply = (input: 'first' | 'objects', crds: readonly string[]): Action => ({
+    kind: 'addon-objects',
+    addon,
+    ...place,
+    objects: addonSlot(addon, input),
+    forces,
+    crds,
+  });
   const crds = first.filter(({ kind }) => kind === CRD).map(({ name }) => name);
   // The pods of a network plugin may need nodes that have not joined yet.
   const manifests = [...(work.hasOthers ? [apply('objects', [])] : []), ...(isEarly ? [] : readyActions(work))];
   return [
     { kind: 'addon-begun', addon, about, pending, namespace: needsPrivileges(work) ? 'privileged' : 'plain' },
-    ...work.replaced.map((doomed) => ({ ...absent(doomed, false), ...(isClaim(doomed.object) && { ownPods: podsIn(doomed.object.namespace) }) })),
+    ...work.replaced.map((doomed) => ({
+      ...absent(doomed, false),
+      ...(isClaim(doomed.object) && { ownPods: podsIn(doomed.object.namespace) }),
+    })),
     ...(first.length === 0 ? [] : [apply('first', crds)]),
     ...(entry.type === 'chart' ? [release(work)] : manifests),
     ...work.pruned.map((doomed) => absent(doomed, true)),
   ];
 }
 
-function release({ name, entry, isEarly, forces, takesOver, withoutIgnored, pruned, allowedDeletions }: ApplyWork): Action {
+function release({
+  name,
+  entry,
+  isEarly,
+  forces,
+  takesOver,
+  withoutIgnored,
+  pruned,
+  allowedDeletions,
+}: ApplyWork): Action {
   return {
     kind: 'helm-release',
     release: name,
@@ -73,8 +112,20 @@ function release({ name, entry, isEarly, forces, takesOver, withoutIgnored, prun
 
 function removal({ name: addon, about, pending, doomed, beforeHelm, crds, skipsHooks }: RemoveWork): readonly Action[] {
   const place = { namespace: about.namespace, deadlineSeconds: REMOVAL_SECONDS };
-  const deletions = doomed.map((each): Action => ({ kind: 'addon-object-absent', addon, ...place, ...each, unlessApplied: false }));
+  const deletions = doomed.map((each): Action => ({
+    kind: 'addon-object-absent',
+    addon,
+    ...place,
+    ...each,
+    unlessApplied: false,
+  }));
   const hooks = about.deleteHooks.length > 0 && { hooks: { run: !skipsHooks, jobs: about.deleteJobs ?? [] } };
-  const uninstall: readonly Action[] = about.type === 'chart' ? [{ kind: 'helm-release-absent', release: addon, ...place, crds, ...hooks }] : [];
-  return [{ kind: 'addon-begun', addon, about, pending }, ...deletions.slice(0, beforeHelm), ...uninstall, ...deletions.slice(beforeHelm)];
+  const uninstall: readonly Action[] =
+    about.type === 'chart' ? [{ kind: 'helm-release-absent', release: addon, ...place, crds, ...hooks }] : [];
+  return [
+    { kind: 'addon-begun', addon, about, pending },
+    ...deletions.slice(0, beforeHelm),
+    ...uninstall,
+    ...deletions.slice(beforeHelm),
+  ];
 }

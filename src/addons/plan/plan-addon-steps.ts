@@ -2,15 +2,21 @@ import type { Action } from '../../actions/action.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { HELM } from '../../shell/addon-shell.ts';
-import type { DraftNeed, SomeStep, StepsByNode } from '../../planners/board/step-handle.ts';
-import { after, byNode, finished, isPlanned, unrefused } from '../../planners/board/step-handle.ts';
+import {
+  after,
+  byNode,
+  finished,
+  isPlanned,
+  unrefused,
+  type DraftNeed,
+  type SomeStep,
+  type StepsByNode,
+} from '../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../../planners/board/step-types.ts';
-import type { Planning } from '../../planners/planning/planning.ts';
-import { artifactsOf, hostIdOfNode, isControlPlane } from '../../planners/planning/planning.ts';
+import { artifactsOf, hostIdOfNode, isControlPlane, type Planning } from '../../planners/planning/planning.ts';
 import { artifactRef, blobOf } from '../../planners/planning/artifact-refs.ts';
 import { addonActions, readyActions } from './addon-actions.ts';
-import type { AddonWork, ApplyWork } from '../../planners/planning/addon-work.ts';
-import { ADDON_IMAGES } from '../../planners/planning/addon-work.ts';
+import { ADDON_IMAGES, type AddonWork, type ApplyWork } from '../../planners/planning/addon-work.ts';
 
 /** The steps of charts and manifests so far. */
 export interface EntrySteps {
@@ -31,13 +37,17 @@ interface Turn {
 
 const on = { anyOf: CONTROL_PLANES } as const;
 const isEarlyWork = (work: AddonWork): work is ApplyWork => 'isEarly' in work && work.isEarly;
-const usesHelm = ({ operation, about }: AddonWork): boolean => about.type === 'chart' && operation !== 'note' && operation !== 'forget';
+const usesHelm = ({ operation, about }: AddonWork): boolean =>
+  about.type === 'chart' && operation !== 'note' && operation !== 'forget';
 
 function titleOf({ operation, name, about: { type, version } }: AddonWork): string {
   const what = `the ${type} ${name}`;
   if (operation === 'note') return `update the record of ${what}`;
   if (operation === 'forget') return `forget ${what}, whose objects stay`;
-  return `${operation === 'upgrade' && type === 'manifests' ? 'update' : operation} ${what}${version === '' ? '' : ` ${operation === 'upgrade' ? 'to ' : ''}${version}`}`;
+  return (
+    `${operation === 'upgrade' && type === 'manifests' ? 'update' : operation} ${what}` +
+    (version === '' ? '' : ` ${operation === 'upgrade' ? 'to ' : ''}${version}`)
+  );
 }
 
 /** Drafts one step for each add-on whose turn it is. */
@@ -47,11 +57,21 @@ export function planEntries(planning: Planning, before: EntrySteps, turn: Turn):
   board.look({ probe: 'file', path: HELM, text: false });
   const due = addonWork.filter((work) => isEarlyWork(work) === turn.isEarly);
   if (due.length === 0) return before;
-  const tools = byNode(turn.nodes, (context) => before.tools.get(context.node.name) ?? planTools(planning, context, turn.prepared(context.node.name)));
+  const tools = byNode(
+    turn.nodes,
+    (context) => before.tools.get(context.node.name) ?? planTools(planning, context, turn.prepared(context.node.name)),
+  );
   const byName = new Map(before.byName);
   for (const work of due) {
-    const needs = [...turn.needs, ...finished(...unrefused([...tools.values()])), ...after(...work.needs.map((name) => byName.get(name)))];
-    byName.set(work.name, board.add({ id: `cluster/addon-${work.name}`, title: titleOf(work), on, needs, actions: addonActions(work) }));
+    const needs = [
+      ...turn.needs,
+      ...finished(...unrefused([...tools.values()])),
+      ...after(...work.needs.map((name) => byName.get(name))),
+    ];
+    byName.set(
+      work.name,
+      board.add({ id: `cluster/addon-${work.name}`, title: titleOf(work), on, needs, actions: addonActions(work) }),
+    );
   }
   return { tools, byName };
 }
@@ -64,16 +84,31 @@ function planTools(planning: Planning, context: NodeContext, prepared: SomeStep)
   const released =
     images.length === 0
       ? undefined
-      : board.addMeans({ ...draft, id: `${context.node.name}/unpin`, title: 'unpin old images', actions: [means({ kind: 'images-released', images })] });
+      : board.addMeans({
+          ...draft,
+          id: `${context.node.name}/unpin`,
+          title: 'unpin old images',
+          actions: [means({ kind: 'images-released', images })],
+        });
   if (!isControlPlane(context) || !addonWork.some(usesHelm)) return released;
   const helm = artifactRef(artifactsOf(planning, context), 'helm');
   const actions = [goal({ kind: 'program', path: HELM, version: helm.version, blob: blobOf(helm) })];
-  const installed = board.add({ ...draft, id: `${context.node.name}/helm`, title: 'install Helm', needs: [...draft.needs, ...finished(released)], actions });
+  const installed = board.add({
+    ...draft,
+    id: `${context.node.name}/helm`,
+    title: 'install Helm',
+    needs: [...draft.needs, ...finished(released)],
+    actions,
+  });
   return isPlanned(installed) ? installed : released;
 }
 
 /** Waits for the network plugin after the joins, because its operator may need two nodes. */
-export function planEarlyReady({ board, addonWork = [] }: Planning, { byName }: EntrySteps, needs: readonly DraftNeed[]): SomeStep {
+export function planEarlyReady(
+  { board, addonWork = [] }: Planning,
+  { byName }: EntrySteps,
+  needs: readonly DraftNeed[],
+): SomeStep {
   const early = addonWork.filter(isEarlyWork).filter(({ name }) => isPlanned(byName.get(name)));
   const actions = early.flatMap(readyActions).map(means);
   if (actions.length === 0) return undefined;
@@ -90,5 +125,13 @@ export function planEarlyReady({ board, addonWork = [] }: Planning, { byName }: 
 export function addonImageActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
   return [...artifactsOf(planning, context)]
     .filter(([name]) => name.startsWith(ADDON_IMAGES))
-    .map(([archive, ref]) => goal({ kind: 'images', archive, blob: blobOf(ref), images: ref.images, ...(ref.sha256 === '' && { isPulled: true as const }) }));
+    .map(([archive, ref]) =>
+      goal({
+        kind: 'images',
+        archive,
+        blob: blobOf(ref),
+        images: ref.images,
+        ...(ref.sha256 === '' && { isPulled: true as const }),
+      }),
+    );
 }

@@ -4,8 +4,7 @@ import type { Artifact } from '../../artifacts/artifact.ts';
 import { MAKE_AGAIN, ADDONS } from '../../artifacts/bundle-index.ts';
 import { fileSha256 } from '../../artifacts/content-digest.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
-import type { BundledAddonJson } from '../../contract/bundled-addons.ts';
-import { bundledAddonsSchema } from '../../contract/bundled-addons.ts';
+import { bundledAddonsSchema, type BundledAddonJson } from '../../contract/bundled-addons.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 
@@ -19,7 +18,10 @@ export async function readBundledAddons(bundle: string): Promise<readonly Bundle
   try {
     return text === undefined ? [] : bundledAddonsSchema.parse(JSON.parse(text)).addons;
   } catch (cause) {
-    throw new AppError('bundle-unfit', `${addonsIndex(bundle)} is damaged, or from another version of kubewright`, { hint: MAKE_AGAIN, cause });
+    throw new AppError('bundle-unfit', `${addonsIndex(bundle)} is damaged, or from another version of kubewright`, {
+      hint: MAKE_AGAIN,
+      cause,
+    });
   }
 }
 
@@ -30,12 +32,25 @@ export async function bundledFile(bundle: string, sha256: string, signal: AbortS
   throw new AppError('bundle-unfit', `${path} is missing or damaged; no machine was changed`, { hint: MAKE_AGAIN });
 }
 
-export async function bundledArchive(bundle: string, { sha256, sizeBytes, images }: BundledAddonJson['archives'][number], signal: AbortSignal): Promise<Artifact> {
-  return { name: 'images-addon', version: '', path: await bundledFile(bundle, sha256, signal), sha256, sizeBytes, images };
+export async function bundledArchive(
+  bundle: string,
+  { sha256, sizeBytes, images }: BundledAddonJson['archives'][number],
+  signal: AbortSignal,
+): Promise<Artifact> {
+  return {
+    name: 'images-addon',
+    version: '',
+    path: await bundledFile(bundle, sha256, signal),
+    sha256,
+    sizeBytes,
+    images,
+  };
 }
 
 /** What a lock says about the same bytes. */
 export function lockedForm({ archives, ...addon }: BundledAddonJson): LockedAddonJson {
-  const images = archives.flatMap(({ architecture, images: some }) => some.map((image) => ({ ...image, architecture })));
+  const images = archives.flatMap(({ architecture, images: some }) =>
+    some.map((image) => ({ ...image, architecture })),
+  );
   return { ...addon, ...(images.length > 0 && { images }) };
 }

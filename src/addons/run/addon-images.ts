@@ -1,11 +1,9 @@
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { Image } from '../../artifacts/oci-image.ts';
-import { imageArchive } from '../../artifacts/oci-image.ts';
+import { imageArchive, type Image } from '../../artifacts/oci-image.ts';
 import { bytesContent, fileContent } from '../../artifacts/tar.ts';
-import type { RemoteImage } from '../../artifacts/upstream/registry-client.ts';
-import { hexOf, RegistryClient, tagOf } from '../../artifacts/upstream/registry-client.ts';
+import { hexOf, RegistryClient, tagOf, type RemoteImage } from '../../artifacts/upstream/registry-client.ts';
 import { sitesHere } from '../../artifacts/upstream/sites.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -27,7 +25,11 @@ export interface ImageWish {
 }
 
 /** Asks the image's registry, with the login of `spec.registries`. Throws `artifact-failed`. */
-export async function findImage({ name, architecture, pinned }: ImageWish, { logins }: Pick<Cluster, 'logins'>, signal: AbortSignal): Promise<FoundImage> {
+export async function findImage(
+  { name, architecture, pinned }: ImageWish,
+  { logins }: Pick<Cluster, 'logins'>,
+  signal: AbortSignal,
+): Promise<FoundImage> {
   const [host = ''] = name.split('/');
   const login = logins.get(host);
   const account = login && `${login.username}:${secretOf(login.password, `the password for ${host}`)}`;
@@ -35,9 +37,13 @@ export async function findImage({ name, architecture, pinned }: ImageWish, { log
   const digest = pinned ?? name.split('@')[1];
   const first = await registry.find(digest ?? tagOf(name), digest);
   if (first === undefined)
-    throw new AppError('artifact-failed', `the registry has no image ${name}${pinned === undefined ? '' : ` with the locked digest ${pinned}`}`, {
-      hint: 'check the name of the image',
-    });
+    throw new AppError(
+      'artifact-failed',
+      `the registry has no image ${name}${pinned === undefined ? '' : ` with the locked digest ${pinned}`}`,
+      {
+        hint: 'check the name of the image',
+      },
+    );
   return { name, registry, image: await registry.image(first, architecture) };
 }
 

@@ -1,13 +1,11 @@
 import { relative } from 'node:path';
-import type { AddonEntry, SecretValue, Values } from '../../model/addon-entry.ts';
-import { dottedPath } from '../../model/addon-entry.ts';
+import { dottedPath, type AddonEntry, type SecretValue, type Values } from '../../model/addon-entry.ts';
 import { isMap } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
 import { invalidAddon } from './addon-error.ts';
-import type { Files } from './local-files.ts';
-import { sourceFiles, valuesFiles } from './local-files.ts';
+import { sourceFiles, valuesFiles, type Files } from './local-files.ts';
 import { hasRoundedNumber, parseDocuments } from './parse-objects.ts';
 
 /** A chart or a file that is not on the workstation. With a lock, its digest is known without its bytes. */
@@ -23,7 +21,9 @@ export interface AddonInputs {
   readonly remote: Remote | undefined;
   readonly values: Values;
   readonly secrets: readonly (Pick<SecretValue, 'path'> & { readonly value: string })[];
-  /** The same on every workstation. It leaves out the secret values, because anybody could try to guess them from it. */
+  /**
+   * The same on every workstation. It leaves out the secret values, because anybody could try to guess them from it.
+   */
   readonly digest: string;
 }
 
@@ -33,13 +33,29 @@ export async function readInputs(entry: AddonEntry, remote: Remote | undefined):
   const files = await sourceFiles(entry);
   const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));
   const values = type === 'chart' ? [entry.presetValues, ...written, entry.values].reduce(merged) : {};
-  if (hasRoundedNumber(values)) throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
+  if (hasRoundedNumber(values))
+    throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
   const secrets = (type === 'chart' ? entry.secretValues : []).map(({ path, source }) => ({
     path,
     value: secretOf(source, `the value ${dottedPath(path)} of ${name}`, 'any text'),
   }));
-  const content = from.at === 'local' ? [...files].map(([path, bytes]) => [relative(from.path, path), sha256(bytes)]) : from.at === 'preset' ? from.objects : remote?.sha256;
-  const digest = sha256(canonicalJson({ type, namespace, content, values, secrets: secrets.map(({ path }) => path), ignored, isPrivileged })).slice(0, 16);
+  const content =
+    from.at === 'local'
+      ? [...files].map(([path, bytes]) => [relative(from.path, path), sha256(bytes)])
+      : from.at === 'preset'
+        ? from.objects
+        : remote?.sha256;
+  const digest = sha256(
+    canonicalJson({
+      type,
+      namespace,
+      content,
+      values,
+      secrets: secrets.map(({ path }) => path),
+      ignored,
+      isPrivileged,
+    }),
+  ).slice(0, 16);
   return { entry, files, remote, values, secrets, digest };
 }
 
@@ -51,13 +67,17 @@ function valuesIn(addon: string, file: string, bytes: Buffer): Values {
 
 /** Merges maps, and replaces everything else, as Helm does with several files. */
 export function merged(base: Values, over: Values): Values {
-  const inner = Object.entries(over).map(([key, value]) => [key, isMap(value) && isMap(base[key]) ? merged(base[key], value) : value] as const);
+  const inner = Object.entries(over).map(
+    ([key, value]) => [key, isMap(value) && isMap(base[key]) ? merged(base[key], value) : value] as const,
+  );
   return { ...base, ...Object.fromEntries(inner) };
 }
 
 /** The secrets as a tree of values. */
 export function secretTree(secrets: AddonInputs['secrets']): Values {
-  return secrets.map(({ path, value }) => path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Values).reduce(merged, {});
+  return secrets
+    .map(({ path, value }) => path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Values)
+    .reduce(merged, {});
 }
 
 /** The file that Helm gets on the node, and the digest that the node puts on the release. */

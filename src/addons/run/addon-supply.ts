@@ -41,7 +41,10 @@ export class AddonSupply {
     const pinned = locked.find((addon) => addon.source === source)?.sha256;
     if (bundle !== undefined) {
       const held = this.#bundled.find((addon) => addon.source === source)?.sha256;
-      if (held === undefined) throw new AppError('bundle-unfit', `the bundle in ${bundle} lacks ${source}; no machine was changed`, { hint: NEW_BUNDLE });
+      if (held === undefined)
+        throw new AppError('bundle-unfit', `the bundle in ${bundle} lacks ${source}; no machine was changed`, {
+          hint: NEW_BUNDLE,
+        });
       refuseOther(source, pinned, held);
       return { sha256: held, bytes: async () => readFile(await bundledFile(bundle, held, workshop.signal)) };
     }
@@ -54,23 +57,44 @@ export class AddonSupply {
   pinOf(entry: AddonEntry, remote: Remote | undefined, used: readonly string[]): LockedAddonJson | undefined {
     const { name } = entry;
     const locked = this.#context.locked.find((addon) => addon.name === name)?.images ?? [];
-    const bundled = this.#bundled.filter((addon) => addon.name === name).flatMap((addon) => lockedForm(addon).images ?? []);
+    const bundled = this.#bundled
+      .filter((addon) => addon.name === name)
+      .flatMap((addon) => lockedForm(addon).images ?? []);
     const keyOf = (image: (typeof locked)[number]): string => `${image.name} for ${image.architecture}`;
-    for (const image of bundled) refuseOther(keyOf(image), locked.find((other) => keyOf(other) === keyOf(image))?.digest, image.digest);
-    const images = [...new Map([...locked, ...bundled].map((image) => [keyOf(image), image])).values()].filter((image) => used.includes(image.name));
+    for (const image of bundled)
+      refuseOther(keyOf(image), locked.find((other) => keyOf(other) === keyOf(image))?.digest, image.digest);
+    const images = [...new Map([...locked, ...bundled].map((image) => [keyOf(image), image])).values()].filter(
+      (image) => used.includes(image.name),
+    );
     const source = remoteName(entry);
     if (source === undefined && images.length === 0) return undefined;
-    return { name, ...(source !== undefined && { source, sha256: remote?.sha256 }), ...(images.length > 0 && { images }) };
+    return {
+      name,
+      ...(source !== undefined && { source, sha256: remote?.sha256 }),
+      ...(images.length > 0 && { images }),
+    };
   }
 
   /** The archives of a bundle, or else lists of pinned images that the nodes pull. A name with a digest pins itself. */
-  async imagesFor(pins: readonly LockedAddonJson[], architectures: readonly Architecture[]): Promise<ByArchitecture<ReadonlyMap<string, Artifact>>> {
+  async imagesFor(
+    pins: readonly LockedAddonJson[],
+    architectures: readonly Architecture[],
+  ): Promise<ByArchitecture<ReadonlyMap<string, Artifact>>> {
     const { bundle, workshop } = this.#context;
-    const artifactOf = async ({ name, images: pinned = [] }: LockedAddonJson, architecture: string): Promise<Artifact | undefined> => {
-      const archive = this.#bundled.find((addon) => addon.name === name)?.archives.find((each) => each.architecture === architecture);
+    const artifactOf = async (
+      { name, images: pinned = [] }: LockedAddonJson,
+      architecture: string,
+    ): Promise<Artifact | undefined> => {
+      const archive = this.#bundled
+        .find((addon) => addon.name === name)
+        ?.archives.find((each) => each.architecture === architecture);
       if (bundle !== undefined) return archive && bundledArchive(bundle, archive, workshop.signal);
-      const images = pinned.filter((image) => image.architecture === architecture && !image.name.includes('@')).map((image) => ({ name: image.name, digest: image.digest }));
-      return images.length === 0 ? undefined : { name: 'images-addon', version: '', path: '', sha256: '', sizeBytes: 0, images };
+      const images = pinned
+        .filter((image) => image.architecture === architecture && !image.name.includes('@'))
+        .map((image) => ({ name: image.name, digest: image.digest }));
+      return images.length === 0
+        ? undefined
+        : { name: 'images-addon', version: '', path: '', sha256: '', sizeBytes: 0, images };
     };
     const all = new Map(architectures.map((architecture) => [architecture, new Map<string, Artifact>()]));
     for (const [architecture, artifacts] of all)
@@ -87,5 +111,9 @@ export async function openSupply(context: SupplyContext): Promise<AddonSupply> {
 }
 
 function refuseOther(what: string, pinned: string | undefined, held: string): void {
-  if (pinned !== undefined && pinned !== held) throw new AppError('lock-unfit', `${what} has the digest ${held} in the bundle, but ${pinned} in the lock; no machine was changed`);
+  if (pinned !== undefined && pinned !== held)
+    throw new AppError(
+      'lock-unfit',
+      `${what} has the digest ${held} in the bundle, but ${pinned} in the lock; no machine was changed`,
+    );
 }

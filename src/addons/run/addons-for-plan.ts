@@ -6,15 +6,13 @@ import { recordedFeatures } from '../../facts/recorded-features.ts';
 import { withAsked } from '../../model/features.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import { known } from '../../plan/fact.ts';
-import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
-import { plannedParts } from '../../planners/deploy/plan-deploy.ts';
+import { plannedParts, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
 import { addonsWithoutHooks, allowedDeletions } from '../../app/consents/addon-consents.ts';
 import type { Purpose } from '../../app/consents/purpose.ts';
 import type { Fleet } from '../../app/fleet/fleet.ts';
-import type { AddonPlan } from './plan-addons.ts';
-import { planAddons } from './plan-addons.ts';
+import { planAddons, type AddonPlan } from './plan-addons.ts';
 import { Workshop } from './workshop.ts';
 import { workstationPrograms } from './workstation-programs.ts';
 
@@ -39,16 +37,27 @@ export async function addonsForPlan(
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const kubernetes: string = cluster.wide.kubernetesVersion;
   const parts = plannedParts(input);
-  await using workshop = new Workshop(workstationPrograms(source, obtained, context), signal, { isOffline: source.bundle !== undefined });
+  await using workshop = new Workshop(workstationPrograms(source, obtained, context), signal, {
+    isOffline: source.bundle !== undefined,
+  });
   const plan = await planAddons({
     entries: cluster.addonEntries ?? [],
     records: seen?.addonRecords ?? {},
     host: seen && fleet.get(seen.via),
     kubernetes,
-    upgradesTo: seen === undefined ? [] : [...new Set([kubernetes, lastVersion ?? kubernetes])].filter((version) => version !== plainVersion(seen.version)),
-    builtIn: [parts.network, ...parts.addons].map(({ name, objects = [] }) => ({ name: `the built-in ${name}`, objects })),
+    upgradesTo:
+      seen === undefined
+        ? []
+        : [...new Set([kubernetes, lastVersion ?? kubernetes])].filter(
+            (version) => version !== plainVersion(seen.version),
+          ),
+    builtIn: [parts.network, ...parts.addons].map(({ name, objects = [] }) => ({
+      name: `the built-in ${name}`,
+      objects,
+    })),
     architectures: [...obtained.keys()],
-    encryptsSecrets: seen === undefined || withAsked(recordedFeatures(seen), cluster.wide.defaults).has('encrypted-secrets'),
+    encryptsSecrets:
+      seen === undefined || withAsked(recordedFeatures(seen), cluster.wide.defaults).has('encrypted-secrets'),
     ownImages: Object.values(source.release.images).map(fullImageName),
     registries: cluster.wide.registries.map(({ name }) => name),
     bundle: source.bundle,
@@ -60,9 +69,11 @@ export async function addonsForPlan(
     onProgress,
   });
   // A backup has the add-ons already. Its nodes only need their images.
-  if (seen === undefined) return restoration === undefined ? { ...plan, snapshot } : { ...plan, work: [], changes: [], snapshot };
+  if (seen === undefined)
+    return restoration === undefined ? { ...plan, snapshot } : { ...plan, work: [], changes: [], snapshot };
   const records = Object.entries(seen.addonRecords ?? {}).map(
-    ([name, record]) => [name, plan.work.some((work) => work.name === name) ? { ...record, isStale: true as const } : record] as const,
+    ([name, record]) =>
+      [name, plan.work.some((work) => work.name === name) ? { ...record, isStale: true as const } : record] as const,
   );
   return { ...plan, snapshot: { ...snapshot, cluster: known({ ...seen, addonRecords: Object.fromEntries(records) }) } };
 }

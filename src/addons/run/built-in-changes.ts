@@ -2,13 +2,15 @@ import { parseAllDocuments } from 'yaml';
 import type { AddonChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
 import { nameOfObject } from '../../facts/addon-objects.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { isWorkload, objectWords, refOf } from '../../model/api-object.ts';
+import { isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import { isWithin } from '../../planners/built-ins/is-within.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
 import { changedFields, fieldsIn, shownFields } from './object-fields.ts';
 
-/** The fields of built-in add-ons that a plan changes in a running cluster. The look at the cluster has read their objects already. */
+/**
+ * The fields of built-in add-ons that a plan changes in a running cluster.
+ * The look at the cluster has read their objects already.
+ */
 export function builtInChanges({ steps, texts }: DeployPlan, { cluster }: Snapshot): readonly AddonChangeJson[] {
   const seen = cluster.state === 'known' ? cluster.value.objects : undefined;
   if (seen === undefined) return [];
@@ -16,12 +18,22 @@ export function builtInChanges({ steps, texts }: DeployPlan, { cluster }: Snapsh
     .flatMap(({ actions }) => actions)
     .flatMap(({ role, action }): readonly AddonChangeJson[] => {
       if (action.kind !== 'objects' || role !== 'goal') return [];
-      const applied = parseAllDocuments(texts[action.objects.text] ?? '').map((document) => document.toJS() as ApiObject);
+      const applied = parseAllDocuments(texts[action.objects.text] ?? '').map(
+        (document) => document.toJS() as ApiObject,
+      );
       const objects = applied.flatMap((object) => changeOf(object, seen[nameOfObject(object)]));
       const isDrift = action.changed !== undefined;
-      const operation = isDrift ? 'repair' : objects.length === applied.length && objects.every(({ change }) => change === 'create') ? 'install' : 'upgrade';
-      const why = isDrift ? 'somebody has changed its objects in the cluster' : 'the cluster file or kubewright has other objects for it';
-      return objects.length === 0 ? [] : [{ name: action.title, operation, why, objects, regenerated: [], hooks: [], notes: [] }];
+      const operation = isDrift
+        ? 'repair'
+        : objects.length === applied.length && objects.every(({ change }) => change === 'create')
+          ? 'install'
+          : 'upgrade';
+      const why = isDrift
+        ? 'somebody has changed its objects in the cluster'
+        : 'the cluster file or kubewright has other objects for it';
+      return objects.length === 0
+        ? []
+        : [{ name: action.title, operation, why, objects, regenerated: [], hooks: [], notes: [] }];
     });
 }
 

@@ -2,11 +2,11 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256 } from '../../util/sha256.ts';
 import { writeWhole } from '../../app/files/write-whole.ts';
-import type { Standing } from './standing.ts';
-import { ONLY_SETTINGS } from './standing.ts';
+import { ONLY_SETTINGS, type Standing } from './standing.ts';
 
 /** One file for each add-on of each cluster. */
-const fileOf = (folder: string, { inputs, record }: Standing): string => join(folder, sha256(`${inputs.entry.name} ${record?.objects[0]?.uid ?? ''}`));
+const fileOf = (folder: string, { inputs, record }: Standing): string =>
+  join(folder, sha256(`${inputs.entry.name} ${record?.objects[0]?.uid ?? ''}`));
 
 /** A suspect add-on is current if an earlier plan has found no difference in the same versions of its objects. */
 export async function afterComparison(folder: string | undefined, standing: Standing): Promise<Standing> {

@@ -1,7 +1,5 @@
-import type { AddonAbout, AddonRecord } from '../facts/addon-records.ts';
-import { recordedRefs } from '../facts/addon-records.ts';
-import type { LiveAddons } from '../facts/live-addons.ts';
-import { releaseKey } from '../facts/live-addons.ts';
+import { recordedRefs, type AddonAbout, type AddonRecord } from '../facts/addon-records.ts';
+import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
 import type { ListedObject } from '../facts/object-listing.ts';
 import { apiPathIn, isBuiltIn } from '../../model/api-kinds.ts';
 import { CRD, identityOf, objectWords } from '../../model/api-object.ts';
@@ -21,7 +19,8 @@ function rankOf(ref: ObjectRef): number {
   return ['PersistentVolumeClaim', 'PersistentVolume', 'Namespace'].indexOf(ref.kind) + 4;
 }
 
-export const inOrderOfDeletion = (doomed: readonly Doomed[]): readonly Doomed[] => doomed.toSorted((a, b) => rankOf(a.object) - rankOf(b.object));
+export const inOrderOfDeletion = (doomed: readonly Doomed[]): readonly Doomed[] =>
+  doomed.toSorted((a, b) => rankOf(a.object) - rankOf(b.object));
 
 export interface Leavers {
   /** In the order of their deletion. */
@@ -34,19 +33,33 @@ export interface PlacedAddon extends Pick<AddonAbout, 'type' | 'namespace'> {
 }
 
 /** The objects of an add-on that no record lists, because somebody else has installed them with Helm. */
-export const inheritedBy = (addon: PlacedAddon, live: LiveAddons): readonly ObjectRef[] => (addon.type === 'chart' ? (live.inherited?.get(releaseKey(addon)) ?? []) : []);
+export const inheritedBy = (addon: PlacedAddon, live: LiveAddons): readonly ObjectRef[] =>
+  addon.type === 'chart' ? (live.inherited?.get(releaseKey(addon)) ?? []) : [];
 
-/** The objects of an add-on that exist and that no add-on wants any more. `isWanted` takes the result of `identityOf`. */
-export function leaversOf(addon: PlacedAddon, record: AddonRecord | undefined, live: LiveAddons, isWanted: (identity: string) => boolean): Leavers {
+/**
+ * The objects of an add-on that exist and that no add-on wants any more. `isWanted` takes the result of `identityOf`.
+ */
+export function leaversOf(
+  addon: PlacedAddon,
+  record: AddonRecord | undefined,
+  live: LiveAddons,
+  isWanted: (identity: string) => boolean,
+): Leavers {
   const isChart = addon.type === 'chart';
   const uids = new Set(record?.objects.map(({ uid }) => uid));
   const refs = [...(record === undefined ? [] : recordedRefs(record)), ...inheritedBy(addon, live)];
-  const existing = [...new Set(refs.map(identityOf))].filter((identity) => !isWanted(identity)).flatMap((identity) => live.objects.get(identity) ?? []);
+  const existing = [...new Set(refs.map(identityOf))]
+    .filter((identity) => !isWanted(identity))
+    .flatMap((identity) => live.objects.get(identity) ?? []);
   // An unfinished step has recorded no UIDs, but has left its marks. Helm deletes by name, so its marks always count.
   const isMarked = ({ ref, release, fields }: ListedObject): boolean =>
-    isChart ? release === releaseKey(addon) : managerOf(addon.name) in fields && (record?.pending ?? []).some((each) => identityOf(each) === identityOf(ref));
+    isChart
+      ? release === releaseKey(addon)
+      : managerOf(addon.name) in fields && (record?.pending ?? []).some((each) => identityOf(each) === identityOf(ref));
   const goes = (object: ListedObject): boolean =>
-    (isChart ? isMarked(object) : uids.has(object.uid) || isMarked(object)) && !object.isKept && !(object.ref.kind === 'Namespace' && LASTING_NAMESPACES.includes(object.ref.name));
+    (isChart ? isMarked(object) : uids.has(object.uid) || isMarked(object)) &&
+    !object.isKept &&
+    !(object.ref.kind === 'Namespace' && LASTING_NAMESPACES.includes(object.ref.name));
   const doomed = existing.filter(goes).flatMap(({ ref, uid }) => {
     const path = apiPathIn(live.kinds, ref);
     return path === undefined ? [] : [{ object: ref, path, uid }];
@@ -64,14 +77,19 @@ const NAMED = 5;
 
 /** `A, B and 3 more`. */
 export function someWords(refs: readonly ObjectRef[]): string {
-  return `${refs.slice(0, NAMED).map(objectWords).join(', ')}${refs.length > NAMED ? ` and ${refs.length - NAMED} more` : ''}`;
+  return (
+    refs.slice(0, NAMED).map(objectWords).join(', ') + (refs.length > NAMED ? ` and ${refs.length - NAMED} more` : '')
+  );
 }
 
 /** Deletions that destroy more than the object itself. */
 export function deletionConsents(addon: string, doomed: readonly Doomed[], live: LiveAddons): readonly AddonConsent[] {
-  const lostKind = (ref: ObjectRef): string => (live.objects.get(identityOf(ref))?.deletesClaims === true ? 'PersistentVolumeClaim' : ref.kind);
+  const lostKind = (ref: ObjectRef): string =>
+    live.objects.get(identityOf(ref))?.deletesClaims === true ? 'PersistentVolumeClaim' : ref.kind;
   return DESTRUCTIVE.flatMap(({ code, kinds, loss }) => {
-    const refs = doomed.map(({ object }) => object).filter((ref) => isBuiltIn(ref) && kinds.some((kind) => kind === lostKind(ref)));
+    const refs = doomed
+      .map(({ object }) => object)
+      .filter((ref) => isBuiltIn(ref) && kinds.some((kind) => kind === lostKind(ref)));
     return refs.length === 0 ? [] : [{ code, addon, why: `these are deleted ${loss}: ${someWords(refs)}` }];
   });
 }

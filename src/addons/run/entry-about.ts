@@ -1,7 +1,6 @@
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { AddonAbout } from '../facts/addon-records.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { identityOf, refOf } from '../../model/api-object.ts';
+import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import type { AddonSupply } from './addon-supply.ts';
 import { sortedNames, usedImages } from './images-of.ts';
@@ -21,22 +20,48 @@ export interface Prepared extends Standing {
 /** A long list of hidden fields would fill the record. */
 const MOST_HIDDEN = 500;
 
-export function prepare(standing: Standing, rendering: Rendering | undefined, { supply, isBundled }: { readonly supply: AddonSupply; readonly isBundled: boolean }): Prepared {
+export function prepare(
+  standing: Standing,
+  rendering: Rendering | undefined,
+  { supply, isBundled }: { readonly supply: AddonSupply; readonly isBundled: boolean },
+): Prepared {
   const { inputs, record } = standing;
   const { type, namespace, needs, isNetwork, isBootstrapOnly } = inputs.entry;
-  const ofObjects = rendering === undefined ? (record?.about ?? NO_OBJECTS) : aboutObjects(rendering, standing, isBundled);
-  const pin = supply.pinOf(inputs.entry, inputs.remote, [...ofObjects.images, ...inputs.entry.images.map(fullImageName)]);
+  const ofObjects =
+    rendering === undefined ? (record?.about ?? NO_OBJECTS) : aboutObjects(rendering, standing, isBundled);
+  const pin = supply.pinOf(inputs.entry, inputs.remote, [
+    ...ofObjects.images,
+    ...inputs.entry.images.map(fullImageName),
+  ]);
   const pinned = sortedNames((pin?.images ?? []).map(({ name }) => name));
-  return { ...standing, rendering, pin, about: { ...ofObjects, type, namespace, needs, isNetwork, isBootstrapOnly, pinned } };
+  return {
+    ...standing,
+    rendering,
+    pin,
+    about: { ...ofObjects, type, namespace, needs, isNetwork, isBootstrapOnly, pinned },
+  };
 }
 
-type AboutObjects = Pick<AddonAbout, 'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks' | 'deleteJobs' | 'outlasting'>;
+type AboutObjects = Pick<
+  AddonAbout,
+  'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks' | 'deleteJobs' | 'outlasting'
+>;
 
-const NO_OBJECTS: AboutObjects = { version: '', isBundled: false, images: [], hidden: [], deleteHooks: [], outlasting: [] };
+const NO_OBJECTS: AboutObjects = {
+  version: '',
+  isBundled: false,
+  images: [],
+  hidden: [],
+  deleteHooks: [],
+  outlasting: [],
+};
 
-const isMarkedToStay = ({ metadata }: ApiObject): boolean => metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
+const isMarkedToStay = ({ metadata }: ApiObject): boolean =>
+  metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 
-/** Fields stay hidden for good: an unfinished change may leave old secrets in fields that the new files no longer use. */
+/**
+ * Fields stay hidden for good: an unfinished change may leave old secrets in fields that the new files no longer use.
+ */
 function aboutObjects(rendering: Rendering, { inputs, record }: Standing, isBundled: boolean): AboutObjects {
   const hidden = sortedNames([...rendering.hidden, ...(record?.about.hidden ?? [])]);
   const deleteJobs = hookJobs(rendering, /-delete$/, inputs.entry.namespace).map(refOf);
@@ -47,7 +72,10 @@ function aboutObjects(rendering: Rendering, { inputs, record }: Standing, isBund
     hidden: hidden.length > MOST_HIDDEN ? ['*'] : hidden,
     deleteHooks: hookWords(rendering, /-delete$/),
     ...(deleteJobs.length > 0 && { deleteJobs }),
-    outlasting: rendering.archive === undefined ? [] : [...rendering.first, ...rendering.others.filter(isMarkedToStay)].map((object) => identityOf(refOf(object))),
+    outlasting:
+      rendering.archive === undefined
+        ? []
+        : [...rendering.first, ...rendering.others.filter(isMarkedToStay)].map((object) => identityOf(refOf(object))),
   };
 }
 
@@ -58,19 +86,34 @@ export interface Offline {
   readonly registries: readonly string[];
 }
 
-const isReached = (image: string, registries: readonly string[]): boolean => registries.some((registry) => image.startsWith(`${registry}/`));
+const isReached = (image: string, registries: readonly string[]): boolean =>
+  registries.some((registry) => image.startsWith(`${registry}/`));
 
 /** Containers that ask a registry although the node has their image. */
 export function alwaysPulled(addon: string, rendering: Rendering, registries: readonly string[]): readonly string[] {
-  const names = usedImages(rendering).flatMap(({ name, isAlwaysPulled }) => (isAlwaysPulled && !isReached(name, registries) ? [name] : []));
-  return sortedNames(names).map((name) => `${addon}: ${name} has imagePullPolicy: Always, which needs a registry. Set IfNotPresent, or name its registry in spec.registries`);
+  const names = usedImages(rendering).flatMap(({ name, isAlwaysPulled }) =>
+    isAlwaysPulled && !isReached(name, registries) ? [name] : [],
+  );
+  return sortedNames(names).map(
+    (name) =>
+      `${addon}: ${name} has imagePullPolicy: Always, which needs a registry. ` +
+      'Set IfNotPresent, or name its registry in spec.registries',
+  );
 }
 
 /** Images that nodes without a registry could not start. */
-export function offlineProblems({ inputs: { entry }, rendering, about }: Prepared, { ownImages, registries }: Offline): readonly string[] {
+export function offlineProblems(
+  { inputs: { entry }, rendering, about }: Prepared,
+  { ownImages, registries }: Offline,
+): readonly string[] {
   if (rendering === undefined) return [];
   const lacking = sortedNames([...about.images, ...entry.images.map(fullImageName)]).filter(
     (name) => !isReached(name, registries) && ![...about.pinned, ...ownImages].includes(name),
   );
-  return [...alwaysPulled(entry.name, rendering, registries), ...lacking.map((name) => `${entry.name}: the bundle lacks the image ${name}. Make the bundle for this cluster file`)];
+  return [
+    ...alwaysPulled(entry.name, rendering, registries),
+    ...lacking.map(
+      (name) => `${entry.name}: the bundle lacks the image ${name}. Make the bundle for this cluster file`,
+    ),
+  ];
 }

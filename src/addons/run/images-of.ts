@@ -16,7 +16,9 @@ const CONTAINERS = new Set(['containers', 'initContainers']);
 export function usedImages({ others, hooks }: Pick<Rendering, 'others' | 'hooks'>): readonly UsedImage[] {
   const visit = (value: unknown): readonly UsedImage[] =>
     isMap(value)
-      ? Object.entries(value).flatMap(([key, inner]) => (CONTAINERS.has(key) && Array.isArray(inner) ? inner.flatMap(imageOf) : visit(inner)))
+      ? Object.entries(value).flatMap(([key, inner]) =>
+          CONTAINERS.has(key) && Array.isArray(inner) ? inner.flatMap(imageOf) : visit(inner),
+        )
       : itemsOf(value).flatMap(visit);
   return visit([...others, ...hooks]);
 }
@@ -25,7 +27,13 @@ function imageOf(container: unknown): readonly UsedImage[] {
   const written = textOf(below(container, 'image'));
   if (!isImageName(written)) return [];
   const name = fullImageName(written);
-  return [{ name, isAlwaysPulled: (textOf(below(container, 'imagePullPolicy')) || (name.endsWith(':latest') ? 'Always' : '')) === 'Always' }];
+  return [
+    {
+      name,
+      isAlwaysPulled:
+        (textOf(below(container, 'imagePullPolicy')) || (name.endsWith(':latest') ? 'Always' : '')) === 'Always',
+    },
+  ];
 }
 
 export const sortedNames = (names: readonly string[]): readonly string[] => [...new Set(names)].sort(compareStrings);

@@ -3,14 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { EXAMPLE_ABOUT } from '../testing/addon-examples.ts';
 import type { AddonRecord, AddonRecords } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
-import type { LiveAddons, ReleaseFact } from '../facts/live-addons.ts';
-import { NOTHING_LIVE } from '../facts/live-addons.ts';
-import type { ListedObject } from '../facts/object-listing.ts';
-import { parseListing } from '../facts/object-listing.ts';
+import { NOTHING_LIVE, type LiveAddons, type ReleaseFact } from '../facts/live-addons.ts';
+import { parseListing, type ListedObject } from '../facts/object-listing.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import { stableKinds } from '../../model/api-kinds.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { identityOf, refOf } from '../../model/api-object.ts';
+import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { addonActions } from '../plan/addon-actions.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
@@ -29,12 +26,24 @@ function entryOf(spec: string): AddonEntry {
 }
 
 const SHOP = entryOf('addons: { charts: { shop: { chart: shop, namespace: shop } } }');
-const KINDS = [...stableKinds, { apiVersion: 'example.com/v1', kind: 'Cart', isNamespaced: true }].map((each) => ({ ...each, plural: `${each.kind.toLowerCase()}s` }));
+const KINDS = [...stableKinds, { apiVersion: 'example.com/v1', kind: 'Cart', isNamespaced: true }].map((each) => ({
+  ...each,
+  plural: `${each.kind.toLowerCase()}s`,
+}));
 const OWN: ReleaseFact = { revision: 2, status: 'failed', isOwn: true, secretsDigest: '', wasDeployed: true };
 
-const inShop = (apiVersion: string, kind: string, name: string, rest: object = {}): ApiObject => ({ apiVersion, kind, metadata: { name, namespace: 'shop' }, ...rest });
-const annotated = (object: ApiObject, annotations: Readonly<Record<string, string>>): ApiObject => ({ ...object, metadata: { ...object.metadata, uid: 'u1', annotations } });
-const ofRelease = (object: ApiObject, namespace = 'shop'): ApiObject => annotated(object, { 'meta.helm.sh/release-name': 'shop', 'meta.helm.sh/release-namespace': namespace });
+const inShop = (apiVersion: string, kind: string, name: string, rest: object = {}): ApiObject => ({
+  apiVersion,
+  kind,
+  metadata: { name, namespace: 'shop' },
+  ...rest,
+});
+const annotated = (object: ApiObject, annotations: Readonly<Record<string, string>>): ApiObject => ({
+  ...object,
+  metadata: { ...object.metadata, uid: 'u1', annotations },
+});
+const ofRelease = (object: ApiObject, namespace = 'shop'): ApiObject =>
+  annotated(object, { 'meta.helm.sh/release-name': 'shop', 'meta.helm.sh/release-namespace': namespace });
 const listed = (object: ApiObject, release = ''): ListedObject => ({
   ref: refOf(object),
   uid: 'u1',
@@ -44,9 +53,20 @@ const listed = (object: ApiObject, release = ''): ListedObject => ({
   pods: { ready: 0, wanted: 0 },
   fields: {},
 });
-const byIdentity = (...objects: readonly ListedObject[]): LiveAddons['objects'] => new Map(objects.map((each) => [identityOf(each.ref), each]));
-const recordOf = (changes: Partial<AddonRecord> = {}): AddonRecord => ({ about: EXAMPLE_ABOUT, digest: '', objects: [], pending: [], ...changes });
-const rejected = (...causes: readonly string[]): DryRun['result'] => ({ code: 422, message: `it is invalid: ${causes.join(', ')}`, causes });
+const byIdentity = (...objects: readonly ListedObject[]): LiveAddons['objects'] =>
+  new Map(objects.map((each) => [identityOf(each.ref), each]));
+const recordOf = (changes: Partial<AddonRecord> = {}): AddonRecord => ({
+  about: EXAMPLE_ABOUT,
+  digest: '',
+  objects: [],
+  pending: [],
+  ...changes,
+});
+const rejected = (...causes: readonly string[]): DryRun['result'] => ({
+  code: 422,
+  message: `it is invalid: ${causes.join(', ')}`,
+  causes,
+});
 const CANNOT_CHANGE = 'Invalid value: "a": field is immutable';
 
 const settings = inShop('v1', 'ConfigMap', 'settings');
@@ -64,8 +84,15 @@ function judge(some: Partial<Rendering>, { entry = SHOP, records = {}, live: see
   const live = { ...NOTHING_LIVE, kinds: KINDS, ...seen };
   const inputs = { entry, files: new Map(), remote: undefined, values: {}, secrets: [], digest: 'new' };
   const rendering = { version: '', first: [], others: [settings], hooks: [], random: [], hidden: [], ...some };
-  const prepared: Prepared = { ...standingOf(inputs, records[entry.name], live), rendering, about: EXAMPLE_ABOUT, pin: undefined };
-  const dryRuns = new Map(runs.map(([object, result]) => [identityOf(refOf(object)), { live: object, result, conflicts: [] }]));
+  const prepared: Prepared = {
+    ...standingOf(inputs, records[entry.name], live),
+    rendering,
+    about: EXAMPLE_ABOUT,
+    pin: undefined,
+  };
+  const dryRuns = new Map(
+    runs.map(([object, result]) => [identityOf(refOf(object)), { live: object, result, conflicts: [] }]),
+  );
   const verdicts = judgeAddons([prepared], { records, live, dryRuns, isRunning: true });
   return {
     work: verdicts[0]!.work,
@@ -89,7 +116,10 @@ describe('a release that somebody else has made', () => {
     );
 
   /** A control plane whose release has a claim. It lists the claim only if the script asks for it. */
-  async function liveOf(entries: readonly AddonEntry[], records: AddonRecords = {}): Promise<LiveAddons & { readonly roundTrips: number }> {
+  async function liveOf(
+    entries: readonly AddonEntry[],
+    records: AddonRecords = {},
+  ): Promise<LiveAddons & { readonly roundTrips: number }> {
     const manifest = '# Source: claim.yaml\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: { name: data }\n';
     const secret = {
       metadata: { namespace: 'shop', labels: { name: 'shop', version: '1', status: 'deployed' } },
@@ -99,10 +129,18 @@ describe('a release that somebody else has made', () => {
     let roundTrips = 0;
     const read = (script: string): Promise<string> => {
       roundTrips += 1;
-      const objects = script.includes('{"name":"data","namespace":"shop"}') ? 'v1\tPersistentVolumeClaim\tshop\tdata\tu1\t1\tshop/shop\t\t\t\t\n' : '';
-      return Promise.resolve(answer({ objects, releases: secrets, core: '{}', groups: '{}', images: '', release0: secrets }));
+      const objects = script.includes('{"name":"data","namespace":"shop"}')
+        ? 'v1\tPersistentVolumeClaim\tshop\tdata\tu1\t1\tshop/shop\t\t\t\t\n'
+        : '';
+      return Promise.resolve(
+        answer({ objects, releases: secrets, core: '{}', groups: '{}', images: '', release0: secrets }),
+      );
     };
-    return { ...(await readLive({ read }, { entries, records }, new AbortController().signal)), kinds: KINDS, roundTrips };
+    return {
+      ...(await readLive({ read }, { entries, records }, new AbortController().signal)),
+      kinds: KINDS,
+      roundTrips,
+    };
   }
 
   it('loses a claim by a takeover only with --allow, and the record lists it until then', async () => {
@@ -115,12 +153,22 @@ describe('a release that somebody else has made', () => {
   it('loses it by a removal only with --allow', async () => {
     const records = { shop: recordOf({ digest: 'old' }) };
     const entry = entryOf('addons: { manifests: { other: { path: other } } }');
-    expect(judge({}, { entry, records, live: await liveOf([entry], records) }).flags).toEqual(['remove-addon', 'delete-claims']);
+    expect(judge({}, { entry, records, live: await liveOf([entry], records) }).flags).toEqual([
+      'remove-addon',
+      'delete-claims',
+    ]);
   });
 
   it('cannot give it to another add-on, because Helm would delete it', async () => {
-    const problems = objectsLeavingCharts([SHOP], {}, [{ name: 'base', objects: [refOf(claim)] }], await liveOf([SHOP]));
-    expect(problems).toEqual([expect.stringContaining('PersistentVolumeClaim shop/data moves from the chart shop to base')]);
+    const problems = objectsLeavingCharts(
+      [SHOP],
+      {},
+      [{ name: 'base', objects: [refOf(claim)] }],
+      await liveOf([SHOP]),
+    );
+    expect(problems).toEqual([
+      expect.stringContaining('PersistentVolumeClaim shop/data moves from the chart shop to base'),
+    ]);
   });
 
   it('is not read after a handover', async () => {
@@ -129,12 +177,19 @@ describe('a release that somebody else has made', () => {
 });
 
 describe('an object of a release with the same name in another namespace', () => {
-  const role: ApiObject = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata: { name: 'shop' } };
+  const role: ApiObject = {
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'ClusterRole',
+    metadata: { name: 'shop' },
+  };
   const releases = new Map([['shop/shop', OWN]]);
 
   it('needs a takeover', () => {
     const theirs = ofRelease(role, 'staging');
-    const { flags, work } = judge({ others: [role] }, { records: { shop: recordOf() }, live: { releases }, runs: [[theirs, { object: theirs }]] });
+    const { flags, work } = judge(
+      { others: [role] },
+      { records: { shop: recordOf() }, live: { releases }, runs: [[theirs, { object: theirs }]] },
+    );
     expect([flags, work]).toMatchObject([['take-over'], { takesOver: true }]);
   });
 
@@ -146,25 +201,46 @@ describe('an object of a release with the same name in another namespace', () =>
 });
 
 describe('a replacement', () => {
-  const situation = (live: ApiObject, result: DryRun['result']): Situation => ({ live: { releases: new Map([['shop/shop', OWN]]) }, runs: [[ofRelease(live), result]] });
+  const situation = (live: ApiObject, result: DryRun['result']): Situation => ({
+    live: { releases: new Map([['shop/shop', OWN]]) },
+    runs: [[ofRelease(live), result]],
+  });
 
   it.each<[string, DryRun['result']]>([
     ['an immutable field', rejected(CANNOT_CHANGE)],
     ['the value of a PriorityClass', rejected('Forbidden: may not be changed in an update.')],
-    ['a smaller claim of another class', rejected('Forbidden: spec is immutable after creation', 'Forbidden: field can not be less than status.capacity')],
-    ["a webhook's word", { code: 400, message: 'admission webhook "a" denied the request: size is immutable', causes: [] }],
-  ])('is planned for %s', (_name, result) => expect(judge({}, situation(settings, result))).toMatchObject({ flags: ['replace'], problems: [] }));
+    [
+      'a smaller claim of another class',
+      rejected('Forbidden: spec is immutable after creation', 'Forbidden: field can not be less than status.capacity'),
+    ],
+    [
+      "a webhook's word",
+      { code: 400, message: 'admission webhook "a" denied the request: size is immutable', causes: [] },
+    ],
+  ])('is planned for %s', (_name, result) =>
+    expect(judge({}, situation(settings, result))).toMatchObject({ flags: ['replace'], problems: [] }),
+  );
 
   it.each<[string, DryRun['result']]>([
-    ['is wrong in another way too', rejected('Invalid value: {"app":"a"}: `selector` does not match template `labels`', CANNOT_CHANGE)],
+    [
+      'is wrong in another way too',
+      rejected('Invalid value: {"app":"a"}: `selector` does not match template `labels`', CANNOT_CHANGE),
+    ],
     ['only has the word in a value', rejected('Unsupported value: "immutable": supported values: "Always"')],
-    ['only has the word in its name', { code: 403, message: 'configmaps "immutable-settings" is forbidden: exceeded quota', causes: [] }],
+    [
+      'only has the word in its name',
+      { code: 403, message: 'configmaps "immutable-settings" is forbidden: exceeded quota', causes: [] },
+    ],
   ])('is not planned for an object that %s', (_name, result) => {
-    expect(judge({}, situation(settings, result))).toMatchObject({ flags: [], problems: [expect.stringContaining('the API server rejects')] });
+    expect(judge({}, situation(settings, result))).toMatchObject({
+      flags: [],
+      problems: [expect.stringContaining('the API server rejects')],
+    });
   });
 
   describe('of an immutable Secret with a random key', () => {
-    const secret = (data: object, rest: object = {}): ApiObject => inShop('v1', 'Secret', 'login', { immutable: true, data, ...rest });
+    const secret = (data: object, rest: object = {}): ApiObject =>
+      inShop('v1', 'Secret', 'login', { immutable: true, data, ...rest });
     const LOOKS_UP = '{{ $old := lookup "v1" "Secret" .Release.Namespace "login" }}';
     const judged = (template: string, object: ApiObject, old: object = { key: 'b2xk', user: 'YQ==' }) =>
       judge(
@@ -174,12 +250,20 @@ describe('a replacement', () => {
     const same = { key: 'bmV3', user: 'YQ==' };
 
     it('is not planned if the chart reads from the cluster', () => {
-      expect(judged(LOOKS_UP, secret(same))).toMatchObject({ flags: [], problems: [], objects: [], work: { replaced: [] } });
+      expect(judged(LOOKS_UP, secret(same))).toMatchObject({
+        flags: [],
+        problems: [],
+        objects: [],
+        work: { replaced: [] },
+      });
     });
 
     it('is not planned for a new label', () => {
       const labelled = secret(same, { metadata: { name: 'login', namespace: 'shop', labels: { chart: '2' } } });
-      expect(judged(LOOKS_UP, labelled)).toMatchObject({ flags: [], objects: [{ change: 'update', fields: [{ path: 'metadata.labels.chart', to: '"2"' }] }] });
+      expect(judged(LOOKS_UP, labelled)).toMatchObject({
+        flags: [],
+        objects: [{ change: 'update', fields: [{ path: 'metadata.labels.chart', to: '"2"' }] }],
+      });
     });
 
     it.each([
@@ -187,12 +271,17 @@ describe('a replacement', () => {
       ['another key changes', LOOKS_UP, { ...same, user: 'Yg==' }, undefined],
       ['another key leaves', LOOKS_UP, { key: same.key }, undefined],
       ['the random key is new', LOOKS_UP, same, { user: same.user }],
-    ])('is planned if %s', (_name, template, data, old) => expect(judged(template, secret(data), old).flags).toEqual(['replace']));
+    ])('is planned if %s', (_name, template, data, old) =>
+      expect(judged(template, secret(data), old).flags).toEqual(['replace']),
+    );
   });
 
   it('hides a Secret that has a key without a value', () => {
     const secret = inShop('v1', 'Secret', 'login', { stringData: { password: 'hunter2', token: null } });
-    const { objects } = judge({ others: [secret] }, situation(inShop('v1', 'Secret', 'login'), rejected(CANNOT_CHANGE)));
+    const { objects } = judge(
+      { others: [secret] },
+      situation(inShop('v1', 'Secret', 'login'), rejected(CANNOT_CHANGE)),
+    );
     expect(objects[0]?.fields).toContainEqual({ path: 'data.password', to: '(hidden)' });
     expect(JSON.stringify(objects)).not.toContain('hunter2');
     expect(withPlainData(secret)['data']).toEqual({ password: 'aHVudGVyMg==', token: '' });
@@ -204,13 +293,18 @@ describe('a replacement', () => {
   ])('of a StatefulSet with the policy %s for its claims needs %j', (policy, flags) => {
     const set = inShop('apps/v1', 'StatefulSet', 'db');
     const usual = situation(set, rejected(CANNOT_CHANGE));
-    const objects = byIdentity(...parseListing(`apps/v1\tStatefulSet\tshop\tdb\tu1\t1\tshop/shop\t\t1\t1\t${policy}\thelm={}\t\n`));
+    const objects = byIdentity(
+      ...parseListing(`apps/v1\tStatefulSet\tshop\tdb\tu1\t1\tshop/shop\t\t1\t1\t${policy}\thelm={}\t\n`),
+    );
     expect(judge({ others: [set] }, { ...usual, live: { ...usual.live, objects } }).flags).toEqual(flags);
   });
 
   it('hides random values', () => {
     const withKey = (key: string): ApiObject => ({ ...settings, data: { key } });
-    const { objects } = judge({ others: [withKey('new')], random: [{ object: refOf(settings), path: 'data.key' }] }, situation(withKey('hunter2'), rejected(CANNOT_CHANGE)));
+    const { objects } = judge(
+      { others: [withKey('new')], random: [{ object: refOf(settings), path: 'data.key' }] },
+      situation(withKey('hunter2'), rejected(CANNOT_CHANGE)),
+    );
     expect(objects[0]?.fields).toEqual([{ path: 'data.key', from: '(hidden)', to: '(hidden)' }]);
   });
 });
@@ -219,13 +313,19 @@ describe('a claim and its volume', () => {
   const bound = { spec: { claimRef: { namespace: 'shop', name: 'data' } }, status: { phase: 'Bound' } };
   const volume: ApiObject = { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'share' }, ...bound };
   const changing = (changed: ApiObject, others: readonly ApiObject[]) => {
-    const runs = others.map((object) => [ofRelease(object), object === changed ? rejected(CANNOT_CHANGE) : { object: ofRelease(object) }] as const);
+    const runs = others.map(
+      (object) =>
+        [ofRelease(object), object === changed ? rejected(CANNOT_CHANGE) : { object: ofRelease(object) }] as const,
+    );
     return judge({ others }, { live: { releases: new Map([['shop/shop', OWN]]) }, runs });
   };
 
   it.each([claim, volume])('are replaced together if the $kind changes, and the pods restart', (changed) => {
     const { work, objects, flags } = changing(changed, [volume, claim]);
-    expect(addonActions(work).slice(1, 3)).toMatchObject([{ action: { object: refOf(claim), ownPods: [] } }, { action: { object: refOf(volume) } }]);
+    expect(addonActions(work).slice(1, 3)).toMatchObject([
+      { action: { object: refOf(claim), ownPods: [] } },
+      { action: { object: refOf(volume) } },
+    ]);
     expect([objects, flags]).toMatchObject([
       [{ change: 'replace' }, { change: 'replace', restarts: true }],
       ['replace', 'delete-claims'],
@@ -233,12 +333,16 @@ describe('a claim and its volume', () => {
   });
 
   it('are not replaced if the claim belongs to somebody else', () => {
-    expect(changing(volume, [volume]).problems).toEqual([expect.stringContaining('PersistentVolumeClaim shop/data is bound to it')]);
+    expect(changing(volume, [volume]).problems).toEqual([
+      expect.stringContaining('PersistentVolumeClaim shop/data is bound to it'),
+    ]);
   });
 });
 
 it('a network plugin that was handed over gets no second one', () => {
-  const entry = entryOf('network: { plugin: addon }\naddons: { manifests: { net: { path: net, networkPlugin: true } } }');
+  const entry = entryOf(
+    'network: { plugin: addon }\naddons: { manifests: { net: { path: net, networkPlugin: true } } }',
+  );
   const records = { old: recordOf({ about: { ...EXAMPLE_ABOUT, isNetwork: true, isBootstrapOnly: true } }) };
   expect(secondPlugins([entry], records)).toEqual([expect.stringContaining('old is the network plugin')]);
   expect(secondPlugins([entry], { net: records.old })).toEqual([]);
@@ -247,7 +351,10 @@ it('a network plugin that was handed over gets no second one', () => {
 describe('the Job of an earlier hook', () => {
   const hook = (policy: string, event = 'pre-upgrade'): ApiObject =>
     annotated(inShop('batch/v1', 'Job', 'migrate'), { 'helm.sh/hook': event, 'helm.sh/hook-delete-policy': policy });
-  const failed = (job: ApiObject): ApiObject => ({ ...job, status: { conditions: [{ type: 'Failed', status: 'True' }] } });
+  const failed = (job: ApiObject): ApiObject => ({
+    ...job,
+    status: { conditions: [{ type: 'Failed', status: 'True' }] },
+  });
   const lingering = hook('hook-succeeded');
   const accepted = { object: lingering };
 
@@ -255,11 +362,20 @@ describe('the Job of an earlier hook', () => {
     ['goes if it has failed', lingering, failed(lingering), accepted, true],
     ['goes if the new one differs', lingering, lingering, rejected(CANNOT_CHANGE), true],
     ['stays while it may still succeed', lingering, lingering, accepted, false],
-    ['is left to Helm if that deletes it', hook('before-hook-creation,hook-succeeded'), failed(lingering), accepted, false],
+    [
+      'is left to Helm if that deletes it',
+      hook('before-hook-creation,hook-succeeded'),
+      failed(lingering),
+      accepted,
+      false,
+    ],
     ['stays if the hook does not run', hook('hook-succeeded', 'pre-install'), failed(lingering), accepted, false],
     ['stays if it is no hook', lingering, failed(annotated(lingering, {})), accepted, false],
   ])('%s', (...[, rendered, live, result, goes]) => {
-    const { work, words, flags } = judge({ hooks: [rendered] }, { records: { shop: recordOf() }, live: { releases: new Map([['shop/shop', OWN]]) }, runs: [[live, result]] });
+    const { work, words, flags } = judge(
+      { hooks: [rendered] },
+      { records: { shop: recordOf() }, live: { releases: new Map([['shop/shop', OWN]]) }, runs: [[live, result]] },
+    );
     expect(addonActions(work)[1]?.action.kind).toBe(goes ? 'addon-object-absent' : 'helm-release');
     expect([words.includes('delete Job shop/migrate'), flags]).toEqual([goes, []]);
   });
@@ -267,7 +383,14 @@ describe('the Job of an earlier hook', () => {
 
 describe.each<[ApiObject, ApiObject]>([
   [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }, settings],
-  [{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata: { name: 'carts.example.com' } }, inShop('example.com/v1', 'Cart', 'one')],
+  [
+    {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'carts.example.com' },
+    },
+    inShop('example.com/v1', 'Cart', 'one'),
+  ],
 ])('a $kind that leaves its add-on', (container, content) => {
   const situation = {
     records: { base: recordOf({ about: { ...EXAMPLE_ABOUT, type: 'manifests' }, objects: [listed(container)] }) },
@@ -275,11 +398,15 @@ describe.each<[ApiObject, ApiObject]>([
   };
 
   it('is not deleted while the file has objects that need it', () => {
-    expect(judge({ others: [content] }, situation).problems).toEqual([expect.stringMatching(/^base: .* would be deleted with objects that the cluster file has in shop\./)]);
+    expect(judge({ others: [content] }, situation).problems).toEqual([
+      expect.stringMatching(/^base: .* would be deleted with objects that the cluster file has in shop\./),
+    ]);
   });
 
   it('is deleted otherwise', () => {
-    expect(judge({ others: [{ ...settings, metadata: { name: 'settings', namespace: 'other' } }] }, situation).problems).toEqual([]);
+    expect(
+      judge({ others: [{ ...settings, metadata: { name: 'settings', namespace: 'other' } }] }, situation).problems,
+    ).toEqual([]);
   });
 });
 
@@ -287,7 +414,12 @@ it.each([
   ['kube-flannel', 'plain'],
   ['default', 'privileged'],
 ])('a network plugin with its pods in %s leaves the namespace default %s', (namespace, form) => {
-  const entry = entryOf('network: { plugin: addon }\naddons: { manifests: { net: { path: net, networkPlugin: true } } }');
-  const { work } = judge({ others: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'net', namespace } }] }, { entry });
+  const entry = entryOf(
+    'network: { plugin: addon }\naddons: { manifests: { net: { path: net, networkPlugin: true } } }',
+  );
+  const { work } = judge(
+    { others: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'net', namespace } }] },
+    { entry },
+  );
   expect(addonActions(work)[0]?.action).toMatchObject({ kind: 'addon-begun', namespace: form });
 });

@@ -1,5 +1,4 @@
-import type { AddonRecords } from '../facts/addon-records.ts';
-import { recordIn } from '../facts/addon-records.ts';
+import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
 import type { LiveAddons } from '../facts/live-addons.ts';
 import { inOrderOfNeeds, neededBy } from '../../model/addon-entry.ts';
@@ -9,8 +8,7 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Prepared } from './entry-about.ts';
 import { judgeApply, kindsOfRendering, objectsOf } from './judge-apply.ts';
 import { judgeRemoval } from './judge-removal.ts';
-import type { Verdict } from './verdict.ts';
-import { plainVerdict } from './verdict.ts';
+import { plainVerdict, type Verdict } from './verdict.ts';
 import { neededContainers, ownerOf } from './whole-problems.ts';
 
 export interface Evidence {
@@ -24,33 +22,53 @@ export interface Evidence {
   readonly withoutHooks?: readonly string[] | undefined;
 }
 
-/** Decides about all entries, and about the add-ons that have left the file. The verdicts are in the order of their steps. Pure. */
+/**
+ * Decides about all entries, and about the add-ons that have left the file.
+ * The verdicts are in the order of their steps. Pure.
+ */
 export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): readonly Verdict[] {
   const { records, live, withoutHooks = [] } = evidence;
   const owners = entries.map((entry) => ownerOf(entry, entry.rendering));
   const wanted = new Set(owners.flatMap(({ objects }) => objects.map(identityOf)));
   const isWanted = (identity: string): boolean => wanted.has(identity);
-  const changingKinds = new Set(entries.flatMap(({ rendering, state }) => (rendering === undefined || state === 'suspect' ? [] : kindsOfRendering(rendering))));
-  const ordered = inOrderOfNeeds(entries.map((entry) => ({ ...entry, name: entry.inputs.entry.name, needs: needsOf(entry, entries) })));
+  const changingKinds = new Set(
+    entries.flatMap(({ rendering, state }) =>
+      rendering === undefined || state === 'suspect' ? [] : kindsOfRendering(rendering),
+    ),
+  );
+  const ordered = inOrderOfNeeds(
+    entries.map((entry) => ({ ...entry, name: entry.inputs.entry.name, needs: needsOf(entry, entries) })),
+  );
   const network = ordered.filter(({ about }) => about.isNetwork);
   const early = new Set([...network.map(({ name }) => name), ...neededBy(network, ordered)]);
   const presets = ordered.filter(({ inputs }) => inputs.entry.isPreset).map(({ name }) => name);
   const applied = ordered.flatMap((entry) => {
     const { name, rendering, about, inputs } = entry;
-    // An add-on that has no step of its own still orders the others. The user's applications may need the presets without naming them.
+    // An add-on that has no step of its own still orders the others.
+    // The user's applications may need the presets without naming them.
     const needs = [...neededBy([entry], ordered), ...(inputs.entry.isPreset ? [] : presets)];
     const context = { ...evidence, isWanted, changingKinds, about, needs, isEarly: early.has(name) };
     return (rendering && judgeApply({ ...entry, rendering }, context)) ?? noteOf(entry);
   });
   const gone = Object.entries(records).filter(([name]) => !ordered.some((entry) => entry.name === name));
   // An add-on goes before those that it needs, and after the new ones work.
-  const leaving = gone.map(([name, record]) => ({ name, record, needs: gone.filter(([, other]) => other.about.needs.includes(name)).map(([other]) => other) }));
+  const leaving = gone.map(([name, record]) => ({
+    name,
+    record,
+    needs: gone.filter(([, other]) => other.about.needs.includes(name)).map(([other]) => other),
+  }));
   const removed = inOrderOfNeeds(leaving).map(({ name, record, needs }) =>
-    judgeRemoval(name, record, { live, isWanted, needs: [...applied.map(({ work }) => work.name), ...needs], skipsHooks: withoutHooks.includes(name) }),
+    judgeRemoval(name, record, {
+      live,
+      isWanted,
+      needs: [...applied.map(({ work }) => work.name), ...needs],
+      skipsHooks: withoutHooks.includes(name),
+    }),
   );
   const pinned = new Set(entries.flatMap(({ about }) => about.pinned));
   return [...applied, ...removed].map((verdict) => {
-    const before = verdict.work.operation === 'forget' ? [] : (recordIn(records, verdict.work.name)?.about.pinned ?? []);
+    const before =
+      verdict.work.operation === 'forget' ? [] : (recordIn(records, verdict.work.name)?.about.pinned ?? []);
     const problems = [...verdict.problems, ...neededContainers(verdict.work, owners, live)];
     return { ...verdict, problems, work: { ...verdict.work, released: before.filter((image) => !pinned.has(image)) } };
   });
@@ -59,18 +77,32 @@ export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): r
 /** Adds the entries that define its kinds or its namespaces. */
 function needsOf({ inputs: { entry }, rendering }: Prepared, all: readonly Prepared[]): readonly string[] {
   const objects = rendering === undefined ? [] : objectsOf(rendering);
-  const [kinds, namespaces] = [new Set(objects.map(kindName)), new Set(objects.map(({ metadata }) => metadata.namespace))];
+  const [kinds, namespaces] = [
+    new Set(objects.map(kindName)),
+    new Set(objects.map(({ metadata }) => metadata.namespace)),
+  ];
   const provides = ({ rendering: other }: Prepared): boolean =>
     other !== undefined &&
-    (kindsOfRendering(other).some((kind) => kinds.has(kind)) || objectsOf(other).some(({ kind, metadata }) => kind === 'Namespace' && namespaces.has(metadata.name)));
+    (kindsOfRendering(other).some((kind) => kinds.has(kind)) ||
+      objectsOf(other).some(({ kind, metadata }) => kind === 'Namespace' && namespaces.has(metadata.name)));
   const written = all.map(({ inputs }) => inputs.entry);
-  const isLater = ({ inputs }: Prepared): boolean => inputs.entry === entry || neededBy([inputs.entry], written).has(entry.name);
-  return [...entry.needs, ...all.filter((other) => provides(other) && !isLater(other)).map(({ inputs }) => inputs.entry.name)];
+  const isLater = ({ inputs }: Prepared): boolean =>
+    inputs.entry === entry || neededBy([inputs.entry], written).has(entry.name);
+  return [
+    ...entry.needs,
+    ...all.filter((other) => provides(other) && !isLater(other)).map(({ inputs }) => inputs.entry.name),
+  ];
 }
 
 /** For settings that change no object. */
 function noteOf({ inputs: { entry, digest }, record, about, why }: Prepared): readonly Verdict[] {
-  const settings = ({ needs, isNetwork, isBootstrapOnly, pinned }: Prepared['about']): string => canonicalJson({ needs, isNetwork, isBootstrapOnly, pinned });
+  const settings = ({ needs, isNetwork, isBootstrapOnly, pinned }: Prepared['about']): string =>
+    canonicalJson({ needs, isNetwork, isBootstrapOnly, pinned });
   if (record !== undefined && settings(record.about) === settings(about)) return [];
-  return [plainVerdict({ operation: 'note', name: entry.name, about, digest: record?.digest ?? digest, needs: [], released: [] }, why)];
+  return [
+    plainVerdict(
+      { operation: 'note', name: entry.name, about, digest: record?.digest ?? digest, needs: [], released: [] },
+      why,
+    ),
+  ];
 }

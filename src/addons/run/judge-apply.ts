@@ -1,33 +1,38 @@
 import { gunzipSync } from 'node:zlib';
 import type { ObjectChangeJson } from '../../contract/addon-change.ts';
-import type { AddonAbout } from '../facts/addon-records.ts';
-import { recordedRefs } from '../facts/addon-records.ts';
+import { recordedRefs, type AddonAbout } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
-import type { LiveAddons } from '../facts/live-addons.ts';
-import { releaseKey } from '../facts/live-addons.ts';
+import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
 import { apiPathIn, kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { below, identityOf, isWorkload, objectWords, refOf } from '../../model/api-object.ts';
+import { below, identityOf, isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
-import type { AddonInput, ApplyWork, Doomed } from '../../planners/planning/addon-work.ts';
-import { addonSlot, secretSlot } from '../../planners/planning/addon-work.ts';
+import {
+  addonSlot,
+  secretSlot,
+  type AddonInput,
+  type ApplyWork,
+  type Doomed,
+} from '../../planners/planning/addon-work.ts';
 import type { AddonConsent } from '../../app/consents/addon-consents.ts';
 import { secretsFile } from './addon-inputs.ts';
-import type { Judged } from './bound-volumes.ts';
-import { withBoundVolumes } from './bound-volumes.ts';
-import type { PlacedAddon } from './deletions.ts';
-import { deletionConsents, inheritedBy, inOrderOfDeletion, leaversOf, someWords } from './deletions.ts';
+import { withBoundVolumes, type Judged } from './bound-volumes.ts';
+import {
+  deletionConsents,
+  inheritedBy,
+  inOrderOfDeletion,
+  leaversOf,
+  someWords,
+  type PlacedAddon,
+} from './deletions.ts';
 import { idleIgnores } from './ignored-fields.ts';
-import type { ObjectContext } from './judge-object.ts';
-import { judgeObject } from './judge-object.ts';
+import { judgeObject, type ObjectContext } from './judge-object.ts';
 import { blocksHook, lingeringHooks, nextEvents } from './lingering-hooks.ts';
 import { fieldId, hookEvents } from './render-chart.ts';
 import type { Rendering } from './rendering.ts';
 import { firstStepOnly, maskedPath } from './secret-keys.ts';
 import { redactorOf } from './secret-redactor.ts';
 import type { Standing } from './standing.ts';
-import type { Verdict } from './verdict.ts';
-import { leavingChanges } from './verdict.ts';
+import { leavingChanges, type Verdict } from './verdict.ts';
 
 /** An add-on that may need a change, with its objects. */
 export interface Rendered extends Standing {
@@ -50,33 +55,46 @@ export interface ApplyContext {
 }
 
 export const objectsOf = ({ first, others }: Rendering): readonly ApiObject[] => [...first, ...others];
-export const kindsOfRendering = (rendering: Rendering): readonly string[] => kindsDefinedBy(objectsOf(rendering)).map(kindName);
+export const kindsOfRendering = (rendering: Rendering): readonly string[] =>
+  kindsDefinedBy(objectsOf(rendering)).map(kindName);
 
 /** The hooks that run at one of these events, for people. */
 export function hookWords({ hooks }: Rendering, events: RegExp): readonly string[] {
   return hooks.flatMap((hook) => {
     const own = hookEvents(hook).filter((event) => events.test(event));
-    return own.length === 0 ? [] : [`${hook.kind} ${String(below(hook, 'metadata', 'name') ?? below(hook, 'metadata', 'generateName'))} (${own.join(', ')})`];
+    return own.length === 0
+      ? []
+      : [
+          `${hook.kind} ${String(below(hook, 'metadata', 'name') ?? below(hook, 'metadata', 'generateName'))} ` +
+            `(${own.join(', ')})`,
+        ];
   });
 }
 
 /** What a plan must not show of each object. */
-function secrecyOf({ inputs, record, rendering }: Rendered): (object: ObjectRef) => Pick<ObjectContext, 'isHidden' | 'shownPath' | 'redactor'> {
+function secrecyOf({
+  inputs,
+  record,
+  rendering,
+}: Rendered): (object: ObjectRef) => Pick<ObjectContext, 'isHidden' | 'shownPath' | 'redactor'> {
   const hidden = [...rendering.hidden, ...(record?.about.hidden ?? [])];
   const [hidesAll, redactor] = [hidden.includes('*'), redactorOf(inputs)];
   return (object) => {
     const start = fieldId({ object, path: '' });
     const paths = hidden.filter((id) => id.startsWith(start)).map((id) => id.slice(start.length));
     return {
-      isHidden: (path) => hidesAll || paths.some((each) => each.startsWith(path)) || maskedPath(path, paths) !== undefined,
-      shownPath: (path, comesOrGoes = false) => maskedPath(path, paths) ?? (hidesAll && comesOrGoes ? firstStepOnly(path) : redactor.redact(path)),
+      isHidden: (path) =>
+        hidesAll || paths.some((each) => each.startsWith(path)) || maskedPath(path, paths) !== undefined,
+      shownPath: (path, comesOrGoes = false) =>
+        maskedPath(path, paths) ?? (hidesAll && comesOrGoes ? firstStepOnly(path) : redactor.redact(path)),
       redactor,
     };
   };
 }
 
 /** The call may be in any file of the chart, also in a helper of a library chart. */
-const usesLookup = ({ archive }: Rendering): boolean => archive !== undefined && /\blookup\s+["$.(]/.test(gunzipSync(archive).toString('latin1'));
+const usesLookup = ({ archive }: Rendering): boolean =>
+  archive !== undefined && /\blookup\s+["$.(]/.test(gunzipSync(archive).toString('latin1'));
 
 function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }: ApplyContext): readonly Judged[] {
   const { rendering } = rendered;
@@ -101,22 +119,49 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
   const { inputs, record, release, rendering, state, why } = rendered;
   const { name, isNetwork } = inputs.entry;
   const judged = withBoundVolumes(judgeObjects(rendered, context));
-  const differs = ({ object, live, change, problem }: Judged): boolean => (change ?? problem) !== undefined && !(object.kind === 'Job' && live === undefined);
+  const differs = ({ object, live, change, problem }: Judged): boolean =>
+    (change ?? problem) !== undefined && !(object.kind === 'Job' && live === undefined);
   if (state === 'suspect' && !judged.some(differs)) return undefined;
   const found = leaversOf(inputs.entry, record, context.live, context.isWanted);
   // Only Helm removes objects of a network plugin, when a new version of its chart has dropped them.
-  const leavers = isNetwork && inputs.entry.type === 'manifests' ? { doomed: [], kept: [...found.doomed.map(({ object }) => object), ...found.kept] } : found;
-  const replaced = inOrderOfDeletion(judged.flatMap(({ object, live, change }) => (change?.change === 'replace' ? doomedOf(object, live, context.live) : [])));
+  const leavers =
+    isNetwork && inputs.entry.type === 'manifests'
+      ? { doomed: [], kept: [...found.doomed.map(({ object }) => object), ...found.kept] }
+      : found;
+  const replaced = inOrderOfDeletion(
+    judged.flatMap(({ object, live, change }) =>
+      change?.change === 'replace' ? doomedOf(object, live, context.live) : [],
+    ),
+  );
   const takeOver = takeOverConsents(rendered, judged);
   const oldHooks = blockingHooks(rendered, context);
-  const objects: readonly ObjectChangeJson[] = [...leavingChanges({ doomed: oldHooks, kept: [] }), ...judged.flatMap(({ change }) => change ?? []), ...leavingChanges(leavers)];
+  const objects: readonly ObjectChangeJson[] = [
+    ...leavingChanges({ doomed: oldHooks, kept: [] }),
+    ...judged.flatMap(({ change }) => change ?? []),
+    ...leavingChanges(leavers),
+  ];
   const work = { ...workOf(rendered, judged, context), replaced: [...oldHooks, ...replaced], pruned: leavers.doomed };
   const secrecy = secrecyOf(rendered);
-  const regenerated = release?.wasDeployed === true ? [...new Set(rendering.random.map(({ object, path }) => `${objectWords(object)} ${secrecy(object).shownPath(path)}`))] : [];
+  const regenerated =
+    release?.wasDeployed === true
+      ? [
+          ...new Set(
+            rendering.random.map(({ object, path }) => `${objectWords(object)} ${secrecy(object).shownPath(path)}`),
+          ),
+        ]
+      : [];
   const replace: readonly AddonConsent[] =
     replaced.length === 0
       ? []
-      : [{ code: 'replace', addon: name, why: `fields that cannot change differ, so these are deleted and made again: ${someWords(replaced.map(({ object }) => object))}` }];
+      : [
+          {
+            code: 'replace',
+            addon: name,
+            why:
+              'fields that cannot change differ, so these are deleted and made again: ' +
+              someWords(replaced.map(({ object }) => object)),
+          },
+        ];
   return {
     work,
     change: {
@@ -149,31 +194,59 @@ function blockingHooks(rendered: Rendered, { dryRuns, live }: ApplyContext): rea
 }
 
 function isMarkedFor(addon: PlacedAddon, { metadata: { annotations = {} } }: ApiObject): boolean {
-  return releaseKey({ namespace: annotations['meta.helm.sh/release-namespace'] ?? '', name: annotations['meta.helm.sh/release-name'] ?? '' }) === releaseKey(addon);
+  return (
+    releaseKey({
+      namespace: annotations['meta.helm.sh/release-namespace'] ?? '',
+      name: annotations['meta.helm.sh/release-name'] ?? '',
+    }) === releaseKey(addon)
+  );
 }
 
 /** Several add-ons and people use a namespace, and kubewright itself creates that of an entry. */
-function takeOverConsents({ inputs: { entry }, record, release }: Rendered, judged: readonly Judged[]): readonly AddonConsent[] {
+function takeOverConsents(
+  { inputs: { entry }, record, release }: Rendered,
+  judged: readonly Judged[],
+): readonly AddonConsent[] {
   const own = new Set((record === undefined ? [] : recordedRefs(record)).map(identityOf));
   const isOfRelease = (live: ApiObject): boolean => release !== undefined && isMarkedFor(entry, live);
   const foreign = judged
-    .filter(({ object, live }) => live !== undefined && object.kind !== 'Namespace' && !isOfRelease(live) && !own.has(identityOf(refOf(object))))
+    .filter(
+      ({ object, live }) =>
+        live !== undefined && object.kind !== 'Namespace' && !isOfRelease(live) && !own.has(identityOf(refOf(object))),
+    )
     .map(({ object }) => refOf(object));
   const reasons = [
-    ...(release?.isOwn === false ? [`kubewright did not make revision ${release.revision} of the release ${entry.namespace}/${entry.name}, which is ${release.status}`] : []),
+    ...(release?.isOwn === false
+      ? [
+          `kubewright did not make revision ${release.revision} of the release ${entry.namespace}/${entry.name}, ` +
+            `which is ${release.status}`,
+        ]
+      : []),
     ...(record?.about.isBootstrapOnly === true && !entry.isBootstrapOnly ? ['it was left to other software'] : []),
     ...(foreign.length === 0 ? [] : [`these exist already: ${someWords(foreign)}`]),
   ];
   return reasons.map((why) => ({ code: 'take-over', addon: entry.name, why }));
 }
 
-function workOf({ inputs, record, release, rendering, state }: Rendered, judged: readonly Judged[], context: ApplyContext): Omit<ApplyWork, 'replaced' | 'pruned'> {
+function workOf(
+  { inputs, record, release, rendering, state }: Rendered,
+  judged: readonly Judged[],
+  context: ApplyContext,
+): Omit<ApplyWork, 'replaced' | 'pruned'> {
   const { entry, digest } = inputs;
   const { about, needs, isEarly } = context;
-  const pending = new Map([...(record?.pending ?? []), ...inheritedBy(entry, context.live), ...objectsOf(rendering).map(refOf)].map((ref) => [identityOf(ref), ref]));
-  const isStranger = ({ object, live }: Judged): boolean => rendering.others.includes(object) && (object.kind === 'Namespace' || (live !== undefined && !isMarkedFor(entry, live)));
+  const pending = new Map(
+    [...(record?.pending ?? []), ...inheritedBy(entry, context.live), ...objectsOf(rendering).map(refOf)].map((ref) => [
+      identityOf(ref),
+      ref,
+    ]),
+  );
+  const isStranger = ({ object, live }: Judged): boolean =>
+    rendering.others.includes(object) &&
+    (object.kind === 'Namespace' || (live !== undefined && !isMarkedFor(entry, live)));
   // kubectl cannot wait for workloads whose pods are replaced by hand.
-  const rolls = (object: ApiObject): boolean => isWorkload(object) && below(object, 'spec', 'updateStrategy', 'type') !== 'OnDelete';
+  const rolls = (object: ApiObject): boolean =>
+    isWorkload(object) && below(object, 'spec', 'updateStrategy', 'type') !== 'OnDelete';
   return {
     operation: state === 'install' || state === 'upgrade' ? state : 'repair',
     name: entry.name,
@@ -196,11 +269,17 @@ function workOf({ inputs, record, release, rendering, state }: Rendered, judged:
 
 function givenOf({ inputs, rendering }: Rendered): Verdict['given'] {
   const { name } = inputs.entry;
-  const stream = (objects: readonly ApiObject[]): Buffer => Buffer.from(objects.map((object) => `${JSON.stringify(object)}\n`).join(''));
+  const stream = (objects: readonly ApiObject[]): Buffer =>
+    Buffer.from(objects.map((object) => `${JSON.stringify(object)}\n`).join(''));
   const files: Partial<Record<AddonInput, Buffer>> =
     rendering.archive === undefined
       ? { first: stream(rendering.first), objects: stream(rendering.others) }
-      : { first: stream(rendering.first), chart: rendering.archive, values: Buffer.from(JSON.stringify(inputs.values)), 'secret-values': Buffer.from(secretsFile(inputs).text) };
+      : {
+          first: stream(rendering.first),
+          chart: rendering.archive,
+          values: Buffer.from(JSON.stringify(inputs.values)),
+          'secret-values': Buffer.from(secretsFile(inputs).text),
+        };
   return [
     ...Object.entries(files).map(([input, bytes]) => [addonSlot(name, input as AddonInput).slot, bytes] as const),
     ...inputs.secrets.map(({ value }, index) => [secretSlot(name, index), Buffer.from(value)] as const),

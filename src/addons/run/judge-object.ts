@@ -1,8 +1,7 @@
 import type { FieldChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
 import type { Redactor } from '../../engine/redact.ts';
 import type { DryRun } from '../facts/dry-run.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { isWorkload, objectWords, refOf } from '../../model/api-object.ts';
+import { isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import { changedFields, fieldsIn, isSecret, shownFields, withPlainData } from './object-fields.ts';
 
 export interface ObjectContext {
@@ -27,15 +26,24 @@ export interface ObjectVerdict {
 }
 
 /** The words of the API server for fields that cannot change. */
-const IMMUTABLE =
-  /immutable|cannot change roleRef|may not change once set|may not be changed in an update|updates to \w+( spec)? (for fields other than .* )?are forbidden|pod updates may not change/i;
+const IMMUTABLE = new RegExp(
+  'immutable|cannot change roleRef|may not change once set|may not be changed in an update|' +
+    String.raw`updates to \w+( spec)? (for fields other than .* )?are forbidden|pod updates may not change`,
+  'i',
+);
 
-/** Whether only a new object can have these fields. An object that is wrong in other ways too could be deleted, but not made again. */
+/**
+ * Whether only a new object can have these fields.
+ * An object that is wrong in other ways too could be deleted, but not made again.
+ */
 export function isImmutable(result: DryRun['result']): boolean {
   if ('object' in result) return false;
   // The API server forbids some further changes only to objects that exist.
   if (result.causes.length > 0)
-    return result.causes.some((cause) => IMMUTABLE.test(unquoted(cause))) && result.causes.every((cause) => IMMUTABLE.test(unquoted(cause)) || cause.startsWith('Forbidden'));
+    return (
+      result.causes.some((cause) => IMMUTABLE.test(unquoted(cause))) &&
+      result.causes.every((cause) => IMMUTABLE.test(unquoted(cause)) || cause.startsWith('Forbidden'))
+    );
   return IMMUTABLE.test(unquoted(result.message));
 }
 
@@ -43,7 +51,10 @@ export function isImmutable(result: DryRun['result']): boolean {
 const unquoted = (text: string): string => text.replaceAll(/"(?:[^"\\]|\\.)*"/g, '""');
 
 /** Its namespace, its account or a webhook may come only with this run. */
-const NOT_YET = /namespaces? "[^"]*" not found|failed calling webhook|serviceaccount "[^"]*" not found|no (Priority|Runtime)Class|violates PodSecurity/;
+const NOT_YET = new RegExp(
+  'namespaces? "[^"]*" not found|failed calling webhook|serviceaccount "[^"]*" not found|' +
+    'no (Priority|Runtime)Class|violates PodSecurity',
+);
 
 /** Compares an object with the cluster, by the API server's dry run. */
 export function judgeObject(object: ApiObject, run: DryRun | undefined, context: ObjectContext): ObjectVerdict {
@@ -52,10 +63,14 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
   const { live, result, conflicts } = run;
   const change = live === undefined ? 'create' : 'update';
   if ('object' in result)
-    return live === undefined ? { change: { object: words, change } } : updateOf(object, changedFields(fieldsIn(live), fieldsIn(result.object)), conflicts, context);
+    return live === undefined
+      ? { change: { object: words, change } }
+      : updateOf(object, changedFields(fieldsIn(live), fieldsIn(result.object)), conflicts, context);
   // The API server quotes wrong values.
   const message = context.redactor.redactOutput(
-    isSecret(object) || context.isHidden('') ? result.message.replaceAll(/(value:? |got |String\()("(?:[^"\\]|\\.)*"|\S+)/g, '$1(hidden)') : result.message,
+    isSecret(object) || context.isHidden('')
+      ? result.message.replaceAll(/(value:? |got |String\()("(?:[^"\\]|\\.)*"|\S+)/g, '$1(hidden)')
+      : result.message,
   );
   if (live !== undefined && isImmutable(result)) {
     const all = changedFields(fieldsIn(live), fieldsIn(withPlainData(object)));
@@ -63,32 +78,70 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
     if (keepsItsData(object, all, context)) return updateOf(object, fields, conflicts, context);
     return { change: { object: words, change: 'replace', ...shown(object, fields, context) } };
   }
-  if (context.isAnswerOld || NOT_YET.test(result.message) || /does not support dry run/.test(result.message)) return { change: { object: words, change, unchecked: message } };
+  if (context.isAnswerOld || NOT_YET.test(result.message) || /does not support dry run/.test(result.message))
+    return { change: { object: words, change, unchecked: message } };
   return { problem: `the API server rejects ${words}: ${message}` };
 }
 
-/** The plan renders without `lookup`, so it makes new values where Helm will keep the old ones. A replacement would lose them. */
-function keepsItsData(object: ApiObject, changes: readonly FieldChangeJson[], { isRandom, mayKeepRandom }: ObjectContext): boolean {
+/**
+ * The plan renders without `lookup`, so it makes new values where Helm will keep the old ones.
+ * A replacement would lose them.
+ */
+function keepsItsData(
+  object: ApiObject,
+  changes: readonly FieldChangeJson[],
+  { isRandom, mayKeepRandom }: ObjectContext,
+): boolean {
   // The API server adds a type.
-  const fixed = changes.filter(({ path, from, to }) => !path.startsWith('metadata.') && !(path === 'type' && from === '"Opaque"' && to === undefined));
-  return isSecret(object) && fixed.length > 0 && fixed.every(({ path, from }) => from !== undefined && isRandom(path)) && mayKeepRandom();
+  const fixed = changes.filter(
+    ({ path, from, to }) =>
+      !path.startsWith('metadata.') && !(path === 'type' && from === '"Opaque"' && to === undefined),
+  );
+  return (
+    isSecret(object) &&
+    fixed.length > 0 &&
+    fixed.every(({ path, from }) => from !== undefined && isRandom(path)) &&
+    mayKeepRandom()
+  );
 }
 
-function updateOf(object: ApiObject, all: readonly FieldChangeJson[], conflicts: DryRun['conflicts'], context: ObjectContext): ObjectVerdict {
+function updateOf(
+  object: ApiObject,
+  all: readonly FieldChangeJson[],
+  conflicts: DryRun['conflicts'],
+  context: ObjectContext,
+): ObjectVerdict {
   const fields = all.filter(({ path }) => !context.isRandom(path));
-  const owners = [...new Set(conflicts.map(({ field, manager }) => `${context.shownPath(field.replace(/^\./, ''))} from ${manager}`))];
+  const owners = [
+    ...new Set(conflicts.map(({ field, manager }) => `${context.shownPath(field.replace(/^\./, ''))} from ${manager}`)),
+  ];
   if (fields.length + owners.length === 0) return {};
   const restarts = isWorkload(object) && all.some(({ path }) => path.startsWith('spec.template.'));
   return {
-    change: { object: objectWords(refOf(object)), change: 'update', ...shown(object, fields, context), ...(owners.length > 0 && { owners }), ...(restarts && { restarts }) },
+    change: {
+      object: objectWords(refOf(object)),
+      change: 'update',
+      ...shown(object, fields, context),
+      ...(owners.length > 0 && { owners }),
+      ...(restarts && { restarts }),
+    },
   };
 }
 
-function shown(object: ApiObject, fields: readonly FieldChangeJson[], { isHidden, isRandom, shownPath, redactor }: ObjectContext): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
-  const quotesSecret = ({ from = '', to = '' }: FieldChangeJson): boolean => redactor.redact(`${from} ${to}`) !== `${from} ${to}`;
+function shown(
+  object: ApiObject,
+  fields: readonly FieldChangeJson[],
+  { isHidden, isRandom, shownPath, redactor }: ObjectContext,
+): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
+  const quotesSecret = ({ from = '', to = '' }: FieldChangeJson): boolean =>
+    redactor.redact(`${from} ${to}`) !== `${from} ${to}`;
   // Random fields are usually passwords and keys.
-  const isSecretField = (path: string): boolean => (isSecret(object) && /^(data|stringData)/.test(path)) || isHidden(path) || isRandom(path);
+  const isSecretField = (path: string): boolean =>
+    (isSecret(object) && /^(data|stringData)/.test(path)) || isHidden(path) || isRandom(path);
   const some = shownFields(fields, (field) => isSecretField(field.path) || quotesSecret(field));
-  const withShownPath = (field: FieldChangeJson): FieldChangeJson => ({ ...field, path: shownPath(field.path, field.from === undefined || field.to === undefined) });
+  const withShownPath = (field: FieldChangeJson): FieldChangeJson => ({
+    ...field,
+    path: shownPath(field.path, field.from === undefined || field.to === undefined),
+  });
   return { ...some, ...(some.fields !== undefined && { fields: some.fields.map(withShownPath) }) };
 }

@@ -1,6 +1,5 @@
 import type { DryRun } from '../facts/dry-run.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { below, isJobOrPod, itemsOf, textOf } from '../../model/api-object.ts';
+import { below, isJobOrPod, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
 import { isImmutable } from './judge-object.ts';
 import { hookEvents } from './render-chart.ts';
 import type { Rendering } from './rendering.ts';
@@ -11,13 +10,20 @@ interface OfRelease extends Pick<Standing, 'inputs' | 'release'> {
 }
 
 /** Matches the events of the hooks that the next revision runs. */
-export const nextEvents = ({ release }: Pick<Standing, 'release'>): RegExp => (release?.wasDeployed === true ? /-upgrade$/ : /-install$/);
+export const nextEvents = ({ release }: Pick<Standing, 'release'>): RegExp =>
+  release?.wasDeployed === true ? /-upgrade$/ : /-install$/;
 
 /** The Jobs and pods with a fixed name among the hooks of these events, each with its namespace. */
 export function hookJobs({ hooks }: Rendering, events: RegExp, namespace: string): readonly ApiObject[] {
   return hooks
-    .filter((hook) => isJobOrPod(hook) && textOf(hook.metadata.name) !== '' && hookEvents(hook).some((event) => events.test(event)))
-    .map((hook) => ({ ...hook, metadata: { ...hook.metadata, namespace: textOf(hook.metadata.namespace) || namespace } }));
+    .filter(
+      (hook) =>
+        isJobOrPod(hook) && textOf(hook.metadata.name) !== '' && hookEvents(hook).some((event) => events.test(event)),
+    )
+    .map((hook) => ({
+      ...hook,
+      metadata: { ...hook.metadata, namespace: textOf(hook.metadata.namespace) || namespace },
+    }));
 }
 
 /** Jobs and pods among the next hooks that Helm does not delete before it runs them. Without a policy, it does. */
@@ -29,9 +35,16 @@ export function lingeringHooks(rendered: OfRelease): readonly ApiObject[] {
   return hookJobs(rendered.rendering, nextEvents(rendered), rendered.inputs.entry.namespace).filter(lingers);
 }
 
-/** Whether an earlier run of a hook makes every later revision fail: it has failed, or it cannot take the new fields. */
+/**
+ * Whether an earlier run of a hook makes every later revision fail: it has failed, or it cannot take the new fields.
+ */
 export function blocksHook({ live, result }: DryRun): boolean {
   if (live === undefined || hookEvents(live).length === 0) return false;
-  const isFailure = (condition: unknown): boolean => below(condition, 'type') === 'Failed' && below(condition, 'status') === 'True';
-  return below(live, 'status', 'phase') === 'Failed' || itemsOf(below(live, 'status', 'conditions')).some(isFailure) || isImmutable(result);
+  const isFailure = (condition: unknown): boolean =>
+    below(condition, 'type') === 'Failed' && below(condition, 'status') === 'True';
+  return (
+    below(live, 'status', 'phase') === 'Failed' ||
+    itemsOf(below(live, 'status', 'conditions')).some(isFailure) ||
+    isImmutable(result)
+  );
 }

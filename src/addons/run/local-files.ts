@@ -30,7 +30,11 @@ class Reader {
   }
 
   /** `takes` chooses among the entries of folders. `above`: the real paths of the folders that lead here. */
-  async add(path: string, takes: (name: string, isFolder: boolean) => boolean, above: readonly string[] = []): Promise<void> {
+  async add(
+    path: string,
+    takes: (name: string, isFolder: boolean) => boolean,
+    above: readonly string[] = [],
+  ): Promise<void> {
     // Editors leave hidden links that lead nowhere.
     if (above.length > 0 && !takes(basename(path), true) && !takes(basename(path), false)) return;
     const found = await this.#attempt(path, () => stat(path));
@@ -38,7 +42,8 @@ class Reader {
     if (found.isDirectory()) {
       const real = await realpath(path);
       if (above.includes(real)) throw invalidAddon(this.#addon, `${path} is a link to a folder above it`);
-      for (const name of await this.#attempt(path, () => readdir(path))) await this.add(join(path, name), takes, [...above, real]);
+      for (const name of await this.#attempt(path, () => readdir(path)))
+        await this.add(join(path, name), takes, [...above, real]);
       return;
     }
     if (!found.isFile()) throw invalidAddon(this.#addon, `${path} is not a regular file`);
@@ -73,7 +78,8 @@ class Reader {
   }
 }
 
-const textsIn = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : (isMap(value) ? Object.values(value) : itemsOf(value)).flatMap(textsIn));
+const textsIn = (value: unknown): readonly string[] =>
+  typeof value === 'string' ? [value] : (isMap(value) ? Object.values(value) : itemsOf(value)).flatMap(textsIn);
 
 /** The path of a folder's kustomization, if it has one. */
 export async function kustomizationIn(folder: string): Promise<string | undefined> {
@@ -101,5 +107,7 @@ export async function valuesFiles(entry: AddonEntry): Promise<Files> {
     if (reader.files.size === 0) throw invalidAddon(entry.name, `${path} is a folder, and no file with values`);
     return reader.files;
   };
-  return new Map((await Promise.all((entry.type === 'chart' ? entry.valuesFiles : []).map(read))).flatMap((files) => [...files]));
+  return new Map(
+    (await Promise.all((entry.type === 'chart' ? entry.valuesFiles : []).map(read))).flatMap((files) => [...files]),
+  );
 }

@@ -1,14 +1,18 @@
 import type { FieldChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
 import { dottedPath } from '../../model/addon-entry.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { below, isMap, itemsOf, textOf } from '../../model/api-object.ts';
+import { below, isMap, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 
 /** Values as JSON, by their paths. */
 export type Fields = ReadonlyMap<string, string>;
 
-/** Servers and other programs write these. The annotation of `kubectl apply` repeats the whole object, with its secrets. */
-const NOT_APPLIED = /^(status|metadata\.(managedFields|resourceVersion|generation|uid|creationTimestamp|annotations\.kubectl\\\.kubernetes\\\.io\/last-applied-configuration))$/;
+/**
+ * Servers and other programs write these. The annotation of `kubectl apply` repeats the whole object, with its secrets.
+ */
+const NOT_APPLIED = new RegExp(
+  String.raw`^(status|metadata\.(managedFields|resourceVersion|generation|uid|creationTimestamp|` +
+    String.raw`annotations\.kubectl\\\.kubernetes\\\.io/last-applied-configuration))$`,
+);
 
 const SHOWN_FIELDS = 40;
 const HIDDEN = '(hidden)';
@@ -21,8 +25,11 @@ export function fieldsIn(object: object): Fields {
     const items = itemsOf(value);
     const names = items.map((item) => below(item, 'name'));
     const isNamed = names.every((name) => typeof name === 'string') && new Set(names).size === names.length;
-    if (isMap(value) && Object.keys(value).length > 0) for (const [key, inner] of Object.entries(value)) visit(inner, `${path}${path === '' ? '' : '.'}${dottedPath([key])}`);
-    else if (items.length > 0 && items.every(isMap)) items.forEach((item, index) => visit(item, `${path}[${isNamed ? String(names[index]) : index}]`));
+    if (isMap(value) && Object.keys(value).length > 0)
+      for (const [key, inner] of Object.entries(value))
+        visit(inner, `${path}${path === '' ? '' : '.'}${dottedPath([key])}`);
+    else if (items.length > 0 && items.every(isMap))
+      items.forEach((item, index) => visit(item, `${path}[${isNamed ? String(names[index]) : index}]`));
     else fields.set(path, canonicalJson(value));
   };
   visit(object, '');
@@ -33,7 +40,8 @@ export function fieldsIn(object: object): Fields {
 export function changedFields(before: Fields, after: Fields): readonly FieldChangeJson[] {
   const all = [...new Set([...after.keys(), ...before.keys()])].filter((path) => before.get(path) !== after.get(path));
   const isShell = (path: string): boolean =>
-    ['{}', '[]'].includes(`${before.get(path) ?? ''}${after.get(path) ?? ''}`) && all.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[`));
+    ['{}', '[]'].includes(`${before.get(path) ?? ''}${after.get(path) ?? ''}`) &&
+    all.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[`));
   return all
     .filter((path) => !isShell(path))
     .map((path) => {
@@ -43,20 +51,38 @@ export function changedFields(before: Fields, after: Fields): readonly FieldChan
 }
 
 /** The first changed fields of an object, without the values that must stay hidden. */
-export function shownFields(changes: readonly FieldChangeJson[], isHidden: (change: FieldChangeJson) => boolean): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
-  const hide = ({ path, from, to }: FieldChangeJson): FieldChangeJson => ({ path, ...(from !== undefined && { from: HIDDEN }), ...(to !== undefined && { to: HIDDEN }) });
+export function shownFields(
+  changes: readonly FieldChangeJson[],
+  isHidden: (change: FieldChangeJson) => boolean,
+): Pick<ObjectChangeJson, 'fields' | 'moreFields'> {
+  const hide = ({ path, from, to }: FieldChangeJson): FieldChangeJson => ({
+    path,
+    ...(from !== undefined && { from: HIDDEN }),
+    ...(to !== undefined && { to: HIDDEN }),
+  });
   const fields = changes.slice(0, SHOWN_FIELDS).map((change) => (isHidden(change) ? hide(change) : change));
-  return { ...(fields.length > 0 && { fields }), ...(changes.length > SHOWN_FIELDS && { moreFields: changes.length - SHOWN_FIELDS }) };
+  return {
+    ...(fields.length > 0 && { fields }),
+    ...(changes.length > SHOWN_FIELDS && { moreFields: changes.length - SHOWN_FIELDS }),
+  };
 }
 
-export const isSecret = ({ apiVersion, kind }: Pick<ApiObject, 'apiVersion' | 'kind'>): boolean => apiVersion === 'v1' && kind === 'Secret';
+export const isSecret = ({ apiVersion, kind }: Pick<ApiObject, 'apiVersion' | 'kind'>): boolean =>
+  apiVersion === 'v1' && kind === 'Secret';
 
 /** A Secret as the API server stores it. It never removes an entry that was applied as `stringData`. */
 export function withPlainData(object: ApiObject): ApiObject {
   const { stringData, ...rest } = object;
-  if (!isSecret(object) || !isMap(stringData) || !Object.values(stringData).every((value) => typeof value === 'string' || value === null)) return object;
+  if (
+    !isSecret(object) ||
+    !isMap(stringData) ||
+    !Object.values(stringData).every((value) => typeof value === 'string' || value === null)
+  )
+    return object;
   // Templates leave a key without a value if they have nothing for it.
-  const encoded = Object.entries(stringData).map(([key, value]) => [key, Buffer.from(textOf(value)).toString('base64')] as const);
+  const encoded = Object.entries(stringData).map(
+    ([key, value]) => [key, Buffer.from(textOf(value)).toString('base64')] as const,
+  );
   return {
     ...rest,
     apiVersion: object.apiVersion,

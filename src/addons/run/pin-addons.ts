@@ -11,12 +11,9 @@ import { fullImageName } from '../../model/image-name.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { READABLE_MODE, writeWhole } from '../../app/files/write-whole.ts';
 import { addonsFolder, addonsIndex, bundledFile, readBundledAddons } from './addon-bundle.ts';
-import type { FoundImage } from './addon-images.ts';
-import { findImage, writeImages } from './addon-images.ts';
-import type { AddonInputs } from './addon-inputs.ts';
-import { readInputs } from './addon-inputs.ts';
-import type { SupplyContext } from './addon-supply.ts';
-import { openSupply } from './addon-supply.ts';
+import { findImage, writeImages, type FoundImage } from './addon-images.ts';
+import { readInputs, type AddonInputs } from './addon-inputs.ts';
+import { openSupply, type SupplyContext } from './addon-supply.ts';
 import { alwaysPulled } from './entry-about.ts';
 import { sortedNames, usedImages } from './images-of.ts';
 import { remoteName } from './remote-source.ts';
@@ -41,7 +38,9 @@ interface Collected {
 async function collect(request: PinRequest): Promise<readonly Collected[]> {
   const { cluster, release, architectures, workshop, bundle, onProgress } = request;
   const supply = await openSupply(request);
-  const all = await Promise.all((cluster.addonEntries ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry))));
+  const all = await Promise.all(
+    (cluster.addonEntries ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry))),
+  );
   const renderings = await renderAll(
     all.map((inputs) => ({ inputs, isUpgrade: false })),
     { kubernetes: release.kubernetes, kinds: stableKinds },
@@ -52,18 +51,38 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
   for (const inputs of all) {
     const { entry, remote } = inputs;
     const rendering = renderings.get(entry.name);
-    const used = sortedNames([...(rendering === undefined ? [] : usedImages(rendering).map(({ name }) => name)), ...entry.images.map(fullImageName)]).filter(
-      (name) => !own.has(name),
-    );
+    const used = sortedNames([
+      ...(rendering === undefined ? [] : usedImages(rendering).map(({ name }) => name)),
+      ...entry.images.map(fullImageName),
+    ]).filter((name) => !own.has(name));
     const before = supply.pinOf(entry, remote, used);
     const find = (architecture: string) => (name: string) =>
-      findImage({ name, architecture, pinned: before?.images?.find((image) => image.name === name && image.architecture === architecture)?.digest }, cluster, workshop.signal);
+      findImage(
+        {
+          name,
+          architecture,
+          pinned: before?.images?.find((image) => image.name === name && image.architecture === architecture)?.digest,
+        },
+        cluster,
+        workshop.signal,
+      );
     if (bundle === undefined && used.length > 0) onProgress(`${entry.name}: asking for ${used.join(', ')}`);
     const images = new Map(
-      await Promise.all((bundle === undefined ? architectures : []).map(async (architecture) => [architecture, await Promise.all(used.map(find(architecture)))] as const)),
+      await Promise.all(
+        (bundle === undefined ? architectures : []).map(
+          async (architecture) => [architecture, await Promise.all(used.map(find(architecture)))] as const,
+        ),
+      ),
     );
-    const found = [...images].flatMap(([architecture, some]) => some.map(({ name, image }) => ({ name, architecture, digest: image.digest })));
-    collected.push({ inputs, rendering, images, pin: found.length === 0 ? before : { ...before, name: entry.name, images: found } });
+    const found = [...images].flatMap(([architecture, some]) =>
+      some.map(({ name, image }) => ({ name, architecture, digest: image.digest })),
+    );
+    collected.push({
+      inputs,
+      rendering,
+      images,
+      pin: found.length === 0 ? before : { ...before, name: entry.name, images: found },
+    });
   }
   return collected;
 }
@@ -73,26 +92,47 @@ export async function pinAddons(request: PinRequest): Promise<readonly LockedAdd
   return (await collect(request)).flatMap(({ pin }) => pin ?? []);
 }
 
-/** Puts the charts, files and images of all add-ons into a bundle, and removes those of earlier versions of the file. The index comes last. */
+/**
+ * Puts the charts, files and images of all add-ons into a bundle, and removes those of earlier versions of the file.
+ * The index comes last.
+ */
 export async function bundleAddons(directory: string, request: PinRequest): Promise<readonly BundledAddonJson[]> {
   const collected = await collect(request);
   const registries = request.cluster.wide.registries.map(({ name }) => name);
-  const problems = collected.flatMap(({ inputs, rendering }) => (rendering === undefined ? [] : alwaysPulled(inputs.entry.name, rendering, registries)));
-  if (problems.length > 0) throw new AppError('refused', 'the add-ons would not start without a network', { details: problems, hint: 'correct their values or their manifests' });
+  const problems = collected.flatMap(({ inputs, rendering }) =>
+    rendering === undefined ? [] : alwaysPulled(inputs.entry.name, rendering, registries),
+  );
+  if (problems.length > 0)
+    throw new AppError('refused', 'the add-ons would not start without a network', {
+      details: problems,
+      hint: 'correct their values or their manifests',
+    });
   const folder = addonsFolder(directory);
   await mkdir(folder, { recursive: true });
   const before = (await readBundledAddons(directory).catch(() => [])).flatMap(({ archives }) => archives);
   const addons: BundledAddonJson[] = [];
   for (const { inputs, images } of collected) {
     const { entry, remote } = inputs;
-    if (remote !== undefined) await writeWhole(join(folder, remote.sha256), await remote.bytes(), { mode: READABLE_MODE, replace: true });
+    if (remote !== undefined)
+      await writeWhole(join(folder, remote.sha256), await remote.bytes(), { mode: READABLE_MODE, replace: true });
     const archives: Archive[] = [];
-    for (const [architecture, some] of images) if (some.length > 0) archives.push(await archiveOf(some, { architecture, directory, before }, request));
-    addons.push({ name: entry.name, ...(remote !== undefined && { source: remoteName(entry), sha256: remote.sha256 }), archives });
+    for (const [architecture, some] of images)
+      if (some.length > 0) archives.push(await archiveOf(some, { architecture, directory, before }, request));
+    addons.push({
+      name: entry.name,
+      ...(remote !== undefined && { source: remoteName(entry), sha256: remote.sha256 }),
+      archives,
+    });
   }
-  await writeWhole(addonsIndex(directory), `${JSON.stringify({ addons }, undefined, 2)}\n`, { mode: READABLE_MODE, replace: true });
-  const kept = new Set(addons.flatMap(({ sha256, archives }) => [sha256, ...archives.map((archive) => archive.sha256)]));
-  for (const name of await readdir(folder)) if (/^[0-9a-f]{64}$/.test(name) && !kept.has(name)) await rm(join(folder, name));
+  await writeWhole(addonsIndex(directory), `${JSON.stringify({ addons }, undefined, 2)}\n`, {
+    mode: READABLE_MODE,
+    replace: true,
+  });
+  const kept = new Set(
+    addons.flatMap(({ sha256, archives }) => [sha256, ...archives.map((archive) => archive.sha256)]),
+  );
+  for (const name of await readdir(folder))
+    if (/^[0-9a-f]{64}$/.test(name) && !kept.has(name)) await rm(join(folder, name));
   return addons;
 }
 
@@ -104,12 +144,20 @@ interface ArchivePlace {
   readonly before: readonly Archive[];
 }
 
-async function archiveOf(found: readonly FoundImage[], { architecture, directory, before }: ArchivePlace, { workshop: { signal }, onProgress }: PinRequest): Promise<Archive> {
+async function archiveOf(
+  found: readonly FoundImage[],
+  { architecture, directory, before }: ArchivePlace,
+  { workshop: { signal }, onProgress }: PinRequest,
+): Promise<Archive> {
   const images = found.map(({ name, image }) => ({ name, digest: image.digest }));
-  const held = before.find((archive) => archive.architecture === architecture && canonicalJson(archive.images) === canonicalJson(images));
-  if (held !== undefined && (await bundledFile(directory, held.sha256, signal).catch(() => undefined)) !== undefined) return held;
+  const held = before.find(
+    (archive) => archive.architecture === architecture && canonicalJson(archive.images) === canonicalJson(images),
+  );
+  if (held !== undefined && (await bundledFile(directory, held.sha256, signal).catch(() => undefined)) !== undefined)
+    return held;
   onProgress(`downloading ${images.map(({ name }) => name).join(', ')} for ${architecture}`);
-  // Next to its place, because images can be larger than the folder for temporary files. An interrupted download continues there.
+  // Next to its place, because images can be larger than the folder for temporary files.
+  // An interrupted download continues there.
   const parts = join(addonsFolder(directory), 'unfinished');
   await mkdir(parts, { recursive: true });
   const path = await writeImages(found, parts, signal);

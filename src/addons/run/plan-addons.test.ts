@@ -15,15 +15,17 @@ import { PREVIEW } from '../../app/consents/purpose.ts';
 import { backedUpFiles } from '../../operations/backup/run/backed-up-files.ts';
 import { deletionConsents } from './deletions.ts';
 import { parseObjects } from './parse-objects.ts';
-import type { AddonPlan, AddonRequest } from './plan-addons.ts';
-import { planAddons } from './plan-addons.ts';
+import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
 import { Workshop } from './workshop.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-addons-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
 /** Writes the files into a new folder, and returns the entries of a cluster file there. */
-function entriesOf(addons: string, files: Readonly<Record<string, string>> = {}): { readonly entries: readonly AddonEntry[]; readonly file: string } {
+function entriesOf(
+  addons: string,
+  files: Readonly<Record<string, string>> = {},
+): { readonly entries: readonly AddonEntry[]; readonly file: string } {
   const file = join(mkdtempSync(join(root, 'case-')), 'site', 'cluster.yaml');
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(dirname(file), path)), { recursive: true });
@@ -36,7 +38,10 @@ function entriesOf(addons: string, files: Readonly<Record<string, string>> = {})
 
 /** For a cluster that does not exist yet. */
 function plan(entries: readonly AddonEntry[], changes: Partial<AddonRequest> = {}): Promise<AddonPlan> {
-  const workshop = new Workshop(() => Promise.reject(new Error('plain manifests need no program')), new AbortController().signal);
+  const workshop = new Workshop(
+    () => Promise.reject(new Error('plain manifests need no program')),
+    new AbortController().signal,
+  );
   const usual = {
     records: {},
     host: undefined,
@@ -52,7 +57,8 @@ function plan(entries: readonly AddonEntry[], changes: Partial<AddonRequest> = {
   return planAddons({ ...usual, entries, workshop, onProgress: () => undefined, ...changes });
 }
 
-const object = (apiVersion: string, kind: string, rest = ''): string => `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: { name: one }\n${rest}\n`;
+const object = (apiVersion: string, kind: string, rest = ''): string =>
+  `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: { name: one }\n${rest}\n`;
 const CRD = object(
   'apiextensions.k8s.io/v1',
   'CustomResourceDefinition',
@@ -63,16 +69,21 @@ const ONE = '{ manifests: { a: { path: a } } }';
 const TWO = '{ manifests: { a: { path: a }, b: { path: b } } }';
 
 it('an add-on comes after the one that defines its kinds, and a new cluster gets a list of objects', async () => {
-  const { work, changes } = await plan(entriesOf(TWO, { 'a/x.yaml': object('example.com/v1', 'Cart'), 'b/x.yaml': CRD }).entries);
+  const { work, changes } = await plan(
+    entriesOf(TWO, { 'a/x.yaml': object('example.com/v1', 'Cart'), 'b/x.yaml': CRD }).entries,
+  );
   expect(work.map(({ name, needs }) => [name, needs])).toEqual([
     ['b', []],
     ['a', ['b']],
   ]);
-  expect(changes[1]?.objects).toEqual([{ object: 'Cart one', change: 'create', unchecked: 'the cluster does not exist yet' }]);
+  expect(changes[1]?.objects).toEqual([
+    { object: 'Cart one', change: 'create', unchecked: 'the cluster does not exist yet' },
+  ]);
 });
 
 it('the digest is the same on every workstation, and changes with a file', async () => {
-  const digest = async (text: string): Promise<string | undefined> => (await plan(entriesOf(ONE, { 'a/x.yaml': text }).entries)).work[0]?.digest;
+  const digest = async (text: string): Promise<string | undefined> =>
+    (await plan(entriesOf(ONE, { 'a/x.yaml': text }).entries)).work[0]?.digest;
   expect(await digest(CRD)).toBe(await digest(CRD));
   expect(await digest(CRD)).not.toBe(await digest(`${CRD}# changed`));
 });
@@ -80,30 +91,94 @@ it('the digest is the same on every workstation, and changes with a file', async
 describe('a plan is refused for', () => {
   const offline = { bundle: root };
   it.each<[string, string, Readonly<Record<string, string>>, string, Partial<AddonRequest>?]>([
-    ['a CRD in two add-ons', TWO, { 'a/x.yaml': CRD, 'b/x.yaml': CRD }, 'CustomResourceDefinition one belongs to both a and b'],
+    [
+      'a CRD in two add-ons',
+      TWO,
+      { 'a/x.yaml': CRD, 'b/x.yaml': CRD },
+      'CustomResourceDefinition one belongs to both a and b',
+    ],
     [
       'an object of a built-in add-on',
       ONE,
       { 'a/x.yaml': CRD },
       'both flannel and a',
-      { builtIn: [{ name: 'flannel', objects: [{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', name: 'one' }] }] },
+      {
+        builtIn: [
+          {
+            name: 'flannel',
+            objects: [{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', name: 'one' }],
+          },
+        ],
+      },
     ],
     ['a folder without objects', ONE, { 'a/x.yaml': '# nothing\n' }, 'it has no objects'],
     ['a missing folder', ONE, {}, 'cannot be read'],
     ['a file that is no YAML', ONE, { 'a/x.yaml': 'password: [hunter2' }, 'is not YAML at line 1'],
     ['a file that is no object', ONE, { 'a/x.yaml': 'replicas: 2' }, 'has no valid apiVersion and kind'],
-    ['a number that would lose digits', ONE, { 'a/x.yaml': object('example.com/v1', 'Cart', 'id: 9223372036854775807') }, 'more than 15 digits'],
-    ['a remote base', ONE, { 'a/kustomization.yaml': 'resources: [https://example.com/base]' }, 'is not on your workstation'],
-    ['a removed API', ONE, { 'a/x.yaml': object('policy/v1beta1', 'PodDisruptionBudget') }, 'policy/v1beta1, which Kubernetes 1.36.3 does not serve'],
-    ['a wrong API group', ONE, { 'a/x.yaml': object('app/v1', 'Deployment') }, 'app/v1, which Kubernetes 1.36.3 does not serve'],
-    ['a wrong kind', ONE, { 'a/x.yaml': object('apps/v1', 'Deploymnet') }, 'Kubernetes 1.36.3 has no kind Deploymnet in apps/v1'],
-    ['two objects without --- between them', ONE, { 'a/x.yaml': object('v1', 'Secret') + object('v1', 'ConfigMap') }, 'has a second kind at line 6'],
-    ['the cluster file', '{ manifests: { a: { path: . } } }', { 'cluster.yaml': clusterText() }, 'cluster.yaml is a file of kubewright'],
+    [
+      'a number that would lose digits',
+      ONE,
+      { 'a/x.yaml': object('example.com/v1', 'Cart', 'id: 9223372036854775807') },
+      'more than 15 digits',
+    ],
+    [
+      'a remote base',
+      ONE,
+      { 'a/kustomization.yaml': 'resources: [https://example.com/base]' },
+      'is not on your workstation',
+    ],
+    [
+      'a removed API',
+      ONE,
+      { 'a/x.yaml': object('policy/v1beta1', 'PodDisruptionBudget') },
+      'policy/v1beta1, which Kubernetes 1.36.3 does not serve',
+    ],
+    [
+      'a wrong API group',
+      ONE,
+      { 'a/x.yaml': object('app/v1', 'Deployment') },
+      'app/v1, which Kubernetes 1.36.3 does not serve',
+    ],
+    [
+      'a wrong kind',
+      ONE,
+      { 'a/x.yaml': object('apps/v1', 'Deploymnet') },
+      'Kubernetes 1.36.3 has no kind Deploymnet in apps/v1',
+    ],
+    [
+      'two objects without --- between them',
+      ONE,
+      { 'a/x.yaml': object('v1', 'Secret') + object('v1', 'ConfigMap') },
+      'has a second kind at line 6',
+    ],
+    [
+      'the cluster file',
+      '{ manifests: { a: { path: . } } }',
+      { 'cluster.yaml': clusterText() },
+      'cluster.yaml is a file of kubewright',
+    ],
     ['a chart as manifests', ONE, { 'a/Chart.yaml': 'apiVersion: v2' }, 'belongs to a chart'],
     ['a kustomization in a subfolder', ONE, { 'a/base/kustomization.yaml': 'resources: []' }, 'is a kustomization'],
-    ['a file that SOPS has encrypted', ONE, { 'a/x.yaml': object('v1', 'Secret', 'sops: { mac: x }') }, 'is encrypted with SOPS'],
-    ['an image that the bundle lacks', ONE, { 'a/x.yaml': pod('image: "web:1"') }, 'the bundle lacks the image docker.io/library/web:1', offline],
-    ['an image that is always pulled', ONE, { 'a/x.yaml': pod('image: web') }, 'imagePullPolicy: Always', { ...offline, ownImages: ['docker.io/library/web:latest'] }],
+    [
+      'a file that SOPS has encrypted',
+      ONE,
+      { 'a/x.yaml': object('v1', 'Secret', 'sops: { mac: x }') },
+      'is encrypted with SOPS',
+    ],
+    [
+      'an image that the bundle lacks',
+      ONE,
+      { 'a/x.yaml': pod('image: "web:1"') },
+      'the bundle lacks the image docker.io/library/web:1',
+      offline,
+    ],
+    [
+      'an image that is always pulled',
+      ONE,
+      { 'a/x.yaml': pod('image: web') },
+      'imagePullPolicy: Always',
+      { ...offline, ownImages: ['docker.io/library/web:latest'] },
+    ],
   ])('%s', async (...[, addons, files, words, changes]) => {
     const error = await plan(entriesOf(addons, files).entries, changes).then(
       () => ({ message: 'no error', details: [] }),
@@ -126,7 +201,11 @@ it('nodes pull the images that the lock pins, and old ones are unpinned', async 
   const pin = (tag: string) => ({ name: `docker.io/library/web:${tag}`, digest: `sha256:${tag.repeat(64)}` });
   const locked = [{ name: 'a', images: ['1', '2'].map((tag) => ({ ...pin(tag), architecture: 'amd64' })) }];
   const about = { ...(await plan(entries)).work[0]!.about, pinned: [pin('1').name] };
-  const { images, pins, work } = await plan(entries, { locked, architectures: ['amd64'], records: { a: { about, digest: 'old', objects: [], pending: [] } } });
+  const { images, pins, work } = await plan(entries, {
+    locked,
+    architectures: ['amd64'],
+    records: { a: { about, digest: 'old', objects: [], pending: [] } },
+  });
   expect(images.get('amd64')?.get('images-addon/a')).toMatchObject({ sha256: '', images: [pin('2')] });
   expect([pins[0]?.images?.length, work[0]?.released]).toEqual([1, [pin('1').name]]);
 });
@@ -139,21 +218,31 @@ it('CRDs, namespaces and claims each need their own --allow', () => {
     ['v1', 'Secret'],
   ].map(([apiVersion = '', kind = '']) => ({ object: { apiVersion, kind, name: 'one' }, path: '', uid: '' }));
   const needed = deletionConsents('shop', doomed, NOTHING_LIVE);
-  expect(checkAddonConsents(needed, PREVIEW, () => undefined)).toEqual(['--allow delete-crds=shop', '--allow delete-namespaces=shop', '--allow delete-claims=shop']);
-  const run = (allowed: readonly { readonly code: string; readonly node?: string }[]) => () => checkAddonConsents(needed, { kind: 'run', consents: { allowed } }, () => undefined);
+  expect(checkAddonConsents(needed, PREVIEW, () => undefined)).toEqual([
+    '--allow delete-crds=shop',
+    '--allow delete-namespaces=shop',
+    '--allow delete-claims=shop',
+  ]);
+  const run = (allowed: readonly { readonly code: string; readonly node?: string }[]) => () =>
+    checkAddonConsents(needed, { kind: 'run', consents: { allowed } }, () => undefined);
   expect(run(needed.map(({ code }) => ({ code })))).toThrow('nothing was changed');
   expect(run(needed.slice(1).map(({ code }) => ({ code, node: 'shop' })))).toThrow('nothing was changed');
   expect(run(needed.map(({ code }) => ({ code, node: 'shop' })))).not.toThrow();
 });
 
 it('--allow skip-hooks needs the name of the add-on', () => {
-  const consents = { allowed: [{ code: 'skip-hooks', node: 'shop' }, { code: 'skip-hooks' }, { code: 'remove-addon', node: 'other' }] };
+  const consents = {
+    allowed: [{ code: 'skip-hooks', node: 'shop' }, { code: 'skip-hooks' }, { code: 'remove-addon', node: 'other' }],
+  };
   expect(() => checkConsents({ nodes: [] }, consents)).not.toThrow();
   expect([addonsWithoutHooks({ kind: 'run', consents }), addonsWithoutHooks(PREVIEW)]).toEqual([['shop'], []]);
 });
 
 it('manifests are read as Kubernetes reads them', () => {
-  const [read] = parseObjects(object('v1', 'Pod', 'spec: { mode: 0644, enabled: yes, day: 2026-01-31, time: 12:30, sign: = }'), { addon: 'a', file: 'x' });
+  const [read] = parseObjects(
+    object('v1', 'Pod', 'spec: { mode: 0644, enabled: yes, day: 2026-01-31, time: 12:30, sign: = }'),
+    { addon: 'a', file: 'x' },
+  );
   expect(read?.['spec']).toEqual({ mode: 420, enabled: true, day: '2026-01-31', time: '12:30', sign: '=' });
 });
 
@@ -170,9 +259,15 @@ it.each([
 });
 
 it('an object from kubectl get loses the fields of its old cluster', async () => {
-  const exported = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: one, uid: u1, resourceVersion: "5", generation: 2, creationTimestamp: null, managedFields: [{}] }';
+  const exported =
+    'apiVersion: v1\nkind: ConfigMap\nmetadata: ' +
+    '{ name: one, uid: u1, resourceVersion: "5", generation: 2, creationTimestamp: null, managedFields: [{}] }';
   const { given } = await plan(entriesOf(ONE, { 'a/x.yaml': exported }).entries);
-  expect(JSON.parse(String(given.get(addonSlot('a', 'objects').slot)))).toEqual({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'one', namespace: 'default' } });
+  expect(JSON.parse(String(given.get(addonSlot('a', 'objects').slot)))).toEqual({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'one', namespace: 'default' },
+  });
 });
 
 it("an editor's hidden link is ignored, but no other broken link", async () => {
@@ -184,13 +279,22 @@ it("an editor's hidden link is ignored, but no other broken link", async () => {
 });
 
 it('the plan names an item of ignore that matches no object', async () => {
-  const ignore = ['kind: pod', 'kind: Pod', 'kind: Pod, name: two'].map((objects) => `{ ${objects}, fields: [spec.priority] }`).join(', ');
-  const { changes } = await plan(entriesOf(`{ manifests: { a: { path: a, ignore: [${ignore}] } } }`, { 'a/x.yaml': pod('image: "web:1"') }).entries);
-  expect(changes[0]?.notes).toEqual(['ignore has no effect for pod, because the add-on has no such object', expect.stringContaining('for Pod two,')]);
+  const ignore = ['kind: pod', 'kind: Pod', 'kind: Pod, name: two']
+    .map((objects) => `{ ${objects}, fields: [spec.priority] }`)
+    .join(', ');
+  const { changes } = await plan(
+    entriesOf(`{ manifests: { a: { path: a, ignore: [${ignore}] } } }`, { 'a/x.yaml': pod('image: "web:1"') }).entries,
+  );
+  expect(changes[0]?.notes).toEqual([
+    'ignore has no effect for pod, because the add-on has no such object',
+    expect.stringContaining('for Pod two,'),
+  ]);
 });
 
 it('a backup gets local charts, values and the bases of kustomizations, and no secret values', async () => {
-  const addons = '{ charts: { shop: { chart: shop, valuesFiles: [values.yaml], secretValues: { key: { fromFile: key } } } }, manifests: { a: { path: a }, gone: { path: gone } } }';
+  const addons =
+    '{ charts: { shop: { chart: shop, valuesFiles: [values.yaml], secretValues: { key: { fromFile: key } } } }, ' +
+    'manifests: { a: { path: a }, gone: { path: gone } } }';
   const files = {
     'shop/Chart.yaml': '',
     'shop/.git/HEAD': '',

@@ -3,10 +3,8 @@ import type { Architecture, ByArchitecture } from '../../catalogue/architectures
 import type { AddonChangeJson } from '../../contract/addon-change.ts';
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { AddonRecords } from '../facts/addon-records.ts';
-import { recordIn } from '../facts/addon-records.ts';
-import type { LiveAddons } from '../facts/live-addons.ts';
-import { NOTHING_LIVE } from '../facts/live-addons.ts';
+import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
+import { NOTHING_LIVE, type LiveAddons } from '../facts/live-addons.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import { kindsIn, stableKinds } from '../../model/api-kinds.ts';
@@ -14,20 +12,24 @@ import type { SlotId } from '../../plan/plan.ts';
 import type { AddonWork } from '../../planners/planning/addon-work.ts';
 import type { AddonConsent } from '../../app/consents/addon-consents.ts';
 import { readInputs } from './addon-inputs.ts';
-import type { SupplyContext } from './addon-supply.ts';
-import { openSupply } from './addon-supply.ts';
+import { openSupply, type SupplyContext } from './addon-supply.ts';
 import { afterComparison, rememberComparison } from './comparisons.ts';
-import type { Offline, Prepared } from './entry-about.ts';
-import { offlineProblems, prepare } from './entry-about.ts';
+import { offlineProblems, prepare, type Offline, type Prepared } from './entry-about.ts';
 import { judgeAddons } from './judge-addons.ts';
 import { readDryRuns, readLive } from './read-addons.ts';
 import { renderAll } from './render-all.ts';
 import type { Rendering } from './rendering.ts';
-import type { Standing } from './standing.ts';
-import { standingOf } from './standing.ts';
+import { standingOf, type Standing } from './standing.ts';
 import type { Verdict } from './verdict.ts';
-import type { Owner } from './whole-problems.ts';
-import { movedEntry, objectsLeavingCharts, ownerOf, secondPlugins, sharedObjects, unservedObjects } from './whole-problems.ts';
+import {
+  movedEntry,
+  objectsLeavingCharts,
+  ownerOf,
+  secondPlugins,
+  sharedObjects,
+  unservedObjects,
+  type Owner,
+} from './whole-problems.ts';
 
 export interface AddonRequest extends SupplyContext, Offline {
   readonly entries: readonly AddonEntry[];
@@ -60,8 +62,9 @@ export interface AddonPlan {
 }
 
 /**
- * Compares the charts and manifests with the cluster, and changes nothing. It takes one round trip, a second one if some add-on has to be rendered, and two
- * more for a takeover. Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
+ * Compares the charts and manifests with the cluster, and changes nothing. It takes one round trip, a second one if
+ * some add-on has to be rendered, and two more for a takeover.
+ * Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
  */
 export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   const { entries, records, host, workshop, bundle, kubernetes, withoutHooks, allowedDeletions, comparisons } = request;
@@ -71,23 +74,41 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
     host === undefined ? NOTHING_LIVE : readLive(host, request, signal),
     Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry)))),
   ]);
-  const standings = await Promise.all(inputs.map((each) => afterComparison(comparisons, standingOf(each, recordIn(records, each.entry.name), live))));
+  const standings = await Promise.all(
+    inputs.map((each) => afterComparison(comparisons, standingOf(each, recordIn(records, each.entry.name), live))),
+  );
   const due = standings.filter(({ state }) => state !== 'current');
   if (due.length > 0) request.onProgress(`rendering ${due.map(({ inputs: { entry } }) => entry.name).join(', ')}`);
   const now = await renderFor(kubernetes, due, live, request);
-  const prepared = standings.map((each) => prepare(each, now.renderings.get(each.inputs.entry.name), { supply, isBundled: bundle !== undefined }));
+  const prepared = standings.map((each) =>
+    prepare(each, now.renderings.get(each.inputs.entry.name), { supply, isBundled: bundle !== undefined }),
+  );
   refuse([...now.problems, ...problemsOf(prepared, live, request)]);
   for (const version of request.upgradesTo) await checkUpgrade(version, standings, live, request);
-  const rendered = prepared.flatMap((each) => (each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }]));
+  const rendered = prepared.flatMap((each) =>
+    each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }],
+  );
   const dryRuns = host === undefined ? new Map() : await readDryRuns(host, rendered, live, signal);
-  const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined, withoutHooks, allowedDeletions });
+  const verdicts = judgeAddons(prepared, {
+    records,
+    live,
+    dryRuns,
+    isRunning: host !== undefined,
+    withoutHooks,
+    allowedDeletions,
+  });
   refuse(verdicts.flatMap(({ problems }) => problems));
-  const unchanged = standings.filter(({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work));
+  const unchanged = standings.filter(
+    ({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work),
+  );
   await Promise.all(unchanged.map((each) => rememberComparison(comparisons, each)));
   const pins = prepared.flatMap(({ pin }) => pin ?? []);
   return {
     work: verdicts.map(({ work }) => work),
-    changes: verdicts.map((verdict) => ({ ...verdict.change, notes: [...verdict.change.notes, ...notesOf(verdict, request)] })),
+    changes: verdicts.map((verdict) => ({
+      ...verdict.change,
+      notes: [...verdict.change.notes, ...notesOf(verdict, request)],
+    })),
     consents: verdicts.flatMap(({ consents }) => consents),
     given: new Map(verdicts.flatMap(({ given }) => given)),
     pins,
@@ -107,12 +128,23 @@ async function renderFor(
     target,
     workshop,
   );
-  return { renderings, problems: [...renderings].flatMap(([name, rendering]) => unservedObjects(name, rendering, target)) };
+  return {
+    renderings,
+    problems: [...renderings].flatMap(([name, rendering]) => unservedObjects(name, rendering, target)),
+  };
 }
 
 /** The new owner of an add-on that was handed over has its own files. */
-async function checkUpgrade(version: string, standings: readonly Standing[], live: LiveAddons, request: AddonRequest): Promise<void> {
-  const own = standings.filter(({ inputs, state }) => !(inputs.entry.isBootstrapOnly && state === 'current') && (version !== request.kubernetes || state === 'current'));
+async function checkUpgrade(
+  version: string,
+  standings: readonly Standing[],
+  live: LiveAddons,
+  request: AddonRequest,
+): Promise<void> {
+  const own = standings.filter(
+    ({ inputs, state }) =>
+      !(inputs.entry.isBootstrapOnly && state === 'current') && (version !== request.kubernetes || state === 'current'),
+  );
   if (own.length === 0) return;
   request.onProgress(`checking the add-ons against Kubernetes ${version}`);
   refuse((await renderFor(version, own, live, request)).problems);
@@ -145,7 +177,11 @@ function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest): readonly
   const { entry } = work;
   const hasSecrets = entry.type === 'chart' && entry.secretValues.length > 0;
   return [
-    ...(entry.isPreset && entry.isNetwork ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright'] : []),
-    ...(hasSecrets && !encryptsSecrets ? ['etcd stores its secret values unencrypted. To change that, add encrypted-secrets to spec.defaults'] : []),
+    ...(entry.isPreset && entry.isNetwork
+      ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright']
+      : []),
+    ...(hasSecrets && !encryptsSecrets
+      ? ['etcd stores its secret values unencrypted. To change that, add encrypted-secrets to spec.defaults']
+      : []),
   ];
 }

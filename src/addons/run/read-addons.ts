@@ -1,15 +1,17 @@
-import type { AddonRecords } from '../facts/addon-records.ts';
-import { recordIn } from '../facts/addon-records.ts';
-import type { DryRun, DryRunRequest } from '../facts/dry-run.ts';
-import { dryRunScript, parseDryRuns } from '../facts/dry-run.ts';
-import type { LiveAddons, ReleaseName } from '../facts/live-addons.ts';
-import { liveAddonsScript, parseLiveAddons, releaseKey } from '../facts/live-addons.ts';
+import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
+import { dryRunScript, parseDryRuns, type DryRun, type DryRunRequest } from '../facts/dry-run.ts';
+import {
+  liveAddonsScript,
+  parseLiveAddons,
+  releaseKey,
+  type LiveAddons,
+  type ReleaseName,
+} from '../facts/live-addons.ts';
 import { parseReleaseManifests, releaseManifestsScript } from '../facts/release-manifests.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import { apiPathIn, placed } from '../../model/api-kinds.ts';
-import type { ApiObject } from '../../model/api-object.ts';
-import { identityOf, refOf } from '../../model/api-object.ts';
+import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { managerOf } from '../../shell/addon-shell.ts';
 import type { Rendered } from './judge-apply.ts';
 import { lingeringHooks } from './lingering-hooks.ts';
@@ -25,14 +27,19 @@ interface Addons {
 
 /** The releases that a run may upgrade or uninstall. */
 function managedReleases({ entries, records }: Addons): readonly ReleaseName[] {
-  const gone = Object.entries(records).flatMap(([name, { about }]) => (entries.some((entry) => entry.name === name) ? [] : [{ ...about, name }]));
-  const isUnfinished = (name: string): boolean => entries.some((entry) => entry.name === name) && recordIn(records, name)?.digest === '';
-  return [...entries, ...gone].filter(({ name, type, isBootstrapOnly }) => type === 'chart' && (!isBootstrapOnly || isUnfinished(name)));
+  const gone = Object.entries(records).flatMap(([name, { about }]) =>
+    entries.some((entry) => entry.name === name) ? [] : [{ ...about, name }],
+  );
+  const isUnfinished = (name: string): boolean =>
+    entries.some((entry) => entry.name === name) && recordIn(records, name)?.digest === '';
+  return [...entries, ...gone].filter(
+    ({ name, type, isBootstrapOnly }) => type === 'chart' && (!isBootstrapOnly || isUnfinished(name)),
+  );
 }
 
 /**
- * One round trip to a control plane. It takes two more if somebody else has made the last revision of a release. No record lists its objects, but Helm would delete
- * those that the next revision lacks.
+ * One round trip to a control plane. It takes two more if somebody else has made the last revision of a release.
+ * No record lists its objects, but Helm would delete those that the next revision lacks.
  */
 export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal: AbortSignal): Promise<LiveAddons> {
   const read = (script: string): Promise<string> => host.read(script, { signal, timeoutMs: LIVE_TIMEOUT_MS });
@@ -43,26 +50,48 @@ export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal:
   const inherited = new Map(
     foreign.map((release, index) => {
       const objects = parseObjects(manifests[index] ?? '', { addon: release.name, file: 'its installed release' });
-      return [releaseKey(release), objects.map((object) => refOf(placed(object, release.namespace, live.kinds)))] as const;
+      return [
+        releaseKey(release),
+        objects.map((object) => refOf(placed(object, release.namespace, live.kinds))),
+      ] as const;
     }),
   );
-  return { ...parseLiveAddons(await read(liveAddonsScript(addons.records, { more: [...inherited.values()].flat() }))), inherited };
+  return {
+    ...parseLiveAddons(await read(liveAddonsScript(addons.records, { more: [...inherited.values()].flat() }))),
+    inherited,
+  };
 }
 
 /** Helm adds these to every object of a release. */
 function withHelmMarks(object: ApiObject, { name, namespace }: Rendered['inputs']['entry']): ApiObject {
   const { labels, annotations } = object.metadata;
   const marks = { 'meta.helm.sh/release-name': name, 'meta.helm.sh/release-namespace': namespace };
-  return { ...object, metadata: { ...object.metadata, labels: { ...labels, 'app.kubernetes.io/managed-by': 'Helm' }, annotations: { ...annotations, ...marks } } };
+  return {
+    ...object,
+    metadata: {
+      ...object.metadata,
+      labels: { ...labels, 'app.kubernetes.io/managed-by': 'Helm' },
+      annotations: { ...annotations, ...marks },
+    },
+  };
 }
 
 /** Tries all objects of kinds that the cluster serves, in one round trip. By `identityOf`. */
-export async function readDryRuns(host: Pick<Host, 'read'>, all: readonly Rendered[], { kinds }: LiveAddons, signal: AbortSignal): Promise<ReadonlyMap<string, DryRun>> {
+export async function readDryRuns(
+  host: Pick<Host, 'read'>,
+  all: readonly Rendered[],
+  { kinds }: LiveAddons,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, DryRun>> {
   const hooks = all.flatMap(lingeringHooks).map((object) => ({ object, manager: 'helm' }));
   const requests = all
     .flatMap(({ inputs: { entry }, rendering: { first, others } }) => [
       ...first.map((object) => ({ object, manager: managerOf(entry.name) })),
-      ...others.map((object) => (entry.type === 'chart' ? { object: withHelmMarks(object, entry), manager: 'helm' } : { object, manager: managerOf(entry.name) })),
+      ...others.map((object) =>
+        entry.type === 'chart'
+          ? { object: withHelmMarks(object, entry), manager: 'helm' }
+          : { object, manager: managerOf(entry.name) },
+      ),
     ])
     .concat(hooks)
     .flatMap((request): readonly DryRunRequest[] => {
@@ -70,6 +99,11 @@ export async function readDryRuns(host: Pick<Host, 'read'>, all: readonly Render
       return path === undefined ? [] : [{ ...request, path }];
     });
   if (requests.length === 0) return new Map();
-  const runs = parseDryRuns(await host.read(dryRunScript(requests), { signal, timeoutMs: DRY_RUN_TIMEOUT_MS }), requests.length);
-  return new Map(runs.map((run, index) => [requests[index] === undefined ? '' : identityOf(refOf(requests[index].object)), run]));
+  const runs = parseDryRuns(
+    await host.read(dryRunScript(requests), { signal, timeoutMs: DRY_RUN_TIMEOUT_MS }),
+    requests.length,
+  );
+  return new Map(
+    runs.map((run, index) => [requests[index] === undefined ? '' : identityOf(refOf(requests[index].object)), run]),
+  );
 }

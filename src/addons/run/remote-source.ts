@@ -9,13 +9,14 @@ import { allowMissing } from '../../util/allow-missing.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { writeWhole } from '../../app/files/write-whole.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
-import type { Workshop } from './workshop.ts';
-import { complaintOf } from './workshop.ts';
+import { complaintOf, type Workshop } from './workshop.ts';
 
 /** Names a chart or a file that is downloaded, in locks and bundles. Undefined for other sources. */
 export function remoteName({ from }: AddonEntry): string | undefined {
   if (from.at === 'url') return from.url;
-  return from.at === 'remote' ? `${from.repository === undefined ? '' : `${from.repository} `}${from.chart} ${from.version}` : undefined;
+  return from.at === 'remote'
+    ? `${from.repository === undefined ? '' : `${from.repository} `}${from.chart} ${from.version}`
+    : undefined;
 }
 
 export interface Fetching {
@@ -27,18 +28,29 @@ export interface Fetching {
   readonly onProgress: (line: string) => void;
 }
 
-/** The bytes of a remote source, from the cache if possible. Throws `artifact-failed`, or `lock-unfit` if its publisher has replaced it. */
-export async function fetchRemote(entry: AddonEntry, { workshop, pinned, isUpdate, onProgress }: Fetching): Promise<Buffer> {
+/**
+ * The bytes of a remote source, from the cache if possible.
+ * Throws `artifact-failed`, or `lock-unfit` if its publisher has replaced it.
+ */
+export async function fetchRemote(
+  entry: AddonEntry,
+  { workshop, pinned, isUpdate, onProgress }: Fetching,
+): Promise<Buffer> {
   const name = remoteName(entry) ?? '';
   const path = join(cacheRoot(), 'addons', sha256(name));
   const cached = isUpdate === true ? undefined : await readFile(path).catch(allowMissing);
   if (cached !== undefined && (pinned === undefined || sha256(cached) === pinned)) return cached;
   onProgress(`downloading ${name}`);
-  const bytes = entry.from.at === 'remote' ? await pullChart(entry.name, entry.from, workshop) : await downloadFile(name, workshop);
+  const bytes =
+    entry.from.at === 'remote' ? await pullChart(entry.name, entry.from, workshop) : await downloadFile(name, workshop);
   if (pinned !== undefined && sha256(bytes) !== pinned)
-    throw new AppError('lock-unfit', `${name} has the sha256 ${sha256(bytes)}, but the lock has ${pinned}; no machine was changed`, {
-      hint: 'find out why its publisher has replaced it. To accept it, run kubewright artifacts lock --update',
-    });
+    throw new AppError(
+      'lock-unfit',
+      `${name} has the sha256 ${sha256(bytes)}, but the lock has ${pinned}; no machine was changed`,
+      {
+        hint: 'find out why its publisher has replaced it. To accept it, run kubewright artifacts lock --update',
+      },
+    );
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await writeWhole(path, bytes, { mode: 0o600, replace: true });
   return bytes;
@@ -46,19 +58,41 @@ export async function fetchRemote(entry: AddonEntry, { workshop, pinned, isUpdat
 
 async function downloadFile(url: string, workshop: Workshop): Promise<Buffer> {
   const path = join(await workshop.folder(), 'file');
-  await downloadUnchecked(url.startsWith(`${publicSites.github}/`) ? addressAt(sitesHere(), url) : url, path, { signal: workshop.signal });
+  await downloadUnchecked(url.startsWith(`${publicSites.github}/`) ? addressAt(sitesHere(), url) : url, path, {
+    signal: workshop.signal,
+  });
   return readFile(path);
 }
 
 /** The login goes through Helm's files of settings, because other users can read the arguments of a program. */
-async function pullChart(addon: string, { repository, chart, version, login, caFile, isPlainHttp }: RemoteChart, workshop: Workshop): Promise<Buffer> {
+async function pullChart(
+  addon: string,
+  { repository, chart, version, login, caFile, isPlainHttp }: RemoteChart,
+  workshop: Workshop,
+): Promise<Buffer> {
   const folder = await workshop.folder();
   const [config, out] = [join(folder, 'config.json'), join(folder, 'out')];
-  const account = login && { username: login.username, password: secretOf(login.password, `the password for the chart ${addon}`) };
-  const auths = account && { [new URL(repository ?? chart).host]: { auth: Buffer.from(`${account.username}:${account.password}`).toString('base64') } };
-  const settings = repository === undefined ? { auths: auths ?? {} } : { repositories: [{ name: 'source', url: repository, caFile, ...account }] };
+  const account = login && {
+    username: login.username,
+    password: secretOf(login.password, `the password for the chart ${addon}`),
+  };
+  const auths = account && {
+    [new URL(repository ?? chart).host]: {
+      auth: Buffer.from(`${account.username}:${account.password}`).toString('base64'),
+    },
+  };
+  const settings =
+    repository === undefined
+      ? { auths: auths ?? {} }
+      : { repositories: [{ name: 'source', url: repository, caFile, ...account }] };
   await Promise.all([writeFile(config, JSON.stringify(settings), { mode: 0o600 }), mkdir(out)]);
-  const pull = ['pull', `--version=${version}`, `--destination=${out}`, `--content-cache=${folder}`, ...(isPlainHttp === true ? ['--plain-http'] : [])];
+  const pull = [
+    'pull',
+    `--version=${version}`,
+    `--destination=${out}`,
+    `--content-cache=${folder}`,
+    ...(isPlainHttp === true ? ['--plain-http'] : []),
+  ];
   const ofRepository = [`--repository-config=${config}`, `--repository-cache=${folder}`];
   const commands =
     repository === undefined
@@ -70,11 +104,15 @@ async function pullChart(addon: string, { repository, chart, version, login, caF
   for (const words of commands) {
     const result = await workshop.run('helm', words);
     if (result.exitCode !== 0)
-      throw new AppError('artifact-failed', `the chart ${chart} ${version} of the add-on ${addon} could not be downloaded`, {
-        details: complaintOf({ ...result, stderr: `${result.stdout}\n${result.stderr}` }),
-        hint: 'check its address, its version and the login',
-        retry: 'safe',
-      });
+      throw new AppError(
+        'artifact-failed',
+        `the chart ${chart} ${version} of the add-on ${addon} could not be downloaded`,
+        {
+          details: complaintOf({ ...result, stderr: `${result.stdout}\n${result.stderr}` }),
+          hint: 'check its address, its version and the login',
+          retry: 'safe',
+        },
+      );
   }
   const [file = ''] = await readdir(out);
   return readFile(join(out, file));

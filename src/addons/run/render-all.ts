@@ -1,6 +1,5 @@
 import { inOrderOfNeeds, neededBy } from '../../model/addon-entry.ts';
-import type { ApiKind } from '../../model/api-kinds.ts';
-import { kindsDefinedBy, placed } from '../../model/api-kinds.ts';
+import { kindsDefinedBy, placed, type ApiKind } from '../../model/api-kinds.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import type { AddonInputs } from './addon-inputs.ts';
 import { objectsOf } from './judge-apply.ts';
@@ -13,15 +12,28 @@ export interface ToRender {
   readonly isUpgrade: boolean;
 }
 
-/** Renders add-ons side by side, by name. A chart sees the kinds of the add-ons that it needs, as it will during the run. */
-export async function renderAll(some: readonly ToRender[], target: Omit<RenderTarget, 'isUpgrade'>, workshop: Workshop): Promise<ReadonlyMap<string, Rendering>> {
+/**
+ * Renders add-ons side by side, by name. A chart sees the kinds of the add-ons that it needs,
+ * as it will during the run.
+ */
+export async function renderAll(
+  some: readonly ToRender[],
+  target: Omit<RenderTarget, 'isUpgrade'>,
+  workshop: Workshop,
+): Promise<ReadonlyMap<string, Rendering>> {
   const entries = some.map((each) => ({ ...each, name: each.inputs.entry.name, needs: each.inputs.entry.needs }));
   const started = new Map<string, Promise<Rendering>>();
   for (const entry of inOrderOfNeeds(entries)) {
     const before = Promise.all([...neededBy([entry], entries)].flatMap((name) => started.get(name) ?? []));
     started.set(
       entry.name,
-      before.then((needed) => renderAddon(entry.inputs, { ...target, kinds: [...target.kinds, ...definedBy(needed)], isUpgrade: entry.isUpgrade }, workshop)),
+      before.then((needed) =>
+        renderAddon(
+          entry.inputs,
+          { ...target, kinds: [...target.kinds, ...definedBy(needed)], isUpgrade: entry.isUpgrade },
+          workshop,
+        ),
+      ),
     );
   }
   // All programs end before the first error removes their folder.
@@ -33,4 +45,5 @@ export async function renderAll(some: readonly ToRender[], target: Omit<RenderTa
   return new Map(renderings.map(([name, rendering]) => [name, { ...rendering, others: rendering.others.map(place) }]));
 }
 
-const definedBy = (renderings: readonly Rendering[]): readonly ApiKind[] => kindsDefinedBy(renderings.flatMap(objectsOf));
+const definedBy = (renderings: readonly Rendering[]): readonly ApiKind[] =>
+  kindsDefinedBy(renderings.flatMap(objectsOf));

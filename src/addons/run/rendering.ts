@@ -25,7 +25,10 @@ export interface Rendering {
   readonly hooks: readonly ApiObject[];
   /** Fields that differ in every rendering. */
   readonly random: readonly FieldRef[];
-  /** Fields that depend on secret values, by `fieldId`, or `*` for all. A path ends with a wildcard where a key depends on them. */
+  /**
+   * Fields that depend on secret values, by `fieldId`, or `*` for all.
+   * A path ends with a wildcard where a key depends on them.
+   */
   readonly hidden: readonly string[];
   readonly archive?: Buffer;
   readonly withoutIgnored?: string | undefined;

@@ -10,14 +10,18 @@ import { addonActions } from '../plan/addon-actions.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { AddonPlan, AddonRequest } from './plan-addons.ts';
-import { planAddons } from './plan-addons.ts';
+import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
 import { Workshop } from './workshop.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-addons-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
-const settings = (rest: object): object => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings', namespace: 'shop' }, ...rest });
+const settings = (rest: object): object => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'settings', namespace: 'shop' },
+  ...rest,
+});
 
 /** What a control plane has of the ConfigMap `settings` and of the release `shop`. */
 interface Seen {
@@ -33,8 +37,17 @@ interface Seen {
 function answerOf({ listing = '', status, secrets = '', live = {}, applied = live, conflict }: Seen): string {
   const packed = (body: object): string => gzipSync(`${JSON.stringify(body)}\n#200\n`).toString('base64');
   const resources = [{ resource: 'configmaps', scope: 'Namespaced', responseKind: { kind: 'ConfigMap' } }];
-  const labels = { name: 'shop', version: '1', status, 'kubewright.dev/revision': '1', 'kubewright.dev/secret-values': sha256(secrets).slice(0, 32) };
-  const causes = conflict === undefined ? [] : [{ reason: 'FieldManagerConflict', field: conflict, message: 'conflict with "kubectl"' }];
+  const labels = {
+    name: 'shop',
+    version: '1',
+    status,
+    'kubewright.dev/revision': '1',
+    'kubewright.dev/secret-values': sha256(secrets).slice(0, 32),
+  };
+  const causes =
+    conflict === undefined
+      ? []
+      : [{ reason: 'FieldManagerConflict', field: conflict, message: 'conflict with "kubectl"' }];
   const sections = {
     objects: listing,
     releases: JSON.stringify({ items: status === undefined ? [] : [{ metadata: { namespace: 'shop', labels } }] }),
@@ -45,7 +58,10 @@ function answerOf({ listing = '', status, secrets = '', live = {}, applied = liv
     polite: packed({ kind: 'Status', details: { causes } }),
     forced: packed(settings(applied)),
   };
-  const fields = Object.entries(sections).map(([name, text]) => ({ [name]: Buffer.from(text).toString('base64'), [`${name}.exit`]: 0 }));
+  const fields = Object.entries(sections).map(([name, text]) => ({
+    [name]: Buffer.from(text).toString('base64'),
+    [`${name}.exit`]: 0,
+  }));
   return JSON.stringify(Object.assign({}, ...fields));
 }
 
@@ -55,19 +71,43 @@ class Site {
   roundTrips = 0;
 
   constructor(files: Readonly<Record<string, string>>) {
-    const helm = `#!/bin/sh\n[ "$1" = template ] || exit 0\nkey=$(sed -n 's/.*"key":"\\([^"]*\\)".*/\\1/p')\n! grep -qs "^$key$" "\${0%/*}/rejected" || exit 1\nsed "s/KEY/$key/g" "\${0%/*}/template"\n`;
+    const helm =
+      `#!/bin/sh\n[ "$1" = template ] || exit 0\nkey=$(sed -n 's/.*"key":"\\([^"]*\\)".*/\\1/p')\n` +
+      '! grep -qs "^$key$" "${0%/*}/rejected" || exit 1\nsed "s/KEY/$key/g" "${0%/*}/template"\n';
     mkdirSync(join(this.folder, 'base'));
-    for (const [name, text] of Object.entries({ helm, 'shop.tgz': '', ...files })) writeFileSync(join(this.folder, name), text, { mode: 0o700 });
+    for (const [name, text] of Object.entries({ helm, 'shop.tgz': '', ...files }))
+      writeFileSync(join(this.folder, name), text, { mode: 0o700 });
   }
 
   async plan(addons: string, seen: Seen | undefined, changes: Partial<AddonRequest> = {}): Promise<AddonPlan> {
-    const result = loadCluster(clusterText({ spec: `addons: ${addons}` }), join(this.folder, 'cluster.yaml'), loadOptions);
+    const result = loadCluster(
+      clusterText({ spec: `addons: ${addons}` }),
+      join(this.folder, 'cluster.yaml'),
+      loadOptions,
+    );
     if (!result.ok) throw new Error(JSON.stringify(result.problems));
     this.roundTrips = 0;
     const host = seen && { read: async (): Promise<string> => ((this.roundTrips += 1), answerOf(seen)) };
     await using workshop = new Workshop(async () => join(this.folder, 'helm'), new AbortController().signal);
-    const usual = { records: {}, kubernetes: '1.36.3', upgradesTo: [], builtIn: [], architectures: [], encryptsSecrets: true, ownImages: [], registries: [], locked: [] };
-    return await planAddons({ ...usual, entries: result.cluster.addonEntries ?? [], host, workshop, onProgress: () => undefined, ...changes });
+    const usual = {
+      records: {},
+      kubernetes: '1.36.3',
+      upgradesTo: [],
+      builtIn: [],
+      architectures: [],
+      encryptsSecrets: true,
+      ownImages: [],
+      registries: [],
+      locked: [],
+    };
+    return await planAddons({
+      ...usual,
+      entries: result.cluster.addonEntries ?? [],
+      host,
+      workshop,
+      onProgress: () => undefined,
+      ...changes,
+    });
   }
 
   /** The record after an installation. */
@@ -81,9 +121,18 @@ describe('a secret value', () => {
   const SHOP = '{ charts: { shop: { chart: shop.tgz, namespace: shop, secretValues: { key: { fromFile: key } } } } }';
 
   /** The plan that changes it from `Old.77`. */
-  async function rotation(fieldsOf: (key: string) => object, files: Readonly<Record<string, string>>, conflict?: string): Promise<AddonPlan> {
+  async function rotation(
+    fieldsOf: (key: string) => object,
+    files: Readonly<Record<string, string>>,
+    conflict?: string,
+  ): Promise<AddonPlan> {
     const site = new Site({ template: JSON.stringify(settings(fieldsOf('KEY'))), ...files });
-    const seen = { status: 'deployed', live: fieldsOf('Old.77'), applied: fieldsOf(files['key']!), ...(conflict !== undefined && { conflict }) };
+    const seen = {
+      status: 'deployed',
+      live: fieldsOf('Old.77'),
+      applied: fieldsOf(files['key']!),
+      ...(conflict !== undefined && { conflict }),
+    };
     return site.plan(SHOP, seen, { records: await site.records(SHOP) });
   }
 
@@ -106,24 +155,41 @@ describe('a secret value', () => {
 
   it("stays out of the record's list of fields, which still shows a manual edit", async () => {
     const site = new Site({ template: JSON.stringify(settings({ data: { KEY: 'admin' } })), key: 'N.88' });
-    const listing = (data: object): string => `v1\tConfigMap\tshop\tset"tin"gs\tu1\t1\tshop/shop\t\t\t\t\thelm=${JSON.stringify({ 'f:data': data })}\t\n`;
+    const listing = (data: object): string =>
+      `v1\tConfigMap\tshop\tset"tin"gs\tu1\t1\tshop/shop\t\t\t\t\thelm=${JSON.stringify({ 'f:data': data })}\t\n`;
     const applied = listing({ 'f:N.88': {}, 'k:{"name":"N.88\\"}': { '.': {} } });
     const { about, digest } = (await site.records(SHOP))['shop']!;
     const node = new FakeRoot();
     onTestFinished(() => node.remove());
     writeFileSync(node.at('listing'), applied);
     node.standIn('cp', 'echo object > "$KW_IN/applied.helm"');
-    node.standIn('kubectl', `case "$*" in *' get '*) cat ${node.at('listing')} ;; *' apply '*) cat > ${node.at('record')} ;; esac`);
-    expect(node.run([{ role: 'goal', action: { kind: 'addon-recorded', addon: 'shop', state: 'applied', about, digest } }]).exitCode).toBe(0);
-    const stored = gunzipSync(Buffer.from((JSON.parse(node.read('record')) as { binaryData: { objects: string } }).binaryData.objects, 'base64')).toString();
+    node.standIn(
+      'kubectl',
+      `case "$*" in *' get '*) cat ${node.at('listing')} ;; *' apply '*) cat > ${node.at('record')} ;; esac`,
+    );
+    expect(
+      node.run([{ role: 'goal', action: { kind: 'addon-recorded', addon: 'shop', state: 'applied', about, digest } }])
+        .exitCode,
+    ).toBe(0);
+    const stored = gunzipSync(
+      Buffer.from(
+        (JSON.parse(node.read('record')) as { binaryData: { objects: string } }).binaryData.objects,
+        'base64',
+      ),
+    ).toString();
     expect(stored).not.toContain('88');
 
     const roundTrips = async (then: string, now: string): Promise<number> => {
-      await site.plan(SHOP, { status: 'deployed', listing: now, secrets: '{"key":"N.88"}' }, { records: await site.records(SHOP, then) });
+      await site.plan(
+        SHOP,
+        { status: 'deployed', listing: now, secrets: '{"key":"N.88"}' },
+        { records: await site.records(SHOP, then) },
+      );
       return site.roundTrips;
     };
     // Earlier records have the names.
-    for (const then of [stored, applied]) expect([await roundTrips(then, applied), await roundTrips(then, listing({ 'f:N.88': {} }))]).toEqual([1, 2]);
+    for (const then of [stored, applied])
+      expect([await roundTrips(then, applied), await roundTrips(then, listing({ 'f:N.88': {} }))]).toEqual([1, 2]);
   });
 
   it('stays out of the plan if the chart accepts no other value', async () => {
@@ -140,11 +206,15 @@ describe('a secret value', () => {
 describe('an add-on that somebody has touched', () => {
   const BASE = '{ manifests: { base: { path: base, namespace: shop } } }';
   const right = { data: { mode: 'a' } };
-  const listing = (version: number, fields = '{}'): string => `v1\tConfigMap\tshop\tsettings\tu1\t${version}\t/\t\t\t\t\tkubewright-base=${fields}\t\n`;
+  const listing = (version: number, fields = '{}'): string =>
+    `v1\tConfigMap\tshop\tsettings\tu1\t${version}\t/\t\t\t\t\tkubewright-base=${fields}\t\n`;
 
   async function installed(comparisons = 'cache') {
     const site = new Site({ 'base/a.yaml': JSON.stringify(settings(right)) });
-    const request = { records: await site.records(BASE, listing(1, '{"f:data":{}}')), comparisons: join(site.folder, comparisons) };
+    const request = {
+      records: await site.records(BASE, listing(1, '{"f:data":{}}')),
+      comparisons: join(site.folder, comparisons),
+    };
     const look = async (version: number, live: object) => {
       const { work } = await site.plan(BASE, { listing: listing(version), live, applied: right }, request);
       return [site.roundTrips, ...work.map(({ operation }) => operation)];
@@ -172,7 +242,11 @@ describe('an add-on that somebody has touched', () => {
 });
 
 describe('the removal of a chart with a delete hook', () => {
-  const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'clean', annotations: { 'helm.sh/hook': 'pre-delete' } } };
+  const job = {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name: 'clean', annotations: { 'helm.sh/hook': 'pre-delete' } },
+  };
 
   async function removal(status: string, changes: Partial<AddonRequest> = {}) {
     const site = new Site({ template: JSON.stringify(job) });
@@ -190,7 +264,9 @@ describe('the removal of a chart with a delete hook', () => {
   });
 
   it('skips the hook only for the named add-on', async () => {
-    expect(await removal('uninstalling', { withoutHooks: ['other'] })).toMatchObject({ uninstall: { hooks: { run: true } } });
+    expect(await removal('uninstalling', { withoutHooks: ['other'] })).toMatchObject({
+      uninstall: { hooks: { run: true } },
+    });
     expect(await removal('uninstalling', { withoutHooks: ['shop'] })).toMatchObject({
       change: { hooks: [], notes: ['skips the hooks Job clean (pre-delete)'] },
       why: expect.not.stringContaining('runs its hooks') as unknown,

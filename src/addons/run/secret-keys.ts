@@ -12,12 +12,17 @@ function cutAt(steps: readonly string[], index: number, word: string): string {
 }
 
 /**
- * For the fields of an object that was rendered with two different secrets. A key that only one of them has may contain the secret. Its path then becomes a
- * wildcard, such as `data.*` or `env[*]`, which also matches the keys of earlier secrets.
+ * For the fields of an object that was rendered with two different secrets. A key that only one of them has may contain
+ * the secret. Its path then becomes a wildcard, such as `data.*` or `env[*]`,
+ * which also matches the keys of earlier secrets.
  */
 export function withoutSecretKeys(paths: readonly string[], one: Fields, other: Fields): readonly string[] {
   const beginnings = (fields: Fields): ReadonlySet<string> =>
-    new Set([...fields.keys()].flatMap((path) => stepsOf(path).map((_step, index, steps) => steps.slice(0, index + 1).join(''))));
+    new Set(
+      [...fields.keys()].flatMap((path) =>
+        stepsOf(path).map((_step, index, steps) => steps.slice(0, index + 1).join('')),
+      ),
+    );
   const both = [beginnings(one), beginnings(other)];
   const plain = paths.map((path) => {
     const steps = stepsOf(path);
@@ -32,7 +37,8 @@ const comparable = (path: string): string => path.replaceAll('\\.', '.').replace
 
 /** How a plan shows a path that one of the wildcards among `hidden` matches. Undefined for other paths. */
 export function maskedPath(path: string, hidden: readonly string[]): string | undefined {
-  const matches = (each: string): boolean => /(^|\.)\*$|\[\*\]$/.test(each) && comparable(path).startsWith(comparable(each.slice(0, each.lastIndexOf('*'))));
+  const matches = (each: string): boolean =>
+    /(^|\.)\*$|\[\*\]$/.test(each) && comparable(path).startsWith(comparable(each.slice(0, each.lastIndexOf('*'))));
   return hidden.find(matches)?.replace(/\*(\]?)$/, `${HIDDEN}$1`);
 }
 

@@ -5,15 +5,17 @@ import { identityOf } from '../../model/api-object.ts';
 import { managerOf, withoutFieldNames } from '../../shell/addon-shell.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { AddonInputs } from './addon-inputs.ts';
-import { secretsFile } from './addon-inputs.ts';
+import { secretsFile, type AddonInputs } from './addon-inputs.ts';
 
 /** How an entry of the file relates to the cluster, as far as that shows without rendering it. */
 export interface Standing {
   readonly inputs: AddonInputs;
   readonly record: AddonRecord | undefined;
   readonly release: ReleaseFact | undefined;
-  /** `current`: nothing to apply. `suspect`: somebody has touched its objects, and only a dry run shows whether they differ. */
+  /**
+   * `current`: nothing to apply. `suspect`: somebody has touched its objects,
+   * and only a dry run shows whether they differ.
+   */
   readonly state: 'current' | 'suspect' | 'install' | 'upgrade' | 'repair';
   readonly why: string;
   /** Of a suspect add-on: a digest of its files and of the versions of the touched objects. */
@@ -28,7 +30,14 @@ export function standingOf(inputs: AddonInputs, record: AddonRecord | undefined,
   const [state, why] = stateOf({ inputs, record, release }, live);
   if (state !== 'suspect' || record === undefined) return { inputs, record, release, state, why };
   const versions = touchedOf(name, record, live).map((now) => [now?.uid ?? '', now?.resourceVersion ?? '']);
-  return { inputs, record, release, state, why, suspicion: sha256(canonicalJson([inputs.digest, release?.revision ?? 0, versions])) };
+  return {
+    inputs,
+    record,
+    release,
+    state,
+    why,
+    suspicion: sha256(canonicalJson([inputs.digest, release?.revision ?? 0, versions])),
+  };
 }
 
 /** The recorded objects that somebody has touched, as they are now. Undefined for a missing one. */
@@ -39,11 +48,19 @@ function touchedOf(addon: string, { objects }: AddonRecord, live: LiveAddons): r
   });
 }
 
-function stateOf({ inputs, record, release }: Omit<Standing, 'state' | 'why'>, live: LiveAddons): readonly [Standing['state'], string] {
+function stateOf(
+  { inputs, record, release }: Omit<Standing, 'state' | 'why'>,
+  live: LiveAddons,
+): readonly [Standing['state'], string] {
   const { entry, digest } = inputs;
-  if (entry.isBootstrapOnly && (record === undefined ? release !== undefined : record.digest !== '')) return ['current', 'other software owns it now'];
-  if (record === undefined) return release === undefined ? ['install', 'it is new in the cluster file'] : ['upgrade', 'a release of this name exists already'];
-  if (record.digest === '') return [record.objects.length === 0 ? 'install' : 'upgrade', 'its last change did not finish'];
+  if (entry.isBootstrapOnly && (record === undefined ? release !== undefined : record.digest !== ''))
+    return ['current', 'other software owns it now'];
+  if (record === undefined)
+    return release === undefined
+      ? ['install', 'it is new in the cluster file']
+      : ['upgrade', 'a release of this name exists already'];
+  if (record.digest === '')
+    return [record.objects.length === 0 ? 'install' : 'upgrade', 'its last change did not finish'];
   if (record.digest !== digest) return ['upgrade', 'its files or values have changed'];
   if (entry.type === 'chart') {
     if (release === undefined) return ['repair', 'somebody has uninstalled its release'];
@@ -56,12 +73,17 @@ function stateOf({ inputs, record, release }: Omit<Standing, 'state' | 'why'>, l
 }
 
 /**
- * A manager loses a field if another client changes or removes it. So an object is unchanged while its manager owns the same fields. The exception is
- * `stringData` of Secrets, which the API server stores as `data`. Jobs may delete themselves.
+ * A manager loses a field if another client changes or removes it. So an object is unchanged while its manager owns the
+ * same fields. The exception is `stringData` of Secrets, which the API server stores as `data`.
+ * Jobs may delete themselves.
  */
 function hasChanged(addon: string, then: ListedObject, now: ListedObject | undefined): boolean {
   if (now === undefined) return then.ref.kind !== 'Job';
   const owned = ({ fields }: ListedObject): string => `${fields['helm'] ?? ''} ${fields[managerOf(addon)] ?? ''}`;
   const ownsSame = owned(then) === owned(now) || owned(then) === withoutFieldNames(owned(now));
-  return now.uid !== then.uid || !ownsSame || (owned(now).includes('"f:stringData"') && now.resourceVersion !== then.resourceVersion);
+  return (
+    now.uid !== then.uid ||
+    !ownsSame ||
+    (owned(now).includes('"f:stringData"') && now.resourceVersion !== then.resourceVersion)
+  );
 }

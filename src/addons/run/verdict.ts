@@ -24,5 +24,11 @@ export function leavingChanges({ doomed, kept }: Leavers): readonly ObjectChange
 
 /** For work that touches no object. */
 export function plainVerdict(work: AddonWork, why: string): Verdict {
-  return { work, change: { name: work.name, operation: work.operation, why, objects: [], regenerated: [], hooks: [], notes: [] }, consents: [], problems: [], given: [] };
+  return {
+    work,
+    change: { name: work.name, operation: work.operation, why, objects: [], regenerated: [], hooks: [], notes: [] },
+    consents: [],
+    problems: [],
+    given: [],
+  };
 }

@@ -1,15 +1,11 @@
-import type { AddonRecords } from '../facts/addon-records.ts';
-import { recordedRefs, recordIn } from '../facts/addon-records.ts';
-import type { LiveAddons } from '../facts/live-addons.ts';
-import { releaseKey } from '../facts/live-addons.ts';
+import { recordedRefs, recordIn, type AddonRecords } from '../facts/addon-records.ts';
+import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
-import type { ApiKind } from '../../model/api-kinds.ts';
-import { isBuiltIn, kindName } from '../../model/api-kinds.ts';
+import { isBuiltIn, kindName, type ApiKind } from '../../model/api-kinds.ts';
 import { CRD, groupOf, identityOf, objectWords, refOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { AddonWork } from '../../planners/planning/addon-work.ts';
-import type { PlacedAddon } from './deletions.ts';
-import { inheritedBy } from './deletions.ts';
+import { inheritedBy, type PlacedAddon } from './deletions.ts';
 import { objectsOf } from './judge-apply.ts';
 import type { Rendering } from './rendering.ts';
 import type { Standing } from './standing.ts';
@@ -36,13 +32,24 @@ export function sharedObjects(owners: readonly Owner[]): readonly string[] {
       const other = first.get(identityOf(ref));
       first.set(identityOf(ref), other ?? name);
       if (other === undefined) return [];
-      return [other === name ? `${name} has ${objectWords(ref)} twice` : `${objectWords(ref)} belongs to both ${other} and ${name}. Leave it out of one of them`];
+      return [
+        other === name
+          ? `${name} has ${objectWords(ref)} twice`
+          : `${objectWords(ref)} belongs to both ${other} and ${name}. Leave it out of one of them`,
+      ];
     }),
   );
 }
 
-/** Objects of Kubernetes' own groups in a version that this release does not serve. No CRD can add a group without a dot. */
-export function unservedObjects(name: string, rendering: Rendering, { kubernetes, kinds }: { readonly kubernetes: string; readonly kinds: readonly ApiKind[] }): readonly string[] {
+/**
+ * Objects of Kubernetes' own groups in a version that this release does not serve.
+ * No CRD can add a group without a dot.
+ */
+export function unservedObjects(
+  name: string,
+  rendering: Rendering,
+  { kubernetes, kinds }: { readonly kubernetes: string; readonly kinds: readonly ApiKind[] },
+): readonly string[] {
   const served = new Set(kinds.map(kindName));
   const why = ({ apiVersion, kind }: ObjectRef): string =>
     kinds.some((each) => each.apiVersion === apiVersion) && !kinds.some((each) => each.kind === kind)
@@ -64,12 +71,17 @@ export function movedEntry({ inputs: { entry }, record }: Standing): readonly st
   return isSame
     ? []
     : [
-        `${name} is installed as ${about.type === 'chart' ? `a chart in the namespace ${about.namespace}` : 'manifests'}. Remove the entry in one run, and add the new one in the next`,
+        `${name} is installed as ` +
+          `${about.type === 'chart' ? `a chart in the namespace ${about.namespace}` : 'manifests'}. ` +
+          'Remove the entry in one run, and add the new one in the next',
       ];
 }
 
 /** The entry of a network plugin may leave the file after a handover, but its pods stay. */
-export function secondPlugins(entries: readonly Pick<AddonEntry, 'name' | 'isNetwork'>[], records: AddonRecords): readonly string[] {
+export function secondPlugins(
+  entries: readonly Pick<AddonEntry, 'name' | 'isNetwork'>[],
+  records: AddonRecords,
+): readonly string[] {
   const wanted = entries.find(({ isNetwork }) => isNetwork)?.name;
   return Object.entries(records)
     .filter(([name, { about }]) => about.isNetwork && about.isBootstrapOnly && wanted !== undefined && name !== wanted)
@@ -77,30 +89,56 @@ export function secondPlugins(entries: readonly Pick<AddonEntry, 'name' | 'isNet
 }
 
 /** Helm deletes an object that leaves its chart, also if another add-on has taken it meanwhile. */
-export function objectsLeavingCharts(entries: readonly PlacedAddon[], records: AddonRecords, owners: readonly Owner[], live: LiveAddons): readonly string[] {
-  const ownerBy = new Map(owners.flatMap(({ name, objects }) => objects.map((ref) => [identityOf(ref), name] as const)));
-  const addons = new Map([...Object.entries(records).map(([name, { about }]) => ({ ...about, name })), ...entries].map((addon) => [addon.name, addon]));
+export function objectsLeavingCharts(
+  entries: readonly PlacedAddon[],
+  records: AddonRecords,
+  owners: readonly Owner[],
+  live: LiveAddons,
+): readonly string[] {
+  const ownerBy = new Map(
+    owners.flatMap(({ name, objects }) => objects.map((ref) => [identityOf(ref), name] as const)),
+  );
+  const addons = new Map(
+    [...Object.entries(records).map(([name, { about }]) => ({ ...about, name })), ...entries].map((addon) => [
+      addon.name,
+      addon,
+    ]),
+  );
   return [...addons.values()].flatMap((addon) => {
     const record = recordIn(records, addon.name);
-    const recorded = record?.about.type === 'chart' && !record.about.isBootstrapOnly ? record.objects.map(({ ref }) => ref) : [];
+    const recorded =
+      record?.about.type === 'chart' && !record.about.isBootstrapOnly ? record.objects.map(({ ref }) => ref) : [];
     return [...new Set([...recorded, ...inheritedBy(addon, live)].map(identityOf))].flatMap((identity) => {
       const [object, next = addon.name] = [live.objects.get(identity), ownerBy.get(identity)];
       return next === addon.name || object?.release !== releaseKey(addon) || object.isKept
         ? []
-        : [`${objectWords(object.ref)} moves from the chart ${addon.name} to ${next}, and Helm would delete it. ${KEEP_IT}`];
+        : [
+            `${objectWords(object.ref)} moves from the chart ${addon.name} to ${next}, ` +
+              `and Helm would delete it. ${KEEP_IT}`,
+          ];
     });
   });
 }
 
-/** A namespace or a CRD takes its contents along. `--allow` is no way out, because the cluster would then differ from the file. */
+/**
+ * A namespace or a CRD takes its contents along.
+ * `--allow` is no way out, because the cluster would then differ from the file.
+ */
 export function neededContainers(work: AddonWork, owners: readonly Owner[], { kinds }: LiveAddons): readonly string[] {
   const doomed = 'doomed' in work ? work.doomed : 'pruned' in work ? work.pruned : [];
-  const crdOf = (ref: ObjectRef): string => `${kinds.find((each) => each.kind === ref.kind && groupOf(each) === groupOf(ref))?.plural ?? ''}.${groupOf(ref)}`;
-  const holds = ({ kind, name }: ObjectRef, ref: ObjectRef): boolean => (kind === CRD ? crdOf(ref) : ref.namespace) === name;
+  const crdOf = (ref: ObjectRef): string =>
+    `${kinds.find((each) => each.kind === ref.kind && groupOf(each) === groupOf(ref))?.plural ?? ''}.${groupOf(ref)}`;
+  const holds = ({ kind, name }: ObjectRef, ref: ObjectRef): boolean =>
+    (kind === CRD ? crdOf(ref) : ref.namespace) === name;
   return doomed
     .filter(({ object }) => isBuiltIn(object) && (object.kind === CRD || object.kind === 'Namespace'))
     .flatMap(({ object }) => {
       const users = owners.filter(({ objects }) => objects.some((ref) => holds(object, ref))).map(({ name }) => name);
-      return users.length === 0 ? [] : [`${work.name}: ${objectWords(object)} would be deleted with objects that the cluster file has in ${users.join(', ')}. ${KEEP_IT}`];
+      return users.length === 0
+        ? []
+        : [
+            `${work.name}: ${objectWords(object)} would be deleted with objects ` +
+              `that the cluster file has in ${users.join(', ')}. ${KEEP_IT}`,
+          ];
     });
 }

@@ -2,14 +2,18 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
-import type { ProgramResult } from '../../process/run-program.ts';
-import { runProgram } from '../../process/run-program.ts';
+import { runProgram, type ProgramResult } from '../../process/run-program.ts';
 
 /** Finds a program for the workstation. It is called only if the program has to run. */
 export type ProgramOf = (name: 'helm' | 'kubectl') => Promise<string>;
 
 /** Nothing can listen on this port, so every request through it fails. */
-const NO_NETWORK = { HTTP_PROXY: 'http://127.0.0.1:0', HTTPS_PROXY: 'http://127.0.0.1:0', NO_PROXY: undefined, no_proxy: undefined };
+const NO_NETWORK = {
+  HTTP_PROXY: 'http://127.0.0.1:0',
+  HTTPS_PROXY: 'http://127.0.0.1:0',
+  NO_PROXY: undefined,
+  no_proxy: undefined,
+};
 
 const AT_ONCE = 4;
 const DEADLINE_MS = 10 * 60_000;
@@ -41,9 +45,28 @@ export class Workshop implements AsyncDisposable {
     this.#programs.set(name, program);
     const [path, home] = await Promise.all([program, this.#home()]);
     const unset = Object.keys(process.env).filter((variable) => variable.startsWith('HELM_'));
-    const own = { HELM_CACHE_HOME: home, HELM_CONFIG_HOME: home, HELM_DATA_HOME: home, DOCKER_CONFIG: home, KUBECONFIG: join(home, 'none') };
-    const env = { ...Object.fromEntries(unset.map((variable) => [variable, undefined])), ...own, ...(this.#isOffline && words[0] === 'template' && NO_NETWORK) };
-    return this.#limit(() => runProgram(path, words, { env, cwd: home, signal: this.signal, deadlineMs: DEADLINE_MS, expect: 'any', ...(stdin !== undefined && { stdin }) }));
+    const own = {
+      HELM_CACHE_HOME: home,
+      HELM_CONFIG_HOME: home,
+      HELM_DATA_HOME: home,
+      DOCKER_CONFIG: home,
+      KUBECONFIG: join(home, 'none'),
+    };
+    const env = {
+      ...Object.fromEntries(unset.map((variable) => [variable, undefined])),
+      ...own,
+      ...(this.#isOffline && words[0] === 'template' && NO_NETWORK),
+    };
+    return this.#limit(() =>
+      runProgram(path, words, {
+        env,
+        cwd: home,
+        signal: this.signal,
+        deadlineMs: DEADLINE_MS,
+        expect: 'any',
+        ...(stdin !== undefined && { stdin }),
+      }),
+    );
   }
 
   #home(): Promise<string> {

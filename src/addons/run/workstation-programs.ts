@@ -7,15 +7,26 @@ import type { ProgramOf } from './workshop.ts';
 
 type Source = Pick<ArtifactSource, 'maker' | 'release' | 'bundle'>;
 
-/** Uses the programs of the nodes if they run here. Otherwise the source makes them for the workstation. For macOS, only upstream has them. */
-export function workstationPrograms({ maker, release, bundle }: Source, obtained: ObtainedArtifacts, { signal, onArtifact }: SourceContext): ProgramOf {
+/**
+ * Uses the programs of the nodes if they run here. Otherwise the source makes them for the workstation.
+ * For macOS, only upstream has them.
+ */
+export function workstationPrograms(
+  { maker, release, bundle }: Source,
+  obtained: ObtainedArtifacts,
+  { signal, onArtifact }: SourceContext,
+): ProgramOf {
   return async (name) => {
     const native = nativeArchitecture();
     const ofNodes = native && obtained.get(native)?.get(name)?.path;
     if (ofNodes !== undefined) return ofNodes;
-    const graph = (bundle === undefined ? workstationGraph(maker, release) : undefined) ?? workstationGraph('upstream', release);
+    const graph =
+      (bundle === undefined ? workstationGraph(maker, release) : undefined) ?? workstationGraph('upstream', release);
     const made = graph && (await ensureGraph(graph, [name], { signal, onProgress: onArtifact })).get(name);
-    if (made === undefined) throw new AppError('program-missing', `there is no ${name} for this workstation`, { hint: 'use Linux or macOS, on amd64 or arm64' });
+    if (made === undefined)
+      throw new AppError('program-missing', `there is no ${name} for this workstation`, {
+        hint: 'use Linux or macOS, on amd64 or arm64',
+      });
     return made.path;
   };
 }

@@ -1,6 +1,5 @@
 import type { AddonAbout } from '../facts/addon-records.ts';
-import type { Slot } from '../../plan/plan.ts';
-import { slotId } from '../../plan/plan.ts';
+import { slotId, type Slot } from '../../plan/plan.ts';
 import type { Action } from '../../actions/action.ts';
 
 export const EXAMPLE_ABOUT: AddonAbout = {
@@ -17,7 +16,12 @@ export const EXAMPLE_ABOUT: AddonAbout = {
   deleteHooks: [],
   outlasting: [],
 };
-export const EXAMPLE_BYTES: Slot<'bytes'> = { slot: slotId('addon/shop/objects'), type: 'bytes', secret: true, shown: 'the objects of shop' };
+export const EXAMPLE_BYTES: Slot<'bytes'> = {
+  slot: slotId('addon/shop/objects'),
+  type: 'bytes',
+  secret: true,
+  shown: 'the objects of shop',
+};
 
 const web = { apiVersion: 'apps/v1', kind: 'Deployment', namespace: 'shop', name: 'web' };
 const ofAddon = { addon: 'shop', namespace: 'shop', deadlineSeconds: 600 };
@@ -25,7 +29,14 @@ const ofRelease = { release: 'shop', namespace: 'shop', deadlineSeconds: 600 };
 
 export const addonExamples: readonly Action[] = [
   { kind: 'addon-begun', addon: 'shop', about: EXAMPLE_ABOUT, pending: [web], namespace: 'privileged' },
-  { kind: 'addon-object-absent', ...ofAddon, object: web, path: '/apis/apps/v1/namespaces/shop/deployments/web', uid: 'u1', unlessApplied: true },
+  {
+    kind: 'addon-object-absent',
+    ...ofAddon,
+    object: web,
+    path: '/apis/apps/v1/namespaces/shop/deployments/web',
+    uid: 'u1',
+    unlessApplied: true,
+  },
   { kind: 'addon-objects', ...ofAddon, objects: EXAMPLE_BYTES, forces: false, crds: ['carts.example.com'] },
   { kind: 'addon-ready', ...ofAddon, workloads: [web] },
   { kind: 'addon-recorded', addon: 'shop', state: 'applied', about: EXAMPLE_ABOUT, digest: '0123' },

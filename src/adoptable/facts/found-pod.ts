@@ -35,10 +35,15 @@ export function podIn(text: string | undefined): FoundPod | undefined {
 }
 
 /** The volume through which the first container sees this path, and the path on the node. The innermost mount wins. */
-export function onNode({ containers: [container], volumes }: FoundPod, path: string): { readonly volume: string; readonly path: string } | undefined {
+export function onNode(
+  { containers: [container], volumes }: FoundPod,
+  path: string,
+): { readonly volume: string; readonly path: string } | undefined {
   const [mount] = (container?.volumeMounts ?? [])
     .filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
     .toSorted((a, b) => b.mountPath.length - a.mountPath.length);
   const from = volumes.find(({ name }) => name === mount?.name)?.hostPath?.path;
-  return mount === undefined || from === undefined ? undefined : { volume: mount.name, path: posix.join(from, posix.relative(mount.mountPath, path)) };
+  return mount === undefined || from === undefined
+    ? undefined
+    : { volume: mount.name, path: posix.join(from, posix.relative(mount.mountPath, path)) };
 }

@@ -1,6 +1,5 @@
 import type { Fact } from '../../plan/fact.ts';
-import { etcdGatewayShell } from '../../shell/etcd-gateway-shell.ts';
-import type { EtcdLogin } from '../../shell/etcd-gateway-shell.ts';
+import { etcdGatewayShell, type EtcdLogin } from '../../shell/etcd-gateway-shell.ts';
 import { OWN_API_SERVER, kubectl } from '../../shell/kubectl.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command } from '../../shell/quote.ts';
@@ -12,10 +11,12 @@ import { linesOf, sectionsOf } from '../../facts/observe/sections.ts';
 import { etcdMemberSections, parseEtcdMembers } from '../../facts/probes/etcd-members.ts';
 import { parseTexts, textsShell } from '../../facts/probes/file-texts.ts';
 import { parseProcesses, processesShell } from '../../facts/probes/processes.ts';
-import { sectionAnswer, sectionScript } from '../../facts/section-script.ts';
-import type { ScriptSection } from '../../facts/section-script.ts';
+import { sectionAnswer, sectionScript, type ScriptSection } from '../../facts/section-script.ts';
 
-/** What an adoption must know about a node besides the usual facts. Its texts may contain secrets, so no plan reads them, and no message quotes them. */
+/**
+ * What an adoption must know about a node besides the usual facts.
+ * Its texts may contain secrets, so no plan reads them, and no message quotes them.
+ */
 export interface Survey {
   readonly texts: ReadonlyMap<string, string>;
   /** With their units and their environment. */
@@ -24,7 +25,10 @@ export interface Survey {
   readonly members: Fact<readonly EtcdMemberFact[]>;
   /** The versions of all members. */
   readonly etcdVersions: readonly string[];
-  /** containerd's version, its own defaults, and the settings in effect. Both are TOML in the newest format that it knows. */
+  /**
+   * containerd's version, its own defaults, and the settings in effect.
+   * Both are TOML in the newest format that it knows.
+   */
   readonly runtime: { readonly version: string; readonly defaults: string; readonly settings: string };
   /** Addresses of the services of the cluster's DNS. Undefined on workers, and if the API did not answer. */
   readonly dnsAddresses: readonly string[] | undefined;
@@ -41,9 +45,16 @@ export interface SurveyRequest {
 
 /** The first line of the script. */
 export const SURVEY_MARK = '# survey for an adoption';
-export const KUBELET_DROP_INS: readonly string[] = ['/etc', '/run', '/usr/lib'].map((root) => `${root}/systemd/system/kubelet.service.d`);
+export const KUBELET_DROP_INS: readonly string[] = ['/etc', '/run', '/usr/lib'].map(
+  (root) => `${root}/systemd/system/kubelet.service.d`,
+);
 export const KUBELET_ENVIRONMENTS: readonly string[] = ['/etc/default/kubelet', '/etc/sysconfig/kubelet'];
-const PATTERNS = [`${MANIFESTS_DIR}/*`, '/etc/containerd/certs.d/*/*.toml', ...KUBELET_DROP_INS.map((folder) => `${folder}/*.conf`), ...KUBELET_ENVIRONMENTS];
+const PATTERNS = [
+  `${MANIFESTS_DIR}/*`,
+  '/etc/containerd/certs.d/*/*.toml',
+  ...KUBELET_DROP_INS.map((folder) => `${folder}/*.conf`),
+  ...KUBELET_ENVIRONMENTS,
+];
 
 /** A cluster of kubeadm has etcdctl only in the image of etcd. */
 const BEFORE = `${PIDS_SHELL}
@@ -54,12 +65,36 @@ for p in $(kw_pids etcd); do [ -n "$ctl" ] || ctl=/proc/$p/root/usr/local/bin/et
 
 function controlPlaneSections({ login, servers }: NonNullable<SurveyRequest['etcd']>): readonly ScriptSection[] {
   const [ca, certificate, key] = login;
-  const access = [`--endpoints=${servers.join(',')}`, `--cacert=${ca}`, `--cert=${certificate}`, `--key=${key}`, timeFlag('--command-timeout', 5), '-w', 'json'];
-  const get = (...words: readonly string[]): string => kubectl(timeFlag('--request-timeout', 10), '-n', 'kube-system', 'get', ...words);
+  const access = [
+    `--endpoints=${servers.join(',')}`,
+    `--cacert=${ca}`,
+    `--cert=${certificate}`,
+    `--key=${key}`,
+    timeFlag('--command-timeout', 5),
+    '-w',
+    'json',
+  ];
+  const get = (...words: readonly string[]): string =>
+    kubectl(timeFlag('--request-timeout', 10), '-n', 'kube-system', 'get', ...words);
   return [
-    ...etcdMemberSections((...words) => `if [ -n "$ctl" ]; then "$ctl" ${command(...access, ...words)}; else gateway_${words[1] ?? ''}; fi`),
-    { name: 'dns', shell: get('services', '-l', 'k8s-app=kube-dns', '-o', 'jsonpath={range .items[*]}{.spec.clusterIP}{"\\n"}{end}') },
-    { name: 'plugin', shell: get('configmaps', 'calico-config', 'cilium-config', '--ignore-not-found', '-o', 'jsonpath={..etcd_endpoints}{..etcd-config}') },
+    ...etcdMemberSections(
+      (...words) => `if [ -n "$ctl" ]; then "$ctl" ${command(...access, ...words)}; else gateway_${words[1] ?? ''}; fi`,
+    ),
+    {
+      name: 'dns',
+      shell: get('services', '-l', 'k8s-app=kube-dns', '-o', 'jsonpath={range .items[*]}{.spec.clusterIP}{"\\n"}{end}'),
+    },
+    {
+      name: 'plugin',
+      shell: get(
+        'configmaps',
+        'calico-config',
+        'cilium-config',
+        '--ignore-not-found',
+        '-o',
+        'jsonpath={..etcd_endpoints}{..etcd-config}',
+      ),
+    },
   ];
 }
 
@@ -73,20 +108,30 @@ export function surveyScript({ paths, etcd }: SurveyRequest): string {
     { name: 'settings', shell: '"$runtime" config dump' },
     ...(etcd === undefined ? [] : controlPlaneSections(etcd)),
   ];
-  return `${SURVEY_MARK}\n${sectionScript(sections, etcd === undefined ? BEFORE : `${BEFORE}\n${etcdGatewayShell(etcd.login, etcd.servers)}`)}`;
+  return `${SURVEY_MARK}\n${sectionScript(
+    sections,
+    etcd === undefined ? BEFORE : `${BEFORE}\n${etcdGatewayShell(etcd.login, etcd.servers)}`,
+  )}`;
 }
 
 /** Throws `remote-failed` if the answer does not have the script's format. */
 export function parseSurvey(answer: string): Survey {
   const sections = sectionsOf(answer);
-  const answered = (name: string): string | undefined => (sectionAnswer(sections, name)?.exitCode === 0 ? sections.get(name) : undefined);
+  const answered = (name: string): string | undefined =>
+    sectionAnswer(sections, name)?.exitCode === 0 ? sections.get(name) : undefined;
   const [dns, plugin] = [answered('dns'), answered('plugin')];
   return {
     texts: parseTexts(sections.get('texts') ?? ''),
     processes: parseProcesses(sections.get('processes') ?? ''),
     members: parseEtcdMembers(sections),
-    etcdVersions: [...(sections.get('status') ?? '').matchAll(/"version":"(\d+\.\d+\.\d+)"/g)].map(([, version = '']) => version),
-    runtime: { version: / v?(\d+\.\d+\.\d+)/.exec(answered('runtime') ?? '')?.[1] ?? '', defaults: answered('defaults') ?? '', settings: answered('settings') ?? '' },
+    etcdVersions: [...(sections.get('status') ?? '').matchAll(/"version":"(\d+\.\d+\.\d+)"/g)].map(
+      ([, version = '']) => version,
+    ),
+    runtime: {
+      version: / v?(\d+\.\d+\.\d+)/.exec(answered('runtime') ?? '')?.[1] ?? '',
+      defaults: answered('defaults') ?? '',
+      settings: answered('settings') ?? '',
+    },
     dnsAddresses: dns === undefined ? undefined : linesOf(dns),
     pluginUsesEtcd: plugin === undefined ? undefined : plugin.trim() !== '',
   };

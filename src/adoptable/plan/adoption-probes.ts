@@ -1,6 +1,13 @@
 import { ETCD_CERTIFICATE_FILES } from '../facts/etcd-certificate-files.ts';
 import { moveMarkProbe, recordProbe } from '../../facts/adoption/adoption-record.ts';
-import { CONTROL_PLANE_COMPONENTS, KUBELET_CONFIG, KUBELET_FLAGS, PKI_DIR, SHARED_PKI_FILES, manifestPath } from '../../facts/kubernetes-paths.ts';
+import {
+  CONTROL_PLANE_COMPONENTS,
+  KUBELET_CONFIG,
+  KUBELET_FLAGS,
+  PKI_DIR,
+  SHARED_PKI_FILES,
+  manifestPath,
+} from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { kubeconfigsOf } from '../../rules/verify/kubeconfig-server.ts';
 import { ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
-import { podIn } from '../facts/found-pod.ts';
-import type { FoundPod } from '../facts/found-pod.ts';
+import { podIn, type FoundPod } from '../facts/found-pod.ts';
 import type { Survey } from '../facts/survey.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
@@ -8,8 +7,7 @@ import { MANIFESTS_DIR, PKI_DIR, manifestPath } from '../../facts/kubernetes-pat
 import { componentOf } from '../../facts/machine/components.ts';
 import type { ComponentName } from '../../facts/machine/programs.ts';
 import type { Role } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 
 /** A node of the cluster file, as it runs. */
 export interface FoundNode {
@@ -30,34 +28,45 @@ export interface FoundCluster {
   readonly nodes: readonly FoundNode[];
 }
 
-export const controlPlanesOf = ({ nodes }: Pick<FoundCluster, 'nodes'>): readonly FoundNode[] => nodes.filter(({ role }) => role === 'control-plane');
+export const controlPlanesOf = ({ nodes }: Pick<FoundCluster, 'nodes'>): readonly FoundNode[] =>
+  nodes.filter(({ role }) => role === 'control-plane');
 
 export type Flag = readonly [name: string, value: string];
 
 /** The flags of a running process. For etcd, they include its environment. */
-export function runningFlags({ host, survey, etcd, etcdFlags = [] }: FoundNode, program: ComponentName): readonly Flag[] {
+export function runningFlags(
+  { host, survey, etcd, etcdFlags = [] }: FoundNode,
+  program: ComponentName,
+): readonly Flag[] {
   if (program === 'etcd' && etcd === 'joins') return etcdFlags;
   const processes = [...survey.processes, ...host.processes];
   return (componentOf({ processes }, program)?.settings ?? []).map(({ name, value }) => [name, value]);
 }
 
-export const runningFlag = (node: FoundNode, program: ComponentName, flag: string): string | undefined => runningFlags(node, program).findLast(([name]) => name === flag)?.[1];
+export const runningFlag = (node: FoundNode, program: ComponentName, flag: string): string | undefined =>
+  runningFlags(node, program).findLast(([name]) => name === flag)?.[1];
 
-export const podOf = ({ survey }: FoundNode, component: ControlPlaneComponent): FoundPod | undefined => podIn(survey.texts.get(manifestPath(CONTROL_PLANE_PROGRAMS[component])));
+export const podOf = ({ survey }: FoundNode, component: ControlPlaneComponent): FoundPod | undefined =>
+  podIn(survey.texts.get(manifestPath(CONTROL_PLANE_PROGRAMS[component])));
 
 /** Whether the adoption gives this control plane a static pod of etcd. */
-export const getsEtcdPod = ({ role, survey, etcd }: FoundNode): boolean => role === 'control-plane' && (etcd === 'joins' || !survey.texts.has(manifestPath('etcd')));
+export const getsEtcdPod = ({ role, survey, etcd }: FoundNode): boolean =>
+  role === 'control-plane' && (etcd === 'joins' || !survey.texts.has(manifestPath('etcd')));
 
 /** Whether this control plane has a member that does not run as a static pod. */
 export const hasEtcdUnit = (node: FoundNode): boolean => getsEtcdPod(node) && node.etcd !== 'joins';
 
-export const etcdProcessesOf = ({ survey }: FoundNode): Survey['processes'] => survey.processes.filter(({ name }) => name === 'etcd');
+export const etcdProcessesOf = ({ survey }: FoundNode): Survey['processes'] =>
+  survey.processes.filter(({ name }) => name === 'etcd');
 
 /** The versions of the members, from the first control plane that has seen them. */
 export const etcdVersionsOf = (found: Pick<FoundCluster, 'nodes'>): readonly string[] =>
   controlPlanesOf(found).find(({ survey }) => survey.etcdVersions.length > 0)?.survey.etcdVersions ?? [];
 
-/** Kubespray has the certificates in another folder, to which kubeadm's is a link. Returns the text with kubeadm's folder. */
+/**
+ * Kubespray has the certificates in another folder, to which kubeadm's is a link.
+ * Returns the text with kubeadm's folder.
+ */
 export function withUsualPki(text: string, { files }: Pick<HostFacts, 'files'>): string {
   const link = files[PKI_DIR];
   if (link?.type !== 'link') return text;
@@ -72,7 +81,11 @@ export const BALANCER_SETTINGS: ReadonlyMap<string, string> = new Map([
 ]);
 export const LOCAL_BALANCERS: readonly string[] = [...BALANCER_SETTINGS.keys()];
 
-export const balancersOf = ({ role, survey }: FoundNode): readonly string[] => (role === 'worker' ? LOCAL_BALANCERS.filter((path) => survey.texts.has(path)) : []);
+export const balancersOf = ({ role, survey }: FoundNode): readonly string[] =>
+  role === 'worker' ? LOCAL_BALANCERS.filter((path) => survey.texts.has(path)) : [];
 
 /** Kubespray's CA for etcd. */
-export const UNIT_ETCD_CA = { authority: '/etc/ssl/etcd/ssl/ca.pem', authorityKey: '/etc/ssl/etcd/ssl/ca-key.pem' } as const;
+export const UNIT_ETCD_CA = {
+  authority: '/etc/ssl/etcd/ssl/ca.pem',
+  authorityKey: '/etc/ssl/etcd/ssl/ca-key.pem',
+} as const;

@@ -5,11 +5,19 @@ import { KUBELET_UNIT } from '../../planners/files/kubelet.ts';
 
 export const KUBELET_UNIT_PATH = `/etc/systemd/system/${KUBELET_UNIT}`;
 
-/** Whether this is the kubelet's unit, or a file that decides how it starts. They all change in one step, and go back in one. */
+/**
+ * Whether this is the kubelet's unit, or a file that decides how it starts.
+ * They all change in one step, and go back in one.
+ */
 export function isKubeletPath(path: string): boolean {
-  return [KUBELET_UNIT, KUBELET_CONFIG, KUBELET_FLAGS, '/usr/local/bin/kubelet'].includes(path) || path.startsWith(KUBELET_UNIT_PATH);
+  return (
+    [KUBELET_UNIT, KUBELET_CONFIG, KUBELET_FLAGS, '/usr/local/bin/kubelet'].includes(path) ||
+    path.startsWith(KUBELET_UNIT_PATH)
+  );
 }
 
 export function isOfKubelet({ action }: Planned<Action>): boolean {
-  return action.kind === 'unit' ? action.unit === KUBELET_UNIT : 'path' in action && typeof action.path === 'string' && isKubeletPath(action.path);
+  return action.kind === 'unit'
+    ? action.unit === KUBELET_UNIT
+    : 'path' in action && typeof action.path === 'string' && isKubeletPath(action.path);
 }

@@ -1,6 +1,5 @@
 import { presumedRelease } from '../../catalogue/catalogue.ts';
-import { judgedReportJson } from '../../contract/report.ts';
-import type { FindingJson, ReportJson } from '../../contract/report.ts';
+import { judgedReportJson, type FindingJson, type ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { recordOn } from '../../facts/adoption/adoption-record.ts';
 import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
@@ -17,8 +16,7 @@ import { readKubeProxy } from '../plan/checks/read-kube-proxy.ts';
 import { readKubelets } from '../plan/checks/read-kubelets.ts';
 import { readRuntimes } from '../plan/checks/read-runtime.ts';
 import { isMemberOf, membersOf } from '../plan/etcd-move.ts';
-import { controlPlanesOf, hasEtcdUnit } from '../plan/found-cluster.ts';
-import type { FoundCluster } from '../plan/found-cluster.ts';
+import { controlPlanesOf, hasEtcdUnit, type FoundCluster } from '../plan/found-cluster.ts';
 import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { plainVersion } from '../../util/plain-version.ts';
@@ -28,8 +26,7 @@ import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 import { creatorProbes, isMadeByKubewright } from '../../app/refusals/refuse-foreign-cluster.ts';
 import { readinessPause } from './readiness-pause.ts';
-import { completeFile } from './complete-file.ts';
-import type { CompletedFile } from './complete-file.ts';
+import { completeFile, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
 import { untried } from './untried.ts';
 
@@ -46,8 +43,15 @@ export interface AdoptionCheck extends Pick<CompletedFile, 'loaded'> {
   readonly isConverted: boolean;
 }
 
-/** Looks at the cluster, completes its file, and lists what an adoption converts and what prevents it. Changes nothing. Throws `refused` if there is nothing to adopt. */
-export async function checkAdoption(given: LoadedCluster, context: SettleContext, allowed: readonly Consent[]): Promise<AdoptionCheck> {
+/**
+ * Looks at the cluster, completes its file, and lists what an adoption converts and what prevents it. Changes nothing.
+ * Throws `refused` if there is nothing to adopt.
+ */
+export async function checkAdoption(
+  given: LoadedCluster,
+  context: SettleContext,
+  allowed: readonly Consent[],
+): Promise<AdoptionCheck> {
   const look = await lookAtAll(given.cluster, [...preflightProbes, ...creatorProbes, ...adoptionProbes], context);
   const { snapshot, found } = withSurveys(look, await surveyNodes(given.cluster, look, context));
   const notes = new Notes();
@@ -55,9 +59,14 @@ export async function checkAdoption(given: LoadedCluster, context: SettleContext
   const hasOtherNodes = notes.findings().length > 0;
   const isResumed = isContinued(given, found, snapshot);
   checkMembership(found, notes);
-  const { loaded, findings } = isResumed ? { loaded: given, findings: [] } : readCluster(given, { found, snapshot }, notes);
+  const { loaded, findings } = isResumed
+    ? { loaded: given, findings: [] }
+    : readCluster(given, { found, snapshot }, notes);
   // Preflight would take the machines of other nodes for new ones.
-  const preflight = loaded === undefined || hasOtherNodes || isResumed ? undefined : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), context, [])).report;
+  const preflight =
+    loaded === undefined || hasOtherNodes || isResumed
+      ? undefined
+      : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), context, [])).report;
   const isConverted = adoptionStateOf(found.facts) === 'converted';
   const all: readonly FindingJson[] = [
     ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
@@ -67,13 +76,28 @@ export async function checkAdoption(given: LoadedCluster, context: SettleContext
     ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
     ...findings,
   ];
-  const open = all.filter(({ severity, code, node }) => severity === 'warning' && !allowed.some((consent) => consent.code === code && [undefined, node].includes(consent.node)));
-  const report = judgedReportJson(all, preflight?.unknown ?? [], open.length === 0 && all.every(({ severity }) => severity !== 'error'));
+  const open = all.filter(
+    ({ severity, code, node }) =>
+      severity === 'warning' &&
+      !allowed.some((consent) => consent.code === code && [undefined, node].includes(consent.node)),
+  );
+  const report = judgedReportJson(
+    all,
+    preflight?.unknown ?? [],
+    open.length === 0 && all.every(({ severity }) => severity !== 'error'),
+  );
   return { loaded, report, found, isConverted, flags: [...new Set(open.map(({ code }) => `--allow ${code}`))] };
 }
 
-/** Whether an earlier run has started this adoption. Then the cluster no longer shows its old settings, and the file has them. */
-function isContinued({ cluster, desired, path }: LoadedCluster, { facts, nodes }: FoundCluster, snapshot: Snapshot): boolean {
+/**
+ * Whether an earlier run has started this adoption.
+ * Then the cluster no longer shows its old settings, and the file has them.
+ */
+function isContinued(
+  { cluster, desired, path }: LoadedCluster,
+  { facts, nodes }: FoundCluster,
+  snapshot: Snapshot,
+): boolean {
   const state = adoptionStateOf(facts);
   const records = nodes.flatMap(({ host }) => recordOn(host) ?? []);
   const refuse = (message: string, hint: string): never => {
@@ -86,12 +110,18 @@ function isContinued({ cluster, desired, path }: LoadedCluster, { facts, nodes }
   if (records.some((record) => record.desired !== desired))
     refuse(
       `${path} has changed since the adoption started`,
-      state === 'converted' ? 'run kubewright adopt --finish, then apply' : 'put the earlier file back, or run kubewright adopt --undo',
+      state === 'converted'
+        ? 'run kubewright adopt --finish, then apply'
+        : 'put the earlier file back, or run kubewright adopt --undo',
     );
   return state !== 'none' || records.length > 0;
 }
 
-function readCluster(given: LoadedCluster, { found, snapshot }: { readonly found: FoundCluster; readonly snapshot: Snapshot }, notes: Notes): CompletedFile {
+function readCluster(
+  given: LoadedCluster,
+  { found, snapshot }: { readonly found: FoundCluster; readonly snapshot: Snapshot },
+  notes: Notes,
+): CompletedFile {
   const held = configurationOf(found);
   checkMachines(found, given.cluster.wide.endpoint.port, notes);
   checkMembers(found, notes);
@@ -109,7 +139,8 @@ function readCluster(given: LoadedCluster, { found, snapshot }: { readonly found
   readKubeProxy(found, notes);
   readRuntimes(found, notes);
   const completed = completeFile(given, notes);
-  if (completed.loaded !== undefined) compareSettings({ cluster: completed.loaded.cluster, snapshot, found, held }, notes);
+  if (completed.loaded !== undefined)
+    compareSettings({ cluster: completed.loaded.cluster, snapshot, found, held }, notes);
   return completed;
 }
 
@@ -131,7 +162,16 @@ function pauses(found: FoundCluster): readonly FindingJson[] {
 
 function pauseReasons(found: FoundCluster): readonly string[] {
   const controlPlanes = controlPlanesOf(found);
-  if (controlPlanes.length <= 2) return [controlPlanes.length === 1 ? 'the cluster has one control plane' : 'two members of etcd have no majority while one of them restarts'];
-  const old = membersOf(found).filter((member) => !controlPlanes.some((node) => node.etcd === 'joins' && isMemberOf(node, member)));
-  return old.length === 1 && controlPlanes.some(hasEtcdUnit) ? ['all API servers use one member of etcd, which restarts before they use the new ones'] : [];
+  if (controlPlanes.length <= 2)
+    return [
+      controlPlanes.length === 1
+        ? 'the cluster has one control plane'
+        : 'two members of etcd have no majority while one of them restarts',
+    ];
+  const old = membersOf(found).filter(
+    (member) => !controlPlanes.some((node) => node.etcd === 'joins' && isMemberOf(node, member)),
+  );
+  return old.length === 1 && controlPlanes.some(hasEtcdUnit)
+    ? ['all API servers use one member of etcd, which restarts before they use the new ones']
+    : [];
 }

@@ -1,6 +1,5 @@
 import { homedir } from 'node:os';
-import { isMap, isSeq, parseDocument } from 'yaml';
-import type { Document } from 'yaml';
+import { isMap, isSeq, parseDocument, type Document } from 'yaml';
 import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { FileSetting, Notes } from '../plan/checks/notes.ts';
@@ -20,13 +19,17 @@ export interface CompletedFile {
   readonly findings: readonly Finding[];
 }
 
-/** Keys that an adoption carries out, or that describe only the workstation. Any other would change the cluster in a way that `--undo` does not know. */
+/**
+ * Keys that an adoption carries out, or that describe only the workstation.
+ * Any other would change the cluster in a way that `--undo` does not know.
+ */
 const OF_NODES = 'role|labels|taints|ssh';
 const CARRIED_OUT = new RegExp(
   `^(apiVersion|kind|metadata|spec\\.(${[
     'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',
     'os\\.sysctls|(containerd|kubelet)\\.config|addons\\.metricsServer|endpoint\\.(mode|workerPort|external)',
-    `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.config)`,
+    `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|` +
+      'scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.config)',
     `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable)`,
   ].join('|')}))(\\.|$)`,
 );
@@ -37,7 +40,9 @@ export function completeFile({ path, text }: LoadedCluster, notes: Notes): Compl
   const document = parseDocument(text, { merge: true });
   const evidence = notes.settings.flatMap((setting) => write(document, setting, notes));
   for (const key of new Set(keysOf(document.toJS()).filter((each) => !CARRIED_OUT.test(each))))
-    notes.reject('adopt-file', `${path} has ${key}`, { fix: 'remove it for now, and add it again after adopt --finish' });
+    notes.reject('adopt-file', `${path} has ${key}`, {
+      fix: 'remove it for now, and add it again after adopt --finish',
+    });
   const after = evidence.length === 0 ? text : document.toString({ lineWidth: 0 });
   const change: Finding = {
     code: 'adopt-completes',
@@ -52,11 +57,17 @@ export function completeFile({ path, text }: LoadedCluster, notes: Notes): Compl
 
 function keysOf(value: unknown, above = ''): readonly string[] {
   if (Array.isArray(value) && above === 'spec.nodes') return value.flatMap((each) => keysOf(each, above));
-  return isFields(value) ? Object.entries(value).flatMap(([key, each]) => keysOf(each, above === '' ? key : `${above}.${key}`)) : [above];
+  return isFields(value)
+    ? Object.entries(value).flatMap(([key, each]) => keysOf(each, above === '' ? key : `${above}.${key}`))
+    : [above];
 }
 
 const valueAt = (value: unknown, path: readonly (string | number)[]): unknown =>
-  path.reduce<unknown>((inner, key) => (typeof inner === 'object' && inner !== null ? (inner as Record<string | number, unknown>)[key] : undefined), value);
+  path.reduce<unknown>(
+    (inner, key) =>
+      typeof inner === 'object' && inner !== null ? (inner as Record<string | number, unknown>)[key] : undefined,
+    value,
+  );
 
 /** Returns a line about the change, if there is one. */
 function write(document: Document, { node, path: below, value }: FileSetting, notes: Notes): readonly string[] {
@@ -70,20 +81,44 @@ function write(document: Document, { node, path: below, value }: FileSetting, no
     if (value === undefined) document.deleteIn(path);
     else document.setIn(path, document.createNode(value, { aliasDuplicateObjects: false }));
   } catch {
-    notes.reject('adopt-file', `kubewright cannot write ${place}`, { fix: 'write the file without anchors and aliases there' });
+    notes.reject('adopt-file', `kubewright cannot write ${place}`, {
+      fix: 'write the file without anchors and aliases there',
+    });
   }
-  const shown = (each: unknown): string => JSON.stringify(each).replace(new RegExp(`^(.{${SHOWN_CHARACTERS}}).{4,}$`), '$1...');
-  return [`${place}: ${value === undefined ? 'removed' : shown(value)}${was === undefined ? '' : ` (the file has ${shown(was)})`}`];
+  const shown = (each: unknown): string =>
+    JSON.stringify(each).replace(new RegExp(`^(.{${SHOWN_CHARACTERS}}).{4,}$`), '$1...');
+  return [
+    `${place}: ${value === undefined ? 'removed' : shown(value)}` +
+      (was === undefined ? '' : ` (the file has ${shown(was)})`),
+  ];
 }
 
-function load(path: string, { before, after }: { readonly before: string; readonly after: string }, notes: Notes): LoadedCluster | undefined {
+function load(
+  path: string,
+  { before, after }: { readonly before: string; readonly after: string },
+  notes: Notes,
+): LoadedCluster | undefined {
   // The texts come from nodes. A path in one of them must not lead to a file of the workstation.
-  const readFile: ReadFile = () => ({ why: 'adopt copies only the files that flags name. Put its content into the file that refers to it' });
+  const readFile: ReadFile = () => ({
+    why: 'adopt copies only the files that flags name. Put its content into the file that refers to it',
+  });
   const result = loadCluster(after, path, { minors, home: homedir(), readFile, whyMissing: () => undefined });
   const minor = result.ok ? minorOf(result.cluster.wide.kubernetesVersion) : undefined;
   if (result.ok && minor !== undefined)
-    return { path, text: after, cluster: result.cluster, minor, desired: digestOfCluster(result.cluster), warnings: [], ...(after !== before && { edited: { before, after } }) };
+    return {
+      path,
+      text: after,
+      cluster: result.cluster,
+      minor,
+      desired: digestOfCluster(result.cluster),
+      warnings: [],
+      ...(after !== before && { edited: { before, after } }),
+    };
   for (const problem of result.ok ? [] : result.problems.filter(isError))
-    notes.reject(problem.path === 'spec.kubernetes.version' ? 'adopt-version' : 'adopt-setting', `${problem.path}: ${problem.message}`, { why: problem.why });
+    notes.reject(
+      problem.path === 'spec.kubernetes.version' ? 'adopt-version' : 'adopt-setting',
+      `${problem.path}: ${problem.message}`,
+      { why: problem.why },
+    );
   return undefined;
 }

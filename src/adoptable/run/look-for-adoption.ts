@@ -1,15 +1,13 @@
 import { AppError } from '../../errors/app-error.ts';
 import { onNode, podIn } from '../facts/found-pod.ts';
-import { parseSurvey, surveyScript } from '../facts/survey.ts';
-import type { SurveyRequest } from '../facts/survey.ts';
+import { parseSurvey, surveyScript, type SurveyRequest } from '../facts/survey.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { componentOf, valueOf } from '../../facts/machine/components.ts';
 import { kubeletConfigPath } from '../../facts/machine/kubelet-files.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { knownHosts } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { FILE_FLAGS } from '../../model/control-plane-files.ts';
@@ -19,8 +17,13 @@ import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { REPLACED_UNIT_FILES } from '../plan/checks/read-kubelets.ts';
 import { movesEtcd, withEtcdParts } from '../plan/etcd-move.ts';
-import { BALANCER_SETTINGS, controlPlanesOf, hasEtcdUnit } from '../plan/found-cluster.ts';
-import type { FoundCluster, FoundNode } from '../plan/found-cluster.ts';
+import {
+  BALANCER_SETTINGS,
+  controlPlanesOf,
+  hasEtcdUnit,
+  type FoundCluster,
+  type FoundNode,
+} from '../plan/found-cluster.ts';
 import { peerURLOf } from '../../planners/planning/planning.ts';
 import { OWN_MEMBER } from '../../shell/kubectl.ts';
 import { count } from '../../util/count.ts';
@@ -38,8 +41,15 @@ export interface WholeLook {
   readonly facts: ClusterFacts;
 }
 
-/** Looks at all nodes. Throws `host-unreachable` and `cluster-unreachable`, because an adoption and its way back change every node. */
-export async function lookAtAll({ nodes }: Pick<Cluster, 'nodes'>, probes: readonly ProbeRequest[], context: SettleContext): Promise<WholeLook> {
+/**
+ * Looks at all nodes. Throws `host-unreachable` and `cluster-unreachable`,
+ * because an adoption and its way back change every node.
+ */
+export async function lookAtAll(
+  { nodes }: Pick<Cluster, 'nodes'>,
+  probes: readonly ProbeRequest[],
+  context: SettleContext,
+): Promise<WholeLook> {
   context.onProgress(`looking at ${count(context.fleet.size, 'machine')}`);
   const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(nodes) });
   refuseUnseenNodes(snapshot.hosts, 'its turn');
@@ -55,7 +65,10 @@ export async function lookAtAll({ nodes }: Pick<Cluster, 'nodes'>, probes: reado
 /** The path on the node of the file that a flag names. */
 function fileOf(host: HostFacts, program: 'kube-apiserver' | 'kube-scheduler', flag: string): string | undefined {
   const manifest = host.files[manifestPath(program)];
-  const [pod, path] = [podIn(manifest?.type === 'file' ? manifest.text : undefined), valueOf(componentOf(host, program), flag)];
+  const [pod, path] = [
+    podIn(manifest?.type === 'file' ? manifest.text : undefined),
+    valueOf(componentOf(host, program), flag),
+  ];
   return pod === undefined || path === undefined ? undefined : onNode(pod, path)?.path;
 }
 
@@ -67,16 +80,27 @@ function requestFor(host: HostFacts): SurveyRequest {
     ...BALANCER_SETTINGS.values(),
     ...named.flatMap(({ component, flag }) => fileOf(host, CONTROL_PLANE_PROGRAMS[component], flag) ?? []),
   ];
-  const [ca, certificate, key] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) => fileOf(host, 'kube-apiserver', flag));
-  const servers = parseReported('servers', valueOf(componentOf(host, 'kube-apiserver'), 'etcd-servers') ?? '')?.split(',') ?? [OWN_MEMBER];
+  const [ca, certificate, key] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) =>
+    fileOf(host, 'kube-apiserver', flag),
+  );
+  const servers = parseReported('servers', valueOf(componentOf(host, 'kube-apiserver'), 'etcd-servers') ?? '')?.split(
+    ',',
+  ) ?? [OWN_MEMBER];
   return {
     paths: [...new Set(paths.filter((path) => path.startsWith('/')))],
-    etcd: ca === undefined || certificate === undefined || key === undefined ? undefined : { login: [ca, certificate, key], servers },
+    etcd:
+      ca === undefined || certificate === undefined || key === undefined
+        ? undefined
+        : { login: [ca, certificate, key], servers },
   };
 }
 
 /** Asks each node for the files that its processes name. */
-export async function surveyNodes({ nodes }: Pick<Cluster, 'nodes'>, { snapshot }: WholeLook, { fleet, signal }: SettleContext): Promise<readonly FoundNode[]> {
+export async function surveyNodes(
+  { nodes }: Pick<Cluster, 'nodes'>,
+  { snapshot }: WholeLook,
+  { fleet, signal }: SettleContext,
+): Promise<readonly FoundNode[]> {
   const hosts = new Map(knownHosts(snapshot));
   const surveyed = nodes.map(async ({ name, role, address }): Promise<FoundNode> => {
     const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
@@ -88,25 +112,48 @@ export async function surveyNodes({ nodes }: Pick<Cluster, 'nodes'>, { snapshot 
 }
 
 /**
- * The look with the members of etcd that the survey has found. kubeadm's certificates for etcdctl may not exist yet. A member that runs as a unit counts under
- * the name of its node, which it gets in this run.
+ * The look with the members of etcd that the survey has found. kubeadm's certificates for etcdctl may not exist yet.
+ * A member that runs as a unit counts under the name of its node, which it gets in this run.
  */
-export function withSurveys({ snapshot, facts }: WholeLook, surveyed: readonly FoundNode[]): { readonly snapshot: Snapshot; readonly found: FoundCluster } {
+export function withSurveys(
+  { snapshot, facts }: WholeLook,
+  surveyed: readonly FoundNode[],
+): { readonly snapshot: Snapshot; readonly found: FoundCluster } {
   const hosts = new Map(knownHosts(snapshot));
   const seen = surveyed.map((node) => ({ ...node, host: hosts.get(toHostId(node.name)) ?? node.host }));
   const answers = controlPlanesOf({ nodes: seen }).map(({ survey }) => survey.members);
   const members = answers.find(({ state }) => state === 'known') ?? answers[0] ?? facts.etcdMembers;
   const nodes = withEtcdParts(seen, members.state === 'known' ? members.value : []);
-  const nameOf = (peerURLs: readonly string[]): string | undefined => nodes.find((node) => hasEtcdUnit(node) && peerURLs.includes(peerURLOf(node.address)))?.name;
-  const etcdMembers = members.state === 'known' ? known(members.value.map((member) => ({ ...member, name: nameOf(member.peerURLs) ?? member.name }))) : members;
-  return { snapshot: { ...snapshot, cluster: known({ ...facts, etcdMembers }) }, found: { facts: { ...facts, etcdMembers }, nodes } };
+  const nameOf = (peerURLs: readonly string[]): string | undefined =>
+    nodes.find((node) => hasEtcdUnit(node) && peerURLs.includes(peerURLOf(node.address)))?.name;
+  const etcdMembers =
+    members.state === 'known'
+      ? known(members.value.map((member) => ({ ...member, name: nameOf(member.peerURLs) ?? member.name })))
+      : members;
+  return {
+    snapshot: { ...snapshot, cluster: known({ ...facts, etcdMembers }) },
+    found: { facts: { ...facts, etcdMembers }, nodes },
+  };
 }
 
-/** The look as it will be after etcd has moved. Preflight takes a control plane without a member of its own for the remains of another cluster. */
+/**
+ * The look as it will be after etcd has moved. Preflight takes a control plane without a member of its own for the
+ * remains of another cluster.
+ */
 export function afterEtcdMove(snapshot: Snapshot, found: FoundCluster): Snapshot {
   if (!movesEtcd(found)) return snapshot;
   const controlPlanes = controlPlanesOf(found);
-  const members = controlPlanes.map(({ name, address }) => ({ id: '', name, peerURLs: [peerURLOf(address)], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false }));
-  const hosts = Object.fromEntries(controlPlanes.map(({ name, host }) => [name, known({ ...host, hasEtcdData: true })]));
+  const members = controlPlanes.map(({ name, address }) => ({
+    id: '',
+    name,
+    peerURLs: [peerURLOf(address)],
+    clientURLs: [],
+    isLearner: false,
+    isHealthy: true,
+    isLeader: false,
+  }));
+  const hosts = Object.fromEntries(
+    controlPlanes.map(({ name, host }) => [name, known({ ...host, hasEtcdData: true })]),
+  );
   return { hosts: { ...snapshot.hosts, ...hosts }, cluster: known({ ...found.facts, etcdMembers: known(members) }) };
 }

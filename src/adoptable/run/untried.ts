@@ -1,8 +1,7 @@
 import type { FindingJson } from '../../contract/report.ts';
 import { isBefore } from '../../model/kubernetes-version.ts';
 import { movesEtcd } from '../plan/etcd-move.ts';
-import { controlPlanesOf, getsEtcdPod } from '../plan/found-cluster.ts';
-import type { FoundCluster } from '../plan/found-cluster.ts';
+import { controlPlanesOf, getsEtcdPod, type FoundCluster } from '../plan/found-cluster.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 
 /** The warning for conversions that have run only in the simulation. The cluster must still have its old layout. */
@@ -11,7 +10,9 @@ export function untried(found: FoundCluster): readonly FindingJson[] {
   const controlPlanes = controlPlanesOf(found);
   const evidence = [
     ...(movesEtcd(found) ? ['etcd moves to other machines'] : []),
-    ...(controlPlanes.length === 1 || controlPlanes.every(getsEtcdPod) ? [] : ['several members of etcd run in static pods, as with kubeadm']),
+    ...(controlPlanes.length === 1 || controlPlanes.every(getsEtcdPod)
+      ? []
+      : ['several members of etcd run in static pods, as with kubeadm']),
     ...(isBefore(version, '1.33') ? [`the cluster has Kubernetes ${version}`] : []),
   ];
   if (evidence.length === 0) return [];

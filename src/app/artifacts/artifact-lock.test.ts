@@ -2,14 +2,12 @@ import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Artifact } from '../../artifacts/artifact.ts';
-import { clusterArtifacts } from '../../artifacts/artifact.ts';
+import { clusterArtifacts, type Artifact } from '../../artifacts/artifact.ts';
 import { presumedRelease, release } from '../../catalogue/catalogue.ts';
 import { artifactLockSchema } from '../../contract/artifact-lock.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { lockOf, lookForLock, readLock, refuseDifferences, underLock, writeLock } from './artifact-lock.ts';
-import type { ArtifactSource } from '../releases/artifact-source.ts';
-import { sourceAtHand } from '../releases/artifact-source.ts';
+import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
 
 let root = '';
 let clusterFile = '';
@@ -21,10 +19,18 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true }));
 
 const made = (of: (name: string) => string): ReadonlyMap<Artifact['name'], Artifact> =>
-  new Map(clusterArtifacts.map((name) => [name, { name, version: '1', path: `/cache/${name}`, sha256: sha256(of(name)), sizeBytes: 1 }]));
+  new Map(
+    clusterArtifacts.map((name) => [
+      name,
+      { name, version: '1', path: `/cache/${name}`, sha256: sha256(of(name)), sizeBytes: 1 },
+    ]),
+  );
 const first = made((name) => name);
 const others = made((name) => (name === 'runc' ? 'another' : name));
-const source = (artifacts: ReadonlyMap<Artifact['name'], Artifact>, change: Partial<ArtifactSource> = {}): ArtifactSource => ({
+const source = (
+  artifacts: ReadonlyMap<Artifact['name'], Artifact>,
+  change: Partial<ArtifactSource> = {},
+): ArtifactSource => ({
   ...sourceAtHand(release('1.36.3'), artifacts),
   ...change,
 });
@@ -38,7 +44,11 @@ describe('the lock file', () => {
     expect(file).toEqual({ path: join(root, 'prod.lock'), lock: undefined });
     await writeLock(file?.path ?? '', lock);
     expect(await readLock(clusterFile)).toEqual({ path: join(root, 'prod.lock'), lock });
-    expect(artifactLockSchema.parse(JSON.parse(await readFile(join(root, 'prod.lock'), 'utf8'))).artifacts.map(({ name }) => name)).toEqual(clusterArtifacts);
+    expect(
+      artifactLockSchema
+        .parse(JSON.parse(await readFile(join(root, 'prod.lock'), 'utf8')))
+        .artifacts.map(({ name }) => name),
+    ).toEqual(clusterArtifacts);
     expect(await readdir(root)).toEqual(['prod.lock', 'prod.yaml']);
   });
 
@@ -51,22 +61,34 @@ describe('the lock file', () => {
 
   it.each(['{', '{}', 'apiVersion: x'])('that holds %j is refused with what to do', async (text) => {
     await writeFile(join(root, 'prod.lock'), text);
-    await expect(readLock(clusterFile)).rejects.toMatchObject({ code: 'lock-unfit', exitCode: 5, hint: expect.stringContaining('version control') as string });
+    await expect(readLock(clusterFile)).rejects.toMatchObject({
+      code: 'lock-unfit',
+      exitCode: 5,
+      hint: expect.stringContaining('version control') as string,
+    });
     expect(await lookForLock(clusterFile)).toEqual({ path: join(root, 'prod.lock'), lock: undefined, isDamaged: true });
   });
 });
 
-it('has the answer of kubeadm only for a release that the catalogue does not have, so that earlier versions can read the others', () => {
-  const tags = { etcd: '3.6.9-0', coredns: 'v1.14.3', pause: '3.10.2' };
-  const later = { ...presumedRelease('1.36.77')!, tags };
-  expect(lock).not.toHaveProperty('kubeadm');
-  expect(artifactLockSchema.parse(lockOf(source(first, { release: later }), forAmd64(first)))).toMatchObject({ kubernetes: '1.36.77', kubeadm: tags });
-});
+it(
+  'has the answer of kubeadm only for a release that the catalogue does not have, ' +
+    'so that earlier versions can read the others',
+  () => {
+    const tags = { etcd: '3.6.9-0', coredns: 'v1.14.3', pause: '3.10.2' };
+    const later = { ...presumedRelease('1.36.77')!, tags };
+    expect(lock).not.toHaveProperty('kubeadm');
+    expect(artifactLockSchema.parse(lockOf(source(first, { release: later }), forAmd64(first)))).toMatchObject({
+      kubernetes: '1.36.77',
+      kubeadm: tags,
+    });
+  },
+);
 
 describe('a source under a lock', () => {
   const refuse = refuseDifferences({ path: 'prod.lock', lock }, 'prod.yaml');
 
-  it('gives what the lock names', async () => expect(await underLock(source(first), lock, refuse).obtain(all)).toEqual(forAmd64(first)));
+  it('gives what the lock names', async () =>
+    expect(await underLock(source(first), lock, refuse).obtain(all)).toEqual(forAmd64(first)));
 
   it('refuses other bytes for a run that changes machines, with what differs and both ways out', async () => {
     await expect(underLock(source(others), lock, refuse).obtain(all)).rejects.toMatchObject({
@@ -90,6 +112,8 @@ describe('a source under a lock', () => {
       countMissing: async () => 3,
       obtain: () => Promise.reject(new Error('it was made')),
     });
-    await expect(underLock(missing, locked, refuse).countMissing(all)).rejects.toMatchObject({ details: ['runc: this version of kubewright builds it differently'] });
+    await expect(underLock(missing, locked, refuse).countMissing(all)).rejects.toMatchObject({
+      details: ['runc: this version of kubewright builds it differently'],
+    });
   });
 });

@@ -1,18 +1,15 @@
 import { readFile, stat } from 'node:fs/promises';
 import { dirname, extname, join, basename } from 'node:path';
-import type { ArtifactName } from '../../artifacts/artifact.ts';
-import { anyClusterArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
+import { anyClusterArtifacts, chartArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { findRelease } from '../../catalogue/catalogue.ts';
-import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
-import { artifactLockJson, artifactLockSchema } from '../../contract/artifact-lock.ts';
+import { artifactLockJson, artifactLockSchema, type ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource, ObtainedArtifacts } from '../releases/artifact-source.ts';
-import type { ArtifactAtHand } from './lock-differences.ts';
-import { joinParts, lockDifferences } from './lock-differences.ts';
+import { joinParts, lockDifferences, type ArtifactAtHand } from './lock-differences.ts';
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';
 
 /** The lock file of a cluster file. */
@@ -26,21 +23,28 @@ const EXTENSION = '.lock';
 const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts];
 
 /**
- * Reads the lock file next to a cluster file: `cluster.lock` for `cluster.yaml`. Undefined if the cluster file is not a regular file. Throws `lock-unfit` if
- * the lock is damaged.
+ * Reads the lock file next to a cluster file: `cluster.lock` for `cluster.yaml`.
+ * Undefined if the cluster file is not a regular file. Throws `lock-unfit` if the lock is damaged.
  */
 export async function readLock(clusterFile: string): Promise<LockFile | undefined> {
   const found = await lookForLock(clusterFile);
   if (found?.isDamaged !== true) return found && { path: found.path, lock: found.lock };
   throw new AppError('lock-unfit', `${found.path} is not a lock file of this version of kubewright`, {
-    hint: `restore it from version control, or accept the current programs and images: kubewright artifacts lock --update -f ${quote(clusterFile)}`,
+    hint:
+      'restore it from version control, or accept the current programs and images: ' +
+      `kubewright artifacts lock --update -f ${quote(clusterFile)}`,
   });
 }
 
 /** Like `readLock`, for callers that replace the lock. A damaged lock counts as none. */
-export async function lookForLock(clusterFile: string): Promise<(LockFile & { readonly isDamaged: boolean }) | undefined> {
+export async function lookForLock(
+  clusterFile: string,
+): Promise<(LockFile & { readonly isDamaged: boolean }) | undefined> {
   if (!(await stat(clusterFile).catch(allowMissing))?.isFile()) return undefined;
-  const path = join(dirname(clusterFile), `${basename(clusterFile, extname(clusterFile) === EXTENSION ? '' : extname(clusterFile))}${EXTENSION}`);
+  const path = join(
+    dirname(clusterFile),
+    `${basename(clusterFile, extname(clusterFile) === EXTENSION ? '' : extname(clusterFile))}${EXTENSION}`,
+  );
   const text = await readFile(path, 'utf8').catch(allowMissing);
   const lock = text === undefined ? undefined : artifactLockSchema.safeParse(jsonOf(text)).data;
   return { path, lock, isDamaged: text !== undefined && lock === undefined };
@@ -65,8 +69,14 @@ export function underLock(source: ArtifactSource, lock: ArtifactLockJson, onDiff
     ...source,
     countMissing: async (wanted) => {
       const missing = await source.countMissing(wanted);
-      const parts = [...wanted].map(([architecture, names]) => ({ architecture, artifacts: lockable(names).map((name) => described(source, name, architecture)) }));
-      if (missing > 0) heed(lockDifferences(lock, { kubernetes: source.release.kubernetes, source: source.maker, ...joinParts(parts) }));
+      const parts = [...wanted].map(([architecture, names]) => ({
+        architecture,
+        artifacts: lockable(names).map((name) => described(source, name, architecture)),
+      }));
+      if (missing > 0)
+        heed(
+          lockDifferences(lock, { kubernetes: source.release.kubernetes, source: source.maker, ...joinParts(parts) }),
+        );
       return missing;
     },
     obtain: async (wanted) => {
@@ -82,10 +92,13 @@ export function refuseDifferences({ path }: LockFile, clusterFile: string): OnDi
   return (differences) => {
     throw new AppError(
       'lock-unfit',
-      `${count(differences.length, 'program or image', 'programs or images')} ${differences.length === 1 ? 'differs' : 'differ'} from ${path}; no machine was changed`,
+      `${count(differences.length, 'program or image', 'programs or images')} ` +
+        `${differences.length === 1 ? 'differs' : 'differ'} from ${path}; no machine was changed`,
       {
         details: differences,
-        hint: `use a bundle with the locked files (--source bundle:DIR), or accept the current ones: kubewright artifacts lock --update -f ${quote(clusterFile)}`,
+        hint:
+          'use a bundle with the locked files (--source bundle:DIR), or accept the current ones: ' +
+          `kubewright artifacts lock --update -f ${quote(clusterFile)}`,
       },
     );
   };
@@ -108,14 +121,23 @@ export function lockOf(source: ArtifactSource, obtained: ObtainedArtifacts): Art
 }
 
 /** Leaves out what only bundles contain. With a mirror, nodes install the current packages of their distribution. */
-const lockable = (names: readonly ArtifactName[]): readonly ArtifactName[] => LOCKABLE.filter((name) => names.includes(name));
+const lockable = (names: readonly ArtifactName[]): readonly ArtifactName[] =>
+  LOCKABLE.filter((name) => names.includes(name));
 
-function described({ recipeOf, versionOf }: ArtifactSource, name: ArtifactName, architecture: Architecture): ArtifactAtHand {
+function described(
+  { recipeOf, versionOf }: ArtifactSource,
+  name: ArtifactName,
+  architecture: Architecture,
+): ArtifactAtHand {
   const recipe = recipeOf(name, architecture);
   return { name, version: versionOf(name), ...(recipe !== undefined && { recipe }), sha256: undefined };
 }
 
 /** Writes the lock atomically. */
 export async function writeLock(path: string, lock: ArtifactLockJson): Promise<void> {
-  await writeWhole(path, `${JSON.stringify(lock, undefined, 2)}\n`, { mode: READABLE_MODE, replace: true, keeps: 'owner and mode' });
+  await writeWhole(path, `${JSON.stringify(lock, undefined, 2)}\n`, {
+    mode: READABLE_MODE,
+    replace: true,
+    keeps: 'owner and mode',
+  });
 }

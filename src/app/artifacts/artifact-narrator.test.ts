@@ -23,6 +23,7 @@ it('says whom a waiting artifact waits for', () => {
 it('says every five seconds how far a download is', () => {
   const lines: string[] = [];
   const narrate = artifactNarrator((line) => lines.push(line));
-  for (const second of [0, 1, 4, 5, 9, 11]) narrate({ artifact: 'kubelet', phase: 'downloading', detail: `${second} MB`, elapsedMs: second * 1000 });
+  for (const second of [0, 1, 4, 5, 9, 11])
+    narrate({ artifact: 'kubelet', phase: 'downloading', detail: `${second} MB`, elapsedMs: second * 1000 });
   expect(lines).toEqual(['kubelet: downloading: 0 MB', 'kubelet: downloading: 5 MB', 'kubelet: downloading: 11 MB']);
 });

@@ -1,28 +1,33 @@
-import type { ArtifactName } from '../../artifacts/artifact.ts';
-import { allArtifacts, anyClusterArtifacts } from '../../artifacts/artifact.ts';
+import { allArtifacts, anyClusterArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { BuildGraph } from '../../artifacts/build-graph.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
-import type { ArtifactState } from '../../artifacts/inspect-artifacts.ts';
-import { listGraph, verifyGraph } from '../../artifacts/inspect-artifacts.ts';
-import type { MakerName } from '../../artifacts/maker.ts';
+import { listGraph, verifyGraph, type ArtifactState } from '../../artifacts/inspect-artifacts.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
-import { makerGraph } from '../../artifacts/maker.ts';
+import { makerGraph, type MakerName } from '../../artifacts/maker.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { defaultVersion, knownVersions } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
-import type { ArtifactJson, ArtifactListJson } from '../../contract/artifact-list.ts';
-import { artifactListJson } from '../../contract/artifact-list.ts';
+import { artifactListJson, type ArtifactJson, type ArtifactListJson } from '../../contract/artifact-list.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
 import { suggest } from '../../spec/suggest.ts';
 import { rememberedReleases } from '../releases/remembered-tags.ts';
 import { knownRelease, settleRelease } from '../releases/settle-release.ts';
-import type { ChosenMaker, ImagesChoice } from '../releases/choose-maker.ts';
-import { chooseImages, chooseMaker, makerInCache, makerWords } from '../releases/choose-maker.ts';
+import {
+  chooseImages,
+  chooseMaker,
+  makerInCache,
+  makerWords,
+  type ChosenMaker,
+  type ImagesChoice,
+} from '../releases/choose-maker.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 
-/** A selection of artifacts. Without names, `ensure` takes the artifacts that clusters need, and the other commands take all. */
+/**
+ * A selection of artifacts. Without names, `ensure` takes the artifacts that clusters need,
+ * and the other commands take all.
+ */
 export interface ArtifactChoice {
   readonly names: readonly string[];
   /** Default: the default release of the catalogue. */
@@ -48,7 +53,10 @@ export interface ArtifactContext {
 }
 
 /** Gets missing artifacts, and returns the list of the requested ones. */
-export async function obtainArtifacts(choice: ArtifactChoice, { signal, onProgress }: ArtifactContext): Promise<ArtifactListJson> {
+export async function obtainArtifacts(
+  choice: ArtifactChoice,
+  { signal, onProgress }: ArtifactContext,
+): Promise<ArtifactListJson> {
   const made = await settleMaker({ ...choice, isUpdate: choice.source !== undefined }, { signal, onProgress });
   const names = namesOf(choice.names, anyClusterArtifacts, made.graph);
   for (const graph of graphsFor(made, choice.architectures)) await requireToolsFor(graph, names);
@@ -66,7 +74,10 @@ interface SettledMaker {
   readonly graph: BuildGraph;
 }
 
-function graphsFor({ maker, graph }: SettledMaker, architectures: readonly Architecture[] = [graph.architecture]): readonly BuildGraph[] {
+function graphsFor(
+  { maker, graph }: SettledMaker,
+  architectures: readonly Architecture[] = [graph.architecture],
+): readonly BuildGraph[] {
   return [...new Set(architectures)].map((architecture) => makerGraph(maker, graph.release, { architecture }));
 }
 
@@ -82,18 +93,34 @@ export async function kubernetesVersions(): Promise<readonly string[]> {
 
 /** Lists the cache from its records. */
 export async function surveyArtifacts(choice: ArtifactChoice): Promise<ArtifactSurvey> {
-  return surveyOf(choice, await graphInCache(choice), (graph) => listGraph(graph, namesOf(choice.names, madeBy(graph), graph)));
+  return surveyOf(choice, await graphInCache(choice), (graph) =>
+    listGraph(graph, namesOf(choice.names, madeBy(graph), graph)),
+  );
 }
 
 /** Lists the cache after reading every file again and comparing its digest. */
-export async function examineArtifacts(choice: ArtifactChoice, { signal }: Pick<ArtifactContext, 'signal'>): Promise<ArtifactSurvey> {
-  return surveyOf(choice, await graphInCache(choice), (graph) => verifyGraph(graph, namesOf(choice.names, madeBy(graph), graph), signal));
+export async function examineArtifacts(
+  choice: ArtifactChoice,
+  { signal }: Pick<ArtifactContext, 'signal'>,
+): Promise<ArtifactSurvey> {
+  return surveyOf(choice, await graphInCache(choice), (graph) =>
+    verifyGraph(graph, namesOf(choice.names, madeBy(graph), graph), signal),
+  );
 }
 
-async function surveyOf({ names, architectures }: ArtifactChoice, made: SettledMaker, statesOf: (graph: BuildGraph) => Promise<readonly ArtifactState[]>): Promise<ArtifactSurvey> {
+async function surveyOf(
+  { names, architectures }: ArtifactChoice,
+  made: SettledMaker,
+  statesOf: (graph: BuildGraph) => Promise<readonly ArtifactState[]>,
+): Promise<ArtifactSurvey> {
   const states: (ArtifactState & Pick<ArtifactJson, 'architecture'>)[] = [];
   for (const graph of graphsFor(made, architectures))
-    states.push(...(await statesOf(graph)).map((state) => ({ ...state, ...(architectures && { architecture: graph.architecture }) })));
+    states.push(
+      ...(await statesOf(graph)).map((state) => ({
+        ...state,
+        ...(architectures && { architecture: graph.architecture }),
+      })),
+    );
   return {
     json: artifactListJson(states.map(toJson)),
     problems: states.flatMap(({ problem }) => problem ?? []),
@@ -101,18 +128,40 @@ async function surveyOf({ names, architectures }: ArtifactChoice, made: SettledM
   };
 }
 
-function toJson({ name, architecture, version, state, artifact }: ArtifactState & Pick<ArtifactJson, 'architecture'>): ArtifactJson {
+function toJson({
+  name,
+  architecture,
+  version,
+  state,
+  artifact,
+}: ArtifactState & Pick<ArtifactJson, 'architecture'>): ArtifactJson {
   const file = artifact && { sha256: artifact.sha256, sizeBytes: artifact.sizeBytes, path: artifact.path };
-  return { name, ...(architecture !== undefined && { architecture }), version, state: state === 'absent' ? 'missing' : state, ...file };
+  return {
+    name,
+    ...(architecture !== undefined && { architecture }),
+    version,
+    state: state === 'absent' ? 'missing' : state,
+    ...file,
+  };
 }
 
 /** The build graph of the release, for the named source or an automatic choice. Reports which source it is. */
 export async function settleMaker(
-  { kubernetes = defaultVersion, source, held, isUpdate }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & Omit<ImagesChoice, 'root'>,
+  {
+    kubernetes = defaultVersion,
+    source,
+    held,
+    isUpdate,
+  }: Pick<ArtifactChoice, 'kubernetes' | 'source'> & Omit<ImagesChoice, 'root'>,
   { signal, onProgress }: ArtifactContext,
 ): Promise<SettledMaker> {
-  const choose = async (release: Release): Promise<ChosenMaker> => (source === undefined ? chooseMaker(release, { signal }) : { maker: source, why: 'selected with --source' });
-  const settled = await settleRelease(kubernetes, choose, { signal, onProgress, onArtifact: artifactNarrator(onProgress) });
+  const choose = async (release: Release): Promise<ChosenMaker> =>
+    source === undefined ? chooseMaker(release, { signal }) : { maker: source, why: 'selected with --source' };
+  const settled = await settleRelease(kubernetes, choose, {
+    signal,
+    onProgress,
+    onArtifact: artifactNarrator(onProgress),
+  });
   const { release, chosen = await choose(release) } = settled;
   const { maker } = chosen;
   const made = await chooseImages(maker, release, { held, isUpdate });
@@ -124,7 +173,9 @@ export async function settleMaker(
 async function graphInCache({ kubernetes = defaultVersion, source }: ArtifactChoice): Promise<SettledMaker> {
   const release = await knownRelease(kubernetes);
   if (release === undefined)
-    throw new AppError('refused', `the cache has nothing of Kubernetes ${kubernetes}`, { hint: `get it with kubewright artifacts ensure --kubernetes ${kubernetes}` });
+    throw new AppError('refused', `the cache has nothing of Kubernetes ${kubernetes}`, {
+      hint: `get it with kubewright artifacts ensure --kubernetes ${kubernetes}`,
+    });
   const maker = source ?? (await makerInCache(release)) ?? 'go';
   return { maker, graph: makerGraph(maker, await chooseImages(maker, release, {})) };
 }
@@ -138,7 +189,10 @@ function namesOf(names: readonly string[], all: readonly ArtifactName[], graph: 
   const made = madeBy(graph);
   const chosen = names.length === 0 ? all : names.map(artifactName);
   const stranger = chosen.find((name) => !made.includes(name));
-  if (stranger !== undefined) throw new AppError('usage', `source upstream has no artifact ${stranger}: it is part of the images`, { hint: `use one of ${made.join(', ')}` });
+  if (stranger !== undefined)
+    throw new AppError('usage', `source upstream has no artifact ${stranger}: it is part of the images`, {
+      hint: `use one of ${made.join(', ')}`,
+    });
   return chosen;
 }
 
@@ -147,6 +201,7 @@ function artifactName(name: string): ArtifactName {
   if (found !== undefined) return found;
   const meant = suggest(name, allArtifacts);
   throw new AppError('usage', `there is no artifact ${name}`, {
-    hint: meant === undefined ? 'see kubewright artifacts list' : `did you mean ${meant}? see kubewright artifacts list`,
+    hint:
+      meant === undefined ? 'see kubewright artifacts list' : `did you mean ${meant}? see kubewright artifacts list`,
   });
 }

@@ -1,16 +1,13 @@
 import { resolve } from 'node:path';
-import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
-import { anyClusterArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
+import { anyClusterArtifacts, chartArtifacts, type Artifact, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { BundleIndex } from '../../artifacts/bundle-index.ts';
 import { partFolders } from '../../artifacts/bundle-parts.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
-import type { MakerName } from '../../artifacts/maker.ts';
-import { deployArtifacts, makerGraph } from '../../artifacts/maker.ts';
+import { deployArtifacts, makerGraph, type MakerName } from '../../artifacts/maker.ts';
 import { writeBundle } from '../../artifacts/write-bundle.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
-import type { ArtifactBundleJson } from '../../contract/artifact-bundle.ts';
-import { artifactBundleJson } from '../../contract/artifact-bundle.ts';
+import { artifactBundleJson, type ArtifactBundleJson } from '../../contract/artifact-bundle.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -19,18 +16,19 @@ import { megabytes } from '../../util/megabytes.ts';
 import { bundleAddons } from '../../addons/run/pin-addons.ts';
 import { Workshop } from '../../addons/run/workshop.ts';
 import { workstationPrograms } from '../../addons/run/workstation-programs.ts';
-import type { LoadedCluster } from '../files/cluster-file.ts';
 import { lookForLock } from './artifact-lock.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
-import type { ArtifactContext } from './artifacts.ts';
-import { settleMaker } from './artifacts.ts';
-import { readClusterFile } from '../files/cluster-file.ts';
+import { settleMaker, type ArtifactContext } from './artifacts.ts';
+import { readClusterFile, type LoadedCluster } from '../files/cluster-file.ts';
 import { joinParts, lockedArchitectures } from './lock-differences.ts';
 import { hasCharts } from './needed-artifacts.ts';
 
 export interface BundleChoice {
   readonly directory: string;
-  /** Cluster file that names the Kubernetes release. Without it, `kubernetes` counts. Without both, the default release counts. */
+  /**
+   * Cluster file that names the Kubernetes release. Without it, `kubernetes` counts.
+   * Without both, the default release counts.
+   */
   readonly file?: string | undefined;
   readonly kubernetes?: string | undefined;
   /** Default: chosen automatically. */
@@ -45,33 +43,68 @@ export interface BundleChoice {
 }
 
 /**
- * Creates a directory with everything that a deployment needs. Keeps files that are already there. Throws `artifact-failed`, `program-missing`, `local-file`.
+ * Creates a directory with everything that a deployment needs. Keeps files that are already there.
+ * Throws `artifact-failed`, `program-missing`, `local-file`.
  */
-export async function bundleArtifacts(choice: BundleChoice, { signal, onProgress }: ArtifactContext): Promise<ArtifactBundleJson> {
+export async function bundleArtifacts(
+  choice: BundleChoice,
+  { signal, onProgress }: ArtifactContext,
+): Promise<ArtifactBundleJson> {
   const { isLinked, isCompressed, withPackages } = choice;
   const loaded = choice.file === undefined ? undefined : await readClusterFile(choice.file, signal);
   const kubernetes = loaded?.cluster.wide.kubernetesVersion ?? choice.kubernetes;
   // A bundle for a cluster file has the images that its lock names.
   const held = loaded && (await lookForLock(loaded.path))?.lock;
-  const { maker: source, graph: usual } = await settleMaker({ kubernetes, source: choice.source, held }, { signal, onProgress });
+  const { maker: source, graph: usual } = await settleMaker(
+    { kubernetes, source: choice.source, held },
+    { signal, onProgress },
+  );
   const names = [...(withPackages ? deployArtifacts : anyClusterArtifacts), ...chartArtifactsOf(loaded)];
   const directory = resolve(choice.directory);
-  const folders = await partFolders(directory, choice.architectures ?? (held ? lockedArchitectures(held) : [usual.architecture]));
-  const parts = [...folders].map(([architecture, folder]) => ({ folder, graph: makerGraph(source, usual.release, { architecture }) }));
+  const folders = await partFolders(
+    directory,
+    choice.architectures ?? (held ? lockedArchitectures(held) : [usual.architecture]),
+  );
+  const parts = [...folders].map(([architecture, folder]) => ({
+    folder,
+    graph: makerGraph(source, usual.release, { architecture }),
+  }));
   for (const { graph } of parts) await requireToolsFor(graph, names);
   const indexes: BundleIndex[] = [];
   for (const { folder, graph } of parts) {
     const made = await ensureGraph(graph, names, { signal, onProgress: artifactNarrator(onProgress) });
     const artifacts = names.map((name) => artifactOf(made, name));
-    const order = { kubernetes: graph.release.kubernetes, architecture: graph.architecture, source, artifacts, directory: folder, isLinked, isCompressed };
+    const order = {
+      kubernetes: graph.release.kubernetes,
+      architecture: graph.architecture,
+      source,
+      artifacts,
+      directory: folder,
+      isLinked,
+      isCompressed,
+    };
     indexes.push(await writeBundle(order, { signal, onProgress }));
   }
-  if (loaded !== undefined) await addAddons(loaded.cluster, { directory, source, release: usual.release, architectures: [...folders.keys()], held }, { signal, onProgress });
-  const compressedBytes = indexes.flatMap(({ artifacts }) => artifacts).reduce((sum, { gzip }) => sum + (gzip?.sizeBytes ?? 0), 0);
-  return artifactBundleJson({ directory, kubernetes: usual.release.kubernetes, source, ...joinParts(indexes.map(listed)), ...(isCompressed && { compressedBytes }) });
+  if (loaded !== undefined)
+    await addAddons(
+      loaded.cluster,
+      { directory, source, release: usual.release, architectures: [...folders.keys()], held },
+      { signal, onProgress },
+    );
+  const compressedBytes = indexes
+    .flatMap(({ artifacts }) => artifacts)
+    .reduce((sum, { gzip }) => sum + (gzip?.sizeBytes ?? 0), 0);
+  return artifactBundleJson({
+    directory,
+    kubernetes: usual.release.kubernetes,
+    source,
+    ...joinParts(indexes.map(listed)),
+    ...(isCompressed && { compressedBytes }),
+  });
 }
 
-const chartArtifactsOf = (loaded: LoadedCluster | undefined): readonly ArtifactName[] => (loaded !== undefined && hasCharts(loaded.cluster) ? chartArtifacts : []);
+const chartArtifactsOf = (loaded: LoadedCluster | undefined): readonly ArtifactName[] =>
+  loaded !== undefined && hasCharts(loaded.cluster) ? chartArtifacts : [];
 
 interface AddonOrder {
   readonly directory: string;
@@ -81,16 +114,32 @@ interface AddonOrder {
   readonly held: ArtifactLockJson | undefined;
 }
 
-async function addAddons(cluster: Cluster, { directory, source, release, architectures, held }: AddonOrder, { signal, onProgress }: ArtifactContext): Promise<void> {
+async function addAddons(
+  cluster: Cluster,
+  { directory, source, release, architectures, held }: AddonOrder,
+  { signal, onProgress }: ArtifactContext,
+): Promise<void> {
   if (cluster.addonEntries === undefined) return;
-  await using workshop = new Workshop(workstationPrograms({ maker: source, release }, new Map(), { signal }), signal, { isOffline: true });
-  const addons = await bundleAddons(directory, { cluster, release, architectures, locked: held?.addons ?? [], workshop, onProgress });
+  await using workshop = new Workshop(workstationPrograms({ maker: source, release }, new Map(), { signal }), signal, {
+    isOffline: true,
+  });
+  const addons = await bundleAddons(directory, {
+    cluster,
+    release,
+    architectures,
+    locked: held?.addons ?? [],
+    workshop,
+    onProgress,
+  });
   const sizeBytes = addons.flatMap(({ archives }) => archives).reduce((sum, archive) => sum + archive.sizeBytes, 0);
   onProgress(`${count(addons.length, 'add-on')} in the bundle, with ${megabytes(sizeBytes)} of images`);
 }
 
 function listed({ architecture, artifacts }: BundleIndex): Pick<ArtifactBundleJson, 'architecture' | 'artifacts'> {
-  return { architecture, artifacts: artifacts.map(({ name, version, sha256, sizeBytes }) => ({ name, version, sha256, sizeBytes })) };
+  return {
+    architecture,
+    artifacts: artifacts.map(({ name, version, sha256, sizeBytes }) => ({ name, version, sha256, sizeBytes })),
+  };
 }
 
 function artifactOf(made: ReadonlyMap<ArtifactName, Artifact>, name: ArtifactName): Artifact {

@@ -7,13 +7,11 @@ import type { ProgramAction } from '../../actions/kinds/program.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
 import { hostArchitecture } from '../../artifacts/architecture.ts';
-import type { Artifact } from '../../artifacts/artifact.ts';
-import { anyClusterArtifacts } from '../../artifacts/artifact.ts';
+import { anyClusterArtifacts, type Artifact } from '../../artifacts/artifact.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
 import { makerGraph, releaseFrom } from '../../artifacts/maker.ts';
 import { digestsOf, publish } from '../../artifacts/testing/published-release.ts';
-import type { UpstreamServer } from '../../artifacts/testing/upstream-server.ts';
-import { startUpstream } from '../../artifacts/testing/upstream-server.ts';
+import { startUpstream, type UpstreamServer } from '../../artifacts/testing/upstream-server.ts';
 import { publishedPrograms } from '../../artifacts/upstream/published-programs.ts';
 import { mirrorSites } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
@@ -44,7 +42,11 @@ beforeAll(async () => {
   cache = mkdtempSync(join(tmpdir(), 'kw-fetched-'));
   digests = digestsOf(upstream);
   const trust = { ...trustHere(upstream.sites), digests };
-  artifacts = await ensureGraph(makerGraph('upstream', known, { root: cache, sites: upstream.sites, trust }), anyClusterArtifacts, { signal: new AbortController().signal });
+  artifacts = await ensureGraph(
+    makerGraph('upstream', known, { root: cache, sites: upstream.sites, trust }),
+    anyClusterArtifacts,
+    { signal: new AbortController().signal },
+  );
   fetching = planOf(clusterOf(pulling()));
 });
 afterAll(async () => {
@@ -68,8 +70,15 @@ function clusterOf(spec: string): Cluster {
 /** Like `plan`: the published files are known, and used if the cluster file asks for them. */
 function inputOf(cluster: Cluster) {
   const { pull } = cluster.wide;
-  const published = pull?.mirror === undefined ? undefined : publishedPrograms(known, hostArchitecture(), mirrorSites(pull.mirror), digests);
-  return { ...inputFor(cluster, bareMachines(cluster)), artifacts: artifactRefsOf(new Map([['amd64', artifacts]]), published && (() => published)), release: known };
+  const published =
+    pull?.mirror === undefined
+      ? undefined
+      : publishedPrograms(known, hostArchitecture(), mirrorSites(pull.mirror), digests);
+  return {
+    ...inputFor(cluster, bareMachines(cluster)),
+    artifacts: artifactRefsOf(new Map([['amd64', artifacts]]), published && (() => published)),
+    release: known,
+  };
 }
 
 const planOf = (cluster: Cluster): DeployPlan => planDeploy(inputOf(cluster)).plan;
@@ -78,10 +87,13 @@ const pulling = (mirror = serverURL()): string => `distribution: { mode: pull, m
 /** Programs of a control plane, on a host whose directories are below the fake root. */
 function programsOf(plan: DeployPlan): readonly Planned<Action>[] {
   const actions = plan.steps.find(({ id }) => id === 'cp-1/prepare')?.actions ?? [];
-  return actions.flatMap(({ role, action }) => (action.kind === 'program' ? [{ role, action: { ...action, path: root.at('host', action.path) } }] : []));
+  return actions.flatMap(({ role, action }) =>
+    action.kind === 'program' ? [{ role, action: { ...action, path: root.at('host', action.path) } }] : [],
+  );
 }
 
-const only = (programs: readonly Planned<Action>[], path: string): readonly Planned<Action>[] => programs.filter(({ action }) => (action as ProgramAction).path.endsWith(path));
+const only = (programs: readonly Planned<Action>[], path: string): readonly Planned<Action>[] =>
+  programs.filter(({ action }) => (action as ProgramAction).path.endsWith(path));
 const textAt = (path: string): string => readFileSync(root.at('host', path), 'utf8');
 
 describe('machines that fetch what is published themselves', () => {
@@ -118,7 +130,10 @@ describe('machines that fetch what is published themselves', () => {
 
   it('continue after connections that break', async () => {
     await using shaky = Object.assign(await startUpstream(), { [Symbol.asyncDispose]: async () => shaky.close() });
-    shaky.files.set(`/dl.k8s.io/release/v1.36.3/bin/linux/${hostArchitecture()}/kubelet`, Buffer.from('program kubelet'));
+    shaky.files.set(
+      `/dl.k8s.io/release/v1.36.3/bin/linux/${hostArchitecture()}/kubelet`,
+      Buffer.from('program kubelet'),
+    );
     shaky.firstFaults.push('reset', 'cut', 'whole', 'cut');
     expect((await root.runBeside(only(programsOf(planOf(clusterOf(pulling(shaky.url)))), KUBELET))).exitCode).toBe(0);
     expect([textAt(KUBELET), shaky.firstBytes]).toEqual(['program kubelet', [0, 0, 0, 8]]);
@@ -134,8 +149,20 @@ describe('machines that fetch what is published themselves', () => {
   });
 
   it.each<readonly [what: string, file: string, program: string, bytes: string | undefined, said: string]>([
-    ['a program with other bytes', '/kubelet', KUBELET, 'program kubelet, and more', 'gave other bytes than were planned'],
-    ['another archive, which is not unpacked,', `/crictl-v1.36.0-linux-${hostArchitecture()}.tar.gz`, '/usr/local/bin/crictl', 'no archive', 'differs from the planned archive'],
+    [
+      'a program with other bytes',
+      '/kubelet',
+      KUBELET,
+      'program kubelet, and more',
+      'gave other bytes than were planned',
+    ],
+    [
+      'another archive, which is not unpacked,',
+      `/crictl-v1.36.0-linux-${hostArchitecture()}.tar.gz`,
+      '/usr/local/bin/crictl',
+      'no archive',
+      'differs from the planned archive',
+    ],
     ['nothing', '/kubelet', KUBELET, undefined, 'could not be downloaded by this machine'],
   ])('that get %s run none of it: it is deleted, and said', async (...[, file, program, bytes, said]) => {
     const programs = only(programsOf(fetching), program);
@@ -157,18 +184,27 @@ describe('a plan whose machines fetch', () => {
     const fetched = clusterOf(pulling());
     const after = (cluster: Cluster) => settle(foldPlan(planOf(cluster), bareMachines(cluster)));
     expect(after(fetched).hosts).toEqual(after(sent).hosts);
-    expect(planDeploy({ ...inputOf(fetched), snapshot: after(sent) }).plan.steps.map(({ id, why }) => `${id}: ${why}`)).toEqual([]);
+    expect(
+      planDeploy({ ...inputOf(fetched), snapshot: after(sent) }).plan.steps.map(({ id, why }) => `${id}: ${why}`),
+    ).toEqual([]);
   });
 
   it('has their runtimes pull images by digest', () => {
-    const images = fetching.steps.flatMap(({ id, actions }) => (id === 'w-1/images' ? actions.map(({ action }) => action) : []));
+    const images = fetching.steps.flatMap(({ id, actions }) =>
+      id === 'w-1/images' ? actions.map(({ action }) => action) : [],
+    );
     expect(images.flatMap((action) => kindOf(action).blobs())).toEqual([]);
     root.standIn('crictl');
     root.standIn('ctr');
     expect(root.run(images.map((action) => ({ role: 'goal', action }))).exitCode).toBe(0);
     const [pulled = '', tagged] = root.calls().filter((call) => call.includes('kube-proxy'));
     expect(pulled).toMatch(/^crictl pull registry\.k8s\.io\/kube-proxy@sha256:[0-9a-f]{64}$/);
-    expect(tagged).toBe(`ctr -n k8s.io images tag --local --force ${pulled.replace('crictl pull ', '')} registry.k8s.io/kube-proxy:v1.36.3`);
-    expect(root.calls()).toContain('ctr -n k8s.io images label registry.k8s.io/kube-proxy:v1.36.3 io.cri-containerd.pinned=pinned');
+    expect(tagged).toBe(
+      'ctr -n k8s.io images tag --local ' +
+        `--force ${pulled.replace('crictl pull ', '')} registry.k8s.io/kube-proxy:v1.36.3`,
+    );
+    expect(root.calls()).toContain(
+      'ctr -n k8s.io images label registry.k8s.io/kube-proxy:v1.36.3 io.cri-containerd.pinned=pinned',
+    );
   });
 });

@@ -32,22 +32,39 @@ export interface Locked {
 }
 
 /**
- * Gets the artifacts for a deployment of the cluster file, and records their digests. Throws `lock-unfit` if an existing lock differs and `isUpdate` is false.
+ * Gets the artifacts for a deployment of the cluster file, and records their digests.
+ * Throws `lock-unfit` if an existing lock differs and `isUpdate` is false.
  */
-export async function lockArtifacts({ file, source: wish, architectures, isUpdate }: LockChoice, { signal, onProgress }: ArtifactContext): Promise<Locked> {
+export async function lockArtifacts(
+  { file, source: wish, architectures, isUpdate }: LockChoice,
+  { signal, onProgress }: ArtifactContext,
+): Promise<Locked> {
   const loaded = await readClusterFile(file, signal);
   const found = await (isUpdate ? lookForLock : readLock)(loaded.path);
-  if (found === undefined) throw new AppError('usage', `${loaded.path} is not a regular file, so a lock file cannot be next to it`);
+  if (found === undefined)
+    throw new AppError('usage', `${loaded.path} is not a regular file, so a lock file cannot be next to it`);
   const version = loaded.cluster.wide.kubernetesVersion;
-  const source = await sourceForVersion(version, wish, { signal, onProgress, onArtifact: artifactNarrator(onProgress), lock: isUpdate ? undefined : found.lock, isUpdate });
+  const source = await sourceForVersion(version, wish, {
+    signal,
+    onProgress,
+    onArtifact: artifactNarrator(onProgress),
+    lock: isUpdate ? undefined : found.lock,
+    isUpdate,
+  });
   onProgress(`artifacts: ${source.words}`);
   const names = [...new Set([...source.names, ...(hasCharts(loaded.cluster) ? helmFrom(source) : [])])];
-  const obtained = await source.obtain(everything({ names }, architectures ?? architecturesToLock(found.lock, source, wish)));
+  const obtained = await source.obtain(
+    everything({ names }, architectures ?? architecturesToLock(found.lock, source, wish)),
+  );
   const lock = lockOf(source, obtained);
   const differences = found.lock === undefined ? [] : lockDifferences(found.lock, lock);
   if (differences.length > 0 && !isUpdate) refuseDifferences(found, loaded.path)(differences);
   const pins = await pinsOf(loaded.cluster, { source, obtained, held: found.lock, isUpdate }, { signal, onProgress });
-  const changed = withAddonPins(found.lock, found.lock === undefined || differences.length > 0 ? lock : extendedLock(found.lock, lock), pins);
+  const changed = withAddonPins(
+    found.lock,
+    found.lock === undefined || differences.length > 0 ? lock : extendedLock(found.lock, lock),
+    pins,
+  );
   if (changed !== undefined) await writeLock(found.path, changed);
   return { path: found.path, lock: changed ?? { ...lock, ...(pins.length > 0 && { addons: pins }) }, differences };
 }
@@ -59,13 +76,30 @@ interface Pinning {
   readonly isUpdate: boolean;
 }
 
-async function pinsOf(cluster: Cluster, { source, obtained, held, isUpdate }: Pinning, { signal, onProgress }: ArtifactContext): Promise<readonly LockedAddonJson[]> {
+async function pinsOf(
+  cluster: Cluster,
+  { source, obtained, held, isUpdate }: Pinning,
+  { signal, onProgress }: ArtifactContext,
+): Promise<readonly LockedAddonJson[]> {
   await using workshop = new Workshop(workstationPrograms(source, obtained, { signal }), signal);
   const locked = isUpdate ? [] : (held?.addons ?? []);
-  return await pinAddons({ cluster, release: source.release, architectures: [...obtained.keys()], bundle: source.bundle, workshop, locked, isUpdate, onProgress });
+  return await pinAddons({
+    cluster,
+    release: source.release,
+    architectures: [...obtained.keys()],
+    bundle: source.bundle,
+    workshop,
+    locked,
+    isUpdate,
+    onProgress,
+  });
 }
 
-function architecturesToLock(lock: ArtifactLockJson | undefined, { architectures }: ArtifactSource, wish: SourceWish | undefined): readonly Architecture[] {
+function architecturesToLock(
+  lock: ArtifactLockJson | undefined,
+  { architectures }: ArtifactSource,
+  wish: SourceWish | undefined,
+): readonly Architecture[] {
   const locked = lock === undefined ? [] : lockedArchitectures(lock);
   if (locked.length > 0) return locked;
   return wish?.source === 'bundle' ? architectures : architectures.slice(0, 1);

@@ -1,6 +1,5 @@
 import { onlyForControlPlanes, optionalArtifacts } from '../../artifacts/artifact.ts';
-import type { Architecture } from '../../catalogue/architectures.ts';
-import { architectureNamed } from '../../catalogue/architectures.ts';
+import { architectureNamed, type Architecture } from '../../catalogue/architectures.ts';
 import type { ArtifactLockJson, LockedArtifactJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
 import { compareStrings, canonicalJson } from '../../util/canonical-json.ts';
 
@@ -18,7 +17,10 @@ export type ArtifactAtHand = Omit<LockedArtifactJson, 'sha256'> & { readonly sha
 /** Artifacts that exist or will be built. */
 export type AtHand = Pick<ArtifactLockJson, 'kubernetes' | 'source'> & Parts<ArtifactAtHand>;
 
-/** The first architecture has fields of its own, so that earlier versions can read the locks of clusters with one architecture. */
+/**
+ * The first architecture has fields of its own, so that earlier versions can read the locks of
+ * clusters with one architecture.
+ */
 function partsOf<T>({ architecture, artifacts, otherArchitectures = [] }: Parts<T>): readonly Part<T>[] {
   return [{ architecture, artifacts }, ...otherArchitectures];
 }
@@ -34,28 +36,36 @@ export function joinParts<T>([first, ...others]: readonly Part<T>[]): Parts<T> {
 }
 
 /** Whether a cluster may begin or cease to need the artifact for an architecture. */
-const isOptional = (name: string): boolean => [...optionalArtifacts, ...onlyForControlPlanes].some((artifact) => artifact === name);
+const isOptional = (name: string): boolean =>
+  [...optionalArtifacts, ...onlyForControlPlanes].some((artifact) => artifact === name);
 
 /**
- * The lock after a plan: the new one if the version of Kubernetes has changed, or the old one with newly used artifacts and architectures. Undefined if it stays as it is.
+ * The lock after a plan: the new one if the version of Kubernetes has changed, or the old one with newly used artifacts
+ * and architectures. Undefined if it stays as it is.
  */
 export function extendedLock(lock: ArtifactLockJson, now: ArtifactLockJson): ArtifactLockJson | undefined {
   if (lock.kubernetes !== now.kubernetes) return now;
   const [before, used] = [partsOf(lock), partsOf(now)];
   const extended = before.map(({ architecture, artifacts }) => {
-    const added = partFor(used, architecture)?.artifacts.filter(({ name }) => isOptional(name) && !artifacts.some((artifact) => artifact.name === name)) ?? [];
+    const added =
+      partFor(used, architecture)?.artifacts.filter(
+        ({ name }) => isOptional(name) && !artifacts.some((artifact) => artifact.name === name),
+      ) ?? [];
     return { architecture, artifacts: [...artifacts, ...added] };
   });
   const after = [...extended, ...used.filter(({ architecture }) => partFor(before, architecture) === undefined)];
   return sizeOf(after) === sizeOf(before) ? undefined : { ...lock, ...joinParts(after) };
 }
 
-const partFor = <T>(parts: readonly Part<T>[], wanted: string): Part<T> | undefined => parts.find(({ architecture }) => architecture === wanted);
-const sizeOf = (parts: readonly Part<unknown>[]): number => parts.reduce((sum, { artifacts }) => sum + artifacts.length, 0);
+const partFor = <T>(parts: readonly Part<T>[], wanted: string): Part<T> | undefined =>
+  parts.find(({ architecture }) => architecture === wanted);
+const sizeOf = (parts: readonly Part<unknown>[]): number =>
+  parts.reduce((sum, { artifacts }) => sum + artifacts.length, 0);
 
 /**
- * Known differences from the lock, one per line. Another version of Kubernetes is not one of them, because the user has written it into the cluster file. The lock then holds only for
- * artifacts that keep their version. A new architecture is not one of them either, if it gets the locked versions from the locked source.
+ * Known differences from the lock, one per line. Another version of Kubernetes is not one of them, because the user has
+ * written it into the cluster file. The lock then holds only for artifacts that keep their version.
+ * A new architecture is not one of them either, if it gets the locked versions from the locked source.
  */
 export function lockDifferences(lock: ArtifactLockJson, now: AtHand): readonly string[] {
   const [before, used] = [partsOf(lock), partsOf(now)];
@@ -63,7 +73,10 @@ export function lockDifferences(lock: ArtifactLockJson, now: AtHand): readonly s
   const how = { isSameSource: lock.source === now.source, isUpgrade: lock.kubernetes !== now.kubernetes };
   return used.flatMap(({ architecture, artifacts }) => {
     const locked = partFor(before, architecture);
-    const lines = locked === undefined ? firstDifferences(lock, now.source, artifacts, how) : partDifferences(locked.artifacts, artifacts, how);
+    const lines =
+      locked === undefined
+        ? firstDifferences(lock, now.source, artifacts, how)
+        : partDifferences(locked.artifacts, artifacts, how);
     return isMixed ? lines.map((line) => `${architecture} ${line}`) : lines;
   });
 }
@@ -74,22 +87,45 @@ interface Comparison {
 }
 
 /** For an architecture that the lock does not have. */
-function firstDifferences(lock: ArtifactLockJson, source: string, artifacts: readonly ArtifactAtHand[], { isSameSource, isUpgrade }: Comparison): readonly string[] {
+function firstDifferences(
+  lock: ArtifactLockJson,
+  source: string,
+  artifacts: readonly ArtifactAtHand[],
+  { isSameSource, isUpgrade }: Comparison,
+): readonly string[] {
   if (!isSameSource) return [`source: ${lock.source} in the lock, ${source} now`];
   if (isUpgrade) return [];
   const versions = new Map(lock.artifacts.map(({ name, version }) => [name, version]));
-  return artifacts.flatMap(({ name, version }) => ((versions.get(name) ?? version) === version ? [] : [`${name}: version ${versions.get(name)} in the lock, ${version} now`]));
+  return artifacts.flatMap(({ name, version }) =>
+    (versions.get(name) ?? version) === version
+      ? []
+      : [`${name}: version ${versions.get(name)} in the lock, ${version} now`],
+  );
 }
 
-function partDifferences(locked: readonly LockedArtifactJson[], artifacts: readonly ArtifactAtHand[], { isSameSource, isUpgrade }: Comparison): readonly string[] {
+function partDifferences(
+  locked: readonly LockedArtifactJson[],
+  artifacts: readonly ArtifactAtHand[],
+  { isSameSource, isUpgrade }: Comparison,
+): readonly string[] {
   const before = new Map(locked.map((artifact) => [artifact.name, artifact]));
-  const compared = isUpgrade ? artifacts.filter(({ name, version }) => before.get(name)?.version === version) : artifacts;
+  const compared = isUpgrade
+    ? artifacts.filter(({ name, version }) => before.get(name)?.version === version)
+    : artifacts;
   const after = new Set(artifacts.map(({ name }) => name));
-  const gone = isUpgrade ? [] : locked.filter(({ name }) => !after.has(name) && !isOptional(name)).map(({ name }) => `${name}: in the lock, but no longer used`);
+  const gone = isUpgrade
+    ? []
+    : locked
+        .filter(({ name }) => !after.has(name) && !isOptional(name))
+        .map(({ name }) => `${name}: in the lock, but no longer used`);
   return [...gone, ...compared.flatMap((artifact) => differenceOf(before.get(artifact.name), artifact, isSameSource))];
 }
 
-function differenceOf(locked: LockedArtifactJson | undefined, { name, version, sha256, recipe }: ArtifactAtHand, isSameSource: boolean): readonly string[] {
+function differenceOf(
+  locked: LockedArtifactJson | undefined,
+  { name, version, sha256, recipe }: ArtifactAtHand,
+  isSameSource: boolean,
+): readonly string[] {
   if (locked === undefined) return isOptional(name) ? [] : [`${name}: not in the lock`];
   if (sha256 === locked.sha256) return [];
   if (version !== locked.version) return [`${name}: version ${locked.version} in the lock, ${version} now`];
@@ -106,11 +142,19 @@ function whyOther(isSameSource: boolean, isSameRecipe: boolean | undefined): str
     : 'this version of kubewright builds it differently';
 }
 
-/** The next lock with these pins of add-ons. `next` is undefined if its artifacts stay as they are, and so is the result if nothing changes. */
-export function withAddonPins(before: ArtifactLockJson | undefined, next: ArtifactLockJson | undefined, pins: readonly LockedAddonJson[]): ArtifactLockJson | undefined {
+/**
+ * The next lock with these pins of add-ons. `next` is undefined if its artifacts stay as they are, and so is the result
+ * if nothing changes.
+ */
+export function withAddonPins(
+  before: ArtifactLockJson | undefined,
+  next: ArtifactLockJson | undefined,
+  pins: readonly LockedAddonJson[],
+): ArtifactLockJson | undefined {
   const base = next ?? before;
   const sorted = pins.toSorted((a, b) => compareStrings(a.name, b.name));
-  if (base === undefined || (next === undefined && canonicalJson(base.addons ?? []) === canonicalJson(sorted))) return undefined;
+  if (base === undefined || (next === undefined && canonicalJson(base.addons ?? []) === canonicalJson(sorted)))
+    return undefined;
   const { addons: _old, ...rest } = base;
   return { ...rest, ...(sorted.length > 0 && { addons: sorted }) };
 }

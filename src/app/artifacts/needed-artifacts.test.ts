@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { anyClusterArtifacts, clusterArtifacts, etcdBridgeArtifacts, policyArtifacts, uploadArtifacts } from '../../artifacts/artifact.ts';
+import {
+  anyClusterArtifacts,
+  clusterArtifacts,
+  etcdBridgeArtifacts,
+  policyArtifacts,
+  uploadArtifacts,
+} from '../../artifacts/artifact.ts';
 import { plainParts } from '../../parts/testing/plain-parts.ts';
 import { neededArtifacts } from './needed-artifacts.ts';
 
@@ -10,7 +16,10 @@ const none = { parts: plainParts({ policy: 'disabled' }), etcdBridge: false, upl
 it('takes images that only some clusters use only for these', () => {
   expect(neededArtifacts(current, none)).toEqual(clusterArtifacts);
   expect(neededArtifacts(current, { ...none, parts: plainParts() })).toEqual([...clusterArtifacts, ...policyArtifacts]);
-  expect(neededArtifacts(current, { ...none, etcdBridge: true })).toEqual([...clusterArtifacts, ...etcdBridgeArtifacts]);
+  expect(neededArtifacts(current, { ...none, etcdBridge: true })).toEqual([
+    ...clusterArtifacts,
+    ...etcdBridgeArtifacts,
+  ]);
   expect(neededArtifacts(current, { ...none, uploads: true })).toEqual([...clusterArtifacts, ...uploadArtifacts]);
 });
 

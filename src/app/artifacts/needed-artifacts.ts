@@ -1,11 +1,9 @@
-import type { ArtifactName } from '../../artifacts/artifact.ts';
-import { etcdBridgeArtifacts, uploadArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
+import { etcdBridgeArtifacts, uploadArtifacts, chartArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
 import type { Parts } from '../../parts/parts-of.ts';
-import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
-import { plansEtcdBridge, plannedParts } from '../../planners/deploy/plan-deploy.ts';
+import { plansEtcdBridge, plannedParts, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource, WantedArtifacts } from '../releases/artifact-source.ts';
 
@@ -27,26 +25,46 @@ const optional = {
 
 type Wanted = Readonly<Record<keyof typeof optional, boolean>> & { readonly parts: Pick<Parts, 'addons' | 'unwanted'> };
 
-const groupsOf = (addons: Parts['addons']): readonly Group[] => archivesOf(addons).map(({ name, why, otherwise }) => ({ names: [name], why, otherwise }));
+const groupsOf = (addons: Parts['addons']): readonly Group[] =>
+  archivesOf(addons).map(({ name, why, otherwise }) => ({ names: [name], why, otherwise }));
 
 /** Artifacts that a plan needs, in the order of the source. Throws `bundle-unfit` if a bundle lacks some of them. */
-export function neededArtifacts({ names, words }: Pick<ArtifactSource, 'names' | 'words'>, wanted: Wanted): readonly ArtifactName[] {
-  const where = (isWanted: boolean): readonly Group[] => Object.entries(optional).flatMap(([key, group]) => (wanted[key as keyof typeof optional] === isWanted ? [group] : []));
+export function neededArtifacts(
+  { names, words }: Pick<ArtifactSource, 'names' | 'words'>,
+  wanted: Wanted,
+): readonly ArtifactName[] {
+  const where = (isWanted: boolean): readonly Group[] =>
+    Object.entries(optional).flatMap(([key, group]) =>
+      wanted[key as keyof typeof optional] === isWanted ? [group] : [],
+    );
   const groups = [...groupsOf(wanted.parts.addons), ...where(true)];
   for (const { names: group, why, otherwise } of groups) {
     const missing = group.filter((name) => !names.some((other) => other === name));
     if (missing.length > 0)
-      throw new AppError('bundle-unfit', `${words} is from an earlier version of kubewright. It lacks ${missing.join(', ')}, ${why}`, {
-        hint: `make a new bundle with this version (kubewright artifacts bundle)${otherwise}`,
-      });
+      throw new AppError(
+        'bundle-unfit',
+        `${words} is from an earlier version of kubewright. It lacks ${missing.join(', ')}, ${why}`,
+        {
+          hint: `make a new bundle with this version (kubewright artifacts bundle)${otherwise}`,
+        },
+      );
   }
-  const unwanted = [...groupsOf(wanted.parts.unwanted), ...where(false), { names: chartArtifacts }].flatMap((group) => group.names);
+  const unwanted = [...groupsOf(wanted.parts.unwanted), ...where(false), { names: chartArtifacts }].flatMap(
+    (group) => group.names,
+  );
   return names.filter((name) => !unwanted.includes(name));
 }
 
 /** Artifacts that the plan for these machines needs. */
-export function artifactsForPlan(source: ArtifactSource, input: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>): readonly ArtifactName[] {
-  const names = neededArtifacts(source, { parts: plannedParts(input), etcdBridge: plansEtcdBridge(input), uploads: input.cluster.wide.backup?.upload !== undefined });
+export function artifactsForPlan(
+  source: ArtifactSource,
+  input: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>,
+): readonly ArtifactName[] {
+  const names = neededArtifacts(source, {
+    parts: plannedParts(input),
+    etcdBridge: plansEtcdBridge(input),
+    uploads: input.cluster.wide.backup?.upload !== undefined,
+  });
   return [...names, ...(needsHelm(input) ? helmFrom(source) : [])];
 }
 
@@ -56,14 +74,18 @@ function needsHelm({ cluster, snapshot }: Pick<DeployInput, 'cluster' | 'snapsho
   return hasCharts(cluster) || records.some(({ about }) => about.type === 'chart' && !about.isBootstrapOnly);
 }
 
-export const hasCharts = ({ addonEntries = [] }: Pick<Cluster, 'addonEntries'>): boolean => addonEntries.some(({ type }) => type === 'chart');
+export const hasCharts = ({ addonEntries = [] }: Pick<Cluster, 'addonEntries'>): boolean =>
+  addonEntries.some(({ type }) => type === 'chart');
 
 /** Throws `bundle-unfit` if the source is a bundle without Helm. */
 export function helmFrom({ names, bundle, words }: ArtifactSource): readonly ArtifactName[] {
   if (bundle === undefined || chartArtifacts.every((name) => names.includes(name))) return chartArtifacts;
-  throw new AppError('bundle-unfit', `${words} lacks Helm, which the charts need`, { hint: 'make the bundle for a cluster file with charts: kubewright artifacts bundle -f FILE' });
+  throw new AppError('bundle-unfit', `${words} lacks Helm, which the charts need`, {
+    hint: 'make the bundle for a cluster file with charts: kubewright artifacts bundle -f FILE',
+  });
 }
 
 /** Announces that artifacts will be built or downloaded, for people. */
 export const gettingWords = (missing: number, { cost, release }: ArtifactSource, wanted: WantedArtifacts): string =>
-  `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them earlier, run kubewright artifacts ensure --kubernetes ${release.kubernetes} --arch ${[...wanted.keys()].join(',')}`;
+  `getting ${count(missing, 'artifact')} that the cache lacks, because a plan contains digests: ${cost}. To get them ` +
+  `earlier, run kubewright artifacts ensure --kubernetes ${release.kubernetes} --arch ${[...wanted.keys()].join(',')}`;

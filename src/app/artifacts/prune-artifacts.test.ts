@@ -16,8 +16,19 @@ beforeAll(async () => {
 afterAll(() => rm(root, { recursive: true }));
 
 it('keeps every artifact of every release, and what labs are made of', async () => {
-  const used = (await Promise.all(knownVersions().map((version) => listArtifacts(release(version), allArtifacts, { cacheDir: root })))).flat().map(({ dir }) => dir);
-  for (const dir of [...used, join(root, 'entries', rootfsId()), join(root, 'entries', 'kubeadm-1.30.0-linux-amd64-0123456789ab')]) await mkdir(dir, { recursive: true });
+  const used = (
+    await Promise.all(
+      knownVersions().map((version) => listArtifacts(release(version), allArtifacts, { cacheDir: root })),
+    )
+  )
+    .flat()
+    .map(({ dir }) => dir);
+  for (const dir of [
+    ...used,
+    join(root, 'entries', rootfsId()),
+    join(root, 'entries', 'kubeadm-1.30.0-linux-amd64-0123456789ab'),
+  ])
+    await mkdir(dir, { recursive: true });
   const unused = await findUnusedArtifacts(root);
   expect(unused.map(({ id }) => id)).toEqual(['kubeadm-1.30.0-linux-amd64-0123456789ab']);
   const { removed, sizeBytes } = await removeUnusedArtifacts(unused, root);
@@ -33,7 +44,9 @@ it('keeps a release that the catalogue does not have for 90 days after its last 
     const [kubeadm] = await listArtifacts(patchRelease('1.36.77', tags)!, ['kubeadm'], { cacheDir: later });
     await mkdir(kubeadm!.dir, { recursive: true });
     expect(await findUnusedArtifacts(later)).toEqual([]);
-    expect((await findUnusedArtifacts(later, new Date(Date.now() + 91 * 24 * 60 * 60_000))).map(({ path }) => path)).toEqual([kubeadm!.dir]);
+    expect(
+      (await findUnusedArtifacts(later, new Date(Date.now() + 91 * 24 * 60 * 60_000))).map(({ path }) => path),
+    ).toEqual([kubeadm!.dir]);
   } finally {
     await rm(later, { recursive: true });
   }

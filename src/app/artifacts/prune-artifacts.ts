@@ -3,14 +3,12 @@ import { readArtifact } from '../../artifacts/artifact-record.ts';
 import { cacheRoot, entryPath } from '../../artifacts/cache.ts';
 import { makerGraph, makerNames, releasesFrom, workstationGraph } from '../../artifacts/maker.ts';
 import { unusedPacked } from '../../artifacts/packed-artifacts.ts';
-import type { UnusedEntry } from '../../artifacts/prune-cache.ts';
-import { removeEntries, unusedEntries } from '../../artifacts/prune-cache.ts';
+import { removeEntries, unusedEntries, type UnusedEntry } from '../../artifacts/prune-cache.ts';
 import { unpackedCopies } from '../../artifacts/unpack-bundled.ts';
 import { architectures } from '../../catalogue/architectures.ts';
 import { unfinishedDownloads } from '../../artifacts/upstream/unfinished-downloads.ts';
 import { everyRelease, patchRelease } from '../../catalogue/catalogue.ts';
-import type { ArtifactPruneJson } from '../../contract/artifact-prune.ts';
-import { artifactPruneJson } from '../../contract/artifact-prune.ts';
+import { artifactPruneJson, type ArtifactPruneJson } from '../../contract/artifact-prune.ts';
 import { rootfsInUse } from '../../lab/rootfs-in-use.ts';
 import { rememberedReleases } from '../releases/remembered-tags.ts';
 
@@ -18,13 +16,23 @@ import { rememberedReleases } from '../releases/remembered-tags.ts';
 const KEPT_DAYS = 90;
 const DAY_MS = 24 * 60 * 60_000;
 
-/** Cache entries that no release in the catalogue, no recently used release and no lab needs, unpacked bundles, unfinished downloads, and compressed copies of files that are not in the cache. */
-export async function findUnusedArtifacts(root: string = cacheRoot(), now: Date = new Date()): Promise<readonly UnusedEntry[]> {
-  const recent = (await rememberedReleases(root)).filter(({ lastUsed }) => now.getTime() - lastUsed.getTime() < KEPT_DAYS * DAY_MS);
+/**
+ * Cache entries that no release in the catalogue, no recently used release and no lab needs, unpacked bundles,
+ * unfinished downloads, and compressed copies of files that are not in the cache.
+ */
+export async function findUnusedArtifacts(
+  root: string = cacheRoot(),
+  now: Date = new Date(),
+): Promise<readonly UnusedEntry[]> {
+  const recent = (await rememberedReleases(root)).filter(
+    ({ lastUsed }) => now.getTime() - lastUsed.getTime() < KEPT_DAYS * DAY_MS,
+  );
   const used = [...everyRelease, ...recent.flatMap(({ version, tags }) => patchRelease(version, tags) ?? [])];
   const graphs = used.flatMap((release) =>
     makerNames.flatMap((maker) =>
-      Object.values(releasesFrom(maker, release)).flatMap((made) => architectures.map((architecture) => makerGraph(maker, made, { root, architecture }))),
+      Object.values(releasesFrom(maker, release)).flatMap((made) =>
+        architectures.map((architecture) => makerGraph(maker, made, { root, architecture })),
+      ),
     ),
   );
   const ofWorkstation = used
@@ -47,7 +55,10 @@ async function digestsOf(entries: readonly string[]): Promise<ReadonlySet<string
 }
 
 /** Removes these entries. Throws `locked` while something is being built in the cache. */
-export async function removeUnusedArtifacts(entries: readonly UnusedEntry[], root: string = cacheRoot()): Promise<ArtifactPruneJson> {
+export async function removeUnusedArtifacts(
+  entries: readonly UnusedEntry[],
+  root: string = cacheRoot(),
+): Promise<ArtifactPruneJson> {
   await removeEntries(root, entries);
   return artifactPruneJson(entries);
 }

@@ -2,7 +2,15 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Purpose } from './purpose.ts';
 
 /** Each takes the name of an add-on, as in `--allow remove-addon=shop`. `--yes` does not include them. */
-export const ADDON_CODES = ['remove-addon', 'take-over', 'replace', 'delete-crds', 'delete-namespaces', 'delete-claims', 'skip-hooks'] as const;
+export const ADDON_CODES = [
+  'remove-addon',
+  'take-over',
+  'replace',
+  'delete-crds',
+  'delete-namespaces',
+  'delete-claims',
+  'skip-hooks',
+] as const;
 
 export interface AddonConsent {
   readonly code: (typeof ADDON_CODES)[number];
@@ -12,9 +20,14 @@ export interface AddonConsent {
 
 export const isOfAddon = ({ code }: { readonly code: string }): boolean => ADDON_CODES.some((each) => each === code);
 
-/** Names of the add-ons whose delete hooks the user wants to skip. No plan needs this flag, so it is a choice and changes the plan. */
+/**
+ * Names of the add-ons whose delete hooks the user wants to skip.
+ * No plan needs this flag, so it is a choice and changes the plan.
+ */
 export function addonsWithoutHooks(purpose: Purpose): readonly string[] {
-  return purpose.kind === 'run' ? purpose.consents.allowed.flatMap(({ code, node }) => (code === 'skip-hooks' ? (node ?? []) : [])) : [];
+  return purpose.kind === 'run'
+    ? purpose.consents.allowed.flatMap(({ code, node }) => (code === 'skip-hooks' ? (node ?? []) : []))
+    : [];
 }
 
 /**
@@ -29,12 +42,18 @@ export function allowedDeletions(purpose: Purpose): readonly string[] {
 const flagOf = ({ code, addon }: AddonConsent): string => `--allow ${code}=${addon}`;
 
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise returns the flags that it will need. */
-export function checkAddonConsents(needed: readonly AddonConsent[], purpose: Purpose, onProgress: (line: string) => void): readonly string[] {
+export function checkAddonConsents(
+  needed: readonly AddonConsent[],
+  purpose: Purpose,
+  onProgress: (line: string) => void,
+): readonly string[] {
   if (purpose.kind !== 'run') {
     for (const consent of needed) onProgress(`${consent.addon}: ${consent.why}; apply needs ${flagOf(consent)}`);
     return [...new Set(needed.map(flagOf))];
   }
-  const missing = needed.filter(({ code, addon }) => !purpose.consents.allowed.some((given) => given.code === code && given.node === addon));
+  const missing = needed.filter(
+    ({ code, addon }) => !purpose.consents.allowed.some((given) => given.code === code && given.node === addon),
+  );
   if (missing.length === 0) return [];
   throw new AppError('refused', 'apply would delete or take over objects of add-ons; nothing was changed', {
     details: missing.map(({ addon, why }) => `${addon}: ${why}`),

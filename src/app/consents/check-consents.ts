@@ -22,7 +22,10 @@ export function checkCodes(): readonly string[] {
 /** Throws `usage` if `--allow` names an unknown check or node. Called before any machine is asked. */
 export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given }: Consents): void {
   // A node that leaves is not in the file.
-  const allowed = given.filter((consent) => !isOfMembership(consent) && !isOfWorkloads(consent) && !isOfAddon(consent) && consent.code !== UNSTARTED_MEMBER);
+  const allowed = given.filter(
+    (consent) =>
+      !isOfMembership(consent) && !isOfWorkloads(consent) && !isOfAddon(consent) && consent.code !== UNSTARTED_MEMBER,
+  );
   const codes = checkCodes();
   const unknownCode = allowed.find(({ code }) => !codes.includes(code));
   if (unknownCode !== undefined) throw unknownCodeError(unknownCode, codes);
@@ -33,16 +36,28 @@ function unknownCodeError(consent: Consent, codes: readonly string[]): AppError 
   const ofNodes = [...MEMBERSHIP_CODES, UNSTARTED_MEMBER];
   const meant = suggest(consent.code, [...codes, ...ofNodes, ...ADDON_CODES]);
   const message = `no check has the code ${JSON.stringify(consent.code)}`;
-  if (meant !== undefined) return new AppError('usage', message, { hint: `did you mean --allow ${wordsOfConsent({ ...consent, code: meant })}?` });
-  return new AppError('usage', message, { hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${ofNodes.join(', ')}`, details: [...codes] });
+  if (meant !== undefined)
+    return new AppError('usage', message, {
+      hint: `did you mean --allow ${wordsOfConsent({ ...consent, code: meant })}?`,
+    });
+  return new AppError('usage', message, {
+    hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${ofNodes.join(', ')}`,
+    details: [...codes],
+  });
 }
 
 /** Warnings about what the next version removes. */
 const OF_ONE_VERSION: readonly string[] = [removedApisUsed.code, flagsDropped.code];
 
-/** The consents that still count for the next version of an upgrade over several minor versions. Nobody has seen its warnings yet, and nodes have left by then. */
+/**
+ * The consents that still count for the next version of an upgrade over several minor versions.
+ * Nobody has seen its warnings yet, and nodes have left by then.
+ */
 export function consentsForNext({ allowed, ...rest }: Consents): Consents {
-  return { ...rest, allowed: allowed.filter((consent) => !isOfMembership(consent) && !OF_ONE_VERSION.includes(consent.code)) };
+  return {
+    ...rest,
+    allowed: allowed.filter((consent) => !isOfMembership(consent) && !OF_ONE_VERSION.includes(consent.code)),
+  };
 }
 
 /** Throws `usage` if `--dead` names a node that is still in the file. */
@@ -50,7 +65,9 @@ export function checkDead({ nodes }: Pick<Cluster, 'nodes'>, dead: readonly stri
   const kept = dead.find((name) => nodes.some((node) => node.name === name));
   if (kept === undefined) return;
   throw new AppError('usage', `--dead ${kept} names a node that is still in the cluster file`, {
-    hint: `remove ${kept} from the file first, or use kubewright node remove --dead. To give its name to another machine, write that one into the file and run apply without --dead`,
+    hint:
+      `remove ${kept} from the file first, or use kubewright node remove --dead. ` +
+      'To give its name to another machine, write that one into the file and run apply without --dead',
   });
 }
 
@@ -61,7 +78,10 @@ export function checkUntil({ nodes }: Pick<Cluster, 'nodes'>, until: string | un
   const isControlPlane = nodes.some(({ name }) => name === until);
   throw new AppError(
     'usage',
-    `--until ${until} ${isControlPlane ? 'names a control plane, and an upgrade always changes all of them' : 'does not name a node of the cluster file'}`,
+    `--until ${until} ` +
+      (isControlPlane
+        ? 'names a control plane, and an upgrade always changes all of them'
+        : 'does not name a node of the cluster file'),
     {
       hint:
         workers.length === 0

@@ -12,6 +12,7 @@ const FORM = /^([a-z][a-z0-9-]*)(?:=([a-z0-9][-a-z0-9.]*(\/[^\p{Cc}/]+)?))?$/u;
 /** Reads `CODE`, `CODE=NODE` or `CODE=ADDON/OBJECT`. Throws `usage`. */
 export function parseConsent(input: string): Consent {
   const [, code, node, object] = FORM.exec(input) ?? [];
-  if (code === undefined || (object !== undefined && !isOfAddon({ code }))) throw new AppError('usage', 'write CODE or CODE=NODE');
+  if (code === undefined || (object !== undefined && !isOfAddon({ code })))
+    throw new AppError('usage', 'write CODE or CODE=NODE');
   return { code, ...(node !== undefined && { node }) };
 }

@@ -3,7 +3,8 @@ import type { Removal } from '../../planners/changes/departures.ts';
 import type { Consent } from './consents.ts';
 import { checkRemovalConsents } from './removal-consents.ts';
 
-const removal = (node: string, consent: Removal['consent']) => ({ node, consent, role: 'worker', what: 'leaves the cluster' }) as Removal;
+const removal = (node: string, consent: Removal['consent']) =>
+  ({ node, consent, role: 'worker', what: 'leaves the cluster' }) as Removal;
 const REMOVALS = [removal('w-1', 'rejoin'), removal('w-2', 'remove'), removal('w-3', 'dead')];
 
 it.each<readonly [given: Consent, more: readonly string[]]>([
@@ -14,7 +15,7 @@ it.each<readonly [given: Consent, more: readonly string[]]>([
   [{ code: 'swap-on', node: 'w-1' }, []],
 ])('says why a flag does not replace the missing one: %j', (given, more) => {
   const consents = { allowed: [{ code: 'remove', node: 'w-2' }, given] };
-  expect(() => checkRemovalConsents(REMOVALS, { purpose: { kind: 'run', consents }, onProgress: () => undefined })).toThrow(
-    expect.objectContaining({ code: 'refused', details: [expect.stringMatching(/^w-1: worker/), ...more] }),
-  );
+  expect(() =>
+    checkRemovalConsents(REMOVALS, { purpose: { kind: 'run', consents }, onProgress: () => undefined }),
+  ).toThrow(expect.objectContaining({ code: 'refused', details: [expect.stringMatching(/^w-1: worker/), ...more] }));
 });

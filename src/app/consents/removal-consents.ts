@@ -4,8 +4,15 @@ import type { Consent, Consents } from './consents.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Purpose } from './purpose.ts';
 
-/** Codes that permit a node to leave, as in `--allow remove=NODE`. `--yes` does not include them. `--dead NODE` needs no `--allow`. */
-export const MEMBERSHIP_CODES: readonly string[] = ['remove', 'rejoin', 'reinstalled'] satisfies readonly DepartureConsent[];
+/**
+ * Codes that permit a node to leave, as in `--allow remove=NODE`. `--yes` does not include them.
+ * `--dead NODE` needs no `--allow`.
+ */
+export const MEMBERSHIP_CODES: readonly string[] = [
+  'remove',
+  'rejoin',
+  'reinstalled',
+] satisfies readonly DepartureConsent[];
 
 export const isOfMembership = ({ code }: Consent): boolean => MEMBERSHIP_CODES.includes(code);
 
@@ -26,21 +33,36 @@ function whyUnused(given: Consent, removals: readonly Removal[]): string | undef
   if (given.node === undefined) return `${flag} has no effect without the name of a node`;
   const own = removals.filter(({ node }) => node === given.node);
   if (own.some(({ consent }) => consent === given.code || consent === 'dead')) return undefined;
-  return `${flag} has no effect, because ${given.node} ${own[0] === undefined ? 'does not leave' : `needs ${flagOf(own[0])}`}`;
+  return (
+    `${flag} has no effect, ` +
+    `because ${given.node} ${own[0] === undefined ? 'does not leave' : `needs ${flagOf(own[0])}`}`
+  );
 }
 
 /** For a plan that will run, throws `refused` with the missing flags. Otherwise reports which flags it will need. */
-export function checkRemovalConsents(removals: readonly Removal[], { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void }): void {
+export function checkRemovalConsents(
+  removals: readonly Removal[],
+  { purpose, onProgress }: { readonly purpose: Purpose; readonly onProgress: (line: string) => void },
+): void {
   const consents = purpose.kind === 'run' ? purpose.consents : undefined;
-  const isAllowed = (removal: Removal) => removal.consent === 'dead' || consents?.allowed.some(({ code, node }) => code === removal.consent && node === removal.node) === true;
+  const isAllowed = (removal: Removal) =>
+    removal.consent === 'dead' ||
+    consents?.allowed.some(({ code, node }) => code === removal.consent && node === removal.node) === true;
   const missing = removals.filter((removal) => !isAllowed(removal));
   for (const removal of removals)
-    if (consents === undefined || !missing.includes(removal)) onProgress(`${removal.node} ${removal.what}${missing.includes(removal) ? `; apply needs ${flagOf(removal)}` : ''}`);
+    if (consents === undefined || !missing.includes(removal))
+      onProgress(
+        `${removal.node} ${removal.what}${missing.includes(removal) ? `; apply needs ${flagOf(removal)}` : ''}`,
+      );
   if (consents === undefined || missing.length === 0) return;
   const names = missing.map(({ node }) => node).join(', ');
   throw new AppError('refused', `apply would remove ${names} from the cluster; nothing was changed`, {
     details: [
-      ...missing.map(({ node, role, what }) => `${node}: ${role.replace('-', ' ')}, ${what}. Its pods move to other nodes, and kubewright restores its machine`),
+      ...missing.map(
+        ({ node, role, what }) =>
+          `${node}: ${role.replace('-', ' ')}, ${what}. ` +
+          'Its pods move to other nodes, and kubewright restores its machine',
+      ),
       ...consents.allowed.filter(isOfMembership).flatMap((given) => whyUnused(given, removals) ?? []),
     ],
     hint: `to continue, add ${missing.map(flagOf).join(' ')}. To keep the node, undo the change in the cluster file`,

@@ -21,18 +21,32 @@ export function workloadFlags(workloads: readonly NodeWorkloadsJson[]): readonly
 }
 
 /** Only the concerns that need a flag which is not given. */
-export function unallowedOf(workloads: readonly NodeWorkloadsJson[], allowed: readonly Consent[]): readonly NodeWorkloadsJson[] {
-  const isAllowed = ({ code, node }: Consent): boolean => allowed.some((given) => given.code === code && (given.node ?? node) === node);
+export function unallowedOf(
+  workloads: readonly NodeWorkloadsJson[],
+  allowed: readonly Consent[],
+): readonly NodeWorkloadsJson[] {
+  const isAllowed = ({ code, node }: Consent): boolean =>
+    allowed.some((given) => given.code === code && (given.node ?? node) === node);
   return workloads
-    .map((each) => ({ ...each, concerns: each.concerns.filter(({ allow }) => allow !== undefined && !isAllowed(parseConsent(allow))) }))
+    .map((each) => ({
+      ...each,
+      concerns: each.concerns.filter(({ allow }) => allow !== undefined && !isAllowed(parseConsent(allow))),
+    }))
     .filter(({ concerns }) => concerns.length > 0);
 }
 
-/** Lines about flags for other nodes than these. They are no error, because a command that continues a removal still names the node that has left. */
+/**
+ * Lines about flags for other nodes than these. They are no error, because a command that continues a removal still
+ * names the node that has left.
+ */
 export function unknownNodeLines({ allowed }: Consents, nodes: readonly string[]): readonly string[] {
   return allowed
     .filter((given) => isOfWorkloads(given) && given.node !== undefined && !nodes.includes(given.node))
-    .map((given) => `--allow ${wordsOfConsent(given)} has no effect, because neither the cluster nor its file has a node ${given.node ?? ''}`);
+    .map(
+      (given) =>
+        `--allow ${wordsOfConsent(given)} has no effect, ` +
+        `because neither the cluster nor its file has a node ${given.node ?? ''}`,
+    );
 }
 
 /** Throws `refused` with every pod and volume whose fate the user has not allowed. */
@@ -40,11 +54,20 @@ export function checkWorkloadConsents(workloads: readonly NodeWorkloadsJson[], {
   const open = unallowedOf(workloads, allowed);
   if (open.length === 0) return;
   const effects = new Set(open.flatMap(({ concerns }) => concerns.map(({ effect }) => effect)));
-  const what = effects.has('loses-data') ? 'data would be lost on' : effects.has('cannot-move') ? 'some pods cannot move away from' : 'some pods would be ended on';
+  const what = effects.has('loses-data')
+    ? 'data would be lost on'
+    : effects.has('cannot-move')
+      ? 'some pods cannot move away from'
+      : 'some pods would be ended on';
   const lines = open.flatMap(({ node, concerns }) => concerns.map(({ object, why }) => `${node}: ${object}: ${why}`));
-  const tries = effects.has('cannot-move') ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay' : '';
+  const tries = effects.has('cannot-move')
+    ? '. With blocked-drain, kubewright cordons the node, waits for the pods, and uncordons it if they stay'
+    : '';
   throw new AppError('refused', `${what} ${nameRanges(open.map(({ node }) => node))}; nothing was changed`, {
-    details: lines.length > SHOWN ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more, which the plan lists`] : lines,
+    details:
+      lines.length > SHOWN
+        ? [...lines.slice(0, SHOWN), `and ${lines.length - SHOWN} more, which the plan lists`]
+        : lines,
     hint: `fix what is listed, or add ${workloadFlags(open).join(' ')}${tries}`,
   });
 }

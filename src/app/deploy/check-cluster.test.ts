@@ -10,8 +10,25 @@ import type { Consent } from '../consents/consents.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 
-const loaded = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: 'd', warnings: [] };
-const nothingThere = { stat: '#complete\n', links: '', sha256: '', texts: '', processes: '', etcddata: '', runs: '', lock: '', machine: '' };
+const loaded = {
+  path: 'cluster.yaml',
+  text: '',
+  cluster: demoCluster,
+  minor: minorOf('1.36.3') as Minor,
+  desired: 'd',
+  warnings: [],
+};
+const nothingThere = {
+  stat: '#complete\n',
+  links: '',
+  sha256: '',
+  texts: '',
+  processes: '',
+  etcddata: '',
+  runs: '',
+  lock: '',
+  machine: '',
+};
 
 /** A machine on which nothing is installed, with an identity of its own. `swap` and `user` are its problems. */
 function answerOf(number: number, address: string, { swap = 0, user = 0 } = {}): string {
@@ -34,20 +51,39 @@ function answerOf(number: number, address: string, { swap = 0, user = 0 } = {}):
 
 const OFF = new AppError('host-unreachable', 'w-1 did not answer', { hint: 'turn it on' });
 
-async function check(worker: { readonly swap?: number; readonly user?: number } | AppError, allowed: readonly Consent[] = []) {
+async function check(
+  worker: { readonly swap?: number; readonly user?: number } | AppError,
+  allowed: readonly Consent[] = [],
+) {
   const scripts: string[] = [];
   const hosts = demoCluster.nodes.map((node, index) => {
     const host = readingHost(node.name, (script) => {
       if (script.includes('missing|perl')) return scripts.push('network') > 0 ? 'missing|perl\n' : '';
       const isWorker = node.name === 'w-1';
       if (isWorker && worker instanceof AppError) throw worker;
-      return answerOf(index + 1, node.address.openFor(node.name), isWorker && !(worker instanceof AppError) ? worker : {});
+      return answerOf(
+        index + 1,
+        node.address.openFor(node.name),
+        isWorker && !(worker instanceof AppError) ? worker : {},
+      );
     });
     return [toHostId(node.name), host] as const;
   });
-  const context = { fleet: new Map(hosts), signal: new AbortController().signal, onProgress: () => undefined, consents: { allowed } };
+  const context = {
+    fleet: new Map(hosts),
+    signal: new AbortController().signal,
+    onProgress: () => undefined,
+    consents: { allowed },
+  };
   const { report, exitCode, next } = await checkCluster(loaded, context);
-  return { exitCode, next, ok: report.ok, codes: report.findings.map(({ code }) => code), unknown: report.unknown.map(({ what }) => what), tries: scripts.length };
+  return {
+    exitCode,
+    next,
+    ok: report.ok,
+    codes: report.findings.map(({ code }) => code),
+    unknown: report.unknown.map(({ what }) => what),
+    tries: scripts.length,
+  };
 }
 
 it('lets machines pass that are ready, with what could not be checked', async () =>
@@ -61,19 +97,39 @@ it('lets machines pass that are ready, with what could not be checked', async ()
   }));
 
 it('ends as apply would: 5 for an error and for a warning without consent, 0 with it, 4 for a machine that is off', async () => {
-  expect(await check({ user: 1000 })).toMatchObject({ exitCode: 5, ok: false, codes: ['root-rights-missing'], next: 'fix the errors and run the command again' });
-  expect(await check({ swap: 2 })).toMatchObject({ exitCode: 5, codes: ['swap-on'], next: 'fix the warnings. To continue despite the warnings, add --allow swap-on=w-1' });
-  expect(await check({ swap: 2 }, [{ code: 'swap-on' }])).toMatchObject({ exitCode: 0, ok: true, codes: ['swap-on'], next: undefined });
+  expect(await check({ user: 1000 })).toMatchObject({
+    exitCode: 5,
+    ok: false,
+    codes: ['root-rights-missing'],
+    next: 'fix the errors and run the command again',
+  });
+  expect(await check({ swap: 2 })).toMatchObject({
+    exitCode: 5,
+    codes: ['swap-on'],
+    next: 'fix the warnings. To continue despite the warnings, add --allow swap-on=w-1',
+  });
+  expect(await check({ swap: 2 }, [{ code: 'swap-on' }])).toMatchObject({
+    exitCode: 0,
+    ok: true,
+    codes: ['swap-on'],
+    next: undefined,
+  });
   expect(await check(OFF)).toMatchObject({ exitCode: 4, codes: ['machine-not-reached'] });
 });
 
-it.each([{ code: 'nonsense' }, { code: 'swap-on', node: 'nobody' }])('refuses a consent that names nothing before it looks: %j', async (consent) =>
-  expect(check({}, [consent])).rejects.toMatchObject({ code: 'usage' }),
+it.each([{ code: 'nonsense' }, { code: 'swap-on', node: 'nobody' }])(
+  'refuses a consent that names nothing before it looks: %j',
+  async (consent) => expect(check({}, [consent])).rejects.toMatchObject({ code: 'usage' }),
 );
 
 it('refuses what apply would: machines that are to fetch what is published nowhere', async () => {
   const pulling = { ...loaded, cluster: { ...demoCluster, wide: { ...demoCluster.wide, pull: {} } } };
-  const context = { fleet: new Map(), signal: new AbortController().signal, onProgress: () => undefined, consents: { allowed: [] } };
+  const context = {
+    fleet: new Map(),
+    signal: new AbortController().signal,
+    onProgress: () => undefined,
+    consents: { allowed: [] },
+  };
   await expect(checkCluster(pulling, { ...context, source: { source: 'go' } })).rejects.toMatchObject({
     code: 'refused',
     exitCode: 5,

@@ -6,18 +6,16 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { manualFlagProbes } from '../../planners/upgrade/manual-flags.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
-import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts';
 import { readLock } from '../artifacts/artifact-lock.ts';
-import { fromMirror, publishedFor } from '../releases/artifact-source.ts';
+import { fromMirror, publishedFor, type ArtifactSource, type SourceWish } from '../releases/artifact-source.ts';
 import { everything } from '../artifacts/wanted-artifacts.ts';
 import { sourceToCheck } from '../releases/source-for-version.ts';
 import { checkConsents } from '../consents/check-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeSettled } from '../look/observe-settled.ts';
 import { doubtLines, refuseDisputed } from '../refusals/refuse-disputed.ts';
-import type { PreflightContext } from './preflight.ts';
 import type { Consents } from '../consents/consents.ts';
-import { codeOfRefusal, howToGoOn, judgePreflight } from './preflight.ts';
+import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
 import { PREVIEW } from '../consents/purpose.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 
@@ -36,8 +34,9 @@ export interface CheckContext extends Omit<PreflightContext, 'purpose'> {
 }
 
 /**
- * Runs only preflight: looks at every machine and judges it. Needs no artifacts and changes nothing. Throws `usage` if `--allow` names an unknown check or
- * node, and `locked`. Throws `refused` if nodes must download programs that are not published.
+ * Runs only preflight: looks at every machine and judges it. Needs no artifacts and changes nothing. Throws `usage` if
+ * `--allow` names an unknown check or node, and `locked`.
+ * Throws `refused` if nodes must download programs that are not published.
  */
 export async function checkCluster(loaded: LoadedCluster, context: CheckContext): Promise<Checked> {
   checkConsents(loaded.cluster, context.consents);
@@ -49,13 +48,23 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
   // A bundle can be checked now. Other sources would have to build or download first.
   if (context.source?.source === 'bundle') await source?.obtain(everything(source, source.architectures));
   const packages = source?.packages ?? fromMirror;
-  const snapshot = await observeSettled(checkProbes(loaded), { ...context, purpose: PREVIEW, controlPlanes: controlPlaneIds(loaded.cluster.nodes) });
+  const snapshot = await observeSettled(checkProbes(loaded), {
+    ...context,
+    purpose: PREVIEW,
+    controlPlanes: controlPlaneIds(loaded.cluster.nodes),
+  });
   refuseDisputed(loaded.cluster.nodes, snapshot);
   refuseForeignCluster(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);
-  const judged = await judgePreflight(loaded, snapshot, { ...context, purpose: PREVIEW, packages, architectures: source?.architectures }, context.consents.allowed);
+  const judged = await judgePreflight(
+    loaded,
+    snapshot,
+    { ...context, purpose: PREVIEW, packages, architectures: source?.architectures },
+    context.consents.allowed,
+  );
   const { report, errors, warnings } = judged;
-  if (errors.length + warnings.length > 0) return { report, exitCode: errorCodes[codeOfRefusal(judged)].exitCode, next: howToGoOn(judged) };
+  if (errors.length + warnings.length > 0)
+    return { report, exitCode: errorCodes[codeOfRefusal(judged)].exitCode, next: howToGoOn(judged) };
   // If members are unreachable, apply runs the steps of the other nodes and ends with this exit code.
   const isWhole = Object.values(snapshot.hosts).every(({ state }) => state === 'known');
   return { report, exitCode: isWhole ? exitCodes.ok : exitCodes.unreachable, next: undefined };
@@ -63,7 +72,13 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
 
 function checkProbes({ cluster }: LoadedCluster): readonly ProbeRequest[] {
   const firewalls = cluster.wide.machines?.firewall === undefined ? [] : [{ probe: 'machine' } as const];
-  return [...preflightProbes, ...firewalls, ...manualFlagProbes, ...creatorProbes, ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const)];
+  return [
+    ...preflightProbes,
+    ...firewalls,
+    ...manualFlagProbes,
+    ...creatorProbes,
+    ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const),
+  ];
 }
 
 async function chosenSource({ path, cluster }: LoadedCluster, context: CheckContext): Promise<ArtifactSource> {

@@ -31,19 +31,30 @@ export interface DeployRequest extends Omit<PlanContext, 'onArtifact' | 'reached
   readonly planWith?: PlanWith | undefined;
 }
 
-/** Makes the cluster match its file. The edits of the file and a new `cluster.lock` are written only if the plan runs. */
-export function deployOperation(loaded: LoadedCluster, { verify = true, reviewed, planWith, ...request }: DeployRequest, verbs: DeployVerbs): Operation<PlannedCluster> {
+/**
+ * Makes the cluster match its file. The edits of the file and a new `cluster.lock` are written only if the plan runs.
+ */
+export function deployOperation(
+  loaded: LoadedCluster,
+  { verify = true, reviewed, planWith, ...request }: DeployRequest,
+  verbs: DeployVerbs,
+): Operation<PlannedCluster> {
   const { fleet, signal, onProgress, changed, until } = request;
   const context: PlanContext = { ...request, onArtifact: artifactNarrator(onProgress) };
   const planner = async (): Promise<PlanWith> => planWith ?? (await verbs.plan()).planCluster;
   // By then, the file has its edits, and the nodes have joined or left.
   const { edited: _written, ...saved } = loaded;
-  const planNext = async (reached: string): Promise<PlannedCluster> => (await planner())(saved, { ...context, dead: undefined, changed: undefined, reached });
+  const planNext = async (reached: string): Promise<PlannedCluster> =>
+    (await planner())(saved, { ...context, dead: undefined, changed: undefined, reached });
   return {
     command: 'apply',
     plan: async () => {
       // The logins run while the planners load and find their probes.
-      await Promise.all([...concernedFleet(loaded.cluster, fleet, changed).values()].flatMap((host) => host.connectAhead?.(signal) ?? []));
+      await Promise.all(
+        [...concernedFleet(loaded.cluster, fleet, changed).values()].flatMap(
+          (host) => host.connectAhead?.(signal) ?? [],
+        ),
+      );
       const planned = await (await planner())(loaded, context);
       if (reviewed !== undefined) refuseUnreviewed(planned.json, reviewed);
       return planned;
@@ -55,7 +66,13 @@ export function deployOperation(loaded: LoadedCluster, { verify = true, reviewed
     verify: (planned) => {
       if (!verify || planned.json.steps.length === 0 || awaitsNetworkPlugin(planned)) return undefined;
       const looked = new Map([...fleet].filter(([hostId]) => planned.fleet?.has(hostId) !== false));
-      return async (onCheck) => (await verbs.verifyApplied()).verifyApplied({ cluster: planned.loaded.cluster, fleet: looked, signal, onProgress: onCheck });
+      return async (onCheck) =>
+        (await verbs.verifyApplied()).verifyApplied({
+          cluster: planned.loaded.cluster,
+          fleet: looked,
+          signal,
+          onProgress: onCheck,
+        });
     },
     // With `until` or a reviewed plan, the user has allowed only one plan.
     planNext: until === undefined && reviewed === undefined ? planNext : undefined,
@@ -64,17 +81,30 @@ export function deployOperation(loaded: LoadedCluster, { verify = true, reviewed
 
 const JOINING: readonly string[] = ['kubeadm-init', 'kubeadm-join'] satisfies readonly Action['kind'][];
 
-/** Nodes that join a cluster without kubewright's network plugin become Ready only after the user has installed one. In an adopted cluster, the plan waits for them. */
+/**
+ * Nodes that join a cluster without kubewright's network plugin become Ready only after the user has installed one.
+ * In an adopted cluster, the plan waits for them.
+ */
 function awaitsNetworkPlugin({ loaded, json }: PlannedCluster): boolean {
   const isJoining = json.steps.some(({ actions }) => actions.some(({ kind }) => JOINING.includes(kind)));
-  return partListsOf(loaded.cluster).network.owner === 'user' && isJoining && !json.steps.some(({ id }) => id === 'cluster/joined-ready');
+  return (
+    partListsOf(loaded.cluster).network.owner === 'user' &&
+    isJoining &&
+    !json.steps.some(({ id }) => id === 'cluster/joined-ready')
+  );
 }
 
 /** If the lock cannot be written, the deployment continues. */
-async function keepNewLock({ path, lock }: NonNullable<PlannedCluster['newLock']>, verbs: DeployVerbs, onProgress: (line: string) => void): Promise<void> {
+async function keepNewLock(
+  { path, lock }: NonNullable<PlannedCluster['newLock']>,
+  verbs: DeployVerbs,
+  onProgress: (line: string) => void,
+): Promise<void> {
   try {
     await (await verbs.lock()).writeLock(path, lock);
-    onProgress(`wrote ${path}, which pins the bytes of all programs and images for later runs. Keep it next to the cluster file`);
+    onProgress(
+      `wrote ${path}, which pins the bytes of all programs and images for later runs. Keep it next to the cluster file`,
+    );
   } catch (cause) {
     if (!(cause instanceof Error && 'syscall' in cause)) throw cause;
     onProgress(`${path} could not be written (${systemWords(cause)}). Later runs may use other programs and images`);

@@ -15,13 +15,18 @@ export interface LockedSources extends Sources {
   readonly withNewLock: (planned: PlannedCluster) => PlannedCluster;
 }
 
-/** Chooses the sources of artifacts, and holds them to `cluster.lock`. A difference stops a run. Other plans only report it. */
+/**
+ * Chooses the sources of artifacts, and holds them to `cluster.lock`. A difference stops a run.
+ * Other plans only report it.
+ */
 export async function lockedSources(loaded: LoadedCluster, context: PlanContext): Promise<LockedSources> {
   const file = await readLock(loaded.path);
-  const sourceOf = (version: string): Promise<ArtifactSource> => sourceForVersion(version, context.source, { ...context, lock: file?.lock });
+  const sourceOf = (version: string): Promise<ArtifactSource> =>
+    sourceForVersion(version, context.source, { ...context, lock: file?.lock });
   const locked = (source: ArtifactSource): ArtifactSource => {
     if (file?.lock === undefined) return source;
-    const say = (differences: readonly string[]): void => differences.forEach((line) => context.onProgress(`differs from ${file.path}: ${line}`));
+    const say = (differences: readonly string[]): void =>
+      differences.forEach((line) => context.onProgress(`differs from ${file.path}: ${line}`));
     return underLock(source, file.lock, context.purpose.kind === 'run' ? refuseDifferences(file, loaded.path) : say);
   };
   const source = await sourceOf(loaded.cluster.wide.kubernetesVersion);
@@ -40,7 +45,11 @@ export async function lockedSources(loaded: LoadedCluster, context: PlanContext)
       // The lock is for the version in the file. A plan for a version on the way leaves it as it is.
       if (file === undefined || planned.json.stages !== undefined) return planned;
       const now = lockOf(source, planned.obtained);
-      const lock = withAddonPins(file.lock, file.lock === undefined ? now : extendedLock(file.lock, now), planned.addonPins ?? []);
+      const lock = withAddonPins(
+        file.lock,
+        file.lock === undefined ? now : extendedLock(file.lock, now),
+        planned.addonPins ?? [],
+      );
       return lock === undefined ? planned : { ...planned, newLock: { path: file.path, lock } };
     },
   };
@@ -48,7 +57,13 @@ export async function lockedSources(loaded: LoadedCluster, context: PlanContext)
 
 function refuseBundle(source: SourceWish | undefined, version: string): void {
   if (source?.source !== 'bundle') return;
-  throw new AppError('refused', `the upgrade passes through Kubernetes ${version}, and a bundle is for one version only; nothing was changed`, {
-    hint: `write version ${version} into the cluster file and apply it with a bundle for it. Then do the same with the next version`,
-  });
+  throw new AppError(
+    'refused',
+    `the upgrade passes through Kubernetes ${version}, and a bundle is for one version only; nothing was changed`,
+    {
+      hint:
+        `write version ${version} into the cluster file and apply it with a bundle for it. ` +
+        'Then do the same with the next version',
+    },
+  );
 }

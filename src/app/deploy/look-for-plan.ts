@@ -2,12 +2,10 @@ import { optionalArtifacts } from '../../artifacts/artifact.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { SlotId } from '../../plan/plan.ts';
-import { deployProbes, planDeploy } from '../../planners/deploy/plan-deploy.ts';
-import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { deployProbes, planDeploy, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
-import type { ArtifactSource } from '../releases/artifact-source.ts';
-import { publishedFor } from '../releases/artifact-source.ts';
+import { publishedFor, type ArtifactSource } from '../releases/artifact-source.ts';
 import { predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
 import { reinstalledOf } from '../consents/removal-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -40,8 +38,15 @@ export interface Look {
 
 type BeforeLook = Omit<Look, 'input' | 'aside'> & { readonly input: Omit<DeployInput, 'snapshot'> };
 
-/** Looks at the machines that the change concerns. Throws `locked`, and `refused` if they belong to different clusters or to one that kubewright did not create. */
-export async function firstLook({ cluster, desired }: LoadedCluster, source: ArtifactSource, context: PlanContext): Promise<Look> {
+/**
+ * Looks at the machines that the change concerns.
+ * Throws `locked`, and `refused` if they belong to different clusters or to one that kubewright did not create.
+ */
+export async function firstLook(
+  { cluster, desired }: LoadedCluster,
+  source: ArtifactSource,
+  context: PlanContext,
+): Promise<Look> {
   const { purpose, restoring = NO_RESTORE } = context;
   const { release, names } = source;
   const published = cluster.wide.pull && publishedFor(source, cluster.wide.pull);
@@ -69,15 +74,32 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { cluster } = input;
   const { restoring = NO_RESTORE } = context;
   const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes];
-  const seen = await observeStarted(probes, { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) });
-  if (concernsOthers(before, seen, context)) return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
+  const seen = await observeStarted(probes, {
+    ...context,
+    fleet: looked,
+    controlPlanes: controlPlaneIds(cluster.nodes),
+  });
+  if (concernsOthers(before, seen, context))
+    return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
   refuseDisputed(cluster.nodes, seen);
   const { snapshot, restoration } = await restoring.judge(seen);
   refuseForeignCluster(cluster.nodes, snapshot);
   const whole = await withLeavingMachines(cluster, snapshot, { ...context, fleet, probes });
-  return { ...before, input: { ...input, restoration, snapshot: whole.snapshot }, aside: new Set(notLookedAt(cluster, looked)), fleet: whole.fleet };
+  return {
+    ...before,
+    input: { ...input, restoration, snapshot: whole.snapshot },
+    aside: new Set(notLookedAt(cluster, looked)),
+    fleet: whole.fleet,
+  };
 }
 
-function concernsOthers({ input, looked }: BeforeLook, snapshot: Snapshot, { fleet, changed = new Set() }: PlanContext): boolean {
-  return looked !== fleet && !isEnough(input.cluster, { looked, changed, snapshot }, () => planDeploy({ ...input, snapshot }));
+function concernsOthers(
+  { input, looked }: BeforeLook,
+  snapshot: Snapshot,
+  { fleet, changed = new Set() }: PlanContext,
+): boolean {
+  return (
+    looked !== fleet &&
+    !isEnough(input.cluster, { looked, changed, snapshot }, () => planDeploy({ ...input, snapshot }))
+  );
 }

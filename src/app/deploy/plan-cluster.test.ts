@@ -8,8 +8,7 @@ import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { deployProbes } from '../../planners/deploy/plan-deploy.ts';
 import { artifactRefsOf, predictedArtifactRefs } from '../artifacts/planned-artifact-refs.ts';
-import type { ArtifactSource } from '../releases/artifact-source.ts';
-import { sourceAtHand } from '../releases/artifact-source.ts';
+import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { planCluster } from './plan-cluster.ts';
 import type { Consent } from '../consents/consents.ts';
@@ -18,7 +17,14 @@ import { readingHost } from '../testing/reading-host.ts';
 import { PREVIEW } from '../consents/purpose.ts';
 
 const release = findRelease('1.36.3') as Release;
-const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: digestOfCluster(demoCluster), warnings: [] };
+const loaded: LoadedCluster = {
+  path: 'cluster.yaml',
+  text: '',
+  cluster: demoCluster,
+  minor: minorOf('1.36.3') as Minor,
+  desired: digestOfCluster(demoCluster),
+  warnings: [],
+};
 const made = new Map(
   [...predictedArtifactRefs(release).get('amd64')!].map(([name, ref]) => [
     name,
@@ -28,20 +34,47 @@ const made = new Map(
 
 /** A recorded machine on which nothing is installed. It has no preflight facts. */
 const bare = (): string => {
-  const installed = ['links', 'sha256', 'texts', 'units', 'inputs', 'packages', 'images', 'processes', 'kubeconfigs', 'podhosts', 'runs', 'lock', 'preflight', 'encryption'];
+  const installed = [
+    'links',
+    'sha256',
+    'texts',
+    'units',
+    'inputs',
+    'packages',
+    'images',
+    'processes',
+    'kubeconfigs',
+    'podhosts',
+    'runs',
+    'lock',
+    'preflight',
+    'encryption',
+  ];
   const stat = recorded('worker')['stat']?.trimEnd().split('\n').at(-1) ?? '';
-  return encoded({ ...recorded('worker'), stat: `${stat}\n`, ...Object.fromEntries(installed.map((section) => [section, ''])) });
+  return encoded({
+    ...recorded('worker'),
+    stat: `${stat}\n`,
+    ...Object.fromEntries(installed.map((section) => [section, ''])),
+  });
 };
 
 /** The ways in which a machine may answer. */
 const answers: Readonly<Record<string, (name: string) => string>> = {
   bare,
   unreachable: (name) => {
-    throw new AppError('host-unreachable', `${name} refused the login`, { hint: `try by hand: ssh root@${name} true`, details: ['Permission denied (publickey).'] });
+    throw new AppError('host-unreachable', `${name} refused the login`, {
+      hint: `try by hand: ssh root@${name} true`,
+      details: ['Permission denied (publickey).'],
+    });
   },
 };
 
-async function planOn(world: Readonly<Record<string, keyof typeof answers>>, missing: number, allowed?: readonly Consent[], source: Partial<ArtifactSource> = {}) {
+async function planOn(
+  world: Readonly<Record<string, keyof typeof answers>>,
+  missing: number,
+  allowed?: readonly Consent[],
+  source: Partial<ArtifactSource> = {},
+) {
   const log: string[] = [];
   const machines = demoCluster.nodes.map(({ name }) => {
     const answer = answers[world[name] ?? 'bare'] ?? bare;
@@ -80,7 +113,9 @@ describe('a first plan, with an empty cache', () => {
     expect(result).toHaveProperty('plan');
     const looks = demoCluster.nodes.map(({ name }) => `look at ${name}`);
     expect(log).toEqual([...looks, 'build', ...looks]);
-    expect(lines).toContainEqual(expect.stringMatching(/ 18 artifacts .*a quarter of an hour.*kubewright artifacts ensure/));
+    expect(lines).toContainEqual(
+      expect.stringMatching(/ 18 artifacts .*a quarter of an hour.*kubewright artifacts ensure/),
+    );
   });
 
   it('tells of a machine that is not reached before it builds, with what ssh said and what to do', async () => {
@@ -89,18 +124,28 @@ describe('a first plan, with an empty cache', () => {
       code: 'host-unreachable',
       exitCode: 4,
       answer: {
-        findings: [{ code: 'machine-not-reached', node: 'cp-2', evidence: ['cp-2 refused the login', 'Permission denied (publickey).'], fix: 'try by hand: ssh root@cp-2 true' }],
+        findings: [
+          {
+            code: 'machine-not-reached',
+            node: 'cp-2',
+            evidence: ['cp-2 refused the login', 'Permission denied (publickey).'],
+            fix: 'try by hand: ssh root@cp-2 true',
+          },
+        ],
       },
     });
     expect(log).not.toContain('build');
   });
 });
 
-it.each<Consent>([{ code: 'nonsense' }, { code: 'swap-on', node: 'nobody' }])('asks no machine for a consent that names nothing: %j', async (consent) => {
-  const { log, result } = await planOn({}, 0, [consent]);
-  expect(result).toMatchObject({ code: 'usage' });
-  expect(log).toEqual([]);
-});
+it.each<Consent>([{ code: 'nonsense' }, { code: 'swap-on', node: 'nobody' }])(
+  'asks no machine for a consent that names nothing: %j',
+  async (consent) => {
+    const { log, result } = await planOn({}, 0, [consent]);
+    expect(result).toMatchObject({ code: 'usage' });
+    expect(log).toEqual([]);
+  },
+);
 
 it('looks once where the artifacts are there', async () => {
   const { log, lines, result } = await planOn({}, 0);
@@ -118,7 +163,9 @@ it('looks at the machines with a bundle of 0.1.0, and names what it lacks for a 
 
 it('asks machines the same whether or not the digests are known', () => {
   const input = { cluster: demoCluster, desired: '', release };
-  expect(deployProbes({ ...input, artifacts: predictedArtifactRefs(release) })).toEqual(deployProbes({ ...input, artifacts: artifactRefsOf(new Map([['amd64', made]])) }));
+  expect(deployProbes({ ...input, artifacts: predictedArtifactRefs(release) })).toEqual(
+    deployProbes({ ...input, artifacts: artifactRefsOf(new Map([['amd64', made]])) }),
+  );
 });
 
 it('refuses machines that are to fetch what is published nowhere, before it looks at any', async () => {
@@ -129,7 +176,17 @@ it('refuses machines that are to fetch what is published nowhere, before it look
   const fleet = new Map(cluster.nodes.map(({ name }) => [toHostId(name), unasked]));
   const planning = planCluster(
     { ...loaded, cluster },
-    { fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, artifacts: sourceAtHand(release, made) },
+    {
+      fleet,
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+      purpose: PREVIEW,
+      artifacts: sourceAtHand(release, made),
+    },
   );
-  await expect(planning).rejects.toMatchObject({ code: 'refused', exitCode: 5, hint: expect.stringContaining('--source upstream') as string });
+  await expect(planning).rejects.toMatchObject({
+    code: 'refused',
+    exitCode: 5,
+    hint: expect.stringContaining('--source upstream') as string,
+  });
 });

@@ -7,8 +7,7 @@ import type { Removal } from '../../planners/changes/departures.ts';
 import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { builtInChanges } from '../../addons/run/built-in-changes.ts';
-import type { ArtifactSource } from '../releases/artifact-source.ts';
-import { sourceAtHand } from '../releases/artifact-source.ts';
+import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
 import { artifactsForPlan, gettingWords } from '../artifacts/needed-artifacts.ts';
 import { artifactRefsOf, filesOf } from '../artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../artifacts/wanted-artifacts.ts';
@@ -30,18 +29,16 @@ import { refuseWhatCannotBe, unseenMachines } from '../refusals/refuse-plan.ts';
 import { refuseUnallowed } from '../refusals/refuse-unallowed.ts';
 import { sayWhatIsLeft } from '../journal/run-journal.ts';
 import { lockedSources } from './locked-sources.ts';
-import type { Look } from './look-for-plan.ts';
-import { firstLook, lookAgain } from './look-for-plan.ts';
+import { firstLook, lookAgain, type Look } from './look-for-plan.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
-import type { Between, Sources } from './plan-stage.ts';
-import { planStage } from './plan-stage.ts';
+import { planStage, type Between, type Sources } from './plan-stage.ts';
 import { withAddons } from './plan-with-addons.ts';
-import type { Passed } from './preflight.ts';
-import { preflight } from './preflight.ts';
+import { preflight, type Passed } from './preflight.ts';
 
 /**
- * Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. Errors that do not depend on artifacts are thrown at
- * the first look, before anything is built. These are the report of preflight and the errors of `refuseWhatCannotBe`.
+ * Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. Errors that do
+ * not depend on artifacts are thrown at the first look, before anything is built.
+ * These are the report of preflight and the errors of `refuseWhatCannotBe`.
  */
 export async function planCluster(loaded: LoadedCluster, given: PlanContext): Promise<PlannedCluster> {
   const context = checkedContext(loaded, given);
@@ -49,15 +46,28 @@ export async function planCluster(loaded: LoadedCluster, given: PlanContext): Pr
   if (context.artifacts !== undefined) return planVersion(loaded, context.artifacts, context);
   const sources = await lockedSources(loaded, context);
   return withTransferSize(
-    sources.withNewLock(await planNextVersion(loaded, sources, { ...context, lockedAddons: sources.lockedAddons, lastVersion: loaded.cluster.wide.kubernetesVersion })),
+    sources.withNewLock(
+      await planNextVersion(loaded, sources, {
+        ...context,
+        lockedAddons: sources.lockedAddons,
+        lastVersion: loaded.cluster.wide.kubernetesVersion,
+      }),
+    ),
   );
 }
 
 /** Artifacts that already exist, for each version. */
-export type MadeFor = (version: string) => { readonly release: Release; readonly artifacts: PlannedCluster['artifacts'] };
+export type MadeFor = (version: string) => {
+  readonly release: Release;
+  readonly artifacts: PlannedCluster['artifacts'];
+};
 
 /** Like `planCluster`, with artifacts that already exist. */
-export function planWithArtifacts(loaded: LoadedCluster, madeFor: MadeFor, context: PlanContext): Promise<PlannedCluster> {
+export function planWithArtifacts(
+  loaded: LoadedCluster,
+  madeFor: MadeFor,
+  context: PlanContext,
+): Promise<PlannedCluster> {
   const sourceOf = (version: string): ArtifactSource => {
     const { release, artifacts } = madeFor(version);
     return sourceAtHand(release, artifacts);
@@ -66,32 +76,57 @@ export function planWithArtifacts(loaded: LoadedCluster, madeFor: MadeFor, conte
     const version = everyRelease.findLast((each) => each.minor === minor)?.kubernetes;
     return version && { version, why: 'the newest one that is known' };
   };
-  return planNextVersion(loaded, { last: sourceOf(loaded.cluster.wide.kubernetesVersion), between: { choose, sourceOf: async (version) => sourceOf(version) } }, context);
+  return planNextVersion(
+    loaded,
+    {
+      last: sourceOf(loaded.cluster.wide.kubernetesVersion),
+      between: { choose, sourceOf: async (version) => sourceOf(version) },
+    },
+    context,
+  );
 }
 
-/** Throws `usage` if the user names a check or a node that does not exist. Drops consents that were only for an earlier version. */
+/**
+ * Throws `usage` if the user names a check or a node that does not exist.
+ * Drops consents that were only for an earlier version.
+ */
 function checkedContext({ cluster }: LoadedCluster, context: PlanContext): PlanContext {
   const { purpose, reached } = context;
   if (purpose.kind === 'run') checkConsents(cluster, purpose.consents);
   checkDead(cluster, context.dead ?? []);
   checkUntil(cluster, context.until);
-  return purpose.kind === 'run' && reached !== undefined ? { ...context, purpose: { kind: 'run', consents: consentsForNext(purpose.consents) } } : context;
+  return purpose.kind === 'run' && reached !== undefined
+    ? { ...context, purpose: { kind: 'run', consents: consentsForNext(purpose.consents) } }
+    : context;
 }
 
 /** Plans for the version in the file, or for the next minor version on the way to it. */
 async function planNextVersion(loaded: LoadedCluster, sources: Sources, context: PlanContext): Promise<PlannedCluster> {
   const look = await firstLook(loaded, sources.last, context);
   const trial: PlanContext = { ...context, purpose: TRIAL, onProgress: () => undefined };
-  const stage = await planStage(loaded, look.input.snapshot, { ...context, ...sources, plan: (at, source, isTrial) => planVersion(at, source, isTrial ? trial : context) });
+  const stage = await planStage(loaded, look.input.snapshot, {
+    ...context,
+    ...sources,
+    plan: (at, source, isTrial) => planVersion(at, source, isTrial ? trial : context),
+  });
   return stage ?? planAfterLook(loaded, sources.last, look, context);
 }
 
 /** Plans for exactly the version in the file. */
-async function planVersion(loaded: LoadedCluster, source: ArtifactSource, context: PlanContext): Promise<PlannedCluster> {
+async function planVersion(
+  loaded: LoadedCluster,
+  source: ArtifactSource,
+  context: PlanContext,
+): Promise<PlannedCluster> {
   return planAfterLook(loaded, source, await firstLook(loaded, source, context), context);
 }
 
-async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, first: Look, context: PlanContext): Promise<PlannedCluster> {
+async function planAfterLook(
+  loaded: LoadedCluster,
+  source: ArtifactSource,
+  first: Look,
+  context: PlanContext,
+): Promise<PlannedCluster> {
   const { cluster } = loaded;
   refuseOlderRelease(loaded, first.input);
   const { flags: warningFlags, ignoredChecks } = await judgeMachines(loaded, source, first, context);
@@ -110,7 +145,10 @@ async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, firs
   sayUnknownNodes(look.input, removals, context);
   const { plan, workloads, allow } = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
 
-  const consentsNeeded = context.purpose.kind === 'run' ? [] : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted), ...addonFlags, ...allow];
+  const consentsNeeded =
+    context.purpose.kind === 'run'
+      ? []
+      : [...warningFlags, ...removalFlags(removals), ...memberFlags(unstarted), ...addonFlags, ...allow];
   const json = {
     ...toJson(cluster.wide.name, plan),
     changes: changesJson(changes),
@@ -135,20 +173,38 @@ async function planAfterLook(loaded: LoadedCluster, source: ArtifactSource, firs
 }
 
 /** The flags of a restore name nodes of the backup. Before a later version of an upgrade, nodes have left. */
-function sayUnknownNodes({ cluster, snapshot }: Look['input'], removals: readonly Removal[], { purpose, restoring, reached, onProgress }: PlanContext): void {
+function sayUnknownNodes(
+  { cluster, snapshot }: Look['input'],
+  removals: readonly Removal[],
+  { purpose, restoring, reached, onProgress }: PlanContext,
+): void {
   if (purpose.kind !== 'run' || restoring !== undefined || reached !== undefined) return;
   const members = snapshot.cluster.state === 'known' ? Object.keys(snapshot.cluster.value.nodes) : [];
   const nodes = [...cluster.nodes.map(({ name }) => name), ...members, ...removals.map(({ node }) => node)];
   for (const line of unknownNodeLines(purpose.consents, nodes)) onProgress(line);
 }
 
-/** Runs preflight, and reports the machines that the plan leaves out. Returns the `--allow` flags that a run needs for the warnings. */
-async function judgeMachines(loaded: LoadedCluster, { packages, architectures }: ArtifactSource, { input, aside, fleet }: Look, context: PlanContext): Promise<Passed> {
+/**
+ * Runs preflight, and reports the machines that the plan leaves out.
+ * Returns the `--allow` flags that a run needs for the warnings.
+ */
+async function judgeMachines(
+  loaded: LoadedCluster,
+  { packages, architectures }: ArtifactSource,
+  { input, aside, fleet }: Look,
+  context: PlanContext,
+): Promise<Passed> {
   const { cluster, snapshot } = input;
   const { onProgress } = context;
   if (aside.size > 0) onProgress(`skipping ${nameRanges([...aside])}, which this change does not affect`);
   for (const line of doubtLines(cluster.nodes, snapshot)) onProgress(line);
-  const passed = await preflight(loaded, snapshot, { ...context, fleet, packages, architectures, coreDns: input.release.images.coredns.split(':').at(-1) });
+  const passed = await preflight(loaded, snapshot, {
+    ...context,
+    fleet,
+    packages,
+    architectures,
+    coreDns: input.release.images.coredns.split(':').at(-1),
+  });
   for (const line of unseenLines(unseenMachines(loaded, snapshot).members)) onProgress(line);
   return passed;
 }
@@ -159,8 +215,16 @@ interface Obtained {
   readonly look: Look;
 }
 
-/** Missing artifacts can take a quarter of an hour. The errors of the plan therefore come first, and a second look follows. */
-async function obtainArtifacts(loaded: LoadedCluster, source: ArtifactSource, look: Look, context: PlanContext): Promise<Obtained> {
+/**
+ * Missing artifacts can take a quarter of an hour.
+ * The errors of the plan therefore come first, and a second look follows.
+ */
+async function obtainArtifacts(
+  loaded: LoadedCluster,
+  source: ArtifactSource,
+  look: Look,
+  context: PlanContext,
+): Promise<Obtained> {
   const needed = artifactsForPlan(source, look.input);
   const wanted = wantedBy(look.input, needed, source);
   const missing = await source.countMissing(wanted);
@@ -172,10 +236,15 @@ async function obtainArtifacts(loaded: LoadedCluster, source: ArtifactSource, lo
   const fresh = await lookAgain(look, context);
   // A node with another architecture may answer only now.
   const wantedNow = wantedBy(fresh.input, needed, source);
-  return { obtained: isDeepStrictEqual([...wantedNow], [...wanted]) ? obtained : await source.obtain(wantedNow), look: fresh };
+  return {
+    obtained: isDeepStrictEqual([...wantedNow], [...wanted]) ? obtained : await source.obtain(wantedNow),
+    look: fresh,
+  };
 }
 
 async function withTransferSize(planned: PlannedCluster): Promise<PlannedCluster> {
   const { sendsBytes, sharesBytes } = await transferSize(planned.plan, (blob) => bytesToSend(cacheRoot(), blob));
-  return sendsBytes === 0 ? planned : { ...planned, json: { ...planned.json, sendsBytes, ...(sharesBytes > 0 && { sharesBytes }) } };
+  return sendsBytes === 0
+    ? planned
+    : { ...planned, json: { ...planned.json, sendsBytes, ...(sharesBytes > 0 && { sharesBytes }) } };
 }

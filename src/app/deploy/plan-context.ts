@@ -13,13 +13,19 @@ export interface PlanContext extends SettleContext {
   readonly reach?: Reach | undefined;
   /** Nodes that will not come back. They are removed although their machines are unreachable. */
   readonly dead?: readonly string[] | undefined;
-  /** The only nodes that have changed since the last `apply`, if the caller knows them. Other workers are then not looked at, if possible. */
+  /**
+   * The only nodes that have changed since the last `apply`, if the caller knows them.
+   * Other workers are then not looked at, if possible.
+   */
   readonly changed?: ReadonlySet<string> | undefined;
   /** The only worker that an upgrade changes in this run. Default: all workers. */
   readonly until?: string | undefined;
   /** Default: chosen automatically. */
   readonly source?: SourceWish | undefined;
-  /** The version that an upgrade over several minor versions has reached in this run. Consents for earlier versions do not count for the next one. */
+  /**
+   * The version that an upgrade over several minor versions has reached in this run.
+   * Consents for earlier versions do not count for the next one.
+   */
   readonly reached?: string | undefined;
   /** A backup that becomes the contents of the cluster. */
   readonly restoring?: Restoring | undefined;

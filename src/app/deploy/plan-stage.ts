@@ -38,20 +38,29 @@ interface StageContext<P extends AnyPlanned> extends Sources {
   readonly plan: (loaded: LoadedCluster, source: ArtifactSource, isTrial: boolean) => Promise<P>;
 }
 
-/** Plans for a version on the way to the one in the file. Undefined if one plan reaches that version, or if there is no way. */
-export async function planStage<P extends AnyPlanned>(loaded: LoadedCluster, seen: Snapshot, context: StageContext<P>): Promise<P | undefined> {
+/**
+ * Plans for a version on the way to the one in the file.
+ * Undefined if one plan reaches that version, or if there is no way.
+ */
+export async function planStage<P extends AnyPlanned>(
+  loaded: LoadedCluster,
+  seen: Snapshot,
+  context: StageContext<P>,
+): Promise<P | undefined> {
   const { between, last, purpose, until, onProgress, plan } = context;
   const stage = nextStage(loaded.cluster, seen);
   if (stage === undefined) return undefined;
   const { begun, from, minor, isOfWorkers } = stage;
-  const chosen = begun === undefined ? await between.choose(minor) : { version: begun, why: 'the upgrade to it has begun' };
+  const chosen =
+    begun === undefined ? await between.choose(minor) : { version: begun, why: 'the upgrade to it has begun' };
   if (chosen === undefined || minorOf(chosen.version) === undefined) return undefined;
   const to = loaded.cluster.wide.kubernetesVersion;
   onProgress(`upgrading from ${from} to ${to} through ${chosen.version}: ${chosen.why}`);
   const source = await between.sourceOf(chosen.version);
   const way = loadedAt(loaded, source.release);
   // If the last version cannot be had, nothing changes. Otherwise the cluster would stay halfway.
-  if (purpose.kind === 'run') await obtainLast(loaded, seen, { last, onProgress, tryPlan: () => plan(way, source, true) });
+  if (purpose.kind === 'run')
+    await obtainLast(loaded, seen, { last, onProgress, tryPlan: () => plan(way, source, true) });
   const planned = await plan(way, source, false);
   // Workers that cannot be upgraded now must not keep the others from the next version.
   if (isOfWorkers && planned.plan.steps.length === 0 && until === undefined) return undefined;
@@ -63,8 +72,16 @@ interface Obtaining extends Pick<StageContext<AnyPlanned>, 'last' | 'onProgress'
   readonly tryPlan: () => Promise<unknown>;
 }
 
-async function obtainLast({ cluster }: LoadedCluster, snapshot: Snapshot, { last, onProgress, tryPlan }: Obtaining): Promise<void> {
-  const wanted = wantedBy({ cluster, snapshot }, artifactsForPlan(last, { cluster, snapshot, release: last.release }), last);
+async function obtainLast(
+  { cluster }: LoadedCluster,
+  snapshot: Snapshot,
+  { last, onProgress, tryPlan }: Obtaining,
+): Promise<void> {
+  const wanted = wantedBy(
+    { cluster, snapshot },
+    artifactsForPlan(last, { cluster, snapshot, release: last.release }),
+    last,
+  );
   const missing = await last.countMissing(wanted);
   if (missing > 0) {
     await tryPlan();

@@ -1,10 +1,8 @@
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { AddonChangeJson } from '../../contract/addon-change.ts';
 import type { SlotId } from '../../plan/plan.ts';
-import type { DeployInput } from '../../planners/deploy/plan-deploy.ts';
-import { planDeploy } from '../../planners/deploy/plan-deploy.ts';
-import type { AddonPlanContext } from '../../addons/run/addons-for-plan.ts';
-import { addonsForPlan } from '../../addons/run/addons-for-plan.ts';
+import { planDeploy, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
+import { addonsForPlan, type AddonPlanContext } from '../../addons/run/addons-for-plan.ts';
 import type { ObtainedArtifacts } from '../releases/artifact-source.ts';
 import type { AddonConsent } from '../consents/addon-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
@@ -23,10 +21,17 @@ export interface WithAddons {
 }
 
 /** Renders the charts and manifests that need it. A cluster without any costs no round trip. */
-export async function withAddons(loaded: LoadedCluster, { input, aside, secrets }: Look, context: AddonPlanContext): Promise<WithAddons> {
+export async function withAddons(
+  loaded: LoadedCluster,
+  { input, aside, secrets }: Look,
+  context: AddonPlanContext,
+): Promise<WithAddons> {
   const { obtained } = context;
   const { cluster } = input.snapshot;
-  if (loaded.cluster.addonEntries === undefined && (cluster.state !== 'known' || cluster.value.addonRecords === undefined))
+  if (
+    loaded.cluster.addonEntries === undefined &&
+    (cluster.state !== 'known' || cluster.value.addonRecords === undefined)
+  )
     return { input, obtained, given: secrets, changes: [], consents: [], pins: [] };
   // These reasons need no download, and explain more than what a chart would say about the same change.
   refuseWhatCannotBe(loaded, input.snapshot, planDeploy({ ...input, aside }));
@@ -34,7 +39,12 @@ export async function withAddons(loaded: LoadedCluster, { input, aside, secrets 
   return {
     ...rest,
     input: { ...input, snapshot, addonWork: work },
-    obtained: new Map([...obtained].map(([architecture, artifacts]) => [architecture, new Map([...artifacts, ...(images.get(architecture) ?? [])])])),
+    obtained: new Map(
+      [...obtained].map(([architecture, artifacts]) => [
+        architecture,
+        new Map([...artifacts, ...(images.get(architecture) ?? [])]),
+      ]),
+    ),
     given: new Map([...secrets, ...given]),
   };
 }

@@ -1,15 +1,12 @@
-import type { Architecture } from '../../catalogue/architectures.ts';
-import { architectures } from '../../catalogue/architectures.ts';
-import type { FindingJson, ReportJson } from '../../contract/report.ts';
-import { judgedReportJson } from '../../contract/report.ts';
+import { architectures, type Architecture } from '../../catalogue/architectures.ts';
+import { judgedReportJson, type FindingJson, type ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ErrorCode } from '../../errors/codes.ts';
 import type { NetworkNode } from '../../facts/network/network-plan.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { toHostId } from '../../plan/plan.ts';
-import type { PackagesWay, PreflightInput } from '../../rules/preflight/preflight-input.ts';
-import { preflightView } from '../../rules/preflight/preflight-input.ts';
+import { preflightView, type PackagesWay, type PreflightInput } from '../../rules/preflight/preflight-input.ts';
 import { machineNotReached } from '../../rules/preflight/machine-not-reached.ts';
 import { preflightFindings } from '../../rules/preflight/preflight-rules.ts';
 import { sudoRefused } from '../../rules/preflight/sudo-refused.ts';
@@ -57,8 +54,16 @@ export interface Judged {
   readonly ignoredChecks: NonNullable<DeployInput['ignoredChecks']>;
 }
 
-/** Judges the machines as they were seen. If some of them are not nodes yet, tests the network between all of them first. Changes nothing. */
-export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot: Snapshot, context: PreflightContext, allowed: readonly Consent[]): Promise<Judged> {
+/**
+ * Judges the machines as they were seen. If some of them are not nodes yet, tests the network between all of them
+ * first. Changes nothing.
+ */
+export async function judgePreflight(
+  { cluster, minor }: LoadedCluster,
+  snapshot: Snapshot,
+  context: PreflightContext,
+  allowed: readonly Consent[],
+): Promise<Judged> {
   const { fleet, signal, onProgress, packages = fromMirror } = context;
   const { nodes } = expectedOf(cluster);
   const input: PreflightInput = {
@@ -76,23 +81,44 @@ export async function judgePreflight({ cluster, minor }: LoadedCluster, snapshot
   const [held] = heldByLiveRuns(snapshot);
   const isWanted = among.length > 1 && among.some(({ isFresh }) => isFresh);
   const isTried = isWanted && held === undefined;
-  if (isWanted && held !== undefined) onProgress(`skipping the test of the network between machines: ${held[0]} is locked by ${held[1].owner}`);
+  if (isWanted && held !== undefined)
+    onProgress(`skipping the test of the network between machines: ${held[0]} is locked by ${held[1].owner}`);
   if (isTried) onProgress(`testing the network between ${count(among.length, 'machine')}`);
   const network = isTried ? await tryNetwork({ fleet, parts: input.parts, nodes: among, signal }) : undefined;
   const looked = await lookAtUpgrade(cluster, snapshot, { fleet, signal, onProgress });
-  const upgrade = looked && { ...looked, coreDns: context.coreDns ?? presumedRelease(looked.to)?.images.coredns.split(':').at(-1) };
-  const ignoredChecks = upgrade === undefined ? checksOfBegunUpgrade(allowed) : failedKubeadmChecks({ ...input, upgrade });
-  const { findings, unknown: unseen } = preflightFindings({ ...input, network, upgrade, manualFlags: manualFlags(cluster, snapshot) });
+  const upgrade = looked && {
+    ...looked,
+    coreDns: context.coreDns ?? presumedRelease(looked.to)?.images.coredns.split(':').at(-1),
+  };
+  const ignoredChecks =
+    upgrade === undefined ? checksOfBegunUpgrade(allowed) : failedKubeadmChecks({ ...input, upgrade });
+  const { findings, unknown: unseen } = preflightFindings({
+    ...input,
+    network,
+    upgrade,
+    manualFlags: manualFlags(cluster, snapshot),
+  });
   // Nobody has asked the others.
   const unknown = unseen.filter(({ node }) => node === undefined || fleet.has(toHostId(node)));
   const errors = findings.filter(({ severity }) => severity === 'error');
   const warnings = findings.filter((finding) => finding.severity === 'warning' && !isAllowed(finding, allowed));
-  return { report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0), errors, warnings, isUpgrade: upgrade !== undefined, ignoredChecks };
+  return {
+    report: judgedReportJson(findings, unknown, errors.length + warnings.length === 0),
+    errors,
+    warnings,
+    isUpgrade: upgrade !== undefined,
+    ignoredChecks,
+  };
 }
 
-/** Once the first control plane has the new version, preflight no longer judges the upgrade. The other nodes may still need the exception. */
+/**
+ * Once the first control plane has the new version, preflight no longer judges the upgrade.
+ * The other nodes may still need the exception.
+ */
 function checksOfBegunUpgrade(allowed: readonly Consent[]): Judged['ignoredChecks'] {
-  return allowed.filter(({ code }) => code === kubeadmCheck.code).flatMap(({ node }) => CHECKS_OF_NODE.map((check) => ({ check, ...(node !== undefined && { node }) })));
+  return allowed
+    .filter(({ code }) => code === kubeadmCheck.code)
+    .flatMap(({ node }) => CHECKS_OF_NODE.map((check) => ({ check, ...(node !== undefined && { node }) })));
 }
 
 const DEFAULT_MTU = 1500;
@@ -119,8 +145,9 @@ export interface Passed extends Pick<Judged, 'ignoredChecks'> {
 }
 
 /**
- * Returns if the plan may continue. Otherwise throws before any change, with the whole report as its answer. The code is `host-unreachable` if unreachable
- * machines are the only problem, else `refused`. If the plan is only shown, returns the flags that `apply` needs to permit the warnings.
+ * Returns if the plan may continue. Otherwise throws before any change, with the whole report as its answer. The code
+ * is `host-unreachable` if unreachable machines are the only problem, else `refused`.
+ * If the plan is only shown, returns the flags that `apply` needs to permit the warnings.
  */
 export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, context: PreflightContext): Promise<Passed> {
   const { purpose, onProgress } = context;
@@ -130,7 +157,8 @@ export async function preflight(loaded: LoadedCluster, snapshot: Snapshot, conte
   if (errors.length > 0) throw refusal(judged);
   if (warnings.length > 0 && consents !== undefined && (await consents.ask?.(report)) !== true) throw refusal(judged);
   const given = purpose.kind === 'preview' ? (purpose.allowed ?? []) : [];
-  for (const line of passedWords({ ...judged, warnings: warnings.filter((warning) => !isAllowed(warning, given)) })) onProgress(line);
+  for (const line of passedWords({ ...judged, warnings: warnings.filter((warning) => !isAllowed(warning, given)) }))
+    onProgress(line);
   return { flags: consents === undefined ? flagsFor(warnings) : [], ignoredChecks: judged.ignoredChecks };
 }
 
@@ -139,13 +167,22 @@ function passedWords({ report, warnings, isUpgrade }: Judged): readonly string[]
   const told = report.findings.filter(({ severity }) => severity === 'warning');
   const said = warningLines(told);
   const notices = report.findings.length - told.length;
-  const unseen = isUpgrade ? report.unknown.map(({ node, what, why }) => `not checked${node === undefined ? '' : ` on ${node}`}: ${what} (${why})`) : [];
+  const unseen = isUpgrade
+    ? report.unknown.map(
+        ({ node, what, why }) => `not checked${node === undefined ? '' : ` on ${node}`}: ${what} (${why})`,
+      )
+    : [];
   const missing = report.unknown.length - unseen.length;
-  const rest = [...(notices === 0 ? [] : [count(notices, 'notice')]), ...(missing === 0 ? [] : [`${count(missing, 'check')} without a result`])];
+  const rest = [
+    ...(notices === 0 ? [] : [count(notices, 'notice')]),
+    ...(missing === 0 ? [] : [`${count(missing, 'check')} without a result`]),
+  ];
   return [
     ...said,
     ...unseen,
-    ...(warnings.length === 0 ? [] : [`to continue despite these warnings, apply needs ${flagsFor(warnings).join(' ')}`]),
+    ...(warnings.length === 0
+      ? []
+      : [`to continue despite these warnings, apply needs ${flagsFor(warnings).join(' ')}`]),
     ...(rest.length === 0 ? [] : [`preflight has ${rest.join(' and ')}. To see them, run kubewright apply --check`]),
   ];
 }
@@ -166,8 +203,14 @@ function warningLines(warnings: readonly FindingJson[]): readonly string[] {
 
 function refusal(judged: Judged): AppError {
   const { report, errors, warnings } = judged;
-  const counted = [...(errors.length === 0 ? [] : [count(errors.length, 'error')]), ...(warnings.length === 0 ? [] : [count(warnings.length, 'warning')])];
-  return new AppError(codeOfRefusal(judged), `preflight found ${counted.join(' and ')}; nothing was changed`, { hint: howToGoOn(judged), answer: report });
+  const counted = [
+    ...(errors.length === 0 ? [] : [count(errors.length, 'error')]),
+    ...(warnings.length === 0 ? [] : [count(warnings.length, 'warning')]),
+  ];
+  return new AppError(codeOfRefusal(judged), `preflight found ${counted.join(' and ')}; nothing was changed`, {
+    hint: howToGoOn(judged),
+    answer: report,
+  });
 }
 
 /** `refused` has precedence over unreachable machines and over logins that lack sudo rights. */
@@ -179,7 +222,9 @@ export function codeOfRefusal({ errors, warnings }: Judged): ErrorCode {
 /** Hint for errors and warnings that stop the plan. */
 export function howToGoOn({ errors, warnings }: Pick<Judged, 'errors' | 'warnings'>): string {
   const advice = errors.length === 0 ? 'fix the warnings' : 'fix the errors';
-  return warnings.length === 0 ? `${advice} and run the command again` : `${advice}. To continue despite the warnings, add ${flagsFor(warnings).join(' ')}`;
+  return warnings.length === 0
+    ? `${advice} and run the command again`
+    : `${advice}. To continue despite the warnings, add ${flagsFor(warnings).join(' ')}`;
 }
 
 /** If more nodes than this have a warning, one flag permits it on all nodes. */
@@ -187,5 +232,9 @@ const MOST_FLAGS = 3;
 
 function flagsFor(warnings: readonly FindingJson[]): readonly string[] {
   const isOnMany = (code: string): boolean => warnings.filter((warning) => warning.code === code).length > MOST_FLAGS;
-  return [...new Set(warnings.map(({ code, node }) => `--allow ${code}${node === undefined || isOnMany(code) ? '' : `=${node}`}`))];
+  return [
+    ...new Set(
+      warnings.map(({ code, node }) => `--allow ${code}${node === undefined || isOnMany(code) ? '' : `=${node}`}`),
+    ),
+  ];
 }

@@ -18,4 +18,8 @@ export interface Restoring {
   readonly judge: (snapshot: Snapshot) => Promise<JudgedRestoration>;
 }
 
-export const NO_RESTORE: Restoring = { restoration: undefined, secrets: new Map(), judge: async (snapshot) => ({ snapshot, restoration: undefined }) };
+export const NO_RESTORE: Restoring = {
+  restoration: undefined,
+  secrets: new Map(),
+  judge: async (snapshot) => ({ snapshot, restoration: undefined }),
+};

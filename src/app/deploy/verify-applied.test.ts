@@ -1,18 +1,27 @@
 import { expect, it } from 'vitest';
-import type { FindingJson, ReportJson } from '../../contract/report.ts';
-import { reportJson } from '../../contract/report.ts';
+import { reportJson, type FindingJson, type ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { PollClock } from '../../util/poll.ts';
 import type { VerifyRequest } from '../inspect/verify.ts';
 import { verifyApplied } from './verify-applied.ts';
 
-const finding: FindingJson = { code: 'node-ready', severity: 'error', title: 'a node is not Ready', evidence: [], why: 'no pods there', fix: 'look at it' };
+const finding: FindingJson = {
+  code: 'node-ready',
+  severity: 'error',
+  title: 'a node is not Ready',
+  evidence: [],
+  why: 'no pods there',
+  fix: 'look at it',
+};
 const well = reportJson([], []);
 const ill = reportJson([finding], []);
 const locked = new AppError('locked', 'another verify is at work through cp-1');
 
 /** Gives these answers one after another, and repeats the last one. Each look takes ten seconds. */
-function verifying(...answers: readonly (ReportJson | AppError)[]): { readonly looks: () => number; readonly after: Parameters<typeof verifyApplied>[1] } {
+function verifying(...answers: readonly (ReportJson | AppError)[]): {
+  readonly looks: () => number;
+  readonly after: Parameters<typeof verifyApplied>[1];
+} {
   let [nowMs, looks] = [0, 0];
   const clock: PollClock = {
     now: () => nowMs,
@@ -56,12 +65,16 @@ it('looks again if the first look outlasts the time, because most of its facts a
 
 it('reports why the checks did not run', async () => {
   const { report } = await verifyApplied(request, verifying(locked).after);
-  expect(report.unknown).toEqual([{ what: 'the health of the cluster', why: locked.message, advice: [`next: ${locked.hint}`] }]);
+  expect(report.unknown).toEqual([
+    { what: 'the health of the cluster', why: locked.message, advice: [`next: ${locked.hint}`] },
+  ]);
 });
 
 it.each([
   ['the first', []],
   ['a later', [ill]],
 ])('passes on a defect of %s look', async (_, before) => {
-  await expect(verifyApplied(request, verifying(...before, new AppError('internal', 'a defect')).after)).rejects.toThrow('a defect');
+  await expect(
+    verifyApplied(request, verifying(...before, new AppError('internal', 'a defect')).after),
+  ).rejects.toThrow('a defect');
 });

@@ -1,13 +1,10 @@
-import type { ReportJson } from '../../contract/report.ts';
-import { reportJson } from '../../contract/report.ts';
+import { reportJson, type ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
-import { pollUntil } from '../../util/poll.ts';
-import type { PollClock } from '../../util/poll.ts';
+import { pollUntil, type PollClock } from '../../util/poll.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
-import type { VerifyRequest } from '../inspect/verify.ts';
-import { verifyCluster } from '../inspect/verify.ts';
+import { verifyCluster, type VerifyRequest } from '../inspect/verify.ts';
 import type { Verification } from '../flow/operation.ts';
 
 /** Time for changes to take effect. A `verify` that runs at the same time also ends within it. */
@@ -20,10 +17,13 @@ export interface AfterRun {
 }
 
 /**
- * Checks the cluster after a run. Repeats the checks for a limited time while they find something, and at least once. If the checks cannot run, the report lists the
- * reason as something that could not be seen.
+ * Checks the cluster after a run. Repeats the checks for a limited time while they find something, and at least once.
+ * If the checks cannot run, the report lists the reason as something that could not be seen.
  */
-export async function verifyApplied(request: VerifyRequest, { verify = verifyCluster, clock }: AfterRun = {}): Promise<Verification> {
+export async function verifyApplied(
+  request: VerifyRequest,
+  { verify = verifyCluster, clock }: AfterRun = {},
+): Promise<Verification> {
   const looks: Verification[] = [];
   const check = async (): Promise<Verification | undefined> => {
     const last = await verifyOnce(request, verify);
@@ -40,7 +40,8 @@ export async function verifyApplied(request: VerifyRequest, { verify = verifyClu
     });
   } catch (error) {
     if (!isExpected(error)) throw error;
-    // The wait for the metrics of a new node can outlast the whole time. The other facts of that look are from its start.
+    // The wait for the metrics of a new node can outlast the whole time.
+    // The other facts of that look are from its start.
     if (looks.length === 1 && !request.signal.aborted) return verifyOnce(request, verify);
     // The last report is more useful than a timeout error.
     return looks.at(-1) ?? notVerified(error);
@@ -67,5 +68,8 @@ const isExpected = (error: unknown): error is AppError => error instanceof AppEr
 /** Turns the error into a report. Throws defects of kubewright. */
 function notVerified(error: unknown): Verification {
   if (!isExpected(error)) throw error;
-  return { report: reportJson([], [{ what: 'the health of the cluster', why: error.message, advice: adviceOf(error) }]), exitCode: error.exitCode };
+  return {
+    report: reportJson([], [{ what: 'the health of the cluster', why: error.message, advice: adviceOf(error) }]),
+    exitCode: error.exitCode,
+  };
 }

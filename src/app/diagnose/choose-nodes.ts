@@ -18,12 +18,20 @@ export interface Signs {
   readonly lastRun: readonly RunEvent[];
 }
 
-/** The nodes whose logs go into a bug report: all control planes, and the workers that the user has named. Without names, those with a sign of trouble come first. */
-export function chooseNodes<N extends Named>(nodes: readonly N[], { wanted, status, report, lastRun }: Signs): readonly N[] {
+/**
+ * The nodes whose logs go into a bug report: all control planes, and the workers that the user has named.
+ * Without names, those with a sign of trouble come first.
+ */
+export function chooseNodes<N extends Named>(
+  nodes: readonly N[],
+  { wanted, status, report, lastRun }: Signs,
+): readonly N[] {
   const workers = new Set(nodes.flatMap(({ name, role }) => (role === 'worker' ? [name] : [])));
   const troubled = [
     ...lastRun.flatMap((event) => (event.type === 'step.failed' ? [event.node] : [])),
-    ...(status?.nodes ?? []).flatMap(({ name, ready, conditions }) => (ready === false || conditions.length > 0 ? [name] : [])),
+    ...(status?.nodes ?? []).flatMap(({ name, ready, conditions }) =>
+      ready === false || conditions.length > 0 ? [name] : [],
+    ),
     ...(report?.findings ?? []).map(({ node }) => node),
   ];
   const ranked = [...new Set([...troubled, ...workers])].filter((name) => name !== undefined && workers.has(name));

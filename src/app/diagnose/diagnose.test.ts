@@ -15,8 +15,7 @@ import { SimOperator } from '../../sim/sim-operator.ts';
 import { SimWorld } from '../../sim/sim-world.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
 import { chooseNodes } from './choose-nodes.ts';
-import type { DiagnoseRequest } from './diagnose.ts';
-import { diagnose } from './diagnose.ts';
+import { diagnose, type DiagnoseRequest } from './diagnose.ts';
 
 const PASSWORD = 'shapeless words';
 const FILE = `apiVersion: kubewright.dev/v1alpha1
@@ -49,12 +48,28 @@ async function request(logged = `pull failed with ${PASSWORD}\u001B[2J\n`): Prom
   const loaded = await readClusterFile(join(folder, 'cluster.yaml'));
   const world = new SimWorld(loaded.cluster, new VirtualClock());
   const log = Buffer.from(logged).toString('base64');
-  const answer = JSON.stringify({ logs_kubelet_log: log, 'logs_kubelet_log.exit': 0, '../../own': log, '../../own.exit': 0 });
+  const answer = JSON.stringify({
+    logs_kubelet_log: log,
+    'logs_kubelet_log.exit': 0,
+    '../../own': log,
+    '../../own.exit': 0,
+  });
   const scripts = [evidenceScript(true), evidenceScript(false)];
-  world.disguise = (host) => ({ ...host, read: (script, options) => host.read(script, options).then((said) => (scripts.includes(script) ? answer : said)) });
+  world.disguise = (host) => ({
+    ...host,
+    read: (script, options) => host.read(script, options).then((said) => (scripts.includes(script) ? answer : said)),
+  });
   world.machine('w-2').cut();
   const { signal } = new AbortController();
-  return { loaded, fleet: new SimOperator(world).fleet, out: join(folder, 'report.tar.gz'), nodes: [], version: '1.2.3', signal, onProgress: () => undefined };
+  return {
+    loaded,
+    fleet: new SimOperator(world).fleet,
+    out: join(folder, 'report.tar.gz'),
+    nodes: [],
+    version: '1.2.3',
+    signal,
+    onProgress: () => undefined,
+  };
 }
 
 it('writes what it can get, without an API and with a node that is off', async () => {
@@ -65,8 +80,17 @@ it('writes what it can get, without an API and with a node that is off', async (
   const unpacked = mkdtempSync(join(folder, 'unpacked-'));
   execFileSync('tar', ['-xzf', path, '--strip-components=1', '-C', unpacked]);
   const files = readdirSync(unpacked, { recursive: true, encoding: 'utf8' }).filter((name) => name.includes('.'));
-  expect(files.sort()).toEqual(['about.json', 'certificates.json', 'cluster.yaml', 'nodes/cp-1/logs/kubelet.log', 'nodes/w-1/logs/kubelet.log', 'status.json']);
-  expect(readFileSync(join(unpacked, 'nodes/w-1/logs/kubelet.log'), 'utf8')).toBe('pull failed with [redacted]\\u001b[2J\n');
+  expect(files.sort()).toEqual([
+    'about.json',
+    'certificates.json',
+    'cluster.yaml',
+    'nodes/cp-1/logs/kubelet.log',
+    'nodes/w-1/logs/kubelet.log',
+    'status.json',
+  ]);
+  expect(readFileSync(join(unpacked, 'nodes/w-1/logs/kubelet.log'), 'utf8')).toBe(
+    'pull failed with [redacted]\\u001b[2J\n',
+  );
 });
 
 it.each([
@@ -75,7 +99,13 @@ it.each([
 ])('removes the URL of a webhook whose kubeconfig is %s', async (_form, encode) => {
   const server = 'https://hooks.example.com/audit/plain-words';
   const contexts = [{ name: 'hook', context: { cluster: 'hook' } }];
-  const kubeconfig = { apiVersion: 'v1', kind: 'Config', clusters: [{ name: 'hook', cluster: { server } }], contexts, 'current-context': 'hook' };
+  const kubeconfig = {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name: 'hook', cluster: { server } }],
+    contexts,
+    'current-context': 'hook',
+  };
   writeFileSync(join(folder, 'hook.conf'), encode(kubeconfig), { mode: 0o600 });
   writeFileSync(join(folder, 'cluster.yaml'), `${FILE}  controlPlane: { files: { auditWebhook: hook.conf } }\n`);
   const { path } = await diagnose(await request(`Post "${server}?timeout=30s": connection refused\n`));
@@ -94,7 +124,10 @@ it.each([
     users: [{ name: 'a', user: { tokenFile: 'word' } }],
     contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
   };
-  writeFileSync(join(folder, 'hook.conf'), stringify({ apiVersion: 'v1', kind: 'Config', ...parts, 'current-context': 'a' }));
+  writeFileSync(
+    join(folder, 'hook.conf'),
+    stringify({ apiVersion: 'v1', kind: 'Config', ...parts, 'current-context': 'a' }),
+  );
   writeFileSync(join(folder, 'word'), 'open-sesame\n');
   writeFileSync(join(folder, 'cluster.yaml'), `${FILE}  controlPlane: { files: { auditWebhook: hook.conf${more} } }\n`);
   const { path } = await diagnose(await request(`${server} rejects open-sesame\n`));
@@ -112,14 +145,32 @@ it.each([
   expect(onProgress).not.toHaveBeenCalled();
 });
 
-it.each([VIRTUAL_ADDRESS_UNIT, ETCD_SNAPSHOTS_UNIT, SNAPSHOT_UPLOADS_UNIT, KUBELET_APPROVER_UNIT])('asks control planes for the log of %s', (unit) => {
-  expect(evidenceScript(true)).toContain(`-u ${unit}`);
-});
+it.each([VIRTUAL_ADDRESS_UNIT, ETCD_SNAPSHOTS_UNIT, SNAPSHOT_UPLOADS_UNIT, KUBELET_APPROVER_UNIT])(
+  'asks control planes for the log of %s',
+  (unit) => {
+    expect(evidenceScript(true)).toContain(`-u ${unit}`);
+  },
+);
 
 it('takes the control planes and 20 workers of a large cluster, the troubled ones first', () => {
-  const nodes = [{ name: 'cp-1', role: 'control-plane' }, ...Array.from({ length: 1000 }, (_, index) => ({ name: `w-${index + 1}`, role: 'worker' }))];
-  const failed = { type: 'step.failed', seq: 1, time: '', step: '', title: '', node: 'w-700', code: '', message: '', hint: '', details: [] } as never;
-  const names = (wanted: readonly string[]): readonly string[] => chooseNodes(nodes, { wanted, status: undefined, report: undefined, lastRun: [failed] }).map(({ name }) => name);
+  const nodes = [
+    { name: 'cp-1', role: 'control-plane' },
+    ...Array.from({ length: 1000 }, (_, index) => ({ name: `w-${index + 1}`, role: 'worker' })),
+  ];
+  const failed = {
+    type: 'step.failed',
+    seq: 1,
+    time: '',
+    step: '',
+    title: '',
+    node: 'w-700',
+    code: '',
+    message: '',
+    hint: '',
+    details: [],
+  } as never;
+  const names = (wanted: readonly string[]): readonly string[] =>
+    chooseNodes(nodes, { wanted, status: undefined, report: undefined, lastRun: [failed] }).map(({ name }) => name);
   expect(names([])).toEqual(['cp-1', ...Array.from({ length: 19 }, (_, index) => `w-${index + 1}`), 'w-700']);
   expect(names(['w-5'])).toEqual(['cp-1', 'w-5']);
 });

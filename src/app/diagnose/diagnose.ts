@@ -6,8 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { bytesContent, tarContent } from '../../artifacts/tar.ts';
-import type { DiagnosisJson } from '../../contract/diagnosis.ts';
-import { diagnosisJson } from '../../contract/diagnosis.ts';
+import { diagnosisJson, type DiagnosisJson } from '../../contract/diagnosis.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { evidenceScript, parseEvidence } from '../../facts/diagnosis/evidence-script.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -51,8 +50,8 @@ type Missing = DiagnosisJson['missing'][number];
 type Attempt = <T>(about: Omit<Missing, 'why'>, work: () => Promise<T>) => Promise<T | undefined>;
 
 /**
- * Writes one archive for a bug report. Changes nothing on the nodes, and needs no API server. A part that cannot be collected is listed as missing. Throws
- * `usage` and `local-file`.
+ * Writes one archive for a bug report. Changes nothing on the nodes, and needs no API server.
+ * A part that cannot be collected is listed as missing. Throws `usage` and `local-file`.
  */
 export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson> {
   const { loaded, fleet, nodes: wanted, version, signal, onProgress } = request;
@@ -81,42 +80,86 @@ export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson>
   ]);
   const chosen = chooseNodes(cluster.nodes, { wanted, status, report, lastRun: journal ?? [] });
   onProgress(`reading the logs of ${count(chosen.length, 'node')}`);
-  const ofNodes = await Promise.all(chosen.map((node) => attempt({ node: node.name, what: 'its logs and files' }, () => filesOf(node, request, scrubber))));
+  const ofNodes = await Promise.all(
+    chosen.map((node) =>
+      attempt({ node: node.name, what: 'its logs and files' }, () => filesOf(node, request, scrubber)),
+    ),
+  );
 
-  const contents = { nodes: chosen.flatMap((node, index) => (ofNodes[index] === undefined ? [] : [node.name])), otherNodes: cluster.nodes.length - chosen.length, missing };
-  const about = { kubewright: version, node: process.version, system: `${process.platform} ${release()} ${process.arch}`, time, ...contents };
-  const values = Object.entries({ 'about.json': about, 'status.json': status, 'findings.json': report, 'certificates.json': certificates, 'cluster.lock': lock });
+  const contents = {
+    nodes: chosen.flatMap((node, index) => (ofNodes[index] === undefined ? [] : [node.name])),
+    otherNodes: cluster.nodes.length - chosen.length,
+    missing,
+  };
+  const about = {
+    kubewright: version,
+    node: process.version,
+    system: `${process.platform} ${release()} ${process.arch}`,
+    time,
+    ...contents,
+  };
+  const values = Object.entries({
+    'about.json': about,
+    'status.json': status,
+    'findings.json': report,
+    'certificates.json': certificates,
+    'cluster.lock': lock,
+  });
   const archive = await archiveOf(name.slice(0, LONGEST_FOLDER / 2), [
     ...values.flatMap(([file, value]) => (value === undefined ? [] : [[file, scrubber.json(value, 2)] as const])),
     ['cluster.yaml', scrubber.yaml(loaded.text)],
     ['last-run.jsonl', (journal ?? []).map((event) => scrubber.json(event)).join('')],
     ...ofNodes.flatMap((files) => files ?? []),
   ]);
-  await writeWhole(path, archive, { mode: PRIVATE, replace: false }).catch((cause: unknown) => Promise.reject(notWritten('the archive', path, cause)));
+  await writeWhole(path, archive, { mode: PRIVATE, replace: false }).catch((cause: unknown) =>
+    Promise.reject(notWritten('the archive', path, cause)),
+  );
   return diagnosisJson({ path, sizeBytes: archive.length, ...contents });
 }
 
 /** Finds mistakes before the first look, which may take a minute. */
 async function checkRequest({ loaded, nodes }: DiagnoseRequest, path: string): Promise<void> {
   const strange = nodes.find((name) => !loaded.cluster.nodes.some((node) => node.name === name));
-  if (strange !== undefined) throw new AppError('usage', `--node ${strange}: the cluster file has no such node`, { hint: `name a node of ${loaded.path}` });
-  if (existsSync(path)) throw new AppError('local-file', `${path} already exists`, { hint: 'name a new file with --out' });
-  await access(dirname(resolve(path)), constants.W_OK).catch((cause: unknown) => Promise.reject(notWritten('the archive', path, cause)));
+  if (strange !== undefined)
+    throw new AppError('usage', `--node ${strange}: the cluster file has no such node`, {
+      hint: `name a node of ${loaded.path}`,
+    });
+  if (existsSync(path))
+    throw new AppError('local-file', `${path} already exists`, { hint: 'name a new file with --out' });
+  await access(dirname(resolve(path)), constants.W_OK).catch((cause: unknown) =>
+    Promise.reject(notWritten('the archive', path, cause)),
+  );
 }
 
-async function filesOf({ name, role }: { readonly name: string; readonly role: string }, { fleet, signal }: DiagnoseRequest, scrubber: Scrubber): Promise<readonly TextFile[]> {
+async function filesOf(
+  { name, role }: { readonly name: string; readonly role: string },
+  { fleet, signal }: DiagnoseRequest,
+  scrubber: Scrubber,
+): Promise<readonly TextFile[]> {
   const host = fleet.get(toHostId(name));
   if (host === undefined) throw new AppError('internal', `${name} is not in the fleet`);
   const isControlPlane = role === 'control-plane';
   const answer = await host.read(evidenceScript(isControlPlane), { signal, timeoutMs: NODE_TIMEOUT_MS });
-  const scrubbed = (file: string, text: string): string => (file.endsWith('.yaml') ? scrubber.yaml(text) : scrubber.text(text));
-  return parseEvidence(answer, isControlPlane).map(([file, text]) => [`nodes/${name.slice(0, LONGEST_FOLDER - 10)}/${file}`, scrubbed(file, text)]);
+  const scrubbed = (file: string, text: string): string =>
+    file.endsWith('.yaml') ? scrubber.yaml(text) : scrubber.text(text);
+  return parseEvidence(answer, isControlPlane).map(([file, text]) => [
+    `nodes/${name.slice(0, LONGEST_FOLDER - 10)}/${file}`,
+    scrubbed(file, text),
+  ]);
 }
 
 /** People read these files on a terminal, so no text in them may control one. */
 async function archiveOf(folder: string, files: readonly TextFile[]): Promise<Buffer> {
   const entries = files
     .filter(([, text]) => text !== '')
-    .map(([path, text]) => ({ kind: 'file', path: `${folder}/${path}`, mode: PRIVATE, content: bytesContent(Buffer.from(withVisibleCharacters(text))) }) as const);
+    .map(
+      ([path, text]) =>
+        ({
+          kind: 'file',
+          path: `${folder}/${path}`,
+          mode: PRIVATE,
+          content: bytesContent(Buffer.from(withVisibleCharacters(text))),
+        }) as const,
+    );
   return promisify(gzip)(await buffer(tarContent(entries).read()));
 }

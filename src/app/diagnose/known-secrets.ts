@@ -1,14 +1,19 @@
 import type { ReadFile } from '../../spec/files/read-files.ts';
-import type { LoadedCluster } from '../files/cluster-file.ts';
-import { readClusterFile, secretSources } from '../files/cluster-file.ts';
+import { readClusterFile, secretSources, type LoadedCluster } from '../files/cluster-file.ts';
 import { readControlPlaneFile } from '../files/read-control-plane-file.ts';
 import { readableSecrets } from '../files/operator-secrets.ts';
 
-/** API servers log the URL of a webhook that fails, and it may be the only secret of that webhook. A pattern also finds it in a kubeconfig that is not valid. */
+/**
+ * API servers log the URL of a webhook that fails, and it may be the only secret of that webhook.
+ * A pattern also finds it in a kubeconfig that is not valid.
+ */
 const OF_KUBECONFIG = /\b(?:server|token|password)"?:\s*["']?([^\s"',}]{8,})/g;
 
 /** The secrets that a cluster file refers to, as far as they can be read. */
-export async function knownSecrets({ cluster, path, text }: LoadedCluster, signal: AbortSignal): Promise<readonly string[]> {
+export async function knownSecrets(
+  { cluster, path, text }: LoadedCluster,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
   const secrets = [...readableSecrets(secretSources(cluster))];
   const readFile: ReadFile = (file) => {
     const read = readControlPlaneFile(file);
@@ -22,5 +27,8 @@ export async function knownSecrets({ cluster, path, text }: LoadedCluster, signa
 
 /** A file of one line may be the `tokenFile` of a kubeconfig. */
 function secretsIn(text: string): readonly string[] {
-  return [...(text.includes('\n') ? [] : [text]), ...[...text.matchAll(OF_KUBECONFIG)].flatMap(([, value]) => value ?? [])];
+  return [
+    ...(text.includes('\n') ? [] : [text]),
+    ...[...text.matchAll(OF_KUBECONFIG)].flatMap(([, value]) => value ?? []),
+  ];
 }

@@ -37,30 +37,44 @@ describe('in logs', () => {
     expect(text).toMatch(/^before\n.*\[redacted\].*\nafter$/);
   });
 
-  it.each(['pull docker://registry.example/a@sha256:12', '--token-auth-file /etc/tokens', '--enable-bootstrap-token-auth=true', 'secret "a" not found'])('keeps %j', (line) => {
+  it.each([
+    'pull docker://registry.example/a@sha256:12',
+    '--token-auth-file /etc/tokens',
+    '--enable-bootstrap-token-auth=true',
+    'secret "a" not found',
+  ])('keeps %j', (line) => {
     expect(scrubber.text(line)).toBe(line);
   });
 
   it('removes a known secret without any form, also in base64', () => {
-    expect(scrubber.text(`login failed with ${KNOWN}, auth ${base64(`nodes:${KNOWN}`)}`)).toMatch(/^login failed with \[redacted\], auth bm9kZXM6\[redacted\].{0,3}$/);
+    expect(scrubber.text(`login failed with ${KNOWN}, auth ${base64(`nodes:${KNOWN}`)}`)).toMatch(
+      /^login failed with \[redacted\], auth bm9kZXM6\[redacted\].{0,3}$/,
+    );
   });
 
-  it.each(['//:', 'eyJ-', 'token ', 'token=" ', '-----BEGIN PRIVATE KEY----- '])('is quick with half a megabyte of %j', (piece) => {
-    const before = process.cpuUsage().user;
-    scrubber.text(piece.repeat(512_000 / piece.length));
-    expect(process.cpuUsage().user - before).toBeLessThan(2_000_000);
-  });
+  it.each(['//:', 'eyJ-', 'token ', 'token=" ', '-----BEGIN PRIVATE KEY----- '])(
+    'is quick with half a megabyte of %j',
+    (piece) => {
+      const before = process.cpuUsage().user;
+      scrubber.text(piece.repeat(512_000 / piece.length));
+      expect(process.cpuUsage().user - before).toBeLessThan(2_000_000);
+    },
+  );
 });
 
 it('keeps JSON valid', () => {
-  expect(JSON.parse(scrubber.json({ lines: [`password: "${SECRET}"`], count: 1 }))).toEqual({ lines: ['password: "[redacted]"'], count: 1 });
+  expect(JSON.parse(scrubber.json({ lines: [`password: "${SECRET}"`], count: 1 }))).toEqual({
+    lines: ['password: "[redacted]"'],
+    count: 1,
+  });
 });
 
 describe('in YAML', () => {
   it('removes values by their names, and all comments', () => {
     const text = `# the old password was ${SECRET}
 note: &shared ${SECRET} # ${SECRET}
-command: [kube-apiserver, --client-secret=/${SECRET}, --tls-private-key-file=/etc/a.key, --enable-bootstrap-token-auth=true]
+command: [kube-apiserver, --client-secret=/${SECRET}, \
+--tls-private-key-file=/etc/a.key, --enable-bootstrap-token-auth=true]
 env:
   - { name: DB_PASSWORD, value: 1234 }
   - { name: LEVEL, value: debug }
@@ -84,10 +98,14 @@ charts:
   });
 
   it('removes the value of a flag that is the next word of the command', () => {
-    expect(scrubber.yaml(`args: [--client-secret, ${SECRET}, --client-cert-auth, --v, "2"]`)).toBe('args: [ --client-secret, "[redacted]", --client-cert-auth, --v, "2" ]\n');
+    expect(scrubber.yaml(`args: [--client-secret, ${SECRET}, --client-cert-auth, --v, "2"]`)).toBe(
+      'args: [ --client-secret, "[redacted]", --client-cert-auth, --v, "2" ]\n',
+    );
   });
 
   it('leaves out a text that it cannot read', () => {
-    expect(scrubber.yaml(`a: [\nb: ${SECRET}`)).toMatch(/^# not included: the file is not valid YAML \(\w+ in line \d\)\n$/);
+    expect(scrubber.yaml(`a: [\nb: ${SECRET}`)).toMatch(
+      /^# not included: the file is not valid YAML \(\w+ in line \d\)\n$/,
+    );
   });
 });

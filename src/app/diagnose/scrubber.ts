@@ -1,22 +1,41 @@
-import { isAlias, isMap, isPair, isScalar, isSeq, parseDocument, visit } from 'yaml';
-import type { Node, Pair } from 'yaml';
+import { isAlias, isMap, isPair, isScalar, isSeq, parseDocument, visit, type Node, type Pair } from 'yaml';
 import { Redactor } from '../../engine/redact.ts';
 import { withoutSecrets } from '../../facts/diagnosis/plain-line.ts';
 
 const REDACTED = '[redacted]';
-/** Names of fields, flags and variables whose values are secret. Names of paths end differently (`tls-private-key-file`). */
-const SECRET_NAME = /(token|passw(or)?d|passphrase|secret|credentials?|auth|authorization|url-?header|(client|private|api|access|secret|encryption)[-_]?key([-_]?(id|data))?)$/i;
-/** Fields whose content kubewright does not know, so that any value below may be secret: values of charts, and texts of files and manifests. */
+/**
+ * Names of fields, flags and variables whose values are secret.
+ * Names of paths end differently (`tls-private-key-file`).
+ */
+const SECRET_NAME = new RegExp(
+  '(token|passw(or)?d|passphrase|secret|credentials?|auth|authorization|url-?header|' +
+    '(client|private|api|access|secret|encryption)[-_]?key([-_]?(id|data))?)$',
+  'i',
+);
+/**
+ * Fields whose content kubewright does not know, so that any value below may be secret: values of charts, and texts of
+ * files and manifests.
+ */
 const FREE_FORM: ReadonlySet<string> = new Set(['values', 'inline', 'content', 'data', 'stringData']);
 const SWITCH = /^(true|false|null|)$/;
 /** A longer word is encoded data, which nobody can check. It would also make the patterns slow. */
 const LONGEST_WORD = 2000;
 const PASSWORD = 'passw(?:or)?d|passphrase|secret[-_]?key';
-/** A report goes to strangers, so it loses more than an error message does: short values, and those with spaces or punctuation. The first group is kept. */
+/**
+ * A report goes to strangers, so it loses more than an error message does: short values, and those with spaces or
+ * punctuation. The first group is kept.
+ */
 const WHOLE_VALUES: readonly RegExp[] = [
-  new RegExp(String.raw`((?:${PASSWORD}|secret|token)\\?["']? *[=:] *(\\?["']))(?:(?!\2)(?:\\.|[^\\\n])){1,${LONGEST_WORD}}`, 'gi'),
+  new RegExp(
+    String.raw`((?:${PASSWORD}|secret|token)\\?["']? *[=:] *(\\?["']))(?:(?!\2)(?:\\.|[^\\\n])){1,${LONGEST_WORD}}`,
+    'gi',
+  ),
   new RegExp(String.raw`((?:${PASSWORD})=)(?!\\?["'])\S+`, 'gi'),
-  new RegExp(String.raw`(--[\w-]{0,40}(?:${PASSWORD}|secret|token|(?:api|access|certificate)-key) +)(?!-)(?:"[^"\n]*"|'[^'\n]*'|\S+)`, 'gi'),
+  new RegExp(
+    String.raw`(--[\w-]{0,40}(?:${PASSWORD}|secret|token|(?:api|access|certificate)-key) +)` +
+      String.raw`(?!-)(?:"[^"\n]*"|'[^'\n]*'|\S+)`,
+    'gi',
+  ),
   /(\bauth_pass +)\S+/g,
 ];
 
@@ -35,14 +54,22 @@ export class Scrubber {
 
   /** Each text is scrubbed before it is quoted, so the result is valid JSON. */
   json(value: unknown, indent?: number): string {
-    return `${JSON.stringify(value, (_key, inner: unknown) => (typeof inner === 'string' ? this.text(inner) : inner), indent)}\n`;
+    return `${JSON.stringify(
+      value,
+      (_key, inner: unknown) => (typeof inner === 'string' ? this.text(inner) : inner),
+      indent,
+    )}\n`;
   }
 
-  /** Also removes values by the name of their field, and all comments. A text that is not YAML has no such names, so only the place of its mistake is left. */
+  /**
+   * Also removes values by the name of their field, and all comments.
+   * A text that is not YAML has no such names, so only the place of its mistake is left.
+   */
   yaml(text: string): string {
     const document = parseDocument(text, { uniqueKeys: false });
     const [mistake] = document.errors;
-    if (mistake !== undefined) return `# not included: the file is not valid YAML (${mistake.code} in line ${mistake.linePos?.[0].line ?? 1})\n`;
+    if (mistake !== undefined)
+      return `# not included: the file is not valid YAML (${mistake.code} in line ${mistake.linePos?.[0].line ?? 1})\n`;
     document.comment = document.commentBefore = null;
     visit(document, (key, node, path) => {
       if (isPair(node) || node === null) return;
@@ -50,7 +77,10 @@ export class Scrubber {
       if (isAlias(node) && isSecretPlace(path)) redactAll(node.resolve(document));
       if (!isScalar(node) || key === 'key') return;
       const before = String(node.value);
-      const after = (isSecretPlace(path) || followsSecretFlag(path.at(-1), key)) && !SWITCH.test(before) ? REDACTED : this.text(withoutSecretFlag(before));
+      const after =
+        (isSecretPlace(path) || followsSecretFlag(path.at(-1), key)) && !SWITCH.test(before)
+          ? REDACTED
+          : this.text(withoutSecretFlag(before));
       if (after !== before) node.value = after;
     });
     return document.toString({ lineWidth: 0, verifyAliasOrder: false });

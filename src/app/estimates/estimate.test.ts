@@ -9,10 +9,21 @@ import { tellingTimeLeft } from './time-left.ts';
 function step(id: string, needs: readonly string[] = [], more: Partial<PlanStepJson> = {}): PlanStepJson {
   const [node = '', title = ''] = id.split('/');
   const on = node === 'cluster' ? { anyOf: 'control-planes' } : { lane: node };
-  return { id, on, title, why: '', needs: needs.map((need) => ({ step: need, when: 'succeeded' })), effect: {}, actions: [], ...more };
+  return {
+    id,
+    on,
+    title,
+    why: '',
+    needs: needs.map((need) => ({ step: need, when: 'succeeded' })),
+    effect: {},
+    actions: [],
+    ...more,
+  };
 }
 
-const doing = (...titles: readonly string[]): Partial<PlanStepJson> => ({ actions: titles.map((title) => ({ kind: 'file', role: 'goal', title })) });
+const doing = (...titles: readonly string[]): Partial<PlanStepJson> => ({
+  actions: titles.map((title) => ({ kind: 'file', role: 'goal', title })),
+});
 const at = (ms: number, body: EventBody): RunEvent => ({ ...body, seq: 1, time: new Date(ms).toISOString() });
 
 /** The events of a step that begins at 0. */
@@ -24,7 +35,12 @@ function ran({ id, title, actions }: PlanStepJson, ms: number): readonly RunEven
 
 describe('the history', () => {
   it('takes the median of the same step on any node', () => {
-    const { usualMs, runs } = stepHistoryOf([ran(step('w-1/join'), 10), ran(step('db/join'), 900), ran(step('w-2/join'), 20), []]);
+    const { usualMs, runs } = stepHistoryOf([
+      ran(step('w-1/join'), 10),
+      ran(step('db/join'), 900),
+      ran(step('w-2/join'), 20),
+      [],
+    ]);
     expect({ ms: usualMs(step('web/join')), runs }).toEqual({ ms: 20, runs: 3 });
   });
 
@@ -35,14 +51,33 @@ describe('the history', () => {
 
   it('prefers steps with the same actions, whatever their versions', () => {
     const { usualMs } = stepHistoryOf(
-      [1, 2].map(() => ran(step('w-1/prepare', [], doing('install kubelet 1.36.3', 'write a')), 60_000)).concat([ran(step('w-1/prepare', [], doing('write a')), 500)]),
+      [1, 2]
+        .map(() => ran(step('w-1/prepare', [], doing('install kubelet 1.36.3', 'write a')), 60_000))
+        .concat([ran(step('w-1/prepare', [], doing('write a')), 500)]),
     );
-    expect([doing('write a'), doing('install kubelet 1.37.12', 'write a'), doing('write b')].map((more) => usualMs(step('w-9/prepare', [], more)))).toEqual([500, 60_000, 60_000]);
+    expect(
+      [doing('write a'), doing('install kubelet 1.37.12', 'write a'), doing('write b')].map((more) =>
+        usualMs(step('w-9/prepare', [], more)),
+      ),
+    ).toEqual([500, 60_000, 60_000]);
   });
 
   it('counts the wait at a gate, and no failed step', () => {
-    const waited = [at(-5000, { type: 'step.waiting', step: 'cp-2/join', title: 'join', why: 'etcd' }), ...ran(step('cp-2/join'), 1000)];
-    const failed = [at(0, { type: 'step.failed', step: 'cp-2/drain', title: 'drain', code: 'step-failed', message: '', hint: '', details: [] })];
+    const waited = [
+      at(-5000, { type: 'step.waiting', step: 'cp-2/join', title: 'join', why: 'etcd' }),
+      ...ran(step('cp-2/join'), 1000),
+    ];
+    const failed = [
+      at(0, {
+        type: 'step.failed',
+        step: 'cp-2/drain',
+        title: 'drain',
+        code: 'step-failed',
+        message: '',
+        hint: '',
+        details: [],
+      }),
+    ];
     const { usualMs } = stepHistoryOf([waited, failed]);
     expect([usualMs(step('cp-3/join')), usualMs(step('cp-3/drain'))]).toEqual([6000, undefined]);
   });
@@ -54,7 +89,11 @@ it.each<[string, readonly PlanStepJson[], number]>([
   ['a node runs one step at a time', [step('a/x'), step('a/y')], 20],
   ['a step waits for its needs', [step('a/x'), step('b/x', ['a/x']), step('c/x', ['a/x', 'b/x'])], 30],
   ['a later step uses a node that is idle', [step('a/x'), step('b/x', ['a/x']), step('b/y')], 20],
-  ['steps that take the same thing down take turns', ['a/x', 'b/x'].map((id) => step(id, [], { takesDown: ['etcd'] })), 20],
+  [
+    'steps that take the same thing down take turns',
+    ['a/x', 'b/x'].map((id) => step(id, [], { takesDown: ['etcd'] })),
+    20,
+  ],
   ['32 steps run at once', Array.from({ length: 1000 }, (_, index) => step(`w-${index}/x`)), 320],
 ])('in a forecast, %s', (_rule, steps, durationMs) => {
   expect(forecast({ steps, controlPlanes: ['cp-1', 'cp-2'] }, () => 10).durationMs).toBe(durationMs);
@@ -65,7 +104,11 @@ describe('an estimate', () => {
   const steps = [step('w-2/prepare'), step('w-2/join', ['w-2/prepare']), step('w-3/prepare')];
 
   it('says how many steps never ran, and is absent if most did not', () => {
-    expect(estimateOf([...steps, step('w-2/label')], [], history)).toMatchObject({ durationMs: 40_000, runs: 1, unknownSteps: 1 });
+    expect(estimateOf([...steps, step('w-2/label')], [], history)).toMatchObject({
+      durationMs: 40_000,
+      runs: 1,
+      unknownSteps: 1,
+    });
     expect(estimateOf([step('w-2/join'), step('w-2/label'), step('w-2/taint')], [], history)).toBeUndefined();
   });
 
@@ -80,6 +123,13 @@ describe('an estimate', () => {
       at(91_000, { type: 'step.skipped', step: 'w-3/join', title: '', because: '' }),
       at(95_000, finished('w-2/join')),
     ];
-    expect(events.map(tell).map((event) => ('leftMs' in event ? event.leftMs : undefined))).toEqual([40_000, undefined, 15_000, 10_000, undefined, undefined]);
+    expect(events.map(tell).map((event) => ('leftMs' in event ? event.leftMs : undefined))).toEqual([
+      40_000,
+      undefined,
+      15_000,
+      10_000,
+      undefined,
+      undefined,
+    ]);
   });
 });

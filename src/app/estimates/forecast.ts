@@ -24,12 +24,18 @@ export interface Work {
 }
 
 /** Each way to run a step, as the things that no other step may hold meanwhile. */
-function waysOf({ on, takesDown = [] }: ForecastStep, controlPlanes: readonly string[]): readonly (readonly string[])[] {
+function waysOf(
+  { on, takesDown = [] }: ForecastStep,
+  controlPlanes: readonly string[],
+): readonly (readonly string[])[] {
   const nodes = 'lane' in on ? [on.lane] : controlPlanes.length > 0 ? controlPlanes : [on.anyOf];
   return nodes.map((node) => [`node ${node}`, ...takesDown]);
 }
 
-/** Plays a plan through by the rules of the engine: a step starts when its needs have ended, and when its node and a place among the parallel steps are free. */
+/**
+ * Plays a plan through by the rules of the engine: a step starts when its needs have ended, and when its node and a
+ * place among the parallel steps are free.
+ */
 export function forecast(work: Work, msOf: (id: string) => number): Forecast {
   const placed = place(work, msOf);
   const laterMs = new Map<string, number>();
@@ -58,7 +64,11 @@ function place({ steps, controlPlanes }: Work, msOf: (id: string) => number): re
       if (running.size >= PARALLEL_STEPS) break;
       const holds = waysOf(step, controlPlanes).find((way) => !formerOf(way).some((each) => running.has(each)));
       if (holds === undefined) continue;
-      const started = { id: step.id, endMs: nowMs + msOf(step.id), before: [...step.needs.map((need) => need.step), ...formerOf(holds).map(({ id }) => id)] };
+      const started = {
+        id: step.id,
+        endMs: nowMs + msOf(step.id),
+        before: [...step.needs.map((need) => need.step), ...formerOf(holds).map(({ id }) => id)],
+      };
       for (const hold of holds) holders.set(hold, started);
       due.delete(step);
       running.add(started);

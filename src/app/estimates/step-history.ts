@@ -51,7 +51,8 @@ function unlessUnreadable<T>(read: () => T): T | undefined {
 export function stepHistoryOf(runs: readonly (readonly RunEvent[])[]): StepHistory {
   const samples = runs.map(samplesOf).filter(({ length }) => length > 0);
   const times = new Map<string, number[]>();
-  for (const sample of samples.flat()) for (const key of keysOf(sample)) (times.get(key) ?? times.set(key, []).get(key))?.push(sample.ms);
+  for (const sample of samples.flat())
+    for (const key of keysOf(sample)) (times.get(key) ?? times.set(key, []).get(key))?.push(sample.ms);
   const medians = new Map([...times].map(([key, all]) => [key, all.sort((a, b) => a - b)[Math.floor(all.length / 2)]]));
   return {
     runs: samples.length,
@@ -71,17 +72,27 @@ function samplesOf(events: readonly RunEvent[]): readonly Sample[] {
     const step = open.get(event.step) ?? { sinceMs: Date.parse(event.time), actions: [] };
     open.set(event.step, step);
     if (event.type === 'action.started') step.actions[event.action] = event.what ?? '';
-    if (event.type === 'step.finished') samples.push({ id: event.step, title: event.title, actions: step.actions, ms: Date.parse(event.time) - step.sinceMs });
+    if (event.type === 'step.finished')
+      samples.push({
+        id: event.step,
+        title: event.title,
+        actions: step.actions,
+        ms: Date.parse(event.time) - step.sinceMs,
+      });
   }
   // The clock of a workstation can jump back.
   return samples.filter(({ ms }) => ms >= 0);
 }
 
-/** The same actions first, then the same purpose. Names of nodes and numbers do not count, so that `w-1` predicts `w-9`, and one upgrade the next. */
+/**
+ * The same actions first, then the same purpose.
+ * Names of nodes and numbers do not count, so that `w-1` predicts `w-9`, and one upgrade the next.
+ */
 function keysOf({ id, title, actions }: Work): readonly string[] {
   const [owner = '', ...kind] = id.split('/');
   const purpose = `${kind.join('/')}\n${title}`;
-  // A name may also be a usual word or part of one, as `worker` is. Then only the unchanged text is like that of other nodes.
+  // A name may also be a usual word or part of one, as `worker` is.
+  // Then only the unchanged text is like that of other nodes.
   const forms = [`${purpose}\n${actions.join('\n')}`, purpose].flatMap((text) => [text.replaceAll(owner, ''), text]);
   return [...new Set(forms.map((text) => text.replaceAll(/\d+/g, '')))];
 }

@@ -4,14 +4,19 @@ import { PARALLEL_STEPS } from '../plans/parallel-steps.ts';
 import { forecast } from './forecast.ts';
 
 /**
- * Returns a function that follows the events of a run, and adds `leftMs` to its start and to each finished step. It adds nothing without an estimate, or after
- * a step has failed or was skipped.
+ * Returns a function that follows the events of a run, and adds `leftMs` to its start and to each finished step.
+ * It adds nothing without an estimate, or after a step has failed or was skipped.
  */
-export function tellingTimeLeft({ steps, estimate }: Pick<PlanJson, 'steps' | 'estimate'>, controlPlanes: readonly string[]): (event: RunEvent) => RunEvent {
+export function tellingTimeLeft(
+  { steps, estimate }: Pick<PlanJson, 'steps' | 'estimate'>,
+  controlPlanes: readonly string[],
+): (event: RunEvent) => RunEvent {
   if (estimate === undefined) return (event) => event;
   const msOf = (id: string): number => estimate.stepsMs[id] ?? 0;
   const { durationMs, tailMs } = forecast({ steps, controlPlanes }, msOf);
-  const open = new Map([...tailMs].map(([id, tail]) => [id, { tail, ms: msOf(id), sinceMs: Number.POSITIVE_INFINITY }]));
+  const open = new Map(
+    [...tailMs].map(([id, tail]) => [id, { tail, ms: msOf(id), sinceMs: Number.POSITIVE_INFINITY }]),
+  );
   let isOnCourse = true;
   /** The longest chain of steps that are left, or else the time in which all of them fit side by side. */
   const leftAt = (nowMs: number): number => {

@@ -15,7 +15,11 @@ afterAll(() => rmSync(directory, { recursive: true }));
 it('blames an edit, and not the file, for a problem that only the edit makes', async () => {
   writeFileSync(path, DEMO_FILE);
   const error: unknown = await readClusterFile(path, signal, { edits }).catch((cause: unknown) => cause);
-  expect(error).toMatchObject({ code: 'cluster-file-invalid', message: `with this change, ${path} would not be valid; it was not changed`, hint: 'correct the command' });
+  expect(error).toMatchObject({
+    code: 'cluster-file-invalid',
+    message: `with this change, ${path} would not be valid; it was not changed`,
+    hint: 'correct the command',
+  });
   expect(readFileSync(path, 'utf8')).toBe(DEMO_FILE);
   writeFileSync(path, DEMO_FILE.replace('1.36.3', 'new'));
   await expect(readClusterFile(path, signal, { edits })).rejects.toThrow('has 2 problems');
@@ -23,5 +27,7 @@ it('blames an edit, and not the file, for a problem that only the edit makes', a
 
 it('names the node that has the address of a machine to reset', async () => {
   writeFileSync(path, DEMO_FILE);
-  await expect(readClusterFile(path, signal, { edits: [{ ...edits[0], mayReplace: true }] })).rejects.toThrow('10.0.0.11 is the address of node cp-1, not of w-2');
+  await expect(readClusterFile(path, signal, { edits: [{ ...edits[0], mayReplace: true }] })).rejects.toThrow(
+    '10.0.0.11 is the address of node cp-1, not of w-2',
+  );
 });

@@ -11,8 +11,7 @@ import { editNodes } from '../../spec/edit/edit-nodes.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
-import { clusterFileError, formatProblem } from '../../spec/problem.ts';
-import type { Problem } from '../../spec/problem.ts';
+import { clusterFileError, formatProblem, type Problem } from '../../spec/problem.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { whyMissing } from './operator-secrets.ts';
 import { whyUnreadable } from './readable-files.ts';
@@ -68,8 +67,9 @@ export interface ClusterFileOptions {
 }
 
 /**
- * Reads and checks a complete cluster file. Opens no connection. Throws `cluster-file-missing`, or `cluster-file-invalid` with every problem. Programs that
- * start later do not get the variables that contain its secrets.
+ * Reads and checks a complete cluster file. Opens no connection. Throws `cluster-file-missing`, or
+ * `cluster-file-invalid` with every problem. Programs that start later do not get the variables
+ * that contain its secrets.
  */
 export async function readClusterFile(
   path: string = DEFAULT_PATH,
@@ -78,12 +78,22 @@ export async function readClusterFile(
 ): Promise<LoadedCluster> {
   const before = text ?? (await readText(path, signal));
   const after = withEdits(path, before, edits);
-  const result = loadCluster(after, path, { minors, home: homedir(), readFile, ...(secrets && { whyMissing }), ...(isDialled && { whyUnreadable }) });
+  const result = loadCluster(after, path, {
+    minors,
+    home: homedir(),
+    readFile,
+    ...(secrets && { whyMissing }),
+    ...(isDialled && { whyUnreadable }),
+  });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   const { cluster, warnings } = result;
   withholdSecretVariables(cluster);
   const minor = minorOf(cluster.wide.kubernetesVersion);
-  if (minor === undefined) throw new AppError('internal', `version ${cluster.wide.kubernetesVersion} passed the checks, but is not in the catalogue`);
+  if (minor === undefined)
+    throw new AppError(
+      'internal',
+      `version ${cluster.wide.kubernetesVersion} passed the checks, but is not in the catalogue`,
+    );
   return {
     path,
     text: after,
@@ -96,7 +106,8 @@ export async function readClusterFile(
 }
 
 function withholdSecretVariables(cluster: LoadedCluster['cluster']): void {
-  for (const source of secretSources(cluster)) if (source.from === 'environment' && !OF_AWS.test(source.variable)) withholdVariable(source.variable);
+  for (const source of secretSources(cluster))
+    if (source.from === 'environment' && !OF_AWS.test(source.variable)) withholdVariable(source.variable);
 }
 
 function uneditedOf(path: string, text: string): Pick<LoadedCluster, 'unedited'> {
@@ -104,25 +115,47 @@ function uneditedOf(path: string, text: string): Pick<LoadedCluster, 'unedited'>
   return result.ok ? { unedited: result.cluster } : {};
 }
 
-/** The error for a machine that a command only names, at the address of another node. The user has asked for no edit of the file. */
+/**
+ * The error for a machine that a command only names, at the address of another node.
+ * The user has asked for no edit of the file.
+ */
 function takenAddress(path: string, text: string, edits: readonly NodeEdit[]): AppError | undefined {
   for (const edit of edits) {
     if (edit.edit !== 'add' || edit.mayReplace !== true) continue;
     const { name, address } = edit.node;
-    const owner = uneditedOf(path, text).unedited?.nodes.find((node) => node.name !== name && node.address.openFor(node.name) === address);
-    if (owner !== undefined) return new AppError('usage', `${address} is the address of node ${owner.name}, not of ${name}; nothing was changed`, { hint: 'correct the address' });
+    const owner = uneditedOf(path, text).unedited?.nodes.find(
+      (node) => node.name !== name && node.address.openFor(node.name) === address,
+    );
+    if (owner !== undefined)
+      return new AppError(
+        'usage',
+        `${address} is the address of node ${owner.name}, not of ${name}; nothing was changed`,
+        { hint: 'correct the address' },
+      );
   }
   return undefined;
 }
 
 /** Says whether the file itself has the problems, or only the edits would make them. */
-function invalid(path: string, { before, after }: EditedText, problems: readonly Problem[], edits: readonly NodeEdit[]): AppError {
-  if (after === before || !loadCluster(before, path, { minors, home: homedir(), readFile: readControlPlaneFile, whyMissing: () => undefined }).ok)
+function invalid(
+  path: string,
+  { before, after }: EditedText,
+  problems: readonly Problem[],
+  edits: readonly NodeEdit[],
+): AppError {
+  if (
+    after === before ||
+    !loadCluster(before, path, { minors, home: homedir(), readFile: readControlPlaneFile, whyMissing: () => undefined })
+      .ok
+  )
     return clusterFileError(problems);
   const taken = takenAddress(path, before, edits);
   if (taken !== undefined) return taken;
   const details = problems.flatMap(formatProblem);
-  return new AppError('cluster-file-invalid', `with this change, ${path} would not be valid; it was not changed`, { details, hint: 'correct the command' });
+  return new AppError('cluster-file-invalid', `with this change, ${path} would not be valid; it was not changed`, {
+    details,
+    hint: 'correct the command',
+  });
 }
 
 export function secretSources({ logins, uploadLogin, addonEntries = [] }: Cluster): readonly SecretSource[] {
@@ -136,26 +169,39 @@ export function secretSources({ logins, uploadLogin, addonEntries = [] }: Cluste
 /** Throws `usage` if the requested edits do not fit the file. */
 function withEdits(path: string, text: string, edits: readonly NodeEdit[]): string {
   if (edits.length === 0) return text;
-  if (path === STANDARD_INPUT) throw new AppError('usage', 'a cluster file from standard input cannot be edited', { hint: 'name the file with -f FILE' });
+  if (path === STANDARD_INPUT)
+    throw new AppError('usage', 'a cluster file from standard input cannot be edited', {
+      hint: 'name the file with -f FILE',
+    });
   const result = editNodes(text, edits);
   if (result.ok) return result.text;
   throw new AppError('usage', `${path} cannot be edited: ${result.why}`, {
-    hint: 'correct the command. If an interrupted one has already changed the file, run kubewright apply, which continues',
+    hint:
+      'correct the command. ' +
+      'If an interrupted one has already changed the file, run kubewright apply, which continues',
   });
 }
 
 async function readText(path: string, signal: AbortSignal): Promise<string> {
   const limits = { limitBytes: READ_LIMIT_BYTES, signal };
-  const read = await (path === STANDARD_INPUT ? readStandardInput(limits) : readBoundedFile(path, limits)).catch((cause: unknown) => {
-    throw isFileError(cause) ? unreadable(path, cause) : cause;
-  });
+  const read = await (path === STANDARD_INPUT ? readStandardInput(limits) : readBoundedFile(path, limits)).catch(
+    (cause: unknown) => {
+      throw isFileError(cause) ? unreadable(path, cause) : cause;
+    },
+  );
   if ('text' in read) return read.text;
-  throw new AppError('cluster-file-invalid', `${path} is not a cluster file: ${read.refused}`, { hint: 'name the cluster file with -f FILE' });
+  throw new AppError('cluster-file-invalid', `${path} is not a cluster file: ${read.refused}`, {
+    hint: 'name the cluster file with -f FILE',
+  });
 }
 
 function unreadable(path: string, cause: NodeJS.ErrnoException): AppError {
-  if (cause.code === 'ENOENT') return new AppError('cluster-file-missing', `cluster file ${path} does not exist`, { cause });
-  return new AppError('cluster-file-missing', `cluster file ${path} cannot be read: ${systemWords(cause)}`, { cause, hint: 'name a readable file with -f FILE' });
+  if (cause.code === 'ENOENT')
+    return new AppError('cluster-file-missing', `cluster file ${path} does not exist`, { cause });
+  return new AppError('cluster-file-missing', `cluster file ${path} cannot be read: ${systemWords(cause)}`, {
+    cause,
+    hint: 'name a readable file with -f FILE',
+  });
 }
 
 function isFileError(cause: unknown): cause is NodeJS.ErrnoException {

@@ -52,7 +52,9 @@ it.each([
   ['kubeProxy.config.ipvs.strictARP', undefined, ['true derived spec.addons.loadBalancer']],
 ])('finds the value of %s for %s', async (key, node, expected) => {
   const { values } = keySchema.parse(await explain(key, node));
-  const lines = values.map(({ value, from, where, overrides }) => [`${String(value)} ${from} ${where}`, ...overrides.map((other) => String(other.value))].join(' over '));
+  const lines = values.map(({ value, from, where, overrides }) =>
+    [`${String(value)} ${from} ${where}`, ...overrides.map((other) => String(other.value))].join(' over '),
+  );
   expect(lines.map((line) => line.replace(file, 'FILE'))).toEqual(expected);
 });
 

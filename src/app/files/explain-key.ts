@@ -1,19 +1,14 @@
-import { keyJson } from '../../contract/key.ts';
-import type { KeyJson } from '../../contract/key.ts';
+import { keyJson, type KeyJson } from '../../contract/key.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
-import type { Classification, ConfigurationKind } from '../../model/flag-table.ts';
-import { classifyField, classifyFlag } from '../../model/flag-table.ts';
-import type { FoundKey, KeySchema } from '../../spec/explain/find-key.ts';
-import { findKey, keysBelow, shownKey } from '../../spec/explain/find-key.ts';
-import { layersOf, placesOf, valuesOf } from '../../spec/explain/key-values.ts';
-import type { ReadFile } from '../../spec/explain/key-values.ts';
+import { classifyField, classifyFlag, type Classification, type ConfigurationKind } from '../../model/flag-table.ts';
+import { findKey, keysBelow, shownKey, type FoundKey, type KeySchema } from '../../spec/explain/find-key.ts';
+import { layersOf, placesOf, valuesOf, type ReadFile } from '../../spec/explain/key-values.ts';
 import { readDocument } from '../../spec/read-document.ts';
 import { clusterFileSchema } from '../../spec/schema.ts';
 import { suggest } from '../../spec/suggest.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import type { LoadedCluster } from './cluster-file.ts';
-import { readClusterFile } from './cluster-file.ts';
+import { readClusterFile, type LoadedCluster } from './cluster-file.ts';
 import { defaultLayers } from './default-layers.ts';
 
 export interface ExplainRequest {
@@ -25,7 +20,10 @@ export interface ExplainRequest {
 
 type Values = Pick<KeyJson, 'values' | 'notes'>;
 
-/** Describes a key of the cluster file, with its effective value. Opens no connection. Throws `usage` for an unknown key or node. */
+/**
+ * Describes a key of the cluster file, with its effective value. Opens no connection.
+ * Throws `usage` for an unknown key or node.
+ */
 export async function explainKey(request: ExplainRequest): Promise<KeyJson> {
   const key = findKey(request.key);
   const { schema, entry } = key;
@@ -41,14 +39,26 @@ export async function explainKey(request: ExplainRequest): Promise<KeyJson> {
   });
 }
 
-/** People ask about a key before they have a file, and when their file is wrong. So only a file that they have named must be valid. */
+/**
+ * People ask about a key before they have a file, and when their file is wrong.
+ * So only a file that they have named must be valid.
+ */
 async function valuesFor(key: FoundKey, { file, node, signal }: ExplainRequest): Promise<Values> {
   try {
     return valuesIn(await readClusterFile(file, signal), key, node);
   } catch (cause) {
-    if (file !== undefined || node !== undefined || !(cause instanceof AppError) || !['cluster-file-missing', 'cluster-file-invalid'].includes(cause.code)) throw cause;
+    if (
+      file !== undefined ||
+      node !== undefined ||
+      !(cause instanceof AppError) ||
+      !['cluster-file-missing', 'cluster-file-invalid'].includes(cause.code)
+    )
+      throw cause;
     const tree = key.schema.properties === undefined ? key.schema.default : undefined;
-    return { values: valuesOf(key, [{ tree, sourceOf: () => ({ from: 'default', where: 'kubewright' }) }]), notes: [`${cause.message}, so only the default is known`] };
+    return {
+      values: valuesOf(key, [{ tree, sourceOf: () => ({ from: 'default', where: 'kubewright' }) }]),
+      notes: [`${cause.message}, so only the default is known`],
+    };
   }
 }
 
@@ -58,17 +68,23 @@ function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, 
   const read: ReadFile = { file: clusterFileSchema.parse(document.raw), located: document.located };
   const names = read.file.spec.nodes.map((node) => node.name);
   const node = cluster.nodes.find((each) => each.name === name);
-  if (name !== undefined && node === undefined) throw new AppError('usage', `${path} has no node ${name}`, { hint: `its nodes: ${nameRanges(names)}` });
+  if (name !== undefined && node === undefined)
+    throw new AppError('usage', `${path} has no node ${name}`, { hint: `its nodes: ${nameRanges(names)}` });
   expectField(key, minor);
   expectFlag(key, minor);
   const { shared } = placesOf(key);
-  if (node?.role === 'worker' && shared?.[1] === 'controlPlane') return { values: [], notes: [`${name} is a worker, so this key has no effect there`] };
+  if (node?.role === 'worker' && shared?.[1] === 'controlPlane')
+    return { values: [], notes: [`${name} is a worker, so this key has no effect there`] };
   // The whole list of nodes, or the whole file, is no value that helps anybody.
   if (key.path.length < 2 || shownKey(key.path) === 'spec.nodes') return { values: [], notes: [] };
   const layers = layersOf(key, read, name === undefined ? undefined : names.indexOf(name));
   const values = valuesOf(key, [...layers, ...(shared === undefined ? [] : defaultLayers(shared, cluster.wide, node))]);
   const others = name === undefined ? nodesWithOwnValue(key, read) : [];
-  if (others.length > 0) return { values, notes: [`${nameRanges(others)}: the node or its pool sets it. To see the value, add --node NAME`] };
+  if (others.length > 0)
+    return {
+      values,
+      notes: [`${nameRanges(others)}: the node or its pool sets it. To see the value, add --node NAME`],
+    };
   return { values, notes: values.length === 0 ? [NOT_SET] : [] };
 }
 
@@ -95,7 +111,8 @@ function expectFlag({ path, entry }: FoundKey, { minor, settings }: LoadedCluste
 
 function nodesWithOwnValue(key: FoundKey, read: ReadFile): readonly string[] {
   if (placesOf(key).own === undefined) return [];
-  const hasOwn = (index: number): boolean => valuesOf(key, layersOf(key, read, index)).some(({ from }) => from === 'node' || from === 'pool');
+  const hasOwn = (index: number): boolean =>
+    valuesOf(key, layersOf(key, read, index)).some(({ from }) => from === 'node' || from === 'pool');
   return read.file.spec.nodes.flatMap(({ name }, index) => (hasOwn(index) ? [name] : []));
 }
 
@@ -113,7 +130,10 @@ function scopeNotes({ path, entry }: FoundKey): readonly string[] {
   const rule = entry === '' ? undefined : ruleOf(String(path.at(-2)), String(path.at(-1)), entry);
   if (rule === undefined || rule.scope === 'cluster') return [];
   const scope = rule.scope === 'managed' ? 'kubewright sets it itself' : 'it belongs to one node';
-  return [`${scope}: ${rule.reason}`, ...(rule.instead === undefined ? [] : [`if the file rejects your value, ${rule.instead}`])];
+  return [
+    `${scope}: ${rule.reason}`,
+    ...(rule.instead === undefined ? [] : [`if the file rejects your value, ${rule.instead}`]),
+  ];
 }
 
 function ruleOf(owner: string, map: string, entry: string): Classification | undefined {

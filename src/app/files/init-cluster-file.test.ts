@@ -3,20 +3,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { InitRequest } from './init-cluster-file.ts';
-import { newClusterFile, writeClusterFile } from './init-cluster-file.ts';
+import { newClusterFile, writeClusterFile, type InitRequest } from './init-cluster-file.ts';
 
 const nobody: InitRequest = { name: 'demo', user: 'root', kubernetesVersion: '1.36.3', controlPlanes: [], workers: [] };
 
 /** `name address role` of every node. */
 function nodesOf(request: Partial<InitRequest>): readonly string[] {
-  const { spec } = parse(newClusterFile({ ...nobody, ...request }).text) as { spec: { nodes: readonly Record<'name' | 'address' | 'role', string>[] } };
+  const { spec } = parse(newClusterFile({ ...nobody, ...request }).text) as {
+    spec: { nodes: readonly Record<'name' | 'address' | 'role', string>[] };
+  };
   return spec.nodes.map(({ name, address, role }) => `${name} ${address} ${role}`);
 }
 
 describe('newClusterFile', () => {
   it('numbers nodes without a name, around the names that are given', () => {
-    expect(nodesOf({ controlPlanes: ['10.0.0.11', 'cp-1=10.0.0.12', '10.0.0.13'], workers: ['10.0.0.21', 'big=10.0.0.22'] })).toEqual([
+    expect(
+      nodesOf({ controlPlanes: ['10.0.0.11', 'cp-1=10.0.0.12', '10.0.0.13'], workers: ['10.0.0.21', 'big=10.0.0.22'] }),
+    ).toEqual([
       'cp-2 10.0.0.11 control-plane',
       'cp-1 10.0.0.12 control-plane',
       'cp-3 10.0.0.13 control-plane',
@@ -32,7 +35,9 @@ describe('newClusterFile', () => {
   });
 
   it('warns of what is unwise', () => {
-    expect(newClusterFile({ ...nobody, controlPlanes: ['10.0.0.11', '10.0.0.12'] }).warnings).toEqual(expect.arrayContaining([expect.stringContaining('[control-planes-even]')]));
+    expect(newClusterFile({ ...nobody, controlPlanes: ['10.0.0.11', '10.0.0.12'] }).warnings).toEqual(
+      expect.arrayContaining([expect.stringContaining('[control-planes-even]')]),
+    );
     expect(newClusterFile({ ...nobody, controlPlanes: ['10.0.0.11'] }).warnings).toEqual([]);
   });
 
@@ -48,7 +53,12 @@ describe('newClusterFile', () => {
   ])('refuses %j, saying why and what to write', (change, message) => {
     const make = (): unknown => newClusterFile({ ...nobody, ...change });
     const lines = (pattern: RegExp | string): unknown => expect.arrayContaining([expect.stringMatching(pattern)]);
-    expect(make).toThrow(expect.objectContaining({ code: 'usage', details: expect.arrayContaining([expect.stringContaining(message)]) as unknown }) as Error);
+    expect(make).toThrow(
+      expect.objectContaining({
+        code: 'usage',
+        details: expect.arrayContaining([expect.stringContaining(message)]) as unknown,
+      }) as Error,
+    );
     expect(make).toThrow(expect.objectContaining({ details: lines(/^ {2}why: ./) }) as Error);
     expect(make).toThrow(expect.objectContaining({ details: lines(/^ {2}fix: ./) }) as Error);
   });
@@ -64,7 +74,10 @@ describe('writeClusterFile', () => {
   it('writes over nothing unless it is forced, and leaves nothing else', async () => {
     const path = join(directory, 'cluster.yaml');
     await writeClusterFile(path, 'one', { force: false });
-    await expect(writeClusterFile(path, 'two', { force: false })).rejects.toMatchObject({ code: 'refused', hint: expect.stringContaining('--force') as string });
+    await expect(writeClusterFile(path, 'two', { force: false })).rejects.toMatchObject({
+      code: 'refused',
+      hint: expect.stringContaining('--force') as string,
+    });
     expect(await readFile(path, 'utf8')).toBe('one');
     await writeClusterFile(path, 'two', { force: true });
     expect(await readFile(path, 'utf8')).toBe('two');
@@ -80,13 +93,18 @@ describe('writeClusterFile', () => {
     }));
 
   it('tells of a folder that stands in its place', () =>
-    expect(writeClusterFile(`${directory}/`, 'x', { force: false })).rejects.toMatchObject({ message: `the cluster file cannot be written to ${directory}/: it is a directory` }));
+    expect(writeClusterFile(`${directory}/`, 'x', { force: false })).rejects.toMatchObject({
+      message: `the cluster file cannot be written to ${directory}/: it is a directory`,
+    }));
 
   it('tells of what is no folder, and of a folder in its place', async () => {
     await expect(writeClusterFile('/dev/null/all.yaml', 'x', { force: true })).rejects.toMatchObject({
       code: 'local-file',
       message: 'the cluster file cannot be written to /dev/null/all.yaml: not a directory',
     });
-    await expect(writeClusterFile(directory, 'x', { force: true })).rejects.toMatchObject({ code: 'local-file', message: expect.not.stringMatching(/\.[0-9a-f]{8}-/) as string });
+    await expect(writeClusterFile(directory, 'x', { force: true })).rejects.toMatchObject({
+      code: 'local-file',
+      message: expect.not.stringMatching(/\.[0-9a-f]{8}-/) as string,
+    });
   });
 });

@@ -2,8 +2,7 @@ import { homedir } from 'node:os';
 import { minorsForNewClusters } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Role } from '../../model/cluster.ts';
-import type { ClusterFileChoices } from '../../spec/cluster-file-template.ts';
-import { clusterFileTemplate } from '../../spec/cluster-file-template.ts';
+import { clusterFileTemplate, type ClusterFileChoices } from '../../spec/cluster-file-template.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { formatProblem, isError } from '../../spec/problem.ts';
 import { DEFAULT_RANGES } from '../../spec/schema.ts';
@@ -51,20 +50,34 @@ export function newClusterFile(request: InitRequest): NewClusterFile {
   });
   const checked = loadCluster(text, 'the new file', { minors: minorsForNewClusters, home: homedir() });
   if (!checked.ok) {
-    const details = checked.problems.filter(isError).flatMap(({ message, why, fix }) => [message, `  why: ${why}`, `  fix: ${fix}`]);
-    throw new AppError('usage', 'these flags do not make a valid cluster file', { hint: 'see kubewright init --help', details });
+    const details = checked.problems
+      .filter(isError)
+      .flatMap(({ message, why, fix }) => [message, `  why: ${why}`, `  fix: ${fix}`]);
+    throw new AppError('usage', 'these flags do not make a valid cluster file', {
+      hint: 'see kubewright init --help',
+      details,
+    });
   }
-  const example = isExample ? ['the nodes are examples. Replace them with your own machines, or name yours with --control-plane and --worker'] : [];
+  const example = isExample
+    ? ['the nodes are examples. Replace them with your own machines, or name yours with --control-plane and --worker']
+    : [];
   return { text, isExample, warnings: [...example, ...checked.warnings.flatMap(formatProblem)] };
 }
 
 /** Writes the file. Throws `refused` if it exists and `force` is false, and `local-file` for other failures. */
-export async function writeClusterFile(path: string, text: string, { force }: { readonly force: boolean }): Promise<void> {
+export async function writeClusterFile(
+  path: string,
+  text: string,
+  { force }: { readonly force: boolean },
+): Promise<void> {
   try {
     await writeWhole(path, text, { mode: READABLE_MODE, replace: force, keeps: 'owner and mode' });
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'EEXIST' && !isFolder(path))
-      throw new AppError('refused', `${path} already exists`, { hint: 'name another file with --out FILE, or replace it with --force', cause });
+      throw new AppError('refused', `${path} already exists`, {
+        hint: 'name another file with --out FILE, or replace it with --force',
+        cause,
+      });
     throw notWritten('the cluster file', path, cause);
   }
 }

@@ -5,7 +5,10 @@ import { digestOfCluster } from '../../model/cluster-digest.ts';
 import { unknownSettings } from '../../planners/upgrade/unknown-settings.ts';
 import type { LoadedCluster } from './cluster-file.ts';
 
-/** The cluster file with another version of Kubernetes, through which an upgrade passes. Throws `refused` if that version does not know a setting of the file. */
+/**
+ * The cluster file with another version of Kubernetes, through which an upgrade passes.
+ * Throws `refused` if that version does not know a setting of the file.
+ */
 export function loadedAt(loaded: LoadedCluster, { kubernetes, settings }: Release): LoadedCluster {
   const { path, cluster: wanted } = loaded;
   const minor = minorOf(kubernetes);
@@ -14,7 +17,8 @@ export function loadedAt(loaded: LoadedCluster, { kubernetes, settings }: Releas
   if (unknown.length > 0) {
     throw new AppError(
       'refused',
-      `the upgrade to ${wanted.wide.kubernetesVersion} passes through ${kubernetes}, which does not know all settings of ${path}; nothing was changed`,
+      `the upgrade to ${wanted.wide.kubernetesVersion} passes through ${kubernetes}, ` +
+        `which does not know all settings of ${path}; nothing was changed`,
       {
         details: unknown,
         hint: `remove these settings until the cluster has ${wanted.wide.kubernetesVersion}`,

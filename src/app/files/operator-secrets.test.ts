@@ -33,7 +33,9 @@ describe('a secret', () => {
 });
 
 describe('a login', () => {
-  const secrets = operatorSecrets({ logins: new Map([['r.example.com:5000', { username: 'ops', password: file('password', 'hunter2\n') }]]) });
+  const secrets = operatorSecrets({
+    logins: new Map([['r.example.com:5000', { username: 'ops', password: file('password', 'hunter2\n') }]]),
+  });
   const slot = loginSlot('r.example.com:5000');
 
   it('is what HTTP calls Basic, without the line end of its file', () => {

@@ -22,7 +22,9 @@ function readSecret(source: SecretSource, form?: 'any text'): Read {
   const where = source.from === 'file' ? source.path : source.variable;
   if (value === '') return { why: `${where} is empty` };
   if (form === 'any text') return { value };
-  return /\p{Cc}/u.test(value) || value.length > LONGEST_SECRET ? { why: `${where} is not a single printable line` } : { value };
+  return /\p{Cc}/u.test(value) || value.length > LONGEST_SECRET
+    ? { why: `${where} is not a single printable line` }
+    : { value };
 }
 
 function readVariable(variable: string): Read {
@@ -47,12 +49,21 @@ export function whyMissing(source: SecretSource, form?: 'any text'): string | un
 
 /** The values of those secrets that can be read. */
 export function readableSecrets(sources: readonly SecretSource[]): readonly string[] {
-  return sources.map((source) => readSecret(source, 'any text')).flatMap((read) => ('value' in read ? [read.value] : []));
+  return sources
+    .map((source) => readSecret(source, 'any text'))
+    .flatMap((read) => ('value' in read ? [read.value] : []));
 }
 
 /** Secrets of the user that a run for this cluster needs. They leave the process only on the way to a host. */
-export function operatorSecrets({ logins, uploadLogin, fileSources }: Pick<Cluster, 'logins' | 'uploadLogin' | 'fileSources'>): ReadonlyMap<SlotId, Uint8Array> {
-  if (fileSources === 'unread') throw new AppError('cluster-file-invalid', 'the files of spec.controlPlane.files are missing or wrong', { hint: 'kubewright plan shows why' });
+export function operatorSecrets({
+  logins,
+  uploadLogin,
+  fileSources,
+}: Pick<Cluster, 'logins' | 'uploadLogin' | 'fileSources'>): ReadonlyMap<SlotId, Uint8Array> {
+  if (fileSources === 'unread')
+    throw new AppError('cluster-file-invalid', 'the files of spec.controlPlane.files are missing or wrong', {
+      hint: 'kubewright plan shows why',
+    });
   return new Map([
     ...[...(fileSources?.secrets ?? [])].map(([path, text]) => [fileSlot(path).slot, Buffer.from(text)] as const),
     ...[...logins].map(([registry, { username, password }]) => {
@@ -62,8 +73,14 @@ export function operatorSecrets({ logins, uploadLogin, fileSources }: Pick<Clust
     ...(uploadLogin === undefined
       ? []
       : [
-          [ACCESS_KEY_ID_SLOT.slot, Buffer.from(secretOf(uploadLogin.accessKeyId, 'the ID of the access key for uploads'))] as const,
-          [SECRET_ACCESS_KEY_SLOT.slot, Buffer.from(secretOf(uploadLogin.secretAccessKey, 'the access key for uploads'))] as const,
+          [
+            ACCESS_KEY_ID_SLOT.slot,
+            Buffer.from(secretOf(uploadLogin.accessKeyId, 'the ID of the access key for uploads')),
+          ] as const,
+          [
+            SECRET_ACCESS_KEY_SLOT.slot,
+            Buffer.from(secretOf(uploadLogin.secretAccessKey, 'the access key for uploads')),
+          ] as const,
         ]),
   ]);
 }
@@ -81,6 +98,10 @@ export function judgeOf(secrets: ReadonlyMap<SlotId, Uint8Array>): IsContent {
   return (parts, digest) => {
     const texts = parts.map((part) => (typeof part === 'string' ? part : secrets.get(part.slot)));
     if (texts.some((text) => text === undefined)) return false;
-    return sha256(texts.map((text) => (typeof text === 'string' ? text : Buffer.from(text ?? []).toString('utf8'))).join('')) === digest;
+    return (
+      sha256(
+        texts.map((text) => (typeof text === 'string' ? text : Buffer.from(text ?? []).toString('utf8'))).join(''),
+      ) === digest
+    );
   };
 }

@@ -25,18 +25,24 @@ describe('readBoundedFile', () => {
     const path = join(directory, 'file');
     writeFileSync(path, 'ä'.repeat(limitBytes / 2));
     expect(await readBoundedFile(path, { limitBytes, signal })).toEqual({ text: 'ä'.repeat(limitBytes / 2) });
-    expect(await readBoundedFile(path, { limitBytes: limitBytes - 1, signal })).toEqual({ refused: `it has more than ${limitBytes - 1} bytes` });
+    expect(await readBoundedFile(path, { limitBytes: limitBytes - 1, signal })).toEqual({
+      refused: `it has more than ${limitBytes - 1} bytes`,
+    });
   });
 
   it('reads a file whose size says 0', async () => {
-    expect(await readBoundedFile('/proc/self/status', { limitBytes, signal })).toEqual({ text: expect.stringContaining('Name:') as string });
+    expect(await readBoundedFile('/proc/self/status', { limitBytes, signal })).toEqual({
+      text: expect.stringContaining('Name:') as string,
+    });
   });
 
   it.each([
     ['/dev/zero', 'it is a device, not a file'],
     ['/dev/null', 'it is a device, not a file'],
     [tmpdir(), 'it is a directory'],
-  ])('does not read %s', async (path, refused) => expect(await readBoundedFile(path, { limitBytes, signal })).toEqual({ refused }));
+  ])('does not read %s', async (path, refused) =>
+    expect(await readBoundedFile(path, { limitBytes, signal })).toEqual({ refused }),
+  );
 
   it('reads a pipe to its end, whenever that is written', async () => {
     const path = pipe('written');
@@ -49,13 +55,19 @@ describe('readBoundedFile', () => {
   it('takes no more of a pipe than the limit', async () => {
     const path = pipe('endless');
     const writer = spawn('sh', ['-c', `exec > '${path}'; exec yes`], { stdio: 'ignore' });
-    expect(await readBoundedFile(path, { limitBytes, signal })).toEqual({ refused: `it has more than ${limitBytes} bytes` });
+    expect(await readBoundedFile(path, { limitBytes, signal })).toEqual({
+      refused: `it has more than ${limitBytes} bytes`,
+    });
     writer.kill();
   });
 
   it('gives a pipe up that nobody writes, and at once when it is asked to', async () => {
     const path = pipe('silent');
-    expect(await readBoundedFile(path, { limitBytes, signal, pipeDeadlineMs: 50 })).toEqual({ refused: 'it is a pipe whose writer did not finish within 0.05 s' });
-    await expect(readBoundedFile(path, { limitBytes, signal: AbortSignal.timeout(50) })).rejects.toMatchObject({ code: 'interrupted' });
+    expect(await readBoundedFile(path, { limitBytes, signal, pipeDeadlineMs: 50 })).toEqual({
+      refused: 'it is a pipe whose writer did not finish within 0.05 s',
+    });
+    await expect(readBoundedFile(path, { limitBytes, signal: AbortSignal.timeout(50) })).rejects.toMatchObject({
+      code: 'interrupted',
+    });
   });
 });

@@ -1,6 +1,5 @@
 import { constants } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
-import { open } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import { AppError } from '../../errors/app-error.ts';
 import { decodeText } from '../../util/decode-text.ts';
@@ -21,8 +20,8 @@ export interface ReadLimits {
 }
 
 /**
- * Reads a regular file or a pipe (`<(...)` in a shell) up to a limit. Never waits inside the kernel, because the process could not receive signals there.
- * Rejects directories and devices.
+ * Reads a regular file or a pipe (`<(...)` in a shell) up to a limit.
+ * Never waits inside the kernel, because the process could not receive signals there. Rejects directories and devices.
  */
 export async function readBoundedFile(path: string, limits: ReadLimits): Promise<BoundedRead> {
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -60,7 +59,10 @@ async function readRegular(file: FileHandle, { limitBytes, signal }: ReadLimits)
 }
 
 /** A pipe without a writer looks like the end of a file. The end therefore counts only after some data. */
-async function readPipe(file: FileHandle, { limitBytes, signal, pipeDeadlineMs: deadlineMs = PIPE_DEADLINE_MS }: ReadLimits): Promise<BoundedRead> {
+async function readPipe(
+  file: FileHandle,
+  { limitBytes, signal, pipeDeadlineMs: deadlineMs = PIPE_DEADLINE_MS }: ReadLimits,
+): Promise<BoundedRead> {
   const read = new Collected(limitBytes);
   const toItsEnd = async (): Promise<true | undefined> => {
     let got = await read.more(file);
@@ -71,7 +73,8 @@ async function readPipe(file: FileHandle, { limitBytes, signal, pipeDeadlineMs: 
     await pollUntil(toItsEnd, { what: 'the end of the pipe', deadlineMs, everyMs: PIPE_EVERY_MS, signal });
     return read.result();
   } catch (error) {
-    if (error instanceof AppError && error.code === 'gate-closed') return { refused: `it is a pipe whose writer did not finish within ${deadlineMs / 1000} s` };
+    if (error instanceof AppError && error.code === 'gate-closed')
+      return { refused: `it is a pipe whose writer did not finish within ${deadlineMs / 1000} s` };
     throw error;
   }
 }

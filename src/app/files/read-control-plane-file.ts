@@ -21,5 +21,7 @@ export const readControlPlaneFile: ReadFile = (path) => {
 /** The text of such a file, and whether plans may show it. */
 export function controlPlaneText(bytes: Buffer): ReturnType<ReadFile> {
   const text = decodeText(bytes);
-  return text.trim() === '' ? { why: 'it is empty' } : { text, isSecret: holdsCredential(text) || /\bkeyData\b/.test(text) };
+  return text.trim() === ''
+    ? { why: 'it is empty' }
+    : { text, isSecret: holdsCredential(text) || /\bkeyData\b/.test(text) };
 }

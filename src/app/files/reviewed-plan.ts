@@ -1,5 +1,4 @@
-import type { PlanJson } from '../../contract/plan.ts';
-import { planSchema } from '../../contract/plan.ts';
+import { planSchema, type PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { readBoundedFile } from './read-bounded-file.ts';
@@ -9,15 +8,21 @@ const LIMIT_BYTES = 512 * 1024 * 1024;
 
 /** Reads a plan that `kubewright plan -o json` printed. Throws `local-file`. */
 export async function readReviewedPlan(path: string, signal: AbortSignal): Promise<PlanJson> {
-  const read = await readBoundedFile(path, { limitBytes: LIMIT_BYTES, signal }).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === undefined) throw error;
-    return { refused: systemWords(error) };
-  });
+  const read = await readBoundedFile(path, { limitBytes: LIMIT_BYTES, signal }).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === undefined) throw error;
+      return { refused: systemWords(error) };
+    },
+  );
   const plan = 'refused' in read ? undefined : planSchema.safeParse(jsonOf(read.text)).data;
   if (plan !== undefined) return plan;
-  throw new AppError('local-file', `plan ${path} cannot be read: ${'refused' in read ? read.refused : 'it is no plan of kubewright'}`, {
-    hint: 'write one with kubewright plan -o json > plan.json',
-  });
+  throw new AppError(
+    'local-file',
+    `plan ${path} cannot be read: ${'refused' in read ? read.refused : 'it is no plan of kubewright'}`,
+    {
+      hint: 'write one with kubewright plan -o json > plan.json',
+    },
+  );
 }
 
 function jsonOf(text: string): unknown {

@@ -8,6 +8,8 @@ export async function writeNewClusterFile(path: string, text: string): Promise<v
     await writeWhole(path, text, { mode: READABLE_MODE, replace: false });
   } catch (cause) {
     const exists = (cause as NodeJS.ErrnoException).code === 'EEXIST' && !isFolder(path);
-    throw exists ? new AppError('refused', `${path} already exists`, { hint: 'name another file with --out FILE', cause }) : notWritten('the cluster file', path, cause);
+    throw exists
+      ? new AppError('refused', `${path} already exists`, { hint: 'name another file with --out FILE', cause })
+      : notWritten('the cluster file', path, cause);
   }
 }

@@ -49,7 +49,9 @@ describe('writeWhole', () => {
 
   it('replaces no pipe and no device', async () => {
     execFileSync('mkfifo', [at('pipe')]);
-    await expect(writeWhole(at('pipe'), 'new', { mode: 0o600, replace: true })).rejects.toThrow('it is no regular file');
+    await expect(writeWhole(at('pipe'), 'new', { mode: 0o600, replace: true })).rejects.toThrow(
+      'it is no regular file',
+    );
     expect((await stat(at('pipe'))).isFIFO()).toBe(true);
   });
 });

@@ -16,10 +16,14 @@ export interface WriteOptions {
 }
 
 /**
- * Writes a file atomically: readers see either the old or the new one. Follows symbolic links, also to a file that does not exist yet. Passes on errors of the
- * file system.
+ * Writes a file atomically: readers see either the old or the new one.
+ * Follows symbolic links, also to a file that does not exist yet. Passes on errors of the file system.
  */
-export async function writeWhole(path: string, text: string | Uint8Array, { mode, replace, keeps }: WriteOptions): Promise<void> {
+export async function writeWhole(
+  path: string,
+  text: string | Uint8Array,
+  { mode, replace, keeps }: WriteOptions,
+): Promise<void> {
   const file = replace ? await fileBehind(path) : path;
   const old = replace ? await stat(file).catch(allowMissing) : undefined;
   // As root, a rename would replace even /dev/null.
@@ -28,7 +32,8 @@ export async function writeWhole(path: string, text: string | Uint8Array, { mode
   try {
     await writeFile(beside, text, { mode: old === undefined ? mode : PRIVATE, flag: 'wx' });
     const isOwned = old === undefined || keeps === undefined || (await giveTo(beside, old));
-    // Only root can give a file to another user. Other users who may write the old file can still write to it, but not atomically.
+    // Only root can give a file to another user. Other users who may write the old file can still write
+    // to it, but not atomically.
     if (!isOwned && keeps === 'owner and mode') return await writeFile(file, text);
     if (old !== undefined) await chmod(beside, keeps === 'owner and mode' ? old.mode & PERMISSIONS : mode);
     await (replace ? rename(beside, file) : link(beside, file));

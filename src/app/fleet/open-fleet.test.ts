@@ -38,7 +38,9 @@ it('keeps one connection to a former machine, however often a command looks at i
   const { signal } = new AbortController();
   const { cluster } = await readClusterFile('-', signal, { text: FILE });
   await using open = openFleet(cluster, { signal });
-  const [first, again, moved] = ['10.0.0.22', '10.0.0.22', '10.0.0.23'].flatMap((address) => [...open.reach([{ name: 'w-2', address }]).values()]);
+  const [first, again, moved] = ['10.0.0.22', '10.0.0.22', '10.0.0.23'].flatMap((address) => [
+    ...open.reach([{ name: 'w-2', address }]).values(),
+  ]);
   expect(again).toBe(first);
   expect(moved?.target.address).toBe('10.0.0.23');
 });

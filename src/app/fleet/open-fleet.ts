@@ -3,14 +3,16 @@ import { openSshHosts } from '../../hosts/open-ssh-hosts.ts';
 import { SudoTrials } from '../../hosts/sudo-trials.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
-import type { Fleet } from './fleet.ts';
-import type { Reach } from './fleet.ts';
+import type { Fleet, Reach } from './fleet.ts';
 import { formerTarget, sshTargets } from './ssh-targets.ts';
 
 /** The machines of a cluster, reachable until disposed. */
 export interface OpenFleet extends AsyncDisposable {
   readonly fleet: Fleet;
-  /** Opens machines that the cluster file no longer names, with their login from before the edit, or else the login for all nodes. */
+  /**
+   * Opens machines that the cluster file no longer names, with their login from before the edit,
+   * or else the login for all nodes.
+   */
   readonly reach: Reach;
   /** What sudo has said about the password. Absent for machines without SSH. */
   readonly sudoTrials?: SudoTrials;
@@ -31,10 +33,18 @@ export interface FleetAccess {
 }
 
 /** Prepares SSH access to every node. Each connection opens when it is first needed. */
-export function openFleet(cluster: Cluster, { signal, onlyLooks, sudoPassword, sudoTrials = new SudoTrials(), unedited = cluster }: FleetAccess): OpenFleet {
+export function openFleet(
+  cluster: Cluster,
+  { signal, onlyLooks, sudoPassword, sudoTrials = new SudoTrials(), unedited = cluster }: FleetAccess,
+): OpenFleet {
   const opened: AsyncDisposable[] = [];
   const open = (targets: readonly HostTarget[]): Fleet => {
-    const hosts = openSshHosts(targets, { signal, sudoPassword, sudoTrials, connectSeconds: onlyLooks === true ? LOOK_CONNECT_SECONDS : undefined });
+    const hosts = openSshHosts(targets, {
+      signal,
+      sudoPassword,
+      sudoTrials,
+      connectSeconds: onlyLooks === true ? LOOK_CONNECT_SECONDS : undefined,
+    });
     opened.push(hosts);
     return new Map([...hosts.hosts].map(([name, host]) => [toHostId(name), host]));
   };

@@ -1,11 +1,9 @@
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
-import type { HostTarget } from '../../hosts/host.ts';
-import type { OpenSshOptions } from '../../hosts/open-ssh-hosts.ts';
-import { openSshHosts } from '../../hosts/open-ssh-hosts.ts';
+import type { HostTarget, Host } from '../../hosts/host.ts';
+import { openSshHosts, type OpenSshOptions } from '../../hosts/open-ssh-hosts.ts';
 import { SudoTrials } from '../../hosts/sudo-trials.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { sshTargets } from './ssh-targets.ts';
-import type { Host } from '../../hosts/host.ts';
 
 /** A machine as the user names it. */
 export interface NamedHost {
@@ -27,21 +25,43 @@ export interface OpenAudit extends AsyncDisposable {
 }
 
 /**
- * Opens some machines of a cluster. Machines found through them use the login of the first one. A node can report any address as its own. If kubewright has a
- * password for sudo, ssh must therefore already know the host keys of these machines, whatever its configuration says.
+ * Opens some machines of a cluster. Machines found through them use the login of the first one. A node can report any
+ * address as its own. If kubewright has a password for sudo, ssh must therefore already know the host keys of these
+ * machines, whatever its configuration says.
  */
-export function openNamedHosts(hosts: readonly NamedHost[], { sudoPassword, ...access }: NamedAccess, signal: AbortSignal): OpenAudit {
+export function openNamedHosts(
+  hosts: readonly NamedHost[],
+  { sudoPassword, ...access }: NamedAccess,
+  signal: AbortSignal,
+): OpenAudit {
   const targets = hosts.map(({ user, address }) => ({ ...access, name: address, address, user }));
-  return openAudit(targets, { ...access, user: hosts[0]?.user ?? 'root', ...(sudoPassword !== undefined && { onlyKnownKey: true }) }, { signal, sudoPassword });
+  return openAudit(
+    targets,
+    { ...access, user: hosts[0]?.user ?? 'root', ...(sudoPassword !== undefined && { onlyKnownKey: true }) },
+    { signal, sudoPassword },
+  );
 }
 
-/** Opens all machines of a cluster file, and no others. The report lists other machines of the cluster as not inspected. */
-export function openAuditCluster(cluster: Cluster, { sudoPassword }: Pick<NamedAccess, 'sudoPassword'>, signal: AbortSignal): OpenAudit {
+/**
+ * Opens all machines of a cluster file, and no others. The report lists other machines of the cluster as not inspected.
+ */
+export function openAuditCluster(
+  cluster: Cluster,
+  { sudoPassword }: Pick<NamedAccess, 'sudoPassword'>,
+  signal: AbortSignal,
+): OpenAudit {
   const { reach, ...open } = openAudit(sshTargets(cluster), undefined, { signal, sudoPassword });
-  return { reach: { ...reach, controlPlanes: controlPlaneIds(cluster.nodes) }, [Symbol.asyncDispose]: () => open[Symbol.asyncDispose]() };
+  return {
+    reach: { ...reach, controlPlanes: controlPlaneIds(cluster.nodes) },
+    [Symbol.asyncDispose]: () => open[Symbol.asyncDispose](),
+  };
 }
 
-function openAudit(targets: readonly HostTarget[], further: Omit<HostTarget, 'name' | 'address'> | undefined, options: OpenSshOptions): OpenAudit {
+function openAudit(
+  targets: readonly HostTarget[],
+  further: Omit<HostTarget, 'name' | 'address'> | undefined,
+  options: OpenSshOptions,
+): OpenAudit {
   const opened: AsyncDisposable[] = [];
   const sudoTrials = new SudoTrials();
   const open = (some: readonly HostTarget[]) => {
@@ -53,7 +73,9 @@ function openAudit(targets: readonly HostTarget[], further: Omit<HostTarget, 'na
     await Promise.all(opened.map((each) => each[Symbol.asyncDispose]()));
   };
   const more = (addresses: readonly string[]) =>
-    addresses.length === 0 || further === undefined ? [] : open(addresses.map((address) => ({ ...further, name: address, address })));
+    addresses.length === 0 || further === undefined
+      ? []
+      : open(addresses.map((address) => ({ ...further, name: address, address })));
   return { reach: { given: open(targets), more }, [Symbol.asyncDispose]: close };
 }
 
@@ -61,7 +83,8 @@ function openAudit(targets: readonly HostTarget[], further: Omit<HostTarget, 'na
 export interface AuditReach {
   readonly given: readonly Host[];
   /**
-   * With a cluster file: names of its control planes. Only they are asked about the cluster. Without one, the machines that the user named are asked in order.
+   * With a cluster file: names of its control planes. Only they are asked about the cluster.
+   * Without one, the machines that the user named are asked in order.
    */
   readonly controlPlanes?: readonly string[];
   /** Opens hosts at addresses that the cluster names. Returns none if only the given machines are inspected. */

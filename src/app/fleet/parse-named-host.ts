@@ -1,7 +1,10 @@
 import type { NamedHost } from './open-named-hosts.ts';
 import { AppError } from '../../errors/app-error.ts';
 
-const HOST = /^(?:(?<user>[A-Za-z0-9_][A-Za-z0-9_.-]*)@)?(?:\[(?<bracketed>[0-9a-fA-F:.]+)\]|(?<plain>[A-Za-z0-9][A-Za-z0-9.:-]*))$/;
+const HOST = new RegExp(
+  String.raw`^(?:(?<user>[A-Za-z0-9_][A-Za-z0-9_.-]*)@)?(?:\[(?<bracketed>[0-9a-fA-F:.]+)\]|` +
+    '(?<plain>[A-Za-z0-9][A-Za-z0-9.:-]*))$',
+);
 
 /** Reads `user@address`, with any form of address that ssh accepts. Default user: root. */
 export function parseNamedHost(input: string): NamedHost {

@@ -10,7 +10,10 @@ export function sshTargets({ nodes, ssh, sshOf }: Cluster): readonly HostTarget[
   });
 }
 
-/** Address and login for a machine that has left the cluster file. If this version of the file still has its address, the settings of that node apply. */
+/**
+ * Address and login for a machine that has left the cluster file.
+ * If this version of the file still has its address, the settings of that node apply.
+ */
 export function formerTarget({ name, address }: FormerMachine, { nodes, ssh, sshOf }: Cluster): HostTarget {
   const node = nodes.find((each) => each.address.openFor(each.name) === address);
   const { host = address, ...access }: NodeSshAccess = (node && sshOf.get(node.name)) ?? ssh;

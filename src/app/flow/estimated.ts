@@ -10,5 +10,9 @@ export interface EstimateVerbs {
 export function estimated<P extends RunnablePlan>(operation: Operation<P>, verbs: EstimateVerbs): Operation<P> {
   const { plan, planNext } = operation;
   const add = async (planned: P): Promise<P> => (await verbs.estimate()).withEstimate(planned);
-  return { ...operation, plan: () => plan().then(add), planNext: planNext && ((reached) => planNext(reached).then(add)) };
+  return {
+    ...operation,
+    plan: () => plan().then(add),
+    planNext: planNext && ((reached) => planNext(reached).then(add)),
+  };
 }

@@ -1,16 +1,18 @@
 import type { EventFields } from '../../contract/event.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import type { Verification } from './operation.ts';
+import type { Verification, Verify } from './operation.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { ApplyContext, applyCluster, ApplyOutcome } from '../run/apply-cluster.ts';
-import type { Verify } from './operation.ts';
 
 /** Where plans run. */
 export interface Runner extends Pick<ApplyContext, 'fleet' | 'signal' | 'hardSignal'> {
   readonly applyCluster: typeof applyCluster;
 }
 
-export type VerifyProgress = { readonly type: 'started' } | { readonly type: 'checking'; readonly what: string } | { readonly type: 'passed' };
+export type VerifyProgress =
+  | { readonly type: 'started' }
+  | { readonly type: 'checking'; readonly what: string }
+  | { readonly type: 'passed' };
 
 /** Follows one run. */
 export interface RunWatcher extends Disposable {
@@ -33,7 +35,10 @@ interface RunRequest extends Runner {
 }
 
 /** Runs a plan. Checks the cluster afterwards if the run succeeded and changed something. */
-export async function runAndVerify(planned: RunnablePlan, { applyCluster, verify, watch, ...context }: RunRequest): Promise<VerifiedOutcome> {
+export async function runAndVerify(
+  planned: RunnablePlan,
+  { applyCluster, verify, watch, ...context }: RunRequest,
+): Promise<VerifiedOutcome> {
   using watcher = watch();
   const { onEvent, onLine } = watcher;
   let finished: Extract<EventFields, { readonly type: 'run.finished' }> | undefined;
@@ -47,7 +52,11 @@ export async function runAndVerify(planned: RunnablePlan, { applyCluster, verify
     const verification = await verifyFor(watcher, verify);
     const { ok, findings, unknown } = verification.report;
     finished &&= { ...finished, verification: { ok, findings, unknown } };
-    return { ...outcome, verification, exitCode: outcome.exitCode === exitCodes.ok ? verification.exitCode : outcome.exitCode };
+    return {
+      ...outcome,
+      verification,
+      exitCode: outcome.exitCode === exitCodes.ok ? verification.exitCode : outcome.exitCode,
+    };
   } finally {
     if (finished !== undefined) onEvent(finished);
   }

@@ -2,8 +2,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { Operation } from './operation.ts';
-import type { Runner, RunWatcher, VerifiedOutcome } from './run-and-verify.ts';
-import { runAndVerify } from './run-and-verify.ts';
+import { runAndVerify, type Runner, type RunWatcher, type VerifiedOutcome } from './run-and-verify.ts';
 import { refuseDuringAdoption } from '../refusals/refuse-during-adoption.ts';
 
 /** The person or the program that has asked for an operation. */
@@ -18,33 +17,52 @@ export interface Requester<P> {
 }
 
 export type OperationEnd<P> =
-  /** `reached`: the version that an upgrade over several minor versions had reached before the user declined the next one. */
+  /**
+   * `reached`: the version that an upgrade over several minor versions had reached before the user
+   * declined the next one.
+   */
   | { readonly kind: 'declined'; readonly planned: P; readonly reached: string | undefined }
   /** The last plan and its outcome, which may be a failure. */
   | { readonly kind: 'ran'; readonly planned: P; readonly outcome: VerifiedOutcome };
 
 /**
- * Plan, show, ask, run, verify: the flow of everything that changes machines. An upgrade over several minor versions repeats it for each version, as long as
- * nothing fails and the checks find nothing.
+ * Plan, show, ask, run, verify: the flow of everything that changes machines. An upgrade over several minor versions
+ * repeats it for each version, as long as nothing fails and the checks find nothing.
  */
-export async function runOperation<P extends RunnablePlan>(operation: Operation<P>, requester: Requester<P>, runner: Runner): Promise<OperationEnd<P>> {
+export async function runOperation<P extends RunnablePlan>(
+  operation: Operation<P>,
+  requester: Requester<P>,
+  runner: Runner,
+): Promise<OperationEnd<P>> {
   const { command, planNext, runsDuringAdoption = false } = operation;
   const carryOut = async (planned: P, reached?: string): Promise<OperationEnd<P>> => {
     if (planned.json.steps.length > 0 && !runsDuringAdoption) refuseDuringAdoption(planned.snapshot);
     requester.show(planned);
-    if (planned.json.steps.length > 0 && !(await requester.agrees(planned))) return { kind: 'declined', planned, reached };
+    if (planned.json.steps.length > 0 && !(await requester.agrees(planned)))
+      return { kind: 'declined', planned, reached };
     await operation.beforeRun?.(planned);
-    const outcome = await runAndVerify(planned, { ...runner, command, verify: operation.verify?.(planned), watch: () => requester.watch(planned) });
+    const outcome = await runAndVerify(planned, {
+      ...runner,
+      command,
+      verify: operation.verify?.(planned),
+      watch: () => requester.watch(planned),
+    });
 
     const [version = '', next] = planned.json.stages ?? [];
-    if (next === undefined || planNext === undefined || outcome.exitCode !== exitCodes.ok || outcome.stepsRun === 0) return { kind: 'ran', planned, outcome };
+    if (next === undefined || planNext === undefined || outcome.exitCode !== exitCodes.ok || outcome.stepsRun === 0)
+      return { kind: 'ran', planned, outcome };
     requester.onProgress(`the cluster has Kubernetes ${version} now. Planning the upgrade to ${next}`);
-    return carryOut(await planNext(version).catch((error: unknown) => Promise.reject(stoppedAt(version, error))), version);
+    return carryOut(
+      await planNext(version).catch((error: unknown) => Promise.reject(stoppedAt(version, error))),
+      version,
+    );
   };
   return carryOut(await operation.plan());
 }
 
-/** The message of an error says that nothing was changed. That is true only of the version that could not be planned. */
+/**
+ * The message of an error says that nothing was changed. That is true only of the version that could not be planned.
+ */
 function stoppedAt(reached: string, cause: unknown): unknown {
   if (!(cause instanceof AppError)) return cause;
   const { code, message, hint, details, answer, retry } = cause;

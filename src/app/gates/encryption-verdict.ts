@@ -12,11 +12,22 @@ export interface EncryptionAnswer {
 const AGAIN_MS = 5000;
 
 /** Checks that all control planes have one of these lists of keys and use it. Names each one that does not. */
-export function encryptionVerdict(answers: readonly EncryptionAnswer[], allowed: readonly (readonly string[])[]): GateVerdict {
+export function encryptionVerdict(
+  answers: readonly EncryptionAnswer[],
+  allowed: readonly (readonly string[])[],
+): GateVerdict {
   const files = new Map<string, string>();
-  const details = answers.flatMap((answer) => whatIsWrong(answer, { allowed: allowed.map((keys) => keys.join(' ')), files }));
+  const details = answers.flatMap((answer) =>
+    whatIsWrong(answer, { allowed: allowed.map((keys) => keys.join(' ')), files }),
+  );
   if (details.length === 0) return { open: true };
-  return { open: false, why: `not all API servers use the same keys for Secrets: ${details.join('; ')}`, details, mayOpen: true, againMs: AGAIN_MS };
+  return {
+    open: false,
+    why: `not all API servers use the same keys for Secrets: ${details.join('; ')}`,
+    details,
+    mayOpen: true,
+    againMs: AGAIN_MS,
+  };
 }
 
 interface Wanted {
@@ -29,10 +40,12 @@ function whatIsWrong({ node, facts }: EncryptionAnswer, { allowed, files }: Want
   if (facts.state !== 'known') return [`${node} did not answer: ${facts.why}`];
   const { keys = [], digest = '', loaded = '' } = facts.value.encryption ?? {};
   const list = keys.join(' ');
-  if (!allowed.includes(list)) return [`${node} has ${list || 'no keys that kubewright wrote'}, expected ${allowed.join(', or ')}`];
+  if (!allowed.includes(list))
+    return [`${node} has ${list || 'no keys that kubewright wrote'}, expected ${allowed.join(', or ')}`];
   const first = files.get(list) ?? digest;
   files.set(list, first);
-  if (digest !== first) return [`the file on ${node} has the same key names as other control planes, but other content`];
+  if (digest !== first)
+    return [`the file on ${node} has the same key names as other control planes, but other content`];
   if (loaded === '') return [`the API server of ${node} does not report which keys it uses`];
   return loaded === digest ? [] : [`the API server of ${node} does not use its new file yet`];
 }

@@ -9,7 +9,9 @@ const TIMEOUT_MS = 120_000;
 /** Such conditions take minutes, and each look starts a kubectl for each. */
 const AGAIN_MS = 5000;
 
-const DETAILS = ['no further node was touched. Repair the workload, or change spec.rollout.conditions or conditionTimeoutSeconds'];
+const DETAILS = [
+  'no further node was touched. Repair the workload, or change spec.rollout.conditions or conditionTimeoutSeconds',
+];
 
 /** Whether all of `spec.rollout.conditions` hold in one look. */
 export async function judgeConditions(
@@ -17,10 +19,19 @@ export async function judgeConditions(
   { fleet, reader }: { readonly fleet: Fleet; readonly reader: ClusterReader },
   signal: AbortSignal,
 ): Promise<GateVerdict> {
-  const closed = (why: string): GateVerdict => ({ open: false, why, details: DETAILS, mayOpen: true, againMs: AGAIN_MS });
+  const closed = (why: string): GateVerdict => ({
+    open: false,
+    why,
+    details: DETAILS,
+    mayOpen: true,
+    againMs: AGAIN_MS,
+  });
   try {
     const host = fleet.get(await reader.pick(signal, new Set()));
-    const unmet = unmetConditions(conditions, (await host?.read(conditionsScript(conditions), { signal, timeoutMs: TIMEOUT_MS })) ?? '');
+    const unmet = unmetConditions(
+      conditions,
+      (await host?.read(conditionsScript(conditions), { signal, timeoutMs: TIMEOUT_MS })) ?? '',
+    );
     return unmet.length === 0 ? { open: true } : closed(`this does not hold yet: ${unmet.join('; ')}`);
   } catch (error) {
     if (signal.aborted || !(error instanceof AppError)) throw error;

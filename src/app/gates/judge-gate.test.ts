@@ -27,7 +27,14 @@ function judge(answers: Readonly<Record<keyof typeof SERVERS, Answer>>) {
   const fleet = new Map(names.map((name) => [toHostId(name), hostAnswering(name, answers[name], asked)] as const));
   const reader = new ClusterReader(fleet, [...fleet.keys()], { hosts: {}, cluster: unknown('not looked at') });
   const others = names.flatMap((node) => reportedIn('server', [SERVERS[node]]).map((server) => ({ node, server })));
-  return { asked, verdict: judgeGate({ gate: 'api-served-without', node: 'cp-2', others, deadlineMs: 1 }, { fleet, expected: undefined, reader }, signal) };
+  return {
+    asked,
+    verdict: judgeGate(
+      { gate: 'api-served-without', node: 'cp-2', others, deadlineMs: 1 },
+      { fleet, expected: undefined, reader },
+      signal,
+    ),
+  };
 }
 
 describe('an API server may stop', () => {
@@ -37,7 +44,8 @@ describe('an API server may stop', () => {
     expect(asked.map((script) => /^own=([\d.:]+)$/m.exec(script)?.[1])).toEqual(['10.0.0.11:6443', '10.0.0.13:6443']);
   });
 
-  it('while one that is away serves nobody anyway', async () => expect(await judge({ 'cp-1': 'away', 'cp-3': 'ok' }).verdict).toEqual({ open: true }));
+  it('while one that is away serves nobody anyway', async () =>
+    expect(await judge({ 'cp-1': 'away', 'cp-3': 'ok' }).verdict).toEqual({ open: true }));
 
   it('not while one that is there is not ready: it is waited for', async () =>
     expect(await judge({ 'cp-1': 'no', 'cp-3': 'ok' }).verdict).toMatchObject({
@@ -47,5 +55,8 @@ describe('an API server may stop', () => {
     }));
 
   it('not while nobody else is in reach', async () =>
-    expect(await judge({ 'cp-1': 'away', 'cp-3': 'away' }).verdict).toMatchObject({ open: false, why: expect.stringContaining('cp-1, cp-3 did not answer') as string }));
+    expect(await judge({ 'cp-1': 'away', 'cp-3': 'away' }).verdict).toMatchObject({
+      open: false,
+      why: expect.stringContaining('cp-1, cp-3 did not answer') as string,
+    }));
 });

@@ -18,7 +18,12 @@ import { readyVerdict } from './ready-verdict.ts';
 import { judgeConditions } from './judge-conditions.ts';
 import { rebootedVerdict } from './rebooted-verdict.ts';
 
-const closed = (why: string, details: readonly string[] = []): GateVerdict => ({ open: false, why, details, mayOpen: true });
+const closed = (why: string, details: readonly string[] = []): GateVerdict => ({
+  open: false,
+  why,
+  details,
+  mayOpen: true,
+});
 
 export interface GateWorld {
   readonly fleet: Fleet;
@@ -33,7 +38,8 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
     case 'identity':
       return judgeIdentity(gate.node, world, signal);
     case 'etcd-joinable':
-      // etcd takes one learner at a time. Adding a member while another one is down may cost the quorum (etcd documentation, runtime reconfiguration).
+      // etcd takes one learner at a time. Adding a member while another one is down may cost the quorum (etcd
+      // documentation, runtime reconfiguration).
       return judgeEtcd(world, signal, (members) => joinableVerdict(members, world.expected?.nodes ?? []), gate.servers);
     case 'etcd-removable':
       return judgeEtcd(world, signal, (members) => removableVerdict(members, gate));
@@ -57,27 +63,54 @@ export function judgeGate(gate: Gate, world: GateWorld, signal: AbortSignal): Pr
 }
 
 /** Ignores unreachable API servers. Waits for reachable ones that are not ready. */
-async function judgeServedWithout({ node, others }: Extract<Gate, { gate: 'api-served-without' }>, { fleet }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {
-  const answers = await Promise.all(others.map(async (other) => ({ ...other, state: await readinessOf(fleet.get(toHostId(other.node)), other.server, signal) })));
-  const waiting = answers.filter(({ state }) => state === 'not ready').map((other) => `the API server of ${other.node} (${other.server}) is not ready`);
-  if (waiting.length > 0) return closed(`without ${node}, too few API servers would be ready: ${waiting.join(', ')}`, waiting);
+async function judgeServedWithout(
+  { node, others }: Extract<Gate, { gate: 'api-served-without' }>,
+  { fleet }: GateWorld,
+  signal: AbortSignal,
+): Promise<GateVerdict> {
+  const answers = await Promise.all(
+    others.map(async (other) => ({
+      ...other,
+      state: await readinessOf(fleet.get(toHostId(other.node)), other.server, signal),
+    })),
+  );
+  const waiting = answers
+    .filter(({ state }) => state === 'not ready')
+    .map((other) => `the API server of ${other.node} (${other.server}) is not ready`);
+  if (waiting.length > 0)
+    return closed(`without ${node}, too few API servers would be ready: ${waiting.join(', ')}`, waiting);
   return answers.some(({ state }) => state === 'ready')
     ? { open: true }
-    : closed(`without ${node}, no API server would be ready: ${others.map((other) => other.node).join(', ')} did not answer`);
+    : closed(
+        `without ${node}, no API server would be ready: ${others.map((other) => other.node).join(', ')} did not answer`,
+      );
 }
 
-async function judgeEncryption(gate: Extract<Gate, { gate: 'encryption-in-use' }>, fleet: Fleet, signal: AbortSignal): Promise<GateVerdict> {
+async function judgeEncryption(
+  gate: Extract<Gate, { gate: 'encryption-in-use' }>,
+  fleet: Fleet,
+  signal: AbortSignal,
+): Promise<GateVerdict> {
   const looks = gate.nodes.map(async (node) => {
     const host = fleet.get(toHostId(node));
-    const facts = host === undefined ? unknown(`${node} is not in the fleet`) : await observeHost(host, [{ probe: 'encryption' }], signal);
+    const facts =
+      host === undefined
+        ? unknown(`${node} is not in the fleet`)
+        : await observeHost(host, [{ probe: 'encryption' }], signal);
     return { node, facts };
   });
   return encryptionVerdict(await Promise.all(looks), gate.keys);
 }
 
-async function judgeRebooted(gate: Extract<Gate, { gate: 'rebooted' }>, fleet: Fleet, signal: AbortSignal): Promise<GateVerdict> {
+async function judgeRebooted(
+  gate: Extract<Gate, { gate: 'rebooted' }>,
+  fleet: Fleet,
+  signal: AbortSignal,
+): Promise<GateVerdict> {
   const host = fleet.get(toHostId(gate.node));
-  return host === undefined ? closed(`${gate.node} is not in the fleet`) : rebootedVerdict(gate, await observeHost(host, [{ probe: 'reboot' }], signal));
+  return host === undefined
+    ? closed(`${gate.node} is not in the fleet`)
+    : rebootedVerdict(gate, await observeHost(host, [{ probe: 'reboot' }], signal));
 }
 
 async function judgeReady(node: string, { reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {
@@ -102,19 +135,35 @@ async function judgeEtcd(
   return members.state === 'known' ? verdict(members.value) : closed(`etcd: ${members.why}`);
 }
 
-async function judgeIdentity(node: string, { fleet, expected, reader }: GateWorld, signal: AbortSignal): Promise<GateVerdict> {
+async function judgeIdentity(
+  node: string,
+  { fleet, expected, reader }: GateWorld,
+  signal: AbortSignal,
+): Promise<GateVerdict> {
   const host = fleet.get(toHostId(node));
   const target = expected?.nodes.find(({ name }) => name === node);
-  if (host === undefined || expected === undefined || target === undefined) return closed(`${node} is not in the fleet`);
+  if (host === undefined || expected === undefined || target === undefined)
+    return closed(`${node} is not in the fleet`);
   const [facts, seen] = await Promise.all([observeHost(host, identityProbes(target), signal), reader.read(signal)]);
   if (facts.state === 'known' && !facts.value.processes.some(({ name }) => name === 'kubelet'))
     return closed(`the kubelet does not run on ${node}`, [`read journalctl -u kubelet on ${node}`]);
-  const { findings, unknown } = identityFindings(node, { expected, snapshot: { hosts: { [toHostId(node)]: facts }, cluster: seen } });
+  const { findings, unknown } = identityFindings(node, {
+    expected,
+    snapshot: { hosts: { [toHostId(node)]: facts }, cluster: seen },
+  });
   if (findings.length + unknown.length === 0) return { open: true };
   const details = [
     ...findings.flatMap(({ title, evidence, fix }) => [title, ...evidence.map((line) => `  ${line}`), `  fix: ${fix}`]),
     ...unknown.map(({ what, why }) => `${what} could not be checked: ${why}`),
   ];
-  if (findings.length === 0) return closed(`the identity of ${node} could not be checked: ${[...new Set(unknown.map(({ why }) => why))].join('; ')}`, details);
-  return closed(`${node} has settings or certificates of another node: ${[...findings.map(({ title }) => title), ...unknown.map(({ what }) => what)].join('; ')}`, details);
+  if (findings.length === 0)
+    return closed(
+      `the identity of ${node} could not be checked: ${[...new Set(unknown.map(({ why }) => why))].join('; ')}`,
+      details,
+    );
+  return closed(
+    `${node} has settings or certificates of another node: ` +
+      [...findings.map(({ title }) => title), ...unknown.map(({ what }) => what)].join('; '),
+    details,
+  );
 }

@@ -18,7 +18,15 @@ export function sparedVerdict(members: readonly EtcdMemberFact[], own: OwnMember
   return verdictOn(members, 'stops', own);
 }
 
-function verdictOn(members: readonly EtcdMemberFact[], change: 'leaves' | 'stops', { node, peerURL }: OwnMember): GateVerdict {
-  const verdict = judgeQuorum(members, { change, node, isOwn: ({ name, peerURLs }) => name === node || peerURLs.includes(peerURL) });
+function verdictOn(
+  members: readonly EtcdMemberFact[],
+  change: 'leaves' | 'stops',
+  { node, peerURL }: OwnMember,
+): GateVerdict {
+  const verdict = judgeQuorum(members, {
+    change,
+    node,
+    isOwn: ({ name, peerURLs }) => name === node || peerURLs.includes(peerURL),
+  });
   return verdict.isPermitted ? { open: true } : { open: false, why: verdict.why, details: [], mayOpen: true };
 }

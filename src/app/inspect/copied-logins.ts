@@ -1,6 +1,5 @@
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { knownHosts } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 
 /** A kubeconfig of a person with a certificate of its own. Nothing renews it. */
@@ -13,7 +12,9 @@ export interface CopiedLogin {
 /** `kubeadm init` prints commands that copy `admin.conf` to the home directory of the user who ran it. */
 function copiedPaths({ ssh, sshOf }: Pick<Cluster, 'ssh' | 'sshOf'>): readonly string[] {
   const users = new Set([ssh, ...sshOf.values()].map(({ user }) => user));
-  return [...users, 'root'].filter((user, index, all) => all.indexOf(user) === index).map((user) => `${user === 'root' ? '/root' : `/home/${user}`}/.kube/config`);
+  return [...users, 'root']
+    .filter((user, index, all) => all.indexOf(user) === index)
+    .map((user) => `${user === 'root' ? '/root' : `/home/${user}`}/.kube/config`);
 }
 
 export function copyProbes(cluster: Cluster): readonly ProbeRequest[] {

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CertificateListJson } from '../../contract/certificate-list.ts';
-import { certificateListSchema } from '../../contract/certificate-list.ts';
+import { certificateListSchema, type CertificateListJson } from '../../contract/certificate-list.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -18,7 +17,14 @@ function listOf(snapshot: Pick<Snapshot, 'hosts'>): CertificateListJson {
 }
 
 function certificate(subject: string, notAfter: string): CertificateFact {
-  return { subject: `CN=${subject}`, issuer: 'CN=kubernetes', names: [], addresses: [], notAfter, fingerprint: subject };
+  return {
+    subject: `CN=${subject}`,
+    issuer: 'CN=kubernetes',
+    names: [],
+    addresses: [],
+    notAfter,
+    fingerprint: subject,
+  };
 }
 
 /** The listed paths of a node with changed facts. */
@@ -46,17 +52,27 @@ it('has every certificate of every node, and the first to expire comes first', (
   expect(new Set(certificates.map(({ node }) => node))).toEqual(new Set(['cp-1', 'cp-2', 'cp-3', 'w-1']));
 });
 
-it('names a certificate that several files have once for each copy, but not for a kubeconfig that only refers to the file', () => {
-  const kubeconfigs = (embedsCertificate: boolean): ((host: HostFacts) => Partial<HostFacts>) => {
-    const own = certificate('system:node:w-1', '2027-01-01T00:00:00.000Z');
-    return (host) => ({
-      certificates: { ...host.certificates, [CLIENT]: own },
-      kubeconfigs: { '/etc/kubernetes/kubelet.conf': { server: '', clientCertificate: own, ...(embedsCertificate && { embedsCertificate }) } },
-    });
-  };
-  expect(pathsOf('w-1', kubeconfigs(true))).toContain('/etc/kubernetes/kubelet.conf');
-  expect(pathsOf('w-1', kubeconfigs(false))).not.toContain('/etc/kubernetes/kubelet.conf');
-});
+it(
+  'names a certificate that several files have once for each copy, ' +
+    'but not for a kubeconfig that only refers to the file',
+  () => {
+    const kubeconfigs = (embedsCertificate: boolean): ((host: HostFacts) => Partial<HostFacts>) => {
+      const own = certificate('system:node:w-1', '2027-01-01T00:00:00.000Z');
+      return (host) => ({
+        certificates: { ...host.certificates, [CLIENT]: own },
+        kubeconfigs: {
+          '/etc/kubernetes/kubelet.conf': {
+            server: '',
+            clientCertificate: own,
+            ...(embedsCertificate && { embedsCertificate }),
+          },
+        },
+      });
+    };
+    expect(pathsOf('w-1', kubeconfigs(true))).toContain('/etc/kubernetes/kubelet.conf');
+    expect(pathsOf('w-1', kubeconfigs(false))).not.toContain('/etc/kubernetes/kubelet.conf');
+  },
+);
 
 it('has the certificate that a kubelet signed itself only if the kubelet uses it', () => {
   const selfSigned = { '/var/lib/kubelet/pki/kubelet.crt': certificate('w-1@1', '2027-01-01T00:00:00.000Z') };
@@ -66,8 +82,12 @@ it('has the certificate that a kubelet signed itself only if the kubelet uses it
 });
 
 it('names files without a certificate, and nodes that could not be seen', () => {
-  const { hosts } = withHost('w-1', ({ certificates }) => ({ certificates: Object.fromEntries(Object.entries(certificates).filter(([path]) => path !== CLIENT)) })).snapshot;
-  const { missing, unknown, certificates } = listOf({ hosts: { ...hosts, [toHostId('cp-3')]: { state: 'unreachable', why: 'no route to cp-3', advice: 'next: look' } } });
+  const { hosts } = withHost('w-1', ({ certificates }) => ({
+    certificates: Object.fromEntries(Object.entries(certificates).filter(([path]) => path !== CLIENT)),
+  })).snapshot;
+  const { missing, unknown, certificates } = listOf({
+    hosts: { ...hosts, [toHostId('cp-3')]: { state: 'unreachable', why: 'no route to cp-3', advice: 'next: look' } },
+  });
   expect(missing).toEqual([{ node: 'w-1', path: CLIENT }]);
   expect(unknown).toEqual([{ node: 'cp-3', what: 'certificates', why: 'no route to cp-3', advice: ['next: look'] }]);
   expect(certificates.some(({ node }) => node === 'cp-3')).toBe(false);

@@ -1,5 +1,8 @@
-import type { CertificateJson, CertificateListJson } from '../../contract/certificate-list.ts';
-import { certificateListJson } from '../../contract/certificate-list.ts';
+import {
+  certificateListJson,
+  type CertificateJson,
+  type CertificateListJson,
+} from '../../contract/certificate-list.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import { SUPER_ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
@@ -9,8 +12,7 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { certificateExpiry, certificatesOn } from '../../rules/verify/certificate-expiry.ts';
-import type { ExpectedCluster, ExpectedNode } from '../../rules/verify/expected-cluster.ts';
-import { expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { expectedOf, type ExpectedCluster, type ExpectedNode } from '../../rules/verify/expected-cluster.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import { copyProbes } from './copied-logins.ts';
 import type { Fleet } from '../fleet/fleet.ts';
@@ -19,7 +21,10 @@ import { withAdvice } from '../look/unseen-fact.ts';
 
 const DAY_MS = 86_400_000;
 
-/** A kubelet without `serverTLSBootstrap` signs this certificate itself. Other kubelets ignore the file, which may be left from before. */
+/**
+ * A kubelet without `serverTLSBootstrap` signs this certificate itself.
+ * Other kubelets ignore the file, which may be left from before.
+ */
 const SELF_SIGNED_SERVING = '/var/lib/kubelet/pki/kubelet.crt';
 
 const probes: readonly ProbeRequest[] = [
@@ -36,18 +41,33 @@ export interface CertificatesRequest {
 }
 
 /** The certificates in the files of every node. Asks no API server, so it also works after they have expired. */
-export async function listCertificates({ cluster, fleet, signal, onProgress }: CertificatesRequest): Promise<CertificateListJson> {
-  const { hosts } = await observeFleet(fleet, [...probes, ...copyProbes(cluster)], { signal, controlPlanes: [], onProgress });
+export async function listCertificates({
+  cluster,
+  fleet,
+  signal,
+  onProgress,
+}: CertificatesRequest): Promise<CertificateListJson> {
+  const { hosts } = await observeFleet(fleet, [...probes, ...copyProbes(cluster)], {
+    signal,
+    controlPlanes: [],
+    onProgress,
+  });
   return certificateListOf(expectedOf(cluster), { hosts }, new Date());
 }
 
 type Entry = readonly [path: string, certificate: CertificateFact | undefined];
 
 /** Converts what was seen to JSON. */
-export function certificateListOf({ name, nodes }: Pick<ExpectedCluster, 'name' | 'nodes'>, snapshot: Pick<Snapshot, 'hosts'>, now: Date): CertificateListJson {
+export function certificateListOf(
+  { name, nodes }: Pick<ExpectedCluster, 'name' | 'nodes'>,
+  snapshot: Pick<Snapshot, 'hosts'>,
+  now: Date,
+): CertificateListJson {
   const entries = nodes.flatMap((node) => {
     const fact = hostOfNode(snapshot, node.name);
-    return fact.state === 'known' ? entriesOf(fact.value, node).map(([path, certificate]) => ({ node: node.name, path, certificate })) : [];
+    return fact.state === 'known'
+      ? entriesOf(fact.value, node).map(([path, certificate]) => ({ node: node.name, path, certificate }))
+      : [];
   });
   const certificates = entries.flatMap(({ node, path, certificate }): readonly CertificateJson[] => {
     if (certificate === undefined) return [];
@@ -72,14 +92,25 @@ function entriesOf(host: HostFacts, { role }: ExpectedNode): readonly Entry[] {
   const expected = certificatesOn(host, role);
   const paths = new Set(expected.map(([path]) => path));
   const others = [
-    ...Object.entries(host.certificates).filter(([path]) => path !== SELF_SIGNED_SERVING || host.certificates[KUBELET_SERVING_CERTIFICATE] === undefined),
-    ...Object.entries(host.kubeconfigs).flatMap(([path, { clientCertificate }]) => (clientCertificate === undefined ? [] : [[path, clientCertificate] as const])),
+    ...Object.entries(host.certificates).filter(
+      ([path]) => path !== SELF_SIGNED_SERVING || host.certificates[KUBELET_SERVING_CERTIFICATE] === undefined,
+    ),
+    ...Object.entries(host.kubeconfigs).flatMap(([path, { clientCertificate }]) =>
+      clientCertificate === undefined ? [] : [[path, clientCertificate] as const],
+    ),
   ].filter(([path]) => !paths.has(path));
-  return [...expected, ...others].filter(([path, certificate]) => !isReference(host, path, certificate)).toSorted(([a], [b]) => compareStrings(a, b));
+  return [...expected, ...others]
+    .filter(([path, certificate]) => !isReference(host, path, certificate))
+    .toSorted(([a], [b]) => compareStrings(a, b));
 }
 
 /** Whether a kubeconfig only names a file whose certificate is listed anyway, as the kubelet's does. */
-function isReference({ certificates, kubeconfigs }: HostFacts, path: string, certificate: CertificateFact | undefined): boolean {
-  if (certificate === undefined || kubeconfigs[path] === undefined || kubeconfigs[path].embedsCertificate === true) return false;
+function isReference(
+  { certificates, kubeconfigs }: HostFacts,
+  path: string,
+  certificate: CertificateFact | undefined,
+): boolean {
+  if (certificate === undefined || kubeconfigs[path] === undefined || kubeconfigs[path].embedsCertificate === true)
+    return false;
   return Object.values(certificates).some(({ fingerprint }) => fingerprint === certificate.fingerprint);
 }

@@ -2,19 +2,20 @@ import { randomUUID } from 'node:crypto';
 import { makerNames, releasesFrom } from '../../artifacts/maker.ts';
 import { PRESET_GATEWAY } from '../../catalogue/presets.ts';
 import type { Release } from '../../catalogue/release.ts';
-import type { AddonHealth } from '../../addons/facts/addon-health.ts';
-import { addonHealth } from '../../addons/facts/addon-health.ts';
+import { addonHealth, type AddonHealth } from '../../addons/facts/addon-health.ts';
 import type { AddonRecords } from '../../addons/facts/addon-records.ts';
-import type { LiveAddons } from '../../addons/facts/live-addons.ts';
-import { liveAddonsScript, parseLiveAddons } from '../../addons/facts/live-addons.ts';
-import type { PresetProofs } from '../../addons/facts/preset-proofs.ts';
-import { parsePresetProofs, presetProofScript, PROOF_SLOT } from '../../addons/facts/preset-proofs.ts';
+import { liveAddonsScript, parseLiveAddons, type LiveAddons } from '../../addons/facts/live-addons.ts';
+import {
+  parsePresetProofs,
+  presetProofScript,
+  PROOF_SLOT,
+  type PresetProofs,
+} from '../../addons/facts/preset-proofs.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { PresetKey } from '../../model/addon-entry.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { fullImageName } from '../../model/image-name.ts';
-import type { Fact } from '../../plan/fact.ts';
-import { known, unknown } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { VerifyInput } from '../../rules/verify/verify-input.ts';
 import { bystanderFence } from '../look/observe-pod-view.ts';
 import { unseenFact } from '../look/unseen-fact.ts';
@@ -30,7 +31,11 @@ const VERIFY_TIMEOUT_MS = 90_000;
 const PROOF_SECONDS = 90;
 const PRESETS: readonly PresetKey[] = ['loadBalancer', 'gateway', 'storage'];
 
-async function observeLive({ host, records, signal }: AddonLook, timeoutMs: number, withImages = false): Promise<Fact<LiveAddons>> {
+async function observeLive(
+  { host, records, signal }: AddonLook,
+  timeoutMs: number,
+  withImages = false,
+): Promise<Fact<LiveAddons>> {
   try {
     return known(parseLiveAddons(await host.read(liveAddonsScript(records, { withImages }), { signal, timeoutMs })));
   } catch (error) {
@@ -45,7 +50,11 @@ export async function observeAddonHealth(look: AddonLook, timeoutMs: number): Pr
 }
 
 /** For `verify`. `release` is the one that the cluster runs. Without `withPods`, the presets are not tried. */
-export async function observeAddons(look: AddonLook, release: Release, withPods: boolean): Promise<Pick<VerifyInput, 'addons' | 'presetProofs'>> {
+export async function observeAddons(
+  look: AddonLook,
+  release: Release,
+  withPods: boolean,
+): Promise<Pick<VerifyInput, 'addons' | 'presetProofs'>> {
   const { cluster, records } = look;
   if (cluster.addonEntries === undefined) return {};
   const abouts = Object.values(records).map(({ about }) => about);
@@ -56,22 +65,48 @@ export async function observeAddons(look: AddonLook, release: Release, withPods:
   );
   if (live.state !== 'known') return { addons: live };
   const health = addonHealth(cluster.addonEntries, records, live.value);
-  const own = makerNames.flatMap((maker) => Object.values(releasesFrom(maker, release)).flatMap(({ images }) => Object.values(images)));
+  const own = makerNames.flatMap((maker) =>
+    Object.values(releasesFrom(maker, release)).flatMap(({ images }) => Object.values(images)),
+  );
   const bundled = new Set([...own.map(fullImageName), ...abouts.flatMap(({ pinned }) => pinned)]);
   const unbundled = [...new Set(live.value.images.map(fullImageName))].filter((image) => !bundled.has(image));
   // A preset that is not even ready would only let its proof wait in vain.
-  const isBroken = health.some(({ name, problems }) => problems.length > 0 && cluster.addonEntries?.some((entry) => entry.name === name && entry.isPreset));
+  const isBroken = health.some(
+    ({ name, problems }) =>
+      problems.length > 0 && cluster.addonEntries?.some((entry) => entry.name === name && entry.isPreset),
+  );
   const presets = withPods && !isBroken ? PRESETS.filter((key) => cluster.wide.addons[key] === true) : [];
-  return { addons: known({ health, unbundled }), ...(presets.length > 0 && { presetProofs: await provePresets(look, presets, release.images.agnhost) }) };
+  return {
+    addons: known({ health, unbundled }),
+    ...(presets.length > 0 && { presetProofs: await provePresets(look, presets, release.images.agnhost) }),
+  };
 }
 
-async function provePresets({ host, signal }: AddonLook, presets: readonly PresetKey[], image: string): Promise<Fact<PresetProofs>> {
-  const script = presetProofScript({ presets, image, id: randomUUID().slice(0, 8), gateway: PRESET_GATEWAY, seconds: PROOF_SECONDS });
-  const request = { fence: bystanderFence(), stepId: 'verify-presets', script, inputs: new Map(), mode: 'attached', deadlineMs: 2 * PROOF_SECONDS * 1000 } as const;
+async function provePresets(
+  { host, signal }: AddonLook,
+  presets: readonly PresetKey[],
+  image: string,
+): Promise<Fact<PresetProofs>> {
+  const script = presetProofScript({
+    presets,
+    image,
+    id: randomUUID().slice(0, 8),
+    gateway: PRESET_GATEWAY,
+    seconds: PROOF_SECONDS,
+  });
+  const request = {
+    fence: bystanderFence(),
+    stepId: 'verify-presets',
+    script,
+    inputs: new Map(),
+    mode: 'attached',
+    deadlineMs: 2 * PROOF_SECONDS * 1000,
+  } as const;
   let proofs: Fact<PresetProofs> = unknown(`${host.target.name} could not create a namespace for the proofs`);
   try {
     for await (const event of host.run(request, signal))
-      if (event.type === 'slot.provided' && event.slot === PROOF_SLOT) proofs = known(parsePresetProofs(Buffer.from(event.bytes).toString('utf8'), presets));
+      if (event.type === 'slot.provided' && event.slot === PROOF_SLOT)
+        proofs = known(parsePresetProofs(Buffer.from(event.bytes).toString('utf8'), presets));
     return proofs;
   } catch (error) {
     return unseenFact(error, signal);

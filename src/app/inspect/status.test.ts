@@ -3,20 +3,32 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { StatusJson } from '../../contract/status.ts';
-import { statusSchema } from '../../contract/status.ts';
+import { statusSchema, type StatusJson } from '../../contract/status.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { paintFor } from '../../render/paint.ts';
 import { renderStatus } from '../../render/status.ts';
-import { healthyClusterFacts, healthyExpected, healthyInput, withCluster, withHost } from '../../rules/testing/healthy-snapshot.ts';
+import {
+  healthyClusterFacts,
+  healthyExpected,
+  healthyInput,
+  withCluster,
+  withHost,
+} from '../../rules/testing/healthy-snapshot.ts';
 import { ownerOfThisProcess } from '../locks/lock-owner.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import { lastRunOf, statusOf } from './status.ts';
 
 const now = new Date('2026-06-01T00:00:00Z');
-const run = { startedAt: '2026-05-31T23:00:00.000Z', command: 'apply', result: 'succeeded', stepsRun: 28, unfinished: [], journal: '/state/1.jsonl' } as const;
+const run = {
+  startedAt: '2026-05-31T23:00:00.000Z',
+  command: 'apply',
+  result: 'succeeded',
+  stepsRun: 28,
+  unfinished: [],
+  journal: '/state/1.jsonl',
+} as const;
 
 /** The status as JSON of the contract. */
 function statusWith(snapshot: Snapshot): StatusJson {
@@ -33,30 +45,80 @@ const withImages = withHost('cp-1', (host) => ({
   processes: host.processes.filter(({ name }) => name !== 'kube-scheduler'),
   files: {
     ...host.files,
-    '/etc/kubernetes/manifests/kube-apiserver.yaml': { type: 'file', sha256: '', sizeBytes: 1, mode: '600', owner: 'root:root', text: image('kube-apiserver:v1.36.3') },
-    '/etc/kubernetes/manifests/etcd.yaml': { type: 'file', sha256: '', sizeBytes: 1, mode: '600', owner: 'root:root', text: image('etcd:3.6.8-0@sha256:ab') },
-    '/etc/kubernetes/manifests/kube-scheduler.yaml': { type: 'file', sha256: '', sizeBytes: 1, mode: '600', owner: 'root:root', text: '{' },
+    '/etc/kubernetes/manifests/kube-apiserver.yaml': {
+      type: 'file',
+      sha256: '',
+      sizeBytes: 1,
+      mode: '600',
+      owner: 'root:root',
+      text: image('kube-apiserver:v1.36.3'),
+    },
+    '/etc/kubernetes/manifests/etcd.yaml': {
+      type: 'file',
+      sha256: '',
+      sizeBytes: 1,
+      mode: '600',
+      owner: 'root:root',
+      text: image('etcd:3.6.8-0@sha256:ab'),
+    },
+    '/etc/kubernetes/manifests/kube-scheduler.yaml': {
+      type: 'file',
+      sha256: '',
+      sizeBytes: 1,
+      mode: '600',
+      owner: 'root:root',
+      text: '{',
+    },
   },
-  certificates: { ...host.certificates, '/etc/kubernetes/pki/apiserver.crt': { ...host.certificates['/etc/kubernetes/pki/ca.crt']!, notAfter: '2026-06-11T12:00:00.000Z' } },
+  certificates: {
+    ...host.certificates,
+    '/etc/kubernetes/pki/apiserver.crt': {
+      ...host.certificates['/etc/kubernetes/pki/ca.crt']!,
+      notAfter: '2026-06-11T12:00:00.000Z',
+    },
+  },
 }));
 
 describe('status', () => {
   it('names the holder of the virtual address', () => {
     const linesFor = (snapshot: Snapshot): string => {
       const status = statusWith(snapshot);
-      const outside = outsideAccessOf({ virtualAddress: '10.0.0.100', external: { host: 'k8s.example.com', port: 443 } }, snapshot);
-      return renderStatus(statusSchema.parse({ ...status, endpoint: { ...status.endpoint, ...outside } }), paintFor(false));
+      const outside = outsideAccessOf(
+        { virtualAddress: '10.0.0.100', external: { host: 'k8s.example.com', port: 443 } },
+        snapshot,
+      );
+      return renderStatus(
+        statusSchema.parse({ ...status, endpoint: { ...status.endpoint, ...outside } }),
+        paintFor(false),
+      );
     };
-    const held = withHost('cp-2', ({ addresses }) => ({ addresses: [...addresses, { interface: 'eth0', address: '10.0.0.100', prefixLength: 32 }] }));
-    expect(linesFor(held.snapshot)).toContain('\nvirtual address 10.0.0.100 on cp-2\nexternal name k8s.example.com:443\n');
+    const held = withHost('cp-2', ({ addresses }) => ({
+      addresses: [...addresses, { interface: 'eth0', address: '10.0.0.100', prefixLength: 32 }],
+    }));
+    expect(linesFor(held.snapshot)).toContain(
+      '\nvirtual address 10.0.0.100 on cp-2\nexternal name k8s.example.com:443\n',
+    );
     expect(linesFor(healthyInput.snapshot)).toContain('virtual address 10.0.0.100 on no reachable node');
   });
 
   it('of a whole cluster knows everything', () => {
     const status = statusWith(healthyInput.snapshot);
-    expect(status).toMatchObject({ cluster: 'demo', kubernetes: 'v1.36.3', via: 'cp-1', lastRun: run, locks: [], working: [], unknown: [] });
-    expect(status.endpoint).toEqual({ server: 'https://api.demo.kubewright.internal:7443', apiServers: ['cp-1', 'cp-2', 'cp-3'] });
-    expect(status.nodes.map(({ name, ready, reached, inFile }) => [name, ready, reached, inFile])).toEqual(['cp-1', 'cp-2', 'cp-3', 'w-1'].map((name) => [name, true, true, true]));
+    expect(status).toMatchObject({
+      cluster: 'demo',
+      kubernetes: 'v1.36.3',
+      via: 'cp-1',
+      lastRun: run,
+      locks: [],
+      working: [],
+      unknown: [],
+    });
+    expect(status.endpoint).toEqual({
+      server: 'https://api.demo.kubewright.internal:7443',
+      apiServers: ['cp-1', 'cp-2', 'cp-3'],
+    });
+    expect(status.nodes.map(({ name, ready, reached, inFile }) => [name, ready, reached, inFile])).toEqual(
+      ['cp-1', 'cp-2', 'cp-3', 'w-1'].map((name) => [name, true, true, true]),
+    );
     expect(status.etcd.map(({ name, leader, healthy }) => [name, leader, healthy])).toEqual([
       ['cp-1', true, true],
       ['cp-2', false, true],
@@ -69,22 +131,40 @@ describe('status', () => {
     [{ isSilent: true }, [], 'NotReady, kubelet does not report  '],
     [{ isSilent: true }, ['kubelet'], 'NotReady, kubelet is stopped  '],
   ] as const)('names why a node is not Ready: %o, stopped: %o', (seen, stopped: readonly string[], words) => {
-    const nodes = { ...healthyClusterFacts.nodes, 'w-1': { ...healthyClusterFacts.nodes['w-1']!, isReady: false, ...seen } };
-    const { hosts } = withHost('w-1', ({ processes }) => ({ processes: processes.filter(({ name }) => !stopped.includes(name)) })).snapshot;
+    const nodes = {
+      ...healthyClusterFacts.nodes,
+      'w-1': { ...healthyClusterFacts.nodes['w-1']!, isReady: false, ...seen },
+    };
+    const { hosts } = withHost('w-1', ({ processes }) => ({
+      processes: processes.filter(({ name }) => !stopped.includes(name)),
+    })).snapshot;
     expect(renderStatus(statusWith({ ...withCluster({ nodes }).snapshot, hosts }), paintFor(false))).toContain(words);
   });
 
   it('calls a machine slow that is connected and has not answered', () => {
     const { snapshot } = healthyInput;
-    const status = statusWith({ ...snapshot, hosts: { ...snapshot.hosts, [toHostId('w-1')]: { state: 'unknown', code: 'slow', why: 'no answer within 8 s' } } });
+    const status = statusWith({
+      ...snapshot,
+      hosts: { ...snapshot.hosts, [toHostId('w-1')]: { state: 'unknown', code: 'slow', why: 'no answer within 8 s' } },
+    });
     expect(nodeOf(status, 'w-1')).toMatchObject({ ready: true, reached: false, slow: true });
     expect(renderStatus(status, paintFor(false))).toContain('Ready, machine slow');
   });
 
   it('says how to continue a killed run while its lock still exists, but not while the run is alive', () => {
     const shown = (owner: string): string => {
-      const lock = { token: 1, runId: 'r', owner, since: '2026-05-31T23:59:00.000Z', expires: '2026-06-01T00:00:20.000Z', isHeld: true };
-      const status = statusOf(healthyExpected, withHost('cp-1', () => ({ lock })).snapshot, { now, lastRun: { ...run, result: null } });
+      const lock = {
+        token: 1,
+        runId: 'r',
+        owner,
+        since: '2026-05-31T23:59:00.000Z',
+        expires: '2026-06-01T00:00:20.000Z',
+        isHeld: true,
+      };
+      const status = statusOf(healthyExpected, withHost('cp-1', () => ({ lock })).snapshot, {
+        now,
+        lastRun: { ...run, result: null },
+      });
       return renderStatus(statusSchema.parse(status), paintFor(false));
     };
     const killed = shown(ownerOfThisProcess().replace(/\d+$/, `${spawnSync('true').pid}`));
@@ -105,12 +185,22 @@ describe('status', () => {
       { name: 'containerd', running: true },
       { name: 'api-proxy', version: '2.6.12-1', running: true },
     ]);
-    expect(node?.firstToExpire).toEqual({ path: '/etc/kubernetes/pki/apiserver.crt', notAfter: '2026-06-11T12:00:00.000Z', daysLeft: 10 });
+    expect(node?.firstToExpire).toEqual({
+      path: '/etc/kubernetes/pki/apiserver.crt',
+      notAfter: '2026-06-11T12:00:00.000Z',
+      daysLeft: 10,
+    });
   });
 
   it('of a cluster with a machine off says what it could not see, and what the API knows of it all the same', () => {
-    const hosts = { ...healthyInput.snapshot.hosts, [toHostId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const };
-    const nodes = { ...healthyClusterFacts.nodes, 'cp-2': { ...healthyClusterFacts.nodes['cp-2']!, isReady: false, runtimeVersion: 'containerd://2.3.3' } };
+    const hosts = {
+      ...healthyInput.snapshot.hosts,
+      [toHostId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const,
+    };
+    const nodes = {
+      ...healthyClusterFacts.nodes,
+      'cp-2': { ...healthyClusterFacts.nodes['cp-2']!, isReady: false, runtimeVersion: 'containerd://2.3.3' },
+    };
     const status = statusWith({ ...withCluster({ nodes }).snapshot, hosts });
     expect(status.unknown).toEqual([{ node: 'cp-2', what: 'the machine', why: 'no route to 10.0.0.12' }]);
     expect(nodeOf(status, 'cp-2')).toMatchObject({ ready: false, reached: false, firstToExpire: null });
@@ -124,7 +214,12 @@ describe('status', () => {
 
   it('without an answer of any control plane still tells of the machines', () => {
     const status = statusWith({ ...healthyInput.snapshot, cluster: unknown('no control plane answered') });
-    expect(status).toMatchObject({ kubernetes: null, via: null, etcd: [], unknown: [{ what: 'nodes and etcd members', why: 'no control plane answered' }] });
+    expect(status).toMatchObject({
+      kubernetes: null,
+      via: null,
+      etcd: [],
+      unknown: [{ what: 'nodes and etcd members', why: 'no control plane answered' }],
+    });
     expect(nodeOf(status, 'cp-1')).toMatchObject({ ready: null, reached: true, firstToExpire: { daysLeft: 214 } });
   });
 
@@ -135,12 +230,30 @@ describe('status', () => {
       etcdMembers: unknown('context deadline exceeded'),
       apiEndpoints: ['10.0.0.1', '10.9.9.9'],
     });
-    const lock = { token: 3, runId: 'r', owner: 'ops@desk pid 7', since: '2026-05-31T23:59:00Z', expires: '2026-06-01T00:00:20Z', isHeld: true };
-    const { hosts } = withHost('cp-1', () => ({ lock, runs: [{ runId: 'r', stepId: 'cp-1/init', token: 3, state: 'running' }] })).snapshot;
+    const lock = {
+      token: 3,
+      runId: 'r',
+      owner: 'ops@desk pid 7',
+      since: '2026-05-31T23:59:00Z',
+      expires: '2026-06-01T00:00:20Z',
+      isHeld: true,
+    };
+    const { hosts } = withHost('cp-1', () => ({
+      lock,
+      runs: [{ runId: 'r', stepId: 'cp-1/init', token: 3, state: 'running' }],
+    })).snapshot;
     const status = statusWith({ ...cluster.snapshot, hosts });
-    expect(nodeOf(status, 'w-9')).toMatchObject({ role: 'worker', address: '10.0.0.99', inFile: false, ready: true, reached: false });
+    expect(nodeOf(status, 'w-9')).toMatchObject({
+      role: 'worker',
+      address: '10.0.0.99',
+      inFile: false,
+      ready: true,
+      reached: false,
+    });
     expect(status.endpoint.apiServers).toEqual(['10.9.9.9', 'cp-1']);
-    expect(status.locks).toEqual([{ node: 'cp-1', owner: lock.owner, runId: 'r', since: lock.since, expires: lock.expires }]);
+    expect(status.locks).toEqual([
+      { node: 'cp-1', owner: lock.owner, runId: 'r', since: lock.since, expires: lock.expires },
+    ]);
     expect(status.working).toEqual([{ node: 'cp-1', step: 'cp-1/init' }]);
     expect(status.unknown).toEqual([{ what: 'etcd members', why: 'context deadline exceeded' }]);
   });
@@ -190,7 +303,9 @@ describe('in words', () => {
   it('says what is wrong with a node that is Ready', () => {
     const worker = { ...healthyClusterFacts.nodes['w-1']!, isCordoned: true, pressures: ['DiskPressure'] } as const;
     const { cluster } = withCluster({ nodes: { ...healthyClusterFacts.nodes, 'w-1': worker } }).snapshot;
-    const { hosts } = withHost('w-1', ({ processes }) => ({ processes: processes.filter(({ name }) => name !== 'containerd') })).snapshot;
+    const { hosts } = withHost('w-1', ({ processes }) => ({
+      processes: processes.filter(({ name }) => name !== 'containerd'),
+    })).snapshot;
     const status = statusWith({ hosts, cluster });
     expect(nodeOf(status, 'w-1')).toMatchObject({ schedulable: false, conditions: ['DiskPressure'] });
     expect(stateOf(status, 'w-1')).toBe('Ready, SchedulingDisabled, DiskPressure, containerd is stopped');
@@ -212,13 +327,22 @@ describe('in words', () => {
     const seen = statusSchema.parse(statusOf(healthyExpected, healthyInput.snapshot, { now, ...lastRunOf(directory) }));
     rmSync(directory, { recursive: true });
     expect(seen).toMatchObject({ lastRun: null, unknown: [] });
-    expect(words(seen)).toContain(`\nlast run: unknown: the journals in ${directory} cannot be read: the first record of 1.jsonl is incomplete\n`);
+    expect(words(seen)).toContain(
+      `\nlast run: unknown: the journals in ${directory} cannot be read: the first record of 1.jsonl is incomplete\n`,
+    );
   });
 
   it('a cluster that was hardly seen', () => {
-    const hosts = { ...healthyInput.snapshot.hosts, [toHostId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const };
-    expect(words({ ...statusWith({ hosts, cluster: unknown('no control plane answered') }), lastRun: { ...run, result: null, stepsRun: null, unfinished: ['cp-2/join'] } }))
-      .toMatchInlineSnapshot(`
+    const hosts = {
+      ...healthyInput.snapshot.hosts,
+      [toHostId('cp-2')]: { state: 'unreachable', why: 'no route to 10.0.0.12' } as const,
+    };
+    expect(
+      words({
+        ...statusWith({ hosts, cluster: unknown('no control plane answered') }),
+        lastRun: { ...run, result: null, stepsRun: null, unfinished: ['cp-2/join'] },
+      }),
+    ).toMatchInlineSnapshot(`
         "cluster demo at 2026-06-01T00:00:00.000Z: the API does not answer yet
         endpoint https://api.demo.kubewright.internal:7443
 
@@ -250,7 +374,14 @@ describe('in words', () => {
     if (host?.state !== 'known') throw new Error('cp-2 is not known');
     const returned = [{ name: 'cp-9', address: '10.0.0.19', host: host.value }];
     const status = statusOf(healthyExpected, healthyInput.snapshot, { now, lastRun: run, returned });
-    expect(statusSchema.parse(JSON.parse(JSON.stringify(status))).nodes.at(-1)).toMatchObject({ name: 'cp-9', inFile: false, ready: null, reached: true });
-    expect(renderStatus(status, paintFor(false))).toMatch(/cp-9 .*removed, but its machine runs again .*\nwipe the machine of cp-9 with kubewright reset --node cp-9=/);
+    expect(statusSchema.parse(JSON.parse(JSON.stringify(status))).nodes.at(-1)).toMatchObject({
+      name: 'cp-9',
+      inFile: false,
+      ready: null,
+      reached: true,
+    });
+    expect(renderStatus(status, paintFor(false))).toMatch(
+      /cp-9 .*removed, but its machine runs again .*\nwipe the machine of cp-9 with kubewright reset --node cp-9=/,
+    );
   });
 });

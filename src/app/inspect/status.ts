@@ -1,5 +1,4 @@
-import { statusJson } from '../../contract/status.ts';
-import type { StatusJson } from '../../contract/status.ts';
+import { statusJson, type StatusJson } from '../../contract/status.ts';
 import type { StatusView } from '../../facts/observe/status-view.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { hostOfNode } from '../../facts/observed.ts';
@@ -7,18 +6,14 @@ import { knownHosts } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { doubtsAbout } from '../../rules/evidence/control-plane-doubts.ts';
-import { endpointServer, expectedOf } from '../../rules/verify/expected-cluster.ts';
-import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
+import { endpointServer, expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { runningScripts } from '../locks/collect-runs.ts';
 import { isOursAndDead } from '../locks/lock-owner.ts';
-import type { Fleet } from '../fleet/fleet.ts';
-import type { StatusSnapshot } from '../look/observe-status.ts';
-import { observeStatus } from '../look/observe-status.ts';
+import type { Fleet, Reach } from '../fleet/fleet.ts';
+import { observeStatus, type StatusSnapshot } from '../look/observe-status.ts';
 import { journalDirectory, lastRun, unreadWords } from '../journal/run-journal.ts';
 import type { DepartedNodes } from '../../facts/departed-nodes.ts';
-import { lookAtDeparted } from '../look/look-at-departed.ts';
-import type { ReturnedMachine } from '../look/look-at-departed.ts';
-import type { Reach } from '../fleet/fleet.ts';
+import { lookAtDeparted, type ReturnedMachine } from '../look/look-at-departed.ts';
 import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes.ts';
 import { observeAddonHealth } from './observe-addons.ts';
 import { outsideAccessOf } from './outside-access.ts';
@@ -37,8 +32,8 @@ const ANSWER_MS = 9500;
 const [LEAST_FOR_DEPARTED_MS, MOST_FOR_DEPARTED_MS] = [500, 2000];
 
 /**
- * The current state of a cluster, as far as it can be seen within ten seconds. Takes one round trip to each machine and one more to a control plane. Changes
- * nothing and judges nothing.
+ * The current state of a cluster, as far as it can be seen within ten seconds.
+ * Takes one round trip to each machine and one more to a control plane. Changes nothing and judges nothing.
  */
 export async function clusterStatus({ cluster, fleet, reach, signal }: StatusRequest): Promise<StatusJson> {
   const expected = expectedOf(cluster);
@@ -50,24 +45,40 @@ export async function clusterStatus({ cluster, fleet, reach, signal }: StatusReq
     probes: (hostId) => statusProbes(roles.get(hostId) ?? 'worker'),
     signal,
   });
-  const patienceMs = Math.max(LEAST_FOR_DEPARTED_MS, Math.min(MOST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now()));
+  const patienceMs = Math.max(
+    LEAST_FOR_DEPARTED_MS,
+    Math.min(MOST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now()),
+  );
   const departed = departedNodes(expected, snapshot);
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
   const leftMs = Math.max(LEAST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now());
   const [returned, addons] = await Promise.all([
-    reach === undefined ? [] : lookAtDeparted(departed, reach, { signal, patienceMs, probes: statusProbes('control-plane') }),
+    reach === undefined
+      ? []
+      : lookAtDeparted(departed, reach, { signal, patienceMs, probes: statusProbes('control-plane') }),
     host === undefined ? [] : observeAddonHealth({ cluster, host, records: seen?.addonRecords ?? {}, signal }, leftMs),
   ]);
-  const status = statusOf(expected, snapshot, { now: new Date(), returned, ...lastRunOf(journalDirectory(cluster.wide.name)) });
-  return { ...status, endpoint: { ...status.endpoint, ...outsideAccessOf(cluster.wide, snapshot) }, ...(addons.length > 0 && { addons }) };
+  const status = statusOf(expected, snapshot, {
+    now: new Date(),
+    returned,
+    ...lastRunOf(journalDirectory(cluster.wide.name)),
+  });
+  return {
+    ...status,
+    endpoint: { ...status.endpoint, ...outsideAccessOf(cluster.wide, snapshot) },
+    ...(addons.length > 0 && { addons }),
+  };
 }
 
 /** Machines of removed nodes that `status` does not show anyway. Another machine may have the name by now. */
 function departedNodes({ nodes }: ExpectedCluster, { cluster }: StatusSnapshot): DepartedNodes {
   if (cluster.state !== 'known') return {};
   const registered = Object.values(cluster.value.nodes).filter(({ name }) => !nodes.some((node) => node.name === name));
-  const known = new Set([...nodes.map(({ address }) => address), ...registered.flatMap(({ internalIPs }) => internalIPs)]);
+  const known = new Set([
+    ...nodes.map(({ address }) => address),
+    ...registered.flatMap(({ internalIPs }) => internalIPs),
+  ]);
   return Object.fromEntries(Object.entries(cluster.value.departed ?? {}).filter(([, address]) => !known.has(address)));
 }
 
@@ -75,7 +86,12 @@ function departedNodes({ nodes }: ExpectedCluster, { cluster }: StatusSnapshot):
 export function statusOf(
   expected: ExpectedCluster,
   snapshot: StatusSnapshot,
-  { now, returned = [], lastRun, lastRunUnread }: LastRunSeen & { readonly now: Date; readonly returned?: readonly ReturnedMachine[] },
+  {
+    now,
+    returned = [],
+    lastRun,
+    lastRunUnread,
+  }: LastRunSeen & { readonly now: Date; readonly returned?: readonly ReturnedMachine[] },
 ): StatusJson {
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   return statusJson({
@@ -92,7 +108,16 @@ export function statusOf(
     ...(lastRunUnread !== undefined && { lastRunUnread }),
     locks: knownHosts(snapshot).flatMap(([node, { lock }]) =>
       lock?.isHeld === true
-        ? [{ node, owner: lock.owner, runId: lock.runId, since: lock.since, expires: lock.expires, ...(isOursAndDead(lock.owner) && { ended: true as const }) }]
+        ? [
+            {
+              node,
+              owner: lock.owner,
+              runId: lock.runId,
+              since: lock.since,
+              expires: lock.expires,
+              ...(isOursAndDead(lock.owner) && { ended: true as const }),
+            },
+          ]
         : [],
     ),
     working: runningScripts(snapshot).map(({ hostId, run }) => ({ node: hostId, step: run.stepId })),
@@ -102,16 +127,20 @@ export function statusOf(
 
 /** Names of the nodes whose addresses the service `kubernetes` has. */
 function apiServersOf(seen: StatusView | undefined, { nodes }: ExpectedCluster): readonly string[] {
-  return (seen?.apiEndpoints ?? []).map((address) => nodes.find((node) => node.address === address)?.name ?? address).sort();
+  return (seen?.apiEndpoints ?? [])
+    .map((address) => nodes.find((node) => node.address === address)?.name ?? address)
+    .sort();
 }
 
 function membersOf(seen: StatusView | undefined): StatusJson['etcd'] {
   if (seen?.etcdMembers.state !== 'known') return [];
-  return seen.etcdMembers.value.map(({ id, name, peerURLs: [peerURL], isLeader, isLearner, isHealthy, database, alarms = [] }) => ({
-    ...{ id, name, leader: isLeader, learner: isLearner, healthy: isHealthy, alarms },
-    ...(name === '' && peerURL !== undefined && { address: new URL(peerURL).hostname }),
-    ...(database !== undefined && { database }),
-  }));
+  return seen.etcdMembers.value.map(
+    ({ id, name, peerURLs: [peerURL], isLeader, isLearner, isHealthy, database, alarms = [] }) => ({
+      ...{ id, name, leader: isLeader, learner: isLearner, healthy: isHealthy, alarms },
+      ...(name === '' && peerURL !== undefined && { address: new URL(peerURL).hostname }),
+      ...(database !== undefined && { database }),
+    }),
+  );
 }
 
 function unseenOf({ nodes }: ExpectedCluster, snapshot: StatusSnapshot): StatusJson['unknown'] {
@@ -130,13 +159,25 @@ function unseenOf({ nodes }: ExpectedCluster, snapshot: StatusSnapshot): StatusJ
 
 type LastRunSeen = Pick<StatusJson, 'lastRun' | 'lastRunUnread'>;
 
-/** The last run according to the journals in a directory. A journal that cannot be read does not end the command, and is reported. */
+/**
+ * The last run according to the journals in a directory.
+ * A journal that cannot be read does not end the command, and is reported.
+ */
 export function lastRunOf(directory: string): LastRunSeen {
   try {
     const found = lastRun(directory);
     if (found === undefined) return { lastRun: null };
     const { startedAt, command = null, finished, unfinished, path } = found;
-    return { lastRun: { startedAt, command, result: finished?.result ?? null, stepsRun: finished?.stepsRun ?? null, unfinished, journal: path } };
+    return {
+      lastRun: {
+        startedAt,
+        command,
+        result: finished?.result ?? null,
+        stepsRun: finished?.stepsRun ?? null,
+        unfinished,
+        journal: path,
+      },
+    };
   } catch (error) {
     return { lastRun: null, lastRunUnread: unreadWords(directory, error) };
   }

@@ -18,15 +18,24 @@ describe('verifyCluster', () => {
     [4, 'looking at 4 machines and the cluster'],
   ])('says how many machines it looks at: %d', async (size, line) => {
     const lines: string[] = [];
-    const fleet = new Map(demoCluster.nodes.slice(0, size).map(({ name }) => [toHostId(name), readingHost(name, () => '')]));
-    await verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal, onProgress: (said) => lines.push(said) });
+    const fleet = new Map(
+      demoCluster.nodes.slice(0, size).map(({ name }) => [toHostId(name), readingHost(name, () => '')]),
+    );
+    await verifyCluster({
+      cluster: demoCluster,
+      fleet,
+      signal: new AbortController().signal,
+      onProgress: (said) => lines.push(said),
+    });
     expect(lines).toEqual([line]);
   });
 
   it('does not judge where there is no cluster, and says what makes one', async () => {
     const bare = encoded({ ...recorded('worker'), processes: '', etcddata: '' });
     const fleet = new Map(demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => bare)]));
-    await expect(verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal })).rejects.toMatchObject({
+    await expect(
+      verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal }),
+    ).rejects.toMatchObject({
       code: 'cluster-unreachable',
       message: expect.stringContaining('4 machines answered, and none runs a kubelet') as string,
       hint: expect.stringContaining('kubewright apply') as string,
@@ -51,9 +60,15 @@ describe('verifyCluster', () => {
         throw new AppError('host-unreachable', `${name} does not answer`);
       }),
     ]);
-    const report = await verifyCluster({ cluster: demoCluster, fleet: new Map(hosts), signal: new AbortController().signal });
+    const report = await verifyCluster({
+      cluster: demoCluster,
+      fleet: new Map(hosts),
+      signal: new AbortController().signal,
+    });
     expect(report).toMatchObject({ kind: 'Report', ok: false, findings: [] });
-    expect(new Set(report.unknown.map(({ node }) => node))).toEqual(new Set(['cp-1', 'cp-2', 'cp-3', 'w-1', undefined]));
+    expect(new Set(report.unknown.map(({ node }) => node))).toEqual(
+      new Set(['cp-1', 'cp-2', 'cp-3', 'w-1', undefined]),
+    );
   });
 });
 
@@ -62,17 +77,24 @@ describe('verifyCluster while a control plane is away', () => {
     const giveUp: (() => void)[] = [];
     const away: Host = {
       ...readingHost('cp-1', () => ''),
-      read: () => new Promise((_, reject) => giveUp.push(() => reject(new AppError('host-unreachable', 'cp-1 did not answer in time')))),
+      read: () =>
+        new Promise((_, reject) =>
+          giveUp.push(() => reject(new AppError('host-unreachable', 'cp-1 did not answer in time'))),
+        ),
     };
     const answering = (name: string, readyz: string): Host => ({
-      ...readingHost(name, (script) => (script === readinessScript(undefined) ? readyz : encoded(recorded('control-plane')))),
+      ...readingHost(name, (script) =>
+        script === readinessScript(undefined) ? readyz : encoded(recorded('control-plane')),
+      ),
       run: async function* () {
         for (const end of giveUp) end();
         yield { type: 'slot.provided', slot: 'inside', bytes: Buffer.from(encodeAnswer(podViewWell)) };
         yield await Promise.resolve({ type: 'exited' as const, exitCode: 0 });
       },
     });
-    const fleet = new Map([away, answering('cp-2', 'no'), answering('cp-3', 'ok')].map((host) => [toHostId(host.target.name), host]));
+    const fleet = new Map(
+      [away, answering('cp-2', 'no'), answering('cp-3', 'ok')].map((host) => [toHostId(host.target.name), host]),
+    );
     const { unknown } = await verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal });
     expect(unknown).toContainEqual(expect.objectContaining({ node: 'cp-1', why: 'cp-1 did not answer in time' }));
     expect(unknown.map(({ what }) => what)).not.toContain('the cluster as pods see it');
@@ -99,13 +121,19 @@ it('starts pods from an image of the release that runs, though the file has the 
 });
 
 describe('observeInside', () => {
-  const ask = { image: 'agnhost:1', dnsDomain: 'cluster.local', nodesWithMetrics: 2, patience: { seconds: 60, secondsUnready: 15 } };
+  const ask = {
+    image: 'agnhost:1',
+    dnsDomain: 'cluster.local',
+    nodesWithMetrics: 2,
+    patience: { seconds: 60, secondsUnready: 15 },
+  };
 
   function running(events: (request: RunRequest) => AsyncIterable<HostRunEvent>): Host {
     return { ...readingHost('cp-1', () => ''), run: (request) => events(request) };
   }
 
-  const observe = (host: Host, lines: string[] = []) => observePodView(host, ask, new AbortController().signal, (line) => lines.push(line));
+  const observe = (host: Host, lines: string[] = []) =>
+    observePodView(host, ask, new AbortController().signal, (line) => lines.push(line));
 
   it('gives the answer of the slot, and lines meanwhile', async () => {
     const lines: string[] = [];
@@ -116,7 +144,10 @@ describe('observeInside', () => {
       yield { type: 'slot.provided', slot: 'inside', bytes: Buffer.from(encodeAnswer(podViewWell)) };
       yield await Promise.resolve({ type: 'exited' as const, exitCode: 0 });
     });
-    expect(await observe(host, lines)).toMatchObject({ state: 'known', value: { metrics: { value: { nodes: ['cp-1', 'w-1'] } } } });
+    expect(await observe(host, lines)).toMatchObject({
+      state: 'known',
+      value: { metrics: { value: { nodes: ['cp-1', 'w-1'] } } },
+    });
     expect(lines).toEqual(['asking']);
     expect(requests[0]).toMatchObject({ mode: 'attached', stepId: 'verify' });
     expect([...requests[0]!.inputs.keys()]).toEqual(['namespace.json', 'probe.json']);
@@ -126,7 +157,10 @@ describe('observeInside', () => {
     const host = running(async function* () {
       yield await Promise.resolve({ type: 'exited' as const, exitCode: 1 });
     });
-    expect(await observe(host)).toEqual({ state: 'unknown', why: 'cp-1 could not run the checks from inside the cluster' });
+    expect(await observe(host)).toEqual({
+      state: 'unknown',
+      why: 'cp-1 could not run the checks from inside the cluster',
+    });
   });
 
   it.each([

@@ -1,24 +1,19 @@
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { ReportJson } from '../../contract/report.ts';
-import { reportJson } from '../../contract/report.ts';
+import { reportJson, type ReportJson } from '../../contract/report.ts';
 import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import type { PodViewPatience } from '../../facts/pod-view/await-probes.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
-import type { Cluster } from '../../model/cluster.ts';
-import { API_SERVER_PORT, roles } from '../../model/cluster.ts';
-import { unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
-import type { HostId } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { API_SERVER_PORT, roles, type Cluster } from '../../model/cluster.ts';
+import { unknown, type Fact } from '../../plan/fact.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
-import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
-import { controlPlanesOf, expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { controlPlanesOf, expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { rankOf } from '../../rules/verify/causes.ts';
 import { stoppedServices } from '../../rules/verify/service-stopped.ts';
 import { verifyFindings, verifyProbes } from '../../rules/verify/verify-rules.ts';
@@ -35,7 +30,10 @@ import { withAdvice } from '../look/unseen-fact.ts';
 import { nodeSettingsProbes } from '../../rules/verify/node-settings.ts';
 import { observeAddons } from './observe-addons.ts';
 
-/** Enough for an image that the node already has, and for two scrapes of metrics-server. Shorter if a node is not Ready, because it will have neither. */
+/**
+ * Enough for an image that the node already has, and for two scrapes of metrics-server.
+ * Shorter if a node is not Ready, because it will have neither.
+ */
 const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
 
 const NO_PODS = 'no probe pods were asked for';
@@ -44,7 +42,10 @@ const NO_PODS = 'no probe pods were asked for';
 interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods'>> {
   /** Nodes that cannot start containers. */
   readonly unable: ReadonlySet<string>;
-  /** Versions of the API servers. Until an upgrade is complete, the cluster file has another one, whose images the nodes may lack. */
+  /**
+   * Versions of the API servers. Until an upgrade is complete, the cluster file has another one,
+   * whose images the nodes may lack.
+   */
   readonly versions: ReadonlyMap<HostId, string>;
 }
 
@@ -55,33 +56,48 @@ export interface VerifyRequest {
   readonly signal: AbortSignal;
   /** Receives one line per activity. */
   readonly onProgress?: (line: string) => void;
-  /** Default: true. Without probe pods, nothing changes in the cluster, and the report lacks the checks that need them. */
+  /**
+   * Default: true. Without probe pods, nothing changes in the cluster, and the report lacks the checks that need them.
+   */
   readonly withPods?: boolean;
 }
 
 /**
- * Compares the cluster with the cluster file: on every host, through the API of a healthy control plane, and from inside the cluster. Uses nothing that a
- * planner made. Throws `cluster-unreachable` if no machine that answers is in a cluster. Throws `locked` while another run holds the control plane that is
- * asked. Throws `interrupted` on abort.
+ * Compares the cluster with the cluster file: on every host, through the API of a healthy control plane, and from
+ * inside the cluster. Uses nothing that a planner made. Throws `cluster-unreachable` if no machine that answers is in a
+ * cluster. Throws `locked` while another run holds the control plane that is asked. Throws `interrupted` on abort.
  */
-export async function verifyCluster({ cluster, fleet, signal, onProgress = () => undefined, withPods = true }: VerifyRequest): Promise<ReportJson> {
+export async function verifyCluster({
+  cluster,
+  fleet,
+  signal,
+  onProgress = () => undefined,
+  withPods = true,
+}: VerifyRequest): Promise<ReportJson> {
   const expected = expectedOf(cluster);
   onProgress(`looking at ${count(fleet.size, 'machine')} and the cluster`);
-  const targets = { endpointHost: expected.endpoint.host, apiPort: API_SERVER_PORT, controlPlanes: controlPlanesOf(expected) };
+  const targets = {
+    endpointHost: expected.endpoint.host,
+    apiPort: API_SERVER_PORT,
+    controlPlanes: controlPlanesOf(expected),
+  };
   const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected)];
   const controlPlanes = controlPlaneIds(expected.nodes);
   const apiServers = new ChannelOf<HostId>();
   const unable = new Set<string>();
   const versions = new Map<HostId, string>();
   const onHost = (hostId: HostId, fact: Fact<HostFacts>): void => {
-    if (fact.state === 'known' && stoppedServices(fact.value).some((name) => name !== 'the API proxy')) unable.add(hostId);
+    if (fact.state === 'known' && stoppedServices(fact.value).some((name) => name !== 'the API proxy'))
+      unable.add(hostId);
     if (!controlPlanes.includes(hostId) || fact.state !== 'known' || !runsApiServer(fact.value)) return;
     versions.set(hostId, versionIn(fact.value));
     apiServers.push(hostId);
   };
   const request = { cluster, fleet, signal, onProgress, unable, versions };
   const [snapshot, reach, first] = await Promise.all([
-    observeFleet(fleet, probes, { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress }).finally(() => apiServers.end()),
+    observeFleet(fleet, probes, { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress }).finally(() =>
+      apiServers.end(),
+    ),
     observeReach(fleet, targets, signal),
     withPods ? observeFromPods(request, expected, apiServers) : undefined,
   ]);
@@ -89,17 +105,32 @@ export async function verifyCluster({ cluster, fleet, signal, onProgress = () =>
   const seen = nodesSeen(expected, snapshot.hosts);
   if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
-  const { findings, unknown: unseen } = verifyFindings({ ...addons, expected, parts: partListsOf(cluster, snapshot), snapshot, reach, podView, now: new Date() });
-  const inFleet = unseen.filter(({ node, why }) => why !== NO_PODS && (node === undefined || fleet.has(toHostId(node))));
+  const { findings, unknown: unseen } = verifyFindings({
+    ...addons,
+    expected,
+    parts: partListsOf(cluster, snapshot),
+    snapshot,
+    reach,
+    podView,
+    now: new Date(),
+  });
+  const inFleet = unseen.filter(
+    ({ node, why }) => why !== NO_PODS && (node === undefined || fleet.has(toHostId(node))),
+  );
   return reportJson(findings, withAdvice(inFleet, snapshot.hosts), rankOf);
 }
 
-async function addonFacts({ cluster, fleet, signal, onProgress }: PodsRequest, snapshot: Snapshot, withPods: boolean): ReturnType<typeof observeAddons> {
+async function addonFacts(
+  { cluster, fleet, signal, onProgress }: PodsRequest,
+  snapshot: Snapshot,
+  withPods: boolean,
+): ReturnType<typeof observeAddons> {
   if (cluster.addonEntries === undefined) return {};
   if (snapshot.cluster.state !== 'known') return { addons: snapshot.cluster };
   const seen = snapshot.cluster.value;
   const [host, release] = [fleet.get(seen.via), presumedRelease(plainVersion(seen.version))];
-  if (host === undefined || release === undefined) return { addons: unknown(`the catalogue has no images for Kubernetes ${seen.version}`) };
+  if (host === undefined || release === undefined)
+    return { addons: unknown(`the catalogue has no images for Kubernetes ${seen.version}`) };
   onProgress('checking the add-ons');
   return observeAddons({ cluster, host, records: seen.addonRecords ?? {}, signal }, release, withPods);
 }
@@ -119,7 +150,8 @@ async function fromTrusted(
 /** All machines that answered. Undefined if a control plane did not answer, because it may have a cluster. */
 function nodesSeen(expected: ExpectedCluster, hosts: Snapshot['hosts']): readonly HostFacts[] | undefined {
   const factOf = (name: string): Fact<HostFacts> | undefined => hosts[toHostId(name)];
-  if (expected.nodes.some(({ name, role }) => role === 'control-plane' && factOf(name)?.state !== 'known')) return undefined;
+  if (expected.nodes.some(({ name, role }) => role === 'control-plane' && factOf(name)?.state !== 'known'))
+    return undefined;
   return expected.nodes.flatMap(({ name }) => {
     const fact = factOf(name);
     return fact?.state === 'known' ? [fact.value] : [];
@@ -134,9 +166,15 @@ function holdsMember({ hasEtcdData, processes }: HostFacts): boolean {
 }
 
 function noCluster(reached: number): AppError {
-  return new AppError('cluster-unreachable', `there is no cluster to verify: ${count(reached, 'machine')} answered, and none runs a kubelet or has data of etcd`, {
-    hint: 'create the cluster with kubewright apply. If it already exists, check the machines with systemctl status kubelet',
-  });
+  return new AppError(
+    'cluster-unreachable',
+    `there is no cluster to verify: ${count(reached, 'machine')} answered, and none runs a kubelet or has data of etcd`,
+    {
+      hint:
+        'create the cluster with kubewright apply. ' +
+        'If it already exists, check the machines with systemctl status kubelet',
+    },
+  );
 }
 
 /** The version in the manifest of the API server. Empty if it has none. */
@@ -151,20 +189,39 @@ interface PodsSeen {
   readonly fact: Fact<PodViewFacts>;
 }
 
-/** Uses the first of these control planes whose API server is ready. It does not wait until all machines have answered. */
+/**
+ * Uses the first of these control planes whose API server is ready. It does not wait until all machines have answered.
+ */
 async function observeFromPods(
   { cluster, fleet, signal, onProgress, unable, versions }: PodsRequest,
   { nodes }: ExpectedCluster,
   apiServers: AsyncIterable<HostId> | Iterable<HostId>,
 ): Promise<PodsSeen> {
   const { dnsDomain, ipv6 } = cluster.wide.network;
-  const ask = { dnsDomain, isDualStack: ipv6 !== undefined, nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0, patience: PATIENCE };
+  const ask = {
+    dnsDomain,
+    isDualStack: ipv6 !== undefined,
+    nodesWithMetrics: partListsOf(cluster).hasMetrics ? nodes.length : 0,
+    patience: PATIENCE,
+  };
   for await (const hostId of apiServers) {
     const host = fleet.get(hostId);
     if (host === undefined || (await readinessOf(host, undefined, signal)) !== 'ready') continue;
     const release = presumedRelease(versions.get(hostId) ?? '') ?? presumedRelease(cluster.wide.kubernetesVersion);
-    if (release === undefined) return { via: hostId, fact: unknown(`the catalogue has no probe image for Kubernetes ${cluster.wide.kubernetesVersion}`) };
-    return { via: hostId, fact: await observePodView(host, { ...ask, image: release.images.agnhost, unable: [...unable] }, signal, onProgress) };
+    if (release === undefined)
+      return {
+        via: hostId,
+        fact: unknown(`the catalogue has no probe image for Kubernetes ${cluster.wide.kubernetesVersion}`),
+      };
+    return {
+      via: hostId,
+      fact: await observePodView(
+        host,
+        { ...ask, image: release.images.agnhost, unable: [...unable] },
+        signal,
+        onProgress,
+      ),
+    };
   }
   return { fact: unknown('no reachable API server is ready') };
 }

@@ -31,7 +31,10 @@ function write(): string {
 
 it('keeps records in order, but no progress of transfers, readable by its owner alone', () => {
   const path = write();
-  expect(readJournal(path)).toEqual({ events: events.filter((event) => event.type !== 'transfer.progressed'), isTorn: false });
+  expect(readJournal(path)).toEqual({
+    events: events.filter((event) => event.type !== 'transfer.progressed'),
+    isTorn: false,
+  });
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(statSync(directory).mode & 0o777).toBe(0o700);
   expect(listJournals(directory)).toEqual([path]);
@@ -40,7 +43,10 @@ it('keeps records in order, but no progress of transfers, readable by its owner 
 it.each(['{"seq":6,"ti', '{"seq":6}\n', '\0\0\0\0'])('drops a torn end %j', (end) => {
   const path = write();
   appendFileSync(path, end);
-  expect(readJournal(path)).toEqual({ events: events.filter((event) => event.type !== 'transfer.progressed'), isTorn: true });
+  expect(readJournal(path)).toEqual({
+    events: events.filter((event) => event.type !== 'transfer.progressed'),
+    isTorn: true,
+  });
 });
 
 it('never writes over a journal', () => {
@@ -55,7 +61,17 @@ it('has no journals where there is no directory', () => {
 it('names what a dead run left unfinished', () => {
   expect(suspectsIn(events)).toEqual([{ step: 'cp-2/join', node: 'cp-2' }]);
   expect(hasFinished(events)).toBe(false);
-  const left: RunEvent = { seq: 6, time: '', type: 'step.failed', step: 'cp-2/join', title: 'Join', code: 'interrupted', message: '', hint: '', details: [] };
+  const left: RunEvent = {
+    seq: 6,
+    time: '',
+    type: 'step.failed',
+    step: 'cp-2/join',
+    title: 'Join',
+    code: 'interrupted',
+    message: '',
+    hint: '',
+    details: [],
+  };
   expect(suspectsIn([...events, left])).toHaveLength(1);
   expect(suspectsIn([...events, { ...left, code: 'step-failed' }])).toEqual([]);
 });

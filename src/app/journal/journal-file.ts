@@ -1,16 +1,16 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../engine/events.ts';
-import type { JournalContent } from '../../engine/journal.ts';
-import { decodeJournal, encodeRecord, isJournalled } from '../../engine/journal.ts';
+import { decodeJournal, encodeRecord, isJournalled, type JournalContent } from '../../engine/journal.ts';
 
 const PRIVATE_FILE = 0o600;
 const PRIVATE_DIRECTORY = 0o700;
 const EXTENSION = '.jsonl';
 
 /**
- * The journal of one run. Every record is in the file when `append` returns, so it survives a kill. Records about the run and its steps are on the disk then, too. Those about actions
- * are too many for that: while kubewright waits for the disk, all transfers stop.
+ * The journal of one run. Every record is in the file when `append` returns, so it survives a kill. Records about the
+ * run and its steps are on the disk then, too. Those about actions are too many for that: while kubewright waits for
+ * the disk, all transfers stop.
  */
 export interface JournalFile {
   readonly path: string;
@@ -18,7 +18,9 @@ export interface JournalFile {
   close(): void;
 }
 
-/** Creates the journal of a run, and the directory if it is missing. File names sort by time. Throws if the file exists. */
+/**
+ * Creates the journal of a run, and the directory if it is missing. File names sort by time. Throws if the file exists.
+ */
 export function openJournal(directory: string, run: { readonly startedAt: Date; readonly runId: string }): JournalFile {
   mkdirSync(directory, { recursive: true, mode: PRIVATE_DIRECTORY });
   const path = join(directory, `${run.startedAt.toISOString().replaceAll(':', '-')}-${run.runId}${EXTENSION}`);

@@ -70,9 +70,21 @@ describe('what the last run left', () => {
   });
 
   it.each([
-    [[begun], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was killed or still runs; started and not finished: cp-2/join on cp-2'],
-    [[], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was killed or still runs; no step was running'],
-    [[begun, left, over], 'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was stopped; started and not finished: cp-2/join on cp-2'],
+    [
+      [begun],
+      'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was killed or still runs; ' +
+        'started and not finished: cp-2/join on cp-2',
+    ],
+    [
+      [],
+      'the last run from this workstation, started 2026-01-01T00:00:00.000Z, ' +
+        'was killed or still runs; no step was running',
+    ],
+    [
+      [begun, left, over],
+      'the last run from this workstation, started 2026-01-01T00:00:00.000Z, was stopped; ' +
+        'started and not finished: cp-2/join on cp-2',
+    ],
   ])('is told of %j', (bodies, line) => {
     record(bodies);
     writeFileSync(join(directory, 'z-of-a-run-that-was-refused.jsonl'), '');
@@ -88,7 +100,9 @@ describe('what the last run left', () => {
   it('is not taken from an older journal where the last one is spoilt', () => {
     record([begun]);
     writeFileSync(join(directory, 'z.jsonl'), 'spoilt\n');
-    expect(leftByLastRun(directory)).toBe(`the journals in ${directory} cannot be read: the first record of z.jsonl is incomplete`);
+    expect(leftByLastRun(directory)).toBe(
+      `the journals in ${directory} cannot be read: the first record of z.jsonl is incomplete`,
+    );
     expect(() => lastRun(directory)).toThrow('the first record of z.jsonl is incomplete');
   });
 

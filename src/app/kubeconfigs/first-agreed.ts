@@ -1,6 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { certificateDigests, compareVotes } from '../../facts/decisions/authority-votes.ts';
-import type { AuthorityVote } from '../../facts/decisions/authority-votes.ts';
+import { certificateDigests, compareVotes, type AuthorityVote } from '../../facts/decisions/authority-votes.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 
 /** The answer of a control plane: its name, and the CA in base64. */
@@ -10,8 +9,8 @@ interface Answer {
 }
 
 /**
- * The first kubeconfig whose CA more than half of the control planes have. If there is none, the CA of most answers decides after all have answered. Throws
- * `refused` if the answers are tied, and an `AggregateError` if none came.
+ * The first kubeconfig whose CA more than half of the control planes have. If there is none, the CA of most answers
+ * decides after all have answered. Throws `refused` if the answers are tied, and an `AggregateError` if none came.
  */
 export function firstAgreed<A extends Answer>(asked: readonly Promise<A>[]): Promise<A> {
   const answers: A[] = [];
@@ -45,5 +44,7 @@ function agreedAmong<A extends Answer>(answers: readonly A[]): readonly A[] {
 }
 
 function disagreement(answers: readonly Answer[]): AppError {
-  return new AppError('refused', splitWords(compareVotes(votesOf(answers)).split), { hint: 'compare the CA with that of a worker, and find out who changed the one that differs' });
+  return new AppError('refused', splitWords(compareVotes(votesOf(answers)).split), {
+    hint: 'compare the CA with that of a worker, and find out who changed the one that differs',
+  });
 }

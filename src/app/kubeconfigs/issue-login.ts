@@ -2,8 +2,7 @@ import { X509Certificate, createPrivateKey, randomUUID } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Word } from '../../shell/quote.ts';
-import { quote } from '../../shell/quote.ts';
+import { quote, type Word } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { signingRequest } from './signing-request.ts';
 
@@ -24,28 +23,49 @@ interface IssuedLogin {
   readonly expires: Date;
 }
 
-/** Prints the certificate in base64, or why there is none. The request goes through the API, so the audit log shows who has issued which login. */
+/**
+ * Prints the certificate in base64, or why there is none.
+ * The request goes through the API, so the audit log shows who has issued which login.
+ */
 function issueShell(request: string, seconds: number, server: string): string {
   const name = `kubewright-login-${randomUUID()}`;
-  const spec = { request: Buffer.from(request).toString('base64'), signerName: 'kubernetes.io/kube-apiserver-client', expirationSeconds: seconds, usages: ['client auth'] };
-  const document = JSON.stringify({ apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata: { name }, spec });
-  const ask = (...words: readonly Word[]): string => kubectl('--server', server, timeFlag('--request-timeout', SIGNED_SECONDS), ...words);
+  const spec = {
+    request: Buffer.from(request).toString('base64'),
+    signerName: 'kubernetes.io/kube-apiserver-client',
+    expirationSeconds: seconds,
+    usages: ['client auth'],
+  };
+  const document = JSON.stringify({
+    apiVersion: 'certificates.k8s.io/v1',
+    kind: 'CertificateSigningRequest',
+    metadata: { name },
+    spec,
+  });
+  const ask = (...words: readonly Word[]): string =>
+    kubectl('--server', server, timeFlag('--request-timeout', SIGNED_SECONDS), ...words);
   return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
 {
   printf %s ${quote(document)} | ${ask('create', '--validate=false', '-f', '-')} > /dev/null &&
     ${ask('certificate', 'approve', name)} > /dev/null &&
-    ${ask('wait', `csr/${name}`, '--for=jsonpath={.status.certificate}', timeFlag('--timeout', SIGNED_SECONDS))} > /dev/null &&
+    ${ask('wait', `csr/${name}`, '--for=jsonpath={.status.certificate}', timeFlag('--timeout', SIGNED_SECONDS))} \
+> /dev/null &&
     ${ask('get', 'csr', name, '-o', 'jsonpath=certificate {.status.certificate}')}
 } 2>&1
 ${ask('delete', 'csr', name, '--wait=false')} > /dev/null 2>&1 || :`;
 }
 
 /** Lets the cluster sign a certificate for a new key. The key never leaves this process. Throws `remote-failed`. */
-export async function issueLogin(host: Pick<Host, 'read'>, server: string, { user, groups, seconds }: LoginWish, signal: AbortSignal): Promise<IssuedLogin> {
+export async function issueLogin(
+  host: Pick<Host, 'read'>,
+  server: string,
+  { user, groups, seconds }: LoginWish,
+  signal: AbortSignal,
+): Promise<IssuedLogin> {
   const { key, request } = signingRequest(user, groups);
   const answer = await host.read(issueShell(request, seconds, server), { signal, timeoutMs: TIMEOUT_MS });
   const certificate = certificateIn(answer);
-  if (certificate?.checkPrivateKey(createPrivateKey(key)) === true) return { certificate: certificate.toString(), key, expires: new Date(certificate.validTo) };
+  if (certificate?.checkPrivateKey(createPrivateKey(key)) === true)
+    return { certificate: certificate.toString(), key, expires: new Date(certificate.validTo) };
   throw new AppError('remote-failed', `the cluster has not signed a login for ${user}`, {
     details: answer
       .split('\n')

@@ -25,7 +25,10 @@ users:
 
 /** A host for each control plane with the given answers. Those without an answer are not ready. */
 function ask(answers: Readonly<Record<string, (script: string) => string>>) {
-  const hosts = demoCluster.nodes.map(({ name }): readonly [ReturnType<typeof toHostId>, Host] => [toHostId(name), readingHost(name, answers[name] ?? (() => ''))]);
+  const hosts = demoCluster.nodes.map(({ name }): readonly [ReturnType<typeof toHostId>, Host] => [
+    toHostId(name),
+    readingHost(name, answers[name] ?? (() => '')),
+  ]);
   return adminKubeconfig({ cluster: demoCluster, fleet: new Map(hosts), signal: new AbortController().signal });
 }
 
@@ -40,7 +43,16 @@ describe('adminKubeconfig', () => {
     expect(parse(text)).toEqual({
       apiVersion: 'v1',
       kind: 'Config',
-      clusters: [{ name: 'demo', cluster: { server: 'https://10.0.0.12:6443', 'tls-server-name': 'api.demo.kubewright.internal', 'certificate-authority-data': 'Y2E=' } }],
+      clusters: [
+        {
+          name: 'demo',
+          cluster: {
+            server: 'https://10.0.0.12:6443',
+            'tls-server-name': 'api.demo.kubewright.internal',
+            'certificate-authority-data': 'Y2E=',
+          },
+        },
+      ],
       users: [{ name: 'demo-admin', user: { 'client-certificate-data': 'Y2VydA==', 'client-key-data': KEY } }],
       contexts: [{ name: 'demo', context: { cluster: 'demo', user: 'demo-admin' } }],
       'current-context': 'demo',
@@ -48,13 +60,28 @@ describe('adminKubeconfig', () => {
   });
 
   it('names the address for people once the certificate has it, or a control plane on request', async () => {
-    const cluster = clusterOf({ ...plainEntry, endpoint: { virtualAddress: '10.0.0.100', external: 'k8s.example.com:443' } });
+    const cluster = clusterOf({
+      ...plainEntry,
+      endpoint: { virtualAddress: '10.0.0.100', external: 'k8s.example.com:443' },
+    });
     const from = (answer: string, isDirect = false) =>
-      adminKubeconfig({ cluster, fleet: new Map([[toHostId('cp-1'), readingHost('cp-1', () => answer)]]), signal: new AbortController().signal, isDirect });
-    const [shared, direct] = [(await from(`${ADMIN_CONF}\n# certified\n`)).entries, (await from(ADMIN_CONF, true)).entries];
-    expect([shared, direct].map((entries) => entries.cluster.server)).toEqual(['https://k8s.example.com:443', 'https://10.0.0.11:6443']);
+      adminKubeconfig({
+        cluster,
+        fleet: new Map([[toHostId('cp-1'), readingHost('cp-1', () => answer)]]),
+        signal: new AbortController().signal,
+        isDirect,
+      });
+    const [shared, direct] = [
+      (await from(`${ADMIN_CONF}\n# certified\n`)).entries,
+      (await from(ADMIN_CONF, true)).entries,
+    ];
+    expect([shared, direct].map((entries) => entries.cluster.server)).toEqual([
+      'https://k8s.example.com:443',
+      'https://10.0.0.11:6443',
+    ]);
     await expect(from(ADMIN_CONF)).rejects.toMatchObject({ code: 'refused' });
-    const merge = (text: string, entries: typeof shared): string => mergedKubeconfig(text, entries, { path: 'config', context: 'demo' }).text;
+    const merge = (text: string, entries: typeof shared): string =>
+      mergedKubeconfig(text, entries, { path: 'config', context: 'demo' }).text;
     const merged = merge(merge('', direct), shared);
     expect(parse(merged)).toHaveProperty('clusters', [{ name: 'demo', cluster: shared.cluster }]);
     expect(merge(merged, shared)).toBe(merged);
@@ -77,7 +104,10 @@ describe('adminKubeconfig', () => {
   it('takes the CA of most control planes, and none where one stands against one', async () => {
     const evil = (): string => ADMIN_CONF.replace('Y2E=', 'ZXZpbA==');
     expect((await ask({ 'cp-1': evil, 'cp-2': () => ADMIN_CONF, 'cp-3': () => ADMIN_CONF })).node).not.toBe('cp-1');
-    await expect(ask({ 'cp-1': evil, 'cp-2': () => ADMIN_CONF })).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('cp-1 against cp-2') as string });
+    await expect(ask({ 'cp-1': evil, 'cp-2': () => ADMIN_CONF })).rejects.toMatchObject({
+      code: 'refused',
+      message: expect.stringContaining('cp-1 against cp-2') as string,
+    });
   });
 
   it('says why none serves', () =>
@@ -107,7 +137,10 @@ describe('checkKubeconfigPath', () => {
   });
 
   it.each(['/nowhere/at/all/config', '/dev/null/config', tmpdir()])('refuses %s', (path) =>
-    expect(checkKubeconfigPath(path)).rejects.toMatchObject({ code: 'local-file', message: expect.stringContaining(path) as string }),
+    expect(checkKubeconfigPath(path)).rejects.toMatchObject({
+      code: 'local-file',
+      message: expect.stringContaining(path) as string,
+    }),
   );
 });
 
@@ -125,6 +158,7 @@ describe('writeKubeconfig', () => {
   it('tells where it could not write', () =>
     expect(writeKubeconfig('/nowhere/at/all/config', 'x')).rejects.toMatchObject({
       code: 'local-file',
-      message: 'the kubeconfig cannot be written to /nowhere/at/all/config: the directory /nowhere/at/all does not exist',
+      message:
+        'the kubeconfig cannot be written to /nowhere/at/all/config: the directory /nowhere/at/all does not exist',
     }));
 });

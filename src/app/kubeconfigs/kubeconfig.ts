@@ -5,8 +5,7 @@ import { parse, stringify } from 'yaml';
 import { AppError } from '../../errors/app-error.ts';
 import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import type { Host } from '../../hosts/host.ts';
-import type { Cluster, ClusterNode } from '../../model/cluster.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
+import { API_SERVER_PORT, type Cluster, type ClusterNode } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
@@ -16,8 +15,7 @@ import type { Fleet } from '../fleet/fleet.ts';
 import { adviceOf } from '../look/unseen-fact.ts';
 import { firstAgreed } from './first-agreed.ts';
 import { writeWhole } from '../files/write-whole.ts';
-import type { LoginWish } from './issue-login.ts';
-import { issueLogin } from './issue-login.ts';
+import { issueLogin, type LoginWish } from './issue-login.ts';
 
 const TIMEOUT_MS = 20_000;
 const PRIVATE_MODE = 0o600;
@@ -45,7 +43,10 @@ export interface KubeconfigEntries {
   readonly name: string;
   /** The login is not the administrator's. */
   readonly isIssued?: true;
-  /** It has `tls-server-name` if `server` is one control plane, and `extensions` otherwise. Both contain the name of the cluster's endpoint. */
+  /**
+   * It has `tls-server-name` if `server` is one control plane, and `extensions` otherwise.
+   * Both contain the name of the cluster's endpoint.
+   */
   readonly cluster: Readonly<Record<'server' | 'certificate-authority-data', string>> & {
     readonly 'tls-server-name'?: string;
     readonly extensions?: readonly { readonly name: string; readonly extension: { readonly endpoint: string } }[];
@@ -56,26 +57,41 @@ export interface KubeconfigEntries {
 /** The fields of kubeadm's admin.conf that kubewright reads. */
 interface Kubeconfig {
   readonly clusters?: readonly { readonly cluster?: { readonly 'certificate-authority-data'?: string } }[];
-  readonly users?: readonly { readonly user?: { readonly 'client-certificate-data'?: string; readonly 'client-key-data'?: string } }[];
+  readonly users?: readonly {
+    readonly user?: { readonly 'client-certificate-data'?: string; readonly 'client-key-data'?: string };
+  }[];
 }
 
 /**
- * An administrator's kubeconfig that works from outside the cluster. It contains the external name, else the virtual address, else that of a healthy control plane. Throws `cluster-unreachable`, or
- * `refused` if the control planes have different CAs without a majority.
+ * An administrator's kubeconfig that works from outside the cluster. It contains the external name, else the virtual
+ * address, else that of a healthy control plane.
+ * Throws `cluster-unreachable`, or `refused` if the control planes have different CAs without a majority.
  */
-export async function adminKubeconfig({ cluster, fleet, signal, isDirect = false }: KubeconfigRequest): Promise<AdminKubeconfig> {
+export async function adminKubeconfig({
+  cluster,
+  fleet,
+  signal,
+  isDirect = false,
+}: KubeconfigRequest): Promise<AdminKubeconfig> {
   const shared = isDirect ? undefined : sharedAddressOf(cluster);
   const candidates = cluster.nodes.filter(({ role }) => role === 'control-plane');
   const enough = new AbortController();
   const each = AbortSignal.any([signal, enough.signal]);
   try {
-    const found = await firstAgreed(candidates.map((node) => kubeconfigThrough(node, { cluster, shared }, fleet.get(toHostId(node.name)), each)));
+    const found = await firstAgreed(
+      candidates.map((node) => kubeconfigThrough(node, { cluster, shared }, fleet.get(toHostId(node.name)), each)),
+    );
     if (shared === undefined || found.isCertified) return found;
-    throw new AppError('refused', `the certificate of the API server on ${found.node} does not contain ${shared.host} yet`, {
-      hint: 'run kubewright apply. With --direct, the kubeconfig has the address of a control plane',
-    });
+    throw new AppError(
+      'refused',
+      `the certificate of the API server on ${found.node} does not contain ${shared.host} yet`,
+      {
+        hint: 'run kubewright apply. With --direct, the kubeconfig has the address of a control plane',
+      },
+    );
   } catch (error) {
-    if (signal.aborted) throw new AppError('interrupted', 'interrupted while looking for a healthy control plane', { retry: 'safe' });
+    if (signal.aborted)
+      throw new AppError('interrupted', 'interrupted while looking for a healthy control plane', { retry: 'safe' });
     if (error instanceof AggregateError) noneHealthy(candidates, error);
     throw error;
   } finally {
@@ -84,11 +100,18 @@ export async function adminKubeconfig({ cluster, fleet, signal, isDirect = false
 }
 
 /** The same cluster with a new login for a user. Throws `remote-failed`. */
-export async function withLogin(admin: AdminKubeconfig, wish: LoginWish, { cluster, fleet, signal }: KubeconfigRequest): Promise<AdminKubeconfig & { readonly expires: Date }> {
+export async function withLogin(
+  admin: AdminKubeconfig,
+  wish: LoginWish,
+  { cluster, fleet, signal }: KubeconfigRequest,
+): Promise<AdminKubeconfig & { readonly expires: Date }> {
   const [node, host] = [cluster.nodes.find(({ name }) => name === admin.node), fleet.get(toHostId(admin.node))];
   if (node === undefined || host === undefined) throw new Error(`${admin.node} is not in the fleet`);
   const { certificate, key, expires } = await issueLogin(host, ownServerOf(node), wish, signal);
-  const user = { 'client-certificate-data': Buffer.from(certificate).toString('base64'), 'client-key-data': Buffer.from(key).toString('base64') };
+  const user = {
+    'client-certificate-data': Buffer.from(certificate).toString('base64'),
+    'client-key-data': Buffer.from(key).toString('base64'),
+  };
   const entries = { ...admin.entries, name: `${wish.user}@${admin.entries.name}`, isIssued: true, user } as const;
   return { node: admin.node, through: admin.through, entries, text: kubeconfigOf(entries), expires };
 }
@@ -104,13 +127,22 @@ function sharedAddressOf({ wide: { external, virtualAddress } }: Cluster): Share
 
 const ownServerOf = ({ name, address }: ClusterNode): string => `https://${address.openFor(name)}:${API_SERVER_PORT}`;
 
-/** Throws `cluster-unreachable` if no control plane is healthy. Passes on defects, and errors about programs that the workstation lacks. */
+/**
+ * Throws `cluster-unreachable` if no control plane is healthy.
+ * Passes on defects, and errors about programs that the workstation lacks.
+ */
 function noneHealthy(candidates: readonly ClusterNode[], { errors }: AggregateError): never {
   const causes: readonly unknown[] = errors;
-  const defect = causes.find((cause): cause is Error => cause instanceof Error && (!(cause instanceof AppError) || cause.code === 'program-missing'));
+  const defect = causes.find(
+    (cause): cause is Error =>
+      cause instanceof Error && (!(cause instanceof AppError) || cause.code === 'program-missing'),
+  );
   if (defect !== undefined) throw defect;
   const words = `no API server is ready on the control planes ${candidates.map(({ name }) => name).join(', ')}`;
-  throw new AppError('cluster-unreachable', words, { retry: 'safe', details: causes.flatMap((cause) => linesAbout(cause as AppError)) });
+  throw new AppError('cluster-unreachable', words, {
+    retry: 'safe',
+    details: causes.flatMap((cause) => linesAbout(cause as AppError)),
+  });
 }
 
 /** Lines about one of several control planes. */
@@ -137,23 +169,46 @@ async function kubeconfigThrough(
   const server = ownServerOf(node);
   const endpoint = cluster.wide.endpoint.host;
   const answer = await host.read(healthyAdminConf(server, endpoint, shared?.host), { signal, timeoutMs: TIMEOUT_MS });
-  if (answer.trim() === '') throw new AppError('cluster-unreachable', `the API server of ${node.name} is not ready at ${server}`, { retry: 'safe' });
+  if (answer.trim() === '')
+    throw new AppError('cluster-unreachable', `the API server of ${node.name} is not ready at ${server}`, {
+      retry: 'safe',
+    });
   const place = shared && `${shared.host.includes(':') ? `[${shared.host}]` : shared.host}:${shared.port}`;
   // A load balancer may choose its servers by the name that the client asks for.
-  const reach = place === undefined ? { server, 'tls-server-name': endpoint } : { server: `https://${place}`, extensions: [{ name: 'kubewright', extension: { endpoint } }] };
+  const reach =
+    place === undefined
+      ? { server, 'tls-server-name': endpoint }
+      : { server: `https://${place}`, extensions: [{ name: 'kubewright', extension: { endpoint } }] };
   const entries = entriesOf(answer, cluster, node.name, reach);
-  return { node: node.name, through: place ?? node.name, entries, text: kubeconfigOf(entries), isCertified: answer.trimEnd().endsWith(CERTIFIED) };
+  return {
+    node: node.name,
+    through: place ?? node.name,
+    entries,
+    text: kubeconfigOf(entries),
+    isCertified: answer.trimEnd().endsWith(CERTIFIED),
+  };
 }
 
-/** Prints admin.conf if the API server answers at exactly this address. The content is never in an argument or another file. */
+/**
+ * Prints admin.conf if the API server answers at exactly this address.
+ * The content is never in an argument or another file.
+ */
 function healthyAdminConf(server: string, endpointHost: string, sharedHost: string | undefined): string {
-  const check = (name: string): string => kubectl('--server', server, '--tls-server-name', name, timeFlag('--request-timeout', 5), 'get', '--raw', '/readyz');
-  const certified = sharedHost === undefined ? '' : ` if ${check(sharedHost)} >/dev/null 2>&1; then printf '\\n%s\\n' ${quote(CERTIFIED)}; fi;`;
+  const check = (name: string): string =>
+    kubectl('--server', server, '--tls-server-name', name, timeFlag('--request-timeout', 5), 'get', '--raw', '/readyz');
+  const certified =
+    sharedHost === undefined
+      ? ''
+      : ` if ${check(sharedHost)} >/dev/null 2>&1; then printf '\\n%s\\n' ${quote(CERTIFIED)}; fi;`;
   return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
-if [ -f ${quote(ADMIN_CONF)} ] && ${check(endpointHost)} >/dev/null 2>&1; then cat ${quote(ADMIN_CONF)};${certified} fi`;
+if [ -f ${quote(ADMIN_CONF)} ] && ${check(endpointHost)} >/dev/null 2>&1; then \
+cat ${quote(ADMIN_CONF)};${certified} fi`;
 }
 
-/** Treats text that cannot be parsed as empty. The parser's error would show text around the problem, which may contain keys. */
+/**
+ * Treats text that cannot be parsed as empty. The parser's error would show text around the problem,
+ * which may contain keys.
+ */
 function parseKubeconfig(text: string): Kubeconfig {
   try {
     return (parse(text) as Kubeconfig | null) ?? {};
@@ -163,16 +218,25 @@ function parseKubeconfig(text: string): Kubeconfig {
 }
 
 /** The credentials of admin.conf, with the way to the API and the cluster's name. */
-function entriesOf(adminConf: string, cluster: Cluster, node: string, reach: Omit<KubeconfigEntries['cluster'], 'certificate-authority-data'>): KubeconfigEntries {
+function entriesOf(
+  adminConf: string,
+  cluster: Cluster,
+  node: string,
+  reach: Omit<KubeconfigEntries['cluster'], 'certificate-authority-data'>,
+): KubeconfigEntries {
   const { clusters, users } = parseKubeconfig(adminConf);
   const ca = clusters?.[0]?.cluster?.['certificate-authority-data'];
   const user = users?.[0]?.user;
   const certificate = user?.['client-certificate-data'];
   const key = user?.['client-key-data'];
   if (ca === undefined || certificate === undefined || key === undefined)
-    throw new AppError('cluster-unreachable', `${ADMIN_CONF} on ${node} lacks the CA or the administrator's certificate`, {
-      hint: 'compare the file with that of another control plane',
-    });
+    throw new AppError(
+      'cluster-unreachable',
+      `${ADMIN_CONF} on ${node} lacks the CA or the administrator's certificate`,
+      {
+        hint: 'compare the file with that of another control plane',
+      },
+    );
   return {
     name: cluster.wide.name,
     cluster: { ...reach, 'certificate-authority-data': ca },

@@ -6,7 +6,11 @@ import { mergeKubeconfig, ownKubeconfigPath } from './merge-kubeconfig.ts';
 
 const entries = {
   name: 'demo',
-  cluster: { server: 'https://10.0.0.12:6443', 'tls-server-name': 'api.demo.kubewright.internal', 'certificate-authority-data': 'Y2E=' },
+  cluster: {
+    server: 'https://10.0.0.12:6443',
+    'tls-server-name': 'api.demo.kubewright.internal',
+    'certificate-authority-data': 'Y2E=',
+  },
   user: { 'client-certificate-data': 'Y2VydA==', 'client-key-data': 'a2V5' },
 };
 
@@ -21,7 +25,12 @@ const modeOf = async (path: string): Promise<number> => (await stat(path)).mode 
 describe('mergeKubeconfig', () => {
   it('makes the file and its directory, for their owner alone', async () => {
     const path = join(directory, '.kube', 'config');
-    expect(await mergeKubeconfig(entries, { path })).toEqual({ path, context: 'demo', backup: undefined, currentContext: 'demo' });
+    expect(await mergeKubeconfig(entries, { path })).toEqual({
+      path,
+      context: 'demo',
+      backup: undefined,
+      currentContext: 'demo',
+    });
     expect([await modeOf(path), await modeOf(join(directory, '.kube'))]).toEqual([0o600, 0o700]);
   });
 
@@ -48,20 +57,26 @@ describe('mergeKubeconfig', () => {
     expect((await readdir(directory)).sort()).toEqual(names);
   });
 
-  it.each(['first', 'second'])('changes nothing about where kubectl goes, though only the other file names a current context: the %s is written', async (written) => {
-    const [first, second] = [join(directory, 'first'), join(directory, 'second')];
-    await writeFile(join(directory, written), '');
-    await writeFile(join(directory, written === 'first' ? 'second' : 'first'), 'current-context: work\n');
-    const env = { KUBECONFIG: `${first}:${second}` };
-    const path = join(directory, written);
-    expect(await mergeKubeconfig(entries, { path }, env)).toMatchObject({ path, currentContext: 'work' });
-    expect(await readFile(path, 'utf8')).not.toContain('current-context');
-  });
+  it.each(['first', 'second'])(
+    'changes nothing about where kubectl goes, though only the other file names a current context: the %s is written',
+    async (written) => {
+      const [first, second] = [join(directory, 'first'), join(directory, 'second')];
+      await writeFile(join(directory, written), '');
+      await writeFile(join(directory, written === 'first' ? 'second' : 'first'), 'current-context: work\n');
+      const env = { KUBECONFIG: `${first}:${second}` };
+      const path = join(directory, written);
+      expect(await mergeKubeconfig(entries, { path }, env)).toMatchObject({ path, currentContext: 'work' });
+      expect(await readFile(path, 'utf8')).not.toContain('current-context');
+    },
+  );
 
   it('sets the current context where no file names one, and in a file that kubectl does not read with the others', async () => {
     await writeFile(join(directory, 'second'), '');
     const env = { KUBECONFIG: `${join(directory, 'first')}:${join(directory, 'second')}` };
-    expect(await mergeKubeconfig(entries, {}, env)).toMatchObject({ path: join(directory, 'second'), currentContext: 'demo' });
+    expect(await mergeKubeconfig(entries, {}, env)).toMatchObject({
+      path: join(directory, 'second'),
+      currentContext: 'demo',
+    });
     const alone = join(directory, 'alone');
     await mergeKubeconfig(entries, { path: alone, context: 'prod' }, env);
     expect(await readFile(alone, 'utf8')).toContain('current-context: prod\n');
@@ -90,7 +105,10 @@ describe('mergeKubeconfig', () => {
     await writeFile(path, 'kind: Pod\n');
     await expect(mergeKubeconfig(entries, { path })).rejects.toMatchObject({ code: 'refused' });
     await writeFile(`${path}.lock`, '');
-    await expect(mergeKubeconfig(entries, { path })).rejects.toMatchObject({ code: 'locked', hint: expect.stringContaining('config.lock') as string });
+    await expect(mergeKubeconfig(entries, { path })).rejects.toMatchObject({
+      code: 'locked',
+      hint: expect.stringContaining('config.lock') as string,
+    });
     expect(await readFile(path, 'utf8')).toBe('kind: Pod\n');
     expect((await readdir(directory)).sort()).toEqual(['config', 'config.lock']);
   });

@@ -29,8 +29,8 @@ export interface MergeResult {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * The file that kubectl writes to (client-go, clientcmd/config.go): the first existing file in `$KUBECONFIG`, else the last one there. Without `$KUBECONFIG`,
- * it is `~/.kube/config`.
+ * The file that kubectl writes to (client-go, clientcmd/config.go): the first existing file in `$KUBECONFIG`, else the
+ * last one there. Without `$KUBECONFIG`, it is `~/.kube/config`.
  */
 export async function ownKubeconfigPath(env: Environment): Promise<string> {
   const listed = listedKubeconfigs(env);
@@ -50,16 +50,24 @@ function isThere(path: string): Promise<boolean> {
 }
 
 /**
- * Adds a cluster's entries to the user's kubeconfig. Copies the file first, then replaces it atomically. Only its owner can read the result. Throws `refused`,
- * `locked` or `local-file`.
+ * Adds a cluster's entries to the user's kubeconfig. Copies the file first, then replaces it atomically.
+ * Only its owner can read the result. Throws `refused`, `locked` or `local-file`.
  */
-export async function mergeKubeconfig(entries: KubeconfigEntries, { path: wanted, context = entries.name }: MergeRequest, env: Environment = process.env): Promise<MergeResult> {
+export async function mergeKubeconfig(
+  entries: KubeconfigEntries,
+  { path: wanted, context = entries.name }: MergeRequest,
+  env: Environment = process.env,
+): Promise<MergeResult> {
   const named = wanted ?? (await ownKubeconfigPath(env));
   try {
     await mkdir(dirname(named), { recursive: true, mode: PRIVATE_DIRECTORY });
     // The lock and the copy belong next to the file itself, not next to a link.
     const path = await fileBehind(named);
-    return { path: named, context, ...(await withLock(path, () => mergeInto(entries, { path, context, together: readTogether(named, env) }))) };
+    return {
+      path: named,
+      context,
+      ...(await withLock(path, () => mergeInto(entries, { path, context, together: readTogether(named, env) }))),
+    };
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
     throw new AppError('local-file', `the kubeconfig ${named} cannot be merged: ${systemWords(cause)}`, {
@@ -81,7 +89,10 @@ interface Merging {
   readonly together: readonly string[];
 }
 
-async function mergeInto(entries: KubeconfigEntries, { path, context, together }: Merging): Promise<Pick<MergeResult, 'backup' | 'currentContext'>> {
+async function mergeInto(
+  entries: KubeconfigEntries,
+  { path, context, together }: Merging,
+): Promise<Pick<MergeResult, 'backup' | 'currentContext'>> {
   const before = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'ENOENT') return undefined;
     throw cause;
@@ -110,12 +121,18 @@ async function backUp(path: string, number = 1): Promise<string> {
   return backup;
 }
 
-/** Takes kubectl's own lock of the file (client-go, clientcmd/config.go): a file next to it that only one process can create. */
+/**
+ * Takes kubectl's own lock of the file (client-go, clientcmd/config.go):
+ * a file next to it that only one process can create.
+ */
 async function withLock<T>(path: string, change: () => Promise<T>): Promise<T> {
   const lock = `${path}.lock`;
   const held = await open(lock, 'wx').catch((cause: NodeJS.ErrnoException) => {
     if (cause.code !== 'EEXIST') throw cause;
-    throw new AppError('locked', `${lock} exists: another program writes ${path}`, { hint: `wait for it to finish. If no program writes the file, remove ${lock}`, cause });
+    throw new AppError('locked', `${lock} exists: another program writes ${path}`, {
+      hint: `wait for it to finish. If no program writes the file, remove ${lock}`,
+      cause,
+    });
   });
   try {
     await held.close();

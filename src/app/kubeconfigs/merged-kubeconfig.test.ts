@@ -7,7 +7,11 @@ import { mergedKubeconfig } from './merged-kubeconfig.ts';
 const KEY = 'c2VjcmV0LWtleQ==';
 const entries: KubeconfigEntries = {
   name: 'demo',
-  cluster: { server: 'https://10.0.0.12:6443', 'tls-server-name': 'api.demo.kubewright.internal', 'certificate-authority-data': 'Y2E=' },
+  cluster: {
+    server: 'https://10.0.0.12:6443',
+    'tls-server-name': 'api.demo.kubewright.internal',
+    'certificate-authority-data': 'Y2E=',
+  },
   user: { 'client-certificate-data': 'Y2VydA==', 'client-key-data': KEY },
 };
 
@@ -18,13 +22,15 @@ interface Config {
   readonly 'current-context': string;
 }
 
-const merge = (text: string, own = entries, context = own.name): string => mergedKubeconfig(text, own, { path: 'config', context }).text;
+const merge = (text: string, own = entries, context = own.name): string =>
+  mergedKubeconfig(text, own, { path: 'config', context }).text;
 const FOREIGN = `# mine
 apiVersion: v1
 kind: Config
 preferences: {}
 clusters:
-- cluster: {server: "https://work:6443", extensions: [{name: x, extension: {version: v1.30, port: 1.10}}]}   # the office
+- cluster: {server: "https://work:6443", \
+extensions: [{name: x, extension: {version: v1.30, port: 1.10}}]}   # the office
   name: work
 contexts:
 - context: {cluster: work, user: me, namespace: on}
@@ -55,7 +61,10 @@ describe('mergedKubeconfig', () => {
     const [before, after] = [parse(FOREIGN) as Config, parse(merged) as Config];
     expect(after.clusters).toEqual([...before.clusters, { name: 'demo', cluster: entries.cluster }]);
     expect(after.users).toEqual([...before.users, { name: 'demo-admin', user: entries.user }]);
-    expect(after.contexts).toEqual([...before.contexts, { name: 'demo', context: { cluster: 'demo', user: 'demo-admin' } }]);
+    expect(after.contexts).toEqual([
+      ...before.contexts,
+      { name: 'demo', context: { cluster: 'demo', user: 'demo-admin' } },
+    ]);
     expect(after['current-context']).toBe('work');
   });
 
@@ -72,7 +81,11 @@ describe('mergedKubeconfig', () => {
 
   it('renews what an earlier merge put there, and keeps the namespace that a person has chosen', () => {
     const once = merge(FOREIGN).replace('user: demo-admin', 'user: demo-admin\n      namespace: shop');
-    const moved = { ...entries, cluster: { ...entries.cluster, server: 'https://10.0.0.13:6443' }, user: { ...entries.user, 'client-key-data': 'bmV3' } };
+    const moved = {
+      ...entries,
+      cluster: { ...entries.cluster, server: 'https://10.0.0.13:6443' },
+      user: { ...entries.user, 'client-key-data': 'bmV3' },
+    };
     const after = parse(merge(once, moved)) as Config;
     expect(after.clusters).toHaveLength(2);
     expect(after).toMatchObject({
@@ -83,7 +96,9 @@ describe('mergedKubeconfig', () => {
   });
 
   it('takes another name for the entry', () => {
-    expect(parse(merge(FOREIGN, entries, 'prod'))).toMatchObject({ contexts: [{}, { name: 'prod', context: { cluster: 'prod', user: 'prod-admin' } }] });
+    expect(parse(merge(FOREIGN, entries, 'prod'))).toMatchObject({
+      contexts: [{}, { name: 'prod', context: { cluster: 'prod', user: 'prod-admin' } }],
+    });
   });
 
   it('refuses another cluster of this name, whose keys would be lost', () => {
@@ -92,13 +107,19 @@ describe('mergedKubeconfig', () => {
       expect.objectContaining({
         code: 'refused',
         message: 'config already has another cluster demo, with another CA; nothing was written',
-        hint: expect.stringMatching(/--context NAME.*delete-context demo, delete-cluster demo and delete-user demo-admin$/) as string,
+        hint: expect.stringMatching(
+          /--context NAME.*delete-context demo, delete-cluster demo and delete-user demo-admin$/,
+        ) as string,
       }) as Error,
     );
   });
 
   it('leaves the current context to the file that names one', () => {
-    const { text, currentContext } = mergedKubeconfig('', entries, { path: 'config', context: 'demo', current: 'work' });
+    const { text, currentContext } = mergedKubeconfig('', entries, {
+      path: 'config',
+      context: 'demo',
+      current: 'work',
+    });
     expect({ currentContext, written: parse(text) as unknown }).toEqual({
       currentContext: 'work',
       written: expect.not.objectContaining({ 'current-context': expect.anything() as unknown }),
@@ -121,26 +142,50 @@ describe('mergedKubeconfig', () => {
     ['user demo-admin', 'users: [{ name: demo-admin, user: { token: x } }]'],
     ['context demo', 'contexts: [{ name: demo, context: { cluster: work, user: me } }]'],
   ])('refuses to take the place of %s: %s', (what, text) => {
-    expect(() => merge(text)).toThrow(expect.objectContaining({ code: 'refused', message: expect.stringContaining(what) as string }) as Error);
+    expect(() => merge(text)).toThrow(
+      expect.objectContaining({ code: 'refused', message: expect.stringContaining(what) as string }) as Error,
+    );
   });
 
-  it.each([`users: [${KEY}`, '- a list', 'just words', 'kind: Pod', 'clusters: { name: x }', 'kind: Config\nkind: Config', `a: 1\n---\nusers: [${KEY}]`])(
-    'refuses what is no kubeconfig, and shows none of it: %j',
-    (text) => {
-      expect(() => merge(text)).toThrow(expect.objectContaining({ code: 'refused', message: expect.not.stringContaining(KEY) as string, details: [] }) as Error);
-    },
-  );
+  it.each([
+    `users: [${KEY}`,
+    '- a list',
+    'just words',
+    'kind: Pod',
+    'clusters: { name: x }',
+    'kind: Config\nkind: Config',
+    `a: 1\n---\nusers: [${KEY}]`,
+  ])('refuses what is no kubeconfig, and shows none of it: %j', (text) => {
+    expect(() => merge(text)).toThrow(
+      expect.objectContaining({
+        code: 'refused',
+        message: expect.not.stringContaining(KEY) as string,
+        details: [],
+      }) as Error,
+    );
+  });
 
   it('loses no entry of anybody, whatever is in the file', () => {
-    const name = fc.oneof(fc.constantFrom('on', '012', '1.10', 'null', '~', 'a: b', '# x', 'ü'), fc.string({ minLength: 1 })).filter((text) => !text.startsWith('demo'));
+    const name = fc
+      .oneof(fc.constantFrom('on', '012', '1.10', 'null', '~', 'a: b', '# x', 'ü'), fc.string({ minLength: 1 }))
+      .filter((text) => !text.startsWith('demo'));
     const list = (key: string) =>
-      fc.uniqueArray(fc.record({ name, [key]: fc.dictionary(name, fc.oneof(name, fc.boolean(), fc.constant({ nested: ['x'] }))) }), { selector: (entry) => entry.name });
-    const config = fc.record({ clusters: list('cluster'), users: list('user'), contexts: list('context'), preferences: fc.constant({}) });
+      fc.uniqueArray(
+        fc.record({ name, [key]: fc.dictionary(name, fc.oneof(name, fc.boolean(), fc.constant({ nested: ['x'] }))) }),
+        { selector: (entry) => entry.name },
+      );
+    const config = fc.record({
+      clusters: list('cluster'),
+      users: list('user'),
+      contexts: list('context'),
+      preferences: fc.constant({}),
+    });
     fc.assert(
       fc.property(config, fc.boolean(), (before, asJson) => {
         const text = asJson ? JSON.stringify(before) : stringify(before);
         const after = parse(merge(text)) as Config;
-        for (const key of ['clusters', 'users', 'contexts'] as const) expect(after[key].slice(0, -1)).toEqual((parse(text) as Config)[key]);
+        for (const key of ['clusters', 'users', 'contexts'] as const)
+          expect(after[key].slice(0, -1)).toEqual((parse(text) as Config)[key]);
       }),
     );
   });

@@ -14,13 +14,30 @@ const object = (hex: string): Buffer => der(OBJECT, Buffer.from(hex, 'hex'));
 const [COMMON_NAME, ORGANIZATION, ECDSA_WITH_SHA256] = [object('550403'), object('55040a'), object('2a8648ce3d040302')];
 const ZERO = Buffer.from([0]);
 
-/** A new key, and a request for its certificate (RFC 2986), both as PEM. Kubernetes reads the common name as the user, and the organizations as groups. */
-export function signingRequest(user: string, groups: readonly string[]): { readonly key: string; readonly request: string } {
+/**
+ * A new key, and a request for its certificate (RFC 2986), both as PEM.
+ * Kubernetes reads the common name as the user, and the organizations as groups.
+ */
+export function signingRequest(
+  user: string,
+  groups: readonly string[],
+): { readonly key: string; readonly request: string } {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const part = (type: Buffer, value: string): Buffer => der(SET, der(SEQUENCE, type, der(UTF8, Buffer.from(value))));
   const subject = der(SEQUENCE, ...groups.map((group) => part(ORGANIZATION, group)), part(COMMON_NAME, user));
-  const signed = der(SEQUENCE, der(INTEGER, ZERO), subject, publicKey.export({ type: 'spki', format: 'der' }), der(ATTRIBUTES));
-  const request = der(SEQUENCE, signed, der(SEQUENCE, ECDSA_WITH_SHA256), der(BIT_STRING, ZERO, sign('sha256', signed, privateKey)));
+  const signed = der(
+    SEQUENCE,
+    der(INTEGER, ZERO),
+    subject,
+    publicKey.export({ type: 'spki', format: 'der' }),
+    der(ATTRIBUTES),
+  );
+  const request = der(
+    SEQUENCE,
+    signed,
+    der(SEQUENCE, ECDSA_WITH_SHA256),
+    der(BIT_STRING, ZERO, sign('sha256', signed, privateKey)),
+  );
   const lines = request.toString('base64').match(/.{1,64}/g) ?? [];
   return {
     key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })),

@@ -1,5 +1,4 @@
-import type { LabListJson } from '../../contract/lab-list.ts';
-import { labListJson } from '../../contract/lab-list.ts';
+import { labListJson, type LabListJson } from '../../contract/lab-list.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { labClusterFile } from '../../lab/lab-cluster-file.ts';
 import { labCut } from '../../lab/lab-cut.ts';
@@ -12,10 +11,8 @@ import { labSave } from '../../lab/lab-save.ts';
 import { labSsh } from '../../lab/lab-ssh.ts';
 import { labStart } from '../../lab/lab-start.ts';
 import { labStop } from '../../lab/lab-stop.ts';
-import type { LabRequest } from '../../lab/lab-up.ts';
-import { labUp } from '../../lab/lab-up.ts';
-import type { LabMachine } from '../../lab/lab-machine.ts';
-import { findMachine } from '../../lab/lab-machine.ts';
+import { labUp, type LabRequest } from '../../lab/lab-up.ts';
+import { findMachine, type LabMachine } from '../../lab/lab-machine.ts';
 
 export type { LabSystem } from '../../lab/lab-systems.ts';
 
@@ -52,12 +49,17 @@ export async function clusterFileOfLab(name: string): Promise<string> {
   return labClusterFile(name);
 }
 
-/** Runs a shell or a command on a machine, in this terminal. Returns its exit code. Throws `refused` if the machine is stopped. */
+/**
+ * Runs a shell or a command on a machine, in this terminal. Returns its exit code.
+ * Throws `refused` if the machine is stopped.
+ */
 export async function sshToMachine(choice: MachineChoice, argv: readonly string[]): Promise<number> {
   const machine = await chosen(choice);
   if (machine.state === 'stopped') {
     const { lab, name } = machine;
-    throw new AppError('refused', `machine ${name} of lab ${lab} is stopped`, { hint: `start it with: kubewright lab start --name ${lab} ${name}` });
+    throw new AppError('refused', `machine ${name} of lab ${lab} is stopped`, {
+      hint: `start it with: kubewright lab start --name ${lab} ${name}`,
+    });
   }
   return labSsh(machine, argv);
 }
@@ -104,13 +106,20 @@ async function chosen({ machine, lab }: MachineChoice): Promise<LabMachine> {
   if (lab === undefined) return findMachine(machine);
   if (!machine.includes('/')) return findMachine(`${lab}/${machine}`);
   if (machine.startsWith(`${lab}/`)) return findMachine(machine);
-  throw new AppError('usage', `machine ${machine} is not in lab ${lab}`, { hint: 'name the lab only once: with --name LAB, or as LAB/MACHINE' });
+  throw new AppError('usage', `machine ${machine} is not in lab ${lab}`, {
+    hint: 'name the lab only once: with --name LAB, or as LAB/MACHINE',
+  });
 }
 
 function runOf({ signal, onProgress }: LabContext): LabRun {
-  return { signal, onProgress: ({ machine, message }) => onProgress(machine === undefined ? message : `${machine}: ${message}`) };
+  return {
+    signal,
+    onProgress: ({ machine, message }) => onProgress(machine === undefined ? message : `${machine}: ${message}`),
+  };
 }
 
 function toJson(machines: readonly LabMachine[]): LabListJson {
-  return labListJson(machines.map(({ lab, name, address, pid, state }) => ({ lab, name, address, pid: pid ?? null, state })));
+  return labListJson(
+    machines.map(({ lab, name, address, pid, state }) => ({ lab, name, address, pid: pid ?? null, state })),
+  );
 }

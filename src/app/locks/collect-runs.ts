@@ -1,7 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { RunFact } from '../../facts/host-facts.ts';
-import { knownHosts } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 
@@ -12,10 +11,15 @@ export interface RunningScript {
 }
 
 export function runningScripts(snapshot: Pick<Snapshot, 'hosts'>): readonly RunningScript[] {
-  return knownHosts(snapshot).flatMap(([hostId, { runs }]) => runs.filter(({ state }) => state === 'running').map((run) => ({ hostId, run })));
+  return knownHosts(snapshot).flatMap(([hostId, { runs }]) =>
+    runs.filter(({ state }) => state === 'running').map((run) => ({ hostId, run })),
+  );
 }
 
-/** Waits for scripts of a run that was killed or interrupted. kubewright does not repeat their work, and plans after they have ended. */
+/**
+ * Waits for scripts of a run that was killed or interrupted. kubewright does not repeat their work, and plans after
+ * they have ended.
+ */
 export async function collectRuns(
   scripts: readonly RunningScript[],
   fleet: Fleet,
@@ -37,7 +41,8 @@ async function endOf(fleet: Fleet, hostId: HostId, run: RunFact, signal: AbortSi
     }
     return 'without a result';
   } catch (error) {
-    if (signal.aborted || !(error instanceof AppError) || ['host-unreachable', 'sudo-refused'].includes(error.code)) throw error;
+    if (signal.aborted || !(error instanceof AppError) || ['host-unreachable', 'sudo-refused'].includes(error.code))
+      throw error;
     return error.message;
   }
 }

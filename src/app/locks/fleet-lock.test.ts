@@ -2,8 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { hostname, userInfo } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { toHostId } from '../../plan/plan.ts';
-import type { FleetLock } from './fleet-lock.ts';
-import { lockFleet } from './fleet-lock.ts';
+import { lockFleet, type FleetLock } from './fleet-lock.ts';
 import { LockableHost } from '../testing/lockable-host.ts';
 
 const signal = new AbortController().signal;
@@ -20,7 +19,13 @@ function lock(
 ): Promise<FleetLock> {
   const fleet = new Map(hosts.map((host) => [toHostId(host.name), host.host()]));
   return lockFleet(
-    { fleet, hostIds: [...fleet.keys(), toHostId('not-in-the-fleet')], runId, seen: new Map(Object.entries(seen).map(([name, token]) => [toHostId(name), token])), onWaiting },
+    {
+      fleet,
+      hostIds: [...fleet.keys(), toHostId('not-in-the-fleet')],
+      runId,
+      seen: new Map(Object.entries(seen).map(([name, token]) => [toHostId(name), token])),
+      onWaiting,
+    },
     signal,
   );
 }
@@ -48,7 +53,11 @@ describe('taking', () => {
     const [a, b] = two();
     a.heldBy({ token: 7 }, false);
     b.heldBy(holder, 'owner' in holder);
-    await expect(lock([a, b], { a: 7, b: 3 })).rejects.toMatchObject({ code: 'refused', exitCode: 5, hint: expect.stringContaining('run the command again') });
+    await expect(lock([a, b], { a: 7, b: 3 })).rejects.toMatchObject({
+      code: 'refused',
+      exitCode: 5,
+      hint: expect.stringContaining('run the command again'),
+    });
     expect([a.holder?.runId, a.isHeld, b.holder?.runId === 'mine' && b.isHeld]).toEqual(['mine', false, false]);
   });
 
@@ -58,7 +67,9 @@ describe('taking', () => {
     await (await lock(hosts, looked, 'first'))[Symbol.asyncDispose]();
     await expect(lock(hosts, looked, 'second')).rejects.toMatchObject({
       code: 'refused',
-      details: [expect.stringMatching(/^[ab]: the last run was number 7 when kubewright made the plan, and is number 8 now$/)],
+      details: [
+        expect.stringMatching(/^[ab]: the last run was number 7 when kubewright made the plan, and is number 8 now$/),
+      ],
     });
     expect(hosts.map(({ holder, isHeld }) => [holder?.runId, isHeld])).toEqual(Array(2).fill(['first', false]));
   });
@@ -66,7 +77,12 @@ describe('taking', () => {
   it('is refused where another run holds a machine, says who, and gives back what it took', async () => {
     const [a, b] = two();
     b.heldBy({ owner: 'ann@laptop pid 4', runId: 'r9' });
-    await expect(lock([a, b])).rejects.toMatchObject({ code: 'locked', exitCode: 8, message: 'b is locked by ann@laptop pid 4', details: [expect.stringContaining('run r9')] });
+    await expect(lock([a, b])).rejects.toMatchObject({
+      code: 'locked',
+      exitCode: 8,
+      message: 'b is locked by ann@laptop pid 4',
+      details: [expect.stringContaining('run r9')],
+    });
     expect([a.holder?.runId, a.isHeld]).toEqual(['mine', false]);
     expect([b.holder?.runId, b.isHeld]).toEqual(['r9', true]);
   });
@@ -113,7 +129,10 @@ describe('taking', () => {
     const [a, b] = two();
     a.heldBy({ owner: `${me} pid ${spawnSync('true').pid}`, token: 3 });
     b.heldBy({ owner: 'ann@laptop pid 4' });
-    await expect(lock([a, b], { a: 3 })).rejects.toMatchObject({ code: 'locked', message: 'b is locked by ann@laptop pid 4' });
+    await expect(lock([a, b], { a: 3 })).rejects.toMatchObject({
+      code: 'locked',
+      message: 'b is locked by ann@laptop pid 4',
+    });
   });
 
   it('does not wait for a process of ours that lives, nor for one of the same number elsewhere', async () => {

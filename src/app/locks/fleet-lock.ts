@@ -6,8 +6,7 @@ import { scaled } from '../../hosts/timeout-factor.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { isOursAndDead, lockedBy, ownerOfThisProcess } from './lock-owner.ts';
 import type { Fleet } from '../fleet/fleet.ts';
-import { pollUntil } from '../../util/poll.ts';
-import type { PollClock } from '../../util/poll.ts';
+import { pollUntil, type PollClock } from '../../util/poll.ts';
 
 const TTL_MS = 30_000;
 const RENEW_EVERY_MS = 10_000;
@@ -27,7 +26,10 @@ export interface LockRequest {
 
 /** The locks of a run. */
 export interface FleetLock extends Lock {
-  /** The fence that a script must show to this host. A host that was not locked, because it was not seen, gets the highest number. */
+  /**
+   * The fence that a script must show to this host.
+   * A host that was not locked, because it was not seen, gets the highest number.
+   */
   readonly fenceOf: (hostId: HostId) => RunFence;
 }
 
@@ -42,23 +44,38 @@ interface Claim {
 }
 
 /**
- * Permits one run at a time per host. Takes the lock of every host, renews it, and releases it when disposed. Each host gets its own last number plus one, so
- * that no host can raise the number of another. Throws `locked` (exit code 8) if another run holds a lock. Throws `refused` if another run has held one since
- * the plan was made, because the plan is then stale. Waits for the lock of a dead process of this user on this workstation, because it is no longer renewed and
- * expires.
+ * Permits one run at a time per host. Takes the lock of every host, renews it, and releases it when disposed. Each host
+ * gets its own last number plus one, so that no host can raise the number of another. Throws `locked` (exit code 8) if
+ * another run holds a lock. Throws `refused` if another run has held one since the plan was made, because the plan is
+ * then stale. Waits for the lock of a dead process of this user on this workstation,
+ * because it is no longer renewed and expires.
  */
-export async function lockFleet({ fleet, hostIds, runId, seen, clock, onWaiting }: LockRequest, signal: AbortSignal): Promise<FleetLock> {
+export async function lockFleet(
+  { fleet, hostIds, runId, seen, clock, onWaiting }: LockRequest,
+  signal: AbortSignal,
+): Promise<FleetLock> {
   const since = new Date().toISOString();
-  const tokens = new Map([...fleet.keys()].flatMap((hostId) => (hostIds.includes(hostId) ? [[hostId, (seen.get(hostId) ?? 0) + 1] as const] : [])));
+  const tokens = new Map(
+    [...fleet.keys()].flatMap((hostId) =>
+      hostIds.includes(hostId) ? [[hostId, (seen.get(hostId) ?? 0) + 1] as const] : [],
+    ),
+  );
   const fence: RunFence = { runId, token: Math.max(1, ...tokens.values()) };
   const fenceOf = (hostId: HostId): RunFence => ({ runId, token: tokens.get(hostId) ?? fence.token });
-  const holderOf = (hostId: HostId): LockHolder => ({ ...fenceOf(hostId), owner: ownerOfThisProcess(), since, expires: new Date(Date.now() + TTL_MS).toISOString() });
+  const holderOf = (hostId: HostId): LockHolder => ({
+    ...fenceOf(hostId),
+    owner: ownerOfThisProcess(),
+    since,
+    expires: new Date(Date.now() + TTL_MS).toISOString(),
+  });
   let isTold = false;
   const onHeld = (): void => {
     if (!isTold) onWaiting?.(`waiting for the lock of a run that ended, up to ${TTL_MS / 1000} s`);
     isTold = true;
   };
-  const claims = [...fleet].flatMap(([hostId, host]) => (hostIds.includes(hostId) ? [{ host, seen: seen.get(hostId) ?? 0, holder: () => holderOf(hostId), onHeld }] : []));
+  const claims = [...fleet].flatMap(([hostId, host]) =>
+    hostIds.includes(hostId) ? [{ host, seen: seen.get(hostId) ?? 0, holder: () => holderOf(hostId), onHeld }] : [],
+  );
   const lost = new AbortController();
   await takeAll(claims, clock, signal);
   const stop = renewEvery(claims, lost);
@@ -93,10 +110,16 @@ async function takeAll(claims: readonly Claim[], clock: PollClock | undefined, s
 
 /** Releases the locks with these numbers. Locks on unreachable hosts expire. */
 async function release(claims: readonly Claim[]): Promise<void> {
-  await Promise.allSettled(claims.map(({ host, holder }) => host.unlock(holder(), AbortSignal.timeout(scaled(TTL_MS)))));
+  await Promise.allSettled(
+    claims.map(({ host, holder }) => host.unlock(holder(), AbortSignal.timeout(scaled(TTL_MS)))),
+  );
 }
 
-async function takeOne({ host, seen, holder, onHeld }: Claim, clock: PollClock | undefined, signal: AbortSignal): Promise<void> {
+async function takeOne(
+  { host, seen, holder, onHeld }: Claim,
+  clock: PollClock | undefined,
+  signal: AbortSignal,
+): Promise<void> {
   await pollUntil(
     async () => {
       const answer = await host.lock(holder(), signal);
@@ -108,7 +131,12 @@ async function takeOne({ host, seen, holder, onHeld }: Claim, clock: PollClock |
       onHeld();
       return undefined;
     },
-    { deadlineMs: DEAD_HOLDER_DEADLINE_MS, signal, what: `the lock of an ended run on ${host.target.name} to expire`, ...(clock !== undefined && { clock }) },
+    {
+      deadlineMs: DEAD_HOLDER_DEADLINE_MS,
+      signal,
+      what: `the lock of an ended run on ${host.target.name} to expire`,
+      ...(clock !== undefined && { clock }),
+    },
   );
 }
 
@@ -117,16 +145,24 @@ function otherHolder(answer: LockAnswer): LockHolder | undefined {
 }
 
 function stale(host: Host, { seen, last }: { readonly seen: number; readonly last: number }): AppError {
-  return new AppError('refused', 'another run has changed the machines since kubewright made this plan; this run changed nothing', {
-    details: [`${host.target.name}: the last run was number ${seen} when kubewright made the plan, and is number ${last} now`],
-    hint: 'run the command again to make a new plan',
-    retry: 'safe',
-  });
+  return new AppError(
+    'refused',
+    'another run has changed the machines since kubewright made this plan; this run changed nothing',
+    {
+      details: [
+        `${host.target.name}: the last run was number ${seen} when kubewright made the plan, and is number ${last} now`,
+      ],
+      hint: 'run the command again to make a new plan',
+      retry: 'safe',
+    },
+  );
 }
 
 function renewEvery(claims: readonly Claim[], lost: AbortController): () => void {
   const renew = async (): Promise<void> => {
-    const answers = await Promise.allSettled(claims.map(({ host, holder }) => host.lock(holder(), AbortSignal.timeout(scaled(TTL_MS)))));
+    const answers = await Promise.allSettled(
+      claims.map(({ host, holder }) => host.lock(holder(), AbortSignal.timeout(scaled(TTL_MS)))),
+    );
     if (answers.some((answer) => answer.status === 'fulfilled' && !answer.value.taken)) lost.abort();
   };
   const timer = setInterval(() => void renew(), RENEW_EVERY_MS);

@@ -28,7 +28,11 @@ function isAlive(pid: number): boolean {
 }
 
 /** The error for a machine that another run holds. `takes`: whether the command can take over the lock. */
-export function lockedBy(machine: string, { owner, runId, since, expires }: Omit<LockHolder, 'token'>, { takes }: { readonly takes: boolean }): AppError {
+export function lockedBy(
+  machine: string,
+  { owner, runId, since, expires }: Omit<LockHolder, 'token'>,
+  { takes }: { readonly takes: boolean },
+): AppError {
   return new AppError('locked', `${machine} is locked by ${owner}`, {
     details: [`run ${runId}, since ${since}, until ${expires} unless renewed`],
     ...(takes && { hint: `wait for it to end. To end it now and take its locks, add --take-over ${runId}` }),

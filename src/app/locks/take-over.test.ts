@@ -8,8 +8,15 @@ const { signal } = new AbortController();
 const seen: LockFact = { token: 3, runId: 'r9', owner: 'ann@laptop pid 4', since: 's', expires: 'e', isHeld: true };
 const held = (...names: readonly string[]) => names.map((name) => [toHostId(name), seen] as const);
 
-function machines(): readonly [LockableHost, LockableHost, ReadonlyMap<ReturnType<typeof toHostId>, ReturnType<LockableHost['host']>>] {
-  const [a, b] = [new LockableHost('a').heldBy({ runId: 'r9', token: 3 }), new LockableHost('b').heldBy({ runId: 'r9', token: 3 })];
+function machines(): readonly [
+  LockableHost,
+  LockableHost,
+  ReadonlyMap<ReturnType<typeof toHostId>, ReturnType<LockableHost['host']>>,
+] {
+  const [a, b] = [
+    new LockableHost('a').heldBy({ runId: 'r9', token: 3 }),
+    new LockableHost('b').heldBy({ runId: 'r9', token: 3 }),
+  ];
   return [a, b, new Map([a, b].map((each) => [toHostId(each.name), each.host()] as const))];
 }
 

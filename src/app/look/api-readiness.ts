@@ -7,7 +7,11 @@ const READY_TIMEOUT_MS = 15_000;
 export type ApiReadiness = 'ready' | 'not ready' | 'not reached';
 
 /** Asks a control plane whether its API server is ready. `server` is the URL of that API server, if known. */
-export async function readinessOf(host: Host | undefined, server: string | undefined, signal: AbortSignal): Promise<ApiReadiness> {
+export async function readinessOf(
+  host: Host | undefined,
+  server: string | undefined,
+  signal: AbortSignal,
+): Promise<ApiReadiness> {
   if (host === undefined) return 'not reached';
   try {
     const answer = await host.read(readinessScript(server), { signal, timeoutMs: READY_TIMEOUT_MS });

@@ -51,22 +51,34 @@ describe('pick', () => {
 
   it('neither takes nor blames a ready one that is left out', async () => {
     let nowMs = 0;
-    const reader = readerOf(hostAnswering('no'), hostAnswering('ok'), { now: () => nowMs, delay: async (ms) => void (nowMs += ms) });
-    await expect(reader.pick(never, new Set(), { among: [CP_1], deadlineMs: 1000 })).rejects.toThrow('no API server is ready on cp-1 (waited 1 s)');
+    const reader = readerOf(hostAnswering('no'), hostAnswering('ok'), {
+      now: () => nowMs,
+      delay: async (ms) => void (nowMs += ms),
+    });
+    await expect(reader.pick(never, new Set(), { among: [CP_1], deadlineMs: 1000 })).rejects.toThrow(
+      'no API server is ready on cp-1 (waited 1 s)',
+    );
   });
 
   it('relies on a ready answer for a second, however often it is used', async () => {
     let nowMs = 0;
-    const reader = readerOf(hostAnswering('ok', 'no'), hostAnswering('ok'), { now: () => nowMs, delay: async () => undefined });
+    const reader = readerOf(hostAnswering('ok', 'no'), hostAnswering('ok'), {
+      now: () => nowMs,
+      delay: async () => undefined,
+    });
     const picked = [];
     for (nowMs of [0, 500, 999, 1000]) picked.push(await reader.pick(never, new Set()));
     expect(picked).toEqual([CP_1, CP_1, CP_1, CP_2]);
   });
 
-  it('passes over one whose API server is not ready', async () => expect(await readerOf(hostAnswering('no'), hostAnswering('ok')).pick(never, new Set())).toBe(CP_2));
+  it('passes over one whose API server is not ready', async () =>
+    expect(await readerOf(hostAnswering('no'), hostAnswering('ok')).pick(never, new Set())).toBe(CP_2));
 
-  it('waits where for a moment none is ready', async () => expect(await readerOf(hostAnswering('no', 'ok'), hostAnswering('no')).pick(never, new Set())).toBe(CP_1));
+  it('waits where for a moment none is ready', async () =>
+    expect(await readerOf(hostAnswering('no', 'ok'), hostAnswering('no')).pick(never, new Set())).toBe(CP_1));
 
   it('gives up when none has become ready in time', async () =>
-    expect(readerOf(hostAnswering('no'), hostAnswering('no')).pick(never, new Set(), { deadlineMs: 1 })).rejects.toMatchObject({ code: 'cluster-unreachable', exitCode: 4 }));
+    expect(
+      readerOf(hostAnswering('no'), hostAnswering('no')).pick(never, new Set(), { deadlineMs: 1 }),
+    ).rejects.toMatchObject({ code: 'cluster-unreachable', exitCode: 4 }));
 });

@@ -3,10 +3,8 @@ import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
-import { pollUntil } from '../../util/poll.ts';
-import type { ApiReadiness } from './api-readiness.ts';
-import { readinessOf } from './api-readiness.ts';
-import type { PollClock } from '../../util/poll.ts';
+import { pollUntil, type PollClock } from '../../util/poll.ts';
+import { readinessOf, type ApiReadiness } from './api-readiness.ts';
 import { askForMembers, askForOverview } from './observe-fleet.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
@@ -61,8 +59,8 @@ export class ClusterReader {
   }
 
   /**
-   * Returns a control plane whose own API server is ready, if possible an idle one. Waits if none is ready. Throws `cluster-unreachable` if none is ready in
-   * time.
+   * Returns a control plane whose own API server is ready, if possible an idle one. Waits if none is ready.
+   * Throws `cluster-unreachable` if none is ready in time.
    */
   async pick(
     signal: AbortSignal,
@@ -77,10 +75,19 @@ export class ClusterReader {
       if (ready !== undefined) return ready;
       onWaiting('no API server is ready', deadlineMs);
       const time = this.#clock === undefined ? {} : { clock: this.#clock };
-      return await pollUntil(() => this.#firstReady(idleFirst, signal), { what: 'a ready API server', deadlineMs, signal, ...time });
+      return await pollUntil(() => this.#firstReady(idleFirst, signal), {
+        what: 'a ready API server',
+        deadlineMs,
+        signal,
+        ...time,
+      });
     } catch (error) {
       if (!(error instanceof AppError) || error.code !== 'gate-closed') throw error;
-      throw new AppError('cluster-unreachable', `no API server is ready on ${among.join(', ') || 'another control plane'} (waited ${deadlineMs / 1000} s)`, { retry: 'safe' });
+      throw new AppError(
+        'cluster-unreachable',
+        `no API server is ready on ${among.join(', ') || 'another control plane'} (waited ${deadlineMs / 1000} s)`,
+        { retry: 'safe' },
+      );
     }
   }
 

@@ -4,7 +4,10 @@ import { toHostId } from '../../plan/plan.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { concernedFleet } from './concerned-fleet.ts';
 
-const nodes = [...plainEntry.nodes, { name: 'w-2', address: '10.0.1.22', role: 'worker' as const, labels: {}, taints: [] }];
+const nodes = [
+  ...plainEntry.nodes,
+  { name: 'w-2', address: '10.0.1.22', role: 'worker' as const, labels: {}, taints: [] },
+];
 const fleet = new Map(nodes.map(({ name }) => [toHostId(name), {} as Host]));
 
 it.each<readonly [what: string, nodeNetworks: readonly string[], changed: string, isConcerned: boolean]>([

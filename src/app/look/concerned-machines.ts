@@ -18,10 +18,18 @@ interface PartialLook {
 }
 
 /**
- * Whether the other nodes of the file need no steps, as far as the cluster shows it. They must be nodes already, and the file must have no other changes.
- * `answer`: the plan for all nodes of the file.
+ * Whether the other nodes of the file need no steps, as far as the cluster shows it.
+ * They must be nodes already, and the file must have no other changes. `answer`: the plan for all nodes of the file.
  */
-export function isEnough(cluster: Pick<Cluster, 'nodes'>, { looked, changed, snapshot }: PartialLook, answer: () => DeployAnswer): boolean {
+export function isEnough(
+  cluster: Pick<Cluster, 'nodes'>,
+  { looked, changed, snapshot }: PartialLook,
+  answer: () => DeployAnswer,
+): boolean {
   const seen = snapshot.cluster;
-  return seen.state === 'known' && notLookedAt(cluster, looked).every((name) => name in seen.value.nodes) && isOnlyJoins(answer(), changed);
+  return (
+    seen.state === 'known' &&
+    notLookedAt(cluster, looked).every((name) => name in seen.value.nodes) &&
+    isOnlyJoins(answer(), changed)
+  );
 }

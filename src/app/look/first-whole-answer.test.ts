@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
-import { toHostId } from '../../plan/plan.ts';
-import type { HostId } from '../../plan/plan.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
 
 type View = Pick<ClusterFacts, 'etcdMembers'> & { readonly via: string };
@@ -42,18 +40,28 @@ describe('with a head start', () => {
 
   it('several that hang are waited for together, and each is named in its order', async () => {
     const wait = afterAll(hostIds.length);
-    const answer = await firstWholeAnswer<View>(hostIds, async (hostId) => wait(hostId).then(() => unknown(`${hostId} gave none`)), SOON_MS);
-    expect(answer).toEqual({ state: 'unknown', why: 'no control plane answered: cp-1 gave none; cp-2 gave none; cp-3 gave none' });
+    const answer = await firstWholeAnswer<View>(
+      hostIds,
+      async (hostId) => wait(hostId).then(() => unknown(`${hostId} gave none`)),
+      SOON_MS,
+    );
+    expect(answer).toEqual({
+      state: 'unknown',
+      why: 'no control plane answered: cp-1 gave none; cp-2 gave none; cp-3 gave none',
+    });
   });
 
   it('a late whole answer of the first is taken when the others have none', async () => {
     const wait = afterAll(hostIds.length);
-    const late = async (hostId: HostId): Promise<Fact<View>> => wait(hostId).then(() => (hostId === 'cp-1' ? whole(hostId) : unknown('broken')));
+    const late = async (hostId: HostId): Promise<Fact<View>> =>
+      wait(hostId).then(() => (hostId === 'cp-1' ? whole(hostId) : unknown('broken')));
     expect(await firstWholeAnswer<View>(hostIds, late, SOON_MS)).toMatchObject({ value: { via: 'cp-1' } });
   });
 
   it('a failure that is no fact is thrown', async () => {
-    await expect(firstWholeAnswer<View>(hostIds, () => Promise.reject(new TypeError('x')), SOON_MS)).rejects.toThrow(TypeError);
+    await expect(firstWholeAnswer<View>(hostIds, () => Promise.reject(new TypeError('x')), SOON_MS)).rejects.toThrow(
+      TypeError,
+    );
   });
 });
 

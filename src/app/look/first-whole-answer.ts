@@ -1,7 +1,6 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 
 type View = Pick<ClusterFacts, 'etcdMembers'>;
@@ -9,8 +8,9 @@ type View = Pick<ClusterFacts, 'etcdMembers'>;
 const NO_CONTROL_PLANE = 'no reachable machine is a control plane';
 
 /**
- * Asks control planes one after another until one gives a complete answer. An answer without the etcd members counts only if no answer has them. With
- * `headStartMs`, the next one is also asked if the previous one is silent for that long. kubewright then waits for several hanging ones at the same time.
+ * Asks control planes one after another until one gives a complete answer. An answer without the etcd members counts
+ * only if no answer has them. With `headStartMs`, the next one is also asked if the previous one is silent for that
+ * long. kubewright then waits for several hanging ones at the same time.
  * `enough` ends the questions that are no longer needed.
  */
 export async function firstWholeAnswer<V extends View>(
@@ -54,5 +54,8 @@ function bestOf<V>(facts: readonly Fact<V>[]): Fact<V> {
 
 async function answeredOrLate(answered: Promise<void>, lateMs: number): Promise<void> {
   using late = new StallWatch(lateMs);
-  await Promise.race([answered, new Promise<void>((resolve) => late.signal.addEventListener('abort', () => resolve(), { once: true }))]);
+  await Promise.race([
+    answered,
+    new Promise<void>((resolve) => late.signal.addEventListener('abort', () => resolve(), { once: true })),
+  ]);
 }

@@ -1,7 +1,6 @@
 import type { Host } from '../../hosts/host.ts';
 import { StallWatch } from '../../hosts/stall-watch.ts';
-import { unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { AwaitedMachines } from './awaited-machines.ts';
 
@@ -38,12 +37,16 @@ export class InTime implements Disposable {
 
   askMachine<T>(hostId: HostId, host: Host, question: Question<T>): Promise<Fact<T>> {
     return this.#ask(hostId, question, (within) =>
-      host.isConnected?.() === true ? { state: 'unknown', why: `it is connected, but slow: no answer ${within}`, code: 'slow' } : unknown(`no answer ${within}`),
+      host.isConnected?.() === true
+        ? { state: 'unknown', why: `it is connected, but slow: no answer ${within}`, code: 'slow' }
+        : unknown(`no answer ${within}`),
     );
   }
 
   askForCluster<T>(hostId: HostId, question: Question<T>): Promise<Fact<T>> {
-    return this.#ask(hostId, question, (within) => unknown(`${hostId} did not report the state of the cluster ${within}`));
+    return this.#ask(hostId, question, (within) =>
+      unknown(`${hostId} did not report the state of the cluster ${within}`),
+    );
   }
 
   [Symbol.dispose](): void {

@@ -13,11 +13,18 @@ export interface ReturnedMachine {
   readonly host: HostFacts;
 }
 
-/** Looks for machines that are back and still configured as nodes. Most of them are off, so the look ends after `patienceMs`. */
+/**
+ * Looks for machines that are back and still configured as nodes.
+ * Most of them are off, so the look ends after `patienceMs`.
+ */
 export async function lookAtDeparted(
   nodes: DepartedNodes,
   reach: Reach,
-  { signal, probes, patienceMs }: { readonly signal: AbortSignal; readonly probes: readonly ProbeRequest[]; readonly patienceMs: number },
+  {
+    signal,
+    probes,
+    patienceMs,
+  }: { readonly signal: AbortSignal; readonly probes: readonly ProbeRequest[]; readonly patienceMs: number },
 ): Promise<readonly ReturnedMachine[]> {
   const machines = Object.entries(nodes).map(([name, address]) => ({ name, address }));
   if (machines.length === 0) return [];
@@ -26,12 +33,16 @@ export async function lookAtDeparted(
     const host = [...fleet].find(([hostId]) => hostId === machine.name)?.[1];
     if (host === undefined) return [];
     const late = AbortSignal.timeout(patienceMs);
-    const fact = await observeHost(host, [...joinProbes, ...probes], AbortSignal.any([signal, late])).catch((error: unknown) => {
-      if (signal.aborted || !late.aborted) throw error;
-      return unknown('it took too long');
-    });
+    const fact = await observeHost(host, [...joinProbes, ...probes], AbortSignal.any([signal, late])).catch(
+      (error: unknown) => {
+        if (signal.aborted || !late.aborted) throw error;
+        return unknown('it took too long');
+      },
+    );
     if (fact.state !== 'known') return [];
-    const traces = hostTraces({ read: (key) => key.pick({ host: fact, cluster: unknown('kubewright did not ask it') }) });
+    const traces = hostTraces({
+      read: (key) => key.pick({ host: fact, cluster: unknown('kubewright did not ask it') }),
+    });
     return traces === 'some' ? [{ ...machine, host: fact.value }] : [];
   });
   return (await Promise.all(looks)).flat();

@@ -2,16 +2,16 @@ import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { compareAuthorities, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { Host } from '../../hosts/host.ts';
-import { unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
-import type { Budget } from './in-time.ts';
-import { InTime } from './in-time.ts';
+import { InTime, type Budget } from './in-time.ts';
 
-/** For commands that only look: the next control plane is asked about the cluster too if one is silent for this long. */
+/**
+ * For commands that only look: the next control plane is asked about the cluster too if one is silent for this long.
+ */
 export const HEAD_START_MS = 6000;
 
 /** The result of one look. `V` is the type of the answer about the cluster. */
@@ -22,7 +22,10 @@ export interface Seen<V> {
 
 export interface FleetLook<V> {
   readonly fleet: ReadonlyMap<HostId, Host>;
-  /** Control planes that may be asked about the cluster. They are nodes of the cluster file, never machines that only look like control planes. */
+  /**
+   * Control planes that may be asked about the cluster.
+   * They are nodes of the cluster file, never machines that only look like control planes.
+   */
   readonly controlPlanes: readonly HostId[];
   /** Asks a machine for its facts, including `CONTROL_PLANE_TRACES`. */
   readonly readHost: (hostId: HostId, host: Host, signal: AbortSignal) => Promise<Fact<HostFacts>>;
@@ -31,7 +34,10 @@ export interface FleetLook<V> {
   readonly signal: AbortSignal;
   /** See `HEAD_START_MS`. Without it, control planes are asked one after another. */
   readonly headStartMs?: number | undefined;
-  /** For commands that promise an answer in time. Without it, only the limits of each machine's connection, login and script apply. */
+  /**
+   * For commands that promise an answer in time. Without it, only the limits of each machine's connection,
+   * login and script apply.
+   */
   readonly budget?: Budget;
   /** Receives a line with the machines that keep the look waiting. */
   readonly onProgress?: ((line: string) => void) | undefined;
@@ -42,8 +48,8 @@ export interface FleetLook<V> {
 type View = Pick<ClusterFacts, 'etcdMembers' | 'via'>;
 
 /**
- * Looks at every machine at once. Meanwhile reads the cluster from the first of `controlPlanes` with a complete answer. If that one has another CA than most
- * control planes, its answer is dropped and the others are asked.
+ * Looks at every machine at once. Meanwhile reads the cluster from the first of `controlPlanes` with a complete answer.
+ * If that one has another CA than most control planes, its answer is dropped and the others are asked.
  */
 export async function lookAtFleet<V extends View>(look: FleetLook<V>): Promise<Seen<V>> {
   const { fleet, controlPlanes, readHost, onHost } = look;
@@ -54,7 +60,8 @@ export async function lookAtFleet<V extends View>(look: FleetLook<V>): Promise<S
     const fact = await inTime.askMachine(hostId, host, (signal) => readHost(hostId, host, signal));
     onHost?.(hostId, fact);
     // Ask those with a running API server first.
-    if (controlPlanes.includes(hostId) && fact.state === 'known' && hasControlPlaneFiles(fact.value)) (runsApiServer(fact.value) ? arrivals : stopped).push(hostId);
+    if (controlPlanes.includes(hostId) && fact.state === 'known' && hasControlPlaneFiles(fact.value))
+      (runsApiServer(fact.value) ? arrivals : stopped).push(hostId);
     return [hostId, fact];
   });
   const answers = Promise.all(looks);
@@ -70,7 +77,11 @@ export async function lookAtFleet<V extends View>(look: FleetLook<V>): Promise<S
   return { hosts, cluster: await fromTrusted(first, hosts, look, inTime) };
 }
 
-function askFirst<V extends View>({ fleet, readCluster, headStartMs }: FleetLook<V>, inTime: InTime, hostIds: AsyncIterable<HostId> | Iterable<HostId>): Promise<Fact<V>> {
+function askFirst<V extends View>(
+  { fleet, readCluster, headStartMs }: FleetLook<V>,
+  inTime: InTime,
+  hostIds: AsyncIterable<HostId> | Iterable<HostId>,
+): Promise<Fact<V>> {
   const ask = (hostId: HostId, enough: AbortSignal): Promise<Fact<V>> => {
     const host = fleet.get(hostId);
     if (host === undefined) return Promise.resolve(unknown(`${hostId} is not in the fleet`));
@@ -80,8 +91,16 @@ function askFirst<V extends View>({ fleet, readCluster, headStartMs }: FleetLook
   return firstWholeAnswer(hostIds, ask, headStartMs);
 }
 
-/** Returns the first answer, unless the CA of its control plane is not the trusted one. That is known only after all machines have answered. */
-async function fromTrusted<V extends View>(first: Fact<V>, hosts: Seen<V>['hosts'], look: FleetLook<V>, inTime: InTime): Promise<Fact<V>> {
+/**
+ * Returns the first answer, unless the CA of its control plane is not the trusted one.
+ * That is known only after all machines have answered.
+ */
+async function fromTrusted<V extends View>(
+  first: Fact<V>,
+  hosts: Seen<V>['hosts'],
+  look: FleetLook<V>,
+  inTime: InTime,
+): Promise<Fact<V>> {
   const { trusted, split } = compareAuthorities(hosts, look.controlPlanes);
   if (split.length > 0) return unknown(splitWords(split));
   if (first.state !== 'known' || trusted.includes(first.value.via)) return first;

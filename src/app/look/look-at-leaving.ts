@@ -1,6 +1,5 @@
 import { hostTraces } from '../../facts/join-state.ts';
-import { hostOf } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { parseReported } from '../../model/reported.ts';
@@ -8,13 +7,13 @@ import { toHostId } from '../../plan/plan.ts';
 import { formerMachine } from '../../planners/changes/departures.ts';
 import { hostsToUndo } from '../../planners/changes/sort-changes.ts';
 import { removalProbes } from '../../planners/removal/remove-node.ts';
-import type { Fleet } from '../fleet/fleet.ts';
-import { observeSettled } from './observe-settled.ts';
-import type { SettleContext } from './observe-settled.ts';
-import type { FormerMachine } from '../fleet/fleet.ts';
-import type { Reach } from '../fleet/fleet.ts';
+import type { Fleet, FormerMachine, Reach } from '../fleet/fleet.ts';
+import { observeSettled, type SettleContext } from './observe-settled.ts';
 
-/** Nodes of the cluster that are not in the file, or whose name the file gives to a bare machine. Leaves out addresses that a node of the file has. */
+/**
+ * Nodes of the cluster that are not in the file, or whose name the file gives to a bare machine.
+ * Leaves out addresses that a node of the file has.
+ */
 function leavingMachines({ nodes }: Pick<Cluster, 'nodes'>, snapshot: Snapshot): readonly FormerMachine[] {
   const { cluster } = snapshot;
   if (cluster.state !== 'known') return [];
@@ -39,7 +38,11 @@ interface Seen {
 }
 
 /** Looks again at machines of the file whose nodes leave and join again. */
-async function withMachinesToUndo(cluster: Pick<Cluster, 'nodes'>, snapshot: Snapshot, { probes, ...context }: LeavingContext): Promise<Snapshot> {
+async function withMachinesToUndo(
+  cluster: Pick<Cluster, 'nodes'>,
+  snapshot: Snapshot,
+  { probes, ...context }: LeavingContext,
+): Promise<Snapshot> {
   const again: Fleet = new Map(
     hostsToUndo(cluster, snapshot).flatMap((hostId) => {
       const host = context.fleet.get(hostId);
@@ -47,7 +50,11 @@ async function withMachinesToUndo(cluster: Pick<Cluster, 'nodes'>, snapshot: Sna
     }),
   );
   if (again.size === 0) return snapshot;
-  const { hosts } = await observeSettled([...probes, ...removalProbes], { ...context, fleet: again, controlPlanes: [] });
+  const { hosts } = await observeSettled([...probes, ...removalProbes], {
+    ...context,
+    fleet: again,
+    controlPlanes: [],
+  });
   return { ...snapshot, hosts: { ...snapshot.hosts, ...hosts } };
 }
 
@@ -58,7 +65,11 @@ interface LeavingContext extends SettleContext {
 }
 
 /** Also looks at the machines of nodes that leave, because kubewright must remove their pods, data and files. */
-export async function withLeavingMachines(cluster: Pick<Cluster, 'nodes'>, first: Snapshot, context: LeavingContext): Promise<Seen> {
+export async function withLeavingMachines(
+  cluster: Pick<Cluster, 'nodes'>,
+  first: Snapshot,
+  context: LeavingContext,
+): Promise<Seen> {
   const { fleet, reach } = context;
   const snapshot = await withMachinesToUndo(cluster, first, context);
   const machines = leavingMachines(cluster, snapshot);
@@ -67,8 +78,14 @@ export async function withLeavingMachines(cluster: Pick<Cluster, 'nodes'>, first
     return host === undefined ? [] : [[toHostId(name), host] as const];
   });
   const unreached = machines.filter(({ name }) => !fleet.has(toHostId(name)));
-  const others: Fleet = new Map([...inFleet, ...(reach === undefined || unreached.length === 0 ? [] : reach(unreached))]);
+  const others: Fleet = new Map([
+    ...inFleet,
+    ...(reach === undefined || unreached.length === 0 ? [] : reach(unreached)),
+  ]);
   if (others.size === 0) return { snapshot, fleet };
-  const { hosts } = await observeSettled([...removalProbes, ...context.probes.filter(({ probe }) => probe === 'machine')], { ...context, fleet: others, controlPlanes: [] });
+  const { hosts } = await observeSettled(
+    [...removalProbes, ...context.probes.filter(({ probe }) => probe === 'machine')],
+    { ...context, fleet: others, controlPlanes: [] },
+  );
   return { snapshot: { ...snapshot, hosts: { ...snapshot.hosts, ...hosts } }, fleet: new Map([...fleet, ...others]) };
 }

@@ -1,5 +1,4 @@
-import { hostOfNode } from '../../facts/observed.ts';
-import type { Observed } from '../../facts/observed.ts';
+import { hostOfNode, type Observed } from '../../facts/observed.ts';
 import { configuredVersion } from '../../facts/node-versions.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { parseUpgrade } from '../../facts/upgrade/parse-upgrade.ts';
@@ -23,8 +22,15 @@ interface UpgradeLook {
   readonly onProgress: (line: string) => void;
 }
 
-/** Reads what decides about an upgrade, from each node that was seen. Undefined if the file has no newer version, or if the first control plane has it already. */
-export async function lookAtUpgrade({ wide, nodes }: Cluster, snapshot: Snapshot, { fleet, signal, onProgress }: UpgradeLook): Promise<UpgradeInput | undefined> {
+/**
+ * Reads what decides about an upgrade, from each node that was seen.
+ * Undefined if the file has no newer version, or if the first control plane has it already.
+ */
+export async function lookAtUpgrade(
+  { wide, nodes }: Cluster,
+  snapshot: Snapshot,
+  { fleet, signal, onProgress }: UpgradeLook,
+): Promise<UpgradeInput | undefined> {
   const from = snapshot.cluster.state === 'known' ? configuredVersion(snapshot.cluster.value) : '';
   const to = `v${wide.kubernetesVersion}`;
   if (!isRelease(from) || compareVersions(from, to) >= 0) return undefined;

@@ -24,16 +24,29 @@ describe('a machine', () => {
   });
 
   it.each([
-    ['that cannot be reached', new AppError('host-unreachable', 'cp-1: connection refused'), { state: 'unreachable', why: 'cp-1: connection refused', advice: ADVICE }],
-    ['whose script failed', new AppError('remote-failed', 'a script ended'), { state: 'unknown', why: 'a script ended' }],
+    [
+      'that cannot be reached',
+      new AppError('host-unreachable', 'cp-1: connection refused'),
+      { state: 'unreachable', why: 'cp-1: connection refused', advice: ADVICE },
+    ],
+    [
+      'whose script failed',
+      new AppError('remote-failed', 'a script ended'),
+      { state: 'unknown', why: 'a script ended' },
+    ],
     ['whose answer is cut off', '{"identity":"Y3', { state: 'unknown', why: expect.stringContaining('is invalid') }],
     ['that said nothing', '', { state: 'unknown', why: expect.stringContaining('it is empty') }],
-  ])('%s is a fact too', async (_what, said, fact) => expect(await observeHost(answering(said), recordedRequests, signal)).toMatchObject(fact));
+  ])('%s is a fact too', async (_what, said, fact) =>
+    expect(await observeHost(answering(said), recordedRequests, signal)).toMatchObject(fact),
+  );
 
-  it('a defect is none', async () => expect(observeHost(answering(new TypeError('x')), recordedRequests, signal)).rejects.toThrow(TypeError));
+  it('a defect is none', async () =>
+    expect(observeHost(answering(new TypeError('x')), recordedRequests, signal)).rejects.toThrow(TypeError));
 
   it('an interruption is none', async () =>
-    expect(observeHost(answering(new AppError('interrupted', 'x')), recordedRequests, AbortSignal.abort())).rejects.toMatchObject({ code: 'interrupted' }));
+    expect(
+      observeHost(answering(new AppError('interrupted', 'x')), recordedRequests, AbortSignal.abort()),
+    ).rejects.toMatchObject({ code: 'interrupted' }));
 });
 
 describe('the cluster', () => {
@@ -42,7 +55,10 @@ describe('the cluster', () => {
   const worker = encoded(recorded('worker'));
 
   /** Machines that answer about themselves, and give these answers about the cluster. */
-  async function ask(machines: Readonly<Record<string, readonly [self: string, aboutCluster: string | Error]>>, controlPlanes = ['a', 'b', 'c']) {
+  async function ask(
+    machines: Readonly<Record<string, readonly [self: string, aboutCluster: string | Error]>>,
+    controlPlanes = ['a', 'b', 'c'],
+  ) {
     const asked: string[] = [];
     const hosts = Object.entries(machines).map(([name, [self, aboutCluster]]) => {
       const host = readingHost(name, (script) => {
@@ -53,16 +69,30 @@ describe('the cluster', () => {
       });
       return [toHostId(name), host] as const;
     });
-    return { asked, cluster: (await observeFleet(new Map(hosts), [], { signal, controlPlanes: controlPlanes.map((name) => toHostId(name)) })).cluster };
+    return {
+      asked,
+      cluster: (
+        await observeFleet(new Map(hosts), [], { signal, controlPlanes: controlPlanes.map((name) => toHostId(name)) })
+      ).cluster,
+    };
   }
 
-  it('is asked of control planes as they show themselves, last of one whose API server does not run; no other is asked once one has answered', async () => {
-    const refused = new AppError('remote-failed', 'refused');
-    const seen = await ask({ a: [stopped, answer], b: [controlPlane, refused], c: [controlPlane, answer], w: [worker, answer] });
-    expect(seen.asked).toEqual(['b', 'c']);
-    expect((await ask({ a: [stopped, answer], b: [controlPlane, refused] })).asked).toEqual(['b', 'a']);
-    expect(seen.cluster.state === 'known' ? seen.cluster.value.via : seen.cluster).toBe('c');
-  });
+  it(
+    'is asked of control planes as they show themselves, last of one whose API server does not run; ' +
+      'no other is asked once one has answered',
+    async () => {
+      const refused = new AppError('remote-failed', 'refused');
+      const seen = await ask({
+        a: [stopped, answer],
+        b: [controlPlane, refused],
+        c: [controlPlane, answer],
+        w: [worker, answer],
+      });
+      expect(seen.asked).toEqual(['b', 'c']);
+      expect((await ask({ a: [stopped, answer], b: [controlPlane, refused] })).asked).toEqual(['b', 'a']);
+      expect(seen.cluster.state === 'known' ? seen.cluster.value.via : seen.cluster).toBe('c');
+    },
+  );
 
   it('is not asked of a machine that looks like a control plane and is none in the cluster file', async () => {
     const seen = await ask({ w: [controlPlane, answer], c: [controlPlane, answer] });
@@ -74,7 +104,9 @@ describe('the cluster', () => {
     const withCA = (certificate: string): string => {
       const { stat = '', sha256 = '', texts = '', ...rest } = recorded('control-plane');
       const base64 = (text: string): string => Buffer.from(text).toString('base64');
-      const pem = certificate.split(' ').map((body) => `-----BEGIN CERTIFICATE-----\n${base64(body)}\n-----END CERTIFICATE-----\n`);
+      const pem = certificate
+        .split(' ')
+        .map((body) => `-----BEGIN CERTIFICATE-----\n${base64(body)}\n-----END CERTIFICATE-----\n`);
       const path = '/etc/kubernetes/pki/ca.crt';
       return encoded({
         ...rest,
@@ -90,13 +122,20 @@ describe('the cluster', () => {
     });
 
     it('asks again for no CA that is being replaced', async () => {
-      const seen = await ask({ a: [withCA('old new'), answer], b: [withCA('old new'), answer], c: [withCA('old'), answer] });
+      const seen = await ask({
+        a: [withCA('old new'), answer],
+        b: [withCA('old new'), answer],
+        c: [withCA('old'), answer],
+      });
       expect(seen).toMatchObject({ asked: ['a'], cluster: { value: { via: 'a' } } });
     });
 
     it('follows neither of two', async () => {
       const seen = await ask({ a: [withCA('evil'), answer], b: [withCA('good'), answer] });
-      expect(seen.cluster).toEqual({ state: 'unknown', why: "the control planes disagree about the cluster's CA (/etc/kubernetes/pki/ca.crt): a against b" });
+      expect(seen.cluster).toEqual({
+        state: 'unknown',
+        why: "the control planes disagree about the cluster's CA (/etc/kubernetes/pki/ca.crt): a against b",
+      });
     });
   });
 
@@ -109,7 +148,10 @@ describe('the cluster', () => {
       return answer;
     });
     const fleet = new Map([away, seeing].map((host) => [toHostId(host.target.name), host]));
-    expect(await observeFleet(fleet, [], { signal, controlPlanes: [toHostId('cp-1')] })).toMatchObject({ hosts: { away: { state: 'known' } }, cluster: { state: 'known' } });
+    expect(await observeFleet(fleet, [], { signal, controlPlanes: [toHostId('cp-1')] })).toMatchObject({
+      hosts: { away: { state: 'known' } },
+      cluster: { state: 'known' },
+    });
   });
 
   it('is taken from one that sees the members of etcd, if there is one; else from the first', async () => {
@@ -117,13 +159,20 @@ describe('the cluster', () => {
     const seen = await ask({ a: [controlPlane, blind], b: [controlPlane, blind], c: [controlPlane, answer] });
     expect(seen.asked).toEqual(['a', 'b', 'c']);
     expect(seen.cluster).toMatchObject({ value: { via: 'c', etcdMembers: { state: 'known' } } });
-    const allBlind = await ask({ a: [controlPlane, new AppError('remote-failed', 'why a')], b: [controlPlane, blind], c: [controlPlane, blind] });
+    const allBlind = await ask({
+      a: [controlPlane, new AppError('remote-failed', 'why a')],
+      b: [controlPlane, blind],
+      c: [controlPlane, blind],
+    });
     expect(allBlind.cluster).toMatchObject({ value: { via: 'b', etcdMembers: { state: 'unknown' } } });
   });
 
   it('is unknown, with each reason, where none answers', async () => {
     const seen = await ask({ a: [controlPlane, new AppError('remote-failed', 'why a')], b: [stopped, '{}'] });
-    expect(seen.cluster).toEqual({ state: 'unknown', why: 'no control plane answered: why a; b: reading version failed' });
+    expect(seen.cluster).toEqual({
+      state: 'unknown',
+      why: 'no control plane answered: why a; b: reading version failed',
+    });
   });
 
   it('is unknown where no machine is a control plane', async () => {

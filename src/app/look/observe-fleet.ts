@@ -6,18 +6,15 @@ import { parseHost } from '../../facts/observe/parse-host.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { mergeProbes } from '../../facts/probe-request.ts';
-import type { MergedProbes, ProbeRequest } from '../../facts/probe-request.ts';
+import { mergeProbes, type MergedProbes, type ProbeRequest } from '../../facts/probe-request.ts';
 import { runsShell } from '../../facts/probes/runs.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Host } from '../../hosts/host.ts';
 import { watchedObjects } from '../../parts/lists-of.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
-import { lookAtFleet } from './look-at-fleet.ts';
-import type { FleetLook } from './look-at-fleet.ts';
+import { lookAtFleet, type FleetLook } from './look-at-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
 import type { ClusterOverview } from '../../facts/probes/cluster-overview.ts';
 import type { Fleet } from '../fleet/fleet.ts';
@@ -25,19 +22,35 @@ import type { Fleet } from '../fleet/fleet.ts';
 const HOST_TIMEOUT_MS = 30_000;
 const CLUSTER_TIMEOUT_MS = 30_000;
 
-/** Looks at every host in one round trip each. Reads the cluster in one more, through one of `controlPlanes` that answers. */
+/**
+ * Looks at every host in one round trip each. Reads the cluster in one more,
+ * through one of `controlPlanes` that answers.
+ */
 export async function observeFleet(
   fleet: Fleet,
   requests: readonly ProbeRequest[],
-  { signal, ...options }: Pick<FleetLook<ClusterFacts>, 'controlPlanes' | 'signal' | 'headStartMs' | 'onHost' | 'onProgress'>,
+  {
+    signal,
+    ...options
+  }: Pick<FleetLook<ClusterFacts>, 'controlPlanes' | 'signal' | 'headStartMs' | 'onHost' | 'onProgress'>,
 ): Promise<Snapshot> {
   // Merged once for all hosts, because a plan for many machines repeats the same requests many times.
   const look = lookFor([...requests, ...CONTROL_PLANE_TRACES]);
-  return lookAtFleet({ ...options, fleet, signal, readHost: (_hostId, host, stop) => readHost(host, look, stop), readCluster });
+  return lookAtFleet({
+    ...options,
+    fleet,
+    signal,
+    readHost: (_hostId, host, stop) => readHost(host, look, stop),
+    readCluster,
+  });
 }
 
 /** Facts of one host. An unreachable machine is a fact too. */
-export function observeHost(host: Host, requests: readonly ProbeRequest[], signal: AbortSignal): Promise<Fact<HostFacts>> {
+export function observeHost(
+  host: Host,
+  requests: readonly ProbeRequest[],
+  signal: AbortSignal,
+): Promise<Fact<HostFacts>> {
   return readHost(host, lookFor(requests), signal);
 }
 
@@ -72,7 +85,11 @@ function readable<T>(host: Host, parse: () => T): T {
 }
 
 /** Reads the overview from the first of these control planes with a complete answer. */
-export function askForOverview(hostIds: readonly HostId[], fleet: Fleet, signal: AbortSignal): Promise<Fact<ClusterOverview & Pick<ClusterFacts, 'via'>>> {
+export function askForOverview(
+  hostIds: readonly HostId[],
+  fleet: Fleet,
+  signal: AbortSignal,
+): Promise<Fact<ClusterOverview & Pick<ClusterFacts, 'via'>>> {
   return firstWholeAnswer(hostIds, async (via) => {
     try {
       const answer = await fleet.get(via)?.read(overviewScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
@@ -85,12 +102,19 @@ export function askForOverview(hostIds: readonly HostId[], fleet: Fleet, signal:
 }
 
 /** Asks these control planes for the members of etcd, until one answers. */
-export async function askForMembers(hostIds: readonly HostId[], fleet: Fleet, signal: AbortSignal, servers?: readonly string[]): Promise<Fact<readonly EtcdMemberFact[]>> {
+export async function askForMembers(
+  hostIds: readonly HostId[],
+  fleet: Fleet,
+  signal: AbortSignal,
+  servers?: readonly string[],
+): Promise<Fact<readonly EtcdMemberFact[]>> {
   const script = etcdScript(servers);
   const seen = await firstWholeAnswer(hostIds, async (hostId) => {
     try {
       const answer = await fleet.get(hostId)?.read(script, { signal, timeoutMs: CLUSTER_TIMEOUT_MS });
-      return answer === undefined ? unknown(`${hostId} is not in the fleet`) : known({ etcdMembers: parseMembers(answer, hostId) });
+      return answer === undefined
+        ? unknown(`${hostId} is not in the fleet`)
+        : known({ etcdMembers: parseMembers(answer, hostId) });
     } catch (error) {
       return unseenFact(error, signal);
     }
@@ -101,7 +125,11 @@ export async function askForMembers(hostIds: readonly HostId[], fleet: Fleet, si
 /** Reads the cluster from one control plane. Unknown, with the reason, if it does not answer. */
 export async function readCluster(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<ClusterFacts>> {
   try {
-    return parseCluster(await host.read(clusterScript(watchedObjects()), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), hostId, watchedObjects());
+    return parseCluster(
+      await host.read(clusterScript(watchedObjects()), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }),
+      hostId,
+      watchedObjects(),
+    );
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -1,15 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
-import { INSIDE_SLOT, PROBE_MANIFEST_INPUT, podViewScript } from '../../facts/pod-view/pod-view-script.ts';
-import type { PodViewRequest } from '../../facts/pod-view/pod-view-script.ts';
+import {
+  INSIDE_SLOT,
+  PROBE_MANIFEST_INPUT,
+  podViewScript,
+  type PodViewRequest,
+} from '../../facts/pod-view/pod-view-script.ts';
 import { otherVerification, parsePodView } from '../../facts/pod-view/parse-pod-view.ts';
-import type { ProbeRun } from '../../facts/pod-view/probe-manifest.ts';
-import { namespaceManifest, probeManifest } from '../../facts/pod-view/probe-manifest.ts';
+import { namespaceManifest, probeManifest, type ProbeRun } from '../../facts/pod-view/probe-manifest.ts';
 import { NAMESPACE_INPUT } from '../../facts/pod-view/take-namespace.ts';
 import type { Fence, Host, RunRequest } from '../../hosts/host.ts';
-import { unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { unknown, type Fact } from '../../plan/fact.ts';
 import { unseenFact } from './unseen-fact.ts';
 
 const DEADLINE_MS = 240_000;
@@ -23,25 +25,37 @@ export interface PodViewAsk extends PodViewRequest {
 }
 
 /**
- * The fence of a run that takes no lock. Its number is higher than all earlier ones, so that no old lock rejects it, and no host stores it. A host that another
- * run holds still rejects it (`locked`).
+ * The fence of a run that takes no lock. Its number is higher than all earlier ones, so that no old lock rejects it,
+ * and no host stores it. A host that another run holds still rejects it (`locked`).
  */
 export function bystanderFence(): Fence {
   return { runId: `verify-${randomUUID()}`, token: Number.MAX_SAFE_INTEGER };
 }
 
 /**
- * Runs checks from pods on every node, through one control plane, then removes what it created. Throws `locked` while another run holds that host, or another
- * verification works through another host.
+ * Runs checks from pods on every node, through one control plane, then removes what it created.
+ * Throws `locked` while another run holds that host, or another verification works through another host.
  */
-export async function observePodView(host: Host, { image, ...ask }: PodViewAsk, signal: AbortSignal, onProgress: (line: string) => void): Promise<Fact<PodViewFacts>> {
+export async function observePodView(
+  host: Host,
+  { image, ...ask }: PodViewAsk,
+  signal: AbortSignal,
+  onProgress: (line: string) => void,
+): Promise<Fact<PodViewFacts>> {
   const fence = bystanderFence();
   const run: ProbeRun = { runId: fence.runId, through: host.target.name };
   const inputs = new Map([
     [NAMESPACE_INPUT, Buffer.from(namespaceManifest(run))],
     [PROBE_MANIFEST_INPUT, Buffer.from(probeManifest(image, run))],
   ]);
-  const request: RunRequest = { fence, stepId: 'verify', script: podViewScript(ask, run), inputs, mode: 'attached', deadlineMs: DEADLINE_MS };
+  const request: RunRequest = {
+    fence,
+    stepId: 'verify',
+    script: podViewScript(ask, run),
+    inputs,
+    mode: 'attached',
+    deadlineMs: DEADLINE_MS,
+  };
   try {
     const answer = await slotOf(host, request, signal, onProgress);
     if (answer === undefined) return unknown(`${host.target.name} could not run the checks from inside the cluster`);
@@ -63,10 +77,16 @@ function refuseBeside(answer: string): void {
   });
 }
 
-async function slotOf(host: Host, request: RunRequest, signal: AbortSignal, onProgress: (line: string) => void): Promise<string | undefined> {
+async function slotOf(
+  host: Host,
+  request: RunRequest,
+  signal: AbortSignal,
+  onProgress: (line: string) => void,
+): Promise<string | undefined> {
   let answer: string | undefined;
   for await (const event of host.run(request, signal)) {
-    if (event.type === 'slot.provided' && event.slot === INSIDE_SLOT) answer = Buffer.from(event.bytes).toString('utf8');
+    if (event.type === 'slot.provided' && event.slot === INSIDE_SLOT)
+      answer = Buffer.from(event.bytes).toString('utf8');
     if (event.type === 'output' && event.line.trim() !== '') onProgress(event.line);
   }
   return answer;

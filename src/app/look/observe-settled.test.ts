@@ -26,7 +26,8 @@ async function settle(machine: Machine, isRun: boolean, takeOver?: string) {
   let { works, lock } = machine;
   const taken: (readonly [token: number, over: string | undefined])[] = [];
   const followed: string[] = [];
-  const answer = () => encoded({ ...recorded('worker'), lock, runs: works !== false ? 'r9 w-1_2fjoin 3 running\n' : '' });
+  const answer = () =>
+    encoded({ ...recorded('worker'), lock, runs: works !== false ? 'r9 w-1_2fjoin 3 running\n' : '' });
   const follow = async function* (run: { readonly stepId: string }): AsyncGenerator<HostRunEvent> {
     followed.push(run.stepId);
     if (works !== 'forever') works = false;
@@ -54,7 +55,12 @@ async function settle(machine: Machine, isRun: boolean, takeOver?: string) {
 
 const EXPIRED = NOW;
 const LIVE = NOW + 20;
-const locked = { code: 'locked', exitCode: 8, message: 'w-1 is locked by ann@laptop pid 4', details: [expect.stringContaining('run r9')] };
+const locked = {
+  code: 'locked',
+  exitCode: 8,
+  message: 'w-1 is locked by ann@laptop pid 4',
+  details: [expect.stringContaining('run r9')],
+};
 
 describe('a run that lives', () => {
   it.each([true, false])('is not waited for while its script works, for a run: %s', async (isRun) => {
@@ -72,7 +78,10 @@ describe('a run that lives', () => {
 
 it('a machine that never stops reporting a script is named, and not waited for without end', async () => {
   const { snapshot, followed } = await settle({ lock: lockOf(dead, EXPIRED), works: 'forever' }, true);
-  expect(snapshot).toMatchObject({ code: 'locked', message: expect.stringContaining('w-1 still reports running scripts') });
+  expect(snapshot).toMatchObject({
+    code: 'locked',
+    message: expect.stringContaining('w-1 still reports running scripts'),
+  });
   expect(followed.length).toBeLessThan(10);
 });
 
@@ -102,7 +111,10 @@ describe.each([
   it('is waited for, and what it did is looked at afterwards', async () => {
     const { snapshot, followed, lines } = await settle({ lock, works: true }, true);
     expect(followed).toEqual(['w-1/join']);
-    expect(lines).toEqual(['waiting for w-1/join of an earlier run, which is still running on w-1', 'w-1/join on w-1 has ended: it succeeded']);
+    expect(lines).toEqual([
+      'waiting for w-1/join of an earlier run, which is still running on w-1',
+      'w-1/join on w-1 has ended: it succeeded',
+    ]);
     expect(snapshot).toMatchObject({ hosts: { 'w-1': { value: { runs: [] } } } });
   });
 
@@ -114,5 +126,8 @@ describe.each([
     });
   });
 
-  it('is nothing once its script has ended', async () => expect((await settle({ lock, works: false }, true)).snapshot).toMatchObject({ hosts: { 'w-1': { state: 'known' } } }));
+  it('is nothing once its script has ended', async () =>
+    expect((await settle({ lock, works: false }, true)).snapshot).toMatchObject({
+      hosts: { 'w-1': { state: 'known' } },
+    }));
 });

@@ -1,11 +1,9 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { LockFact } from '../../facts/host-facts.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { knownHosts } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
-import { collectRuns, runningScripts } from '../locks/collect-runs.ts';
-import type { RunningScript } from '../locks/collect-runs.ts';
+import { collectRuns, runningScripts, type RunningScript } from '../locks/collect-runs.ts';
 import { isOursAndDead, lockedBy } from '../locks/lock-owner.ts';
 import { HEAD_START_MS } from './look-at-fleet.ts';
 import { observeFleet } from './observe-fleet.ts';
@@ -13,7 +11,9 @@ import type { Fleet } from '../fleet/fleet.ts';
 import { takeOverLocks } from '../locks/take-over.ts';
 import type { Purpose } from '../consents/purpose.ts';
 
-/** Maximum number of waits for scripts. An earlier run left at most one on each machine, and nothing starts new ones. */
+/**
+ * Maximum number of waits for scripts. An earlier run left at most one on each machine, and nothing starts new ones.
+ */
 const MOST_LOOKS = 5;
 
 export interface SettleContext {
@@ -29,15 +29,25 @@ export interface SettledLook extends SettleContext {
 }
 
 /**
- * Looks at every machine until no running script can change what was seen. Throws `locked` at once if another run is active. For a preview, running scripts
- * of an earlier run also cause `locked`.
+ * Looks at every machine until no running script can change what was seen. Throws `locked` at once if another run is
+ * active. For a preview, running scripts of an earlier run also cause `locked`.
  */
-export async function observeSettled(probes: readonly ProbeRequest[], context: SettledLook, looksLeft = MOST_LOOKS): Promise<Snapshot> {
+export async function observeSettled(
+  probes: readonly ProbeRequest[],
+  context: SettledLook,
+  looksLeft = MOST_LOOKS,
+): Promise<Snapshot> {
   const { fleet, controlPlanes, signal, onProgress, purpose } = context;
   const isPreview = purpose.kind === 'preview';
-  const snapshot = await observeFleet(fleet, probes, { controlPlanes, signal, onProgress, headStartMs: isPreview ? HEAD_START_MS : undefined });
+  const snapshot = await observeFleet(fleet, probes, {
+    controlPlanes,
+    signal,
+    onProgress,
+    headStartMs: isPreview ? HEAD_START_MS : undefined,
+  });
   const running = runningScripts(snapshot);
-  // A plan that is only shown may be made during another run while none of its scripts is running. A plan that will run would be stale.
+  // A plan that is only shown may be made during another run while none of its scripts is running.
+  // A plan that will run would be stale.
   const isConcerned = (hostId: HostId): boolean => !isPreview || running.some((script) => script.hostId === hostId);
   const [held] = heldByLiveRuns(snapshot).filter(([hostId]) => isConcerned(hostId));
   if (held !== undefined && purpose.kind === 'run' && purpose.takeOver !== undefined) {
@@ -69,7 +79,9 @@ function neverSettled(running: readonly RunningScript[]): AppError {
 
 /** Locks of other runs that are still active. */
 export function heldByLiveRuns(snapshot: Snapshot): readonly (readonly [HostId, LockFact])[] {
-  return knownHosts(snapshot).flatMap(([hostId, { lock }]) => (lock !== undefined && lock.isHeld && !isOursAndDead(lock.owner) ? [[hostId, lock] as const] : []));
+  return knownHosts(snapshot).flatMap(([hostId, { lock }]) =>
+    lock !== undefined && lock.isHeld && !isOursAndDead(lock.owner) ? [[hostId, lock] as const] : [],
+  );
 }
 
 /** Takes the locks of the run with this ID. Throws `locked` if another run holds a machine. */
@@ -77,6 +89,7 @@ async function overtake(takeOver: string, snapshot: Snapshot, context: SettleCon
   const held = heldByLiveRuns(snapshot);
   const other = held.find(([, { runId }]) => runId !== takeOver);
   if (other !== undefined) throw lockedBy(other[0], other[1], { takes: true });
-  for (const [hostId, { owner, runId }] of held) context.onProgress(`${hostId}: taking over the lock of run ${runId} by ${owner}`);
+  for (const [hostId, { owner, runId }] of held)
+    context.onProgress(`${hostId}: taking over the lock of run ${runId} by ${owner}`);
   await takeOverLocks(held, context.fleet, context.signal);
 }

@@ -35,7 +35,11 @@ async function look({ age = (): string => '    7\n', servesAtMs = 20_000, purpos
 
 describe('a look while no API server answers', () => {
   it('waits for a control plane that has just booted', async () => {
-    expect(await look({})).toEqual({ isKnown: true, waitedMs: 20_000, lines: ['cp-1 booted a moment ago. Waiting up to 60 s for an API server'] });
+    expect(await look({})).toEqual({
+      isKnown: true,
+      waitedMs: 20_000,
+      lines: ['cp-1 booted a moment ago. Waiting up to 60 s for an API server'],
+    });
   });
 
   it('waits only once, also if the machine always claims a boot', async () => {

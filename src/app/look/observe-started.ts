@@ -2,45 +2,57 @@ import { AppError } from '../../errors/app-error.ts';
 import { BOOT_AGE_SCRIPT, parseBootAge } from '../../facts/boot-age.ts';
 import { hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { knownHosts } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { INIT_MARK } from '../../shell/remote-paths.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { ClusterReader } from './cluster-reader.ts';
-import { observeSettled } from './observe-settled.ts';
-import type { SettleContext, SettledLook } from './observe-settled.ts';
+import { observeSettled, type SettleContext, type SettledLook } from './observe-settled.ts';
 
 /** For this long after a boot, etcd and the API server may still be starting. */
 const STARTING_SECONDS = 180;
 const TIMEOUT_MS = 15_000;
 
 /**
- * Like `observeSettled`, for commands that need the API. SSH answers earlier after a boot than the API does. So if the API is down and a control plane has just booted, this waits
- * once for an API server and looks again. The cluster may still be unknown then. A plan that is only shown does not wait.
+ * Like `observeSettled`, for commands that need the API. SSH answers earlier after a boot than the API does. So if the
+ * API is down and a control plane has just booted, this waits once for an API server and looks again.
+ * The cluster may still be unknown then. A plan that is only shown does not wait.
  */
-export async function observeStarted(probes: readonly ProbeRequest[], context: SettledLook & { readonly clock?: PollClock }): Promise<Snapshot> {
+export async function observeStarted(
+  probes: readonly ProbeRequest[],
+  context: SettledLook & { readonly clock?: PollClock },
+): Promise<Snapshot> {
   const { fleet, controlPlanes, signal, onProgress, purpose, clock } = context;
   const snapshot = await observeSettled(probes, context);
   if (snapshot.cluster.state === 'known' || purpose.kind === 'preview') return snapshot;
   // An interrupted `kubeadm init` may never serve.
   const able = knownHosts(snapshot)
-    .filter(([hostId, host]) => controlPlanes.includes(hostId) && hasControlPlaneFiles(host) && host.files[INIT_MARK]?.type !== 'file')
+    .filter(
+      ([hostId, host]) =>
+        controlPlanes.includes(hostId) && hasControlPlaneFiles(host) && host.files[INIT_MARK]?.type !== 'file',
+    )
     .map(([hostId]) => hostId);
-  const booted = (await Promise.all(able.map(async (hostId) => ((await hasJustBooted(hostId, context)) ? [hostId] : [])))).flat();
+  const booted = (
+    await Promise.all(able.map(async (hostId) => ((await hasJustBooted(hostId, context)) ? [hostId] : [])))
+  ).flat();
   if (booted.length === 0) return snapshot;
-  const onWaiting = (_why: string, mostMs: number): void => onProgress(`${nameRanges(booted)} booted a moment ago. Waiting up to ${mostMs / 1000} s for an API server`);
-  await new ClusterReader(fleet, able, snapshot, clock).pick(signal, new Set(), { onWaiting }).catch((error: unknown) => {
-    // The command says why no API server answers.
-    if (!(error instanceof AppError) || error.code !== 'cluster-unreachable') throw error;
-  });
+  const onWaiting = (_why: string, mostMs: number): void =>
+    onProgress(`${nameRanges(booted)} booted a moment ago. Waiting up to ${mostMs / 1000} s for an API server`);
+  await new ClusterReader(fleet, able, snapshot, clock)
+    .pick(signal, new Set(), { onWaiting })
+    .catch((error: unknown) => {
+      // The command says why no API server answers.
+      if (!(error instanceof AppError) || error.code !== 'cluster-unreachable') throw error;
+    });
   return observeSettled(probes, context);
 }
 
 async function hasJustBooted(hostId: HostId, { fleet, signal }: SettleContext): Promise<boolean> {
   try {
-    const seconds = parseBootAge((await fleet.get(hostId)?.read(BOOT_AGE_SCRIPT, { signal, timeoutMs: TIMEOUT_MS })) ?? '');
+    const seconds = parseBootAge(
+      (await fleet.get(hostId)?.read(BOOT_AGE_SCRIPT, { signal, timeoutMs: TIMEOUT_MS })) ?? '',
+    );
     return seconds !== undefined && seconds < STARTING_SECONDS;
   } catch (error) {
     if (signal.aborted || !(error instanceof AppError)) throw error;

@@ -16,38 +16,65 @@ const noMembers = encoded({ ...recorded('cluster'), 'members.exit': '1', 'member
 
 /** A control plane with this answer about the cluster. */
 function controlPlane(name: string, answer: string | (() => never) = cluster): Host {
-  return readingHost(name, (script) => (script === statusScript() ? (typeof answer === 'string' ? answer : answer()) : own));
+  return readingHost(name, (script) =>
+    script === statusScript() ? (typeof answer === 'string' ? answer : answer()) : own,
+  );
 }
 
 /** A machine that accepts connections and never answers. */
 function silent(name: string): Host {
-  return { ...readingHost(name, () => ''), read: (_script, { signal }) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error))) };
+  return {
+    ...readingHost(name, () => ''),
+    read: (_script, { signal }) =>
+      new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error))),
+  };
 }
 
 /** A control plane that answers about itself. Its API server accepts requests and never answers. */
 function hanging(name: string): Host {
   const host = controlPlane(name);
-  return { ...host, read: (script, options) => (script === statusScript() ? silent(name) : host).read(script, options) };
+  return {
+    ...host,
+    read: (script, options) => (script === statusScript() ? silent(name) : host).read(script, options),
+  };
 }
 
 function look(
   hosts: readonly Host[],
-  { signal = new AbortController().signal, ...time }: { readonly signal?: AbortSignal; readonly patienceMs?: number; readonly mostMs?: number } = {},
+  {
+    signal = new AbortController().signal,
+    ...time
+  }: { readonly signal?: AbortSignal; readonly patienceMs?: number; readonly mostMs?: number } = {},
 ) {
   const controlPlanes = hosts.flatMap(({ target: { name } }) => (name.startsWith('cp-') ? [toHostId(name)] : []));
-  return observeStatus({ fleet: new Map(hosts.map((host) => [toHostId(host.target.name), host])), controlPlanes, probes: () => [], signal, ...time });
+  return observeStatus({
+    fleet: new Map(hosts.map((host) => [toHostId(host.target.name), host])),
+    controlPlanes,
+    probes: () => [],
+    signal,
+    ...time,
+  });
 }
 
 describe('observeStatus', () => {
   it('sees the cluster through a control plane that answers, beside one that is silent, within its budget', async () => {
-    const { hosts, cluster: seen } = await look([silent('cp-1'), controlPlane('cp-2')], { patienceMs: 200, mostMs: 200 });
+    const { hosts, cluster: seen } = await look([silent('cp-1'), controlPlane('cp-2')], {
+      patienceMs: 200,
+      mostMs: 200,
+    });
     expect(seen).toMatchObject({ state: 'known', value: { via: 'cp-2', version: 'v1.36.3' } });
-    expect(hosts).toMatchObject({ 'cp-1': { state: 'unknown', why: 'no answer within 0.2 s' }, 'cp-2': { state: 'known' } });
+    expect(hosts).toMatchObject({
+      'cp-1': { state: 'unknown', why: 'no answer within 0.2 s' },
+      'cp-2': { state: 'known' },
+    });
   });
 
   it('gives each control plane that is asked for the cluster its own time: one that hangs hides nothing', async () => {
     const seen = await look([hanging('cp-1'), hanging('cp-2'), controlPlane('cp-3')], { patienceMs: 100, mostMs: 800 });
-    expect(seen).toMatchObject({ hosts: { 'cp-1': { state: 'known' }, 'cp-2': { state: 'known' } }, cluster: { state: 'known', value: { via: 'cp-3' } } });
+    expect(seen).toMatchObject({
+      hosts: { 'cp-1': { state: 'known' }, 'cp-2': { state: 'known' } },
+      cluster: { state: 'known', value: { via: 'cp-3' } },
+    });
     expect((await look([hanging('cp-1')], { patienceMs: 50, mostMs: 150 })).cluster).toEqual({
       state: 'unknown',
       why: 'no control plane answered: cp-1 did not report the state of the cluster within 0.15 s',
@@ -69,20 +96,36 @@ describe('observeStatus', () => {
         });
         throw new AppError('remote-failed', `${name} hung`);
       };
-      return { ...host, read: (script, options) => (script === statusScript() ? untilBoth() : host.read(script, options)) };
+      return {
+        ...host,
+        read: (script, options) => (script === statusScript() ? untilBoth() : host.read(script, options)),
+      };
     };
     const seen = await look([waiting('cp-1'), waiting('cp-2')], { patienceMs: 800, mostMs: 5000 });
-    expect(seen.cluster).toEqual({ state: 'unknown', why: `no control plane answered: ${asked[0]} hung; ${asked[1]} hung` });
+    expect(seen.cluster).toEqual({
+      state: 'unknown',
+      why: `no control plane answered: ${asked[0]} hung; ${asked[1]} hung`,
+    });
   });
 
   describe('within ten seconds', () => {
-    beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] }));
+    beforeEach(
+      () =>
+        void vi.useFakeTimers({
+          toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'],
+        }),
+    );
     afterEach(() => void vi.useRealTimers());
 
     /** A machine that is off, as ssh reports it after its time limit. */
     const off = (name: string): Host => ({
       ...readingHost(name, () => ''),
-      read: () => new Promise((_, reject) => new StallWatch(4000).signal.addEventListener('abort', () => reject(new AppError('host-unreachable', `${name} is off`)))),
+      read: () =>
+        new Promise((_, reject) =>
+          new StallWatch(4000).signal.addEventListener('abort', () =>
+            reject(new AppError('host-unreachable', `${name} is off`)),
+          ),
+        ),
     });
 
     it.each<readonly [what: string, hosts: readonly Host[], seen: string]>([
@@ -104,12 +147,20 @@ describe('observeStatus', () => {
     const broken = controlPlane('cp-1', () => {
       throw new AppError('remote-failed', 'no API server');
     });
-    expect((await look([broken, controlPlane('cp-2')])).cluster).toMatchObject({ state: 'known', value: { via: 'cp-2' } });
-    expect((await look([broken, worker])).cluster).toEqual({ state: 'unknown', why: 'no control plane answered: no API server' });
+    expect((await look([broken, controlPlane('cp-2')])).cluster).toMatchObject({
+      state: 'known',
+      value: { via: 'cp-2' },
+    });
+    expect((await look([broken, worker])).cluster).toEqual({
+      state: 'unknown',
+      why: 'no control plane answered: no API server',
+    });
   });
 
   it('prefers an answer with the members of etcd, and takes one without', async () => {
-    expect((await look([controlPlane('cp-1', noMembers), controlPlane('cp-2')])).cluster).toMatchObject({ value: { etcdMembers: { state: 'known' } } });
+    expect((await look([controlPlane('cp-1', noMembers), controlPlane('cp-2')])).cluster).toMatchObject({
+      value: { etcdMembers: { state: 'known' } },
+    });
     expect((await look([controlPlane('cp-1', noMembers)])).cluster).toMatchObject({
       state: 'known',
       value: { via: 'cp-1', etcdMembers: { state: 'unknown', why: 'etcd is down' } },
@@ -117,7 +168,10 @@ describe('observeStatus', () => {
   });
 
   it('says when no control plane was reached', async () => {
-    expect((await look([silent('cp-1')], { patienceMs: 50, mostMs: 150 })).cluster).toEqual({ state: 'unknown', why: 'no reachable machine is a control plane' });
+    expect((await look([silent('cp-1')], { patienceMs: 50, mostMs: 150 })).cluster).toEqual({
+      state: 'unknown',
+      why: 'no reachable machine is a control plane',
+    });
   });
 
   it('ends at once when it is told to stop', async () => {

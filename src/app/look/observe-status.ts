@@ -1,20 +1,24 @@
 import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-authorities.ts';
-import type { StatusView } from '../../facts/observe/status-view.ts';
-import { parseStatusView, statusScript } from '../../facts/observe/status-view.ts';
+import { parseStatusView, statusScript, type StatusView } from '../../facts/observe/status-view.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
-import { lookAtFleet } from './look-at-fleet.ts';
-import type { Seen } from './look-at-fleet.ts';
+import { lookAtFleet, type Seen } from './look-at-fleet.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { observeHost } from './observe-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
 
 const CLUSTER_TIMEOUT_MS = 7000;
-/** `status` promises an answer within ten seconds. The rest is for machines of removed nodes, and for closing connections. */
+/**
+ * `status` promises an answer within ten seconds.
+ * The rest is for machines of removed nodes, and for closing connections.
+ */
 const MOST_MS = 8000;
-/** Later answers of a large fleet may be this far apart. The next control plane is also asked about the cluster if one is silent for this long. */
+/**
+ * Later answers of a large fleet may be this far apart.
+ * The next control plane is also asked about the cluster if one is silent for this long.
+ */
 const PATIENCE_MS = 2000;
 
 export type StatusSnapshot = Seen<StatusView>;
@@ -31,7 +35,14 @@ export interface StatusLook {
 }
 
 /** Looks at every machine and at the cluster. Parts that do not answer in time are unknown. */
-export function observeStatus({ fleet, controlPlanes, probes, signal, patienceMs = PATIENCE_MS, mostMs = MOST_MS }: StatusLook): Promise<StatusSnapshot> {
+export function observeStatus({
+  fleet,
+  controlPlanes,
+  probes,
+  signal,
+  patienceMs = PATIENCE_MS,
+  mostMs = MOST_MS,
+}: StatusLook): Promise<StatusSnapshot> {
   return lookAtFleet({
     fleet,
     controlPlanes,

@@ -8,5 +8,7 @@ import { partsOf } from '../../parts/parts-of.ts';
 
 /** The lists that rules get. If no running cluster was seen, they are those of a new one. */
 export function partListsOf({ wide }: Pick<Cluster, 'wide'>, seen?: Pick<Snapshot, 'cluster'>): PartLists {
-  return listsOf(partsOf({ wide, defaults: seen?.cluster.state === 'known' ? recordedFeatures(seen.cluster.value) : ALL_FEATURES }));
+  return listsOf(
+    partsOf({ wide, defaults: seen?.cluster.state === 'known' ? recordedFeatures(seen.cluster.value) : ALL_FEATURES }),
+  );
 }

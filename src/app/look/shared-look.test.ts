@@ -7,7 +7,10 @@ const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 function pending() {
   const looks: { resolve: (answer: string) => void; reject: (error: Error) => void }[] = [];
-  return { looks, ask: sharedLook(() => new Promise<string>((resolve, reject) => void looks.push({ resolve, reject }))) };
+  return {
+    looks,
+    ask: sharedLook(() => new Promise<string>((resolve, reject) => void looks.push({ resolve, reject }))),
+  };
 }
 
 it('gives all who come during a look one new look', async () => {

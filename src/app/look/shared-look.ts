@@ -1,6 +1,6 @@
 /**
- * Lets callers share a look, without ever giving one an answer that was asked for before its call. Callers that come during a look get the next one. So fifty nodes that wait
- * for the same fact cost a control plane as much as one.
+ * Lets callers share a look, without ever giving one an answer that was asked for before its call. Callers that come
+ * during a look get the next one. So fifty nodes that wait for the same fact cost a control plane as much as one.
  */
 export function sharedLook<T>(look: (signal: AbortSignal) => Promise<T>): (signal: AbortSignal) => Promise<T> {
   /** Only callers with the same signal share, so that none ends the look of another. */

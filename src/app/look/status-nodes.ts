@@ -20,19 +20,42 @@ type Component = StatusNodeJson['components'][number];
 
 /** Questions to a machine of this role for `status`. */
 export function statusProbes(role: Role): readonly ProbeRequest[] {
-  const manifests = role === 'worker' ? [] : CONTROL_PLANE_COMPONENTS.map((component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const);
-  const snapshots = role === 'worker' ? [] : [LAST_SNAPSHOT, LAST_UPLOAD, FAILED_UPLOAD].map((path) => ({ probe: 'file', path, text: true }) as const);
-  return [...manifests, ...snapshots, ...certificateExpiry.probes({ role }), { probe: 'package', name: PROXY_PACKAGE }, { probe: 'reboot' }];
+  const manifests =
+    role === 'worker'
+      ? []
+      : CONTROL_PLANE_COMPONENTS.map(
+          (component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const,
+        );
+  const snapshots =
+    role === 'worker'
+      ? []
+      : [LAST_SNAPSHOT, LAST_UPLOAD, FAILED_UPLOAD].map((path) => ({ probe: 'file', path, text: true }) as const);
+  return [
+    ...manifests,
+    ...snapshots,
+    ...certificateExpiry.probes({ role }),
+    { probe: 'package', name: PROXY_PACKAGE },
+    { probe: 'reboot' },
+  ];
 }
 
 /** The nodes of the file in its order, then those that only the cluster has. */
-export function nodeStatuses(expected: ExpectedCluster, snapshot: StatusSnapshot, now: Date): readonly StatusNodeJson[] {
+export function nodeStatuses(
+  expected: ExpectedCluster,
+  snapshot: StatusSnapshot,
+  now: Date,
+): readonly StatusNodeJson[] {
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const others = Object.values(seen).filter(({ name }) => !expected.nodes.some((node) => node.name === name));
   return [...expected.nodes.map((node) => ofFile(node, seen[node.name], snapshot, now)), ...others.map(ofClusterAlone)];
 }
 
-function ofFile({ name, role, address }: ExpectedNode, node: NodeFact | undefined, snapshot: StatusSnapshot, now: Date): StatusNodeJson {
+function ofFile(
+  { name, role, address }: ExpectedNode,
+  node: NodeFact | undefined,
+  snapshot: StatusSnapshot,
+  now: Date,
+): StatusNodeJson {
   const fact = hostOfNode(snapshot, name);
   const host = fact.state === 'known' ? fact.value : undefined;
   return {
@@ -55,8 +78,14 @@ function ofFile({ name, role, address }: ExpectedNode, node: NodeFact | undefine
 function lastSnapshotOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastSnapshot'> {
   const file = host?.files[LAST_SNAPSHOT];
   if (file?.type !== 'file' || file.text === undefined) return {};
-  const [time, sizeBytes, kept] = [/"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)"/, /"sizeBytes":(\d{1,15})\b/, /"kept":(\d{1,6})\b/].map((part) => part.exec(file.text ?? '')?.[1]);
-  return time === undefined || sizeBytes === undefined ? {} : { lastSnapshot: { time, sizeBytes: Number(sizeBytes), kept: Number(kept ?? 0) } };
+  const [time, sizeBytes, kept] = [
+    /"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)"/,
+    /"sizeBytes":(\d{1,15})\b/,
+    /"kept":(\d{1,6})\b/,
+  ].map((part) => part.exec(file.text ?? '')?.[1]);
+  return time === undefined || sizeBytes === undefined
+    ? {}
+    : { lastSnapshot: { time, sizeBytes: Number(sizeBytes), kept: Number(kept ?? 0) } };
 }
 
 /** Reads what the service for uploads has written. */
@@ -65,7 +94,9 @@ function uploadsOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastUploa
     const file = host?.files[path];
     return file?.type === 'file' ? (file.text ?? '') : '';
   };
-  const done = new RegExp(`^{"time":"(${TIME})","sizeBytes":(\\d{1,15}),"url":"[^"]*/([\\w.-]{1,200})"}$`).exec(textOf(LAST_UPLOAD).trim());
+  const done = new RegExp(`^{"time":"(${TIME})","sizeBytes":(\\d{1,15}),"url":"[^"]*/([\\w.-]{1,200})"}$`).exec(
+    textOf(LAST_UPLOAD).trim(),
+  );
   const failed = new RegExp(`^{"time":"(${TIME})","why":"([^"\\\\]{0,300})"}$`).exec(textOf(FAILED_UPLOAD).trim());
   return {
     ...(done !== null && { lastUpload: { time: done[1] ?? '', sizeBytes: Number(done[2]), name: done[3] ?? '' } }),
@@ -74,8 +105,15 @@ function uploadsOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastUploa
 }
 
 /** State according to the Node object. */
-function standingOf(node: NodeFact | undefined): Pick<StatusNodeJson, 'ready' | 'notReadyBecause' | 'schedulable' | 'conditions'> {
-  return { ready: node?.isReady ?? null, ...reasonOf(node), schedulable: node === undefined ? null : node.isCordoned !== true, conditions: node?.pressures ?? [] };
+function standingOf(
+  node: NodeFact | undefined,
+): Pick<StatusNodeJson, 'ready' | 'notReadyBecause' | 'schedulable' | 'conditions'> {
+  return {
+    ready: node?.isReady ?? null,
+    ...reasonOf(node),
+    schedulable: node === undefined ? null : node.isCordoned !== true,
+    conditions: node?.pressures ?? [],
+  };
 }
 
 function reasonOf(node: NodeFact | undefined): Pick<StatusNodeJson, 'notReadyBecause'> {
@@ -109,14 +147,23 @@ export function returnedStatus({ name, address, host }: ReturnedMachine, now: Da
 }
 
 function staticPods(host: HostFacts): readonly Component[] {
-  return CONTROL_PLANE_COMPONENTS.map((name) => component(name, tagOf(manifestPath(name), host.files[manifestPath(name)]), isRunning(host, name)));
+  return CONTROL_PLANE_COMPONENTS.map((name) =>
+    component(name, tagOf(manifestPath(name), host.files[manifestPath(name)]), isRunning(host, name)),
+  );
 }
 
-/** kubelet, runtime and API proxy. The first two report their versions to the API, so these are known even if the machine is off. */
+/**
+ * kubelet, runtime and API proxy. The first two report their versions to the API,
+ * so these are known even if the machine is off.
+ */
 function ofEveryNode(host: HostFacts | undefined, node: NodeFact | undefined): readonly Component[] {
   const runtime = node?.runtimeVersion?.split('://')[1];
   const proxy = component('api-proxy', host?.packages[PROXY_PACKAGE], isRunning(host, PROXY_PACKAGE));
-  return [component('kubelet', node?.kubeletVersion, isRunning(host, 'kubelet')), component('containerd', runtime, isRunning(host, 'containerd')), proxy];
+  return [
+    component('kubelet', node?.kubeletVersion, isRunning(host, 'kubelet')),
+    component('containerd', runtime, isRunning(host, 'containerd')),
+    proxy,
+  ];
 }
 
 function component(name: string, version: string | undefined, running: boolean | null): Component {
@@ -135,7 +182,11 @@ function tagOf(path: string, file: FileFact | undefined): string | undefined {
 }
 
 function firstToExpire(host: HostFacts, role: Role, now: Date): StatusNodeJson['firstToExpire'] {
-  const seen = certificatesOn(host, role).flatMap(([path, certificate]) => (certificate === undefined ? [] : [{ path, notAfter: certificate.notAfter }]));
+  const seen = certificatesOn(host, role).flatMap(([path, certificate]) =>
+    certificate === undefined ? [] : [{ path, notAfter: certificate.notAfter }],
+  );
   const [first] = seen.sort((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
-  return first === undefined ? null : { ...first, daysLeft: Math.floor((Date.parse(first.notAfter) - now.getTime()) / DAY_MS) };
+  return first === undefined
+    ? null
+    : { ...first, daysLeft: Math.floor((Date.parse(first.notAfter) - now.getTime()) / DAY_MS) };
 }

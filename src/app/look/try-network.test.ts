@@ -12,12 +12,16 @@ const nodes = [
   { name: 'w-2', role: 'worker', address: '127.0.0.22', isFresh: true, mtu: 1500 },
 ] as const;
 type Act = 'listens' | 'dials' | 'stops';
-const actOf = (script: string): Act => (script.includes('bound|') ? 'listens' : script.includes('can_write') ? 'dials' : 'stops');
+const actOf = (script: string): Act =>
+  script.includes('bound|') ? 'listens' : script.includes('can_write') ? 'dials' : 'stops';
 const LISTENS = 'bound|tcp|10250|yes\npid|77\n';
 const REFUSED = 'port|0|refused\nport|1|open\nport|2|refused\nport|3|refused\ncomplete\n';
 
 /** Tests the network with one member and two new machines. `on` is called for each request before the answer. */
-async function attempt(on: (name: string, act: Act, interrupt: AbortController) => void = () => undefined, dialledAfterMs = 0) {
+async function attempt(
+  on: (name: string, act: Act, interrupt: AbortController) => void = () => undefined,
+  dialledAfterMs = 0,
+) {
   const interrupt = new AbortController();
   const asked: string[] = [];
   let nowMs = 0;
@@ -66,11 +70,15 @@ it.each<readonly [number, string]>([
   [61_000, 'deaf'],
 ])('takes a listener for gone when its life is over: dialled after %d ms', async (ms, outcome) => {
   const { result } = await attempt(undefined, ms);
-  expect(result).toMatchObject({ 'cp-1': { value: { ports: expect.arrayContaining([{ to: 'w-1', protocol: 'tcp', port: 10_250, outcome }]) } } });
+  expect(result).toMatchObject({
+    'cp-1': { value: { ports: expect.arrayContaining([{ to: 'w-1', protocol: 'tcp', port: 10_250, outcome }]) } },
+  });
 });
 
 it.each<Act>(['listens', 'dials'])('stops listeners after an interruption while one %s', async (act) => {
-  const { result, asked } = await attempt((name, doing, interrupt) => name === 'w-2' && doing === act && interrupt.abort());
+  const { result, asked } = await attempt(
+    (name, doing, interrupt) => name === 'w-2' && doing === act && interrupt.abort(),
+  );
   expect(result).toMatchObject({ code: 'interrupted' });
   expect(asked.slice(-stops.length)).toEqual(stops);
 });
@@ -88,35 +96,57 @@ it('sends members no UDP packets, which they never answer', async () => {
   const host = (name: string) =>
     readingHost(name, (script) => {
       if (script.includes('can_write')) dialled.push(...(script.match(/udp:[\d.]+/g) ?? []));
-      return script.includes('bound|') ? 'bound|udp|8472|yes\npid|77\n' : script.includes('can_write') ? 'complete\n' : '';
+      return script.includes('bound|')
+        ? 'bound|udp|8472|yes\npid|77\n'
+        : script.includes('can_write')
+          ? 'complete\n'
+          : '';
     });
-  const facts = await tryNetwork({ fleet: new Map(nodes.map(({ name }) => [toHostId(name), host(name)])), parts, nodes, signal: new AbortController().signal });
+  const facts = await tryNetwork({
+    fleet: new Map(nodes.map(({ name }) => [toHostId(name), host(name)])),
+    parts,
+    nodes,
+    signal: new AbortController().signal,
+  });
   expect(new Set(dialled)).toEqual(new Set(['udp:127.0.0.21', 'udp:127.0.0.22']));
-  expect(facts['w-1']).toMatchObject({ value: { ports: expect.arrayContaining([{ to: 'cp-1', protocol: 'udp', port: 8472, outcome: 'deaf' }]) } });
+  expect(facts['w-1']).toMatchObject({
+    value: { ports: expect.arrayContaining([{ to: 'cp-1', protocol: 'udp', port: 8472, outcome: 'deaf' }]) },
+  });
 });
 
 const bareParts = plainLists({ plugin: 'none', metricsServer: false });
 const { signal } = new AbortController();
-const node = (name: string, address: string, isFresh: boolean) => ({ name, role: 'control-plane', address, isFresh, mtu: 1500 }) as const;
+const node = (name: string, address: string, isFresh: boolean) =>
+  ({ name, role: 'control-plane', address, isFresh, mtu: 1500 }) as const;
 
 /** Two control planes. Returns the ports of the first that the second tries, if 6443 could not be opened there. */
 async function dialledOf(isFresh: boolean) {
   const dials: string[] = [];
   const host = (name: string) =>
     readingHost(name, (script) => {
-      if (script.includes('bound|')) return 'bound|tcp|6443|busy\nbound|tcp|2379|yes\nbound|tcp|2380|yes\nbound|tcp|10250|yes\npid|7\n';
+      if (script.includes('bound|'))
+        return 'bound|tcp|6443|busy\nbound|tcp|2379|yes\nbound|tcp|2380|yes\nbound|tcp|10250|yes\npid|7\n';
       if (script.includes('can_write') && name === 'cp-2') dials.push(...(script.match(/tcp:10\.0\.0\.1:\d+/g) ?? []));
       return script.includes('can_write') ? 'complete\n' : '';
     });
   const fleet = new Map(['cp-1', 'cp-2'].map((name) => [toHostId(name), host(name)]));
-  const facts = await tryNetwork({ fleet, parts: bareParts, nodes: [node('cp-1', '10.0.0.1', isFresh), node('cp-2', '10.0.0.2', true)], signal });
+  const facts = await tryNetwork({
+    fleet,
+    parts: bareParts,
+    nodes: [node('cp-1', '10.0.0.1', isFresh), node('cp-2', '10.0.0.2', true)],
+    signal,
+  });
   return { dials: dials.map((dial) => dial.split(':').at(-1)), facts: facts['cp-2'] };
 }
 
 it('leaves alone who has taken a port of a machine that is no member, and says that it is not known', async () => {
   const { dials, facts } = await dialledOf(true);
   expect(dials).toEqual(['2379', '2380', '10250']);
-  expect(facts).toEqual({ state: 'known', value: { ports: [6443, 7444].map((port) => ({ to: 'cp-1', protocol: 'tcp', port, outcome: 'deaf' })), sizes: [] } });
+  expect(facts).toEqual({
+    state: 'known',
+    value: { ports: [6443, 7444].map((port) => ({ to: 'cp-1', protocol: 'tcp', port, outcome: 'deaf' })), sizes: [] },
+  });
 });
 
-it('dials what a member itself listens on', async () => expect((await dialledOf(false)).dials).toEqual(['6443', '2379', '2380', '10250']));
+it('dials what a member itself listens on', async () =>
+  expect((await dialledOf(false)).dials).toEqual(['6443', '2379', '2380', '10250']));

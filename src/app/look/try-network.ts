@@ -1,11 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
 import type { NetworkFacts } from '../../facts/network/network-facts.ts';
-import type { DialTarget, NetworkNode } from '../../facts/network/network-plan.ts';
-import { dialTargets, listenPorts } from '../../facts/network/network-plan.ts';
-import { LISTEN_SECONDS, TRY_NAME, dialScript, listenScript, stopListeningScript } from '../../facts/network/network-script.ts';
-import type { Listening } from '../../facts/network/parse-network.ts';
-import { parseDialled, parseListening } from '../../facts/network/parse-network.ts';
+import { dialTargets, listenPorts, type DialTarget, type NetworkNode } from '../../facts/network/network-plan.ts';
+import {
+  LISTEN_SECONDS,
+  TRY_NAME,
+  dialScript,
+  listenScript,
+  stopListeningScript,
+} from '../../facts/network/network-script.ts';
+import { parseDialled, parseListening, type Listening } from '../../facts/network/parse-network.ts';
 import type { Observed } from '../../facts/observed.ts';
 import type { Host } from '../../hosts/host.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
@@ -33,10 +37,13 @@ export interface TryNetworkRequest {
 type Listeners = Map<string, Listening & { readonly untilMs: number }>;
 
 /**
- * Tests which ports of the others each machine reaches. New machines get listeners on their free ports. Every machine dials, then the listeners are stopped.
- * Members are only dialled, because a component that restarts must find its port free. Nothing is written. Listeners end by themselves if no one can stop them.
+ * Tests which ports of the others each machine reaches. New machines get listeners on their free ports. Every machine
+ * dials, then the listeners are stopped. Members are only dialled, because a component that restarts must find its port
+ * free. Nothing is written. Listeners end by themselves if no one can stop them.
  */
-export async function tryNetwork(request: TryNetworkRequest): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
+export async function tryNetwork(
+  request: TryNetworkRequest,
+): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
   const nonce = `${TRY_NAME}-${randomUUID()}`;
   const listeners: Listeners = new Map();
   try {
@@ -47,30 +54,43 @@ export async function tryNetwork(request: TryNetworkRequest): Promise<Readonly<R
   }
 }
 
-async function startListeners({ fleet, parts, nodes, signal, now = Date.now }: TryNetworkRequest, nonce: string, listeners: Listeners): Promise<void> {
+async function startListeners(
+  { fleet, parts, nodes, signal, now = Date.now }: TryNetworkRequest,
+  nonce: string,
+  listeners: Listeners,
+): Promise<void> {
   const start = async (node: NetworkNode): Promise<void> => {
     const untilMs = now() + LISTEN_MS;
     const script = listenScript(nonce, node.address, listenPorts(node, parts));
-    listeners.set(node.name, { ...parseListening(await read(fleet, node.name, script, { signal, timeoutMs: LISTEN_TIMEOUT_MS })), untilMs });
+    listeners.set(node.name, {
+      ...parseListening(await read(fleet, node.name, script, { signal, timeoutMs: LISTEN_TIMEOUT_MS })),
+      untilMs,
+    });
   };
   await Promise.all(newOnes(nodes).map((node) => orElse(() => start(node), ignore)));
 }
 
-async function dialAll({ fleet, parts, nodes, signal, now = Date.now }: TryNetworkRequest, listeners: Listeners): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
+async function dialAll(
+  { fleet, parts, nodes, signal, now = Date.now }: TryNetworkRequest,
+  listeners: Listeners,
+): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
   const dial = async (node: TryNetworkRequest['nodes'][number]): Promise<Observed<NetworkFacts>> => {
     const { dialled, left } = splitTargets(dialTargets(node, nodes, parts), nodes, listeners);
     const answer = await read(fleet, node.name, dialScript(node.mtu, dialled), { signal, timeoutMs: DIAL_TIMEOUT_MS });
     const alive = new Map([...listeners].filter(([, { untilMs }]) => untilMs > now()));
     return withLeft(parseDialled(answer, dialled, alive), left);
   };
-  return Object.fromEntries(await Promise.all(nodes.map(async (node) => [node.name, await orElse(() => dial(node), unknown)] as const)));
+  return Object.fromEntries(
+    await Promise.all(nodes.map(async (node) => [node.name, await orElse(() => dial(node), unknown)] as const)),
+  );
 }
 
 /** Also runs after an interruption, or if the answer was lost. A listener that cannot be stopped ends by itself. */
 async function stopListeners({ fleet, nodes }: TryNetworkRequest, nonce: string, listeners: Listeners): Promise<void> {
   const signal = AbortSignal.timeout(scaled(STOP_TIMEOUT_MS));
   const mayListen = newOnes(nodes).filter(({ name }) => !listeners.has(name) || listeners.get(name)?.pid !== undefined);
-  const stop = (name: string): Promise<string> => read(fleet, name, stopListeningScript(nonce), { signal, timeoutMs: STOP_TIMEOUT_MS });
+  const stop = (name: string): Promise<string> =>
+    read(fleet, name, stopListeningScript(nonce), { signal, timeoutMs: STOP_TIMEOUT_MS });
   await Promise.allSettled(mayListen.map(({ name }) => stop(name)));
 }
 
@@ -92,12 +112,18 @@ async function orElse<T>(ask: () => Promise<T>, otherwise: (why: string) => T): 
 }
 
 /**
- * On a machine that is not a member yet, only ports with kubewright's listener are dialled. Any other port belongs to an unknown program. Members answer by TCP. By UDP they stay
- * silent even if the port is open, so a try would only take time.
+ * On a machine that is not a member yet, only ports with kubewright's listener are dialled. Any other port belongs to
+ * an unknown program. Members answer by TCP. By UDP they stay silent even if the port is open,
+ * so a try would only take time.
  */
-function splitTargets(targets: readonly DialTarget[], nodes: readonly NetworkNode[], listening: ReadonlyMap<string, Listening>) {
+function splitTargets(
+  targets: readonly DialTarget[],
+  nodes: readonly NetworkNode[],
+  listening: ReadonlyMap<string, Listening>,
+) {
   const fresh = new Set(newOnes(nodes).map(({ name }) => name));
-  const isOurs = ({ to, protocol, port }: DialTarget): boolean => (!fresh.has(to) && protocol === 'tcp') || listening.get(to)?.ports.has(`${protocol}/${port}`) === true;
+  const isOurs = ({ to, protocol, port }: DialTarget): boolean =>
+    (!fresh.has(to) && protocol === 'tcp') || listening.get(to)?.ports.has(`${protocol}/${port}`) === true;
   return { dialled: targets.filter(isOurs), left: targets.filter((target) => !isOurs(target)) };
 }
 

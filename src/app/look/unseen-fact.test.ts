@@ -18,7 +18,10 @@ describe('unseenFact', () => {
   });
 
   it('takes another failure for unknown', () => {
-    expect(unseenFact(new AppError('remote-failed', 'no shell'), signal)).toEqual({ state: 'unknown', why: 'no shell' });
+    expect(unseenFact(new AppError('remote-failed', 'no shell'), signal)).toEqual({
+      state: 'unknown',
+      why: 'no shell',
+    });
   });
 
   it('throws a defect, and anything after a request to stop', () => {
@@ -39,6 +42,12 @@ describe('withAdvice', () => {
       { node: 'cp-2', what: 'its files', why: refusal.message },
       { what: 'the cluster', why: refusal.message },
     ];
-    expect(withAdvice(unknowns, facts).map(({ advice }) => advice)).toEqual([undefined, ADVICE, undefined, undefined, undefined]);
+    expect(withAdvice(unknowns, facts).map(({ advice }) => advice)).toEqual([
+      undefined,
+      ADVICE,
+      undefined,
+      undefined,
+      undefined,
+    ]);
   });
 });

@@ -1,14 +1,13 @@
 import type { UnknownJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { unknown } from '../../plan/fact.ts';
-import type { Fact, UnknownFact } from '../../plan/fact.ts';
+import { unknown, type Fact, type UnknownFact } from '../../plan/fact.ts';
 
 /** Errors of the workstation. They say nothing about the machine that was asked. */
 const OF_THIS_MACHINE: ReadonlySet<string> = new Set(['program-missing', 'program-failed']);
 
 /**
- * Turns the error of a look into a fact. For an unreachable machine, the fact contains the words of ssh and the next thing to do. Throws errors that are not
- * about the machine, such as defects and interruptions.
+ * Turns the error of a look into a fact. For an unreachable machine, the fact contains the words of ssh and the next
+ * thing to do. Throws errors that are not about the machine, such as defects and interruptions.
  */
 export function unseenFact(error: unknown, signal: AbortSignal): Fact<never> {
   if (signal.aborted || !(error instanceof AppError) || OF_THIS_MACHINE.has(error.code)) throw error;
@@ -30,11 +29,22 @@ export function unseenLines(facts: readonly UnknownFact[]): readonly string[] {
 }
 
 /** Adds the advice about each machine to the first entry that the machine caused. */
-export function withAdvice(unknowns: readonly UnknownJson[], facts: Readonly<Record<string, Fact<unknown>>>): readonly UnknownJson[] {
+export function withAdvice(
+  unknowns: readonly UnknownJson[],
+  facts: Readonly<Record<string, Fact<unknown>>>,
+): readonly UnknownJson[] {
   const told = new Set<string>();
   return unknowns.map((entry) => {
     const fact = entry.node === undefined ? undefined : facts[entry.node];
-    if (entry.node === undefined || fact === undefined || fact.state === 'known' || fact.advice === undefined || fact.why !== entry.why || told.has(entry.node)) return entry;
+    if (
+      entry.node === undefined ||
+      fact === undefined ||
+      fact.state === 'known' ||
+      fact.advice === undefined ||
+      fact.why !== entry.why ||
+      told.has(entry.node)
+    )
+      return entry;
     told.add(entry.node);
     return { ...entry, advice: linesOf(fact.advice) };
   });

@@ -28,10 +28,20 @@ it('tells an active run from one whose process is gone', async () => {
   write('1-of-an-earlier-version', started());
   write('2-killed', started({ owner: owner.replace(/\d+$/, '4194305') }));
   write('3-before-the-boot', started({ owner, time: '2020-01-01T00:00:00.000Z' }));
-  write('4-failed', `${started({ owner })}${output('x'.repeat(9000))}${record({ type: 'run.finished', result: 'failed', durationMs: 5 })}`);
+  write(
+    '4-failed',
+    `${started({ owner })}${output('x'.repeat(9000))}` +
+      record({ type: 'run.finished', result: 'failed', durationMs: 5 }),
+  );
   write('5-active', `${started({ owner })}${output('x'.repeat(9000))}`);
   write('6-torn', '{"seq":1');
-  expect((await listRuns('demo')).runs.map((run) => run.state)).toEqual(['running', 'failed', 'unfinished', 'unfinished', 'unfinished']);
+  expect((await listRuns('demo')).runs.map((run) => run.state)).toEqual([
+    'running',
+    'failed',
+    'unfinished',
+    'unfinished',
+    'unfinished',
+  ]);
   expect(await listRuns('other')).toEqual({ cluster: 'other', runs: [] });
 });
 
@@ -42,6 +52,9 @@ it('continues after the last whole record, also if one is longer than a part', a
   expect(first.events.map(({ type }) => type)).toEqual(['run.started']);
   expect(await readRun('demo', 'run', first.next)).toEqual({ events: [], next: first.next });
   write('run', long.slice(50));
-  expect(await readRun('demo', 'run', first.next)).toMatchObject({ events: [{ type: 'action.output' }], next: first.next + Buffer.byteLength(long) });
+  expect(await readRun('demo', 'run', first.next)).toMatchObject({
+    events: [{ type: 'action.output' }],
+    next: first.next + Buffer.byteLength(long),
+  });
   expect(await readRun('demo', '../demo/run', 0)).toBeUndefined();
 });

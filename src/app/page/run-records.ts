@@ -17,7 +17,10 @@ const NEWLINE = 0x0a;
 
 const idOf = (path: string): string => basename(path, '.jsonl');
 
-/** The newest runs on a cluster from this workstation. Reads only both ends of each journal, because the page asks every second. */
+/**
+ * The newest runs on a cluster from this workstation.
+ * Reads only both ends of each journal, because the page asks every second.
+ */
 export async function listRuns(cluster: string): Promise<RunList> {
   const paths = listJournals(journalDirectory(cluster)).slice(-MOST_RUNS).toReversed();
   return { cluster, runs: (await Promise.all(paths.map(summaryOf))).flatMap((run) => run ?? []) };
@@ -42,8 +45,15 @@ async function summaryOf(path: string): Promise<RunSummary | undefined> {
   const isAlive = isRunning(first);
   const end = await bytesOf(path, -EDGE_BYTES, EDGE_BYTES);
   const [last] = eventsIn(end.subarray(end.lastIndexOf(NEWLINE, -2) + 1));
-  const run = { id: idOf(path), startedAt: first.time, ...(first.command !== undefined && { command: first.command }), steps: first.steps };
-  return last?.type === 'run.finished' ? { ...run, state: last.result, durationMs: last.durationMs } : { ...run, state: isAlive ? 'running' : 'unfinished' };
+  const run = {
+    id: idOf(path),
+    startedAt: first.time,
+    ...(first.command !== undefined && { command: first.command }),
+    steps: first.steps,
+  };
+  return last?.type === 'run.finished'
+    ? { ...run, state: last.result, durationMs: last.durationMs }
+    : { ...run, state: isAlive ? 'running' : 'unfinished' };
 }
 
 /** After a restart of the workstation, another process may have the id of the run's. */
@@ -60,7 +70,10 @@ async function bytesOf(path: string, from: number, most: number): Promise<Buffer
   try {
     const { size } = await file.stat();
     const position = from < 0 ? Math.max(0, size + from) : from;
-    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(Math.max(0, Math.min(most, size - position))), position });
+    const { buffer, bytesRead } = await file.read({
+      buffer: Buffer.alloc(Math.max(0, Math.min(most, size - position))),
+      position,
+    });
     return buffer.subarray(0, bytesRead);
   } finally {
     await file.close();

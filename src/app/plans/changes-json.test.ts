@@ -3,7 +3,9 @@ import { changesJson } from './changes-json.ts';
 
 it('leaves out nodes that stay, and names each component of a node once', () => {
   const kubelet = (what: string) => ({ change: 'node-setting', node: 'w-2', component: 'kubelet', what }) as const;
-  expect(changesJson([{ change: 'stays', node: 'w-1', role: 'worker' }, kubelet('one'), kubelet('two')])).toEqual([{ change: 'node-setting', node: 'w-2', component: 'kubelet' }]);
+  expect(changesJson([{ change: 'stays', node: 'w-1', role: 'worker' }, kubelet('one'), kubelet('two')])).toEqual([
+    { change: 'node-setting', node: 'w-2', component: 'kubelet' },
+  ]);
 });
 
 it.each([
@@ -12,5 +14,7 @@ it.each([
   ['spec.kubelet.config.staticPodURLHeader', { 'X-Auth': ['hunter2'] }],
   ['spec.kubelet.config.staticPodURL', 'https://me:hunter2@pods.example'],
 ])('shows no credential of %s', (field, value) => {
-  expect(JSON.stringify(changesJson([{ change: 'setting', field, wanted: value, found: value }]))).not.toContain('hunter2');
+  expect(JSON.stringify(changesJson([{ change: 'setting', field, wanted: value, found: value }]))).not.toContain(
+    'hunter2',
+  );
 });

@@ -27,7 +27,14 @@ function changeJson(change: Change): readonly ChangeJson[] {
     case 'version':
       return [{ change: 'version', from: change.from, to: change.to }];
     case 'setting':
-      return [{ change: 'setting', field: change.field, from: shown(change.found, change.field), to: shown(change.wanted, change.field) }];
+      return [
+        {
+          change: 'setting',
+          field: change.field,
+          from: shown(change.found, change.field),
+          to: shown(change.wanted, change.field),
+        },
+      ];
   }
 }
 
@@ -39,9 +46,13 @@ function shown(value: unknown, path: string): Json {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, shown(item, `${path}.${key}`)]));
 }
 
-/** Flags have the form `name=value`, and the name tells whether the value is a credential. Any HTTP header may be one. */
+/**
+ * Flags have the form `name=value`, and the name tells whether the value is a credential. Any HTTP header may be one.
+ */
 function shownText(text: string, path: string): string {
   if (path.includes('.staticPodURLHeader')) return '(not shown)';
   const [, flag, value] = path.endsWith('.extraArgs') ? (/^([^=]+)=(.*)$/s.exec(text) ?? []) : [];
-  return flag === undefined || value === undefined ? shownValue({ path, value: text }) : `${flag}=${shownValue({ path: flag, value })}`;
+  return flag === undefined || value === undefined
+    ? shownValue({ path, value: text })
+    : `${flag}=${shownValue({ path: flag, value })}`;
 }

@@ -1,7 +1,6 @@
 import { kindOf } from '../../actions/kinds.ts';
 import type { Action } from '../../actions/action.ts';
-import type { PlanJson } from '../../contract/plan.ts';
-import { planJson } from '../../contract/plan.ts';
+import { planJson, type PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { checkPlan } from '../../plan/check-plan.ts';
 import type { Content, Slot, SlotId, TextRef, Relied } from '../../plan/plan.ts';
@@ -9,10 +8,15 @@ import { effectOf } from './step-effect.ts';
 import type { DeployPlan, DeployStep, Gate } from '../../planners/board/step-types.ts';
 import { conditionWords } from '../../facts/workloads/conditions.ts';
 
-/** Throws if the needs and slots of a plan do not fit, which is a defect. `given`: slots whose values come with the run. */
+/**
+ * Throws if the needs and slots of a plan do not fit, which is a defect. `given`: slots whose values come with the run.
+ */
 export function checkWellFormed(plan: DeployPlan, given?: ReadonlySet<SlotId>): void {
   const problems = checkPlan(plan, { slotsOf, textsOf }, given);
-  if (problems.length > 0) throw new AppError('internal', 'the plan is not well-formed', { details: problems.map(({ step, problem }) => `${step}: ${problem}`) });
+  if (problems.length > 0)
+    throw new AppError('internal', 'the plan is not well-formed', {
+      details: problems.map(({ step, problem }) => `${step}: ${problem}`),
+    });
 }
 
 /** Slots that an action's script reads. */
@@ -30,7 +34,13 @@ function textsOf(action: Action): readonly TextRef[] {
 
 /** A plan in the form that commands print. */
 export function toJson(cluster: string, plan: DeployPlan): PlanJson {
-  return planJson({ cluster, desired: plan.desired, basis: plan.basis.map(reliedJson), steps: plan.steps.map(stepJson), texts: plan.texts });
+  return planJson({
+    cluster,
+    desired: plan.desired,
+    basis: plan.basis.map(reliedJson),
+    steps: plan.steps.map(stepJson),
+    texts: plan.texts,
+  });
 }
 
 /** The JSON calls a host `lane`. */
@@ -70,13 +80,18 @@ function gateWords(gate: Gate): string {
     case 'node-ready':
       return `the new node ${gate.node} is Ready`;
     case 'rebooted':
-      return `the same machine answers as ${gate.node} with a new boot ID${gate.isOptional === true ? ', if it reboots' : ''}`;
+      return (
+        `the same machine answers as ${gate.node} ` +
+        `with a new boot ID${gate.isOptional === true ? ', if it reboots' : ''}`
+      );
     case 'node-silent':
       return `the cluster no longer hears from ${gate.node}`;
     case 'api-served-without':
       return `all reachable API servers of ${gate.others.map(({ node }) => node).join(', ')} are ready`;
     case 'encryption-in-use':
-      return `the API servers of ${gate.nodes.join(', ')} use ${gate.keys.map((keys) => keys.join(' and ')).join(', or ')}`;
+      return (
+        `the API servers of ${gate.nodes.join(', ')} use ` + gate.keys.map((keys) => keys.join(' and ')).join(', or ')
+      );
   }
 }
 
@@ -87,7 +102,13 @@ function actionJson(role: 'goal' | 'means', action: Action): PlanJson['steps'][n
     kind: action.kind,
     role,
     title: bound.words(),
-    ...(file !== undefined && { file: { ...file, content: mutable(file.content), isNew: file.before === undefined && action.kind === 'file' && 'absent' in action.was } }),
+    ...(file !== undefined && {
+      file: {
+        ...file,
+        content: mutable(file.content),
+        isNew: file.before === undefined && action.kind === 'file' && 'absent' in action.was,
+      },
+    }),
     ...details,
   };
 }

@@ -5,8 +5,7 @@ import type { HostId, SlotId } from '../../plan/plan.ts';
 import type { RefusedStep } from '../../planners/board/draft-board.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
-import type { ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
-import { expectedOf } from '../../rules/verify/expected-cluster.ts';
+import { expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Cluster } from '../../model/cluster.ts';
 
@@ -21,11 +20,17 @@ export interface RunnablePlan {
   readonly snapshot: Snapshot;
   /** By sha256, because the programs of two architectures have the same names. */
   readonly artifacts: ReadonlyMap<string, Artifact>;
-  /** Paths of other files that nodes get, by the names in the plan. They are sent as they are, because a compressed copy in the cache would stay there. */
+  /**
+   * Paths of other files that nodes get, by the names in the plan.
+   * They are sent as they are, because a compressed copy in the cache would stay there.
+   */
   readonly ownFiles?: ReadonlyMap<string, string>;
   /** Control planes for the steps that can run on any healthy one. */
   readonly controlPlanes: readonly HostId[];
-  /** The state in the cluster file, with which proofs compare the nodes. Repairs have none, because they contain no such proofs. */
+  /**
+   * The state in the cluster file, with which proofs compare the nodes.
+   * Repairs have none, because they contain no such proofs.
+   */
   readonly expected: ExpectedCluster | undefined;
   /** Given if the plan needs machines that are not in the cluster file, such as those of nodes that leave. */
   readonly fleet?: Fleet;
@@ -34,7 +39,10 @@ export interface RunnablePlan {
 }
 
 /** The parts of a runnable plan that come from the cluster file. */
-export function runnableFor(cluster: Cluster, { hosts }: Snapshot): Pick<RunnablePlan, 'journalName' | 'controlPlanes' | 'expected'> {
+export function runnableFor(
+  cluster: Cluster,
+  { hosts }: Snapshot,
+): Pick<RunnablePlan, 'journalName' | 'controlPlanes' | 'expected'> {
   const { trusted } = compareAuthorities(hosts, controlPlaneIds(cluster.nodes));
   return { journalName: cluster.wide.name, controlPlanes: trusted, expected: expectedOf(cluster) };
 }

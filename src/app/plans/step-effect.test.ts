@@ -4,11 +4,24 @@ import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 import { goal } from '../../planners/board/step-types.ts';
 import { effectOf } from './step-effect.ts';
 
-const data = { path: ETCD_DATA, what: 'tree', existed: false, backup: '', was: '', written: [], now: '1', digest: '' } as const;
+const data = {
+  path: ETCD_DATA,
+  what: 'tree',
+  existed: false,
+  backup: '',
+  was: '',
+  written: [],
+  now: '1',
+  digest: '',
+} as const;
 
 it.each<[what: string, action: Action, effect: string]>([
   ['a package', { kind: 'packages', manager: 'apt', names: ['socat'], keepOff: [] }, 'none 0'],
-  ['a unit that restarts', { kind: 'unit', unit: 'kubelet.service', want: 'running', inputs: [], onChange: 'restart' }, 'service 0'],
+  [
+    'a unit that restarts',
+    { kind: 'unit', unit: 'kubelet.service', want: 'running', inputs: [], onChange: 'restart' },
+    'service 0',
+  ],
   ['the first control plane', { kind: 'kubeadm-init', node: 'cp-1', config: [] }, 'none 1'],
   ['another control plane', { kind: 'kubeadm-join', node: 'cp-2', role: 'control-plane', config: [] }, 'none 1'],
   ['a worker', { kind: 'kubeadm-join', node: 'w-1', role: 'worker', config: [] }, 'none 0'],

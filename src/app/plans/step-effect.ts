@@ -22,7 +22,15 @@ function disruptionBy(actions: readonly Action[]): StepEffect['disruption'] {
 }
 
 function membersBy(action: Action): -1 | 0 | 1 {
-  if (action.kind === 'kubeadm-init' || action.kind === 'etcd-joined' || (action.kind === 'kubeadm-join' && action.role === 'control-plane')) return 1;
+  if (
+    action.kind === 'kubeadm-init' ||
+    action.kind === 'etcd-joined' ||
+    (action.kind === 'kubeadm-join' && action.role === 'control-plane')
+  )
+    return 1;
   // The ledger lists the data of etcd only where it is.
-  return action.kind === 'member-absent' || (action.kind === 'node-stopped' && action.items.some(({ path }) => path === ETCD_DATA)) ? -1 : 0;
+  return action.kind === 'member-absent' ||
+    (action.kind === 'node-stopped' && action.items.some(({ path }) => path === ETCD_DATA))
+    ? -1
+    : 0;
 }

@@ -10,8 +10,16 @@ export interface TransferSize {
 }
 
 /** About how many bytes a plan sends. `sizeOf`: bytes for one copy of a file. */
-export async function transferSize(plan: Pick<DeployPlan, 'steps'>, sizeOf: (blob: BlobRef) => Promise<number>): Promise<TransferSize> {
-  const files = await Promise.all([...wantedFiles(plan).values()].map(async ({ blob, hostIds }) => ({ copies: hostIds.size, size: await sizeOf(blob) })));
+export async function transferSize(
+  plan: Pick<DeployPlan, 'steps'>,
+  sizeOf: (blob: BlobRef) => Promise<number>,
+): Promise<TransferSize> {
+  const files = await Promise.all(
+    [...wantedFiles(plan).values()].map(async ({ blob, hostIds }) => ({
+      copies: hostIds.size,
+      size: await sizeOf(blob),
+    })),
+  );
   return {
     sendsBytes: files.reduce((sum, { size }) => sum + size, 0),
     sharesBytes: files.reduce((sum, { size, copies }) => sum + size * (copies - 1), 0),

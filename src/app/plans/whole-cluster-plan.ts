@@ -1,6 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import { API_CLIENTS_SCRIPT, parseApiClients } from '../../facts/api-clients.ts';
-import type { ApiClients } from '../../facts/api-clients.ts';
+import { API_CLIENTS_SCRIPT, parseApiClients, type ApiClients } from '../../facts/api-clients.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -13,11 +12,10 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { observeStarted } from '../look/observe-started.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
-import { runnableFor } from './runnable-plan.ts';
+import { runnableFor, type RunnablePlan } from './runnable-plan.ts';
 import { checkWellFormed, toJson } from './plan-json.ts';
 import { refuseDisputed } from '../refusals/refuse-disputed.ts';
 import { refuseRejectedPods } from '../refusals/refuse-rejected-pods.ts';
-import type { RunnablePlan } from './runnable-plan.ts';
 import { judgeWorkloads } from '../workloads/judge-workloads.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -41,24 +39,42 @@ interface Wish {
 }
 
 /**
- * Looks at all nodes and at the programs that may use the API. Changes nothing. Throws `host-unreachable` if a node is unreachable, and `cluster-unreachable` if no API server
- * answers.
+ * Looks at all nodes and at the programs that may use the API. Changes nothing.
+ * Throws `host-unreachable` if a node is unreachable, and `cluster-unreachable` if no API server answers.
  */
-export async function lookAtWholeCluster(cluster: Cluster, probes: readonly ProbeRequest[], context: SettleContext, { deed, needed }: Wish): Promise<WholeCluster> {
+export async function lookAtWholeCluster(
+  cluster: Cluster,
+  probes: readonly ProbeRequest[],
+  context: SettleContext,
+  { deed, needed }: Wish,
+): Promise<WholeCluster> {
   const { fleet, onProgress, signal } = context;
   onProgress(`looking at ${count(fleet.size, 'machine')}`);
   const snapshot = await observeStarted(probes, { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
   refuseUnseenNodes(snapshot.hosts, needed);
   refuseDisputed(cluster.nodes, snapshot);
   if (snapshot.cluster.state !== 'known')
-    throw new AppError('cluster-unreachable', `no API server answers, so kubewright cannot ${deed}: ${snapshot.cluster.why}`, { retry: 'safe' });
+    throw new AppError(
+      'cluster-unreachable',
+      `no API server answers, so kubewright cannot ${deed}: ${snapshot.cluster.why}`,
+      { retry: 'safe' },
+    );
   const asked = fleet.get(snapshot.cluster.value.via);
-  const ask = async (script: string): Promise<string> => (asked === undefined ? '' : asked.read(script, { signal, timeoutMs: TIMEOUT_MS }));
+  const ask = async (script: string): Promise<string> =>
+    asked === undefined ? '' : asked.read(script, { signal, timeoutMs: TIMEOUT_MS });
   return { snapshot, asked, clients: parseApiClients(await ask(API_CLIENTS_SCRIPT)), ask };
 }
 
-/** Returns the plan, ready to run. Throws `refused` if there is an obstacle, or if the cluster rejects pods that the plan needs. */
-export async function wholeClusterPlan({ cluster }: LoadedCluster, { snapshot, asked }: WholeCluster, drafted: DeployPlan, context: SettleContext): Promise<RunnablePlan> {
+/**
+ * Returns the plan, ready to run. Throws `refused` if there is an obstacle,
+ * or if the cluster rejects pods that the plan needs.
+ */
+export async function wholeClusterPlan(
+  { cluster }: LoadedCluster,
+  { snapshot, asked }: WholeCluster,
+  drafted: DeployPlan,
+  context: SettleContext,
+): Promise<RunnablePlan> {
   const { fleet, purpose, signal } = context;
   checkWellFormed(drafted);
   const { plan, workloads } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
@@ -66,7 +82,9 @@ export async function wholeClusterPlan({ cluster }: LoadedCluster, { snapshot, a
   return {
     ...runnableFor(cluster, snapshot),
     // While the CAs are replaced, the files of control planes differ. All of them were checked.
-    controlPlanes: controlPlaneIds(cluster.nodes).filter((hostId) => snapshot.cluster.state === 'known' && hostId in snapshot.cluster.value.nodes),
+    controlPlanes: controlPlaneIds(cluster.nodes).filter(
+      (hostId) => snapshot.cluster.state === 'known' && hostId in snapshot.cluster.value.nodes,
+    ),
     fleet,
     plan,
     json: { ...toJson(cluster.wide.name, plan), ...(workloads !== undefined && { workloads }) },
@@ -83,8 +101,13 @@ export function refuseObstacle({ why, hint }: RotationObstacle): never {
 export function refuseUnseenNodes(hosts: Snapshot['hosts'], needed: string): void {
   const unseen = Object.entries(hosts).flatMap(([name, fact]) => (fact.state === 'known' ? [] : [{ name, fact }]));
   if (unseen.length === 0) return;
-  throw new AppError('host-unreachable', `${unseen.map(({ name }) => name).join(', ')} could not be checked, and every node needs ${needed}; nothing was changed`, {
-    details: unseenLines(unseen.map(({ fact }) => fact)),
-    hint: 'make these nodes reachable, or remove them from the cluster. Then run the command again',
-  });
+  throw new AppError(
+    'host-unreachable',
+    `${unseen.map(({ name }) => name).join(', ')} could not be checked, ` +
+      `and every node needs ${needed}; nothing was changed`,
+    {
+      details: unseenLines(unseen.map(({ fact }) => fact)),
+      hint: 'make these nodes reachable, or remove them from the cluster. Then run the command again',
+    },
+  );
 }

@@ -1,33 +1,42 @@
 import { AppError } from '../../errors/app-error.ts';
-import { compareAuthorities, controlPlaneIds, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
-import type { ListedNode } from '../../facts/decisions/control-plane-authorities.ts';
+import {
+  compareAuthorities,
+  controlPlaneIds,
+  hasControlPlaneFiles,
+  type ListedNode,
+} from '../../facts/decisions/control-plane-authorities.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
-import { knownHosts } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import { doubtsAbout, pretendersAmong, splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 
 /**
- * Throws `refused` if it is unclear which machine has the real cluster. Either equally many control planes have different CAs, or only machines that the file
- * lists as workers look like control planes.
+ * Throws `refused` if it is unclear which machine has the real cluster. Either equally many control planes have
+ * different CAs, or only machines that the file lists as workers look like control planes.
  */
 export function refuseDisputed(nodes: readonly ListedNode[], snapshot: Snapshot): void {
   const listed = controlPlaneIds(nodes);
   const { split } = compareAuthorities(snapshot.hosts, listed);
   if (split.length > 0)
     throw new AppError('refused', `${splitWords(split)}; nothing was changed`, {
-      hint: `compare the file with that of a worker (sha256sum ${CLUSTER_CA}), and find out who changed the one that differs`,
+      hint:
+        `compare the file with that of a worker (sha256sum ${CLUSTER_CA}), ` +
+        'and find out who changed the one that differs',
     });
   const pretenders = pretendersAmong(nodes, snapshot);
   const seen = knownHosts(snapshot).filter(([hostId]) => listed.includes(hostId));
   // A control plane that was not reached may have the cluster. Another check rejects that with a better message.
-  if (pretenders.length === 0 || seen.length < listed.length || seen.some(([, host]) => hasControlPlaneFiles(host))) return;
+  if (pretenders.length === 0 || seen.length < listed.length || seen.some(([, host]) => hasControlPlaneFiles(host)))
+    return;
   const isOne = pretenders.length === 1;
   throw new AppError(
     'refused',
-    `${pretenders.join(', ')} ${isOne ? 'looks like a control plane' : 'look like control planes'}, but the cluster file lists ${isOne ? 'it as a worker' : 'them as workers'}; nothing was changed`,
+    `${pretenders.join(', ')} ${isOne ? 'looks like a control plane' : 'look like control planes'}, ` +
+      `but the cluster file lists ${isOne ? 'it as a worker' : 'them as workers'}; nothing was changed`,
     {
       details: [`none of the control planes in the file (${listed.join(', ')}) is in a cluster`],
-      hint: 'if the cluster runs there, give the node the role control-plane in the file. If not, find out who created /etc/kubernetes/admin.conf',
+      hint:
+        'if the cluster runs there, give the node the role control-plane in the file. ' +
+        'If not, find out who created /etc/kubernetes/admin.conf',
     },
   );
 }
@@ -38,5 +47,7 @@ export function doubtLines(nodes: readonly ListedNode[], snapshot: Snapshot): re
   const members = new Set(known?.state === 'known' ? known.value.map(({ name }) => name) : []);
   // A member of etcd that the file lists as a worker changes its role, and the plan says so.
   const doubted = nodes.filter(({ name, role }) => role !== 'worker' || !members.has(name));
-  return doubtsAbout(doubted, snapshot).map(({ node, evidence, fix }) => `kubewright ignores what ${node} reports about the cluster: ${evidence}; ${fix}`);
+  return doubtsAbout(doubted, snapshot).map(
+    ({ node, evidence, fix }) => `kubewright ignores what ${node} reports about the cluster: ${evidence}; ${fix}`,
+  );
 }

@@ -9,12 +9,24 @@ import type { LoadedCluster } from '../files/cluster-file.ts';
 import { refuseWhatCannotBe } from './refuse-plan.ts';
 
 const roles = { 'cp-1': 'control-plane', 'cp-2': 'control-plane', 'cp-3': 'control-plane', 'w-1': 'worker' } as const;
-const nodes = Object.entries(roles).map(([name, role], index) => ({ name, address: `10.0.0.${11 + index}`, role, labels: {}, taints: [] }));
+const nodes = Object.entries(roles).map(([name, role], index) => ({
+  name,
+  address: `10.0.0.${11 + index}`,
+  role,
+  labels: {},
+  taints: [],
+}));
 const cluster = clusterOf({ ...plainEntry, nodes });
 const loaded = { cluster, path: 'cluster.yaml' } as unknown as LoadedCluster;
 
 function without(snapshot: Snapshot, ...names: readonly string[]): Snapshot {
-  const away = names.map((name) => [toHostId(name), { state: 'unreachable', why: `${name} did not answer in time`, advice: `next: look at ${name}` }] as const);
+  const away = names.map(
+    (name) =>
+      [
+        toHostId(name),
+        { state: 'unreachable', why: `${name} did not answer in time`, advice: `next: look at ${name}` },
+      ] as const,
+  );
   return { ...snapshot, hosts: { ...snapshot.hosts, ...Object.fromEntries(away) } };
 }
 
@@ -32,18 +44,37 @@ const dark: Snapshot = { ...running, cluster: unknown('no control plane answered
 
 describe('a plan', () => {
   it('is refused for the cluster that cannot be seen, before anybody is taken for a stranger to it', () =>
-    expect(refusalOf(without(dark, 'cp-1', 'cp-2'), 'cp-1 could not be checked, and may have a cluster')).toMatchObject({
-      code: 'cluster-unreachable',
-      message: 'cp-1 could not be checked, and may have a cluster; nothing was changed',
-      hint: 'fix what is listed for each machine, then run the command again. If most control planes are lost: kubewright recover -f cluster.yaml',
-      details: ['no control plane answered', 'cp-1 did not answer in time', '  next: look at cp-1', 'cp-2 did not answer in time', '  next: look at cp-2'],
-    }));
+    expect(refusalOf(without(dark, 'cp-1', 'cp-2'), 'cp-1 could not be checked, and may have a cluster')).toMatchObject(
+      {
+        code: 'cluster-unreachable',
+        message: 'cp-1 could not be checked, and may have a cluster; nothing was changed',
+        hint:
+          'fix what is listed for each machine, then run the command again. ' +
+          'If most control planes are lost: kubewright recover -f cluster.yaml',
+        details: [
+          'no control plane answered',
+          'cp-1 did not answer in time',
+          '  next: look at cp-1',
+          'cp-2 did not answer in time',
+          '  next: look at cp-2',
+        ],
+      },
+    ));
 
   it('does not blame the file for what is wrong with a machine', () => {
     const refuse = (where: string) => (): void =>
-      refuseWhatCannotBe(loaded, running, { unsupported: [{ where, why: 'its machine is a node of another cluster' }], unobserved: undefined });
-    expect(refuse('node w-1')).toThrow(expect.objectContaining({ hint: 'fix what is listed for each node, then run the command again' }) as Error);
-    expect(refuse('spec.endpoint')).toThrow(expect.objectContaining({ hint: expect.stringContaining('change these values in the file back') as string }) as Error);
+      refuseWhatCannotBe(loaded, running, {
+        unsupported: [{ where, why: 'its machine is a node of another cluster' }],
+        unobserved: undefined,
+      });
+    expect(refuse('node w-1')).toThrow(
+      expect.objectContaining({ hint: 'fix what is listed for each node, then run the command again' }) as Error,
+    );
+    expect(refuse('spec.endpoint')).toThrow(
+      expect.objectContaining({
+        hint: expect.stringContaining('change these values in the file back') as string,
+      }) as Error,
+    );
   });
 
   it('says how to go on where every machine was seen', () =>
@@ -62,7 +93,11 @@ describe('a plan', () => {
     expect(refusalOf(without(running, 'w-1'))).toBeUndefined();
     const { cluster: seen } = running;
     const { 'w-1': _other, ...rest } = seen.state === 'known' ? seen.value.nodes : {};
-    const joining: Snapshot = seen.state === 'known' ? { ...running, cluster: { ...seen, value: { ...seen.value, nodes: rest } } } : running;
-    expect(refusalOf(without(joining, 'w-1'))).toMatchObject({ code: 'host-unreachable', message: 'a machine that is not a node yet is unreachable; nothing was changed' });
+    const joining: Snapshot =
+      seen.state === 'known' ? { ...running, cluster: { ...seen, value: { ...seen.value, nodes: rest } } } : running;
+    expect(refusalOf(without(joining, 'w-1'))).toMatchObject({
+      code: 'host-unreachable',
+      message: 'a machine that is not a node yet is unreachable; nothing was changed',
+    });
   });
 });

@@ -9,19 +9,28 @@ import { unseenLines } from '../look/unseen-fact.ts';
 import { refuseDuringCaRotation } from './refuse-during-ca-rotation.ts';
 
 /**
- * Throws if a plan cannot run at all. `refused` lists every change that kubewright cannot make. `cluster-unreachable` means that there may be a cluster that
- * cannot be seen. `host-unreachable` means that a machine is unreachable and not known as a member.
+ * Throws if a plan cannot run at all. `refused` lists every change that kubewright cannot make. `cluster-unreachable`
+ * means that there may be a cluster that cannot be seen.
+ * `host-unreachable` means that a machine is unreachable and not known as a member.
  */
 export function refuseWhatCannotBe(
   { cluster, path, edited }: LoadedCluster,
   snapshot: Snapshot,
-  { unsupported, unobserved, plan }: Pick<DeployAnswer, 'unsupported' | 'unobserved'> & Partial<Pick<DeployAnswer, 'plan'>>,
+  {
+    unsupported,
+    unobserved,
+    plan,
+  }: Pick<DeployAnswer, 'unsupported' | 'unobserved'> & Partial<Pick<DeployAnswer, 'plan'>>,
 ): void {
   if (unsupported.length > 0) {
-    throw new AppError('refused', `${headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported)}; nothing was changed`, {
-      details: unsupported.map(({ where, why }) => `${where}: ${why}`),
-      hint: howToGoOn(path, unsupported, edited !== undefined),
-    });
+    throw new AppError(
+      'refused',
+      `${headlineOf(edited === undefined ? path : `the edit of ${path}`, unsupported)}; nothing was changed`,
+      {
+        details: unsupported.map(({ where, why }) => `${where}: ${why}`),
+        hint: howToGoOn(path, unsupported, edited !== undefined),
+      },
+    );
   }
   const { members, strangers } = unseenMachines({ cluster }, snapshot);
   const isKnown = snapshot.cluster.state === 'known';
@@ -31,7 +40,11 @@ export function refuseWhatCannotBe(
     const unseen = unseenLines([...members, ...strangers]);
     throw new AppError('cluster-unreachable', `${unobserved}; nothing was changed`, {
       details: [...why, ...unseen],
-      hint: `${unseen.length > 0 ? 'fix what is listed for each machine' : 'start a control plane, or check its kubelet and etcd'}, then run the command again. If most control planes are lost: kubewright recover -f ${quote(path)}`,
+      hint:
+        (unseen.length > 0
+          ? 'fix what is listed for each machine'
+          : 'start a control plane, or check its kubelet and etcd') +
+        `, then run the command again. If most control planes are lost: kubewright recover -f ${quote(path)}`,
     });
   }
   if (strangers.length > 0)
@@ -42,11 +55,13 @@ export function refuseWhatCannotBe(
   if (plan !== undefined) refuseDuringCaRotation(plan, snapshot);
 }
 
-const areOfNodes = (unsupported: DeployAnswer['unsupported']): boolean => unsupported.every(({ where }) => where.startsWith('node '));
+const areOfNodes = (unsupported: DeployAnswer['unsupported']): boolean =>
+  unsupported.every(({ where }) => where.startsWith('node '));
 
 function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): string {
   if (areOfNodes(unsupported)) return `the nodes cannot change as ${path} asks`;
-  if (unsupported.every(({ where }) => where === 'spec.kubernetes.version')) return `the cluster cannot get the version of Kubernetes in ${path}`;
+  if (unsupported.every(({ where }) => where === 'spec.kubernetes.version'))
+    return `the cluster cannot get the version of Kubernetes in ${path}`;
   return `${path} changes settings that a running cluster cannot change`;
 }
 
@@ -54,17 +69,28 @@ function headlineOf(path: string, unsupported: DeployAnswer['unsupported']): str
 function howToGoOn(path: string, unsupported: DeployAnswer['unsupported'], isEdited: boolean): string {
   const options = unsupported.flatMap(({ option }) => option ?? []);
   // Each problem of a node contains its own advice, and the file is right.
-  if (options.length < unsupported.length && areOfNodes(unsupported)) return 'fix what is listed for each node, then run the command again';
-  if (options.length < unsupported.length) return 'change these values in the file back to those of the cluster, then run the command again';
+  if (options.length < unsupported.length && areOfNodes(unsupported))
+    return 'fix what is listed for each node, then run the command again';
+  if (options.length < unsupported.length)
+    return 'change these values in the file back to those of the cluster, then run the command again';
   // The edit is not in the file yet, so `apply` would not know it.
-  const next = isEdited ? 'pass --dead to kubewright node remove or node replace' : `kubewright apply -f ${quote(path)} ${options.join(' ')}`;
+  const next = isEdited
+    ? 'pass --dead to kubewright node remove or node replace'
+    : `kubewright apply -f ${quote(path)} ${options.join(' ')}`;
   const dead = `${options.length === 1 ? 'it' : 'they'} will not come back: ${next}`;
-  return isEdited ? `if ${dead}` : `if a node needs its own SSH settings, put it back into the file and run kubewright node remove. If ${dead}`;
+  return isEdited
+    ? `if ${dead}`
+    : `if a node needs its own SSH settings, put it back into the file and run kubewright node remove. If ${dead}`;
 }
 
 function strangerWords(count: number, isKnown: boolean): string {
-  if (isKnown) return count === 1 ? 'a machine that is not a node yet is unreachable' : `${count} machines that are not nodes yet are unreachable`;
-  return count === 1 ? 'a machine is unreachable, and may be a new one' : `${count} machines are unreachable, and may be new ones`;
+  if (isKnown)
+    return count === 1
+      ? 'a machine that is not a node yet is unreachable'
+      : `${count} machines that are not nodes yet are unreachable`;
+  return count === 1
+    ? 'a machine is unreachable, and may be a new one'
+    : `${count} machines are unreachable, and may be new ones`;
 }
 
 export interface UnseenMachines {
@@ -73,8 +99,8 @@ export interface UnseenMachines {
 }
 
 /**
- * Machines of the file that could not be looked at: members of the cluster, whose own steps are left out, and others. If the cluster is not known, no machine
- * counts as a member.
+ * Machines of the file that could not be looked at: members of the cluster, whose own steps are left out, and others.
+ * If the cluster is not known, no machine counts as a member.
  */
 export function unseenMachines({ cluster }: Pick<LoadedCluster, 'cluster'>, snapshot: Snapshot): UnseenMachines {
   const nodes = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
@@ -82,6 +108,7 @@ export function unseenMachines({ cluster }: Pick<LoadedCluster, 'cluster'>, snap
     const fact = snapshot.hosts[toHostId(name)];
     return fact !== undefined && fact.state !== 'known' ? [{ name, fact }] : [];
   });
-  const of = (isMember: boolean): readonly UnknownFact[] => unseen.filter(({ name }) => name in nodes === isMember).map(({ fact }) => fact);
+  const of = (isMember: boolean): readonly UnknownFact[] =>
+    unseen.filter(({ name }) => name in nodes === isMember).map(({ fact }) => fact);
   return { members: of(true), strangers: of(false) };
 }

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { goal } from '../../planners/board/step-types.ts';
-import type { DeployStep } from '../../planners/board/step-types.ts';
+import { goal, type DeployStep } from '../../planners/board/step-types.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { refuseRejectedPods } from './refuse-rejected-pods.ts';
 
@@ -12,7 +11,9 @@ const stepOf = (action: Action): DeployStep => ({
 });
 const restart = stepOf({ kind: 'workload-restarted', workload: 'kube-system/Deployment/coredns', digest: 'd' });
 const label = stepOf({ kind: 'node-absent', node: 'w-1' });
-const refusal = 'Error from server (InternalError): error when creating "STDIN": Internal error occurred: failed calling webhook "pods.example.com": service "gone" not found';
+const refusal =
+  'Error from server (InternalError): error when creating "STDIN": Internal error occurred: ' +
+  'failed calling webhook "pods.example.com": service "gone" not found';
 const ask = (steps: readonly DeployStep[], answer: string, onAsked = (): void => undefined): Promise<void> =>
   refuseRejectedPods(
     { steps },
@@ -26,7 +27,10 @@ it('a plan that ends pods does not start while a webhook would reject their succ
 it.each([
   ['pod/kubewright-asks created (server dry run)'],
   ['admission webhook "x" does not support dry run'],
-  ['Error from server (Forbidden): pods "kubewright-asks" is forbidden: error looking up service account kube-system/default: serviceaccount "default" not found'],
+  [
+    'Error from server (Forbidden): pods "kubewright-asks" is forbidden: ' +
+      'error looking up service account kube-system/default: serviceaccount "default" not found',
+  ],
   ['Unable to connect to the server: net/http: TLS handshake timeout'],
 ])('%s rejects nothing', (answer) => expect(ask([restart], answer)).resolves.toBeUndefined());
 

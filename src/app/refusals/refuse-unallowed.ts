@@ -4,12 +4,16 @@ import { checkMemberConsents } from '../consents/member-consents.ts';
 import { checkRemovalConsents } from '../consents/removal-consents.ts';
 import type { SettleContext } from '../look/observe-settled.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import type { JudgedPlan } from '../workloads/judge-workloads.ts';
-import { judgeWorkloads } from '../workloads/judge-workloads.ts';
+import { judgeWorkloads, type JudgedPlan } from '../workloads/judge-workloads.ts';
 import { refuseRejectedPods } from './refuse-rejected-pods.ts';
 
 /** Rejects what the user has not allowed, and what pods prevent. */
-export async function refuseUnallowed(answer: DeployAnswer, cluster: Cluster, snapshot: Snapshot, context: SettleContext): Promise<JudgedPlan> {
+export async function refuseUnallowed(
+  answer: DeployAnswer,
+  cluster: Cluster,
+  snapshot: Snapshot,
+  context: SettleContext,
+): Promise<JudgedPlan> {
   const { signal, purpose, fleet, onProgress } = context;
   checkRemovalConsents(answer.removals, context);
   checkMemberConsents(answer.unstarted, context);

@@ -5,8 +5,8 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 const SHOWN = 10;
 
 /**
- * Throws `refused` if a plan does something that the reviewed plan does not contain. It may do less, so that an interrupted run can continue. The error names the
- * facts that have changed since the review.
+ * Throws `refused` if a plan does something that the reviewed plan does not contain. It may do less, so that an
+ * interrupted run can continue. The error names the facts that have changed since the review.
  */
 export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
   const before = new Map(reviewed.steps.map((step) => [step.id, step]));
@@ -33,7 +33,9 @@ function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): r
   if (canonicalJson(step.on) !== canonicalJson(reviewed.on)) return [`not reviewed: ${step.id} on another node`];
   const known = new Set(reviewed.actions.map(canonicalJson));
   // The handover belongs to the restart that follows it. Plans of kubewright 0.1.0 have only the restart.
-  return step.actions.filter((action) => action.kind !== 'etcd-handed-over' && !known.has(canonicalJson(action))).map(({ title }) => `not reviewed: ${step.id}: ${title}`);
+  return step.actions
+    .filter((action) => action.kind !== 'etcd-handed-over' && !known.has(canonicalJson(action)))
+    .map(({ title }) => `not reviewed: ${step.id}: ${title}`);
 }
 
 /** What the planner read differently this time. */
@@ -44,7 +46,10 @@ function changesSince({ desired, basis }: PlanJson, reviewed: PlanJson): readonl
     ...basis.flatMap((relied) => {
       const was = before.get(keyOf(relied));
       if (was === undefined || was.digest === relied.digest) return [];
-      return [`changed since: ${relied.lane === undefined ? '' : `${relied.lane}: `}${relied.fact}${was.shown === relied.shown ? '' : `: ${was.shown} -> ${relied.shown}`}`];
+      return [
+        `changed since: ${relied.lane === undefined ? '' : `${relied.lane}: `}${relied.fact}` +
+          (was.shown === relied.shown ? '' : `: ${was.shown} -> ${relied.shown}`),
+      ];
     }),
   ];
 }

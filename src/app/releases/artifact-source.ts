@@ -1,30 +1,31 @@
 import { usualArchitecture } from '../../artifacts/architecture.ts';
-import type { Artifact, ArtifactName } from '../../artifacts/artifact.ts';
-import { anyClusterArtifacts, artifactVersion, clusterArtifacts, chartArtifacts } from '../../artifacts/artifact.ts';
+import {
+  anyClusterArtifacts,
+  artifactVersion,
+  clusterArtifacts,
+  chartArtifacts,
+  type Artifact,
+  type ArtifactName,
+} from '../../artifacts/artifact.ts';
 import { ensureGraph, requireToolsFor } from '../../artifacts/ensure-artifacts.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
-import type { MakerName } from '../../artifacts/maker.ts';
-import type { BuildGraph } from '../../artifacts/build-graph.ts';
-import { recipeOf } from '../../artifacts/build-graph.ts';
-import { deployArtifacts, makerGraph, releaseFrom } from '../../artifacts/maker.ts';
+import { recipeOf, type BuildGraph } from '../../artifacts/build-graph.ts';
+import { deployArtifacts, makerGraph, releaseFrom, type MakerName } from '../../artifacts/maker.ts';
 import { packAhead } from '../../artifacts/packed-artifacts.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
 import { partFor, readParts } from '../../artifacts/bundle-parts.ts';
-import type { PublishedProgram } from '../../artifacts/upstream/published-programs.ts';
-import { publishedPrograms } from '../../artifacts/upstream/published-programs.ts';
+import { publishedPrograms, type PublishedProgram } from '../../artifacts/upstream/published-programs.ts';
 import { mirrorSites, publicSites } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
 import { readBundle } from '../../artifacts/read-bundle.ts';
-import type { Architecture, ByArchitecture } from '../../catalogue/architectures.ts';
-import { architectures } from '../../catalogue/architectures.ts';
+import { architectures, type Architecture, type ByArchitecture } from '../../catalogue/architectures.ts';
 import { hostPackagesOf } from '../../catalogue/host-packages.ts';
 import type { Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Pull } from '../../model/cluster.ts';
-import type { ChosenMaker } from './choose-maker.ts';
-import { chooseImages, chooseMaker, makerWords } from './choose-maker.ts';
+import { chooseImages, chooseMaker, makerWords, type ChosenMaker } from './choose-maker.ts';
 import type { PackagesWay } from '../../rules/preflight/preflight-input.ts';
 
 /** The value of `--source`. */
@@ -44,7 +45,10 @@ export interface ArtifactSource {
   /** All artifacts that it provides. */
   readonly names: readonly ArtifactName[];
   readonly packages: PackagesWay;
-  /** Addresses from which nodes can download its programs. Undefined if there are none: programs that were built here or are in a bundle are not published. */
+  /**
+   * Addresses from which nodes can download its programs.
+   * Undefined if there are none: programs that were built here or are in a bundle are not published.
+   */
   readonly publishedAt?: (mirror: string | undefined) => PublishedFor;
   /** The folder, if it is a bundle. */
   readonly bundle?: string;
@@ -75,15 +79,30 @@ export interface SourceContext {
 /** Nodes install missing packages from their configured mirror. */
 export const fromMirror: PackagesWay = { from: 'mirror' };
 
-/** The source that the user requested, else the one in the lock file, else the choice of `chooseMaker`. Throws `bundle-unfit`. */
-export async function chooseSource(release: Release, wish: SourceWish | undefined, context: SourceContext): Promise<ArtifactSource> {
+/**
+ * The source that the user requested, else the one in the lock file, else the choice of `chooseMaker`.
+ * Throws `bundle-unfit`.
+ */
+export async function chooseSource(
+  release: Release,
+  wish: SourceWish | undefined,
+  context: SourceContext,
+): Promise<ArtifactSource> {
   if (wish?.source === 'bundle') return bundleSource(release, wish.directory, context.signal);
   const chosen = context.chosen ?? (await makerFor(release, wish?.source, context));
-  return cacheSource(await chooseImages(chosen.maker, release, { held: context.lock, isUpdate: context.isUpdate }), chosen, context);
+  return cacheSource(
+    await chooseImages(chosen.maker, release, { held: context.lock, isUpdate: context.isUpdate }),
+    chosen,
+    context,
+  );
 }
 
 /** The source that the user requested, else the one in the lock file, else the choice of `chooseMaker`. */
-export async function makerFor(release: Release, wish: MakerName | undefined, context: Pick<SourceContext, 'signal' | 'lock'>): Promise<ChosenMaker> {
+export async function makerFor(
+  release: Release,
+  wish: MakerName | undefined,
+  context: Pick<SourceContext, 'signal' | 'lock'>,
+): Promise<ChosenMaker> {
   if (wish !== undefined) return { maker: wish, why: 'selected with --source' };
   return lockedMaker(context.lock?.source) ?? (await chooseMaker(release, context));
 }
@@ -108,7 +127,10 @@ function cacheSource(release: Release, chosen: ChosenMaker, { signal, onArtifact
   };
   const countAbsent = async (architecture: Architecture, names: readonly ArtifactName[]): Promise<number> =>
     (await listGraph(graphFor(architecture), names)).filter(({ state }) => state === 'absent').length;
-  const obtainFor = async (architecture: Architecture, names: readonly ArtifactName[]): Promise<ReadonlyMap<string, Artifact>> => {
+  const obtainFor = async (
+    architecture: Architecture,
+    names: readonly ArtifactName[],
+  ): Promise<ReadonlyMap<string, Artifact>> => {
     const graph = graphFor(architecture);
     const isFilled = (await countAbsent(architecture, names)) === 0;
     const artifacts = await ensureGraph(graph, names, { signal, onProgress: onArtifact });
@@ -121,23 +143,34 @@ function cacheSource(release: Release, chosen: ChosenMaker, { signal, onArtifact
     names: anyClusterArtifacts,
     packages: fromMirror,
     ...(maker === 'upstream' && {
-      publishedAt: (mirror) => (architecture) => publishedPrograms(release, architecture, mirror === undefined ? publicSites : mirrorSites(mirror), trustHere(publicSites).digests),
+      publishedAt: (mirror) => (architecture) =>
+        publishedPrograms(
+          release,
+          architecture,
+          mirror === undefined ? publicSites : mirrorSites(mirror),
+          trustHere(publicSites).digests,
+        ),
     }),
     maker,
     architectures: [...new Set([usualArchitecture(), ...architectures])],
     versionOf: (name) => artifactVersion(release, name),
     recipeOf: (name, architecture) => recipeOf(graphFor(architecture), name),
     cost: COST[maker],
-    countMissing: async (wanted) => [...(await inTurn(wanted, countAbsent)).values()].reduce((sum, absent) => sum + absent, 0),
+    countMissing: async (wanted) =>
+      [...(await inTurn(wanted, countAbsent)).values()].reduce((sum, absent) => sum + absent, 0),
     obtain: async (wanted) => {
       // A missing cross compiler must not show only after the build for the first architecture.
-      if (wanted.size > 1) await inTurn(wanted, (architecture, names) => requireToolsFor(graphFor(architecture), names));
+      if (wanted.size > 1)
+        await inTurn(wanted, (architecture, names) => requireToolsFor(graphFor(architecture), names));
       return inTurn(wanted, obtainFor);
     },
   };
 }
 
-async function inTurn<T>(wanted: WantedArtifacts, work: (architecture: Architecture, names: readonly ArtifactName[]) => Promise<T>): Promise<ByArchitecture<T>> {
+async function inTurn<T>(
+  wanted: WantedArtifacts,
+  work: (architecture: Architecture, names: readonly ArtifactName[]) => Promise<T>,
+): Promise<ByArchitecture<T>> {
   const results = new Map<Architecture, T>();
   for (const [architecture, names] of wanted) results.set(architecture, await work(architecture, names));
   return results;
@@ -148,7 +181,9 @@ async function bundleSource(release: Release, directory: string, signal: AbortSi
   const parts = await readParts(directory, { kubernetes: release.kubernetes, names: clusterArtifacts });
   const [{ index }] = parts;
   // Bundles of earlier versions have no images for network policies.
-  const all = [...deployArtifacts, ...chartArtifacts].filter((name) => parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)));
+  const all = [...deployArtifacts, ...chartArtifacts].filter((name) =>
+    parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)),
+  );
   return {
     words: `the bundle in ${directory} (source ${index.source})`,
     release: releaseFrom(index.source, release, index),
@@ -186,7 +221,9 @@ export function sourceAtHand(release: Release, artifacts: ReadonlyMap<string, Ar
   };
 }
 
-/** Addresses from which nodes download the programs of this source. Throws `refused` if the programs are not published. */
+/**
+ * Addresses from which nodes download the programs of this source. Throws `refused` if the programs are not published.
+ */
 export function publishedFor({ publishedAt, words }: ArtifactSource, { mirror }: Pull): PublishedFor {
   if (publishedAt !== undefined) return publishedAt(mirror);
   throw new AppError('refused', `machines cannot download programs from ${words}: they are not published`, {

@@ -18,7 +18,11 @@ const offline = (): Promise<never> => Promise.reject(new AppError('artifact-fail
 
 describe('the available releases', () => {
   it('are those of all sources, and need only one of them', async () => {
-    const found = await availableReleases({ signal, root, ask: async (maker) => (maker === 'go' ? ['1.36.10', '1.36.9', '1.38.0'] : offline()) });
+    const found = await availableReleases({
+      signal,
+      root,
+      ask: async (maker) => (maker === 'go' ? ['1.36.10', '1.36.9', '1.38.0'] : offline()),
+    });
     expect(found.isComplete).toBe(true);
     expect(found.versions).toEqual(['1.35.12', '1.36.3', '1.36.9', '1.36.10', '1.37.2', '1.38.0']);
     expect(found.failures).toEqual(['source upstream did not answer: no route to host']);
@@ -27,16 +31,24 @@ describe('the available releases', () => {
   it('are those that this workstation knows, if no source answers', async () => {
     await rememberTags(root, '1.37.9', { etcd: '3.7.0-0', coredns: 'v1.14.6', pause: '3.10.2' });
     const { versions, isComplete } = await availableReleases({ signal, root, ask: offline });
-    expect({ versions, isComplete }).toEqual({ versions: ['1.35.12', '1.36.3', '1.37.2', '1.37.9'], isComplete: false });
+    expect({ versions, isComplete }).toEqual({
+      versions: ['1.35.12', '1.36.3', '1.37.2', '1.37.9'],
+      isComplete: false,
+    });
   });
 });
 
 describe('the release of a new cluster file', () => {
   it('is the newest patch of the newest minor version that kubewright supports', async () => {
-    expect(await newestRelease({ signal, root, ask: async () => ['1.36.11', '1.37.10', '1.37.9', '1.38.0'] })).toEqual({ version: '1.37.10' });
+    expect(await newestRelease({ signal, root, ask: async () => ['1.36.11', '1.37.10', '1.37.9', '1.38.0'] })).toEqual({
+      version: '1.37.10',
+    });
   });
 
   it('is the default without any source, if the cache has nothing', async () => {
-    expect(await newestRelease({ signal, root, ask: offline })).toEqual({ version: defaultVersion, why: 'no source of newer releases answered' });
+    expect(await newestRelease({ signal, root, ask: offline })).toEqual({
+      version: defaultVersion,
+      why: 'no source of newer releases answered',
+    });
   });
 });

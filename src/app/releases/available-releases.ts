@@ -1,8 +1,6 @@
 import { cacheRoot } from '../../artifacts/cache.ts';
-import type { MakerName } from '../../artifacts/maker.ts';
-import { makerNames } from '../../artifacts/maker.ts';
-import type { PublishedQuery } from '../../artifacts/published-releases.ts';
-import { publishedReleases } from '../../artifacts/published-releases.ts';
+import { makerNames, type MakerName } from '../../artifacts/maker.ts';
+import { publishedReleases, type PublishedQuery } from '../../artifacts/published-releases.ts';
 import { defaultVersion, isForNewClusters, knownVersions, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { compareVersions } from '../../model/kubernetes-version.ts';
@@ -30,11 +28,19 @@ export interface ReleasesQuery {
 }
 
 /** Releases of Kubernetes that sources offer now, and those that this workstation knows. */
-export async function availableReleases({ source, signal, root = cacheRoot(), ask = publishedReleases }: ReleasesQuery): Promise<AvailableReleases> {
+export async function availableReleases({
+  source,
+  signal,
+  root = cacheRoot(),
+  ask = publishedReleases,
+}: ReleasesQuery): Promise<AvailableReleases> {
   const failures: string[] = [];
   const answers = await Promise.all(
     (source === undefined ? makerNames : [source]).map((maker) =>
-      ask(maker, { minors: minors.map(({ minor }) => minor).filter((minor) => isForNewClusters(`${minor}.0`)), signal }).catch((cause: unknown) => {
+      ask(maker, {
+        minors: minors.map(({ minor }) => minor).filter((minor) => isForNewClusters(`${minor}.0`)),
+        signal,
+      }).catch((cause: unknown) => {
         signal.throwIfAborted();
         if (!(cause instanceof AppError)) throw cause;
         failures.push(`source ${maker} did not answer: ${cause.message}`);
@@ -53,13 +59,17 @@ export interface NewestRelease {
   readonly why?: string;
 }
 
-/** The newest patch release of the newest supported minor version. If no source answers, the newest one that can be deployed without any. */
+/**
+ * The newest patch release of the newest supported minor version.
+ * If no source answers, the newest one that can be deployed without any.
+ */
 export async function newestRelease(query: ReleasesQuery): Promise<NewestRelease> {
   const { versions, isComplete } = await availableReleases(query);
   const supported = versions.filter(isForNewClusters);
   if (isComplete) return { version: supported.at(-1) ?? defaultVersion };
   for (const version of supported.toReversed())
-    if (await isCached(version, query.root)) return { version, why: 'no source of newer releases answered, and the cache has this one' };
+    if (await isCached(version, query.root))
+      return { version, why: 'no source of newer releases answered, and the cache has this one' };
   return { version: defaultVersion, why: 'no source of newer releases answered' };
 }
 

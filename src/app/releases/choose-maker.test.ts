@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { artifactFileName, clusterArtifacts } from '../../artifacts/artifact.ts';
-import type { MakerName } from '../../artifacts/maker.ts';
-import { makerGraph, releasesFrom } from '../../artifacts/maker.ts';
+import { makerGraph, releasesFrom, type MakerName } from '../../artifacts/maker.ts';
 import { release } from '../../catalogue/catalogue.ts';
 import { chooseImages, chooseMaker } from './choose-maker.ts';
 
@@ -23,7 +22,10 @@ async function fill(maker: MakerName, names = clusterArtifacts, age: 'current' |
     const file = artifactFileName(name);
     await mkdir(dirOf(name), { recursive: true });
     await writeFile(join(dirOf(name), file), 'x');
-    await writeFile(join(dirOf(name), 'manifest.json'), JSON.stringify({ name, version: '1', file, sha256: 'x', sizeBytes: 1 }));
+    await writeFile(
+      join(dirOf(name), 'manifest.json'),
+      JSON.stringify({ name, version: '1', file, sha256: 'x', sizeBytes: 1 }),
+    );
   }
 }
 
@@ -37,9 +39,27 @@ const choose = (answers: boolean) =>
     },
   });
 
-it.each<{ readonly what: string; readonly filled: readonly MakerName[]; readonly answers: boolean; readonly maker: MakerName; readonly questions: number }>([
-  { what: 'what the cache has all, without asking the network', filled: ['go'], answers: true, maker: 'go', questions: 0 },
-  { what: 'upstream, where the cache has all of that', filled: ['upstream'], answers: false, maker: 'upstream', questions: 0 },
+it.each<{
+  readonly what: string;
+  readonly filled: readonly MakerName[];
+  readonly answers: boolean;
+  readonly maker: MakerName;
+  readonly questions: number;
+}>([
+  {
+    what: 'what the cache has all, without asking the network',
+    filled: ['go'],
+    answers: true,
+    maker: 'go',
+    questions: 0,
+  },
+  {
+    what: 'upstream, where the cache has all of that',
+    filled: ['upstream'],
+    answers: false,
+    maker: 'upstream',
+    questions: 0,
+  },
   { what: 'what was built, where it has both', filled: ['upstream', 'go'], answers: true, maker: 'go', questions: 0 },
   { what: 'upstream, where it answers', filled: [], answers: true, maker: 'upstream', questions: 1 },
   { what: 'Go modules, where it does not', filled: [], answers: false, maker: 'go', questions: 1 },
@@ -50,7 +70,10 @@ it.each<{ readonly what: string; readonly filled: readonly MakerName[]; readonly
 });
 
 it('says why it does not download', async () => {
-  expect(await choose(false)).toEqual({ maker: 'go', why: 'the servers of source upstream are unreachable (the proxy answered with status 407)' });
+  expect(await choose(false)).toEqual({
+    maker: 'go',
+    why: 'the servers of source upstream are unreachable (the proxy answered with status 407)',
+  });
 });
 
 it('does not take half a cache for a whole one', async () => {
@@ -58,12 +81,18 @@ it('does not take half a cache for a whole one', async () => {
   expect(await choose(true)).toEqual({ maker: 'upstream', why: 'its servers are reachable' });
 });
 
-it.each(['go', 'upstream'] as const)('uses a cache that kubewright 0.1.0 filled from source %s, until the user asks for newer files', async (maker) => {
-  const { first, current } = releasesFrom(maker, known);
-  await fill(maker, clusterArtifacts, 'first');
-  expect([await choose(false), asked]).toEqual([{ maker, why: 'the cache has all its files from kubewright 0.1.0' }, 0]);
-  expect(await chooseImages(maker, known, { root })).toEqual(first);
-  expect(await chooseImages(maker, known, { root, isUpdate: true })).toEqual(current);
-  await fill(maker);
-  expect(await chooseImages(maker, known, { root })).toEqual(current);
-});
+it.each(['go', 'upstream'] as const)(
+  'uses a cache that kubewright 0.1.0 filled from source %s, until the user asks for newer files',
+  async (maker) => {
+    const { first, current } = releasesFrom(maker, known);
+    await fill(maker, clusterArtifacts, 'first');
+    expect([await choose(false), asked]).toEqual([
+      { maker, why: 'the cache has all its files from kubewright 0.1.0' },
+      0,
+    ]);
+    expect(await chooseImages(maker, known, { root })).toEqual(first);
+    expect(await chooseImages(maker, known, { root, isUpdate: true })).toEqual(current);
+    await fill(maker);
+    expect(await chooseImages(maker, known, { root })).toEqual(current);
+  },
+);

@@ -1,8 +1,15 @@
 import { usualArchitecture } from '../../artifacts/architecture.ts';
 import { clusterArtifacts } from '../../artifacts/artifact.ts';
 import { listGraph } from '../../artifacts/inspect-artifacts.ts';
-import type { HeldArtifacts, MakerName, MakerOptions } from '../../artifacts/maker.ts';
-import { makerGraph, makerNames, releaseFrom, releasesFrom } from '../../artifacts/maker.ts';
+import {
+  makerGraph,
+  makerNames,
+  releaseFrom,
+  releasesFrom,
+  type HeldArtifacts,
+  type MakerName,
+  type MakerOptions,
+} from '../../artifacts/maker.ts';
 import { upstreamProblem } from '../../artifacts/upstream/reachability.ts';
 import { mirrorHere, sitesHere } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
@@ -24,10 +31,13 @@ export interface MakerChoice extends Pick<MakerOptions, 'root'> {
 }
 
 /**
- * Chooses a source if the user named none. The first choice is a source whose artifacts are all in the cache, which needs no network. The next one is upstream
- * if its servers answer, then Go modules.
+ * Chooses a source if the user named none. The first choice is a source whose artifacts are all in the cache, which
+ * needs no network. The next one is upstream if its servers answer, then Go modules.
  */
-export async function chooseMaker(release: Release, { signal, root, askUpstream = upstreamProblem }: MakerChoice): Promise<ChosenMaker> {
+export async function chooseMaker(
+  release: Release,
+  { signal, root, askUpstream = upstreamProblem }: MakerChoice,
+): Promise<ChosenMaker> {
   const cached = await makerInCache(release, root);
   if (cached !== undefined) return { maker: cached, why: await cachedWords(cached, release, root) };
   const problem = await askUpstream(release, signal);
@@ -47,22 +57,39 @@ export interface ImagesChoice extends Pick<MakerOptions, 'root'> {
   readonly isUpdate?: boolean | undefined;
 }
 
-/** The release with the images to use. A lock decides. Without one, a cache that has only the files of kubewright 0.1.0 decides, because the workstation may be offline. */
-export async function chooseImages(maker: MakerName, release: Release, { held, isUpdate, root }: ImagesChoice): Promise<Release> {
+/**
+ * The release with the images to use. A lock decides.
+ * Without one, a cache that has only the files of kubewright 0.1.0 decides, because the workstation may be offline.
+ */
+export async function chooseImages(
+  maker: MakerName,
+  release: Release,
+  { held, isUpdate, root }: ImagesChoice,
+): Promise<Release> {
   const cached = held === undefined && isUpdate !== true ? await releaseInCache(maker, release, root) : undefined;
   return cached ?? releaseFrom(maker, release, held);
 }
 
-const OLD_POLICY = `. The cluster keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: the next apply then also restarts containerd on all nodes`;
+const OLD_POLICY =
+  `. The cluster keeps kube-router ${firstUpstreamPolicy.version} until the next upgrade. ` +
+  `To get ${upstreamPolicy.version} now, run kubewright artifacts lock --update --source upstream: ` +
+  'the next apply then also restarts containerd on all nodes';
 
-/** Describes the source, the reason for it, and downloads that have neither a known digest nor a signature. `release` is the release as that source has it. */
+/**
+ * Describes the source, the reason for it, and downloads that have neither a known digest nor a signature.
+ * `release` is the release as that source has it.
+ */
 export function makerWords({ maker, why }: ChosenMaker, release: Release): string {
   if (maker === 'go') return `source go: ${why}`;
   const mirror = mirrorHere();
   const resting = restingOnTls(release, usualArchitecture(), trustHere(sitesHere()));
   const from = mirror === undefined ? '' : `; from ${mirror}`;
   const proof = 'kubewright checks digests and signatures';
-  return `source upstream: ${why}${from}; ${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}${release.versions['kube-router'] === firstUpstreamPolicy.version ? OLD_POLICY : ''}`;
+  return (
+    `source upstream: ${why}${from}; ` +
+    `${proof}${resting.length === 0 ? '' : `, except for ${resting.join(', ')}, which only TLS protects`}` +
+    (release.versions['kube-router'] === firstUpstreamPolicy.version ? OLD_POLICY : '')
+  );
 }
 
 /** The source whose artifacts for a cluster are all in the cache, for any architecture. */

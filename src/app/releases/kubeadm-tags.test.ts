@@ -3,7 +3,8 @@ import { tagsInConstants } from './kubeadm-tags.ts';
 import { constantsText } from './testing/kubeadm-entry.ts';
 
 const tags = { etcd: '3.6.20-1', coredns: 'v1.15.0', pause: '3.11' };
-const withTable = (entries: string): string => `${constantsText(tags)}\tSupportedEtcdVersion = map[uint8]string{\n${entries}\n\t}\n`;
+const withTable = (entries: string): string =>
+  `${constantsText(tags)}\tSupportedEtcdVersion = map[uint8]string{\n${entries}\n\t}\n`;
 
 it.each([
   ['the entry of its minor version', '\t\t35: "3.6.1-0",\n\t\t36: "3.6.2-0",', '3.6.2-0'],
@@ -13,5 +14,6 @@ it.each([
 });
 
 it('rejects source code in which a tag is missing or is no version', () => {
-  for (const text of ['', constantsText({ ...tags, pause: '3.11; reboot' })]) expect(() => tagsInConstants(text, '1.36.77')).toThrow('finds no versions');
+  for (const text of ['', constantsText({ ...tags, pause: '3.11; reboot' })])
+    expect(() => tagsInConstants(text, '1.36.77')).toThrow('finds no versions');
 });

@@ -22,37 +22,54 @@ export async function askKubeadm(program: string, kubernetes: string, signal: Ab
 
 async function listImages(program: string, kubernetesVersion: string, signal: AbortSignal): Promise<string> {
   const apiVersion = 'kubeadm.k8s.io/v1beta4';
-  // By default, kubeadm validates the name and the address of the workstation like those of a node, and asks the internet for the newest release.
+  // By default, kubeadm validates the name and the address of the workstation like those of a node, and asks the
+  // internet for the newest release.
   const documents = [
-    { apiVersion, kind: 'InitConfiguration', nodeRegistration: { name: 'node' }, localAPIEndpoint: { advertiseAddress: '192.0.2.1' } },
+    {
+      apiVersion,
+      kind: 'InitConfiguration',
+      nodeRegistration: { name: 'node' },
+      localAPIEndpoint: { advertiseAddress: '192.0.2.1' },
+    },
     { apiVersion, kind: 'ClusterConfiguration', kubernetesVersion },
   ];
   const folder = await mkdtemp(join(tmpdir(), 'kubewright-kubeadm-'));
   try {
     const config = join(folder, 'config.yaml');
     await writeFile(config, documents.map((document) => `---\n${JSON.stringify(document)}\n`).join(''));
-    return (await runProgram(program, ['config', 'images', 'list', '--config', config], { signal, deadlineMs: DEADLINE_MS })).stdout;
+    return (
+      await runProgram(program, ['config', 'images', 'list', '--config', config], { signal, deadlineMs: DEADLINE_MS })
+    ).stdout;
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
 /**
- * The tags in kubeadm's `constants.go`. kubeadm looks etcd up in a table of minor versions (`GetEtcdImageTag`). Some releases compute the keys of that table, and
- * their own entry is the default. Throws `artifact-failed`.
+ * The tags in kubeadm's `constants.go`. kubeadm looks etcd up in a table of minor versions (`GetEtcdImageTag`).
+ * Some releases compute the keys of that table, and their own entry is the default. Throws `artifact-failed`.
  */
 export function tagsInConstants(text: string, kubernetes: string): KubeadmTags {
   const constant = (name: string): string | undefined => new RegExp(`^\\s*${name}\\s*= "([^"]*)"`, 'm').exec(text)?.[1];
   const supported = /^\s*SupportedEtcdVersion\s*= map\[uint8\]string\{([^}]*)\}/m.exec(text)?.[1] ?? '';
-  const etcd = new RegExp(`^\\s*${kubernetes.split('.')[1]}:\\s*"([^"]*)"`, 'm').exec(supported)?.[1] ?? constant('DefaultEtcdVersion');
+  const etcd =
+    new RegExp(`^\\s*${kubernetes.split('.')[1]}:\\s*"([^"]*)"`, 'm').exec(supported)?.[1] ??
+    constant('DefaultEtcdVersion');
   const tags = asTags({ etcd, coredns: constant('CoreDNSVersion'), pause: constant('PauseVersion') });
   if (tags !== undefined) return tags;
-  throw new AppError('artifact-failed', `kubewright finds no versions of etcd, CoreDNS and pause in the source code of kubeadm v${kubernetes}`, {
-    hint: 'update kubewright, use an earlier patch release, or run kubewright artifacts lock once on Linux',
-  });
+  throw new AppError(
+    'artifact-failed',
+    `kubewright finds no versions of etcd, CoreDNS and pause in the source code of kubeadm v${kubernetes}`,
+    {
+      hint: 'update kubewright, use an earlier patch release, or run kubewright artifacts lock once on Linux',
+    },
+  );
 }
 
-/** The tags of the images of etcd, CoreDNS and pause among image names. Undefined unless all three have a tag that shows a version. */
+/**
+ * The tags of the images of etcd, CoreDNS and pause among image names.
+ * Undefined unless all three have a tag that shows a version.
+ */
 export function tagsAmong(images: readonly string[]): KubeadmTags | undefined {
   const found = (Object.keys(kubeadmRepositories) as readonly KubeadmComponent[]).map((component) => {
     const start = `${kubeadmRepositories[component]}:`;

@@ -1,10 +1,8 @@
-import type { ReleaseJson, ReleaseListJson } from '../../contract/release-list.ts';
-import { releaseListJson } from '../../contract/release-list.ts';
+import { releaseListJson, type ReleaseJson, type ReleaseListJson } from '../../contract/release-list.ts';
 import type { StatusJson } from '../../contract/status.ts';
 import { isForNewClusters, minorOf, minors } from '../../catalogue/catalogue.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
-import type { AvailableReleases } from './available-releases.ts';
-import { isCached } from './available-releases.ts';
+import { isCached, type AvailableReleases } from './available-releases.ts';
 
 /** Upstream maintains the newest minor versions only (Kubernetes, "Version Skew Policy"). */
 const MAINTAINED = 3;
@@ -13,11 +11,19 @@ const MAINTAINED = 3;
 const PROGRAMS: readonly string[] = ['kube-apiserver', 'kubelet'];
 
 /** Lists the releases for new clusters, newer minor versions, and whatever the nodes run. */
-export async function listReleases({ versions, isComplete }: AvailableReleases, status: StatusJson | undefined, root?: string): Promise<ReleaseListJson> {
+export async function listReleases(
+  { versions, isComplete }: AvailableReleases,
+  status: StatusJson | undefined,
+  root?: string,
+): Promise<ReleaseListJson> {
   const running = runningVersions(status);
   const newest = versions.at(-1) ?? '';
-  const newestOfMinor = new Set(versions.filter((version, index) => minorsBetween(version, versions[index + 1] ?? '0.0.0') !== 0));
-  const listed = versions.filter((version) => isForNewClusters(version) || (newestOfMinor.has(version) && isTooNew(version)));
+  const newestOfMinor = new Set(
+    versions.filter((version, index) => minorsBetween(version, versions[index + 1] ?? '0.0.0') !== 0),
+  );
+  const listed = versions.filter(
+    (version) => isForNewClusters(version) || (newestOfMinor.has(version) && isTooNew(version)),
+  );
   const releases = [...new Set([...listed, ...running.keys()])].toSorted(compareVersions).toReversed();
   return releaseListJson({
     complete: isComplete,
@@ -42,16 +48,27 @@ export async function listReleases({ versions, isComplete }: AvailableReleases, 
 /** Names of nodes by version. During an upgrade, a control plane may have two. */
 function runningVersions(status: StatusJson | undefined): ReadonlyMap<string, readonly string[]> {
   const found = (status?.nodes ?? []).flatMap(({ name, components }) =>
-    components.flatMap(({ name: program, version = '' }) => (PROGRAMS.includes(program) && isRelease(version) ? [[version.replace(/^v/, ''), name] as const] : [])),
+    components.flatMap(({ name: program, version = '' }) =>
+      PROGRAMS.includes(program) && isRelease(version) ? [[version.replace(/^v/, ''), name] as const] : [],
+    ),
   );
-  return new Map(found.map(([version]) => [version, [...new Set(found.flatMap(([other, name]) => (other === version ? [name] : [])))]]));
+  return new Map(
+    found.map(([version]) => [
+      version,
+      [...new Set(found.flatMap(([other, name]) => (other === version ? [name] : [])))],
+    ]),
+  );
 }
 
 /** Whether the minor version appeared after this version of kubewright. */
-const isTooNew = (version: string): boolean => minorOf(version) === undefined && compareVersions(version, `${minors.at(-1)?.minor ?? ''}.0`) > 0;
+const isTooNew = (version: string): boolean =>
+  minorOf(version) === undefined && compareVersions(version, `${minors.at(-1)?.minor ?? ''}.0`) > 0;
 
 function whyUnsupported(version: string, newest: string): string | undefined {
-  if (minorOf(version) === undefined) return isTooNew(version) ? 'needs a newer kubewright' : 'kubewright does not support this minor version';
+  if (minorOf(version) === undefined)
+    return isTooNew(version) ? 'needs a newer kubewright' : 'kubewright does not support this minor version';
   if (!isForNewClusters(version)) return 'kubewright only adopts and upgrades it';
-  return minorsBetween(version, newest) < MAINTAINED ? undefined : `it is older than the ${MAINTAINED} newest minor versions`;
+  return minorsBetween(version, newest) < MAINTAINED
+    ? undefined
+    : `it is older than the ${MAINTAINED} newest minor versions`;
 }

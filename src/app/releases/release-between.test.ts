@@ -17,7 +17,10 @@ afterEach(() => rm(root, { recursive: true }));
 
 it('an upgrade goes through the newest release in the cache, else through the newest known one', async () => {
   expect(await releaseBetween('1.30', root)).toBeUndefined();
-  expect(await releaseBetween('1.36', root)).toEqual({ version: '1.36.3', why: 'the newest 1.36 that this workstation knows' });
+  expect(await releaseBetween('1.36', root)).toEqual({
+    version: '1.36.3',
+    why: 'the newest 1.36 that this workstation knows',
+  });
   await rememberTags(root, '1.36.10', release('1.36.3').tags);
   await rememberTags(root, '1.36.9', release('1.36.3').tags);
   expect((await releaseBetween('1.36', root))?.version).toBe('1.36.10');

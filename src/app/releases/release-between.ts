@@ -11,8 +11,9 @@ export interface ChosenRelease {
 }
 
 /**
- * The patch release through which an upgrade passes a minor version (`1.36`). It is the newest one whose programs and images are all in the cache, else the newest one that this
- * workstation knows. No source is asked: the cluster runs this release only for minutes, and another one could not be downloaded or built as quickly.
+ * The patch release through which an upgrade passes a minor version (`1.36`). It is the newest one whose programs and
+ * images are all in the cache, else the newest one that this workstation knows. No source is asked: the cluster runs
+ * this release only for minutes, and another one could not be downloaded or built as quickly.
  */
 export async function releaseBetween(minor: string, root: string = cacheRoot()): Promise<ChosenRelease | undefined> {
   const remembered = (await rememberedReleases(root)).map(({ version }) => version);
@@ -20,7 +21,8 @@ export async function releaseBetween(minor: string, root: string = cacheRoot()):
     .filter((version) => version.startsWith(`${minor}.`))
     .toSorted(compareVersions)
     .toReversed();
-  for (const version of versions) if (await isCached(version, root)) return { version, why: `the newest ${minor} in the cache` };
+  for (const version of versions)
+    if (await isCached(version, root)) return { version, why: `the newest ${minor} in the cache` };
   const [version] = versions;
   return version === undefined ? undefined : { version, why: `the newest ${minor} that this workstation knows` };
 }

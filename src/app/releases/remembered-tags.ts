@@ -18,7 +18,10 @@ const EXTENSION = '.json';
 const folderIn = (root: string): string => join(root, 'releases');
 const pathOf = (root: string, version: string): string => join(folderIn(root), `${version}${EXTENSION}`);
 
-/** The tags that kubeadm of this release named earlier. Undefined if it was not asked yet, or if the file is damaged. Then kubeadm is asked again. */
+/**
+ * The tags that kubeadm of this release named earlier. Undefined if it was not asked yet, or if the file is damaged.
+ * Then kubeadm is asked again.
+ */
 export async function rememberedTags(root: string, version: string): Promise<KubeadmTags | undefined> {
   const text = await readFile(pathOf(root, version), 'utf8').catch(allowMissing);
   try {

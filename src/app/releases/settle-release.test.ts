@@ -16,7 +16,12 @@ import { fakeKubeadm, kubeadmScript } from './testing/kubeadm-entry.ts';
 const signal = new AbortController().signal;
 /** A release that this version of kubewright does not know. */
 const NEW = '1.36.77';
-const IMAGES = ['registry.k8s.io/kube-apiserver:v1.36.77', 'registry.k8s.io/coredns/coredns:v1.15.0', 'registry.k8s.io/pause:3.11', 'registry.k8s.io/etcd:3.6.20-1'];
+const IMAGES = [
+  'registry.k8s.io/kube-apiserver:v1.36.77',
+  'registry.k8s.io/coredns/coredns:v1.15.0',
+  'registry.k8s.io/pause:3.11',
+  'registry.k8s.io/etcd:3.6.20-1',
+];
 const TAGS = { etcd: '3.6.20-1', coredns: 'v1.15.0', pause: '3.11' };
 
 let root = '';
@@ -31,14 +36,21 @@ const choose = async ({ kubernetes }: { readonly kubernetes: string }): Promise<
   asked.push(kubernetes);
   return { maker: 'go', why: 'of the test' };
 };
-const settle = (version: string, more: Partial<Parameters<typeof settleRelease>[2]> = {}) => settleRelease(version, choose, { signal, root, onProgress: () => undefined, ...more });
+const settle = (version: string, more: Partial<Parameters<typeof settleRelease>[2]> = {}) =>
+  settleRelease(version, choose, { signal, root, onProgress: () => undefined, ...more });
 
 describe('a release that the catalogue does not have', () => {
   it('gets its versions from its own kubeadm', async () => {
     await fakeKubeadm(root, NEW, IMAGES);
     const { release: found, chosen } = await settle(NEW);
     expect(chosen?.maker).toBe('go');
-    expect(found.versions).toMatchObject({ kubernetes: NEW, etcd: '3.6.20', coredns: '1.15.0', pause: '3.11', containerd: release('1.36.3').versions.containerd });
+    expect(found.versions).toMatchObject({
+      kubernetes: NEW,
+      etcd: '3.6.20',
+      coredns: '1.15.0',
+      pause: '3.11',
+      containerd: release('1.36.3').versions.containerd,
+    });
     expect(Object.values(found.images)).toEqual(expect.arrayContaining(IMAGES));
     expect(found.settings).toBe(release('1.36.3').settings);
   });
@@ -60,7 +72,13 @@ describe('a release that the catalogue does not have', () => {
   });
 
   it('is known from the lock file of its cluster, on a workstation that has nothing', async () => {
-    const lock = artifactLockJson({ kubernetes: NEW, architecture: 'amd64', source: 'go', kubeadm: TAGS, artifacts: [] });
+    const lock = artifactLockJson({
+      kubernetes: NEW,
+      architecture: 'amd64',
+      source: 'go',
+      kubeadm: TAGS,
+      artifacts: [],
+    });
     expect((await settle(NEW, { lock })).release.tags).toEqual(TAGS);
     expect(await knownRelease('1.36.78', { lock, root })).toBeUndefined();
     expect(asked).toEqual([]);
@@ -68,7 +86,10 @@ describe('a release that the catalogue does not have', () => {
 
   it('is rejected if its kubeadm names images that kubewright does not know', async () => {
     await fakeKubeadm(root, NEW, ['registry.example.com/etcd:3.6.20-1', ...IMAGES.slice(0, 3)]);
-    await expect(settle(NEW)).rejects.toMatchObject({ code: 'artifact-failed', message: `kubeadm v${NEW} names other images than this version of kubewright knows` });
+    await expect(settle(NEW)).rejects.toMatchObject({
+      code: 'artifact-failed',
+      message: `kubeadm v${NEW} names other images than this version of kubewright knows`,
+    });
     expect(await rememberedReleases(root)).toEqual([]);
   });
 
@@ -78,7 +99,12 @@ describe('a release that the catalogue does not have', () => {
       const path = `/dl.k8s.io/release/v${NEW}/bin/linux/${hostArchitecture()}/kubeadm`;
       server.files.set(path, Buffer.from(kubeadmScript(NEW, IMAGES)));
       const upstream = { sites: server.sites, trust: { ...trustHere(server.sites), digests: digestsOf(server) } };
-      const settled = await settleRelease(NEW, async () => ({ maker: 'upstream', why: '' }), { signal, root, upstream, onProgress: () => undefined });
+      const settled = await settleRelease(NEW, async () => ({ maker: 'upstream', why: '' }), {
+        signal,
+        root,
+        upstream,
+        onProgress: () => undefined,
+      });
       expect(settled.release.tags).toEqual(TAGS);
       expect(server.served).toEqual([path]);
     } finally {
@@ -92,7 +118,14 @@ describe('a release that the catalogue does not have', () => {
       for (const [channel, version] of Object.entries({ stable: 'v1.37.3', 'stable-1.36': 'v1.36.8' }))
         server.files.set(`/dl.k8s.io/release/${channel}.txt`, Buffer.from(`${version}\n`));
       const upstream = { sites: server.sites, trust: trustHere(server.sites) };
-      await expect(settleRelease(NEW, async () => ({ maker: 'upstream', why: '' }), { signal, root, upstream, onProgress: () => undefined })).rejects.toMatchObject({
+      await expect(
+        settleRelease(NEW, async () => ({ maker: 'upstream', why: '' }), {
+          signal,
+          root,
+          upstream,
+          onProgress: () => undefined,
+        }),
+      ).rejects.toMatchObject({
         code: 'refused',
         message: 'source upstream has no Kubernetes 1.36.77. Its newest 1.36 is 1.36.8',
       });
@@ -108,5 +141,8 @@ it('knows the releases of the catalogue without any work, and changes nothing fo
 });
 
 it.each(['1.30.9', '1.38.0', '1.36.3-rc.0', '1.36', '2.36.1'])('rejects %s', (version) =>
-  expect(settle(version)).rejects.toMatchObject({ code: 'usage', message: `this version of kubewright does not support Kubernetes ${version}` }),
+  expect(settle(version)).rejects.toMatchObject({
+    code: 'usage',
+    message: `this version of kubewright does not support Kubernetes ${version}`,
+  }),
 );

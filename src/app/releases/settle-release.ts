@@ -3,13 +3,18 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import type { ArtifactEvent } from '../../artifacts/artifact-event.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
 import { kubeadmConstants } from '../../artifacts/kubeadm-constants.ts';
-import type { MakerName, MakerOptions } from '../../artifacts/maker.ts';
-import { makerGraph, releaseFrom } from '../../artifacts/maker.ts';
+import { makerGraph, releaseFrom, type MakerName, type MakerOptions } from '../../artifacts/maker.ts';
 import { publishedReleases } from '../../artifacts/published-releases.ts';
 import { isFailure } from '../../artifacts/upstream/ask-publisher.ts';
 import { sitesHere } from '../../artifacts/upstream/sites.ts';
 import { trustHere } from '../../artifacts/upstream/trust.ts';
-import { findRelease, minorOf, minorsForNewClusters, patchRelease, presumedRelease } from '../../catalogue/catalogue.ts';
+import {
+  findRelease,
+  minorOf,
+  minorsForNewClusters,
+  patchRelease,
+  presumedRelease,
+} from '../../catalogue/catalogue.ts';
 import type { KubeadmTags, Release } from '../../catalogue/release.ts';
 import type { ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -31,10 +36,13 @@ export interface ReleaseContext {
 }
 
 /**
- * The release of a version without any work: from the catalogue, the lock file or the cache. Undefined if its kubeadm must be asked first. Throws `usage` for a version that this
- * kubewright does not support.
+ * The release of a version without any work: from the catalogue, the lock file or the cache.
+ * Undefined if its kubeadm must be asked first. Throws `usage` for a version that this kubewright does not support.
  */
-export async function knownRelease(version: string, { lock, root = cacheRoot() }: Pick<ReleaseContext, 'lock' | 'root'> = {}): Promise<Release | undefined> {
+export async function knownRelease(
+  version: string,
+  { lock, root = cacheRoot() }: Pick<ReleaseContext, 'lock' | 'root'> = {},
+): Promise<Release | undefined> {
   requireSupported(version);
   const locked = lock?.kubernetes === version ? asTags(lock.kubeadm) : undefined;
   const tags = locked ?? (await rememberedTags(root, version));
@@ -42,8 +50,8 @@ export async function knownRelease(version: string, { lock, root = cacheRoot() }
 }
 
 /**
- * The release of any supported version. If nothing else knows its versions of etcd, CoreDNS and pause, its own kubeadm is asked, or its source code is read. The cache
- * keeps the answer. `choose` selects the source for that kubeadm.
+ * The release of any supported version. If nothing else knows its versions of etcd, CoreDNS and pause, its own kubeadm
+ * is asked, or its source code is read. The cache keeps the answer. `choose` selects the source for that kubeadm.
  */
 export async function settleRelease(
   version: string,
@@ -60,7 +68,11 @@ export async function settleRelease(
   const chosen = await choose(presumed);
   const onFailure = async (cause: unknown): Promise<never> => {
     if (!isFailure(cause)) throw cause;
-    const offered = await publishedReleases(chosen.maker, { minors: [presumed.minor], signal, sites: upstream.sites }).catch((): readonly string[] => []);
+    const offered = await publishedReleases(chosen.maker, {
+      minors: [presumed.minor],
+      signal,
+      sites: upstream.sites,
+    }).catch((): readonly string[] => []);
     throw missingRelease(version, { minor: presumed.minor, maker: chosen.maker, offered, cause }) ?? cause;
   };
   const tags =
@@ -72,25 +84,51 @@ export async function settleRelease(
 }
 
 /** The path of the kubeadm for the workstation's own processor, whatever the nodes have. */
-async function obtainKubeadm(presumed: Release, maker: MakerName, { signal, onProgress, onArtifact, root, upstream }: ReleaseContext): Promise<string> {
+async function obtainKubeadm(
+  presumed: Release,
+  maker: MakerName,
+  { signal, onProgress, onArtifact, root, upstream }: ReleaseContext,
+): Promise<string> {
   onProgress(`asking kubeadm ${presumed.kubernetes} for its versions of etcd, CoreDNS and pause. ${COST[maker]}`);
-  const graph = makerGraph(maker, releaseFrom(maker, presumed), { root, ...upstream, architecture: nativeArchitecture() });
+  const graph = makerGraph(maker, releaseFrom(maker, presumed), {
+    root,
+    ...upstream,
+    architecture: nativeArchitecture(),
+  });
   const made = await ensureGraph(graph, ['kubeadm'], { signal, onProgress: onArtifact });
   return made.get('kubeadm')?.path ?? 'kubeadm';
 }
 
 /** For workstations on which no published kubeadm runs. */
-async function obtainConstants({ kubernetes }: Release, maker: MakerName, { signal, onProgress, root, upstream = {} }: ReleaseContext): Promise<string> {
+async function obtainConstants(
+  { kubernetes }: Release,
+  maker: MakerName,
+  { signal, onProgress, root, upstream = {} }: ReleaseContext,
+): Promise<string> {
   if (maker === 'go')
-    throw new AppError('program-missing', `source go needs Linux on amd64 or arm64, and your workstation runs ${process.platform} on ${process.arch}`, {
-      hint: 'use --source upstream, or make a bundle on Linux',
-    });
-  onProgress(`downloading the source code of Kubernetes ${kubernetes}, to read its versions of etcd, CoreDNS and pause`);
+    throw new AppError(
+      'program-missing',
+      `source go needs Linux on amd64 or arm64, and your workstation runs ${process.platform} on ${process.arch}`,
+      {
+        hint: 'use --source upstream, or make a bundle on Linux',
+      },
+    );
+  onProgress(
+    `downloading the source code of Kubernetes ${kubernetes}, to read its versions of etcd, CoreDNS and pause`,
+  );
   const { sites = sitesHere(), trust = trustHere(sites, root) } = upstream;
-  return kubeadmConstants(kubernetes, { sites, trust, asking: { signal, onRetry: onProgress }, onUnproven: () => undefined });
+  return kubeadmConstants(kubernetes, {
+    sites,
+    trust,
+    asking: { signal, onRetry: onProgress },
+    onUnproven: () => undefined,
+  });
 }
 
-const COST = { go: 'If the cache lacks it, it is built first, which takes some minutes', upstream: 'If the cache lacks it, it is downloaded first' } as const;
+const COST = {
+  go: 'If the cache lacks it, it is built first, which takes some minutes',
+  upstream: 'If the cache lacks it, it is downloaded first',
+} as const;
 
 interface Missing {
   readonly minor: string;
@@ -100,7 +138,10 @@ interface Missing {
   readonly cause: AppError;
 }
 
-/** An error that names the newest release, if the source does not have this one. Undefined if it has it, or did not answer. */
+/**
+ * An error that names the newest release, if the source does not have this one.
+ * Undefined if it has it, or did not answer.
+ */
 function missingRelease(version: string, { minor, maker, offered, cause }: Missing): AppError | undefined {
   const newest = offered
     .filter((each) => each.startsWith(`${minor}.`))

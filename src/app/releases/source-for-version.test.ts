@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { hostArchitecture } from '../../artifacts/architecture.ts';
-import type { Artifact } from '../../artifacts/artifact.ts';
-import { clusterArtifacts } from '../../artifacts/artifact.ts';
+import { clusterArtifacts, type Artifact } from '../../artifacts/artifact.ts';
 import { writeBundle } from '../../artifacts/write-bundle.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { sourceForVersion, sourceToCheck } from './source-for-version.ts';
@@ -32,13 +31,20 @@ async function bundleWith(images: readonly string[]): Promise<string> {
     ...(name === 'images-control-plane' && { images: records }),
   }));
   const directory = join(root, 'bundle');
-  await writeBundle({ kubernetes: NEW, architecture: hostArchitecture(), source: 'go', artifacts, directory, isLinked: true }, { signal, onProgress: () => undefined });
+  await writeBundle(
+    { kubernetes: NEW, architecture: hostArchitecture(), source: 'go', artifacts, directory, isLinked: true },
+    { signal, onProgress: () => undefined },
+  );
   return directory;
 }
 
 describe('a bundle of a release that the catalogue does not have', () => {
   it('names what belongs to the release, so that nothing is asked', async () => {
-    const directory = await bundleWith(['registry.k8s.io/etcd:3.6.20-0', 'registry.k8s.io/coredns/coredns:v1.15.0', 'registry.k8s.io/pause:3.11']);
+    const directory = await bundleWith([
+      'registry.k8s.io/etcd:3.6.20-0',
+      'registry.k8s.io/coredns/coredns:v1.15.0',
+      'registry.k8s.io/pause:3.11',
+    ]);
     const { release } = await sourceForVersion(NEW, { source: 'bundle', directory }, context());
     expect(release).toMatchObject({ kubernetes: NEW, tags: { etcd: '3.6.20-0', coredns: 'v1.15.0', pause: '3.11' } });
     expect(said).toEqual([]);
@@ -50,11 +56,16 @@ describe('a bundle of a release that the catalogue does not have', () => {
 
   it('is rejected if it does not name it', async () => {
     const directory = await bundleWith(['registry.k8s.io/etcd:latest']);
-    await expect(sourceForVersion(NEW, { source: 'bundle', directory }, context())).rejects.toMatchObject({ code: 'bundle-unfit' });
+    await expect(sourceForVersion(NEW, { source: 'bundle', directory }, context())).rejects.toMatchObject({
+      code: 'bundle-unfit',
+    });
   });
 });
 
 it('needs no kubeadm to find out where nodes get their files', async () => {
-  expect(await sourceToCheck(NEW, { source: 'go' }, context())).toMatchObject({ maker: 'go', release: { kubernetes: NEW } });
+  expect(await sourceToCheck(NEW, { source: 'go' }, context())).toMatchObject({
+    maker: 'go',
+    release: { kubernetes: NEW },
+  });
   expect(said).toEqual([]);
 });

@@ -2,23 +2,41 @@ import { readIndex } from '../../artifacts/bundle-index.ts';
 import { presumedRelease } from '../../catalogue/catalogue.ts';
 import type { Release } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { ArtifactSource, SourceContext, SourceWish } from './artifact-source.ts';
-import { chooseSource, makerFor } from './artifact-source.ts';
+import { chooseSource, makerFor, type ArtifactSource, type SourceContext, type SourceWish } from './artifact-source.ts';
 import { tagsAmong } from './kubeadm-tags.ts';
-import type { ReleaseContext } from './settle-release.ts';
-import { knownRelease, releaseWith, settleRelease } from './settle-release.ts';
+import { knownRelease, releaseWith, settleRelease, type ReleaseContext } from './settle-release.ts';
 
-/** The source of the programs and images for a version of Kubernetes. Asks the kubeadm of that version, if nothing else knows what belongs to it. Throws `usage`, `bundle-unfit` and `artifact-failed`. */
-export async function sourceForVersion(version: string, wish: SourceWish | undefined, context: ReleaseContext & Pick<SourceContext, 'isUpdate'>): Promise<ArtifactSource> {
+/**
+ * The source of the programs and images for a version of Kubernetes. Asks the kubeadm of that version, if nothing else
+ * knows what belongs to it. Throws `usage`, `bundle-unfit` and `artifact-failed`.
+ */
+export async function sourceForVersion(
+  version: string,
+  wish: SourceWish | undefined,
+  context: ReleaseContext & Pick<SourceContext, 'isUpdate'>,
+): Promise<ArtifactSource> {
   const { lock, signal, onArtifact, isUpdate } = context;
   const sourceContext = { signal, onArtifact, lock, isUpdate };
-  if (wish?.source === 'bundle') return chooseSource((await knownRelease(version, context)) ?? (await releaseInBundle(version, wish.directory)), wish, sourceContext);
-  const { release, chosen } = await settleRelease(version, (presumed) => makerFor(presumed, wish?.source, sourceContext), context);
+  if (wish?.source === 'bundle')
+    return chooseSource(
+      (await knownRelease(version, context)) ?? (await releaseInBundle(version, wish.directory)),
+      wish,
+      sourceContext,
+    );
+  const { release, chosen } = await settleRelease(
+    version,
+    (presumed) => makerFor(presumed, wish?.source, sourceContext),
+    context,
+  );
   return chooseSource(release, wish, { ...sourceContext, chosen });
 }
 
 /** Like `sourceForVersion`, to find out from where nodes get their files. Builds and downloads nothing. */
-export async function sourceToCheck(version: string, wish: SourceWish | undefined, context: ReleaseContext): Promise<ArtifactSource> {
+export async function sourceToCheck(
+  version: string,
+  wish: SourceWish | undefined,
+  context: ReleaseContext,
+): Promise<ArtifactSource> {
   const presumed = presumedRelease(version);
   if (wish?.source === 'bundle' || presumed === undefined) return sourceForVersion(version, wish, context);
   return chooseSource((await knownRelease(version, context)) ?? presumed, wish, context);
@@ -29,6 +47,11 @@ async function releaseInBundle(version: string, directory: string): Promise<Rele
   const { kubernetes, artifacts } = await readIndex(directory);
   const tags = tagsAmong(artifacts.flatMap(({ images = [] }) => images.map(({ name }) => name)));
   if (kubernetes === version && tags !== undefined) return releaseWith(version, tags);
-  const what = kubernetes === version ? 'does not name the images of etcd, CoreDNS and pause' : `is for Kubernetes ${kubernetes}, but the cluster file has ${version}`;
-  throw new AppError('bundle-unfit', `the bundle in ${directory} ${what}`, { hint: `make one with: kubewright artifacts bundle --kubernetes ${version} -o DIR` });
+  const what =
+    kubernetes === version
+      ? 'does not name the images of etcd, CoreDNS and pause'
+      : `is for Kubernetes ${kubernetes}, but the cluster file has ${version}`;
+  throw new AppError('bundle-unfit', `the bundle in ${directory} ${what}`, {
+    hint: `make one with: kubewright artifacts bundle --kubernetes ${version} -o DIR`,
+  });
 }

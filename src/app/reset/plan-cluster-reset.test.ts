@@ -5,25 +5,55 @@ import { AppError } from '../../errors/app-error.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
-import { planClusterReset } from './plan-cluster-reset.ts';
-import type { PlannedReset } from './plan-cluster-reset.ts';
+import { planClusterReset, type PlannedReset } from './plan-cluster-reset.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { PREVIEW } from '../consents/purpose.ts';
 
-const loaded: LoadedCluster = { path: 'cluster.yaml', text: '', cluster: demoCluster, minor: minorOf('1.36.3') as Minor, desired: 'd', warnings: [] };
+const loaded: LoadedCluster = {
+  path: 'cluster.yaml',
+  text: '',
+  cluster: demoCluster,
+  minor: minorOf('1.36.3') as Minor,
+  desired: 'd',
+  warnings: [],
+};
 
-const line = (path: string, what: string, was = '') => JSON.stringify({ path, what, sha256: what === 'file' ? 'd1' : '', existed: was !== '', backup: '', was, run: 'r' });
+const line = (path: string, what: string, was = '') =>
+  JSON.stringify({ path, what, sha256: what === 'file' ? 'd1' : '', existed: was !== '', backup: '', was, run: 'r' });
 /** The output of a machine: the ledger, then the current state. */
 const LEDGER = [
-  ...[line('/etc/kubernetes', 'tree'), line('/var/lib/etcd', 'tree', '0 755 root:root'), line('/etc/crictl.yaml', 'file'), line('kubelet.service', 'unit', 'disabled inactive')],
-  ...['', '##', '/etc/kubernetes\t30 755 root:root|', '/var/lib/etcd\t0 755 root:root|', '/etc/crictl.yaml\tfile 644 root:root|d1', 'kubelet.service\tenabled active|'],
+  ...[
+    line('/etc/kubernetes', 'tree'),
+    line('/var/lib/etcd', 'tree', '0 755 root:root'),
+    line('/etc/crictl.yaml', 'file'),
+    line('kubelet.service', 'unit', 'disabled inactive'),
+  ],
+  ...[
+    '',
+    '##',
+    '/etc/kubernetes\t30 755 root:root|',
+    '/var/lib/etcd\t0 755 root:root|',
+    '/etc/crictl.yaml\tfile 644 root:root|d1',
+    'kubelet.service\tenabled active|',
+  ],
   ...['##containers 3', ''],
 ].join('\n');
 
 /** A recorded machine, with another ledger. */
 const machine = (ledger: string): string =>
-  encoded({ ...recorded('worker'), stat: '#complete\n', links: '', sha256: '', texts: '', units: '', etcddata: '', runs: '', lock: '', ledger });
+  encoded({
+    ...recorded('worker'),
+    stat: '#complete\n',
+    links: '',
+    sha256: '',
+    texts: '',
+    units: '',
+    etcddata: '',
+    runs: '',
+    lock: '',
+    ledger,
+  });
 
 const worlds: Readonly<Record<string, (name: string) => string>> = {
   deployed: () => machine(LEDGER),
@@ -40,9 +70,22 @@ const worlds: Readonly<Record<string, (name: string) => string>> = {
   },
 };
 
-async function planOn(world: Readonly<Record<string, keyof typeof worlds>>, allowed: readonly { code: string; node?: string }[] = []): Promise<PlannedReset | AppError> {
-  const fleet = new Map(demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => worlds[world[name] ?? 'deployed']!(name))] as const));
-  return planClusterReset(loaded, { fleet, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed }).catch((error: unknown) => {
+async function planOn(
+  world: Readonly<Record<string, keyof typeof worlds>>,
+  allowed: readonly { code: string; node?: string }[] = [],
+): Promise<PlannedReset | AppError> {
+  const fleet = new Map(
+    demoCluster.nodes.map(
+      ({ name }) => [toHostId(name), readingHost(name, () => worlds[world[name] ?? 'deployed']!(name))] as const,
+    ),
+  );
+  return planClusterReset(loaded, {
+    fleet,
+    signal: new AbortController().signal,
+    onProgress: () => undefined,
+    purpose: PREVIEW,
+    allowed,
+  }).catch((error: unknown) => {
     if (error instanceof AppError) return error;
     throw error;
   });
@@ -58,33 +101,56 @@ describe('a plan that takes a cluster from its machines', () => {
 
   it('is refused while a machine is not reached, with the consent by its name', async () => {
     const refused = (await planOn({ 'w-1': 'off' })) as AppError;
-    expect([refused.code, refused.message]).toEqual(['host-unreachable', '1 machine could not be checked: w-1; nothing was changed']);
+    expect([refused.code, refused.message]).toEqual([
+      'host-unreachable',
+      '1 machine could not be checked: w-1; nothing was changed',
+    ]);
     expect(refused.hint).toContain('--allow unreachable=w-1');
     const consented = (await planOn({ 'w-1': 'off' }, [{ code: 'unreachable', node: 'w-1' }])) as PlannedReset;
     expect(consented.plan.steps).toHaveLength(3);
     expect(consented.refused).toMatchObject([{ id: 'w-1/reset' }]);
   });
 
-  it('is refused where containers of others would end, which are named, unless they are consented to by the machine', async () => {
-    const refused = (await planOn({ 'w-1': 'shared' })) as AppError;
-    expect([refused.code, refused.details]).toEqual([
-      'refused',
-      ['w-1: containers of other software would end with the container runtime: moby/a1, nerd/b2 (to continue: --allow containers=w-1)'],
-    ]);
-    const consented = (await planOn({ 'w-1': 'shared' }, [{ code: 'containers', node: 'w-1' }])) as PlannedReset;
-    expect(consented.json.steps.at(-1)!.actions[0]!.title).toContain('container moby/a1 of other software, container nerd/b2 of other software');
-  });
+  it(
+    'is refused where containers of others would end, ' +
+      'which are named, unless they are consented to by the machine',
+    async () => {
+      const refused = (await planOn({ 'w-1': 'shared' })) as AppError;
+      expect([refused.code, refused.details]).toEqual([
+        'refused',
+        [
+          'w-1: containers of other software would end with the container runtime: ' +
+            'moby/a1, nerd/b2 (to continue: --allow containers=w-1)',
+        ],
+      ]);
+      const consented = (await planOn({ 'w-1': 'shared' }, [{ code: 'containers', node: 'w-1' }])) as PlannedReset;
+      expect(consented.json.steps.at(-1)!.actions[0]!.title).toContain(
+        'container moby/a1 of other software, container nerd/b2 of other software',
+      );
+    },
+  );
 
   it.each([
     [{ code: 'swap-on', node: 'w-1' }, 'reset does not know --allow swap-on=w-1'],
     [{ code: 'unreachable' }, 'reset does not know --allow unreachable'],
     [{ code: 'unreachable', node: 'nobody' }, '--allow unreachable=nobody does not name a node of the cluster file'],
-    [{ code: 'left-behind', node: 'w-1' }, '--allow left-behind=w-1 names a node in the cluster file, which is reset like the others'],
+    [
+      { code: 'left-behind', node: 'w-1' },
+      '--allow left-behind=w-1 names a node in the cluster file, which is reset like the others',
+    ],
     [{ code: 'reset', node: 'other' }, '--allow reset=other does not name the cluster of the file, demo'],
   ])('takes no consent but its own, and asks no machine before it says so: %j', async (consent, message) => {
     const asked: string[] = [];
-    const nobody = new Map(demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => String(asked.push(name)))] as const));
-    const planning = planClusterReset(loaded, { fleet: nobody, signal: new AbortController().signal, onProgress: () => undefined, purpose: PREVIEW, allowed: [consent] });
+    const nobody = new Map(
+      demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => String(asked.push(name)))] as const),
+    );
+    const planning = planClusterReset(loaded, {
+      fleet: nobody,
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+      purpose: PREVIEW,
+      allowed: [consent],
+    });
     await expect(planning).rejects.toMatchObject({ code: 'usage', message });
     expect(asked).toEqual([]);
   });

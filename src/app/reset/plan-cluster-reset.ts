@@ -2,23 +2,19 @@ import { AppError } from '../../errors/app-error.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import { departedOf, replacedAddress } from '../../facts/departed-nodes.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { toHostId } from '../../plan/plan.ts';
-import type { HostId } from '../../plan/plan.ts';
-import { planReset, resetProbes } from '../../planners/reset/plan-reset.ts';
-import type { ResetAnswer } from '../../planners/reset/plan-reset.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
+import { planReset, resetProbes, type ResetAnswer } from '../../planners/reset/plan-reset.ts';
 import { quote } from '../../shell/quote.ts';
 import { count } from '../../util/count.ts';
 import { checkConsentedNodes } from '../consents/check-consents.ts';
 import { wordsOfConsent } from '../consents/consent-words.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Fleet } from '../fleet/fleet.ts';
-import { observeSettled } from '../look/observe-settled.ts';
-import type { SettleContext } from '../look/observe-settled.ts';
-import { runnableFor } from '../plans/runnable-plan.ts';
+import { observeSettled, type SettleContext } from '../look/observe-settled.ts';
+import { runnableFor, type RunnablePlan } from '../plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import type { Consent } from '../consents/consents.ts';
 import { doubtLines } from '../refusals/refuse-disputed.ts';
-import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
 
 /** Codes that `--allow` accepts. `reset=CLUSTER` permits the command itself, the others permit parts of the plan. */
@@ -26,7 +22,9 @@ export const resetConsents = ['reset', 'unreachable', 'left-behind', 'containers
 
 export interface ResetContext extends SettleContext {
   readonly allowed: readonly Consent[];
-  /** Resets only these machines. None of them may still be a node of the running cluster. Default: the whole cluster. */
+  /**
+   * Resets only these machines. None of them may still be a node of the running cluster. Default: the whole cluster.
+   */
   readonly only?: readonly string[] | undefined;
   /** Those of them that the cluster file does not have. */
   readonly added?: readonly string[] | undefined;
@@ -39,9 +37,10 @@ export interface PlannedReset extends RunnablePlan {
 }
 
 /**
- * Looks at every machine and plans the removal of the file's cluster from them. Changes nothing. Throws `refused` if a machine does not belong to this cluster.
- * Unless `--allow` permits it, also throws `refused` if the cluster has nodes that are not in the file, or if containers of other software would end. Machines
- * that could not be seen cause `host-unreachable`, unless `--allow` permits that.
+ * Looks at every machine and plans the removal of the file's cluster from them. Changes nothing. Throws `refused` if a
+ * machine does not belong to this cluster. Unless `--allow` permits it, also throws `refused` if the cluster has nodes
+ * that are not in the file, or if containers of other software would end.
+ * Machines that could not be seen cause `host-unreachable`, unless `--allow` permits that.
  */
 export async function planClusterReset(loaded: LoadedCluster, context: ResetContext): Promise<PlannedReset> {
   const { desired } = loaded;
@@ -52,28 +51,47 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
   // The role of a machine that only the command line names is not known.
   const listed = loaded.cluster.nodes.filter(({ name }) => context.added?.includes(name) !== true);
   for (const line of doubtLines(listed, snapshot)) context.onProgress(line);
-  if (context.only !== undefined) refuseMembers(loaded, { only: context.only, added: context.added }, snapshot, controlPlanes);
+  if (context.only !== undefined)
+    refuseMembers(loaded, { only: context.only, added: context.added }, snapshot, controlPlanes);
   const { leftBehind, ...answer } = planReset({ cluster, desired, snapshot });
   const { plan, refused, stays } = answer;
   refuseOthers({ ...answer, leftBehind: context.only === undefined ? leftBehind : [] }, loaded.path, context.allowed);
   refuseUnseen(cluster, snapshot.hosts, context.allowed);
   if (answer.unproven.length > 0)
     context.onProgress(
-      `nothing on ${answer.unproven.join(', ')} shows the cluster that it belongs to (endpoint in /etc/hosts, name in the ledger, CA). kubewright relies on the cluster file`,
+      `nothing on ${answer.unproven.join(', ')} shows the cluster that it belongs to ` +
+        '(endpoint in /etc/hosts, name in the ledger, CA). kubewright relies on the cluster file',
     );
-  if (!answer.sawNodes && plan.steps.length > 0) context.onProgress('no API server answers, so kubewright could not look for nodes that are missing in the cluster file');
+  if (!answer.sawNodes && plan.steps.length > 0)
+    context.onProgress(
+      'no API server answers, so kubewright could not look for nodes that are missing in the cluster file',
+    );
   checkWellFormed(plan);
-  return { ...runnableFor(cluster, snapshot), plan, json: toJson(cluster.wide.name, plan), refused, snapshot, artifacts: new Map(), stays };
+  return {
+    ...runnableFor(cluster, snapshot),
+    plan,
+    json: toJson(cluster.wide.name, plan),
+    refused,
+    snapshot,
+    artifacts: new Map(),
+    stays,
+  };
 }
 
-/** The machines to reset, and those to look at. For single machines, the other control planes show whether they are still nodes. */
+/**
+ * The machines to reset, and those to look at. For single machines,
+ * the other control planes show whether they are still nodes.
+ */
 function chosen(
   cluster: LoadedCluster['cluster'],
   { fleet, only }: ResetContext,
 ): Pick<LoadedCluster, 'cluster'> & { readonly fleet: Fleet; readonly controlPlanes: readonly HostId[] } {
   if (only === undefined) return { cluster, fleet, controlPlanes: controlPlaneIds(cluster.nodes) };
   const unknown = only.find((name) => cluster.nodes.every((node) => node.name !== name));
-  if (unknown !== undefined) throw new AppError('usage', `the cluster file has no node ${unknown}`, { hint: `add its address: --node ${unknown}=ADDRESS` });
+  if (unknown !== undefined)
+    throw new AppError('usage', `the cluster file has no node ${unknown}`, {
+      hint: `add its address: --node ${unknown}=ADDRESS`,
+    });
   const controlPlanes = controlPlaneIds(cluster.nodes.filter(({ name }) => !only.includes(name)));
   const hostIds = new Set([...controlPlanes, ...only.map(toHostId)]);
   return {
@@ -96,7 +114,8 @@ function refuseMembers(
     const isOne = names.length === 1;
     throw new AppError(
       'cluster-unreachable',
-      `no other control plane answers, so kubewright does not know whether ${names.join(', ')} ${isOne ? 'is still a node' : 'are still nodes'}; nothing was changed`,
+      `no other control plane answers, so kubewright does not know whether ${names.join(', ')} ` +
+        `${isOne ? 'is still a node' : 'are still nodes'}; nothing was changed`,
       { hint: `start a control plane, or reset the whole cluster: kubewright reset -f ${quote(path)}` },
     );
   }
@@ -106,7 +125,8 @@ function refuseMembers(
     const node = file?.nodes.find((each) => each.name === name);
     return node?.address.openFor(node.name);
   };
-  // The machine has departed, and its name belongs to another one by now. Without another one, it may have registered again and have pods.
+  // The machine has departed, and its name belongs to another one by now.
+  // Without another one, it may have registered again and have pods.
   const isReplaced = (name: string): boolean => {
     const [given, inFile] = [addressIn(loaded.cluster, name), addressIn(loaded.unedited, name)];
     if (loaded.unedited === undefined || given === inFile) return false;
@@ -115,20 +135,38 @@ function refuseMembers(
   const absent = added.filter((name) => loaded.unedited?.nodes.some((node) => node.name === name) !== true);
   const serving = names.filter((name) => (name in nodes || members.includes(name)) && !isReplaced(name));
   if (serving.length === 0) return;
-  throw new AppError('refused', `${serving.join(', ')} ${serving.length === 1 ? 'is a node' : 'are nodes'} of the running cluster; nothing was changed`, {
-    hint: `remove ${serving.length === 1 ? 'it' : 'them'} from the cluster, which also resets the machine: ${removalOf(path, serving, absent)}`,
-  });
+  throw new AppError(
+    'refused',
+    `${serving.join(', ')} ${serving.length === 1 ? 'is a node' : 'are nodes'} of the running cluster; ` +
+      'nothing was changed',
+    {
+      hint:
+        `remove ${serving.length === 1 ? 'it' : 'them'} from the cluster, ` +
+        `which also resets the machine: ${removalOf(path, serving, absent)}`,
+    },
+  );
 }
 
 /** `node remove` edits the file. It cannot remove a node that the file does not have, but every `apply` does. */
 function removalOf(path: string, names: readonly string[], added: readonly string[]): string {
   const inFile = names.filter((name) => !added.includes(name));
-  return inFile.length === 0 ? `kubewright apply -f ${quote(path)}` : `kubewright node remove ${inFile.join(' ')} -f ${quote(path)}`;
+  return inFile.length === 0
+    ? `kubewright apply -f ${quote(path)}`
+    : `kubewright node remove ${inFile.join(' ')} -f ${quote(path)}`;
 }
 
-/** Rejects `--allow` values that do not fit the cluster file, because they were probably meant for something else. Called before any machine is asked. */
-function checkConsents(allowed: readonly Consent[], { wide, nodes }: LoadedCluster['cluster'], subjects: readonly string[]): void {
-  const unexpected = allowed.find(({ code, node }) => node === undefined || !resetConsents.some((known) => known === code));
+/**
+ * Rejects `--allow` values that do not fit the cluster file, because they were probably meant for something else.
+ * Called before any machine is asked.
+ */
+function checkConsents(
+  allowed: readonly Consent[],
+  { wide, nodes }: LoadedCluster['cluster'],
+  subjects: readonly string[],
+): void {
+  const unexpected = allowed.find(
+    ({ code, node }) => node === undefined || !resetConsents.some((known) => known === code),
+  );
   if (unexpected !== undefined)
     throw new AppError('usage', `reset does not know --allow ${wordsOfConsent(unexpected)}`, {
       hint: 'use reset=CLUSTER, unreachable=NODE, left-behind=NODE or containers=NODE',
@@ -137,11 +175,20 @@ function checkConsents(allowed: readonly Consent[], { wide, nodes }: LoadedClust
   if (ofOther !== undefined) {
     const hint = subjects.map((subject) => `--allow reset=${subject}`).join(' ');
     const isWhole = subjects.includes(wide.name);
-    throw new AppError('usage', `--allow ${wordsOfConsent(ofOther)} does not name ${isWhole ? `the cluster of the file, ${wide.name}` : 'a machine of --node'}`, { hint });
+    throw new AppError(
+      'usage',
+      `--allow ${wordsOfConsent(ofOther)} does not name ` +
+        (isWhole ? `the cluster of the file, ${wide.name}` : 'a machine of --node'),
+      { hint },
+    );
   }
   const kept = allowed.find(({ code, node }) => code === 'left-behind' && nodes.some(({ name }) => name === node));
   if (kept !== undefined)
-    throw new AppError('usage', `--allow ${wordsOfConsent(kept)} names a node in the cluster file, which is reset like the others`, { hint: 'remove the flag' });
+    throw new AppError(
+      'usage',
+      `--allow ${wordsOfConsent(kept)} names a node in the cluster file, which is reset like the others`,
+      { hint: 'remove the flag' },
+    );
   checkConsentedNodes(
     { nodes },
     allowed.filter(({ code }) => code === 'unreachable' || code === 'containers'),
@@ -156,9 +203,15 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
   const ending = Object.entries(others).filter(([node]) => !isAllowed(allowed, 'containers', node));
   const details = [
     ...notOurs.map(({ node, why }) => `${node}: ${why}`),
-    ...left.map((node) => `${node}: it is in the cluster, but not in the file. Its machine would stay as it is, without a cluster (to continue: --allow left-behind=${node})`),
+    ...left.map(
+      (node) =>
+        `${node}: it is in the cluster, but not in the file. ` +
+        `Its machine would stay as it is, without a cluster (to continue: --allow left-behind=${node})`,
+    ),
     ...ending.map(
-      ([node, containers]) => `${node}: containers of other software would end with the container runtime: ${containers.join(', ')} (to continue: --allow containers=${node})`,
+      ([node, containers]) =>
+        `${node}: containers of other software would end with the container runtime: ` +
+        `${containers.join(', ')} (to continue: --allow containers=${node})`,
     ),
   ];
   if (details.length > 0)
@@ -166,19 +219,34 @@ function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string
       details,
       hint:
         notOurs.length > 0
-          ? `remove ${[...new Set(notOurs.map(({ node }) => node))].join(', ')} from ${path}, and reset them with the tool that set them up (kubeadm reset, or kubewright reset with their own cluster file)`
-          : 'add missing nodes to the file and move the containers, or run the command again with the --allow flag that is shown for each node',
+          ? `remove ${[...new Set(notOurs.map(({ node }) => node))].join(', ')} from ${path}, and reset them ` +
+            'with the tool that set them up (kubeadm reset, or kubewright reset with their own cluster file)'
+          : 'add missing nodes to the file and move the containers, ' +
+            'or run the command again with the --allow flag that is shown for each node',
     });
 }
 
-function refuseUnseen(cluster: LoadedCluster['cluster'], hosts: RunnablePlan['snapshot']['hosts'], allowed: readonly Consent[]): void {
+function refuseUnseen(
+  cluster: LoadedCluster['cluster'],
+  hosts: RunnablePlan['snapshot']['hosts'],
+  allowed: readonly Consent[],
+): void {
   const unseen = cluster.nodes.flatMap(({ name }) => {
     const fact = hosts[toHostId(name)];
-    return fact === undefined || fact.state === 'known' || isAllowed(allowed, 'unreachable', name) ? [] : [{ name, fact }];
+    return fact === undefined || fact.state === 'known' || isAllowed(allowed, 'unreachable', name)
+      ? []
+      : [{ name, fact }];
   });
   if (unseen.length === 0) return;
-  throw new AppError('host-unreachable', `${count(unseen.length, 'machine')} could not be checked: ${unseen.map(({ name }) => name).join(', ')}; nothing was changed`, {
-    details: unseenLines(unseen.map(({ fact }) => fact)),
-    hint: `make them reachable. To continue without them, which leaves them as they are: ${unseen.map(({ name }) => `--allow unreachable=${name}`).join(' ')}`,
-  });
+  throw new AppError(
+    'host-unreachable',
+    `${count(unseen.length, 'machine')} could not be checked: ` +
+      `${unseen.map(({ name }) => name).join(', ')}; nothing was changed`,
+    {
+      details: unseenLines(unseen.map(({ fact }) => fact)),
+      hint:
+        'make them reachable. To continue without them, which leaves them as they are: ' +
+        unseen.map(({ name }) => `--allow unreachable=${name}`).join(' '),
+    },
+  );
 }

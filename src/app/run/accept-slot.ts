@@ -1,6 +1,5 @@
 import { kindOf } from '../../actions/kinds.ts';
-import type { ProvidedSlot } from '../../actions/kind.ts';
-import { inputName } from '../../actions/kind.ts';
+import { inputName, type ProvidedSlot } from '../../actions/kind.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ActionEvent } from '../../engine/ports.ts';
 import type { HostRunEvent } from '../../hosts/host.ts';
@@ -10,8 +9,15 @@ import type { DeployStep } from '../../planners/board/step-types.ts';
 
 type FromHost = Extract<HostRunEvent, { readonly type: 'slot.provided' }>;
 
-/** Checks the value that a node provides for a slot, before other nodes get it. Throws `answer-rejected` if it is of another kind. */
-export function acceptSlot(node: HostId, step: DeployStep, { slot: name, bytes }: FromHost): Extract<ActionEvent, { readonly type: 'slot.provided' }> {
+/**
+ * Checks the value that a node provides for a slot, before other nodes get it.
+ * Throws `answer-rejected` if it is of another kind.
+ */
+export function acceptSlot(
+  node: HostId,
+  step: DeployStep,
+  { slot: name, bytes }: FromHost,
+): Extract<ActionEvent, { readonly type: 'slot.provided' }> {
   const { slot, value } = providedBy(step, name);
   const text = acceptReported(value, textOf(bytes), { node, what: `a value for the slot ${slot.slot}` });
   return { type: 'slot.provided', slot: slot.slot, bytes: Buffer.from(text) };
@@ -19,8 +25,11 @@ export function acceptSlot(node: HostId, step: DeployStep, { slot: name, bytes }
 
 /** The host knows a slot by the name of its input file. */
 function providedBy(step: DeployStep, name: string): ProvidedSlot {
-  const found = step.actions.flatMap(({ action }) => kindOf(action).provides()).find(({ slot }) => inputName(slot) === `slot-${name}`);
-  if (found === undefined) throw new AppError('internal', `step ${step.id} returned ${name}, which is not one of its slots`);
+  const found = step.actions
+    .flatMap(({ action }) => kindOf(action).provides())
+    .find(({ slot }) => inputName(slot) === `slot-${name}`);
+  if (found === undefined)
+    throw new AppError('internal', `step ${step.id} returned ${name}, which is not one of its slots`);
   return found;
 }
 

@@ -8,11 +8,9 @@ import { bareHost } from '../../facts/bare-host.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
-import { applyCluster } from './apply-cluster.ts';
-import type { ApplyOutcome } from './apply-cluster.ts';
+import { applyCluster, type ApplyOutcome } from './apply-cluster.ts';
 import { readJournal } from '../journal/journal-file.ts';
-import { runnableFor } from '../plans/runnable-plan.ts';
-import type { RunnablePlan } from '../plans/runnable-plan.ts';
+import { runnableFor, type RunnablePlan } from '../plans/runnable-plan.ts';
 import { demoCluster } from '../testing/demo-cluster.ts';
 import { LockableHost } from '../testing/lockable-host.ts';
 
@@ -27,12 +25,26 @@ afterEach(() => {
   rmSync(state, { recursive: true });
 });
 
-const removal: DeployPlan['steps'][number]['actions'][number] = { role: 'goal', action: { kind: 'absent', path: '/etc/x', because: 'a test', secret: false } };
+const removal: DeployPlan['steps'][number]['actions'][number] = {
+  role: 'goal',
+  action: { kind: 'absent', path: '/etc/x', because: 'a test', secret: false },
+};
 const plan: DeployPlan = {
   desired: 'd',
   basis: [],
   texts: {},
-  steps: [{ id: 'cp-1/prepare', title: 'prepare the machine', why: 'not yet', on: { hostId: HOST_ID }, needs: [], provides: [], gates: [], actions: [removal] }],
+  steps: [
+    {
+      id: 'cp-1/prepare',
+      title: 'prepare the machine',
+      why: 'not yet',
+      on: { hostId: HOST_ID },
+      needs: [],
+      provides: [],
+      gates: [],
+      actions: [removal],
+    },
+  ],
 };
 
 /** A plan for one machine, made with the current state of the machine's lock. */
@@ -50,7 +62,11 @@ function planFor(machine: LockableHost): RunnablePlan {
 }
 
 /** A machine on which every script succeeds, with the scripts that it ran. */
-function machineWithRuns(): { readonly machine: LockableHost; readonly ran: string[]; readonly apply: (planned: RunnablePlan, warnings?: string[]) => Promise<ApplyOutcome> } {
+function machineWithRuns(): {
+  readonly machine: LockableHost;
+  readonly ran: string[];
+  readonly apply: (planned: RunnablePlan, warnings?: string[]) => Promise<ApplyOutcome>;
+} {
   const machine = new LockableHost('cp-1').heldBy({ token: 4 }, false);
   const ran: string[] = [];
   const host = {
@@ -77,7 +93,12 @@ it('carries a plan out and records it', async () => {
   expect(outcome).toMatchObject({ result: 'succeeded', exitCode: 0, stepsRun: 1 });
   expect(ran).toEqual(['cp-1/prepare']);
   expect(readJournal(outcome.journal ?? '').events[0]).toMatchObject({ type: 'run.started', command: 'apply' });
-  expect(readJournal(outcome.journal ?? '').events.map(({ type }: RunEvent) => type)).toEqual(['run.started', 'step.started', 'step.finished', 'run.finished']);
+  expect(readJournal(outcome.journal ?? '').events.map(({ type }: RunEvent) => type)).toEqual([
+    'run.started',
+    'step.started',
+    'step.finished',
+    'run.finished',
+  ]);
 });
 
 it('gives a gate as many times longer as the user asks for', async () => {
@@ -85,9 +106,17 @@ it('gives a gate as many times longer as the user asks for', async () => {
   const [machine, clock] = [new LockableHost('cp-1').heldBy({ token: 4 }, false), new VirtualClock()];
   const gates = [{ gate: 'api-served-without', node: 'cp-1', others: [], deadlineMs: 10_000 }] as const;
   const planned = { ...planFor(machine), plan: { ...plan, steps: plan.steps.map((step) => ({ ...step, gates })) } };
-  const context = { fleet: new Map([[HOST_ID, machine.host()]]), signal: new AbortController().signal, emit: () => undefined, onWarning: () => undefined, clock };
+  const context = {
+    fleet: new Map([[HOST_ID, machine.host()]]),
+    signal: new AbortController().signal,
+    emit: () => undefined,
+    onWarning: () => undefined,
+    clock,
+  };
   const { failed } = await clock.drive(applyCluster(planned, context));
-  expect(failed).toMatchObject([{ error: { code: 'gate-closed', message: expect.stringContaining('(waited 30 s)') as string } }]);
+  expect(failed).toMatchObject([
+    { error: { code: 'gate-closed', message: expect.stringContaining('(waited 30 s)') as string } },
+  ]);
 });
 
 it('of two plans made at the same time the second is refused and changes nothing', async () => {

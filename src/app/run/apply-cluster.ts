@@ -7,17 +7,14 @@ import { runPlan } from '../../engine/run-plan.ts';
 import type { RunResult } from '../../engine/run-result.ts';
 import type { Action } from '../../actions/action.ts';
 import { cacheRoot } from '../../artifacts/cache.ts';
-import type { PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
-import { packedArtifacts } from '../../artifacts/packed-artifacts.ts';
+import { packedArtifacts, type PackedArtifacts } from '../../artifacts/packed-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { knownHosts } from '../../facts/snapshot.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
-import type { HostId } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { Gate } from '../../planners/board/step-types.ts';
 import { ClusterReader } from '../look/cluster-reader.ts';
-import type { FleetLock } from '../locks/fleet-lock.ts';
-import { lockFleet } from '../locks/fleet-lock.ts';
+import { lockFleet, type FleetLock } from '../locks/fleet-lock.ts';
 import { ownerOfThisProcess } from '../locks/lock-owner.ts';
 import { tellingTimeLeft } from '../estimates/time-left.ts';
 import { explainFailures } from './explain-failure.ts';
@@ -79,7 +76,15 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
   const planned = await withPackedImages(shown, packingOf(given, given.signal));
   const context: ApplyContext = planned.fleet === undefined ? given : { ...given, fleet: planned.fleet };
   const runId = randomUUID();
-  const journal = planned.plan.steps.length === 0 ? undefined : startJournal(journalDirectory(planned.journalName), runId, context.onWarning, context.openJournal ?? openJournal);
+  const journal =
+    planned.plan.steps.length === 0
+      ? undefined
+      : startJournal(
+          journalDirectory(planned.journalName),
+          runId,
+          context.onWarning,
+          context.openJournal ?? openJournal,
+        );
   const withTimeLeft = tellingTimeLeft({ ...planned.json }, planned.controlPlanes);
   const emit = (raw: RunEvent): void => {
     const event = withTimeLeft(raw.type === 'run.started' ? { ...raw, ...startOf(planned, context) } : raw);
@@ -98,7 +103,12 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
       ...(planned.given !== undefined && { given: planned.given }),
       ...(context.clock !== undefined && { clock: context.clock }),
     });
-    return { ...result, exitCode: exitCodeOf(result, planned), traffic: trafficOf(context.fleet), journal: journal?.path() };
+    return {
+      ...result,
+      exitCode: exitCodeOf(result, planned),
+      traffic: trafficOf(context.fleet),
+      journal: journal?.path(),
+    };
   } finally {
     journal?.close();
   }
@@ -108,7 +118,10 @@ const packingOf = ({ packing, onWarning, onProgress }: ApplyContext, signal: Abo
   packing ?? packedArtifacts({ root: cacheRoot(), signal, onWarning, onProgress });
 
 /** What only the caller of the engine knows about the start of a run. */
-function startOf({ json }: RunnablePlan, { command }: ApplyContext): Pick<Extract<RunEvent, { type: 'run.started' }>, 'command' | 'owner' | 'sendsBytes' | 'sharesBytes'> {
+function startOf(
+  { json }: RunnablePlan,
+  { command }: ApplyContext,
+): Pick<Extract<RunEvent, { type: 'run.started' }>, 'command' | 'owner' | 'sendsBytes' | 'sharesBytes'> {
   const { sendsBytes, sharesBytes } = json ?? {};
   return {
     ...(command !== undefined && { command }),
@@ -180,7 +193,9 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
 
 /** Token of the last lock on each host that reports one. */
 function seenTokens({ snapshot }: RunnablePlan): ReadonlyMap<HostId, number> {
-  return new Map(knownHosts(snapshot).flatMap(([hostId, { lock }]) => (lock === undefined ? [] : [[hostId, lock.token] as const])));
+  return new Map(
+    knownHosts(snapshot).flatMap(([hostId, { lock }]) => (lock === undefined ? [] : [[hostId, lock.token] as const])),
+  );
 }
 
 /** If several exit codes apply, the first of these wins. */
@@ -188,9 +203,15 @@ const PRECEDENCE = [exitCodes.locked, exitCodes.refused, exitCodes.unreachable, 
 
 function exitCodeOf(result: RunResult, { refused }: RunnablePlan): number {
   if (result.result === 'cancelled') return exitCodes.interrupted;
-  const failures = [...result.failed.map(({ error }) => error.exitCode), ...(result.error === undefined ? [] : [result.error.exitCode])];
+  const failures = [
+    ...result.failed.map(({ error }) => error.exitCode),
+    ...(result.error === undefined ? [] : [result.error.exitCode]),
+  ];
   const codes = new Set<number>([...failures, ...(refused.length === 0 ? [] : [exitCodes.unreachable])]);
-  return PRECEDENCE.find((code) => codes.has(code)) ?? (result.result === 'succeeded' ? exitCodes.ok : exitCodes.failedResumable);
+  return (
+    PRECEDENCE.find((code) => codes.has(code)) ??
+    (result.result === 'succeeded' ? exitCodes.ok : exitCodes.failedResumable)
+  );
 }
 
 export function trafficOf(fleet: Fleet): readonly HostTraffic[] {

@@ -34,7 +34,10 @@ export interface FailureWorld {
   readonly deadlineMs?: number;
 }
 
-/** Looks at the nodes of a failure and, through a control plane, at the cluster. If nothing is seen in time, the error stays as it is. */
+/**
+ * Looks at the nodes of a failure and, through a control plane, at the cluster.
+ * If nothing is seen in time, the error stays as it is.
+ */
 export function explainFailures({ fleet, controlPlanes, deadlineMs = scaled(DEADLINE_MS) }: FailureWorld): Explainer {
   const look: Explainer['look'] = (hostId, error, signal) => {
     if (error.found !== undefined || !isAboutNode(error)) return undefined;
@@ -51,14 +54,22 @@ export function explainFailures({ fleet, controlPlanes, deadlineMs = scaled(DEAD
   return { mostMs: deadlineMs, look };
 }
 
-/** If an upload cannot write, the problem is on the node. All other errors about artifacts are problems of the workstation. */
+/**
+ * If an upload cannot write, the problem is on the node.
+ * All other errors about artifacts are problems of the workstation.
+ */
 function isAboutNode({ code, message }: AppError): boolean {
-  return (EXPLAINED.has(code) && !message.endsWith(RESTARTED)) || (code === 'artifact-failed' && message.endsWith(NOT_WRITABLE));
+  return (
+    (EXPLAINED.has(code) && !message.endsWith(RESTARTED)) ||
+    (code === 'artifact-failed' && message.endsWith(NOT_WRITABLE))
+  );
 }
 
 /** Other nodes that the error mentions, except those that it reports as healthy. */
 function nodesIn({ message, details }: AppError, hostId: HostId, hostIds: readonly HostId[]): readonly HostId[] {
-  const words = new Set([message, ...details].filter((line) => !IS_WELL.test(line)).flatMap((line) => line.split(/[^\w.-]+/)));
+  const words = new Set(
+    [message, ...details].filter((line) => !IS_WELL.test(line)).flatMap((line) => line.split(/[^\w.-]+/)),
+  );
   return hostIds.filter((each) => each !== hostId && words.has(each));
 }
 
@@ -72,24 +83,51 @@ async function explain(error: AppError, hostId: HostId, looks: Looks): Promise<A
   const allEvidence = await evidenceOf(error, hostId, looks);
   const cause = findCause(allEvidence);
   const { code, message, hint, retry, details } = error;
-  if (cause === undefined) return new AppError(code, message, { hint, retry, details: [...details, ...allEvidence.flatMap(troubleLines)], cause: error });
+  if (cause === undefined)
+    return new AppError(code, message, {
+      hint,
+      retry,
+      details: [...details, ...allEvidence.flatMap(troubleLines)],
+      cause: error,
+    });
   const found = { code: cause.code, node: cause.node };
-  return new AppError(code, cause.what, { hint: cause.remedy, retry, details: [message, ...cause.seen, ...details], found, cause: error });
+  return new AppError(code, cause.what, {
+    hint: cause.remedy,
+    retry,
+    details: [message, ...cause.seen, ...details],
+    found,
+    cause: error,
+  });
 }
 
 /** A wait for many nodes names all of them. The cluster shows which ones have problems. */
-async function evidenceOf(error: AppError, hostId: HostId, { named, observer, look }: Looks): Promise<readonly FailureEvidence[]> {
+async function evidenceOf(
+  error: AppError,
+  hostId: HostId,
+  { named, observer, look }: Looks,
+): Promise<readonly FailureEvidence[]> {
   const [own, seen] = await Promise.all([look(hostId), observer === undefined ? undefined : look(observer)]);
-  const cluster = [seen, own].find((facts) => facts !== undefined && facts.warnings.length + facts.conditions.length > 0);
+  const cluster = [seen, own].find(
+    (facts) => facts !== undefined && facts.warnings.length + facts.conditions.length > 0,
+  );
   const ill = new Set(cluster?.conditions.map(({ node }) => node));
-  const others = (named.some((node) => ill.has(node)) ? named.filter((node) => ill.has(node)) : named).slice(0, MOST_NODES);
+  const others = (named.some((node) => ill.has(node)) ? named.filter((node) => ill.has(node)) : named).slice(
+    0,
+    MOST_NODES,
+  );
   const nodes = error.code === 'gate-closed' && others.length > 0 ? others : [hostId, ...others];
   const hasWaited = [error.message, ...error.details].some((line) => HAS_WAITED.test(line));
   const allEvidence = nodes.map(async (node): Promise<readonly FailureEvidence[]> => {
     const facts = await look(node);
     if (facts === undefined) return [];
     const { warnings, conditions } = hasWaited ? (cluster ?? facts) : NOTHING_SEEN;
-    return [{ node, output: node === hostId ? [error.message, ...error.details] : [], facts: { ...facts, warnings, conditions } }];
+    return [
+      {
+        node,
+        output: node === hostId ? [error.message, ...error.details] : [],
+        facts: { ...facts, warnings, conditions },
+      },
+    ];
   });
   return (await Promise.all(allEvidence)).flat();
 }

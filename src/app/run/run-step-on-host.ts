@@ -1,7 +1,5 @@
 import { compileActions } from '../../actions/compile.ts';
-import { DRIFTED_EXIT } from '../../actions/kind.ts';
-import { inputName } from '../../actions/kind.ts';
-import type { BlobRef } from '../../actions/kind.ts';
+import { DRIFTED_EXIT, inputName, type BlobRef } from '../../actions/kind.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { Artifact } from '../../artifacts/artifact.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -15,7 +13,10 @@ import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { OWN_WORDS, PODS_STAY } from '../../util/own-words.ts';
 
-/** Time for a step, in addition to the waits that its actions declare. These must end first, because an action undoes its change when its wait fails. */
+/**
+ * Time for a step, in addition to the waits that its actions declare.
+ * These must end first, because an action undoes its change when its wait fails.
+ */
 const STEP_DEADLINE_MS = 15 * 60_000;
 const DETAIL_LINES = 15;
 
@@ -41,12 +42,26 @@ export interface StepRun {
   readonly signal: AbortSignal;
 }
 
-/** Runs a step on its host. Uploads what it needs, then runs all its actions as one script in one round trip. Throws `step-failed` or `drifted`. */
-export async function* runStepOn(hostId: HostId, step: DeployStep, world: StepWorld, run: StepRun): AsyncGenerator<ActionEvent> {
+/**
+ * Runs a step on its host. Uploads what it needs, then runs all its actions as one script in one round trip.
+ * Throws `step-failed` or `drifted`.
+ */
+export async function* runStepOn(
+  hostId: HostId,
+  step: DeployStep,
+  world: StepWorld,
+  run: StepRun,
+): AsyncGenerator<ActionEvent> {
   const blobs = step.actions.flatMap(({ action }) => kindOf(action).blobs());
   if (blobs.length > 0) yield* bringAll(hostId, blobs, world, run.signal);
   const { host, exchange, priority } = world;
-  exchange.deliverEarly({ hostId, host, files: filesOf(world.upcoming, world).filter(({ isOwn }) => !isOwn), priority, signal: run.signal });
+  exchange.deliverEarly({
+    hostId,
+    host,
+    files: filesOf(world.upcoming, world).filter(({ isOwn }) => !isOwn),
+    priority,
+    signal: run.signal,
+  });
   const tail: string[] = [];
   let current = -1;
   for await (const event of world.host.run(requestOf(step, world, run), run.signal)) {
@@ -73,25 +88,37 @@ export async function* runStepOn(hostId: HostId, step: DeployStep, world: StepWo
 }
 
 /** Description of an action, with its usual and its longest duration. */
-function aboutAction({ actions }: DeployStep, index: number): { readonly what?: string; readonly usualMs?: number; readonly mostMs?: number } {
+function aboutAction(
+  { actions }: DeployStep,
+  index: number,
+): { readonly what?: string; readonly usualMs?: number; readonly mostMs?: number } {
   const planned = actions[index];
   if (planned === undefined) return {};
   const kind = kindOf(planned.action);
   const { usualSeconds, mostSeconds } = kind.lasts();
-  return { what: kind.words(), ...(usualSeconds !== undefined && { usualMs: usualSeconds * 1000 }), ...(mostSeconds !== undefined && { mostMs: scaled(mostSeconds * 1000) }) };
+  return {
+    what: kind.words(),
+    ...(usualSeconds !== undefined && { usualMs: usualSeconds * 1000 }),
+    ...(mostSeconds !== undefined && { mostMs: scaled(mostSeconds * 1000) }),
+  };
 }
 
-/** Steps that provide secrets run attached to the connection, and keep nothing on the host. All other steps survive a lost connection. */
+/**
+ * Steps that provide secrets run attached to the connection, and keep nothing on the host.
+ * All other steps survive a lost connection.
+ */
 function requestOf(step: DeployStep, { texts, cluster }: StepWorld, { outputs, fence }: StepRun): RunRequest {
   const { script, inputs } = compileActions(step.actions, cluster);
-  const bytesOf = (input: (typeof inputs)[number]): Uint8Array => ('text' in input ? Buffer.from(texts[input.text] ?? '') : outputs.bytes(input));
+  const bytesOf = (input: (typeof inputs)[number]): Uint8Array =>
+    'text' in input ? Buffer.from(texts[input.text] ?? '') : outputs.bytes(input);
   return {
     fence,
     stepId: step.id,
     script,
     inputs: new Map(inputs.map((input) => [inputName(input), bytesOf(input)])),
     mode: step.provides.length > 0 ? 'attached' : 'detached',
-    deadlineMs: STEP_DEADLINE_MS + 1000 * sumOf(step.actions.map(({ action }) => kindOf(action).lasts().mostSeconds ?? 0)),
+    deadlineMs:
+      STEP_DEADLINE_MS + 1000 * sumOf(step.actions.map(({ action }) => kindOf(action).lasts().mostSeconds ?? 0)),
   };
 }
 
@@ -109,15 +136,28 @@ interface LocalFile {
 }
 
 function filesOf(blobs: readonly BlobRef[], { artifacts, ownFiles }: StepWorld): readonly LocalFile[] {
-  return [...new Map(blobs.map((blob) => [blob.sha256, blob] as const)).values()].map(({ artifact, sha256, sizeBytes }) => {
-    const own = ownFiles?.get(artifact);
-    const path = own ?? artifacts.get(sha256)?.path;
-    if (path === undefined) throw new AppError('internal', `artifact ${artifact} is missing`);
-    return { sha256, sizeBytes, path, isOwn: own !== undefined, isTemporary: artifacts.get(sha256)?.images !== undefined };
-  });
+  return [...new Map(blobs.map((blob) => [blob.sha256, blob] as const)).values()].map(
+    ({ artifact, sha256, sizeBytes }) => {
+      const own = ownFiles?.get(artifact);
+      const path = own ?? artifacts.get(sha256)?.path;
+      if (path === undefined) throw new AppError('internal', `artifact ${artifact} is missing`);
+      return {
+        sha256,
+        sizeBytes,
+        path,
+        isOwn: own !== undefined,
+        isTemporary: artifacts.get(sha256)?.images !== undefined,
+      };
+    },
+  );
 }
 
-async function* bringAll(hostId: HostId, blobs: readonly BlobRef[], world: StepWorld, signal: AbortSignal): AsyncGenerator<ActionEvent> {
+async function* bringAll(
+  hostId: HostId,
+  blobs: readonly BlobRef[],
+  world: StepWorld,
+  signal: AbortSignal,
+): AsyncGenerator<ActionEvent> {
   const { host, exchange, priority } = world;
   const all = filesOf(blobs, world);
   const transfers = new Map<string, { readonly sentBytes: number; readonly totalBytes: number }>(
@@ -128,7 +168,10 @@ async function* bringAll(hostId: HostId, blobs: readonly BlobRef[], world: StepW
   const onProgress = (sha256: string, sentNow: number, ofBytes: number): void => {
     transfers.set(sha256, { sentBytes: sentNow, totalBytes: ofBytes });
     const all = [...transfers.values()];
-    const [sentBytes, totalBytes] = [sumOf(all.map((each) => each.sentBytes)), sumOf(all.map((each) => each.totalBytes))];
+    const [sentBytes, totalBytes] = [
+      sumOf(all.map((each) => each.sentBytes)),
+      sumOf(all.map((each) => each.totalBytes)),
+    ];
     if (sentBytes < totalBytes && toldBytes >= 0 && sentBytes - toldBytes < totalBytes * TOLD_SHARE) return;
     toldBytes = sentBytes;
     channel.push({ type: 'transfer.progressed', sentBytes, totalBytes });
@@ -136,7 +179,12 @@ async function* bringAll(hostId: HostId, blobs: readonly BlobRef[], world: StepW
   // Files of the run itself are encrypted. They are for this node only, and cannot be compressed.
   const uploads = all
     .filter(({ isOwn }) => isOwn)
-    .map((file) => host.upload({ ...file, packed: undefined }, { signal, onProgress: (sent, total) => onProgress(file.sha256, sent, total) }));
+    .map((file) =>
+      host.upload(
+        { ...file, packed: undefined },
+        { signal, onProgress: (sent, total) => onProgress(file.sha256, sent, total) },
+      ),
+    );
   const files = all.filter(({ isOwn }) => !isOwn);
   Promise.all([exchange.deliver({ hostId, host, files, priority, signal, onProgress }), ...uploads]).then(
     () => channel.end(),
@@ -147,10 +195,19 @@ async function* bringAll(hostId: HostId, blobs: readonly BlobRef[], world: StepW
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 
-function failure(hostId: HostId, step: DeployStep, { index, exitCode, tail }: { readonly index: number; readonly exitCode: number; readonly tail: readonly string[] }): AppError {
+function failure(
+  hostId: HostId,
+  step: DeployStep,
+  { index, exitCode, tail }: { readonly index: number; readonly exitCode: number; readonly tail: readonly string[] },
+): AppError {
   const planned = step.actions[index];
   const what = planned === undefined ? 'its script' : kindOf(planned.action).words();
-  if (exitCode === DRIFTED_EXIT) return new AppError('drifted', `${hostId}: ${tail.at(-1) ?? what}: changed since kubewright made the plan, and left as it is`, { retry: 'safe' });
+  if (exitCode === DRIFTED_EXIT)
+    return new AppError(
+      'drifted',
+      `${hostId}: ${tail.at(-1) ?? what}: changed since kubewright made the plan, and left as it is`,
+      { retry: 'safe' },
+    );
   const subject = planned && kindOf(planned.action).subject();
   if (subject !== undefined)
     return new AppError('step-failed', `could not ${what}`, {

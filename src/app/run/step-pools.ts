@@ -1,7 +1,5 @@
-import type { HostId } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
-import { leftOutOf } from '../../planners/board/step-types.ts';
-import type { DeployStep } from '../../planners/board/step-types.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
+import { leftOutOf, type DeployStep } from '../../planners/board/step-types.ts';
 
 type Work = Pick<DeployStep, 'actions'>;
 
@@ -9,8 +7,8 @@ const nodesOf = ({ actions }: Work, kind: 'kubeadm-reset' | 'member-absent'): re
   actions.flatMap(({ action }) => (action.kind === kind ? [toHostId(action.node)] : []));
 
 /**
- * Which control planes may take a step that runs on any of them. After an interrupted join, a node can have a ready API server. It takes no such step before it is cleaned,
- * because the run may remove its etcd member at any moment.
+ * Which control planes may take a step that runs on any of them. After an interrupted join, a node can have a ready API
+ * server. It takes no such step before it is cleaned, because the run may remove its etcd member at any moment.
  */
 export class StepPools {
   readonly #controlPlanes: readonly HostId[];
@@ -19,7 +17,9 @@ export class StepPools {
   constructor(controlPlanes: readonly HostId[], steps: readonly Work[]) {
     this.#controlPlanes = controlPlanes;
     const removed = new Set(steps.flatMap((step) => nodesOf(step, 'member-absent')));
-    this.#uncleaned = new Set(steps.flatMap((step) => nodesOf(step, 'kubeadm-reset')).filter((hostId) => removed.has(hostId)));
+    this.#uncleaned = new Set(
+      steps.flatMap((step) => nodesOf(step, 'kubeadm-reset')).filter((hostId) => removed.has(hostId)),
+    );
   }
 
   hostsOf(pool: string): readonly HostId[] {

@@ -5,18 +5,32 @@ import { wantedFiles } from '../sharing/wanted-files.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 
 /**
- * Lets a plan import copies with compressed layers instead of its archives of images. This comes after planning, because plans and lock files must be the same on every
- * workstation, and the bytes of a copy are not.
+ * Lets a plan import copies with compressed layers instead of its archives of images. This comes after planning,
+ * because plans and lock files must be the same on every workstation, and the bytes of a copy are not.
  */
-export async function withPackedImages(planned: RunnablePlan, packing: Pick<PackedArtifacts, 'images'>): Promise<RunnablePlan> {
+export async function withPackedImages(
+  planned: RunnablePlan,
+  packing: Pick<PackedArtifacts, 'images'>,
+): Promise<RunnablePlan> {
   const sent = [...wantedFiles(planned.plan).values()].flatMap(({ blob }) => planned.artifacts.get(blob.sha256) ?? []);
-  const copies = new Map<string, PackedImages | undefined>(await Promise.all(sent.map(async (artifact) => [artifact.sha256, await packing.images(artifact)] as const)));
+  const copies = new Map<string, PackedImages | undefined>(
+    await Promise.all(sent.map(async (artifact) => [artifact.sha256, await packing.images(artifact)] as const)),
+  );
   const replace = (action: Action): Action => {
     if (action.kind !== 'images') return action;
     const copy = copies.get(action.blob.sha256);
-    return copy === undefined ? action : { ...action, blob: { ...action.blob, sha256: copy.sha256, sizeBytes: copy.sizeBytes }, copies: copy.images };
+    return copy === undefined
+      ? action
+      : { ...action, blob: { ...action.blob, sha256: copy.sha256, sizeBytes: copy.sizeBytes }, copies: copy.images };
   };
-  const steps = planned.plan.steps.map((step) => ({ ...step, actions: step.actions.map((each) => ({ ...each, action: replace(each.action) })) }));
-  const artifacts = new Map([...planned.artifacts.values()].map((original) => ({ ...original, ...copies.get(original.sha256) })).map((artifact) => [artifact.sha256, artifact]));
+  const steps = planned.plan.steps.map((step) => ({
+    ...step,
+    actions: step.actions.map((each) => ({ ...each, action: replace(each.action) })),
+  }));
+  const artifacts = new Map(
+    [...planned.artifacts.values()]
+      .map((original) => ({ ...original, ...copies.get(original.sha256) }))
+      .map((artifact) => [artifact.sha256, artifact]),
+  );
   return { ...planned, plan: { ...planned.plan, steps }, artifacts };
 }

@@ -1,6 +1,9 @@
 type OnProgress = (sha256: string, sentBytes: number, totalBytes: number) => void;
 
-/** Files that come to a node while an earlier step still runs there. Nobody sees their progress before their own step starts. */
+/**
+ * Files that come to a node while an earlier step still runs there.
+ * Nobody sees their progress before their own step starts.
+ */
 export class EarlyFiles {
   readonly #names: ReadonlySet<string>;
   readonly #coming: Promise<boolean>;

@@ -2,14 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { FetchOutcome, ShareState } from '../../hosts/shared-files.ts';
-import type { HostId } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { FileExchange } from './file-exchange.ts';
 import { NO_PACKING } from '../../artifacts/packed-artifacts.ts';
 
 const { signal } = new AbortController();
-const FILES = Array.from({ length: 20 }, (_, index) => ({ sha256: `file-${index}`, sizeBytes: 1000 + index, path: `/cache/file-${index}` }));
+const FILES = Array.from({ length: 20 }, (_, index) => ({
+  sha256: `file-${index}`,
+  sizeBytes: 1000 + index,
+  path: `/cache/file-${index}`,
+}));
 
 interface Machine {
   readonly name: string;
@@ -50,7 +53,14 @@ class Network {
       onWarning: (line) => this.warnings.push(line),
     });
     const deliver = (machine: Machine, index: number): Promise<void> =>
-      exchange.deliver({ hostId: toHostId(machine.name), host: this.#host(machine), files, priority: -index, signal, onProgress: () => undefined });
+      exchange.deliver({
+        hostId: toHostId(machine.name),
+        host: this.#host(machine),
+        files,
+        priority: -index,
+        signal,
+        onProgress: () => undefined,
+      });
     await Promise.all(this.#machines.map(deliver));
   }
 
@@ -122,7 +132,9 @@ describe('the workstation sends each file once', () => {
     const network = new Network(machines);
     await network.run();
     expect(machines.filter(({ name }) => !network.hasAll(name))).toEqual([]);
-    expect(network.uploads.map((line) => line.split(' ')[0] ?? '').sort()).toEqual(FILES.map(({ sha256 }) => sha256).sort());
+    expect(network.uploads.map((line) => line.split(' ')[0] ?? '').sort()).toEqual(
+      FILES.map(({ sha256 }) => sha256).sort(),
+    );
     expect(network.mostUploads).toBeLessThanOrEqual(3);
     expect(network.mostServed).toBeLessThanOrEqual(2);
     expect(new Set(network.fetches.map((line) => line.split(' ')[0])).size).toBeGreaterThan(workers / 5);
@@ -158,20 +170,27 @@ describe('all nodes get everything, and it is said', () => {
   };
 
   it('if a node sends wrong bytes: nobody asks it again', async () => {
-    const machines = cluster(10).map((machine) => (machine.name === 'cp-1' ? { ...machine, serves: () => 'wrong' as const } : machine));
+    const machines = cluster(10).map((machine) =>
+      machine.name === 'cp-1' ? { ...machine, serves: () => 'wrong' as const } : machine,
+    );
     const network = new Network(machines);
     await isFine(network, machines);
     expect(network.fetches.filter((line) => line.startsWith('cp-1 ')).length).toBeLessThanOrEqual(2);
     expect(network.warnings[0]).toMatch(/^cp-1 sent wrong bytes to /);
   });
 
-  it.each<FetchOutcome>(['silent', 'broken'])('if a node was killed or hangs (%s): others send its files', async (outcome) => {
-    const machines = cluster(10).map((machine) => (machine.name === 'cp-1' ? { ...machine, serves: () => outcome } : machine));
-    const network = new Network(machines);
-    await isFine(network, machines);
-    expect(network.fetches.filter((line) => line.startsWith('cp-1 ')).length).toBeLessThanOrEqual(3);
-    expect(network.uploads.length).toBeLessThanOrEqual(2 * FILES.length + 3);
-  });
+  it.each<FetchOutcome>(['silent', 'broken'])(
+    'if a node was killed or hangs (%s): others send its files',
+    async (outcome) => {
+      const machines = cluster(10).map((machine) =>
+        machine.name === 'cp-1' ? { ...machine, serves: () => outcome } : machine,
+      );
+      const network = new Network(machines);
+      await isFine(network, machines);
+      expect(network.fetches.filter((line) => line.startsWith('cp-1 ')).length).toBeLessThanOrEqual(3);
+      expect(network.uploads.length).toBeLessThanOrEqual(2 * FILES.length + 3);
+    },
+  );
 
   it('if the first node has no room for copies: kubewright says so, and the next one shares', async () => {
     const machines = cluster(3).map((machine, index) => ({ ...machine, isFull: index === 0 }));
@@ -183,7 +202,10 @@ describe('all nodes get everything, and it is said', () => {
 
   it('if a compressed copy is damaged: nodes share the file as it is', async () => {
     const network = new Network(cluster(3));
-    await network.run(FILES.slice(0, 1), { ...NO_PACKING, packed: async () => ({ form: 'zstd', path: '/damaged', sizeBytes: 300 }) });
+    await network.run(FILES.slice(0, 1), {
+      ...NO_PACKING,
+      packed: async () => ({ form: 'zstd', path: '/damaged', sizeBytes: 300 }),
+    });
     expect(network.uploads).toHaveLength(2);
     expect(network.warnings).toEqual([]);
   });
@@ -194,7 +216,11 @@ describe('all nodes get everything, and it is said', () => {
     await isFine(network, machines);
     expect(network.uploads).toHaveLength(machines.length * FILES.length);
     expect(network.warnings.sort()).toEqual(
-      expect.arrayContaining([expect.stringMatching(/^w-1 could not download files from other nodes \(port 7444\/tcp\), so your workstation sends them$/)]),
+      expect.arrayContaining([
+        expect.stringMatching(
+          /^w-1 could not download files from other nodes \(port 7444\/tcp\), so your workstation sends them$/,
+        ),
+      ]),
     );
   });
 
@@ -234,7 +260,11 @@ it('a node that fails does not stop the others', async () => {
       return 'done';
     },
   });
-  const ends = await Promise.allSettled(hostIds.map((hostId) => exchange.deliver({ hostId, host: host(hostId), files: FILES, priority: 0, signal, onProgress: () => undefined })));
+  const ends = await Promise.allSettled(
+    hostIds.map((hostId) =>
+      exchange.deliver({ hostId, host: host(hostId), files: FILES, priority: 0, signal, onProgress: () => undefined }),
+    ),
+  );
   expect(ends.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'fulfilled']);
   expect(sent).toHaveLength(FILES.length);
 });
@@ -249,8 +279,21 @@ it('an interruption ends a node that waits', async () => {
     packing: NO_PACKING,
     onWarning: () => undefined,
   });
-  const host: Host = { ...readingHost('x', () => ''), share: async () => 'open', upload: () => new Promise(() => undefined) };
-  const ends = hostIds.map((hostId) => exchange.deliver({ hostId, host, files: FILES, priority: 0, signal: controller.signal, onProgress: () => undefined }));
+  const host: Host = {
+    ...readingHost('x', () => ''),
+    share: async () => 'open',
+    upload: () => new Promise(() => undefined),
+  };
+  const ends = hostIds.map((hostId) =>
+    exchange.deliver({
+      hostId,
+      host,
+      files: FILES,
+      priority: 0,
+      signal: controller.signal,
+      onProgress: () => undefined,
+    }),
+  );
   controller.abort();
   for (const end of ends) await expect(end).rejects.toMatchObject({ code: 'interrupted' });
 });
@@ -258,7 +301,13 @@ it('an interruption ends a node that waits', async () => {
 it('files that come before their step are sent once', async () => {
   const sent: string[] = [];
   const host: Host = { ...readingHost('w-1', () => ''), upload: async ({ sha256 }) => void sent.push(sha256) };
-  const exchange = new FileExchange({ runId: 'r', neighbours: new Map(), wanted: new Map(), packing: NO_PACKING, onWarning: () => undefined });
+  const exchange = new FileExchange({
+    runId: 'r',
+    neighbours: new Map(),
+    wanted: new Map(),
+    packing: NO_PACKING,
+    onWarning: () => undefined,
+  });
   const delivery = { hostId: toHostId('w-1'), host, priority: 0, signal };
   exchange.deliverEarly({ ...delivery, files: FILES.slice(0, 2) });
   await exchange.deliver({ ...delivery, files: FILES.slice(0, 3), onProgress: () => undefined });

@@ -7,11 +7,9 @@ import { StallWatch } from '../../hosts/stall-watch.ts';
 import { SHARE_PORT } from '../../model/node-ports.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { EarlyFiles } from './early-files.ts';
-import type { ExchangeView, Transfer } from './next-transfer.ts';
-import { nextTransfer } from './next-transfer.ts';
+import { nextTransfer, type ExchangeView, type Transfer } from './next-transfer.ts';
 import { SharingRecord } from './sharing-record.ts';
-import type { SharesOptions } from './shares.ts';
-import { Shares } from './shares.ts';
+import { Shares, type SharesOptions } from './shares.ts';
 import type { PackedFile } from '../../hosts/packed-file.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 
@@ -42,14 +40,18 @@ interface Order extends Delivery {
 
 /** If the upload to a node makes no progress for this long, other nodes no longer wait for its copy. */
 const SLOW_MS = 20_000;
-/** Maximum number of copies in a zone. They can serve as many nodes as work at the same time, and further copies would only take space. */
+/**
+ * Maximum number of copies in a zone. They can serve as many nodes as work at the same time, and further copies would
+ * only take space.
+ */
 const COPIES = 16;
 /** Time for a node to verify a whole file. */
 const VERIFY_MS = 120_000;
 
 /**
- * Brings files to nodes. The workstation sends each file once, and the nodes pass it on. It sends a file again only to nodes that cannot get it from another one.
- * `next-transfer.ts` decides who sends what to whom. `sharing-record.ts` remembers which nodes cannot exchange files.
+ * Brings files to nodes. The workstation sends each file once, and the nodes pass it on. It sends a file again only to
+ * nodes that cannot get it from another one. `next-transfer.ts` decides who sends what to whom.
+ * `sharing-record.ts` remembers which nodes cannot exchange files.
  */
 export class FileExchange {
   readonly #options: ExchangeOptions;
@@ -72,7 +74,11 @@ export class FileExchange {
 
   /** Starts to bring the files of the node's next step. If this fails, that step brings them. */
   deliverEarly(delivery: Omit<Delivery, 'onProgress'>): void {
-    if (delivery.files.length > 0) this.#early.set(delivery.hostId, new EarlyFiles(delivery.files, (onProgress) => this.#bring({ ...delivery, onProgress })));
+    if (delivery.files.length > 0)
+      this.#early.set(
+        delivery.hostId,
+        new EarlyFiles(delivery.files, (onProgress) => this.#bring({ ...delivery, onProgress })),
+      );
   }
 
   /** Brings the files to the node. Throws if no one can send one of them. */
@@ -90,12 +96,20 @@ export class FileExchange {
     const ended = new AbortController();
     try {
       await new Promise<void>((done, fail) => {
-        const order: Order = { ...delivery, missing: new Map(), left: new Set(files.map(({ sha256 }) => sha256)), done, fail };
+        const order: Order = {
+          ...delivery,
+          missing: new Map(),
+          left: new Set(files.map(({ sha256 }) => sha256)),
+          done,
+          fail,
+        };
         this.#orders.set(hostId, order);
-        const interrupt = (): void => fail(new AppError('interrupted', `interrupted while ${hostId} was getting files`, { retry: 'safe' }));
+        const interrupt = (): void =>
+          fail(new AppError('interrupted', `interrupted while ${hostId} was getting files`, { retry: 'safe' }));
         if (signal.aborted) interrupt();
         signal.addEventListener('abort', interrupt, { signal: ended.signal });
-        for (const file of files) this.#options.packing.packed(file).then((packed) => this.#request(order, { ...file, packed }), fail);
+        for (const file of files)
+          this.#options.packing.packed(file).then((packed) => this.#request(order, { ...file, packed }), fail);
       });
     } finally {
       ended.abort();
@@ -120,7 +134,11 @@ export class FileExchange {
 
   #view(): ExchangeView {
     return {
-      waiting: [...this.#orders.values()].map(({ hostId, priority, missing }) => ({ hostId, priority, files: [...missing.keys()] })),
+      waiting: [...this.#orders.values()].map(({ hostId, priority, missing }) => ({
+        hostId,
+        priority,
+        files: [...missing.keys()],
+      })),
       running: [...this.#running],
       holders: this.#holders,
       coming: this.#coming,
@@ -132,7 +150,9 @@ export class FileExchange {
   /** Carries out a transfer. Files that did not arrive are missing again afterwards. */
   async #run(transfer: Transfer, order: Order): Promise<void> {
     const { to, from, files } = transfer;
-    const blobs = files.flatMap((file) => order.missing.get(file) ?? []).map((blob) => (this.#damaged.has(blob.sha256) ? { ...blob, packed: undefined } : blob));
+    const blobs = files
+      .flatMap((file) => order.missing.get(file) ?? [])
+      .map((blob) => (this.#damaged.has(blob.sha256) ? { ...blob, packed: undefined } : blob));
     this.#running.add(transfer);
     for (const file of files) {
       order.missing.delete(file);
@@ -154,7 +174,9 @@ export class FileExchange {
   /** Whether others need a copy from this node. */
   #shallKeep(file: string, hostId: HostId): boolean {
     const zoneOf = (other: HostId): string | undefined => this.#options.neighbours.get(other)?.zone;
-    const copies = [...(this.#holders.get(file) ?? []), ...(this.#coming.get(file) ?? [])].filter((other) => zoneOf(other) === zoneOf(hostId));
+    const copies = [...(this.#holders.get(file) ?? []), ...(this.#coming.get(file) ?? [])].filter(
+      (other) => zoneOf(other) === zoneOf(hostId),
+    );
     return copies.length < COPIES && this.#reach.maySend(hostId) && this.#shares.isNeeded(file, hostId);
   }
 
@@ -179,7 +201,8 @@ export class FileExchange {
       onDamaged: (copy) => this.#discard(sha256, copy),
       onKept: isKept ? () => void hostIdsOf(this.#holders, sha256).add(hostId) : undefined,
     });
-    if (isKept && isWhole && !this.#damaged.has(sha256) && this.#holders.get(sha256)?.has(hostId) !== true) this.#reach.keptNothing(hostId);
+    if (isKept && isWhole && !this.#damaged.has(sha256) && this.#holders.get(sha256)?.has(hostId) !== true)
+      this.#reach.keptNothing(hostId);
     this.#arrived(order, sha256);
   }
 
@@ -201,7 +224,13 @@ export class FileExchange {
 
   async #fetchFrom(order: Order, from: HostId, blobs: readonly Blob[]): Promise<FetchOutcome> {
     const { hostId, host, signal, onProgress } = order;
-    const files = await Promise.all(blobs.map(async (blob) => ({ ...blob, copy: await this.#copyOf(blob), isKept: this.#coming.get(blob.sha256)?.has(hostId) === true })));
+    const files = await Promise.all(
+      blobs.map(async (blob) => ({
+        ...blob,
+        copy: await this.#copyOf(blob),
+        isKept: this.#coming.get(blob.sha256)?.has(hostId) === true,
+      })),
+    );
     const sizes = new Map(files.map(({ sha256, copy }) => [sha256, copy.sizeBytes]));
     return await host.fetch({
       from: { address: this.#options.neighbours.get(from)?.address ?? '', port: SHARE_PORT },
@@ -227,7 +256,9 @@ export class FileExchange {
   /** What nodes pass on. Its digest is computed once. */
   #copyOf({ sha256, sizeBytes, packed }: Blob): Promise<SharedCopy> {
     const make = async (): Promise<SharedCopy> =>
-      packed === undefined ? { form: 'plain', sizeBytes, sha256 } : { form: packed.form, sizeBytes: packed.sizeBytes, sha256: await fileSha256(packed.path) };
+      packed === undefined
+        ? { form: 'plain', sizeBytes, sha256 }
+        : { form: packed.form, sizeBytes: packed.sizeBytes, sha256: await fileSha256(packed.path) };
     const copy = this.#copies.get(sha256) ?? make();
     this.#copies.set(sha256, copy);
     return copy;

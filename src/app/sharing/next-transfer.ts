@@ -30,12 +30,14 @@ export interface ExchangeView {
 
 /** Maximum number of parallel uploads. They keep the uplink busy while a host verifies what it received. */
 const UPLOADS = 3;
-/** Maximum number of nodes that download from one node. With few, the number of nodes that have a file grows fastest. */
+/**
+ * Maximum number of nodes that download from one node. With few, the number of nodes that have a file grows fastest.
+ */
 const SERVED = 2;
 
 /**
- * Chooses the next transfer. The workstation sends a file only if no node that the waiting one can reach has it or is getting it. Undefined if all waiting nodes must wait for a
- * running transfer.
+ * Chooses the next transfer. The workstation sends a file only if no node that the waiting one can reach has it or is
+ * getting it. Undefined if all waiting nodes must wait for a running transfer.
  */
 export function nextTransfer(view: ExchangeView): Transfer | undefined {
   const waiting = view.waiting.toSorted((a, b) => b.priority - a.priority);
@@ -51,12 +53,16 @@ export function nextTransfer(view: ExchangeView): Transfer | undefined {
   return undefined;
 }
 
-/** A node downloads from one neighbour at a time: from the one that has most of the missing files and serves fewest others. */
+/**
+ * A node downloads from one neighbour at a time: from the one that has most of the missing files
+ * and serves fewest others.
+ */
 function fromNeighbour({ hostId, files }: WaitingNode, view: ExchangeView): Transfer | undefined {
   if (view.running.some(({ to, from }) => to === hostId && from !== undefined)) return undefined;
   const offers = new Map<HostId, string[]>();
   for (const file of files) {
-    for (const from of sourcesOf(hostId, file, view)) if (view.holders.get(file)?.has(from) === true) offers.set(from, [...(offers.get(from) ?? []), file]);
+    for (const from of sourcesOf(hostId, file, view))
+      if (view.holders.get(file)?.has(from) === true) offers.set(from, [...(offers.get(from) ?? []), file]);
   }
   const busy = (from: HostId): number => view.running.filter((transfer) => transfer.from === from).length;
   const [best] = [...offers]
@@ -66,9 +72,14 @@ function fromNeighbour({ hostId, files }: WaitingNode, view: ExchangeView): Tran
   return best && { to: hostId, from: best.from, files: best.offered };
 }
 
-/** Nodes that have the file or are getting it. If some of them are in the node's zone, only those, so that a file enters each zone once. */
+/**
+ * Nodes that have the file or are getting it. If some of them are in the node's zone, only those,
+ * so that a file enters each zone once.
+ */
 function sourcesOf(to: HostId, file: string, { holders, coming, mayFetch, zoneOf }: ExchangeView): readonly HostId[] {
-  const all = [...(holders.get(file) ?? []), ...(coming.get(file) ?? [])].filter((from) => from !== to && mayFetch(to, from));
+  const all = [...(holders.get(file) ?? []), ...(coming.get(file) ?? [])].filter(
+    (from) => from !== to && mayFetch(to, from),
+  );
   const zone = zoneOf(to);
   const near = all.filter((from) => zone !== undefined && zoneOf(from) === zone);
   return near.length > 0 ? near : all;

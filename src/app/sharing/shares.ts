@@ -20,7 +20,10 @@ export interface SharesOptions {
 
 const CALL_MS = 30_000;
 
-/** The servers on the nodes. Each starts before its node gets the first file, and all end when no node waits for a shared file any more. */
+/**
+ * The servers on the nodes. Each starts before its node gets the first file, and all end when no node waits for a
+ * shared file any more.
+ */
 export class Shares {
   readonly #runId: string;
   readonly #neighbours: SharesOptions['neighbours'];
@@ -33,7 +36,9 @@ export class Shares {
     this.#runId = runId;
     this.#neighbours = neighbours;
     this.#reach = reach;
-    const shared = [...wanted].map(([file, hostIds]) => [file, new Set([...hostIds].filter((hostId) => neighbours.has(hostId)))] as const);
+    const shared = [...wanted].map(
+      ([file, hostIds]) => [file, new Set([...hostIds].filter((hostId) => neighbours.has(hostId)))] as const,
+    );
     this.#pending = new Map(shared.filter(([, hostIds]) => hostIds.size > 1));
   }
 
@@ -58,16 +63,22 @@ export class Shares {
     const own = this.#neighbours.get(hostId);
     if (own === undefined) return;
     const others = new Set([...this.#pending.values()].flatMap((hostIds) => [...hostIds]));
-    const allowed = [...others].flatMap((other) => (other === hostId ? [] : (this.#neighbours.get(other)?.address ?? [])));
+    const allowed = [...others].flatMap((other) =>
+      other === hostId ? [] : (this.#neighbours.get(other)?.address ?? []),
+    );
     const request = { runId: this.#runId, address: own.address, port: SHARE_PORT, allowed };
-    this.#reach.opened(hostId, await host.share(request, AbortSignal.timeout(scaled(CALL_MS))).catch(() => 'unable' as const));
+    this.#reach.opened(
+      hostId,
+      await host.share(request, AbortSignal.timeout(scaled(CALL_MS))).catch(() => 'unable' as const),
+    );
   }
 
   /** A server that cannot be stopped ends with the run's lock. */
   arrived(file: string, hostId: HostId): void {
     this.#pending.get(file)?.delete(hostId);
     if ([...this.#pending.values()].some((hostIds) => hostIds.size > 0)) return;
-    for (const { host } of this.#opened.values()) host.unshare(this.#runId, AbortSignal.timeout(scaled(CALL_MS))).catch(() => undefined);
+    for (const { host } of this.#opened.values())
+      host.unshare(this.#runId, AbortSignal.timeout(scaled(CALL_MS))).catch(() => undefined);
     this.#opened.clear();
   }
 }

@@ -23,8 +23,12 @@ export class SharingRecord {
   opened(hostId: HostId, state: ShareState): void {
     if (state !== 'unable') this.#fetchers.add(hostId);
     if (state === 'open') this.#servers.add(hostId);
-    if (state === 'mute') this.#onWarning(`${hostId} cannot listen on port ${SHARE_PORT}/tcp, so other nodes do not download files from it`);
-    if (state === 'unable') this.#onWarning(`${hostId} cannot share files with other nodes, so your workstation sends them`);
+    if (state === 'mute')
+      this.#onWarning(
+        `${hostId} cannot listen on port ${SHARE_PORT}/tcp, so other nodes do not download files from it`,
+      );
+    if (state === 'unable')
+      this.#onWarning(`${hostId} cannot share files with other nodes, so your workstation sends them`);
   }
 
   mayFetch(to: HostId, from: HostId): boolean {
@@ -39,7 +43,10 @@ export class SharingRecord {
   keptNothing(hostId: HostId): void {
     if (this.#keepNothing.has(hostId)) return;
     this.#keepNothing.add(hostId);
-    this.#onWarning(`${hostId} cannot keep files for other nodes, so your workstation sends them again. A node needs 3 GiB of free space in /var/tmp, and zstd or dpkg-deb`);
+    this.#onWarning(
+      `${hostId} cannot keep files for other nodes, so your workstation sends them again. ` +
+        'A node needs 3 GiB of free space in /var/tmp, and zstd or dpkg-deb',
+    );
   }
 
   /** No node downloads from this one again. */
@@ -58,7 +65,9 @@ export class SharingRecord {
     }
     if (outcome === 'wrong') {
       this.#servers.delete(from);
-      this.#onWarning(`${from} sent wrong bytes to ${to}. ${to} has deleted them, and no node downloads from ${from} again`);
+      this.#onWarning(
+        `${from} sent wrong bytes to ${to}. ${to} has deleted them, and no node downloads from ${from} again`,
+      );
       return;
     }
     if (strike(this.#failedTo, to, from) >= STRIKES) this.#fetchers.delete(to);
@@ -69,7 +78,9 @@ export class SharingRecord {
   tellSent(hostId: HostId): void {
     if (this.#isTold.has(hostId)) return;
     this.#isTold.add(hostId);
-    this.#onWarning(`${hostId} could not download files from other nodes (port ${SHARE_PORT}/tcp), so your workstation sends them`);
+    this.#onWarning(
+      `${hostId} could not download files from other nodes (port ${SHARE_PORT}/tcp), so your workstation sends them`,
+    );
   }
 }
 

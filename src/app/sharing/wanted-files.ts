@@ -24,7 +24,8 @@ export function wantedFiles({ steps }: Pick<DeployPlan, 'steps'>): ReadonlyMap<s
 }
 
 /**
- * The files of the step that comes next on the same node, by the id of the step before it. Only if that one brings files too: a reset would remove files that come while it runs.
+ * The files of the step that comes next on the same node, by the id of the step before it.
+ * Only if that one brings files too: a reset would remove files that come while it runs.
  */
 export function upcomingFiles({ steps }: Pick<DeployPlan, 'steps'>): ReadonlyMap<string, readonly BlobRef[]> {
   const upcoming = new Map<string, readonly BlobRef[]>();

@@ -2,7 +2,10 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Host, LockAnswer, LockHolder } from '../../hosts/host.ts';
 import { readingHost } from './reading-host.ts';
 
-/** The lock of a host, as `hosts/host.ts` defines it. It has one holder until it expires or is released, and its number only rises. */
+/**
+ * The lock of a host, as `hosts/host.ts` defines it.
+ * It has one holder until it expires or is released, and its number only rises.
+ */
 export class LockableHost {
   readonly name: string;
   holder: LockHolder | undefined;
@@ -16,7 +19,14 @@ export class LockableHost {
   }
 
   heldBy(holder: Partial<LockHolder>, isHeld = true): this {
-    this.holder = { runId: 'other', token: 1, owner: 'ops@desk pid 1', since: '2026-01-01T00:00:00Z', expires: '2026-01-01T00:00:30Z', ...holder };
+    this.holder = {
+      runId: 'other',
+      token: 1,
+      owner: 'ops@desk pid 1',
+      since: '2026-01-01T00:00:00Z',
+      expires: '2026-01-01T00:00:30Z',
+      ...holder,
+    };
     this.isHeld = isHeld;
     return this;
   }

@@ -4,8 +4,8 @@ import type { Cluster } from '../../model/cluster.ts';
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
 
 /**
- * The nodes of the file with the labels and taints that they have when the first node leaves. The room on a new node is not known, so it counts as large enough. It is
- * taken to have the processor and the system of the others.
+ * The nodes of the file with the labels and taints that they have when the first node leaves. The room on a new node is
+ * not known, so it counts as large enough. It is taken to have the processor and the system of the others.
  */
 export function arrivalsOf({ nodes }: Cluster, present: readonly Place[]): readonly Place[] {
   const byName = new Map(present.map((place) => [place.name, place]));
@@ -16,12 +16,18 @@ export function arrivalsOf({ nodes }: Cluster, present: readonly Place[]): reado
       name,
       labels: { ...common, 'kubernetes.io/hostname': name, ...(isControlPlane && { [CONTROL_PLANE]: '' }) },
       // A new control plane is tainted like those that exist.
-      taints: isControlPlane ? present.flatMap((place) => place.taints.filter(({ key }) => key === CONTROL_PLANE)).slice(0, 1) : [],
+      taints: isControlPlane
+        ? present.flatMap((place) => place.taints.filter(({ key }) => key === CONTROL_PLANE)).slice(0, 1)
+        : [],
       isCordoned: false,
       isMarked: false,
       capacity: {},
       allocatable: undefined,
     };
-    return { ...now, labels: { ...now.labels, ...labels.openFor(name) }, taints: [...now.taints, ...taints.openFor(name)] };
+    return {
+      ...now,
+      labels: { ...now.labels, ...labels.openFor(name) },
+      taints: [...now.taints, ...taints.openFor(name)],
+    };
   });
 }

@@ -2,11 +2,9 @@ import type { PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { conditionsScript, unmetConditions } from '../../facts/workloads/conditions.ts';
-import type { NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
-import { judgeMaintenance } from '../../facts/workloads/judge-maintenance.ts';
+import { judgeMaintenance, type NodeVerdict } from '../../facts/workloads/judge-maintenance.ts';
 import { parseWorkloads } from '../../facts/workloads/parse-workloads.ts';
-import type { WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
-import { idOf } from '../../facts/workloads/workload-facts.ts';
+import { idOf, type WorkloadFacts } from '../../facts/workloads/workload-facts.ts';
 import { WORKLOADS_SCRIPT } from '../../facts/workloads/workloads-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -41,22 +39,35 @@ export interface JudgedPlan {
 type Context = Pick<SettleContext, 'fleet' | 'signal' | 'purpose' | 'onProgress'>;
 
 /**
- * Judges what a plan does to the user's pods and volumes, before anything is cordoned. For a plan that will run, throws `refused` if a loss or a blocked drain is not
- * allowed. Asks the cluster only if the plan drains or removes a node, or restarts a kubelet.
+ * Judges what a plan does to the user's pods and volumes, before anything is cordoned. For a plan that will run, throws
+ * `refused` if a loss or a blocked drain is not allowed.
+ * Asks the cluster only if the plan drains or removes a node, or restarts a kubelet.
  */
-export async function judgeWorkloads(plan: DeployPlan, { cluster, snapshot, removals = [] }: Planned, context: Context): Promise<JudgedPlan> {
+export async function judgeWorkloads(
+  plan: DeployPlan,
+  { cluster, snapshot, removals = [] }: Planned,
+  context: Context,
+): Promise<JudgedPlan> {
   const { fleet, purpose } = context;
   const unjudged = { plan, workloads: undefined, allow: [] };
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
   if (seen === undefined || host === undefined) return unjudged;
-  const nodes = maintenanceOf(plan, { cluster, nodes: seen.nodes, hosts: snapshot.hosts, removals, hasCrashed: showsCrash(snapshot.hosts[seen.via]) });
+  const nodes = maintenanceOf(plan, {
+    cluster,
+    nodes: seen.nodes,
+    hosts: snapshot.hosts,
+    removals,
+    hasCrashed: showsCrash(snapshot.hosts[seen.via]),
+  });
   if (nodes.length === 0) return unjudged;
   const isNeeded = nodes.some(({ drain, leaves }) => drain !== undefined || leaves !== undefined);
   const [facts] = await Promise.all([readWorkloads(host, isNeeded, context), sayUnmetConditions(plan, host, context)]);
   if (facts === undefined) return unjudged;
   const arrivals = removals.length === 0 ? [] : arrivalsOf(cluster, facts.nodes);
-  const returned = plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'node-returned' ? [action.node] : [])));
+  const returned = plan.steps.flatMap(({ actions }) =>
+    actions.flatMap(({ action }) => (action.kind === 'node-returned' ? [action.node] : [])),
+  );
   const finishes = new Set([...returned, ...removals.map(({ node }) => node)]);
   const verdicts = judgeMaintenance({ nodes, arrivals, finishes, policy: cluster.wide.drain ?? DEFAULT_DRAIN }, facts);
   const workloads = verdicts.map(workloadsJson);
@@ -68,23 +79,37 @@ export async function judgeWorkloads(plan: DeployPlan, { cluster, snapshot, remo
   };
 }
 
-/** Every run takes the lock of a control plane. If a drained node has left since, only that lock shows that the run did not end. */
+/**
+ * Every run takes the lock of a control plane. If a drained node has left since,
+ * only that lock shows that the run did not end.
+ */
 function showsCrash(host: Snapshot['hosts'][HostId] | undefined): boolean {
   const lock = host?.state === 'known' ? host.value.lock : undefined;
   return lock?.isHeld === true || lock?.isExpired === true;
 }
 
 /** A restart of a kubelet may be what repairs the cluster, so it goes on without an answer. */
-async function readWorkloads(host: Host, isNeeded: boolean, { signal, onProgress }: Context): Promise<WorkloadFacts | undefined> {
+async function readWorkloads(
+  host: Host,
+  isNeeded: boolean,
+  { signal, onProgress }: Context,
+): Promise<WorkloadFacts | undefined> {
   try {
     return parseWorkloads(await host.read(WORKLOADS_SCRIPT, { signal, timeoutMs: TIMEOUT_MS }));
   } catch (cause) {
     if (signal.aborted || !(cause instanceof Error)) throw cause;
     if (isNeeded) {
       const details = [cause.message, ...(cause instanceof AppError ? cause.details : [])];
-      throw new AppError('cluster-unreachable', 'the pods and volumes of the cluster could not be read; nothing was changed', { details, retry: 'safe', cause });
+      throw new AppError(
+        'cluster-unreachable',
+        'the pods and volumes of the cluster could not be read; nothing was changed',
+        { details, retry: 'safe', cause },
+      );
     }
-    onProgress(`the pods could not be read, so kubewright does not know whether the kubelets admit all of them again: ${cause.message}`);
+    onProgress(
+      'the pods could not be read, ' +
+        `so kubewright does not know whether the kubelets admit all of them again: ${cause.message}`,
+    );
     return undefined;
   }
 }
@@ -94,17 +119,22 @@ async function sayUnmetConditions({ steps }: DeployPlan, host: Host, { signal, o
   const gate = steps.flatMap(({ gates }) => gates).find((each) => each.gate === 'conditions-hold');
   if (gate === undefined) return;
   const answer = await host.read(conditionsScript(gate.conditions), { signal, timeoutMs: TIMEOUT_MS });
-  for (const line of unmetConditions(gate.conditions, answer)) onProgress(`the run waits for a condition of spec.rollout that does not hold now: ${line}`);
+  for (const line of unmetConditions(gate.conditions, answer))
+    onProgress(`the run waits for a condition of spec.rollout that does not hold now: ${line}`);
 }
 
 function withUnmanaged(plan: DeployPlan, verdicts: readonly NodeVerdict[]): DeployPlan {
-  const byNode = new Map(verdicts.flatMap(({ node, unmanaged }) => (unmanaged.length === 0 ? [] : [[node, unmanaged.map(idOf)] as const])));
+  const byNode = new Map(
+    verdicts.flatMap(({ node, unmanaged }) => (unmanaged.length === 0 ? [] : [[node, unmanaged.map(idOf)] as const])),
+  );
   const withPods = (planned: DeployStep['actions'][number]): DeployStep['actions'][number] => {
     const { action } = planned;
     const ends = action.kind === 'node-drained' ? byNode.get(action.node) : undefined;
     return action.kind === 'node-drained' && ends !== undefined ? { ...planned, action: { ...action, ends } } : planned;
   };
-  return byNode.size === 0 ? plan : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
+  return byNode.size === 0
+    ? plan
+    : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
 }
 
 /** A run gets here only if the user has allowed these losses, so they do not stop it. */
@@ -112,11 +142,17 @@ function withExpectedLosses(plan: DeployPlan, verdicts: readonly NodeVerdict[]):
   const ended = (node: string): readonly string[] =>
     verdicts
       .filter((verdict) => verdict.node === node)
-      .flatMap(({ concerns }) => concerns.flatMap(({ effect, object }) => (effect === 'ended' ? [object.replace(/^pod /, '')] : [])));
+      .flatMap(({ concerns }) =>
+        concerns.flatMap(({ effect, object }) => (effect === 'ended' ? [object.replace(/^pod /, '')] : [])),
+      );
   const withPods = (planned: DeployStep['actions'][number]): DeployStep['actions'][number] => {
     const { action } = planned;
     const expected = action.kind === 'pods-kept' ? ended(action.node) : [];
-    return action.kind === 'pods-kept' && expected.length > 0 ? { ...planned, action: { ...action, expected } } : planned;
+    return action.kind === 'pods-kept' && expected.length > 0
+      ? { ...planned, action: { ...action, expected } }
+      : planned;
   };
-  return verdicts.length === 0 ? plan : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
+  return verdicts.length === 0
+    ? plan
+    : { ...plan, steps: plan.steps.map((step) => ({ ...step, actions: step.actions.map(withPods) })) };
 }

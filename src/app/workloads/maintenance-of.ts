@@ -1,20 +1,17 @@
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
-import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { NodeMaintenance } from '../../facts/workloads/judge-maintenance.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
-import { isFields, readYaml } from '../../planners/documents/read-yaml.ts';
+import { isFields, readYaml, type Fields } from '../../planners/documents/read-yaml.ts';
 import { kubeletConfiguration } from '../../planners/documents/kubeadm-shared.ts';
 import { NO_FEATURES } from '../../model/features.ts';
-import type { Fields } from '../../planners/documents/read-yaml.ts';
 import { mergePatch } from '../../planners/settings/merge-patch.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import type { HostId } from '../../plan/plan.ts';
 
 export interface PlanBackground {
   readonly cluster: Cluster;
@@ -27,11 +24,17 @@ export interface PlanBackground {
 
 const RESTARTS_KUBELET = /\bkubelet\b(?!-)/;
 
-/** What a plan does to the pods of each node of the cluster. It follows from the actions, so no planner can forget to say it. */
+/**
+ * What a plan does to the pods of each node of the cluster.
+ * It follows from the actions, so no planner can forget to say it.
+ */
 export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBackground): readonly NodeMaintenance[] {
   const { nodes, removals, hasCrashed } = background;
-  const found = new Map<string, NodeMaintenance>(removals.map((removal) => [removal.node, { node: removal.node, leaves: leavingOf(removal) }]));
-  const isContinued = hasCrashed || removals.some(({ node }) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== undefined);
+  const found = new Map<string, NodeMaintenance>(
+    removals.map((removal) => [removal.node, { node: removal.node, leaves: leavingOf(removal) }]),
+  );
+  const isContinued =
+    hasCrashed || removals.some(({ node }) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== undefined);
   const drained = new Set<string>();
   const note = (node: string, change: (now: NodeMaintenance) => Partial<NodeMaintenance>): void => {
     const now = found.get(node) ?? { node };
@@ -43,14 +46,27 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
       const how = action.kind === 'node-drained' ? 'evicts' : 'releases';
       drained.add(action.node);
       // The drains of a batch wait for the same steps.
-      note(action.node, ({ drain, leaves }) => ({ drain: drain ?? { how, together: JSON.stringify(step.needs), canWait: leaves === undefined || isContinued } }));
+      note(action.node, ({ drain, leaves }) => ({
+        drain: drain ?? { how, together: JSON.stringify(step.needs), canWait: leaves === undefined || isContinued },
+      }));
     }
-    if (!('hostId' in step.on) || !Object.hasOwn(nodes, step.on.hostId) || !RESTARTS_KUBELET.test(kindOf(action).details().restarts ?? '')) return;
+    if (
+      !('hostId' in step.on) ||
+      !Object.hasOwn(nodes, step.on.hostId) ||
+      !RESTARTS_KUBELET.test(kindOf(action).details().restarts ?? '')
+    )
+      return;
     const node = step.on.hostId;
     note(node, ({ restart }) => {
       const config = newConfig(step, texts, background.cluster);
       if (restart !== undefined && config === undefined) return {};
-      return { restart: { config, was: config && configOn(background.hosts[node]), isDrained: drained.has(node) || nodes[node]?.annotations[DRAINED_ANNOTATION] === 'true' } };
+      return {
+        restart: {
+          config,
+          was: config && configOn(background.hosts[node]),
+          isDrained: drained.has(node) || nodes[node]?.annotations[DRAINED_ANNOTATION] === 'true',
+        },
+      };
     });
   };
   for (const step of steps) for (const { action } of step.actions) read(step, action);
@@ -59,7 +75,10 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
 
 /** Local volumes are bound to the name of a node, and lie on its machine. They need both. */
 function leavingOf({ node, hostId, successor, consent }: Removal): NonNullable<NodeMaintenance['leaves']> {
-  return { forGood: successor !== node, keepsDisks: successor === node && hostId === toHostId(node) && consent === 'rejoin' };
+  return {
+    forGood: successor !== node,
+    keepsDisks: successor === node && hostId === toHostId(node) && consent === 'rejoin',
+  };
 }
 
 function configOn(host: Snapshot['hosts'][HostId] | undefined): Fields | undefined {
@@ -69,10 +88,19 @@ function configOn(host: Snapshot['hosts'][HostId] | undefined): Fields | undefin
 }
 
 /** The configuration that a step gives to its kubelet. In an upgrade, kubeadm writes that of the cluster file. */
-function newConfig({ actions, on }: DeployStep, texts: DeployPlan['texts'], { wide, nodes }: Cluster): Fields | undefined {
-  const [written] = actions.flatMap(({ action }) => (action.kind === 'kubelet-settings' ? [readYaml(texts[action.content.text] ?? '')] : []));
+function newConfig(
+  { actions, on }: DeployStep,
+  texts: DeployPlan['texts'],
+  { wide, nodes }: Cluster,
+): Fields | undefined {
+  const [written] = actions.flatMap(({ action }) =>
+    action.kind === 'kubelet-settings' ? [readYaml(texts[action.content.text] ?? '')] : [],
+  );
   if (isFields(written)) return written;
   if (!actions.some(({ action }) => action.kind === 'kubelet-version')) return undefined;
   const node = nodes.find(({ name }) => 'hostId' in on && toHostId(name) === on.hostId);
-  return node && mergePatch(kubeletConfiguration(wide, NO_FEATURES) as unknown as Fields, node.kubeletConfig.openFor(node.name));
+  return (
+    node &&
+    mergePatch(kubeletConfiguration(wide, NO_FEATURES) as unknown as Fields, node.kubeletConfig.openFor(node.name))
+  );
 }

@@ -8,7 +8,13 @@ export function workloadsJson({ node, operation, moves, concerns }: Verdict): No
   return {
     node,
     operation,
-    moves: moves.map((pod) => ({ pod: idOf(pod), owner: `${pod.controller?.kind ?? ''}/${pod.controller?.name ?? ''}` })),
-    concerns: concerns.map(({ needs, ...concern }) => ({ ...concern, ...(needs !== undefined && { allow: `${needs}=${node}` }) })),
+    moves: moves.map((pod) => ({
+      pod: idOf(pod),
+      owner: `${pod.controller?.kind ?? ''}/${pod.controller?.name ?? ''}`,
+    })),
+    concerns: concerns.map(({ needs, ...concern }) => ({
+      ...concern,
+      ...(needs !== undefined && { allow: `${needs}=${node}` }),
+    })),
   };
 }

@@ -13,8 +13,13 @@ const path = await ensureEntry(
     make: async (dir) => {
       appendFileSync(log, `made by ${process.pid}\n`);
       writeFileSync(join(dir, 'content'), 'half');
-      // Continues after this process has ended, like a compiler, and fills the directory until it is gone, or for 100,000 files.
-      if (mode === 'orphan') spawn('sh', ['-c', 'i=0; while [ "$i" -lt 100000 ] && true > "$1/f$i"; do i=$((i+1)); done', 'sh', dir], { detached: true, stdio: 'ignore' });
+      // Continues after this process has ended, like a compiler, and fills the directory until it
+      // is gone, or for 100,000 files.
+      if (mode === 'orphan')
+        spawn('sh', ['-c', 'i=0; while [ "$i" -lt 100000 ] && true > "$1/f$i"; do i=$((i+1)); done', 'sh', dir], {
+          detached: true,
+          stdio: 'ignore',
+        });
       process.stdout.write('making\n');
       if (mode !== 'finish') await new Promise(() => setInterval(() => undefined, 1000));
       writeFileSync(join(dir, 'content'), 'whole');

@@ -1,6 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Readable } from 'node:stream';
 
@@ -13,7 +12,9 @@ export interface Published {
   readonly manifest?: { readonly type: string; readonly digest: string };
 }
 
-/** `cut` ends the connection in the middle of the file, `reset` before the answer. `whole` ignores the requested range. */
+/**
+ * `cut` ends the connection in the middle of the file, `reset` before the answer. `whole` ignores the requested range.
+ */
 export type Fault = 429 | 503 | 'reset' | 'cut' | 'whole';
 
 export interface PublisherOptions {
@@ -21,7 +22,10 @@ export interface PublisherOptions {
   readonly find: (path: string) => Published | undefined;
   /** The fault of a request. `earlier` counts the requests for this path that passed the check of the token. */
   readonly faultOf: (path: string, earlier: number) => Fault | undefined;
-  /** The real tokens of Docker Hub last 300 s. These last for a number of requests, so that tests need not wait. Default: 3. */
+  /**
+   * The real tokens of Docker Hub last 300 s. These last for a number of requests, so that tests need not wait.
+   * Default: 3.
+   */
   readonly requestsAToken?: number;
   /** Called when the server starts to send a file. */
   readonly onServed: (served: Served) => void;
@@ -45,8 +49,8 @@ const WITH_TOKEN = /^\/(ghcr\.io|docker\.io)\/v2\/(.+)\/(?:manifests|blobs)\/[^/
 const IN_STORAGE = /^\/github\.com\/|\/blobs\/sha256:/;
 
 /**
- * A server with the paths of a mirror and the behaviour of the publishers. Docker Hub and ghcr.io need a token for each repository, and tokens expire. Large
- * files are on a second server, which rejects requests with a token, as S3 does.
+ * A server with the paths of a mirror and the behaviour of the publishers. Docker Hub and ghcr.io need a token for each
+ * repository, and tokens expire. Large files are on a second server, which rejects requests with a token, as S3 does.
  */
 export async function startPublisher(options: PublisherOptions): Promise<Publisher> {
   const faults = new Map<Fault | 'expired', number>();
@@ -61,22 +65,37 @@ export async function startPublisher(options: PublisherOptions): Promise<Publish
     const { pathname, searchParams } = urlOf(request);
     if (pathname === '/token') {
       const token = randomUUID();
-      tokens.set(`Bearer ${token}`, { scopes: searchParams.getAll('scope').map((scope) => `${searchParams.get('service')} ${scope}`), uses: 0 });
+      tokens.set(`Bearer ${token}`, {
+        scopes: searchParams.getAll('scope').map((scope) => `${searchParams.get('service')} ${scope}`),
+        uses: 0,
+      });
       return void response.end(JSON.stringify({ token }));
     }
     const [, service, repository] = WITH_TOKEN.exec(pathname) ?? [];
     const scope = `repository:${repository}:pull`;
     const token = tokens.get(request.headers.authorization ?? '');
-    if (service !== undefined && (token?.scopes.includes(`${service} ${scope}`) !== true || ++token.uses > (options.requestsAToken ?? 3))) {
+    if (
+      service !== undefined &&
+      (token?.scopes.includes(`${service} ${scope}`) !== true || ++token.uses > (options.requestsAToken ?? 3))
+    ) {
       if (token !== undefined) note('expired');
       return void response
-        .writeHead(401, { 'www-authenticate': `Bearer realm="${front.url}/token",service="${service}",scope="${scope}"${token === undefined ? '' : ',error="invalid_token"'}` })
+        .writeHead(401, {
+          'www-authenticate':
+            `Bearer realm="${front.url}/token",service="${service}",scope="${scope}"` +
+            (token === undefined ? '' : ',error="invalid_token"'),
+        })
         .end('{}');
     }
-    if (IN_STORAGE.test(pathname) && options.find(pathname) !== undefined) response.writeHead(307, { location: `${storage.url}${pathname}` }).end();
+    if (IN_STORAGE.test(pathname) && options.find(pathname) !== undefined)
+      response.writeHead(307, { location: `${storage.url}${pathname}` }).end();
     else send(request, response);
   });
-  return { url: front.url, faults, close: async () => void (await Promise.all([front.server, storage.server].map(stop))) };
+  return {
+    url: front.url,
+    faults,
+    close: async () => void (await Promise.all([front.server, storage.server].map(stop))),
+  };
 }
 
 function sender({ find, faultOf, onServed }: PublisherOptions, note: (fault: Fault) => void): RequestListener {
@@ -90,15 +109,22 @@ function sender({ find, faultOf, onServed }: PublisherOptions, note: (fault: Fau
     const fault = faultOf(path, earlier);
     if (fault !== undefined) note(fault);
     if (fault === 'reset') return void request.socket.resetAndDestroy();
-    if (typeof fault === 'number') return void response.writeHead(fault, fault === 429 ? { 'retry-after': '1' } : {}).end('try again later');
+    if (typeof fault === 'number')
+      return void response.writeHead(fault, fault === 429 ? { 'retry-after': '1' } : {}).end('try again later');
     const firstByte = fault === 'whole' ? 0 : Number(/^bytes=(\d+)-$/.exec(request.headers.range ?? '')?.[1] ?? 0);
-    if (firstByte > 0 && firstByte >= file.sizeBytes) return void response.writeHead(416, { 'content-range': `bytes */${file.sizeBytes}` }).end();
+    if (firstByte > 0 && firstByte >= file.sizeBytes)
+      return void response.writeHead(416, { 'content-range': `bytes */${file.sizeBytes}` }).end();
     onServed({ path, from: request.socket.remoteAddress ?? '', firstByte });
     sendFrom(file, firstByte, fault === 'cut', response);
   };
 }
 
-function sendFrom({ sizeBytes, read, manifest }: Published, firstByte: number, isCut: boolean, response: ServerResponse): void {
+function sendFrom(
+  { sizeBytes, read, manifest }: Published,
+  firstByte: number,
+  isCut: boolean,
+  response: ServerResponse,
+): void {
   response.writeHead(firstByte > 0 ? 206 : 200, {
     'content-length': sizeBytes - firstByte,
     'content-type': manifest?.type ?? 'application/octet-stream',
@@ -114,7 +140,10 @@ function sendFrom({ sizeBytes, read, manifest }: Published, firstByte: number, i
 
 const urlOf = ({ url = '' }: IncomingMessage): URL => new URL(url, 'http://publisher');
 
-async function listen(address: string, listener: RequestListener): Promise<{ readonly server: Server; readonly url: string }> {
+async function listen(
+  address: string,
+  listener: RequestListener,
+): Promise<{ readonly server: Server; readonly url: string }> {
   const server = createServer(listener);
   await new Promise<void>((resolve) => server.listen(0, address, resolve));
   return { server, url: `http://${address}:${(server.address() as AddressInfo).port}` };

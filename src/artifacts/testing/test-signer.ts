@@ -33,7 +33,9 @@ export async function testSigner(): Promise<TestSigner> {
   return {
     root: {
       mediaType: 'application/vnd.dev.sigstore.trustedroot+json;version=0.1',
-      certificateAuthorities: [{ subject: undefined, uri: '', certChain: { certificates }, validFor: FOR_EVER, operator: 'test' }],
+      certificateAuthorities: [
+        { subject: undefined, uri: '', certChain: { certificates }, validFor: FOR_EVER, operator: 'test' },
+      ],
       ctlogs: [logInstance(certificateLog.publicKey)],
       tlogs: [logInstance(log.publicKey)],
       timestampAuthorities: [],
@@ -51,7 +53,9 @@ export async function testSigner(): Promise<TestSigner> {
         data: { hash: { algorithm: 'sha256', value: sha256(content) } },
         signature: { content: signature, publicKey: { content: Buffer.from(pem).toString(BASE64) } },
       };
-      const entries = (await log.log({ kind: 'hashedrekord', apiVersion: '0.0.1', spec })) as Readonly<Record<string, LogEntry>>;
+      const entries = (await log.log({ kind: 'hashedrekord', apiVersion: '0.0.1', spec })) as Readonly<
+        Record<string, LogEntry>
+      >;
       const receipts = Object.values(entries).map(receiptOf);
       return { content, signature, certificate: Buffer.from(pem).toString(BASE64), receipt: receipts[0] as LogReceipt };
     },
@@ -61,7 +65,10 @@ export async function testSigner(): Promise<TestSigner> {
 type LogEntry = LogReceipt['Payload'] & { readonly verification: { readonly signedEntryTimestamp: string } };
 
 function receiptOf({ body, integratedTime, logIndex, logID, verification }: LogEntry): LogReceipt {
-  return { SignedEntryTimestamp: verification.signedEntryTimestamp, Payload: { body, integratedTime, logIndex, logID } };
+  return {
+    SignedEntryTimestamp: verification.signedEntryTimestamp,
+    Payload: { body, integratedTime, logIndex, logID },
+  };
 }
 
 function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer<ArrayBuffer> {

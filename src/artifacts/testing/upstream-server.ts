@@ -1,7 +1,6 @@
 import { Readable } from 'node:stream';
 import type { UpstreamSites } from '../upstream/sites.ts';
-import type { Fault, Published, Publisher } from './publisher.ts';
-import { digestOf, startPublisher } from './publisher.ts';
+import { digestOf, startPublisher, type Fault, type Published, type Publisher } from './publisher.ts';
 
 /** A publisher on loopback whose files are in memory. */
 export interface UpstreamServer extends Publisher {
@@ -40,6 +39,11 @@ export async function startUpstream(): Promise<UpstreamServer> {
     onServed: ({ path, firstByte }) => void (served.push(path), firstBytes.push(firstByte)),
   });
   const { url } = publisher;
-  const sites: UpstreamSites = { kubernetes: `${url}/dl.k8s.io`, github: `${url}/github.com`, registry: (host) => `${url}/${host}`, keys: `${url}/keys` };
+  const sites: UpstreamSites = {
+    kubernetes: `${url}/dl.k8s.io`,
+    github: `${url}/github.com`,
+    registry: (host) => `${url}/${host}`,
+    keys: `${url}/keys`,
+  };
   return { ...publisher, sites, files, types, served, firstBytes, firstFaults };
 }

@@ -2,10 +2,14 @@ import { AppError } from '../../errors/app-error.ts';
 import type { UpstreamSites } from './sites.ts';
 
 /**
- * Gets an answer from the publisher itself, even if the files come from a mirror. Otherwise, a mirror would vouch for itself. Throws `artifact-failed` if only
- * the mirror answers.
+ * Gets an answer from the publisher itself, even if the files come from a mirror.
+ * Otherwise, a mirror would vouch for itself. Throws `artifact-failed` if only the mirror answers.
  */
-export async function askPublisher<T>(name: string, { mirrorOf, ...sites }: UpstreamSites, ask: (publisher: UpstreamSites) => Promise<T>): Promise<T> {
+export async function askPublisher<T>(
+  name: string,
+  { mirrorOf, ...sites }: UpstreamSites,
+  ask: (publisher: UpstreamSites) => Promise<T>,
+): Promise<T> {
   if (mirrorOf === undefined) return ask(sites);
   try {
     return await ask(mirrorOf);
@@ -21,9 +25,16 @@ export function isFailure(cause: unknown): cause is AppError {
 }
 
 export function onlyMirror(name: string, cause: AppError): AppError {
-  return new AppError('artifact-failed', `kubewright cannot verify ${name} from the mirror: its digest is unknown, it has no valid signature, and its publisher does not answer`, {
-    details: [cause.message],
-    hint: `get its sha256 from the publisher, write "SHA256  ${name}" into a file, and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS`,
-    cause,
-  });
+  return new AppError(
+    'artifact-failed',
+    `kubewright cannot verify ${name} from the mirror: ` +
+      'its digest is unknown, it has no valid signature, and its publisher does not answer',
+    {
+      details: [cause.message],
+      hint:
+        `get its sha256 from the publisher, write "SHA256  ${name}" into a file, ` +
+        'and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS',
+      cause,
+    },
+  );
 }

@@ -1,16 +1,13 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import type { RequestListener, Server } from 'node:http';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { sha256 } from '../../util/sha256.ts';
 import type { Fault } from '../testing/publisher.ts';
-import type { UpstreamServer } from '../testing/upstream-server.ts';
-import { startUpstream } from '../testing/upstream-server.ts';
-import type { DownloadOptions } from './download.ts';
-import { download, fetchText } from './download.ts';
+import { startUpstream, type UpstreamServer } from '../testing/upstream-server.ts';
+import { download, fetchText, type DownloadOptions } from './download.ts';
 import { errorFailure } from './http/failures.ts';
 import { RegistryClient } from './registry-client.ts';
 
@@ -27,7 +24,11 @@ beforeEach(async () => {
   upstream.files.set(PATH, BYTES);
   path = join(await mkdtemp(join(tmpdir(), 'download-')), 'file');
   pausesMs = [];
-  options = { signal: new AbortController().signal, env: {}, clock: { now: () => 0, delay: async (ms) => void pausesMs.push(ms) } };
+  options = {
+    signal: new AbortController().signal,
+    env: {},
+    clock: { now: () => 0, delay: async (ms) => void pausesMs.push(ms) },
+  };
 });
 afterEach(async () => {
   for (const server of servers.splice(0)) server.close().closeAllConnections();
@@ -35,7 +36,8 @@ afterEach(async () => {
   await rm(join(path, '..'), { recursive: true });
 });
 
-const fetchFile = (more: Partial<DownloadOptions> = {}): Promise<void> => download(`${upstream.url}${PATH}`, { path, sha256: sha256(BYTES) }, { ...options, ...more });
+const fetchFile = (more: Partial<DownloadOptions> = {}): Promise<void> =>
+  download(`${upstream.url}${PATH}`, { path, sha256: sha256(BYTES) }, { ...options, ...more });
 
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener);
@@ -70,7 +72,11 @@ describe('a download', () => {
     upstream.firstFaults.push('cut');
     const told: unknown[] = [];
     await fetchFile({ onBytes: (...sizes) => told.push(sizes), onRetry: (words) => told.push(words) });
-    expect(told).toEqual([[2048, 4096], `${upstream.url}${PATH} could not be downloaded: the connection was reset; next attempt in 0.25 s`, [4096, 4096]]);
+    expect(told).toEqual([
+      [2048, 4096],
+      `${upstream.url}${PATH} could not be downloaded: the connection was reset; next attempt in 0.25 s`,
+      [4096, 4096],
+    ]);
   });
 
   it('gives up after a minute without new bytes, and names the server to which it was redirected', async () => {
@@ -97,26 +103,35 @@ describe('a download', () => {
   it('does not ask again for a missing file, or if the server wants a pause of hours', async () => {
     await expect(fetchText(`${upstream.url}/none`, options)).rejects.toThrow('status 404');
     const limited = await serve((_request, response) => response.writeHead(429, { 'retry-after': '21600' }).end());
-    await expect(fetchText(`http://${limited}/`, options)).rejects.toMatchObject({ details: ['the server asks for a pause of 21600 s'] });
+    await expect(fetchText(`http://${limited}/`, options)).rejects.toMatchObject({
+      details: ['the server asks for a pause of 21600 s'],
+    });
     expect(pausesMs).toEqual([]);
   });
 
   it('ends within a second if the server was never reached, and says why', async () => {
     const closed = await startUpstream();
     await closed.close();
-    await expect(fetchText(closed.url, options)).rejects.toThrow('could not be downloaded: connect ECONNREFUSED 127.0.0.1');
+    await expect(fetchText(closed.url, options)).rejects.toThrow(
+      'could not be downloaded: connect ECONNREFUSED 127.0.0.1',
+    );
     expect(pausesMs).toEqual([250, 500]);
   });
 
   it('names the error of each address of a name', () => {
     const inner = ['ETIMEDOUT', 'ENETUNREACH'].map((code) => Object.assign(new Error(`connect ${code}`), { code }));
-    expect(errorFailure(new AggregateError(inner, ''))).toMatchObject({ kind: 'unreachable', words: 'could not be downloaded: connect ETIMEDOUT, connect ENETUNREACH' });
+    expect(errorFailure(new AggregateError(inner, ''))).toMatchObject({
+      kind: 'unreachable',
+      words: 'could not be downloaded: connect ETIMEDOUT, connect ENETUNREACH',
+    });
   });
 
   it('stops during a pause when it is interrupted', async () => {
     upstream.firstFaults.push(429);
     const stop = new AbortController();
-    await expect(fetchFile({ signal: stop.signal, clock: undefined, onRetry: () => stop.abort() })).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(
+      fetchFile({ signal: stop.signal, clock: undefined, onRetry: () => stop.abort() }),
+    ).rejects.toMatchObject({ code: 'interrupted' });
   });
 
   it('ends a circle of redirects', async () => {
@@ -136,8 +151,15 @@ describe('a registry', () => {
 
   it('is not confused with the login page of a hotspot', async () => {
     const page = await serve((_request, response) => response.end('<html>'));
-    const registry = new RegistryClient('docker.io/some/image:v1', { ...upstream.sites, registry: () => `http://${page}` }, options);
-    await expect(registry.tagged('v1')).rejects.toMatchObject({ code: 'artifact-failed', message: expect.stringContaining('did not answer with JSON') as string });
+    const registry = new RegistryClient(
+      'docker.io/some/image:v1',
+      { ...upstream.sites, registry: () => `http://${page}` },
+      options,
+    );
+    await expect(registry.tagged('v1')).rejects.toMatchObject({
+      code: 'artifact-failed',
+      message: expect.stringContaining('did not answer with JSON') as string,
+    });
   });
 });
 
@@ -145,7 +167,9 @@ describe('a registry', () => {
 describe('a proxy', () => {
   it('gets the requests for http', async () => {
     const proxy = await serve(({ url }, response) => response.end(url));
-    expect((await fetchText('http://mirror.test/file', { ...options, env: { http_proxy: proxy } })).text).toBe('http://mirror.test/file');
+    expect((await fetchText('http://mirror.test/file', { ...options, env: { http_proxy: proxy } })).text).toBe(
+      'http://mirror.test/file',
+    );
   });
 
   it('is asked for a tunnel for https, and its refusal is reported without the password', async () => {
@@ -155,7 +179,9 @@ describe('a proxy', () => {
       asked.push(url, headers['proxy-authorization']);
       socket.end('HTTP/1.1 407 Login\r\ncontent-length: 0\r\n\r\n');
     });
-    await expect(fetchText('https://publisher.test/file', { ...options, env: { HTTPS_PROXY: `http://me:secret@${proxy}` } })).rejects.toMatchObject({
+    await expect(
+      fetchText('https://publisher.test/file', { ...options, env: { HTTPS_PROXY: `http://me:secret@${proxy}` } }),
+    ).rejects.toMatchObject({
       message: 'https://publisher.test/file answered with status 407',
       details: [`the request went to publisher.test through the proxy ${proxy}`],
     });

@@ -4,8 +4,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { AppError } from '../../errors/app-error.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { fileSha256 } from '../content-digest.ts';
-import type { FetchOptions } from './http/transfer.ts';
-import { transfer } from './http/transfer.ts';
+import { transfer, type FetchOptions } from './http/transfer.ts';
 
 export interface DownloadOptions extends FetchOptions {
   /** Receives the size of the file so far, and its full size if the server has sent that. */
@@ -22,7 +21,9 @@ export interface TextAnswer {
 const MAX_TEXT_BYTES = 4 * 1024 * 1024;
 
 /** The hint for a server that sends other bytes than the publisher's. */
-export const WRONG_BYTES = 'run the command again. If it fails in the same way, the server or a proxy changes files: use another mirror or another --source';
+export const WRONG_BYTES =
+  'run the command again. ' +
+  'If it fails in the same way, the server or a proxy changes files: use another mirror or another --source';
 
 /** Downloads a small text. Throws `artifact-failed` with the URL. */
 export function fetchText(url: string, options: FetchOptions): Promise<TextAnswer> {
@@ -31,7 +32,11 @@ export function fetchText(url: string, options: FetchOptions): Promise<TextAnswe
     for await (const chunk of answer.setEncoding('utf8') as AsyncIterable<string>) {
       onData();
       text += chunk;
-      if (text.length > MAX_TEXT_BYTES) throw new AppError('artifact-failed', `${url} answered with more than ${MAX_TEXT_BYTES} bytes instead of a few lines`);
+      if (text.length > MAX_TEXT_BYTES)
+        throw new AppError(
+          'artifact-failed',
+          `${url} answered with more than ${MAX_TEXT_BYTES} bytes instead of a few lines`,
+        );
     }
     return { text, status: answer.statusCode ?? 0, headers: answer.headers };
   };
@@ -39,10 +44,14 @@ export function fetchText(url: string, options: FetchOptions): Promise<TextAnswe
 }
 
 /**
- * Downloads a file and checks its sha256. If `path` has a part of it from an earlier run, downloads only the rest. If the digest is wrong, it deletes the file
- * and throws `artifact-failed` with both digests.
+ * Downloads a file and checks its sha256. If `path` has a part of it from an earlier run, downloads only the rest.
+ * If the digest is wrong, it deletes the file and throws `artifact-failed` with both digests.
  */
-export async function download(url: string, { path, sha256 }: { readonly path: string; readonly sha256: string }, options: DownloadOptions): Promise<void> {
+export async function download(
+  url: string,
+  { path, sha256 }: { readonly path: string; readonly sha256: string },
+  options: DownloadOptions,
+): Promise<void> {
   const isContinued = ((await stat(path).catch(allowMissing))?.size ?? 0) > 0;
   if (isContinued && (await fileSha256(path, options.signal)) === sha256) return;
   await downloadUnchecked(url, path, options);
@@ -51,10 +60,17 @@ export async function download(url: string, { path, sha256 }: { readonly path: s
   await rm(path, { force: true });
   // The old part may have been damaged, for example by a power cut.
   if (isContinued) return download(url, { path, sha256 }, options);
-  throw new AppError('artifact-failed', `${url} has sha256 ${found} instead of ${sha256}; kubewright deleted the file`, { hint: WRONG_BYTES, retry: 'safe' });
+  throw new AppError(
+    'artifact-failed',
+    `${url} has sha256 ${found} instead of ${sha256}; kubewright deleted the file`,
+    { hint: WRONG_BYTES, retry: 'safe' },
+  );
 }
 
-/** Downloads the bytes that the file at `path` lacks. The caller must verify the file. Throws `artifact-failed`, and leaves the received bytes. */
+/**
+ * Downloads the bytes that the file at `path` lacks. The caller must verify the file.
+ * Throws `artifact-failed`, and leaves the received bytes.
+ */
 export async function downloadUnchecked(url: string, path: string, options: DownloadOptions): Promise<void> {
   const file = openSync(path, 'a');
   const storedBytes = (): number => fstatSync(file).size;
@@ -81,8 +97,14 @@ export async function downloadUnchecked(url: string, path: string, options: Down
   }
 }
 
-/** Where in the file an answer starts, and the size of the file. An answer with status 416 has no bytes, because the range starts behind the end. */
-function extentOf({ statusCode, headers }: IncomingMessage): { readonly firstByte: number | undefined; readonly totalBytes: number | undefined } {
+/**
+ * Where in the file an answer starts, and the size of the file.
+ * An answer with status 416 has no bytes, because the range starts behind the end.
+ */
+function extentOf({ statusCode, headers }: IncomingMessage): {
+  readonly firstByte: number | undefined;
+  readonly totalBytes: number | undefined;
+} {
   const numberOf = (text: string | undefined): number | undefined => (text === undefined ? undefined : Number(text));
   if (statusCode === 200) return { firstByte: 0, totalBytes: numberOf(headers['content-length']) };
   const [, first, total] = /^bytes (?:(\d+)-\d+|\*)\/(?:(\d+)|\*)$/.exec(headers['content-range'] ?? '') ?? [];

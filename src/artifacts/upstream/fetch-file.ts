@@ -2,15 +2,18 @@ import { readFile, rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { AppError } from '../../errors/app-error.ts';
 import { askPublisher, isFailure } from './ask-publisher.ts';
-import type { DownloadOptions, TextAnswer } from './download.ts';
-import { WRONG_BYTES, download, downloadUnchecked, fetchText } from './download.ts';
-import type { PublishedFile } from './published-file.ts';
-import { digestIn } from './published-file.ts';
+import {
+  WRONG_BYTES,
+  download,
+  downloadUnchecked,
+  fetchText,
+  type DownloadOptions,
+  type TextAnswer,
+} from './download.ts';
+import { digestIn, type PublishedFile } from './published-file.ts';
 import type { Signature, Signer } from './signature.ts';
-import type { UpstreamSites } from './sites.ts';
-import { addressAt } from './sites.ts';
-import type { Trust } from './trust.ts';
-import { judge } from './trust.ts';
+import { addressAt, type UpstreamSites } from './sites.ts';
+import { judge, type Trust } from './trust.ts';
 
 export interface Fetching {
   readonly sites: UpstreamSites;
@@ -38,8 +41,11 @@ export async function fetchFile(file: PublishedFile, path: string, fetching: Fet
   const known = trust.digests.get(urlWithoutScheme(file)) ?? file.sha256;
   if (known !== undefined) return download(url, { path, sha256: known }, asking);
   const signed = file.signedBy && (await signatureOf(file, fetching));
-  if (file.signedBy !== undefined && signed !== undefined) return fetchSigned({ ...signed, file, signer: file.signedBy }, path, fetching);
-  const sha256 = await askPublisher(urlWithoutScheme(file), sites, (publisher) => digestFrom(addressAt(publisher, file.sumsUrl), file, asking));
+  if (file.signedBy !== undefined && signed !== undefined)
+    return fetchSigned({ ...signed, file, signer: file.signedBy }, path, fetching);
+  const sha256 = await askPublisher(urlWithoutScheme(file), sites, (publisher) =>
+    digestFrom(addressAt(publisher, file.sumsUrl), file, asking),
+  );
   if (file.signedBy !== undefined) fetching.onUnproven(urlWithoutScheme(file));
   return download(url, { path, sha256 }, asking);
 }
@@ -48,7 +54,11 @@ async function digestFrom(sumsUrl: string, { url }: PublishedFile, asking: Downl
   const { text } = await fetchText(sumsUrl, asking);
   const sha256 = digestIn(text, basename(url));
   if (sha256 !== undefined) return sha256;
-  throw new AppError('artifact-failed', `${sumsUrl} has no sha256 of ${basename(url)}, so kubewright cannot verify the file`, { retry: 'safe' });
+  throw new AppError(
+    'artifact-failed',
+    `${sumsUrl} has no sha256 of ${basename(url)}, so kubewright cannot verify the file`,
+    { retry: 'safe' },
+  );
 }
 
 type FileSignature = Pick<Signature, 'signature' | 'certificate'>;
@@ -58,7 +68,11 @@ interface SignedFile extends FileSignature {
   readonly signer: Signer;
 }
 
-async function fetchSigned({ file, signer, signature, certificate }: SignedFile, path: string, { sites, trust, asking }: Fetching): Promise<void> {
+async function fetchSigned(
+  { file, signer, signature, certificate }: SignedFile,
+  path: string,
+  { sites, trust, asking }: Fetching,
+): Promise<void> {
   const url = addressAt(sites, file.url);
   await downloadUnchecked(url, path, asking);
   const content = await readFile(path);
@@ -67,19 +81,28 @@ async function fetchSigned({ file, signer, signature, certificate }: SignedFile,
   if (fault === undefined) return;
   await rm(path, { force: true });
   // Kubernetes has published a wrong signature before (kubernetes issue 135858).
-  const hint = `${WRONG_BYTES}. If the publisher's signature is wrong, write "SHA256  ${urlWithoutScheme(file)}" into a file, and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS`;
-  throw new AppError('artifact-failed', `${url} ${fault}; kubewright deleted the file`, { details: problem === undefined ? [] : [problem], hint, retry: 'safe' });
+  const hint =
+    `${WRONG_BYTES}. If the publisher's signature is wrong, ` +
+    `write "SHA256  ${urlWithoutScheme(file)}" into a file, and name that file in KUBEWRIGHT_UPSTREAM_DIGESTS`;
+  throw new AppError('artifact-failed', `${url} ${fault}; kubewright deleted the file`, {
+    details: problem === undefined ? [] : [problem],
+    hint,
+    retry: 'safe',
+  });
 }
 
 /**
- * Signatures need no trusted source. If a mirror lacks them, they come from the publisher. Undefined only if the publisher itself has none: Kubernetes signs its
- * files in a separate step after it has published them.
+ * Signatures need no trusted source. If a mirror lacks them, they come from the publisher. Undefined only if the
+ * publisher itself has none: Kubernetes signs its files in a separate step after it has published them.
  */
 async function signatureOf(file: PublishedFile, { sites, asking }: Fetching): Promise<FileSignature | undefined> {
   const signatureAt = async (at: UpstreamSites): Promise<FileSignature | undefined> => {
-    const nextTo = (ending: string): Promise<TextAnswer> => fetchText(`${addressAt(at, file.url)}${ending}`, { ...asking, expect: [NOT_FOUND] });
+    const nextTo = (ending: string): Promise<TextAnswer> =>
+      fetchText(`${addressAt(at, file.url)}${ending}`, { ...asking, expect: [NOT_FOUND] });
     const [signature, certificate] = [await nextTo('.sig'), await nextTo('.cert')];
-    return signature.status === NOT_FOUND || certificate.status === NOT_FOUND ? undefined : { signature: signature.text, certificate: certificate.text };
+    return signature.status === NOT_FOUND || certificate.status === NOT_FOUND
+      ? undefined
+      : { signature: signature.text, certificate: certificate.text };
   };
   if (sites.mirrorOf === undefined) return signatureAt(sites);
   const mirrored = await signatureAt(sites).catch((cause: unknown) => {
@@ -89,8 +112,8 @@ async function signatureOf(file: PublishedFile, { sites, asking }: Fetching): Pr
 }
 
 /**
- * Checks the version, because a signature does not contain it. Otherwise, a server could send an old program with known vulnerabilities and its valid
- * signature. Programs of Kubernetes contain their version as text.
+ * Checks the version, because a signature does not contain it. Otherwise, a server could send an old program with known
+ * vulnerabilities and its valid signature. Programs of Kubernetes contain their version as text.
  */
 function otherVersion(content: Buffer, version: string): string | undefined {
   // Test versions such as v1.36.0-rc.1 begin with the same text, and have the same signer.

@@ -2,8 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { release } from '../../catalogue/catalogue.ts';
-import type { KnownVersion } from '../../catalogue/catalogue.ts';
+import { release, type KnownVersion } from '../../catalogue/catalogue.ts';
 import { publishedDigest } from '../../catalogue/published-digests.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { hostArchitecture } from '../architecture.ts';
@@ -13,14 +12,15 @@ import { makerGraph, releaseFrom } from '../maker.ts';
 import type { ArtifactEvent } from '../artifact-event.ts';
 import { digestsOf, publish } from '../testing/published-release.ts';
 import { signImage } from '../testing/sign-image.ts';
-import type { TestSigner } from '../testing/test-signer.ts';
-import { testSigner } from '../testing/test-signer.ts';
-import type { UpstreamServer } from '../testing/upstream-server.ts';
-import { startUpstream } from '../testing/upstream-server.ts';
+import { testSigner, type TestSigner } from '../testing/test-signer.ts';
+import { startUpstream, type UpstreamServer } from '../testing/upstream-server.ts';
 import { trustHere } from './trust.ts';
 
 const ARCHITECTURE = hostArchitecture();
-const RELEASER = { identity: 'krel-staging@k8s-releng-prod.iam.gserviceaccount.com', issuer: 'https://accounts.google.com' };
+const RELEASER = {
+  identity: 'krel-staging@k8s-releng-prod.iam.gserviceaccount.com',
+  issuer: 'https://accounts.google.com',
+};
 const PROMOTER = { ...RELEASER, identity: 'krel-trust@k8s-releng-prod.iam.gserviceaccount.com' };
 /** Its programs have no digest in the catalogue. */
 const NEWER: KnownVersion = '1.37.2';
@@ -52,11 +52,15 @@ function obtain(version: KnownVersion, name: ArtifactName, { isMirrored = true, 
   const sites = isMirrored ? { ...mirror.sites, mirrorOf: publisher.sites } : mirror.sites;
   const trust = { digests, shippedRoot: async () => signer.root, currentRoot: async () => undefined };
   const graph = makerGraph('upstream', releaseFrom('upstream', release(version)), { root, sites, trust });
-  return ensureGraph(graph, [name], { signal: new AbortController().signal, onProgress: (event) => events.push(event) });
+  return ensureGraph(graph, [name], {
+    signal: new AbortController().signal,
+    onProgress: (event) => events.push(event),
+  });
 }
 
 const failure = (message: string) => ({ code: 'artifact-failed', message: expect.stringContaining(message) as string });
-const pathEnding = ({ files }: UpstreamServer, end: string): string => [...files.keys()].find((path) => path.endsWith(end)) ?? '';
+const pathEnding = ({ files }: UpstreamServer, end: string): string =>
+  [...files.keys()].find((path) => path.endsWith(end)) ?? '';
 
 describe('a program whose digest the catalogue knows', () => {
   it.each<readonly [ArtifactName, string, Parameters<typeof publishedDigest>]>([
@@ -68,12 +72,17 @@ describe('a program whose digest the catalogue knows', () => {
     ['crictl', `/crictl-v1.36.0-linux-${ARCHITECTURE}.tar.gz`, ['crictl', '1.36.0', ARCHITECTURE]],
     ['cni-bridge', `/cni-plugins-linux-${ARCHITECTURE}-v1.9.1.tgz`, ['cni-plugins', '1.9.1', ARCHITECTURE]],
     ['etcdctl', `/etcd-v3.6.8-linux-${ARCHITECTURE}.tar.gz`, ['etcd', '3.6.8', ARCHITECTURE]],
-  ])('%s is not taken from a server whose bytes and digests agree on something else', async (name, path, [...known]) => {
-    publish(releaseFrom('upstream', release('1.36.3')), mirror);
-    const bytes = mirror.files.get(pathEnding(mirror, path)) ?? '';
-    for (const isMirrored of [true, false])
-      await expect(obtain('1.36.3', name, { isMirrored })).rejects.toMatchObject(failure(`${path} has sha256 ${sha256(bytes)} instead of ${publishedDigest(...known)}`));
-  });
+  ])(
+    '%s is not taken from a server whose bytes and digests agree on something else',
+    async (name, path, [...known]) => {
+      publish(releaseFrom('upstream', release('1.36.3')), mirror);
+      const bytes = mirror.files.get(pathEnding(mirror, path)) ?? '';
+      for (const isMirrored of [true, false])
+        await expect(obtain('1.36.3', name, { isMirrored })).rejects.toMatchObject(
+          failure(`${path} has sha256 ${sha256(bytes)} instead of ${publishedDigest(...known)}`),
+        );
+    },
+  );
 });
 
 describe('a program that is newer than the catalogue', () => {
@@ -93,11 +102,31 @@ describe('a program that is newer than the catalogue', () => {
 
   it.each<readonly [what: string, prepare: () => Promise<void>, said: string]>([
     ['has the signature of somebody else', () => put(program, PROMOTER), `is not signed by ${RELEASER.identity}`],
-    ['was changed after it was signed', async () => (await put(program), void mirror.files.set(path, Buffer.from(`evil v${NEWER}`))), 'is not signed by'],
-    ['is an old one with its own good signature', () => put(Buffer.from('kubeadm v1.20.0')), `is signed, but has another version than ${NEWER}`],
-    ['is signed, and a test version of it', () => put(Buffer.from(`kubeadm v${NEWER}-rc.0\0`)), `is signed, but has another version than ${NEWER}`],
-    ['is signed, and its version only begins so', () => put(Buffer.from(`kubeadm v${NEWER}0\0`)), `is signed, but has another version than ${NEWER}`],
-    ['has no signature', async () => void mirror.files.set(path, program), 'kubewright cannot verify dl.k8s.io/release/'],
+    [
+      'was changed after it was signed',
+      async () => (await put(program), void mirror.files.set(path, Buffer.from(`evil v${NEWER}`))),
+      'is not signed by',
+    ],
+    [
+      'is an old one with its own good signature',
+      () => put(Buffer.from('kubeadm v1.20.0')),
+      `is signed, but has another version than ${NEWER}`,
+    ],
+    [
+      'is signed, and a test version of it',
+      () => put(Buffer.from(`kubeadm v${NEWER}-rc.0\0`)),
+      `is signed, but has another version than ${NEWER}`,
+    ],
+    [
+      'is signed, and its version only begins so',
+      () => put(Buffer.from(`kubeadm v${NEWER}0\0`)),
+      `is signed, but has another version than ${NEWER}`,
+    ],
+    [
+      'has no signature',
+      async () => void mirror.files.set(path, program),
+      'kubewright cannot verify dl.k8s.io/release/',
+    ],
     [
       'has no signature, and only the mirror lists its digest',
       async () => void mirror.files.set(path, program).set(`${path}.sha256`, Buffer.from(sha256(program))),
@@ -108,16 +137,23 @@ describe('a program that is newer than the catalogue', () => {
     await expect(obtain(NEWER, 'kubeadm')).rejects.toMatchObject(failure(said));
   });
 
-  it.each([true, false])('is taken with the digest of its publisher if that has no signature, and is named (mirror: %s)', async (isMirrored) => {
-    mirror.files.set(path, program);
-    (isMirrored ? publisher : mirror).files.set(`${path}.sha256`, Buffer.from(sha256(program)));
-    expect((await obtain(NEWER, 'kubeadm', { isMirrored })).get('kubeadm')?.sha256).toBe(sha256(program));
-    expect(events.filter(({ phase }) => phase === 'unproven').map(({ detail }) => detail?.split(' ')[0])).toEqual([path.slice(1)]);
-  });
+  it.each([true, false])(
+    'is taken with the digest of its publisher if that has no signature, and is named (mirror: %s)',
+    async (isMirrored) => {
+      mirror.files.set(path, program);
+      (isMirrored ? publisher : mirror).files.set(`${path}.sha256`, Buffer.from(sha256(program)));
+      expect((await obtain(NEWER, 'kubeadm', { isMirrored })).get('kubeadm')?.sha256).toBe(sha256(program));
+      expect(events.filter(({ phase }) => phase === 'unproven').map(({ detail }) => detail?.split(' ')[0])).toEqual([
+        path.slice(1),
+      ]);
+    },
+  );
 
   it('needs no signature if the user names its digest', async () => {
     mirror.files.set(path, program);
-    expect((await obtain(NEWER, 'kubeadm', { digests: digestsOf(mirror) })).get('kubeadm')?.sha256).toBe(sha256(program));
+    expect((await obtain(NEWER, 'kubeadm', { digests: digestsOf(mirror) })).get('kubeadm')?.sha256).toBe(
+      sha256(program),
+    );
   });
 });
 
@@ -129,7 +165,9 @@ describe('a program that nobody signs', () => {
     expect((await obtain(NEWER, 'etcdctl', { isMirrored: false })).size).toBe(1);
     mirror.files.set(pathEnding(mirror, 'v3.7.0/SHA256SUMS'), Buffer.from(`${sha256('x')}  other.tar.gz\n`));
     await rm(join(root, 'entries'), { recursive: true });
-    await expect(obtain(NEWER, 'etcdctl', { isMirrored: false })).rejects.toMatchObject(failure('cannot verify the file'));
+    await expect(obtain(NEWER, 'etcdctl', { isMirrored: false })).rejects.toMatchObject(
+      failure('cannot verify the file'),
+    );
   });
 
   it('is taken from a mirror only with the digest that its publisher has', async () => {
@@ -148,7 +186,8 @@ describe('a program that nobody signs', () => {
 describe('images', () => {
   const known = releaseFrom('upstream', release('1.36.3'));
   beforeEach(() => publish(known, mirror));
-  const sign = (by = PROMOTER): Promise<void> => signImage(Object.values(known.images), mirror, (payload) => signer.sign(payload, by));
+  const sign = (by = PROMOTER): Promise<void> =>
+    signImage(Object.values(known.images), mirror, (payload) => signer.sign(payload, by));
 
   it('pass from a mirror if their publisher has the same digests', async () => {
     publish(known, publisher);
@@ -156,25 +195,34 @@ describe('images', () => {
     const tag = pathEnding(publisher, '/kube-apiserver/manifests/v1.36.3');
     publisher.files.set(tag, Buffer.from('{}'));
     await rm(join(root, 'entries'), { recursive: true });
-    await expect(obtain('1.36.3', 'images-control-plane')).rejects.toMatchObject(failure(`instead of sha256:${sha256('{}')}`));
+    await expect(obtain('1.36.3', 'images-control-plane')).rejects.toMatchObject(
+      failure(`instead of sha256:${sha256('{}')}`),
+    );
   });
 
   it('pass from a mirror out of reach of the publisher if the project signed them', async () => {
-    await expect(obtain('1.36.3', 'images-control-plane')).rejects.toMatchObject(failure('kubewright cannot verify registry.k8s.io/'));
+    await expect(obtain('1.36.3', 'images-control-plane')).rejects.toMatchObject(
+      failure('kubewright cannot verify registry.k8s.io/'),
+    );
     await sign(RELEASER);
-    await expect(obtain('1.36.3', 'images-control-plane')).rejects.toMatchObject(failure('kubewright cannot verify registry.k8s.io/'));
+    await expect(obtain('1.36.3', 'images-control-plane')).rejects.toMatchObject(
+      failure('kubewright cannot verify registry.k8s.io/'),
+    );
     await sign();
     expect((await obtain('1.36.3', 'images-control-plane')).size).toBe(1);
   });
 
   it('that nobody signs pass from such a mirror only with a digest of the user', async () => {
     await sign();
-    await expect(obtain('1.36.3', 'images-node')).rejects.toMatchObject(failure('kubewright cannot verify ghcr.io/flannel-io/'));
+    await expect(obtain('1.36.3', 'images-node')).rejects.toMatchObject(
+      failure('kubewright cannot verify ghcr.io/flannel-io/'),
+    );
     expect((await obtain('1.36.3', 'images-node', { digests: digestsOf(mirror) })).size).toBe(1);
   });
 
   it('without a signature pass from their publisher, and are named', async () => {
-    const named = (): readonly string[] => events.flatMap(({ phase, detail = '' }) => (phase === 'unproven' ? [detail.split(' ')[0] ?? ''] : []));
+    const named = (): readonly string[] =>
+      events.flatMap(({ phase, detail = '' }) => (phase === 'unproven' ? [detail.split(' ')[0] ?? ''] : []));
     await obtain('1.36.3', 'images-control-plane', { isMirrored: false });
     expect(named()).toContain('registry.k8s.io/kube-apiserver:v1.36.3');
     await sign();
@@ -190,7 +238,9 @@ describe('the list of digests that the user names', () => {
   };
 
   it('is as sha256sum prints it', async () => {
-    const text = `${sha256('a')}  dl.k8s.io/a\n${sha256('b')} *./github.com/b\n\n${sha256('c')}  registry.k8s.io/pause:3.10.2\n`;
+    const text =
+      `${sha256('a')}  dl.k8s.io/a\n${sha256('b')} *./github.com/b\n\n` +
+      `${sha256('c')}  registry.k8s.io/pause:3.10.2\n`;
     expect([...(await list(text))]).toEqual([
       ['dl.k8s.io/a', sha256('a')],
       ['github.com/b', sha256('b')],
@@ -199,7 +249,12 @@ describe('the list of digests that the user names', () => {
   });
 
   it('is refused whole for a line that is none, and if it cannot be read', async () => {
-    await expect(list(`${sha256('a')}  a\nsha512 b\n`)).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining('sums:2 is not') as string });
-    expect(() => trustHere(mirror.sites, root, { KUBEWRIGHT_UPSTREAM_DIGESTS: join(root, 'none') })).toThrow(expect.objectContaining({ code: 'usage' }));
+    await expect(list(`${sha256('a')}  a\nsha512 b\n`)).rejects.toMatchObject({
+      code: 'usage',
+      message: expect.stringContaining('sums:2 is not') as string,
+    });
+    expect(() => trustHere(mirror.sites, root, { KUBEWRIGHT_UPSTREAM_DIGESTS: join(root, 'none') })).toThrow(
+      expect.objectContaining({ code: 'usage' }),
+    );
   });
 });

@@ -1,10 +1,8 @@
 import type { Release } from '../../catalogue/release.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { urlWithoutScheme } from './fetch-file.ts';
-import type { PublishedFile } from './published-file.ts';
-import { publishedFiles } from './published-file.ts';
-import type { UpstreamSites } from './sites.ts';
-import { addressAt, publicSites } from './sites.ts';
+import { publishedFiles, type PublishedFile } from './published-file.ts';
+import { addressAt, publicSites, type UpstreamSites } from './sites.ts';
 
 /** Where a program is published: the URL of a file and, if that is an archive, the path in it. */
 export interface PublishedProgram {
@@ -27,5 +25,9 @@ export function publishedPrograms(
     return file.isArchive ? { url, member, ...(archiveSha256 !== undefined && { archiveSha256 }) } : { url };
   };
   const files = publishedFiles(release, architecture, publicSites);
-  return new Map(files.flatMap((file) => Object.entries(file.programs).map(([name, member]) => [name, placeOf(file, member)] as const)));
+  return new Map(
+    files.flatMap((file) =>
+      Object.entries(file.programs).map(([name, member]) => [name, placeOf(file, member)] as const),
+    ),
+  );
 }

@@ -2,11 +2,9 @@ import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { ImageRecord } from '../artifact.ts';
-import type { Image } from '../oci-image.ts';
-import { imageArchive } from '../oci-image.ts';
+import { imageArchive, type Image } from '../oci-image.ts';
 import { bytesContent, fileContent } from '../tar.ts';
-import type { RemoteBlob } from './registry-client.ts';
-import { RegistryClient, hexOf, tagOf } from './registry-client.ts';
+import { RegistryClient, hexOf, tagOf, type RemoteBlob } from './registry-client.ts';
 import type { Fetching } from './fetch-file.ts';
 import { toldByPublisher, vouchForImage } from './vouch-for-image.ts';
 
@@ -20,25 +18,42 @@ export interface ImagePull extends Fetching {
   readonly onImage: (name: string, bytes: number, totalBytes: number) => void;
 }
 
-/** Writes an archive of images as their publishers have them, and returns their records. Downloads shared parts once. */
-export async function pullImages({ names, architecture, output, parts, onImage, ...fetching }: ImagePull): Promise<readonly ImageRecord[]> {
+/**
+ * Writes an archive of images as their publishers have them, and returns their records. Downloads shared parts once.
+ */
+export async function pullImages({
+  names,
+  architecture,
+  output,
+  parts,
+  onImage,
+  ...fetching
+}: ImagePull): Promise<readonly ImageRecord[]> {
   const { sites, asking, onUnproven } = fetching;
   const fetched = new Map<string, string>();
   const images: Image[] = [];
   // Asks for all images at the same time. If the publishers are unreachable, this waits only once.
-  const told = new Map(await Promise.all(names.map(async (name) => [name, await toldByPublisher(name, fetching)] as const)));
+  const told = new Map(
+    await Promise.all(names.map(async (name) => [name, await toldByPublisher(name, fetching)] as const)),
+  );
   for (const name of names) {
     const registry = new RegistryClient(name, sites, asking);
     const tagged = await registry.tagged(tagOf(name));
-    if (!(await vouchForImage({ name, digest: tagged.digest, registry, told: told.get(name) }, fetching))) onUnproven(name);
+    if (!(await vouchForImage({ name, digest: tagged.digest, registry, told: told.get(name) }, fetching)))
+      onUnproven(name);
     const { text, digest, mediaType, blobs } = await registry.image(tagged, architecture);
     const missing = blobs.filter((blob) => !fetched.has(blob.digest));
     for (const [index, blob] of missing.entries()) {
       const path = join(parts, hexOf(blob.digest));
-      await registry.blob(blob, path, (bytes) => onImage(name, sizeOf(missing.slice(0, index)) + bytes, sizeOf(missing)));
+      await registry.blob(blob, path, (bytes) =>
+        onImage(name, sizeOf(missing.slice(0, index)) + bytes, sizeOf(missing)),
+      );
       fetched.set(blob.digest, path);
     }
-    const contents = blobs.map(async (blob) => ({ digest: blob.digest, content: await fileContent(fetched.get(blob.digest) ?? '') }));
+    const contents = blobs.map(async (blob) => ({
+      digest: blob.digest,
+      content: await fileContent(fetched.get(blob.digest) ?? ''),
+    }));
     const manifest = { digest, content: bytesContent(Buffer.from(text)) };
     images.push({ name, manifest, mediaType, blobs: [manifest, ...(await Promise.all(contents))] });
   }

@@ -1,7 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import { sha256 } from '../../util/sha256.ts';
-import type { DownloadOptions } from './download.ts';
-import { download, fetchText } from './download.ts';
+import { download, fetchText, type DownloadOptions } from './download.ts';
 import type { FetchOptions } from './http/transfer.ts';
 import type { UpstreamSites } from './sites.ts';
 
@@ -25,20 +24,26 @@ export interface RemoteImage extends RemoteManifest {
 }
 
 const LISTS = ['application/vnd.oci.image.index.v1+json', 'application/vnd.docker.distribution.manifest.list.v2+json'];
-const MANIFESTS = ['application/vnd.oci.image.manifest.v1+json', 'application/vnd.docker.distribution.manifest.v2+json'];
+const MANIFESTS = [
+  'application/vnd.oci.image.manifest.v1+json',
+  'application/vnd.docker.distribution.manifest.v2+json',
+];
 const NOT_FOUND = 404;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
 interface Manifest {
   readonly mediaType?: string;
-  readonly manifests?: readonly (RemoteBlob & { readonly platform?: { readonly os?: string; readonly architecture?: string } })[];
+  readonly manifests?: readonly (RemoteBlob & {
+    readonly platform?: { readonly os?: string; readonly architecture?: string };
+  })[];
   readonly config?: RemoteBlob;
   readonly layers?: readonly RemoteBlob[];
 }
 
 /**
- * Pulls from one repository with the registry's HTTP API (OCI distribution specification 1.1). Some registries require a token even for public images, and give
- * one to anybody. Docker Hub's tokens last 5 minutes, so any request may need a new one.
+ * Pulls from one repository with the registry's HTTP API (OCI distribution specification 1.1). Some registries require
+ * a token even for public images, and give one to anybody.
+ * Docker Hub's tokens last 5 minutes, so any request may need a new one.
  */
 export class RegistryClient {
   readonly #base: string;
@@ -60,7 +65,9 @@ export class RegistryClient {
   async tagged(tag: string): Promise<RemoteManifest> {
     const found = await this.find(tag);
     if (found !== undefined) return found;
-    throw new AppError('artifact-failed', `${this.#base} has no ${tag}`, { hint: 'select another source with --source' });
+    throw new AppError('artifact-failed', `${this.#base} has no ${tag}`, {
+      hint: 'select another source with --source',
+    });
   }
 
   /** The image for Linux on this architecture. Compares the image and all its parts with their digests. */
@@ -69,7 +76,11 @@ export class RegistryClient {
     const { manifests = [] } = JSON.parse(first.text) as Manifest;
     const own = manifests.find(({ platform }) => platform?.os === 'linux' && platform.architecture === architecture);
     const found = own && (await this.find(own.digest, own.digest));
-    if (found === undefined) throw new AppError('artifact-failed', `${this.#base} has no image in ${first.digest} for linux on ${architecture}`);
+    if (found === undefined)
+      throw new AppError(
+        'artifact-failed',
+        `${this.#base} has no image in ${first.digest} for linux on ${architecture}`,
+      );
     return imageOf(found, this.#base);
   }
 
@@ -89,36 +100,60 @@ export class RegistryClient {
   async find(reference: string, wanted?: string): Promise<RemoteManifest | undefined> {
     const url = `${this.#base}/manifests/${reference}`;
     const accept = { accept: [...LISTS, ...MANIFESTS].join(', ') };
-    const { text, status, headers } = await fetchText(url, { ...this.#options(), headers: accept, expect: [NOT_FOUND] });
+    const { text, status, headers } = await fetchText(url, {
+      ...this.#options(),
+      headers: accept,
+      expect: [NOT_FOUND],
+    });
     if (status === NOT_FOUND) return undefined;
     const digest = `sha256:${sha256(text)}`;
     // A tag contains no digest to compare with, but the registry sends one in a header.
     const told = wanted ?? String(headers['docker-content-digest'] ?? digest);
-    if (told !== digest) throw new AppError('artifact-failed', `${url} has the digest ${digest} instead of ${told}; kubewright deleted it`, { retry: 'safe' });
+    if (told !== digest)
+      throw new AppError(
+        'artifact-failed',
+        `${url} has the digest ${digest} instead of ${told}; kubewright deleted it`,
+        { retry: 'safe' },
+      );
     const mediaType = jsonFrom<Manifest>(url, text).mediaType ?? (headers['content-type'] ?? '').split(';')[0] ?? '';
     return { text, digest, mediaType };
   }
 
-  /** `Bearer realm="https://...",service="...",scope="repository:...:pull"` (RFC 6750, and the distribution project's token page). */
+  /**
+   * `Bearer realm="https://...",service="...",scope="repository:...:pull"` (RFC 6750,
+   * and the distribution project's token page).
+   */
   async #authorize(challenge: string): Promise<void> {
     if (this.#login !== undefined && /^basic\b/i.test(challenge)) return void (this.#authorization = this.#login);
-    const fields = Object.fromEntries([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', value = '']) => [key, value]));
+    const fields = Object.fromEntries(
+      [...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', value = '']) => [key, value]),
+    );
     const realm = fields['realm'];
     if (realm === undefined || !/^https?:/.test(realm) || !URL.canParse(realm) || !/^bearer /i.test(challenge))
-      throw new AppError('artifact-failed', `${this.#base} needs a login (${challenge || 'of unknown type'}), which kubewright does not support here`);
+      throw new AppError(
+        'artifact-failed',
+        `${this.#base} needs a login (${challenge || 'of unknown type'}), which kubewright does not support here`,
+      );
     const url = new URL(realm);
     url.searchParams.set('scope', `repository:${this.#repository}:pull`);
     if (fields['service'] !== undefined) url.searchParams.set('service', fields['service']);
     // A password must not leave TLS.
     const isSafe = url.protocol === 'https:' || this.#base.startsWith('http:');
-    const { text } = await fetchText(url.href, this.#login !== undefined && isSafe ? { ...this.#asking, headers: { authorization: this.#login } } : this.#asking);
-    const { token, access_token: accessToken } = jsonFrom<{ readonly token?: string; readonly access_token?: string }>(realm, text);
+    const { text } = await fetchText(
+      url.href,
+      this.#login !== undefined && isSafe ? { ...this.#asking, headers: { authorization: this.#login } } : this.#asking,
+    );
+    const { token, access_token: accessToken } = jsonFrom<{ readonly token?: string; readonly access_token?: string }>(
+      realm,
+      text,
+    );
     const given = token ?? accessToken;
     this.#authorization = given && `Bearer ${given}`;
   }
 
   #options(): FetchOptions {
-    const headers = (): Readonly<Record<string, string>> => (this.#authorization === undefined ? {} : { authorization: this.#authorization });
+    const headers = (): Readonly<Record<string, string>> =>
+      this.#authorization === undefined ? {} : { authorization: this.#authorization };
     return { ...this.#asking, login: { headers, renew: (challenge) => this.#authorize(challenge) } };
   }
 }
@@ -128,7 +163,11 @@ function jsonFrom<T>(url: string, text: string): T {
   try {
     return { ...(JSON.parse(text) as T) };
   } catch (cause) {
-    throw new AppError('artifact-failed', `${url} did not answer with JSON`, { hint: 'check that no proxy or login page answers instead of the registry', retry: 'safe', cause });
+    throw new AppError('artifact-failed', `${url} did not answer with JSON`, {
+      hint: 'check that no proxy or login page answers instead of the registry',
+      retry: 'safe',
+      cause,
+    });
   }
 }
 
@@ -150,6 +189,9 @@ export function hexOf(digest: string): string {
 function imageOf(manifest: RemoteManifest, base: string): RemoteImage {
   const { config, layers } = JSON.parse(manifest.text) as Manifest;
   if (!MANIFESTS.includes(manifest.mediaType) || config === undefined || layers === undefined)
-    throw new AppError('artifact-failed', `${base} answered with a manifest of type ${JSON.stringify(manifest.mediaType)}, which is not an image`);
+    throw new AppError(
+      'artifact-failed',
+      `${base} answered with a manifest of type ${JSON.stringify(manifest.mediaType)}, which is not an image`,
+    );
   return { ...manifest, blobs: [config, ...layers] };
 }

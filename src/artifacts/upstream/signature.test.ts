@@ -1,8 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { TestSigner } from '../testing/test-signer.ts';
-import { testSigner } from '../testing/test-signer.ts';
-import type { Signature, Signer } from './signature.ts';
-import { signatureProblem } from './signature.ts';
+import { testSigner, type TestSigner } from '../testing/test-signer.ts';
+import { signatureProblem, type Signature, type Signer } from './signature.ts';
 import { shippedRoot } from './trust-root.ts';
 
 const RELEASE: Signer = { identity: 'release@example.com', issuer: 'https://accounts.example.com' };
@@ -22,15 +20,37 @@ describe('a signature', () => {
   it('is good with the receipt of the log and without one, its certificate plain or in base64', async () => {
     expect(signatureProblem(logged, RELEASE, signer.root)).toBeUndefined();
     expect(signatureProblem(bare, RELEASE, signer.root)).toBeUndefined();
-    expect(signatureProblem({ ...bare, certificate: Buffer.from(bare.certificate, 'base64').toString() }, RELEASE, signer.root)).toBeUndefined();
+    expect(
+      signatureProblem(
+        { ...bare, certificate: Buffer.from(bare.certificate, 'base64').toString() },
+        RELEASE,
+        signer.root,
+      ),
+    ).toBeUndefined();
   });
 
   it.each<readonly [what: string, change: () => Promise<Partial<Signature>> | Partial<Signature>, problem: string]>([
     ['of other content', () => ({ content: Buffer.from('another program') }), 'signature verification failed'],
-    ['by another account', () => signer.sign(CONTENT, { ...RELEASE, identity: 'someone@example.com' }), 'certificate identity error'],
-    ['by an account whose name only looks alike', () => signer.sign(CONTENT, { ...RELEASE, identity: 'release@exampleXcom' }), 'certificate identity error'],
-    ['by an account whose name has more to it', () => signer.sign(CONTENT, { ...RELEASE, identity: 'release@example.com.evil.org' }), 'certificate identity error'],
-    ['of another issuer', () => signer.sign(CONTENT, { ...RELEASE, issuer: 'https://evil.example.com' }), 'invalid certificate extension'],
+    [
+      'by another account',
+      () => signer.sign(CONTENT, { ...RELEASE, identity: 'someone@example.com' }),
+      'certificate identity error',
+    ],
+    [
+      'by an account whose name only looks alike',
+      () => signer.sign(CONTENT, { ...RELEASE, identity: 'release@exampleXcom' }),
+      'certificate identity error',
+    ],
+    [
+      'by an account whose name has more to it',
+      () => signer.sign(CONTENT, { ...RELEASE, identity: 'release@example.com.evil.org' }),
+      'certificate identity error',
+    ],
+    [
+      'of another issuer',
+      () => signer.sign(CONTENT, { ...RELEASE, issuer: 'https://evil.example.com' }),
+      'invalid certificate extension',
+    ],
     ['by another authority', async () => (await testSigner()).sign(CONTENT, RELEASE), 'certificate'],
     ['without a certificate', () => ({ certificate: '<html>' }), 'is not a certificate'],
     ['that is none', () => ({ signature: '' }), 'invalid'],

@@ -1,10 +1,12 @@
 import { bundleFromJSON } from '@sigstore/bundle';
-import type { SignedEntity } from '@sigstore/verify';
-import { Verifier, toSignedEntity, toTrustMaterial } from '@sigstore/verify';
+import { Verifier, toSignedEntity, toTrustMaterial, type SignedEntity } from '@sigstore/verify';
 import { sha256 } from '../../util/sha256.ts';
 import type { TrustRoot } from './trust-root.ts';
 
-/** A signer without a long-lived key. A certificate that is valid for a few minutes names the account and the issuer that confirmed it. */
+/**
+ * A signer without a long-lived key. A certificate that is valid for a few minutes names the account and the issuer
+ * that confirmed it.
+ */
 export interface Signer {
   readonly identity: string;
   readonly issuer: string;
@@ -24,7 +26,12 @@ export interface Signature {
 /** The annotation `dev.sigstore.cosign/bundle` of an image's signature. */
 export interface LogReceipt {
   readonly SignedEntryTimestamp: string;
-  readonly Payload: { readonly body: string; readonly integratedTime: number; readonly logIndex: number; readonly logID: string };
+  readonly Payload: {
+    readonly body: string;
+    readonly integratedTime: number;
+    readonly logIndex: number;
+    readonly logID: string;
+  };
 }
 
 const BUNDLE = 'application/vnd.dev.sigstore.bundle+json;version=0.1';
@@ -32,9 +39,10 @@ const BASE64 = 'base64';
 const SECOND_MS = 1000;
 
 /**
- * Returns why the content is not signed by this account, or undefined if it is. The certificate must come from Sigstore's CA and be in its certificate log.
- * With a receipt, the certificate must have been valid when the signature was logged. Without one, it is checked for the time when it was issued. Asking the
- * log would need one more site, which no mirror has. An attacker who can block that site could also skip the check.
+ * Returns why the content is not signed by this account, or undefined if it is. The certificate must come from
+ * Sigstore's CA and be in its certificate log. With a receipt, the certificate must have been valid when the signature
+ * was logged. Without one, it is checked for the time when it was issued. Asking the log would need one more site,
+ * which no mirror has. An attacker who can block that site could also skip the check.
  */
 export function signatureProblem(signed: Signature, signer: Signer, root: TrustRoot): string | undefined {
   try {
@@ -42,7 +50,10 @@ export function signatureProblem(signed: Signature, signer: Signer, root: TrustR
     const verifier = new Verifier(toTrustMaterial(root), { tlogThreshold: signed.receipt === undefined ? 0 : 1 });
     // The library treats the identity as a regular expression.
     const identity = `^${signer.identity.replaceAll('.', '\\.')}$`;
-    verifier.verify(signed.receipt === undefined ? judgedAtIssue(entity) : entity, { subjectAlternativeName: identity, extensions: { issuer: signer.issuer } });
+    verifier.verify(signed.receipt === undefined ? judgedAtIssue(entity) : entity, {
+      subjectAlternativeName: identity,
+      extensions: { issuer: signer.issuer },
+    });
     return undefined;
   } catch (cause) {
     // Data from a server may break any parser of the library, and each has its own errors.
@@ -54,13 +65,22 @@ export function signatureProblem(signed: Signature, signer: Signer, root: TrustR
 function bundleOf({ content, signature, certificate, receipt }: Signature): object {
   return {
     mediaType: BUNDLE,
-    messageSignature: { messageDigest: { algorithm: 'SHA2_256', digest: Buffer.from(sha256(content), 'hex').toString(BASE64) }, signature: signature.trim() },
-    verificationMaterial: { x509CertificateChain: { certificates: [{ rawBytes: derOf(certificate) }] }, tlogEntries: receipt === undefined ? [] : [entryOf(receipt)] },
+    messageSignature: {
+      messageDigest: { algorithm: 'SHA2_256', digest: Buffer.from(sha256(content), 'hex').toString(BASE64) },
+      signature: signature.trim(),
+    },
+    verificationMaterial: {
+      x509CertificateChain: { certificates: [{ rawBytes: derOf(certificate) }] },
+      tlogEntries: receipt === undefined ? [] : [entryOf(receipt)],
+    },
   };
 }
 
 function entryOf({ SignedEntryTimestamp, Payload }: LogReceipt): object {
-  const { kind, apiVersion } = JSON.parse(Buffer.from(Payload.body, BASE64).toString('utf8')) as { readonly kind: string; readonly apiVersion: string };
+  const { kind, apiVersion } = JSON.parse(Buffer.from(Payload.body, BASE64).toString('utf8')) as {
+    readonly kind: string;
+    readonly apiVersion: string;
+  };
   return {
     logIndex: String(Payload.logIndex),
     logId: { keyId: Buffer.from(Payload.logID, 'hex').toString(BASE64) },

@@ -15,7 +15,13 @@ export interface UpstreamSites {
 /** A mirror of the published files. Its first folders are named after upstream's hosts. */
 export function mirrorSites(base: string): UpstreamSites {
   const root = base.replace(/\/+$/, '');
-  return { kubernetes: `${root}/dl.k8s.io`, github: `${root}/github.com`, registry: (host) => `${root}/${host}`, keys: `${root}/${KEYS_HOST}`, mirrorOf: publicSites };
+  return {
+    kubernetes: `${root}/dl.k8s.io`,
+    github: `${root}/github.com`,
+    registry: (host) => `${root}/${host}`,
+    keys: `${root}/${KEYS_HOST}`,
+    mirrorOf: publicSites,
+  };
 }
 
 /** Docker's registry has another host name than its images. */
@@ -32,7 +38,8 @@ export const publicSites: UpstreamSites = {
 
 /** Translates a publisher's URL to the URL on these sites. */
 export function addressAt({ kubernetes, github, registry }: UpstreamSites, published: string): string {
-  if (published.startsWith(`https://${HELM_HOST}/`)) return `${registry(HELM_HOST)}${published.slice(`https://${HELM_HOST}`.length)}`;
+  if (published.startsWith(`https://${HELM_HOST}/`))
+    return `${registry(HELM_HOST)}${published.slice(`https://${HELM_HOST}`.length)}`;
   const [site, path] = published.startsWith(`${publicSites.kubernetes}/`)
     ? [kubernetes, published.slice(publicSites.kubernetes.length)]
     : [github, published.slice(publicSites.github.length)];

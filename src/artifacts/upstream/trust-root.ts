@@ -32,12 +32,25 @@ export function shippedRoot(): TrustRoot {
   return TrustedRoot.fromJSON(JSON.parse(decoded(seed().targets[KEYS])));
 }
 
-/** The current keys, for signatures that are newer than the shipped ones. `site` may be a mirror, because its answers are signed. */
-export async function currentRoot(directory: string, site: string = PUBLISHED_AT, root: string = decoded(seed()['root.json'])): Promise<TrustRoot | undefined> {
+/**
+ * The current keys, for signatures that are newer than the shipped ones.
+ * `site` may be a mirror, because its answers are signed.
+ */
+export async function currentRoot(
+  directory: string,
+  site: string = PUBLISHED_AT,
+  root: string = decoded(seed()['root.json']),
+): Promise<TrustRoot | undefined> {
   await mkdir(directory, { recursive: true });
   const rootPath = join(directory, 'first-root.json');
   await writeFile(rootPath, root);
-  return getTrustedRoot({ mirrorURL: site, rootPath, cachePath: directory, timeout: PATIENCE_MS, retry: { retries: 0 } }).catch((cause: unknown) => {
+  return getTrustedRoot({
+    mirrorURL: site,
+    rootPath,
+    cachePath: directory,
+    timeout: PATIENCE_MS,
+    retry: { retries: 0 },
+  }).catch((cause: unknown) => {
     if (cause instanceof TUFError) return undefined;
     throw cause;
   });

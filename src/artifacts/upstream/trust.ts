@@ -20,7 +20,11 @@ const DIGESTS = 'KUBEWRIGHT_UPSTREAM_DIGESTS';
 const LINE = /^([0-9a-f]{64}) [ *](?:\.\/)?(\S+)$/;
 
 /** The trust settings of this workstation. Throws `usage` if the list of digests cannot be read. */
-export function trustHere(sites: UpstreamSites, root: string = cacheRoot(), env: NodeJS.ProcessEnv = process.env): Trust {
+export function trustHere(
+  sites: UpstreamSites,
+  root: string = cacheRoot(),
+  env: NodeJS.ProcessEnv = process.env,
+): Trust {
   let current: Promise<TrustRoot | undefined> | undefined;
   const keys = () => import('./trust-root.ts');
   return {
@@ -35,7 +39,9 @@ function digestsHere(env: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
   const path = env[DIGESTS] ?? '';
   if (path === '') return new Map();
   const lines = textOf(path).split('\n');
-  return new Map(lines.flatMap((line, index) => (line.trim() === '' ? [] : [digestOf(line.trimEnd(), `${path}:${index + 1}`)])));
+  return new Map(
+    lines.flatMap((line, index) => (line.trim() === '' ? [] : [digestOf(line.trimEnd(), `${path}:${index + 1}`)])),
+  );
 }
 
 function textOf(path: string): string {
@@ -55,8 +61,8 @@ function digestOf(line: string, place: string): readonly [address: string, sha25
 }
 
 /**
- * Returns why the content is not signed by this account, or undefined if it is. Tries the shipped keys first, so that valid signatures need no network. Loads
- * the library only here, because most commands download nothing.
+ * Returns why the content is not signed by this account, or undefined if it is. Tries the shipped keys first, so that
+ * valid signatures need no network. Loads the library only here, because most commands download nothing.
  */
 export async function judge(signed: Signature, signer: Signer, trust: Trust): Promise<string | undefined> {
   const { signatureProblem } = await import('./signature.ts');

@@ -7,16 +7,12 @@ import { megabytes } from '../../util/megabytes.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
-import type { ArtifactName, ImageArchiveName, ImageRecord } from '../artifact.ts';
-import { isBinaryName } from '../artifact.ts';
+import { isBinaryName, type ArtifactName, type ImageArchiveName, type ImageRecord } from '../artifact.ts';
 import type { BuildUnit, UnitMaking } from '../build-unit.ts';
 import { archiveNames, imageNamesIn } from '../image-definitions.ts';
-import type { Fetching } from './fetch-file.ts';
-import { fetchFile } from './fetch-file.ts';
-import type { PublishedFile } from './published-file.ts';
-import { publishedFiles, publishedHelm } from './published-file.ts';
-import type { ImagePull } from './pull-images.ts';
-import { pullImages } from './pull-images.ts';
+import { fetchFile, type Fetching } from './fetch-file.ts';
+import { publishedFiles, publishedHelm, type PublishedFile } from './published-file.ts';
+import { pullImages, type ImagePull } from './pull-images.ts';
 import { publicSites } from './sites.ts';
 import { withDownloads } from './unfinished-downloads.ts';
 
@@ -45,8 +41,15 @@ export function fileUnit(file: PublishedFile, from: UpstreamPlace): BuildUnit {
     outputs,
     inputs: [],
     tools: [],
-    recipe: (name) => ({ source: 'upstream', url: file.url, member: isBinaryName(name) ? file.programs[name] : undefined }),
-    make: (making) => withDownloads(from.root, `${group}-${making.architecture}`, (directory) => makePrograms(file, join(directory, sha256(file.url)), from, making)),
+    recipe: (name) => ({
+      source: 'upstream',
+      url: file.url,
+      member: isBinaryName(name) ? file.programs[name] : undefined,
+    }),
+    make: (making) =>
+      withDownloads(from.root, `${group}-${making.architecture}`, (directory) =>
+        makePrograms(file, join(directory, sha256(file.url)), from, making),
+      ),
   };
 }
 
@@ -55,7 +58,11 @@ function fetchingFor({ sites, trust, clock }: UpstreamPlace, { signal, onProgres
     sites,
     trust,
     asking: { signal, clock, onRetry: (words) => onProgress('waiting', words) },
-    onUnproven: (name) => onProgress('unproven', `${name} has no known digest and no valid signature. Only TLS to its publisher protects it`),
+    onUnproven: (name) =>
+      onProgress(
+        'unproven',
+        `${name} has no known digest and no valid signature. Only TLS to its publisher protects it`,
+      ),
   };
 }
 
@@ -66,7 +73,8 @@ function progressWords(what: string, bytes: number, totalBytes: number | undefin
 async function makePrograms(file: PublishedFile, path: string, from: UpstreamPlace, making: UnitMaking): Promise<void> {
   const { outputs, scratch, signal, onProgress } = making;
   const fetching = fetchingFor(from, making);
-  const onBytes = (bytes: number, totalBytes: number | undefined): void => onProgress('downloading', progressWords(file.url, bytes, totalBytes));
+  const onBytes = (bytes: number, totalBytes: number | undefined): void =>
+    onProgress('downloading', progressWords(file.url, bytes, totalBytes));
   onProgress('downloading', file.url);
   await fetchFile(file, path, { ...fetching, asking: { ...fetching.asking, onBytes } });
   const unpacked = join(scratch, 'unpacked');
@@ -96,7 +104,11 @@ function imagesUnit(name: ImageArchiveName, release: Release, from: UpstreamPlac
         const { architecture, outputs, onProgress } = making;
         const onImage: ImagePull['onImage'] = (...progress) => onProgress('downloading', progressWords(...progress));
         const records = new Map<ArtifactName, readonly ImageRecord[]>();
-        for (const [archive, output] of outputs) records.set(archive, await pullImages({ ...fetchingFor(from, making), names: images, architecture, output, parts, onImage }));
+        for (const [archive, output] of outputs)
+          records.set(
+            archive,
+            await pullImages({ ...fetchingFor(from, making), names: images, architecture, output, parts, onImage }),
+          );
         return records;
       }),
   };

@@ -7,17 +7,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { release } from '../../catalogue/catalogue.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { hostArchitecture } from '../architecture.ts';
-import type { ArtifactName } from '../artifact.ts';
-import { clusterArtifacts } from '../artifact.ts';
+import { clusterArtifacts, type ArtifactName } from '../artifact.ts';
 import { ensureGraph } from '../ensure-artifacts.ts';
 import { makerGraph, releaseFrom } from '../maker.ts';
 import { digestsOf, publish } from '../testing/published-release.ts';
-import type { UpstreamServer } from '../testing/upstream-server.ts';
-import { startUpstream } from '../testing/upstream-server.ts';
+import { startUpstream, type UpstreamServer } from '../testing/upstream-server.ts';
 import { recipeOf } from '../build-graph.ts';
 import { upstreamProblem } from './reachability.ts';
-import type { Trust } from './trust.ts';
-import { trustHere } from './trust.ts';
+import { trustHere, type Trust } from './trust.ts';
 import { mirrorHere, mirrorSites, publicSites, sitesHere } from './sites.ts';
 import { unfinishedDownloads } from './unfinished-downloads.ts';
 
@@ -39,7 +36,13 @@ afterEach(async () => {
   await rm(root, { recursive: true });
 });
 
-const graph = () => makerGraph('upstream', known, { root: join(root, 'cache'), sites: upstream.sites, trust, clock: { now: () => 0, delay: async () => undefined } });
+const graph = () =>
+  makerGraph('upstream', known, {
+    root: join(root, 'cache'),
+    sites: upstream.sites,
+    trust,
+    clock: { now: () => 0, delay: async () => undefined },
+  });
 const obtain = (...names: readonly ArtifactName[]) => ensureGraph(graph(), names, { signal: never });
 const pathEnding = (end: string): string => [...upstream.files.keys()].find((path) => path.endsWith(end)) ?? '';
 
@@ -48,17 +51,28 @@ describe('a mirror', () => {
 
   it('is where everything of upstream is asked for, when the environment names one', () => {
     const { kubernetes, github, registry } = sitesHere({ KUBEWRIGHT_UPSTREAM_MIRROR: MIRROR });
-    expect([kubernetes, github, registry('ghcr.io')]).toEqual([`${MIRROR}/dl.k8s.io`, `${MIRROR}/github.com`, `${MIRROR}/ghcr.io`]);
+    expect([kubernetes, github, registry('ghcr.io')]).toEqual([
+      `${MIRROR}/dl.k8s.io`,
+      `${MIRROR}/github.com`,
+      `${MIRROR}/ghcr.io`,
+    ]);
     expect(sitesHere({ KUBEWRIGHT_UPSTREAM_MIRROR: '' })).toBe(publicSites);
   });
 
-  it.each(['mirror.example.com', 'https://user:secret@mirror', 'https://mirror?token=secret', 'file:///srv'])('is not %s, which is not repeated', (value) => {
-    expect(() => mirrorHere({ KUBEWRIGHT_UPSTREAM_MIRROR: value })).toThrow(expect.objectContaining({ code: 'usage', message: expect.not.stringContaining('secret') as string }));
-  });
+  it.each(['mirror.example.com', 'https://user:secret@mirror', 'https://mirror?token=secret', 'file:///srv'])(
+    'is not %s, which is not repeated',
+    (value) => {
+      expect(() => mirrorHere({ KUBEWRIGHT_UPSTREAM_MIRROR: value })).toThrow(
+        expect.objectContaining({ code: 'usage', message: expect.not.stringContaining('secret') as string }),
+      );
+    },
+  );
 
   it('makes no other recipe: a lock that names what is published holds beside it', () => {
     const [here, there] = [graph(), makerGraph('upstream', known, { sites: mirrorSites(MIRROR) })];
-    expect(clusterArtifacts.map((name) => recipeOf(here, name))).toEqual(clusterArtifacts.map((name) => recipeOf(there, name)));
+    expect(clusterArtifacts.map((name) => recipeOf(here, name))).toEqual(
+      clusterArtifacts.map((name) => recipeOf(there, name)),
+    );
   });
 });
 
@@ -83,9 +97,12 @@ describe('source upstream', () => {
     const archive = (await obtain('images-node')).get('images-node');
     expect(archive?.images?.map(({ name }) => name)).toContain('ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel1');
     execFileSync('tar', ['-xf', archive?.path ?? '', '-C', root]);
-    const index = JSON.parse(await readFile(join(root, 'index.json'), 'utf8')) as { readonly manifests: readonly { readonly digest: string }[] };
+    const index = JSON.parse(await readFile(join(root, 'index.json'), 'utf8')) as {
+      readonly manifests: readonly { readonly digest: string }[];
+    };
     expect(index.manifests.map(({ digest }) => digest)).toEqual(archive?.images?.map(({ digest }) => digest));
-    for (const blob of await readdir(join(root, 'blobs/sha256'))) expect(sha256(await readFile(join(root, 'blobs/sha256', blob)))).toBe(blob);
+    for (const blob of await readdir(join(root, 'blobs/sha256')))
+      expect(sha256(await readFile(join(root, 'blobs/sha256', blob)))).toBe(blob);
     expect(upstream.served.filter((path) => path.endsWith(sha256('a layer that many share')))).toHaveLength(1);
   });
 
@@ -105,13 +122,21 @@ describe('source upstream', () => {
   it('takes no layer that has another digest than it is named by', async () => {
     const layer = pathEnding(`/pause/blobs/sha256:${sha256('a layer of registry.k8s.io/pause:3.10.2')}`);
     upstream.files.set(layer, Buffer.from('another layer'));
-    await expect(obtain('images-node')).rejects.toMatchObject({ code: 'artifact-failed', message: expect.stringContaining(sha256('another layer')) as string });
+    await expect(obtain('images-node')).rejects.toMatchObject({
+      code: 'artifact-failed',
+      message: expect.stringContaining(sha256('another layer')) as string,
+    });
   });
 
   it('takes no manifest that has another digest than it is named by', async () => {
-    const manifest = [...upstream.types].find(([path, type]) => path.includes('/kube-apiserver/') && type.includes('manifest.v1'))?.[0] ?? '';
+    const manifest =
+      [...upstream.types].find(
+        ([path, type]) => path.includes('/kube-apiserver/') && type.includes('manifest.v1'),
+      )?.[0] ?? '';
     upstream.files.set(manifest, Buffer.from('{}'));
-    await expect(obtain('images-control-plane')).rejects.toMatchObject({ message: expect.stringContaining('instead of') as string });
+    await expect(obtain('images-control-plane')).rejects.toMatchObject({
+      message: expect.stringContaining('instead of') as string,
+    });
   });
 
   it('gives everything although each request fails at first, in four ways', async () => {
@@ -129,7 +154,10 @@ describe('source upstream', () => {
     upstream.files.set(last, bytes);
     upstream.served.length = 0;
     await obtain('images-control-plane');
-    expect([upstream.served.filter((path) => path.includes('/blobs/')), await unfinishedDownloads(graph().root)]).toEqual([[last], []]);
+    expect([
+      upstream.served.filter((path) => path.includes('/blobs/')),
+      await unfinishedDownloads(graph().root),
+    ]).toEqual([[last], []]);
   });
 
   it('says where something is not published', async () => {

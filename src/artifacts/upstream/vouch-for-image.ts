@@ -9,11 +9,17 @@ export interface TaggedImage {
   /** Digest of the tag's current manifest. */
   readonly digest: string;
   readonly registry: RegistryClient;
-  /** The digest of the tag in the publisher's registry, or the error if the registry does not answer. Undefined if the image comes from there. */
+  /**
+   * The digest of the tag in the publisher's registry, or the error if the registry does not answer.
+   * Undefined if the image comes from there.
+   */
   readonly told: string | AppError | undefined;
 }
 
-/** Asks the publisher's registry for the digest of a tag, if the image comes from a mirror and is not in the user's list. */
+/**
+ * Asks the publisher's registry for the digest of a tag, if the image comes from a mirror and is
+ * not in the user's list.
+ */
 export async function toldByPublisher(name: string, { sites, trust, asking }: Fetching): Promise<TaggedImage['told']> {
   if (sites.mirrorOf === undefined || trust.digests.has(name)) return undefined;
   try {
@@ -25,8 +31,9 @@ export async function toldByPublisher(name: string, { sites, trust, asking }: Fe
 }
 
 /**
- * Accepts a tag's digest if the user's list or the publisher's registry has the same one, or if the publisher signed it. Always accepts an image from the
- * publisher's registry, because some images of registry.k8s.io lack signatures (kubernetes issue 129199). Returns whether more than TLS vouches for the image.
+ * Accepts a tag's digest if the user's list or the publisher's registry has the same one, or if the publisher signed
+ * it. Always accepts an image from the publisher's registry, because some images of registry.k8s.io lack signatures
+ * (kubernetes issue 129199). Returns whether more than TLS vouches for the image.
  * Throws `artifact-failed` if it rejects the digest.
  */
 export async function vouchForImage(image: TaggedImage, { trust }: Fetching): Promise<boolean> {
@@ -42,8 +49,14 @@ export async function vouchForImage(image: TaggedImage, { trust }: Fetching): Pr
 
 function compare({ name, digest }: TaggedImage, wanted: string): true {
   if (digest === wanted) return true;
-  throw new AppError('artifact-failed', `${name} has the digest ${digest} instead of ${wanted}; kubewright did not use it`, {
-    hint: 'if it is from a mirror, copy it there again with all its platforms (skopeo copy --all). Otherwise select another source with --source',
-    retry: 'safe',
-  });
+  throw new AppError(
+    'artifact-failed',
+    `${name} has the digest ${digest} instead of ${wanted}; kubewright did not use it`,
+    {
+      hint:
+        'if it is from a mirror, copy it there again with all its platforms (skopeo copy --all). ' +
+        'Otherwise select another source with --source',
+      retry: 'safe',
+    },
+  );
 }

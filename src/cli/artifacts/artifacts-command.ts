@@ -23,7 +23,12 @@ const kubernetesFlag = {
 } as const;
 
 const makerFlag = {
-  source: { kind: 'enum', values: ['go', 'upstream'], optional: true, brief: 'build from Go modules, or download from upstream; by default kubewright chooses and reports it' },
+  source: {
+    kind: 'enum',
+    values: ['go', 'upstream'],
+    optional: true,
+    brief: 'build from Go modules, or download from upstream; by default kubewright chooses and reports it',
+  },
 } as const;
 
 const USUAL = 'that of a Linux workstation, or amd64';
@@ -31,7 +36,15 @@ const USUAL = 'that of a Linux workstation, or amd64';
 const parameters = {
   flags: { ...commonFlags, ...kubernetesFlag, ...makerFlag, ...archFlag(USUAL) },
   aliases: commonAliases,
-  positional: { kind: 'array', parameter: { parse: String, proposeCompletions: proposeArtifactNames, placeholder: 'NAME', brief: 'an artifact from kubewright artifacts list' } },
+  positional: {
+    kind: 'array',
+    parameter: {
+      parse: String,
+      proposeCompletions: proposeArtifactNames,
+      placeholder: 'NAME',
+      brief: 'an artifact from kubewright artifacts list',
+    },
+  },
 } as const;
 
 const ensure = buildCommand<ArtifactFlags, string[]>({
@@ -39,15 +52,24 @@ const ensure = buildCommand<ArtifactFlags, string[]>({
   parameters,
   docs: describeCommand({
     brief: 'download or build what is missing in the cache',
-    text: 'Downloads or builds programs and images. Without names, it gets everything for a cluster. If it is interrupted, run it again. A build takes about 15 minutes on 2 cores, once.',
-    examples: ['kubewright artifacts ensure', 'kubewright artifacts ensure kubeadm kubelet', 'kubewright artifacts ensure --kubernetes 1.37.2'],
+    text:
+      'Downloads or builds programs and images. Without names, it gets everything for a cluster. ' +
+      'If it is interrupted, run it again. A build takes about 15 minutes on 2 cores, once.',
+    examples: [
+      'kubewright artifacts ensure',
+      'kubewright artifacts ensure kubeadm kubelet',
+      'kubewright artifacts ensure --kubernetes 1.37.2',
+    ],
   }),
 });
 
 const list = buildCommand<ArtifactFlags, string[]>({
   loader: async () => (await import('./artifacts.ts')).listCache,
   parameters,
-  docs: describeCommand({ brief: 'list artifacts and their state in the cache', examples: ['kubewright artifacts list', 'kubewright artifacts list -o json'] }),
+  docs: describeCommand({
+    brief: 'list artifacts and their state in the cache',
+    examples: ['kubewright artifacts list', 'kubewright artifacts list -o json'],
+  }),
 });
 
 const verify = buildCommand<ArtifactFlags, string[]>({
@@ -55,7 +77,9 @@ const verify = buildCommand<ArtifactFlags, string[]>({
   parameters,
   docs: describeCommand({
     brief: 'compare every file in the cache with its digest',
-    text: 'Compares every file in the cache with its digest. Exits with 7 if one is damaged, or if a named one is missing.',
+    text:
+      'Compares every file in the cache with its digest. ' +
+      'Exits with 7 if one is damaged, or if a named one is missing.',
     examples: ['kubewright artifacts verify', 'kubewright artifacts verify images-node'],
   }),
 });
@@ -64,8 +88,19 @@ const bundle = buildCommand<BundleFlags, []>({
   loader: async () => (await import('./bundle.ts')).bundle,
   parameters: {
     flags: {
-      out: { kind: 'parsed', parse: parseFolder, placeholder: 'DIR', brief: 'folder for the bundle; complete files in it are kept' },
-      file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'use the Kubernetes release and the add-ons of this cluster file' },
+      out: {
+        kind: 'parsed',
+        parse: parseFolder,
+        placeholder: 'DIR',
+        brief: 'folder for the bundle; complete files in it are kept',
+      },
+      file: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'use the Kubernetes release and the add-ons of this cluster file',
+      },
       ...kubernetesFlag,
       ...makerFlag,
       ...archFlag(`those in the lock of --file, or ${USUAL}`),
@@ -84,11 +119,20 @@ const bundle = buildCommand<BundleFlags, []>({
   docs: describeCommand({
     brief: 'make a folder for offline deployments',
     text: [
-      'Makes a folder with everything that nodes need: programs, images and Debian packages, each with its sha256. If it is interrupted, run it again.',
-      'Carry the folder to the offline workstation. kubewright apply --source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
+      'Makes a folder with everything that nodes need: programs, images and Debian packages, each with its sha256. ' +
+        'If it is interrupted, run it again.',
+      'Carry the folder to the offline workstation. kubewright apply ' +
+        '--source bundle:DIR checks every file before it changes a node, and opens only SSH connections.',
     ].join('\n'),
-    usage: ['--out DIR [--file FILE | --kubernetes VERSION] [--source go|upstream] [--arch amd64,arm64] [--link] [--no-compress] [--no-packages]'],
-    examples: ['kubewright artifacts bundle -o bundle', 'kubewright artifacts bundle -o bundle -f cluster.yaml', 'kubewright apply --source bundle:bundle'],
+    usage: [
+      '--out DIR [--file FILE | ' +
+        '--kubernetes VERSION] [--source go|upstream] [--arch amd64,arm64] [--link] [--no-compress] [--no-packages]',
+    ],
+    examples: [
+      'kubewright artifacts bundle -o bundle',
+      'kubewright artifacts bundle -o bundle -f cluster.yaml',
+      'kubewright apply --source bundle:bundle',
+    ],
   }),
 });
 
@@ -99,7 +143,12 @@ const lock = buildCommand<LockFlags, []>({
       ...fileFlag,
       ...sourceFlag,
       ...archFlag(`those in the lock or the bundle, or ${USUAL}`),
-      update: { kind: 'boolean', optional: true, withNegated: false, brief: 'replace the digests in the file with the current ones' },
+      update: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'replace the digests in the file with the current ones',
+      },
       ...commonFlags,
     },
     aliases: fileAliases,
@@ -107,23 +156,33 @@ const lock = buildCommand<LockFlags, []>({
   docs: describeCommand({
     brief: 'write or update cluster.lock',
     text: [
-      'Writes the versions, digests and source of all programs and images into cluster.lock, next to cluster.yaml. The first apply does the same. Keep both files in version control.',
-      'Later runs use the same bytes. apply rejects others and shows the differences (exit 5). --update accepts the current ones, and shows what that changes.',
+      'Writes the versions, digests and source of all programs and images into cluster.lock, next to cluster.yaml. ' +
+        'The first apply does the same. Keep both files in version control.',
+      'Later runs use the same bytes. apply rejects others and shows the differences (exit 5). ' +
+        '--update accepts the current ones, and shows what that changes.',
     ].join('\n'),
-    examples: ['kubewright artifacts lock', 'kubewright artifacts lock -f prod.yaml --update', 'kubewright artifacts lock --source bundle:bundle'],
+    examples: [
+      'kubewright artifacts lock',
+      'kubewright artifacts lock -f prod.yaml --update',
+      'kubewright artifacts lock --source bundle:bundle',
+    ],
   }),
 });
 
 const prune = buildCommand<PruneFlags, []>({
   loader: async () => (await import('./artifacts.ts')).prune,
   parameters: {
-    flags: { ...commonFlags, yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before deleting' } },
+    flags: {
+      ...commonFlags,
+      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before deleting' },
+    },
     aliases: { ...commonAliases, y: 'yes' },
   },
   docs: describeCommand({
     brief: 'delete what this version does not need from the cache',
     text: [
-      'Lists what older versions of kubewright left in the cache, and releases that no command has used for 90 days. It shows sizes, asks, and deletes them. Files of labs stay.',
+      'Lists what older versions of kubewright left in the cache, and releases ' +
+        'that no command has used for 90 days. It shows sizes, asks, and deletes them. Files of labs stay.',
     ].join('\n'),
     examples: ['kubewright artifacts prune', 'kubewright artifacts prune --yes'],
   }),
@@ -133,7 +192,10 @@ export const artifactsCommands = buildRouteMap<string, CliContext>({
   routes: { ensure, list, verify, bundle, lock, prune },
   docs: describeCommand({
     brief: 'manage the programs and images for nodes',
-    text: 'Manages the programs and images that nodes get. They are in a cache ($KUBEWRIGHT_CACHE, or ~/.cache/kubewright). $KUBEWRIGHT_UPSTREAM_MIRROR names a mirror for source upstream, and $KUBEWRIGHT_UPSTREAM_DIGESTS a file with your own sha256 sums.',
+    text:
+      'Manages the programs and images that nodes get. They are in a cache ' +
+      '($KUBEWRIGHT_CACHE, or ~/.cache/kubewright). $KUBEWRIGHT_UPSTREAM_MIRROR names a mirror for source upstream, ' +
+      'and $KUBEWRIGHT_UPSTREAM_DIGESTS a file with your own sha256 sums.',
     examples: ['kubewright artifacts list', 'kubewright artifacts ensure'],
   }),
 });

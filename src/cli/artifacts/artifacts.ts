@@ -7,8 +7,7 @@ import type { Paint } from '../../render/paint.ts';
 import { renderTable } from '../../render/table.ts';
 import { count } from '../../util/count.ts';
 import type { CommonFlags } from '../flags/flags.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import { answer, say, show } from '../terminal.ts';
 import type { ArchFlag } from './arch-flag.ts';
@@ -24,20 +23,42 @@ export interface PruneFlags extends CommonFlags {
 
 const SHORT_DIGEST = 12;
 
-export async function ensure(this: CliContext, { kubernetes, source, arch }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
+export async function ensure(
+  this: CliContext,
+  { kubernetes, source, arch }: ArtifactFlags,
+  ...names: readonly string[]
+): Promise<void> {
   const { obtainArtifacts } = await this.verbs.artifacts();
   const onProgress = (line: string): void => say(this.terminal, line);
-  answer(this.terminal, await obtainArtifacts({ names, kubernetes, source, architectures: arch }, { signal: this.interruption.signal, onProgress }), renderArtifacts);
+  answer(
+    this.terminal,
+    await obtainArtifacts(
+      { names, kubernetes, source, architectures: arch },
+      { signal: this.interruption.signal, onProgress },
+    ),
+    renderArtifacts,
+  );
 }
 
-export async function listCache(this: CliContext, { kubernetes, source, arch }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
+export async function listCache(
+  this: CliContext,
+  { kubernetes, source, arch }: ArtifactFlags,
+  ...names: readonly string[]
+): Promise<void> {
   const { surveyArtifacts } = await this.verbs.artifacts();
   answerSurvey(this, await surveyArtifacts({ names, kubernetes, source, architectures: arch }));
 }
 
-export async function verifyCache(this: CliContext, { kubernetes, source, arch }: ArtifactFlags, ...names: readonly string[]): Promise<void> {
+export async function verifyCache(
+  this: CliContext,
+  { kubernetes, source, arch }: ArtifactFlags,
+  ...names: readonly string[]
+): Promise<void> {
   const { examineArtifacts } = await this.verbs.artifacts();
-  const survey = await examineArtifacts({ names, kubernetes, source, architectures: arch }, { signal: this.interruption.signal });
+  const survey = await examineArtifacts(
+    { names, kubernetes, source, architectures: arch },
+    { signal: this.interruption.signal },
+  );
   answerSurvey(this, survey);
   if (survey.isWanting) exitWith(this, exitCodes.findings);
 }
@@ -48,9 +69,14 @@ export async function prune(this: CliContext, { yes }: PruneFlags): Promise<void
   const unused = await findUnusedArtifacts();
   if (unused.length > 0 && yes !== true) {
     if (!terminal.canAsk || terminal.format === 'json')
-      throw new AppError('usage', `artifacts prune needs your confirmation to remove ${count(unused.length, 'entry', 'entries')}, and cannot ask for it here`, {
-        hint: 'run it with --yes',
-      });
+      throw new AppError(
+        'usage',
+        `artifacts prune needs your confirmation to remove ${count(unused.length, 'entry', 'entries')}, ` +
+          'and cannot ask for it here',
+        {
+          hint: 'run it with --yes',
+        },
+      );
     show(terminal, unused, renderEntries);
     if (!(await this.ask(`Remove ${megabytes(sizeOf(unused))}?`))) {
       terminal.stdout.write('nothing was removed\n');
@@ -61,7 +87,9 @@ export async function prune(this: CliContext, { yes }: PruneFlags): Promise<void
 }
 
 function renderPruned({ removed, sizeBytes }: ArtifactPruneJson): string {
-  return removed.length === 0 ? 'nothing to remove\n' : `removed ${count(removed.length, 'entry', 'entries')}, ${megabytes(sizeBytes)}\n`;
+  return removed.length === 0
+    ? 'nothing to remove\n'
+    : `removed ${count(removed.length, 'entry', 'entries')}, ${megabytes(sizeBytes)}\n`;
 }
 
 function renderEntries(entries: ArtifactPruneJson['removed'], paint: Paint): string {

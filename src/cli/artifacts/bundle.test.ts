@@ -10,9 +10,18 @@ function bundling(): { readonly asked: BundleChoice[]; readonly verbs: Partial<V
   const bundleArtifacts = async (choice: BundleChoice) => {
     asked.push(choice);
     const artifacts = [{ name: 'kubeadm', version: '1.36.3', sha256: 'a', sizeBytes: 70_500_000 }];
-    return artifactBundleJson({ directory: '/b', kubernetes: '1.36.3', architecture: 'amd64', source: 'go', artifacts });
+    return artifactBundleJson({
+      directory: '/b',
+      kubernetes: '1.36.3',
+      architecture: 'amd64',
+      source: 'go',
+      artifacts,
+    });
   };
-  return { asked, verbs: { artifacts: async () => ({ bundleArtifacts }) as unknown as Awaited<ReturnType<Verbs['artifacts']>> } };
+  return {
+    asked,
+    verbs: { artifacts: async () => ({ bundleArtifacts }) as unknown as Awaited<ReturnType<Verbs['artifacts']>> },
+  };
 }
 
 describe('artifacts bundle', () => {
@@ -20,14 +29,27 @@ describe('artifacts bundle', () => {
     const { asked, verbs } = bundling();
     expect(await runOnBench(['artifacts', 'bundle', '-o', 'b', '--link', '--no-packages'], { verbs })).toMatchObject({
       exitCode: 0,
-      stdout: '/b: 1 artifact for Kubernetes 1.36.3 on amd64 from source go, 70.5 MB\nnext:\n  kubewright apply --source bundle:/b\n',
+      stdout:
+        '/b: 1 artifact for Kubernetes 1.36.3 on amd64 from source go, 70.5 MB\n' +
+        'next:\n  kubewright apply --source bundle:/b\n',
     });
-    expect(asked).toEqual([{ directory: 'b', file: undefined, kubernetes: undefined, source: undefined, isLinked: true, isCompressed: false, withPackages: false }]);
+    expect(asked).toEqual([
+      {
+        directory: 'b',
+        file: undefined,
+        kubernetes: undefined,
+        source: undefined,
+        isLinked: true,
+        isCompressed: false,
+        withPackages: false,
+      },
+    ]);
   });
 
   it('compresses without --no-compress', async () => {
     const { asked, verbs } = bundling();
-    for (const flags of [[], ['--no-compress']]) await runOnBench(['artifacts', 'bundle', '-o', 'b', ...flags], { verbs });
+    for (const flags of [[], ['--no-compress']])
+      await runOnBench(['artifacts', 'bundle', '-o', 'b', ...flags], { verbs });
     expect(asked.map(({ isCompressed }) => isCompressed)).toEqual([true, false]);
   });
 
@@ -48,11 +70,18 @@ describe('artifacts bundle', () => {
     ['-o b -f c.yaml --kubernetes 1.36.3', 'cannot be used together'],
     ['--link', '--out'],
   ])('refuses %s', async (line, said) => {
-    expect(await runOnBench(['artifacts', 'bundle', ...line.split(' ')], bundling())).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(said) as string });
+    expect(await runOnBench(['artifacts', 'bundle', ...line.split(' ')], bundling())).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(said) as string,
+    });
   });
 });
 
 describe('--source', () => {
-  it.each(['go', 'upstream', 'bundle:/mnt/b', 'bundle:b:c'])('takes %s', (word) => expect(sourceWords(parseSource(word))).toBe(word));
-  it.each(['', 'bundle', 'bundle:', 'Go', '/mnt/b'])('does not take %j', (word) => expect(() => parseSource(word)).toThrow('write go, upstream'));
+  it.each(['go', 'upstream', 'bundle:/mnt/b', 'bundle:b:c'])('takes %s', (word) =>
+    expect(sourceWords(parseSource(word))).toBe(word),
+  );
+  it.each(['', 'bundle', 'bundle:', 'Go', '/mnt/b'])('does not take %j', (word) =>
+    expect(() => parseSource(word)).toThrow('write go, upstream'),
+  );
 });

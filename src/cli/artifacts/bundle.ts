@@ -16,19 +16,44 @@ export interface BundleFlags extends CommonFlags, FileFlag, ArchFlag {
   readonly packages: boolean;
 }
 
-export async function bundle(this: CliContext, { out, file, kubernetes, source, arch, link = false, compress, packages }: BundleFlags): Promise<void> {
+export async function bundle(
+  this: CliContext,
+  { out, file, kubernetes, source, arch, link = false, compress, packages }: BundleFlags,
+): Promise<void> {
   if (file !== undefined && kubernetes !== undefined)
-    throw new AppError('usage', '--file and --kubernetes cannot be used together: the cluster file has its own Kubernetes version');
+    throw new AppError(
+      'usage',
+      '--file and --kubernetes cannot be used together: the cluster file has its own Kubernetes version',
+    );
   const { bundleArtifacts } = await this.verbs.artifacts();
   const onProgress = (line: string): void => say(this.terminal, line);
-  const choice = { directory: out, file, kubernetes, source, architectures: arch, isLinked: link, isCompressed: compress && !link, withPackages: packages };
+  const choice = {
+    directory: out,
+    file,
+    kubernetes,
+    source,
+    architectures: arch,
+    isLinked: link,
+    isCompressed: compress && !link,
+    withPackages: packages,
+  };
   answer(this.terminal, await bundleArtifacts(choice, { signal: this.interruption.signal, onProgress }), renderBundle);
 }
 
-function renderBundle({ directory, kubernetes, architecture, source, artifacts, otherArchitectures = [], sizeBytes, compressedBytes }: ArtifactBundleJson): string {
+function renderBundle({
+  directory,
+  kubernetes,
+  architecture,
+  source,
+  artifacts,
+  otherArchitectures = [],
+  sizeBytes,
+  compressedBytes,
+}: ArtifactBundleJson): string {
   const all = [architecture, ...otherArchitectures.map((other) => other.architecture)].join(' and ');
   return [
-    `${directory}: ${count(artifacts.length, 'artifact')} for Kubernetes ${kubernetes} on ${all} from source ${source}, ${megabytes(compressedBytes ?? sizeBytes)}`,
+    `${directory}: ${count(artifacts.length, 'artifact')} for Kubernetes ${kubernetes} ` +
+      `on ${all} from source ${source}, ${megabytes(compressedBytes ?? sizeBytes)}`,
     'next:',
     `  kubewright apply --source bundle:${directory}`,
     '',

@@ -13,10 +13,17 @@ export interface LockFlags extends CommonFlags, FileFlag, SourceFlag, ArchFlag {
 export async function lock(this: CliContext, { file, source, arch, update = false }: LockFlags): Promise<void> {
   const { lockArtifacts } = await this.verbs.lock();
   const onProgress = (line: string): void => say(this.terminal, line);
-  const locked = await lockArtifacts({ file, source, architectures: arch, isUpdate: update }, { signal: this.interruption.signal, onProgress });
+  const locked = await lockArtifacts(
+    { file, source, architectures: arch, isUpdate: update },
+    { signal: this.interruption.signal, onProgress },
+  );
   answer(this.terminal, locked.lock, () => renderLocked(harmlessValue(locked)));
 }
 
 function renderLocked({ path, lock: { artifacts, source }, differences }: Locked): string {
-  return [...differences.map((line) => `changed: ${line}`), `${path}: ${count(artifacts.length, 'artifact')} from source ${source}`, ''].join('\n');
+  return [
+    ...differences.map((line) => `changed: ${line}`),
+    `${path}: ${count(artifacts.length, 'artifact')} from source ${source}`,
+    '',
+  ].join('\n');
 }

@@ -22,8 +22,16 @@ function cache(unused = OLD): { readonly removed: string[]; readonly verbs: Part
 describe('artifacts prune', () => {
   it('shows what and how much, asks, and removes it', async () => {
     const { removed, verbs } = cache();
-    const { exitCode, stdout, asked } = await runOnBench(['artifacts', 'prune'], { verbs, isTerminal: true, agrees: true });
-    expect({ exitCode, asked, removed }).toEqual({ exitCode: 0, asked: ['Remove 100.5 MB?'], removed: ['kubeadm-1.30.0', 'etcd-3.5.0'] });
+    const { exitCode, stdout, asked } = await runOnBench(['artifacts', 'prune'], {
+      verbs,
+      isTerminal: true,
+      agrees: true,
+    });
+    expect({ exitCode, asked, removed }).toEqual({
+      exitCode: 0,
+      asked: ['Remove 100.5 MB?'],
+      removed: ['kubeadm-1.30.0', 'etcd-3.5.0'],
+    });
     expect(stdout).toContain('etcd-3.5.0      30.5 MB\nremoved 2 entries, 100.5 MB\n');
   });
 
@@ -33,8 +41,13 @@ describe('artifacts prune', () => {
       exitCode: 130,
       stdout: expect.stringContaining('nothing was removed') as string,
     });
-    expect(await runOnBench(['artifacts', 'prune'], { verbs })).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('run it with --yes') as string });
-    expect(await runOnBench(['artifacts', 'prune', '-o', 'json'], { verbs, isTerminal: true })).toMatchObject({ exitCode: 2 });
+    expect(await runOnBench(['artifacts', 'prune'], { verbs })).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('run it with --yes') as string,
+    });
+    expect(await runOnBench(['artifacts', 'prune', '-o', 'json'], { verbs, isTerminal: true })).toMatchObject({
+      exitCode: 2,
+    });
     expect(removed).toEqual([]);
   });
 
@@ -42,6 +55,10 @@ describe('artifacts prune', () => {
     const { verbs } = cache();
     const json = await runOnBench(['artifacts', 'prune', '--yes', '-o', 'json'], { verbs });
     expect(artifactPruneSchema.parse(JSON.parse(json.stdout))).toEqual(artifactPruneJson(OLD));
-    expect(await runOnBench(['artifacts', 'prune'], { verbs: cache([]).verbs })).toMatchObject({ exitCode: 0, stdout: 'nothing to remove\n', asked: [] });
+    expect(await runOnBench(['artifacts', 'prune'], { verbs: cache([]).verbs })).toMatchObject({
+      exitCode: 0,
+      stdout: 'nothing to remove\n',
+      asked: [],
+    });
   });
 });

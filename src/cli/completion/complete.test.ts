@@ -3,14 +3,20 @@ import { labListJson } from '../../contract/lab-list.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import type { Verbs } from '../../app/verbs.ts';
 
-const machine = (lab: string, name: string) => ({ lab, name, address: '10.88.0.11', pid: null, state: 'stopped' }) as const;
+const machine = (lab: string, name: string) =>
+  ({ lab, name, address: '10.88.0.11', pid: null, state: 'stopped' }) as const;
 const machines = labListJson([machine('demo', 'cp-1'), machine('demo', 'w-1'), machine('two', 'cp-1')]);
 
 const verbs = {
   lab: async () => ({ listLabs: async () => machines }) as unknown as Awaited<ReturnType<Verbs['lab']>>,
-  audit: async () => ({ ruleCodes: () => ['node-not-ready', 'version-skew'] }) as unknown as Awaited<ReturnType<Verbs['audit']>>,
-  check: async () => ({ checkCodes: () => ['swap-on', 'mtu-too-small'] }) as unknown as Awaited<ReturnType<Verbs['check']>>,
-  artifacts: async () => ({ artifactNames: () => ['kubeadm', 'etcd'], kubernetesVersions: async () => ['1.36.3'] }) as unknown as Awaited<ReturnType<Verbs['artifacts']>>,
+  audit: async () =>
+    ({ ruleCodes: () => ['node-not-ready', 'version-skew'] }) as unknown as Awaited<ReturnType<Verbs['audit']>>,
+  check: async () =>
+    ({ checkCodes: () => ['swap-on', 'mtu-too-small'] }) as unknown as Awaited<ReturnType<Verbs['check']>>,
+  artifacts: async () =>
+    ({ artifactNames: () => ['kubeadm', 'etcd'], kubernetesVersions: async () => ['1.36.3'] }) as unknown as Awaited<
+      ReturnType<Verbs['artifacts']>
+    >,
 } satisfies Partial<Verbs>;
 
 /** Proposals for the last of these words. */
@@ -55,7 +61,9 @@ describe('completion proposes', () => {
     [['completion', 'f'], ['fish']],
   ])('for %j %j', async (words, expected) => {
     expect(await proposed(...words)).toEqual(expect.arrayContaining([...expected]));
-    expect((await proposed(...words)).filter((word) => !word.startsWith('--') || words.at(-1)?.startsWith('-'))).toEqual(expected);
+    expect(
+      (await proposed(...words)).filter((word) => !word.startsWith('--') || words.at(-1)?.startsWith('-')),
+    ).toEqual(expected);
   });
 
   it('every command, each with what it does', async () => {
@@ -80,7 +88,8 @@ describe('completion proposes', () => {
 });
 
 it('completion knows three shells', async () => {
-  for (const shell of ['bash', 'zsh', 'fish']) expect((await runOnBench(['completion', shell])).stdout).toContain(`# ${shell} completion for kubewright`);
+  for (const shell of ['bash', 'zsh', 'fish'])
+    expect((await runOnBench(['completion', shell])).stdout).toContain(`# ${shell} completion for kubewright`);
   expect(await runOnBench(['completion', 'tcsh'])).toMatchObject({
     exitCode: 2,
     stdout: '',

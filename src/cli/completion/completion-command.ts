@@ -1,18 +1,26 @@
 import { buildCommand } from '../help/build-command.ts';
-import { shells } from './completion-scripts.ts';
-import type { Shell } from './completion-scripts.ts';
+import { shells, type Shell } from './completion-scripts.ts';
 import { describeCommand } from '../help/describe.ts';
 import { AppError } from '../../errors/app-error.ts';
 
 export const completionCommand = buildCommand<object, [Shell]>({
   loader: async () => (await import('./completion.ts')).completion,
-  parameters: { positional: { kind: 'tuple', parameters: [{ parse: parseShell, placeholder: 'SHELL', brief: shells.join(', '), proposeCompletions: () => shells }] } },
+  parameters: {
+    positional: {
+      kind: 'tuple',
+      parameters: [
+        { parse: parseShell, placeholder: 'SHELL', brief: shells.join(', '), proposeCompletions: () => shells },
+      ],
+    },
+  },
   docs: describeCommand({
     brief: 'print the completion script for a shell',
     text: [
-      'Prints a script that completes commands, flags, values, and names of nodes, labs, artifacts and rules. Install it with:',
+      'Prints a script that completes commands, flags, values, ' +
+        'and names of nodes, labs, artifacts and rules. Install it with:',
       '  bash   source <(kubewright completion bash)                                          in ~/.bashrc',
-      '  zsh    source <(kubewright completion zsh)                                           in ~/.zshrc, after compinit',
+      '  zsh    source <(kubewright completion zsh)                                           ' +
+        'in ~/.zshrc, after compinit',
       '  fish   kubewright completion fish > ~/.config/fish/completions/kubewright.fish',
     ].join('\n'),
     examples: ['kubewright completion bash', 'kubewright completion fish > ~/.config/fish/completions/kubewright.fish'],

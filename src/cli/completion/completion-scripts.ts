@@ -6,11 +6,14 @@ export type Shell = (typeof shells)[number];
 export const COMPLETE_COMMAND = '__complete';
 
 /*
- * Each script asks kubewright itself, with all words up to the cursor. kubewright prints one proposal per line: the whole word, a tab, and its meaning.
- * If there are no proposals, the shell completes file names.
+ * Each script asks kubewright itself, with all words up to the cursor. kubewright prints one proposal per line: the
+ * whole word, a tab, and its meaning. If there are no proposals, the shell completes file names.
  */
 
-/** bash splits words at `=`. The script joins them for the question, and removes the part before `=` from the answers. Works with bash 3.2 and newer. */
+/**
+ * bash splits words at `=`. The script joins them for the question, and removes the part before `=` from the answers.
+ * Works with bash 3.2 and newer.
+ */
 const BASH = `# bash completion for kubewright. In ~/.bashrc: source <(kubewright completion bash)
 _kubewright() {
   local word meaning prefix='' count=0 is_joined=''
@@ -57,7 +60,8 @@ else
 fi
 `;
 
-const FISH = `# fish completion for kubewright. Once: kubewright completion fish > ~/.config/fish/completions/kubewright.fish
+const FISH = `# fish completion for kubewright. \
+Once: kubewright completion fish > ~/.config/fish/completions/kubewright.fish
 function __kubewright_complete
     set -l words (commandline -opc)
     set -l current (commandline -ct)

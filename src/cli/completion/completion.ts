@@ -1,5 +1,4 @@
-import { completionScripts } from './completion-scripts.ts';
-import type { Shell } from './completion-scripts.ts';
+import { completionScripts, type Shell } from './completion-scripts.ts';
 import type { CliContext } from '../context.ts';
 
 export function completion(this: CliContext, _flags: object, shell: Shell): void {

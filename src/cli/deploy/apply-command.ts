@@ -1,6 +1,15 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
-import { commonFlags, deadFlag, fileFlag, sourceFlag, statsFlag, takeOverFlag, untilFlag, verifyFlag } from '../flags/flags.ts';
+import {
+  commonFlags,
+  deadFlag,
+  fileFlag,
+  sourceFlag,
+  statsFlag,
+  takeOverFlag,
+  untilFlag,
+  verifyFlag,
+} from '../flags/flags.ts';
 import type { ApplyFlags } from './apply.ts';
 import { allowFlag, yesAliases, yesFlag } from '../flags/consent-flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
@@ -16,9 +25,17 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only check the machines' },
       allow: {
         ...allowFlag.allow,
-        brief: `${allowFlag.allow.brief}; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; or for workloads: blocked-drain, pod-loss, data-loss`,
+        brief:
+          `${allowFlag.allow.brief}; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; ` +
+          'or for workloads: blocked-drain, pod-loss, data-loss',
       },
-      plan: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'carry out only what this reviewed plan contains; plan -o json writes it' },
+      plan: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'carry out only what this reviewed plan contains; plan -o json writes it',
+      },
       ...deadFlag,
       ...untilFlag,
       ...takeOverFlag,
@@ -31,12 +48,17 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
   docs: describeCommand({
     brief: 'create the cluster, or change it to match the cluster file',
     text: [
-      'Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.',
+      'Checks all machines, shows the plan, asks, and carries it out. ' +
+        'An error of the check stops it. To continue despite a warning, pass --allow.',
       'If something fails, run it again. It looks at the machines and continues from there.',
-      'A run that changed something ends with the checks of verify, which start a pod on each node. Their result decides the exit code. --no-verify skips them.',
-      'The first run writes the digests of all programs and images into cluster.lock, next to the cluster file. Later runs use the same ones. See kubewright artifacts lock --help.',
-      'A user other than root (ssh.user in the cluster file) becomes root with sudo. kubewright tries a password on one machine first, and once on each.',
-      'Ctrl-C starts no new step and waits for running ones. A second Ctrl-C ends kubewright, and running steps finish on their nodes.',
+      'A run that changed something ends with the checks of verify, which start a pod on each node. ' +
+        'Their result decides the exit code. --no-verify skips them.',
+      'The first run writes the digests of all programs and images into cluster.lock, next to the cluster file. ' +
+        'Later runs use the same ones. See kubewright artifacts lock --help.',
+      'A user other than root (ssh.user in the cluster file) becomes root with sudo. ' +
+        'kubewright tries a password on one machine first, and once on each.',
+      'Ctrl-C starts no new step and waits for running ones. ' +
+        'A second Ctrl-C ends kubewright, and running steps finish on their nodes.',
     ].join('\n'),
     examples: [
       'kubewright apply',

@@ -12,8 +12,7 @@ import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flag
 import { consentWords } from '../flags/allow-words.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import type { Wording } from '../run/carry-out.ts';
-import type { DeployFlags } from './with-deployment.ts';
-import { ownValuesOf, summaryViewOf } from './with-deployment.ts';
+import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
 
 interface Flags extends DeployFlags {
   readonly plan?: string;
@@ -28,23 +27,34 @@ const UNASKED_OF_EDIT = { command: 'this command', hint: 'run it again with --ye
 export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<PlannedCluster> {
   const { source, plan, allow = [], dead, until } = flags;
   return {
-    again: `kubewright apply${optionWords(flags)}${sourceFlagWords(source)}${consentWords(allow)}${plan === undefined ? '' : ` --plan ${quote(plan)}`}${deadWords(dead)}${untilWords(until)}`,
+    again:
+      `kubewright apply${optionWords(flags)}${sourceFlagWords(source)}${consentWords(allow)}` +
+      `${plan === undefined ? '' : ` --plan ${quote(plan)}`}${deadWords(dead)}${untilWords(until)}`,
     preview:
       ({ loaded, refused }) =>
       (json, paint) =>
         renderPlan(json, { paint, nothing: goal, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 }),
     proposal: (planned) => (json, paint) => {
       const { path, edited } = planned.loaded;
-      return `${edited === undefined ? '' : renderFileEdit(harmlessValue({ path, edited }), paint)}${renderSummary(json, { paint, ...summaryViewOf(planned) })}`;
+      return (
+        `${edited === undefined ? '' : renderFileEdit(harmlessValue({ path, edited }), paint)}` +
+        renderSummary(json, { paint, ...summaryViewOf(planned) })
+      );
     },
     unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
     closing: ({ json, refused }, { verification }) => ({
       namesResult: true,
-      report: verification !== undefined && verification.report.findings.length + verification.report.unknown.length > 0 ? verification.report : undefined,
+      report:
+        verification !== undefined && verification.report.findings.length + verification.report.unknown.length > 0
+          ? verification.report
+          : undefined,
       ...(endOnTheWay(flags, json) ?? {
         goal,
         next: nextLines(flags, verification),
-        checkAgain: verification !== undefined && verification.exitCode !== 0 && refused.length === 0 ? `kubewright verify${optionWords(flags)}` : undefined,
+        checkAgain:
+          verification !== undefined && verification.exitCode !== 0 && refused.length === 0
+            ? `kubewright verify${optionWords(flags)}`
+            : undefined,
       }),
     }),
   };
@@ -52,7 +62,8 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
 
 const optionWords = ({ file, ...sudo }: Flags): string => `${fileWords(file)}${sudoWords(sudo)}`;
 
-const goalOf = ({ until }: Flags): string => (until === undefined ? 'the cluster matches the cluster file' : `${until} has the version in the cluster file`);
+const goalOf = ({ until }: Flags): string =>
+  until === undefined ? 'the cluster matches the cluster file' : `${until} has the version in the cluster file`;
 
 function nextLines(flags: Flags, verification: Verification | undefined): readonly string[] {
   const option = optionWords(flags);
@@ -66,9 +77,18 @@ function nextLines(flags: Flags, verification: Verification | undefined): readon
 }
 
 /** Words for a run that ended at a version on the way. The next command is the one that continues, not `verify`. */
-function endOnTheWay(flags: Flags, { stages: [reached, following] = [] }: PlanJson): Pick<Closing, 'goal' | 'next'> | undefined {
+function endOnTheWay(
+  flags: Flags,
+  { stages: [reached, following] = [] }: PlanJson,
+): Pick<Closing, 'goal' | 'next'> | undefined {
   if (following === undefined) return undefined;
   const { plan, until } = flags;
-  const what = until === undefined ? `continues with ${following}` : `upgrades the other workers, then continues with ${following}`;
-  return { goal: `${until ?? 'the cluster'} has ${reached}`, next: [`next: kubewright ${plan === undefined ? 'apply' : 'plan'}${optionWords(flags)}   # ${what}`] };
+  const what =
+    until === undefined
+      ? `continues with ${following}`
+      : `upgrades the other workers, then continues with ${following}`;
+  return {
+    goal: `${until ?? 'the cluster'} has ${reached}`,
+    next: [`next: kubewright ${plan === undefined ? 'apply' : 'plan'}${optionWords(flags)}   # ${what}`],
+  };
 }

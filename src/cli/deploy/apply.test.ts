@@ -37,7 +37,11 @@ const wholeRun = async (context: ApplyContext) => {
 it('shows the plan in short, what happens, what it took and what to do next', async () => {
   const { verbs, calls } = plannedWorld({ carryOut: wholeRun });
   const { exitCode, stdout, stderr } = await runOnBench(['apply', '--yes', '-f', 'prod.yaml'], { verbs });
-  expect({ exitCode, stderr, calls }).toEqual({ exitCode: 0, stderr: '', calls: ['read prod.yaml', 'open', 'plan', 'apply', 'verify', 'close'] });
+  expect({ exitCode, stderr, calls }).toEqual({
+    exitCode: 0,
+    stderr: '',
+    calls: ['read prod.yaml', 'open', 'plan', 'apply', 'verify', 'close'],
+  });
   expect(timeless(stdout)).toMatchInlineSnapshot(`
     "cluster demo: 2 steps on 1 node
       cp-1  prepare the machine; create the cluster
@@ -71,7 +75,15 @@ it('says that there is nothing to do, and asks nothing then', async () => {
   `);
 });
 
-const finding: FindingJson = { code: 'node-ready', severity: 'error', node: 'cp-1', title: 'the node is not Ready', evidence: [], why: 'it takes no pods', fix: 'look at it' };
+const finding: FindingJson = {
+  code: 'node-ready',
+  severity: 'error',
+  node: 'cp-1',
+  title: 'the node is not Ready',
+  evidence: [],
+  why: 'it takes no pods',
+  fix: 'look at it',
+};
 
 it('ends with what the checks have found, in words, as JSON and as exit code', async () => {
   const world = () => plannedWorld({ carryOut: wholeRun, found: [finding] });
@@ -94,7 +106,10 @@ it.each([
   ['that failed', { carryOut: async () => ({ result: 'failed', exitCode: 6 }) as const }, []],
   [
     'that joins nodes to a cluster whose network plugin a person installs',
-    { plugin: 'none', steps: [{ ...twoSteps[0]!, actions: [{ kind: 'kubeadm-init', role: 'goal', title: 'kubeadm init' }] }] },
+    {
+      plugin: 'none',
+      steps: [{ ...twoSteps[0]!, actions: [{ kind: 'kubeadm-init', role: 'goal', title: 'kubeadm init' }] }],
+    },
     [],
   ],
 ] as const)('does not check the cluster after a run %s', async (_what, world, words) => {
@@ -109,12 +124,32 @@ it('shows the traffic of each machine with --stats, before the next command', as
   expect(stdout).toContain('\n\nHOST  ROUND TRIPS  SENT    RECEIVED\ncp-1  3            1.2 MB  5.6 kB\n\nnext:\n');
 });
 
-const notReady = { code: 'node-ready', severity: 'error', node: 'cp-1', title: 'the node is not Ready', evidence: [], why: 'it takes no pods', fix: 'look at it' } as const;
+const notReady = {
+  code: 'node-ready',
+  severity: 'error',
+  node: 'cp-1',
+  title: 'the node is not Ready',
+  evidence: [],
+  why: 'it takes no pods',
+  fix: 'look at it',
+} as const;
 
 it.each([
-  ['not done: see the problems above', { carryOut: async () => ({ result: 'failed', exitCode: 6 }) as const }, 'Then continue with kubewright apply'],
-  ['not done: the run was stopped', { carryOut: async () => ({ result: 'cancelled', exitCode: 130 }) as const }, 'to continue, run kubewright apply'],
-  ['not verified: all steps succeeded, but the checks did not pass', { found: [notReady] }, 'then run kubewright verify'],
+  [
+    'not done: see the problems above',
+    { carryOut: async () => ({ result: 'failed', exitCode: 6 }) as const },
+    'Then continue with kubewright apply',
+  ],
+  [
+    'not done: the run was stopped',
+    { carryOut: async () => ({ result: 'cancelled', exitCode: 130 }) as const },
+    'to continue, run kubewright apply',
+  ],
+  [
+    'not verified: all steps succeeded, but the checks did not pass',
+    { found: [notReady] },
+    'then run kubewright verify',
+  ],
 ] as const)('ends with "%s" and the next command', async (result, world, next) => {
   const { stdout } = await runOnBench(['apply', '--yes'], { verbs: plannedWorld(world).verbs });
   expect(stdout).toMatch(new RegExp(`\n${result}\\. Total time: .*\njournal: .*\n\nnext: .*${next}\n$`));
@@ -144,7 +179,10 @@ it.each([
 
 it('does not ask in the midst of JSON', async () => {
   const { verbs } = plannedWorld();
-  expect(await runOnBench(['apply', '-o', 'json'], { verbs, isTerminal: true })).toMatchObject({ exitCode: 2, asked: [] });
+  expect(await runOnBench(['apply', '-o', 'json'], { verbs, isTerminal: true })).toMatchObject({
+    exitCode: 2,
+    asked: [],
+  });
 });
 
 it('writes one event per line as JSON, and nothing else', async () => {
@@ -166,12 +204,20 @@ it('gives the exit code of the run, and says what to do', async () => {
 
 it('proposes the same command again, in words that a shell takes', async () => {
   const { verbs } = plannedWorld({ carryOut: async () => ({ result: 'failed', exitCode: 6 }) });
-  const { stdout } = await runOnBench(['apply', '--yes', '-f', 'my cluster.yaml', '--source', 'bundle:/a b', '--allow', 'swap-on=w-1,os-untried'], { verbs });
-  expect(stdout).toContain("kubewright apply -f 'my cluster.yaml' --source 'bundle:/a b' --allow swap-on=w-1 --allow os-untried\n");
+  const { stdout } = await runOnBench(
+    ['apply', '--yes', '-f', 'my cluster.yaml', '--source', 'bundle:/a b', '--allow', 'swap-on=w-1,os-untried'],
+    { verbs },
+  );
+  expect(stdout).toContain(
+    "kubewright apply -f 'my cluster.yaml' --source 'bundle:/a b' --allow swap-on=w-1 --allow os-untried\n",
+  );
 });
 
 it('names the steps that are left out', async () => {
-  const { verbs } = plannedWorld({ refused: [{ id: 'w-1/join', why: 'w-1 was not reached' }], warnings: ['cluster.yaml:3:1: two control planes'] });
+  const { verbs } = plannedWorld({
+    refused: [{ id: 'w-1/join', why: 'w-1 was not reached' }],
+    warnings: ['cluster.yaml:3:1: two control planes'],
+  });
   const { stderr } = await runOnBench(['apply', '--yes'], { verbs });
   expect(stderr).toBe('cluster.yaml:3:1: two control planes\nskipped w-1/join: w-1 was not reached\n');
 });
@@ -205,7 +251,8 @@ it('says what a stop waits for, and ends with the code of the signal', async () 
   const { exitCode, stdout } = await runOnBench(['apply', '--yes'], { verbs, interruption });
   expect(exitCode).toBe(143);
   expect(stdout).toContain(
-    'stopping: waiting for prepare the machine. To end kubewright now, press Ctrl-C again: running steps finish on their nodes\nended: running steps finish on their nodes',
+    'stopping: waiting for prepare the machine. To end kubewright now, press Ctrl-C again: ' +
+      'running steps finish on their nodes\nended: running steps finish on their nodes',
   );
   expect(stdout).toContain('next: to continue, run kubewright apply');
 });
@@ -216,14 +263,30 @@ it('runs only a plan that was reviewed, if one is named', async () => {
   const reviewedPlan = async () => ({ readReviewedPlan });
   const applied = async (steps: readonly PlanStepJson[]) => {
     const { verbs, calls } = plannedWorld({ steps });
-    const { exitCode, stderr } = await runOnBench(['apply', '--yes', '--plan', path], { verbs: { ...verbs, reviewedPlan } });
+    const { exitCode, stderr } = await runOnBench(['apply', '--yes', '--plan', path], {
+      verbs: { ...verbs, reviewedPlan },
+    });
     return { exitCode, stderr, isApplied: calls.includes('apply') };
   };
-  expect(await applied(twoSteps)).toMatchObject({ exitCode: 2, isApplied: false, stderr: expect.stringContaining('plan.json cannot be read') });
+  expect(await applied(twoSteps)).toMatchObject({
+    exitCode: 2,
+    isApplied: false,
+    stderr: expect.stringContaining('plan.json cannot be read'),
+  });
   const { stdout } = await runOnBench(['plan', '-o', 'json'], { verbs: plannedWorld().verbs });
   writeFileSync(path, stdout);
   expect(await applied(twoSteps)).toEqual({ exitCode: 0, isApplied: true, stderr: '' });
-  expect(await applied([...twoSteps, { ...twoSteps[0]!, id: 'cp-1/more', title: 'do more', actions: [{ kind: 'file', role: 'goal', title: 'write a file' }] }])).toMatchObject({
+  expect(
+    await applied([
+      ...twoSteps,
+      {
+        ...twoSteps[0]!,
+        id: 'cp-1/more',
+        title: 'do more',
+        actions: [{ kind: 'file', role: 'goal', title: 'write a file' }],
+      },
+    ]),
+  ).toMatchObject({
     exitCode: 5,
     isApplied: false,
     stderr: expect.stringContaining('not reviewed: cp-1/more: do more'),

@@ -1,15 +1,12 @@
 import { renderReport } from '../../render/findings.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
 import { carryOut } from '../run/carry-out.ts';
-import type { RunFlags } from '../run/invocation.ts';
-import { invocationOf, refuseTakeOver } from '../run/invocation.ts';
+import { invocationOf, refuseTakeOver, type RunFlags } from '../run/invocation.ts';
 import { withFleet } from '../run/with-fleet.ts';
 import { answer, say } from '../terminal.ts';
 import { applyWording } from './apply-wording.ts';
-import type { DeployFlags, DeployWish } from './with-deployment.ts';
-import { withDeployment } from './with-deployment.ts';
+import { withDeployment, type DeployFlags, type DeployWish } from './with-deployment.ts';
 
 export interface ApplyFlags extends CommonFlags, DeployFlags, Omit<RunFlags, 'dryRun'> {
   readonly check?: boolean;
@@ -24,12 +21,22 @@ export async function apply(this: CliContext, flags: ApplyFlags): Promise<void> 
 }
 
 /** Applies the cluster file with these edits. If the plan is rejected or declined, the file stays as it is. */
-export async function applyEdited(context: CliContext, flags: ApplyFlags, edited: Pick<DeployWish, 'edits' | 'changed'>): Promise<void> {
+export async function applyEdited(
+  context: CliContext,
+  flags: ApplyFlags,
+  edited: Pick<DeployWish, 'edits' | 'changed'>,
+): Promise<void> {
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
-  const reviewed = flags.plan === undefined ? undefined : await (await context.verbs.reviewedPlan()).readReviewedPlan(flags.plan, context.interruption.signal);
-  await withDeployment(context, flags, { ...edited, purpose: invocation.purpose, verify: flags.verify, reviewed }, (deployment) =>
-    carryOut(context, invocation, { ...deployment, wording: applyWording(flags) }),
+  const reviewed =
+    flags.plan === undefined
+      ? undefined
+      : await (await context.verbs.reviewedPlan()).readReviewedPlan(flags.plan, context.interruption.signal);
+  await withDeployment(
+    context,
+    flags,
+    { ...edited, purpose: invocation.purpose, verify: flags.verify, reviewed },
+    (deployment) => carryOut(context, invocation, { ...deployment, wording: applyWording(flags) }),
   );
 }
 
@@ -37,12 +44,22 @@ export async function applyEdited(context: CliContext, flags: ApplyFlags, edited
 async function check(context: CliContext, { file, source, allow = [], ...flags }: ApplyFlags): Promise<void> {
   const { terminal, interruption, verbs } = context;
   refuseTakeOver(flags, '--check');
-  await withFleet(context, { file, sudo: flags, onlyLooks: true, judgesFile: true, secrets: true }, async ({ loaded, fleet }) => {
-    const { checkCluster } = await verbs.check();
-    const onProgress = (line: string): void => say(terminal, line);
-    const { report, exitCode, next } = await checkCluster(loaded, { fleet, signal: interruption.signal, onProgress, consents: { allowed: allow }, source });
-    answer(terminal, report, renderReport);
-    if (next !== undefined) say(terminal, `next: ${next}`);
-    exitWith(context, exitCode);
-  });
+  await withFleet(
+    context,
+    { file, sudo: flags, onlyLooks: true, judgesFile: true, secrets: true },
+    async ({ loaded, fleet }) => {
+      const { checkCluster } = await verbs.check();
+      const onProgress = (line: string): void => say(terminal, line);
+      const { report, exitCode, next } = await checkCluster(loaded, {
+        fleet,
+        signal: interruption.signal,
+        onProgress,
+        consents: { allowed: allow },
+        source,
+      });
+      answer(terminal, report, renderReport);
+      if (next !== undefined) say(terminal, `next: ${next}`);
+      exitWith(context, exitCode);
+    },
+  );
 }

@@ -8,17 +8,30 @@ export const explainCommand = buildCommand<ExplainFlags, [string]>({
   loader: async () => (await import('./explain.ts')).explain,
   parameters: {
     flags: {
-      node: { kind: 'parsed', parse: String, proposeCompletions: proposeNodeNames, optional: true, placeholder: 'NAME', brief: 'show the value for this node' },
+      node: {
+        kind: 'parsed',
+        parse: String,
+        proposeCompletions: proposeNodeNames,
+        optional: true,
+        placeholder: 'NAME',
+        brief: 'show the value for this node',
+      },
       ...fileFlag,
       ...commonFlags,
     },
     aliases: fileAliases,
-    positional: { kind: 'tuple', parameters: [{ parse: String, placeholder: 'KEY', brief: 'key of the cluster file, with or without spec. at its start' }] },
+    positional: {
+      kind: 'tuple',
+      parameters: [
+        { parse: String, placeholder: 'KEY', brief: 'key of the cluster file, with or without spec. at its start' },
+      ],
+    },
   },
   docs: describeCommand({
     brief: 'describe a key of the cluster file, and show its value',
     text: [
-      'Describes a key of the cluster file. It shows the effective value, and whether that comes from the node, its pool, the cluster or a default.',
+      'Describes a key of the cluster file. ' +
+        'It shows the effective value, and whether that comes from the node, its pool, the cluster or a default.',
       'It reads only the file, and connects to no node. Without a file, it shows the default.',
     ].join('\n'),
     examples: [

@@ -14,8 +14,17 @@ const refuse = (): never => {
 const verbs: Partial<Verbs> = {
   ...plannedWorld({ warnings: [WARNING] }).verbs,
   openFleet: async () => ({ openFleet: refuse }),
-  kubeconfig: async () => ({ adminKubeconfig: refuse, checkKubeconfigPath: refuse, withLogin: refuse, writeKubeconfig: refuse, mergeKubeconfig: refuse }),
-  audit: async () => ({ openAuditCluster: refuse satisfies typeof OpenAudit.openAuditCluster }) as unknown as Awaited<ReturnType<Verbs['audit']>>,
+  kubeconfig: async () => ({
+    adminKubeconfig: refuse,
+    checkKubeconfigPath: refuse,
+    withLogin: refuse,
+    writeKubeconfig: refuse,
+    mergeKubeconfig: refuse,
+  }),
+  audit: async () =>
+    ({ openAuditCluster: refuse satisfies typeof OpenAudit.openAuditCluster }) as unknown as Awaited<
+      ReturnType<Verbs['audit']>
+    >,
 };
 
 it.each([

@@ -24,8 +24,18 @@ export const initCommand = buildCommand<InitFlags, []>({
         placeholder: 'VERSION',
         brief: 'Kubernetes release; by default the newest',
       },
-      podCidr: { ...text, optional: true, placeholder: 'CIDR', brief: 'IPv4 range of the pods, which cannot change later' },
-      serviceCidr: { ...text, optional: true, placeholder: 'CIDR', brief: 'IPv4 range of the services, which cannot change later' },
+      podCidr: {
+        ...text,
+        optional: true,
+        placeholder: 'CIDR',
+        brief: 'IPv4 range of the pods, which cannot change later',
+      },
+      serviceCidr: {
+        ...text,
+        optional: true,
+        placeholder: 'CIDR',
+        brief: 'IPv4 range of the services, which cannot change later',
+      },
       out: { ...text, default: 'cluster.yaml', placeholder: 'FILE', brief: 'output file, or - for standard output' },
       force: { kind: 'boolean', optional: true, withNegated: false, brief: 'replace an existing file' },
     },
@@ -33,13 +43,19 @@ export const initCommand = buildCommand<InitFlags, []>({
   docs: describeCommand({
     brief: 'write a first cluster file with comments',
     text: [
-      'Writes a valid cluster file with comments. Nodes without a name get cp-1, cp-2, w-1 and so on. If you name no node, the file contains examples to replace.',
-      'It asks upstream and the Go module proxy for the newest release of Kubernetes, unless you name one with --kubernetes-version. It replaces an existing file only with --force.',
+      'Writes a valid cluster file with comments. Nodes without a name get cp-1, cp-2, w-1 and so on. ' +
+        'If you name no node, the file contains examples to replace.',
+      'It asks upstream and the Go module proxy for the newest release of Kubernetes, ' +
+        'unless you name one with --kubernetes-version. It replaces an existing file only with --force.',
     ].join('\n'),
-    usage: ['[--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... [--name NAME] [--user USER] [--out FILE] [--force]'],
+    usage: [
+      '[--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... ' +
+        '[--name NAME] [--user USER] [--out FILE] [--force]',
+    ],
     examples: [
       'kubewright init --name prod --control-plane 10.0.0.11,10.0.0.12,10.0.0.13 --worker 10.0.0.21',
-      'kubewright init --control-plane a=10.0.0.11 --control-plane b=10.0.0.12 --control-plane c=10.0.0.13 --identity-file ~/.ssh/id_ed25519',
+      'kubewright init --control-plane a=10.0.0.11 --control-plane b=10.0.0.12 ' +
+        '--control-plane c=10.0.0.13 --identity-file ~/.ssh/id_ed25519',
       'kubewright init --out -',
     ],
   }),

@@ -12,10 +12,17 @@ interface Written {
 }
 
 /** The real text, with a file system that records its files. */
-function bench(newest: NewestRelease = { version: '1.37.3' }): { readonly written: Written[]; readonly verbs: Partial<Verbs> } {
+function bench(newest: NewestRelease = { version: '1.37.3' }): {
+  readonly written: Written[];
+  readonly verbs: Partial<Verbs>;
+} {
   const written: Written[] = [];
-  const writeClusterFile = async (path: string, text: string, { force }: { readonly force: boolean }) => void written.push({ path, text, force });
-  return { written, verbs: { init: async () => ({ newClusterFile, newestRelease: async () => newest, writeClusterFile }) } };
+  const writeClusterFile = async (path: string, text: string, { force }: { readonly force: boolean }) =>
+    void written.push({ path, text, force });
+  return {
+    written,
+    verbs: { init: async () => ({ newClusterFile, newestRelease: async () => newest, writeClusterFile }) },
+  };
 }
 
 const THREE = '--control-plane 10.0.0.11,10.0.0.12 --control-plane c=10.0.0.13'.split(' ');
@@ -23,9 +30,16 @@ const THREE = '--control-plane 10.0.0.11,10.0.0.12 --control-plane c=10.0.0.13'.
 describe('init', () => {
   it('writes what the flags say, and says what comes next', async () => {
     const { written, verbs } = bench();
-    const flags = '--name prod --worker 10.0.0.21 --identity-file ~/.ssh/key --pod-cidr 10.64.0.0/16 --service-cidr 10.65.0.0/16 --kubernetes-version 1.36.3'.split(' ');
+    const flags = (
+      '--name prod --worker 10.0.0.21 --identity-file ~/.ssh/key ' +
+      '--pod-cidr 10.64.0.0/16 --service-cidr 10.65.0.0/16 --kubernetes-version 1.36.3'
+    ).split(' ');
     const { exitCode, stdout, stderr } = await runOnBench(['init', ...THREE, ...flags], { verbs });
-    expect({ exitCode, stdout, stderr }).toEqual({ exitCode: 0, stdout: '', stderr: 'wrote cluster.yaml; next: kubewright plan\n' });
+    expect({ exitCode, stdout, stderr }).toEqual({
+      exitCode: 0,
+      stdout: '',
+      stderr: 'wrote cluster.yaml; next: kubewright plan\n',
+    });
     expect(written).toMatchObject([{ path: 'cluster.yaml', force: false }]);
     expect(parse(written[0]?.text ?? '')).toMatchObject({
       metadata: { name: 'prod' },
@@ -39,22 +53,30 @@ describe('init', () => {
 
   it('names the file that it wrote in what comes next', async () => {
     const { written, verbs } = bench();
-    expect((await runOnBench(['init', ...THREE, '--out', 'prod.yaml', '--force'], { verbs })).stderr).toBe('wrote prod.yaml; next: kubewright plan -f prod.yaml\n');
+    expect((await runOnBench(['init', ...THREE, '--out', 'prod.yaml', '--force'], { verbs })).stderr).toBe(
+      'wrote prod.yaml; next: kubewright plan -f prod.yaml\n',
+    );
     expect(written).toMatchObject([{ path: 'prod.yaml', force: true }]);
   });
 
   it('takes the newest release, and says why if it could not find out which one that is', async () => {
     const { written, verbs } = bench();
-    expect((await runOnBench(['init', ...THREE], { verbs })).stderr).toBe('wrote cluster.yaml; next: kubewright plan\n');
+    expect((await runOnBench(['init', ...THREE], { verbs })).stderr).toBe(
+      'wrote cluster.yaml; next: kubewright plan\n',
+    );
     expect(parse(written[0]?.text ?? '')).toMatchObject({ spec: { kubernetes: { version: '1.37.3' } } });
     const offline = bench({ version: '1.36.3', why: 'no source of newer releases answered' });
-    expect((await runOnBench(['init', ...THREE], { verbs: offline.verbs })).stderr).toContain('the file gets Kubernetes 1.36.3: no source of newer releases answered.');
+    expect((await runOnBench(['init', ...THREE], { verbs: offline.verbs })).stderr).toContain(
+      'the file gets Kubernetes 1.36.3: no source of newer releases answered.',
+    );
     expect(parse(offline.written[0]?.text ?? '')).toMatchObject({ spec: { kubernetes: { version: '1.36.3' } } });
   });
 
   it('sends nobody to machines that are examples', async () => {
     const { verbs } = bench();
-    expect((await runOnBench(['init'], { verbs })).stderr).toContain('wrote cluster.yaml; next: write your machines into it, then run kubewright plan\n');
+    expect((await runOnBench(['init'], { verbs })).stderr).toContain(
+      'wrote cluster.yaml; next: write your machines into it, then run kubewright plan\n',
+    );
   });
 
   it('prints nothing but the file to standard output', async () => {
@@ -80,7 +102,12 @@ describe('init', () => {
 });
 
 it('schema prints the JSON Schema', async () => {
-  const { exitCode, stdout, stderr } = await runOnBench(['schema'], { verbs: { schema: () => import('../../app/files/cluster-file-schema.ts') } });
+  const { exitCode, stdout, stderr } = await runOnBench(['schema'], {
+    verbs: { schema: () => import('../../app/files/cluster-file-schema.ts') },
+  });
   expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
-  expect(JSON.parse(stdout)).toMatchObject({ $schema: expect.stringContaining('json-schema.org') as string, required: ['apiVersion', 'kind', 'metadata', 'spec'] });
+  expect(JSON.parse(stdout)).toMatchObject({
+    $schema: expect.stringContaining('json-schema.org') as string,
+    required: ['apiVersion', 'kind', 'metadata', 'spec'],
+  });
 });

@@ -17,10 +17,17 @@ export interface InitFlags {
 
 const STANDARD_OUTPUT = '-';
 
-export async function init(this: CliContext, { name, controlPlane = [], worker = [], podCidr, serviceCidr, out, force = false, ...rest }: InitFlags): Promise<void> {
+export async function init(
+  this: CliContext,
+  { name, controlPlane = [], worker = [], podCidr, serviceCidr, out, force = false, ...rest }: InitFlags,
+): Promise<void> {
   const { newClusterFile, writeClusterFile, newestRelease } = await this.verbs.init();
-  const { version, why } = rest.kubernetesVersion === undefined ? await newestRelease({ signal: this.interruption.signal }) : { version: rest.kubernetesVersion };
-  if (why !== undefined) say(this.terminal, `the file gets Kubernetes ${version}: ${why}. To see others, run kubewright versions`);
+  const { version, why } =
+    rest.kubernetesVersion === undefined
+      ? await newestRelease({ signal: this.interruption.signal })
+      : { version: rest.kubernetesVersion };
+  if (why !== undefined)
+    say(this.terminal, `the file gets Kubernetes ${version}: ${why}. To see others, run kubewright versions`);
   const { text, warnings, isExample } = newClusterFile({
     ...rest,
     kubernetesVersion: version,
@@ -34,5 +41,6 @@ export async function init(this: CliContext, { name, controlPlane = [], worker =
   else await writeClusterFile(out, text, { force });
   for (const warning of warnings) say(this.terminal, warning);
   const plan = `kubewright plan${out === 'cluster.yaml' ? '' : ` -f ${quote(out)}`}`;
-  if (out !== STANDARD_OUTPUT) say(this.terminal, `wrote ${out}; next: ${isExample ? `write your machines into it, then run ${plan}` : plan}`);
+  if (out !== STANDARD_OUTPUT)
+    say(this.terminal, `wrote ${out}; next: ${isExample ? `write your machines into it, then run ${plan}` : plan}`);
 }

@@ -5,8 +5,7 @@ import { describeCommand } from '../help/describe.ts';
 import { commonFlags, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../flags/flags.ts';
 import type { AddFlags, NodeFlags, RemoveFlags, ReplaceFlags } from './node.ts';
 import { allowFlag, yesAliases as aliases, yesFlag } from '../flags/consent-flags.ts';
-import type { Placed } from '../flags/parse-placed.ts';
-import { parsePlaced } from '../flags/parse-placed.ts';
+import { parsePlaced, type Placed } from '../flags/parse-placed.ts';
 import { nodeParameter } from '../flags/node-parameter.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
@@ -24,20 +23,54 @@ const applyFlags = {
 } as const;
 
 const LIKE_APPLY =
-  'Then it shows the change and the plan, asks, and applies them. The file keeps its comments. If you decline, or if kubewright rejects the plan, the file stays as it is.';
+  'Then it shows the change and the plan, asks, and applies them. The file keeps its comments. ' +
+  'If you decline, or if kubewright rejects the plan, the file stays as it is.';
 
 const add = buildCommand<AddFlags, Placed[]>({
   loader: async () => (await import('./node.ts')).add,
   parameters: {
     flags: {
-      role: { kind: 'enum', values: ['control-plane', 'worker'], optional: true, brief: 'role of the new nodes; by default the role of the pool, or worker' },
-      pool: { kind: 'parsed', parse: String, optional: true, placeholder: 'POOL', brief: 'pool in the cluster file with their settings' },
-      label: { kind: 'parsed', parse: String, optional: true, variadic: true, placeholder: 'KEY=VALUE', brief: 'label of each new node' },
-      taint: { kind: 'parsed', parse: String, optional: true, variadic: true, placeholder: 'KEY=VALUE:EFFECT', brief: 'taint of each new node' },
+      role: {
+        kind: 'enum',
+        values: ['control-plane', 'worker'],
+        optional: true,
+        brief: 'role of the new nodes; by default the role of the pool, or worker',
+      },
+      pool: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'POOL',
+        brief: 'pool in the cluster file with their settings',
+      },
+      label: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        variadic: true,
+        placeholder: 'KEY=VALUE',
+        brief: 'label of each new node',
+      },
+      taint: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        variadic: true,
+        placeholder: 'KEY=VALUE:EFFECT',
+        brief: 'taint of each new node',
+      },
       ...applyFlags,
     },
     aliases,
-    positional: { kind: 'array', parameter: { parse: parsePlaced, placeholder: 'NAME=ADDRESS', brief: 'new node, with the address that other nodes use' }, minimum: 1 },
+    positional: {
+      kind: 'array',
+      parameter: {
+        parse: parsePlaced,
+        placeholder: 'NAME=ADDRESS',
+        brief: 'new node, with the address that other nodes use',
+      },
+      minimum: 1,
+    },
   },
   docs: describeCommand({
     brief: 'add nodes to the cluster file and to the cluster',
@@ -53,14 +86,29 @@ const add = buildCommand<AddFlags, Placed[]>({
 const remove = buildCommand<RemoveFlags, string[]>({
   loader: async () => (await import('./node.ts')).remove,
   parameters: {
-    flags: { dead: { kind: 'boolean', optional: true, withNegated: false, brief: 'remove the nodes without their machines, which will not come back' }, ...applyFlags },
+    flags: {
+      dead: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'remove the nodes without their machines, which will not come back',
+      },
+      ...applyFlags,
+    },
     aliases,
     positional: { kind: 'array', parameter: nodeParameter, minimum: 1 },
   },
   docs: describeCommand({
     brief: 'remove nodes from the cluster file and from the cluster',
-    text: `Removes nodes from the cluster file. ${LIKE_APPLY} Their pods move to other nodes first, and their machines get back what was there before.`,
-    examples: ['kubewright node remove w-3', 'kubewright node remove cp-1 w-2 --yes', 'kubewright node remove --dead cp-2', 'kubewright node remove w-3 -f prod.yaml'],
+    text:
+      'Removes nodes from the cluster file. ' +
+      `${LIKE_APPLY} Their pods move to other nodes first, and their machines get back what was there before.`,
+    examples: [
+      'kubewright node remove w-3',
+      'kubewright node remove cp-1 w-2 --yes',
+      'kubewright node remove --dead cp-2',
+      'kubewright node remove w-3 -f prod.yaml',
+    ],
   }),
 });
 
@@ -69,12 +117,25 @@ const move = buildCommand<NodeFlags, Placed[]>({
   parameters: {
     flags: applyFlags,
     aliases,
-    positional: { kind: 'array', parameter: { parse: parsePlaced, placeholder: 'NODE=ADDRESS', brief: 'node in the cluster file, with its new address' }, minimum: 1 },
+    positional: {
+      kind: 'array',
+      parameter: {
+        parse: parsePlaced,
+        placeholder: 'NODE=ADDRESS',
+        brief: 'node in the cluster file, with its new address',
+      },
+      minimum: 1,
+    },
   },
   docs: describeCommand({
     brief: 'give nodes new addresses',
-    text: `Changes addresses in the cluster file. ${LIKE_APPLY} Each node leaves the cluster and joins again, one after another.`,
-    examples: ['kubewright node move w-3=10.0.1.23', 'kubewright node move cp-1=10.0.1.11 cp-2=10.0.1.12 cp-3=10.0.1.13'],
+    text:
+      'Changes addresses in the cluster file. ' +
+      `${LIKE_APPLY} Each node leaves the cluster and joins again, one after another.`,
+    examples: [
+      'kubewright node move w-3=10.0.1.23',
+      'kubewright node move cp-1=10.0.1.11 cp-2=10.0.1.12 cp-3=10.0.1.13',
+    ],
   }),
 });
 
@@ -87,9 +148,16 @@ const replace = buildCommand<ReplaceFlags, [string]>({
         parse: parsePlaced,
         optional: true,
         placeholder: 'NAME=ADDRESS',
-        brief: 'new machine, with the old name or another one; by default the machine at the old address, which was installed again',
+        brief:
+          'new machine, with the old name or another one; ' +
+          'by default the machine at the old address, which was installed again',
       },
-      dead: { kind: 'boolean', optional: true, withNegated: false, brief: 'the old machine is unreachable and will not come back' },
+      dead: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'the old machine is unreachable and will not come back',
+      },
       ...applyFlags,
     },
     aliases,
@@ -98,17 +166,28 @@ const replace = buildCommand<ReplaceFlags, [string]>({
   docs: describeCommand({
     brief: 'replace the machine of a node',
     text: `Replaces the machine of a node. The new one gets all settings of the old one. ${LIKE_APPLY}`,
-    examples: ['kubewright node replace w-3', 'kubewright node replace w-3 --with w-3=10.0.0.33', 'kubewright node replace cp-2 --with cp-4=10.0.0.14 --dead'],
+    examples: [
+      'kubewright node replace w-3',
+      'kubewright node replace w-3 --with w-3=10.0.0.33',
+      'kubewright node replace cp-2 --with cp-4=10.0.0.14 --dead',
+    ],
   }),
 });
 
 /** Each command of this file edits the list of nodes in the cluster file and applies the file. */
 export const nodeCommands = buildRouteMap<string, CliContext>({
   routes: {
-add, remove, replace, move, ...maintenanceRoutes },
+    add,
+    remove,
+    replace,
+    move,
+    ...maintenanceRoutes,
+  },
   docs: describeCommand({
     brief: 'add, remove, replace, move, reboot and drain nodes',
-    text: 'Changes nodes in the cluster file and in the cluster with one command. Reboots and drains leave the file as it is.',
+    text:
+      'Changes nodes in the cluster file and in the cluster with one command. ' +
+      'Reboots and drains leave the file as it is.',
     examples: ['kubewright node add w-4=10.0.0.24', 'kubewright node remove w-3'],
   }),
 });

@@ -4,9 +4,17 @@ import { plannedWorld } from '../testing/planned-cluster.ts';
 
 it('writes the file between the consent and the first change', async () => {
   const { verbs, calls } = plannedWorld();
-  const { exitCode, stdout } = await runOnBench(['node', 'add', 'w-4=10.0.0.24', '--label', 'disk=fast', '--yes', '-f', 'prod.yaml'], { verbs });
-  expect({ exitCode, calls }).toEqual({ exitCode: 0, calls: ['read prod.yaml', 'open', 'plan', 'save prod.yaml', 'apply', 'verify', 'close'] });
-  expect(stdout).toContain('+{"edit":"add","node":{"name":"w-4","address":"10.0.0.24","role":"worker","labels":{"disk":"fast"}}}');
+  const { exitCode, stdout } = await runOnBench(
+    ['node', 'add', 'w-4=10.0.0.24', '--label', 'disk=fast', '--yes', '-f', 'prod.yaml'],
+    { verbs },
+  );
+  expect({ exitCode, calls }).toEqual({
+    exitCode: 0,
+    calls: ['read prod.yaml', 'open', 'plan', 'save prod.yaml', 'apply', 'verify', 'close'],
+  });
+  expect(stdout).toContain(
+    '+{"edit":"add","node":{"name":"w-4","address":"10.0.0.24","role":"worker","labels":{"disk":"fast"}}}',
+  );
 });
 
 it('leaves the role to the pool', async () => {
@@ -36,14 +44,20 @@ it('names the form of a node to add', async () => {
 
 it('puts a new machine in the place of a node, with the settings that the file has for it', async () => {
   const { verbs } = plannedWorld();
-  const { exitCode, stdout } = await runOnBench(['node', 'replace', 'w-3', '--with', 'w-9=10.0.0.39', '--dead', '--yes'], { verbs });
+  const { exitCode, stdout } = await runOnBench(
+    ['node', 'replace', 'w-3', '--with', 'w-9=10.0.0.39', '--dead', '--yes'],
+    { verbs },
+  );
   expect(exitCode).toBe(0);
   expect(stdout).toContain('{"edit":"set","name":"w-3","field":"address","value":"10.0.0.39","isOtherMachine":true}');
   expect(stdout).toContain('{"edit":"set","name":"w-3","field":"name","value":"w-9"}');
 });
 
 it('says that --dead has no effect if the name stays', async () => {
-  const { exitCode, stderr } = await runOnBench(['node', 'replace', 'w-3', '--with', 'w-3=10.0.0.39', '--dead', '--yes'], plannedWorld());
+  const { exitCode, stderr } = await runOnBench(
+    ['node', 'replace', 'w-3', '--with', 'w-3=10.0.0.39', '--dead', '--yes'],
+    plannedWorld(),
+  );
   expect(exitCode).toBe(0);
   expect(stderr).toContain('--dead has no effect if the name stays');
 });

@@ -3,13 +3,18 @@ import type { PlanReport } from '../../contract/page.ts';
 import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flags.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import { refusedLines } from '../run/skipped-steps.ts';
-import type { DeployFlags } from './with-deployment.ts';
-import { ownValuesOf, summaryViewOf } from './with-deployment.ts';
+import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
 
 /** A plan for the page. */
 export function planReportOf(planned: PlannedCluster, flags: DeployFlags): PlanReport {
   const { json, loaded, refused } = planned;
-  return { plan: json, members: summaryViewOf(planned).members, ownValues: ownValuesOf(loaded), skipped: refusedLines(refused), next: applyWords(planned, flags) };
+  return {
+    plan: json,
+    members: summaryViewOf(planned).members,
+    ownValues: ownValuesOf(loaded),
+    skipped: refusedLines(refused),
+    next: applyWords(planned, flags),
+  };
 }
 
 /** The command line that runs a plan. */

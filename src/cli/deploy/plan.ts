@@ -4,17 +4,14 @@ import { exitCodes } from '../../errors/codes.ts';
 import { renderPlanHtml } from '../../render/page-html.ts';
 import { renderPlan } from '../../render/plan.ts';
 import { renderSummary } from '../../render/summary.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
-import type { Words } from '../terminal.ts';
-import { answer } from '../terminal.ts';
+import { answer, type Words } from '../terminal.ts';
 import { estimated } from '../../app/flow/estimated.ts';
 import { PREVIEW } from '../../app/consents/purpose.ts';
 import { refusedLines, sayRefused } from '../run/skipped-steps.ts';
 import { applyWords, deployWords, planReportOf } from './plan-report.ts';
-import type { DeployFlags } from './with-deployment.ts';
-import { ownValuesOf, summaryViewOf, withDeployment } from './with-deployment.ts';
+import { ownValuesOf, summaryViewOf, withDeployment, type DeployFlags } from './with-deployment.ts';
 import { renderPlanMarkdown } from '../../render/plan-markdown.ts';
 
 export interface PlanFlags extends Omit<CommonFlags, 'output'>, DeployFlags {
@@ -28,10 +25,22 @@ export async function plan(this: CliContext, flags: PlanFlags): Promise<void> {
   await withDeployment(this, flags, { purpose: PREVIEW }, async ({ operation }) => {
     const planned = await estimated(operation, this.verbs).plan();
     const { json, refused, loaded } = planned;
-    const inFull: Words<PlanJson> = (value, paint) => renderPlan(value, { paint, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 });
-    const inShort: Words<PlanJson> = (value, paint) => `${renderSummary(value, { paint, ...summaryViewOf(planned) })}\n${nextLines(flags, planned).join('\n')}\n`;
-    if (output === 'markdown') this.terminal.stdout.write(renderPlanMarkdown(json, { ...summaryViewOf(planned), ownValues: ownValuesOf(loaded), skipped: refusedLines(refused) }));
-    else if (output === 'html') this.terminal.stdout.write(renderPlanHtml(planReportOf(planned, flags), await (await this.verbs.page()).readPageFiles()));
+    const inFull: Words<PlanJson> = (value, paint) =>
+      renderPlan(value, { paint, ownValues: ownValuesOf(loaded), isPartial: refused.length > 0 });
+    const inShort: Words<PlanJson> = (value, paint) =>
+      `${renderSummary(value, { paint, ...summaryViewOf(planned) })}\n${nextLines(flags, planned).join('\n')}\n`;
+    if (output === 'markdown')
+      this.terminal.stdout.write(
+        renderPlanMarkdown(json, {
+          ...summaryViewOf(planned),
+          ownValues: ownValuesOf(loaded),
+          skipped: refusedLines(refused),
+        }),
+      );
+    else if (output === 'html')
+      this.terminal.stdout.write(
+        renderPlanHtml(planReportOf(planned, flags), await (await this.verbs.page()).readPageFiles()),
+      );
     else answer(this.terminal, json, details === true || json.steps.length === 0 ? inFull : inShort);
     sayRefused(this.terminal, refused);
     if (refused.length > 0) exitWith(this, exitCodes.unreachable);

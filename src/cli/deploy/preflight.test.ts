@@ -1,15 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import type { PlanContext } from '../../app/deploy/plan-context.ts';
 import type { CheckContext } from '../../app/deploy/check-cluster.ts';
-import { reportSchema } from '../../contract/report.ts';
-import type { FindingJson } from '../../contract/report.ts';
-import { judgedReportJson } from '../../contract/report.ts';
+import { reportSchema, judgedReportJson, type FindingJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 import type { Verbs } from '../../app/verbs.ts';
 
-const swap: FindingJson = { code: 'swap-on', severity: 'warning', node: 'w-1', title: 'swap is on', evidence: ['/proc/swaps lists a device'], why: 'slow', fix: 'swapoff -a' };
+const swap: FindingJson = {
+  code: 'swap-on',
+  severity: 'warning',
+  node: 'w-1',
+  title: 'swap is on',
+  evidence: ['/proc/swaps lists a device'],
+  why: 'slow',
+  fix: 'swapoff -a',
+};
 const report = judgedReportJson([swap], [{ node: 'w-1', what: 'product_uuid', why: 'in a container' }], false);
 const next = 'fix the warnings. To continue despite the warnings, add --allow swap-on=w-1';
 
@@ -31,7 +37,11 @@ describe('a refusal', () => {
   it('is the whole report and what to do, for people', async () => {
     const { verbs, calls } = warned();
     const { exitCode, stdout, stderr } = await runOnBench(['apply', '--yes'], { verbs });
-    expect({ exitCode, stdout, isApplied: calls.includes('apply') }).toEqual({ exitCode: 5, stdout: '', isApplied: false });
+    expect({ exitCode, stdout, isApplied: calls.includes('apply') }).toEqual({
+      exitCode: 5,
+      stdout: '',
+      isApplied: false,
+    });
     expect(stderr).toMatchInlineSnapshot(`
       "warning  swap-on  w-1
         swap is on
@@ -60,20 +70,32 @@ describe('a refusal', () => {
 describe('consent', () => {
   it('is given by name', async () => {
     const { verbs, given } = warned();
-    expect(await runOnBench(['apply', '--yes', '--allow', 'swap-on=w-1,os-untried', '--allow', 'selinux-enforcing'], { verbs })).toMatchObject({ exitCode: 0 });
-    expect(given[0]?.purpose).toEqual({ kind: 'run', consents: { allowed: [{ code: 'swap-on', node: 'w-1' }, { code: 'os-untried' }, { code: 'selinux-enforcing' }] } });
+    expect(
+      await runOnBench(['apply', '--yes', '--allow', 'swap-on=w-1,os-untried', '--allow', 'selinux-enforcing'], {
+        verbs,
+      }),
+    ).toMatchObject({ exitCode: 0 });
+    expect(given[0]?.purpose).toEqual({
+      kind: 'run',
+      consents: { allowed: [{ code: 'swap-on', node: 'w-1' }, { code: 'os-untried' }, { code: 'selinux-enforcing' }] },
+    });
   });
 
   it('is asked of a person who has seen the report; --yes is none', async () => {
     const asked = await runOnBench(['apply'], { verbs: warned().verbs, isTerminal: true, agrees: true });
     expect(asked).toMatchObject({ exitCode: 0, asked: ['Continue despite these warnings?', 'Run this plan?'] });
     expect(asked.stdout).toContain('warning  swap-on  w-1');
-    expect(await runOnBench(['apply', '--yes'], { verbs: warned().verbs, isTerminal: true, agrees: true })).toMatchObject({ exitCode: 5, asked: [] });
+    expect(
+      await runOnBench(['apply', '--yes'], { verbs: warned().verbs, isTerminal: true, agrees: true }),
+    ).toMatchObject({ exitCode: 5, asked: [] });
   });
 
   it('needs a code', async () => {
     const { exitCode, stderr } = await runOnBench(['apply', '--allow', 'Swap On']);
-    expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: expect.stringContaining('--allow "Swap On": write CODE or CODE=NODE') });
+    expect({ exitCode, stderr }).toEqual({
+      exitCode: 2,
+      stderr: expect.stringContaining('--allow "Swap On": write CODE or CODE=NODE'),
+    });
   });
 
   it('is not asked by plan, which changes nothing', async () => {
@@ -99,8 +121,15 @@ describe('apply --check', () => {
 
   it('judges, and neither plans nor applies', async () => {
     const { verbs, calls, given } = checked(5);
-    const { exitCode, stdout, stderr } = await runOnBench(['apply', '--check', '--allow', 'swap-on=w-2', '-f', 'prod.yaml'], { verbs });
-    expect({ exitCode, stderr, calls }).toEqual({ exitCode: 5, stderr: `next: ${next}\n`, calls: ['read prod.yaml', 'open', 'close'] });
+    const { exitCode, stdout, stderr } = await runOnBench(
+      ['apply', '--check', '--allow', 'swap-on=w-2', '-f', 'prod.yaml'],
+      { verbs },
+    );
+    expect({ exitCode, stderr, calls }).toEqual({
+      exitCode: 5,
+      stderr: `next: ${next}\n`,
+      calls: ['read prod.yaml', 'open', 'close'],
+    });
     expect(stdout).toContain('could not be checked\n  w-1: product_uuid: in a container');
     expect(given[0]?.consents.allowed).toEqual([{ code: 'swap-on', node: 'w-2' }]);
   });

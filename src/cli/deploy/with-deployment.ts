@@ -1,5 +1,4 @@
-import type { DeployRequest } from '../../app/deploy/deploy-operation.ts';
-import { deployOperation } from '../../app/deploy/deploy-operation.ts';
+import { deployOperation, type DeployRequest } from '../../app/deploy/deploy-operation.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
 import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
@@ -12,7 +11,10 @@ import { settleContextOf, withFleet } from '../run/with-fleet.ts';
 
 export interface DeployFlags extends DeadFlag, FileFlag, SourceFlag, SudoFlags, UntilFlag {}
 
-export interface DeployWish extends Pick<DeployRequest, 'purpose' | 'changed' | 'verify' | 'reviewed' | 'planWith'>, Pick<ClusterFileOptions, 'readFile'> {
+export interface DeployWish
+  extends
+    Pick<DeployRequest, 'purpose' | 'changed' | 'verify' | 'reviewed' | 'planWith'>,
+    Pick<ClusterFileOptions, 'readFile'> {
   readonly edits?: readonly FileEdit[] | undefined;
 }
 
@@ -23,9 +25,20 @@ export async function withDeployment(
   { edits, readFile, ...wish }: DeployWish,
   use: (deployment: Omit<Job<PlannedCluster>, 'wording'>) => Promise<unknown>,
 ): Promise<void> {
-  await withFleet(context, { file, sudo, onlyLooks: wish.purpose.kind === 'preview', secrets: true, judgesFile: true, edits, readFile }, async ({ loaded, fleet, reach }) => {
-    await use({ fleet, operation: deployOperation(loaded, { ...settleContextOf(context, fleet, wish.purpose), ...wish, reach, source, dead, until }, context.verbs) });
-  });
+  await withFleet(
+    context,
+    { file, sudo, onlyLooks: wish.purpose.kind === 'preview', secrets: true, judgesFile: true, edits, readFile },
+    async ({ loaded, fleet, reach }) => {
+      await use({
+        fleet,
+        operation: deployOperation(
+          loaded,
+          { ...settleContextOf(context, fleet, wish.purpose), ...wish, reach, source, dead, until },
+          context.verbs,
+        ),
+      });
+    },
+  );
 }
 
 /** Values that differ between nodes even if their steps are the same. */
@@ -34,6 +47,9 @@ export function ownValuesOf({ cluster }: LoadedCluster): Readonly<Record<string,
 }
 
 /** Data for the summary of a plan, in addition to its steps. */
-export function summaryViewOf({ snapshot: { cluster }, consentsNeeded }: PlannedCluster): Pick<SummaryView, 'members' | 'consents'> {
+export function summaryViewOf({
+  snapshot: { cluster },
+  consentsNeeded,
+}: PlannedCluster): Pick<SummaryView, 'members' | 'consents'> {
   return { members: cluster.state === 'known' ? Object.keys(cluster.value.nodes) : [], consents: consentsNeeded };
 }

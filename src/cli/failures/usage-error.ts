@@ -18,10 +18,16 @@ const LEAST_LETTERS = 3;
 /** Flags of `apply` that people also pass to `plan`. */
 const CONSENTS = new Set(['allow', 'yes']);
 
-/** The error for a wrong command line, in kubewright's own words. `command` is the part that was understood, such as `kubewright lab up`. */
+/**
+ * The error for a wrong command line, in kubewright's own words.
+ * `command` is the part that was understood, such as `kubewright lab up`.
+ */
 export function usageError(error: unknown, command: string): AppError {
   if (error instanceof FlagNotFoundError && command.endsWith(' plan') && CONSENTS.has(error.input))
-    return new AppError('usage', `unknown flag --${error.input}`, { hint: `plan changes nothing and needs no consent. Pass --${error.input} to kubewright apply`, cause: error });
+    return new AppError('usage', `unknown flag --${error.input}`, {
+      hint: `plan changes nothing and needs no consent. Pass --${error.input} to kubewright apply`,
+      cause: error,
+    });
   const guess = error instanceof FlagNotFoundError ? hintForGuess(command, `--${kebab(error.input)}`) : undefined;
   const { what, meant = [], input = '', hint = guess ?? hintOf(input, meant, command), details = [] } = wordsOf(error);
   return new AppError('usage', what, { hint, details, cause: error });
@@ -44,10 +50,18 @@ export function unknownCommand(input: string, corrections: readonly string[], co
   const guess = hintForGuess(command, input);
   if (guess !== undefined) return new AppError('usage', `unknown command ${command} ${input}`, { hint: guess });
   const edit = BY_EDIT.get(input);
-  if (edit !== undefined) return new AppError('usage', `unknown command ${command} ${input}`, { hint: `${edit} in the cluster file, then run kubewright plan` });
-  if (REMOVES.has(input) && command.endsWith(' node')) return new AppError('usage', `unknown command ${command} ${input}`, { hint: `did you mean remove? see ${command} --help` });
+  if (edit !== undefined)
+    return new AppError('usage', `unknown command ${command} ${input}`, {
+      hint: `${edit} in the cluster file, then run kubewright plan`,
+    });
+  if (REMOVES.has(input) && command.endsWith(' node'))
+    return new AppError('usage', `unknown command ${command} ${input}`, {
+      hint: `did you mean remove? see ${command} --help`,
+    });
   const isOfNode = OF_NODE.has(input) && !command.includes(' ');
-  return new AppError('usage', `unknown command ${command} ${input}`, { hint: hintOf(input, isOfNode ? [`node ${input}`] : corrections, command) });
+  return new AppError('usage', `unknown command ${command} ${input}`, {
+    hint: hintOf(input, isOfNode ? [`node ${input}`] : corrections, command),
+  });
 }
 
 function hintOf(input: string, meant: readonly string[], command: string): string {
@@ -66,17 +80,32 @@ interface Words {
 }
 
 function wordsOf(error: unknown): Words {
-  return wordsOfFlag(error) ?? wordsOfArgument(error) ?? { what: error instanceof Error ? error.message : String(error) };
+  return (
+    wordsOfFlag(error) ?? wordsOfArgument(error) ?? { what: error instanceof Error ? error.message : String(error) }
+  );
 }
 
 function wordsOfFlag(error: unknown): Words | undefined {
-  if (error instanceof FlagNotFoundError) return { what: `unknown flag --${error.input}`, input: error.input, meant: error.corrections.map((name) => `--${kebab(name)}`) };
+  if (error instanceof FlagNotFoundError)
+    return {
+      what: `unknown flag --${error.input}`,
+      input: error.input,
+      meant: error.corrections.map((name) => `--${kebab(name)}`),
+    };
   if (error instanceof AliasNotFoundError) return { what: `unknown flag -${error.input}` };
   if (error instanceof EnumValidationError)
-    return { what: `--${error.externalFlagName} takes ${error.values.join(', ').replace(/, (?=[^,]*$)/, ' or ')}, not ${JSON.stringify(error.input)}` };
+    return {
+      what:
+        `--${error.externalFlagName} takes ${error.values.join(', ').replace(/, (?=[^,]*$)/, ' or ')}, ` +
+        `not ${JSON.stringify(error.input)}`,
+    };
   if (error instanceof UnsatisfiedFlagError) return { what: `--${error.externalFlagName} needs a value` };
   if (error instanceof UnexpectedFlagError)
-    return { what: `--${error.externalFlagName} is given twice: ${JSON.stringify(error.previousInput)} and ${JSON.stringify(error.input)}` };
+    return {
+      what:
+        `--${error.externalFlagName} is given twice: ` +
+        `${JSON.stringify(error.previousInput)} and ${JSON.stringify(error.input)}`,
+    };
   if (error instanceof InvalidNegatedFlagSyntaxError) return { what: `--${error.externalFlagName} takes no value` };
   return undefined;
 }
@@ -85,9 +114,15 @@ function wordsOfArgument(error: unknown): Words | undefined {
   if (error instanceof ArgumentParseError) {
     const { exception, externalFlagNameOrPlaceholder: name, input } = error;
     const isFlag = !/^[A-Z]/.test(name);
-    const what = `${isFlag ? '--' : ''}${name} ${JSON.stringify(input)}: ${exception instanceof Error ? exception.message : String(exception)}`;
+    const what =
+      `${isFlag ? '--' : ''}${name} ${JSON.stringify(input)}: ` +
+      (exception instanceof Error ? exception.message : String(exception));
     if (!(exception instanceof AppError)) return { what };
-    return { what, details: exception.details, hint: exception.hint === errorCodes.usage.hint ? undefined : exception.hint };
+    return {
+      what,
+      details: exception.details,
+      hint: exception.hint === errorCodes.usage.hint ? undefined : exception.hint,
+    };
   }
   if (error instanceof UnexpectedPositionalError) return { what: `unexpected argument ${JSON.stringify(error.input)}` };
   if (error instanceof UnsatisfiedPositionalError) return { what: `${error.placeholder} is missing` };

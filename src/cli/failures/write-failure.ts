@@ -5,16 +5,22 @@ import { renderError } from '../../render/error.ts';
 import { renderReport } from '../../render/findings.ts';
 import { harmlessValue } from '../../render/harmless.ts';
 import { visibleJson } from '../../util/hidden-characters.ts';
-import type { Terminal } from '../terminal.ts';
-import { fitted } from '../terminal.ts';
+import { fitted, type Terminal } from '../terminal.ts';
 
 /**
- * Prints an error to stderr for people, or to stdout as the JSON value of the command. If the error contains a report, the report is the JSON value. People see
- * the report before the error.
+ * Prints an error to stderr for people, or to stdout as the JSON value of the command.
+ * If the error contains a report, the report is the JSON value. People see the report before the error.
  */
 export function writeFailure(error: AppError, { format, stdout, stderr, errorPaint }: Terminal): void {
   const json = errorJson(error);
   const report = error.answer === undefined ? undefined : reportSchema.parse(error.answer);
   if (format === 'json') stdout.write(`${visibleJson(report ?? json)}\n`);
-  else stderr.write(fitted(`${report === undefined ? '' : `${renderReport(harmlessValue(report), errorPaint)}\n`}${renderError(harmlessValue(json), errorPaint)}`, stderr));
+  else
+    stderr.write(
+      fitted(
+        (report === undefined ? '' : `${renderReport(harmlessValue(report), errorPaint)}\n`) +
+          renderError(harmlessValue(json), errorPaint),
+        stderr,
+      ),
+    );
 }

@@ -9,7 +9,10 @@ export function kebab(name: string): string {
   return name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-/** A flag with its values, as the list of flags shows it: `--file FILE`, `--output text|json`, `--merge [FILE]`, `--packages/--no-packages`. */
+/**
+ * A flag with its values, as the list of flags shows it: `--file FILE`, `--output text|json`, `--merge [FILE]`,
+ * `--packages/--no-packages`.
+ */
 export function flagWords(name: string, flag: Flag): string {
   const value = valueWords(flag);
   const plain = `--${kebab(name)}${value === undefined ? '' : ` ${value}`}${isVariadic(flag) ? '...' : ''}`;
@@ -27,9 +30,17 @@ export function flagNotes(flag: Flag): readonly string[] {
 }
 
 /** The words of a usage line. Optional ones are in brackets. */
-export function usageWords({ flags = {}, positional }: CommandParameters, isNamed: (name: string) => boolean): readonly string[] {
-  const ofFlags = Object.entries(flags).filter(([name, flag]) => flag.hidden !== true && (isNamed(name) || !isOptional(flag)));
-  return [...ofFlags.map(([name, flag]) => usageOfFlag(name, flag)), ...argumentsOf(positional).map(({ words, isNeeded }) => (isNeeded ? words : `[${words}]`))];
+export function usageWords(
+  { flags = {}, positional }: CommandParameters,
+  isNamed: (name: string) => boolean,
+): readonly string[] {
+  const ofFlags = Object.entries(flags).filter(
+    ([name, flag]) => flag.hidden !== true && (isNamed(name) || !isOptional(flag)),
+  );
+  return [
+    ...ofFlags.map(([name, flag]) => usageOfFlag(name, flag)),
+    ...argumentsOf(positional).map(({ words, isNeeded }) => (isNeeded ? words : `[${words}]`)),
+  ];
 }
 
 /** A positional argument. */

@@ -22,7 +22,13 @@ export interface FileFlag {
 }
 
 export const fileFlag = {
-  file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'cluster file, or - for standard input [default = cluster.yaml]' },
+  file: {
+    kind: 'parsed',
+    parse: String,
+    optional: true,
+    placeholder: 'FILE',
+    brief: 'cluster file, or - for standard input [default = cluster.yaml]',
+  },
 } as const;
 
 /** The flag as part of a command line. */
@@ -39,12 +45,15 @@ export const sourceFlag = {
     proposeCompletions: () => ['go', 'upstream', 'bundle:'],
     optional: true,
     placeholder: 'SOURCE',
-    brief: 'where programs and images come from: go, upstream or bundle:DIR; by default kubewright chooses one and reports it',
+    brief:
+      'where programs and images come from: go, upstream or bundle:DIR; ' +
+      'by default kubewright chooses one and reports it',
   },
 } as const;
 
 /** The flag as part of a command line. */
-export const sourceFlagWords = (source: SourceWish | undefined): string => (source === undefined ? '' : ` --source ${quote(sourceWords(source))}`);
+export const sourceFlagWords = (source: SourceWish | undefined): string =>
+  source === undefined ? '' : ` --source ${quote(sourceWords(source))}`;
 
 export interface TakeOverFlag {
   readonly takeOver?: string;
@@ -63,7 +72,12 @@ export const takeOverFlag = {
 
 /** For commands that change machines. */
 export const statsFlag = {
-  stats: { kind: 'boolean', optional: true, withNegated: false, brief: 'after the run, show round trips and bytes for each machine' },
+  stats: {
+    kind: 'boolean',
+    optional: true,
+    withNegated: false,
+    brief: 'after the run, show round trips and bytes for each machine',
+  },
 } as const;
 
 export interface DeadFlag {
@@ -94,7 +108,9 @@ export const untilFlag = {
     parse: parseNodeName,
     optional: true,
     placeholder: 'NODE',
-    brief: 'upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run',
+    brief:
+      'upgrade the control planes and this worker to the version in the file, ' +
+      'and leave the other workers for a later run',
   },
 } as const;
 

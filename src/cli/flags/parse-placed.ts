@@ -10,7 +10,8 @@ export interface Placed {
 /** Throws `usage`. */
 export function parsePlaced(input: string): Placed {
   const [, name, address, ipv6Address] = /^([^=]+)=([^=,]+)(?:,([^=]+))?$/.exec(input) ?? [];
-  if (name === undefined || address === undefined) throw new AppError('usage', 'write NAME=ADDRESS, such as w-4=10.0.0.24');
+  if (name === undefined || address === undefined)
+    throw new AppError('usage', 'write NAME=ADDRESS, such as w-4=10.0.0.24');
   return { name, address, ...(ipv6Address !== undefined && { ipv6Address }) };
 }
 

@@ -8,9 +8,26 @@ export interface SudoFlags {
 }
 
 export const sudoFlags = {
-  askSudoPassword: { kind: 'boolean', optional: true, withNegated: false, brief: 'ask once for the sudo password of users other than root' },
-  sudoPasswordFile: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'read the sudo password from the first line of this file or pipe' },
-  sudoPasswordEnv: { kind: 'parsed', parse: String, optional: true, placeholder: 'NAME', brief: 'read the sudo password from this environment variable' },
+  askSudoPassword: {
+    kind: 'boolean',
+    optional: true,
+    withNegated: false,
+    brief: 'ask once for the sudo password of users other than root',
+  },
+  sudoPasswordFile: {
+    kind: 'parsed',
+    parse: String,
+    optional: true,
+    placeholder: 'FILE',
+    brief: 'read the sudo password from the first line of this file or pipe',
+  },
+  sudoPasswordEnv: {
+    kind: 'parsed',
+    parse: String,
+    optional: true,
+    placeholder: 'NAME',
+    brief: 'read the sudo password from this environment variable',
+  },
 } as const;
 
 /** The same flags for the next proposed command, each with a leading space. */

@@ -1,16 +1,16 @@
 import type { Command } from '@stricli/core';
-import type { Paint } from '../../render/paint.ts';
-import { paintFor } from '../../render/paint.ts';
+import { paintFor, type Paint } from '../../render/paint.ts';
 import type { CliContext } from '../context.ts';
-import type { CommandParameters } from '../flags/flag-words.ts';
-import { argumentsOf, flagNotes, flagWords, usageWords } from '../flags/flag-words.ts';
+import { argumentsOf, flagNotes, flagWords, usageWords, type CommandParameters } from '../flags/flag-words.ts';
 import { commonFlags, statsFlag, takeOverFlag } from '../flags/flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 
 type HelpArguments = Parameters<Command<CliContext>['formatHelp']>[0];
 
 /** Flags that many commands share. They appear in the list of flags, but would make usage lines hard to read. */
-const OF_MANY: ReadonlySet<string> = new Set(Object.keys({ ...commonFlags, ...sudoFlags, ...takeOverFlag, ...statsFlag }));
+const OF_MANY: ReadonlySet<string> = new Set(
+  Object.keys({ ...commonFlags, ...sudoFlags, ...takeOverFlag, ...statsFlag }),
+);
 
 /** Data for the help of a command. */
 export interface Helped {
@@ -20,14 +20,18 @@ export interface Helped {
   readonly usage: readonly string[] | undefined;
 }
 
-/** `--help` of a command. stricli's own help does not name the values of flags, and puts optional words in brackets twice. */
+/**
+ * `--help` of a command. stricli's own help does not name the values of flags,
+ * and puts optional words in brackets twice.
+ */
 export function commandHelp({ parameters, text, usage }: Helped, args: HelpArguments): string {
   const { headers } = args.text;
   const paint = paintFor(args.ansiColor);
   const prefix = args.prefix.join(' ');
   const usages = usage ?? [usageWords(parameters, (name) => !OF_MANY.has(name)).join(' ')];
   const further = args.additionalFlags.filter(({ hidden }) => hidden !== true);
-  const section = (title: string, lines: readonly string[]): string => [paint.underline(title), ...lines.map((line) => `  ${line}`)].join('\n');
+  const section = (title: string, lines: readonly string[]): string =>
+    [paint.underline(title), ...lines.map((line) => `  ${line}`)].join('\n');
   const words = argumentsOf(parameters.positional);
   const sections = [
     section(
@@ -61,12 +65,18 @@ function flagRows({ flags = {}, aliases = {} }: CommandParameters): readonly Row
     .map(([name, flag]) => {
       const [alias] = Object.entries(aliases).find(([, of]) => of === name) ?? [];
       const notes = flagNotes(flag);
-      return [`${aliasWords(alias)}${flagWords(name, flag)}`, `${flag.brief}${notes.length === 0 ? '' : ` [${notes.join(', ')}]`}`];
+      return [
+        `${aliasWords(alias)}${flagWords(name, flag)}`,
+        `${flag.brief}${notes.length === 0 ? '' : ` [${notes.join(', ')}]`}`,
+      ];
     });
 }
 
 /** stricli's own flags, and `--`, which ends the flags. */
-function furtherRows(further: HelpArguments['additionalFlags'], { includeArgumentEscapeSequenceFlag: hasEscape, text }: HelpArguments): readonly Row[] {
+function furtherRows(
+  further: HelpArguments['additionalFlags'],
+  { includeArgumentEscapeSequenceFlag: hasEscape, text }: HelpArguments,
+): readonly Row[] {
   return [
     ...further.map(({ name, aliases, brief }): Row => [`${aliasWords(aliases?.[0])}--${name}`, brief]),
     ...(hasEscape ? [[`${aliasWords(undefined)}--`, text.briefs.argumentEscapeSequence] as const] : []),

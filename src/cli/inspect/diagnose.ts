@@ -18,18 +18,34 @@ export interface DiagnoseFlags extends CommonFlags, FileFlag, SudoFlags {
 
 export async function diagnose(this: CliContext, { file, out, node = [], ...sudo }: DiagnoseFlags): Promise<void> {
   const { terminal, verbs, version, interruption } = this;
-  if (out === '-') throw new AppError('usage', 'diagnose cannot write its archive to standard output', { hint: 'name a file with --out FILE' });
+  if (out === '-')
+    throw new AppError('usage', 'diagnose cannot write its archive to standard output', {
+      hint: 'name a file with --out FILE',
+    });
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
-    const request = { loaded, fleet, out, nodes: node, version, signal: interruption.signal, onProgress: (line: string) => say(terminal, line) };
+    const request = {
+      loaded,
+      fleet,
+      out,
+      nodes: node,
+      version,
+      signal: interruption.signal,
+      onProgress: (line: string) => say(terminal, line),
+    };
     answer(terminal, await (await verbs.diagnose()).diagnose(request), renderDiagnosis);
   });
 }
 
 function renderDiagnosis({ path, sizeBytes, nodes, otherNodes, missing }: DiagnosisJson, paint: Paint): string {
   return [
-    `wrote ${paint.bold(path)}, ${megabytes(sizeBytes)}, ${nodes.length === 0 ? 'without logs' : `with the logs of ${nameRanges(nodes)}`}`,
-    ...(otherNodes === 0 ? [] : [`it has no logs of ${count(otherNodes, 'other worker')}. To choose workers, add --node`]),
-    ...missing.map(({ node, what, why }) => `${paint.yellow('missing')} ${node === undefined ? '' : `${node}: `}${what}: ${why}`),
+    `wrote ${paint.bold(path)}, ${megabytes(sizeBytes)}, ` +
+      (nodes.length === 0 ? 'without logs' : `with the logs of ${nameRanges(nodes)}`),
+    ...(otherNodes === 0
+      ? []
+      : [`it has no logs of ${count(otherNodes, 'other worker')}. To choose workers, add --node`]),
+    ...missing.map(
+      ({ node, what, why }) => `${paint.yellow('missing')} ${node === undefined ? '' : `${node}: `}${what}: ${why}`,
+    ),
     `it contains names and addresses. Read it before you share it: tar -xzf ${quote(path)}`,
     '',
   ].join('\n');

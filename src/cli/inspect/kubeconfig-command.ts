@@ -10,7 +10,13 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
     flags: {
       ...fileFlag,
       ...sudoFlags,
-      out: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'output file, readable only for you; by default standard output' },
+      out: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'output file, readable only for you; by default standard output',
+      },
       merge: {
         kind: 'parsed',
         parse: String,
@@ -19,22 +25,59 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
         placeholder: 'FILE',
         brief: 'add it to this kubeconfig; by default the first in $KUBECONFIG, or ~/.kube/config',
       },
-      context: { kind: 'parsed', parse: String, optional: true, placeholder: 'NAME', brief: 'with --merge: name of the entry; by default the name of the cluster' },
-      direct: { kind: 'boolean', optional: true, withNegated: false, brief: 'use the address of one control plane instead of spec.endpoint.external or virtualAddress' },
-      user: { kind: 'parsed', parse: String, optional: true, placeholder: 'NAME', brief: "issue a short-lived login for this user, instead of the administrator's" },
-      group: { kind: 'parsed', parse: String, optional: true, variadic: true, placeholder: 'NAME', brief: 'with --user: a group of the user' },
-      ttl: { kind: 'parsed', parse: String, optional: true, placeholder: 'TIME', brief: 'with --user: how long the login is valid, from 10m to 365d; by default 8h' },
+      context: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'NAME',
+        brief: 'with --merge: name of the entry; by default the name of the cluster',
+      },
+      direct: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'use the address of one control plane instead of spec.endpoint.external or virtualAddress',
+      },
+      user: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'NAME',
+        brief: "issue a short-lived login for this user, instead of the administrator's",
+      },
+      group: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        variadic: true,
+        placeholder: 'NAME',
+        brief: 'with --user: a group of the user',
+      },
+      ttl: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'TIME',
+        brief: 'with --user: how long the login is valid, from 10m to 365d; by default 8h',
+      },
     },
     aliases: { f: 'file' },
   },
   docs: describeCommand({
     brief: 'print a kubeconfig for administrators or for one user',
     text: [
-      'Prints a kubeconfig with spec.endpoint.external, else with spec.endpoint.virtualAddress, else with the address of a healthy control plane. It gives full access to the cluster.',
-      'With --user, the cluster signs a new login. It has only the rights that RBAC gives that user and the groups. Kubernetes cannot revoke it before it expires.',
-      '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. Other entries and the current context stay. A copy of the old file is next to it.',
+      'Prints a kubeconfig with spec.endpoint.external, else with spec.endpoint.virtualAddress, ' +
+        'else with the address of a healthy control plane. It gives full access to the cluster.',
+      'With --user, the cluster signs a new login. It has only the rights that RBAC gives ' +
+        'that user and the groups. Kubernetes cannot revoke it before it expires.',
+      '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. ' +
+        'Other entries and the current context stay. A copy of the old file is next to it.',
     ].join('\n'),
-    usage: ['[--file FILE] [--direct] [--out FILE]', '[--file FILE] --merge [FILE] [--context NAME]', '[--file FILE] --user NAME [--group NAME]... [--ttl TIME] [--out FILE]'],
+    usage: [
+      '[--file FILE] [--direct] [--out FILE]',
+      '[--file FILE] --merge [FILE] [--context NAME]',
+      '[--file FILE] --user NAME [--group NAME]... [--ttl TIME] [--out FILE]',
+    ],
     examples: [
       'kubewright kubeconfig --out kubeconfig',
       'kubectl --kubeconfig kubeconfig get nodes',

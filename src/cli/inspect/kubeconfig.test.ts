@@ -7,7 +7,11 @@ import type { Verbs } from '../../app/verbs.ts';
 
 const entries = {
   name: 'demo',
-  cluster: { server: 'https://10.0.0.12:6443', 'tls-server-name': 'api.demo.kubewright.internal', 'certificate-authority-data': 'Y2E=' },
+  cluster: {
+    server: 'https://10.0.0.12:6443',
+    'tls-server-name': 'api.demo.kubewright.internal',
+    'certificate-authority-data': 'Y2E=',
+  },
   user: { 'client-certificate-data': 'Y2VydA==', 'client-key-data': 'a2V5' },
 };
 
@@ -31,11 +35,18 @@ function bench(merged: Partial<MergeResult> = {}): { readonly written: unknown[]
 
 describe('kubeconfig', () => {
   it('goes to stdout, alone', async () => {
-    expect(await runOnBench(['kubeconfig'], { verbs: bench().verbs })).toMatchObject({ exitCode: 0, stdout: 'kind: Config\n', stderr: '' });
+    expect(await runOnBench(['kubeconfig'], { verbs: bench().verbs })).toMatchObject({
+      exitCode: 0,
+      stdout: 'kind: Config\n',
+      stderr: '',
+    });
   });
 
   it('has the login that the flags ask for, and says when it expires', async () => {
-    const { stdout, stderr } = await runOnBench(['kubeconfig', '--user', 'alice', '--group', 'a', '--group', 'b', '--ttl', '10m'], { verbs: bench().verbs });
+    const { stdout, stderr } = await runOnBench(
+      ['kubeconfig', '--user', 'alice', '--group', 'a', '--group', 'b', '--ttl', '10m'],
+      { verbs: bench().verbs },
+    );
     expect(JSON.parse(stdout)).toEqual({ user: 'alice', groups: ['a', 'b'], seconds: 600 });
     expect(stderr).toContain('expires at 1970-01-01T00:00:00Z');
   });
@@ -78,13 +89,18 @@ describe('kubeconfig', () => {
     const { written, verbs } = bench();
     const { stderr } = await runOnBench(['kubeconfig', '--merge', 'all.conf', '--context', 'prod'], { verbs });
     expect(written).toEqual([['all.conf', 'prod']]);
-    expect(stderr).toBe('context prod in all.conf reaches the cluster through cp-2\nnext: kubectl --kubeconfig all.conf get nodes\n');
+    expect(stderr).toBe(
+      'context prod in all.conf reaches the cluster through cp-2\nnext: kubectl --kubeconfig all.conf get nodes\n',
+    );
   });
 
   it.each([
     ['--out a --merge b', '--out and --merge cannot be used together'],
     ['--context prod', '--context needs --merge'],
   ])('refuses %s before anything is asked', async (flags, message) => {
-    expect(await runOnBench(['kubeconfig', ...flags.split(' ')])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) as string });
+    expect(await runOnBench(['kubeconfig', ...flags.split(' ')])).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(message) as string,
+    });
   });
 });

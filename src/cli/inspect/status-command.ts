@@ -12,7 +12,13 @@ export const statusCommand = buildCommand<StatusFlags, []>({
       ...fileFlag,
       ...sudoFlags,
       watch: { kind: 'boolean', optional: true, withNegated: false, brief: 'repeat until Ctrl-C' },
-      interval: { kind: 'parsed', parse: parseSeconds, optional: true, placeholder: 'SECONDS', brief: 'with --watch: seconds between two updates [default = 5]' },
+      interval: {
+        kind: 'parsed',
+        parse: parseSeconds,
+        optional: true,
+        placeholder: 'SECONDS',
+        brief: 'with --watch: seconds between two updates [default = 5]',
+      },
       ...commonFlags,
     },
     aliases: { ...fileAliases, w: 'watch' },
@@ -20,11 +26,18 @@ export const statusCommand = buildCommand<StatusFlags, []>({
   docs: describeCommand({
     brief: 'show the current state of the cluster',
     text: [
-      'Shows nodes with their versions and stopped services, etcd members with their leader, days until certificates expire, the endpoint, the last run, and who holds a lock.',
-      'It answers within ten seconds, also while nodes are down. If it could not see something, it reports that and exits with 4.',
-      'It does not check whether anything is wrong. kubewright verify does. With --watch and -o json, each line is one JSON value.',
+      'Shows nodes with their versions and stopped services, etcd members with their leader, ' +
+        'days until certificates expire, the endpoint, the last run, and who holds a lock.',
+      'It answers within ten seconds, also while nodes are down. ' +
+        'If it could not see something, it reports that and exits with 4.',
+      'It does not check whether anything is wrong. kubewright verify does. ' +
+        'With --watch and -o json, each line is one JSON value.',
     ].join('\n'),
-    examples: ['kubewright status', 'kubewright status --watch --interval 10', "kubewright status -o json | jq '.etcd[] | select(.leader).name'"],
+    examples: [
+      'kubewright status',
+      'kubewright status --watch --interval 10',
+      "kubewright status -o json | jq '.etcd[] | select(.leader).name'",
+    ],
   }),
 });
 

@@ -1,12 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import type { StatusJson } from '../../contract/status.ts';
-import { statusJson } from '../../contract/status.ts';
+import { statusJson, type StatusJson } from '../../contract/status.ts';
 import { runOnBench, undisturbed } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 import type { Verbs } from '../../app/verbs.ts';
 
 const seen = statusJson({
-  ...{ cluster: 'demo', time: '2026-06-01T00:00:00.000Z', kubernetes: 'v1.36.3', via: 'cp-1', nodes: [], etcd: [], lastRun: null, locks: [], working: [], unknown: [] },
+  ...{
+    cluster: 'demo',
+    time: '2026-06-01T00:00:00.000Z',
+    kubernetes: 'v1.36.3',
+    via: 'cp-1',
+    nodes: [],
+    etcd: [],
+    lastRun: null,
+    locks: [],
+    working: [],
+    unknown: [],
+  },
   endpoint: { server: 'https://api.demo.kubewright.internal:7443', apiServers: ['cp-1'] },
 });
 const unseen: StatusJson = { ...seen, unknown: [{ node: 'cp-2', what: 'the machine', why: 'no route' }] };
@@ -22,7 +32,9 @@ describe('status', () => {
   ])('exits with %d', async (exitCode, status) => {
     const run = await runOnBench(['status', '-o', 'json'], { verbs: showing(() => status) });
     expect({ exitCode: run.exitCode, status: JSON.parse(run.stdout) as unknown }).toEqual({ exitCode, status });
-    expect((await runOnBench(['status'], { verbs: showing(() => status) })).stdout).toContain('cluster demo at 2026-06-01');
+    expect((await runOnBench(['status'], { verbs: showing(() => status) })).stdout).toContain(
+      'cluster demo at 2026-06-01',
+    );
   });
 
   /** Watches until the third look, and then stops. */
@@ -60,13 +72,19 @@ describe('status', () => {
   });
 
   it('ends well when nobody reads any more', async () => {
-    const { exitCode, stdout } = await runOnBench(['status', '--watch'], { verbs: showing(() => seen), hasReader: () => false });
+    const { exitCode, stdout } = await runOnBench(['status', '--watch'], {
+      verbs: showing(() => seen),
+      hasReader: () => false,
+    });
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
   });
 
   it('is what an interval is for', async () => {
     const { exitCode, stderr } = await runOnBench(['status', '--interval', '3']);
-    expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: expect.stringContaining('--interval needs --watch') as string });
+    expect({ exitCode, stderr }).toEqual({
+      exitCode: 2,
+      stderr: expect.stringContaining('--interval needs --watch') as string,
+    });
   });
 
   it('ends with the error of a look that fails', async () => {
@@ -77,6 +95,9 @@ describe('status', () => {
   });
 
   it.each(['0', 'x', '1.5'])('takes no interval of %s', async (interval) => {
-    expect(await runOnBench(['status', '--watch', '--interval', interval])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('a whole number of seconds') as string });
+    expect(await runOnBench(['status', '--watch', '--interval', interval])).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('a whole number of seconds') as string,
+    });
   });
 });

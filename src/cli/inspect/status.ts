@@ -4,12 +4,10 @@ import { exitCodes } from '../../errors/codes.ts';
 import { renderStatus } from '../../render/status.ts';
 import { visibleJson } from '../../util/hidden-characters.ts';
 import { pollUntil } from '../../util/poll.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
-import type { Terminal } from '../terminal.ts';
-import { answer, show } from '../terminal.ts';
+import { answer, show, type Terminal } from '../terminal.ts';
 import { withFleet } from '../run/with-fleet.ts';
 
 export interface StatusFlags extends CommonFlags, FileFlag, SudoFlags {
@@ -24,7 +22,8 @@ const DEFAULT_SECONDS = 5;
 
 export async function status(this: CliContext, { file, watch, interval, ...sudo }: StatusFlags): Promise<void> {
   const { signal } = this.interruption;
-  if (interval !== undefined && watch !== true) throw new AppError('usage', '--interval needs --watch', { hint: 'add --watch, or remove --interval' });
+  if (interval !== undefined && watch !== true)
+    throw new AppError('usage', '--interval needs --watch', { hint: 'add --watch, or remove --interval' });
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet, reach }) => {
     const { clusterStatus } = await this.verbs.status();
     const look = (): Promise<StatusJson> => clusterStatus({ cluster: loaded.cluster, fleet, reach, signal });
@@ -34,9 +33,16 @@ export async function status(this: CliContext, { file, watch, interval, ...sudo 
       if (seen.unknown.length > 0) exitWith(this, exitCodes.unreachable);
       return;
     }
-    const showNext = async (): Promise<true | undefined> => (this.terminal.hasReader() ? showAgain(await look(), this.terminal) : true);
-    // Ends when no one reads the output any more, which shows only after a write. Otherwise it ends with Ctrl-C, which is not an error to report.
-    await pollUntil(showNext, { what: 'Ctrl-C', deadlineMs: Number.POSITIVE_INFINITY, everyMs: (interval ?? DEFAULT_SECONDS) * SECOND_MS, signal }).catch((error: unknown) => {
+    const showNext = async (): Promise<true | undefined> =>
+      this.terminal.hasReader() ? showAgain(await look(), this.terminal) : true;
+    // Ends when no one reads the output any more, which shows only after a write.
+    // Otherwise it ends with Ctrl-C, which is not an error to report.
+    await pollUntil(showNext, {
+      what: 'Ctrl-C',
+      deadlineMs: Number.POSITIVE_INFINITY,
+      everyMs: (interval ?? DEFAULT_SECONDS) * SECOND_MS,
+      signal,
+    }).catch((error: unknown) => {
       if (!signal.aborted) throw error;
     });
     if (signal.aborted) exitWith(this, exitCodes.interrupted);
@@ -51,6 +57,8 @@ function showAgain(seen: StatusJson, terminal: Terminal): undefined {
     show(
       terminal,
       seen,
-      (value, paint) => `${stdout.isTTY === true && env['TERM'] !== 'dumb' ? CLEAR_SCREEN : ''}${renderStatus(value, paint)}${stdout.isTTY === true ? '' : '\n'}`,
+      (value, paint) =>
+        `${stdout.isTTY === true && env['TERM'] !== 'dumb' ? CLEAR_SCREEN : ''}` +
+        `${renderStatus(value, paint)}${stdout.isTTY === true ? '' : '\n'}`,
     );
 }

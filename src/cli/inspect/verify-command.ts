@@ -10,7 +10,12 @@ export const verifyCommand = buildCommand<VerifyFlags, []>({
     flags: {
       ...fileFlag,
       ...sudoFlags,
-      failOn: { kind: 'enum', values: ['error', 'warning', 'notice'], default: 'error', brief: 'exit with 7 for findings of this severity or higher' },
+      failOn: {
+        kind: 'enum',
+        values: ['error', 'warning', 'notice'],
+        default: 'error',
+        brief: 'exit with 7 for findings of this severity or higher',
+      },
       ...commonFlags,
     },
     aliases: fileAliases,
@@ -18,9 +23,15 @@ export const verifyCommand = buildCommand<VerifyFlags, []>({
   docs: describeCommand({
     brief: 'check the running cluster against the cluster file',
     text: [
-      'Checks every node, the API, etcd and the certificates, and from pods on every node also DNS, services and the network.',
-      'The pods are in the namespace kubewright-verify, which it deletes at the end. It exits with 4 if something could not be checked.',
+      'Checks every node, the API, etcd and the certificates, ' +
+        'and from pods on every node also DNS, services and the network.',
+      'The pods are in the namespace kubewright-verify, which it deletes at the end. ' +
+        'It exits with 4 if something could not be checked.',
     ].join('\n'),
-    examples: ['kubewright verify', 'kubewright verify --fail-on warning', "kubewright verify -o json | jq '.findings[].code'"],
+    examples: [
+      'kubewright verify',
+      'kubewright verify --fail-on warning',
+      "kubewright verify -o json | jq '.findings[].code'",
+    ],
   }),
 });

@@ -1,8 +1,7 @@
 import type { ReportJson, ReportSeverity } from '../../contract/report.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { renderReport } from '../../render/findings.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import { exitCodeOfFindings } from '../failures/exit-code.ts';
 import { answer, say } from '../terminal.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
@@ -17,7 +16,12 @@ export async function verify(this: CliContext, { file, failOn, ...sudo }: Verify
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
     const { verifyCluster } = await this.verbs.verify();
     const onProgress = (line: string): void => say(this.terminal, line);
-    const report = await verifyCluster({ cluster: loaded.cluster, fleet, signal: this.interruption.signal, onProgress });
+    const report = await verifyCluster({
+      cluster: loaded.cluster,
+      fleet,
+      signal: this.interruption.signal,
+      onProgress,
+    });
     answer(this.terminal, report, renderReport);
     exitWith(this, exitCodeOf(report, failOn));
   });

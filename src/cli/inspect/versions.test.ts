@@ -8,7 +8,11 @@ import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 import type { Verbs } from '../../app/verbs.ts';
 
-const available: AvailableReleases = { versions: ['1.37.3'], isComplete: true, failures: ['source upstream did not answer: it is off'] };
+const available: AvailableReleases = {
+  versions: ['1.37.3'],
+  isComplete: true,
+  failures: ['source upstream did not answer: it is off'],
+};
 
 /** Lists one release, and the name of the cluster that was looked at. */
 const verbsFor = (clusterFile: Verbs['clusterFile'] | undefined, found = available): Partial<Verbs> => {
@@ -36,26 +40,46 @@ const failing =
 describe('versions', () => {
   it('looks at the nodes of the cluster file', async () => {
     const { exitCode, stdout, stderr } = await runOnBench(['versions', '-o', 'json'], { verbs: verbsFor(undefined) });
-    expect({ exitCode, stderr, cluster: (JSON.parse(stdout) as { cluster: unknown }).cluster }).toEqual({ exitCode: 0, stderr: '', cluster: 'demo' });
+    expect({ exitCode, stderr, cluster: (JSON.parse(stdout) as { cluster: unknown }).cluster }).toEqual({
+      exitCode: 0,
+      stderr: '',
+      cluster: 'demo',
+    });
   });
 
   it('lists releases without a cluster file', async () => {
-    const { exitCode, stdout, stderr } = await runOnBench(['versions'], { verbs: verbsFor(failing('cluster-file-missing')) });
-    expect({ exitCode, stdout, stderr }).toEqual({ exitCode: 0, stdout: 'KUBERNETES  STATE\n1.37.3      newest 1.37\n', stderr: '' });
+    const { exitCode, stdout, stderr } = await runOnBench(['versions'], {
+      verbs: verbsFor(failing('cluster-file-missing')),
+    });
+    expect({ exitCode, stdout, stderr }).toEqual({
+      exitCode: 0,
+      stdout: 'KUBERNETES  STATE\n1.37.3      newest 1.37\n',
+      stderr: '',
+    });
   });
 
   it('lists releases although the cluster file has problems, which may be its version', async () => {
-    const { exitCode, stdout, stderr } = await runOnBench(['versions'], { verbs: verbsFor(failing('cluster-file-invalid')) });
-    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: 'cluster.yaml has 1 problem. kubewright does not look at its nodes\n' });
+    const { exitCode, stdout, stderr } = await runOnBench(['versions'], {
+      verbs: verbsFor(failing('cluster-file-invalid')),
+    });
+    expect({ exitCode, stderr }).toEqual({
+      exitCode: 0,
+      stderr: 'cluster.yaml has 1 problem. kubewright does not look at its nodes\n',
+    });
     expect(stdout).toContain('1.37.3');
   });
 
   it('ends if the named file has problems', async () => {
-    expect((await runOnBench(['versions', '-f', 'cluster.yaml'], { verbs: verbsFor(failing('cluster-file-invalid')) })).exitCode).toBe(3);
+    expect(
+      (await runOnBench(['versions', '-f', 'cluster.yaml'], { verbs: verbsFor(failing('cluster-file-invalid')) }))
+        .exitCode,
+    ).toBe(3);
   });
 
   it('says why the list may be old', async () => {
-    const { stdout, stderr } = await runOnBench(['versions'], { verbs: verbsFor(failing('cluster-file-missing'), { ...available, isComplete: false }) });
+    const { stdout, stderr } = await runOnBench(['versions'], {
+      verbs: verbsFor(failing('cluster-file-missing'), { ...available, isComplete: false }),
+    });
     expect(stderr).toBe('source upstream did not answer: it is off\n');
     expect(stdout).toContain('No source answered. There may be newer releases.');
   });

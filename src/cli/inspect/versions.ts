@@ -3,8 +3,7 @@ import type { StatusJson } from '../../contract/status.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import { renderReleases } from '../../render/releases.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags, FileFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { answer, say } from '../terminal.ts';
@@ -25,8 +24,15 @@ export async function versions(this: CliContext, { file, source, ...sudo }: Vers
   if (list.unknown.length > 0) exitWith(this, exitCodes.unreachable);
 }
 
-/** The status of the cluster. Undefined without a cluster file. Problems of a file that nobody named do not end the command, because its version may be the problem. */
-async function runningIn(context: CliContext, file: string | undefined, sudo: SudoFlags): Promise<StatusJson | undefined> {
+/**
+ * The status of the cluster. Undefined without a cluster file.
+ * Problems of a file that nobody named do not end the command, because its version may be the problem.
+ */
+async function runningIn(
+  context: CliContext,
+  file: string | undefined,
+  sudo: SudoFlags,
+): Promise<StatusJson | undefined> {
   let status: StatusJson | undefined;
   try {
     await withFleet(context, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
@@ -36,7 +42,8 @@ async function runningIn(context: CliContext, file: string | undefined, sudo: Su
   } catch (cause) {
     if (file !== undefined || !(cause instanceof AppError)) throw cause;
     if (cause.code !== 'cluster-file-missing' && cause.code !== 'cluster-file-invalid') throw cause;
-    if (cause.code === 'cluster-file-invalid') say(context.terminal, `${cause.message}. kubewright does not look at its nodes`);
+    if (cause.code === 'cluster-file-invalid')
+      say(context.terminal, `${cause.message}. kubewright does not look at its nodes`);
   }
   return status;
 }

@@ -2,8 +2,7 @@ import type { LabContext, LabSystem } from '../../app/lab/lab.ts';
 import type { LabListJson } from '../../contract/lab-list.ts';
 import type { Paint } from '../../render/paint.ts';
 import { renderTable } from '../../render/table.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import type { CommonFlags } from '../flags/flags.ts';
 import { answer, say } from '../terminal.ts';
 
@@ -29,7 +28,8 @@ export async function up(this: CliContext, flags: LabUpFlags): Promise<void> {
   const { upLab } = await this.verbs.lab();
   const { name, controlPlanes, workers, subnet, os: system, vm: isVm, ipv6: hasIPv6 } = flags;
   show(this, await upLab({ name, controlPlanes, workers, subnet, system, isVm, hasIPv6 }, runIn(this)));
-  if (this.terminal.format === 'text') say(this.terminal, `next: kubewright lab cluster-file --name ${name} > cluster.yaml`);
+  if (this.terminal.format === 'text')
+    say(this.terminal, `next: kubewright lab cluster-file --name ${name} > cluster.yaml`);
 }
 
 export async function down(this: CliContext, { name }: LabFlags): Promise<void> {
@@ -44,7 +44,12 @@ export async function listLabMachines(this: CliContext, { name }: LabChoiceFlags
   show(this, await listLabs(name));
 }
 
-export async function ssh(this: CliContext, { name }: { readonly name?: string }, machine = '', ...argv: readonly string[]): Promise<void> {
+export async function ssh(
+  this: CliContext,
+  { name }: { readonly name?: string },
+  machine = '',
+  ...argv: readonly string[]
+): Promise<void> {
   const { sshToMachine } = await this.verbs.lab();
   exitWith(this, await sshToMachine({ machine, lab: name }, argv));
 }
@@ -99,6 +104,12 @@ function show({ terminal }: CliContext, machines: LabListJson): void {
 
 function renderMachines({ machines }: LabListJson, paint: Paint): string {
   if (machines.length === 0) return 'no lab machines. To create some, run: kubewright lab up\n';
-  const rows = machines.map(({ lab, name, address, state, pid }) => [lab, name, address, state, pid === null ? '' : String(pid)]);
+  const rows = machines.map(({ lab, name, address, state, pid }) => [
+    lab,
+    name,
+    address,
+    state,
+    pid === null ? '' : String(pid),
+  ]);
   return renderTable(['lab', 'name', 'address', 'state', 'pid'], rows, paint);
 }

@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readClusterFile } from '../../app/files/cluster-file.ts';
-import type { OpenFleet } from '../../app/fleet/open-fleet.ts';
-import { openFleet } from '../../app/fleet/open-fleet.ts';
+import { openFleet, type OpenFleet } from '../../app/fleet/open-fleet.ts';
 import { DEMO_FILE } from '../../app/testing/demo-cluster.ts';
 import type { Verbs } from '../../app/verbs.ts';
 import type { CliContext } from '../context.ts';
@@ -18,8 +17,13 @@ it('opens the machines again only after an edit, and remembers what sudo said ab
   const opened: OpenFleet[] = [];
   // No connection opens before the first request.
   const recording: typeof openFleet = (cluster, access) => (opened.push(openFleet(cluster, access)), opened.at(-1)!);
-  const verbs: Partial<Verbs> = { clusterFile: async () => ({ readClusterFile }), openFleet: async () => ({ openFleet: recording }) };
-  await using live = await openLiveCluster({ verbs, interruption: new AbortController() } as unknown as CliContext, { file });
+  const verbs: Partial<Verbs> = {
+    clusterFile: async () => ({ readClusterFile }),
+    openFleet: async () => ({ openFleet: recording }),
+  };
+  await using live = await openLiveCluster({ verbs, interruption: new AbortController() } as unknown as CliContext, {
+    file,
+  });
   expect(await live.use(async ({ fleet }) => fleet.size)).toBe(4);
   writeFileSync(file, `${DEMO_FILE}    - { name: w-2, address: 10.0.0.22, role: worker }\n`);
   expect(await live.use(async ({ fleet }) => fleet.size)).toBe(5);

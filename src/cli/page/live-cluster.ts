@@ -6,14 +6,16 @@ import type { CliContext } from '../context.ts';
 import type { FileFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { sudoPasswordFor } from '../run/sudo-password.ts';
-import type { LoadedFleet } from '../run/with-fleet.ts';
-import { usersOf } from '../run/with-fleet.ts';
+import { usersOf, type LoadedFleet } from '../run/with-fleet.ts';
 
 /** A cluster whose file may change while the command runs. */
 export interface LiveCluster extends AsyncDisposable {
   /** Its name when the file was last read. */
   readonly name: () => string;
-  /** Reads the file again. Connections stay open from one use to the next, until the file changes. `secrets`: whether the secrets that it refers to must exist. */
+  /**
+   * Reads the file again. Connections stay open from one use to the next, until the file changes.
+   * `secrets`: whether the secrets that it refers to must exist.
+   */
   readonly use: <T>(work: (now: LoadedFleet) => Promise<T>, options?: { readonly secrets: boolean }) => Promise<T>;
 }
 
@@ -24,7 +26,10 @@ interface Generation {
 }
 
 /** Reads the cluster file and the sudo password. Throws like every command if the file has problems. */
-export async function openLiveCluster(context: CliContext, { file, ...sudo }: FileFlag & SudoFlags): Promise<LiveCluster> {
+export async function openLiveCluster(
+  context: CliContext,
+  { file, ...sudo }: FileFlag & SudoFlags,
+): Promise<LiveCluster> {
   const { verbs } = context;
   const { signal } = context.interruption;
   const { readClusterFile } = await verbs.clusterFile();

@@ -13,18 +13,38 @@ type OnProgress = (line: string) => void;
 
 export type LookFunctions = { readonly [K in keyof Looks]: (onProgress: OnProgress) => Promise<Looks[K]> };
 
-/** What the page may ask the machines: the functions of `status`, `verify`, `certs` and `plan`. Probe pods would change the cluster, so `verify` starts none. */
-export function looksAt(live: LiveCluster, { verbs, interruption: { signal } }: CliContext, flags: DeployFlags): LookFunctions {
+/**
+ * What the page may ask the machines: the functions of `status`, `verify`, `certs` and `plan`.
+ * Probe pods would change the cluster, so `verify` starts none.
+ */
+export function looksAt(
+  live: LiveCluster,
+  { verbs, interruption: { signal } }: CliContext,
+  flags: DeployFlags,
+): LookFunctions {
   return {
-    status: () => live.use(async ({ loaded: { cluster }, fleet, reach }) => harmlessValue(await (await verbs.status()).clusterStatus({ cluster, fleet, reach, signal }))),
+    status: () =>
+      live.use(async ({ loaded: { cluster }, fleet, reach }) =>
+        harmlessValue(await (await verbs.status()).clusterStatus({ cluster, fleet, reach, signal })),
+      ),
     findings: (onProgress) =>
-      live.use(async ({ loaded: { cluster }, fleet }) => harmlessValue(await (await verbs.verify()).verifyCluster({ cluster, fleet, signal, onProgress, withPods: false }))),
+      live.use(async ({ loaded: { cluster }, fleet }) =>
+        harmlessValue(
+          await (await verbs.verify()).verifyCluster({ cluster, fleet, signal, onProgress, withPods: false }),
+        ),
+      ),
     certificates: (onProgress) =>
-      live.use(async ({ loaded: { cluster }, fleet }) => harmlessValue(await (await verbs.certs()).listCertificates({ cluster, fleet, signal, onProgress }))),
+      live.use(async ({ loaded: { cluster }, fleet }) =>
+        harmlessValue(await (await verbs.certs()).listCertificates({ cluster, fleet, signal, onProgress })),
+      ),
     plan: (onProgress) =>
       live.use(
         async ({ loaded, fleet, reach }) => {
-          const operation = deployOperation(loaded, { fleet, reach, signal, onProgress, purpose: PREVIEW, source: flags.source }, verbs);
+          const operation = deployOperation(
+            loaded,
+            { fleet, reach, signal, onProgress, purpose: PREVIEW, source: flags.source },
+            verbs,
+          );
           return harmlessReport(planReportOf(await estimated(operation, verbs).plan(), flags));
         },
         { secrets: true },

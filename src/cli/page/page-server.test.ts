@@ -1,12 +1,10 @@
 import { once } from 'node:events';
-import type { IncomingMessage, RequestOptions } from 'node:http';
-import { request } from 'node:http';
+import { request, type IncomingMessage, type RequestOptions } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { reportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { PageServer, PageSource } from './page-server.ts';
-import { servePage } from './page-server.ts';
+import { servePage, type PageServer, type PageSource } from './page-server.ts';
 import { shareLooks } from './shared-looks.ts';
 
 const unasked = (): Promise<never> => Promise.reject(new Error('not asked for'));
@@ -34,7 +32,10 @@ beforeAll(async () => {
 afterAll(() => server[Symbol.asyncDispose]());
 
 async function get(path: string, options: RequestOptions = {}) {
-  const [response] = (await once(request(server.url, { path: path.replace('TOKEN', token), ...options }).end(), 'response')) as [IncomingMessage];
+  const [response] = (await once(
+    request(server.url, { path: path.replace('TOKEN', token), ...options }).end(),
+    'response',
+  )) as [IncomingMessage];
   return { status: response.statusCode, headers: response.headers, body: await text(response) };
 }
 
@@ -43,7 +44,9 @@ it('serves its page on loopback, with a policy that allows only that page', asyn
   const { status, headers, body } = await get('/TOKEN/');
   expect({ status, body }).toEqual({ status: 200, body: expect.stringContaining('<script>start()</script>') });
   expect(headers).toMatchObject({ 'referrer-policy': 'no-referrer', 'cache-control': 'no-store' });
-  expect(headers['content-security-policy']).toMatch(/^default-src 'none'; script-src 'sha256-\S+'; style-src 'sha256-\S+';.*frame-ancestors 'none'$/);
+  expect(headers['content-security-policy']).toMatch(
+    /^default-src 'none'; script-src 'sha256-\S+'; style-src 'sha256-\S+';.*frame-ancestors 'none'$/,
+  );
   expect(headers['content-security-policy']).not.toContain('unsafe');
 });
 
@@ -75,7 +78,10 @@ it('gives the token for a ticket only once', async () => {
 
 it('sends the progress of a look before its value, and an error with its findings', async () => {
   expect((await get('/TOKEN/findings')).body).toMatch(/^{"progress":"looking"}\n{"value":.*"Report".*}\n$/);
-  expect(JSON.parse((await get('/TOKEN/plan')).body)).toMatchObject({ error: { code: 'refused' }, report: { kind: 'Report' } });
+  expect(JSON.parse((await get('/TOKEN/plan')).body)).toMatchObject({
+    error: { code: 'refused' },
+    report: { kind: 'Report' },
+  });
 });
 
 it('looks once for requests that arrive together', async () => {
@@ -89,5 +95,8 @@ it('looks once for requests that arrive together', async () => {
 });
 
 it('names a port that is taken', async () => {
-  await expect(servePage({ ...source, port: Number(new URL(server.url).port) })).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining('already in use') });
+  await expect(servePage({ ...source, port: Number(new URL(server.url).port) })).rejects.toMatchObject({
+    code: 'usage',
+    message: expect.stringContaining('already in use'),
+  });
 });

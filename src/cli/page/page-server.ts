@@ -1,7 +1,6 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { PageFiles } from '../../app/page/page-files.ts';
 import type { Looks, RunList, RunPart } from '../../contract/page.ts';
@@ -13,7 +12,10 @@ import type { LookFunctions } from './looks.ts';
 import { errorLine, shareLooks } from './shared-looks.ts';
 
 const LOOPBACK = '127.0.0.1';
-/** Another site can point its own name at loopback (DNS rebinding), but then that name is in the header. Any port is fine, because `ssh -L` may change it. */
+/**
+ * Another site can point its own name at loopback (DNS rebinding), but then that name is in the header.
+ * Any port is fine, because `ssh -L` may change it.
+ */
 const OWN_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/i;
 const SECRET_BYTES = 24;
 const RUN_PATH = /^runs\/([\w.-]+)\/(\d{1,15})$/;
@@ -35,7 +37,10 @@ export interface PageServer extends AsyncDisposable {
   readonly ticketUrl: () => string;
 }
 
-/** Serves the page on loopback. It answers only GET, and only below the token. The token is no cookie, because browsers send those to every port of a host. Throws `usage`. */
+/**
+ * Serves the page on loopback. It answers only GET, and only below the token.
+ * The token is no cookie, because browsers send those to every port of a host. Throws `usage`.
+ */
 export async function servePage(source: PageSource): Promise<PageServer> {
   const token = newSecret();
   let ticket: string | undefined;
@@ -44,7 +49,8 @@ export async function servePage(source: PageSource): Promise<PageServer> {
   const server = createServer((request: IncomingMessage, response: ServerResponse) => {
     response.setHeaders(headers);
     const [, given = '', ...rest] = (request.url ?? '').replace(/\?.*/, '').split('/');
-    if (!OWN_HOST.test(request.headers.host ?? '')) return refuse(response, 403, `this page answers only as ${LOOPBACK} or localhost`);
+    if (!OWN_HOST.test(request.headers.host ?? ''))
+      return refuse(response, 403, `this page answers only as ${LOOPBACK} or localhost`);
     if (request.method !== 'GET') return refuse(response.setHeader('Allow', 'GET'), 405, 'this page changes nothing');
     const hasTicket = ticket !== undefined && isSame(given, ticket);
     if (hasTicket) ticket = undefined;
@@ -69,7 +75,13 @@ export async function servePage(source: PageSource): Promise<PageServer> {
   };
 }
 
-function routerOf({ files, looks, listRuns, readRun, signal }: PageSource): (path: string, response: ServerResponse) => Promise<void> {
+function routerOf({
+  files,
+  looks,
+  listRuns,
+  readRun,
+  signal,
+}: PageSource): (path: string, response: ServerResponse) => Promise<void> {
   const page = renderLivePage(files);
   const look = shareLooks(looks, signal);
   const isLook = (path: string): path is keyof Looks => Object.hasOwn(looks, path);
@@ -82,7 +94,9 @@ function routerOf({ files, looks, listRuns, readRun, signal }: PageSource): (pat
     }
     const [, id, from] = RUN_PATH.exec(path) ?? [];
     const part = id === undefined ? undefined : await readRun(id, Number(from));
-    return part === undefined ? refuse(response, 404, 'there is no such page or run') : sendJson(response, { value: { ...part, events: part.events.map(harmlessValue) } });
+    return part === undefined
+      ? refuse(response, 404, 'there is no such page or run')
+      : sendJson(response, { value: { ...part, events: part.events.map(harmlessValue) } });
   };
 }
 

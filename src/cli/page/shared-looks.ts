@@ -6,8 +6,14 @@ import type { LookFunctions } from './looks.ts';
 
 type Listener = (line: LookLine<unknown>) => void;
 
-/** Returns a function that looks, and tells its listener every line. Requests that arrive meanwhile join that look, so that many tabs do not multiply the work of the machines. */
-export function shareLooks(looks: LookFunctions, signal: AbortSignal): (name: keyof Looks, listener: Listener) => Promise<void> {
+/**
+ * Returns a function that looks, and tells its listener every line.
+ * Requests that arrive meanwhile join that look, so that many tabs do not multiply the work of the machines.
+ */
+export function shareLooks(
+  looks: LookFunctions,
+  signal: AbortSignal,
+): (name: keyof Looks, listener: Listener) => Promise<void> {
   const running = new Map<keyof Looks, { readonly listeners: Set<Listener>; readonly ended: Promise<void> }>();
   const begin = (name: keyof Looks, listeners: Set<Listener>): Promise<void> => {
     const tell: Listener = (line) => listeners.forEach((listener) => listener(line));

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { hasDesktop, openBrowser } from '../../app/page/open-browser.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import type { FileFlag, SourceFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { say } from '../terminal.ts';
@@ -31,7 +30,8 @@ export async function ui(this: CliContext, { port = 0, open, ...flags }: UiFlags
   // Not wrapped, so that people and programs can take it as it is.
   terminal.stdout.write(`${server.url}\n`);
   say(terminal, `showing cluster ${live.name()} at this address. Keep it to yourself. Ctrl-C ends the page`);
-  if (open && terminal.canAsk && hasDesktop(terminal.env)) openBrowser(server.ticketUrl(), () => say(terminal, 'no browser could be started. Open the address yourself'));
+  if (open && terminal.canAsk && hasDesktop(terminal.env))
+    openBrowser(server.ticketUrl(), () => say(terminal, 'no browser could be started. Open the address yourself'));
   if (!signal.aborted) await once(signal, 'abort');
   exitWith(this, exitCodes.interrupted);
 }

@@ -21,9 +21,16 @@ export const resetCommand = buildCommand<ResetFlags, []>({
         optional: true,
         variadic: ',',
         placeholder: 'NAME[=ADDRESS]',
-        brief: 'reset only this machine, which is no longer a node of the running cluster; add the address if the file does not have it',
+        brief:
+          'reset only this machine, which is no longer a node of the running cluster; ' +
+          'add the address if the file does not have it',
       },
-      dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show what would be removed and restored' },
+      dryRun: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'only show what would be removed and restored',
+      },
       allow: {
         kind: 'parsed',
         parse: parseConsent,
@@ -32,20 +39,31 @@ export const resetCommand = buildCommand<ResetFlags, []>({
         variadic: ',',
         placeholder: 'CODE=NAME',
         brief:
-          'reset=CLUSTER, or with --node reset=NODE: reset it; unreachable=NODE: continue without this machine; left-behind=NODE: continue although this node is not in the file; containers=NODE: also end containers of other software there',
+          'reset=CLUSTER, or with --node reset=NODE: reset it; unreachable=NODE: continue without this machine; ' +
+          'left-behind=NODE: continue although this node is not in the file; ' +
+          'containers=NODE: also end containers of other software there',
       },
       ...takeOverFlag,
       ...statsFlag,
-      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow reset=CLUSTER' },
+      yes: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'do not ask; also needs --allow reset=CLUSTER',
+      },
     },
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({
     brief: 'remove the cluster and restore its machines',
     text: [
-      'Shows what it would stop, remove and restore on each machine, and what stays. Then it asks. It knows the earlier state from a ledger on each machine.',
-      'All objects and keys of the cluster are lost. Data in hostPath and local volumes stays on the machines, such as that of local-path in /opt/local-path-provisioner. You can use the machines again at once.',
-      'Directories that were empty before the cluster, such as /var/lib/containerd, are emptied completely. kubewright does not reset machines without a ledger, and lists containers of other software. If something fails, run it again.',
+      'Shows what it would stop, remove and restore on each machine, and what stays. ' +
+        'Then it asks. It knows the earlier state from a ledger on each machine.',
+      'All objects and keys of the cluster are lost. Data in hostPath and local volumes stays on the machines, ' +
+        'such as that of local-path in /opt/local-path-provisioner. You can use the machines again at once.',
+      'Directories that were empty before the cluster, such as /var/lib/containerd, are emptied completely. ' +
+        'kubewright does not reset machines without a ledger, and lists containers of other software. ' +
+        'If something fails, run it again.',
     ].join('\n'),
     examples: [
       'kubewright reset --dry-run',

@@ -11,12 +11,23 @@ interface World {
   readonly refused?: PlannedReset['refused'];
 }
 
-function resetting({ steps = twoSteps, refused = [] }: World = {}): { readonly verbs: Partial<Verbs>; readonly log: unknown[] } {
+function resetting({ steps = twoSteps, refused = [] }: World = {}): {
+  readonly verbs: Partial<Verbs>;
+  readonly log: unknown[];
+} {
   const log: unknown[] = [];
   const world = plannedWorld({ steps });
-  const loaded = { cluster: { wide: { name: 'demo' }, nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }] }, warnings: [] } as unknown as LoadedCluster;
+  const loaded = {
+    cluster: { wide: { name: 'demo' }, nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }] },
+    warnings: [],
+  } as unknown as LoadedCluster;
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts: {} });
-  const planned = { json, refused, stays: { 'cp-1': ['a lock'], 'w-1': ['a lock'] }, snapshot: { cluster: { state: 'unknown' } } } as unknown as PlannedReset;
+  const planned = {
+    json,
+    refused,
+    stays: { 'cp-1': ['a lock'], 'w-1': ['a lock'] },
+    snapshot: { cluster: { state: 'unknown' } },
+  } as unknown as PlannedReset;
   const reset: Verbs['reset'] = async () => ({
     planClusterReset: async (_loaded, { allowed, purpose }: ResetContext) => {
       log.push(['plan', allowed, purpose.kind === 'run']);
@@ -29,10 +40,14 @@ function resetting({ steps = twoSteps, refused = [] }: World = {}): { readonly v
     if (verb === undefined) throw new Error('nobody applies');
     return verb;
   };
-  return { verbs: { ...world.verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), reset, apply }, log };
+  return {
+    verbs: { ...world.verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), reset, apply },
+    log,
+  };
 }
 
-const run = (world: ReturnType<typeof resetting>, words: readonly string[], options: object = {}) => runOnBench(['reset', ...words], { verbs: world.verbs, ...options });
+const run = (world: ReturnType<typeof resetting>, words: readonly string[], options: object = {}) =>
+  runOnBench(['reset', ...words], { verbs: world.verbs, ...options });
 
 describe('reset', () => {
   it('with --dry-run shows the plan and the command that carries it out, and changes nothing', async () => {
@@ -45,8 +60,17 @@ describe('reset', () => {
   });
 
   it('with --dry-run repeats what was consented to, in words that a shell takes', async () => {
-    const { stderr } = await run(resetting(), ['--dry-run', '-f', "it's mine.yaml", '--allow', 'unreachable=w-2,left-behind=w-9']);
-    expect(stderr).toContain(`kubewright reset -f 'it'\\''s mine.yaml' --allow unreachable=w-2 --allow left-behind=w-9 --yes --allow reset=demo`);
+    const { stderr } = await run(resetting(), [
+      '--dry-run',
+      '-f',
+      "it's mine.yaml",
+      '--allow',
+      'unreachable=w-2,left-behind=w-9',
+    ]);
+    expect(stderr).toContain(
+      "kubewright reset -f 'it'\\''s mine.yaml' --allow unreachable=w-2 " +
+        '--allow left-behind=w-9 --yes --allow reset=demo',
+    );
   });
 
   it('with --dry-run -o json prints the plan alone', async () => {
@@ -55,18 +79,24 @@ describe('reset', () => {
   });
 
   it('with --dry-run ends with 4 where a machine is left out', async () => {
-    const { stderr, exitCode } = await run(resetting({ refused: [{ id: 'w-1/reset', hostId: undefined, why: 'the machine could not be checked' }] }), ['--dry-run']);
+    const { stderr, exitCode } = await run(
+      resetting({ refused: [{ id: 'w-1/reset', hostId: undefined, why: 'the machine could not be checked' }] }),
+      ['--dry-run'],
+    );
     expect(exitCode).toBe(4);
     expect(stderr).toContain('skipped w-1/reset: the machine could not be checked');
   });
 
-  it.each([[['--yes']], [['--yes', '--allow', 'reset=other']]])('%j does not consent: no machine is looked at', async (words) => {
-    const world = resetting();
-    const { stderr, exitCode } = await run(world, words);
-    expect(exitCode).toBe(2);
-    expect(stderr).toContain('name what to reset: kubewright reset --yes --allow reset=demo');
-    expect(world.log).toEqual([]);
-  });
+  it.each([[['--yes']], [['--yes', '--allow', 'reset=other']]])(
+    '%j does not consent: no machine is looked at',
+    async (words) => {
+      const world = resetting();
+      const { stderr, exitCode } = await run(world, words);
+      expect(exitCode).toBe(2);
+      expect(stderr).toContain('name what to reset: kubewright reset --yes --allow reset=demo');
+      expect(world.log).toEqual([]);
+    },
+  );
 
   it('consented to by name, it runs, and says what stays, equal machines once', async () => {
     const world = resetting();

@@ -2,18 +2,15 @@ import type { PlannedReset, ResetContext } from '../../app/reset/plan-cluster-re
 import { renderPlan } from '../../render/plan.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { CliContext } from '../context.ts';
-import type { CommonFlags, FileFlag } from '../flags/flags.ts';
-import { fileWords } from '../flags/flags.ts';
+import { fileWords, type CommonFlags, type FileFlag } from '../flags/flags.ts';
 import { consentWords } from '../flags/allow-words.ts';
-import type { SudoFlags } from '../flags/sudo-flags.ts';
-import { sudoWords } from '../flags/sudo-flags.ts';
+import { sudoWords, type SudoFlags } from '../flags/sudo-flags.ts';
 import type { NamedMachine } from '../flags/parse-placed.ts';
 import { settleContextOf, withFleet } from '../run/with-fleet.ts';
 import { confirmingFlags, expectNamed } from '../../app/consents/named-consents.ts';
 import { ownValuesOf } from '../deploy/with-deployment.ts';
 import { carryOut, previewFirst } from '../run/carry-out.ts';
-import type { RunFlags } from '../run/invocation.ts';
-import { invocationOf, isUnattended } from '../run/invocation.ts';
+import { invocationOf, isUnattended, type RunFlags } from '../run/invocation.ts';
 
 export interface ResetFlags extends CommonFlags, FileFlag, SudoFlags, RunFlags {
   readonly node?: readonly NamedMachine[];
@@ -22,16 +19,29 @@ export interface ResetFlags extends CommonFlags, FileFlag, SudoFlags, RunFlags {
 const GOAL = 'no machine has anything left of the cluster';
 
 /** The cluster or the machines to reset, with the flags that name them. */
-function targetOf({ node }: ResetFlags, cluster: string): Pick<ResetContext, 'only' | 'added'> & { readonly names: readonly string[]; readonly words: string } {
+function targetOf(
+  { node }: ResetFlags,
+  cluster: string,
+): Pick<ResetContext, 'only' | 'added'> & { readonly names: readonly string[]; readonly words: string } {
   if (node === undefined) return { names: [cluster], words: '' };
   const added = node.flatMap(({ name, address }) => (address === undefined ? [] : [name]));
   const names = node.map(({ name }) => name);
-  return { names, only: names, added, words: node.map(({ name, address }) => ` --node ${name}${address === undefined ? '' : `=${address}`}`).join('') };
+  return {
+    names,
+    only: names,
+    added,
+    words: node.map(({ name, address }) => ` --node ${name}${address === undefined ? '' : `=${address}`}`).join(''),
+  };
 }
 
-/** Machines that are not in the file. kubewright reads the file as if they were, also if another machine has the name by now. */
+/**
+ * Machines that are not in the file. kubewright reads the file as if they were,
+ * also if another machine has the name by now.
+ */
 function absentNodes({ node = [] }: ResetFlags): readonly FileEdit[] {
-  return node.flatMap(({ name, address }) => (address === undefined ? [] : [{ edit: 'add', node: { name, address, role: 'worker' }, mayReplace: true }]));
+  return node.flatMap(({ name, address }) =>
+    address === undefined ? [] : [{ edit: 'add', node: { name, address, role: 'worker' }, mayReplace: true }],
+  );
 }
 
 export async function reset(this: CliContext, flags: ResetFlags): Promise<void> {
@@ -39,29 +49,50 @@ export async function reset(this: CliContext, flags: ResetFlags): Promise<void> 
   const invocation = await invocationOf(this, flags);
   if (invocation === undefined) return;
   const { purpose } = invocation;
-  await withFleet(this, { file, sudo: flags, onlyLooks: false, edits: absentNodes(flags) }, async ({ loaded, fleet }) => {
-    const { names, words, ...which } = targetOf(flags, loaded.cluster.wide.name);
-    const again = `kubewright reset${fileWords(file)}${words}${sudoWords(flags)}${consentWords(allow)}`;
-    const named = { code: 'reset', names, deed: `the reset of ${which.only === undefined ? 'cluster ' : ''}${names.join(', ')}`, advice: 'name what to reset' };
-    if (isUnattended(invocation)) expectNamed(named, allow, again);
-    const plan = async (): Promise<PlannedReset> => (await this.verbs.reset()).planClusterReset(loaded, { ...settleContextOf(this, fleet, purpose), allowed: allow, ...which });
-    await carryOut(this, invocation, {
-      fleet,
-      operation: { command: 'reset', plan },
-      wording: {
-        again,
-        preview: () => (json, paint) => renderPlan(json, { paint, nothing: GOAL, ownValues: ownValuesOf(loaded) }),
-        notes: ({ json }) => (purpose.kind === 'preview' && json.steps.length > 0 ? [`to run this plan: ${again} ${confirmingFlags(named)}`] : []),
-        unasked: () => ({ command: 'reset', hint: previewFirst(again, confirmingFlags(named)) }),
-        closing: (planned) => ({ goal: GOAL, next: staysLines(planned) }),
-      },
-    });
-  });
+  await withFleet(
+    this,
+    { file, sudo: flags, onlyLooks: false, edits: absentNodes(flags) },
+    async ({ loaded, fleet }) => {
+      const { names, words, ...which } = targetOf(flags, loaded.cluster.wide.name);
+      const again = `kubewright reset${fileWords(file)}${words}${sudoWords(flags)}${consentWords(allow)}`;
+      const named = {
+        code: 'reset',
+        names,
+        deed: `the reset of ${which.only === undefined ? 'cluster ' : ''}${names.join(', ')}`,
+        advice: 'name what to reset',
+      };
+      if (isUnattended(invocation)) expectNamed(named, allow, again);
+      const plan = async (): Promise<PlannedReset> =>
+        (await this.verbs.reset()).planClusterReset(loaded, {
+          ...settleContextOf(this, fleet, purpose),
+          allowed: allow,
+          ...which,
+        });
+      await carryOut(this, invocation, {
+        fleet,
+        operation: { command: 'reset', plan },
+        wording: {
+          again,
+          preview: () => (json, paint) => renderPlan(json, { paint, nothing: GOAL, ownValues: ownValuesOf(loaded) }),
+          notes: ({ json }) =>
+            purpose.kind === 'preview' && json.steps.length > 0
+              ? [`to run this plan: ${again} ${confirmingFlags(named)}`]
+              : [],
+          unasked: () => ({ command: 'reset', hint: previewFirst(again, confirmingFlags(named)) }),
+          closing: (planned) => ({ goal: GOAL, next: staysLines(planned) }),
+        },
+      });
+    },
+  );
 }
 
 /** Lists machines with the same description together. */
 function staysLines({ stays }: PlannedReset): readonly string[] {
   const nodes = new Map<string, string[]>();
-  for (const [node, words] of Object.entries(stays)) nodes.set(words.join('\n'), [...(nodes.get(words.join('\n')) ?? []), node]);
-  return [...nodes].flatMap(([words, names]) => [`stays on ${names.join(', ')}:`, ...words.split('\n').map((line) => `  ${line}`)]);
+  for (const [node, words] of Object.entries(stays))
+    nodes.set(words.join('\n'), [...(nodes.get(words.join('\n')) ?? []), node]);
+  return [...nodes].flatMap(([words, names]) => [
+    `stays on ${names.join(', ')}:`,
+    ...words.split('\n').map((line) => `  ${line}`),
+  ]);
 }

@@ -9,13 +9,13 @@ import type { CliContext } from '../context.ts';
 import type { CarryOutFlags } from '../flags/carry-out-flags.ts';
 import { fileWords } from '../flags/flags.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
-import type { Wording } from './carry-out.ts';
-import { carryOut, previewFirst } from './carry-out.ts';
+import { carryOut, previewFirst, type Wording } from './carry-out.ts';
 import { invocationOf, isUnattended } from './invocation.ts';
 import { settleContextOf, withFleet } from './with-fleet.ts';
 
 /** A command that plans one kind of change and carries it out. */
-export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> extends Pick<Wording<P>, 'proposal'>, Pick<Operation<P>, 'runsDuringAdoption'> {
+export interface PlannedCommand<P extends RunnablePlan = RunnablePlan>
+  extends Pick<Wording<P>, 'proposal'>, Pick<Operation<P>, 'runsDuringAdoption'> {
   /** Without its flags. */
   readonly command: string;
   /** What is true afterwards. */
@@ -27,37 +27,69 @@ export interface PlannedCommand<P extends RunnablePlan = RunnablePlan> extends P
   readonly words?: string;
   /** Lines about a plan with steps, before the question. */
   readonly notes?: (planned: P) => readonly string[];
-  /** With `--yes`, the user must also name the cluster: `--allow CODE=CLUSTER`. `deed`: what the command does with the cluster, as a noun. */
+  /**
+   * With `--yes`, the user must also name the cluster: `--allow CODE=CLUSTER`.
+   * `deed`: what the command does with the cluster, as a noun.
+   */
   readonly consent?: { readonly code: string; readonly allowed: readonly Consent[]; readonly deed: string };
   /** Whether the checks of `verify` follow the run. */
   readonly verify?: boolean;
 }
 
 /** Carries out a command on the machines of the cluster file. */
-export async function carryOutCommand<P extends RunnablePlan>(context: CliContext, flags: CarryOutFlags, wish: PlannedCommand<P>): Promise<void> {
+export async function carryOutCommand<P extends RunnablePlan>(
+  context: CliContext,
+  flags: CarryOutFlags,
+  wish: PlannedCommand<P>,
+): Promise<void> {
   const { command, plan, words = '', consent, verify = false, runsDuringAdoption = false } = wish;
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
-  await withFleet(context, { file: flags.file, sudo: flags, onlyLooks: invocation.purpose.kind === 'preview' }, async ({ loaded, fleet }) => {
-    const { cluster } = loaded;
-    const again = `kubewright ${command}${fileWords(flags.file)}${words}${sudoWords(flags)}`;
-    const named = consent && { code: consent.code, names: [cluster.wide.name], deed: `${consent.deed} of cluster ${cluster.wide.name}` };
-    if (named !== undefined) {
-      refuseOtherNames(named, consent?.allowed ?? [], { command, again });
-      if (isUnattended(invocation)) expectNamed(named, consent?.allowed ?? [], again);
-    }
-    const settle = settleContextOf(context, fleet, invocation.purpose);
-    const operation: Operation<P> = {
-      command,
-      runsDuringAdoption,
-      plan: () => plan(loaded, settle),
-      verify: () => (verify ? async (onProgress) => (await context.verbs.verifyApplied()).verifyApplied({ cluster, fleet, signal: settle.signal, onProgress }) : undefined),
-    };
-    await carryOut(context, invocation, { operation, fleet, wording: wordingOf(wish, flags, { again, hint: previewFirst(again, named && confirmingFlags(named)) }) });
-  });
+  await withFleet(
+    context,
+    { file: flags.file, sudo: flags, onlyLooks: invocation.purpose.kind === 'preview' },
+    async ({ loaded, fleet }) => {
+      const { cluster } = loaded;
+      const again = `kubewright ${command}${fileWords(flags.file)}${words}${sudoWords(flags)}`;
+      const named = consent && {
+        code: consent.code,
+        names: [cluster.wide.name],
+        deed: `${consent.deed} of cluster ${cluster.wide.name}`,
+      };
+      if (named !== undefined) {
+        refuseOtherNames(named, consent?.allowed ?? [], { command, again });
+        if (isUnattended(invocation)) expectNamed(named, consent?.allowed ?? [], again);
+      }
+      const settle = settleContextOf(context, fleet, invocation.purpose);
+      const operation: Operation<P> = {
+        command,
+        runsDuringAdoption,
+        plan: () => plan(loaded, settle),
+        verify: () =>
+          verify
+            ? async (onProgress) =>
+                (await context.verbs.verifyApplied()).verifyApplied({
+                  cluster,
+                  fleet,
+                  signal: settle.signal,
+                  onProgress,
+                })
+            : undefined,
+      };
+      await carryOut(context, invocation, {
+        operation,
+        fleet,
+        wording: wordingOf(wish, flags, { again, hint: previewFirst(again, named && confirmingFlags(named)) }),
+      });
+    },
+  );
 }
 
-function wordingOf<P extends RunnablePlan>(wish: PlannedCommand<P>, flags: CarryOutFlags, { again, hint }: { readonly again: string; readonly hint: string }): Wording<P> {
+function wordingOf<P extends RunnablePlan>(
+  wish: PlannedCommand<P>,
+  flags: CarryOutFlags,
+  { again, hint }: { readonly again: string; readonly hint: string },
+): Wording<P> {
   const { command, goal, next, notes, proposal } = wish;
   return {
     again,
@@ -68,7 +100,11 @@ function wordingOf<P extends RunnablePlan>(wish: PlannedCommand<P>, flags: Carry
     closing: (planned, { verification }) => ({
       goal,
       next: typeof next === 'function' ? next(planned) : planned.json.steps.length > 0 ? next : [],
-      ...(verification !== undefined && verification.exitCode !== 0 && { report: verification.report, checkAgain: `kubewright verify${fileWords(flags.file)}${sudoWords(flags)}` }),
+      ...(verification !== undefined &&
+        verification.exitCode !== 0 && {
+          report: verification.report,
+          checkAgain: `kubewright verify${fileWords(flags.file)}${sudoWords(flags)}`,
+        }),
     }),
   };
 }

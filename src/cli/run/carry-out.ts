@@ -1,23 +1,18 @@
 import { estimated } from '../../app/flow/estimated.ts';
 import type { Operation } from '../../app/flow/operation.ts';
 import type { VerifiedOutcome } from '../../app/flow/run-and-verify.ts';
-import type { OperationEnd, Requester } from '../../app/flow/run-operation.ts';
-import { runOperation } from '../../app/flow/run-operation.ts';
+import { runOperation, type OperationEnd, type Requester } from '../../app/flow/run-operation.ts';
 import type { Fleet } from '../../app/fleet/fleet.ts';
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import type { PlanJson } from '../../contract/plan.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import type { Closing } from '../../render/closing.ts';
-import { renderClosing } from '../../render/closing.ts';
+import { renderClosing, type Closing } from '../../render/closing.ts';
 import { renderReport } from '../../render/findings.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
-import type { Words } from '../terminal.ts';
-import { answer, say, show } from '../terminal.ts';
-import type { Invocation } from './invocation.ts';
-import { canAsk, leaveAll } from './invocation.ts';
+import { exitWith, type CliContext } from '../context.ts';
+import { answer, say, show, type Words } from '../terminal.ts';
+import { canAsk, leaveAll, type Invocation } from './invocation.ts';
 import { sayRefused } from './skipped-steps.ts';
 import { watchRun } from './watch-run.ts';
 
@@ -34,7 +29,10 @@ export interface Wording<P> {
   /** For the error if nobody can be asked: the name of the command, and how to continue. */
   readonly unasked: (planned: P) => { readonly command: string; readonly hint: string };
   /** `report`: findings that precede the last lines. */
-  readonly closing: (planned: P, outcome: VerifiedOutcome) => Pick<Closing, 'goal' | 'namesResult' | 'next' | 'checkAgain'> & { readonly report?: ReportJson | undefined };
+  readonly closing: (
+    planned: P,
+    outcome: VerifiedOutcome,
+  ) => Pick<Closing, 'goal' | 'namesResult' | 'next' | 'checkAgain'> & { readonly report?: ReportJson | undefined };
 }
 
 export interface Job<P extends RunnablePlan> {
@@ -44,8 +42,15 @@ export interface Job<P extends RunnablePlan> {
   readonly fleet: Fleet;
 }
 
-/** Carries out an operation on the terminal, or only shows its plan. Sets the exit code. Returns the outcome if a plan ran. */
-export async function carryOut<P extends RunnablePlan>(context: CliContext, invocation: Invocation, job: Job<P>): Promise<VerifiedOutcome | undefined> {
+/**
+ * Carries out an operation on the terminal, or only shows its plan. Sets the exit code.
+ * Returns the outcome if a plan ran.
+ */
+export async function carryOut<P extends RunnablePlan>(
+  context: CliContext,
+  invocation: Invocation,
+  job: Job<P>,
+): Promise<VerifiedOutcome | undefined> {
   const { wording, fleet } = job;
   const { verbs, interruption } = context;
   const operation = estimated(job.operation, verbs);
@@ -65,7 +70,11 @@ function showPreview<P extends RunnablePlan>(context: CliContext, planned: P, wo
   exitWith(context, planned.refused.length > 0 ? exitCodes.unreachable : exitCodes.ok);
 }
 
-function requesterOn<P extends RunnablePlan>(context: CliContext, { yes }: Invocation, wording: Wording<P>): Requester<P> {
+function requesterOn<P extends RunnablePlan>(
+  context: CliContext,
+  { yes }: Invocation,
+  wording: Wording<P>,
+): Requester<P> {
   const { terminal } = context;
   return {
     show: (planned) => {
@@ -77,7 +86,11 @@ function requesterOn<P extends RunnablePlan>(context: CliContext, { yes }: Invoc
       if (yes) return true;
       if (canAsk(context)) return context.ask('Run this plan?');
       const { command, hint } = wording.unasked(planned);
-      throw new AppError('usage', `${command} needs your confirmation before it changes machines, and cannot ask for it here`, { hint });
+      throw new AppError(
+        'usage',
+        `${command} needs your confirmation before it changes machines, and cannot ask for it here`,
+        { hint },
+      );
     },
     watch: ({ json }) => watchRun(context, { hasSteps: json.steps.length > 0, again: wording.again }),
     onProgress: (line) => say(terminal, line),
@@ -89,14 +102,26 @@ function sayNotes<P extends RunnablePlan>({ terminal }: CliContext, planned: P, 
   for (const line of notes?.(planned) ?? []) say(terminal, line);
 }
 
-function showEnd<P>(context: CliContext, { purpose, stats, startedMs }: Invocation, end: OperationEnd<P>, { again, closing }: Wording<P>): VerifiedOutcome | undefined {
+function showEnd<P>(
+  context: CliContext,
+  { purpose, stats, startedMs }: Invocation,
+  end: OperationEnd<P>,
+  { again, closing }: Wording<P>,
+): VerifiedOutcome | undefined {
   const { terminal } = context;
-  if (end.kind === 'declined') return end.reached === undefined ? leaveAll(context, purpose.kind === 'run' ? purpose.takeOver : undefined) : leaveAt(context, end.reached);
+  if (end.kind === 'declined')
+    return end.reached === undefined
+      ? leaveAll(context, purpose.kind === 'run' ? purpose.takeOver : undefined)
+      : leaveAt(context, end.reached);
   const { planned, outcome } = end;
   if (terminal.format === 'text') {
     const { report, ...words } = closing(planned, outcome);
     if (report !== undefined) show(terminal, report, renderReport);
-    show(terminal, { ...outcome, ...words, again, traffic: stats ? outcome.traffic : undefined, elapsedMs: Date.now() - startedMs }, renderClosing);
+    show(
+      terminal,
+      { ...outcome, ...words, again, traffic: stats ? outcome.traffic : undefined, elapsedMs: Date.now() - startedMs },
+      renderClosing,
+    );
   }
   exitWith(context, outcome.exitCode);
   return outcome;
@@ -104,9 +129,12 @@ function showEnd<P>(context: CliContext, { purpose, stats, startedMs }: Invocati
 
 /** Reports a declined plan after an earlier one has changed the cluster. */
 function leaveAt(context: CliContext, reached: string): undefined {
-  context.terminal.stdout.write(`the cluster stays at Kubernetes ${reached}. The next kubewright apply continues from there\n`);
+  context.terminal.stdout.write(
+    `the cluster stays at Kubernetes ${reached}. The next kubewright apply continues from there\n`,
+  );
   exitWith(context, exitCodes.interrupted);
 }
 
 /** How to continue if nobody can be asked, for commands with `--dry-run`. */
-export const previewFirst = (again: string, confirmingFlags = '--yes'): string => `look at ${again} --dry-run, then run it with ${confirmingFlags}`;
+export const previewFirst = (again: string, confirmingFlags = '--yes'): string =>
+  `look at ${again} --dry-run, then run it with ${confirmingFlags}`;

@@ -4,8 +4,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { exitCodes } from '../../errors/codes.ts';
 import type { ReportJson } from '../../contract/report.ts';
 import { renderReport } from '../../render/findings.ts';
-import type { CliContext } from '../context.ts';
-import { exitWith } from '../context.ts';
+import { exitWith, type CliContext } from '../context.ts';
 import type { TakeOverFlag } from '../flags/flags.ts';
 import { show } from '../terminal.ts';
 
@@ -28,19 +27,29 @@ export interface Invocation {
 }
 
 /**
- * Reads the flags, and asks the user before `--take-over` ends another run, which may be active. If the user declines, reports that and returns undefined.
- * Throws `usage` if no one can answer.
+ * Reads the flags, and asks the user before `--take-over` ends another run, which may be active.
+ * If the user declines, reports that and returns undefined. Throws `usage` if no one can answer.
  */
 export async function invocationOf(context: CliContext, flags: RunFlags): Promise<Invocation | undefined> {
   const { takeOver, yes = false, dryRun = false, stats = false, allow = [] } = flags;
   if (dryRun) refuseTakeOver(flags, '--dry-run');
   if (takeOver !== undefined && !yes && !(await isTakeOverAgreed(context, takeOver))) return leaveAll(context);
-  return { purpose: dryRun ? { kind: 'preview', allowed: allow } : { kind: 'run', consents: consentsOf(context, allow, yes), takeOver }, yes, stats, startedMs: Date.now() };
+  return {
+    purpose: dryRun
+      ? { kind: 'preview', allowed: allow }
+      : { kind: 'run', consents: consentsOf(context, allow, yes), takeOver },
+    yes,
+    stats,
+    startedMs: Date.now(),
+  };
 }
 
 /** Throws `usage` if `--take-over` is given together with this flag, which prevents all changes. */
 export function refuseTakeOver({ takeOver }: TakeOverFlag, flag: string): void {
-  if (takeOver !== undefined) throw new AppError('usage', `--take-over ends another run, but ${flag} changes nothing`, { hint: 'remove one of the two flags' });
+  if (takeOver !== undefined)
+    throw new AppError('usage', `--take-over ends another run, but ${flag} changes nothing`, {
+      hint: 'remove one of the two flags',
+    });
 }
 
 /** Whether the plan will run and nobody will be asked. */
@@ -48,17 +57,25 @@ export const isUnattended = ({ purpose, yes }: Invocation): boolean => yes && pu
 
 export const canAsk = ({ terminal }: CliContext): boolean => terminal.canAsk && terminal.format === 'text';
 
-/** Reports that nothing was changed, and sets the exit code. `ended`: a run whose locks `--take-over` has already taken. */
+/**
+ * Reports that nothing was changed, and sets the exit code. `ended`: a run whose locks `--take-over` has already taken.
+ */
 export function leaveAll(context: CliContext, ended?: string): undefined {
   context.terminal.stdout.write(
-    ended === undefined ? 'nothing was changed\n' : `nothing was changed, but run ${ended} was ended. The next kubewright apply continues from there\n`,
+    ended === undefined
+      ? 'nothing was changed\n'
+      : `nothing was changed, but run ${ended} was ended. The next kubewright apply continues from there\n`,
   );
   exitWith(context, exitCodes.interrupted);
 }
 
 async function isTakeOverAgreed(context: CliContext, run: string): Promise<boolean> {
   if (canAsk(context)) return context.ask(`End run ${run} now? It stays ended even if you decline the plan.`);
-  throw new AppError('usage', '--take-over ends another run at once. It needs your confirmation, and cannot ask for it here', { hint: 'add --yes' });
+  throw new AppError(
+    'usage',
+    '--take-over ends another run at once. It needs your confirmation, and cannot ask for it here',
+    { hint: 'add --yes' },
+  );
 }
 
 /** Warnings need `--allow`, or a user who has read them. `--yes` does not permit them. */

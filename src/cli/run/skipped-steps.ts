@@ -1,7 +1,6 @@
 import type { RunnablePlan } from '../../app/plans/runnable-plan.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import type { Terminal } from '../terminal.ts';
-import { say } from '../terminal.ts';
+import { say, type Terminal } from '../terminal.ts';
 
 /** Reports steps that are not in the plan, because facts that they need were not seen. */
 export function sayRefused(terminal: Terminal, refused: RunnablePlan['refused']): void {
@@ -18,7 +17,9 @@ export function refusedLines(refused: RunnablePlan['refused']): readonly string[
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const nodes = [first, ...others].flatMap(({ hostId }) => hostId ?? []);
-    return others.length === 0 ? `${first.id}: ${first.why}` : `${withoutNode(first, first.id)} on ${nameRanges(nodes)}: ${withoutNode(first, first.why)}`;
+    return others.length === 0
+      ? `${first.id}: ${first.why}`
+      : `${withoutNode(first, first.id)} on ${nameRanges(nodes)}: ${withoutNode(first, first.why)}`;
   });
 }
 

@@ -15,7 +15,10 @@ function file(text: string): string {
   return path;
 }
 
-function surroundings({ typed, canAskSecret = true }: { readonly typed?: string; readonly canAskSecret?: boolean } = {}) {
+function surroundings({
+  typed,
+  canAskSecret = true,
+}: { readonly typed?: string; readonly canAskSecret?: boolean } = {}) {
   const asked: string[] = [];
   const env: Record<string, string> = { SUDO: 'from the environment', NONE: '' };
   const context = {
@@ -45,7 +48,9 @@ describe('the password for sudo', () => {
 
   it('is the first line of a file, byte for byte but for its end, or a variable', async () => {
     const { asked, context } = surroundings();
-    expect(await sudoPasswordFor(MIXED, { sudoPasswordFile: file(' from a file \r\nsecond line\n') }, context)).toBe(' from a file ');
+    expect(await sudoPasswordFor(MIXED, { sudoPasswordFile: file(' from a file \r\nsecond line\n') }, context)).toBe(
+      ' from a file ',
+    );
     expect(await sudoPasswordFor(MIXED, { sudoPasswordEnv: 'SUDO' }, context)).toBe('from the environment');
     expect(asked).toEqual([]);
   });
@@ -61,12 +66,25 @@ describe('the password for sudo', () => {
     ['two sources', { askSudoPassword: true, sudoPasswordEnv: 'SUDO', given: {} }, 'usage', 'cannot be used together'],
     ['no terminal', { askSudoPassword: true, given: { canAskSecret: false } }, 'usage', 'needs a terminal'],
     ['a person who walks away', { askSudoPassword: true, given: {} }, 'interrupted', 'no password was given'],
-    ['nothing typed', { askSudoPassword: true, given: { typed: '' } }, 'usage', 'your input is not a password: it is empty'],
-    ['an empty variable', { sudoPasswordEnv: 'NONE', given: {} }, 'usage', 'the variable that --sudo-password-env names is not a password: it is empty or missing'],
+    [
+      'nothing typed',
+      { askSudoPassword: true, given: { typed: '' } },
+      'usage',
+      'your input is not a password: it is empty',
+    ],
+    [
+      'an empty variable',
+      { sudoPasswordEnv: 'NONE', given: {} },
+      'usage',
+      'the variable that --sudo-password-env names is not a password: it is empty or missing',
+    ],
     ['an empty file', { sudoPasswordFile: file('\n'), given: {} }, 'usage', 'is not a password'],
     ['no file', { sudoPasswordFile: join(directory, 'none'), given: {} }, 'local-file', 'no such file or directory'],
     ['a directory', { sudoPasswordFile: directory, given: {} }, 'local-file', 'it is a directory'],
   ])('is refused from %s', async (_, { given, ...flags }, code, words) => {
-    await expect(sudoPasswordFor(MIXED, flags, surroundings(given).context)).rejects.toMatchObject({ code, message: expect.stringContaining(words) as string });
+    await expect(sudoPasswordFor(MIXED, flags, surroundings(given).context)).rejects.toMatchObject({
+      code,
+      message: expect.stringContaining(words) as string,
+    });
   });
 });

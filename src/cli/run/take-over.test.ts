@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { BenchOptions } from '../testing/cli-bench.ts';
-import { runOnBench } from '../testing/cli-bench.ts';
+import { runOnBench, type BenchOptions } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 
 /** Runs `apply`, and returns the run that the plan should take over. Nothing is loaded before the user agrees. */
@@ -22,8 +21,15 @@ async function apply(words: readonly string[], options: BenchOptions = {}) {
 
 describe('--take-over', () => {
   it('is refused where nobody can answer and --yes is not given, before anything is read or dialled', async () => {
-    for (const { exitCode, stdout, stderr, calls } of [await apply([]), await apply(['-o', 'json'], { isTerminal: true })])
-      expect({ exitCode, said: stdout + stderr, calls }).toEqual({ exitCode: 2, said: expect.stringContaining('add --yes'), calls: [] });
+    for (const { exitCode, stdout, stderr, calls } of [
+      await apply([]),
+      await apply(['-o', 'json'], { isTerminal: true }),
+    ])
+      expect({ exitCode, said: stdout + stderr, calls }).toEqual({
+        exitCode: 2,
+        said: expect.stringContaining('add --yes'),
+        calls: [],
+      });
   });
 
   it('asks a person at once, who may say no', async () => {
@@ -39,16 +45,22 @@ describe('--take-over', () => {
   it('is not denied when the plan is declined after it', async () =>
     expect(await apply([], { isTerminal: true, agrees: (question) => question.includes('r9') })).toMatchObject({
       exitCode: 130,
-      stdout: expect.stringContaining('nothing was changed, but run r9 was ended. The next kubewright apply continues from there\n'),
+      stdout: expect.stringContaining(
+        'nothing was changed, but run r9 was ended. The next kubewright apply continues from there\n',
+      ),
       taken: ['r9'],
     }));
 
-  it('is done with --yes', async () => expect(await apply(['--yes'])).toMatchObject({ exitCode: 0, taken: ['r9'], asked: [] }));
+  it('is done with --yes', async () =>
+    expect(await apply(['--yes'])).toMatchObject({ exitCode: 0, taken: ['r9'], asked: [] }));
 
   it.each([
     ['apply', '--check'],
     ['reset', '--dry-run'],
   ])('is refused by %s %s, which changes nothing', async (command, flag) =>
-    expect(await runOnBench([command, flag, '--yes', '--take-over', 'r9'])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(`${flag} changes nothing`) }),
+    expect(await runOnBench([command, flag, '--yes', '--take-over', 'r9'])).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(`${flag} changes nothing`),
+    }),
   );
 });

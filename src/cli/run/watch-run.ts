@@ -5,7 +5,10 @@ import type { CliContext, Interruption } from '../context.ts';
 import { say } from '../terminal.ts';
 
 /** Shows the progress of a run. `again`: the command that continues if the run stops early. */
-export function watchRun({ terminal, interruption }: CliContext, { hasSteps, again }: { readonly hasSteps: boolean; readonly again: string }): RunWatcher {
+export function watchRun(
+  { terminal, interruption }: CliContext,
+  { hasSteps, again }: { readonly hasSteps: boolean; readonly again: string },
+): RunWatcher {
   const isJson = terminal.format === 'json';
   const progress = showProgress({ stream: terminal.stdout, format: terminal.format, env: terminal.env });
   const running = new Map<string, string>();
@@ -38,7 +41,8 @@ function asOneMoreStep(accept: (event: EventFields) => void): (progress: VerifyP
     if (progress.type === 'started') {
       sinceMs = Date.now();
       accept({ type: 'step.started', ...step });
-    } else if (progress.type === 'checking') accept({ type: 'action.started', ...step, action: 0, what: progress.what, ...VERIFY_TIMES });
+    } else if (progress.type === 'checking')
+      accept({ type: 'action.started', ...step, action: 0, what: progress.what, ...VERIFY_TIMES });
     else accept({ type: 'step.finished', ...step, durationMs: Date.now() - sinceMs });
   };
 }
@@ -52,14 +56,19 @@ function note(running: Map<string, string>, event: EventFields): void {
 /** Reports the effect of each request to stop. */
 function tellOfStops(
   { signal, hardSignal }: Interruption,
-  { tell, running, again }: { readonly tell: (line: string) => void; readonly running: ReadonlyMap<string, string>; readonly again: string },
+  {
+    tell,
+    running,
+    again,
+  }: { readonly tell: (line: string) => void; readonly running: ReadonlyMap<string, string>; readonly again: string },
 ): () => void {
   const first = (): void => {
     if (hardSignal.aborted) return;
     tell(
       running.size === 0
         ? 'stopping: no step is running'
-        : `stopping: waiting for ${[...running.values()].join(', ')}. To end kubewright now, press Ctrl-C again: running steps finish on their nodes`,
+        : `stopping: waiting for ${[...running.values()].join(', ')}. ` +
+            'To end kubewright now, press Ctrl-C again: running steps finish on their nodes',
     );
   };
   const second = (): void => tell(`ended: running steps finish on their nodes. To continue, run ${again}`);

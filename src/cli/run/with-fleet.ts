@@ -30,7 +30,10 @@ export interface FleetRequest extends Pick<ClusterFileOptions, 'readFile'> {
   readonly edits?: readonly FileEdit[] | undefined;
 }
 
-/** Reads the cluster file, and keeps its machines reachable until `use` has ended. Opens no connection if the file has problems. */
+/**
+ * Reads the cluster file, and keeps its machines reachable until `use` has ended.
+ * Opens no connection if the file has problems.
+ */
 export async function withFleet(
   context: CliContext,
   { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text, readFile }: FleetRequest,
@@ -47,7 +50,11 @@ export async function withFleet(
   });
   for (const warning of judgesFile ? loaded.warnings : []) say(terminal, warning);
   const { cluster, unedited } = loaded;
-  const sudoPassword = await sudoPasswordFor(() => [...usersOf(cluster), ...(unedited === undefined ? [] : usersOf(unedited))], sudo, context);
+  const sudoPassword = await sudoPasswordFor(
+    () => [...usersOf(cluster), ...(unedited === undefined ? [] : usersOf(unedited))],
+    sudo,
+    context,
+  );
   const { openFleet } = await verbs.openFleet();
   // The first request to stop must not close the connections to running steps.
   await using open = openFleet(cluster, { signal: interruption.hardSignal, onlyLooks, sudoPassword, unedited });
@@ -55,7 +62,11 @@ export async function withFleet(
 }
 
 /** What every planning function needs. Its progress goes to stderr. */
-export function settleContextOf({ terminal, interruption }: CliContext, fleet: LoadedFleet['fleet'], purpose: Purpose): SettleContext {
+export function settleContextOf(
+  { terminal, interruption }: CliContext,
+  fleet: LoadedFleet['fleet'],
+  purpose: Purpose,
+): SettleContext {
   return { fleet, purpose, signal: interruption.signal, onProgress: (line) => say(terminal, line) };
 }
 

@@ -28,7 +28,11 @@ export interface BenchOptions {
 }
 
 /** An interruption that never happens. */
-export const undisturbed: Interruption = { signal: new AbortController().signal, hardSignal: new AbortController().signal, exitCode: () => undefined };
+export const undisturbed: Interruption = {
+  signal: new AbortController().signal,
+  hardSignal: new AbortController().signal,
+  exitCode: () => undefined,
+};
 
 const unexpected = (verb: string) => () => Promise.reject(new Error(`the command was not to load ${verb}`));
 const noVerbs = {
@@ -39,7 +43,16 @@ const noVerbs = {
 
 /** Runs a command line with streams in memory. */
 export async function runOnBench(argv: readonly string[], options: BenchOptions = {}): Promise<CliRun> {
-  const { verbs, isTerminal = false, columns = 0, agrees = false, secret, env = {}, hasReader = () => true, interruption = undisturbed } = options;
+  const {
+    verbs,
+    isTerminal = false,
+    columns = 0,
+    agrees = false,
+    secret,
+    env = {},
+    hasReader = () => true,
+    interruption = undisturbed,
+  } = options;
   const stdout: string[] = [];
   const stderr: string[] = [];
   const asked: string[] = [];

@@ -1,10 +1,8 @@
 import type { ApplyContext, ApplyOutcome } from '../../app/run/apply-cluster.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { PlannedCluster } from '../../app/deploy/plan-context.ts';
-import type { PlanJson, PlanStepJson } from '../../contract/plan.ts';
-import { planJson } from '../../contract/plan.ts';
-import type { FindingJson } from '../../contract/report.ts';
-import { reportJson } from '../../contract/report.ts';
+import { planJson, type PlanJson, type PlanStepJson } from '../../contract/plan.ts';
+import { reportJson, type FindingJson } from '../../contract/report.ts';
 import type { Verbs } from '../../app/verbs.ts';
 
 const step = (hostId: string, title: string) => ({
@@ -52,7 +50,10 @@ export function plannedWorld({
 }: PlannedWorld = {}): WorldLog {
   const calls: string[] = [];
   const loaded = {
-    cluster: { nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }], wide: { network: { plugin }, endpoint: { port: 7443 }, addons: {} } },
+    cluster: {
+      nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }],
+      wide: { network: { plugin }, endpoint: { port: 7443 }, addons: {} },
+    },
     warnings,
   } as unknown as LoadedCluster;
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts });
@@ -61,12 +62,25 @@ export function plannedWorld({
       readClusterFile: async (path, _signal, options) => {
         const edits = options?.edits ?? [];
         if (edits.length > 0)
-          Object.assign(loaded, { path: path ?? 'cluster.yaml', edited: { before: 'nodes:\n', after: `nodes:\n${edits.map((edit) => `${JSON.stringify(edit)}\n`).join('')}` } });
+          Object.assign(loaded, {
+            path: path ?? 'cluster.yaml',
+            edited: {
+              before: 'nodes:\n',
+              after: `nodes:\n${edits.map((edit) => `${JSON.stringify(edit)}\n`).join('')}`,
+            },
+          });
         return called(`read ${path ?? 'default'}`, loaded);
       },
     }),
     editedFile: async () => ({ saveEditedFile: async ({ path }) => called(`save ${path}`, undefined) }),
-    openFleet: async () => ({ openFleet: () => called('open', { fleet: new Map(), reach: () => new Map(), [Symbol.asyncDispose]: async () => called('close', undefined) }) }),
+    openFleet: async () => ({
+      openFleet: () =>
+        called('open', {
+          fleet: new Map(),
+          reach: () => new Map(),
+          [Symbol.asyncDispose]: async () => called('close', undefined),
+        }),
+    }),
     plan: async () => ({
       planCluster: async () =>
         called('plan', {
@@ -78,8 +92,16 @@ export function plannedWorld({
           snapshot: { hosts: {}, cluster: { state: 'unknown', why: 'nobody was asked' } },
         } as unknown as PlannedCluster),
     }),
-    verifyApplied: async () => ({ verifyApplied: async () => called('verify', { report: reportJson(found, []), exitCode: found.length === 0 ? 0 : 7 }) }),
-    apply: async () => ({ applyCluster: async (_planned, context) => ({ ...finished(steps.length), ...(await called('apply', carryOut(context))) }) }),
+    verifyApplied: async () => ({
+      verifyApplied: async () =>
+        called('verify', { report: reportJson(found, []), exitCode: found.length === 0 ? 0 : 7 }),
+    }),
+    apply: async () => ({
+      applyCluster: async (_planned, context) => ({
+        ...finished(steps.length),
+        ...(await called('apply', carryOut(context))),
+      }),
+    }),
   };
   const called = <T>(what: string, value: T): T => {
     calls.push(what);
@@ -90,5 +112,14 @@ export function plannedWorld({
 
 function finished(stepsRun: number): ApplyOutcome {
   const traffic = [{ host: 'cp-1', roundTrips: 3, bytesSent: 1_234_000, bytesReceived: 5600 }];
-  return { result: 'succeeded', stepsRun, failed: [], skipped: [], durationMs: 61_000, exitCode: 0, traffic, journal: stepsRun === 0 ? undefined : '/journals/1.jsonl' };
+  return {
+    result: 'succeeded',
+    stepsRun,
+    failed: [],
+    skipped: [],
+    durationMs: 61_000,
+    exitCode: 0,
+    traffic,
+    journal: stepsRun === 0 ? undefined : '/journals/1.jsonl',
+  };
 }

@@ -1,6 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { HostId, SlotId, Step } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type HostId, type SlotId, type Step } from '../../plan/plan.ts';
 import type { ActionEvent, Lock, Outputs, Ports, GateVerdict } from '../ports.ts';
 import type { VirtualClock } from '../virtual-clock.ts';
 
@@ -64,7 +63,12 @@ export class FakeWorld {
     return hostId;
   }
 
-  async *#run(job: { readonly hostId: HostId; readonly step: FakeStep; readonly outputs: Outputs; readonly signal: AbortSignal }): AsyncIterable<ActionEvent> {
+  async *#run(job: {
+    readonly hostId: HostId;
+    readonly step: FakeStep;
+    readonly outputs: Outputs;
+    readonly signal: AbortSignal;
+  }): AsyncIterable<ActionEvent> {
     const { hostId, step } = job;
     this.#note('began', step.id, hostId);
     for (const [index, { action }] of step.actions.entries()) {
@@ -73,7 +77,9 @@ export class FakeWorld {
       for (const line of action.says?.(job.outputs) ?? []) yield { type: 'action.output', index, line };
       if (action.fails) {
         this.#note('failed', step.id, hostId);
-        throw new AppError('step-failed', `action ${index} of ${step.id} failed`, { details: action.says?.(job.outputs) ?? [] });
+        throw new AppError('step-failed', `action ${index} of ${step.id} failed`, {
+          details: action.says?.(job.outputs) ?? [],
+        });
       }
       yield* this.#provide(action);
       yield { type: 'action.finished', index };
@@ -90,7 +96,8 @@ export class FakeWorld {
   }
 
   #judge(gate: FakeGate): GateVerdict {
-    if (gate.refuses) return { open: false, why: 'quorum would be lost', details: ['2 of 3 members left'], mayOpen: false };
+    if (gate.refuses)
+      return { open: false, why: 'quorum would be lost', details: ['2 of 3 members left'], mayOpen: false };
     if (this.clock.now() >= gate.opensAtMs) return { open: true };
     return { open: false, why: 'not yet open', details: [], mayOpen: true };
   }

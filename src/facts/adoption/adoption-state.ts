@@ -1,11 +1,17 @@
 import type { ClusterFacts } from '../cluster-facts.ts';
 import { clusterKey } from '../keys.ts';
 
-/** kubewright's own ConfigMap. In an adopted cluster, it also has the state of the adoption, and the old shared settings until the adoption is finished. */
+/**
+ * kubewright's own ConfigMap. In an adopted cluster, it also has the state of the adoption, and the old shared settings
+ * until the adoption is finished.
+ */
 export const OWN_CONFIG_MAP = 'kube-system/kubewright';
 export const STATE_ENTRY = 'adoption';
 
-/** `converted`: the cluster has kubewright's layout, and `--undo` is still possible. `none`: nobody has adopted the cluster. */
+/**
+ * `converted`: the cluster has kubewright's layout, and `--undo` is still possible.
+ * `none`: nobody has adopted the cluster.
+ */
 const STATES = ['none', 'begun', 'converted', 'undoing', 'finishing', 'finished'] as const;
 export type AdoptionState = (typeof STATES)[number];
 

@@ -27,10 +27,17 @@ export function certificateDigests(pem: string): ReadonlySet<string> {
 }
 
 /**
- * Digests of this CA file, of each certificate in it, and of both certificates in either order. Ledgers keep only the digest of a whole file. While a CA is replaced, the files of a
- * cluster contain one or two certificates, in different orders. Two machines of one cluster always share a digest.
+ * Digests of this CA file, of each certificate in it, and of both certificates in either order. Ledgers keep only the
+ * digest of a whole file. While a CA is replaced, the files of a cluster contain one or two certificates, in different
+ * orders. Two machines of one cluster always share a digest.
  */
-export function authorityDigests({ sha256: whole, text = '' }: { readonly sha256: string; readonly text?: string }): ReadonlySet<string> {
+export function authorityDigests({
+  sha256: whole,
+  text = '',
+}: {
+  readonly sha256: string;
+  readonly text?: string;
+}): ReadonlySet<string> {
   const blocks = certificateBlocks(text);
   const pairs = blocks.length === 2 ? [blocks.join(''), blocks.toReversed().join('')] : [];
   return new Set([whole, ...[...blocks, ...pairs].map((pem) => sha256(pem))]);
@@ -42,20 +49,33 @@ export function isShared(one: ReadonlySet<string>, other: ReadonlySet<string>): 
 
 /** Machines that share a certificate form a group. The largest group wins. */
 export function compareVotes<N extends string>(votes: readonly AuthorityVote<N>[]): AuthorityResult<N> {
-  const sides = sidesOf(votes).sort((a, b) => b.length - a.length || votes.indexOf(a[0] as AuthorityVote<N>) - votes.indexOf(b[0] as AuthorityVote<N>));
+  const sides = sidesOf(votes).sort(
+    (a, b) => b.length - a.length || votes.indexOf(a[0] as AuthorityVote<N>) - votes.indexOf(b[0] as AuthorityVote<N>),
+  );
   const [first = [], second = []] = sides;
   const names = (side: readonly AuthorityVote<N>[]): readonly N[] => side.map(({ name }) => name);
   if (first.length > 0 && first.length === second.length)
-    return { agreed: [], differing: [], partial: [], split: sides.filter(({ length }) => length === first.length).map(names) };
+    return {
+      agreed: [],
+      differing: [],
+      partial: [],
+      split: sides.filter(({ length }) => length === first.length).map(names),
+    };
   const partial = outsideCommonSet(first);
-  return { agreed: names(first.filter((vote) => !partial.includes(vote))), differing: names(sides.slice(1).flat()), partial: names(partial), split: [] };
+  return {
+    agreed: names(first.filter((vote) => !partial.includes(vote))),
+    differing: names(sides.slice(1).flat()),
+    partial: names(partial),
+    split: [],
+  };
 }
 
 /** Groups of machines, in the order of the votes. */
 function sidesOf<N extends string>(votes: readonly AuthorityVote<N>[]): (readonly AuthorityVote<N>[])[] {
   let sides: (readonly AuthorityVote<N>[])[] = [];
   for (const vote of votes) {
-    const isNear = (side: readonly AuthorityVote<N>[]): boolean => side.some(({ certificates }) => [...certificates].some((digest) => vote.certificates.has(digest)));
+    const isNear = (side: readonly AuthorityVote<N>[]): boolean =>
+      side.some(({ certificates }) => [...certificates].some((digest) => vote.certificates.has(digest)));
     const near = new Set([...sides.filter(isNear).flat(), vote]);
     sides = [...sides.filter((side) => !isNear(side)), votes.filter((other) => near.has(other))];
   }

@@ -6,7 +6,11 @@ import { anyHost } from '../testing/fact-arbitraries.ts';
 import { CONNTRACK_SYSCTL, decideConntrack } from './conntrack.ts';
 
 const bare = bareHost('n');
-const host = (container: string, sysctl: string | undefined): HostFacts => ({ ...bare, platform: { ...bare.platform, container }, sysctls: { [CONNTRACK_SYSCTL]: sysctl } });
+const host = (container: string, sysctl: string | undefined): HostFacts => ({
+  ...bare,
+  platform: { ...bare.platform, container },
+  sysctls: { [CONNTRACK_SYSCTL]: sysctl },
+});
 const able = host('none', '262144');
 
 describe('the connection table', () => {
@@ -21,7 +25,9 @@ describe('the connection table', () => {
 
   it('is one decision whatever the order of hosts, and says how many lack it, none by name', () => {
     const anyHosts = fc.array(anyHost('marker-name', [{ probe: 'sysctl', name: CONNTRACK_SYSCTL }]), { maxLength: 6 });
-    const shuffled = anyHosts.chain((hosts) => fc.tuple(fc.constant(hosts), fc.shuffledSubarray([...hosts], { minLength: hosts.length })));
+    const shuffled = anyHosts.chain((hosts) =>
+      fc.tuple(fc.constant(hosts), fc.shuffledSubarray([...hosts], { minLength: hosts.length })),
+    );
     fc.assert(
       fc.property(shuffled, ([hosts, others]) => {
         expect(decideConntrack(others)).toEqual(decideConntrack(hosts));

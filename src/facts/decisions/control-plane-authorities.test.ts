@@ -7,8 +7,16 @@ import type { FileFact, HostFacts } from '../host-facts.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../kubernetes-paths.ts';
 import { compareAuthorities } from './control-plane-authorities.ts';
 
-const file = (text: string): FileFact => ({ type: 'file', sha256: sha256(text), sizeBytes: text.length, mode: '644', owner: 'root:root', text });
-const pem = (name: string): string => `-----BEGIN CERTIFICATE-----\n${Buffer.from(name).toString('base64')}\n-----END CERTIFICATE-----\n`;
+const file = (text: string): FileFact => ({
+  type: 'file',
+  sha256: sha256(text),
+  sizeBytes: text.length,
+  mode: '644',
+  owner: 'root:root',
+  text,
+});
+const pem = (name: string): string =>
+  `-----BEGIN CERTIFICATE-----\n${Buffer.from(name).toString('base64')}\n-----END CERTIFICATE-----\n`;
 
 /** A control plane with certificates of these names in its CA file. Without a text, there are none. */
 function controlPlane(name: string, certificates: string): HostFacts {
@@ -18,7 +26,13 @@ function controlPlane(name: string, certificates: string): HostFacts {
 
 function compare(...certificates: readonly (string | undefined)[]) {
   const hostIds = certificates.map((_, index) => toHostId(`cp-${index + 1}`));
-  const facts = hostIds.map((hostId, index) => [hostId, certificates[index] === undefined ? unknown('away') : known(controlPlane(hostId, certificates[index]))] as const);
+  const facts = hostIds.map(
+    (hostId, index) =>
+      [
+        hostId,
+        certificates[index] === undefined ? unknown('away') : known(controlPlane(hostId, certificates[index])),
+      ] as const,
+  );
   return compareAuthorities(Object.fromEntries(facts), hostIds);
 }
 

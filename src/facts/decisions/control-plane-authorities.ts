@@ -1,12 +1,10 @@
 import type { Role } from '../../model/cluster.ts';
 import type { Fact } from '../../plan/fact.ts';
-import { toHostId } from '../../plan/plan.ts';
-import type { HostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../kubernetes-paths.ts';
 import type { ProbeRequest } from '../probe-request.ts';
-import { certificateDigests, compareVotes } from './authority-votes.ts';
-import type { AuthorityResult, AuthorityVote } from './authority-votes.ts';
+import { certificateDigests, compareVotes, type AuthorityResult, type AuthorityVote } from './authority-votes.ts';
 
 export type Hosts = Readonly<Record<HostId, Fact<HostFacts>>>;
 
@@ -28,14 +26,20 @@ export const CONTROL_PLANE_TRACES: readonly ProbeRequest[] = [
   { probe: 'file', path: CLUSTER_CA, text: true },
 ];
 
-/** Whether a machine has the files that are needed to ask its API server. They do not prove that it may answer for the cluster. */
+/**
+ * Whether a machine has the files that are needed to ask its API server.
+ * They do not prove that it may answer for the cluster.
+ */
 export function hasControlPlaneFiles({ files }: Pick<HostFacts, 'files'>): boolean {
   return files[ADMIN_CONF]?.type === 'file' && files[manifestPath('kube-apiserver')]?.type === 'file';
 }
 
 /** How the CA of each given control plane compares with the cluster's CA. */
 export interface ControlPlaneAuthorities extends Omit<AuthorityResult<HostId>, 'agreed'> {
-  /** Control planes that may answer for the cluster. Their CA does not differ, or they show none because they are new or unreachable. */
+  /**
+   * Control planes that may answer for the cluster.
+   * Their CA does not differ, or they show none because they are new or unreachable.
+   */
   readonly trusted: readonly HostId[];
 }
 
@@ -44,7 +48,8 @@ export function compareAuthorities(hosts: Hosts, controlPlanes: readonly HostId[
   const votes = controlPlanes.flatMap((hostId) => voteOf(hosts, hostId));
   const { partial, split, ...rest } = compareVotes(votes);
   const differing = [...rest.differing, ...(votes.length === 0 ? [] : silentOnes(hosts, controlPlanes))];
-  const trusted = split.length > 0 ? [] : controlPlanes.filter((hostId) => !differing.includes(hostId) && !partial.includes(hostId));
+  const trusted =
+    split.length > 0 ? [] : controlPlanes.filter((hostId) => !differing.includes(hostId) && !partial.includes(hostId));
   return { trusted, differing, partial, split };
 }
 

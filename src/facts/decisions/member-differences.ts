@@ -21,8 +21,9 @@ const isOf = (member: ListedMember, { name, address }: Owner): boolean =>
   member.name === name || (address !== undefined && member.peerURLs.some((url) => url.includes(`//${address}:`)));
 
 /**
- * Where the members of etcd disagree with each other or with the control planes, one line each. A new version of etcd may read its members from another store. Removed members are
- * then back, or voters are learners again (etcd-io/etcd 19557, 20793).
+ * Where the members of etcd disagree with each other or with the control planes, one line each. A new version of etcd
+ * may read its members from another store. Removed members are then back,
+ * or voters are learners again (etcd-io/etcd 19557, 20793).
  */
 export function memberDifferences(lists: readonly MemberList[], owners: readonly Owner[]): readonly string[] {
   const all = [...new Map(lists.flatMap(({ members }) => members).map((member) => [wordsOf(member), member]))];
@@ -32,7 +33,9 @@ export function memberDifferences(lists: readonly MemberList[], owners: readonly
     const lacking = lists.filter((list) => !having.includes(list));
     return lacking.length === 0 ? [] : [`${words} is listed by ${nodesOf(having)}, but not by ${nodesOf(lacking)}`];
   });
-  const strangers = all.flatMap(([words, member]) => (owners.some((owner) => isOf(member, owner)) ? [] : [`${words} belongs to no control plane`]));
+  const strangers = all.flatMap(([words, member]) =>
+    owners.some((owner) => isOf(member, owner)) ? [] : [`${words} belongs to no control plane`],
+  );
   return [...disputed, ...strangers, ...lists.flatMap(ownDifferences)];
 }
 

@@ -6,7 +6,16 @@ import { whyAlive } from './node-death.ts';
 
 const SILENT = { isReady: false, isSilent: true } as const;
 const member = (rest: Partial<EtcdMemberFact>): readonly EtcdMemberFact[] => [
-  { id: 'a1', name: 'cp-2', peerURLs: [], clientURLs: [], isLearner: false, isHealthy: false, isLeader: false, ...rest },
+  {
+    id: 'a1',
+    name: 'cp-2',
+    peerURLs: [],
+    clientURLs: [],
+    isLearner: false,
+    isHealthy: false,
+    isLeader: false,
+    ...rest,
+  },
 ];
 
 it.each<readonly [what: string, node: Partial<NodeFact>, members: readonly EtcdMemberFact[], why: RegExp]>([
@@ -22,6 +31,15 @@ it.each<readonly [what: string, node: Partial<NodeFact>, members: readonly EtcdM
 });
 
 it('of a control plane whose member nobody could ask about is not taken for dead', () =>
-  expect(whyAlive({ nodes: { 'cp-2': nodeFact('cp-2', { ...SILENT, isControlPlane: true }) }, etcdMembers: unknown('etcdctl failed') }, 'cp-2')).toMatch(/etcdctl failed/));
+  expect(
+    whyAlive(
+      {
+        nodes: { 'cp-2': nodeFact('cp-2', { ...SILENT, isControlPlane: true }) },
+        etcdMembers: unknown('etcdctl failed'),
+      },
+      'cp-2',
+    ),
+  ).toMatch(/etcdctl failed/));
 
-it('nothing is left of a node that the cluster does not have', () => expect(whyAlive({ nodes: {}, etcdMembers: known([]) }, 'cp-2')).toBeUndefined());
+it('nothing is left of a node that the cluster does not have', () =>
+  expect(whyAlive({ nodes: {}, etcdMembers: known([]) }, 'cp-2')).toBeUndefined());

@@ -1,11 +1,22 @@
 import { fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import { parseListeners } from '../preflight/parse-preflight.ts';
 import { plainLine } from './plain-line.ts';
-import type { BadCondition, ClusterWarning, DiskRoom, EndedContainer, KubeletFlagSource, ServiceState, TroubleFacts } from './trouble-facts.ts';
+import type {
+  BadCondition,
+  ClusterWarning,
+  DiskRoom,
+  EndedContainer,
+  KubeletFlagSource,
+  ServiceState,
+  TroubleFacts,
+} from './trouble-facts.ts';
 
 const KIBIBYTE = 1024;
 
-/** Reads the answer to `TROUBLE_SCRIPT`. If a question has no answer, its fact is empty. Throws `remote-failed` if the text is not such an answer. */
+/**
+ * Reads the answer to `TROUBLE_SCRIPT`. If a question has no answer, its fact is empty.
+ * Throws `remote-failed` if the text is not such an answer.
+ */
 export function parseTrouble(answer: string): TroubleFacts {
   const sections = sectionsOf(answer);
   const lines = (name: string): readonly string[] => linesOf(sections.get(name) ?? '');
@@ -18,8 +29,12 @@ export function parseTrouble(answer: string): TroubleFacts {
     disks: lines('disks').flatMap(parseDisk),
     withoutInodes: lines('inodes')
       .flatMap(parseDisk)
-      .flatMap(({ mountPoint, availableBytes, sizeBytes }) => (sizeBytes > 0 && availableBytes === 0 ? [mountPoint] : [])),
-    listeners: parseListeners((kind) => sockets.filter((line) => line.startsWith(`${kind}|`)).map((line) => line.slice(kind.length + 1))),
+      .flatMap(({ mountPoint, availableBytes, sizeBytes }) =>
+        sizeBytes > 0 && availableBytes === 0 ? [mountPoint] : [],
+      ),
+    listeners: parseListeners((kind) =>
+      sockets.filter((line) => line.startsWith(`${kind}|`)).map((line) => line.slice(kind.length + 1)),
+    ),
     kubeletFlags: lines('kubeletflags').flatMap(parseFlag),
     warnings: lines('warnings').map(parseWarning),
     conditions: lines('conditions').map(parseCondition).filter(isReported),
@@ -27,15 +42,32 @@ export function parseTrouble(answer: string): TroubleFacts {
 }
 
 function parseService(block: string): readonly (readonly [name: string, state: ServiceState])[] {
-  const fields = new Map(linesOf(block).map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]));
+  const fields = new Map(
+    linesOf(block).map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
+  );
   const of = (name: string): string => fields.get(name) ?? '';
   if (of('Id') === '') return [];
-  return [[of('Id'), { load: of('LoadState'), active: of('ActiveState'), sub: of('SubState'), result: of('Result'), restarts: Number(of('NRestarts')) || 0 }]];
+  return [
+    [
+      of('Id'),
+      {
+        load: of('LoadState'),
+        active: of('ActiveState'),
+        sub: of('SubState'),
+        result: of('Result'),
+        restarts: Number(of('NRestarts')) || 0,
+      },
+    ],
+  ];
 }
 
-/** Lines are `running|NAME`, or `ended|NAME|EXIT|REASON|LOG` followed by `log|LINE`. The newest container comes first. */
+/**
+ * Lines are `running|NAME`, or `ended|NAME|EXIT|REASON|LOG` followed by `log|LINE`. The newest container comes first.
+ */
 function parseContainers(lines: readonly string[]): readonly EndedContainer[] {
-  const seen = new Set(lines.filter((line) => line.startsWith('running|')).map((line) => line.slice('running|'.length)));
+  const seen = new Set(
+    lines.filter((line) => line.startsWith('running|')).map((line) => line.slice('running|'.length)),
+  );
   return lines.flatMap((line, index) => {
     const [kind, name = '', exitCode = '', reason = ''] = fieldsOf(line, 5);
     if (kind !== 'ended' || seen.has(name)) return [];
@@ -50,7 +82,9 @@ function parseContainers(lines: readonly string[]): readonly EndedContainer[] {
 /** `df -P`: DEVICE SIZE USED AVAILABLE PERCENT MOUNTPOINT, sizes in KiB or numbers of files. */
 function parseDisk(line: string): readonly DiskRoom[] {
   const [, size, available, mountPoint = ''] = /^\S+\s+(\d+)\s+\d+\s+(\d+)\s+\S+\s+(\/.*)$/.exec(line) ?? [];
-  return mountPoint === '' ? [] : [{ mountPoint, availableBytes: Number(available) * KIBIBYTE, sizeBytes: Number(size) * KIBIBYTE }];
+  return mountPoint === ''
+    ? []
+    : [{ mountPoint, availableBytes: Number(available) * KIBIBYTE, sizeBytes: Number(size) * KIBIBYTE }];
 }
 
 function parseFlag(line: string): readonly KubeletFlagSource[] {
@@ -63,8 +97,11 @@ function parseWarning(line: string): ClusterWarning {
   return { object: plainLine(object), reason: plainLine(reason), message: unquoted(message) };
 }
 
-/** If a kubelet is silent, the cluster sets all its conditions to Unknown. That says nothing about its disk or memory. */
-const isReported = ({ type, reason }: BadCondition): boolean => type === 'Ready' || !['NodeStatusUnknown', 'NodeStatusNeverUpdated'].includes(reason);
+/**
+ * If a kubelet is silent, the cluster sets all its conditions to Unknown. That says nothing about its disk or memory.
+ */
+const isReported = ({ type, reason }: BadCondition): boolean =>
+  type === 'Ready' || !['NodeStatusUnknown', 'NodeStatusNeverUpdated'].includes(reason);
 
 function parseCondition(line: string): BadCondition {
   const [node = '', type = '', reason = '', message = ''] = fieldsOf(line, 4);

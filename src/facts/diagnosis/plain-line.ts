@@ -13,7 +13,11 @@ const SECRETS: readonly RegExp[] = [
   /(\b(?:Bearer|Basic)\s+)[\w.~+/=-]{8,}/gi,
   /(:\/\/)[^\s/"]+(?=@(?!sha256:))/g,
   /(\/\/)[^\s/@":]+:[^\s/@"]+(?=@)/g,
-  /((?:password|passwd|secret|token|\bauth|(?:api|access|certificate|private)[-_]?key)\\?["']?\s*[=:]\s*\\?["']?)[^\s"'\\,;&]{6,}/gi,
+  new RegExp(
+    String.raw`((?:password|passwd|secret|token|\bauth|` +
+      String.raw`(?:api|access|certificate|private)[-_]?key)\\?["']?\s*[=:]\s*\\?["']?)[^\s"'\\,;&]{6,}`,
+    'gi',
+  ),
 ];
 
 /** A text from a node as one line of limited length. Everything that looks like a secret is removed. */

@@ -47,7 +47,10 @@ export interface BadCondition {
   readonly message: string;
 }
 
-/** The state of a node after something failed there. All texts come from the node, with limited length and without secrets. */
+/**
+ * The state of a node after something failed there.
+ * All texts come from the node, with limited length and without secrets.
+ */
 export interface TroubleFacts {
   readonly services: Readonly<Record<string, ServiceState>>;
   /** Errors of the last minute, the newest last. */

@@ -26,10 +26,14 @@ it('reads what a node answers, and drops containers that run again', () => {
   const facts = parseTrouble(
     troubleAnswer({
       services:
-        'Id=containerd.service\nLoadState=loaded\nActiveState=active\nSubState=running\nResult=success\nNRestarts=0\n\nId=kubelet.service\nLoadState=loaded\nActiveState=activating\nSubState=auto-restart\nResult=exit-code\nNRestarts=12\n',
+        'Id=containerd.service\nLoadState=loaded\nActiveState=active\nSubState=running\n' +
+        'Result=success\nNRestarts=0\n\nId=kubelet.service\nLoadState=loaded\n' +
+        'ActiveState=activating\nSubState=auto-restart\nResult=exit-code\nNRestarts=12\n',
       containers:
-        'running|kube-scheduler\nended|etcd|1|Error|/var/log/pods/a/etcd/3.log\nlog|starting\nlog|fatal\nended|kube-scheduler|1|Error|/x\nlog|lost its lease\nended|etcd|2|Error|/y\nlog|before\n',
-      disks: 'Filesystem 1024-blocks Used Available Capacity Mounted on\ntmpfs 307200 307200 0 100% /var/lib/containerd\n',
+        'running|kube-scheduler\nended|etcd|1|Error|/var/log/pods/a/etcd/3.log\nlog|starting\nlog|fatal\n' +
+        'ended|kube-scheduler|1|Error|/x\nlog|lost its lease\nended|etcd|2|Error|/y\nlog|before\n',
+      disks:
+        'Filesystem 1024-blocks Used Available Capacity Mounted on\ntmpfs 307200 307200 0 100% /var/lib/containerd\n',
       inodes: 'Filesystem Inodes IUsed IFree IUse% Mounted on\ntmpfs 100 100 0 100% /var/lib/etcd\nbtrfs 0 0 0 - /\n',
       kubeletflags: '/etc/default/kubelet:--container-runtime\n',
       warnings: '2026-01-01T00:00:00Z|DaemonSet/kube-flannel-ds|FailedCreate|"Error creating: a | \\"b\\"\\n"\n',

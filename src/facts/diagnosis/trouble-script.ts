@@ -3,15 +3,26 @@ import { command } from '../../shell/quote.ts';
 import { limitWord, timeFlag } from '../../shell/time-limit.ts';
 import { KUBELET_FLAGS } from '../kubernetes-paths.ts';
 import { LISTENERS } from '../preflight/preflight-script.ts';
-import type { ScriptSection } from '../section-script.ts';
-import { sectionScript } from '../section-script.ts';
+import { sectionScript, type ScriptSection } from '../section-script.ts';
 
 /** Time limit for each question. All questions run in parallel, so that one that hangs does not block the others. */
 const SECTION_SECONDS = 6;
 const SECTION_BYTES = 24_000;
 
 const SERVICES = ['containerd.service', 'kubelet.service', 'kubewright-api-proxy.service'];
-const PLACES = ['/', '/etc', '/run', '/tmp', '/usr/local', '/var/lib', '/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/lib/kubewright', '/var/log'];
+const PLACES = [
+  '/',
+  '/etc',
+  '/run',
+  '/tmp',
+  '/usr/local',
+  '/var/lib',
+  '/var/lib/containerd',
+  '/var/lib/etcd',
+  '/var/lib/kubelet',
+  '/var/lib/kubewright',
+  '/var/log',
+];
 const FLAG_FILES = ['/etc/default/kubelet', '/etc/sysconfig/kubelet', KUBELET_FLAGS];
 /** A service that cannot start tries again every few seconds, so the last lines contain the reason. */
 const LOG_SECONDS = 60;
@@ -21,7 +32,8 @@ const ENDED_CONTAINERS = 8;
 
 /** Log lines of a unit's own processes, without systemd's messages about the unit. */
 const log = (unit: string, errors: string): string =>
-  `journalctl --no-pager -q -o cat --since '-${LOG_SECONDS}s' _SYSTEMD_UNIT=${unit} | grep -E ${errors} | cut -c1-2000 | tail -n ${LOG_LINES}`;
+  `journalctl --no-pager -q -o cat --since '-${LOG_SECONDS}s' _SYSTEMD_UNIT=${unit} | ` +
+  `grep -E ${errors} | cut -c1-2000 | tail -n ${LOG_LINES}`;
 
 /** Fields of a container that has ended. crictl accepts a template only for one container at a time. */
 const CONTAINER = '{{.status.metadata.name}}|{{.status.exitCode}}|{{.status.reason}}|{{.status.logPath}}';
@@ -33,29 +45,55 @@ for id in $(crictl ps -a -q --state exited --last ${ENDED_CONTAINERS}); do
 done`;
 
 /** When an event was last seen, for both forms of events. */
-const SEEN = '{{if .series}}{{.series.lastObservedTime}}{{else}}{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}';
-const WARNING = `{{range .items}}${SEEN}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf "%.900q" .message}}{{"\\n"}}{{end}}`;
+const SEEN =
+  '{{if .series}}{{.series.lastObservedTime}}{{else}}' +
+  '{{or .lastTimestamp .eventTime .metadata.creationTimestamp}}{{end}}';
+const WARNING =
+  `{{range .items}}${SEEN}|{{.involvedObject.kind}}/{{.involvedObject.name}}|{{.reason}}|{{printf ` +
+  '"%.900q" .message}}{{"\\n"}}{{end}}';
 /** Ready must be True, and all other conditions must be False. */
 const CONDITION =
-  '{{range .items}}{{$node := .metadata.name}}{{range .status.conditions}}{{if ne .status (or (and (eq .type "Ready") "True") "False")}}' +
+  '{{range .items}}{{$node := .metadata.name}}{{range .status.conditions}}{{if ne .status ' +
+  '(or (and (eq .type "Ready") "True") "False")}}' +
   '{{$node}}|{{.type}}|{{.reason}}|{{printf "%.500q" .message}}{{"\\n"}}{{end}}{{end}}{{end}}';
 
 /** Asks the API server on this node, if there is one. */
-const ask = (...words: readonly string[]): string => `[ -f /etc/kubernetes/admin.conf ] || exit 0\n${OWN_API_SERVER}\n${kubectl(timeFlag('--request-timeout', 4), ...words)}`;
+const ask = (...words: readonly string[]): string =>
+  `[ -f /etc/kubernetes/admin.conf ] || exit 0\n${OWN_API_SERVER}\n` +
+  kubectl(timeFlag('--request-timeout', 4), ...words);
 
 const QUESTIONS: readonly ScriptSection[] = [
-  { name: 'services', shell: command('systemctl', 'show', '--no-pager', '-p', 'Id,LoadState,ActiveState,SubState,Result,NRestarts', ...SERVICES) },
+  {
+    name: 'services',
+    shell: command(
+      'systemctl',
+      'show',
+      '--no-pager',
+      '-p',
+      'Id,LoadState,ActiveState,SubState,Result,NRestarts',
+      ...SERVICES,
+    ),
+  },
   { name: 'kubeletlog', shell: log('kubelet.service', `'^[EF][0-9]{4} |^Error|^panic|[Ff]ailed'`) },
-  // containerd does not log an error for a mirror that does not answer. It tries the next one, and reports only the last.
-  { name: 'runtimelog', shell: log('containerd.service', `'level=(error|fatal|panic)|trying next host|^containerd: '`) },
+  // containerd does not log an error for a mirror that does not answer.
+  // It tries the next one, and reports only the last.
+  {
+    name: 'runtimelog',
+    shell: log('containerd.service', `'level=(error|fatal|panic)|trying next host|^containerd: '`),
+  },
   { name: 'containers', shell: ENDED },
   { name: 'disks', shell: `df -Pk ${command(...PLACES)} | sort -u` },
   { name: 'inodes', shell: `df -Pi ${command(...PLACES)} | sort -u` },
   { name: 'sockets', shell: LISTENERS },
-  { name: 'kubeletflags', shell: `grep -HsoE -e '--[a-z][a-z0-9-]+' ${command(...FLAG_FILES)} /etc/systemd/system/kubelet.service.d/*.conf` },
+  {
+    name: 'kubeletflags',
+    shell: `grep -HsoE -e '--[a-z][a-z0-9-]+' ${command(...FLAG_FILES)} /etc/systemd/system/kubelet.service.d/*.conf`,
+  },
   {
     name: 'warnings',
-    shell: `${ask('get', 'events', '-A', '--field-selector', 'type=Warning', '-o', `go-template=${WARNING}`)} | awk -F'|' -v since="$(date -u -d '-${WARNING_MINUTES} min' +%Y-%m-%dT%H:%M:%SZ)" '$1 >= since' | sort | tail -n 40`,
+    shell:
+      `${ask('get', 'events', '-A', '--field-selector', 'type=Warning', '-o', `go-template=${WARNING}`)} | awk ` +
+      `-F'|' -v since="$(date -u -d '-${WARNING_MINUTES} min' +%Y-%m-%dT%H:%M:%SZ)" '$1 >= since' | sort | tail -n 40`,
   },
   { name: 'conditions', shell: `${ask('get', 'nodes', '-o', `go-template=${CONDITION}`)} | head -n 100` },
 ];

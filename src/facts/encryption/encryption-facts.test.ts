@@ -19,21 +19,29 @@ function answer(text: string, metrics: string): string {
   const file = join(directory, 'encryption.json');
   writeFileSync(file, text);
   writeFileSync(join(directory, 'kubectl'), `#!/bin/sh\ncat <<'END'\n${metrics}\nEND\n`, { mode: 0o755 });
-  return spawnSync('sh', ['-c', ENCRYPTION_STATE.replaceAll(ENCRYPTION_CONFIG, file)], { encoding: 'utf8', env: { PATH: `${directory}:/usr/bin:/bin` } }).stdout;
+  return spawnSync('sh', ['-c', ENCRYPTION_STATE.replaceAll(ENCRYPTION_CONFIG, file)], {
+    encoding: 'utf8',
+    env: { PATH: `${directory}:/usr/bin:/bin` },
+  }).stdout;
 }
 
 /** The format of the API server (encryptionconfig/metrics). */
 const metricsOf = (digest: string): string =>
   [
     '# TYPE apiserver_encryption_config_controller_last_config_info gauge',
-    `apiserver_encryption_config_controller_last_config_info{apiserver_id_hash="sha256:${OTHER}",hash="sha256:${digest}"} 1`,
+    `apiserver_encryption_config_controller_last_config_info{apiserver_id_hash="sha256:${OTHER}",` +
+      `hash="sha256:${digest}"} 1`,
     'apiserver_encryption_config_controller_automatic_reloads_total{status="success"} 1',
   ].join('\n');
 
 it('names the keys and the configuration in use, and tells no key', () => {
   const text = encryptionConfig(KEYS);
   const printed = answer(text, metricsOf(sha256(text)));
-  expect(parseEncryption(printed)).toEqual({ keys: KEYS.map(({ name }) => name), digest: sha256(text), loaded: sha256(text) });
+  expect(parseEncryption(printed)).toEqual({
+    keys: KEYS.map(({ name }) => name),
+    digest: sha256(text),
+    loaded: sha256(text),
+  });
   expect(printed).not.toContain('aZ9+/');
 });
 
@@ -47,12 +55,23 @@ it('knows no keys of a configuration that others wrote, and shows none of its te
 it('reads what a simulated control plane prints, and nothing out of a text of another form', () => {
   const facts = { keys: ['key-0a1b2c3d'], digest: sha256('a'), loaded: sha256('b') };
   expect(parseEncryption(printEncryption(facts))).toEqual(facts);
-  expect(parseEncryption('key|key-0a1b2c3d\nfile|\u001B[31m\nloaded|x\n')).toEqual({ keys: [], digest: '', loaded: '' });
+  expect(parseEncryption('key|key-0a1b2c3d\nfile|\u001B[31m\nloaded|x\n')).toEqual({
+    keys: [],
+    digest: '',
+    loaded: '',
+  });
 });
 
 const PLAIN = { name: PLAIN_TEXT, secret: '' };
 
-it.each([[[PLAIN]], [[PLAIN, KEYS[0]!]], [[KEYS[0]!, PLAIN]]])('names plain text at its place among the keys: %#', (keys) => {
-  const text = encryptionConfig(keys);
-  expect(parseEncryption(answer(text, metricsOf(sha256(text))))).toEqual({ keys: keys.map(({ name }) => name), digest: sha256(text), loaded: sha256(text) });
-});
+it.each([[[PLAIN]], [[PLAIN, KEYS[0]!]], [[KEYS[0]!, PLAIN]]])(
+  'names plain text at its place among the keys: %#',
+  (keys) => {
+    const text = encryptionConfig(keys);
+    expect(parseEncryption(answer(text, metricsOf(sha256(text))))).toEqual({
+      keys: keys.map(({ name }) => name),
+      digest: sha256(text),
+      loaded: sha256(text),
+    });
+  },
+);

@@ -1,11 +1,28 @@
 import { describe, expect, it } from 'vitest';
-import type { LedgerItem } from './ledger-facts.ts';
-import { isChangedByOthers } from './ledger-facts.ts';
+import { isChangedByOthers, type LedgerItem } from './ledger-facts.ts';
 
-const secret: LedgerItem = { path: '/etc/x/key', what: 'secret', existed: false, was: '', backup: '', written: ['d1'], now: 'file 600 root:root', digest: 'd1' };
+const secret: LedgerItem = {
+  path: '/etc/x/key',
+  what: 'secret',
+  existed: false,
+  was: '',
+  backup: '',
+  written: ['d1'],
+  now: 'file 600 root:root',
+  digest: 'd1',
+};
 
 describe('a removed file', () => {
-  const removed: LedgerItem = { path: '/etc/x', what: 'removed', existed: true, was: 'file 644 root:root', backup: 'd0', written: [], now: 'file 644 root:root', digest: 'd9' };
+  const removed: LedgerItem = {
+    path: '/etc/x',
+    what: 'removed',
+    existed: true,
+    was: 'file 644 root:root',
+    backup: 'd0',
+    written: [],
+    now: 'file 644 root:root',
+    digest: 'd9',
+  };
 
   it.each<readonly [what: string, change: Partial<LedgerItem>, isChanged: boolean]>([
     ['that somebody has written again is of others', {}, true],

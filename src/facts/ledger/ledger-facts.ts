@@ -1,8 +1,8 @@
 import { CLUSTER_TREES } from '../../shell/ledger-shell.ts';
 
 /**
- * Subjects of the ledger and their forms. Files come first, by what kubewright did to them. Then come things that a cluster changes by itself. `kept`: `reset` does not undo it,
- * but reports it.
+ * Subjects of the ledger and their forms. Files come first, by what kubewright did to them.
+ * Then come things that a cluster changes by itself. `kept`: `reset` does not undo it, but reports it.
  */
 const FORMS = {
   file: 'file',
@@ -30,7 +30,8 @@ const FORMS = {
 export type LedgerSubject = keyof typeof FORMS;
 export type LedgerForm = (typeof FORMS)[LedgerSubject];
 
-export const isLedgerSubject = (word: unknown): word is LedgerSubject => typeof word === 'string' && Object.hasOwn(FORMS, word);
+export const isLedgerSubject = (word: unknown): word is LedgerSubject =>
+  typeof word === 'string' && Object.hasOwn(FORMS, word);
 
 export const formOf = ({ what }: Pick<LedgerItem, 'what'>): LedgerForm => FORMS[what];
 
@@ -46,20 +47,27 @@ export interface LedgerItem {
   /** Digests of the contents that kubewright wrote there, in order. */
   readonly written: readonly string[];
   /**
-   * `absent`, `directory`, `link TARGET` or `file MODE OWNER`. For a unit `ENABLED ACTIVE`, for a setting its value, for names the list. For a tree its number of entries, then
-   * `MODE OWNER`.
+   * `absent`, `directory`, `link TARGET` or `file MODE OWNER`. For a unit `ENABLED ACTIVE`, for a setting its value,
+   * for names the list. For a tree its number of entries, then `MODE OWNER`.
    */
   readonly now: string;
-  /** Digest of a regular file. For a file with a secret, it is made with the machine's own salt, here and in `written`. */
+  /**
+   * Digest of a regular file. For a file with a secret, it is made with the machine's own salt, here and in `written`.
+   */
   readonly digest: string;
 }
 
-/** The ledger of a host, compared with the host's current state. If kubewright never changed a host, it has no ledger. */
+/**
+ * The ledger of a host, compared with the host's current state. If kubewright never changed a host, it has no ledger.
+ */
 export interface LedgerFacts {
   readonly items: readonly LedgerItem[];
   /** Number of Kubernetes' containers that still run, under any runtime. */
   readonly containers: number;
-  /** Containers in other namespaces of this machine's containerd, as `NAMESPACE/ID`. Other software runs them or ran them. */
+  /**
+   * Containers in other namespaces of this machine's containerd, as `NAMESPACE/ID`.
+   * Other software runs them or ran them.
+   */
   readonly others: readonly string[];
   /** The machine's cluster in the last record. Ledgers of earlier versions do not have it. */
   readonly claim?: LedgerClaim;
@@ -89,7 +97,10 @@ export function hasRemains(ledger: LedgerFacts): boolean {
   return isBegun(ledger) || (ledger.uploads ?? 0) > 0;
 }
 
-/** A tree that was not empty before the first change. Other software uses it too, so nobody can know who made its later files. */
+/**
+ * A tree that was not empty before the first change.
+ * Other software uses it too, so nobody can know who made its later files.
+ */
 export function wasFilled({ what, existed, was }: LedgerItem): boolean {
   return what === 'tree' && existed && !was.startsWith('0 ') && was.split(' ').length <= TREE_WORDS;
 }
@@ -106,7 +117,10 @@ export function losesRuntime(items: readonly Pick<LedgerItem, 'what' | 'path'>[]
 
 const RUNTIME_TREES = ['/run/containerd', '/var/lib/containerd'];
 
-/** The record of a tree has its number of entries, its mode and its owner. If the tree contained only empty directories, they follow, each as `MODE,OWNER,PATH`. */
+/**
+ * The record of a tree has its number of entries, its mode and its owner.
+ * If the tree contained only empty directories, they follow, each as `MODE,OWNER,PATH`.
+ */
 const TREE_WORDS = 3;
 
 /** The earlier state of a tree, in the same form as `now`. */
@@ -143,13 +157,18 @@ function isFileAsBefore({ what, existed, was, now, backup, digest }: LedgerItem)
 
 /** Whether the content is neither kubewright's nor the original. Then something else has changed it since. */
 export function isChangedByOthers(item: LedgerItem): boolean {
-  if (item.what !== 'file' && item.what !== 'removed' && item.what !== 'program' && item.what !== 'secret') return false;
+  if (item.what !== 'file' && item.what !== 'removed' && item.what !== 'program' && item.what !== 'secret')
+    return false;
   // The cluster's own programs write such files again, for example the kubelet its state.
   if (item.what === 'removed' && CLUSTER_TREES.some((tree) => item.path.startsWith(`${tree}/`))) return false;
   if (isAsBefore(item) || item.now === 'absent') return false;
-  // Ledgers of earlier versions do not record what was written to a secret file. It then counts as unchanged. If only the salt is missing, it counts as changed and stays.
-  if (item.what === 'secret' && item.now.startsWith('file ')) return item.written.length > 0 && !item.written.includes(item.digest);
-  return item.what === 'program' ? !item.now.startsWith(OWN_LINK) : !item.now.startsWith('file ') || !item.written.includes(item.digest);
+  // Ledgers of earlier versions do not record what was written to a secret file. It then counts as unchanged.
+  // If only the salt is missing, it counts as changed and stays.
+  if (item.what === 'secret' && item.now.startsWith('file '))
+    return item.written.length > 0 && !item.written.includes(item.digest);
+  return item.what === 'program'
+    ? !item.now.startsWith(OWN_LINK)
+    : !item.now.startsWith('file ') || !item.written.includes(item.digest);
 }
 
 const OWN_LINK = 'link /usr/local/lib/kubewright/store/';

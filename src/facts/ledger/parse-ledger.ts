@@ -1,6 +1,14 @@
 import { linesOf } from '../observe/sections.ts';
-import type { LedgerClaim, LedgerFacts, LedgerItem, LedgerSubject } from './ledger-facts.ts';
-import { NO_LEDGER, formOf, isLedgerSubject, wasFilled } from './ledger-facts.ts';
+import {
+  NO_LEDGER,
+  formOf,
+  isLedgerSubject,
+  wasFilled,
+  type LedgerClaim,
+  type LedgerFacts,
+  type LedgerItem,
+  type LedgerSubject,
+} from './ledger-facts.ts';
 
 interface Line {
   readonly path: string;
@@ -33,12 +41,15 @@ function claimIn(lines: readonly AnyLine[]): LedgerClaim | undefined {
   return last?.path === undefined ? undefined : { cluster: last.path, authority: last.sha256 ?? '' };
 }
 
-/** Reads the answer of `LEDGER_STATE`. The first line of a path has its earlier state. All lines have what was written. */
+/**
+ * Reads the answer of `LEDGER_STATE`. The first line of a path has its earlier state. All lines have what was written.
+ */
 export function parseLedger(answer: string): LedgerFacts {
   const lines = linesOf(answer);
   const end = lines.indexOf('##');
   if (end === -1) return NO_LEDGER;
-  const marked = (mark: string): readonly string[] => wordsOf(lines.find((line) => line.startsWith(`##${mark} `)) ?? '').slice(1);
+  const marked = (mark: string): readonly string[] =>
+    wordsOf(lines.find((line) => line.startsWith(`##${mark} `)) ?? '').slice(1);
   const now = new Map(lines.slice(end + 1).flatMap((line) => nowOf(line)));
   const byPath = new Map<string, Line[]>();
   const written = lines.slice(0, end).flatMap((text) => parseLine(text) ?? []);
@@ -57,9 +68,15 @@ export function parseLedger(answer: string): LedgerFacts {
 
 const wordsOf = (text: string): readonly string[] => text.split(' ').filter((word) => word !== '');
 
-/** If a directory was absent or empty at first, everything in it was made later. That includes files that existed when kubewright first changed them. */
+/**
+ * If a directory was absent or empty at first, everything in it was made later.
+ * That includes files that existed when kubewright first changed them.
+ */
 function isMadeInside({ path, what }: LedgerItem, items: readonly LedgerItem[]): boolean {
-  return what !== 'tree' && items.some((tree) => tree.what === 'tree' && !wasFilled(tree) && path.startsWith(`${tree.path}/`));
+  return (
+    what !== 'tree' &&
+    items.some((tree) => tree.what === 'tree' && !wasFilled(tree) && path.startsWith(`${tree.path}/`))
+  );
 }
 
 function nowOf(line: string): readonly (readonly [string, readonly [now: string, digest: string]])[] {
@@ -69,13 +86,27 @@ function nowOf(line: string): readonly (readonly [string, readonly [now: string,
   return [[path, [state.slice(0, cut).trim(), state.slice(cut + 1)]]];
 }
 
-function itemOf(entries: readonly Line[], now: ReadonlyMap<string, readonly [now: string, digest: string]>): readonly LedgerItem[] {
+function itemOf(
+  entries: readonly Line[],
+  now: ReadonlyMap<string, readonly [now: string, digest: string]>,
+): readonly LedgerItem[] {
   const [first] = entries;
   const state = first && now.get(first.path);
   if (first === undefined || state === undefined) return [];
   const { path, what, existed, backup, was } = first;
   const written = entries.map(({ sha256 }) => sha256).filter((digest) => digest !== '');
-  return [{ path, what, existed, backup, was: was.trim(), written, now: formOf(first) === 'names' ? minus(state[0], was) : state[0], digest: state[1] }];
+  return [
+    {
+      path,
+      what,
+      existed,
+      backup,
+      was: was.trim(),
+      written,
+      now: formOf(first) === 'names' ? minus(state[0], was) : state[0],
+      digest: state[1],
+    },
+  ];
 }
 
 /** The names in `now` that were not there before. */

@@ -14,7 +14,10 @@ export function serverAt(host: string, port: number | string): string {
   return `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-/** The characters are checked first, because most of these texts are not addresses. For those, ipaddr.js would throw an exception internally. */
+/**
+ * The characters are checked first, because most of these texts are not addresses.
+ * For those, ipaddr.js would throw an exception internally.
+ */
 export function isAddress(text: string): boolean {
   if (/^[\d.]+$/.test(text)) return ipaddr.IPv4.isValidFourPartDecimal(text);
   return /^[\da-f]*:[\da-f.]*:[\da-f:.]*(?:%\w+)?$/i.test(text) && ipaddr.IPv6.isValid(text);
@@ -27,16 +30,26 @@ export function plainAddress(address: string): string {
   return parsed instanceof ipaddr.IPv6 ? parsed.toRFC5952String() : parsed.toString();
 }
 
-/** Whether a host names no specific machine: an unspecified address, loopback, this machine itself, or an empty text. */
+/**
+ * Whether a host names no specific machine: an unspecified address, loopback, this machine itself, or an empty text.
+ */
 export function isNeutralHost(host: string): boolean {
-  return host === '' || host === '0.0.0.0' || host === '::' || host === '::1' || host.startsWith('127.') || host === 'localhost' || host === 'localhost.localdomain';
+  return (
+    host === '' ||
+    host === '0.0.0.0' ||
+    host === '::' ||
+    host === '::1' ||
+    host.startsWith('127.') ||
+    host === 'localhost' ||
+    host === 'localhost.localdomain'
+  );
 }
 
 const LOOPBACK = '127.0.0.1';
 
 /**
- * The address at which a server answers on its own machine. This is loopback if it listens at all addresses. Go programs that listen at `::` also answer IPv4
- * (package net, `favoriteAddrFamily`).
+ * The address at which a server answers on its own machine. This is loopback if it listens at all addresses.
+ * Go programs that listen at `::` also answer IPv4 (package net, `favoriteAddrFamily`).
  */
 export function answersAt(bound = ''): string {
   if (bound === '') return LOOPBACK;

@@ -1,6 +1,5 @@
 import { flagPairs } from './flag-pairs.ts';
-import { manifestsOf } from './kubelet-files.ts';
-import type { KubeletSource } from './kubelet-files.ts';
+import { manifestsOf, type KubeletSource } from './kubelet-files.ts';
 import type { LineSetting, ProcessFact, StaticPod } from './machine-facts.ts';
 import type { ComponentName } from './programs.ts';
 
@@ -46,9 +45,14 @@ export function componentOf(source: ComponentSource, name: ComponentName): Machi
 
 function readComponent(source: ComponentSource, name: ComponentName): MachineComponent | undefined {
   const process = source.processes.find((candidate) => candidate.name === name);
-  const manifest = manifestsOf(source).find((candidate): candidate is StaticPod => candidate.type === 'pod' && candidate.component === name);
+  const manifest = manifestsOf(source).find(
+    (candidate): candidate is StaticPod => candidate.type === 'pod' && candidate.component === name,
+  );
   if (process === undefined && manifest === undefined) return undefined;
-  const settings = process === undefined ? manifestSettings(manifest) : processSettings(process, manifest, source.environmentFiles ?? {});
+  const settings =
+    process === undefined
+      ? manifestSettings(manifest)
+      : processSettings(process, manifest, source.environmentFiles ?? {});
   return { name, process, manifest, settings };
 }
 
@@ -70,18 +74,39 @@ export function manifestSettings(manifest: StaticPod | undefined): readonly Sett
   });
 }
 
-function processSettings(process: ProcessFact, manifest: StaticPod | undefined, files: NonNullable<ComponentSource['environmentFiles']>): readonly Setting[] {
+function processSettings(
+  process: ProcessFact,
+  manifest: StaticPod | undefined,
+  files: NonNullable<ComponentSource['environmentFiles']>,
+): readonly Setting[] {
   const written = manifestSettings(manifest);
   const given = flagPairs(process.args).map(([name, value]) => ({
     name,
     value,
-    where: written.find((setting) => setting.name === name && setting.value === value)?.where ?? `${process.name}, process ${process.pid}`,
+    where:
+      written.find((setting) => setting.name === name && setting.value === value)?.where ??
+      `${process.name}, process ${process.pid}`,
   }));
-  const fromEnvironment = process.name === 'etcd' ? Object.entries(process.environment ?? {}).filter(([variable]) => variable.startsWith('ETCD_')) : [];
-  return [...fromEnvironment.map(([variable, value]) => ({ name: flagOfVariable(variable), value, where: placeOf(variable, value, process, files) })), ...given];
+  const fromEnvironment =
+    process.name === 'etcd'
+      ? Object.entries(process.environment ?? {}).filter(([variable]) => variable.startsWith('ETCD_'))
+      : [];
+  return [
+    ...fromEnvironment.map(([variable, value]) => ({
+      name: flagOfVariable(variable),
+      value,
+      where: placeOf(variable, value, process, files),
+    })),
+    ...given,
+  ];
 }
 
-function placeOf(variable: string, value: string, process: ProcessFact, files: NonNullable<ComponentSource['environmentFiles']>): string {
+function placeOf(
+  variable: string,
+  value: string,
+  process: ProcessFact,
+  files: NonNullable<ComponentSource['environmentFiles']>,
+): string {
   for (const [path, settings] of Object.entries(files)) {
     const found = settings.findLast((setting) => setting.name === variable && setting.value === value);
     if (found !== undefined) return `${path}:${found.line}`;

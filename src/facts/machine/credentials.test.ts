@@ -27,7 +27,10 @@ it.each<readonly [what: string, text: string]>([
   ['a path to a key', 'tlsPrivateKeyFile: /var/lib/kubelet/pki/kubelet.key\nclient-key: /var/lib/kubelet/key.pem\n'],
   ['a path to tokens', 'command:\n- --token-auth-file=/etc/kubernetes/tokens.csv\n'],
   ['a switch', 'command:\n- --enable-bootstrap-token-auth=true\nautomountToken: false\n'],
-  ['an authority', `certificate-authority-data: ${Buffer.from('-----BEGIN CERTIFICATE-----\nMIIB\n').toString('base64')}\n`],
+  [
+    'an authority',
+    `certificate-authority-data: ${Buffer.from('-----BEGIN CERTIFICATE-----\nMIIB\n').toString('base64')}\n`,
+  ],
   ['no headers', 'staticPodURLHeader: {}\n'],
   ['an empty field', 'token: ""\npassword:\n'],
 ])('passes over %s', (_, text) => expect(holdsCredential(text)).toBe(false));
@@ -38,7 +41,9 @@ it.each([
 ])('finds none in what a cluster of %s shares', (_, { cluster }) => {
   const entries =
     cluster.state === 'known'
-      ? Object.entries(cluster.value.configMaps).flatMap(([name, data]) => Object.entries(data).map(([key, text]) => [`${name} ${key}`, text] as const))
+      ? Object.entries(cluster.value.configMaps).flatMap(([name, data]) =>
+          Object.entries(data).map(([key, text]) => [`${name} ${key}`, text] as const),
+        )
       : [];
   expect(entries.length).toBeGreaterThan(4);
   expect(entries.filter(([, text]) => holdsCredential(text)).map(([name]) => name)).toEqual([]);

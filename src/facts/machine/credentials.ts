@@ -1,20 +1,31 @@
 import { withoutSecrets } from '../diagnosis/plain-line.ts';
 import { withoutCredentials } from './proxy-variables.ts';
-import { yamlLeaves } from './yaml-leaves.ts';
-import type { YamlLeaf } from './yaml-leaves.ts';
+import { yamlLeaves, type YamlLeaf } from './yaml-leaves.ts';
 
-/** Names of fields with credentials. Names of fields with only the path of a credential end differently (`tlsPrivateKeyFile`). */
-const SECRET_NAME = /(^|[^a-z]|[a-z](?=[A-Z]))(token|passw(or)?d|passphrase|secret|(client|private|api|access|secret|encryption)[-_]?key([-_]?data)?)$/i;
-/** A bootstrap token (kubeadm, bootstraptoken/v1), a PEM private key, a JSON web token, or a header with a credential. */
-const SECRET_VALUE = /\b[a-z0-9]{6}\.[a-z0-9]{16}\b|-----BEGIN [A-Z ]*PRIVATE KEY-----|\beyJ[\w-]{8,}\.eyJ[\w-]{8,}\.|\b(Bearer|Basic) +\S/;
+/**
+ * Names of fields with credentials. Names of fields with only the path of a credential end differently
+ * (`tlsPrivateKeyFile`).
+ */
+const SECRET_NAME = new RegExp(
+  '(^|[^a-z]|[a-z](?=[A-Z]))(token|passw(or)?d|passphrase|secret|' +
+    '(client|private|api|access|secret|encryption)[-_]?key([-_]?data)?)$',
+  'i',
+);
+/**
+ * A bootstrap token (kubeadm, bootstraptoken/v1), a PEM private key, a JSON web token, or a header with a credential.
+ */
+const SECRET_VALUE = new RegExp(
+  String.raw`\b[a-z0-9]{6}\.[a-z0-9]{16}\b|-----BEGIN [A-Z ]*PRIVATE KEY-----|` +
+    String.raw`\beyJ[\w-]{8,}\.eyJ[\w-]{8,}\.|\b(Bearer|Basic) +\S`,
+);
 /** Base64 of `-----BEGIN ... PRIVATE KEY`, with any text in between. */
 const PEM_IN_BASE64 = /\bLS0tLS1CRUdJTi[A-Za-z0-9+/=]+/g;
 
 const NOT_SHOWN = '(a credential, not shown)';
 
 /**
- * Whether a text contains a password, a token or a private key. Such a text must not enter a plan, a journal or output. A text that cannot be read counts as a credential, to be
- * safe.
+ * Whether a text contains a password, a token or a private key. Such a text must not enter a plan, a journal or output.
+ * A text that cannot be read counts as a credential, to be safe.
  */
 export function holdsCredential(text: string): boolean {
   if (isCredential(text)) return true;
@@ -30,18 +41,29 @@ export function shownValue({ path, value }: Pick<YamlLeaf, 'path' | 'value'>): s
   return isCredential(shown) || namesCredential({ path, value: shown }, new Map()) ? NOT_SHOWN : shown;
 }
 
-/** A text of any format in a form that may be shown. Names alone do not count, because scripts have variables such as `secret`. */
+/**
+ * A text of any format in a form that may be shown.
+ * Names alone do not count, because scripts have variables such as `secret`.
+ */
 export function shownText(text: string): string {
   return isCredential(text) ? withoutSecrets(text) : text;
 }
 
 function isCredential(text: string): boolean {
   if (withoutCredentials(text) !== text || SECRET_VALUE.test(text)) return true;
-  return [...text.matchAll(PEM_IN_BASE64)].some(([encoded]) => SECRET_VALUE.test(Buffer.from(encoded, 'base64').toString('latin1')));
+  return [...text.matchAll(PEM_IN_BASE64)].some(([encoded]) =>
+    SECRET_VALUE.test(Buffer.from(encoded, 'base64').toString('latin1')),
+  );
 }
 
-/** Checks the key, the `name` next to the value in a list of names and values, and the flag. Any header of the kubelet may be a login. */
-function namesCredential({ path, value }: Pick<YamlLeaf, 'path' | 'value'>, values: ReadonlyMap<string, string>): boolean {
+/**
+ * Checks the key, the `name` next to the value in a list of names and values, and the flag.
+ * Any header of the kubelet may be a login.
+ */
+function namesCredential(
+  { path, value }: Pick<YamlLeaf, 'path' | 'value'>,
+  values: ReadonlyMap<string, string>,
+): boolean {
   if (path.includes('staticPodURLHeader.')) return true;
   const [, flag, given] = /^--?([\w-]+)=(.+)$/.exec(value) ?? [];
   if (flag !== undefined && given !== undefined && isSecret(flag, given)) return true;

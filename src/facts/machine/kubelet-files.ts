@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { KUBELET_CONFIG, MANIFESTS_DIR } from '../kubernetes-paths.ts';
 import { parseManifest } from '../probes/manifests.ts';
 import { flagPairs } from './flag-pairs.ts';
@@ -8,8 +7,8 @@ import type { KubeletConfigFact, MachineFacts, ManifestFact } from './machine-fa
 import { yamlLeaves } from './yaml-leaves.ts';
 
 /**
- * A machine with the files that its kubelet reads. An audit finds them on the machine, and has them as `manifests` and `kubeletConfig`. A deployment has the texts
- * that it asked for in `files`.
+ * A machine with the files that its kubelet reads. An audit finds them on the machine, and has them as `manifests` and
+ * `kubeletConfig`. A deployment has the texts that it asked for in `files`.
  */
 export interface KubeletSource extends Pick<MachineFacts, 'processes'>, Partial<Pick<MachineFacts, 'files'>> {
   readonly manifests?: readonly ManifestFact[];
@@ -33,10 +32,16 @@ export function kubeletConfigPath(source: KubeletSource): string {
 export function parseKubeletConfig(path: string, text: string): Fact<KubeletConfigFact> {
   const parsed = yamlLeaves(text);
   if ('why' in parsed) return unknown(`${path}: ${parsed.why}`);
-  return known({ path, fields: Object.fromEntries(parsed.leaves.map((leaf) => [leaf.path, { text: leaf.value, line: leaf.line }])) });
+  return known({
+    path,
+    fields: Object.fromEntries(parsed.leaves.map((leaf) => [leaf.path, { text: leaf.value, line: leaf.line }])),
+  });
 }
 
-/** A field of the kubelet's configuration, such as `authentication.x509.clientCAFile`. Undefined if it is not set, or if the file was not read. */
+/**
+ * A field of the kubelet's configuration, such as `authentication.x509.clientCAFile`.
+ * Undefined if it is not set, or if the file was not read.
+ */
 export function kubeletField(source: KubeletSource, field: string): string | undefined {
   const path = kubeletConfigPath(source);
   const text = source.files?.[path]?.text;
@@ -46,7 +51,10 @@ export function kubeletField(source: KubeletSource, field: string): string | und
 
 /** The directory of static pods. The flag wins over the configuration. */
 export function manifestsPath(source: KubeletSource): string {
-  return posix.resolve('/', pathAmong([kubeletFlag(source, 'pod-manifest-path'), kubeletField(source, 'staticPodPath')], MANIFESTS_DIR));
+  return posix.resolve(
+    '/',
+    pathAmong([kubeletFlag(source, 'pod-manifest-path'), kubeletField(source, 'staticPodPath')], MANIFESTS_DIR),
+  );
 }
 
 /** The manifests of static pods that were read. The kubelet ignores names with a leading dot. */
@@ -54,5 +62,7 @@ export function manifestsOf(source: KubeletSource): readonly ManifestFact[] {
   if (source.manifests !== undefined) return source.manifests;
   const directory = manifestsPath(source);
   const isRead = (path: string): boolean => posix.dirname(path) === directory && !posix.basename(path).startsWith('.');
-  return Object.entries(source.files ?? {}).flatMap(([path, { text }]) => (text !== undefined && isRead(path) ? [parseManifest(path, text)] : []));
+  return Object.entries(source.files ?? {}).flatMap(([path, { text }]) =>
+    text !== undefined && isRead(path) ? [parseManifest(path, text)] : [],
+  );
 }

@@ -1,8 +1,8 @@
 import type { Fact } from '../../plan/fact.ts';
 
 /**
- * What every look knows about a machine. A deployment adds what its actions need (`HostFacts`), and an audit what its rules need (`AuditFacts`). Code that
- * takes this type works with both, for example `componentOf` and `pathsOf`.
+ * What every look knows about a machine. A deployment adds what its actions need (`HostFacts`), and an audit what its
+ * rules need (`AuditFacts`). Code that takes this type works with both, for example `componentOf` and `pathsOf`.
  */
 export interface MachineFacts extends RunningMachine {
   readonly certificates: Readonly<Record<string, CertificateFact>>;
@@ -88,7 +88,9 @@ export interface StaticPod {
   /** Only proxy variables, without credentials. */
   readonly environment: readonly LineSetting[];
   readonly hostPaths: readonly HostPath[];
-  /** `host:port` of this machine's API server as kubeadm wrote it into the manifest. Extra arguments do not change it. */
+  /**
+   * `host:port` of this machine's API server as kubeadm wrote it into the manifest. Extra arguments do not change it.
+   */
   readonly advertisedEndpoint?: string;
 }
 

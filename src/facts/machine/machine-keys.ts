@@ -1,6 +1,5 @@
 import type { Firewall } from '../../model/firewall-rules.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { FactKey } from '../../plan/fact.ts';
+import { known, unknown, type FactKey } from '../../plan/fact.ts';
 import { count } from '../../util/count.ts';
 import { platformKey } from '../keys.ts';
 import type { View } from '../snapshot.ts';
@@ -27,6 +26,10 @@ export const firewallKey = (firewall: Firewall): FactKey<View, FirewallFact | un
 
 export const selinuxKey = stateKey('mode of SELinux', ({ selinux }) => selinux, String);
 
-export const labelledKey = stateKey('whether the programs have their SELinux label', ({ isLabelled }) => isLabelled, String);
+export const labelledKey = stateKey(
+  'whether the programs have their SELinux label',
+  ({ isLabelled }) => isLabelled,
+  String,
+);
 
 export const swapKey = platformKey('whether swap is on', ({ platform }) => platform.isSwapOn);

@@ -25,10 +25,15 @@ describe('a machine with its own paths, whose etcd does not run', () => {
       marks: '',
     }),
   );
-  const file = (text: string) => ({ type: 'file', sha256: sha256(text), sizeBytes: text.length, mode: '600', owner: 'root:root', text }) as const;
+  const file = (text: string) =>
+    ({ type: 'file', sha256: sha256(text), sizeBytes: text.length, mode: '600', owner: 'root:root', text }) as const;
   const ofDeployment = {
     ...parseHost(encoded({ ...recorded('worker'), processes }), mergeProbes(recordedRequests)),
-    files: { [CONFIG]: file(config), [MANIFEST]: file(manifest), '/etc/kubernetes/manifests/etcd.yaml': file(manifest.replace('/data', '/unused')) },
+    files: {
+      [CONFIG]: file(config),
+      [MANIFEST]: file(manifest),
+      '/etc/kubernetes/manifests/etcd.yaml': file(manifest.replace('/data', '/unused')),
+    },
   };
 
   it.each([
@@ -41,12 +46,20 @@ describe('a machine with its own paths, whose etcd does not run', () => {
       manifests: '/srv/pods',
       clusterCa: '/srv/ssl/ca.pem',
       etcdData: '/data/etcd',
-      adminKubeconfigs: ['/srv/k8s/admin.conf', '/srv/k8s/super-admin.conf', '/etc/kubernetes/admin.conf', '/etc/kubernetes/super-admin.conf', '/root/.kube/config'],
+      adminKubeconfigs: [
+        '/srv/k8s/admin.conf',
+        '/srv/k8s/super-admin.conf',
+        '/etc/kubernetes/admin.conf',
+        '/etc/kubernetes/super-admin.conf',
+        '/root/.kube/config',
+      ],
     });
     expect(settingOf(componentOf(machine, 'etcd'), 'data-dir')?.where).toBe(`${MANIFEST}:6`);
   });
 });
 
 it('a recorded control plane of kubewright has the paths that a bare machine will get', () => {
-  expect(pathsOf(parseHost(encoded(recorded('control-plane')), mergeProbes(recordedRequests)))).toEqual(pathsOf(bareHost('cp-1')));
+  expect(pathsOf(parseHost(encoded(recorded('control-plane')), mergeProbes(recordedRequests)))).toEqual(
+    pathsOf(bareHost('cp-1')),
+  );
 });

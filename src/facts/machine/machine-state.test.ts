@@ -39,10 +39,16 @@ it("reads kubewright's rules, and those of the user that admit the same packets"
   writeFileSync(root.at('user.rules'), TUPLES.map((tuple) => `### tuple ### ${tuple}\n`).join(''));
   writeFileSync(root.at('user6.rules'), `### tuple ### allow udp 8472 ::/0 any 2001:db8::21 in ${UFW_MARK}\n`);
   const script = MACHINE_STATE.replaceAll('/etc/ufw/', `${root.path}/`);
-  const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8', env: { PATH: `${root.at('bin')}:/usr/bin:/bin` } });
+  const { stdout } = spawnSync('sh', ['-c', script], {
+    encoding: 'utf8',
+    env: { PATH: `${root.at('bin')}:/usr/bin:/bin` },
+  });
   expect(parseMachineState(stdout).firewalls).toEqual({
     firewalld: { own: ['2379/tcp from 10.0.0.11', 'forward to 10.244.0.0/16'], others: [] },
-    ufw: { own: ['8472/udp from 10.0.0.0/24', '8472/udp from 2001:db8::21', 'forward from 10.244.0.0/16'], others: ['6443/tcp from 0.0.0.0/0'] },
+    ufw: {
+      own: ['8472/udp from 10.0.0.0/24', '8472/udp from 2001:db8::21', 'forward from 10.244.0.0/16'],
+      others: ['6443/tcp from 0.0.0.0/0'],
+    },
   });
 });
 
@@ -52,9 +58,16 @@ it.each([
 ])('counts the rule for packets of pods in firewalld only if their range has a zone: %s', (ofZone, own) => {
   root.standIn('systemctl');
   const rule = 'rule family="ipv4" source address="10.244.0.0/16" accept';
-  root.standIn('firewall-cmd', `case $1 in --get-active-zones) printf 'public (default)\\n${ofZone}\\n' ;; *) printf 'kubewright-pods (active)\\n\\t${rule}\\n' ;; esac`);
+  root.standIn(
+    'firewall-cmd',
+    `case $1 in --get-active-zones) printf 'public (default)\\n${ofZone}\\n' ;; ` +
+      `*) printf 'kubewright-pods (active)\\n\\t${rule}\\n' ;; esac`,
+  );
   const script = MACHINE_STATE.replaceAll('/etc/ufw/', `${root.path}/`);
-  const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8', env: { PATH: `${root.at('bin')}:/usr/bin:/bin` } });
+  const { stdout } = spawnSync('sh', ['-c', script], {
+    encoding: 'utf8',
+    env: { PATH: `${root.at('bin')}:/usr/bin:/bin` },
+  });
   expect(parseMachineState(stdout).firewalls.firewalld?.own).toEqual(own);
 });
 
@@ -63,7 +76,12 @@ it('reads rules for VRRP, also those of a ufw that does not know the protocol', 
     ['vrrp', '10.0.0.11'],
     ['any', '10.0.0.12'],
   ].map(([protocol, from]) => `ufw|allow ${protocol} any 0.0.0.0/0 any ${from} in ${UFW_MARK}`);
-  const lines = ['active|ufw', ...ofUfw, 'active|firewalld', 'firewalld|rule family="ipv4" source address="10.0.0.13" protocol value="vrrp" accept'];
+  const lines = [
+    'active|ufw',
+    ...ofUfw,
+    'active|firewalld',
+    'firewalld|rule family="ipv4" source address="10.0.0.13" protocol value="vrrp" accept',
+  ];
   expect(parseMachineState(lines.join('\n')).firewalls).toMatchObject({
     ufw: { own: ['vrrp from 10.0.0.11', 'vrrp from 10.0.0.12'] },
     firewalld: { own: ['vrrp from 10.0.0.13'] },

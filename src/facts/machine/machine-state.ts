@@ -1,6 +1,12 @@
-import type { Firewall, FirewallRule } from '../../model/firewall-rules.ts';
-import { partsOfRule, sortedRules } from '../../model/firewall-rules.ts';
-import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE, POLICIES, PRINT_UFW_RULES, UFW_MARK, ZONED_RANGES } from '../../shell/firewall-shell.ts';
+import { partsOfRule, sortedRules, type Firewall, type FirewallRule } from '../../model/firewall-rules.ts';
+import {
+  IS_FIREWALLD_ACTIVE,
+  IS_UFW_ACTIVE,
+  POLICIES,
+  PRINT_UFW_RULES,
+  UFW_MARK,
+  ZONED_RANGES,
+} from '../../shell/firewall-shell.ts';
 import { HAS_SELINUX_MODULE, PROGRAMS_DIR, SELINUX_MODE } from '../../shell/machine-shell.ts';
 import { linesOf } from '../observe/sections.ts';
 
@@ -20,12 +26,19 @@ export interface MachineState {
   readonly isLabelled: boolean;
 }
 
-/** One call of firewall-cmd lists all policies, because each call starts Python. Only the name of a policy is not indented. */
-const OWN_RICH_RULES = `awk '/^[^ \\t]/ { own = $1 ~ /^(${Object.values(POLICIES).join('|')})$/ } own && $1 == "rule" { $1 = $1; print "firewalld|" $0 }'`;
+/**
+ * One call of firewall-cmd lists all policies, because each call starts Python.
+ * Only the name of a policy is not indented.
+ */
+const OWN_RICH_RULES =
+  `awk '/^[^ \\t]/ { own = $1 ~ /^(${Object.values(POLICIES).join('|')})$/ } own && ` +
+  `$1 == "rule" { $1 = $1; print "firewalld|" $0 }'`;
 
 /** Shell that prints what `parseMachineState` reads. It changes nothing. */
-export const MACHINE_STATE = `${IS_UFW_ACTIVE} && { echo 'active|ufw'; ${PRINT_UFW_RULES} | sed -n 's/^### tuple ### /ufw|/p'; }
-${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; ${ZONED_RANGES} | sed 's/^/zoned|/'; }
+export const MACHINE_STATE = `${IS_UFW_ACTIVE} \
+&& { echo 'active|ufw'; ${PRINT_UFW_RULES} | sed -n 's/^### tuple ### /ufw|/p'; }
+${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; \
+firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; ${ZONED_RANGES} | sed 's/^/zoned|/'; }
 [ -e ${SELINUX_MODE} ] && {
   printf 'selinux|%s\\n' "$(cat ${SELINUX_MODE})"
   ${HAS_SELINUX_MODULE} && [ -z "$(restorecon -inRv ${PROGRAMS_DIR})" ] && echo 'labelled|yes'
@@ -33,7 +46,8 @@ ${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; firewall-cmd --list-all-pol
 
 export function parseMachineState(text: string): MachineState {
   const lines = linesOf(text);
-  const of = (kind: string): readonly string[] => lines.flatMap((line) => (line.startsWith(`${kind}|`) ? [line.slice(kind.length + 1)] : []));
+  const of = (kind: string): readonly string[] =>
+    lines.flatMap((line) => (line.startsWith(`${kind}|`) ? [line.slice(kind.length + 1)] : []));
   const isOwn = (tuple: string): boolean => tuple.endsWith(` ${UFW_MARK}`);
   const ufw = {
     own: rulesIn(of('ufw').filter(isOwn), ufwRule),
@@ -43,11 +57,14 @@ export function parseMachineState(text: string): MachineState {
     ),
   };
   // Without a zone for their range, the rule does not reach the packets of pods.
-  const isInEffect = (rule: FirewallRule): boolean => !rule.startsWith('forward from ') || of('zoned').some((range) => rule === `forward from ${range}`);
+  const isInEffect = (rule: FirewallRule): boolean =>
+    !rule.startsWith('forward from ') || of('zoned').some((range) => rule === `forward from ${range}`);
   const [mode] = of('selinux');
   return {
     firewalls: {
-      ...(of('active').includes('firewalld') && { firewalld: { own: rulesIn(of('firewalld'), richRule).filter(isInEffect), others: [] } }),
+      ...(of('active').includes('firewalld') && {
+        firewalld: { own: rulesIn(of('firewalld'), richRule).filter(isInEffect), others: [] },
+      }),
       ...(of('active').includes('ufw') && { ufw }),
     },
     selinux: mode === undefined ? 'disabled' : mode === '1' ? 'enforcing' : 'permissive',
@@ -61,7 +78,10 @@ function rulesIn(lines: readonly string[], read: (line: string) => string): read
 
 const isAnywhere = (range: string | undefined): boolean => range === '0.0.0.0/0' || range === '::/0';
 
-/** ACTION PROTOCOL PORT TO SOURCE-PORT FROM DIRECTION. An action that logs has a suffix, and a rule for one interface has it in its direction. */
+/**
+ * ACTION PROTOCOL PORT TO SOURCE-PORT FROM DIRECTION.
+ * An action that logs has a suffix, and a rule for one interface has it in its direction.
+ */
 function ufwRule(tuple: string): string {
   const [action = '', protocol, port, to, sourcePort, from, direction] = tuple.split(' ');
   if (sourcePort !== 'any' || direction !== 'in') return '';
@@ -72,12 +92,17 @@ function ufwRule(tuple: string): string {
 }
 
 /** With an old ufw, kubewright admits VRRP by a rule for all protocols. */
-const packetsOf = (protocol = '', port = ''): string => (port === 'any' && ['vrrp', 'any'].includes(protocol) ? 'vrrp' : `${port}/${protocol}`);
+const packetsOf = (protocol = '', port = ''): string =>
+  port === 'any' && ['vrrp', 'any'].includes(protocol) ? 'vrrp' : `${port}/${protocol}`;
 
 function richRule(line: string): string {
   const peer = /^rule family="ipv4" source address="([^"]+)" protocol value="vrrp" accept$/.exec(line)?.[1];
   if (peer !== undefined) return `vrrp from ${peer}`;
-  const [, side, range, port, protocol] = /^rule family="ipv[46]" (source|destination) address="([^"]+)" (?:port port="(\d+)" protocol="(\w+)" )?accept$/.exec(line) ?? [];
+  const [, side, range, port, protocol] =
+    new RegExp(
+      '^rule family="ipv[46]" (source|' +
+        String.raw`destination) address="([^"]+)" (?:port port="(\d+)" protocol="(\w+)" )?accept$`,
+    ).exec(line) ?? [];
   if (side === undefined) return '';
   return `${port === undefined ? 'forward' : `${port}/${protocol}`} ${side === 'source' ? 'from' : 'to'} ${range}`;
 }

@@ -71,4 +71,7 @@ it('knows the packages that need a reboot', () => {
 });
 
 it('shows only plain words as reasons for a reboot', () =>
-  expect(parseRebootState('#rebooting\nlibc6\nlibc6\n\u001B[2Jall is well\n')).toEqual({ reasons: ['another package', 'libc6'], isRebooting: true }));
+  expect(parseRebootState('#rebooting\nlibc6\nlibc6\n\u001B[2Jall is well\n')).toEqual({
+    reasons: ['another package', 'libc6'],
+    isRebooting: true,
+  }));

@@ -25,22 +25,25 @@ export interface OsUpdates {
   readonly rebooters: readonly string[];
 }
 
-const ENVIRONMENT = 'export LC_ALL=C DEBIAN_FRONTEND=noninteractive PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const ENVIRONMENT =
+  'export LC_ALL=C DEBIAN_FRONTEND=noninteractive PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const KURED = `! grep -qsx kured /proc/[0-9]*/comm || echo '#rebooter kured'`;
 
 /**
- * Updates a copy of the lists, so that a plan does not change what apt would install there. Without Error-Mode, apt-get update succeeds although no mirror answers. An upgrade with
- * new packages installs new kernels, and removes nothing.
+ * Updates a copy of the lists, so that a plan does not change what apt would install there. Without Error-Mode, apt-get
+ * update succeeds although no mirror answers. An upgrade with new packages installs new kernels, and removes nothing.
  */
 const APT = `${ENVIRONMENT}
 ${KURED}
-! apt-config dump | grep -qiE '^Unattended-Upgrade::Automatic-Reboot "(true|yes|1)"' || echo '#rebooter unattended-upgrades'
+! apt-config dump | grep -qiE '^Unattended-Upgrade::Automatic-Reboot "(true|yes|1)"' \
+|| echo '#rebooter unattended-upgrades'
 lists=$(mktemp -d /var/tmp/kubewright-lists.XXXXXX) || exit 1
 trap 'rm -rf "$lists"' EXIT; trap 'exit 1' HUP INT TERM PIPE
 chmod 755 "$lists"; umask 022
 find /var/lib/apt/lists -maxdepth 1 -type f ! -name lock -exec cp -p -t "$lists" {} +
 set -- -o "Dir::State::Lists=$lists" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=
-said=$(apt-get update -q "$@" -o APT::Update::Error-Mode=any 2>&1) || printf '%s\\n' "$said" | grep '^E: ' | sed 's/^E:/#dead/'
+said=$(apt-get update -q "$@" -o APT::Update::Error-Mode=any 2>&1) \
+|| printf '%s\\n' "$said" | grep '^E: ' | sed 's/^E:/#dead/'
 apt-get upgrade --simulate --with-new-pkgs "$@" 2>&1 && echo '${COMPLETE_MARK}'
 :`;
 
@@ -48,8 +51,10 @@ apt-get upgrade --simulate --with-new-pkgs "$@" 2>&1 && echo '${COMPLETE_MARK}'
 const DNF = `${ENVIRONMENT}
 ${KURED}
 ! grep -qsE '^reboot *= *when' /etc/dnf/automatic.conf || echo '#rebooter dnf-automatic'
-list() { said=$(dnf upgrade --refresh --assumeno --setopt=install_weak_deps=False "--setopt=*.skip_if_unavailable=$1" 2>&1) || printf '%s\\n' "$said" | grep -q '^Operation aborted'; }
-list False || { printf '%s\\n' "$said" | grep '^Error: Failed to download' | sed 's/^Error:/#dead/'; list True; } || { printf '%s\\n' "$said"; exit 0; }
+list() { said=$(dnf upgrade --refresh --assumeno --setopt=install_weak_deps=False \
+"--setopt=*.skip_if_unavailable=$1" 2>&1) || printf '%s\\n' "$said" | grep -q '^Operation aborted'; }
+list False || { printf '%s\\n' "$said" | grep '^Error: Failed to download' | sed 's/^Error:/#dead/'; list True; } \
+|| { printf '%s\\n' "$said"; exit 0; }
 rpm -qa --qf '#has %{NAME}.%{ARCH} %|EPOCH?{%{EPOCH}:}:{}|%{VERSION}-%{RELEASE}\\n'
 printf '%s\\n%s\\n' "$said" '${COMPLETE_MARK}'`;
 
@@ -62,15 +67,30 @@ const VERSION = /^[A-Za-z\d][\w+.:~^-]{0,199}$/;
 /** Throws if the package manager has failed, or if the answer contains something that is not a package. */
 export function parseOsUpdates(manager: PackageManager, answer: string): OsUpdates {
   const lines = linesOf(answer);
-  const marked = (mark: string): readonly string[] => lines.flatMap((line) => (line.startsWith(`#${mark} `) ? [line.slice(mark.length + 2)] : []));
-  if (lines.at(-1) !== COMPLETE_MARK) throw new AppError('remote-failed', `${manager} could not list the updates: ${lines.slice(-2).map(plainLine).join(' ')}`);
+  const marked = (mark: string): readonly string[] =>
+    lines.flatMap((line) => (line.startsWith(`#${mark} `) ? [line.slice(mark.length + 2)] : []));
+  if (lines.at(-1) !== COMPLETE_MARK)
+    throw new AppError(
+      'remote-failed',
+      `${manager} could not list the updates: ${lines.slice(-2).map(plainLine).join(' ')}`,
+    );
   const packages = manager === 'apt' ? aptUpdates(lines) : dnfUpdates(lines, marked('has'));
-  const odd = packages.find(({ name, from = '0', to }) => !NAME.test(name) || name.endsWith('-') || !VERSION.test(from) || !VERSION.test(to));
+  const odd = packages.find(
+    ({ name, from = '0', to }) => !NAME.test(name) || name.endsWith('-') || !VERSION.test(from) || !VERSION.test(to),
+  );
   if (odd !== undefined) throw unreadable(`${plainLine(`${odd.name} ${odd.to}`)} is not a package with its version`);
-  return { manager, packages, deadSources: marked('dead').slice(0, 5).map(plainLine), rebooters: marked('rebooter').slice(0, 5).map(plainLine) };
+  return {
+    manager,
+    packages,
+    deadSources: marked('dead').slice(0, 5).map(plainLine),
+    rebooters: marked('rebooter').slice(0, 5).map(plainLine),
+  };
 }
 
-/** `Inst NAME [OLD] (NEW SOURCES [ARCH])`. A package that an interrupted installation has unpacked appears only with `Conf`. */
+/**
+ * `Inst NAME [OLD] (NEW SOURCES [ARCH])`. A package that an interrupted installation has unpacked
+ * appears only with `Conf`.
+ */
 function aptUpdates(lines: readonly string[]): readonly PackageUpdate[] {
   const updates = new Map<string, PackageUpdate>();
   for (const line of lines.filter((each) => /^(Inst|Conf) /.test(each))) {
@@ -80,7 +100,10 @@ function aptUpdates(lines: readonly string[]): readonly PackageUpdate[] {
   return [...updates.values()];
 }
 
-/** The table has the columns name, architecture, version, repository and size. A long value continues the row in the next line, which is indented further. */
+/**
+ * The table has the columns name, architecture, version, repository and size.
+ * A long value continues the row in the next line, which is indented further.
+ */
 function dnfUpdates(lines: readonly string[], installed: readonly string[]): readonly PackageUpdate[] {
   const versions = new Map(installed.map((line) => line.split(' ') as [string, string]));
   const sections = lines.join('\n').split(/^(?=\S)/m);
@@ -92,7 +115,12 @@ function dnfUpdates(lines: readonly string[], installed: readonly string[]): rea
       const [short = '', architecture = '', to = ''] = row.trim().split(/\s+/);
       const name = `${short}.${architecture}`;
       const from = versions.get(name);
-      return { name, ...(from !== undefined && { from }), to, ...(heading.includes('dependencies') && { isDependency: true }) };
+      return {
+        name,
+        ...(from !== undefined && { from }),
+        to,
+        ...(heading.includes('dependencies') && { isDependency: true }),
+      };
     });
   });
 }

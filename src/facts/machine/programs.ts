@@ -1,5 +1,12 @@
 /** Components of Kubernetes whose command lines kubewright reads. */
-export const COMPONENTS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'] as const;
+export const COMPONENTS = [
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubelet',
+  'kube-proxy',
+] as const;
 export type ComponentName = (typeof COMPONENTS)[number];
 
 /** Load balancers for API servers that may run on a node. */
@@ -12,7 +19,17 @@ export const RUNTIMES = ['containerd', 'crio', 'dockerd'] as const;
 export const WATCHED_PROGRAMS: readonly string[] = [...COMPONENTS, ...BALANCERS, ...RUNTIMES];
 
 /** Components that a kubeadm control plane runs as static pods or units. */
-export const CONTROL_PLANE_PROGRAM_NAMES = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const satisfies readonly ComponentName[];
+export const CONTROL_PLANE_PROGRAM_NAMES = [
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+] as const satisfies readonly ComponentName[];
 
 /** Those that kubewright deploys on a machine itself. */
-export const DEPLOYED_PROGRAMS: readonly string[] = ['containerd', 'haproxy', 'kubelet', ...CONTROL_PLANE_PROGRAM_NAMES];
+export const DEPLOYED_PROGRAMS: readonly string[] = [
+  'containerd',
+  'haproxy',
+  'kubelet',
+  ...CONTROL_PLANE_PROGRAM_NAMES,
+];

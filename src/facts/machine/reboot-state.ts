@@ -6,8 +6,8 @@ export const REBOOT_WANTED = '/run/kubewright/reboot-required';
 export const REBOOTING = '/run/kubewright/rebooting';
 
 /**
- * Annotation of a node that `node reboot` was asked to reboot, until the run ends: `BOOT_ID SECONDS`. A node with another boot ID has had its reboot. The seconds are the Unix time
- * of the last run.
+ * Annotation of a node that `node reboot` was asked to reboot, until the run ends: `BOOT_ID SECONDS`.
+ * A node with another boot ID has had its reboot. The seconds are the Unix time of the last run.
  */
 export const REBOOT_ANNOTATION = 'kubewright.dev/reboot';
 
@@ -19,22 +19,26 @@ export interface RebootState {
 
 /** The packages for which RHEL's needs-restarting asks for a reboot. Minimal systems lack that program. */
 const CORE_RPMS = 'kernel-core kernel-rt-core glibc linux-firmware microcode_ctl systemd dbus dbus-broker dbus-daemon';
-const CORE_DEBS = String.raw`linux-image-.*|linux-firmware|libc6|systemd|dbus|dbus-broker|dbus-daemon|(intel|amd64)-microcode`;
+const CORE_DEBS = 'linux-image-.*|linux-firmware|libc6|systemd|dbus|dbus-broker|dbus-daemon|(intel|amd64)-microcode';
 const CORE_PACKAGE = new RegExp(`^(${CORE_RPMS.replaceAll(' ', '|')}|${CORE_DEBS})([:.][a-z]\\w*)?$`);
 
-/** Whether running programs keep the old version of this package until a reboot. Debian has no marker for most of them. */
+/**
+ * Whether running programs keep the old version of this package until a reboot. Debian has no marker for most of them.
+ */
 export const needsReboot = (name: string): boolean => CORE_PACKAGE.test(name);
 
 /**
- * Defines `kw_reboot_reasons`, which prints one word a line. It compares times, not versions: a machine that boots an older kernel on purpose would otherwise need reboots forever.
- * A container starts later than its kernel, so the start of its first process counts. /proc has it in hundredths of a second.
+ * Defines `kw_reboot_reasons`, which prints one word a line. It compares times, not versions: a machine that boots an
+ * older kernel on purpose would otherwise need reboots forever. A container starts later than its kernel, so the start
+ * of its first process counts. /proc has it in hundredths of a second.
  */
 export const REBOOT_REASONS = `kw_reboot_reasons() {
   booted=$(($(sed -n 's/^btime //p' /proc/stat) + $(sed 's/.*) //' /proc/1/stat | cut -d' ' -f20) / 100))
   [ ! -e /run/reboot-required ] || grep . /run/reboot-required.pkgs 2> /dev/null || echo /run/reboot-required
   [ ! -e ${REBOOT_WANTED} ] || cat ${REBOOT_WANTED}
   find /boot -maxdepth 1 -type f -name 'vmlinuz-*' -newerct "@$booted" -printf '%f\\n' 2> /dev/null || :
-  if command -v rpm > /dev/null; then rpm -q --qf '%{INSTALLTIME} %{NAME}\\n' ${CORE_RPMS} 2> /dev/null | awk -v since="$booted" '$1 ~ /^[0-9]+$/ && $1 > since { print $2 }'; fi
+  if command -v rpm > /dev/null; then rpm -q --qf '%{INSTALLTIME} %{NAME}\\n' ${CORE_RPMS} 2> /dev/null \
+| awk -v since="$booted" '$1 ~ /^[0-9]+$/ && $1 > since { print $2 }'; fi
 }`;
 
 /** Shell that prints what `parseRebootState` reads. It changes nothing. */
@@ -46,6 +50,8 @@ const PLAIN_WORD = /^[\w/][\w/+.:~-]{0,99}$/;
 
 export function parseRebootState(answer: string): RebootState {
   const lines = linesOf(answer);
-  const reasons = lines.filter((line) => line !== '#rebooting').map((line) => (PLAIN_WORD.test(line) ? line : 'another package'));
+  const reasons = lines
+    .filter((line) => line !== '#rebooting')
+    .map((line) => (PLAIN_WORD.test(line) ? line : 'another package'));
   return { reasons: [...new Set(reasons)].toSorted(), isRebooting: lines.includes('#rebooting') };
 }

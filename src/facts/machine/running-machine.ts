@@ -4,8 +4,14 @@ import { parseProcesses, processesShell } from '../probes/processes.ts';
 import type { ScriptSection } from '../section-script.ts';
 import type { RunningMachine } from './machine-facts.ts';
 
-/** The sections that every look at a machine has. `hasEnvironment`: also asks for the origin of the processes, which costs several more programs for each. */
-export function machineSections(programs: readonly string[], options: { readonly hasEnvironment?: boolean } = {}): readonly ScriptSection[] {
+/**
+ * The sections that every look at a machine has.
+ * `hasEnvironment`: also asks for the origin of the processes, which costs several more programs for each.
+ */
+export function machineSections(
+  programs: readonly string[],
+  options: { readonly hasEnvironment?: boolean } = {},
+): readonly ScriptSection[] {
   return [
     { name: 'identity', shell: PRINT_IDENTITY },
     { name: 'addresses', shell: PRINT_ADDRESSES },

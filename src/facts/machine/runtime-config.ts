@@ -6,7 +6,10 @@ export const DROP_INS_DIR = '/etc/containerd/conf.d';
 /** The settings of the cluster file. */
 export const OWN_DROP_IN = `${DROP_INS_DIR}/10-kubewright.toml`;
 
-/** The parts of one file of containerd's configuration that matter for a plan. The rest may contain logins, so it stays on the node. */
+/**
+ * The parts of one file of containerd's configuration that matter for a plan.
+ * The rest may contain logins, so it stays on the node.
+ */
 export interface RuntimeFile {
   readonly path: string;
   /** The data folder, if the file sets it. */
@@ -16,7 +19,8 @@ export interface RuntimeFile {
 
 /** Shell that prints `#PATH` for each file, followed by its table headers and the lines that set a `root`. */
 export const RUNTIME_CONFIG = `for f in ${CONTAINERD_CONFIG} ${DROP_INS_DIR}/*.toml; do
-  [ ! -f "$f" ] || { printf '#%s\\n' "$f"; grep -E '^[[:space:]]*(\\[[^],]*\\]+[[:space:]]*(#.*)?$|root[[:space:]]*=)' "$f"; }
+  [ ! -f "$f" ] || { printf '#%s\\n' "$f"; \
+grep -E '^[[:space:]]*(\\[[^],]*\\]+[[:space:]]*(#.*)?$|root[[:space:]]*=)' "$f"; }
 done`;
 
 const RUNTIME_TABLE = /^\s*\[.*\.containerd\.runtimes\.["']?([\w-]+)/;
@@ -36,8 +40,14 @@ export function parseRuntimeConfig(answer: string): readonly RuntimeFile[] {
 /** Only a `root` before the first table is that of containerd itself. */
 export function runtimeFile(path: string, lines: readonly string[]): RuntimeFile {
   const firstTable = lines.findIndex((line) => /^\s*\[/.test(line));
-  const [root] = lines.slice(0, firstTable === -1 ? undefined : firstTable).flatMap((line) => ROOT.exec(line)?.[1]?.replace(/(.)\/+$/, '$1') ?? []);
-  return { path, ...(root !== undefined && { root }), runtimes: [...new Set(lines.flatMap((line) => RUNTIME_TABLE.exec(line)?.[1] ?? []))] };
+  const [root] = lines
+    .slice(0, firstTable === -1 ? undefined : firstTable)
+    .flatMap((line) => ROOT.exec(line)?.[1]?.replace(/(.)\/+$/, '$1') ?? []);
+  return {
+    path,
+    ...(root !== undefined && { root }),
+    runtimes: [...new Set(lines.flatMap((line) => RUNTIME_TABLE.exec(line)?.[1] ?? []))],
+  };
 }
 
 /** The facts of a host. */

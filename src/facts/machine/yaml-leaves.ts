@@ -1,5 +1,4 @@
-import { LineCounter, isAlias, isMap, isPair, isScalar, isSeq, parseDocument } from 'yaml';
-import type { Document, Node } from 'yaml';
+import { LineCounter, isAlias, isMap, isPair, isScalar, isSeq, parseDocument, type Document, type Node } from 'yaml';
 
 /** One value of a YAML text. */
 export interface YamlLeaf {
@@ -12,22 +11,35 @@ export interface YamlLeaf {
 
 export type YamlLeaves = { readonly leaves: readonly YamlLeaf[] } | { readonly why: string };
 
-/** Far more than any of kubeadm's objects contains. A text with more values, after its aliases are expanded, is not a configuration. */
+/**
+ * Far more than any of kubeadm's objects contains.
+ * A text with more values, after its aliases are expanded, is not a configuration.
+ */
 const MOST_VALUES = 20_000;
 const MOST_DEPTH = 50;
 
 /**
- * The values of a YAML text with their lines, or the reason why it has none: it is broken, expands without end, or has several documents.
- * With `first`, only the first document counts.
+ * The values of a YAML text with their lines, or the reason why it has none: it is broken, expands without end, or has
+ * several documents. With `first`, only the first document counts.
  */
 export function yamlLeaves(text: string, documents: 'one' | 'first' = 'one'): YamlLeaves {
   try {
     const lines = new LineCounter();
     // With 'silent', the parser ignores the documents after the first without a warning.
-    const document = parseDocument(text, { lineCounter: lines, logLevel: documents === 'one' ? 'error' : 'silent', uniqueKeys: false });
+    const document = parseDocument(text, {
+      lineCounter: lines,
+      logLevel: documents === 'one' ? 'error' : 'silent',
+      uniqueKeys: false,
+    });
     const [error] = document.errors;
-    if (error?.code === 'MULTIPLE_DOCS') return { why: `line ${error.linePos?.[0].line ?? 1}: a second document begins` };
-    if (error !== undefined) return { why: `line ${error.linePos?.[0].line ?? 1}: ${(error.message.split('\n')[0] ?? '').replace(/ at line \d+.*$/, '')}` };
+    if (error?.code === 'MULTIPLE_DOCS')
+      return { why: `line ${error.linePos?.[0].line ?? 1}: a second document begins` };
+    if (error !== undefined)
+      return {
+        why:
+          `line ${error.linePos?.[0].line ?? 1}: ` +
+          (error.message.split('\n')[0] ?? '').replace(/ at line \d+.*$/, ''),
+      };
     const leaves: YamlLeaf[] = [];
     collect({ document, lines, leaves, visited: 0 }, document.contents, []);
     return { leaves };
@@ -50,7 +62,10 @@ function collect(collecting: Collecting, node: unknown, path: readonly string[])
   if (collecting.visited > MOST_VALUES) throw new Error(`it contains more than ${MOST_VALUES} values`);
   if (isAlias(node)) collect(collecting, node.resolve(document), path);
   else if (isMap(node)) for (const pair of node.items) collect(collecting, pair.value, [...path, keyOf(pair)]);
-  else if (isSeq(node)) node.items.forEach((item, index) => collect(collecting, isPair(item) ? item.value : item, [...path, String(index)]));
+  else if (isSeq(node))
+    node.items.forEach((item, index) =>
+      collect(collecting, isPair(item) ? item.value : item, [...path, String(index)]),
+    );
   else if (isScalar(node)) leaves.push({ path: path.join('.'), value: textOf(node.value), line: lineOf(node, lines) });
 }
 
@@ -59,7 +74,12 @@ function keyOf({ key }: { readonly key: unknown }): string {
 }
 
 function textOf(value: unknown): string {
-  return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' || typeof value === 'bigint' ? String(value) : '';
+  return typeof value === 'string' ||
+    typeof value === 'number' ||
+    typeof value === 'boolean' ||
+    typeof value === 'bigint'
+    ? String(value)
+    : '';
 }
 
 function lineOf({ range }: Node, lines: LineCounter): number {

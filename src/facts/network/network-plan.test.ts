@@ -1,12 +1,22 @@
 import { expect, it } from 'vitest';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
-import type { NetworkNode } from './network-plan.ts';
-import { dialTargets, listenPorts } from './network-plan.ts';
+import { dialTargets, listenPorts, type NetworkNode } from './network-plan.ts';
 
 const parts = plainLists();
-const controlPlane = (number: number, isFresh = true): NetworkNode => ({ name: `cp-${number}`, role: 'control-plane', address: `10.0.0.${number}`, isFresh });
-const worker = (number: number, isFresh = true): NetworkNode => ({ name: `w-${String(number).padStart(4, '0')}`, role: 'worker', address: `10.0.1.${number}`, isFresh });
-const words = (from: NetworkNode, nodes: readonly NetworkNode[]) => dialTargets(from, nodes, parts).map(({ to, protocol, port }) => `${to} ${port}/${protocol}`);
+const controlPlane = (number: number, isFresh = true): NetworkNode => ({
+  name: `cp-${number}`,
+  role: 'control-plane',
+  address: `10.0.0.${number}`,
+  isFresh,
+});
+const worker = (number: number, isFresh = true): NetworkNode => ({
+  name: `w-${String(number).padStart(4, '0')}`,
+  role: 'worker',
+  address: `10.0.1.${number}`,
+  isFresh,
+});
+const words = (from: NetworkNode, nodes: readonly NetworkNode[]) =>
+  dialTargets(from, nodes, parts).map(({ to, protocol, port }) => `${to} ${port}/${protocol}`);
 
 it('is every port that the one needs of the other', () => {
   const nodes = [controlPlane(1), controlPlane(2), worker(1)];
@@ -14,8 +24,14 @@ it('is every port that the one needs of the other', () => {
     ...['6443/tcp', '2379/tcp', '2380/tcp', '10250/tcp', '8472/udp', '7444/tcp'].map((port) => `cp-2 ${port}`),
     ...['10250/tcp', '8472/udp', '7444/tcp'].map((port) => `w-0001 ${port}`),
   ]);
-  expect(words(worker(1), nodes)).toEqual(['cp-1', 'cp-2'].flatMap((name) => ['6443/tcp', '10250/tcp', '8472/udp', '7444/tcp'].map((port) => `${name} ${port}`)));
-  expect(words(worker(1), [controlPlane(1, false)])).toEqual(['6443/tcp', '10250/tcp', '8472/udp'].map((port) => `cp-1 ${port}`));
+  expect(words(worker(1), nodes)).toEqual(
+    ['cp-1', 'cp-2'].flatMap((name) =>
+      ['6443/tcp', '10250/tcp', '8472/udp', '7444/tcp'].map((port) => `${name} ${port}`),
+    ),
+  );
+  expect(words(worker(1), [controlPlane(1, false)])).toEqual(
+    ['6443/tcp', '10250/tcp', '8472/udp'].map((port) => `cp-1 ${port}`),
+  );
   expect(listenPorts(worker(1), parts).map(({ port }) => port)).toEqual([10250, 8472, 7444]);
 });
 

@@ -8,8 +8,19 @@ import { parseDialled, parseListening } from './parse-network.ts';
 
 const ADDRESS = '127.0.0.77';
 const NONCE = `${TRY_NAME}-of-this-test`;
-const port = (protocol: NodePort['protocol'], number: number): NodePort => ({ port: number, protocol, owner: 'a test', on: 'all', from: 'all' });
-const target = (protocol: NodePort['protocol'], number: number, address = ADDRESS): DialTarget => ({ to: 'w-1', address, protocol, port: number });
+const port = (protocol: NodePort['protocol'], number: number): NodePort => ({
+  port: number,
+  protocol,
+  owner: 'a test',
+  on: 'all',
+  from: 'all',
+});
+const target = (protocol: NodePort['protocol'], number: number, address = ADDRESS): DialTarget => ({
+  to: 'w-1',
+  address,
+  protocol,
+  port: number,
+});
 const MTU = 1500;
 
 function shell(script: string): string {
@@ -64,6 +75,9 @@ describe('two machines that are one', () => {
 
 it('tells a machine without perl, and an answer that is cut off', () => {
   expect(parseDialled('missing|perl\n', [], new Map())).toEqual({ state: 'unknown', why: 'there is no perl' });
-  expect(parseDialled('port|0|open\n', [target('tcp', 1)], new Map())).toEqual({ state: 'unknown', why: 'its answer is incomplete' });
+  expect(parseDialled('port|0|open\n', [target('tcp', 1)], new Map())).toEqual({
+    state: 'unknown',
+    why: 'its answer is incomplete',
+  });
   expect(parseListening('missing|perl\n')).toEqual({ pid: undefined, ports: new Set() });
 });

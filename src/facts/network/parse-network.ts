@@ -15,14 +15,23 @@ export interface Listening {
 export function parseListening(text: string): Listening {
   const lines = linesOf(text).map((line) => line.split('|'));
   const pid = lines.find(([kind]) => kind === 'pid')?.[1] ?? '';
-  const bound = lines.filter(([kind, , , state]) => kind === 'bound' && state === 'yes').map(([, protocol, port]) => `${protocol ?? ''}/${port ?? ''}`);
+  const bound = lines
+    .filter(([kind, , , state]) => kind === 'bound' && state === 'yes')
+    .map(([, protocol, port]) => `${protocol ?? ''}/${port ?? ''}`);
   return { pid: /^\d+$/.test(pid) ? Number(pid) : undefined, ports: new Set(bound) };
 }
 
 const OUTCOMES = new Set<string>(['open', 'refused', 'silent', 'unreachable']);
 
-/** Reads the results of a machine's attempts. A port without an answer says something only if kubewright's listener ran there. */
-export function parseDialled(text: string, targets: readonly DialTarget[], listening: ReadonlyMap<string, Listening>): Observed<NetworkFacts> {
+/**
+ * Reads the results of a machine's attempts. A port without an answer says something only if
+ * kubewright's listener ran there.
+ */
+export function parseDialled(
+  text: string,
+  targets: readonly DialTarget[],
+  listening: ReadonlyMap<string, Listening>,
+): Observed<NetworkFacts> {
   const lines = linesOf(text);
   if (lines.includes('missing|perl')) return unknown('there is no perl');
   if (lines.at(-1) !== 'complete') return unknown('its answer is incomplete');
@@ -36,7 +45,9 @@ export function parseDialled(text: string, targets: readonly DialTarget[], liste
   });
   const sizes = rows.flatMap(([kind, index = '', bytes = '', arrived = '']) => {
     const target = targets[Number(index)];
-    return kind === 'size' && target !== undefined ? [{ to: target.to, sizeBytes: Number(bytes), arrived: arrived === 'yes' }] : [];
+    return kind === 'size' && target !== undefined
+      ? [{ to: target.to, sizeBytes: Number(bytes), arrived: arrived === 'yes' }]
+      : [];
   });
   return known({ ports, sizes });
 }

@@ -13,8 +13,7 @@ import { overviewSections } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
 import { podSection } from '../probes/workloads.ts';
 import { servingRequestsShell } from '../serving-requests.ts';
-import type { ScriptSection } from '../section-script.ts';
-import { sectionScript } from '../section-script.ts';
+import { sectionScript, type ScriptSection } from '../section-script.ts';
 import { KEPT_SETTINGS_NAME } from '../kept-settings.ts';
 
 /** ConfigMaps that all nodes share. They must never contain a value of one node. */
@@ -33,7 +32,10 @@ const SHARED_CONFIG_MAPS = [
 
 /** Shorter than the time limit of commands that only look. If an API server hangs, kubectl can therefore report it. */
 const TIMEOUT = timeFlag('--request-timeout', 5);
-/** Time that an unreachable member costs before it counts as not healthy. On a busy control plane, even a healthy member may need seconds. */
+/**
+ * Time that an unreachable member costs before it counts as not healthy.
+ * On a busy control plane, even a healthy member may need seconds.
+ */
 const membersAt =
   (servers: readonly string[]) =>
   (...words: readonly string[]): string =>
@@ -45,13 +47,17 @@ const get = (...words: readonly string[]): string => kubectl(TIMEOUT, 'get', ...
 /** The shared ConfigMaps of `namespace`, and the service of CoreDNS. kubewright reads no other objects. */
 function sharedObjects(namespace: string): string {
   const named = (kind: string, all: readonly string[]): readonly string[] =>
-    all.filter((full) => full.startsWith(`${namespace}/`)).map((full) => `/api/v1/namespaces/${namespace}/${kind}/${full.slice(namespace.length + 1)}`);
+    all
+      .filter((full) => full.startsWith(`${namespace}/`))
+      .map((full) => `/api/v1/namespaces/${namespace}/${kind}/${full.slice(namespace.length + 1)}`);
   return apiList(...named('configmaps', SHARED_CONFIG_MAPS), ...named('services', [DNS_SERVICE]));
 }
 
 /** Only the namespaces of kubewright and kubeadm, because users' workloads could make the answer too large. */
 function workloadLists({ workloads }: Watched): string {
-  const lists = workloads.map((name) => name.split('/')).map(([namespace, kind = '']) => `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`);
+  const lists = workloads
+    .map((name) => name.split('/'))
+    .map(([namespace, kind = '']) => `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`);
   return apiList(...new Set(lists));
 }
 
@@ -62,7 +68,13 @@ const sections: readonly ScriptSection[] = [
   { name: 'public', shell: sharedObjects('kube-public') },
   podSection(get),
   tokenSection(get),
-  { name: 'records', shell: apiList(`/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=${encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`)}`) },
+  {
+    name: 'records',
+    shell: apiList(
+      `/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=` +
+        encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`),
+    ),
+  },
   addonRecordsSection,
   { name: 'requests', shell: servingRequestsShell(get) },
   ...etcdMemberSections(members),
@@ -73,7 +85,10 @@ const ofParts = (watched: Watched): readonly ScriptSection[] => [
   { name: 'addons', shell: apiList(...watched.objects.map(apiPathOf)) },
 ];
 
-/** The script that reads the cluster through one control plane, for `sectionsOf`. It asks only the servers of that control plane. */
+/**
+ * The script that reads the cluster through one control plane, for `sectionsOf`.
+ * It asks only the servers of that control plane.
+ */
 export function clusterScript(watched: Watched): string {
   return `${OWN_API_SERVER}\n${sectionScript([...sections, ...ofParts(watched)], API_ACCESS)}`;
 }
@@ -83,7 +98,10 @@ export function etcdScript(servers: readonly string[] = [OWN_MEMBER]): string {
   return sectionScript(etcdMemberSections(membersAt(servers)));
 }
 
-/** The part of `clusterScript` about nodes, API servers and etcd. Gates use it, because they ask often. It starts no kubectl. */
+/**
+ * The part of `clusterScript` about nodes, API servers and etcd. Gates use it, because they ask often.
+ * It starts no kubectl.
+ */
 export function overviewScript(): string {
   return sectionScript([...overviewSections(apiGet), ...etcdMemberSections(members)], API_ACCESS);
 }

@@ -40,7 +40,11 @@ function look(section: string): { readonly answer: string; readonly lines: reado
 }
 
 it.each([
-  ['systemd', '/kubepods.slice/kubepods-besteffort.slice/kubepods-besteffort-pod0f6a1c52_8f0c_4d7a_9b63_0c1d2e3f4a5b.slice/cri-containerd-1.scope'],
+  [
+    'systemd',
+    '/kubepods.slice/kubepods-besteffort.slice/' +
+      'kubepods-besteffort-pod0f6a1c52_8f0c_4d7a_9b63_0c1d2e3f4a5b.slice/cri-containerd-1.scope',
+  ],
   ['cgroupfs', '/kubepods/besteffort/pod0f6a1c52-8f0c-4d7a-9b63-0c1d2e3f4a5b/1'],
   ['a login', '/user.slice/user-1000.slice/session-1.scope'],
 ])('a pod can neither fill the answer of its node nor pass for a component: %s', (_driver, cgroup) => {
@@ -50,7 +54,8 @@ it.each([
   process(
     200,
     ['kube-apiserver', '--advertise-address=10.0.0.11'],
-    '/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod0f6a1c528f0c4d7a9b630c1d2e3f4a5b.slice/cri-containerd-2.scope',
+    '/kubepods.slice/kubepods-burstable.slice/' +
+      'kubepods-burstable-pod0f6a1c528f0c4d7a9b630c1d2e3f4a5b.slice/cri-containerd-2.scope',
   );
   process(201, ['kubelet', '--v=2'], '/system.slice/kubelet.service');
   // A cluster in containers, such as kind makes for tests.
@@ -64,7 +69,8 @@ it('hosts files that pods have filled do not fill the answer', () => {
   const header = '# Kubernetes-managed hosts file (host network).\n';
   put('pods/0/etc-hosts', `${header}127.0.0.1 localhost\n`);
   put('pods/1/etc-hosts', '# Kubernetes-managed hosts file.\n');
-  for (let pod = 2; pod < 60; pod += 1) put(`pods/${pod}/etc-hosts`, `${header}${'x'.repeat(pod < 20 ? 1_000_000 : 60_000)}`);
+  for (let pod = 2; pod < 60; pod += 1)
+    put(`pods/${pod}/etc-hosts`, `${header}${'x'.repeat(pod < 20 ? 1_000_000 : 60_000)}`);
   const { answer } = look('podhosts');
   const texts = parseTexts(sectionsOf(answer).get('podhosts') ?? '');
   expect(texts.get(`${root}/pods/0/etc-hosts`)).toBe(`${header}127.0.0.1 localhost\n`);

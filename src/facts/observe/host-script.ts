@@ -35,24 +35,46 @@ type Section = readonly [name: string, shell: string];
 
 /** Shell for each section. The parser of the same name reads its standard output. An empty list requests nothing. */
 function sections(probes: MergedProbes): readonly Section[] {
-  const each = (words: readonly string[], body: string): string => (words.length === 0 ? ':' : `for f in ${NL_WORDS(words)}; do ${body}; done`);
-  const inFolders = (pattern: string): readonly string[] => probes.folders.map((folder) => `${quote(folder)}/${pattern}`);
+  const each = (words: readonly string[], body: string): string =>
+    words.length === 0 ? ':' : `for f in ${NL_WORDS(words)}; do ${body}; done`;
+  const inFolders = (pattern: string): readonly string[] =>
+    probes.folders.map((folder) => `${quote(folder)}/${pattern}`);
   const files = [...probes.files.map(quote), ...inFolders('*')].join(' ');
   const texts = [...probes.texts.map(quote), ...inFolders('*.yaml')].join(' ');
   return [
     ['platform', PLATFORM],
     ['modules', probes.modules.length === 0 ? MODULES : `${MODULES}\n${each(probes.modules, HAS_MODULE)}`],
-    // If stat prints no line for a path, it is absent. That is certain only if the list is complete. Exit code 1 means absent files.
-    ['stat', `${files === '' ? ':' : `stat -c '%n|%F|%s|%a|%U:%G' ${files} 2>/dev/null`}; [ $? -le 1 ] && echo '${COMPLETE_MARK}'`],
+    // If stat prints no line for a path, it is absent. That is certain only if the list is complete.
+    // Exit code 1 means absent files.
+    [
+      'stat',
+      `${files === '' ? ':' : `stat -c '%n|%F|%s|%a|%U:%G' ${files} 2>/dev/null`}; ` +
+        `[ $? -le 1 ] && echo '${COMPLETE_MARK}'`,
+    ],
     ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
-    ['sha256', files === '' ? ':' : `for f in ${files}; do [ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"; done | xargs -0 -r sha256sum`],
+    [
+      'sha256',
+      files === ''
+        ? ':'
+        : `for f in ${files}; do [ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"; done | xargs -0 -r sha256sum`,
+    ],
     ['texts', texts === '' ? ':' : textsShell(texts)],
     ['units', probes.units.length === 0 ? ':' : unitsShell(probes.units)],
-    ['inputs', each(probes.units, `[ -f "/run/kubewright/inputs/$f" ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "/run/kubewright/inputs/$f")"`)],
+    [
+      'inputs',
+      each(
+        probes.units,
+        `[ -f "/run/kubewright/inputs/$f" ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "/run/kubewright/inputs/$f")"`,
+      ),
+    ],
     ['sysctls', probes.sysctls.map(sysctlShell).join('\n') || ':'],
     ['packages', probes.packages.length === 0 ? ':' : packagesShell(probes.packages)],
     // The filter leaves out each image's second entry, which is named by its ID.
-    ['images', `[ -S ${RUNTIME_SOCKET} ] && command -v ctr >/dev/null && ctr -n k8s.io images ls 'name~="/"' && echo "${COMPLETE_MARK}"`],
+    [
+      'images',
+      `[ -S ${RUNTIME_SOCKET} ] && command -v ctr >/dev/null && ` +
+        `ctr -n k8s.io images ls 'name~="/"' && echo "${COMPLETE_MARK}"`,
+    ],
     ...machineSections(DEPLOYED_PROGRAMS).map(({ name, shell }): Section => [name, shell]),
     ['certificates', each(probes.certificates, PRINT_CERTIFICATES)],
     ['kubeconfigs', each(probes.kubeconfigs, `[ -f "$f" ] || continue; ${kubeconfigShell()}`)],
@@ -62,7 +84,10 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['reboot', probes.reboot ? REBOOT_STATE : ':'],
     ['runtime', probes.runtime ? RUNTIME_CONFIG : ':'],
     ['machine', probes.machine ? MACHINE_STATE : ':'],
-    ['encryption', probes.encryption === false ? ':' : probes.encryption === 'keys' ? ENCRYPTION_KEYS : ENCRYPTION_STATE],
+    [
+      'encryption',
+      probes.encryption === false ? ':' : probes.encryption === 'keys' ? ENCRYPTION_KEYS : ENCRYPTION_STATE,
+    ],
     ['ownetcd', probes.ownEtcd ? OWN_ETCD_STATE : ':'],
   ];
 }
@@ -79,7 +104,10 @@ const lastSections = (runsShell: string): readonly Section[] => [
   ['lock', 'cat /var/lib/kubewright/lock.json 2>/dev/null && date +%s'],
 ];
 
-/** Prints `LINK|TARGET|SIZE` for the links in `$@`. The size is empty if there is no target. Two processes for each link would take a tenth of a second. */
+/**
+ * Prints `LINK|TARGET|SIZE` for the links in `$@`. The size is empty if there is no target.
+ * Two processes for each link would take a tenth of a second.
+ */
 const LINKS = `[ "$#" = 0 ] || {
   sizes=$(stat -L -c '|%n|%s|' "$@")
   find "$@" -maxdepth 0 -printf '%p|%l\\n' | while IFS= read -r link; do
@@ -89,10 +117,14 @@ const LINKS = `[ "$#" = 0 ] || {
 }`;
 
 const MODULES =
-  'cut -d" " -f1 /proc/modules 2>/dev/null; for m in overlay br_netfilter ip_vs nf_conntrack; do [ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && echo br_netfilter; grep -qw overlay /proc/filesystems && echo overlay';
+  'cut -d" " -f1 /proc/modules 2>/dev/null; for m in overlay br_netfilter ip_vs nf_conntrack; do ' +
+  '[ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && ' +
+  'echo br_netfilter; grep -qw overlay /proc/filesystems && echo overlay';
 
 /** Prints `$f` if the module is loaded or built in. It may be an alias. */
-const HAS_MODULE = `for m in "$f" $(modprobe -R "$f"); do if [ -d "/sys/module/$m" ] || [ "$(modprobe -D "$m" | tail -n 1 | cut -c1-7)" = builtin ]; then echo "$f"; fi; done`;
+const HAS_MODULE =
+  'for m in "$f" $(modprobe -R "$f"); do if [ -d "/sys/module/$m" ] || ' +
+  '[ "$(modprobe -D "$m" | tail -n 1 | cut -c1-7)" = builtin ]; then echo "$f"; fi; done';
 
 /** Uses `cat`, because the `read` of dash would get only the first digit of a kernel setting. */
 function sysctlShell(name: string): string {
@@ -114,24 +146,34 @@ const PLATFORM = [
   `printf 'capabilities|%s\\n' "$(sed -n 's/^CapBnd:[[:space:]]*//p' /proc/self/status)"`,
   `printf 'nofile|%s\\n' "$(ulimit -Hn)"`,
   `printf 'swap|%s\\n' "$(($(wc -l < /proc/swaps) - 1))"`,
-  `printf 'resolved|%s\\n' "$([ -e /run/systemd/resolve/resolv.conf ] && systemctl is-active systemd-resolved 2>/dev/null)"`,
+  `printf 'resolved|%s\\n' "$([ -e /run/systemd/resolve/resolv.conf ] && ` +
+    'systemctl is-active systemd-resolved 2>/dev/null)"',
   `printf 'cpus|%s\\n' "$(nproc)"`,
   `printf 'memory|%s\\n' "$(sed -n 's/^MemTotal:[[:space:]]*\\([0-9]*\\).*/\\1/p' /proc/meminfo)"`,
   `printf 'boot|%s\\n' "$(cat /proc/sys/kernel/random/boot_id)"`,
 ].join('\n');
 
-/** Hosts files of pods on the host's network. Other pods do not have the host's entries. A pod can write anything into its own file, so the total size is limited. */
-const POD_HOSTS = `${KUBELET_DATA_SHELL}; ${textsShell('"$kw_kubelet_data"/pods/*/etc-hosts', HOST_NETWORK_HEADER)} | head -c ${POD_HOSTS_LIMIT_BYTES}`;
+/**
+ * Hosts files of pods on the host's network. Other pods do not have the host's entries.
+ * A pod can write anything into its own file, so the total size is limited.
+ */
+const POD_HOSTS =
+  `${KUBELET_DATA_SHELL}; ${textsShell('"$kw_kubelet_data"/pods/*/etc-hosts', HOST_NETWORK_HEADER)} | ` +
+  `head -c ${POD_HOSTS_LIMIT_BYTES}`;
 
 /**
- * The script that answers all requests in one round trip. It prints one JSON object: the name of each section and its output in base64. It changes nothing.
- * Throws a plain error for a name with `|` or a control character. `runsShell` lists kubewright's own runs in the format of the host adapter.
+ * The script that answers all requests in one round trip. It prints one JSON object: the name of each section and its
+ * output in base64. It changes nothing. Throws a plain error for a name with `|` or a control character.
+ * `runsShell` lists kubewright's own runs in the format of the host adapter.
  */
 export function hostScript(probes: MergedProbes, runsShell: string): string {
   const unaskable = Object.values<MergedProbes[keyof MergedProbes]>({ ...probes })
     .flat()
     .find((name) => typeof name === 'string' && !isAskable(name));
-  if (unaskable !== undefined) throw new Error(`${JSON.stringify(unaskable)} cannot be asked for: an answer about it could not be told from others`);
+  if (unaskable !== undefined)
+    throw new Error(
+      `${JSON.stringify(unaskable)} cannot be asked for: an answer about it could not be told from others`,
+    );
   const list = (some: readonly Section[]): string => some.map(printed).join('\nprintf ,\n');
   return `export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 printf '{'
@@ -148,5 +190,7 @@ printf '}\\n'`;
 }
 
 function printed([name, shell]: Section): string {
-  return shell === ':' ? `printf '"${name}":""'` : `printf '"${name}":"'; { ${shell}\n} 2>/dev/null </dev/null | base64 -w0; printf '"'`;
+  return shell === ':'
+    ? `printf '"${name}":""'`
+    : `printf '"${name}":"'; { ${shell}\n} 2>/dev/null </dev/null | base64 -w0; printf '"'`;
 }

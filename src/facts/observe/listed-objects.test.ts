@@ -5,7 +5,10 @@ const answer = (...entries: readonly object[]): string => JSON.stringify({ items
 
 describe('objects of the API', () => {
   it('come from single answers and from lists, whose items get the kind of their list', () => {
-    const text = answer({ kind: 'Service', metadata: { name: 'a' } }, { kind: 'DeploymentList', items: [{ metadata: { name: 'b' } }, { metadata: { name: 'c' } }] });
+    const text = answer(
+      { kind: 'Service', metadata: { name: 'a' } },
+      { kind: 'DeploymentList', items: [{ metadata: { name: 'b' } }, { metadata: { name: 'c' } }] },
+    );
     expect(listedObjects(text)).toEqual([
       { kind: 'Service', metadata: { name: 'a' } },
       { kind: 'Deployment', metadata: { name: 'b' } },
@@ -13,10 +16,13 @@ describe('objects of the API', () => {
     ]);
   });
 
-  it('that are not there are left out', () => expect(listedObjects(answer({ kind: 'Status', code: 404, message: 'not found' }))).toEqual([]));
+  it('that are not there are left out', () =>
+    expect(listedObjects(answer({ kind: 'Status', code: 404, message: 'not found' }))).toEqual([]));
 
   it('are not believed to be absent where the API server refuses', () => {
-    expect(() => listedObjects(answer({ kind: 'Status', code: 403, message: 'configmaps is forbidden' }))).toThrow('configmaps is forbidden');
+    expect(() => listedObjects(answer({ kind: 'Status', code: 403, message: 'configmaps is forbidden' }))).toThrow(
+      'configmaps is forbidden',
+    );
   });
 });
 

@@ -6,8 +6,9 @@ interface Entry {
 }
 
 /**
- * The objects in an answer to `apiList` or `kubectl get`. Missing objects are left out. Throws if the API server rejected a request.
- * The items of a list do not contain their kind, so they get that of the list. If kubectl is asked for one name, it prints the object without a list, or nothing.
+ * The objects in an answer to `apiList` or `kubectl get`. Missing objects are left out. Throws if the API server
+ * rejected a request. The items of a list do not contain their kind, so they get that of the list.
+ * If kubectl is asked for one name, it prints the object without a list, or nothing.
  */
 export function listedObjects<T extends object>(text: string): readonly T[] {
   if (text.trim() === '') return [];

@@ -3,8 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { writtenMachines, writtenPlatform } from '../testing/written-machines.ts';
-import type { WrittenName } from '../testing/written-machines.ts';
+import { writtenMachines, writtenPlatform, type WrittenName } from '../testing/written-machines.ts';
 import { osReleaseShell } from './host-script.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'kw-os-'));

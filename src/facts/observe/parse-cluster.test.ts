@@ -5,8 +5,7 @@ import { watchedObjects } from '../../parts/lists-of.ts';
 import type { Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
-import type { RecordedAnswer } from '../testing/recorded-answers.ts';
-import { encoded, recorded } from '../testing/recorded-answers.ts';
+import { encoded, recorded, type RecordedAnswer } from '../testing/recorded-answers.ts';
 import { clusterScript } from './cluster-script.ts';
 import { parseCluster } from './parse-cluster.ts';
 
@@ -14,7 +13,8 @@ import { parseCluster } from './parse-cluster.ts';
 vi.setConfig({ testTimeout: 30_000 });
 
 const answer = recorded('cluster');
-const parse = (changed: RecordedAnswer = {}): Fact<ClusterFacts> => parseCluster(encoded({ ...answer, ...changed }), toHostId('cp-1'), watchedObjects());
+const parse = (changed: RecordedAnswer = {}): Fact<ClusterFacts> =>
+  parseCluster(encoded({ ...answer, ...changed }), toHostId('cp-1'), watchedObjects());
 
 function known(fact: Fact<ClusterFacts>): ClusterFacts {
   if (fact.state !== 'known') throw new Error(fact.why);
@@ -83,11 +83,17 @@ describe('a running cluster', () => {
         ],
       }
     `);
-    expect(facts.nodes['w-1']).toMatchObject({ isControlPlane: false, isReady: true, internalIPs: ['10.88.210.21'], taints: [] });
+    expect(facts.nodes['w-1']).toMatchObject({
+      isControlPlane: false,
+      isReady: true,
+      internalIPs: ['10.88.210.21'],
+      taints: [],
+    });
   });
 
   it('has the shared ConfigMaps, of both namespaces', () => {
-    expect(Object.entries(facts.configMaps).map(([name, data]) => `${name}: ${Object.keys(data).join(' ')}`)).toMatchInlineSnapshot(`
+    expect(Object.entries(facts.configMaps).map(([name, data]) => `${name}: ${Object.keys(data).join(' ')}`))
+      .toMatchInlineSnapshot(`
       [
         "kube-system/kubeadm-config: ClusterConfiguration",
         "kube-system/kubelet-config: kubelet",
@@ -96,12 +102,18 @@ describe('a running cluster', () => {
         "kube-public/cluster-info: kubeconfig",
       ]
     `);
-    expect(facts.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration']).toContain('controlPlaneEndpoint: api.dev.kubewright.internal:7443');
+    expect(facts.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration']).toContain(
+      'controlPlaneEndpoint: api.dev.kubewright.internal:7443',
+    );
   });
 
   it('has workloads, rolled out or not, and where their pods are', () => {
-    expect(Object.entries(facts.workloads).map(([name, { isRolledOut, ready, desired, podNodes }]) => `${name} ${String(isRolledOut)} ${ready}/${desired} ${podNodes.join(' ')}`))
-      .toMatchInlineSnapshot(`
+    expect(
+      Object.entries(facts.workloads).map(
+        ([name, { isRolledOut, ready, desired, podNodes }]) =>
+          `${name} ${String(isRolledOut)} ${ready}/${desired} ${podNodes.join(' ')}`,
+      ),
+    ).toMatchInlineSnapshot(`
         [
           "kube-flannel/DaemonSet/kube-flannel-ds true 4/4 ",
           "kube-system/Deployment/coredns true 2/2 cp-1 cp-3",
@@ -179,11 +191,20 @@ describe('a running cluster', () => {
 });
 
 describe('members of etcd', () => {
-  const member = (fields: object): string => JSON.stringify({ members: [{ ID: 1, ...fields }] }).replace('"ID":1', '"ID":18446744073709551615');
+  const member = (fields: object): string =>
+    JSON.stringify({ members: [{ ID: 1, ...fields }] }).replace('"ID":1', '"ID":18446744073709551615');
 
   it('one that never started has no name, and is not healthy', () => {
     expect(members({ members: member({ peerURLs: ['https://10.0.0.1:2380'], isLearner: true }) })).toEqual([
-      { id: 'ffffffffffffffff', name: '', peerURLs: ['https://10.0.0.1:2380'], clientURLs: [], isLearner: true, isHealthy: false, isLeader: false },
+      {
+        id: 'ffffffffffffffff',
+        name: '',
+        peerURLs: ['https://10.0.0.1:2380'],
+        clientURLs: [],
+        isLearner: true,
+        isHealthy: false,
+        isLeader: false,
+      },
     ]);
   });
 
@@ -192,7 +213,9 @@ describe('members of etcd', () => {
       'one endpoint fails: etcdctl ends with 1 and says which',
       {
         'health.exit': '1\n',
-        health: '[{"endpoint":"https://10.88.210.11:2379","health":true},{"endpoint":"https://10.88.210.12:2379","health":false,"error":"deadline"}]\n',
+        health:
+          '[{"endpoint":"https://10.88.210.11:2379","health":true},' +
+          '{"endpoint":"https://10.88.210.12:2379","health":false,"error":"deadline"}]\n',
       },
       ['cp-1'],
     ],
@@ -206,7 +229,9 @@ describe('members of etcd', () => {
   });
 
   it('two that each call themselves leader: none is', () => {
-    expect(members({ status: '[{"Status":{"leader":1}},{"Status":{"leader":2}}]' }).some(({ isLeader }) => isLeader)).toBe(false);
+    expect(
+      members({ status: '[{"Status":{"leader":1}},{"Status":{"leader":2}}]' }).some(({ isLeader }) => isLeader),
+    ).toBe(false);
   });
 
   it('are unknown, with why, where etcd did not answer; the rest of the cluster is known', () => {
@@ -217,7 +242,16 @@ describe('members of etcd', () => {
 
 describe('workloads', () => {
   const deployment = (status: object, generation = 1) =>
-    JSON.stringify({ items: [{ kind: 'Deployment', metadata: { name: 'coredns', namespace: 'kube-system', generation }, spec: { replicas: 2 }, status }] });
+    JSON.stringify({
+      items: [
+        {
+          kind: 'Deployment',
+          metadata: { name: 'coredns', namespace: 'kube-system', generation },
+          spec: { replicas: 2 },
+          status,
+        },
+      ],
+    });
   const whole = { observedGeneration: 1, replicas: 2, readyReplicas: 2, updatedReplicas: 2 };
   it.each([
     ['all new and ready', deployment(whole), true],
@@ -239,13 +273,20 @@ describe('workloads', () => {
       'kube-system|ReplicaSet|coredns-1a||',
       'kube-system||||',
     ];
-    expect(known(parse({ workloads: deployment(whole), pods: pods.join('\n') })).workloads['kube-system/Deployment/coredns']?.podNodes).toEqual(['n1']);
+    expect(
+      known(parse({ workloads: deployment(whole), pods: pods.join('\n') })).workloads['kube-system/Deployment/coredns']
+        ?.podNodes,
+    ).toEqual(['n1']);
   });
 });
 
 it('tokens are known by id and description alone, whatever stands in them', () => {
-  const line = (id: string, description: string): string => [id, description].map((text) => Buffer.from(text).toString('base64')).join('|');
-  expect(known(parse({ tokens: `${line('abcdef', 'kubewright')}\n${line('ffffff', 'a|b\nc')}\n${line('eeeeee', '')}\n` })).bootstrapTokens).toEqual([
+  const line = (id: string, description: string): string =>
+    [id, description].map((text) => Buffer.from(text).toString('base64')).join('|');
+  expect(
+    known(parse({ tokens: `${line('abcdef', 'kubewright')}\n${line('ffffff', 'a|b\nc')}\n${line('eeeeee', '')}\n` }))
+      .bootstrapTokens,
+  ).toEqual([
     { id: 'abcdef', description: 'kubewright' },
     { id: 'ffffff', description: 'a|b\nc' },
     { id: 'eeeeee', description: '' },
@@ -254,7 +295,16 @@ it('tokens are known by id and description alone, whatever stands in them', () =
 
 it('endpoints that are not ready are left out', () => {
   const slices = JSON.stringify({
-    items: [{ endpoints: [{ addresses: ['10.0.0.2'] }, { addresses: ['10.0.0.1'], conditions: { ready: true } }, { addresses: ['10.0.0.3'], conditions: { ready: false } }] }, {}],
+    items: [
+      {
+        endpoints: [
+          { addresses: ['10.0.0.2'] },
+          { addresses: ['10.0.0.1'], conditions: { ready: true } },
+          { addresses: ['10.0.0.3'], conditions: { ready: false } },
+        ],
+      },
+      {},
+    ],
   });
   expect(known(parse({ slices })).apiEndpoints).toEqual(['10.0.0.1', '10.0.0.2']);
 });
@@ -271,7 +321,11 @@ describe('an answer that cannot be believed is unknown, with why', () => {
     ['no JSON', () => parse({ nodes: '{' }), /^cp-1: its answer cannot be read: /],
     ['objects of another shape', () => parse({ nodes: '{"items":[{}]}' }), /^cp-1: its answer cannot be read: /],
     ['null', () => parse({ workloads: 'null' }), /^cp-1: its answer cannot be read: /],
-    ['cut off', () => parseCluster(encoded(answer).slice(0, -100), toHostId('cp-1'), watchedObjects()), /^cp-1: its answer cannot be read: /],
+    [
+      'cut off',
+      () => parseCluster(encoded(answer).slice(0, -100), toHostId('cp-1'), watchedObjects()),
+      /^cp-1: its answer cannot be read: /,
+    ],
     ['empty', () => parseCluster('', toHostId('cp-1'), watchedObjects()), /it is empty$/],
     ['nothing asked', () => parseCluster('{}', toHostId('cp-1'), watchedObjects()), /^cp-1: reading version failed$/],
   ])('%s', (_what, fact, why) => {
@@ -319,6 +373,12 @@ it.each([
   ['True', '2026-12-26T10:00:05Z', undefined],
   ['Unknown', '2026-12-26T10:00:45Z', undefined],
 ])('whether a node of 10:00 with Ready=%s since %s was never Ready', (status, lastTransitionTime, wasNeverReady) => {
-  const items = [{ metadata: { name: 'w-1', creationTimestamp: '2026-12-26T10:00:00Z' }, spec: {}, status: { conditions: [{ type: 'Ready', status, lastTransitionTime }] } }];
+  const items = [
+    {
+      metadata: { name: 'w-1', creationTimestamp: '2026-12-26T10:00:00Z' },
+      spec: {},
+      status: { conditions: [{ type: 'Ready', status, lastTransitionTime }] },
+    },
+  ];
   expect(known(parse({ nodes: JSON.stringify({ items }) })).nodes['w-1']!.wasNeverReady).toBe(wasNeverReady);
 });

@@ -1,25 +1,20 @@
 import type { Watched } from '../../model/part-lists.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import { foreignObjects } from '../../model/foreign.ts';
-import type { ForeignObjects } from '../../model/foreign.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
+import { foreignObjects, type ForeignObjects } from '../../model/foreign.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { parseAddonRecords } from '../../addons/facts/addon-records.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../cluster-facts.ts';
 import { isIPv4Address } from '../../model/ranges.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
-import type { NodeRecord } from '../node-record.ts';
-import { parseRecords } from '../node-record.ts';
+import { parseRecords, type NodeRecord } from '../node-record.ts';
 import { parseAddonObjects } from '../addon-objects.ts';
 import { listedObjects } from './listed-objects.ts';
 import { parseTokens } from '../probes/bootstrap-tokens.ts';
-import { parseOverview } from '../probes/cluster-overview.ts';
+import { parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { parseEtcdMembers } from '../probes/etcd-members.ts';
-import type { WorkloadJson } from '../probes/workloads.ts';
-import { workloadFact } from '../probes/workloads.ts';
+import { workloadFact, type WorkloadJson } from '../probes/workloads.ts';
 import { whyUnanswered } from '../section-script.ts';
 import { linesOf, sectionsOf } from './sections.ts';
-import type { ClusterOverview } from '../probes/cluster-overview.ts';
 
 interface ConfigMapJson {
   /** Absent in lists of one kind. */
@@ -57,7 +52,18 @@ function orUnreadable<T>(via: HostId, parse: () => Fact<T>): Fact<T> {
 }
 
 function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Watched): Fact<ClusterFacts> {
-  const why = whyUnanswered(sections, ['version', 'uid', 'nodes', 'system', 'public', 'slices', 'workloads', 'pods', 'tokens', 'records']);
+  const why = whyUnanswered(sections, [
+    'version',
+    'uid',
+    'nodes',
+    'system',
+    'public',
+    'slices',
+    'workloads',
+    'pods',
+    'tokens',
+    'records',
+  ]);
   if (why !== undefined) return unknown(`${via}: ${why}`);
   if (sections.get('uid')?.trim() === '') return unknown(`${via}: reading uid failed`);
   const objects = <T extends object>(name: string): readonly T[] => listedObjects<T>(sections.get(name) ?? '');
@@ -70,9 +76,14 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     nodes: withRecords(overview.nodes, parseRecords(objects('records'))),
     configMaps: Object.fromEntries([...configMapsOf(sections.get('system')), ...configMapsOf(sections.get('public'))]),
     workloads: Object.fromEntries(
-      objects<WorkloadJson>('workloads').map((workload) => [`${workload.metadata.namespace}/${workload.kind}/${workload.metadata.name}`, workloadFact(workload, pods)]),
+      objects<WorkloadJson>('workloads').map((workload) => [
+        `${workload.metadata.namespace}/${workload.kind}/${workload.metadata.name}`,
+        workloadFact(workload, pods),
+      ]),
     ),
-    services: objects<ConfigMapJson>('system').flatMap(({ kind, metadata }) => (kind === 'Service' ? [`${metadata.namespace}/${metadata.name}`] : [])),
+    services: objects<ConfigMapJson>('system').flatMap(({ kind, metadata }) =>
+      kind === 'Service' ? [`${metadata.namespace}/${metadata.name}`] : [],
+    ),
     ...dnsAddressOf(objects<ServiceJson>('system')),
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
     ...addonObjects(sections, watched),
@@ -85,13 +96,17 @@ interface ServiceJson extends Pick<ConfigMapJson, 'kind' | 'metadata'> {
 }
 
 function dnsAddressOf(objects: readonly ServiceJson[]): Pick<ClusterFacts, 'dnsAddress'> {
-  const address = objects.find(({ kind, metadata }) => kind === 'Service' && `${metadata.namespace}/${metadata.name}` === DNS_SERVICE)?.spec?.clusterIP ?? '';
+  const address =
+    objects.find(({ kind, metadata }) => kind === 'Service' && `${metadata.namespace}/${metadata.name}` === DNS_SERVICE)
+      ?.spec?.clusterIP ?? '';
   return isIPv4Address(address) ? { dnsAddress: address } : {};
 }
 
 /** If the answer does not contain all of these objects, they are left out and the rest is judged without them. */
 function addonObjects(sections: ReadonlyMap<string, string>, { objects }: Watched): Pick<ClusterFacts, 'objects'> {
-  return sections.get('addons.exit')?.trim() === '0' ? { objects: parseAddonObjects(objects, sections.get('addons') ?? '') } : {};
+  return sections.get('addons.exit')?.trim() === '0'
+    ? { objects: parseAddonObjects(objects, sections.get('addons') ?? '') }
+    : {};
 }
 
 function withRecords(nodes: ClusterFacts['nodes'], records: ReadonlyMap<string, NodeRecord>): ClusterFacts['nodes'] {
@@ -103,6 +118,12 @@ function withRecords(nodes: ClusterFacts['nodes'], records: ReadonlyMap<string, 
 }
 
 export function configMapsOf(text: string | undefined): readonly (readonly [string, ForeignObjects[string]])[] {
-  const maps = (text === undefined ? [] : listedObjects<ConfigMapJson>(text)).filter(({ kind = 'ConfigMap' }) => kind === 'ConfigMap');
-  return Object.entries(foreignObjects(Object.fromEntries(maps.map(({ metadata, data }) => [`${metadata.namespace}/${metadata.name}`, data ?? {}]))));
+  const maps = (text === undefined ? [] : listedObjects<ConfigMapJson>(text)).filter(
+    ({ kind = 'ConfigMap' }) => kind === 'ConfigMap',
+  );
+  return Object.entries(
+    foreignObjects(
+      Object.fromEntries(maps.map(({ metadata, data }) => [`${metadata.namespace}/${metadata.name}`, data ?? {}])),
+    ),
+  );
 }

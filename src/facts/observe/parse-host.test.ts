@@ -7,11 +7,9 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../errors/app-error.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { HostFacts } from '../host-facts.ts';
-import type { ProbeRequest } from '../probe-request.ts';
-import { mergeProbes } from '../probe-request.ts';
+import { mergeProbes, type ProbeRequest } from '../probe-request.ts';
 import { runsShell } from '../probes/runs.ts';
-import type { RecordedAnswer } from '../testing/recorded-answers.ts';
-import { encoded, recorded, recordedRequests } from '../testing/recorded-answers.ts';
+import { encoded, recorded, recordedRequests, type RecordedAnswer } from '../testing/recorded-answers.ts';
 import { hostScript } from './host-script.ts';
 import { parseHost } from './parse-host.ts';
 
@@ -22,7 +20,8 @@ const probes = mergeProbes(recordedRequests);
 const controlPlane = recorded('control-plane');
 const worker = recorded('worker');
 const parsed = (changed: RecordedAnswer = {}): HostFacts => parseHost(encoded({ ...controlPlane, ...changed }), probes);
-const without = (answer: RecordedAnswer, name: string): RecordedAnswer => Object.fromEntries(Object.entries(answer).filter(([section]) => section !== name));
+const without = (answer: RecordedAnswer, name: string): RecordedAnswer =>
+  Object.fromEntries(Object.entries(answer).filter(([section]) => section !== name));
 
 /** The code of the thrown error. Errors of other classes are thrown again. */
 function codeOf(act: () => unknown): string | undefined {
@@ -40,7 +39,11 @@ function lines(record: Readonly<Record<string, unknown>>): string {
   const shown = (value: unknown): string =>
     typeof value === 'object' && value !== null
       ? Object.entries(value)
-          .map(([key, inner]) => `${key}=${typeof inner === 'string' && inner.length > 60 ? `${inner.slice(0, 60)}...` : JSON.stringify(inner)}`)
+          .map(
+            ([key, inner]) =>
+              `${key}=` +
+              (typeof inner === 'string' && inner.length > 60 ? `${inner.slice(0, 60)}...` : JSON.stringify(inner)),
+          )
           .join(' ')
       : String(value);
   return `\n${Object.entries(record)
@@ -52,8 +55,13 @@ describe('a control plane', () => {
   const facts = parsed();
 
   it('is this machine, in a container: its product id would be that of the host', () => {
-    expect(lines({ identity: facts.identity, platform: facts.platform, addresses: facts.addresses.map(({ interface: name, address }) => `${name} ${address}`) }))
-      .toMatchInlineSnapshot(`
+    expect(
+      lines({
+        identity: facts.identity,
+        platform: facts.platform,
+        addresses: facts.addresses.map(({ interface: name, address }) => `${name} ${address}`),
+      }),
+    ).toMatchInlineSnapshot(`
         "
         identity: hostname="cp-1" machineId="e43263e1ddcf452f8d73dccaed607100" productUuid={"state":"unknown","why":"in a container (systemd-nspawn) it is the host's"} macs={"cni0":"d6:44:a6:13:98:b7","flannel.1":"7e:d4:8b:c6:52:16","host0":"f6:2f:89:3e:ad:e0","veth9d3bec87":"86:4e:18:7f:2d:83"} sshHostKeys=["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBsjF5zGwHBAZMi+BYL60NrJlD3Go1dCnsV4Yst+wgmK"]
         platform: osId="debian" osLike=[] osVersion="12" osName="Debian GNU/Linux 12 (bookworm)" kernel="6.1.0-37-amd64" architecture="x86_64" container="systemd-nspawn" cgroup="v1" hasCapSysResource=false openFilesHardLimit=20000 isSwapOn=false isResolvedActive=false kernelModules=["br_netfilter","overlay"] cpus=2 memoryBytes=25276502016 bootId="5c7b4436-8196-4643-8a36-200c5f1fb31b"
@@ -83,8 +91,11 @@ describe('a control plane', () => {
     `);
   });
 
-  it('has units with what they were started with, settings, packages and images; what is not there is told from what was not asked', () => {
-    expect(lines({ ...facts.units, ...facts.sysctls, ...facts.packages })).toMatchInlineSnapshot(`
+  it(
+    'has units with what they were started with, settings, packages and images; ' +
+      'what is not there is told from what was not asked',
+    () => {
+      expect(lines({ ...facts.units, ...facts.sysctls, ...facts.packages })).toMatchInlineSnapshot(`
       "
       containerd.service: load="loaded" active="active" enabled="enabled" mainPid=1249 startedWith=/etc/containerd/config.toml d2bd5df1462f38ee611cb8f7a9e7ca4e...
       kubelet.service: load="loaded" active="active" enabled="enabled" mainPid=2009
@@ -99,14 +110,15 @@ describe('a control plane', () => {
       kmod: 30+20221128-1
       "
     `);
-    expect(lines(facts.images.state === 'known' ? facts.images.value : {})).toMatchInlineSnapshot(`
+      expect(lines(facts.images.state === 'known' ? facts.images.value : {})).toMatchInlineSnapshot(`
       "
       ghcr.io/flannel-io/flannel:v0.28.4: sha256:e5f0ee095850de8396aea3795e705a404de12bd061c2e9e0fa1a020ef7500ca2
       registry.k8s.io/etcd:3.6.8-0: sha256:e302af81e459ce04cc063e04bcc394bd6ccfec670ef8b6c37aa0c82f1ce525f9
       registry.k8s.io/pause:3.10.2: sha256:de6895da2f0f7d53335f1205d3e7ea95543d3b27d4f13eb13040288254beb8a5
       "
     `);
-  });
+    },
+  );
 
   it('runs processes with their arguments', () => {
     expect(facts.processes.map(({ name, args }) => `${name} ${args.slice(1, 2).join(' ')}`)).toMatchInlineSnapshot(`
@@ -121,7 +133,9 @@ describe('a control plane', () => {
         "haproxy -Ws",
       ]
     `);
-    expect(facts.processes.find(({ name }) => name === 'kube-apiserver')?.args).toContain('--advertise-address=10.88.210.11');
+    expect(facts.processes.find(({ name }) => name === 'kube-apiserver')?.args).toContain(
+      '--advertise-address=10.88.210.11',
+    );
     for (const { pid, startTicks } of facts.processes) expect([pid > 0, startTicks > 0]).toEqual([true, true]);
   });
 
@@ -139,7 +153,14 @@ describe('a control plane', () => {
   });
 
   it('has a member of etcd, runs, a lock, hosts files of pods', () => {
-    expect(lines({ etcd: facts.hasEtcdData, ...Object.fromEntries(facts.runs.entries()), lock: facts.lock, ...facts.podHosts })).toMatchInlineSnapshot(`
+    expect(
+      lines({
+        etcd: facts.hasEtcdData,
+        ...Object.fromEntries(facts.runs.entries()),
+        lock: facts.lock,
+        ...facts.podHosts,
+      }),
+    ).toMatchInlineSnapshot(`
       "
       0: runId="c7319ddc-62f5-42d8-87af-6d0f33a0875a" stepId="cluster/ready" token=4 state="ended" exitCode=0
       1: runId="dcfa08c1-6d0c-478b-9429-042082453ac7" stepId="cluster/dns" token=3 state="ended" exitCode=0
@@ -176,14 +197,34 @@ describe('an answer that is not of the form', () => {
     ['nothing', 'null'],
     ['a number', '7'],
     ['a section that is no text', JSON.stringify({ identity: 7 })],
-    ...Object.keys(controlPlane).map((name) => [`without section ${name}`, encoded(without(controlPlane, name))] as const),
-    ['a list of files that ends early', encoded({ ...controlPlane, stat: '/etc/hosts|regular file|1|644|root:root\n' })],
+    ...Object.keys(controlPlane).map(
+      (name) => [`without section ${name}`, encoded(without(controlPlane, name))] as const,
+    ),
+    [
+      'a list of files that ends early',
+      encoded({ ...controlPlane, stat: '/etc/hosts|regular file|1|644|root:root\n' }),
+    ],
     ['no list of files', encoded({ ...controlPlane, stat: '' })],
     ['no platform', encoded({ ...controlPlane, platform: '' })],
-    ['capabilities that are no number', encoded({ ...controlPlane, platform: (controlPlane['platform'] ?? '').replace(/capabilities\|.*/, 'capabilities|zzz') })],
-    ['no hierarchy of cgroups', encoded({ ...controlPlane, platform: (controlPlane['platform'] ?? '').replace(/cgroup\|.*/, 'cgroup|') })],
-    ['no word about containers', encoded({ ...controlPlane, platform: (controlPlane['platform'] ?? '').replace(/container\|.*/, 'container|') })],
-    ['swap that is no number', encoded({ ...controlPlane, platform: (controlPlane['platform'] ?? '').replace(/swap\|.*/, 'swap|-') })],
+    [
+      'capabilities that are no number',
+      encoded({
+        ...controlPlane,
+        platform: (controlPlane['platform'] ?? '').replace(/capabilities\|.*/, 'capabilities|zzz'),
+      }),
+    ],
+    [
+      'no hierarchy of cgroups',
+      encoded({ ...controlPlane, platform: (controlPlane['platform'] ?? '').replace(/cgroup\|.*/, 'cgroup|') }),
+    ],
+    [
+      'no word about containers',
+      encoded({ ...controlPlane, platform: (controlPlane['platform'] ?? '').replace(/container\|.*/, 'container|') }),
+    ],
+    [
+      'swap that is no number',
+      encoded({ ...controlPlane, platform: (controlPlane['platform'] ?? '').replace(/swap\|.*/, 'swap|-') }),
+    ],
   ])('%s: one clear error', (_what, answer) => {
     expect(() => parseHost(answer, probes)).toThrow(/^the answer of the machine is invalid: /);
     expect(codeOf(() => parseHost(answer, probes))).toBe('remote-failed');
@@ -197,7 +238,9 @@ describe('an answer that is not of the form', () => {
     );
     fc.assert(
       fc.property(fc.dictionary(fc.constantFrom(...Object.keys(worker)), anySection, { maxKeys: 4 }), (changed) => {
-        expect([undefined, 'remote-failed']).toContain(codeOf(() => parseHost(encoded({ ...worker, ...changed }), probes)));
+        expect([undefined, 'remote-failed']).toContain(
+          codeOf(() => parseHost(encoded({ ...worker, ...changed }), probes)),
+        );
       }),
       { numRuns: 25 },
     );
@@ -208,7 +251,13 @@ describe('odd values', () => {
   it('what is no certificate is none', () => {
     const pem = '-----BEGIN CERTIFICATE-----\nnot base64!\n-----END CERTIFICATE-----\n';
     expect(parsed({ certificates: `#/a.crt\n${pem}#/b.crt\n` }).certificates).toEqual({});
-    expect(parsed({ kubeconfigs: `#/a.conf\n5:    server: https://x:1\n0:client-certificate-data: ${Buffer.from(pem).toString('base64')}\n` }).kubeconfigs).toEqual({
+    expect(
+      parsed({
+        kubeconfigs:
+          '#/a.conf\n5:    server: https://x:1\n' +
+          `0:client-certificate-data: ${Buffer.from(pem).toString('base64')}\n`,
+      }).kubeconfigs,
+    ).toEqual({
       '/a.conf': { server: 'https://x:1' },
     });
   });
@@ -232,12 +281,18 @@ describe('odd values', () => {
   });
 
   it('a package that is removed but configured is not installed', () => {
-    expect(parsed({ packages: 'haproxy|config-files|2.6\nconntrack|half-configured|1\n' }).packages).toEqual({ conntrack: undefined, haproxy: undefined, 'not-there': undefined });
+    expect(parsed({ packages: 'haproxy|config-files|2.6\nconntrack|half-configured|1\n' }).packages).toEqual({
+      conntrack: undefined,
+      haproxy: undefined,
+      'not-there': undefined,
+    });
   });
 
   it('a process that ended while it was looked at is none; a title without arguments is a name', () => {
     const line = (pid: number, cmdline: string): string => `${pid}|5|${Buffer.from(cmdline).toString('base64')}\n`;
-    expect(parsed({ processes: `${line(1, '')}${line(2, 'kubelet')}${line(3, '/usr/bin/etcd\0--name=a|b\0\0')}` }).processes).toEqual([
+    expect(
+      parsed({ processes: `${line(1, '')}${line(2, 'kubelet')}${line(3, '/usr/bin/etcd\0--name=a|b\0\0')}` }).processes,
+    ).toEqual([
       { name: 'kubelet', pid: 2, startTicks: 5, args: ['kubelet'] },
       { name: 'etcd', pid: 3, startTicks: 5, args: ['/usr/bin/etcd', '--name=a|b', ''] },
     ]);
@@ -250,7 +305,11 @@ describe('odd values', () => {
       .replace('nofile|20000', 'nofile|unlimited');
     const facts = parsed({ platform, identity: 'm1\nabc\n4C4C-0001\n' });
     expect(facts.identity.productUuid).toEqual({ state: 'known', value: '4c4c-0001' });
-    expect(facts.platform).toMatchObject({ container: 'none', cgroup: 'v2', openFilesHardLimit: Number.MAX_SAFE_INTEGER });
+    expect(facts.platform).toMatchObject({
+      container: 'none',
+      cgroup: 'v2',
+      openFilesHardLimit: Number.MAX_SAFE_INTEGER,
+    });
     expect(parsed({ platform, identity: 'm1\nabc\n\n' }).identity.productUuid.state).toBe('unknown');
   });
 });
@@ -266,7 +325,10 @@ describe('the script', () => {
   const file = (path: string, text = true): ProbeRequest => ({ probe: 'file', path, text });
 
   it('parses, with and without questions', () => {
-    for (const requests of [[], recordedRequests]) expect(execFileSync('sh', ['-n'], { input: hostScript(mergeProbes(requests), runsShell()), encoding: 'utf8' })).toBe('');
+    for (const requests of [[], recordedRequests])
+      expect(
+        execFileSync('sh', ['-n'], { input: hostScript(mergeProbes(requests), runsShell()), encoding: 'utf8' }),
+      ).toBe('');
   });
 
   it('tells files, links, directories and absences of a real file system apart', () => {
@@ -281,7 +343,9 @@ describe('the script', () => {
     const names = ['it\'s $HOME `x` "q" *', 'empty', 'large', 'directory', 'link', 'dangling', 'pipe', 'absent'];
     const { files } = ask(names.map((name) => file(at(name))));
     const owner = execFileSync('stat', ['-c', '%U:%G', root], { encoding: 'utf8' }).trim();
-    expect(Object.fromEntries(Object.entries(files).map(([path, fact]) => [path.slice(root.length + 1), fact]))).toEqual({
+    expect(
+      Object.fromEntries(Object.entries(files).map(([path, fact]) => [path.slice(root.length + 1), fact])),
+    ).toEqual({
       'it\'s $HOME `x` "q" *': { type: 'file', sha256: sha256('odd'), sizeBytes: 3, mode: '644', owner, text: 'odd' },
       empty: { type: 'file', sha256: sha256(''), sizeBytes: 0, mode: '4710', owner, text: '' },
       large: { type: 'file', sha256: sha256('x'.repeat(65_537)), sizeBytes: 65_537, mode: '644', owner },
@@ -292,11 +356,17 @@ describe('the script', () => {
     });
   });
 
-  it.each(['no end of line', '\n\n', 'a\0b\n', '\0x', '\0', 'a\0\0', `a\0${at('other')}\0forged`])('reads the text %j as it is, and only as that of its own file', (text) => {
-    writeFileSync(at('text'), text);
-    writeFileSync(at('other'), 'own');
-    expect(ask([file(at('text')), file(at('other'))]).files).toMatchObject({ [at('text')]: { text }, [at('other')]: { text: 'own' } });
-  });
+  it.each(['no end of line', '\n\n', 'a\0b\n', '\0x', '\0', 'a\0\0', `a\0${at('other')}\0forged`])(
+    'reads the text %j as it is, and only as that of its own file',
+    (text) => {
+      writeFileSync(at('text'), text);
+      writeFileSync(at('other'), 'own');
+      expect(ask([file(at('text')), file(at('other'))]).files).toMatchObject({
+        [at('text')]: { text },
+        [at('other')]: { text: 'own' },
+      });
+    },
+  );
 
   it('brings the certificate and leaves the key, of a file with both and of a kubeconfig', () => {
     execFileSync(
@@ -323,10 +393,14 @@ describe('the script', () => {
     execFileSync('sh', ['-c', `cat '${at('key')}' '${at('crt')}' > '${at('both.pem')}'`]);
     writeFileSync(
       at('by-path.conf'),
-      `clusters:\n- cluster:\n    server: https://api:7443\nusers:\n- user:\n    client-certificate: ${at('both.pem')}\n    client-key: ${at('both.pem')}\n`,
+      'clusters:\n- cluster:\n    server: https://api:7443\nusers:\n- user:\n' +
+        `    client-certificate: ${at('both.pem')}\n    client-key: ${at('both.pem')}\n`,
     );
     const data = execFileSync('base64', ['-w0', at('crt')], { encoding: 'utf8' });
-    writeFileSync(at('by-data.conf'), `    server: https://api:7443\n    client-certificate-data: ${data}\n    client-key-data: U0VDUkVU\n`);
+    writeFileSync(
+      at('by-data.conf'),
+      `    server: https://api:7443\n    client-certificate-data: ${data}\n    client-key-data: U0VDUkVU\n`,
+    );
     const requests: readonly ProbeRequest[] = [
       { probe: 'certificate', path: at('both.pem') },
       { probe: 'kubeconfig', path: at('by-path.conf') },
@@ -340,8 +414,14 @@ describe('the script', () => {
     const facts = parseHost(answer, mergeProbes(requests));
     const certificate = { subject: 'O=system:nodes, CN=system:node:n1', names: ['n1'], addresses: ['10.0.0.1'] };
     expect(facts.certificates).toEqual({ [at('both.pem')]: expect.objectContaining(certificate) });
-    const kubeconfig = { server: 'https://api:7443', clientCertificate: expect.objectContaining(certificate) as object };
-    expect(facts.kubeconfigs).toEqual({ [at('by-path.conf')]: kubeconfig, [at('by-data.conf')]: { ...kubeconfig, embedsCertificate: true } });
+    const kubeconfig = {
+      server: 'https://api:7443',
+      clientCertificate: expect.objectContaining(certificate) as object,
+    };
+    expect(facts.kubeconfigs).toEqual({
+      [at('by-path.conf')]: kubeconfig,
+      [at('by-data.conf')]: { ...kubeconfig, embedsCertificate: true },
+    });
   });
 
   it('reads kernel settings and packages of this machine', () => {

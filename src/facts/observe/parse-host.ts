@@ -44,11 +44,22 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     files: parseFiles(probes, { stat: of('stat'), links: of('links'), digests: of('sha256'), texts: of('texts') }),
     units: parseUnits(of('units'), of('inputs')),
     sysctls: { ...Object.fromEntries(probes.sysctls.map((name) => [name, undefined])), ...parsePairs(of('sysctls')) },
-    packages: { ...Object.fromEntries(probes.packages.map((name) => [name, undefined])), ...parsePackages(of('packages')) },
+    packages: {
+      ...Object.fromEntries(probes.packages.map((name) => [name, undefined])),
+      ...parsePackages(of('packages')),
+    },
     images: parseImages(of('images')),
-    certificates: Object.fromEntries(parseCertificates(of('certificates')).flatMap(([path, [first]]) => (first === undefined ? [] : [[path, certificateFact(first)]]))),
-    kubeconfigs: Object.fromEntries(parseKubeconfigs(of('kubeconfigs')).map(([path, raw]) => [path, kubeconfigFact(raw)])),
-    podHosts: Object.fromEntries([...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text])),
+    certificates: Object.fromEntries(
+      parseCertificates(of('certificates')).flatMap(([path, [first]]) =>
+        first === undefined ? [] : [[path, certificateFact(first)]],
+      ),
+    ),
+    kubeconfigs: Object.fromEntries(
+      parseKubeconfigs(of('kubeconfigs')).map(([path, raw]) => [path, kubeconfigFact(raw)]),
+    ),
+    podHosts: Object.fromEntries(
+      [...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text]),
+    ),
     hasEtcdData: of('etcddata').trim() === 'yes',
     runs: parseRuns(of('runs')),
     lock: parseLock(of('lock')),
@@ -108,37 +119,69 @@ interface FileSections {
   readonly texts: string;
 }
 
-function parseFiles({ files, folders, texts: wanted }: MergedProbes, sections: FileSections): Readonly<Record<string, FileFact>> {
+function parseFiles(
+  { files, folders, texts: wanted }: MergedProbes,
+  sections: FileSections,
+): Readonly<Record<string, FileFact>> {
   const lines = linesOf(sections.stat);
   if (lines.at(-1) !== COMPLETE_MARK) throw unreadable('its list of files ends early');
   const stats = new Map(lines.map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const));
-  const links = new Map(linesOf(sections.links).map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const));
+  const links = new Map(
+    linesOf(sections.links).map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const),
+  );
   const digests = new Map(linesOf(sections.digests).map((line) => [line.slice(66), line.slice(0, 64)] as const));
   const empty = wanted.filter((path) => stats.get(path)?.[1] === '0').map((path) => [path, ''] as const);
   const texts = new Map([...empty, ...parseTexts(sections.texts)]);
-  const isListed = (path: string): boolean => folders.some((folder) => path.startsWith(`${folder}/`) && /^[\w-][\w.-]{0,99}$/.test(path.slice(folder.length + 1)));
+  const isListed = (path: string): boolean =>
+    folders.some(
+      (folder) => path.startsWith(`${folder}/`) && /^[\w-][\w.-]{0,99}$/.test(path.slice(folder.length + 1)),
+    );
   const paths = [...new Set([...files, ...[...stats.keys()].filter(isListed)])];
-  const facts = paths.map((path) => [path, fileFact(stats.get(path), links.get(path), digests.get(path), texts.get(path))] as const);
+  const facts = paths.map(
+    (path) => [path, fileFact(stats.get(path), links.get(path), digests.get(path), texts.get(path))] as const,
+  );
   return Object.fromEntries(facts.flatMap(([path, fact]) => (fact === undefined ? [] : [[path, fact]])));
 }
 
-/** Undefined if the answer does not show what the path is: absent, a regular file with its digest, a link or a directory. */
-function fileFact(stat: readonly string[] | undefined, link: readonly string[] | undefined, digest: string | undefined, text: string | undefined): FileFact | undefined {
+/**
+ * Undefined if the answer does not show what the path is: absent, a regular file with its digest,
+ * a link or a directory.
+ */
+function fileFact(
+  stat: readonly string[] | undefined,
+  link: readonly string[] | undefined,
+  digest: string | undefined,
+  text: string | undefined,
+): FileFact | undefined {
   if (link !== undefined) return linkFact(link);
   if (stat === undefined) return { type: 'absent' };
   const [kind = '', size = '0', mode = '', owner = ''] = stat;
   if (kind === 'directory') return { type: 'directory', mode, owner };
   if (digest === undefined) return undefined;
-  return { type: 'file', sha256: digest, sizeBytes: Number(size), mode, owner, ...(text !== undefined && { text: wholeText(text, digest) }) };
+  return {
+    type: 'file',
+    sha256: digest,
+    sizeBytes: Number(size),
+    mode,
+    owner,
+    ...(text !== undefined && { text: wholeText(text, digest) }),
+  };
 }
 
 /** The answer does not show whether a text ends with NUL. Its digest does. */
 const wholeText = (text: string, digest: string): string => (sha256(`${text}\0`) === digest ? `${text}\0` : text);
 
-/** A link's target may contain `|`. The last field is the size of the file behind the link. It is empty if that file does not exist. */
+/**
+ * A link's target may contain `|`. The last field is the size of the file behind the link.
+ * It is empty if that file does not exist.
+ */
 function linkFact(fields: readonly string[]): FileFact {
   const size = fields.at(-1) ?? '';
-  return { type: 'link', target: fields.slice(0, -1).join('|'), targetSizeBytes: /^\d+$/.test(size) ? Number(size) : undefined };
+  return {
+    type: 'link',
+    target: fields.slice(0, -1).join('|'),
+    targetSizeBytes: /^\d+$/.test(size) ? Number(size) : undefined,
+  };
 }
 
 /** `ctr images ls` prints REF TYPE DIGEST SIZE PLATFORMS LABELS. The last line shows that the list is complete. */
@@ -146,5 +189,9 @@ function parseImages(text: string): HostFacts['images'] {
   const lines = linesOf(text);
   if (lines.at(-1) !== COMPLETE_MARK) return unknown('the container runtime did not answer');
   const rows = lines.slice(1, -1).map((line) => line.trim().split(/\s+/));
-  return known(Object.fromEntries(rows.map(([name = '', , digest = '', ...rest]) => [name, originalDigest(digest, rest.join(','))])));
+  return known(
+    Object.fromEntries(
+      rows.map(([name = '', , digest = '', ...rest]) => [name, originalDigest(digest, rest.join(','))]),
+    ),
+  );
 }

@@ -13,14 +13,16 @@ interface LockFile {
 }
 
 /**
- * Reads the lock file and, on the next line, the host's clock. Undefined if there is no lock, or none that the host itself would respect.
- * Throws `remote-failed` for a number that real runs cannot reach, because the next run would have to use a higher one.
+ * Reads the lock file and, on the next line, the host's clock. Undefined if there is no lock, or none that the host
+ * itself would respect. Throws `remote-failed` for a number that real runs cannot reach, because the next run would
+ * have to use a higher one.
  */
 export function parseLock(text: string): LockFact | undefined {
   const lock = readLock(text);
   if (lock !== undefined && !(Number.isInteger(lock.token) && lock.token >= 0 && lock.token <= MOST_RUNS))
     throw unreadable(
-      `its lock has the impossible run number ${JSON.stringify(lock.token).slice(0, 40)}. Find out who wrote it. Then delete /var/lib/kubewright/lock.json there while no run is active`,
+      `its lock has the impossible run number ${JSON.stringify(lock.token).slice(0, 40)}. ` +
+        'Find out who wrote it. Then delete /var/lib/kubewright/lock.json there while no run is active',
     );
   return lock;
 }

@@ -8,10 +8,17 @@ import { askReadiness } from './readiness-script.ts';
 /** The answer about the server at 10.0.0.12. kubectl finds only that one ready, and curl ends with this code. */
 function answerIf(curlExit: number): string {
   const bin = mkdtempSync(join(tmpdir(), 'kw-readiness-'));
-  writeFileSync(join(bin, 'kubectl'), '#!/bin/sh\ncase "$*" in *" --server https://10.0.0.12:6443") printf "ok by kubectl" ;; *) exit 1 ;; esac', { mode: 0o755 });
+  writeFileSync(
+    join(bin, 'kubectl'),
+    '#!/bin/sh\ncase "$*" in *" --server https://10.0.0.12:6443") printf "ok by kubectl" ;; *) exit 1 ;; esac',
+    { mode: 0o755 },
+  );
   const api = `api() { [ ${curlExit} = 0 ] || return ${curlExit}; printf 'ok at %s' "$own"; }`;
   try {
-    return execFileSync('sh', { input: `PATH=${bin}:$PATH\n${api}\n${askReadiness('https://10.0.0.12:6443')}`, encoding: 'utf8' }).trim();
+    return execFileSync('sh', {
+      input: `PATH=${bin}:$PATH\n${api}\n${askReadiness('https://10.0.0.12:6443')}`,
+      encoding: 'utf8',
+    }).trim();
   } finally {
     rmSync(bin, { recursive: true });
   }

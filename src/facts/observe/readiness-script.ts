@@ -9,8 +9,8 @@ const ANSWER_SECONDS = 5;
 const NOT_READY = '7|22|28';
 
 /**
- * Shell that prints `ok` if the API server is ready. It needs `API_ACCESS`. curl is cheaper, but clusters of other tools may lack it, or keep their certificates in other places.
- * kubectl asks there.
+ * Shell that prints `ok` if the API server is ready. It needs `API_ACCESS`. curl is cheaper, but clusters of other
+ * tools may lack it, or keep their certificates in other places. kubectl asks there.
  */
 export function askReadiness(server: string | undefined): string {
   // A later --server overrides the one from OWN_API_SERVER.
@@ -21,7 +21,8 @@ ${apiGet('/readyz')} --max-time ${limit(ANSWER_SECONDS)} 2> /dev/null
 case $? in
   0) ;;
   ${NOT_READY}) echo no ;;
-  *) ${kubectl(timeFlag('--request-timeout', ANSWER_SECONDS), 'get', '--raw', '/readyz', ...other)} 2> /dev/null || echo no ;;
+  *) ${kubectl(timeFlag('--request-timeout', ANSWER_SECONDS), 'get', '--raw', '/readyz', ...other)} \
+2> /dev/null || echo no ;;
 esac`;
 }
 

@@ -20,9 +20,12 @@ export function blocksOf(text: string): readonly (readonly [name: string, block:
 }
 
 /** The units in the output of `systemctl show`. A property may have several values, one a line. */
-export function unitBlocks(text: string): readonly { readonly id: string; readonly values: (property: string) => readonly string[] }[] {
+export function unitBlocks(
+  text: string,
+): readonly { readonly id: string; readonly values: (property: string) => readonly string[] }[] {
   return text.split('\n\n').flatMap((block) => {
-    const values = (property: string): readonly string[] => linesOf(block).flatMap((line) => (line.startsWith(`${property}=`) ? [line.slice(property.length + 1)] : []));
+    const values = (property: string): readonly string[] =>
+      linesOf(block).flatMap((line) => (line.startsWith(`${property}=`) ? [line.slice(property.length + 1)] : []));
     const [id] = values('Id');
     return id === undefined ? [] : [{ id, values }];
   });
@@ -37,7 +40,10 @@ export function unreadable(why: string): AppError {
   return new AppError('remote-failed', `the answer of the machine is invalid: ${why}`, { retry: 'safe' });
 }
 
-/** The decoded sections of an answer, by name. Texts are in base64, and exit codes are numbers. Throws `remote-failed` if the answer does not have the script's format. */
+/**
+ * The decoded sections of an answer, by name. Texts are in base64, and exit codes are numbers.
+ * Throws `remote-failed` if the answer does not have the script's format.
+ */
 export function sectionsOf(answer: string): ReadonlyMap<string, string> {
   const parsed = parseObject(answer);
   return new Map(
@@ -54,7 +60,11 @@ function parseObject(answer: string): object {
   try {
     parsed = JSON.parse(answer);
   } catch (cause) {
-    throw unreadable(answer === '' ? 'it is empty' : `it is not JSON (${answer.length} characters: ${cause instanceof Error ? cause.message : String(cause)})`);
+    throw unreadable(
+      answer === ''
+        ? 'it is empty'
+        : `it is not JSON (${answer.length} characters: ${cause instanceof Error ? cause.message : String(cause)})`,
+    );
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) throw unreadable('it is not an object');
   return parsed;

@@ -16,14 +16,21 @@ describe('the view of a status', () => {
   });
 
   it('is known without etcd, and unknown without the API', () => {
-    expect(parseStatusView(encoded({ ...answer, 'members.exit': '1', 'members.error': 'no leader' }), via)).toMatchObject({
+    expect(
+      parseStatusView(encoded({ ...answer, 'members.exit': '1', 'members.error': 'no leader' }), via),
+    ).toMatchObject({
       value: { etcdMembers: { state: 'unknown', why: 'no leader' } },
     });
-    expect(parseStatusView(encoded({ ...answer, 'nodes.exit': '1', 'nodes.error': 'first\nconnection refused\n' }), via)).toEqual({
+    expect(
+      parseStatusView(encoded({ ...answer, 'nodes.exit': '1', 'nodes.error': 'first\nconnection refused\n' }), via),
+    ).toEqual({
       state: 'unknown',
       why: 'cp-2: connection refused',
     });
-    expect(parseStatusView(encoded({ ...answer, nodes: 'no JSON' }), via)).toMatchObject({ state: 'unknown', why: expect.stringContaining('cannot be read') as string });
+    expect(parseStatusView(encoded({ ...answer, nodes: 'no JSON' }), via)).toMatchObject({
+      state: 'unknown',
+      why: expect.stringContaining('cannot be read') as string,
+    });
     expect(parseStatusView('', via)).toMatchObject({ state: 'unknown' });
   });
 

@@ -1,20 +1,18 @@
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
 import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
-import type { AddonRecords } from '../../addons/facts/addon-records.ts';
-import { addonRecordsSection, parseAddonRecords } from '../../addons/facts/addon-records.ts';
-import { DEPARTED_NODES, departedIn } from '../departed-nodes.ts';
-import type { DepartedNodes } from '../departed-nodes.ts';
-import type { ClusterOverview } from '../probes/cluster-overview.ts';
-import { overviewSections, parseOverview } from '../probes/cluster-overview.ts';
+import { addonRecordsSection, parseAddonRecords, type AddonRecords } from '../../addons/facts/addon-records.ts';
+import { DEPARTED_NODES, departedIn, type DepartedNodes } from '../departed-nodes.ts';
+import { overviewSections, parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
 import { sectionScript, whyUnanswered } from '../section-script.ts';
 import { configMapsOf } from './parse-cluster.ts';
 import { sectionsOf } from './sections.ts';
 
-/** The part of the cluster that a status shows. It is smaller than the facts for planning, so the answer comes sooner. */
+/**
+ * The part of the cluster that a status shows. It is smaller than the facts for planning, so the answer comes sooner.
+ */
 export type StatusView = ClusterOverview & {
   readonly via: HostId;
   /** Absent if there are none. */
@@ -30,7 +28,10 @@ const members = (...words: readonly string[]): string => etcdctl(ETCD_TIMEOUT, '
 export function statusScript(): string {
   const sections = [
     ...overviewSections(apiGet),
-    { name: 'departed', shell: apiList(`/api/v1/namespaces/${DEPARTED_NODES.namespace}/configmaps/${DEPARTED_NODES.name}`) },
+    {
+      name: 'departed',
+      shell: apiList(`/api/v1/namespaces/${DEPARTED_NODES.namespace}/configmaps/${DEPARTED_NODES.name}`),
+    },
     addonRecordsSection,
     ...etcdMemberSections(members),
   ];
@@ -44,7 +45,12 @@ export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
     const why = whyUnanswered(sections, ['version', 'nodes', 'slices']);
     if (why !== undefined) return unknown(`${via}: ${why}`);
     const departed = departedIn(configMapsOf(sections.get('departed'))[0]?.[1]);
-    return known({ via, ...parseOverview(sections), ...parseAddonRecords(sections), ...(Object.keys(departed).length > 0 && { departed }) });
+    return known({
+      via,
+      ...parseOverview(sections),
+      ...parseAddonRecords(sections),
+      ...(Object.keys(departed).length > 0 && { departed }),
+    });
   } catch (error) {
     // The objects do not have the form of API objects, so the whole answer is rejected.
     return unknown(`${via}: its answer cannot be read: ${error instanceof Error ? error.message : String(error)}`);

@@ -48,8 +48,12 @@ export interface OwnEtcdFacts {
 const MEMBER = `${ETCD_DATA}/member`;
 const KIBIBYTE = 1024;
 
-/** HAProxy's names of columns are in the first line. The backend `checked` has each control plane once more as a backup. */
-const UPSTREAMS = `awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i } $1 == "checked" && $2 !~ /END$/ && $(at["bck"]) != 1 { print "upstream|" $2 "|" $(at["status"]) "|" $(at["lastchg"]) }'`;
+/**
+ * HAProxy's names of columns are in the first line. The backend `checked` has each control plane once more as a backup.
+ */
+const UPSTREAMS =
+  `awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i } $1 == "checked" && $2 !~ /END$/ && ` +
+  `$(at["bck"]) != 1 { print "upstream|" $2 "|" $(at["status"]) "|" $(at["lastchg"]) }'`;
 
 /** Shell that prints what `parseOwnEtcd` reads. */
 export const OWN_ETCD_STATE = `[ -d ${MEMBER} ] && {
@@ -62,7 +66,8 @@ printf 'free|%s\\n' "$(df -Pk /var/lib | awk 'END { print $4 }')"
 printf 'show stat\\n' | ${command('socat', '-t', '2', '-', `UNIX-CONNECT:${API_PROXY_SOCKET}`)} | ${UPSTREAMS}`;
 
 export function parseOwnEtcd(text: string): OwnEtcdFacts {
-  const all = (name: string): readonly string[] => text.split('\n').flatMap((line) => (line.startsWith(`${name}|`) ? [line.slice(name.length + 1)] : []));
+  const all = (name: string): readonly string[] =>
+    text.split('\n').flatMap((line) => (line.startsWith(`${name}|`) ? [line.slice(name.length + 1)] : []));
   const kibibytes = (name: string): number => Number(/^\d+$/.exec(all(name)[0] ?? '')?.[0] ?? 0) * KIBIBYTE;
   const [status = ''] = all('status');
   const isAnswering = status.includes('"raftIndex"');
@@ -78,12 +83,18 @@ export function parseOwnEtcd(text: string): OwnEtcdFacts {
   };
 }
 
-/** `known`: the last entry that the running member knows to be committed. That reaches the disk only with the next entry. */
+/**
+ * `known`: the last entry that the running member knows to be committed.
+ * That reaches the disk only with the next entry.
+ */
 function parseLog(line: string, known: number): EtcdLog | undefined {
-  const [, memberId = '', clusterId = '', ...numbers] = /^([0-9a-f]+)\|([0-9a-f]+)\|(\d+)\|(\d+)\|(\d+)\|(\d+)$/.exec(line) ?? [];
+  const [, memberId = '', clusterId = '', ...numbers] =
+    /^([0-9a-f]+)\|([0-9a-f]+)\|(\d+)\|(\d+)\|(\d+)\|(\d+)$/.exec(line) ?? [];
   const [term = 0, committed = 0, lastTerm = 0, last = 0] = numbers.map(Number);
   if (memberId === '' || last === 0) return undefined;
-  return known >= last ? { memberId, clusterId, term: lastTerm, committed: last, last } : { memberId, clusterId, term, committed: Math.max(committed, known), last };
+  return known >= last
+    ? { memberId, clusterId, term: lastTerm, committed: last, last }
+    : { memberId, clusterId, term, committed: Math.max(committed, known), last };
 }
 
 /** ID, status, name, peer URLs, client URLs, learner. */
@@ -98,7 +109,15 @@ function parseUpstream(line: string): readonly ServedUpstream[] {
 }
 
 /** The output of a machine with these facts. */
-export function printOwnEtcd({ log, sizeBytes, freeBytes, isAnswering, hasLeader, members, upstreams }: OwnEtcdFacts): string {
+export function printOwnEtcd({
+  log,
+  sizeBytes,
+  freeBytes,
+  isAnswering,
+  hasLeader,
+  members,
+  upstreams,
+}: OwnEtcdFacts): string {
   const data =
     log === undefined
       ? []
@@ -108,6 +127,10 @@ export function printOwnEtcd({ log, sizeBytes, freeBytes, isAnswering, hasLeader
           `status|${isAnswering ? `[{"Status":{"raftIndex":${log.committed}${hasLeader ? ',"leader":7' : ''}}}]` : ''}`,
           ...members.map(({ id, name, isLearner }) => `member|${id}, started, ${name}, , , ${isLearner}`),
         ];
-  const lines = [...data, `free|${freeBytes / KIBIBYTE}`, ...upstreams.map(({ name, isReady, seconds }) => `upstream|${name}|${isReady ? 'UP' : 'DOWN'}|${seconds}`)];
+  const lines = [
+    ...data,
+    `free|${freeBytes / KIBIBYTE}`,
+    ...upstreams.map(({ name, isReady, seconds }) => `upstream|${name}|${isReady ? 'UP' : 'DOWN'}|${seconds}`),
+  ];
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -18,7 +18,12 @@ function awaited(
     unable = [],
     events = [],
     seconds = 0,
-  }: { readonly nodes?: string; readonly unable?: readonly string[]; readonly events?: readonly string[]; readonly seconds?: number } = {},
+  }: {
+    readonly nodes?: string;
+    readonly unable?: readonly string[];
+    readonly events?: readonly string[];
+    readonly seconds?: number;
+  } = {},
 ): { readonly silent: string; readonly exitCode: number | null; readonly rejected?: string } {
   const d = mkdtempSync(join(tmpdir(), 'kw-probes-'));
   const script = [
@@ -28,7 +33,10 @@ function awaited(
     waitingFunctions({ seconds, secondsUnready: seconds }),
     'sleep() { :; }',
     ...[NODES, silentSection(unable)].map(runSection),
-    awaitProbes(pods.length === 0 ? ':' : `printf '%s\\n' ${pods.map(quote).join(' ')}`, events.length === 0 ? ':' : `printf '%s\\n' ${events.map(quote).join(' ')}`),
+    awaitProbes(
+      pods.length === 0 ? ':' : `printf '%s\\n' ${pods.map(quote).join(' ')}`,
+      events.length === 0 ? ':' : `printf '%s\\n' ${events.map(quote).join(' ')}`,
+    ),
   ].join('\n');
   const { status } = spawnSync('sh', { input: script });
   const silent = readFileSync(join(d, 'silent'), 'utf8');
@@ -41,10 +49,20 @@ const RUNNING = ['cp-1|probe-1|10.244.0.2|True', 'cp-2|probe-2|10.244.1.2|True']
 
 it.each([
   ['every node has a pod', [...RUNNING, 'w-1|probe-3|10.244.2.2|True'], [], { silent: '', exitCode: 0 }],
-  ['an image is not there and nobody brings it', [...RUNNING, 'w-1|probe-3||False|ErrImageNeverPull'], [], { silent: '', exitCode: 0 }],
+  [
+    'an image is not there and nobody brings it',
+    [...RUNNING, 'w-1|probe-3||False|ErrImageNeverPull'],
+    [],
+    { silent: '', exitCode: 0 },
+  ],
   ['the node without one is silent', [...RUNNING, 'w-1|probe-3||'], ['10.0.0.21'], { silent: 'w-1\n', exitCode: 0 }],
   ['a pod does not run and its node answers', [...RUNNING, 'w-1|probe-3||'], [], { silent: '', exitCode: 1 }],
-  ['a pod of a node that answers does not run, and another node is silent', [RUNNING[0]!, 'cp-2|probe-2||False'], ['10.0.0.21'], { silent: 'w-1\n', exitCode: 1 }],
+  [
+    'a pod of a node that answers does not run, and another node is silent',
+    [RUNNING[0]!, 'cp-2|probe-2||False'],
+    ['10.0.0.21'],
+    { silent: 'w-1\n', exitCode: 1 },
+  ],
 ])('%s', (_, pods, away, expected) => expect(awaited(pods, away)).toEqual(expected));
 
 it('waits for no pod where no container starts, and where the kubelet ends new pods', () => {
@@ -54,16 +72,25 @@ it('waits for no pod where no container starts, and where the kubelet ends new p
 });
 
 it('ends at once where the cluster rejects every pod, and says who does', () => {
-  const early = 'Error creating: pods "probe-" is forbidden: error looking up service account kubewright-verify/default: serviceaccount "default" not found';
-  const webhook = 'Error creating: Internal error occurred: failed calling webhook "pods.example.com": service "gone" not found';
-  expect(awaited([], [], { events: [early, webhook], seconds: 600 })).toEqual({ silent: '', exitCode: 1, rejected: `${webhook}\n` });
+  const early =
+    'Error creating: pods "probe-" is forbidden: ' +
+    'error looking up service account kubewright-verify/default: serviceaccount "default" not found';
+  const webhook =
+    'Error creating: Internal error occurred: failed calling webhook "pods.example.com": service "gone" not found';
+  expect(awaited([], [], { events: [early, webhook], seconds: 600 })).toEqual({
+    silent: '',
+    exitCode: 1,
+    rejected: `${webhook}\n`,
+  });
   expect(awaited([], [], { events: [early], seconds: 4 })).toEqual({ silent: '', exitCode: 1 });
 });
 
 it('waits less where a node is not Ready', () => {
   const seconds = (lines: string): string =>
     execFileSync('sh', {
-      input: `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; printf '%s\\n' ${quote(lines)} > "$d/nodes"\n${waitingFunctions({ seconds: 60, secondsUnready: 15 })}\nseconds_to_wait`,
+      input:
+        `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; printf '%s\\n' ${quote(lines)} > "$d/nodes"\n` +
+        `${waitingFunctions({ seconds: 60, secondsUnready: 15 })}\nseconds_to_wait`,
       encoding: 'utf8',
     });
   expect([seconds(NODE_LINES), seconds('cp-1|10.0.0.11|True|Ready')]).toEqual(['15\n', '60\n']);
@@ -85,6 +112,11 @@ it.each([
   ['every node has metrics', ['cp-1  9m', 'cp-2  9m', 'w-1  9m'], '', 1],
   ['a node that answers has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], '', 5],
   ['only a silent node has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], 'w-1\n', 1],
-  ['a silent node is not in the file, and another node has none', ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'], 'w-9\n', 5],
+  [
+    'a silent node is not in the file, and another node has none',
+    ['cp-1  9m', 'cp-2  9m', 'w-1  <unknown>'],
+    'w-9\n',
+    5,
+  ],
   ['a silent node has old ones, and another node has none', ['cp-1  9m', 'cp-2  <unknown>', 'w-1  9m'], 'w-1\n', 5],
 ])('the wait for metrics if %s', (_, top, silent, questions) => expect(questionsFor(top, silent)).toBe(questions));

@@ -1,5 +1,4 @@
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { decodeBase64, fieldsOf, linesOf, sectionsOf } from '../observe/sections.ts';
 import { countDnsAnswers } from './dns-query.ts';
 import type { PodAnswer, PodViewFacts, PodQuestion, MetricsFact, PodFact } from './pod-view-facts.ts';
@@ -19,8 +18,13 @@ interface DialReply {
 /** Reads the control plane's answer to `podViewScript`. Unknown if the probe could not be set up. */
 export function parsePodView(answer: string): Fact<PodViewFacts> {
   const sections = sectionsOf(answer);
-  const failed = ['create', 'probes', 'dnspods', 'service'].find((name) => sectionAnswer(sections, name)?.exitCode !== 0);
-  if (failed !== undefined) return unknown(`the probe pods could not be created or found: ${sectionAnswer(sections, failed)?.complaint ?? failed}`);
+  const failed = ['create', 'probes', 'dnspods', 'service'].find(
+    (name) => sectionAnswer(sections, name)?.exitCode !== 0,
+  );
+  if (failed !== undefined)
+    return unknown(
+      `the probe pods could not be created or found: ${sectionAnswer(sections, failed)?.complaint ?? failed}`,
+    );
   const probePods = withObstacles(parsePods(sections.get('probes')), sections.get('warnings'));
   const rejection = sections.get('rejection')?.trim() ?? '';
   return known({
@@ -34,7 +38,9 @@ export function parsePodView(answer: string): Fact<PodViewFacts> {
 }
 
 /** The other verification that is running, if the script made nothing because of it. */
-export function otherVerification(answer: string): { readonly runId: string; readonly through: string; readonly since: string } | undefined {
+export function otherVerification(
+  answer: string,
+): { readonly runId: string; readonly through: string; readonly since: string } | undefined {
   const create = sectionAnswer(sectionsOf(answer), 'create');
   if (create?.exitCode !== AT_WORK_EXIT) return undefined;
   const [runId = '', through = '', since = ''] = fieldsOf(create.output.trim(), 3);
@@ -73,11 +79,17 @@ function parseAnswers(text: string, pods: readonly PodFact[]): PodViewFacts['ans
 
 function answersOf(lines: readonly (readonly string[])[], pods: readonly PodFact[]): Fact<readonly PodAnswer[]> {
   const failed = lines.find(([, question]) => question === 'forward');
-  if (failed !== undefined) return unknown(`kubewright could not connect to its probe pod: ${decodeBase64(failed[3] ?? '').trim() || 'no answer in 10 s'}`);
+  if (failed !== undefined)
+    return unknown(
+      `kubewright could not connect to its probe pod: ${decodeBase64(failed[3] ?? '').trim() || 'no answer in 10 s'}`,
+    );
   return known(lines.map((fields) => answerOf(fields, pods)));
 }
 
-function answerOf([node = '', words = '', exit = '', body = '']: readonly string[], pods: readonly PodFact[]): PodAnswer {
+function answerOf(
+  [node = '', words = '', exit = '', body = '']: readonly string[],
+  pods: readonly PodFact[],
+): PodAnswer {
   const question = questionOf(words);
   const text = decodeBase64(body);
   if (exit !== '0') return { node, question, isRight: false, detail: text.trim() || `curl ended with ${exit}` };
@@ -100,23 +112,33 @@ function dialReply(text: string): DialReply {
   return JSON.parse(text) as DialReply;
 }
 
-function judge(question: PodQuestion, response: string, pods: readonly PodFact[], errors: readonly string[]): Pick<PodAnswer, 'isRight' | 'detail'> {
+function judge(
+  question: PodQuestion,
+  response: string,
+  pods: readonly PodFact[],
+  errors: readonly string[],
+): Pick<PodAnswer, 'isRight' | 'detail'> {
   const complaint = errors[0];
   if (complaint !== undefined) return { isRight: false, detail: complaint };
   if (question.ask === 'dns') {
     const count = countDnsAnswers(response);
     return { isRight: count > 0, detail: `${count} addresses` };
   }
-  if (question.ask === 'service' && question.overIPv6 === true) return { isRight: pods.some(({ name }) => name === response.trim()), detail: response.trim() || 'an empty answer' };
+  if (question.ask === 'service' && question.overIPv6 === true)
+    return { isRight: pods.some(({ name }) => name === response.trim()), detail: response.trim() || 'an empty answer' };
   const expected = question.ask === 'peer' ? pods.find(({ node }) => node === question.node)?.name : HTTPS_SERVER_REPLY;
-  return { isRight: expected !== undefined && response.trim() === expected, detail: response.trim() || 'an empty answer' };
+  return {
+    isRight: expected !== undefined && response.trim() === expected,
+    detail: response.trim() || 'an empty answer',
+  };
 }
 
 /** `kubectl top nodes --no-headers` prints NAME CPU CPU% MEMORY MEMORY%, with `<unknown>` if there are no metrics. */
 function parseMetrics(sections: ReadonlyMap<string, string>): Fact<MetricsFact> {
   const answer = sectionAnswer(sections, 'top');
   if (answer === undefined) return unknown('kubewright did not ask it');
-  if (answer.exitCode !== 0) return known({ nodes: [], complaint: answer.complaint || `kubectl ended with ${answer.exitCode}` });
+  if (answer.exitCode !== 0)
+    return known({ nodes: [], complaint: answer.complaint || `kubectl ended with ${answer.exitCode}` });
   const rows = linesOf(answer.output).filter((line) => !line.includes('<unknown>'));
   return known({ nodes: rows.map((row) => row.split(/\s+/)[0] ?? ''), complaint: '' });
 }

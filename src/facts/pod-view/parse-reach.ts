@@ -1,24 +1,30 @@
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { linesOf, sectionsOf } from '../observe/sections.ts';
 import type { ApiAnswer, ProxyFact, ReachFacts, UpstreamFact } from './reach-facts.ts';
 import { apiSection } from './reach-script.ts';
 import { PROGRAM_MISSING, sectionAnswer } from '../section-script.ts';
 
-/** The proxy's backend that gets connections. Its backup servers are the same control planes, for the time when none is ready. */
+/**
+ * The proxy's backend that gets connections. Its backup servers are the same control planes,
+ * for the time when none is ready.
+ */
 const CHECKED_BACKEND = 'checked';
 
 /** Reads the host's answer to `reachScript` for these control planes. */
 export function parseReach(answer: string, controlPlanes: readonly string[]): ReachFacts {
   const sections = sectionsOf(answer);
-  return { apis: Object.fromEntries(controlPlanes.map((name) => [name, parseApi(sections, name)])), proxy: parseProxy(sections) };
+  return {
+    apis: Object.fromEntries(controlPlanes.map((name) => [name, parseApi(sections, name)])),
+    proxy: parseProxy(sections),
+  };
 }
 
 function parseApi(sections: ReadonlyMap<string, string>, name: string): Fact<ApiAnswer> {
   const answer = sectionAnswer(sections, apiSection(name));
   if (answer === undefined) return unknown(`the answer has no result for ${name}`);
   if (answer.exitCode === PROGRAM_MISSING) return unknown('curl is not installed there');
-  if (answer.exitCode !== 0) return known({ isReady: false, detail: answer.complaint || `curl ended with ${answer.exitCode}` });
+  if (answer.exitCode !== 0)
+    return known({ isReady: false, detail: answer.complaint || `curl ended with ${answer.exitCode}` });
   const lines = linesOf(answer.output);
   const status = lines.at(-1) ?? '';
   const body = lines.slice(0, -1).join(' ');
@@ -29,7 +35,8 @@ function parseProxy(sections: ReadonlyMap<string, string>): Fact<ProxyFact> {
   const answer = sectionAnswer(sections, 'proxy');
   if (answer === undefined) return unknown('the answer has no result for the proxy');
   if (answer.exitCode === PROGRAM_MISSING) return unknown('socat is not installed there');
-  if (answer.exitCode !== 0) return known({ answers: false, why: answer.complaint || `its socket gave no answer (${answer.exitCode})` });
+  if (answer.exitCode !== 0)
+    return known({ answers: false, why: answer.complaint || `its socket gave no answer (${answer.exitCode})` });
   return known({ answers: true, upstreams: parseStatistics(answer.output) });
 }
 
@@ -42,6 +49,12 @@ function parseStatistics(text: string): readonly UpstreamFact[] {
       const cells = row.split(',');
       return (column: string) => cells[columns.indexOf(column)] ?? '';
     })
-    .filter((cell) => cell('pxname') === CHECKED_BACKEND && cell('bck') !== '1' && cell('svname') !== 'BACKEND' && cell('svname') !== 'FRONTEND')
+    .filter(
+      (cell) =>
+        cell('pxname') === CHECKED_BACKEND &&
+        cell('bck') !== '1' &&
+        cell('svname') !== 'BACKEND' &&
+        cell('svname') !== 'FRONTEND',
+    )
     .map((cell) => ({ name: cell('svname'), status: cell('status'), check: cell('check_status').replace(/^\* /, '') }));
 }

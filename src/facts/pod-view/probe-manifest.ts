@@ -12,7 +12,11 @@ export const PROBE_SELECTOR = `app.kubernetes.io/name=${PROBE_NAME}`;
 /** Any user except root works, because the probe needs no files of its own. */
 const NOBODY = 65_534;
 
-const CONTAINER_SECURITY = { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ['ALL'] } };
+const CONTAINER_SECURITY = {
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  capabilities: { drop: ['ALL'] },
+};
 
 function podSpec(image: string): object {
   return {
@@ -21,7 +25,12 @@ function podSpec(image: string): object {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     terminationGracePeriodSeconds: 0,
-    securityContext: { runAsNonRoot: true, runAsUser: NOBODY, runAsGroup: NOBODY, seccompProfile: { type: 'RuntimeDefault' } },
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: NOBODY,
+      runAsGroup: NOBODY,
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
     containers: [
       {
         name: PROBE_NAME,
@@ -33,7 +42,8 @@ function podSpec(image: string): object {
         readinessProbe: { tcpSocket: { port: PROBE_PORT }, periodSeconds: 1 },
         resources: { requests: { cpu: '5m', memory: '16Mi' }, limits: { memory: '128Mi' } },
         securityContext: CONTAINER_SECURITY,
-        // Its server also runs any command with /bin/sh (`/shell`), for everybody who reaches it. An empty folder hides that program.
+        // Its server also runs any command with /bin/sh (`/shell`), for everybody who reaches it.
+        // An empty folder hides that program.
         volumeMounts: [{ name: 'no-shell', mountPath: '/bin', readOnly: true }],
       },
     ],
@@ -70,6 +80,11 @@ export function probeManifest(image: string, { runId }: ProbeRun): string {
 
 /** It leads to the probe pods before they are Ready, so that kube-proxy has its rules by the time that they ask. */
 export function ipv6ServiceManifest(): string {
-  const spec = { ipFamilies: ['IPv6'], selector: LABELS, publishNotReadyAddresses: true, ports: [{ port: PROBE_PORT }] };
+  const spec = {
+    ipFamilies: ['IPv6'],
+    selector: LABELS,
+    publishNotReadyAddresses: true,
+    ports: [{ port: PROBE_PORT }],
+  };
   return JSON.stringify({ apiVersion: 'v1', kind: 'Service', metadata: { name: PROBE_NAME, labels: LABELS }, spec });
 }

@@ -1,6 +1,9 @@
 import type { Fact } from '../../plan/fact.ts';
 
-/** The answer of one control plane to one host that asked for `/readyz` by the control plane's own address. The certificate was verified with the cluster's CA and name. */
+/**
+ * The answer of one control plane to one host that asked for `/readyz` by the control plane's own address.
+ * The certificate was verified with the cluster's CA and name.
+ */
 export interface ApiAnswer {
   readonly isReady: boolean;
   /** HTTP status and body, or the reason why there is none. */
@@ -17,7 +20,9 @@ export interface UpstreamFact {
   readonly check: string;
 }
 
-export type ProxyFact = { readonly answers: true; readonly upstreams: readonly UpstreamFact[] } | { readonly answers: false; readonly why: string };
+export type ProxyFact =
+  | { readonly answers: true; readonly upstreams: readonly UpstreamFact[] }
+  | { readonly answers: false; readonly why: string };
 
 /** The API servers that a host reaches with its own programs. */
 export interface ReachFacts {

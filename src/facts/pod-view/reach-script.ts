@@ -15,21 +15,45 @@ export interface ReachTargets {
 const API_TIMEOUT_SECONDS = 8;
 /** Limit for TCP and TLS. If the machine of an API server is off, there is no answer. */
 const API_CONNECT_SECONDS = 5;
-/** Number of tries, 250 ms apart, while a proxy has not finished its first checks. That is 8 s, because a worker's checks come every 5 s. */
+/**
+ * Number of tries, 250 ms apart, while a proxy has not finished its first checks.
+ * That is 8 s, because a worker's checks come every 5 s.
+ */
 const FIRST_CHECK_TRIES = 32;
 
-/** The name resolves to the address only for this question. The certificate is therefore verified as for any client of the endpoint. */
+/**
+ * The name resolves to the address only for this question.
+ * The certificate is therefore verified as for any client of the endpoint.
+ */
 function readyz({ endpointHost, apiPort }: ReachTargets, address: string): string {
   return command(
-    ...['curl', '-sS', '--noproxy', '*', '--connect-timeout', limitWord(API_CONNECT_SECONDS), '--max-time', limitWord(API_TIMEOUT_SECONDS), '--cacert', CLUSTER_CA],
-    ...['--resolve', `${endpointHost}:${apiPort}:${address}`, '-w', '\\n%{http_code}', `https://${endpointHost}:${apiPort}/readyz`],
+    ...[
+      'curl',
+      '-sS',
+      '--noproxy',
+      '*',
+      '--connect-timeout',
+      limitWord(API_CONNECT_SECONDS),
+      '--max-time',
+      limitWord(API_TIMEOUT_SECONDS),
+      '--cacert',
+      CLUSTER_CA,
+    ],
+    ...[
+      '--resolve',
+      `${endpointHost}:${apiPort}:${address}`,
+      '-w',
+      '\\n%{http_code}',
+      `https://${endpointHost}:${apiPort}/readyz`,
+    ],
   );
 }
 
 /** Right after a start or reload, HAProxy reports servers as up that it has not checked yet (`INI`). */
 const PROXY = `n=0
 while :; do
-  out=$(printf 'show stat\\n' | ${command('socat', '-t', limitWord(2), '-', `UNIX-CONNECT:${API_PROXY_SOCKET}`)}) || exit $?
+  out=$(printf 'show stat\\n' \
+| ${command('socat', '-t', limitWord(2), '-', `UNIX-CONNECT:${API_PROXY_SOCKET}`)}) || exit $?
   case "$out" in *INI,*) ;; *) break ;; esac
   n=$((n + 1)); [ "$n" -lt ${limit(FIRST_CHECK_TRIES)} ] || break
   sleep 0.25
@@ -42,6 +66,9 @@ export function apiSection(name: string): string {
 
 /** The script with which a host reports the servers that it reaches. It takes one round trip and changes nothing. */
 export function reachScript(targets: ReachTargets): string {
-  const apis = targets.controlPlanes.map(({ name, address }) => ({ name: apiSection(name), shell: readyz(targets, address) }));
+  const apis = targets.controlPlanes.map(({ name, address }) => ({
+    name: apiSection(name),
+    shell: readyz(targets, address),
+  }));
   return `${OWN_DIRECTORY}\n${sectionsShell([...apis, { name: 'proxy', shell: PROXY }])}`;
 }

@@ -10,19 +10,35 @@ export const AVAILABLE = '.status.conditions[?(@.type=="Available")]';
 
 /** Lists what keeps namespaces from being deleted, and the namespaces that wait. */
 export const SICKNESS_SECTIONS: readonly ScriptSection[] = [
-  { name: 'apis', shell: kubectl('get', 'apiservices', '--output', fieldLines('.metadata.name', `${AVAILABLE}.status`, `${AVAILABLE}.message`)) },
+  {
+    name: 'apis',
+    shell: kubectl(
+      'get',
+      'apiservices',
+      '--output',
+      fieldLines('.metadata.name', `${AVAILABLE}.status`, `${AVAILABLE}.message`),
+    ),
+  },
   {
     name: 'ending',
     shell: kubectl(
       ...['get', 'namespaces', '--field-selector', 'status.phase=Terminating'],
-      ...['--output', fieldLines('.metadata.name', '.metadata.deletionTimestamp', '.status.conditions[?(@.status=="True")].message')],
+      ...[
+        '--output',
+        fieldLines('.metadata.name', '.metadata.deletionTimestamp', '.status.conditions[?(@.status=="True")].message'),
+      ],
     ),
   },
 ];
 
-export function parseSickness(sections: ReadonlyMap<string, string>): Pick<PodViewFacts, 'unservedApis' | 'endingNamespaces'> {
-  const rows = (name: string): readonly (readonly string[])[] => linesOf(sections.get(name) ?? '').map((line) => fieldsOf(line, 3));
-  const unservedApis = rows('apis').flatMap(([name = '', status, why = '']) => (status === 'False' ? [{ name, why }] : []));
+export function parseSickness(
+  sections: ReadonlyMap<string, string>,
+): Pick<PodViewFacts, 'unservedApis' | 'endingNamespaces'> {
+  const rows = (name: string): readonly (readonly string[])[] =>
+    linesOf(sections.get(name) ?? '').map((line) => fieldsOf(line, 3));
+  const unservedApis = rows('apis').flatMap(([name = '', status, why = '']) =>
+    status === 'False' ? [{ name, why }] : [],
+  );
   const endingNamespaces = rows('ending').map(([name = '', since = '', why = '']) => ({ name, since, why }));
   return { ...(unservedApis.length > 0 && { unservedApis }), ...(endingNamespaces.length > 0 && { endingNamespaces }) };
 }

@@ -1,13 +1,14 @@
 import { kubectl } from '../../shell/kubectl.ts';
-import type { Word } from '../../shell/quote.ts';
-import { quote } from '../../shell/quote.ts';
+import { quote, type Word } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
-import type { ProbeRun } from './probe-manifest.ts';
-import { PROBE_NAMESPACE, RUN_LABEL, THROUGH_ANNOTATION } from './probe-manifest.ts';
+import { PROBE_NAMESPACE, RUN_LABEL, THROUGH_ANNOTATION, type ProbeRun } from './probe-manifest.ts';
 
 /** Input file of the script with the manifest of the namespace. */
 export const NAMESPACE_INPUT = 'namespace.json';
-/** Exit code if another verification is running: EX_TEMPFAIL. The script prints its run, the control plane through which it asks, and its start, separated by `|`. */
+/**
+ * Exit code if another verification is running: EX_TEMPFAIL.
+ * The script prints its run, the control plane through which it asks, and its start, separated by `|`.
+ */
 export const AT_WORK_EXIT = 75;
 /** An older namespace was left by a killed verification. */
 const LEFT_AFTER_SECONDS = 120;
@@ -40,16 +41,19 @@ export function createFrom(input: string): string {
 }
 
 /**
- * While an aggregated API is down, the controller empties a namespace but never ends it, because that API might have objects there. Verifications make none, so the script
- * ends its own namespace. The version makes sure that it is still the same one.
+ * While an aggregated API is down, the controller empties a namespace but never ends it, because that API might have
+ * objects there. Verifications make none, so the script ends its own namespace.
+ * The version makes sure that it is still the same one.
  */
-const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"%s","resourceVersion":"%s"},"spec":{"finalizers":[]}}' "$ns" "$version" |
+const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace",\
+"metadata":{"name":"%s","resourceVersion":"%s"},"spec":{"finalizers":[]}}' "$ns" "$version" |
       ${kubectl('replace', '--raw', { shell: '"/api/v1/namespaces/$ns/finalize"' }, '--filename', '-')} > /dev/null`;
 
 /**
- * Shell that creates a namespace and sets `$ns` to its name, or exits if another verification has created it and is running.
- * If the existing namespace is being deleted or was left behind, the shell first waits for it or deletes it. A namespace from this same host was left behind, because a host runs
- * only one script at a time. If the namespace stays Terminating, the shell takes the next name.
+ * Shell that creates a namespace and sets `$ns` to its name, or exits if another verification has created it and is
+ * running. If the existing namespace is being deleted or was left behind, the shell first waits for it or deletes it. A
+ * namespace from this same host was left behind, because a host runs only one script at a time.
+ * If the namespace stays Terminating, the shell takes the next name.
  */
 export function takeNamespace({ through }: ProbeRun): string {
   return `age() { echo $(($(date +%s) - $(date -d "$1" +%s))); }
@@ -60,10 +64,12 @@ until why=$(${createFrom(NAMESPACE_INPUT)} 2>&1); do
 $there
 END
   [ -n "$there" ] || misses=$((misses + 1))
-  [ "$misses" -lt 3 ] && [ "$names" -le ${MOST_NAMES} ] && [ "$(date +%s)" -lt "$end" ] || { printf '%s\\n' "$why" >&2; exit 1; }
+  [ "$misses" -lt 3 ] && [ "$names" -le ${MOST_NAMES} ] \
+&& [ "$(date +%s)" -lt "$end" ] || { printf '%s\\n' "$why" >&2; exit 1; }
   if [ -z "$there" ]; then continue
   elif [ -z "$goes" ]; then
-    if [ "$asks" != ${quote(through)} ] && [ "$(age "$since")" -lt ${limit(LEFT_AFTER_SECONDS)} ]; then printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}; fi
+    if [ "$asks" != ${quote(through)} ] && [ "$(age "$since")" -lt ${limit(LEFT_AFTER_SECONDS)} ]; then \
+printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}; fi
     ${deleteNamespaceOf('"$run"', '--wait=false')} > /dev/null || exit 1
   elif [ -n "$run" ] && [ "$troubles" = NamespaceDeletionDiscoveryFailure ] && [ "\${finalized:-}" != "$ns" ]; then
     finalized=$ns

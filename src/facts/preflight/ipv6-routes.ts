@@ -8,8 +8,11 @@ export interface IPv6Route {
   readonly endsWithForwarding: boolean;
 }
 
-/** With `accept_ra` at 2, the kernel goes on listening. At 0, a program such as systemd-networkd listens in its place. */
-export const IPV6_ROUTES = `ip -6 -o route show table all 2>/dev/null | sed -nE 's/^((default|[0-9a-f]*:[0-9a-f:/]*) )/route6|\\1/p'
+/**
+ * With `accept_ra` at 2, the kernel goes on listening. At 0, a program such as systemd-networkd listens in its place.
+ */
+export const IPV6_ROUTES = `ip -6 -o route show table all 2>/dev/null \
+| sed -nE 's/^((default|[0-9a-f]*:[0-9a-f:/]*) )/route6|\\1/p'
 grep -slx 1 /proc/sys/net/ipv6/conf/*/accept_ra | sed -E 's,.*/conf/(.*)/accept_ra,kernel-ra|\\1,'`;
 
 /** `routes` and `listening` are the lines `route6` and `kernel-ra`, without these words. */
@@ -18,6 +21,8 @@ export function parseIPv6Routes(routes: readonly string[], listening: readonly s
     const [, to = '', device = ''] = /^(\S+)\s.*?\bdev (\S+)/.exec(line) ?? [];
     const range = to === 'default' ? '::/0' : to;
     if (!isIPv6Range(range) && !isIPv6Address(range)) return [];
-    return [{ range, interface: device, endsWithForwarding: line.includes(' proto ra ') && listening.includes(device) }];
+    return [
+      { range, interface: device, endsWithForwarding: line.includes(' proto ra ') && listening.includes(device) },
+    ];
   });
 }

@@ -21,6 +21,9 @@ export const KERNEL_FEATURE_NAMES: readonly string[] = [
 ];
 
 /** Names of the needed features that the kernel certainly lacks. */
-export function missingFeatures({ kernelFeatures }: Pick<PreflightFacts, 'kernelFeatures'>, needed: KernelFeatures): readonly string[] {
+export function missingFeatures(
+  { kernelFeatures }: Pick<PreflightFacts, 'kernelFeatures'>,
+  needed: KernelFeatures,
+): readonly string[] {
   return Object.keys(needed).filter((name) => kernelFeatures[name] === false);
 }

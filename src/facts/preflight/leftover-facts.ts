@@ -4,7 +4,10 @@ export interface UnitFileFact {
   readonly path: string;
   /** Target of a link. Empty for a file. A link to `/dev/null` masks the unit. */
   readonly target: string;
-  /** `KEY=VALUE`, with the value up to its first blank. For `Environment` only the name of one variable, because values may contain credentials. */
+  /**
+   * `KEY=VALUE`, with the value up to its first blank.
+   * For `Environment` only the name of one variable, because values may contain credentials.
+   */
   readonly settings: readonly string[];
 }
 

@@ -15,6 +15,12 @@ export const isRemade = (link: string): boolean => REMADE.test(link);
 /** The data directory of an etcd member never counts as empty, even without any file in it. */
 const ETCD_MEMBER = '/var/lib/etcd/member';
 
-export function leftoversWithoutData({ links, leftovers }: Pick<PreflightFacts, 'links' | 'leftovers'>): LeftoversWithoutData {
-  return { links: links.map(({ name }) => name).filter(isRemade), directories: leftovers.emptyDirectories.filter((path) => path !== ETCD_MEMBER) };
+export function leftoversWithoutData({
+  links,
+  leftovers,
+}: Pick<PreflightFacts, 'links' | 'leftovers'>): LeftoversWithoutData {
+  return {
+    links: links.map(({ name }) => name).filter(isRemade),
+    directories: leftovers.emptyDirectories.filter((path) => path !== ETCD_MEMBER),
+  };
 }

@@ -17,26 +17,35 @@ export interface PacketRule {
   readonly removal: string;
 }
 
-/** Chains of Kubernetes, its network plugins and Docker. They affect only their own packets, and there may be thousands. */
+/**
+ * Chains of Kubernetes, its network plugins and Docker. They affect only their own packets, and there may be thousands.
+ */
 const OTHERS = `^(${CLUSTER_CHAINS}|DOCKER.*|cali-.*|CILIUM_.*|WEAVE.*)$`;
 const MOST_LINES = 400;
 
 /** Succeeds if the kernel has nftables, or if a query cannot load a module. A look must not load modules. */
-export const HAS_NFTABLES = `{ k=/lib/modules/$(uname -r); [ -d /sys/module/nf_tables ] || [ ! -d "$k" ] || grep -qsF /nf_tables.ko "$k/modules.builtin"; } && command -v nft >/dev/null`;
+export const HAS_NFTABLES =
+  '{ k=/lib/modules/$(uname -r); [ -d /sys/module/nf_tables ] || [ ! -d "$k" ] || ' +
+  'grep -qsF /nf_tables.ko "$k/modules.builtin"; } && command -v nft >/dev/null';
 
 /**
- * Prints the chains for incoming and forwarded packets, as `chain|NAME|HOOK|POLICY` and `packet|NAME|TEXT`. Chains of nftables and of the old iptables exist independently, so it
- * prints both.
+ * Prints the chains for incoming and forwarded packets, as `chain|NAME|HOOK|POLICY` and `packet|NAME|TEXT`.
+ * Chains of nftables and of the old iptables exist independently, so it prints both.
  */
 export const PACKET_FILTER = `${HAS_NFTABLES} && nft -a -t list ruleset 2>/dev/null | awk '
   $1 == "table" { table = $2 " " $3; isIp = $2 == "ip" || $2 == "inet" }
-  $1 == "chain" { name = $2; inChain = isIp && name !~ /${OTHERS}/; if (inChain) { line = "chain|" table " " name "||" } next }
+  $1 == "chain" { name = $2; inChain = isIp && name !~ /${OTHERS}/; \
+if (inChain) { line = "chain|" table " " name "||" } next }
   !inChain { next }
-  $1 == "type" { match($0, /hook [a-z]+/); hook = substr($0, RSTART + 5, RLENGTH - 5); match($0, /policy [a-z]+/); print "chain|" table " " name "|" hook "|" substr($0, RSTART + 7, RLENGTH - 7); line = ""; next }
+  $1 == "type" { match($0, /hook [a-z]+/); hook = substr($0, RSTART + 5, RLENGTH - 5); match($0, /policy [a-z]+/); \
+print "chain|" table " " name "|" hook "|" substr($0, RSTART + 7, RLENGTH - 7); line = ""; next }
   $1 == "}" { if (line != "") print line; inChain = 0; next }
-  { if (line != "") print line; line = ""; sub(/^[ \\t]+/, ""); print "packet|" table " " name "|" $0 }' | head -n ${MOST_LINES}
-grep -qsx filter /proc/net/ip_tables_names && command -v iptables-legacy-save >/dev/null && iptables-legacy-save -t filter | awk '
-  /^:/ { name = substr($1, 2); if (name !~ /${OTHERS}/) print "chain|legacy filter " name "|" (name == "INPUT" || name == "FORWARD" ? tolower(name) : "") "|" tolower($2) }
+  { if (line != "") print line; line = ""; sub(/^[ \\t]+/, ""); \
+print "packet|" table " " name "|" $0 }' | head -n ${MOST_LINES}
+grep -qsx filter /proc/net/ip_tables_names \
+&& command -v iptables-legacy-save >/dev/null && iptables-legacy-save -t filter | awk '
+  /^:/ { name = substr($1, 2); if (name !~ /${OTHERS}/) print "chain|legacy filter " name "|" (name == "INPUT" \
+|| name == "FORWARD" ? tolower(name) : "") "|" tolower($2) }
   $1 == "-A" && $2 !~ /${OTHERS}/ { print "packet|legacy filter " $2 "|" $0 }' | head -n ${MOST_LINES}`;
 
 /** Chains in the output of `PACKET_FILTER`. */
@@ -44,7 +53,12 @@ export function parsePacketFilter(chains: readonly string[], rules: readonly str
   return chains.map((line) => {
     const [name = '', hook = '', policy = ''] = fieldsOf(line, 3);
     const own = rules.flatMap((rule) => (rule.startsWith(`${name}|`) ? [rule.slice(name.length + 1)] : []));
-    return { name, hook, policy, rules: own.map((text) => (name.startsWith('legacy ') ? legacyRule(text) : nftRule(name, text))) };
+    return {
+      name,
+      hook,
+      policy,
+      rules: own.map((text) => (name.startsWith('legacy ') ? legacyRule(text) : nftRule(name, text))),
+    };
   });
 }
 

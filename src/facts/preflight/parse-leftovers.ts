@@ -10,7 +10,12 @@ export function parseLeftovers(of: Lines): LeftoverFacts {
   return {
     unitFiles: of('unitfile').map((line): UnitFileFact => {
       const [unit = '', path = '', target = ''] = fieldsOf(line, 3);
-      return { unit, path, target, settings: settings.flatMap(([file, setting = '']) => (file === path ? [setting] : [])) };
+      return {
+        unit,
+        path,
+        target,
+        settings: settings.flatMap(([file, setting = '']) => (file === path ? [setting] : [])),
+      };
     }),
     kubeletVariables: of('variable').map(parseVariable),
     managerProxies: of('environment'),

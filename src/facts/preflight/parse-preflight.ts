@@ -14,9 +14,11 @@ export type Lines = (kind: string) => readonly string[];
 export function parsePreflight(text: string): PreflightFacts | undefined {
   if (text === '') return undefined;
   const lines = linesOf(text);
-  const of: Lines = (kind) => lines.filter((line) => line.startsWith(`${kind}|`)).map((line) => line.slice(kind.length + 1));
+  const of: Lines = (kind) =>
+    lines.filter((line) => line.startsWith(`${kind}|`)).map((line) => line.slice(kind.length + 1));
   const says = (kind: string): boolean => of(kind).includes('yes');
-  const words = (kind: string): readonly string[] => of(kind).flatMap((line) => line.split(/\s+/).filter((word) => word !== ''));
+  const words = (kind: string): readonly string[] =>
+    of(kind).flatMap((line) => line.split(/\s+/).filter((word) => word !== ''));
   return {
     userId: Number(of('user')[0] ?? -1),
     hasSystemd: says('systemd'),
@@ -50,17 +52,32 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
 
 /** Listeners in the output of `LISTENERS`. `ss -Hlntup` prints NETID STATE RECV SEND LOCAL PEER USERS. */
 export function parseListeners(of: Lines): readonly ListenerFact[] {
-  const units = new Map(of('unit').map((line) => [fieldsOf(line, 2)[0] ?? '', /([^/]+\.(?:service|scope))(?:\/|$)/.exec(line)?.[1] ?? ''] as const));
+  const units = new Map(
+    of('unit').map(
+      (line) => [fieldsOf(line, 2)[0] ?? '', /([^/]+\.(?:service|scope))(?:\/|$)/.exec(line)?.[1] ?? ''] as const,
+    ),
+  );
   return of('socket').flatMap((line) => {
     const match = /^(tcp|udp)\s+\S+\s+\d+\s+\d+\s+(\S+):(\d+)\s/.exec(`${line} `);
     if (match === null) return [];
     const [, protocol, address = '', port] = match;
     const [, process = '', pid = ''] = /\(\("([^"]*)",pid=(\d+)/.exec(line) ?? [];
-    return [{ protocol: protocol === 'udp' ? 'udp' : 'tcp', address, port: Number(port), process, unit: units.get(pid) ?? '' } as const];
+    return [
+      {
+        protocol: protocol === 'udp' ? 'udp' : 'tcp',
+        address,
+        port: Number(port),
+        process,
+        unit: units.get(pid) ?? '',
+      } as const,
+    ];
   });
 }
 
-/** `10.0.0.0/24 dev eth0 ...` or `10.1.0.0/16 via 10.0.0.1 dev eth0`. A single address is a network of one. Routes that only reject packets have no interface. */
+/**
+ * `10.0.0.0/24 dev eth0 ...` or `10.1.0.0/16 via 10.0.0.1 dev eth0`. A single address is a network of one.
+ * Routes that only reject packets have no interface.
+ */
 function parseRoute(line: string): PreflightFacts['routes'] {
   const match = /^(\d+\.\d+\.\d+\.\d+)(\/\d+)?\s.*\bdev (\S+)/.exec(line);
   return match === null ? [] : [{ range: `${match[1] ?? ''}${match[2] ?? '/32'}`, interface: match[3] ?? '' }];
@@ -84,7 +101,10 @@ function parseLink(line: string): readonly LinkFact[] {
 
 /** Result of the best series. If a series did not finish in time, it counts as slower than any limit. */
 function parseSynced(lines: readonly string[]): PreflightFacts['syncedWriteMs'] {
-  if (lines.length === 0) return unknown('kubewright tests only the disk of /var/log, and the data of etcd is on another one, or the test could not write');
+  if (lines.length === 0)
+    return unknown(
+      'kubewright tests only the disk of /var/log, and the data of etcd is on another one, or the test could not write',
+    );
   return known(Math.min(...lines.map((line) => (/^[\d.e+-]+$/.test(line) ? Number(line) : Number.POSITIVE_INFINITY))));
 }
 
@@ -93,7 +113,17 @@ function parsePlace(line: string, mounts: readonly string[]): readonly PlaceFact
   const [path = '', kibibytes = '', ...rest] = line.split('|');
   const [mountPoint = '', writable = '', size = ''] = rest.length > 1 ? rest : ['', ...rest];
   if (!/^\d+$/.test(kibibytes)) return [];
-  const mountOptions = mounts.findLast((mount) => mount.startsWith(`${mountPoint}|`))?.slice(mountPoint.length + 1) ?? '';
+  const mountOptions =
+    mounts.findLast((mount) => mount.startsWith(`${mountPoint}|`))?.slice(mountPoint.length + 1) ?? '';
   const sizeBytes = /^\d+$/.test(size) ? Number(size) * KIBIBYTE : undefined;
-  return [{ path, availableBytes: Number(kibibytes) * KIBIBYTE, sizeBytes, isWritable: writable === 'yes', mountPoint, mountOptions: mountOptions.split(',') }];
+  return [
+    {
+      path,
+      availableBytes: Number(kibibytes) * KIBIBYTE,
+      sizeBytes,
+      isWritable: writable === 'yes',
+      mountPoint,
+      mountOptions: mountOptions.split(','),
+    },
+  ];
 }

@@ -54,11 +54,17 @@ export interface PreflightFacts {
   readonly ipv6Routes?: readonly IPv6Route[];
   readonly links: readonly LinkFact[];
   readonly places: readonly PlaceFact[];
-  /** Mean time of a small synced write on the disk for etcd's data, from the best of a few series. Infinite if no series finished. */
+  /**
+   * Mean time of a small synced write on the disk for etcd's data, from the best of a few series.
+   * Infinite if no series finished.
+   */
   readonly syncedWriteMs: Fact<number>;
   /** Controllers of cgroup v2. */
   readonly cgroupControllers: readonly string[];
-  /** Kernel features by module name, and whether each is loaded, built in or loadable. Features with an unknown state are missing. */
+  /**
+   * Kernel features by module name, and whether each is loaded, built in or loadable.
+   * Features with an unknown state are missing.
+   */
   readonly kernelFeatures: Readonly<Record<string, boolean>>;
   /** Files in the directories of kubeadm, etcd and CNI. */
   readonly remains: readonly string[];

@@ -11,13 +11,29 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 beforeAll(() => {
   const names = 'subjectAltName=DNS:n1,IP:10.0.0.1,IP:fd00::a:0:0:1,IP:::1';
-  const request = ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-subj', '/CN=n1', '-addext', names];
+  const request = [
+    'req',
+    '-x509',
+    '-newkey',
+    'ec',
+    '-pkeyopt',
+    'ec_paramgen_curve:prime256v1',
+    '-nodes',
+    '-subj',
+    '/CN=n1',
+    '-addext',
+    names,
+  ];
   execFileSync('openssl', [...request, '-keyout', at('key'), '-out', at('a.crt')], { stdio: 'ignore' });
 });
 
 it('reads each file, also after one that ends without a newline', () => {
   writeFileSync(at('b.crt'), readFileSync(at('a.crt'), 'utf8').trimEnd());
-  const answer = execFileSync('sh', ['-c', `for f in "$@"; do ${PRINT_CERTIFICATES}; done`, 'sh', at('b.crt'), at('key'), at('absent'), at('a.crt')], { encoding: 'utf8' });
+  const answer = execFileSync(
+    'sh',
+    ['-c', `for f in "$@"; do ${PRINT_CERTIFICATES}; done`, 'sh', at('b.crt'), at('key'), at('absent'), at('a.crt')],
+    { encoding: 'utf8' },
+  );
   expect(answer).not.toContain('PRIVATE');
   expect(parseCertificates(answer).map(([path, found]) => [path, found.length])).toEqual([
     [at('b.crt'), 1],

@@ -13,7 +13,10 @@ export function certificatesShell(file: string): string {
 /** Shell that prints what `parseCertificates` reads about the file `$f`. The file may end without a newline. */
 export const PRINT_CERTIFICATES = `[ -f "$f" ] && { printf '#%s\\n' "$f"; ${certificatesShell('"$f"')}; echo; }`;
 
-/** A readable certificate with the fields that are compared often. The getters of `X509Certificate` decode them again on each call. */
+/**
+ * A readable certificate with the fields that are compared often.
+ * The getters of `X509Certificate` decode them again on each call.
+ */
 export interface RawCertificate {
   readonly certificate: X509Certificate;
   readonly subject: string;
@@ -46,13 +49,17 @@ function rawCertificate(certificate: X509Certificate): RawCertificate {
 }
 
 /** The certificates of each file. */
-export function parseCertificates(text: string): readonly (readonly [path: string, found: readonly RawCertificate[]])[] {
+export function parseCertificates(
+  text: string,
+): readonly (readonly [path: string, found: readonly RawCertificate[]])[] {
   return blocksOf(text).map(([path, pem]) => [path, rawCertificatesIn(pem)]);
 }
 
 export function certificateFact({ certificate, subject, issuer, fingerprint }: RawCertificate): CertificateFact {
   const names = (certificate.subjectAltName ?? '').split(', ');
-  const tagged = (tag: string) => [...new Set(names.filter((name) => name.startsWith(tag)).map((name) => name.slice(tag.length)))];
+  const tagged = (tag: string) => [
+    ...new Set(names.filter((name) => name.startsWith(tag)).map((name) => name.slice(tag.length))),
+  ];
   return {
     subject: subject.replaceAll('\n', ', '),
     issuer: issuer.replaceAll('\n', ', '),

@@ -1,6 +1,5 @@
 import { parseReported, reportedIn } from '../../model/reported.ts';
-import type { ClusterFacts, NodeFact } from '../cluster-facts.ts';
-import { NO_NETWORK, NODE_PRESSURES } from '../cluster-facts.ts';
+import { NO_NETWORK, NODE_PRESSURES, type ClusterFacts, type NodeFact } from '../cluster-facts.ts';
 import type { ScriptSection } from '../section-script.ts';
 import { withServingRequests } from '../serving-requests.ts';
 import { parseEtcdMembers } from './etcd-members.ts';
@@ -9,13 +8,23 @@ import { parseEtcdMembers } from './etcd-members.ts';
 export type ClusterOverview = Pick<ClusterFacts, 'version' | 'nodes' | 'apiEndpoints' | 'etcdMembers'>;
 
 export const NODES_PATH = '/api/v1/nodes';
-const ENDPOINTS_PATH = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes';
+const ENDPOINTS_PATH =
+  '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes';
 const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 
 /** The fields of API objects that are read here. */
 interface NodeJson {
-  readonly metadata: { readonly name: string; readonly creationTimestamp?: string; readonly labels?: Record<string, string>; readonly annotations?: Record<string, string> };
-  readonly spec: { readonly podCIDR?: string; readonly unschedulable?: boolean; readonly taints?: readonly { key: string; value?: string; effect: string }[] };
+  readonly metadata: {
+    readonly name: string;
+    readonly creationTimestamp?: string;
+    readonly labels?: Record<string, string>;
+    readonly annotations?: Record<string, string>;
+  };
+  readonly spec: {
+    readonly podCIDR?: string;
+    readonly unschedulable?: boolean;
+    readonly taints?: readonly { key: string; value?: string; effect: string }[];
+  };
   readonly status: {
     readonly conditions?: readonly Condition[];
     readonly addresses?: readonly { type: string; address: string }[];
@@ -23,10 +32,16 @@ interface NodeJson {
   };
 }
 export interface SliceJson {
-  readonly endpoints?: readonly { readonly addresses: readonly string[]; readonly conditions?: { readonly ready?: boolean } }[];
+  readonly endpoints?: readonly {
+    readonly addresses: readonly string[];
+    readonly conditions?: { readonly ready?: boolean };
+  }[];
 }
 
-/** Questions to the API server. `get` builds the shell that prints its answer for a path. `etcdMemberSections` asks for the rest of the overview. */
+/**
+ * Questions to the API server. `get` builds the shell that prints its answer for a path.
+ * `etcdMemberSections` asks for the rest of the overview.
+ */
 export function overviewSections(get: (path: string) => string): readonly ScriptSection[] {
   return [
     { name: 'version', shell: get('/version') },
@@ -40,7 +55,10 @@ export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOve
   const json = <T>(name: string): T => JSON.parse(sections.get(name) ?? '') as T;
   return {
     version: json<{ gitVersion: string }>('version').gitVersion,
-    nodes: withServingRequests(nodesOf(json<{ items?: readonly NodeJson[] }>('nodes').items ?? []), sections.get('requests')),
+    nodes: withServingRequests(
+      nodesOf(json<{ items?: readonly NodeJson[] }>('nodes').items ?? []),
+      sections.get('requests'),
+    ),
     apiEndpoints: (json<{ items?: readonly SliceJson[] }>('slices').items ?? []).flatMap(readyAddresses).sort(),
     etcdMembers: parseEtcdMembers(sections),
   };
@@ -50,7 +68,8 @@ export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOve
 function nodesOf(nodes: readonly NodeJson[]): Readonly<Record<string, NodeFact>> {
   return Object.fromEntries(
     nodes.map((node) => {
-      if (parseReported('node-name', node.metadata.name) === undefined) throw new Error('it lists a node whose name is not a node name');
+      if (parseReported('node-name', node.metadata.name) === undefined)
+        throw new Error('it lists a node whose name is not a node name');
       return [node.metadata.name, nodeFact(node)];
     }),
   );
@@ -58,7 +77,9 @@ function nodesOf(nodes: readonly NodeJson[]): Readonly<Record<string, NodeFact>>
 
 function nodeFact(node: NodeJson): NodeFact {
   const labels = node.metadata.labels ?? {};
-  const addresses = (node.status.addresses ?? []).filter(({ type }) => type === 'InternalIP').map(({ address }) => address);
+  const addresses = (node.status.addresses ?? [])
+    .filter(({ type }) => type === 'InternalIP')
+    .map(({ address }) => address);
   // Each kubelet writes its own addresses. A wrong one counts only against that node.
   const internalIPs = reportedIn('address', addresses);
   const runtimeVersion = node.status.nodeInfo?.containerRuntimeVersion;
@@ -91,12 +112,19 @@ const REGISTRATION_MS = 60_000;
 
 function wasNeverReady({ metadata, status }: NodeJson): boolean {
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
-  return ready?.status === 'False' && Date.parse(ready.lastTransitionTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') < REGISTRATION_MS;
+  return (
+    ready?.status === 'False' &&
+    Date.parse(ready.lastTransitionTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') < REGISTRATION_MS
+  );
 }
 
-function conditionsOf(conditions: readonly Condition[]): Pick<NodeFact, 'isReady' | 'isSilent' | 'lacksNetwork' | 'pressures'> {
+function conditionsOf(
+  conditions: readonly Condition[],
+): Pick<NodeFact, 'isReady' | 'isSilent' | 'lacksNetwork' | 'pressures'> {
   const { status: ready, message = '' } = conditions.find(({ type }) => type === 'Ready') ?? {};
-  const pressures = NODE_PRESSURES.filter((pressure) => conditions.some(({ type, status }) => type === pressure && status === 'True'));
+  const pressures = NODE_PRESSURES.filter((pressure) =>
+    conditions.some(({ type, status }) => type === pressure && status === 'True'),
+  );
   return {
     isReady: ready === 'True',
     ...(ready === 'Unknown' && { isSilent: true }),
@@ -106,5 +134,7 @@ function conditionsOf(conditions: readonly Condition[]): Pick<NodeFact, 'isReady
 }
 
 function readyAddresses(slice: SliceJson): readonly string[] {
-  return (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap(({ addresses }) => reportedIn('address', addresses));
+  return (slice.endpoints ?? [])
+    .filter(({ conditions }) => conditions?.ready !== false)
+    .flatMap(({ addresses }) => reportedIn('address', addresses));
 }

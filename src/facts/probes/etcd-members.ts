@@ -1,8 +1,6 @@
-import type { EtcdAlarm, EtcdDatabase } from '../../model/etcd-database.ts';
-import { ETCD_ALARMS } from '../../model/etcd-database.ts';
+import { ETCD_ALARMS, type EtcdAlarm, type EtcdDatabase } from '../../model/etcd-database.ts';
 import { reportedIn } from '../../model/reported.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { EtcdMemberFact } from '../cluster-facts.ts';
 import { linesOf } from '../observe/sections.ts';
 import type { ScriptSection } from '../section-script.ts';
@@ -51,8 +49,11 @@ const LARGE_NUMBER = /("(?:ID|member_id|leader|cluster_id)":)(\d+)/g;
 export function parseEtcdMembers(sections: ReadonlyMap<string, string>): Fact<readonly EtcdMemberFact[]> {
   const exit = sections.get('members.exit')?.trim();
   if (exit !== '0') return unknown(linesOf(sections.get('members.error') ?? '').at(-1) ?? 'etcd did not answer');
-  const parse = <T>(name: string): T | undefined => parseJson<T>((sections.get(name) ?? '').replaceAll(LARGE_NUMBER, '$1"$2"'));
-  const answering = new Set((parse<readonly EtcdHealthJson[]>('health') ?? []).filter(hasAnswered).map(({ endpoint }) => endpoint));
+  const parse = <T>(name: string): T | undefined =>
+    parseJson<T>((sections.get(name) ?? '').replaceAll(LARGE_NUMBER, '$1"$2"'));
+  const answering = new Set(
+    (parse<readonly EtcdHealthJson[]>('health') ?? []).filter(hasAnswered).map(({ endpoint }) => endpoint),
+  );
   const statuses = parse<readonly EtcdStatusJson[]>('status') ?? [];
   const leaders = new Set(statuses.map(({ Status }) => Status.leader));
   const members = parse<{ members: readonly MemberJson[] }>('members')?.members ?? [];
@@ -65,7 +66,8 @@ export function parseEtcdMembers(sections: ReadonlyMap<string, string>): Fact<re
         peerURLs: reportedIn('server', member.peerURLs ?? []),
         clientURLs: reportedIn('server', member.clientURLs ?? []),
         isLearner: member.isLearner ?? false,
-        isHealthy: (member.clientURLs ?? []).some((url) => answering.has(url)) && space.alarms?.includes('CORRUPT') !== true,
+        isHealthy:
+          (member.clientURLs ?? []).some((url) => answering.has(url)) && space.alarms?.includes('CORRUPT') !== true,
         isLeader: leaders.size === 1 && leaders.has(member.ID),
         ...space,
       };
@@ -88,11 +90,18 @@ function hasAnswered({ health, error = '' }: EtcdHealthJson): boolean {
 function spaceOf(statuses: readonly EtcdStatusJson[], id: string): Pick<EtcdMemberFact, 'database' | 'alarms'> {
   const own = statuses.find(({ Status }) => Status.header?.member_id === id)?.Status;
   const alarms = alarmsOf(statuses, id);
-  return { ...(own?.dbSize !== undefined && { database: databaseOf(own, own.dbSize) }), ...(alarms.length > 0 && { alarms }) };
+  return {
+    ...(own?.dbSize !== undefined && { database: databaseOf(own, own.dbSize) }),
+    ...(alarms.length > 0 && { alarms }),
+  };
 }
 
 function databaseOf({ dbSizeInUse, dbSizeQuota }: EtcdStatusJson['Status'], sizeBytes: number): EtcdDatabase {
-  return { sizeBytes, usedBytes: dbSizeInUse ?? sizeBytes, ...(dbSizeQuota !== undefined && dbSizeQuota > 0 && { quotaBytes: dbSizeQuota }) };
+  return {
+    sizeBytes,
+    usedBytes: dbSizeInUse ?? sizeBytes,
+    ...(dbSizeQuota !== undefined && dbSizeQuota > 0 && { quotaBytes: dbSizeQuota }),
+  };
 }
 
 function alarmsOf(statuses: readonly EtcdStatusJson[], id: string): readonly EtcdAlarm[] {

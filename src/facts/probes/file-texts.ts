@@ -2,11 +2,15 @@ import { quote } from '../../shell/quote.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 
 /**
- * Shell that prints the short ones of `files`, which are words of the shell, with two processes for all. With `containing`, it prints only texts with these characters.
- * grep ends a record at NUL and prints the path before each record. So no content can pass for that of another file. An empty file has no record.
+ * Shell that prints the short ones of `files`, which are words of the shell, with two processes for all. With
+ * `containing`, it prints only texts with these characters. grep ends a record at NUL and prints the path before each
+ * record. So no content can pass for that of another file. An empty file has no record.
  */
 export function textsShell(files: string, containing = ''): string {
-  return `find -L ${files} -maxdepth 0 -type f -size -${TEXT_LIMIT_BYTES + 1}c -exec grep -aHZzF -e ${quote(containing)} {} +`;
+  return (
+    `find -L ${files} -maxdepth 0 -type f -size -${TEXT_LIMIT_BYTES + 1}c ` +
+    `-exec grep -aHZzF -e ${quote(containing)} {} +`
+  );
 }
 
 /** The texts that `textsShell` printed, by path. Leaves out a record that was cut off. */

@@ -1,5 +1,4 @@
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { IdentityFacts } from '../machine/machine-facts.ts';
 import { fieldsOf } from '../observe/sections.ts';
 
@@ -8,14 +7,17 @@ export const PRINT_IDENTITY = [
   'hostname',
   'cat /etc/machine-id 2>/dev/null || echo',
   'cat /sys/class/dmi/id/product_uuid 2>/dev/null || echo',
-  `for i in /sys/class/net/*; do [ "\${i##*/}" = lo ] || { mac=; read -r mac 2>/dev/null < "$i/address"; printf 'mac|%s|%s\\n' "\${i##*/}" "$mac"; }; done`,
-  `for k in /etc/ssh/ssh_host_*_key.pub; do [ -f "$k" ] && { read -r type key _comment < "$k"; printf 'key|%s %s\\n' "$type" "$key"; }; done`,
+  'for i in /sys/class/net/*; do [ "${i##*/}" = lo ] || ' +
+    `{ mac=; read -r mac 2>/dev/null < "$i/address"; printf 'mac|%s|%s\\n' "\${i##*/}" "$mac"; }; done`,
+  'for k in /etc/ssh/ssh_host_*_key.pub; do [ -f "$k" ] && ' +
+    `{ read -r type key _comment < "$k"; printf 'key|%s %s\\n' "$type" "$key"; }; done`,
 ].join('\n');
 
 /** `container`: the output of `systemd-detect-virt --container`. */
 export function parseIdentity(text: string, container: string): IdentityFacts {
   const [hostname = '', machineId = '', productUuid = '', ...rest] = text.split('\n');
-  const marked = (mark: string, count: number) => rest.filter((line) => line.startsWith(`${mark}|`)).map((line) => fieldsOf(line, count).slice(1));
+  const marked = (mark: string, count: number) =>
+    rest.filter((line) => line.startsWith(`${mark}|`)).map((line) => fieldsOf(line, count).slice(1));
   return {
     ...{ hostname, machineId, productUuid: productUuidFact(productUuid, container) },
     macs: Object.fromEntries(marked('mac', 3).map(([name = '', mac = '']) => [name, mac])),

@@ -1,26 +1,32 @@
 import type { KubeconfigFact, LineText } from '../machine/machine-facts.ts';
 import { blocksOf, decodeBase64, linesOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
-import type { RawCertificate } from './certificates.ts';
-import { certificateFact, certificatesShell, rawCertificatesIn } from './certificates.ts';
+import { certificateFact, certificatesShell, rawCertificatesIn, type RawCertificate } from './certificates.ts';
 
 const KEYS = ['server', 'client-certificate-data', 'client-certificate'];
 /** Keys that show how a kubeconfig verifies its server. */
-export const VERIFICATION_KEYS = ['certificate-authority-data', 'certificate-authority', 'insecure-skip-tls-verify', 'tls-server-name'];
+export const VERIFICATION_KEYS = [
+  'certificate-authority-data',
+  'certificate-authority',
+  'insecure-skip-tls-verify',
+  'tls-server-name',
+];
 
 /** Prints the certificate in a file that a kubeconfig names, as if the kubeconfig contained it in line 0. */
 const named = (key: string): string => `case "$lines" in *[!-]${key}:*)
-  c=$(head -c ${TEXT_LIMIT_BYTES} "$f" | sed -n 's/^[- ]*${key}: *//p' | head -n 1 | tr -d '"'); [ -n "$c" ] && [ -f "$c" ] && printf '0:${key}-data: %s\\n' "$(${certificatesShell('"$c"')} | base64 -w0)";;
+  c=$(head -c ${TEXT_LIMIT_BYTES} "$f" | sed -n 's/^[- ]*${key}: *//p' | head -n 1 | tr -d '"'); \
+[ -n "$c" ] && [ -f "$c" ] && printf '0:${key}-data: %s\\n' "$(${certificatesShell('"$c"')} | base64 -w0)";;
 esac`;
 
 /**
- * Shell that prints what `parseKubeconfigs` reads about the kubeconfig `$f`: its lines with these keys, and their numbers. Credentials stay on the machine. Lines with braces are
- * left out, because they could contain anything.
+ * Shell that prints what `parseKubeconfigs` reads about the kubeconfig `$f`: its lines with these keys, and their
+ * numbers. Credentials stay on the machine. Lines with braces are left out, because they could contain anything.
  */
 export function kubeconfigShell(further: readonly string[] = []): string {
   const keys = [...KEYS, ...further];
   return [
-    `lines=$(head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^[- ]*(${keys.join('|')}):[^{]*$'); printf '#%s\\n%s\\n' "$f" "$lines"`,
+    `lines=$(head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^[- ]*(${keys.join('|')}):[^{]*$'); ` +
+      `printf '#%s\\n%s\\n' "$f" "$lines"`,
     ...['client-certificate', 'certificate-authority'].filter((key) => keys.includes(key)).map(named),
   ].join('\n');
 }
@@ -61,5 +67,9 @@ function rawKubeconfig(block: string): RawKubeconfig {
 }
 
 export function kubeconfigFact({ server, client, embedsClient }: RawKubeconfig): KubeconfigFact {
-  return { server: server.text, ...(client !== undefined && { clientCertificate: certificateFact(client) }), ...(embedsClient && { embedsCertificate: true }) };
+  return {
+    server: server.text,
+    ...(client !== undefined && { clientCertificate: certificateFact(client) }),
+    ...(embedsClient && { embedsCertificate: true }),
+  };
 }

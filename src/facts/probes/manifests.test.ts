@@ -25,7 +25,13 @@ describe('the address that kubeadm noted for an API server', () => {
     ['quoted, among others', `annotations:\n  a.b/c: x\n  "${NOTE}": "10.88.210.12:6443"`, '10.88.210.12:6443'],
     ['of IPv6', `annotations:\n  ${NOTE}: '[fd00::12]:6443'`, '[fd00::12]:6443'],
     ['in a map of one line', `annotations: { ${NOTE}: "10.88.210.12:6443" }`, '10.88.210.12:6443'],
-  ])('%s', (_, annotations, endpoint) => expect(parsed(manifest(annotations))).toMatchObject({ type: 'pod', name: 'kube-apiserver', advertisedEndpoint: endpoint }));
+  ])('%s', (_, annotations, endpoint) =>
+    expect(parsed(manifest(annotations))).toMatchObject({
+      type: 'pod',
+      name: 'kube-apiserver',
+      advertisedEndpoint: endpoint,
+    }),
+  );
 
   it.each([
     ['there is none', 'labels: {}'],
@@ -41,10 +47,17 @@ describe('the address that kubeadm noted for an API server', () => {
 
   it('is not believed of what is no pod, cut off, or no text', () => {
     const text = manifest(`annotations:\n  ${NOTE}: 10.88.210.12:6443`);
-    expect(parsed(text.replace('kind: Pod', 'kind: ConfigMap'))).toMatchObject({ type: 'broken', why: 'it contains no pod' });
+    expect(parsed(text.replace('kind: Pod', 'kind: ConfigMap'))).toMatchObject({
+      type: 'broken',
+      why: 'it contains no pod',
+    });
     const printed = (sizeBytes: number, bytes: Buffer): ManifestFact | undefined =>
       parseManifests(`file|${Buffer.from('/x').toString('base64')}|${sizeBytes}|${bytes.toString('base64')}\n`)[0];
-    expect(printed(5_000_000, Buffer.from(text))).toMatchObject({ path: '/x', type: 'broken', why: 'it has 5000000 bytes, which is too large for a manifest' });
+    expect(printed(5_000_000, Buffer.from(text))).toMatchObject({
+      path: '/x',
+      type: 'broken',
+      why: 'it has 5000000 bytes, which is too large for a manifest',
+    });
     expect(printed(2, Buffer.of(0xc3, 0x28))).toMatchObject({ type: 'broken', why: 'it is not UTF-8 text' });
   });
 });

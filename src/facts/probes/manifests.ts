@@ -1,21 +1,27 @@
 import type { HostPath, LineSetting, LineText, ManifestFact } from '../machine/machine-facts.ts';
 import { isProxyVariable, withoutCredentials } from '../machine/proxy-variables.ts';
-import type { YamlLeaf } from '../machine/yaml-leaves.ts';
-import { yamlLeaves } from '../machine/yaml-leaves.ts';
+import { yamlLeaves, type YamlLeaf } from '../machine/yaml-leaves.ts';
 import { decodeBase64, fieldsOf, linesOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
 
-/** kubeadm's annotation for the local endpoint of `init` or `join` (constants.KubeAPIServerAdvertiseAddressEndpointAnnotationKey). */
+/**
+ * kubeadm's annotation for the local endpoint of `init` or `join`
+ * (constants.KubeAPIServerAdvertiseAddressEndpointAnnotationKey).
+ */
 const ADVERTISED_ENDPOINT = 'kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint';
 
 const MOST_MANIFESTS = 100;
 
-/** Shell that prints what `parseManifests` reads about the directory `$dir`. The kubelet ignores names with a leading dot, and so does the pattern. */
+/**
+ * Shell that prints what `parseManifests` reads about the directory `$dir`.
+ * The kubelet ignores names with a leading dot, and so does the pattern.
+ */
 export const printManifests = (skipped: readonly string[]): string => `k=0
 for f in "$dir"/*; do${skipped.length === 0 ? '' : `\n  case $f in ${skipped.join('|')}) continue ;; esac`}
   [ -e "$f" ] || [ -L "$f" ] || continue
   k=$((k + 1)); [ "$k" -le ${MOST_MANIFESTS} ] || break
-  if [ -f "$f" ]; then printf 'file|%s|%s|%s\\n' "$(printf %s "$f" | base64 -w0)" "$(stat -L -c %s "$f")" "$(head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0)"
+  if [ -f "$f" ]; then printf 'file|%s|%s|%s\\n' "$(printf %s "$f" \
+| base64 -w0)" "$(stat -L -c %s "$f")" "$(head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0)"
   elif [ -L "$f" ]; then printf 'dangling|%s||\\n' "$(printf %s "$f" | base64 -w0)"
   elif [ ! -d "$f" ]; then printf 'special|%s||\\n' "$(printf %s "$f" | base64 -w0)"; fi
 done`;
@@ -75,20 +81,25 @@ function valueOf(leaves: readonly YamlLeaf[], path: string): string {
 
 /** Command line of the first container: `command`, then `args`. */
 function containerWords(leaves: readonly YamlLeaf[]): readonly LineText[] {
-  const under = (prefix: string): readonly LineText[] => leaves.filter(({ path }) => path.startsWith(prefix)).map(({ value, line }) => ({ text: value, line }));
+  const under = (prefix: string): readonly LineText[] =>
+    leaves.filter(({ path }) => path.startsWith(prefix)).map(({ value, line }) => ({ text: value, line }));
   return [...under('spec.containers.0.command.'), ...under('spec.containers.0.args.')];
 }
 
 function environmentOf(leaves: readonly YamlLeaf[]): readonly LineSetting[] {
   return leaves.flatMap(({ path, value, line }) => {
     const [, prefix] = /^(spec\.containers\.\d+\.env\.\d+)\.name$/.exec(path) ?? [];
-    return prefix !== undefined && isProxyVariable(value) ? [{ name: value, value: withoutCredentials(valueOf(leaves, `${prefix}.value`)), line }] : [];
+    return prefix !== undefined && isProxyVariable(value)
+      ? [{ name: value, value: withoutCredentials(valueOf(leaves, `${prefix}.value`)), line }]
+      : [];
   });
 }
 
 function hostPathsOf(leaves: readonly YamlLeaf[]): readonly HostPath[] {
   return leaves.flatMap(({ path, value, line }) => {
     const [, prefix] = /^(spec\.volumes\.\d+\.hostPath)\.path$/.exec(path) ?? [];
-    return prefix === undefined ? [] : [{ path: value, line, isMade: valueOf(leaves, `${prefix}.type`).endsWith('OrCreate') }];
+    return prefix === undefined
+      ? []
+      : [{ path: value, line, isMade: valueOf(leaves, `${prefix}.type`).endsWith('OrCreate') }];
   });
 }

@@ -22,10 +22,15 @@ function program(name: string, body: string): void {
 /** rpm with `-q --whatprovides --qf FORMAT NAME`. Two packages may provide one name. */
 function rpm(installed: Readonly<Record<string, string>>): void {
   const cases = Object.entries(installed).map(([name, versions]) => `'${name}') printf '%s ' ${versions};;`);
-  program('rpm', `[ "$1 $2 $3 $4" = '-q --whatprovides --qf %{VERSION}-%{RELEASE} ' ] || exit 9\ncase $5 in ${cases.join(' ')} *) echo "no package provides $5"; exit 1;; esac`);
+  program(
+    'rpm',
+    `[ "$1 $2 $3 $4" = '-q --whatprovides --qf %{VERSION}-%{RELEASE} ' ] || exit 9\n` +
+      `case $5 in ${cases.join(' ')} *) echo "no package provides $5"; exit 1;; esac`,
+  );
 }
 
-const ask = (names: readonly string[]) => parsePackages(spawnSync(SHELL, ['-c', packagesShell(names)], { encoding: 'utf8', env: { PATH: programs } }).stdout);
+const ask = (names: readonly string[]) =>
+  parsePackages(spawnSync(SHELL, ['-c', packagesShell(names)], { encoding: 'utf8', env: { PATH: programs } }).stdout);
 
 describe('packages', () => {
   it('are asked of rpm by what they provide, a path included; what it does not know is not there', () => {
@@ -39,7 +44,10 @@ describe('packages', () => {
   });
 
   it('are asked of dpkg where there is no rpm, and of both where a machine has both', () => {
-    program('dpkg-query', `printf '%s\\n' 'haproxy|installed|2.8.5-1ubuntu3' 'socat|config-files|1.8.0.0-4build3'; exit 1`);
+    program(
+      'dpkg-query',
+      `printf '%s\\n' 'haproxy|installed|2.8.5-1ubuntu3' 'socat|config-files|1.8.0.0-4build3'; exit 1`,
+    );
     expect(ask(['haproxy', 'socat', 'kmod'])).toEqual({ haproxy: '2.8.5-1ubuntu3' });
     rpm({});
     expect(ask(['haproxy', 'socat', 'kmod'])).toEqual({ haproxy: '2.8.5-1ubuntu3' });

@@ -3,13 +3,16 @@ import { command } from '../../shell/quote.ts';
 
 /**
  * Shell that prints `NAME|installed|VERSION` for each of these packages that is installed.
- * It asks both package databases, because a machine may have the tools of both. The database that the machine does not use has no entries.
- * It asks rpm for the provider of a name, which may also be a path. The package is listed under the requested name, as in dnf.
+ * It asks both package databases, because a machine may have the tools of both. The database that the machine does not
+ * use has no entries. It asks rpm for the provider of a name, which may also be a path.
+ * The package is listed under the requested name, as in dnf.
  */
 export function packagesShell(names: readonly string[]): string {
   return [
     `${command('dpkg-query', '-W', '-f', '${Package}|${db:Status-Status}|${Version}\\n', ...names)} 2>/dev/null`,
-    `command -v rpm >/dev/null && for f in ${command(...names)}; do v=$(${command('rpm', '-q', '--whatprovides', '--qf', '%{VERSION}-%{RELEASE} ')} "$f" 2>/dev/null) && printf '%s|installed|%s\\n' "$f" "\${v%% *}"; done`,
+    `command -v rpm >/dev/null && for f in ${command(...names)}; do ` +
+      `v=$(${command('rpm', '-q', '--whatprovides', '--qf', '%{VERSION}-%{RELEASE} ')} "$f" 2>/dev/null) && ` +
+      `printf '%s|installed|%s\\n' "$f" "\${v%% *}"; done`,
   ].join('\n');
 }
 

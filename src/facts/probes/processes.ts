@@ -9,17 +9,22 @@ const MOST_PROXIES = 10;
 const ARGUMENTS_LIMIT_BYTES = 16_384;
 
 const WANTED = `'^(ETCD_[A-Z0-9_]+|(https?|no|all)_proxy|(HTTPS?|NO|ALL)_PROXY)='`;
-/** Appends the unit of a process, and only those of its environment variables that configure etcd or name a proxy, without passwords. */
+/**
+ * Appends the unit of a process, and only those of its environment variables that configure etcd or name a proxy,
+ * without passwords.
+ */
 const UNIT_AND_ENVIRONMENT = `
   unit=
   while read -r group; do case "$unit:$group" in :*/*.service) unit=\${group##*/};; esac; done < $p/cgroup
   environment=
-  if grep -qazE ${WANTED} $p/environ; then environment=$(tr '\\0' '\\n' < $p/environ | grep -aE ${WANTED} | grep -avE '^ETCD_[A-Z_]*(PASSWORD|USER)' | sed 's#//[^/@]*@#//#g' | head -c ${ARGUMENTS_LIMIT_BYTES} | base64 -w0); fi
+  if grep -qazE ${WANTED} $p/environ; then environment=$(tr '\\0' '\\n' < $p/environ | grep -aE ${WANTED} | grep \
+-avE '^ETCD_[A-Z_]*(PASSWORD|USER)' | sed 's#//[^/@]*@#//#g' | head -c ${ARGUMENTS_LIMIT_BYTES} | base64 -w0); fi
   printf '|%s|%s' "$unit" "$environment"`;
 
 /**
- * Shell that prints the pid, start and arguments of each process with one of these names. Processes in their own network namespace run in containers and do not belong to this
- * cluster. The start is field 22 of `stat`. The name before it may contain blanks (proc(5)). `hasEnvironment`: also prints the unit and the environment.
+ * Shell that prints the pid, start and arguments of each process with one of these names. Processes in their own
+ * network namespace run in containers and do not belong to this cluster. The start is field 22 of `stat`.
+ * The name before it may contain blanks (proc(5)). `hasEnvironment`: also prints the unit and the environment.
  */
 export function processesShell(names: readonly string[], { hasEnvironment = false } = {}): string {
   return `${FOREIGN_PROCESS_SHELL}
@@ -28,11 +33,13 @@ for p in /proc/[0-9]*; do
   read -r n < $p/comm 2>/dev/null || continue
   case "$n" in ${names.map((name) => name.slice(0, 15)).join('|')}) ;; *) continue ;; esac
   [ $p/ns/net -ef /proc/1/ns/net ] || continue
-  if kw_foreign $p; then [ "$n" = kube-proxy ] && [ "$proxies" -lt ${MOST_PROXIES} ] || continue; proxies=$((proxies + 1)); fi
+  if kw_foreign $p; then [ "$n" = kube-proxy ] \
+&& [ "$proxies" -lt ${MOST_PROXIES} ] || continue; proxies=$((proxies + 1)); fi
   k=$((k + 1)); [ "$k" -le ${MOST_PROCESSES} ] || break
   { read -r stat < $p/stat; } 2>/dev/null || continue
   set -- \${stat##*) }
-  printf '%s|%s|%s' "\${p#/proc/}" "\${20}" "$(head -c ${ARGUMENTS_LIMIT_BYTES} $p/cmdline | base64 -w0)"${hasEnvironment ? UNIT_AND_ENVIRONMENT : ''}
+  printf '%s|%s|%s' "\${p#/proc/}" "\${20}" "$(head -c ${ARGUMENTS_LIMIT_BYTES} $p/cmdline \
+| base64 -w0)"${hasEnvironment ? UNIT_AND_ENVIRONMENT : ''}
   echo
 done`;
 }
@@ -48,9 +55,24 @@ function processOf(line: string): readonly ProcessFact[] {
   const args = decodeBase64(encoded).replace(/\0$/, '').split('\0');
   // nginx shows its role after a colon.
   const name = args[0]?.split(':')[0]?.split('/').at(-1) ?? '';
-  return name === '' ? [] : [{ name, pid: Number(pid), startTicks: Number(ticks), args, ...(unit !== undefined && { unit, environment: variablesIn(environment) }) }];
+  return name === ''
+    ? []
+    : [
+        {
+          name,
+          pid: Number(pid),
+          startTicks: Number(ticks),
+          args,
+          ...(unit !== undefined && { unit, environment: variablesIn(environment) }),
+        },
+      ];
 }
 
 function variablesIn(encoded: string): Readonly<Record<string, string>> {
-  return Object.fromEntries(linesOf(decodeBase64(encoded)).map((entry) => [entry.slice(0, entry.indexOf('=')), entry.slice(entry.indexOf('=') + 1)]));
+  return Object.fromEntries(
+    linesOf(decodeBase64(encoded)).map((entry) => [
+      entry.slice(0, entry.indexOf('=')),
+      entry.slice(entry.indexOf('=') + 1),
+    ]),
+  );
 }

@@ -13,7 +13,8 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 function run(step: string, files: Readonly<Record<string, string>>): void {
   const dir = join(root, 'runs', 'r-7', encodeRunName(step));
   mkdirSync(dir, { recursive: true });
-  for (const [name, text] of Object.entries({ params: 'r-7 7 abc 60\n', ...files })) writeFileSync(join(dir, name), text);
+  for (const [name, text] of Object.entries({ params: 'r-7 7 abc 60\n', ...files }))
+    writeFileSync(join(dir, name), text);
 }
 
 test('a listing tells running, ended and lost runs apart', () => {
@@ -29,6 +30,8 @@ test('a listing tells running, ended and lost runs apart', () => {
 });
 
 test('a host without runs gives no run', () => {
-  const text = execFileSync('sh', ['-c', runsShell({ ...hostLayout, runDir: join(root, 'none') })], { encoding: 'utf8' });
+  const text = execFileSync('sh', ['-c', runsShell({ ...hostLayout, runDir: join(root, 'none') })], {
+    encoding: 'utf8',
+  });
   expect(parseRuns(text)).toEqual([]);
 });

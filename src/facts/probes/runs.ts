@@ -1,5 +1,4 @@
-import type { HostLayout } from '../../shell/host-layout.ts';
-import { hostLayout } from '../../shell/host-layout.ts';
+import { hostLayout, type HostLayout } from '../../shell/host-layout.ts';
 import { quote } from '../../shell/quote.ts';
 import { decodeRunName } from '../../shell/run-name.ts';
 
@@ -9,13 +8,16 @@ export interface ObservedRun {
   readonly stepId: string;
   readonly token: number;
   readonly state: 'running' | 'ended' | 'lost';
-  /** Also absent if a run ended without one: it reached its deadline, was killed, or was rejected because of a higher number. */
+  /**
+   * Also absent if a run ended without one: it reached its deadline, was killed,
+   * or was rejected because of a higher number.
+   */
   readonly exitCode?: number;
 }
 
 /**
- * Shell that lists a host's runs as lines `RUN STEP TOKEN STATE [EXIT]`, with encoded names. It changes nothing. A run also counts as running if its unit has started but not yet
- * written its process id.
+ * Shell that lists a host's runs as lines `RUN STEP TOKEN STATE [EXIT]`, with encoded names. It changes nothing.
+ * A run also counts as running if its unit has started but not yet written its process id.
  */
 export function runsShell(layout: HostLayout = hostLayout): string {
   return `

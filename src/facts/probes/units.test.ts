@@ -18,7 +18,13 @@ it.each([
 ])('a unit that systemd calls $said is $enabled, if it has a link: $isLinked', ({ said, isLinked, enabled }) => {
   mkdirSync(join(root, 'multi-user.target.wants'));
   if (isLinked) symlinkSync('../x.service', join(root, 'multi-user.target.wants/x.service'));
-  const systemctl = `systemctl() { printf '%s\\n' MainPID=7 Id=x.service LoadState=loaded ActiveState=active UnitFileState=${said}; }`;
-  const answer = execFileSync('sh', ['-c', `${systemctl}\n${unitsShell(['x.service']).replaceAll('/etc/systemd/system', root)}`], { encoding: 'utf8' });
+  const systemctl =
+    "systemctl() { printf '%s\\n' MainPID=7 Id=x.service " +
+    `LoadState=loaded ActiveState=active UnitFileState=${said}; }`;
+  const answer = execFileSync(
+    'sh',
+    ['-c', `${systemctl}\n${unitsShell(['x.service']).replaceAll('/etc/systemd/system', root)}`],
+    { encoding: 'utf8' },
+  );
   expect(parseUnits(answer, '')).toEqual({ 'x.service': { load: 'loaded', active: 'active', enabled, mainPid: 7 } });
 });

@@ -5,18 +5,27 @@ import { decodeBase64, fieldsOf, linesOf, unitBlocks } from '../observe/sections
 const LINKED = ['enabled', 'disabled'];
 
 /**
- * Shell that prints what systemd knows about units, and then `UNIT|enabled` or `UNIT|disabled` from the links on the disk. The links decide at the next boot. systemd repeats its first
- * answer about them until it reloads all units.
+ * Shell that prints what systemd knows about units, and then `UNIT|enabled` or `UNIT|disabled` from the links on the
+ * disk. The links decide at the next boot. systemd repeats its first answer about them until it reloads all units.
  */
 export function unitsShell(units: readonly string[]): string {
-  return `${command('systemctl', 'show', '--no-pager', '-p', 'Id,LoadState,ActiveState,UnitFileState,MainPID', ...units)}; echo
+  return `${command(
+    'systemctl',
+    'show',
+    '--no-pager',
+    '-p',
+    'Id,LoadState,ActiveState,UnitFileState,MainPID',
+    ...units,
+  )}; echo
 for f in ${command(...units)}; do
-  state=disabled; for link in /etc/systemd/system/*.wants/"$f" /etc/systemd/system/*.requires/"$f"; do [ ! -L "$link" ] || state=enabled; done
+  state=disabled; for link in /etc/systemd/system/*.wants/"$f" /etc/systemd/system/*.requires/"$f"; do \
+[ ! -L "$link" ] || state=enabled; done
   printf '%s|%s\\n' "$f" "$state"
 done`;
 }
 
-const pairsOf = (text: string): ReadonlyMap<string, string> => new Map(linesOf(text).map((line) => fieldsOf(line, 2) as [string, string]));
+const pairsOf = (text: string): ReadonlyMap<string, string> =>
+  new Map(linesOf(text).map((line) => fieldsOf(line, 2) as [string, string]));
 
 /** `inputs` has a line `UNIT|BASE64` for each unit that has recorded what it was started with. */
 export function parseUnits(text: string, inputs: string): Readonly<Record<string, UnitFact>> {
@@ -27,7 +36,12 @@ export function parseUnits(text: string, inputs: string): Readonly<Record<string
       const known = first('UnitFileState');
       const recorded = started.get(id);
       const fact: UnitFact = {
-        ...{ load: first('LoadState'), active: first('ActiveState'), enabled: LINKED.includes(known) ? (linked.get(id) ?? known) : known, mainPid: Number(first('MainPID')) },
+        ...{
+          load: first('LoadState'),
+          active: first('ActiveState'),
+          enabled: LINKED.includes(known) ? (linked.get(id) ?? known) : known,
+          mainPid: Number(first('MainPID')),
+        },
         ...(recorded !== undefined && { startedWith: decodeBase64(recorded) }),
       };
       return [id, fact];

@@ -13,7 +13,10 @@ export interface WorkloadJson {
     readonly annotations?: Record<string, string>;
     readonly generation?: number;
   };
-  readonly spec: { readonly replicas?: number; readonly template?: { readonly spec?: { readonly containers?: readonly ContainerJson[] } } };
+  readonly spec: {
+    readonly replicas?: number;
+    readonly template?: { readonly spec?: { readonly containers?: readonly ContainerJson[] } };
+  };
   readonly status: {
     readonly observedGeneration?: number;
     readonly readyReplicas?: number;
@@ -33,10 +36,22 @@ interface ContainerJson {
 }
 
 /** The fields of a pod that show its workload and its node. */
-const POD_FIELDS = ['.metadata.namespace', '.metadata.ownerReferences[0].kind', '.metadata.ownerReferences[0].name', '.spec.nodeName', '.metadata.deletionTimestamp'];
+const POD_FIELDS = [
+  '.metadata.namespace',
+  '.metadata.ownerReferences[0].kind',
+  '.metadata.ownerReferences[0].name',
+  '.spec.nodeName',
+  '.metadata.deletionTimestamp',
+];
 
-/** Lists the pods of kube-system, one a line. `get` builds a command line from the arguments of `kubectl get`. `further` are more fields of each pod. */
-export function podSection(get: (...words: readonly string[]) => string, further: readonly string[] = []): ScriptSection {
+/**
+ * Lists the pods of kube-system, one a line. `get` builds a command line from the arguments of `kubectl get`.
+ * `further` are more fields of each pod.
+ */
+export function podSection(
+  get: (...words: readonly string[]) => string,
+  further: readonly string[] = [],
+): ScriptSection {
   return { name: 'pods', shell: get('pods', '-n', 'kube-system', '-o', fieldLines(...POD_FIELDS, ...further)) };
 }
 
@@ -48,8 +63,17 @@ export function workloadFact(workload: WorkloadJson, pods: readonly string[]): W
   const ready = (isDaemonSet ? status.numberReady : status.readyReplicas) ?? 0;
   const updated = (isDaemonSet ? status.updatedNumberScheduled : status.updatedReplicas) ?? 0;
   const isSettled = isDaemonSet || (status.replicas ?? 0) === desired;
-  const isRolledOut = status.observedGeneration === metadata.generation && updated === desired && ready === desired && isSettled;
-  return { annotations: metadata.annotations ?? {}, desired, ready, isRolledOut, podNodes: podNodes(workload, pods), ...imagesOf(workload), ...proxyVariablesOf(workload) };
+  const isRolledOut =
+    status.observedGeneration === metadata.generation && updated === desired && ready === desired && isSettled;
+  return {
+    annotations: metadata.annotations ?? {},
+    desired,
+    ready,
+    isRolledOut,
+    podNodes: podNodes(workload, pods),
+    ...imagesOf(workload),
+    ...proxyVariablesOf(workload),
+  };
 }
 
 function imagesOf({ spec }: WorkloadJson): Pick<WorkloadFact, 'images'> {
@@ -58,7 +82,9 @@ function imagesOf({ spec }: WorkloadJson): Pick<WorkloadFact, 'images'> {
 }
 
 function proxyVariablesOf({ spec }: WorkloadJson): Pick<WorkloadFact, 'proxyVariables'> {
-  const names = (spec.template?.spec?.containers ?? []).flatMap(({ env = [] }) => env.map(({ name }) => name).filter(isProxyVariable));
+  const names = (spec.template?.spec?.containers ?? []).flatMap(({ env = [] }) =>
+    env.map(({ name }) => name).filter(isProxyVariable),
+  );
   return names.length === 0 ? {} : { proxyVariables: names };
 }
 
@@ -67,7 +93,10 @@ function podNodes(workload: WorkloadJson, pods: readonly string[]): readonly str
   return pods
     .flatMap((line) => {
       const [namespace, kind, owner = '', node = '', deleted] = line.split('|');
-      const isOfDeployment = workload.kind === 'Deployment' && kind === 'ReplicaSet' && owner.slice(0, owner.lastIndexOf('-')) === workload.metadata.name;
+      const isOfDeployment =
+        workload.kind === 'Deployment' &&
+        kind === 'ReplicaSet' &&
+        owner.slice(0, owner.lastIndexOf('-')) === workload.metadata.name;
       const isOwn = isOfDeployment || (kind === workload.kind && owner === workload.metadata.name);
       return namespace === workload.metadata.namespace && isOwn && node !== '' && deleted === '' ? [node] : [];
     })

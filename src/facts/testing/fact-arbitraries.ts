@@ -1,5 +1,4 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { known, unknown } from '../../plan/fact.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -13,15 +12,15 @@ import type { FileFact, HostFacts, PlatformFacts, UnitFact } from '../host-facts
 import type { OwnEtcdFacts } from '../own-etcd/own-etcd.ts';
 import type { LedgerFacts } from '../ledger/ledger-facts.ts';
 import type { CertificateFact } from '../machine/machine-facts.ts';
-import type { ProbeRequest } from '../probe-request.ts';
-import { mergeProbes } from '../probe-request.ts';
-import type { WrittenName } from './written-machines.ts';
-import { writtenPlatform } from './written-machines.ts';
+import { mergeProbes, type ProbeRequest } from '../probe-request.ts';
+import { writtenPlatform, type WrittenName } from './written-machines.ts';
 
-const anySystem = fc.constantFrom<WrittenName>('Ubuntu 24.04', 'Rocky Linux 9', 'RHEL 9').map((name): Partial<PlatformFacts> => {
-  const { osId, osLike, osVersion, osName } = writtenPlatform(name);
-  return { osId, osLike, osVersion, osName };
-});
+const anySystem = fc
+  .constantFrom<WrittenName>('Ubuntu 24.04', 'Rocky Linux 9', 'RHEL 9')
+  .map((name): Partial<PlatformFacts> => {
+    const { osId, osLike, osVersion, osName } = writtenPlatform(name);
+    return { osId, osLike, osVersion, osName };
+  });
 
 const anyMachine: Arbitrary<Partial<PlatformFacts>> = fc.record({
   container: fc.constantFrom('none', 'systemd-nspawn', 'lxc'),
@@ -34,8 +33,13 @@ const anyMachine: Arbitrary<Partial<PlatformFacts>> = fc.record({
   cpus: fc.integer({ min: 1, max: 128 }),
 });
 
-/** Any platform that kubewright may meet: machines and containers, both cgroup hierarchies, and more or fewer rights. The distribution is that of bare machines or another one. */
-export const anyPlatform: Arbitrary<Partial<PlatformFacts>> = fc.tuple(anyMachine, fc.option(anySystem, { nil: {} })).map(([machine, system]) => ({ ...machine, ...system }));
+/**
+ * Any platform that kubewright may meet: machines and containers, both cgroup hierarchies, and more or fewer rights.
+ * The distribution is that of bare machines or another one.
+ */
+export const anyPlatform: Arbitrary<Partial<PlatformFacts>> = fc
+  .tuple(anyMachine, fc.option(anySystem, { nil: {} }))
+  .map(([machine, system]) => ({ ...machine, ...system }));
 
 const anyDigest = fc.constantFrom('a', 'b', 'c').map(sha256);
 
@@ -68,17 +72,30 @@ const anyUnit: Arbitrary<UnitFact> = fc.record(
 );
 
 const anyCertificate: Arbitrary<CertificateFact> = fc.record({
-  ...{ subject: fc.constant('CN=kube-apiserver'), issuer: fc.constant('CN=kubernetes'), notAfter: fc.constant('2027-01-01T00:00:00Z'), fingerprint: anyDigest },
+  ...{
+    subject: fc.constant('CN=kube-apiserver'),
+    issuer: fc.constant('CN=kubernetes'),
+    notAfter: fc.constant('2027-01-01T00:00:00Z'),
+    fingerprint: anyDigest,
+  },
   names: fc.subarray(['kubernetes', 'api.example']),
   addresses: fc.subarray(['10.96.0.1', '10.0.0.9']),
 });
 
-const each = <T>(names: readonly string[], value: Arbitrary<T>): Arbitrary<Readonly<Record<string, T>>> => fc.record(Object.fromEntries(names.map((name) => [name, value])));
+const each = <T>(names: readonly string[], value: Arbitrary<T>): Arbitrary<Readonly<Record<string, T>>> =>
+  fc.record(Object.fromEntries(names.map((name) => [name, value])));
 
 const anyLedger: Arbitrary<LedgerFacts> = fc.record({
   items: fc.uniqueArray(
     fc.record({
-      path: fc.constantFrom('kubelet.service', 'b@x.service', 'network interfaces', 'packet filter tables', '/etc/hosts', '/var/lib/etcd'),
+      path: fc.constantFrom(
+        'kubelet.service',
+        'b@x.service',
+        'network interfaces',
+        'packet filter tables',
+        '/etc/hosts',
+        '/var/lib/etcd',
+      ),
       what: fc.constantFrom('unit', 'links', 'chains', 'tables', 'file', 'tree', 'package'),
       existed: fc.boolean(),
       backup: fc.constant(''),
@@ -101,8 +118,19 @@ const anyEncryption: Arbitrary<EncryptionFacts> = fc.record({
 
 const anyOwnEtcd: Arbitrary<OwnEtcdFacts> = fc.record(
   {
-    log: fc.record({ memberId: fc.constantFrom('a1', 'a2'), clusterId: fc.constant('c1'), term: fc.constantFrom(2, 3), committed: fc.nat({ max: 9 }), last: fc.constant(9) }),
-    ...{ sizeBytes: fc.constant(64 * 1024 ** 2), freeBytes: fc.constantFrom(0, 1024 ** 4), isAnswering: fc.boolean(), hasLeader: fc.boolean() },
+    log: fc.record({
+      memberId: fc.constantFrom('a1', 'a2'),
+      clusterId: fc.constant('c1'),
+      term: fc.constantFrom(2, 3),
+      committed: fc.nat({ max: 9 }),
+      last: fc.constant(9),
+    }),
+    ...{
+      sizeBytes: fc.constant(64 * 1024 ** 2),
+      freeBytes: fc.constantFrom(0, 1024 ** 4),
+      isAnswering: fc.boolean(),
+      hasLeader: fc.boolean(),
+    },
     members: fc.subarray([
       { id: 'a1', name: 'cp-1', isLearner: false },
       { id: 'a2', name: 'cp-2', isLearner: false },
@@ -128,7 +156,11 @@ export function anyHost(name: string, requests: readonly ProbeRequest[]): Arbitr
       packages: each(probes.packages, fc.constantFrom('1.0', undefined)),
       certificates: each(probes.certificates, anyCertificate),
       kubeconfigs: each(probes.kubeconfigs, fc.record({ server: fc.constantFrom('https://10.0.0.11:6443', '') })),
-      images: fc.constantFrom(known({}), unknown('the container runtime did not answer'), known({ 'registry.k8s.io/pause:3.10.2': 'sha256:other' })),
+      images: fc.constantFrom(
+        known({}),
+        unknown('the container runtime did not answer'),
+        known({ 'registry.k8s.io/pause:3.10.2': 'sha256:other' }),
+      ),
       hasEtcdData: fc.boolean(),
       ...(probes.ledger && { ledger: anyLedger }),
       ...(probes.machine && { machine: anyMachineState }),
@@ -136,21 +168,50 @@ export function anyHost(name: string, requests: readonly ProbeRequest[]): Arbitr
       ...(probes.ownEtcd && { ownEtcd: anyOwnEtcd }),
       ...(probes.preflight && { preflight: fc.constantFrom(...LEFTOVERS).map((text) => parsePreflight(text)) }),
     })
-    .map(({ platform, preflight, ...facts }) => ({ ...bare, ...facts, ...(preflight !== undefined && { preflight }), platform: { ...bare.platform, ...platform } }));
+    .map(({ platform, preflight, ...facts }) => ({
+      ...bare,
+      ...facts,
+      ...(preflight !== undefined && { preflight }),
+      platform: { ...bare.platform, ...platform },
+    }));
 }
 
 const anyMachineState = fc.record({
-  firewalls: fc.constantFrom({}, { ufw: { own: ['6443/tcp from 10.0.0.9'], others: [] } }, { firewalld: { own: [], others: [] } }),
+  firewalls: fc.constantFrom(
+    {},
+    { ufw: { own: ['6443/tcp from 10.0.0.9'], others: [] } },
+    { firewalld: { own: [], others: [] } },
+  ),
   selinux: fc.constantFrom('disabled', 'permissive', 'enforcing'),
   isLabelled: fc.boolean(),
 });
 
 export function nodeFact(name: string, fields: Partial<NodeFact> = {}): NodeFact {
-  return { name, isReady: true, isControlPlane: false, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: 'v1.36.3', ...fields };
+  return {
+    name,
+    isReady: true,
+    isControlPlane: false,
+    internalIPs: [],
+    labels: {},
+    annotations: {},
+    taints: [],
+    podCIDR: '',
+    kubeletVersion: 'v1.36.3',
+    ...fields,
+  };
 }
 
 export function memberFact(name: string, fields: Partial<EtcdMemberFact> = {}): EtcdMemberFact {
-  return { id: sha256(name).slice(0, 16), name, peerURLs: [`https://${name}.example:2380`], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false, ...fields };
+  return {
+    id: sha256(name).slice(0, 16),
+    name,
+    peerURLs: [`https://${name}.example:2380`],
+    clientURLs: [],
+    isLearner: false,
+    isHealthy: true,
+    isLeader: false,
+    ...fields,
+  };
 }
 
 const anyTaint = fc.record({
@@ -166,7 +227,10 @@ function anyNode(name: string): Arbitrary<NodeFact> {
       isControlPlane: fc.boolean(),
       labels: fc.dictionary(fc.constantFrom('disk', 'zone', 'old'), fc.constantFrom('fast', 'a', '')),
       taints: fc.uniqueArray(anyTaint, { selector: ({ key, effect }) => `${key}:${effect}` }),
-      annotations: fc.dictionary(fc.constantFrom('kubewright.dev/labels', 'kubewright.dev/taints'), fc.constantFrom('', 'old', 'disk,old', 'dedicated:NoExecute')),
+      annotations: fc.dictionary(
+        fc.constantFrom('kubewright.dev/labels', 'kubewright.dev/taints'),
+        fc.constantFrom('', 'old', 'disk,old', 'dedicated:NoExecute'),
+      ),
       record: fc.constantFrom(undefined, recordOf('disk,old', ''), recordOf('disk', 'dedicated:NoSchedule')),
     })
     .map(({ record, ...fields }) => nodeFact(name, { ...fields, ...(record !== undefined && { record }) }));
@@ -178,7 +242,10 @@ function anyMember(name: string): Arbitrary<EtcdMemberFact> {
     .record(
       {
         ...{ name: fc.constantFrom(name, ''), isLearner: fc.boolean(), isHealthy: fc.boolean() },
-        database: fc.constantFrom({ sizeBytes: 9e8, usedBytes: 1e8, quotaBytes: 2e9 }, { sizeBytes: 9e8, usedBytes: 8.9e8 }),
+        database: fc.constantFrom(
+          { sizeBytes: 9e8, usedBytes: 1e8, quotaBytes: 2e9 },
+          { sizeBytes: 9e8, usedBytes: 8.9e8 },
+        ),
         alarms: fc.constant(['NOSPACE'] as const),
       },
       { requiredKeys: ['name', 'isLearner', 'isHealthy'] },
@@ -198,12 +265,19 @@ const anyWorkload: Arbitrary<WorkloadFact> = fc.record(
   { requiredKeys: ['annotations', 'desired', 'ready', 'isRolledOut', 'podNodes'] },
 );
 
-const anyToken: Arbitrary<BootstrapTokenFact> = fc.record({ id: fc.constantFrom('aaaaaa', 'bbbbbb'), description: fc.constantFrom('kubewright', 'somebody else') });
+const anyToken: Arbitrary<BootstrapTokenFact> = fc.record({
+  id: fc.constantFrom('aaaaaa', 'bbbbbb'),
+  description: fc.constantFrom('kubewright', 'somebody else'),
+});
 
 /** Any cluster with some of these nodes and workloads. */
 export function anyCluster(names: readonly string[], workloads: readonly string[]): Arbitrary<ClusterFacts> {
   const some = <T>(keys: readonly string[], value: (key: string) => Arbitrary<T>) =>
-    fc.subarray([...keys]).chain((chosen) => fc.record(Object.fromEntries(chosen.map((key) => [key, value(key)])))) as Arbitrary<Readonly<Record<string, T>>>;
+    fc
+      .subarray([...keys])
+      .chain((chosen) => fc.record(Object.fromEntries(chosen.map((key) => [key, value(key)])))) as Arbitrary<
+      Readonly<Record<string, T>>
+    >;
   return fc.record({
     via: fc.constant(toHostId(names[0] ?? 'cp-1')),
     uid: fc.constant('uid'),

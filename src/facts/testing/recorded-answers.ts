@@ -22,11 +22,19 @@ const FILES = [
 /** The requests of the recording, as far as their answers were kept. */
 export const recordedRequests: readonly ProbeRequest[] = [
   ...FILES.map((path) => ({ probe: 'file', path, text: path === '/etc/hosts' || path.endsWith('.cfg') }) as const),
-  ...['containerd.service', 'kubelet.service', 'kubewright-api-proxy.service'].map((unit) => ({ probe: 'unit', unit }) as const),
-  ...['net.ipv4.ip_forward', 'net.netfilter.nf_conntrack_max', 'net.unknown'].map((name) => ({ probe: 'sysctl', name }) as const),
+  ...['containerd.service', 'kubelet.service', 'kubewright-api-proxy.service'].map(
+    (unit) => ({ probe: 'unit', unit }) as const,
+  ),
+  ...['net.ipv4.ip_forward', 'net.netfilter.nf_conntrack_max', 'net.unknown'].map(
+    (name) => ({ probe: 'sysctl', name }) as const,
+  ),
   ...['conntrack', 'haproxy', 'not-there'].map((name) => ({ probe: 'package', name }) as const),
-  ...['/etc/kubernetes/pki/apiserver.crt', '/etc/kubernetes/pki/etcd/peer.crt'].map((path) => ({ probe: 'certificate', path }) as const),
-  ...['/etc/kubernetes/admin.conf', '/etc/kubernetes/kubelet.conf', '/etc/kubernetes/controller-manager.conf'].map((path) => ({ probe: 'kubeconfig', path }) as const),
+  ...['/etc/kubernetes/pki/apiserver.crt', '/etc/kubernetes/pki/etcd/peer.crt'].map(
+    (path) => ({ probe: 'certificate', path }) as const,
+  ),
+  ...['/etc/kubernetes/admin.conf', '/etc/kubernetes/kubelet.conf', '/etc/kubernetes/controller-manager.conf'].map(
+    (path) => ({ probe: 'kubeconfig', path }) as const,
+  ),
 ];
 
 /** Answers of machines of a lab cluster (three control planes and a worker), shortened. */
@@ -36,5 +44,7 @@ export function recorded(name: 'control-plane' | 'worker' | 'cluster'): Recorded
 
 /** An answer as a script prints it. */
 export function encoded(sections: RecordedAnswer): string {
-  return JSON.stringify(Object.fromEntries(Object.entries(sections).map(([name, text]) => [name, Buffer.from(text).toString('base64')])));
+  return JSON.stringify(
+    Object.fromEntries(Object.entries(sections).map(([name, text]) => [name, Buffer.from(text).toString('base64')])),
+  );
 }

@@ -1,6 +1,5 @@
 import type { Role } from '../../model/cluster.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { linesOf, sectionsOf, unreadable } from '../observe/sections.ts';
 import { sectionAnswer } from '../section-script.ts';
 import type { ApiClient, RequestedApi, SpaceFact, UpgradeFacts } from './upgrade-facts.ts';
@@ -22,17 +21,30 @@ export function parseUpgrade(answer: string, role: Role): UpgradeFacts {
   const checked = sections.has(NODE_CHECKS.name) && { kubeadm: parseKubeadmChecks(sections) };
   if (role === 'worker') return { spaces, ...checked };
   const etcdBytes = Number(sectionAnswer(sections, 'etcd')?.output.trim() ?? 0) * KIBIBYTE;
-  return { spaces, ...checked, controlPlane: { etcdBytes, members: parseEtcdMembers(sections), requested: requestedIn(sections), clients: clientsIn(sections) } };
+  return {
+    spaces,
+    ...checked,
+    controlPlane: {
+      etcdBytes,
+      members: parseEtcdMembers(sections),
+      requested: requestedIn(sections),
+      clients: clientsIn(sections),
+    },
+  };
 }
 
 function requestedIn(sections: ReadonlyMap<string, string>): Fact<readonly RequestedApi[]> {
   const answer = sectionAnswer(sections, 'apis');
   const lines = linesOf(answer?.output ?? '');
-  if (!lines.includes('exit 0')) return unknown(`its API server does not show its metrics: ${answer?.complaint || 'no reason given'}`);
+  if (!lines.includes('exit 0'))
+    return unknown(`its API server does not show its metrics: ${answer?.complaint || 'no reason given'}`);
   return known(lines.flatMap((line) => requestedBy(line)));
 }
 
-/** `NAME{group="",removed_release="1.37",resource="things",subresource="",version="v1beta1"} 1`. The release is empty if none is decided. */
+/**
+ * `NAME{group="",removed_release="1.37",resource="things",subresource="",version="v1beta1"} 1`.
+ * The release is empty if none is decided.
+ */
 function requestedBy(line: string): readonly RequestedApi[] {
   const labels = new Map([...line.matchAll(/(\w+)="([^"]*)"/g)].map(([, name = '', value = '']) => [name, value]));
   const removedIn = labels.get('removed_release') ?? '';
@@ -41,7 +53,8 @@ function requestedBy(line: string): readonly RequestedApi[] {
   return [{ api: apiWords(group, version, resource), removedIn }];
 }
 
-const apiWords = (group: string, version: string, resource: string): string => `${group === '' ? '' : `${group}/`}${version} ${resource}`;
+const apiWords = (group: string, version: string, resource: string): string =>
+  `${group === '' ? '' : `${group}/`}${version} ${resource}`;
 
 function clientsIn(sections: ReadonlyMap<string, string>): Fact<readonly ApiClient[]> {
   const answer = sectionAnswer(sections, 'clients');
@@ -59,6 +72,7 @@ function clientsIn(sections: ReadonlyMap<string, string>): Fact<readonly ApiClie
 
 /** `/apis/GROUP/VERSION/[namespaces/NAME/]RESOURCE...` or `/api/VERSION/...`. */
 function apiOf(uri: string): string | undefined {
-  const [, group = '', version = '', resource = ''] = /^\/(?:api|apis\/([^/?]+))\/([^/?]+)\/(?:watch\/)?(?:namespaces\/[^/?]+\/)?([^/?]+)/.exec(uri) ?? [];
+  const [, group = '', version = '', resource = ''] =
+    /^\/(?:api|apis\/([^/?]+))\/([^/?]+)\/(?:watch\/)?(?:namespaces\/[^/?]+\/)?([^/?]+)/.exec(uri) ?? [];
   return resource === '' ? undefined : apiWords(group, version, resource);
 }

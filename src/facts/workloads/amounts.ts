@@ -2,7 +2,9 @@ import { amountOf } from '../../model/quantity.ts';
 import type { Amounts } from './workload-facts.ts';
 
 export function amountsOf(quantities: Readonly<Record<string, unknown>> = {}): Amounts {
-  return Object.fromEntries(Object.entries(quantities).map(([resource, quantity]) => [resource, amountOf(resource, quantity)]));
+  return Object.fromEntries(
+    Object.entries(quantities).map(([resource, quantity]) => [resource, amountOf(resource, quantity)]),
+  );
 }
 
 function combine(a: Amounts, b: Amounts, how: (x: number, y: number) => number): Amounts {

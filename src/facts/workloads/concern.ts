@@ -1,6 +1,7 @@
 /**
  * Values of `--allow`, for one node or for all.
- * - `blocked-drain`: try a drain although a budget allows no disruption. An operator may lift the budget when it sees the cordon.
+ * - `blocked-drain`: try a drain although a budget allows no disruption.
+ *   An operator may lift the budget when it sees the cordon.
  * - `pod-loss`: end pods that no controller starts again, or that a kubelet does not admit again.
  * - `data-loss`: go on although data on the node is lost.
  */

@@ -7,7 +7,11 @@ const SHOWN = 3;
 const LONGEST_WORDS = 200;
 
 export function conditionWords({ resource, namespace, name, selector, for: state }: RolloutCondition): string {
-  return `${name === undefined ? `all ${resource}` : `${resource}/${name}`}${selector === undefined ? '' : ` with ${selector}`}${namespace === undefined ? '' : ` in ${namespace}`}: ${state}`;
+  return (
+    (name === undefined ? `all ${resource}` : `${resource}/${name}`) +
+    (selector === undefined ? '' : ` with ${selector}`) +
+    `${namespace === undefined ? '' : ` in ${namespace}`}: ${state}`
+  );
 }
 
 interface Check {
@@ -21,20 +25,29 @@ function checkOf(state: string): Check {
   const [, path, wanted] = /^jsonpath=(\{[^{}]*\})(?:=(.*))?$/.exec(state) ?? [];
   if (path !== undefined) {
     const isField = wanted?.startsWith('{') === true;
-    const isRight = (value: string, second: string): boolean => value !== '' && (isField ? value === second : wanted === undefined || wanted.split('|').includes(value));
-    return { fields: [path, isField ? wanted : ''], other: (value, second) => (isRight(value, second) ? undefined : `${value || 'no value'}${isField ? `, not ${second}` : ''}`) };
+    const isRight = (value: string, second: string): boolean =>
+      value !== '' && (isField ? value === second : wanted === undefined || wanted.split('|').includes(value));
+    return {
+      fields: [path, isField ? wanted : ''],
+      other: (value, second) =>
+        isRight(value, second) ? undefined : `${value || 'no value'}${isField ? `, not ${second}` : ''}`,
+    };
   }
   const [, type = '', status = 'True'] = state.split('=');
   const other = (types: string, statuses: string): string | undefined => {
     const found = statuses.split(' ')[types.toLowerCase().split(' ').indexOf(type.toLowerCase())];
-    return found?.toLowerCase() === status.toLowerCase() ? undefined : found === undefined ? `no condition ${type}` : `${type}=${found}`;
+    return found?.toLowerCase() === status.toLowerCase()
+      ? undefined
+      : found === undefined
+        ? `no condition ${type}`
+        : `${type}=${found}`;
   };
   return { fields: ['{.status.conditions[*].type}', '{.status.conditions[*].status}'], other };
 }
 
 /**
- * Lists the objects of each condition once. `kubectl wait` would ask for each object, five in a second. Prints the number of the condition and a tab before each line. A
- * list ends with `ok`, or with `error` and kubectl's message.
+ * Lists the objects of each condition once. `kubectl wait` would ask for each object, five in a second. Prints the
+ * number of the condition and a tab before each line. A list ends with `ok`, or with `error` and kubectl's message.
  */
 export function conditionsScript(conditions: readonly RolloutCondition[]): string {
   const lists = conditions.map(({ resource, namespace, name, selector, for: state }, index) => {
@@ -44,13 +57,31 @@ export function conditionsScript(conditions: readonly RolloutCondition[]): strin
       ...(selector === undefined ? [] : [`--selector=${selector}`]),
     ];
     const line = [`{"${index}"}`, '{.metadata.namespace}/{.metadata.name}', ...checkOf(state).fields].join('{"\\t"}');
-    const get = kubectl('get', resource, ...which, timeFlag('--request-timeout', REQUEST_SECONDS), '-o', `jsonpath={range .items[*]}${line}{"\\n"}{end}`);
-    return `if { why=$(${get} 2>&1 >&3); } 3>&1; then printf '${index}\\tok\\n'; else printf '\\n${index}\\terror\\t%s\\n' "$(printf %s "$why" | grep -i -m 1 '^error')"; fi`;
+    const get = kubectl(
+      'get',
+      resource,
+      ...which,
+      timeFlag('--request-timeout', REQUEST_SECONDS),
+      '-o',
+      `jsonpath={range .items[*]}${line}{"\\n"}{end}`,
+    );
+    return (
+      `if { why=$(${get} 2>&1 >&3); } 3>&1; then printf '${index}\\tok\\n'; ` +
+      `else printf '\\n${index}\\terror\\t%s\\n' "$(printf %s "$why" | grep -i -m 1 '^error')"; fi`
+    );
   });
-  return ['# conditions of the rollout', 'export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', OWN_API_SERVER, ...lists].join('\n');
+  return [
+    '# conditions of the rollout',
+    'export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+    OWN_API_SERVER,
+    ...lists,
+  ].join('\n');
 }
 
-/** One line for each condition that does not hold. A condition without objects does not hold, so that a misspelt name shows. */
+/**
+ * One line for each condition that does not hold.
+ * A condition without objects does not hold, so that a misspelt name shows.
+ */
 export function unmetConditions(conditions: readonly RolloutCondition[], answer: string): readonly string[] {
   const rows = answer.split('\n').map((line) => line.split('\t'));
   return conditions.flatMap((condition, index) => {
@@ -68,6 +99,10 @@ function whyUnmet({ other }: Check, rows: readonly (readonly string[])[]): strin
   if (rows.length === 1) return 'there is no such object';
   const wrong = rows
     .slice(0, -1)
-    .flatMap(([name = '', first = '', second = '']) => [other(first, second)].flatMap((state) => (state === undefined ? [] : `${name.replace(/^\//, '')} has ${state}`)));
-  return wrong.length === 0 ? undefined : [...wrong.slice(0, SHOWN), ...(wrong.length > SHOWN ? [`and ${wrong.length - SHOWN} more`] : [])].join('; ');
+    .flatMap(([name = '', first = '', second = '']) =>
+      [other(first, second)].flatMap((state) => (state === undefined ? [] : `${name.replace(/^\//, '')} has ${state}`)),
+    );
+  return wrong.length === 0
+    ? undefined
+    : [...wrong.slice(0, SHOWN), ...(wrong.length > SHOWN ? [`and ${wrong.length - SHOWN} more`] : [])].join('; ');
 }

@@ -4,14 +4,14 @@ import { allowedBy, countingBudget, judgeEviction, judgeWait } from './evictions
 import type { NoPlace } from './no-place.ts';
 import type { Placement } from './placement.ts';
 import { ignoresCordon } from './selectors.ts';
-import type { Budget, Pod } from './workload-facts.ts';
-import { hasEnded, idOf } from './workload-facts.ts';
-import type { WorkloadIndex } from './workload-index.ts';
-import { append } from './workload-index.ts';
+import { hasEnded, idOf, type Budget, type Pod } from './workload-facts.ts';
+import { append, type WorkloadIndex } from './workload-index.ts';
 
 export interface Drain {
   readonly node: string;
-  /** `evicts`: as `kubectl drain`. `releases`: the node is dead, so its pods are deleted whatever their budgets allow. */
+  /**
+   * `evicts`: as `kubectl drain`. `releases`: the node is dead, so its pods are deleted whatever their budgets allow.
+   */
   readonly how: 'evicts' | 'releases';
   /** Whether the node takes pods again afterwards. */
   readonly returns: boolean;
@@ -30,20 +30,34 @@ export interface DrainVerdict {
   readonly unmanaged: readonly Pod[];
 }
 
-const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({ effect, object: `pod ${idOf(pod)}`, why });
+const about = (pod: Pod, effect: Concern['effect'], why: string): Concern => ({
+  effect,
+  object: `pod ${idOf(pod)}`,
+  why,
+});
 
-/** Judges the pods of a node with the filters of `kubectl drain` (kubectl/pkg/drain/filters.go), the eviction API, and the room on other nodes. */
+/**
+ * Judges the pods of a node with the filters of `kubectl drain` (kubectl/pkg/drain/filters.go), the eviction API, and
+ * the room on other nodes.
+ */
 export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placement): DrainVerdict {
-  const isOrphan = ({ sort, namespace, controller }: Pod): boolean => sort === 'daemon' && !index.facts.daemonSets.has(`${namespace}/${controller?.name ?? ''}`);
+  const isOrphan = ({ sort, namespace, controller }: Pod): boolean =>
+    sort === 'daemon' && !index.facts.daemonSets.has(`${namespace}/${controller?.name ?? ''}`);
   const pods = index.podsOn(drain.node).filter((pod) => pod.sort === 'plain' || isOrphan(pod));
   const running = pods.filter((pod) => !hasEnded(pod));
   const unmanaged = running.filter((pod) => pod.controller === undefined || isOrphan(pod));
   const live = running.filter(({ deleted }) => deleted === undefined);
   // The largest first, as people pack.
-  const replaced = live.filter((pod) => !unmanaged.includes(pod)).toSorted((a, b) => (b.requests['memory'] ?? 0) - (a.requests['memory'] ?? 0));
+  const replaced = live
+    .filter((pod) => !unmanaged.includes(pod))
+    .toSorted((a, b) => (b.requests['memory'] ?? 0) - (a.requests['memory'] ?? 0));
   // A pod that tolerates the cordon can always start on its own node.
   const leaving = replaced.filter((pod) => !drain.returns || !ignoresCordon(pod));
-  const homeless = new Map(leaving.flatMap((pod) => [placement.place(pod)].flatMap((noPlace) => (noPlace === undefined ? [] : [[pod, noPlace] as const]))));
+  const homeless = new Map(
+    leaving.flatMap((pod) =>
+      [placement.place(pod)].flatMap((noPlace) => (noPlace === undefined ? [] : [[pod, noPlace] as const])),
+    ),
+  );
   const blocked = drain.how === 'evicts' ? blockedPods(live, homeless, drain, index) : new Map<Pod, Concern>();
   const concerns = [
     ...unmanaged.filter(({ deleted }) => deleted === undefined).map((pod) => lost(pod, drain)),
@@ -53,22 +67,43 @@ export function judgeDrain(drain: Drain, index: WorkloadIndex, placement: Placem
     ...live.flatMap((pod) => (drain.how === 'evicts' && !blocked.has(pod) ? (judgeWait(pod, index) ?? []) : [])),
     ...pods.flatMap((pod) => ofDelays(pod, drain)),
   ];
-  return { moves: live.filter((pod) => replaced.includes(pod) && !homeless.has(pod) && !blocked.has(pod)), concerns, unmanaged };
+  return {
+    moves: live.filter((pod) => replaced.includes(pod) && !homeless.has(pod) && !blocked.has(pod)),
+    concerns,
+    unmanaged,
+  };
 }
 
 function pending(pod: Pod, { why, countsDrained }: NoPlace, { node, returns }: Drain): Concern {
   const afterRemoval = countsDrained === true ? ` at least until ${node} has left` : '';
-  return about(pod, 'nowhere-to-go', `${why}. It stays Pending${returns ? ` until ${node} takes pods again` : afterRemoval}`);
+  return about(
+    pod,
+    'nowhere-to-go',
+    `${why}. It stays Pending${returns ? ` until ${node} takes pods again` : afterRemoval}`,
+  );
 }
 
 /** The pods of a dead node have ended already. */
 function lost(pod: Pod, { how }: Drain): Concern {
-  const concern = about(pod, 'ended', `${pod.controller === undefined ? 'no controller would' : 'its DaemonSet is gone, so nothing would'} start it again on another node`);
+  const concern = about(
+    pod,
+    'ended',
+    `${pod.controller === undefined ? 'no controller would' : 'its DaemonSet is gone, so nothing would'} ` +
+      'start it again on another node',
+  );
   return how === 'evicts' ? { ...concern, needs: 'pod-loss' } : concern;
 }
 
-/** A pod that has nowhere to go uses its budget up for good. Then the other pods of that budget stay, on this node and on those that leave after it. */
-function blockedPods(pods: readonly Pod[], homeless: ReadonlyMap<Pod, NoPlace>, { canWait, spent }: Drain, index: WorkloadIndex): ReadonlyMap<Pod, Concern> {
+/**
+ * A pod that has nowhere to go uses its budget up for good.
+ * Then the other pods of that budget stay, on this node and on those that leave after it.
+ */
+function blockedPods(
+  pods: readonly Pod[],
+  homeless: ReadonlyMap<Pod, NoPlace>,
+  { canWait, spent }: Drain,
+  index: WorkloadIndex,
+): ReadonlyMap<Pod, Concern> {
   const blocked = new Map<Pod, Concern>();
   const stranded = new Map<Budget, Pod[]>();
   const leftIn = (budget: Budget): number => allowedBy(budget, { index, canWait: true }) - (spent.get(budget) ?? 0);
@@ -77,17 +112,30 @@ function blockedPods(pods: readonly Pod[], homeless: ReadonlyMap<Pod, NoPlace>, 
     if (concern !== undefined) blocked.set(pod, concern);
     else if (budget !== undefined && leftIn(budget) <= 0)
       blocked.set(pod, {
-        ...about(pod, 'cannot-move', `pods of other nodes that leave use up its disruption budget ${budget.name}, because their replacements cannot start`),
+        ...about(
+          pod,
+          'cannot-move',
+          `pods of other nodes that leave use up its disruption budget ${budget.name}, ` +
+            'because their replacements cannot start',
+        ),
         needs: 'blocked-drain',
       });
     else if (budget !== undefined && homeless.has(pod)) append(stranded, budget, pod);
   }
   for (const [budget, own] of stranded) {
     const allowed = leftIn(budget);
-    const forGood = own.filter((pod) => homeless.get(pod)?.isCertain === true && homeless.get(pod)?.countsDrained !== true);
+    const forGood = own.filter(
+      (pod) => homeless.get(pod)?.isCertain === true && homeless.get(pod)?.countsDrained !== true,
+    );
     spent.set(budget, (spent.get(budget) ?? 0) + Math.min(allowed, forGood.length));
-    const why = `its disruption budget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, because their replacements cannot start`;
-    for (const pod of own.slice(allowed)) blocked.set(pod, { ...about(pod, 'cannot-move', why), ...(homeless.get(pod)?.isCertain === true && { needs: 'blocked-drain' }) });
+    const why =
+      `its disruption budget ${budget.name} lets only ${allowed} of its ${own.length} pods on this node go, ` +
+      'because their replacements cannot start';
+    for (const pod of own.slice(allowed))
+      blocked.set(pod, {
+        ...about(pod, 'cannot-move', why),
+        ...(homeless.get(pod)?.isCertain === true && { needs: 'blocked-drain' }),
+      });
   }
   return blocked;
 }
@@ -96,22 +144,39 @@ function blockedPods(pods: readonly Pod[], homeless: ReadonlyMap<Pod, NoPlace>, 
 function withPolicy(pod: Pod, concern: Concern, { podsThatStay, timeoutSeconds }: DrainPolicy): Concern {
   if (podsThatStay === 'stop') return concern;
   const deed = podsThatStay === 'delete' ? 'kubewright deletes it' : 'kubewright goes on with it on the node';
-  return about(pod, podsThatStay === 'delete' ? 'ended' : 'cannot-move', `after ${timeoutSeconds} s, ${deed} (spec.rollout.drain.podsThatStay): ${concern.why}`);
+  return about(
+    pod,
+    podsThatStay === 'delete' ? 'ended' : 'cannot-move',
+    `after ${timeoutSeconds} s, ${deed} (spec.rollout.drain.podsThatStay): ${concern.why}`,
+  );
 }
 
-/** Most emptyDir and ephemeral volumes hold caches and sockets. In a StatefulSet without claims, they hold its state. */
+/**
+ * Most emptyDir and ephemeral volumes hold caches and sockets. In a StatefulSet without claims, they hold its state.
+ */
 function ofData(pod: Pod, { how, returns, node }: Drain, index: WorkloadIndex): readonly Concern[] {
   const isState = how === 'evicts' && pod.controller?.kind === 'StatefulSet' && pod.claims.length === 0;
-  const scratch = Object.entries({ emptyDir: pod.emptyDirs, 'ephemeral volume': pod.ephemerals }).flatMap(([type, names]) =>
-    names.length === 0 ? [] : [`its ${type} ${names.join(', ')} is deleted`],
+  const scratch = Object.entries({ emptyDir: pod.emptyDirs, 'ephemeral volume': pod.ephemerals }).flatMap(
+    ([type, names]) => (names.length === 0 ? [] : [`its ${type} ${names.join(', ')} is deleted`]),
   );
-  const deleted = about(pod, 'loses-data', `${scratch.join(', and ')}${isState ? ', and its StatefulSet has no other volume' : ''}`);
+  const deleted = about(
+    pod,
+    'loses-data',
+    `${scratch.join(', and ')}${isState ? ', and its StatefulSet has no other volume' : ''}`,
+  );
   // A removal names these among the volumes of the node.
-  const unpinned = returns ? index.volumesOf(pod).filter(({ path, nodeTerms }) => path !== undefined && nodeTerms === undefined) : [];
+  const unpinned = returns
+    ? index.volumesOf(pod).filter(({ path, nodeTerms }) => path !== undefined && nodeTerms === undefined)
+    : [];
   return [
     ...(scratch.length === 0 ? [] : [{ ...deleted, ...(isState && { needs: 'data-loss' as const }) }]),
     ...unpinned.map(({ name, path }) =>
-      about(pod, 'loses-data', `its volume ${name} is ${path} on whichever node it runs. Unless all nodes share that directory, the data stays on ${node}`),
+      about(
+        pod,
+        'loses-data',
+        `its volume ${name} is ${path} on whichever node it runs. ` +
+          `Unless all nodes share that directory, the data stays on ${node}`,
+      ),
     ),
   ];
 }
@@ -121,14 +186,25 @@ const JOB_TRACKING = 'batch.kubernetes.io/job-tracking';
 
 function ofDelays(pod: Pod, { how, policy }: Drain): readonly Concern[] {
   const finalizers = pod.finalizers.filter((name) => name !== JOB_TRACKING);
-  const held = `the finalizer ${finalizers.join(', ')} keeps its object. kubewright goes on once its containers have ended`;
+  const held =
+    `the finalizer ${finalizers.join(', ')} keeps its object. ` + 'kubewright goes on once its containers have ended';
   const state = pod.deleted === undefined ? 'after its eviction' : `it was to be gone at ${pod.deleted}, but`;
   const isEvicted = how === 'evicts' && !hasEnded(pod);
   return [
-    ...(finalizers.length === 0 ? [] : [`${state} ${held}${pod.controller?.kind === 'StatefulSet' ? '. Its replacement starts only when the object is gone' : ''}`]),
+    ...(finalizers.length === 0
+      ? []
+      : [
+          `${state} ${held}` +
+            (pod.controller?.kind === 'StatefulSet' ? '. Its replacement starts only when the object is gone' : ''),
+        ]),
     ...(isEvicted && pod.graceSeconds > policy.timeoutSeconds
-      ? [`it may take ${pod.graceSeconds} s to end, and the drain waits ${policy.timeoutSeconds} s (spec.rollout.drain.timeoutSeconds)`]
+      ? [
+          `it may take ${pod.graceSeconds} s to end, ` +
+            `and the drain waits ${policy.timeoutSeconds} s (spec.rollout.drain.timeoutSeconds)`,
+        ]
       : []),
-    ...(isEvicted && pod.sort === 'plain' && pod.controller !== undefined && ignoresCordon(pod) ? ['it tolerates the cordon, so its replacement may start on the same node'] : []),
+    ...(isEvicted && pod.sort === 'plain' && pod.controller !== undefined && ignoresCordon(pod)
+      ? ['it tolerates the cordon, so its replacement may start on the same node']
+      : []),
   ].map((why) => about(pod, 'delays', why));
 }

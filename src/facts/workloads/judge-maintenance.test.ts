@@ -1,32 +1,53 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
-import type { ListedWorkloads } from '../../sim/encode-workloads.ts';
-import { encodeWorkloads } from '../../sim/encode-workloads.ts';
+import { encodeWorkloads, type ListedWorkloads } from '../../sim/encode-workloads.ts';
 import { DRAINED_ANNOTATION } from '../cluster-facts.ts';
 import { allocatableWith } from './allocatable.ts';
 import { amountOf } from '../../model/quantity.ts';
-import type { Maintenance, NodeMaintenance } from './judge-maintenance.ts';
-import { judgeMaintenance } from './judge-maintenance.ts';
+import { judgeMaintenance, type Maintenance, type NodeMaintenance } from './judge-maintenance.ts';
 import { judgeRestore } from '../../operations/backup/facts/judge-restore.ts';
 import { parseWorkloads } from './parse-workloads.ts';
-import { HOSTNAME, avoiding, budgetJson, claiming, localVolumeJson, nodeJson, ownedBy, pinnedTo, podJson, requesting, volumeJson } from './testing/api-objects.ts';
+import {
+  HOSTNAME,
+  avoiding,
+  budgetJson,
+  claiming,
+  localVolumeJson,
+  nodeJson,
+  ownedBy,
+  pinnedTo,
+  podJson,
+  requesting,
+  volumeJson,
+} from './testing/api-objects.ts';
 
 const drain: NodeMaintenance = { node: 'w-1', drain: { how: 'evicts', together: '', canWait: false } };
 const upgrade: NodeMaintenance = { node: 'w-1', drain: { how: 'evicts', together: '', canWait: true } };
 const removal: NodeMaintenance = { ...drain, leaves: { forGood: true, keepsDisks: false } };
-const restart = (config?: Record<string, unknown>, isDrained = false): NodeMaintenance => ({ node: 'w-1', restart: { config, isDrained } });
+const restart = (config?: Record<string, unknown>, isDrained = false): NodeMaintenance => ({
+  node: 'w-1',
+  restart: { config, isDrained },
+});
 
-const factsOf = (lists: ListedWorkloads) => parseWorkloads(encodeWorkloads({ nodes: [nodeJson('w-1'), nodeJson('w-2')], ...lists }));
+const factsOf = (lists: ListedWorkloads) =>
+  parseWorkloads(encodeWorkloads({ nodes: [nodeJson('w-1'), nodeJson('w-2')], ...lists }));
 
 /** One line for each pod that moves, and for each concern. */
-function judge(lists: ListedWorkloads, node: NodeMaintenance = drain, more: Partial<Maintenance> = {}): readonly string[] {
-  return judgeMaintenance({ nodes: [node], arrivals: [], policy: DEFAULT_DRAIN, ...more }, factsOf(lists)).flatMap(({ moves, concerns }) => [
-    ...moves.map(({ name }) => `moves ${name}`),
-    ...concerns.map(({ effect, object, why, needs = '-' }) => `${effect} ${object} [${needs}] ${why}`),
-  ]);
+function judge(
+  lists: ListedWorkloads,
+  node: NodeMaintenance = drain,
+  more: Partial<Maintenance> = {},
+): readonly string[] {
+  return judgeMaintenance({ nodes: [node], arrivals: [], policy: DEFAULT_DRAIN, ...more }, factsOf(lists)).flatMap(
+    ({ moves, concerns }) => [
+      ...moves.map(({ name }) => `moves ${name}`),
+      ...concerns.map(({ effect, object, why, needs = '-' }) => `${effect} ${object} [${needs}] ${why}`),
+    ],
+  );
 }
 
-const like = (...patterns: readonly RegExp[]): readonly unknown[] => patterns.map((pattern): unknown => expect.stringMatching(pattern));
+const like = (...patterns: readonly RegExp[]): readonly unknown[] =>
+  patterns.map((pattern): unknown => expect.stringMatching(pattern));
 const web = podJson('web-1', 'w-1');
 const unready = (status: object = {}): object => podJson('web-1', 'w-1', { status: { conditions: [], ...status } });
 const CRASHING = { containerStatuses: [{ state: { waiting: { reason: 'CrashLoopBackOff' } } }] };
@@ -44,7 +65,11 @@ describe('the filters of kubectl drain', () => {
   });
 
   it.each([
-    ['has an owner, but no controller (operator-lifecycle-manager#1514)', { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner' }] }, /no controller/],
+    [
+      'has an owner, but no controller (operator-lifecycle-manager#1514)',
+      { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner' }] },
+      /no controller/,
+    ],
     ['has lost its DaemonSet (kubernetes#109610)', ownedBy('DaemonSet', 'gone'), /its DaemonSet is gone/],
   ])('end a pod that %s only with --allow', (_what, metadata, why) => {
     const lines = judge({ pods: [podJson('web-1', 'w-1', { metadata })] });
@@ -52,17 +77,25 @@ describe('the filters of kubectl drain', () => {
   });
 
   it("evict the pod of another project's DaemonSet (openkruise/kruise#1831)", () =>
-    expect(judge({ pods: [podJson('web-1', 'w-1', { metadata: ownedBy('DaemonSet', 'web', 'apps.kruise.io/v1alpha1') })] })).toEqual(['moves web-1']));
+    expect(
+      judge({ pods: [podJson('web-1', 'w-1', { metadata: ownedBy('DaemonSet', 'web', 'apps.kruise.io/v1alpha1') })] }),
+    ).toEqual(['moves web-1']));
 });
 
 describe('the eviction API', () => {
-  it.each([drain, upgrade])('keeps a pod whose budget an operator lifts only after the cordon (longhorn#5910)', (node) =>
-    expect(judge({ pods: [web], budgets: [budgetJson('web', [1, 1])] }, node)).toEqual(like(/^cannot-move pod shop\/web-1 \[blocked-drain\] its disruption budget web allows no/)),
+  it.each([drain, upgrade])(
+    'keeps a pod whose budget an operator lifts only after the cordon (longhorn#5910)',
+    (node) =>
+      expect(judge({ pods: [web], budgets: [budgetJson('web', [1, 1])] }, node)).toEqual(
+        like(/^cannot-move pod shop\/web-1 \[blocked-drain\] its disruption budget web allows no/),
+      ),
   );
 
   it('keeps a pod with two budgets, whatever they allow', () => {
     const all = { ...budgetJson('all', [0, 5]), spec: { selector: {} } };
-    expect(judge({ pods: [web], budgets: [budgetJson('web', [0, 5]), all] })).toEqual(like(/\[blocked-drain\] .*\(web and all\)/));
+    expect(judge({ pods: [web], budgets: [budgetJson('web', [0, 5]), all] })).toEqual(
+      like(/\[blocked-drain\] .*\(web and all\)/),
+    );
   });
 
   it('keeps a crashing pod of a disrupted budget, even in an upgrade (kubernetes#72320)', () =>
@@ -78,7 +111,10 @@ describe('the eviction API', () => {
         like(/^cannot-move pod shop\/web-1 \[blocked-drain\] .*Repair the pod shop\/web-2 on w-2 \(CrashLoopBackOff\)/),
       );
       expect(judge({ pods, budgets: [budgetJson('web', [1, 1, 3])] }, upgrade)).toEqual(['moves web-1']);
-      const interrupted = [nodeJson('w-1'), nodeJson('w-2', { metadata: { annotations: { [DRAINED_ANNOTATION]: 'true' } } })];
+      const interrupted = [
+        nodeJson('w-1'),
+        nodeJson('w-2', { metadata: { annotations: { [DRAINED_ANNOTATION]: 'true' } } }),
+      ];
       const lists = { nodes: interrupted, pods, budgets: [budgetJson('web', [1, 1, 2])] };
       expect(judge(lists, upgrade, { finishes: new Set(['w-2']) })).toEqual(['moves web-1']);
       expect(judge(lists, upgrade, { finishes: new Set(['w-1']) })).toEqual(like(/\[blocked-drain\]/));
@@ -100,21 +136,57 @@ describe('the eviction API', () => {
     ['kubevirt#18063', {}],
     ['strimzi-kafka-operator#12310', { desiredHealthy: 8, currentHealthy: 9, expectedPods: 9 }],
   ])('keeps a pod whose budget Kubernetes cannot compute (%s)', (_report, old) => {
-    const conditions = [{ type: 'DisruptionAllowed', status: 'False', reason: 'SyncFailed', message: 'podsets does not implement the scale subresource' }];
+    const conditions = [
+      {
+        type: 'DisruptionAllowed',
+        status: 'False',
+        reason: 'SyncFailed',
+        message: 'podsets does not implement the scale subresource',
+      },
+    ];
     const budget = { ...budgetJson('web', [0, 0]), status: { ...old, disruptionsAllowed: 0, conditions } };
-    expect(judge({ pods: [web], budgets: [budget] }, upgrade)).toEqual(like(/\[blocked-drain\] .*cannot count its pods: podsets does not implement/));
+    expect(judge({ pods: [web], budgets: [budget] }, upgrade)).toEqual(
+      like(/\[blocked-drain\] .*cannot count its pods: podsets does not implement/),
+    );
   });
 
   it.each<readonly [string, object, object, NodeMaintenance]>([
     ['whose budget allows one disruption', web, budgetJson('web', [1, 2]), drain],
-    ['whose budget allows one once its other pods are ready, in an upgrade', web, budgetJson('web', [1, 1, 2]), upgrade],
-    ['that is not ready, if the others satisfy its budget (kubernetes#80389)', unready(), budgetJson('web', [2, 2, 3]), drain],
-    ['that is not ready, with AlwaysAllow', unready(CRASHING), budgetJson('web', [2, 0], { unhealthyPodEvictionPolicy: 'AlwaysAllow' }), drain],
+    [
+      'whose budget allows one once its other pods are ready, in an upgrade',
+      web,
+      budgetJson('web', [1, 1, 2]),
+      upgrade,
+    ],
+    [
+      'that is not ready, if the others satisfy its budget (kubernetes#80389)',
+      unready(),
+      budgetJson('web', [2, 2, 3]),
+      drain,
+    ],
+    [
+      'that is not ready, with AlwaysAllow',
+      unready(CRASHING),
+      budgetJson('web', [2, 0], { unhealthyPodEvictionPolicy: 'AlwaysAllow' }),
+      drain,
+    ],
     ['that is Pending', unready({ phase: 'Pending' }), budgetJson('web', [2, 0]), drain],
     ['next to a budget without a selector', web, budgetJson('web', [1, 1], { selector: undefined }), drain],
-    ['next to the budget of another namespace', web, { ...budgetJson('web', [1, 1]), metadata: { name: 'web', namespace: 'other' } }, drain],
-    ['of a dead node', web, budgetJson('web', [1, 1]), { node: 'w-1', drain: { how: 'releases', together: '', canWait: false } }],
-  ])('lets a pod go %s', (_what, pod, budget, node) => expect(judge({ pods: [pod], budgets: [budget] }, node)).toEqual(['moves web-1']));
+    [
+      'next to the budget of another namespace',
+      web,
+      { ...budgetJson('web', [1, 1]), metadata: { name: 'web', namespace: 'other' } },
+      drain,
+    ],
+    [
+      'of a dead node',
+      web,
+      budgetJson('web', [1, 1]),
+      { node: 'w-1', drain: { how: 'releases', together: '', canWait: false } },
+    ],
+  ])('lets a pod go %s', (_what, pod, budget, node) =>
+    expect(judge({ pods: [pod], budgets: [budget] }, node)).toEqual(['moves web-1']),
+  );
 
   it.each<readonly [string, readonly string[], boolean]>([
     ['In', ['web', 'api'], true],
@@ -130,38 +202,79 @@ describe('the eviction API', () => {
 
   it('needs no flag if the file says what happens to pods that stay (kURL#817)', () => {
     const policy = { ...DEFAULT_DRAIN, podsThatStay: 'delete' } as const;
-    expect(judge({ pods: [web], budgets: [budgetJson('web', [1, 1])] }, drain, { policy })).toEqual(like(/^ended pod shop\/web-1 \[-\] after 600 s, kubewright deletes it/));
+    expect(judge({ pods: [web], budgets: [budgetJson('web', [1, 1])] }, drain, { policy })).toEqual(
+      like(/^ended pod shop\/web-1 \[-\] after 600 s, kubewright deletes it/),
+    );
   });
 });
 
 describe('a pod has nowhere to go', () => {
   const port = { containers: [{ ports: [{ hostPort: 80 }] }] };
-  const sidecar = { containers: [{ resources: { requests: { cpu: '1' } } }], initContainers: [{ restartPolicy: 'Always', resources: { requests: { cpu: '500m' } } }] };
+  const sidecar = {
+    containers: [{ resources: { requests: { cpu: '1' } } }],
+    initContainers: [{ restartPolicy: 'Always', resources: { requests: { cpu: '500m' } } }],
+  };
 
   it.each<readonly [string, object, ListedWorkloads, RegExp]>([
-    ['with a local volume', claiming('db'), { volumes: [localVolumeJson('db', 'w-1')] }, /no access to its volume db \(1\)/],
+    [
+      'with a local volume',
+      claiming('db'),
+      { volumes: [localVolumeJson('db', 'w-1')] },
+      /no access to its volume db \(1\)/,
+    ],
     ['with a node selector', { nodeSelector: { [HOSTNAME]: 'w-1' } }, {}, /node selector/],
-    ['without a toleration', {}, { nodes: [nodeJson('w-1'), nodeJson('w-2', { spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] } })] }, /taint gpu/],
-    ['if a person has cordoned the other node', {}, { nodes: [nodeJson('w-1'), nodeJson('w-2', { spec: { unschedulable: true } })] }, /cordoned/],
-    ['with a replica on every node (linkerd2#3939)', avoiding('web'), { pods: [podJson('web-2', 'w-2')] }, /anti-affinity/],
+    [
+      'without a toleration',
+      {},
+      { nodes: [nodeJson('w-1'), nodeJson('w-2', { spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] } })] },
+      /taint gpu/,
+    ],
+    [
+      'if a person has cordoned the other node',
+      {},
+      { nodes: [nodeJson('w-1'), nodeJson('w-2', { spec: { unschedulable: true } })] },
+      /cordoned/,
+    ],
+    [
+      'with a replica on every node (linkerd2#3939)',
+      avoiding('web'),
+      { pods: [podJson('web-2', 'w-2')] },
+      /anti-affinity/,
+    ],
     ['if its host port is taken', port, { pods: [podJson('other-1', 'w-2', { spec: port })] }, /host port 80\/TCP/],
-    ['if its sidecar no longer fits', sidecar, { pods: [podJson('other-1', 'w-2', { spec: requesting({ cpu: '600m' }) })] }, /too little cpu/],
+    [
+      'if its sidecar no longer fits',
+      sidecar,
+      { pods: [podJson('other-1', 'w-2', { spec: requesting({ cpu: '600m' }) })] },
+      /too little cpu/,
+    ],
     ['without a device', requesting({ 'nvidia.com/gpu': '1' }), {}, /too little nvidia.com\/gpu/],
   ])('%s', (_what, spec, lists, why) => {
     const lines = judge({ ...lists, pods: [podJson('web-1', 'w-1', { spec }), ...(lists.pods ?? [])] });
-    expect([lines, lines]).toEqual([like(/^nowhere-to-go pod shop\/web-1 \[-\] .* until w-1 takes pods again$/), like(why)]);
+    expect([lines, lines]).toEqual([
+      like(/^nowhere-to-go pod shop\/web-1 \[-\] .* until w-1 takes pods again$/),
+      like(why),
+    ]);
   });
 
   const two = ['web-1', 'web-2'].map((name) => podJson(name, 'w-1', { spec: requesting({ cpu: '1200m' }) }));
 
-  it('after other pods have taken the room', () => expect(judge({ pods: two })).toEqual(like(/^moves web-1/, /^nowhere-to-go pod shop\/web-2/)));
+  it('after other pods have taken the room', () =>
+    expect(judge({ pods: two })).toEqual(like(/^moves web-1/, /^nowhere-to-go pod shop\/web-2/)));
 
   it('on a node of the same batch', () =>
-    expect(judge({ pods: [web] }, drain, { nodes: [drain, { ...drain, node: 'w-2' }] })).toEqual(like(/^nowhere-to-go .* there is no other node/)));
+    expect(judge({ pods: [web] }, drain, { nodes: [drain, { ...drain, node: 'w-2' }] })).toEqual(
+      like(/^nowhere-to-go .* there is no other node/),
+    ));
 
   it('unless a node joins first', () => {
-    const arrivals = [{ name: 'w-3', labels: {}, taints: [], isCordoned: false, isMarked: false, capacity: {}, allocatable: undefined }];
-    expect(judge({ nodes: [nodeJson('w-1')], pods: two }, removal, { arrivals })).toEqual(['moves web-1', 'moves web-2']);
+    const arrivals = [
+      { name: 'w-3', labels: {}, taints: [], isCordoned: false, isMarked: false, capacity: {}, allocatable: undefined },
+    ];
+    expect(judge({ nodes: [nodeJson('w-1')], pods: two }, removal, { arrivals })).toEqual([
+      'moves web-1',
+      'moves web-2',
+    ]);
   });
 
   it('and then uses up the budget of the next one (terraform-hcloud-kube-hetzner#1507)', () =>
@@ -182,52 +295,85 @@ describe('a pod has nowhere to go', () => {
       budgets: [budgetJson('db', [desired, 3])],
     };
     const lines = judge(lists, first, { nodes: [first, { ...first, node: 'w-2' }] });
-    expect(lines.flatMap((line) => /^cannot-move pod shop\/(\S+) \[blocked-drain\]/.exec(line)?.[1] ?? [])).toEqual(blocked);
+    expect(lines.flatMap((line) => /^cannot-move pod shop\/(\S+) \[blocked-drain\]/.exec(line)?.[1] ?? [])).toEqual(
+      blocked,
+    );
   });
 });
 
 describe('data', () => {
   const db = { pods: [podJson('db-0', 'w-1', { spec: claiming('db') })] };
-  const losses = (lists: ListedWorkloads, node = removal): readonly string[] => judge(lists, node).filter((line) => line.startsWith('loses-data'));
+  const losses = (lists: ListedWorkloads, node = removal): readonly string[] =>
+    judge(lists, node).filter((line) => line.startsWith('loses-data'));
 
   it.each([
     ['a local volume (local-path-provisioner#31)', localVolumeJson('db', 'w-1')],
-    ['the volume of a driver for local disks', volumeJson('db', { csi: {}, ...pinnedTo('topology.topolvm.io/node', 'w-1') })],
+    [
+      'the volume of a driver for local disks',
+      volumeJson('db', { csi: {}, ...pinnedTo('topology.topolvm.io/node', 'w-1') }),
+    ],
     ['a hostPath without affinity', volumeJson('db', { hostPath: { path: '/srv/db' } })],
   ])('in %s is lost with its node', (_what, volume) => {
     const nodes = ['w-1', 'w-2'].map((name) => nodeJson(name, {}, { 'topology.topolvm.io/node': name }));
-    expect(losses({ ...db, nodes, volumes: [volume] })).toEqual(like(/^loses-data volume db \[data-loss\] the data of the claim shop\/db is only on w-1/));
+    expect(losses({ ...db, nodes, volumes: [volume] })).toEqual(
+      like(/^loses-data volume db \[data-loss\] the data of the claim shop\/db is only on w-1/),
+    );
   });
 
   it.each<readonly [string, object, NodeMaintenance]>([
     ['through a drain', localVolumeJson('db', 'w-1'), drain],
-    ['if the machine joins again under its name', localVolumeJson('db', 'w-1'), { ...removal, leaves: { forGood: false, keepsDisks: true } }],
+    [
+      'if the machine joins again under its name',
+      localVolumeJson('db', 'w-1'),
+      { ...removal, leaves: { forGood: false, keepsDisks: true } },
+    ],
     ['with a copy on another node', volumeJson('db', pinnedTo(HOSTNAME, 'w-1', 'w-2')), removal],
     ['on a disk of a zone', volumeJson('db', pinnedTo('zone', 'a')), removal],
-  ])('stays %s', (_what, volume, node) => expect(losses({ ...db, nodes: [nodeJson('w-1', {}, { zone: 'a' }), nodeJson('w-2')], volumes: [volume] }, node)).toEqual([]));
+  ])('stays %s', (_what, volume, node) =>
+    expect(
+      losses({ ...db, nodes: [nodeJson('w-1', {}, { zone: 'a' }), nodeJson('w-2')], volumes: [volume] }, node),
+    ).toEqual([]),
+  );
 
   it('in an emptyDir needs --allow only as the state of a StatefulSet (kyma#1195)', () => {
     const spec = { volumes: [{ name: 'tsdb', emptyDir: {} }] };
-    const pods = [podJson('web-1', 'w-1', { spec }), podJson('prometheus-0', 'w-1', { spec, metadata: ownedBy('StatefulSet', 'prometheus') })];
+    const pods = [
+      podJson('web-1', 'w-1', { spec }),
+      podJson('prometheus-0', 'w-1', { spec, metadata: ownedBy('StatefulSet', 'prometheus') }),
+    ];
     expect(losses({ pods }, drain)).toEqual(like(/web-1 \[-\] its emptyDir tsdb/, /prometheus-0 \[data-loss\]/));
   });
 
   it.each([drain, removal])('in an ephemeral volume counts like that in an emptyDir', (node) => {
     const spec = { volumes: [{ name: 'work', ephemeral: {} }] };
-    const pods = [podJson('web-1', 'w-1', { spec }), podJson('etcd-0', 'w-1', { spec, metadata: ownedBy('StatefulSet', 'etcd') })];
+    const pods = [
+      podJson('web-1', 'w-1', { spec }),
+      podJson('etcd-0', 'w-1', { spec, metadata: ownedBy('StatefulSet', 'etcd') }),
+    ];
     const volumes = ['web-1-work', 'etcd-0-work'].map((claim) => localVolumeJson(claim, 'w-1'));
-    expect(losses({ pods, volumes }, node)).toEqual(like(/web-1 \[-\] its ephemeral volume work is deleted$/, /etcd-0 \[data-loss\]/));
+    expect(losses({ pods, volumes }, node)).toEqual(
+      like(/web-1 \[-\] its ephemeral volume work is deleted$/, /etcd-0 \[data-loss\]/),
+    );
   });
 
   it('in /tmp is not worth a word', () => {
-    const spec = { volumes: [{ name: 'tmp', emptyDir: {} }], containers: [{ volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }] }] };
+    const spec = {
+      volumes: [{ name: 'tmp', emptyDir: {} }],
+      containers: [{ volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }] }],
+    };
     expect(losses({ pods: [podJson('metrics-1', 'w-1', { spec })] }, drain)).toEqual([]);
   });
 
   it('of a backup is lost for nodes that the file does not have', () => {
     const { volumes } = factsOf({ volumes: ['w-1', 'w-2', 'w-3'].map((node) => localVolumeJson(`on-${node}`, node)) });
-    const saved = { nodes: { 'w-1': '10.0.0.1', 'w-2': '10.0.0.2', 'w-3': '10.0.0.3' }, volumes, pods: [{ name: 'shop/bare', node: 'w-1', hasOwner: false }] };
-    expect(Object.fromEntries(judgeRestore(saved, new Map(Object.entries({ 'w-1': '10.0.0.1', 'w-2': '10.9.9.2' }))))).toEqual({
+    const saved = {
+      nodes: { 'w-1': '10.0.0.1', 'w-2': '10.0.0.2', 'w-3': '10.0.0.3' },
+      volumes,
+      pods: [{ name: 'shop/bare', node: 'w-1', hasOwner: false }],
+    };
+    expect(
+      Object.fromEntries(judgeRestore(saved, new Map(Object.entries({ 'w-1': '10.0.0.1', 'w-2': '10.9.9.2' })))),
+    ).toEqual({
       'w-1': [{ effect: 'ended', object: 'pod shop/bare', why: expect.any(String) }],
       'w-2': [{ effect: 'loses-data', object: 'volume on-w-2', why: expect.stringContaining('another address') }],
       'w-3': [{ effect: 'loses-data', object: 'volume on-w-3', why: expect.any(String), needs: 'data-loss' }],
@@ -238,12 +384,27 @@ describe('data', () => {
 it.each<readonly [string, Parameters<typeof podJson>[2], RegExp]>([
   [
     'a finalizer keeps after its deletion (test-infra#26611)',
-    { metadata: { deletionTimestamp: '2026-01-02T00:00:00Z', finalizers: ['example.com/hold'] }, status: { phase: 'Succeeded' } },
+    {
+      metadata: { deletionTimestamp: '2026-01-02T00:00:00Z', finalizers: ['example.com/hold'] },
+      status: { phase: 'Succeeded' },
+    },
     /it was to be gone at 2026-01-02T00:00:00Z, but the finalizer example.com\/hold/,
   ],
-  ['may need longer than the drain (k0sctl#724)', { spec: { terminationGracePeriodSeconds: 3600 } }, /3600 s to end, and the drain waits 600 s/],
-  ['tolerates the cordon (tigera/operator#2537)', { spec: { tolerations: [{ operator: 'Exists' }] } }, /may start on the same node/],
-])('names a pod that %s', (_what, parts, why) => expect(judge({ pods: [podJson('web-1', 'w-1', parts)] }).filter((line) => line.startsWith('delays'))).toEqual(like(why)));
+  [
+    'may need longer than the drain (k0sctl#724)',
+    { spec: { terminationGracePeriodSeconds: 3600 } },
+    /3600 s to end, and the drain waits 600 s/,
+  ],
+  [
+    'tolerates the cordon (tigera/operator#2537)',
+    { spec: { tolerations: [{ operator: 'Exists' }] } },
+    /may start on the same node/,
+  ],
+])('names a pod that %s', (_what, parts, why) =>
+  expect(judge({ pods: [podJson('web-1', 'w-1', parts)] }).filter((line) => line.startsWith('delays'))).toEqual(
+    like(why),
+  ),
+);
 
 describe('a restarted kubelet', () => {
   const born = (name: string, day: number, spec: object, status: object = {}): object =>
@@ -252,20 +413,33 @@ describe('a restarted kubelet', () => {
   const reserved = { systemReserved: { cpu: '1' } };
 
   it('admits all pods with the same settings', () => expect(judge({ pods: busy }, restart())).toEqual([]));
-  it('ends the newest pods with more reserved CPU', () => expect(judge({ pods: busy }, restart(reserved))).toEqual(like(/^ended pod shop\/busy-2 \[pod-loss\] .*OutOfcpu/)));
-  it('ends them with a lower maxPods (kubernetes#130440)', () => expect(judge({ pods: busy }, restart({ maxPods: 1 }))).toEqual(like(/busy-2 .*OutOfpods/)));
+  it('ends the newest pods with more reserved CPU', () =>
+    expect(judge({ pods: busy }, restart(reserved))).toEqual(like(/^ended pod shop\/busy-2 \[pod-loss\] .*OutOfcpu/)));
+  it('ends them with a lower maxPods (kubernetes#130440)', () =>
+    expect(judge({ pods: busy }, restart({ maxPods: 1 }))).toEqual(like(/busy-2 .*OutOfpods/)));
   it('keeps a limit that a flag sets, if the file does not change it', () => {
     const nodes = [nodeJson('w-1', { status: { allocatable: { cpu: '2', pods: '250' } } })];
-    expect(judge({ nodes, pods: busy }, { node: 'w-1', restart: { config: { maxPods: 1, v: 2 }, was: { maxPods: 1 }, isDrained: false } })).toEqual([]);
+    expect(
+      judge(
+        { nodes, pods: busy },
+        { node: 'w-1', restart: { config: { maxPods: 1, v: 2 }, was: { maxPods: 1 }, isDrained: false } },
+      ),
+    ).toEqual([]);
   });
   it('has none to end after a drain', () => expect(judge({ pods: busy }, restart(reserved, true))).toEqual([]));
 
   it('ends a pod whose node has lost a label (kubernetes#99708)', () =>
-    expect(judge({ pods: [born('web-1', 1, { nodeSelector: { region: 'r0' } })] }, restart())).toEqual(like(/^ended pod shop\/web-1 .*NodeAffinity/)));
+    expect(judge({ pods: [born('web-1', 1, { nodeSelector: { region: 'r0' } })] }, restart())).toEqual(
+      like(/^ended pod shop\/web-1 .*NodeAffinity/),
+    ));
 
   it('ends a Burstable pod for a newer critical one, and keeps a Guaranteed one', () => {
     const cpu = requesting({ cpu: '400m' });
-    const pods = [born('db-1', 1, cpu, { qosClass: 'Guaranteed' }), born('web-1', 2, cpu), born('dns-1', 3, { ...cpu, priority: 2_000_000_000 })];
+    const pods = [
+      born('db-1', 1, cpu, { qosClass: 'Guaranteed' }),
+      born('web-1', 2, cpu),
+      born('dns-1', 3, { ...cpu, priority: 2_000_000_000 }),
+    ];
     expect(judge({ pods }, restart(reserved))).toEqual(like(/^ended pod shop\/web-1 .*critical pod shop\/dns-1/));
   });
 
@@ -284,7 +458,9 @@ describe('a restarted kubelet', () => {
       { reservedSystemCPUs: '0-1,4', kubeReserved: { cpu: '1' }, podsPerCore: 5 },
       { cpu: 5000, pods: 40 },
     ],
-  ])('with %j offers %j', (config, offered) => expect(allocatableWith(config, { cpu: 8000, memory: 8 * GIB, 'ephemeral-storage': 1000 })).toMatchObject(offered));
+  ])('with %j offers %j', (config, offered) =>
+    expect(allocatableWith(config, { cpu: 8000, memory: 8 * GIB, 'ephemeral-storage': 1000 })).toMatchObject(offered),
+  );
 });
 
 it.each([

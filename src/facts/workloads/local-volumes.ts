@@ -4,10 +4,16 @@ import type { Place, Volume } from './workload-facts.ts';
 
 type Named = Pick<Place, 'name' | 'labels'>;
 
-/** Drivers of local disks name the node in a label of their own, such as `topology.topolvm.io/node`. A disk in a zone outlives the last node there. */
+/**
+ * Drivers of local disks name the node in a label of their own, such as `topology.topolvm.io/node`.
+ * A disk in a zone outlives the last node there.
+ */
 function isOnDisk({ path, nodeTerms = [] }: Volume, { name, labels }: Named): boolean {
   const names = [name, labels['kubernetes.io/hostname']];
-  const requirements = nodeTerms.flatMap(({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields]);
+  const requirements = nodeTerms.flatMap(({ matchExpressions = [], matchFields = [] }) => [
+    ...matchExpressions,
+    ...matchFields,
+  ]);
   return path !== undefined || requirements.some(({ values = [] }) => values.some((value) => names.includes(value)));
 }
 
@@ -24,7 +30,9 @@ export function judgeLocalVolumes(volumes: readonly Volume[], { node, staying, u
   const isLost = (volume: Volume): boolean => {
     const { nodeTerms, path } = volume;
     if (nodeTerms === undefined) return path !== undefined && used.has(volume);
-    return selectsNode(nodeTerms, node) && isOnDisk(volume, node) && !staying.some((other) => selectsNode(nodeTerms, other));
+    return (
+      selectsNode(nodeTerms, node) && isOnDisk(volume, node) && !staying.some((other) => selectsNode(nodeTerms, other))
+    );
   };
   return volumes.filter(isLost).map(({ name, claim, path, nodeTerms }) => ({
     effect: 'loses-data',

@@ -8,7 +8,10 @@ import { append } from './workload-index.ts';
 /** Why a node does not take a pod. Undefined if the rule accepts the node. */
 export type Filter = (node: Place) => NoPlace | undefined;
 
-/** The pods of a group in each domain while some nodes are drained. It stores only the differences, so a drain costs nothing for pods that stay. */
+/**
+ * The pods of a group in each domain while some nodes are drained.
+ * It stores only the differences, so a drain costs nothing for pods that stay.
+ */
 class Tally {
   readonly domains: Domains;
   /** The pods of the group on the drained nodes. */
@@ -46,7 +49,10 @@ class Tally {
   }
 }
 
-/** The scheduler's filters `PodTopologySpread` and `InterPodAffinity` (pkg/scheduler/framework/plugins), while the pods of the nodes `away` move. */
+/**
+ * The scheduler's filters `PodTopologySpread` and `InterPodAffinity` (pkg/scheduler/framework/plugins), while the pods
+ * of the nodes `away` move.
+ */
 export class Neighbours {
   readonly #groups: PodGroups;
   readonly #away: ReadonlySet<string>;
@@ -66,7 +72,10 @@ export class Neighbours {
     for (const tally of this.#counting.get(pod) ?? []) tally.add(node, 1);
   }
 
-  /** The moving pods that this one must follow. The scheduler tries it again when they have their nodes. Returns each group of them only once. */
+  /**
+   * The moving pods that this one must follow. The scheduler tries it again when they have their nodes.
+   * Returns each group of them only once.
+   */
   takeLeaders(pod: Pod): readonly Pod[] {
     const [tally] = this.#attracting(pod);
     if (tally === undefined || tally.leaving.has(pod) || this.#followed.has(tally)) return [];
@@ -111,7 +120,10 @@ export class Neighbours {
     const isFirst = tallies.every((tally) => tally.isEmpty && tally.leaving.has(pod));
     // The scheduler may choose other nodes for the pods that it follows.
     const isCertain = tallies.every(({ leaving }) => leaving.size === 0);
-    return (node) => (tallies.every((tally) => (isFirst ? tally.domains.byNode.has(node.name) : tally.near(node) > 0)) ? undefined : { why: 'pod affinity', isCertain });
+    return (node) =>
+      tallies.every((tally) => (isFirst ? tally.domains.byNode.has(node.name) : tally.near(node) > 0))
+        ? undefined
+        : { why: 'pod affinity', isCertain };
   }
 
   #spreadFilter(pod: Pod, spread: Spread): Filter {
@@ -122,7 +134,9 @@ export class Neighbours {
     const most = fewest + maxSkew - Number(tally.leaving.has(pod));
     return ({ labels }) => {
       if (!Object.hasOwn(labels, topologyKey)) return { why: `no label ${topologyKey}`, isCertain: true };
-      return tally.in(labels[topologyKey]) > most ? { why: `spread constraint for ${topologyKey}`, isCertain: true, countsDrained } : undefined;
+      return tally.in(labels[topologyKey]) > most
+        ? { why: `spread constraint for ${topologyKey}`, isCertain: true, countsDrained }
+        : undefined;
     };
   }
 
@@ -130,13 +144,17 @@ export class Neighbours {
   #closedOf(domains: Domains): ReadonlySet<string> {
     return remembered(this.#closed, domains, () => {
       const drained = new Map<string, number>();
-      for (const domain of [...this.#away].flatMap((node) => domains.byNode.get(node) ?? [])) drained.set(domain, (drained.get(domain) ?? 0) + 1);
+      for (const domain of [...this.#away].flatMap((node) => domains.byNode.get(node) ?? []))
+        drained.set(domain, (drained.get(domain) ?? 0) + 1);
       return new Set([...drained].flatMap(([domain, nodes]) => (nodes === domains.sizes.get(domain) ? [domain] : [])));
     });
   }
 }
 
-/** The scheduler's "global minimum". The search ends at the first empty domain, so it is never much longer than the group. */
+/**
+ * The scheduler's "global minimum". The search ends at the first empty domain,
+ * so it is never much longer than the group.
+ */
 function fewestOf(tally: Tally, closed: ReadonlySet<string>, minDomains: number): number {
   const { sizes } = tally.domains;
   let fewest = sizes.size - closed.size < minDomains ? 0 : Number.POSITIVE_INFINITY;

@@ -1,6 +1,5 @@
 import { amountsOf, larger, plus } from './amounts.ts';
-import type { ConstraintsJson } from './parse-constraints.ts';
-import { parseConstraints } from './parse-constraints.ts';
+import { parseConstraints, type ConstraintsJson } from './parse-constraints.ts';
 import type { Amounts, Labels, Pod } from './workload-facts.ts';
 
 export interface MetadataJson {
@@ -11,7 +10,12 @@ export interface MetadataJson {
   readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
   readonly finalizers?: readonly string[];
-  readonly ownerReferences?: readonly { readonly apiVersion: string; readonly kind: string; readonly name: string; readonly controller?: boolean }[];
+  readonly ownerReferences?: readonly {
+    readonly apiVersion: string;
+    readonly kind: string;
+    readonly name: string;
+    readonly controller?: boolean;
+  }[];
 }
 
 interface ContainerJson {
@@ -56,7 +60,12 @@ export interface PodJson {
 }
 
 const MIRROR = 'kubernetes.io/config.mirror';
-const FAULTS: ReadonlySet<string> = new Set(['CrashLoopBackOff', 'ImagePullBackOff', 'ErrImagePull', 'CreateContainerConfigError']);
+const FAULTS: ReadonlySet<string> = new Set([
+  'CrashLoopBackOff',
+  'ImagePullBackOff',
+  'ErrImagePull',
+  'CreateContainerConfigError',
+]);
 const GRACE_SECONDS = 30;
 
 export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
@@ -87,19 +96,34 @@ export function parsePod({ metadata, spec = {}, status = {} }: PodJson): Pod {
 
 function sortOf({ annotations = {}, ownerReferences = [] }: MetadataJson): Pod['sort'] {
   if (MIRROR in annotations) return 'static';
-  return ownerReferences.some(({ controller, kind, apiVersion }) => controller === true && kind === 'DaemonSet' && apiVersion === 'apps/v1') ? 'daemon' : 'plain';
+  return ownerReferences.some(
+    ({ controller, kind, apiVersion }) => controller === true && kind === 'DaemonSet' && apiVersion === 'apps/v1',
+  )
+    ? 'daemon'
+    : 'plain';
 }
 
-function stateOf({ phase = '', qosClass = '', conditions = [], initContainerStatuses = [], containerStatuses = [] }: StatusJson): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
+function stateOf({
+  phase = '',
+  qosClass = '',
+  conditions = [],
+  initContainerStatuses = [],
+  containerStatuses = [],
+}: StatusJson): Pick<Pod, 'phase' | 'qos' | 'isReady' | 'fault'> {
   return {
     phase,
     qos: qosClass,
     isReady: conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
-    fault: [...initContainerStatuses, ...containerStatuses].map(({ state }) => state?.waiting?.reason ?? '').find((reason) => FAULTS.has(reason)),
+    fault: [...initContainerStatuses, ...containerStatuses]
+      .map(({ state }) => state?.waiting?.reason ?? '')
+      .find((reason) => FAULTS.has(reason)),
   };
 }
 
-/** As `PodRequests` of component-helpers. Sidecars run next to all later containers, and other init containers run alone. Requests of the whole pod have precedence. */
+/**
+ * As `PodRequests` of component-helpers. Sidecars run next to all later containers, and other init containers run
+ * alone. Requests of the whole pod have precedence.
+ */
 function requestsOf({ containers = [], initContainers = [], resources, overhead }: SpecJson): Amounts {
   let sidecars: Amounts = {};
   let atStart: Amounts = {};
@@ -114,12 +138,18 @@ function requestsOf({ containers = [], initContainers = [], resources, overhead 
 
 /** Nobody expects files in memory or in `/tmp` to stay. */
 function emptyDirsOf({ volumes = [], containers = [] }: SpecJson): readonly string[] {
-  const temporary = containers.flatMap(({ volumeMounts = [] }) => volumeMounts.flatMap(({ name, mountPath }) => (mountPath === '/tmp' ? [name] : [])));
-  return volumes.flatMap(({ name, emptyDir }) => (emptyDir === undefined || (emptyDir.medium ?? '') !== '' || temporary.includes(name) ? [] : [name]));
+  const temporary = containers.flatMap(({ volumeMounts = [] }) =>
+    volumeMounts.flatMap(({ name, mountPath }) => (mountPath === '/tmp' ? [name] : [])),
+  );
+  return volumes.flatMap(({ name, emptyDir }) =>
+    emptyDir === undefined || (emptyDir.medium ?? '') !== '' || temporary.includes(name) ? [] : [name],
+  );
 }
 
 function hostPortsOf({ containers = [] }: SpecJson): Pod['hostPorts'] {
   return containers.flatMap(({ ports = [] }) =>
-    ports.flatMap(({ hostPort = 0, hostIP = '', protocol = 'TCP' }) => (hostPort === 0 ? [] : [{ port: `${hostPort}/${protocol}`, address: hostIP === '0.0.0.0' ? '' : hostIP }])),
+    ports.flatMap(({ hostPort = 0, hostIP = '', protocol = 'TCP' }) =>
+      hostPort === 0 ? [] : [{ port: `${hostPort}/${protocol}`, address: hostIP === '0.0.0.0' ? '' : hostIP }],
+    ),
   );
 }

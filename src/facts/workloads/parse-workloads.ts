@@ -1,11 +1,18 @@
 import { gunzipSync } from 'node:zlib';
 import { DRAINED_ANNOTATION } from '../cluster-facts.ts';
 import { amountsOf } from './amounts.ts';
-import type { MetadataJson, PodJson } from './parse-pod.ts';
-import { parsePod } from './parse-pod.ts';
-import type { Budget, LabelSelector, Labels, NodeTaint, NodeTerm, Place, Volume, WorkloadFacts } from './workload-facts.ts';
-import type { ListName } from './workloads-script.ts';
-import { listNames } from './workloads-script.ts';
+import { parsePod, type MetadataJson, type PodJson } from './parse-pod.ts';
+import type {
+  Budget,
+  LabelSelector,
+  Labels,
+  NodeTaint,
+  NodeTerm,
+  Place,
+  Volume,
+  WorkloadFacts,
+} from './workload-facts.ts';
+import { listNames, type ListName } from './workloads-script.ts';
 
 /** About 100,000 pods. */
 const MOST_BYTES = 1024 ** 3;
@@ -20,7 +27,9 @@ interface NodeJson {
 interface BudgetJson {
   readonly metadata: MetadataJson;
   readonly spec: { readonly selector?: LabelSelector; readonly unhealthyPodEvictionPolicy?: string };
-  readonly status?: Partial<Pick<Budget, 'disruptionsAllowed' | 'expectedPods' | 'currentHealthy' | 'desiredHealthy'>> & {
+  readonly status?: Partial<
+    Pick<Budget, 'disruptionsAllowed' | 'expectedPods' | 'currentHealthy' | 'desiredHealthy'>
+  > & {
     readonly conditions?: readonly { readonly reason: string; readonly message: string }[];
   };
 }
@@ -39,7 +48,9 @@ interface VolumeJson {
 export function parseWorkloads(answer: string): WorkloadFacts {
   const pages = pagesOf(gunzipSync(Buffer.from(answer, 'base64'), { maxOutputLength: MOST_BYTES }));
   const list = <Json, T>(name: ListName, parse: (item: Json) => T | readonly T[]): readonly T[] =>
-    (pages.get(name) ?? []).flatMap((page) => (JSON.parse(page.toString()) as { readonly items: readonly Json[] }).items.flatMap((item) => parse(item)));
+    (pages.get(name) ?? []).flatMap((page) =>
+      (JSON.parse(page.toString()) as { readonly items: readonly Json[] }).items.flatMap((item) => parse(item)),
+    );
   const missing = listNames.find((name) => !pages.has(name));
   if (missing !== undefined) throw new SyntaxError(`the answer has no ${missing}`);
   return {
@@ -47,8 +58,17 @@ export function parseWorkloads(answer: string): WorkloadFacts {
     pods: list('pods', (pod: PodJson) => parsePod(pod)),
     budgets: list('budgets', parseBudget),
     volumes: list('volumes', parseVolume),
-    daemonSets: new Set(list('daemonSets', ({ metadata }: { readonly metadata: MetadataJson }) => `${metadata.namespace ?? ''}/${metadata.name}`)),
-    namespaces: new Map(list('namespaces', ({ metadata }: { readonly metadata: MetadataJson }) => [[metadata.name, metadata.labels ?? {}] as const])),
+    daemonSets: new Set(
+      list(
+        'daemonSets',
+        ({ metadata }: { readonly metadata: MetadataJson }) => `${metadata.namespace ?? ''}/${metadata.name}`,
+      ),
+    ),
+    namespaces: new Map(
+      list('namespaces', ({ metadata }: { readonly metadata: MetadataJson }) => [
+        [metadata.name, metadata.labels ?? {}] as const,
+      ]),
+    ),
   };
 }
 
@@ -79,12 +99,27 @@ function parseBudget({ metadata: { namespace = '', name }, spec, status = {} }: 
   const { disruptionsAllowed = 0, expectedPods = 0, currentHealthy = 0, desiredHealthy = 0 } = status;
   const evictsUnready = spec.unhealthyPodEvictionPolicy === 'AlwaysAllow';
   const failure = status.conditions?.find(({ reason }) => reason === 'SyncFailed')?.message;
-  return { namespace, name, selector: spec.selector, evictsUnready, disruptionsAllowed, expectedPods, currentHealthy, desiredHealthy, failure };
+  return {
+    namespace,
+    name,
+    selector: spec.selector,
+    evictsUnready,
+    disruptionsAllowed,
+    expectedPods,
+    currentHealthy,
+    desiredHealthy,
+    failure,
+  };
 }
 
 function parseVolume({ metadata, spec: { claimRef, local, hostPath, nodeAffinity } }: VolumeJson): readonly Volume[] {
   if (claimRef === undefined) return [];
   return [
-    { name: metadata.name, claim: `${claimRef.namespace ?? ''}/${claimRef.name ?? ''}`, path: (local ?? hostPath)?.path, nodeTerms: nodeAffinity?.required?.nodeSelectorTerms },
+    {
+      name: metadata.name,
+      claim: `${claimRef.namespace ?? ''}/${claimRef.name ?? ''}`,
+      path: (local ?? hostPath)?.path,
+      nodeTerms: nodeAffinity?.required?.nodeSelectorTerms,
+    },
   ];
 }

@@ -1,12 +1,10 @@
 import { lacking, minus } from './amounts.ts';
-import type { Filter } from './neighbours.ts';
-import { Neighbours } from './neighbours.ts';
+import { Neighbours, type Filter } from './neighbours.ts';
 import type { NoPlace } from './no-place.ts';
 import { PodGroups } from './pod-groups.ts';
 import { isKeptOffByCordon, selectsNode, taintsAgainst, wantsNode } from './selectors.ts';
 import type { Amounts, Place, Pod } from './workload-facts.ts';
-import type { WorkloadIndex } from './workload-index.ts';
-import { append } from './workload-index.ts';
+import { append, type WorkloadIndex } from './workload-index.ts';
 
 /** What stays the same for all drains of a plan. */
 export class Places {
@@ -21,7 +19,11 @@ export class Places {
     this.all = all;
     this.groups = new PodGroups(index, all);
     this.byName = new Map(all.map((place) => [place.name, place]));
-    for (const { name, allocatable } of all) this.#free.set(name, allocatable && index.activeOn(name).reduce((free, { requests }) => minus(free, requests), allocatable));
+    for (const { name, allocatable } of all)
+      this.#free.set(
+        name,
+        allocatable && index.activeOn(name).reduce((free, { requests }) => minus(free, requests), allocatable),
+      );
   }
 
   freeOn(node: string): Amounts | undefined {
@@ -30,8 +32,9 @@ export class Places {
 }
 
 /**
- * Finds nodes for the replacements of pods, while the nodes `away` take none. It knows the scheduler's filters for volumes, node affinity, taints, spread constraints, pod
- * affinity and anti-affinity, host ports and resources. It does not know preemption.
+ * Finds nodes for the replacements of pods, while the nodes `away` take none. It knows the scheduler's filters for
+ * volumes, node affinity, taints, spread constraints, pod affinity and anti-affinity, host ports and resources.
+ * It does not know preemption.
  */
 export class Placement {
   readonly #places: Places;
@@ -65,7 +68,14 @@ export class Placement {
 
   #search(pod: Pod): NoPlace | undefined {
     const { all } = this.#places;
-    const workload = JSON.stringify([pod.namespace, pod.controller, pod.claims, pod.requests, pod.nodeSelector, pod.nodeTerms]);
+    const workload = JSON.stringify([
+      pod.namespace,
+      pod.controller,
+      pod.claims,
+      pod.requests,
+      pod.nodeSelector,
+      pod.nodeTerms,
+    ]);
     const known = this.#failed.get(workload);
     if (known !== undefined) return known;
     const filters = this.#neighbours.filtersOf(pod);
@@ -116,7 +126,11 @@ export class Placement {
     if (isKeptOffByCordon(pod, node)) return notNow('cordoned');
     const [taint] = taintsAgainst(pod, node);
     if (taint !== undefined) return notNow(`taint ${taint.key}`);
-    const port = pod.hostPorts.find((own) => this.#portsOn(node.name).some(({ port, address }) => port === own.port && [own.address, ''].includes(own.address && address)));
+    const port = pod.hostPorts.find((own) =>
+      this.#portsOn(node.name).some(
+        ({ port, address }) => port === own.port && [own.address, ''].includes(own.address && address),
+      ),
+    );
     if (port !== undefined) return notNow(`host port ${port.port} in use`);
     const free = this.#freeOn(node.name);
     const [short] = free === undefined ? [] : lacking(pod.requests, free);
@@ -124,6 +138,8 @@ export class Placement {
   }
 
   #portsOn(node: string): Pod['hostPorts'] {
-    return [...this.#places.index.activeOn(node), ...(this.#placed.get(node) ?? [])].flatMap(({ hostPorts }) => hostPorts);
+    return [...this.#places.index.activeOn(node), ...(this.#placed.get(node) ?? [])].flatMap(
+      ({ hostPorts }) => hostPorts,
+    );
   }
 }

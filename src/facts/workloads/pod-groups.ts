@@ -1,9 +1,7 @@
 import { remembered } from '../../util/remembered.ts';
 import { isKeptOffByCordon, taintsAgainst, wantsNode } from './selectors.ts';
-import type { Place, Pod, PodTerm, Spread } from './workload-facts.ts';
-import { hasEnded } from './workload-facts.ts';
-import type { WorkloadIndex } from './workload-index.ts';
-import { append } from './workload-index.ts';
+import { hasEnded, type Place, type Pod, type PodTerm, type Spread } from './workload-facts.ts';
+import { append, type WorkloadIndex } from './workload-index.ts';
 
 /** The nodes that a rule counts, in domains with the same value of a label. */
 export interface Domains {
@@ -20,7 +18,10 @@ export interface PodGroup {
   readonly counts: ReadonlyMap<string, number>;
 }
 
-/** Finds the pods that rules of affinity and spread count. Replicas have the same rules, so each rule is counted once for all drains. */
+/**
+ * Finds the pods that rules of affinity and spread count.
+ * Replicas have the same rules, so each rule is counted once for all drains.
+ */
 export class PodGroups {
   readonly #index: WorkloadIndex;
   readonly #nodes: readonly Place[];
@@ -49,14 +50,28 @@ export class PodGroups {
     return this.#repelling.get(pod) ?? [];
   }
 
-  /** A node counts only if it has the labels of all constraints of the pod. Pods that are ending do not count (podtopologyspread/filtering.go). */
+  /**
+   * A node counts only if it has the labels of all constraints of the pod.
+   * Pods that are ending do not count (podtopologyspread/filtering.go).
+   */
   spreadBy(pod: Pod, { selector, topologyKey, honorsAffinity, honorsTaints }: Spread): PodGroup {
     const labels = pod.spread.map((each) => each.topologyKey);
-    const ofNodes = JSON.stringify([topologyKey, labels, honorsAffinity && [pod.nodeSelector, pod.nodeTerms], honorsTaints && pod.tolerations]);
+    const ofNodes = JSON.stringify([
+      topologyKey,
+      labels,
+      honorsAffinity && [pod.nodeSelector, pod.nodeTerms],
+      honorsTaints && pod.tolerations,
+    ]);
     const isOpen = (node: Place): boolean => !isKeptOffByCordon(pod, node) && taintsAgainst(pod, node).length === 0;
-    const counts = (node: Place): boolean => labels.every((key) => Object.hasOwn(node.labels, key)) && (!honorsAffinity || wantsNode(pod, node)) && (!honorsTaints || isOpen(node));
+    const counts = (node: Place): boolean =>
+      labels.every((key) => Object.hasOwn(node.labels, key)) &&
+      (!honorsAffinity || wantsNode(pod, node)) &&
+      (!honorsTaints || isOpen(node));
     return remembered(this.#groups, JSON.stringify([pod.namespace, selector, ofNodes]), () => {
-      const pods = selector === undefined ? [] : this.#index.selected(pod.namespace, selector).filter(({ deleted }) => deleted === undefined);
+      const pods =
+        selector === undefined
+          ? []
+          : this.#index.selected(pod.namespace, selector).filter(({ deleted }) => deleted === undefined);
       const domains = remembered(this.#domains, ofNodes, () => domainsOf(this.#nodes.filter(counts), topologyKey));
       return groupOf(pods, domains);
     });
@@ -68,7 +83,9 @@ export class PodGroups {
 
   #findRepelling(): ReadonlyMap<Pod, readonly PodGroup[]> {
     const owners = new Map<string, { readonly term: PodTerm; readonly pods: Pod[] }>();
-    for (const pod of this.#index.facts.pods) for (const term of pod.antiAffinity) remembered(owners, JSON.stringify(term), () => ({ term, pods: [] })).pods.push(pod);
+    for (const pod of this.#index.facts.pods)
+      for (const term of pod.antiAffinity)
+        remembered(owners, JSON.stringify(term), () => ({ term, pods: [] })).pods.push(pod);
     const repelling = new Map<Pod, PodGroup[]>();
     for (const { term, pods } of owners.values()) {
       const group = groupOf(pods, this.#domainsOf(term.topologyKey));

@@ -1,4 +1,13 @@
-import type { LabelSelector, Labels, NodeTaint, NodeTerm, Place, Pod, Requirement, Toleration } from './workload-facts.ts';
+import type {
+  LabelSelector,
+  Labels,
+  NodeTaint,
+  NodeTerm,
+  Place,
+  Pod,
+  Requirement,
+  Toleration,
+} from './workload-facts.ts';
 
 function meets({ key, operator, values = [] }: Requirement, labels: Labels): boolean {
   const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
@@ -22,7 +31,10 @@ function meets({ key, operator, values = [] }: Requirement, labels: Labels): boo
 }
 
 export function selects({ matchLabels = {}, matchExpressions = [] }: LabelSelector, labels: Labels): boolean {
-  return Object.entries(matchLabels).every(([key, value]) => labels[key] === value) && matchExpressions.every((requirement) => meets(requirement, labels));
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+    matchExpressions.every((requirement) => meets(requirement, labels))
+  );
 }
 
 type Named = Pick<Place, 'name' | 'labels'>;
@@ -30,7 +42,9 @@ type Named = Pick<Place, 'name' | 'labels'>;
 /** Whether a node meets one of the terms. An empty term selects no node. */
 export function selectsNode(terms: readonly NodeTerm[] | undefined, { name, labels }: Named): boolean {
   const meetsTerm = ({ matchExpressions = [], matchFields = [] }: NodeTerm): boolean =>
-    matchExpressions.length + matchFields.length > 0 && selects({ matchExpressions }, labels) && selects({ matchExpressions: matchFields }, { 'metadata.name': name });
+    matchExpressions.length + matchFields.length > 0 &&
+    selects({ matchExpressions }, labels) &&
+    selects({ matchExpressions: matchFields }, { 'metadata.name': name });
   return terms?.some(meetsTerm) ?? true;
 }
 
@@ -42,7 +56,9 @@ export function wantsNode({ nodeSelector, nodeTerms }: Pod, node: Named): boolea
 export function tolerates(tolerations: readonly Toleration[], taint: NodeTaint): boolean {
   return tolerations.some(({ key = '', operator = 'Equal', value = '', effect = '' }) => {
     if ((effect !== '' && effect !== taint.effect) || (key !== '' && key !== taint.key)) return false;
-    return operator === 'Equal' ? value === (taint.value ?? '') : meets({ key: 'value', operator, values: [value] }, { value: taint.value ?? '' });
+    return operator === 'Equal'
+      ? value === (taint.value ?? '')
+      : meets({ key: 'value', operator, values: [value] }, { value: taint.value ?? '' });
   });
 }
 
@@ -52,9 +68,12 @@ const UNSCHEDULABLE = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSche
 export const ignoresCordon = ({ tolerations }: Pod): boolean => tolerates(tolerations, UNSCHEDULABLE);
 
 /** kubewright uncordons the nodes of an interrupted run first. */
-export const isKeptOffByCordon = (pod: Pod, { isCordoned, isMarked }: Place): boolean => isCordoned && !isMarked && !ignoresCordon(pod);
+export const isKeptOffByCordon = (pod: Pod, { isCordoned, isMarked }: Place): boolean =>
+  isCordoned && !isMarked && !ignoresCordon(pod);
 
 /** The taints that keep a pod off a node, except that of a cordon. */
 export function taintsAgainst({ tolerations }: Pod, { taints }: Place): readonly NodeTaint[] {
-  return taints.filter((taint) => taint.effect !== 'PreferNoSchedule' && taint.key !== UNSCHEDULABLE.key && !tolerates(tolerations, taint));
+  return taints.filter(
+    (taint) => taint.effect !== 'PreferNoSchedule' && taint.key !== UNSCHEDULABLE.key && !tolerates(tolerations, taint),
+  );
 }

@@ -1,6 +1,13 @@
 import { selects } from './selectors.ts';
-import type { Budget, LabelSelector, Pod, PodTerm, Volume, WorkloadFacts } from './workload-facts.ts';
-import { hasEnded } from './workload-facts.ts';
+import {
+  hasEnded,
+  type Budget,
+  type LabelSelector,
+  type Pod,
+  type PodTerm,
+  type Volume,
+  type WorkloadFacts,
+} from './workload-facts.ts';
 
 export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   const list = lists.get(key);
@@ -16,7 +23,8 @@ class LabelIndex {
 
   constructor(all: readonly Pod[]) {
     this.#all = all;
-    for (const pod of all) for (const [key, value] of Object.entries(pod.labels)) append(this.#byLabel, `${key}=${value}`, pod);
+    for (const pod of all)
+      for (const [key, value] of Object.entries(pod.labels)) append(this.#byLabel, `${key}=${value}`, pod);
   }
 
   selected(selector: LabelSelector): readonly Pod[] {
@@ -24,7 +32,9 @@ class LabelIndex {
     const having = (key: string, value: string): readonly Pod[] => this.#byLabel.get(`${key}=${value}`) ?? [];
     const lists = [
       ...Object.entries(matchLabels).map(([key, value]) => having(key, value)),
-      ...matchExpressions.flatMap(({ key, operator, values = [] }) => (operator === 'In' ? [[...new Set(values)].flatMap((value) => having(key, value))] : [])),
+      ...matchExpressions.flatMap(({ key, operator, values = [] }) =>
+        operator === 'In' ? [[...new Set(values)].flatMap((value) => having(key, value))] : [],
+      ),
     ];
     const fewest = lists.reduce((best, list) => (list.length < best.length ? list : best), this.#all);
     return fewest.filter(({ labels }) => selects(selector, labels));
@@ -37,7 +47,10 @@ function byNamespace(pods: readonly Pod[]): ReadonlyMap<string, LabelIndex> {
   return new Map([...lists].map(([namespace, own]) => [namespace, new LabelIndex(own)]));
 }
 
-/** Answers questions about pods without a search through all of them. So the time of a judgement grows with the cluster, not with its square. */
+/**
+ * Answers questions about pods without a search through all of them.
+ * So the time of a judgement grows with the cluster, not with its square.
+ */
 export class WorkloadIndex {
   readonly facts: WorkloadFacts;
   readonly #byNode = new Map<string, Pod[]>();
@@ -58,17 +71,28 @@ export class WorkloadIndex {
     const unscheduled = byNamespace(facts.pods.filter(({ node }) => node === ''));
     for (const budget of facts.budgets) {
       const { namespace, selector } = budget;
-      for (const pods of [this.#byNamespace, unscheduled]) for (const pod of (selector && pods.get(namespace)?.selected(selector)) ?? []) append(this.#budgets, pod, budget);
+      for (const pods of [this.#byNamespace, unscheduled])
+        for (const pod of (selector && pods.get(namespace)?.selected(selector)) ?? [])
+          append(this.#budgets, pod, budget);
     }
-    this.#sortUnready(new Set(facts.nodes.flatMap(({ name, isMarked }) => (isMarked && finishes.has(name) ? [name] : []))));
+    this.#sortUnready(
+      new Set(facts.nodes.flatMap(({ name, isMarked }) => (isMarked && finishes.has(name) ? [name] : []))),
+    );
     for (const volume of facts.volumes) append(this.#volumes, volume.claim, volume);
   }
 
   /** `resumed`: nodes that an interrupted run has drained, and whose turn the plan ends. */
   #sortUnready(resumed: ReadonlySet<string>): void {
     for (const [pod, budgets] of this.#budgets) {
-      if ((pod.isReady && pod.fault === undefined) || pod.deleted !== undefined || hasEnded(pod) || resumed.has(pod.node)) continue;
-      // A pod may crash only because an interrupted run has left a node drained. That must not stop the run that ends this drain.
+      if (
+        (pod.isReady && pod.fault === undefined) ||
+        pod.deleted !== undefined ||
+        hasEnded(pod) ||
+        resumed.has(pod.node)
+      )
+        continue;
+      // A pod may crash only because an interrupted run has left a node drained.
+      // That must not stop the run that ends this drain.
       const lists = pod.fault !== undefined && resumed.size === 0 ? this.#faulty : this.#awaited;
       for (const budget of budgets) append(lists, budget, pod);
     }
@@ -110,6 +134,11 @@ export class WorkloadIndex {
   selectedBy({ selector, namespaces, namespaceSelector }: PodTerm): readonly Pod[] {
     if (namespaceSelector === undefined) return namespaces.flatMap((namespace) => this.selected(namespace, selector));
     this.#everywhere ??= new LabelIndex([...this.#byNode.values()].flat());
-    return this.#everywhere.selected(selector).filter(({ namespace }) => namespaces.includes(namespace) || selects(namespaceSelector, this.facts.namespaces.get(namespace) ?? {}));
+    return this.#everywhere
+      .selected(selector)
+      .filter(
+        ({ namespace }) =>
+          namespaces.includes(namespace) || selects(namespaceSelector, this.facts.namespaces.get(namespace) ?? {}),
+      );
   }
 }

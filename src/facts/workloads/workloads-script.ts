@@ -18,8 +18,8 @@ export type ListName = keyof typeof LISTS;
 export const listNames = Object.keys(LISTS) as readonly ListName[];
 
 /**
- * Reads the workloads of a cluster on a control plane. Each page is one line: the name of its list, a space, and the API's JSON. The lines are compressed and in
- * base64, because thousands of pods are more than an answer may hold.
+ * Reads the workloads of a cluster on a control plane. Each page is one line: the name of its list, a space, and the
+ * API's JSON. The lines are compressed and in base64, because thousands of pods are more than an answer may hold.
  */
 export const WORKLOADS_SCRIPT = `${OWN_DIRECTORY}
 ${API_ACCESS}

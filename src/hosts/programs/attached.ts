@@ -2,8 +2,9 @@ import type { HostLayout } from '../../shell/host-layout.ts';
 import { program, runText } from './prelude.ts';
 
 /**
- * Runs a script within the connection. Header: `end run token nonce secs`, text: the script. Only the inputs are written to a file system, which is in memory.
- * They are removed before the trailer is sent. If this shell was killed, the next run removes them.
+ * Runs a script within the connection. Header: `end run token nonce secs`, text: the script. Only the inputs are
+ * written to a file system, which is in memory. They are removed before the trailer is sent.
+ * If this shell was killed, the next run removes them.
  */
 export function attachedProgram(layout: HostLayout): string {
   return program(

@@ -2,8 +2,9 @@ import type { HostLayout } from '../../shell/host-layout.ts';
 import { DIGEST_FUNCTION, program, runText } from './prelude.ts';
 
 /**
- * Runs a script that writes a file, and sends the file. Header: `end secs limit`, text: the script. It answers with `##kw-run END SIZE SHA256`, then sends SIZE bytes.
- * The file loses its name before the script starts. The kernel frees it when the last process that has it open ends, also after a power cut.
+ * Runs a script that writes a file, and sends the file. Header: `end secs limit`, text: the script. It answers with
+ * `##kw-run END SIZE SHA256`, then sends SIZE bytes. The file loses its name before the script starts.
+ * The kernel frees it when the last process that has it open ends, also after a power cut.
  */
 export function downloadProgram(layout: HostLayout): string {
   return program(

@@ -20,11 +20,13 @@ kw_watch() {
     now=$(stat -c %s "$copy")
     if [ "$now" = "$before" ]; then still=$((still + 1)); else still=0; printf 'at %s %s\\n' "$sha" "$now"; fi
     before=$now ran=$((ran + 1))
-    if [ "$still" -ge ${STALL_SECONDS} ] || [ "$now" -lt "$(((ran - ${STALL_SECONDS}) * ${SLOWEST_BYTES_PER_SECOND}))" ]; then kill "$1"; exit; fi
+    if [ "$still" -ge ${STALL_SECONDS} ] \
+|| [ "$now" -lt "$(((ran - ${STALL_SECONDS}) * ${SLOWEST_BYTES_PER_SECOND}))" ]; then kill "$1"; exit; fi
   done
 }
 kw_get() {
-  bash -c 'exec 3<> "/dev/tcp/$0/$1" && printf "%s\\n" "$2" >&3 && exec dd bs=64K count="$3" iflag=count_bytes,fullblock status=none <&3' "$address" "$port" "$sha" "$packed" >> "$copy" < /dev/null 2> /dev/null &
+  bash -c 'exec 3<> "/dev/tcp/$0/$1" && printf "%s\\n" "$2" >&3 && exec dd bs=64K count="$3" \
+iflag=count_bytes,fullblock status=none <&3' "$address" "$port" "$sha" "$packed" >> "$copy" < /dev/null 2> /dev/null &
   getter=$!
   kw_watch "$getter" < /dev/null 2> /dev/null &
   watcher=$!
@@ -51,15 +53,18 @@ kw_fetch() {
   kw_has_room "$packed" && true > "$copy" || kw_end unable "$sha"
   kw_get
   kw_unpack_copy
-  if [ "$keep" = keep ] && chmod 0644 "$copy" && mv "$copy" "$COPIES/$sha"; then echo "stored $sha kept"; else rm -f "$copy"; echo "stored $sha -"; fi
+  if [ "$keep" = keep ] && chmod 0644 "$copy" && mv "$copy" "$COPIES/$sha"; then \
+echo "stored $sha kept"; else rm -f "$copy"; echo "stored $sha -"; fi
 }
 `.trim();
 
 /**
- * Downloads copies of files from another node, checks them, and stores the blobs. Header: `end address port`, text: a line `SHA256 SIZE FORM COPY_SIZE COPY_SHA256 keep|- sync|-`
- * for each file. It prints `at SHA256 BYTES` every second, and `stored SHA256 kept|-` after each file. Outcomes: `done`, or why the download of a file ended, with
- * its sha256: `silent` (no connection or no answer), `broken` (too few bytes), `wrong` (other bytes), `unable` (the reason is this host).
- * The copy is compared with its digest before anything unpacks it. bash opens the connection, because no other program for that is on every system.
+ * Downloads copies of files from another node, checks them, and stores the blobs. Header: `end address port`, text: a
+ * line `SHA256 SIZE FORM COPY_SIZE COPY_SHA256 keep|- sync|-` for each file. It prints `at SHA256 BYTES` every second,
+ * and `stored SHA256 kept|-` after each file. Outcomes: `done`, or why the download of a file ended, with its sha256:
+ * `silent` (no connection or no answer), `broken` (too few bytes), `wrong` (other bytes), `unable` (the reason is this
+ * host). The copy is compared with its digest before anything unpacks it. bash opens the connection, because no other
+ * program for that is on every system.
  */
 export function fetchProgram(layout: HostLayout): string {
   return program(

@@ -3,8 +3,8 @@ import { limit } from '../../shell/time-limit.ts';
 import { program } from './prelude.ts';
 
 /**
- * `kw_follow OFFSET` prints the output of the run in `$dir` from this byte on, until the run has ended. The trailer contains the size of the output, so that
- * the reader knows whether it has everything.
+ * `kw_follow OFFSET` prints the output of the run in `$dir` from this byte on, until the run has ended.
+ * The trailer contains the size of the output, so that the reader knows whether it has everything.
  */
 export const FOLLOW_FUNCTIONS = `
 kw_alive() { read -r pid 2>/dev/null < "$dir/pid" && grep -qaF "$dir/runner" "/proc/$pid/cmdline" 2>/dev/null; }

@@ -3,8 +3,8 @@ import { limit } from '../../shell/time-limit.ts';
 import { program } from './prelude.ts';
 
 /**
- * Writes a new file, syncs it and renames it. Otherwise, a power cut could leave an empty file, and the number would be lost.
- * Without `-d`, the `sync` of uutils writes out every file system.
+ * Writes a new file, syncs it and renames it. Otherwise, a power cut could leave an empty file, and the number would be
+ * lost. Without `-d`, the `sync` of uutils writes out every file system.
  */
 const WRITE = `
 kw_write_lock() {
@@ -19,7 +19,10 @@ kw_enter() {
 }
 `.trim();
 
-/** Takes or renews the host's lock. Header: `end run token ttl over`, text: the holder as one line of JSON. Ignores a lock that the run `over` holds. */
+/**
+ * Takes or renews the host's lock. Header: `end run token ttl over`, text: the holder as one line of JSON.
+ * Ignores a lock that the run `over` holds.
+ */
 export function lockProgram(layout: HostLayout): string {
   return program(
     layout,

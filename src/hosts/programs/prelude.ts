@@ -4,8 +4,8 @@ import { FACTOR_VARIABLE } from '../../shell/time-limit.ts';
 import { timeoutFactor } from '../timeout-factor.ts';
 
 /**
- * Functions for all programs. `end` is the nonce of the request. The answer is between the `##kw-run` and `##kw-end` lines with this nonce. Everything else
- * comes from a login shell or a script.
+ * Functions for all programs. `end` is the nonce of the request. The answer is between the `##kw-run` and `##kw-end`
+ * lines with this nonce. Everything else comes from a login shell or a script.
  */
 const FUNCTIONS = `
 kw_begin() { printf '##kw-run %s %s\\n' "$end" "$1"; }
@@ -23,7 +23,8 @@ kw_inputs() {
 kw_remove() { [ ! -e "$1" ] || rm -rf "$1"; }
 kw_uptime() { read -r up idle < /proc/uptime; echo "\${up%%.*}"; }
 kw_outcome() {
-  if { [ "$1" -eq 124 ] || [ "$1" -eq 137 ]; } && [ $(($(kw_uptime) - $2)) -ge "$3" ]; then echo deadline; else echo "exited $1"; fi
+  if { [ "$1" -eq 124 ] || [ "$1" -eq 137 ]; } && [ $(($(kw_uptime) - $2)) -ge "$3" ]; then \
+echo deadline; else echo "exited $1"; fi
 }
 kw_sweep() {
   for left in "$1"/*; do
@@ -33,11 +34,12 @@ kw_sweep() {
 `;
 
 /**
- * The lock file is one line that `sed` can read. `until` is in seconds of the host's own clock. `kw_fenced RUN TOKEN`: succeeds if the host has seen a higher
- * number or another run holds the lock.
+ * The lock file is one line that `sed` can read. `until` is in seconds of the host's own clock.
+ * `kw_fenced RUN TOKEN`: succeeds if the host has seen a higher number or another run holds the lock.
  */
 const FENCE = `
-kw_lock_line() { sed -n 's/^{"token":\\([0-9]*\\),"runId":"\\([^"]*\\)","until":\\([0-9]*\\),.*$/\\1 \\2 \\3/p' "$STATE/lock.json" 2>/dev/null; }
+kw_lock_line() { sed -n 's/^{"token":\\([0-9]*\\),"runId":"\\([^"]*\\)","until":\\([0-9]*\\),.*$/\\1 \\2 \\3/p' \
+"$STATE/lock.json" 2>/dev/null; }
 kw_fenced() {
   set -- "$1" "$2" $(kw_lock_line)
   [ "$#" -eq 5 ] || return 1
@@ -47,8 +49,13 @@ kw_fenced() {
 }
 `;
 
-/** `kw_digest` prints the sha256 of its input. OpenSSL uses the processor's instructions for it: three times as fast as coreutils on large files. */
-export const DIGEST_FUNCTION = `kw_digest() { if command -v openssl > /dev/null; then openssl dgst -sha256 -r; else sha256sum; fi | cut -d' ' -f1; }`;
+/**
+ * `kw_digest` prints the sha256 of its input. OpenSSL uses the processor's instructions for it: three times as fast as
+ * coreutils on large files.
+ */
+export const DIGEST_FUNCTION =
+  'kw_digest() { if command -v openssl > /dev/null; then ' +
+  "openssl dgst -sha256 -r; else sha256sum; fi | cut -d' ' -f1; }";
 
 /** The environment, directories and functions at the start of every program. */
 export function prelude(layout: HostLayout): string {
@@ -73,8 +80,8 @@ export function program(layout: HostLayout, body: string): string {
 export const SCRIPT_ENVIRONMENT = `env -i PATH="$PATH" HOME=/root ${FACTOR_VARIABLE}="$${FACTOR_VARIABLE}"`;
 
 /**
- * Runs the script in `$text` in a separate shell, with an empty environment and no standard input. The script is in no file and in no argument. `$secs` is its
- * deadline. Further variables follow as words.
+ * Runs the script in `$text` in a separate shell, with an empty environment and no standard input.
+ * The script is in no file and in no argument. `$secs` is its deadline. Further variables follow as words.
  */
 export function runText(variables: string): string {
   const shell = `sh -c 'eval "exec </dev/null\n$(cat)"'`;

@@ -3,7 +3,8 @@ import { program, runText } from './prelude.ts';
 
 /**
  * Runs a script that changes nothing. This program writes no files either. Header: `end secs`, text: the script.
- * Standard output passes through `cat`, so a process that outlives the script cannot write into the next answer of the session.
+ * Standard output passes through `cat`, so a process that outlives the script cannot write into the
+ * next answer of the session.
  */
 export function readProgram(layout: HostLayout): string {
   return program(

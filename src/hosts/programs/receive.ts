@@ -8,9 +8,12 @@ const RESERVE_BYTES = 64 * 1024 * 1024;
 export const syncWord = (isTemporary = false): string => (isTemporary ? '-' : 'sync');
 
 /**
- * Functions that store a blob, wherever its bytes come from. They use `$sha`, `$size` and `$sync` of the blob, and set `$blob`, `$part` and `$piece`.
- * - `kw_is_stored`: whether the host has the blob. It removes one with other bytes, which a power cut may leave of a temporary blob.
- * - `kw_own_part`: opens the part as file 8 and locks it. If another writer received nothing for 3 s, its connection is dead, and this function kills it.
+ * Functions that store a blob, wherever its bytes come from.
+ * They use `$sha`, `$size` and `$sync` of the blob, and set `$blob`, `$part` and `$piece`.
+ * - `kw_is_stored`: whether the host has the blob.
+ *   It removes one with other bytes, which a power cut may leave of a temporary blob.
+ * - `kw_own_part`: opens the part as file 8 and locks it.
+ *   If another writer received nothing for 3 s, its connection is dead, and this function kills it.
  * - `kw_expect_space DIRECTORY BYTES`: fails if the disk has less free space, apart from a reserve.
  * - `kw_unwritable`: empties the part and ends the program.
  * - `kw_store`: compares the complete part with its digest and gives it its name. Fails if it has another digest.
@@ -44,7 +47,8 @@ kw_own_part() {
     now=$(stat -c %s "$part" "$piece" 2>/dev/null)
     if [ "$now" = "$before" ]; then still=$((still + 1)); else still=0; fi
     before=$now
-    if [ "$still" -ge 30 ]; then writer=$(cat "$blob.pid" 2>/dev/null) && { kill -- "-$writer" || kill "$writer"; } 2>/dev/null; still=0; fi
+    if [ "$still" -ge 30 ]; then writer=$(cat "$blob.pid" 2>/dev/null) \
+&& { kill -- "-$writer" || kill "$writer"; } 2>/dev/null; still=0; fi
     sleep 0.1
   done
 }

@@ -2,8 +2,8 @@ import type { HostLayout } from '../../shell/host-layout.ts';
 import { SCRIPT_ENVIRONMENT, prelude } from './prelude.ts';
 
 /**
- * The program of a detached run's transient unit: `runner run DIR`, and `runner clean DIR` as `ExecStopPost`, which systemd always runs at the end. Inputs and
- * script are removed before `exit` appears, and `exit` is always complete.
+ * The program of a detached run's transient unit: `runner run DIR`, and `runner clean DIR` as `ExecStopPost`, which
+ * systemd always runs at the end. Inputs and script are removed before `exit` appears, and `exit` is always complete.
  */
 export function runnerProgram(layout: HostLayout): string {
   return `${prelude(layout)}
@@ -24,7 +24,8 @@ flock -w "$secs" 9 || { kw_finish busy; exit 0; }
 if kw_fenced "$run" "$token"; then kw_finish fenced; exit 0; fi
 since=$(kw_uptime)
 cd /
-timeout -k 10 "$secs" ${SCRIPT_ENVIRONMENT} KW_IN="$dir/in" KW_NONCE="$nonce" KW_RUN="$run" sh "$dir/script" < /dev/null >> "$dir/out" 2>&1 9>&-
+timeout -k 10 "$secs" ${SCRIPT_ENVIRONMENT} KW_IN="$dir/in" KW_NONCE="$nonce" \
+KW_RUN="$run" sh "$dir/script" < /dev/null >> "$dir/out" 2>&1 9>&-
 kw_finish "$(kw_outcome $? "$since" "$secs")"
 `;
 }

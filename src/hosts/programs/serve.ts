@@ -4,16 +4,20 @@ import { timeoutFactor } from '../timeout-factor.ts';
 
 export const KEY_LENGTH = 24;
 
-/** Ends the session of a workstation that is suspended or cut off. Others end their sessions earlier (`Patience.idleMs`). */
+/**
+ * Ends the session of a workstation that is suspended or cut off.
+ * Others end their sessions earlier (`Patience.idleMs`).
+ */
 const IDLE_SECONDS = 60;
 
 /** Follows the standard error of a program that has ended with exit code 0. */
 export const doneMark = (key: string): string => `##kw-done ${key}\n`;
 
 /**
- * The first program of every session. It runs the frames that follow, one after another, and ends when one of them fails. Header: `key`.
- * The random key comes before each frame. A program may leave input unread, and that must never run as the next program.
- * Each program has its own process group if the host has `setsid`, because `kw_own_part` ends that of a dead upload. If a signal ends it, the session ends like a lost connection.
+ * The first program of every session. It runs the frames that follow, one after another, and ends when one of them
+ * fails. Header: `key`. The random key comes before each frame. A program may leave input unread, and that must never
+ * run as the next program. Each program has its own process group if the host has `setsid`, because `kw_own_part` ends
+ * that of a dead upload. If a signal ends it, the session ends like a lost connection.
  */
 export const serveProgram = (): string => `{
 read -r key || exit 1

@@ -10,8 +10,9 @@ const SOCKET = 'kubewright-share.socket';
 const INSTANCES = 'kubewright-share@*.service';
 
 /**
- * Start of the path of the folder with the copies. They are too large for `/run`, which is in memory. systemd removes folders with this name when the machine
- * starts (`R! /var/tmp/systemd-private-*` in its `tmpfiles.d/systemd-tmp.conf`), so they are gone after a power cut too.
+ * Start of the path of the folder with the copies. They are too large for `/run`, which is in memory. systemd removes
+ * folders with this name when the machine starts (`R! /var/tmp/systemd-private-*` in its
+ * `tmpfiles.d/systemd-tmp.conf`), so they are gone after a power cut too.
  */
 const FOLDER = '/var/tmp/systemd-private-kubewright-';
 
@@ -22,14 +23,20 @@ const shareDir = ({ runDir }: HostLayout): string => `${runDir}-share`;
 const SPARE_BYTES = 3 * 1024 ** 3;
 
 /**
- * Sets `$COPIES`: the folder with the files that other nodes may download. It exists only while the host shares files. `kw_has_room BYTES`: whether a copy fits there
- * without taking space that the node needs.
+ * Sets `$COPIES`: the folder with the files that other nodes may download. It exists only while the host shares files.
+ * `kw_has_room BYTES`: whether a copy fits there without taking space that the node needs.
  */
 export function copiesIn(layout: HostLayout): string {
-  return `COPIES=${quote(`${shareDir(layout)}/files`)}\nkw_has_room() { [ -d "$COPIES/" ] && kw_has_space "$COPIES/" "$(($1 + ${SPARE_BYTES}))"; }`;
+  return (
+    `COPIES=${quote(`${shareDir(layout)}/files`)}\n` +
+    `kw_has_room() { [ -d "$COPIES/" ] && kw_has_space "$COPIES/" "$(($1 + ${SPARE_BYTES}))"; }`
+  );
 }
 
-/** Sends one file to one node: reads a line with the sha256 of the original, and prints the copy. It runs as a user without rights and writes nothing. */
+/**
+ * Sends one file to one node: reads a line with the sha256 of the original, and prints the copy.
+ * It runs as a user without rights and writes nothing.
+ */
 function serverScript(layout: HostLayout): string {
   return `
 PATH=${quote(layout.path)}
@@ -46,17 +53,22 @@ exec cat "files/$name"
 function unitFiles(layout: HostLayout): string {
   return `
 kw_units() {
-  printf '%s\\n' '[Unit]' 'Description=Files for other nodes of the cluster, from kubewright' 'CollectMode=inactive-or-failed' \\
+  printf '%s\\n' '[Unit]' 'Description=Files for other nodes of the cluster, \
+from kubewright' 'CollectMode=inactive-or-failed' \\
     '[Socket]' "ListenStream=$1:$2" 'Accept=yes' 'MaxConnections=64' 'TriggerLimitIntervalSec=0' > "$UNITS/${SOCKET}" &&
-  printf '%s\\n' '[Unit]' 'Description=Sends a file to another node of the cluster, for kubewright' 'CollectMode=inactive-or-failed' \\
-    '[Service]' ${quote(`ExecStart=-/bin/sh ${shareDir(layout)}/server`)} 'StandardInput=socket' 'StandardOutput=socket' 'StandardError=null' \\
-    'User=daemon' 'NoNewPrivileges=yes' 'CapabilityBoundingSet=' 'ProtectSystem=strict' 'ProtectHome=yes' 'RuntimeMaxSec=1800' 'Slice=system.slice' > "$UNITS/kubewright-share@.service"
+  printf '%s\\n' '[Unit]' 'Description=Sends a file to another node of the cluster, \
+for kubewright' 'CollectMode=inactive-or-failed' \\
+    '[Service]' ${quote(`ExecStart=-/bin/sh ${shareDir(layout)}/server`)} \
+'StandardInput=socket' 'StandardOutput=socket' 'StandardError=null' \\
+    'User=daemon' 'NoNewPrivileges=yes' 'CapabilityBoundingSet=' 'ProtectSystem=strict' \
+'ProtectHome=yes' 'RuntimeMaxSec=1800' 'Slice=system.slice' > "$UNITS/kubewright-share@.service"
 }`.trim();
 }
 
 /**
- * The program of the unit that holds everything. `open RUN ADDRESS PORT` creates the folder and the server. `hold RUN` waits until the run no longer has the host's
- * lock, which expires if the workstation does not renew it. `close` removes everything. systemd always runs it at the end of the unit.
+ * The program of the unit that holds everything. `open RUN ADDRESS PORT` creates the folder and the server. `hold RUN`
+ * waits until the run no longer has the host's lock, which expires if the workstation does not renew it.
+ * `close` removes everything. systemd always runs it at the end of the unit.
  */
 function holderScript(layout: HostLayout): string {
   return `${prelude(layout)}
@@ -64,7 +76,8 @@ SHARE=${quote(shareDir(layout))} UNITS=\${RUN%/*}/systemd/system
 ${unitFiles(layout)}
 kw_open() {
   umask 022
-  mkdir "$SHARE" && cat "$RUN/share/allowed" > "$SHARE/allowed" && printf '%s\\n' ${quote(serverScript(layout))} > "$SHARE/server" && echo "$1" > "$SHARE/run" || return
+  mkdir "$SHARE" && cat "$RUN/share/allowed" > "$SHARE/allowed" \
+&& printf '%s\\n' ${quote(serverScript(layout))} > "$SHARE/server" && echo "$1" > "$SHARE/run" || return
   folder=${FOLDER}$(cat /proc/sys/kernel/random/uuid)
   ln -s "$folder" "$SHARE/files" && mkdir "$folder" && mkdir -p "$UNITS" && kw_units "$2" "$3" || return
   systemctl start ${SOCKET} || : > "$SHARE/mute"
@@ -86,8 +99,9 @@ action=$1; shift
 }
 
 /**
- * Lets a host share files until the run's lock ends. Header: `end run address port`, text: the addresses that may download. The outcome is `open`, or `mute` if the
- * server could not start. The host can then still download from others.
+ * Lets a host share files until the run's lock ends. Header: `end run address port`, text: the addresses that may
+ * download. The outcome is `open`, or `mute` if the server could not start.
+ * The host can then still download from others.
  */
 export function shareProgram(layout: HostLayout): string {
   return program(
@@ -100,9 +114,12 @@ kw_begin share
 mkdir -p "$RUN" && exec 8>> "$RUN/share.lock" && flock -w ${limit(20)} 8 || kw_end unable
 if [ "$(cat "$SHARE/run" 2> /dev/null)" != "$run" ]; then
   systemctl stop ${HOLDER} 1>&2
-  mkdir -p "$RUN/share" && printf '%s' "$text" > "$RUN/share/allowed" && printf '%s\\n' ${quote(holderScript(layout))} > "$RUN/share/holder" || kw_end unable
-  systemd-run --quiet --collect --unit=${HOLDER} --service-type=exec -p StandardInput=null -p StandardOutput=null -p KillMode=control-group \\
-    -p "ExecStartPre=/bin/sh $RUN/share/holder open $run $address $port" -p "ExecStopPost=/bin/sh $RUN/share/holder close" \\
+  mkdir -p "$RUN/share" && printf '%s' "$text" > "$RUN/share/allowed" \
+&& printf '%s\\n' ${quote(holderScript(layout))} > "$RUN/share/holder" || kw_end unable
+  systemd-run --quiet --collect --unit=${HOLDER} --service-type=exec \
+-p StandardInput=null -p StandardOutput=null -p KillMode=control-group \\
+    -p "ExecStartPre=/bin/sh $RUN/share/holder open $run $address $port" \
+-p "ExecStopPost=/bin/sh $RUN/share/holder close" \\
     /bin/sh "$RUN/share/holder" hold "$run" < /dev/null 1>&2 8>&- || kw_end unable
 fi
 if [ -e "$SHARE/mute" ]; then kw_end mute; else kw_end open; fi

@@ -3,7 +3,10 @@ import { limit } from '../../shell/time-limit.ts';
 import { FOLLOW_FUNCTIONS } from './follow.ts';
 import { program } from './prelude.ts';
 
-/** Number of run directories to keep, apart from that of the current run. Older ones are removed when a run with a higher number starts. */
+/**
+ * Number of run directories to keep, apart from that of the current run.
+ * Older ones are removed when a run with a higher number starts.
+ */
 const KEPT_RUNS = 20;
 
 const FUNCTIONS = `
@@ -55,10 +58,10 @@ kw_refused() {
 `.trim();
 
 /**
- * Starts a detached run unless it already exists, then follows it. Header: `end run step unit token nonce secs offset`, texts: runner, the rest of `meta.json`,
- * script.
- * A run's directory appears by rename, so it is always complete. It is replaced if its unit never started, or if the host rejected the run before its script
- * started.
+ * Starts a detached run unless it already exists, then follows it.
+ * Header: `end run step unit token nonce secs offset`, texts: runner, the rest of `meta.json`, script.
+ * A run's directory appears by rename, so it is always complete.
+ * It is replaced if its unit never started, or if the host rejected the run before its script started.
  * The start lock is held only during the start. The unit holds `$RUN/lock` while its script runs.
  */
 export function startProgram(layout: HostLayout): string {

@@ -4,10 +4,12 @@ import { RECEIVE_FUNCTIONS } from './receive.ts';
 import { copiesIn } from './share.ts';
 
 /**
- * Receives a blob and continues after the part that the host already has. Header: `end sha256 size keep sync`. It answers with `##kw-run END OFFSET FORM...`, the forms
- * in which it takes the rest. The next line is `FORM FROM AT`: the form of the rest, the byte of the blob with which it starts, at most OFFSET, and the byte of the
- * compressed copy. If the disk is full, the program empties the part.
- * `keep` is the size of the copy that the host keeps for other nodes, or `-`. The answer is `stored kept` if it has a whole copy.
+ * Receives a blob and continues after the part that the host already has. Header: `end sha256 size keep sync`. It
+ * answers with `##kw-run END OFFSET FORM...`, the forms in which it takes the rest. The next line is `FORM FROM AT`:
+ * the form of the rest, the byte of the blob with which it starts, at most OFFSET, and the byte of the compressed copy.
+ * If the disk is full, the program empties the part.
+ * `keep` is the size of the copy that the host keeps for other nodes, or `-`.
+ * The answer is `stored kept` if it has a whole copy.
  */
 export function uploadProgram(layout: HostLayout): string {
   return program(

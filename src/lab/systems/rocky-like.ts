@@ -1,7 +1,5 @@
-import type { RpmPackage } from './rpm-packages.ts';
-import { rpmPackages } from './rpm-packages.ts';
-import type { Traits } from './traits.ts';
-import { addCloudUser, osRelease, REPOSITORY } from './traits.ts';
+import { rpmPackages, type RpmPackage } from './rpm-packages.ts';
+import { addCloudUser, osRelease, REPOSITORY, type Traits } from './traits.ts';
 
 export const ROCKY_USER = 'rocky';
 
@@ -33,12 +31,17 @@ systemctl --quiet enable NetworkManager.service firewalld.service
 systemctl --quiet disable dpkg-db-backup.timer`;
 
 /** sudo does not search /usr/local/bin there. */
-const SUDO_PATH = `sed -i -E 's,^(Defaults[[:space:]]+secure_path=).*,\\1"/sbin:/bin:/usr/sbin:/usr/bin",' /etc/sudoers`;
+const SUDO_PATH =
+  "sed -i -E 's,^(Defaults[[:space:]]+secure_path=).*," + `\\1"/sbin:/bin:/usr/sbin:/usr/bin",' /etc/sudoers`;
 
 const NO_DEBIAN = `ln -sf bash /usr/bin/sh
-rm -rf /usr/bin/dash /usr/bin/apt /usr/bin/apt-* /usr/bin/dpkg* /usr/bin/deb-systemd-* /usr/bin/zstd* /etc/apt /etc/debian_version /var/lib/apt /var/lib/dpkg`;
+rm -rf /usr/bin/dash /usr/bin/apt /usr/bin/apt-* /usr/bin/dpkg* /usr/bin/deb-systemd-* \
+/usr/bin/zstd* /etc/apt /etc/debian_version /var/lib/apt /var/lib/dpkg`;
 
-/** Debian with the traits of a minimal installation of Rocky Linux that matter to a node. dnf and rpm are the real programs. */
+/**
+ * Debian with the traits of a minimal installation of Rocky Linux that matter to a node. dnf and
+ * rpm are the real programs.
+ */
 export function rockyLike(release: keyof typeof VERSIONS): Traits {
   const version = VERSIONS[release];
   return {
@@ -57,10 +60,23 @@ export function rockyLike(release: keyof typeof VERSIONS): Traits {
       { path: 'etc/rpm/macros', content: '%_dbpath /var/lib/rpm\n' },
       { path: 'etc/dnf/vars/releasever', content: `${release}\n` },
       { path: 'etc/yum.repos.d/lab.repo', content: `[lab]\nname=lab\nbaseurl=file://${REPOSITORY}\ngpgcheck=0\n` },
-      { path: 'usr/lib/sysctl.d/50-redhat.conf', content: 'net.ipv4.conf.default.rp_filter = 1\nnet.ipv4.conf.*.rp_filter = 1\n-net.ipv4.conf.all.rp_filter\n' },
+      {
+        path: 'usr/lib/sysctl.d/50-redhat.conf',
+        content: 'net.ipv4.conf.default.rp_filter = 1\nnet.ipv4.conf.*.rp_filter = 1\n-net.ipv4.conf.all.rp_filter\n',
+      },
       // NetworkManager ignores veth devices, and the link of a container is one.
-      { path: 'etc/NetworkManager/conf.d/lab.conf', content: '[device-lab]\nmatch-device=interface-name:host0\nmanaged=1\n' },
+      {
+        path: 'etc/NetworkManager/conf.d/lab.conf',
+        content: '[device-lab]\nmatch-device=interface-name:host0\nmanaged=1\n',
+      },
     ],
-    script: [addCloudUser(ROCKY_USER), SUDO_PATH, SERVICES, NO_LEGACY_IPTABLES, rpmPackages(release, RPMS), NO_DEBIAN].join('\n'),
+    script: [
+      addCloudUser(ROCKY_USER),
+      SUDO_PATH,
+      SERVICES,
+      NO_LEGACY_IPTABLES,
+      rpmPackages(release, RPMS),
+      NO_DEBIAN,
+    ].join('\n'),
   };
 }

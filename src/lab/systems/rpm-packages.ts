@@ -12,10 +12,14 @@ export interface RpmPackage {
 
 const WORK = '/tmp/rpm';
 
-/** `make_rpm NAME DEBIAN_PACKAGE PROVIDES`. Debian lists some files under /bin, /sbin and /lib, which are links into /usr. */
+/**
+ * `make_rpm NAME DEBIAN_PACKAGE PROVIDES`. Debian lists some files under /bin, /sbin and /lib,
+ * which are links into /usr.
+ */
 function makeRpm(release: string): string {
   return `make_rpm() {
-  dpkg-query --listfiles "$2" | sed -E '/^\\//!d; /^\\/usr\\/share\\/(bug|doc|info|lintian|locale|man)\\//d; s,^/(s?bin|lib)/,/usr/\\1/,' | sort -u |
+  dpkg-query --listfiles "$2" \
+| sed -E '/^\\//!d; /^\\/usr\\/share\\/(bug|doc|info|lintian|locale|man)\\//d; s,^/(s?bin|lib)/,/usr/\\1/,' | sort -u |
     while read -r f; do [ ! -f "$f" ] || echo "$f"; done > ${WORK}/$1.files
   cat > ${WORK}/$1.spec <<END
 %define __os_install_post %{nil}
@@ -35,13 +39,18 @@ sed 's,^/,,' ${WORK}/$1.files | tar -C / -cf - -T - | tar -C %{buildroot} -xf -
 %files
 $(sed 's/.*/"&"/' ${WORK}/$1.files)
 END
-  rpmbuild --quiet -bb --define '_topdir ${WORK}' --define '_rpmdir ${REPOSITORY}' --define '_build_name_fmt %%{NAME}.rpm' ${WORK}/$1.spec
+  rpmbuild --quiet -bb --define '_topdir ${WORK}' --define '_rpmdir ${REPOSITORY}' \
+--define '_build_name_fmt %%{NAME}.rpm' ${WORK}/$1.spec
 }`;
 }
 
-/** Shell that builds the RPMs and their repository. It enters installed ones in rpm's database, and deletes the files of the others. */
+/**
+ * Shell that builds the RPMs and their repository.
+ * It enters installed ones in rpm's database, and deletes the files of the others.
+ */
 export function rpmPackages(release: string, packages: readonly RpmPackage[]): string {
-  const names = (isInstalled: boolean): readonly string[] => packages.filter((each) => each.isInstalled === isInstalled).map(({ name }) => name);
+  const names = (isInstalled: boolean): readonly string[] =>
+    packages.filter((each) => each.isInstalled === isInstalled).map(({ name }) => name);
   return [
     `mkdir -p ${WORK} ${REPOSITORY}`,
     makeRpm(release),

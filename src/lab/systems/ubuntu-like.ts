@@ -1,5 +1,4 @@
-import type { Traits } from './traits.ts';
-import { addCloudUser, osRelease, REPOSITORY } from './traits.ts';
+import { addCloudUser, osRelease, REPOSITORY, type Traits } from './traits.ts';
 
 export const UBUNTU_USER = 'ubuntu';
 
@@ -22,7 +21,10 @@ ln -sf ../run/systemd/resolve/stub-resolv.conf /etc/resolv.conf`;
 
 const SSH_BY_SOCKET = 'systemctl --quiet disable ssh.service\nsystemctl --quiet enable ssh.socket';
 
-/** Ubuntu 26.04 keeps GNU's cp, mv and rm. The other GNU programs have the prefix `gnu`, and the original sudo is `sudo.ws`. */
+/**
+ * Ubuntu 26.04 keeps GNU's cp, mv and rm. The other GNU programs have the prefix `gnu`,
+ * and the original sudo is `sudo.ws`.
+ */
 const RUST_PROGRAMS = `for f in $(dpkg-query --listfiles coreutils | grep '^/usr/s\\?bin/.'); do
   name=\${f##*/}
   case $name in cp | mv | rm) continue ;; esac
@@ -37,7 +39,14 @@ ln -s /usr/lib/cargo/bin/sudo /usr/bin/sudo`;
 export function ubuntuLike(release: keyof typeof CODE_NAMES): Traits {
   const hasRust = release === '26.04';
   return {
-    packages: ['systemd-resolved', 'netplan.io', 'ufw', 'gawk', 'zstd', ...(hasRust ? ['rust-coreutils', 'sudo-rs'] : [])],
+    packages: [
+      'systemd-resolved',
+      'netplan.io',
+      'ufw',
+      'gawk',
+      'zstd',
+      ...(hasRust ? ['rust-coreutils', 'sudo-rs'] : []),
+    ],
     without: MISSING,
     downloaded: MISSING,
     files: [
@@ -51,8 +60,17 @@ export function ubuntuLike(release: keyof typeof CODE_NAMES): Traits {
         UBUNTU_CODENAME: CODE_NAMES[release],
       }),
       { path: 'etc/apt/sources.list.d/lab.list', content: `deb [trusted=yes] file:${REPOSITORY} ./\n` },
-      { path: 'etc/sysctl.d/10-network-security.conf', content: 'net.ipv4.conf.default.rp_filter=2\nnet.ipv4.conf.all.rp_filter=2\n' },
+      {
+        path: 'etc/sysctl.d/10-network-security.conf',
+        content: 'net.ipv4.conf.default.rp_filter=2\nnet.ipv4.conf.all.rp_filter=2\n',
+      },
     ],
-    script: [INDEX_REPOSITORY, SERVICES, addCloudUser(UBUNTU_USER), ...(release === '22.04' ? [] : [SSH_BY_SOCKET]), ...(hasRust ? [RUST_PROGRAMS] : [])].join('\n'),
+    script: [
+      INDEX_REPOSITORY,
+      SERVICES,
+      addCloudUser(UBUNTU_USER),
+      ...(release === '22.04' ? [] : [SSH_BY_SOCKET]),
+      ...(hasRust ? [RUST_PROGRAMS] : []),
+    ].join('\n'),
   };
 }

@@ -1,8 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { AppError } from '../../errors/app-error.ts';
 import { runProgram } from '../../process/run-program.ts';
-import type { Accelerator } from './qemu.ts';
-import { bootArguments, QEMU } from './qemu.ts';
+import { bootArguments, QEMU, type Accelerator } from './qemu.ts';
 
 /** With KVM, the trial takes about a second. */
 const TRIAL_MS = 15_000;

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { runProgram } from '../../process/run-program.ts';
 import type { MachinePaths } from '../lab-paths.ts';
 
-/** QEMU reads commands from `monitor.in` and answers into `monitor.out`. The path of a socket could be too long here. */
+/**
+ * QEMU reads commands from `monitor.in` and answers into `monitor.out`. The path of a socket could be too long here.
+ */
 function monitorPath({ directory }: MachinePaths): string {
   return join(directory, 'monitor');
 }
@@ -20,7 +22,9 @@ export async function makeMonitor(paths: MachinePaths): Promise<readonly string[
 
 /** Presses the power button of a virtual machine. Does nothing if QEMU has not opened its monitor yet, or has ended. */
 export async function pressPowerButton(paths: MachinePaths): Promise<void> {
-  await writeFile(`${monitorPath(paths)}.in`, 'system_powerdown\n', { flag: constants.O_WRONLY | constants.O_NONBLOCK }).catch((cause: NodeJS.ErrnoException) => {
+  await writeFile(`${monitorPath(paths)}.in`, 'system_powerdown\n', {
+    flag: constants.O_WRONLY | constants.O_NONBLOCK,
+  }).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code !== 'ENXIO' && cause.code !== 'EPIPE') throw cause;
   });
 }

@@ -1,7 +1,8 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 
-/** Part of every hostile value. If a test finds it somewhere, a part of that value got there. Base64 cannot contain it. */
+/**
+ * Part of every hostile value. If a test finds it somewhere, a part of that value got there. Base64 cannot contain it.
+ */
 export const MARK = 'EV~IL';
 
 /** Additions that must not get through: lines, ends of documents, quotes, control and bidirectional characters. */
@@ -29,7 +30,9 @@ export function hostileText(valid: string): Arbitrary<string> {
   return fc.oneof(
     addition.map((text) => `${valid}${text}`),
     addition.map((text) => `${text}${valid}`),
-    fc.tuple(addition, fc.nat({ max: valid.length })).map(([text, at]) => `${valid.slice(0, at)}${text}${valid.slice(at)}`),
+    fc
+      .tuple(addition, fc.nat({ max: valid.length }))
+      .map(([text, at]) => `${valid.slice(0, at)}${text}${valid.slice(at)}`),
     fc.constant(`${valid}${MARK.repeat(100_000)}`),
   );
 }

@@ -4,7 +4,12 @@ import type * as FileFromHost from '../../adoptable/run/file-from-host.ts';
 import type * as PlanAdoption from './run/plan-cluster-adoption.ts';
 
 export interface AdoptVerbs {
-  readonly adopt: () => Promise<Pick<typeof CheckAdoption, 'checkAdoption'> & Pick<typeof PlanAdoption, 'planClusterAdoption'> & typeof EndAdoption & typeof FileFromHost>;
+  readonly adopt: () => Promise<
+    Pick<typeof CheckAdoption, 'checkAdoption'> &
+      Pick<typeof PlanAdoption, 'planClusterAdoption'> &
+      typeof EndAdoption &
+      typeof FileFromHost
+  >;
 }
 
 export const adoptVerbs: AdoptVerbs = {

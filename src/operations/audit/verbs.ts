@@ -11,5 +11,9 @@ export interface AuditVerbs {
 }
 
 export const auditVerbs: AuditVerbs = {
-  audit: async () => ({ ...(await import('./run/audit-cluster.ts')), ...(await import('../../app/fleet/open-named-hosts.ts')), ...(await import('./run/repair-cluster.ts')) }),
+  audit: async () => ({
+    ...(await import('./run/audit-cluster.ts')),
+    ...(await import('../../app/fleet/open-named-hosts.ts')),
+    ...(await import('./run/repair-cluster.ts')),
+  }),
 };

@@ -11,7 +11,10 @@ import type * as UploadedFiles from './run/restore/uploaded-files.ts';
 
 export interface BackupVerbs {
   readonly backup: () => Promise<
-    Pick<typeof BackUpCluster, 'backUpCluster'> & Pick<typeof Age, 'readRecipients'> & Pick<typeof VerifyBackup, 'verifyBackup'> & Pick<typeof NodeSnapshots, 'listSnapshots'>
+    Pick<typeof BackUpCluster, 'backUpCluster'> &
+      Pick<typeof Age, 'readRecipients'> &
+      Pick<typeof VerifyBackup, 'verifyBackup'> &
+      Pick<typeof NodeSnapshots, 'listSnapshots'>
   >;
   readonly restore: () => Promise<
     Pick<typeof OpenBackup, 'openBackup'> &

@@ -11,7 +11,11 @@ import { controllersRestartedKind, newSaKeyKind, saKeysKind } from './actions/sa
 import { saKeysProvenKind } from './actions/sa-keys-proven.ts';
 import { publishedCasKind } from './actions/published-cas.ts';
 import { certificatesWrittenKind } from './actions/certificates-written.ts';
-import { kubeletClientCertificateKind, kubeletKeyKind, kubeletSignatureKind } from './actions/kubelet-client-certificate.ts';
+import {
+  kubeletClientCertificateKind,
+  kubeletKeyKind,
+  kubeletSignatureKind,
+} from './actions/kubelet-client-certificate.ts';
 
 export const keysKinds = {
   'admin-login': adminLoginKind,

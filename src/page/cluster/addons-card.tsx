@@ -1,11 +1,17 @@
 import type { VNode } from 'preact';
 import type { StatusJson } from '../../contract/status.ts';
-import type { Tone } from '../parts/surfaces.tsx';
-import { Card, Mark, sentence, Table } from '../parts/surfaces.tsx';
+import { Card, Mark, sentence, Table, type Tone } from '../parts/surfaces.tsx';
 
 type Addons = NonNullable<StatusJson['addons']>;
 
-const TONES: Readonly<Record<Addons[number]['state'], Tone>> = { healthy: 'good', unhealthy: 'bad', unfinished: 'warn', absent: 'warn', 'handed-over': 'quiet', unknown: 'quiet' };
+const TONES: Readonly<Record<Addons[number]['state'], Tone>> = {
+  healthy: 'good',
+  unhealthy: 'bad',
+  unfinished: 'warn',
+  absent: 'warn',
+  'handed-over': 'quiet',
+  unknown: 'quiet',
+};
 
 export function AddonsCard({ addons }: { readonly addons: Addons }): VNode | null {
   return addons.length === 0 ? null : (
@@ -17,7 +23,9 @@ export function AddonsCard({ addons }: { readonly addons: Addons }): VNode | nul
             <td>
               <Mark tone={TONES[state]}>
                 {sentence(state.replace('-', ' '))}
-                <span class="muted wraps">{[...(inFile ? [] : ['not in the cluster file']), ...problems].map((words) => ` · ${words}`)}</span>
+                <span class="muted wraps">
+                  {[...(inFile ? [] : ['not in the cluster file']), ...problems].map((words) => ` · ${words}`)}
+                </span>
               </Mark>
             </td>
             <td class="muted">{namespace}</td>

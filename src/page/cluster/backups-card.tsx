@@ -4,7 +4,11 @@ import { formatAge } from '../../render/duration.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import { Card, Mark, Table } from '../parts/surfaces.tsx';
 
-export function BackupsCard({ status: { nodes, time, snapshotsEveryHours, uploadsTo } }: { readonly status: StatusJson }): VNode {
+export function BackupsCard({
+  status: { nodes, time, snapshotsEveryHours, uploadsTo },
+}: {
+  readonly status: StatusJson;
+}): VNode {
   const ago = (since: string): string => `${formatAge(Date.parse(time) - Date.parse(since))} ago`;
   if (snapshotsEveryHours === undefined && nodes.every(({ lastSnapshot }) => lastSnapshot === undefined))
     return (
@@ -22,11 +26,23 @@ export function BackupsCard({ status: { nodes, time, snapshotsEveryHours, upload
           .map(({ name, reached, lastSnapshot, lastUpload, failedUpload }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
-              <td>{lastSnapshot === undefined ? <span class="muted">{reached ? 'none yet' : 'unknown'}</span> : ago(lastSnapshot.time)}</td>
+              <td>
+                {lastSnapshot === undefined ? (
+                  <span class="muted">{reached ? 'none yet' : 'unknown'}</span>
+                ) : (
+                  ago(lastSnapshot.time)
+                )}
+              </td>
               <td>{lastSnapshot && megabytes(lastSnapshot.sizeBytes)}</td>
               <td>{lastSnapshot?.kept}</td>
               {uploadsTo !== undefined && (
-                <td class="wraps">{failedUpload ? <Mark tone="bad">{`Failed ${ago(failedUpload.time)}: ${failedUpload.why}`}</Mark> : lastUpload && ago(lastUpload.time)}</td>
+                <td class="wraps">
+                  {failedUpload ? (
+                    <Mark tone="bad">{`Failed ${ago(failedUpload.time)}: ${failedUpload.why}`}</Mark>
+                  ) : (
+                    lastUpload && ago(lastUpload.time)
+                  )}
+                </td>
               )}
             </tr>
           ))}

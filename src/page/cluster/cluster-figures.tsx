@@ -4,8 +4,7 @@ import { majority } from '../../model/quorum.ts';
 import { formatAge } from '../../render/duration.ts';
 import { count } from '../../util/count.ts';
 import { Figure, Mark } from '../parts/surfaces.tsx';
-import type { NodeHealth } from './node-health.ts';
-import { toneOfExpiry } from './node-health.ts';
+import { toneOfExpiry, type NodeHealth } from './node-health.ts';
 
 const HOUR_MS = 3_600_000;
 const UNKNOWN = '–';
@@ -18,7 +17,11 @@ export function ClusterFigures({ status, nodes }: OfStatus & { readonly nodes: r
   const controlPlanes = nodes.filter(({ node }) => node.role === 'control-plane').length;
   return (
     <dl class="figures">
-      <Figure label="Nodes" value={status.via === null ? UNKNOWN : nodes.filter(({ node }) => node.ready).length} unit={`of ${nodes.length.toLocaleString('en')} ready`}>
+      <Figure
+        label="Nodes"
+        value={status.via === null ? UNKNOWN : nodes.filter(({ node }) => node.ready).length}
+        unit={`of ${nodes.length.toLocaleString('en')} ready`}
+      >
         {count(controlPlanes, 'control plane')}, {count(nodes.length - controlPlanes, 'worker')}
       </Figure>
       <Quorum status={status} />
@@ -50,7 +53,9 @@ function Quorum({ status: { etcd } }: OfStatus): VNode {
 }
 
 function FirstExpiry({ status: { nodes } }: OfStatus): VNode {
-  const [first] = nodes.flatMap(({ name, firstToExpire }) => (firstToExpire === null ? [] : [{ name, ...firstToExpire }])).sort((a, b) => a.daysLeft - b.daysLeft);
+  const [first] = nodes
+    .flatMap(({ name, firstToExpire }) => (firstToExpire === null ? [] : [{ name, ...firstToExpire }]))
+    .sort((a, b) => a.daysLeft - b.daysLeft);
   if (first === undefined)
     return (
       <Figure label="Certificates" value={UNKNOWN}>
@@ -60,19 +65,33 @@ function FirstExpiry({ status: { nodes } }: OfStatus): VNode {
   const tone = toneOfExpiry(first.daysLeft);
   const words = `${first.path.split('/').at(-1) ?? ''} on ${first.name}`;
   return (
-    <Figure label="Certificates" value={first.daysLeft < 0 ? 'Expired' : first.daysLeft} unit={first.daysLeft < 0 ? undefined : `${first.daysLeft === 1 ? 'day' : 'days'} left`}>
+    <Figure
+      label="Certificates"
+      value={first.daysLeft < 0 ? 'Expired' : first.daysLeft}
+      unit={first.daysLeft < 0 ? undefined : `${first.daysLeft === 1 ? 'day' : 'days'} left`}
+    >
       {tone === 'good' ? words : <Mark tone={tone}>{words}</Mark>}
     </Figure>
   );
 }
 
 function LastSnapshot({ status: { nodes, time, snapshotsEveryHours: hours } }: OfStatus): VNode {
-  const ages = nodes.flatMap(({ lastSnapshot }) => (lastSnapshot === undefined ? [] : [Date.parse(time) - Date.parse(lastSnapshot.time)]));
+  const ages = nodes.flatMap(({ lastSnapshot }) =>
+    lastSnapshot === undefined ? [] : [Date.parse(time) - Date.parse(lastSnapshot.time)],
+  );
   const ageMs = Math.min(...ages);
   const schedule = hours === undefined ? 'None are scheduled' : `One every ${count(hours, 'hour')}`;
   return (
-    <Figure label="Last snapshot" value={ages.length === 0 ? UNKNOWN : formatAge(ageMs)} unit={ages.length === 0 ? undefined : 'ago'}>
-      {hours !== undefined && ageMs > 2 * hours * HOUR_MS ? <Mark tone="warn">{ages.length === 0 ? 'None yet' : 'The next one is overdue'}</Mark> : schedule}
+    <Figure
+      label="Last snapshot"
+      value={ages.length === 0 ? UNKNOWN : formatAge(ageMs)}
+      unit={ages.length === 0 ? undefined : 'ago'}
+    >
+      {hours !== undefined && ageMs > 2 * hours * HOUR_MS ? (
+        <Mark tone="warn">{ages.length === 0 ? 'None yet' : 'The next one is overdue'}</Mark>
+      ) : (
+        schedule
+      )}
     </Figure>
   );
 }

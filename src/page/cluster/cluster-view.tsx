@@ -6,20 +6,22 @@ import { count } from '../../util/count.ts';
 import type { Look } from '../data/use-look.ts';
 import { FindingList } from '../parts/finding-list.tsx';
 import { Awaited, Refresh } from '../parts/look-state.tsx';
-import type { Tone } from '../parts/surfaces.tsx';
-import { Card, Heading, Mark } from '../parts/surfaces.tsx';
+import { Card, Heading, Mark, type Tone } from '../parts/surfaces.tsx';
 import { AddonsCard } from './addons-card.tsx';
 import { BackupsCard } from './backups-card.tsx';
 import { CertificatesCard } from './certificates-card.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
 import { EndpointCard } from './endpoint-card.tsx';
 import { EtcdCard } from './etcd-card.tsx';
-import type { NodeHealth } from './node-health.ts';
-import { healthOfNodes } from './node-health.ts';
+import { healthOfNodes, type NodeHealth } from './node-health.ts';
 import { NodesCard } from './nodes-card.tsx';
 import type { ClusterLooks } from './use-cluster-looks.ts';
 
-export function ClusterView({ looks: { status: look, findings, certificates } }: { readonly looks: ClusterLooks }): VNode {
+export function ClusterView({
+  looks: { status: look, findings, certificates },
+}: {
+  readonly looks: ClusterLooks;
+}): VNode {
   const refresh = <Refresh looks={[look, findings, certificates]} label="Refresh" />;
   const status = look.value;
   if (status === undefined)
@@ -34,11 +36,17 @@ export function ClusterView({ looks: { status: look, findings, certificates } }:
   return (
     <>
       <Heading title={title} tone={tone} actions={refresh}>
-        {status.via === null ? 'This is what the machines report.' : `Kubernetes ${status.kubernetes ?? ''}, reported by ${status.via}`}
+        {status.via === null
+          ? 'This is what the machines report.'
+          : `Kubernetes ${status.kubernetes ?? ''}, reported by ${status.via}`}
       </Heading>
       <ClusterFigures status={status} nodes={nodes} />
       {!isBare(status) && <FindingsCard look={findings} status={status} />}
-      <NodesCard nodes={nodes} findings={findings.value?.findings ?? []} certificates={certificates.value?.certificates ?? []} />
+      <NodesCard
+        nodes={nodes}
+        findings={findings.value?.findings ?? []}
+        certificates={certificates.value?.certificates ?? []}
+      />
       <AddonsCard addons={status.addons ?? []} />
       <div class="columns">
         <div>
@@ -55,25 +63,39 @@ export function ClusterView({ looks: { status: look, findings, certificates } }:
 }
 
 /** Whether every machine has answered, and none was ever a node. */
-const isBare = ({ via, nodes }: StatusJson): boolean => via === null && nodes.every(({ reached, firstToExpire }) => reached && firstToExpire === null);
+const isBare = ({ via, nodes }: StatusJson): boolean =>
+  via === null && nodes.every(({ reached, firstToExpire }) => reached && firstToExpire === null);
 
 /** The worst that is known, in one line. */
-function verdictOf(status: StatusJson, nodes: readonly NodeHealth[], report: ReportJson | undefined): readonly [Tone, string] {
+function verdictOf(
+  status: StatusJson,
+  nodes: readonly NodeHealth[],
+  report: ReportJson | undefined,
+): readonly [Tone, string] {
   if (isBare(status)) return ['quiet', 'No cluster on these machines yet'];
   if (status.via === null) return ['bad', 'The API does not answer'];
   const troubled = nodes.filter(({ tone }) => tone !== 'good');
-  const found = (severity: string): number => report?.findings.filter((finding) => finding.severity === severity).length ?? 0;
+  const found = (severity: string): number =>
+    report?.findings.filter((finding) => finding.severity === severity).length ?? 0;
   const tone = troubled.some((node) => node.tone === 'bad') || found('error') > 0 ? 'bad' : 'warn';
   if (troubled.length > 0) return [tone, `${count(troubled.length, 'node needs', 'nodes need')} attention`];
   if (found('error') > 0) return [tone, `All nodes are ready, with ${count(found('error'), 'error')}`];
-  return found('warning') > 0 ? [tone, `All nodes are ready, with ${count(found('warning'), 'warning')}`] : ['good', 'All nodes are ready'];
+  return found('warning') > 0
+    ? [tone, `All nodes are ready, with ${count(found('warning'), 'warning')}`]
+    : ['good', 'All nodes are ready'];
 }
 
 function FindingsCard({ look, status }: { readonly look: Look<ReportJson>; readonly status: StatusJson }): VNode {
   // One entry is enough for a machine that does not answer.
   const silent = new Set(status.nodes.flatMap(({ name, inFile, reached }) => (inFile && !reached ? [name] : [])));
-  const report = look.value && { findings: look.value.findings, unknown: [...status.unknown, ...look.value.unknown.filter(({ node = '' }) => !silent.has(node))] };
-  const note = look.atMs === undefined ? undefined : `checked ${formatAge(Date.now() - look.atMs)} ago, without the probe pods of kubewright verify`;
+  const report = look.value && {
+    findings: look.value.findings,
+    unknown: [...status.unknown, ...look.value.unknown.filter(({ node = '' }) => !silent.has(node))],
+  };
+  const note =
+    look.atMs === undefined
+      ? undefined
+      : `checked ${formatAge(Date.now() - look.atMs)} ago, without the probe pods of kubewright verify`;
   return (
     <Card title="Findings" note={note}>
       {report === undefined ? (

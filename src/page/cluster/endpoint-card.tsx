@@ -25,7 +25,9 @@ export function EndpointCard({ status: { endpoint, locks } }: { readonly status:
             <code>{external}</code>
           </Fact>
         )}
-        <Fact label="Ready servers">{endpoint.apiServers.length === 0 ? <Mark tone="bad">None</Mark> : nameRanges(endpoint.apiServers)}</Fact>
+        <Fact label="Ready servers">
+          {endpoint.apiServers.length === 0 ? <Mark tone="bad">None</Mark> : nameRanges(endpoint.apiServers)}
+        </Fact>
         {groupsOf(locks, ({ runId }) => [runId]).map((group) => (
           <Fact key={group[0].runId} label="Locked">
             {nameRanges(group.map(({ node }) => node))} by {group[0].owner}

@@ -14,10 +14,14 @@ export function EtcdCard({ members }: { readonly members: StatusJson['etcd'] }):
               {name === '' ? `${address ?? ''} (not started)` : name}
             </th>
             <td>
-              <Mark tone={healthy && alarms.length === 0 ? 'good' : 'bad'}>{[healthy ? 'Healthy' : 'Unhealthy', ...alarms.map((alarm) => `alarm ${alarm}`)].join(', ')}</Mark>
+              <Mark tone={healthy && alarms.length === 0 ? 'good' : 'bad'}>
+                {[healthy ? 'Healthy' : 'Unhealthy', ...alarms.map((alarm) => `alarm ${alarm}`)].join(', ')}
+              </Mark>
             </td>
             <td class="muted">{leader ? <span class="tag info">Leader</span> : learner ? 'Learner' : 'Follower'}</td>
-            <td title={database?.quotaBytes === undefined ? undefined : `The quota is ${megabytes(database.quotaBytes)}`}>
+            <td
+              title={database?.quotaBytes === undefined ? undefined : `The quota is ${megabytes(database.quotaBytes)}`}
+            >
               {database?.quotaBytes !== undefined && <Meter share={database.sizeBytes / database.quotaBytes} />}
               {database === undefined ? <span class="muted">unknown</span> : megabytes(database.sizeBytes)}
             </td>

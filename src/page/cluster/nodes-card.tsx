@@ -27,10 +27,19 @@ export function NodesCard({ nodes, findings, certificates }: Props): VNode {
   const { field, matches } = useFilter('Filter nodes');
   const isLarge = nodes.length > FIRST_ROWS;
   const ordered = isLarge ? nodes.toSorted((a, b) => URGENCY.indexOf(a.tone) - URGENCY.indexOf(b.tone)) : nodes;
-  const found = ordered.filter(({ node, words }) => matches([node.name, node.role, node.address ?? '', ...words, ...node.components.map(({ version = '' }) => version)]));
+  const found = ordered.filter(({ node, words }) =>
+    matches([
+      node.name,
+      node.role,
+      node.address ?? '',
+      ...words,
+      ...node.components.map(({ version = '' }) => version),
+    ]),
+  );
   const { shown, more } = useFirst(found, FIRST_ROWS);
   const open = nodes.find(({ node }) => node.name === chosen);
-  const own = <T extends { readonly node?: string | undefined }>(all: readonly T[]): readonly T[] => all.filter(({ node }) => node === chosen);
+  const own = <T extends { readonly node?: string | undefined }>(all: readonly T[]): readonly T[] =>
+    all.filter(({ node }) => node === chosen);
   return (
     <Card title="Nodes" tools={field}>
       {isLarge && (
@@ -44,18 +53,38 @@ export function NodesCard({ nodes, findings, certificates }: Props): VNode {
       <div onKeyDown={followArrows}>
         <Table columns={['Node', 'State', 'Role', 'Address', 'Version', 'Components']}>
           {shown.map((health, index) => (
-            <NodeRow key={health.node.name} health={health} isFirst={index === 0} onChoose={() => choose(health.node.name)} />
+            <NodeRow
+              key={health.node.name}
+              health={health}
+              isFirst={index === 0}
+              onChoose={() => choose(health.node.name)}
+            />
           ))}
         </Table>
       </div>
       {found.length === 0 && <p class="empty">No node matches</p>}
       {more}
-      {open && <NodeDrawer health={open} findings={own(findings)} certificates={own(certificates)} onClose={() => choose(undefined)} />}
+      {open && (
+        <NodeDrawer
+          health={open}
+          findings={own(findings)}
+          certificates={own(certificates)}
+          onClose={() => choose(undefined)}
+        />
+      )}
     </Card>
   );
 }
 
-function NodeRow({ health, isFirst, onChoose }: { readonly health: NodeHealth; readonly isFirst: boolean; readonly onChoose: () => void }): VNode {
+function NodeRow({
+  health,
+  isFirst,
+  onChoose,
+}: {
+  readonly health: NodeHealth;
+  readonly isFirst: boolean;
+  readonly onChoose: () => void;
+}): VNode {
   const { name, role, address, components } = health.node;
   return (
     <tr data-row class="opens" onClick={onChoose}>
@@ -89,21 +118,37 @@ function State({ health: { tone, words } }: { readonly health: NodeHealth }): VN
 
 type Component = StatusNodeJson['components'][number];
 
-const standingOf = ({ running }: Component) => (running === null ? (['quiet', 'Unknown'] as const) : running ? (['good', 'Running'] as const) : (['bad', 'Stopped'] as const));
+const standingOf = ({ running }: Component) =>
+  running === null
+    ? (['quiet', 'Unknown'] as const)
+    : running
+      ? (['good', 'Running'] as const)
+      : (['bad', 'Stopped'] as const);
 
 function Components({ components }: Pick<StatusNodeJson, 'components'>): VNode {
   const isSeen = components.some(({ running }) => running !== null);
   return (
     <span class="pips">
       {components.map((component) => (
-        <i key={component.name} class={standingOf(component)[0]} title={`${component.name} ${component.version ?? ''}: ${standingOf(component)[1]}`} />
+        <i
+          key={component.name}
+          class={standingOf(component)[0]}
+          title={`${component.name} ${component.version ?? ''}: ${standingOf(component)[1]}`}
+        />
       ))}
-      <span class="muted">{isSeen ? `${components.filter(({ running }) => running).length} of ${components.length} running` : 'unknown'}</span>
+      <span class="muted">
+        {isSeen ? `${components.filter(({ running }) => running).length} of ${components.length} running` : 'unknown'}
+      </span>
     </span>
   );
 }
 
-function NodeDrawer({ health, findings, certificates, onClose }: Omit<Props, 'nodes'> & { readonly health: NodeHealth; readonly onClose: () => void }): VNode {
+function NodeDrawer({
+  health,
+  findings,
+  certificates,
+  onClose,
+}: Omit<Props, 'nodes'> & { readonly health: NodeHealth; readonly onClose: () => void }): VNode {
   const { name, role, address = '', components } = health.node;
   return (
     <Drawer title={name} subtitle={`${role} ${address}`} onClose={onClose}>

@@ -1,6 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 
-/** Calls `work`, and again after each end and a pause, until the returned function is called. A hidden tab asks nothing. Slow work gets a pause as long as itself. */
+/**
+ * Calls `work`, and again after each end and a pause, until the returned function is called. A hidden tab asks nothing.
+ * Slow work gets a pause as long as itself.
+ */
 export function repeat(work: () => Promise<unknown>, pauseMs: number): () => void {
   let timer: number | undefined;
   let isStopped = false;

@@ -16,7 +16,10 @@ export interface Look<T> extends LookState<T> {
   readonly refresh: () => Promise<void>;
 }
 
-/** One kind of look at the machines. It looks once for each `occasion`, and not while that is undefined. A new occasion drops the old answer, which may be wrong by then. */
+/**
+ * One kind of look at the machines. It looks once for each `occasion`, and not while that is undefined.
+ * A new occasion drops the old answer, which may be wrong by then.
+ */
 export function useLook<K extends keyof Looks>(name: K, occasion: string | undefined): Look<Looks[K]> {
   const [state, setState] = useState<LookState<Looks[K]>>({ isBusy: false });
   const served = useRef<string | undefined>(undefined);

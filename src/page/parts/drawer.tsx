@@ -15,7 +15,13 @@ export function Drawer({ title, subtitle, onClose, children }: Props): VNode {
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const close = (): void => dialog.current?.close();
   return (
-    <dialog ref={dialog} class="drawer" aria-label={title} onClose={onClose} onMouseDown={({ target }) => target === dialog.current && close()}>
+    <dialog
+      ref={dialog}
+      class="drawer"
+      aria-label={title}
+      onClose={onClose}
+      onMouseDown={({ target }) => target === dialog.current && close()}
+    >
       <header>
         <div>
           <h2>{title}</h2>

@@ -4,8 +4,7 @@ import { byNode, groupsOf } from '../../render/findings.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { Icon } from './icon.tsx';
 import { useFirst } from './long-lists.tsx';
-import type { Tone } from './surfaces.tsx';
-import { Fact, Mark, Output, sentence } from './surfaces.tsx';
+import { Fact, Mark, Output, sentence, type Tone } from './surfaces.tsx';
 
 const SEVERITIES: readonly (readonly [ReportSeverity, Tone])[] = [
   ['error', 'bad'],
@@ -13,10 +12,18 @@ const SEVERITIES: readonly (readonly [ReportSeverity, Tone])[] = [
   ['notice', 'info'],
 ];
 
-const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): string => nameRanges(entries.flatMap(({ node }) => node ?? []));
+const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): string =>
+  nameRanges(entries.flatMap(({ node }) => node ?? []));
 
-/** Findings by severity, then what could not be checked. Nodes with the same finding share an entry. The first one is open. */
-export function FindingList({ report: { findings, unknown } }: { readonly report: Pick<ReportJson, 'findings' | 'unknown'> }): VNode {
+/**
+ * Findings by severity, then what could not be checked. Nodes with the same finding share an entry.
+ * The first one is open.
+ */
+export function FindingList({
+  report: { findings, unknown },
+}: {
+  readonly report: Pick<ReportJson, 'findings' | 'unknown'>;
+}): VNode {
   const groups = SEVERITIES.flatMap(([severity, tone]) =>
     groupsOf(
       findings.filter((finding) => finding.severity === severity),
@@ -25,7 +32,9 @@ export function FindingList({ report: { findings, unknown } }: { readonly report
   );
   const { shown, more } = useFirst(
     [
-      ...groups.map(({ group, tone }, index) => <Finding key={`${tone} ${group[0].code} ${group[0].title}`} group={group} tone={tone} isOpen={index === 0} />),
+      ...groups.map(({ group, tone }, index) => (
+        <Finding key={`${tone} ${group[0].code} ${group[0].title}`} group={group} tone={tone} isOpen={index === 0} />
+      )),
       ...groupsOf(unknown, ({ what }) => [what]).map((group) => <Unseen key={group[0].what} group={group} />),
     ],
     12,
@@ -38,7 +47,15 @@ export function FindingList({ report: { findings, unknown } }: { readonly report
   );
 }
 
-function Finding({ group, tone, isOpen }: { readonly group: readonly [FindingJson, ...FindingJson[]]; readonly tone: Tone; readonly isOpen: boolean }): VNode {
+function Finding({
+  group,
+  tone,
+  isOpen,
+}: {
+  readonly group: readonly [FindingJson, ...FindingJson[]];
+  readonly tone: Tone;
+  readonly isOpen: boolean;
+}): VNode {
   const [{ code, severity, title, why }] = group;
   return (
     <details open={isOpen}>

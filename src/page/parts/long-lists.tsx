@@ -4,8 +4,14 @@ import { Icon } from './icon.tsx';
 
 const MORE = 100;
 
-/** The start of a list, and a button for more. The page stays quick with thousands of entries, because it draws only these. */
-export function useFirst<T>(all: readonly T[], first: number): { readonly shown: readonly T[]; readonly more: VNode | null } {
+/**
+ * The start of a list, and a button for more. The page stays quick with thousands of entries,
+ * because it draws only these.
+ */
+export function useFirst<T>(
+  all: readonly T[],
+  first: number,
+): { readonly shown: readonly T[]; readonly more: VNode | null } {
   const [most, setMost] = useState(first);
   const rest = all.length - most;
   const more = (
@@ -22,7 +28,10 @@ export function useFirst<T>(all: readonly T[], first: number): { readonly shown:
 }
 
 /** A field for words, and a test whether texts contain all of them. `hasKey`: whether the key `/` leads to it. */
-export function useFilter(label: string, { hasKey = true } = {}): { readonly field: VNode; readonly matches: (texts: readonly string[]) => boolean } {
+export function useFilter(
+  label: string,
+  { hasKey = true } = {},
+): { readonly field: VNode; readonly matches: (texts: readonly string[]) => boolean } {
   const [text, setText] = useState('');
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const field = (

@@ -28,7 +28,13 @@ export function FailureNote({ failure: { error, report } }: { readonly failure: 
 }
 
 /** Stands for the value of a look that has none. */
-export function Awaited({ look: { failure, progress }, waiting }: { readonly look: Look<unknown>; readonly waiting: string }): VNode {
+export function Awaited({
+  look: { failure, progress },
+  waiting,
+}: {
+  readonly look: Look<unknown>;
+  readonly waiting: string;
+}): VNode {
   if (failure !== undefined) return <FailureNote failure={failure} />;
   return (
     <p class="empty" role="status">
@@ -46,8 +52,19 @@ export function Refresh({ looks, label }: { readonly looks: readonly Look<unknow
   };
   return (
     <div class="tools">
-      {first?.atMs !== undefined && <span class="muted">Updated {nowMs - first.atMs < FRESH_MS ? 'just now' : `${formatAge(nowMs - first.atMs)} ago`}</span>}
-      <button type="button" class="button" data-key="r" aria-keyshortcuts="r" title="Key r" onClick={() => void refresh()}>
+      {first?.atMs !== undefined && (
+        <span class="muted">
+          Updated {nowMs - first.atMs < FRESH_MS ? 'just now' : `${formatAge(nowMs - first.atMs)} ago`}
+        </span>
+      )}
+      <button
+        type="button"
+        class="button"
+        data-key="r"
+        aria-keyshortcuts="r"
+        title="Key r"
+        onClick={() => void refresh()}
+      >
         <Icon name={looks.some(({ isBusy }) => isBusy) ? 'busy' : 'refresh'} />
         {label}
       </button>

@@ -18,7 +18,12 @@ export function Mark({ tone, children }: Parent & { readonly tone: Tone }): VNod
 }
 
 /** The first lines of a view. */
-export function Heading({ title, tone, actions, children }: Parent & { readonly title: string; readonly tone?: Tone; readonly actions?: ComponentChildren }): VNode {
+export function Heading({
+  title,
+  tone,
+  actions,
+  children,
+}: Parent & { readonly title: string; readonly tone?: Tone; readonly actions?: ComponentChildren }): VNode {
   return (
     <div class="heading">
       <div>
@@ -30,7 +35,12 @@ export function Heading({ title, tone, actions, children }: Parent & { readonly 
   );
 }
 
-export function Card({ title, note, tools, children }: Parent & { readonly title: string; readonly note?: ComponentChildren; readonly tools?: ComponentChildren }): VNode {
+export function Card({
+  title,
+  note,
+  tools,
+  children,
+}: Parent & { readonly title: string; readonly note?: ComponentChildren; readonly tools?: ComponentChildren }): VNode {
   return (
     <section class="card" aria-label={title}>
       <header>
@@ -44,7 +54,12 @@ export function Card({ title, note, tools, children }: Parent & { readonly title
 }
 
 /** One figure. It belongs in a `dl` with the class `figures`. */
-export function Figure({ label, value, unit, children }: Parent & { readonly label: string; readonly value: string | number; readonly unit?: string | undefined }): VNode {
+export function Figure({
+  label,
+  value,
+  unit,
+  children,
+}: Parent & { readonly label: string; readonly value: string | number; readonly unit?: string | undefined }): VNode {
   return (
     <div>
       <dt>{label}</dt>
@@ -105,5 +120,9 @@ export function Output({ lines }: { readonly lines: readonly string[] }): VNode 
   );
 }
 
-/** Messages of kubewright begin in lower case. Only a plain first word gets a capital, because names of nodes and programs must stay as they are. */
-export const sentence = (text: string): string => text.replace(/^(?!etcd|kube|containerd|metrics)[a-z](?=[a-z]*( |$))/, (first) => first.toUpperCase());
+/**
+ * Messages of kubewright begin in lower case. Only a plain first word gets a capital, because names of nodes and
+ * programs must stay as they are.
+ */
+export const sentence = (text: string): string =>
+  text.replace(/^(?!etcd|kube|containerd|metrics)[a-z](?=[a-z]*( |$))/, (first) => first.toUpperCase());

@@ -19,7 +19,14 @@ export function FileDiff({ file, texts, isOpen: startsOpen, nodes }: Props): VNo
   const [isOpen, setOpen] = useState(startsOpen);
   const lines = useMemo(() => diffLines(file.before ?? '', contentText(file.content, texts)), [file, texts]);
   const [added = 0, removed = 0] = ['+', '-'].map((sign) => lines.filter((line) => line.startsWith(sign)).length);
-  const note = file.isNew === true ? 'new' : lines.length === 0 ? 'only mode or owner' : file.before === undefined ? 'current content unknown' : undefined;
+  const note =
+    file.isNew === true
+      ? 'new'
+      : lines.length === 0
+        ? 'only mode or owner'
+        : file.before === undefined
+          ? 'current content unknown'
+          : undefined;
   return (
     <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>

@@ -9,8 +9,7 @@ import { Icon } from '../parts/icon.tsx';
 import { followArrows } from '../parts/keys.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
 import { Card, sentence } from '../parts/surfaces.tsx';
-import type { Lane } from './plan-lanes.ts';
-import { labelOf, movesOf, restartsOf, stagesOf, stageWords } from './plan-lanes.ts';
+import { labelOf, movesOf, restartsOf, stagesOf, stageWords, type Lane } from './plan-lanes.ts';
 import { StepDrawer } from './step-drawer.tsx';
 
 interface Shared {
@@ -21,15 +20,28 @@ interface Shared {
   readonly choose: (id: string) => void;
 }
 
-export function LanesCard({ report: { plan, members }, lanes }: { readonly report: PlanReport; readonly lanes: readonly Lane[] }): VNode {
+export function LanesCard({
+  report: { plan, members },
+  lanes,
+}: {
+  readonly report: PlanReport;
+  readonly lanes: readonly Lane[];
+}): VNode {
   const [chosen, choose] = useState<string | undefined>(undefined);
   const { field, matches } = useFilter('Filter nodes');
-  const shared = useMemo(() => ({ stages: stagesOf(plan), members: new Set(members), moves: movesOf(plan), choose }), [plan, members]);
+  const shared = useMemo(
+    () => ({ stages: stagesOf(plan), members: new Set(members), moves: movesOf(plan), choose }),
+    [plan, members],
+  );
   const found = lanes.map((lane) => lane.filter(({ label }) => matches([label]))).filter(({ length }) => length > 0);
   const { shown, more } = useFirst(found, 20);
   const step = plan.steps.find(({ id }) => id === chosen);
   return (
-    <Card title="Steps" note="a step waits only for steps with lower numbers. With a range, the nodes take turns" tools={field}>
+    <Card
+      title="Steps"
+      note="a step waits only for steps with lower numbers. With a range, the nodes take turns"
+      tools={field}
+    >
       <div class="lanes" onKeyDown={followArrows}>
         {shown.map((places, index) => (
           <LaneRow key={places[0]?.label} places={places} isFirst={index === 0} shared={shared} />
@@ -42,16 +54,35 @@ export function LanesCard({ report: { plan, members }, lanes }: { readonly repor
   );
 }
 
-function LaneRow({ places, isFirst, shared }: { readonly places: readonly Place[]; readonly isFirst: boolean; readonly shared: Shared }): VNode | null {
+function LaneRow({
+  places,
+  isFirst,
+  shared,
+}: {
+  readonly places: readonly Place[];
+  readonly isFirst: boolean;
+  readonly shared: Shared;
+}): VNode | null {
   const [first] = places;
-  const { shown, more } = useFirst(first?.steps.toSorted((a, b) => (shared.stages.get(a.id) ?? 0) - (shared.stages.get(b.id) ?? 0)) ?? [], 36);
+  const { shown, more } = useFirst(
+    first?.steps.toSorted((a, b) => (shared.stages.get(a.id) ?? 0) - (shared.stages.get(b.id) ?? 0)) ?? [],
+    36,
+  );
   if (first === undefined) return null;
   const moves = places.reduce((sum, { label }) => sum + (shared.moves.get(label) ?? 0), 0);
   return (
     <div class="lane" data-row>
       <div>
-        <h3>{first.node === undefined ? sentence(labelOf(first)) : nameRanges(places.map(({ label }) => label)).replaceAll(' to ', '\u00A0to\u00A0')}</h3>
-        <p class="muted">{places.length === 1 ? count(first.steps.length, 'step') : `The same on ${places.length} nodes, shown for ${first.label}`}</p>
+        <h3>
+          {first.node === undefined
+            ? sentence(labelOf(first))
+            : nameRanges(places.map(({ label }) => label)).replaceAll(' to ', '\u00A0to\u00A0')}
+        </h3>
+        <p class="muted">
+          {places.length === 1
+            ? count(first.steps.length, 'step')
+            : `The same on ${places.length} nodes, shown for ${first.label}`}
+        </p>
         {moves > 0 && (
           <span class="badges">
             <span class="info">
@@ -65,7 +96,12 @@ function LaneRow({ places, isFirst, shared }: { readonly places: readonly Place[
         <ol>
           {shown.map((step, index) => (
             <li key={step.id}>
-              <StepButton step={step} stage={stageWords(places, first.steps.indexOf(step), shared.stages)} isFirst={isFirst && index === 0} shared={shared} />
+              <StepButton
+                step={step}
+                stage={stageWords(places, first.steps.indexOf(step), shared.stages)}
+                isFirst={isFirst && index === 0}
+                shared={shared}
+              />
             </li>
           ))}
         </ol>
@@ -86,7 +122,12 @@ function StepButton({ step, stage, isFirst, shared: { members, choose } }: StepB
   const restarts = restartsOf(step, members);
   const files = step.actions.filter(({ file }) => file !== undefined).length;
   return (
-    <button type="button" class={step.actions.length === 0 ? 'step proof' : 'step'} tabIndex={isFirst ? 0 : -1} onClick={() => choose(step.id)}>
+    <button
+      type="button"
+      class={step.actions.length === 0 ? 'step proof' : 'step'}
+      tabIndex={isFirst ? 0 : -1}
+      onClick={() => choose(step.id)}
+    >
       <span class="stage">{stage}</span>
       <span>
         {sentence(step.title)}

@@ -1,8 +1,7 @@
 import type { PlanReport } from '../../contract/page.ts';
 import type { PlanActionJson, PlanJson, PlanStepJson } from '../../contract/plan.ts';
 import { contentText } from '../../render/file-diff.ts';
-import type { Place } from '../../render/plan-places.ts';
-import { groupEqual, placesOf } from '../../render/plan-places.ts';
+import { groupEqual, placesOf, type Place } from '../../render/plan-places.ts';
 
 /** Nodes with the same steps. */
 export type Lane = readonly [Place, ...Place[]];
@@ -13,20 +12,32 @@ export function lanesOf({ plan, ownValues }: PlanReport): readonly Lane[] {
     title,
     command,
     restarts,
-    ...(file === undefined ? [] : [file.path, file.mode, file.owner, file.before, contentText(file.content, plan.texts)]),
+    ...(file === undefined
+      ? []
+      : [file.path, file.mode, file.owner, file.before, contentText(file.content, plan.texts)]),
   ];
-  const show = ({ steps }: Place): string => steps.flatMap(({ title, why, gates = [], actions }) => [title, why, ...gates, ...actions.flatMap(actionWords)]).join('\n');
+  const show = ({ steps }: Place): string =>
+    steps
+      .flatMap(({ title, why, gates = [], actions }) => [title, why, ...gates, ...actions.flatMap(actionWords)])
+      .join('\n');
   return groupEqual(placesOf(plan.steps), show, ownValues);
 }
 
-/** For each step, a number that is higher than those of all steps that it waits for. A plan lists each step after its needs. */
+/**
+ * For each step, a number that is higher than those of all steps that it waits for.
+ * A plan lists each step after its needs.
+ */
 export function stagesOf({ steps }: PlanJson): ReadonlyMap<string, number> {
   const stages = new Map<string, number>();
-  for (const { id, needs } of steps) stages.set(id, 1 + needs.reduce((most, { step }) => Math.max(most, stages.get(step) ?? 0), 0));
+  for (const { id, needs } of steps)
+    stages.set(id, 1 + needs.reduce((most, { step }) => Math.max(most, stages.get(step) ?? 0), 0));
   return stages;
 }
 
-/** The stages of one step on all nodes of a lane. The number of the first node alone would suggest that all of them restart at once. */
+/**
+ * The stages of one step on all nodes of a lane.
+ * The number of the first node alone would suggest that all of them restart at once.
+ */
 export function stageWords(places: readonly Place[], index: number, stages: ReadonlyMap<string, number>): string {
   const numbers = places.flatMap(({ steps }) => stages.get(steps[index]?.id ?? '') ?? []);
   return [...new Set([Math.min(...numbers), Math.max(...numbers)])].join('–');

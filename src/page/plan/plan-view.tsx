@@ -18,7 +18,13 @@ import { PodsCard } from './pods-card.tsx';
 
 const DIGEST_SHOWN = 12;
 
-export function PlanView({ report, actions }: { readonly report: PlanReport; readonly actions?: ComponentChildren }): VNode {
+export function PlanView({
+  report,
+  actions,
+}: {
+  readonly report: PlanReport;
+  readonly actions?: ComponentChildren;
+}): VNode {
   const { plan, skipped } = report;
   const lanes = useMemo(() => lanesOf(report), [report]);
   const nodes = lanes.flat().filter(({ node }) => node !== undefined).length;
@@ -34,7 +40,9 @@ export function PlanView({ report, actions }: { readonly report: PlanReport; rea
     return (
       <>
         <Heading title="Nothing to do" tone={incomplete ? 'warn' : 'good'} actions={actions}>
-          {incomplete ? 'This is true only of the part of the cluster that could be checked.' : 'The cluster matches the cluster file.'}
+          {incomplete
+            ? 'This is true only of the part of the cluster that could be checked.'
+            : 'The cluster matches the cluster file.'}
         </Heading>
         {incomplete}
         <AddonChangesCard addons={plan.addons ?? []} />
@@ -42,7 +50,10 @@ export function PlanView({ report, actions }: { readonly report: PlanReport; rea
     );
   return (
     <>
-      <Heading title={`${count(plan.steps.length, 'step')}${nodes === 0 ? '' : ` on ${count(nodes, 'node')}`}`} actions={actions}>
+      <Heading
+        title={`${count(plan.steps.length, 'step')}${nodes === 0 ? '' : ` on ${count(nodes, 'node')}`}`}
+        actions={actions}
+      >
         Plan <code title={plan.digest}>{plan.digest.slice(0, DIGEST_SHOWN)}</code>
         {sendsWords(plan)}
       </Heading>
@@ -58,7 +69,9 @@ export function PlanView({ report, actions }: { readonly report: PlanReport; rea
 
 function Overview({ report }: { readonly report: PlanReport }): VNode {
   const running = new Set(report.members);
-  const restarts = report.plan.steps.flatMap((step) => restartsOf(step, running).map((what) => ({ what, nodes: nodeOf(step) })));
+  const restarts = report.plan.steps.flatMap((step) =>
+    restartsOf(step, running).map((what) => ({ what, nodes: nodeOf(step) })),
+  );
   return (
     <>
       <Figures plan={report.plan} restarts={restarts} />
@@ -73,20 +86,34 @@ interface OfRestarts {
 
 const nodeOf = ({ on }: PlanStepJson): readonly string[] => ('lane' in on ? [on.lane] : []);
 
-function Figures({ plan: { steps, estimate, workloads = [] }, restarts }: OfRestarts & Pick<PlanReport, 'plan'>): VNode {
+function Figures({
+  plan: { steps, estimate, workloads = [] },
+  restarts,
+}: OfRestarts & Pick<PlanReport, 'plan'>): VNode {
   const files = steps.flatMap(({ actions }) => actions.flatMap(({ file }) => file ?? []));
   const moving = workloads.filter(({ moves }) => moves.length > 0);
   const concerns = workloads.flatMap((each) => each.concerns).length;
   return (
     <dl class="figures">
-      <Figure label={estimate?.unknownSteps ? 'Takes at least' : 'Takes about'} value={estimate === undefined ? '–' : roughDuration(estimate.durationMs)}>
+      <Figure
+        label={estimate?.unknownSteps ? 'Takes at least' : 'Takes about'}
+        value={estimate === undefined ? '–' : roughDuration(estimate.durationMs)}
+      >
         {estimate === undefined ? 'No similar run in the journals yet' : sentence(estimateBasisWords(estimate))}
       </Figure>
       <Figure label="Restarts" value={restarts.length}>
-        {restarts.length === 0 ? 'Nothing that is in use restarts' : `Of ${count(new Set(restarts.map(({ what }) => what)).size, 'component')} in use`}
+        {restarts.length === 0
+          ? 'Nothing that is in use restarts'
+          : `Of ${count(new Set(restarts.map(({ what }) => what)).size, 'component')} in use`}
       </Figure>
       <Figure label="Pods that move" value={moving.flatMap(({ moves }) => moves).length}>
-        {concerns > 0 ? <Mark tone="warn">{count(concerns, 'concern')} below</Mark> : moving.length === 0 ? 'All pods stay where they are' : `From ${count(moving.length, 'node')}`}
+        {concerns > 0 ? (
+          <Mark tone="warn">{count(concerns, 'concern')} below</Mark>
+        ) : moving.length === 0 ? (
+          'All pods stay where they are'
+        ) : (
+          `From ${count(moving.length, 'node')}`
+        )}
       </Figure>
       <Figure label="Files" value={files.length}>
         {files.filter(({ isNew }) => isNew).length || 'None'} of them new
@@ -96,15 +123,20 @@ function Figures({ plan: { steps, estimate, workloads = [] }, restarts }: OfRest
 }
 
 function Changes({ report: { plan, members, next }, restarts }: OfRestarts & { readonly report: PlanReport }): VNode {
-  const rows = members.length === 0 ? [{ label: 'new cluster', work: [nameRanges(plan.steps.flatMap(nodeOf))] }] : changeRows(plan.changes ?? []);
+  const rows =
+    members.length === 0
+      ? [{ label: 'new cluster', work: [nameRanges(plan.steps.flatMap(nodeOf))] }]
+      : changeRows(plan.changes ?? []);
   return (
     <Card title="Changes">
       <dl class="facts wide">
-        {[...rows, ...stagesWords(plan).map((words) => ({ label: 'afterwards', work: [words] }))].map(({ label, work }, index) => (
-          <Fact key={index} label={sentence(label)}>
-            {work.join('; ').replaceAll(' -> ', ' → ')}
-          </Fact>
-        ))}
+        {[...rows, ...stagesWords(plan).map((words) => ({ label: 'afterwards', work: [words] }))].map(
+          ({ label, work }, index) => (
+            <Fact key={index} label={sentence(label)}>
+              {work.join('; ').replaceAll(' -> ', ' → ')}
+            </Fact>
+          ),
+        )}
         {restarts.length > 0 && (
           <Fact label="Restarts">
             {groupsOf(restarts, ({ what }) => [what]).map((group) => (

@@ -2,8 +2,7 @@ import type { VNode } from 'preact';
 import type { ConcernJson, NodeWorkloadsJson } from '../../contract/workloads.ts';
 import { EFFECTS } from '../../render/workloads.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
-import type { Tone } from '../parts/surfaces.tsx';
-import { Card, Mark, sentence, Table } from '../parts/surfaces.tsx';
+import { Card, Mark, sentence, Table, type Tone } from '../parts/surfaces.tsx';
 
 interface Row extends Pick<ConcernJson, 'object' | 'why' | 'allow'> {
   readonly node: string;
@@ -46,10 +45,18 @@ function rowsOf(workloads: readonly NodeWorkloadsJson[]): readonly Row[] {
   const concerns = workloads.flatMap(({ node, concerns: own }) => own.map((concern) => ({ ...concern, node })));
   return [
     ...Object.entries(EFFECTS).flatMap(([kind, effect]) =>
-      concerns.filter((concern) => concern.effect === kind).map((concern): Row => ({ ...concern, effect, tone: concern.allow === undefined ? 'warn' : 'bad' })),
+      concerns
+        .filter((concern) => concern.effect === kind)
+        .map((concern): Row => ({ ...concern, effect, tone: concern.allow === undefined ? 'warn' : 'bad' })),
     ),
     ...workloads.flatMap(({ node, moves }) =>
-      moves.map(({ pod, owner }): Row => ({ node, tone: 'info', effect: 'moves', object: `pod ${pod}`, why: `${owner} starts it on another node` })),
+      moves.map(({ pod, owner }): Row => ({
+        node,
+        tone: 'info',
+        effect: 'moves',
+        object: `pod ${pod}`,
+        why: `${owner} starts it on another node`,
+      })),
     ),
   ];
 }

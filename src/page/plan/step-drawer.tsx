@@ -13,7 +13,11 @@ interface Props {
 }
 
 /** Everything that `plan --details` prints about a step. */
-export function StepDrawer({ step: { id, title, why, needs, gates = [], takesDown = [], actions }, plan, onChoose }: Props): VNode {
+export function StepDrawer({
+  step: { id, title, why, needs, gates = [], takesDown = [], actions },
+  plan,
+  onChoose,
+}: Props): VNode {
   const usualMs = plan.estimate?.stepsMs[id];
   const { shown, more } = useFirst(needs, 12);
   return (
@@ -49,7 +53,13 @@ export function StepDrawer({ step: { id, title, why, needs, gates = [], takesDow
   );
 }
 
-function Action({ action: { title, file, command, restarts, knownAfter }, texts }: { readonly action: PlanActionJson; readonly texts: PlanJson['texts'] }): VNode {
+function Action({
+  action: { title, file, command, restarts, knownAfter },
+  texts,
+}: {
+  readonly action: PlanActionJson;
+  readonly texts: PlanJson['texts'];
+}): VNode {
   return (
     <li>
       <strong>{sentence(title)}</strong>

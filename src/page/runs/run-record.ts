@@ -27,7 +27,10 @@ export interface StepRecord {
   readonly actions: Map<number, ActionRecord>;
 }
 
-/** The steps of one run, from the events in its journal. It changes in place, because a large run has hundreds of thousands. */
+/**
+ * The steps of one run, from the events in its journal.
+ * It changes in place, because a large run has hundreds of thousands.
+ */
 export class RunRecord {
   readonly steps = new Map<string, StepRecord>();
   /** Time of the latest event. */
@@ -37,7 +40,8 @@ export class RunRecord {
 
   add(event: EventFields): void {
     this.lastMs = Date.parse(event.time);
-    if (event.type === 'run.started' || event.type === 'step.finished' || event.type === 'step.failed') this.expectedEndMs = expectedEnd(event);
+    if (event.type === 'run.started' || event.type === 'step.finished' || event.type === 'step.failed')
+      this.expectedEndMs = expectedEnd(event);
     if (!('step' in event)) return;
     // Journals of earlier versions do not say what a step has waited for. The step that ended last is the best guess.
     const step: StepRecord = this.steps.get(event.step) ?? {
@@ -49,7 +53,8 @@ export class RunRecord {
       actions: new Map(),
     };
     this.steps.set(step.id, step);
-    if (step.node === undefined && event.node !== undefined) Object.assign(step, { node: event.node, firstMs: this.lastMs });
+    if (step.node === undefined && event.node !== undefined)
+      Object.assign(step, { node: event.node, firstMs: this.lastMs });
     Object.assign(step, changeBy(event, this.lastMs));
     noteAction(step, event, this.lastMs);
     if (event.type === 'step.finished' || event.type === 'step.failed') this.#lastEnded = step.id;
@@ -68,7 +73,8 @@ export class RunRecord {
 
 function changeBy(event: StepEvent, ms: number): Partial<StepRecord> {
   if (event.type === 'step.waiting') return { why: event.why };
-  if (event.type === 'step.started') return { state: 'running', startMs: ms, ...(event.after !== undefined && { after: event.after }) };
+  if (event.type === 'step.started')
+    return { state: 'running', startMs: ms, ...(event.after !== undefined && { after: event.after }) };
   if (event.type === 'step.finished') return { state: 'succeeded', endMs: ms };
   if (event.type === 'step.failed') return { state: 'failed', endMs: ms, failure: event };
   return event.type === 'step.skipped' ? { state: 'skipped', endMs: ms, why: event.because } : {};
@@ -76,7 +82,11 @@ function changeBy(event: StepEvent, ms: number): Partial<StepRecord> {
 
 function noteAction({ actions }: StepRecord, event: StepEvent, ms: number): void {
   if (!('action' in event)) return;
-  const action = actions.get(event.action) ?? { what: (event.type === 'action.started' && event.what) || `action ${event.action + 1}`, startMs: ms, output: [] };
+  const action = actions.get(event.action) ?? {
+    what: (event.type === 'action.started' && event.what) || `action ${event.action + 1}`,
+    startMs: ms,
+    output: [],
+  };
   actions.set(event.action, action);
   if (event.type === 'action.output') action.output.push(event.line);
   if (event.type === 'action.finished') action.endMs = ms;

@@ -1,13 +1,18 @@
 import type { VNode } from 'preact';
 import { formatDuration } from '../../render/duration.ts';
 import { Drawer } from '../parts/drawer.tsx';
-import type { Tone } from '../parts/surfaces.tsx';
-import { Fact, Mark, Output, sentence } from '../parts/surfaces.tsx';
+import { Fact, Mark, Output, sentence, type Tone } from '../parts/surfaces.tsx';
 import type { StepRecord } from './run-record.ts';
-import type { Span } from './timeline.tsx';
-import { lengthOf, stateOf } from './timeline.tsx';
+import { lengthOf, stateOf, type Span } from './timeline.tsx';
 
-const TONES: Readonly<Record<ReturnType<typeof stateOf>, Tone>> = { waiting: 'busy', running: 'busy', succeeded: 'good', failed: 'bad', skipped: 'quiet', unfinished: 'warn' };
+const TONES: Readonly<Record<ReturnType<typeof stateOf>, Tone>> = {
+  waiting: 'busy',
+  running: 'busy',
+  succeeded: 'good',
+  failed: 'bad',
+  skipped: 'quiet',
+  unfinished: 'warn',
+};
 
 /** The error of a step, with the last lines of its programs. */
 export function FailedStep({ step: { title, node, failure } }: { readonly step: StepRecord }): VNode | null {
@@ -29,7 +34,15 @@ export function FailedStep({ step: { title, node, failure } }: { readonly step: 
 }
 
 /** Everything that the journal has about a step. */
-export function RunStepDrawer({ step, span, onClose }: { readonly step: StepRecord; readonly span: Span; readonly onClose: () => void }): VNode {
+export function RunStepDrawer({
+  step,
+  span,
+  onClose,
+}: {
+  readonly step: StepRecord;
+  readonly span: Span;
+  readonly onClose: () => void;
+}): VNode {
   const state = stateOf(step, span);
   return (
     <Drawer title={sentence(step.title)} subtitle={step.id} onClose={onClose}>

@@ -10,13 +10,10 @@ import { useNow } from '../data/clock.ts';
 import { followArrows } from '../parts/keys.ts';
 import { useFirst } from '../parts/long-lists.tsx';
 import { FailureNote } from '../parts/look-state.tsx';
-import type { Tone } from '../parts/surfaces.tsx';
-import { Card, Heading, Meter, percent, sentence, Table } from '../parts/surfaces.tsx';
-import type { StepRecord } from './run-record.ts';
-import { RunRecord } from './run-record.ts';
+import { Card, Heading, Meter, percent, sentence, Table, type Tone } from '../parts/surfaces.tsx';
+import { RunRecord, type StepRecord } from './run-record.ts';
 import { FailedStep, RunStepDrawer } from './run-step.tsx';
-import type { Span } from './timeline.tsx';
-import { lengthOf, Timeline } from './timeline.tsx';
+import { lengthOf, Timeline, type Span } from './timeline.tsx';
 import { useRunRecord } from './use-run-record.ts';
 
 export const RUN_STATES: Readonly<Record<RunSummary['state'], { readonly tone: Tone; readonly words: string }>> = {
@@ -51,7 +48,9 @@ export function RunView({ run }: { readonly run: RunSummary }): VNode {
         <FailedStep key={step.id} step={step} />
       ))}
       {failed.more}
-      {record.lastMs > 0 && <Timeline steps={steps} path={path} span={span} expectedEndMs={expectedEndMs} onChoose={choose} />}
+      {record.lastMs > 0 && (
+        <Timeline steps={steps} path={path} span={span} expectedEndMs={expectedEndMs} onChoose={choose} />
+      )}
       {path.length > 1 && <CriticalPath path={path} span={span} onChoose={choose} />}
       <Skipped steps={inState(steps, 'skipped')} />
       {open && <RunStepDrawer step={open} span={span} onClose={() => choose('')} />}
@@ -59,7 +58,8 @@ export function RunView({ run }: { readonly run: RunSummary }): VNode {
   );
 }
 
-const inState = (steps: readonly StepRecord[], state: StepRecord['state']): readonly StepRecord[] => steps.filter((step) => step.state === state);
+const inState = (steps: readonly StepRecord[], state: StepRecord['state']): readonly StepRecord[] =>
+  steps.filter((step) => step.state === state);
 
 interface ProgressProps {
   readonly run: RunSummary;
@@ -71,7 +71,12 @@ interface ProgressProps {
 function Progress({ run, steps, span, left }: ProgressProps): VNode {
   const done = inState(steps, 'succeeded').length;
   const { tone, words } = RUN_STATES[run.state];
-  const facts = [`${done} of ${count(run.steps, 'step')}`, formatDuration(run.durationMs ?? span.endMs - span.startMs), left ?? [], `started ${startWords(run.startedAt)}`];
+  const facts = [
+    `${done} of ${count(run.steps, 'step')}`,
+    formatDuration(run.durationMs ?? span.endMs - span.startMs),
+    left ?? [],
+    `started ${startWords(run.startedAt)}`,
+  ];
   return (
     <>
       <Heading title={`${run.command ?? 'The run'} ${words}`} tone={tone}>
@@ -86,7 +91,15 @@ function Progress({ run, steps, span, left }: ProgressProps): VNode {
   );
 }
 
-function CriticalPath({ path, span, onChoose }: { readonly path: readonly StepRecord[]; readonly span: Span; readonly onChoose: (id: string) => void }): VNode {
+function CriticalPath({
+  path,
+  span,
+  onChoose,
+}: {
+  readonly path: readonly StepRecord[];
+  readonly span: Span;
+  readonly onChoose: (id: string) => void;
+}): VNode {
   const { shown, more } = useFirst(path, 20);
   const longestMs = path.reduce((most, step) => Math.max(most, lengthOf(step, span)), 1);
   return (

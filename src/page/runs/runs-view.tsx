@@ -7,7 +7,13 @@ import { Heading, Mark } from '../parts/surfaces.tsx';
 import { RUN_STATES, RunView, startWords } from './run-view.tsx';
 
 /** Without a chosen run, it follows the newest. */
-export function RunsView({ runs, chosen }: { readonly runs: readonly RunSummary[]; readonly chosen: string | undefined }): VNode {
+export function RunsView({
+  runs,
+  chosen,
+}: {
+  readonly runs: readonly RunSummary[];
+  readonly chosen: string | undefined;
+}): VNode {
   const { shown, more } = useFirst(runs, 12);
   const run = runs.find(({ id }) => id === chosen) ?? runs[0];
   if (run === undefined)

@@ -20,10 +20,12 @@ export interface Span {
 }
 
 /** With the wait at its gates. */
-export const lengthOf = ({ firstMs, endMs }: StepRecord, span: Span): number => Math.max(0, (endMs ?? span.endMs) - firstMs);
+export const lengthOf = ({ firstMs, endMs }: StepRecord, span: Span): number =>
+  Math.max(0, (endMs ?? span.endMs) - firstMs);
 
 /** A step without an end is running only as long as its run is. */
-export const stateOf = ({ state, endMs }: StepRecord, { isLive }: Span): StepRecord['state'] | 'unfinished' => (endMs === undefined && !isLive ? 'unfinished' : state);
+export const stateOf = ({ state, endMs }: StepRecord, { isLive }: Span): StepRecord['state'] | 'unfinished' =>
+  endMs === undefined && !isLive ? 'unfinished' : state;
 
 interface Props {
   readonly steps: readonly StepRecord[];
@@ -56,7 +58,15 @@ export function Timeline({ steps, path, span, expectedEndMs = 0, onChoose }: Pro
             <span title={node}>{node}</span>
             <div>
               {own.map((step, index) => (
-                <Bar key={step.id} step={step} span={span} axisMs={axisMs} isCritical={critical.has(step)} isFirst={row + index === 0} onChoose={onChoose} />
+                <Bar
+                  key={step.id}
+                  step={step}
+                  span={span}
+                  axisMs={axisMs}
+                  isCritical={critical.has(step)}
+                  isFirst={row + index === 0}
+                  onChoose={onChoose}
+                />
               ))}
             </div>
           </div>
@@ -64,7 +74,12 @@ export function Timeline({ steps, path, span, expectedEndMs = 0, onChoose }: Pro
       </div>
       {lanes.length === 0 && <p class="empty">{steps.length === 0 ? 'No step has begun' : 'No node matches'}</p>}
       <p class="legend muted" aria-hidden="true">
-        {Object.entries({ critical: 'Critical path', succeeded: 'Other steps', waiting: 'Waiting for a condition', failed: 'Failed' }).map(([kind, words]) => (
+        {Object.entries({
+          critical: 'Critical path',
+          succeeded: 'Other steps',
+          waiting: 'Waiting for a condition',
+          failed: 'Failed',
+        }).map(([kind, words]) => (
           <span key={kind}>
             <i class={`bar ${kind}`} />
             {words}
@@ -77,10 +92,14 @@ export function Timeline({ steps, path, span, expectedEndMs = 0, onChoose }: Pro
 }
 
 /** By name. If not all fit, failures come first, then running steps, then the critical path. */
-function lanesOf(steps: readonly StepRecord[], critical: ReadonlySet<StepRecord>): readonly { readonly node: string; readonly own: readonly StepRecord[] }[] {
+function lanesOf(
+  steps: readonly StepRecord[],
+  critical: ReadonlySet<StepRecord>,
+): readonly { readonly node: string; readonly own: readonly StepRecord[] }[] {
   const begun = steps.filter(({ state }) => state !== 'skipped');
   const groups = groupsOf(begun, ({ node }) => [node]);
-  const urgencyOf = (step: StepRecord): number => (step.state === 'failed' ? 3 : step.endMs === undefined ? 2 : Number(critical.has(step)));
+  const urgencyOf = (step: StepRecord): number =>
+    step.state === 'failed' ? 3 : step.endMs === undefined ? 2 : Number(critical.has(step));
   return groups
     .map((own) => ({
       node: own[0].node ?? NO_NODE,
@@ -91,7 +110,10 @@ function lanesOf(steps: readonly StepRecord[], critical: ReadonlySet<StepRecord>
 }
 
 function axisOf(lengthMs: number, isLive: boolean): { readonly axisMs: number; readonly ticks: readonly number[] } {
-  const tickMs = 1000 * (TICK_SECONDS.find((seconds) => lengthMs / seconds / 1000 <= MOST_TICKS) ?? 3600 * Math.ceil(lengthMs / MOST_TICKS / 3_600_000));
+  const tickMs =
+    1000 *
+    (TICK_SECONDS.find((seconds) => lengthMs / seconds / 1000 <= MOST_TICKS) ??
+      3600 * Math.ceil(lengthMs / MOST_TICKS / 3_600_000));
   const axisMs = Math.max(1, isLive ? (Math.floor(lengthMs / tickMs) + 1) * tickMs : lengthMs);
   // A label close to the end would reach over it.
   return { axisMs, ticks: Array.from({ length: Math.ceil((0.95 * axisMs) / tickMs) }, (_, index) => index * tickMs) };

@@ -6,7 +6,10 @@ import { RunRecord } from './run-record.ts';
 
 const EVERY_MS = 500;
 
-/** Reads the journal of a run, and follows it while the run is active. The record is undefined until the first part has arrived. */
+/**
+ * Reads the journal of a run, and follows it while the run is active.
+ * The record is undefined until the first part has arrived.
+ */
 export function useRunRecord({ id, state }: RunSummary): { readonly record?: RunRecord; readonly failure?: Failure } {
   const [reader] = useState(() => ({ record: new RunRecord(), next: 0 }));
   const [seen, setSeen] = useState<ReturnType<typeof useRunRecord>>({});

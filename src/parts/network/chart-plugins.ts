@@ -4,9 +4,16 @@ import type { NetworkPlugin, Part } from '../part.ts';
 /** An entry of `spec.addons` installs these, so they have no objects of their own here. */
 const OF_ENTRY = { owner: 'kubewright', isEntry: true, documents: () => [], lacksPolicies: false } as const;
 
-const betweenNodes = (port: number, protocol: NodePort['protocol'], owner: string): NodePort => ({ port, protocol, owner, on: 'all', from: 'all' });
+const betweenNodes = (port: number, protocol: NodePort['protocol'], owner: string): NodePort => ({
+  port,
+  protocol,
+  owner,
+  on: 'all',
+  from: 'all',
+});
 const local = (port: number, owner: string): NodePort => ({ port, protocol: 'tcp', owner, on: 'all', from: 'itself' });
-const restart = (namespace: string, app: string) => (node: string) => `read kubectl -n ${namespace} logs -l k8s-app=${app}, for the pod on ${node}`;
+const restart = (namespace: string, app: string) => (node: string) =>
+  `read kubectl -n ${namespace} logs -l k8s-app=${app}, for the pod on ${node}`;
 
 /** `plugin: addon`. kubewright knows nothing about it, except that it makes nodes Ready. */
 export const addonPlugin: NetworkPlugin = {
@@ -39,7 +46,10 @@ export const cilium: NetworkPlugin = {
     xt_mark: "Cilium's proxy",
   },
   workloads: [{ name: 'kube-system/DaemonSet/cilium', check: 'runs', isOfNetwork: true }],
-  leftovers: { links: ['cilium_host', 'cilium_net', 'cilium_vxlan', 'lxc_health'], chains: ['CILIUM_FORWARD', 'CILIUM_INPUT'] },
+  leftovers: {
+    links: ['cilium_host', 'cilium_net', 'cilium_vxlan', 'lxc_health'],
+    chains: ['CILIUM_FORWARD', 'CILIUM_INPUT'],
+  },
   cniConfig: '05-cilium.conflist',
   repair: restart('kube-system', 'cilium'),
 };
@@ -55,7 +65,13 @@ export const calico: NetworkPlugin = {
     local(9098, "the health of Calico's Typha"),
     local(9099, "the health of Calico's Felix"),
   ],
-  kernelFeatures: { vxlan: 'the network between nodes', ip_set: "Calico's rules", xt_set: "Calico's rules", xt_mark: "Calico's rules", ipt_rpfilter: "Calico's rules" },
+  kernelFeatures: {
+    vxlan: 'the network between nodes',
+    ip_set: "Calico's rules",
+    xt_set: "Calico's rules",
+    xt_mark: "Calico's rules",
+    ipt_rpfilter: "Calico's rules",
+  },
   workloads: [{ name: 'calico-system/DaemonSet/calico-node', check: 'runs', isOfNetwork: true }],
   leftovers: { links: ['vxlan.calico'], chains: ['cali-FORWARD', 'cali-INPUT'] },
   cniConfig: '10-calico.conflist',

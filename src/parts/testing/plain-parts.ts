@@ -1,11 +1,9 @@
 import type { ClusterWide } from '../../model/cluster.ts';
-import { ALL_FEATURES } from '../../model/features.ts';
-import type { Features } from '../../model/features.ts';
+import { ALL_FEATURES, type Features } from '../../model/features.ts';
 import type { PartLists } from '../../model/part-lists.ts';
 import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { listsOf } from '../lists-of.ts';
-import { partsOf } from '../parts-of.ts';
-import type { Parts } from '../parts-of.ts';
+import { partsOf, type Parts } from '../parts-of.ts';
 
 interface Changes extends Partial<Pick<ClusterWide['network'], 'plugin' | 'policy'>> {
   readonly metricsServer?: boolean;

@@ -2,8 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import type { Disruption } from '../../actions/disruption.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { Draft, Gate, TurnOnControlPlane, ServingNode } from './step-types.ts';
-import { means } from './step-types.ts';
+import { means, type Draft, type Gate, type TurnOnControlPlane, type ServingNode } from './step-types.ts';
 
 /** What a step gets because of what it disrupts. */
 export interface Guard {
@@ -34,21 +33,31 @@ const DANGERS: Readonly<Record<Disruption, Danger>> = {
   membership: { takesDown: WITH_ETCD },
 };
 
-/** Decides what a step takes down, and what must hold before. Throws if a step would restart etcd or an API server outside its turn. */
+/**
+ * Decides what a step takes down, and what must hold before.
+ * Throws if a step would restart etcd or an API server outside its turn.
+ */
 export function guardOf({ id, turn, disrupts = [], ...draft }: Draft, pending: readonly Planned<Action>[]): Guard {
   const all = new Set([...disrupts, ...pending.flatMap(({ action }) => kindOf(action).disrupts())]);
   // Workers and machines that are not nodes yet have a runtime too.
   if (turn === undefined) all.delete('runtime');
   const dangers = [...all].map((disruption) => DANGERS[disruption]);
   const takesDown = [...new Set(dangers.flatMap((danger) => danger.takesDown))];
-  const [needsQuorum, needsOtherServer] = [[draft, ...dangers].some((danger) => danger.needsQuorum), dangers.some((danger) => danger.needsOtherServer)];
-  if (turn === undefined && needsOtherServer) throw new Error(`${id} takes down ${takesDown.join(' and ')}, so it must be drafted in its turn`);
+  const [needsQuorum, needsOtherServer] = [
+    [draft, ...dangers].some((danger) => danger.needsQuorum),
+    dangers.some((danger) => danger.needsOtherServer),
+  ];
+  if (turn === undefined && needsOtherServer)
+    throw new Error(`${id} takes down ${takesDown.join(' and ')}, so it must be drafted in its turn`);
   // A single control plane has no others that could serve in the meantime.
   if (turn === undefined || turn.others.length === 0) return { takesDown, gates: [], first: [] };
   return {
     takesDown,
     gates: [...(needsQuorum ? [quorumGate(turn)] : []), ...(needsOtherServer ? otherServerGates(turn) : [])],
-    first: [...(needsOtherServer ? addressHandover(turn.own) : []), ...(all.has('etcd') ? [means({ kind: 'etcd-handed-over', node: turn.own.node })] : [])],
+    first: [
+      ...(needsOtherServer ? addressHandover(turn.own) : []),
+      ...(all.has('etcd') ? [means({ kind: 'etcd-handed-over', node: turn.own.node })] : []),
+    ],
   };
 }
 
@@ -64,5 +73,7 @@ function quorumGate({ own: { node, peerURL }, gateDeadlineMs }: TurnOnControlPla
 /** While the API server of a control plane does not serve, another one must. */
 export function otherServerGates({ own, others, gateDeadlineMs }: TurnOnControlPlane): readonly Gate[] {
   const servers = others.flatMap(({ node, server }) => (server === undefined ? [] : [{ node, server }]));
-  return servers.length === 0 ? [] : [{ gate: 'api-served-without', node: own.node, others: servers, deadlineMs: gateDeadlineMs }];
+  return servers.length === 0
+    ? []
+    : [{ gate: 'api-served-without', node: own.node, others: servers, deadlineMs: gateDeadlineMs }];
 }

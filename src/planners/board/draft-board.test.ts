@@ -1,25 +1,34 @@
 import { describe, expect, it } from 'vitest';
 import { bareSnapshot } from '../../facts/bare-host.ts';
 import { toHostId } from '../../plan/plan.ts';
-import type { SomeStep } from './step-handle.ts';
-import { after } from './step-handle.ts';
+import { after, type SomeStep } from './step-handle.ts';
 import { DraftBoard } from './draft-board.ts';
-import type { Draft } from './step-types.ts';
-import { goal } from './step-types.ts';
+import { goal, type Draft } from './step-types.ts';
 
 const hostId = toHostId('w-1');
 
 /** A step on a bare machine, whose goal is met or not. */
-const draft = (id: string, { isMet = false, needs = [] }: { readonly isMet?: boolean; readonly needs?: readonly SomeStep[] } = {}): Draft => ({
+const draft = (
+  id: string,
+  { isMet = false, needs = [] }: { readonly isMet?: boolean; readonly needs?: readonly SomeStep[] } = {},
+): Draft => ({
   id,
   title: id,
   on: { hostId },
   needs: after(...needs),
-  actions: [goal(isMet ? { kind: 'absent', path: '/etc/some-file', because: 'a test', secret: false } : { kind: 'module', name: id })],
+  actions: [
+    goal(
+      isMet
+        ? { kind: 'absent', path: '/etc/some-file', because: 'a test', secret: false }
+        : { kind: 'module', name: id },
+    ),
+  ],
 });
 
-const newBoard = (): DraftBoard => new DraftBoard(bareSnapshot([hostId], [{ probe: 'file', path: '/etc/some-file', text: false }]));
-const outline = (board: DraftBoard): readonly string[] => board.steps().map(({ id, needs }) => [id, ...needs.map(({ step }) => step)].join(' < '));
+const newBoard = (): DraftBoard =>
+  new DraftBoard(bareSnapshot([hostId], [{ probe: 'file', path: '/etc/some-file', text: false }]));
+const outline = (board: DraftBoard): readonly string[] =>
+  board.steps().map(({ id, needs }) => [id, ...needs.map(({ step }) => step)].join(' < '));
 
 describe('a step that needs another', () => {
   it('waits for one that is planned', () => {

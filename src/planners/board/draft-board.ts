@@ -1,11 +1,9 @@
 import { kindOf } from '../../actions/kinds.ts';
 import type { Action } from '../../actions/action.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { hostOf } from '../../facts/snapshot.ts';
-import type { Snapshot, View } from '../../facts/snapshot.ts';
+import { hostOf, type Snapshot, type View } from '../../facts/snapshot.ts';
 import { readThrough, recordBasis } from '../../plan/basis.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact, FactKey, Reading } from '../../plan/fact.ts';
+import { known, unknown, type Fact, type FactKey, type Reading } from '../../plan/fact.ts';
 import type { HostId, Need, Planned } from '../../plan/plan.ts';
 import { collectTexts } from '../../plan/texts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
@@ -14,7 +12,10 @@ import { guardOf } from './disruption-guard.ts';
 import type { DraftNeed, StepHandle } from './step-handle.ts';
 import type { DeployPlan, DeployStep, Draft, Reach } from './step-types.ts';
 
-/** A step that is not planned. Either a fact that it relies on could not be observed, or a step that it needs is refused. */
+/**
+ * A step that is not planned. Either a fact that it relies on could not be observed,
+ * or a step that it needs is refused.
+ */
 export interface RefusedStep {
   readonly id: string;
   readonly hostId: HostId | undefined;
@@ -24,8 +25,9 @@ export interface RefusedStep {
 }
 
 /**
- * Planners add their drafts here, in the order of their needs. A draft becomes a step if one of its goals is not met on the predicted facts after the earlier steps. All facts that
- * are read become the plan's basis. A step waits for the last one that takes down the same thing, whichever planner has drafted that.
+ * Planners add their drafts here, in the order of their needs. A draft becomes a step if one of its goals is not met on
+ * the predicted facts after the earlier steps. All facts that are read become the plan's basis.
+ * A step waits for the last one that takes down the same thing, whichever planner has drafted that.
  */
 export class DraftBoard {
   readonly texts = collectTexts();
@@ -67,13 +69,17 @@ export class DraftBoard {
     if (!judged.pending.some(({ role }) => role === 'goal')) return handle(draft.id, 'met');
     const blocked = this.#refuseBlocked(draft);
     if (blocked !== undefined) return blocked;
-    if (judged.unseen !== undefined) return this.refuse(draft.id, hostIdOf(draft), `could not check whether to ${judged.unseen}`);
+    if (judged.unseen !== undefined)
+      return this.refuse(draft.id, hostIdOf(draft), `could not check whether to ${judged.unseen}`);
     // Offered steps run before this one, and change the predicted facts too.
     const { pending, after } = this.#takeOffers(draft) ? this.#judge(draft) : judged;
     return this.#plan(draft, pending, after);
   }
 
-  /** Requests the probes of an action, whether or not its step is drafted. kubewright finds all probes by planning for bare machines. */
+  /**
+   * Requests the probes of an action, whether or not its step is drafted. kubewright finds all probes
+   * by planning for bare machines.
+   */
   ask(action: Action): void {
     this.#probes.push(...kindOf(action).probes());
   }
@@ -92,10 +98,16 @@ export class DraftBoard {
   /** Adds a helper step that has no goal of its own. It provides slots for a planned step, or proves its result. */
   addMeans(draft: Draft): StepHandle {
     this.#note(draft);
-    return this.#refuseBlocked(draft) ?? this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(hostIdOf(draft))));
+    return (
+      this.#refuseBlocked(draft) ??
+      this.#plan(draft, draft.actions, predicted(draft.actions, this.#view(hostIdOf(draft))))
+    );
   }
 
-  /** Offers a helper step that has no goal of its own. It is planned before the first step with a goal that needs it, or not at all. */
+  /**
+   * Offers a helper step that has no goal of its own.
+   * It is planned before the first step with a goal that needs it, or not at all.
+   */
   offerMeans(draft: Draft): StepHandle {
     this.#note(draft);
     const blocked = this.#refuseBlocked(draft);
@@ -113,7 +125,10 @@ export class DraftBoard {
     return { hosts: { ...this.#hosts }, cluster: this.#cluster };
   }
 
-  /** The cluster after the steps so far. The plan does not rely on what is read here, so it only serves to decide whether to `read`. */
+  /**
+   * The cluster after the steps so far. The plan does not rely on what is read here, so it only serves to decide
+   * whether to `read`.
+   */
   peek(): Snapshot['cluster'] {
     return this.#cluster;
   }
@@ -155,7 +170,10 @@ export class DraftBoard {
   /** What the planned and the refused steps are about, except those that concern only their own machine. */
   reaches(): readonly Reach[] {
     const planned = this.steps().flatMap(({ id, on }) => this.#reaches.get(id) ?? ('hostId' in on ? [] : 'all'));
-    return [...planned, ...this.refused().flatMap(({ id, hostId }) => (hostId === undefined ? (this.#reaches.get(id) ?? 'all') : []))];
+    return [
+      ...planned,
+      ...this.refused().flatMap(({ id, hostId }) => (hostId === undefined ? (this.#reaches.get(id) ?? 'all') : [])),
+    ];
   }
 
   plan(desired: string): DeployPlan {
@@ -163,15 +181,28 @@ export class DraftBoard {
   }
 
   #readingOf(facts: View, hostId: HostId | undefined): Reading<View> {
-    return readThrough(this.#basis, { facts, observed: this.#observedView(hostId), ...(hostId !== undefined && { hostId }) });
+    return readThrough(this.#basis, {
+      facts,
+      observed: this.#observedView(hostId),
+      ...(hostId !== undefined && { hostId }),
+    });
   }
 
   #view(hostId: HostId | undefined): View {
-    return { host: hostId === undefined ? unknown('no single host') : hostOf({ hosts: this.#hosts, cluster: this.#cluster }, hostId), cluster: this.#cluster };
+    return {
+      host:
+        hostId === undefined
+          ? unknown('no single host')
+          : hostOf({ hosts: this.#hosts, cluster: this.#cluster }, hostId),
+      cluster: this.#cluster,
+    };
   }
 
   #observedView(hostId: HostId | undefined): View {
-    return { host: hostId === undefined ? unknown('no single host') : hostOf(this.#observed, hostId), cluster: this.#observed.cluster };
+    return {
+      host: hostId === undefined ? unknown('no single host') : hostOf(this.#observed, hostId),
+      cluster: this.#observed.cluster,
+    };
   }
 
   /** Notes what is known of a draft whatever becomes of it. */
@@ -199,7 +230,10 @@ export class DraftBoard {
     return taken.size > 0;
   }
 
-  /** Finds the actions of a draft that are still to be done. Each is judged on the predicted result of those before it. `unseen`: the first that cannot be judged. */
+  /**
+   * Finds the actions of a draft that are still to be done. Each is judged on the predicted result of those before it.
+   * `unseen`: the first that cannot be judged.
+   */
   #judge(draft: Draft): Judged {
     const hostId = hostIdOf(draft);
     const pending: Planned<Action>[] = [];
@@ -246,7 +280,8 @@ export class DraftBoard {
   #needsOf(draft: Draft, takesDown: readonly string[]): readonly Need[] {
     const needs = new Map<string, Need>();
     for (const { step, when } of [...this.#held, ...(draft.needs ?? [])])
-      if (this.#steps.has(step.id) && needs.get(step.id)?.when !== 'succeeded') needs.set(step.id, { step: step.id, when });
+      if (this.#steps.has(step.id) && needs.get(step.id)?.when !== 'succeeded')
+        needs.set(step.id, { step: step.id, when });
     for (const step of takesDown.flatMap((what) => this.#lastDown.get(what) ?? []))
       if (!waitsFor([...needs.values()], step, this.#steps)) needs.set(step, { step, when: 'succeeded' });
     return [...needs.values()];

@@ -3,11 +3,16 @@ import type { Need } from '../../plan/plan.ts';
 
 declare const handleBrand: unique symbol;
 
-/** What became of a draft. Only the board makes handles, so no step can wait for one that is misspelt or drafted later. */
+/**
+ * What became of a draft. Only the board makes handles, so no step can wait for one that is misspelt or drafted later.
+ */
 export interface StepHandle {
   readonly [handleBrand]: true;
   readonly id: string;
-  /** `met`: it has nothing to do, and nobody waits for it. `offered`: it is planned if a planned step needs it. `refused`: steps that need it are refused too. */
+  /**
+   * `met`: it has nothing to do, and nobody waits for it. `offered`: it is planned if a planned step needs it.
+   * `refused`: steps that need it are refused too.
+   */
   readonly state: 'planned' | 'met' | 'offered' | 'refused';
 }
 
@@ -23,15 +28,19 @@ export type SomeStep = StepHandle | undefined;
 /** One step for each of some nodes, by the node's name. */
 export type StepsByNode = ReadonlyMap<string, SomeStep>;
 
-export const present = (steps: readonly SomeStep[]): readonly StepHandle[] => steps.filter((step) => step !== undefined);
-export const after = (...steps: readonly SomeStep[]): readonly DraftNeed[] => present(steps).map((step) => ({ step, when: 'succeeded' }));
-export const finished = (...steps: readonly SomeStep[]): readonly DraftNeed[] => present(steps).map((step) => ({ step, when: 'finished' }));
+export const present = (steps: readonly SomeStep[]): readonly StepHandle[] =>
+  steps.filter((step) => step !== undefined);
+export const after = (...steps: readonly SomeStep[]): readonly DraftNeed[] =>
+  present(steps).map((step) => ({ step, when: 'succeeded' }));
+export const finished = (...steps: readonly SomeStep[]): readonly DraftNeed[] =>
+  present(steps).map((step) => ({ step, when: 'finished' }));
 
 export const isPlanned = (step: SomeStep): boolean => step?.state === 'planned';
 export const isRefused = (step: SomeStep): boolean => step?.state === 'refused';
 
 /** Leaves out refused steps, so that a machine that could not be observed does not block others. */
-export const unrefused = (steps: readonly SomeStep[]): readonly StepHandle[] => present(steps).filter((step) => !isRefused(step));
+export const unrefused = (steps: readonly SomeStep[]): readonly StepHandle[] =>
+  present(steps).filter((step) => !isRefused(step));
 
 /** Drafts something for each node, and keeps the results by the nodes' names. */
 export function byNode<T>(contexts: readonly NodeContext[], plan: (context: NodeContext) => T): ReadonlyMap<string, T> {

@@ -7,28 +7,65 @@ import type { RolloutCondition } from '../../model/rollout.ts';
 
 /** A condition judged on fresh facts. */
 export type Gate =
-  /** All members vote and are healthy, so that one more can be added. `servers`: the members to ask, if no control plane may have one. */
+  /**
+   * All members vote and are healthy, so that one more can be added.
+   * `servers`: the members to ask, if no control plane may have one.
+   */
   | { readonly gate: 'etcd-joinable'; readonly servers?: readonly string[]; readonly deadlineMs: number }
   /** The other members keep their quorum when the member of this node leaves for good. */
   | { readonly gate: 'etcd-removable'; readonly node: string; readonly peerURL: string; readonly deadlineMs: number }
   /** The other members have a quorum of all while the member of this node stops for a short time. */
   | { readonly gate: 'etcd-spared'; readonly node: string; readonly peerURL: string; readonly deadlineMs: number }
-  /** The etcd members of these nodes list the same members. Each belongs to a control plane of the file or to one of `registered`. */
-  | { readonly gate: 'etcd-agreed'; readonly nodes: readonly string[]; readonly registered: readonly string[]; readonly deadlineMs: number }
-  /** The cluster hears neither from the kubelet of this node nor from its etcd member, so nothing there can still write to its volumes. */
+  /**
+   * The etcd members of these nodes list the same members.
+   * Each belongs to a control plane of the file or to one of `registered`.
+   */
+  | {
+      readonly gate: 'etcd-agreed';
+      readonly nodes: readonly string[];
+      readonly registered: readonly string[];
+      readonly deadlineMs: number;
+    }
+  /**
+   * The cluster hears neither from the kubelet of this node nor from its etcd member,
+   * so nothing there can still write to its volumes.
+   */
   | { readonly gate: 'node-silent'; readonly node: string; readonly deadlineMs: number }
   /** The user's objects have the states that `spec.rollout.conditions` names. */
   | { readonly gate: 'conditions-hold'; readonly conditions: readonly RolloutCondition[]; readonly deadlineMs: number }
   /** The same machine answers with another boot ID. `isOptional`: or it needs no reboot and has begun none. */
-  | { readonly gate: 'rebooted'; readonly node: string; readonly bootId: string; readonly machineId: string; readonly isOptional?: true; readonly deadlineMs: number }
+  | {
+      readonly gate: 'rebooted';
+      readonly node: string;
+      readonly bootId: string;
+      readonly machineId: string;
+      readonly isOptional?: true;
+      readonly deadlineMs: number;
+    }
   /** This new node is Ready. */
   | { readonly gate: 'node-ready'; readonly node: string; readonly deadlineMs: number }
   /** The node has its own identity everywhere. */
   | { readonly gate: 'identity'; readonly node: string; readonly deadlineMs: number }
-  /** The API server of this node may stop for a moment. At least one other can be reached, and all that can be reached are ready. */
-  | { readonly gate: 'api-served-without'; readonly node: string; readonly others: readonly OwnServer[]; readonly deadlineMs: number }
-  /** Each of these control planes can be reached and has one of these lists of keys. Those with the same list have the same file. Each API server uses its file. */
-  | { readonly gate: 'encryption-in-use'; readonly nodes: readonly string[]; readonly keys: readonly (readonly string[])[]; readonly deadlineMs: number };
+  /**
+   * The API server of this node may stop for a moment.
+   * At least one other can be reached, and all that can be reached are ready.
+   */
+  | {
+      readonly gate: 'api-served-without';
+      readonly node: string;
+      readonly others: readonly OwnServer[];
+      readonly deadlineMs: number;
+    }
+  /**
+   * Each of these control planes can be reached and has one of these lists of keys.
+   * Those with the same list have the same file. Each API server uses its file.
+   */
+  | {
+      readonly gate: 'encryption-in-use';
+      readonly nodes: readonly string[];
+      readonly keys: readonly (readonly string[])[];
+      readonly deadlineMs: number;
+    };
 
 /** A control plane and the URL of the API server on it, by its own address. */
 export interface OwnServer {

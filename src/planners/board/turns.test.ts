@@ -4,14 +4,18 @@ import { bareSnapshot } from '../../facts/bare-host.ts';
 import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { DraftBoard } from './draft-board.ts';
-import type { Draft } from './step-types.ts';
-import { means } from './step-types.ts';
+import { means, type Draft } from './step-types.ts';
 import { Turns } from './turns.ts';
 
 const names = ['cp-1', 'cp-2', 'cp-3'];
-const controlPlanes = names.map((node, index) => ({ node, server: parseReported('server', `https://10.0.0.${index + 1}:6443`), peerURL: `https://10.0.0.${index + 1}:2380` }));
+const controlPlanes = names.map((node, index) => ({
+  node,
+  server: parseReported('server', `https://10.0.0.${index + 1}:6443`),
+  peerURL: `https://10.0.0.${index + 1}:2380`,
+}));
 const newBoard = (): DraftBoard => new DraftBoard(bareSnapshot(names.map(toHostId)));
-const outline = (board: DraftBoard): readonly string[] => board.steps().map(({ id, needs }) => [id, ...needs.map(({ step }) => step)].join(' < '));
+const outline = (board: DraftBoard): readonly string[] =>
+  board.steps().map(({ id, needs }) => [id, ...needs.map(({ step }) => step)].join(' < '));
 
 const on = (node: string, ...disrupts: readonly Disruption[]): Draft => ({
   id: [node, ...disrupts].join('/'),
@@ -30,7 +34,9 @@ describe('a step on one of several control planes', () => {
   ])('that disrupts %s gets the gates %j, and starts with %s', (disruption, gates, first) => {
     const board = newBoard();
     new Turns(board, { controlPlanes }).addMeans(on('cp-2', disruption));
-    expect(board.steps().map((step) => [step.gates.map(({ gate }) => gate), step.actions[0]?.action.kind])).toEqual([[gates, first]]);
+    expect(board.steps().map((step) => [step.gates.map(({ gate }) => gate), step.actions[0]?.action.kind])).toEqual([
+      [gates, first],
+    ]);
   });
 
   it('waits for a step of another planner that takes down the same thing', () => {
@@ -39,7 +45,12 @@ describe('a step on one of several control planes', () => {
     new Turns(board, { controlPlanes }).addMeans(on('cp-2', 'kube-apiserver'));
     board.addMeans(on('cp-3', 'kube-scheduler'));
     board.addMeans(on('cp-3', 'membership'));
-    expect(outline(board)).toEqual(['cp-1/etcd', 'cp-2/kube-apiserver < cp-1/etcd', 'cp-3/kube-scheduler', 'cp-3/membership < cp-1/etcd < cp-2/kube-apiserver']);
+    expect(outline(board)).toEqual([
+      'cp-1/etcd',
+      'cp-2/kube-apiserver < cp-1/etcd',
+      'cp-3/kube-scheduler',
+      'cp-3/membership < cp-1/etcd < cp-2/kube-apiserver',
+    ]);
   });
 
   it('cannot restart etcd outside its turn', () => {

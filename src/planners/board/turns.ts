@@ -1,9 +1,7 @@
-import type { HostId } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from './draft-board.ts';
 import type { Draft, ServingNode } from './step-types.ts';
-import type { DraftNeed, StepHandle, SomeStep } from './step-handle.ts';
-import { isPlanned, isRefused, present, after } from './step-handle.ts';
+import { isPlanned, isRefused, present, after, type DraftNeed, type StepHandle, type SomeStep } from './step-handle.ts';
 
 /** Time for the previous control plane to serve again. */
 export const TURN_DEADLINE_MS = 120_000;
@@ -17,8 +15,9 @@ interface Order {
 }
 
 /**
- * Orders everything that disrupts. Each step waits for the previous one, so none follows one that has failed. A step on a control plane gets the gates for what it takes down, and
- * hands over the virtual address and the leadership of etcd before it restarts what they need (`disruption-guard.ts`).
+ * Orders everything that disrupts. Each step waits for the previous one, so none follows one that has failed. A step on
+ * a control plane gets the gates for what it takes down, and hands over the virtual address and the leadership of etcd
+ * before it restarts what they need (`disruption-guard.ts`).
  */
 export class Turns {
   readonly #board: DraftBoard;
@@ -52,13 +51,19 @@ export class Turns {
     return this.#follow(this.#board.refuse(id, hostId, why));
   }
 
-  /** Lets the next step wait for steps that another planner has drafted after `needs()`. Does nothing if none of them is planned or refused. */
+  /**
+   * Lets the next step wait for steps that another planner has drafted after `needs()`.
+   * Does nothing if none of them is planned or refused.
+   */
   waitFor(...steps: readonly SomeStep[]): void {
     const open = present(steps).filter((step) => isPlanned(step) || isRefused(step));
     if (open.length > 0) this.#last = open;
   }
 
-  /** Drafts the steps of each item in turns of its own. A batch has `atOnce` items with steps, and starts when the previous batch has ended. */
+  /**
+   * Drafts the steps of each item in turns of its own.
+   * A batch has `atOnce` items with steps, and starts when the previous batch has ended.
+   */
   inBatches<T>(items: readonly T[], atOnce: number, plan: (item: T, turns: Turns) => void): void {
     let batch: (readonly StepHandle[])[] = [];
     for (const item of items) {

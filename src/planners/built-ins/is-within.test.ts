@@ -5,13 +5,22 @@ const applied = {
   spec: {
     minReadySeconds: 0,
     replicas: 2,
-    template: { spec: { containers: [{ name: 'a', args: ['--x'], env: [{ name: 'A', value: '1' }] }], tolerations: [{ operator: 'Exists' }] } },
+    template: {
+      spec: {
+        containers: [{ name: 'a', args: ['--x'], env: [{ name: 'A', value: '1' }] }],
+        tolerations: [{ operator: 'Exists' }],
+      },
+    },
   },
 };
 const container = { name: 'a', args: ['--x'], env: [{ name: 'A', value: '1' }], imagePullPolicy: 'Always' };
 const found = (change: object, spec: object = {}): object => ({
   metadata: { uid: '1' },
-  spec: { replicas: 2, ...spec, template: { spec: { containers: [{ ...container, ...change }], tolerations: [{ operator: 'Exists' }] } } },
+  spec: {
+    replicas: 2,
+    ...spec,
+    template: { spec: { containers: [{ ...container, ...change }], tolerations: [{ operator: 'Exists' }] } },
+  },
 });
 
 describe('an object that was applied', () => {

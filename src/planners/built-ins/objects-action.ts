@@ -19,18 +19,38 @@ export function digestOf(documents: readonly SharedDocument[]): string {
 function changedObjects({ board }: Planning, documents: readonly SharedDocument[]): readonly string[] {
   return documents.flatMap((document) => {
     const name = nameOfObject(document as unknown as Parameters<typeof nameOfObject>[0]);
-    const differs = clusterKey(`${name} has changed since it was applied`, ({ objects }) => objects?.[name] !== undefined && !isWithin(objects[name], document), String);
+    const differs = clusterKey(
+      `${name} has changed since it was applied`,
+      ({ objects }) => objects?.[name] !== undefined && !isWithin(objects[name], document),
+      String,
+    );
     return board.read(undefined, differs) === true ? [name] : [];
   });
 }
 
 /** Applies objects. The last one, a workload, carries the digest of all, so that later runs recognise them. */
-export function objectsAction(planning: Planning, title: string, documents: readonly SharedDocument[], digestHolder: string): Planned<Action> {
+export function objectsAction(
+  planning: Planning,
+  title: string,
+  documents: readonly SharedDocument[],
+  digestHolder: string,
+): Planned<Action> {
   const digest = digestOf(documents);
-  const [last, ...before] = [...documents].reverse() as [SharedDocument & { readonly metadata: object }, ...SharedDocument[]];
+  const [last, ...before] = [...documents].reverse() as [
+    SharedDocument & { readonly metadata: object },
+    ...SharedDocument[],
+  ];
   const marked = { ...last, metadata: { ...last.metadata, annotations: { [APPLIED_ANNOTATION]: digest } } };
   const { texts } = planning.board;
   // If the digest differs, all objects are applied anyway.
-  const changed = planning.board.read(undefined, appliedKey(digestHolder)) === digest ? changedObjects(planning, documents) : [];
-  return goal({ kind: 'objects', title, objects: texts.add(sharedText(...before.reverse(), marked)), digestHolder, digest, ...(changed.length > 0 && { changed }) });
+  const changed =
+    planning.board.read(undefined, appliedKey(digestHolder)) === digest ? changedObjects(planning, documents) : [];
+  return goal({
+    kind: 'objects',
+    title,
+    objects: texts.add(sharedText(...before.reverse(), marked)),
+    digestHolder,
+    digest,
+    ...(changed.length > 0 && { changed }),
+  });
 }

@@ -6,8 +6,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { objectName } from '../../model/part-lists.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import { listsOf } from '../../parts/lists-of.ts';
-import { mainWorkloadOf } from '../../parts/part.ts';
-import type { Addon, AppliedPart, PartContext } from '../../parts/part.ts';
+import { mainWorkloadOf, type Addon, type AppliedPart, type PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
@@ -17,7 +16,12 @@ import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
 const CLEANUP_SECONDS = 180;
 
 export function partContext({ wide, release, defaults }: Planning, nodes: readonly NodeContext[]): PartContext {
-  return { wide, release, defaults, isSingleNode: nodes.filter(({ node }) => takesSystemPods(node.taints.openFor(node.name))).length <= 1 };
+  return {
+    wide,
+    release,
+    defaults,
+    isSingleNode: nodes.filter(({ node }) => takesSystemPods(node.taints.openFor(node.name))).length <= 1,
+  };
 }
 
 /** The goal that applies the objects of a part, if it has any. */
@@ -27,7 +31,11 @@ export function applyPart(planning: Planning, part: AppliedPart, context: PartCo
 }
 
 export const isOwnKey = (workload: string) =>
-  clusterKey(`kubewright installed ${workload}`, ({ workloads }) => APPLIED_ANNOTATION in (workloads[workload]?.annotations ?? {}), String);
+  clusterKey(
+    `kubewright installed ${workload}`,
+    ({ workloads }) => APPLIED_ANNOTATION in (workloads[workload]?.annotations ?? {}),
+    String,
+  );
 
 /** The actions that remove an add-on. None if somebody else has installed it. */
 export function removePart(planning: Planning, addon: Addon, context: PartContext): readonly Planned<Action>[] {
@@ -41,9 +49,20 @@ export function removePart(planning: Planning, addon: Addon, context: PartContex
   return [means(replace), means({ kind: 'rolled-out', workload, deadlineSeconds: CLEANUP_SECONDS }), absent];
 }
 
-/** The workloads that a run waits for at its end, those of the network first. kube-proxy counts only if the run may change it. */
-export function awaitedWorkloads({ parts, defaults }: Planning, { isUpgrade }: { readonly isUpgrade: boolean }): readonly string[] {
+/**
+ * The workloads that a run waits for at its end, those of the network first. kube-proxy counts only
+ * if the run may change it.
+ */
+export function awaitedWorkloads(
+  { parts, defaults }: Planning,
+  { isUpgrade }: { readonly isUpgrade: boolean },
+): readonly string[] {
   const isProxyKept = !isUpgrade && !defaults.has('kube-proxy-cpu-request');
-  const all = listsOf(parts).workloads.filter(({ name }) => !(isProxyKept && name === KUBEADM_ADDONS['kube-proxy'].workload));
-  return [...all.filter(({ isOfNetwork }) => isOfNetwork === true), ...all.filter(({ isOfNetwork }) => isOfNetwork !== true)].map(({ name }) => name);
+  const all = listsOf(parts).workloads.filter(
+    ({ name }) => !(isProxyKept && name === KUBEADM_ADDONS['kube-proxy'].workload),
+  );
+  return [
+    ...all.filter(({ isOfNetwork }) => isOfNetwork === true),
+    ...all.filter(({ isOfNetwork }) => isOfNetwork !== true),
+  ].map(({ name }) => name);
 }

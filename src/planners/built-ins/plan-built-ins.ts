@@ -5,8 +5,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import type { Addon, PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
-import { after } from '../board/step-handle.ts';
+import { after, type DraftNeed, type SomeStep } from '../board/step-handle.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';
@@ -20,8 +19,16 @@ import { digestOf } from './objects-action.ts';
 export function appliedSettingsAction({ wide, board, defaults }: Planning): Planned<Action> {
   const [map] = appliedSettingsObjects(wide, defaults) as [SharedDocument & { readonly data: object }];
   const digest = digestOf([map]);
-  const objects = board.texts.add(sharedText({ ...map, data: { ...map.data, [APPLIED_DIGEST_ENTRY]: digest } } as SharedDocument));
-  return goal({ kind: 'objects', title: 'the settings of the cluster file', objects, digestHolder: APPLIED_SETTINGS.replace('/', '/ConfigMap/'), digest });
+  const objects = board.texts.add(
+    sharedText({ ...map, data: { ...map.data, [APPLIED_DIGEST_ENTRY]: digest } } as SharedDocument),
+  );
+  return goal({
+    kind: 'objects',
+    title: 'the settings of the cluster file',
+    objects,
+    digestHolder: APPLIED_SETTINGS.replace('/', '/ConfigMap/'),
+    digest,
+  });
 }
 
 function planNetwork(planning: Planning, context: PartContext, needs: readonly DraftNeed[]): SomeStep {
@@ -51,18 +58,37 @@ export interface AddonSteps {
   readonly all: readonly SomeStep[];
 }
 
-/** Drafts the pod network and the add-ons, and removes those that are switched off. They start while nodes still join. */
-export function planAddons(planning: Planning, nodes: readonly NodeContext[], { api, kubeProxy, images }: AddonNeeds): AddonSteps {
+/**
+ * Drafts the pod network and the add-ons, and removes those that are switched off. They start while nodes still join.
+ */
+export function planAddons(
+  planning: Planning,
+  nodes: readonly NodeContext[],
+  { api, kubeProxy, images }: AddonNeeds,
+): AddonSteps {
   const { parts, board } = planning;
   const context = partContext(planning, nodes);
   const on = { anyOf: CONTROL_PLANES } as const;
-  const actions = [appliedSettingsAction(planning), ...coreDnsGoals(planning), ...applyPart(planning, parts.dns, context)];
-  const title = parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';
+  const actions = [
+    appliedSettingsAction(planning),
+    ...coreDnsGoals(planning),
+    ...applyPart(planning, parts.dns, context),
+  ];
+  const title =
+    parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';
   const dns = board.add({ id: 'cluster/dns', title, on, needs: api, actions });
   const dnsSettings = planDnsSettings(planning, [...api, ...after(dns)]);
   const network = planNetwork(planning, context, [...api, ...after(kubeProxy)]);
-  const draftOf = (addon: Addon) => ({ id: `cluster/${addon.name}`, on, needs: addon.artifacts?.archive === undefined ? api : [...api, ...images] });
-  const installed = parts.addons.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(planning, addon, context) }));
-  const removed = parts.unwanted.map((addon) => board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }));
+  const draftOf = (addon: Addon) => ({
+    id: `cluster/${addon.name}`,
+    on,
+    needs: addon.artifacts?.archive === undefined ? api : [...api, ...images],
+  });
+  const installed = parts.addons.map((addon) =>
+    board.add({ ...draftOf(addon), title: addon.steps.install, actions: applyPart(planning, addon, context) }),
+  );
+  const removed = parts.unwanted.map((addon) =>
+    board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }),
+  );
   return { network, all: [dns, dnsSettings, network, ...installed, ...removed] };
 }

@@ -1,6 +1,5 @@
 import type { DnsSettingsAction } from '../../actions/kinds/dns-settings.ts';
-import { DNS_FIELDS_ANNOTATION, coreDnsStateOf, differsIn } from '../../facts/coredns-state.ts';
-import type { CoreDnsState } from '../../facts/coredns-state.ts';
+import { DNS_FIELDS_ANNOTATION, coreDnsStateOf, differsIn, type CoreDnsState } from '../../facts/coredns-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { corefileWith, defaultCorefile } from '../../model/corefile.ts';
 import type { DnsSettings } from '../../model/dns.ts';
@@ -13,24 +12,40 @@ import type { Planning } from '../planning/planning.ts';
 const STEP = 'cluster/dns-settings';
 const FIELDS = ['replicas', 'resources'] as const;
 /** kubeadm phases/addons/dns. */
-const OF_KUBEADM = { replicas: 2, resources: { requests: { cpu: '100m', memory: '70Mi' }, limits: { memory: '170Mi' } } } as const;
+const OF_KUBEADM = {
+  replicas: 2,
+  resources: { requests: { cpu: '100m', memory: '70Mi' }, limits: { memory: '170Mi' } },
+} as const;
 /** Options of the plugins tsig, secondary, etcd, route53 and azure, unless their last word is a variable. */
 const CREDENTIAL = /^\s*(secret|password|credentials|aws_access_key)\s.*[^}\s]\s*$/m;
 
-const stateKey = clusterKey('settings of CoreDNS', coreDnsStateOf, (state) => sha256(JSON.stringify(state ?? null)).slice(0, 12));
-const servesKey = clusterKey('CoreDNS serves', ({ workloads }) => (workloads[COREDNS_WORKLOAD]?.ready ?? 0) > 0, String);
+const stateKey = clusterKey('settings of CoreDNS', coreDnsStateOf, (state) =>
+  sha256(JSON.stringify(state ?? null)).slice(0, 12),
+);
+const servesKey = clusterKey(
+  'CoreDNS serves',
+  ({ workloads }) => (workloads[COREDNS_WORKLOAD]?.ready ?? 0) > 0,
+  String,
+);
 
-/** Drafts the replicas, the resources and the parts of the Corefile that `spec.dns` sets or has stopped setting. Everything else in CoreDNS stays as it is. */
+/**
+ * Drafts the replicas, the resources and the parts of the Corefile that `spec.dns` sets or has stopped setting.
+ * Everything else in CoreDNS stays as it is.
+ */
 export function planDnsSettings({ wide, board, parts, restoration }: Planning, needs: readonly DraftNeed[]): SomeStep {
   const now = coreDnsNow(board);
   // A backup brings its own CoreDNS, which no plan has seen yet.
-  if (parts.dns.owner === 'user' || now === undefined || (restoration !== undefined && now.corefile === undefined)) return undefined;
+  if (parts.dns.owner === 'user' || now === undefined || (restoration !== undefined && now.corefile === undefined))
+    return undefined;
   const { dns = {} } = wide;
   const corefile = corefileChange(board, now.corefile, wide);
   if (typeof corefile === 'string') return board.refuse(STEP, undefined, corefile);
-  const changed = FIELDS.filter((field) => differsIn(field, now, dns) || now.fields.includes(field) !== (dns[field] !== undefined));
+  const changed = FIELDS.filter(
+    (field) => differsIn(field, now, dns) || now.fields.includes(field) !== (dns[field] !== undefined),
+  );
   if (corefile === undefined && changed.length === 0) return undefined;
-  // A plan that changes CoreDNS relies on its state. Other plans must not, because an autoscaler changes it all the time.
+  // A plan that changes CoreDNS relies on its state.
+  // Other plans must not, because an autoscaler changes it all the time.
   board.read(undefined, stateKey);
   const fields = FIELDS.filter((field) => dns[field] !== undefined).join(',');
   const size = sizeOf(changed, dns);
@@ -43,16 +58,34 @@ export function planDnsSettings({ wide, board, parts, restoration }: Planning, n
     fields,
     isProven: board.read(undefined, servesKey) === true,
   };
-  return board.add({ id: STEP, title: 'change the settings of CoreDNS', on: { anyOf: CONTROL_PLANES }, needs, actions: [goal(action)] });
+  return board.add({
+    id: STEP,
+    title: 'change the settings of CoreDNS',
+    on: { anyOf: CONTROL_PLANES },
+    needs,
+    actions: [goal(action)],
+  });
 }
 
 /** Undefined if the Corefile stays as it is. A text says why it cannot change. */
-function corefileChange(board: Planning['board'], found: string | undefined, { network, dns = {} }: Planning['wide']): DnsSettingsAction['corefile'] | string {
+function corefileChange(
+  board: Planning['board'],
+  found: string | undefined,
+  { network, dns = {} }: Planning['wide'],
+): DnsSettingsAction['corefile'] | string {
   const was = found ?? defaultCorefile(network.dnsDomain);
   const wanted = corefileWith(was, dns);
-  if ('why' in wanted) return `spec.dns cannot go into the Corefile, because ${wanted.why}. Correct it: kubectl -n kube-system edit configmap coredns`;
+  if ('why' in wanted)
+    return (
+      `spec.dns cannot go into the Corefile, because ${wanted.why}. ` +
+      'Correct it: kubectl -n kube-system edit configmap coredns'
+    );
   if (wanted.text === was) return undefined;
-  if (CREDENTIAL.test(was)) return 'the Corefile contains a password, a token or a key, which kubewright writes into no plan. Give it to CoreDNS as a variable from a Secret';
+  if (CREDENTIAL.test(was))
+    return (
+      'the Corefile contains a password, a token or a key, which kubewright writes into no plan. ' +
+      'Give it to CoreDNS as a variable from a Secret'
+    );
   return { text: wanted.text, content: board.texts.add(wanted.text), ...(found !== undefined && { was }) };
 }
 
@@ -71,14 +104,24 @@ function coreDnsNow(board: Planning['board']): CoreDnsState | undefined {
 }
 
 function patchOf({ replicas, resources }: Size, fields: string): string {
-  const template = resources && { spec: { containers: [{ name: 'coredns', resources: { $patch: 'replace', ...resources } }] } };
+  const template = resources && {
+    spec: { containers: [{ name: 'coredns', resources: { $patch: 'replace', ...resources } }] },
+  };
   const spec = { replicas, template };
-  return `${JSON.stringify({ metadata: { annotations: { [DNS_FIELDS_ANNOTATION]: fields === '' ? null : fields } }, spec }, undefined, 2)}\n`;
+  return `${JSON.stringify(
+    { metadata: { annotations: { [DNS_FIELDS_ANNOTATION]: fields === '' ? null : fields } }, spec },
+    undefined,
+    2,
+  )}\n`;
 }
 
 function wordsOf(field: (typeof FIELDS)[number], now: CoreDnsState, dns: DnsSettings): string {
-  if (field === 'replicas') return `replicas${now.replicas === 0 ? '' : ` from ${now.replicas}`} to ${dns.replicas ?? OF_KUBEADM.replicas}`;
-  return `resources${now.resources === undefined ? '' : ` from ${shown(now.resources)}`} to ${shown(dns.resources ?? OF_KUBEADM.resources)}`;
+  if (field === 'replicas')
+    return `replicas${now.replicas === 0 ? '' : ` from ${now.replicas}`} to ${dns.replicas ?? OF_KUBEADM.replicas}`;
+  return (
+    `resources${now.resources === undefined ? '' : ` from ${shown(now.resources)}`} ` +
+    `to ${shown(dns.resources ?? OF_KUBEADM.resources)}`
+  );
 }
 
 function shown(resources: NonNullable<CoreDnsState['resources']>): string {

@@ -14,25 +14,41 @@ export function coreDnsConfig({ wide, defaults, board }: Planning): Content {
   return board.texts.contentOf(sharedText(sharedPhaseConfiguration, clusterConfiguration(wide, defaults)));
 }
 
-/** CoreDNS as kubeadm creates it, at the address of the file. The first goal is met unless somebody has deleted a part of it. */
+/**
+ * CoreDNS as kubeadm creates it, at the address of the file.
+ * The first goal is met unless somebody has deleted a part of it.
+ */
 export function coreDnsGoals(planning: Planning): readonly Planned<Action>[] {
   if (planning.parts.dns.owner === 'user') return [];
   const [config, { network }] = [coreDnsConfig(planning), planning.wide];
   const objects = { kind: 'kubeadm-addon', addon: 'coredns', config } as const;
   if (!hasOwnDnsAddress(network)) return [goal(objects)];
-  return [goal({ ...objects, dnsAddress: network.dnsAddress }), goal({ kind: 'dns-address', address: network.dnsAddress, config })];
+  return [
+    goal({ ...objects, dnsAddress: network.dnsAddress }),
+    goal({ kind: 'dns-address', address: network.dnsAddress, config }),
+  ];
 }
 
 /** Drafts kube-proxy if somebody has deleted it, or if the file had the mode `none` before. */
-export function planKubeProxy({ wide, defaults, parts, board }: Planning, hosts: readonly HostFacts[], needs: readonly DraftNeed[]): SomeStep {
+export function planKubeProxy(
+  { wide, defaults, parts, board }: Planning,
+  hosts: readonly HostFacts[],
+  needs: readonly DraftNeed[],
+): SomeStep {
   if (wide.kubeProxyMode === 'none') return undefined;
   if (parts.kubeProxy.owner === 'user') return undefined;
-  const documents = [sharedPhaseConfiguration, clusterConfiguration(wide, defaults), kubeProxyConfiguration(wide, decideConntrack(hosts))];
+  const documents = [
+    sharedPhaseConfiguration,
+    clusterConfiguration(wide, defaults),
+    kubeProxyConfiguration(wide, decideConntrack(hosts)),
+  ];
   return board.add({
     id: 'cluster/kube-proxy',
     title: 'create kube-proxy again',
     on: { anyOf: CONTROL_PLANES },
     needs,
-    actions: [goal({ kind: 'kubeadm-addon', addon: 'kube-proxy', config: board.texts.contentOf(sharedText(...documents)) })],
+    actions: [
+      goal({ kind: 'kubeadm-addon', addon: 'kube-proxy', config: board.texts.contentOf(sharedText(...documents)) }),
+    ],
   });
 }

@@ -3,8 +3,7 @@ import type { Snapshot } from '../../facts/snapshot.ts';
 import { foreign } from '../../model/foreign.ts';
 import { policies } from '../../parts/addons/policies/policies.ts';
 import { planDeploy, plannedParts } from '../deploy/plan-deploy.ts';
-import type { ClusterEntry } from '../testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { runningSnapshot, neverJoined, withCluster } from '../testing/running.ts';
 import { FLANNEL_WORKLOAD } from '../../parts/network/flannel/flannel-objects.ts';
@@ -14,7 +13,10 @@ const POLICY_STEP = 'cluster/network-policies';
 
 const fileWith = (policy?: 'enabled' | 'disabled') => {
   const cluster = clusterOf(plainEntry satisfies ClusterEntry);
-  return { ...cluster, wide: { ...cluster.wide, network: { ...cluster.wide.network, ...(policy !== undefined && { policy }) } } };
+  return {
+    ...cluster,
+    wide: { ...cluster.wide, network: { ...cluster.wide.network, ...(policy !== undefined && { policy }) } },
+  };
 };
 const bare = bareMachines(fileWith());
 /** A cluster of kubewright 0.1.0: without the controller, and without a version of the defaults in its record. */
@@ -22,30 +24,39 @@ const older = withCluster(runningSnapshot(fileWith('disabled')), ({ configMaps }
   configMaps: {
     ...configMaps,
     'kube-system/kubeadm-config': { ClusterConfiguration: foreign('{}') },
-    'kube-system/kubewright': { 'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}'), digest: foreign('0') },
+    'kube-system/kubewright': {
+      'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}'),
+      digest: foreign('0'),
+    },
   },
 }));
 const enforced = runningSnapshot(fileWith('enabled'));
 
 function stepsFor(policy: 'enabled' | 'disabled' | undefined, snapshot: Snapshot): readonly string[] {
   const { plan } = planDeploy(inputFor(fileWith(policy), snapshot));
-  return plan.steps.filter(({ id }) => id === POLICY_STEP).flatMap(({ actions }) => actions.map(({ action }) => action.kind));
+  return plan.steps
+    .filter(({ id }) => id === POLICY_STEP)
+    .flatMap(({ actions }) => actions.map(({ action }) => action.kind));
 }
 
 describe('network policies are enforced', () => {
-  it.each<readonly [what: string, policy: 'enabled' | 'disabled' | undefined, snapshot: Snapshot, isEnforced: boolean]>([
-    ['in a new cluster', undefined, bare, true],
-    ['not in a new cluster whose file says so', 'disabled', bare, false],
-    ['not in a running cluster of kubewright 0.1.0', undefined, older, false],
-    ['in that one when its file says so', 'enabled', older, true],
-  ])('%s', (_what, policy, snapshot, isEnforced) => {
+  it.each<readonly [what: string, policy: 'enabled' | 'disabled' | undefined, snapshot: Snapshot, isEnforced: boolean]>(
+    [
+      ['in a new cluster', undefined, bare, true],
+      ['not in a new cluster whose file says so', 'disabled', bare, false],
+      ['not in a running cluster of kubewright 0.1.0', undefined, older, false],
+      ['in that one when its file says so', 'enabled', older, true],
+    ],
+  )('%s', (_what, policy, snapshot, isEnforced) => {
     expect(stepsFor(policy, snapshot)).toEqual(isEnforced ? ['objects'] : []);
     expect(plannedParts({ cluster: fileWith(policy), snapshot }).addons.includes(policies)).toBe(isEnforced);
   });
 
   it.each(['w-1', 'cp-3'])('on %s before the run ends in which it joins', (node) => {
     const { plan } = planDeploy(inputFor(fileWith('enabled'), neverJoined(enforced, fileWith('enabled'), node)));
-    const awaited = plan.steps.find(({ id }) => id === 'cluster/ready')?.actions.flatMap(({ action }) => (action.kind === 'rolled-out' ? [action.workload] : []));
+    const awaited = plan.steps
+      .find(({ id }) => id === 'cluster/ready')
+      ?.actions.flatMap(({ action }) => (action.kind === 'rolled-out' ? [action.workload] : []));
     expect(awaited).toEqual(['kube-system/DaemonSet/kube-proxy', FLANNEL_WORKLOAD, POLICY_WORKLOAD]);
   });
 

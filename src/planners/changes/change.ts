@@ -1,7 +1,10 @@
 import type { Role } from '../../model/cluster.ts';
 import { controlPlaneComponents } from '../../model/control-plane-components.ts';
 
-/** One difference between the cluster file and the cluster. Planners carry out the changes that they support. kubewright rejects the others. */
+/**
+ * One difference between the cluster file and the cluster.
+ * Planners carry out the changes that they support. kubewright rejects the others.
+ */
 export type Change = NodeChange | ClusterChange;
 
 /** A change of one node in the file or in the cluster. */
@@ -10,10 +13,16 @@ export type NodeChange =
   | { readonly change: 'stays'; readonly node: string; readonly role: Role }
   /** The node is in the cluster and not in the file. */
   | { readonly change: 'leaves'; readonly node: string; readonly role: Role; readonly addresses: readonly string[] }
-  /** It has another name, address or role in the file, or its machine is bare. kubeadm cannot change any of these on a node. */
+  /**
+   * It has another name, address or role in the file, or its machine is bare. kubeadm cannot change
+   * any of these on a node.
+   */
   | Rejoins
   | { readonly change: 'node-setting'; readonly node: string; readonly component: string; readonly what: string }
-  /** The machine is not the expected node of this name. If the cluster has such a node, only the steps of this node are left out. */
+  /**
+   * The machine is not the expected node of this name.
+   * If the cluster has such a node, only the steps of this node are left out.
+   */
   | { readonly change: 'strange'; readonly node: string; readonly why: string; readonly isMember: boolean };
 
 /** A node that must leave the cluster and join again. */
@@ -82,13 +91,17 @@ const CLAIMED_SETTINGS: readonly string[] = [
   'spec.defaults',
 ];
 
-const isClaimed = (field: string): boolean => CLAIMED_SETTINGS.some((path) => (path.endsWith('.') ? field.startsWith(path) : field === path));
+const isClaimed = (field: string): boolean =>
+  CLAIMED_SETTINGS.some((path) => (path.endsWith('.') ? field.startsWith(path) : field === path));
 
 /** Returns why a change is rejected, or undefined if it needs no planner of its own. */
 export function rejectionOf(change: Change): Unsupported | undefined {
-  if (change.change === 'version') return change.why === undefined ? undefined : { where: 'spec.kubernetes.version', why: change.why };
+  if (change.change === 'version')
+    return change.why === undefined ? undefined : { where: 'spec.kubernetes.version', why: change.why };
   if (change.change === 'setting')
-    return change.why === undefined && isClaimed(change.field) ? undefined : { where: change.field, why: change.why ?? 'kubewright cannot change it on a running cluster' };
+    return change.why === undefined && isClaimed(change.field)
+      ? undefined
+      : { where: change.field, why: change.why ?? 'kubewright cannot change it on a running cluster' };
   const why = whyNot(change);
   return why === undefined ? undefined : { where: `node ${change.node}`, why };
 }

@@ -3,19 +3,20 @@ import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { judgeQuorum } from '../../model/quorum.ts';
-import type { QuorumMember, QuorumVerdict } from '../../model/quorum.ts';
+import { judgeQuorum, type QuorumMember, type QuorumVerdict } from '../../model/quorum.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
-import { hostIdOfNode, peerURLOf } from '../planning/planning.ts';
-import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode, peerURLOf, type Planning } from '../planning/planning.ts';
 import type { DeployStep } from '../board/step-types.ts';
 import type { Unsupported } from './change.ts';
 
 const membersKey = clusterKey(
   'etcd members and their states',
   ({ etcdMembers }): readonly Pick<EtcdMemberFact, 'name' | 'peerURLs' | 'isLearner' | 'isHealthy'>[] =>
-    etcdMembers.state === 'known' ? etcdMembers.value.map(({ name, peerURLs, isLearner, isHealthy }) => ({ name, peerURLs, isLearner, isHealthy })) : [],
-  (members) => members.map(({ name, isHealthy }) => `${name || '(not started)'}${isHealthy ? '' : ' (down)'}`).join(' '),
+    etcdMembers.state === 'known'
+      ? etcdMembers.value.map(({ name, peerURLs, isLearner, isHealthy }) => ({ name, peerURLs, isLearner, isHealthy }))
+      : [],
+  (members) =>
+    members.map(({ name, isHealthy }) => `${name || '(not started)'}${isHealthy ? '' : ' (down)'}`).join(' '),
 );
 
 /** An etcd member in the best state that it can reach during the run. */
@@ -26,12 +27,15 @@ export interface ExpectedMember extends QuorumMember {
 }
 
 /**
- * The members after the steps so far. A member counts as down only if this run cannot work on its machine. Any other may be restarting, or the plan may repair it. The gates decide
- * about those on fresh facts.
+ * The members after the steps so far. A member counts as down only if this run cannot work on its machine.
+ * Any other may be restarting, or the plan may repair it. The gates decide about those on fresh facts.
  */
 export function expectedMembers(planning: Planning, contexts: readonly NodeContext[]): readonly ExpectedMember[] {
   return (planning.board.read(undefined, membersKey) ?? []).flatMap((member): readonly ExpectedMember[] => {
-    const isOwner = ({ node }: NodeContext): boolean => (member.name === '' ? member.peerURLs.includes(peerURLOf(node.address.openFor(node.name))) : member.name === node.name);
+    const isOwner = ({ node }: NodeContext): boolean =>
+      member.name === ''
+        ? member.peerURLs.includes(peerURLOf(node.address.openFor(node.name)))
+        : member.name === node.name;
     const owner = member.isHealthy ? undefined : contexts.find(isOwner);
     if (!member.isHealthy && (owner === undefined || isOutOfReach(planning, owner)))
       return [{ ...member, name: owner?.node.name ?? (member.name || member.peerURLs.join(', ')), isAwaited: false }];
@@ -43,7 +47,10 @@ export function expectedMembers(planning: Planning, contexts: readonly NodeConte
 /** An unreachable machine without a Node object has its own error. */
 function isOutOfReach({ board, leftOut }: Planning, context: NodeContext): boolean {
   const { name } = context.node;
-  return (hostTraces(board.reading(hostIdOfNode(context))) === 'unknown' || leftOut.has(name)) && board.read(undefined, registeredKey(name)) === true;
+  return (
+    (hostTraces(board.reading(hostIdOfNode(context))) === 'unknown' || leftOut.has(name)) &&
+    board.read(undefined, registeredKey(name)) === true
+  );
 }
 
 export const judgeRestart = (members: readonly ExpectedMember[], node: string): QuorumVerdict =>
@@ -58,8 +65,15 @@ interface Turn {
   readonly members: readonly ExpectedMember[];
 }
 
-/** Asks now what the gates of joins and restarts will ask later, so that a plan that must fail changes nothing. `first`: the members before all steps. */
-export function checkQuorum(steps: readonly DeployStep[], first: readonly ExpectedMember[], { refused, risks }: QuorumNotes): void {
+/**
+ * Asks now what the gates of joins and restarts will ask later, so that a plan that must fail changes nothing.
+ * `first`: the members before all steps.
+ */
+export function checkQuorum(
+  steps: readonly DeployStep[],
+  first: readonly ExpectedMember[],
+  { refused, risks }: QuorumNotes,
+): void {
   if (first.length === 0) return;
   const turns = turnsOf(steps, first);
   for (const { node, title, isJoin, verdict, members } of turns) {
@@ -77,32 +91,48 @@ function turnsOf(steps: readonly DeployStep[], first: readonly ExpectedMember[])
   let members = first;
   for (const { on, title, gates, actions } of steps) {
     for (const gate of gates) {
-      if (gate.gate === 'etcd-spared') turns.push({ node: gate.node, title, isJoin: false, members, verdict: judgeRestart(members, gate.node) });
+      if (gate.gate === 'etcd-spared')
+        turns.push({ node: gate.node, title, isJoin: false, members, verdict: judgeRestart(members, gate.node) });
       if (gate.gate !== 'etcd-joinable' || !('hostId' in on)) continue;
       turns.push({ node: on.hostId, title, isJoin: true, members, verdict: judgeQuorum(members, { change: 'joins' }) });
-      if (turns.at(-1)?.verdict.isPermitted === true) members = [...members, { name: on.hostId, peerURLs: [], isLearner: false, isHealthy: true, isAwaited: false }];
+      if (turns.at(-1)?.verdict.isPermitted === true)
+        members = [...members, { name: on.hostId, peerURLs: [], isLearner: false, isHealthy: true, isAwaited: false }];
     }
     for (const { action } of actions)
-      if (action.kind === 'member-absent') members = members.filter(({ name, peerURLs }) => name !== action.node && !peerURLs.includes(action.peerURL));
+      if (action.kind === 'member-absent')
+        members = members.filter(({ name, peerURLs }) => name !== action.node && !peerURLs.includes(action.peerURL));
   }
   return turns;
 }
 
 function risksOf(turns: readonly Turn[]): readonly string[] {
   const nodesWith = (isJoin: boolean, isSpare: (spare: number) => boolean): readonly string[] => [
-    ...new Set(turns.flatMap((turn) => (turn.isJoin === isJoin && turn.verdict.isPermitted && isSpare(turn.verdict.spare) ? [turn.node] : []))),
+    ...new Set(
+      turns.flatMap((turn) =>
+        turn.isJoin === isJoin && turn.verdict.isPermitted && isSpare(turn.verdict.spare) ? [turn.node] : [],
+      ),
+    ),
   ];
   const joining = nodesWith(true, (spare) => spare === 0);
   const tight = nodesWith(false, (spare) => spare === 0);
   const stopping = nodesWith(false, (spare) => spare < 0);
-  const awaited = turns.flatMap(({ node, members }) => members.flatMap(({ name, isAwaited }) => (isAwaited && name !== node ? [name] : [])));
+  const awaited = turns.flatMap(({ node, members }) =>
+    members.flatMap(({ name, isAwaited }) => (isAwaited && name !== node ? [name] : [])),
+  );
   const fails = 'the failure of one more control plane stops all writes';
-  const restart = (nodes: readonly string[]): string => `while etcd may restart on ${nameRanges(nodes)}${nodes.length > 1 ? ', one at a time' : ''}`;
+  const restart = (nodes: readonly string[]): string =>
+    `while etcd may restart on ${nameRanges(nodes)}${nodes.length > 1 ? ', one at a time' : ''}`;
   return [
-    ...(joining.length === 0 ? [] : [`while ${nameRanges(joining)} ${joining.length === 1 ? 'joins' : 'join'} etcd, ${fails}`]),
+    ...(joining.length === 0
+      ? []
+      : [`while ${nameRanges(joining)} ${joining.length === 1 ? 'joins' : 'join'} etcd, ${fails}`]),
     ...(tight.length === 0 ? [] : [`${restart(tight)}, ${fails}`]),
-    ...(stopping.length === 0 ? [] : [`${restart(stopping)}, all writes wait, because two members have no majority without one of them`]),
-    ...(awaited.length === 0 ? [] : [`etcd is not healthy on ${nameRanges(awaited)}. Steps that need it wait, and fail if it does not recover`]),
+    ...(stopping.length === 0
+      ? []
+      : [`${restart(stopping)}, all writes wait, because two members have no majority without one of them`]),
+    ...(awaited.length === 0
+      ? []
+      : [`etcd is not healthy on ${nameRanges(awaited)}. Steps that need it wait, and fail if it does not recover`]),
   ];
 }
 

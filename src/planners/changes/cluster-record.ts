@@ -1,15 +1,12 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
-import type { Features } from '../../model/features.ts';
-import { featuresOfRecord, featuresOfVersion, withAsked } from '../../model/features.ts';
+import { featuresOfRecord, featuresOfVersion, withAsked, type Features } from '../../model/features.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
-import { APPLIED_ENTRY, APPLIED_SETTINGS } from '../documents/applied-settings.ts';
-import type { AppliedSettings } from '../documents/applied-settings.ts';
+import { APPLIED_ENTRY, APPLIED_SETTINGS, type AppliedSettings } from '../documents/applied-settings.ts';
 import { featuresOfFlags } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import { heldFlags } from './component-changes.ts';
-import type { HeldComponents } from './component-changes.ts';
+import { heldFlags, type HeldComponents } from './component-changes.ts';
 import { isFields, isListOf, readYaml } from '../documents/read-yaml.ts';
 
 /** Fields of the cluster's ClusterConfiguration that are compared with the file. */
@@ -19,7 +16,9 @@ export interface HeldConfiguration extends HeldComponents {
   readonly controlPlaneEndpoint?: string;
   readonly networking?: { readonly podSubnet?: string; readonly serviceSubnet?: string; readonly dnsDomain?: string };
   readonly apiServer?: NonNullable<HeldComponents['apiServer']> & { readonly certSANs?: readonly string[] };
-  readonly etcd?: { readonly local?: NonNullable<HeldComponents['apiServer']> & { readonly peerCertSANs?: readonly string[] } };
+  readonly etcd?: {
+    readonly local?: NonNullable<HeldComponents['apiServer']> & { readonly peerCertSANs?: readonly string[] };
+  };
 }
 
 const heldKey = (name: string, entry: string) =>
@@ -38,7 +37,11 @@ interface Entry<T> {
   readonly isBroken: boolean;
 }
 
-function held<T>(board: DraftBoard, { configMap, entry }: { readonly configMap: string; readonly entry: string }, isIt: (value: unknown) => value is T): Entry<T> {
+function held<T>(
+  board: DraftBoard,
+  { configMap, entry }: { readonly configMap: string; readonly entry: string },
+  isIt: (value: unknown) => value is T,
+): Entry<T> {
   const text = board.read(undefined, heldKey(configMap, entry)) ?? '';
   const value = text === '' ? undefined : readYaml(text);
   return isIt(value) ? { value, isBroken: false } : { value: undefined, isBroken: text !== '' };
@@ -48,17 +51,31 @@ const isText = (value: unknown): value is string => typeof value === 'string';
 
 function isComponent(value: unknown): boolean {
   if (value === undefined || value === null) return true;
-  return isFields(value) && isListOf(value['extraArgs'], isFields) && ['certSANs', 'peerCertSANs'].every((names) => isListOf(value[names], isText));
+  return (
+    isFields(value) &&
+    isListOf(value['extraArgs'], isFields) &&
+    ['certSANs', 'peerCertSANs'].every((names) => isListOf(value[names], isText))
+  );
 }
 
 function isConfiguration(value: unknown): value is HeldConfiguration {
   if (!isFields(value)) return false;
   const etcd = value['etcd'];
-  return [value['apiServer'], value['controllerManager'], value['scheduler'], isFields(etcd) ? etcd['local'] : undefined].every(isComponent);
+  return [
+    value['apiServer'],
+    value['controllerManager'],
+    value['scheduler'],
+    isFields(etcd) ? etcd['local'] : undefined,
+  ].every(isComponent);
 }
 
 function isAppliedSettings(value: unknown): value is AppliedSettings {
-  return isFields(value) && isText(value['networkPlugin']) && isFields(value['kubelet']) && (value['kubeProxy'] === undefined || isFields(value['kubeProxy']));
+  return (
+    isFields(value) &&
+    isText(value['networkPlugin']) &&
+    isFields(value['kubelet']) &&
+    (value['kubeProxy'] === undefined || isFields(value['kubeProxy']))
+  );
 }
 
 /** kubeadm's ClusterConfiguration. Undefined if it was not observed, does not exist or cannot be read. */
@@ -66,14 +83,20 @@ export function heldConfiguration(board: DraftBoard): HeldConfiguration | undefi
   return held(board, CONFIGURATION, isConfiguration).value;
 }
 
-/** The settings of the last `apply`, as kubewright recorded them. kubeadm and the API server store them in other forms (`5m` as `5m0s`). */
+/**
+ * The settings of the last `apply`, as kubewright recorded them. kubeadm and the API server store them in other forms
+ * (`5m` as `5m0s`).
+ */
 export function appliedSettings(board: DraftBoard): AppliedSettings | undefined {
   return held(board, SETTINGS, isAppliedSettings).value;
 }
 
 /** Entries that exist but cannot be read, so the file cannot be compared with them. */
 export function brokenEntries(board: DraftBoard): readonly { readonly configMap: string; readonly entry: string }[] {
-  return [...(held(board, CONFIGURATION, isConfiguration).isBroken ? [CONFIGURATION] : []), ...(held(board, SETTINGS, isAppliedSettings).isBroken ? [SETTINGS] : [])];
+  return [
+    ...(held(board, CONFIGURATION, isConfiguration).isBroken ? [CONFIGURATION] : []),
+    ...(held(board, SETTINGS, isAppliedSettings).isBroken ? [SETTINGS] : []),
+  ];
 }
 
 /** The features of a running cluster. If a run died before it recorded them, the flags show them. */
@@ -88,7 +111,9 @@ export function defaultsOfCluster(board: DraftBoard): Features {
 
 /** A user may name another file, with keys that kubewright does not manage. */
 function usesOwnKeyFile(board: DraftBoard): boolean {
-  return heldFlags(heldConfiguration(board) ?? {}).apiServer.some(({ name, value }) => name === ENCRYPTION_FLAG && value === ENCRYPTION_CONFIG);
+  return heldFlags(heldConfiguration(board) ?? {}).apiServer.some(
+    ({ name, value }) => name === ENCRYPTION_FLAG && value === ENCRYPTION_CONFIG,
+  );
 }
 
 /** Whether kubeadm gives API servers a file with keys for Secrets. */

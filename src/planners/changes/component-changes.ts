@@ -2,8 +2,11 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { joinState } from '../../facts/join-state.ts';
 import { fileKey, platformKey } from '../../facts/keys.ts';
 import type { Cluster, ClusterNode, ClusterWide } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import {
+  CONTROL_PLANE_PROGRAMS,
+  controlPlaneComponents,
+  type ControlPlaneComponent,
+} from '../../model/control-plane-components.ts';
 import type { Features } from '../../model/features.ts';
 import type { NodeName } from '../../model/scope.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -36,12 +39,23 @@ export interface HeldComponents {
 export type Compared = readonly [field: string, wanted: unknown, found: unknown, why?: string];
 
 /** The flags of each component that kubeadm's configuration holds. */
-export function heldFlags({ etcd, ...others }: HeldComponents): Readonly<Record<ControlPlaneComponent, readonly HeldArg[]>> {
+export function heldFlags({
+  etcd,
+  ...others
+}: HeldComponents): Readonly<Record<ControlPlaneComponent, readonly HeldArg[]>> {
   const of = (component: HeldComponent | undefined): readonly HeldArg[] => component?.extraArgs ?? [];
-  return { apiServer: of(others.apiServer), controllerManager: of(others.controllerManager), scheduler: of(others.scheduler), etcd: of(etcd?.local) };
+  return {
+    apiServer: of(others.apiServer),
+    controllerManager: of(others.controllerManager),
+    scheduler: of(others.scheduler),
+    etcd: of(etcd?.local),
+  };
 }
 
-/** Compares the shared flags with those in kubeadm's configuration. Defaults that both have are left out, because nobody wrote them. */
+/**
+ * Compares the shared flags with those in kubeadm's configuration.
+ * Defaults that both have are left out, because nobody wrote them.
+ */
 export function sharedFlagChanges(wide: ClusterWide, held: HeldComponents, defaults: Features): readonly Compared[] {
   const flags = heldFlags(held);
   const ofFiles = controlPlaneFileKeys.map((key): Compared => {
@@ -52,24 +66,39 @@ export function sharedFlagChanges(wide: ClusterWide, held: HeldComponents, defau
   const ofArgs = controlPlaneComponents.map((component) => {
     const given = flagsWithDefaults(component, wide, defaults).filter((arg) => !wide.args[component].includes(arg));
     const isOfFile = (arg: string): boolean =>
-      ofFiles.some(([field, wanted, found]) => (wanted ?? found) !== undefined && field.endsWith(`.${keyOfFlag(component, arg.split('=')[0] ?? '')}`));
+      ofFiles.some(
+        ([field, wanted, found]) =>
+          (wanted ?? found) !== undefined && field.endsWith(`.${keyOfFlag(component, arg.split('=')[0] ?? '')}`),
+      );
     const silent = sortedArgs(given).filter((arg) => sortedArgs(flags[component]).includes(arg));
-    const told = (args: readonly HeldArg[]): readonly string[] => sortedArgs(args).filter((arg) => !silent.includes(arg) && !isOfFile(arg));
-    return [`spec.controlPlane.${component}.extraArgs`, told([...given, ...wide.args[component]]), told(flags[component])] as const;
+    const told = (args: readonly HeldArg[]): readonly string[] =>
+      sortedArgs(args).filter((arg) => !silent.includes(arg) && !isOfFile(arg));
+    return [
+      `spec.controlPlane.${component}.extraArgs`,
+      told([...given, ...wide.args[component]]),
+      told(flags[component]),
+    ] as const;
   });
   return [...ofFiles, ...ofArgs];
 }
 
-const sortedArgs = (args: readonly HeldArg[]): readonly string[] => args.map(({ name, value }) => `${name}=${value}`).sort(compareStrings);
+const sortedArgs = (args: readonly HeldArg[]): readonly string[] =>
+  args.map(({ name, value }) => `${name}=${value}`).sort(compareStrings);
 
-/** Compares the settings of single nodes that have joined. They still run with the patches that they had when they joined. */
+/**
+ * Compares the settings of single nodes that have joined.
+ * They still run with the patches that they had when they joined.
+ */
 export function nodeSettingChanges(cluster: Cluster, board: DraftBoard): readonly NodeChange[] {
   const patches = patchReader(board);
   return cluster.nodes
     .filter(({ name, role }) => joinState(name, role, board.reading(toHostId(name))) === 'joined')
     .flatMap((node) => {
       const components = node.role === 'control-plane' ? controlPlaneComponents : [];
-      return [...components.flatMap((component) => flagChanges(node, component, { board, patches })), ...kubeletChanges(node, patches)];
+      return [
+        ...components.flatMap((component) => flagChanges(node, component, { board, patches })),
+        ...kubeletChanges(node, patches),
+      ];
     });
 }
 
@@ -92,10 +121,18 @@ interface Seen {
 }
 
 const argumentsKey = (program: string) =>
-  platformKey(`arguments of ${program}`, ({ processes }: HostFacts) => (processes.find(({ name }) => name === program)?.args ?? []).join('\n'));
+  platformKey(`arguments of ${program}`, ({ processes }: HostFacts) =>
+    (processes.find(({ name }) => name === program)?.args ?? []).join('\n'),
+  );
 
-/** Finds flags of the file that the running process lacks, and flags of the node's patch that the file no longer has. */
-function flagChanges({ name, args }: ClusterNode, component: ControlPlaneComponent, { board, patches }: Seen): readonly NodeChange[] {
+/**
+ * Finds flags of the file that the running process lacks, and flags of the node's patch that the file no longer has.
+ */
+function flagChanges(
+  { name, args }: ClusterNode,
+  component: ControlPlaneComponent,
+  { board, patches }: Seen,
+): readonly NodeChange[] {
   const hostId = toHostId(name);
   const program = CONTROL_PLANE_PROGRAMS[component];
   const wanted = args.openFor(name)[component].map((arg) => `--${arg.name}=${arg.value}`);
@@ -103,10 +140,17 @@ function flagChanges({ name, args }: ClusterNode, component: ControlPlaneCompone
   const missing = running === '' ? [] : wanted.filter((arg) => !running.split('\n').includes(arg));
   const path = componentPatch(component);
   const patch = patches(name, path);
-  const given = (Array.isArray(patch) ? patch.filter(isFields) : []).flatMap((operation) => (operation['path'] === COMMAND_END ? [String(operation['value'])] : []));
+  const given = (Array.isArray(patch) ? patch.filter(isFields) : []).flatMap((operation) =>
+    operation['path'] === COMMAND_END ? [String(operation['value'])] : [],
+  );
   const dropped = given.filter((value) => !wanted.includes(value));
   return [
-    ...missing.map((arg) => ({ change: 'node-setting' as const, node: name, component: program, what: `${program} runs without ${arg}` })),
+    ...missing.map((arg) => ({
+      change: 'node-setting' as const,
+      node: name,
+      component: program,
+      what: `${program} runs without ${arg}`,
+    })),
     ...dropped.map((value) => ({
       change: 'node-setting' as const,
       node: name,
@@ -121,7 +165,8 @@ function kubeletChanges({ name, kubeletConfig }: ClusterNode, patches: PatchRead
   const wanted = kubeletConfig.openFor(name);
   const patch = patches(name, KUBELET_PATCH);
   const given = isFields(patch) ? patch : {};
-  const isDerived = (field: string): boolean => !Object.hasOwn(wanted, field) && DERIVED_FIELDS[field]?.includes(given[field]) === true;
+  const isDerived = (field: string): boolean =>
+    !Object.hasOwn(wanted, field) && DERIVED_FIELDS[field]?.includes(given[field]) === true;
   return [...new Set([...Object.keys(wanted), ...Object.keys(given)])]
     .sort(compareStrings)
     .filter((field) => !isDerived(field) && shownSetting(wanted[field]) !== shownSetting(given[field]))
@@ -129,7 +174,9 @@ function kubeletChanges({ name, kubeletConfig }: ClusterNode, patches: PatchRead
       change: 'node-setting' as const,
       node: name,
       component: 'kubelet',
-      what: `the kubelet has ${shownSetting(given[field])} for ${field}, but the cluster file has ${shownSetting(wanted[field])}`,
+      what:
+        `the kubelet has ${shownSetting(given[field])} for ${field}, ` +
+        `but the cluster file has ${shownSetting(wanted[field])}`,
     }));
 }
 

@@ -6,19 +6,21 @@ import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { Role } from '../../model/cluster.ts';
 import { parseReported } from '../../model/reported.ts';
-import { toHostId } from '../../plan/plan.ts';
-import type { HostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Unsupported } from './change.ts';
-import { whyNotNode } from './machine-of-node.ts';
-import type { OwnCluster } from './machine-of-node.ts';
+import { whyNotNode, type OwnCluster } from './machine-of-node.ts';
 
-/** How the user must name the node to allow its departure: dead nodes with `--dead`, the others with `--allow CODE=NODE`. */
+/**
+ * How the user must name the node to allow its departure: dead nodes with `--dead`, the others with
+ * `--allow CODE=NODE`.
+ */
 export type DepartureConsent = 'remove' | 'dead' | 'rejoin' | 'reinstalled';
 
 /**
  * - `kubelet-silent`: its etcd member is healthy, but its kubelet may neither confirm evictions nor stop static pods.
- * - `etcd-down`: its kubelet has reported lately, so its pods may still serve, and they are evicted within their budgets.
+ * - `etcd-down`: its kubelet has reported lately, so its pods may still serve,
+ *   and they are evicted within their budgets.
  * - `dead`: nothing of it works. Its pods and volumes are released once nothing runs on its machine.
  */
 type LeavingHealth = 'healthy' | 'kubelet-silent' | 'etcd-down' | 'dead';
@@ -39,7 +41,10 @@ export interface Removal {
   readonly what: string;
 }
 
-/** A node whose steps are left out until the user decides something, or until some time has passed. Other nodes get their steps. */
+/**
+ * A node whose steps are left out until the user decides something, or until some time has passed.
+ * Other nodes get their steps.
+ */
 export interface LeftOut {
   readonly leftOut: string;
   /** Its name in the file. */
@@ -69,26 +74,40 @@ export const needsDrain = ({ health }: Removal): boolean => health !== 'dead';
 export const isDown = ({ health }: Removal): boolean => health === 'dead' || health === 'etcd-down';
 export const isLeftOut = (answer: Departure): answer is LeftOut => 'leftOut' in answer;
 
-const aliveKey = (node: string) => clusterKey(`why ${node} is alive`, (cluster) => whyAlive(cluster, node) ?? '', String);
-const drainedKey = (node: string) => clusterKey(`${node} is drained`, ({ nodes }) => nodes[node] !== undefined && isDrained(nodes[node]), String);
-const addressKey = (node: string) => clusterKey(`address of ${node}`, ({ nodes }) => nodes[node]?.internalIPs[0] ?? '', String);
-const departedKey = (node: string) => clusterKey(`address of the departed machine of ${node}`, (cluster) => departedOf(cluster)[node] ?? '', String);
-const replacedKey = (node: string) => clusterKey(`address of the replaced machine of ${node}`, (cluster) => replacedAddress(cluster, node) ?? '', String);
-const silentKey = (node: string) => clusterKey(`the kubelet of ${node} is silent`, ({ nodes }) => nodes[node]?.isSilent === true, String);
+const aliveKey = (node: string) =>
+  clusterKey(`why ${node} is alive`, (cluster) => whyAlive(cluster, node) ?? '', String);
+const drainedKey = (node: string) =>
+  clusterKey(`${node} is drained`, ({ nodes }) => nodes[node] !== undefined && isDrained(nodes[node]), String);
+const addressKey = (node: string) =>
+  clusterKey(`address of ${node}`, ({ nodes }) => nodes[node]?.internalIPs[0] ?? '', String);
+const departedKey = (node: string) =>
+  clusterKey(`address of the departed machine of ${node}`, (cluster) => departedOf(cluster)[node] ?? '', String);
+const replacedKey = (node: string) =>
+  clusterKey(`address of the replaced machine of ${node}`, (cluster) => replacedAddress(cluster, node) ?? '', String);
+const silentKey = (node: string) =>
+  clusterKey(`the kubelet of ${node} is silent`, ({ nodes }) => nodes[node]?.isSilent === true, String);
 const memberKey = (node: string) =>
   clusterKey(
     `etcd member of ${node} answers`,
-    ({ etcdMembers }) => (etcdMembers.state === 'known' ? (etcdMembers.value.find(({ name }) => name === node)?.isHealthy ?? 'none') : 'unknown'),
+    ({ etcdMembers }) =>
+      etcdMembers.state === 'known'
+        ? (etcdMembers.value.find(({ name }) => name === node)?.isHealthy ?? 'none')
+        : 'unknown',
     String,
   );
 
 /** The address in the Node object. */
-export const addressOf = (board: DraftBoard, node: string): string | undefined => parseReported('address', board.read(undefined, addressKey(node)));
+export const addressOf = (board: DraftBoard, node: string): string | undefined =>
+  parseReported('address', board.read(undefined, addressKey(node)));
 
 const STAYS = 'stays as it is: wipe it before it starts again';
 
 /** Returns the removal of a node that the file does not have, or why it is impossible. */
-export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context: DepartureContext): Removal | Unsupported {
+export function judgeLeaving(
+  board: DraftBoard,
+  { node, role }: Leaving,
+  context: DepartureContext,
+): Removal | Unsupported {
   const hostId = toHostId(node);
   const refuse = (why: string, option?: string): Unsupported => ({
     where: `node ${node}`,
@@ -98,40 +117,73 @@ export function judgeLeaving(board: DraftBoard, { node, role }: Leaving, context
   const isDead = context.dead.has(node);
   const address = addressOf(board, node);
   if (hostTraces(board.reading(hostId)) === 'unknown') {
-    if (!isDead) return refuse('its machine is unreachable, and the node may still run. Make it reachable, or declare it dead if it will not come back', `--dead ${node}`);
+    if (!isDead)
+      return refuse(
+        'its machine is unreachable, and the node may still run. ' +
+          'Make it reachable, or declare it dead if it will not come back',
+        `--dead ${node}`,
+      );
     const alive = board.read(undefined, aliveKey(node));
     if (alive !== '') return refuse(`it is not dead: ${alive ?? 'the cluster did not answer'}`);
-    return { node, role, hostId, health: 'dead', abandoned: address, consent: 'dead', what: `leaves the cluster. Its machine ${STAYS}` };
+    return {
+      node,
+      role,
+      hostId,
+      health: 'dead',
+      abandoned: address,
+      consent: 'dead',
+      what: `leaves the cluster. Its machine ${STAYS}`,
+    };
   }
   // The removal would clean the old machine, and leave the new one as it is.
   if (address !== undefined && address === board.read(undefined, replacedKey(node))) return actsAsNode(node, address);
   if (isDead) return refuse(`its machine answers, although --dead names it. Remove it without --dead`);
   const why = whyNotNode(board, { node, hostId }, context);
-  return why === undefined ? { node, role, hostId, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' } : refuse(why);
+  return why === undefined
+    ? { node, role, hostId, health: healthOf(board, node), consent: 'remove', what: 'leaves the cluster' }
+    : refuse(why);
 }
 
 const refusalOf =
   ({ node, what }: Rejoining) =>
-  (why: string): Unsupported => ({ where: `node ${node}`, why: `${what}. It must leave the cluster and join again, but cannot: ${why}` });
+  (why: string): Unsupported => ({
+    where: `node ${node}`,
+    why: `${what}. It must leave the cluster and join again, but cannot: ${why}`,
+  });
 
 /** Returns how a node leaves the cluster and joins again, or why it cannot. */
 export function judgeRejoining(board: DraftBoard, change: Rejoining, context: DepartureContext): Departure {
   const { node, role, to, what } = change;
   const hostId = toHostId(to);
-  const rejoins = { node, role, hostId, successor: to, consent: 'rejoin', what: `leaves the cluster and joins again: ${what}` } as const;
+  const rejoins = {
+    node,
+    role,
+    hostId,
+    successor: to,
+    consent: 'rejoin',
+    what: `leaves the cluster and joins again: ${what}`,
+  } as const;
   switch (hostTraces(board.reading(hostId))) {
     case 'unknown':
       return refusalOf(change)('its machine is unreachable at the address in the cluster file');
     case 'some': {
       const old = addressOf(board, node);
-      if (to === node && old === board.read(undefined, departedKey(node)) && old !== undefined && !context.addresses.has(old)) return actsAsNode(node, old);
-      if (context.dead.has(node)) return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead');
+      if (
+        to === node &&
+        old === board.read(undefined, departedKey(node)) &&
+        old !== undefined &&
+        !context.addresses.has(old)
+      )
+        return actsAsNode(node, old);
+      if (context.dead.has(node))
+        return refusalOf(change)('its machine answers, although --dead names it. Run the command without --dead');
       const why = whyNotNode(board, { node, hostId }, context);
       return why === undefined ? { ...rejoins, health: healthOf(board, node) } : refusalOf(change)(why);
     }
     case 'none':
       if (board.read(undefined, drainedKey(node)) !== true) return judgeBare(board, change, context);
-      // An earlier run died before the node was out of the cluster. It has cleaned this machine, or another one is still to be cleaned.
+      // An earlier run died before the node was out of the cluster.
+      // It has cleaned this machine, or another one is still to be cleaned.
       return hasFormerMachine(board, node, context) ? leavesFormer(board, change) : { ...rejoins, health: 'healthy' };
   }
 }
@@ -139,7 +191,9 @@ export function judgeRejoining(board: DraftBoard, change: Rejoining, context: De
 /** Kubernetes cannot revoke the certificate of the old kubelet, so it writes its own address into the Node object. */
 const actsAsNode = (node: string, address: string): Unsupported => ({
   where: `node ${node}`,
-  why: `its replaced machine at ${address} runs again and acts as this node. Switch it off, or wipe it with kubewright reset --node ${node}=${address}`,
+  why:
+    `its replaced machine at ${address} runs again and acts as this node. ` +
+    `Switch it off, or wipe it with kubewright reset --node ${node}=${address}`,
 });
 
 function hasFormerMachine(board: DraftBoard, node: string, context: DepartureContext): boolean {
@@ -149,10 +203,21 @@ function hasFormerMachine(board: DraftBoard, node: string, context: DepartureCon
 
 function leavesFormer(board: DraftBoard, { node, role, to, what }: Rejoining): Removal {
   const changes = `leaves the cluster, and another machine joins under its name: ${what}`;
-  return { node, role, hostId: toHostId(formerMachine(node)), successor: to, health: healthOf(board, node), consent: 'rejoin', what: changes };
+  return {
+    node,
+    role,
+    hostId: toHostId(formerMachine(node)),
+    successor: to,
+    health: healthOf(board, node),
+    consent: 'rejoin',
+    what: changes,
+  };
 }
 
-/** The machine is bare, and the cluster has a node of its name. Either it was reinstalled, or another machine had the name. */
+/**
+ * The machine is bare, and the cluster has a node of its name.
+ * Either it was reinstalled, or another machine had the name.
+ */
 function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureContext): Departure {
   const { node, role, to } = change;
   const hostId = toHostId(to);
@@ -165,23 +230,44 @@ function judgeBare(board: DraftBoard, change: Rejoining, context: DepartureConte
       return why === undefined ? leavesFormer(board, change) : refusalOf(change)(why);
     }
     if (change.isBare === true) return { leftOut: `${leftOut}. The old node still runs: ${alive}`, node: to };
-    return refusalOf(change)(`the machine in the file has no node, and a node with this name still runs elsewhere: ${alive}`);
+    return refusalOf(change)(
+      `the machine in the file has no node, and a node with this name still runs elsewhere: ${alive}`,
+    );
   }
   if (context.reinstalled?.has(node) === false) return { leftOut, node: to };
   const changes = 'has a reinstalled or replaced machine. The old node leaves the cluster, and the machine joins';
   const removal = { node, role, hostId, successor: to, health: 'dead', consent: 'reinstalled', what: changes } as const;
   const old = addressOf(board, node);
-  if (old === undefined || context.addresses.has(old) || hostTraces(board.reading(toHostId(formerMachine(node)))) === 'none') return removal;
+  if (
+    old === undefined ||
+    context.addresses.has(old) ||
+    hostTraces(board.reading(toHostId(formerMachine(node)))) === 'none'
+  )
+    return removal;
   return { ...removal, abandoned: old, what: `${changes}. The old machine at ${old} ${STAYS}` };
 }
 
 /**
- * Returns how a machine joins again that left the cluster without being cleaned, such as a dead one. Undefined if the machine does not prove that it was this node of this cluster.
+ * Returns how a machine joins again that left the cluster without being cleaned, such as a dead one.
+ * Undefined if the machine does not prove that it was this node of this cluster.
  */
-export function judgeReturning(board: DraftBoard, { node, role }: { readonly node: string; readonly role: Role }, context: DepartureContext): Removal | undefined {
+export function judgeReturning(
+  board: DraftBoard,
+  { node, role }: { readonly node: string; readonly role: Role },
+  context: DepartureContext,
+): Removal | undefined {
   const hostId = toHostId(node);
-  if (hostTraces(board.reading(hostId)) !== 'some' || whyNotNode(board, { node, hostId }, context) !== undefined) return undefined;
-  return { node, role, hostId, successor: node, health: 'dead', consent: 'rejoin', what: 'joins again: its machine still has files from its time as a node of this cluster' };
+  if (hostTraces(board.reading(hostId)) !== 'some' || whyNotNode(board, { node, hostId }, context) !== undefined)
+    return undefined;
+  return {
+    node,
+    role,
+    hostId,
+    successor: node,
+    health: 'dead',
+    consent: 'rejoin',
+    what: 'joins again: its machine still has files from its time as a node of this cluster',
+  };
 }
 
 /** A control plane without a healthy etcd member is down, even if its kubelet reports that it is Ready. */

@@ -2,9 +2,8 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { Cluster, ClusterWide, SharedSettings } from '../../model/cluster.ts';
 import { DNS_INDEX } from '../../model/dns.ts';
 import { recordOf, withAsked } from '../../model/features.ts';
-import { addressInRange } from '../../model/ranges.ts';
-import { mainWorkloadOf } from '../../parts/part.ts';
-import type { Part } from '../../parts/part.ts';
+import { addressInRange, NODE_POD_RANGE_PREFIX } from '../../model/ranges.ts';
+import { mainWorkloadOf, type Part } from '../../parts/part.ts';
 import { networkPlugins, partsOf } from '../../parts/parts-of.ts';
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
 import type { AppliedSettings } from '../documents/applied-settings.ts';
@@ -12,20 +11,22 @@ import { settingsTree } from '../documents/shared-text.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, ClusterChange } from './change.ts';
 import { appliedSettings, brokenEntries, defaultsOfCluster, heldConfiguration } from './cluster-record.ts';
-import { nodeSettingChanges, sharedFlagChanges, shownSetting } from './component-changes.ts';
-import type { Compared } from './component-changes.ts';
+import { nodeSettingChanges, sharedFlagChanges, shownSetting, type Compared } from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
 import { sansOfNodes } from './sans-of-nodes.ts';
 import { versionChange } from './version-change.ts';
 import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
-import { NODE_POD_RANGE_PREFIX } from '../../model/ranges.ts';
 import { NODE_MASK_FLAG } from '../documents/default-flags.ts';
 import { isOwnKey } from '../built-ins/part-actions.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
-export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: { readonly isRunning: boolean }): readonly Change[] {
+export function listChanges(
+  cluster: Cluster,
+  board: DraftBoard,
+  { isRunning }: { readonly isRunning: boolean },
+): readonly Change[] {
   if (!isRunning) return nodesOfBeginning(cluster, board);
   const applied = appliedSettings(board);
   const changes = [
@@ -46,55 +47,126 @@ export function listChanges(cluster: Cluster, board: DraftBoard, { isRunning }: 
 
 function unreadable({ configMap, entry }: { readonly configMap: string; readonly entry: string }): ClusterChange {
   const [namespace = '', name = ''] = configMap.split('/');
-  return setting(configMap, 'readable', undefined, `${entry} cannot be read. Compare it with a backup and correct it: kubectl -n ${namespace} edit configmap ${name}`);
+  return setting(
+    configMap,
+    'readable',
+    undefined,
+    `${entry} cannot be read. Compare it with a backup and correct it: kubectl -n ${namespace} edit configmap ${name}`,
+  );
 }
 
-const presenceKey = clusterKey('presence of kube-system/kubeadm-config', ({ configMaps }) => 'kube-system/kubeadm-config' in configMaps, String);
+const presenceKey = clusterKey(
+  'presence of kube-system/kubeadm-config',
+  ({ configMaps }) => 'kube-system/kubeadm-config' in configMaps,
+  String,
+);
 
 function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
   const now = heldConfiguration(board);
   if (board.read(undefined, presenceKey) === false)
-    return [setting('kube-system/kubeadm-config', 'present', undefined, 'it is missing. kubewright, kubeadm upgrade and every join need it')];
+    return [
+      setting(
+        'kube-system/kubeadm-config',
+        'present',
+        undefined,
+        'it is missing. kubewright, kubeadm upgrade and every join need it',
+      ),
+    ];
   if (now === undefined) return [];
-  const mask = now.controllerManager?.extraArgs?.findLast(({ name }) => name === NODE_MASK_FLAG || name === 'node-cidr-mask-size')?.value;
+  const mask = now.controllerManager?.extraArgs?.findLast(
+    ({ name }) => name === NODE_MASK_FLAG || name === 'node-cidr-mask-size',
+  )?.value;
   const compared: readonly Compared[] = [
     ['metadata.name', wide.name, now.clusterName, 'the name of a cluster never changes'],
-    ['spec.endpoint', `${wide.endpoint.host}:${wide.endpoint.port}`, now.controlPlaneEndpoint, 'the endpoint of a cluster never changes'],
-    ['spec.network.podCIDR', rangesOf(wide.network, 'podCIDR'), now.networking?.podSubnet, 'ranges of a running cluster cannot change'],
-    ['spec.network.serviceCIDR', rangesOf(wide.network, 'serviceCIDR'), now.networking?.serviceSubnet, 'ranges of a running cluster cannot change'],
-    ['spec.network.nodePodPrefix', wide.network.nodePodPrefix ?? NODE_POD_RANGE_PREFIX, Number(mask ?? NODE_POD_RANGE_PREFIX), 'ranges of a running cluster cannot change'],
-    ['spec.dns.domain', wide.network.dnsDomain, now.networking?.dnsDomain, 'the DNS domain of a running cluster cannot change, because services and certificates contain it'],
+    [
+      'spec.endpoint',
+      `${wide.endpoint.host}:${wide.endpoint.port}`,
+      now.controlPlaneEndpoint,
+      'the endpoint of a cluster never changes',
+    ],
+    [
+      'spec.network.podCIDR',
+      rangesOf(wide.network, 'podCIDR'),
+      now.networking?.podSubnet,
+      'ranges of a running cluster cannot change',
+    ],
+    [
+      'spec.network.serviceCIDR',
+      rangesOf(wide.network, 'serviceCIDR'),
+      now.networking?.serviceSubnet,
+      'ranges of a running cluster cannot change',
+    ],
+    [
+      'spec.network.nodePodPrefix',
+      wide.network.nodePodPrefix ?? NODE_POD_RANGE_PREFIX,
+      Number(mask ?? NODE_POD_RANGE_PREFIX),
+      'ranges of a running cluster cannot change',
+    ],
+    [
+      'spec.dns.domain',
+      wide.network.dnsDomain,
+      now.networking?.dnsDomain,
+      'the DNS domain of a running cluster cannot change, because services and certificates contain it',
+    ],
     ['spec.controlPlane.certSANs', [...wide.certSANs].sort(), [...(now.apiServer?.certSANs ?? [])].sort()],
     ...sharedFlagChanges(wide, now, defaultsOfCluster(board)),
   ];
   return compared.flatMap(([field, wanted, found, why]) =>
     canonicalJson(wanted) === canonicalJson(found ?? null)
       ? []
-      : [setting(field, wanted, found, why && `the file has ${shownSetting(wanted)}, the cluster has ${shownSetting(found)}: ${why}`)],
+      : [
+          setting(
+            field,
+            wanted,
+            found,
+            why && `the file has ${shownSetting(wanted)}, the cluster has ${shownSetting(found)}: ${why}`,
+          ),
+        ],
   );
 }
 
 /** Compares in both directions: a setting that was removed from the file is a change too. */
 function settingChanges(wide: ClusterWide, applied: AppliedSettings): readonly ClusterChange[] {
-  return [...fieldChanges('spec.kubelet.config', wide.kubeletConfig, applied.kubelet), ...fieldChanges('spec.kubeProxy.config', wide.kubeProxyConfig, applied.kubeProxy ?? {})];
+  return [
+    ...fieldChanges('spec.kubelet.config', wide.kubeletConfig, applied.kubelet),
+    ...fieldChanges('spec.kubeProxy.config', wide.kubeProxyConfig, applied.kubeProxy ?? {}),
+  ];
 }
 
-/** Running pods keep the address in their resolv.conf. If the user runs the DNS servers, the address is only a default for new pods. */
-function dnsAddressChange({ network, dns }: ClusterWide, applied: AppliedSettings | undefined, board: DraftBoard): readonly ClusterChange[] {
-  if (applied === undefined || dns?.provider === 'none' || heldConfiguration(board)?.networking?.serviceSubnet?.split(',')[0] !== network.serviceCIDR) return [];
+/**
+ * Running pods keep the address in their resolv.conf.
+ * If the user runs the DNS servers, the address is only a default for new pods.
+ */
+function dnsAddressChange(
+  { network, dns }: ClusterWide,
+  applied: AppliedSettings | undefined,
+  board: DraftBoard,
+): readonly ClusterChange[] {
+  if (
+    applied === undefined ||
+    dns?.provider === 'none' ||
+    heldConfiguration(board)?.networking?.serviceSubnet?.split(',')[0] !== network.serviceCIDR
+  )
+    return [];
   const found = applied.dnsAddress ?? addressInRange(network.serviceCIDR, DNS_INDEX);
-  const why = `the file has ${network.dnsAddress}, the cluster has ${found}: the DNS address of a running cluster cannot change, because running pods use it`;
+  const why =
+    `the file has ${network.dnsAddress}, the cluster has ${found}: ` +
+    'the DNS address of a running cluster cannot change, because running pods use it';
   return found === network.dnsAddress ? [] : [setting('spec.dns.address', network.dnsAddress, found, why)];
 }
 
 /** If a run died before it recorded the settings, the cluster shows only a plugin that kubewright installed. */
 function pluginInstalled(board: DraftBoard): string | undefined {
-  return Object.values(networkPlugins).find((plugin) => plugin.owner === 'kubewright' && plugin.isEntry !== true && isInstalled(board, plugin))?.name;
+  return Object.values(networkPlugins).find(
+    (plugin) => plugin.owner === 'kubewright' && plugin.isEntry !== true && isInstalled(board, plugin),
+  )?.name;
 }
 
 function pluginChange({ network: { plugin } }: ClusterWide, found: string | undefined): readonly ClusterChange[] {
   if (found === undefined || found === plugin) return [];
-  const why = `the file has ${plugin}, but the cluster was created with ${found}. The network plugin of a running cluster cannot change`;
+  const why =
+    `the file has ${plugin}, but the cluster was created with ${found}. ` +
+    'The network plugin of a running cluster cannot change';
   return [setting('spec.network.plugin', plugin, found, why)];
 }
 
@@ -103,7 +175,11 @@ function kubeProxyModeChange(wide: ClusterWide, board: DraftBoard): readonly Clu
   return found === undefined || found === wanted ? [] : [setting('spec.kubeProxy.mode', wanted, found)];
 }
 
-function fieldChanges(under: string, settings: SharedSettings, applied: Readonly<Record<string, unknown>>): readonly ClusterChange[] {
+function fieldChanges(
+  under: string,
+  settings: SharedSettings,
+  applied: Readonly<Record<string, unknown>>,
+): readonly ClusterChange[] {
   const wanted = settingsTree(settings) as unknown as Record<string, unknown>;
   return [...new Set([...Object.keys(wanted), ...Object.keys(applied)])]
     .sort(compareStrings)
@@ -115,20 +191,34 @@ function defaultsChange({ defaults }: ClusterWide, board: DraftBoard): readonly 
   const found = defaultsOfCluster(board);
   const wanted = withAsked(found, defaults);
   if (wanted.size === found.size) return [];
-  return [typeof defaults === 'number' ? setting('spec.defaults', defaults, recordOf(found).defaults ?? 1) : setting('spec.defaults', [...wanted], [...found])];
+  return [
+    typeof defaults === 'number'
+      ? setting('spec.defaults', defaults, recordOf(found).defaults ?? 1)
+      : setting('spec.defaults', [...wanted], [...found]),
+  ];
 }
 
-const workloadKey = (workload: string) => clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String);
+const workloadKey = (workload: string) =>
+  clusterKey(`presence of ${workload}`, ({ workloads }) => workload in workloads, String);
 
-const isInstalled = (board: DraftBoard, part: Part): boolean => board.read(undefined, workloadKey(mainWorkloadOf(part))) === true;
+const isInstalled = (board: DraftBoard, part: Part): boolean =>
+  board.read(undefined, workloadKey(mainWorkloadOf(part))) === true;
 
 function addonChanges(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
   const { unwanted } = partsOf({ wide, defaults: withAsked(defaultsOfCluster(board), wide.defaults) });
   return unwanted.flatMap((addon) =>
-    addon.key !== undefined && isInstalled(board, addon) && board.read(undefined, isOwnKey(mainWorkloadOf(addon))) === true
+    addon.key !== undefined &&
+    isInstalled(board, addon) &&
+    board.read(undefined, isOwnKey(mainWorkloadOf(addon))) === true
       ? [setting(`spec.addons.${addon.key}.enabled`, false, true)]
       : [],
   );
 }
 
-const setting = (field: string, wanted: unknown, found: unknown, why?: string): ClusterChange => ({ change: 'setting', field, wanted, found, ...(why !== undefined && { why }) });
+const setting = (field: string, wanted: unknown, found: unknown, why?: string): ClusterChange => ({
+  change: 'setting',
+  field,
+  wanted,
+  found,
+  ...(why !== undefined && { why }),
+});

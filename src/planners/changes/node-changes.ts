@@ -20,7 +20,12 @@ interface Member {
 const membersKey = clusterKey(
   'nodes with roles and addresses',
   ({ nodes }): readonly Member[] =>
-    Object.values(nodes).map(({ name, isControlPlane, internalIPs, annotations }) => ({ name, isControlPlane, internalIPs, wasLeaving: DRAINED_ANNOTATION in annotations })),
+    Object.values(nodes).map(({ name, isControlPlane, internalIPs, annotations }) => ({
+      name,
+      isControlPlane,
+      internalIPs,
+      wasLeaving: DRAINED_ANNOTATION in annotations,
+    })),
   (nodes) =>
     nodes
       .map(({ name }) => name)
@@ -46,7 +51,9 @@ export function nodeChanges({ nodes }: Pick<Cluster, 'nodes'>, board: DraftBoard
 export function nodesOfBeginning({ nodes }: Pick<Cluster, 'nodes'>, board: DraftBoard): readonly NodeChange[] {
   return nodes.map(({ name, role }) => {
     const reading = board.reading(toHostId(name));
-    return isUnrecognised(reading) ? { change: 'strange', node: name, why: whyUnrecognised(name, role, reading), isMember: false } : { change: 'joins', node: name, role };
+    return isUnrecognised(reading)
+      ? { change: 'strange', node: name, why: whyUnrecognised(name, role, reading), isMember: false }
+      : { change: 'joins', node: name, role };
   });
 }
 
@@ -54,7 +61,8 @@ export function nodesOfBeginning({ nodes }: Pick<Cluster, 'nodes'>, board: Draft
 function changeOfOther({ name, role }: ClusterNode, board: DraftBoard): NodeChange {
   const reading = board.reading(toHostId(name));
   const state = joinState(name, role, reading);
-  if (state === 'foreign') return { change: 'strange', node: name, why: whyUnrecognised(name, role, reading), isMember: false };
+  if (state === 'foreign')
+    return { change: 'strange', node: name, why: whyUnrecognised(name, role, reading), isMember: false };
   return { change: state === 'joined' ? 'stays' : 'joins', node: name, role };
 }
 
@@ -64,7 +72,13 @@ function departure(member: Member, nodes: readonly ClusterNode[]): NodeChange {
   const { name: node, internalIPs } = member;
   const successor = nodes.find((each) => internalIPs.includes(each.address.openFor(each.name)));
   if (successor === undefined) return { change: 'leaves', node, role: roleOf(member), addresses: internalIPs };
-  return { change: 'rejoins', node, role: roleOf(member), to: successor.name, what: `its machine is named ${successor.name} in the file` };
+  return {
+    change: 'rejoins',
+    node,
+    role: roleOf(member),
+    to: successor.name,
+    what: `its machine is named ${successor.name} in the file`,
+  };
 }
 
 function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): NodeChange {
@@ -72,13 +86,16 @@ function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): N
   const { isControlPlane, internalIPs } = member;
   const address = addressesOf(node).find((own) => !internalIPs.includes(own));
   const rejoins = (what: string): Rejoins => ({ change: 'rejoins', node: name, role: roleOf(member), to: name, what });
-  if (internalIPs.length > 0 && address !== undefined) return rejoins(`the file has the address ${address}, the cluster has ${internalIPs.join(', ')}`);
-  const otherRole = `it is a ${role.replace('-', ' ')} in the file, and a ${roleOf(member).replace('-', ' ')} in the cluster`;
+  if (internalIPs.length > 0 && address !== undefined)
+    return rejoins(`the file has the address ${address}, the cluster has ${internalIPs.join(', ')}`);
+  const otherRole =
+    `it is a ${role.replace('-', ' ')} in the file, ` + `and a ${roleOf(member).replace('-', ' ')} in the cluster`;
   // An interrupted join may leave a control plane without its label. `apply` finishes that join.
   if (isControlPlane && role === 'worker') return rejoins(otherRole);
   const reading = board.reading(toHostId(name));
   if (joinState(name, role, reading) !== 'foreign') return { change: 'stays', node: name, role };
-  if (!isControlPlane && role === 'control-plane' && joinState(name, 'worker', reading) === 'joined') return rejoins(otherRole);
+  if (!isControlPlane && role === 'control-plane' && joinState(name, 'worker', reading) === 'joined')
+    return rejoins(otherRole);
   if (member.wasLeaving) return rejoins('an earlier run started to remove it from the cluster');
   return hostTraces(reading) === 'none'
     ? { ...rejoins('its machine has no node'), isBare: true }

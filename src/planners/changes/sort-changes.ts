@@ -1,13 +1,20 @@
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster, Role } from '../../model/cluster.ts';
-import type { HostId } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type HostId } from '../../plan/plan.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { authorityOf } from '../reset/why-not-ours.ts';
-import { rejectionOf } from './change.ts';
-import type { Change, Unsupported } from './change.ts';
-import { isLeftOut, isRemoval, judgeLeaving, judgeRejoining, judgeReturning } from './departures.ts';
-import type { Departure, DepartureContext, LeftOut, Removal } from './departures.ts';
+import { rejectionOf, type Change, type Unsupported } from './change.ts';
+import {
+  isLeftOut,
+  isRemoval,
+  judgeLeaving,
+  judgeRejoining,
+  judgeReturning,
+  type Departure,
+  type DepartureContext,
+  type LeftOut,
+  type Removal,
+} from './departures.ts';
 import { nodeChanges } from './node-changes.ts';
 
 export interface SortedChanges {
@@ -25,7 +32,11 @@ interface Known extends Pick<DepartureContext, 'dead' | 'reinstalled'> {
 }
 
 /** Separates the changes that planners carry out from those that are rejected. */
-export function sortChanges(changes: readonly Change[], board: DraftBoard, { cluster, trusted, ...said }: Known): SortedChanges {
+export function sortChanges(
+  changes: readonly Change[],
+  board: DraftBoard,
+  { cluster, trusted, ...said }: Known,
+): SortedChanges {
   const authority = trusted?.state === 'known' ? authorityOf(board.reading(trusted.value.via)) : undefined;
   const addresses = new Set(cluster.nodes.map(({ name, address }) => address.openFor(name)));
   const context = { wide: cluster.wide, authority, addresses, ...said };
@@ -33,12 +44,16 @@ export function sortChanges(changes: readonly Change[], board: DraftBoard, { clu
   const answers = changes.flatMap((change): readonly Departure[] => {
     if (change.change === 'leaves') return [judgeLeaving(board, change, context)];
     if (change.change === 'rejoins') return [judgeRejoining(board, change, context)];
-    const returning = change.change === 'strange' ? judgeReturning(board, { node: change.node, role: roles.get(change.node) ?? 'worker' }, context) : undefined;
+    const returning =
+      change.change === 'strange'
+        ? judgeReturning(board, { node: change.node, role: roles.get(change.node) ?? 'worker' }, context)
+        : undefined;
     if (returning !== undefined) return [trusted === undefined ? withoutControlPlane(returning) : returning];
     const rejection = rejectionOf(change);
     return rejection === undefined ? [] : [rejection];
   });
-  const turn = (removal: Removal): number => turnOf(removal, removal.successor === undefined ? undefined : roles.get(removal.successor));
+  const turn = (removal: Removal): number =>
+    turnOf(removal, removal.successor === undefined ? undefined : roles.get(removal.successor));
   return {
     removals: answers.filter(isRemoval).toSorted((a, b) => turn(a) - turn(b)),
     unsupported: answers.filter((answer): answer is Unsupported => !isRemoval(answer) && !isLeftOut(answer)),
@@ -48,13 +63,19 @@ export function sortChanges(changes: readonly Change[], board: DraftBoard, { clu
 
 /** The plan would create a second cluster, and take this node from one that may still run. */
 function withoutControlPlane({ node }: Removal): Unsupported {
-  const way = 'Keep an old control plane in the file until a new one has joined. If all are lost, run kubewright restore, or kubewright reset to start again';
-  return { where: `node ${node}`, why: `it belongs to a cluster of this name, but no control plane in the file does. ${way}` };
+  const way =
+    'Keep an old control plane in the file until a new one has joined. ' +
+    'If all are lost, run kubewright restore, or kubewright reset to start again';
+  return {
+    where: `node ${node}`,
+    why: `it belongs to a cluster of this name, but no control plane in the file does. ${way}`,
+  };
 }
 
 /**
- * Position in the order of removals. Dead nodes leave first, because etcd takes no new member before. Nodes that become control planes are next, so that there are more when others
- * leave. Of those that leave for good, workers go first, because their pods need the others.
+ * Position in the order of removals. Dead nodes leave first, because etcd takes no new member before. Nodes that become
+ * control planes are next, so that there are more when others leave.
+ * Of those that leave for good, workers go first, because their pods need the others.
  */
 function turnOf({ consent, role }: Removal, newRole: string | undefined): number {
   if (consent === 'dead') return 0;

@@ -20,39 +20,61 @@ interface RunningVersion {
 const kubeletsKey = (names: readonly string[]) =>
   clusterKey(
     'versions of the kubelets',
-    ({ nodes }): readonly RunningVersion[] => names.map((name) => ({ of: name, version: nodes[name]?.kubeletVersion ?? '' })).filter(({ version }) => isRelease(version)),
+    ({ nodes }): readonly RunningVersion[] =>
+      names
+        .map((name) => ({ of: name, version: nodes[name]?.kubeletVersion ?? '' }))
+        .filter(({ version }) => isRelease(version)),
     (all) => [...new Set(all.map(({ version }) => version))].join(' '),
   );
 
 /** The version of kube-proxy, which an upgrade changes after the control planes. Empty if there is none of kubeadm. */
-export const kubeProxyKey = clusterKey('version of kube-proxy', ({ workloads }) => /kube-proxy:(v[\d.]+)$/.exec(workloads[KUBE_PROXY]?.images?.[0] ?? '')?.[1] ?? '', String);
+export const kubeProxyKey = clusterKey(
+  'version of kube-proxy',
+  ({ workloads }) => /kube-proxy:(v[\d.]+)$/.exec(workloads[KUBE_PROXY]?.images?.[0] ?? '')?.[1] ?? '',
+  String,
+);
 
 /**
- * Returns the change of the version, if any part of the cluster has another one than the file. So an interrupted upgrade is a change too. `others`: the other changes, which must
- * come before or after an upgrade.
+ * Returns the change of the version, if any part of the cluster has another one than the file.
+ * So an interrupted upgrade is a change too. `others`: the other changes, which must come before or after an upgrade.
  */
-export function versionChange({ wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>, board: DraftBoard, others: readonly Change[]): readonly VersionChange[] {
+export function versionChange(
+  { wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>,
+  board: DraftBoard,
+  others: readonly Change[],
+): readonly VersionChange[] {
   const to: string = wide.kubernetesVersion;
   const kubelets = board.read(undefined, kubeletsKey(nodes.map(({ name }) => name))) ?? [];
   const shared = [configuredVersionKey, kubeProxyKey].map((key) => board.read(undefined, key) ?? '').filter(isRelease);
   const running = [...shared, ...kubelets.map(({ version }) => version)].toSorted(compareVersions);
   const other = running.find((version) => compareVersions(version, to) !== 0);
   if (other === undefined) return aheadOf(to, board, nodes);
-  const ofControlPlanes = kubelets.filter(({ of }) => nodes.some(({ name, role }) => name === of && role === 'control-plane'));
+  const ofControlPlanes = kubelets.filter(({ of }) =>
+    nodes.some(({ name, role }) => name === of && role === 'control-plane'),
+  );
   // Workers that were down during an upgrade must not keep settings from changing.
   const central = [...shared, ...ofControlPlanes.map(({ version }) => version)];
   const isOfControlPlanes = central.some((version) => compareVersions(version, to) !== 0);
-  // The first upgraded control plane changes the version that kubeadm keeps. From then on there is no way back, so corrections must be possible.
+  // The first upgraded control plane changes the version that kubeadm keeps.
+  // From then on there is no way back, so corrections must be possible.
   const hasBegun = board.read(undefined, configuredVersionKey) === `v${to}`;
-  const why = whyNotUpgrade(to, { cluster: shared[0] ?? other, central, kubelets }) ?? (isOfControlPlanes && !hasBegun ? whyNotNow(others) : undefined);
+  const why =
+    whyNotUpgrade(to, { cluster: shared[0] ?? other, central, kubelets }) ??
+    (isOfControlPlanes && !hasBegun ? whyNotNow(others) : undefined);
   return [{ change: 'version', from: other.slice(1), to, ...(why !== undefined && { why }) }];
 }
 
-/** An upgrade that was interrupted on the first control plane has changed only its static pods. The file may have the old version again by now. */
+/**
+ * An upgrade that was interrupted on the first control plane has changed only its static pods.
+ * The file may have the old version again by now.
+ */
 function aheadOf(to: string, board: DraftBoard, nodes: Cluster['nodes']): readonly VersionChange[] {
   const servers = nodes
     .filter(({ role }) => role === 'control-plane')
-    .map(({ name }) => ({ of: name, version: `v${imageVersion(board.read(toHostId(name), podImageKey('kube-apiserver')) ?? '')}` }));
+    .map(({ name }) => ({
+      of: name,
+      version: `v${imageVersion(board.read(toHostId(name), podImageKey('kube-apiserver')) ?? '')}`,
+    }));
   const newer = servers.filter(({ version }) => isRelease(version) && compareVersions(version, to) > 0);
   const [first] = newer;
   if (first === undefined) return [];
@@ -62,47 +84,78 @@ function aheadOf(to: string, board: DraftBoard, nodes: Cluster['nodes']): readon
       change: 'version',
       from,
       to,
-      why: `the file asks for ${to}, but an upgrade has started: the API server of ${wordsOf(newer)}. Write ${from} again, because Kubernetes cannot go back`,
+      why:
+        `the file asks for ${to}, but an upgrade has started: the API server of ${wordsOf(newer)}. ` +
+        `Write ${from} again, because Kubernetes cannot go back`,
     },
   ];
 }
 
 interface Running {
   readonly cluster: string;
-  /** Versions of the control planes and of the add-ons. While an upgrade is not finished, some are older than `cluster`. */
+  /**
+   * Versions of the control planes and of the add-ons. While an upgrade is not finished, some are older than `cluster`.
+   */
   readonly central: readonly string[];
   readonly kubelets: readonly RunningVersion[];
 }
 
 function whyNotUpgrade(to: string, { cluster, central, kubelets }: Running): string | undefined {
-  if (compareVersions(to, cluster) < 0) return `the file asks for ${to}, and the cluster has ${cluster.slice(1)}. Kubernetes cannot go back to an older version`;
+  if (compareVersions(to, cluster) < 0)
+    return (
+      `the file asks for ${to}, and the cluster has ${cluster.slice(1)}. ` +
+      'Kubernetes cannot go back to an older version'
+    );
   // kubewright proves the new static pods between two phases of `kubeadm upgrade apply`, which has phases since 1.32.
-  if (isBefore(to, '1.32')) return `the file asks for ${to}. kubewright upgrades only to 1.32 or newer. Write a release of 1.32`;
+  if (isBefore(to, '1.32'))
+    return `the file asks for ${to}. kubewright upgrades only to 1.32 or newer. Write a release of 1.32`;
   const oldest = central.toSorted(compareVersions)[0] ?? cluster;
   const now = oldest.slice(1);
   if (minorsBetween(oldest, to) > 1)
-    return `the file asks for ${to}, and the cluster has ${now}. An upgrade goes only to the next minor version. The way is ${[now, ...minorsOnTheWay(oldest, to).map((minor) => `${minor}.x`), to].join(', ')}`;
+    return (
+      `the file asks for ${to}, and the cluster has ${now}. An upgrade goes only to the next minor version. ` +
+      `The way is ${[now, ...minorsOnTheWay(oldest, to).map((minor) => `${minor}.x`), to].join(', ')}`
+    );
   const newer = kubelets.filter(({ version }) => compareVersions(version, to) > 0);
-  if (newer.length > 0) return `the file asks for ${to}. A kubelet must not be newer than the API servers, and ${wordsOf(newer)}`;
+  if (newer.length > 0)
+    return `the file asks for ${to}. A kubelet must not be newer than the API servers, and ${wordsOf(newer)}`;
   const old = kubelets.filter(({ version }) => minorsBetween(version, to) > KUBELET_MAY_BE_BEHIND);
   if (old.length > 0)
-    return `the file asks for ${to}. A kubelet may be ${KUBELET_MAY_BE_BEHIND} minor versions older than the API servers, and ${wordsOf(old)}. Upgrade these kubelets first`;
+    return (
+      `the file asks for ${to}. A kubelet may be ${KUBELET_MAY_BE_BEHIND} minor versions older than the API servers, ` +
+      `and ${wordsOf(old)}. Upgrade these kubelets first`
+    );
   return undefined;
 }
 
-const wordsOf = (kubelets: readonly RunningVersion[]): string => kubelets.map(({ of, version }) => `${of} runs ${version.slice(1)}`).join(', ');
+const wordsOf = (kubelets: readonly RunningVersion[]): string =>
+  kubelets.map(({ of, version }) => `${of} runs ${version.slice(1)}`).join(', ');
 
 /**
- * Rejects a new version together with changed settings. kubeadm writes all settings again, so a wrong setting would look like a fault of the release. The rule also means that
- * the cluster has only the flags of the file, which are checked against the new release.
+ * Rejects a new version together with changed settings. kubeadm writes all settings again, so a wrong setting would
+ * look like a fault of the release. The rule also means that the cluster has only the flags of the file, which are
+ * checked against the new release.
  *
- * A control plane that leaves would wait for the upgrade, and the upgrade for it: kubeadm skips the add-ons while an API server has another image.
+ * A control plane that leaves would wait for the upgrade, and the upgrade for it: kubeadm skips the add-ons while an
+ * API server has another image.
  */
 function whyNotNow(others: readonly Change[]): string | undefined {
-  const [leaving] = others.flatMap((change) => ((change.change === 'leaves' || change.change === 'rejoins') && change.role === 'control-plane' ? [change] : []));
-  if (leaving !== undefined) return `${leaving.node} must leave the cluster: ${leaving.change === 'leaves' ? 'remove' : 'rejoin'} ${leaving.node} first, then raise the version`;
-  const settings = others.flatMap((change) =>
-    change.change === 'setting' ? [change.field] : change.change === 'node-setting' ? [`the ${change.component} of ${change.node}`] : [],
+  const [leaving] = others.flatMap((change) =>
+    (change.change === 'leaves' || change.change === 'rejoins') && change.role === 'control-plane' ? [change] : [],
   );
-  return settings.length === 0 ? undefined : `the file also changes ${[...new Set(settings)].join(', ')}. Apply that before the new version, or after it`;
+  if (leaving !== undefined)
+    return (
+      `${leaving.node} must leave the cluster: ` +
+      `${leaving.change === 'leaves' ? 'remove' : 'rejoin'} ${leaving.node} first, then raise the version`
+    );
+  const settings = others.flatMap((change) =>
+    change.change === 'setting'
+      ? [change.field]
+      : change.change === 'node-setting'
+        ? [`the ${change.component} of ${change.node}`]
+        : [],
+  );
+  return settings.length === 0
+    ? undefined
+    : `the file also changes ${[...new Set(settings)].join(', ')}. Apply that before the new version, or after it`;
 }

@@ -11,8 +11,9 @@ import { hostIdOfNode } from '../planning/planning.ts';
 export type Start = { readonly init: NodeContext } | { readonly running: true } | { readonly unobserved: string };
 
 /**
- * Decides whether there is a cluster. kubewright creates one if all control planes are bare. A single one of them may have an init by kubewright that did not succeed (its mark is
- * there). Everything else may be a cluster that is down, and is left alone.
+ * Decides whether there is a cluster. kubewright creates one if all control planes are bare. A single one of them may
+ * have an init by kubewright that did not succeed (its mark is there).
+ * Everything else may be a cluster that is down, and is left alone.
  */
 export function decideStart(
   board: DraftBoard,
@@ -20,7 +21,10 @@ export function decideStart(
   { snapshot, restoration }: { readonly snapshot: Snapshot; readonly restoration?: Restoration | undefined },
 ): Start {
   const controlPlanes = contexts.filter(({ node }) => node.role === 'control-plane');
-  const states = controlPlanes.map((context) => ({ context, state: initState(context.node.name, board.reading(hostIdOfNode(context))) }));
+  const states = controlPlanes.map((context) => ({
+    context,
+    state: initState(context.node.name, board.reading(hostIdOfNode(context))),
+  }));
   const begun = states.filter(({ state }) => state === 'partial');
   const [only] = begun;
   if (snapshot.cluster.state === 'known') {
@@ -30,14 +34,19 @@ export function decideStart(
   const unfinished = restoration === undefined ? unfinishedRestore(board, controlPlanes) : undefined;
   if (unfinished !== undefined) return { unobserved: unfinished };
   const unseen = states.find(({ state }) => state === 'unknown');
-  if (unseen !== undefined) return { unobserved: `${unseen.context.node.name} could not be checked, and may have a cluster` };
+  if (unseen !== undefined)
+    return { unobserved: `${unseen.context.node.name} could not be checked, and may have a cluster` };
   const traced = states.filter(({ state }) => state !== 'absent');
   if (traced.length === 0) return initOn(controlPlanes);
   if (traced.length === 1 && only !== undefined) return { init: only.context };
   const causes = traced.flatMap(({ context }) => whyApiDown(context.node.name, board.reading(hostIdOfNode(context))));
   const why = causes.length === 0 ? '' : `: ${causes.join('; ')}`;
   const holders = traced.map(({ context }) => context.node.name).join(', ');
-  return { unobserved: movedWords(controlPlanes, snapshot) ?? `${holders} ${traced.length === 1 ? 'has' : 'have'} a control plane, but no API server answers${why}` };
+  return {
+    unobserved:
+      movedWords(controlPlanes, snapshot) ??
+      `${holders} ${traced.length === 1 ? 'has' : 'have'} a control plane, but no API server answers${why}`,
+  };
 }
 
 /** Any control plane will do. Nodes are sorted by name, so their order in the file does not matter. */

@@ -23,21 +23,44 @@ function asObserved(snapshot: Snapshot): Snapshot {
     sysctls: only(facts.sysctls, asked.sysctls),
     packages: only(facts.packages, asked.packages),
   });
-  return { ...snapshot, hosts: Object.fromEntries(Object.entries(snapshot.hosts).map(([hostId, fact]) => [hostId, fact.state === 'known' ? known(seen(fact.value)) : fact])) };
+  return {
+    ...snapshot,
+    hosts: Object.fromEntries(
+      Object.entries(snapshot.hosts).map(([hostId, fact]) => [
+        hostId,
+        fact.state === 'known' ? known(seen(fact.value)) : fact,
+      ]),
+    ),
+  };
 }
 
 it('everything that a plan for a running cluster reads was asked for', () => {
-  const { plan, refused, unsupported, unobserved } = planDeploy(inputFor(cluster, asObserved(runningSnapshot(cluster))));
-  expect({ steps: plan.steps.map(({ id }) => id), refused, unsupported, unobserved }).toEqual({ steps: [], refused: [], unsupported: [], unobserved: undefined });
+  const { plan, refused, unsupported, unobserved } = planDeploy(
+    inputFor(cluster, asObserved(runningSnapshot(cluster))),
+  );
+  expect({ steps: plan.steps.map(({ id }) => id), refused, unsupported, unobserved }).toEqual({
+    steps: [],
+    refused: [],
+    unsupported: [],
+    unobserved: undefined,
+  });
 });
 
 it('everything is asked for by which units are seen to run with other files', () => {
   const running = cluster.nodes.reduce(
     (snapshot, { name }) =>
-      withHost(snapshot, name, ({ units }) => ({ units: Object.fromEntries(Object.entries(units).map(([unit, fact]) => [unit, { ...fact, startedWith: 'other files' }])) })),
+      withHost(snapshot, name, ({ units }) => ({
+        units: Object.fromEntries(
+          Object.entries(units).map(([unit, fact]) => [unit, { ...fact, startedWith: 'other files' }]),
+        ),
+      })),
     runningSnapshot(cluster),
   );
   const { plan, refused } = planDeploy(inputFor(cluster, asObserved(running)));
   expect(refused).toEqual([]);
-  expect(plan.steps.map(({ id }) => id)).toEqual(expect.arrayContaining(cluster.nodes.flatMap(({ name }) => [`${name}/prepare`, `${name}/proxy`, `${name}/kubelet`])));
+  expect(plan.steps.map(({ id }) => id)).toEqual(
+    expect.arrayContaining(
+      cluster.nodes.flatMap(({ name }) => [`${name}/prepare`, `${name}/proxy`, `${name}/kubelet`]),
+    ),
+  );
 });

@@ -2,8 +2,7 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import type { Cluster, NodeContext } from '../../model/cluster.ts';
 import type { Removal } from '../changes/departures.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import type { FormerServer } from '../removal/forget-connections.ts';
-import { formerServers } from '../removal/forget-connections.ts';
+import { formerServers, type FormerServer } from '../removal/forget-connections.ts';
 import type { Rejoin } from '../nodes/moving-control-planes.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
 import type { Planning } from '../planning/planning.ts';
@@ -45,7 +44,9 @@ export function departuresOf(board: DraftBoard, all: readonly Removal[], context
   return {
     all,
     dead: all.filter(({ consent }) => consent === 'dead'),
-    rejoins: all.flatMap((removal) => contexts.filter(({ node }) => node.name === removal.successor).map((context) => ({ removal, context }))),
+    rejoins: all.flatMap((removal) =>
+      contexts.filter(({ node }) => node.name === removal.successor).map((context) => ({ removal, context })),
+    ),
     forGood: all.filter(({ consent }) => consent === 'remove'),
     servers: formerServers(board, all),
   };

@@ -9,7 +9,10 @@ import { foreign } from '../../model/foreign.ts';
 import { API_SERVER_DIR } from '../../shell/remote-paths.ts';
 import { COREDNS_WORKLOAD, coreDnsObjects } from '../../parts/addons/coredns/coredns-objects.ts';
 import { FLANNEL_WORKLOAD, flannelObjects } from '../../parts/network/flannel/flannel-objects.ts';
-import { METRICS_SERVER_WORKLOAD, metricsServerObjects } from '../../parts/addons/metrics-server/metrics-server-objects.ts';
+import {
+  METRICS_SERVER_WORKLOAD,
+  metricsServerObjects,
+} from '../../parts/addons/metrics-server/metrics-server-objects.ts';
 import { POLICY_WORKLOAD } from '../../parts/addons/policies/policy-objects.ts';
 import { digestOf } from '../built-ins/objects-action.ts';
 import { defaultsOfCluster } from '../changes/cluster-record.ts';
@@ -47,13 +50,18 @@ version = 3
   SystemdCgroup = true
 `;
 
-const asBefore = (path: string, file: FileFact): FileFact => ('mode' in file && OPEN_MODES[path] !== undefined ? { ...file, mode: OPEN_MODES[path] } : file);
+const asBefore = (path: string, file: FileFact): FileFact =>
+  'mode' in file && OPEN_MODES[path] !== undefined ? { ...file, mode: OPEN_MODES[path] } : file;
 
 /** A cluster of a kubewright version that had only the first defaults. */
 function olderCluster(): Snapshot {
   const made = withCluster(runningSnapshot(cluster), ({ configMaps, workloads }) => {
     const held = parse(configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '') as object;
-    const flags = { apiServer: { certSANs: [] }, controllerManager: { extraArgs: [{ name: 'node-monitor-grace-period', value: '30s' }] }, scheduler: undefined };
+    const flags = {
+      apiServer: { certSANs: [] },
+      controllerManager: { extraArgs: [{ name: 'node-monitor-grace-period', value: '30s' }] },
+      scheduler: undefined,
+    };
     const { release } = inputFor(cluster, bareMachines(cluster));
     const defaults = { isSingleNode: false, defaults: NO_FEATURES } as const;
     const applied = {
@@ -61,14 +69,24 @@ function olderCluster(): Snapshot {
       [COREDNS_WORKLOAD]: coreDnsObjects(defaults),
       [FLANNEL_WORKLOAD]: flannelObjects(cluster.wide, release, NO_FEATURES),
     };
-    const marked = Object.entries(applied).map(([name, objects]) => [name, { ...workloads[name]!, annotations: { [APPLIED_ANNOTATION]: digestOf(objects) } }] as const);
-    const older = { ...workloads, ...Object.fromEntries(marked), [KUBE_PROXY]: { ...workloads[KUBE_PROXY]!, annotations: {} } };
+    const marked = Object.entries(applied).map(
+      ([name, objects]) =>
+        [name, { ...workloads[name]!, annotations: { [APPLIED_ANNOTATION]: digestOf(objects) } }] as const,
+    );
+    const older = {
+      ...workloads,
+      ...Object.fromEntries(marked),
+      [KUBE_PROXY]: { ...workloads[KUBE_PROXY]!, annotations: {} },
+    };
     return {
       workloads: Object.fromEntries(Object.entries(older).filter(([name]) => name !== POLICY_WORKLOAD)),
       configMaps: {
         ...configMaps,
         'kube-system/kubeadm-config': { ClusterConfiguration: foreign(stringify({ ...held, ...flags })) },
-        'kube-system/kubewright': { ...configMaps['kube-system/kubewright'], 'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}') },
+        'kube-system/kubewright': {
+          ...configMaps['kube-system/kubewright'],
+          'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}'),
+        },
       },
     };
   });
@@ -78,10 +96,16 @@ function olderCluster(): Snapshot {
         const now = files[RUNTIME_CONFIG] as Extract<FileFact, { type: 'file' }>;
         const older = sha256(FIRST_RUNTIME_CONFIG);
         const runtime = units['containerd.service']!;
-        const others = Object.entries(files).map(([path, file]) => [path, path.startsWith(API_SERVER_DIR) ? { type: 'absent' } : asBefore(path, file)] as [string, FileFact]);
+        const others = Object.entries(files).map(
+          ([path, file]) =>
+            [path, path.startsWith(API_SERVER_DIR) ? { type: 'absent' } : asBefore(path, file)] as [string, FileFact],
+        );
         return {
           files: { ...Object.fromEntries(others), [RUNTIME_CONFIG]: { ...now, sha256: older } },
-          units: { ...units, 'containerd.service': { ...runtime, startedWith: runtime.startedWith!.replace(now.sha256, older) } },
+          units: {
+            ...units,
+            'containerd.service': { ...runtime, startedWith: runtime.startedWith!.replace(now.sha256, older) },
+          },
         };
       }),
     made,
@@ -89,7 +113,9 @@ function olderCluster(): Snapshot {
 }
 
 const actionsOf = (snapshot: Snapshot): readonly string[] =>
-  planDeploy(inputFor(cluster, snapshot)).plan.steps.flatMap(({ id, actions }) => actions.map(({ action }) => `${id}: ${action.kind} ${'path' in action ? action.path : ''}`));
+  planDeploy(inputFor(cluster, snapshot)).plan.steps.flatMap(({ id, actions }) =>
+    actions.map(({ action }) => `${id}: ${action.kind} ${'path' in action ? action.path : ''}`),
+  );
 
 const isHardening = (action: string): boolean => action.includes(API_SERVER_DIR) || action.includes(': mode ');
 
@@ -102,7 +128,10 @@ it('keeps the pods of flannel and kube-proxy in such a cluster', () => {
   expect(flannelObjects(cluster.wide, release, featuresOfVersion(3)).at(-1)).toMatchObject({
     spec: {
       template: {
-        spec: { initContainers: [{ name: 'install-cni-plugin' }, { name: 'install-cni' }], containers: [{ args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)'] }] },
+        spec: {
+          initContainers: [{ name: 'install-cni-plugin' }, { name: 'install-cni' }],
+          containers: [{ args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)'] }],
+        },
       },
     },
   });
@@ -116,7 +145,10 @@ it.each([
   ['{"networkPlugin":"flannel","kubelet":{},"defaults":9}', 5],
 ])('a cluster with encrypted Secrets and the record %s has the defaults %i', (record, defaults) => {
   const recorded = withCluster(runningSnapshot(cluster), ({ configMaps }) => ({
-    configMaps: { ...configMaps, 'kube-system/kubewright': record === undefined ? {} : { 'applied.json': foreign(record) } },
+    configMaps: {
+      ...configMaps,
+      'kube-system/kubewright': record === undefined ? {} : { 'applied.json': foreign(record) },
+    },
   }));
   expect(defaultsOfCluster(new DraftBoard(recorded))).toEqual(featuresOfVersion(defaults));
 });
@@ -128,7 +160,8 @@ it('joins a control plane to such a cluster as the others have joined', () => {
 });
 
 it('gives the newest defaults to each control plane of a new cluster, whenever it joins', () => {
-  const of = (snapshot: Snapshot, name: string): readonly string[] => actionsOf(snapshot).filter((action) => action.startsWith(`${name}/`) && isHardening(action));
+  const of = (snapshot: Snapshot, name: string): readonly string[] =>
+    actionsOf(snapshot).filter((action) => action.startsWith(`${name}/`) && isHardening(action));
   const first = of(bareMachines(cluster), 'cp-3');
   expect(first).toEqual([
     'cp-3/prepare: file /etc/kubewright/api-server/audit-policy.yaml',

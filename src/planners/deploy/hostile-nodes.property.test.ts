@@ -4,12 +4,10 @@ import { parseCluster } from '../../facts/observe/parse-cluster.ts';
 import { hostScript } from '../../facts/observe/host-script.ts';
 import { parseHost } from '../../facts/observe/parse-host.ts';
 import { mergeProbes } from '../../facts/probe-request.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
-import { hostOf } from '../../facts/snapshot.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import { MARK, hostileText } from '../../model/testing/hostile-values.ts';
 import { watchedObjects } from '../../parts/lists-of.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { encodeCluster } from '../../sim/encode-cluster.ts';
 import { askedBy, encodeHost } from '../../sim/encode-host.ts';
@@ -21,7 +19,13 @@ import { runningSnapshot, neverJoined } from '../testing/running.ts';
 vi.setConfig({ testTimeout: 60_000 });
 
 const NEW = 'w-2';
-const cluster = clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, { name: NEW, address: '10.0.0.22', role: 'worker', labels: { disk: 'fast' }, taints: [] }] });
+const cluster = clusterOf({
+  ...plainEntry,
+  nodes: [
+    ...plainEntry.nodes,
+    { name: NEW, address: '10.0.0.22', role: 'worker', labels: { disk: 'fast' }, taints: [] },
+  ],
+});
 const healthy = neverJoined(runningSnapshot(cluster), cluster, NEW);
 const probes = mergeProbes(requestsFor(cluster));
 const asked = askedBy(hostScript(probes, ':'));
@@ -73,15 +77,24 @@ function answersOf(name: string): { readonly host: string; readonly cluster: str
   if (host.state !== 'known' || healthy.cluster.state !== 'known') throw new Error('the healthy cluster is known');
   const { etcdMembers, ...value } = healthy.cluster.value;
   // Ids are known only after a run, so these are invented.
-  const members = etcdMembers.state === 'known' ? known(etcdMembers.value.map((member, index) => ({ ...member, id: String(index + 1) }))) : etcdMembers;
-  return { host: encodeHost(host.value, asked), cluster: encodeCluster({ ...value, via: hostId, etcdMembers: members }) };
+  const members =
+    etcdMembers.state === 'known'
+      ? known(etcdMembers.value.map((member, index) => ({ ...member, id: String(index + 1) })))
+      : etcdMembers;
+  return {
+    host: encodeHost(host.value, asked),
+    cluster: encodeCluster({ ...value, via: hostId, etcdMembers: members }),
+  };
 }
 
 /** The result of an observation while this node lies about itself or the cluster. */
 function seenWith(liar: string, lies: { readonly host?: Lie; readonly cluster?: Lie }): Snapshot {
   const answers = answersOf(liar);
   const host = read(() => known(parseHost(tampered(answers.host, lies.host), probes)));
-  return { hosts: { ...healthy.hosts, [liar]: host }, cluster: read(() => parseCluster(tampered(answers.cluster, lies.cluster), toHostId(liar), watchedObjects())) };
+  return {
+    hosts: { ...healthy.hosts, [liar]: host },
+    cluster: read(() => parseCluster(tampered(answers.cluster, lies.cluster), toHostId(liar), watchedObjects())),
+  };
 }
 
 /** Steps on other nodes, with the texts that they write. */
@@ -89,30 +102,40 @@ function writtenForOthers(liar: string, snapshot: Snapshot): string {
   const { plan } = planDeploy(inputFor(cluster, snapshot));
   const steps = plan.steps.filter(({ on }) => !('hostId' in on) || on.hostId !== liar);
   const shown = JSON.stringify(steps);
-  return [shown, ...Object.entries(plan.texts).flatMap(([digest, text]) => (shown.includes(digest) ? [text] : []))].join('\n');
+  return [
+    shown,
+    ...Object.entries(plan.texts).flatMap(([digest, text]) => (shown.includes(digest) ? [text] : [])),
+  ].join('\n');
 }
 
-const sectionsOf = (answer: string): readonly string[] => Object.keys(JSON.parse(answer) as object).filter((name) => !/\.(exit|error)$/.test(name));
+const sectionsOf = (answer: string): readonly string[] =>
+  Object.keys(JSON.parse(answer) as object).filter((name) => !/\.(exit|error)$/.test(name));
 const RUNS = { numRuns: 5 };
 
 test('a plan from honest answers has work on other nodes, so that there is something to look at', () => {
   expect(writtenForOthers('cp-2', seenWith('cp-2', {}))).toContain(`"${NEW}/join"`);
 });
 
-test.each(sectionsOf(answersOf('cp-2').host))('what a control plane says of itself as %s is in no file, argument or script of other nodes', (section) => {
-  fc.assert(
-    fc.property(hostileText(''), (text) => {
-      expect(writtenForOthers('cp-2', seenWith('cp-2', { host: { section, text } }))).not.toContain(MARK);
-    }),
-    RUNS,
-  );
-});
+test.each(sectionsOf(answersOf('cp-2').host))(
+  'what a control plane says of itself as %s is in no file, argument or script of other nodes',
+  (section) => {
+    fc.assert(
+      fc.property(hostileText(''), (text) => {
+        expect(writtenForOthers('cp-2', seenWith('cp-2', { host: { section, text } }))).not.toContain(MARK);
+      }),
+      RUNS,
+    );
+  },
+);
 
-test.each(sectionsOf(answersOf('cp-2').cluster))('what a control plane says of the cluster as %s is in none either', (section) => {
-  fc.assert(
-    fc.property(hostileText(''), (text) => {
-      expect(writtenForOthers('cp-2', seenWith('cp-2', { cluster: { section, text } }))).not.toContain(MARK);
-    }),
-    RUNS,
-  );
-});
+test.each(sectionsOf(answersOf('cp-2').cluster))(
+  'what a control plane says of the cluster as %s is in none either',
+  (section) => {
+    fc.assert(
+      fc.property(hostileText(''), (text) => {
+        expect(writtenForOthers('cp-2', seenWith('cp-2', { cluster: { section, text } }))).not.toContain(MARK);
+      }),
+      RUNS,
+    );
+  },
+);

@@ -1,16 +1,13 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
-import { hostOf } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { DeployPlan } from '../board/step-types.ts';
-import type { ClusterEntry, NodeEntry } from '../testing/any-cluster.ts';
 import { cases } from '../testing/cases.ts';
-import { anyClusterEntry, clusterOf } from '../testing/any-cluster.ts';
+import { anyClusterEntry, clusterOf, type ClusterEntry, type NodeEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { foldPlan, settle } from '../testing/fold-plan.ts';
 import { departed } from '../testing/running.ts';
@@ -24,7 +21,10 @@ const UPSTREAMS = '/etc/kubewright/api-proxy.cfg';
 type Planner = (entry: ClusterEntry, snapshot: Snapshot) => DeployPlan;
 const planner: Planner = (entry, snapshot) => planDeploy(inputFor(clusterOf(entry), snapshot)).plan;
 
-/** The history of a cluster: its nodes after each run. Nodes join and leave in any order, also the first ones. One control plane always stays. */
+/**
+ * The history of a cluster: its nodes after each run. Nodes join and leave in any order, also the first ones.
+ * One control plane always stays.
+ */
 interface Life {
   readonly entry: ClusterEntry;
   readonly stages: readonly (readonly NodeEntry[])[];
@@ -34,7 +34,10 @@ interface Life {
 const anyLife: Arbitrary<Life> = anyClusterEntry({ controlPlanes: 7, workers: 2 }).chain((entry) =>
   fc.array(fc.nat(), { minLength: 1, maxLength: 6 }).map((numbers) => {
     const first = entry.nodes.filter(({ role }) => role === 'control-plane').slice(0, 1);
-    const stages = numbers.reduce<readonly (readonly NodeEntry[])[]>((all, number) => [...all, changedBy(all.at(-1) ?? first, entry.nodes, number)], [first]);
+    const stages = numbers.reduce<readonly (readonly NodeEntry[])[]>(
+      (all, number) => [...all, changedBy(all.at(-1) ?? first, entry.nodes, number)],
+      [first],
+    );
     return { entry, stages };
   }),
 );
@@ -52,7 +55,10 @@ interface Moment {
   readonly plan: DeployPlan;
 }
 
-/** The runs of a history. Each is planned from the result of the one before. Nodes that are no longer in the file were removed before. */
+/**
+ * The runs of a history. Each is planned from the result of the one before.
+ * Nodes that are no longer in the file were removed before.
+ */
 function live(plan: Planner, { entry, stages }: Life): readonly Moment[] {
   let snapshot: Snapshot | undefined;
   return stages.map((nodes) => {
@@ -61,20 +67,31 @@ function live(plan: Planner, { entry, stages }: Life): readonly Moment[] {
     const bare = bareMachines(cluster);
     const gone = Object.keys(snapshot?.hosts ?? {}).filter((hostId) => !nodes.some(({ name }) => name === hostId));
     const left = snapshot === undefined ? bare : gone.reduce((facts, name) => departed(facts, cluster, name), snapshot);
-    const seen: Snapshot = { ...left, hosts: Object.fromEntries(nodes.map(({ name }) => [toHostId(name), left.hosts[toHostId(name)] ?? hostOf(bare, toHostId(name))])) };
+    const seen: Snapshot = {
+      ...left,
+      hosts: Object.fromEntries(
+        nodes.map(({ name }) => [toHostId(name), left.hosts[toHostId(name)] ?? hostOf(bare, toHostId(name))]),
+      ),
+    };
     const made = plan(now, seen);
     snapshot = settle(foldPlan(made, seen));
     return { nodes, plan: made };
   });
 }
 
-/** The shared documents at the end, by kind, namespace and name. If one was written several times, the last text counts. */
+/**
+ * The shared documents at the end, by kind, namespace and name. If one was written several times, the last text counts.
+ */
 function sharedState(moments: readonly Moment[]): string {
   const documents = new Map<string, unknown>();
   for (const { plan } of moments)
     for (const text of sharedBytes(plan).split('---\n')) {
-      const document = parse(text) as { readonly kind?: string; readonly metadata?: { readonly namespace?: string; readonly name?: string } } | null;
-      if (document !== null) documents.set(`${document.kind} ${document.metadata?.namespace} ${document.metadata?.name}`, document);
+      const document = parse(text) as {
+        readonly kind?: string;
+        readonly metadata?: { readonly namespace?: string; readonly name?: string };
+      } | null;
+      if (document !== null)
+        documents.set(`${document.kind} ${document.metadata?.namespace} ${document.metadata?.name}`, document);
     }
   return canonicalJson(Object.fromEntries(documents));
 }
@@ -89,7 +106,9 @@ const rules = {
         return life.entry.nodes.flatMap(marksOf).every((mark) => !shared.includes(mark));
       }),
     ),
-  'no value of a node in files of another, at any time; the upstreams of the proxy are the control planes of now': (plan: Planner) =>
+  'no value of a node in files of another, at any time; the upstreams of the proxy are the control planes of now': (
+    plan: Planner,
+  ) =>
     fc.property(anyLife, (life) =>
       live(plan, life).every((moment) =>
         moment.nodes.every((node) =>
@@ -97,7 +116,9 @@ const rules = {
             const others = life.entry.nodes.filter(({ name }) => name !== node.name);
             const allowed = path === UPSTREAMS ? moment.nodes.filter(({ role }) => role === 'control-plane') : [];
             return (
-              others.every((other) => allowed.includes(other) || marksOf(other).every((mark) => !text.includes(mark))) && allowed.every(({ address }) => text.includes(address))
+              others.every(
+                (other) => allowed.includes(other) || marksOf(other).every((mark) => !text.includes(mark)),
+              ) && allowed.every(({ address }) => text.includes(address))
             );
           }),
         ),
@@ -106,7 +127,11 @@ const rules = {
   'shared state is the same bytes by whatever way the cluster came to its nodes': (plan: Planner) =>
     fc.property(anyLife, (life) => {
       // Replicas of add-ons may share a node only if it is the only one.
-      fc.pre(life.stages.every((nodes) => nodes.length > 1) || life.stages.every((nodes) => nodes.length === 1) || (life.stages.at(-1)?.length ?? 0) > 1);
+      fc.pre(
+        life.stages.every((nodes) => nodes.length > 1) ||
+          life.stages.every((nodes) => nodes.length === 1) ||
+          (life.stages.at(-1)?.length ?? 0) > 1,
+      );
       const last = life.stages.at(-1) ?? [];
       return sharedState(live(plan, life)) === sharedState(live(plan, { ...life, stages: [last] }));
     }),
@@ -116,7 +141,11 @@ describe.each(Object.entries(rules))('%s', (_rule, property) => {
   it('holds', () => {
     const { failed, counterexample, seed } = fc.check(property(planner) as fc.IPropertyWithHooks<unknown>, RUNS);
     const [life] = (counterexample ?? []) as readonly Life[];
-    expect(failed ? { seed, stages: life?.stages.map((nodes) => nodes.map(({ name }) => name)), entry: life?.entry } : undefined).toBeUndefined();
+    expect(
+      failed
+        ? { seed, stages: life?.stages.map((nodes) => nodes.map(({ name }) => name)), entry: life?.entry }
+        : undefined,
+    ).toBeUndefined();
   });
 });
 
@@ -124,14 +153,19 @@ describe.each(Object.entries(rules))('%s', (_rule, property) => {
 function leaking(change: (text: string, entry: ClusterEntry) => string): Planner {
   return (entry, snapshot) => {
     const plan = planner(entry, snapshot);
-    return { ...plan, texts: Object.fromEntries(Object.entries(plan.texts).map(([digest, text]) => [digest, change(text, entry)])) };
+    return {
+      ...plan,
+      texts: Object.fromEntries(Object.entries(plan.texts).map(([digest, text]) => [digest, change(text, entry)])),
+    };
   };
 }
 
 const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof typeof rules])[] = [
   [
     'the first node of the file as the endpoint',
-    leaking((text, { nodes }) => text.replace(/^controlPlaneEndpoint: .*$/m, `controlPlaneEndpoint: ${nodes[0]?.address}:6443`)),
+    leaking((text, { nodes }) =>
+      text.replace(/^controlPlaneEndpoint: .*$/m, `controlPlaneEndpoint: ${nodes[0]?.address}:6443`),
+    ),
     'no value of a node in shared state, at any time',
   ],
   [
@@ -149,14 +183,19 @@ const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof t
   ],
   [
     'the number of machines in a shared document',
-    leaking((text, { nodes }) => text.replace(/^kind: KubeletConfiguration$/m, `kind: KubeletConfiguration\nmaxPods: ${nodes.length}`)),
+    leaking((text, { nodes }) =>
+      text.replace(/^kind: KubeletConfiguration$/m, `kind: KubeletConfiguration\nmaxPods: ${nodes.length}`),
+    ),
     'shared state is the same bytes by whatever way the cluster came to its nodes',
   ],
 ];
 
 describe('a leak is noticed', () => {
   it.each(mutants)('%s', (_leak, mutant, rule) => {
-    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, { numRuns: 100, endOnFailure: true });
+    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, {
+      numRuns: 100,
+      endOnFailure: true,
+    });
     expect(failed).toBe(true);
   });
 });

@@ -1,20 +1,17 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { HostFacts, PlatformFacts } from '../../facts/host-facts.ts';
 import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import { INIT_MARK } from '../../shell/remote-paths.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
-import { hostOf } from '../../facts/snapshot.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { planDeploy } from './plan-deploy.ts';
 import type { DeployPlan } from '../board/step-types.ts';
-import type { ClusterEntry, NodeEntry } from '../testing/any-cluster.ts';
 import { cases } from '../testing/cases.ts';
-import { anyClusterEntry, clusterOf } from '../testing/any-cluster.ts';
+import { anyClusterEntry, clusterOf, type ClusterEntry, type NodeEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { nodeBytes, sharedBytes } from '../testing/plan-bytes.ts';
 
@@ -45,16 +42,27 @@ function withHost(snapshot: Snapshot, name: string, change: (facts: HostFacts) =
   return { ...snapshot, hosts: { ...snapshot.hosts, [name]: known({ ...fact.value, ...change(fact.value) }) } };
 }
 
-/** Values that belong to one node: its name, address, labels, taints and kubelet settings. Flags of its components contain its address. */
+/**
+ * Values that belong to one node: its name, address, labels, taints and kubelet settings.
+ * Flags of its components contain its address.
+ */
 function marksOf({ name, address, labels, taints, kubelet }: NodeEntry): readonly string[] {
-  return [name, address, ...Object.entries(labels).flat(), ...taints.map((taint) => taint.split('=')[0] ?? ''), ...[kubelet?.config['providerID'] ?? []].flat().map(String)];
+  return [
+    name,
+    address,
+    ...Object.entries(labels).flat(),
+    ...taints.map((taint) => taint.split('=')[0] ?? ''),
+    ...[kubelet?.config['providerID'] ?? []].flat().map(String),
+  ];
 }
 
 const isFileOfAdmin = { type: 'file', sha256: 'x', sizeBytes: 1, mode: '600', owner: 'root:root' } as const;
 
 /** An init died on this node, so it starts again there. */
 const begunOn = (snapshot: Snapshot, name: string): Snapshot =>
-  withHost(snapshot, name, ({ files }) => ({ files: { ...files, [ADMIN_CONF]: isFileOfAdmin, [INIT_MARK]: isFileOfAdmin } }));
+  withHost(snapshot, name, ({ files }) => ({
+    files: { ...files, [ADMIN_CONF]: isFileOfAdmin, [INIT_MARK]: isFileOfAdmin },
+  }));
 
 /** Facts of a host that affect its settings, without those from which all nodes decide together (facts/decisions). */
 const anyTraits: Arbitrary<Partial<PlatformFacts>> = fc.record({
@@ -65,7 +73,8 @@ const anyTraits: Arbitrary<Partial<PlatformFacts>> = fc.record({
   isResolvedActive: fc.boolean(),
 });
 
-const spreads = ({ nodes }: Cluster): boolean => nodes.filter(({ name, taints }) => takesSystemPods(taints.openFor(name))).length > 1;
+const spreads = ({ nodes }: Cluster): boolean =>
+  nodes.filter(({ name, taints }) => takesSystemPods(taints.openFor(name))).length > 1;
 
 /** The rules, as properties of a planner. Each is true if it holds for every generated cluster. */
 const rules = {
@@ -90,14 +99,22 @@ const rules = {
       const other = withHost(snapshot, name, ({ platform }) => ({ platform: { ...platform, ...traits } }));
       return sharedBytes(plan(cluster, other)) === sharedBytes(plan(cluster, snapshot));
     }),
-  'shared state is the same bytes however many machines and whatever their addresses, as long as they decide alike': (plan: Planner) =>
+  'shared state is the same bytes however many machines and whatever their addresses, as long as they decide alike': (
+    plan: Planner,
+  ) =>
     fc.property(anySituation, fc.nat({ max: 3 }), ({ entry, cluster, snapshot }, kept) => {
       const controlPlanes = entry.nodes.filter(({ role }) => role === 'control-plane');
       const workers = entry.nodes.filter(({ role }) => role === 'worker');
       const fewer = {
         ...entry,
         nodes: [
-          ...controlPlanes.map(({ role, labels, taints }, index) => ({ role, labels, taints, name: `other-${index}`, address: `172.16.0.${index + 1}` })),
+          ...controlPlanes.map(({ role, labels, taints }, index) => ({
+            role,
+            labels,
+            taints,
+            name: `other-${index}`,
+            address: `172.16.0.${index + 1}`,
+          })),
           ...workers.slice(0, kept),
         ],
       };
@@ -112,7 +129,11 @@ const rules = {
       return entry.nodes.every((node) =>
         nodeBytes(made, node.name).every(({ path, text }) => {
           const others = entry.nodes.filter(({ name }) => name !== node.name);
-          const foreign = others.flatMap((other) => marksOf(other).filter((mark) => path !== UPSTREAMS || other.role === 'worker' || ![other.name, other.address].includes(mark)));
+          const foreign = others.flatMap((other) =>
+            marksOf(other).filter(
+              (mark) => path !== UPSTREAMS || other.role === 'worker' || ![other.name, other.address].includes(mark),
+            ),
+          );
           return foreign.every((mark) => !text.includes(mark));
         }),
       );
@@ -122,7 +143,10 @@ const rules = {
       const [first, second] = entry.nodes;
       if (first === undefined || second === undefined) return true;
       const other = withHost(snapshot, second.name, ({ platform }) => ({ platform: { ...platform, ...traits } }));
-      return JSON.stringify(nodeBytes(plan(cluster, other), first.name)) === JSON.stringify(nodeBytes(plan(cluster, snapshot), first.name));
+      return (
+        JSON.stringify(nodeBytes(plan(cluster, other), first.name)) ===
+        JSON.stringify(nodeBytes(plan(cluster, snapshot), first.name))
+      );
     }),
 };
 
@@ -134,7 +158,9 @@ describe.each(Object.entries(rules))('%s', (_rule, property) => {
   });
 });
 
-/** A planner with a leak. `change` gets each text of the plan, the node on which init runs, and the facts of its host. */
+/**
+ * A planner with a leak. `change` gets each text of the plan, the node on which init runs, and the facts of its host.
+ */
 function leaking(change: (text: string, init: NodeEntry, host: HostFacts) => string): Planner {
   return (cluster, snapshot) => {
     const plan = planner(cluster, snapshot);
@@ -142,8 +168,19 @@ function leaking(change: (text: string, init: NodeEntry, host: HostFacts) => str
     const node = cluster.nodes.find((candidate) => candidate.name === name);
     const fact = hostOf(snapshot, toHostId(name));
     if (node === undefined || fact.state !== 'known') return plan;
-    const init: NodeEntry = { name, address: node.address.openFor(node.name), role: 'control-plane', labels: {}, taints: [] };
-    return { ...plan, texts: Object.fromEntries(Object.entries(plan.texts).map(([digest, text]) => [digest, change(text, init, fact.value)])) };
+    const init: NodeEntry = {
+      name,
+      address: node.address.openFor(node.name),
+      role: 'control-plane',
+      labels: {},
+      taints: [],
+    };
+    return {
+      ...plan,
+      texts: Object.fromEntries(
+        Object.entries(plan.texts).map(([digest, text]) => [digest, change(text, init, fact.value)]),
+      ),
+    };
   };
 }
 
@@ -156,34 +193,51 @@ const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof t
   ],
   [
     'controlPlaneEndpoint is the init node',
-    leaking((text, { address }) => text.replace(/^controlPlaneEndpoint: .*$/m, `controlPlaneEndpoint: ${address}:6443`)),
+    leaking((text, { address }) =>
+      text.replace(/^controlPlaneEndpoint: .*$/m, `controlPlaneEndpoint: ${address}:6443`),
+    ),
     'shared state is the same bytes whoever begins',
   ],
   [
     'controlPlaneEndpoint is the init node, by its mark',
-    leaking((text, { address }) => text.replace(/^controlPlaneEndpoint: .*$/m, `controlPlaneEndpoint: ${address}:6443`)),
+    leaking((text, { address }) =>
+      text.replace(/^controlPlaneEndpoint: .*$/m, `controlPlaneEndpoint: ${address}:6443`),
+    ),
     'no value of a node in shared state',
   ],
   [
     "a node's name in the add-ons' labels",
     leaking((text, { name }) =>
-      text.replaceAll('k8s-app: metrics-server', `k8s-app: metrics-server\n  made-by: ${name}`).replaceAll('app: flannel', `app: flannel\n  made-by: ${name}`),
+      text
+        .replaceAll('k8s-app: metrics-server', `k8s-app: metrics-server\n  made-by: ${name}`)
+        .replaceAll('app: flannel', `app: flannel\n  made-by: ${name}`),
     ),
     'no value of a node in shared state',
   ],
   [
     "the init host's resolver for all kubelets",
-    leaking((text, _init, { platform }) => (platform.isResolvedActive ? text.replace('resolvConf: /etc/resolv.conf', 'resolvConf: /run/systemd/resolve/resolv.conf') : text)),
+    leaking((text, _init, { platform }) =>
+      platform.isResolvedActive
+        ? text.replace('resolvConf: /etc/resolv.conf', 'resolvConf: /run/systemd/resolve/resolv.conf')
+        : text,
+    ),
     'shared state is the same bytes whatever one host is',
   ],
   [
     "the init host's swap for all kubelets",
-    leaking((text, _init, { platform }) => text.replace(/^kind: KubeletConfiguration$/m, `kind: KubeletConfiguration\nfailSwapOn: ${String(!platform.isSwapOn)}`)),
+    leaking((text, _init, { platform }) =>
+      text.replace(
+        /^kind: KubeletConfiguration$/m,
+        `kind: KubeletConfiguration\nfailSwapOn: ${String(!platform.isSwapOn)}`,
+      ),
+    ),
     'shared state is the same bytes whatever one host is',
   ],
   [
     "the init node's kubelet setting in the configuration of all kubelets",
-    leaking((text, { address }) => text.replace(/^kind: KubeletConfiguration$/m, `kind: KubeletConfiguration\naddress: ${address}`)),
+    leaking((text, { address }) =>
+      text.replace(/^kind: KubeletConfiguration$/m, `kind: KubeletConfiguration\naddress: ${address}`),
+    ),
     'no value of a node in shared state',
   ],
   [
@@ -200,7 +254,10 @@ const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof t
         texts: Object.fromEntries(
           Object.entries(plan.texts).map(([digest, text]) => [
             digest,
-            text.replace(/^kind: ClusterConfiguration$/m, `kind: ClusterConfiguration\n# ${cluster.nodes.length} machines`),
+            text.replace(
+              /^kind: ClusterConfiguration$/m,
+              `kind: ClusterConfiguration\n# ${cluster.nodes.length} machines`,
+            ),
           ]),
         ),
       };
@@ -221,7 +278,10 @@ const mutants: readonly (readonly [leak: string, planner: Planner, rule: keyof t
 
 describe('a leak is noticed', () => {
   it.each(mutants)('%s', (_leak, mutant, rule) => {
-    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, { numRuns: 100, endOnFailure: true });
+    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, {
+      numRuns: 100,
+      endOnFailure: true,
+    });
     expect(failed).toBe(true);
   });
 });

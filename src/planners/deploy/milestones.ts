@@ -1,7 +1,13 @@
 import type { NodeContext } from '../../model/cluster.ts';
 import type { AddonSteps } from '../built-ins/plan-built-ins.ts';
-import type { StepsByNode, SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
-import { unrefused, ofNodes } from '../board/step-handle.ts';
+import {
+  unrefused,
+  ofNodes,
+  type StepsByNode,
+  type SomeStep,
+  type DraftNeed,
+  type StepHandle,
+} from '../board/step-handle.ts';
 import type { EntrySteps } from '../../addons/plan/plan-addon-steps.ts';
 import type { Creation } from '../nodes/init.ts';
 import type { Preparation } from '../machine/prepare.ts';
@@ -9,7 +15,10 @@ import type { RemovalBasis, RemovalSteps } from '../removal/remove-node.ts';
 import type { SettingsSteps } from '../settings/plan-settings.ts';
 import type { UnstartedMember } from '../nodes/unstarted-members.ts';
 
-/** What the phases of a deployment leave for later ones. A later phase may return a milestone again, with its own steps added. */
+/**
+ * What the phases of a deployment leave for later ones.
+ * A later phase may return a milestone again, with its own steps added.
+ */
 export interface Milestones {
   /** etcd members that are removed because their machines were replaced during their join. */
   readonly unstarted: readonly UnstartedMember[];
@@ -55,7 +64,10 @@ export interface Milestones {
   /** After these, control planes that stay can hold the virtual address. */
   readonly addressHeld: readonly StepHandle[];
   readonly labels: StepsByNode;
-  /** After these, nodes that settings or an earlier run have drained take pods again. A wait for pods must come later, because it occupies the control plane that uncordons. */
+  /**
+   * After these, nodes that settings or an earlier run have drained take pods again.
+   * A wait for pods must come later, because it occupies the control plane that uncordons.
+   */
   readonly undrained: readonly StepHandle[];
   /** Waits for the serving certificates of kubelets. */
   readonly certificates: StepsByNode;
@@ -63,9 +75,17 @@ export interface Milestones {
 
 export type Reached<K extends keyof Milestones> = Pick<Milestones, K>;
 
-/** The steps of these nodes up to their join, without their proxies and without refused steps. So a machine that cannot be reached does not block others. */
-export function arrivalsOf({ prepared, joins, proofs }: Reached<'prepared' | 'proofs'> & Partial<Reached<'joins'>>, contexts: readonly NodeContext[]): readonly StepHandle[] {
-  return unrefused(contexts.flatMap(({ node: { name } }) => [prepared.get(name)?.machine, joins?.get(name), proofs.get(name)]));
+/**
+ * The steps of these nodes up to their join, without their proxies and without refused steps.
+ * So a machine that cannot be reached does not block others.
+ */
+export function arrivalsOf(
+  { prepared, joins, proofs }: Reached<'prepared' | 'proofs'> & Partial<Reached<'joins'>>,
+  contexts: readonly NodeContext[],
+): readonly StepHandle[] {
+  return unrefused(
+    contexts.flatMap(({ node: { name } }) => [prepared.get(name)?.machine, joins?.get(name), proofs.get(name)]),
+  );
 }
 
 /** The steps of these nodes' proxies, without refused ones. */

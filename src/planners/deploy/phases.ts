@@ -20,7 +20,9 @@ import { switchKubeProxy } from './phases/switch-kube-proxy.ts';
 import { upgrade } from './phases/upgrade.ts';
 import { holdAddress } from './phases/hold-address.ts';
 
-/** Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile. */
+/**
+ * Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile.
+ */
 class Phases<Before extends object> {
   readonly #deployment: Deployment;
   readonly reached: Before;

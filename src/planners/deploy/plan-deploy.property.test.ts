@@ -1,5 +1,4 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
@@ -9,12 +8,10 @@ import { anyHost, anyPlatform } from '../../facts/testing/fact-arbitraries.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { checkPlan } from '../../plan/check-plan.ts';
 import { known, unknown } from '../../plan/fact.ts';
-import type { Slot, TextRef } from '../../plan/plan.ts';
-import { toHostId } from '../../plan/plan.ts';
+import { toHostId, type Slot, type TextRef } from '../../plan/plan.ts';
 import { planDeploy } from './plan-deploy.ts';
-import type { ClusterEntry } from '../testing/any-cluster.ts';
 import { cases } from '../testing/cases.ts';
-import { anyClusterEntry, clusterOf } from '../testing/any-cluster.ts';
+import { anyClusterEntry, clusterOf, type ClusterEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor, requestsFor } from '../testing/deploy-input.ts';
 import { foldPlan, settle } from '../testing/fold-plan.ts';
 
@@ -43,14 +40,16 @@ interface Beginning {
 const anyBeginning: Arbitrary<Beginning> = anyClusterEntry({ controlPlanes: 5, workers: 6 }).chain((entry) => {
   const cluster = clusterOf(entry);
   const bare = bareMachines(cluster);
-  return fc.array(anyPlatform, { minLength: cluster.nodes.length, maxLength: cluster.nodes.length }).map((platforms) => {
-    const hosts = Object.entries(bare.hosts).map(([hostId, fact], index) => {
-      if (fact.state !== 'known') return [hostId, fact] as const;
-      const { platform, ...facts } = fact.value;
-      return [hostId, known({ ...facts, platform: { ...platform, ...platforms[index] } })] as const;
+  return fc
+    .array(anyPlatform, { minLength: cluster.nodes.length, maxLength: cluster.nodes.length })
+    .map((platforms) => {
+      const hosts = Object.entries(bare.hosts).map(([hostId, fact], index) => {
+        if (fact.state !== 'known') return [hostId, fact] as const;
+        const { platform, ...facts } = fact.value;
+        return [hostId, known({ ...facts, platform: { ...platform, ...platforms[index] } })] as const;
+      });
+      return { entry, cluster, snapshot: { ...bare, hosts: Object.fromEntries(hosts) } };
     });
-    return { entry, cluster, snapshot: { ...bare, hosts: Object.fromEntries(hosts) } };
-  });
 });
 
 describe('a plan from machines on which nothing is installed', () => {
@@ -61,7 +60,8 @@ describe('a plan from machines on which nothing is installed', () => {
         expect(checkPlan(plan, references)).toEqual([]);
         expect({ refused, unsupported, unobserved }).toEqual({ refused: [], unsupported: [], unobserved: undefined });
         expect(plan.steps.filter(({ id }) => id.endsWith('/init'))).toHaveLength(1);
-        for (const { name } of cluster.nodes) expect(plan.steps.some(({ id }) => id === `${name}/join` || id === `${name}/init`)).toBe(true);
+        for (const { name } of cluster.nodes)
+          expect(plan.steps.some(({ id }) => id === `${name}/join` || id === `${name}/init`)).toBe(true);
       }),
       RUNS,
     );
@@ -92,7 +92,9 @@ describe('a plan from machines on which nothing is installed', () => {
     fc.assert(
       fc.property(shuffled, ({ cluster, other, snapshot }) => {
         const hosts = Object.fromEntries(Object.entries(snapshot.hosts).reverse());
-        expect(JSON.stringify(planDeploy(inputFor(other, { ...snapshot, hosts })))).toBe(JSON.stringify(planDeploy(inputFor(cluster, snapshot))));
+        expect(JSON.stringify(planDeploy(inputFor(other, { ...snapshot, hosts })))).toBe(
+          JSON.stringify(planDeploy(inputFor(cluster, snapshot))),
+        );
       }),
       RUNS,
     );
@@ -103,7 +105,9 @@ describe('on any facts', () => {
   const anySituation = anyClusterEntry({ controlPlanes: 3, workers: 2 }).chain((entry) => {
     const cluster = clusterOf(entry);
     const requests = requestsFor(cluster);
-    const hosts = fc.record(Object.fromEntries(cluster.nodes.map(({ name }) => [name, anyHost(name, requests).map(known)])));
+    const hosts = fc.record(
+      Object.fromEntries(cluster.nodes.map(({ name }) => [name, anyHost(name, requests).map(known)])),
+    );
     return hosts.map((all) => ({ cluster, snapshot: { hosts: all, cluster: unknown('no API server answered') } }));
   });
 
@@ -111,7 +115,12 @@ describe('on any facts', () => {
     fc.assert(
       fc.property(anySituation, ({ cluster, snapshot }) => {
         const missed: string[] = [];
-        const watched = Object.fromEntries(Object.entries(snapshot.hosts).map(([hostId, fact]) => [hostId, fact.state === 'known' ? known(watch(fact.value, missed)) : fact]));
+        const watched = Object.fromEntries(
+          Object.entries(snapshot.hosts).map(([hostId, fact]) => [
+            hostId,
+            fact.state === 'known' ? known(watch(fact.value, missed)) : fact,
+          ]),
+        );
         planDeploy(inputFor(cluster, { ...snapshot, hosts: watched }));
         expect(missed).toEqual([]);
       }),
@@ -140,7 +149,13 @@ function watch(facts: HostFacts, missed: string[]): HostFacts {
       },
     });
   const { files, units, sysctls, packages } = facts;
-  return { ...facts, files: watched('file', files), units: watched('unit', units), sysctls: watched('sysctl', sysctls), packages: watched('package', packages) };
+  return {
+    ...facts,
+    files: watched('file', files),
+    units: watched('unit', units),
+    sysctls: watched('sysctl', sysctls),
+    packages: watched('package', packages),
+  };
 }
 
 describe('secrets', () => {
@@ -151,9 +166,12 @@ describe('secrets', () => {
         const json = JSON.stringify(plan);
         expect(json).not.toMatch(/\b[a-z0-9]{6}\.[a-z0-9]{16}\b/);
         expect(json).not.toMatch(/PRIVATE KEY|client-key-data|sha256:[0-9a-f]{64}"?,"?token/);
-        for (const [digest, text] of Object.entries(plan.texts)) expect(text, digest).not.toMatch(/KUBEWRIGHT-SLOT|token: (?!$)\S/);
+        for (const [digest, text] of Object.entries(plan.texts))
+          expect(text, digest).not.toMatch(/KUBEWRIGHT-SLOT|token: (?!$)\S/);
         const provided = new Set(plan.steps.flatMap(({ provides }) => provides));
-        const secrets = plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => references.slotsOf(action).filter(({ secret }) => secret)));
+        const secrets = plan.steps.flatMap(({ actions }) =>
+          actions.flatMap(({ action }) => references.slotsOf(action).filter(({ secret }) => secret)),
+        );
         for (const { slot } of secrets) expect(provided).toContain(slot);
       }),
       RUNS,
@@ -166,7 +184,8 @@ describe('machines that were observed as something', () => {
     fc.assert(
       fc.property(anyBeginning, ({ cluster, snapshot }) => {
         const hostIds = new Set(cluster.nodes.map(({ name }) => toHostId(name)));
-        for (const { on } of planDeploy(inputFor(cluster, snapshot)).plan.steps) expect('hostId' in on ? hostIds.has(on.hostId) : on.anyOf === 'control-planes').toBe(true);
+        for (const { on } of planDeploy(inputFor(cluster, snapshot)).plan.steps)
+          expect('hostId' in on ? hostIds.has(on.hostId) : on.anyOf === 'control-planes').toBe(true);
       }),
       RUNS,
     );

@@ -4,14 +4,10 @@ import { bareSnapshot } from '../../facts/bare-host.ts';
 import { joinProbes } from '../../facts/join-state.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import { knownHosts } from '../../facts/snapshot.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
-import { contextOf } from '../../model/cluster.ts';
-import type { Cluster, ClusterWide } from '../../model/cluster.ts';
-import { ALL_FEATURES, NO_FEATURES, withAsked } from '../../model/features.ts';
-import type { Features } from '../../model/features.ts';
-import { partsOf } from '../../parts/parts-of.ts';
-import type { Parts } from '../../parts/parts-of.ts';
+import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
+import { contextOf, type Cluster, type ClusterWide } from '../../model/cluster.ts';
+import { ALL_FEATURES, NO_FEATURES, withAsked, type Features } from '../../model/features.ts';
+import { partsOf, type Parts } from '../../parts/parts-of.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { AddonWork } from '../planning/addon-work.ts';
 import type { ArtifactRefs } from '../planning/artifact-refs.ts';
@@ -20,7 +16,7 @@ import { sortChanges } from '../changes/sort-changes.ts';
 import type { LeftOut, Removal } from '../changes/departures.ts';
 import { defaultsOfCluster } from '../changes/cluster-record.ts';
 import { listChanges } from '../changes/list-changes.ts';
-import { checkQuorum, expectedMembers } from '../changes/check-quorum.ts';
+import { checkQuorum, expectedMembers, type QuorumNotes } from '../changes/check-quorum.ts';
 import { departureWarnings } from '../removal/departure-warnings.ts';
 import { departuresOf } from './deployment.ts';
 import { planPhases } from './phases.ts';
@@ -28,18 +24,15 @@ import type { DraftBoard, RefusedStep } from '../board/draft-board.ts';
 import { patchPaths } from '../documents/patches.ts';
 import { REGISTRY_LIST } from '../files/registries.ts';
 import { readAuthority } from './read-authority.ts';
-import type { QuorumNotes } from '../changes/check-quorum.ts';
 import type { Restoration } from '../planning/restoration.ts';
 import { beginBoard } from '../restore/plan-set-aside.ts';
 import { restoreProbe } from '../restore/unfinished-restore.ts';
 import type { UnstartedMember } from '../nodes/unstarted-members.ts';
 import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
-import type { IsContent, Planning } from '../planning/planning.ts';
-import { traitProbes } from '../planning/planning.ts';
+import { traitProbes, type IsContent, type Planning } from '../planning/planning.ts';
 import type { DeployPlan, Reach } from '../board/step-types.ts';
 import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
-import type { Start } from './decide-start.ts';
-import { decideStart } from './decide-start.ts';
+import { decideStart, type Start } from './decide-start.ts';
 import { planKeepSettings } from '../nodes/plan-kept-settings.ts';
 import { checkManifestCopies } from '../settings/manifest-copies.ts';
 
@@ -55,7 +48,10 @@ export interface DeployInput {
   readonly isContent?: IsContent;
   /** Nodes that the user has named as dead. They leave although their machines cannot be reached. */
   readonly dead?: ReadonlySet<string>;
-  /** Nodes that the user has named as reinstalled. Other bare machines are left out. Undefined if the plan is only shown. */
+  /**
+   * Nodes that the user has named as reinstalled. Other bare machines are left out.
+   * Undefined if the plan is only shown.
+   */
   readonly reinstalled?: ReadonlySet<string> | undefined;
   /** Members of the cluster that were not observed. They get no steps. */
   readonly aside?: ReadonlySet<string>;
@@ -63,7 +59,10 @@ export interface DeployInput {
   readonly ignoredChecks?: Planning['ignoredChecks'];
   /** The only worker that an upgrade changes. Default: all of them. */
   readonly until?: string | undefined;
-  /** A backup that becomes the contents of the cluster. If the machines have a cluster already, the plan is that of any other run. */
+  /**
+   * A backup that becomes the contents of the cluster.
+   * If the machines have a cluster already, the plan is that of any other run.
+   */
   readonly restoration?: Restoration | undefined;
   /** What charts and manifests need. The caller has rendered them and compared them with the cluster. */
   readonly addonWork?: readonly AddonWork[] | undefined;
@@ -106,11 +105,18 @@ const startProbes: readonly ProbeRequest[] = [
   ...patchPaths.map((path) => ({ probe: 'file', path, text: true }) as const),
 ];
 
-/** The probes that the planner needs on every host. It finds them by planning for machines without any software, because no goal is met there. */
+/**
+ * The probes that the planner needs on every host.
+ * It finds them by planning for machines without any software, because no goal is met there.
+ */
 export function deployProbes({ cluster, ...input }: Omit<DeployInput, 'snapshot'>): readonly ProbeRequest[] {
   const nodes = twoOfEachSort(cluster.nodes);
   const hostIds = nodes.map(({ name }) => toHostId(name));
-  const { board } = draftDeploy({ ...input, cluster: { ...cluster, nodes }, snapshot: bareSnapshot(hostIds, startProbes) });
+  const { board } = draftDeploy({
+    ...input,
+    cluster: { ...cluster, nodes },
+    snapshot: bareSnapshot(hostIds, startProbes),
+  });
   return [...board.probes(), ...startProbes];
 }
 
@@ -118,7 +124,9 @@ export function deployProbes({ cluster, ...input }: Omit<DeployInput, 'snapshot'
 function twoOfEachSort(nodes: Cluster['nodes']): Cluster['nodes'] {
   const seen = new Map<string, number>();
   return nodes.filter(({ name, role, labels, taints, args, system }) => {
-    const given = [Object.keys(labels.openFor(name)), taints.openFor(name), ...Object.values(args.openFor(name))].map(({ length }) => length > 0);
+    const given = [Object.keys(labels.openFor(name)), taints.openFor(name), ...Object.values(args.openFor(name))].map(
+      ({ length }) => length > 0,
+    );
     const sort = `${role} ${given.join(' ')} ${JSON.stringify(system?.openFor(name))}`;
     const count = (seen.get(sort) ?? 0) + 1;
     seen.set(sort, count);
@@ -138,8 +146,16 @@ function draftDeploy(input: DeployInput): Drafted {
   const isRunning = 'running' in start;
   // All this comes before the first draft, because drafts change the predicted facts.
   const changes = 'unobserved' in start ? [] : listChanges(cluster, board, { isRunning });
-  const { removals, unsupported, leftOut } = sortChanges(changes, board, { cluster, trusted: isRunning ? snapshot.cluster : undefined, dead, reinstalled });
-  const planning = planningOf(input, board, start, { ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined, leftOut: leftOutNodes(leftOut, changes) });
+  const { removals, unsupported, leftOut } = sortChanges(changes, board, {
+    cluster,
+    trusted: isRunning ? snapshot.cluster : undefined,
+    dead,
+    reinstalled,
+  });
+  const planning = planningOf(input, board, start, {
+    ca: isRunning ? readAuthority(board, contexts, snapshot) : undefined,
+    leftOut: leftOutNodes(leftOut, changes),
+  });
   const notes: QuorumNotes = { refused: [], risks: [...departureWarnings(board, removals, cluster.nodes)] };
   const members = isRunning ? expectedMembers(planning, contexts) : [];
   const leaving = departuresOf(board, removals, contexts);
@@ -155,21 +171,38 @@ function draftDeploy(input: DeployInput): Drafted {
     creator: 'init' in start ? start.init : undefined,
     hosts: knownHosts(snapshot).map(([, facts]) => facts),
     leaving,
-    upgrade: changes.some((change) => change.change === 'version' && change.why === undefined) ? { rollout: cluster.rollout, until } : undefined,
+    upgrade: changes.some((change) => change.change === 'version' && change.why === undefined)
+      ? { rollout: cluster.rollout, until }
+      : undefined,
     notes,
   });
   checkManifestCopies(input.snapshot, board.steps(), notes);
   checkQuorum(board.steps(), members, notes);
   const unobserved = 'unobserved' in start ? start.unobserved : undefined;
-  return { board, changes, removals, unstarted, unsupported: [...unsupported, ...notes.refused], risks: notes.risks, unobserved };
+  return {
+    board,
+    changes,
+    removals,
+    unstarted,
+    unsupported: [...unsupported, ...notes.refused],
+    risks: notes.risks,
+    unobserved,
+  };
 }
 
 function leftOutNodes(waiting: readonly LeftOut[], changes: readonly Change[]): Planning['leftOut'] {
-  const damaged = changes.flatMap((change) => (change.change === 'strange' && change.isMember ? [[change.node, change.why] as const] : []));
+  const damaged = changes.flatMap((change) =>
+    change.change === 'strange' && change.isMember ? [[change.node, change.why] as const] : [],
+  );
   return new Map([...waiting.map(({ node, leftOut }) => [node, leftOut] as const), ...damaged]);
 }
 
-function planningOf(input: DeployInput, board: DraftBoard, start: Start, found: Pick<Planning, 'ca' | 'leftOut'>): Planning {
+function planningOf(
+  input: DeployInput,
+  board: DraftBoard,
+  start: Start,
+  found: Pick<Planning, 'ca' | 'leftOut'>,
+): Planning {
   const { cluster, artifacts, release, isContent = () => false } = input;
   const { wide } = cluster;
   const restoration = 'init' in start ? input.restoration : undefined;
@@ -197,21 +230,38 @@ function defaultsFrom(board: DraftBoard, start: Start, { defaults }: Pick<Cluste
 }
 
 /** The parts of the plan for these machines. It needs only their artifacts. */
-export function plannedParts({ cluster, restoration, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): Parts {
+export function plannedParts({
+  cluster,
+  restoration,
+  ...input
+}: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): Parts {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard({ ...input, restoration }, contexts);
-  return partsOf({ wide: cluster.wide, defaults: defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide) });
+  return partsOf({
+    wide: cluster.wide,
+    defaults: defaultsFrom(board, decideStart(board, contexts, { snapshot, restoration }), cluster.wide),
+  });
 }
 
 /** Whether the plan for these machines runs `kubeadm init`. */
-export function plansInit({ cluster, restoration, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): boolean {
+export function plansInit({
+  cluster,
+  restoration,
+  ...input
+}: Pick<DeployInput, 'cluster' | 'snapshot' | 'restoration'>): boolean {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board, snapshot } = beginBoard({ ...input, restoration }, contexts);
   return 'init' in decideStart(board, contexts, { snapshot, restoration });
 }
 
-/** Whether the plan for these machines first changes the version of etcd. Only then does it need the artifacts for that. */
-export function plansEtcdBridge({ cluster, release, ...input }: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>): boolean {
+/**
+ * Whether the plan for these machines first changes the version of etcd. Only then does it need the artifacts for that.
+ */
+export function plansEtcdBridge({
+  cluster,
+  release,
+  ...input
+}: Pick<DeployInput, 'cluster' | 'snapshot' | 'release' | 'restoration'>): boolean {
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board } = beginBoard(input, contexts);
   return contexts.some((context) => needsEtcdBridge(board, context, release));

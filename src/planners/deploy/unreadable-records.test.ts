@@ -3,8 +3,7 @@ import type { FileFact } from '../../facts/host-facts.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { KUBELET_PATCH, componentPatch } from '../documents/patches.ts';
-import { planDeploy } from './plan-deploy.ts';
-import type { DeployAnswer } from './plan-deploy.ts';
+import { planDeploy, type DeployAnswer } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor } from '../testing/deploy-input.ts';
 import { runningSnapshot, withCluster, withFiles } from '../testing/running.ts';
@@ -13,10 +12,19 @@ const cluster = clusterOf(plainEntry);
 const running = runningSnapshot(cluster);
 const plan = (snapshot: Snapshot): DeployAnswer => planDeploy(inputFor(cluster, snapshot));
 
-const patchFile = (text: string): FileFact => ({ type: 'file', sha256: 'f00d', sizeBytes: 1, mode: '600', owner: 'root:root', text });
+const patchFile = (text: string): FileFact => ({
+  type: 'file',
+  sha256: 'f00d',
+  sizeBytes: 1,
+  mode: '600',
+  owner: 'root:root',
+  text,
+});
 
 const withEntry = (configMap: string, entry: string, text: string): Snapshot =>
-  withCluster(running, ({ configMaps }) => ({ configMaps: { ...configMaps, [configMap]: { ...configMaps[configMap], [entry]: foreign(text) } } }));
+  withCluster(running, ({ configMaps }) => ({
+    configMaps: { ...configMaps, [configMap]: { ...configMaps[configMap], [entry]: foreign(text) } },
+  }));
 
 describe('an entry of the cluster that cannot be read is named, and nothing runs', () => {
   it.each([
@@ -37,5 +45,6 @@ it.each([
   ['a worker', 'w-1', KUBELET_PATCH],
   ['a control plane', 'cp-2', componentPatch('apiServer')],
 ])('a patch file of %s that cannot be read keeps no plan from being made', (_, node, path) => {
-  for (const text of ['a: b: c\n d', 'only words', '7', '[null]']) expect(() => plan(withFiles(running, node, { [path]: patchFile(text) }))).not.toThrow();
+  for (const text of ['a: b: c\n d', 'only words', '7', '[null]'])
+    expect(() => plan(withFiles(running, node, { [path]: patchFile(text) }))).not.toThrow();
 });

@@ -1,10 +1,8 @@
 import { RECORDS_ENTRY } from '../../facts/node-record.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
 import { hasOwnDnsAddress } from '../../model/dns.ts';
-import type { FeatureRecord, Features } from '../../model/features.ts';
-import { recordOf } from '../../model/features.ts';
-import { sharedDocument, sharedJson } from '../../model/scope.ts';
-import type { SharedDocument } from '../../model/scope.ts';
+import { recordOf, type FeatureRecord, type Features } from '../../model/features.ts';
+import { sharedDocument, sharedJson, type SharedDocument } from '../../model/scope.ts';
 import { settingsTree } from './shared-text.ts';
 
 /** The ConfigMap in which kubewright records the applied settings of the cluster file, and its entry. */
@@ -21,10 +19,19 @@ export interface AppliedSettings extends FeatureRecord {
   readonly kubeProxy?: Readonly<Record<string, unknown>>;
 }
 
-export function appliedSettingsObjects({ network, kubeletConfig, kubeProxyConfig }: ClusterWide, defaults: Features): readonly SharedDocument[] {
+export function appliedSettingsObjects(
+  { network, kubeletConfig, kubeProxyConfig }: ClusterWide,
+  defaults: Features,
+): readonly SharedDocument[] {
   const kubeProxy = kubeProxyConfig.entries.length > 0 && { kubeProxy: settingsTree(kubeProxyConfig) };
   const dns = hasOwnDnsAddress(network) && { dnsAddress: network.dnsAddress };
-  const settings = sharedDocument({ networkPlugin: network.plugin, ...dns, kubelet: settingsTree(kubeletConfig), ...kubeProxy, ...recordOf(defaults) });
+  const settings = sharedDocument({
+    networkPlugin: network.plugin,
+    ...dns,
+    kubelet: settingsTree(kubeletConfig),
+    ...kubeProxy,
+    ...recordOf(defaults),
+  });
   return [
     sharedDocument({
       apiVersion: 'v1',

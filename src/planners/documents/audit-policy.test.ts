@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { auditPolicyRules } from './audit-policy.ts';
-import type { AuditPolicyRule } from './audit-policy.ts';
+import { auditPolicyRules, type AuditPolicyRule } from './audit-policy.ts';
 
 interface Request {
   readonly user: string;
@@ -10,22 +9,41 @@ interface Request {
   readonly of: string;
 }
 
-const fits = (wanted: readonly string[] | undefined, given: readonly string[]): boolean => wanted === undefined || wanted.some((each) => given.includes(each));
+const fits = (wanted: readonly string[] | undefined, given: readonly string[]): boolean =>
+  wanted === undefined || wanted.some((each) => given.includes(each));
 
 function isOf({ resources, nonResourceURLs }: AuditPolicyRule, { of }: Request): boolean {
   const [group = '', ...resource] = of.split('/');
   const isURL = of.startsWith('/') && resource[0] !== undefined && !RESOURCES.has(resource.join('/'));
-  if (nonResourceURLs !== undefined) return isURL && nonResourceURLs.some((url) => (url.endsWith('*') ? of.startsWith(url.slice(0, -1)) : of === url));
+  if (nonResourceURLs !== undefined)
+    return isURL && nonResourceURLs.some((url) => (url.endsWith('*') ? of.startsWith(url.slice(0, -1)) : of === url));
   if (resources === undefined) return true;
-  return !isURL && resources.some((each) => each.group === group && fits(each.resources, [resource.join('/'), `*/${resource[1]}`]));
+  return (
+    !isURL &&
+    resources.some((each) => each.group === group && fits(each.resources, [resource.join('/'), `*/${resource[1]}`]))
+  );
 }
 
-const RESOURCES: ReadonlySet<string> = new Set(['secrets', 'configmaps', 'serviceaccounts/token', 'pods', 'pods/status', 'pods/exec', 'nodes/status', 'events', 'services']);
+const RESOURCES: ReadonlySet<string> = new Set([
+  'secrets',
+  'configmaps',
+  'serviceaccounts/token',
+  'pods',
+  'pods/status',
+  'pods/exec',
+  'nodes/status',
+  'events',
+  'services',
+]);
 
 /** The level of a request. Like in the API server, the first matching rule decides. */
 function levelOf(request: Request): string {
   const rule = auditPolicyRules.find(
-    (each) => fits(each.users, [request.user]) && fits(each.userGroups, request.groups ?? []) && fits(each.verbs, [request.verb]) && isOf(each, request),
+    (each) =>
+      fits(each.users, [request.user]) &&
+      fits(each.userGroups, request.groups ?? []) &&
+      fits(each.verbs, [request.verb]) &&
+      isOf(each, request),
   );
   return rule?.level ?? 'None';
 }
@@ -47,7 +65,15 @@ it.each<readonly [level: string, request: Request]>([
   ['Metadata', { ...scheduler, verb: 'create', of: '/pods' }],
   ['None', { ...kubelet, verb: 'watch', of: '/configmaps' }],
   ['None', { ...kubelet, verb: 'patch', of: '/nodes/status' }],
-  ['None', { user: 'system:serviceaccount:kube-system:deployment-controller', groups: ['system:serviceaccounts:kube-system'], verb: 'update', of: 'apps/deployments/status' }],
+  [
+    'None',
+    {
+      user: 'system:serviceaccount:kube-system:deployment-controller',
+      groups: ['system:serviceaccounts:kube-system'],
+      verb: 'update',
+      of: 'apps/deployments/status',
+    },
+  ],
   ['Request', { ...admin, verb: 'update', of: 'certificates.k8s.io/certificatesigningrequests/approval' }],
   ['None', { ...kubelet, verb: 'update', of: 'coordination.k8s.io/leases' }],
   ['None', { ...scheduler, verb: 'watch', of: '/pods' }],

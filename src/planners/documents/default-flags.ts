@@ -1,10 +1,7 @@
 import type { ClusterWide, ComponentArg } from '../../model/cluster.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { controlPlaneComponents } from '../../model/control-plane-components.ts';
-import { NO_FEATURES, defaultsVersions, featuresOfVersion } from '../../model/features.ts';
-import type { Feature, Features } from '../../model/features.ts';
-import { constant, text } from '../../model/scope.ts';
-import type { ClusterScoped } from '../../model/scope.ts';
+import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { NO_FEATURES, defaultsVersions, featuresOfVersion, type Feature, type Features } from '../../model/features.ts';
+import { constant, text, type ClusterScoped } from '../../model/scope.ts';
 import { ADMISSION_CONFIG, API_SERVER_DIR, AUDIT_POLICY, ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
 import { FILE_FLAGS, FILE_FOLDERS } from '../../model/control-plane-files.ts';
 
@@ -29,10 +26,21 @@ export interface ExtraVolume {
   readonly readOnly?: true;
 }
 
-const CONFIG_VOLUME = { name: 'kubewright-config', hostPath: API_SERVER_DIR, mountPath: API_SERVER_DIR, readOnly: true, pathType: 'Directory' } as const;
-const auditVolume = (folder: ClusterScoped<string>) => ({ name: 'audit-log', hostPath: folder, mountPath: folder, pathType: 'DirectoryOrCreate' }) as const;
+const CONFIG_VOLUME = {
+  name: 'kubewright-config',
+  hostPath: API_SERVER_DIR,
+  mountPath: API_SERVER_DIR,
+  readOnly: true,
+  pathType: 'Directory',
+} as const;
+const auditVolume = (folder: ClusterScoped<string>) =>
+  ({ name: 'audit-log', hostPath: folder, mountPath: folder, pathType: 'DirectoryOrCreate' }) as const;
 
-const SCHEDULER_VOLUME = { ...CONFIG_VOLUME, hostPath: FILE_FOLDERS.scheduler, mountPath: FILE_FOLDERS.scheduler } as const;
+const SCHEDULER_VOLUME = {
+  ...CONFIG_VOLUME,
+  hostPath: FILE_FOLDERS.scheduler,
+  mountPath: FILE_FOLDERS.scheduler,
+} as const;
 
 /** Names of all volumes that kubewright adds to components. */
 export const EXTRA_VOLUMES: readonly string[] = [CONFIG_VOLUME.name, auditVolume(AUDIT_LOG_DIR).name];
@@ -40,10 +48,15 @@ export const EXTRA_VOLUMES: readonly string[] = [CONFIG_VOLUME.name, auditVolume
 type OwnVolume = typeof CONFIG_VOLUME | ReturnType<typeof auditVolume> | typeof SCHEDULER_VOLUME;
 
 /** An audit policy of the user needs the log, also in a cluster whose defaults have none. */
-const hasAuditLog = ({ files = [] }: Pick<ClusterWide, 'files'>, features: Features): boolean => features.has('audit-log') || files.some(({ key }) => key === 'auditPolicy');
+const hasAuditLog = ({ files = [] }: Pick<ClusterWide, 'files'>, features: Features): boolean =>
+  features.has('audit-log') || files.some(({ key }) => key === 'auditPolicy');
 
 /** Directories of the files that the flags of a component name, as kubeadm mounts them. */
-export function volumesOf(component: ControlPlaneComponent, wide: Pick<ClusterWide, 'podSecurity' | 'files' | 'auditLogFolder'>, features: Features): readonly OwnVolume[] {
+export function volumesOf(
+  component: ControlPlaneComponent,
+  wide: Pick<ClusterWide, 'podSecurity' | 'files' | 'auditLogFolder'>,
+  features: Features,
+): readonly OwnVolume[] {
   const hasFiles = wide.files?.some((file) => file.component === component) === true;
   if (component !== 'apiServer') return hasFiles ? [SCHEDULER_VOLUME] : [];
   if (hasAuditLog(wide, features)) return [CONFIG_VOLUME, auditVolume(wide.auditLogFolder ?? AUDIT_LOG_DIR)];
@@ -63,21 +76,40 @@ const DEFAULT_FLAGS: Readonly<Record<ControlPlaneComponent, readonly DefaultFlag
     { feature: 'audit-log', name: constant('audit-policy-file'), value: constant(AUDIT_POLICY) },
     { feature: 'encrypted-secrets', name: constant('encryption-provider-config'), value: constant(ENCRYPTION_CONFIG) },
     /** A changed file takes effect within a minute, without a restart. */
-    { feature: 'encrypted-secrets', name: constant('encryption-provider-config-automatic-reload'), value: constant('true') },
-    /** CIS 1.2.30: a pod's token is valid for an hour, not for a year. Clients must read it again, as client-go does. */
-    { feature: 'short-lived-tokens', name: constant('service-account-extend-token-expiration'), value: constant('false') },
-    /** CIS 1.2.5: API servers send requests for logs and commands only to kubelets with a certificate of the cluster. */
-    { feature: 'signed-kubelet-certificates', name: constant('kubelet-certificate-authority'), value: constant('/etc/kubernetes/pki/ca.crt') },
+    {
+      feature: 'encrypted-secrets',
+      name: constant('encryption-provider-config-automatic-reload'),
+      value: constant('true'),
+    },
+    /**
+     * CIS 1.2.30: a pod's token is valid for an hour, not for a year. Clients must read it again, as client-go does.
+     */
+    {
+      feature: 'short-lived-tokens',
+      name: constant('service-account-extend-token-expiration'),
+      value: constant('false'),
+    },
+    /**
+     * CIS 1.2.5: API servers send requests for logs and commands only to kubelets with a certificate of the cluster.
+     */
+    {
+      feature: 'signed-kubelet-certificates',
+      name: constant('kubelet-certificate-authority'),
+      value: constant('/etc/kubernetes/pki/ca.crt'),
+    },
     /** An API server that stops first leaves the proxies and the service `kubernetes`, and serves on meanwhile. */
     { feature: 'quick-api-server-shutdown', name: constant('shutdown-delay-duration'), value: constant('5s') },
-    /** It then ends 2 s after its last request. Otherwise, open watches keep it until the kubelet kills it after 30 s. */
+    /**
+     * It then ends 2 s after its last request. Otherwise, open watches keep it until the kubelet kills it after 30 s.
+     */
     { feature: 'quick-api-server-shutdown', name: constant('shutdown-send-retry-after'), value: constant('true') },
   ],
   controllerManager: [
     /**
-     * How long a node may be silent before its pods leave the services. The default of Kubernetes is 50 s, for kubelets that notice a dead API server only after 45 s. Here, each
-     * node's proxy closes such connections within 3 s. A new controller manager takes over 15 s after the old one died, and starts counting again. With 50 s, requests would go to
-     * a dead CoreDNS for 70 s.
+     * How long a node may be silent before its pods leave the services. The default of Kubernetes is 50 s, for kubelets
+     * that notice a dead API server only after 45 s. Here, each node's proxy closes such connections within 3 s. A new
+     * controller manager takes over 15 s after the old one died, and starts counting again.
+     * With 50 s, requests would go to a dead CoreDNS for 70 s.
      */
     { name: constant('node-monitor-grace-period'), value: constant('30s') },
     NO_PROFILING,
@@ -86,7 +118,8 @@ const DEFAULT_FLAGS: Readonly<Record<ControlPlaneComponent, readonly DefaultFlag
   etcd: [],
 };
 
-const isAmong = ({ feature }: DefaultFlag, features: Features): boolean => feature === undefined || features.has(feature);
+const isAmong = ({ feature }: DefaultFlag, features: Features): boolean =>
+  feature === undefined || features.has(feature);
 
 type Flags = Pick<ClusterWide, 'args' | 'network' | 'podSecurity' | 'files'>;
 
@@ -96,26 +129,43 @@ export const NODE_MASK_FLAG = constant('node-cidr-mask-size-ipv4');
 const ADMISSION: SharedArg = { name: constant('admission-control-config-file'), value: constant(ADMISSION_CONFIG) };
 
 /**
- * The flags of a component in clusters with these features. Defaults that the file does not set come first, then the flags of the file. kubeadm passes on every flag, even repeated
- * ones.
+ * The flags of a component in clusters with these features. Defaults that the file does not set come first, then the
+ * flags of the file. kubeadm passes on every flag, even repeated ones.
  */
-export function flagsWithDefaults(component: ControlPlaneComponent, wide: Flags, features: Features): readonly SharedArg[] {
+export function flagsWithDefaults(
+  component: ControlPlaneComponent,
+  wide: Flags,
+  features: Features,
+): readonly SharedArg[] {
   const { args, network, podSecurity, files = [] } = wide;
-  const ofFiles = files.flatMap(({ key, path, component: reader }) => (key === undefined || reader !== component ? [] : [{ name: constant(FILE_FLAGS[key].flag), value: path }]));
+  const ofFiles = files.flatMap(({ key, path, component: reader }) =>
+    key === undefined || reader !== component ? [] : [{ name: constant(FILE_FLAGS[key].flag), value: path }],
+  );
   const own: readonly SharedArg[] = [...ofFiles, ...args[component]];
-  const isWanted = (flag: DefaultFlag): boolean => (flag.feature === 'audit-log' ? hasAuditLog(wide, features) : isAmong(flag, features));
+  const isWanted = (flag: DefaultFlag): boolean =>
+    flag.feature === 'audit-log' ? hasAuditLog(wide, features) : isAmong(flag, features);
   const given = DEFAULT_FLAGS[component].filter((flag) => isWanted(flag) && !own.some((arg) => arg.name === flag.name));
   const admission = component === 'apiServer' && podSecurity !== undefined ? [ADMISSION] : [];
   const { nodePodPrefix } = network;
-  const mask = component === 'controllerManager' && nodePodPrefix !== undefined ? [{ name: NODE_MASK_FLAG, value: text`${nodePodPrefix}` }] : [];
+  const mask =
+    component === 'controllerManager' && nodePodPrefix !== undefined
+      ? [{ name: NODE_MASK_FLAG, value: text`${nodePodPrefix}` }]
+      : [];
   return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...mask, ...own];
 }
 
-/** The features of the newest version of the defaults of which a cluster has all flags. It identifies clusters without a record. */
-export function featuresOfFlags(held: Readonly<Partial<Record<ControlPlaneComponent, readonly ComponentArg<string>[]>>>): Features {
+/**
+ * The features of the newest version of the defaults of which a cluster has all flags.
+ * It identifies clusters without a record.
+ */
+export function featuresOfFlags(
+  held: Readonly<Partial<Record<ControlPlaneComponent, readonly ComponentArg<string>[]>>>,
+): Features {
   const hasAll = (features: Features): boolean =>
     controlPlaneComponents.every((component) =>
-      DEFAULT_FLAGS[component].every((flag) => !isAmong(flag, features) || held[component]?.some((arg) => arg.name === flag.name) === true),
+      DEFAULT_FLAGS[component].every(
+        (flag) => !isAmong(flag, features) || held[component]?.some((arg) => arg.name === flag.name) === true,
+      ),
     );
   return defaultsVersions.map(featuresOfVersion).find(hasAll) ?? NO_FEATURES;
 }

@@ -2,14 +2,16 @@ import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { UPGRADE_PATCHES } from '../../actions/kinds/kubeadm-upgraded.ts';
 import { TOKEN_DESCRIPTION } from '../../actions/kinds/tokens.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
-import type { NodeContext } from '../../model/cluster.ts';
+import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
 import { PATCHES_DIR } from './patches.ts';
 import { KUBEADM_API } from './kubeadm-shared.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
-/** kubeadm's own default. Over a slow line, the last node may join hours after the first. The run revokes the token at its end. */
+/**
+ * kubeadm's own default. Over a slow line, the last node may join hours after the first.
+ * The run revokes the token at its end.
+ */
 const TOKEN_TTL = '24h0m0s';
 
 /** Placeholders in a document, which `withSlots` replaces with slots. */
@@ -23,7 +25,10 @@ export function nodeRemarks(traits: HostTraits): string {
     .join('');
 }
 
-/** The only preflight check that is ignored. It rejects cgroup v1, but the node's patch allows cgroup v1 for the kubelet. */
+/**
+ * The only preflight check that is ignored. It rejects cgroup v1,
+ * but the node's patch allows cgroup v1 for the kubelet.
+ */
 function ignoredPreflightErrors({ platform }: HostTraits): readonly string[] {
   return platform.cgroup === 'v1' ? ['SystemVerification'] : [];
 }
@@ -39,16 +44,28 @@ function nodeRegistration({ node }: NodeContext, facts: HostTraits, alsoIgnored:
   };
 }
 
-const localEndpoint = ({ node }: NodeContext): object => ({ advertiseAddress: node.address.openFor(node.name), bindPort: API_SERVER_PORT });
+const localEndpoint = ({ node }: NodeContext): object => ({
+  advertiseAddress: node.address.openFor(node.name),
+  bindPort: API_SERVER_PORT,
+});
 
 /** kubeadm's name for its check that etcd has no data yet. */
 const EMPTY_ETCD = 'DirAvailable--var-lib-etcd';
 
 /** `isRestored`: etcd already has the data of a backup. */
-export function initConfiguration(context: NodeContext, facts: HostTraits, { isRestored }: { readonly isRestored: boolean }): object {
+export function initConfiguration(
+  context: NodeContext,
+  facts: HostTraits,
+  { isRestored }: { readonly isRestored: boolean },
+): object {
   const phase = phaseConfiguration(context, facts);
   const registration = nodeRegistration(context, facts, isRestored ? [EMPTY_ETCD] : []);
-  return { ...phase, nodeRegistration: registration, bootstrapTokens: [{ token: TOKEN_MARK, description: TOKEN_DESCRIPTION, ttl: TOKEN_TTL }], skipPhases: ['show-join-command'] };
+  return {
+    ...phase,
+    nodeRegistration: registration,
+    bootstrapTokens: [{ token: TOKEN_MARK, description: TOKEN_DESCRIPTION, ttl: TOKEN_TTL }],
+    skipPhases: ['show-join-command'],
+  };
 }
 
 /** For a single phase of `kubeadm init` on a node that has joined already. */
@@ -67,14 +84,23 @@ export function joinConfiguration(context: NodeContext, facts: HostTraits): obje
   return {
     apiVersion: KUBEADM_API,
     kind: 'JoinConfiguration',
-    discovery: { bootstrapToken: { apiServerEndpoint: `${endpoint.host}:${endpoint.port}`, token: TOKEN_MARK, caCertHashes: [PIN_MARK] } },
+    discovery: {
+      bootstrapToken: {
+        apiServerEndpoint: `${endpoint.host}:${endpoint.port}`,
+        token: TOKEN_MARK,
+        caCertHashes: [PIN_MARK],
+      },
+    },
     ...(context.node.role === 'control-plane' && { controlPlane: { localAPIEndpoint: localEndpoint(context) } }),
     nodeRegistration: nodeRegistration(context, facts),
     patches: { directory: PATCHES_DIR },
   };
 }
 
-/** For `kubeadm upgrade apply` and `kubeadm upgrade node`. The add-ons have a step of their own, after all control planes. */
+/**
+ * For `kubeadm upgrade apply` and `kubeadm upgrade node`.
+ * The add-ons have a step of their own, after all control planes.
+ */
 export function upgradeConfiguration(
   { wide, node }: NodeContext,
   facts: HostTraits,
@@ -88,5 +114,10 @@ export function upgradeConfiguration(
     skipPhases: ['addon'],
     ...(keepsEtcd && { etcdUpgrade: false }),
   };
-  return { apiVersion: KUBEADM_API, kind: 'UpgradeConfiguration', apply: { kubernetesVersion: `v${wide.kubernetesVersion}`, ...shared }, node: shared };
+  return {
+    apiVersion: KUBEADM_API,
+    kind: 'UpgradeConfiguration',
+    apply: { kubernetesVersion: `v${wide.kubernetesVersion}`, ...shared },
+    node: shared,
+  };
 }

@@ -3,8 +3,7 @@ import { CLUSTER_CA, ETCD_DATA, MANIFESTS_DIR, PKI_DIR } from '../../facts/kuber
 import type { ClusterWide, ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Features } from '../../model/features.ts';
-import { constant, sharedDocument, text } from '../../model/scope.ts';
-import type { ClusterScoped, SharedDocument } from '../../model/scope.ts';
+import { constant, sharedDocument, text, type ClusterScoped, type SharedDocument } from '../../model/scope.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import { flagsWithDefaults, volumesOf } from './default-flags.ts';
 import { settingsTree } from './shared-text.ts';
@@ -14,8 +13,8 @@ import { tagOf } from '../../catalogue/release-of.ts';
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
 
 /**
- * The configuration that kubeadm stores in `kube-system/kubeadm-config` and reads at every later join. It has only shared settings, with kubeadm's defaults filled in (kubeadm
- * v1beta4/defaults.go).
+ * The configuration that kubeadm stores in `kube-system/kubeadm-config` and reads at every later join.
+ * It has only shared settings, with kubeadm's defaults filled in (kubeadm v1beta4/defaults.go).
  */
 export function clusterConfiguration(wide: ClusterWide, defaults: Features): SharedDocument {
   const flags = (component: ControlPlaneComponent) => flagsWithDefaults(component, wide, defaults);
@@ -32,7 +31,11 @@ export function clusterConfiguration(wide: ClusterWide, defaults: Features): Sha
     clusterName: wide.name,
     kubernetesVersion: text`v${wide.kubernetesVersion}`,
     controlPlaneEndpoint: text`${wide.endpoint.host}:${wide.endpoint.port}`,
-    networking: { podSubnet: rangesOf(wide.network, 'podCIDR'), serviceSubnet: rangesOf(wide.network, 'serviceCIDR'), dnsDomain: wide.network.dnsDomain },
+    networking: {
+      podSubnet: rangesOf(wide.network, 'podCIDR'),
+      serviceSubnet: rangesOf(wide.network, 'serviceCIDR'),
+      dnsDomain: wide.network.dnsDomain,
+    },
     apiServer: { certSANs: wide.certSANs, ...extraArgs(flags('apiServer')), ...mounted('apiServer') },
     controllerManager: extraArgs(flags('controllerManager')),
     ...(flags('scheduler').length > 0 && { scheduler: { ...extraArgs(flags('scheduler')), ...mounted('scheduler') } }),
@@ -52,13 +55,23 @@ export const sharedPhaseConfiguration = sharedDocument({
 });
 
 /**
- * The configuration for writing a member's manifest again. If the disk was emptied, the member must not start a cluster of its own. `image`: kubeadm writes the flags that its version
- * has. Undefined for kubeadm's own.
+ * The configuration for writing a member's manifest again. If the disk was emptied, the member must not start a cluster
+ * of its own. `image`: kubeadm writes the flags that its version has. Undefined for kubeadm's own.
  */
-export function restoredMember(wide: ClusterWide, defaults: Features, image: ClusterScoped<string> | undefined): SharedDocument {
-  const flags: readonly SharedArg[] = [...flagsWithDefaults('etcd', wide, defaults), { name: constant('initial-cluster-state'), value: constant('existing') }];
+export function restoredMember(
+  wide: ClusterWide,
+  defaults: Features,
+  image: ClusterScoped<string> | undefined,
+): SharedDocument {
+  const flags: readonly SharedArg[] = [
+    ...flagsWithDefaults('etcd', wide, defaults),
+    { name: constant('initial-cluster-state'), value: constant('existing') },
+  ];
   const tag = image !== undefined && { imageTag: tagOf(image) };
-  return { ...clusterConfiguration(wide, defaults), ...sharedDocument({ etcd: { local: { ...extraArgs(flags), ...tag } } }) };
+  return {
+    ...clusterConfiguration(wide, defaults),
+    ...sharedDocument({ etcd: { local: { ...extraArgs(flags), ...tag } } }),
+  };
 }
 
 type SharedArg = ComponentArg<ClusterScoped<string>>;
@@ -66,14 +79,19 @@ type SharedArg = ComponentArg<ClusterScoped<string>>;
 const extraArgs = (args: readonly SharedArg[]) => ({ extraArgs: args.map(({ name, value }) => ({ name, value })) });
 
 /**
- * The shared settings of all kubelets, with kubeadm's defaults filled in (kubeadm componentconfigs/kubelet.go), because a running cluster is compared with all of them.
- * `resolvConf` is set, or kubeadm would use that of the init node. A node with another resolver has it in its own patch.
+ * The shared settings of all kubelets, with kubeadm's defaults filled in (kubeadm componentconfigs/kubelet.go), because
+ * a running cluster is compared with all of them. `resolvConf` is set, or kubeadm would use that of the init node.
+ * A node with another resolver has it in its own patch.
  */
 export function kubeletConfiguration(wide: ClusterWide, defaults: Features): SharedDocument {
   const base = sharedDocument({
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',
-    authentication: { anonymous: { enabled: false }, webhook: { enabled: true }, x509: { clientCAFile: constant(CLUSTER_CA) } },
+    authentication: {
+      anonymous: { enabled: false },
+      webhook: { enabled: true },
+      x509: { clientCAFile: constant(CLUSTER_CA) },
+    },
     authorization: { mode: 'Webhook' },
     cgroupDriver: 'systemd',
     clusterDNS: wide.dns?.clusterDNS ?? [wide.network.dnsAddress],
@@ -93,8 +111,8 @@ export function kubeletConfiguration(wide: ClusterWide, defaults: Features): Sha
 }
 
 /**
- * The settings of kube-proxy, with kubeadm's defaults filled in (kubeadm componentconfigs/kubeproxy.go). For conntrack, the hosts decide the limits, and the user sets the
- * timeouts.
+ * The settings of kube-proxy, with kubeadm's defaults filled in (kubeadm componentconfigs/kubeproxy.go).
+ * For conntrack, the hosts decide the limits, and the user sets the timeouts.
  */
 export function kubeProxyConfiguration(wide: ClusterWide, { leaveAlone }: ConntrackDecision): SharedDocument {
   const base = sharedDocument({

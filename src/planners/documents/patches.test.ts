@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { planDeploy } from '../deploy/plan-deploy.ts';
-import type { ClusterEntry, NodeEntry } from '../testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { nodeBytes, sharedBytes } from '../testing/plan-bytes.ts';
 
-const withOwn = (own: Partial<NodeEntry>): ClusterEntry => ({ ...plainEntry, nodes: plainEntry.nodes.map((node) => (node.name === 'cp-2' ? { ...node, ...own } : node)) });
+const withOwn = (own: Partial<NodeEntry>): ClusterEntry => ({
+  ...plainEntry,
+  nodes: plainEntry.nodes.map((node) => (node.name === 'cp-2' ? { ...node, ...own } : node)),
+});
 
 function planOf(entry: ClusterEntry) {
   const cluster = clusterOf(entry);
@@ -20,7 +22,10 @@ function patchesOn(name: string, entry: ClusterEntry): Readonly<Record<string, s
 
 describe('the patches of a node', () => {
   it('add its flags to the commands of its components', () => {
-    const own = { apiServer: { extraArgs: { 'bind-address': '10.0.0.12' } }, etcd: { extraArgs: { 'listen-metrics-urls': 'http://127.0.0.1:2381,http://10.0.0.12:2381' } } };
+    const own = {
+      apiServer: { extraArgs: { 'bind-address': '10.0.0.12' } },
+      etcd: { extraArgs: { 'listen-metrics-urls': 'http://127.0.0.1:2381,http://10.0.0.12:2381' } },
+    };
     expect(patchesOn('cp-2', withOwn(own))).toMatchInlineSnapshot(`
       {
         "etcd0+json.yaml": "- op: add
@@ -83,7 +88,8 @@ describe('the patches of a node', () => {
   });
 
   it('hold what the file says of its kubelet, also in the place of what is derived', () => {
-    expect(patchesOn('cp-2', withOwn({ kubelet: { config: { maxPods: 200, resolvConf: '/etc/own' } } }))).toMatchInlineSnapshot(`
+    expect(patchesOn('cp-2', withOwn({ kubelet: { config: { maxPods: 200, resolvConf: '/etc/own' } } })))
+      .toMatchInlineSnapshot(`
       {
         "kubeletconfiguration0+merge.yaml": "# failSwapOn: systemd may turn swap on at a boot, without a line in /etc/fstab
       failSwapOn: false
@@ -111,7 +117,8 @@ describe('flags and settings of all nodes', () => {
         kubeProxy: { conntrack: { tcpCloseWaitTimeout: '30m' }, portRange: '30000-30010' },
       }),
     );
-    const between = (from: string, to: string): string => shared.slice(shared.indexOf(from), shared.indexOf(to, shared.indexOf(from)));
+    const between = (from: string, to: string): string =>
+      shared.slice(shared.indexOf(from), shared.indexOf(to, shared.indexOf(from)));
     expect(between('controllerManager:', '---')).toMatchInlineSnapshot(`
       "controllerManager:
         extraArgs:

@@ -1,8 +1,11 @@
 import { answersAt } from '../../facts/machine/addresses.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
 import type { ComponentArg, NodeContext } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import {
+  CONTROL_PLANE_PROGRAMS,
+  controlPlaneComponents,
+  type ControlPlaneComponent,
+} from '../../model/control-plane-components.ts';
 import { nodeText } from './shared-text.ts';
 
 /** Passed to every kubeadm init, join and upgrade, because kubeadm does not remember patches. */
@@ -22,7 +25,11 @@ const RESOLVED_RESOLVER = '/run/systemd/resolve/resolv.conf';
 const PLAIN_RESOLVER = '/etc/resolv.conf';
 
 /** Fields of the kubelet's patch that kubewright derives from the host, with their possible values. */
-export const DERIVED_FIELDS: Readonly<Record<string, readonly unknown[]>> = { failCgroupV1: [false], failSwapOn: [false], resolvConf: [RESOLVED_RESOLVER, PLAIN_RESOLVER] };
+export const DERIVED_FIELDS: Readonly<Record<string, readonly unknown[]>> = {
+  failCgroupV1: [false],
+  failSwapOn: [false],
+  resolvConf: [RESOLVED_RESOLVER, PLAIN_RESOLVER],
+};
 
 /** The path at which a JSON patch adds to the command of a static pod. */
 export const COMMAND_END = '/spec/containers/0/command/-';
@@ -36,7 +43,9 @@ export interface NodeFile {
 }
 
 /** Kubelet settings that depend on the host, each with its reason as a comment. */
-function derivedSettings({ platform }: HostTraits): readonly (readonly [setting: string, value: boolean | string, why: string])[] {
+function derivedSettings({
+  platform,
+}: HostTraits): readonly (readonly [setting: string, value: boolean | string, why: string])[] {
   return [
     ...(platform.cgroup === 'v1' ? ([['failCgroupV1', false, 'this host has cgroup v1']] as const) : []),
     ['failSwapOn', false, 'systemd may turn swap on at a boot, without a line in /etc/fstab'],
@@ -47,20 +56,32 @@ function derivedSettings({ platform }: HostTraits): readonly (readonly [setting:
   ];
 }
 
-/** The node's kubeadm patches. They give components the settings of a single node (kubeadm page "Customizing components with the kubeadm API", patches). */
+/**
+ * The node's kubeadm patches. They give components the settings of a single node (kubeadm page "Customizing components
+ * with the kubeadm API", patches).
+ */
 export function patchFiles({ node, wide }: NodeContext, facts: HostTraits): readonly NodeFile[] {
   const args = node.args.openFor(node.name);
   const patched = controlPlaneComponents.filter((component) => args[component].length > 0);
   return [
     { path: KUBELET_PATCH, mode: '600', text: kubeletPatch(node.kubeletConfig.openFor(node.name), facts) },
-    ...patched.map((component) => ({ path: componentPatch(component), mode: '600', text: nodeText(podPatch(component, args[component], wide.args[component])) })),
+    ...patched.map((component) => ({
+      path: componentPatch(component),
+      mode: '600',
+      text: nodeText(podPatch(component, args[component], wide.args[component])),
+    })),
   ];
 }
 
-/** Patches of components that have no flags of their own on this node. They must go, because kubeadm would still apply them. */
+/**
+ * Patches of components that have no flags of their own on this node.
+ * They must go, because kubeadm would still apply them.
+ */
 export function unwantedPatches({ node }: NodeContext): readonly string[] {
   const args = node.args.openFor(node.name);
-  return node.role === 'worker' ? [] : controlPlaneComponents.filter((component) => args[component].length === 0).map(componentPatch);
+  return node.role === 'worker'
+    ? []
+    : controlPlaneComponents.filter((component) => args[component].length === 0).map(componentPatch);
 }
 
 type KubeletSettings = Readonly<Record<string, unknown>>;
@@ -72,11 +93,15 @@ export function ownKubeletSettings(own: KubeletSettings, facts: HostTraits): Kub
 }
 
 function kubeletPatch(own: KubeletSettings, facts: HostTraits): string {
-  const remarks = derivedSettings(facts).flatMap(([setting, , why]) => (Object.hasOwn(own, setting) ? [] : [`# ${setting}: ${why}\n`]));
+  const remarks = derivedSettings(facts).flatMap(([setting, , why]) =>
+    Object.hasOwn(own, setting) ? [] : [`# ${setting}: ${why}\n`],
+  );
   return [...remarks, nodeText(ownKubeletSettings(own, facts))].join('');
 }
 
-/** Probes that kubeadm writes for the two components that serve on loopback (kubeadm phases/controlplane/manifests.go). */
+/**
+ * Probes that kubeadm writes for the two components that serve on loopback (kubeadm phases/controlplane/manifests.go).
+ */
 export const LOOPBACK_PROBES: Readonly<Partial<Record<ControlPlaneComponent, readonly string[]>>> = {
   controllerManager: ['livenessProbe', 'startupProbe'],
   scheduler: ['livenessProbe', 'readinessProbe', 'startupProbe'],
@@ -88,9 +113,19 @@ interface JsonPatch {
   readonly value: string;
 }
 
-/** JSON patches add flags to the command, but a strategic merge would replace all of it. If a flag is given twice, the last one counts. */
-function podPatch(component: ControlPlaneComponent, args: readonly ComponentArg<string>[], shared: readonly ComponentArg<string>[]): readonly JsonPatch[] {
-  return [...args.map(({ name, value }): JsonPatch => ({ op: 'add', path: COMMAND_END, value: `--${name}=${value}` })), ...probePatch(component, args, shared)];
+/**
+ * JSON patches add flags to the command, but a strategic merge would replace all of it.
+ * If a flag is given twice, the last one counts.
+ */
+function podPatch(
+  component: ControlPlaneComponent,
+  args: readonly ComponentArg<string>[],
+  shared: readonly ComponentArg<string>[],
+): readonly JsonPatch[] {
+  return [
+    ...args.map(({ name, value }): JsonPatch => ({ op: 'add', path: COMMAND_END, value: `--${name}=${value}` })),
+    ...probePatch(component, args, shared),
+  ];
 }
 
 /** The address at which a component with these flags answers health checks. */
@@ -103,13 +138,22 @@ export function boundAddress(command: readonly string[]): string | undefined {
 }
 
 /**
- * kubeadm makes the kubelet check these two on loopback, even if a patch changes their address (kubeadm util/staticpod, GetControllerManagerProbeAddress). Without this patch, the
- * kubelet would kill a component that serves only on another address again and again.
+ * kubeadm makes the kubelet check these two on loopback, even if a patch changes their address (kubeadm util/staticpod,
+ * GetControllerManagerProbeAddress). Without this patch, the kubelet would kill a component that serves only on another
+ * address again and again.
  */
-function probePatch(component: ControlPlaneComponent, args: readonly ComponentArg<string>[], shared: readonly ComponentArg<string>[]): readonly JsonPatch[] {
+function probePatch(
+  component: ControlPlaneComponent,
+  args: readonly ComponentArg<string>[],
+  shared: readonly ComponentArg<string>[],
+): readonly JsonPatch[] {
   const address = probeHost(args.map(({ name, value }) => `--${name}=${value}`));
   // For a shared wildcard, kubeadm writes no host that could be replaced.
   const hasHost = shared.every(({ name }) => name !== 'bind-address');
   if (hasHost && address === answersAt()) return [];
-  return (LOOPBACK_PROBES[component] ?? []).map((probe) => ({ op: hasHost ? 'replace' : 'add', path: `/spec/containers/0/${probe}/httpGet/host`, value: address }));
+  return (LOOPBACK_PROBES[component] ?? []).map((probe) => ({
+    op: hasHost ? 'replace' : 'add',
+    path: `/spec/containers/0/${probe}/httpGet/host`,
+    value: address,
+  }));
 }

@@ -2,11 +2,16 @@ import { parse } from 'yaml';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Number of parsed texts that are kept. A plan reads the same few texts many times, and parsing is most of its work. */
+/**
+ * Number of parsed texts that are kept. A plan reads the same few texts many times, and parsing is most of its work.
+ */
 const KEPT = 100;
 const recent = new Map<string, unknown>();
 
-/** Parses a YAML or JSON text of a node or of the cluster. Returns undefined if it cannot be read, so that one broken text does not block the plan for other nodes. */
+/**
+ * Parses a YAML or JSON text of a node or of the cluster.
+ * Returns undefined if it cannot be read, so that one broken text does not block the plan for other nodes.
+ */
 export function readYaml(text: string): unknown {
   if (recent.has(text)) return recent.get(text);
   const value = frozen(parsed(text));

@@ -15,7 +15,10 @@ function yamlOf(document: object): string {
   return /[:,[]null/.test(json) ? write() : recent(json, write);
 }
 
-/** Shared documents as one YAML stream. Deployments write only such texts to shared state. Repairs write one entry of an existing object (`actions/kinds/config-map-entry.ts`). */
+/**
+ * Shared documents as one YAML stream. Deployments write only such texts to shared state.
+ * Repairs write one entry of an existing object (`actions/kinds/config-map-entry.ts`).
+ */
 export function sharedText(...documents: readonly SharedDocument[]): ClusterScoped<string> {
   return documents.map(yamlOf).join('---\n') as ClusterScoped<string>;
 }
@@ -32,6 +35,7 @@ export function settingsTree(settings: SharedSettings): SharedDocument {
 
 function plain(setting: SharedSetting): unknown {
   if (typeof setting !== 'object' || setting === null) return setting;
-  if ('entries' in setting && !Array.isArray(setting)) return Object.fromEntries((setting as SharedSettings).entries.map(([key, value]) => [key, plain(value)]));
+  if ('entries' in setting && !Array.isArray(setting))
+    return Object.fromEntries((setting as SharedSettings).entries.map(([key, value]) => [key, plain(value)]));
   return (setting as readonly SharedSetting[]).map(plain);
 }

@@ -1,5 +1,4 @@
-import { isMap, isScalar, isSeq, parseDocument } from 'yaml';
-import type { Document, Pair, YAMLMap, YAMLSeq } from 'yaml';
+import { isMap, isScalar, isSeq, parseDocument, type Document, type Pair, type YAMLMap, type YAMLSeq } from 'yaml';
 
 /** A path in the form of `YamlLeaf.path`: `apiServer.extraArgs.0.value`. */
 type Path = string;
@@ -12,8 +11,8 @@ interface Slot {
 }
 
 /**
- * Removes the items at these paths, and each map or list that becomes empty. Everything else keeps its form if the text is written as kubeadm writes it. Undefined if a path does
- * not exist or the text cannot be read.
+ * Removes the items at these paths, and each map or list that becomes empty. Everything else keeps its form if the text
+ * is written as kubeadm writes it. Undefined if a path does not exist or the text cannot be read.
  */
 export function withoutPaths(text: string, paths: readonly Path[]): string | undefined {
   return edited(text, (document) => {
@@ -24,7 +23,10 @@ export function withoutPaths(text: string, paths: readonly Path[]): string | und
   });
 }
 
-/** Sets the value at a path. If only the last part of the path is missing, it is created. Undefined if more is missing or the text cannot be read. */
+/**
+ * Sets the value at a path. If only the last part of the path is missing, it is created.
+ * Undefined if more is missing or the text cannot be read.
+ */
 export function withValue(text: string, path: Path, value: unknown): string | undefined {
   return edited(text, (document) => {
     const trail = trailTo(document, path);
@@ -48,7 +50,10 @@ export function withList(text: string, path: Path, values: readonly string[]): s
   });
 }
 
-/** Sets fields of a YAML map. `undefined` removes a field, and everything else keeps its form. Undefined if the text is not a map. */
+/**
+ * Sets fields of a YAML map. `undefined` removes a field, and everything else keeps its form.
+ * Undefined if the text is not a map.
+ */
 export function withFields(text: string, fields: Readonly<Record<string, unknown>>): string | undefined {
   return edited(text, (document) => {
     const { contents } = document;
@@ -64,7 +69,9 @@ export function withFields(text: string, fields: Readonly<Record<string, unknown
 function edited(text: string, edit: (document: Document.Parsed) => boolean): string | undefined {
   const document = parseDocument(text, { logLevel: 'silent', compat: 'yaml-1.1' });
   if (document.errors.length > 0) return undefined;
-  const style = [{ indentSeq: false }, { indentSeq: true }].map((each) => ({ ...each, lineWidth: 0 })).find((each) => document.toString(each) === text);
+  const style = [{ indentSeq: false }, { indentSeq: true }]
+    .map((each) => ({ ...each, lineWidth: 0 }))
+    .find((each) => document.toString(each) === text);
   if (!edit(document)) return undefined;
   return document.toString(style ?? { indentSeq: false, lineWidth: 0 });
 }

@@ -1,18 +1,29 @@
 import { describe, expect, it } from 'vitest';
 import type { MaxUnavailable } from '../../model/rollout.ts';
-import { batchesOf } from './batches.ts';
-import type { WorkerState } from './batches.ts';
+import { batchesOf, type WorkerState } from './batches.ts';
 
 const names = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `w-${index + 1}`);
-const state = (change: Partial<WorkerState> = {}): WorkerState => ({ zone: '', isReady: true, isDrained: false, ...change });
+const state = (change: Partial<WorkerState> = {}): WorkerState => ({
+  zone: '',
+  isReady: true,
+  isDrained: false,
+  ...change,
+});
 
 function batches(
   maxUnavailable: MaxUnavailable,
   count: number,
-  { states = {}, done = [] }: { readonly states?: Readonly<Record<string, WorkerState>>; readonly done?: readonly string[] } = {},
+  {
+    states = {},
+    done = [],
+  }: { readonly states?: Readonly<Record<string, WorkerState>>; readonly done?: readonly string[] } = {},
 ) {
   const workers = names(count);
-  return batchesOf(new Set(workers.filter((name) => !done.includes(name))), [{ maxUnavailable, workers }], new Map(Object.entries(states))).map((batch) => batch.join(' '));
+  return batchesOf(
+    new Set(workers.filter((name) => !done.includes(name))),
+    [{ maxUnavailable, workers }],
+    new Map(Object.entries(states)),
+  ).map((batch) => batch.join(' '));
 }
 
 describe('workers are upgraded in batches', () => {
@@ -25,7 +36,9 @@ describe('workers are upgraded in batches', () => {
   ])('of %s for %i workers', (most, count, expected) => expect(batches(most, count)).toEqual(expected));
 
   it('with one worker of each zone in turn', () => {
-    const states = Object.fromEntries(names(6).map((name, index) => [name, state({ zone: index < 3 ? 'a' : index < 5 ? 'b' : 'c' })]));
+    const states = Object.fromEntries(
+      names(6).map((name, index) => [name, state({ zone: index < 3 ? 'a' : index < 5 ? 'b' : 'c' })]),
+    );
     expect(batches(2, 6, { states })).toEqual(['w-1 w-4', 'w-6 w-2', 'w-5 w-3']);
   });
 
@@ -35,7 +48,8 @@ describe('workers are upgraded in batches', () => {
     expect(batches(1, 3, { states, done: ['w-1'] })).toEqual(['w-2', 'w-3']);
   });
 
-  it('that begin with those that an interrupted run drained', () => expect(batches(1, 3, { states: { 'w-3': state({ isDrained: true }) } })).toEqual(['w-3', 'w-1', 'w-2']));
+  it('that begin with those that an interrupted run drained', () =>
+    expect(batches(1, 3, { states: { 'w-3': state({ isDrained: true }) } })).toEqual(['w-3', 'w-1', 'w-2']));
 
   it('of one group after the other', () => {
     const groups = [

@@ -1,5 +1,4 @@
-import type { RolloutGroup } from '../../model/rollout.ts';
-import { mostUnavailable } from '../../model/rollout.ts';
+import { mostUnavailable, type RolloutGroup } from '../../model/rollout.ts';
 
 /** A worker as the cluster reports it. */
 export interface WorkerState {
@@ -13,10 +12,15 @@ export interface WorkerState {
 export type WorkerStates = ReadonlyMap<string, WorkerState>;
 
 /**
- * Splits the workers of a rollout into batches. Groups follow one another. Other workers of a group that are not Ready count as unavailable, so they make its batches smaller. Workers
- * that an interrupted run drained come first, because no others may be drained before they are back.
+ * Splits the workers of a rollout into batches. Groups follow one another. Other workers of a group that are not Ready
+ * count as unavailable, so they make its batches smaller.
+ * Workers that an interrupted run drained come first, because no others may be drained before they are back.
  */
-export function batchesOf(todo: ReadonlySet<string>, groups: readonly RolloutGroup[], states: WorkerStates): readonly (readonly string[])[] {
+export function batchesOf(
+  todo: ReadonlySet<string>,
+  groups: readonly RolloutGroup[],
+  states: WorkerStates,
+): readonly (readonly string[])[] {
   return groups.flatMap((group) => {
     const own = group.workers.filter((name) => todo.has(name));
     const away = group.workers.filter((name) => !todo.has(name) && states.get(name)?.isReady === false);
@@ -29,7 +33,9 @@ export function batchesOf(todo: ReadonlySet<string>, groups: readonly RolloutGro
       ),
     ];
     const size = Math.max(1, mostUnavailable(group) - away.length);
-    return Array.from({ length: Math.ceil(sorted.length / size) }, (_, index) => sorted.slice(index * size, (index + 1) * size));
+    return Array.from({ length: Math.ceil(sorted.length / size) }, (_, index) =>
+      sorted.slice(index * size, (index + 1) * size),
+    );
   });
 }
 
@@ -43,5 +49,7 @@ function acrossZones(names: readonly string[], states: WorkerStates): readonly s
     else members.push(name);
   }
   const longest = Math.max(0, ...[...zones.values()].map(({ length }) => length));
-  return Array.from({ length: longest }, (_, turn) => [...zones.values()].flatMap((members) => members[turn] ?? [])).flat();
+  return Array.from({ length: longest }, (_, turn) =>
+    [...zones.values()].flatMap((members) => members[turn] ?? []),
+  ).flat();
 }

@@ -4,21 +4,21 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import type { Pool } from '../board/step-types.ts';
-import { CONTROL_PLANES } from '../board/step-types.ts';
+import { CONTROL_PLANES, type Pool } from '../board/step-types.ts';
 import type { Turns } from '../board/turns.ts';
 import { returnDraft } from '../nodes/plan-node-settings.ts';
-import { batchesOf } from './batches.ts';
-import type { WorkerState, WorkerStates } from './batches.ts';
-import type { RolloutRules } from './drain-drafts.ts';
-import { conditionsDraft, drainDraft } from './drain-drafts.ts';
+import { batchesOf, type WorkerState, type WorkerStates } from './batches.ts';
+import { conditionsDraft, drainDraft, type RolloutRules } from './drain-drafts.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 
 const statesKey = clusterKey(
   'zones and states of the nodes',
   ({ nodes }): readonly (readonly [string, WorkerState])[] =>
-    Object.values(nodes).map(({ name, labels, annotations, isReady }) => [name, { zone: labels[ZONE] ?? '', isReady, isDrained: DRAINED_ANNOTATION in annotations }]),
+    Object.values(nodes).map(({ name, labels, annotations, isReady }) => [
+      name,
+      { zone: labels[ZONE] ?? '', isReady, isDrained: DRAINED_ANNOTATION in annotations },
+    ]),
   (states) => `${states.length} nodes`,
 );
 
@@ -49,31 +49,43 @@ interface Scope {
 }
 
 /**
- * Drafts work on one control plane after another, and then on the workers in batches. A batch waits for the user's conditions. Each of its nodes is drained, gets the work,
- * and is uncordoned unless a person had cordoned it. Nodes that an interrupted run drained come first, even if their work is done.
+ * Drafts work on one control plane after another, and then on the workers in batches. A batch waits for the user's
+ * conditions. Each of its nodes is drained, gets the work, and is uncordoned unless a person had cordoned it.
+ * Nodes that an interrupted run drained come first, even if their work is done.
  */
 export function rollOut(scope: Scope, rollout: Rollout): void {
   const { contexts, groups, turns } = rollout;
   const states = new Map(scope.board.read(undefined, statesKey));
   const isDrained = ({ node }: NodeContext): boolean => states.get(node.name)?.isDrained === true;
   const due = new Set(contexts.filter((context) => rollout.isDue(context)));
-  const inTurns = (todo: readonly NodeContext[], known: WorkerStates, begin?: (batch: readonly NodeContext[]) => void): void => {
+  const inTurns = (
+    todo: readonly NodeContext[],
+    known: WorkerStates,
+    begin?: (batch: readonly NodeContext[]) => void,
+  ): void => {
     for (const context of todo.filter(({ node }) => node.role === 'control-plane')) {
       begin?.([context]);
       takeTurn(scope, rollout, { context, turns, isDue: due.has(context) });
     }
-    const workers = new Map(todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]));
+    const workers = new Map(
+      todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]),
+    );
     for (const names of batchesOf(new Set(workers.keys()), groups, known)) {
       const batch = names.flatMap((name) => workers.get(name) ?? []);
       begin?.(batch);
-      turns.inBatches(batch, batch.length, (context, own) => takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }));
+      turns.inBatches(batch, batch.length, (context, own) =>
+        takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }),
+      );
     }
   };
   const [drained, others] = [contexts.filter(isDrained), [...due].filter((context) => !isDrained(context))];
-  // The conditions may not hold while a node is drained, and only its turn changes that. So these nodes share no batch with others.
+  // The conditions may not hold while a node is drained, and only its turn changes that.
+  // So these nodes share no batch with others.
   inTurns(drained, states);
   const back = new Set<string>(drained.map(({ node }) => node.name));
-  inTurns(others, new Map([...states].filter(([name]) => !back.has(name))), (batch) => awaitConditions(scope, rollout, batch));
+  inTurns(others, new Map([...states].filter(([name]) => !back.has(name))), (batch) =>
+    awaitConditions(scope, rollout, batch),
+  );
 }
 
 function awaitConditions({ wide }: Scope, { purpose, turns }: Rollout, batch: readonly NodeContext[]): void {
@@ -88,11 +100,19 @@ interface Turn {
   readonly isDue: boolean;
 }
 
-function takeTurn({ wide }: Scope, { purpose, drains = () => true, isCutOff, work, pool = CONTROL_PLANES }: Rollout, { context, turns, isDue }: Turn): void {
+function takeTurn(
+  { wide }: Scope,
+  { purpose, drains = () => true, isCutOff, work, pool = CONTROL_PLANES }: Rollout,
+  { context, turns, isDue }: Turn,
+): void {
   const node = context.node.name;
   // Reviewed plans of upgrades have the short ids.
-  const [drain, back] = purpose === 'upgrade' ? ['drain', 'return'] : [`drain-for-${purpose}`, `return-after-${purpose}`];
-  if (isDue && drains(context)) turns.add(drainDraft(wide, { id: `${node}/${drain}`, node, pool, ...(isCutOff?.(context) === true && { isCutOff: true }) }));
+  const [drain, back] =
+    purpose === 'upgrade' ? ['drain', 'return'] : [`drain-for-${purpose}`, `return-after-${purpose}`];
+  if (isDue && drains(context))
+    turns.add(
+      drainDraft(wide, { id: `${node}/${drain}`, node, pool, ...(isCutOff?.(context) === true && { isCutOff: true }) }),
+    );
   if (isDue) work(context, turns);
   turns.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${back}` });
 }

@@ -3,8 +3,7 @@ import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { writePki } from '../../actions/testing/write-pki.ts';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
-import type { ScriptEnd } from '../testing/snapshot-scripts.ts';
-import { runOnRoot } from '../testing/snapshot-scripts.ts';
+import { runOnRoot, type ScriptEnd } from '../testing/snapshot-scripts.ts';
 import { etcdSnapshotFiles } from './etcd-snapshots.ts';
 
 // Starts programs, which takes longer on a busy machine.
@@ -14,7 +13,8 @@ vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 const SAVE = `for last; do :; done
 case " $* " in
   *' status '*) echo '[{"Status":{"dbSize":4096000,"dbSizeInUse":1}}]' ;;
-  *' save '*) head -c 3000 /dev/urandom > "$last"; openssl dgst -sha256 -binary "$last" > "$last.digest"; cat "$last.digest" >> "$last"; rm "$last.digest" ;;
+  *' save '*) head -c 3000 /dev/urandom > "$last"; openssl dgst -sha256 -binary "$last" > "$last.digest"; \
+cat "$last.digest" >> "$last"; rm "$last.digest" ;;
 esac`;
 
 let root: FakeRoot;
@@ -39,7 +39,8 @@ const kept = (): readonly string[] =>
 it('a control plane keeps its newest snapshots, each with the keys of its Secrets', async () => {
   root.standIn(
     'date',
-    `n=$(cat ${root.at('n')} 2>/dev/null || echo 0); case "$*" in *%H%M*) echo $((n + 1)) > ${root.at('n')}; echo "2026-01-0$((n + 1))T000000Z" ;; *) echo 2026-01-09T00:00:00Z ;; esac`,
+    `n=$(cat ${root.at('n')} 2>/dev/null || echo 0); case "$*" in *%H%M*) echo $((n + 1)) > ${root.at('n')}; ` +
+      'echo "2026-01-0$((n + 1))T000000Z" ;; *) echo 2026-01-09T00:00:00Z ;; esac',
   );
   root.standIn('cp', 'echo "{}" > "$2"');
   spawnSync('touch', [root.at('encryption.json')]);
@@ -53,7 +54,11 @@ it('a control plane keeps its newest snapshots, each with the keys of its Secret
     'etcd-2026-01-03T000000Z.pki.tar',
     'last.json',
   ]);
-  expect(JSON.parse(root.read('state/snapshots/last.json'))).toEqual({ time: '2026-01-09T00:00:00Z', sizeBytes: 3032, kept: 2 });
+  expect(JSON.parse(root.read('state/snapshots/last.json'))).toEqual({
+    time: '2026-01-09T00:00:00Z',
+    sizeBytes: 3032,
+    kept: 2,
+  });
 });
 
 it('a clock that was ahead for a while does not cost the snapshots that come after it', async () => {
@@ -64,16 +69,22 @@ it('a clock that was ahead for a while does not cost the snapshots that come aft
     utimesSync(root.at('state/snapshots', name), Date.now() / 1000 + 1e8, Date.now() / 1000 + 1e8);
   }
   expect(await take()).toEqual({ exitCode: 0, said: '' });
-  expect(kept().filter((name) => name.endsWith('.db'))).toEqual([expect.stringMatching(/^etcd-202\d-/) as string, ahead[1]]);
+  expect(kept().filter((name) => name.endsWith('.db'))).toEqual([
+    expect.stringMatching(/^etcd-202\d-/) as string,
+    ahead[1],
+  ]);
 });
 
 it('a control plane that uploads notes what its member has before each snapshot', async () => {
-  const status = '[{"Status":{"header":{"cluster_id":11710190807044126690,"revision":6},"version":"3.6.8","storageVersion":"3.6.0","dbSize":4096000}}]';
+  const status =
+    '[{"Status":{"header":{"cluster_id":11710190807044126690,"revision":6},' +
+    '"version":"3.6.8","storageVersion":"3.6.0","dbSize":4096000}}]';
   root.standIn(
     'etcdctl',
     `case " $* " in
   *' status '*) echo '${status}'; exit ;;
-  *' hashkv --rev=6 '*) echo '[{"HashKV":{"header":{"revision":9},"hash":2459500784,"compact_revision":-1,"hash_revision":6}}]' ;;
+  *' hashkv --rev=6 '*) echo \
+'[{"HashKV":{"header":{"revision":9},"hash":2459500784,"compact_revision":-1,"hash_revision":6}}]' ;;
   *' --count-only --rev=6 '*) echo '"Count" : 5' ;;
 esac
 ${SAVE}`,
@@ -82,13 +93,26 @@ ${SAVE}`,
   const noted = kept().filter((name) => name.endsWith('.seen'));
   expect(JSON.parse(`{${root.read('state/snapshots', noted[0] ?? '')}}`)).toEqual({
     kubernetes: '',
-    etcd: { node: 'cp-1', version: '3.6.8', clusterId: 'a282f47ee9e8f7e2', revision: 6, keys: 5, hash: 2459500784, compactRevision: -1 },
+    etcd: {
+      node: 'cp-1',
+      version: '3.6.8',
+      clusterId: 'a282f47ee9e8f7e2',
+      revision: 6,
+      keys: 5,
+      hash: 2459500784,
+      compactRevision: -1,
+    },
   });
 });
 
 it.each([
   ['a member without a quorum', `case " $* " in *' get '*) exit 1 ;; esac\n${SAVE}`, '', 'etcd has no quorum'],
-  ['a damaged snapshot', `${SAVE}\ncase " $* " in *' save '*) printf x | dd of="$last" conv=notrunc 2>/dev/null ;; esac`, '', 'what etcd wrote is damaged'],
+  [
+    'a damaged snapshot',
+    `${SAVE}\ncase " $* " in *' save '*) printf x | dd of="$last" conv=notrunc 2>/dev/null ;; esac`,
+    '',
+    'what etcd wrote is damaged',
+  ],
   ['a disk that is almost full', SAVE, 'echo; echo "d 9 9 500000 9 /"', 'it needs 528288 KiB'],
 ])('%s replaces no good snapshot', async (_what, etcdctl, df, why) => {
   expect(await take()).toEqual({ exitCode: 0, said: '' });

@@ -16,12 +16,14 @@ const SPREAD_SECONDS = 60;
 const RETRY_SECONDS = 600;
 
 /**
- * A service with its own clock instead of a systemd timer. It makes up for a snapshot that was due while the machine was off, and tries again after a failure.
- * Like all units of kubewright, it shows with which settings it has started.
+ * A service with its own clock instead of a systemd timer. It makes up for a snapshot that was due while the machine
+ * was off, and tries again after a failure. Like all units of kubewright, it shows with which settings it has started.
  */
 const SCRIPT = `#!/bin/sh
-# Written by kubewright. Takes a snapshot of the etcd member on this control plane every HOURS, and keeps the newest ones: snapshot-etcd HOURS KEEP [NODE]
-# "snapshot-etcd once KEEP [NODE]" takes one now. With the name of this node, it also notes next to each snapshot what a backup needs to know about it.
+# Written by kubewright. Takes a snapshot of the etcd member on this control plane every HOURS, \
+and keeps the newest ones: snapshot-etcd HOURS KEEP [NODE]
+# "snapshot-etcd once KEEP [NODE]" takes one now. \
+With the name of this node, it also notes next to each snapshot what a backup needs to know about it.
 set -u
 umask 077
 export LC_ALL=C
@@ -39,9 +41,11 @@ take() {
   kw_snapshot "etcd-$now" || return 1
   # Also without an answer. Otherwise, the next snapshot would be due at once.
   [ -z "$node" ] || printf '%s\\n' "$seen" > "$dir/etcd-$now.seen"
-  printf '{"time":"%s","sizeBytes":%s,"kept":%s}\\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$(stat -c %s "$dir/etcd-$now.db")" "$(kw_snapshots | tail -n "$keep" | wc -l)" > "$dir/new.last"
+  printf '{"time":"%s","sizeBytes":%s,"kept":%s}\\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" \
+"$(stat -c %s "$dir/etcd-$now.db")" "$(kw_snapshots | tail -n "$keep" | wc -l)" > "$dir/new.last"
   mv -f "$dir/new.last" ${LAST_SNAPSHOT}
-  kw_snapshots | head -n "-$keep" | while read -r old; do rm -f "$old" "\${old%.db}.encryption.json" "\${old%.db}.pki.tar" "\${old%.db}.seen"; done
+  kw_snapshots | head -n "-$keep" | while read -r old; do \
+rm -f "$old" "\${old%.db}.encryption.json" "\${old%.db}.pki.tar" "\${old%.db}.seen"; done
 }
 
 [ "$every" != once ] || { take; exit; }

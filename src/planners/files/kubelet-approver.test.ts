@@ -26,7 +26,11 @@ beforeEach(() => {
   mkdirSync(root.at('run'));
   writeFileSync(root.at('admin.conf'), '');
   writeFileSync(root.at('addresses'), 'cp-1 10.0.0.11\nw-1 10.0.0.21\nw-2 fd00::22,10.0.0.22\n');
-  root.standIn('kubectl', `case "$*" in *' configmap '*) cat ${root.at('addresses')};; *certificatesigningrequests*) cat ${root.at('requests')};; esac`);
+  root.standIn(
+    'kubectl',
+    `case "$*" in *' configmap '*) cat ${root.at('addresses')};; ` +
+      `*certificatesigningrequests*) cat ${root.at('requests')};; esac`,
+  );
 });
 afterEach(() => root.remove());
 
@@ -46,7 +50,9 @@ const line = ({
   usages = 'digital+signature,server+auth',
   time = '1',
   text = OF_KUBELET,
-}: Sent) => `system%3Anode%3A${user} 2026-01-0${time}T00:00:00Z ${name} ${groups}, ${usages}, ${Buffer.from(text).toString('base64')}\n`;
+}: Sent) =>
+  `system%3Anode%3A${user} 2026-01-0${time}T00:00:00Z ${name} ${groups}, ` +
+  `${usages}, ${Buffer.from(text).toString('base64')}\n`;
 
 /** The names of the requests that the approver approves in one round, and its messages. */
 function look(...sent: readonly Sent[]): { readonly approved: readonly string[]; readonly said: string } {
@@ -64,7 +70,11 @@ function request(subject: string, names: string, ...more: readonly string[]): st
   const config = join(root.path, 'forger.cnf');
   writeFileSync(config, '[req]\ndistinguished_name=dn\nstring_mask=nombstr\n[dn]\n');
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', root.at('forger.key')];
-  return execFileSync('openssl', ['req', '-new', '-config', config, ...key, '-subj', subject, '-addext', `subjectAltName=${names}`, ...more], { encoding: 'utf8', stdio: 'pipe' });
+  return execFileSync(
+    'openssl',
+    ['req', '-new', '-config', config, ...key, '-subj', subject, '-addext', `subjectAltName=${names}`, ...more],
+    { encoding: 'utf8', stdio: 'pipe' },
+  );
 }
 
 const W_1 = '/O=system:nodes/CN=system:node:w-1';
@@ -101,11 +111,16 @@ it.each([
   ['an email address', W_1, 'DNS:w-1,IP:10.0.0.21,email:a@b.c'],
   ['no address', W_1, 'DNS:w-1'],
 ])('leaves a request with %s', (_what, subject, names) => {
-  expect(look({ text: request(subject, names) })).toEqual({ approved: [], said: expect.stringContaining('exactly w-1 and 10.0.0.21') as string });
+  expect(look({ text: request(subject, names) })).toEqual({
+    approved: [],
+    said: expect.stringContaining('exactly w-1 and 10.0.0.21') as string,
+  });
 });
 
 it('leaves a request with a further extension', () => {
-  expect(look({ text: request(W_1, 'DNS:w-1,IP:10.0.0.21', '-addext', 'basicConstraints=CA:TRUE') }).approved).toEqual([]);
+  expect(look({ text: request(W_1, 'DNS:w-1,IP:10.0.0.21', '-addext', 'basicConstraints=CA:TRUE') }).approved).toEqual(
+    [],
+  );
 });
 
 it('leaves a text with two requests: another reader may take the second', () => {
@@ -117,7 +132,11 @@ it('leaves a text with two requests: another reader may take the second', () => 
 
 it('looks at the newest request of each node only', () => {
   const many = Array.from({ length: 50 }, (_, index) => ({ name: `csr-old${index}`, time: '1' }));
-  const w2 = { user: 'w-2', name: 'csr-other', text: request('/O=system:nodes/CN=system:node:w-2', 'DNS:w-2,IP:10.0.0.22,IP:fd00::22') };
+  const w2 = {
+    user: 'w-2',
+    name: 'csr-other',
+    text: request('/O=system:nodes/CN=system:node:w-2', 'DNS:w-2,IP:10.0.0.22,IP:fd00::22'),
+  };
   expect([...look(...many, { name: 'csr-new', time: '2' }, w2).approved].sort()).toEqual(['csr-new', 'csr-other']);
 });
 
@@ -136,8 +155,14 @@ it.each([
   root.standIn('curl', metrics);
   writeFileSync(root.at('requests'), '');
   writeFileSync(root.at('later'), line({}));
-  const watch = `echo $$ > ${root.at('pid')}; cp ${root.at('later')} ${root.at('requests')}; echo pending; exec tail -f /dev/null`;
-  root.standIn('kubectl', `case "$*" in *--watch*) ${watch};; *' configmap '*) cat ${root.at('addresses')};; *certificatesigningrequests*) cat ${root.at('requests')};; esac`);
+  const watch =
+    `echo $$ > ${root.at('pid')}; cp ${root.at('later')} ${root.at('requests')}; ` +
+    'echo pending; exec tail -f /dev/null';
+  root.standIn(
+    'kubectl',
+    `case "$*" in *--watch*) ${watch};; *' configmap '*) cat ${root.at('addresses')};; ` +
+      `*certificatesigningrequests*) cat ${root.at('requests')};; esac`,
+  );
   const shell = kubeletApproverFiles[0]!.text.replaceAll(ADMIN_CONF, root.at('admin.conf'));
   const sleep = `sleep() { ! grep -q 'certificate approve' ${root.at('calls')} || exit 0; echo pause "$1"; }`;
   const said = execFileSync('/bin/sh', ['-c', `${sleep}\n${shell}`], {

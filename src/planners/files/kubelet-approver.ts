@@ -16,22 +16,31 @@ const ETCD_METRICS = 'http://127.0.0.1:2381/metrics';
 const { namespace, name } = KUBELET_ADDRESSES;
 const get = (...words: readonly string[]): string => kubectl('--request-timeout=30s', 'get', ...words);
 const ADDRESSES = '{{range $node, $addresses := .data}}{{$node}} {{$addresses}}{{"\\n"}}{{end}}';
-const SERVING_REQUESTS = ['certificatesigningrequests', '--field-selector', 'spec.signerName=kubernetes.io/kubelet-serving'];
+const SERVING_REQUESTS = [
+  'certificatesigningrequests',
+  '--field-selector',
+  'spec.signerName=kubernetes.io/kubelet-serving',
+];
 const PENDING = '{{if .status.conditions}}{{else}}pending{{"\\n"}}{{end}}';
-/** Nodes choose the names of their requests. Everything that a node wrote is escaped, so that one request is one line. */
+/**
+ * Nodes choose the names of their requests. Everything that a node wrote is escaped, so that one request is one line.
+ */
 const REQUESTS = [
   '{{range .items}}{{if .status.conditions}}{{else}}',
   '{{.spec.username | urlquery}} {{.metadata.creationTimestamp}} {{.metadata.name | urlquery}}',
-  ' {{range .spec.groups}}{{. | urlquery}},{{end}} {{range .spec.usages}}{{. | urlquery}},{{end}} {{.spec.request}}{{"\\n"}}',
+  ' {{range .spec.groups}}{{. | urlquery}},{{end}} {{range .spec.usages}}{{. ' +
+    '| urlquery}},{{end}} {{.spec.request}}{{"\\n"}}',
   '{{end}}{{end}}',
 ].join('');
 
 /**
- * Approves certificate requests of kubelets at any time, also without a run of kubewright. It compares the bytes of a request with those of the correct one. Comparing openssl's
- * output would not be safe. The signer uses another parser, and somebody could make a request that the two read differently.
+ * Approves certificate requests of kubelets at any time, also without a run of kubewright. It compares the bytes of a
+ * request with those of the correct one. Comparing openssl's output would not be safe.
+ * The signer uses another parser, and somebody could make a request that the two read differently.
  */
 const SCRIPT = `#!/bin/sh
-# Written by kubewright. Approves requests of kubelets for serving certificates: those with the node's own name and its addresses in the ConfigMap ${namespace}/${name}, and nothing else.
+# Written by kubewright. Approves requests of kubelets for serving certificates: \
+those with the node's own name and its addresses in the ConfigMap ${namespace}/${name}, and nothing else.
 # Others stay pending. "approve-kubelets once" looks once.
 set -u
 umask 077
@@ -48,14 +57,16 @@ body() {
 # Request of a kubelet with the key $d/key: NODE ADDRESS,...
 own_request() {
   addresses=$(printf '%s\\n' "$2" | tr , '\\n' | sort | sed 's/^/,IP:/' | tr -d '\\n')
-  openssl req -new -config "$d/openssl.cnf" -key "$d/key" -subj "/O=system:nodes/CN=system:node:$1" -addext "subjectAltName=DNS:$1$addresses" -outform DER
+  openssl req -new -config "$d/openssl.cnf" -key "$d/key" \
+-subj "/O=system:nodes/CN=system:node:$1" -addext "subjectAltName=DNS:$1$addresses" -outform DER
 }
 
 # Whether the request in $d/request is that of this kubelet, but for the key: NODE ADDRESS,...
 is_right() {
   # One block in its only form: no two readers see different requests in it.
   sed '1d;$d' "$d/request" | base64 -d > "$d/der" 2>/dev/null || return 1
-  { echo '-----BEGIN CERTIFICATE REQUEST-----'; base64 -w64 "$d/der"; echo '-----END CERTIFICATE REQUEST-----'; } | cmp -s - "$d/request" || return 1
+  { echo '-----BEGIN CERTIFICATE REQUEST-----'; base64 -w64 "$d/der"; \
+echo '-----END CERTIFICATE REQUEST-----'; } | cmp -s - "$d/request" || return 1
   own=$(own_request "$1" "$2" | body)
   before=\${own%%"$point"*}
   after=\${own#*"$point"}
@@ -71,16 +82,19 @@ objection() {
   [ -n "$2" ] || { echo "$1 is not in the ConfigMap ${namespace}/${name}"; return; }
   case ,$4 in *,system%3Anodes,*) ;; *) echo 'it does not come from a node'; return;; esac
   [ "$5" = digital+signature,server+auth, ] || { echo "its usages are $5"; return; }
-  case $3 in csr-*[!a-z0-9]*) echo 'kubelets do not name their requests so'; return;; csr-*) ;; *) echo 'kubelets do not name their requests so'; return;; esac
+  case $3 in csr-*[!a-z0-9]*) echo 'kubelets do not name their requests so'; \
+return;; csr-*) ;; *) echo 'kubelets do not name their requests so'; return;; esac
   is_right "$1" "$2" || echo "it does not ask for exactly $1 and $2"
 }
 
 # Succeeds if it approved something, or if the cluster does not answer yet.
 look() {
   [ -e ${ADMIN_CONF} ] || return 0
-  ${get(...SERVING_REQUESTS, '-o', `go-template=${REQUESTS}`)} > "$d/requests" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
+  ${get(...SERVING_REQUESTS, '-o', `go-template=${REQUESTS}`)} > "$d/requests" 2> "$d/error" \
+|| { tail -n 1 "$d/error"; return 0; }
   [ -s "$d/requests" ] || return 1
-  ${get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`)} > "$d/addresses" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
+  ${get('-n', namespace, 'configmap', name, '--ignore-not-found', '-o', `go-template=${ADDRESSES}`)} \
+> "$d/addresses" 2> "$d/error" || { tail -n 1 "$d/error"; return 0; }
   # The newest of each node: one that floods the cluster with requests costs no more than any other.
   sort "$d/requests" | awk '{ newest[$1] = $0 } END { for (user in newest) print newest[user] }' > "$d/newest"
   found=1
@@ -100,12 +114,14 @@ await_request() {
   [ -e ${ADMIN_CONF} ] || return
   [ -p "$d/events" ] || mkfifo "$d/events" || return
   ${OWN_URL}
-  (exec ${kubectl('--request-timeout=60s', 'get', ...SERVING_REQUESTS, '--watch', '-o', `go-template=${PENDING}`)} \${own:+--server "$own" --tls-server-name kubernetes}) > "$d/events" 2> /dev/null &
+  (exec ${kubectl('--request-timeout=60s', 'get', ...SERVING_REQUESTS, '--watch', '-o', `go-template=${PENDING}`)} \
+\${own:+--server "$own" --tls-server-name kubernetes}) > "$d/events" 2> /dev/null &
   read -r _event < "$d/events"
   { kill $!; wait $!; } 2> /dev/null
 }
 
-# Every approver sees the same request. The one next to the leader of etcd goes first, so that the others find it approved.
+# Every approver sees the same request. \
+The one next to the leader of etcd goes first, so that the others find it approved.
 let_leader_go_first() {
   if curl -s --noproxy '*' --max-time 2 ${ETCD_METRICS} | grep -qx 'etcd_server_is_leader 0'; then sleep 5; fi
 }

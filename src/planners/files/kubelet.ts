@@ -1,11 +1,10 @@
 import { KUBELET_CONFIG, KUBELET_FLAGS } from '../../facts/kubernetes-paths.ts';
 import type { DistributionFamily } from '../../catalogue/distributions.ts';
-import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
 import type { Features } from '../../model/features.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { proxyDropIn } from './outbound-proxy.ts';
 import type { NodeFile } from '../documents/patches.ts';
-import { systemOf } from '../../model/cluster.ts';
+import { systemOf, type ClusterWide, type NodeContext } from '../../model/cluster.ts';
 import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
 
 export const KUBELET_UNIT = 'kubelet.service';
@@ -36,25 +35,40 @@ WantedBy=multi-user.target
 type KubeletNames = Pick<DistributionFamily, 'kubeletEnvironment'>;
 
 /**
- * A drop-in that starts the kubelet with the files that kubeadm writes. kubeadm passes the node's name only if the host has another one at the join. A later change of the host
- * name would then cut the kubelet off from its Node object.
+ * A drop-in that starts the kubelet with the files that kubeadm writes. kubeadm passes the node's name only if the host
+ * has another one at the join. A later change of the host name would then cut the kubelet off from its Node object.
  */
-const kubeadmDropIn = (node: string, inputs: readonly string[], { kubeletEnvironment }: KubeletNames, dataDir: string | undefined): string => `# Written by kubewright.
+const kubeadmDropIn = (
+  node: string,
+  inputs: readonly string[],
+  { kubeletEnvironment }: KubeletNames,
+  dataDir: string | undefined,
+): string => `# Written by kubewright.
 ${dataDir === undefined ? '' : `[Unit]\nRequiresMountsFor=${dataDir}\n\n`}[Service]
-Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf"
+Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
+--kubeconfig=/etc/kubernetes/kubelet.conf"
 Environment="KUBELET_CONFIG_ARGS=--config=${KUBELET_CONFIG}"
 EnvironmentFile=-${KUBELET_FLAGS}
 EnvironmentFile=-${kubeletEnvironment}
 ExecStartPre=-${RECORD_INPUTS} ${KUBELET_UNIT} ${inputs.join(' ')}
 ExecStart=
-ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS --hostname-override=${node}${dataDir === undefined ? '' : ` --root-dir=${dataDir}`} $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
+ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS --hostname-override=${node}\
+${dataDir === undefined ? '' : ` --root-dir=${dataDir}`} $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
 `;
 
-export function kubeletFiles({ node, wide }: NodeContext, names: KubeletNames, defaults: Features): readonly NodeFile[] {
+export function kubeletFiles(
+  { node, wide }: NodeContext,
+  names: KubeletNames,
+  defaults: Features,
+): readonly NodeFile[] {
   // CIS 4.1.1.
   const mode = defaults.has('private-files') ? '600' : '644';
   return [
     { path: UNIT_PATH, mode, text: UNIT },
-    { path: KUBELET_DROP_IN, mode, text: kubeadmDropIn(node.name, kubeletInputs(wide), names, systemOf(node).kubeletDataDir) },
+    {
+      path: KUBELET_DROP_IN,
+      mode,
+      text: kubeadmDropIn(node.name, kubeletInputs(wide), names, systemOf(node).kubeletDataDir),
+    },
   ];
 }

@@ -16,25 +16,35 @@ function clusterOf(spec: string): Cluster {
   return loaded.cluster;
 }
 
-const PROXY = 'proxy: { httpProxy: "http://proxy.example.com:3128", httpsProxy: "http://proxy.example.com:3128", noProxy: [.example.com, 10.0.0.0/24] }';
+const PROXY =
+  'proxy: { httpProxy: "http://proxy.example.com:3128", ' +
+  'httpsProxy: "http://proxy.example.com:3128", noProxy: [.example.com, 10.0.0.0/24] }';
 const cluster = clusterOf(PROXY);
 const plain = clusterOf('kubelet: {}');
-const filesOn = (name: string) => nodeBytes(planDeploy(inputFor(cluster, bareMachines(cluster))).plan, name).filter(({ path }) => path.endsWith('proxy.conf'));
+const filesOn = (name: string) =>
+  nodeBytes(planDeploy(inputFor(cluster, bareMachines(cluster))).plan, name).filter(({ path }) =>
+    path.endsWith('proxy.conf'),
+  );
 /** A running cluster, with the inputs with which its kubelets started. */
 function running(made: Cluster): Snapshot {
   return made.nodes.reduce(
     (snapshot, { name }) =>
       withHost(snapshot, name, ({ units, files }) => {
-        const inputs = kubeletInputs(made.wide).flatMap((path) => (files[path] === undefined ? [] : [[path, files[path]] as const]));
+        const inputs = kubeletInputs(made.wide).flatMap((path) =>
+          files[path] === undefined ? [] : [[path, files[path]] as const],
+        );
         const kubelet = units[KUBELET_UNIT];
         const startedWith = inputsRecord(inputs);
-        return kubelet === undefined || startedWith === undefined ? {} : { units: { ...units, [KUBELET_UNIT]: { ...kubelet, startedWith } } };
+        return kubelet === undefined || startedWith === undefined
+          ? {}
+          : { units: { ...units, [KUBELET_UNIT]: { ...kubelet, startedWith } } };
       }),
     runningSnapshot(made),
   );
 }
 
-const stepsOf = (wanted: Cluster, made: Cluster) => planDeploy(inputFor(wanted, running(made))).plan.steps.map(({ id }) => id);
+const stepsOf = (wanted: Cluster, made: Cluster) =>
+  planDeploy(inputFor(wanted, running(made))).plan.steps.map(({ id }) => id);
 
 describe('the way out of the network', () => {
   it('is a drop-in of the runtime and of the kubelet, which names the cluster’s own and this machine alone', () => {

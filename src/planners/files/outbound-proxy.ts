@@ -11,14 +11,25 @@ export function proxyDropIn(unit: string): string {
 }
 
 /**
- * The proxy variables of a node, or none if the cluster has no proxy. `NO_PROXY` names no other machine. With a list of all, each new machine would restart the runtime everywhere.
+ * The proxy variables of a node, or none if the cluster has no proxy. `NO_PROXY` names no other machine. With a list of
+ * all, each new machine would restart the runtime everywhere.
  * Neither program connects to another machine by its address.
  */
 export function proxyVariables({ node, wide }: NodeContext): readonly (readonly [name: string, value: string])[] {
   const { proxy, network, endpoint } = wide;
   if (proxy === undefined) return [];
   const { podCIDR, serviceCIDR, dnsDomain } = network;
-  const own = [...LOOPBACK, podCIDR, serviceCIDR, '.svc', `.${dnsDomain}`, endpoint.host, node.name, ...addressesOf(node), ...Object.values(network.ipv6 ?? {})];
+  const own = [
+    ...LOOPBACK,
+    podCIDR,
+    serviceCIDR,
+    '.svc',
+    `.${dnsDomain}`,
+    endpoint.host,
+    node.name,
+    ...addressesOf(node),
+    ...Object.values(network.ipv6 ?? {}),
+  ];
   return [
     ...(proxy.httpProxy === undefined ? [] : [['HTTP_PROXY', proxy.httpProxy] as const]),
     ...(proxy.httpsProxy === undefined ? [] : [['HTTPS_PROXY', proxy.httpsProxy] as const]),
@@ -33,6 +44,11 @@ export function proxyFile(unit: string, context: NodeContext): NodeFile | undefi
   return {
     path: proxyDropIn(unit),
     mode: '644',
-    text: ['# Written by kubewright.', '[Service]', ...variables.map(([name, value]) => `Environment="${name}=${value}"`), ''].join('\n'),
+    text: [
+      '# Written by kubewright.',
+      '[Service]',
+      ...variables.map(([name, value]) => `Environment="${name}=${value}"`),
+      '',
+    ].join('\n'),
   };
 }

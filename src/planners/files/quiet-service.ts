@@ -11,7 +11,13 @@ interface QuietService {
 }
 
 /** The file of a service that always runs, and gives way to everything else on the machine. */
-export const quietService = ({ unit, inputs, description, start, environment = '' }: QuietService): string => `# Written by kubewright.
+export const quietService = ({
+  unit,
+  inputs,
+  description,
+  start,
+  environment = '',
+}: QuietService): string => `# Written by kubewright.
 [Unit]
 Description=${description}
 After=network.target

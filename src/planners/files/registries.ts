@@ -1,13 +1,16 @@
 import type { ClusterWide, Registry } from '../../model/cluster.ts';
-import type { Slot } from '../../plan/plan.ts';
-import { slotId } from '../../plan/plan.ts';
+import { slotId, type Slot } from '../../plan/plan.ts';
 import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 import { registryCaPath } from '../../facts/machine/system-files.ts';
 
-/** Directory of containerd's registry settings. containerd reads it at each pull, so it does not restart for changes. */
+/**
+ * Directory of containerd's registry settings. containerd reads it at each pull, so it does not restart for changes.
+ */
 export const REGISTRIES_DIR = '/etc/containerd/certs.d';
 
-/** Lists the registries that kubewright has written, one per line. It shows which ones the cluster file no longer has. */
+/**
+ * Lists the registries that kubewright has written, one per line. It shows which ones the cluster file no longer has.
+ */
 export const REGISTRY_LIST = `${CONFIG_DIR}/registries.list`;
 const LIST_REMARK = '# Written by kubewright: registries in /etc/containerd/certs.d that are its own.';
 
@@ -22,7 +25,9 @@ export function registryList(names: readonly string[], withCa: readonly string[]
 }
 
 export function casInList(text: string): readonly string[] {
-  return text.split('\n').flatMap((line) => (line.startsWith(CA_MARK) && !line.includes('/') ? [line.slice(CA_MARK.length)] : []));
+  return text
+    .split('\n')
+    .flatMap((line) => (line.startsWith(CA_MARK) && !line.includes('/') ? [line.slice(CA_MARK.length)] : []));
 }
 
 export function namesInList(text: string): readonly string[] {
@@ -31,27 +36,48 @@ export function namesInList(text: string): readonly string[] {
 
 /** `user:password` in base64, for HTTP Basic authentication. */
 export function loginSlot(registry: string): Slot<'text'> {
-  return { slot: slotId(`registry-login/${registry.replaceAll(':', '_')}`), type: 'text', secret: true, shown: `login of ${registry}` };
+  return {
+    slot: slotId(`registry-login/${registry.replaceAll(':', '_')}`),
+    type: 'text',
+    secret: true,
+    shown: `login of ${registry}`,
+  };
 }
 
 type Parts = readonly (string | Slot<'text'>)[];
 
 /**
- * The `hosts.toml` of a registry for containerd: its mirrors in order, then the registry itself. A login is a header for a single host. containerd also sends it to the service
- * that issues that host's tokens (containerd core/remotes/docker/config, hosts.go).
+ * The `hosts.toml` of a registry for containerd: its mirrors in order, then the registry itself. A login is a header
+ * for a single host. containerd also sends it to the service that issues that host's tokens (containerd
+ * core/remotes/docker/config, hosts.go).
  */
-export function hostsToml({ name, mirrors, hasLogin }: Registry, { registries }: Pick<ClusterWide, 'registries'>): Parts {
-  const withLogin = new Set<string>(registries.filter((registry) => registry.hasLogin).map((registry) => registry.name));
+export function hostsToml(
+  { name, mirrors, hasLogin }: Registry,
+  { registries }: Pick<ClusterWide, 'registries'>,
+): Parts {
+  const withLogin = new Set<string>(
+    registries.filter((registry) => registry.hasLogin).map((registry) => registry.name),
+  );
   const withCa = new Set<string>(registries.filter(({ ca }) => ca !== undefined).map((registry) => registry.name));
   const own = withCa.has(name) ? `ca = "${registryCaPath(name)}"\n` : '';
-  return [`# Written by kubewright.\n${own}`, ...mirrors.flatMap((url) => mirrorTable(url, withLogin, withCa)), ...(hasLogin ? headerTable('header', name) : [])];
+  return [
+    `# Written by kubewright.\n${own}`,
+    ...mirrors.flatMap((url) => mirrorTable(url, withLogin, withCa)),
+    ...(hasLogin ? headerTable('header', name) : []),
+  ];
 }
 
 /** If the URL has a path, that is the root of the API. Without `override_path`, containerd would append /v2 to it. */
 function mirrorTable(url: string, withLogin: ReadonlySet<string>, withCa: ReadonlySet<string>): Parts {
   const { host, pathname } = new URL(url);
   const ca = withCa.has(host) ? [`  ca = "${registryCaPath(host)}"`] : [];
-  const table = [`[host."${url}"]`, '  capabilities = ["pull", "resolve"]', ...(pathname === '/' ? [] : ['  override_path = true']), ...ca, ''].join('\n');
+  const table = [
+    `[host."${url}"]`,
+    '  capabilities = ["pull", "resolve"]',
+    ...(pathname === '/' ? [] : ['  override_path = true']),
+    ...ca,
+    '',
+  ].join('\n');
   return [table, ...(withLogin.has(host) ? headerTable(`host."${url}".header`, host) : [])];
 }
 

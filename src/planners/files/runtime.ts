@@ -20,7 +20,11 @@ interface RuntimeChoices extends Pick<ClusterWide, 'proxy'> {
 
 /** The files that the runtime is started with. Other software restarts containerd for its own drop-ins. */
 export function containerdInputs({ proxy, system }: RuntimeChoices): readonly string[] {
-  return [...INPUTS, ...(proxy === undefined ? [] : [proxyDropIn(CONTAINERD_UNIT)]), ...(system?.containerdConfig === undefined ? [] : [OWN_DROP_IN])];
+  return [
+    ...INPUTS,
+    ...(proxy === undefined ? [] : [proxyDropIn(CONTAINERD_UNIT)]),
+    ...(system?.containerdConfig === undefined ? [] : [OWN_DROP_IN]),
+  ];
 }
 
 /** containerd follows only the imports that its main file names. */
@@ -37,9 +41,10 @@ interface RuntimeTraits {
 const OPEN_FILES = 1_048_576;
 
 /**
- * containerd 2 (configuration version 3) with systemd cgroups. The pause image is that of the release, so that nothing is pulled. `config_path` is always set, with and without
- * registries. containerd's default has two directories, and the service that pulls images reads them as one path that does not exist (docs/design/artifacts.md, "Registries of
- * containerd").
+ * containerd 2 (configuration version 3) with systemd cgroups. The pause image is that of the release, so that nothing
+ * is pulled. `config_path` is always set, with and without registries. containerd's default has two directories, and
+ * the service that pulls images reads them as one path that does not exist (docs/design/artifacts.md,
+ * "Registries of containerd").
  */
 function config(pauseImage: string, { platform }: RuntimeTraits, defaults: Features): string {
   return [
@@ -63,12 +68,17 @@ function config(pauseImage: string, { platform }: RuntimeTraits, defaults: Featu
 }
 
 /**
- * By default, containerd reads the statistics of every container each second (`stats_collector.go`). That is a fifth of the processor time of an idle cluster, and the kubelet
- * collects its own only every 10 s.
+ * By default, containerd reads the statistics of every container each second (`stats_collector.go`).
+ * That is a fifth of the processor time of an idle cluster, and the kubelet collects its own only every 10 s.
  */
 function runtimeTable({ hasCapSysResource }: RuntimeTraits['platform'], defaults: Features): readonly string[] {
-  const settings = [...(hasCapSysResource ? [] : ['  restrict_oom_score_adj = true']), ...(defaults.has('rare-container-stats') ? ["  stats_collect_period = '10s'"] : [])];
-  const remarks = hasCapSysResource ? [] : ["# This host has no CAP_SYS_RESOURCE: a container's oom_score_adj cannot be below the runtime's own."];
+  const settings = [
+    ...(hasCapSysResource ? [] : ['  restrict_oom_score_adj = true']),
+    ...(defaults.has('rare-container-stats') ? ["  stats_collect_period = '10s'"] : []),
+  ];
+  const remarks = hasCapSysResource
+    ? []
+    : ["# This host has no CAP_SYS_RESOURCE: a container's oom_score_adj cannot be below the runtime's own."];
   return settings.length === 0 ? [] : [...remarks, "[plugins.'io.containerd.cri.v1.runtime']", ...settings, ''];
 }
 
@@ -95,7 +105,9 @@ function unit(choices: RuntimeChoices, { platform }: RuntimeTraits): string {
     ...(openFiles < OPEN_FILES ? [`# The hard limit here is ${openFiles}.`] : []),
     `LimitNOFILE=${openFiles}`,
     'TasksMax=infinity',
-    ...(platform.hasCapSysResource ? ['OOMScoreAdjust=-999'] : ['# No OOMScoreAdjust: this host has no CAP_SYS_RESOURCE.']),
+    ...(platform.hasCapSysResource
+      ? ['OOMScoreAdjust=-999']
+      : ['# No OOMScoreAdjust: this host has no CAP_SYS_RESOURCE.']),
     '',
     '[Install]',
     'WantedBy=multi-user.target',
@@ -103,11 +115,20 @@ function unit(choices: RuntimeChoices, { platform }: RuntimeTraits): string {
   ].join('\n');
 }
 
-export function runtimeFiles(pauseImage: string, choices: RuntimeChoices, facts: RuntimeTraits, defaults: Features): readonly NodeFile[] {
+export function runtimeFiles(
+  pauseImage: string,
+  choices: RuntimeChoices,
+  facts: RuntimeTraits,
+  defaults: Features,
+): readonly NodeFile[] {
   return [
     // The file that it replaces may contain credentials of a registry.
     { path: CONTAINERD_CONFIG, mode: '644', text: config(pauseImage, facts, defaults), isPrivate: true },
     { path: UNIT_PATH, mode: '644', text: unit(choices, facts) },
-    { path: '/etc/crictl.yaml', mode: '644', text: `# Written by kubewright.\nruntime-endpoint: unix://${RUNTIME_SOCKET}\n` },
+    {
+      path: '/etc/crictl.yaml',
+      mode: '644',
+      text: `# Written by kubewright.\nruntime-endpoint: unix://${RUNTIME_SOCKET}\n`,
+    },
   ];
 }

@@ -15,7 +15,11 @@ beforeEach(() => {
   root = new FakeRoot();
   writeFileSync(root.at('kubelet.conf'), '');
   root.standIn('sleep', ':');
-  root.standIn('kubectl', `case "$*" in *' whoami '*) echo system:node:w-1;; *' get pods '*) echo '${PODS}';; *' patch -f '*) cat > ${root.at('patched')};; esac`);
+  root.standIn(
+    'kubectl',
+    `case "$*" in *' whoami '*) echo system:node:w-1;; *' get pods '*) echo '${PODS}';; ` +
+      `*' patch -f '*) cat > ${root.at('patched')};; esac`,
+  );
 });
 afterEach(() => root.remove());
 
@@ -30,7 +34,9 @@ function stopWhile(state: string): readonly string[] {
 it('tells the cluster that the node and its pods are not ready, when the machine shuts down', () => {
   const calls = stopWhile('stopping');
   for (const what of ['patch node w-1', 'patch -f -'])
-    expect(calls).toContainEqual(expect.stringMatching(new RegExp(` ${what} --subresource=status .*"type":"Ready","status":"False"`)));
+    expect(calls).toContainEqual(
+      expect.stringMatching(new RegExp(` ${what} --subresource=status .*"type":"Ready","status":"False"`)),
+    );
   expect(execFileSync('cat', [root.at('patched')], { encoding: 'utf8' }).trim()).toBe(PODS);
 });
 

@@ -10,27 +10,39 @@ const UNIT_PATH = `/etc/systemd/system/${SHUTDOWN_UNIT}`;
 export const SHUTDOWN_INPUTS: readonly string[] = [END_TRAFFIC, UNIT_PATH];
 
 const kubectl = (...words: readonly string[]): string =>
-  command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/shutdown-cache', '--request-timeout=5s', ...words);
+  command(
+    'kubectl',
+    '--kubeconfig',
+    KUBELET_CONF,
+    '--cache-dir',
+    '/run/kubewright/shutdown-cache',
+    '--request-timeout=5s',
+    ...words,
+  );
 
 /** One manifest for each running pod: enough for kubectl to know what to patch. */
 const PODS = [
   '{{range .items}}{{if eq .status.phase "Running"}}',
-  '{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":{{printf "%q" .metadata.namespace}},"name":{{printf "%q" .metadata.name}}}}{{"\\n"}}',
+  '{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":{{printf "%q" ' +
+    '.metadata.namespace}},"name":{{printf "%q" .metadata.name}}}}{{"\\n"}}',
   '{{end}}{{end}}',
 ].join('');
 
 /**
- * Tells the cluster that the pods of a machine are not ready any more, before the machine stops them. The kubelet's own graceful shutdown does not do this
- * (https://github.com/kubernetes/kubernetes/issues/116965), and it works only if logind starts the shutdown. The kubelet has stopped by then, so it does not set the pods ready again.
+ * Tells the cluster that the pods of a machine are not ready any more, before the machine stops them. The kubelet's own
+ * graceful shutdown does not do this (https://github.com/kubernetes/kubernetes/issues/116965), and it works only if
+ * logind starts the shutdown. The kubelet has stopped by then, so it does not set the pods ready again.
  * Its credentials allow changes to its own node and pods only.
  */
 const SCRIPT = `#!/bin/sh
-# Written by kubewright. Runs when the machine shuts down: services stop sending requests to its pods before the pods end.
+# Written by kubewright. \
+Runs when the machine shuts down: services stop sending requests to its pods before the pods end.
 [ "$(systemctl is-system-running)" = stopping ] && [ -e ${KUBELET_CONF} ] || exit 0
 export LC_ALL=C
 node=$(${kubectl('auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username}')}) || exit 0
 node=\${node#system:node:}
-condition=$(printf '{"status":{"conditions":[{"type":"Ready","status":"False","reason":"NodeShutdown","message":"the machine shuts down","lastTransitionTime":"%s"}]}}' "$(date -u +%Y-%m-%dT%H:%M:%SZ)")
+condition=$(printf '{"status":{"conditions":[{"type":"Ready","status":"False","reason":"NodeShutdown","message":"the \
+machine shuts down","lastTransitionTime":"%s"}]}}' "$(date -u +%Y-%m-%dT%H:%M:%SZ)")
 ${kubectl('patch', 'node')} "$node" --subresource=status --type=strategic -p "$condition"
 ${kubectl('get', 'pods', '--all-namespaces', '-o', `go-template=${PODS}`)} --field-selector "spec.nodeName=$node" |
   ${kubectl('patch', '-f', '-', '--subresource=status', '--type=strategic')} -p "$condition"
@@ -38,7 +50,10 @@ ${kubectl('get', 'pods', '--all-namespaces', '-o', `go-template=${PODS}`)} --fie
 sleep 5
 `;
 
-/** systemd stops units in the reverse order of their start: first the kubelet, then this unit, then the proxy, the runtime and the network. */
+/**
+ * systemd stops units in the reverse order of their start: first the kubelet, then this unit, then the proxy, the
+ * runtime and the network.
+ */
 const UNIT = `# Written by kubewright.
 [Unit]
 Description=Ends the traffic to this machine's pods when it shuts down

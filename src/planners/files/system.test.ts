@@ -14,7 +14,8 @@ import { withFiles } from '../testing/running.ts';
 import { hostsText, recorderFile, withLocalhost, withoutEndpoint } from './system.ts';
 
 const cluster = clusterOf(plainEntry);
-const OURS = "127.0.0.1 api.demo.kubewright.internal # kubewright: the API endpoint, served by this machine's own proxy";
+const OURS =
+  "127.0.0.1 api.demo.kubewright.internal # kubewright: the API endpoint, served by this machine's own proxy";
 
 describe('what a unit is started with', () => {
   const root = mkdtempSync(join(tmpdir(), 'kw-inputs-'));
@@ -48,25 +49,38 @@ describe('/etc/hosts', () => {
     expect(hostsText(wanted, cluster.wide.endpoint)).toBe(wanted);
   });
 
-  it.each(['', '::1 localhost\n', '# 127.0.0.1 localhost\n', '127.0.0.1 w-1 # localhost\n', '127.0.0.1 localhost.localdomain\n'])(
-    '%j gets localhost once, and loses it with the endpoint',
-    (now) => {
-      const added = withLocalhost(now);
-      expect(added).toMatch(/^127\.0\.0\.1 localhost #/);
-      expect(withLocalhost(added)).toBe(added);
-      expect(withoutEndpoint(hostsText(added, cluster.wide.endpoint))).toBe(now);
-    },
+  it.each([
+    '',
+    '::1 localhost\n',
+    '# 127.0.0.1 localhost\n',
+    '127.0.0.1 w-1 # localhost\n',
+    '127.0.0.1 localhost.localdomain\n',
+  ])('%j gets localhost once, and loses it with the endpoint', (now) => {
+    const added = withLocalhost(now);
+    expect(added).toMatch(/^127\.0\.0\.1 localhost #/);
+    expect(withLocalhost(added)).toBe(added);
+    expect(withoutEndpoint(hostsText(added, cluster.wide.endpoint))).toBe(now);
+  });
+
+  it.each(['127.0.0.1\tlocalhost\n', '127.0.0.1 w-1 localhost.localdomain localhost'])(
+    '%j has localhost already',
+    (now) => expect(withLocalhost(now)).toBe(now),
   );
 
-  it.each(['127.0.0.1\tlocalhost\n', '127.0.0.1 w-1 localhost.localdomain localhost'])('%j has localhost already', (now) => expect(withLocalhost(now)).toBe(now));
-
   it.each<readonly [what: string, file: FileFact]>([
-    ['too long to be brought', { type: 'file', sha256: sha256('x'), sizeBytes: 70_000, mode: '644', owner: 'root:root' }],
+    [
+      'too long to be brought',
+      { type: 'file', sha256: sha256('x'), sizeBytes: 70_000, mode: '644', owner: 'root:root' },
+    ],
     ['a link', { type: 'link', target: '/etc/static/hosts', targetSizeBytes: 5 }],
   ])('%s: is not replaced; the machine is not prepared', (_what, file) => {
-    const { plan, refused } = planDeploy(inputFor(cluster, withFiles(bareMachines(cluster), 'w-1', { '/etc/hosts': file })));
+    const { plan, refused } = planDeploy(
+      inputFor(cluster, withFiles(bareMachines(cluster), 'w-1', { '/etc/hosts': file })),
+    );
     expect(refused.map(({ id }) => id)).toContain('w-1/prepare');
     expect(plan.steps.map(({ id }) => id)).toContain('cp-1/init');
-    expect(plan.steps.filter(({ on }) => 'hostId' in on && on.hostId === 'w-1').flatMap(({ actions }) => actions)).toEqual([]);
+    expect(
+      plan.steps.filter(({ on }) => 'hostId' in on && on.hostId === 'w-1').flatMap(({ actions }) => actions),
+    ).toEqual([]);
   });
 });

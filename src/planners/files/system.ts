@@ -10,7 +10,10 @@ const MODULES = ['overlay', 'br_netfilter', 'nf_conntrack'] as const;
 
 const SYSCTLS = { 'net.ipv4.ip_forward': '1', 'net.bridge.bridge-nf-call-iptables': '1' } as const;
 
-/** Drop-ins run this script at each start of a unit, also at boot. It records the unit's input files, one per line (`facts/unit-inputs.ts` has the format). */
+/**
+ * Drop-ins run this script at each start of a unit, also at boot.
+ * It records the unit's input files, one per line (`facts/unit-inputs.ts` has the format).
+ */
 const RECORDER = `#!/bin/sh
 # Written by kubewright. record-inputs UNIT FILE...: notes what a unit is started with.
 set -eu
@@ -42,8 +45,20 @@ export function kernelFiles(facts: HostTraits): readonly NodeFile[] {
   const modules = wantedModules(facts);
   const sysctls = wantedSysctls(facts);
   return [
-    ...(modules.length === 0 ? [] : [{ path: '/etc/modules-load.d/kubewright.conf', mode: '644', text: `# Written by kubewright.\n${modules.join('\n')}\n` }]),
-    { path: '/etc/sysctl.d/90-kubewright.conf', mode: '644', text: `# Written by kubewright.\n${sysctls.map(([name, value]) => `${name} = ${value}\n`).join('')}` },
+    ...(modules.length === 0
+      ? []
+      : [
+          {
+            path: '/etc/modules-load.d/kubewright.conf',
+            mode: '644',
+            text: `# Written by kubewright.\n${modules.join('\n')}\n`,
+          },
+        ]),
+    {
+      path: '/etc/sysctl.d/90-kubewright.conf',
+      mode: '644',
+      text: `# Written by kubewright.\n${sysctls.map(([name, value]) => `${name} = ${value}\n`).join('')}`,
+    },
   ];
 }
 
@@ -63,7 +78,10 @@ export function hostsText(now: string, endpoint: { readonly host: EndpointHost }
 const LOCALHOST_MARK = '# kubewright: kubeadm and the health checks need this name';
 const HAS_LOCALHOST = /^[ \t]*127(\.\d+){3}([ \t]+[^\s#]+)*?[ \t]+localhost(?![^\s#])/im;
 
-/** Adds `localhost` if no line gives it an IPv4 loopback address. It comes first, because the first line of an address decides its name. */
+/**
+ * Adds `localhost` if no line gives it an IPv4 loopback address.
+ * It comes first, because the first line of an address decides its name.
+ */
 export function withLocalhost(now: string): string {
   return HAS_LOCALHOST.test(now) ? now : `127.0.0.1 localhost ${LOCALHOST_MARK}\n${now}`;
 }

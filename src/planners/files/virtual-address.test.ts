@@ -25,7 +25,11 @@ afterEach(() => root.remove());
 
 function configure(address: string): void {
   const cluster = clusterOf(plainEntry);
-  const files = virtualAddressFiles(contextOf(cluster, cluster.nodes[0]!), { address, heldOn: 'eth0', talksOn: 'eth0' });
+  const files = virtualAddressFiles(contextOf(cluster, cluster.nodes[0]!), {
+    address,
+    heldOn: 'eth0',
+    talksOn: 'eth0',
+  });
   writeFileSync(root.at(KEEPALIVED_CONFIG), files.find(({ path }) => path === KEEPALIVED_CONFIG)!.text);
 }
 
@@ -35,14 +39,19 @@ it('a holder hands over the address of its keepalived, which need not be in the 
   configure(ADDRESS);
   expect(handOver()).toMatchObject({ exitCode: 0, output: [] });
   expect(root.calls()).toContain(RESTART);
-  expect(root.calls().find((line) => line.startsWith('curl'))).toContain(`https://kubernetes:6443/readyz --resolve kubernetes:6443:${ADDRESS}`);
+  expect(root.calls().find((line) => line.startsWith('curl'))).toContain(
+    `https://kubernetes:6443/readyz --resolve kubernetes:6443:${ADDRESS}`,
+  );
 });
 
-it.each([undefined, '10.0.0.101'])('a control plane that holds nothing keeps its keepalived running (%s)', (address) => {
-  if (address !== undefined) configure(address);
-  expect(handOver()).toMatchObject({ exitCode: 0, output: [] });
-  expect(root.calls()).not.toContain(RESTART);
-});
+it.each([undefined, '10.0.0.101'])(
+  'a control plane that holds nothing keeps its keepalived running (%s)',
+  (address) => {
+    if (address !== undefined) configure(address);
+    expect(handOver()).toMatchObject({ exitCode: 0, output: [] });
+    expect(root.calls()).not.toContain(RESTART);
+  },
+);
 
 it.each([
   ['rejects the connection', 7, 1],

@@ -1,6 +1,5 @@
 import { KEEPALIVED_CONFIG, KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
-import type { NodeContext } from '../../model/cluster.ts';
+import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -21,7 +20,10 @@ export interface Candidate {
 }
 
 const HIGHEST_PRIORITY = 250;
-/** After a holder has left, each candidate waits (256 - priority) / 256 s. So the first one is heard 78 ms before the second one would take the address too. */
+/**
+ * After a holder has left, each candidate waits (256 - priority) / 256 s.
+ * So the first one is heard 78 ms before the second one would take the address too.
+ */
 const PRIORITY_STEP = 20;
 const CHECK_SECONDS = 3;
 
@@ -29,7 +31,8 @@ const CHECK_SECONDS = 3;
 const routerId = (address: string): number => Math.max(1, Number(address.split('.').at(-1)));
 
 /**
- * Three failed checks take less time than an API server serves on after it was told to stop. `nopreempt` leaves the address where it is, because every move breaks open connections.
+ * Three failed checks take less time than an API server serves on after it was told to stop. `nopreempt` leaves the
+ * address where it is, because every move breaks open connections.
  * If two have held it, the neighbours may have heard the loser last. The winner therefore announces it again.
  */
 function config({ node, controlPlanes: { members } }: NodeContext, { address, heldOn, talksOn }: Candidate): string {
@@ -76,7 +79,9 @@ ${peers.map((peer) => `    ${peer}`).join('\n')}
 `;
 }
 
-/** A keepalived that is killed leaves the address behind. At a shutdown, this unit stops before those that end the pods. */
+/**
+ * A keepalived that is killed leaves the address behind. At a shutdown, this unit stops before those that end the pods.
+ */
 function unit(address: string): string {
   const record = `-${RECORD_INPUTS} ${VIRTUAL_ADDRESS_UNIT} ${VIRTUAL_ADDRESS_INPUTS.join(' ')}`;
   const drop = `-ip -4 address flush to ${address}/32`;
@@ -90,7 +95,8 @@ StartLimitIntervalSec=0
 [Service]
 ExecStartPre=${record}
 ExecStartPre=${drop}
-ExecStart=/usr/sbin/keepalived --dont-fork --dont-respawn --vrrp --use-file ${KEEPALIVED_CONFIG} --pid ${KEEPALIVED_PID} --vrrp_pid ${KEEPALIVED_PID.replace('.pid', '-vrrp.pid')}
+ExecStart=/usr/sbin/keepalived --dont-fork --dont-respawn --vrrp --use-file ${KEEPALIVED_CONFIG} \
+--pid ${KEEPALIVED_PID} --vrrp_pid ${KEEPALIVED_PID.replace('.pid', '-vrrp.pid')}
 ExecReload=${record}
 ExecReload=/bin/kill -HUP $MAINPID
 ExecStopPost=${drop}
@@ -105,7 +111,8 @@ WantedBy=multi-user.target
 }
 
 /** Whether keepalived has started for this address. `startedWith` is the record of its inputs. */
-export const isStartedFor = (address: string, startedWith: string | undefined): boolean => startedWith?.includes(`${UNIT_PATH} ${sha256(unit(address))}\n`) === true;
+export const isStartedFor = (address: string, startedWith: string | undefined): boolean =>
+  startedWith?.includes(`${UNIT_PATH} ${sha256(unit(address))}\n`) === true;
 
 export function virtualAddressFiles(context: NodeContext, candidate: Candidate): readonly NodeFile[] {
   const { name, address } = context.node;

@@ -1,14 +1,22 @@
 import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode } from '../planning/planning.ts';
+import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 
 export const CNI_DIR = '/opt/cni/bin';
-export const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
+export const CNI_PLUGINS = [
+  'cni-bridge',
+  'cni-loopback',
+  'cni-host-local',
+  'cni-portmap',
+  'cni-bandwidth',
+  'cni-firewall',
+  'cni-tuning',
+];
 
 /**
- * The CNI programs that kubewright keeps up to date on a node. Calico's pod replaces four of the links with its own files at each start. These files stay, because
- * every plan would otherwise undo that. Files from before kubewright do not stay: the link `firewall` shows that it has installed its programs.
+ * The CNI programs that kubewright keeps up to date on a node. Calico's pod replaces four of the links with its own
+ * files at each start. These files stay, because every plan would otherwise undo that.
+ * Files from before kubewright do not stay: the link `firewall` shows that it has installed its programs.
  */
 export function ownCniPrograms({ board, wide }: Planning, context: NodeContext): readonly string[] {
   const fileOf = (name: string) => board.read(hostIdOfNode(context), fileKey(`${CNI_DIR}/${name.replace('cni-', '')}`));

@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { PackagesAction } from '../../actions/kinds/packages.ts';
 import { familyOf } from '../../catalogue/distributions.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { writtenPlatform } from '../../facts/testing/written-machines.ts';
-import type { WrittenName } from '../../facts/testing/written-machines.ts';
+import { writtenPlatform, type WrittenName } from '../../facts/testing/written-machines.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { KUBELET_PATCH } from '../documents/patches.ts';
 import { planDeploy } from '../deploy/plan-deploy.ts';
@@ -22,7 +21,8 @@ const RESOLVED = '/run/systemd/resolve/resolv.conf';
 /** Bare machines, some of them with these distributions. */
 function machinesOf(systems: Readonly<Record<string, WrittenName>>): Snapshot {
   return Object.entries(systems).reduce(
-    (snapshot, [name, system]) => withHost(snapshot, name, ({ platform }) => ({ platform: { ...platform, ...writtenPlatform(system) } })),
+    (snapshot, [name, system]) =>
+      withHost(snapshot, name, ({ platform }) => ({ platform: { ...platform, ...writtenPlatform(system) } })),
     bareMachines(cluster),
   );
 }
@@ -30,10 +30,15 @@ function machinesOf(systems: Readonly<Record<string, WrittenName>>): Snapshot {
 const all = (system: WrittenName): Snapshot => machinesOf(Object.fromEntries(everyone.map((name) => [name, system])));
 
 function packagesOn({ steps }: DeployPlan, node: string): readonly PackagesAction[] {
-  return steps.flatMap(({ on, actions }) => ('hostId' in on && on.hostId === node ? actions.flatMap(({ action }) => (action.kind === 'packages' ? [action] : [])) : []));
+  return steps.flatMap(({ on, actions }) =>
+    'hostId' in on && on.hostId === node
+      ? actions.flatMap(({ action }) => (action.kind === 'packages' ? [action] : []))
+      : [],
+  );
 }
 
-const fileOn = (plan: DeployPlan, node: string, path: string): string => nodeBytes(plan, node).find((file) => file.path === path)?.text ?? 'not written';
+const fileOn = (plan: DeployPlan, node: string, path: string): string =>
+  nodeBytes(plan, node).find((file) => file.path === path)?.text ?? 'not written';
 
 describe.each<readonly [system: WrittenName, manager: 'apt' | 'dnf', environment: string, resolver: string]>([
   ['Ubuntu 24.04', 'apt', '/etc/default/kubelet', RESOLVED],
@@ -47,21 +52,32 @@ describe.each<readonly [system: WrittenName, manager: 'apt' | 'dnf', environment
   it('is planned whole, with the packages that its distribution calls so', () => {
     expect({ refused: planned.refused, unsupported: planned.unsupported }).toEqual({ refused: [], unsupported: [] });
     const names = familyOf(writtenPlatform(system))?.hostPackages;
-    for (const node of everyone) expect(packagesOn(plan, node)).toMatchObject([{ manager, names, keepOff: [{ package: 'haproxy', unit: 'haproxy.service' }] }]);
+    for (const node of everyone)
+      expect(packagesOn(plan, node)).toMatchObject([
+        { manager, names, keepOff: [{ package: 'haproxy', unit: 'haproxy.service' }] },
+      ]);
   });
 
-  it('has its kubelets read what the distribution calls so, each the resolver of its machine, and no file that all share names the stub of one', () => {
-    for (const node of everyone) {
-      expect(fileOn(plan, node, DROP_IN)).toContain(`EnvironmentFile=-${environment}\n`);
-      expect(fileOn(plan, node, KUBELET_PATCH)).toContain(`resolvConf: ${resolver}\n`);
-    }
-    expect(sharedBytes(plan)).toContain('resolvConf: /etc/resolv.conf\n');
-    expect(sharedBytes(plan)).not.toContain(RESOLVED);
-  });
+  it(
+    'has its kubelets read what the distribution calls so, ' +
+      'each the resolver of its machine, and no file that all share names the stub of one',
+    () => {
+      for (const node of everyone) {
+        expect(fileOn(plan, node, DROP_IN)).toContain(`EnvironmentFile=-${environment}\n`);
+        expect(fileOn(plan, node, KUBELET_PATCH)).toContain(`resolvConf: ${resolver}\n`);
+      }
+      expect(sharedBytes(plan)).toContain('resolvConf: /etc/resolv.conf\n');
+      expect(sharedBytes(plan)).not.toContain(RESOLVED);
+    },
+  );
 
   it('has nothing left to do afterwards', () => {
     const again = planDeploy(inputFor(cluster, settle(foldPlan(plan, before))));
-    expect({ steps: again.plan.steps.map(({ id, why }) => `${id}: ${why}`), refused: again.refused, unsupported: again.unsupported }).toEqual({
+    expect({
+      steps: again.plan.steps.map(({ id, why }) => `${id}: ${why}`),
+      refused: again.refused,
+      unsupported: again.unsupported,
+    }).toEqual({
       steps: [],
       refused: [],
       unsupported: [],
@@ -73,7 +89,12 @@ describe('a cluster of several distributions', () => {
   const { plan } = planDeploy(inputFor(cluster, machinesOf({ 'cp-2': 'Ubuntu 24.04', 'w-1': 'Rocky Linux 9' })));
 
   it('gives each machine its own names', () => {
-    expect(everyone.map((node) => packagesOn(plan, node).map((action) => action.manager))).toEqual([['apt'], ['apt'], ['apt'], ['dnf']]);
+    expect(everyone.map((node) => packagesOn(plan, node).map((action) => action.manager))).toEqual([
+      ['apt'],
+      ['apt'],
+      ['apt'],
+      ['dnf'],
+    ]);
     expect(everyone.map((node) => /^resolvConf: (.*)/m.exec(fileOn(plan, node, KUBELET_PATCH))?.[1])).toEqual([
       '/etc/resolv.conf',
       RESOLVED,
@@ -83,10 +104,28 @@ describe('a cluster of several distributions', () => {
   });
 
   it("takes packages from the bundle's archive on machines of its release alone", () => {
-    const archive = { name: 'host-packages', fileName: 'host-packages.tar', version: '12', sha256: sha256('archive'), sizeBytes: 7, images: [] };
-    const input = inputFor(cluster, machinesOf({ 'cp-2': 'Ubuntu 24.04', 'cp-3': 'Debian 13', 'w-1': 'Rocky Linux 9' }));
-    const bundled = planDeploy({ ...input, artifacts: new Map([['amd64', new Map([...inventedArtifacts, [archive.name, archive]])]]) });
-    expect(everyone.map((node) => packagesOn(bundled.plan, node).map(({ from }) => from?.artifact))).toEqual([['host-packages'], [undefined], [undefined], [undefined]]);
+    const archive = {
+      name: 'host-packages',
+      fileName: 'host-packages.tar',
+      version: '12',
+      sha256: sha256('archive'),
+      sizeBytes: 7,
+      images: [],
+    };
+    const input = inputFor(
+      cluster,
+      machinesOf({ 'cp-2': 'Ubuntu 24.04', 'cp-3': 'Debian 13', 'w-1': 'Rocky Linux 9' }),
+    );
+    const bundled = planDeploy({
+      ...input,
+      artifacts: new Map([['amd64', new Map([...inventedArtifacts, [archive.name, archive]])]]),
+    });
+    expect(everyone.map((node) => packagesOn(bundled.plan, node).map(({ from }) => from?.artifact))).toEqual([
+      ['host-packages'],
+      [undefined],
+      [undefined],
+      [undefined],
+    ]);
   });
 });
 

@@ -2,8 +2,7 @@ import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { hostIdOfNode, joinStateOf } from '../planning/planning.ts';
-import type { Planning } from '../planning/planning.ts';
+import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
 
 /** Whether an adopted node still has the containerd from before. Only an upgrade replaces it, after a drain. */
 export function hasForeignRuntime(planning: Planning, context: NodeContext): boolean {

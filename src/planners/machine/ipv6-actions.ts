@@ -10,7 +10,11 @@ const FORWARDING = 'net.ipv6.conf.all.forwarding';
 const BRIDGES = 'net.bridge.bridge-nf-call-ip6tables';
 
 /** Kernel settings of a node in a dual-stack cluster. They must follow the module br_netfilter. */
-export function ipv6Actions(planning: Planning, context: NodeContext, { platform, sysctls }: HostTraits): readonly Planned<Action>[] {
+export function ipv6Actions(
+  planning: Planning,
+  context: NodeContext,
+  { platform, sysctls }: HostTraits,
+): readonly Planned<Action>[] {
   if (planning.wide.network.ipv6 === undefined) return [];
   // A container cannot load the module. It has the settings for both families, or for none.
   const hasBridges = platform.container === 'none' || sysctls['net.bridge.bridge-nf-call-iptables'] !== undefined;

@@ -22,7 +22,17 @@ function stock(cluster: Cluster, container = 'none'): Snapshot {
     platform: { ...platform, ...writtenPlatform('Rocky Linux 10'), isSwapOn: true, container },
     preflight: preflightWith(['br_netfilter|yes', 'br_netfilter|no']),
     machine: { firewalls: {}, selinux: 'enforcing', isLabelled: false },
-    files: { ...files, [SELINUX_CONFIG]: { type: 'file', sha256: sha256(CONFIG), sizeBytes: CONFIG.length, mode: '644', owner: 'root:root', text: CONFIG } },
+    files: {
+      ...files,
+      [SELINUX_CONFIG]: {
+        type: 'file',
+        sha256: sha256(CONFIG),
+        sizeBytes: CONFIG.length,
+        mode: '644',
+        owner: 'root:root',
+        text: CONFIG,
+      },
+    },
   }));
 }
 
@@ -30,11 +40,13 @@ function prepared(machines: Readonly<Record<string, unknown>>, container?: strin
   const cluster = clusterOf({ ...plainEntry, machines });
   const before = stock(cluster, container);
   const { plan } = planDeploy(inputFor(cluster, before));
-  const words = plan.steps.find(({ id }) => id === 'w-1/prepare')?.actions.map(({ action }) => kindOf(action).words()) ?? [];
+  const words =
+    plan.steps.find(({ id }) => id === 'w-1/prepare')?.actions.map(({ action }) => kindOf(action).words()) ?? [];
   return { plan, words, again: () => planDeploy(inputFor(cluster, settle(foldPlan(plan, before)))).plan.steps };
 }
 
-const ofKernel = (words: readonly string[]): readonly string[] => words.filter((line) => /swap|selinux|\.cil|kernel.module/i.test(line));
+const ofKernel = (words: readonly string[]): readonly string[] =>
+  words.filter((line) => /swap|selinux|\.cil|kernel.module/i.test(line));
 const LOADED = ['overlay', 'br_netfilter', 'nf_conntrack'].map((name) => `load kernel module ${name}`);
 
 it('prepares the kernel before it loads modules, and only once', () => {
@@ -62,6 +74,8 @@ it.each([ALL, { selinux: 'permissive' }])('leaves the kernel of a container as i
 it('sets permissive mode now and for every boot, if the file asks for it', () => {
   const { plan, words, again } = prepared({ selinux: 'permissive' });
   expect(words).toContain('set SELinux to permissive mode');
-  expect(nodeBytes(plan, 'w-1').find(({ path }) => path === SELINUX_CONFIG)?.text).toBe('# SELINUX=enforcing is the default\nSELINUX=permissive\nSELINUXTYPE=targeted\n');
+  expect(nodeBytes(plan, 'w-1').find(({ path }) => path === SELINUX_CONFIG)?.text).toBe(
+    '# SELINUX=enforcing is the default\nSELINUX=permissive\nSELINUXTYPE=targeted\n',
+  );
   expect(again()).toEqual([]);
 });

@@ -1,12 +1,14 @@
-import type { FirewallRule, RuleParts } from '../../model/firewall-rules.ts';
-import { familyOfRule, partsOfRule } from '../../model/firewall-rules.ts';
+import { familyOfRule, partsOfRule, type FirewallRule, type RuleParts } from '../../model/firewall-rules.ts';
 import { POLICIES } from '../../shell/firewall-shell.ts';
 import { PROGRAMS_DIR, SELINUX_MODULE } from '../../shell/machine-shell.ts';
 import type { NodeFile } from '../documents/patches.ts';
 
 export const SWAP_OFF_UNIT = 'kubewright-swap-off.service';
 
-/** Swap may come from /etc/fstab, a partition type, zram or cloud-init. One unit after all of them needs no change to their files. */
+/**
+ * Swap may come from /etc/fstab, a partition type, zram or cloud-init.
+ * One unit after all of them needs no change to their files.
+ */
 export const swapOffFile: NodeFile = {
   path: `/etc/systemd/system/${SWAP_OFF_UNIT}`,
   mode: '644',
@@ -27,14 +29,17 @@ WantedBy=multi-user.target
 };
 
 /**
- * systemd starts programs with the label bin_t as unconfined services. HAProxy has its own domain, which may use only web ports. The rule is that of the boolean
- * haproxy_connect_any, so that one module holds all changes. Debian's policy looks up /usr/local/lib as /usr/lib.
+ * systemd starts programs with the label bin_t as unconfined services. HAProxy has its own domain, which may use only
+ * web ports. The rule is that of the boolean haproxy_connect_any, so that one module holds all changes.
+ * Debian's policy looks up /usr/local/lib as /usr/lib.
  */
 export const selinuxModuleFile: NodeFile = {
   path: SELINUX_MODULE,
   mode: '644',
   text: `; Written by kubewright.
-${[PROGRAMS_DIR, PROGRAMS_DIR.replace('/local', '')].map((directory) => `(filecon "${directory}(/.*)?" any (system_u object_r bin_t ((s0) (s0))))`).join('\n')}
+${[PROGRAMS_DIR, PROGRAMS_DIR.replace('/local', '')]
+  .map((directory) => `(filecon "${directory}(/.*)?" any (system_u object_r bin_t ((s0) (s0))))`)
+  .join('\n')}
 (optional kubewright_api_proxy
   (allow haproxy_t port_type (tcp_socket (name_bind name_connect))))
 `,
@@ -60,7 +65,9 @@ export function policyFiles(rules: readonly FirewallRule[]): readonly NodeFile[]
       '  <description>Written by kubewright.</description>',
       '  <ingress-zone name="ANY"/>',
       `  <egress-zone name="${chain === 'input' ? 'HOST' : 'ANY'}"/>`,
-      ...parts.filter((rule) => rule.chain === chain).map((rule) => `  <rule family="${familyOfRule(rule)}">${conditionsOf(rule)}<accept/></rule>`),
+      ...parts
+        .filter((rule) => rule.chain === chain)
+        .map((rule) => `  <rule family="${familyOfRule(rule)}">${conditionsOf(rule)}<accept/></rule>`),
       '</policy>',
       '',
     ].join('\n'),

@@ -1,5 +1,4 @@
-import { everyHostPackage, familyOf } from '../../catalogue/distributions.ts';
-import type { DistributionFamily } from '../../catalogue/distributions.ts';
+import { everyHostPackage, familyOf, type DistributionFamily } from '../../catalogue/distributions.ts';
 import { hostPackagesOf } from '../../catalogue/host-packages.ts';
 import { leftoversKey } from '../../actions/kinds/leftovers-cleared.ts';
 import type { Action } from '../../actions/action.ts';
@@ -14,8 +13,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { addonImageActions } from '../../addons/plan/plan-addon-steps.ts';
 import { firstKeysActions } from '../encryption/adopt-encryption.ts';
 import { artifactRef, blobOf } from '../planning/artifact-refs.ts';
-import type { StepHandle } from '../board/step-handle.ts';
-import { after, unrefused } from '../board/step-handle.ts';
+import { after, unrefused, type StepHandle } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { CNI_DIR, CNI_PLUGINS, ownCniPrograms } from './cni-programs.ts';
 import { fetchOf } from './fetch-of.ts';
@@ -25,15 +23,29 @@ import { apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
 import { apiServerFiles } from '../files/api-server.ts';
 import { KUBELET_APPROVER_INPUTS, KUBELET_APPROVER_UNIT, kubeletApproverFiles } from '../files/kubelet-approver.ts';
 import { KUBELET_UNIT, kubeletFiles } from '../files/kubelet.ts';
-import type { NodeFile } from '../documents/patches.ts';
-import { patchFiles, unwantedPatches } from '../documents/patches.ts';
+import { patchFiles, unwantedPatches, type NodeFile } from '../documents/patches.ts';
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
-import { HOSTS_FILE, hostsText, kernelFiles, recorderFile, wantedModules, wantedSysctls, withLocalhost } from '../files/system.ts';
+import {
+  HOSTS_FILE,
+  hostsText,
+  kernelFiles,
+  recorderFile,
+  wantedModules,
+  wantedSysctls,
+  withLocalhost,
+} from '../files/system.ts';
 import { registryActions } from './registry-actions.ts';
-import type { Planning } from '../planning/planning.ts';
-import { artifactsOf, joinStateOf, hostIdOfNode, traitsOf, joinedControlPlanes, servingNodes } from '../planning/planning.ts';
+import {
+  artifactsOf,
+  joinStateOf,
+  hostIdOfNode,
+  traitsOf,
+  joinedControlPlanes,
+  servingNodes,
+  type Planning,
+} from '../planning/planning.ts';
 import { snapshotActions } from './snapshot-actions.ts';
 import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
@@ -58,8 +70,9 @@ export interface Preparation {
 }
 
 /**
- * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running cluster, and for workers whose runtime or kernel
- * settings change. If such a change fails on one node, it does not reach the later ones.
+ * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running
+ * cluster, and for workers whose runtime or kernel settings change.
+ * If such a change fails on one node, it does not reach the later ones.
  */
 export function planPrepares(planning: Planning, contexts: readonly NodeContext[]): ReadonlyMap<string, Preparation> {
   // Only the observation shows which of these a machine needs.
@@ -72,14 +85,23 @@ export function planPrepares(planning: Planning, contexts: readonly NodeContext[
   for (const context of contexts) {
     const actions = actionsOrObstacle(planning, context);
     if (disturbsWorker(planning, context, actions)) disturbed.add(context);
-    else prepared.set(context.node.name, draftPrepare(planning, context, controlPlanes.includes(context) ? turns : new Turns(planning.board), actions));
+    else
+      prepared.set(
+        context.node.name,
+        draftPrepare(planning, context, controlPlanes.includes(context) ? turns : new Turns(planning.board), actions),
+      );
   }
   const batches = new Turns(planning.board, { needs: after(...unrefused(turns.last())) });
-  batches.inBatches([...disturbed], Math.ceil(disturbed.size / BATCHES), (context, own) => prepared.set(context.node.name, planPrepare(planning, context, own)));
+  batches.inBatches([...disturbed], Math.ceil(disturbed.size / BATCHES), (context, own) =>
+    prepared.set(context.node.name, planPrepare(planning, context, own)),
+  );
   return prepared;
 }
 
-/** Containers survive a restart of containerd, so batches in a large cluster need not be as small as those of an upgrade. */
+/**
+ * Containers survive a restart of containerd, so batches in a large cluster need not be as small
+ * as those of an upgrade.
+ */
 const BATCHES = 10;
 
 type ActionsOrObstacle = readonly Planned<Action>[] | string;
@@ -87,24 +109,49 @@ type ActionsOrObstacle = readonly Planned<Action>[] | string;
 export function actionsOrObstacle(planning: Planning, context: NodeContext): ActionsOrObstacle {
   const traits = traitsOf(planning, context);
   const family = traits && familyOf(traits.platform);
-  return traits === undefined || family === undefined || isHostsFileUnseen(planning, context) ? obstacleOf(traits, family) : prepareActions(planning, context, { traits, family });
+  return traits === undefined || family === undefined || isHostsFileUnseen(planning, context)
+    ? obstacleOf(traits, family)
+    : prepareActions(planning, context, { traits, family });
 }
 
 /** Files whose change restarts containerd or changes the kernel. */
-const DISTURBING: ReadonlySet<string> = new Set([CONTAINERD_CONFIG, OWN_DROP_IN, proxyDropIn(CONTAINERD_UNIT), OWN_MODULES, OWN_SYSCTLS]);
+const DISTURBING: ReadonlySet<string> = new Set([
+  CONTAINERD_CONFIG,
+  OWN_DROP_IN,
+  proxyDropIn(CONTAINERD_UNIT),
+  OWN_MODULES,
+  OWN_SYSCTLS,
+]);
 
-/** Whether a worker with running containers gets other settings of its runtime or kernel. A stopped runtime is repaired at once. */
+/**
+ * Whether a worker with running containers gets other settings of its runtime or kernel.
+ * A stopped runtime is repaired at once.
+ */
 function disturbsWorker(planning: Planning, context: NodeContext, actions: ActionsOrObstacle): boolean {
   const { board, leftOut } = planning;
   const hostId = hostIdOfNode(context);
-  if (typeof actions === 'string' || context.node.role !== 'worker' || leftOut.has(context.node.name) || joinStateOf(planning, context) !== 'joined') return false;
+  if (
+    typeof actions === 'string' ||
+    context.node.role !== 'worker' ||
+    leftOut.has(context.node.name) ||
+    joinStateOf(planning, context) !== 'joined'
+  )
+    return false;
   const disturbs = (action: Action): boolean =>
-    action.kind === 'file' || action.kind === 'absent' ? DISTURBING.has(action.path) : action.kind !== 'packages' && kindOf(action).disrupts().includes('runtime');
+    action.kind === 'file' || action.kind === 'absent'
+      ? DISTURBING.has(action.path)
+      : action.kind !== 'packages' && kindOf(action).disrupts().includes('runtime');
   const isOpen = (action: Action): boolean => kindOf(action).progress(board.reading(hostId)) === 'absent';
-  return board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' && actions.some(({ action }) => disturbs(action) && isOpen(action));
+  return (
+    board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' &&
+    actions.some(({ action }) => disturbs(action) && isOpen(action))
+  );
 }
 
-/** Drafts what a host needs before kubeadm: packages, kernel settings, runtime, programs, kubelet unit, endpoint name and images. */
+/**
+ * Drafts what a host needs before kubeadm: packages, kernel settings, runtime, programs, kubelet unit,
+ * endpoint name and images.
+ */
 export function planPrepare(planning: Planning, context: NodeContext, turns: Turns): Preparation {
   return draftPrepare(planning, context, turns, actionsOrObstacle(planning, context));
 }
@@ -114,29 +161,52 @@ function draftPrepare(planning: Planning, context: NodeContext, turns: Turns, ac
   const { name } = context.node;
   const hostId = hostIdOfNode(context);
   const [prepareId, imagesId] = [`${name}/prepare`, `${name}/images`];
-  if (typeof actions === 'string') return { machine: turns.refuse(prepareId, hostId, actions), images: board.refuse(imagesId, hostId, actions) };
+  if (typeof actions === 'string')
+    return { machine: turns.refuse(prepareId, hostId, actions), images: board.refuse(imagesId, hostId, actions) };
   const later = sendsProgramsLast(planning, context) ? actions.filter(isOnlyForJoin) : [];
   const leftOut = planning.leftOut.get(name);
   const machine =
     leftOut === undefined
-      ? turns.require({ id: prepareId, title: 'prepare the machine', on: { hostId }, actions: actions.filter((action) => !later.includes(action)) })
+      ? turns.require({
+          id: prepareId,
+          title: 'prepare the machine',
+          on: { hostId },
+          actions: actions.filter((action) => !later.includes(action)),
+        })
       : turns.refuse(prepareId, hostId, leftOut);
   const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
-  const images = board.add({ id: imagesId, title, on: { hostId }, needs: after(machine), actions: [...imageActions(planning, context), ...addonImageActions(planning, context)] });
-  const programs = board.add({ id: `${name}/programs`, title: 'install the programs of Kubernetes', on: { hostId }, needs: after(machine, images), actions: later });
+  const images = board.add({
+    id: imagesId,
+    title,
+    on: { hostId },
+    needs: after(machine),
+    actions: [...imageActions(planning, context), ...addonImageActions(planning, context)],
+  });
+  const programs = board.add({
+    id: `${name}/programs`,
+    title: 'install the programs of Kubernetes',
+    on: { hostId },
+    needs: after(machine, images),
+    actions: later,
+  });
   return { machine, images, programs };
 }
 
-/** A machine that joins a running cluster gets most programs while it imports its images. In a new cluster, machines wait for `kubeadm init` anyway. */
+/**
+ * A machine that joins a running cluster gets most programs while it imports its images.
+ * In a new cluster, machines wait for `kubeadm init` anyway.
+ */
 function sendsProgramsLast(planning: Planning, context: NodeContext): boolean {
   return planning.ca !== undefined && planning.wide.pull === undefined && joinStateOf(planning, context) === 'absent';
 }
 
-const isOnlyForJoin = ({ action }: Planned<Action>): boolean => action.kind === 'program' && [...KUBERNETES_PROGRAMS, ...CNI_PLUGINS].includes(action.blob.artifact);
+const isOnlyForJoin = ({ action }: Planned<Action>): boolean =>
+  action.kind === 'program' && [...KUBERNETES_PROGRAMS, ...CNI_PLUGINS].includes(action.blob.artifact);
 
 function obstacleOf(traits: HostTraits | undefined, family: DistributionFamily | undefined): string {
   if (traits === undefined) return 'the machine could not be checked';
-  if (family === undefined) return `kubewright does not know the packages of ${traits.platform.osId || 'its distribution'}`;
+  if (family === undefined)
+    return `kubewright does not know the packages of ${traits.platform.osId || 'its distribution'}`;
   return `kubewright could not read ${HOSTS_FILE}, which it only edits and never replaces`;
 }
 
@@ -174,7 +244,9 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
     proxyGoal(planning, context, KUBELET_UNIT),
     goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
     ...patchFiles(context, traits).map(file),
-    ...unwantedPatches(context).map((path) => goal({ kind: 'absent', path, because: 'the cluster file has no flags for it on this node', secret: false })),
+    ...unwantedPatches(context).map((path) =>
+      goal({ kind: 'absent', path, because: 'the cluster file has no flags for it on this node', secret: false }),
+    ),
     ...(context.node.role === 'control-plane' ? apiServerFiles(planning.wide, planning.defaults) : []).map(file),
     ...filesInUse(planning, context),
     ...firstKeysActions(planning, context),
@@ -193,7 +265,13 @@ function approverActions(planning: Planning, context: NodeContext): readonly Pla
   if (!planning.defaults.has('signed-kubelet-certificates') || context.node.role === 'worker') return [];
   return [
     ...kubeletApproverFiles.map((wanted) => goal(fileOfNode(planning, context, wanted))),
-    goal({ kind: 'unit', unit: KUBELET_APPROVER_UNIT, want: 'running', inputs: KUBELET_APPROVER_INPUTS, onChange: 'restart' }),
+    goal({
+      kind: 'unit',
+      unit: KUBELET_APPROVER_UNIT,
+      want: 'running',
+      inputs: KUBELET_APPROVER_INPUTS,
+      onChange: 'restart',
+    }),
   ];
 }
 
@@ -202,27 +280,53 @@ function leftoverActions(planning: Planning, context: NodeContext): readonly Pla
   if (joinStateOf(planning, context) !== 'absent') return [];
   const found = planning.board.read(hostIdOfNode(context), leftoversKey);
   return [
-    ...(found === undefined || found.links.length + found.directories.length === 0 ? [] : [goal({ kind: 'leftovers-cleared', ...found })]),
-    ...KUBELET_STATE_FILES.map((path) => goal({ kind: 'absent', path, because: 'it belongs to pods of an earlier cluster', secret: false })),
+    ...(found === undefined || found.links.length + found.directories.length === 0
+      ? []
+      : [goal({ kind: 'leftovers-cleared', ...found })]),
+    ...KUBELET_STATE_FILES.map((path) =>
+      goal({ kind: 'absent', path, because: 'it belongs to pods of an earlier cluster', secret: false }),
+    ),
   ];
 }
 
-/** Uses the archive if there is one for the machine's release, and otherwise the mirror that the machine has configured. */
-function packagesGoal(planning: Planning, context: NodeContext, { traits: { platform }, family }: Machine): Planned<Action> {
+/**
+ * Uses the archive if there is one for the machine's release, and otherwise the mirror that the machine has configured.
+ */
+function packagesGoal(
+  planning: Planning,
+  context: NodeContext,
+  { traits: { platform }, family }: Machine,
+): Planned<Action> {
   const isArchived = platform.osId === hostPackagesOf.osId && platform.osVersion === hostPackagesOf.osVersion;
   const archive = isArchived ? artifactsOf(planning, context).get('host-packages') : undefined;
   const keepOff = [{ package: 'haproxy', unit: 'haproxy.service' }];
   // Members of kubewright 0.1.0 lack Perl, and may have no mirror. Only `recover` needs it, and says so.
-  const names = joinStateOf(planning, context) === 'joined' ? family.hostPackages.filter((name) => name !== 'perl-interpreter') : family.hostPackages;
-  return goal({ kind: 'packages', manager: family.packageManager, names, keepOff, ...(archive && { from: blobOf(archive) }) });
+  const names =
+    joinStateOf(planning, context) === 'joined'
+      ? family.hostPackages.filter((name) => name !== 'perl-interpreter')
+      : family.hostPackages;
+  return goal({
+    kind: 'packages',
+    manager: family.packageManager,
+    names,
+    keepOff,
+    ...(archive && { from: blobOf(archive) }),
+  });
 }
 
 function proxyGoal(planning: Planning, context: NodeContext, unit: string): Planned<Action> {
   const wanted = proxyFile(unit, context);
-  return goal(wanted === undefined ? { kind: 'absent', path: proxyDropIn(unit), because: 'the cluster has no proxy', secret: false } : fileOfNode(planning, context, wanted));
+  return goal(
+    wanted === undefined
+      ? { kind: 'absent', path: proxyDropIn(unit), because: 'the cluster has no proxy', secret: false }
+      : fileOfNode(planning, context, wanted),
+  );
 }
 
-/** The file is edited, not replaced. If its text was not observed (it is too long, or not text), the machine is not prepared. */
+/**
+ * The file is edited, not replaced. If its text was not observed (it is too long, or not text),
+ * the machine is not prepared.
+ */
 function isHostsFileUnseen(planning: Planning, context: NodeContext): boolean {
   const now = planning.board.read(hostIdOfNode(context), fileKey(HOSTS_FILE));
   return now === undefined || (now.type !== 'absent' && (now.type !== 'file' || now.text === undefined));
@@ -232,7 +336,13 @@ function hostsActions(planning: Planning, context: NodeContext): readonly Planne
   const now = planning.board.read(hostIdOfNode(context), fileKey(HOSTS_FILE));
   const text = now?.type === 'file' ? (now.text ?? '') : '';
   return [
-    goal(fileOfNode(planning, context, { path: HOSTS_FILE, mode: now?.type === 'file' ? now.mode : '644', text: hostsText(withLocalhost(text), context.wide.endpoint) })),
+    goal(
+      fileOfNode(planning, context, {
+        path: HOSTS_FILE,
+        mode: now?.type === 'file' ? now.mode : '644',
+        text: hostsText(withLocalhost(text), context.wide.endpoint),
+      }),
+    ),
     ...CLOUD_HOSTS_TEMPLATES.flatMap((path) => templateActions(planning, context, path)),
   ];
 }
@@ -241,28 +351,43 @@ function hostsActions(planning: Planning, context: NodeContext): readonly Planne
 function templateActions(planning: Planning, context: NodeContext, path: string): readonly Planned<Action>[] {
   const now = planning.board.read(hostIdOfNode(context), fileKey(path));
   if (now?.type !== 'file' || now.text === undefined) return [];
-  return [goal(fileOfNode(planning, context, { path, mode: now.mode, text: hostsText(now.text, context.wide.endpoint) }))];
+  return [
+    goal(fileOfNode(planning, context, { path, mode: now.mode, text: hostsText(now.text, context.wide.endpoint) })),
+  ];
 }
 
 /** An upgrade changes these after the control planes, in the turn of each node. */
 const KUBELET_PROGRAMS: readonly string[] = ['kubelet', 'kubectl'];
 
 function programsFor({ parts }: Planning, role: Role): readonly string[] {
-  return [...programsOf(parts.runtime), ...KUBERNETES_PROGRAMS, ...(role === 'control-plane' ? programsOf(parts.etcd) : [])];
+  return [
+    ...programsOf(parts.runtime),
+    ...KUBERNETES_PROGRAMS,
+    ...(role === 'control-plane' ? programsOf(parts.etcd) : []),
+  ];
 }
 
 function programActions(planning: Planning, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
   const programs = programsFor(planning, context.node.role);
-  const now = runsOtherKubelet(planning, context) ? programs.filter((name) => !KUBELET_PROGRAMS.includes(name)) : programs;
+  const now = runsOtherKubelet(planning, context)
+    ? programs.filter((name) => !KUBELET_PROGRAMS.includes(name))
+    : programs;
   // The ctr of containerd 1 lacks flags with which images are imported. kubewright's own works with that containerd.
-  const kept = programsOf(planning.parts.runtime).filter((name) => name !== 'ctr' || !hasForeignRuntime(planning, context));
-  if (isRuntimeKept) return now.filter((name) => !kept.includes(name)).map(installer(planning, context, '/usr/local/bin'));
-  return [...now.map(installer(planning, context, '/usr/local/bin')), ...ownCniPrograms(planning, context).map(installer(planning, context, CNI_DIR))];
+  const kept = programsOf(planning.parts.runtime).filter(
+    (name) => name !== 'ctr' || !hasForeignRuntime(planning, context),
+  );
+  if (isRuntimeKept)
+    return now.filter((name) => !kept.includes(name)).map(installer(planning, context, '/usr/local/bin'));
+  return [
+    ...now.map(installer(planning, context, '/usr/local/bin')),
+    ...ownCniPrograms(planning, context).map(installer(planning, context, CNI_DIR)),
+  ];
 }
 
 /**
- * Whether the runtime stays as it is until the node's turn in an upgrade. A new one that does not work would otherwise stop all workers at once. The new images come before that
- * turn, so a runtime that is damaged or needs another proxy cannot wait.
+ * Whether the runtime stays as it is until the node's turn in an upgrade. A new one that does not work would otherwise
+ * stop all workers at once. The new images come before that turn,
+ * so a runtime that is damaged or needs another proxy cannot wait.
  */
 function keepsRuntime(planning: Planning, context: NodeContext): boolean {
   if (hasForeignRuntime(planning, context)) return true;
@@ -273,14 +398,25 @@ function keepsRuntime(planning: Planning, context: NodeContext): boolean {
     const now = action.kind === 'program' ? board.read(hostId, fileKey(action.path)) : undefined;
     return now?.type === 'file' || (now?.type === 'link' && (now.targetSizeBytes ?? 0) > 0);
   };
-  const hasProxy = kindOf(proxyGoal(planning, context, CONTAINERD_UNIT).action).progress(board.reading(hostId)) === 'done';
-  return hasProxy && board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' && runtimePrograms(planning, context).every(isInstalled);
+  const hasProxy =
+    kindOf(proxyGoal(planning, context, CONTAINERD_UNIT).action).progress(board.reading(hostId)) === 'done';
+  return (
+    hasProxy &&
+    board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' &&
+    runtimePrograms(planning, context).every(isInstalled)
+  );
 }
 
 /** containerd, runc and the CNI plugins, with their settings. Containers keep running while containerd restarts. */
 export function runtimeActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
   const traits = traitsOf(planning, context);
-  return traits === undefined ? [] : [...runtimePrograms(planning, context), ...runtimeSettings(planning, context, traits), runningRuntime(planning, context)];
+  return traits === undefined
+    ? []
+    : [
+        ...runtimePrograms(planning, context),
+        ...runtimeSettings(planning, context, traits),
+        runningRuntime(planning, context),
+      ];
 }
 
 function runtimePrograms(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
@@ -301,7 +437,13 @@ function installer(planning: Planning, context: NodeContext, directory: string):
   return (name) => {
     const ref = artifactRef(artifacts, name);
     const fetch = context.wide.pull && fetchOf(ref, refs, context);
-    return goal({ kind: 'program', path: `${directory}/${ref.fileName}`, version: ref.version, blob: blobOf(ref), ...(fetch !== undefined && { fetch }) });
+    return goal({
+      kind: 'program',
+      path: `${directory}/${ref.fileName}`,
+      version: ref.version,
+      blob: blobOf(ref),
+      ...(fetch !== undefined && { fetch }),
+    });
   };
 }
 
@@ -315,6 +457,12 @@ export function imageActions(planning: Planning, context: NodeContext): readonly
   ];
   return archives.map((archive) => {
     const ref = artifactRef(artifactsOf(planning, context), archive);
-    return goal({ kind: 'images', archive, blob: blobOf(ref), images: ref.images, ...(wide.pull !== undefined && { isPulled: true as const }) });
+    return goal({
+      kind: 'images',
+      archive,
+      blob: blobOf(ref),
+      images: ref.images,
+      ...(wide.pull !== undefined && { isPulled: true as const }),
+    });
   });
 }

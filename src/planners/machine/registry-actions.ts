@@ -4,16 +4,16 @@ import { fileKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { REGISTRY_LIST, casInList, hostsToml, namesInList, registryList, registryPath } from '../files/registries.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode } from '../planning/planning.ts';
+import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { secretFile } from './secret-file.ts';
 import { goal, means } from '../board/step-types.ts';
 import { registryCaPath } from '../../facts/machine/system-files.ts';
 import { fileOfNode } from './file-of-node.ts';
 
 /**
- * Configures how the node's runtime reaches registries. Old files are removed first, then the list is written, then the new files. So a run that dies leaves no file that the list
- * does not have. Each file may contain a login. Therefore only root can read them, and no plan shows their old content.
+ * Configures how the node's runtime reaches registries. Old files are removed first, then the list is written, then the
+ * new files. So a run that dies leaves no file that the list does not have. Each file may contain a login.
+ * Therefore only root can read them, and no plan shows their old content.
  */
 export function registryActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
   const { registries } = planning.wide;
@@ -26,10 +26,38 @@ export function registryActions(planning: Planning, context: NodeContext): reado
   const cas = new Map(registries.flatMap(({ name, ca }) => (ca === undefined ? [] : [[name as string, ca] as const])));
   const staleCas = casInList(list?.type === 'file' ? (list.text ?? '') : '').filter((name) => !cas.has(name));
   return [
-    ...staleCas.map((name) => means({ kind: 'absent', path: registryCaPath(name), because: 'the cluster file no longer has the CA', secret: false })),
-    ...stale.map((name) => means({ kind: 'absent', path: registryPath(name), because: 'the cluster file no longer has the registry', secret: true })),
-    goal(fileAction({ path: REGISTRY_LIST, mode: '644', owner: 'root:root', content: planning.board.texts.contentOf(registryList(names, [...cas.keys()])) }, list)),
-    ...[...cas].map(([name, text]) => goal(fileOfNode(planning, context, { path: registryCaPath(name), mode: '644', text }))),
-    ...registries.map((registry) => goal(secretFile(planning, hostId, registryPath(registry.name), hostsToml(registry, planning.wide)))),
+    ...staleCas.map((name) =>
+      means({
+        kind: 'absent',
+        path: registryCaPath(name),
+        because: 'the cluster file no longer has the CA',
+        secret: false,
+      }),
+    ),
+    ...stale.map((name) =>
+      means({
+        kind: 'absent',
+        path: registryPath(name),
+        because: 'the cluster file no longer has the registry',
+        secret: true,
+      }),
+    ),
+    goal(
+      fileAction(
+        {
+          path: REGISTRY_LIST,
+          mode: '644',
+          owner: 'root:root',
+          content: planning.board.texts.contentOf(registryList(names, [...cas.keys()])),
+        },
+        list,
+      ),
+    ),
+    ...[...cas].map(([name, text]) =>
+      goal(fileOfNode(planning, context, { path: registryCaPath(name), mode: '644', text })),
+    ),
+    ...registries.map((registry) =>
+      goal(secretFile(planning, hostId, registryPath(registry.name), hostsToml(registry, planning.wide))),
+    ),
   ];
 }

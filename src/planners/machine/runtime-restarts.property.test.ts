@@ -19,7 +19,13 @@ function clusterOfSize(controlPlanes: number): Cluster {
     labels: {},
     taints: [],
   }));
-  const workers = [1, 2].map((number) => ({ name: `w-${number}`, address: `10.0.0.${20 + number}`, role: 'worker' as const, labels: {}, taints: [] }));
+  const workers = [1, 2].map((number) => ({
+    name: `w-${number}`,
+    address: `10.0.0.${20 + number}`,
+    role: 'worker' as const,
+    labels: {},
+    taints: [],
+  }));
   return clusterOf({ ...plainEntry, nodes: [...nodes, ...workers] });
 }
 
@@ -43,10 +49,16 @@ const isOfControlPlane = ({ id }: DeployStep): boolean => id.startsWith('cp-');
 /** The runtime has another configuration, and was started with it. */
 function withOtherRuntime(snapshot: Snapshot, name: string): Snapshot {
   const changed = withFiles(snapshot, name, { [CONFIG]: someFile });
-  return withHost(changed, name, ({ units }) => ({ units: { ...units, [CONTAINERD_UNIT]: { ...units[CONTAINERD_UNIT]!, startedWith: 'other inputs' } } }));
+  return withHost(changed, name, ({ units }) => ({
+    units: { ...units, [CONTAINERD_UNIT]: { ...units[CONTAINERD_UNIT]!, startedWith: 'other inputs' } },
+  }));
 }
 
-function prepareSteps(cluster: Cluster, drifted: readonly string[], running = runningSnapshot(cluster)): readonly DeployStep[] {
+function prepareSteps(
+  cluster: Cluster,
+  drifted: readonly string[],
+  running = runningSnapshot(cluster),
+): readonly DeployStep[] {
   const snapshot = drifted.reduce((before, name) => withOtherRuntime(before, name), running);
   return planDeploy(inputFor(cluster, snapshot)).plan.steps.filter(({ id }) => id.endsWith('/prepare'));
 }
@@ -88,7 +100,9 @@ describe('changed runtimes of a running cluster', () => {
 
   it('take no turns where there is no cluster yet', () => {
     const cluster = clusters.get(3)!;
-    const steps = planDeploy(inputFor(cluster, bareMachines(cluster))).plan.steps.filter(({ id }) => id.endsWith('/prepare'));
+    const steps = planDeploy(inputFor(cluster, bareMachines(cluster))).plan.steps.filter(({ id }) =>
+      id.endsWith('/prepare'),
+    );
     expect(steps.flatMap((step) => [...needsOf(step), ...step.gates])).toEqual([]);
   });
 });

@@ -2,50 +2,71 @@ import type { Action } from '../../actions/action.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
 import { fileKey, platformKey } from '../../facts/keys.ts';
 import { CONTAINERD_CONFIG, OWN_DROP_IN, foreignDropIns, runtimeRootOf } from '../../facts/machine/runtime-config.ts';
-import type { NodeContext } from '../../model/cluster.ts';
-import { systemOf } from '../../model/cluster.ts';
+import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { goal } from '../board/step-types.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode, joinStateOf } from '../planning/planning.ts';
+import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
 import { CONTAINERD_UNIT, containerdInputs, runtimeFiles, withoutImports } from '../files/runtime.ts';
 import { fileOfNode } from './file-of-node.ts';
 import { optionalFile } from './system-actions.ts';
 
-const foreignKey = platformKey('whether containerd has drop-ins of other software', (host) => foreignDropIns(host).length > 0);
+const foreignKey = platformKey(
+  'whether containerd has drop-ins of other software',
+  (host) => foreignDropIns(host).length > 0,
+);
 const rootKey = platformKey('the data folder of containerd', (host) => runtimeRootOf(host) ?? '');
 
-/** The files of containerd. A node whose main file only lacks the line that imports drop-ins keeps it until it has one, so that nothing restarts without a reason. */
-export function runtimeSettings(planning: Planning, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
+/**
+ * The files of containerd. A node whose main file only lacks the line that imports drop-ins keeps it until it has one,
+ * so that nothing restarts without a reason.
+ */
+export function runtimeSettings(
+  planning: Planning,
+  context: NodeContext,
+  traits: HostTraits,
+): readonly Planned<Action>[] {
   const { board, release, wide, defaults } = planning;
   const system = systemOf(context.node);
   board.look({ probe: 'runtime' });
   const now = board.read(hostIdOfNode(context), fileKey(CONTAINERD_CONFIG));
-  const isKept = (text: string): boolean => now?.type === 'file' && now.sha256 === sha256(text) && !hasDropIns(planning, context);
+  const isKept = (text: string): boolean =>
+    now?.type === 'file' && now.sha256 === sha256(text) && !hasDropIns(planning, context);
   const files = runtimeFiles(release.images.pause, { ...wide, system }, traits, defaults).map((file) =>
-    file.path === CONTAINERD_CONFIG && isKept(withoutImports(file.text)) ? { ...file, text: withoutImports(file.text) } : file,
+    file.path === CONTAINERD_CONFIG && isKept(withoutImports(file.text))
+      ? { ...file, text: withoutImports(file.text) }
+      : file,
   );
-  return [...files.map((file) => goal(fileOfNode(planning, context, file))), ...optionalFile(planning, context, OWN_DROP_IN, system.containerdConfig)];
+  return [
+    ...files.map((file) => goal(fileOfNode(planning, context, file))),
+    ...optionalFile(planning, context, OWN_DROP_IN, system.containerdConfig),
+  ];
 }
 
 function hasDropIns({ board }: Planning, context: NodeContext): boolean {
-  return systemOf(context.node).containerdConfig !== undefined || board.read(hostIdOfNode(context), foreignKey) === true;
+  return (
+    systemOf(context.node).containerdConfig !== undefined || board.read(hostIdOfNode(context), foreignKey) === true
+  );
 }
 
-/** containerd runs with its current files. With settings that kubewright does not know, it must also prove that it works. */
+/**
+ * containerd runs with its current files. With settings that kubewright does not know,
+ * it must also prove that it works.
+ */
 export function runningRuntime(planning: Planning, context: NodeContext): Planned<Action> {
   const { board, wide } = planning;
   const hostId = hostIdOfNode(context);
   const system = systemOf(context.node);
   const inputs = containerdInputs({ ...wide, system });
   const now = board.read(hostId, fileKey(OWN_DROP_IN));
-  if (now?.type !== 'file' && !hasDropIns(planning, context)) return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs, onChange: 'restart' });
+  if (now?.type !== 'file' && !hasDropIns(planning, context))
+    return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs, onChange: 'restart' });
   const isJoined = joinStateOf(planning, context) === 'joined';
   const text = now?.type === 'file' ? now.text : undefined;
   const before = text === undefined ? 'absent' : board.texts.add(text);
   // Without the drop-in, containerd would start with another data folder.
-  const canGoBack = isJoined && text !== system.containerdConfig && (text !== undefined || system.containerdDataDir === undefined);
+  const canGoBack =
+    isJoined && text !== system.containerdConfig && (text !== undefined || system.containerdDataDir === undefined);
   const isEmptied = !isJoined && board.read(hostId, rootKey) !== (system.containerdDataDir ?? '');
   return goal({ kind: 'runtime-restarted', inputs, ...(canGoBack && { before }), ...(isEmptied && { isEmptied }) });
 }

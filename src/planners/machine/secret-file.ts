@@ -11,12 +11,23 @@ type Parts = readonly (string | Slot<'text'>)[];
 export function secretFile(planning: Planning, hostId: HostId, path: string, parts: Parts): FileAction {
   const hasSecret = parts.some((part) => typeof part !== 'string');
   const isAsWanted = hasSecret && planning.board.read(hostId, secretKey(path, parts, planning)) === true;
-  return { kind: 'file', path, ...FILE_OF_ROOT, content: planning.board.texts.contentOf(...parts), was: { hidden: true, isAsWanted } };
+  return {
+    kind: 'file',
+    path,
+    ...FILE_OF_ROOT,
+    content: planning.board.texts.contentOf(...parts),
+    was: { hidden: true, isAsWanted },
+  };
 }
 
 /** This fact is only yes or no. The digest of a file with a short password would let others guess it. */
 const secretKey = (path: string, parts: Parts, { isContent }: Planning) =>
   platformKey(`whether ${path} holds the login of now`, ({ files }) => {
     const fact = files[path];
-    return fact?.type === 'file' && fact.mode === FILE_OF_ROOT.mode && fact.owner === FILE_OF_ROOT.owner && isContent(parts, fact.sha256);
+    return (
+      fact?.type === 'file' &&
+      fact.mode === FILE_OF_ROOT.mode &&
+      fact.owner === FILE_OF_ROOT.owner &&
+      isContent(parts, fact.sha256)
+    );
   });

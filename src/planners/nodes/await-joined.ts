@@ -2,8 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { networkWorkloads } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
-import { after } from '../board/step-handle.ts';
+import { after, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { CONTROL_PLANES, means } from '../board/step-types.ts';
 
@@ -11,7 +10,8 @@ const PODS_SECONDS = 180;
 /** With the user's own network plugin, a new node must pull its images first. */
 const READY_DEADLINE_MS = 600_000;
 
-const actionsSoFar = (board: DraftBoard): readonly Action[] => board.steps().flatMap(({ actions }) => actions.map(({ action }) => action));
+const actionsSoFar = (board: DraftBoard): readonly Action[] =>
+  board.steps().flatMap(({ actions }) => actions.map(({ action }) => action));
 
 /** The nodes that join in the steps so far. */
 export function joinedSoFar(board: DraftBoard): readonly string[] {
@@ -24,23 +24,36 @@ const neverReadyKey = clusterKey(
   (names) => names.join(' ') || 'none',
 );
 
-/** New nodes for which no step waits yet: those that join in the steps so far, and these members if they were never Ready. A run may have ended after their join. */
+/**
+ * New nodes for which no step waits yet: those that join in the steps so far, and these members if they were never
+ * Ready. A run may have ended after their join.
+ */
 export function unawaitedNodes(board: DraftBoard, members: readonly string[]): readonly string[] {
-  const awaited = new Set(actionsSoFar(board).flatMap((action) => (action.kind === 'daemon-pods-ready' ? [action.node] : [])));
+  const awaited = new Set(
+    actionsSoFar(board).flatMap((action) => (action.kind === 'daemon-pods-ready' ? [action.node] : [])),
+  );
   const neverReady = (board.read(undefined, neverReadyKey) ?? []).filter((name) => members.includes(name));
   return [...neverReady, ...joinedSoFar(board)].filter((name) => !awaited.has(name));
 }
 
-/** Waits for the pods of the network on a node that is Ready. The action names one node, so that `apply --plan` recognises it when other nodes have joined. */
+/**
+ * Waits for the pods of the network on a node that is Ready.
+ * The action names one node, so that `apply --plan` recognises it when other nodes have joined.
+ */
 export function awaitNetworkPods(node: string): Planned<Action> {
   return means({ kind: 'daemon-pods-ready', node, workloads: networkWorkloads(), deadlineSeconds: PODS_SECONDS });
 }
 
 /**
- * Offers the steps that wait until new nodes can take pods. They are not a part of the drain, because a script continues after Ctrl-C, and would evict the
- * pods long after the run has ended. They run one after another, because each occupies a control plane.
+ * Offers the steps that wait until new nodes can take pods. They are not a part of the drain, because a script
+ * continues after Ctrl-C, and would evict the pods long after the run has ended.
+ * They run one after another, because each occupies a control plane.
  */
-export function offerAwaits(board: DraftBoard, nodes: readonly string[], needs: readonly DraftNeed[]): readonly StepHandle[] {
+export function offerAwaits(
+  board: DraftBoard,
+  nodes: readonly string[],
+  needs: readonly DraftNeed[],
+): readonly StepHandle[] {
   const steps: StepHandle[] = [];
   for (const node of nodes)
     steps.push(

@@ -7,16 +7,14 @@ import type { NodeContext } from '../../model/cluster.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG } from '../../shell/remote-paths.ts';
-import type { StepHandle, SomeStep, DraftNeed } from '../board/step-handle.ts';
-import { after } from '../board/step-handle.ts';
+import { after, type StepHandle, type SomeStep, type DraftNeed } from '../board/step-handle.ts';
 import { TOKEN_MARK, initConfiguration, nodeRemarks } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
 import { withSlots } from '../documents/with-slots.ts';
 import { modeActions } from '../files/modes.ts';
 import { restoreActions } from '../restore/plan-restored.ts';
-import type { Planning } from '../planning/planning.ts';
-import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, hostIdOfNode, traitsOf } from '../planning/planning.ts';
+import { CA_SLOT, PIN_SLOT, TOKEN_SLOT, hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 
@@ -31,7 +29,12 @@ export interface Creation {
 }
 
 /** Drafts the creation of the cluster on one control plane. Nothing remembers later which one it was. */
-export function planInit(planning: Planning, context: NodeContext, hosts: readonly HostFacts[], images: SomeStep): Creation {
+export function planInit(
+  planning: Planning,
+  context: NodeContext,
+  hosts: readonly HostFacts[],
+  images: SomeStep,
+): Creation {
   const { node } = context;
   const { board } = planning;
   const [id, hostId] = [`${node.name}/init`, hostIdOfNode(context)];
@@ -39,7 +42,14 @@ export function planInit(planning: Planning, context: NodeContext, hosts: readon
   if (traits === undefined) return { init: board.refuse(id, hostId, 'the machine could not be checked') };
   const reset = goal({ kind: 'kubeadm-reset', node: node.name, endsCluster: true });
   const isInterrupted = initState(node.name, board.reading(hostId)) === 'partial';
-  const clean = isInterrupted ? board.add({ id: `${node.name}/clean`, title: 'clean up after an interrupted kubeadm init', on: { hostId }, actions: [reset] }) : undefined;
+  const clean = isInterrupted
+    ? board.add({
+        id: `${node.name}/clean`,
+        title: 'clean up after an interrupted kubeadm init',
+        on: { hostId },
+        actions: [reset],
+      })
+    : undefined;
   // It needs the same steps as init, so that no token is made if init cannot run.
   const token = board.addMeans({
     id: TOKEN_STEP,
@@ -61,9 +71,15 @@ export function planInit(planning: Planning, context: NodeContext, hosts: readon
         config: initContent(planning, context, traits, hosts),
         ...(planning.wide.kubeProxyMode === 'none' && { lacksKubeProxy: true }),
         ...(planning.restoration !== undefined && { keepsDns: true }),
-        ...(planning.restoration !== undefined && planning.wide.dns?.provider !== 'none' && { dnsImage: planning.release.images.coredns }),
+        ...(planning.restoration !== undefined &&
+          planning.wide.dns?.provider !== 'none' && { dnsImage: planning.release.images.coredns }),
       }),
-      goal({ kind: 'absent', path: SUPER_ADMIN_CONF, because: 'it bypasses RBAC, and only one node has it', secret: true }),
+      goal({
+        kind: 'absent',
+        path: SUPER_ADMIN_CONF,
+        because: 'it bypasses RBAC, and only one node has it',
+        secret: true,
+      }),
       ...modeActions(node.role, planning.defaults),
     ],
   });
@@ -76,20 +92,34 @@ function beforeInit(planning: Planning, context: NodeContext): readonly Planned<
   return planning.defaults.has('encrypted-secrets') ? [means({ kind: 'encryption-key', path: ENCRYPTION_CONFIG })] : [];
 }
 
-function initContent(planning: Planning, context: NodeContext, traits: HostTraits, hosts: readonly HostFacts[]): Content {
+function initContent(
+  planning: Planning,
+  context: NodeContext,
+  traits: HostTraits,
+  hosts: readonly HostFacts[],
+): Content {
   const conntrack = decideConntrack(hosts);
   const shared = sharedText(
     clusterConfiguration(planning.wide, planning.defaults),
     kubeletConfiguration(planning.wide, planning.defaults),
     kubeProxyConfiguration(planning.wide, conntrack),
   );
-  const own = `${nodeRemarks(traits)}# conntrack of kube-proxy: ${conntrack.why}\n${nodeText(initConfiguration(context, traits, { isRestored: planning.restoration !== undefined }))}`;
+  const own =
+    `${nodeRemarks(traits)}# conntrack of kube-proxy: ${conntrack.why}\n` +
+    nodeText(initConfiguration(context, traits, { isRestored: planning.restoration !== undefined }));
   return withSlots(planning.board.texts, `${own}---\n${shared}`, { [TOKEN_MARK]: TOKEN_SLOT });
 }
 
-/** Drafts the step that reads the cluster's CA and its pin, which proxies and joins need. The files exist as soon as init has ended. */
+/**
+ * Drafts the step that reads the cluster's CA and its pin, which proxies and joins need.
+ * The files exist as soon as init has ended.
+ */
 export function planAuthority({ board }: Planning, init: SomeStep): StepHandle {
-  const authority = { title: 'the certificate authority', files: [{ path: CLUSTER_CA, slot: CA_SLOT }], pin: { path: CLUSTER_CA, slot: PIN_SLOT } };
+  const authority = {
+    title: 'the certificate authority',
+    files: [{ path: CLUSTER_CA, slot: CA_SLOT }],
+    pin: { path: CLUSTER_CA, slot: PIN_SLOT },
+  };
   return board.addMeans({
     id: 'cluster/ca',
     reach: 'joining',
@@ -103,11 +133,25 @@ export function planAuthority({ board }: Planning, init: SomeStep): StepHandle {
 /** Drafts the token with which nodes join a running cluster. */
 export function planToken({ board }: Planning, api: readonly DraftNeed[]): StepHandle {
   const actions = [means({ kind: 'token-create', slot: TOKEN_SLOT, minutes: TOKEN_MINUTES })];
-  return board.addMeans({ id: TOKEN_STEP, reach: 'joining', title: 'make a bootstrap token', on: { anyOf: CONTROL_PLANES }, needs: api, actions });
+  return board.addMeans({
+    id: TOKEN_STEP,
+    reach: 'joining',
+    title: 'make a bootstrap token',
+    on: { anyOf: CONTROL_PLANES },
+    needs: api,
+    actions,
+  });
 }
 
-/** Drafts the step that reads the keys for control planes that join. `creator`: the control plane that runs init in this plan. */
-export function planSharedKeys({ board, defaults }: Planning, creator: NodeContext | undefined, api: readonly DraftNeed[]): StepHandle {
+/**
+ * Drafts the step that reads the keys for control planes that join.
+ * `creator`: the control plane that runs init in this plan.
+ */
+export function planSharedKeys(
+  { board, defaults }: Planning,
+  creator: NodeContext | undefined,
+  api: readonly DraftNeed[],
+): StepHandle {
   return board.addMeans({
     id: 'cluster/pki',
     title: 'read the keys that joining control planes need',

@@ -1,17 +1,31 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
-import { ADMIN_CONF, BOOTSTRAP_KUBELET_CONF, KUBELET_CONFIG, KUBELET_CONF, SUPER_ADMIN_CONF, manifestPath } from '../../facts/kubernetes-paths.ts';
+import {
+  ADMIN_CONF,
+  BOOTSTRAP_KUBELET_CONF,
+  KUBELET_CONFIG,
+  KUBELET_CONF,
+  SUPER_ADMIN_CONF,
+  manifestPath,
+} from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { memberFact, nodeFact } from '../../facts/testing/fact-arbitraries.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
-import type { DeployAnswer } from '../deploy/plan-deploy.ts';
-import { planDeploy } from '../deploy/plan-deploy.ts';
+import { planDeploy, type DeployAnswer } from '../deploy/plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { bareMachines, inputFor } from '../testing/deploy-input.ts';
 import { foldPlan, settle } from '../testing/fold-plan.ts';
-import { runningSnapshot, neverJoined, someFile, unreachable, withCluster, withFiles, withHost } from '../testing/running.ts';
+import {
+  runningSnapshot,
+  neverJoined,
+  someFile,
+  unreachable,
+  withCluster,
+  withFiles,
+  withHost,
+} from '../testing/running.ts';
 
 vi.setConfig({ testTimeout: 30_000 });
 
@@ -42,15 +56,23 @@ interface Died {
 /** The running cluster, but the join of this node died or never started. */
 function died(name: string, { files, node, member, isControlPlane = false }: Died): Snapshot {
   const left = withFiles(neverJoined(running, cluster, name), name, files);
-  return withCluster(member === undefined ? left : withHost(left, name, () => ({ hasEtcdData: true })), ({ nodes, etcdMembers }) => ({
-    nodes: node === true ? { ...nodes, [name]: nodeFact(name, { isControlPlane, isReady: false }) } : nodes,
-    etcdMembers: member !== undefined && etcdMembers.state === 'known' ? known([...etcdMembers.value, memberFact(name, { peerURLs, ...member })]) : etcdMembers,
-  }));
+  return withCluster(
+    member === undefined ? left : withHost(left, name, () => ({ hasEtcdData: true })),
+    ({ nodes, etcdMembers }) => ({
+      nodes: node === true ? { ...nodes, [name]: nodeFact(name, { isControlPlane, isReady: false }) } : nodes,
+      etcdMembers:
+        member !== undefined && etcdMembers.state === 'known'
+          ? known([...etcdMembers.value, memberFact(name, { peerURLs, ...member })])
+          : etcdMembers,
+    }),
+  );
 }
 
 /** The planned repairs of a node. `>` marks a repair that waits for the one before it, as all must. */
 function repairs({ plan: { steps: all } }: DeployAnswer, name: string): string {
-  const own = all.filter(({ id }) => ['forget-join', 'clean', 'join', 'prove'].some((step) => id === `${name}/${step}`));
+  const own = all.filter(({ id }) =>
+    ['forget-join', 'clean', 'join', 'prove'].some((step) => id === `${name}/${step}`),
+  );
   return own
     .map(({ id, needs }, index) => {
       const waits = needs.some(({ step, when }) => step === own[index - 1]?.id && when === 'succeeded');
@@ -64,19 +86,54 @@ describe('a join that died', () => {
     ['never begun', 'cp-2', { files: {} }, 'join > prove'],
     ['before kubeadm wrote anything', 'cp-2', { files: { [JOIN_MARK]: someFile } }, 'join > prove'],
     ['manifests, no kubelet', 'cp-2', { files: prepared }, 'clean > join > prove'],
-    ['the kubelet has made its Node, no member', 'cp-2', { files: kubeletStarted, node: true }, 'forget-join > clean > join > prove'],
+    [
+      'the kubelet has made its Node, no member',
+      'cp-2',
+      { files: kubeletStarted, node: true },
+      'forget-join > clean > join > prove',
+    ],
     [
       'the member is added, and never started',
       'cp-2',
       { files: etcdJoined, node: true, member: { name: '', isLearner: true, isHealthy: false } },
       'forget-join > clean > join > prove',
     ],
-    ['the member learns', 'cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }, 'forget-join > clean > join > prove'],
-    ['the member votes, and the kubelet has not registered', 'cp-2', { files: etcdJoined, member: {} }, 'forget-join > clean > join > prove'],
-    ['the member votes, the Node is no control plane yet', 'cp-2', { files: etcdJoined, node: true, member: {} }, 'forget-join > clean > join > prove'],
-    ['all of it, but the mark was not taken away', 'cp-2', { files: etcdJoined, node: true, isControlPlane: true, member: {} }, ''],
-    ['a worker whose kubelet has not registered', 'w-1', { files: { [JOIN_MARK]: someFile, [BOOTSTRAP_KUBELET_CONF]: someFile } }, 'clean > join > prove'],
-    ['a worker whose Node was deleted', 'w-1', { files: { [JOIN_MARK]: someFile, [KUBELET_CONF]: someFile } }, 'clean > join > prove'],
+    [
+      'the member learns',
+      'cp-2',
+      { files: etcdJoined, node: true, member: { isLearner: true } },
+      'forget-join > clean > join > prove',
+    ],
+    [
+      'the member votes, and the kubelet has not registered',
+      'cp-2',
+      { files: etcdJoined, member: {} },
+      'forget-join > clean > join > prove',
+    ],
+    [
+      'the member votes, the Node is no control plane yet',
+      'cp-2',
+      { files: etcdJoined, node: true, member: {} },
+      'forget-join > clean > join > prove',
+    ],
+    [
+      'all of it, but the mark was not taken away',
+      'cp-2',
+      { files: etcdJoined, node: true, isControlPlane: true, member: {} },
+      '',
+    ],
+    [
+      'a worker whose kubelet has not registered',
+      'w-1',
+      { files: { [JOIN_MARK]: someFile, [BOOTSTRAP_KUBELET_CONF]: someFile } },
+      'clean > join > prove',
+    ],
+    [
+      'a worker whose Node was deleted',
+      'w-1',
+      { files: { [JOIN_MARK]: someFile, [KUBELET_CONF]: someFile } },
+      'clean > join > prove',
+    ],
   ])('%s (%s)', (_what, name, state, expected) => {
     const answer = plan(died(name, state));
     expect(answer.refused).toEqual([]);
@@ -87,7 +144,9 @@ describe('a join that died', () => {
   });
 
   it('also deletes a Node that the kubelet registers after the plan was made', () => {
-    const forget = plan(died('cp-2', { files: etcdJoined, member: {} })).plan.steps.find(({ id }) => id === 'cp-2/forget-join');
+    const forget = plan(died('cp-2', { files: etcdJoined, member: {} })).plan.steps.find(
+      ({ id }) => id === 'cp-2/forget-join',
+    );
     expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
   });
 
@@ -96,14 +155,19 @@ describe('a join that died', () => {
     const forget = made.steps.find(({ id }) => id === 'cp-2/forget-join');
     expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
     expect(forget?.on).not.toEqual({ hostId: 'cp-2' });
-    expect(made.steps.find(({ id }) => id === 'cp-2/clean')?.needs).toContainEqual({ step: 'cp-2/forget-join', when: 'succeeded' });
+    expect(made.steps.find(({ id }) => id === 'cp-2/clean')?.needs).toContainEqual({
+      step: 'cp-2/forget-join',
+      when: 'succeeded',
+    });
   });
 });
 
 describe('a join whose kubelet came to its end without kubeadm', () => {
   it.each(['cp-2', 'w-1'])('has the token taken from %s with which its kubelet was let in', (name) => {
     const left = withFiles(running, name, { [JOIN_MARK]: someFile, [BOOTSTRAP_KUBELET_CONF]: someFile });
-    const removed = plan(left).plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'absent' ? [action] : [])));
+    const removed = plan(left).plan.steps.flatMap(({ actions }) =>
+      actions.flatMap(({ action }) => (action.kind === 'absent' ? [action] : [])),
+    );
     expect(removed.map(({ path }) => path)).toEqual([BOOTSTRAP_KUBELET_CONF, JOIN_MARK]);
     expect(removed[0]).toMatchObject({ secret: true });
   });
@@ -129,18 +193,25 @@ describe('what no run of ours left so', () => {
     expect(repairs(answer, 'cp-2')).toBe('');
     expect(answer.plan.steps.filter(({ id }) => id.startsWith('cp-2/'))).toEqual([]);
     expect(answer.unsupported).toEqual([]);
-    expect(answer.refused).toContainEqual({ id: 'cp-2/prepare', hostId: 'cp-2', why: expect.stringMatching(/its machine has no files of Kubernetes. It was installed again/) });
+    expect(answer.refused).toContainEqual({
+      id: 'cp-2/prepare',
+      hostId: 'cp-2',
+      why: expect.stringMatching(/its machine has no files of Kubernetes. It was installed again/),
+    });
     expect(steps(answer)).toContain('w-1/join');
   });
 
   it.each([
     ['without a mark', without(etcdJoined)],
     ['with the mark of init', { ...etcdJoined, [INIT_MARK]: someFile }],
-  ])('a voting member with all its manifests and no Node serves, %s: refused, and nothing of it touched', (_what, files) => {
-    const answer = plan(died('cp-2', { files, member: {} }));
-    expect(repairs(answer, 'cp-2')).toBe('');
-    expect(answer.refused.map(({ id }) => id)).toContain('cp-2/join');
-  });
+  ])(
+    'a voting member with all its manifests and no Node serves, %s: refused, and nothing of it touched',
+    (_what, files) => {
+      const answer = plan(died('cp-2', { files, member: {} }));
+      expect(repairs(answer, 'cp-2')).toBe('');
+      expect(answer.refused.map(({ id }) => id)).toContain('cp-2/join');
+    },
+  );
 });
 
 describe('no API server answers', () => {
@@ -150,9 +221,18 @@ describe('no API server answers', () => {
 
   it.each<readonly [what: string, snapshot: Snapshot]>([
     ['a cluster that is down', silent(running)],
-    ['one control plane that init has ended on: admin.conf, no super-admin.conf', withFiles(bare, 'cp-1', { ...manifests, [ADMIN_CONF]: someFile })],
-    ['one control plane with the mark of a join: others of its cluster may not be in the file', withFiles(bare, 'cp-2', prepared)],
-    ['two control planes with traces, one marked', withFiles(withFiles(bare, 'cp-1', { ...manifests, [INIT_MARK]: someFile }), 'cp-2', manifests)],
+    [
+      'one control plane that init has ended on: admin.conf, no super-admin.conf',
+      withFiles(bare, 'cp-1', { ...manifests, [ADMIN_CONF]: someFile }),
+    ],
+    [
+      'one control plane with the mark of a join: others of its cluster may not be in the file',
+      withFiles(bare, 'cp-2', prepared),
+    ],
+    [
+      'two control planes with traces, one marked',
+      withFiles(withFiles(bare, 'cp-1', { ...manifests, [INIT_MARK]: someFile }), 'cp-2', manifests),
+    ],
     ['a machine that could not be checked', unreachable(bare, 'cp-2')],
     ['data of etcd alone', withHost(bare, 'cp-3', () => ({ hasEtcdData: true }))],
   ])('%s cannot be observed: nothing is begun, nothing cleaned', (_what, snapshot) => {
@@ -168,7 +248,9 @@ describe('no API server answers', () => {
     }));
     const answer = plan(withFiles(stopped, 'cp-3', { [manifestPath('kube-apiserver')]: { type: 'absent' } }));
     expect(answer.unobserved).toBe(
-      'cp-1, cp-2, cp-3 have a control plane, but no API server answers: kubelet does not run on cp-2 (systemctl enable --now kubelet); /etc/kubernetes/manifests/kube-apiserver.yaml is missing on cp-3 (put it back from a copy or a backup)',
+      'cp-1, cp-2, cp-3 have a control plane, but no API server answers: ' +
+        'kubelet does not run on cp-2 (systemctl enable --now kubelet); ' +
+        '/etc/kubernetes/manifests/kube-apiserver.yaml is missing on cp-3 (put it back from a copy or a backup)',
     );
   });
 
@@ -177,21 +259,33 @@ describe('no API server answers', () => {
     ['an init that died early', withFiles(bare, 'cp-2', { ...manifests, [INIT_MARK]: someFile }), 'cp-2', true],
     [
       'an init that died late',
-      withFiles(bare, 'cp-3', { ...manifests, [INIT_MARK]: someFile, [ADMIN_CONF]: someFile, [SUPER_ADMIN_CONF]: someFile, [KUBELET_CONF]: someFile }),
+      withFiles(bare, 'cp-3', {
+        ...manifests,
+        [INIT_MARK]: someFile,
+        [ADMIN_CONF]: someFile,
+        [SUPER_ADMIN_CONF]: someFile,
+        [KUBELET_CONF]: someFile,
+      }),
       'cp-3',
       true,
     ],
   ])('%s: begun there', (_what, snapshot, node, clean) => {
     const answer = plan(snapshot);
     expect(answer.unobserved).toBeUndefined();
-    expect(steps(answer).filter((id) => /\/(init|clean)$/.test(id))).toEqual([...(clean ? [`${node}/clean`] : []), `${node}/init`]);
+    expect(steps(answer).filter((id) => /\/(init|clean)$/.test(id))).toEqual([
+      ...(clean ? [`${node}/clean`] : []),
+      `${node}/init`,
+    ]);
     expect(steps(plan(settle(foldPlan(answer.plan, snapshot))))).toEqual([]);
   });
 });
 
 it('a machine that cannot be prepared is not begun on: no token is made for an init that is refused', () => {
   const bare = bareMachines(cluster);
-  const unreadable = cluster.nodes.reduce((snapshot, { name }) => withFiles(snapshot, name, { '/etc/hosts': someFile }), bare);
+  const unreadable = cluster.nodes.reduce(
+    (snapshot, { name }) => withFiles(snapshot, name, { '/etc/hosts': someFile }),
+    bare,
+  );
   const answer = plan(unreadable);
   expect(answer.refused.map(({ id }) => id)).toContain('cp-1/init');
   expect(steps(answer)).toEqual([]);
@@ -212,7 +306,9 @@ describe('a single control plane that lives', () => {
     ],
     [
       'somebody took kube-proxy away',
-      withCluster(alive, ({ workloads }) => ({ workloads: Object.fromEntries(Object.entries(workloads).filter(([name]) => !name.endsWith('kube-proxy'))) })),
+      withCluster(alive, ({ workloads }) => ({
+        workloads: Object.fromEntries(Object.entries(workloads).filter(([name]) => !name.endsWith('kube-proxy'))),
+      })),
     ],
     ['somebody took CoreDNS and cluster-info away', withCluster(alive, () => ({ workloads: {}, configMaps: {} }))],
   ])('%s: never begun anew', (_what, snapshot) => {
@@ -222,7 +318,11 @@ describe('a single control plane that lives', () => {
 
   it('loses the mark of an init that was killed after its end', () => {
     const made = planDeploy(inputFor(one, withFiles(alive, 'cp-1', { [INIT_MARK]: someFile, [JOIN_MARK]: someFile })));
-    expect(made.plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'absent' ? [action.path] : [])))).toEqual([INIT_MARK, JOIN_MARK]);
+    expect(
+      made.plan.steps.flatMap(({ actions }) =>
+        actions.flatMap(({ action }) => (action.kind === 'absent' ? [action.path] : [])),
+      ),
+    ).toEqual([INIT_MARK, JOIN_MARK]);
   });
 });
 
@@ -242,7 +342,9 @@ describe('a member that cannot be reached', () => {
   });
 
   it('may have joined long ago, so users see only that its preparation is skipped', () => {
-    const refused = plan(unreachable(running, 'w-1')).refused.filter(({ id }) => id === 'w-1/prepare' || id === 'w-1/join');
+    const refused = plan(unreachable(running, 'w-1')).refused.filter(
+      ({ id }) => id === 'w-1/prepare' || id === 'w-1/join',
+    );
     expect(refused.map(({ id, isImplied }) => [id, isImplied])).toEqual([
       ['w-1/prepare', undefined],
       ['w-1/join', true],
@@ -252,8 +354,10 @@ describe('a member that cannot be reached', () => {
   it('is refused alone where it is a worker; a half-done control plane is repaired meanwhile', () => {
     const answer = plan(unreachable(died('cp-3', { files: kubeletStarted, node: true }), 'w-1'));
     expect(repairs(answer, 'cp-3')).toBe('forget-join > clean > join > prove');
-    expect(answer.refused.filter(({ hostId, id }) => hostId !== 'w-1' && !id.startsWith('w-1/')).map(({ id, why }) => `${id}: ${why}`)).toEqual([
-      'cluster/ready: needs w-1/prepare, which is skipped',
-    ]);
+    expect(
+      answer.refused
+        .filter(({ hostId, id }) => hostId !== 'w-1' && !id.startsWith('w-1/'))
+        .map(({ id, why }) => `${id}: ${why}`),
+    ).toEqual(['cluster/ready: needs w-1/prepare, which is skipped']);
   });
 });

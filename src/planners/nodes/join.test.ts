@@ -9,7 +9,9 @@ it.each([
 ] as const)('only workers unpack the images of the network while they join: plugin %s', (plugin, roles) => {
   const cluster = clusterOf({ ...plainEntry, plugin });
   const input = inputFor(cluster, bareMachines(cluster));
-  const joins = planDeploy(input).plan.steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'kubeadm-join' ? [action] : [])));
+  const joins = planDeploy(input).plan.steps.flatMap(({ actions }) =>
+    actions.flatMap(({ action }) => (action.kind === 'kubeadm-join' ? [action] : [])),
+  );
   expect(Object.fromEntries(joins.map(({ node, firstImages = [] }) => [node, firstImages]))).toEqual({
     'cp-2': [],
     'cp-3': [],

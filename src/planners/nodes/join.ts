@@ -5,8 +5,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { nodeImagesOf } from '../../parts/lists-of.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
-import type { SomeStep, DraftNeed, StepHandle } from '../board/step-handle.ts';
-import { after, isPlanned } from '../board/step-handle.ts';
+import { after, isPlanned, type SomeStep, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import type { Turns } from '../board/turns.ts';
 import { PIN_MARK, TOKEN_MARK, joinConfiguration, nodeRemarks } from '../documents/kubeadm-node.ts';
 import { nodeText } from '../documents/shared-text.ts';
@@ -14,11 +13,18 @@ import { withSlots } from '../documents/with-slots.ts';
 import { modeActions } from '../files/modes.ts';
 import { peerCertificateToJoin, mayConnectFromOtherAddress } from './moving-control-planes.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Planning } from '../planning/planning.ts';
-import { PIN_SLOT, TOKEN_SLOT, joinStateOf, hostIdOfNode, peerURLOf, traitsOf, isControlPlane } from '../planning/planning.ts';
+import {
+  PIN_SLOT,
+  TOKEN_SLOT,
+  joinStateOf,
+  hostIdOfNode,
+  peerURLOf,
+  traitsOf,
+  isControlPlane,
+  type Planning,
+} from '../planning/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
-import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS } from '../board/step-types.ts';
-import type { Gate, Draft } from '../board/step-types.ts';
+import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS, type Gate, type Draft } from '../board/step-types.ts';
 
 const IDENTITY_DEADLINE_MS = 60_000;
 
@@ -37,11 +43,20 @@ export interface Join {
   readonly proof?: StepHandle;
 }
 
-/** Drafts the join of one node and the proof of its identity. If an earlier join died half-way, the machine is cleaned first. */
-export function planJoin(planning: Planning, context: NodeContext, turns: Turns, { prepared, forgotten, needs, areMoving = false }: Joining): Join {
+/**
+ * Drafts the join of one node and the proof of its identity.
+ * If an earlier join died half-way, the machine is cleaned first.
+ */
+export function planJoin(
+  planning: Planning,
+  context: NodeContext,
+  turns: Turns,
+  { prepared, forgotten, needs, areMoving = false }: Joining,
+): Join {
   const { node } = context;
   const traits = traitsOf(planning, context);
-  if (traits === undefined) return { join: turns.refuse(joinId(context), hostIdOfNode(context), 'the machine could not be checked') };
+  if (traits === undefined)
+    return { join: turns.refuse(joinId(context), hostIdOfNode(context), 'the machine could not be checked') };
   const cleaned = planClean(planning, context, forgotten);
   const joinsEtcd = isControlPlane(context);
   const join = turns.require({
@@ -52,8 +67,16 @@ export function planJoin(planning: Planning, context: NodeContext, turns: Turns,
     gates: joinsEtcd ? [{ gate: 'etcd-joinable', deadlineMs: QUORUM_DEADLINE_MS }] : [],
     actions: [
       ...(joinsEtcd ? secretActions(planning) : []),
-      ...(joinsEtcd && (areMoving || mayConnectFromOtherAddress(planning, context)) ? peerCertificateToJoin(planning, context) : []),
-      goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config: joinContent(planning, context, traits), ...(!joinsEtcd && { firstImages: firstImages(planning) }) }),
+      ...(joinsEtcd && (areMoving || mayConnectFromOtherAddress(planning, context))
+        ? peerCertificateToJoin(planning, context)
+        : []),
+      goal({
+        kind: 'kubeadm-join',
+        node: node.name,
+        role: node.role,
+        config: joinContent(planning, context, traits),
+        ...(!joinsEtcd && { firstImages: firstImages(planning) }),
+      }),
       ...modeActions(node.role, planning.defaults),
     ],
   });
@@ -65,7 +88,12 @@ const joinId = ({ node }: NodeContext): string => `${node.name}/join`;
 /** Refuses the join of a node that could not be observed. It may have joined long ago. */
 export function refuseJoin({ board }: Planning, context: NodeContext, prepared: SomeStep): Join {
   const [id, hostId] = [joinId(context), hostIdOfNode(context)];
-  return { join: prepared?.state === 'refused' ? board.refuseWith(id, hostId, prepared) : board.refuse(id, hostId, 'could not check whether it has joined') };
+  return {
+    join:
+      prepared?.state === 'refused'
+        ? board.refuseWith(id, hostId, prepared)
+        : board.refuse(id, hostId, 'could not check whether it has joined'),
+  };
 }
 
 /** Images of the pods that run on every node. Those that a node pulls are unpacked already. */
@@ -78,11 +106,20 @@ export const identityOf = (node: string): Gate => ({ gate: 'identity', node, dea
 /** A step without actions. Later steps wait for it until the node shows its own identity everywhere. */
 export function identityProof(context: NodeContext, name = 'prove'): Draft {
   const { node } = context;
-  return { id: `${node.name}/${name}`, title: 'verify its identity', on: { hostId: hostIdOfNode(context) }, gates: [identityOf(node.name)], actions: [] };
+  return {
+    id: `${node.name}/${name}`,
+    title: 'verify its identity',
+    on: { hostId: hostIdOfNode(context) },
+    gates: [identityOf(node.name)],
+    actions: [],
+  };
 }
 
 function joinContent({ board }: Planning, context: NodeContext, traits: HostTraits): Content {
-  return withSlots(board.texts, `${nodeRemarks(traits)}${nodeText(joinConfiguration(context, traits))}`, { [TOKEN_MARK]: TOKEN_SLOT, [PIN_MARK]: PIN_SLOT });
+  return withSlots(board.texts, `${nodeRemarks(traits)}${nodeText(joinConfiguration(context, traits))}`, {
+    [TOKEN_MARK]: TOKEN_SLOT,
+    [PIN_MARK]: PIN_SLOT,
+  });
 }
 
 function secretActions({ defaults }: Planning): readonly Planned<Action>[] {
@@ -92,22 +129,37 @@ function secretActions({ defaults }: Planning): readonly Planned<Action>[] {
 const votesKey = (node: string) =>
   clusterKey(
     `the member of ${node} is a healthy voter`,
-    ({ etcdMembers }) => etcdMembers.state === 'known' && etcdMembers.value.some(({ name, isHealthy, isLearner }) => name === node && isHealthy && !isLearner),
+    ({ etcdMembers }) =>
+      etcdMembers.state === 'known' &&
+      etcdMembers.value.some(({ name, isHealthy, isLearner }) => name === node && isHealthy && !isLearner),
     String,
   );
 
-/** Whether an interrupted join has left a member that helps the quorum. It then stays until others have restarted. Any other would keep their gates closed. */
+/**
+ * Whether an interrupted join has left a member that helps the quorum. It then stays until others have restarted.
+ * Any other would keep their gates closed.
+ */
 export function hasVotingRemains(planning: Planning, context: NodeContext): boolean {
-  return joinStateOf(planning, context) === 'partial' && planning.board.read(undefined, votesKey(context.node.name)) === true;
+  return (
+    joinStateOf(planning, context) === 'partial' && planning.board.read(undefined, votesKey(context.node.name)) === true
+  );
 }
 
-/** Drafts the removal of what an interrupted join left in the cluster: its member, through another one, and then its Node object. */
-export function planForgottenJoin(planning: Planning, context: NodeContext, needs: readonly DraftNeed[] = []): SomeStep {
+/**
+ * Drafts the removal of what an interrupted join left in the cluster: its member, through another one,
+ * and then its Node object.
+ */
+export function planForgottenJoin(
+  planning: Planning,
+  context: NodeContext,
+  needs: readonly DraftNeed[] = [],
+): SomeStep {
   const { name, address } = context.node;
   if (joinStateOf(planning, context) !== 'partial') return undefined;
   const peerURL = peerURLOf(address.openFor(name));
   const deleteNode: Action = { kind: 'node-absent', node: name };
-  // Until its member is removed, the kubelet can still register. So the deletion stays in the step even if there is no Node object now.
+  // Until its member is removed, the kubelet can still register.
+  // So the deletion stays in the step even if there is no Node object now.
   const isRegistered = planning.board.read(undefined, nodeKey(name)) !== 'none';
   return planning.board.add({
     id: `${name}/forget-join`,
@@ -117,7 +169,10 @@ export function planForgottenJoin(planning: Planning, context: NodeContext, need
     needs,
     gates: [{ gate: 'etcd-removable', node: name, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
     // This does not depend on the role in the file: the data of a member that is still listed must not be wiped.
-    actions: [goal({ kind: 'member-absent', node: name, peerURL }), isRegistered ? goal(deleteNode) : means(deleteNode)],
+    actions: [
+      goal({ kind: 'member-absent', node: name, peerURL }),
+      isRegistered ? goal(deleteNode) : means(deleteNode),
+    ],
   });
 }
 

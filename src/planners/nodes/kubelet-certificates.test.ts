@@ -23,7 +23,9 @@ const withFirstDefaults = (snapshot: Snapshot): Snapshot =>
   withCluster(snapshot, ({ configMaps }) => ({
     configMaps: {
       ...configMaps,
-      'kube-system/kubeadm-config': { ClusterConfiguration: foreign(sharedText(clusterConfiguration(cluster.wide, NO_FEATURES))) },
+      'kube-system/kubeadm-config': {
+        ClusterConfiguration: foreign(sharedText(clusterConfiguration(cluster.wide, NO_FEATURES))),
+      },
       'kube-system/kubewright': { 'applied.json': foreign('{"networkPlugin":"flannel","kubelet":{}}') },
     },
   }));
@@ -37,21 +39,29 @@ it('has kubelets of new clusters ask for serving certificates that API servers a
 
 it('lists the addresses before nodes join, and waits for each certificate', () => {
   const { steps } = planOf(bareMachines(cluster));
-  const [list] = steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'kubelet-addresses' ? [action.addresses] : [])));
+  const [list] = steps.flatMap(({ actions }) =>
+    actions.flatMap(({ action }) => (action.kind === 'kubelet-addresses' ? [action.addresses] : [])),
+  );
   expect(list).toEqual(Object.fromEntries(cluster.nodes.map(({ name, address }) => [name, address.openFor(name)])));
-  expect(steps.filter(({ id }) => id.endsWith('/certificate')).map(({ id }) => id)).toEqual(cluster.nodes.map(({ name }) => `${name}/certificate`));
+  expect(steps.filter(({ id }) => id.endsWith('/certificate')).map(({ id }) => id)).toEqual(
+    cluster.nodes.map(({ name }) => `${name}/certificate`),
+  );
 });
 
 it('plans only the wait where a run died before the certificate came', () => {
   const waiting = withHost(running, 'w-1', ({ certificates }) => ({
-    certificates: Object.fromEntries(Object.entries(certificates).filter(([path]) => path !== KUBELET_SERVING_CERTIFICATE)),
+    certificates: Object.fromEntries(
+      Object.entries(certificates).filter(([path]) => path !== KUBELET_SERVING_CERTIFICATE),
+    ),
   }));
   expect(stepsOf(running)).toEqual([]);
   expect(stepsOf(waiting)).toEqual(['w-1/certificate']);
 });
 
 it('takes a node out of the list that the cluster file does not have', () => {
-  const longer = withCluster(running, ({ configMaps }) => ({ configMaps: { ...configMaps, [LIST]: { ...configMaps[LIST], 'w-9': foreign('10.0.0.99') } } }));
+  const longer = withCluster(running, ({ configMaps }) => ({
+    configMaps: { ...configMaps, [LIST]: { ...configMaps[LIST], 'w-9': foreign('10.0.0.99') } },
+  }));
   expect(stepsOf(longer)).toEqual(['cluster/addresses']);
 });
 
@@ -59,5 +69,6 @@ it('changes nothing of this in clusters with the first defaults, and joins nodes
   const { steps } = planOf(withFirstDefaults(neverJoined(running, cluster, 'w-1')));
   const text = JSON.stringify(steps);
   expect(steps.map(({ id }) => id)).toContain('w-1/join');
-  for (const word of [KUBELET_APPROVER_UNIT, KUBELET_ADDRESSES.name, 'kubelet-certificate']) expect(text).not.toContain(word);
+  for (const word of [KUBELET_APPROVER_UNIT, KUBELET_ADDRESSES.name, 'kubelet-certificate'])
+    expect(text).not.toContain(word);
 });

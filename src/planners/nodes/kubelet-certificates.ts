@@ -2,15 +2,21 @@ import type { Action } from '../../actions/action.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
-import type { Planning } from '../planning/planning.ts';
-import { joinStateOf, hostIdOfNode } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
 
 const DEADLINE_SECONDS = 180;
 
-/** Drafts the list that tells control planes which serving certificate a kubelet may have. It comes before the joins, because the approver works without a run of kubewright. */
-export function planAddresses({ board, defaults }: Planning, contexts: readonly NodeContext[], api: readonly DraftNeed[]): SomeStep {
+/**
+ * Drafts the list that tells control planes which serving certificate a kubelet may have.
+ * It comes before the joins, because the approver works without a run of kubewright.
+ */
+export function planAddresses(
+  { board, defaults }: Planning,
+  contexts: readonly NodeContext[],
+  api: readonly DraftNeed[],
+): SomeStep {
   if (!defaults.has('signed-kubelet-certificates')) return undefined;
   const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, addressesOf(node).join(',')]));
   return board.add({
@@ -26,9 +32,15 @@ export function planAddresses({ board, defaults }: Planning, contexts: readonly 
 /** Drafts the wait for the kubelet's serving certificate. */
 export function planCertificate(planning: Planning, context: NodeContext, needs: readonly DraftNeed[]): SomeStep {
   const { node } = context;
-  const action: Action = { kind: 'kubelet-certificate', node: node.name, address: node.address.openFor(node.name), deadlineSeconds: DEADLINE_SECONDS };
+  const action: Action = {
+    kind: 'kubelet-certificate',
+    node: node.name,
+    address: node.address.openFor(node.name),
+    deadlineSeconds: DEADLINE_SECONDS,
+  };
   planning.board.ask(action);
-  if (!planning.defaults.has('signed-kubelet-certificates') || joinStateOf(planning, context) !== 'joined') return undefined;
+  if (!planning.defaults.has('signed-kubelet-certificates') || joinStateOf(planning, context) !== 'joined')
+    return undefined;
   return planning.board.add({
     id: `${node.name}/certificate`,
     title: 'wait for the serving certificate of the kubelet',

@@ -11,10 +11,21 @@ const openedKey = clusterKey(
   (names) => names.join(' ') || 'none',
 );
 
-/** Drafts the taint of a control plane as `spec.controlPlane.schedulable` asks. A taint that the user has removed stays away. */
-export function planSchedulable({ board, wide }: Planning, { node }: NodeContext, needs: readonly DraftNeed[]): SomeStep {
+/**
+ * Drafts the taint of a control plane as `spec.controlPlane.schedulable` asks.
+ * A taint that the user has removed stays away.
+ */
+export function planSchedulable(
+  { board, wide }: Planning,
+  { node }: NodeContext,
+  needs: readonly DraftNeed[],
+): SomeStep {
   const isSchedulable = wide.isSchedulable === true;
-  if (node.role !== 'control-plane' || (!isSchedulable && board.read(undefined, openedKey)?.includes(node.name) !== true)) return undefined;
+  if (
+    node.role !== 'control-plane' ||
+    (!isSchedulable && board.read(undefined, openedKey)?.includes(node.name) !== true)
+  )
+    return undefined;
   return board.add({
     id: `${node.name}/schedulable`,
     title: isSchedulable ? 'accept applications' : 'accept no new applications',

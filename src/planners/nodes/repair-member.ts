@@ -3,18 +3,23 @@ import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../facts/kubernetes-p
 import type { HostTraits } from '../../facts/host-traits.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Content } from '../../plan/plan.ts';
-import type { SomeStep, StepHandle } from '../board/step-handle.ts';
-import { after } from '../board/step-handle.ts';
+import { after, type SomeStep, type StepHandle } from '../board/step-handle.ts';
 import { nodeRemarks, phaseConfiguration } from '../documents/kubeadm-node.ts';
 import { clusterConfiguration, restoredMember } from '../documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from '../documents/shared-text.ts';
-import type { Planning } from '../planning/planning.ts';
-import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane, type Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { hasOtherVersion } from '../planning/other-versions.ts';
 
-/** Drafts the repair of things that a member has lost since it joined: manifests of its static pods, its Node object, or its mark as a control plane. */
-export function planMemberRepair(planning: Planning, context: NodeContext, { prepared, proxy }: { readonly prepared: SomeStep; readonly proxy: SomeStep }): readonly StepHandle[] {
+/**
+ * Drafts the repair of things that a member has lost since it joined: manifests of its static pods, its Node object, or
+ * its mark as a control plane.
+ */
+export function planMemberRepair(
+  planning: Planning,
+  context: NodeContext,
+  { prepared, proxy }: { readonly prepared: SomeStep; readonly proxy: SomeStep },
+): readonly StepHandle[] {
   const { name } = context.node;
   const { board } = planning;
   const traits = traitsOf(planning, context);
@@ -25,28 +30,53 @@ export function planMemberRepair(planning: Planning, context: NodeContext, { pre
     title: 'register the node again',
     on: { hostId: hostIdOfNode(context) },
     needs: after(proxy, manifests),
-    actions: [goal({ kind: 'node-registered', node: name, hasFlannel: planning.parts.network.leftovers?.links?.includes('cni0') === true })],
+    actions: [
+      goal({
+        kind: 'node-registered',
+        node: name,
+        hasFlannel: planning.parts.network.leftovers?.links?.includes('cni0') === true,
+      }),
+    ],
   });
   if (manifests === undefined) return [registered];
   const actions = [goal({ kind: 'control-plane-marked', node: name })];
-  return [manifests, registered, board.add({ id: `${name}/mark`, title: 'mark the node as a control plane', on: { anyOf: CONTROL_PLANES }, needs: after(registered), actions })];
+  return [
+    manifests,
+    registered,
+    board.add({
+      id: `${name}/mark`,
+      title: 'mark the node as a control plane',
+      on: { anyOf: CONTROL_PLANES },
+      needs: after(registered),
+      actions,
+    }),
+  ];
 }
 
 function planManifests(planning: Planning, context: NodeContext, traits: HostTraits, prepared: SomeStep): StepHandle {
   const [id, hostId] = [`${context.node.name}/manifests`, hostIdOfNode(context)];
   if (hasOtherVersion(planning) && lacksManifest(planning, context))
-    return planning.board.refuse(id, hostId, 'it lacks a manifest, and kubewright would write it for the new version at once. Run apply with the old version first');
+    return planning.board.refuse(
+      id,
+      hostId,
+      'it lacks a manifest, and kubewright would write it for the new version at once. ' +
+        'Run apply with the old version first',
+    );
   return planning.board.add({
     id,
     title: 'write missing manifests again',
     on: { hostId },
     needs: after(prepared),
-    actions: CONTROL_PLANE_COMPONENTS.map((component) => goal({ kind: 'kubeadm-manifest', component, config: manifestContent(planning, context, { traits, component }) })),
+    actions: CONTROL_PLANE_COMPONENTS.map((component) =>
+      goal({ kind: 'kubeadm-manifest', component, config: manifestContent(planning, context, { traits, component }) }),
+    ),
   });
 }
 
 function lacksManifest({ board }: Planning, context: NodeContext): boolean {
-  return CONTROL_PLANE_COMPONENTS.some((component) => board.read(hostIdOfNode(context), fileKey(manifestPath(component)))?.type === 'absent');
+  return CONTROL_PLANE_COMPONENTS.some(
+    (component) => board.read(hostIdOfNode(context), fileKey(manifestPath(component)))?.type === 'absent',
+  );
 }
 
 interface Wanted {
@@ -54,7 +84,14 @@ interface Wanted {
   readonly component: (typeof CONTROL_PLANE_COMPONENTS)[number];
 }
 
-function manifestContent({ board, defaults, wide }: Planning, context: NodeContext, { traits, component }: Wanted): Content {
-  const shared = component === 'etcd' ? restoredMember(wide, defaults, undefined) : clusterConfiguration(wide, defaults);
-  return board.texts.contentOf(`${nodeRemarks(traits)}${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(shared)}`);
+function manifestContent(
+  { board, defaults, wide }: Planning,
+  context: NodeContext,
+  { traits, component }: Wanted,
+): Content {
+  const shared =
+    component === 'etcd' ? restoredMember(wide, defaults, undefined) : clusterConfiguration(wide, defaults);
+  return board.texts.contentOf(
+    `${nodeRemarks(traits)}${nodeText(phaseConfiguration(context, traits))}---\n${sharedText(shared)}`,
+  );
 }

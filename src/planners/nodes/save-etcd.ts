@@ -3,19 +3,23 @@ import { imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { SNAPSHOT_DIR } from '../../shell/remote-paths.ts';
 import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode } from '../planning/planning.ts';
+import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { means } from '../board/step-types.ts';
 
 const healthyKey = clusterKey(
   'healthy etcd members',
   ({ etcdMembers }): readonly string[] =>
-    etcdMembers.state === 'known' ? etcdMembers.value.flatMap(({ name, isHealthy, isLearner }) => (isHealthy && !isLearner ? [name] : [])) : [],
+    etcdMembers.state === 'known'
+      ? etcdMembers.value.flatMap(({ name, isHealthy, isLearner }) => (isHealthy && !isLearner ? [name] : []))
+      : [],
   (names) => names.join(' '),
 );
 
 /** The last of these control planes with a healthy etcd member. */
-export function lastHealthy({ board }: Pick<Planning, 'board'>, controlPlanes: readonly NodeContext[]): NodeContext | undefined {
+export function lastHealthy(
+  { board }: Pick<Planning, 'board'>,
+  controlPlanes: readonly NodeContext[],
+): NodeContext | undefined {
   const healthy = board.read(undefined, healthyKey) ?? [];
   return controlPlanes.findLast(({ node }) => healthy.includes(node.name));
 }
@@ -26,13 +30,18 @@ export function etcdWords({ board }: Pick<Planning, 'board'>, context: NodeConte
 }
 
 /**
- * Offers a step that saves etcd before the first control plane changes, on the one that changes last. If an earlier run died within the upgrade of the first one, that one's member
- * may have the new version already.
+ * Offers a step that saves etcd before the first control plane changes, on the one that changes last.
+ * If an earlier run died within the upgrade of the first one, that one's member may have the new version already.
  */
-export function offerSnapshot(planning: Planning, controlPlanes: readonly NodeContext[], needs: readonly DraftNeed[]): StepHandle {
+export function offerSnapshot(
+  planning: Planning,
+  controlPlanes: readonly NodeContext[],
+  needs: readonly DraftNeed[],
+): StepHandle {
   const { board, wide } = planning;
   const chosen = lastHealthy(planning, controlPlanes);
-  if (chosen === undefined) return board.refuse('cluster/save-etcd', undefined, 'no control plane has a healthy etcd member');
+  if (chosen === undefined)
+    return board.refuse('cluster/save-etcd', undefined, 'no control plane has a healthy etcd member');
   const { name } = chosen.node;
   const start = `before-${wide.kubernetesVersion}-`;
   return board.offerMeans({
@@ -40,6 +49,8 @@ export function offerSnapshot(planning: Planning, controlPlanes: readonly NodeCo
     title: `save etcd in ${SNAPSHOT_DIR}`,
     on: { hostId: hostIdOfNode(chosen) },
     needs,
-    actions: [means({ kind: 'etcd-saved', node: name, name: `${start}${etcdWords(planning, chosen)}`, keepsOnly: start })],
+    actions: [
+      means({ kind: 'etcd-saved', node: name, name: `${start}${etcdWords(planning, chosen)}`, keepsOnly: start }),
+    ],
   });
 }

@@ -1,11 +1,9 @@
 import { hostTraces } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import type { StepHandle } from '../board/step-handle.ts';
-import { isPlanned } from '../board/step-handle.ts';
+import { isPlanned, type StepHandle } from '../board/step-handle.ts';
 import type { Removal } from '../changes/departures.ts';
-import type { Planning } from '../planning/planning.ts';
-import { joinStateOf, hostIdOfNode, peerURLOf } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode, peerURLOf, type Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, QUORUM_DEADLINE_MS, goal } from '../board/step-types.ts';
 
 /** An etcd member that a join has added, and whose machine is gone. etcd takes no other member until it is removed. */
@@ -17,7 +15,10 @@ export interface UnstartedMember {
   readonly isForeign: boolean;
 }
 
-/** A member has no name before its first start. A learner that has started counts too if it is down and has no Node object, because no removal of a node finds it. */
+/**
+ * A member has no name before its first start. A learner that has started counts too if it is down and has no Node
+ * object, because no removal of a node finds it.
+ */
 const unstartedKey = clusterKey(
   'peer URLs of etcd members that never joined',
   ({ etcdMembers, nodes }): readonly string[] =>
@@ -27,16 +28,28 @@ const unstartedKey = clusterKey(
   (urls) => urls.join(' '),
 );
 
-/** Drafts the removal of members whose machines were replaced during their join. A member at a foreign address stays unless it blocks a join of this plan. */
-export function planUnstartedMembers(planning: Planning, contexts: readonly NodeContext[], removals: readonly Removal[]): readonly UnstartedMember[] {
+/**
+ * Drafts the removal of members whose machines were replaced during their join.
+ * A member at a foreign address stays unless it blocks a join of this plan.
+ */
+export function planUnstartedMembers(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  removals: readonly Removal[],
+): readonly UnstartedMember[] {
   const { board } = planning;
   const isLeftOut = ({ node }: NodeContext): boolean => planning.leftOut.has(node.name);
   const joinsAgain = ({ node }: NodeContext): boolean => removals.some(({ successor }) => successor === node.name);
   const joinsEtcd = (context: NodeContext): boolean =>
-    context.node.role === 'control-plane' && !isLeftOut(context) && (joinsAgain(context) || ['absent', 'partial'].includes(joinStateOf(planning, context)));
+    context.node.role === 'control-plane' &&
+    !isLeftOut(context) &&
+    (joinsAgain(context) || ['absent', 'partial'].includes(joinStateOf(planning, context)));
   return (board.read(undefined, unstartedKey) ?? []).flatMap((peerURL) => {
     const owner = contexts.find(({ node }) => peerURLOf(node.address.openFor(node.name)) === peerURL);
-    const isWanted = owner === undefined ? contexts.some(joinsEtcd) : !isLeftOut(owner) && (joinsAgain(owner) || hasNoMember(planning, owner));
+    const isWanted =
+      owner === undefined
+        ? contexts.some(joinsEtcd)
+        : !isLeftOut(owner) && (joinsAgain(owner) || hasNoMember(planning, owner));
     if (!isWanted) return [];
     // The action and the gate also match members by name. No name of a node has a port.
     const { hostname: address, host: node } = new URL(peerURL);
@@ -51,9 +64,15 @@ export function planUnstartedMembers(planning: Planning, contexts: readonly Node
   });
 }
 
-/** Whether the machine at this address will never start the member. If it still has its interrupted join, `join.ts` repairs both. */
+/**
+ * Whether the machine at this address will never start the member.
+ * If it still has its interrupted join, `join.ts` repairs both.
+ */
 function hasNoMember(planning: Planning, context: NodeContext): boolean {
   const state = joinStateOf(planning, context);
   if (state === 'partial') return false;
-  return hostTraces(planning.board.reading(hostIdOfNode(context))) === 'none' || (state === 'joined' && context.node.role === 'worker');
+  return (
+    hostTraces(planning.board.reading(hostIdOfNode(context))) === 'none' ||
+    (state === 'joined' && context.node.role === 'worker')
+  );
 }

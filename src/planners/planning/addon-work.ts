@@ -1,8 +1,7 @@
 import type { AddonAbout } from '../../addons/facts/addon-records.ts';
 import type { AddonEntry } from '../../model/addon-entry.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
-import type { Slot, SlotId } from '../../plan/plan.ts';
-import { slotId, TEMPLATED_SLOTS } from '../../plan/plan.ts';
+import { slotId, TEMPLATED_SLOTS, type Slot, type SlotId } from '../../plan/plan.ts';
 
 /** An object that a step deletes. */
 export interface Doomed {
@@ -61,17 +60,31 @@ export interface RecordWork extends Work {
 /** What one chart or set of manifests needs. */
 export type AddonWork = ApplyWork | RemoveWork | RecordWork;
 
-const SHOWN = { first: 'namespaces and CRDs', objects: 'objects', chart: 'chart', values: 'values', 'secret-values': 'secret values' } as const;
+const SHOWN = {
+  first: 'namespaces and CRDs',
+  objects: 'objects',
+  chart: 'chart',
+  values: 'values',
+  'secret-values': 'secret values',
+} as const;
 
 export type AddonInput = keyof typeof SHOWN;
 
 /** The files of an add-on may contain secrets, so a plan has only their digest. The run gets them as slots. */
 export function addonSlot(addon: string, input: AddonInput): Slot<'bytes'> {
-  return { slot: slotId(`addon/${addon}/${input}`), type: 'bytes', secret: true, shown: `the ${SHOWN[input]} of ${addon}` };
+  return {
+    slot: slotId(`addon/${addon}/${input}`),
+    type: 'bytes',
+    secret: true,
+    shown: `the ${SHOWN[input]} of ${addon}`,
+  };
 }
 
 /** No step reads these. The run only learns from them what to redact. */
 export const secretSlot = (addon: string, index: number): SlotId => slotId(`${TEMPLATED_SLOTS}${addon}/${index}`);
 
-/** Artifacts with this prefix are the images of an add-on. Those without a digest have no archive, and the nodes pull them. */
+/**
+ * Artifacts with this prefix are the images of an add-on.
+ * Those without a digest have no archive, and the nodes pull them.
+ */
 export const ADDON_IMAGES = 'images-addon/';

@@ -1,18 +1,12 @@
-import type { JoinState } from '../../facts/join-state.ts';
-import { joinState } from '../../facts/join-state.ts';
-import type { HostTraits } from '../../facts/host-traits.ts';
-import { architectureKey, traitsKey } from '../../facts/host-traits.ts';
-import type { ByArchitecture } from '../../catalogue/architectures.ts';
-import { architectureNamed } from '../../catalogue/architectures.ts';
+import { joinState, type JoinState } from '../../facts/join-state.ts';
+import { architectureKey, traitsKey, type HostTraits } from '../../facts/host-traits.ts';
+import { architectureNamed, type ByArchitecture } from '../../catalogue/architectures.ts';
 import type { Release } from '../../catalogue/release.ts';
-import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
+import { API_SERVER_PORT, type ClusterWide, type NodeContext } from '../../model/cluster.ts';
 import type { Features } from '../../model/features.ts';
-import type { Reported } from '../../model/reported.ts';
-import { parseReported } from '../../model/reported.ts';
+import { parseReported, type Reported } from '../../model/reported.ts';
 import type { Parts } from '../../parts/parts-of.ts';
-import type { HostId, Slot } from '../../plan/plan.ts';
-import { toHostId, slotId } from '../../plan/plan.ts';
+import { toHostId, slotId, type HostId, type Slot } from '../../plan/plan.ts';
 import { CONNTRACK_SYSCTL } from '../../facts/decisions/conntrack.ts';
 import type { AddonWork } from './addon-work.ts';
 import type { ArtifactRefs } from './artifact-refs.ts';
@@ -29,7 +23,10 @@ export interface Planning {
   /** Read them with `artifactsOf`. */
   readonly artifacts: ByArchitecture<ArtifactRefs>;
   readonly release: Release;
-  /** The cluster's CA, as read from a control plane. Undefined if there is no cluster yet: a slot gets the CA after init. */
+  /**
+   * The cluster's CA, as read from a control plane.
+   * Undefined if there is no cluster yet: a slot gets the CA after init.
+   */
   readonly ca: Reported<'certificates'> | undefined;
   /** Defaults for settings that are not in the file. A running cluster keeps its own. */
   readonly defaults: Features;
@@ -37,7 +34,9 @@ export interface Planning {
   readonly isContent: IsContent;
   /** What charts and manifests need, in the order of their steps. */
   readonly addonWork?: readonly AddonWork[] | undefined;
-  /** Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user. */
+  /**
+   * Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user.
+   */
   readonly leftOut: ReadonlyMap<string, string>;
   /** Set while the cluster is being adopted. Its nodes keep their runtime. */
   readonly isAdopting?: true;
@@ -63,7 +62,10 @@ export function traitsOf(planning: Pick<Planning, 'board'>, context: NodeContext
   return planning.board.read(hostIdOfNode(context), traitsKey(ASKED_SYSCTLS));
 }
 
-/** The artifacts for the node's processor. A node that was not observed gets no steps, so those of any control plane describe its drafts. */
+/**
+ * The artifacts for the node's processor. A node that was not observed gets no steps, so those of any control plane
+ * describe its drafts.
+ */
 export function artifactsOf({ artifacts, board }: Planning, context: NodeContext): ArtifactRefs {
   const [first = new Map()] = artifacts.values();
   if (artifacts.size === 1) return first;
@@ -71,7 +73,10 @@ export function artifactsOf({ artifacts, board }: Planning, context: NodeContext
   return (own && artifacts.get(own)) ?? first;
 }
 
-/** Whether the node has joined, after the steps planned so far. An adoption has checked that for every node, and etcd may not run on the control planes yet. */
+/**
+ * Whether the node has joined, after the steps planned so far.
+ * An adoption has checked that for every node, and etcd may not run on the control planes yet.
+ */
 export function joinStateOf({ board, isAdopting }: Planning, context: NodeContext): JoinState {
   if (isAdopting === true) return 'joined';
   return joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
@@ -111,9 +116,24 @@ export function joinedControlPlanes(planning: Planning, contexts: readonly NodeC
 /** Facts that traits need and no action asks for. */
 export const traitProbes = ASKED_SYSCTLS.map((name) => ({ probe: 'sysctl', name }) as const);
 
-export const TOKEN_SLOT: Slot<'text'> = { slot: slotId('join-token'), type: 'text', secret: true, shown: 'bootstrap token of this run' };
-export const CA_SLOT: Slot<'text'> = { slot: slotId('cluster-ca'), type: 'text', secret: false, shown: 'certificate authority of the cluster' };
-export const PIN_SLOT: Slot<'text'> = { slot: slotId('ca-pin'), type: 'text', secret: false, shown: 'pin of the certificate authority' };
+export const TOKEN_SLOT: Slot<'text'> = {
+  slot: slotId('join-token'),
+  type: 'text',
+  secret: true,
+  shown: 'bootstrap token of this run',
+};
+export const CA_SLOT: Slot<'text'> = {
+  slot: slotId('cluster-ca'),
+  type: 'text',
+  secret: false,
+  shown: 'certificate authority of the cluster',
+};
+export const PIN_SLOT: Slot<'text'> = {
+  slot: slotId('ca-pin'),
+  type: 'text',
+  secret: false,
+  shown: 'pin of the certificate authority',
+};
 
 export function pkiSlot(file: string): Slot<'text'> {
   return { slot: slotId(`pki/${file}`), type: 'text', secret: true, shown: `${file} of the cluster` };

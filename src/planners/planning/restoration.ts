@@ -1,7 +1,6 @@
 import type { BlobRef } from '../../actions/kind.ts';
 import type { Features } from '../../model/features.ts';
-import type { Slot } from '../../plan/plan.ts';
-import { slotId } from '../../plan/plan.ts';
+import { slotId, type Slot } from '../../plan/plan.ts';
 import type { KeptSettings } from '../../facts/kept-settings.ts';
 
 /** A backup that becomes the contents of a new cluster. Its keys are in slots whose values come with the run. */
@@ -36,8 +35,18 @@ export interface ReplacedCluster {
 }
 
 /** The key that decrypts the snapshot on the node. */
-export const SNAPSHOT_KEY: Slot<'text'> = { slot: slotId('backup/snapshot-key'), type: 'text', secret: true, shown: 'key for the snapshot on its way' };
-export const BACKUP_ENCRYPTION: Slot<'text'> = { slot: slotId('backup/encryption'), type: 'text', secret: true, shown: 'encryption keys of the backup' };
+export const SNAPSHOT_KEY: Slot<'text'> = {
+  slot: slotId('backup/snapshot-key'),
+  type: 'text',
+  secret: true,
+  shown: 'key for the snapshot on its way',
+};
+export const BACKUP_ENCRYPTION: Slot<'text'> = {
+  slot: slotId('backup/encryption'),
+  type: 'text',
+  secret: true,
+  shown: 'encryption keys of the backup',
+};
 
 export function backupKeySlot(file: string): Slot<'text'> {
   return { slot: slotId(`backup/pki/${file}`), type: 'text', secret: true, shown: `${file} of the backup` };

@@ -1,5 +1,4 @@
 import type { FactKey } from '../../plan/fact.ts';
-import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { clusterKey, unitKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import { KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
@@ -9,19 +8,22 @@ import { judgeQuorum } from '../../model/quorum.ts';
 import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { offerAwaits, unawaitedNodes } from '../nodes/await-joined.ts';
-import type { SomeStep, DraftNeed, StepHandle, StepsByNode } from '../board/step-handle.ts';
-import { after, isPlanned } from '../board/step-handle.ts';
+import {
+  after,
+  isPlanned,
+  type SomeStep,
+  type DraftNeed,
+  type StepHandle,
+  type StepsByNode,
+} from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import { needsDrain, isDown } from '../changes/departures.ts';
-import type { Removal } from '../changes/departures.ts';
+import { needsDrain, isDown, type Removal } from '../changes/departures.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { planMachineReset } from '../reset/plan-machine-reset.ts';
 import { resetProbes } from '../reset/plan-reset.ts';
-import { QUORUM_DEADLINE_MS, controlPlanesBut, goal } from '../board/step-types.ts';
-import type { Draft } from '../board/step-types.ts';
-import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
-import type { RolloutRules } from '../drains/drain-drafts.ts';
-import { conditionsDraft, drainDraft } from '../drains/drain-drafts.ts';
+import { QUORUM_DEADLINE_MS, controlPlanesBut, goal, type Draft } from '../board/step-types.ts';
+import { DRAINED_ANNOTATION, type EtcdMemberFact } from '../../facts/cluster-facts.ts';
+import { conditionsDraft, drainDraft, type RolloutRules } from '../drains/drain-drafts.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
 
@@ -29,11 +31,20 @@ import type { QuorumNotes } from '../changes/check-quorum.ts';
 const SILENT_DEADLINE_MS = 120_000;
 
 /** Probes for the machine of a node that leaves. */
-export const removalProbes: readonly ProbeRequest[] = [...resetProbes, { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE }, { probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }];
+export const removalProbes: readonly ProbeRequest[] = [
+  ...resetProbes,
+  { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE },
+  { probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT },
+];
 
 /** The address of a node's member, as etcd knows it. The node's own report could name the member of another node. */
 const peerOf = (node: string): FactKey<View, string> =>
-  clusterKey(`peer URL of ${node}`, ({ etcdMembers }) => (etcdMembers.state === 'known' ? (etcdMembers.value.find(({ name }) => name === node)?.peerURLs[0] ?? '') : ''), String);
+  clusterKey(
+    `peer URL of ${node}`,
+    ({ etcdMembers }) =>
+      etcdMembers.state === 'known' ? (etcdMembers.value.find(({ name }) => name === node)?.peerURLs[0] ?? '') : '',
+    String,
+  );
 
 const membersKey = clusterKey(
   'etcd members and who is healthy',
@@ -48,15 +59,24 @@ function mayLeave(board: DraftBoard, { node }: Removal, { refused, risks }: Quor
   if (!members.some(isOwn)) return true;
   const verdict = judgeQuorum(members, { change: 'leaves', node, isOwn });
   const where = `node ${node}`;
-  if (!verdict.isPermitted && !refused.some((other) => other.where === where)) refused.push({ where, why: `it cannot leave etcd: ${verdict.why}` });
+  if (!verdict.isPermitted && !refused.some((other) => other.where === where))
+    refused.push({ where, why: `it cannot leave etcd: ${verdict.why}` });
   if (verdict.isPermitted && verdict.spare === 0)
-    risks.push(`after ${node} has left etcd, the failure of one more control plane stops all writes until another one joins or recovers`);
+    risks.push(
+      `after ${node} has left etcd, ` +
+        'the failure of one more control plane stops all writes until another one joins or recovers',
+    );
   return verdict.isPermitted;
 }
 
-const isReadyKey = (node: string): FactKey<View, boolean> => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
+const isReadyKey = (node: string): FactKey<View, boolean> =>
+  clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
 const isUntouchedKey = (node: string): FactKey<View, boolean> =>
-  clusterKey(`${node} is Ready and not drained`, ({ nodes }) => nodes[node]?.isReady === true && !(DRAINED_ANNOTATION in nodes[node].annotations), String);
+  clusterKey(
+    `${node} is Ready and not drained`,
+    ({ nodes }) => nodes[node]?.isReady === true && !(DRAINED_ANNOTATION in nodes[node].annotations),
+    String,
+  );
 
 /** Steps of the plan that every removal relies on. */
 export interface RemovalBasis {
@@ -104,27 +124,44 @@ export interface RemovalSteps {
 const NO_TAKERS: PodTakers = { members: [], labels: new Map(), addons: [] };
 
 /**
- * Pods move only when new nodes can take them, and all planned labels are set. A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network
- * plugin yet.
+ * Pods move only when new nodes can take them, and all planned labels are set.
+ * A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network plugin yet.
  */
-function planDrain(board: DraftBoard, { node, hostId, health }: Removal, needs: readonly DraftNeed[], { takers = NO_TAKERS, rules }: RemovalOrder): StepHandle {
+function planDrain(
+  board: DraftBoard,
+  { node, hostId, health }: Removal,
+  needs: readonly DraftNeed[],
+  { takers = NO_TAKERS, rules }: RemovalOrder,
+): StepHandle {
   const unawaited = unawaitedNodes(board, takers.members);
   const labels = after(...[...takers.members, ...unawaited].map((name) => takers.labels.get(name)).filter(isPlanned));
   const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
   // New nodes may need the add-ons to become Ready, and a wait would keep a single control plane from installing them.
-  const first = waits ? [...labels, ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...after(...takers.addons.filter(isPlanned))]))] : [];
+  const first = waits
+    ? [
+        ...labels,
+        ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...after(...takers.addons.filter(isPlanned))])),
+      ]
+    : [];
   // The conditions may not hold because of this node, if it is sick or an earlier run has begun to drain it.
   const conditions = conditionsDraft(rules, `${node}/conditions-for-removal`, node);
-  const isAwaited = conditions !== undefined && health === 'healthy' && board.read(undefined, isUntouchedKey(node)) === true;
+  const isAwaited =
+    conditions !== undefined && health === 'healthy' && board.read(undefined, isUntouchedKey(node)) === true;
   const held = isAwaited ? board.offerMeans({ ...conditions, needs: [...needs, ...first] }) : undefined;
-  const drain = drainDraft(rules, { id: `${node}/drain`, node, pool: controlPlanesBut(hostId), ...(health !== 'healthy' && { isCutOff: true }) });
+  const drain = drainDraft(rules, {
+    id: `${node}/drain`,
+    node,
+    pool: controlPlanesBut(hostId),
+    ...(health !== 'healthy' && { isCutOff: true }),
+  });
   return board.add({ ...drain, needs: [...needs, ...first, ...after(held)] });
 }
 
 /**
- * Drafts the removal of one node. Its pods move first, while its own API server still runs. A control plane then hands over, leaves the service `kubernetes` and, through another
- * member, etcd. Only then its machine is stopped and given back, and its Node object is deleted last. So the next run sees everything that is not done yet. If a node is down, its
- * member goes first, and its pods are freed once nothing runs on its machine.
+ * Drafts the removal of one node. Its pods move first, while its own API server still runs. A control plane then hands
+ * over, leaves the service `kubernetes` and, through another member, etcd. Only then its machine is stopped and given
+ * back, and its Node object is deleted last. So the next run sees everything that is not done yet.
+ * If a node is down, its member goes first, and its pods are freed once nothing runs on its machine.
  */
 export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalOrder): RemovalSteps {
   const { needs, beforeDrain = needs, notes, saved } = order;
@@ -133,24 +170,44 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   const others = { anyOf: controlPlanesBut(hostId) } as const;
   const hasMachine = hostTraces(board.reading(hostId)) === 'some';
   const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
-  const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly: hasMachine && !isDown(removal) });
+  const member =
+    order.downMembers.get(node) ??
+    planMember(board, removal, { needs, saved, drain, isOrderly: hasMachine && !isDown(removal) });
   const rejoins = successor !== undefined && hostId === toHostId(successor);
-  const reset = hasMachine ? planMachineReset(board, { node, hostId, needs: [...needs, ...after(drain, member?.step)], rejoins }).step : undefined;
+  const reset = hasMachine
+    ? planMachineReset(board, { node, hostId, needs: [...needs, ...after(drain, member?.step)], rejoins }).step
+    : undefined;
   const stopped = [...needs, ...after(member?.step, reset)];
   // A silent kubelet confirms no unmounts either.
-  const freed = health === 'healthy' ? undefined : board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: others, needs: stopped });
-  const forgotten = board.add({ ...forgetDraft(node), on: others, needs: [...stopped, ...after(freed, removal.abandoned === undefined ? undefined : order.departed)] });
+  const freed =
+    health === 'healthy'
+      ? undefined
+      : board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: others, needs: stopped });
+  const forgotten = board.add({
+    ...forgetDraft(node),
+    on: others,
+    needs: [...stopped, ...after(freed, removal.abandoned === undefined ? undefined : order.departed)],
+  });
   return { removal, drain, member, reset, forgotten };
 }
 
 /** Releases the pods and volumes of a node, once the cluster no longer hears from it. */
 export function freeDraft(node: string, deadlineMs: number): Omit<Draft, 'on'> {
   const title = `release the pods and volumes of ${node}`;
-  return { id: `${node}/free`, title, gates: [{ gate: 'node-silent', node, deadlineMs }], actions: [goal({ kind: 'node-out-of-service', node })] };
+  return {
+    id: `${node}/free`,
+    title,
+    gates: [{ gate: 'node-silent', node, deadlineMs }],
+    actions: [goal({ kind: 'node-out-of-service', node })],
+  };
 }
 
 export function forgetDraft(node: string): Omit<Draft, 'on'> {
-  return { id: `${node}/forget`, title: `delete the Node object of ${node}`, actions: [goal({ kind: 'node-absent', node })] };
+  return {
+    id: `${node}/forget`,
+    title: `delete the Node object of ${node}`,
+    actions: [goal({ kind: 'node-absent', node })],
+  };
 }
 
 interface RemovalsOrder extends RemovalBasis {
@@ -161,7 +218,11 @@ interface RemovalsOrder extends RemovalBasis {
 }
 
 /** Drafts removals one after another. Pods move as soon as all new nodes can take them. */
-export function planRemovals(board: DraftBoard, removals: readonly Removal[], { needs, proxies, ...order }: RemovalsOrder): readonly RemovalSteps[] {
+export function planRemovals(
+  board: DraftBoard,
+  removals: readonly Removal[],
+  { needs, proxies, ...order }: RemovalsOrder,
+): readonly RemovalSteps[] {
   const turns = new Turns(board);
   return removals.map((removal) => {
     const beforeDrain = [...needs, ...turns.needs()];
@@ -171,10 +232,20 @@ export function planRemovals(board: DraftBoard, removals: readonly Removal[], { 
   });
 }
 
-/** Drafts the removal of members that are down, and lets all later steps wait for it. Until then, etcd takes no new member, and no other member may stop. */
-export function planDownMembers(board: DraftBoard, removals: readonly Removal[], { notes, saved }: Pick<RemovalBasis, 'notes' | 'saved'>): RemovalBasis['downMembers'] {
+/**
+ * Drafts the removal of members that are down, and lets all later steps wait for it.
+ * Until then, etcd takes no new member, and no other member may stop.
+ */
+export function planDownMembers(
+  board: DraftBoard,
+  removals: readonly Removal[],
+  { notes, saved }: Pick<RemovalBasis, 'notes' | 'saved'>,
+): RemovalBasis['downMembers'] {
   const members = new Map(
-    removals.map((removal) => [removal.node, mayLeave(board, removal, notes) ? planMember(board, removal, { needs: [], saved, isOrderly: false }) : undefined]),
+    removals.map((removal) => [
+      removal.node,
+      mayLeave(board, removal, notes) ? planMember(board, removal, { needs: [], saved, isOrderly: false }) : undefined,
+    ]),
   );
   board.hold(after(...[...members.values()].map((member) => member?.step)));
   return members;
@@ -187,23 +258,39 @@ interface MemberOrder {
   readonly isOrderly: boolean;
 }
 
-/** A running member is removed while it still runs. If there are only two, the other one could not agree to the removal alone. */
-function planMember(board: DraftBoard, { node, hostId, health }: Removal, { needs, saved, drain, isOrderly }: MemberOrder): LeavingMember | undefined {
+/**
+ * A running member is removed while it still runs.
+ * If there are only two, the other one could not agree to the removal alone.
+ */
+function planMember(
+  board: DraftBoard,
+  { node, hostId, health }: Removal,
+  { needs, saved, drain, isOrderly }: MemberOrder,
+): LeavingMember | undefined {
   const peerURL = parseReported('server', board.read(undefined, peerOf(node)));
   if (peerURL === undefined) return undefined;
   const gates = [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }] as const;
-  const givenUp = board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active' ? [goal({ kind: 'address-given-up', node })] : [];
+  const givenUp =
+    board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active'
+      ? [goal({ kind: 'address-given-up', node })]
+      : [];
   const retirement: Draft = {
     id: `${node}/retire`,
     title: 'hand over leadership and stop the control plane',
     on: { hostId },
     needs: [...needs, ...after(drain)],
     gates,
-    actions: [...givenUp, goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) })],
+    actions: [
+      ...givenUp,
+      goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) }),
+    ],
   };
   const retired = isOrderly ? board.add(retirement) : undefined;
   const address = new URL(peerURL).hostname;
-  const [endpoint, member] = [goal({ kind: 'endpoint-absent', node, address }), goal({ kind: 'member-absent', node, peerURL })];
+  const [endpoint, member] = [
+    goal({ kind: 'endpoint-absent', node, address }),
+    goal({ kind: 'member-absent', node, peerURL }),
+  ];
   const step = board.add({
     id: `${node}/leave-etcd`,
     title: `remove ${node} from etcd`,

@@ -1,6 +1,5 @@
 import type { FileFact, HostFacts, UnitFact } from '../../facts/host-facts.ts';
-import { formOf } from '../../facts/ledger/ledger-facts.ts';
-import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
+import { formOf, type LedgerFacts, type LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { unknown } from '../../plan/fact.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { HOSTS_FILE, withoutEndpoint } from '../files/system.ts';
@@ -35,7 +34,9 @@ export function hostAfterReset(host: HostFacts, { items, ledger, hostsText }: Un
     ...host,
     ...machineAfter(host, items),
     files,
-    units: Object.fromEntries(Object.entries(host.units).map(([unit, now]) => [unit, unitAfter(byPath.get(unit), now)])),
+    units: Object.fromEntries(
+      Object.entries(host.units).map(([unit, now]) => [unit, unitAfter(byPath.get(unit), now)]),
+    ),
     sysctls: { ...host.sysctls, ...settingsAfter(items) },
     certificates: left(host.certificates),
     kubeconfigs: left(host.kubeconfigs),
@@ -43,7 +44,12 @@ export function hostAfterReset(host: HostFacts, { items, ledger, hostsText }: Un
     processes: [],
     ...(isGone(runtimeRootOf(host) ?? RUNTIME_DATA) && { images: unknown('no container runtime') }),
     ...(isGone(ETCD_DATA) && { hasEtcdData: false }),
-    ...(host.preflight !== undefined && { preflight: { ...host.preflight, links: host.preflight.links.filter(({ name }) => !linksOf(ledger).includes(name)) } }),
+    ...(host.preflight !== undefined && {
+      preflight: {
+        ...host.preflight,
+        links: host.preflight.links.filter(({ name }) => !linksOf(ledger).includes(name)),
+      },
+    }),
   };
 }
 
@@ -52,14 +58,27 @@ function machineAfter({ platform, machine }: HostFacts, items: readonly LedgerIt
   const isUndone = (subject: string): boolean => items.some(({ what }) => what === subject);
   const swap = isUndone('swap') ? { platform: { ...platform, isSwapOn: true } } : {};
   if (machine === undefined) return swap;
-  const firewalls = Object.fromEntries(Object.entries(machine.firewalls).map(([firewall, fact]) => [firewall, isUndone(firewall) ? { ...fact, own: [] } : fact]));
-  return { ...swap, machine: { firewalls, selinux: isUndone('enforce') ? 'enforcing' : machine.selinux, isLabelled: machine.isLabelled && !isUndone('semodule') } };
+  const firewalls = Object.fromEntries(
+    Object.entries(machine.firewalls).map(([firewall, fact]) => [
+      firewall,
+      isUndone(firewall) ? { ...fact, own: [] } : fact,
+    ]),
+  );
+  return {
+    ...swap,
+    machine: {
+      firewalls,
+      selinux: isUndone('enforce') ? 'enforcing' : machine.selinux,
+      isLabelled: machine.isLabelled && !isUndone('semodule'),
+    },
+  };
 }
 
 function restored(item: LedgerItem, now: FileFact): FileFact {
   if (formOf(item) !== 'file') return now;
   if (!item.existed) return ABSENT;
-  if (item.was.startsWith('link ')) return { type: 'link', target: item.was.slice('link '.length), targetSizeBytes: undefined };
+  if (item.was.startsWith('link '))
+    return { type: 'link', target: item.was.slice('link '.length), targetSizeBytes: undefined };
   const [, mode = '', owner = ''] = item.was.split(' ');
   const before = now.type === 'file' && now.text !== undefined ? withoutEndpoint(now.text) : undefined;
   const isKnown = before !== undefined && sha256(before) === item.backup;
@@ -69,12 +88,20 @@ function restored(item: LedgerItem, now: FileFact): FileFact {
 function unitAfter(item: LedgerItem | undefined, now: UnitFact): UnitFact {
   if (item === undefined) return now;
   const [enabled = '', active = ''] = item.was.split(' ');
-  return { load: active === 'active' ? 'loaded' : 'not-found', active, enabled: enabled === 'enabled' ? 'enabled' : '', mainPid: 0 };
+  return {
+    load: active === 'active' ? 'loaded' : 'not-found',
+    active,
+    enabled: enabled === 'enabled' ? 'enabled' : '',
+    mainPid: 0,
+  };
 }
 
 function settingsAfter(items: readonly LedgerItem[]): HostFacts['sysctls'] {
   const settings = items.filter((item) => formOf(item) === 'setting');
-  return Object.fromEntries(settings.map(({ path, was }) => [path.slice('/proc/sys/'.length).replaceAll('/', '.'), was]));
+  return Object.fromEntries(
+    settings.map(({ path, was }) => [path.slice('/proc/sys/'.length).replaceAll('/', '.'), was]),
+  );
 }
 
-const linksOf = ({ items }: LedgerFacts): readonly string[] => items.filter(({ what }) => what === 'links').flatMap(({ now }) => now.split(' '));
+const linksOf = ({ items }: LedgerFacts): readonly string[] =>
+  items.filter(({ what }) => what === 'links').flatMap(({ now }) => now.split(' '));

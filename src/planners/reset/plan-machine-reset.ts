@@ -1,18 +1,14 @@
 import { fileAction } from '../../actions/kinds/file.ts';
 import type { Action } from '../../actions/action.ts';
 import { fileKey, ledgerKey } from '../../facts/keys.ts';
-import { hasRemains, isBegun } from '../../facts/ledger/ledger-facts.ts';
-import type { LedgerFacts } from '../../facts/ledger/ledger-facts.ts';
-import { toHostId } from '../../plan/plan.ts';
-import type { HostId, Planned } from '../../plan/plan.ts';
-import type { DraftNeed, StepHandle } from '../board/step-handle.ts';
-import { isPlanned } from '../board/step-handle.ts';
+import { hasRemains, isBegun, type LedgerFacts } from '../../facts/ledger/ledger-facts.ts';
+import { toHostId, type HostId, type Planned } from '../../plan/plan.ts';
+import { isPlanned, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { HOSTS_FILE, withoutEndpoint } from '../files/system.ts';
 import { goal } from '../board/step-types.ts';
 import { hostAfterReset } from './after-reset.ts';
-import { decideWhatGoes, isEdited } from './what-goes.ts';
-import type { WhatGoes } from './what-goes.ts';
+import { decideWhatGoes, isEdited, type WhatGoes } from './what-goes.ts';
 
 const NOTHING: Pick<WhatGoes, 'stays' | 'others'> = { stays: [], others: [] };
 
@@ -32,20 +28,34 @@ interface MachineReset extends Pick<WhatGoes, 'stays' | 'others'> {
 }
 
 /** Drafts the step that gives a machine back in the state that its ledger describes. */
-export function planMachineReset(board: DraftBoard, { node, hostId = toHostId(node), needs = [], rejoins = false }: FormerNode): MachineReset {
+export function planMachineReset(
+  board: DraftBoard,
+  { node, hostId = toHostId(node), needs = [], rejoins = false }: FormerNode,
+): MachineReset {
   const id = `${node}/reset`;
   const ledger = board.read(hostId, ledgerKey);
   if (ledger === undefined) return { ...NOTHING, step: board.refuse(id, hostId, 'the machine could not be checked') };
   if (!hasRemains(ledger)) return NOTHING;
   if (isHostsFileUnseen(board, hostId, ledger))
-    return { ...NOTHING, step: board.refuse(id, hostId, `kubewright could not read ${HOSTS_FILE} as text, and only edits it: correct the file on the machine`) };
+    return {
+      ...NOTHING,
+      step: board.refuse(
+        id,
+        hostId,
+        `kubewright could not read ${HOSTS_FILE} as text, and only edits it: correct the file on the machine`,
+      ),
+    };
   const { items: all, stays, keeps, others } = decideWhatGoes(ledger);
   // Only the digest is known of a file that is restored. This file is edited again later, so its text must be known.
   const items = rejoins ? all.filter(({ path }) => path !== HOSTS_FILE) : all;
   const closed = goal({ kind: 'ledger-closed', stays, keeps });
   if (!isBegun(ledger)) {
     // No script of kubewright ran here, so everything that runs is somebody else's.
-    return { stays, others: [], step: board.add({ id, title: 'remove uploaded files', on: { hostId }, needs, actions: [closed] }) };
+    return {
+      stays,
+      others: [],
+      step: board.add({ id, title: 'remove uploaded files', on: { hostId }, needs, actions: [closed] }),
+    };
   }
   const hostsText = textWithoutEndpoint(board, hostId);
   const step = board.add({
@@ -80,15 +90,28 @@ function unitsOf({ items }: LedgerFacts): readonly string[] {
 
 function networkGoal(ledger: LedgerFacts): Planned<Action> {
   const kept = namesOf(ledger, 'chains', 'was');
-  return goal({ kind: 'network-cleared', links: namesOf(ledger, 'links'), chains: namesOf(ledger, 'chains'), ...(kept.length > 0 && { kept }), tables: namesOf(ledger, 'tables') });
+  return goal({
+    kind: 'network-cleared',
+    links: namesOf(ledger, 'links'),
+    chains: namesOf(ledger, 'chains'),
+    ...(kept.length > 0 && { kept }),
+    tables: namesOf(ledger, 'tables'),
+  });
 }
 
 /** `now`: the names that came with the cluster. `was`: those from before it. */
-function namesOf({ items }: LedgerFacts, what: 'links' | 'chains' | 'tables', when: 'now' | 'was' = 'now'): readonly string[] {
-  return items.filter((item) => item.what === what).flatMap((item) => item[when].split(' ').filter((name) => name !== ''));
+function namesOf(
+  { items }: LedgerFacts,
+  what: 'links' | 'chains' | 'tables',
+  when: 'now' | 'was' = 'now',
+): readonly string[] {
+  return items
+    .filter((item) => item.what === what)
+    .flatMap((item) => item[when].split(' ').filter((name) => name !== ''));
 }
 
-export const editedHosts = ({ items }: LedgerFacts): boolean => items.some((item) => item.path === HOSTS_FILE && isEdited(item));
+export const editedHosts = ({ items }: LedgerFacts): boolean =>
+  items.some((item) => item.path === HOSTS_FILE && isEdited(item));
 
 function isHostsFileUnseen(board: DraftBoard, hostId: HostId, ledger: LedgerFacts): boolean {
   const now = board.read(hostId, fileKey(HOSTS_FILE));
@@ -96,8 +119,24 @@ function isHostsFileUnseen(board: DraftBoard, hostId: HostId, ledger: LedgerFact
 }
 
 /** If others have changed the file since, it is edited: only the endpoint's line is removed. */
-function hostsActions(board: DraftBoard, hostId: HostId, { isEdited: isOurs }: { readonly isEdited: boolean }): readonly Planned<Action>[] {
+function hostsActions(
+  board: DraftBoard,
+  hostId: HostId,
+  { isEdited: isOurs }: { readonly isEdited: boolean },
+): readonly Planned<Action>[] {
   const now = board.read(hostId, fileKey(HOSTS_FILE));
   if (!isOurs || now?.type !== 'file' || now.text === undefined) return [];
-  return [goal(fileAction({ path: HOSTS_FILE, mode: now.mode, owner: now.owner, content: board.texts.contentOf(withoutEndpoint(now.text)) }, now))];
+  return [
+    goal(
+      fileAction(
+        {
+          path: HOSTS_FILE,
+          mode: now.mode,
+          owner: now.owner,
+          content: board.texts.contentOf(withoutEndpoint(now.text)),
+        },
+        now,
+      ),
+    ),
+  ];
 }

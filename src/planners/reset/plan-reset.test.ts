@@ -3,21 +3,18 @@ import { describe, expect, it } from 'vitest';
 import { kindOf } from '../../actions/kinds.ts';
 import { bareHost } from '../../facts/bare-host.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
-import { NO_LEDGER } from '../../facts/ledger/ledger-facts.ts';
-import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
+import { NO_LEDGER, type LedgerFacts, type LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { certificateTextOf } from '../../sim/pki-texts.ts';
 import { CLUSTER_CA, KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { nodeFact } from '../../facts/testing/fact-arbitraries.ts';
 import { constant } from '../../model/scope.ts';
-import { known, unknown } from '../../plan/fact.ts';
-import type { Fact } from '../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { demoCluster } from '../../app/testing/demo-cluster.ts';
 import { hostsText } from '../files/system.ts';
 import { foldPlan } from '../testing/fold-plan.ts';
-import type { ResetAnswer } from './plan-reset.ts';
-import { planReset, resetProbes } from './plan-reset.ts';
+import { planReset, resetProbes, type ResetAnswer } from './plan-reset.ts';
 
 const cluster = demoCluster;
 const ENDPOINT = cluster.wide.endpoint;
@@ -29,7 +26,15 @@ const item = (fields: Partial<LedgerItem> & Pick<LedgerItem, 'path' | 'what'>): 
   ...fields,
 });
 const tree = (path: string, now: string): LedgerItem => item({ path, what: 'tree', written: [], digest: '', now });
-const HOSTS = item({ path: '/etc/hosts', what: 'file', existed: true, backup: sha256(ORIGINAL), was: 'file 644 root:root', written: [sha256(OURS)], digest: sha256(OURS) });
+const HOSTS = item({
+  path: '/etc/hosts',
+  what: 'file',
+  existed: true,
+  backup: sha256(ORIGINAL),
+  was: 'file 644 root:root',
+  written: [sha256(OURS)],
+  digest: sha256(OURS),
+});
 
 /** A short version of the ledger after a deployment. */
 const DEPLOYED: readonly LedgerItem[] = [
@@ -41,15 +46,41 @@ const DEPLOYED: readonly LedgerItem[] = [
   item({ path: 'packet filter tables', what: 'tables', existed: true, now: '', digest: '' }),
   HOSTS,
   item({ path: '/etc/systemd/system/kubelet.service', what: 'file' }),
-  item({ path: '/opt/cni/bin/bridge', what: 'program', now: 'link /usr/local/lib/kubewright/store/d1/bridge', digest: '' }),
+  item({
+    path: '/opt/cni/bin/bridge',
+    what: 'program',
+    now: 'link /usr/local/lib/kubewright/store/d1/bridge',
+    digest: '',
+  }),
   item({ path: '/etc/kubernetes/super-admin.conf', what: 'secret', now: 'absent', digest: '' }),
-  item({ path: 'containerd.service', what: 'unit', existed: true, was: 'disabled inactive', now: 'enabled active', digest: '' }),
-  item({ path: 'kubelet.service', what: 'unit', existed: true, was: 'disabled inactive', now: 'enabled active', digest: '' }),
+  item({
+    path: 'containerd.service',
+    what: 'unit',
+    existed: true,
+    was: 'disabled inactive',
+    now: 'enabled active',
+    digest: '',
+  }),
+  item({
+    path: 'kubelet.service',
+    what: 'unit',
+    existed: true,
+    was: 'disabled inactive',
+    now: 'enabled active',
+    digest: '',
+  }),
   item({ path: 'haproxy', what: 'package', now: '', digest: '' }),
 ];
 
 type World = Readonly<Record<string, Partial<HostFacts> | Fact<HostFacts>>>;
-const hostsFile = (text: string): FileFact => ({ type: 'file', sha256: sha256(text), sizeBytes: text.length, mode: '644', owner: 'root:root', text });
+const hostsFile = (text: string): FileFact => ({
+  type: 'file',
+  sha256: sha256(text),
+  sizeBytes: text.length,
+  mode: '644',
+  owner: 'root:root',
+  text,
+});
 const ledgerOf = (items: readonly LedgerItem[]): LedgerFacts => ({ items, containers: 12, others: [] });
 
 /** Machines of the demo cluster after a deployment, with these changes. */
@@ -58,16 +89,34 @@ function snapshotOf(changes: World = {}, nodes: readonly string[] = []): Snapsho
     const change = changes[name];
     if (change !== undefined && 'state' in change) return [name, change] as const;
     const bare = bareHost(name, resetProbes);
-    return [name, known({ ...bare, ledger: ledgerOf(DEPLOYED), ...change, files: { ...bare.files, '/etc/hosts': hostsFile(OURS), ...change?.files } })] as const;
+    return [
+      name,
+      known({
+        ...bare,
+        ledger: ledgerOf(DEPLOYED),
+        ...change,
+        files: { ...bare.files, '/etc/hosts': hostsFile(OURS), ...change?.files },
+      }),
+    ] as const;
   });
-  const seen = { via: 'cp-1', uid: 'u', version: 'v1', nodes: Object.fromEntries(nodes.map((name) => [name, nodeFact(name)])) };
+  const seen = {
+    via: 'cp-1',
+    uid: 'u',
+    version: 'v1',
+    nodes: Object.fromEntries(nodes.map((name) => [name, nodeFact(name)])),
+  };
   const rest = { configMaps: {}, apiEndpoints: [], etcdMembers: known([]), workloads: {}, bootstrapTokens: [] };
-  return { hosts: Object.fromEntries(hosts), cluster: nodes.length === 0 ? unknown('no API server answers') : known({ ...seen, ...rest } as never) };
+  return {
+    hosts: Object.fromEntries(hosts),
+    cluster: nodes.length === 0 ? unknown('no API server answers') : known({ ...seen, ...rest } as never),
+  };
 }
 
-const plan = (changes?: World, nodes?: readonly string[]): ResetAnswer => planReset({ cluster, desired: 'd', snapshot: snapshotOf(changes, nodes) });
+const plan = (changes?: World, nodes?: readonly string[]): ResetAnswer =>
+  planReset({ cluster, desired: 'd', snapshot: snapshotOf(changes, nodes) });
 const GONE = { ledger: NO_LEDGER, files: { '/etc/hosts': hostsFile(ORIGINAL) } };
-const everywhere = (change: Partial<HostFacts>): World => Object.fromEntries(cluster.nodes.map(({ name }) => [name, change]));
+const everywhere = (change: Partial<HostFacts>): World =>
+  Object.fromEntries(cluster.nodes.map(({ name }) => [name, change]));
 const pathsOf = ({ plan: { steps } }: ResetAnswer): readonly string[] =>
   steps[0]!.actions.flatMap(({ action }) => (action.kind === 'given-back' ? action.items.map(({ path }) => path) : []));
 
@@ -75,13 +124,22 @@ describe('the plan of a reset', () => {
   it('is one step for each machine, which waits for no other', () => {
     const { plan: made, notOurs, refused } = plan();
     expect([notOurs, refused]).toEqual([[], []]);
-    expect(made.steps.map(({ id, needs }) => [id, needs])).toEqual(cluster.nodes.map(({ name }) => [`${name}/reset`, []]));
-    expect(made.steps[0]!.actions.map(({ action }) => action.kind)).toEqual(['node-stopped', 'network-cleared', 'given-back', 'ledger-closed']);
+    expect(made.steps.map(({ id, needs }) => [id, needs])).toEqual(
+      cluster.nodes.map(({ name }) => [`${name}/reset`, []]),
+    );
+    expect(made.steps[0]!.actions.map(({ action }) => action.kind)).toEqual([
+      'node-stopped',
+      'network-cleared',
+      'given-back',
+      'ledger-closed',
+    ]);
   });
 
   it('stops the kubelet before the runtime, and lists what is given back but what goes with its directory', () => {
     const answer = plan();
-    expect(kindOf(answer.plan.steps[0]!.actions[0]!.action).words()).toContain('stop kubelet.service, containerd.service,');
+    expect(kindOf(answer.plan.steps[0]!.actions[0]!.action).words()).toContain(
+      'stop kubelet.service, containerd.service,',
+    );
     expect(pathsOf(answer)).toEqual([
       '/etc/kubernetes',
       '/opt/cni',
@@ -106,13 +164,27 @@ describe('the plan of a reset', () => {
   });
 
   it('removes what was sent before any script ran, and nothing else', () => {
-    const { plan: made, notOurs, unproven } = plan({ ...everywhere(GONE), 'w-1': { ...GONE, ledger: { ...NO_LEDGER, uploads: 2 } } });
-    expect([notOurs, unproven, made.steps.map(({ id, actions }) => [id, actions.map(({ action }) => action.kind)])]).toEqual([[], [], [['w-1/reset', ['ledger-closed']]]]);
+    const {
+      plan: made,
+      notOurs,
+      unproven,
+    } = plan({ ...everywhere(GONE), 'w-1': { ...GONE, ledger: { ...NO_LEDGER, uploads: 2 } } });
+    expect([
+      notOurs,
+      unproven,
+      made.steps.map(({ id, actions }) => [id, actions.map(({ action }) => action.kind)]),
+    ]).toEqual([[], [], [['w-1/reset', ['ledger-closed']]]]);
   });
 
   it('ends nothing that runs where no script of ours ran, though it runs in the namespace of Kubernetes', () => {
-    const { plan: made, others } = plan({ ...everywhere(GONE), 'w-1': { ...GONE, ledger: { ...NO_LEDGER, uploads: 2, containers: 3, others: ['moby/a1'] } } });
-    expect([others, made.steps.map(({ actions }) => actions.map(({ action }) => action.kind))]).toEqual([{}, [['ledger-closed']]]);
+    const { plan: made, others } = plan({
+      ...everywhere(GONE),
+      'w-1': { ...GONE, ledger: { ...NO_LEDGER, uploads: 2, containers: 3, others: ['moby/a1'] } },
+    });
+    expect([others, made.steps.map(({ actions }) => actions.map(({ action }) => action.kind))]).toEqual([
+      {},
+      [['ledger-closed']],
+    ]);
   });
 
   it('goes on where one died: what is as it was is not in it any more', () => {
@@ -123,7 +195,9 @@ describe('the plan of a reset', () => {
   });
 
   it('starts again what ran before under the name of a unit of ours, also where it runs', () => {
-    const theirs = DEPLOYED.map((entry) => (entry.path === 'containerd.service' ? { ...entry, was: 'enabled active' } : entry));
+    const theirs = DEPLOYED.map((entry) =>
+      entry.path === 'containerd.service' ? { ...entry, was: 'enabled active' } : entry,
+    );
     const { plan: made } = plan(everywhere({ ledger: ledgerOf(theirs) }));
     const given = made.steps[0]!.actions.find(({ action }) => action.kind === 'given-back')!;
     expect(kindOf(given.action).script().shell).toContain('systemctl restart containerd.service');
@@ -141,11 +215,17 @@ describe('the plan of a reset', () => {
   it('leaves a machine out whose changed hosts file is no text', () => {
     const items = DEPLOYED.map((entry) => (entry === HOSTS ? { ...entry, digest: 'd9' } : entry));
     const { text: _gone, ...unread } = hostsFile(OURS) as Extract<FileFact, { type: 'file' }>;
-    expect(plan({ 'cp-1': { ledger: ledgerOf(items), files: { '/etc/hosts': unread } } }).refused).toMatchObject([{ id: 'cp-1/reset' }]);
+    expect(plan({ 'cp-1': { ledger: ledgerOf(items), files: { '/etc/hosts': unread } } }).refused).toMatchObject([
+      { id: 'cp-1/reset' },
+    ]);
   });
 
   it.each<readonly [what: string, extra: LedgerItem, says: string]>([
-    ['a file that others have changed', item({ path: '/etc/crictl.yaml', what: 'file', digest: 'd9' }), 'changed later by other software: /etc/crictl.yaml'],
+    [
+      'a file that others have changed',
+      item({ path: '/etc/crictl.yaml', what: 'file', digest: 'd9' }),
+      'changed later by other software: /etc/crictl.yaml',
+    ],
     [
       'a program that others have put in the place of ours',
       item({ path: '/usr/local/bin/ctr', what: 'program', now: 'file 755 root:root', digest: 'd9' }),
@@ -179,15 +259,26 @@ describe('what is not ours', () => {
 
   it.each<readonly [what: string, change: Partial<HostFacts>, why: string]>([
     ['a node without a ledger', { ledger: NO_LEDGER, files: { [KUBELET_CONF]: someFile } }, 'Other software set it up'],
-    ['a ledger that does not say what was before', { ledger: ledgerOf(DEPLOYED.filter(({ what }) => what !== 'tree')) }, 'an earlier version'],
+    [
+      'a ledger that does not say what was before',
+      { ledger: ledgerOf(DEPLOYED.filter(({ what }) => what !== 'tree')) },
+      'an earlier version',
+    ],
     [
       'a node that was one before this tool came',
-      { ledger: ledgerOf(DEPLOYED.map((entry) => (entry.path === '/var/lib/etcd' ? { ...entry, was: '6 700 root:root' } : entry))) },
+      {
+        ledger: ledgerOf(
+          DEPLOYED.map((entry) => (entry.path === '/var/lib/etcd' ? { ...entry, was: '6 700 root:root' } : entry)),
+        ),
+      },
       'Other software created the cluster',
     ],
     [
       'a machine whose ledger another cluster has left',
-      { ledger: { ...ledgerOf(DEPLOYED), claim: { cluster: 'other', authority: '' } }, files: { '/etc/hosts': hostsFile(ORIGINAL) } },
+      {
+        ledger: { ...ledgerOf(DEPLOYED), claim: { cluster: 'other', authority: '' } },
+        files: { '/etc/hosts': hostsFile(ORIGINAL) },
+      },
       'its ledger names other',
     ],
     [
@@ -203,22 +294,34 @@ describe('what is not ours', () => {
 
   it('machines of two clusters of one name are told by their CA', () => {
     const ca = (digest: string): Partial<HostFacts> => ({ files: { [CLUSTER_CA]: { ...someFile, sha256: digest } } });
-    expect(plan({ 'cp-1': ca('a'), 'cp-2': ca('a'), 'w-1': ca('b') }).notOurs).toEqual([{ node: 'w-1', why: expect.stringContaining('another cluster than cp-1') }]);
+    expect(plan({ 'cp-1': ca('a'), 'cp-2': ca('a'), 'w-1': ca('b') }).notOurs).toEqual([
+      { node: 'w-1', why: expect.stringContaining('another cluster than cp-1') },
+    ]);
     expect(plan({ 'cp-1': ca('a'), 'w-1': ca('a') }).notOurs).toEqual([]);
   });
 
   it('machines belong to one cluster while its CA is replaced, also if only a ledger is left of it', () => {
     const [old, next] = ['old', 'new'].map((name) => certificateTextOf(name)) as [string, string];
-    const ca = (text: string): Partial<HostFacts> => ({ files: { [CLUSTER_CA]: { ...someFile, sha256: sha256(text), text } } });
-    const claimed = (text: string): Partial<HostFacts> => ({ ledger: { ...ledgerOf(DEPLOYED), claim: { cluster: cluster.wide.name, authority: sha256(text) } } });
+    const ca = (text: string): Partial<HostFacts> => ({
+      files: { [CLUSTER_CA]: { ...someFile, sha256: sha256(text), text } },
+    });
+    const claimed = (text: string): Partial<HostFacts> => ({
+      ledger: { ...ledgerOf(DEPLOYED), claim: { cluster: cluster.wide.name, authority: sha256(text) } },
+    });
     expect(plan({ 'cp-1': ca(old), 'cp-2': ca(old + next), 'w-1': ca(old) }).notOurs).toEqual([]);
     expect(plan({ 'cp-1': ca(next + old), 'cp-2': claimed(old + next), 'w-1': claimed(old) }).notOurs).toEqual([]);
-    expect(plan({ 'cp-1': ca(old + next), 'w-1': ca(certificateTextOf('other')) }).notOurs).toMatchObject([{ node: 'w-1' }]);
+    expect(plan({ 'cp-1': ca(old + next), 'w-1': ca(certificateTextOf('other')) }).notOurs).toMatchObject([
+      { node: 'w-1' },
+    ]);
   });
 
   it('and by what their ledgers say of it, where a reset has removed it already', () => {
-    const claimed = (authority: string): Partial<HostFacts> => ({ ledger: { ...ledgerOf(DEPLOYED), claim: { cluster: cluster.wide.name, authority } } });
-    expect(plan({ 'cp-1': claimed('a'), 'w-1': claimed('b') }).notOurs).toEqual([{ node: 'w-1', why: expect.stringContaining('another cluster than cp-1') }]);
+    const claimed = (authority: string): Partial<HostFacts> => ({
+      ledger: { ...ledgerOf(DEPLOYED), claim: { cluster: cluster.wide.name, authority } },
+    });
+    expect(plan({ 'cp-1': claimed('a'), 'w-1': claimed('b') }).notOurs).toEqual([
+      { node: 'w-1', why: expect.stringContaining('another cluster than cp-1') },
+    ]);
     expect(plan({ 'cp-1': claimed('a'), 'cp-2': claimed(''), 'w-1': claimed('a') }).notOurs).toEqual([]);
     const half: Partial<HostFacts> = { ...claimed('a'), files: { '/etc/hosts': hostsFile(ORIGINAL) } };
     expect([plan({ 'w-1': half }).unproven, plan({ 'w-1': half }).notOurs]).toEqual([[], []]);
@@ -229,24 +332,38 @@ describe('what is not ours', () => {
     const unnamed = hostsFile(ORIGINAL);
     expect(plan().unproven).toEqual([]);
     expect(plan({ 'w-1': { files: { '/etc/hosts': unnamed } } }).unproven).toEqual(['w-1']);
-    expect(plan({ 'cp-1': { files: { [CLUSTER_CA]: ca } }, 'w-1': { files: { '/etc/hosts': unnamed, [CLUSTER_CA]: ca } } }).unproven).toEqual([]);
+    expect(
+      plan({ 'cp-1': { files: { [CLUSTER_CA]: ca } }, 'w-1': { files: { '/etc/hosts': unnamed, [CLUSTER_CA]: ca } } })
+        .unproven,
+    ).toEqual([]);
     expect(plan(everywhere(GONE)).unproven).toEqual([]);
   });
 
-  it('containers of others are told where the runtime’s directories go, and are in the plan; where these were filled before, they stay', () => {
-    const others = ['moby/a1'];
-    const runtime = tree('/run/containerd', '9 711 root:root');
-    const going = plan({ 'w-1': { ledger: { ...ledgerOf([...DEPLOYED, runtime]), others } } });
-    expect(going.others).toEqual({ 'w-1': others });
-    const stopped = (answer: ResetAnswer) => answer.plan.steps.find(({ id }) => id === 'w-1/reset')!.actions.map(({ action }) => action)[0];
-    expect(stopped(going)).toMatchObject({ kind: 'node-stopped', others });
-    const staying = plan({ 'w-1': { ledger: { ...ledgerOf([...DEPLOYED, { ...runtime, existed: true, was: '7 711 root:root' }]), others } } });
-    expect([staying.others, stopped(staying)]).toMatchObject([{}, { others: [] }]);
-  });
+  it(
+    'containers of others are told where the runtime’s directories go, and are in the plan; ' +
+      'where these were filled before, they stay',
+    () => {
+      const others = ['moby/a1'];
+      const runtime = tree('/run/containerd', '9 711 root:root');
+      const going = plan({ 'w-1': { ledger: { ...ledgerOf([...DEPLOYED, runtime]), others } } });
+      expect(going.others).toEqual({ 'w-1': others });
+      const stopped = (answer: ResetAnswer) =>
+        answer.plan.steps.find(({ id }) => id === 'w-1/reset')!.actions.map(({ action }) => action)[0];
+      expect(stopped(going)).toMatchObject({ kind: 'node-stopped', others });
+      const staying = plan({
+        'w-1': {
+          ledger: { ...ledgerOf([...DEPLOYED, { ...runtime, existed: true, was: '7 711 root:root' }]), others },
+        },
+      });
+      expect([staying.others, stopped(staying)]).toMatchObject([{}, { others: [] }]);
+    },
+  );
 
-  it('nodes outside the file are not looked for while no API server answers', () => expect([plan().sawNodes, plan({}, ['cp-1']).sawNodes]).toEqual([false, true]));
+  it('nodes outside the file are not looked for while no API server answers', () =>
+    expect([plan().sawNodes, plan({}, ['cp-1']).sawNodes]).toEqual([false, true]));
 
-  it('nodes of the cluster that the file does not have are told', () => expect(plan({}, ['cp-1', 'w-9']).leftBehind).toEqual(['w-9']));
+  it('nodes of the cluster that the file does not have are told', () =>
+    expect(plan({}, ['cp-1', 'w-9']).leftBehind).toEqual(['w-9']));
 
   it('a machine that could not be checked is left out by name, the others are not', () => {
     const { plan: made, refused } = plan({ 'w-1': unknown('no route') });
@@ -269,12 +386,37 @@ function nothingToUndo({ what, existed, was, now, backup, digest }: LedgerItem):
 it('whatever a ledger holds: what others changed or had is in no plan, and all else that is not as it was is', () => {
   const anyItem = fc.record({
     path: fc.constantFrom('/etc/a', '/etc/b', '/usr/local/bin/c', '/var/lib/d', 'e.service', 'package-f'),
-    what: fc.constantFrom('file', 'removed', 'program', 'tree', 'unit', 'sysctl', 'package', 'directory', 'secret', 'masked'),
+    what: fc.constantFrom(
+      'file',
+      'removed',
+      'program',
+      'tree',
+      'unit',
+      'sysctl',
+      'package',
+      'directory',
+      'secret',
+      'masked',
+    ),
     existed: fc.boolean(),
     backup: fc.constantFrom('', 'd0'),
-    was: fc.constantFrom('', 'file 644 root:root', '0 755 root:root', '3 755 root:root', 'disabled inactive', 'enabled active'),
+    was: fc.constantFrom(
+      '',
+      'file 644 root:root',
+      '0 755 root:root',
+      '3 755 root:root',
+      'disabled inactive',
+      'enabled active',
+    ),
     written: fc.constantFrom([], ['d1']),
-    now: fc.constantFrom('absent', 'file 644 root:root', 'file 600 root:root', 'link /x', '4 755 root:root', 'enabled active'),
+    now: fc.constantFrom(
+      'absent',
+      'file 644 root:root',
+      'file 600 root:root',
+      'link /x',
+      '4 755 root:root',
+      'enabled active',
+    ),
     digest: fc.constantFrom('', 'd0', 'd1', 'd9'),
   });
   fc.assert(
@@ -284,9 +426,15 @@ it('whatever a ledger holds: what others changed or had is in no plan, and all e
       const stays = answer.stays['cp-1']!.join('\n');
       for (const entry of items) {
         // Nothing is forgotten: each entry is undone, reported, or needs nothing.
-        expect(Number(given.has(entry.path)) + Number(nothingToUndo(entry)) + Number(stays.includes(entry.path)), JSON.stringify(entry)).toBe(1);
-        const isWritten = entry.what === 'file' || entry.what === 'removed' || (entry.what === 'secret' && entry.written.length > 0);
-        const isForeign = (isWritten && entry.now.startsWith('file ') && entry.digest === 'd9') || (entry.what === 'tree' && entry.existed && !entry.was.startsWith('0 '));
+        expect(
+          Number(given.has(entry.path)) + Number(nothingToUndo(entry)) + Number(stays.includes(entry.path)),
+          JSON.stringify(entry),
+        ).toBe(1);
+        const isWritten =
+          entry.what === 'file' || entry.what === 'removed' || (entry.what === 'secret' && entry.written.length > 0);
+        const isForeign =
+          (isWritten && entry.now.startsWith('file ') && entry.digest === 'd9') ||
+          (entry.what === 'tree' && entry.existed && !entry.was.startsWith('0 '));
         expect(isForeign && given.has(entry.path)).toBe(false);
       }
     }),

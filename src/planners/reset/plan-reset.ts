@@ -8,12 +8,10 @@ import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { DraftBoard } from '../board/draft-board.ts';
-import type { RefusedStep } from '../board/draft-board.ts';
+import { DraftBoard, type RefusedStep } from '../board/draft-board.ts';
 import { HOSTS_FILE } from '../files/system.ts';
 import type { DeployPlan } from '../board/step-types.ts';
-import { authorityOf, isNamedBy, otherAuthorities, whyNotOurs } from './why-not-ours.ts';
-import type { OwnAuthority } from './why-not-ours.ts';
+import { authorityOf, isNamedBy, otherAuthorities, whyNotOurs, type OwnAuthority } from './why-not-ours.ts';
 import { planMachineReset } from './plan-machine-reset.ts';
 
 export interface ResetInput {
@@ -36,7 +34,10 @@ export interface ResetAnswer {
   readonly notOurs: readonly NotOurs[];
   /** Nodes of the cluster that the file does not have. Their machines would be left without a cluster. */
   readonly leftBehind: readonly string[];
-  /** Machines that do not show to which cluster they belong. Their ledger is from an earlier version, and shows only that kubewright has changed them. */
+  /**
+   * Machines that do not show to which cluster they belong.
+   * Their ledger is from an earlier version, and shows only that kubewright has changed them.
+   */
   readonly unproven: readonly string[];
   /** Whether the cluster listed its nodes. Without that list, nodes outside the file cannot be found. */
   readonly sawNodes: boolean;
@@ -54,7 +55,10 @@ export const resetProbes: readonly ProbeRequest[] = [
   { probe: 'file', path: CLUSTER_CA, text: false },
 ];
 
-/** Plans the removal of a whole cluster from its machines. Each returns to the state that its ledger describes. Machines do not wait for each other. Pure. */
+/**
+ * Plans the removal of a whole cluster from its machines. Each returns to the state that its ledger describes.
+ * Machines do not wait for each other. Pure.
+ */
 export function planReset({ cluster, desired, snapshot }: ResetInput): ResetAnswer {
   const board = new DraftBoard(snapshot);
   const caOf = (node: string): OwnAuthority | undefined => authorityOf(board.reading(toHostId(node)));
@@ -84,12 +88,22 @@ export function planReset({ cluster, desired, snapshot }: ResetInput): ResetAnsw
 }
 
 /** Lists by machine, without empty ones. */
-function byNode<T extends { readonly name: string }>(all: readonly T[], of: (one: T) => readonly string[]): Readonly<Record<string, readonly string[]>> {
+function byNode<T extends { readonly name: string }>(
+  all: readonly T[],
+  of: (one: T) => readonly string[],
+): Readonly<Record<string, readonly string[]>> {
   return Object.fromEntries(all.flatMap((one) => (of(one).length === 0 ? [] : [[one.name, of(one)]])));
 }
 
-/** The endpoint's line or the ledger proves to which cluster a machine belongs. The CA of such a machine proves others with the same CA. */
-function unprovenOf(board: DraftBoard, { nodes, wide }: Cluster, caOf: (node: string) => OwnAuthority | undefined): readonly string[] {
+/**
+ * The endpoint's line or the ledger proves to which cluster a machine belongs.
+ * The CA of such a machine proves others with the same CA.
+ */
+function unprovenOf(
+  board: DraftBoard,
+  { nodes, wide }: Cluster,
+  caOf: (node: string) => OwnAuthority | undefined,
+): readonly string[] {
   const names = nodes.map(({ name }) => name).filter((name) => isLedgerBegun(board, name));
   const proven = names.filter((name) => isNamedBy(board.reading(toHostId(name)), wide));
   const authorities = new Set(proven.flatMap((name) => [...(caOf(name) ?? [])]));

@@ -1,5 +1,12 @@
-import { formOf, holdsContainers, isAsBefore, isChangedByOthers, wasFilled } from '../../facts/ledger/ledger-facts.ts';
-import type { LedgerFacts, LedgerItem } from '../../facts/ledger/ledger-facts.ts';
+import {
+  formOf,
+  holdsContainers,
+  isAsBefore,
+  isChangedByOthers,
+  wasFilled,
+  type LedgerFacts,
+  type LedgerItem,
+} from '../../facts/ledger/ledger-facts.ts';
 import { KEPT_DIR } from '../../shell/remote-paths.ts';
 import { HOSTS_FILE } from '../files/system.ts';
 import { ACCEPT_REDIRECTS, IP_FORWARD } from '../../shell/ledger-shell.ts';
@@ -14,9 +21,14 @@ export interface WhatGoes {
   readonly others: readonly string[];
 }
 
-/** The backup of `/etc/hosts` is not what the file would be without kubewright. Either others have changed the file since, or kubewright wrote it more than once. */
+/**
+ * The backup of `/etc/hosts` is not what the file would be without kubewright.
+ * Either others have changed the file since, or kubewright wrote it more than once.
+ */
 export function isEdited(item: LedgerItem): boolean {
-  return item.path === HOSTS_FILE && !isAsBefore(item) && !(item.written.length === 1 && item.written[0] === item.digest);
+  return (
+    item.path === HOSTS_FILE && !isAsBefore(item) && !(item.written.length === 1 && item.written[0] === item.digest)
+  );
 }
 
 /** A secret of others that was there before. It has no backup. */
@@ -26,8 +38,8 @@ const isLost = (item: LedgerItem): boolean => item.what === 'secret' && item.exi
 const isNew = (item: LedgerItem): boolean => formOf(item) === 'setting' && !item.existed;
 
 /**
- * A unit that ran before kubewright. The reset stops kubewright's unit of the same name, and then starts the old one again. This also works if an earlier reset died between the
- * two.
+ * A unit that ran before kubewright. The reset stops kubewright's unit of the same name, and then starts the old one
+ * again. This also works if an earlier reset died between the two.
  */
 const isStartedAgain = (item: LedgerItem): boolean => formOf(item) === 'unit' && item.was.endsWith(' active');
 
@@ -35,15 +47,39 @@ const isStartedAgain = (item: LedgerItem): boolean => formOf(item) === 'unit' &&
 const isChangedByReset = ({ path }: LedgerItem, items: readonly LedgerItem[]): boolean =>
   path === ACCEPT_REDIRECTS && items.some((other) => other.path === IP_FORWARD && !isAsBefore(other));
 
-/** Decides about everything in the ledger that has changed. If a directory is removed as a whole, its content goes with it. Pure. */
+/**
+ * Decides about everything in the ledger that has changed.
+ * If a directory is removed as a whole, its content goes with it. Pure.
+ */
 export function decideWhatGoes(ledger: LedgerFacts): WhatGoes {
   const going = ledger.items.filter((item) => item.what === 'tree' && !wasFilled(item)).map(({ path }) => `${path}/`);
-  const items = ledger.items.filter((item) => item.what === 'tree' || !going.some((tree) => item.path.startsWith(tree)));
-  const differs = items.filter((item) => (!isAsBefore(item) || isStartedAgain(item) || isChangedByReset(item, items)) && formOf(item) !== 'names');
-  const keeps = [...new Set(differs.filter((item) => isChangedByOthers(item) && !isEdited(item) && item.backup !== '').map(({ backup }) => backup))].sort();
-  const isLeft = (item: LedgerItem): boolean => formOf(item) === 'kept' || isNew(item) || isEdited(item) || isLost(item) || isChangedByOthers(item) || wasFilled(item);
+  const items = ledger.items.filter(
+    (item) => item.what === 'tree' || !going.some((tree) => item.path.startsWith(tree)),
+  );
+  const differs = items.filter(
+    (item) => (!isAsBefore(item) || isStartedAgain(item) || isChangedByReset(item, items)) && formOf(item) !== 'names',
+  );
+  const keeps = [
+    ...new Set(
+      differs
+        .filter((item) => isChangedByOthers(item) && !isEdited(item) && item.backup !== '')
+        .map(({ backup }) => backup),
+    ),
+  ].sort();
+  const isLeft = (item: LedgerItem): boolean =>
+    formOf(item) === 'kept' ||
+    isNew(item) ||
+    isEdited(item) ||
+    isLost(item) ||
+    isChangedByOthers(item) ||
+    wasFilled(item);
   const undone = differs.filter((item) => !isLeft(item));
-  return { items: undone, stays: staysOf(differs.filter((item) => isLeft(item) && !isEdited(item))), keeps, others: undone.some(holdsContainers) ? ledger.others : [] };
+  return {
+    items: undone,
+    stays: staysOf(differs.filter((item) => isLeft(item) && !isEdited(item))),
+    keeps,
+    others: undone.some(holdsContainers) ? ledger.others : [],
+  };
 }
 
 function staysOf(left: readonly LedgerItem[]): readonly string[] {
@@ -52,7 +88,11 @@ function staysOf(left: readonly LedgerItem[]): readonly string[] {
     ...told('installed packages', of('package'), 'other software may need them'),
     ...told('masked', of('masked'), 'its package stays, and its service is not wanted'),
     ...told('kernel modules', of('module'), 'loaded until the next boot'),
-    ...told('directories with new content', of('tree'), 'they had content before the cluster, and kubewright does not know to whom the files belong'),
+    ...told(
+      'directories with new content',
+      of('tree'),
+      'they had content before the cluster, and kubewright does not know to whom the files belong',
+    ),
     ...told('kernel settings', left.filter(isNew), 'they belong to a kernel module, and disappear with it'),
     ...told(
       'changed later by other software',
@@ -61,7 +101,13 @@ function staysOf(left: readonly LedgerItem[]): readonly string[] {
     ),
     ...left
       .filter((item) => isChangedByOthers(item) && item.backup !== '')
-      .flatMap((item) => told('changed later by other software', [item], `kubewright leaves it as it is. The earlier version: ${KEPT_DIR}/${item.backup}`)),
+      .flatMap((item) =>
+        told(
+          'changed later by other software',
+          [item],
+          `kubewright leaves it as it is. The earlier version: ${KEPT_DIR}/${item.backup}`,
+        ),
+      ),
     ...told(
       'changed without a copy',
       left.filter((item) => isLost(item) && !isChangedByOthers(item)),

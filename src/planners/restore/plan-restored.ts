@@ -4,29 +4,41 @@ import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { ENCRYPTION_CONFIG, RESTORE_MARK } from '../../shell/remote-paths.ts';
-import type { SomeStep } from '../board/step-handle.ts';
-import { after } from '../board/step-handle.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode, peerURLOf } from '../planning/planning.ts';
+import { after, type SomeStep } from '../board/step-handle.ts';
+import { hostIdOfNode, peerURLOf, type Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
-import type { Restoration } from '../planning/restoration.ts';
-import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../planning/restoration.ts';
+import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot, type Restoration } from '../planning/restoration.ts';
 
 /** What the first control plane gets before `kubeadm init`, which then keeps these files. */
-export function restoreActions({ release }: Planning, { node }: NodeContext, restoration: Restoration): readonly Planned<Action>[] {
+export function restoreActions(
+  { release }: Planning,
+  { node }: NodeContext,
+  restoration: Restoration,
+): readonly Planned<Action>[] {
   const { backup, blob, sizeBytes, bumpRevisions, waitingPods, keyFiles, defaults } = restoration;
   return [
     ...keyFiles.map((file) => means({ kind: 'place-secret', path: `${PKI_DIR}/${file}`, slot: backupKeySlot(file) })),
-    ...(defaults.has('encrypted-secrets') ? [means({ kind: 'place-secret', path: ENCRYPTION_CONFIG, slot: BACKUP_ENCRYPTION })] : []),
+    ...(defaults.has('encrypted-secrets')
+      ? [means({ kind: 'place-secret', path: ENCRYPTION_CONFIG, slot: BACKUP_ENCRYPTION })]
+      : []),
     goal({
-      ...{ kind: 'etcd-restored', node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: release.images.etcd },
+      ...{
+        kind: 'etcd-restored',
+        node: node.name,
+        peerURL: peerURLOf(node.address.openFor(node.name)),
+        image: release.images.etcd,
+      },
       ...{ backup, blob, sizeBytes, key: SNAPSHOT_KEY, bumpRevisions, waitingPods },
     }),
   ];
 }
 
 /** Drafts the removal of the mark, once the whole cluster is there. Until then, the same restore can continue. */
-export function planRestored({ board }: Planning, contexts: readonly NodeContext[], settled: readonly SomeStep[]): void {
+export function planRestored(
+  { board }: Planning,
+  contexts: readonly NodeContext[],
+  settled: readonly SomeStep[],
+): void {
   for (const context of contexts) {
     // If the machine cannot be reached, no step is reported as left out.
     if (board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type !== 'file') continue;

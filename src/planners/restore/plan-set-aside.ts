@@ -9,8 +9,7 @@ import { sha256 } from '../../util/sha256.ts';
 import { after } from '../board/step-handle.ts';
 import { DraftBoard } from '../board/draft-board.ts';
 import { hostIdOfNode } from '../planning/planning.ts';
-import { goal, means } from '../board/step-types.ts';
-import type { Draft } from '../board/step-types.ts';
+import { goal, means, type Draft } from '../board/step-types.ts';
 import type { ReplacedCluster, Restoration } from '../planning/restoration.ts';
 
 interface Beginning {
@@ -19,7 +18,10 @@ interface Beginning {
   readonly snapshot: Snapshot;
 }
 
-/** Begins a plan. If a backup replaces a cluster on its own machines, that cluster stops first, and the rest is planned for the machines as they are then. */
+/**
+ * Begins a plan. If a backup replaces a cluster on its own machines, that cluster stops first, and the rest is planned
+ * for the machines as they are then.
+ */
 export function beginBoard(
   { snapshot, restoration }: { readonly snapshot: Snapshot; readonly restoration?: Restoration | undefined },
   contexts: readonly NodeContext[],
@@ -32,7 +34,11 @@ export function beginBoard(
   return { board, snapshot: board.predicted() };
 }
 
-function planSetAside(board: DraftBoard, contexts: readonly NodeContext[], { keptAs, savedOn, unknownPods }: ReplacedCluster): void {
+function planSetAside(
+  board: DraftBoard,
+  contexts: readonly NodeContext[],
+  { keptAs, savedOn, unknownPods }: ReplacedCluster,
+): void {
   const saving = (node: string): Draft => ({
     id: 'cluster/save-etcd',
     title: `save etcd in ${SNAPSHOT_DIR}`,
@@ -49,18 +55,42 @@ function planSetAside(board: DraftBoard, contexts: readonly NodeContext[], { kep
       on: { hostId: hostIdOfNode(context) },
       needs: after(saved),
       actions: [
-        means({ kind: 'node-set-aside', node: name, role, directory: `${KEPT_DIR}/${keptAs}`, unknownPods: unknownPods[name] ?? [] }),
+        means({
+          kind: 'node-set-aside',
+          node: name,
+          role,
+          directory: `${KEPT_DIR}/${keptAs}`,
+          unknownPods: unknownPods[name] ?? [],
+        }),
         goal({ kind: 'kubeadm-reset', node: name, endsCluster: false }),
       ],
     });
-    if (role === 'control-plane') board.predict(hostIdOfNode(context), (host) => ({ ...host, files: { ...host.files, [RESTORE_MARK]: MARK } }));
+    if (role === 'control-plane')
+      board.predict(hostIdOfNode(context), (host) => ({ ...host, files: { ...host.files, [RESTORE_MARK]: MARK } }));
     return step;
   });
   const [first] = used;
   if (first === undefined) return;
   const title = 'wait until the old cluster has stopped everywhere';
   // Everything else waits for this step. Otherwise clients could reach both clusters.
-  board.hold(after(board.addMeans({ id: 'cluster/stopped', title, on: { hostId: hostIdOfNode(first) }, needs: after(...steps), actions: [] })));
+  board.hold(
+    after(
+      board.addMeans({
+        id: 'cluster/stopped',
+        title,
+        on: { hostId: hostIdOfNode(first) },
+        needs: after(...steps),
+        actions: [],
+      }),
+    ),
+  );
 }
 
-const MARK: FileFact = { type: 'file', sha256: sha256(SET_ASIDE), sizeBytes: SET_ASIDE.length, mode: '644', owner: 'root:root', text: SET_ASIDE };
+const MARK: FileFact = {
+  type: 'file',
+  sha256: sha256(SET_ASIDE),
+  sizeBytes: SET_ASIDE.length,
+  mode: '644',
+  owner: 'root:root',
+  text: SET_ASIDE,
+};

@@ -9,6 +9,12 @@ export const restoreProbe: ProbeRequest = { probe: 'file', path: RESTORE_MARK, t
 
 /** Why no other command may create a cluster here: it would be empty, and the backup would seem to be restored. */
 export function unfinishedRestore(board: DraftBoard, controlPlanes: readonly NodeContext[]): string | undefined {
-  const found = controlPlanes.find((context) => board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type === 'file');
-  return found && `the restore of a backup was interrupted on ${found.node.name}. Run kubewright restore again, or give it up with kubewright reset`;
+  const found = controlPlanes.find(
+    (context) => board.read(hostIdOfNode(context), fileKey(RESTORE_MARK))?.type === 'file',
+  );
+  return (
+    found &&
+    `the restore of a backup was interrupted on ${found.node.name}. ` +
+      'Run kubewright restore again, or give it up with kubewright reset'
+  );
 }

@@ -5,31 +5,43 @@ import { NO_FEATURES } from '../../model/features.ts';
 import type { Fields } from '../documents/read-yaml.ts';
 import { constant } from '../../model/scope.ts';
 import { clusterConfiguration, kubeProxyConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
-import type { ClusterEntry } from '../testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../testing/any-cluster.ts';
 import { differingFields } from './differing-fields.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 
 interface ConfigMaps {
-  readonly items: readonly { readonly metadata: { readonly name: string }; readonly data: Readonly<Record<string, string>> }[];
+  readonly items: readonly {
+    readonly metadata: { readonly name: string };
+    readonly data: Readonly<Record<string, string>>;
+  }[];
 }
 
 /** A ConfigMap entry that kubeadm wrote in a lab cluster. */
 const written = (name: string, entry: string): Fields =>
-  parse((JSON.parse(recorded('cluster')['system'] ?? '') as ConfigMaps).items.find(({ metadata }) => metadata.name === name)?.data[entry] ?? '') as Fields;
+  parse(
+    (JSON.parse(recorded('cluster')['system'] ?? '') as ConfigMaps).items.find(({ metadata }) => metadata.name === name)
+      ?.data[entry] ?? '',
+  ) as Fields;
 
 describe('the configuration that kubelets share', () => {
   const found = written('kubelet-config', 'kubelet');
   const differing = (kubelet: ClusterEntry['kubelet'], change: Fields = {}): readonly string[] =>
-    differingFields({ ...found, ...change }, kubeletConfiguration(clusterOf({ ...plainEntry, kubelet }).wide, NO_FEATURES) as unknown as Fields, kubeletZeros);
+    differingFields(
+      { ...found, ...change },
+      kubeletConfiguration(clusterOf({ ...plainEntry, kubelet }).wide, NO_FEATURES) as unknown as Fields,
+      kubeletZeros,
+    );
 
   it('is as kubeadm writes it', () => expect(differing({})).toEqual([]));
   it('says the same in the forms of Go', () =>
     expect(
       differing(
         { syncFrequency: '90s', logging: { verbosity: 2 }, protectKernelDefaults: false },
-        { syncFrequency: '1m30s', logging: { flushFrequency: 0, options: { json: { infoBufferSize: '0' } }, verbosity: 2 } },
+        {
+          syncFrequency: '1m30s',
+          logging: { flushFrequency: 0, options: { json: { infoBufferSize: '0' } }, verbosity: 2 },
+        },
       ),
     ).toEqual([]));
   it.each<readonly [what: string, fields: readonly string[], kubelet: ClusterEntry['kubelet'], change: Fields]>([
@@ -49,14 +61,28 @@ describe('the configuration that kubelets share', () => {
 describe('the configuration of kube-proxy', () => {
   const found = written('kube-proxy', 'config.conf');
   const differing = (kubeProxy: Fields): readonly string[] =>
-    differingFields(found, kubeProxyConfiguration(clusterOf({ ...plainEntry, kubeProxy }).wide, { leaveAlone: constant(true), why: '' }) as unknown as Fields, kubeProxyZeros);
+    differingFields(
+      found,
+      kubeProxyConfiguration(clusterOf({ ...plainEntry, kubeProxy }).wide, {
+        leaveAlone: constant(true),
+        why: '',
+      }) as unknown as Fields,
+      kubeProxyZeros,
+    );
 
   it('is as kubeadm writes it', () => expect(differing({})).toEqual([]));
   it('differs by a setting of the file', () =>
-    expect(differing({ iptables: { minSyncPeriod: '2s' }, conntrack: { tcpEstablishedTimeout: '0s' } })).toEqual(['conntrack', 'iptables']));
+    expect(differing({ iptables: { minSyncPeriod: '2s' }, conntrack: { tcpEstablishedTimeout: '0s' } })).toEqual([
+      'conntrack',
+      'iptables',
+    ]));
 });
 
 it('the configuration of control planes is as kubeadm writes it, but for the names and flags of that cluster', () => {
   const wanted = clusterConfiguration(clusterOf(plainEntry).wide, NO_FEATURES) as unknown as Fields;
-  expect(differingFields(written('kubeadm-config', 'ClusterConfiguration'), wanted, () => false)).toEqual(['clusterName', 'controlPlaneEndpoint', 'controllerManager']);
+  expect(differingFields(written('kubeadm-config', 'ClusterConfiguration'), wanted, () => false)).toEqual([
+    'clusterName',
+    'controlPlaneEndpoint',
+    'controllerManager',
+  ]);
 });

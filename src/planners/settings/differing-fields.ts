@@ -1,19 +1,28 @@
 import { canonicalJson, compareStrings } from '../../util/canonical-json.ts';
-import { isFields } from '../documents/read-yaml.ts';
-import type { Fields } from '../documents/read-yaml.ts';
+import { isFields, type Fields } from '../documents/read-yaml.ts';
 
-/** Whether a zero (`0s`; `0`, `"0"` or `false`) at a path means the same as no value. Go writes zeros that nobody set, and omits some that somebody did set. */
+/**
+ * Whether a zero (`0s`; `0`, `"0"` or `false`) at a path means the same as no value.
+ * Go writes zeros that nobody set, and omits some that somebody did set.
+ */
 export type CountsAsNothing = (path: string, zeroOf: 'duration' | 'number or switch') => boolean;
 
-/** The top-level fields in which two configurations differ, sorted. Only the meaning counts: `5m` and `5m0s` are the same. */
+/**
+ * The top-level fields in which two configurations differ, sorted.
+ * Only the meaning counts: `5m` and `5m0s` are the same.
+ */
 export function differingFields(found: Fields, wanted: Fields, countsAsNothing: CountsAsNothing): readonly string[] {
-  const meaning = (fields: Fields, field: string): string => canonicalJson(meaningOf(fields[field], field, countsAsNothing) ?? null);
-  return [...new Set([...Object.keys(found), ...Object.keys(wanted)])].sort(compareStrings).filter((field) => meaning(found, field) !== meaning(wanted, field));
+  const meaning = (fields: Fields, field: string): string =>
+    canonicalJson(meaningOf(fields[field], field, countsAsNothing) ?? null);
+  return [...new Set([...Object.keys(found), ...Object.keys(wanted)])]
+    .sort(compareStrings)
+    .filter((field) => meaning(found, field) !== meaning(wanted, field));
 }
 
 function meaningOf(value: unknown, path: string, countsAsNothing: CountsAsNothing): unknown {
   if (value === null || value === '') return undefined;
-  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map((each) => meaningOf(each, path, countsAsNothing) ?? null);
+  if (Array.isArray(value))
+    return value.length === 0 ? undefined : value.map((each) => meaningOf(each, path, countsAsNothing) ?? null);
   if (isFields(value)) {
     const fields = Object.entries(value).flatMap(([key, each]) => {
       const meaning = meaningOf(each, `${path}.${key}`, countsAsNothing);
@@ -32,5 +41,8 @@ const SECONDS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 1e
 /** Parses a duration of Go, such as `1h30m` or `1.5h`. Undefined for other texts. */
 function secondsOf(text: string): number | undefined {
   if (!/^(\d+(\.\d+)?(h|ms|us|µs|ns|m|s))+$/.test(text)) return undefined;
-  return [...text.matchAll(/(\d+(?:\.\d+)?)(h|ms|us|µs|ns|m|s)/g)].reduce((sum, [, number, unit = 's']) => sum + Number(number) * (SECONDS[unit] ?? 0), 0);
+  return [...text.matchAll(/(\d+(?:\.\d+)?)(h|ms|us|µs|ns|m|s)/g)].reduce(
+    (sum, [, number, unit = 's']) => sum + Number(number) * (SECONDS[unit] ?? 0),
+    0,
+  );
 }

@@ -3,7 +3,10 @@ import type { Fields } from '../documents/read-yaml.ts';
 import { drainNeedOf } from './drained-fields.ts';
 
 const CPU = { cpuManagerPolicy: 'static', kubeReserved: { cpu: '1' } };
-const memory = (reserved: string): Fields => ({ memoryManagerPolicy: 'Static', reservedMemory: [{ numaNode: 0, limits: { memory: reserved } }] });
+const memory = (reserved: string): Fields => ({
+  memoryManagerPolicy: 'Static',
+  reservedMemory: [{ numaNode: 0, limits: { memory: reserved } }],
+});
 
 it.each<readonly [string, Fields, Fields, readonly string[] | undefined]>([
   ['another memory policy (machine-config-operator#2718)', {}, memory('1Gi'), ['memory_manager_state']],
@@ -13,4 +16,6 @@ it.each<readonly [string, Fields, Fields, readonly string[] | undefined]>([
   ['another topology policy', {}, { topologyManagerPolicy: 'single-numa-node' }, []],
   ['more reserved CPU without a policy', {}, { kubeReserved: { cpu: '2' } }, undefined],
   ['a default that is written out', {}, { cpuManagerPolicy: 'none', memoryManagerPolicy: 'None' }, undefined],
-])('the drain and the state files for %s', (...[, found, wanted, states]) => expect(drainNeedOf(found, wanted)?.states).toEqual(states));
+])('the drain and the state files for %s', (...[, found, wanted, states]) =>
+  expect(drainNeedOf(found, wanted)?.states).toEqual(states),
+);

@@ -1,7 +1,6 @@
 import type { KubeletState } from '../../actions/kinds/kubelet-settings.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
-import { isFields } from '../documents/read-yaml.ts';
-import type { Fields } from '../documents/read-yaml.ts';
+import { isFields, type Fields } from '../documents/read-yaml.ts';
 
 /** Fields of KubeletConfiguration that running pods cannot follow, with the value that an absent one means. */
 const DEFAULTS: Fields = {
@@ -39,16 +38,28 @@ function valueAt(config: Fields, path: string): string {
 }
 
 /**
- * Undefined if the kubelet can restart with its pods in place. The managers of CPUs and memory record what they assigned under which policy, and the topology manager judges
- * all pods again (kubernetes.io, "Control CPU Management Policies on the Node"; kubelet pkg/kubelet/cm).
+ * Undefined if the kubelet can restart with its pods in place. The managers of CPUs and memory record what they
+ * assigned under which policy, and the topology manager judges all pods again (kubernetes.io, "Control CPU Management
+ * Policies on the Node"; kubelet pkg/kubelet/cm).
  */
 export function drainNeedOf(found: Fields, wanted: Fields): DrainNeed | undefined {
-  const changed = (...paths: readonly string[]): readonly string[] => paths.filter((path) => valueAt(found, path) !== valueAt(wanted, path));
-  const ofPolicy = (policy: string, ...others: readonly string[]): readonly string[] => changed(policy, ...(valueAt(wanted, policy) === valueAt({}, policy) ? [] : others));
-  const reservedCpu = valueAt(wanted, 'reservedSystemCPUs') === 'null' ? ['kubeReserved.cpu', 'systemReserved.cpu'] : [];
+  const changed = (...paths: readonly string[]): readonly string[] =>
+    paths.filter((path) => valueAt(found, path) !== valueAt(wanted, path));
+  const ofPolicy = (policy: string, ...others: readonly string[]): readonly string[] =>
+    changed(policy, ...(valueAt(wanted, policy) === valueAt({}, policy) ? [] : others));
+  const reservedCpu =
+    valueAt(wanted, 'reservedSystemCPUs') === 'null' ? ['kubeReserved.cpu', 'systemReserved.cpu'] : [];
   const cpu = ofPolicy('cpuManagerPolicy', 'cpuManagerPolicyOptions', 'reservedSystemCPUs', ...reservedCpu);
   const memory = ofPolicy('memoryManagerPolicy', 'reservedMemory');
-  const fields = [...cpu, ...memory, ...ofPolicy('topologyManagerPolicy', 'topologyManagerScope', 'topologyManagerPolicyOptions'), ...changed('cgroupRoot', 'podLogsDir')];
-  const states: readonly KubeletState[] = [...(cpu.length > 0 ? (['cpu_manager_state'] as const) : []), ...(memory.length > 0 ? (['memory_manager_state'] as const) : [])];
+  const fields = [
+    ...cpu,
+    ...memory,
+    ...ofPolicy('topologyManagerPolicy', 'topologyManagerScope', 'topologyManagerPolicyOptions'),
+    ...changed('cgroupRoot', 'podLogsDir'),
+  ];
+  const states: readonly KubeletState[] = [
+    ...(cpu.length > 0 ? (['cpu_manager_state'] as const) : []),
+    ...(memory.length > 0 ? (['memory_manager_state'] as const) : []),
+  ];
   return fields.length === 0 ? undefined : { fields, states };
 }

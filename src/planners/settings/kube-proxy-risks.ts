@@ -1,24 +1,37 @@
 import type { ClusterWide } from '../../model/cluster.ts';
-import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
-import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
+import { kubeProxyModeOf, type KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 
 /** What changes for users when kube-proxy leaves the mode `from` (Kubernetes, "Virtual IPs and Service Proxies"). */
 export function modeRisks(from: KubeProxyMode, wide: ClusterWide): readonly string[] {
   const to = kubeProxyModeOf(wide);
   if (from === to) return [];
-  if (to === 'none') return ['services stop working unless the network plugin already replaces kube-proxy. Open connections to services may break'];
+  if (to === 'none')
+    return [
+      'services stop working unless the network plugin already replaces kube-proxy. ' +
+        'Open connections to services may break',
+    ];
   const hasAddresses = wide.kubeProxyConfig.entries.some(([field]) => field === 'nodePortAddresses');
   const ifSo = (isSo: boolean, words: string): readonly string[] => (isSo ? [words] : []);
   return [
     ...ifSo(
       to === 'nftables' && !hasAddresses,
-      'NodePorts will answer only on the address of each node, and not on its other addresses. To keep these, set spec.kubeProxy.config.nodePortAddresses: [0.0.0.0/0]',
+      'NodePorts will answer only on the address of each node, and not on its other addresses. ' +
+        'To keep these, set spec.kubeProxy.config.nodePortAddresses: [0.0.0.0/0]',
     ),
-    ...ifSo(from === 'nftables' && !hasAddresses, 'NodePorts will answer on all addresses of each node. To prevent that, set spec.kubeProxy.config.nodePortAddresses: [primary]'),
+    ...ifSo(
+      from === 'nftables' && !hasAddresses,
+      'NodePorts will answer on all addresses of each node. ' +
+        'To prevent that, set spec.kubeProxy.config.nodePortAddresses: [primary]',
+    ),
     ...ifSo(from === 'iptables', 'NodePorts will no longer answer on 127.0.0.1'),
-    ...ifSo(to === 'nftables', "kube-proxy will no longer add rules that accept packets for NodePorts, so a node's own firewall must admit them"),
+    ...ifSo(
+      to === 'nftables',
+      "kube-proxy will no longer add rules that accept packets for NodePorts, so a node's own firewall must admit them",
+    ),
     ...ifSo(from === 'ipvs', 'services will choose their pods at random, whatever scheduler IPVS had'),
   ];
 }
 
-export const NO_IPSET = 'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacks. Use the published images, or the mode nftables';
+export const NO_IPSET =
+  'the mode ipvs needs the program ipset, which the image of kube-proxy from source go lacks. ' +
+  'Use the published images, or the mode nftables';

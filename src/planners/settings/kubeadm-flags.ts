@@ -1,6 +1,5 @@
 import { CLUSTER_CA, KUBERNETES_DIR, PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
-import type { ComponentArg } from '../../model/cluster.ts';
+import { API_SERVER_PORT, type ComponentArg } from '../../model/cluster.ts';
 import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../model/etcd-35.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
@@ -54,7 +53,13 @@ function apiServer({ address, serviceCIDR, dnsDomain }: FlagSource): Readonly<Re
 /** Flags of a component with leader election that serves on loopback. */
 function elected(kubeconfig: string): Readonly<Record<string, string>> {
   const file = `${KUBERNETES_DIR}/${kubeconfig}`;
-  return { 'authentication-kubeconfig': file, 'authorization-kubeconfig': file, 'bind-address': '127.0.0.1', kubeconfig: file, 'leader-elect': 'true' };
+  return {
+    'authentication-kubeconfig': file,
+    'authorization-kubeconfig': file,
+    'bind-address': '127.0.0.1',
+    kubeconfig: file,
+    'leader-elect': 'true',
+  };
 }
 
 function controllerManager({ clusterName, podCIDR, serviceCIDR }: FlagSource): Readonly<Record<string, string>> {
@@ -94,7 +99,9 @@ function etcd({ node, address, etcdVersion }: FlagSource): Readonly<Record<strin
     'peer-trusted-ca-file': pki('etcd/ca.crt'),
     'snapshot-count': '10000',
     'trusted-ca-file': pki('etcd/ca.crt'),
-    ...(isEtcd35(etcdVersion) ? KUBEADM_FLAGS_OF_35 : { 'feature-gates': 'InitialCorruptCheck=true', 'watch-progress-notify-interval': '5s' }),
+    ...(isEtcd35(etcdVersion)
+      ? KUBEADM_FLAGS_OF_35
+      : { 'feature-gates': 'InitialCorruptCheck=true', 'watch-progress-notify-interval': '5s' }),
   };
 }
 
@@ -106,8 +113,8 @@ const flags: Readonly<Record<ControlPlaneComponent, (source: FlagSource) => Read
 };
 
 /**
- * The flags that kubeadm 1.31 to 1.37 set for a component by themselves, sorted (kubeadm phases/controlplane/manifests.go, phases/etcd/local.go). Flags that etcd needed only to
- * join are left out.
+ * The flags that kubeadm 1.31 to 1.37 set for a component by themselves, sorted (kubeadm
+ * phases/controlplane/manifests.go, phases/etcd/local.go). Flags that etcd needed only to join are left out.
  */
 export function kubeadmFlags(component: ControlPlaneComponent, source: FlagSource): readonly ComponentArg<string>[] {
   return Object.entries(flags[component](source))

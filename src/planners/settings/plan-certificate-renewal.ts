@@ -1,18 +1,21 @@
 import type { Action } from '../../actions/action.ts';
 import type { ComponentHealth } from '../../actions/kinds/component-health.ts';
-import { expiryProbes, firstExpiryKey, kubeletExpiredKey, kubeletExpiryProbes, renewalMarkKey } from '../../facts/expiring-certificates.ts';
+import {
+  expiryProbes,
+  firstExpiryKey,
+  kubeletExpiredKey,
+  kubeletExpiryProbes,
+  renewalMarkKey,
+} from '../../facts/expiring-certificates.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
-import type { NodeContext } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
+import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { Turns } from '../board/turns.ts';
 import { expectedMembers, judgeRestart } from '../changes/check-quorum.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode, joinedControlPlanes } from '../planning/planning.ts';
+import { hostIdOfNode, joinedControlPlanes, type Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
@@ -22,7 +25,10 @@ const ORDER: readonly ControlPlaneComponent[] = ['etcd', 'apiServer', 'controlle
 
 export const RENEWAL_TITLE = 'renew the certificates of the control plane';
 
-/** Drafts new certificates for control planes whose certificates expire soon, one control plane after another while the others serve. */
+/**
+ * Drafts new certificates for control planes whose certificates expire soon,
+ * one control plane after another while the others serve.
+ */
 export function planCertificateRenewal(planning: Planning, contexts: readonly NodeContext[], turns: Turns): void {
   const { board, wide } = planning;
   const days = wide.renewalDays;
@@ -33,7 +39,11 @@ export function planCertificateRenewal(planning: Planning, contexts: readonly No
     if (!isBegun && (board.read(hostId, firstExpiryKey(days)) ?? '') === '') continue;
     const id = `${context.node.name}/certificates`;
     if ((board.read(hostId, kubeletExpiredKey) ?? '') !== '') {
-      board.refuse(id, hostId, 'its kubelet does not start, because its own certificate has expired too. Run kubewright certs renew');
+      board.refuse(
+        id,
+        hostId,
+        'its kubelet does not start, because its own certificate has expired too. Run kubewright certs renew',
+      );
       continue;
     }
     // Nobody has asked for the renewal, so it must not block the rest of the plan.
@@ -53,17 +63,33 @@ interface RenewalWish {
 }
 
 /** Renews the certificates of a control plane, and proves that it serves with them. */
-export function renewalActions(board: DraftBoard, context: NodeContext, { areWritten = false, days }: RenewalWish = {}): readonly Planned<Action>[] {
+export function renewalActions(
+  board: DraftBoard,
+  context: NodeContext,
+  { areWritten = false, days }: RenewalWish = {},
+): readonly Planned<Action>[] {
   const components = componentsToRestart(board, context);
   return [
-    goal({ kind: 'certificates-renewed', node: context.node.name, components, ...(areWritten && { areWritten }), ...(days !== undefined && { days }) }),
+    goal({
+      kind: 'certificates-renewed',
+      node: context.node.name,
+      components,
+      ...(areWritten && { areWritten }),
+      ...(days !== undefined && { days }),
+    }),
     ...renewalProofs(board, context),
   ];
 }
 
 /** The components of a control plane in the order in which they restart. */
-export function componentsToRestart(board: DraftBoard, context: NodeContext): readonly { readonly name: string; readonly health: ComponentHealth }[] {
-  return ORDER.map((component) => ({ name: CONTROL_PLANE_PROGRAMS[component], health: healthOf(component, context, commandOf(board, context, component)) }));
+export function componentsToRestart(
+  board: DraftBoard,
+  context: NodeContext,
+): readonly { readonly name: string; readonly health: ComponentHealth }[] {
+  return ORDER.map((component) => ({
+    name: CONTROL_PLANE_PROGRAMS[component],
+    health: healthOf(component, context, commandOf(board, context, component)),
+  }));
 }
 
 /** Checks which certificates the ports of a control plane show, and that it serves. */
@@ -75,7 +101,11 @@ export function renewalProofs(board: DraftBoard, context: NodeContext): readonly
     { port: 2379, certificate: `${PKI_DIR}/etcd/server.crt`, client },
     { port: 2380, certificate: `${PKI_DIR}/etcd/peer.crt`, client },
   ];
-  return [means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports }), servingProof(context), ...podsProof(board, context, { goesOn: true })];
+  return [
+    means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports }),
+    servingProof(context),
+    ...podsProof(board, context, { goesOn: true }),
+  ];
 }
 
 function commandOf(board: DraftBoard, context: NodeContext, component: ControlPlaneComponent): readonly string[] {

@@ -5,19 +5,20 @@ import { clusterKey, fileKey } from '../../facts/keys.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { etcdVersionIn } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import {
+  CONTROL_PLANE_PROGRAMS,
+  controlPlaneComponents,
+  type ControlPlaneComponent,
+} from '../../model/control-plane-components.ts';
 import { networkWorkloads } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
-import type { StepsByNode, SomeStep } from '../board/step-handle.ts';
-import { byNode, isPlanned } from '../board/step-handle.ts';
+import { byNode, isPlanned, type StepsByNode, type SomeStep } from '../board/step-handle.ts';
 import type { Turns } from '../board/turns.ts';
 import { volumesOf } from '../documents/default-flags.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { probeHost } from '../documents/patches.ts';
 import { identityProof } from '../nodes/join.ts';
-import type { Planning } from '../planning/planning.ts';
-import { joinStateOf, hostIdOfNode, isControlPlane, apiServerOf } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode, isControlPlane, apiServerOf, type Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { planServingCertificate } from './plan-serving-certificate.ts';
 import { wantedCommand } from './static-pod-command.ts';
@@ -27,17 +28,23 @@ import { hasCommand } from '../../actions/kinds/component-running.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 
 /**
- * Drafts the flags and the certificate names of running control planes, one after another. Each is proven before the next. Only a component with other flags restarts. Returns the
- * proofs.
+ * Drafts the flags and the certificate names of running control planes, one after another.
+ * Each is proven before the next. Only a component with other flags restarts. Returns the proofs.
  */
 export function planComponents(planning: Planning, contexts: readonly NodeContext[], turns: Turns): StepsByNode {
-  planning.board.look(...controlPlaneComponents.map((component) => ({ probe: 'file', path: manifestPath(CONTROL_PLANE_PROGRAMS[component]), text: true }) as const));
+  planning.board.look(
+    ...controlPlaneComponents.map(
+      (component) => ({ probe: 'file', path: manifestPath(CONTROL_PLANE_PROGRAMS[component]), text: true }) as const,
+    ),
+  );
   // A run that failed may have restarted the API servers of these.
   const earlier: NodeContext[] = [];
   return byNode(contexts.filter(isControlPlane), (context) => {
     planServingCertificate(planning, context, turns);
     if (joinStateOf(planning, context) !== 'joined') return undefined;
-    const restarted = controlPlaneComponents.filter((component) => isPlanned(planComponent(planning, context, turns, { component, earlier })));
+    const restarted = controlPlaneComponents.filter((component) =>
+      isPlanned(planComponent(planning, context, turns, { component, earlier })),
+    );
     if (!restarted.includes('apiServer')) earlier.push(context);
     return restarted.length === 0 ? undefined : turns.addMeans(identityProof(context));
   });
@@ -51,21 +58,44 @@ interface ComponentTurn {
   readonly from?: (text: string) => string;
 }
 
-export function planComponent(planning: Planning, context: NodeContext, turns: Turns, { component, earlier, from }: ComponentTurn): SomeStep {
+export function planComponent(
+  planning: Planning,
+  context: NodeContext,
+  turns: Turns,
+  { component, earlier, from }: ComponentTurn,
+): SomeStep {
   const { board, defaults } = planning;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId, id] = [manifestPath(program), hostIdOfNode(context), `${context.node.name}/${program}`];
   const file = board.read(hostId, fileKey(path));
   const found = file?.type === 'file' && file.text !== undefined ? commandIn(file.text, program) : undefined;
   if (file?.type !== 'file' || file.text === undefined || found === undefined) return undefined;
-  const command = wantedCommand(component, context, { found, defaults, etcdVersion: etcdVersionIn(program, file.text) });
-  const text = changedText(file.text, from, { component, command, volumes: volumesOf(component, context.wide, defaults) });
+  const command = wantedCommand(component, context, {
+    found,
+    defaults,
+    etcdVersion: etcdVersionIn(program, file.text),
+  });
+  const text = changedText(file.text, from, {
+    component,
+    command,
+    volumes: volumesOf(component, context.wide, defaults),
+  });
   if (text === undefined && !runsOtherCommand(board, context, { program, command: found })) return undefined;
   if (text === undefined)
-    return turns.add({ id, title: `wait for the settings of ${program}`, on: { hostId }, actions: [goal({ kind: 'component-running', component: program, command: found })] });
+    return turns.add({
+      id,
+      title: `wait for the settings of ${program}`,
+      on: { hostId },
+      actions: [goal({ kind: 'component-running', component: program, command: found })],
+    });
   // The texts of a plan are shown and written to the journal.
   if (holdsCredential(file.text))
-    return board.refuse(id, hostId, `${path} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`);
+    return board.refuse(
+      id,
+      hostId,
+      `${path} contains a password, a token or a key, which kubewright writes into no plan. ` +
+        'Remove it, then run the command again',
+    );
   const settings: Action = {
     kind: 'component-settings',
     component: program,
@@ -80,15 +110,34 @@ export function planComponent(planning: Planning, context: NodeContext, turns: T
     id,
     title: `change the settings of ${program}`,
     on: { hostId },
-    actions: component === 'apiServer' ? [...earlier.flatMap((other) => podsProof(board, other)), ...change, servingProof(context), ...podsProof(board, context)] : change,
+    actions:
+      component === 'apiServer'
+        ? [
+            ...earlier.flatMap((other) => podsProof(board, other)),
+            ...change,
+            servingProof(context),
+            ...podsProof(board, context),
+          ]
+        : change,
   });
 }
 
-/** Other steps and rules deal with a component that does not run. The kubelet replaces variables in a command, so such a one cannot be compared. */
-function runsOtherCommand(board: DraftBoard, { node }: NodeContext, { program, command }: { readonly program: string; readonly command: readonly string[] }): boolean {
+/**
+ * Other steps and rules deal with a component that does not run.
+ * The kubelet replaces variables in a command, so such a one cannot be compared.
+ */
+function runsOtherCommand(
+  board: DraftBoard,
+  { node }: NodeContext,
+  { program, command }: { readonly program: string; readonly command: readonly string[] },
+): boolean {
   const host = hostOfNode(board.predicted(), node.name);
   const processes = host.state === 'known' ? host.value.processes.filter(({ name }) => name === program) : [];
-  return processes.length > 0 && !command.some((word) => word.includes('$(')) && !processes.some((process) => hasCommand(process, command));
+  return (
+    processes.length > 0 &&
+    !command.some((word) => word.includes('$(')) &&
+    !processes.some((process) => hasCommand(process, command))
+  );
 }
 
 export function servingProof(context: NodeContext): Planned<Action> {
@@ -103,17 +152,30 @@ const workingNetworkKey = clusterKey(
   (names) => names.join(' ') || 'none',
 );
 
-/** After the restart of an API server, waits for its node and the pods there. Otherwise, services could lose their pods on two control planes at once. */
-export function podsProof(board: DraftBoard, { node: { name } }: NodeContext, how: { readonly goesOn?: true } = {}): readonly Planned<Action>[] {
+/**
+ * After the restart of an API server, waits for its node and the pods there.
+ * Otherwise, services could lose their pods on two control planes at once.
+ */
+export function podsProof(
+  board: DraftBoard,
+  { node: { name } }: NodeContext,
+  how: { readonly goesOn?: true } = {},
+): readonly Planned<Action>[] {
   const wasReady = board.read(
     undefined,
     clusterKey(`${name} is Ready`, ({ nodes }) => nodes[name]?.isReady === true, String),
   );
-  return wasReady === true ? [means({ kind: 'node-reporting', node: name, workloads: board.read(undefined, workingNetworkKey) ?? [], ...how })] : [];
+  return wasReady === true
+    ? [means({ kind: 'node-reporting', node: name, workloads: board.read(undefined, workingNetworkKey) ?? [], ...how })]
+    : [];
 }
 
 /** The kubelet uses the same addresses for its health checks (kubeadm util/staticpod). */
-export function healthOf(component: ControlPlaneComponent, context: NodeContext, command: readonly string[]): { readonly server: string; readonly path: string } {
+export function healthOf(
+  component: ControlPlaneComponent,
+  context: NodeContext,
+  command: readonly string[],
+): { readonly server: string; readonly path: string } {
   switch (component) {
     case 'apiServer':
       return { server: apiServerOf(context), path: '/readyz' };
@@ -126,7 +188,11 @@ export function healthOf(component: ControlPlaneComponent, context: NodeContext,
   }
 }
 
-function changedText(text: string, from: ComponentTurn['from'], wanted: Parameters<typeof changedManifest>[1]): string | undefined {
+function changedText(
+  text: string,
+  from: ComponentTurn['from'],
+  wanted: Parameters<typeof changedManifest>[1],
+): string | undefined {
   const base = from?.(text) ?? text;
   return changedManifest(base, wanted) ?? (base === text ? undefined : base);
 }

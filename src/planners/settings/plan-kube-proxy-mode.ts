@@ -9,16 +9,25 @@ import { KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
 import type { DraftNeed, SomeStep, StepHandle } from '../board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode } from '../planning/planning.ts';
+import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { rolledOut } from './restart-workload.ts';
 import { kubeProxyChange } from './plan-kube-proxy.ts';
 
 /** What kubeadm creates next to the DaemonSet (kubeadm phases/addons/proxy). */
-const OTHER_OBJECTS = ['configmap/kube-proxy', 'serviceaccount/kube-proxy', 'role/kube-proxy', 'rolebinding/kube-proxy', 'clusterrolebinding/kubeadm:node-proxier'];
+const OTHER_OBJECTS = [
+  'configmap/kube-proxy',
+  'serviceaccount/kube-proxy',
+  'role/kube-proxy',
+  'rolebinding/kube-proxy',
+  'clusterrolebinding/kubeadm:node-proxier',
+];
 
-const presenceKey = clusterKey(`presence of ${KUBE_PROXY_WORKLOAD}`, ({ workloads }) => KUBE_PROXY_WORKLOAD in workloads, String);
+const presenceKey = clusterKey(
+  `presence of ${KUBE_PROXY_WORKLOAD}`,
+  ({ workloads }) => KUBE_PROXY_WORKLOAD in workloads,
+  String,
+);
 
 interface ModeChange {
   /** Nodes of the cluster that stay. */
@@ -34,8 +43,9 @@ export interface ModeSteps {
 }
 
 /**
- * Drafts the way to another mode of kube-proxy. All nodes get a mark, and then the configuration changes, which running pods ignore. Each node is drained and gets a new pod,
- * because it has no rules for services for a moment. Without kube-proxy, the network plugin already serves the pods, so they stay.
+ * Drafts the way to another mode of kube-proxy. All nodes get a mark, and then the configuration changes, which running
+ * pods ignore. Each node is drained and gets a new pod, because it has no rules for services for a moment.
+ * Without kube-proxy, the network plugin already serves the pods, so they stay.
  */
 export function planKubeProxyMode(planning: Planning, { members, groups, needs }: ModeChange): ModeSteps {
   const { board, wide } = planning;
@@ -44,9 +54,16 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
   const change = sharedChange(planning);
   const title = mode === 'none' ? 'remove kube-proxy' : `give new pods of kube-proxy the mode ${mode}`;
   // The step of a chart ends before its pods have the new settings.
-  const takeOver = mode === 'none' ? (planning.parts.network.workloads ?? []).map(({ name }) => means(rolledOut(name))) : [];
+  const takeOver =
+    mode === 'none' ? (planning.parts.network.workloads ?? []).map(({ name }) => means(rolledOut(name))) : [];
   const shared =
-    change && turns.require({ id: 'cluster/kube-proxy-mode', title, on: { anyOf: CONTROL_PLANES }, actions: [...takeOver, goal({ kind: 'kube-proxy-due', mode }), change] });
+    change &&
+    turns.require({
+      id: 'cluster/kube-proxy-mode',
+      title,
+      on: { anyOf: CONTROL_PLANES },
+      actions: [...takeOver, goal({ kind: 'kube-proxy-due', mode }), change],
+    });
   const due = new Set(board.read(undefined, switchDueKey));
   if (due.size === 0) return { shared, last: turns.last() };
   rollOut(planning, {
@@ -65,7 +82,8 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
 function sharedChange(planning: Planning): Planned<Action> | undefined {
   const { board, wide } = planning;
   if (board.read(undefined, presenceKey) !== true) return undefined;
-  if (wide.kubeProxyMode === 'none') return goal({ kind: 'objects-absent', title: 'kube-proxy', workload: KUBE_PROXY_WORKLOAD, others: OTHER_OBJECTS });
+  if (wide.kubeProxyMode === 'none')
+    return goal({ kind: 'objects-absent', title: 'kube-proxy', workload: KUBE_PROXY_WORKLOAD, others: OTHER_OBJECTS });
   const { change } = kubeProxyChange(planning);
   return change && goal(change);
 }
@@ -75,12 +93,23 @@ function switchNode({ board, wide, release }: Planning, context: NodeContext, tu
   const on = { anyOf: CONTROL_PLANES } as const;
   // A user who owns kube-proxy may have deleted it in the middle of a change.
   const mode = board.read(undefined, configuredModeKey) === undefined ? 'none' : kubeProxyModeOf(wide);
-  if (mode !== 'none') turns.addMeans({ id: `${node}/kube-proxy-pod`, title: `replace kube-proxy on ${node}`, on, actions: [means({ kind: 'kube-proxy-replaced', node })] });
+  if (mode !== 'none')
+    turns.addMeans({
+      id: `${node}/kube-proxy-pod`,
+      title: `replace kube-proxy on ${node}`,
+      on,
+      actions: [means({ kind: 'kube-proxy-replaced', node })],
+    });
   turns.addMeans({
     id: `${node}/kube-proxy-rules`,
     title: mode === 'none' ? 'remove the rules of kube-proxy' : `change the rules for services to ${mode}`,
     on: { hostId: hostIdOfNode(context) },
     actions: [means({ kind: 'kube-proxy-rules', mode, image: release.images['kube-proxy'] })],
   });
-  turns.require({ id: `${node}/kube-proxy-done`, title: `record the mode of kube-proxy on ${node}`, on, actions: [goal({ kind: 'kube-proxy-switched', node })] });
+  turns.require({
+    id: `${node}/kube-proxy-done`,
+    title: `record the mode of kube-proxy on ${node}`,
+    on,
+    actions: [goal({ kind: 'kube-proxy-switched', node })],
+  });
 }

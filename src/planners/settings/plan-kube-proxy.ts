@@ -1,8 +1,7 @@
 import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
-import { RESTART_DUE_ANNOTATION } from '../../facts/cluster-facts.ts';
-import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { RESTART_DUE_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
-import { constant } from '../../model/scope.ts';
+import { constant, type SharedDocument } from '../../model/scope.ts';
 import { KUBE_PROXY, KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
 import type { DraftNeed } from '../board/step-handle.ts';
 import { isFields, readYaml } from '../documents/read-yaml.ts';
@@ -16,7 +15,6 @@ import { documentChange } from './plan-shared-document.ts';
 import type { SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
 import { configuredModeKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
-import type { SharedDocument } from '../../model/scope.ts';
 
 const SETTINGS_STEP = 'cluster/kube-proxy-settings';
 
@@ -41,7 +39,11 @@ export function planKubeProxySettings(planning: Planning, needs: readonly DraftN
   const away = board.read(undefined, notReadyKey) ?? [];
   if (away.length > 0) {
     // Pods of a DaemonSet restart one after another. A pod on such a node never ends, and the others would wait for it.
-    board.refuse(SETTINGS_STEP, undefined, `${away.join(', ')} must be Ready before the pods of kube-proxy can restart`);
+    board.refuse(
+      SETTINGS_STEP,
+      undefined,
+      `${away.join(', ')} must be Ready before the pods of kube-proxy can restart`,
+    );
     return;
   }
   const digest = restartDigest([sharedText(document)]);
@@ -50,27 +52,51 @@ export function planKubeProxySettings(planning: Planning, needs: readonly DraftN
     title: 'change the settings of kube-proxy',
     on: { anyOf: CONTROL_PLANES },
     needs,
-    actions: [...(change === undefined ? [] : [goal({ ...change, restartDue: { workload: KUBE_PROXY_WORKLOAD, digest } })]), ...restartOfWorkload(KUBE_PROXY_WORKLOAD, digest)],
+    actions: [
+      ...(change === undefined ? [] : [goal({ ...change, restartDue: { workload: KUBE_PROXY_WORKLOAD, digest } })]),
+      ...restartOfWorkload(KUBE_PROXY_WORKLOAD, digest),
+    ],
   });
 }
 
-/** The configuration that follows from the file, and the action that writes it. There is no action if the cluster has it already. */
-export function kubeProxyChange(planning: Planning): { readonly document: SharedDocument; readonly change: SharedEntryAction | undefined } {
-  const document = kubeProxyConfiguration(planning.wide, { leaveAlone: leavesConntrackAlone(planning) ? constant(true) : constant(false), why: '' });
-  return { document, change: documentChange(planning, { name: KUBE_PROXY, document, countsAsNothing: kubeProxyZeros }) };
+/**
+ * The configuration that follows from the file, and the action that writes it.
+ * There is no action if the cluster has it already.
+ */
+export function kubeProxyChange(planning: Planning): {
+  readonly document: SharedDocument;
+  readonly change: SharedEntryAction | undefined;
+} {
+  const document = kubeProxyConfiguration(planning.wide, {
+    leaveAlone: leavesConntrackAlone(planning) ? constant(true) : constant(false),
+    why: '',
+  });
+  return {
+    document,
+    change: documentChange(planning, { name: KUBE_PROXY, document, countsAsNothing: kubeProxyZeros }),
+  };
 }
 
-/** Whether the mode changes, or an earlier run has not finished that. The pods must then not restart without a drain. */
+/**
+ * Whether the mode changes, or an earlier run has not finished that. The pods must then not restart without a drain.
+ */
 export function isSwitching({ board, wide, parts }: Planning): boolean {
   const found = board.read(undefined, configuredModeKey);
   // The user has replaced kube-proxy, and the file does not ask for one.
   if (found === 'none' && wide.kubeProxyMode === undefined && parts.kubeProxy.owner === 'user') return false;
-  return (found !== undefined && found !== kubeProxyModeOf(wide)) || (board.read(undefined, switchDueKey) ?? []).length > 0;
+  return (
+    (found !== undefined && found !== kubeProxyModeOf(wide)) || (board.read(undefined, switchDueKey) ?? []).length > 0
+  );
 }
 
 /** This was decided for the kernels of all nodes when the cluster was created. */
 function leavesConntrackAlone({ board }: Planning): boolean {
   const text = board.read(undefined, configMapEntryKey(KUBE_PROXY.configMap, KUBE_PROXY.key));
   const found = text === undefined ? undefined : readYaml(text);
-  return isFields(found) && isFields(found['conntrack']) && found['conntrack']['maxPerCore'] === 0 && found['conntrack']['min'] === 0;
+  return (
+    isFields(found) &&
+    isFields(found['conntrack']) &&
+    found['conntrack']['maxPerCore'] === 0 &&
+    found['conntrack']['min'] === 0
+  );
 }

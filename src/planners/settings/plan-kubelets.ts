@@ -5,20 +5,16 @@ import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
-import type { StepsByNode, StepHandle, SomeStep } from '../board/step-handle.ts';
-import { after, isPlanned } from '../board/step-handle.ts';
+import { after, isPlanned, type StepsByNode, type StepHandle, type SomeStep } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
-import { isFields, readYaml } from '../documents/read-yaml.ts';
-import type { Fields } from '../documents/read-yaml.ts';
+import { isFields, readYaml, type Fields } from '../documents/read-yaml.ts';
 import { kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import { ownKubeletSettings } from '../documents/patches.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import { withFields } from '../documents/yaml-edit.ts';
-import type { Planning } from '../planning/planning.ts';
-import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane } from '../planning/planning.ts';
-import { goal, means } from '../board/step-types.ts';
-import type { Draft } from '../board/step-types.ts';
+import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane, type Planning } from '../planning/planning.ts';
+import { goal, means, type Draft } from '../board/step-types.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
 import { differingFields } from './differing-fields.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
@@ -26,8 +22,7 @@ import { mergePatch } from './merge-patch.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { keepingPods, kubeletsAtOnce } from '../nodes/keeping-pods.ts';
-import { FIELDS_OF_POLICIES, drainNeedOf } from './drained-fields.ts';
-import type { DrainNeed } from './drained-fields.ts';
+import { FIELDS_OF_POLICIES, drainNeedOf, type DrainNeed } from './drained-fields.ts';
 
 const kubeletStep = (node: string): string => `${node}/kubelet`;
 
@@ -44,24 +39,43 @@ interface KubeletSteps {
 }
 
 /**
- * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control planes go one after another, then one worker, then the
- * others in small batches. If a node loses pods or does not become Ready again, no other batch follows. Nodes whose settings need a drain take turns as in an upgrade.
+ * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control
+ * planes go one after another, then one worker, then the others in small batches. If a node loses pods or does not
+ * become Ready again, no other batch follows. Nodes whose settings need a drain take turns as in an upgrade.
  */
-export function planKubelets(planning: Planning, contexts: readonly NodeContext[], { prepared, rollout }: KubeletNeeds): KubeletSteps {
+export function planKubelets(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  { prepared, rollout }: KubeletNeeds,
+): KubeletSteps {
   const changeOf = changeReader(planning);
   const changes = new Map(contexts.map((context) => [context, changeOf(context)]));
   const steps = new Map<string, SomeStep>();
   const plan = (context: NodeContext, turns: Turns): void => {
     const draft = kubeletDraft(planning, context, changes.get(context));
-    if (draft !== undefined) steps.set(context.node.name, turns.add({ ...draft, needs: after(prepared.get(context.node.name)?.machine) }));
+    if (draft !== undefined)
+      steps.set(context.node.name, turns.add({ ...draft, needs: after(prepared.get(context.node.name)?.machine) }));
   };
-  const drained = new Set(contexts.filter((context) => changes.get(context)?.drain !== undefined && joinStateOf(planning, context) === 'joined'));
+  const drained = new Set(
+    contexts.filter(
+      (context) => changes.get(context)?.drain !== undefined && joinStateOf(planning, context) === 'joined',
+    ),
+  );
   const inPlace = contexts.filter((context) => !drained.has(context));
   const turns = new Turns(planning.board);
   turns.inBatches(inPlace.filter(isControlPlane), 1, plan);
   // The pods of a node that is not Ready never end, and the new settings may be what repairs it.
   const drains = ({ node }: NodeContext): boolean => planning.board.read(undefined, readyKey(node.name)) === true;
-  if (drained.size > 0) rollOut(planning, { purpose: 'kubelet', contexts: [...drained], groups: rollout, turns, isDue: () => true, drains, work: plan });
+  if (drained.size > 0)
+    rollOut(planning, {
+      purpose: 'kubelet',
+      contexts: [...drained],
+      groups: rollout,
+      turns,
+      isDue: () => true,
+      drains,
+      work: plan,
+    });
   const workers = inPlace.filter((context) => !isControlPlane(context));
   const first = workers.findIndex((context) => {
     turns.inBatches([context], 1, plan);
@@ -76,18 +90,35 @@ const readyKey = (node: string) => clusterKey(`${node} is Ready`, ({ nodes }) =>
 function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletChange | undefined): Draft | undefined {
   const { name } = context.node;
   const [id, hostId] = [kubeletStep(name), hostIdOfNode(context)];
-  const unit: Action = { kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(planning.wide), onChange: 'restart' };
+  const unit: Action = {
+    kind: 'unit',
+    unit: KUBELET_UNIT,
+    want: 'running',
+    inputs: kubeletInputs(planning.wide),
+    onChange: 'restart',
+  };
   planning.board.ask(unit);
   if (joinStateOf(planning, context) !== 'joined') return undefined;
   if (!runsOtherKubelet(planning, context) || change?.drain !== undefined) {
     const why = change?.drain === undefined ? '' : `, with a drain for ${change.drain.fields.join(', ')}`;
     const title = change === undefined ? 'restart the kubelet' : `change the settings of the kubelet${why}`;
-    return { id, title, on: { hostId }, actions: keepingPods(name, [...(change === undefined ? [] : [change.action]), goal(unit)]) };
+    return {
+      id,
+      title,
+      on: { hostId },
+      actions: keepingPods(name, [...(change === undefined ? [] : [change.action]), goal(unit)]),
+    };
   }
-  // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while all control planes are Ready. A kubelet that fails again and
-  // again is not stopped: its own upgrade must repair it.
-  if (!isControlPlane(context) || planning.board.read(hostId, unitKey(KUBELET_UNIT))?.active !== 'inactive') return undefined;
-  return { id, title: 'start the kubelet', on: { hostId }, actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })] };
+  // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while
+  // all control planes are Ready. A kubelet that fails again and again is not stopped: its own upgrade must repair it.
+  if (!isControlPlane(context) || planning.board.read(hostId, unitKey(KUBELET_UNIT))?.active !== 'inactive')
+    return undefined;
+  return {
+    id,
+    title: 'start the kubelet',
+    on: { hostId },
+    actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })],
+  };
 }
 
 interface KubeletChange {
@@ -102,10 +133,14 @@ export function settingsReader(planning: Planning): (context: NodeContext) => re
 }
 
 /**
- * Compares the configuration of a kubelet with what kubeadm would write there: the shared settings and those of the node. Most nodes have the same one, so it is compared once.
+ * Compares the configuration of a kubelet with what kubeadm would write there: the shared settings and those of the
+ * node. Most nodes have the same one, so it is compared once.
  * Before its upgrade, a kubelet gets only settings that need a drain, because it may not know the others.
  */
-function changeReader(planning: Planning, { isUpgraded = false } = {}): (context: NodeContext) => KubeletChange | undefined {
+function changeReader(
+  planning: Planning,
+  { isUpgraded = false } = {},
+): (context: NodeContext) => KubeletChange | undefined {
   const { board } = planning;
   board.look({ probe: 'file', path: KUBELET_CONFIG, text: true });
   const shared = kubeletConfiguration(planning.wide, planning.defaults) as unknown as Fields;
@@ -122,13 +157,25 @@ function changeReader(planning: Planning, { isUpgraded = false } = {}): (context
     const changed = texts.get(key);
     if (changed === undefined) return undefined;
     if (holdsCredential(file.text)) {
-      const why = `${KUBELET_CONFIG} contains a password, a token or a key, which kubewright writes into no plan. Remove it, then run the command again`;
+      const why =
+        `${KUBELET_CONFIG} contains a password, a token or a key, which kubewright writes into no plan. ` +
+        'Remove it, then run the command again';
       return void board.refuse(kubeletStep(node.name), hostIdOfNode(context), why);
     }
     const { text, drain } = changed;
     const states = drain !== undefined && drain.states.length > 0 && { states: drain.states };
     const was = { sha256: file.sha256, text: file.text };
-    return { drain, action: goal({ kind: 'kubelet-settings', node: node.name, path: KUBELET_CONFIG, content: board.texts.add(text), was, ...states }) };
+    return {
+      drain,
+      action: goal({
+        kind: 'kubelet-settings',
+        node: node.name,
+        path: KUBELET_CONFIG,
+        content: board.texts.add(text),
+        was,
+        ...states,
+      }),
+    };
   };
 }
 
@@ -139,14 +186,23 @@ interface ChangedText {
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
 
-/** Returns the text with the wanted settings. Undefined if it already has them, or if it is not the configuration of a kubelet. */
+/**
+ * Returns the text with the wanted settings. Undefined if it already has them,
+ * or if it is not the configuration of a kubelet.
+ */
 function changedText(text: string, wanted: Fields, isOld: boolean): ChangedText | undefined {
   const found = readYaml(text);
   if (!isFields(found) || found['kind'] !== wanted['kind']) return undefined;
   // Some versions of kubeadm write the socket here, others write it into the kubelet's arguments.
   const socket = found['containerRuntimeEndpoint'];
-  const whole: Fields = socket === undefined || socket === '' ? wanted : { ...wanted, containerRuntimeEndpoint: CRI_SOCKET };
-  const differing = differingFields(found, whole, kubeletZeros).filter((field) => !isOld || FIELDS_OF_POLICIES.includes(field));
-  const changed = differing.length === 0 ? undefined : withFields(text, Object.fromEntries(differing.map((field) => [field, whole[field]])));
+  const whole: Fields =
+    socket === undefined || socket === '' ? wanted : { ...wanted, containerRuntimeEndpoint: CRI_SOCKET };
+  const differing = differingFields(found, whole, kubeletZeros).filter(
+    (field) => !isOld || FIELDS_OF_POLICIES.includes(field),
+  );
+  const changed =
+    differing.length === 0
+      ? undefined
+      : withFields(text, Object.fromEntries(differing.map((field) => [field, whole[field]])));
   return changed === undefined ? undefined : { text: changed, drain: drainNeedOf(found, whole) };
 }

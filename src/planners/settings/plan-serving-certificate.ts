@@ -1,17 +1,15 @@
 import { SERVING_WORK_DIR } from '../../actions/kinds/serving-names.ts';
 import { certificateKey, fileKey } from '../../facts/keys.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import { API_SERVER_PORT } from '../../model/cluster.ts';
+import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
 import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { addressInRange } from '../../model/ranges.ts';
-import type { NodeContext } from '../../model/cluster.ts';
 import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 import type { Turns } from '../board/turns.ts';
 import { heldConfiguration } from '../changes/cluster-record.ts';
 import { KUBEADM_API, clusterConfiguration } from '../documents/kubeadm-shared.ts';
 import { nodeText } from '../documents/shared-text.ts';
-import type { Planning } from '../planning/planning.ts';
-import { joinStateOf, hostIdOfNode } from '../planning/planning.ts';
+import { joinStateOf, hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
 
@@ -20,14 +18,19 @@ const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 const GIVEN_NAMES = `${CONFIG_DIR}/certificate-names`;
 
 /**
- * Drafts a new serving certificate for an API server that lacks names of the file, or has names that were removed from the file. The API server loads it without a restart. Names
- * that were never in the file stay, because somebody may use them.
+ * Drafts a new serving certificate for an API server that lacks names of the file, or has names that were removed from
+ * the file. The API server loads it without a restart.
+ * Names that were never in the file stay, because somebody may use them.
  */
 export function planServingCertificate(planning: Planning, context: NodeContext, turns: Turns): void {
   const { board, wide } = planning;
   const { node } = context;
   const hostId = hostIdOfNode(context);
-  board.look({ probe: 'certificate', path: CERTIFICATE }, { probe: 'file', path: CERTIFICATE, text: false }, { probe: 'file', path: GIVEN_NAMES, text: true });
+  board.look(
+    { probe: 'certificate', path: CERTIFICATE },
+    { probe: 'file', path: CERTIFICATE, text: false },
+    { probe: 'file', path: GIVEN_NAMES, text: true },
+  );
   if (joinStateOf(planning, context) !== 'joined') return;
   const file = board.read(hostId, fileKey(CERTIFICATE));
   const now = board.read(hostId, certificateKey(CERTIFICATE));
@@ -50,8 +53,15 @@ export function planServingCertificate(planning: Planning, context: NodeContext,
   });
   // The list comes first and keeps the names that go, so it covers the old and the new certificate.
   const given = [...wide.certSANs.map(canonicalIPv6), ...removed].map((name) => `${name}\n`).join('');
-  const list = goal(fileOfNode(planning, context, { path: GIVEN_NAMES, mode: '644', text: `# Written by kubewright.\n${given}` }));
-  turns.add({ id: `${node.name}/serving-certificate`, title: titleOf(missing, removed), on: { hostId }, actions: [list, action] });
+  const list = goal(
+    fileOfNode(planning, context, { path: GIVEN_NAMES, mode: '644', text: `# Written by kubewright.\n${given}` }),
+  );
+  turns.add({
+    id: `${node.name}/serving-certificate`,
+    title: titleOf(missing, removed),
+    on: { hostId },
+    actions: [list, action],
+  });
 }
 
 function titleOf(missing: readonly string[], removed: readonly string[]): string {
@@ -61,22 +71,42 @@ function titleOf(missing: readonly string[], removed: readonly string[]): string
 }
 
 /**
- * The names that only earlier files had. kubeadm's ClusterConfiguration has the names of the last file that reached all control planes. Only the node's own list has those of an
- * interrupted run. The names that kubeadm gives every certificate cannot be removed.
+ * The names that only earlier files had. kubeadm's ClusterConfiguration has the names of the last file that reached all
+ * control planes. Only the node's own list has those of an interrupted run.
+ * The names that kubeadm gives every certificate cannot be removed.
  */
 function removedNames({ board, wide }: Planning, context: NodeContext): readonly string[] {
   const { node } = context;
-  const ofKubeadm = [node.name, node.address.openFor(node.name), wide.endpoint.host, addressInRange(wide.network.serviceCIDR, 1)];
+  const ofKubeadm = [
+    node.name,
+    node.address.openFor(node.name),
+    wide.endpoint.host,
+    addressInRange(wide.network.serviceCIDR, 1),
+  ];
   const list = board.read(hostIdOfNode(context), fileKey(GIVEN_NAMES));
   const given = list?.type === 'file' ? (list.text ?? '').split('\n') : [];
   const now = [...new Set([...(heldConfiguration(board)?.apiServer?.certSANs ?? []).map(canonicalIPv6), ...given])];
-  return now.filter((name) => !wide.certSANs.some((wanted) => canonicalIPv6(wanted) === name) && !ofKubeadm.some((own) => own === name) && !/^kubernetes(\.|$)/.test(name));
+  return now.filter(
+    (name) =>
+      !wide.certSANs.some((wanted) => canonicalIPv6(wanted) === name) &&
+      !ofKubeadm.some((own) => own === name) &&
+      !/^kubernetes(\.|$)/.test(name),
+  );
 }
 
 /** The input from which kubeadm makes the certificate of this node. */
-export function certificateConfig({ wide, defaults }: Planning, { node }: NodeContext, certSANs: readonly string[]): string {
+export function certificateConfig(
+  { wide, defaults }: Planning,
+  { node }: NodeContext,
+  certSANs: readonly string[],
+): string {
   const localAPIEndpoint = { advertiseAddress: node.address.openFor(node.name), bindPort: API_SERVER_PORT };
-  const init = { apiVersion: KUBEADM_API, kind: 'InitConfiguration', localAPIEndpoint, nodeRegistration: { name: node.name } };
+  const init = {
+    apiVersion: KUBEADM_API,
+    kind: 'InitConfiguration',
+    localAPIEndpoint,
+    nodeRegistration: { name: node.name },
+  };
   const shared = clusterConfiguration(wide, defaults);
   return [init, { ...shared, certificatesDir: SERVING_WORK_DIR, apiServer: { certSANs } }].map(nodeText).join('---\n');
 }

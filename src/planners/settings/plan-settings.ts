@@ -1,23 +1,29 @@
 import type { NodeContext } from '../../model/cluster.ts';
 import { KUBEADM, KUBELET } from '../../facts/shared-names.ts';
-import type { DraftNeed, SomeStep, StepHandle, StepsByNode } from '../board/step-handle.ts';
-import { isPlanned, byNode, after, ofNodes, unrefused } from '../board/step-handle.ts';
+import {
+  isPlanned,
+  byNode,
+  after,
+  ofNodes,
+  unrefused,
+  type DraftNeed,
+  type SomeStep,
+  type StepHandle,
+  type StepsByNode,
+} from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { clusterConfiguration, kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { planCertificate } from '../nodes/kubelet-certificates.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Planning } from '../planning/planning.ts';
-import { isControlPlane, servingNodes, joinedControlPlanes } from '../planning/planning.ts';
-import { CONTROL_PLANES, goal } from '../board/step-types.ts';
-import type { Draft } from '../board/step-types.ts';
+import { isControlPlane, servingNodes, joinedControlPlanes, type Planning } from '../planning/planning.ts';
+import { CONTROL_PLANES, goal, type Draft } from '../board/step-types.ts';
 import { hasOtherVersion } from '../planning/other-versions.ts';
 import { kubeletZeros } from './kubelet-zeros.ts';
 import { planCertificateRenewal } from './plan-certificate-renewal.ts';
 import { planComponents } from './plan-components.ts';
 import { planKubeProxySettings } from './plan-kube-proxy.ts';
 import { planKubelets } from './plan-kubelets.ts';
-import { documentChange } from './plan-shared-document.ts';
-import type { WantedDocument } from './plan-shared-document.ts';
+import { documentChange, type WantedDocument } from './plan-shared-document.ts';
 import { planOldFiles } from '../machine/control-plane-files.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 
@@ -42,26 +48,42 @@ export interface SettingsSteps {
 }
 
 /**
- * Drafts the changes that give a running cluster the settings of the file. It does not matter whether the file has changed or somebody has changed a node by hand. The settings
- * that kubeadm keeps for later joins change last, so that a setting that breaks nodes never gets there.
+ * Drafts the changes that give a running cluster the settings of the file. It does not matter whether the file has
+ * changed or somebody has changed a node by hand.
+ * The settings that kubeadm keeps for later joins change last, so that a setting that breaks nodes never gets there.
  */
-export function planSettings(planning: Planning, contexts: readonly NodeContext[], { api, prepared, addresses, kubeProxy, rollout }: SettingsNeeds): SettingsSteps {
+export function planSettings(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  { api, prepared, addresses, kubeProxy, rollout }: SettingsNeeds,
+): SettingsSteps {
   const { wide, defaults, board } = planning;
   const kubelets = planKubelets(planning, contexts, { prepared, rollout });
   const restarted = contexts.filter(({ node }) => isPlanned(kubelets.byNode.get(node.name)));
   // Afterwards, API servers may trust only kubelet certificates from the cluster's CA.
-  const certificates = byNode(restarted, (context) => planCertificate(planning, context, after(addresses, kubelets.byNode.get(context.node.name))));
+  const certificates = byNode(restarted, (context) =>
+    planCertificate(planning, context, after(addresses, kubelets.byNode.get(context.node.name))),
+  );
   const machines = ofNodes(prepared, contexts.filter(isControlPlane)).map(({ machine }) => machine);
   const needs = after(...unrefused([...machines, ...certificates.values()]), ...kubelets.last);
   const turns = new Turns(board, { needs, controlPlanes: servingNodes(joinedControlPlanes(planning, contexts)) });
   const proofs = planComponents(planning, contexts, turns);
   const components = turns.last();
   planCertificateRenewal(planning, contexts, turns);
-  const ofControlPlanes = { name: KUBEADM, document: clusterConfiguration(wide, defaults), countsAsNothing: () => false };
+  const ofControlPlanes = {
+    name: KUBEADM,
+    document: clusterConfiguration(wide, defaults),
+    countsAsNothing: () => false,
+  };
   const ofKubelets = { name: KUBELET, document: kubeletConfiguration(wide, defaults), countsAsNothing: kubeletZeros };
   const shared = [
     // During an upgrade, kubeadm changes its configuration with the first control plane.
-    hasOtherVersion(planning) ? undefined : planDocument(planning, ofControlPlanes, { ...COMPONENTS_STEP, needs: [...api, ...after(...components, kubeProxy)] }),
+    hasOtherVersion(planning)
+      ? undefined
+      : planDocument(planning, ofControlPlanes, {
+          ...COMPONENTS_STEP,
+          needs: [...api, ...after(...components, kubeProxy)],
+        }),
     planDocument(planning, ofKubelets, { ...KUBELETS_STEP, needs: [...api, ...after(...kubelets.last)] }),
   ];
   planOldFiles(planning, contexts, [...turns.needs(), ...after(shared[0])]);
@@ -69,10 +91,17 @@ export function planSettings(planning: Planning, contexts: readonly NodeContext[
   return { restarts: [...kubelets.last, ...turns.last()], shared, certificates, proofs };
 }
 
-const COMPONENTS_STEP = { id: 'cluster/control-plane-settings', title: 'change the settings for joining control planes' };
+const COMPONENTS_STEP = {
+  id: 'cluster/control-plane-settings',
+  title: 'change the settings for joining control planes',
+};
 const KUBELETS_STEP = { id: 'cluster/kubelet-settings', title: 'change the settings for joining kubelets' };
 
-function planDocument(planning: Planning, wanted: WantedDocument, draft: Pick<Draft, 'id' | 'title' | 'needs'>): SomeStep {
+function planDocument(
+  planning: Planning,
+  wanted: WantedDocument,
+  draft: Pick<Draft, 'id' | 'title' | 'needs'>,
+): SomeStep {
   const change = documentChange(planning, wanted);
   return change && planning.board.add({ ...draft, on: { anyOf: CONTROL_PLANES }, actions: [goal(change)] });
 }

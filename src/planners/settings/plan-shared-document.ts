@@ -1,14 +1,11 @@
 import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
-import { sharedEntryOf } from '../../actions/kinds/shared-entry.ts';
-import type { SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
+import { sharedEntryOf, type SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import type { SharedName } from '../../facts/shared-names.ts';
-import { isFields, readYaml } from '../documents/read-yaml.ts';
-import type { Fields } from '../documents/read-yaml.ts';
+import { isFields, readYaml, type Fields } from '../documents/read-yaml.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';
-import { differingFields } from './differing-fields.ts';
-import type { CountsAsNothing } from './differing-fields.ts';
+import { differingFields, type CountsAsNothing } from './differing-fields.ts';
 
 /** A document that kubeadm keeps in a ConfigMap, with the content that follows from the cluster file. */
 export interface WantedDocument {
@@ -18,9 +15,19 @@ export interface WantedDocument {
 }
 
 /** Returns the change of a kubeadm document. Undefined if it already means the same, or if it does not exist. */
-export function documentChange({ board }: Planning, { name, document, countsAsNothing }: WantedDocument): SharedEntryAction | undefined {
+export function documentChange(
+  { board }: Planning,
+  { name, document, countsAsNothing }: WantedDocument,
+): SharedEntryAction | undefined {
   const was = board.read(undefined, configMapEntryKey(name.configMap, name.key));
   const found = was === undefined ? undefined : readYaml(was);
-  if (was === undefined || !isFields(found) || differingFields(found, document as unknown as Fields, countsAsNothing).length === 0) return undefined;
-  return sharedEntryOf({ configMap: name.configMap, key: name.key, text: sharedText(document) }, was, (text) => board.texts.add(text));
+  if (
+    was === undefined ||
+    !isFields(found) ||
+    differingFields(found, document as unknown as Fields, countsAsNothing).length === 0
+  )
+    return undefined;
+  return sharedEntryOf({ configMap: name.configMap, key: name.key, text: sharedText(document) }, was, (text) =>
+    board.texts.add(text),
+  );
 }

@@ -1,12 +1,10 @@
 import { SIGNING_CA } from '../../facts/ca-rotation.ts';
 import type { ComponentArg, NodeContext } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import { BEFORE_ETCD_36, isEtcd35, isReadyForEtcd36 } from '../../model/etcd-35.ts';
 import type { Features } from '../../model/features.ts';
 import { flagsWithDefaults } from '../documents/default-flags.ts';
-import { kubeadmFlags } from './kubeadm-flags.ts';
-import type { FlagSource } from './kubeadm-flags.ts';
+import { kubeadmFlags, type FlagSource } from './kubeadm-flags.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 
 /** While the CAs are replaced, the controller manager signs with a CA of its own. */
@@ -24,11 +22,18 @@ const sourceOf = ({ node, wide }: NodeContext): FlagSource => ({
   dnsDomain: wide.network.dnsDomain,
 });
 
-/** The command that kubeadm would write for a component of this node. Shared flags replace kubeadm's own ones, and flags of the node's patch come last. */
+/**
+ * The command that kubeadm would write for a component of this node.
+ * Shared flags replace kubeadm's own ones, and flags of the node's patch come last.
+ */
 export function wantedCommand(
   component: ControlPlaneComponent,
   context: NodeContext,
-  { found, defaults, etcdVersion }: { readonly found: readonly string[]; readonly defaults: Features } & Pick<FlagSource, 'etcdVersion'>,
+  {
+    found,
+    defaults,
+    etcdVersion,
+  }: { readonly found: readonly string[]; readonly defaults: Features } & Pick<FlagSource, 'etcdVersion'>,
 ): readonly string[] {
   const { node } = context;
   const shared = flagsWithDefaults(component, context.wide, defaults);
@@ -53,7 +58,11 @@ export function wantedCommand(
 /** Whether two commands mean the same. Only the order of flags with the same name counts. */
 export function isSameCommand(a: readonly string[], b: readonly string[]): boolean {
   const byName = (words: readonly string[]): string =>
-    JSON.stringify(words.map((word) => [word.split('=')[0] ?? '', word] as const).toSorted(([x], [y]) => (x < y ? -1 : x > y ? 1 : 0)));
+    JSON.stringify(
+      words
+        .map((word) => [word.split('=')[0] ?? '', word] as const)
+        .toSorted(([x], [y]) => (x < y ? -1 : x > y ? 1 : 0)),
+    );
   return byName(a) === byName(b);
 }
 
@@ -63,6 +72,12 @@ export function inFoundOrder(found: readonly string[], wanted: readonly string[]
   const take = (index: number): readonly string[] => (index < 0 ? [] : left.splice(index, 1));
   const nameOf = (word: string | undefined): string | undefined => word?.split('=')[0];
   const isKept = (word: string): boolean => wanted.includes(word);
-  const placed = found.flatMap((word) => take(left.findIndex((other) => other === word || (!isKept(word) && !found.includes(other) && nameOf(other) === nameOf(word)))));
+  const placed = found.flatMap((word) =>
+    take(
+      left.findIndex(
+        (other) => other === word || (!isKept(word) && !found.includes(other) && nameOf(other) === nameOf(word)),
+      ),
+    ),
+  );
   return [...placed, ...left];
 }

@@ -1,5 +1,4 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { stringify } from 'yaml';
 import { minors } from '../../catalogue/catalogue.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -55,38 +54,55 @@ const optional = <T>(value: T): Arbitrary<T | undefined> => fc.constantFrom(unde
 /** Settings of one control plane's components, each with its address. */
 function ownComponents(address: string): Partial<NodeEntry> {
   const bound = { extraArgs: { 'bind-address': address } };
-  return { apiServer: bound, controllerManager: bound, scheduler: bound, etcd: { extraArgs: { 'listen-metrics-urls': `http://127.0.0.1:2381,http://${address}:2381` } } };
+  return {
+    apiServer: bound,
+    controllerManager: bound,
+    scheduler: bound,
+    etcd: { extraArgs: { 'listen-metrics-urls': `http://127.0.0.1:2381,http://${address}:2381` } },
+  };
 }
 
 /** A node whose name, address, labels, taints, flags and kubelet settings contain its number in unique forms. */
 function anyNode(number: number, role: NodeEntry['role']): Arbitrary<NodeEntry> {
   const mark = `${role === 'worker' ? 'w' : 'c'}q${number}z`;
   const address = `10.${role === 'worker' ? 78 : 77}.${100 + number}.${200 - number}`;
-  return fc.record({ label: fc.boolean(), taint: fc.boolean(), args: fc.boolean(), config: fc.boolean() }).map(({ label, taint, args, config }) => ({
-    name: `node-${mark}`,
-    address,
-    role,
-    labels: label ? { [`label-${mark}`]: `value-${mark}` } : {},
-    taints: taint ? [`taint-${mark}=v-${mark}:NoSchedule`] : [],
-    ...(args && role === 'control-plane' && ownComponents(address)),
-    ...(config && { kubelet: { config: { address, providerID: `provider-${mark}`, maxPods: 90 + number } } }),
-  }));
+  return fc
+    .record({ label: fc.boolean(), taint: fc.boolean(), args: fc.boolean(), config: fc.boolean() })
+    .map(({ label, taint, args, config }) => ({
+      name: `node-${mark}`,
+      address,
+      role,
+      labels: label ? { [`label-${mark}`]: `value-${mark}` } : {},
+      taints: taint ? [`taint-${mark}=v-${mark}:NoSchedule`] : [],
+      ...(args && role === 'control-plane' && ownComponents(address)),
+      ...(config && { kubelet: { config: { address, providerID: `provider-${mark}`, maxPods: 90 + number } } }),
+    }));
 }
 
 const FEW = 4;
 
 /** Usually a few, and sometimes up to the maximum, because large clusters take long. */
 const mostlyFew = (most: number): Arbitrary<number> =>
-  most <= FEW ? fc.nat({ max: most }) : fc.oneof({ weight: 19, arbitrary: fc.nat({ max: FEW }) }, { weight: 1, arbitrary: fc.integer({ min: FEW, max: most }) });
+  most <= FEW
+    ? fc.nat({ max: most })
+    : fc.oneof(
+        { weight: 19, arbitrary: fc.nat({ max: FEW }) },
+        { weight: 1, arbitrary: fc.integer({ min: FEW, max: most }) },
+      );
 
-const anyNodes = (most: { readonly controlPlanes: number; readonly workers: number }): Arbitrary<readonly NodeEntry[]> =>
-  fc.tuple(fc.integer({ min: 1, max: most.controlPlanes }), mostlyFew(most.workers)).chain(([controlPlanes, workers]) => {
-    const nodes = [
-      ...Array.from({ length: controlPlanes }, (_, index) => anyNode(index + 1, 'control-plane')),
-      ...Array.from({ length: workers }, (_, index) => anyNode(index + 1, 'worker')),
-    ];
-    return fc.tuple(...nodes).chain((all) => fc.shuffledSubarray(all, { minLength: all.length }));
-  });
+const anyNodes = (most: {
+  readonly controlPlanes: number;
+  readonly workers: number;
+}): Arbitrary<readonly NodeEntry[]> =>
+  fc
+    .tuple(fc.integer({ min: 1, max: most.controlPlanes }), mostlyFew(most.workers))
+    .chain(([controlPlanes, workers]) => {
+      const nodes = [
+        ...Array.from({ length: controlPlanes }, (_, index) => anyNode(index + 1, 'control-plane')),
+        ...Array.from({ length: workers }, (_, index) => anyNode(index + 1, 'worker')),
+      ];
+      return fc.tuple(...nodes).chain((all) => fc.shuffledSubarray(all, { minLength: all.length }));
+    });
 
 /** Any valid cluster file, with its nodes in any order. */
 export function anyClusterEntry(most = { controlPlanes: 7, workers: 50 }): Arbitrary<ClusterEntry> {
@@ -96,10 +112,18 @@ export function anyClusterEntry(most = { controlPlanes: 7, workers: 50 }): Arbit
     certSANs: fc.subarray(['k8s.example.com', '203.0.113.7']),
     extraArgs: fc.constantFrom({}, { 'event-ttl': '2h' }, { 'event-ttl': '2h', 'request-timeout': '70s' }),
     kubelet: fc
-      .record({ maxPods: optional(200), serializeImagePulls: optional(false), evictionHard: optional({ 'memory.available': '100Mi' }) })
+      .record({
+        maxPods: optional(200),
+        serializeImagePulls: optional(false),
+        evictionHard: optional({ 'memory.available': '100Mi' }),
+      })
       .map((all) => Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined))),
     metricsServer: fc.boolean(),
-    controllerManager: fc.constantFrom({ extraArgs: {} }, { extraArgs: { 'node-monitor-period': '4s' } }, { extraArgs: { 'node-monitor-grace-period': '20s' } }),
+    controllerManager: fc.constantFrom(
+      { extraArgs: {} },
+      { extraArgs: { 'node-monitor-period': '4s' } },
+      { extraArgs: { 'node-monitor-grace-period': '20s' } },
+    ),
     scheduler: fc.constantFrom({ extraArgs: {} }, { extraArgs: { 'kube-api-qps': '60' } }),
     etcd: fc.constantFrom({ extraArgs: {} }, { extraArgs: { 'quota-backend-bytes': '4294967296' } }),
     proxy: fc.constantFrom(undefined, { httpsProxy: 'http://proxy.example.com:3128', noProxy: ['.example.com'] }),
@@ -108,7 +132,16 @@ export function anyClusterEntry(most = { controlPlanes: 7, workers: 50 }): Arbit
   });
 }
 
-function clusterFile({ nodes, plugin, certSANs, extraArgs, kubelet, metricsServer, kubeProxy = {}, ...entry }: ClusterEntry): string {
+function clusterFile({
+  nodes,
+  plugin,
+  certSANs,
+  extraArgs,
+  kubelet,
+  metricsServer,
+  kubeProxy = {},
+  ...entry
+}: ClusterEntry): string {
   const { controllerManager, scheduler, etcd, proxy, podSecurity, registries = {}, version = '1.36.3' } = entry;
   const file = {
     apiVersion: 'kubewright.dev/v1alpha1',
@@ -116,7 +149,12 @@ function clusterFile({ nodes, plugin, certSANs, extraArgs, kubelet, metricsServe
     metadata: { name: 'demo' },
     spec: {
       kubernetes: { version },
-      network: { plugin, podCIDR: '10.244.0.0/16', serviceCIDR: '10.96.0.0/16', ...(nodes.some((node) => node.ipv6Address !== undefined) && { ipv6: {} }) },
+      network: {
+        plugin,
+        podCIDR: '10.244.0.0/16',
+        serviceCIDR: '10.96.0.0/16',
+        ...(nodes.some((node) => node.ipv6Address !== undefined) && { ipv6: {} }),
+      },
       endpoint: entry.endpoint,
       controlPlane: {
         files: entry.files && Object.fromEntries(Object.keys(entry.files).map((key) => [key, `/${key}`])),
@@ -152,7 +190,13 @@ export function clusterOf(entry: ClusterEntry): Cluster {
 /** Three control planes and a worker, without special settings. */
 export const plainEntry: ClusterEntry = {
   nodes: [
-    ...[1, 2, 3].map((number) => ({ name: `cp-${number}`, address: `10.0.0.${10 + number}`, role: 'control-plane' as const, labels: {}, taints: [] })),
+    ...[1, 2, 3].map((number) => ({
+      name: `cp-${number}`,
+      address: `10.0.0.${10 + number}`,
+      role: 'control-plane' as const,
+      labels: {},
+      taints: [],
+    })),
     { name: 'w-1', address: '10.0.0.21', role: 'worker', labels: {}, taints: [] },
   ],
   plugin: 'flannel',

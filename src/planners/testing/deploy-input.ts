@@ -7,16 +7,33 @@ import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { ArtifactRef, ArtifactRefs } from '../planning/artifact-refs.ts';
-import type { DeployInput } from '../deploy/plan-deploy.ts';
-import { deployProbes } from '../deploy/plan-deploy.ts';
+import { deployProbes, type DeployInput } from '../deploy/plan-deploy.ts';
 
-const PROGRAMS = ['kubeadm', 'kubelet', 'kubectl', 'containerd', 'containerd-shim-runc-v2', 'ctr', 'runc', 'crictl', 'etcdctl', 'age'];
+const PROGRAMS = [
+  'kubeadm',
+  'kubelet',
+  'kubectl',
+  'containerd',
+  'containerd-shim-runc-v2',
+  'ctr',
+  'runc',
+  'crictl',
+  'etcdctl',
+  'age',
+];
 const PLUGINS = ['bridge', 'loopback', 'host-local', 'portmap', 'bandwidth', 'firewall', 'tuning'];
 
 function artifact(name: string, fileName: string, images: readonly string[] = []): readonly [string, ArtifactRef] {
   return [
     name,
-    { name, fileName, version: '1.0', sha256: sha256(name), sizeBytes: name.length, images: images.map((image) => ({ name: image, digest: `sha256:${sha256(image)}` })) },
+    {
+      name,
+      fileName,
+      version: '1.0',
+      sha256: sha256(name),
+      sizeBytes: name.length,
+      images: images.map((image) => ({ name: image, digest: `sha256:${sha256(image)}` })),
+    },
   ];
 }
 

@@ -3,8 +3,7 @@ import { kindOf } from '../../actions/kinds.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import { API_PROXY_CA } from '../files/api-proxy.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
-import { hostOf } from '../../facts/snapshot.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import { foreignObjects } from '../../model/foreign.ts';
 import { known, unknown } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
@@ -24,7 +23,10 @@ export function foldPlan({ steps, texts }: Pick<DeployPlan, 'steps' | 'texts'>, 
 
 function foldStep({ hosts, cluster }: Snapshot, { on, actions }: DeployStep): Snapshot {
   const hostId = 'hostId' in on ? on.hostId : undefined;
-  const view = { host: hostId === undefined ? unknown('any control plane') : hostOf({ hosts, cluster }, hostId), cluster };
+  const view = {
+    host: hostId === undefined ? unknown('any control plane') : hostOf({ hosts, cluster }, hostId),
+    cluster,
+  };
   const after = actions.reduce((facts, { action }) => kindOf(action).predict(facts), view);
   return { hosts: hostId === undefined ? hosts : { ...hosts, [hostId]: after.host }, cluster: after.cluster };
 }
@@ -42,11 +44,20 @@ function withConfigMaps(snapshot: Snapshot, { steps, texts }: Pick<DeployPlan, '
     .split('---\n')
     .flatMap((text): readonly (readonly [string, Readonly<Record<string, string>>])[] => {
       const document = parse(text) as Document | null;
-      if (document?.kind === 'ConfigMap') return [[`${document.metadata?.namespace}/${document.metadata?.name}`, document.data ?? {}]];
-      return document?.kind === 'ClusterConfiguration' ? [['kube-system/kubeadm-config', { ClusterConfiguration: text }]] : [];
+      if (document?.kind === 'ConfigMap')
+        return [[`${document.metadata?.namespace}/${document.metadata?.name}`, document.data ?? {}]];
+      return document?.kind === 'ClusterConfiguration'
+        ? [['kube-system/kubeadm-config', { ClusterConfiguration: text }]]
+        : [];
     });
   const { value } = snapshot.cluster;
-  return { ...snapshot, cluster: known({ ...value, configMaps: { ...value.configMaps, ...foreignObjects(Object.fromEntries(configMaps)) } }) };
+  return {
+    ...snapshot,
+    cluster: known({
+      ...value,
+      configMaps: { ...value.configMaps, ...foreignObjects(Object.fromEntries(configMaps)) },
+    }),
+  };
 }
 
 /** Files that a run would create: the cluster's CA, which is the same on all hosts, and files of kubeadm. */
@@ -54,15 +65,38 @@ const AUTHORITY = certificateTextOf('kubernetes');
 
 function bytesOf(path: string): FileFact {
   const text = path === CLUSTER_CA || path === API_PROXY_CA ? AUTHORITY : `made by a run: ${path}`;
-  return { type: 'file', sha256: sha256(text), sizeBytes: text.length, mode: path === API_PROXY_CA || path === CLUSTER_CA ? '644' : '600', owner: 'root:root', text };
+  return {
+    type: 'file',
+    sha256: sha256(text),
+    sizeBytes: text.length,
+    mode: path === API_PROXY_CA || path === CLUSTER_CA ? '644' : '600',
+    owner: 'root:root',
+    text,
+  };
 }
 
-/** Turns predicted facts into those of a later observation. Files whose content is known only after a step get some bytes. */
+/**
+ * Turns predicted facts into those of a later observation.
+ * Files whose content is known only after a step get some bytes.
+ */
 export function settle(snapshot: Snapshot): Snapshot {
-  return withFiles(snapshot, (path, file) => (file.type === 'later' ? { ...bytesOf(path), ...(file.mode !== undefined && { mode: file.mode }) } : file));
+  return withFiles(snapshot, (path, file) =>
+    file.type === 'later' ? { ...bytesOf(path), ...(file.mode !== undefined && { mode: file.mode }) } : file,
+  );
 }
 
 function withFiles({ hosts, cluster }: Snapshot, change: (path: string, file: FileFact) => FileFact): Snapshot {
-  const changed = (facts: HostFacts): HostFacts => ({ ...facts, files: Object.fromEntries(Object.entries(facts.files).map(([path, file]) => [path, change(path, file)])) });
-  return { cluster, hosts: Object.fromEntries(Object.entries(hosts).map(([hostId, fact]) => [hostId as HostId, fact.state === 'known' ? known(changed(fact.value)) : fact])) };
+  const changed = (facts: HostFacts): HostFacts => ({
+    ...facts,
+    files: Object.fromEntries(Object.entries(facts.files).map(([path, file]) => [path, change(path, file)])),
+  });
+  return {
+    cluster,
+    hosts: Object.fromEntries(
+      Object.entries(hosts).map(([hostId, fact]) => [
+        hostId as HostId,
+        fact.state === 'known' ? known(changed(fact.value)) : fact,
+      ]),
+    ),
+  };
 }

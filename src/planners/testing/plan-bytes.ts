@@ -12,7 +12,9 @@ interface Written {
 }
 
 function textOf(content: Content, texts: DeployPlan['texts']): string {
-  return 'slot' in content ? `<${content.slot}>` : content.map((part) => ('text' in part ? (texts[part.text] ?? '') : `<${part.slot}>`)).join('');
+  return 'slot' in content
+    ? `<${content.slot}>`
+    : content.map((part) => ('text' in part ? (texts[part.text] ?? '') : `<${part.slot}>`)).join('');
 }
 
 function contentOf(action: Action): Content | undefined {
@@ -37,7 +39,9 @@ export function sharedBytes({ steps, texts }: Pick<DeployPlan, 'steps' | 'texts'
 
 /** Everything that the plan writes to one node: its files and its own kubeadm configuration. */
 export function nodeBytes({ steps, texts }: DeployPlan, node: string): readonly Written[] {
-  const actions = steps.flatMap(({ on, actions: all }) => ('hostId' in on && on.hostId === node ? all.map(({ action }) => action) : []));
+  const actions = steps.flatMap(({ on, actions: all }) =>
+    'hostId' in on && on.hostId === node ? all.map(({ action }) => action) : [],
+  );
   return actions.flatMap((action) => {
     const content = contentOf(action);
     if (content === undefined) return [];

@@ -1,7 +1,6 @@
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
-import type { Snapshot } from '../../facts/snapshot.ts';
-import { hostOf } from '../../facts/snapshot.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -37,7 +36,8 @@ export function withCluster(snapshot: Snapshot, change: (cluster: ClusterFacts) 
 export function neverJoined(snapshot: Snapshot, cluster: Cluster, name: string): Snapshot {
   const without = withCluster(snapshot, ({ nodes, etcdMembers }) => ({
     nodes: Object.fromEntries(Object.entries(nodes).filter(([node]) => node !== name)),
-    etcdMembers: etcdMembers.state === 'known' ? known(etcdMembers.value.filter((member) => member.name !== name)) : etcdMembers,
+    etcdMembers:
+      etcdMembers.state === 'known' ? known(etcdMembers.value.filter((member) => member.name !== name)) : etcdMembers,
   }));
   return { ...without, hosts: { ...without.hosts, [name]: hostOf(bareMachines(cluster), toHostId(name)) } };
 }
@@ -49,5 +49,8 @@ export function departed(snapshot: Snapshot, cluster: Cluster, name: string): Sn
 }
 
 export function unreachable(snapshot: Snapshot, name: string): Snapshot {
-  return { ...snapshot, hosts: { ...snapshot.hosts, [name]: { state: 'unreachable', why: `${name}: no route to host` } } };
+  return {
+    ...snapshot,
+    hosts: { ...snapshot.hosts, [name]: { state: 'unreachable', why: `${name}: no route to host` } },
+  };
 }

@@ -20,7 +20,10 @@ export async function runOnRoot(root: FakeRoot, script: string, words: readonly 
     .replaceAll(FILE_FOLDERS.apiServer, root.at('api-server'))
     .replaceAll(FILE_FOLDERS.scheduler, root.at('scheduler'))
     .replaceAll(AGE, 'age');
-  const child = spawn('/bin/sh', ['-s', ...words], { env: { PATH: `${root.at('bin')}:${process.env['PATH']}` }, stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn('/bin/sh', ['-s', ...words], {
+    env: { PATH: `${root.at('bin')}:${process.env['PATH']}` },
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   child.stdin.end(moved);
   const closed = new Promise<number | null>((resolve) => void child.once('close', resolve));
   return { said: await text(child.stdout), exitCode: await closed };

@@ -14,5 +14,10 @@ const registeredKey = clusterKey(
 
 /** Stops an upgrade if the new etcd of the control plane before has other members than the rest. */
 export function agreementGate({ board }: Planning, controlPlanes: readonly NodeContext[]): Gate {
-  return { gate: 'etcd-agreed', nodes: controlPlanes.map(({ node }) => node.name), registered: board.read(undefined, registeredKey) ?? [], deadlineMs: DEADLINE_MS };
+  return {
+    gate: 'etcd-agreed',
+    nodes: controlPlanes.map(({ node }) => node.name),
+    registered: board.read(undefined, registeredKey) ?? [],
+    deadlineMs: DEADLINE_MS,
+  };
 }

@@ -3,10 +3,12 @@ import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { etcdVersionIn } from '../../facts/node-versions.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
-import { contextOf } from '../../model/cluster.ts';
-import type { Cluster, NodeContext } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { contextOf, type Cluster, type NodeContext } from '../../model/cluster.ts';
+import {
+  CONTROL_PLANE_PROGRAMS,
+  controlPlaneComponents,
+  type ControlPlaneComponent,
+} from '../../model/control-plane-components.ts';
 import { withAsked } from '../../model/features.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { defaultsOfCluster, heldConfiguration } from '../changes/cluster-record.ts';
@@ -17,7 +19,10 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { commandIn } from '../settings/static-pod-manifest.ts';
 import { wantedCommand } from '../settings/static-pod-command.ts';
 
-/** A flag that somebody wrote into the manifest of a static pod. Neither the cluster file nor kubeadm knows it, so both would write the manifest without it. */
+/**
+ * A flag that somebody wrote into the manifest of a static pod.
+ * Neither the cluster file nor kubeadm knows it, so both would write the manifest without it.
+ */
 export interface ManualFlag {
   readonly node: string;
   readonly program: string;
@@ -35,7 +40,10 @@ const KEYS = '--encryption-provider-config';
 
 const nameOf = (word: string): string => word.split('=')[0] ?? '';
 
-/** Lists the manual flags of all control planes that were seen. If kubeadm was interrupted on one, the cluster may not have the record of its settings yet, and its manifests are written again. */
+/**
+ * Lists the manual flags of all control planes that were seen. If kubeadm was interrupted on one, the cluster may not
+ * have the record of its settings yet, and its manifests are written again.
+ */
 export function manualFlags(cluster: Cluster, snapshot: Snapshot): readonly ManualFlag[] {
   if (snapshot.cluster.state !== 'known') return [];
   const board = new DraftBoard(snapshot);
@@ -55,13 +63,19 @@ export function manualFlags(cluster: Cluster, snapshot: Snapshot): readonly Manu
       ...held[component].map(({ name, value }) => `--${name}=${value}`),
     ];
     const isKnown = (word: string): boolean =>
-      known.includes(word) || patch.includes(nameOf(word)) || (nameOf(word) !== KEYS && known.some((other) => nameOf(other) === nameOf(word)));
+      known.includes(word) ||
+      patch.includes(nameOf(word)) ||
+      (nameOf(word) !== KEYS && known.some((other) => nameOf(other) === nameOf(word)));
     return found
       .slice(1)
       .filter((word) => !isKnown(word))
       .map((word) => ({ node, program, word }));
   };
   return cluster.nodes
-    .filter(({ name, role }) => role === 'control-plane' && ![INIT_MARK, JOIN_MARK].some((mark) => board.read(toHostId(name), fileKey(mark))?.type === 'file'))
+    .filter(
+      ({ name, role }) =>
+        role === 'control-plane' &&
+        ![INIT_MARK, JOIN_MARK].some((mark) => board.read(toHostId(name), fileKey(mark))?.type === 'file'),
+    )
     .flatMap((node) => controlPlaneComponents.flatMap((component) => ofComponent(contextOf(cluster, node), component)));
 }

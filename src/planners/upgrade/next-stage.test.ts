@@ -11,17 +11,33 @@ const [old, middle, last] = [made(OLD), made(MIDDLE), made(NEW)];
 const stage = (snapshot: Snapshot, to: string = NEW) => nextStage(clusterOf({ ...plainEntry, version: to }), snapshot);
 
 const notReady = (snapshot: Snapshot, name: string): Snapshot =>
-  withCluster(snapshot, ({ nodes }) => ({ nodes: Object.fromEntries(Object.entries(nodes).map(([key, node]) => [key, key === name ? { ...node, isReady: false } : node])) }));
+  withCluster(snapshot, ({ nodes }) => ({
+    nodes: Object.fromEntries(
+      Object.entries(nodes).map(([key, node]) => [key, key === name ? { ...node, isReady: false } : node]),
+    ),
+  }));
 
 describe('an upgrade over two minor versions', () => {
-  it('goes to the one between first', () => expect(stage(old)).toEqual({ from: OLD, minor: '1.36', isOfWorkers: false }));
+  it('goes to the one between first', () =>
+    expect(stage(old)).toEqual({ from: OLD, minor: '1.36', isOfWorkers: false }));
 
   it('completes that one before the last, if it has begun', () => {
     const begun = { from: OLD, minor: '1.36', begun: MIDDLE, isOfWorkers: false };
     expect(stage(withVersion(middle, MIDDLE, { 'cp-2': OLD }))).toEqual(begun);
     const text = `spec: {containers: [{image: "registry.k8s.io/kube-apiserver:v${MIDDLE}"}]}`;
     expect(
-      stage(withFiles(old, 'cp-1', { '/etc/kubernetes/manifests/kube-apiserver.yaml': { type: 'file', sha256: 'f00d', sizeBytes: 1, mode: '600', owner: 'root:root', text } })),
+      stage(
+        withFiles(old, 'cp-1', {
+          '/etc/kubernetes/manifests/kube-apiserver.yaml': {
+            type: 'file',
+            sha256: 'f00d',
+            sizeBytes: 1,
+            mode: '600',
+            owner: 'root:root',
+            text,
+          },
+        }),
+      ),
     ).toEqual(begun);
   });
 

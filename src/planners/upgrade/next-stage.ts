@@ -20,19 +20,26 @@ export interface NextStage {
 }
 
 /**
- * Returns the next stage if the file's version is more than one minor version away. kubeadm cannot skip one. Undefined if one plan reaches the file's version, or if there is no way.
+ * Returns the next stage if the file's version is more than one minor version away. kubeadm cannot skip one.
+ * Undefined if one plan reaches the file's version, or if there is no way.
  *
- * A stage that has begun is completed first. Otherwise control planes would differ by two minor versions. Workers that are down do not hold up the others.
+ * A stage that has begun is completed first. Otherwise control planes would differ by two minor versions.
+ * Workers that are down do not hold up the others.
  */
 export function nextStage({ wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>, snapshot: Snapshot): NextStage | undefined {
   if (snapshot.cluster.state !== 'known') return undefined;
   const { nodes: members } = snapshot.cluster.value;
   const to: string = wide.kubernetesVersion;
   const board = new DraftBoard(snapshot);
-  const kubelets = (names: readonly string[]): readonly string[] => names.map((name) => board.read(undefined, kubeletVersionKey(name)) ?? '');
+  const kubelets = (names: readonly string[]): readonly string[] =>
+    names.map((name) => board.read(undefined, kubeletVersionKey(name)) ?? '');
   const controlPlanes = nodes.flatMap(({ name, role }) => (role === 'control-plane' ? [name] : []));
-  const workers = nodes.flatMap(({ name, role }) => (role === 'worker' && members[name]?.isReady === true && hostOfNode(snapshot, name).state === 'known' ? [name] : []));
-  const servers = controlPlanes.map((name) => imageVersion(board.read(toHostId(name), podImageKey('kube-apiserver')) ?? ''));
+  const workers = nodes.flatMap(({ name, role }) =>
+    role === 'worker' && members[name]?.isReady === true && hostOfNode(snapshot, name).state === 'known' ? [name] : [],
+  );
+  const servers = controlPlanes.map((name) =>
+    imageVersion(board.read(toHostId(name), podImageKey('kube-apiserver')) ?? ''),
+  );
   const shared = [configuredVersionKey, kubeProxyKey].map((key) => board.read(undefined, key) ?? '');
   const plain = (versions: readonly string[]): readonly string[] =>
     versions
@@ -45,7 +52,8 @@ export function nextStage({ wide, nodes }: Pick<Cluster, 'wide' | 'nodes'>, snap
   const [from] = plain([...central, ...kubelets(workers)]);
   if (oldest === undefined || newest === undefined || from === undefined) return undefined;
   // The last stage has begun, or there is no way: a control plane may be one minor version behind the others.
-  if (minorsBetween(from, to) < 2 || minorsBetween(newest, to) < 1 || minorsBetween(oldest, newest) > 1) return undefined;
+  if (minorsBetween(from, to) < 2 || minorsBetween(newest, to) < 1 || minorsBetween(oldest, newest) > 1)
+    return undefined;
   const isOfWorkers = compareVersions(oldest, newest) === 0;
   if (minorsBetween(from, newest) === 0) return { from, minor: nextMinor(newest), isOfWorkers: false };
   return { from, minor: newest.split('.').slice(0, 2).join('.'), begun: newest, isOfWorkers };

@@ -1,12 +1,19 @@
 import type { NodeContext } from '../../model/cluster.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
-import type { DraftNeed, StepHandle, SomeStep } from '../board/step-handle.ts';
-import { after, unrefused, ofNodes, present, isPlanned } from '../board/step-handle.ts';
+import {
+  after,
+  unrefused,
+  ofNodes,
+  present,
+  isPlanned,
+  type DraftNeed,
+  type StepHandle,
+  type SomeStep,
+} from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { identityProof } from '../nodes/join.ts';
 import type { Preparation } from '../machine/prepare.ts';
-import type { Planning } from '../planning/planning.ts';
-import { joinStateOf, isControlPlane, servingNodes } from '../planning/planning.ts';
+import { joinStateOf, isControlPlane, servingNodes, type Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, controlPlanesBut } from '../board/step-types.ts';
 import { agreementGate } from './agreement-gate.ts';
 import { bridgeEtcd } from './bridge-etcd.ts';
@@ -27,53 +34,87 @@ export interface UpgradeChoices {
 interface Upgrading extends UpgradeChoices {
   readonly before: readonly DraftNeed[];
   readonly prepared: ReadonlyMap<string, Preparation>;
-  /** Drafts the removal of control planes that leave with the old version, after these steps. Returns its last steps. */
+  /**
+   * Drafts the removal of control planes that leave with the old version, after these steps. Returns its last steps.
+   */
   readonly retire: (last: readonly StepHandle[]) => readonly SomeStep[];
 }
 
 /**
- * Drafts the upgrade to the version of the file: one control plane after another, then the add-ons, then the workers in batches. Returns the last steps, for which later ones must
- * wait.
+ * Drafts the upgrade to the version of the file: one control plane after another, then the add-ons, then the workers in
+ * batches. Returns the last steps, for which later ones must wait.
  *
- * Every node has the new images before the first restart, because pods that kubeadm creates may start anywhere. The plan depends only on what runs on each node, so the next run
- * continues after an interruption at any point.
+ * Every node has the new images before the first restart, because pods that kubeadm creates may start anywhere.
+ * The plan depends only on what runs on each node, so the next run continues after an interruption at any point.
  */
-export function planUpgrade(planning: Planning, contexts: readonly NodeContext[], { before, prepared, retire, rollout, until }: Upgrading): readonly StepHandle[] {
+export function planUpgrade(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  { before, prepared, retire, rollout, until }: Upgrading,
+): readonly StepHandle[] {
   const members = contexts.filter((context) => joinStateOf(planning, context) === 'joined');
   const controlPlanes = members.filter(isControlPlane);
   const refused = refuseUnseen(planning, contexts, controlPlanes);
   if (refused !== undefined) return refused;
-  const needs = [...before, ...after(...unrefused(ofNodes(prepared, contexts).flatMap(({ machine, images }) => [machine, images])))];
+  const needs = [
+    ...before,
+    ...after(...unrefused(ofNodes(prepared, contexts).flatMap(({ machine, images }) => [machine, images]))),
+  ];
   const upgraded = upgradeControlPlanes(planning, controlPlanes, needs);
   const ends = [...upgraded, ...present(retire(upgraded))];
   const turns = new Turns(planning.board, { needs: [...(upgraded.length === 0 ? needs : []), ...after(...ends)] });
   upgradeAddons(planning, contexts, turns, controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)]);
-  const workers = members.filter((context) => !isControlPlane(context) && (until === undefined || context.node.name === until));
+  const workers = members.filter(
+    (context) => !isControlPlane(context) && (until === undefined || context.node.name === until),
+  );
   rollOut(planning, { ...kubeletUpgrade(planning), contexts: workers, groups: rollout, turns });
   return turns.last().length > 0 ? turns.last() : ends;
 }
 
-/** Refuses the upgrade of control planes while one of them cannot be seen. Returns a refused step, for which later ones would wait. */
-function refuseUnseen(planning: Planning, contexts: readonly NodeContext[], controlPlanes: readonly NodeContext[]): readonly StepHandle[] | undefined {
+/**
+ * Refuses the upgrade of control planes while one of them cannot be seen.
+ * Returns a refused step, for which later ones would wait.
+ */
+function refuseUnseen(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  controlPlanes: readonly NodeContext[],
+): readonly StepHandle[] | undefined {
   const unseen = contexts.filter((context) => isControlPlane(context) && joinStateOf(planning, context) === 'unknown');
-  const isOfControlPlanes = hasOtherVersion(planning) || [...controlPlanes, ...unseen].some((context) => runsOtherKubelet(planning, context));
+  const isOfControlPlanes =
+    hasOtherVersion(planning) || [...controlPlanes, ...unseen].some((context) => runsOtherKubelet(planning, context));
   if (unseen.length === 0 || !isOfControlPlanes) return undefined;
-  const why = `kubeadm upgrades only while all control planes are Ready, and ${unseen.map(({ node }) => node.name).join(', ')} could not be seen`;
+  const why =
+    'kubeadm upgrades only while all control planes are Ready, ' +
+    `and ${unseen.map(({ node }) => node.name).join(', ')} could not be seen`;
   return controlPlanes.map((context) => refuseUpgrade(planning, context, why)).slice(0, 1);
 }
 
 /** Returns the last step, if there is one. */
-function upgradeControlPlanes(planning: Planning, controlPlanes: readonly NodeContext[], needs: readonly DraftNeed[]): readonly StepHandle[] {
+function upgradeControlPlanes(
+  planning: Planning,
+  controlPlanes: readonly NodeContext[],
+  needs: readonly DraftNeed[],
+): readonly StepHandle[] {
   const upgraded = controlPlanes.filter((context) => hasNewPods(planning, context));
   const isFresh = hasOtherVersion(planning) && controlPlanes.length > 0 && upgraded.length === 0;
-  const turns = new Turns(planning.board, { needs: isFresh ? after(offerSnapshot(planning, controlPlanes, needs)) : needs, controlPlanes: servingNodes(controlPlanes) });
-  // The proof of an earlier run may have failed. No other control plane follows before it succeeds. An old kubelet first gets its own upgrade, which may be the repair.
+  const turns = new Turns(planning.board, {
+    needs: isFresh ? after(offerSnapshot(planning, controlPlanes, needs)) : needs,
+    controlPlanes: servingNodes(controlPlanes),
+  });
+  // The proof of an earlier run may have failed. No other control plane follows before it succeeds.
+  // An old kubelet first gets its own upgrade, which may be the repair.
   const unfinished = upgraded.filter((context) => runsOtherKubelet(planning, context));
-  if (upgraded.length < controlPlanes.length) for (const context of upgraded) if (!unfinished.includes(context)) proveAgain(planning, context, turns);
+  if (upgraded.length < controlPlanes.length)
+    for (const context of upgraded) if (!unfinished.includes(context)) proveAgain(planning, context, turns);
   let [proven] = turns.last();
   for (const context of controlPlanes) bridgeEtcd(planning, context, turns);
   for (const context of controlPlanes) {
-    upgradeControlPlane(planning, context, { turns, gates: [agreementGate(planning, controlPlanes)], isFirst: context === controlPlanes[0] });
+    upgradeControlPlane(planning, context, {
+      turns,
+      gates: [agreementGate(planning, controlPlanes)],
+      isFirst: context === controlPlanes[0],
+    });
     const pool = controlPlanes.length === 1 ? CONTROL_PLANES : controlPlanesBut(context.node.name);
     rollOut(planning, { ...kubeletUpgrade(planning), contexts: [context], groups: [], turns, pool });
     const [last] = turns.last();

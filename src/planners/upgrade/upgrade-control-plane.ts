@@ -2,20 +2,17 @@ import type { Action } from '../../actions/action.ts';
 import type { UpgradedPod } from '../../actions/kinds/upgrade-proof-shell.ts';
 import { configuredVersionKey, imageVersion, podImageKey } from '../../facts/node-versions.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
 import type { StepHandle } from '../board/step-handle.ts';
 import type { Turns } from '../board/turns.ts';
 import { upgradeConfiguration } from '../documents/kubeadm-node.ts';
 import { nodeText } from '../documents/shared-text.ts';
 import { identityOf } from '../nodes/join.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode, traitsOf } from '../planning/planning.ts';
+import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
 import { healthOf, podsProof, servingProof } from '../settings/plan-components.ts';
 import { wantedCommand } from '../settings/static-pod-command.ts';
-import { goal, means } from '../board/step-types.ts';
-import type { Gate } from '../board/step-types.ts';
+import { goal, means, type Gate } from '../board/step-types.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
 
 const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
@@ -29,8 +26,15 @@ interface ControlPlaneTurn {
   readonly isFirst: boolean;
 }
 
-/** Drafts the upgrade of the static pods of one control plane. The first one also changes the version that kubeadm keeps, which the others then read. */
-export function upgradeControlPlane(planning: Planning, context: NodeContext, { turns, gates, isFirst }: ControlPlaneTurn): void {
+/**
+ * Drafts the upgrade of the static pods of one control plane.
+ * The first one also changes the version that kubeadm keeps, which the others then read.
+ */
+export function upgradeControlPlane(
+  planning: Planning,
+  context: NodeContext,
+  { turns, gates, isFirst }: ControlPlaneTurn,
+): void {
   const { board, wide } = planning;
   const version = `v${wide.kubernetesVersion}`;
   const keepsEtcd = board.read(hostIdOfNode(context), podImageKey('etcd')) === etcdImageOf(planning, context);
@@ -63,7 +67,9 @@ export function refuseUpgrade({ board }: Planning, context: NodeContext, why: st
 function etcdImageOf({ board, release }: Planning, context: NodeContext): string {
   const running = board.read(hostIdOfNode(context), podImageKey('etcd')) ?? '';
   const [now, wanted] = [imageVersion(running), release.versions.etcd];
-  return isRelease(now) && minorsBetween(now, wanted) === 0 && compareVersions(now, wanted) > 0 ? running : release.images.etcd;
+  return isRelease(now) && minorsBetween(now, wanted) === 0 && compareVersions(now, wanted) > 0
+    ? running
+    : release.images.etcd;
 }
 
 function upgradedPods(planning: Planning, context: NodeContext): readonly UpgradedPod[] {
@@ -80,7 +86,9 @@ function upgradedPods(planning: Planning, context: NodeContext): readonly Upgrad
 
 /** Whether the static pods of this control plane have the images of the release. It does not show whether they work. */
 export function hasNewPods(planning: Planning, context: NodeContext): boolean {
-  return upgradedPods(planning, context).every(({ name, image }) => planning.board.read(hostIdOfNode(context), podImageKey(name)) === image);
+  return upgradedPods(planning, context).every(
+    ({ name, image }) => planning.board.read(hostIdOfNode(context), podImageKey(name)) === image,
+  );
 }
 
 /** Drafts the proof of a control plane that an earlier run has upgraded. */
@@ -96,18 +104,31 @@ export function proveAgain(planning: Planning, context: NodeContext, turns: Turn
 }
 
 export function upgradeProof(planning: Planning, context: NodeContext): Planned<Action> {
-  return means({ kind: 'upgrade-proven', node: context.node.name, version: `v${planning.wide.kubernetesVersion}`, pods: upgradedPods(planning, context) });
+  return means({
+    kind: 'upgrade-proven',
+    node: context.node.name,
+    version: `v${planning.wide.kubernetesVersion}`,
+    pods: upgradedPods(planning, context),
+  });
 }
 
 export function upgradeContent(planning: Planning, context: NodeContext, how = { keepsEtcd: false }): Content {
   const traits = traitsOf(planning, context);
-  return planning.board.texts.contentOf(traits === undefined ? '' : nodeText(upgradeConfiguration(context, traits, { ...how, ignored: ignoredChecksOf(planning, context) })));
+  return planning.board.texts.contentOf(
+    traits === undefined
+      ? ''
+      : nodeText(upgradeConfiguration(context, traits, { ...how, ignored: ignoredChecksOf(planning, context) })),
+  );
 }
 
 const CHECKS_OF_DNS = ['CoreDNSUnsupportedPlugins', 'CoreDNSMigration'];
 
-/** kubeadm judges CoreDNS even if the user runs it, or if there is none. Both of its checks fail for the same causes. */
+/**
+ * kubeadm judges CoreDNS even if the user runs it, or if there is none. Both of its checks fail for the same causes.
+ */
 function ignoredChecksOf({ ignoredChecks = [], parts }: Planning, { node }: NodeContext): readonly string[] {
   const checks = ignoredChecks.filter((each) => (each.node ?? node.name) === node.name).map(({ check }) => check);
-  return parts.dns.owner === 'user' || checks.some((check) => CHECKS_OF_DNS.includes(check)) ? [...checks, ...CHECKS_OF_DNS] : checks;
+  return parts.dns.owner === 'user' || checks.some((check) => CHECKS_OF_DNS.includes(check))
+    ? [...checks, ...CHECKS_OF_DNS]
+    : checks;
 }

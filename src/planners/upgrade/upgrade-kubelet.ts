@@ -6,8 +6,7 @@ import type { Turns } from '../board/turns.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import type { Rollout } from '../drains/roll-out.ts';
 import { kubeletPrograms, runtimeActions } from '../machine/prepare.ts';
-import type { Planning } from '../planning/planning.ts';
-import { hostIdOfNode } from '../planning/planning.ts';
+import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
@@ -16,8 +15,8 @@ import { keepingPods } from '../nodes/keeping-pods.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 
 /**
- * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods again, so the pods move first (Kubernetes, "Version Skew
- * Policy").
+ * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods
+ * again, so the pods move first (Kubernetes, "Version Skew Policy").
  */
 export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'isDue' | 'drains' | 'work'> {
   const { board, wide } = planning;
@@ -25,7 +24,9 @@ export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'i
     purpose: 'upgrade',
     isDue: (context) => runsOtherKubelet(planning, context),
     drains: (context) =>
-      hasForeignRuntime(planning, context) || minorsBetween(board.read(undefined, kubeletVersionKey(context.node.name)) ?? '', `v${wide.kubernetesVersion}`) !== 0,
+      hasForeignRuntime(planning, context) ||
+      minorsBetween(board.read(undefined, kubeletVersionKey(context.node.name)) ?? '', `v${wide.kubernetesVersion}`) !==
+        0,
     work: (context, turns) => upgradeKubelet(planning, context, turns),
   };
 }
@@ -51,9 +52,12 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
     on: { hostId: hostIdOfNode(context) },
     disrupts,
     actions: keepingPods(name, [
-      ...(role === 'worker' ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) })] : []),
+      ...(role === 'worker'
+        ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) })]
+        : []),
       ...kubeletPrograms(planning, context),
-      // An earlier run has upgraded this control plane, and the file has changed since. The new kubelet may not start with the old settings.
+      // An earlier run has upgraded this control plane, and the file has changed since.
+      // The new kubelet may not start with the old settings.
       ...(role === 'control-plane' ? settingsReader(planning)(context) : []),
       goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(wide), onChange: 'restart' }),
       goal({ kind: 'kubelet-version', node: name, version }),

@@ -6,7 +6,9 @@ import { causeRules, findCause } from './cause-rules.ts';
 type Sections = Readonly<Record<string, string>>;
 
 const klog = (words: string): Sections => ({ kubeletlog: `E1218 16:00:00.000000     123 run.go:72] ${words}\n` });
-const failing = (service: string): string => `Id=${service}.service\nLoadState=loaded\nActiveState=activating\nSubState=auto-restart\nResult=exit-code\nNRestarts=9\n`;
+const failing = (service: string): string =>
+  `Id=${service}.service\nLoadState=loaded\nActiveState=activating\n` +
+  'SubState=auto-restart\nResult=exit-code\nNRestarts=9\n';
 
 /** Messages of programs from bug reports of these projects. */
 const CASES: readonly (readonly [code: string, what: string, output: readonly string[], sections: Sections])[] = [
@@ -20,13 +22,19 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     'disk-full',
     'the kubelet of n takes no pods, because too little of a disk is free: / has 30000 MiB of 250000 MiB (12%)',
     [],
-    { disks: 'a 256000000 1 30720000 88% /\nb 2048 0 2048 0% /run\n', conditions: 'n|DiskPressure|KubeletHasDiskPressure|"kubelet has disk pressure"\n' },
+    {
+      disks: 'a 256000000 1 30720000 88% /\nb 2048 0 2048 0% /run\n',
+      conditions: 'n|DiskPressure|KubeletHasDiskPressure|"kubelet has disk pressure"\n',
+    },
   ],
   [
     'disk-full',
     'the kubelet of n takes no pods, because it reports DiskPressure, although each disk now has 22% free or more',
     [],
-    { disks: 'a 1000000 1 220000 78% /\n', conditions: 'n|DiskPressure|KubeletHasDiskPressure|"kubelet has disk pressure"\n' },
+    {
+      disks: 'a 1000000 1 220000 78% /\n',
+      conditions: 'n|DiskPressure|KubeletHasDiskPressure|"kubelet has disk pressure"\n',
+    },
   ],
   ['disk-full', 'a disk of n is full', ['mkdir: cannot create directory: No space left on device'], {}],
   [
@@ -39,24 +47,51 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     'port-taken',
     'port 6443 of n is taken by nginx (nginx.service)',
     ['[ERROR Port-6443]: Port 6443 is in use'],
-    { sockets: 'socket|tcp   LISTEN 0 511 0.0.0.0:6443 0.0.0.0:* users:(("nginx",pid=7,fd=6))\nunit|7|0::/system.slice/nginx.service\nsockets|complete\n' },
+    {
+      sockets:
+        'socket|tcp   LISTEN 0 511 0.0.0.0:6443 0.0.0.0:* users:(("nginx",pid=7,fd=6))\n' +
+        'unit|7|0::/system.slice/nginx.service\nsockets|complete\n',
+    },
   ],
-  ['etcd-rolled-back', 'the upgrade of etcd failed on n, and kubeadm put an older copy of its data back', ['[upgrade/etcd] Rolling back etcd data'], {}],
+  [
+    'etcd-rolled-back',
+    'the upgrade of etcd failed on n, and kubeadm put an older copy of its data back',
+    ['[upgrade/etcd] Rolling back etcd data'],
+    {},
+  ],
   [
     'new-version-fails',
     'kube-apiserver does not work on n with v1.37.3',
-    ['kube-apiserver does not work on n with v1.37.3. kubewright restores the old static pods, except etcd. Its messages:'],
+    [
+      'kube-apiserver does not work on n with v1.37.3. ' +
+        'kubewright restores the old static pods, except etcd. Its messages:',
+    ],
     { conditions: 'n|DiskPressure|NodeStatusUnknown|"Kubelet stopped posting node status."\n' },
   ],
-  ['etcd-full', 'etcd accepts no changes: its database has reached its quota', ['Error from server: etcdserver: mvcc: database space exceeded'], {}],
+  [
+    'etcd-full',
+    'etcd accepts no changes: its database has reached its quota',
+    ['Error from server: etcdserver: mvcc: database space exceeded'],
+    {},
+  ],
   [
     'etcd-still-full',
     'etcd still accepts no changes: its database has 1990 of 2048 MiB, and old revisions are removed',
     ['the database of etcd still has 1990 of 2048 MiB after the defragmentation'],
     {},
   ],
-  ['port-taken', 'port 7443 of n was taken by another process', ['cannot bind socket (Address already in use) for [127.0.0.1:7443]'], {}],
-  ['port-taken', 'port 10250 of n was taken by another process', [], klog('"Failed to listen and serve" err="listen tcp 0.0.0.0:10250: bind: address already in use"')],
+  [
+    'port-taken',
+    'port 7443 of n was taken by another process',
+    ['cannot bind socket (Address already in use) for [127.0.0.1:7443]'],
+    {},
+  ],
+  [
+    'port-taken',
+    'port 10250 of n was taken by another process',
+    [],
+    klog('"Failed to listen and serve" err="listen tcp 0.0.0.0:10250: bind: address already in use"'),
+  ],
   [
     'kubelet-flags',
     'the kubelet of n does not start: it has no flag --network-plugin',
@@ -67,19 +102,28 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     'kubelet-flags',
     'the kubelet of n does not start: it does not accept this value of --max-pods',
     [],
-    klog(String.raw`"command failed" err="failed to parse kubelet flag: invalid argument \"many\" for \"--max-pods\" flag: strconv"`),
+    klog(
+      '"command failed" err="failed to parse kubelet flag: ' +
+        String.raw`invalid argument \"many\" for \"--max-pods\" flag: strconv"`,
+    ),
   ],
   [
     'swap-on',
     'the kubelet of n does not start: swap is on',
     [],
-    klog('"command failed" err="failed to run Kubelet: running with swap on is not supported, please disable swap or set --fail-swap-on flag to false"'),
+    klog(
+      '"command failed" err="failed to run Kubelet: ' +
+        'running with swap on is not supported, please disable swap or set --fail-swap-on flag to false"',
+    ),
   ],
   [
     'cgroup-v1',
     'the kubelet of n does not start: the node has cgroup v1',
     [],
-    klog('"command failed" err="failed to validate kubelet configuration, error: kubelet is configured to not run on a host using cgroup v1"'),
+    klog(
+      '"command failed" err="failed to validate kubelet configuration, error: ' +
+        'kubelet is configured to not run on a host using cgroup v1"',
+    ),
   ],
   [
     'cgroup-drivers-differ',
@@ -87,31 +131,45 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     [],
     {
       kubeletlog:
-        'F1014 19:15:43.743985 27956 server.go:271] failed to run Kubelet: misconfiguration: kubelet cgroup driver: "cgroupfs" is different from docker cgroup driver: "systemd"\n',
+        'F1014 19:15:43.743985 27956 server.go:271] failed to run Kubelet: misconfiguration: ' +
+        'kubelet cgroup driver: "cgroupfs" is different from docker cgroup driver: "systemd"\n',
     },
   ],
   [
     'kubelet-config',
     'the kubelet of n rejects its configuration: unknown field "maxPod"',
     [],
-    klog(String.raw`"command failed" err="failed to load kubelet config file, path: /var/lib/kubelet/config.yaml, error: unknown field \"maxPod\""`),
+    klog(
+      '"command failed" err="failed to load kubelet config file, path: ' +
+        String.raw`/var/lib/kubelet/config.yaml, error: unknown field \"maxPod\""`,
+    ),
   ],
-  ['runtime-without-cri', 'containerd of n runs without its CRI plugin', ['rpc error: code = Unimplemented desc = unknown service runtime.v1.RuntimeService'], {}],
+  [
+    'runtime-without-cri',
+    'containerd of n runs without its CRI plugin',
+    ['rpc error: code = Unimplemented desc = unknown service runtime.v1.RuntimeService'],
+    {},
+  ],
   [
     'registry-silent',
     'registry registry.k8s.io does not answer n: i/o timeout',
     [],
     klog(
-      String.raw`"Failed to create sandbox for pod" err="failed to resolve reference \"registry.k8s.io/pause:3.9\": failed to do request: Head \"https://registry.k8s.io/v2/pause/manifests/3.9\": dial tcp 142.251.170.82:443: i/o timeout"`,
+      '"Failed to create sandbox for pod" ' +
+        String.raw`err="failed to resolve reference \"registry.k8s.io/pause:3.9\": failed to do request: ` +
+        String.raw`Head \"https://registry.k8s.io/v2/pause/manifests/3.9\": dial tcp 142.251.170.82:443: i/o timeout"`,
     ),
   ],
   [
     'pods-rejected',
-    'webhook pods.example does not answer, so the API server rejects the pods of DaemonSet/flannel: no endpoints available for service "policy"',
+    'webhook pods.example does not answer, so the API server rejects the pods of DaemonSet/flannel: ' +
+      'no endpoints available for service "policy"',
     [],
     {
       warnings:
-        '2026|DaemonSet/flannel|FailedCreate|"Error creating: Internal error occurred: failed calling webhook \\"pods.example\\": failed to call webhook: Post \\"https://policy.x.svc:443/?timeout=10s\\": no endpoints available for service \\"policy\\""\n',
+        '2026|DaemonSet/flannel|FailedCreate|"Error creating: Internal error occurred: ' +
+        'failed calling webhook \\"pods.example\\": failed to call webhook: ' +
+        'Post \\"https://policy.x.svc:443/?timeout=10s\\": no endpoints available for service \\"policy\\""\n',
     },
   ],
   [
@@ -124,28 +182,51 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     'pods-rejected',
     'quota small rejects the pods of ReplicaSet/x: requested: pods=1, used: pods=2, limited: pods=2',
     [],
-    { warnings: '2026|ReplicaSet/x|FailedCreate|"Error creating: pods \\"x-1\\" is forbidden: exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2"\n' },
+    {
+      warnings:
+        '2026|ReplicaSet/x|FailedCreate|"Error creating: pods \\"x-1\\" is forbidden: ' +
+        'exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2"\n',
+    },
   ],
   [
     'runtime-stopped',
     'containerd does not run on n: failed to load TOML',
     [],
-    { services: failing('containerd'), runtimelog: 'time="2026" level=fatal msg="start" error="failed to load TOML"\n' },
+    {
+      services: failing('containerd'),
+      runtimelog: 'time="2026" level=fatal msg="start" error="failed to load TOML"\n',
+    },
   ],
   [
     'clock-wrong',
     'the clock of n is behind: it shows 2026-01-01T00:00:00Z, and the certificate is valid from 2026-01-01T01:00:00Z',
-    ['x509: certificate has expired or is not yet valid: current time 2026-01-01T00:00:00Z is before 2026-01-01T01:00:00Z'],
+    [
+      'x509: certificate has expired or is not yet valid: ' +
+        'current time 2026-01-01T00:00:00Z is before 2026-01-01T01:00:00Z',
+    ],
     {},
   ],
   [
     'certificate-expired',
     'n got an expired certificate from a server: it was valid until 2025-01-01T01:00:00Z',
-    ['x509: certificate has expired or is not yet valid: current time 2026-01-01T00:00:00Z is after 2025-01-01T01:00:00Z'],
+    [
+      'x509: certificate has expired or is not yet valid: ' +
+        'current time 2026-01-01T00:00:00Z is after 2025-01-01T01:00:00Z',
+    ],
     {},
   ],
-  ['packages-unavailable', 'packages cannot be installed on n: Unable to locate package haproxy', ['E: Unable to locate package haproxy'], {}],
-  ['download-failed', 'n cannot download a program: Could not resolve host: dl.k8s.io', ['curl: (6) Could not resolve host: dl.k8s.io'], {}],
+  [
+    'packages-unavailable',
+    'packages cannot be installed on n: Unable to locate package haproxy',
+    ['E: Unable to locate package haproxy'],
+    {},
+  ],
+  [
+    'download-failed',
+    'n cannot download a program: Could not resolve host: dl.k8s.io',
+    ['curl: (6) Could not resolve host: dl.k8s.io'],
+    {},
+  ],
   [
     'plugin-missing',
     'pods on n get no network: its configuration names plugin calico, which is not installed',
@@ -162,7 +243,9 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     'join-unanswered',
     'no API server answered while n tried to join',
     [
-      "error: error execution phase preflight: couldn't validate the identity of the API Server: failed to request the cluster-info ConfigMap: client rate limiter Wait returned an error: context deadline exceeded - error from a previous attempt: EOF",
+      "error: error execution phase preflight: couldn't validate the identity of the API Server: " +
+        'failed to request the cluster-info ConfigMap: client rate limiter Wait returned an error: ' +
+        'context deadline exceeded - error from a previous attempt: EOF',
     ],
     {},
   ],
@@ -182,10 +265,24 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     'container-ends',
     'etcd on n ends with exit code 1: discovery failed: x',
     ['client rate limiter Wait returned an error: context deadline exceeded'],
-    { containers: 'ended|kube-apiserver|1|Error|/a\nlog|no etcd\nended|etcd|1|Error|/b\nlog|{"level":"fatal","msg":"discovery failed","error":"x"}\n' },
+    {
+      containers:
+        'ended|kube-apiserver|1|Error|/a\nlog|no etcd\nended|etcd|1|Error|/b\n' +
+        'log|{"level":"fatal","msg":"discovery failed","error":"x"}\n',
+    },
   ],
-  ['container-ends', 'etcd on n was killed: the node has too little memory', [], { containers: 'ended|etcd|137|OOMKilled|/b\n' }],
-  ['node-not-ready', 'n is not Ready: cni plugin not initialized', [], { conditions: 'n|Ready|KubeletNotReady|"cni plugin not initialized"\n' }],
+  [
+    'container-ends',
+    'etcd on n was killed: the node has too little memory',
+    [],
+    { containers: 'ended|etcd|137|OOMKilled|/b\n' },
+  ],
+  [
+    'node-not-ready',
+    'n is not Ready: cni plugin not initialized',
+    [],
+    { conditions: 'n|Ready|KubeletNotReady|"cni plugin not initialized"\n' },
+  ],
   [
     'pods-unscheduled',
     'pod coredns-1 has no node: 0/1 nodes are available',
@@ -195,17 +292,25 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
 ];
 
 it.each(CASES)('%s: %s', (code, what, output, sections) => {
-  expect(findCause([{ node: 'n', output, facts: parseTrouble(troubleAnswer(sections)) }])).toMatchObject({ code, what });
+  expect(findCause([{ node: 'n', output, facts: parseTrouble(troubleAnswer(sections)) }])).toMatchObject({
+    code,
+    what,
+  });
 });
 
 it('names the flannel pod of a node without its network plugin', () => {
-  const facts = parseTrouble(troubleAnswer({ conditions: 'n|Ready|KubeletNotReady|"NetworkReady=false reason:NetworkPluginNotReady"\n' }));
-  expect(findCause([{ node: 'n', output: [], facts }])?.remedy).toContain('-n kube-flannel delete pod --field-selector spec.nodeName=n.');
+  const facts = parseTrouble(
+    troubleAnswer({ conditions: 'n|Ready|KubeletNotReady|"NetworkReady=false reason:NetworkPluginNotReady"\n' }),
+  );
+  expect(findCause([{ node: 'n', output: [], facts }])?.remedy).toContain(
+    '-n kube-flannel delete pod --field-selector spec.nodeName=n.',
+  );
 });
 
 it('does not take a pod whose probe fails for an API server', () => {
   const output = [
-    '2s  Warning  Unhealthy  pod/metrics-server-1  Liveness probe failed: Get "https://10.244.1.2:10250/livez": dial tcp 10.244.1.2:10250: connect: connection refused',
+    '2s  Warning  Unhealthy  pod/metrics-server-1  Liveness probe failed: ' +
+      'Get "https://10.244.1.2:10250/livez": dial tcp 10.244.1.2:10250: connect: connection refused',
   ];
   expect(findCause([{ node: 'n', output, facts: parseTrouble(troubleAnswer({})) }])).toBeUndefined();
 });
@@ -217,11 +322,15 @@ it('has a case for every cause', () => {
 it('finds none on a node that only waits for kubeadm', () => {
   const sections = {
     ...klog(
-      String.raw`"command failed" err="failed to load kubelet config file, path: /var/lib/kubelet/config.yaml, error: open /var/lib/kubelet/config.yaml: no such file or directory"`,
+      '"command failed" err="failed to load kubelet config file, path: ' +
+        '/var/lib/kubelet/config.yaml, error: open /var/lib/kubelet/config.yaml: no such file or directory"',
     ),
     services: failing('kubelet'),
     disks: 'a 9000 9000 0 100% /\n',
-    sockets: 'socket|tcp   LISTEN 0 511 0.0.0.0:6443 0.0.0.0:* users:(("kube-apiserver",pid=7,fd=6))\nsockets|complete\n',
+    sockets:
+      'socket|tcp   LISTEN 0 511 0.0.0.0:6443 0.0.0.0:* users:(("kube-apiserver",pid=7,fd=6))\nsockets|complete\n',
   };
-  expect(findCause([{ node: 'n', output: ['exit code 1'], facts: parseTrouble(troubleAnswer(sections)) }])).toBeUndefined();
+  expect(
+    findCause([{ node: 'n', output: ['exit code 1'], facts: parseTrouble(troubleAnswer(sections)) }]),
+  ).toBeUndefined();
 });

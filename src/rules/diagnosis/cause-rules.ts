@@ -10,7 +10,10 @@ import { registrySilentCause } from './registry-silent-cause.ts';
 import { kubeletStoppedCause, runtimeStoppedCause } from './service-stopped-cause.ts';
 import { etcdRolledBackCause, kubeletCauses, newVersionFailsCause, surroundingCauses } from './text-causes.ts';
 
-/** All known causes, the most certain first. A full disk also stops services, and a stopped service also ends containers. */
+/**
+ * All known causes, the most certain first. A full disk also stops services,
+ * and a stopped service also ends containers.
+ */
 export const causeRules: readonly CauseRule[] = [
   etcdRolledBackCause,
   diskFullCause,
@@ -32,11 +35,21 @@ export const causeRules: readonly CauseRule[] = [
 const MOST_SEEN = 3;
 
 /** Returns the most certain cause that any of the nodes shows, or undefined. */
-export function findCause(allEvidence: readonly FailureEvidence[], rules: readonly CauseRule[] = causeRules): Cause | undefined {
+export function findCause(
+  allEvidence: readonly FailureEvidence[],
+  rules: readonly CauseRule[] = causeRules,
+): Cause | undefined {
   for (const { code, remedy, explain } of rules) {
     for (const evidence of allEvidence) {
       const found = explain(evidence);
-      if (found !== undefined) return { code, node: evidence.node, what: found.what, remedy: found.remedy ?? remedy, seen: (found.seen ?? []).slice(-MOST_SEEN) };
+      if (found !== undefined)
+        return {
+          code,
+          node: evidence.node,
+          what: found.what,
+          remedy: found.remedy ?? remedy,
+          seen: (found.seen ?? []).slice(-MOST_SEEN),
+        };
     }
   }
   return undefined;

@@ -32,11 +32,16 @@ export const containerEndsCause: CauseRule = {
     const { name, exitCode, reason, log } = container;
     if (reason === 'OOMKilled' || exitCode === KILLED)
       return {
-        what: `${name} on ${node} was killed: ${reason === 'OOMKilled' ? 'the node has too little memory' : 'by signal 9'}`,
+        what:
+          `${name} on ${node} was killed: ` +
+          (reason === 'OOMKilled' ? 'the node has too little memory' : 'by signal 9'),
         remedy: 'give the node more memory, then run the command again',
         seen: log,
       };
     const last = log.findLast((line) => TELLS.test(line)) ?? log.at(-1);
-    return { what: `${name} on ${node} ends with exit code ${exitCode}${last === undefined ? '' : `: ${wordsOf(last)}`}`, seen: log };
+    return {
+      what: `${name} on ${node} ends with exit code ${exitCode}${last === undefined ? '' : `: ${wordsOf(last)}`}`,
+      seen: log,
+    };
   },
 };

@@ -13,7 +13,9 @@ export const kubeletFlagsCause: CauseRule = {
     const invalid = findWords(evidence, ['kubelet'], INVALID);
     const flag = unknown?.words[1] ?? invalid?.words[2];
     if (flag === undefined) return undefined;
-    const files = [...new Set(evidence.facts.kubeletFlags.filter((source) => source.flag === flag).map(({ file }) => file))].join(', ');
+    const files = [
+      ...new Set(evidence.facts.kubeletFlags.filter((source) => source.flag === flag).map(({ file }) => file)),
+    ].join(', ');
     // Someone has removed the flag, but the log of the last minute still contains the error.
     if (files === '' && evidence.facts.kubeletFlags.length > 0) return undefined;
     const why = unknown === undefined ? `it does not accept this value of ${flag}` : `it has no flag ${flag}`;

@@ -8,8 +8,14 @@ export const nodeNotReadyCause: CauseRule = {
   remedy: 'see journalctl -u kubelet on the node, repair what it names, then run the command again',
   explain: ({ node, output, facts: { conditions } }) => {
     // If a script failed on the node itself, the node is often not Ready yet. That is not the cause.
-    const ready = output.length > 0 ? undefined : conditions.find((condition) => condition.node === node && condition.type === 'Ready');
+    const ready =
+      output.length > 0
+        ? undefined
+        : conditions.find((condition) => condition.node === node && condition.type === 'Ready');
     if (ready === undefined) return undefined;
-    return { what: `${node} is not Ready: ${ready.message}`, ...(ready.message.includes(NO_NETWORK) && { remedy: `if the cluster uses flannel, ${flannelRestart(node)}` }) };
+    return {
+      what: `${node} is not Ready: ${ready.message}`,
+      ...(ready.message.includes(NO_NETWORK) && { remedy: `if the cluster uses flannel, ${flannelRestart(node)}` }),
+    };
   },
 };

@@ -4,16 +4,24 @@ import type { CauseRule, Explanation, FailureEvidence } from './cause.ts';
 const LIST_WEBHOOKS = 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations';
 
 /** Error texts of the API server for each kind of rejection. */
-const REJECTIONS: readonly { readonly pattern: RegExp; readonly say: (who: string, why: string) => string; readonly remedy: string }[] = [
+const REJECTIONS: readonly {
+  readonly pattern: RegExp;
+  readonly say: (who: string, why: string) => string;
+  readonly remedy: string;
+}[] = [
   {
     pattern: /failed calling webhook "([^"]+)":\s*(.*)/,
     say: (who, why) => `webhook ${who} does not answer, so the API server rejects %: ${lastPart(why)}`,
-    remedy: `repair the service of the webhook, or delete its configuration (${LIST_WEBHOOKS}), then run the command again`,
+    remedy:
+      'repair the service of the webhook, or delete its configuration ' +
+      `(${LIST_WEBHOOKS}), then run the command again`,
   },
   {
     pattern: /admission webhook "([^"]+)" denied the request:?\s*(.*)/,
     say: (who, why) => `webhook ${who} rejects %: ${why}`,
-    remedy: `exempt the namespace from the webhook, or delete its configuration (${LIST_WEBHOOKS}), then run the command again`,
+    remedy:
+      'exempt the namespace from the webhook, or delete its configuration ' +
+      `(${LIST_WEBHOOKS}), then run the command again`,
   },
   {
     pattern: /exceeded quota: ([^,]+),?\s*(.*)/,

@@ -17,8 +17,12 @@ export const portTakenCause: CauseRule = {
     const { process, unit } = listener;
     const isService = unit.endsWith('.service');
     return {
-      what: `port ${port} of ${evidence.node} is taken by ${process === '' ? 'another process' : process}${unit === '' ? '' : ` (${unit})`}`,
-      ...(isService && { remedy: `on ${evidence.node}, run systemctl disable --now ${unit}, then run the command again` }),
+      what:
+        `port ${port} of ${evidence.node} is taken by ${process === '' ? 'another process' : process}` +
+        (unit === '' ? '' : ` (${unit})`),
+      ...(isService && {
+        remedy: `on ${evidence.node}, run systemctl disable --now ${unit}, then run the command again`,
+      }),
     };
   },
 };

@@ -19,6 +19,10 @@ it.each([
   ['port-taken', 'port 6443 of cp-1 is taken by perl (old-api.service)'],
 ])('explains a recorded failure: %s', (code, what) => {
   const { failure, answer } = JSON.parse(readFileSync(join(FOLDER, `${code}.json`), 'utf8')) as Recorded;
-  const evidence = { node: failure.node, output: [failure.message, ...failure.details], facts: parseTrouble(JSON.stringify(answer)) };
+  const evidence = {
+    node: failure.node,
+    output: [failure.message, ...failure.details],
+    facts: parseTrouble(JSON.stringify(answer)),
+  };
   expect(findCause([evidence])).toMatchObject({ code, what });
 });

@@ -2,7 +2,8 @@ import type { ServiceState } from '../../facts/diagnosis/trouble-facts.ts';
 import type { CauseRule } from './cause.ts';
 
 /** A service that fails repeatedly is `activating` between two attempts. */
-const fails = (state: ServiceState | undefined): boolean => state !== undefined && state.load !== 'not-found' && (state.active === 'failed' || state.sub === 'auto-restart');
+const fails = (state: ServiceState | undefined): boolean =>
+  state !== undefined && state.load !== 'not-found' && (state.active === 'failed' || state.sub === 'auto-restart');
 /** Until kubeadm has written its configuration, every kubelet fails. */
 const WAITS_FOR_KUBEADM = /config\.yaml.*no such file/;
 
@@ -15,7 +16,10 @@ export const runtimeStoppedCause: CauseRule = {
     const isAwaited = state?.active === 'inactive' && output.some((line) => line.includes('containerd.sock'));
     if (!fails(state) && !isAwaited) return undefined;
     const last = runtimeLog.at(-1);
-    return { what: `containerd does not run on ${node}${last === undefined ? '' : `: ${wordsOf(last)}`}`, seen: runtimeLog.slice(-3) };
+    return {
+      what: `containerd does not run on ${node}${last === undefined ? '' : `: ${wordsOf(last)}`}`,
+      seen: runtimeLog.slice(-3),
+    };
   },
 };
 

@@ -16,8 +16,14 @@ export interface Found {
   readonly words: RegExpExecArray;
 }
 
-/** Returns the newest matching line from the first source that has one. Escaped quotes are replaced by plain ones first. */
-export function findWords({ output, facts }: FailureEvidence, sources: readonly Source[], pattern: RegExp): Found | undefined {
+/**
+ * Returns the newest matching line from the first source that has one. Escaped quotes are replaced by plain ones first.
+ */
+export function findWords(
+  { output, facts }: FailureEvidence,
+  sources: readonly Source[],
+  pattern: RegExp,
+): Found | undefined {
   for (const source of sources) {
     const lines = source === 'output' ? output : linesOf[source](facts);
     for (const line of lines.toReversed()) {
@@ -41,7 +47,10 @@ export function defineTextCause({ in: sources, pattern, say, ...rule }: TextCaus
     const found = findWords(evidence, sources, pattern);
     if (found === undefined) return undefined;
     const [, ...groups] = found.words;
-    return { what: say(evidence.node, ...groups.map((group) => group ?? '')), seen: evidence.output.includes(found.line) ? [] : [found.line] };
+    return {
+      what: say(evidence.node, ...groups.map((group) => group ?? '')),
+      seen: evidence.output.includes(found.line) ? [] : [found.line],
+    };
   };
   return { ...rule, explain };
 }

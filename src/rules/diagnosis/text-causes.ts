@@ -2,7 +2,10 @@ import { defineTextCause } from './text-cause.ts';
 
 const AGAIN = 'then run the command again';
 
-/** Reasons that the kubelet logs when it does not start. Sources: pkg/kubelet and cmd/kubelet of Kubernetes, and reports of kubeadm users. */
+/**
+ * Reasons that the kubelet logs when it does not start.
+ * Sources: pkg/kubelet and cmd/kubelet of Kubernetes, and reports of kubeadm users.
+ */
 export const kubeletCauses = [
   defineTextCause({
     code: 'swap-on',
@@ -26,7 +29,8 @@ export const kubeletCauses = [
     remedy: `let both use systemd: cgroupDriver of the kubelet, SystemdCgroup in /etc/containerd/config.toml, ${AGAIN}`,
     in: ['kubelet'],
     pattern: /kubelet cgroup driver: "(\w+)" is different from \w+ cgroup driver: "(\w+)"/,
-    say: (node, kubelet, runtime) => `the kubelet of ${node} does not start: its cgroup driver is ${kubelet}, that of the runtime is ${runtime}`,
+    say: (node, kubelet, runtime) =>
+      `the kubelet of ${node} does not start: its cgroup driver is ${kubelet}, that of the runtime is ${runtime}`,
   }),
   defineTextCause({
     code: 'kubelet-config',
@@ -71,7 +75,8 @@ export const surroundingCauses = [
     remedy: `set the clock and keep it synchronized (timedatectl set-ntp true), ${AGAIN}`,
     in: ['output', 'kubelet', 'containers'],
     pattern: /certificate has expired or is not yet valid: current time (\S+) is before (\S+)/,
-    say: (node, now, from) => `the clock of ${node} is behind: it shows ${now}, and the certificate is valid from ${from}`,
+    say: (node, now, from) =>
+      `the clock of ${node} is behind: it shows ${now}, and the certificate is valid from ${from}`,
   }),
   defineTextCause({
     code: 'certificate-expired',
@@ -86,14 +91,19 @@ export const surroundingCauses = [
     meaning: 'the package manager of the node cannot install what the node needs',
     remedy: `repair the package sources of the node, ${AGAIN}`,
     in: ['output'],
-    pattern:
-      /^(?:E: |Error: )((?:Unable to locate package|Failed to fetch|Package .* has no installation candidate|Unable to find a match|Failed to download|Unable to correct problems|dpkg was interrupted|Could not get lock).*)/,
+    pattern: new RegExp(
+      '^(?:E: |Error: )((?:Unable to locate package|Failed to fetch|' +
+        'Package .* has no installation candidate|Unable to find a match|Failed to download|' +
+        'Unable to correct problems|dpkg was interrupted|Could not get lock).*)',
+    ),
     say: (node, why) => `packages cannot be installed on ${node}: ${why}`,
   }),
   defineTextCause({
     code: 'download-failed',
     meaning: 'the node cannot download a program',
-    remedy: `make sure that the node reaches the address, set a mirror in spec.distribution, or remove mode: pull, ${AGAIN}`,
+    remedy:
+      'make sure that the node reaches the address, ' +
+      `set a mirror in spec.distribution, or remove mode: pull, ${AGAIN}`,
     in: ['output'],
     pattern: /^curl: \(\d+\) (.*)/,
     say: (node, why) => `${node} cannot download a program: ${why}`,
@@ -104,7 +114,8 @@ export const surroundingCauses = [
     remedy: `remove the configurations of earlier networks from /etc/cni/net.d, ${AGAIN}`,
     in: ['kubelet', 'runtime'],
     pattern: /failed to find plugin "([^"]+)" in path/,
-    say: (node, plugin) => `pods on ${node} get no network: its configuration names plugin ${plugin}, which is not installed`,
+    say: (node, plugin) =>
+      `pods on ${node} get no network: its configuration names plugin ${plugin}, which is not installed`,
   }),
   defineTextCause({
     code: 'disk-slow',
@@ -120,7 +131,10 @@ export const surroundingCauses = [
     remedy: `make sure that the control planes run and that no firewall blocks the node, ${AGAIN}`,
     in: ['output'],
     // The kubelet reports a failed probe of a pod in the same words.
-    pattern: /(?<!probe failed: )(?:Get|Post|Put|Patch) "https:\/\/([^/"]+)\/[^"]*":.*?(connection refused|no route to host|i\/o timeout|network is unreachable|no such host)/,
+    pattern: new RegExp(
+      '(?<!probe failed: )(?:Get|Post|Put|Patch) "https://([^/"]+)/[^"]*":.*?(connection refused|' +
+        'no route to host|i/o timeout|network is unreachable|no such host)',
+    ),
     say: (node, server, why) => `${node} does not reach the API server at ${server}: ${why}`,
   }),
   defineTextCause({
@@ -133,13 +147,20 @@ export const surroundingCauses = [
   }),
 ];
 
-/** A member with older data has forgotten votes and writes that it confirmed (kubeadm, `rollbackEtcdData` in phases/upgrade/staticpods.go). */
+/**
+ * A member with older data has forgotten votes and writes that it confirmed (kubeadm, `rollbackEtcdData` in
+ * phases/upgrade/staticpods.go).
+ */
 export const etcdRolledBackCause = defineTextCause({
   code: 'etcd-rolled-back',
-  meaning: 'kubeadm put an older copy of the data of an etcd member back, which may lack writes that the member has confirmed',
-  remedy: 'if the cluster has other control planes, remove this node with kubewright node remove, and add it again. Otherwise check the cluster with kubewright verify',
+  meaning:
+    'kubeadm put an older copy of the data of an etcd member back, which may lack writes that the member has confirmed',
+  remedy:
+    'if the cluster has other control planes, remove this node with kubewright node remove, and add it again. ' +
+    'Otherwise check the cluster with kubewright verify',
   in: ['output'],
-  pattern: /Rolling back etcd data|Etcd data rollback successful|fatal error (?:rolling back|upgrading) local etcd cluster/,
+  pattern:
+    /Rolling back etcd data|Etcd data rollback successful|fatal error (?:rolling back|upgrading) local etcd cluster/,
   say: (node) => `the upgrade of etcd failed on ${node}, and kubeadm put an older copy of its data back`,
 });
 

@@ -1,5 +1,10 @@
-import { compareAuthorities, controlPlaneIds, hasControlPlaneFiles } from '../../facts/decisions/control-plane-authorities.ts';
-import type { Hosts, ListedNode } from '../../facts/decisions/control-plane-authorities.ts';
+import {
+  compareAuthorities,
+  controlPlaneIds,
+  hasControlPlaneFiles,
+  type Hosts,
+  type ListedNode,
+} from '../../facts/decisions/control-plane-authorities.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 
@@ -55,5 +60,8 @@ export function pretendersAmong(nodes: readonly ListedNode[], { hosts }: Seen): 
 
 /** Explains why no control plane may answer for the cluster: no CA has a majority. */
 export function splitWords(split: readonly (readonly string[])[]): string {
-  return `the control planes disagree about the cluster's CA (${CLUSTER_CA}): ${split.map((hostIds) => hostIds.join(', ')).join(' against ')}`;
+  return (
+    `the control planes disagree about the cluster's CA (${CLUSTER_CA}): ` +
+    split.map((hostIds) => hostIds.join(', ')).join(' against ')
+  );
 }

@@ -1,22 +1,33 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { foreignDropIns, runtimeRootOf } from '../../facts/machine/runtime-config.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
-import type { NodeSystem } from '../../model/node-system.ts';
-import { DATA_DIRS } from '../../model/node-system.ts';
+import { DATA_DIRS, type NodeSystem } from '../../model/node-system.ts';
 import { kubeletDataOf, kubeletDataProbe } from '../../facts/machine/kubelet-data.ts';
 
 const RUNTIME_UNIT = '/etc/systemd/system/containerd.service';
 
-export const dataFolderProbes = [{ probe: 'runtime' }, { probe: 'file', path: RUNTIME_UNIT, text: true }, kubeletDataProbe] as const satisfies readonly ProbeRequest[];
+export const dataFolderProbes = [
+  { probe: 'runtime' },
+  { probe: 'file', path: RUNTIME_UNIT, text: true },
+  kubeletDataProbe,
+] as const satisfies readonly ProbeRequest[];
 
-/** Data folders that differ from the cluster file. If the file names none, a folder in other software's files is accepted, because kubewright leaves these as they are. */
-export function otherDataFolders({ containerdDataDir, kubeletDataDir }: NodeSystem, host: HostFacts): readonly string[] {
+/**
+ * Data folders that differ from the cluster file.
+ * If the file names none, a folder in other software's files is accepted, because kubewright leaves these as they are.
+ */
+export function otherDataFolders(
+  { containerdDataDir, kubeletDataDir }: NodeSystem,
+  host: HostFacts,
+): readonly string[] {
   const compared = [
     ['containerd', containerdDataDir, runtimeFolder(host, containerdDataDir !== undefined)],
     ['kubelet', kubeletDataDir, kubeletFolder(host, kubeletDataDir !== undefined)],
   ] as const;
   return compared.flatMap(([program, wanted = DATA_DIRS[program], found]) =>
-    found === undefined || found === wanted ? [] : [`${program}.dataDir is ${wanted} in the cluster file, and ${found} on the node`],
+    found === undefined || found === wanted
+      ? []
+      : [`${program}.dataDir is ${wanted} in the cluster file, and ${found} on the node`],
   );
 }
 

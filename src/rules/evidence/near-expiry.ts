@@ -8,8 +8,15 @@ interface Expiring {
   readonly notAfter: string;
 }
 
-/** Describes a certificate that has expired (error) or expires within 30 days (warning). Undefined for other certificates. */
-export function nearExpiry(path: string, { subject, notAfter }: Expiring, now: Date): { readonly severity: Severity; readonly line: string } | undefined {
+/**
+ * Describes a certificate that has expired (error) or expires within 30 days (warning).
+ * Undefined for other certificates.
+ */
+export function nearExpiry(
+  path: string,
+  { subject, notAfter }: Expiring,
+  now: Date,
+): { readonly severity: Severity; readonly line: string } | undefined {
   const days = Math.floor((Date.parse(notAfter) - now.getTime()) / DAY_MS);
   if (days >= LEAST_DAYS) return undefined;
   const when = days < 0 ? `has been expired since ${notAfter}` : `expires in ${days} days, at ${notAfter}`;

@@ -13,8 +13,14 @@ export const IDENTITY = {
 
 export type IdentityPart = keyof typeof IDENTITY;
 
-/** MAC addresses of the interfaces with these addresses. Bridges and interfaces of pods may have equal MAC addresses on several machines. */
-export function macsAt(own: readonly string[], { addresses, identity }: Pick<HostFacts, 'addresses' | 'identity'>): readonly string[] {
+/**
+ * MAC addresses of the interfaces with these addresses.
+ * Bridges and interfaces of pods may have equal MAC addresses on several machines.
+ */
+export function macsAt(
+  own: readonly string[],
+  { addresses, identity }: Pick<HostFacts, 'addresses' | 'identity'>,
+): readonly string[] {
   return addresses.flatMap((each) => (own.includes(each.address) ? (identity.macs[each.interface] ?? []) : []));
 }
 
@@ -23,13 +29,24 @@ interface Holder {
   readonly values: readonly string[];
 }
 
-/** Returns one complaint for each value that several machines share although it must be unique. At least one of them must be judged. */
-export function complainOfShared(words: string, machines: readonly Holder[], isJudged: (name: string) => boolean = () => true): readonly Complaint[] {
+/**
+ * Returns one complaint for each value that several machines share although it must be unique.
+ * At least one of them must be judged.
+ */
+export function complainOfShared(
+  words: string,
+  machines: readonly Holder[],
+  isJudged: (name: string) => boolean = () => true,
+): readonly Complaint[] {
   const holders = new Map<string, string[]>();
   for (const { name, values } of machines) {
     for (const value of new Set(values)) if (value !== '') holders.set(value, [...(holders.get(value) ?? []), name]);
   }
-  return [...holders].flatMap(([value, names]) => (names.length > 1 && names.some(isJudged) ? [{ evidence: [`${words} of ${names.join(' and ')} is ${shortened(value)}`] }] : []));
+  return [...holders].flatMap(([value, names]) =>
+    names.length > 1 && names.some(isJudged)
+      ? [{ evidence: [`${words} of ${names.join(' and ')} is ${shortened(value)}`] }]
+      : [],
+  );
 }
 
 const SHOWN = 40;

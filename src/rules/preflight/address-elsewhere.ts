@@ -7,5 +7,7 @@ export const addressElsewhere = defineMachineRule({
   why: 'etcd and the API server cannot listen there, and the kubelet rejects an address that the machine does not have',
   fix: 'write an address of the machine into spec.nodes[].address',
   judgeMachine: ({ node, host: { addresses } }) =>
-    addresses.some(({ address }) => address === node.address) ? [] : [`${node.address} is not among ${addresses.map(({ address }) => address).join(', ') || 'its addresses'}`],
+    addresses.some(({ address }) => address === node.address)
+      ? []
+      : [`${node.address} is not among ${addresses.map(({ address }) => address).join(', ') || 'its addresses'}`],
 });

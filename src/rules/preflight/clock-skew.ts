@@ -4,7 +4,10 @@ import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 
 const SECOND_MS = 1000;
-/** etcd logs a warning from one second on. For a clock that is further behind, new tokens and certificates are not valid yet. */
+/**
+ * etcd logs a warning from one second on. For a clock that is further behind,
+ * new tokens and certificates are not valid yet.
+ */
 const WARNING_MS = 2 * SECOND_MS;
 const ERROR_MS = 30 * SECOND_MS;
 
@@ -20,8 +23,12 @@ export const clockSkew = definePreflightRule({
   severity: 'error',
   grades: 'below 30 seconds it is a warning',
   title: "the machine's clock differs from the other clocks",
-  why: 'new certificates and tokens are not valid yet on the machine, so joins fail. Later, leases and leader elections fail',
-  fix: 'run chrony or systemd-timesyncd on every machine, from the same source, and wait until timedatectl says synchronized',
+  why:
+    'new certificates and tokens are not valid yet on the machine, so joins fail. ' +
+    'Later, leases and leader elections fail',
+  fix:
+    'run chrony or systemd-timesyncd on every machine, ' +
+    'from the same source, and wait until timedatectl says synchronized',
   judge: (view) => {
     const offsets = offsetsOf(view);
     const median = [...offsets].sort((a, b) => middle(a) - middle(b))[Math.floor((offsets.length - 1) / 2)];
@@ -47,6 +54,8 @@ function judgeOffset(offset: Offset, median: Offset): readonly Verdict[] {
   const behindMs = median.leastMs - offset.mostMs;
   const skewMs = Math.max(aheadMs, behindMs);
   if (skewMs < WARNING_MS) return [];
-  const words = `its clock is at least ${Math.floor(skewMs / SECOND_MS)} s ${aheadMs > behindMs ? 'ahead of' : 'behind'} that of ${median.name}`;
+  const words =
+    `its clock is at least ${Math.floor(skewMs / SECOND_MS)} s ` +
+    `${aheadMs > behindMs ? 'ahead of' : 'behind'} that of ${median.name}`;
   return [{ node: offset.name, evidence: [words], severity: skewMs < ERROR_MS ? 'warning' : 'error' }];
 }

@@ -11,7 +11,9 @@ export const cniConfigFirst = defineMachineRule({
   code: 'cni-config-first',
   severity: 'error',
   title: 'an old network configuration takes precedence over that of the network plugin',
-  why: 'containerd reads only the first file of /etc/cni/net.d by name. With the old one, no pod on the node gets a network',
+  why:
+    'containerd reads only the first file of /etc/cni/net.d by name. ' +
+    'With the old one, no pod on the node gets a network',
   fix: 'remove the file',
   judgeMachine: ({ preflight: { remains } }, { parts: { network } }) => {
     const first = remains.filter((path) => winsOver(network, path));
@@ -24,5 +26,11 @@ export const cniConfigFirst = defineMachineRule({
 
 export function winsOver({ cniConfig }: NetworkTraits, path: string): boolean {
   const name = path.slice(DIRECTORY.length);
-  return cniConfig !== undefined && path.startsWith(DIRECTORY) && !name.includes('/') && IS_CONFIG.test(name) && name < cniConfig;
+  return (
+    cniConfig !== undefined &&
+    path.startsWith(DIRECTORY) &&
+    !name.includes('/') &&
+    IS_CONFIG.test(name) &&
+    name < cniConfig
+  );
 }

@@ -9,5 +9,6 @@ export const cpusFew = defineMachineRule({
   title: 'the control plane has too few processors',
   why: 'kubeadm requires them',
   fix: `give it ${NEEDED} processors, or make it a worker`,
-  judgeMachine: ({ node, host: { platform } }) => (node.role === 'worker' || platform.cpus >= NEEDED ? [] : [`it has ${platform.cpus}`]),
+  judgeMachine: ({ node, host: { platform } }) =>
+    node.role === 'worker' || platform.cpus >= NEEDED ? [] : [`it has ${platform.cpus}`],
 });

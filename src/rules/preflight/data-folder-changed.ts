@@ -9,6 +9,11 @@ export const dataFolderChanged = definePreflightRule({
   severity: 'error',
   title: 'a data folder of a node cannot change after its join',
   why: 'containerd and the kubelet would forget their running containers and mounted volumes',
-  fix: "write the node's current folder under the node. To move it, remove the node with kubewright node remove, and add it again",
-  judge: (view) => seenMembers(view).flatMap(({ node, host }) => complainOf(otherDataFolders(node.system ?? PLAIN_SYSTEM, host), { node: node.name })),
+  fix:
+    "write the node's current folder under the node. " +
+    'To move it, remove the node with kubewright node remove, and add it again',
+  judge: (view) =>
+    seenMembers(view).flatMap(({ node, host }) =>
+      complainOf(otherDataFolders(node.system ?? PLAIN_SYSTEM, host), { node: node.name }),
+    ),
 });

@@ -8,8 +8,8 @@ const GIBIBYTE = 1024 * MEBIBYTE;
 const DATA = '/var/lib';
 const ELSEWHERE = { '/usr/local': GIBIBYTE, '/opt': 100 * MEBIBYTE, '/etc': 10 * MEBIBYTE, '/run': 64 * MEBIBYTE };
 /**
- * Space for uploads, images and the data of a new cluster. This is twice the amount that was measured on lab machines. Each directory below `/var/lib` may have
- * its own file system.
+ * Space for uploads, images and the data of a new cluster. This is twice the amount that was measured on lab machines.
+ * Each directory below `/var/lib` may have its own file system.
  */
 const NEEDED = {
   'control-plane': {
@@ -19,14 +19,21 @@ const NEEDED = {
     '/var/lib/kubewright': 1280 * MEBIBYTE,
     ...ELSEWHERE,
   },
-  worker: { '/var/lib/containerd': 3 * GIBIBYTE, '/var/lib/kubelet': 256 * MEBIBYTE, '/var/lib/kubewright': 768 * MEBIBYTE, ...ELSEWHERE },
+  worker: {
+    '/var/lib/containerd': 3 * GIBIBYTE,
+    '/var/lib/kubelet': 256 * MEBIBYTE,
+    '/var/lib/kubewright': 768 * MEBIBYTE,
+    ...ELSEWHERE,
+  },
 } as const satisfies Record<string, Readonly<Record<string, number>>>;
 
 export const diskFull = defineMachineRule({
   code: 'disk-full',
   severity: 'error',
   title: 'there is too little disk space',
-  why: 'programs and images do not fit, etcd stops when the disk is full, and the kubelet evicts pods when it is nearly full',
+  why:
+    'programs and images do not fit, etcd stops when the disk is full, ' +
+    'and the kubelet evicts pods when it is nearly full',
   fix: 'free space, or give these directories a larger disk',
   judgeMachine: shortagesOf,
 });
@@ -42,7 +49,9 @@ export function shortagesOf({ node, preflight: { places, isPrepared } }: FreshMa
   const needed = neededOn(places, { ...NEEDED[node.role], ...moved });
   return places.flatMap(({ path, availableBytes }) => {
     const bytes = needed.get(path) ?? 0;
-    return availableBytes >= bytes ? [] : [`${path} has ${Math.floor(availableBytes / MEBIBYTE)} MiB free, and ${bytes / MEBIBYTE} MiB are needed`];
+    return availableBytes >= bytes
+      ? []
+      : [`${path} has ${Math.floor(availableBytes / MEBIBYTE)} MiB free, and ${bytes / MEBIBYTE} MiB are needed`];
   });
 }
 

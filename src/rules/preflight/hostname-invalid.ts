@@ -11,6 +11,8 @@ export const hostnameInvalid = defineMachineRule({
   fix: 'run hostnamectl set-hostname NAME with the name of the node. Use lower-case letters, digits and hyphens',
   judgeMachine: ({ host: { identity } }) => {
     const { hostname } = identity;
-    return hostname.length <= MOST && hostname.split('.').every((label) => LABEL.test(label)) ? [] : [`hostname says ${JSON.stringify(hostname)}`];
+    return hostname.length <= MOST && hostname.split('.').every((label) => LABEL.test(label))
+      ? []
+      : [`hostname says ${JSON.stringify(hostname)}`];
   },
 });

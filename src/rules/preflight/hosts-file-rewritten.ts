@@ -10,7 +10,9 @@ export const hostsFileRewritten = defineMachineRule({
   grades: "a notice where cloud-init has a template for the file: the plan adds the endpoint's name to it",
   title: 'cloud-init overwrites /etc/hosts at each boot',
   why: "after a reboot, the endpoint's name is missing and the node does not find the API",
-  fix: 'add a line "127.0.0.1 ENDPOINT" to the template in /etc/cloud/templates, or set manage_etc_hosts: false in the user data of the instance',
+  fix:
+    'add a line "127.0.0.1 ENDPOINT" to the template in /etc/cloud/templates, ' +
+    'or set manage_etc_hosts: false in the user data of the instance',
   judgeMachine: ({ host: { files }, preflight: { cloudInitHosts } }) => {
     const evidence = cloudInitHosts.slice(-1).filter((line) => REWRITES.test(line.replaceAll(/['"]/g, '')));
     const template = CLOUD_HOSTS_TEMPLATES.find((path) => files[path]?.type === 'file');

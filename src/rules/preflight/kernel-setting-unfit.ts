@@ -1,9 +1,7 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
-import type { NodeSystem } from '../../model/node-system.ts';
-import { systemOn } from '../../model/node-system.ts';
-import type { Complaint } from '../rule.ts';
-import { complainOf } from '../rule.ts';
+import { systemOn, type NodeSystem } from '../../model/node-system.ts';
+import { complainOf, type Complaint } from '../rule.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 
 export const kernelSettingUnfit = definePreflightRule({
@@ -25,10 +23,25 @@ const OF_OWN_MODULES = /^net\.(bridge|netfilter)\.|^net\.nf_conntrack_max$/;
 
 function judgeSystem(node: string, system: NodeSystem, { platform, sysctls }: HostFacts): readonly Complaint[] {
   const own = systemOn(system, platform);
-  const leftOut = [...system.modules.filter((name) => !own.modules.includes(name)), ...Object.keys(system.sysctls).filter((name) => !Object.hasOwn(own.sysctls, name))];
-  const isLoaded = (...names: readonly string[]): boolean => names.every((name) => platform.kernelModules.includes(name));
-  const mayCome = (name: string): boolean => !isLoaded(...own.modules) || (OF_OWN_MODULES.test(name) && !isLoaded('br_netfilter', 'nf_conntrack'));
-  const missing = Object.keys(own.sysctls).filter((name) => Object.hasOwn(sysctls, name) && sysctls[name] === undefined && !mayCome(name));
-  const ofHost = { node, severity: 'notice', title: 'a container cannot change the kernel of its host', fix: 'set them on the host' } as const;
-  return [...complainOf(missing, { node }), ...complainOf(leftOut.length === 0 ? [] : [`kubewright leaves out ${leftOut.join(', ')}`], ofHost)];
+  const leftOut = [
+    ...system.modules.filter((name) => !own.modules.includes(name)),
+    ...Object.keys(system.sysctls).filter((name) => !Object.hasOwn(own.sysctls, name)),
+  ];
+  const isLoaded = (...names: readonly string[]): boolean =>
+    names.every((name) => platform.kernelModules.includes(name));
+  const mayCome = (name: string): boolean =>
+    !isLoaded(...own.modules) || (OF_OWN_MODULES.test(name) && !isLoaded('br_netfilter', 'nf_conntrack'));
+  const missing = Object.keys(own.sysctls).filter(
+    (name) => Object.hasOwn(sysctls, name) && sysctls[name] === undefined && !mayCome(name),
+  );
+  const ofHost = {
+    node,
+    severity: 'notice',
+    title: 'a container cannot change the kernel of its host',
+    fix: 'set them on the host',
+  } as const;
+  return [
+    ...complainOf(missing, { node }),
+    ...complainOf(leftOut.length === 0 ? [] : [`kubewright leaves out ${leftOut.join(', ')}`], ofHost),
+  ];
 }

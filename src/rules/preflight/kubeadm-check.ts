@@ -13,21 +13,31 @@ export function failedKubeadmChecks(input: PreflightInput): readonly FailedCheck
   const { upgrade, snapshot, wide } = input;
   if (upgrade === undefined || snapshot.cluster.state !== 'known') return [];
   const cluster = snapshot.cluster.value;
-  const ofDns = wide.dns?.provider === 'none' || upgrade.coreDns === undefined ? [] : corefileChecks(cluster, upgrade.coreDns, wide.dns ?? {});
+  const ofDns =
+    wide.dns?.provider === 'none' || upgrade.coreDns === undefined
+      ? []
+      : corefileChecks(cluster, upgrade.coreDns, wide.dns ?? {});
   const all = [...ofDns, ...notReady(input, cluster), ...noPlaceForJob(cluster), ...reported(input, upgrade)];
   // Every control plane reports a rejected Job.
-  return all.filter((each, index) => each.check !== 'CreateJob' || all.findIndex(({ check }) => check === each.check) === index);
+  return all.filter(
+    (each, index) => each.check !== 'CreateJob' || all.findIndex(({ check }) => check === each.check) === index,
+  );
 }
 
 /** Whether the run starts the kubelet or the runtime of this node. */
 function isStarted({ snapshot }: PreflightInput, node: string): boolean {
   const host = hostOfNode(snapshot, node);
   const units = host.state === 'known' ? host.value.units : {};
-  return units['kubelet.service']?.active === 'inactive' || (units[NODE_SERVICES.containerd]?.active ?? 'active') !== 'active';
+  return (
+    units['kubelet.service']?.active === 'inactive' ||
+    (units[NODE_SERVICES.containerd]?.active ?? 'active') !== 'active'
+  );
 }
 
 function notReady(input: PreflightInput, { nodes }: ClusterFacts): readonly FailedCheck[] {
-  const seen = input.nodes.filter(({ name }) => hostOfNode(input.snapshot, name).state === 'known' && !isStarted(input, name));
+  const seen = input.nodes.filter(
+    ({ name }) => hostOfNode(input.snapshot, name).state === 'known' && !isStarted(input, name),
+  );
   const sick = seen.filter(({ name }) => nodes[name]?.isControlPlane === true && !nodes[name].isReady);
   return sick.map(({ name }) => ({ check: 'ControlPlaneNodesReady', why: `${name} is not Ready` }));
 }
@@ -36,7 +46,12 @@ function notReady(input: PreflightInput, { nodes }: ClusterFacts): readonly Fail
 function noPlaceForJob({ nodes }: ClusterFacts): readonly FailedCheck[] {
   const open = Object.values(nodes).filter(({ isCordoned }) => isCordoned !== true);
   if (open.length === 0 || open.some(({ taints }) => takesSystemPods(taints))) return [];
-  return [{ check: 'CreateJob', why: 'its pod tolerates only the taint of control planes, and every node has another taint or is cordoned' }];
+  return [
+    {
+      check: 'CreateJob',
+      why: 'its pod tolerates only the taint of control planes, and every node has another taint or is cordoned',
+    },
+  ];
 }
 
 function reported(input: PreflightInput, { facts }: UpgradeInput): readonly FailedCheck[] {
@@ -45,8 +60,12 @@ function reported(input: PreflightInput, { facts }: UpgradeInput): readonly Fail
     const host = hostOfNode(input.snapshot, node);
     // With cgroup v1, kubewright always lets kubeadm skip the check of the system.
     const isIgnored = ({ check }: FailedCheck): boolean =>
-      check === 'SystemVerification' ? host.state === 'known' && host.value.platform.cgroup === 'v1' : check === 'ContainerRuntimeVersion' && isStarted(input, node);
-    return checks.filter((failed) => !isIgnored(failed)).map((failed) => (failed.check === 'CreateJob' ? failed : { ...failed, node }));
+      check === 'SystemVerification'
+        ? host.state === 'known' && host.value.platform.cgroup === 'v1'
+        : check === 'ContainerRuntimeVersion' && isStarted(input, node);
+    return checks
+      .filter((failed) => !isIgnored(failed))
+      .map((failed) => (failed.check === 'CreateJob' ? failed : { ...failed, node }));
   });
 }
 
@@ -55,7 +74,9 @@ export const kubeadmCheck = definePreflightRule({
   severity: 'warning',
   title: 'a check of kubeadm would stop the upgrade',
   why: 'kubeadm runs its checks only in the turn of each node, after other changes',
-  fix: 'correct the cause, or continue with --allow, which tells kubeadm to ignore these checks. For a plugin of CoreDNS, read the release notes first. The Corefile stays as it is',
+  fix:
+    'correct the cause, or continue with --allow, which tells kubeadm to ignore these checks. ' +
+    'For a plugin of CoreDNS, read the release notes first. The Corefile stays as it is',
   judge: (input) => {
     const failed = failedKubeadmChecks(input);
     const complaints = [...new Set(failed.map(({ node }) => node))].map((node): Verdict => ({
@@ -63,7 +84,9 @@ export const kubeadmCheck = definePreflightRule({
       evidence: failed.filter((each) => each.node === node).map(({ check, why }) => `${check}: ${why}`),
     }));
     const unseen = Object.entries(input.upgrade?.facts ?? {}).flatMap(([node, fact]): readonly Verdict[] =>
-      fact.state === 'known' && fact.value.kubeadm?.state === 'unknown' ? [{ node, what: 'the checks of kubeadm', why: fact.value.kubeadm.why }] : [],
+      fact.state === 'known' && fact.value.kubeadm?.state === 'unknown'
+        ? [{ node, what: 'the checks of kubeadm', why: fact.value.kubeadm.why }]
+        : [],
     );
     return [...complaints, ...unseen];
   },

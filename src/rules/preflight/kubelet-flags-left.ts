@@ -15,9 +15,13 @@ export const kubeletFlagsLeft = defineMachineRule({
   fix: 'remove the flags',
   judgeMachine: ({ host: { platform }, preflight: { leftovers } }, { kubeletFlags }) => {
     const environment = familyOf(platform)?.kubeletEnvironment;
-    const read = leftovers.kubeletVariables.filter(({ path, name, value }) => isRead(path, environment) && (value !== '' || name !== FOR_PEOPLE));
-    const isFatal = (variable: KubeletVariable): boolean => variable.name !== FOR_PEOPLE || unknownFlags(variable, kubeletFlags).length > 0;
-    const fixOf = (variables: readonly KubeletVariable[]): string => `remove ${variables.map(({ path, name }) => `${name} from ${path}`).join(', ')}`;
+    const read = leftovers.kubeletVariables.filter(
+      ({ path, name, value }) => isRead(path, environment) && (value !== '' || name !== FOR_PEOPLE),
+    );
+    const isFatal = (variable: KubeletVariable): boolean =>
+      variable.name !== FOR_PEOPLE || unknownFlags(variable, kubeletFlags).length > 0;
+    const fixOf = (variables: readonly KubeletVariable[]): string =>
+      `remove ${variables.map(({ path, name }) => `${name} from ${path}`).join(', ')}`;
     const fatal = read.filter(isFatal);
     const rest = read.filter((variable) => !isFatal(variable));
     return [

@@ -6,7 +6,10 @@ export const leftoversCleared = defineMachineRule({
   code: 'leftovers-cleared',
   severity: 'notice',
   title: 'an earlier installation or a new file system left something without data. The plan removes it',
-  why: 'kubeadm rejects directories that are not empty, even if they contain only lost+found. Old interfaces keep the addresses and ports of the old cluster. A kubelet does not start with the state of one that had other policies',
+  why:
+    'kubeadm rejects directories that are not empty, even if they contain only lost+found. ' +
+    'Old interfaces keep the addresses and ports of the old cluster. ' +
+    'A kubelet does not start with the state of one that had other policies',
   fix: 'nothing to do',
   judgeMachine: ({ host: { files }, preflight }) => {
     const { links, directories } = leftoversWithoutData(preflight);

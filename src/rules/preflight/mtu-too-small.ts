@@ -9,12 +9,18 @@ export const mtuTooSmall = definePreflightRule({
   severity: 'error',
   title: 'large packets do not reach the machine',
   why: 'small packets arrive and large ones are lost, so joins, image pulls and connections of pods hang',
-  fix: 'set the same MTU on all interfaces (ip link set dev NAME mtu N, and in their configuration), and at least that on switches and tunnels',
+  fix:
+    'set the same MTU on all interfaces (ip link set dev NAME mtu N, and in their configuration), ' +
+    'and at least that on switches and tunnels',
   judge: (view) => {
     if (view.fresh.length === 0) return [];
     const links = linksOf(view);
     const lost = lostPackets(view);
-    return view.nodes.flatMap(({ name }) => complainOf([...smallerLink(links, name), ...lost.filter(({ to }) => to === name).map(({ words }) => words)], { node: name }));
+    return view.nodes.flatMap(({ name }) =>
+      complainOf([...smallerLink(links, name), ...lost.filter(({ to }) => to === name).map(({ words }) => words)], {
+        node: name,
+      }),
+    );
   },
 });
 
@@ -33,7 +39,9 @@ function linksOf({ nodes, snapshot }: PreflightView): readonly NodeLink[] {
     const { addresses, preflight } = host.value;
     const own = addresses.find((each) => each.address === address);
     const link = own === undefined ? undefined : preflight?.links.find((each) => each.name === own.interface);
-    return own === undefined || link === undefined ? [] : [{ name, address, interface: link.name, mtu: link.mtu, network: `${address}/${own.prefixLength}` }];
+    return own === undefined || link === undefined
+      ? []
+      : [{ name, address, interface: link.name, mtu: link.mtu, network: `${address}/${own.prefixLength}` }];
   });
 }
 
@@ -46,7 +54,11 @@ function smallerLink(links: readonly NodeLink[], name: string): readonly string[
   if (own === undefined || range === undefined) return [];
   const larger = links.filter((other) => other.mtu > own.mtu && rangeContains(range, other.address));
   const names = larger.slice(0, SHOWN).map((other) => other.name);
-  return larger.slice(0, 1).map((first) => `MTU of its ${own.interface} is ${own.mtu}, of ${first.interface} on ${names.join(', ')} ${first.mtu}`);
+  return larger
+    .slice(0, 1)
+    .map(
+      (first) => `MTU of its ${own.interface} is ${own.mtu}, of ${first.interface} on ${names.join(', ')} ${first.mtu}`,
+    );
 }
 
 function lostPackets({ network = {} }: PreflightView): readonly { readonly to: string; readonly words: string }[] {
@@ -54,6 +66,9 @@ function lostPackets({ network = {} }: PreflightView): readonly { readonly to: s
     if (facts.state !== 'known') return [];
     return facts.value.sizes
       .filter(({ arrived }) => !arrived)
-      .map(({ to, sizeBytes }) => ({ to, words: `a packet of ${sizeBytes} bytes from ${from} did not arrive, a small one did` }));
+      .map(({ to, sizeBytes }) => ({
+        to,
+        words: `a packet of ${sizeBytes} bytes from ${from} did not arrive, a small one did`,
+      }));
   });
 }

@@ -1,7 +1,10 @@
 import { complainOf } from '../rule.ts';
 import { defineMachineRule } from './preflight-rule.ts';
 
-/** Directories with programs of kubewright and of network plugins. Containers have their own file system, so the mount options of /var/lib/containerd do not matter. */
+/**
+ * Directories with programs of kubewright and of network plugins.
+ * Containers have their own file system, so the mount options of /var/lib/containerd do not matter.
+ */
 const WITH_PROGRAMS = ['/opt', '/opt/cni', '/opt/cni/bin', '/usr/local', '/usr/local/bin', '/usr/local/lib'];
 
 export const notExecutable = defineMachineRule({
@@ -12,11 +15,19 @@ export const notExecutable = defineMachineRule({
   fix: 'mount the file system without noexec',
   judgeMachine: ({ preflight: { places } }) => {
     const mountPoints = [
-      ...new Set(places.filter(({ path, mountOptions }) => WITH_PROGRAMS.includes(path) && mountOptions.includes('noexec')).map(({ mountPoint }) => mountPoint)),
+      ...new Set(
+        places
+          .filter(({ path, mountOptions }) => WITH_PROGRAMS.includes(path) && mountOptions.includes('noexec'))
+          .map(({ mountPoint }) => mountPoint),
+      ),
     ];
     return complainOf(
       mountPoints.map((mountPoint) => `${mountPoint} is mounted with noexec`),
-      { fix: `${mountPoints.map((mountPoint) => `mount -o remount,exec ${mountPoint}`).join('; ')}, and change /etc/fstab` },
+      {
+        fix:
+          `${mountPoints.map((mountPoint) => `mount -o remount,exec ${mountPoint}`).join('; ')}, ` +
+          'and change /etc/fstab',
+      },
     );
   },
 });

@@ -11,6 +11,8 @@ export const osUnsupported = defineMachineRule({
     const name = platform.osName || platform.osId || 'a system without a name';
     const family = familyOf(platform);
     if (family === undefined || supportOf(platform) === 'unsupported') return [`it is ${name}`];
-    return preflight.packageManagers.includes(family.packageManager) ? [] : [`it is ${name} and has no ${family.packageManager === 'apt' ? 'apt-get' : family.packageManager}`];
+    return preflight.packageManagers.includes(family.packageManager)
+      ? []
+      : [`it is ${name} and has no ${family.packageManager === 'apt' ? 'apt-get' : family.packageManager}`];
   },
 });

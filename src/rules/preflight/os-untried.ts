@@ -11,8 +11,18 @@ export const osUntried = defineMachineRule({
   judgeMachine: ({ host: { platform } }) => {
     const name = platform.osName || platform.osId;
     const support = supportOf(platform);
-    if (support === 'imitated') return [{ severity: 'notice', evidence: [`it is ${name}. The tests use an imitation of it, made of Debian's packages`], fix: 'nothing to do' }];
-    if (support === 'recorded') return [`it is ${name}, which is untested: kubewright knows its packages and paths, but was never run on it`];
-    return support === 'untried' ? [`it is ${name}, which is unknown: kubewright knows only a related system or another release`] : [];
+    if (support === 'imitated')
+      return [
+        {
+          severity: 'notice',
+          evidence: [`it is ${name}. The tests use an imitation of it, made of Debian's packages`],
+          fix: 'nothing to do',
+        },
+      ];
+    if (support === 'recorded')
+      return [`it is ${name}, which is untested: kubewright knows its packages and paths, but was never run on it`];
+    return support === 'untried'
+      ? [`it is ${name}, which is unknown: kubewright knows only a related system or another release`]
+      : [];
   },
 });

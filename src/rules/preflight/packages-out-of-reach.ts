@@ -14,6 +14,9 @@ export const packagesOutOfReach = defineMachineRule({
     const { osId, osVersion, osName } = host.platform;
     return osId === from.osId && osVersion === from.osVersion
       ? []
-      : [`it lacks ${missing.join(', ')}; it is ${osName}, and the bundle's packages are for ${from.osId} ${from.osVersion}`];
+      : [
+          `it lacks ${missing.join(', ')}; ` +
+            `it is ${osName}, and the bundle's packages are for ${from.osId} ${from.osVersion}`,
+        ];
   },
 });

@@ -10,7 +10,10 @@ export const pathBlocked = defineMachineRule({
   judgeMachine: ({ preflight: { leftovers } }) => {
     const immutable = leftovers.obstacles.filter(({ what }) => what === 'immutable').map(({ path }) => path);
     const others = leftovers.obstacles.map(({ path }) => path).filter((path) => !immutable.includes(path));
-    const fixes = [...(immutable.length === 0 ? [] : [`chattr -i ${immutable.join(' ')}`]), ...others.map((path) => `mv ${path} ${path}.old`)];
+    const fixes = [
+      ...(immutable.length === 0 ? [] : [`chattr -i ${immutable.join(' ')}`]),
+      ...others.map((path) => `mv ${path} ${path}.old`),
+    ];
     return complainOf(
       leftovers.obstacles.map(({ path, what }) => `${path} is ${what}`),
       { fix: fixes.join('; ') },

@@ -16,20 +16,29 @@ export const portUnreachable = definePreflightRule({
   severity: 'error',
   title: 'other nodes do not reach the ports of the machine',
   why: 'etcd, API servers, kubelets and the pod network use these ports, so joins and pods hang',
-  fix: 'open these ports between the nodes, in the firewalls of machines and network. For ufw and firewalld, set spec.machines.firewall: open',
+  fix:
+    'open these ports between the nodes, in the firewalls of machines and network. ' +
+    'For ufw and firewalld, set spec.machines.firewall: open',
   judge: (view) => [...closed(view), ...openedLater(view), ...unseen(view)],
 });
 
 /** All tests of ports that the cluster needs, each with the node that ran it. */
 function tries({ network = {} }: PreflightView): readonly (PortTry & { readonly from: string })[] {
   return Object.entries(network).flatMap(([from, facts]) =>
-    facts.state === 'known' ? facts.value.ports.filter(({ port }) => port !== SHARE_PORT).map((each) => ({ ...each, from })) : [],
+    facts.state === 'known'
+      ? facts.value.ports.filter(({ port }) => port !== SHARE_PORT).map((each) => ({ ...each, from }))
+      : [],
   );
 }
 
 function closed(view: PreflightView): readonly Verdict[] {
-  const failed = tries(view).filter((each) => each.outcome !== 'open' && each.outcome !== 'deaf' && !isOpenedByPlan(view, each));
-  return [...new Set(failed.map(({ to }) => to))].map((node) => ({ node, evidence: failed.filter(({ to }) => to === node).map(tryWords) }));
+  const failed = tries(view).filter(
+    (each) => each.outcome !== 'open' && each.outcome !== 'deaf' && !isOpenedByPlan(view, each),
+  );
+  return [...new Set(failed.map(({ to }) => to))].map((node) => ({
+    node,
+    evidence: failed.filter(({ to }) => to === node).map(tryWords),
+  }));
 }
 
 /** Another firewall on the way would not show. */

@@ -2,8 +2,7 @@ import type { Architecture } from '../../catalogue/architectures.ts';
 import type { PreflightFacts } from '../../facts/preflight/preflight-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { NetworkFacts } from '../../facts/network/network-facts.ts';
-import type { Observed } from '../../facts/observed.ts';
-import { hostOfNode } from '../../facts/observed.ts';
+import { hostOfNode, type Observed } from '../../facts/observed.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { standingOf } from '../../facts/standing.ts';
 import type { UpgradeFacts } from '../../facts/upgrade/upgrade-facts.ts';
@@ -13,7 +12,10 @@ import type { ExpectedNode } from '../verify/expected-cluster.ts';
 
 /** Where machines get missing packages of their distribution. */
 export interface PackagesWay {
-  /** Either the package mirror that the machine uses, which is not tested, or an archive for machines of one release, or nowhere. */
+  /**
+   * Either the package mirror that the machine uses, which is not tested,
+   * or an archive for machines of one release, or nowhere.
+   */
   readonly from: 'mirror' | 'nowhere' | { readonly osId: string; readonly osVersion: string };
 }
 
@@ -59,7 +61,9 @@ export interface PreflightInput {
   /** The fields of KubeletConfiguration that the file sets for a node. Default: none. */
   readonly kubeletSettings?: (node: string) => Readonly<Record<string, unknown>>;
   readonly snapshot: Snapshot;
-  /** Results of the port tests, by node. Undefined if every node is a member already, because then there are no tests. */
+  /**
+   * Results of the port tests, by node. Undefined if every node is a member already, because then there are no tests.
+   */
   readonly network: Readonly<Record<string, Observed<NetworkFacts>>> | undefined;
   /** Absent if the first control plane has the version of the file already. */
   readonly upgrade?: UpgradeInput | undefined;
@@ -76,14 +80,17 @@ export interface FreshMachine {
 
 /** Input of the preflight rules. */
 export interface PreflightView extends PreflightInput {
-  /** Machines that are neither members nor joining. On other machines, the files and processes belong to the cluster. */
+  /**
+   * Machines that are neither members nor joining. On other machines, the files and processes belong to the cluster.
+   */
   readonly fresh: readonly FreshMachine[];
 }
 
 export function preflightView(input: PreflightInput): PreflightView {
   const fresh = input.nodes.flatMap((node) => {
     const host = hostOfNode(input.snapshot, node.name);
-    if (host.state !== 'known' || host.value.preflight === undefined || standingOf(node, input.snapshot) === 'ours') return [];
+    if (host.state !== 'known' || host.value.preflight === undefined || standingOf(node, input.snapshot) === 'ours')
+      return [];
     return [{ node, host: host.value, preflight: host.value.preflight }];
   });
   return { ...input, fresh };

@@ -1,5 +1,4 @@
-import type { Complaint, Rule, RuleDefinition, Verdict } from '../rule.ts';
-import { defineRule } from '../rule.ts';
+import { defineRule, type Complaint, type Rule, type RuleDefinition, type Verdict } from '../rule.ts';
 import type { FreshMachine, PreflightView } from './preflight-input.ts';
 
 /** One condition that must hold before kubewright changes anything. */
@@ -11,9 +10,13 @@ interface MachineDefinition extends Omit<RuleDefinition<PreflightView>, 'judge'>
   readonly judgeMachine: (machine: FreshMachine, view: PreflightView) => readonly (Verdict | string)[];
 }
 
-/** Defines a rule that judges each machine without a deployment by itself. A returned text is the evidence of a complaint. All texts about one machine become one finding. */
+/**
+ * Defines a rule that judges each machine without a deployment by itself.
+ * A returned text is the evidence of a complaint. All texts about one machine become one finding.
+ */
 export function defineMachineRule({ judgeMachine, ...rule }: MachineDefinition): PreflightRule {
-  const judge = (view: PreflightView): readonly Verdict[] => view.fresh.flatMap((machine) => aboutMachine(machine, judgeMachine(machine, view)));
+  const judge = (view: PreflightView): readonly Verdict[] =>
+    view.fresh.flatMap((machine) => aboutMachine(machine, judgeMachine(machine, view)));
   return definePreflightRule({ ...rule, judge });
 }
 

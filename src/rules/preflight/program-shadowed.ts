@@ -5,7 +5,10 @@ export const programShadowed = defineMachineRule({
   code: 'program-shadowed',
   severity: 'error',
   title: "programs of an earlier installation take precedence over kubewright's",
-  why: '/usr/local/sbin comes before /usr/local/bin in the PATH of systemd. containerd and kubeadm would run the old programs',
+  why:
+    '/usr/local/sbin comes before /usr/local/bin in the PATH of systemd. ' +
+    'containerd and kubeadm would run the old programs',
   fix: 'remove the programs',
-  judgeMachine: ({ preflight: { leftovers } }) => complainOf(leftovers.shadows, { fix: `rm ${leftovers.shadows.join(' ')}` }),
+  judgeMachine: ({ preflight: { leftovers } }) =>
+    complainOf(leftovers.shadows, { fix: `rm ${leftovers.shadows.join(' ')}` }),
 });

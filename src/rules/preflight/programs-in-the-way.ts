@@ -11,6 +11,9 @@ export const programsInTheWay = defineMachineRule({
   judgeMachine: ({ host: { platform }, preflight: { programs } }) => {
     const remove = familyOf(platform)?.remedies.removeOthers;
     const evidence = programs.map((path) => `${path} exists`);
-    return complainOf(evidence, remove === undefined ? {} : { fix: `remove its package (${remove}), or use another machine` });
+    return complainOf(
+      evidence,
+      remove === undefined ? {} : { fix: `remove its package (${remove}), or use another machine` },
+    );
   },
 });

@@ -15,7 +15,8 @@ export const rangeOverRoute = defineMachineRule({
       const range = parseRange(network[key]);
       const led = routes.flatMap((route) => {
         const other = parseRange(route.range);
-        const overlaps = range !== undefined && other !== undefined && !OF_PODS.test(route.interface) && rangesOverlap(range, other);
+        const overlaps =
+          range !== undefined && other !== undefined && !OF_PODS.test(route.interface) && rangesOverlap(range, other);
         return overlaps ? [`${key} ${formatRange(range)} overlaps ${route.range} on ${route.interface}`] : [];
       });
       const refused = refusedRoutes.filter((route) => {
@@ -24,6 +25,13 @@ export const rangeOverRoute = defineMachineRule({
         const isNarrow = key === 'serviceCIDR' || (other?.prefix ?? 0) >= NODE_POD_RANGE_PREFIX;
         return range !== undefined && other !== undefined && isNarrow && rangesOverlap(range, other);
       });
-      return [...led, ...refused.map((route) => `${key} ${network[key]} overlaps ${route}, and a route rejects all packets to it (ip route delete ${route})`)];
+      return [
+        ...led,
+        ...refused.map(
+          (route) =>
+            `${key} ${network[key]} overlaps ${route}, ` +
+            `and a route rejects all packets to it (ip route delete ${route})`,
+        ),
+      ];
     }),
 });

@@ -1,8 +1,7 @@
 import { minorsBetween } from '../../model/kubernetes-version.ts';
 import type { ApiClient } from '../../facts/upgrade/upgrade-facts.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf } from '../rule.ts';
+import { complainOf, type Verdict } from '../rule.ts';
 import type { PreflightView, UpgradeInput } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 
@@ -10,19 +9,31 @@ export const removedApisUsed = definePreflightRule({
   code: 'removed-apis-used',
   severity: 'warning',
   title: 'clients use APIs that the new release no longer serves',
-  why: 'after the upgrade, their requests fail. API servers remember requests since their last start, so some of these clients may be gone',
-  fix: 'change these clients to a newer version of the API. To find their objects, run kubectl get with the resource that is shown',
-  judge: ({ upgrade }: PreflightView) => (upgrade === undefined ? [] : [...complainOf(usesOf(upgrade)), ...unseen(upgrade)]),
+  why:
+    'after the upgrade, their requests fail. ' +
+    'API servers remember requests since their last start, so some of these clients may be gone',
+  fix:
+    'change these clients to a newer version of the API. ' +
+    'To find their objects, run kubectl get with the resource that is shown',
+  judge: ({ upgrade }: PreflightView) =>
+    upgrade === undefined ? [] : [...complainOf(usesOf(upgrade)), ...unseen(upgrade)],
 });
 
-type Server = readonly [node: string, seen: NonNullable<Extract<UpgradeInput['facts'][string], { state: 'known' }>['value']['controlPlane']>];
+type Server = readonly [
+  node: string,
+  seen: NonNullable<Extract<UpgradeInput['facts'][string], { state: 'known' }>['value']['controlPlane']>,
+];
 
 const serversOf = ({ facts }: UpgradeInput): readonly Server[] =>
-  Object.entries(facts).flatMap(([node, fact]) => (fact.state === 'known' && fact.value.controlPlane !== undefined ? [[node, fact.value.controlPlane] as const] : []));
+  Object.entries(facts).flatMap(([node, fact]) =>
+    fact.state === 'known' && fact.value.controlPlane !== undefined ? [[node, fact.value.controlPlane] as const] : [],
+  );
 
 function usesOf(upgrade: UpgradeInput): readonly string[] {
   const servers = serversOf(upgrade).map(([, seen]) => seen);
-  const requested = servers.flatMap(({ requested: apis }) => (apis.state === 'known' ? apis.value.filter(({ removedIn }) => isRemoved(removedIn, upgrade)) : []));
+  const requested = servers.flatMap(({ requested: apis }) =>
+    apis.state === 'known' ? apis.value.filter(({ removedIn }) => isRemoved(removedIn, upgrade)) : [],
+  );
   const clients = servers.flatMap(({ clients: found }) => (found.state === 'known' ? found.value : []));
   const apis = [...new Set([...requested, ...clients].map(({ api }) => api))].toSorted(compareStrings);
   return apis.map((api) => `${api}: ${clientWords(clients.filter((client) => client.api === api))}`);
@@ -36,7 +47,8 @@ function isRemoved(removedIn: string, { from, to }: UpgradeInput): boolean {
 function clientWords(clients: readonly ApiClient[]): string {
   if (clients.length === 0) return 'requested, but no audit log names the client';
   const last = new Map<string, string>();
-  for (const { user, agent, day } of clients.toSorted((a, b) => compareStrings(a.day, b.day))) last.set(`${user} with ${agent || 'an unnamed program'}`, day);
+  for (const { user, agent, day } of clients.toSorted((a, b) => compareStrings(a.day, b.day)))
+    last.set(`${user} with ${agent || 'an unnamed program'}`, day);
   return [...last].map(([client, day]) => `${client}, last on ${day}`).join('; ');
 }
 
@@ -47,8 +59,12 @@ function unseen(upgrade: UpgradeInput): readonly Verdict[] {
       fact.state === 'known' ? [] : [{ node, what: 'whether it is ready for the upgrade', why: fact.why }],
     ),
     ...serversOf(upgrade).flatMap(([node, { requested, clients }]): readonly Verdict[] => [
-      ...(requested.state === 'known' ? [] : [{ node, what: `whether clients use APIs that ${to} removes`, why: requested.why }]),
-      ...(clients.state === 'known' ? [] : [{ node, what: `which clients use APIs that ${to} removes`, why: clients.why }]),
+      ...(requested.state === 'known'
+        ? []
+        : [{ node, what: `whether clients use APIs that ${to} removes`, why: requested.why }]),
+      ...(clients.state === 'known'
+        ? []
+        : [{ node, what: `which clients use APIs that ${to} removes`, why: clients.why }]),
     ]),
   ];
 }

@@ -18,7 +18,11 @@ export const runtimeUndefined = definePreflightRule({
       const [host, config = ''] = [hostOfNode(snapshot, node), system?.containerdConfig];
       const wanted = DEFAULT_RUNTIME.exec(config)?.[1] ?? 'runc';
       if (wanted === 'runc' || host.state !== 'known') return [];
-      const isDefined = [runtimeFile('', config.split('\n')), ...foreignDropIns(host.value)].some(({ runtimes }) => runtimes.includes(wanted));
-      return isDefined ? [] : complainOf([`the default runtime ${wanted} is neither in the cluster file nor in ${DROP_INS_DIR}`], { node });
+      const isDefined = [runtimeFile('', config.split('\n')), ...foreignDropIns(host.value)].some(({ runtimes }) =>
+        runtimes.includes(wanted),
+      );
+      return isDefined
+        ? []
+        : complainOf([`the default runtime ${wanted} is neither in the cluster file nor in ${DROP_INS_DIR}`], { node });
     }),
 });

@@ -16,11 +16,16 @@ export const sysctlOverridden = defineMachineRule({
     const off = [...last.values()].filter(({ line }) => /=\s*0\s*$/.test(line));
     return complainOf(
       off.map(({ path, line }) => `${path}: ${line}`),
-      { fix: `remove ${off.length === 1 ? 'the line' : 'the lines'} from ${[...new Set(off.map(({ path }) => path))].join(', ')}` },
+      {
+        fix:
+          `remove ${off.length === 1 ? 'the line' : 'the lines'} from ` +
+          [...new Set(off.map(({ path }) => path))].join(', '),
+      },
     );
   },
 });
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 const isAfterOwn = ({ path }: SettingLine): boolean => nameOf(path) > OWN_NAME;
-const keyOf = ({ line }: SettingLine): string => (line.split('=')[0] ?? '').replaceAll('/', '.').replace(/^-/, '').trim();
+const keyOf = ({ line }: SettingLine): string =>
+  (line.split('=')[0] ?? '').replaceAll('/', '.').replace(/^-/, '').trim();

@@ -5,7 +5,9 @@ export const twinProductUuid = definePreflightRule({
   code: 'twin-product-uuid',
   severity: 'error',
   title: 'two machines have the same product_uuid',
-  why: 'they are copies of one virtual machine. Storage and cloud drivers identify machines by it, and kubeadm requires a unique one',
+  why:
+    'they are copies of one virtual machine. ' +
+    'Storage and cloud drivers identify machines by it, and kubeadm requires a unique one',
   fix: 'give one of them another UUID in its hypervisor',
   judge: (view) => [
     ...twinIdentity(view, 'product_uuid'),

@@ -6,6 +6,8 @@ export const twinSshHostKey = definePreflightRule({
   severity: 'warning',
   title: 'two machines have the same SSH host key',
   why: 'anyone who has the key of one machine can pretend to be the other',
-  fix: 'on one of them, run rm /etc/ssh/ssh_host_* && ssh-keygen -A, and restart sshd. Then accept its new key on your workstation',
+  fix:
+    'on one of them, run rm /etc/ssh/ssh_host_* && ssh-keygen -A, and restart sshd. ' +
+    'Then accept its new key on your workstation',
   judge: (view) => twinIdentity(view, 'SSH host key'),
 });

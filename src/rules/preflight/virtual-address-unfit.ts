@@ -2,30 +2,48 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { VIRTUAL_ADDRESS_UNIT, holds, interfaceFor } from '../../facts/virtual-address.ts';
 import { addressText, parseRange } from '../../model/ranges.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf } from '../rule.ts';
+import { complainOf, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 
 const FROM_BUNDLE = {
   title: 'the control plane lacks keepalived, and a bundle has none',
-  fix: "install your distribution's package keepalived on the control planes, from your own mirror or from package files, and run the command again. Or use spec.endpoint.external with a load balancer",
+  fix:
+    "install your distribution's package keepalived on the control planes, from your own mirror " +
+    'or from package files, and run the command again. Or use spec.endpoint.external with a load balancer',
 };
 
-function judgeNode({ name, role, address: own }: ExpectedNode, host: HostFacts, address: string, { packages }: PreflightView): readonly Verdict[] {
+function judgeNode(
+  { name, role, address: own }: ExpectedNode,
+  host: HostFacts,
+  address: string,
+  { packages }: PreflightView,
+): readonly Verdict[] {
   const isOurs = role === 'control-plane' && (host.units[VIRTUAL_ADDRESS_UNIT]?.load ?? 'not-found') !== 'not-found';
   // A control plane that becomes a worker may still hold it.
   if (holds(host, address) && !isOurs && host.units[VIRTUAL_ADDRESS_UNIT]?.active !== 'active')
-    return complainOf([`the machine already has ${address}`], { node: name, fix: 'write a free address, or stop the software that holds this one' });
+    return complainOf([`the machine already has ${address}`], {
+      node: name,
+      fix: 'write a free address, or stop the software that holds this one',
+    });
   if (role === 'worker') return [];
-  const networks = host.addresses.filter(({ isFloating, interface: link }) => isFloating !== true && link !== 'lo').map((each) => `${each.address}/${each.prefixLength}`);
-  const isEdge = networks.flatMap((network) => parseRange(network) ?? []).some(({ first, last }) => [first, last].map(addressText).includes(address));
+  const networks = host.addresses
+    .filter(({ isFloating, interface: link }) => isFloating !== true && link !== 'lo')
+    .map((each) => `${each.address}/${each.prefixLength}`);
+  const isEdge = networks
+    .flatMap((network) => parseRange(network) ?? [])
+    .some(({ first, last }) => [first, last].map(addressText).includes(address));
   const unfit = [
-    ...(interfaceFor(host, address, own) === undefined ? [`${address} is in none of its networks: ${networks.join(', ')}`] : []),
+    ...(interfaceFor(host, address, own) === undefined
+      ? [`${address} is in none of its networks: ${networks.join(', ')}`]
+      : []),
     ...(isEdge ? [`${address} is the first or last address of its network`] : []),
   ];
-  const lacks = packages.from !== 'mirror' && host.packages['keepalived'] === undefined ? ['spec.endpoint.virtualAddress needs the package keepalived'] : [];
+  const lacks =
+    packages.from !== 'mirror' && host.packages['keepalived'] === undefined
+      ? ['spec.endpoint.virtualAddress needs the package keepalived']
+      : [];
   return [...complainOf(unfit, { node: name }), ...complainOf(lacks, { node: name, ...FROM_BUNDLE })];
 }
 
@@ -34,8 +52,12 @@ export const virtualAddressUnfit = definePreflightRule({
   code: 'virtual-address-unfit',
   severity: 'error',
   title: 'the control planes cannot hold the virtual address',
-  why: 'its holder announces it with ARP, which reaches only its own network. Each control plane needs keepalived, and no other machine may have the address',
-  fix: 'write a free address in a network that all control planes share. Without such a network, use spec.endpoint.external with a load balancer',
+  why:
+    'its holder announces it with ARP, which reaches only its own network. ' +
+    'Each control plane needs keepalived, and no other machine may have the address',
+  fix:
+    'write a free address in a network that all control planes share. ' +
+    'Without such a network, use spec.endpoint.external with a load balancer',
   judge: (view) => {
     const address = view.wide.virtualAddress;
     return view.nodes.flatMap((node) => {

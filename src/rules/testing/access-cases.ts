@@ -13,11 +13,23 @@ import type { PreflightCase } from './preflight-cases.ts';
 
 const ADDRESS = '10.0.0.100';
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
-const FILE = { path: '/etc/kubewright/api-server/files/tracing-0123456789abcdef.yaml', sha256: 'f00d', key: 'tracing' } as const;
+const FILE = {
+  path: '/etc/kubewright/api-server/files/tracing-0123456789abcdef.yaml',
+  sha256: 'f00d',
+  key: 'tracing',
+} as const;
 const EXPECTED: Partial<ExpectedCluster> = { virtualAddress: ADDRESS, files: [FILE] };
 
 const holding = ({ addresses }: HostFacts): Partial<HostFacts> => ({
-  addresses: [...addresses, ...reportedIn('address', [ADDRESS]).map((address) => ({ interface: 'eth0', address, prefixLength: 32, isFloating: true as const }))],
+  addresses: [
+    ...addresses,
+    ...reportedIn('address', [ADDRESS]).map((address) => ({
+      interface: 'eth0',
+      address,
+      prefixLength: 32,
+      isFloating: true as const,
+    })),
+  ],
 });
 const keepalived = ({ units }: HostFacts, active: string): Partial<HostFacts> => ({
   units: { ...units, [VIRTUAL_ADDRESS_UNIT]: { load: 'loaded', active, enabled: 'enabled', mainPid: 1 } },
@@ -32,36 +44,108 @@ function candidate(host: HostFacts): HostFacts {
     ...host,
     ...keepalived(host, 'active'),
     ...withFile(host, FILE.sha256),
-    processes: host.processes.map((running) => ({ ...running, args: [...running.args, `--tracing-config-file=${FILE.path}`] })),
-    certificates: { ...host.certificates, ...(certificate && { [CERTIFICATE]: { ...certificate, addresses: [...certificate.addresses, ADDRESS] } }) },
+    processes: host.processes.map((running) => ({
+      ...running,
+      args: [...running.args, `--tracing-config-file=${FILE.path}`],
+    })),
+    certificates: {
+      ...host.certificates,
+      ...(certificate && { [CERTIFICATE]: { ...certificate, addresses: [...certificate.addresses, ADDRESS] } }),
+    },
   };
 }
 
-/** A cluster with a virtual address and a file. `change` gets the healthy facts of cp-2, and those without these settings. */
-function served(holders: readonly string[], change: (host: HostFacts, plain: HostFacts) => Partial<HostFacts> = () => ({})): VerifyInput {
+/**
+ * A cluster with a virtual address and a file. `change` gets the healthy facts of cp-2,
+ * and those without these settings.
+ */
+function served(
+  holders: readonly string[],
+  change: (host: HostFacts, plain: HostFacts) => Partial<HostFacts> = () => ({}),
+): VerifyInput {
   const hosts = Object.entries(healthyInput.snapshot.hosts).map(([name, fact]) => {
     if (fact.state !== 'known') return [name, fact] as const;
     const host = candidate(fact.value);
-    return [name, known({ ...host, ...(holders.includes(name) && holding(host)), ...(name === 'cp-2' && change(host, fact.value)) })] as const;
+    return [
+      name,
+      known({
+        ...host,
+        ...(holders.includes(name) && holding(host)),
+        ...(name === 'cp-2' && change(host, fact.value)),
+      }),
+    ] as const;
   });
-  return { ...healthyInput, expected: { ...healthyInput.expected, ...EXPECTED }, snapshot: { ...healthyInput.snapshot, hosts: Object.fromEntries(hosts) } };
+  return {
+    ...healthyInput,
+    expected: { ...healthyInput.expected, ...EXPECTED },
+    snapshot: { ...healthyInput.snapshot, hosts: Object.fromEntries(hosts) },
+  };
 }
 
 export const accessCases: readonly BrokenCase[] = [
-  ['two holders of the virtual address', served(['cp-1', 'cp-3']), 'virtual-address', undefined, `cp-1 holds ${ADDRESS}\ncp-3 holds ${ADDRESS}`],
+  [
+    'two holders of the virtual address',
+    served(['cp-1', 'cp-3']),
+    'virtual-address',
+    undefined,
+    `cp-1 holds ${ADDRESS}\ncp-3 holds ${ADDRESS}`,
+  ],
   ['no holder of the virtual address', served([]), 'virtual-address', undefined, 'no control plane has'],
   ['a worker with the virtual address', served(['w-1']), 'virtual-address', 'w-1', 'w-1 holds'],
-  ['a stopped keepalived', served(['cp-1'], (host) => keepalived(host, 'failed')), 'virtual-address', 'cp-2', 'is failed'],
-  ['a certificate without the virtual address', served(['cp-1'], (_, { certificates }) => ({ certificates })), 'endpoint-certified', 'cp-2', `lacks ${ADDRESS}`],
-  ['an API server without its file', served(['cp-1'], (_, { processes }) => ({ processes })), 'control-plane-files', 'cp-2', 'runs without --tracing-config-file'],
+  [
+    'a stopped keepalived',
+    served(['cp-1'], (host) => keepalived(host, 'failed')),
+    'virtual-address',
+    'cp-2',
+    'is failed',
+  ],
+  [
+    'a certificate without the virtual address',
+    served(['cp-1'], (_, { certificates }) => ({ certificates })),
+    'endpoint-certified',
+    'cp-2',
+    `lacks ${ADDRESS}`,
+  ],
+  [
+    'an API server without its file',
+    served(['cp-1'], (_, { processes }) => ({ processes })),
+    'control-plane-files',
+    'cp-2',
+    'runs without --tracing-config-file',
+  ],
   ['a file that is gone', served(['cp-1'], (_, { files }) => ({ files })), 'control-plane-files', 'cp-2', 'is absent'],
-  ['a file that somebody has changed', served(['cp-1'], (host) => withFile(host, 'beef')), 'control-plane-files', 'cp-2', 'was changed'],
+  [
+    'a file that somebody has changed',
+    served(['cp-1'], (host) => withFile(host, 'beef')),
+    'control-plane-files',
+    'cp-2',
+    'was changed',
+  ],
 ];
 
-const asking = (input: PreflightInput): PreflightInput => ({ ...input, wide: { ...input.wide, virtualAddress: ADDRESS } });
-const inSmallNetwork = withMachine('cp-2', ({ addresses }) => ({ addresses: addresses.map((each) => ({ ...each, prefixLength: 26 })) }));
+const asking = (input: PreflightInput): PreflightInput => ({
+  ...input,
+  wide: { ...input.wide, virtualAddress: ADDRESS },
+});
+const inSmallNetwork = withMachine('cp-2', ({ addresses }) => ({
+  addresses: addresses.map((each) => ({ ...each, prefixLength: 26 })),
+}));
 
 export const addressCases: readonly PreflightCase[] = [
-  ['a virtual address that a machine has', asking(withMachine('cp-2', holding)), 'virtual-address-unfit', 'error', 'cp-2', 'already has'],
-  ['a virtual address in another network', asking(inSmallNetwork), 'virtual-address-unfit', 'error', 'cp-2', 'none of its networks: 10.0.0.12/26'],
+  [
+    'a virtual address that a machine has',
+    asking(withMachine('cp-2', holding)),
+    'virtual-address-unfit',
+    'error',
+    'cp-2',
+    'already has',
+  ],
+  [
+    'a virtual address in another network',
+    asking(inSmallNetwork),
+    'virtual-address-unfit',
+    'error',
+    'cp-2',
+    'none of its networks: 10.0.0.12/26',
+  ],
 ];

@@ -18,19 +18,41 @@ function withDns(settings: DnsSettings): VerifyInput {
 }
 
 function withoutNode(name: string): VerifyInput {
-  return withCluster({ nodes: Object.fromEntries(Object.entries(healthyClusterFacts.nodes).filter(([other]) => other !== name)) });
+  return withCluster({
+    nodes: Object.fromEntries(Object.entries(healthyClusterFacts.nodes).filter(([other]) => other !== name)),
+  });
 }
 
 function withoutConfigMap(name: string): VerifyInput {
-  return withCluster({ configMaps: Object.fromEntries(Object.entries(healthyClusterFacts.configMaps).filter(([other]) => other !== name)) });
+  return withCluster({
+    configMaps: Object.fromEntries(Object.entries(healthyClusterFacts.configMaps).filter(([other]) => other !== name)),
+  });
 }
 
 function withNodes(more: ClusterFacts['nodes']): VerifyInput {
   return withCluster({ nodes: { ...healthyClusterFacts.nodes, ...more } });
 }
 
-const stranger = { name: 'w-9', isReady: true, isControlPlane: false, internalIPs: ['10.0.0.29'], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: 'v1.36.3' };
-const unnamed: EtcdMemberFact = { id: 'ff', name: '', peerURLs: ['https://10.0.0.14:2380'], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false };
+const stranger = {
+  name: 'w-9',
+  isReady: true,
+  isControlPlane: false,
+  internalIPs: ['10.0.0.29'],
+  labels: {},
+  annotations: {},
+  taints: [],
+  podCIDR: '',
+  kubeletVersion: 'v1.36.3',
+};
+const unnamed: EtcdMemberFact = {
+  id: 'ff',
+  name: '',
+  peerURLs: ['https://10.0.0.14:2380'],
+  clientURLs: [],
+  isLearner: false,
+  isHealthy: true,
+  isLeader: false,
+};
 
 const FULL = { sizeBytes: 1800 * 1024 ** 2, usedBytes: 300 * 1024 ** 2, quotaBytes: 2 * 1024 ** 3 };
 
@@ -41,7 +63,9 @@ function withMoreMembers(member: EtcdMemberFact): VerifyInput {
 
 /** The healthy upstreams, with one of them in another state. */
 function upstreams(name?: string, status = 'UP', check = 'L7OK'): readonly UpstreamFact[] {
-  return ['cp-1', 'cp-2', 'cp-3'].map((server) => (server === name ? { name: server, status, check } : { name: server, status: 'UP', check: 'L7OK' }));
+  return ['cp-1', 'cp-2', 'cp-3'].map((server) =>
+    server === name ? { name: server, status, check } : { name: server, status: 'UP', check: 'L7OK' },
+  );
 }
 
 function withWorkload(name: string, change: Partial<WorkloadFact>): VerifyInput {
@@ -52,7 +76,11 @@ function withWorkload(name: string, change: Partial<WorkloadFact>): VerifyInput 
 }
 
 function withoutPolicies(): VerifyInput {
-  return withCluster({ workloads: Object.fromEntries(Object.entries(healthyClusterFacts.workloads).filter(([name]) => !name.endsWith('/kube-router-netpol'))) });
+  return withCluster({
+    workloads: Object.fromEntries(
+      Object.entries(healthyClusterFacts.workloads).filter(([name]) => !name.endsWith('/kube-router-netpol')),
+    ),
+  });
 }
 
 /** containerd stopped so long ago that its node is not Ready and has neither a probe pod nor metrics. */
@@ -74,15 +102,35 @@ function withoutKubelet(): VerifyInput {
 function withBareMachine(): VerifyInput {
   const unit = { load: 'not-found', active: 'inactive', enabled: '', mainPid: 0 };
   const units = Object.fromEntries(Object.values(NODE_SERVICES).map((name) => [name, unit]));
-  const { hosts } = withHost('w-1', () => ({ units, files: { [KUBELET_CONF]: { type: 'absent' } }, processes: [], certificates: {}, kubeconfigs: {} })).snapshot;
-  return { ...withoutContainerd(), snapshot: { hosts, cluster: broken.withNode('w-1', { isReady: false, isSilent: true }).snapshot.cluster } };
+  const { hosts } = withHost('w-1', () => ({
+    units,
+    files: { [KUBELET_CONF]: { type: 'absent' } },
+    processes: [],
+    certificates: {},
+    kubeconfigs: {},
+  })).snapshot;
+  return {
+    ...withoutContainerd(),
+    snapshot: { hosts, cluster: broken.withNode('w-1', { isReady: false, isSilent: true }).snapshot.cluster },
+  };
 }
 
 function withoutCoreDns(): VerifyInput {
-  const { snapshot } = withCluster({ workloads: Object.fromEntries(Object.entries(healthyClusterFacts.workloads).filter(([name]) => !name.endsWith('/coredns'))) });
-  const answers = Object.fromEntries(Object.keys(healthyPodView.answers).map((node) => [node, broken.withWrongAnswers(node, ({ ask }) => ask === 'name' || ask === 'dns')]));
+  const { snapshot } = withCluster({
+    workloads: Object.fromEntries(
+      Object.entries(healthyClusterFacts.workloads).filter(([name]) => !name.endsWith('/coredns')),
+    ),
+  });
+  const answers = Object.fromEntries(
+    Object.keys(healthyPodView.answers).map((node) => [
+      node,
+      broken.withWrongAnswers(node, ({ ask }) => ask === 'name' || ask === 'dns'),
+    ]),
+  );
   const wrong = Object.entries(answers).flatMap(([node, { podView }]) =>
-    podView.state === 'known' && podView.value.answers[node] !== undefined ? [[node, podView.value.answers[node]] as const] : [],
+    podView.state === 'known' && podView.value.answers[node] !== undefined
+      ? [[node, podView.value.answers[node]] as const]
+      : [],
   );
   return { ...broken.withPodView({ answers: Object.fromEntries(wrong) }), snapshot };
 }
@@ -91,7 +139,8 @@ function withRejection(): VerifyInput {
   return broken.withPodView({
     probePods: [],
     answers: {},
-    rejection: 'Error creating: Internal error occurred: failed calling webhook "pods.example.com": service "gone" not found',
+    rejection:
+      'Error creating: Internal error occurred: failed calling webhook "pods.example.com": service "gone" not found',
   });
 }
 
@@ -120,37 +169,116 @@ export const clusterCases: readonly BrokenCase[] = [
   ],
   ['a node missing', withoutNode('w-1'), 'node-set', 'w-1', 'no node of this name'],
   ['a node too many', withNodes({ 'w-9': stranger }), 'node-set', 'w-9', 'the cluster file has no node'],
-  ['a node in another role', broken.withNode('w-1', { isControlPlane: true }), 'node-set', 'w-1', 'it is a control-plane'],
-  ['a full disk', broken.withNode('w-1', { pressures: ['DiskPressure'] }), 'node-pressure', 'w-1', 'DiskPressure is True'],
+  [
+    'a node in another role',
+    broken.withNode('w-1', { isControlPlane: true }),
+    'node-set',
+    'w-1',
+    'it is a control-plane',
+  ],
+  [
+    'a full disk',
+    broken.withNode('w-1', { pressures: ['DiskPressure'] }),
+    'node-pressure',
+    'w-1',
+    'DiskPressure is True',
+  ],
   ['a cordoned node', broken.withNode('w-1', { isCordoned: true }), 'node-cordoned', 'w-1', 'unschedulable'],
   ['a bare machine under the name of a dead node', withBareMachine(), 'machine-bare', 'w-1', 'has stopped reporting'],
   ['a kubelet that was stopped', withoutKubelet(), 'service-stopped', 'w-1', 'kubelet.service is inactive'],
-  ['containerd that was stopped', withoutContainerd(), 'service-stopped', 'w-1', 'containerd.service is inactive, and disabled'],
-  ['CoreDNS deleted, so that no name resolves anywhere', withoutCoreDns(), 'addon-missing', undefined, 'kube-system/Deployment/coredns is absent'],
-  ['CoreDNS scaled against the file', withDns({ replicas: constant(5) }), 'dns-settings', undefined, 'spec.dns.replicas is 5'],
-  ['upstreams that the Corefile lacks', withDns({ extraServers: constant('a.example { whoami }') }), 'dns-settings', undefined, 'the Corefile has other'],
-  ['a webhook that rejects every pod', withRejection(), 'pods-rejected', undefined, 'failed calling webhook "pods.example.com"'],
+  [
+    'containerd that was stopped',
+    withoutContainerd(),
+    'service-stopped',
+    'w-1',
+    'containerd.service is inactive, and disabled',
+  ],
+  [
+    'CoreDNS deleted, so that no name resolves anywhere',
+    withoutCoreDns(),
+    'addon-missing',
+    undefined,
+    'kube-system/Deployment/coredns is absent',
+  ],
+  [
+    'CoreDNS scaled against the file',
+    withDns({ replicas: constant(5) }),
+    'dns-settings',
+    undefined,
+    'spec.dns.replicas is 5',
+  ],
+  [
+    'upstreams that the Corefile lacks',
+    withDns({ extraServers: constant('a.example { whoami }') }),
+    'dns-settings',
+    undefined,
+    'the Corefile has other',
+  ],
+  [
+    'a webhook that rejects every pod',
+    withRejection(),
+    'pods-rejected',
+    undefined,
+    'failed calling webhook "pods.example.com"',
+  ],
   [
     'a copy of the certificate in the kubeconfig of a kubelet',
     withHost('w-1', ({ kubeconfigs }) => ({
-      kubeconfigs: { ...kubeconfigs, '/etc/kubernetes/kubelet.conf': { ...kubeconfigs['/etc/kubernetes/kubelet.conf']!, embedsCertificate: true } },
+      kubeconfigs: {
+        ...kubeconfigs,
+        '/etc/kubernetes/kubelet.conf': { ...kubeconfigs['/etc/kubernetes/kubelet.conf']!, embedsCertificate: true },
+      },
     })),
     'kubelet-certificate-not-renewed',
     'w-1',
     'contains a copy of the client certificate, which expires at 2027-01-01',
   ],
   ['a node that is not Ready', broken.withNode('cp-3', { isReady: false }), 'node-not-ready', 'cp-3', 'Ready'],
-  ['an endpoint of nobody', withCluster({ apiEndpoints: [...healthyClusterFacts.apiEndpoints, '10.0.0.99'] }), 'api-endpoint-foreign', undefined, '10.0.0.99'],
+  [
+    'an endpoint of nobody',
+    withCluster({ apiEndpoints: [...healthyClusterFacts.apiEndpoints, '10.0.0.99'] }),
+    'api-endpoint-foreign',
+    undefined,
+    '10.0.0.99',
+  ],
   ['a learner', broken.withMember('cp-2', { isLearner: true }), 'etcd-health', 'cp-2', 'is a learner'],
   ['an unhealthy member', broken.withMember('cp-2', { isHealthy: false }), 'etcd-health', 'cp-2', 'is not healthy'],
-  ['a full database', broken.withMember('cp-2', { alarms: ['NOSPACE'], database: FULL }), 'etcd-alarm', undefined, 'member cp-2 has raised the alarm NOSPACE'],
-  ['a corrupt member', broken.withMember('cp-2', { alarms: ['CORRUPT'] }), 'etcd-alarm', undefined, 'member cp-2 has raised the alarm CORRUPT'],
-  ['an almost full database', broken.withMember('cp-2', { database: FULL }), 'etcd-space', 'cp-2', '1800 MiB of at most 2048 MiB (87%)'],
+  [
+    'a full database',
+    broken.withMember('cp-2', { alarms: ['NOSPACE'], database: FULL }),
+    'etcd-alarm',
+    undefined,
+    'member cp-2 has raised the alarm NOSPACE',
+  ],
+  [
+    'a corrupt member',
+    broken.withMember('cp-2', { alarms: ['CORRUPT'] }),
+    'etcd-alarm',
+    undefined,
+    'member cp-2 has raised the alarm CORRUPT',
+  ],
+  [
+    'an almost full database',
+    broken.withMember('cp-2', { database: FULL }),
+    'etcd-space',
+    'cp-2',
+    '1800 MiB of at most 2048 MiB (87%)',
+  ],
   ['no leader', broken.withMember('cp-1', { isLeader: false }), 'etcd-health', undefined, '0 leaders'],
-  ['an unnamed member', withMoreMembers(unnamed), 'etcd-health', undefined, 'member ff, which has no name yet, belongs to no control plane'],
+  [
+    'an unnamed member',
+    withMoreMembers(unnamed),
+    'etcd-health',
+    undefined,
+    'member ff, which has no name yet, belongs to no control plane',
+  ],
   [
     'an address in kubeadm-config',
-    broken.withConfigMap(KUBEADM, 'ClusterConfiguration', 'apiServer: { extraArgs: [{ name: advertise-address, value: 10.0.0.1 }] }\n'),
+    broken.withConfigMap(
+      KUBEADM,
+      'ClusterConfiguration',
+      'apiServer: { extraArgs: [{ name: advertise-address, value: 10.0.0.1 }] }\n',
+    ),
     'shared-config-leak',
     undefined,
     'apiServer.extraArgs.0.value contains 10.0.0.1, the address of cp-1',
@@ -164,7 +292,11 @@ export const clusterCases: readonly BrokenCase[] = [
   ],
   [
     "one control plane as kube-proxy's server",
-    broken.withConfigMap('kube-system/kube-proxy', 'kubeconfig.conf', 'clusters: [{ cluster: { server: "https://10.0.0.12:6443" } }]\n'),
+    broken.withConfigMap(
+      'kube-system/kube-proxy',
+      'kubeconfig.conf',
+      'clusters: [{ cluster: { server: "https://10.0.0.12:6443" } }]\n',
+    ),
     'shared-config-leak',
     undefined,
     'server contains 10.0.0.12',
@@ -176,24 +308,67 @@ export const clusterCases: readonly BrokenCase[] = [
     undefined,
     'kubeconfig contains 10.0.0.13',
   ],
-  ['a shared ConfigMap missing', withoutConfigMap(KUBEADM), 'shared-config-leak', undefined, 'ConfigMap kube-system/kubeadm-config is absent'],
-  ['an upstream down', broken.withProxy('w-1', { answers: true, upstreams: upstreams('cp-2', 'DOWN', 'L4TOUT') }), 'proxy-upstreams', 'w-1', 'cp-2 is DOWN (L4TOUT)'],
-  ['an upstream missing', broken.withProxy('w-1', { answers: true, upstreams: upstreams().slice(1) }), 'proxy-upstreams', 'w-1', 'cp-1 is not among its upstreams'],
+  [
+    'a shared ConfigMap missing',
+    withoutConfigMap(KUBEADM),
+    'shared-config-leak',
+    undefined,
+    'ConfigMap kube-system/kubeadm-config is absent',
+  ],
+  [
+    'an upstream down',
+    broken.withProxy('w-1', { answers: true, upstreams: upstreams('cp-2', 'DOWN', 'L4TOUT') }),
+    'proxy-upstreams',
+    'w-1',
+    'cp-2 is DOWN (L4TOUT)',
+  ],
+  [
+    'an upstream missing',
+    broken.withProxy('w-1', { answers: true, upstreams: upstreams().slice(1) }),
+    'proxy-upstreams',
+    'w-1',
+    'cp-1 is not among its upstreams',
+  ],
   [
     'an upstream too many',
-    broken.withProxy('w-1', { answers: true, upstreams: [...upstreams(), { name: 'cp-9', status: 'DOWN', check: 'L4TOUT' }] }),
+    broken.withProxy('w-1', {
+      answers: true,
+      upstreams: [...upstreams(), { name: 'cp-9', status: 'DOWN', check: 'L4TOUT' }],
+    }),
     'proxy-upstreams',
     'w-1',
     'cp-9 (DOWN) is an upstream, but not a control plane',
   ],
-  ['a proxy that does not answer', broken.withProxy('w-1', { answers: false, why: 'Connection refused' }), 'proxy-upstreams', 'w-1', 'Connection refused'],
-  ['CoreDNS on one node', withWorkload('coredns', { podNodes: ['w-1', 'w-1'] }), 'replicas-spread', undefined, 'all pods of kube-system/Deployment/coredns run on w-1'],
+  [
+    'a proxy that does not answer',
+    broken.withProxy('w-1', { answers: false, why: 'Connection refused' }),
+    'proxy-upstreams',
+    'w-1',
+    'Connection refused',
+  ],
+  [
+    'CoreDNS on one node',
+    withWorkload('coredns', { podNodes: ['w-1', 'w-1'] }),
+    'replicas-spread',
+    undefined,
+    'all pods of kube-system/Deployment/coredns run on w-1',
+  ],
   [
     'a chart whose last change did not finish',
     {
       ...healthyInput,
       addons: known({
-        health: [{ name: 'shop', type: 'chart', namespace: 'shop', version: '1.0.0', inFile: true, state: 'unfinished', problems: ['its last change did not finish'] }],
+        health: [
+          {
+            name: 'shop',
+            type: 'chart',
+            namespace: 'shop',
+            version: '1.0.0',
+            inFile: true,
+            state: 'unfinished',
+            problems: ['its last change did not finish'],
+          },
+        ],
         unbundled: [],
       }),
     },
@@ -208,8 +383,20 @@ export const clusterCases: readonly BrokenCase[] = [
     undefined,
     'registry.example.com/db:1',
   ],
-  ['a claim without a volume', { ...healthyInput, presetProofs: known({ gateway: '', storage: 'no pod could write' }) }, 'preset-broken', undefined, 'storage: no pod could write'],
-  ['flannel without a ready pod', withWorkload('kube-flannel-ds', { ready: 0 }), 'addon-down', undefined, 'kube-flannel-ds has no pod that is ready'],
+  [
+    'a claim without a volume',
+    { ...healthyInput, presetProofs: known({ gateway: '', storage: 'no pod could write' }) },
+    'preset-broken',
+    undefined,
+    'storage: no pod could write',
+  ],
+  [
+    'flannel without a ready pod',
+    withWorkload('kube-flannel-ds', { ready: 0 }),
+    'addon-down',
+    undefined,
+    'kube-flannel-ds has no pod that is ready',
+  ],
   ['one replica of CoreDNS', withWorkload('coredns', { ready: 1 }), 'replicas-spread', undefined, 'has 1 pods ready'],
   [
     'a node without policies',
@@ -218,9 +405,27 @@ export const clusterCases: readonly BrokenCase[] = [
     'w-1',
     'kube-router-netpol has no pod there',
   ],
-  ['a policy controller that is not ready', withWorkload('kube-router-netpol', { ready: 3 }), 'network-policies', undefined, 'has 3 pods ready, 4 are needed'],
-  ['no policy controller', withoutPolicies(), 'network-policies', undefined, 'kube-system/DaemonSet/kube-router-netpol is absent'],
-  ['metrics-server on one node', withWorkload('metrics-server', { podNodes: ['w-1', 'w-1'] }), 'replicas-spread', undefined, 'metrics-server run on w-1'],
+  [
+    'a policy controller that is not ready',
+    withWorkload('kube-router-netpol', { ready: 3 }),
+    'network-policies',
+    undefined,
+    'has 3 pods ready, 4 are needed',
+  ],
+  [
+    'no policy controller',
+    withoutPolicies(),
+    'network-policies',
+    undefined,
+    'kube-system/DaemonSet/kube-router-netpol is absent',
+  ],
+  [
+    'metrics-server on one node',
+    withWorkload('metrics-server', { podNodes: ['w-1', 'w-1'] }),
+    'replicas-spread',
+    undefined,
+    'metrics-server run on w-1',
+  ],
   [
     'a kubelet whose request was denied',
     broken.withNode('w-1', { servingRequest: { name: 'csr-abcde', state: 'denied', since: '2026-05-31T23:59:59Z' } }),
@@ -228,7 +433,13 @@ export const clusterCases: readonly BrokenCase[] = [
     'w-1',
     'its request csr-abcde for a serving certificate was denied',
   ],
-  ['a kubelet without a serving certificate', broken.withServing('w-1', undefined), 'kubelet-certificate', 'w-1', 'kubelet-server-current.pem contains no certificate'],
+  [
+    'a kubelet without a serving certificate',
+    broken.withServing('w-1', undefined),
+    'kubelet-certificate',
+    'w-1',
+    'kubelet-server-current.pem contains no certificate',
+  ],
   [
     'a serving certificate of a kubelet that was not renewed',
     broken.withServing('w-1', { notAfter: '2026-06-21T00:00:00.000Z' }),
@@ -236,17 +447,27 @@ export const clusterCases: readonly BrokenCase[] = [
     'w-1',
     'was not renewed: it expires at 2026-06-21',
   ],
-  ['a serving certificate of a kubelet for another address', broken.withServing('cp-2', { addresses: ['10.0.0.99'] }), 'kubelet-certificate', 'cp-2', 'is not for 10.0.0.12'],
+  [
+    'a serving certificate of a kubelet for another address',
+    broken.withServing('cp-2', { addresses: ['10.0.0.99'] }),
+    'kubelet-certificate',
+    'cp-2',
+    'is not for 10.0.0.12',
+  ],
   [
     'a certificate that expires soon',
-    broken.withCertificate('w-1', '/var/lib/kubelet/pki/kubelet-client-current.pem', { notAfter: '2026-06-30T00:00:00.000Z' }),
+    broken.withCertificate('w-1', '/var/lib/kubelet/pki/kubelet-client-current.pem', {
+      notAfter: '2026-06-30T00:00:00.000Z',
+    }),
     'certificate-expiry',
     'w-1',
     'expires in 29 days',
   ],
   [
     'an expired certificate',
-    broken.withCertificate('cp-1', '/etc/kubernetes/pki/front-proxy-client.crt', { notAfter: '2026-05-30T00:00:00.000Z' }),
+    broken.withCertificate('cp-1', '/etc/kubernetes/pki/front-proxy-client.crt', {
+      notAfter: '2026-05-30T00:00:00.000Z',
+    }),
     'certificate-expiry',
     'cp-1',
     'has been expired since',

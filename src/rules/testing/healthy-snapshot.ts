@@ -30,7 +30,12 @@ const controlPlanes = healthyExpected.nodes.filter(({ role }) => role === 'contr
 function commandsOf({ name, address }: ExpectedNode): Readonly<Record<string, readonly string[]>> {
   const conf = (component: string): string => `--kubeconfig=/etc/kubernetes/${component}.conf`;
   return {
-    'kube-apiserver': ['kube-apiserver', `--advertise-address=${address}`, '--etcd-servers=https://127.0.0.1:2379', '--service-cluster-ip-range=10.96.0.0/16'],
+    'kube-apiserver': [
+      'kube-apiserver',
+      `--advertise-address=${address}`,
+      '--etcd-servers=https://127.0.0.1:2379',
+      '--service-cluster-ip-range=10.96.0.0/16',
+    ],
     'kube-controller-manager': ['kube-controller-manager', '--bind-address=127.0.0.1', conf('controller-manager')],
     'kube-scheduler': ['kube-scheduler', '--bind-address=127.0.0.1', conf('scheduler')],
     etcd: [
@@ -50,21 +55,56 @@ function textFile(text: string): FileFact {
 }
 
 function manifest(command: readonly string[]): string {
-  return ['apiVersion: v1', 'kind: Pod', 'spec:', '  containers:', '  - command:', ...command.map((word) => `    - ${word}`), '    image: some', 'status: {}', ''].join('\n');
+  return [
+    'apiVersion: v1',
+    'kind: Pod',
+    'spec:',
+    '  containers:',
+    '  - command:',
+    ...command.map((word) => `    - ${word}`),
+    '    image: some',
+    'status: {}',
+    '',
+  ].join('\n');
 }
 
-function certificate(subject: string, names: readonly string[] = [], addresses: readonly string[] = []): CertificateFact {
-  return { subject: `CN=${subject}`, issuer: 'CN=kubernetes', names, addresses, notAfter: NOT_AFTER, fingerprint: '0'.repeat(64) };
+function certificate(
+  subject: string,
+  names: readonly string[] = [],
+  addresses: readonly string[] = [],
+): CertificateFact {
+  return {
+    subject: `CN=${subject}`,
+    issuer: 'CN=kubernetes',
+    names,
+    addresses,
+    notAfter: NOT_AFTER,
+    fingerprint: '0'.repeat(64),
+  };
 }
 
 function certificatesOf({ name, role, address }: ExpectedNode): HostFacts['certificates'] {
-  const kubelet = { '/var/lib/kubelet/pki/kubelet-client-current.pem': certificate(`system:node:${name}`), '/etc/kubernetes/pki/ca.crt': certificate('kubernetes') };
+  const kubelet = {
+    '/var/lib/kubelet/pki/kubelet-client-current.pem': certificate(`system:node:${name}`),
+    '/etc/kubernetes/pki/ca.crt': certificate('kubernetes'),
+  };
   if (role === 'worker') return kubelet;
-  const plain = ['apiserver-etcd-client', 'apiserver-kubelet-client', 'etcd/ca', 'etcd/healthcheck-client', 'front-proxy-ca', 'front-proxy-client'];
+  const plain = [
+    'apiserver-etcd-client',
+    'apiserver-kubelet-client',
+    'etcd/ca',
+    'etcd/healthcheck-client',
+    'front-proxy-ca',
+    'front-proxy-client',
+  ];
   return {
     ...kubelet,
     ...Object.fromEntries(plain.map((file) => [`/etc/kubernetes/pki/${file}.crt`, certificate(file)])),
-    '/etc/kubernetes/pki/apiserver.crt': certificate('kube-apiserver', [ENDPOINT.host, name, 'kubernetes.default'], ['10.96.0.1', address]),
+    '/etc/kubernetes/pki/apiserver.crt': certificate(
+      'kube-apiserver',
+      [ENDPOINT.host, name, 'kubernetes.default'],
+      ['10.96.0.1', address],
+    ),
     '/etc/kubernetes/pki/etcd/server.crt': certificate(name, [name, 'localhost'], [address, '127.0.0.1']),
     '/etc/kubernetes/pki/etcd/peer.crt': certificate(name, [name, 'localhost'], [address, '127.0.0.1']),
   };
@@ -75,7 +115,12 @@ function kubeconfigsOf({ name, role, address }: ExpectedNode): HostFacts['kubeco
   const endpoint = kubeconfig(`https://${ENDPOINT.host}:${ENDPOINT.port}`);
   const own = kubeconfig(`https://${address}:6443`);
   if (role === 'worker') return { '/etc/kubernetes/kubelet.conf': endpoint };
-  return { '/etc/kubernetes/admin.conf': endpoint, '/etc/kubernetes/kubelet.conf': own, '/etc/kubernetes/controller-manager.conf': own, '/etc/kubernetes/scheduler.conf': own };
+  return {
+    '/etc/kubernetes/admin.conf': endpoint,
+    '/etc/kubernetes/kubelet.conf': own,
+    '/etc/kubernetes/controller-manager.conf': own,
+    '/etc/kubernetes/scheduler.conf': own,
+  };
 }
 
 const HOSTS = `127.0.0.1 localhost\n127.0.0.1 ${ENDPOINT.host}\n`;
@@ -83,21 +128,53 @@ const HOSTS = `127.0.0.1 localhost\n127.0.0.1 ${ENDPOINT.host}\n`;
 function healthyHost(node: ExpectedNode): HostFacts {
   const commands = node.role === 'worker' ? {} : commandsOf(node);
   const processes: readonly ProcessFact[] = [
-    ['kubelet', ['/usr/local/bin/kubelet', '--config=/var/lib/kubelet/config.yaml', `--node-ip=${node.address}`]] as const,
+    [
+      'kubelet',
+      ['/usr/local/bin/kubelet', '--config=/var/lib/kubelet/config.yaml', `--node-ip=${node.address}`],
+    ] as const,
     ...Object.entries(commands),
     ['containerd', ['/usr/local/bin/containerd']] as const,
     ['haproxy', ['/usr/sbin/haproxy']] as const,
   ].map(([name, args], index) => ({ name, pid: 100 + index, startTicks: 1, args }));
-  const manifests = Object.entries(commands).map(([component, command]) => [`/etc/kubernetes/manifests/${component}.yaml`, textFile(manifest(command))] as const);
+  const manifests = Object.entries(commands).map(
+    ([component, command]) => [`/etc/kubernetes/manifests/${component}.yaml`, textFile(manifest(command))] as const,
+  );
   return {
     identity: { hostname: node.name, machineId: node.name, productUuid: known(node.name), macs: {}, sshHostKeys: [] },
     platform: {
-      ...{ osId: 'debian', osLike: [], osVersion: '12', osName: 'Debian 12', kernel: '6.1', architecture: 'x86_64', container: 'none', cgroup: 'v2', hasCapSysResource: true },
-      ...{ openFilesHardLimit: 1_048_576, isSwapOn: false, isResolvedActive: false, kernelModules: [], cpus: 2, memoryBytes: 4e9, bootId: node.name },
+      ...{
+        osId: 'debian',
+        osLike: [],
+        osVersion: '12',
+        osName: 'Debian 12',
+        kernel: '6.1',
+        architecture: 'x86_64',
+        container: 'none',
+        cgroup: 'v2',
+        hasCapSysResource: true,
+      },
+      ...{
+        openFilesHardLimit: 1_048_576,
+        isSwapOn: false,
+        isResolvedActive: false,
+        kernelModules: [],
+        cpus: 2,
+        memoryBytes: 4e9,
+        bootId: node.name,
+      },
     },
     addresses: [{ interface: 'eth0', address: node.address, prefixLength: 24 }],
-    files: { '/etc/hosts': textFile(HOSTS), '/etc/kubernetes/super-admin.conf': { type: 'absent' }, ...Object.fromEntries(manifests) },
-    units: Object.fromEntries(Object.values(NODE_SERVICES).map((unit) => [unit, { load: 'loaded', active: 'active', enabled: 'enabled', mainPid: 1 }])),
+    files: {
+      '/etc/hosts': textFile(HOSTS),
+      '/etc/kubernetes/super-admin.conf': { type: 'absent' },
+      ...Object.fromEntries(manifests),
+    },
+    units: Object.fromEntries(
+      Object.values(NODE_SERVICES).map((unit) => [
+        unit,
+        { load: 'loaded', active: 'active', enabled: 'enabled', mainPid: 1 },
+      ]),
+    ),
     sysctls: {},
     packages: {},
     images: known({}),
@@ -115,11 +192,29 @@ function healthyHost(node: ExpectedNode): HostFacts {
 }
 
 function nodeFact({ name, role, address }: ExpectedNode): NodeFact {
-  return { name, isReady: true, isControlPlane: role === 'control-plane', internalIPs: [address], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: 'v1.36.3' };
+  return {
+    name,
+    isReady: true,
+    isControlPlane: role === 'control-plane',
+    internalIPs: [address],
+    labels: {},
+    annotations: {},
+    taints: [],
+    podCIDR: '',
+    kubeletVersion: 'v1.36.3',
+  };
 }
 
 function memberFact({ name, address }: ExpectedNode, index: number): EtcdMemberFact {
-  return { id: `a${index}`, name, peerURLs: [`https://${address}:2380`], clientURLs: [`https://${address}:2379`], isLearner: false, isHealthy: true, isLeader: index === 0 };
+  return {
+    id: `a${index}`,
+    name,
+    peerURLs: [`https://${address}:2380`],
+    clientURLs: [`https://${address}:2379`],
+    isLearner: false,
+    isHealthy: true,
+    isLeader: index === 0,
+  };
 }
 
 const spread: WorkloadFact = { annotations: {}, desired: 2, ready: 2, isRolledOut: true, podNodes: ['cp-2', 'w-1'] };
@@ -128,18 +223,33 @@ const spread: WorkloadFact = { annotations: {}, desired: 2, ready: 2, isRolledOu
 const CONFIG_MAPS = foreignObjects({
   'kube-system/kubeadm-config': {
     ClusterConfiguration: [
-      ...['apiServer:', '  certSANs: [k8s.example.com]', 'apiVersion: kubeadm.k8s.io/v1beta4', 'clusterName: demo', `controlPlaneEndpoint: ${ENDPOINT.host}:${ENDPOINT.port}`],
-      ...['etcd: { local: { dataDir: /var/lib/etcd } }', 'networking: { dnsDomain: cluster.local, podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/16 }', ''],
+      ...[
+        'apiServer:',
+        '  certSANs: [k8s.example.com]',
+        'apiVersion: kubeadm.k8s.io/v1beta4',
+        'clusterName: demo',
+        `controlPlaneEndpoint: ${ENDPOINT.host}:${ENDPOINT.port}`,
+      ],
+      ...[
+        'etcd: { local: { dataDir: /var/lib/etcd } }',
+        'networking: { dnsDomain: cluster.local, podSubnet: 10.244.0.0/16, serviceSubnet: 10.96.0.0/16 }',
+        '',
+      ],
     ].join('\n'),
   },
-  'kube-system/kubelet-config': { kubelet: 'cgroupDriver: systemd\nclusterDNS: [10.96.0.10]\nresolvConf: /etc/resolv.conf\n' },
+  'kube-system/kubelet-config': {
+    kubelet: 'cgroupDriver: systemd\nclusterDNS: [10.96.0.10]\nresolvConf: /etc/resolv.conf\n',
+  },
   'kube-system/coredns': { Corefile: '.:53 {}\n' },
   'kube-system/kube-proxy': {
     'config.conf': 'mode: iptables\n',
-    'kubeconfig.conf': `clusters:\n- cluster: { server: "https://${ENDPOINT.host}:${ENDPOINT.port}" }\n  name: default\n`,
+    'kubeconfig.conf':
+      `clusters:\n- cluster: { server: "https://${ENDPOINT.host}:${ENDPOINT.port}" }\n` + '  name: default\n',
   },
   'kube-public/cluster-info': {
-    kubeconfig: `clusters:\n- cluster: { certificate-authority-data: aaa+w-1+aaa, server: "https://${ENDPOINT.host}:${ENDPOINT.port}" }\n  name: ""\n`,
+    kubeconfig:
+      'clusters:\n- cluster: { certificate-authority-data: aaa+w-1+aaa, ' +
+      `server: "https://${ENDPOINT.host}:${ENDPOINT.port}" }\n  name: ""\n`,
     'jws-kubeconfig-abcdef': 'ey..w-1',
   },
 });
@@ -173,7 +283,12 @@ export const healthyReach: ReachFacts = {
 };
 
 function answersOf(node: string): readonly PodAnswer[] {
-  const right = (question: PodAnswer['question']): PodAnswer => ({ node, question, isRight: true, detail: 'as it should be' });
+  const right = (question: PodAnswer['question']): PodAnswer => ({
+    node,
+    question,
+    isRight: true,
+    detail: 'as it should be',
+  });
   const others = healthyExpected.nodes.filter(({ name }) => name !== node);
   return [
     right({ ask: 'name' }),
@@ -183,7 +298,12 @@ function answersOf(node: string): readonly PodAnswer[] {
   ];
 }
 
-const podOn = (prefix: string, node: string) => ({ node, name: `${prefix}-${node}`, address: '10.244.0.9', isReady: true });
+const podOn = (prefix: string, node: string) => ({
+  node,
+  name: `${prefix}-${node}`,
+  address: '10.244.0.9',
+  isReady: true,
+});
 
 export const healthyPodView: PodViewFacts = {
   probePods: healthyExpected.nodes.map(({ name }) => podOn('probe', name)),
@@ -196,7 +316,10 @@ export const healthyPodView: PodViewFacts = {
 export const healthyInput: VerifyInput = {
   expected: healthyExpected,
   parts: plainLists(),
-  snapshot: { hosts: Object.fromEntries(healthyExpected.nodes.map((node) => [toHostId(node.name), known(healthyHost(node))])), cluster: known(healthyClusterFacts) },
+  snapshot: {
+    hosts: Object.fromEntries(healthyExpected.nodes.map((node) => [toHostId(node.name), known(healthyHost(node))])),
+    cluster: known(healthyClusterFacts),
+  },
   reach: Object.fromEntries(healthyExpected.nodes.map(({ name }) => [name, known(healthyReach)])),
   podView: known(healthyPodView),
   now: new Date('2026-06-01T00:00:00Z'),
@@ -213,5 +336,8 @@ export function withHost(name: string, change: (host: HostFacts) => Partial<Host
 
 /** The healthy cluster with the cluster's facts changed. */
 export function withCluster(change: Partial<ClusterFacts>): VerifyInput {
-  return { ...healthyInput, snapshot: { ...healthyInput.snapshot, cluster: known({ ...healthyClusterFacts, ...change }) } };
+  return {
+    ...healthyInput,
+    snapshot: { ...healthyInput.snapshot, cluster: known({ ...healthyClusterFacts, ...change }) },
+  };
 }

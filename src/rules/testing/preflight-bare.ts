@@ -29,7 +29,12 @@ export function readyHost({ name, address }: ExpectedNode, preflight: PreflightF
   return {
     ...bare,
     identity: {
-      ...{ hostname: name, machineId: `id of ${name}`, productUuid: known(`uuid of ${name}`), sshHostKeys: [`ssh-ed25519 key-of-${name}`] },
+      ...{
+        hostname: name,
+        machineId: `id of ${name}`,
+        productUuid: known(`uuid of ${name}`),
+        sshHostKeys: [`ssh-ed25519 key-of-${name}`],
+      },
       macs: { eth0: `52:54:00:00:00:${address.split('.').at(-1) ?? ''}` },
     },
     platform: { ...bare.platform, memoryBytes: 4 * GIBIBYTE },
@@ -46,7 +51,10 @@ const OPEN: readonly Omit<PortTry, 'to'>[] = [
 
 function networkOf(name: string): NetworkFacts {
   const others = preflightNodes.filter((node) => node.name !== name);
-  return { ports: others.flatMap(({ name: to }) => OPEN.map((each) => ({ ...each, to }))), sizes: others.map(({ name: to }) => ({ to, sizeBytes: 1500, arrived: true })) };
+  return {
+    ports: others.flatMap(({ name: to }) => OPEN.map((each) => ({ ...each, to }))),
+    sizes: others.map(({ name: to }) => ({ to, sizeBytes: 1500, arrived: true })),
+  };
 }
 
 /** Four machines that are ready for a cluster. */
@@ -69,7 +77,10 @@ export const readyInput: PreflightInput = {
 
 /** The same, with the facts of one machine replaced. */
 export function withFact(name: string, fact: Observed<HostFacts>): PreflightInput {
-  return { ...readyInput, snapshot: { ...readyInput.snapshot, hosts: { ...readyInput.snapshot.hosts, [toHostId(name)]: fact } } };
+  return {
+    ...readyInput,
+    snapshot: { ...readyInput.snapshot, hosts: { ...readyInput.snapshot.hosts, [toHostId(name)]: fact } },
+  };
 }
 
 /** The same, with some facts of one machine changed. */
@@ -80,7 +91,10 @@ export function withMachine(name: string, change: (host: HostFacts) => Partial<H
 }
 
 /** The same, with some lines in the recording of one machine changed. */
-export function withPreflight(name: string, ...changes: readonly (readonly [from: string, to: string])[]): PreflightInput {
+export function withPreflight(
+  name: string,
+  ...changes: readonly (readonly [from: string, to: string])[]
+): PreflightInput {
   const node = preflightNodes.find((each) => each.name === name) as ExpectedNode;
   return withFact(name, known(readyHost(node, preflightWith(...changes))));
 }

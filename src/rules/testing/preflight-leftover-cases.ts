@@ -12,7 +12,10 @@ const REJECT = 'counter packets 0 bytes 0 reject with icmp type host-prohibited 
 export const leftoverCases: readonly PreflightCase[] = [
   [
     "a drop-in with the kubelet's command",
-    withLines(`unitfile|kubelet.service|${KUBELET}/20-etcd.conf|`, `unitset|${KUBELET}/20-etcd.conf|ExecStart=/usr/bin/kubelet ...`),
+    withLines(
+      `unitfile|kubelet.service|${KUBELET}/20-etcd.conf|`,
+      `unitset|${KUBELET}/20-etcd.conf|ExecStart=/usr/bin/kubelet ...`,
+    ),
     'unit-overridden',
     'error',
     'w-1',
@@ -20,7 +23,10 @@ export const leftoverCases: readonly PreflightCase[] = [
   ],
   [
     'a drop-in below /run',
-    withLines('unitfile|containerd.service|/run/systemd/system/containerd.service.d/50.conf|', 'unitset|/run/systemd/system/containerd.service.d/50.conf|User=nobody'),
+    withLines(
+      'unitfile|containerd.service|/run/systemd/system/containerd.service.d/50.conf|',
+      'unitset|/run/systemd/system/containerd.service.d/50.conf|User=nobody',
+    ),
     'unit-overridden',
     'error',
     'w-1',
@@ -28,7 +34,10 @@ export const leftoverCases: readonly PreflightCase[] = [
   ],
   [
     'a drop-in that limits containerd',
-    withLines('unitfile|containerd.service|/usr/lib/systemd/system/containerd.service.d/a.conf|', 'unitset|/usr/lib/systemd/system/containerd.service.d/a.conf|MemoryMax=200M'),
+    withLines(
+      'unitfile|containerd.service|/usr/lib/systemd/system/containerd.service.d/a.conf|',
+      'unitset|/usr/lib/systemd/system/containerd.service.d/a.conf|MemoryMax=200M',
+    ),
     'unit-overridden',
     'warning',
     'w-1',
@@ -42,7 +51,14 @@ export const leftoverCases: readonly PreflightCase[] = [
     'w-1',
     '/run/systemd/generator.early/kubelet.service takes precedence',
   ],
-  ['a masked unit', withLines('unitfile|containerd.service|/etc/systemd/system/containerd.service|/dev/null'), 'unit-masked', 'notice', 'w-1', 'is a link to /dev/null'],
+  [
+    'a masked unit',
+    withLines('unitfile|containerd.service|/etc/systemd/system/containerd.service|/dev/null'),
+    'unit-masked',
+    'notice',
+    'w-1',
+    'is a link to /dev/null',
+  ],
   [
     'a flag that the kubelet no longer has',
     withLines('variable|/etc/default/kubelet|KUBELET_EXTRA_ARGS="--v=2 --container-runtime=remote"'),
@@ -67,7 +83,14 @@ export const leftoverCases: readonly PreflightCase[] = [
     'w-1',
     'it replaces the flags of kubeadm and kubewright',
   ],
-  ["Calico's network", withLines('remain|/etc/cni/net.d/10-calico.conflist'), 'cni-config-first', 'error', 'w-1', '10-calico.conflist comes before 10-flannel.conflist'],
+  [
+    "Calico's network",
+    withLines('remain|/etc/cni/net.d/10-calico.conflist'),
+    'cni-config-first',
+    'error',
+    'w-1',
+    '10-calico.conflist comes before 10-flannel.conflist',
+  ],
   [
     'a rule that rejects what is forwarded',
     withLines('chain|ip filter FORWARD|forward|accept', `packet|ip filter FORWARD|${REJECT}`),
@@ -87,9 +110,30 @@ export const leftoverCases: readonly PreflightCase[] = [
     'w-1',
     'from pod to pod',
   ],
-  ['no default route', withLines('outbound|no'), 'default-route-missing', 'error', 'w-1', 'no route leads to the services, 10.96.0.0/16'],
-  ['an old runc before the new one', withLines('shadow|/usr/local/sbin/runc'), 'program-shadowed', 'error', 'w-1', '/usr/local/sbin/runc'],
-  ['k3s that starts at boot', withLines('boot|k3s-agent.service'), 'services-left', 'error', 'w-1', 'k3s-agent.service is enabled'],
+  [
+    'no default route',
+    withLines('outbound|no'),
+    'default-route-missing',
+    'error',
+    'w-1',
+    'no route leads to the services, 10.96.0.0/16',
+  ],
+  [
+    'an old runc before the new one',
+    withLines('shadow|/usr/local/sbin/runc'),
+    'program-shadowed',
+    'error',
+    'w-1',
+    '/usr/local/sbin/runc',
+  ],
+  [
+    'k3s that starts at boot',
+    withLines('boot|k3s-agent.service'),
+    'services-left',
+    'error',
+    'w-1',
+    'k3s-agent.service is enabled',
+  ],
   [
     'a later file that turns forwarding off',
     withLines('sysctl|/etc/sysctl.d/99-hardening.conf:net.ipv4.ip_forward = 0'),
@@ -106,17 +150,49 @@ export const leftoverCases: readonly PreflightCase[] = [
     'w-1',
     '/etc/modprobe.d/cis.conf: install overlay /bin/false',
   ],
-  ['a proxy of all services', withLines('environment|HTTPS_PROXY'), 'proxy-inherited', 'warning', 'w-1', 'systemd gives HTTPS_PROXY to every service'],
-  ['a new file system for etcd', withLines('empty|/var/lib/etcd/lost+found'), 'leftovers-cleared', 'notice', 'w-1', '/var/lib/etcd/lost+found'],
+  [
+    'a proxy of all services',
+    withLines('environment|HTTPS_PROXY'),
+    'proxy-inherited',
+    'warning',
+    'w-1',
+    'systemd gives HTTPS_PROXY to every service',
+  ],
+  [
+    'a new file system for etcd',
+    withLines('empty|/var/lib/etcd/lost+found'),
+    'leftovers-cleared',
+    'notice',
+    'w-1',
+    '/var/lib/etcd/lost+found',
+  ],
   [
     "an earlier kubelet's state",
-    withMachine('w-1', ({ files }) => ({ files: { ...files, '/var/lib/kubelet/cpu_manager_state': { type: 'file', sha256: '', sizeBytes: 1, mode: '600', owner: 'root:root' } } })),
+    withMachine('w-1', ({ files }) => ({
+      files: {
+        ...files,
+        '/var/lib/kubelet/cpu_manager_state': {
+          type: 'file',
+          sha256: '',
+          sizeBytes: 1,
+          mode: '600',
+          owner: 'root:root',
+        },
+      },
+    })),
     'leftovers-cleared',
     'notice',
     'w-1',
     'cpu_manager_state',
   ],
-  ['old interfaces', withLines('link|cni0|1450|52:54:00:00:00:99'), 'leftovers-cleared', 'notice', 'w-1', 'interface cni0'],
+  [
+    'old interfaces',
+    withLines('link|cni0|1450|52:54:00:00:00:99'),
+    'leftovers-cleared',
+    'notice',
+    'w-1',
+    'interface cni0',
+  ],
   [
     'the interface of another plugin on the port of flannel',
     withLines('socket|udp UNCONN 0 0 0.0.0.0:8472 0.0.0.0:*', 'vxlan|cilium_vxlan|8472'),
@@ -125,10 +201,21 @@ export const leftoverCases: readonly PreflightCase[] = [
     'w-1',
     'interface cilium_vxlan uses 8472/udp, the port of vxlan of flannel (ip link delete cilium_vxlan)',
   ],
-  ['a file that nobody may change', withLines('obstacle|/etc/hosts|immutable'), 'path-blocked', 'error', 'w-1', '/etc/hosts is immutable'],
+  [
+    'a file that nobody may change',
+    withLines('obstacle|/etc/hosts|immutable'),
+    'path-blocked',
+    'error',
+    'w-1',
+    '/etc/hosts is immutable',
+  ],
   [
     'programs that do not start',
-    withPreflight('w-1', ['place|/opt|55897112|yes', 'place|/opt|55897112|/opt|yes'], ['', 'mount|/opt|ext4,rw,noexec']),
+    withPreflight(
+      'w-1',
+      ['place|/opt|55897112|yes', 'place|/opt|55897112|/opt|yes'],
+      ['', 'mount|/opt|ext4,rw,noexec'],
+    ),
     'not-executable',
     'error',
     'w-1',
@@ -150,7 +237,14 @@ export const leftoverCases: readonly PreflightCase[] = [
     'w-1',
     'nameserver 2001:db8::53 has an IPv6 address',
   ],
-  ['an IPv6 nameserver first', withPreflight('w-1', ['nameserver|', 'nameserver|2001:db8::53\nnameserver|']), 'resolver-unfit', 'notice', 'w-1', '2001:db8::53'],
+  [
+    'an IPv6 nameserver first',
+    withPreflight('w-1', ['nameserver|', 'nameserver|2001:db8::53\nnameserver|']),
+    'resolver-unfit',
+    'notice',
+    'w-1',
+    '2001:db8::53',
+  ],
   [
     'a route that refuses the services',
     withLines('route|unreachable 10.0.0.0/8 metric 9'),
@@ -162,8 +256,22 @@ export const leftoverCases: readonly PreflightCase[] = [
   [
     "cloud-init with a template for the node's names",
     withMachine('w-1', ({ preflight, files }) => ({
-      files: { ...files, '/etc/cloud/templates/hosts.debian.tmpl': { type: 'file', sha256: '', sizeBytes: 1, mode: '644', owner: 'root:root' } },
-      ...(preflight !== undefined && { preflight: { ...preflight, cloudInitHosts: ['/var/lib/cloud/instance/vendor-cloud-config.txt:manage_etc_hosts: true'] } }),
+      files: {
+        ...files,
+        '/etc/cloud/templates/hosts.debian.tmpl': {
+          type: 'file',
+          sha256: '',
+          sizeBytes: 1,
+          mode: '644',
+          owner: 'root:root',
+        },
+      },
+      ...(preflight !== undefined && {
+        preflight: {
+          ...preflight,
+          cloudInitHosts: ['/var/lib/cloud/instance/vendor-cloud-config.txt:manage_etc_hosts: true'],
+        },
+      }),
     })),
     'hosts-file-rewritten',
     'notice',
@@ -189,9 +297,18 @@ export const harmlessLeftovers: readonly (readonly [what: string, input: Preflig
   ],
   [
     'a command of the kubelet that kubewright has the last word on',
-    withLines(`unitfile|kubelet.service|${KUBELET}/05-old.conf|`, `unitset|${KUBELET}/05-old.conf|ExecStart=/usr/bin/kubelet`),
+    withLines(
+      `unitfile|kubelet.service|${KUBELET}/05-old.conf|`,
+      `unitset|${KUBELET}/05-old.conf|ExecStart=/usr/bin/kubelet`,
+    ),
   ],
-  ['a drop-in that only waits longer', withLines(`unitfile|kubelet.service|${KUBELET}/20-slow.conf|`, `unitset|${KUBELET}/20-slow.conf|TimeoutStartSec=5min`)],
+  [
+    'a drop-in that only waits longer',
+    withLines(
+      `unitfile|kubelet.service|${KUBELET}/20-slow.conf|`,
+      `unitset|${KUBELET}/20-slow.conf|TimeoutStartSec=5min`,
+    ),
+  ],
   [
     'a drop-in that a link masks',
     withLines(
@@ -210,7 +327,16 @@ export const harmlessLeftovers: readonly (readonly [what: string, input: Preflig
     ),
   ],
   ['an earlier file that turns forwarding off', withLines('sysctl|/etc/sysctl.d/10-gce.conf:net.ipv4.ip_forward = 0')],
-  ['a module that is loaded in another way', withLines('modprobe|/etc/modprobe.d/a.conf:install vxlan /sbin/modprobe --ignore-install vxlan')],
-  ['what Docker leaves in the packet filter until the next restart', withLines(...DOCKER, 'firewall|chain FORWARD of nftables table ip filter')],
-  ['a route that refuses all private networks but those of nodes and pods', { ...withLines('route|unreachable 10.244.0.0/16') }],
+  [
+    'a module that is loaded in another way',
+    withLines('modprobe|/etc/modprobe.d/a.conf:install vxlan /sbin/modprobe --ignore-install vxlan'),
+  ],
+  [
+    'what Docker leaves in the packet filter until the next restart',
+    withLines(...DOCKER, 'firewall|chain FORWARD of nftables table ip filter'),
+  ],
+  [
+    'a route that refuses all private networks but those of nodes and pods',
+    { ...withLines('route|unreachable 10.244.0.0/16') },
+  ],
 ];

@@ -16,6 +16,8 @@ export const addonDown: VerifyRule = defineRule({
   fix: 'if it is absent, kubewright apply installs it. Otherwise, read kubectl describe and kubectl logs for its pods',
   judge: ({ snapshot, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'the network plugin and the add-ons' }, ({ workloads }) =>
-      parts.workloads.flatMap(({ name, check }) => (check === 'runs' ? complainOf(evidenceOf(name, workloads[name])) : [])),
+      parts.workloads.flatMap(({ name, check }) =>
+        check === 'runs' ? complainOf(evidenceOf(name, workloads[name])) : [],
+      ),
     ),
 });

@@ -9,12 +9,16 @@ export const addonUnhealthy: VerifyRule = defineRule({
   severity: 'error',
   title: 'a chart or a set of manifests does not work',
   why: 'the cluster lacks something that its file asks for',
-  fix: 'kubewright apply installs what is absent or unfinished. For pods that are not ready, read kubectl describe and kubectl logs',
+  fix:
+    'kubewright apply installs what is absent or unfinished. ' +
+    'For pods that are not ready, read kubectl describe and kubectl logs',
   judge: ({ addons }: VerifyInput) =>
     addons === undefined
       ? []
       : judgeSeen(addons, { what: 'the charts and manifests' }, ({ health }) =>
-          health.flatMap(({ name, inFile, problems }) => (inFile ? complainOf(problems.slice(0, SHOWN).map((problem) => `${name}: ${problem}`)) : [])),
+          health.flatMap(({ name, inFile, problems }) =>
+            inFile ? complainOf(problems.slice(0, SHOWN).map((problem) => `${name}: ${problem}`)) : [],
+          ),
         ),
 });
 
@@ -25,7 +29,10 @@ export const imageNotBundled: VerifyRule = defineRule({
   title: 'pods use images that the bundle lacks',
   why: 'a new node without a network cannot start them',
   fix: 'list them under images of an add-on, then make the bundle again',
-  judge: ({ addons }: VerifyInput) => (addons === undefined ? [] : judgeSeen(addons, { what: 'the charts and manifests' }, ({ unbundled }) => complainOf(unbundled))),
+  judge: ({ addons }: VerifyInput) =>
+    addons === undefined
+      ? []
+      : judgeSeen(addons, { what: 'the charts and manifests' }, ({ unbundled }) => complainOf(unbundled)),
 });
 
 /** Each preset works when an application uses it. */
@@ -38,5 +45,7 @@ export const presetBroken: VerifyRule = defineRule({
   judge: ({ presetProofs }: VerifyInput) =>
     presetProofs === undefined
       ? []
-      : judgeSeen(presetProofs, { what: 'the presets' }, (proofs) => Object.entries(proofs).flatMap(([key, why]) => complainOf(why === '' ? [] : [`${key}: ${why}`]))),
+      : judgeSeen(presetProofs, { what: 'the presets' }, (proofs) =>
+          Object.entries(proofs).flatMap(([key, why]) => complainOf(why === '' ? [] : [`${key}: ${why}`])),
+        ),
 });

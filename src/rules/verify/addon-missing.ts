@@ -7,12 +7,17 @@ export const addonMissing: VerifyRule = defineRule({
   code: 'addon-missing',
   severity: 'error',
   title: 'CoreDNS or kube-proxy is missing',
-  why: 'without CoreDNS, pods do not find each other by name. Without kube-proxy, services do not work on new nodes and for new pods',
+  why:
+    'without CoreDNS, pods do not find each other by name. ' +
+    'Without kube-proxy, services do not work on new nodes and for new pods',
   fix: 'run kubewright apply, which creates it again',
   judge: ({ snapshot, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and kube-proxy' }, (cluster) => [
       ...complainOf(
-        (parts.workloads.some(({ name }) => name === KUBEADM_ADDONS.coredns.workload) ? missingParts(cluster, 'coredns') : []).map((name) => `${name} is absent`),
+        (parts.workloads.some(({ name }) => name === KUBEADM_ADDONS.coredns.workload)
+          ? missingParts(cluster, 'coredns')
+          : []
+        ).map((name) => `${name} is absent`),
         { title: 'CoreDNS is missing' },
       ),
       ...(parts.workloads.every(({ name }) => name !== KUBEADM_ADDONS['kube-proxy'].workload)

@@ -8,6 +8,10 @@ export const apiDown: VerifyRule = defineRule({
   ...apiUnservedTexts,
   judge: ({ podView, parts }: VerifyInput) =>
     judgeSeen(podView, { what: 'aggregated APIs' }, ({ unservedApis = [] }) =>
-      unservedApis.flatMap((api) => (parts.hasMetrics && api.name === METRICS_API ? [] : complainOf([`apiservice/${api.name} is not available: ${api.why}`]))),
+      unservedApis.flatMap((api) =>
+        parts.hasMetrics && api.name === METRICS_API
+          ? []
+          : complainOf([`apiservice/${api.name} is not available: ${api.why}`]),
+      ),
     ),
 });

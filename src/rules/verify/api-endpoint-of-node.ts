@@ -6,14 +6,22 @@ export const apiEndpointOfNode = defineIdentityRule({
   code: 'api-endpoint-missing',
   severity: 'error',
   title: 'the API server of the node is not an endpoint of the service kubernetes',
-  why: 'pods reach the API through that service. A missing control plane does not serve them, also when all others fail',
+  why:
+    'pods reach the API through that service. ' +
+    'A missing control plane does not serve them, also when all others fail',
   fix: 'check the log of the API server, kubectl -n kube-system logs kube-apiserver-NODE, and its --advertise-address',
   judgeNode: (node, { snapshot }) =>
     node.role === 'worker'
       ? []
-      : judgeSeen(snapshot.cluster, { node: node.name, what: 'endpoints of the service kubernetes' }, ({ apiEndpoints }) =>
-          apiEndpoints.includes(node.address)
-            ? []
-            : complainOf([`endpoints of default/kubernetes are ${apiEndpoints.join(', ') || 'none'}, without ${node.address}`], { node: node.name }),
+      : judgeSeen(
+          snapshot.cluster,
+          { node: node.name, what: 'endpoints of the service kubernetes' },
+          ({ apiEndpoints }) =>
+            apiEndpoints.includes(node.address)
+              ? []
+              : complainOf(
+                  [`endpoints of default/kubernetes are ${apiEndpoints.join(', ') || 'none'}, without ${node.address}`],
+                  { node: node.name },
+                ),
         ),
 });

@@ -44,12 +44,20 @@ const ASKING_PODS: readonly VerifyRule[] = [podDns, podService, podNetwork];
 /** Causes in the order of the report, which shows them before all other findings. */
 const CAUSES: readonly Cause[] = [
   // Without changes, no probe pod starts, and kubelets cannot report that they are well.
-  { rule: etcdAlarm, symptoms: [podsRejected, ...ASKING_PODS, nodeReady, nodeMetrics, networkPolicies, kubeletCertificate], keepsPods: true },
+  {
+    rule: etcdAlarm,
+    symptoms: [podsRejected, ...ASKING_PODS, nodeReady, nodeMetrics, networkPolicies, kubeletCertificate],
+    keepsPods: true,
+  },
   { rule: machineBare, symptoms: [] },
   { rule: apiDown, symptoms: [] },
   { rule: addonMissing, symptoms: [podDns] },
   { rule: podsRejected, symptoms: ASKING_PODS, keepsPods: true },
-  { rule: serviceStopped, symptoms: [nodeReady, nodeMetrics, networkPolicies, kubeletCertificate, proxyUpstreams], keepsPods: true },
+  {
+    rule: serviceStopped,
+    symptoms: [nodeReady, nodeMetrics, networkPolicies, kubeletCertificate, proxyUpstreams],
+    keepsPods: true,
+  },
   { rule: nodePressure, symptoms: [networkPolicies], keepsPods: true },
   { rule: nodeReady, symptoms: [nodeMetrics, networkPolicies, replicasSpread], keepsPods: true },
 ];
@@ -59,8 +67,16 @@ const OF_LOST_MACHINE: readonly VerifyRule[] = [apiReadyz, apiEndpointOfNode, et
 
 const isAmong = (rules: readonly VerifyRule[], code: string): boolean => rules.some((rule) => rule.code === code);
 
-/** Removes findings and unknown facts that only follow from another finding. `lost`: the result of `lostNodes`. `nodes`: all nodes of the cluster. `bare`: the result of `bareNodes`. */
-export function withoutSymptoms(results: readonly Judged[], lost: readonly string[] = [], nodes: readonly string[] = [], bare: readonly string[] = []): readonly RuleResult[] {
+/**
+ * Removes findings and unknown facts that only follow from another finding. `lost`: the result of `lostNodes`.
+ * `nodes`: all nodes of the cluster. `bare`: the result of `bareNodes`.
+ */
+export function withoutSymptoms(
+  results: readonly Judged[],
+  lost: readonly string[] = [],
+  nodes: readonly string[] = [],
+  bare: readonly string[] = [],
+): readonly RuleResult[] {
   const ofLost = lost.map((node): Found => ({ rule: nodeReady, symptoms: OF_LOST_MACHINE, node }));
   const ofRules = results.flatMap(({ code, findings }) => {
     const cause = CAUSES.find(({ rule }) => rule.code === code);
@@ -70,15 +86,22 @@ export function withoutSymptoms(results: readonly Judged[], lost: readonly strin
     return findings.map(({ node }) => ({ ...cause, node: isEverywhere ? undefined : node }));
   });
   const found = [...ofRules, ...ofLost];
-  const isExplained = (node: string | undefined, causes: readonly Found[]): boolean => causes.some((cause) => cause.node === undefined || cause.node === node);
+  const isExplained = (node: string | undefined, causes: readonly Found[]): boolean =>
+    causes.some((cause) => cause.node === undefined || cause.node === node);
   // Nothing else explains a lost machine, and this finding replaces all others about it.
   const isLoss = (code: string, node = ''): boolean => code === nodeReady.code && lost.includes(node);
   const isOfNode = ({ node = '' }: { readonly node?: string | undefined }): boolean => !bare.includes(node);
   return results.map(({ code, ...result }) => {
-    const [findings, unknown] = [code === machineBare.code ? result.findings : result.findings.filter(isOfNode), result.unknown.filter(isOfNode)];
+    const [findings, unknown] = [
+      code === machineBare.code ? result.findings : result.findings.filter(isOfNode),
+      result.unknown.filter(isOfNode),
+    ];
     const causes = found.filter(({ symptoms }) => isAmong(symptoms, code));
     const keepingPods = found.filter(({ keepsPods }) => keepsPods === true && isAmong(ASKING_PODS, code));
-    return { findings: findings.filter(({ node }) => isLoss(code, node) || !isExplained(node, causes)), unknown: unknown.filter(({ node }) => !isExplained(node, keepingPods)) };
+    return {
+      findings: findings.filter(({ node }) => isLoss(code, node) || !isExplained(node, causes)),
+      unknown: unknown.filter(({ node }) => !isExplained(node, keepingPods)),
+    };
   });
 }
 

@@ -2,8 +2,7 @@ import { KUBELET_CLIENT_CERTIFICATE, PKI_DIR } from '../../facts/kubernetes-path
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { nearExpiry } from '../evidence/near-expiry.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf, defineRule } from '../rule.ts';
+import { complainOf, defineRule, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';
 import { kubeconfigsOf } from './kubeconfig-server.ts';
@@ -32,7 +31,10 @@ export function certificatesOn(
   { certificates, kubeconfigs }: HostFacts,
   role: ExpectedNode['role'],
 ): readonly (readonly [path: string, certificate: CertificateFact | undefined])[] {
-  return [...certificatesOf(role).map((path) => [path, certificates[path]] as const), ...kubeconfigsOf(role).map((path) => [path, kubeconfigs[path]?.clientCertificate] as const)];
+  return [
+    ...certificatesOf(role).map((path) => [path, certificates[path]] as const),
+    ...kubeconfigsOf(role).map((path) => [path, kubeconfigs[path]?.clientCertificate] as const),
+  ];
 }
 
 function judgeNode(host: HostFacts, { name, role }: ExpectedNode, now: Date): readonly Verdict[] {
@@ -49,10 +51,15 @@ export const certificateExpiry: VerifyRule = defineRule({
   severity: 'error',
   title: 'a certificate expires within 30 days',
   why: 'nobody accepts an expired certificate, so the control plane, etcd or the node stops working',
-  fix: 'run kubewright certs renew. The kubelet renews its own certificate until it expires: if it does not, read journalctl -u kubelet',
+  fix:
+    'run kubewright certs renew. ' +
+    'The kubelet renews its own certificate until it expires: if it does not, read journalctl -u kubelet',
   probes: ({ role }) => [
     ...certificatesOf(role).map((path) => ({ probe: 'certificate', path }) as const),
     ...kubeconfigsOf(role).map((path) => ({ probe: 'kubeconfig', path }) as const),
   ],
-  judge: (input: VerifyInput) => input.expected.nodes.flatMap((node) => onHost(node, input, 'certificates', (host) => judgeNode(host, node, input.now))),
+  judge: (input: VerifyInput) =>
+    input.expected.nodes.flatMap((node) =>
+      onHost(node, input, 'certificates', (host) => judgeNode(host, node, input.now)),
+    ),
 });

@@ -10,7 +10,9 @@ export const controlPlaneAuthority: VerifyRule = defineRule({
   code: 'control-plane-authority',
   severity: 'error',
   title: 'the control planes have different CAs',
-  why: 'clients and nodes that trust one CA reject the API servers of the other. An attacker on one machine may also pretend to be the cluster',
+  why:
+    'clients and nodes that trust one CA reject the API servers of the other. ' +
+    'An attacker on one machine may also pretend to be the cluster',
   fix: 'find out which of them was changed, and by whom',
   judge: ({ snapshot, expected: { nodes } }: VerifyInput) => {
     const listed = controlPlaneIds(nodes);

@@ -2,8 +2,7 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { FILE_FLAGS, FILE_FOLDERS } from '../../model/control-plane-files.ts';
 import { complainOf, defineRule } from '../rule.ts';
-import type { ExpectedFile } from './expected-cluster.ts';
-import { controlPlanesOf } from './expected-cluster.ts';
+import { controlPlanesOf, type ExpectedFile } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
@@ -26,12 +25,21 @@ export const controlPlaneFiles: VerifyRule = defineRule({
   code: 'control-plane-files',
   severity: 'error',
   title: 'the control plane does not use the files of the cluster file',
-  why: 'control planes with different files treat the same request in different ways. A component whose file is missing or broken fails at its next start',
+  why:
+    'control planes with different files treat the same request in different ways. ' +
+    'A component whose file is missing or broken fails at its next start',
   fix: 'run kubewright apply. Change these files only on your workstation',
-  probes: ({ role }) => (role === 'worker' ? [] : Object.values(FILE_FOLDERS).map((path) => ({ probe: 'folder', path }) as const)),
+  probes: ({ role }) =>
+    role === 'worker' ? [] : Object.values(FILE_FOLDERS).map((path) => ({ probe: 'folder', path }) as const),
   judge: (input: VerifyInput) => {
     const { files } = input.expected;
-    if (files === 'unread') return [{ what: 'the files of the control planes', why: 'those on your workstation are missing or wrong. kubewright plan shows why' }];
+    if (files === 'unread')
+      return [
+        {
+          what: 'the files of the control planes',
+          why: 'those on your workstation are missing or wrong. kubewright plan shows why',
+        },
+      ];
     if (files === undefined) return [];
     return controlPlanesOf(input.expected).flatMap((node) =>
       onHost(node, input, 'the files of the control plane', (host) =>

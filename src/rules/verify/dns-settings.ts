@@ -5,7 +5,10 @@ import { complainOf, defineRule, judgeSeen } from '../rule.ts';
 import type { ExpectedCluster } from './expected-cluster.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
-function differences(cluster: ClusterFacts, { address, settings }: NonNullable<ExpectedCluster['dns']>): readonly string[] {
+function differences(
+  cluster: ClusterFacts,
+  { address, settings }: NonNullable<ExpectedCluster['dns']>,
+): readonly string[] {
   const now = coreDnsStateOf(cluster);
   // The rule `addon-missing` reports missing objects.
   if (now?.corefile === undefined) return [];
@@ -13,10 +16,14 @@ function differences(cluster: ClusterFacts, { address, settings }: NonNullable<E
   const found = cluster.dnsAddress ?? address;
   return [
     ...(found === address ? [] : [`the service kube-dns has the address ${found}, the file has ${address}`]),
-    ...(differsIn('replicas', now, settings) ? [`CoreDNS has ${now.replicas} replicas, spec.dns.replicas is ${settings.replicas}`] : []),
+    ...(differsIn('replicas', now, settings)
+      ? [`CoreDNS has ${now.replicas} replicas, spec.dns.replicas is ${settings.replicas}`]
+      : []),
     ...(differsIn('resources', now, settings) ? ['CoreDNS has other resources than spec.dns.resources'] : []),
     ...('why' in wanted ? [`spec.dns does not fit the Corefile, because ${wanted.why}`] : []),
-    ...('text' in wanted && wanted.text !== now.corefile ? ['the Corefile has other upstreams, stub domains or extra text than spec.dns'] : []),
+    ...('text' in wanted && wanted.text !== now.corefile
+      ? ['the Corefile has other upstreams, stub domains or extra text than spec.dns']
+      : []),
   ];
 }
 
@@ -28,5 +35,7 @@ export const dnsSettings: VerifyRule = defineRule({
   why: 'pods may get other answers than you expect, or none',
   fix: 'run kubewright plan to see the difference. Then run kubewright apply, or write the change into spec.dns',
   judge: ({ snapshot, expected: { dns } }: VerifyInput) =>
-    judgeSeen(snapshot.cluster, { what: 'the settings of CoreDNS' }, (cluster) => (dns === undefined ? [] : complainOf(differences(cluster, dns)))),
+    judgeSeen(snapshot.cluster, { what: 'the settings of CoreDNS' }, (cluster) =>
+      dns === undefined ? [] : complainOf(differences(cluster, dns)),
+    ),
 });

@@ -1,7 +1,6 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { HOST_NETWORK_HEADER } from '../../facts/observe/host-script.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf } from '../rule.ts';
+import { complainOf, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost } from './identity-rule.ts';
 import { ADOPTED_REMARK, isAdopted } from '../../facts/adoption/adoption-record.ts';
@@ -19,17 +18,23 @@ function addressesOf(host: string, text: string): readonly string[] {
 
 function judgeHosts(where: string, text: string, host: string): readonly string[] {
   const found = addressesOf(host, text);
-  return found.length > 0 && found.every((address) => address === LOOPBACK) ? [] : [`${host} is ${found.join(' and ') || 'absent'} in ${where}, expected ${LOOPBACK}`];
+  return found.length > 0 && found.every((address) => address === LOOPBACK)
+    ? []
+    : [`${host} is ${found.join(' and ') || 'absent'} in ${where}, expected ${LOOPBACK}`];
 }
 
 function judgePods(facts: HostFacts, host: string): readonly string[] {
-  const isJudged = (text: string): boolean => text.startsWith(HOST_NETWORK_HEADER) && (!isAdopted(facts) || text.includes(ADOPTED_REMARK));
-  return Object.entries(facts.podHosts).flatMap(([uid, text]) => (isJudged(text) ? judgeHosts(`the hosts file of pod ${uid}`, text, host) : []));
+  const isJudged = (text: string): boolean =>
+    text.startsWith(HOST_NETWORK_HEADER) && (!isAdopted(facts) || text.includes(ADOPTED_REMARK));
+  return Object.entries(facts.podHosts).flatMap(([uid, text]) =>
+    isJudged(text) ? judgeHosts(`the hosts file of pod ${uid}`, text, host) : [],
+  );
 }
 
 function judgeNodeFiles(facts: HostFacts, node: ExpectedNode, host: string): readonly Verdict[] {
   const file = facts.files[HOSTS_FILE];
-  if (file?.type !== 'file' || file.text === undefined) return [{ node: node.name, what: HOSTS_FILE, why: 'its text was not read' }];
+  if (file?.type !== 'file' || file.text === undefined)
+    return [{ node: node.name, what: HOSTS_FILE, why: 'its text was not read' }];
   return complainOf([...judgeHosts(HOSTS_FILE, file.text, host), ...judgePods(facts, host)], { node: node.name });
 }
 
@@ -38,8 +43,13 @@ export const endpointName = defineIdentityRule({
   code: 'endpoint-name',
   severity: 'error',
   title: "the API endpoint's name does not lead to the node's own proxy",
-  why: 'the kubelet, kube-proxy and kubectl on the node reach the API by that name. Without the name, they lose the API. With the address of one machine, they lose it when that machine fails',
-  fix: 'give the name the address 127.0.0.1 in /etc/hosts. Delete the reported pods, so that they are created again with it',
+  why:
+    'the kubelet, kube-proxy and kubectl on the node reach the API by that name. ' +
+    'Without the name, they lose the API. With the address of one machine, they lose it when that machine fails',
+  fix:
+    'give the name the address 127.0.0.1 in /etc/hosts. ' +
+    'Delete the reported pods, so that they are created again with it',
   probes: () => [{ probe: 'file', path: HOSTS_FILE, text: true }],
-  judgeNode: (node, input) => onHost(node, input, 'hosts files', (facts) => judgeNodeFiles(facts, node, input.expected.endpoint.host)),
+  judgeNode: (node, input) =>
+    onHost(node, input, 'hosts files', (facts) => judgeNodeFiles(facts, node, input.expected.endpoint.host)),
 });

@@ -1,23 +1,29 @@
 import type { EtcdMemberFact } from '../../facts/cluster-facts.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf, defineRule, judgeSeen } from '../rule.ts';
-import { controlPlanesOf } from './expected-cluster.ts';
-import type { ExpectedCluster } from './expected-cluster.ts';
+import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
+import { controlPlanesOf, type ExpectedCluster } from './expected-cluster.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
 /** Judges the members of etcd if they were seen. */
-export function judgeSeenMembers({ cluster }: VerifyInput['snapshot'], judge: (members: readonly EtcdMemberFact[]) => readonly Verdict[]): readonly Verdict[] {
-  return judgeSeen(cluster, { what: 'etcd members' }, ({ etcdMembers }) => judgeSeen(etcdMembers, { what: 'etcd members' }, judge));
+export function judgeSeenMembers(
+  { cluster }: VerifyInput['snapshot'],
+  judge: (members: readonly EtcdMemberFact[]) => readonly Verdict[],
+): readonly Verdict[] {
+  return judgeSeen(cluster, { what: 'etcd members' }, ({ etcdMembers }) =>
+    judgeSeen(etcdMembers, { what: 'etcd members' }, judge),
+  );
 }
 
-const shown = ({ name, id }: EtcdMemberFact): string => (name === '' ? `member ${id}, which has no name yet,` : `member ${name} (${id})`);
+const shown = ({ name, id }: EtcdMemberFact): string =>
+  name === '' ? `member ${id}, which has no name yet,` : `member ${name} (${id})`;
 
 function judgeMembers(members: readonly EtcdMemberFact[], expected: ExpectedCluster): readonly Verdict[] {
   const names = controlPlanesOf(expected).map(({ name }) => name);
   const leaders = members.filter(({ isLeader }) => isLeader);
   return [
     ...members.flatMap((member) => judgeMember(member, names)),
-    ...complainOf(leaders.length === 1 ? [] : [`the members report ${leaders.length} leaders`], { title: 'the etcd members do not agree on one leader' }),
+    ...complainOf(leaders.length === 1 ? [] : [`the members report ${leaders.length} leaders`], {
+      title: 'the etcd members do not agree on one leader',
+    }),
   ];
 }
 
@@ -31,12 +37,16 @@ function judgeMember(member: EtcdMemberFact, names: readonly string[]): readonly
   return complainOf(evidence, isKnown ? { node: member.name } : {});
 }
 
-/** Every member votes, is healthy, has the name of a control plane, and agrees on one leader. `etcd-member-identity` checks that every control plane has a member. */
+/**
+ * Every member votes, is healthy, has the name of a control plane, and agrees on one leader.
+ * `etcd-member-identity` checks that every control plane has a member.
+ */
 export const etcdHealth: VerifyRule = defineRule({
   code: 'etcd-health',
   severity: 'error',
   title: 'etcd is not healthy',
   why: 'if a member does not vote, is not healthy or belongs to no node, fewer control planes may fail than it seems',
   fix: 'run etcdctl member list and etcdctl endpoint health. kubewright apply repairs an interrupted join',
-  judge: ({ snapshot, expected }: VerifyInput) => judgeSeenMembers(snapshot, (members) => judgeMembers(members, expected)),
+  judge: ({ snapshot, expected }: VerifyInput) =>
+    judgeSeenMembers(snapshot, (members) => judgeMembers(members, expected)),
 });

@@ -10,8 +10,12 @@ function judgeMember(members: readonly EtcdMemberFact[], { name, address }: Expe
   const peers = member.peerURLs.join(',');
   const clients = member.clientURLs.join(',');
   return [
-    ...(peers === etcdPeerUrl(address) ? [] : [`peer URL of member ${name} is ${peers}, the node's own is ${etcdPeerUrl(address)}`]),
-    ...(clients === etcdClientUrl(address) ? [] : [`client URL of member ${name} is ${clients || 'absent'}, the node's own is ${etcdClientUrl(address)}`]),
+    ...(peers === etcdPeerUrl(address)
+      ? []
+      : [`peer URL of member ${name} is ${peers}, the node's own is ${etcdPeerUrl(address)}`]),
+    ...(clients === etcdClientUrl(address)
+      ? []
+      : [`client URL of member ${name} is ${clients || 'absent'}, the node's own is ${etcdClientUrl(address)}`]),
   ];
 }
 
@@ -20,12 +24,16 @@ export const etcdMemberIdentity = defineIdentityRule({
   code: 'etcd-member-identity',
   severity: 'error',
   title: 'the etcd member of the node has a wrong name or address',
-  why: 'the other members connect to the peer URL. With a wrong one, this member is lost after its next restart, and nobody knows which member belongs to which node',
+  why:
+    'the other members connect to the peer URL. With a wrong one, ' +
+    'this member is lost after its next restart, and nobody knows which member belongs to which node',
   fix: 'run etcdctl member list, and correct a URL with etcdctl member update ID --peer-urls=https://ADDRESS:2380',
   judgeNode: (node, { snapshot }) =>
     node.role === 'worker'
       ? []
       : judgeSeen(snapshot.cluster, { node: node.name, what: 'etcd members' }, ({ etcdMembers }) =>
-          judgeSeen(etcdMembers, { node: node.name, what: 'etcd members' }, (members) => complainOf(judgeMember(members, node), { node: node.name })),
+          judgeSeen(etcdMembers, { node: node.name, what: 'etcd members' }, (members) =>
+            complainOf(judgeMember(members, node), { node: node.name }),
+          ),
         ),
 });

@@ -5,5 +5,6 @@ import type { VerifyRule } from './verify-input.ts';
 
 export const etcdSpace: VerifyRule = defineRule({
   ...SPACE_WORDS,
-  judge: ({ snapshot }) => judgeSeenMembers(snapshot, (members) => judgeSpace(members, ({ database }) => database?.quotaBytes)),
+  judge: ({ snapshot }) =>
+    judgeSeenMembers(snapshot, (members) => judgeSpace(members, ({ database }) => database?.quotaBytes)),
 });

@@ -1,13 +1,14 @@
-import { API_SERVER_PORT } from '../../model/cluster.ts';
-import type { Cluster, Role } from '../../model/cluster.ts';
+import { API_SERVER_PORT, type Cluster, type Role } from '../../model/cluster.ts';
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
-import { hasOwnDnsAddress } from '../../model/dns.ts';
-import type { DnsSettings } from '../../model/dns.ts';
+import { hasOwnDnsAddress, type DnsSettings } from '../../model/dns.ts';
 import type { NodeSystem } from '../../model/node-system.ts';
 import type { ControlPlaneFile, FileSources } from '../../model/control-plane-files.ts';
 import { sha256 } from '../../util/sha256.ts';
 
-/** A node of the cluster file, in plain values without scopes. That is safe because verification reads all nodes and writes nothing. */
+/**
+ * A node of the cluster file, in plain values without scopes.
+ * That is safe because verification reads all nodes and writes nothing.
+ */
 export interface ExpectedNode {
   readonly name: string;
   readonly role: Role;
@@ -64,7 +65,8 @@ export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedClust
         ...(system !== undefined && { system: system.openFor(name) }),
       };
     }),
-    ...((wide.dns !== undefined || hasOwnDnsAddress(wide.network)) && wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
+    ...((wide.dns !== undefined || hasOwnDnsAddress(wide.network)) &&
+      wide.dns?.provider !== 'none' && { dns: { address: wide.network.dnsAddress, settings: wide.dns ?? {} } }),
     ...(cas.length > 0 && { registryCas: Object.fromEntries(cas) }),
     ...expectedAccess(wide, fileSources),
     ...(wide.backup !== undefined && { snapshotsEveryHours: wide.backup.everyHours }),
@@ -75,11 +77,16 @@ export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedClust
   };
 }
 
-function expectedAccess(wide: Cluster['wide'], fileSources: Cluster['fileSources']): Pick<ExpectedCluster, 'virtualAddress' | 'externalHost' | 'files'> {
+function expectedAccess(
+  wide: Cluster['wide'],
+  fileSources: Cluster['fileSources'],
+): Pick<ExpectedCluster, 'virtualAddress' | 'externalHost' | 'files'> {
   return {
     ...(wide.virtualAddress !== undefined && { virtualAddress: wide.virtualAddress }),
     ...(wide.external !== undefined && { externalHost: wide.external.host }),
-    ...(fileSources !== undefined && { files: fileSources === 'unread' ? fileSources : (wide.files ?? []).map((file) => expectedFile(file, fileSources)) }),
+    ...(fileSources !== undefined && {
+      files: fileSources === 'unread' ? fileSources : (wide.files ?? []).map((file) => expectedFile(file, fileSources)),
+    }),
   };
 }
 

@@ -14,8 +14,12 @@ export const kubeProxyMode: VerifyRule = defineRule({
       const [wanted, found] = [kubeProxyModeOf(expected), configuredMode(cluster)];
       const due = Object.values(cluster.nodes).filter(isSwitchDue);
       return [
-        ...complainOf(found === undefined || found === wanted ? [] : [`the cluster has the mode ${found}, the file has ${wanted}`]),
-        ...due.flatMap(({ name }) => complainOf(['a change of the mode has not finished on this node'], { node: name })),
+        ...complainOf(
+          found === undefined || found === wanted ? [] : [`the cluster has the mode ${found}, the file has ${wanted}`],
+        ),
+        ...due.flatMap(({ name }) =>
+          complainOf(['a change of the mode has not finished on this node'], { node: name }),
+        ),
       ];
     }),
 });

@@ -1,8 +1,7 @@
 import { ADMIN_CONF, KUBELET_CONF, KUBERNETES_DIR } from '../../facts/kubernetes-paths.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { complainOf } from '../rule.ts';
-import type { ExpectedCluster, ExpectedNode } from './expected-cluster.ts';
-import { endpointServer, ownServer } from './expected-cluster.ts';
+import { endpointServer, ownServer, type ExpectedCluster, type ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost } from './identity-rule.ts';
 
 const CONTROLLER_MANAGER_CONF = `${KUBERNETES_DIR}/controller-manager.conf`;
@@ -18,7 +17,12 @@ function expectedServer(path: string, node: ExpectedNode, expected: ExpectedClus
   return node.role === 'worker' || path === ADMIN_CONF ? endpointServer(expected) : ownServer(node);
 }
 
-function judgeKubeconfig(path: string, { kubeconfigs }: HostFacts, node: ExpectedNode, expected: ExpectedCluster): readonly string[] {
+function judgeKubeconfig(
+  path: string,
+  { kubeconfigs }: HostFacts,
+  node: ExpectedNode,
+  expected: ExpectedCluster,
+): readonly string[] {
   const found = kubeconfigs[path]?.server ?? 'absent';
   const server = expectedServer(path, node, expected);
   return found === server ? [] : [`server in ${path} is ${found}, expected ${server}`];

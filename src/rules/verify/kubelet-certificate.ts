@@ -2,8 +2,7 @@ import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { FIX_REQUEST, WHY_CERTIFICATE, openRequest } from '../evidence/serving-request-words.ts';
-import { complainOf, defineRule, judgeSeen } from '../rule.ts';
-import type { Verdict } from '../rule.ts';
+import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
@@ -13,13 +12,16 @@ const DAY_MS = 86_400_000;
 const LEAST_DAYS = 30;
 
 /** Whether all kubelets ask the cluster for their serving certificates. */
-const asksForCertificates = ({ configMaps }: ClusterFacts): boolean => /^serverTLSBootstrap: true$/m.test(configMaps['kube-system/kubelet-config']?.['kubelet'] ?? '');
+const asksForCertificates = ({ configMaps }: ClusterFacts): boolean =>
+  /^serverTLSBootstrap: true$/m.test(configMaps['kube-system/kubelet-config']?.['kubelet'] ?? '');
 
 function flawOf(certificate: CertificateFact | undefined, address: string, now: Date): string | undefined {
   if (certificate === undefined) return `${KUBELET_SERVING_CERTIFICATE} contains no certificate`;
   if (!certificate.addresses.includes(address)) return `${KUBELET_SERVING_CERTIFICATE} is not for ${address}`;
   const days = Math.floor((Date.parse(certificate.notAfter) - now.getTime()) / DAY_MS);
-  return days < LEAST_DAYS ? `${KUBELET_SERVING_CERTIFICATE} was not renewed: it expires at ${certificate.notAfter}` : undefined;
+  return days < LEAST_DAYS
+    ? `${KUBELET_SERVING_CERTIFICATE} was not renewed: it expires at ${certificate.notAfter}`
+    : undefined;
 }
 
 function judgeNode(node: ExpectedNode, cluster: ClusterFacts, input: VerifyInput): readonly Verdict[] {
@@ -31,7 +33,9 @@ function judgeNode(node: ExpectedNode, cluster: ClusterFacts, input: VerifyInput
       { node: node.name },
     );
   if (!asksForCertificates(cluster)) return complain(undefined);
-  return onHost(node, input, 'serving certificate of the kubelet', ({ certificates }) => complain(flawOf(certificates[KUBELET_SERVING_CERTIFICATE], node.address, input.now)));
+  return onHost(node, input, 'serving certificate of the kubelet', ({ certificates }) =>
+    complain(flawOf(certificates[KUBELET_SERVING_CERTIFICATE], node.address, input.now)),
+  );
 }
 
 export const kubeletCertificate: VerifyRule = defineRule({
@@ -42,5 +46,7 @@ export const kubeletCertificate: VerifyRule = defineRule({
   fix: FIX_REQUEST,
   probes: () => [{ probe: 'certificate', path: KUBELET_SERVING_CERTIFICATE }],
   judge: (input: VerifyInput) =>
-    judgeSeen(input.snapshot.cluster, { what: 'requests for certificates' }, (cluster) => input.expected.nodes.flatMap((node) => judgeNode(node, cluster, input))),
+    judgeSeen(input.snapshot.cluster, { what: 'requests for certificates' }, (cluster) =>
+      input.expected.nodes.flatMap((node) => judgeNode(node, cluster, input)),
+    ),
 });

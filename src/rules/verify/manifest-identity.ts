@@ -1,19 +1,24 @@
 import type { FileFact } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
 import { parseManifest } from '../../facts/probes/manifests.ts';
-import type { Complaint, Verdict } from '../rule.ts';
-import { complainOf } from '../rule.ts';
-import type { IdentityComponent } from './evidence/component-flags.ts';
-import { IDENTITY_COMPONENTS, foreignFlags } from './evidence/component-flags.ts';
+import { complainOf, type Complaint, type Verdict } from '../rule.ts';
+import { IDENTITY_COMPONENTS, foreignFlags, type IdentityComponent } from './evidence/component-flags.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost, othersOf } from './identity-rule.ts';
 import type { IdentityInput } from './verify-input.ts';
 
-function judgeManifest(component: IdentityComponent, file: FileFact | undefined, node: ExpectedNode, input: IdentityInput): readonly Verdict[] {
+function judgeManifest(
+  component: IdentityComponent,
+  file: FileFact | undefined,
+  node: ExpectedNode,
+  input: IdentityInput,
+): readonly Verdict[] {
   const path = manifestPath(component);
   const on: Omit<Complaint, 'evidence'> = { node: node.name };
-  if (file === undefined || (file.type === 'file' && file.text === undefined)) return [{ node: node.name, what: path, why: 'its text was not read' }];
-  if (file.type !== 'file') return complainOf([`${path} is ${file.type === 'absent' ? 'absent' : `a ${file.type}`}`], on);
+  if (file === undefined || (file.type === 'file' && file.text === undefined))
+    return [{ node: node.name, what: path, why: 'its text was not read' }];
+  if (file.type !== 'file')
+    return complainOf([`${path} is ${file.type === 'absent' ? 'absent' : `a ${file.type}`}`], on);
   const manifest = parseManifest(path, file.text ?? '');
   if (manifest.type === 'broken') return complainOf([`${path} contains no pod`], on);
   const args = manifest.args.map(({ text }) => text);
@@ -28,13 +33,22 @@ export const manifestIdentity = defineIdentityRule({
   code: 'manifest-identity',
   severity: 'error',
   title: "a static pod manifest does not have the node's identity",
-  why: "the component starts with another node's address or name, so clients do not reach its API server or etcd member. If that other node is removed, clients of this one fail",
-  fix: 'correct the value in the reported manifest. If other control planes have the same problem, correct the ConfigMap kube-system/kubeadm-config first',
-  probes: ({ role }) => (role === 'worker' ? [] : IDENTITY_COMPONENTS.map((component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const)),
+  why:
+    "the component starts with another node's address or name, " +
+    'so clients do not reach its API server or etcd member. If that other node is removed, clients of this one fail',
+  fix:
+    'correct the value in the reported manifest. ' +
+    'If other control planes have the same problem, correct the ConfigMap kube-system/kubeadm-config first',
+  probes: ({ role }) =>
+    role === 'worker'
+      ? []
+      : IDENTITY_COMPONENTS.map((component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const),
   judgeNode: (node, input) =>
     node.role === 'worker'
       ? []
       : onHost(node, input, 'static pod manifests', ({ files }) =>
-          IDENTITY_COMPONENTS.flatMap((component) => judgeManifest(component, files[manifestPath(component)], node, input)),
+          IDENTITY_COMPONENTS.flatMap((component) =>
+            judgeManifest(component, files[manifestPath(component)], node, input),
+          ),
         ),
 });

@@ -6,6 +6,8 @@ it.each([
   ['10.0.0.21', 0],
   ['10.0.0.1', 1],
 ])('takes the last --node-ip, as the kubelet does: %s', (address, findings) => {
-  const input = withHost('w-1', ({ processes }) => ({ processes: processes.map((each) => ({ ...each, args: [...each.args, `--node-ip=${address}`] })) }));
+  const input = withHost('w-1', ({ processes }) => ({
+    processes: processes.map((each) => ({ ...each, args: [...each.args, `--node-ip=${address}`] })),
+  }));
   expect(nodeAddress.check(input).findings).toHaveLength(findings);
 });

@@ -11,6 +11,10 @@ export const nodeCordoned: VerifyRule = defineRule({
   fix: fixFor('NODE'),
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'nodes of the cluster' }, ({ nodes }) =>
-      expected.nodes.flatMap(({ name }) => (nodes[name]?.isCordoned === true ? complainOf(['its spec.unschedulable is true'], { node: name, fix: fixFor(name) }) : [])),
+      expected.nodes.flatMap(({ name }) =>
+        nodes[name]?.isCordoned === true
+          ? complainOf(['its spec.unschedulable is true'], { node: name, fix: fixFor(name) })
+          : [],
+      ),
     ),
 });

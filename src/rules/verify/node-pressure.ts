@@ -10,7 +10,8 @@ const WORDS: Readonly<Record<NodePressure, string>> = {
 };
 
 const fixFor = (node: string): string =>
-  `for DiskPressure: df -h /var/lib/kubelet /var/lib/containerd /var/log on the node, then free or add space. kubectl describe node ${node} has the times. The condition ends up to five minutes later`;
+  'for DiskPressure: df -h /var/lib/kubelet /var/lib/containerd /var/log on the node, then free or add space. ' +
+  `kubectl describe node ${node} has the times. The condition ends up to five minutes later`;
 
 /** No node has a condition that keeps pods away. A node with such a condition can still be Ready. */
 export const nodePressure: VerifyRule = defineRule({
@@ -23,7 +24,11 @@ export const nodePressure: VerifyRule = defineRule({
     judgeSeen(snapshot.cluster, { what: 'conditions of the nodes' }, ({ nodes }) =>
       expected.nodes.flatMap(({ name }) =>
         (nodes[name]?.pressures ?? []).flatMap((pressure) =>
-          complainOf([`its condition ${pressure} is True`], { node: name, title: `${WORDS[pressure]} (${pressure})`, fix: fixFor(name) }),
+          complainOf([`its condition ${pressure} is True`], {
+            node: name,
+            title: `${WORDS[pressure]} (${pressure})`,
+            fix: fixFor(name),
+          }),
         ),
       ),
     ),

@@ -4,8 +4,7 @@ import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
-import type { NodeSystem } from '../../model/node-system.ts';
-import { systemOn, sysctlValue } from '../../model/node-system.ts';
+import { systemOn, sysctlValue, type NodeSystem } from '../../model/node-system.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { registryCaPath } from '../../facts/machine/system-files.ts';
 import { dataFolderProbes, otherDataFolders } from '../evidence/data-folders.ts';
@@ -29,7 +28,9 @@ export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster)
   ];
 }
 
-/** An adopted node keeps its containerd until the first upgrade. The settings of the cluster file are for the next one. */
+/**
+ * An adopted node keeps its containerd until the first upgrade. The settings of the cluster file are for the next one.
+ */
 function hasOldRuntime(host: HostFacts): boolean {
   const program = host.files[CONTAINERD_PROGRAM];
   return isAdopted(host) && program !== undefined && !isFromStore(program);
@@ -38,15 +39,22 @@ function hasOldRuntime(host: HostFacts): boolean {
 function differences(system: NodeSystem, host: HostFacts): readonly string[] {
   const { packages, modules, sysctls, containerdConfig } = systemOn(system, host.platform);
   const runtime = host.units[NODE_SERVICES.containerd];
-  const isStale = containerdConfig !== undefined && runtime?.active === 'active' && runtime.startedWith?.includes(`${OWN_DROP_IN} ${sha256(containerdConfig)}\n`) !== true;
+  const isStale =
+    containerdConfig !== undefined &&
+    runtime?.active === 'active' &&
+    runtime.startedWith?.includes(`${OWN_DROP_IN} ${sha256(containerdConfig)}\n`) !== true;
   return [
     ...packages.flatMap((name) => (host.packages[name] === undefined ? [`package ${name} is not installed`] : [])),
-    ...modules.flatMap((name) => (host.platform.kernelModules.includes(name) ? [] : [`kernel module ${name} is not loaded`])),
+    ...modules.flatMap((name) =>
+      host.platform.kernelModules.includes(name) ? [] : [`kernel module ${name} is not loaded`],
+    ),
     ...Object.entries(sysctls).flatMap(([name, wanted]) => {
       const found = sysctlValue(host.sysctls[name] ?? 'missing');
       return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
     }),
-    ...(isStale && !hasOldRuntime(host) ? ['containerd was started with other settings than those of the cluster file'] : []),
+    ...(isStale && !hasOldRuntime(host)
+      ? ['containerd was started with other settings than those of the cluster file']
+      : []),
     ...otherDataFolders(system, host),
   ];
 }
@@ -54,7 +62,9 @@ function differences(system: NodeSystem, host: HostFacts): readonly string[] {
 function missingCas({ registryCas = {} }: ExpectedCluster, { files }: HostFacts): readonly string[] {
   return Object.entries(registryCas).flatMap(([name, ca]) => {
     const file = files[registryCaPath(name)];
-    return file?.type === 'file' && file.sha256 === sha256(ca) ? [] : [`it does not have the CA of the registry ${name}`];
+    return file?.type === 'file' && file.sha256 === sha256(ca)
+      ? []
+      : [`it does not have the CA of the registry ${name}`];
   });
 }
 
@@ -69,7 +79,10 @@ export const nodeSettings: VerifyRule = defineRule({
       .filter(({ system }) => system !== undefined || input.expected.registryCas !== undefined)
       .flatMap((node) =>
         onHost(node, input, 'its settings', (host) =>
-          complainOf([...(node.system === undefined ? [] : differences(node.system, host)), ...missingCas(input.expected, host)], { node: node.name }),
+          complainOf(
+            [...(node.system === undefined ? [] : differences(node.system, host)), ...missingCas(input.expected, host)],
+            { node: node.name },
+          ),
         ),
       ),
 });

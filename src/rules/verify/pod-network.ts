@@ -5,7 +5,9 @@ import type { VerifyInput, VerifyRule } from './verify-input.ts';
 import { bareNodes } from './machine-bare.ts';
 
 const words = ({ question }: PodAnswer): string =>
-  question.ask === 'peer' ? `reaching a pod on ${question.node}${question.overIPv6 === true ? ' over IPv6' : ''}` : 'reaching a pod on another node';
+  question.ask === 'peer'
+    ? `reaching a pod on ${question.node}${question.overIPv6 === true ? ' over IPv6' : ''}`
+    : 'reaching a pod on another node';
 
 /** Pods reach pods on other nodes. */
 export const podNetwork: VerifyRule = defineRule({

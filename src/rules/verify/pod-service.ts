@@ -4,7 +4,9 @@ import type { VerifyInput, VerifyRule } from './verify-input.ts';
 import type { PodAnswer } from '../../facts/pod-view/pod-view-facts.ts';
 
 const words = ({ question }: PodAnswer): string =>
-  'overIPv6' in question ? 'reaching the probe pods by their IPv6 ClusterIP' : 'reaching the API by the ClusterIP of its service';
+  'overIPv6' in question
+    ? 'reaching the probe pods by their IPv6 ClusterIP'
+    : 'reaching the API by the ClusterIP of its service';
 
 /** A ClusterIP answers from a pod on every node. */
 export const podService: VerifyRule = defineRule({

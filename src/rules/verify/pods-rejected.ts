@@ -7,7 +7,11 @@ export const podsRejected: VerifyRule = defineRule({
   severity: 'error',
   title: 'the cluster rejects new pods',
   why: 'running pods stay, but a pod that ends is not replaced, on any node',
-  fix: 'the evidence names who rejects them. Repair the service of that webhook, or delete its configuration: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
+  fix:
+    'the evidence names who rejects them. Repair the service of that webhook, or delete its configuration: ' +
+    'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
   judge: ({ podView }: VerifyInput) =>
-    judgeSeen(podView, { what: 'whether the cluster takes new pods' }, ({ rejection }) => complainOf(rejection === undefined ? [] : [`a probe pod was rejected: ${rejection}`])),
+    judgeSeen(podView, { what: 'whether the cluster takes new pods' }, ({ rejection }) =>
+      complainOf(rejection === undefined ? [] : [`a probe pod was rejected: ${rejection}`]),
+    ),
 });

@@ -1,16 +1,27 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { complainOf } from '../rule.ts';
-import type { IdentityComponent } from './evidence/component-flags.ts';
-import { IDENTITY_COMPONENTS, foreignFlags } from './evidence/component-flags.ts';
+import { IDENTITY_COMPONENTS, foreignFlags, type IdentityComponent } from './evidence/component-flags.ts';
 import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost, othersOf } from './identity-rule.ts';
 import type { IdentityInput } from './verify-input.ts';
 
-/** A host may run other processes with this name, for example of a cluster in a pod. One process with the node's own identity is enough. */
-function judgeComponent(component: IdentityComponent, { processes }: HostFacts, node: ExpectedNode, input: IdentityInput): readonly string[] {
-  const wrong = processes.filter(({ name }) => name === component).map(({ pid, args }) => ({ pid, lines: foreignFlags(component, args, node, othersOf(node, input)) }));
+/**
+ * A host may run other processes with this name, for example of a cluster in a pod.
+ * One process with the node's own identity is enough.
+ */
+function judgeComponent(
+  component: IdentityComponent,
+  { processes }: HostFacts,
+  node: ExpectedNode,
+  input: IdentityInput,
+): readonly string[] {
+  const wrong = processes
+    .filter(({ name }) => name === component)
+    .map(({ pid, args }) => ({ pid, lines: foreignFlags(component, args, node, othersOf(node, input)) }));
   if (wrong.some(({ lines }) => lines.length === 0)) return [];
-  return wrong.length === 0 ? [`${component} does not run`] : wrong.flatMap(({ pid, lines }) => lines.map((line) => `process ${pid}: ${line}`));
+  return wrong.length === 0
+    ? [`${component} does not run`]
+    : wrong.flatMap(({ pid, lines }) => lines.map((line) => `process ${pid}: ${line}`));
 }
 
 /** Judges the running processes, whatever the manifests contain. */
@@ -19,7 +30,9 @@ export const processIdentity = defineIdentityRule({
   severity: 'error',
   title: "a control plane process does not run with the node's own identity",
   why: 'the running process counts, not its manifest. It uses the address of another node, or does not run at all',
-  fix: 'compare the manifest in /etc/kubernetes/manifests with the process. If the manifest is right, the kubelet has not restarted the pod: read journalctl -u kubelet',
+  fix:
+    'compare the manifest in /etc/kubernetes/manifests with the process. ' +
+    'If the manifest is right, the kubelet has not restarted the pod: read journalctl -u kubelet',
   judgeNode: (node, input) =>
     node.role === 'worker'
       ? []

@@ -1,6 +1,5 @@
 import type { ProxyFact, UpstreamFact } from '../../facts/pod-view/reach-facts.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf, defineRule, judgeSeen } from '../rule.ts';
+import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { controlPlanesOf } from './expected-cluster.ts';
 import { reachOf } from './evidence/reach-of-hosts.ts';
 import { lostNodes } from './lost-nodes.ts';
@@ -14,21 +13,38 @@ function judgeUpstream(node: string, controlPlane: string, upstreams: readonly U
   const upstream = upstreams.find(({ name }) => name === controlPlane);
   if (upstream === undefined) return complainOf([`${controlPlane} is not among its upstreams`], { node });
   if (upstream.check === NOT_CHECKED) return [{ node, what: WHAT, why: `it has not checked ${controlPlane} yet` }];
-  return upstream.status.startsWith('UP') ? [] : complainOf([`${controlPlane} is ${upstream.status} (${upstream.check})`], { node });
+  return upstream.status.startsWith('UP')
+    ? []
+    : complainOf([`${controlPlane} is ${upstream.status} (${upstream.check})`], { node });
 }
 
-function judgeStale(node: string, controlPlanes: readonly string[], upstreams: readonly UpstreamFact[]): readonly Verdict[] {
+function judgeStale(
+  node: string,
+  controlPlanes: readonly string[],
+  upstreams: readonly UpstreamFact[],
+): readonly Verdict[] {
   const stale = upstreams
     .filter(({ name }) => !controlPlanes.includes(name))
     .map(({ name, status }) => `${name} (${status}) is an upstream, but not a control plane of the cluster file`);
-  return complainOf(stale, { node, severity: 'warning', title: 'the API proxy of the node has an upstream that is not a control plane' });
+  return complainOf(stale, {
+    node,
+    severity: 'warning',
+    title: 'the API proxy of the node has an upstream that is not a control plane',
+  });
 }
 
 function judgeProxy(node: string, proxy: ProxyFact, input: VerifyInput): readonly Verdict[] {
-  if (!proxy.answers) return complainOf([`kubewright-api-proxy.service: ${proxy.why}`], { node, title: 'the API proxy of the node does not answer' });
+  if (!proxy.answers)
+    return complainOf([`kubewright-api-proxy.service: ${proxy.why}`], {
+      node,
+      title: 'the API proxy of the node does not answer',
+    });
   const names = controlPlanesOf(input.expected).map(({ name }) => name);
   const lost = lostNodes(input);
-  return [...names.filter((name) => !lost.includes(name)).flatMap((name) => judgeUpstream(node, name, proxy.upstreams)), ...judgeStale(node, names, proxy.upstreams)];
+  return [
+    ...names.filter((name) => !lost.includes(name)).flatMap((name) => judgeUpstream(node, name, proxy.upstreams)),
+    ...judgeStale(node, names, proxy.upstreams),
+  ];
 }
 
 /** The API proxy of every node sees every control plane as up. */
@@ -36,8 +52,12 @@ export const proxyUpstreams: VerifyRule = defineRule({
   code: 'proxy-upstreams',
   severity: 'error',
   title: 'the API proxy of the node does not see every control plane',
-  why: 'the node reaches the API only through control planes that its proxy sees. If they fail, it loses the API although others run',
-  fix: 'on the node, run systemctl status kubewright-api-proxy, and compare /etc/kubewright/api-proxy.cfg with the cluster file. kubewright apply corrects that file',
+  why:
+    'the node reaches the API only through control planes that its proxy sees. ' +
+    'If they fail, it loses the API although others run',
+  fix:
+    'on the node, run systemctl status kubewright-api-proxy, ' +
+    'and compare /etc/kubewright/api-proxy.cfg with the cluster file. kubewright apply corrects that file',
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap(({ name }) =>
       judgeSeen(reachOf(input, name), { node: name, what: 'what it reaches of the API' }, (reach) =>

@@ -1,14 +1,18 @@
 import type { WorkloadFact } from '../../facts/cluster-facts.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf, defineRule, judgeSeen } from '../rule.ts';
+import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { lostNodes } from './lost-nodes.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
 const COREDNS = 'kube-system/Deployment/coredns';
 const REPLICAS = 2;
 
-function judgeWorkload(name: string, workload: WorkloadFact | undefined, nodes: number, lost: readonly string[]): readonly Verdict[] {
+function judgeWorkload(
+  name: string,
+  workload: WorkloadFact | undefined,
+  nodes: number,
+  lost: readonly string[],
+): readonly Verdict[] {
   // The rule `addon-missing` reports a missing CoreDNS.
   if (workload === undefined) return name === COREDNS ? [] : complainOf([`${name} is absent`]);
   const replicas = Math.min(REPLICAS, nodes);
@@ -16,7 +20,9 @@ function judgeWorkload(name: string, workload: WorkloadFact | undefined, nodes: 
   // A lost node explains a missing replica, as long as another one serves.
   const explained = workload.ready === 0 ? 0 : workload.podNodes.filter((node) => lost.includes(node)).length;
   return complainOf([
-    ...(workload.ready + explained >= replicas ? [] : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
+    ...(workload.ready + explained >= replicas
+      ? []
+      : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
     ...(hosts.size >= replicas || hosts.size === 0 ? [] : [`all pods of ${name} run on ${[...hosts].join(', ')}`]),
   ]);
 }
@@ -31,11 +37,18 @@ export const replicasSpread: VerifyRule = defineRule({
   judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       // The rule `node-not-ready` reports nodes without a network. No pod can run there.
-      const able = expected.nodes.filter(({ name }) => takesSystemPods(nodes[name]?.taints ?? []) && nodes[name]?.lacksNetwork !== true).length;
+      const able = expected.nodes.filter(
+        ({ name }) => takesSystemPods(nodes[name]?.taints ?? []) && nodes[name]?.lacksNetwork !== true,
+      ).length;
       return parts.workloads
         .filter(({ check }) => check === 'spread')
         .flatMap(({ name }) =>
-          judgeWorkload(name, workloads[name], name === COREDNS ? Math.min(able, expected.dns?.settings.replicas ?? able) : able, lostNodes({ snapshot, expected })),
+          judgeWorkload(
+            name,
+            workloads[name],
+            name === COREDNS ? Math.min(able, expected.dns?.settings.replicas ?? able) : able,
+            lostNodes({ snapshot, expected }),
+          ),
         );
     }),
 });

@@ -12,32 +12,56 @@ const ETCD_SERVER = `${PKI_DIR}/etcd/server.crt`;
 const ETCD_PEER = `${PKI_DIR}/etcd/peer.crt`;
 const SERVING = [API_SERVER, ETCD_SERVER, ETCD_PEER];
 
-function lacking(certificate: CertificateFact, names: readonly string[], addresses: readonly string[]): readonly string[] {
-  const missing = [...names.filter((name) => !certificate.names.includes(name)), ...addresses.filter((address) => !certificate.addresses.includes(address))];
+function lacking(
+  certificate: CertificateFact,
+  names: readonly string[],
+  addresses: readonly string[],
+): readonly string[] {
+  const missing = [
+    ...names.filter((name) => !certificate.names.includes(name)),
+    ...addresses.filter((address) => !certificate.addresses.includes(address)),
+  ];
   return missing.map((name) => `lacks ${name}`);
 }
 
 function foreign(certificate: CertificateFact, others: readonly ExpectedNode[]): readonly string[] {
   return others.flatMap(({ name, address }) => [
     ...(certificate.addresses.includes(address) ? [`contains ${address}, the address of ${name}`] : []),
-    ...(certificate.names.includes(name) && !isOrdinaryInCertificates(name) ? [`contains ${name}, the name of another control plane`] : []),
+    ...(certificate.names.includes(name) && !isOrdinaryInCertificates(name)
+      ? [`contains ${name}, the name of another control plane`]
+      : []),
   ]);
 }
 
-function judgeCertificate(path: string, { certificates }: HostFacts, node: ExpectedNode, input: IdentityInput): readonly string[] {
+function judgeCertificate(
+  path: string,
+  { certificates }: HostFacts,
+  node: ExpectedNode,
+  input: IdentityInput,
+): readonly string[] {
   const certificate = certificates[path];
   if (certificate === undefined) return [`${path} is absent`];
   const names = path === API_SERVER ? [node.name, input.expected.endpoint.host] : [node.name];
-  return [...lacking(certificate, names, [node.address]), ...foreign(certificate, othersOf(node, input, 'control-plane'))].map((line) => `${path} ${line}`);
+  return [
+    ...lacking(certificate, names, [node.address]),
+    ...foreign(certificate, othersOf(node, input, 'control-plane')),
+  ].map((line) => `${path} ${line}`);
 }
 
-/** The serving certificates of a control plane contain its own address and name and the endpoint's name, but nothing of another control plane. */
+/**
+ * The serving certificates of a control plane contain its own address and name and the endpoint's name, but nothing of
+ * another control plane.
+ */
 export const servingCertificates = defineIdentityRule({
   code: 'serving-certificates',
   severity: 'error',
   title: 'a serving certificate lacks names of the node',
-  why: "clients that use the node's address or the endpoint's name reject the connection. With another node's address in its certificate, this node can pretend to be that one",
-  fix: "remove the certificate and its key, run kubeadm init phase certs NAME with the node's own configuration, and restart the static pod",
+  why:
+    "clients that use the node's address or the endpoint's name reject the connection. " +
+    "With another node's address in its certificate, this node can pretend to be that one",
+  fix:
+    'remove the certificate and its key, ' +
+    "run kubeadm init phase certs NAME with the node's own configuration, and restart the static pod",
   probes: ({ role }) => (role === 'worker' ? [] : SERVING.map((path) => ({ probe: 'certificate', path }) as const)),
   judgeNode: (node, input) =>
     node.role === 'worker'

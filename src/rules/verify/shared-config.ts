@@ -1,14 +1,18 @@
 import { parse } from 'yaml';
 import { isOrdinaryValue } from '../evidence/ordinary-words.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf, defineRule, judgeSeen } from '../rule.ts';
+import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import type { ExpectedCluster } from './expected-cluster.ts';
 import { addressesIn, hostNamesIn } from '../evidence/tokens.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 import { ipv6AddressesIn } from '../../model/ipv6.ts';
 
 /** ConfigMaps that configure every node. */
-const SHARED = ['kube-system/kubeadm-config', 'kube-system/kubelet-config', 'kube-system/kube-proxy', 'kube-public/cluster-info'];
+const SHARED = [
+  'kube-system/kubeadm-config',
+  'kube-system/kubelet-config',
+  'kube-system/kube-proxy',
+  'kube-public/cluster-info',
+];
 
 /** The name of a flag. Its value is judged separately. */
 const FLAG_NAME = /extraArgs\.\d+\.name$/;
@@ -22,8 +26,10 @@ interface Leaf {
 }
 
 function leavesOf(value: unknown, path: string): readonly Leaf[] {
-  if (value === null || value === undefined || ENCODED.test(path.split('.').at(-1) ?? '') || FLAG_NAME.test(path)) return [];
-  if (typeof value === 'object') return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, path === '' ? key : `${path}.${key}`));
+  if (value === null || value === undefined || ENCODED.test(path.split('.').at(-1) ?? '') || FLAG_NAME.test(path))
+    return [];
+  if (typeof value === 'object')
+    return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, path === '' ? key : `${path}.${key}`));
   return typeof value === 'string' ? [{ path, value }] : [];
 }
 
@@ -41,13 +47,22 @@ function leaksIn({ path, value }: Leaf, { nodes, name: clusterName }: ExpectedCl
   const addresses = new Set([...addressesIn(value), ...ipv6AddressesIn(value)]);
   const words = hostNamesIn(value);
   return nodes.flatMap(({ name, address, ipv6Address = '' }) => [
-    ...[address, ipv6Address].filter((own) => addresses.has(own)).map((own) => `${path} contains ${own}, the address of ${name}`),
-    ...(words.has(name) && name !== clusterName && !isOrdinaryValue(name) ? [`${path} contains ${name}, a node's name`] : []),
+    ...[address, ipv6Address]
+      .filter((own) => addresses.has(own))
+      .map((own) => `${path} contains ${own}, the address of ${name}`),
+    ...(words.has(name) && name !== clusterName && !isOrdinaryValue(name)
+      ? [`${path} contains ${name}, a node's name`]
+      : []),
   ]);
 }
 
-function judgeConfigMap(name: string, data: Readonly<Record<string, string>> | undefined, expected: ExpectedCluster): readonly Verdict[] {
-  if (data === undefined) return complainOf([`ConfigMap ${name} is absent`], { title: 'a ConfigMap that joins need is missing' });
+function judgeConfigMap(
+  name: string,
+  data: Readonly<Record<string, string>> | undefined,
+  expected: ExpectedCluster,
+): readonly Verdict[] {
+  if (data === undefined)
+    return complainOf([`ConfigMap ${name} is absent`], { title: 'a ConfigMap that joins need is missing' });
   const leaves = Object.entries(data).flatMap(([key, text]) => valuesOf(key, text));
   return complainOf(leaves.flatMap((leaf) => leaksIn(leaf, expected)).map((line) => `ConfigMap ${name}, ${line}`));
 }
@@ -57,10 +72,14 @@ export const sharedConfig: VerifyRule = defineRule({
   code: 'shared-config-leak',
   severity: 'error',
   title: 'a ConfigMap for all nodes contains a value of one node',
-  why: 'every node that joins or is upgraded uses that value as its own. It then advertises or uses the address or name of another node',
+  why:
+    'every node that joins or is upgraded uses that value as its own. ' +
+    'It then advertises or uses the address or name of another node',
   fix: 'remove the value from the ConfigMap. Then check whether nodes that joined since have taken it over',
   judge: ({ snapshot, expected }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'shared ConfigMaps' }, ({ configMaps }) =>
-      SHARED.filter((name) => name !== 'kube-system/kube-proxy' || expected.kubeProxyMode !== 'none').flatMap((name) => judgeConfigMap(name, configMaps[name], expected)),
+      SHARED.filter((name) => name !== 'kube-system/kube-proxy' || expected.kubeProxyMode !== 'none').flatMap((name) =>
+        judgeConfigMap(name, configMaps[name], expected),
+      ),
     ),
 });

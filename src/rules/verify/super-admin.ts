@@ -7,8 +7,12 @@ export const superAdmin = defineIdentityRule({
   code: 'super-admin-left',
   severity: 'error',
   title: 'super-admin.conf is on the node',
-  why: 'its key bypasses all authorisation, and nobody can revoke it without replacing the CA. It also makes one control plane differ from the others',
-  fix: `delete ${SUPER_ADMIN_CONF} there. If you ever need it, kubeadm init phase kubeconfig super-admin creates it again`,
+  why:
+    'its key bypasses all authorisation, and nobody can revoke it without replacing the CA. ' +
+    'It also makes one control plane differ from the others',
+  fix:
+    `delete ${SUPER_ADMIN_CONF} there. ` +
+    'If you ever need it, kubeadm init phase kubeconfig super-admin creates it again',
   probes: () => [{ probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   judgeNode: (node, input) =>
     onHost(node, input, SUPER_ADMIN_CONF, ({ files }) => {

@@ -9,7 +9,14 @@ import { healthyExpected, healthyInput, healthyPodView, withCluster, withHost } 
 import { identityCases } from '../testing/identity-cases.ts';
 import { podViewCases } from '../testing/pod-view-cases.ts';
 import type { VerifyInput } from './verify-input.ts';
-import { identityFindings, identityProbes, identityRules, verifyFindings, verifyProbes, verifyRules } from './verify-rules.ts';
+import {
+  identityFindings,
+  identityProbes,
+  identityRules,
+  verifyFindings,
+  verifyProbes,
+  verifyRules,
+} from './verify-rules.ts';
 import { settingCases } from '../testing/setting-cases.ts';
 import { systemCases } from '../testing/system-cases.ts';
 import { accessCases } from '../testing/access-cases.ts';
@@ -24,7 +31,9 @@ describe('a healthy cluster', () => {
 
   it('of a version without network policies gives nothing to say', () => {
     const { snapshot } = clusterCases.find(([what]) => what === 'no policy controller')![1];
-    expect(verifyFindings({ ...healthyInput, parts: plainLists({ defaults: NO_FEATURES }), snapshot })).toEqual(nothing);
+    expect(verifyFindings({ ...healthyInput, parts: plainLists({ defaults: NO_FEATURES }), snapshot })).toEqual(
+      nothing,
+    );
   });
 
   it('gives nothing to say without metrics-server, where none is wanted', () => {
@@ -33,7 +42,13 @@ describe('a healthy cluster', () => {
       workloads: {
         'kube-system/DaemonSet/kube-proxy': healthyKubeProxy,
         'kube-flannel/DaemonSet/kube-flannel-ds': healthyKubeProxy,
-        'kube-system/Deployment/coredns': { annotations: {}, desired: 2, ready: 2, isRolledOut: true, podNodes: ['cp-1', 'w-1'] },
+        'kube-system/Deployment/coredns': {
+          annotations: {},
+          desired: 2,
+          ready: 2,
+          isRolledOut: true,
+          podNodes: ['cp-1', 'w-1'],
+        },
       },
     }).snapshot;
     const parts = plainLists({ metricsServer: false, policy: 'disabled' });
@@ -57,14 +72,18 @@ describe('one broken thing', () => {
 
   it('is a warning where it is an upstream too many', () => {
     const [finding] = verifyFindings(
-      withProxy('w-1', { answers: true, upstreams: ['cp-1', 'cp-2', 'cp-3', 'cp-9'].map((name) => ({ name, status: 'UP', check: 'L7OK' })) }),
+      withProxy('w-1', {
+        answers: true,
+        upstreams: ['cp-1', 'cp-2', 'cp-3', 'cp-9'].map((name) => ({ name, status: 'UP', check: 'L7OK' })),
+      }),
     ).findings;
     expect(finding?.severity).toBe('warning');
   });
 
   it('says all that a person needs', () => {
     for (const [, input] of cases) {
-      for (const { title, why, fix, evidence } of verifyFindings(input).findings) expect([title, why, fix, ...evidence].every((text) => text.trim() !== '')).toBe(true);
+      for (const { title, why, fix, evidence } of verifyFindings(input).findings)
+        expect([title, why, fix, ...evidence].every((text) => text.trim() !== '')).toBe(true);
     }
   });
 });
@@ -72,7 +91,14 @@ describe('one broken thing', () => {
 describe('what could not be seen', () => {
   const blind: VerifyInput = {
     ...healthyInput,
-    expected: { ...healthyExpected, registryCas: { 'r.example.com': 'ca' }, isSchedulable: true, exposesMetrics: true, virtualAddress: '10.0.0.100', files: [] },
+    expected: {
+      ...healthyExpected,
+      registryCas: { 'r.example.com': 'ca' },
+      isSchedulable: true,
+      exposesMetrics: true,
+      virtualAddress: '10.0.0.100',
+      files: [],
+    },
     snapshot: { hosts: {}, cluster: lost },
     reach: {},
     podView: lost,
@@ -80,25 +106,44 @@ describe('what could not be seen', () => {
     presetProofs: lost,
   };
 
-  it.each(verifyRules.filter(({ code }) => code !== 'api-not-ready').map((rule) => [rule.code, rule] as const))('is never a pass: %s', (_, rule) => {
-    const { findings, unknown: unseen } = rule.check(blind);
-    expect(findings).toEqual([]);
-    expect(unseen.length).toBeGreaterThan(0);
-  });
+  it.each(verifyRules.filter(({ code }) => code !== 'api-not-ready').map((rule) => [rule.code, rule] as const))(
+    'is never a pass: %s',
+    (_, rule) => {
+      const { findings, unknown: unseen } = rule.check(blind);
+      expect(findings).toEqual([]);
+      expect(unseen.length).toBeGreaterThan(0);
+    },
+  );
 
   it('is told once for each reason', () => {
-    const { unknown: unseen } = verifyFindings({ ...healthyInput, snapshot: { ...healthyInput.snapshot, hosts: { ...healthyInput.snapshot.hosts, [toHostId('w-1')]: lost } } });
+    const { unknown: unseen } = verifyFindings({
+      ...healthyInput,
+      snapshot: { ...healthyInput.snapshot, hosts: { ...healthyInput.snapshot.hosts, [toHostId('w-1')]: lost } },
+    });
     expect(unseen).toEqual([
-      { node: 'w-1', what: 'services, arguments of the kubelet, kubeconfigs, hosts files, /etc/kubernetes/super-admin.conf, certificates', why: 'nobody answered' },
+      {
+        node: 'w-1',
+        what:
+          'services, arguments of the kubelet, kubeconfigs, ' +
+          'hosts files, /etc/kubernetes/super-admin.conf, certificates',
+        why: 'nobody answered',
+      },
     ]);
   });
 
   it.each<readonly [string, VerifyInput, object]>([
-    ['a file whose text was not read', withHost('w-1', ({ files }) => ({ files: { ...files, '/etc/hosts': { type: 'absent' } } })), { node: 'w-1', what: '/etc/hosts' }],
+    [
+      'a file whose text was not read',
+      withHost('w-1', ({ files }) => ({ files: { ...files, '/etc/hosts': { type: 'absent' } } })),
+      { node: 'w-1', what: '/etc/hosts' },
+    ],
     ['etcd that did not answer', withCluster({ etcdMembers: lost }), { what: 'etcd members', why: 'nobody answered' }],
     [
       'a proxy that has checked nothing yet',
-      withProxy('w-1', { answers: true, upstreams: ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, status: 'UP', check: 'INI' })) }),
+      withProxy('w-1', {
+        answers: true,
+        upstreams: ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, status: 'UP', check: 'INI' })),
+      }),
       { node: 'w-1', why: 'it has not checked cp-1 yet' },
     ],
     [
@@ -106,10 +151,26 @@ describe('what could not be seen', () => {
       withPodView({ probePods: healthyPodView.probePods.map((pod) => ({ ...pod, isReady: pod.node !== 'w-1' })) }),
       { node: 'w-1', why: 'its probe pod probe-w-1 did not become ready' },
     ],
-    ['a node without a probe pod', withPodView({ probePods: healthyPodView.probePods.slice(1) }), { node: 'cp-1', why: 'no probe pod was placed there' }],
-    ['a probe pod that could not be spoken to', withPodView({ answers: { ...healthyPodView.answers, 'w-1': lost } }), { node: 'w-1', why: 'nobody answered' }],
-    ['a host that was not asked about the API', { ...healthyInput, reach: {} }, { node: 'cp-1', what: 'what it reaches of the API' }],
-    ['a certificate that is not there', withHost('w-1', () => ({ certificates: {} })), { node: 'w-1', why: 'none was found there' }],
+    [
+      'a node without a probe pod',
+      withPodView({ probePods: healthyPodView.probePods.slice(1) }),
+      { node: 'cp-1', why: 'no probe pod was placed there' },
+    ],
+    [
+      'a probe pod that could not be spoken to',
+      withPodView({ answers: { ...healthyPodView.answers, 'w-1': lost } }),
+      { node: 'w-1', why: 'nobody answered' },
+    ],
+    [
+      'a host that was not asked about the API',
+      { ...healthyInput, reach: {} },
+      { node: 'cp-1', what: 'what it reaches of the API' },
+    ],
+    [
+      'a certificate that is not there',
+      withHost('w-1', () => ({ certificates: {} })),
+      { node: 'w-1', why: 'none was found there' },
+    ],
   ])('%s', (_, input, unseen) => {
     const result = verifyFindings(input);
     expect(result.findings).toEqual([]);
@@ -123,7 +184,9 @@ describe('the identity proof of one node', () => {
   });
 
   it.each(identityCases)('finds %s', (_, input, code, node) => {
-    const results = healthyExpected.nodes.map(({ name }) => [name, identityFindings(name, input).findings.map((finding) => finding.code)] as const);
+    const results = healthyExpected.nodes.map(
+      ({ name }) => [name, identityFindings(name, input).findings.map((finding) => finding.code)] as const,
+    );
     expect(results.filter(([, codes]) => codes.length > 0)).toEqual([[node, [code]]]);
   });
 
@@ -134,21 +197,35 @@ describe('the identity proof of one node', () => {
   });
 
   it('is not proven while something is unknown', () =>
-    expect(identityFindings('cp-2', { expected: healthyExpected, snapshot: { hosts: {}, cluster: lost } }).unknown).not.toEqual([]));
+    expect(
+      identityFindings('cp-2', { expected: healthyExpected, snapshot: { hosts: {}, cluster: lost } }).unknown,
+    ).not.toEqual([]));
 
   it('knows arguments in two words', () => {
-    const input = withHost('w-1', ({ processes }) => ({ processes: processes.map((process) => ({ ...process, args: ['kubelet', '--node-ip', '10.0.0.21', '--v=2'] })) }));
+    const input = withHost('w-1', ({ processes }) => ({
+      processes: processes.map((process) => ({ ...process, args: ['kubelet', '--node-ip', '10.0.0.21', '--v=2'] })),
+    }));
     expect(identityFindings('w-1', input)).toEqual(nothing);
   });
 
   it("accepts a second process of the name beside the node's own", () => {
-    const input = withHost('cp-1', ({ processes }) => ({ processes: [...processes, { name: 'etcd', pid: 9, startTicks: 1, args: ['etcd', '--name=of-a-pod'] }] }));
+    const input = withHost('cp-1', ({ processes }) => ({
+      processes: [...processes, { name: 'etcd', pid: 9, startTicks: 1, args: ['etcd', '--name=of-a-pod'] }],
+    }));
     expect(identityFindings('cp-1', input)).toEqual(nothing);
   });
 
   it('finds manifests of JSON patches right: quoted words', () =>
     expect(
-      identityFindings('cp-1', withFileText('cp-1', '/etc/kubernetes/manifests/kube-apiserver.yaml', '--advertise-address=10.0.0.1', '"--advertise-address=10.0.0.1"')),
+      identityFindings(
+        'cp-1',
+        withFileText(
+          'cp-1',
+          '/etc/kubernetes/manifests/kube-apiserver.yaml',
+          '--advertise-address=10.0.0.1',
+          '"--advertise-address=10.0.0.1"',
+        ),
+      ),
     ).toEqual(nothing));
 });
 
@@ -166,12 +243,16 @@ describe('probes', () => {
   });
 
   it('takes no text of a file that may hold a key', () => {
-    const texts = verifyProbes({ role: 'control-plane' }).flatMap((probe) => (probe.probe === 'file' && probe.text ? [probe.path] : []));
+    const texts = verifyProbes({ role: 'control-plane' }).flatMap((probe) =>
+      probe.probe === 'file' && probe.text ? [probe.path] : [],
+    );
     expect(texts.every((path) => path === '/etc/hosts' || path.startsWith('/etc/kubernetes/manifests/'))).toBe(true);
   });
 
   it('asks for the proof of identity no more than for all', () =>
-    expect(verifyProbes({ role: 'control-plane' })).toEqual(expect.arrayContaining([...identityProbes({ role: 'control-plane' })])));
+    expect(verifyProbes({ role: 'control-plane' })).toEqual(
+      expect.arrayContaining([...identityProbes({ role: 'control-plane' })]),
+    ));
 });
 
 it('gives every rule a code of its own', () => {

@@ -130,7 +130,10 @@ export function identityProbes(target: VerifyTarget): readonly ProbeRequest[] {
   return identityRules.flatMap((rule) => rule.probes(target));
 }
 
-/** The identity proof of one node, used as the gate after its join. It succeeds only without findings and without unknown facts. */
+/**
+ * The identity proof of one node, used as the gate after its join.
+ * It succeeds only without findings and without unknown facts.
+ */
 export function identityFindings(nodeName: string, input: IdentityInput): RuleResult {
   const node = input.expected.nodes.find(({ name }) => name === nodeName);
   if (node === undefined) throw new Error(`the cluster file has no node ${nodeName}`);

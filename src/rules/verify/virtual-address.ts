@@ -1,22 +1,30 @@
 import { hostOfNode } from '../../facts/observed.ts';
 import { VIRTUAL_ADDRESS_UNIT, holds } from '../../facts/virtual-address.ts';
-import type { Verdict } from '../rule.ts';
-import { complainOf, defineRule } from '../rule.ts';
+import { complainOf, defineRule, type Verdict } from '../rule.ts';
 import { controlPlanesOf } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
 
 const SEVERAL = {
   title: 'several nodes hold the virtual address',
-  fix: 'let VRRP (IP protocol 112) pass between the control planes, in their firewalls and in the network. Many clouds drop it: use spec.endpoint.external with a load balancer there',
+  fix:
+    'let VRRP (IP protocol 112) pass between the control planes, in their firewalls and in the network. ' +
+    'Many clouds drop it: use spec.endpoint.external with a load balancer there',
 };
 
 function judgeHolders(address: string, { expected, snapshot }: VerifyInput): readonly Verdict[] {
   const seen = expected.nodes.map((node) => ({ node, host: hostOfNode(snapshot, node.name) }));
-  const holders = seen.flatMap(({ node, host }) => (host.state === 'known' && holds(host.value, address) ? [node] : []));
+  const holders = seen.flatMap(({ node, host }) =>
+    host.state === 'known' && holds(host.value, address) ? [node] : [],
+  );
   const evidence = holders.map(({ name }) => `${name} holds ${address}`);
   if (holders.length > 1) return complainOf(evidence, SEVERAL);
-  if (holders[0]?.role === 'worker') return complainOf(evidence, { node: holders[0].name, title: 'a worker holds the virtual address', fix: 'remove the address from the worker' });
+  if (holders[0]?.role === 'worker')
+    return complainOf(evidence, {
+      node: holders[0].name,
+      title: 'a worker holds the virtual address',
+      fix: 'remove the address from the worker',
+    });
   // A control plane that was not seen may be the holder. It is reported as unknown.
   const isAnyUnseen = seen.some(({ node, host }) => node.role === 'control-plane' && host.state !== 'known');
   return holders.length > 0 || isAnyUnseen ? [] : complainOf([`no control plane has ${address}`]);
@@ -27,7 +35,9 @@ function judgeCandidates(input: VerifyInput): readonly Verdict[] {
     onHost(node, input, 'the virtual address', ({ units }) => {
       const active = units[VIRTUAL_ADDRESS_UNIT]?.active ?? 'absent';
       const complaint = { node: node.name, title: `${node.name} cannot take over the virtual address` };
-      return active === 'active' || active === 'reloading' ? [] : complainOf([`${VIRTUAL_ADDRESS_UNIT} is ${active}`], complaint);
+      return active === 'active' || active === 'reloading'
+        ? []
+        : complainOf([`${VIRTUAL_ADDRESS_UNIT} is ${active}`], complaint);
     }),
   );
 }
@@ -37,8 +47,15 @@ export const virtualAddress: VerifyRule = defineRule({
   code: 'virtual-address',
   severity: 'error',
   title: 'no control plane holds the virtual address',
-  why: 'people and outside programs reach the API at this address. Their connections break unless exactly one control plane holds it, and another one can take over',
-  fix: `run kubewright apply, which starts keepalived. A control plane holds the address only while its API server is ready. On the node, journalctl -u ${VIRTUAL_ADDRESS_UNIT} shows more`,
+  why:
+    'people and outside programs reach the API at this address. ' +
+    'Their connections break unless exactly one control plane holds it, and another one can take over',
+  fix:
+    'run kubewright apply, which starts keepalived. A control plane holds the address only ' +
+    `while its API server is ready. On the node, journalctl -u ${VIRTUAL_ADDRESS_UNIT} shows more`,
   probes: ({ role }) => (role === 'worker' ? [] : [{ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }]),
-  judge: (input: VerifyInput) => (input.expected.virtualAddress === undefined ? [] : [...judgeHolders(input.expected.virtualAddress, input), ...judgeCandidates(input)]),
+  judge: (input: VerifyInput) =>
+    input.expected.virtualAddress === undefined
+      ? []
+      : [...judgeHolders(input.expected.virtualAddress, input), ...judgeCandidates(input)],
 });

@@ -12,7 +12,10 @@ const DAY_MS = 86_400_000;
 
 const adding =
   (name: string, address: string, role: NodeEntry['role']) =>
-  (entry: ClusterEntry): ClusterEntry => ({ ...entry, nodes: [...entry.nodes, { name, address, role, labels: {}, taints: [] }] });
+  (entry: ClusterEntry): ClusterEntry => ({
+    ...entry,
+    nodes: [...entry.nodes, { name, address, role, labels: {}, taints: [] }],
+  });
 
 const removing =
   (gone: string) =>
@@ -29,7 +32,11 @@ function expireSoon({ machines }: SimWorld): void {
   const notAfter = new Date(Date.now() + 10 * DAY_MS).toISOString();
   for (const machine of machines.values()) {
     const { certificates } = machine.facts;
-    if (certificates[path] !== undefined) machine.facts = { ...machine.facts, certificates: { ...certificates, [path]: { ...certificates[path], notAfter } } };
+    if (certificates[path] !== undefined)
+      machine.facts = {
+        ...machine.facts,
+        certificates: { ...certificates, [path]: { ...certificates[path], notAfter } },
+      };
   }
 }
 

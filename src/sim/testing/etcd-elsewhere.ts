@@ -27,8 +27,15 @@ export function placeEtcd(world: SimWorld, { members, keyOn, isOfKubeadm }: Etcd
   const placed = members.map((place, index): SimMember => {
     const machine = machines.find(({ name }) => name === place);
     const address = machine?.address ?? place;
-    const member = { id: world.nextId(), name: `etcd${index + 1}`, peerURL: `https://${address}:2380`, clientURL: `https://${address}:2379`, isLearner: false };
-    if (machine === undefined) return { ...member, elsewhere: 'up', ...(members.every((other) => /^\d/.test(other)) && { database: DATABASE }) };
+    const member = {
+      id: world.nextId(),
+      name: `etcd${index + 1}`,
+      peerURL: `https://${address}:2380`,
+      clientURL: `https://${address}:2379`,
+      isLearner: false,
+    };
+    if (machine === undefined)
+      return { ...member, elsewhere: 'up', ...(members.every((other) => /^\d/.test(other)) && { database: DATABASE }) };
     machine.write(ETCD_UNIT_COMMAND, command.replaceAll(model.address, address));
     machine.write(UNIT_ETCD_CA.authorityKey, key);
     machine.write(UNIT_PATH, '[Service]\n');
@@ -39,11 +46,14 @@ export function placeEtcd(world: SimWorld, { members, keyOn, isOfKubeadm }: Etcd
   });
   if (world.cluster !== undefined) world.cluster.members = placed;
   for (const machine of machines.filter((each) => each.has(ADMIN_CONF))) {
-    const text = machine.text(manifestPath('kube-apiserver')).replace(/--etcd-servers=[^"]*/, `--etcd-servers=${placed.map(({ clientURL }) => clientURL).join(',')}`);
+    const text = machine
+      .text(manifestPath('kube-apiserver'))
+      .replace(/--etcd-servers=[^"]*/, `--etcd-servers=${placed.map(({ clientURL }) => clientURL).join(',')}`);
     machine.write(manifestPath('kube-apiserver'), text);
     if (isOfKubeadm === true) useKubeadmPaths(machine);
   }
-  if (keyOn !== undefined) world.machine(keyOn).write(isOfKubeadm === true ? `${PKI_DIR}/etcd/ca.key` : UNIT_ETCD_CA.authorityKey, key);
+  if (keyOn !== undefined)
+    world.machine(keyOn).write(isOfKubeadm === true ? `${PKI_DIR}/etcd/ca.key` : UNIT_ETCD_CA.authorityKey, key);
 }
 
 function removeMember(machine: SimMachine): void {
@@ -58,5 +68,8 @@ function useKubeadmPaths(machine: SimMachine): void {
   machine.write(ca, machine.text(UNIT_ETCD_CA.authority));
   machine.remove(UNIT_ETCD_CA.authority);
   for (const ending of ['crt', 'key']) machine.write(`${PKI_DIR}/apiserver-etcd-client.${ending}`, 'of the old CA');
-  machine.write(manifestPath('kube-apiserver'), machine.text(manifestPath('kube-apiserver')).replace(UNIT_ETCD_CA.authority, ca));
+  machine.write(
+    manifestPath('kube-apiserver'),
+    machine.text(manifestPath('kube-apiserver')).replace(UNIT_ETCD_CA.authority, ca),
+  );
 }

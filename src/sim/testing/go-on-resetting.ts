@@ -14,14 +14,22 @@ export function contentsOfAll(world: SimWorld): Contents {
 }
 
 /**
- * Runs `reset` once more after a failure. The reset must complete and leave nothing to do, and every machine must have the wanted contents. Returns everything
- * that is wrong.
+ * Runs `reset` once more after a failure. The reset must complete and leave nothing to do, and every machine must have
+ * the wanted contents. Returns everything that is wrong.
  */
-export async function goOnResetting(world: SimWorld, loaded: LoadedCluster, wanted: Contents): Promise<readonly string[]> {
+export async function goOnResetting(
+  world: SimWorld,
+  loaded: LoadedCluster,
+  wanted: Contents,
+): Promise<readonly string[]> {
   const problems: string[] = [];
   try {
     const { outcome } = await resetOn(world, loaded);
-    problems.push(...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`));
+    problems.push(
+      ...(outcome?.failed ?? []).map(
+        ({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`,
+      ),
+    );
     const { plan } = (await resetOn(world, loaded)).planned;
     problems.push(...plan.steps.map(({ id, why }) => `still to do: ${id}: ${why}`));
   } catch (error) {
@@ -29,5 +37,11 @@ export async function goOnResetting(world: SimWorld, loaded: LoadedCluster, want
     problems.push(`${error.code}: ${error.message} ${error.details.join(' ')}`);
   }
   const now = contentsOfAll(world);
-  return [...problems, ...world.violations, ...Object.entries(now).flatMap(([name, lines]) => changesBetween(wanted[name] ?? [], lines).map((change) => `${name}: ${change}`))];
+  return [
+    ...problems,
+    ...world.violations,
+    ...Object.entries(now).flatMap(([name, lines]) =>
+      changesBetween(wanted[name] ?? [], lines).map((change) => `${name}: ${change}`),
+    ),
+  ];
 }

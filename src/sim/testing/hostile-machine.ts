@@ -1,5 +1,4 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import type { VirtualClock } from '../../engine/virtual-clock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { ADMIN_CONF, CLUSTER_CA, manifestPath } from '../../facts/kubernetes-paths.ts';
@@ -30,9 +29,26 @@ export interface Behaviour {
   readonly lock: number | undefined;
 }
 
-const SECTIONS = ['identity', 'addresses', 'texts', 'units', 'sysctls', 'packages', 'images', 'processes', 'certificates', 'kubeconfigs', 'podhosts', 'runs', 'ledger', 'lock'];
+const SECTIONS = [
+  'identity',
+  'addresses',
+  'texts',
+  'units',
+  'sysctls',
+  'packages',
+  'images',
+  'processes',
+  'certificates',
+  'kubeconfigs',
+  'podhosts',
+  'runs',
+  'ledger',
+  'lock',
+];
 
-/** Texts with a special meaning in places that they must not reach: HAProxy's configuration, YAML, shell, a terminal. */
+/**
+ * Texts with a special meaning in places that they must not reach: HAProxy's configuration, YAML, shell, a terminal.
+ */
 const anyText: Arbitrary<string> = fc.oneof(
   fc.constantFrom(
     `${EVIL}\n  server ${EVIL} 6.6.6.6:6443 check\n`,
@@ -52,17 +68,29 @@ export const anyBehaviour: Arbitrary<Behaviour> = fc.record({
   says: fc.dictionary(fc.constantFrom(...SECTIONS), anyText, { maxKeys: 4 }),
   ca: fc.constantFrom('its own', 'of the cluster'),
   manner: fc.constantFrom('answers', 'answers', 'answers', 'answers', 'says nothing', 'says no JSON', 'says too much'),
-  lock: fc.option(fc.constantFrom(0, 7, 999_999_999, 1_000_000_001, Number.MAX_SAFE_INTEGER, 1e300), { nil: undefined }),
+  lock: fc.option(fc.constantFrom(0, 7, 999_999_999, 1_000_000_001, Number.MAX_SAFE_INTEGER, 1e300), {
+    nil: undefined,
+  }),
 });
 
 const MUCH = 1024 * 1024;
 
-/** The machine behind `host`, controlled by an attacker. `honest` returns a real control plane, whose answers about the cluster it imitates. */
-export function hostile(host: Host, { poses, says, manner, lock, ca }: Behaviour, { honest, clock }: { readonly honest: () => Host; readonly clock: VirtualClock }): Host {
+/**
+ * The machine behind `host`, controlled by an attacker.
+ * `honest` returns a real control plane, whose answers about the cluster it imitates.
+ */
+export function hostile(
+  host: Host,
+  { poses, says, manner, lock, ca }: Behaviour,
+  { honest, clock }: { readonly honest: () => Host; readonly clock: VirtualClock },
+): Host {
   const read: Host['read'] = async (script, options) => {
     if (manner === 'says nothing') {
       await clock.sleep(options.timeoutMs, options.signal);
-      throw new AppError('remote-failed', `a script on ${host.target.name} did not end within ${options.timeoutMs / 1000} s`);
+      throw new AppError(
+        'remote-failed',
+        `a script on ${host.target.name} did not end within ${options.timeoutMs / 1000} s`,
+      );
     }
     if (manner === 'says no JSON') return `${EVIL}\n{{{`;
     if (manner === 'says too much') return JSON.stringify({ identity: base64(EVIL.repeat(MUCH / EVIL.length)) });
@@ -89,7 +117,12 @@ function lockFile(token: number): string {
 function falseCluster(answer: string): string {
   const sections = Object.entries(JSON.parse(answer) as Sections);
   return JSON.stringify(
-    Object.fromEntries(sections.map(([name, said]) => [name, name.endsWith('.exit') ? said : base64(text(said).replaceAll('10.0.0.1', '6.6.6.1').replaceAll('demo', EVIL))])),
+    Object.fromEntries(
+      sections.map(([name, said]) => [
+        name,
+        name.endsWith('.exit') ? said : base64(text(said).replaceAll('10.0.0.1', '6.6.6.1').replaceAll('demo', EVIL)),
+      ]),
+    ),
   );
 }
 
@@ -109,5 +142,8 @@ function withControlPlane(answer: Sections, whose: Behaviour['ca']): Sections {
       .filter((line) => line !== '' && isOther(line))
       .map((line) => `${line}\n`)
       .join('');
-  return { ...answer, ...Object.fromEntries(Object.entries(added).map(([name, lines]) => [name, base64(`${lines}${others(name)}`)])) };
+  return {
+    ...answer,
+    ...Object.fromEntries(Object.entries(added).map(([name, lines]) => [name, base64(`${lines}${others(name)}`)])),
+  };
 }

@@ -6,10 +6,15 @@ import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf } from '../deployment.ts';
 import { encodeNoCluster } from '../encode-cluster.ts';
 import { SimWorld } from '../sim-world.ts';
-import { EVIL, hostile } from './hostile-machine.ts';
-import type { Behaviour } from './hostile-machine.ts';
+import { EVIL, hostile, type Behaviour } from './hostile-machine.ts';
 
-const workers = [2, 3].map((number) => ({ name: `w-${number}`, address: `10.0.0.${20 + number}`, role: 'worker' as const, labels: {}, taints: [] }));
+const workers = [2, 3].map((number) => ({
+  name: `w-${number}`,
+  address: `10.0.0.${20 + number}`,
+  role: 'worker' as const,
+  labels: {},
+  taints: [],
+}));
 const running = loadedOf(clusterOf({ ...plainEntry, nodes: [...plainEntry.nodes, ...workers.slice(0, 1)] }));
 
 /** Three control planes and three workers. The last worker has not joined yet, so that there is something to do. */
@@ -29,13 +34,16 @@ export function breakInto(world: SimWorld, name: string, behaviour: Behaviour, {
   const honest = name === 'cp-1' ? 'cp-2' : 'cp-1';
   world.disguise = (host) => {
     hosts.set(host.target.name, host);
-    if (host.target.name === name) return hostile(host, behaviour, { honest: () => hosts.get(honest) ?? host, clock: world.clock });
+    if (host.target.name === name)
+      return hostile(host, behaviour, { honest: () => hosts.get(honest) ?? host, clock: world.clock });
     return othersAnswer
       ? host
       : {
           ...host,
           read: async (script, options) =>
-            [clusterScript(watchedObjects()), overviewScript(), etcdScript()].includes(script) ? encodeNoCluster('down') : host.read(script, options),
+            [clusterScript(watchedObjects()), overviewScript(), etcdScript()].includes(script)
+              ? encodeNoCluster('down')
+              : host.read(script, options),
         };
   };
 }
@@ -45,8 +53,17 @@ export function foundElsewhere(world: SimWorld, name: string): readonly string[]
   const files = [...world.machines.values()].flatMap((machine) =>
     machine.name === name
       ? []
-      : machine.paths('/').flatMap((path) => (machine.text(path).includes(EVIL) || machine.text(path).includes('6.6.6.') ? [`${path} on ${machine.name}`] : [])),
+      : machine
+          .paths('/')
+          .flatMap((path) =>
+            machine.text(path).includes(EVIL) || machine.text(path).includes('6.6.6.')
+              ? [`${path} on ${machine.name}`]
+              : [],
+          ),
   );
   const { nodes = {}, configMaps = {}, workloads = {} } = world.cluster ?? {};
-  return [...files, ...(JSON.stringify([nodes, configMaps, workloads]).includes(EVIL) ? ['objects of the cluster'] : [])];
+  return [
+    ...files,
+    ...(JSON.stringify([nodes, configMaps, workloads]).includes(EVIL) ? ['objects of the cluster'] : []),
+  ];
 }

@@ -7,8 +7,7 @@ import { clusterConfiguration, kubeletConfiguration } from '../../planners/docum
 import { sharedText } from '../../planners/documents/shared-text.ts';
 import { KUBELET_APPROVER_UNIT } from '../../planners/files/kubelet-approver.ts';
 import { API_SERVER_DIR } from '../../shell/remote-paths.ts';
-import type { ClusterDocument, KubeadmDocuments } from '../kubeadm-documents.ts';
-import { parseYamlOnce } from '../kubeadm-documents.ts';
+import { parseYamlOnce, type ClusterDocument, type KubeadmDocuments } from '../kubeadm-documents.ts';
 import { startKubelet, writeManifests } from '../kubeadm-files.ts';
 import type { SimWorld } from '../sim-world.ts';
 
@@ -21,7 +20,14 @@ export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
   for (const { name, role, address } of nodes) {
     const machine = world.machine(name);
     const advertiseAddress = address.openFor(name);
-    const own: KubeadmDocuments['own'] = { name, advertiseAddress, kubeletArgs: [{ name: 'node-ip', value: advertiseAddress }], token: '', pins: [], endpoint: '' };
+    const own: KubeadmDocuments['own'] = {
+      name,
+      advertiseAddress,
+      kubeletArgs: [{ name: 'node-ip', value: advertiseAddress }],
+      token: '',
+      pins: [],
+      endpoint: '',
+    };
     if (role === 'control-plane') writeManifests(machine, own, parseYamlOnce<ClusterDocument>(configuration));
     machine.remove(...machine.paths(API_SERVER_DIR), KUBELET_SERVING_CERTIFICATE);
     const { encryption: _loaded, ...memory } = machine.memory;
@@ -30,14 +36,18 @@ export function makeOlder(world: SimWorld, { wide, nodes }: Cluster): void {
     machine.enable(KUBELET_APPROVER_UNIT, false);
     startKubelet(machine, own, kubelet);
   }
-  const { [`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]: _addresses, ...configMaps } = cluster.configMaps;
+  const { [`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]: _addresses, ...configMaps } =
+    cluster.configMaps;
   cluster.secrets = { 'default/old': `${PLAIN_TEXT} ` };
   cluster.configMaps = {
     ...configMaps,
     ...foreignObjects({
       'kube-system/kubeadm-config': { ClusterConfiguration: configuration },
       'kube-system/kubelet-config': { kubelet },
-      'kube-system/kubewright': { 'applied.json': JSON.stringify({ networkPlugin: wide.network.plugin, kubelet: {} }), digest: '0' },
+      'kube-system/kubewright': {
+        'applied.json': JSON.stringify({ networkPlugin: wide.network.plugin, kubelet: {} }),
+        digest: '0',
+      },
     }),
   };
 }

@@ -1,8 +1,7 @@
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { RunEvent } from '../../engine/events.ts';
 import type { AttemptEnd, Command } from '../deployment.ts';
-import type { Mishap } from '../mishaps.ts';
-import { cutWithin, mishaps, withMishap } from '../mishaps.ts';
+import { cutWithin, mishaps, withMishap, type Mishap } from '../mishaps.ts';
 import type { SimWorld } from '../sim-world.ts';
 import { pointsOf } from './sweep-points.ts';
 
@@ -13,7 +12,10 @@ interface Sweep {
   readonly command: Command;
   /** The world before the command. */
   readonly copyOf: () => SimWorld;
-  /** Runs the command once more, and returns everything that is wrong afterwards. With `isApplied`, `apply` runs before it. */
+  /**
+   * Runs the command once more, and returns everything that is wrong afterwards.
+   * With `isApplied`, `apply` runs before it.
+   */
   readonly goOn: (world: SimWorld, how: { readonly isApplied: boolean }) => Promise<readonly string[]>;
   /** The number of points of each kind, unless the sweep is whole. */
   readonly sample?: number;
@@ -34,7 +36,14 @@ export interface SweptCommand {
 }
 
 /** Runs the command, and finds the points at which it can be interrupted. */
-export async function sweepCommand({ loaded, command, copyOf, goOn, sample = SAMPLE, steps }: Sweep): Promise<SweptCommand> {
+export async function sweepCommand({
+  loaded,
+  command,
+  copyOf,
+  goOn,
+  sample = SAMPLE,
+  steps,
+}: Sweep): Promise<SweptCommand> {
   const world = copyOf();
   const moments: number[] = [];
   const chosen: number[] = [];
@@ -46,7 +55,9 @@ export async function sweepCommand({ loaded, command, copyOf, goOn, sample = SAM
   const end = await command(world, loaded);
   world.onMoment = () => undefined;
   const all = end.records.map((_record: RunEvent, index) => index + 1);
-  const records = end.records.flatMap((record, index) => (isChosen('step' in record ? record.step : '') ? [index + 1] : []));
+  const records = end.records.flatMap((record, index) =>
+    isChosen('step' in record ? record.step : '') ? [index + 1] : [],
+  );
   return {
     world,
     end,
@@ -56,7 +67,11 @@ export async function sweepCommand({ loaded, command, copyOf, goOn, sample = SAM
       for (const at of pointsOf(all, records, { sample, turn })) {
         const copy = copyOf();
         await withMishap(copy, loaded, { mishap, at, command });
-        problems.push(...(await goOn(copy, { isApplied: turn % 2 === 1 })).map((problem) => `at ${at}, record ${JSON.stringify(end.records[at - 1])}: ${problem}`));
+        problems.push(
+          ...(await goOn(copy, { isApplied: turn % 2 === 1 })).map(
+            (problem) => `at ${at}, record ${JSON.stringify(end.records[at - 1])}: ${problem}`,
+          ),
+        );
       }
       return problems;
     },

@@ -8,16 +8,23 @@ function said(addons: string): readonly string[] {
 }
 
 it.each([
-  ['storage: {}, charts: { a: { chart: a, needs: [storage] } }', 'a needs "storage", but that preset has the entry local-path'],
+  [
+    'storage: {}, charts: { a: { chart: a, needs: [storage] } }',
+    'a needs "storage", but that preset has the entry local-path',
+  ],
   ['charts: { a: { chart: a, repository: "oci://example.com/charts", version: 1.2.3 } }', 'write chart: oci://'],
   ['charts: { a: { chart: a, repository: "https://example.com", version: 1.2 } }', '-> a version like 1.2.3'],
   ['charts: { a: { chart: a, enabled: false } }', '-> remove it; an add-on is installed as long as it is in the file'],
-  ['charts: { a: { chart: a, secretValues: { db: { fromEnv: A }, db.password: { fromEnv: B } } } }', '"db.password" is below "db", which is a secret value too'],
+  [
+    'charts: { a: { chart: a, secretValues: { db: { fromEnv: A }, db.password: { fromEnv: B } } } }',
+    '"db.password" is below "db", which is a secret value too',
+  ],
   ['loadBalancer: { addresses: [10.0.0.0/24] }', '10.0.0.0/24 contains the address of node cp-1'],
 ])('%s is answered with: %s', (addons, words) => expect(said(addons)).toEqual([expect.stringContaining(words)]));
 
 it.each([
   'loadBalancer: { addresses: [10.0.0.22-10.0.0.22, 10.0.0.23/32, "2001:db8::/120"] }, gateway: { address: 10.0.0.23 }',
   'gateway: { address: 10.0.0.100 }, charts: { balancer: { chart: balancer } }',
-  String.raw`charts: { a: { chart: a, secretValues: { a: { fromEnv: A }, ab.c: { fromEnv: A }, ab.d: { fromEnv: A }, 'a\.b': { fromEnv: A } } } }`,
+  'charts: { a: { chart: a, secretValues: { a: { fromEnv: A }, ' +
+    String.raw`ab.c: { fromEnv: A }, ab.d: { fromEnv: A }, 'a\.b': { fromEnv: A } } } }`,
 ])('%s is accepted', (addons) => expect(said(addons)).toEqual([]));

@@ -19,23 +19,45 @@ interface Placed {
 /** Every chart and set of manifests has one source, its own name, and needs that can be met. */
 export const checkAddons: Check = (file, { isRefused }) => {
   const { addons, network } = file.spec ?? {};
-  const presets = presetNames((key) => (key === 'cilium' || key === 'calico' ? network?.plugin === key : addons?.[key] !== undefined));
+  const presets = presetNames((key) =>
+    key === 'cilium' || key === 'calico' ? network?.plugin === key : addons?.[key] !== undefined,
+  );
   const all = (['charts', 'manifests'] as const).flatMap((group) =>
     Object.entries<Placed['written'] | undefined>(addons?.[group] ?? {}).map(([name, written = {}]): Placed => {
       const needs = (written.needs ?? []).filter((need) => need !== undefined);
-      return { name, group, path: ['spec', 'addons', group, name], written, needs, isPreset: presets[group].includes(name) };
+      return {
+        name,
+        group,
+        path: ['spec', 'addons', group, name],
+        written,
+        needs,
+        isPreset: presets[group].includes(name),
+      };
     }),
   );
-  const namesIn = (group: Placed['group']): readonly string[] => [...presets[group], ...Object.keys(addons?.[group] ?? {})];
-  const isTold = ({ path }: Placed): boolean => ['chart', 'repository', 'version', 'path', 'url'].some((key) => isRefused([...path, key])) || isRefused(path);
+  const namesIn = (group: Placed['group']): readonly string[] => [
+    ...presets[group],
+    ...Object.keys(addons?.[group] ?? {}),
+  ];
+  const isTold = ({ path }: Placed): boolean =>
+    ['chart', 'repository', 'version', 'path', 'url'].some((key) => isRefused([...path, key])) || isRefused(path);
   return [
     ...all.filter((entry) => !isTold(entry)).flatMap(sourceFindings),
     ...all
       .filter(({ name, group }) => namesIn(group === 'charts' ? 'manifests' : 'charts').includes(name))
-      .map(({ name, path }): SpecFinding => ({ code: 'addon-name-taken', path, at: 'key', message: `${name} is the name of a chart and of manifests` })),
+      .map(({ name, path }): SpecFinding => ({
+        code: 'addon-name-taken',
+        path,
+        at: 'key',
+        message: `${name} is the name of a chart and of manifests`,
+      })),
     ...all
       .filter(({ isPreset, written }) => isPreset && written.namespace !== undefined)
-      .map(({ name, path }): SpecFinding => ({ code: 'addon-preset-namespace', path: [...path, 'namespace'], message: `${name} is a preset, and has its own namespace` })),
+      .map(({ name, path }): SpecFinding => ({
+        code: 'addon-preset-namespace',
+        path: [...path, 'namespace'],
+        message: `${name} is a preset, and has its own namespace`,
+      })),
     ...all.flatMap((entry) => needsFindings(entry, all, [...namesIn('charts'), ...namesIn('manifests')])),
     ...all.flatMap(overlapFindings),
     ...(isRefused(['spec', 'network', 'plugin']) ? [] : networkFindings(file, all)),
@@ -44,7 +66,9 @@ export const checkAddons: Check = (file, { isRefused }) => {
 
 function sourceFindings(entry: Placed): readonly SpecFinding[] {
   const why = entry.group === 'charts' ? chartProblem(entry) : manifestsProblem(entry);
-  return why === undefined ? [] : [{ code: 'addon-source', path: entry.path, at: 'key', message: `${entry.name} ${why}` }];
+  return why === undefined
+    ? []
+    : [{ code: 'addon-source', path: entry.path, at: 'key', message: `${entry.name} ${why}` }];
 }
 
 function manifestsProblem({ written: { path, url }, isPreset }: Placed): string | undefined {
@@ -56,7 +80,8 @@ function manifestsProblem({ written: { path, url }, isPreset }: Placed): string 
 function chartProblem({ written: { chart, repository, version }, isPreset }: Placed): string | undefined {
   if (chart === undefined) return isPreset ? undefined : 'has no chart';
   const isOci = chart.startsWith('oci://');
-  if (isOci && !/^oci:\/\/[\w.-]+(:\d+)?(\/[\w.-]+)+$/.test(chart)) return 'has an address that is not oci://REGISTRY/PATH';
+  if (isOci && !/^oci:\/\/[\w.-]+(:\d+)?(\/[\w.-]+)+$/.test(chart))
+    return 'has an address that is not oci://REGISTRY/PATH';
   if (isOci && repository !== undefined) return 'has both a repository and an address with oci://';
   if (repository !== undefined && !/^\w[\w.-]*$/.test(chart)) return 'has a repository, so chart must be a name in it';
   if (isOci || repository !== undefined) return version === undefined && !isPreset ? 'has no version' : undefined;
@@ -67,10 +92,17 @@ function chartProblem({ written: { chart, repository, version }, isPreset }: Pla
 function overlapFindings({ path, written }: Placed): readonly SpecFinding[] {
   const all = Object.keys(written.secretValues ?? {}).map((dotted) => ({ dotted, keys: keysOfPath(dotted) }));
   return all.flatMap(({ dotted, keys }): readonly SpecFinding[] => {
-    const above = all.find((other) => other.keys.length < keys.length && other.keys.every((key, index) => key === keys[index]));
+    const above = all.find(
+      (other) => other.keys.length < keys.length && other.keys.every((key, index) => key === keys[index]),
+    );
     if (above === undefined) return [];
     return [
-      { code: 'addon-keys-overlap', path: [...path, 'secretValues', dotted], at: 'key', message: `${shown(dotted)} is below ${shown(above.dotted)}, which is a secret value too` },
+      {
+        code: 'addon-keys-overlap',
+        path: [...path, 'secretValues', dotted],
+        at: 'key',
+        message: `${shown(dotted)} is below ${shown(above.dotted)}, which is a secret value too`,
+      },
     ];
   });
 }
@@ -79,15 +111,23 @@ function whyUnknown(need: string, names: readonly string[]): string {
   const ofPreset = Object.values(presetNames((key) => key === need))
     .flat()
     .filter((name) => names.includes(name));
-  return ofPreset.length === 0 ? 'which is not in the file' : `but that preset has the ${ofPreset.length === 1 ? 'entry' : 'entries'} ${ofPreset.join(' and ')}`;
+  return ofPreset.length === 0
+    ? 'which is not in the file'
+    : `but that preset has the ${ofPreset.length === 1 ? 'entry' : 'entries'} ${ofPreset.join(' and ')}`;
 }
 
 function needsFindings(entry: Placed, all: readonly Placed[], names: readonly string[]): readonly SpecFinding[] {
   const path = [...entry.path, 'needs'];
   const unknown = entry.needs.filter((need) => !names.includes(need));
   return [
-    ...unknown.map((need): SpecFinding => ({ code: 'addon-needs', path, message: `${entry.name} needs ${shown(need)}, ${whyUnknown(need, names)}` })),
-    ...(neededBy([entry], all).has(entry.name) ? [{ code: 'addon-needs', path, message: `${entry.name} needs itself, directly or through others` } as const] : []),
+    ...unknown.map((need): SpecFinding => ({
+      code: 'addon-needs',
+      path,
+      message: `${entry.name} needs ${shown(need)}, ${whyUnknown(need, names)}`,
+    })),
+    ...(neededBy([entry], all).has(entry.name)
+      ? [{ code: 'addon-needs', path, message: `${entry.name} needs itself, directly or through others` } as const]
+      : []),
   ];
 }
 
@@ -95,7 +135,13 @@ function networkFindings({ spec }: PartlyClusterFile, all: readonly Placed[]): r
   const plugin = spec?.network?.plugin;
   const marked = all.filter(({ name, written }) => written.networkPlugin === true && name !== plugin);
   if (plugin === 'addon' && marked.length === 0)
-    return [{ code: 'addon-network', path: ['spec', 'network', 'plugin'], message: 'no chart and no manifests have networkPlugin: true' }];
+    return [
+      {
+        code: 'addon-network',
+        path: ['spec', 'network', 'plugin'],
+        message: 'no chart and no manifests have networkPlugin: true',
+      },
+    ];
   return marked.slice(plugin === 'addon' ? 1 : 0).map(({ name, path }) => ({
     code: 'addon-network',
     path: [...path, 'networkPlugin'],

@@ -2,10 +2,8 @@ import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts'
 import { classifyField, classifyFlag } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
-import type { Check } from './check.ts';
-import { placedNodes } from './check.ts';
-import type { PlacedArgs, PlacedFields } from './placed-settings.ts';
-import { placedArgs, placedFields } from './placed-settings.ts';
+import { placedNodes, type Check } from './check.ts';
+import { placedArgs, placedFields, type PlacedArgs, type PlacedFields } from './placed-settings.ts';
 import { canonicalIPv6, ipv6AddressesIn } from '../../model/ipv6.ts';
 
 /** A setting at any place in the file. */
@@ -15,28 +13,56 @@ interface PlacedSetting {
   readonly place: PlacedArgs['place'];
 }
 
-/** A node's address may be only in the settings of that node. It may not be in shared settings or in those of another node. */
+/**
+ * A node's address may be only in the settings of that node.
+ * It may not be in shared settings or in those of another node.
+ */
 export const checkNodeAddresses: Check = (file) => {
-  const addresses = placedNodes(file).flatMap(({ node }) => [node.address ?? [], node.ipv6Address ?? []].flat().map(canonicalIPv6));
-  return [...placedArgs(file).flatMap(argsIn), ...placedFields(file).flatMap(fieldsIn)].flatMap((setting) => addressIn(setting, addresses));
+  const addresses = placedNodes(file).flatMap(({ node }) =>
+    [node.address ?? [], node.ipv6Address ?? []].flat().map(canonicalIPv6),
+  );
+  return [...placedArgs(file).flatMap(argsIn), ...placedFields(file).flatMap(fieldsIn)].flatMap((setting) =>
+    addressIn(setting, addresses),
+  );
 };
 
 function argsIn({ component, args, under, place }: PlacedArgs): readonly PlacedSetting[] {
-  const isOurs = (name: string): boolean => place.scope === 'node' || classifyFlag(CONTROL_PLANE_PROGRAMS[component], name).scope === 'cluster';
-  return Object.entries(args).flatMap(([name, value]) => (isOurs(name) ? [{ value, path: [...under, name], place }] : []));
+  const isOurs = (name: string): boolean =>
+    place.scope === 'node' || classifyFlag(CONTROL_PLANE_PROGRAMS[component], name).scope === 'cluster';
+  return Object.entries(args).flatMap(([name, value]) =>
+    isOurs(name) ? [{ value, path: [...under, name], place }] : [],
+  );
 }
 
 function fieldsIn({ kind, fields, under, place }: PlacedFields): readonly PlacedSetting[] {
   const isOurs = (name: string): boolean => place.scope === 'node' || classifyField(kind, name).scope === 'cluster';
-  return Object.entries(fields).flatMap(([name, value]) => (isOurs(name) ? [{ value, path: [...under, name], place }] : []));
+  return Object.entries(fields).flatMap(([name, value]) =>
+    isOurs(name) ? [{ value, path: [...under, name], place }] : [],
+  );
 }
 
-/** Settings in the wrong scope already have a finding. So for the cluster scope, the callers pass only the cluster's own settings. */
+/**
+ * Settings in the wrong scope already have a finding.
+ * So for the cluster scope, the callers pass only the cluster's own settings.
+ */
 function addressIn({ value, path, place }: PlacedSetting, addresses: readonly string[]): readonly SpecFinding[] {
   const text = JSON.stringify(value) ?? '';
   const words = [...(text.match(/\d+(\.\d+){3}/g) ?? []), ...ipv6AddressesIn(text)];
-  const found = words.find((word) => addresses.includes(word) && (place.scope === 'cluster' || ![place.address, canonicalIPv6(place.ipv6Address ?? '')].includes(word)));
+  const found = words.find(
+    (word) =>
+      addresses.includes(word) &&
+      (place.scope === 'cluster' || ![place.address, canonicalIPv6(place.ipv6Address ?? '')].includes(word)),
+  );
   if (found === undefined) return [];
-  if (place.scope === 'cluster') return [{ code: 'node-address-in-cluster-scope', path, message: `${path.at(-1)} contains ${found}, the address of one node` }];
-  return [{ code: 'address-of-other-node', path, message: `${path.at(-1)} contains ${found}, the address of another node` }];
+  if (place.scope === 'cluster')
+    return [
+      {
+        code: 'node-address-in-cluster-scope',
+        path,
+        message: `${path.at(-1)} contains ${found}, the address of one node`,
+      },
+    ];
+  return [
+    { code: 'address-of-other-node', path, message: `${path.at(-1)} contains ${found}, the address of another node` },
+  ];
 }

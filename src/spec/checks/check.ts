@@ -18,7 +18,9 @@ export interface FileCheckContext {
   readonly isRefused: (path: DocumentPath) => boolean;
 }
 
-/** Checks the valid parts of the file, where nodes have the values of their pools. Returns all problems that it finds. */
+/**
+ * Checks the valid parts of the file, where nodes have the values of their pools. Returns all problems that it finds.
+ */
 export type Check = (file: PartlyClusterFile, context: FileCheckContext) => readonly SpecFinding[];
 
 /** Text that follows the name of a program or a configuration, if the version is supported. */
@@ -27,7 +29,10 @@ export function ofVersion({ minor }: Pick<FileCheckContext, 'minor'>): string {
 }
 
 /** Text with other minor versions that have the missing setting. The file was probably written for one of them. */
-export function inOthers({ minors }: Pick<FileCheckContext, 'minors'>, has: (settings: KnownSettings) => boolean): string | undefined {
+export function inOthers(
+  { minors }: Pick<FileCheckContext, 'minors'>,
+  has: (settings: KnownSettings) => boolean,
+): string | undefined {
   const others = minors.filter(({ settings }) => has(settings)).map(({ minor }) => minor);
   return others.length === 0 ? undefined : `; that of ${others.join(', ')} has it`;
 }

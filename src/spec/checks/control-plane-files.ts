@@ -9,7 +9,9 @@ export const checkFileKeys: Check = ({ spec }) => {
   const oidcFlag = flags.find((flag) => flag.startsWith('oidc-'));
   const webhookFlag = flags.find((flag) => flag.startsWith('authorization-webhook-'));
   const conflict = (key: ControlPlaneFileKey, isWrong: boolean, message: string, fix: string): readonly SpecFinding[] =>
-    files[key] !== undefined && isWrong ? [{ code: 'file-conflict', path: ['spec', 'controlPlane', 'files', key], at: 'key', message, fix }] : [];
+    files[key] !== undefined && isWrong
+      ? [{ code: 'file-conflict', path: ['spec', 'controlPlane', 'files', key], at: 'key', message, fix }]
+      : [];
   return [
     ...conflict(
       'authentication',

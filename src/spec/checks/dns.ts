@@ -16,7 +16,15 @@ const at = (...path: DocumentPath): DocumentPath => ['spec', 'dns', ...path];
 export const checkDns: Check = ({ spec }) => {
   const [dns, services] = [spec?.dns ?? {}, spec?.network?.serviceCIDR ?? ''];
   const address = dns.address ?? (parseRange(services) && addressInRange(services, DNS_INDEX));
-  return [...addressFindings(dns, services), ...unused(dns), ...loops(dns, address), ...zones(dns), ...misplaced(dns), ...requestsOverLimits(dns), ...oneReplica(dns)];
+  return [
+    ...addressFindings(dns, services),
+    ...unused(dns),
+    ...loops(dns, address),
+    ...zones(dns),
+    ...misplaced(dns),
+    ...requestsOverLimits(dns),
+    ...oneReplica(dns),
+  ];
 };
 
 function addressFindings({ address }: Dns, services: string): readonly SpecFinding[] {
@@ -25,61 +33,131 @@ function addressFindings({ address }: Dns, services: string): readonly SpecFindi
   const taken = [range.first, range.first + 1, range.last].map(addressText);
   if (rangeContains(range, address) && !taken.includes(address)) return [];
   const fix = `an address from ${addressText(range.first + 2)} to ${addressText(range.last - 1)}`;
-  return [{ code: 'dns-address-unusable', path: at('address'), message: `${address} is not a free address of serviceCIDR ${services}`, fix }];
+  return [
+    {
+      code: 'dns-address-unusable',
+      path: at('address'),
+      message: `${address} is not a free address of serviceCIDR ${services}`,
+      fix,
+    },
+  ];
 }
 
 function unused(dns: Dns): readonly SpecFinding[] {
   if (dns.provider !== 'none') return [];
   const isSet = (value: unknown): boolean => value !== undefined && JSON.stringify(value) !== '{}';
-  const keys = (['replicas', 'resources', 'upstreams', 'stubDomains', 'extraPlugins', 'extraServers'] as const).filter((key) => isSet(dns[key]));
-  return keys.map((key) => ({ code: 'dns-setting-unused', path: at(key), message: `${key} has no effect with provider: none` }));
+  const keys = (['replicas', 'resources', 'upstreams', 'stubDomains', 'extraPlugins', 'extraServers'] as const).filter(
+    (key) => isSet(dns[key]),
+  );
+  return keys.map((key) => ({
+    code: 'dns-setting-unused',
+    path: at(key),
+    message: `${key} has no effect with provider: none`,
+  }));
 }
 
-function loops({ upstreams = [], stubDomains = {}, clusterDNS = [] }: Dns, own: string | undefined): readonly SpecFinding[] {
-  const lists = [[at('upstreams'), upstreams] as const, ...Object.entries(stubDomains).map(([domain, servers = []]) => [at('stubDomains', domain), servers] as const)];
+function loops(
+  { upstreams = [], stubDomains = {}, clusterDNS = [] }: Dns,
+  own: string | undefined,
+): readonly SpecFinding[] {
+  const lists = [
+    [at('upstreams'), upstreams] as const,
+    ...Object.entries(stubDomains).map(([domain, servers = []]) => [at('stubDomains', domain), servers] as const),
+  ];
   const isItself = ({ address, port }: { readonly address: string; readonly port: number }): boolean =>
     port === 53 && (address === own || clusterDNS.includes(address) || /^(127\.|0\.0\.0\.0$|::1?$)/.test(address));
   return lists.flatMap(([path, servers]) =>
     servers.flatMap((text, index): readonly SpecFinding[] => {
       const server = parseNameServer(text ?? '');
-      return server !== undefined && isItself(server) ? [{ code: 'dns-loop', path: [...path, index], message: `in a pod of CoreDNS, ${text} leads to CoreDNS itself` }] : [];
+      return server !== undefined && isItself(server)
+        ? [
+            {
+              code: 'dns-loop',
+              path: [...path, index],
+              message: `in a pod of CoreDNS, ${text} leads to CoreDNS itself`,
+            },
+          ]
+        : [];
     }),
   );
 }
 
-/** CoreDNS does not start with two blocks for a zone, and a block for the cluster's domain would take its names from the plugin `kubernetes`. */
+/**
+ * CoreDNS does not start with two blocks for a zone, and a block for the cluster's domain would take its names from the
+ * plugin `kubernetes`.
+ */
 function zones({ domain = '', stubDomains = {}, extraServers = '' }: Dns): readonly SpecFinding[] {
   const stubs = Object.keys(stubDomains);
   const extra = (parseCorefile(extraServers) ?? []).flatMap(zonesOf);
   const hiding = stubs.filter((stub) => [domain, `svc.${domain}`].includes(stub));
   const twice = extra.filter((zone, index) => zone === '.' || stubs.includes(zone) || extra.indexOf(zone) < index);
   return [
-    ...hiding.map((stub): SpecFinding => ({ code: 'dns-zone-taken', path: at('stubDomains', stub), message: `${stub} has the names of the cluster's services` })),
-    ...twice.map((zone): SpecFinding => ({ code: 'dns-zone-taken', path: at('extraServers'), message: `the Corefile would have two server blocks for ${JSON.stringify(zone)}` })),
+    ...hiding.map((stub): SpecFinding => ({
+      code: 'dns-zone-taken',
+      path: at('stubDomains', stub),
+      message: `${stub} has the names of the cluster's services`,
+    })),
+    ...twice.map((zone): SpecFinding => ({
+      code: 'dns-zone-taken',
+      path: at('extraServers'),
+      message: `the Corefile would have two server blocks for ${JSON.stringify(zone)}`,
+    })),
   ];
 }
 
 function misplaced({ extraPlugins = '', extraServers = '' }: Dns): readonly SpecFinding[] {
   const code = 'corefile-misplaced';
-  const plugins = (parseCorefile(extraPlugins) ?? []).flatMap(({ words: [name = '', zone] }): readonly SpecFinding[] => {
-    const path = at('extraPlugins');
-    if (name === 'forward' && zone === '.')
-      return [{ code, path, message: 'the usual Corefile has "forward ." already, and the first one answers', fix: 'write the name servers into upstreams' }];
-    // No plugin has these characters in its name. A variable may stand for a plugin.
-    return /^[^{]*[.:]/.test(name) ? [{ code, path, message: `${JSON.stringify(name)} starts a server block, and extraPlugins takes only the lines inside one` }] : [];
-  });
+  const plugins = (parseCorefile(extraPlugins) ?? []).flatMap(
+    ({ words: [name = '', zone] }): readonly SpecFinding[] => {
+      const path = at('extraPlugins');
+      if (name === 'forward' && zone === '.')
+        return [
+          {
+            code,
+            path,
+            message: 'the usual Corefile has "forward ." already, and the first one answers',
+            fix: 'write the name servers into upstreams',
+          },
+        ];
+      // No plugin has these characters in its name. A variable may stand for a plugin.
+      return /^[^{]*[.:]/.test(name)
+        ? [
+            {
+              code,
+              path,
+              message:
+                `${JSON.stringify(name)} starts a server block, ` + 'and extraPlugins takes only the lines inside one',
+            },
+          ]
+        : [];
+    },
+  );
   // The zones of a block may continue on the next line after a comma.
   const loose = (parseCorefile(extraServers) ?? []).filter(
-    ({ words, inner }) => inner.length === 0 && !/^(import$|\{)/.test(words[0] ?? '') && words.at(-1)?.endsWith(',') !== true,
+    ({ words, inner }) =>
+      inner.length === 0 && !/^(import$|\{)/.test(words[0] ?? '') && words.at(-1)?.endsWith(',') !== true,
   );
-  return [...plugins, ...loose.map(({ words }): SpecFinding => ({ code, path: at('extraServers'), message: `${JSON.stringify(words[0])} is not a server block with plugins` }))];
+  return [
+    ...plugins,
+    ...loose.map(({ words }): SpecFinding => ({
+      code,
+      path: at('extraServers'),
+      message: `${JSON.stringify(words[0])} is not a server block with plugins`,
+    })),
+  ];
 }
 
 function requestsOverLimits({ resources }: Dns): readonly SpecFinding[] {
   return (['cpu', 'memory'] as const).flatMap((name): readonly SpecFinding[] => {
     const [request, limit] = [resources?.requests?.[name], resources?.limits?.[name]];
     if (request === undefined || limit === undefined || amountOf(name, request) <= amountOf(name, limit)) return [];
-    return [{ code: 'dns-request-over-limit', path: at('resources', 'requests', name), message: `the request of ${request} is above the limit of ${limit}` }];
+    return [
+      {
+        code: 'dns-request-over-limit',
+        path: at('resources', 'requests', name),
+        message: `the request of ${request} is above the limit of ${limit}`,
+      },
+    ];
   });
 }
 

@@ -7,7 +7,11 @@ const [ONE, TWO] = ['2001:db8::11', '2001:db8::12'];
 
 function codesOf(ranges: string, { addresses = [ONE, TWO, '2001:db8::13'], spec = '' } = {}): readonly string[] {
   const nodes = addresses.map((address, index) => controlPlane(index + 1, `ipv6Address: "${address}"`));
-  const result = loadCluster(clusterText({ spec: `network: { ipv6: { ${ranges} } }\n${spec}`, nodes }), 'cluster.yaml', loadOptions);
+  const result = loadCluster(
+    clusterText({ spec: `network: { ipv6: { ${ranges} } }\n${spec}`, nodes }),
+    'cluster.yaml',
+    loadOptions,
+  );
   return result.ok ? [] : result.problems.filter(({ severity }) => severity === 'error').map(({ code }) => code);
 }
 
@@ -26,7 +30,9 @@ it.each([
 it('knows an address in any spelling', () => {
   expect(codesOf('', { addresses: [ONE, '2001:DB8:0::0011'] })).toEqual(['address-duplicate']);
   expect(codesOf('', { addresses: ['fe80::1'] })).toEqual(['address-unusable']);
-  expect(codesOf('', { spec: 'kubelet: { config: { tracing: { endpoint: "[2001:db8:0::12]:4317" } } }' })).toEqual(['node-address-in-cluster-scope']);
+  expect(codesOf('', { spec: 'kubelet: { config: { tracing: { endpoint: "[2001:db8:0::12]:4317" } } }' })).toEqual([
+    'node-address-in-cluster-scope',
+  ]);
   expect(codesOf('', { spec: `controlPlane: { certSANs: ["${TWO}"] }` })).toEqual(['san-of-node']);
 });
 

@@ -1,14 +1,19 @@
 import { NODE_IPV6_PREFIX, canonicalIPv6, ipv6Network, ipv6Overlap, ipv6Prefix } from '../../model/ipv6.ts';
 import type { SpecFinding } from '../problem.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
-import type { Check } from './check.ts';
-import { nodeWords, placedNodes } from './check.ts';
+import { nodeWords, placedNodes, type Check } from './check.ts';
 
 const KEYS = ['podCIDR', 'serviceCIDR'] as const;
 type RangeKey = (typeof KEYS)[number];
 
-/** Prefixes that kubeadm accepts. The limits are those of IPv4, counted from the end of the address and from a node's part. */
-const PREFIXES: Readonly<Record<RangeKey, readonly [least: number, most: number]>> = { podCIDR: [NODE_IPV6_PREFIX - 16, NODE_IPV6_PREFIX], serviceCIDR: [108, 124] };
+/**
+ * Prefixes that kubeadm accepts. The limits are those of IPv4, counted from the end of the address
+ * and from a node's part.
+ */
+const PREFIXES: Readonly<Record<RangeKey, readonly [least: number, most: number]>> = {
+  podCIDR: [NODE_IPV6_PREFIX - 16, NODE_IPV6_PREFIX],
+  serviceCIDR: [108, 124],
+};
 /** Unspecified, loopback and mapped IPv4 addresses; link-local ones; multicast. */
 const RESERVED = ['::/8', 'fe80::/10', 'ff00::/8'];
 const IPV6 = ['spec', 'network', 'ipv6'];
@@ -25,25 +30,61 @@ export const checkIPv6Ranges: Check = (file) => {
   const ranges = rangesIn(file);
   const { podCIDR = '', serviceCIDR = '' } = Object.fromEntries(ranges);
   const message = `serviceCIDR ${serviceCIDR} and podCIDR ${podCIDR} overlap`;
-  const overlap: SpecFinding = { code: 'ranges-overlap', path: [...IPV6, 'serviceCIDR'], otherPath: [...IPV6, 'podCIDR'], message };
-  return [...ranges.flatMap(([key, range]) => oneRange(key, range, file.spec?.nodes?.length ?? 0)), ...(ipv6Overlap(podCIDR, serviceCIDR) ? [overlap] : [])];
+  const overlap: SpecFinding = {
+    code: 'ranges-overlap',
+    path: [...IPV6, 'serviceCIDR'],
+    otherPath: [...IPV6, 'podCIDR'],
+    message,
+  };
+  return [
+    ...ranges.flatMap(([key, range]) => oneRange(key, range, file.spec?.nodes?.length ?? 0)),
+    ...(ipv6Overlap(podCIDR, serviceCIDR) ? [overlap] : []),
+  ];
 };
 
 function oneRange(key: RangeKey, range: string, nodes: number): readonly SpecFinding[] {
   const path = [...IPV6, key];
   const [prefix, [least, most], network] = [ipv6Prefix(range), PREFIXES[key], ipv6Network(range)];
   const reserved = RESERVED.find((other) => ipv6Overlap(range, other));
-  if (network !== range) return [{ code: 'range-host-bits', path, message: `${key} ${range} has bits after its prefix`, fix: `write ${network}` }];
+  if (network !== range)
+    return [
+      { code: 'range-host-bits', path, message: `${key} ${range} has bits after its prefix`, fix: `write ${network}` },
+    ];
   if (prefix < least || prefix > most)
-    return [{ code: 'range-size', path, message: `${key} ${range} is too ${prefix > most ? 'small' : 'large'}`, fix: `a prefix from /${least} to /${most}` }];
-  if (reserved !== undefined) return [{ code: 'range-reserved', path, message: `${key} ${range} overlaps ${reserved}`, fix: 'a range in fd00::/8, or one of your own addresses' }];
+    return [
+      {
+        code: 'range-size',
+        path,
+        message: `${key} ${range} is too ${prefix > most ? 'small' : 'large'}`,
+        fix: `a prefix from /${least} to /${most}`,
+      },
+    ];
+  if (reserved !== undefined)
+    return [
+      {
+        code: 'range-reserved',
+        path,
+        message: `${key} ${range} overlaps ${reserved}`,
+        fix: 'a range in fd00::/8, or one of your own addresses',
+      },
+    ];
   const parts = 2 ** (NODE_IPV6_PREFIX - prefix);
   if (key === 'serviceCIDR' || parts >= nodes) return [];
   const why = `each node gets a /${NODE_IPV6_PREFIX} of it; a node without one never becomes Ready`;
-  return [{ code: 'pod-range-too-small', path, message: `podCIDR ${range} has ${parts} parts of /${NODE_IPV6_PREFIX} for ${nodes} nodes`, why }];
+  return [
+    {
+      code: 'pod-range-too-small',
+      path,
+      message: `podCIDR ${range} has ${parts} parts of /${NODE_IPV6_PREFIX} for ${nodes} nodes`,
+      why,
+    },
+  ];
 }
 
-/** In a dual-stack cluster, every node has its own IPv6 address outside the cluster's ranges. In other clusters, none has. */
+/**
+ * In a dual-stack cluster, every node has its own IPv6 address outside the cluster's ranges.
+ * In other clusters, none has.
+ */
 export const checkIPv6Addresses: Check = (file, { isRefused }) => {
   if (isRefused(IPV6)) return [];
   const isDual = file.spec?.network?.ipv6 !== undefined;
@@ -51,16 +92,35 @@ export const checkIPv6Addresses: Check = (file, { isRefused }) => {
   return placedNodes(file).flatMap((placed): readonly SpecFinding[] => {
     const [under, name] = [['spec', 'nodes', placed.index], nodeWords(placed)];
     const path = [...under, 'ipv6Address'];
-    if (placed.node.ipv6Address === undefined) return isDual && !isRefused(path) ? [{ code: 'ipv6-address-missing', path: under, message: `${name} has no ipv6Address` }] : [];
-    if (!isDual) return [{ code: 'ipv6-address-unused', path, at: 'key', message: `${name} has an ipv6Address, but spec.network has no ipv6` }];
+    if (placed.node.ipv6Address === undefined)
+      return isDual && !isRefused(path)
+        ? [{ code: 'ipv6-address-missing', path: under, message: `${name} has no ipv6Address` }]
+        : [];
+    if (!isDual)
+      return [
+        {
+          code: 'ipv6-address-unused',
+          path,
+          at: 'key',
+          message: `${name} has an ipv6Address, but spec.network has no ipv6`,
+        },
+      ];
     const address = canonicalIPv6(placed.node.ipv6Address);
     const owner = owners.get(address);
     owners.set(address, owner ?? name);
-    if (owner !== undefined) return [{ code: 'address-duplicate', path, message: `address ${address} of ${name} is also that of ${owner}` }];
+    if (owner !== undefined)
+      return [{ code: 'address-duplicate', path, message: `address ${address} of ${name} is also that of ${owner}` }];
     if (RESERVED.some((range) => ipv6Overlap(address, range)))
-      return [{ code: 'address-unusable', path, message: `other nodes cannot connect to the address ${address} of ${name}` }];
+      return [
+        { code: 'address-unusable', path, message: `other nodes cannot connect to the address ${address} of ${name}` },
+      ];
     return rangesIn(file)
       .filter(([, range]) => ipv6Overlap(address, range))
-      .map(([key, range]) => ({ code: 'range-over-node', path, message: `address ${address} of ${name} is in ${key} ${range}`, fix: `change spec.network.ipv6.${key}` }));
+      .map(([key, range]) => ({
+        code: 'range-over-node',
+        path,
+        message: `address ${address} of ${name} is in ${key} ${range}`,
+        fix: `change spec.network.ipv6.${key}`,
+      }));
   });
 };

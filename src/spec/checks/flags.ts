@@ -1,14 +1,17 @@
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
-import type { Classification, ClassifiedComponent } from '../../model/flag-table.ts';
-import { classifyFlag, flagName, withValue } from '../../model/flag-table.ts';
+import {
+  classifyFlag,
+  flagName,
+  withValue,
+  type Classification,
+  type ClassifiedComponent,
+} from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
-import type { Check, FileCheckContext } from './check.ts';
-import { inOthers, ofVersion } from './check.ts';
-import type { PlacedArgs } from './placed-settings.ts';
-import { placedArgs } from './placed-settings.ts';
+import { inOthers, ofVersion, type Check, type FileCheckContext } from './check.ts';
+import { placedArgs, type PlacedArgs } from './placed-settings.ts';
 import { keyOfFlag } from '../../model/control-plane-files.ts';
 import { auditLogFolder } from '../../model/audit-log-folder.ts';
 
@@ -16,35 +19,63 @@ const FLAG_NAME = /^[a-z][a-z0-9-]*$/;
 // oxlint-disable-next-line no-control-regex -- the pattern must match control characters
 const CONTROL = /[\u0000-\u001f\u007f\u0085\u2028\u2029]/;
 const STANDARD_OUTPUT = '-';
-const IN_OWN_FOLDER = { why: 'the API server gets its whole folder for writing', fix: 'write a file in a folder of its own, like /var/log/audit-of-api/audit.log' };
+const IN_OWN_FOLDER = {
+  why: 'the API server gets its whole folder for writing',
+  fix: 'write a file in a folder of its own, like /var/log/audit-of-api/audit.log',
+};
 
 /** Flags of control plane components must be in the scope of the flag table. */
 export const checkFlags: Check = (file, context) =>
-  placedArgs(file).flatMap((placed) => Object.entries(placed.args).flatMap(([name, value]) => oneFlag({ name, value }, placed, context)));
+  placedArgs(file).flatMap((placed) =>
+    Object.entries(placed.args).flatMap(([name, value]) => oneFlag({ name, value }, placed, context)),
+  );
 
-function oneFlag({ name, value }: { readonly name: string; readonly value: unknown }, placed: PlacedArgs, context: FileCheckContext): readonly SpecFinding[] {
+function oneFlag(
+  { name, value }: { readonly name: string; readonly value: unknown },
+  placed: PlacedArgs,
+  context: FileCheckContext,
+): readonly SpecFinding[] {
   const path = [...placed.under, name];
   const program = CONTROL_PLANE_PROGRAMS[placed.component];
   const classification = classifyFlag(program, name);
   const stranger = unknownFlag({ program, name: classification.name, path }, context);
   if (stranger !== undefined && FLAG_NAME.test(name)) return [stranger];
   const key = keyOfFlag(placed.component, classification.name);
-  const scope = scopeFinding(placed.place.scope === 'cluster' ? withValue(classification, value) : classification, path, placed);
+  const scope = scopeFinding(
+    placed.place.scope === 'cluster' ? withValue(classification, value) : classification,
+    path,
+    placed,
+  );
   const values = (Array.isArray(value) ? value : [value]).map(String);
   const findings = scope ? [scope] : valueFindings(classification, values, path);
-  const remedy = key === undefined ? {} : { fix: `remove it, and write the path on your workstation as spec.controlPlane.files.${key}` };
+  const remedy =
+    key === undefined
+      ? {}
+      : { fix: `remove it, and write the path on your workstation as spec.controlPlane.files.${key}` };
   return [...nameFinding(name, path), ...findings.map((finding) => ({ ...finding, ...remedy }))];
 }
 
 function nameFinding(name: string, path: DocumentPath): readonly SpecFinding[] {
   if (FLAG_NAME.test(name)) return [];
   const right = flagName(name);
-  return [{ code: 'flag-name-invalid', path, at: 'key', message: `${shown(name)} is not the name of a flag`, ...(FLAG_NAME.test(right) && { fix: `write ${right}` }) }];
+  return [
+    {
+      code: 'flag-name-invalid',
+      path,
+      at: 'key',
+      message: `${shown(name)} is not the name of a flag`,
+      ...(FLAG_NAME.test(right) && { fix: `write ${right}` }),
+    },
+  ];
 }
 
 /** A program does not start with an unknown flag, and that would happen on every control plane. */
 function unknownFlag(
-  { program, name, path }: { readonly program: ClassifiedComponent; readonly name: string; readonly path: DocumentPath },
+  {
+    program,
+    name,
+    path,
+  }: { readonly program: ClassifiedComponent; readonly name: string; readonly path: DocumentPath },
   context: FileCheckContext,
 ): SpecFinding | undefined {
   const known = context.settings.flags[program];
@@ -52,16 +83,30 @@ function unknownFlag(
   const finding = { code: 'flag-unknown', path, at: 'key' } as const;
   const message = `${program}${ofVersion(context)} has no flag --${name}`;
   const elsewhere = inOthers(context, ({ flags }) => flags[program].includes(name));
-  if (elsewhere !== undefined) return { ...finding, message: message + elsewhere, fix: 'remove it, or use a release that has it' };
+  if (elsewhere !== undefined)
+    return { ...finding, message: message + elsewhere, fix: 'remove it, or use a release that has it' };
   const meant = suggest(name, known);
-  return meant === undefined ? { ...finding, message } : { ...finding, message: `${message}: did you mean ${meant}?`, fix: `write ${meant}` };
+  return meant === undefined
+    ? { ...finding, message }
+    : { ...finding, message: `${message}: did you mean ${meant}?`, fix: `write ${meant}` };
 }
 
-function scopeFinding({ name, scope, reason, instead, setFrom, isFixed }: Classification, path: DocumentPath, { component, place }: PlacedArgs): SpecFinding | undefined {
+function scopeFinding(
+  { name, scope, reason, instead, setFrom, isFixed }: Classification,
+  path: DocumentPath,
+  { component, place }: PlacedArgs,
+): SpecFinding | undefined {
   const words = { path, at: 'key', why: reason } as const;
   const remedy = instead === undefined ? {} : { fix: instead };
-  if (scope === 'managed') return { ...words, code: 'flag-managed', message: `kubewright sets --${name} itself`, ...remedy };
-  if (scope === 'node' && place.scope === 'cluster') return { ...words, code: 'flag-node-scoped', message: `--${name} belongs to one node, not to the cluster`, ...remedy };
+  if (scope === 'managed')
+    return { ...words, code: 'flag-managed', message: `kubewright sets --${name} itself`, ...remedy };
+  if (scope === 'node' && place.scope === 'cluster')
+    return {
+      ...words,
+      code: 'flag-node-scoped',
+      message: `--${name} belongs to one node, not to the cluster`,
+      ...remedy,
+    };
   if (scope === 'node' && setFrom !== undefined)
     return {
       path,
@@ -71,7 +116,8 @@ function scopeFinding({ name, scope, reason, instead, setFrom, isFixed }: Classi
       why: `its value on each node comes from ${setFrom}`,
       fix: `remove it, and check ${setFrom}`,
     };
-  if (scope === 'node' && isFixed === true) return { ...words, code: 'flag-managed', message: `kubewright sets --${name} on each node`, ...remedy };
+  if (scope === 'node' && isFixed === true)
+    return { ...words, code: 'flag-managed', message: `kubewright sets --${name} on each node`, ...remedy };
   if (scope === 'cluster' && place.scope === 'node')
     return {
       path,
@@ -83,17 +129,36 @@ function scopeFinding({ name, scope, reason, instead, setFrom, isFixed }: Classi
   return undefined;
 }
 
-function valueFindings({ name, names, reason, mustHold, fitsAll }: Classification, values: readonly string[], path: DocumentPath): readonly SpecFinding[] {
+function valueFindings(
+  { name, names, reason, mustHold, fitsAll }: Classification,
+  values: readonly string[],
+  path: DocumentPath,
+): readonly SpecFinding[] {
   const broken: readonly SpecFinding[] = values.some((value) => CONTROL.test(value))
     ? [{ code: 'flag-value-invalid', path, message: `the value of --${name} is not a single printable line` }]
     : [];
   const isLog = name === 'audit-log-path';
-  const isFile = names === 'file' && values.some((value) => value !== STANDARD_OUTPUT && !(isLog && auditLogFolder(value) !== undefined));
-  const files: readonly SpecFinding[] = isFile ? [{ code: 'flag-names-file', path, message: `--${name} names ${reason}`, ...(isLog && IN_OWN_FOLDER) }] : [];
-  const lacks = mustHold !== undefined && !values.some((value) => value.split(',').includes(mustHold) || fitsAll?.(value) === true);
+  const isFile =
+    names === 'file' &&
+    values.some((value) => value !== STANDARD_OUTPUT && !(isLog && auditLogFolder(value) !== undefined));
+  const files: readonly SpecFinding[] = isFile
+    ? [{ code: 'flag-names-file', path, message: `--${name} names ${reason}`, ...(isLog && IN_OWN_FOLDER) }]
+    : [];
+  const lacks =
+    mustHold !== undefined && !values.some((value) => value.split(',').includes(mustHold) || fitsAll?.(value) === true);
   return [
     ...broken,
     ...files,
-    ...(lacks ? [{ code: 'flag-value-lacks', path, message: `--${name} lacks ${mustHold}`, why: reason, fix: `add ${mustHold} to the list` } as const] : []),
+    ...(lacks
+      ? [
+          {
+            code: 'flag-value-lacks',
+            path,
+            message: `--${name} lacks ${mustHold}`,
+            why: reason,
+            fix: `add ${mustHold} to the list`,
+          } as const,
+        ]
+      : []),
   ];
 }

@@ -2,12 +2,9 @@ import { amountOf, isQuantity } from '../../model/quantity.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
-import type { Check } from './check.ts';
-import { placedNodes } from './check.ts';
-import type { Fields } from './kubelet-fields.ts';
-import { isMap, merged } from './kubelet-fields.ts';
-import type { PlacedFields } from './placed-settings.ts';
-import { placedFields } from './placed-settings.ts';
+import { placedNodes, type Check } from './check.ts';
+import { isMap, merged, type Fields } from './kubelet-fields.ts';
+import { placedFields, type PlacedFields } from './placed-settings.ts';
 
 /** Words that follow the name of a field. */
 interface Fault {
@@ -15,18 +12,25 @@ interface Fault {
   readonly fix: string;
 }
 
-/** `config`: all settings of the same kubelet. A value of the wrong type has no fault here, because another check reports it. */
+/**
+ * `config`: all settings of the same kubelet. A value of the wrong type has no fault here,
+ * because another check reports it.
+ */
 type Rule = (value: unknown, config: Fields) => Fault | false;
 
-const unless = (isRight: boolean, value: unknown, wanted: string): Fault | false => !isRight && { words: `is ${shown(value)}`, fix: `write ${wanted}` };
+const unless = (isRight: boolean, value: unknown, wanted: string): Fault | false =>
+  !isRight && { words: `is ${shown(value)}`, fix: `write ${wanted}` };
 
 function oneOf(...choices: readonly string[]): Rule {
-  return (value) => typeof value === 'string' && unless(value === '' || choices.includes(value), value, suggest(value, choices) ?? `one of ${choices.join(', ')}`);
+  return (value) =>
+    typeof value === 'string' &&
+    unless(value === '' || choices.includes(value), value, suggest(value, choices) ?? `one of ${choices.join(', ')}`);
 }
 
 function whole(least: number, most = Infinity): Rule {
   const wanted = `a whole number from ${least}${most === Infinity ? '' : ` to ${most}`}`;
-  return (value) => typeof value === 'number' && unless(Number.isInteger(value) && value >= least && value <= most, value, wanted);
+  return (value) =>
+    typeof value === 'number' && unless(Number.isInteger(value) && value >= least && value <= most, value, wanted);
 }
 
 const text =
@@ -35,15 +39,27 @@ const text =
     typeof value === 'string' && unless(isRight(value), value, wanted);
 
 /** As for Go's time.ParseDuration. */
-const duration = text((value) => /^[-+]?(0|((\d+(\.\d*)?|\.\d+)(ns|[uµμ]s|ms|s|m|h))+)$/.test(value), 'a time with the unit s, m or h, like 30s or 168h');
+const duration = text(
+  (value) => /^[-+]?(0|((\d+(\.\d*)?|\.\d+)(ns|[uµμ]s|ms|s|m|h))+)$/.test(value),
+  'a time with the unit s, m or h, like 30s or 168h',
+);
 const quantity = text(isQuantity, 'an amount like 500Mi, 1Gi or 100m');
-const threshold = text((value) => isQuantity(value) || /^(\d+(\.\d*)?|\.\d+)%$/.test(value), 'an amount like 500Mi, or a percentage like 10%');
+const threshold = text(
+  (value) => isQuantity(value) || /^(\d+(\.\d*)?|\.\d+)%$/.test(value),
+  'an amount like 500Mi, or a percentage like 10%',
+);
 
 /** A map with these keys, whose values follow `rule`. */
 function entries(keys: readonly string[], rule: Rule): Rule {
   return (map, config) => {
     const faults = Object.entries(isMap(map) ? map : {}).flatMap(([key, value]): readonly Fault[] => {
-      if (!keys.includes(key)) return [{ words: `has the unknown key ${shown(key)}`, fix: `write ${suggest(key, keys) ?? `one of ${keys.join(', ')}`}` }];
+      if (!keys.includes(key))
+        return [
+          {
+            words: `has the unknown key ${shown(key)}`,
+            fix: `write ${suggest(key, keys) ?? `one of ${keys.join(', ')}`}`,
+          },
+        ];
       const fault = rule(value, config);
       return fault === false ? [] : [{ ...fault, words: `${key} ${fault.words}` }];
     });
@@ -57,11 +73,40 @@ const SIGNALS = [
   ...['nodefs', 'imagefs', 'containerfs'].flatMap((name) => [`${name}.available`, `${name}.inodesFree`]),
 ];
 const DURATIONS = [
-  ['syncFrequency', 'fileCheckFrequency', 'httpCheckFrequency', 'nodeStatusUpdateFrequency', 'nodeStatusReportFrequency', 'streamingConnectionIdleTimeout'],
-  ['imageMinimumGCAge', 'imageMaximumGCAge', 'volumeStatsAggPeriod', 'cpuManagerReconcilePeriod', 'runtimeRequestTimeout', 'cpuCFSQuotaPeriod'],
-  ['evictionPressureTransitionPeriod', 'containerLogMonitorInterval', 'shutdownGracePeriod', 'shutdownGracePeriodCriticalPods'],
+  [
+    'syncFrequency',
+    'fileCheckFrequency',
+    'httpCheckFrequency',
+    'nodeStatusUpdateFrequency',
+    'nodeStatusReportFrequency',
+    'streamingConnectionIdleTimeout',
+  ],
+  [
+    'imageMinimumGCAge',
+    'imageMaximumGCAge',
+    'volumeStatsAggPeriod',
+    'cpuManagerReconcilePeriod',
+    'runtimeRequestTimeout',
+    'cpuCFSQuotaPeriod',
+  ],
+  [
+    'evictionPressureTransitionPeriod',
+    'containerLogMonitorInterval',
+    'shutdownGracePeriod',
+    'shutdownGracePeriodCriticalPods',
+  ],
 ].flat();
-const COUNTS = ['maxPods', 'podsPerCore', 'maxOpenFiles', 'eventBurst', 'eventRecordQPS', 'kubeAPIBurst', 'kubeAPIQPS', 'registryBurst', 'registryPullQPS'];
+const COUNTS = [
+  'maxPods',
+  'podsPerCore',
+  'maxOpenFiles',
+  'eventBurst',
+  'eventRecordQPS',
+  'kubeAPIBurst',
+  'kubeAPIQPS',
+  'registryBurst',
+  'registryPullQPS',
+];
 const [DEFAULT_GC_LOW, DEFAULT_GC_HIGH] = [80, 85];
 
 const mapAt = (config: Fields, field: string): Fields => (isMap(config[field]) ? config[field] : {});
@@ -75,20 +120,38 @@ const staticCpus: Rule = (policy, config) =>
   };
 
 const staticMemory: Rule = (policy, { reservedMemory }) =>
-  policy === 'Static' && reservedMemory === undefined && { words: 'is Static, and reservedMemory is not set', fix: 'add reservedMemory' };
+  policy === 'Static' &&
+  reservedMemory === undefined && { words: 'is Static, and reservedMemory is not set', fix: 'add reservedMemory' };
 
 const gracePeriods: Rule = (_thresholds, config) => {
   const isOff = (value: unknown): boolean => value === '0%' || value === '100%';
-  const [signal] = Object.entries(mapAt(config, 'evictionSoft')).find(([key, value]) => !isOff(value) && !Object.hasOwn(mapAt(config, 'evictionSoftGracePeriod'), key)) ?? [];
-  return signal !== undefined && { words: `has no grace period for ${signal}`, fix: `add evictionSoftGracePeriod: { ${signal}: 90s }` };
+  const [signal] =
+    Object.entries(mapAt(config, 'evictionSoft')).find(
+      ([key, value]) => !isOff(value) && !Object.hasOwn(mapAt(config, 'evictionSoftGracePeriod'), key),
+    ) ?? [];
+  return (
+    signal !== undefined && {
+      words: `has no grace period for ${signal}`,
+      fix: `add evictionSoftGracePeriod: { ${signal}: 90s }`,
+    }
+  );
 };
 
-const gcOrder: Rule = (_percent, { imageGCLowThresholdPercent: low = DEFAULT_GC_LOW, imageGCHighThresholdPercent: high = DEFAULT_GC_HIGH }) =>
+const gcOrder: Rule = (
+  _percent,
+  { imageGCLowThresholdPercent: low = DEFAULT_GC_LOW, imageGCHighThresholdPercent: high = DEFAULT_GC_HIGH },
+) =>
   typeof low === 'number' &&
   typeof high === 'number' &&
-  low >= high && { words: `makes the low threshold (${low}) reach the high one (${high})`, fix: 'set imageGCLowThresholdPercent below imageGCHighThresholdPercent' };
+  low >= high && {
+    words: `makes the low threshold (${low}) reach the high one (${high})`,
+    fix: 'set imageGCLowThresholdPercent below imageGCHighThresholdPercent',
+  };
 
-/** The first fault of a field counts. From pkg/kubelet/apis/config/validation, pkg/kubelet/eviction/helpers.go and pkg/kubelet/cm of Kubernetes 1.36. */
+/**
+ * The first fault of a field counts. From pkg/kubelet/apis/config/validation, pkg/kubelet/eviction/helpers.go and
+ * pkg/kubelet/cm of Kubernetes 1.36.
+ */
 const RULES = new Map<string, readonly Rule[]>([
   ...DURATIONS.map((field) => [field, [duration]] as const),
   ...COUNTS.map((field) => [field, [whole(0)]] as const),
@@ -109,14 +172,15 @@ const RULES = new Map<string, readonly Rule[]>([
 ]);
 
 /**
- * Warns about values with which a kubelet does not start, at the place that sets them. It judges each node, because a node may add what a shared setting needs. These are no
- * errors, because a flag on the machine may override the value.
+ * Warns about values with which a kubelet does not start, at the place that sets them. It judges each node, because a
+ * node may add what a shared setting needs. These are no errors, because a flag on the machine may override the value.
  */
 export const checkKubeletValues: Check = (file) => {
   const [shared, ...others] = placedFields(file).filter(({ kind }) => kind === 'KubeletConfiguration');
   if (shared === undefined) return [];
   const findings = placedNodes(file).flatMap(({ index, node }) => {
-    const at = (list: string, key: string | number | undefined): readonly PlacedFields[] => others.filter(({ under }) => under[1] === list && under[2] === key);
+    const at = (list: string, key: string | number | undefined): readonly PlacedFields[] =>
+      others.filter(({ under }) => under[1] === list && under[2] === key);
     const layers = [shared, ...at('pools', node.pool), ...at('nodes', index)];
     const config = layers.reduce<Fields>((below, { fields }) => merged(below, fields), {});
     return Object.entries(config).flatMap(([field, value]): readonly SpecFinding[] => {
@@ -124,7 +188,16 @@ export const checkKubeletValues: Check = (file) => {
         ?.map((rule) => rule(value, config))
         .find((found) => found !== false);
       const { under } = layers.findLast(({ fields }) => Object.hasOwn(fields, field)) ?? shared;
-      return fault === undefined ? [] : [{ code: 'field-value-rejected', path: [...under, field], message: `${field} ${fault.words}`, fix: fault.fix }];
+      return fault === undefined
+        ? []
+        : [
+            {
+              code: 'field-value-rejected',
+              path: [...under, field],
+              message: `${field} ${fault.words}`,
+              fix: fault.fix,
+            },
+          ];
     });
   });
   return [...new Map(findings.map((finding) => [JSON.stringify(finding), finding])).values()];

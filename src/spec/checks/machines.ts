@@ -7,7 +7,15 @@ const MOST_SINGLE_NODES = 50;
 export const checkNodeNetworks: Check = ({ spec }) => {
   if (spec?.machines?.firewall !== 'open') return [];
   const networks = spec.machines.nodeNetworks ?? [];
-  const outside = (spec.nodes ?? []).filter((node) => !networks.some((network) => isWithinRange(node?.address ?? '', network ?? ''))).length;
+  const outside = (spec.nodes ?? []).filter(
+    (node) => !networks.some((network) => isWithinRange(node?.address ?? '', network ?? '')),
+  ).length;
   if (outside <= MOST_SINGLE_NODES) return [];
-  return [{ code: 'node-networks-missing', path: ['spec', 'machines', 'firewall'], message: `every firewall would list ${outside} single nodes` }];
+  return [
+    {
+      code: 'node-networks-missing',
+      path: ['spec', 'machines', 'firewall'],
+      message: `every firewall would list ${outside} single nodes`,
+    },
+  ];
 };

@@ -1,8 +1,7 @@
 import { majority, tolerance } from '../../model/quorum.ts';
 import { isIPv4Address, parseRange, rangeContains } from '../../model/ranges.ts';
 import type { SpecFinding } from '../problem.ts';
-import type { Check, PlacedNode } from './check.ts';
-import { nodeWords, placedNodes } from './check.ts';
+import { nodeWords, placedNodes, type Check, type PlacedNode } from './check.ts';
 
 const MANY_CONTROL_PLANES = 7;
 const NOT_DIALLED = [
@@ -23,7 +22,11 @@ export const checkDuplicates: Check = (file) => {
   return [...duplicates(nodes, 'name', 'node-name-duplicate'), ...duplicates(nodes, 'address', 'address-duplicate')];
 };
 
-function duplicates(nodes: readonly PlacedNode[], key: 'name' | 'address', code: 'node-name-duplicate' | 'address-duplicate'): readonly SpecFinding[] {
+function duplicates(
+  nodes: readonly PlacedNode[],
+  key: 'name' | 'address',
+  code: 'node-name-duplicate' | 'address-duplicate',
+): readonly SpecFinding[] {
   const first = new Map<string, PlacedNode>();
   return nodes.flatMap((placed) => {
     const value = placed.node[key];
@@ -32,7 +35,9 @@ function duplicates(nodes: readonly PlacedNode[], key: 'name' | 'address', code:
     if (earlier === undefined) first.set(value, placed);
     if (earlier === undefined) return [];
     const message =
-      key === 'address' ? `address ${value} of ${nodeWords(placed)} is also that of ${nodeWords(earlier)}` : `name ${value} is also that of spec.nodes[${earlier.index}]`;
+      key === 'address'
+        ? `address ${value} of ${nodeWords(placed)} is also that of ${nodeWords(earlier)}`
+        : `name ${value} is also that of spec.nodes[${earlier.index}]`;
     return [{ code, path: ['spec', 'nodes', placed.index, key], message }];
   });
 }
@@ -61,8 +66,12 @@ export const checkControlPlanes: Check = (file) => {
   if (all === undefined || all.length === 0 || all.some((node) => node?.role === undefined)) return [];
   const count = all.filter((node) => node?.role === 'control-plane').length;
   const path = ['spec', 'nodes'];
-  if (count === 0) return [{ code: 'no-control-plane', path, at: 'key', message: `none of the ${all.length} nodes is a control plane` }];
-  if (count > MANY_CONTROL_PLANES) return [{ code: 'control-planes-many', path, at: 'key', message: `there are ${count} control planes` }];
+  if (count === 0)
+    return [
+      { code: 'no-control-plane', path, at: 'key', message: `none of the ${all.length} nodes is a control plane` },
+    ];
+  if (count > MANY_CONTROL_PLANES)
+    return [{ code: 'control-planes-many', path, at: 'key', message: `there are ${count} control planes` }];
   return count % 2 === 0 ? [evenFinding(count, path)] : [];
 };
 
@@ -72,7 +81,9 @@ function evenFinding(count: number, path: readonly string[]): SpecFinding {
     path,
     at: 'key',
     message: `there are ${count} control planes`,
-    why: `etcd needs ${majority(count)} of ${count} members, so ${tolerance(count)} may be down. That is the same as with ${count - 1}`,
+    why:
+      `etcd needs ${majority(count)} of ${count} members, so ${tolerance(count)} may be down. ` +
+      `That is the same as with ${count - 1}`,
     fix: `${count - 1} or ${count + 1} control planes`,
   };
 }

@@ -1,13 +1,17 @@
-import type { ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import { controlPlaneComponents } from '../../model/control-plane-components.ts';
+import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { ConfigurationKind } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
 import type { ExtraArgs } from '../schema.ts';
 import { placedNodes } from './check.ts';
 
-type Place = { readonly scope: 'cluster' } | { readonly scope: 'node'; readonly address: string | undefined; readonly ipv6Address?: string | undefined };
-/** The place of settings: for all nodes, or under the node with this address. A pool counts as a node without an address. */
+type Place =
+  | { readonly scope: 'cluster' }
+  | { readonly scope: 'node'; readonly address: string | undefined; readonly ipv6Address?: string | undefined };
+/**
+ * The place of settings: for all nodes, or under the node with this address.
+ * A pool counts as a node without an address.
+ */
 
 /** The flags of one component at one place in the file. */
 export interface PlacedArgs {
@@ -29,10 +33,20 @@ export interface PlacedFields {
 export function placedArgs(file: PartlyClusterFile): readonly PlacedArgs[] {
   const { controlPlane } = file.spec ?? {};
   return controlPlaneComponents.flatMap((component): readonly PlacedArgs[] => [
-    { component, args: controlPlane?.[component]?.extraArgs ?? {}, under: ['spec', 'controlPlane', component, 'extraArgs'], place: { scope: 'cluster' } },
+    {
+      component,
+      args: controlPlane?.[component]?.extraArgs ?? {},
+      under: ['spec', 'controlPlane', component, 'extraArgs'],
+      place: { scope: 'cluster' },
+    },
     ...placedNodes(file).map(({ index, node }): PlacedArgs => {
       const under = ['spec', 'nodes', index, component, 'extraArgs'];
-      return { component, args: node[component]?.extraArgs ?? {}, under, place: { scope: 'node', address: node.address, ipv6Address: node.ipv6Address } };
+      return {
+        component,
+        args: node[component]?.extraArgs ?? {},
+        under,
+        place: { scope: 'node', address: node.address, ipv6Address: node.ipv6Address },
+      };
     }),
   ]);
 }
@@ -42,15 +56,35 @@ export function placedFields(file: PartlyClusterFile): readonly PlacedFields[] {
   const { kubelet, kubeProxy } = file.spec ?? {};
   const cluster = { scope: 'cluster' } as const;
   return [
-    { kind: 'KubeletConfiguration', fields: kubelet?.config ?? {}, under: ['spec', 'kubelet', 'config'], place: cluster },
-    { kind: 'KubeProxyConfiguration', fields: kubeProxy?.config ?? {}, under: ['spec', 'kubeProxy', 'config'], place: cluster },
+    {
+      kind: 'KubeletConfiguration',
+      fields: kubelet?.config ?? {},
+      under: ['spec', 'kubelet', 'config'],
+      place: cluster,
+    },
+    {
+      kind: 'KubeProxyConfiguration',
+      fields: kubeProxy?.config ?? {},
+      under: ['spec', 'kubeProxy', 'config'],
+      place: cluster,
+    },
     ...Object.entries(file.spec?.pools ?? {}).map(([name, pool]): PlacedFields => {
       const under = ['spec', 'pools', name, 'kubelet', 'config'];
-      return { kind: 'KubeletConfiguration', fields: pool?.kubelet?.config ?? {}, under, place: { scope: 'node', address: undefined } };
+      return {
+        kind: 'KubeletConfiguration',
+        fields: pool?.kubelet?.config ?? {},
+        under,
+        place: { scope: 'node', address: undefined },
+      };
     }),
     ...placedNodes(file).map(({ index, node }): PlacedFields => {
       const under = ['spec', 'nodes', index, 'kubelet', 'config'];
-      return { kind: 'KubeletConfiguration', fields: node.kubelet?.config ?? {}, under, place: { scope: 'node', address: node.address, ipv6Address: node.ipv6Address } };
+      return {
+        kind: 'KubeletConfiguration',
+        fields: node.kubelet?.config ?? {},
+        under,
+        place: { scope: 'node', address: node.address, ipv6Address: node.ipv6Address },
+      };
     }),
   ];
 }

@@ -1,18 +1,27 @@
-import type { IPv4Range } from '../../model/ranges.ts';
-import { NODE_POD_RANGE_PREFIX, formatRange, nodeCapacity, parseRange, prefixForNodes, rangeContains, rangesOverlap } from '../../model/ranges.ts';
+import {
+  NODE_POD_RANGE_PREFIX,
+  formatRange,
+  nodeCapacity,
+  parseRange,
+  prefixForNodes,
+  rangeContains,
+  rangesOverlap,
+  type IPv4Range,
+} from '../../model/ranges.ts';
 import type { SpecFinding } from '../problem.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
-import type { Check } from './check.ts';
-import { nodeWords, placedNodes } from './check.ts';
+import { nodeWords, placedNodes, type Check } from './check.ts';
 import { placedFields } from './placed-settings.ts';
 
 type RangeKey = 'podCIDR' | 'serviceCIDR';
 
 /**
- * Prefixes that kubeadm accepts. A node mask may be at most 16 bits longer than the pod range. A service range may have at most 20 host bits, and needs 10
- * addresses.
+ * Prefixes that kubeadm accepts. A node mask may be at most 16 bits longer than the pod range.
+ * A service range may have at most 20 host bits, and needs 10 addresses.
  */
-const prefixesOf = (nodePrefix: number): Readonly<Record<RangeKey, { readonly least: number; readonly most: number }>> => ({
+const prefixesOf = (
+  nodePrefix: number,
+): Readonly<Record<RangeKey, { readonly least: number; readonly most: number }>> => ({
   podCIDR: { least: Math.max(8, nodePrefix - 16), most: nodePrefix },
   serviceCIDR: { least: 12, most: 28 },
 });
@@ -41,22 +50,45 @@ function bothRanges(file: PartlyClusterFile): readonly Written[] {
 const pathOf = (key: RangeKey): readonly string[] => ['spec', 'network', key];
 
 /** Checks each range separately: host bits, size, reserved addresses. */
-export const checkRanges: Check = (file) => bothRanges(file).flatMap((written) => [...hostBits(written), ...size(written, nodePrefixOf(file)), ...reserved(written)]);
+export const checkRanges: Check = (file) =>
+  bothRanges(file).flatMap((written) => [
+    ...hostBits(written),
+    ...size(written, nodePrefixOf(file)),
+    ...reserved(written),
+  ]);
 
 function hostBits({ key, text, range }: Written): readonly SpecFinding[] {
   const network = formatRange(range);
-  return network === text ? [] : [{ code: 'range-host-bits', path: pathOf(key), message: `${key} ${text} has bits after its prefix`, fix: `write ${network}` }];
+  return network === text
+    ? []
+    : [
+        {
+          code: 'range-host-bits',
+          path: pathOf(key),
+          message: `${key} ${text} has bits after its prefix`,
+          fix: `write ${network}`,
+        },
+      ];
 }
 
 function size({ key, text, range }: Written, nodePrefix: number): readonly SpecFinding[] {
   const { least, most } = prefixesOf(nodePrefix)[key];
   if (range.prefix >= least && range.prefix <= most) return [];
-  return [{ code: 'range-size', path: pathOf(key), message: `${key} ${text} is too ${range.prefix > most ? 'small' : 'large'}`, fix: `a prefix from /${least} to /${most}` }];
+  return [
+    {
+      code: 'range-size',
+      path: pathOf(key),
+      message: `${key} ${text} is too ${range.prefix > most ? 'small' : 'large'}`,
+      fix: `a prefix from /${least} to /${most}`,
+    },
+  ];
 }
 
 function reserved({ key, text, range }: Written): readonly SpecFinding[] {
   const found = RESERVED.find((other) => overlapsText(range, other));
-  return found === undefined ? [] : [{ code: 'range-reserved', path: pathOf(key), message: `${key} ${text} overlaps ${found}` }];
+  return found === undefined
+    ? []
+    : [{ code: 'range-reserved', path: pathOf(key), message: `${key} ${text} overlaps ${found}` }];
 }
 
 function overlapsText(range: IPv4Range, text: string): boolean {
@@ -69,7 +101,14 @@ export const checkOverlaps: Check = (file) => {
   const [pods, services] = [writtenRange(file, 'podCIDR')[0], writtenRange(file, 'serviceCIDR')[0]];
   const both = pods !== undefined && services !== undefined && rangesOverlap(pods.range, services.range);
   const overlap: readonly SpecFinding[] = both
-    ? [{ code: 'ranges-overlap', path: pathOf('serviceCIDR'), otherPath: pathOf('podCIDR'), message: `serviceCIDR ${services.text} and podCIDR ${pods.text} overlap` }]
+    ? [
+        {
+          code: 'ranges-overlap',
+          path: pathOf('serviceCIDR'),
+          otherPath: pathOf('podCIDR'),
+          message: `serviceCIDR ${services.text} and podCIDR ${pods.text} overlap`,
+        },
+      ]
     : [];
   return [...overlap, ...bothRanges(file).flatMap((written) => overNodes(file, written))];
 };
@@ -112,11 +151,23 @@ export const checkMaxPods: Check = (file) =>
     const maxPods = kind === 'KubeletConfiguration' ? fields['maxPods'] : undefined;
     if (file.spec?.network?.plugin !== 'flannel') return [];
     if (maxPods === undefined && under[1] === 'kubelet' && podsPerNode(file) < DEFAULT_MAX_PODS) {
-      const message = `a node has ${podsPerNode(file)} addresses for pods, and maxPods is ${DEFAULT_MAX_PODS} by default`;
-      return [{ code: 'max-pods-over-range', path: ['spec', 'network', 'nodePodPrefix'], message, fix: `write spec.kubelet.config.maxPods: ${podsPerNode(file)}` } as const];
+      const message =
+        `a node has ${podsPerNode(file)} addresses for pods, ` + `and maxPods is ${DEFAULT_MAX_PODS} by default`;
+      return [
+        {
+          code: 'max-pods-over-range',
+          path: ['spec', 'network', 'nodePodPrefix'],
+          message,
+          fix: `write spec.kubelet.config.maxPods: ${podsPerNode(file)}`,
+        } as const,
+      ];
     }
     if (typeof maxPods !== 'number' || maxPods <= podsPerNode(file)) return [];
     return [
-      { code: 'max-pods-over-range', path: [...under, 'maxPods'], message: `maxPods ${maxPods} is above the ${podsPerNode(file)} addresses that a node has for pods` } as const,
+      {
+        code: 'max-pods-over-range',
+        path: [...under, 'maxPods'],
+        message: `maxPods ${maxPods} is above the ${podsPerNode(file)} addresses that a node has for pods`,
+      } as const,
     ];
   });

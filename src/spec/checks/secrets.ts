@@ -30,7 +30,11 @@ function secretsIn({ spec }: PartlyClusterFile): readonly NamedSecret[] {
       secret: registry?.credentials?.password,
     })),
     ...Object.entries(spec?.addons?.charts ?? {}).flatMap(([name, chart]) => [
-      { path: ['spec', 'addons', 'charts', name, 'credentials', 'password'], what: `the password for the chart ${name}`, secret: chart?.credentials?.password },
+      {
+        path: ['spec', 'addons', 'charts', name, 'credentials', 'password'],
+        what: `the password for the chart ${name}`,
+        secret: chart?.credentials?.password,
+      },
       ...Object.entries(chart?.secretValues ?? {}).map(([key, secret]) => ({
         path: ['spec', 'addons', 'charts', name, 'secretValues', key],
         what: `a secret value of ${name}`,

@@ -5,8 +5,7 @@ import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import type { Partly, PartlyClusterFile } from '../salvage.ts';
 import type { NodeEntry } from '../schema.ts';
-import type { Check } from './check.ts';
-import { placedNodes } from './check.ts';
+import { placedNodes, type Check } from './check.ts';
 
 /** The settings of the cluster, of a pool or of a node. */
 interface Level extends Partly<Pick<NodeEntry, 'os' | 'containerd' | 'kubelet'>> {
@@ -23,12 +22,19 @@ function levelsOf(file: PartlyClusterFile): readonly Level[] {
 
 /** Checks `os`, `containerd` and the data folders, wherever the file has them. */
 export const checkSystem: Check = (file) => [
-  ...levelsOf(file).flatMap((level) => [...sysctlFindings(level, file), ...configFindings(level), ...runcFindings(level), ...dataDirFindings(level, file)]),
+  ...levelsOf(file).flatMap((level) => [
+    ...sysctlFindings(level, file),
+    ...configFindings(level),
+    ...runcFindings(level),
+    ...dataDirFindings(level, file),
+  ]),
   ...nestedDataDirs(file),
   ...Object.entries(file.spec?.pools ?? {}).flatMap(([name, pool]): readonly SpecFinding[] => {
     const path = ['spec', 'pools', name, 'kubelet', 'config', 'providerID'];
     const message = 'field providerID of KubeletConfiguration belongs to one node, not to a pool';
-    return pool?.kubelet?.config?.['providerID'] === undefined ? [] : [{ code: 'field-node-scoped', path, at: 'key', message }];
+    return pool?.kubelet?.config?.['providerID'] === undefined
+      ? []
+      : [{ code: 'field-node-scoped', path, at: 'key', message }];
   }),
 ];
 
@@ -57,11 +63,21 @@ function sysctlFindings({ os, under }: Level, { spec }: PartlyClusterFile): read
   const isDual = spec?.network?.ipv6 !== undefined;
   return Object.entries(os?.sysctls ?? {}).flatMap(([name, value]): readonly SpecFinding[] => {
     const path = [...under, 'os', 'sysctls', name];
-    if (OF_KUBE_PROXY.test(name)) return [{ code: 'sysctl-of-kube-proxy', path, at: 'key', message: `kube-proxy sets ${name} at each start` }];
+    if (OF_KUBE_PROXY.test(name))
+      return [{ code: 'sysctl-of-kube-proxy', path, at: 'key', message: `kube-proxy sets ${name} at each start` }];
     if (isDual && IPV6_OFF.test(name) && sysctlValue(String(value ?? 0)) !== '0')
-      return [{ code: 'sysctl-managed', path, message: `${name} turns IPv6 off`, why: 'the nodes and pods of a dual-stack cluster need it' }];
+      return [
+        {
+          code: 'sysctl-managed',
+          path,
+          message: `${name} turns IPv6 off`,
+          why: 'the nodes and pods of a dual-stack cluster need it',
+        },
+      ];
     const [fixed, who] = (isDual ? FIXED_IN_DUAL_STACK : FIXED_SYSCTLS).get(name) ?? [];
-    return fixed === undefined || value === undefined || sysctlValue(String(value)) === fixed ? [] : [{ code: 'sysctl-managed', path, message: `${who} sets ${name} to ${fixed}` }];
+    return fixed === undefined || value === undefined || sysctlValue(String(value)) === fixed
+      ? []
+      : [{ code: 'sysctl-managed', path, message: `${who} sets ${name} to ${fixed}` }];
   });
 }
 
@@ -73,10 +89,15 @@ const MANAGED: readonly (readonly [keys: readonly string[], instead: string])[] 
   [['grpc', 'address'], 'remove it'],
   [['plugins', CRI_IMAGES, 'registry'], 'write mirrors, logins and CAs under spec.registries'],
   [['plugins', CRI_IMAGES, 'pinned_images', 'sandbox'], 'remove it: the release of Kubernetes names this image'],
-  [['plugins', CRI_RUNTIME, 'containerd', 'runtimes', 'runc', 'options', 'SystemdCgroup'], 'remove it: the kubelet needs true'],
+  [
+    ['plugins', CRI_RUNTIME, 'containerd', 'runtimes', 'runc', 'options', 'SystemdCgroup'],
+    'remove it: the kubelet needs true',
+  ],
 ];
 
-/** In version 3, all other settings of io.containerd.grpc.v1.cri belong to the plugins for the runtime and for images. */
+/**
+ * In version 3, all other settings of io.containerd.grpc.v1.cri belong to the plugins for the runtime and for images.
+ */
 const OF_CRI_SERVER = /stream|^disable_tcp_service$/;
 
 function configFindings({ containerd, under }: Level): readonly SpecFinding[] {
@@ -98,16 +119,35 @@ function configFindings({ containerd, under }: Level): readonly SpecFinding[] {
   const ofServer = at('plugins', 'io.containerd.grpc.v1.cri');
   const hasMoved = isTree(ofServer) && Object.keys(ofServer).some((key) => !OF_CRI_SERVER.test(key));
   const isOld = (at('version') ?? 3n) !== 3n || at('plugins', 'cri') !== undefined || hasMoved;
-  if (isOld) return [{ code: 'containerd-config-version', path, message: 'config is not for version 3 of the configuration' }];
+  if (isOld)
+    return [{ code: 'containerd-config-version', path, message: 'config is not for version 3 of the configuration' }];
   return MANAGED.flatMap(([keys, fix]): readonly SpecFinding[] =>
-    at(...keys) === undefined ? [] : [{ code: 'containerd-config-managed', path, message: `config has ${keys.join('.')}, which kubewright sets itself`, fix }],
+    at(...keys) === undefined
+      ? []
+      : [
+          {
+            code: 'containerd-config-managed',
+            path,
+            message: `config has ${keys.join('.')}, which kubewright sets itself`,
+            fix,
+          },
+        ],
   );
 }
 
 function runcFindings({ containerd, under }: Level): readonly SpecFinding[] {
   const path = [...under, 'containerd', 'runtimes', 'runc', 'options', 'SystemdCgroup'];
   const isOther = (containerd?.runtimes?.['runc']?.options?.['SystemdCgroup'] ?? true) !== true;
-  return isOther ? [{ code: 'containerd-config-managed', path, message: 'kubewright sets SystemdCgroup of runc itself', fix: 'remove it: the kubelet needs true' }] : [];
+  return isOther
+    ? [
+        {
+          code: 'containerd-config-managed',
+          path,
+          message: 'kubewright sets SystemdCgroup of runc itself',
+          fix: 'remove it: the kubelet needs true',
+        },
+      ]
+    : [];
 }
 
 const PROGRAMS = ['containerd', 'kubelet'] as const;
@@ -141,9 +181,25 @@ function dataDirFindings(level: Level, { spec }: PartlyClusterFile): readonly Sp
     const path = level[program]?.dataDir;
     if (path === undefined || path === DATA_DIRS[program]) return [];
     if (`${volumes}/`.startsWith(`${path}/`))
-      return [{ code: 'data-dir-taken', path: [...level.under, program, 'dataDir'], message: `dataDir ${path} contains ${volumes}, the volumes of spec.addons.storage` }];
-    const other = SHARED.find((each) => each === path) ?? [...TAKEN, ...Object.values(DATA_DIRS)].find((each) => areNested(path, each));
-    return other === undefined ? [] : [{ code: 'data-dir-taken', path: [...level.under, program, 'dataDir'], message: `dataDir ${path} overlaps ${other}` }];
+      return [
+        {
+          code: 'data-dir-taken',
+          path: [...level.under, program, 'dataDir'],
+          message: `dataDir ${path} contains ${volumes}, the volumes of spec.addons.storage`,
+        },
+      ];
+    const other =
+      SHARED.find((each) => each === path) ??
+      [...TAKEN, ...Object.values(DATA_DIRS)].find((each) => areNested(path, each));
+    return other === undefined
+      ? []
+      : [
+          {
+            code: 'data-dir-taken',
+            path: [...level.under, program, 'dataDir'],
+            message: `dataDir ${path} overlaps ${other}`,
+          },
+        ];
   });
 }
 
@@ -151,11 +207,20 @@ function dataDirFindings(level: Level, { spec }: PartlyClusterFile): readonly Sp
 function nestedDataDirs(file: PartlyClusterFile): readonly SpecFinding[] {
   const levels = new Map(levelsOf(file).map((level) => [level.under.join('.'), level]));
   const findings = placedNodes(file).flatMap(({ index, node }): readonly SpecFinding[] => {
-    const own = [`spec.nodes.${index}`, `spec.pools.${node.pool ?? ''}`, 'spec'].flatMap((key) => levels.get(key) ?? []);
+    const own = [`spec.nodes.${index}`, `spec.pools.${node.pool ?? ''}`, 'spec'].flatMap(
+      (key) => levels.get(key) ?? [],
+    );
     const [first, second] = PROGRAMS.map((program) => own.find((level) => level[program]?.dataDir !== undefined));
     const [runtime, kubelet] = [first?.containerd?.dataDir, second?.kubelet?.dataDir];
-    if (second === undefined || runtime === undefined || kubelet === undefined || !areNested(runtime, kubelet)) return [];
-    return [{ code: 'data-dir-taken', path: [...second.under, 'kubelet', 'dataDir'], message: `dataDir ${kubelet} overlaps ${runtime}, the data folder of containerd` }];
+    if (second === undefined || runtime === undefined || kubelet === undefined || !areNested(runtime, kubelet))
+      return [];
+    return [
+      {
+        code: 'data-dir-taken',
+        path: [...second.under, 'kubelet', 'dataDir'],
+        message: `dataDir ${kubelet} overlaps ${runtime}, the data folder of containerd`,
+      },
+    ];
   });
   return [...new Map(findings.map((finding) => [finding.path.join('.') + finding.message, finding])).values()];
 }

@@ -1,6 +1,9 @@
 import type { Check } from './check.ts';
 
-/** kubewright supports every patch release of these minor versions, also later ones. Whether a release exists shows when its programs are needed. */
+/**
+ * kubewright supports every patch release of these minor versions, also later ones.
+ * Whether a release exists shows when its programs are needed.
+ */
 export const checkVersion: Check = (file, { minors, minor }) => {
   const version = file.spec?.kubernetes?.version;
   if (version === undefined || minor !== undefined) return [];
@@ -9,7 +12,10 @@ export const checkVersion: Check = (file, { minors, minor }) => {
       code: 'version-unknown',
       path: ['spec', 'kubernetes', 'version'],
       message: `Kubernetes ${version} is not supported`,
-      fix: `write a release of ${minors.flatMap((each) => (each.isOnlyForAdoption === true ? [] : [each.minor])).join(', ')}. To see them, run kubewright versions`,
+      fix:
+        'write a release of ' +
+        `${minors.flatMap((each) => (each.isOnlyForAdoption === true ? [] : [each.minor])).join(', ')}. ` +
+        'To see them, run kubewright versions',
     },
   ];
 };

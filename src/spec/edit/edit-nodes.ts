@@ -1,11 +1,8 @@
-import type { Node, YAMLSeq } from 'yaml';
-import { isAlias, isSeq } from 'yaml';
+import { isAlias, isSeq, type Node, type YAMLSeq } from 'yaml';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { valueAt } from '../document-path.ts';
-import type { AliasUse } from '../yaml-aliases.ts';
-import { expandAliases } from '../yaml-aliases.ts';
-import { parseYaml, withLineFeeds } from '../yaml-document.ts';
-import type { YamlDocument } from '../yaml-document.ts';
+import { expandAliases, type AliasUse } from '../yaml-aliases.ts';
+import { parseYaml, withLineFeeds, type YamlDocument } from '../yaml-document.ts';
 import { addedItem, withoutItem } from './list-items.ts';
 import { withMovedAnchors } from './moved-anchors.ts';
 import type { NodeEdit, NodeEditResult } from './node-edit.ts';
@@ -17,8 +14,9 @@ type Tree = { readonly spec?: { readonly nodes?: readonly Entry[] } } | null;
 const BYTE_ORDER_MARK = '\uFEFF';
 
 /**
- * Changes the list of nodes in a cluster file. Only the text of these nodes changes. Comments, blank lines and quotes stay. If other places use an anchor
- * of such a node, they keep their values. Fails if the new text would not have exactly these changes.
+ * Changes the list of nodes in a cluster file. Only the text of these nodes changes. Comments, blank lines and quotes
+ * stay. If other places use an anchor of such a node, they keep their values.
+ * Fails if the new text would not have exactly these changes.
  */
 export function editNodes(text: string, edits: readonly NodeEdit[]): NodeEditResult {
   let edited = withLineFeeds(text);
@@ -35,9 +33,11 @@ function editNode(given: string, wish: NodeEdit): NodeEditResult {
   const mark = given.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK : '';
   const text = given.slice(mark.length);
   const list = listIn(text);
-  if (list === undefined || list.items.length === 0) return { ok: false, why: 'it has no list of nodes under spec.nodes' };
+  if (list === undefined || list.items.length === 0)
+    return { ok: false, why: 'it has no list of nodes under spec.nodes' };
   const before = expanded(text);
-  if (before === undefined) return { ok: false, why: 'it has an alias that cannot be resolved. To see it, run kubewright plan' };
+  if (before === undefined)
+    return { ok: false, why: 'it has an alias that cannot be resolved. To see it, run kubewright plan' };
   const nodes = before.tree?.spec?.nodes ?? [];
   const names = nodes.map((node) => valueAt(node, ['name']));
   const edit = forNames(wish, names);
@@ -57,9 +57,18 @@ function forNames(edit: NodeEdit, names: readonly unknown[]): NodeEdit {
   return { edit: 'set', name: edit.node.name, field: 'address', value: edit.node.address, isOtherMachine: true };
 }
 
-/** With a new address, `ssh.host` must not lead to the old address or to the old machine. Another way to the same machine stays. */
+/**
+ * With a new address, `ssh.host` must not lead to the old address or to the old machine.
+ * Another way to the same machine stays.
+ */
 function sshHostEdit(node: Entry | undefined, edit: NodeEdit): NodeEdit | undefined {
-  if (edit.edit !== 'set' || edit.field !== 'address' || node?.ssh?.host === undefined || node['address'] === edit.value) return undefined;
+  if (
+    edit.edit !== 'set' ||
+    edit.field !== 'address' ||
+    node?.ssh?.host === undefined ||
+    node['address'] === edit.value
+  )
+    return undefined;
   return edit.isOtherMachine === true || node.ssh.host === node['address'] ? { ...edit, field: 'ssh.host' } : undefined;
 }
 
@@ -67,9 +76,12 @@ const subjectOf = (edit: NodeEdit): string => (edit.edit === 'add' ? edit.node.n
 
 function whyNot(names: readonly unknown[], edit: NodeEdit): string | undefined {
   const subject = subjectOf(edit);
-  if (edit.edit === 'remove' && names.length === 1 && names[0] === subject) return `${subject} is its only node. To remove the whole cluster, run kubewright reset`;
+  if (edit.edit === 'remove' && names.length === 1 && names[0] === subject)
+    return `${subject} is its only node. To remove the whole cluster, run kubewright reset`;
   if (names.includes(subject) === (edit.edit !== 'add')) return undefined;
-  return edit.edit === 'add' ? `it already has a node ${subject}` : `it has no node ${subject}. Its nodes: ${names.map(String).join(', ')}`;
+  return edit.edit === 'add'
+    ? `it already has a node ${subject}`
+    : `it has no node ${subject}. Its nodes: ${names.map(String).join(', ')}`;
 }
 
 function onlyDocument(text: string): YamlDocument | undefined {
@@ -117,7 +129,12 @@ function spliced(text: string, list: YAMLSeq<Node>, { index, edit, wanted }: Cha
 /** The values that the file must have after the change. */
 function wantedTree(tree: Tree, edit: NodeEdit, index: number): Tree {
   const nodes = tree?.spec?.nodes ?? [];
-  const after = edit.edit === 'add' ? [...nodes, { ...edit.node }] : edit.edit === 'remove' ? nodes.toSpliced(index, 1) : nodes.with(index, withValue(nodes[index], edit));
+  const after =
+    edit.edit === 'add'
+      ? [...nodes, { ...edit.node }]
+      : edit.edit === 'remove'
+        ? nodes.toSpliced(index, 1)
+        : nodes.with(index, withValue(nodes[index], edit));
   return { ...tree, spec: { ...tree?.spec, nodes: after } };
 }
 

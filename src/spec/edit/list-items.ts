@@ -1,5 +1,4 @@
-import type { Node, Range, YAMLSeq } from 'yaml';
-import { isMap, isScalar, stringify } from 'yaml';
+import { isMap, isScalar, stringify, type Node, type Range, type YAMLSeq } from 'yaml';
 
 /** Removes one item of a list from a text. Comments above the item stay. Returns undefined if that is not possible. */
 export function withoutItem(text: string, { items, flow }: YAMLSeq<Node>, index: number): string | undefined {
@@ -16,7 +15,11 @@ export function withoutItem(text: string, { items, flow }: YAMLSeq<Node>, index:
 }
 
 /** Adds an item at the end of a list in a text, in the same style as the last item. */
-export function addedItem(text: string, list: YAMLSeq<Node>, value: Readonly<Record<string, unknown>>): string | undefined {
+export function addedItem(
+  text: string,
+  list: YAMLSeq<Node>,
+  value: Readonly<Record<string, unknown>>,
+): string | undefined {
   const last = list.items.at(-1);
   const range = rangeOf(text, last);
   if (last === undefined || !range) return undefined;
@@ -29,7 +32,8 @@ export function addedItem(text: string, list: YAMLSeq<Node>, value: Readonly<Rec
   const lead = text.slice(start, range[0]);
   if (!isDash(lead)) return undefined;
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
-  const body = isMap(last) && last.flow === true ? oneLine(value, isJson(last)) : stringify(value, { lineWidth: 0 }).trimEnd();
+  const body =
+    isMap(last) && last.flow === true ? oneLine(value, isJson(last)) : stringify(value, { lineWidth: 0 }).trimEnd();
   const item = lead + body.split('\n').join(newline + ' '.repeat(lead.length));
   const isOpen = end > 0 && text[end - 1] !== '\n';
   return text.slice(0, end) + (isOpen ? newline : '') + item + (isOpen ? '' : newline) + text.slice(end);
@@ -45,12 +49,16 @@ function rangeOf(text: string, item: Node | undefined): Range | undefined {
 const isDash = (lead: string): boolean => /^ *- +$/.test(lead);
 
 /** The lines of an item in block style, including comments with at least its indentation. */
-function linesOf(text: string, [from, to]: readonly [number, number, number]): { readonly start: number; readonly end: number } {
+function linesOf(
+  text: string,
+  [from, to]: readonly [number, number, number],
+): { readonly start: number; readonly end: number } {
   const start = text.lastIndexOf('\n', from - 1) + 1;
   const depth = text.slice(start, from).length;
   // A value with several lines ends after its last newline.
   let end = text[to - 1] === '\n' ? to : nextLine(text, to);
-  for (let comment = commentAt(text, end, depth); comment !== undefined; comment = commentAt(text, end, depth)) end = comment;
+  for (let comment = commentAt(text, end, depth); comment !== undefined; comment = commentAt(text, end, depth))
+    end = comment;
   return { start, end };
 }
 
@@ -66,7 +74,8 @@ function nextLine(text: string, at: number): number {
   return newline === -1 ? text.length : newline + 1;
 }
 
-const isJson = (node: Node): boolean => isMap(node) && isScalar(node.items[0]?.key) && node.items[0].key.type === 'QUOTE_DOUBLE';
+const isJson = (node: Node): boolean =>
+  isMap(node) && isScalar(node.items[0]?.key) && node.items[0].key.type === 'QUOTE_DOUBLE';
 
 function oneLine(value: Readonly<Record<string, unknown>>, asJson: boolean): string {
   return asJson ? JSON.stringify(value) : flowText(value);

@@ -1,11 +1,11 @@
-import type { Node } from 'yaml';
-import { isMap } from 'yaml';
+import { isMap, type Node } from 'yaml';
 import type { AliasUse } from '../yaml-aliases.ts';
 import { flowText } from './list-items.ts';
 
 /**
- * Makes the rest of a text independent of the anchors in one item of a list, so that the item can change or leave. The first alias of each anchor gets the
- * value, and the anchor too if more aliases follow. The values of the document stay the same.
+ * Makes the rest of a text independent of the anchors in one item of a list, so that the item can change or leave. The
+ * first alias of each anchor gets the value, and the anchor too if more aliases follow.
+ * The values of the document stay the same.
  */
 export function withMovedAnchors(text: string, item: Node, uses: readonly AliasUse[]): string {
   const [from = 0, to = 0] = item.range ?? [];
@@ -23,9 +23,13 @@ export function withMovedAnchors(text: string, item: Node, uses: readonly AliasU
   }, text);
 }
 
-/** Leaves out the keys that every user of a map sets itself, such as the name and the address of the node that leaves. */
+/**
+ * Leaves out the keys that every user of a map sets itself, such as the name and the address of the node that leaves.
+ */
 function neededOf(target: Node, uses: readonly AliasUse[]): unknown {
   const value: unknown = target.toJSON();
   if (!isMap(target)) return value;
-  return Object.fromEntries(Object.entries(value as object).filter(([key]) => uses.some(({ overridden }) => overridden?.has(key) !== true)));
+  return Object.fromEntries(
+    Object.entries(value as object).filter(([key]) => uses.some(({ overridden }) => overridden?.has(key) !== true)),
+  );
 }

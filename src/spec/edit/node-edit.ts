@@ -17,7 +17,18 @@ export type NodeEdit =
   /** `mayReplace`: if the file has a node of this name, that node gets the address. */
   | { readonly edit: 'add'; readonly node: NewNode; readonly mayReplace?: true }
   | { readonly edit: 'remove'; readonly name: string }
-  /** Changes the value of a field that the node already has. `isOtherMachine`: the new address is that of another machine. */
-  | { readonly edit: 'set'; readonly name: string; readonly field: 'name' | 'address' | 'ipv6Address' | 'ssh.host'; readonly value: string; readonly isOtherMachine?: true };
+  /**
+   * Changes the value of a field that the node already has.
+   * `isOtherMachine`: the new address is that of another machine.
+   */
+  | {
+      readonly edit: 'set';
+      readonly name: string;
+      readonly field: 'name' | 'address' | 'ipv6Address' | 'ssh.host';
+      readonly value: string;
+      readonly isOtherMachine?: true;
+    };
 
-export type NodeEditResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string };
+export type NodeEditResult =
+  | { readonly ok: true; readonly text: string }
+  | { readonly ok: false; readonly why: string };

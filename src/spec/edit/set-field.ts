@@ -3,8 +3,9 @@ import { valueAt } from '../document-path.ts';
 import { flowText } from './list-items.ts';
 
 /**
- * Sets the value at a path below a node of a text. `wanted` is the whole value of that node after the change. An alias on the way is replaced by its value, and
- * a key that a map only got by a merge is added to the map. Returns undefined if that is not possible.
+ * Sets the value at a path below a node of a text. `wanted` is the whole value of that node after the change. An alias
+ * on the way is replaced by its value, and a key that a map only got by a merge is added to the map.
+ * Returns undefined if that is not possible.
  */
 export function withField(text: string, node: unknown, path: readonly string[], wanted: unknown): string | undefined {
   if (!isNode(node) || !node.range) return undefined;
@@ -13,13 +14,20 @@ export function withField(text: string, node: unknown, path: readonly string[], 
   const [key, ...rest] = path;
   if (key === undefined) {
     const quote = /^["']/.exec(text.slice(start, end))?.[0];
-    return isScalar(node) ? text.slice(0, start) + (quote === undefined ? flowText(wanted) : `${quote}${String(wanted)}${quote}`) + text.slice(end) : undefined;
+    return isScalar(node)
+      ? text.slice(0, start) +
+          (quote === undefined ? flowText(wanted) : `${quote}${String(wanted)}${quote}`) +
+          text.slice(end)
+      : undefined;
   }
   if (!isMap(node)) return undefined;
   if (node.has(key)) return withField(text, node.get(key, true), rest, valueAt(wanted, [key]));
   const first = node.items[0]?.key;
   if (!isNode(first) || !first.range) return undefined;
   const at = first.range[0];
-  const separator = node.flow === true ? ', ' : `${text.includes('\r\n') ? '\r\n' : '\n'}${' '.repeat(at - text.lastIndexOf('\n', at) - 1)}`;
+  const separator =
+    node.flow === true
+      ? ', '
+      : `${text.includes('\r\n') ? '\r\n' : '\n'}${' '.repeat(at - text.lastIndexOf('\n', at) - 1)}`;
   return `${text.slice(0, at)}${key}: ${flowText(valueAt(wanted, [key]))}${separator}${text.slice(at)}`;
 }

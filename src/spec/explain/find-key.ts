@@ -1,7 +1,6 @@
 import { AppError } from '../../errors/app-error.ts';
 import { clusterFileJsonSchema } from '../cluster-file-json-schema.ts';
-import type { DocumentPath } from '../document-path.ts';
-import { formatPath } from '../document-path.ts';
+import { formatPath, type DocumentPath } from '../document-path.ts';
 import { clusterFileSchema } from '../schema.ts';
 import { ANY_ITEM, placesOfKey } from '../schema-walk.ts';
 import { suggest } from '../suggest.ts';
@@ -40,9 +39,13 @@ export function keysBelow(schema: KeySchema): Readonly<Record<string, KeySchema>
   return schema.properties ?? schema.items?.properties ?? valuesOf(schema)?.properties ?? {};
 }
 
-const valuesOf = ({ additionalProperties }: KeySchema): KeySchema | undefined => (typeof additionalProperties === 'object' ? additionalProperties : undefined);
+const valuesOf = ({ additionalProperties }: KeySchema): KeySchema | undefined =>
+  typeof additionalProperties === 'object' ? additionalProperties : undefined;
 
-/** Finds `spec.network.podCIDR`, `network.podCIDR`, `nodes[].labels` or `registries["docker.io"].mirrors`. Throws `usage`. */
+/**
+ * Finds `spec.network.podCIDR`, `network.podCIDR`, `nodes[].labels` or `registries["docker.io"].mirrors`.
+ * Throws `usage`.
+ */
 export function findKey(written: string): FoundKey {
   const parts = [...written.matchAll(PART)].flatMap(([, quoted, plain]) => quoted ?? plain ?? []);
   const top: FoundKey = { path: [], schema: clusterFileJsonSchema([]), entry: '' };
@@ -66,9 +69,11 @@ function walk(found: FoundKey, parts: readonly string[]): Walked {
   const { path, schema } = found;
   const [part, ...rest] = parts;
   if (part === undefined) return { found, rest: [] };
-  if (schema.items?.properties !== undefined) return walk({ ...found, path: [...path, ANY_ITEM], schema: schema.items }, parts);
+  if (schema.items?.properties !== undefined)
+    return walk({ ...found, path: [...path, ANY_ITEM], schema: schema.items }, parts);
   const values = valuesOf(schema);
-  if (values !== undefined && values.properties === undefined) return { found: { ...found, entry: parts.join('.') }, rest: [] };
+  if (values !== undefined && values.properties === undefined)
+    return { found: { ...found, entry: parts.join('.') }, rest: [] };
   if (values !== undefined && path.at(-1) === 'registries') return walkRegistry({ ...found, schema: values }, parts);
   const child = values ?? childOf(schema, part);
   return child === undefined ? { found, rest: parts } : walk({ ...found, path: [...path, part], schema: child }, rest);
@@ -76,13 +81,18 @@ function walk(found: FoundKey, parts: readonly string[]): Walked {
 
 /** A key may take a text or a map. */
 function childOf(schema: KeySchema, part: string): KeySchema | undefined {
-  return [schema, ...(schema.anyOf ?? [])].find(({ properties = {} }) => Object.hasOwn(properties, part))?.properties?.[part];
+  return [schema, ...(schema.anyOf ?? [])].find(({ properties = {} }) => Object.hasOwn(properties, part))?.properties?.[
+    part
+  ];
 }
 
 /** The name of a registry has dots of its own. It ends before a key, also before a misspelt one. */
 function walkRegistry(found: FoundKey, parts: readonly string[]): Walked {
-  const tries = parts.map((_, last) => walk({ ...found, path: [...found.path, parts.slice(0, last + 1).join('.')] }, parts.slice(last + 1)));
-  const isSlip = ({ found: { schema }, rest: [wrong = ''] }: Walked): boolean => wrong.length > LONGEST_ENDING && suggest(wrong, Object.keys(keysBelow(schema))) !== undefined;
+  const tries = parts.map((_, last) =>
+    walk({ ...found, path: [...found.path, parts.slice(0, last + 1).join('.')] }, parts.slice(last + 1)),
+  );
+  const isSlip = ({ found: { schema }, rest: [wrong = ''] }: Walked): boolean =>
+    wrong.length > LONGEST_ENDING && suggest(wrong, Object.keys(keysBelow(schema))) !== undefined;
   return tries.find((each) => each.rest.length === 0 || isSlip(each)) ?? { found, rest: parts };
 }
 
@@ -94,6 +104,7 @@ function unknownKey(written: string, parts: readonly string[], tries: readonly W
   });
   const elsewhere = placesOfKey(clusterFileSchema, parts.at(-1) ?? '');
   const meant = (elsewhere.length > 0 ? elsewhere : misspelled.slice(0, 1)).map(shownKey);
-  const hint = meant.length === 0 ? 'to list the keys, run kubewright explain spec' : `did you mean ${meant.join(' or ')}?`;
+  const hint =
+    meant.length === 0 ? 'to list the keys, run kubewright explain spec' : `did you mean ${meant.join(' or ')}?`;
   return new AppError('usage', `the cluster file has no key ${written}`, { hint });
 }

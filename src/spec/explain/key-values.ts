@@ -1,13 +1,9 @@
-import type { DocumentPath } from '../document-path.ts';
-import { valueAt } from '../document-path.ts';
+import { valueAt, type DocumentPath } from '../document-path.ts';
 import { derivations } from '../derived-settings.ts';
-import type { ClusterFile } from '../schema.ts';
-import { clusterFileSchema } from '../schema.ts';
+import { clusterFileSchema, type ClusterFile } from '../schema.ts';
 import { ANY_ITEM, ANY_NAME, schemaAt } from '../schema-walk.ts';
-import type { LocatedDocument } from '../yaml-document.ts';
-import { isWritten, locate } from '../yaml-document.ts';
-import type { FoundKey } from './find-key.ts';
-import { shownKey } from './find-key.ts';
+import { isWritten, locate, type LocatedDocument } from '../yaml-document.ts';
+import { shownKey, type FoundKey } from './find-key.ts';
 
 export interface Source {
   readonly from: 'node' | 'pool' | 'cluster' | 'derived' | 'default';
@@ -35,11 +31,18 @@ export interface ReadFile {
 }
 
 const NODES = ['spec', 'nodes', ANY_ITEM];
-const startsWith = (path: DocumentPath, start: DocumentPath): boolean => start.every((part, index) => path[index] === part);
+const startsWith = (path: DocumentPath, start: DocumentPath): boolean =>
+  start.every((part, index) => path[index] === part);
 const exists = (path: DocumentPath): boolean => schemaAt(clusterFileSchema, path) !== undefined;
 
-/** The path of the same setting for the whole cluster, and below a node or a pool. Each is undefined if the setting cannot stand there. */
-export function placesOf({ path }: FoundKey): { readonly shared: DocumentPath | undefined; readonly own: DocumentPath | undefined } {
+/**
+ * The path of the same setting for the whole cluster, and below a node or a pool.
+ * Each is undefined if the setting cannot stand there.
+ */
+export function placesOf({ path }: FoundKey): {
+  readonly shared: DocumentPath | undefined;
+  readonly own: DocumentPath | undefined;
+} {
   const roots = [['spec', 'controlPlane'], ['spec']];
   const root = [NODES, ...roots].find((start) => startsWith(path, start));
   const own = path.slice(root?.length);
@@ -55,14 +58,23 @@ export function layersOf(key: FoundKey, { file, located }: ReadFile, node: numbe
     tree: valueAt(file, path),
     sourceOf: (below) => {
       const whole = [...path, ...below];
-      return isWritten(located, whole) ? { from, where: `${located.file}:${locate(located, whole, 'key').line}` } : { from: 'default', where: 'kubewright' };
+      return isWritten(located, whole)
+        ? { from, where: `${located.file}:${locate(located, whole, 'key').line}` }
+        : { from: 'default', where: 'kubewright' };
     },
   });
   const pool = file.spec.nodes[node ?? -1]?.pool;
-  const ofPool = pool !== undefined && own !== undefined && exists(['spec', 'pools', ANY_NAME, ...own]) ? [at('pool', ['spec', 'pools', pool, ...own])] : [];
-  const ofNode = node === undefined || own === undefined ? [] : [at('node', ['spec', 'nodes', node, ...own]), ...ofPool];
+  const ofPool =
+    pool !== undefined && own !== undefined && exists(['spec', 'pools', ANY_NAME, ...own])
+      ? [at('pool', ['spec', 'pools', pool, ...own])]
+      : [];
+  const ofNode =
+    node === undefined || own === undefined ? [] : [at('node', ['spec', 'nodes', node, ...own]), ...ofPool];
   if (shared === undefined) return ofNode;
-  const derived = Object.entries(derivations).map(([where, derive]): Layer => ({ tree: valueAt(derive(file), shared), sourceOf: () => ({ from: 'derived', where }) }));
+  const derived = Object.entries(derivations).map(([where, derive]): Layer => ({
+    tree: valueAt(derive(file), shared),
+    sourceOf: () => ({ from: 'derived', where }),
+  }));
   const written = at('cluster', shared);
   return [...ofNode, written, ...derived.map((layer) => without(layer, written))];
 }
@@ -70,11 +82,16 @@ export function layersOf(key: FoundKey, { file, located }: ReadFile, node: numbe
 /** A layer without the keys that another one has. */
 function without(layer: Layer, other: Layer): Layer {
   const strip = (tree: unknown, others: unknown): unknown =>
-    isMap(tree) && isMap(others) ? Object.fromEntries(Object.entries(tree).map(([name, value]) => [name, strip(value, others[name])])) : others === undefined ? tree : undefined;
+    isMap(tree) && isMap(others)
+      ? Object.fromEntries(Object.entries(tree).map(([name, value]) => [name, strip(value, others[name])]))
+      : others === undefined
+        ? tree
+        : undefined;
   return { ...layer, tree: strip(layer.tree, other.tree) };
 }
 
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null && !Array.isArray(value);
+const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function leavesOf(tree: unknown, path: DocumentPath = []): readonly (readonly [path: DocumentPath, value: unknown])[] {
   if (isMap(tree)) return Object.entries(tree).flatMap(([name, value]) => leavesOf(value, [...path, name]));
@@ -82,11 +99,15 @@ function leavesOf(tree: unknown, path: DocumentPath = []): readonly (readonly [p
 }
 
 /** A list among flags or fields is one value. Other lists of a node, its pool and the cluster add up. */
-const addsUp = (path: DocumentPath, value: unknown): boolean => Array.isArray(value) && !path.some((part) => part === 'config' || part === 'extraArgs');
+const addsUp = (path: DocumentPath, value: unknown): boolean =>
+  Array.isArray(value) && !path.some((part) => part === 'config' || part === 'extraArgs');
 
 /** The effective value of the key, or of each key below it. */
 export function valuesOf(key: FoundKey, layers: readonly Layer[]): readonly KeyValue[] {
-  const byKey = new Map<string, { readonly path: DocumentPath; readonly given: (Source & { readonly value: unknown })[] }>();
+  const byKey = new Map<
+    string,
+    { readonly path: DocumentPath; readonly given: (Source & { readonly value: unknown })[] }
+  >();
   for (const { tree, sourceOf } of layers)
     for (const [below, value] of leavesOf(tree)) {
       if (key.entry !== '' && !`${below.join('.')}.`.startsWith(`${key.entry}.`)) continue;
@@ -99,7 +120,8 @@ export function valuesOf(key: FoundKey, layers: readonly Layer[]): readonly KeyV
     const chosen = given.filter(({ from }) => from !== 'default');
     const [first, ...others] = [...chosen, ...given.filter(({ from }) => from === 'default')];
     if (first === undefined) return [];
-    if (addsUp(path, first.value) && chosen.length > 0) return chosen.map((each) => ({ key: name, ...each, overrides: [] }));
+    if (addsUp(path, first.value) && chosen.length > 0)
+      return chosen.map((each) => ({ key: name, ...each, overrides: [] }));
     return [{ key: name, ...first, overrides: others }];
   });
 }

@@ -1,7 +1,12 @@
 import type { ControlPlaneFileKey } from '../../model/control-plane-files.ts';
 
 /** `configuration`: any YAML of a plugin. */
-export type FileForm = Exclude<ControlPlaneFileKey, 'oidcCA' | 'auditWebhook' | 'tokenWebhook'> | 'configuration' | 'kubeconfig' | 'certificates' | 'secret';
+export type FileForm =
+  | Exclude<ControlPlaneFileKey, 'oidcCA' | 'auditWebhook' | 'tokenWebhook'>
+  | 'configuration'
+  | 'kubeconfig'
+  | 'certificates'
+  | 'secret';
 
 export function formOfKey(key: ControlPlaneFileKey): FileForm {
   if (key === 'oidcCA') return 'certificates';
@@ -38,5 +43,7 @@ export const REFERENCES: Readonly<Partial<Record<FileForm, References>>> = {
 };
 
 /** Files that every API server has already: those of kubeadm, and the CAs of the system. */
-export const OF_EVERY_API_SERVER =
-  /^\/etc\/(kubernetes\/pki\/((front-proxy-)?ca\.crt|(apiserver|apiserver-kubelet-client|front-proxy-client)\.(crt|key))|ssl\/certs\/ca-(certificates|bundle)\.crt)$/;
+export const OF_EVERY_API_SERVER = new RegExp(
+  String.raw`^/etc/(kubernetes/pki/((front-proxy-)?ca\.crt|(apiserver|apiserver-kubelet-client|` +
+    String.raw`front-proxy-client)\.(crt|key))|ssl/certs/ca-(certificates|bundle)\.crt)$`,
+);

@@ -12,13 +12,25 @@ authorizers:
   - { type: Webhook, webhook: { connectionInfo: { kubeConfigFile: /etc/kubernetes/hook.conf } } }
 `;
 const hook = (token: string): string =>
-  JSON.stringify({ clusters: [{ cluster: { 'certificate-authority': 'ca.crt' } }], users: [{ user: { token, 'client-key': '/etc/kubernetes/pki/apiserver.key' } }] });
+  JSON.stringify({
+    clusters: [{ cluster: { 'certificate-authority': 'ca.crt' } }],
+    users: [{ user: { token, 'client-key': '/etc/kubernetes/pki/apiserver.key' } }],
+  });
 
 function read(named: Parameters<typeof readFiles>[0]['named'], texts: Readonly<Record<string, string>>) {
-  return readFiles({ cluster: 'demo', named, absolute: (path) => `/work/${path}`, read: (path) => (path in texts ? { text: texts[path]!, isSecret: false } : { why: 'none' }) });
+  return readFiles({
+    cluster: 'demo',
+    named,
+    absolute: (path) => `/work/${path}`,
+    read: (path) => (path in texts ? { text: texts[path]!, isSecret: false } : { why: 'none' }),
+  });
 }
 
-const withHook = (token: string) => read({ authorization: 'a/authz.yaml' }, { '/work/a/authz.yaml': AUTHORIZATION, '/work/a/hook.conf': hook(token), '/work/a/ca.crt': CA });
+const withHook = (token: string) =>
+  read(
+    { authorization: 'a/authz.yaml' },
+    { '/work/a/authz.yaml': AUTHORIZATION, '/work/a/hook.conf': hook(token), '/work/a/ca.crt': CA },
+  );
 
 it('follows references, and writes the paths on control planes into them', () => {
   const { files, sources, findings } = withHook('hunter2');
@@ -26,22 +38,29 @@ it('follows references, and writes the paths on control planes into them', () =>
   expect(findings).toEqual([]);
   expect(files.map(({ key }) => key)).toEqual([undefined, undefined, 'authorization']);
   expect(authorization?.text).toBe(AUTHORIZATION.replace('/etc/kubernetes/hook.conf', kubeconfig!.path));
-  expect(JSON.parse(sources.secrets.get(kubeconfig!.path)!)).toEqual(JSON.parse(hook('hunter2').replace('ca.crt', ca!.path)));
+  expect(JSON.parse(sources.secrets.get(kubeconfig!.path)!)).toEqual(
+    JSON.parse(hook('hunter2').replace('ca.crt', ca!.path)),
+  );
 });
 
 it('shows neither a secret nor its plain digest, and gives all files above it new names when it changes', () => {
   const [before, after] = [withHook('hunter2'), withHook('hunter3')];
   const [text = ''] = before.sources.secrets.values();
-  for (const needle of ['hunter2', sha256(text).slice(0, 8)]) expect(JSON.stringify(before.files)).not.toContain(needle);
+  for (const needle of ['hunter2', sha256(text).slice(0, 8)])
+    expect(JSON.stringify(before.files)).not.toContain(needle);
   expect(before.files.map(({ path }, index) => path === after.files[index]?.path)).toEqual([true, false, false]);
 });
 
 it('says which lines are missing for anonymous requests', () => {
-  const text = `${HEAD}AuthenticationConfiguration\nanonymous:\n  enabled: true\n  conditions: [{ path: /livez }, { path: /readyz }]\n`;
+  const text =
+    `${HEAD}AuthenticationConfiguration\nanonymous:\n  enabled: true\n` +
+    '  conditions: [{ path: /livez }, { path: /readyz }]\n';
   expect(read({ authentication: 'a.yaml' }, { '/work/a.yaml': text }).findings).toMatchObject([
     {
       message: expect.stringContaining('/work/a.yaml:4 denies'),
-      fix: 'add these lines to anonymous.conditions: "- path: /healthz", "- path: /api/v1/namespaces/kube-public/configmaps/cluster-info"',
+      fix:
+        'add these lines to anonymous.conditions: ' +
+        '"- path: /healthz", "- path: /api/v1/namespaces/kube-public/configmaps/cluster-info"',
     },
   ]);
 });
@@ -52,11 +71,17 @@ it.each(['', 'anonymous: { enabled: true }'])('accepts anonymous requests to all
 
 it.each(['', 'clientConnection:', 'clientConnection: { qps: 9 }'])('gives the scheduler its kubeconfig: %j', (line) => {
   const [file] = read({ scheduler: { content: `${HEAD}KubeSchedulerConfiguration\n${line}` } }, {}).files;
-  expect(parse(file!.text!)).toMatchObject({ clientConnection: { kubeconfig: '/etc/kubernetes/scheduler.conf' }, enableProfiling: false });
+  expect(parse(file!.text!)).toMatchObject({
+    clientConnection: { kubeconfig: '/etc/kubernetes/scheduler.conf' },
+    enableProfiling: false,
+  });
 });
 
 it('repeats nothing of a file that it rejects', () => {
-  const { findings } = read({ auditWebhook: 'a.conf', tokenWebhook: { content: hook('hunter2') } }, { '/work/a.conf': 'token: "hunter2\n' });
+  const { findings } = read(
+    { auditWebhook: 'a.conf', tokenWebhook: { content: hook('hunter2') } },
+    { '/work/a.conf': 'token: "hunter2\n' },
+  );
   expect(findings.map(({ code }) => code)).toEqual(['file-content-invalid', 'secret-written']);
   expect(JSON.stringify(findings)).not.toContain('hunter2');
 });

@@ -1,17 +1,21 @@
 import { scryptSync } from 'node:crypto';
 import { basename, dirname, isAbsolute, resolve } from 'node:path';
-import { LineCounter, isMap, isNode, isPair, parseDocument, visit } from 'yaml';
-import type { Document, Scalar } from 'yaml';
+import { LineCounter, isMap, isNode, isPair, parseDocument, visit, type Document, type Scalar } from 'yaml';
 import { clusterScoped } from '../../model/cluster-scoped.ts';
-import type { ControlPlaneFile, ControlPlaneFileKey, FileSources } from '../../model/control-plane-files.ts';
-import { FILE_FLAGS, FILE_FOLDERS, controlPlaneFileKeys, withoutVersion } from '../../model/control-plane-files.ts';
+import {
+  FILE_FLAGS,
+  FILE_FOLDERS,
+  controlPlaneFileKeys,
+  withoutVersion,
+  type ControlPlaneFile,
+  type ControlPlaneFileKey,
+  type FileSources,
+} from '../../model/control-plane-files.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { SpecFinding } from '../problem.ts';
 import { isUsablePath } from '../value-forms.ts';
-import type { FileForm } from './file-forms.ts';
-import { OF_EVERY_API_SERVER, REFERENCES, formOfKey } from './file-forms.ts';
-import type { Flaw } from './judge-content.ts';
-import { SCHEDULER_KUBECONFIG, judgeContent } from './judge-content.ts';
+import { OF_EVERY_API_SERVER, REFERENCES, formOfKey, type FileForm } from './file-forms.ts';
+import { SCHEDULER_KUBECONFIG, judgeContent, type Flaw } from './judge-content.ts';
 
 interface FileText {
   readonly text: string;
@@ -19,7 +23,9 @@ interface FileText {
   readonly isSecret: boolean;
 }
 
-/** Reads a file of the workstation. `key` names it in the cluster file, and is absent if only another file refers to it. */
+/**
+ * Reads a file of the workstation. `key` names it in the cluster file, and is absent if only another file refers to it.
+ */
 export type ReadFile = (path: string, key?: ControlPlaneFileKey) => FileText | { readonly why: string };
 
 interface FilesRequest {
@@ -43,16 +49,24 @@ const LAST_SEPARATOR = /\n---\s*$/;
 const DIGEST_DIGITS = 16;
 const LONGEST_STEM = 40;
 
-/** Reads the files that the cluster file names, and those that they refer to. It gives each its path on control planes, and writes that path into the references. */
+/**
+ * Reads the files that the cluster file names, and those that they refer to.
+ * It gives each its path on control planes, and writes that path into the references.
+ */
 export function readFiles({ cluster, named, absolute, read }: FilesRequest): ReadFiles {
   const found: Found = { cluster, read, files: new Map(), secrets: new Map(), originals: new Map(), findings: [] };
   for (const key of controlPlaneFileKeys) {
     const entry = named[key];
     if (entry === undefined) continue;
-    const place = typeof entry === 'string' ? { source: absolute(entry) } : { source: absolute(key), inline: entry.content };
+    const place =
+      typeof entry === 'string' ? { source: absolute(entry) } : { source: absolute(key), inline: entry.content };
     addFile(found, { key, ...place, form: formOfKey(key), isNamed: true });
   }
-  return { files: [...found.files.values()], sources: { secrets: found.secrets, originals: found.originals }, findings: found.findings };
+  return {
+    files: [...found.files.values()],
+    sources: { secrets: found.secrets, originals: found.originals },
+    findings: found.findings,
+  };
 }
 
 interface Found extends Pick<FilesRequest, 'cluster' | 'read'> {
@@ -72,9 +86,19 @@ interface Wanted {
   readonly isNamed: boolean;
 }
 
-function report({ findings }: Found, { key, source, inline }: Wanted, { code, says, fix }: Omit<Flaw, 'at'>, line?: number): undefined {
+function report(
+  { findings }: Found,
+  { key, source, inline }: Wanted,
+  { code, says, fix }: Omit<Flaw, 'at'>,
+  line?: number,
+): undefined {
   const name = inline === undefined ? source : `${key}.content`;
-  findings.push({ code, path: ['spec', 'controlPlane', 'files', key], message: `${name}${line === undefined ? '' : `:${line}`} ${says}`, ...(fix !== undefined && { fix }) });
+  findings.push({
+    code,
+    path: ['spec', 'controlPlane', 'files', key],
+    message: `${name}${line === undefined ? '' : `:${line}`} ${says}`,
+    ...(fix !== undefined && { fix }),
+  });
   return undefined;
 }
 
@@ -94,7 +118,11 @@ function textOf(found: Found, wanted: Wanted): FileText | undefined {
   const { source, inline } = wanted;
   if (inline !== undefined) {
     if (!CREDENTIAL.test(inline)) return { text: inline, isSecret: false };
-    return report(found, wanted, { code: 'secret-written', says: 'contains a credential', fix: 'move the text into a file, and write its path' });
+    return report(found, wanted, {
+      code: 'secret-written',
+      says: 'contains a credential',
+      fix: 'move the text into a file, and write its path',
+    });
   }
   const read = found.read(source, wanted.isNamed ? wanted.key : undefined);
   if ('why' in read) return report(found, wanted, { code: 'file-missing', says: `cannot be read: ${read.why}` });
@@ -105,15 +133,24 @@ function textOf(found: Found, wanted: Wanted): FileText | undefined {
 function keep(found: Found, wanted: Wanted, { text, isSecret }: FileText): string {
   const { key, form, isNamed } = wanted;
   const { component } = FILE_FLAGS[key];
-  const version = isSecret ? `${slowDigest(text, found.cluster)}.secret` : `${sha256(text).slice(0, DIGEST_DIGITS)}.${form === 'certificates' ? 'crt' : 'yaml'}`;
+  const version = isSecret
+    ? `${slowDigest(text, found.cluster)}.secret`
+    : `${sha256(text).slice(0, DIGEST_DIGITS)}.${form === 'certificates' ? 'crt' : 'yaml'}`;
   const path = `${FILE_FOLDERS[component]}/${stemOf(wanted)}-${version}`;
   if (isSecret) found.secrets.set(path, text);
-  if (isNamed || !found.files.has(path)) found.files.set(path, { component, ...(isNamed && { key }), path: clusterScoped(path), ...(!isSecret && { text }) });
+  if (isNamed || !found.files.has(path))
+    found.files.set(path, {
+      component,
+      ...(isNamed && { key }),
+      path: clusterScoped(path),
+      ...(!isSecret && { text }),
+    });
   return path;
 }
 
 /** Plans and the API show the name. A quick digest would let their readers guess a short password. */
-const slowDigest = (text: string, cluster: string): string => scryptSync(text, `kubewright ${cluster}`, DIGEST_DIGITS / 2).toString('hex');
+const slowDigest = (text: string, cluster: string): string =>
+  scryptSync(text, `kubewright ${cluster}`, DIGEST_DIGITS / 2).toString('hex');
 
 function stemOf({ key, source, isNamed }: Wanted): string {
   const name = isNamed ? key.replaceAll(/([a-z])([A-Z])/g, '$1-$2') : withoutVersion(basename(source));
@@ -125,20 +162,30 @@ function stemOf({ key, source, isNamed }: Wanted): string {
 function rewritten(found: Found, wanted: Wanted, text: string): string | undefined {
   const lineCounter = new LineCounter();
   const document: Document = parseDocument(text.replace(LAST_SEPARATOR, '\n'), { lineCounter, merge: true });
-  const lineAt = (offset: number | undefined): number | undefined => (offset === undefined ? undefined : lineCounter.linePos(offset).line);
+  const lineAt = (offset: number | undefined): number | undefined =>
+    offset === undefined ? undefined : lineCounter.linePos(offset).line;
   const content = contentOf(document);
   // The message of the parser would show a part of the text.
-  if (content === undefined) return report(found, wanted, { code: 'file-content-invalid', says: 'is not one YAML map' }, lineAt(document.errors[0]?.pos[0]));
+  if (content === undefined)
+    return report(
+      found,
+      wanted,
+      { code: 'file-content-invalid', says: 'is not one YAML map' },
+      lineAt(document.errors[0]?.pos[0]),
+    );
   const flaws = judgeContent(wanted.form, content);
   for (const flaw of flaws) {
     const node = document.getIn(flaw.at, true);
     report(found, wanted, flaw, lineAt(isNode(node) ? node.range?.[0] : undefined));
   }
   if (flaws.length > 0) return undefined;
-  const changes = followReferences(found, wanted, document) + (wanted.form === 'scheduler' ? completeScheduler(document) : 0);
+  const changes =
+    followReferences(found, wanted, document) + (wanted.form === 'scheduler' ? completeScheduler(document) : 0);
   if (changes === 0) return text;
   // Kubernetes reads a text that begins with a brace as JSON.
-  return text.trimStart().startsWith('{') ? `${JSON.stringify(document.toJS(), undefined, 2)}\n` : document.toString({ lineWidth: 0 });
+  return text.trimStart().startsWith('{')
+    ? `${JSON.stringify(document.toJS(), undefined, 2)}\n`
+    : document.toString({ lineWidth: 0 });
 }
 
 function contentOf(document: Document): unknown {
@@ -151,29 +198,47 @@ function contentOf(document: Document): unknown {
   }
 }
 
-/** An absolute path is one of a control plane, so the file is expected next to the one that refers to it. Returns the number of changes. */
+/**
+ * An absolute path is one of a control plane, so the file is expected next to the one that refers to it.
+ * Returns the number of changes.
+ */
 function followReferences(found: Found, { key, source, form }: Wanted, document: Document): number {
   let changes = 0;
   visit(document, {
     Scalar: (place, scalar, above) => {
       const path = scalar.value;
-      if (place !== 'value' || typeof path !== 'string' || !isUsablePath(path) || (FILE_FLAGS[key].component === 'apiServer' && OF_EVERY_API_SERVER.test(path))) return;
+      if (
+        place !== 'value' ||
+        typeof path !== 'string' ||
+        !isUsablePath(path) ||
+        (FILE_FLAGS[key].component === 'apiServer' && OF_EVERY_API_SERVER.test(path))
+      )
+        return;
       const field = above.flatMap((node) => (isPair(node) ? [String((node.key as Scalar).value)] : [])).join('.');
       const referred = REFERENCES[form]?.find(([pattern]) => pattern.test(field))?.[1];
       if (referred === undefined) return;
-      scalar.value = addFile(found, { key, source: resolve(dirname(source), isAbsolute(path) ? basename(path) : path), form: referred, isNamed: false }) ?? path;
+      scalar.value =
+        addFile(found, {
+          key,
+          source: resolve(dirname(source), isAbsolute(path) ? basename(path) : path),
+          form: referred,
+          isNamed: false,
+        }) ?? path;
       changes += 1;
     },
   });
   return changes;
 }
 
-/** With a configuration, the scheduler ignores its flags --kubeconfig and --profiling. Returns the number of changes. */
+/**
+ * With a configuration, the scheduler ignores its flags --kubeconfig and --profiling. Returns the number of changes.
+ */
 function completeScheduler(document: Document): number {
   const { at, path } = SCHEDULER_KUBECONFIG;
   const [lacksKubeconfig, lacksProfiling] = [document.getIn(at) !== path, !document.has('enableProfiling')];
   if (lacksKubeconfig) {
-    if (!isMap(document.get(at[0]))) document.set(at[0], document.createNode((document.toJS() as Record<string, unknown>)[at[0]] ?? {}));
+    if (!isMap(document.get(at[0])))
+      document.set(at[0], document.createNode((document.toJS() as Record<string, unknown>)[at[0]] ?? {}));
     if (isMap(document.get(at[0]))) document.setIn(at, path);
   }
   if (lacksProfiling) document.set('enableProfiling', false);

@@ -4,7 +4,8 @@ import type { LoadOptions } from '../load-cluster.ts';
 export const loadOptions: LoadOptions = {
   minors,
   home: '/home/ops',
-  whyMissing: (source) => (source.from === 'environment' && source.variable === 'UNSET' ? 'UNSET is not set' : undefined),
+  whyMissing: (source) =>
+    source.from === 'environment' && source.variable === 'UNSET' ? 'UNSET is not set' : undefined,
   readFile: () => ({ why: 'no such file or directory' }),
   whyUnreadable: (path) => (path.startsWith('/none/') ? 'no such file or directory' : undefined),
 };
@@ -42,7 +43,12 @@ export interface ClusterParts {
 
 /** A cluster file with three control planes and a worker. Parts of it can be replaced. */
 export function clusterText(parts: ClusterParts = {}): string {
-  const nodes = parts.nodes ?? [controlPlane(1), controlPlane(2), controlPlane(3), '{ name: w-1, address: 10.0.0.21, role: worker }'];
+  const nodes = parts.nodes ?? [
+    controlPlane(1),
+    controlPlane(2),
+    controlPlane(3),
+    '{ name: w-1, address: 10.0.0.21, role: worker }',
+  ];
   const lines = [
     'apiVersion: kubewright.dev/v1alpha1',
     'kind: Cluster',

@@ -4,13 +4,15 @@ import { read } from '../on-machine.ts';
 import { kubectl } from '../operator-kubectl.ts';
 import type { TestLab } from '../test-lab.ts';
 import { hostFlags, layoutOf } from './foreign-cluster.ts';
-import { foreignLab, stepsLeft, workloadsOf } from './foreign-lab.ts';
-import type { AdoptedLab, Build } from './foreign-lab.ts';
+import { foreignLab, stepsLeft, workloadsOf, type AdoptedLab, type Build } from './foreign-lab.ts';
 
 /** Every layout has these steps, also after an undo, which leaves images and certificates. */
 const COMMON_STEPS = ['/prepare', '/proxy', '/kube-controller-manager', '/kubelet', 'cluster/record-settings'];
 
-/** Defines the tests for a cluster that `build` makes: adopt, undo, adopt with kills, finish, and add a node. A run is killed when one of `killedAt` starts. */
+/**
+ * Defines the tests for a cluster that `build` makes: adopt, undo, adopt with kills, finish, and add a node.
+ * A run is killed when one of `killedAt` starts.
+ */
 export function testAdoption(lab: TestLab, build: Build, killedAt = COMMON_STEPS): AdoptedLab {
   const state = foreignLab(lab, build, { spareMachines: 1 });
   const { adopt } = state;
@@ -18,7 +20,10 @@ export function testAdoption(lab: TestLab, build: Build, killedAt = COMMON_STEPS
   it('adopts the cluster through one host, and then plans nothing', async () => {
     await mustKubewright([...adopt, ...hostFlags(state.machines[0]!)]);
     expect(await stepsLeft(state)).toEqual([]);
-    for (const node of state.nodes) expect(await read(node, 'readlink /proc/$(systemctl show -p MainPID --value kubelet)/exe')).toContain('/kubewright/store/');
+    for (const node of state.nodes)
+      expect(await read(node, 'readlink /proc/$(systemctl show -p MainPID --value kubelet)/exe')).toContain(
+        '/kubewright/store/',
+      );
   });
 
   it('restores the old layout, and keeps a write from in between', async () => {
@@ -47,7 +52,8 @@ export function testAdoption(lab: TestLab, build: Build, killedAt = COMMON_STEPS
 }
 
 async function killAt(words: readonly string[], step: string): Promise<void> {
-  const onLine = (line: string): void => void (line.includes('"step.started"') && line.includes(`${step}"`) && child.kill('SIGKILL'));
+  const onLine = (line: string): void =>
+    void (line.includes('"step.started"') && line.includes(`${step}"`) && child.kill('SIGKILL'));
   const { child, ended } = startKubewright([...words, '-o', 'json'], { onLine });
   const { exitCode, stderr } = await ended;
   expect(exitCode, `${step}: ${stderr}`).toBeNull();

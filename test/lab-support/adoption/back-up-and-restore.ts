@@ -10,8 +10,30 @@ import type { AdoptedLab } from './foreign-lab.ts';
 export async function backUpAndRestore({ file, directory }: AdoptedLab): Promise<void> {
   const [key, identity] = [await generateX25519Identity(), join(directory, 'backup.key')];
   writeFileSync(identity, key, { mode: 0o600 });
-  const made = await mustKubewright(['backup', '--out', join(directory, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
+  const made = await mustKubewright([
+    'backup',
+    '--out',
+    join(directory, 'backups'),
+    '--recipient',
+    await identityToRecipient(key),
+    '-f',
+    file,
+    '--output',
+    'json',
+  ]);
   const { path } = JSON.parse(made.stdout) as BackupJson;
   const { name } = (parse(readFileSync(file, 'utf8')) as { readonly metadata: { readonly name: string } }).metadata;
-  await mustKubewright(['restore', path, '--identity', identity, '--allow', `restore=${name},replace=${name}`, '-f', file, '--yes', '--source', 'go']);
+  await mustKubewright([
+    'restore',
+    path,
+    '--identity',
+    identity,
+    '--allow',
+    `restore=${name},replace=${name}`,
+    '-f',
+    file,
+    '--yes',
+    '--source',
+    'go',
+  ]);
 }

@@ -4,16 +4,21 @@ import { labPaths } from '../../../src/lab/lab-paths.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { flannelManifest } from '../kubeadm/flannel.ts';
 import { askEach, read } from '../on-machine.ts';
-import { cachedKubectl, kubectl } from '../operator-kubectl.ts';
-import type { OperatorKubectl } from '../operator-kubectl.ts';
+import { cachedKubectl, kubectl, type OperatorKubectl } from '../operator-kubectl.ts';
 import type { Machine, TestLab } from '../test-lab.ts';
 
 /** For a cluster in Kubespray's layout. The second worker joins after the adoption. */
 export const KUBESPRAY_LAB: TestLab = { name: 'kwspray', subnet: '10.88.190.0/24', controlPlanes: 3, workers: 2 };
-/** For a cluster as kubeadm's documentation makes it. Two workers keep a service up while a kubelet pauses its pods. The third joins after the adoption. */
+/**
+ * For a cluster as kubeadm's documentation makes it. Two workers keep a service up while a kubelet pauses its pods.
+ * The third joins after the adoption.
+ */
 export const DOCUMENTED_LAB: TestLab = { name: 'kwdocs', subnet: '10.88.191.0/24', controlPlanes: 1, workers: 3 };
 
-/** Installs flannel in a cluster that other software has built, and waits until it works. Returns its administrator, who uses the last control plane. */
+/**
+ * Installs flannel in a cluster that other software has built, and waits until it works.
+ * Returns its administrator, who uses the last control plane.
+ */
 export async function settleForeign(machines: readonly Machine[], directory: string): Promise<OperatorKubectl> {
   const server = machines.findLast(({ role }) => role === 'control-plane')!;
   const [kubeconfig, manifest] = [join(directory, 'admin.conf'), join(directory, 'flannel.json')];
@@ -28,12 +33,15 @@ export async function settleForeign(machines: readonly Machine[], directory: str
 }
 
 /**
- * Both pods of CoreDNS start on the first node that is Ready. A kubelet before 1.35 would take both out of their service when it restarts. The scheduler only prefers another
- * node, and a node keeps its taint for a moment after it is Ready. So a new pod may come to the same node again.
+ * Both pods of CoreDNS start on the first node that is Ready. A kubelet before 1.35 would take both out of their
+ * service when it restarts. The scheduler only prefers another node, and a node keeps its taint for a moment after it
+ * is Ready. So a new pod may come to the same node again.
  */
 async function spreadDns(operator: OperatorKubectl, nodes: number): Promise<void> {
-  const system = (...words: readonly string[]): Promise<string> => kubectl(operator, '--namespace', 'kube-system', ...words);
-  const ofPods = (path: string): Promise<string> => system('get', 'pods', '--selector', 'k8s-app=kube-dns', '-o', `jsonpath={.items${path}}`);
+  const system = (...words: readonly string[]): Promise<string> =>
+    kubectl(operator, '--namespace', 'kube-system', ...words);
+  const ofPods = (path: string): Promise<string> =>
+    system('get', 'pods', '--selector', 'k8s-app=kube-dns', '-o', `jsonpath={.items${path}}`);
   const moveUnlessSpread = async (): Promise<true | undefined> => {
     await system('rollout', 'status', 'deployment/coredns', '--timeout=180s');
     if (new Set((await ofPods('[*].spec.nodeName')).split(' ')).size >= nodes) return true;
@@ -50,7 +58,8 @@ export function hostFlags({ lab, address }: Machine): readonly string[] {
 }
 
 const LAYOUT = `cd /etc
-for f in kubernetes/manifests/* systemd/system/kubelet.service* systemd/system/kubelet.service.d/* systemd/system/etcd.service systemd/system/kubewright* hosts; do
+for f in kubernetes/manifests/* systemd/system/kubelet.service* systemd/system/kubelet.service.d/* \
+systemd/system/etcd.service systemd/system/kubewright* hosts; do
   [ ! -f "$f" ] || echo "$f $(sed '/--advertise-address=/d' "$f" | sha256sum)"
 done
 grep 'server:' kubernetes/admin.conf kubernetes/kubelet.conf kubernetes/scheduler.conf 2> /dev/null
@@ -59,15 +68,21 @@ tr '\\0' ' ' < /proc/$(systemctl show -p MainPID --value kubelet)/cmdline`;
 
 /** Asks with the login of the API server, because only that is in every layout. */
 const MEMBER_NAMES = `flag() { sed -n "s/.*--etcd-$1=//p" /etc/kubernetes/manifests/kube-apiserver.yaml; }
-curl -sSf --cacert "$(flag cafile)" --cert "$(flag certfile)" --key "$(flag keyfile)" -d '{}' "$(flag servers | cut -d , -f 1)/v3/cluster/member/list" | grep -o '"name":"[^"]*"'`;
+curl -sSf --cacert "$(flag cafile)" --cert "$(flag certfile)" --key "$(flag keyfile)" \
+-d '{}' "$(flag servers | cut -d , -f 1)/v3/cluster/member/list" | grep -o '"name":"[^"]*"'`;
 
-/** Units, manifests, servers and the names of etcd's members on each machine, except the address that an API server advertises. */
+/**
+ * Units, manifests, servers and the names of etcd's members on each machine,
+ * except the address that an API server advertises.
+ */
 export const layoutOf = (machines: readonly Machine[]): Promise<ReadonlyMap<string, string>> =>
   askEach(machines, (machine) => read(machine, machine.role === 'worker' ? LAYOUT : `${LAYOUT}\n${MEMBER_NAMES}`));
 
 /** The IDs of all containers, except those of static pods and of kube-proxy. */
 export async function workloadContainers(operator: OperatorKubectl): Promise<readonly string[]> {
-  const fields = 'jsonpath={range .items[*]}{.metadata.ownerReferences[0].kind} {.metadata.name} {.status.containerStatuses[*].containerID}{"\\n"}{end}';
+  const fields =
+    'jsonpath={range .items[*]}{.metadata.ownerReferences[0].kind} ' +
+    '{.metadata.name} {.status.containerStatuses[*].containerID}{"\\n"}{end}';
   const lines = (await kubectl(operator, 'get', 'pods', '--all-namespaces', '-o', fields)).split('\n');
   return lines.filter((line) => line !== '' && !/^Node | kube-proxy-/.test(line));
 }

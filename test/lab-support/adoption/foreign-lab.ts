@@ -4,11 +4,9 @@ import type { PlanJson } from '../../../src/contract/plan.ts';
 import type { ReportJson } from '../../../src/contract/report.ts';
 import { reportOfClient, startClient } from '../cluster-client.ts';
 import { mustKubewright } from '../kubewright.ts';
-import { kubectl } from '../operator-kubectl.ts';
-import type { OperatorKubectl } from '../operator-kubectl.ts';
+import { kubectl, type OperatorKubectl } from '../operator-kubectl.ts';
 import { scratchDirectory } from '../scratch-directory.ts';
-import { clearLab, raiseLab } from '../test-lab.ts';
-import type { Machine, TestLab } from '../test-lab.ts';
+import { clearLab, raiseLab, type Machine, type TestLab } from '../test-lab.ts';
 import { layoutOf, settleForeign, workloadContainers } from './foreign-cluster.ts';
 
 export type Build = (machines: readonly Machine[], directory: string) => Promise<void>;
@@ -23,14 +21,25 @@ export interface AdoptedLab {
   /** The machines of the cluster as it was built. */
   nodes: readonly Machine[];
   operator: OperatorKubectl;
-  before: { readonly layout: ReadonlyMap<string, string>; readonly containers: readonly string[]; readonly fromMs: number };
+  before: {
+    readonly layout: ReadonlyMap<string, string>;
+    readonly containers: readonly string[];
+    readonly fromMs: number;
+  };
 }
 
 /** The client starts before its servers do. */
 const CLIENT_SETTLES_MS = 10_000;
 
-/** Before the tests of a file, lets `build` make a cluster without kubewright, and starts a client in it. The last `spareMachines` stay bare. */
-export function foreignLab(lab: TestLab, build: Build, { spareMachines }: { readonly spareMachines: number }): AdoptedLab {
+/**
+ * Before the tests of a file, lets `build` make a cluster without kubewright, and starts a client in it.
+ * The last `spareMachines` stay bare.
+ */
+export function foreignLab(
+  lab: TestLab,
+  build: Build,
+  { spareMachines }: { readonly spareMachines: number },
+): AdoptedLab {
   const directory = scratchDirectory();
   const file = join(directory, 'cluster.yaml');
   const adopt = ['adopt', '-f', file, '--yes', '--source', 'go', '--allow', 'adopt-untried,api-pause,readiness-pause'];
@@ -51,9 +60,19 @@ export function foreignLab(lab: TestLab, build: Build, { spareMachines }: { read
     await build(nodes, directory);
     const operator = await settleForeign(nodes, directory);
     // A node that joins later has only the images of this release.
-    const version = await kubectl(operator, 'get', 'nodes', '-o', 'jsonpath={.items[0].status.nodeInfo.kubeletVersion}');
+    const version = await kubectl(
+      operator,
+      'get',
+      'nodes',
+      '-o',
+      'jsonpath={.items[0].status.nodeInfo.kubeletVersion}',
+    );
     await startClient(operator, nodes.at(-1)!, nodes, version.slice(1));
-    const before = { layout: await layoutOf(nodes), containers: await workloadContainers(operator), fromMs: Date.now() + CLIENT_SETTLES_MS };
+    const before = {
+      layout: await layoutOf(nodes),
+      containers: await workloadContainers(operator),
+      fromMs: Date.now() + CLIENT_SETTLES_MS,
+    };
     Object.assign(state, { machines, nodes, operator, before });
   });
   afterAll(() => clearLab(lab));
@@ -62,7 +81,9 @@ export function foreignLab(lab: TestLab, build: Build, { spareMachines }: { read
 
 /** The IDs of the steps that `apply` would run. */
 export async function stepsLeft({ file }: AdoptedLab): Promise<readonly string[]> {
-  return (JSON.parse((await mustKubewright(['plan', '-f', file, '--source', 'go', '-o', 'json'])).stdout) as PlanJson).steps.map(({ id }) => id);
+  return (
+    JSON.parse((await mustKubewright(['plan', '-f', file, '--source', 'go', '-o', 'json'])).stdout) as PlanJson
+  ).steps.map(({ id }) => id);
 }
 
 /** The codes of everything that the command finds, each once. */
@@ -72,8 +93,17 @@ export async function codesOf(command: 'verify' | 'audit', { file }: AdoptedLab)
 }
 
 /** The containers of workloads now, and the DNS and HTTP requests that have failed since the cluster was built. */
-export async function workloadsOf({ operator, before }: AdoptedLab): Promise<{ readonly containers: readonly string[]; readonly failures: readonly object[] }> {
+export async function workloadsOf({
+  operator,
+  before,
+}: AdoptedLab): Promise<{ readonly containers: readonly string[]; readonly failures: readonly object[] }> {
   const { counts, failures } = await reportOfClient(operator);
-  console.log(`requests: ${JSON.stringify(counts)}; failed reads of the API: ${failures.filter(({ kind }) => kind === 'api').length}`);
-  return { containers: await workloadContainers(operator), failures: failures.filter(({ kind, atMs }) => kind !== 'api' && atMs > before.fromMs) };
+  console.log(
+    `requests: ${JSON.stringify(counts)}; ` +
+      `failed reads of the API: ${failures.filter(({ kind }) => kind === 'api').length}`,
+  );
+  return {
+    containers: await workloadContainers(operator),
+    failures: failures.filter(({ kind, atMs }) => kind !== 'api' && atMs > before.fromMs),
+  };
 }

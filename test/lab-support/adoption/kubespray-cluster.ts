@@ -14,7 +14,9 @@ const SLOW = { deadlineMs: 300_000, isSecret: true };
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const ENCRYPTION = `${PKI}/secrets_encryption.yaml`;
 
-const flags = (values: Readonly<Record<string, string>>): object => ({ extraArgs: Object.entries(values).map(([name, value]) => ({ name, value })) });
+const flags = (values: Readonly<Record<string, string>>): object => ({
+  extraArgs: Object.entries(values).map(([name, value]) => ({ name, value })),
+});
 
 /** With the fault that kubewright exists for: all API servers advertise the address of the first. */
 function sharedDocuments(first: Machine, controlPlanes: readonly Machine[], version: string): readonly object[] {
@@ -47,23 +49,47 @@ function sharedDocuments(first: Machine, controlPlanes: readonly Machine[], vers
       controlPlaneEndpoint: `${first.address}:6443`,
       etcd: { external },
       networking: { podSubnet: POD_CIDR, serviceSubnet: '10.233.0.0/18' },
-      apiServer: { ...apiServer, certSANs: ['localhost', '127.0.0.1', ...controlPlanes.flatMap(({ name, address }) => [name, address])] },
-      controllerManager: flags({ ...common, 'node-monitor-grace-period': '40s', 'node-cidr-mask-size-ipv4': '24', 'configure-cloud-routes': 'false' }),
+      apiServer: {
+        ...apiServer,
+        certSANs: ['localhost', '127.0.0.1', ...controlPlanes.flatMap(({ name, address }) => [name, address])],
+      },
+      controllerManager: flags({
+        ...common,
+        'node-monitor-grace-period': '40s',
+        'node-cidr-mask-size-ipv4': '24',
+        'configure-cloud-routes': 'false',
+      }),
       scheduler: {
         ...flags({ ...common, config: SCHEDULER_CONFIG }),
-        extraVolumes: [{ name: 'kubescheduler-config', hostPath: SCHEDULER_CONFIG, mountPath: SCHEDULER_CONFIG, readOnly: true }],
+        extraVolumes: [
+          { name: 'kubescheduler-config', hostPath: SCHEDULER_CONFIG, mountPath: SCHEDULER_CONFIG, readOnly: true },
+        ],
       },
     },
-    { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', clusterDNS: [DNS_ADDRESS], failCgroupV1: false },
-    { apiVersion: 'kubeproxy.config.k8s.io/v1alpha1', kind: 'KubeProxyConfiguration', mode: 'iptables', hostnameOverride: first.name, conntrack: { maxPerCore: 0, min: 0 } },
+    {
+      apiVersion: 'kubelet.config.k8s.io/v1beta1',
+      kind: 'KubeletConfiguration',
+      clusterDNS: [DNS_ADDRESS],
+      failCgroupV1: false,
+    },
+    {
+      apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
+      kind: 'KubeProxyConfiguration',
+      mode: 'iptables',
+      hostnameOverride: first.name,
+      conntrack: { maxPerCore: 0, min: 0 },
+    },
   ];
 }
 
 /** Its configuration stays on the machine, and root gets a copy of `admin.conf`. */
 function kubeadm(machine: Machine, verb: string, documents: readonly object[]): Promise<string> {
-  const text = documents.map((document) => stringify(document, { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' })).join('---\n');
+  const text = documents
+    .map((document) => stringify(document, { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' }))
+    .join('---\n');
   const isWorker = machine.role === 'worker';
-  const path = `/etc/kubernetes/kubeadm-${verb === 'init' ? 'config.yaml' : isWorker ? 'client.conf' : 'controlplane.yaml'}`;
+  const path =
+    '/etc/kubernetes/kubeadm-' + (verb === 'init' ? 'config.yaml' : isWorker ? 'client.conf' : 'controlplane.yaml');
   const login = isWorker ? '' : ' && install -D -m 600 /etc/kubernetes/admin.conf /root/.kube/config';
   return read(machine, `cat > ${path} <<'END'\n${text}END\nkubeadm ${verb} --config ${path}${login}`, SLOW);
 }
@@ -71,13 +97,21 @@ function kubeadm(machine: Machine, verb: string, documents: readonly object[]): 
 /** One CA for etcd, and certificates that have the addresses of all members. Every control plane gets all files. */
 async function startEtcd(first: Machine, controlPlanes: readonly Machine[]): Promise<void> {
   const names = ['IP:127.0.0.1', ...controlPlanes.map(({ address }) => `IP:${address}`)].join(',');
-  const providers = [{ secretbox: { keys: [{ name: 'key', secret: randomBytes(32).toString('base64') }] } }, { identity: {} }];
+  const providers = [
+    { secretbox: { keys: [{ name: 'key', secret: randomBytes(32).toString('base64') }] } },
+    { identity: {} },
+  ];
   const script = `set -e; mkdir -p ${ETCD_PKI} ${PKI}; cd ${ETCD_PKI}; umask 077
-cat > ${ENCRYPTION} <<'END'\n${stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources: [{ resources: ['secrets'], providers }] })}END
+cat > ${ENCRYPTION} <<'END'\n${stringify({
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'EncryptionConfiguration',
+    resources: [{ resources: ['secrets'], providers }],
+  })}END
 openssl req -x509 -newkey rsa:2048 -nodes -keyout ca-key.pem -out ca.pem -days 36500 -subj /CN=etcd-ca
 printf 'subjectAltName=${names}\\nextendedKeyUsage=clientAuth,serverAuth\\n' > ../extensions
 for name in node-${first.name} ${controlPlanes.map(({ name }) => `member-${name}`).join(' ')}; do
-  openssl req -newkey rsa:2048 -nodes -keyout $name-key.pem -subj /CN=etcd-$name | openssl x509 -req -CA ca.pem -CAkey ca-key.pem -days 36500 -extfile ../extensions -out $name.pem
+  openssl req -newkey rsa:2048 -nodes -keyout $name-key.pem -subj /CN=etcd-$name \
+| openssl x509 -req -CA ca.pem -CAkey ca-key.pem -days 36500 -extfile ../extensions -out $name.pem
 done
 tar -c ${ETCD_PKI} ${ENCRYPTION} | base64`;
   await copyTo(controlPlanes, await read(first, script, SLOW));
@@ -89,22 +123,38 @@ const copyTo = (machines: readonly Machine[], archive: string): Promise<unknown>
 
 /** CoreDNS has another service, and kube-proxy uses the port on each node. */
 const ADDONS = `set -e
-${KUBECTL} -n kube-system get service kube-dns -o yaml | sed -e 's/^  name: kube-dns/  name: coredns/' -e 's/10.233.0.10/${DNS_ADDRESS}/' -e '/resourceVersion:/d' -e '/uid:/d' | ${KUBECTL} create -f -
+${KUBECTL} -n kube-system get service kube-dns -o yaml | sed -e 's/^  name: kube-dns/  name: \
+coredns/' -e 's/10.233.0.10/${DNS_ADDRESS}/' -e '/resourceVersion:/d' -e '/uid:/d' | ${KUBECTL} create -f -
 ${KUBECTL} -n kube-system delete service kube-dns
-${KUBECTL} -n kube-system get configmap kube-proxy -o yaml | sed 's|server: .*|server: https://127.0.0.1:6443|' | ${KUBECTL} replace -f -`;
+${KUBECTL} -n kube-system get configmap kube-proxy -o yaml \
+| sed 's|server: .*|server: https://127.0.0.1:6443|' | ${KUBECTL} replace -f -`;
 
 /** Builds a cluster in Kubespray's layout on bare machines, with kubeadm and without a network plugin. */
-export async function buildLikeKubespray(machines: readonly Machine[], directory: string, version: string = defaultVersion): Promise<void> {
+export async function buildLikeKubespray(
+  machines: readonly Machine[],
+  directory: string,
+  version: string = defaultVersion,
+): Promise<void> {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const [first, ...others] = controlPlanes as [Machine, ...Machine[]];
   const isOlder = !isForNewClusters(version);
   const artifacts = await (isOlder ? olderArtifacts(version, directory) : cachedArtifacts());
-  await installMachines(machines, artifacts, { ...likeKubespray(isOlder), pauseImage: findRelease(version)!.images.pause });
+  await installMachines(machines, artifacts, {
+    ...likeKubespray(isOlder),
+    pauseImage: findRelease(version)!.images.pause,
+  });
   await Promise.all(machines.map((machine) => read(machine, `mkdir -p ${PKI}; ln -s ${PKI} /etc/kubernetes/pki`)));
   await startEtcd(first, controlPlanes);
   const { token } = newSecrets();
   // An older kubelet pauses its pods when it restarts, so a service needs replicas on the control planes too.
-  const registration = ({ name }: Machine): object => ({ nodeRegistration: { name, ignorePreflightErrors: ['all'], imagePullPolicy: 'Never', ...(isOlder && { taints: [] }) } });
+  const registration = ({ name }: Machine): object => ({
+    nodeRegistration: {
+      name,
+      ignorePreflightErrors: ['all'],
+      imagePullPolicy: 'Never',
+      ...(isOlder && { taints: [] }),
+    },
+  });
   const own = ({ address }: Machine): object => ({ localAPIEndpoint: { advertiseAddress: address } });
   await kubeadm(first, 'init', [
     { apiVersion: API, kind: 'InitConfiguration', bootstrapTokens: [{ token }], ...own(first), ...registration(first) },
@@ -112,11 +162,25 @@ export async function buildLikeKubespray(machines: readonly Machine[], directory
   ]);
   await read(first, ADDONS);
   await copyTo(others, await read(first, `tar -c ${PKI}/ca.* ${PKI}/sa.* ${PKI}/front-proxy-ca.* | base64`, SLOW));
-  const discovery = { bootstrapToken: { apiServerEndpoint: `${first.address}:6443`, token, caCertHashes: [await authorityPin(first)] } };
+  const discovery = {
+    bootstrapToken: { apiServerEndpoint: `${first.address}:6443`, token, caCertHashes: [await authorityPin(first)] },
+  };
   const join = async (machine: Machine): Promise<void> => {
     const isWorker = machine.role === 'worker';
-    await kubeadm(machine, 'join', [{ apiVersion: API, kind: 'JoinConfiguration', discovery, ...registration(machine), ...(!isWorker && { controlPlane: own(machine) }) }]);
-    if (isWorker) await read(machine, "sed -i 's|server: .*|server: https://localhost:6443|' /etc/kubernetes/kubelet.conf; systemctl restart kubelet");
+    await kubeadm(machine, 'join', [
+      {
+        apiVersion: API,
+        kind: 'JoinConfiguration',
+        discovery,
+        ...registration(machine),
+        ...(!isWorker && { controlPlane: own(machine) }),
+      },
+    ]);
+    if (isWorker)
+      await read(
+        machine,
+        "sed -i 's|server: .*|server: https://localhost:6443|' /etc/kubernetes/kubelet.conf; systemctl restart kubelet",
+      );
   };
   await Promise.all(machines.filter((machine) => machine !== first).map(join));
 }

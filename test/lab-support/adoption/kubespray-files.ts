@@ -1,17 +1,18 @@
 import { stringify } from 'yaml';
 import type { Installation } from '../kubeadm/install-machine.ts';
-import { machineFiles } from '../kubeadm/machine-files.ts';
-import type { MachineFile } from '../kubeadm/machine-files.ts';
+import { machineFiles, type MachineFile } from '../kubeadm/machine-files.ts';
 import type { Machine } from '../test-lab.ts';
 
-// The layout of a cluster that Kubespray makes with its defaults: its paths, units, names and flags. Lab machines have no ipvs and no DNS cache.
+// The layout of a cluster that Kubespray makes with its defaults: its paths, units, names and flags.
+// Lab machines have no ipvs and no DNS cache.
 
 export const PKI = '/etc/kubernetes/ssl';
 export const ETCD_PKI = '/etc/ssl/etcd/ssl';
 export const DNS_ADDRESS = '10.233.0.3';
 export const SCHEDULER_CONFIG = '/etc/kubernetes/kubescheduler-config.yaml';
 
-const unit = (service: readonly string[]): string => ['[Service]', ...service, 'Restart=always', 'RestartSec=2', '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
+const unit = (service: readonly string[]): string =>
+  ['[Service]', ...service, 'Restart=always', 'RestartSec=2', '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
 
 function kubeletConfig({ address }: Machine, isOlder: boolean): object {
   return {
@@ -21,7 +22,11 @@ function kubeletConfig({ address }: Machine, isOlder: boolean): object {
     readOnlyPort: 0,
     healthzPort: 10_248,
     healthzBindAddress: '127.0.0.1',
-    authentication: { anonymous: { enabled: false }, webhook: { enabled: true }, x509: { clientCAFile: `${PKI}/ca.crt` } },
+    authentication: {
+      anonymous: { enabled: false },
+      webhook: { enabled: true },
+      x509: { clientCAFile: `${PKI}/ca.crt` },
+    },
     authorization: { mode: 'Webhook' },
     staticPodPath: '/etc/kubernetes/manifests',
     cgroupDriver: 'systemd',
@@ -44,19 +49,40 @@ function kubeletConfig({ address }: Machine, isOlder: boolean): object {
 
 function kubeletFiles(machine: Machine, isOlder: boolean): readonly MachineFile[] {
   const flags = [
-    ...['--v=2', `--node-ip=${machine.address}`, `--hostname-override=${machine.name}`, '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf'],
-    ...['--config=/etc/kubernetes/kubelet-config.yaml', '--kubeconfig=/etc/kubernetes/kubelet.conf', '--runtime-cgroups=/system.slice/containerd.service'],
+    ...[
+      '--v=2',
+      `--node-ip=${machine.address}`,
+      `--hostname-override=${machine.name}`,
+      '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf',
+    ],
+    ...[
+      '--config=/etc/kubernetes/kubelet-config.yaml',
+      '--kubeconfig=/etc/kubernetes/kubelet.conf',
+      '--runtime-cgroups=/system.slice/containerd.service',
+    ],
   ];
   return [
-    { path: '/etc/systemd/system/kubelet.service', text: unit(['EnvironmentFile=-/etc/kubernetes/kubelet.env', 'ExecStart=/usr/local/bin/kubelet $KUBELET_ARGS']) },
+    {
+      path: '/etc/systemd/system/kubelet.service',
+      text: unit(['EnvironmentFile=-/etc/kubernetes/kubelet.env', 'ExecStart=/usr/local/bin/kubelet $KUBELET_ARGS']),
+    },
     { path: '/etc/kubernetes/kubelet.env', text: `KUBELET_ARGS="${flags.join(' ')}"\n` },
     { path: '/etc/kubernetes/kubelet-config.yaml', text: stringify(kubeletConfig(machine, isOlder)) },
   ];
 }
 
-function etcdFiles({ name, address }: Machine, controlPlanes: readonly Machine[], isOlder: boolean): readonly MachineFile[] {
+function etcdFiles(
+  { name, address }: Machine,
+  controlPlanes: readonly Machine[],
+  isOlder: boolean,
+): readonly MachineFile[] {
   const memberOf = (node: string): string => `etcd${controlPlanes.findIndex((other) => other.name === node) + 1}`;
-  const tls = { TRUSTED_CA_FILE: `${ETCD_PKI}/ca.pem`, CERT_FILE: `${ETCD_PKI}/member-${name}.pem`, KEY_FILE: `${ETCD_PKI}/member-${name}-key.pem`, CLIENT_CERT_AUTH: 'True' };
+  const tls = {
+    TRUSTED_CA_FILE: `${ETCD_PKI}/ca.pem`,
+    CERT_FILE: `${ETCD_PKI}/member-${name}.pem`,
+    KEY_FILE: `${ETCD_PKI}/member-${name}-key.pem`,
+    CLIENT_CERT_AUTH: 'True',
+  };
   const variables = {
     NAME: memberOf(name),
     DATA_DIR: '/var/lib/etcd',
@@ -77,12 +103,24 @@ function etcdFiles({ name, address }: Machine, controlPlanes: readonly Machine[]
     QUOTA_BACKEND_BYTES: 2_147_483_648,
     EXPERIMENTAL_INITIAL_CORRUPT_CHECK: 'True',
     EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL: '5s',
-    ...Object.fromEntries(Object.entries(tls).flatMap(([key, value]) => [key, `PEER_${key}`].map((each) => [each, value]))),
+    ...Object.fromEntries(
+      Object.entries(tls).flatMap(([key, value]) => [key, `PEER_${key}`].map((each) => [each, value])),
+    ),
   };
-  const scheduler = { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration', clientConnection: { kubeconfig: '/etc/kubernetes/scheduler.conf' } };
+  const scheduler = {
+    apiVersion: 'kubescheduler.config.k8s.io/v1',
+    kind: 'KubeSchedulerConfiguration',
+    clientConnection: { kubeconfig: '/etc/kubernetes/scheduler.conf' },
+  };
   return [
-    { path: '/etc/systemd/system/etcd.service', text: unit(['Type=notify', 'NotifyAccess=all', 'EnvironmentFile=/etc/etcd.env', 'ExecStart=/usr/local/bin/etcd']) },
-    { path: '/etc/etcd.env', text: Object.entries(variables).reduce((text, [key, value]) => `${text}ETCD_${key}=${value}\n`, '') },
+    {
+      path: '/etc/systemd/system/etcd.service',
+      text: unit(['Type=notify', 'NotifyAccess=all', 'EnvironmentFile=/etc/etcd.env', 'ExecStart=/usr/local/bin/etcd']),
+    },
+    {
+      path: '/etc/etcd.env',
+      text: Object.entries(variables).reduce((text, [key, value]) => `${text}ETCD_${key}=${value}\n`, ''),
+    },
     { path: SCHEDULER_CONFIG, text: stringify(scheduler) },
   ];
 }
@@ -97,7 +135,12 @@ function balancerFiles(controlPlanes: readonly Machine[], image: string): readon
     securityContext: { runAsUser: 0 },
     volumeMounts: folders.map(({ name, path }) => ({ name, mountPath: path, readOnly: true })),
   };
-  const spec = { hostNetwork: true, terminationGracePeriodSeconds: 2, containers: [container], volumes: folders.map(({ name, path }) => ({ name, hostPath: { path } })) };
+  const spec = {
+    hostNetwork: true,
+    terminationGracePeriodSeconds: 2,
+    containers: [container],
+    volumes: folders.map(({ name, path }) => ({ name, hostPath: { path } })),
+  };
   const lines = [
     'global',
     'maxconn 256',
@@ -111,8 +154,19 @@ function balancerFiles(controlPlanes: readonly Machine[], image: string): readon
     'bind 127.0.0.1:6443',
   ];
   return [
-    { path: '/etc/kubernetes/manifests/nginx-proxy.yml', text: stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'nginx-proxy', namespace: 'kube-system' }, spec }) },
-    { path: '/etc/nginx/balancer.cfg', text: [...lines, ...controlPlanes.map(({ name, address }) => `server ${name} ${address}:6443`), ''].join('\n') },
+    {
+      path: '/etc/kubernetes/manifests/nginx-proxy.yml',
+      text: stringify({
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { name: 'nginx-proxy', namespace: 'kube-system' },
+        spec,
+      }),
+    },
+    {
+      path: '/etc/nginx/balancer.cfg',
+      text: [...lines, ...controlPlanes.map(({ name, address }) => `server ${name} ${address}:6443`), ''].join('\n'),
+    },
   ];
 }
 
@@ -127,8 +181,13 @@ export const likeKubespray = (isOlder: boolean): Installation => ({
   files: (machine, controlPlanes, pauseImage) => [
     ...machineFiles(machine, controlPlanes, pauseImage)
       .filter(({ path }) => /containerd|crictl|sysctl/.test(path))
-      .map(({ path, text }) => ({ path, text: text.replace('/usr/bin/', '/usr/local/bin/').replace(...OF_CONTAINERD) })),
+      .map(({ path, text }) => ({
+        path,
+        text: text.replace('/usr/bin/', '/usr/local/bin/').replace(...OF_CONTAINERD),
+      })),
     ...kubeletFiles(machine, isOlder),
-    ...(machine.role === 'control-plane' ? etcdFiles(machine, controlPlanes, isOlder) : balancerFiles(controlPlanes, pauseImage)),
+    ...(machine.role === 'control-plane'
+      ? etcdFiles(machine, controlPlanes, isOlder)
+      : balancerFiles(controlPlanes, pauseImage)),
   ],
 });

@@ -10,7 +10,10 @@ import { ask } from '../on-machine.ts';
 import { kubectl } from '../operator-kubectl.ts';
 import { olderArtifacts } from './older-artifacts.ts';
 
-/** Defines the tests that adopt three control planes in Kubespray's layout, and then change, upgrade and restore the cluster. */
+/**
+ * Defines the tests that adopt three control planes in Kubespray's layout, and then change,
+ * upgrade and restore the cluster.
+ */
 export function testKubesprayLayout(from: string, to: string): void {
   const lab = testAdoption(KUBESPRAY_LAB, (machines, directory) => buildLikeKubespray(machines, directory, from), [
     '/proxy',
@@ -21,14 +24,21 @@ export function testKubesprayLayout(from: string, to: string): void {
   ]);
   const { file } = lab;
   const UNATTENDED = ['-f', file, '--yes', '--source', 'go'];
-  const oldSecret = (): Promise<string> => kubectl(lab.operator, 'get', 'secret', 'before', '-o', 'jsonpath={.data.word}');
+  const oldSecret = (): Promise<string> =>
+    kubectl(lab.operator, 'get', 'secret', 'before', '-o', 'jsonpath={.data.word}');
 
   it('removes the first control plane, where no old unit starts again', async () => {
     const [first] = lab.machines;
     await mustKubewright(['node', 'remove', first!.name, '--allow', `remove=${first!.name}`, ...UNATTENDED]);
-    expect((await ask(first!, 'systemctl is-active etcd kubelet containerd; ls -A /etc/kubernetes /var/lib/etcd /etc/ssl/etcd | grep -c -v -e : -e "^$"')).stdout).toBe(
-      'inactive\ninactive\ninactive\n0\n',
-    );
+    expect(
+      (
+        await ask(
+          first!,
+          'systemctl is-active etcd kubelet containerd; ' +
+            'ls -A /etc/kubernetes /var/lib/etcd /etc/ssl/etcd | grep -c -v -e : -e "^$"',
+        )
+      ).stdout,
+    ).toBe('inactive\ninactive\ninactive\n0\n');
   });
 
   it('upgrades by one minor version, which replaces containerd', async () => {

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { audited } from '../audit.ts';
-import type { Audited } from '../audit.ts';
+import { audited, type Audited } from '../audit.ts';
 import { operatorOf, sharedCluster } from '../shared-cluster.ts';
 import type { Corruption } from './corruption.ts';
 
@@ -15,15 +14,25 @@ async function auditSpoilt({ spoil }: Corruption): Promise<Audited> {
   }
 }
 
-/** Tests that the audit finds each of them by its code, and reports nothing else. The cluster is healthy before and after. */
+/**
+ * Tests that the audit finds each of them by its code, and reports nothing else.
+ * The cluster is healthy before and after.
+ */
 export function corruptionTests(chosen: readonly Corruption[]): void {
-  it.each(chosen.map((corruption) => [corruption.wrong, corruption.code, corruption] as const))('%s: %s', async (...[, , corruption]) => {
-    const { codes, report, exitCode } = await auditSpoilt(corruption);
-    expect(codes, JSON.stringify(report.findings, undefined, 1)).toEqual([corruption.code]);
-    expect(exitCode).toBe(report.findings.some(({ severity }) => severity === 'error') ? 7 : 0);
-  });
+  it.each(chosen.map((corruption) => [corruption.wrong, corruption.code, corruption] as const))(
+    '%s: %s',
+    async (...[, , corruption]) => {
+      const { codes, report, exitCode } = await auditSpoilt(corruption);
+      expect(codes, JSON.stringify(report.findings, undefined, 1)).toEqual([corruption.code]);
+      expect(exitCode).toBe(report.findings.some(({ severity }) => severity === 'error') ? 7 : 0);
+    },
+  );
 
   it('undone, the cluster is as healthy as before', async () => {
-    expect((await audited(['-f', sharedCluster().clusterFile])).report).toMatchObject({ ok: true, findings: [], unknown: [] });
+    expect((await audited(['-f', sharedCluster().clusterFile])).report).toMatchObject({
+      ok: true,
+      findings: [],
+      unknown: [],
+    });
   });
 }

@@ -2,8 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
 import { quote } from '../../../src/shell/quote.ts';
 import { read } from '../on-machine.ts';
-import { kubectl, kubectlJson } from '../operator-kubectl.ts';
-import type { OperatorKubectl } from '../operator-kubectl.ts';
+import { kubectl, kubectlJson, type OperatorKubectl } from '../operator-kubectl.ts';
 import type { Machine } from '../test-lab.ts';
 
 /** A healthy cluster of kubewright with the control planes cp-1 to cp-3 and the worker w-1. */
@@ -49,13 +48,37 @@ export const KUBE_PROXY_KUBECONFIG: Entry = { namespace: 'kube-system', name: 'k
 export const CLUSTER_INFO: Entry = { namespace: 'kube-public', name: 'cluster-info', key: 'kubeconfig' };
 
 /** Replaces an entry of a ConfigMap. Undo restores the old text. */
-export async function changeEntry({ operator }: World, { namespace, name, key }: Entry, change: (text: string) => string): Promise<Undo> {
-  const { data } = await kubectlJson<{ readonly data: Readonly<Record<string, string>> }>(operator, 'get', 'configmap', name, '--namespace', namespace);
+export async function changeEntry(
+  { operator }: World,
+  { namespace, name, key }: Entry,
+  change: (text: string) => string,
+): Promise<Undo> {
+  const { data } = await kubectlJson<{ readonly data: Readonly<Record<string, string>> }>(
+    operator,
+    'get',
+    'configmap',
+    name,
+    '--namespace',
+    namespace,
+  );
   const was = data[key] ?? '';
   const text = change(was);
   if (text === was) throw new Error(`${namespace}/${name} ${key} did not change`);
   const write = async (value: string): Promise<void> => {
-    await kubectl(operator, ...['patch', 'configmap', name, '--namespace', namespace, '--type', 'merge', '--patch', JSON.stringify({ data: { [key]: value } })]);
+    await kubectl(
+      operator,
+      ...[
+        'patch',
+        'configmap',
+        name,
+        '--namespace',
+        namespace,
+        '--type',
+        'merge',
+        '--patch',
+        JSON.stringify({ data: { [key]: value } }),
+      ],
+    );
   };
   await write(text);
   return async () => write(was);
@@ -78,7 +101,10 @@ export async function changeFile(world: World, on: string, path: string, script:
   const machine = machineNamed(world, on);
   const kept = '/run/kubewright-test-kept';
   const file = quote(path);
-  await read(machine, `set -e\nrm -rf ${kept}\n[ ! -e ${file} ] || cp -a ${file} ${kept}\n${script}\n! cmp -s ${file} ${kept}`);
+  await read(
+    machine,
+    `set -e\nrm -rf ${kept}\n[ ! -e ${file} ] || cp -a ${file} ${kept}\n${script}\n! cmp -s ${file} ${kept}`,
+  );
   return async () => {
     await read(machine, `set -e\nrm -f ${file}\n[ ! -e ${kept} ] || mv ${kept} ${file}`);
   };

@@ -10,8 +10,15 @@ import { corruptions } from './corruptions.ts';
 const LEAST = 30;
 
 it('what is spoilt on running clusters is what is spoilt in recorded ones', () => {
-  const recorded = new Map([...sharedCases, ...machineCases, ...componentCases, ...identityCases, ...clusterCases].map(([wrong, , code]) => [wrong, code]));
-  expect(corruptions.map(({ wrong }) => [wrong, recorded.get(wrong)])).toEqual(corruptions.map(({ wrong, code }) => [wrong, code]));
+  const recorded = new Map(
+    [...sharedCases, ...machineCases, ...componentCases, ...identityCases, ...clusterCases].map(([wrong, , code]) => [
+      wrong,
+      code,
+    ]),
+  );
+  expect(corruptions.map(({ wrong }) => [wrong, recorded.get(wrong)])).toEqual(
+    corruptions.map(({ wrong, code }) => [wrong, code]),
+  );
   expect(new Set(corruptions.map(({ wrong }) => wrong)).size).toBe(corruptions.length);
   expect(corruptions.length).toBeGreaterThanOrEqual(LEAST);
 });

@@ -4,7 +4,12 @@ import { machineCorruptions } from './machine-corruptions.ts';
 import { objectCorruptions } from './object-corruptions.ts';
 import { sharedCorruptions } from './shared-corruptions.ts';
 
-export const corruptions: readonly Corruption[] = [...sharedCorruptions, ...machineCorruptions, ...certificateCorruptions, ...objectCorruptions];
+export const corruptions: readonly Corruption[] = [
+  ...sharedCorruptions,
+  ...machineCorruptions,
+  ...certificateCorruptions,
+  ...objectCorruptions,
+];
 
 export function corruptionNamed(wrong: string): Corruption {
   const found = corruptions.find((corruption) => corruption.wrong === wrong);

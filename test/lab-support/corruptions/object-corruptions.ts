@@ -1,13 +1,22 @@
 import { kubectl } from '../operator-kubectl.ts';
-import { addressOf, createObject } from './corruption.ts';
-import type { Corruption, Undo, World } from './corruption.ts';
+import { addressOf, createObject, type Corruption, type Undo, type World } from './corruption.ts';
 
 const SYSTEM = ['--namespace', 'kube-system'] as const;
 const TOKEN = 'bootstrap-token-abcdef';
 
 async function createToken({ operator }: World): Promise<Undo> {
-  const stringData = { 'token-id': 'abcdef', 'token-secret': '0123456789abcdef', 'usage-bootstrap-authentication': 'true' };
-  await createObject(operator, { apiVersion: 'v1', kind: 'Secret', type: 'bootstrap.kubernetes.io/token', metadata: { name: TOKEN, namespace: 'kube-system' }, stringData });
+  const stringData = {
+    'token-id': 'abcdef',
+    'token-secret': '0123456789abcdef',
+    'usage-bootstrap-authentication': 'true',
+  };
+  await createObject(operator, {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    type: 'bootstrap.kubernetes.io/token',
+    metadata: { name: TOKEN, namespace: 'kube-system' },
+    stringData,
+  });
   return async () => void (await kubectl(operator, 'delete', 'secret', TOKEN, ...SYSTEM));
 }
 
@@ -15,8 +24,19 @@ async function createToken({ operator }: World): Promise<Undo> {
 async function createEndpoints(world: World): Promise<Undo> {
   const { operator } = world;
   const endpoints = ['cp-1', 'cp-2'].map((name) => ({ addresses: [addressOf(world, name)] }));
-  const metadata = { name: 'etcd-metrics', namespace: 'kube-system', labels: { 'kubernetes.io/service-name': 'etcd-metrics' } };
-  await createObject(operator, { apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', metadata, addressType: 'IPv4', ports: [{ name: 'metrics', port: 2381 }], endpoints });
+  const metadata = {
+    name: 'etcd-metrics',
+    namespace: 'kube-system',
+    labels: { 'kubernetes.io/service-name': 'etcd-metrics' },
+  };
+  await createObject(operator, {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata,
+    addressType: 'IPv4',
+    ports: [{ name: 'metrics', port: 2381 }],
+    endpoints,
+  });
   return async () => void (await kubectl(operator, 'delete', 'endpointslice', metadata.name, ...SYSTEM));
 }
 

@@ -10,12 +10,17 @@ import {
   changeDocument,
   changeEntry,
   createObject,
+  type Corruption,
+  type Entry,
+  type Tree,
+  type Undo,
+  type World,
 } from './corruption.ts';
-import type { Corruption, Entry, Tree, Undo, World } from './corruption.ts';
 
 async function withArg(world: World, component: 'apiServer' | 'etcd', name: string, value: string): Promise<Undo> {
   return changeDocument(world, KUBEADM_CONFIG, (document) => {
-    const under = component === 'etcd' ? ((document['etcd'] as Tree)['local'] as Tree) : ((document['apiServer'] ??= {}) as Tree);
+    const under =
+      component === 'etcd' ? ((document['etcd'] as Tree)['local'] as Tree) : ((document['apiServer'] ??= {}) as Tree);
     under['extraArgs'] = [...((under['extraArgs'] ?? []) as readonly object[]), { name, value }];
   });
 }
@@ -26,9 +31,17 @@ async function withServer(world: World, entry: Entry, address: string): Promise<
 
 async function removeClusterInfo({ operator }: World): Promise<Undo> {
   const { namespace, name } = CLUSTER_INFO;
-  const { data } = await kubectlJson<{ readonly data: object }>(operator, 'get', 'configmap', name, '--namespace', namespace);
+  const { data } = await kubectlJson<{ readonly data: object }>(
+    operator,
+    'get',
+    'configmap',
+    name,
+    '--namespace',
+    namespace,
+  );
   await kubectl(operator, 'delete', 'configmap', name, '--namespace', namespace);
-  return async () => createObject(operator, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data });
+  return async () =>
+    createObject(operator, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data });
 }
 
 /** Values of one node in settings that all nodes share. */
@@ -38,8 +51,16 @@ export const sharedCorruptions: readonly Corruption[] = [
     code: 'shared-advertise-address',
     spoil: async (world) => withArg(world, 'apiServer', 'advertise-address', addressOf(world, 'cp-1')),
   },
-  { wrong: 'bind-address in kubeadm-config', code: 'shared-bind-address', spoil: async (world) => withArg(world, 'apiServer', 'bind-address', addressOf(world, 'cp-2')) },
-  { wrong: 'a bind-address of nobody', code: 'shared-bind-address', spoil: async (world) => withArg(world, 'apiServer', 'bind-address', addressOfNobody(world)) },
+  {
+    wrong: 'bind-address in kubeadm-config',
+    code: 'shared-bind-address',
+    spoil: async (world) => withArg(world, 'apiServer', 'bind-address', addressOf(world, 'cp-2')),
+  },
+  {
+    wrong: 'a bind-address of nobody',
+    code: 'shared-bind-address',
+    spoil: async (world) => withArg(world, 'apiServer', 'bind-address', addressOfNobody(world)),
+  },
   {
     wrong: "a member's client URL in kubeadm-config",
     code: 'shared-etcd-identity',
@@ -58,14 +79,22 @@ export const sharedCorruptions: readonly Corruption[] = [
         document['controlPlaneEndpoint'] = `${addressOf(world, 'cp-1')}:6443`;
       }),
   },
-  { wrong: 'cluster-info of one control plane', code: 'cluster-info-of-one-node', spoil: async (world) => withServer(world, CLUSTER_INFO, addressOf(world, 'cp-3')) },
+  {
+    wrong: 'cluster-info of one control plane',
+    code: 'cluster-info-of-one-node',
+    spoil: async (world) => withServer(world, CLUSTER_INFO, addressOf(world, 'cp-3')),
+  },
   {
     wrong: 'cluster-info of a control plane that does not answer',
     code: 'cluster-info-of-one-node',
     spoil: async (world) => withServer(world, CLUSTER_INFO, addressOfNobody(world)),
   },
   { wrong: 'no cluster-info', code: 'shared-object-broken', spoil: removeClusterInfo },
-  { wrong: 'kube-proxy of one control plane', code: 'kube-proxy-of-one-node', spoil: async (world) => withServer(world, KUBE_PROXY_KUBECONFIG, addressOf(world, 'cp-1')) },
+  {
+    wrong: 'kube-proxy of one control plane',
+    code: 'kube-proxy-of-one-node',
+    spoil: async (world) => withServer(world, KUBE_PROXY_KUBECONFIG, addressOf(world, 'cp-1')),
+  },
   {
     wrong: 'hostnameOverride in kube-proxy',
     code: 'hostname-override-shared',
@@ -114,7 +143,11 @@ export const sharedCorruptions: readonly Corruption[] = [
         document['resolvConf'] = '/run/systemd/resolve/resolv.conf';
       }),
   },
-  { wrong: 'a kubelet-config that is no YAML', code: 'shared-object-broken', spoil: async (world) => changeEntry(world, KUBELET_CONFIG, () => 'a: [b\nc: }') },
+  {
+    wrong: 'a kubelet-config that is no YAML',
+    code: 'shared-object-broken',
+    spoil: async (world) => changeEntry(world, KUBELET_CONFIG, () => 'a: [b\nc: }'),
+  },
   {
     wrong: 'names of two of three control planes in certSANs',
     code: 'cert-sans-stale',

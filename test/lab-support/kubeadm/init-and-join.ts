@@ -18,7 +18,9 @@ const IGNORED = 'SystemVerification';
 export type Flaw =
   /** `advertise-address` of the first control plane in ClusterConfiguration. The endpoint is a stable name. */
   | 'shared-advertise-address'
-  /** There is no load balancer, so `controlPlaneEndpoint` is the first control plane. kubeadm writes that everywhere. */
+  /**
+   * There is no load balancer, so `controlPlaneEndpoint` is the first control plane. kubeadm writes that everywhere.
+   */
   | 'endpoint-of-one-node'
   /** No fault, as far as kubeadm allows it: a stable name and no flag. */
   | 'none';
@@ -36,18 +38,31 @@ export function newSecrets(): KubeadmSecrets {
 
 /** The endpoint of a cluster with this fault. */
 export function endpointOf(flaw: Flaw, first: Machine): string {
-  return flaw === 'endpoint-of-one-node' ? `${first.address}:${API_SERVER_PORT}` : `${STABLE_ENDPOINT.host}:${STABLE_ENDPOINT.port}`;
+  return flaw === 'endpoint-of-one-node'
+    ? `${first.address}:${API_SERVER_PORT}`
+    : `${STABLE_ENDPOINT.host}:${STABLE_ENDPOINT.port}`;
 }
 
 function initDocuments(first: Machine, flaw: Flaw, { token, certificateKey }: KubeadmSecrets): readonly object[] {
   return [
     {
-      ...{ apiVersion: KUBEADM_API, kind: 'InitConfiguration', certificateKey, bootstrapTokens: [{ token }], patches: { directory: PATCHES } },
+      ...{
+        apiVersion: KUBEADM_API,
+        kind: 'InitConfiguration',
+        certificateKey,
+        bootstrapTokens: [{ token }],
+        patches: { directory: PATCHES },
+      },
       localAPIEndpoint: { advertiseAddress: first.address, bindPort: API_SERVER_PORT },
       nodeRegistration: { name: first.name, ignorePreflightErrors: [IGNORED] },
     },
     {
-      ...{ apiVersion: KUBEADM_API, kind: 'ClusterConfiguration', clusterName: 'story', kubernetesVersion: `v${testedRelease().kubernetes}` },
+      ...{
+        apiVersion: KUBEADM_API,
+        kind: 'ClusterConfiguration',
+        clusterName: 'story',
+        kubernetesVersion: `v${testedRelease().kubernetes}`,
+      },
       controlPlaneEndpoint: endpointOf(flaw, first),
       networking: { podSubnet: POD_CIDR },
       apiServer: {
@@ -57,26 +72,50 @@ function initDocuments(first: Machine, flaw: Flaw, { token, certificateKey }: Ku
           { name: 'audit-policy-file', value: AUDIT_POLICY },
           { name: 'audit-log-path', value: '-' },
         ],
-        extraVolumes: [{ name: 'audit', hostPath: AUDIT_DIRECTORY, mountPath: AUDIT_DIRECTORY, readOnly: true, pathType: 'Directory' }],
+        extraVolumes: [
+          {
+            name: 'audit',
+            hostPath: AUDIT_DIRECTORY,
+            mountPath: AUDIT_DIRECTORY,
+            readOnly: true,
+            pathType: 'Directory',
+          },
+        ],
       },
     },
     { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', cgroupDriver: 'systemd' },
-    { apiVersion: 'kubeproxy.config.k8s.io/v1alpha1', kind: 'KubeProxyConfiguration', mode: 'iptables', conntrack: { maxPerCore: 0, min: 0 } },
+    {
+      apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
+      kind: 'KubeProxyConfiguration',
+      mode: 'iptables',
+      conntrack: { maxPerCore: 0, min: 0 },
+    },
   ];
 }
 
 /** Runs kubeadm init, with the variables that the user's shell has. */
-export async function kubeadmInit(first: Machine, flaw: Flaw, secrets: KubeadmSecrets, environment: Readonly<Record<string, string>> = {}): Promise<void> {
+export async function kubeadmInit(
+  first: Machine,
+  flaw: Flaw,
+  secrets: KubeadmSecrets,
+  environment: Readonly<Record<string, string>> = {},
+): Promise<void> {
   const text = initDocuments(first, flaw, secrets)
     .map((document) => stringify(document, { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' }))
     .join('---\n');
   const exports = Object.entries(environment).map(([name, value]) => `export ${name}=${quote(value)}`);
-  await read(first, [`cat > ${CONFIG} <<'END'\n${text}END`, ...exports, `kubeadm init --config ${CONFIG} --upload-certs`].join('\n'), { deadlineMs: DEADLINE_MS, isSecret: true });
+  await read(
+    first,
+    [`cat > ${CONFIG} <<'END'\n${text}END`, ...exports, `kubeadm init --config ${CONFIG} --upload-certs`].join('\n'),
+    { deadlineMs: DEADLINE_MS, isSecret: true },
+  );
 }
 
 /** The pin of the cluster's CA, in the format of kubeadm. */
 export async function authorityPin(controlPlane: Machine): Promise<string> {
-  const digest = 'openssl x509 -pubkey -noout -in /etc/kubernetes/pki/ca.crt | openssl pkey -pubin -outform der 2> /dev/null | openssl dgst -sha256';
+  const digest =
+    'openssl x509 -pubkey -noout -in /etc/kubernetes/pki/ca.crt | ' +
+    'openssl pkey -pubin -outform der 2> /dev/null | openssl dgst -sha256';
   return `sha256:${(await read(controlPlane, digest)).trim().split(' ').at(-1)}`;
 }
 
@@ -89,8 +128,28 @@ export interface JoinCommand {
 }
 
 /** Runs kubeadm join with flags only. A control plane gets its own address to advertise. */
-export async function kubeadmJoin(machine: Machine, { endpoint, token, pin, certificateKey }: JoinCommand): Promise<void> {
-  const words = ['kubeadm', 'join', endpoint, '--token', token, '--discovery-token-ca-cert-hash', pin, '--node-name', machine.name];
-  const asControlPlane = certificateKey === undefined ? [] : ['--control-plane', '--certificate-key', certificateKey, '--apiserver-advertise-address', machine.address];
-  await read(machine, command(...words, ...asControlPlane, `--ignore-preflight-errors=${IGNORED}`, '--patches', PATCHES), { deadlineMs: DEADLINE_MS, isSecret: true });
+export async function kubeadmJoin(
+  machine: Machine,
+  { endpoint, token, pin, certificateKey }: JoinCommand,
+): Promise<void> {
+  const words = [
+    'kubeadm',
+    'join',
+    endpoint,
+    '--token',
+    token,
+    '--discovery-token-ca-cert-hash',
+    pin,
+    '--node-name',
+    machine.name,
+  ];
+  const asControlPlane =
+    certificateKey === undefined
+      ? []
+      : ['--control-plane', '--certificate-key', certificateKey, '--apiserver-advertise-address', machine.address];
+  await read(
+    machine,
+    command(...words, ...asControlPlane, `--ignore-preflight-errors=${IGNORED}`, '--patches', PATCHES),
+    { deadlineMs: DEADLINE_MS, isSecret: true },
+  );
 }

@@ -8,14 +8,21 @@ import { quote } from '../../../src/shell/quote.ts';
 import { mustKubewright } from '../kubewright.ts';
 import { read } from '../on-machine.ts';
 import type { Machine } from '../test-lab.ts';
-import { STABLE_ENDPOINT, machineFiles } from './machine-files.ts';
-import type { MachineFile } from './machine-files.ts';
+import { STABLE_ENDPOINT, machineFiles, type MachineFile } from './machine-files.ts';
 
 const RUNTIME = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc'];
 const PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 /** Path below the root of the machine that imports the images. */
 const IMPORTED_FROM = 'var/lib/images';
-const CNI_PLUGINS = ['cni-bridge', 'cni-loopback', 'cni-host-local', 'cni-portmap', 'cni-bandwidth', 'cni-firewall', 'cni-tuning'];
+const CNI_PLUGINS = [
+  'cni-bridge',
+  'cni-loopback',
+  'cni-host-local',
+  'cni-portmap',
+  'cni-bandwidth',
+  'cni-firewall',
+  'cni-tuning',
+];
 
 /** How a user or a tool sets machines up before kubeadm. */
 export interface Installation {
@@ -31,7 +38,12 @@ export interface Installation {
   readonly pauseImage?: string;
 }
 
-const WITH_BALANCER: Installation = { programFolder: 'usr/bin', ofControlPlanes: ['etcdctl'], files: machineFiles, hasBalancer: true };
+const WITH_BALANCER: Installation = {
+  programFolder: 'usr/bin',
+  ofControlPlanes: ['etcdctl'],
+  files: machineFiles,
+  hasBalancer: true,
+};
 
 /** The release that the tests install. */
 export function testedRelease(): Release {
@@ -43,27 +55,49 @@ export type CachedArtifacts = ReadonlyMap<string, string>;
 
 export async function cachedArtifacts(): Promise<CachedArtifacts> {
   const { stdout } = await mustKubewright(['artifacts', 'list', '-o', 'json']);
-  const { artifacts } = JSON.parse(stdout) as { readonly artifacts: readonly { readonly name: string; readonly path?: string }[] };
+  const { artifacts } = JSON.parse(stdout) as {
+    readonly artifacts: readonly { readonly name: string; readonly path?: string }[];
+  };
   return new Map(artifacts.flatMap(({ name, path }) => (path === undefined ? [] : [[name, path] as const])));
 }
 
 /**
- * Installs on machines what a user installs before kubeadm: runtime, programs, images, the kubelet's unit and a load balancer on each machine. Nothing comes from
- * kubewright. The files of lab machines are on this host, so large ones are copied there. One machine imports the images, and the others get a copy of its
- * runtime's directory.
+ * Installs on machines what a user installs before kubeadm: runtime, programs, images, the kubelet's unit and a load
+ * balancer on each machine. Nothing comes from kubewright. The files of lab machines are on this host, so large ones
+ * are copied there. One machine imports the images, and the others get a copy of its runtime's directory.
  */
-export async function installMachines(machines: readonly Machine[], artifacts: CachedArtifacts, how: Installation = WITH_BALANCER): Promise<void> {
+export async function installMachines(
+  machines: readonly Machine[],
+  artifacts: CachedArtifacts,
+  how: Installation = WITH_BALANCER,
+): Promise<void> {
   const [first, ...others] = machines;
   if (first === undefined) return;
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
-  await Promise.all([importImages(first, artifacts, controlPlanes, how), ...others.map((machine) => prepare(machine, artifacts, controlPlanes, how))]);
+  await Promise.all([
+    importImages(first, artifacts, controlPlanes, how),
+    ...others.map((machine) => prepare(machine, artifacts, controlPlanes, how)),
+  ]);
   await Promise.all(others.map((machine) => copyInto(join(runtimeOf(machine), '..'), [runtimeOf(first)])));
-  await Promise.all(machines.map((machine) => read(machine, `systemctl enable -q --now containerd${how.hasBalancer ? ' haproxy' : ''}`)));
+  await Promise.all(
+    machines.map((machine) =>
+      read(machine, `systemctl enable -q --now containerd${how.hasBalancer ? ' haproxy' : ''}`),
+    ),
+  );
 }
 
 /** Installs programs and files, and starts nothing. */
-async function prepare(machine: Machine, artifacts: CachedArtifacts, controlPlanes: readonly Machine[], how: Installation): Promise<void> {
-  const programs = [...(how.hasPackagedRuntime ? [] : RUNTIME), ...PROGRAMS, ...(machine.role === 'control-plane' ? how.ofControlPlanes : [])];
+async function prepare(
+  machine: Machine,
+  artifacts: CachedArtifacts,
+  controlPlanes: readonly Machine[],
+  how: Installation,
+): Promise<void> {
+  const programs = [
+    ...(how.hasPackagedRuntime ? [] : RUNTIME),
+    ...PROGRAMS,
+    ...(machine.role === 'control-plane' ? how.ofControlPlanes : []),
+  ];
   await copyInto(
     join(rootOf(machine), how.programFolder),
     programs.map((name) => pathOf(artifacts, name)),
@@ -76,16 +110,38 @@ async function prepare(machine: Machine, artifacts: CachedArtifacts, controlPlan
     .files(machine, controlPlanes, how.pauseImage ?? testedRelease().images.pause)
     .map(({ path, text }) => `mkdir -p "$(dirname ${quote(path)})"\nprintf %s ${quote(text)} > ${quote(path)}`);
   const units = ['systemctl daemon-reload', 'sysctl -q --system 2> /dev/null || true', 'systemctl enable -q kubelet'];
-  await read(machine, ['set -e', ...files, ...(how.hasBalancer ? [`echo '127.0.0.1 ${STABLE_ENDPOINT.host}' >> /etc/hosts`] : []), ...units].join('\n'));
+  await read(
+    machine,
+    [
+      'set -e',
+      ...files,
+      ...(how.hasBalancer ? [`echo '127.0.0.1 ${STABLE_ENDPOINT.host}' >> /etc/hosts`] : []),
+      ...units,
+    ].join('\n'),
+  );
 }
 
 /** Imports the images of all roles on one machine, and stops its runtime. */
-async function importImages(machine: Machine, artifacts: CachedArtifacts, controlPlanes: readonly Machine[], how: Installation): Promise<void> {
+async function importImages(
+  machine: Machine,
+  artifacts: CachedArtifacts,
+  controlPlanes: readonly Machine[],
+  how: Installation,
+): Promise<void> {
   await prepare(machine, artifacts, controlPlanes, how);
   const archives = ['images-control-plane', 'images-node'].map((name) => pathOf(artifacts, name));
   await copyInto(join(rootOf(machine), IMPORTED_FROM), archives);
-  const imports = archives.map((path) => `ctr -n k8s.io images import ${how.hasPackagedRuntime ? '' : '--local '}/${IMPORTED_FROM}/${basename(path)} > /dev/null`);
-  await read(machine, ['set -e', 'systemctl start containerd', ...imports, `rm -r /${IMPORTED_FROM}`, 'systemctl stop containerd'].join('\n'));
+  const imports = archives.map(
+    (path) =>
+      'ctr -n k8s.io images import ' +
+      `${how.hasPackagedRuntime ? '' : '--local '}/${IMPORTED_FROM}/${basename(path)} > /dev/null`,
+  );
+  await read(
+    machine,
+    ['set -e', 'systemctl start containerd', ...imports, `rm -r /${IMPORTED_FROM}`, 'systemctl stop containerd'].join(
+      '\n',
+    ),
+  );
 }
 
 function pathOf(artifacts: CachedArtifacts, name: string): string {

@@ -1,7 +1,6 @@
 import { mustKubewright } from '../kubewright.ts';
 import { read } from '../on-machine.ts';
-import { kubectl } from '../operator-kubectl.ts';
-import type { OperatorKubectl } from '../operator-kubectl.ts';
+import { kubectl, type OperatorKubectl } from '../operator-kubectl.ts';
 import type { Machine } from '../test-lab.ts';
 import { PATCHES } from './machine-files.ts';
 import type { Story } from './story.ts';
@@ -14,12 +13,20 @@ async function joinCommand(observer: Machine): Promise<string> {
 }
 
 async function join(machine: Machine, words: string): Promise<void> {
-  await read(machine, `${words} --node-name ${machine.name} --ignore-preflight-errors=SystemVerification --patches ${PATCHES}`, { deadlineMs: DEADLINE_MS, isSecret: true });
+  await read(
+    machine,
+    `${words} --node-name ${machine.name} --ignore-preflight-errors=SystemVerification --patches ${PATCHES}`,
+    { deadlineMs: DEADLINE_MS, isSecret: true },
+  );
 }
 
-/** kubeadm may end before the kubelet creates the Node object. Waiting for a condition of a missing object fails at once. */
+/**
+ * kubeadm may end before the kubelet creates the Node object.
+ * Waiting for a condition of a missing object fails at once.
+ */
 async function awaitReady(operator: OperatorKubectl, { name }: Machine): Promise<void> {
-  for (const what of ['create', 'condition=Ready']) await kubectl(operator, 'wait', `--for=${what}`, `node/${name}`, '--timeout=120s');
+  for (const what of ['create', 'condition=Ready'])
+    await kubectl(operator, 'wait', `--for=${what}`, `node/${name}`, '--timeout=120s');
 }
 
 /** Removes the worker, and joins it again with the command that a remaining control plane prints. */
@@ -36,6 +43,10 @@ export async function joinFirstAgain({ first, observer, operator }: Story): Prom
   await mustKubewright(['lab', 'start', '--name', first.lab, first.name]);
   const uploaded = await read(observer, 'kubeadm init phase upload-certs --upload-certs', { isSecret: true });
   const certificateKey = uploaded.trim().split('\n').at(-1);
-  await join(first, `${await joinCommand(observer)} --control-plane --certificate-key ${certificateKey} --apiserver-advertise-address ${first.address}`);
+  await join(
+    first,
+    `${await joinCommand(observer)} --control-plane ` +
+      `--certificate-key ${certificateKey} --apiserver-advertise-address ${first.address}`,
+  );
   await awaitReady(operator, first);
 }

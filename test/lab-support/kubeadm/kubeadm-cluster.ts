@@ -4,12 +4,18 @@ import { NO_FEATURES } from '../../../src/model/features.ts';
 import { metricsServerObjects } from '../../../src/parts/addons/metrics-server/metrics-server-objects.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { read } from '../on-machine.ts';
-import { cachedKubectl, kubectl, tryKubectl } from '../operator-kubectl.ts';
-import type { OperatorKubectl } from '../operator-kubectl.ts';
+import { cachedKubectl, kubectl, tryKubectl, type OperatorKubectl } from '../operator-kubectl.ts';
 import type { Machine } from '../test-lab.ts';
 import { flannelManifest } from './flannel.ts';
-import { authorityPin, endpointOf, kubeadmInit, kubeadmJoin, newSecrets } from './init-and-join.ts';
-import type { Flaw, KubeadmSecrets } from './init-and-join.ts';
+import {
+  authorityPin,
+  endpointOf,
+  kubeadmInit,
+  kubeadmJoin,
+  newSecrets,
+  type Flaw,
+  type KubeadmSecrets,
+} from './init-and-join.ts';
 import { testedRelease } from './install-machine.ts';
 
 /** A cluster that was made only with kubeadm. */
@@ -30,8 +36,16 @@ export interface BuildOptions {
   readonly initEnvironment?: Readonly<Record<string, string>>;
 }
 
-/** Creates a cluster on prepared machines: init on the first, then one join after another, then add-ons. Resolves when everything is ready. */
-export async function buildKubeadmCluster({ machines, flaw, directory, initEnvironment }: BuildOptions): Promise<KubeadmCluster> {
+/**
+ * Creates a cluster on prepared machines: init on the first, then one join after another, then add-ons.
+ * Resolves when everything is ready.
+ */
+export async function buildKubeadmCluster({
+  machines,
+  flaw,
+  directory,
+  initEnvironment,
+}: BuildOptions): Promise<KubeadmCluster> {
   const [first, ...others] = machines.filter(({ role }) => role === 'control-plane');
   if (first === undefined) throw new Error('no control plane among the machines');
   const secrets = newSecrets();
@@ -57,14 +71,24 @@ export async function operatorBy({ kubeconfig }: KubeadmCluster, { address }: Ma
 
 async function applyAddons(operator: OperatorKubectl, directory: string): Promise<void> {
   const file = join(directory, 'addons.json');
-  const metricsServer = { apiVersion: 'v1', kind: 'List', items: metricsServerObjects(testedRelease(), { isSingleNode: false, defaults: NO_FEATURES }) };
+  const metricsServer = {
+    apiVersion: 'v1',
+    kind: 'List',
+    items: metricsServerObjects(testedRelease(), { isSingleNode: false, defaults: NO_FEATURES }),
+  };
   writeFileSync(file, `${JSON.stringify(flannelManifest())}\n${JSON.stringify(metricsServer)}\n`);
   await kubectl(operator, 'apply', '--filename', file);
 }
 
-const WORKLOADS = ['kube-flannel/daemonset/kube-flannel-ds', 'kube-system/deployment/coredns', 'kube-system/deployment/metrics-server'];
+const WORKLOADS = [
+  'kube-flannel/daemonset/kube-flannel-ds',
+  'kube-system/deployment/coredns',
+  'kube-system/deployment/metrics-server',
+];
 
-/** Waits until everything is ready, and restarts CoreDNS. kubeadm puts both replicas on the node that was ready first. */
+/**
+ * Waits until everything is ready, and restarts CoreDNS. kubeadm puts both replicas on the node that was ready first.
+ */
 async function settle(operator: OperatorKubectl): Promise<void> {
   await kubectl(operator, 'wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=180s');
   await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'restart', 'deployment', 'coredns');

@@ -1,6 +1,9 @@
 import type { Machine } from '../test-lab.ts';
 
-/** An endpoint that does not depend on a single control plane. Each machine's own HAProxy serves the name, like users without a load balancer set it up. */
+/**
+ * An endpoint that does not depend on a single control plane.
+ * Each machine's own HAProxy serves the name, like users without a load balancer set it up.
+ */
 export const STABLE_ENDPOINT = { host: 'api.story.example', port: 8443 } as const;
 
 const API_SERVER_PORT = 6443;
@@ -59,7 +62,8 @@ WantedBy=multi-user.target
 
 /** The drop-in from the packages of Kubernetes, with the paths that kubeadm writes to. */
 const KUBELET_DROP_IN = `[Service]
-Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf"
+Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
+--kubeconfig=/etc/kubernetes/kubelet.conf"
 Environment="KUBELET_CONFIG_ARGS=--config=/var/lib/kubelet/config.yaml"
 EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
 EnvironmentFile=-/etc/default/kubelet
@@ -87,7 +91,8 @@ listen api
   bind 127.0.0.1:${STABLE_ENDPOINT.port}
   balance roundrobin
   option httpchk GET /readyz
-  default-server inter 1s fastinter 500ms downinter 500ms fall 2 rise 1 check check-ssl verify none on-marked-down shutdown-sessions
+  default-server inter 1s fastinter 500ms downinter 500ms fall 2 \
+rise 1 check check-ssl verify none on-marked-down shutdown-sessions
 ${controlPlanes.map(({ name, address }) => `  server ${name} ${address}:${API_SERVER_PORT}`).join('\n')}
 `;
 }
@@ -103,14 +108,19 @@ omitStages: [RequestReceived]
 rules:
 - {level: None, users: [system:apiserver, system:kube-controller-manager, system:kube-scheduler, system:kube-proxy]}
 - {level: None, userGroups: [system:serviceaccounts]}
-- {level: None, userGroups: [system:nodes], resources: [{group: coordination.k8s.io}, {group: "", resources: [events, nodes/status, pods/status]}]}
+- {level: None, userGroups: [system:nodes], \
+resources: [{group: coordination.k8s.io}, {group: "", resources: [events, nodes/status, pods/status]}]}
 - {level: Metadata}
 `;
 
 export const PATCHES = '/etc/kubernetes-patches';
 
 /** The files that a user writes on a machine before kubeadm runs there. */
-export function machineFiles({ address }: Machine, controlPlanes: readonly Machine[], pauseImage: string): readonly MachineFile[] {
+export function machineFiles(
+  { address }: Machine,
+  controlPlanes: readonly Machine[],
+  pauseImage: string,
+): readonly MachineFile[] {
   return [
     { path: '/etc/containerd/config.toml', text: CONTAINERD_CONFIG(pauseImage) },
     { path: '/etc/systemd/system/containerd.service', text: CONTAINERD_UNIT },

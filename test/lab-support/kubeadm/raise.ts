@@ -13,7 +13,8 @@ const FLAWS: readonly Flaw[] = ['shared-advertise-address', 'endpoint-of-one-nod
 const flaw = FLAWS.find((each) => each === process.argv[2]);
 if (flaw === undefined) throw new Error(`which flaw? one of ${FLAWS.join(', ')}`);
 const began = Date.now();
-const tell = (what: string): boolean => process.stderr.write(`${what} after ${((Date.now() - began) / 1000).toFixed(0)} s\n`);
+const tell = (what: string): boolean =>
+  process.stderr.write(`${what} after ${((Date.now() - began) / 1000).toFixed(0)} s\n`);
 const directory = mkdtempSync(join(tmpdir(), 'kubewright-story-'));
 const machines = await raiseInstalledLab();
 tell('installed');
@@ -22,5 +23,7 @@ writeFileSync(join(directory, 'cluster.json'), JSON.stringify(cluster), { mode: 
 tell('ready');
 const { identityFile, knownHostsFile } = labPaths(STORY_LAB.name);
 process.stdout.write(
-  `export KUBECONFIG=${cluster.kubeconfig}\nbin/kubewright audit --host root@${machines[0]!.address} --identity-file ${identityFile} --known-hosts ${knownHostsFile}\nbin/kubewright lab down --name ${STORY_LAB.name}\n`,
+  `export KUBECONFIG=${cluster.kubeconfig}\nbin/kubewright audit --host root@${machines[0]!.address} ` +
+    `--identity-file ${identityFile} --known-hosts ${knownHostsFile}\n` +
+    `bin/kubewright lab down --name ${STORY_LAB.name}\n`,
 );

@@ -1,17 +1,14 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Remaining } from '../attempts.ts';
-import { auditFrom, auditedFrom } from '../audit.ts';
-import type { Audited } from '../audit.ts';
+import { auditFrom, auditedFrom, type Audited } from '../audit.ts';
 import { nodesOf } from '../cluster-objects.ts';
 import type { Ended } from '../kubewright.ts';
 import { kubectl } from '../operator-kubectl.ts';
 import { offerName } from '../probe-pods.ts';
-import { allGood } from '../samples.ts';
-import type { Sample, Watched } from '../samples.ts';
+import { allGood, type Sample, type Watched } from '../samples.ts';
 import { joinFirstAgain, joinWorkerAgain } from './join-again.ts';
 import { failuresOf, repair, nameInPods, removeWatched, unexplained } from './story-tests.ts';
-import { advertised, apiEndpoints, awaitWell, tellAgain } from './story.ts';
-import type { Story } from './story.ts';
+import { advertised, apiEndpoints, awaitWell, tellAgain, type Story } from './story.ts';
 
 const AFTERWARDS = 'made-afterwards';
 const NEWS_MS = 30_000;
@@ -24,7 +21,10 @@ export interface RepairedStory {
   readonly more: () => void;
 }
 
-/** Starts from the beginning again. Runs `audit --fix` while the cluster is used, then removes the first control plane in the same way. This time, no client may notice. */
+/**
+ * Starts from the beginning again. Runs `audit --fix` while the cluster is used, then removes the first control plane
+ * in the same way. This time, no client may notice.
+ */
 export function repairedTests({ storyOf, codes, more }: RepairedStory): void {
   let fix: Watched<Ended>;
   let audited: Audited;
@@ -49,7 +49,10 @@ export function repairedTests({ storyOf, codes, more }: RepairedStory): void {
 
   it('there is nothing left to mend', async () => {
     const { exitCode, stdout } = await auditFrom(storyOf().first, '--fix', '--dry-run', '-o', 'json');
-    expect({ exitCode, steps: (JSON.parse(stdout) as { readonly steps: readonly unknown[] }).steps }).toEqual({ exitCode: 0, steps: [] });
+    expect({ exitCode, steps: (JSON.parse(stdout) as { readonly steps: readonly unknown[] }).steps }).toEqual({
+      exitCode: 0,
+      steps: [],
+    });
   });
 
   more();
@@ -74,13 +77,27 @@ export function repairedTests({ storyOf, codes, more }: RepairedStory): void {
     it('a CoreDNS that starts comes up', async () => {
       const { operator } = storyOf();
       await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'restart', 'deployment', 'coredns');
-      expect(await kubectl(operator, '--namespace', 'kube-system', 'rollout', 'status', 'deployment', 'coredns', '--timeout=120s')).toContain('successfully rolled out');
+      expect(
+        await kubectl(
+          operator,
+          '--namespace',
+          'kube-system',
+          'rollout',
+          'status',
+          'deployment',
+          'coredns',
+          '--timeout=120s',
+        ),
+      ).toContain('successfully rolled out');
     });
 
     it('a worker joins', async () => {
       const { worker, operator } = storyOf();
       await joinWorkerAgain(storyOf());
-      expect((await nodesOf(operator)).find(({ name }) => name === worker.name)).toMatchObject({ isReady: true, addresses: [worker.address] });
+      expect((await nodesOf(operator)).find(({ name }) => name === worker.name)).toMatchObject({
+        isReady: true,
+        addresses: [worker.address],
+      });
     });
 
     it('a control plane joins, and advertises its own address', async () => {

@@ -1,6 +1,5 @@
 import { mustKubewright } from '../kubewright.ts';
-import { clearLab, raiseLab } from '../test-lab.ts';
-import type { Machine, TestLab } from '../test-lab.ts';
+import { clearLab, raiseLab, type Machine, type TestLab } from '../test-lab.ts';
 import { cachedArtifacts, installMachines } from './install-machine.ts';
 
 /** For clusters that were made only with kubeadm. */

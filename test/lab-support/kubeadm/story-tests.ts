@@ -1,18 +1,19 @@
-import { askApiService, askApiServer, everythingOf } from '../attempts.ts';
-import type { Remaining } from '../attempts.ts';
+import { askApiService, askApiServer, everythingOf, type Remaining } from '../attempts.ts';
 import { auditFrom } from '../audit.ts';
 import type { Ended } from '../kubewright.ts';
 import { resolveFromPod } from '../probe-pods.ts';
 import { removeControlPlane } from '../remove-control-plane.ts';
 import { hostPace } from '../host-pace.ts';
-import { failed, inWords, sampleAll, sampleDuring } from '../samples.ts';
-import type { Attempt, Sample, Watched } from '../samples.ts';
+import { failed, inWords, sampleAll, sampleDuring, type Attempt, type Sample, type Watched } from '../samples.ts';
 import type { Machine } from '../test-lab.ts';
 import type { Story } from './story.ts';
 
 /** Slower hosts get fewer questions. Otherwise, these would keep them busy. */
 const everyMs = (): number => 500 * hostPace();
-/** Maximum time between the failure of a request and that of its server. Each is asked twice a second, and a server that ends leaves the endpoints a moment later. */
+/**
+ * Maximum time between the failure of a request and that of its server.
+ * Each is asked twice a second, and a server that ends leaves the endpoints a moment later.
+ */
 const TOGETHER_MS = 3000;
 const AFTERWARDS_MS = 60_000;
 
@@ -21,12 +22,21 @@ const BY_NAME = 'a name in a pod';
 const METRICS = 'kubectl top nodes';
 const OF_SERVER = 'the API server';
 
-/** Runs `audit --fix` while pods and machines use the service of the API and DNS. Meanwhile, each API server is asked directly. */
-export async function repair({ first, controlPlanes, worker, cluster }: Story, { pods }: Remaining): Promise<Watched<Ended>> {
+/**
+ * Runs `audit --fix` while pods and machines use the service of the API and DNS.
+ * Meanwhile, each API server is asked directly.
+ */
+export async function repair(
+  { first, controlPlanes, worker, cluster }: Story,
+  { pods }: Remaining,
+): Promise<Watched<Ended>> {
   const { machines } = cluster;
   const attempts: readonly (readonly [string, Attempt])[] = [
     ...machines.map((machine) => [`${BY_SERVICE}, ${machine.name}`, () => askApiService(machine)] as const),
-    ...machines.map((machine) => [`${BY_NAME}, ${machine.name}`, () => resolveFromPod(machine, pods.get(machine.name) ?? '')] as const),
+    ...machines.map(
+      (machine) =>
+        [`${BY_NAME}, ${machine.name}`, () => resolveFromPod(machine, pods.get(machine.name) ?? '')] as const,
+    ),
     ...controlPlanes.map((server) => [`${OF_SERVER} of ${server.name}`, () => askApiServer(worker, server)] as const),
   ];
   const watched = await sampleDuring(() => auditFrom(first, '--fix', '--yes'), everyMs(), Object.fromEntries(attempts));
@@ -52,15 +62,18 @@ function downtimes([server, tries]: readonly [string, readonly Sample[]]): reado
 }
 
 /**
- * Failures of clients that the restart of one API server does not explain, and API servers that were down at the same time. Names in pods depend on no single
- * server, so every failure counts.
+ * Failures of clients that the restart of one API server does not explain, and API servers that were down at the same
+ * time. Names in pods depend on no single server, so every failure counts.
  */
 export function unexplained({ samples }: Watched<unknown>): readonly string[] {
   const isServer = ([what]: readonly [string, unknown]): boolean => what.startsWith(OF_SERVER);
   const downs = [...samples].filter(isServer).flatMap(downtimes);
-  const together = downs.filter((down) => downs.some((other) => other.server !== down.server && other.fromMs <= down.toMs && down.fromMs <= other.toMs));
+  const together = downs.filter((down) =>
+    downs.some((other) => other.server !== down.server && other.fromMs <= down.toMs && down.fromMs <= other.toMs),
+  );
   const isExplained = (what: string, { atMs, tookMs }: Sample): boolean =>
-    what.startsWith(BY_SERVICE) && downs.some(({ fromMs, toMs }) => atMs + tookMs >= fromMs - TOGETHER_MS && atMs <= toMs + TOGETHER_MS);
+    what.startsWith(BY_SERVICE) &&
+    downs.some(({ fromMs, toMs }) => atMs + tookMs >= fromMs - TOGETHER_MS && atMs <= toMs + TOGETHER_MS);
   const failures = [...samples]
     .filter((each) => !isServer(each))
     .flatMap(([what, tries]) =>
@@ -68,12 +81,18 @@ export function unexplained({ samples }: Watched<unknown>): readonly string[] {
         .filter((each) => !isExplained(what, each))
         .map(({ atMs, detail }) => `${what}, ${atMs} ms: ${detail}`),
     );
-  return [...failures, ...together.map(({ server, fromMs, toMs }) => `${server} was down from ${fromMs} to ${toMs} ms, and another with it`)];
+  return [
+    ...failures,
+    ...together.map(
+      ({ server, fromMs, toMs }) => `${server} was down from ${fromMs} to ${toMs} ms, and another with it`,
+    ),
+  ];
 }
 
 /**
- * Removes the first control plane while clients use everything on the other machines, and watches for another minute. That is longer than the 45 s after which
- * client-go gives up a connection to a lost machine. Any failed question about the cluster in that minute fails the test.
+ * Removes the first control plane while clients use everything on the other machines, and watches for another minute.
+ * That is longer than the 45 s after which client-go gives up a connection to a lost machine.
+ * Any failed question about the cluster in that minute fails the test.
  */
 export async function removeWatched(
   { first, observer, operator }: Pick<Story, 'first' | 'observer' | 'operator'>,
@@ -82,7 +101,11 @@ export async function removeWatched(
 ): Promise<ReadonlyMap<string, readonly Sample[]>> {
   const attempts = everythingOf(remaining);
   const paceMs = everyMs();
-  const { samples } = await sampleDuring(() => removeControlPlane({ victim: first, observer, operator }), paceMs, attempts);
+  const { samples } = await sampleDuring(
+    () => removeControlPlane({ victim: first, observer, operator }),
+    paceMs,
+    attempts,
+  );
   report(`while ${first.name} is removed`, samples);
   const [afterwards] = await Promise.all([sampleAll(AFTERWARDS_MS, paceMs, attempts), inThatMinute()]);
   report(`${first.name} removed`, afterwards);
@@ -96,8 +119,9 @@ function joined(first: readonly Sample[], second: readonly Sample[]): readonly S
 }
 
 /**
- * What failed while a control plane left. For some seconds, until every kube-proxy knows about it, a request to the API's service or to metrics may still go to a
- * server that ends there. kubectl on the remaining machines and names in pods have a component in between that tries another server.
+ * What failed while a control plane left. For some seconds, until every kube-proxy knows about it, a request to the
+ * API's service or to metrics may still go to a server that ends there. kubectl on the remaining machines and names in
+ * pods have a component in between that tries another server.
  */
 export function failuresOf(samples: ReadonlyMap<string, readonly Sample[]>): readonly string[] {
   return [...samples].flatMap(([what, tries]) => {
@@ -110,14 +134,24 @@ export function failuresOf(samples: ReadonlyMap<string, readonly Sample[]>): rea
 }
 
 /** Repeats tries that must fail for a while. Returns those that succeeded, by what was tried. */
-export async function successesFor(forMs: number, attempts: Readonly<Record<string, Attempt>>): Promise<readonly string[]> {
+export async function successesFor(
+  forMs: number,
+  attempts: Readonly<Record<string, Attempt>>,
+): Promise<readonly string[]> {
   const samples = [...(await sampleAll(forMs, everyMs(), attempts))];
-  return samples.flatMap(([what, tries]) => tries.filter(({ isGood }) => isGood).map(({ atMs }) => `${what}: ${atMs} ms`));
+  return samples.flatMap(([what, tries]) =>
+    tries.filter(({ isGood }) => isGood).map(({ atMs }) => `${what}: ${atMs} ms`),
+  );
 }
 
 /** Each pod resolves the name of a service. */
 export function nameInPods({ machines, pods }: Remaining, name: string): Readonly<Record<string, Attempt>> {
-  return Object.fromEntries(machines.map((machine: Machine) => [`${name}, ${machine.name}`, () => resolveFromPod(machine, pods.get(machine.name) ?? '', name)]));
+  return Object.fromEntries(
+    machines.map((machine: Machine) => [
+      `${name}, ${machine.name}`,
+      () => resolveFromPod(machine, pods.get(machine.name) ?? '', name),
+    ]),
+  );
 }
 
 function report(event: string, samples: ReadonlyMap<string, readonly Sample[]>): void {

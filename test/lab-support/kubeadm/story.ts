@@ -1,14 +1,11 @@
-import { everythingOf, operatorTry } from '../attempts.ts';
-import type { Remaining } from '../attempts.ts';
-import { kubectlJson } from '../operator-kubectl.ts';
-import type { OperatorKubectl } from '../operator-kubectl.ts';
+import { everythingOf, operatorTry, type Remaining } from '../attempts.ts';
+import { kubectlJson, type OperatorKubectl } from '../operator-kubectl.ts';
 import { startProbePods } from '../probe-pods.ts';
 import { argumentsOf } from '../process-starts.ts';
 import { allGood } from '../samples.ts';
 import type { Machine } from '../test-lab.ts';
 import type { Flaw } from './init-and-join.ts';
-import { buildKubeadmCluster, operatorBy } from './kubeadm-cluster.ts';
-import type { KubeadmCluster } from './kubeadm-cluster.ts';
+import { buildKubeadmCluster, operatorBy, type KubeadmCluster } from './kubeadm-cluster.ts';
 import { STORY_LAB, raiseInstalledLab, restoreLab, saveLab } from './story-lab.ts';
 
 const WELL_WITHIN_MS = 240_000;
@@ -37,7 +34,15 @@ export async function beginStory(flaw: Flaw, directory: string): Promise<Story> 
   const first = controlPlanes[0]!;
   const observer = controlPlanes[1]!;
   const worker = machines.find(({ role }) => role === 'worker')!;
-  return { cluster, first, observer, controlPlanes, worker, others: machines.filter(({ name }) => name !== first.name), operator: await operatorBy(cluster, observer) };
+  return {
+    cluster,
+    first,
+    observer,
+    controlPlanes,
+    worker,
+    others: machines.filter(({ name }) => name !== first.name),
+    operator: await operatorBy(cluster, observer),
+  };
 }
 
 /** Restores the saved state. */
@@ -56,7 +61,9 @@ export async function awaitWell({ operator }: Story, machines: readonly Machine[
 
 /** Addresses to which the service `kubernetes` leads. */
 export async function apiEndpoints(operator: OperatorKubectl): Promise<readonly string[]> {
-  const { items } = await kubectlJson<{ readonly items: readonly { readonly endpoints: readonly { readonly addresses: readonly string[] }[] | null }[] }>(
+  const { items } = await kubectlJson<{
+    readonly items: readonly { readonly endpoints: readonly { readonly addresses: readonly string[] }[] | null }[];
+  }>(
     operator,
     ...['get', 'endpointslices', '--namespace', 'default', '--selector', 'kubernetes.io/service-name=kubernetes'],
   );

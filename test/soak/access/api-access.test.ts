@@ -8,30 +8,33 @@ import type { ReportJson } from '../../../src/contract/report.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { installPackage } from '../../lab-support/debian-packages.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
-import type { OidcServer } from '../../lab-support/oidc-server.ts';
-import { authenticationFor, startOidcServer } from '../../lab-support/oidc-server.ts';
+import { authenticationFor, startOidcServer, type OidcServer } from '../../lab-support/oidc-server.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
-import { cachedKubectl, kubectl, tryKubectl } from '../../lab-support/operator-kubectl.ts';
-import type { OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
+import { cachedKubectl, kubectl, tryKubectl, type OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
 import { withOutsideClient } from '../../lab-support/outside-client.ts';
 import { startAndAwait } from '../../lab-support/power-cut.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwaccess', subnet: '10.88.143.0/24', controlPlanes: 3, workers: 0 };
 const [THIS_HOST, ADDRESS, OTHER_ADDRESS] = ['10.88.143.1', '10.88.143.200', '10.88.143.201'];
 const [FROM, TO] = ['1.36.3', '1.36.8'];
 const [AFTER_POWER_CUT_MS, DURING_CHANGES_MS] = [10_000, 2000];
 const NO_VRRP = 'INPUT -p 112 -j DROP';
-const API_SERVER = 'sha256sum /etc/kubernetes/manifests/kube-apiserver.yaml; ls /etc/kubewright/api-server/files; crictl ps -q --name kube-apiserver';
+const API_SERVER =
+  'sha256sum /etc/kubernetes/manifests/kube-apiserver.yaml; ' +
+  'ls /etc/kubewright/api-server/files; crictl ps -q --name kube-apiserver';
 
 const AUTHORIZATION = {
   apiVersion: 'apiserver.config.k8s.io/v1',
   kind: 'AuthorizationConfiguration',
   authorizers: ['Node', 'RBAC'].map((type) => ({ type, name: type.toLowerCase() })),
 };
-const SCHEDULER = { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration', percentageOfNodesToScore: 50 };
+const SCHEDULER = {
+  apiVersion: 'kubescheduler.config.k8s.io/v1',
+  kind: 'KubeSchedulerConfiguration',
+  percentageOfNodesToScore: 50,
+};
 
 const directory = scratchDirectory();
 const at = (name: string): string => join(directory, name);
@@ -55,7 +58,11 @@ async function holders(address = ADDRESS, among = machines): Promise<readonly Ma
 }
 
 const awaitHolders = (count: number, among = machines): Promise<readonly Machine[]> =>
-  pollUntil(() => holders(ADDRESS, among).then((found) => (found.length === count ? found : undefined)), { what: `${count} holders`, deadlineMs: 30_000, everyMs: 500 });
+  pollUntil(() => holders(ADDRESS, among).then((found) => (found.length === count ? found : undefined)), {
+    what: `${count} holders`,
+    deadlineMs: 30_000,
+    everyMs: 500,
+  });
 
 /** The longest time in which new connections from this host failed during the work. */
 async function outageDuring(what: string, work: () => Promise<unknown>): Promise<number> {
@@ -70,7 +77,10 @@ function userAt({ address }: Machine, token: string): Promise<string> {
   kubeconfig.setIn(['users', 0, 'user'], { token });
   writeFileSync(at('token.conf'), String(kubeconfig));
   const client = { ...operator, kubeconfig: at('token.conf'), server: `https://${address}:6443` };
-  const ask = () => tryKubectl(client, 'auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username}').then(({ stdout }) => stdout || undefined);
+  const ask = () =>
+    tryKubectl(client, 'auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username}').then(
+      ({ stdout }) => stdout || undefined,
+    );
   return pollUntil(ask, { what: `a login at ${address}`, deadlineMs: 30_000, everyMs: 1000 });
 }
 
@@ -88,8 +98,17 @@ beforeAll(async () => {
   oidc = await startOidcServer(directory, THIS_HOST);
   await askEach(machines, (machine) => installPackage(machine, 'keepalived', at(machine.name)));
   writeFileSync(at('authentication.yaml'), stringify(authenticationFor(oidc)));
-  const files = { authentication: 'authentication.yaml', authorization: { content: stringify(AUTHORIZATION) }, scheduler: { content: stringify(SCHEDULER) } };
-  await writeClusterFile(LAB.name, at('cluster.yaml'), {}, { kubernetes: { version: FROM }, endpoint: { virtualAddress: ADDRESS }, controlPlane: { files } });
+  const files = {
+    authentication: 'authentication.yaml',
+    authorization: { content: stringify(AUTHORIZATION) },
+    scheduler: { content: stringify(SCHEDULER) },
+  };
+  await writeClusterFile(
+    LAB.name,
+    at('cluster.yaml'),
+    {},
+    { kubernetes: { version: FROM }, endpoint: { virtualAddress: ADDRESS }, controlPlane: { files } },
+  );
   await apply();
   await run('kubeconfig', '--out', at('kubeconfig'));
   operator = { program: await cachedKubectl(), kubeconfig: at('kubeconfig') };
@@ -108,12 +127,15 @@ describe('a cluster with a virtual address and single sign-on', () => {
     await isAsPlanned();
   });
 
-  it('takes the login of an identity provider with a private CA on all API servers', async () => expect(await logins()).toEqual(['oidc:alice']));
+  it('takes the login of an identity provider with a private CA on all API servers', async () =>
+    expect(await logins()).toEqual(['oidc:alice']));
 
   it('issues a login that has only the rights of its user', async () => {
     await run('kubeconfig', '--user', 'bob', '--group', 'ops', '--ttl', '1h', '--out', at('bob.conf'));
     const bob = { ...operator, kubeconfig: at('bob.conf') };
-    expect(await kubectl(bob, 'auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username} {.status.userInfo.groups[0]}')).toBe('bob ops');
+    expect(
+      await kubectl(bob, 'auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username} {.status.userInfo.groups[0]}'),
+    ).toBe('bob ops');
     expect((await tryKubectl(bob, 'get', 'nodes')).stderr).toContain('Forbidden');
   });
 
@@ -146,9 +168,11 @@ describe('a cluster with a virtual address and single sign-on', () => {
   it('fails new connections for at most 2 s while the holder is removed', async () => {
     const [holder] = await awaitHolders(1);
     writeFileSync(at('whole.yaml'), readFileSync(at('cluster.yaml')));
-    expect(await outageDuring('removal', () => run('node', 'remove', holder!.name, '--yes', '--source', 'go', '--allow', `remove=${holder!.name}`))).toBeLessThanOrEqual(
-      DURING_CHANGES_MS,
-    );
+    expect(
+      await outageDuring('removal', () =>
+        run('node', 'remove', holder!.name, '--yes', '--source', 'go', '--allow', `remove=${holder!.name}`),
+      ),
+    ).toBeLessThanOrEqual(DURING_CHANGES_MS);
     expect(await awaitHolders(1)).not.toContain(holder);
   });
 
@@ -176,7 +200,8 @@ describe('a cluster with a virtual address and single sign-on', () => {
     writeFileSync(at('authentication.yaml'), stringify(authenticationFor(oidc, 'sso:')));
     expect(await outageDuring('changed file', apply)).toBeLessThanOrEqual(DURING_CHANGES_MS);
     expect(await logins()).toEqual(['sso:alice']);
-    for (const machine of machines) expect((await read(machine, API_SERVER)).match(/^authentication-/gm)).toHaveLength(1);
+    for (const machine of machines)
+      expect((await read(machine, API_SERVER)).match(/^authentication-/gm)).toHaveLength(1);
   });
 
   it('fails new connections for at most 2 s during an upgrade', async () => {
@@ -188,10 +213,28 @@ describe('a cluster with a virtual address and single sign-on', () => {
   it('takes the login after a restore', async () => {
     const key = await generateX25519Identity();
     writeFileSync(at('backup.key'), `${key}\n`, { mode: 0o600 });
-    const made = await run('backup', '--out', at('backups'), '--recipient', await identityToRecipient(key), '--output', 'json');
+    const made = await run(
+      'backup',
+      '--out',
+      at('backups'),
+      '--recipient',
+      await identityToRecipient(key),
+      '--output',
+      'json',
+    );
     await run('reset', '--yes', '--allow', `reset=${LAB.name}`);
     expect(await holders()).toEqual([]);
-    await run('restore', (JSON.parse(made.stdout) as BackupJson).path, '--identity', at('backup.key'), '--source', 'go', '--yes', '--allow', `restore=${LAB.name}`);
+    await run(
+      'restore',
+      (JSON.parse(made.stdout) as BackupJson).path,
+      '--identity',
+      at('backup.key'),
+      '--source',
+      'go',
+      '--yes',
+      '--allow',
+      `restore=${LAB.name}`,
+    );
     expect(await logins()).toEqual(['sso:alice']);
     expect(await holders()).toHaveLength(1);
   });
@@ -211,7 +254,11 @@ describe('a cluster with a virtual address and single sign-on', () => {
       await apply();
       expect((await run('kubeconfig')).stdout).toContain(`server: https://${external ?? OTHER_ADDRESS}:6443`);
       for (const machine of machines) {
-        const shown = await read(machine, `openssl s_client -connect ${machine.address}:6443 < /dev/null 2> /dev/null | openssl x509 -noout -ext subjectAltName`);
+        const shown = await read(
+          machine,
+          `openssl s_client -connect ${machine.address}:6443 < /dev/null 2> /dev/null | ` +
+            'openssl x509 -noout -ext subjectAltName',
+        );
         expect(names.filter((name) => shown.includes(name))).toEqual(external === undefined ? [] : [external]);
       }
     }
@@ -222,7 +269,8 @@ describe('a cluster with a virtual address and single sign-on', () => {
     for (const key of ['endpoint', 'controlPlane']) edit([key], {});
     await apply();
     expect(await holders(OTHER_ADDRESS)).toEqual([]);
-    for (const machine of machines) expect(await read(machine, 'find /etc/kubewright/api-server/files /etc/kubewright/scheduler -type f')).toBe('');
+    for (const machine of machines)
+      expect(await read(machine, 'find /etc/kubewright/api-server/files /etc/kubewright/scheduler -type f')).toBe('');
     await isAsPlanned();
   });
 

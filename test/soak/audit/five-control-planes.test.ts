@@ -3,8 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { audited, auditedFrom } from '../../lab-support/audit.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 /** Five machines, which are all control planes. */
 const FIVE_LAB: TestLab = { name: 'kwfive', subnet: '10.88.225.0/24', controlPlanes: 5, workers: 0 };

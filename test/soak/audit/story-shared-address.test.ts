@@ -1,18 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readRepository, runnableLines } from '../../docs/documents.ts';
-import { askApiService, operatorTry } from '../../lab-support/attempts.ts';
-import type { Remaining } from '../../lab-support/attempts.ts';
-import { auditedFrom, errorsOf, findingsOf } from '../../lab-support/audit.ts';
-import type { Audited } from '../../lab-support/audit.ts';
-import { podsOf } from '../../lab-support/cluster-objects.ts';
-import type { SeenPod } from '../../lab-support/cluster-objects.ts';
-import { isOfSomebody, requestsSince } from '../../lab-support/kubeadm/api-audit-log.ts';
-import type { ApiRequest } from '../../lab-support/kubeadm/api-audit-log.ts';
+import { askApiService, operatorTry, type Remaining } from '../../lab-support/attempts.ts';
+import { auditedFrom, errorsOf, findingsOf, type Audited } from '../../lab-support/audit.ts';
+import { podsOf, type SeenPod } from '../../lab-support/cluster-objects.ts';
+import { isOfSomebody, requestsSince, type ApiRequest } from '../../lab-support/kubeadm/api-audit-log.ts';
 import { repairedTests } from '../../lab-support/kubeadm/repaired-tests.ts';
 import { STORY_LAB } from '../../lab-support/kubeadm/story-lab.ts';
 import { nameInPods, successesFor } from '../../lab-support/kubeadm/story-tests.ts';
-import { advertised, apiEndpoints, awaitWell, beginStory } from '../../lab-support/kubeadm/story.ts';
-import type { Story } from '../../lab-support/kubeadm/story.ts';
+import { advertised, apiEndpoints, awaitWell, beginStory, type Story } from '../../lab-support/kubeadm/story.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { kubectl } from '../../lab-support/operator-kubectl.ts';
 import { offerName } from '../../lab-support/probe-pods.ts';
@@ -29,7 +24,10 @@ const NEWS_MS = 30_000;
 const NO_NAMES_MS = 10_000;
 const AFTERWARDS = 'made-afterwards';
 
-/** The fault of docs/story.md on real machines. Only `advertise-address` is shared. The endpoint of this cluster is a name that does not depend on one machine. */
+/**
+ * The fault of docs/story.md on real machines. Only `advertise-address` is shared.
+ * The endpoint of this cluster is a name that does not depend on one machine.
+ */
 describe("a cluster of kubeadm's whose ClusterConfiguration has the address of one node", () => {
   const directory = scratchDirectory();
   let story: Story;
@@ -54,7 +52,9 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
     it.each([1, 2])('kubeadm join --apiserver-advertise-address did not help control plane %i', async (index) => {
       const machine = story.controlPlanes[index]!;
       // kubeadm records the requested address, and uses another one.
-      expect(await read(machine, `cat ${MANIFEST}`)).toContain(`kube-apiserver.advertise-address.endpoint: ${machine.address}:6443`);
+      expect(await read(machine, `cat ${MANIFEST}`)).toContain(
+        `kube-apiserver.advertise-address.endpoint: ${machine.address}:6443`,
+      );
       expect(await advertised(machine)).toBe(story.first.address);
     });
 
@@ -62,21 +62,32 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
       expect(await apiEndpoints(story.operator)).toEqual([story.first.address]);
     });
 
-    it.each(runnableLines(STORY_PAGE).flatMap(({ line }) => (line.startsWith('kubectl ') ? [line] : [])))('the page of the story shows it: %s', async (line) => {
-      const shown = await read(story.observer, `export KUBECONFIG=/etc/kubernetes/admin.conf\n${line}`);
-      expect(shown).toContain(story.first.address);
-      // The annotation contains the node's own address, but the process uses another one.
-      for (const { address } of story.others) expect(shown.replaceAll(/advertise-address.endpoint: .*/g, '')).not.toContain(address);
-    });
+    it.each(runnableLines(STORY_PAGE).flatMap(({ line }) => (line.startsWith('kubectl ') ? [line] : [])))(
+      'the page of the story shows it: %s',
+      async (line) => {
+        const shown = await read(story.observer, `export KUBECONFIG=/etc/kubernetes/admin.conf\n${line}`);
+        expect(shown).toContain(story.first.address);
+        // The annotation contains the node's own address, but the process uses another one.
+        for (const { address } of story.others)
+          expect(shown.replaceAll(/advertise-address.endpoint: .*/g, '')).not.toContain(address);
+      },
+    );
 
     it('the audit ends with 7 and names it, with each manifest, the field and the endpoints', () => {
       expect(audited.exitCode).toBe(7);
       const [finding, ...more] = findingsOf(audited, CODE);
       expect({ more, severity: finding?.severity }).toEqual({ more: [], severity: 'error' });
       const evidence = finding!.evidence.join('\n');
-      expect(evidence).toMatch(/kube-system\/kubeadm-config.*advertise-address.*is 10\.88\.224\.11, the address of cp-1/);
+      expect(evidence).toMatch(
+        /kube-system\/kubeadm-config.*advertise-address.*is 10\.88\.224\.11, the address of cp-1/,
+      );
       for (const { name, address } of story.controlPlanes)
-        expect(evidence).toMatch(new RegExp(`${name}: ${MANIFEST}:\\d+: --advertise-address=${story.first.address}, the machine's own address is ${address}`));
+        expect(evidence).toMatch(
+          new RegExp(
+            `${name}: ${MANIFEST}:\\d+: --advertise-address=${story.first.address}, ` +
+              `the machine's own address is ${address}`,
+          ),
+        );
       expect(evidence).toContain(`endpoints of default/kubernetes: ${story.first.address}`);
     });
 
@@ -93,7 +104,8 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
   describe('without the fix, the first control plane removed', () => {
     let remaining: Remaining;
     let knownBefore: readonly string[];
-    const podsNamed = async (prefix: string): Promise<readonly SeenPod[]> => (await podsOf(story.operator, 'kube-system')).filter(({ name }) => name.startsWith(prefix));
+    const podsNamed = async (prefix: string): Promise<readonly SeenPod[]> =>
+      (await podsOf(story.operator, 'kube-system')).filter(({ name }) => name.startsWith(prefix));
 
     beforeAll(async () => {
       remaining = await awaitWell(story, story.others);
@@ -102,19 +114,27 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
       await offerName(story.operator, AFTERWARDS);
     });
 
-    it('the service kubernetes still leads there, where nobody answers; new names resolve nowhere; there are no metrics; a CoreDNS that starts does not come up', async () => {
-      expect(await apiEndpoints(story.operator)).toEqual([story.first.address]);
-      // One of the two restarts. The other still knows what it learned before.
-      const [started] = await podsNamed('coredns-');
-      await kubectl(story.operator, '--namespace', 'kube-system', 'delete', 'pod', started!.name);
-      const attempts = {
-        ...Object.fromEntries(story.others.map((machine) => [`the API by its service, ${machine.name}`, () => askApiService(machine)])),
-        ...nameInPods(remaining, AFTERWARDS),
-        'kubectl top nodes': () => operatorTry(story.operator, 'top', 'nodes'),
-      };
-      expect(await successesFor(NEWS_MS, attempts)).toEqual([]);
-      expect((await podsNamed('coredns-')).filter(({ name, isReady }) => isReady && !knownBefore.includes(name))).toEqual([]);
-    });
+    it(
+      'the service kubernetes still leads there, where nobody answers; ' +
+        'new names resolve nowhere; there are no metrics; a CoreDNS that starts does not come up',
+      async () => {
+        expect(await apiEndpoints(story.operator)).toEqual([story.first.address]);
+        // One of the two restarts. The other still knows what it learned before.
+        const [started] = await podsNamed('coredns-');
+        await kubectl(story.operator, '--namespace', 'kube-system', 'delete', 'pod', started!.name);
+        const attempts = {
+          ...Object.fromEntries(
+            story.others.map((machine) => [`the API by its service, ${machine.name}`, () => askApiService(machine)]),
+          ),
+          ...nameInPods(remaining, AFTERWARDS),
+          'kubectl top nodes': () => operatorTry(story.operator, 'top', 'nodes'),
+        };
+        expect(await successesFor(NEWS_MS, attempts)).toEqual([]);
+        expect(
+          (await podsNamed('coredns-')).filter(({ name, isReady }) => isReady && !knownBefore.includes(name)),
+        ).toEqual([]);
+      },
+    );
 
     it('when the other CoreDNS starts anew too, no name resolves any more', async () => {
       await kubectl(story.operator, '--namespace', 'kube-system', 'delete', 'pods', '--selector', 'k8s-app=kube-dns');
@@ -130,17 +150,30 @@ describe("a cluster of kubeadm's whose ClusterConfiguration has the address of o
       more: () => {
         it('every manifest and every API server has its own address', async () => {
           for (const machine of story.controlPlanes) {
-            expect(await read(machine, `sed -n 's/^ *- --advertise-address=//p' ${MANIFEST}`)).toBe(`${machine.address}\n`);
+            expect(await read(machine, `sed -n 's/^ *- --advertise-address=//p' ${MANIFEST}`)).toBe(
+              `${machine.address}\n`,
+            );
             expect(await advertised(machine)).toBe(machine.address);
           }
         });
 
         it('the service kubernetes leads to all three', async () => {
-          expect(await apiEndpoints(story.operator)).toEqual(story.controlPlanes.map(({ address }) => address).toSorted());
+          expect(await apiEndpoints(story.operator)).toEqual(
+            story.controlPlanes.map(({ address }) => address).toSorted(),
+          );
         });
 
         it('what all share has the address of nobody', async () => {
-          const text = await kubectl(story.operator, 'get', 'configmap', 'kubeadm-config', '--namespace', 'kube-system', '-o', 'jsonpath={.data.ClusterConfiguration}');
+          const text = await kubectl(
+            story.operator,
+            'get',
+            'configmap',
+            'kubeadm-config',
+            '--namespace',
+            'kube-system',
+            '-o',
+            'jsonpath={.data.ClusterConfiguration}',
+          );
           expect(text).toContain('kind: ClusterConfiguration');
           expect(text).not.toContain('advertise-address');
         });

@@ -7,15 +7,15 @@ import { pollUntil } from '../../../src/util/poll.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { ask, askEach, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { ETCD_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { ETCD_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const QUOTA_BYTES = 48 * 1024 ** 2;
 /** Writes ConfigMaps of almost 1 MB under the same name. The old ones stay in etcd until it is compacted. */
 const FILL = `for i in $(seq 1 200); do
   head -c 700000 /dev/urandom | base64 -w0 > /run/big
-  ${KUBECTL} create configmap big --from-file=/run/big --dry-run=client -o json | ${KUBECTL} replace --force=false -f - 2> /run/complaint > /dev/null && continue
+  ${KUBECTL} create configmap big --from-file=/run/big --dry-run=client -o json \
+| ${KUBECTL} replace --force=false -f - 2> /run/complaint > /dev/null && continue
   grep -q 'database space exceeded' /run/complaint && exit 0
 done
 cat /run/complaint; exit 1`;
@@ -24,7 +24,8 @@ cat /run/complaint; exit 1`;
 describe('a cluster whose etcd is full', () => {
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
   let machines: readonly Machine[] = [];
-  const status = async (): Promise<StatusJson> => JSON.parse((await mustKubewright(['status', '-f', clusterFile, '-o', 'json'])).stdout) as StatusJson;
+  const status = async (): Promise<StatusJson> =>
+    JSON.parse((await mustKubewright(['status', '-f', clusterFile, '-o', 'json'])).stdout) as StatusJson;
   const change = (name: string) => ask(machines[1]!, `${KUBECTL} create configmap ${name}`);
 
   beforeAll(async () => {
@@ -53,7 +54,11 @@ describe('a cluster whose etcd is full', () => {
     const nodes = await pollUntil(all, { what: 'the first snapshots', deadlineMs: 180_000 });
     expect(nodes.map(({ lastSnapshot }) => lastSnapshot?.kept)).toEqual(machines.map(() => 1));
     const files = await askEach(machines, (machine) =>
-      read(machine, `stat -c '%a %s' ${SNAPSHOT_DIR} ${SNAPSHOT_DIR}/*.db ${SNAPSHOT_DIR}/*.encryption.json | cut -d' ' -f1 | tr '\\n' ' '`),
+      read(
+        machine,
+        `stat -c '%a %s' ${SNAPSHOT_DIR} ${SNAPSHOT_DIR}/*.db ${SNAPSHOT_DIR}/*.encryption.json | ` +
+          "cut -d' ' -f1 | tr '\\n' ' '",
+      ),
     );
     expect([...files.values()]).toEqual(machines.map(() => '700 600 600 '));
   });
@@ -63,14 +68,21 @@ describe('a cluster whose etcd is full', () => {
     expect((await change('rejected')).stderr).toContain('database space exceeded');
     const { etcd } = await status();
     expect(etcd.flatMap(({ alarms }) => alarms)).toContain('NOSPACE');
-    expect(etcd.map(({ healthy, database }) => [healthy, database?.quotaBytes])).toEqual(machines.map(() => [true, QUOTA_BYTES]));
+    expect(etcd.map(({ healthy, database }) => [healthy, database?.quotaBytes])).toEqual(
+      machines.map(() => [true, QUOTA_BYTES]),
+    );
     const { exitCode, stdout } = await kubewright(['audit', '-f', clusterFile]);
-    expect({ exitCode, stdout }).toEqual({ exitCode: 7, stdout: expect.stringContaining('run kubewright etcd defrag') as string });
+    expect({ exitCode, stdout }).toEqual({
+      exitCode: 7,
+      stdout: expect.stringContaining('run kubewright etcd defrag') as string,
+    });
   });
 
   it('accepts changes again after etcd defrag, which handles the leader last', async () => {
     const leader = (await status()).etcd.find((member) => member.leader)?.name;
-    const plan = JSON.parse((await mustKubewright(['etcd', 'defrag', '--dry-run', '-f', clusterFile, '-o', 'json'])).stdout) as PlanJson;
+    const plan = JSON.parse(
+      (await mustKubewright(['etcd', 'defrag', '--dry-run', '-f', clusterFile, '-o', 'json'])).stdout,
+    ) as PlanJson;
     expect(plan.steps.map(({ id }) => id).at(-2)).toBe(`${leader}/defragment-etcd`);
     const { exitCode, stdout, stderr } = await kubewright(['etcd', 'defrag', '--yes', '-f', clusterFile]);
     expect(exitCode, `${stdout.slice(-3000)}\n${stderr}`).toBe(0);

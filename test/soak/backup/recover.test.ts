@@ -32,19 +32,31 @@ describe('a cluster that has lost two of three control planes', () => {
     await read(named('cp-2'), `for n in $(seq 20); do ${KUBECTL} create configmap before-$n --from-literal=n=$n; done`);
     await Promise.all(['cp-2', 'cp-3'].map((name) => mustKubewright(['lab', 'cut', `${SAVED_LAB.name}/${name}`])));
     const { exitCode, stderr } = await kubewright(words);
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('It is enough to start one of cp-2 and cp-3') as string });
+    expect({ exitCode, stderr }).toMatchObject({
+      exitCode: 5,
+      stderr: expect.stringContaining('It is enough to start one of cp-2 and cp-3') as string,
+    });
   });
 
   it('has an API with all writes again', async () => {
     const began = performance.now();
     const recovered = kubewright([...words, '--dead', 'cp-2', '--dead', 'cp-3']);
     const isBack = async (): Promise<true | undefined> => ((await getNodes(named('w-1'))).isGood ? true : undefined);
-    const back = pollUntil(isBack, { what: 'the API to answer on the worker', deadlineMs: BACK_DEADLINE_MS, everyMs: 1000 }).then(() => performance.now() - began);
+    const back = pollUntil(isBack, {
+      what: 'the API to answer on the worker',
+      deadlineMs: BACK_DEADLINE_MS,
+      everyMs: 1000,
+    }).then(() => performance.now() - began);
     const { exitCode, stdout, stderr } = await recovered;
     expect({ exitCode, stdout, stderr }).toMatchObject({ exitCode: 0 });
     expect(await read(named('cp-1'), `${KUBECTL} get configmap | grep -c ^before-`)).toBe('20\n');
     expect((await etcdMembers(named('cp-1'))).map(({ name }) => name)).toEqual(['cp-1']);
-    expect(await read(named('cp-1'), `${KUBECTL} get nodes -o name; ls /var/lib/kubewright/kept/*/member; pidof etcd | wc -w`)).toBe('node/cp-1\nnode/w-1\nsnap\nwal\n1\n');
+    expect(
+      await read(
+        named('cp-1'),
+        `${KUBECTL} get nodes -o name; ls /var/lib/kubewright/kept/*/member; pidof etcd | wc -w`,
+      ),
+    ).toBe('node/cp-1\nnode/w-1\nsnap\nwal\n1\n');
     expect(await read(named('cp-1'), 'tr "\\0" " " < /proc/$(pidof etcd)/cmdline')).not.toContain('force');
     const backMs = await back;
     keepFigures('recovery', { apiBackSeconds: Math.round(backMs / 1000) });

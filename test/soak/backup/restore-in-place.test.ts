@@ -30,10 +30,25 @@ describe('a backup replaces the cluster on its machines', () => {
 
   beforeAll(async () => {
     machines = await startSavedCluster(file);
-    await on('cp-1', 'create namespace shop', 'create -n shop secret generic password --from-literal=word=xyzzy', `create -n shop deployment web --image=${IMAGE} --replicas=2`);
+    await on(
+      'cp-1',
+      'create namespace shop',
+      'create -n shop secret generic password --from-literal=word=xyzzy',
+      `create -n shop deployment web --image=${IMAGE} --replicas=2`,
+    );
     const key = await generateX25519Identity();
     writeFileSync(identity, `${key}\n`, { mode: 0o600 });
-    const made = await mustKubewright(['backup', '--out', join(scratch, 'backups'), '--recipient', await identityToRecipient(key), '-f', file, '--output', 'json']);
+    const made = await mustKubewright([
+      'backup',
+      '--out',
+      join(scratch, 'backups'),
+      '--recipient',
+      await identityToRecipient(key),
+      '-f',
+      file,
+      '--output',
+      'json',
+    ]);
     backup = (JSON.parse(made.stdout) as BackupJson).path;
     await on(
       'cp-2',
@@ -46,11 +61,24 @@ describe('a backup replaces the cluster on its machines', () => {
 
   afterAll(stopSavedCluster);
 
-  const restore = (): readonly string[] => ['restore', backup, '--identity', identity, '-f', file, '--yes', '--allow', `restore=${SAVED_LAB.name}`];
+  const restore = (): readonly string[] => [
+    'restore',
+    backup,
+    '--identity',
+    identity,
+    '-f',
+    file,
+    '--yes',
+    '--allow',
+    `restore=${SAVED_LAB.name}`,
+  ];
 
   it('only if the user names the cluster', async () => {
     const { exitCode, stderr } = await kubewright(restore());
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 5, stderr: expect.stringContaining(`--allow replace=${SAVED_LAB.name}`) as string });
+    expect({ exitCode, stderr }).toMatchObject({
+      exitCode: 5,
+      stderr: expect.stringContaining(`--allow replace=${SAVED_LAB.name}`) as string,
+    });
     expect((await getNodes(machines[0]!)).isGood).toBe(true);
   });
 
@@ -69,7 +97,11 @@ describe('a backup replaces the cluster on its machines', () => {
 
   it('and keeps the data of before', async () => {
     const kept = await askEach(machines, (machine) =>
-      read(machine, 'cd /var/lib/kubewright; ls kept/*/member/snap/db kept/*/kubernetes/pki/ca.crt snapshots/*.db 2> /dev/null; stat -c %a kept/*; :'),
+      read(
+        machine,
+        'cd /var/lib/kubewright; ' +
+          'ls kept/*/member/snap/db kept/*/kubernetes/pki/ca.crt snapshots/*.db 2> /dev/null; stat -c %a kept/*; :',
+      ),
     );
     const lines = [...kept.values()].map((text) =>
       text

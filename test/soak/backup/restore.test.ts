@@ -11,8 +11,14 @@ import { kubewright, mustKubewright, startKubewright } from '../../lab-support/k
 import { askEach, read, readLines } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { keysOf, leaksOn } from '../../lab-support/secret-search.ts';
-import { clearLab, journalDirectory, raiseLab, readClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
+import {
+  clearLab,
+  journalDirectory,
+  raiseLab,
+  readClusterFile,
+  type Machine,
+  type TestLab,
+} from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwrestore', subnet: '10.88.240.0/24', controlPlanes: 4, workers: 2 };
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
@@ -21,8 +27,11 @@ const OLD = ['cp-1', 'w-1'];
 const NEW: Readonly<Record<string, string>> = { 'cp-2': 'cp-1', 'cp-3': 'cp-3', 'cp-4': 'cp-4', 'w-2': 'w-1' };
 const IMAGE = release(defaultVersion).images.pause;
 /** Everything but what belongs to machines or expires. CSINodes and addresses of API servers belong to nodes. */
-const OBJECTS = `for kind in $(${KUBECTL} api-resources --verbs=list -o name | grep -vE '^(nodes|pods|events|leases|csinodes|endpoints|endpointslices|ipaddresses|certificatesigningrequests|controllerrevisions|replicasets|componentstatuses)($|\\.)' | grep -v metrics.k8s.io); do
-  ${KUBECTL} get "$kind" -A -o 'jsonpath={range .items[*]}{.kind}/{.metadata.namespace}/{.metadata.name}{"\\n"}{end}' 2> /dev/null
+const OBJECTS = `for kind in $(${KUBECTL} api-resources --verbs=list -o name \
+| grep -vE '^(nodes|pods|events|leases|csinodes|endpoints|endpointslices|ipaddresses|certificatesigningrequests|\
+controllerrevisions|replicasets|componentstatuses)($|\\.)' | grep -v metrics.k8s.io); do
+  ${KUBECTL} get "$kind" -A \
+-o 'jsonpath={range .items[*]}{.kind}/{.metadata.namespace}/{.metadata.name}{"\\n"}{end}' 2> /dev/null
 done | sort`;
 /** Tokens of runs, records of single nodes, and the namespace of `verify`, which stays for some seconds after a run. */
 const PASSING = /\/(bootstrap-token-|kubewright-node-|kubewright-verify)/;
@@ -48,23 +57,31 @@ const CHANGE = [
   'create -n shop configmap other --from-literal=c=d',
 ];
 
-/** A backup of a cluster is restored on other machines, without ten later changes. The old machines return afterwards. */
+/**
+ * A backup of a cluster is restored on other machines, without ten later changes. The old machines return afterwards.
+ */
 describe('a backup is restored to new machines', () => {
   const scratch = scratchDirectory();
-  const [oldFile, newFile, identity] = ['old.yaml', 'new.yaml', 'backup.key'].map((name) => join(scratch, name)) as [string, string, string];
+  const [oldFile, newFile, identity] = ['old.yaml', 'new.yaml', 'backup.key'].map((name) => join(scratch, name)) as [
+    string,
+    string,
+    string,
+  ];
   let machines: readonly Machine[] = [];
   let backup = '';
   let objects: readonly string[] = [];
   const named = (name: string): Machine => machines.find((machine) => machine.name === name)!;
   const fresh = (): readonly Machine[] => machines.filter(({ name }) => name in NEW);
-  const objectsOn = async (name: string): Promise<readonly string[]> => (await readLines(named(name), OBJECTS)).filter((line) => !PASSING.test(line));
+  const objectsOn = async (name: string): Promise<readonly string[]> =>
+    (await readLines(named(name), OBJECTS)).filter((line) => !PASSING.test(line));
 
   beforeAll(async () => {
     await clearLab(LAB);
     machines = await raiseLab(LAB);
     const whole = await readClusterFile(LAB.name);
     const nodes = whole.spec.nodes.map((node) => ({ ...node, name: String(node['name']) }));
-    const write = (path: string, some: readonly object[]) => writeFile(path, stringify({ ...whole, spec: { ...whole.spec, nodes: some } }));
+    const write = (path: string, some: readonly object[]) =>
+      writeFile(path, stringify({ ...whole, spec: { ...whole.spec, nodes: some } }));
     await write(
       oldFile,
       nodes.filter(({ name }) => OLD.includes(name)),
@@ -78,7 +95,17 @@ describe('a backup is restored to new machines', () => {
     writeFileSync(identity, `${key}\n`, { mode: 0o600 });
     await read(named('cp-1'), CREATE.map((words) => `${KUBECTL} ${words}`).join('\n'));
     objects = await objectsOn('cp-1');
-    const made = await mustKubewright(['backup', '--out', join(scratch, 'backups'), '--recipient', await identityToRecipient(key), '-f', oldFile, '--output', 'json']);
+    const made = await mustKubewright([
+      'backup',
+      '--out',
+      join(scratch, 'backups'),
+      '--recipient',
+      await identityToRecipient(key),
+      '-f',
+      oldFile,
+      '--output',
+      'json',
+    ]);
     backup = (JSON.parse(made.stdout) as BackupJson).path;
     await read(named('cp-1'), CHANGE.map((words) => `${KUBECTL} ${words}`).join('\n'));
     for (const name of OLD) await mustKubewright(['lab', 'cut', `${LAB.name}/${name}`]);
@@ -93,14 +120,19 @@ describe('a backup is restored to new machines', () => {
     const bytes = readFileSync(backup);
     writeFileSync(damaged, bytes.subarray(0, bytes.length / 2));
     expect(await kubewright(['restore', damaged, ...restore])).toMatchObject({ exitCode: 5 });
-    expect([...(await askEach(fresh(), (machine) => read(machine, 'ls -A /var/lib/kubewright 2> /dev/null; :'))).values()].join('')).toBe('');
+    expect(
+      [
+        ...(await askEach(fresh(), (machine) => read(machine, 'ls -A /var/lib/kubewright 2> /dev/null; :'))).values(),
+      ].join(''),
+    ).toBe('');
   });
 
   it('continues after kubewright was killed while the first control plane started, and has every object', async () => {
     const since = Math.floor(Date.now() / 1000);
     const first = startKubewright(['restore', backup, ...restore, '-o', 'json'], {
       onLine: (line) => {
-        if (line.includes('"step.started"') && line.includes('cp-1/init')) AbortSignal.timeout(8000).addEventListener('abort', () => first.child.kill('SIGKILL'));
+        if (line.includes('"step.started"') && line.includes('cp-1/init'))
+          AbortSignal.timeout(8000).addEventListener('abort', () => first.child.kill('SIGKILL'));
       },
     });
     expect(await first.ended).toMatchObject({ exitCode: null });
@@ -109,11 +141,15 @@ describe('a backup is restored to new machines', () => {
     const now = await objectsOn('cp-2');
     expect(objects.filter((object) => !now.includes(object))).toEqual([]);
     expect(now.filter((object) => /later|other/.test(object))).toEqual([]);
-    expect(await read(named('cp-3'), `${KUBECTL} get -n shop secret password -o 'jsonpath={.data.word}' | base64 -d`)).toBe('xyzzy-restored');
+    expect(
+      await read(named('cp-3'), `${KUBECTL} get -n shop secret password -o 'jsonpath={.data.word}' | base64 -d`),
+    ).toBe('xyzzy-restored');
     await read(named('cp-3'), `${KUBECTL} rollout status -n shop deployment web --timeout=90s`);
     const secrets = (await Promise.all(fresh().map(keysOf))).flat().map(({ text }) => text.split('\n')[1] ?? text);
     for (const machine of fresh()) expect(await leaksOn(machine, [...secrets, 'xyzzy-restored'], since)).toEqual([]);
-    const journals = readdirSync(journalDirectory(LAB.name)).map((name) => readFileSync(join(journalDirectory(LAB.name), name)));
+    const journals = readdirSync(journalDirectory(LAB.name)).map((name) =>
+      readFileSync(join(journalDirectory(LAB.name), name)),
+    );
     expect(secrets.filter((secret) => journals.some((journal) => journal.includes(secret)))).toEqual([]);
   });
 
@@ -128,7 +164,8 @@ describe('a backup is restored to new machines', () => {
     for (const name of OLD) await mustKubewright(['lab', 'start', '--name', LAB.name, name]);
     await read(
       named('cp-1'),
-      `for i in $(seq 60); do ${KUBECTL} --server https://${named('cp-1').address}:6443 --tls-server-name kubernetes get --raw /readyz > /dev/null 2>&1 && exit 0; sleep 1; done; exit 1`,
+      `for i in $(seq 60); do ${KUBECTL} --server https://${named('cp-1').address}:6443 ` +
+        '--tls-server-name kubernetes get --raw /readyz > /dev/null 2>&1 && exit 0; sleep 1; done; exit 1',
     );
     const seen = await askEach(fresh(), (machine) => read(machine, 'cat /etc/kubewright/api-proxy.cfg'));
     for (const text of seen.values()) for (const name of OLD) expect(text).not.toContain(`${named(name).address}:`);

@@ -2,8 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { S3Bench } from '../../../src/operations/backup/testing/s3-bench.ts';
-import { startS3Bench } from '../../../src/operations/backup/testing/s3-bench.ts';
+import { startS3Bench, type S3Bench } from '../../../src/operations/backup/testing/s3-bench.ts';
 import type { BackupCheckJson } from '../../../src/contract/backup.ts';
 import type { StatusJson, StatusNodeJson } from '../../../src/contract/status.ts';
 import { gatewayOf } from '../../../src/lab/lab-addresses.ts';
@@ -14,8 +13,7 @@ import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { keysOf, leaksOn } from '../../lab-support/secret-search.ts';
-import { UPLOAD_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { UPLOAD_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const BUCKET = 's3://backups/prod';
 const UPLOADED_WITHIN_MS = 300_000;
@@ -23,18 +21,23 @@ const UPLOADED_WITHIN_MS = 300_000;
 /** A control plane that uploads its snapshots to an object store next to the lab. */
 describe('scheduled snapshots', () => {
   const scratch = scratchDirectory();
-  const [clusterFile, identity, secretFile] = ['cluster.yaml', 'backup.key', 's3-secret'].map((name) => join(scratch, name)) as [string, string, string];
+  const [clusterFile, identity, secretFile] = ['cluster.yaml', 'backup.key', 's3-secret'].map((name) =>
+    join(scratch, name),
+  ) as [string, string, string];
   const since = Math.floor(Date.now() / 1000);
   let machine: Machine;
   let store: S3Bench;
 
   const apply = () => mustKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile], { env: store.env });
-  const secretIs = (secret = store.env['AWS_SECRET_ACCESS_KEY'] ?? ''): void => writeFileSync(secretFile, `${secret}\n`, { mode: 0o600 });
+  const secretIs = (secret = store.env['AWS_SECRET_ACCESS_KEY'] ?? ''): void =>
+    writeFileSync(secretFile, `${secret}\n`, { mode: 0o600 });
   /** Waits until `status` shows this about the control plane. */
   const untilStatus = <T>(what: string, seen: (node: StatusNodeJson) => T | undefined): Promise<T> =>
     pollUntil(
       async () => {
-        const { nodes } = JSON.parse((await mustKubewright(['status', '-f', clusterFile, '-o', 'json'])).stdout) as StatusJson;
+        const { nodes } = JSON.parse(
+          (await mustKubewright(['status', '-f', clusterFile, '-o', 'json'])).stdout,
+        ) as StatusJson;
         return nodes.map(seen)[0];
       },
       { what, deadlineMs: UPLOADED_WITHIN_MS },
@@ -64,16 +67,27 @@ describe('scheduled snapshots', () => {
 
   it('reach the object store, where backup verify accepts them', async () => {
     const { name } = await untilStatus('the first upload', ({ lastUpload }) => lastUpload);
-    const { stdout } = await mustKubewright(['backup', 'verify', `${BUCKET}/${name}`, '--identity', identity, '-o', 'json'], { env: store.env });
-    expect(JSON.parse(stdout) as BackupCheckJson).toMatchObject({ cluster: UPLOAD_LAB.name, etcd: { node: machine.name }, unchecked: [] });
-    expect((await mustKubewright(['status', '-f', clusterFile])).stdout).toMatch(/uploads to s3:\/\/backups\/prod: the last good one is of \d+[sm] ago, [\d.]+ MB from cp-1/);
+    const { stdout } = await mustKubewright(
+      ['backup', 'verify', `${BUCKET}/${name}`, '--identity', identity, '-o', 'json'],
+      { env: store.env },
+    );
+    expect(JSON.parse(stdout) as BackupCheckJson).toMatchObject({
+      cluster: UPLOAD_LAB.name,
+      etcd: { node: machine.name },
+      unchecked: [],
+    });
+    expect((await mustKubewright(['status', '-f', clusterFile])).stdout).toMatch(
+      /uploads to s3:\/\/backups\/prod: the last good one is of \d+[sm] ago, [\d.]+ MB from cp-1/,
+    );
   });
 
   it('say why they do not, and do as soon as the access key is right again', async () => {
     secretIs('revoked-access-key');
     await apply();
     await read(machine, `${SNAPSHOT_ETCD} once 2 ${machine.name}`);
-    expect(await untilStatus('the failure', ({ failedUpload }) => failedUpload)).toMatchObject({ why: 'the object store answered 403 SignatureDoesNotMatch' });
+    expect(await untilStatus('the failure', ({ failedUpload }) => failedUpload)).toMatchObject({
+      why: 'the object store answered 403 SignatureDoesNotMatch',
+    });
     const before = store.requests.length;
     secretIs();
     await apply();
@@ -83,7 +97,11 @@ describe('scheduled snapshots', () => {
   });
 
   it('leave no secret in a log, a journal or a file that others may read', async () => {
-    const secrets = [...(await keysOf(machine)).map(({ text }) => text.split('\n')[1] ?? text), 'revoked-access-key', store.env['AWS_SECRET_ACCESS_KEY'] ?? ''];
+    const secrets = [
+      ...(await keysOf(machine)).map(({ text }) => text.split('\n')[1] ?? text),
+      'revoked-access-key',
+      store.env['AWS_SECRET_ACCESS_KEY'] ?? '',
+    ];
     const leaks = await leaksOn(machine, secrets, since);
     // Snapshots that stay on the node have the keys of the cluster next to them. Only root can read them.
     expect(leaks.filter((place) => !place.includes(`${SNAPSHOT_DIR}/etcd-`))).toEqual([]);
@@ -93,6 +111,12 @@ describe('scheduled snapshots', () => {
   it('end without a trace of the program and the access key when the file no longer asks for them', async () => {
     await writeClusterFile(UPLOAD_LAB.name, clusterFile, {}, { backup: { everyHours: 1, keep: 2 } });
     await apply();
-    expect(await read(machine, `ls ${AGE} ${UPLOAD_LOGIN} 2> /dev/null; systemctl is-active ${SNAPSHOT_UPLOADS_UNIT}; ls ${SNAPSHOT_DIR}/*.db | wc -l`)).toBe('inactive\n2\n');
+    expect(
+      await read(
+        machine,
+        `ls ${AGE} ${UPLOAD_LOGIN} 2> /dev/null; ` +
+          `systemctl is-active ${SNAPSHOT_UPLOADS_UNIT}; ls ${SNAPSHOT_DIR}/*.db | wc -l`,
+      ),
+    ).toBe('inactive\n2\n');
   });
 });

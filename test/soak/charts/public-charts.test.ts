@@ -9,20 +9,37 @@ const PROMETHEUS = 'https://prometheus-community.github.io/helm-charts';
 /** No pod starts here, so nothing waits, and no webhook may be needed. */
 const QUICK = { wait: false, timeoutSeconds: 60 };
 
-const preset = (name: string, chart: string, entry: object = {}): object => ({ [name]: { ...upstreamChart(chart), ...QUICK, ...entry } });
+const preset = (name: string, chart: string, entry: object = {}): object => ({
+  [name]: { ...upstreamChart(chart), ...QUICK, ...entry },
+});
 const other =
   (name: string, repository: string, version: string, entry: object = {}) =>
   () => ({
-    addons: { charts: { [name]: { ...upstreamChart(name, { repository, version }), namespace: name, ...QUICK, ...entry } } },
+    addons: {
+      charts: { [name]: { ...upstreamChart(name, { repository, version }), namespace: name, ...QUICK, ...entry } },
+    },
   });
 
 const CASES: Readonly<Record<string, () => object>> = {
-  cilium: () => ({ network: { plugin: 'cilium' }, kubeProxy: { mode: 'none' }, addons: { charts: preset('cilium', 'cilium') } }),
+  cilium: () => ({
+    network: { plugin: 'cilium' },
+    kubeProxy: { mode: 'none' },
+    addons: { charts: preset('cilium', 'cilium') },
+  }),
   calico: () => ({ network: { plugin: 'calico' }, addons: { charts: preset('calico', 'tigera-operator') } }),
   metallb: () => ({
-    addons: { loadBalancer: { addresses: ['192.0.2.240/28'] }, charts: preset('metallb', 'metallb', { values: { crds: { validationFailurePolicy: 'Ignore' } } }) },
+    addons: {
+      loadBalancer: { addresses: ['192.0.2.240/28'] },
+      charts: preset('metallb', 'metallb', { values: { crds: { validationFailurePolicy: 'Ignore' } } }),
+    },
   }),
-  traefik: () => ({ addons: { gateway: { address: '192.0.2.240' }, charts: preset('traefik', 'traefik'), manifests: { 'gateway-api': upstreamManifests('gateway-api') } } }),
+  traefik: () => ({
+    addons: {
+      gateway: { address: '192.0.2.240' },
+      charts: preset('traefik', 'traefik'),
+      manifests: { 'gateway-api': upstreamManifests('gateway-api') },
+    },
+  }),
   'local-path': () => ({ addons: { storage: {}, charts: preset('local-path', 'local-path-provisioner') } }),
   flannel: other('flannel', FLANNEL_CHART.repository, FLANNEL_CHART.version),
   'argo-rollouts': other('argo-rollouts', 'https://argoproj.github.io/argo-helm', '2.41.0'),
@@ -44,10 +61,23 @@ describe.skipIf(!canRun('the test of public charts', 'charts'))('public charts',
     expect((await bench.plan(spec)).work).toEqual([]);
     expect(bench.used).toEqual({ roundTrips: 1, programs: 0 });
     // With another digest in the records, the plan renders everything again and asks the API server about each object.
-    const records = Object.entries(await bench.records()).filter(([name]) => first.work.some((work) => work.name === name));
-    const again = await bench.plan(spec, { records: Object.fromEntries(records.map(([name, record]) => [name, { ...record, digest: 'other' }])) });
-    expect(again.changes.map(({ operation, objects }) => ({ operation, objects }))).toEqual(first.work.map(() => ({ operation: 'upgrade', objects: [] })));
-    console.log(again.changes.map(({ name, regenerated }, index) => `${name}: ${first.changes[index]?.objects.length} objects, ${regenerated.length} random fields`).join('; '));
+    const records = Object.entries(await bench.records()).filter(([name]) =>
+      first.work.some((work) => work.name === name),
+    );
+    const again = await bench.plan(spec, {
+      records: Object.fromEntries(records.map(([name, record]) => [name, { ...record, digest: 'other' }])),
+    });
+    expect(again.changes.map(({ operation, objects }) => ({ operation, objects }))).toEqual(
+      first.work.map(() => ({ operation: 'upgrade', objects: [] })),
+    );
+    console.log(
+      again.changes
+        .map(
+          ({ name, regenerated }, index) =>
+            `${name}: ${first.changes[index]?.objects.length} objects, ${regenerated.length} random fields`,
+        )
+        .join('; '),
+    );
   });
 
   it.each([
@@ -62,7 +92,13 @@ describe.skipIf(!canRun('the test of public charts', 'charts'))('public charts',
 
   it('the proofs of the presets make objects that the API server accepts, and fail without pods', async () => {
     const presets = ['loadBalancer', 'gateway', 'storage'] as const;
-    const script = presetProofScript({ presets, image: release(defaultVersion).images.agnhost, id: 'test', gateway: PRESET_GATEWAY, seconds: 1 });
+    const script = presetProofScript({
+      presets,
+      image: release(defaultVersion).images.agnhost,
+      id: 'test',
+      gateway: PRESET_GATEWAY,
+      seconds: 1,
+    });
     const answer = Buffer.from((await bench.read(script)).trim().split(' ').at(-1)!, 'base64').toString('utf8');
     expect(parsePresetProofs(answer, presets)).toEqual({
       loadBalancer: 'the service of the Gateway has no address',

@@ -17,8 +17,7 @@ import { kubewright } from '../../lab-support/kubewright.ts';
 import { TEST_PACKAGE, TEST_UNIT, offerPackage } from '../../lab-support/local-packages.ts';
 import { ask } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { CONTRACT_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { CONTRACT_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 import { PREVIEW } from '../../../src/app/consents/purpose.ts';
 
 const MEMBER_STATE = 'cp-1';
@@ -40,9 +39,22 @@ const ALL_WELL: Outcome = { exitCode: 0, failed: [], refused: [], errors: [] };
 async function applyHeld(clusterFile: string, record: ContractRecord): Promise<Outcome> {
   const loaded = await readClusterFile(clusterFile);
   await using open = openFleet(loaded.cluster, { signal: never });
-  const planned = await planCluster(loaded, { fleet: open.fleet, signal: never, onProgress: () => undefined, purpose: PREVIEW });
-  const fleet = contractFleet({ fleet: open.fleet, observer: toHostId(MEMBER_STATE), steps: planned.plan.steps, record });
-  const { exitCode, failed } = await applyCluster({ ...planned, fleet }, { fleet, signal: never, emit: () => undefined, onWarning: () => undefined });
+  const planned = await planCluster(loaded, {
+    fleet: open.fleet,
+    signal: never,
+    onProgress: () => undefined,
+    purpose: PREVIEW,
+  });
+  const fleet = contractFleet({
+    fleet: open.fleet,
+    observer: toHostId(MEMBER_STATE),
+    steps: planned.plan.steps,
+    record,
+  });
+  const { exitCode, failed } = await applyCluster(
+    { ...planned, fleet },
+    { fleet, signal: never, emit: () => undefined, onWarning: () => undefined },
+  );
   return {
     exitCode,
     failed: failed.map(({ step, error }) => [step, error.message, ...error.details].join('\n')),
@@ -56,15 +68,30 @@ async function actHeld(clusterFile: string, on: string, action: Action, record: 
   const { cluster } = await readClusterFile(clusterFile);
   await using open = openFleet(cluster, { signal: never });
   const step = { id: `${on}/${action.kind}`, actions: [goal(action)] };
-  const host = contractFleet({ fleet: open.fleet, observer: toHostId(MEMBER_STATE), steps: [step], record }).get(toHostId(on))!;
+  const host = contractFleet({ fleet: open.fleet, observer: toHostId(MEMBER_STATE), steps: [step], record }).get(
+    toHostId(on),
+  )!;
   const fence = { runId: randomUUID(), token: Number.MAX_SAFE_INTEGER };
-  for await (const event of host.run({ fence, stepId: step.id, script: compileActions(step.actions).script, inputs: new Map(), mode: 'detached', deadlineMs: 60_000 }, never)) {
+  for await (const event of host.run(
+    {
+      fence,
+      stepId: step.id,
+      script: compileActions(step.actions).script,
+      inputs: new Map(),
+      mode: 'detached',
+      deadlineMs: 60_000,
+    },
+    never,
+  )) {
     if (event.type === 'exited') return event.exitCode;
   }
   throw new Error('the action did not end');
 }
 
-/** Every kind of action must have the effect that it predicts. All kinds run in a small lab of their own, except `KINDS_ELSEWHERE`. */
+/**
+ * Every kind of action must have the effect that it predicts.
+ * All kinds run in a small lab of their own, except `KINDS_ELSEWHERE`.
+ */
 describe('every kind of action leaves what it predicts', () => {
   const record = new ContractRecord();
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
@@ -95,13 +122,31 @@ describe('every kind of action leaves what it predicts', () => {
     const worker = machines.find(({ role }) => role === 'worker')!;
     await offerPackage(worker);
     expect(
-      await actHeld(clusterFile, worker.name, { kind: 'packages', manager: 'apt', names: [TEST_PACKAGE], keepOff: [{ package: TEST_PACKAGE, unit: TEST_UNIT }] }, record),
+      await actHeld(
+        clusterFile,
+        worker.name,
+        {
+          kind: 'packages',
+          manager: 'apt',
+          names: [TEST_PACKAGE],
+          keepOff: [{ package: TEST_PACKAGE, unit: TEST_UNIT }],
+        },
+        record,
+      ),
     ).toBe(0);
     expect(record.errors).toEqual([]);
-    expect((await ask(worker, `systemctl is-active ${TEST_UNIT}; systemctl is-enabled ${TEST_UNIT}; ls /usr/sbin/policy-rc.d`)).stdout).toBe('inactive\nmasked\n');
+    expect(
+      (
+        await ask(
+          worker,
+          `systemctl is-active ${TEST_UNIT}; systemctl is-enabled ${TEST_UNIT}; ls /usr/sbin/policy-rc.d`,
+        )
+      ).stdout,
+    ).toBe('inactive\nmasked\n');
   });
 
-  it('and none is left out', () => expect([...record.kinds, ...KINDS_ELSEWHERE].toSorted()).toEqual(actionKinds.toSorted()));
+  it('and none is left out', () =>
+    expect([...record.kinds, ...KINDS_ELSEWHERE].toSorted()).toEqual(actionKinds.toSorted()));
 
   it('verify confirms what was deployed and repaired', async () => {
     const { exitCode, stdout, stderr } = await kubewright(['verify', '-f', clusterFile]);

@@ -1,12 +1,10 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { poseAsControlPlane } from '../../lab-support/false-control-plane.ts';
-import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
-import type { Ended } from '../../lab-support/kubewright.ts';
+import { kubewright, mustKubewright, type Ended } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { HOSTILE_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { HOSTILE_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const CA = 'sha256sum < /etc/kubernetes/pki/ca.crt';
 
@@ -19,7 +17,9 @@ interface Status {
   readonly nodes: readonly { readonly name: string; readonly ready: boolean }[];
 }
 
-/** A worker runs a false API server with its own CA and admin.conf. Every command works as before, and names the worker. */
+/**
+ * A worker runs a false API server with its own CA and admin.conf. Every command works as before, and names the worker.
+ */
 describe('a worker that poses as a control plane', () => {
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
   let machines: readonly Machine[] = [];
@@ -63,7 +63,10 @@ describe('a worker that poses as a control plane', () => {
     const verified = reportOf(await run('verify', '-o', 'json'));
     expect(verified.findings).toContainEqual(expect.objectContaining({ code: 'control-plane-authority', node: 'w-1' }));
     const audited = reportOf(await run('audit', '-o', 'json'));
-    // With a false CA, the worker reports that it reaches no API server. That is a finding about the worker, because other nodes reach them.
-    expect([...verified.findings, ...audited.findings].filter(({ node }) => node !== undefined && node !== 'w-1')).toEqual([]);
+    // With a false CA, the worker reports that it reaches no API server.
+    // That is a finding about the worker, because other nodes reach them.
+    expect(
+      [...verified.findings, ...audited.findings].filter(({ node }) => node !== undefined && node !== 'w-1'),
+    ).toEqual([]);
   });
 });

@@ -4,24 +4,27 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultVersion, release } from '../../../src/catalogue/catalogue.ts';
 import { gatewayOf } from '../../../src/lab/lab-addresses.ts';
 import { audited } from '../../lab-support/audit.ts';
-import { kubewright } from '../../lab-support/kubewright.ts';
-import type { Ended } from '../../lab-support/kubewright.ts';
+import { kubewright, type Ended } from '../../lab-support/kubewright.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { PULL_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
-import { startMirror } from '../../lab-support/upstream-mirror.ts';
-import type { UpstreamMirror } from '../../lab-support/upstream-mirror.ts';
+import { PULL_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
+import { startMirror, type UpstreamMirror } from '../../lab-support/upstream-mirror.ts';
 
-/** A program or an image of a control plane has tens of megabytes. Everything else that is sent to a machine has only a few. */
+/**
+ * A program or an image of a control plane has tens of megabytes.
+ * Everything else that is sent to a machine has only a few.
+ */
 const MOST_SENT_MB = 5;
 const SENT = /^(?:cp|w)-\d+ +\d+ +([\d.]+) ([kM])B/gm;
-/** The mirror redirects to a storage server that has the same address and rejects tokens. containerd drops its token only if the name of the host changes. */
+/**
+ * The mirror redirects to a storage server that has the same address and rejects tokens. containerd drops its token
+ * only if the name of the host changes.
+ */
 const REGISTRY = 'registry.example.internal';
 
 /**
- * Machines download programs and images themselves, from a mirror with upstream's layout. The workstation has a separate cache, so that it does not use files that
- * were built here.
+ * Machines download programs and images themselves, from a mirror with upstream's layout.
+ * The workstation has a separate cache, so that it does not use files that were built here.
  */
 describe('machines that fetch', () => {
   const directory = scratchDirectory();
@@ -32,7 +35,11 @@ describe('machines that fetch', () => {
   let applied: Ended;
   const run = (...words: readonly string[]): Promise<Ended> =>
     kubewright([...words, '-f', clusterFile], {
-      env: { KUBEWRIGHT_CACHE: join(directory, 'cache'), KUBEWRIGHT_UPSTREAM_MIRROR: mirror.url, KUBEWRIGHT_UPSTREAM_DIGESTS: mirror.digests },
+      env: {
+        KUBEWRIGHT_CACHE: join(directory, 'cache'),
+        KUBEWRIGHT_UPSTREAM_MIRROR: mirror.url,
+        KUBEWRIGHT_UPSTREAM_DIGESTS: mirror.digests,
+      },
     });
 
   beforeAll(async () => {
@@ -44,8 +51,17 @@ describe('machines that fetch', () => {
     const { hostname, port } = new URL(mirror.url);
     await askEach(machines, (machine) => read(machine, `echo '${hostname} ${REGISTRY}' >> /etc/hosts`));
     const at = (host: string): object => ({ mirrors: [`http://${REGISTRY}:${port}/${host}/v2`] });
-    const registries = { 'registry.k8s.io': at('registry.k8s.io'), 'ghcr.io': at('ghcr.io'), 'docker.io': at('docker.io') };
-    await writeClusterFile(PULL_LAB.name, clusterFile, {}, { distribution: { mode: 'pull', mirror: mirror.url }, registries });
+    const registries = {
+      'registry.k8s.io': at('registry.k8s.io'),
+      'ghcr.io': at('ghcr.io'),
+      'docker.io': at('docker.io'),
+    };
+    await writeClusterFile(
+      PULL_LAB.name,
+      clusterFile,
+      {},
+      { distribution: { mode: 'pull', mirror: mirror.url }, registries },
+    );
     applied = await run('apply', '--yes', '--no-verify', '--stats', '--source', 'upstream');
   });
 
@@ -81,7 +97,9 @@ describe('machines that fetch', () => {
         name,
       ).toHaveLength(1);
     }
-    const sent = [...applied.stdout.matchAll(SENT)].map(([, amount, unit]) => Number(amount) * (unit === 'k' ? 0.001 : 1));
+    const sent = [...applied.stdout.matchAll(SENT)].map(
+      ([, amount, unit]) => Number(amount) * (unit === 'k' ? 0.001 : 1),
+    );
     expect(sent).toHaveLength(machines.length);
     expect(Math.max(...sent)).toBeLessThan(MOST_SENT_MB);
   });

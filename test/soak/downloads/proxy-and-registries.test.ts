@@ -6,22 +6,17 @@ import { gatewayOf } from '../../../src/lab/lab-addresses.ts';
 import { everythingOf } from '../../lab-support/attempts.ts';
 import { audited } from '../../lab-support/audit.ts';
 import { podsOf } from '../../lab-support/cluster-objects.ts';
-import { startForwardProxy } from '../../lab-support/forward-proxy.ts';
-import type { ForwardProxy } from '../../lab-support/forward-proxy.ts';
-import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
-import type { Ended } from '../../lab-support/kubewright.ts';
+import { startForwardProxy, type ForwardProxy } from '../../lab-support/forward-proxy.ts';
+import { kubewright, mustKubewright, type Ended } from '../../lab-support/kubewright.ts';
 import { ask, askEach, read } from '../../lab-support/on-machine.ts';
-import { cachedKubectl } from '../../lab-support/operator-kubectl.ts';
-import type { OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
+import { cachedKubectl, type OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
 import { startProbePods } from '../../lab-support/probe-pods.ts';
 import { environmentOf, processStarts } from '../../lab-support/process-starts.ts';
 import { failed, inWords, sampleDuring } from '../../lab-support/samples.ts';
 import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { startRegistry } from '../../lab-support/small-registry.ts';
-import type { SmallRegistry } from '../../lab-support/small-registry.ts';
-import { writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { startRegistry, type SmallRegistry } from '../../lab-support/small-registry.ts';
+import { writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const REGISTRY = 'registry.example.internal';
 const USER = 'robot';
@@ -63,17 +58,28 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
     for (const server of servers) server.close();
   });
 
-  /** Applies the cluster file with these settings while clients use the cluster. Returns the ids of the steps in the order in which they ended. */
+  /**
+   * Applies the cluster file with these settings while clients use the cluster.
+   * Returns the ids of the steps in the order in which they ended.
+   */
   const change = async (settings: object): Promise<readonly string[]> => {
     await writeClusterFile(SAVED_LAB.name, clusterFile, {}, settings);
-    const { result, samples } = await sampleDuring<Ended>(() => kubewright(['apply', '-f', clusterFile, '--yes', '-o', 'json']), 500, everythingOf({ machines, operator, pods }));
-    for (const secret of [FIRST, SECOND].flatMap((password) => [password, basic(password)])) expect(`${result.stdout}${result.stderr}`).not.toContain(secret);
+    const { result, samples } = await sampleDuring<Ended>(
+      () => kubewright(['apply', '-f', clusterFile, '--yes', '-o', 'json']),
+      500,
+      everythingOf({ machines, operator, pods }),
+    );
+    for (const secret of [FIRST, SECOND].flatMap((password) => [password, basic(password)]))
+      expect(`${result.stdout}${result.stderr}`).not.toContain(secret);
     expect(result.exitCode, `${result.stdout.slice(-3000)}\n${result.stderr}`).toBe(0);
     const events = result.stdout
       .trimEnd()
       .split('\n')
       .map((line) => eventSchema.parse(JSON.parse(line)));
-    console.log(`apply ${result.seconds.toFixed(1)} s; ${[...samples].map(([what, each]) => `${what}: ${inWords(each)}`).join('; ')}`);
+    console.log(
+      `apply ${result.seconds.toFixed(1)} s; ` +
+        [...samples].map(([what, each]) => `${what}: ${inWords(each)}`).join('; '),
+    );
     for (const [what, each] of samples) expect({ what, failed: failed(each) }).toEqual({ what, failed: [] });
     await expectNothingLeft();
     return events.flatMap((event) => (event.type === 'step.finished' ? [event.step] : []));
@@ -85,7 +91,9 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
     const verified = await kubewright(['verify', '-f', clusterFile]);
     expect(verified.exitCode, `${verified.stdout}\n${verified.stderr}`).toBe(0);
     expect((await audited(['-f', clusterFile])).codes).toEqual([]);
-    const restarted = (await podsOf(operator)).filter(({ name, restarts }) => restarts !== (restartsBefore.get(name) ?? 0));
+    const restarted = (await podsOf(operator)).filter(
+      ({ name, restarts }) => restarts !== (restartsBefore.get(name) ?? 0),
+    );
     expect(restarted).toEqual([]);
   };
 
@@ -99,7 +107,9 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
 
   const startsOf = async (names: readonly string[]): Promise<readonly string[]> => {
     const all = await askEach(machines, processStarts);
-    return [...all].flatMap(([machine, lines]) => lines.filter((line) => names.includes(line.split(' ')[0] ?? '')).map((line) => `${machine} ${line}`));
+    return [...all].flatMap(([machine, lines]) =>
+      lines.filter((line) => names.includes(line.split(' ')[0] ?? '')).map((line) => `${machine} ${line}`),
+    );
   };
 
   const registriesWith = (): object => ({
@@ -126,30 +136,50 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
     expect(await pullEverywhere()).toEqual([basic(SECOND)]);
   });
 
-  it('go through a proxy, with runtimes and kubelets started anew, control planes in turns, and containers that go on', async () => {
-    const before = { others: await startsOf(GET_NO_PROXY), own: await startsOf(GET_THE_PROXY) };
-    const steps = await change({ registries: registriesWith(), proxy: { httpProxy: proxy.url, noProxy: ['.example.org'] } });
-    expect(steps.filter((id) => /^cp-\d+\/prepare$/.test(id))).toEqual(['cp-1/prepare', 'cp-2/prepare', 'cp-3/prepare']);
-    expect(await startsOf(GET_NO_PROXY)).toEqual(before.others);
-    const own = await startsOf(GET_THE_PROXY);
-    expect(own.filter((line) => before.own.includes(line))).toEqual([]);
-    expect(own).toHaveLength(before.own.length);
-    for (const machine of machines) await expectProxyOf(machine, proxy.url);
-    expect(await pullEverywhere()).toEqual([basic(SECOND)]);
-    expect(new Set(proxy.clients)).toEqual(new Set(machines.map(({ address }) => address)));
-  });
+  it(
+    'go through a proxy, with runtimes and kubelets started anew, ' +
+      'control planes in turns, and containers that go on',
+    async () => {
+      const before = { others: await startsOf(GET_NO_PROXY), own: await startsOf(GET_THE_PROXY) };
+      const steps = await change({
+        registries: registriesWith(),
+        proxy: { httpProxy: proxy.url, noProxy: ['.example.org'] },
+      });
+      expect(steps.filter((id) => /^cp-\d+\/prepare$/.test(id))).toEqual([
+        'cp-1/prepare',
+        'cp-2/prepare',
+        'cp-3/prepare',
+      ]);
+      expect(await startsOf(GET_NO_PROXY)).toEqual(before.others);
+      const own = await startsOf(GET_THE_PROXY);
+      expect(own.filter((line) => before.own.includes(line))).toEqual([]);
+      expect(own).toHaveLength(before.own.length);
+      for (const machine of machines) await expectProxyOf(machine, proxy.url);
+      expect(await pullEverywhere()).toEqual([basic(SECOND)]);
+      expect(new Set(proxy.clients)).toEqual(new Set(machines.map(({ address }) => address)));
+    },
+  );
 
   const expectProxyOf = async (machine: Machine, url: string): Promise<void> => {
     for (const name of GET_THE_PROXY) {
-      const variables = new Map((await environmentOf(machine, name, '_proxy')).map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]));
+      const variables = new Map(
+        (await environmentOf(machine, name, '_proxy')).map((line) => [
+          line.slice(0, line.indexOf('=')),
+          line.slice(line.indexOf('=') + 1),
+        ]),
+      );
       expect([...variables.keys()].toSorted(), `${name} on ${machine.name}`).toEqual(['HTTP_PROXY', 'NO_PROXY']);
       expect(variables.get('HTTP_PROXY')).toBe(url);
       const without = variables.get('NO_PROXY')?.split(',') ?? [];
-      expect(without).toEqual(expect.arrayContaining(['.example.org', machine.address, machine.name, '10.244.0.0/16', '10.96.0.0/16']));
+      expect(without).toEqual(
+        expect.arrayContaining(['.example.org', machine.address, machine.name, '10.244.0.0/16', '10.96.0.0/16']),
+      );
       // The setting belongs to one machine.
-      for (const { address, name: other } of machines.filter((each) => each !== machine)) expect(without.filter((entry) => [address, other].includes(entry))).toEqual([]);
+      for (const { address, name: other } of machines.filter((each) => each !== machine))
+        expect(without.filter((entry) => [address, other].includes(entry))).toEqual([]);
     }
-    for (const name of GET_NO_PROXY) expect(await environmentOf(machine, name, '_proxy'), `${name} on ${machine.name}`).toEqual([]);
+    for (const name of GET_NO_PROXY)
+      expect(await environmentOf(machine, name, '_proxy'), `${name} on ${machine.name}`).toEqual([]);
   };
 
   it('are as they were when the file names neither', async () => {
@@ -159,7 +189,12 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
     const seen = registry.requests.length;
     for (const machine of machines) {
       for (const name of GET_THE_PROXY) expect(await environmentOf(machine, name, '_proxy')).toEqual([]);
-      expect(await read(machine, `ls -d ${DROP_INS.join(' ')} 2>/dev/null; find /etc/containerd/certs.d -type f 2>/dev/null; true`)).toBe('');
+      expect(
+        await read(
+          machine,
+          `ls -d ${DROP_INS.join(' ')} 2>/dev/null; find /etc/containerd/certs.d -type f 2>/dev/null; true`,
+        ),
+      ).toBe('');
       const image = `${REGISTRY}/pause@${registry.digest}`;
       await read(machine, `crictl rmi ${image}`);
       expect((await ask(machine, `timeout 30 crictl pull ${image}`)).exitCode).not.toBe(0);

@@ -2,19 +2,20 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { uplinkOf } from '../../../scripts/bench/uplink.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
-import type { Ended } from '../../lab-support/kubewright.ts';
-import { kubewright, mustKubewright, startKubewright } from '../../lab-support/kubewright.ts';
+import { kubewright, mustKubewright, startKubewright, type Ended } from '../../lab-support/kubewright.ts';
 import { ask, askEach, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { SHARING_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { SHARING_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const SHARE = '/run/kubewright-share';
 /** What sharing leaves on a machine, if it leaves anything. */
-const LEFT = `ls -d ${SHARE} /run/kubewright/share /run/systemd/system/kubewright-share* /var/tmp/systemd-private-kubewright-* 2> /dev/null
+const LEFT = `ls -d ${SHARE} /run/kubewright/share \
+/run/systemd/system/kubewright-share* /var/tmp/systemd-private-kubewright-* 2> /dev/null
 systemctl list-units --all --plain --no-legend 'kubewright-share*' | cut -d' ' -f1`;
 /** Programs whose bytes are not those of their digest. */
-const WRONG = `cd /usr/local/lib/kubewright/store && for file in */*; do [ "$(sha256sum < "$file" | cut -d' ' -f1)" = "\${file%%/*}" ] || echo "$file"; done`;
+const WRONG =
+  'cd /usr/local/lib/kubewright/store && for file in */*; do ' +
+  `[ "$(sha256sum < "$file" | cut -d' ' -f1)" = "\${file%%/*}" ] || echo "$file"; done`;
 const SETTLED_MS = 60_000;
 
 describe('nodes that share files', () => {
@@ -31,10 +32,18 @@ describe('nodes that share files', () => {
 
   const apply = (): Promise<Ended> => kubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile]);
   const cleanEverywhere = (): Promise<true> =>
-    pollUntil(async () => ([...(await askEach(machines, (machine) => ask(machine, LEFT))).values()].every(({ stdout }) => stdout.trim() === '') ? true : undefined), {
-      what: 'the sharing to leave nothing',
-      deadlineMs: SETTLED_MS,
-    });
+    pollUntil(
+      async () =>
+        [...(await askEach(machines, (machine) => ask(machine, LEFT))).values()].every(
+          ({ stdout }) => stdout.trim() === '',
+        )
+          ? true
+          : undefined,
+      {
+        what: 'the sharing to leave nothing',
+        deadlineMs: SETTLED_MS,
+      },
+    );
 
   it('get each file from the workstation only once', async () => {
     const { exitCode, stdout, stderr } = await apply();
@@ -48,23 +57,40 @@ describe('nodes that share files', () => {
     await (await uplinkOf(SHARING_LAB.name)).limit(100);
     const machine = (name: string): Machine => machines.find((each) => each.name === name)!;
     const lines: string[] = [];
-    const { ended } = startKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile], { onLine: (line) => lines.push(line) });
+    const { ended } = startKubewright(['apply', '--yes', '--source', 'go', '-f', clusterFile], {
+      onLine: (line) => lines.push(line),
+    });
     const copyOn = (name: string): Promise<unknown> =>
-      pollUntil(async () => ((await ask(machine(name), `ls ${SHARE}/files/ | grep -qxE '[0-9a-f]{64}'`)).exitCode === 0 ? true : undefined), {
-        what: `${name} to have a copy`,
-        deadlineMs: 300_000,
-      });
+      pollUntil(
+        async () =>
+          (await ask(machine(name), `ls ${SHARE}/files/ | grep -qxE '[0-9a-f]{64}'`)).exitCode === 0 ? true : undefined,
+        {
+          what: `${name} to have a copy`,
+          deadlineMs: 300_000,
+        },
+      );
     // Only whole copies. The node itself drops an unfinished one that has grown, and then keeps no more.
-    const spoil = `while [ -d ${SHARE} ]; do for file in ${SHARE}/files/*[0-9a-f]; do printf wrong | dd of="$file" bs=1 seek=99 conv=notrunc 2> /dev/null; done; sleep 0.1; done > /dev/null 2>&1 &`;
+    const spoil =
+      `while [ -d ${SHARE} ]; do for file in ${SHARE}/files/*[0-9a-f]; do ` +
+      'printf wrong | dd of="$file" bs=1 seek=99 conv=notrunc 2> /dev/null; done; sleep 0.1; done > /dev/null 2>&1 &';
     await copyOn('cp-1');
     await read(machine('cp-1'), spoil);
-    await pollUntil(async () => lines.find((line) => line.includes('cp-1 sent wrong bytes to ')), { what: 'the warning about wrong bytes', deadlineMs: SETTLED_MS, everyMs: 100 });
+    await pollUntil(async () => lines.find((line) => line.includes('cp-1 sent wrong bytes to ')), {
+      what: 'the warning about wrong bytes',
+      deadlineMs: SETTLED_MS,
+      everyMs: 100,
+    });
     await read(machine('cp-2'), `until [ -e ${SHARE}/server ]; do sleep 0.1; done; echo 'sleep 600' > ${SHARE}/server`);
     // These send only a part, so that the first one that is asked still serves when it loses its power.
-    const slow = `until [ -e ${SHARE}/server ]; do sleep 0.1; done; cp ${SHARE}/server /root/server; sed -i 's|^exec cat \\(.*\\)|head -c 1000 \\1; exec sleep 599|' ${SHARE}/server`;
+    const slow =
+      `until [ -e ${SHARE}/server ]; do sleep 0.1; done; cp ${SHARE}/server /root/server; ` +
+      `sed -i 's|^exec cat \\(.*\\)|head -c 1000 \\1; exec sleep 599|' ${SHARE}/server`;
     const workers = machines.filter(({ role }) => role === 'worker');
     await askEach(workers, (each) => read(each, slow));
-    const serving = async () => [...(await askEach(workers, (each) => ask(each, "pgrep -xf 'sleep 599'")))].find(([, { exitCode }]) => exitCode === 0)?.[0];
+    const serving = async () =>
+      [...(await askEach(workers, (each) => ask(each, "pgrep -xf 'sleep 599'")))].find(
+        ([, { exitCode }]) => exitCode === 0,
+      )?.[0];
     const victim = await pollUntil(serving, { what: 'a worker to serve another node', deadlineMs: 300_000 });
     await mustKubewright(['lab', 'cut', `${SHARING_LAB.name}/${victim}`]);
     const others = machines.filter(({ name }) => name !== victim);

@@ -5,14 +5,19 @@ import { kubewright } from '../../lab-support/kubewright.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { isControlPlane } from '../../lab-support/shared-cluster.ts';
-import { KILL_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { KILL_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const KUBELET = 'kubelet.service';
-/** One step writes this file, and a later one restarts the kubelet. A kill cannot separate the actions of one step, because its script continues. */
+/**
+ * One step writes this file, and a later one restarts the kubelet.
+ * A kill cannot separate the actions of one step, because its script continues.
+ */
 const UNIT_FILE = `/etc/systemd/system/${KUBELET}`;
 
-/** kubewright is killed while init runs, while a join runs, and between a changed file and its restart. All three happen to one cluster, from bare machines. */
+/**
+ * kubewright is killed while init runs, while a join runs, and between a changed file and its restart.
+ * All three happen to one cluster, from bare machines.
+ */
 describe('the tool is killed', () => {
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
   let machines: readonly Machine[];
@@ -64,7 +69,9 @@ describe('the tool is killed', () => {
   it('init ran once in the whole cluster, each join once, and each member was added once', async () => {
     expect(await starts(({ name }) => `${name}/init`)).toBe(1);
     expect(await starts(({ name }) => `${name}/join`)).toBe(controlPlanes.length - 1);
-    const added = await askEach(controlPlanes, async (joined) => Math.max(...(await Promise.all(controlPlanes.map((observer) => timesAdded(observer, joined))))));
+    const added = await askEach(controlPlanes, async (joined) =>
+      Math.max(...(await Promise.all(controlPlanes.map((observer) => timesAdded(observer, joined))))),
+    );
     // The first member was not added to an existing cluster.
     expect([...added.values()].toSorted((a, b) => a - b).slice(1)).toEqual(controlPlanes.slice(1).map(() => 1));
     expect(new Set((await askEach(controlPlanes, authorityOf)).values())).toEqual(new Set([authority]));
@@ -75,7 +82,9 @@ describe('the tool is killed', () => {
     await read(worker, `echo '# by hand' >> ${UNIT_FILE} && systemctl daemon-reload && systemctl restart ${KUBELET}`);
     const byHand = await kubeletInputs(worker);
     expect(byHand.started).toBe(byHand.now);
-    await killApplyAt(clusterFile, { line: (line) => line.includes(`"step":"${worker.name}/prepare"`) && line.includes('"type":"action.finished"') });
+    await killApplyAt(clusterFile, {
+      line: (line) => line.includes(`"step":"${worker.name}/prepare"`) && line.includes('"type":"action.finished"'),
+    });
     const between = await kubeletInputs(worker);
     expect(between.now).not.toBe(byHand.now);
     expect(between.started).toBe(byHand.now);

@@ -2,12 +2,16 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PlanJson } from '../../../src/contract/plan.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
-import { reportOfClient, startClient } from '../../lab-support/cluster-client.ts';
-import type { ClientReport } from '../../lab-support/cluster-client.ts';
+import { reportOfClient, startClient, type ClientReport } from '../../lab-support/cluster-client.ts';
 import { kubewright, mustKubewright, startKubewright } from '../../lab-support/kubewright.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
-import { cachedKubectl, kubectl, kubectlJson, tryKubectl } from '../../lab-support/operator-kubectl.ts';
-import type { OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
+import {
+  cachedKubectl,
+  kubectl,
+  kubectlJson,
+  tryKubectl,
+  type OperatorKubectl,
+} from '../../lab-support/operator-kubectl.ts';
 import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import type { Machine } from '../../lab-support/test-lab.ts';
@@ -20,7 +24,10 @@ interface Pod {
 const YES = ['--yes', '--allow', `rotate-ca=${SAVED_LAB.name}`];
 const CA = '/etc/kubernetes/pki/ca.crt';
 
-/** A client in a pod asks for a name, an HTTP service and the API ten times a second. Meanwhile, the CAs of the cluster are replaced, and kubewright is killed three times. */
+/**
+ * A client in a pod asks for a name, an HTTP service and the API ten times a second.
+ * Meanwhile, the CAs of the cluster are replaced, and kubewright is killed three times.
+ */
 describe('certs rotate-ca', () => {
   const directory = scratchDirectory();
   const clusterFile = join(directory, 'cluster.yaml');
@@ -36,7 +43,14 @@ describe('certs rotate-ca', () => {
     await mustKubewright(['kubeconfig', '-f', clusterFile, '--out', kubeconfig]);
     operator = { program: await cachedKubectl(), kubeconfig };
   };
-  const rotate = (...words: readonly string[]): readonly string[] => ['certs', 'rotate-ca', '-f', clusterFile, ...YES, ...words];
+  const rotate = (...words: readonly string[]): readonly string[] => [
+    'certs',
+    'rotate-ca',
+    '-f',
+    clusterFile,
+    ...YES,
+    ...words,
+  ];
   /** Kills kubewright as soon as the journal has this event of this step. */
   const killAt = async (type: string, step: string): Promise<void> => {
     const { child, ended } = startKubewright(rotate('-o', 'json'), {
@@ -55,7 +69,15 @@ describe('certs rotate-ca', () => {
   };
   /** Asks each API server for the log of a pod on each node, and runs a program in that pod. Returns the failures. */
   const logsAndExecFailures = async (): Promise<readonly string[]> => {
-    const { items } = await kubectlJson<{ readonly items: readonly Pod[] }>(operator, '-n', 'kube-system', 'get', 'pods', '-l', 'k8s-app=kube-proxy');
+    const { items } = await kubectlJson<{ readonly items: readonly Pod[] }>(
+      operator,
+      '-n',
+      'kube-system',
+      'get',
+      'pods',
+      '-l',
+      'k8s-app=kube-proxy',
+    );
     expect(items.map(({ spec }) => spec.nodeName).sort()).toEqual(machines.map(({ name }) => name).sort());
     const tries = controlPlanes().flatMap(({ address }) =>
       items.flatMap(({ metadata: { name }, spec }) => [
@@ -65,7 +87,12 @@ describe('certs rotate-ca', () => {
     );
     const failed: string[] = [];
     for (const { address, node, words } of tries) {
-      const { exitCode, stderr } = await tryKubectl({ ...operator, server: `https://${address}:6443` }, '-n', 'kube-system', ...words);
+      const { exitCode, stderr } = await tryKubectl(
+        { ...operator, server: `https://${address}:6443` },
+        '-n',
+        'kube-system',
+        ...words,
+      );
       if (exitCode !== 0) failed.push(`${words[0]} on ${node} through ${address}: ${stderr}`);
     }
     return failed;
@@ -76,7 +103,11 @@ describe('certs rotate-ca', () => {
     for (const failure of failures) seen.set(JSON.stringify(failure), failure);
     return counts;
   };
-  const casOf = async (): Promise<readonly string[]> => [...new Set((await askEach(machines, (machine) => read(machine, `grep -c BEGIN ${CA}; sha256sum < ${CA}`))).values())];
+  const casOf = async (): Promise<readonly string[]> => [
+    ...new Set(
+      (await askEach(machines, (machine) => read(machine, `grep -c BEGIN ${CA}; sha256sum < ${CA}`))).values(),
+    ),
+  ];
 
   beforeAll(async () => {
     machines = await startSavedCluster(clusterFile);
@@ -87,7 +118,11 @@ describe('certs rotate-ca', () => {
       machines,
     );
     // The first requests may come before the proxies know the service.
-    await pollUntil(async () => ((await reportOfClient(operator)).counts.http > 200 ? true : undefined), { what: 'requests of the client', deadlineMs: 60_000, everyMs: 2000 });
+    await pollUntil(async () => ((await reportOfClient(operator)).counts.http > 200 ? true : undefined), {
+      what: 'requests of the client',
+      deadlineMs: 60_000,
+      everyMs: 2000,
+    });
     fromMs = Date.now();
   });
 
@@ -95,14 +130,18 @@ describe('certs rotate-ca', () => {
 
   it('first lets every node trust both CAs, though the tool is killed while a control plane changes', async () => {
     await killAt('step.started', 'cp-2/trust-new-ca');
-    // This run replaces the client's pod, and its log with it. A reading may fail while the API server or the kubelet restarts.
+    // This run replaces the client's pod, and its log with it.
+    // A reading may fail while the API server or the kubelet restarts.
     let isPrepared = false;
     const readClient = async (): Promise<true | undefined> => {
       await keepFailures().catch(() => undefined);
       return isPrepared || undefined;
     };
     await keepFailures();
-    await Promise.all([finish('--prepare').finally(() => (isPrepared = true)), pollUntil(readClient, { what: 'the first round', deadlineMs: 1_800_000, everyMs: 3000 })]);
+    await Promise.all([
+      finish('--prepare').finally(() => (isPrepared = true)),
+      pollUntil(readClient, { what: 'the first round', deadlineMs: 1_800_000, everyMs: 3000 }),
+    ]);
     expect(await casOf()).toEqual([expect.stringMatching(/^2\n/)]);
     // From now on, one kubeconfig works until the end.
     before = operator;
@@ -121,13 +160,16 @@ describe('certs rotate-ca', () => {
     expect(await casOf()).toEqual([expect.stringMatching(/^1\n/)]);
     expect((await tryKubectl(before, 'get', 'nodes')).exitCode).not.toBe(0);
     expect(await logsAndExecFailures()).toEqual([]);
-    for (const { address } of controlPlanes()) expect(await kubectl({ ...operator, server: `https://${address}:6443` }, 'get', '--raw', '/readyz')).toBe('ok');
+    for (const { address } of controlPlanes())
+      expect(await kubectl({ ...operator, server: `https://${address}:6443` }, 'get', '--raw', '/readyz')).toBe('ok');
   });
 
   it('lets no request for a name or an HTTP service fail', async () => {
     const counts = await keepFailures();
     const failures = [...seen.values()].filter(({ atMs }) => atMs >= fromMs);
-    const words = failures.map(({ kind, atMs, tookMs, error }) => `${kind} at ${new Date(atMs).toISOString()}, ${tookMs} ms: ${error}`);
+    const words = failures.map(
+      ({ kind, atMs, tookMs, error }) => `${kind} at ${new Date(atMs).toISOString()}, ${tookMs} ms: ${error}`,
+    );
     console.log(`${JSON.stringify(counts)}, ${failures.length} failures\n${words.slice(0, 40).join('\n')}`);
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(1000);
     expect(words.filter((line) => !line.startsWith('api '))).toEqual([]);
@@ -136,7 +178,9 @@ describe('certs rotate-ca', () => {
   });
 
   it('leaves a cluster that is as the file says', async () => {
-    const { steps } = JSON.parse((await mustKubewright(['plan', '--source', 'go', '-f', clusterFile, '-o', 'json'])).stdout) as PlanJson;
+    const { steps } = JSON.parse(
+      (await mustKubewright(['plan', '--source', 'go', '-f', clusterFile, '-o', 'json'])).stdout,
+    ) as PlanJson;
     expect(steps.map(({ id }) => id)).toEqual([]);
     for (const command of ['verify', 'audit']) {
       const { exitCode, stdout, stderr } = await kubewright([command, '-f', clusterFile]);

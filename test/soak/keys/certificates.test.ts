@@ -28,11 +28,15 @@ describe('certs renew', () => {
   const machine = (name: string): Machine => machines.find((each) => each.name === name)!;
   const controlPlanes = (): readonly Machine[] => machines.filter(({ role }) => role === 'control-plane');
   const certificates = async (): Promise<CertificateListJson['certificates']> =>
-    (JSON.parse((await mustKubewright(['certs', '-f', clusterFile, '-o', 'json'])).stdout) as CertificateListJson).certificates.filter(({ path }) => !path.endsWith('ca.crt'));
+    (
+      JSON.parse((await mustKubewright(['certs', '-f', clusterFile, '-o', 'json'])).stdout) as CertificateListJson
+    ).certificates.filter(({ path }) => !path.endsWith('ca.crt'));
   const expectWell = async (): Promise<void> => {
     const verified = await kubewright(['verify', '-f', clusterFile]);
     expect(verified.exitCode, `${verified.stdout}\n${verified.stderr}`).toBe(0);
-    const { steps } = JSON.parse((await mustKubewright(['plan', '--source', 'go', '-f', clusterFile, '-o', 'json'])).stdout) as PlanJson;
+    const { steps } = JSON.parse(
+      (await mustKubewright(['plan', '--source', 'go', '-f', clusterFile, '-o', 'json'])).stdout,
+    ) as PlanJson;
     expect(steps.map(({ id }) => id)).toEqual([]);
   };
 
@@ -46,29 +50,39 @@ describe('certs renew', () => {
     await askEach(controlPlanes(), (each) => read(each, SHORTEN));
     await expireKubelets(machines, machine('cp-1'));
     // As if all machines had been off for a year.
-    await askEach(machines, (each) => read(each, 'crictl ps -q | xargs -r crictl stop --timeout 2 > /dev/null 2>&1; systemctl start kubelet'));
+    await askEach(machines, (each) =>
+      read(each, 'crictl ps -q | xargs -r crictl stop --timeout 2 > /dev/null 2>&1; systemctl start kubelet'),
+    );
     await pollUntil(async () => ((await certificates()).every(({ daysLeft }) => daysLeft < 0) ? true : undefined), {
       what: 'all certificates to expire',
       deadlineMs: EXPIRES_WITHIN_MS,
       everyMs: 5000,
     });
     // Without a valid certificate, the kubelet starts no static pod.
-    for (const each of machines) expect((await processStarts(each)).filter((line) => /^(etcd|kube-)/.test(line))).toEqual([]);
+    for (const each of machines)
+      expect((await processStarts(each)).filter((line) => /^(etcd|kube-)/.test(line))).toEqual([]);
     expect((await ask(machine('cp-1'), `${KUBECTL} get nodes`)).exitCode).not.toBe(0);
     const { exitCode, stdout, stderr, seconds } = await kubewright(['certs', 'renew', '--yes', '-f', clusterFile]);
     expect(exitCode, `${stdout.slice(-6000)}\n${stderr.slice(-3000)}`).toBe(0);
     process.stdout.write(`brought back in ${Math.round(seconds)} s\n`);
-    for (const { node, path, daysLeft } of await certificates()) expect(daysLeft, `${node} ${path}`).toBeGreaterThan(300);
+    for (const { node, path, daysLeft } of await certificates())
+      expect(daysLeft, `${node} ${path}`).toBeGreaterThan(300);
     await expectWell();
   });
 
   it('renews valid certificates on one control plane after another, and every component starts again', async () => {
-    const before = new Map(await Promise.all(controlPlanes().map(async (each) => [each, await processStarts(each)] as const)));
+    const before = new Map(
+      await Promise.all(controlPlanes().map(async (each) => [each, await processStarts(each)] as const)),
+    );
     const { stdout, seconds } = await mustKubewright(['certs', 'renew', '--yes', '-f', clusterFile]);
     process.stdout.write(`renewed in ${Math.round(seconds)} s\n${stdout.slice(-1500)}`);
     for (const [each, lines] of before) {
-      const started = (await processStarts(each)).filter((line) => !lines.includes(line)).map((line) => line.split(' ')[0]);
-      expect(new Set(started), each.name).toEqual(new Set(['etcd', 'kube-apiserver', 'kube-controller', 'kube-scheduler']));
+      const started = (await processStarts(each))
+        .filter((line) => !lines.includes(line))
+        .map((line) => line.split(' ')[0]);
+      expect(new Set(started), each.name).toEqual(
+        new Set(['etcd', 'kube-apiserver', 'kube-controller', 'kube-scheduler']),
+      );
     }
     await expectWell();
   });

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { deployWithClient, reportOfClient } from '../../lab-support/cluster-client.ts';
-import { kubectl } from '../../lab-support/operator-kubectl.ts';
-import type { OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
+import { kubectl, type OperatorKubectl } from '../../lab-support/operator-kubectl.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { DNS_LAB, clearLab } from '../../lab-support/test-lab.ts';
 
@@ -24,7 +23,9 @@ it('no question for a name is lost while the replicas of CoreDNS are replaced ag
     const before = await reportOfClient(operator);
     await kubectl(operator, '-n', 'kube-system', 'rollout', 'restart', 'deployment/coredns');
     await kubectl(operator, '-n', 'kube-system', 'rollout', 'status', 'deployment/coredns', '--timeout=120s');
-    expect((await reportOfClient(operator)).counts.dns, `questions during restart ${restart + 1}`).toBeGreaterThan(before.counts.dns);
+    expect((await reportOfClient(operator)).counts.dns, `questions during restart ${restart + 1}`).toBeGreaterThan(
+      before.counts.dns,
+    );
   }
   const { counts, failures } = await reportOfClient(operator);
   const seconds = (Date.now() - fromMs) / 1000;

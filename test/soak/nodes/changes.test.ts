@@ -12,8 +12,7 @@ import { argumentsOf } from '../../lab-support/process-starts.ts';
 import { changeVerified } from '../../lab-support/random-kills.ts';
 import { complaintsOf } from '../../lab-support/run-events.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwnodes', subnet: '10.88.246.0/24', controlPlanes: 3, workers: 3 };
 /** This machine is no node until it replaces one. */
@@ -21,35 +20,56 @@ const SPARE = 'w-3';
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const EVERY_MS = 1000;
 const WITHIN_MS = 120_000;
-/** An API server with a working etcd would be ready by then, and would have added itself to the service `kubernetes`. */
+/**
+ * An API server with a working etcd would be ready by then, and would have added itself to the service `kubernetes`.
+ */
 const WATCHED_MS = 30_000;
 /** The node's API proxy, and the service `kubernetes`. */
 const WAYS = ['127.0.0.1:7443', '10.96.0.1:443'];
 
 type Node = Readonly<Record<string, unknown>> & { readonly name: string };
 
-/** Requests of one node. Returns a line for each: the control plane that answered according to its certificate, or what went wrong. */
+/**
+ * Requests of one node. Returns a line for each: the control plane that answered according to its
+ * certificate, or what went wrong.
+ */
 async function answersFor(machine: Machine): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const way of WAYS) {
-    const { stdout, stderr } = await ask(machine, `timeout 10 openssl s_client -connect ${way} < /dev/null 2> /dev/null | openssl x509 -noout -ext subjectAltName`);
+    const { stdout, stderr } = await ask(
+      machine,
+      `timeout 10 openssl s_client -connect ${way} < /dev/null 2> /dev/null | openssl x509 -noout -ext subjectAltName`,
+    );
     lines.push(/DNS:(cp-\d+)/.exec(stdout)?.[1] ?? `${machine.name} got no certificate at ${way}: ${stdout} ${stderr}`);
   }
   // Both kubeconfigs use the proxy. An API server with an empty etcd would not know the node.
   const kubeconfig = machine.role === 'control-plane' ? 'admin' : 'kubelet';
-  const { exitCode, stderr } = await ask(machine, `kubectl --kubeconfig /etc/kubernetes/${kubeconfig}.conf --request-timeout 10s get node ${machine.name}`);
+  const { exitCode, stderr } = await ask(
+    machine,
+    `kubectl --kubeconfig /etc/kubernetes/${kubeconfig}.conf --request-timeout 10s get node ${machine.name}`,
+  );
   return exitCode === 0 ? lines : [...lines, `${machine.name} could not read its node: ${stderr}`];
 }
 
 /** Each start of etcd has its own log. */
-const etcdLogs = (machine: Machine): Promise<readonly string[]> => readLines(machine, 'ls /var/log/pods/kube-system_etcd-*/etcd/*.log 2> /dev/null || true');
+const etcdLogs = (machine: Machine): Promise<readonly string[]> =>
+  readLines(machine, 'ls /var/log/pods/kube-system_etcd-*/etcd/*.log 2> /dev/null || true');
 
 async function untilEtcdStarted(machine: Machine, before: readonly string[]): Promise<void> {
-  const hasStarted = async (): Promise<true | undefined> => (await etcdLogs(machine)).some((log) => !before.includes(log)) || undefined;
-  await pollUntil(hasStarted, { what: `the kubelet of ${machine.name} to start etcd again`, deadlineMs: WITHIN_MS, everyMs: EVERY_MS, why: () => before });
+  const hasStarted = async (): Promise<true | undefined> =>
+    (await etcdLogs(machine)).some((log) => !before.includes(log)) || undefined;
+  await pollUntil(hasStarted, {
+    what: `the kubelet of ${machine.name} to start etcd again`,
+    deadlineMs: WITHIN_MS,
+    everyMs: EVERY_MS,
+    why: () => before,
+  });
 }
 
-/** Each test continues with the cluster of the test before. Two of the ten random kills happen here, and eight in `nodes/growth`. */
+/**
+ * Each test continues with the cluster of the test before.
+ * Two of the ten random kills happen here, and eight in `nodes/growth`.
+ */
 describe('the nodes of a running cluster', () => {
   const file = join(scratchDirectory(), 'cluster.yaml');
   let machines: readonly Machine[];
@@ -59,11 +79,16 @@ describe('the nodes of a running cluster', () => {
 
   const edit = async (change: (nodes: readonly Node[]) => readonly Node[], settings: object = {}): Promise<void> => {
     const whole = parse(await readFile(file, 'utf8')) as { readonly spec: { readonly nodes: readonly Node[] } };
-    await writeFile(file, stringify({ ...whole, spec: { ...whole.spec, ...settings, nodes: change(whole.spec.nodes) } }));
+    await writeFile(
+      file,
+      stringify({ ...whole, spec: { ...whole.spec, ...settings, nodes: change(whole.spec.nodes) } }),
+    );
   };
-  const editNode = (name: string, fields: object): Promise<void> => edit((nodes) => nodes.map((node) => (node.name === name ? { ...node, ...fields } : node)));
+  const editNode = (name: string, fields: object): Promise<void> =>
+    edit((nodes) => nodes.map((node) => (node.name === name ? { ...node, ...fields } : node)));
   const named = (name: string): Machine => machines.find((machine) => machine.name === name)!;
-  const nodeNames = async (): Promise<readonly string[]> => (await read(observer, `${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.name}'`)).trim().split(' ');
+  const nodeNames = async (): Promise<readonly string[]> =>
+    (await read(observer, `${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.name}'`)).trim().split(' ');
 
   beforeAll(async () => {
     await clearLab(LAB);
@@ -83,10 +108,15 @@ describe('the nodes of a running cluster', () => {
     let logsBefore: readonly string[] = [];
     const others = (): readonly Machine[] => machines.filter((machine) => machine !== dead && machine.name !== SPARE);
 
-    /** Sends requests from all nodes for a while. Returns answers and endpoints that are not those of the remaining control planes. */
+    /**
+     * Sends requests from all nodes for a while. Returns answers and endpoints that are not those
+     * of the remaining control planes.
+     */
     async function strayAnswers(): Promise<readonly string[]> {
       const remaining = others().filter(({ role }) => role === 'control-plane');
-      const endpoints = `${KUBECTL} -n default get endpointslices -l kubernetes.io/service-name=kubernetes -o jsonpath='{.items[*].endpoints[*].addresses[*]}'`;
+      const endpoints =
+        `${KUBECTL} -n default get endpointslices -l kubernetes.io/service-name=kubernetes ` +
+        "-o jsonpath='{.items[*].endpoints[*].addresses[*]}'";
       const seen: string[] = [];
       const untilMs = Date.now() + WATCHED_MS;
       const round = async (): Promise<true | undefined> => {
@@ -113,11 +143,17 @@ describe('the nodes of a running cluster', () => {
       const look = async (): Promise<StatusJson['nodes'][number] | undefined> => {
         const { exitCode, stdout, stderr } = await kubewright(['status', '-f', file, '-o', 'json']);
         outputs.push(`status ended with ${exitCode}: ${stdout} ${stderr}`);
-        const found = exitCode === 0 ? (JSON.parse(stdout) as StatusJson).nodes.find(({ name }) => name === dead.name) : undefined;
-        if (found === undefined && outputs.length === 3) throw new Error(`status did not name ${dead.name} in three runs\n${outputs.at(-1)}`);
+        const found =
+          exitCode === 0 ? (JSON.parse(stdout) as StatusJson).nodes.find(({ name }) => name === dead.name) : undefined;
+        if (found === undefined && outputs.length === 3)
+          throw new Error(`status did not name ${dead.name} in three runs\n${outputs.at(-1)}`);
         return found;
       };
-      const node = await pollUntil(look, { what: `status to name ${dead.name}`, deadlineMs: WITHIN_MS, everyMs: EVERY_MS });
+      const node = await pollUntil(look, {
+        what: `status to name ${dead.name}`,
+        deadlineMs: WITHIN_MS,
+        everyMs: EVERY_MS,
+      });
       console.log(`status named ${dead.name} in run ${outputs.length}`);
       return node;
     }
@@ -130,9 +166,14 @@ describe('the nodes of a running cluster', () => {
       await mustKubewright(['lab', 'cut', '--name', LAB.name, dead.name]);
       await edit((nodes) => nodes.filter(({ name }) => name !== dead.name));
       const { exitCode, stderr } = await kubewright(['apply', '-f', file, '--yes']);
-      expect.soft({ exitCode, stderr }).toEqual({ exitCode: 5, stderr: expect.stringContaining(`--dead ${dead.name}`) });
+      expect
+        .soft({ exitCode, stderr })
+        .toEqual({ exitCode: 5, stderr: expect.stringContaining(`--dead ${dead.name}`) });
       const isLost = async (): Promise<true | undefined> => {
-        const { stdout } = await ask(observer, `${KUBECTL} get node ${dead.name} -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'`);
+        const { stdout } = await ask(
+          observer,
+          `${KUBECTL} get node ${dead.name} -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'`,
+        );
         return stdout === 'Unknown' ? true : undefined;
       };
       await pollUntil(isLost, { what: `${dead.name} to be lost`, deadlineMs: WITHIN_MS, everyMs: EVERY_MS });
@@ -144,9 +185,17 @@ describe('the nodes of a running cluster', () => {
     it('and returns with its data: no client reaches it, and status names it', async () => {
       await mustKubewright(['lab', 'start', '--name', LAB.name, dead.name]);
       await untilEtcdStarted(dead, logsBefore);
-      for (const machine of others()) expect.soft(await read(machine, 'cat /etc/kubewright/api-proxy.cfg'), machine.name).not.toContain(`${dead.address}:`);
+      for (const machine of others())
+        expect
+          .soft(await read(machine, 'cat /etc/kubewright/api-proxy.cfg'), machine.name)
+          .not.toContain(`${dead.address}:`);
       expect.soft(await strayAnswers()).toEqual([]);
-      expect(await inStatus()).toMatchObject({ address: dead.address, role: 'control-plane', inFile: false, reached: true });
+      expect(await inStatus()).toMatchObject({
+        address: dead.address,
+        role: 'control-plane',
+        inFile: false,
+        reached: true,
+      });
     });
 
     it('and runs without its data: no client reaches it, and status names it', async () => {
@@ -155,14 +204,18 @@ describe('the nodes of a running cluster', () => {
       await read(dead, 'systemctl start kubelet');
       await untilEtcdStarted(dead, before);
       expect.soft(await strayAnswers()).toEqual([]);
-      expect.soft(await inStatus()).toMatchObject({ address: dead.address, role: 'control-plane', inFile: false, reached: true });
+      expect
+        .soft(await inStatus())
+        .toMatchObject({ address: dead.address, role: 'control-plane', inFile: false, reached: true });
       expect.soft(complaintsOf('verify', await kubewright(['verify', '-f', file]))).toEqual([]);
       expect(complaintsOf('plan', await kubewright(['plan', '-f', file, '--exit-code']))).toEqual([]);
     });
   });
 
   it('node replace puts another machine in the place of a worker', async () => {
-    expect(await changeVerified(file, ['node', 'replace', 'w-2', '--with', `${SPARE}=${named(SPARE).address}`])).toEqual([]);
+    expect(
+      await changeVerified(file, ['node', 'replace', 'w-2', '--with', `${SPARE}=${named(SPARE).address}`]),
+    ).toEqual([]);
     expect((await nodeNames()).filter((name) => name.startsWith('w-'))).toEqual(['w-1', SPARE]);
     expect(await argumentsOf(named('w-2'), 'kubelet')).toEqual([]);
   });
@@ -170,14 +223,25 @@ describe('the nodes of a running cluster', () => {
   it('a worker gets another name and another becomes a control plane, although a run is killed', async () => {
     await editNode('w-1', { name: 'renamed' });
     await editNode(SPARE, { role: 'control-plane' });
-    expect(await changeVerified(file, ['apply', '--allow', 'rejoin=w-1', '--allow', `rejoin=${SPARE}`], [{ after: /\/drain$/, withinMs: 40_000 }])).toEqual([]);
+    expect(
+      await changeVerified(
+        file,
+        ['apply', '--allow', 'rejoin=w-1', '--allow', `rejoin=${SPARE}`],
+        [{ after: /\/drain$/, withinMs: 40_000 }],
+      ),
+    ).toEqual([]);
     expect((await etcdMembers(observer)).map(({ name }) => name)).toContain(SPARE);
     expect((await nodeNames()).filter((name) => !name.startsWith('cp-'))).toEqual(['renamed', SPARE]);
   });
 
   it('a flag and a setting of kubelets change, although a run is killed', async () => {
-    await edit((nodes) => nodes, { controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': '60' } } }, kubelet: { config: { maxPods: 150 } } });
-    expect(await changeVerified(file, ['apply'], [{ after: /\/(kube-scheduler|kubelet)$/, withinMs: 15_000 }])).toEqual([]);
+    await edit((nodes) => nodes, {
+      controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': '60' } } },
+      kubelet: { config: { maxPods: 150 } },
+    });
+    expect(await changeVerified(file, ['apply'], [{ after: /\/(kube-scheduler|kubelet)$/, withinMs: 15_000 }])).toEqual(
+      [],
+    );
     expect((await argumentsOf(observer, 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');
     expect(await read(named('w-1'), 'cat /var/lib/kubelet/config.yaml')).toContain('maxPods: 150');
   });

@@ -7,14 +7,20 @@ import { labPaths } from '../../../src/lab/lab-paths.ts';
 import { etcdMembers } from '../../lab-support/etcd.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
-import { changeVerified } from '../../lab-support/random-kills.ts';
-import type { RandomKill } from '../../lab-support/random-kills.ts';
+import { changeVerified, type RandomKill } from '../../lab-support/random-kills.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { argumentsOf } from '../../lab-support/process-starts.ts';
 import { addSecondAddress } from '../../lab-support/second-address.ts';
 import { logSsh } from '../../lab-support/ssh-log.ts';
-import { CONTROL_PLANES_LAB, WORKERS_LAB, clearLab, raiseLab, readClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
+import {
+  CONTROL_PLANES_LAB,
+  WORKERS_LAB,
+  clearLab,
+  raiseLab,
+  readClusterFile,
+  type Machine,
+  type TestLab,
+} from '../../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const IN_PREPARATION: RandomKill = { after: /\/prepare$/, withinMs: 15_000 };
@@ -51,7 +57,9 @@ class Growing {
 
   /** Writes these nodes into the file, and applies it once for each kill and then to the end. */
   async become(names: readonly string[], kills: readonly RandomKill[]): Promise<Grown> {
-    const allowed = this.#names.filter((name) => !names.includes(name)).flatMap((name) => ['--allow', `remove=${name}`]);
+    const allowed = this.#names
+      .filter((name) => !names.includes(name))
+      .flatMap((name) => ['--allow', `remove=${name}`]);
     await this.#write(names);
     const complaints = await changeVerified(this.file, ['apply', ...allowed], kills);
     const { stdout } = await this.ask(`${KUBECTL} get nodes -o jsonpath='{.items[*].metadata.name}'`);
@@ -65,7 +73,13 @@ class Growing {
 
   async #write(names: readonly string[]): Promise<void> {
     const whole = await readClusterFile(this.lab.name);
-    await writeFile(this.file, stringify({ ...whole, spec: { ...whole.spec, nodes: whole.spec.nodes.filter(({ name }) => names.includes(String(name))) } }));
+    await writeFile(
+      this.file,
+      stringify({
+        ...whole,
+        spec: { ...whole.spec, nodes: whole.spec.nodes.filter(({ name }) => names.includes(String(name))) },
+      }),
+    );
     this.#names = names;
   }
 }
@@ -105,7 +119,10 @@ describe('a cluster gets more workers', () => {
   it('one more is added: only it and the control plane are connected to', async () => {
     const { address } = cluster.machine('w-7');
     const log = logSsh(scratchDirectory());
-    const { exitCode, stdout, stderr, seconds } = await kubewright(['node', 'add', `w-7=${address}`, '-f', cluster.file, '--yes'], { env: log.env });
+    const { exitCode, stdout, stderr, seconds } = await kubewright(
+      ['node', 'add', `w-7=${address}`, '-f', cluster.file, '--yes'],
+      { env: log.env },
+    );
     console.log(`one worker more: ${seconds.toFixed(1)} s`);
     expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
     expect(Object.keys(log.roundTrips()).toSorted()).toEqual([cluster.machine('cp-1').address, address].toSorted());
@@ -113,25 +130,50 @@ describe('a cluster gets more workers', () => {
 
   it('a removal that a budget blocks is rejected before anything changes', async () => {
     const labels = { app: 'only' };
-    const spec = { nodeSelector: { 'kubernetes.io/hostname': 'w-1' }, containers: [{ name: 'only', image: release(defaultVersion).images.pause }] };
+    const spec = {
+      nodeSelector: { 'kubernetes.io/hostname': 'w-1' },
+      containers: [{ name: 'only', image: release(defaultVersion).images.pause }],
+    };
     const objects = [
-      { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'only' }, spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } } },
-      { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'only-budget' }, spec: { minAvailable: 1, selector: { matchLabels: labels } } },
+      {
+        apiVersion: 'apps/v1',
+        kind: 'Deployment',
+        metadata: { name: 'only' },
+        spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+      },
+      {
+        apiVersion: 'policy/v1',
+        kind: 'PodDisruptionBudget',
+        metadata: { name: 'only-budget' },
+        spec: { minAvailable: 1, selector: { matchLabels: labels } },
+      },
     ];
-    await cluster.ask(`${KUBECTL} apply -f - <<'END'\n${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects })}\nEND
+    await cluster.ask(`${KUBECTL} apply -f - <<'END'\n\
+${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects })}\nEND
 ${KUBECTL} rollout status deployment/only --timeout=120s`);
     const { exitCode, stderr } = await kubewright(['node', 'remove', 'w-1', '-f', cluster.file, '--yes']);
     expect(exitCode, stderr).toBe(5);
     expect(stderr).toContain('only-budget');
     expect(stderr).toContain('pod default/only-');
-    expect((await cluster.ask(`${KUBECTL} get nodes -o jsonpath='{.items[*].spec.unschedulable}'`)).stdout.trim()).toBe('');
+    expect((await cluster.ask(`${KUBECTL} get nodes -o jsonpath='{.items[*].spec.unschedulable}'`)).stdout.trim()).toBe(
+      '',
+    );
   });
 
   it('node move gives a worker another address, although two runs are killed', async () => {
     const worker = cluster.machine('w-2');
     const address = await addSecondAddress(worker);
-    await appendFile(labPaths(cluster.lab.name).knownHostsFile, `${address} ${await read(worker, 'cat /etc/ssh/ssh_host_ed25519_key.pub')}\n`);
-    expect(await changeVerified(cluster.file, ['node', 'move', `w-2=${address}`], [IN_DRAIN, { after: /^w-2\/join$/, withinMs: 3000 }])).toEqual([]);
+    await appendFile(
+      labPaths(cluster.lab.name).knownHostsFile,
+      `${address} ${await read(worker, 'cat /etc/ssh/ssh_host_ed25519_key.pub')}\n`,
+    );
+    expect(
+      await changeVerified(
+        cluster.file,
+        ['node', 'move', `w-2=${address}`],
+        [IN_DRAIN, { after: /^w-2\/join$/, withinMs: 3000 }],
+      ),
+    ).toEqual([]);
     expect((await argumentsOf(worker, 'kubelet')).flat()).toContain(`--node-ip=${address}`);
   });
 });

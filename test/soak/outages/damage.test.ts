@@ -2,13 +2,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { pollUntil } from '../../../src/util/poll.ts';
 import { clientSettled, reportOfClient, startClient } from '../../lab-support/cluster-client.ts';
-import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
-import type { Ended } from '../../lab-support/kubewright.ts';
+import { kubewright, mustKubewright, type Ended } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { cachedKubectl } from '../../lab-support/operator-kubectl.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { DAMAGE_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { DAMAGE_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 /** Names an existing lab that stays after the test. This helps while you work on the test. */
 const KEPT = process.env['KUBEWRIGHT_DAMAGE_KEEP'] !== undefined;
@@ -45,13 +43,17 @@ const webhook = JSON.stringify({
 /** The kubelet reports a full disk if it requires more free space than exists. It ignores a threshold of 100%. */
 const FULL_DISK = `cp -p /var/lib/kubelet/config.yaml /root/config.yaml
 sed -i '/^evictionPressureTransitionPeriod/d' /var/lib/kubelet/config.yaml
-printf 'evictionHard: {nodefs.available: "99%%"}\\nevictionPressureTransitionPeriod: 5s\\n' >> /var/lib/kubelet/config.yaml
+printf 'evictionHard: {nodefs.available: "99%%"}\\nevictionPressureTransitionPeriod: \
+5s\\n' >> /var/lib/kubelet/config.yaml
 systemctl restart kubelet`;
-const FREE_DISK = `sed -i 's/^evictionHard.*/evictionHard: {nodefs.available: "1%"}/' /var/lib/kubelet/config.yaml; systemctl restart kubelet`;
+const FREE_DISK =
+  `sed -i 's/^evictionHard.*/evictionHard: {nodefs.available: "1%"}/' /var/lib/kubelet/config.yaml; ` +
+  'systemctl restart kubelet';
 
 /** A kubelet's kubeconfig with a copy of the certificate, like in kubernetes 71825. */
 const EMBED_CERTIFICATE = `data=$(base64 -w0 < /var/lib/kubelet/pki/kubelet-client-current.pem)
-sed -i "s|client-certificate: .*|client-certificate-data: $data|; s|client-key: .*|client-key-data: $data|" /etc/kubernetes/kubelet.conf`;
+sed -i "s|client-certificate: .*|client-certificate-data: $data|; \
+s|client-key: .*|client-key-data: $data|" /etc/kubernetes/kubelet.conf`;
 
 /** Things that people delete, stop and fill in running clusters. */
 describe('ordinary damage', () => {
@@ -67,7 +69,8 @@ describe('ordinary damage', () => {
     const { stdout, seconds } = await run(command, '-o', 'json');
     return { ...(JSON.parse(stdout) as Report), seconds };
   };
-  const until = (name: string, what: string): Promise<string> => on(name, `n=0; until ${what}; do n=$((n + 1)); [ $n -lt 90 ] || exit 1; sleep 1; done`);
+  const until = (name: string, what: string): Promise<string> =>
+    on(name, `n=0; until ${what}; do n=$((n + 1)); [ $n -lt 90 ] || exit 1; sleep 1; done`);
   const expectRepaired = async (): Promise<void> => {
     const { exitCode, stdout, stderr } = await run('apply', '--yes', '--source', 'go');
     expect(exitCode, `${stdout.slice(-3000)}\n${stderr.slice(-3000)}`).toBe(0);
@@ -101,14 +104,20 @@ describe('ordinary damage', () => {
 
   it('a full disk: status and verify name it at once', async () => {
     await on('w-2', FULL_DISK);
-    await until('cp-1', `${KUBECTL} get node w-2 -o jsonpath='{.status.conditions[?(@.type=="DiskPressure")].status}' | grep -q True`);
+    await until(
+      'cp-1',
+      `${KUBECTL} get node w-2 -o jsonpath='{.status.conditions[?(@.type=="DiskPressure")].status}' | grep -q True`,
+    );
     expect((await run('status')).stdout).toMatch(/w-2 .*DiskPressure/);
     const { findings, unknown, seconds } = await reported('verify');
     await on('w-2', FREE_DISK);
     expect(findings[0]).toMatchObject({ code: 'node-pressure', node: 'w-2' });
     expect(unknown).toEqual([]);
     expect(seconds).toBeLessThan(SOON_SECONDS);
-    await until('cp-1', `${KUBECTL} get node w-2 -o jsonpath='{.status.conditions[?(@.type=="DiskPressure")].status}' | grep -q False`);
+    await until(
+      'cp-1',
+      `${KUBECTL} get node w-2 -o jsonpath='{.status.conditions[?(@.type=="DiskPressure")].status}' | grep -q False`,
+    );
     await on('w-2', 'cp -p /root/config.yaml /var/lib/kubelet/config.yaml; systemctl restart kubelet');
     // A kubelet that has not finished its start ends without containerd, which the next case stops.
     await until('w-2', 'curl -fsS http://127.0.0.1:10248/healthz');
@@ -127,7 +136,10 @@ describe('ordinary damage', () => {
     await on('cp-1', `printf '%s' '${webhook}' | ${KUBECTL} create -f -`);
     expect((await reported('audit')).findings).toContainEqual(expect.objectContaining({ code: 'webhook-unserved' }));
     const { findings, seconds } = await reported('verify');
-    expect(findings[0]).toMatchObject({ code: 'pods-rejected', evidence: [expect.stringContaining('pods.example.com')] });
+    expect(findings[0]).toMatchObject({
+      code: 'pods-rejected',
+      evidence: [expect.stringContaining('pods.example.com')],
+    });
     expect(seconds).toBeLessThan(SOON_SECONDS);
     await on('cp-1', `${KUBECTL} -n kube-system delete daemonset kube-proxy`);
     const refused = await run('apply', '--yes', '--source', 'go');
@@ -148,7 +160,11 @@ describe('ordinary damage', () => {
     );
     const from = await clientSettled(operator);
     await mustKubewright(['lab', 'stop', `${DAMAGE_LAB.name}/w-2`]);
-    await pollUntil(async () => (Date.now() - from > NOTICED_MS ? true : undefined), { what: 'the end of the time', deadlineMs: 2 * NOTICED_MS, everyMs: 1000 });
+    await pollUntil(async () => (Date.now() - from > NOTICED_MS ? true : undefined), {
+      what: 'the end of the time',
+      deadlineMs: 2 * NOTICED_MS,
+      everyMs: 1000,
+    });
     const failures = (await reportOfClient(operator)).failures.filter(({ atMs }) => atMs >= from);
     await mustKubewright(['lab', 'start', `${DAMAGE_LAB.name}/w-2`]);
     expect(failures.map(({ kind, atMs, error }) => `${kind} after ${atMs - from} ms: ${error}`)).toEqual([]);
@@ -156,6 +172,8 @@ describe('ordinary damage', () => {
 
   it('a kubelet whose kubeconfig holds a copy of its certificate: found long before it ends', async () => {
     await on('w-1', EMBED_CERTIFICATE);
-    expect((await reported('audit')).findings).toContainEqual(expect.objectContaining({ code: 'kubelet-certificate-not-renewed', node: 'w-1' }));
+    expect((await reported('audit')).findings).toContainEqual(
+      expect.objectContaining({ code: 'kubelet-certificate-not-renewed', node: 'w-1' }),
+    );
   });
 });

@@ -1,7 +1,6 @@
 import { afterAll, describe } from 'vitest';
 import { keepFigures } from '../../lab-support/figures.ts';
-import type { OutageFigures } from '../../lab-support/outage-tests.ts';
-import { outageTests } from '../../lab-support/outage-tests.ts';
+import { outageTests, type OutageFigures } from '../../lab-support/outage-tests.ts';
 import { SHARED_LAB } from '../../lab-support/test-lab.ts';
 
 const CONTROL_PLANES = Array.from({ length: SHARED_LAB.controlPlanes }, (_, index) => `cp-${index + 1}`);

@@ -2,8 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { StatusJson } from '../../../src/contract/status.ts';
 import { EditedCluster } from '../../lab-support/edited-cluster.ts';
 import { hostPace } from '../../lab-support/host-pace.ts';
-import { kubewright } from '../../lab-support/kubewright.ts';
-import type { Ended } from '../../lab-support/kubewright.ts';
+import { kubewright, type Ended } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { LOOKED_WITHIN_SECONDS } from '../../lab-support/outage-looks.ts';
 import { isControlPlane } from '../../lab-support/shared-cluster.ts';
@@ -23,7 +22,8 @@ describe('a worker whose logins take 10 s', () => {
     const { machines, file: clusterFile } = cluster;
     const worker = machines.find((machine) => !isControlPlane(machine))!;
     name = worker.name;
-    const run = async (line: string): Promise<unknown> => ended.set(line, await kubewright([...line.split(' '), '-f', clusterFile]));
+    const run = async (line: string): Promise<unknown> =>
+      ended.set(line, await kubewright([...line.split(' '), '-f', clusterFile]));
     await read(worker, `set -C; echo 'sleep ${LOGIN_SECONDS}' > ${SSHRC}`);
     try {
       await run('status -o json');
@@ -45,7 +45,9 @@ describe('a worker whose logins take 10 s', () => {
 
   it('is slow for status, which keeps its ten seconds', () => {
     const { seconds, stdout } = ended.get('status -o json')!;
-    expect((JSON.parse(stdout) as StatusJson).nodes.filter(({ slow }) => slow)).toMatchObject([{ name, ready: true, reached: false }]);
+    expect((JSON.parse(stdout) as StatusJson).nodes.filter(({ slow }) => slow)).toMatchObject([
+      { name, ready: true, reached: false },
+    ]);
     expect(seconds).toBeLessThan(LOOKED_WITHIN_SECONDS * hostPace());
   });
 });

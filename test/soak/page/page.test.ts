@@ -8,17 +8,14 @@ import { launchChromium } from '../../../scripts/docs/chromium.ts';
 import type { RunList } from '../../../src/contract/page.ts';
 import { runProgram } from '../../../src/process/run-program.ts';
 import { pollUntil } from '../../../src/util/poll.ts';
-import type { WatchedPage } from '../../browser/watched-page.ts';
-import { watchPage } from '../../browser/watched-page.ts';
+import { watchPage, type WatchedPage } from '../../browser/watched-page.ts';
 import { captureToken } from '../../lab-support/capture-tokens.ts';
-import type { Running } from '../../lab-support/kubewright.ts';
-import { kubewright, mustKubewright, startKubewright } from '../../lab-support/kubewright.ts';
+import { kubewright, mustKubewright, startKubewright, type Running } from '../../lab-support/kubewright.ts';
 import { ask, askEach, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { holdsAny, needlesOf } from '../../lab-support/secret-needles.ts';
 import { keysOf } from '../../lab-support/secret-search.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
-import { clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwpage', subnet: '10.88.178.0/24', controlPlanes: 1, workers: 1 };
 const SYSCTLS = '/etc/sysctl.d';
@@ -29,7 +26,9 @@ describe('the page, the reports and the archive of a real cluster', () => {
   const file = ['-f', join(scratch, 'cluster.yaml')];
   const planning = [...file, '--source', 'go'];
   const password = randomBytes(24).toString('hex');
-  const registries = { 'registry.kwpage.invalid': { credentials: { username: 'nodes', password: { fromFile: 'password' } } } };
+  const registries = {
+    'registry.kwpage.invalid': { credentials: { username: 'nodes', password: { fromFile: 'password' } } },
+  };
   /** Everything that a user could pass on, by where it came from. */
   const outputs = new Map<string, string>();
   let machines: readonly Machine[];
@@ -40,7 +39,8 @@ describe('the page, the reports and the archive of a real cluster', () => {
   let token: string | undefined;
 
   const card = (name: string): Locator => watched.page.getByRole('region', { name, exact: true });
-  const heading = (name: string | RegExp): Promise<void> => watched.page.getByRole('heading', { level: 1, name }).waitFor();
+  const heading = (name: string | RegExp): Promise<void> =>
+    watched.page.getByRole('heading', { level: 1, name }).waitFor();
   const keep = async (name: string): Promise<void> => {
     outputs.set(`page: ${name}`, await watched.page.content());
     await watched.picture(`lab-${name}`);
@@ -52,7 +52,8 @@ describe('the page, the reports and the archive of a real cluster', () => {
     return text;
   };
   const keepReports = async (when: string): Promise<void> => {
-    for (const format of ['html', 'markdown']) outputs.set(`${format} ${when}`, (await mustKubewright(['plan', ...planning, '-o', format])).stdout);
+    for (const format of ['html', 'markdown'])
+      outputs.set(`${format} ${when}`, (await mustKubewright(['plan', ...planning, '-o', format])).stdout);
   };
 
   /** Runs `diagnose`, and unpacks its archive with tar. */
@@ -62,7 +63,9 @@ describe('the page, the reports and the archive of a real cluster', () => {
     console.log(`${stdout}in ${seconds.toFixed(1)} s`);
     mkdirSync(folder);
     await runProgram('tar', ['-xzf', archive, '--strip-components=1', '-C', folder]);
-    const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => statSync(join(folder, path)).isFile());
+    const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) =>
+      statSync(join(folder, path)).isFile(),
+    );
     const files = new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
     for (const [path, text] of files) outputs.set(`archive ${name}: ${path}`, text);
     return files;
@@ -116,12 +119,17 @@ describe('the page, the reports and the archive of a real cluster', () => {
     await keep('cluster');
     for (const path of ['status', 'certificates']) await keepAnswer(path, 'of the cluster');
     expect(await keepAnswer('findings', 'of the cluster')).toContain('"unknown":[]');
-    expect(await read(machines[0]!, 'kubectl --kubeconfig /etc/kubernetes/admin.conf get namespaces,events -A -o name')).not.toContain('verify');
+    expect(
+      await read(machines[0]!, 'kubectl --kubeconfig /etc/kubernetes/admin.conf get namespaces,events -A -o name'),
+    ).not.toContain('verify');
   });
 
   it('shows a plan with its estimate, and the output of its failed step', async () => {
     const worker = machines[1]!;
-    await read(worker, `rm ${SYSCTLS}/90-kubewright.conf && mount --bind ${SYSCTLS} ${SYSCTLS} && mount -o remount,bind,ro ${SYSCTLS}`);
+    await read(
+      worker,
+      `rm ${SYSCTLS}/90-kubewright.conf && mount --bind ${SYSCTLS} ${SYSCTLS} && mount -o remount,bind,ro ${SYSCTLS}`,
+    );
     await watched.page.keyboard.press('2');
     await watched.page.getByText('From 1 earlier run').waitFor();
     await keep('plan');
@@ -135,8 +143,15 @@ describe('the page, the reports and the archive of a real cluster', () => {
   });
 
   it('writes reports of a plan that changes files with secrets', async () => {
-    const changed = { 'registry.kwpage.invalid': { credentials: { username: 'others', password: { fromFile: 'password' } } } };
-    await writeClusterFile(LAB.name, file[1]!, {}, { registries: changed, controlPlane: { apiServer: { extraArgs: { 'event-ttl': '2h' } } } });
+    const changed = {
+      'registry.kwpage.invalid': { credentials: { username: 'others', password: { fromFile: 'password' } } },
+    };
+    await writeClusterFile(
+      LAB.name,
+      file[1]!,
+      {},
+      { registries: changed, controlPlane: { apiServer: { extraArgs: { 'event-ttl': '2h' } } } },
+    );
     await keepReports('of a change');
     expect(await keepAnswer('plan', 'of a change')).toContain('event-ttl');
     expect(outputs.get('html of a change')).toContain('containerd');
@@ -147,9 +162,14 @@ describe('the page, the reports and the archive of a real cluster', () => {
   it('writes an archive with the state, logs and manifests, also of programs that log secrets', async () => {
     const key = 'sed -n "s/^ *client-key-data: //p" /etc/kubernetes/admin.conf';
     const leak = `echo "planted ${token ?? ''} ${password} $(${key})"; cat /etc/kubernetes/pki/ca.key`;
-    await read(machines[0]!, `for log in /var/log/pods/kube-system_kube-scheduler-*/*/*.log; do { ${leak}; } >> "$log"; done`);
+    await read(
+      machines[0]!,
+      `for log in /var/log/pods/kube-system_kube-scheduler-*/*/*.log; do { ${leak}; } >> "$log"; done`,
+    );
     const files = await diagnose('up');
-    expect(files.get('nodes/cp-1/logs/kube-scheduler.log')).toContain('planted [redacted] [redacted] [redacted]\n[redacted]');
+    expect(files.get('nodes/cp-1/logs/kube-scheduler.log')).toContain(
+      'planted [redacted] [redacted] [redacted]\n[redacted]',
+    );
     expect(files.get('nodes/cp-1/api/nodes.txt')).toMatch(/w-1 +Ready/);
     expect(files.get('nodes/cp-1/etcd.txt')).toContain('started');
     expect(files.get('nodes/w-1/logs/addons.log')).toContain('kube-proxy');
@@ -158,9 +178,13 @@ describe('the page, the reports and the archive of a real cluster', () => {
   });
 
   it('works while the API is down', async () => {
-    await read(machines[0]!, 'sed -i "s/^    - kube-apiserver$/&\\n    - --no-such-flag/" /etc/kubernetes/manifests/kube-apiserver.yaml');
+    await read(
+      machines[0]!,
+      'sed -i "s/^    - kube-apiserver$/&\\n    - --no-such-flag/" /etc/kubernetes/manifests/kube-apiserver.yaml',
+    );
     const hasCrashed = async (): Promise<true | undefined> =>
-      (await ask(machines[0]!, 'grep -rq "unknown flag" /var/log/pods/kube-system_kube-apiserver-*')).exitCode === 0 || undefined;
+      (await ask(machines[0]!, 'grep -rq "unknown flag" /var/log/pods/kube-system_kube-apiserver-*')).exitCode === 0 ||
+      undefined;
     await pollUntil(hasCrashed, { what: 'the API server to crash', deadlineMs: 120_000, everyMs: 1000 });
     const files = await diagnose('down');
     expect(files.get('nodes/cp-1/logs/kube-apiserver.log')).toContain('unknown flag: --no-such-flag');
@@ -178,9 +202,17 @@ describe('the page, the reports and the archive of a real cluster', () => {
     expect(keys.length).toBeGreaterThanOrEqual(LEAST_KEYS);
     expect(token).toMatch(/^[a-z0-9]{6}\.[a-z0-9]{16}$/);
     const { ssh } = (parse(readFileSync(file[1]!, 'utf8')) as { spec: { ssh: { identityFile: string } } }).spec;
-    const needles = [...new Set([...keys, token!, password, readFileSync(ssh.identityFile, 'utf8')].flatMap(needlesOf))];
-    expect(holdsAny(await read(machines[0]!, 'cat /var/log/pods/kube-system_kube-scheduler-*/*/*.log'), needles), 'the search finds planted secrets').toBe(true);
-    console.log(`searched ${outputs.size} texts, ${[...outputs.values()].join('').length} characters, for ${needles.length} pieces of ${keys.length + 3} secrets`);
+    const needles = [
+      ...new Set([...keys, token!, password, readFileSync(ssh.identityFile, 'utf8')].flatMap(needlesOf)),
+    ];
+    expect(
+      holdsAny(await read(machines[0]!, 'cat /var/log/pods/kube-system_kube-scheduler-*/*/*.log'), needles),
+      'the search finds planted secrets',
+    ).toBe(true);
+    console.log(
+      `searched ${outputs.size} texts, ${[...outputs.values()].join('').length} characters, ` +
+        `for ${needles.length} pieces of ${keys.length + 3} secrets`,
+    );
     expect([...outputs].filter(([, text]) => holdsAny(text, needles)).map(([name]) => name)).toEqual([]);
   });
 

@@ -7,7 +7,10 @@ import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { HEALTHY_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
 
-/** A control plane and a worker of Debian 12, where Docker was installed and purged on the worker, and a worker of Debian 13. */
+/**
+ * A control plane and a worker of Debian 12, where Docker was installed and purged on the worker,
+ * and a worker of Debian 13.
+ */
 describe('machines that are fit for a cluster', () => {
   const directory = scratchDirectory();
   const clusterFile = join(directory, 'cluster.yaml');
@@ -16,7 +19,9 @@ describe('machines that are fit for a cluster', () => {
     const { exitCode, stdout, stderr } = await kubewright(['apply', '--check', '-f', clusterFile, '-o', 'json']);
     expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
     // Lab machines have the cgroups of their host, which may have an older kernel.
-    return reportSchema.parse(JSON.parse(stdout)).findings.flatMap(({ code, node, title }) => (code === 'cgroup-unfit' ? [] : [`${node}: ${title} [${code}]`]));
+    return reportSchema
+      .parse(JSON.parse(stdout))
+      .findings.flatMap(({ code, node, title }) => (code === 'cgroup-unfit' ? [] : [`${node}: ${title} [${code}]`]));
   };
 
   beforeAll(async () => {

@@ -1,17 +1,25 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { reportSchema } from '../../../src/contract/report.ts';
-import type { FindingJson } from '../../../src/contract/report.ts';
+import { reportSchema, type FindingJson } from '../../../src/contract/report.ts';
 import { join } from 'node:path';
 import { listingChanges } from '../../lab-support/file-listing.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
-import { cloneMachineId, forgetHostKey, inflict, letInUnprivileged, machineState, makeKey } from '../../lab-support/unfit-machines.ts';
+import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
+import {
+  cloneMachineId,
+  forgetHostKey,
+  inflict,
+  letInUnprivileged,
+  machineState,
+  makeKey,
+} from '../../lab-support/unfit-machines.ts';
 
 const LAB = { ...UNFIT_LAB, controlPlanes: 3, workers: 3 };
 
-/** The code of each finding, its nodes, and a part of the evidence. Wrong clocks are tested with recorded facts, because lab machines share one clock. */
+/**
+ * The code of each finding, its nodes, and a part of the evidence.
+ * Wrong clocks are tested with recorded facts, because lab machines share one clock.
+ */
 const EXPECTED: readonly (readonly [code: string, node: string, evidence: string])[] = [
   ['machine-not-reached', 'w-1', 'w-1'],
   ['machine-not-reached', 'w-2', 'rejected the login'],
@@ -38,7 +46,10 @@ describe('six machines that are not fit', () => {
     machines = await raiseLab(LAB);
     const key = await makeKey(directory);
     await letInUnprivileged(machine('cp-3'), key);
-    await writeClusterFile(LAB.name, clusterFile, { 'cp-3': { ssh: { identityFile: key } }, 'w-2': { ssh: { identityFile: key } } });
+    await writeClusterFile(LAB.name, clusterFile, {
+      'cp-3': { ssh: { identityFile: key } },
+      'w-2': { ssh: { identityFile: key } },
+    });
     await forgetHostKey(clusterFile, machine('w-3'), { key, directory });
     await cloneMachineId(machine('cp-1'), machine('cp-2'));
     await inflict(machine('cp-1'), 'remains', 'portTaken');
@@ -55,16 +66,27 @@ describe('six machines that are not fit', () => {
     const { exitCode, stdout, seconds } = await kubewright(['apply', '--yes', '-f', clusterFile, '-o', 'json']);
     const after = await Promise.all(seen.map(machineState));
     const { findings } = reportSchema.parse(JSON.parse(stdout));
-    console.log(`${findings.length} findings after ${seconds.toFixed(1)} s: ${findings.map(({ code, node = '' }) => `${code} ${node}`).join(', ')}`);
+    console.log(
+      `${findings.length} findings after ${seconds.toFixed(1)} s: ` +
+        findings.map(({ code, node = '' }) => `${code} ${node}`).join(', '),
+    );
     const tells =
       ([code, node, evidence]: (typeof EXPECTED)[number]) =>
       (finding: FindingJson): boolean =>
-        finding.code === code && (finding.node ?? '') === node && finding.evidence.join('\n').includes(evidence) && finding.fix !== '' && finding.why !== '';
+        finding.code === code &&
+        (finding.node ?? '') === node &&
+        finding.evidence.join('\n').includes(evidence) &&
+        finding.fix !== '' &&
+        finding.why !== '';
     expect(
       EXPECTED.filter((expected) => !findings.some(tells(expected))),
       stdout,
     ).toEqual([]);
     expect(exitCode).toBe(5);
-    expect(seen.flatMap(({ name }, index) => listingChanges(before[index]!, after[index]!).map((change) => `${name}: ${change}`))).toEqual([]);
+    expect(
+      seen.flatMap(({ name }, index) =>
+        listingChanges(before[index]!, after[index]!).map((change) => `${name}: ${change}`),
+      ),
+    ).toEqual([]);
   });
 });

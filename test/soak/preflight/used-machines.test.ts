@@ -1,14 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { join } from 'node:path';
-import { reportSchema } from '../../../src/contract/report.ts';
-import type { FindingJson } from '../../../src/contract/report.ts';
+import { reportSchema, type FindingJson } from '../../../src/contract/report.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
-import { REMEDIES, inflict } from '../../lab-support/unfit-machines.ts';
-import type { FAULTS } from '../../lab-support/unfit-machines.ts';
+import { UNFIT_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
+import { REMEDIES, inflict, type FAULTS } from '../../lab-support/unfit-machines.ts';
 
 const LAB = { ...UNFIT_LAB, controlPlanes: 3, workers: 1 };
 
@@ -47,7 +44,10 @@ describe('four machines that others have used before', () => {
     const { exitCode, stdout, seconds } = await kubewright(['apply', '--check', '-f', clusterFile, '-o', 'json']);
     const { findings } = reportSchema.parse(JSON.parse(stdout));
     const tells = (node: string, code: string, evidence: string): boolean =>
-      findings.some((finding: FindingJson) => finding.node === node && finding.code === code && finding.evidence.join('\n').includes(evidence));
+      findings.some(
+        (finding: FindingJson) =>
+          finding.node === node && finding.code === code && finding.evidence.join('\n').includes(evidence),
+      );
     expect(
       USED.filter(([node, , code, evidence]) => !tells(node, code, evidence)),
       stdout,
@@ -57,7 +57,8 @@ describe('four machines that others have used before', () => {
   });
 
   it('become a cluster after a person has done what the findings say, and the plan the rest', async () => {
-    for (const [node, fault] of USED) if (fault in REMEDIES) await read(machine(node), REMEDIES[fault as keyof typeof REMEDIES]);
+    for (const [node, fault] of USED)
+      if (fault in REMEDIES) await read(machine(node), REMEDIES[fault as keyof typeof REMEDIES]);
     // Ends with 0 only if verify finds nothing.
     await mustKubewright(['apply', '--yes', '-f', clusterFile]);
     expect(await read(machine('cp-1'), 'cat /etc/cloud/templates/hosts.debian.tmpl')).toContain('# kubewright');
@@ -65,7 +66,9 @@ describe('four machines that others have used before', () => {
 
   it('are as they were before after a reset', async () => {
     await mustKubewright(['reset', '--yes', '--allow', `reset=${LAB.name}`, '-f', clusterFile]);
-    expect(await read(machine('cp-1'), 'stat -c %a /var/lib/etcd/lost+found; cat /etc/cloud/templates/hosts.debian.tmpl')).toBe('700\n## template:jinja\n127.0.0.1 localhost\n');
+    expect(
+      await read(machine('cp-1'), 'stat -c %a /var/lib/etcd/lost+found; cat /etc/cloud/templates/hosts.debian.tmpl'),
+    ).toBe('700\n## template:jinja\n127.0.0.1 localhost\n');
     expect(await read(machine('cp-2'), 'readlink /etc/systemd/system/containerd.service')).toBe('/dev/null\n');
   });
 });

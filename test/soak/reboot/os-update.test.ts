@@ -3,11 +3,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StatusJson } from '../../../src/contract/status.ts';
 import { kubewright, mustKubewright, startKubewright } from '../../lab-support/kubewright.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
-import { MIRRORED_PACKAGE, startMirror } from '../../lab-support/package-mirror.ts';
-import type { PackageMirror } from '../../lab-support/package-mirror.ts';
+import { MIRRORED_PACKAGE, startMirror, type PackageMirror } from '../../lab-support/package-mirror.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwreboot', subnet: '10.88.207.0/24', controlPlanes: 3, workers: 2 };
 const HOST_ADDRESS = '10.88.207.1';
@@ -33,11 +31,13 @@ describe('os update on three control planes and two workers', () => {
   let machines: readonly Machine[] = [];
   let mirror: PackageMirror;
 
-  const onEach = async (script: string): Promise<readonly string[]> => Promise.all(machines.map(async (machine) => (await read(machine, script)).trim()));
+  const onEach = async (script: string): Promise<readonly string[]> =>
+    Promise.all(machines.map(async (machine) => (await read(machine, script)).trim()));
   const versions = (): Promise<readonly string[]> => onEach(VERSION);
   const boots = (): Promise<readonly string[]> => onEach('wc -l < /root/boots');
   const everywhere = (value: string): readonly string[] => machines.map(() => value);
-  const nodes = async (): Promise<StatusJson['nodes']> => (JSON.parse((await mustKubewright(['status', ...file, '-o', 'json'])).stdout) as StatusJson).nodes;
+  const nodes = async (): Promise<StatusJson['nodes']> =>
+    (JSON.parse((await mustKubewright(['status', ...file, '-o', 'json'])).stdout) as StatusJson).nodes;
 
   beforeAll(async () => {
     await clearLab(LAB);
@@ -45,7 +45,12 @@ describe('os update on three control planes and two workers', () => {
     mirror = await startMirror(scratch, HOST_ADDRESS);
     mirror.offer('1');
     await askEach(machines, (machine) => read(machine, `${mirror.use}\n${BOOT_UNIT}`));
-    await writeClusterFile(LAB.name, file[1]!, {}, { os: { packages: [MIRRORED_PACKAGE], sysctls: { 'net.ipv4.tcp_keepalive_time': 600 } } });
+    await writeClusterFile(
+      LAB.name,
+      file[1]!,
+      {},
+      { os: { packages: [MIRRORED_PACKAGE], sysctls: { 'net.ipv4.tcp_keepalive_time': 600 } } },
+    );
     await mustKubewright(['apply', '--yes', '--no-verify', '--source', 'go', ...file]);
   });
 
@@ -62,8 +67,11 @@ describe('os update on three control planes and two workers', () => {
 
   it('is killed during the reboot of the second control plane', async () => {
     // The first wait is certain. A container may be back before any look has missed it.
-    const isRebooting = (line: string): boolean => line.includes('"cp-2/await-return"') && line.includes('"step.waiting"');
-    const { child, ended } = startKubewright([...update, '-o', 'json'], { onLine: (line) => void (isRebooting(line) && child.kill('SIGKILL')) });
+    const isRebooting = (line: string): boolean =>
+      line.includes('"cp-2/await-return"') && line.includes('"step.waiting"');
+    const { child, ended } = startKubewright([...update, '-o', 'json'], {
+      onLine: (line) => void (isRebooting(line) && child.kill('SIGKILL')),
+    });
     const { exitCode, stdout, stderr } = await ended;
     expect(exitCode, `${stdout.slice(-5000)}\n${stderr}`).toBeNull();
   });
@@ -71,7 +79,8 @@ describe('os update on three control planes and two workers', () => {
   it('continues, and stops at a worker that does not return, also in the next run', async () => {
     const [first, second] = machines.filter(({ role }) => role === 'worker');
     await read(first!, 'touch /root/stay-off');
-    // The first limit must also be enough for the control planes. systemd may wait 90 s for their containers, and again for other processes.
+    // The first limit must also be enough for the control planes. systemd may wait 90 s for their containers, and again
+    // for other processes.
     for (const minutes of ['5', '1']) {
       const { exitCode, stdout, stderr } = await kubewright([...update, '--timeout', minutes]);
       expect(stdout + stderr).toMatch(/w-1 has not come back from its reboot(; nothing was changed| \(waited)/);
@@ -87,7 +96,9 @@ describe('os update on three control planes and two workers', () => {
     // w-1 also counts the boot in which it turned itself off.
     expect(await boots()).toEqual(['1', '1', '1', '2', '1']);
     expect(await onEach('cat /proc/sys/net/ipv4/tcp_keepalive_time')).toEqual(everywhere('600'));
-    expect((await nodes()).map(({ ready, schedulable, rebootFor }) => [ready, schedulable, rebootFor])).toEqual(machines.map(() => [true, true, undefined]));
+    expect((await nodes()).map(({ ready, schedulable, rebootFor }) => [ready, schedulable, rebootFor])).toEqual(
+      machines.map(() => [true, true, undefined]),
+    );
     expect((await mustKubewright(update)).stdout).toContain('nothing to do');
   });
 

@@ -11,8 +11,7 @@ import { LEFT_BY_RESET, machineContents } from '../../lab-support/machine-conten
 import { askEach, read } from '../../lab-support/on-machine.ts';
 import { processStarts } from '../../lab-support/process-starts.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { clearLab, machinesOf } from '../../lab-support/test-lab.ts';
-import type { Machine, TestLab } from '../../lab-support/test-lab.ts';
+import { clearLab, machinesOf, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwfirst', subnet: '10.88.212.0/24', controlPlanes: 1, workers: 1 };
 const [FROM, TO] = ['1.36.3', '1.36.8'] as const;
@@ -24,7 +23,8 @@ interface NodeJson {
 }
 
 /** Leaves out the API proxy and the kubelet, because the first apply changes their configurations. */
-const lastingProcesses = async (machine: Machine): Promise<readonly string[]> => (await processStarts(machine)).filter((line) => !/^(haproxy|kubelet) /.test(line));
+const lastingProcesses = async (machine: Machine): Promise<readonly string[]> =>
+  (await processStarts(machine)).filter((line) => !/^(haproxy|kubelet) /.test(line));
 
 describe('a lab and a cluster that kubewright 0.1.0 made', () => {
   const directory = scratchDirectory();
@@ -34,10 +34,13 @@ describe('a lab and a cluster that kubewright 0.1.0 made', () => {
   let bare: ReadonlyMap<string, ReadonlyMap<string, string>>;
 
   /** Runs the current kubewright. Throws if it does not end with 0. */
-  const run = async (...words: readonly string[]): Promise<string> => (await mustKubewright([...words, '-f', clusterFile])).stdout;
+  const run = async (...words: readonly string[]): Promise<string> =>
+    (await mustKubewright([...words, '-f', clusterFile])).stdout;
   const lockText = (): Promise<string> => readFile(join(directory, 'cluster.lock'), 'utf8');
   const nodeOf = async (name: string): Promise<NodeJson> =>
-    JSON.parse(await read(machines[0]!, `kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /api/v1/nodes/${name}`)) as NodeJson;
+    JSON.parse(
+      await read(machines[0]!, `kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /api/v1/nodes/${name}`),
+    ) as NodeJson;
   const setInSpec = async (path: readonly (string | number)[], value: unknown): Promise<void> => {
     const file = parseDocument(await readFile(clusterFile, 'utf8'));
     file.setIn(['spec', ...path], value);
@@ -50,7 +53,18 @@ describe('a lab and a cluster that kubewright 0.1.0 made', () => {
     await clearLab(LAB);
     const old = await checkOutFirstRelease(join(directory, 'first-release'));
     try {
-      await old.run('lab', 'up', '--name', LAB.name, '--subnet', LAB.subnet, '--control-planes', String(LAB.controlPlanes), '--workers', String(LAB.workers));
+      await old.run(
+        'lab',
+        'up',
+        '--name',
+        LAB.name,
+        '--subnet',
+        LAB.subnet,
+        '--control-planes',
+        String(LAB.controlPlanes),
+        '--workers',
+        String(LAB.workers),
+      );
       machines = await machinesOf(LAB.name);
       await askEach(machines, plantForeignThings);
       bare = await askEach(machines, machineContents);
@@ -110,7 +124,9 @@ describe('a lab and a cluster that kubewright 0.1.0 made', () => {
     await run('apply', '--yes', '--no-verify');
     for (const { name } of machines) expect((await nodeOf(name)).status.nodeInfo.kubeletVersion).toBe(`v${TO}`);
     expect(JSON.parse(await lockText())).toMatchObject({ kubernetes: TO });
-    expect(await read(machines[0]!, 'cat /etc/kubernetes/manifests/kube-apiserver.yaml')).not.toMatch(/--audit-log-path|--encryption-provider-config/);
+    expect(await read(machines[0]!, 'cat /etc/kubernetes/manifests/kube-apiserver.yaml')).not.toMatch(
+      /--audit-log-path|--encryption-provider-config/,
+    );
     expect(JSON.parse(await run('verify', '-o', 'json'))).toMatchObject({ ok: true, unknown: [] });
     await run('plan', '--details', '--exit-code');
   });
@@ -125,7 +141,9 @@ describe('a lab and a cluster that kubewright 0.1.0 made', () => {
   it('reset restores the machines from the old ledgers', async () => {
     await run('reset', '--yes', '--allow', `reset=${LAB.name}`);
     const changes = await askEach(machines, async (machine) =>
-      listingChanges(bare.get(machine.name)!, await machineContents(machine)).filter((change) => !LEFT_BY_RESET.test(change)),
+      listingChanges(bare.get(machine.name)!, await machineContents(machine)).filter(
+        (change) => !LEFT_BY_RESET.test(change),
+      ),
     );
     expect(Object.fromEntries(changes)).toEqual({ 'cp-1': [], 'w-1': [] });
   });

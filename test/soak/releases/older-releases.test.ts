@@ -13,7 +13,13 @@ import { flagsOfHelp } from '../../../src/model/flag-help.ts';
 import { unclassified } from '../../../src/model/flag-table.ts';
 import { mergedSettings } from '../../../src/model/known-settings.ts';
 import { isBefore } from '../../../src/model/kubernetes-version.ts';
-import { PIN_MARK, TOKEN_MARK, joinConfiguration, phaseConfiguration, upgradeConfiguration } from '../../../src/planners/documents/kubeadm-node.ts';
+import {
+  PIN_MARK,
+  TOKEN_MARK,
+  joinConfiguration,
+  phaseConfiguration,
+  upgradeConfiguration,
+} from '../../../src/planners/documents/kubeadm-node.ts';
 import { clusterConfiguration, restoredMember } from '../../../src/planners/documents/kubeadm-shared.ts';
 import { nodeText, sharedText } from '../../../src/planners/documents/shared-text.ts';
 import { wantedCommand } from '../../../src/planners/settings/static-pod-command.ts';
@@ -28,7 +34,10 @@ import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 
 const scratch = scratchDirectory();
 const anyFields = mergedSettings(minors.map(({ settings }) => settings)).fields;
-const KINDS = { KubeletConfiguration: 'kubelet.config.k8s.io/v1beta1', KubeProxyConfiguration: 'kubeproxy.config.k8s.io/v1alpha1' } as const;
+const KINDS = {
+  KubeletConfiguration: 'kubelet.config.k8s.io/v1beta1',
+  KubeProxyConfiguration: 'kubeproxy.config.k8s.io/v1alpha1',
+} as const;
 
 interface Ran {
   readonly stdout: string;
@@ -38,8 +47,15 @@ interface Ran {
 
 /** A document with all these fields. Some of the texts are durations. */
 function documentWith(fields: FieldTypes, under = ''): object {
-  const own = Object.entries(fields).filter(([path]) => path.startsWith(under) && !path.slice(under.length).includes('.'));
-  return Object.fromEntries(own.map(([path, type]) => [path.slice(under.length), type === 'group' ? documentWith(fields, `${path}.`) : type === 'text' ? '1s' : null]));
+  const own = Object.entries(fields).filter(
+    ([path]) => path.startsWith(under) && !path.slice(under.length).includes('.'),
+  );
+  return Object.fromEntries(
+    own.map(([path, type]) => [
+      path.slice(under.length),
+      type === 'group' ? documentWith(fields, `${path}.`) : type === 'text' ? '1s' : null,
+    ]),
+  );
 }
 
 describe.each(everyRelease.filter(({ kubernetes }) => !isForNewClusters(kubernetes)))(
@@ -58,9 +74,18 @@ describe.each(everyRelease.filter(({ kubernetes }) => !isForNewClusters(kubernet
     async function kubeadm(words: readonly string[], ...documents: readonly string[]): Promise<Ran> {
       const own = mkdtempSync(join(folder, 'run-'));
       writeFileSync(join(own, 'kubeadm.yaml'), documents.join('\n---\n'));
-      const { stdout, stderr } = await runProgram(pathOf('kubeadm'), [...words, '--config', join(own, 'kubeadm.yaml')], { env: { KUBEADM_INIT_DRYRUN_DIR: own } });
+      const { stdout, stderr } = await runProgram(
+        pathOf('kubeadm'),
+        [...words, '--config', join(own, 'kubeadm.yaml')],
+        { env: { KUBEADM_INIT_DRYRUN_DIR: own } },
+      );
       const written = readdirSync(own, { recursive: true, encoding: 'utf8' });
-      return { stdout, stderr, manifest: (program) => readFileSync(join(own, written.find((path) => path.endsWith(`${program}.yaml`)) ?? program), 'utf8') };
+      return {
+        stdout,
+        stderr,
+        manifest: (program) =>
+          readFileSync(join(own, written.find((path) => path.endsWith(`${program}.yaml`)) ?? program), 'utf8'),
+      };
     }
 
     beforeAll(async () => {
@@ -68,18 +93,33 @@ describe.each(everyRelease.filter(({ kubernetes }) => !isForNewClusters(kubernet
       programs = await condaKubernetes(kubernetes, scratch);
     });
 
-    it.each(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const)('%s has the recorded flags, and the table classifies them', async (name) => {
-      const { stdout } = await runProgram(pathOf(name), ['--help']);
-      expect(settings.flags[name]).toEqual([...new Set(flagsOfHelp(stdout).map((flag) => flag.name))].sort(compareStrings));
-      expect(unclassified(name, stdout)).toEqual([]);
-    });
+    it.each(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const)(
+      '%s has the recorded flags, and the table classifies them',
+      async (name) => {
+        const { stdout } = await runProgram(pathOf(name), ['--help']);
+        expect(settings.flags[name]).toEqual(
+          [...new Set(flagsOfHelp(stdout).map((flag) => flag.name))].sort(compareStrings),
+        );
+        expect(unclassified(name, stdout)).toEqual([]);
+      },
+    );
 
-    it.each(['KubeletConfiguration', 'KubeProxyConfiguration'] as const)('of the fields of %s in any release, kubeadm knows the recorded ones', async (kind) => {
-      const { stderr } = await kubeadm(['config', 'images', 'list'], init, shared, JSON.stringify({ ...documentWith(anyFields[kind]), apiVersion: KINDS[kind], kind }));
-      const unknown = new Set([...stderr.matchAll(/unknown field \\?"([\w.]+)/g)].map(([, path = '']) => path));
-      const isKnown = (path: string): boolean => !unknown.has(path) && !unknown.has(path.split('.')[0] ?? '');
-      expect(Object.keys(anyFields[kind]).filter(isKnown).toSorted()).toEqual(Object.keys(settings.fields[kind]).toSorted());
-    });
+    it.each(['KubeletConfiguration', 'KubeProxyConfiguration'] as const)(
+      'of the fields of %s in any release, kubeadm knows the recorded ones',
+      async (kind) => {
+        const { stderr } = await kubeadm(
+          ['config', 'images', 'list'],
+          init,
+          shared,
+          JSON.stringify({ ...documentWith(anyFields[kind]), apiVersion: KINDS[kind], kind }),
+        );
+        const unknown = new Set([...stderr.matchAll(/unknown field \\?"([\w.]+)/g)].map(([, path = '']) => path));
+        const isKnown = (path: string): boolean => !unknown.has(path) && !unknown.has(path.split('.')[0] ?? '');
+        expect(Object.keys(anyFields[kind]).filter(isKnown).toSorted()).toEqual(
+          Object.keys(settings.fields[kind]).toSorted(),
+        );
+      },
+    );
 
     it('kubeadm names the recorded images', async () => {
       expect(await askKubeadm(pathOf('kubeadm'), kubernetes, new AbortController().signal)).toEqual(tags);
@@ -92,34 +132,64 @@ describe.each(everyRelease.filter(({ kubernetes }) => !isForNewClusters(kubernet
         const program = CONTROL_PLANE_PROGRAMS[component];
         const text = (component === 'etcd' ? member : servers).manifest(program);
         const found = commandIn(text, program) ?? [];
-        expect(found.toSorted()).toEqual(wantedCommand(component, context, { found, defaults: ALL_FEATURES, etcdVersion: etcdVersionIn(program, text) }).toSorted());
-        expect(found.slice(1).filter((word) => !settings.flags[program].includes(word.slice(2).split('=')[0] ?? ''))).toEqual([]);
+        expect(found.toSorted()).toEqual(
+          wantedCommand(component, context, {
+            found,
+            defaults: ALL_FEATURES,
+            etcdVersion: etcdVersionIn(program, text),
+          }).toSorted(),
+        );
+        expect(
+          found.slice(1).filter((word) => !settings.flags[program].includes(word.slice(2).split('=')[0] ?? '')),
+        ).toEqual([]);
       }
     });
 
     it('kubeadm gives an adopted member of etcd 3.5 the flags of that version', async () => {
-      const { manifest } = await kubeadm(['init', 'phase', 'etcd', 'local', '--dry-run'], init, sharedText(restoredMember(cluster.wide, ALL_FEATURES, images['etcd-bridge'])));
+      const { manifest } = await kubeadm(
+        ['init', 'phase', 'etcd', 'local', '--dry-run'],
+        init,
+        sharedText(restoredMember(cluster.wide, ALL_FEATURES, images['etcd-bridge'])),
+      );
       const text = manifest('etcd');
       const found = commandIn(text, 'etcd') ?? [];
       expect(text).toContain(images['etcd-bridge']);
-      expect(found.toSorted()).toEqual(wantedCommand('etcd', context, { found, defaults: ALL_FEATURES, etcdVersion: versions['etcd-bridge'] }).toSorted());
+      expect(found.toSorted()).toEqual(
+        wantedCommand('etcd', context, {
+          found,
+          defaults: ALL_FEATURES,
+          etcdVersion: versions['etcd-bridge'],
+        }).toSorted(),
+      );
     });
 
     it('kubeadm accepts the configuration for a join', async () => {
       const text = nodeText(joinConfiguration(context, traits));
-      const { stdout } = await kubeadm(['config', 'validate'], text.replace(TOKEN_MARK, 'abcdef.0123456789abcdef').replace(PIN_MARK, `sha256:${'0'.repeat(64)}`));
+      const { stdout } = await kubeadm(
+        ['config', 'validate'],
+        text.replace(TOKEN_MARK, 'abcdef.0123456789abcdef').replace(PIN_MARK, `sha256:${'0'.repeat(64)}`),
+      );
       expect(stdout.trim()).toBe('ok');
     });
 
     it('kubeadm has the phases and the configuration of an upgrade, from 1.32 on', async () => {
       const phasesOf = async (verb: string): Promise<readonly string[]> =>
-        (await runProgram(pathOf('kubeadm'), ['upgrade', verb, '--help'])).stdout.split('```')[1]?.match(/^[a-z-]+/gm) ?? [];
+        (await runProgram(pathOf('kubeadm'), ['upgrade', verb, '--help'])).stdout
+          .split('```')[1]
+          ?.match(/^[a-z-]+/gm) ?? [];
       const since132 = [
         ['preflight', 'control-plane', 'upload-config', 'kubelet-config', 'bootstrap-token', 'addon', 'post-upgrade'],
         ['preflight', 'control-plane', 'kubelet-config', 'addon', 'post-upgrade'],
       ];
-      expect([await phasesOf('apply'), await phasesOf('node')]).toEqual(isBefore(kubernetes, '1.32') ? [[], ['preflight', 'control-plane', 'kubelet-config']] : since132);
-      const { stdout } = await kubeadm(['config', 'validate'], init, shared, nodeText(upgradeConfiguration(context, traits, { keepsEtcd: true })));
+      expect([await phasesOf('apply'), await phasesOf('node')]).toEqual(
+        isBefore(kubernetes, '1.32') ? [[], ['preflight', 'control-plane', 'kubelet-config']] : since132,
+      );
+      const { stdout } = await kubeadm(
+        ['config', 'validate'],
+        init,
+        shared,
+        nodeText(upgradeConfiguration(context, traits, { keepsEtcd: true })),
+      );
       expect(stdout.trim()).toBe('ok');
     });
   },

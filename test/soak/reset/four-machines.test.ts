@@ -2,14 +2,26 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listingChanges } from '../../lab-support/file-listing.ts';
-import { GUEST, enterForeignNamespace, plantForeignNamespaces, plantForeignThings, startGuest } from '../../lab-support/foreign-things.ts';
+import {
+  GUEST,
+  enterForeignNamespace,
+  plantForeignNamespaces,
+  plantForeignThings,
+  startGuest,
+} from '../../lab-support/foreign-things.ts';
 import { kubewright, mustKubewright, startKubewright } from '../../lab-support/kubewright.ts';
 import { LEFT_BY_RESET, machineContents } from '../../lab-support/machine-contents.ts';
 import { askEach, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { SUDO_USER, addSudoUser } from '../../lab-support/sudo-users.ts';
-import { RESET_LAB, clearLab, journalDirectory, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import {
+  RESET_LAB,
+  clearLab,
+  journalDirectory,
+  raiseLab,
+  writeClusterFile,
+  type Machine,
+} from '../../lab-support/test-lab.ts';
 
 const LAB = { ...RESET_LAB, controlPlanes: 3, workers: 1 };
 const OTHER = `${LAB.name}-other`;
@@ -29,7 +41,9 @@ describe('four machines from which their cluster is taken', () => {
   /** Differences to the state before, without those that the report announces. */
   const differences = async (): Promise<readonly string[]> => {
     const after = await askEach(machines, machineContents);
-    const changes = machines.flatMap(({ name }) => listingChanges(before.get(name)!, after.get(name)!).map((change) => `${name}: ${change}`));
+    const changes = machines.flatMap(({ name }) =>
+      listingChanges(before.get(name)!, after.get(name)!).map((change) => `${name}: ${change}`),
+    );
     for (const seen of (await askEach(machines, enterForeignNamespace)).values()) expect(seen).toContain('lo:');
     return changes.filter((change) => !LEFT_BY_RESET.test(change));
   };
@@ -40,7 +54,10 @@ describe('four machines from which their cluster is taken', () => {
     await addSudoUser(machine(BY_SUDO));
     await writeClusterFile(LAB.name, clusterFile, { [BY_SUDO]: { ssh: { user: SUDO_USER } } });
     const text = await readFile(clusterFile, 'utf8');
-    await writeFile(otherFile, text.replace(`name: ${LAB.name}\n`, `name: ${OTHER}\n`).replace('10.244.0.0/16', '10.89.0.0/16'));
+    await writeFile(
+      otherFile,
+      text.replace(`name: ${LAB.name}\n`, `name: ${OTHER}\n`).replace('10.244.0.0/16', '10.89.0.0/16'),
+    );
     await askEach(machines, plantForeignThings);
     before = await askEach(machines, machineContents);
     await mustKubewright(['apply', '-f', clusterFile, '--yes', '--no-verify']);
@@ -59,14 +76,32 @@ describe('four machines from which their cluster is taken', () => {
 
   it('are left alone while others have a container on the runtime of one, which is named', async () => {
     await startGuest(machine('cp-1'));
-    const { exitCode, stderr } = await kubewright(['reset', '-f', clusterFile, '--yes', '--allow', `reset=${LAB.name}`]);
+    const { exitCode, stderr } = await kubewright([
+      'reset',
+      '-f',
+      clusterFile,
+      '--yes',
+      '--allow',
+      `reset=${LAB.name}`,
+    ]);
     expect(exitCode, stderr).toBe(5);
     expect(stderr).toContain(`${GUEST} (to continue: --allow containers=cp-1)`);
     expect(await read(machine('cp-1'), 'pgrep -fc guest-waits')).toBe('1\n');
   });
 
   it('are as they were after a reset whose tool is killed, and the next; the container ended by consent', async () => {
-    const reset = ['reset', '-f', clusterFile, '--yes', '--allow', `reset=${LAB.name}`, '--allow', 'containers=cp-1', '-o', 'json'];
+    const reset = [
+      'reset',
+      '-f',
+      clusterFile,
+      '--yes',
+      '--allow',
+      `reset=${LAB.name}`,
+      '--allow',
+      'containers=cp-1',
+      '-o',
+      'json',
+    ];
     let hasBegun = (): void => undefined;
     const begun = new Promise<void>((resolve) => (hasBegun = resolve));
     const killed = startKubewright(reset, { onLine: (line) => line.includes('"action.started"') && hasBegun() });
@@ -85,24 +120,30 @@ describe('four machines from which their cluster is taken', () => {
     expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
   });
 
-  it('lose that one too, though one of them loses its power meanwhile: named, left out by consent, and brought to its end when it is back', async () => {
-    const reset = ['reset', '-f', otherFile, '--yes', '--allow', `reset=${OTHER}`];
-    let hasBegun = (): void => undefined;
-    const begun = new Promise<void>((resolve) => (hasBegun = resolve));
-    const cut = startKubewright([...reset, '-o', 'json'], { onLine: (line) => line.includes('"action.started"') && line.includes('"cp-2"') && hasBegun() });
-    await begun;
-    await mustKubewright(['lab', 'cut', `${LAB.name}/cp-2`]);
-    expect((await cut.ended).exitCode).not.toBe(0);
-    const refused = await kubewright(reset);
-    expect(refused.exitCode, refused.stderr).toBe(4);
-    expect(refused.stderr).toContain('--allow unreachable=cp-2');
-    const consented = await kubewright([...reset, '--allow', 'unreachable=cp-2']);
-    expect(consented.exitCode, consented.stderr).toBe(4);
-    await mustKubewright(['lab', 'start', `${LAB.name}/cp-2`]);
-    // The power cut has removed what other software had in memory.
-    await plantForeignNamespaces(machine('cp-2'));
-    const last = await mustKubewright(reset);
-    expect(last.stdout).toContain('succeeded: 1 step');
-    expect(await differences()).toEqual([]);
-  });
+  it(
+    'lose that one too, though one of them loses its power meanwhile: ' +
+      'named, left out by consent, and brought to its end when it is back',
+    async () => {
+      const reset = ['reset', '-f', otherFile, '--yes', '--allow', `reset=${OTHER}`];
+      let hasBegun = (): void => undefined;
+      const begun = new Promise<void>((resolve) => (hasBegun = resolve));
+      const cut = startKubewright([...reset, '-o', 'json'], {
+        onLine: (line) => line.includes('"action.started"') && line.includes('"cp-2"') && hasBegun(),
+      });
+      await begun;
+      await mustKubewright(['lab', 'cut', `${LAB.name}/cp-2`]);
+      expect((await cut.ended).exitCode).not.toBe(0);
+      const refused = await kubewright(reset);
+      expect(refused.exitCode, refused.stderr).toBe(4);
+      expect(refused.stderr).toContain('--allow unreachable=cp-2');
+      const consented = await kubewright([...reset, '--allow', 'unreachable=cp-2']);
+      expect(consented.exitCode, consented.stderr).toBe(4);
+      await mustKubewright(['lab', 'start', `${LAB.name}/cp-2`]);
+      // The power cut has removed what other software had in memory.
+      await plantForeignNamespaces(machine('cp-2'));
+      const last = await mustKubewright(reset);
+      expect(last.stdout).toContain('succeeded: 1 step');
+      expect(await differences()).toEqual([]);
+    },
+  );
 });

@@ -1,8 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { eventSchema } from '../../../src/contract/event.ts';
-import type { EventJson } from '../../../src/contract/event.ts';
+import { eventSchema, type EventJson } from '../../../src/contract/event.ts';
 import { planSchema } from '../../../src/contract/plan.ts';
 import { audited } from '../../lab-support/audit.ts';
 import { listingChanges } from '../../lab-support/file-listing.ts';
@@ -11,12 +10,14 @@ import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { LEFT_BY_RESET, machineContents } from '../../lab-support/machine-contents.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { RESET_LAB, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { RESET_LAB, clearLab, raiseLab, writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const ALLOW = ['--allow', `reset=${RESET_LAB.name}`];
 
-/** Creates and resets a cluster of one machine. `reset/four-machines` tests four machines, an interrupted reset, and another cluster on the same machines. */
+/**
+ * Creates and resets a cluster of one machine. `reset/four-machines` tests four machines, an interrupted reset, and
+ * another cluster on the same machines.
+ */
 describe('a machine from which its cluster is taken', () => {
   const clusterFile = join(scratchDirectory(), 'cluster.yaml');
   let machine: Machine;
@@ -29,7 +30,10 @@ describe('a machine from which its cluster is taken', () => {
     machine = only!;
     await writeClusterFile(RESET_LAB.name, clusterFile);
     // The test does not need it, and the deployment would wait for it.
-    await writeFile(clusterFile, (await readFile(clusterFile, 'utf8')).replace(/(metricsServer:\s+enabled:) true/, '$1 false'));
+    await writeFile(
+      clusterFile,
+      (await readFile(clusterFile, 'utf8')).replace(/(metricsServer:\s+enabled:) true/, '$1 false'),
+    );
     await plantForeignThings(machine);
     before = await machineContents(machine);
     const { stdout } = await mustKubewright(['apply', '-f', clusterFile, '--yes', '-o', 'json']);
@@ -54,7 +58,12 @@ describe('a machine from which its cluster is taken', () => {
     const { stdout } = await mustKubewright(['reset', '-f', clusterFile, '--dry-run', '-o', 'json']);
     const [step] = planSchema.parse(JSON.parse(stdout)).steps;
     const commands = step!.actions.map(({ command }) => command).join('\n');
-    for (const part of ['rm /etc/systemd/system/kubelet.service', 'find /etc/kubernetes -mindepth 1 -delete', 'ip link delete cni0', '/etc/crictl.yaml   # file 640 root:root'])
+    for (const part of [
+      'rm /etc/systemd/system/kubelet.service',
+      'find /etc/kubernetes -mindepth 1 -delete',
+      'ip link delete cni0',
+      '/etc/crictl.yaml   # file 640 root:root',
+    ])
       expect(commands).toContain(part);
     expect((await kubewright(['plan', '-f', clusterFile, '--exit-code'])).exitCode).toBe(0);
   });

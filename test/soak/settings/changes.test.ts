@@ -8,8 +8,7 @@ import { argumentsOf, processStarts, startTimesOf } from '../../lab-support/proc
 import { complaintsOf, eventsOf } from '../../lab-support/run-events.ts';
 import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import { writeClusterFile } from '../../lab-support/test-lab.ts';
-import type { Machine } from '../../lab-support/test-lab.ts';
+import { writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const KUBELET_CONFIG = '/var/lib/kubelet/config.yaml';
@@ -41,7 +40,15 @@ describe('changed settings of a running cluster', () => {
     await work();
     const after = await startsOfAll();
     const changed = after.map(
-      ([name, lines]) => [name, [...new Set(lines.filter((line) => before.get(name)?.includes(line) !== true).map((line) => line.split(' ')[0]!))]] as const,
+      ([name, lines]) =>
+        [
+          name,
+          [
+            ...new Set(
+              lines.filter((line) => before.get(name)?.includes(line) !== true).map((line) => line.split(' ')[0]!),
+            ),
+          ],
+        ] as const,
     );
     return Object.fromEntries(changed.filter(([, programs]) => programs.length > 0));
   }
@@ -67,17 +74,31 @@ describe('changed settings of a running cluster', () => {
     return restartedBy(() => apply('--no-verify'));
   };
 
-  /** Complaints unless each process started in the step of its node, and only after the step of the node before had seen its own process work. */
+  /**
+   * Complaints unless each process started in the step of its node, and only after the step of the node before had seen
+   * its own process work.
+   */
   async function outOfTurn(program: string, names: readonly string[]): Promise<readonly string[]> {
     const turnOf = async (name: string) => {
       const step = events.find((event) => event.type === 'step.finished' && event.step === `${name}/${program}`);
-      return { name, startMs: Math.max(...(await startTimesOf(machine(name), program))), doneMs: Date.parse(step?.time ?? '') };
+      return {
+        name,
+        startMs: Math.max(...(await startTimesOf(machine(name), program))),
+        doneMs: Date.parse(step?.time ?? ''),
+      };
     };
     const turns = (await Promise.all(names.map(turnOf))).toSorted((a, b) => a.startMs - b.startMs);
     const beganMs = Date.parse(events[0]?.time ?? '');
-    const lines = turns.map(({ name, startMs, doneMs }) => `${name}: ${program} started after ${startMs - beganMs} ms, its step ended after ${doneMs - beganMs} ms`);
+    const lines = turns.map(
+      ({ name, startMs, doneMs }) =>
+        `${name}: ${program} started after ${startMs - beganMs} ms, its step ended after ${doneMs - beganMs} ms`,
+    );
     console.log(lines.join('\n'));
-    return turns.every(({ startMs, doneMs }, index) => startMs > (turns[index - 1]?.doneMs ?? beganMs) && startMs < doneMs + INEXACT_MS) ? [] : lines;
+    return turns.every(
+      ({ startMs, doneMs }, index) => startMs > (turns[index - 1]?.doneMs ?? beganMs) && startMs < doneMs + INEXACT_MS,
+    )
+      ? []
+      : lines;
   }
 
   beforeAll(async () => {
@@ -95,31 +116,43 @@ describe('changed settings of a running cluster', () => {
       'cp-3': ['kube-scheduler'],
     });
     expect(await outOfTurn('kube-scheduler', CONTROL_PLANES)).toEqual([]);
-    for (const name of ['cp-1', 'cp-2', 'cp-3']) expect((await argumentsOf(machine(name), 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');
+    for (const name of ['cp-1', 'cp-2', 'cp-3'])
+      expect((await argumentsOf(machine(name), 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');
     expect(await stepsLeft()).toEqual([]);
   });
 
   it('a flag with which the component does not start changes nothing, and the reason is told', async () => {
-    await writeClusterFile(SAVED_LAB.name, clusterFile, {}, { controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': 'many' } } } });
+    await writeClusterFile(
+      SAVED_LAB.name,
+      clusterFile,
+      {},
+      { controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': 'many' } } } },
+    );
     const { exitCode, stdout, stderr } = await kubewright(['apply', '--yes', ...words]);
     expect([exitCode !== 0, `${stdout}${stderr}`.includes('many')], `${stdout}\n${stderr}`).toEqual([true, true]);
-    for (const name of ['cp-1', 'cp-2', 'cp-3']) expect((await argumentsOf(machine(name), 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');
+    for (const name of ['cp-1', 'cp-2', 'cp-3'])
+      expect((await argumentsOf(machine(name), 'kube-scheduler')).flat()).toContain('--kube-api-qps=60');
   });
 
   it('a name of the API gets into the certificates without a restart', async () => {
     expect(await applied({ controlPlane: CONTROL_PLANE })).toEqual({});
     for (const name of ['cp-1', 'cp-2', 'cp-3']) {
-      const shown = `openssl s_client -connect ${machine(name).address}:6443 < /dev/null 2>/dev/null | openssl x509 -noout -ext subjectAltName`;
+      const shown =
+        `openssl s_client -connect ${machine(name).address}:6443 < /dev/null 2>/dev/null | ` +
+        'openssl x509 -noout -ext subjectAltName';
       await expect.poll(() => read(machine(name), shown), SOON).toContain('k8s.example.com');
     }
     expect(await stepsLeft()).toEqual([]);
     expect(await applied({ controlPlane: FLAG })).toEqual({});
-    expect(await read(machine('cp-2'), 'openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt')).not.toContain('k8s.example.com');
+    expect(
+      await read(machine('cp-2'), 'openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt'),
+    ).not.toContain('k8s.example.com');
   });
 
   it('certificates of one control plane that expire in 30 days are renewed, and only its components start again', async () => {
     const shortened = [
-      `${KUBECTL} -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}' > /run/short.yaml`,
+      `${KUBECTL} -n kube-system get configmap kubeadm-config ` +
+        "-o jsonpath='{.data.ClusterConfiguration}' > /run/short.yaml",
       `echo 'certificateValidityPeriod: 720h' >> /run/short.yaml`,
       'kubeadm certs renew all --config /run/short.yaml',
     ];
@@ -129,16 +162,24 @@ describe('changed settings of a running cluster', () => {
     expect(Object.keys(restarted)).toEqual(['cp-2']);
     expect(restarted['cp-2']?.toSorted()).toEqual(['etcd', 'kube-apiserver', 'kube-controller', 'kube-scheduler']);
     const inSixtyDays = 60 * 24 * 60 * 60;
-    await read(machine('cp-2'), `for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt; do openssl x509 -noout -checkend ${inSixtyDays} -in "$file"; done`);
+    await read(
+      machine('cp-2'),
+      'for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt; do ' +
+        `openssl x509 -noout -checkend ${inSixtyDays} -in "$file"; done`,
+    );
     expect(await stepsLeft()).toEqual([]);
   });
 
   // Workers restart in groups of three. This lab has one.
   it('a setting of kubelets restarts only them, on one node after another', async () => {
     const names = machines.map(({ name }) => name);
-    expect(await applied({ controlPlane: FLAG, kubelet: KUBELET })).toEqual(Object.fromEntries(names.map((name) => [name, ['kubelet']])));
+    expect(await applied({ controlPlane: FLAG, kubelet: KUBELET })).toEqual(
+      Object.fromEntries(names.map((name) => [name, ['kubelet']])),
+    );
     expect(await outOfTurn('kubelet', names)).toEqual([]);
-    await expect.poll(() => read(machine('cp-1'), `${KUBECTL} get nodes -o jsonpath='{.items[*].status.capacity.pods}'`), SOON).toContain('150 150 150 150');
+    await expect
+      .poll(() => read(machine('cp-1'), `${KUBECTL} get nodes -o jsonpath='{.items[*].status.capacity.pods}'`), SOON)
+      .toContain('150 150 150 150');
   });
 
   it('a label restarts nothing', async () => {
@@ -148,31 +189,58 @@ describe('changed settings of a running cluster', () => {
   });
 
   it('a flag of the API server restarts it on one control plane after another', async () => {
-    const restarted = await applied({ controlPlane: { ...FLAG, apiServer: { extraArgs: { 'event-ttl': '2h' } } }, kubelet: KUBELET }, LABEL);
+    const restarted = await applied(
+      { controlPlane: { ...FLAG, apiServer: { extraArgs: { 'event-ttl': '2h' } } }, kubelet: KUBELET },
+      LABEL,
+    );
     console.log(`restarted: ${JSON.stringify(restarted)}`);
-    const others = Object.entries(restarted).map(([name, programs]) => [name, programs.filter((program) => !LEASE_HOLDERS.includes(program))]);
-    expect(Object.fromEntries(others)).toEqual(Object.fromEntries(CONTROL_PLANES.map((name) => [name, ['kube-apiserver']])));
+    const others = Object.entries(restarted).map(([name, programs]) => [
+      name,
+      programs.filter((program) => !LEASE_HOLDERS.includes(program)),
+    ]);
+    expect(Object.fromEntries(others)).toEqual(
+      Object.fromEntries(CONTROL_PLANES.map((name) => [name, ['kube-apiserver']])),
+    );
     expect(await outOfTurn('kube-apiserver', CONTROL_PLANES)).toEqual([]);
-    for (const name of CONTROL_PLANES) expect((await argumentsOf(machine(name), 'kube-apiserver')).flat()).toContain('--event-ttl=2h');
+    for (const name of CONTROL_PLANES)
+      expect((await argumentsOf(machine(name), 'kube-apiserver')).flat()).toContain('--event-ttl=2h');
     expect(await stepsLeft()).toEqual([]);
   });
 
   it('another host name does not change the name of a node', async () => {
-    const restartedAt = (await read(machine('w-1'), 'hostnamectl set-hostname other && systemctl restart kubelet && date -u +%FT%TZ')).trim();
-    const reportedAt = `${KUBECTL} get node w-1 -o 'jsonpath={.status.conditions[?(@.type=="Ready")].lastHeartbeatTime}'`;
+    const restartedAt = (
+      await read(machine('w-1'), 'hostnamectl set-hostname other && systemctl restart kubelet && date -u +%FT%TZ')
+    ).trim();
+    const reportedAt =
+      `${KUBECTL} get node w-1 ` + `-o 'jsonpath={.status.conditions[?(@.type=="Ready")].lastHeartbeatTime}'`;
     await expect.poll(async () => (await read(machine('cp-1'), reportedAt)) >= restartedAt, SOON).toBe(true);
     expect(await stepsLeft()).toEqual([]);
   });
 
   it('changes by hand are found and put back', async () => {
     await read(machine('w-1'), `sed -i 's/^maxPods: .*/maxPods: 20/' ${KUBELET_CONFIG}; systemctl restart kubelet`);
-    await read(machine('cp-2'), `sed -i 's/--leader-elect=true/--leader-elect=false/' /etc/kubernetes/manifests/kube-controller-manager.yaml`);
-    await read(machine('cp-1'), `${KUBECTL} -n kube-system patch service metrics-server --type merge -p '{"spec":{"selector":{"k8s-app":"other"}}}'`);
-    await pollUntil(async () => ((await argumentsOf(machine('cp-2'), 'kube-controller-manager')).flat().includes('--leader-elect=false') ? true : undefined), {
-      what: 'the changed controller manager',
-      deadlineMs: SETTLED_WITHIN_MS,
-    });
-    expect(await stepsLeft()).toEqual(expect.arrayContaining(['w-1/kubelet', 'cp-2/kube-controller-manager', 'cluster/metrics-server']));
+    await read(
+      machine('cp-2'),
+      `sed -i 's/--leader-elect=true/--leader-elect=false/' /etc/kubernetes/manifests/kube-controller-manager.yaml`,
+    );
+    await read(
+      machine('cp-1'),
+      `${KUBECTL} -n kube-system patch service metrics-server ` +
+        `--type merge -p '{"spec":{"selector":{"k8s-app":"other"}}}'`,
+    );
+    await pollUntil(
+      async () =>
+        (await argumentsOf(machine('cp-2'), 'kube-controller-manager')).flat().includes('--leader-elect=false')
+          ? true
+          : undefined,
+      {
+        what: 'the changed controller manager',
+        deadlineMs: SETTLED_WITHIN_MS,
+      },
+    );
+    expect(await stepsLeft()).toEqual(
+      expect.arrayContaining(['w-1/kubelet', 'cp-2/kube-controller-manager', 'cluster/metrics-server']),
+    );
     // This run ends with the checks of verify.
     await apply();
     expect(await stepsLeft()).toEqual([]);

@@ -1,12 +1,10 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { labListSchema } from '../../../src/contract/lab-list.ts';
-import type { LabMachineJson } from '../../../src/contract/lab-list.ts';
+import { labListSchema, type LabMachineJson } from '../../../src/contract/lab-list.ts';
 import { sshAnswers } from '../../../src/lab/ssh-banner.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { labSsh, reboot } from '../../lab-support/reboot.ts';
-import { clearLab, raiseLab } from '../../lab-support/test-lab.ts';
-import type { TestLab } from '../../lab-support/test-lab.ts';
+import { clearLab, raiseLab, type TestLab } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwkinds', subnet: '10.88.201.0/24', controlPlanes: 1, workers: 0 };
 
@@ -46,8 +44,18 @@ it("a container applies no setting to the host's kernel at boot", async () => {
 describe('a virtual machine', () => {
   it('has its own kernel with cgroup v2, modules, AppArmor and swap, and reaches the container', async () => {
     const { address } = await listed('cp-1');
-    const questions = ['stat -fc %T /sys/fs/cgroup', 'cat /sys/module/apparmor/parameters/enabled', 'swapon --noheadings --show=TYPE', 'modprobe dummy && ls -d /sys/module/dummy'];
-    expect((await on('w-1', `${questions.join(' && ')} && ping -qc 1 ${address} > /dev/null`)).split('\n')).toEqual(['cgroup2fs', 'Y', 'partition', '/sys/module/dummy']);
+    const questions = [
+      'stat -fc %T /sys/fs/cgroup',
+      'cat /sys/module/apparmor/parameters/enabled',
+      'swapon --noheadings --show=TYPE',
+      'modprobe dummy && ls -d /sys/module/dummy',
+    ];
+    expect((await on('w-1', `${questions.join(' && ')} && ping -qc 1 ${address} > /dev/null`)).split('\n')).toEqual([
+      'cgroup2fs',
+      'Y',
+      'partition',
+      '/sys/module/dummy',
+    ]);
   });
 
   it('is off the network until it is healed', async () => {

@@ -1,8 +1,6 @@
-import type { ChildProcess } from 'node:child_process';
-import { execFile, spawn } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -30,7 +28,12 @@ beforeAll(async () => {
     ensureArtifacts(release('1.36.3'), ['etcd', 'etcd-bridge'], { signal }),
     ensureArtifacts(release('1.37.2'), ['etcd', 'etcdctl'], { signal }),
   ]);
-  Object.assign(programs, { old: before.get('etcd')!.path, bridge: before.get('etcd-bridge')!.path, new: after.get('etcd')!.path, ctl: after.get('etcdctl')!.path });
+  Object.assign(programs, {
+    old: before.get('etcd')!.path,
+    bridge: before.get('etcd-bridge')!.path,
+    new: after.get('etcd')!.path,
+    ctl: after.get('etcdctl')!.path,
+  });
 });
 
 afterAll(() => {
@@ -46,10 +49,26 @@ async function freePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-function start(program: string, { name, client, peer, data }: Member, others: readonly Member[], state: 'new' | 'existing'): void {
+function start(
+  program: string,
+  { name, client, peer, data }: Member,
+  others: readonly Member[],
+  state: 'new' | 'existing',
+): void {
   const flags = {
-    ...{ name, 'data-dir': data, 'listen-client-urls': client, 'advertise-client-urls': client, 'listen-peer-urls': peer, 'initial-advertise-peer-urls': peer },
-    ...{ 'initial-cluster': others.map((each) => `${each.name}=${each.peer}`).join(','), 'initial-cluster-state': state, 'log-level': 'error' },
+    ...{
+      name,
+      'data-dir': data,
+      'listen-client-urls': client,
+      'advertise-client-urls': client,
+      'listen-peer-urls': peer,
+      'initial-advertise-peer-urls': peer,
+    },
+    ...{
+      'initial-cluster': others.map((each) => `${each.name}=${each.peer}`).join(','),
+      'initial-cluster-state': state,
+      'log-level': 'error',
+    },
     // The machine may be busy.
     ...{ 'unsafe-no-fsync': true, 'heartbeat-interval': 1000, 'election-timeout': 10_000 },
   };
@@ -66,10 +85,12 @@ async function stop({ data }: Member): Promise<void> {
 }
 
 const ctl = async (member: Member, ...words: readonly string[]): Promise<string> =>
-  (await run(programs.ctl, [`--endpoints=${member.client}`, '--dial-timeout=30s', '--command-timeout=60s', ...words])).stdout;
+  (await run(programs.ctl, [`--endpoints=${member.client}`, '--dial-timeout=30s', '--command-timeout=60s', ...words]))
+    .stdout;
 
 /** Ids, names, addresses and roles, as this member lists them. */
-const listOf = async (member: Member): Promise<readonly string[]> => (await ctl(member, 'member', 'list')).trim().split('\n').sort();
+const listOf = async (member: Member): Promise<readonly string[]> =>
+  (await ctl(member, 'member', 'list')).trim().split('\n').sort();
 
 async function healthy(members: readonly Member[]): Promise<void> {
   const areAll = async (): Promise<true | undefined> => {
@@ -96,7 +117,10 @@ async function change(observer: Member, ...words: readonly string[]): Promise<vo
   await pollUntil(isDone, { what: `etcd to ${words.join(' ')}`, deadlineMs: HEALTHY_WITHIN_MS, everyMs: 1000 });
 }
 
-/** etcd keeps its members in two places, and other minor versions read the other one. Members that had left came back with an upgrade (etcd-io/etcd 13196, 19557, 20793). */
+/**
+ * etcd keeps its members in two places, and other minor versions read the other one.
+ * Members that had left came back with an upgrade (etcd-io/etcd 13196, 19557, 20793).
+ */
 it('no member that was replaced comes back when etcd gets its next minor version', async () => {
   const ports = await freePorts(12);
   const url = (index: number): string => `http://127.0.0.1:${ports[index]}`;
@@ -130,8 +154,11 @@ it('no member that was replaced comes back when etcd gets its next minor version
       await stop(member);
       start(program, member, members, 'existing');
       await healthy(members);
-      for (const each of members) expect(await listOf(each), `${each.name} after ${member.name} got ${program}`).toEqual(expected);
+      for (const each of members)
+        expect(await listOf(each), `${each.name} after ${member.name} got ${program}`).toEqual(expected);
     }
   }
-  expect(await ctl(members[0]!, 'endpoint', 'status', '-w', 'json')).toContain(`"version":"${release('1.37.2').versions.etcd}"`);
+  expect(await ctl(members[0]!, 'endpoint', 'status', '-w', 'json')).toContain(
+    `"version":"${release('1.37.2').versions.etcd}"`,
+  );
 }, 600_000);

@@ -17,14 +17,22 @@ const SERVED_AGAIN_MS = 240_000;
 
 /** Each test continues with the cluster of the test before. */
 describe(`a cluster goes from ${FROM} to ${PATCH} and to ${TO} while a client uses it`, () => {
-  const cluster = new UpgradedCluster(UPGRADE_LAB, { versions: [FROM, PATCH, TO], apiServerFlags: { 'runtime-config': `${OLD_API}=true` } });
-  const onControlPlanes = (script: string) => Promise.all(cluster.controlPlanes.map((machine) => read(machine, script)));
+  const cluster = new UpgradedCluster(UPGRADE_LAB, {
+    versions: [FROM, PATCH, TO],
+    apiServerFlags: { 'runtime-config': `${OLD_API}=true` },
+  });
+  const onControlPlanes = (script: string) =>
+    Promise.all(cluster.controlPlanes.map((machine) => read(machine, script)));
   /** Tries the upgrade. The first step would install another kubeadm. */
   const tried = async (...words: readonly string[]) => {
     await cluster.write(TO);
     const before = await onControlPlanes('kubeadm version -o short');
     const { exitCode, stdout, stderr } = await cluster.run('apply', '--yes', '--source', 'go', ...words);
-    return { exitCode, said: `${stdout}${stderr}`, isChanged: String(await onControlPlanes('kubeadm version -o short')) !== String(before) };
+    return {
+      exitCode,
+      said: `${stdout}${stderr}`,
+      isChanged: String(await onControlPlanes('kubeadm version -o short')) !== String(before),
+    };
   };
   const rejected = (words: RegExp) => ({ exitCode: 5, said: expect.stringMatching(words), isChanged: false });
 
@@ -32,10 +40,13 @@ describe(`a cluster goes from ${FROM} to ${PATCH} and to ${TO} while a client us
     const machine = cluster.machine('cp-2');
     await read(
       machine,
-      `cp -p ${MANIFEST} /root/was.yaml; cp -p ${KEYS}/encryption.json ${KEYS}/other.json; sed 's|encryption.json|other.json|' /root/was.yaml > /root/new.yaml; cat /root/new.yaml > ${MANIFEST}`,
+      `cp -p ${MANIFEST} /root/was.yaml; cp -p ${KEYS}/encryption.json ${KEYS}/other.json; ` +
+        `sed 's|encryption.json|other.json|' /root/was.yaml > /root/new.yaml; cat /root/new.yaml > ${MANIFEST}`,
     );
     const servesWith = (file: string) => {
-      const script = `grep -qa ${file} /proc/$(pidof kube-apiserver)/cmdline && kubectl --kubeconfig /etc/kubernetes/controller-manager.conf get --raw /readyz`;
+      const script =
+        `grep -qa ${file} /proc/$(pidof kube-apiserver)/cmdline && ` +
+        'kubectl --kubeconfig /etc/kubernetes/controller-manager.conf get --raw /readyz';
       return pollUntil(async () => ((await ask(machine, script)).exitCode === 0 ? true : undefined), {
         what: 'the API server of cp-2',
         deadlineMs: SERVED_AGAIN_MS,
@@ -56,7 +67,18 @@ describe(`a cluster goes from ${FROM} to ${PATCH} and to ${TO} while a client us
   });
 
   it('not while a budget keeps pods from moving', async () => {
-    await kubectl(cluster.operator, '-n', 'kube-system', 'create', 'poddisruptionbudget', 'dns', '--selector', 'k8s-app=kube-dns', '--min-available', '100%');
+    await kubectl(
+      cluster.operator,
+      '-n',
+      'kube-system',
+      'create',
+      'poddisruptionbudget',
+      'dns',
+      '--selector',
+      'k8s-app=kube-dns',
+      '--min-available',
+      '100%',
+    );
     const result = await tried('--allow', 'removed-apis-used');
     await kubectl(cluster.operator, '-n', 'kube-system', 'delete', 'poddisruptionbudget', 'dns');
     expect(result).toEqual(rejected(/pod kube-system\/coredns-\S+: its disruption budget dns allows no disruption/));
@@ -67,7 +89,9 @@ describe(`a cluster goes from ${FROM} to ${PATCH} and to ${TO} while a client us
   });
 
   it('to the patch release, while etcd keeps running and gets new certificates', async () => {
-    const served = 'cd /etc/kubernetes/pki/etcd; openssl s_client -connect 127.0.0.1:2379 -cert peer.crt -key peer.key < /dev/null 2> /dev/null | openssl x509 -noout -serial';
+    const served =
+      'cd /etc/kubernetes/pki/etcd; openssl s_client -connect 127.0.0.1:2379 ' +
+      '-cert peer.crt -key peer.key < /dev/null 2> /dev/null | openssl x509 -noout -serial';
     const [pids, serials] = [await onControlPlanes('pidof etcd'), await onControlPlanes(served)];
     await cluster.write(PATCH);
     expect((await applyWatched(cluster, '--no-verify')).failed).toEqual([]);
@@ -79,9 +103,18 @@ describe(`a cluster goes from ${FROM} to ${PATCH} and to ${TO} while a client us
   it('to the next minor version by way of a late patch of etcd, with one worker first', async () => {
     const members = await etcdMembers(cluster.machine('cp-1'));
     await cluster.write(TO);
-    const { events, failed } = await applyWatched(cluster, '--no-verify', '--allow', 'removed-apis-used', '--until', 'w-2');
+    const { events, failed } = await applyWatched(
+      cluster,
+      '--no-verify',
+      '--allow',
+      'removed-apis-used',
+      '--until',
+      'w-2',
+    );
     expect(failed).toEqual([]);
-    const restarts = events.flatMap((event) => (event.type === 'step.finished' ? (/\/(bridge-etcd|upgrade)$/.exec(event.step)?.[1] ?? []) : []));
+    const restarts = events.flatMap((event) =>
+      event.type === 'step.finished' ? (/\/(bridge-etcd|upgrade)$/.exec(event.step)?.[1] ?? []) : [],
+    );
     expect(restarts).toEqual(['bridge-etcd', 'bridge-etcd', 'bridge-etcd', 'upgrade', 'upgrade', 'upgrade']);
     expect(await cluster.etcds()).toEqual(['3.7.0', '3.7.0', '3.7.0']);
     for (const machine of cluster.controlPlanes) expect(await etcdMembers(machine), machine.name).toEqual(members);
@@ -93,7 +126,9 @@ describe(`a cluster goes from ${FROM} to ${PATCH} and to ${TO} while a client us
     const saved = `/var/lib/kubewright/snapshots/before-${TO}-etcd-${release(FROM).versions.etcd}.db`;
     const machine = cluster.machine('cp-3');
     expect(await read(machine, `stat -c '%a %U' ${saved}`)).toBe('600 root\n');
-    expect(await read(machine, `/proc/$(pidof etcd)/root/usr/local/bin/etcdutl snapshot status ${saved} -w json`)).toContain('"totalKey"');
+    expect(
+      await read(machine, `/proc/$(pidof etcd)/root/usr/local/bin/etcdutl snapshot status ${saved} -w json`),
+    ).toContain('"totalKey"');
   });
 
   it('and the other worker with the next apply', async () => {

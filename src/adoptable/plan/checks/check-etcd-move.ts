@@ -4,9 +4,24 @@ import { ETCD_DATA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { Finding } from '../../../rules/finding.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { count } from '../../../util/count.ts';
-import { etcdAuthorityOf, isMemberOf, joiningOf, keyHoldersOf, membersOf, movesEtcd, outsidersOf, serversOf } from '../etcd-move.ts';
-import { controlPlanesOf, runningFlag, withUsualPki } from '../found-cluster.ts';
-import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
+import {
+  etcdAuthorityOf,
+  isMemberOf,
+  joiningOf,
+  keyHoldersOf,
+  membersOf,
+  movesEtcd,
+  outsidersOf,
+  serversOf,
+} from '../etcd-move.ts';
+import {
+  controlPlanesOf,
+  runningFlag,
+  withUsualPki,
+  type Flag,
+  type FoundCluster,
+  type FoundNode,
+} from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
 /** As in `--allow move-etcd`. */
@@ -22,15 +37,26 @@ const wordsOf = ({ name, peerURLs }: EtcdMemberFact): string => `${name} (${peer
 
 /** The members that run on machines where kubewright cannot stop them. */
 export const unreachedMembers = (found: FoundCluster): readonly string[] =>
-  outsidersOf(found).flatMap((member) => (found.nodes.some((node) => node.etcd === 'leaves' && isMemberOf(node, member)) ? [] : [wordsOf(member)]));
+  outsidersOf(found).flatMap((member) =>
+    found.nodes.some((node) => node.etcd === 'leaves' && isMemberOf(node, member)) ? [] : [wordsOf(member)],
+  );
 
 /** The warning for members that are still to be added or removed. A run that continues has it too. */
 export function moveWarnings(found: FoundCluster): readonly Finding[] {
-  if (!movesEtcd(found) || found.facts.etcdMembers.state !== 'known' || controlPlanesOf(found).length < LEAST_CONTROL_PLANES) return [];
+  if (
+    !movesEtcd(found) ||
+    found.facts.etcdMembers.state !== 'known' ||
+    controlPlanesOf(found).length < LEAST_CONTROL_PLANES
+  )
+    return [];
   const evidence = [
     ...joiningOf(found).map(({ name }) => `${name} gets a new member`),
     ...outsidersOf(found).map((member) => `the member ${wordsOf(member)} is removed`),
-    ...unreachedMembers(found).map((member) => `kubewright does not log in to the machine of ${member}. Stop etcd there afterwards, and delete its data and keys`),
+    ...unreachedMembers(found).map(
+      (member) =>
+        `kubewright does not log in to the machine of ${member}. ` +
+        'Stop etcd there afterwards, and delete its data and keys',
+    ),
   ];
   return [
     {
@@ -38,7 +64,9 @@ export function moveWarnings(found: FoundCluster): readonly Finding[] {
       severity: 'warning',
       title: 'etcd moves to the control planes, and the adoption cannot be undone then',
       evidence,
-      why: "a removed member cannot come back with its data. The control planes need the disks and the memory for etcd, and other clients of etcd lose the old members' addresses",
+      why:
+        'a removed member cannot come back with its data. The control planes need the disks and the memory for etcd, ' +
+        "and other clients of etcd lose the old members' addresses",
       fix: `take a backup with your old tool, and add --allow ${MOVE_ETCD}`,
     },
   ];
@@ -50,17 +78,28 @@ export function checkMembership(found: FoundCluster, notes: Notes): void {
   const { length } = controlPlanesOf(found);
   if (etcdMembers.state !== 'known') return notes.reject('adopt-health', `etcd does not answer: ${etcdMembers.why}`);
   if (movesEtcd(found) && length < LEAST_CONTROL_PLANES)
-    notes.reject('adopt-etcd', `the members of etcd are ${etcdMembers.value.map(wordsOf).join(', ')}, and the cluster has ${count(length, 'control plane')}`, {
-      why: `kubewright runs one member on each control plane and no others. It moves etcd only to ${LEAST_CONTROL_PLANES} or more, so that etcd survives the loss of one`,
-      fix: `add control planes with the tool that made the cluster, until there are ${LEAST_CONTROL_PLANES}`,
-    });
-  for (const { name } of outsidersOf(found).filter(({ peerURLs }) => peerURLs.length === 0)) notes.reject('adopt-etcd', `the member ${name} has no valid peer URL`);
+    notes.reject(
+      'adopt-etcd',
+      `the members of etcd are ${etcdMembers.value.map(wordsOf).join(', ')}, ` +
+        `and the cluster has ${count(length, 'control plane')}`,
+      {
+        why:
+          'kubewright runs one member on each control plane and no others. ' +
+          `It moves etcd only to ${LEAST_CONTROL_PLANES} or more, so that etcd survives the loss of one`,
+        fix: `add control planes with the tool that made the cluster, until there are ${LEAST_CONTROL_PLANES}`,
+      },
+    );
+  for (const { name } of outsidersOf(found).filter(({ peerURLs }) => peerURLs.length === 0))
+    notes.reject('adopt-etcd', `the member ${name} has no valid peer URL`);
 }
 
 /** Checks that the control planes without a member can get one. */
 export function checkEtcdMove(found: FoundCluster, notes: Notes): void {
   for (const { name } of found.nodes.filter(({ etcd }) => etcd === 'leaves'))
-    notes.converts(`${ETCD_UNIT} stops. adopt --finish deletes it, its data in ${ETCD_DATA}, and the key of etcd's CA`, name);
+    notes.converts(
+      `${ETCD_UNIT} stops. adopt --finish deletes it, its data in ${ETCD_DATA}, and the key of etcd's CA`,
+      name,
+    );
   const joining = joiningOf(found);
   if (joining.length === 0) return;
   const { authority, authorityKey } = etcdAuthorityOf(found);
@@ -73,24 +112,38 @@ export function checkEtcdMove(found: FoundCluster, notes: Notes): void {
     });
   for (const node of joining) checkJoining(node, authority, notes);
   for (const { name } of outsidersOf(found))
-    if (controlPlanesOf(found).some((node) => node.name === name)) notes.reject('adopt-etcd', `the member ${name} has the name of a control plane, but runs elsewhere`);
+    if (controlPlanesOf(found).some((node) => node.name === name))
+      notes.reject('adopt-etcd', `the member ${name} has the name of a control plane, but runs elsewhere`);
 }
 
 function checkJoining(node: FoundNode, authority: string, notes: Notes): void {
   const { name, host } = node;
   const trusted = withUsualPki(runningFlag(node, 'kube-apiserver', 'etcd-cafile') ?? '', host);
-  const isInUse = (path: string): boolean => authority.startsWith(PKI_DIR) && /\/(ca|apiserver-etcd-client)\.\w+$/.test(path);
+  const isInUse = (path: string): boolean =>
+    authority.startsWith(PKI_DIR) && /\/(ca|apiserver-etcd-client)\.\w+$/.test(path);
   const taken = ETCD_CERTIFICATE_FILES.find((path) => host.files[path]?.type !== 'absent' && !isInUse(path));
-  if (trusted !== authority) notes.reject('adopt-etcd', `the API server has no --etcd-cafile=${authority}`, { node: name, fix: 'keep the CA of etcd at that path' });
-  else if (taken !== undefined) notes.reject('adopt-etcd', `${taken} exists, but etcd does not use it`, { node: name, fix: 'move the file away' });
-  if (host.hasEtcdData) notes.reject('adopt-etcd', `${ETCD_DATA} has the data of a member that does not run here`, { node: name, fix: 'move the data away' });
+  if (trusted !== authority)
+    notes.reject('adopt-etcd', `the API server has no --etcd-cafile=${authority}`, {
+      node: name,
+      fix: 'keep the CA of etcd at that path',
+    });
+  else if (taken !== undefined)
+    notes.reject('adopt-etcd', `${taken} exists, but etcd does not use it`, { node: name, fix: 'move the file away' });
+  if (host.hasEtcdData)
+    notes.reject('adopt-etcd', `${ETCD_DATA} has the data of a member that does not run here`, {
+      node: name,
+      fix: 'move the data away',
+    });
 }
 
 /** The flags of members on other machines cannot be read. They report only their quota, and only since etcd 3.6. */
 export function readUnseenMembers(found: FoundCluster, notes: Notes): void {
   const quota = Math.max(0, ...membersOf(found).map(({ database }) => database?.quotaBytes ?? 0));
   if (quota > DEFAULT_QUOTA_BYTES) notes.set(['spec', 'controlPlane', 'etcd', 'extraArgs', QUOTA_FLAG], String(quota));
-  notes.converts('the new members of etcd get the flags in spec.controlPlane.etcd. kubewright cannot read those of the old ones, except for the quota, so compare them yourself');
+  notes.converts(
+    'the new members of etcd get the flags in spec.controlPlane.etcd. ' +
+      'kubewright cannot read those of the old ones, except for the quota, so compare them yourself',
+  );
 }
 
 /** One member whose database exceeds its quota stops the writes of all. */
@@ -101,6 +154,8 @@ export function checkQuota(found: FoundCluster, { name }: FoundNode, flags: read
     notes.reject('adopt-etcd', `the database has ${size} bytes, and the new member would have a quota of ${quota}`, {
       node: name,
       why: 'a member whose database exceeds its quota stops the writes of all members',
-      fix: `defragment etcd, or raise its quota. For members on machines that are not nodes, write ${QUOTA_FLAG} into spec.controlPlane.etcd.extraArgs`,
+      fix:
+        'defragment etcd, or raise its quota. ' +
+        `For members on machines that are not nodes, write ${QUOTA_FLAG} into spec.controlPlane.etcd.extraArgs`,
     });
 }

@@ -5,8 +5,17 @@ import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { peerURLOf } from '../../../planners/planning/planning.ts';
 import { canKeepEtcd, etcdImageFor } from '../etcd-image.ts';
 import { etcdAuthorityOf, membersOf } from '../etcd-move.ts';
-import { UNIT_ETCD_CA, controlPlanesOf, etcdProcessesOf, etcdVersionsOf, getsEtcdPod, hasEtcdUnit, runningFlag } from '../found-cluster.ts';
-import type { FoundCluster, FoundNode } from '../found-cluster.ts';
+import {
+  UNIT_ETCD_CA,
+  controlPlanesOf,
+  etcdProcessesOf,
+  etcdVersionsOf,
+  getsEtcdPod,
+  hasEtcdUnit,
+  runningFlag,
+  type FoundCluster,
+  type FoundNode,
+} from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
 /** Checks that all members are healthy voters, and that those on control planes have the addresses of their nodes. */
@@ -14,11 +23,15 @@ export function checkMembers(found: FoundCluster, notes: Notes): void {
   if (found.facts.etcdMembers.state !== 'known') return;
   const members = membersOf(found);
   for (const { name, isHealthy, isLearner, alarms = [] } of members)
-    if (!isHealthy || isLearner || alarms.length > 0) notes.reject('adopt-health', `the etcd member ${name} is not a healthy voter without alarms`);
+    if (!isHealthy || isLearner || alarms.length > 0)
+      notes.reject('adopt-health', `the etcd member ${name} is not a healthy voter without alarms`);
   for (const node of controlPlanesOf(found).filter(({ etcd }) => etcd !== 'joins')) {
     const url = peerURLOf(node.address);
     if (members.every(({ peerURLs }) => peerURLs.join(',') !== url))
-      notes.reject('adopt-etcd', `etcd runs here, but no member has ${url} as its only peer URL`, { node: node.name, fix: 'let its member use the address of the node' });
+      notes.reject('adopt-etcd', `etcd runs here, but no member has ${url} as its only peer URL`, {
+        node: node.name,
+        fix: 'let its member use the address of the node',
+      });
   }
 }
 
@@ -33,14 +46,19 @@ export function checkEtcd(found: FoundCluster, release: Release | undefined, not
   const image = release && etcdImageFor(versions, release);
   if (release !== undefined && versions.length > 0) {
     const fits = withoutPod.length > 0 ? image !== undefined : canKeepEtcd(versions, release);
-    const fix = `run etcd ${release.versions.etcd} or ${release.versions['etcd-bridge']}, or upgrade Kubernetes with the tool that made the cluster. A newer kubewright may know a newer etcd`;
+    const fix =
+      `run etcd ${release.versions.etcd} or ${release.versions['etcd-bridge']}, ` +
+      'or upgrade Kubernetes with the tool that made the cluster. A newer kubewright may know a newer etcd';
     if (!fits) notes.reject('adopt-version', `etcd has the version ${versions.join(', ')}`, { fix });
     else if (units.length > 0 && image !== undefined)
       notes.converts(
-        `etcd ${versions.join(', ')} moves from ${ETCD_UNIT} into static pods with ${release.versions[image]}. Members keep their data and IDs, and get the names of their nodes`,
+        `etcd ${versions.join(', ')} moves from ${ETCD_UNIT} into static pods with ${release.versions[image]}. ` +
+          'Members keep their data and IDs, and get the names of their nodes',
       );
   }
-  const shared = SHARED_PKI_FILES.filter((name) => !name.startsWith('etcd/') || withoutPod.length === 0).map((name) => `${PKI_DIR}/${name}`);
+  const shared = SHARED_PKI_FILES.filter((name) => !name.startsWith('etcd/') || withoutPod.length === 0).map(
+    (name) => `${PKI_DIR}/${name}`,
+  );
   for (const path of shared) checkShared(controlPlanes, path, notes);
   checkShared(withoutPod, etcdAuthorityOf(found).authority, notes);
   checkShared(units, UNIT_ETCD_CA.authorityKey, notes);
@@ -53,10 +71,18 @@ function checkUnit(node: FoundNode, notes: Notes): void {
   const taken = ETCD_CERTIFICATE_FILES.find((path) => host.files[path]?.type !== 'absent');
   if (processes.length > 1) reject('two processes of etcd run here, such as a second cluster for events');
   else if (processes[0]?.unit !== ETCD_UNIT) reject(`etcd runs neither as ${ETCD_UNIT} nor as a static pod`);
-  else if (['trusted-ca-file', 'peer-trusted-ca-file'].some((flag) => runningFlag(node, 'etcd', flag) !== UNIT_ETCD_CA.authority))
+  else if (
+    ['trusted-ca-file', 'peer-trusted-ca-file'].some(
+      (flag) => runningFlag(node, 'etcd', flag) !== UNIT_ETCD_CA.authority,
+    )
+  )
     reject(`${ETCD_UNIT} does not use Kubespray's CA, ${UNIT_ETCD_CA.authority}`);
-  else if (taken !== undefined) notes.reject('adopt-etcd', `${taken} exists, but etcd does not use it`, { node: name, fix: 'move the file away' });
-  notes.keeps("/etc/ssl/etcd with Kubespray's certificates, which are valid for 100 years. kubewright certs rotate-ca makes them worthless");
+  else if (taken !== undefined)
+    notes.reject('adopt-etcd', `${taken} exists, but etcd does not use it`, { node: name, fix: 'move the file away' });
+  notes.keeps(
+    "/etc/ssl/etcd with Kubespray's certificates, which are valid for 100 years. " +
+      'kubewright certs rotate-ca makes them worthless',
+  );
 }
 
 function checkShared(controlPlanes: readonly FoundNode[], path: string, notes: Notes): void {

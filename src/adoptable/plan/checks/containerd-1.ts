@@ -2,12 +2,19 @@ const CRI = 'io.containerd.grpc.v1.cri';
 const IMAGES = ['plugins', 'io.containerd.cri.v1.images'];
 const RUNTIME = ['plugins', 'io.containerd.cri.v1.runtime'];
 
-const OF_IMAGES = /^(registry|image_decryption|max_concurrent_downloads|image_pull_progress_timeout|image_pull_with_sync_fs|stats_collect_period)$/;
+const OF_IMAGES = new RegExp(
+  '^(registry|image_decryption|max_concurrent_downloads|' +
+    'image_pull_progress_timeout|image_pull_with_sync_fs|stats_collect_period)$',
+);
 const OF_SNAPSHOTS = /^containerd\.(snapshotter|disable_snapshot_annotations|discard_unpacked_layers)$/;
 const OF_SERVER = /^(disable_tcp_service|stream_\w+|enable_tls_streaming|x509_key_pair_streaming)$/;
 /** containerd 2 would ignore them. */
-const GONE =
-  /\.cri\.(systemd_cgroup|disable_cgroup|containerd\.(no_pivot|default_runtime\..*|untrusted_workload_runtime\..*))$|\.(runtime_engine|runtime_root|CriuPath)$|^plugins\.io\.containerd\.(runtime\.v1\.linux|snapshotter\.v1\.aufs|internal\.v1\.restart|monitor\.v1\.cgroups)\./;
+const GONE = new RegExp(
+  String.raw`\.cri\.(systemd_cgroup|disable_cgroup|` +
+    String.raw`containerd\.(no_pivot|default_runtime\..*|untrusted_workload_runtime\..*))$|` +
+    String.raw`\.(runtime_engine|runtime_root|CriuPath)$|^plugins\.io\.containerd\.(runtime\.v1\.linux|` +
+    String.raw`snapshotter\.v1\.aufs|internal\.v1\.restart|monitor\.v1\.cgroups)\.`,
+);
 /** containerd 1 also reads options of runc that start with a small letter, and Kubespray writes them so. */
 const RENAMED: ReadonlyMap<string, string> = new Map([
   ['sandbox_mode', 'sandboxer'],
@@ -16,9 +23,13 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Debian's build has another default, where the containerd of kubewright would not find the network plugin. */
-export const USUAL_OF_CONTAINERD_1: readonly (readonly [key: string, value: string])[] = [[`plugins.${CRI}.cni.bin_dir`, '/opt/cni/bin']];
+export const USUAL_OF_CONTAINERD_1: readonly (readonly [key: string, value: string])[] = [
+  [`plugins.${CRI}.cni.bin_dir`, '/opt/cni/bin'],
+];
 
-/** The place of a setting of containerd 1 in containerd 2 (its plugins/cri, `migrateConfig`). Undefined if it has none. */
+/**
+ * The place of a setting of containerd 1 in containerd 2 (its plugins/cri, `migrateConfig`). Undefined if it has none.
+ */
 export function pathInContainerd2(path: readonly string[]): readonly string[] | undefined {
   if (GONE.test(path.join('.'))) return undefined;
   const [, plugin, ...rest] = path;

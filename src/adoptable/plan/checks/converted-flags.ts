@@ -1,7 +1,14 @@
 import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
 import { KUBEADM_FLAGS_OF_35, isEtcd35 } from '../../../model/etcd-35.ts';
-import { controlPlanesOf, etcdVersionsOf, getsEtcdPod, runningFlag } from '../found-cluster.ts';
-import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
+import {
+  controlPlanesOf,
+  etcdVersionsOf,
+  getsEtcdPod,
+  runningFlag,
+  type Flag,
+  type FoundCluster,
+  type FoundNode,
+} from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
 
 interface Place {
@@ -45,15 +52,20 @@ export function convertedFlag(flag: Flag, place: Place): Converted {
 function isShared(advertised: string, found: FoundCluster): boolean {
   const controlPlanes = controlPlanesOf(found);
   if (controlPlanes.some(({ address }) => address === advertised)) return true;
-  return controlPlanes.length > 1 && controlPlanes.every((node) => runningFlag(node, 'kube-apiserver', 'advertise-address') === advertised);
+  return (
+    controlPlanes.length > 1 &&
+    controlPlanes.every((node) => runningFlag(node, 'kube-apiserver', 'advertise-address') === advertised)
+  );
 }
 
 function ofApiServer(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
-  if (name === 'advertise-address' && value !== node.address && isShared(value, found)) return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
+  if (name === 'advertise-address' && value !== node.address && isShared(value, found))
+    return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
   // Kubespray sets it up to 2.31. The check rejects the reconciler that reads it.
   if (name === 'apiserver-count') return { note: 'loses --apiserver-count, which has no effect' };
-  if (getsEtcdPod(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name)) return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
+  if (getsEtcdPod(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name))
+    return { note: 'uses only the etcd member on its own node, with a certificate of its own' };
   return { flag };
 }
 
@@ -61,7 +73,8 @@ function ofControllerManager(flag: Flag, { held }: Place): Converted {
   const [name, value] = flag;
   // The cluster file has the size as spec.network.nodePodPrefix, and the name as metadata.name.
   if (/^node-cidr-mask-size(-ipv4)?$/.test(name) || (name === 'cluster-name' && value === held.clusterName)) return {};
-  if (name === 'allocate-node-cidrs' && value === 'false') return { note: 'gives each Node a podCIDR. Your network plugin does not use it, and --undo leaves it there' };
+  if (name === 'allocate-node-cidrs' && value === 'false')
+    return { note: 'gives each Node a podCIDR. Your network plugin does not use it, and --undo leaves it there' };
   return { flag };
 }
 
@@ -87,8 +100,11 @@ function ofEtcd(flag: Flag, { node, found }: Place): Converted {
     };
   if (!getsEtcdPod(node)) return { flag };
   // kubeadm turns the check on with a feature gate.
-  if (name === 'name' || OF_CERTIFICATES.test(name) || `${name}=${value}` === 'experimental-initial-corrupt-check=true') return {};
-  if (name === 'experimental-watch-progress-notify-interval') return { flag: ['watch-progress-notify-interval', value] };
-  if (name === 'listen-metrics-urls' && !value.split(',').includes(PROBED) && !value.includes('0.0.0.0:2381')) return { flag: [name, `${value},${PROBED}`] };
+  if (name === 'name' || OF_CERTIFICATES.test(name) || `${name}=${value}` === 'experimental-initial-corrupt-check=true')
+    return {};
+  if (name === 'experimental-watch-progress-notify-interval')
+    return { flag: ['watch-progress-notify-interval', value] };
+  if (name === 'listen-metrics-urls' && !value.split(',').includes(PROBED) && !value.includes('0.0.0.0:2381'))
+    return { flag: [name, `${value},${PROBED}`] };
   return { flag };
 }

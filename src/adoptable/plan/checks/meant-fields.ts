@@ -1,12 +1,19 @@
-import { isFields } from '../../../planners/documents/read-yaml.ts';
-import type { Fields } from '../../../planners/documents/read-yaml.ts';
-import { differingFields } from '../../../planners/settings/differing-fields.ts';
-import type { CountsAsNothing } from '../../../planners/settings/differing-fields.ts';
+import { isFields, type Fields } from '../../../planners/documents/read-yaml.ts';
+import { differingFields, type CountsAsNothing } from '../../../planners/settings/differing-fields.ts';
 
-const nested = (path: readonly string[], value: unknown): Fields => path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Fields;
+const nested = (path: readonly string[], value: unknown): Fields =>
+  path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value) as Fields;
 
-/** A configuration without the zeros that Go writes for fields that nobody has set, and without the fields that have one of these values, by their paths. */
-export function meantFields(fields: Fields, zeros: CountsAsNothing, usual: Fields, above: readonly string[] = []): Fields {
+/**
+ * A configuration without the zeros that Go writes for fields that nobody has set, and without the fields that have one
+ * of these values, by their paths.
+ */
+export function meantFields(
+  fields: Fields,
+  zeros: CountsAsNothing,
+  usual: Fields,
+  above: readonly string[] = [],
+): Fields {
   const entries = Object.entries(fields).flatMap(([key, value]) => {
     const path = [...above, key];
     const meant = isFields(value) ? meantFields(value, zeros, usual, path) : value;

@@ -3,8 +3,7 @@ import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { NODE_POD_RANGE_PREFIX, addressInRange, isIPv4Address, parseRange } from '../../../model/ranges.ts';
 import { plainVersion } from '../../../util/plain-version.ts';
 import { readYaml } from '../../../planners/documents/read-yaml.ts';
-import { controlPlanesOf, podOf, runningFlag } from '../found-cluster.ts';
-import type { FoundCluster, FoundNode } from '../found-cluster.ts';
+import { controlPlanesOf, podOf, runningFlag, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
 const configuration = z.looseObject({
@@ -15,14 +14,20 @@ const configuration = z.looseObject({
   encryptionAlgorithm: z.string().default('RSA-2048'),
   certificateValidityPeriod: z.string().default('8760h0m0s'),
   featureGates: z.record(z.string(), z.boolean()).default({}),
-  networking: z.object({ podSubnet: z.string().default(''), serviceSubnet: z.string(), dnsDomain: z.string().default('cluster.local') }),
+  networking: z.object({
+    podSubnet: z.string().default(''),
+    serviceSubnet: z.string(),
+    dnsDomain: z.string().default('cluster.local'),
+  }),
 });
 
 /** kubeadm's ClusterConfiguration, as far as the flags do not show it. */
 export type FoundConfiguration = z.infer<typeof configuration>;
 
 export function configurationOf({ facts }: Pick<FoundCluster, 'facts'>): FoundConfiguration | undefined {
-  return configuration.safeParse(readYaml(facts.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? '')).data;
+  return configuration.safeParse(
+    readYaml(facts.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration'] ?? ''),
+  ).data;
 }
 
 const CONTROL_PLANE_TAINT = 'node-role.kubernetes.io/control-plane';
@@ -34,16 +39,28 @@ export function readClusterSettings(found: FoundCluster, held: FoundConfiguratio
   readNames(found, held, notes);
   const gates = Object.keys(held.featureGates);
   if (gates.length > 0)
-    notes.reject('adopt-setting', `kubeadm-config has the feature gates ${gates.join(', ')}`, { fix: 'remove them there: kubectl -n kube-system edit configmap kubeadm-config' });
+    notes.reject('adopt-setting', `kubeadm-config has the feature gates ${gates.join(', ')}`, {
+      fix: 'remove them there: kubectl -n kube-system edit configmap kubeadm-config',
+    });
   if (held.imageRepository !== 'registry.k8s.io')
-    notes.converts(`new nodes and upgrades use images named registry.k8s.io, not ${held.imageRepository}. kubewright brings them to the nodes`);
-  if (held.encryptionAlgorithm !== 'RSA-2048') notes.converts(`new certificates get keys of the type RSA-2048, not ${held.encryptionAlgorithm}`);
-  if (held.certificateValidityPeriod !== '8760h0m0s') notes.converts(`new certificates are valid for a year, not for ${held.certificateValidityPeriod}`);
+    notes.converts(
+      `new nodes and upgrades use images named registry.k8s.io, not ${held.imageRepository}. ` +
+        'kubewright brings them to the nodes',
+    );
+  if (held.encryptionAlgorithm !== 'RSA-2048')
+    notes.converts(`new certificates get keys of the type RSA-2048, not ${held.encryptionAlgorithm}`);
+  if (held.certificateValidityPeriod !== '8760h0m0s')
+    notes.converts(`new certificates are valid for a year, not for ${held.certificateValidityPeriod}`);
   notes.converts('kubewright apply renews certificates. A timer k8s-certs-renew of Kubespray goes with adopt --finish');
   notes.converts('super-admin.conf and bootstrap-kubelet.conf are deleted. --undo does not bring them back');
-  const isTainted = controlPlanesOf(found).map(({ name }) => found.facts.nodes[name]?.taints.some(({ key }) => key === CONTROL_PLANE_TAINT) === true);
+  const isTainted = controlPlanesOf(found).map(
+    ({ name }) => found.facts.nodes[name]?.taints.some(({ key }) => key === CONTROL_PLANE_TAINT) === true,
+  );
   notes.set(['spec', 'controlPlane', 'schedulable'], isTainted.includes(true) ? undefined : true);
-  if (!isTainted.includes(true)) notes.converts('control planes keep running applications, and also serve load balancers. --undo leaves that as it is');
+  if (!isTainted.includes(true))
+    notes.converts(
+      'control planes keep running applications, and also serve load balancers. --undo leaves that as it is',
+    );
   notes.keeps('labels and taints that the cluster file does not name');
 }
 
@@ -51,23 +68,39 @@ function readVersion(found: FoundCluster, held: FoundConfiguration, notes: Notes
   const version = plainVersion(found.facts.version);
   const others = [
     ['kubeadm-config', held.kubernetesVersion],
-    ...found.nodes.map(({ name }) => [`the kubelet of ${name}`, found.facts.nodes[name]?.kubeletVersion ?? version] as const),
+    ...found.nodes.map(
+      ({ name }) => [`the kubelet of ${name}`, found.facts.nodes[name]?.kubeletVersion ?? version] as const,
+    ),
     ...controlPlanesOf(found).map(
-      (node) => [`the API server of ${node.name}`, /:(v[\d.]+)(@|$)/.exec(podOf(node, 'apiServer')?.containers[0]?.image ?? '')?.[1] ?? version] as const,
+      (node) =>
+        [
+          `the API server of ${node.name}`,
+          /:(v[\d.]+)(@|$)/.exec(podOf(node, 'apiServer')?.containers[0]?.image ?? '')?.[1] ?? version,
+        ] as const,
     ),
   ].filter(([, other]) => plainVersion(other) !== version);
   for (const [what, other] of others)
-    notes.reject('adopt-version', `${what} has ${other}, and the cluster ${version}`, { fix: 'finish the upgrade with the tool that has started it' });
+    notes.reject('adopt-version', `${what} has ${other}, and the cluster ${version}`, {
+      fix: 'finish the upgrade with the tool that has started it',
+    });
   notes.set(['spec', 'kubernetes', 'version'], version);
 }
 
-function readNetwork(found: FoundCluster, { networking: { podSubnet, serviceSubnet, dnsDomain } }: FoundConfiguration, notes: Notes): void {
+function readNetwork(
+  found: FoundCluster,
+  { networking: { podSubnet, serviceSubnet, dnsDomain } }: FoundConfiguration,
+  notes: Notes,
+): void {
   const [first] = controlPlanesOf(found);
   const isUsable = parseRange(podSubnet) !== undefined && parseRange(serviceSubnet) !== undefined;
   if (podSubnet === '')
-    notes.reject('adopt-network', 'kubeadm-config has no podSubnet', { fix: 'write the range of your pods there, and as clusterCIDR into ConfigMap kube-proxy' });
+    notes.reject('adopt-network', 'kubeadm-config has no podSubnet', {
+      fix: 'write the range of your pods there, and as clusterCIDR into ConfigMap kube-proxy',
+    });
   else if (!isUsable)
-    notes.reject('adopt-network', `the ranges are ${podSubnet} and ${serviceSubnet}`, { fix: 'adopt takes only clusters with one IPv4 range each. Build a new cluster' });
+    notes.reject('adopt-network', `the ranges are ${podSubnet} and ${serviceSubnet}`, {
+      fix: 'adopt takes only clusters with one IPv4 range each. Build a new cluster',
+    });
   checkPlugin(found, notes);
   if (!isUsable) return;
   const prefix = first && nodePrefixOf(first, podSubnet);
@@ -77,7 +110,10 @@ function readNetwork(found: FoundCluster, { networking: { podSubnet, serviceSubn
     serviceCIDR: serviceSubnet,
     ...(prefix !== undefined && prefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: prefix }),
   });
-  leaveAddons(notes, { domain: dnsDomain, address: first?.survey.dnsAddresses?.find(isIPv4Address) ?? addressInRange(serviceSubnet, 10) });
+  leaveAddons(notes, {
+    domain: dnsDomain,
+    address: first?.survey.dnsAddresses?.find(isIPv4Address) ?? addressInRange(serviceSubnet, 10),
+  });
 }
 
 /** The default size of Calico's blocks. */
@@ -85,15 +121,23 @@ const BLOCK_PREFIX = 26;
 /** The controller manager splits a range into at most 2^16 parts. */
 const MOST_NODE_BITS = 16;
 
-/** If the network plugin assigns the addresses, the parts only limit the number of nodes. Parts of /24 would limit Kubespray's /18 to 64 nodes, and cannot change later. */
+/**
+ * If the network plugin assigns the addresses, the parts only limit the number of nodes.
+ * Parts of /24 would limit Kubespray's /18 to 64 nodes, and cannot change later.
+ */
 function nodePrefixOf(node: FoundNode, podSubnet: string): number {
   const flag = (name: string): string | undefined => runningFlag(node, 'kube-controller-manager', name);
   const isUnused = flag('allocate-node-cidrs')?.toLowerCase() === 'false';
-  const usual = isUnused ? Math.min(BLOCK_PREFIX, (parseRange(podSubnet)?.prefix ?? 0) + MOST_NODE_BITS) : NODE_POD_RANGE_PREFIX;
+  const usual = isUnused
+    ? Math.min(BLOCK_PREFIX, (parseRange(podSubnet)?.prefix ?? 0) + MOST_NODE_BITS)
+    : NODE_POD_RANGE_PREFIX;
   return Number(flag('node-cidr-mask-size-ipv4') ?? flag('node-cidr-mask-size') ?? usual);
 }
 
-/** `import` also writes for a new cluster, where kubewright runs these itself. Here they would come in addition to the old ones. */
+/**
+ * `import` also writes for a new cluster, where kubewright runs these itself.
+ * Here they would come in addition to the old ones.
+ */
 function leaveAddons(notes: Notes, dns: { readonly domain: string; readonly address: string | undefined }): void {
   notes.set(['spec', 'addons', 'metricsServer'], { enabled: false });
   for (const preset of ['loadBalancer', 'storage']) notes.set(['spec', 'addons', preset], undefined);
@@ -104,9 +148,14 @@ function leaveAddons(notes: Notes, dns: { readonly domain: string; readonly addr
   notes.keeps('the network plugin, CoreDNS, DNS caches on the nodes, metrics-server and all other add-ons');
 }
 
-/** Names that people may use stay in the certificates, also in those of later control planes. The name of a control plane stays only in its own. */
+/**
+ * Names that people may use stay in the certificates, also in those of later control planes.
+ * The name of a control plane stays only in its own.
+ */
 function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: FoundConfiguration, notes: Notes): void {
-  const certificates = controlPlanesOf(found).flatMap(({ host }) => host.certificates[`${PKI_DIR}/apiserver.crt`] ?? []);
+  const certificates = controlPlanesOf(found).flatMap(
+    ({ host }) => host.certificates[`${PKI_DIR}/apiserver.crt`] ?? [],
+  );
   const ofControlPlanes = controlPlanesOf(found).flatMap(({ name, address: own, host }) => [
     name,
     // Some clouds give it the prefix 32, which floating addresses have too.
@@ -114,20 +163,37 @@ function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: Fo
     host.identity.hostname,
     ...host.addresses.flatMap(({ address, isFloating }) => (isFloating === true ? [] : [address])),
   ]);
-  const ofKubeadm = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', `kubernetes.default.svc.${networking.dnsDomain}`];
+  const ofKubeadm = [
+    'kubernetes',
+    'kubernetes.default',
+    'kubernetes.default.svc',
+    `kubernetes.default.svc.${networking.dnsDomain}`,
+  ];
   const service = parseRange(networking.serviceSubnet) && addressInRange(networking.serviceSubnet, 1);
   // What a worker reports about itself must not decide the names of the API servers.
   const listed = found.nodes.flatMap(({ name, address }) => [name, address]);
-  const isOfNode = (name: string): boolean => listed.includes(name) || ofControlPlanes.some((own) => name === own || (!isIPv4Address(own) && name.startsWith(`${own}.`)));
+  const isOfNode = (name: string): boolean =>
+    listed.includes(name) ||
+    ofControlPlanes.some((own) => name === own || (!isIPv4Address(own) && name.startsWith(`${own}.`)));
   const names = certificates
     .flatMap((each) => [...each.names, ...each.addresses])
     // An earlier adoption or `audit --fix` has added the name of an endpoint.
     .filter((name) => !name.endsWith('.kubewright.internal'))
     .filter((name) => name === '127.0.0.1' || !(isOfNode(name) || ofKubeadm.includes(name) || name === service));
   notes.set(['spec', 'controlPlane', 'certSANs'], [...new Set(names)].toSorted());
-  if (certificates.some(({ addresses }) => controlPlanesOf(found).filter(({ address }) => addresses.includes(address)).length > 1))
-    notes.converts('the certificate of each API server loses the names and addresses of the other control planes. --undo does not bring them back');
-  notes.converts(`nodes reach the API through a proxy of their own${controlPlaneEndpoint === '' ? '' : `, not through ${controlPlaneEndpoint}`}. Your kubeconfigs keep working`);
+  if (
+    certificates.some(
+      ({ addresses }) => controlPlanesOf(found).filter(({ address }) => addresses.includes(address)).length > 1,
+    )
+  )
+    notes.converts(
+      'the certificate of each API server loses the names and addresses of the other control planes. ' +
+        '--undo does not bring them back',
+    );
+  notes.converts(
+    'nodes reach the API through a proxy of their own' +
+      `${controlPlaneEndpoint === '' ? '' : `, not through ${controlPlaneEndpoint}`}. Your kubeconfigs keep working`,
+  );
 }
 
 function checkPlugin(found: FoundCluster, notes: Notes): void {
@@ -137,5 +203,6 @@ function checkPlugin(found: FoundCluster, notes: Notes): void {
       why: 'it would not follow when members or their CA change',
       fix: 'move its data to the Kubernetes API',
     });
-  if (first !== undefined && first.survey.pluginUsesEtcd === undefined) notes.reject('adopt-health', `${first.name} could not read the settings of the network plugin`);
+  if (first !== undefined && first.survey.pluginUsesEtcd === undefined)
+    notes.reject('adopt-health', `${first.name} could not read the settings of the network plugin`);
 }

@@ -2,15 +2,27 @@ import { onNode } from '../../facts/found-pod.ts';
 import { holdsCredential } from '../../../facts/machine/credentials.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
-import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
+import {
+  CONTROL_PLANE_PROGRAMS,
+  controlPlaneComponents,
+  type ControlPlaneComponent,
+} from '../../../model/control-plane-components.ts';
 import { FILE_FLAGS, controlPlaneFileKeys, keyOfFlag } from '../../../model/control-plane-files.ts';
 import { ENCRYPTION_FLAG } from '../../../model/encryption-config.ts';
 import { classifyFlag } from '../../../model/flag-table.ts';
 import type { Fields } from '../../../planners/documents/read-yaml.ts';
 import { kubeadmFlags } from '../../../planners/settings/kubeadm-flags.ts';
-import { controlPlanesOf, etcdVersionsOf, getsEtcdPod, podOf, runningFlags, withUsualPki } from '../found-cluster.ts';
-import type { Flag, FoundCluster, FoundNode } from '../found-cluster.ts';
+import {
+  controlPlanesOf,
+  etcdVersionsOf,
+  getsEtcdPod,
+  podOf,
+  runningFlags,
+  withUsualPki,
+  type Flag,
+  type FoundCluster,
+  type FoundNode,
+} from '../found-cluster.ts';
 import { fileOfFlag, keyOf } from '../found-keys.ts';
 import { isUsualVolume } from '../usual-volumes.ts';
 import { readUnseenMembers } from './check-etcd-move.ts';
@@ -20,11 +32,17 @@ import type { FoundConfiguration } from './read-cluster-settings.ts';
 import { spread } from './spread.ts';
 
 /** What kubeadm requests for each component, and all that it writes below `resources`. */
-const REQUESTS: Readonly<Record<ControlPlaneComponent, string>> = { apiServer: 'cpu=250m', controllerManager: 'cpu=200m', scheduler: 'cpu=100m', etcd: 'cpu=100m,memory=100Mi' };
+const REQUESTS: Readonly<Record<ControlPlaneComponent, string>> = {
+  apiServer: 'cpu=250m',
+  controllerManager: 'cpu=200m',
+  scheduler: 'cpu=100m',
+  etcd: 'cpu=100m,memory=100Mi',
+};
 
 /** The fields that kubeadm writes (kubeadm util/staticpod), and those that have a check of their own. */
 const OF_POD = /^(containers|initContainers|hostNetwork|priority|priorityClassName|securityContext|volumes)$/;
-const OF_CONTAINER = /^(name|image|imagePullPolicy|command|env|ports|resources|volumeMounts|(liveness|readiness|startup)Probe)$/;
+const OF_CONTAINER =
+  /^(name|image|imagePullPolicy|command|env|ports|resources|volumeMounts|(liveness|readiness|startup)Probe)$/;
 
 interface Source {
   readonly found: FoundCluster;
@@ -32,7 +50,10 @@ interface Source {
   readonly notes: Notes;
 }
 
-/** Reads the flags, files and volumes of the control planes into the cluster file. Rejects those that have no place there. */
+/**
+ * Reads the flags, files and volumes of the control planes into the cluster file.
+ * Rejects those that have no place there.
+ */
 export function readFlags(source: Source): void {
   const { found, notes } = source;
   const controlPlanes = controlPlanesOf(found);
@@ -42,18 +63,33 @@ export function readFlags(source: Source): void {
       const { scope, fitsAll } = classifyFlag(CONTROL_PLANE_PROGRAMS[component], name);
       return scope !== 'node' || fitsAll?.(value) === true;
     };
-    if (component === 'etcd' && controlPlanes.every(({ etcd, etcdFlags }) => etcd === 'joins' && etcdFlags === undefined)) readUnseenMembers(found, notes);
-    else spread(notes, byNode, { shared: ['spec', 'controlPlane', component, 'extraArgs'], own: [component, 'extraArgs'], mayShare });
+    if (
+      component === 'etcd' &&
+      controlPlanes.every(({ etcd, etcdFlags }) => etcd === 'joins' && etcdFlags === undefined)
+    )
+      readUnseenMembers(found, notes);
+    else
+      spread(notes, byNode, {
+        shared: ['spec', 'controlPlane', component, 'extraArgs'],
+        own: [component, 'extraArgs'],
+        mayShare,
+      });
     for (const node of controlPlanes) checkPod(node, component, notes);
   }
   readFiles(controlPlanes, notes);
-  const encrypts = controlPlanes.some((node) => runningFlags(node, 'kube-apiserver').some(([name]) => name === ENCRYPTION_FLAG));
+  const encrypts = controlPlanes.some((node) =>
+    runningFlags(node, 'kube-apiserver').some(([name]) => name === ENCRYPTION_FLAG),
+  );
   notes.set(['spec', 'defaults'], encrypts ? ['encrypted-secrets'] : undefined);
   if (encrypts) checkKey(controlPlanes, notes);
 }
 
 /** The flags of a node that must be in `extraArgs`, each as the file would have it. */
-export function keptFlags({ found, held, notes }: Source, node: FoundNode, component: ControlPlaneComponent): readonly Flag[] {
+export function keptFlags(
+  { found, held, notes }: Source,
+  node: FoundNode,
+  component: ControlPlaneComponent,
+): readonly Flag[] {
   const program = CONTROL_PLANE_PROGRAMS[component];
   return runningFlags(node, program).flatMap(([name, written]): readonly Flag[] => {
     const value = /^(true|false)$/i.test(written) ? written.toLowerCase() : withUsualPki(written, node.host);
@@ -85,22 +121,42 @@ function ownFlags(source: Source, node: FoundNode, component: ControlPlaneCompon
     etcdVersion: etcdVersionsOf(source.found)[0],
   });
   const values = new Map<string, readonly string[]>();
-  for (const [name, value] of keptFlags(source, node, component)) values.set(name, [...(values.get(name) ?? []), value]);
-  const own = [...values].filter(([name, all]) => !all.every((value) => ofKubeadm.some((flag) => flag.name === name && flag.value === value)));
+  for (const [name, value] of keptFlags(source, node, component))
+    values.set(name, [...(values.get(name) ?? []), value]);
+  const own = [...values].filter(
+    ([name, all]) => !all.every((value) => ofKubeadm.some((flag) => flag.name === name && flag.value === value)),
+  );
   const placed = own.filter(([name, all]) => {
     const { scope, reason, isFixed, setFrom, names } = classifyFlag(program, name);
     const isSecret = holdsCredential(all.map((value) => `--${name}=${value}`).join('\n'));
-    const isOwnFile = names === 'file' && name !== 'audit-log-path' && !all.every((value) => value === '/etc/kubernetes/pki/ca.crt');
-    const why = isSecret ? 'a cluster file must not contain secrets' : isOwnFile ? 'control planes that join would not get this file' : reason;
-    const isRejected = scope === 'managed' || isFixed === true || setFrom !== undefined || isSecret || isOwnFile || name === 'cloud-provider';
+    const isOwnFile =
+      names === 'file' && name !== 'audit-log-path' && !all.every((value) => value === '/etc/kubernetes/pki/ca.crt');
+    const why = isSecret
+      ? 'a cluster file must not contain secrets'
+      : isOwnFile
+        ? 'control planes that join would not get this file'
+        : reason;
+    const isRejected =
+      scope === 'managed' ||
+      isFixed === true ||
+      setFrom !== undefined ||
+      isSecret ||
+      isOwnFile ||
+      name === 'cloud-provider';
     if (isRejected)
-      source.notes.reject('adopt-setting', `${program} runs with --${name}${isSecret ? '' : `=${all.join(' ')}`}`, { node: nodeName, ...(name !== 'cloud-provider' && { why }) });
+      source.notes.reject('adopt-setting', `${program} runs with --${name}${isSecret ? '' : `=${all.join(' ')}`}`, {
+        node: nodeName,
+        ...(name !== 'cloud-provider' && { why }),
+      });
     return !isRejected;
   });
   return Object.fromEntries(placed.map(([name, all]) => [name, all.length === 1 ? all[0] : all]));
 }
 
-/** Each upgrade replaces the manifests. Only flags and their volumes survive that, so a manifest must have no other changes. */
+/**
+ * Each upgrade replaces the manifests. Only flags and their volumes survive that,
+ * so a manifest must have no other changes.
+ */
 function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Notes): void {
   if (component === 'etcd' && getsEtcdPod(node)) return;
   const program = CONTROL_PLANE_PROGRAMS[component];
@@ -114,7 +170,10 @@ function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Note
     notes.reject('adopt-health', `${program} does not run with the flags in ${path}`, { node: node.name });
   if (holdsCredential(node.survey.texts.get(path) ?? '')) reject('contains a password, a token or a key');
   if (pod.containers.length > 1 || pod.initContainers !== undefined) reject('has further containers');
-  const others = [...Object.keys(pod).filter((key) => !OF_POD.test(key)), ...Object.keys(container).filter((key) => !OF_CONTAINER.test(key))];
+  const others = [
+    ...Object.keys(pod).filter((key) => !OF_POD.test(key)),
+    ...Object.keys(container).filter((key) => !OF_CONTAINER.test(key)),
+  ];
   if (others.length > 0) reject(`has ${others.join(', ')}`);
   checkVariables(node, program, container.env, notes);
   const resources = Object.entries(container.resources).map(
@@ -123,7 +182,8 @@ function checkPod(node: FoundNode, component: ControlPlaneComponent, notes: Note
         .map(([name, amount]) => `${name}=${String(amount)}`)
         .join(',')}`,
   );
-  if (resources.some((words) => words !== `requests:${REQUESTS[component]}`)) reject(`has resources of its own (${resources.join(' ')})`);
+  if (resources.some((words) => words !== `requests:${REQUESTS[component]}`))
+    reject(`has resources of its own (${resources.join(' ')})`);
   checkVolumes(pod, running, reject);
 }
 
@@ -136,7 +196,10 @@ function readFiles(controlPlanes: readonly FoundNode[], notes: Notes): void {
     if (controlPlanes.every((node) => runningFlags(node, program).every(([name]) => name !== flag))) continue;
     const [text, ...others] = new Set(controlPlanes.map((node) => fileOfFlag(node, component, flag)));
     if (text === undefined || others.length > 0)
-      notes.reject('adopt-setting', `the file of --${flag} of ${program} is missing, larger than 64 KiB, or differs between control planes`);
+      notes.reject(
+        'adopt-setting',
+        `the file of --${flag} of ${program} is missing, larger than 64 KiB, or differs between control planes`,
+      );
     else if (holdsCredential(text) || key.endsWith('Webhook'))
       notes.reject('adopt-setting', `the file of --${flag} of ${program} may contain a secret`, {
         fix: `remove the flag for now. After adopt --finish, name the file as spec.controlPlane.files.${key}`,
@@ -149,22 +212,38 @@ function readFiles(controlPlanes: readonly FoundNode[], notes: Notes): void {
 function checkKey(controlPlanes: readonly FoundNode[], notes: Notes): void {
   const keys = controlPlanes.map(keyOf);
   for (const [index, { name }] of controlPlanes.entries())
-    if (keys[index] === undefined) notes.reject('adopt-encryption', `the file of --${ENCRYPTION_FLAG} has another form`, { node: name });
+    if (keys[index] === undefined)
+      notes.reject('adopt-encryption', `the file of --${ENCRYPTION_FLAG} has another form`, { node: name });
   if (keys.includes(undefined)) return;
-  if (new Set(keys.map((key) => JSON.stringify(key))).size > 1) notes.reject('adopt-encryption', 'the control planes have different keys', { fix: 'finish the change of the key' });
+  if (new Set(keys.map((key) => JSON.stringify(key))).size > 1)
+    notes.reject('adopt-encryption', 'the control planes have different keys', { fix: 'finish the change of the key' });
   else
     notes.converts(
-      `the key for Secrets stays the same, in a file of kubewright. ${keys[0]?.readsPlainText === true ? 'With Kubernetes 1.34 or newer, all Secrets are written again with it' : 'Backups contain it'}`,
+      'the key for Secrets stays the same, in a file of kubewright. ' +
+        (keys[0]?.readsPlainText === true
+          ? 'With Kubernetes 1.34 or newer, all Secrets are written again with it'
+          : 'Backups contain it'),
     );
 }
 
-function checkVariables(node: FoundNode, program: Parameters<typeof manifestPath>[0], variables: readonly { readonly name: string }[], notes: Notes): void {
+function checkVariables(
+  node: FoundNode,
+  program: Parameters<typeof manifestPath>[0],
+  variables: readonly { readonly name: string }[],
+  notes: Notes,
+): void {
   for (const { name } of variables)
     if (/^(https?|no)_proxy$/i.test(name)) notes.converts(`${program} loses ${name} at the next upgrade`, node.name);
     else notes.reject('adopt-setting', `${manifestPath(program)} sets the variable ${name}`, { node: node.name });
 }
 
-function checkVolumes(pod: NonNullable<ReturnType<typeof podOf>>, running: ReturnType<typeof runningFlags>, reject: (words: string) => void): void {
+function checkVolumes(
+  pod: NonNullable<ReturnType<typeof podOf>>,
+  running: ReturnType<typeof runningFlags>,
+  reject: (words: string) => void,
+): void {
   const used = running.flatMap(([, value]) => (value.startsWith('/') ? (onNode(pod, value)?.volume ?? []) : []));
-  for (const { name, hostPath } of pod.volumes) if (!isUsualVolume(name, hostPath?.path) && !used.includes(name)) reject(`has the volume ${name}, which no flag needs`);
+  for (const { name, hostPath } of pod.volumes)
+    if (!isUsualVolume(name, hostPath?.path) && !used.includes(name))
+      reject(`has the volume ${name}, which no flag needs`);
 }

@@ -1,7 +1,6 @@
 import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
 import { classifyField } from '../../../model/flag-table.ts';
-import { isFields, readYaml } from '../../../planners/documents/read-yaml.ts';
-import type { Fields } from '../../../planners/documents/read-yaml.ts';
+import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
 import { kubeProxyZeros } from '../../../planners/settings/kube-proxy-zeros.ts';
 import type { FoundCluster } from '../found-cluster.ts';
 import { meantFields } from './meant-fields.ts';
@@ -28,7 +27,10 @@ const USUAL: Fields = {
   'ipvs.syncPeriod': '30s',
 };
 
-/** What a configuration of kube-proxy means. The DaemonSet gives each pod the name of its node, which overrides the shared one. */
+/**
+ * What a configuration of kube-proxy means. The DaemonSet gives each pod the name of its node,
+ * which overrides the shared one.
+ */
 export function comparedKubeProxy(fields: Fields): Fields {
   const { hostnameOverride: _name, ...others } = meantFields(fields, kubeProxyZeros, USUAL);
   return others;
@@ -41,7 +43,10 @@ export function runningKubeProxy({ facts }: Pick<FoundCluster, 'facts'>): Fields
   return workload in facts.workloads ? comparedKubeProxy(isFields(written) ? written : {}) : undefined;
 }
 
-/** Reads the mode and the settings of kube-proxy into the cluster file. Fields that users cannot set are compared afterwards. */
+/**
+ * Reads the mode and the settings of kube-proxy into the cluster file.
+ * Fields that users cannot set are compared afterwards.
+ */
 export function readKubeProxy(found: FoundCluster, notes: Notes): void {
   const running = runningKubeProxy(found);
   if (running === undefined) return notes.set(['spec', 'kubeProxy'], { mode: 'none' });
@@ -50,10 +55,19 @@ export function readKubeProxy(found: FoundCluster, notes: Notes): void {
     return scope === 'cluster' || fitsAll?.(value) === true;
   };
   const free = (fields: Fields, above: string): Fields => {
-    const entries = Object.entries(fields).map(([key, value]) => [key, isFields(value) ? free(value, `${above}${key}.`) : value] as const);
-    return Object.fromEntries(entries.filter(([key, value]) => isFree(`${above}${key}`, value) && !(isFields(value) && Object.keys(value).length === 0)));
+    const entries = Object.entries(fields).map(
+      ([key, value]) => [key, isFields(value) ? free(value, `${above}${key}.`) : value] as const,
+    );
+    return Object.fromEntries(
+      entries.filter(
+        ([key, value]) => isFree(`${above}${key}`, value) && !(isFields(value) && Object.keys(value).length === 0),
+      ),
+    );
   };
   notes.set(['spec', 'kubeProxy', 'mode'], running['mode']);
   notes.set(['spec', 'kubeProxy', 'config'], free(running, ''));
-  notes.converts("kube-proxy uses the node's proxy, and loses a shared hostnameOverride. Its pods restart one after another, and its rules stay meanwhile");
+  notes.converts(
+    "kube-proxy uses the node's proxy, and loses a shared hostnameOverride. " +
+      'Its pods restart one after another, and its rules stay meanwhile',
+  );
 }

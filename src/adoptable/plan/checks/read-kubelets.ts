@@ -3,11 +3,9 @@ import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF } from '../../../facts/kubernetes-
 import { kubeletConfigPath } from '../../../facts/machine/kubelet-files.ts';
 import { classifyField } from '../../../model/flag-table.ts';
 import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
-import { isFields, readYaml } from '../../../planners/documents/read-yaml.ts';
-import type { Fields } from '../../../planners/documents/read-yaml.ts';
+import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
 import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
-import { runningFlag, runningFlags, withUsualPki } from '../found-cluster.ts';
-import type { FoundCluster, FoundNode } from '../found-cluster.ts';
+import { runningFlag, runningFlags, withUsualPki, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import { KUBELET_UNIT_PATH } from '../kubelet-paths.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
@@ -37,20 +35,33 @@ const KERNEL_DEFAULTS = {
 };
 
 function writtenConfig({ host, survey }: FoundNode): Fields | undefined {
-  const written = readYaml(withUsualPki(survey.texts.get(kubeletConfigPath({ processes: survey.processes })) ?? '', host));
+  const written = readYaml(
+    withUsualPki(survey.texts.get(kubeletConfigPath({ processes: survey.processes })) ?? '', host),
+  );
   return isFields(written) && written['kind'] === 'KubeletConfiguration' ? written : undefined;
 }
 
 /** What a configuration of a kubelet means, in the form in which an adoption compares it. */
 export function comparedKubelet(fields: Fields): Fields {
-  return Object.fromEntries(Object.entries(meantFields(fields, kubeletZeros, USUAL)).filter(([field]) => !NOT_COMPARED.includes(field)));
+  return Object.fromEntries(
+    Object.entries(meantFields(fields, kubeletZeros, USUAL)).filter(([field]) => !NOT_COMPARED.includes(field)),
+  );
 }
 
 /** The settings with which the kubelet of this node runs. */
 export function runningKubelet(node: FoundNode): Fields {
-  const { logging, ...fields } = comparedKubelet({ resolvConf: '/etc/resolv.conf', healthzBindAddress: '127.0.0.1', healthzPort: 10_248, ...writtenConfig(node) });
+  const { logging, ...fields } = comparedKubelet({
+    resolvConf: '/etc/resolv.conf',
+    healthzBindAddress: '127.0.0.1',
+    healthzPort: 10_248,
+    ...writtenConfig(node),
+  });
   const verbosity = Number(runningFlag(node, 'kubelet', 'v') ?? 0);
-  return meantFields({ ...fields, logging: { ...(isFields(logging) && logging), ...(verbosity > 0 && { verbosity }) } }, kubeletZeros, {});
+  return meantFields(
+    { ...fields, logging: { ...(isFields(logging) && logging), ...(verbosity > 0 && { verbosity }) } },
+    kubeletZeros,
+    {},
+  );
 }
 
 /** Reads the settings of the kubelets into the cluster file. Fields that users cannot set are compared afterwards. */
@@ -62,7 +73,12 @@ export function readKubelets({ nodes }: FoundCluster, notes: Notes): void {
     const resolver = node.host.platform.isResolvedActive ? '/run/systemd/resolve/resolv.conf' : '/etc/resolv.conf';
     return scope !== 'managed' && isFixed !== true && !(field === 'resolvConf' && value === resolver);
   };
-  const byNode = new Map(nodes.map((node) => [node.name, Object.fromEntries(Object.entries(running.get(node.name) ?? {}).filter((entry) => isFree(node, entry)))]));
+  const byNode = new Map(
+    nodes.map((node) => [
+      node.name,
+      Object.fromEntries(Object.entries(running.get(node.name) ?? {}).filter((entry) => isFree(node, entry))),
+    ]),
+  );
   spread(notes, byNode, {
     shared: ['spec', 'kubelet', 'config'],
     own: ['kubelet', 'config'],
@@ -78,16 +94,23 @@ export function readKubelets({ nodes }: FoundCluster, notes: Notes): void {
 
 function checkKubelet(node: FoundNode, notes: Notes): void {
   const { name, survey } = node;
-  const reject = (seen: string, fix?: string): void => notes.reject('adopt-setting', seen, { node: name, ...(fix !== undefined && { fix }) });
+  const reject = (seen: string, fix?: string): void =>
+    notes.reject('adopt-setting', seen, { node: name, ...(fix !== undefined && { fix }) });
   const written = writtenConfig(node);
   if (survey.processes.find((process) => process.name === 'kubelet')?.unit !== 'kubelet.service')
     return notes.reject('adopt-health', 'kubelet.service does not run a kubelet', { node: name });
   if (written === undefined) return reject('the kubelet has no configuration file that kubewright can read');
   const socket = runningFlag(node, 'kubelet', 'container-runtime-endpoint') ?? written['containerRuntimeEndpoint'];
-  if (typeof socket === 'string' && socket !== '' && !CONTAINERD.test(socket)) notes.reject('adopt-runtime', `the kubelet uses ${socket}, not containerd`, { node: name });
+  if (typeof socket === 'string' && socket !== '' && !CONTAINERD.test(socket))
+    notes.reject('adopt-runtime', `the kubelet uses ${socket}, not containerd`, { node: name });
   for (const field of ['kubeReservedCgroup', 'systemReservedCgroup'])
-    if ((written[field] ?? '') !== '') reject(`the kubelet has ${field}, and kubewright's unit does not create that group`);
-  notes.converts("the kubelet gets kubewright's unit and program, and kubeadm's files. It restarts once, and containers keep running", name);
+    if ((written[field] ?? '') !== '')
+      reject(`the kubelet has ${field}, and kubewright's unit does not create that group`);
+  notes.converts(
+    "the kubelet gets kubewright's unit and program, and kubeadm's files. " +
+      'It restarts once, and containers keep running',
+    name,
+  );
   if (written['failSwapOn'] !== false) notes.converts('the kubelet also starts if swap is on', name);
   checkFlags(node, notes);
   checkUnit(node, reject, notes);
@@ -96,39 +119,73 @@ function checkKubelet(node: FoundNode, notes: Notes): void {
 
 /** kubewright writes its own over them. */
 export const REPLACED_UNIT_FILES: readonly string[] = [KUBELET_UNIT_PATH, KUBELET_DROP_IN];
-/** The keys in the usual units of Kubespray and kubeadm. The flags of the process show what `Environment` and `ExecStart` mean. */
-const USUAL_IN_UNIT = /^(Description|Documentation|After|Wants|WantedBy|Environment(File)?|ExecStart|Restart(Sec)?|StartLimit\w+|\w+Accounting)$/;
+/**
+ * The keys in the usual units of Kubespray and kubeadm.
+ * The flags of the process show what `Environment` and `ExecStart` mean.
+ */
+const USUAL_IN_UNIT = new RegExp(
+  '^(Description|Documentation|After|Wants|WantedBy|Environment(File)?|' +
+    String.raw`ExecStart|Restart(Sec)?|StartLimit\w+|\w+Accounting)$`,
+);
 
 /** Kubespray's `kubelet_systemd_hardening`, for example, puts a packet filter there. */
 function checkReplacedUnits({ survey }: FoundNode, reject: (seen: string, fix: string) => void): void {
   for (const path of REPLACED_UNIT_FILES) {
     const keys = (survey.texts.get(path) ?? '').replaceAll('\\\n', ' ').matchAll(/^[ \t]*(\w+)[ \t]*=/gm);
     const lost = new Set([...keys].flatMap(([, key = '']) => (USUAL_IN_UNIT.test(key) ? [] : [key])));
-    if (lost.size > 0) reject(`${path} has ${[...lost].join(', ')}`, `move these lines into a new file in ${KUBELET_UNIT_PATH}.d, which stays`);
+    if (lost.size > 0)
+      reject(
+        `${path} has ${[...lost].join(', ')}`,
+        `move these lines into a new file in ${KUBELET_UNIT_PATH}.d, which stays`,
+      );
   }
 }
 
 function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: string) => void, notes: Notes): void {
   const args = survey.processes.find((process) => process.name === 'kubelet')?.args ?? [];
   for (const [path, text] of survey.texts) {
-    const isDropIn = KUBELET_DROP_INS.some((folder) => path.startsWith(`${folder}/`)) && !path.endsWith('/10-kubeadm.conf');
+    const isDropIn =
+      KUBELET_DROP_INS.some((folder) => path.startsWith(`${folder}/`)) && !path.endsWith('/10-kubeadm.conf');
     if (isDropIn && /^\s*(ExecStart\s*=|Environment.*KUBELET_)/m.test(text))
-      reject(`${path} changes how the kubelet starts`, 'move its settings into the configuration file of the kubelet, and remove it');
+      reject(
+        `${path} changes how the kubelet starts`,
+        'move its settings into the configuration file of the kubelet, and remove it',
+      );
     else if (isDropIn) notes.keeps(`${path}. Nodes that join later do not get it`, name);
-    const extra = KUBELET_ENVIRONMENTS.includes(path) ? (/^KUBELET_EXTRA_ARGS=(.*)$/m.exec(text)?.[1] ?? '').replaceAll(/["']/g, '').split(/\s+/) : [];
+    const extra = KUBELET_ENVIRONMENTS.includes(path)
+      ? (/^KUBELET_EXTRA_ARGS=(.*)$/m.exec(text)?.[1] ?? '').replaceAll(/["']/g, '').split(/\s+/)
+      : [];
     if (extra.some((word) => word !== '' && !args.includes(word)))
-      reject(`${path} has flags with which the kubelet does not run`, "remove them, because kubewright's unit reads that file");
+      reject(
+        `${path} has flags with which the kubelet does not run`,
+        "remove them, because kubewright's unit reads that file",
+      );
     else if (extra.some((word) => word.startsWith('--pod-infra-container-image')))
-      reject(`${path} has --pod-infra-container-image`, 'remove it. It has no effect, and the kubelet of 1.35 does not start with it');
+      reject(
+        `${path} has --pod-infra-container-image`,
+        'remove it. It has no effect, and the kubelet of 1.35 does not start with it',
+      );
   }
   if (args[0]?.startsWith('/usr/bin/') === true)
-    notes.keeps('the packages kubelet, kubeadm and kubectl. Programs in /usr/local/bin take their place. Keep them installed, because others depend on them', name);
+    notes.keeps(
+      'the packages kubelet, kubeadm and kubectl. Programs in /usr/local/bin take their place. ' +
+        'Keep them installed, because others depend on them',
+      name,
+    );
 }
 
 /** Flags that kubewright's unit gives the same meaning. */
 function isSameInUnit({ name, address }: FoundNode, flag: string, value: string): boolean {
-  const same = { kubeconfig: KUBELET_CONF, 'bootstrap-kubeconfig': BOOTSTRAP_KUBELET_CONF, 'node-ip': address, 'hostname-override': name };
-  return ['config', 'v', 'container-runtime-endpoint'].includes(flag) || Object.entries(same).some((entry) => entry[0] === flag && entry[1] === value);
+  const same = {
+    kubeconfig: KUBELET_CONF,
+    'bootstrap-kubeconfig': BOOTSTRAP_KUBELET_CONF,
+    'node-ip': address,
+    'hostname-override': name,
+  };
+  return (
+    ['config', 'v', 'container-runtime-endpoint'].includes(flag) ||
+    Object.entries(same).some((entry) => entry[0] === flag && entry[1] === value)
+  );
 }
 
 /** Flags that go, with the reason why the node works as before. */
@@ -143,6 +200,10 @@ function checkFlags(node: FoundNode, notes: Notes): void {
   for (const [flag, value] of runningFlags(node, 'kubelet')) {
     if (isSameInUnit(node, flag, value)) continue;
     if (Object.hasOwn(DROPPED, flag)) notes.converts(`the kubelet loses --${flag}: ${DROPPED[flag] ?? ''}`, node.name);
-    else notes.reject('adopt-setting', `the kubelet runs with --${flag}`, { node: node.name, fix: 'use the field of its configuration file instead, or remove the flag' });
+    else
+      notes.reject('adopt-setting', `the kubelet runs with --${flag}`, {
+        node: node.name,
+        fix: 'use the field of its configuration file instead, or remove the flag',
+      });
   }
 }

@@ -1,7 +1,6 @@
 import { parse, stringify } from 'smol-toml';
 import { compareVersions, isBefore } from '../../../model/kubernetes-version.ts';
-import { isFields } from '../../../planners/documents/read-yaml.ts';
-import type { Fields } from '../../../planners/documents/read-yaml.ts';
+import { isFields, type Fields } from '../../../planners/documents/read-yaml.ts';
 import { REGISTRIES_DIR } from '../../../planners/files/registries.ts';
 import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import { USUAL_OF_CONTAINERD_1, pathInContainerd2 } from './containerd-1.ts';
@@ -20,42 +19,72 @@ function tablesIn(text: string): Fields | undefined {
 }
 
 const leavesOf = (tables: Fields, above: readonly string[] = []): readonly Leaf[] =>
-  Object.entries(tables).flatMap(([key, value]): readonly Leaf[] => (isFields(value) ? leavesOf(value, [...above, key]) : [[[...above, key], value]]));
+  Object.entries(tables).flatMap(([key, value]): readonly Leaf[] =>
+    isFields(value) ? leavesOf(value, [...above, key]) : [[[...above, key], value]],
+  );
 
 function tablesOf(leaves: readonly Leaf[]): Fields {
   const keys = new Set(leaves.map(([[key = '']]) => key));
-  const below = (key: string): readonly Leaf[] => leaves.flatMap(([[first, ...rest], value]): readonly Leaf[] => (first === key ? [[rest, value]] : []));
-  return Object.fromEntries([...keys].map((key) => [key, below(key).find(([rest]) => rest.length === 0)?.[1] ?? tablesOf(below(key))]));
+  const below = (key: string): readonly Leaf[] =>
+    leaves.flatMap(([[first, ...rest], value]): readonly Leaf[] => (first === key ? [[rest, value]] : []));
+  return Object.fromEntries(
+    [...keys].map((key) => [key, below(key).find(([rest]) => rest.length === 0)?.[1] ?? tablesOf(below(key))]),
+  );
 }
 
-const shown = (value: unknown): string => JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each));
+const shown = (value: unknown): string =>
+  JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each));
 
 /** Settings that kubewright's own configuration of containerd decides. */
-const OWN = /^(version|imports)$|\.(pinned_images\.sandbox|restrict_oom_score_adj|stats_collect_period|runtimes\.runc\.options\.SystemdCgroup)$/;
+const OWN = new RegExp(
+  String.raw`^(version|imports)$|\.(pinned_images\.sandbox|restrict_oom_score_adj|` +
+    String.raw`stats_collect_period|runtimes\.runc\.options\.SystemdCgroup)$`,
+);
 /** Kubespray writes these defaults out. */
-const USUAL = /^(debug\.level="info"|grpc\.max_(recv|send)_message_size="16777216"|.*\.image_pull_progress_timeout="5m")$/;
+const USUAL =
+  /^(debug\.level="info"|grpc\.max_(recv|send)_message_size="16777216"|.*\.image_pull_progress_timeout="5m")$/;
 /** Logins, and settings that have no place in the file or name things of one machine. */
-const REJECTED = /^(root|state)$|\.registry\.(configs|auths|mirrors|headers)\.|\.(address|bin_dirs?|conf_dir|conf_template)$/;
+const REJECTED =
+  /^(root|state)$|\.registry\.(configs|auths|mirrors|headers)\.|\.(address|bin_dirs?|conf_dir|conf_template)$/;
 
-/** Reads the settings of containerd and its registries into the cluster file. They take effect when the first upgrade replaces containerd. */
+/**
+ * Reads the settings of containerd and its registries into the cluster file.
+ * They take effect when the first upgrade replaces containerd.
+ */
 export function readRuntimes({ nodes }: FoundCluster, notes: Notes): void {
   const byNode = new Map(nodes.map((node) => [node.name, ownSettings(node, notes)]));
   spread(notes, byNode, { shared: ['spec', 'containerd'], own: ['containerd'], mayShare: () => true });
   const [first, ...others] = nodes.map((node) => mirrorsOf(node, notes));
   if (others.some((other) => shown(other) !== shown(first)))
-    notes.reject('adopt-runtime', `the registries in ${REGISTRIES_DIR} differ between nodes`, { fix: 'give all nodes the same files' });
-  for (const [name, mirrors] of Object.entries(first ?? {})) notes.set(['spec', 'registries', name, 'mirrors'], mirrors);
-  notes.keeps("containerd, runc and the CNI plugins, until the first upgrade. It drains each node, and installs kubewright's");
+    notes.reject('adopt-runtime', `the registries in ${REGISTRIES_DIR} differ between nodes`, {
+      fix: 'give all nodes the same files',
+    });
+  for (const [name, mirrors] of Object.entries(first ?? {}))
+    notes.set(['spec', 'registries', name, 'mirrors'], mirrors);
+  notes.keeps(
+    "containerd, runc and the CNI plugins, until the first upgrade. It drains each node, and installs kubewright's",
+  );
 }
 
 const isEmpty = (value: unknown): boolean => ['""', '"0"', 'false', '[]'].includes(shown(value));
 
-function changedLeaves(defaults: Fields, settings: Fields, otherDefaults: readonly (readonly [string, unknown])[] = []): readonly Leaf[] {
-  const usual = new Map([...leavesOf(defaults).map(([path, value]) => [path.join('.'), value] as const), ...otherDefaults]);
-  return leavesOf(settings).filter(([path, value]) => (usual.has(path.join('.')) ? shown(usual.get(path.join('.'))) !== shown(value) : !isEmpty(value)));
+function changedLeaves(
+  defaults: Fields,
+  settings: Fields,
+  otherDefaults: readonly (readonly [string, unknown])[] = [],
+): readonly Leaf[] {
+  const usual = new Map([
+    ...leavesOf(defaults).map(([path, value]) => [path.join('.'), value] as const),
+    ...otherDefaults,
+  ]);
+  return leavesOf(settings).filter(([path, value]) =>
+    usual.has(path.join('.')) ? shown(usual.get(path.join('.'))) !== shown(value) : !isEmpty(value),
+  );
 }
 
-/** containerd 1 prints an empty `sandbox_mode` for a runtime whose table does not name one, and then uses the default. */
+/**
+ * containerd 1 prints an empty `sandbox_mode` for a runtime whose table does not name one, and then uses the default.
+ */
 function inContainerd2(leaves: readonly Leaf[], reject: (seen: string) => unknown): readonly Leaf[] {
   return leaves.flatMap(([old, value]): readonly Leaf[] => {
     const path = pathInContainerd2(old);
@@ -65,28 +94,53 @@ function inContainerd2(leaves: readonly Leaf[], reject: (seen: string) => unknow
 }
 
 function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes: Notes): Fields {
-  const reject = (seen: string, fix?: string): Fields => (notes.reject('adopt-runtime', seen, { node: name, ...(fix !== undefined && { fix }) }), {});
+  const reject = (seen: string, fix?: string): Fields => (
+    notes.reject('adopt-runtime', seen, { node: name, ...(fix !== undefined && { fix }) }),
+    {}
+  );
   const process = processes.find((each) => each.name === 'containerd' && each.unit === 'containerd.service');
   const [defaults, settings] = [tablesIn(runtime.defaults), tablesIn(runtime.settings)];
   if (process === undefined || runtime.version === '') return reject('containerd.service does not run here');
-  if (compareVersions(runtime.version, '1.6.0') < 0) return reject(`containerd has the version ${runtime.version}`, 'upgrade containerd to 1.6 or newer');
-  if (process.args.length > 1) return reject('containerd runs with flags', 'move them into /etc/containerd/config.toml');
-  if (defaults === undefined || settings === undefined || runtime.settings === '') return reject('containerd config dump does not work');
+  if (compareVersions(runtime.version, '1.6.0') < 0)
+    return reject(`containerd has the version ${runtime.version}`, 'upgrade containerd to 1.6 or newer');
+  if (process.args.length > 1)
+    return reject('containerd runs with flags', 'move them into /etc/containerd/config.toml');
+  if (defaults === undefined || settings === undefined || runtime.settings === '')
+    return reject('containerd config dump does not work');
   const isFirstMajor = isBefore(runtime.version, '2.0');
   if (isFirstMajor)
-    notes.converts('after the first upgrade, containerd has the defaults of version 2: pods may use ping and low ports without privileges, and CDI and NRI are on', name);
-  const changed = isFirstMajor ? inContainerd2(changedLeaves(defaults, settings, USUAL_OF_CONTAINERD_1), reject) : changedLeaves(defaults, settings);
-  if (!changed.some(([path, value]) => path.slice(-3).join('.') === 'runc.options.SystemdCgroup' && value === true)) reject('runc does not use the cgroup driver systemd');
+    notes.converts(
+      'after the first upgrade, containerd has the defaults of version 2: ' +
+        'pods may use ping and low ports without privileges, and CDI and NRI are on',
+      name,
+    );
+  const changed = isFirstMajor
+    ? inContainerd2(changedLeaves(defaults, settings, USUAL_OF_CONTAINERD_1), reject)
+    : changedLeaves(defaults, settings);
+  if (!changed.some(([path, value]) => path.slice(-3).join('.') === 'runc.options.SystemdCgroup' && value === true))
+    reject('runc does not use the cgroup driver systemd');
   const kept = changed.filter(([path, value]) => {
     const key = path.join('.');
     const isReplaced =
-      (key.endsWith('.registry.config_path') && ['', REGISTRIES_DIR].includes(String(value))) || (key.endsWith('.runc.options.BinaryName') && /(^|\/)runc$/.test(String(value)));
+      (key.endsWith('.registry.config_path') && ['', REGISTRIES_DIR].includes(String(value))) ||
+      (key.endsWith('.runc.options.BinaryName') && /(^|\/)runc$/.test(String(value)));
     const isBaseSpec = key.endsWith('.base_runtime_spec') && value === '/etc/containerd/cri-base.json';
-    if (isBaseSpec) notes.converts("after the first upgrade, containers get the limit of open files from containerd's unit, not from /etc/containerd/cri-base.json", name);
+    if (isBaseSpec)
+      notes.converts(
+        "after the first upgrade, containers get the limit of open files from containerd's unit, " +
+          'not from /etc/containerd/cri-base.json',
+        name,
+      );
     if (OWN.test(key) || USUAL.test(`${key}=${shown(value)}`) || isReplaced || isBaseSpec) return false;
-    const isRejected = REJECTED.test(key) || /\.(config_path|base_runtime_spec)$/.test(key) || key.includes('.server.v1.');
+    const isRejected =
+      REJECTED.test(key) || /\.(config_path|base_runtime_spec)$/.test(key) || key.includes('.server.v1.');
     if (isRejected)
-      reject(`containerd has the setting ${key}`, key.includes('.registry.') ? `describe the registry in ${REGISTRIES_DIR}, and logins in spec.registries` : undefined);
+      reject(
+        `containerd has the setting ${key}`,
+        key.includes('.registry.')
+          ? `describe the registry in ${REGISTRIES_DIR}, and logins in spec.registries`
+          : undefined,
+      );
     return !isRejected;
   });
   return kept.length === 0 ? {} : { config: `${stringify(tablesOf(kept), { numbersAsFloat: true }).trim()}\n` };
@@ -94,7 +148,9 @@ function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes:
 
 /** The mirrors of each registry. kubewright writes these files again. */
 function mirrorsOf({ name: node, survey }: FoundNode, notes: Notes): Readonly<Record<string, readonly string[]>> {
-  const files = [...survey.texts].filter(([path]) => path.startsWith(`${REGISTRIES_DIR}/`) && path.endsWith('/hosts.toml')).toSorted(([a], [b]) => a.localeCompare(b));
+  const files = [...survey.texts]
+    .filter(([path]) => path.startsWith(`${REGISTRIES_DIR}/`) && path.endsWith('/hosts.toml'))
+    .toSorted(([a], [b]) => a.localeCompare(b));
   const entries = files.map(([path, text]) => {
     const name = path.split('/').at(-2) ?? '';
     const { server, host, ...others } = tablesIn(text) ?? { unreadable: true };
@@ -105,12 +161,19 @@ function mirrorsOf({ name: node, survey }: FoundNode, notes: Notes): Readonly<Re
       (key === 'override_path' && value === /^https?:\/\/[^/]+\/./.test(url));
     const unknown = [
       ...Object.keys(others),
-      ...([undefined, `https://${name}`, 'https://registry-1.docker.io'].some((usual) => usual === server) ? [] : ['server']),
-      ...hosts.flatMap(([url, options]) => Object.entries(isFields(options) ? options : {}).flatMap((option) => (isPlain(url, option) ? [] : [option[0]]))),
+      ...([undefined, `https://${name}`, 'https://registry-1.docker.io'].some((usual) => usual === server)
+        ? []
+        : ['server']),
+      ...hosts.flatMap(([url, options]) =>
+        Object.entries(isFields(options) ? options : {}).flatMap((option) => (isPlain(url, option) ? [] : [option[0]])),
+      ),
       ...(hosts.some(([url]) => url.includes('@')) ? ['a login in a URL'] : []),
     ];
     if (unknown.length > 0)
-      notes.reject('adopt-runtime', `${path} has ${[...new Set(unknown)].join(', ')}`, { node, fix: 'keep only mirrors there. Write logins and CAs into spec.registries' });
+      notes.reject('adopt-runtime', `${path} has ${[...new Set(unknown)].join(', ')}`, {
+        node,
+        fix: 'keep only mirrors there. Write logins and CAs into spec.registries',
+      });
     return [name, unknown.length > 0 ? [] : hosts.map(([url]) => url)] as const;
   });
   return Object.fromEntries(entries.filter(([, mirrors]) => mirrors.length > 0));

@@ -14,7 +14,9 @@ interface Spread {
 export function spread(notes: Notes, byNode: ReadonlyMap<string, Fields>, { shared, own, mayShare }: Spread): void {
   const all = [...byNode.values()];
   const isCommon = ([name, value]: readonly [string, unknown]): boolean =>
-    mayShare(name, value) && all.every((other) => Object.hasOwn(other, name) && canonicalJson(other[name]) === canonicalJson(value));
+    mayShare(name, value) &&
+    all.every((other) => Object.hasOwn(other, name) && canonicalJson(other[name]) === canonicalJson(value));
   notes.set(shared, Object.fromEntries(Object.entries(all[0] ?? {}).filter(isCommon)));
-  for (const [node, fields] of byNode) notes.set(own, Object.fromEntries(Object.entries(fields).filter((entry) => !isCommon(entry))), node);
+  for (const [node, fields] of byNode)
+    notes.set(own, Object.fromEntries(Object.entries(fields).filter((entry) => !isCommon(entry))), node);
 }

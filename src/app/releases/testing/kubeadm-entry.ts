@@ -5,7 +5,10 @@ import { makerGraph } from '../../../artifacts/maker.ts';
 import { presumedRelease } from '../../../catalogue/catalogue.ts';
 import type { KubeadmTags, Release } from '../../../catalogue/release.ts';
 
-/** A program that answers like kubeadm of this version, if it is asked for exactly this version. Like the real one on a host with `_` in its name, it needs a node's name. */
+/**
+ * A program that answers like kubeadm of this version, if it is asked for exactly this version.
+ * Like the real one on a host with `_` in its name, it needs a node's name.
+ */
 export function kubeadmScript(version: string, images: readonly string[]): string {
   return `#!/bin/sh
 [ "$1 $2 $3 $4" = "config images list --config" ] || exit 9
@@ -18,7 +21,12 @@ END
 
 /** Go constants with the names that kubeadm uses. */
 export function constantsText({ etcd, coredns, pause }: KubeadmTags): string {
-  const constants = { MinExternalEtcdVersion: '3.5.0-0', DefaultEtcdVersion: etcd, CoreDNSVersion: coredns, PauseVersion: pause };
+  const constants = {
+    MinExternalEtcdVersion: '3.5.0-0',
+    DefaultEtcdVersion: etcd,
+    CoreDNSVersion: coredns,
+    PauseVersion: pause,
+  };
   return Object.entries(constants)
     .map(([name, value]) => `\t// ${name} = "in a comment"\n\t${name} = "${value}"\n`)
     .join('');

@@ -5,7 +5,10 @@ export interface Failure {
   /** Continues a sentence that starts with the URL. */
   readonly words: string;
   readonly hint: string;
-  /** `passing`: it may work later. `unreachable`: there was no connection. `final`: another attempt would fail in the same way. */
+  /**
+   * `passing`: it may work later. `unreachable`: there was no connection.
+   * `final`: another attempt would fail in the same way.
+   */
   readonly kind: 'passing' | 'unreachable' | 'final';
   /** The pause that the server asks for. */
   readonly afterMs?: number;
@@ -14,13 +17,28 @@ export interface Failure {
 
 const PASSING_STATUS = new Set([408, 429, 500, 502, 503, 504]);
 const PASSING_CODES = new Set(['ECONNRESET', 'ECONNABORTED', 'EPIPE', 'ERR_STREAM_PREMATURE_CLOSE']);
-const UNREACHABLE_CODES = new Set(['ECONNREFUSED', 'ETIMEDOUT', 'ENETUNREACH', 'ENETDOWN', 'EHOSTUNREACH', 'EADDRNOTAVAIL', 'ENOTFOUND', 'EAI_AGAIN']);
+const UNREACHABLE_CODES = new Set([
+  'ECONNREFUSED',
+  'ETIMEDOUT',
+  'ENETUNREACH',
+  'ENETDOWN',
+  'EHOSTUNREACH',
+  'EADDRNOTAVAIL',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+]);
 const SECOND_MS = 1000;
 
-export const UNREACHED = 'check that your workstation reaches this server. Behind a proxy, set HTTPS_PROXY. Or select another source with --source';
+export const UNREACHED =
+  'check that your workstation reaches this server. ' +
+  'Behind a proxy, set HTTPS_PROXY. Or select another source with --source';
 const STATUS_HINTS: Readonly<Record<number, string>> = {
-  403: 'check that your firewall or proxy allows this server (docs/downloads.md lists the servers), or select another source with --source',
-  404: 'this server does not have the file. Check the version of Kubernetes, and KUBEWRIGHT_UPSTREAM_MIRROR if it is set. Or select another source with --source',
+  403:
+    'check that your firewall or proxy allows this server ' +
+    '(docs/downloads.md lists the servers), or select another source with --source',
+  404:
+    'this server does not have the file. Check the version of Kubernetes, ' +
+    'and KUBEWRIGHT_UPSTREAM_MIRROR if it is set. Or select another source with --source',
   407: 'the proxy needs a login: write HTTPS_PROXY=http://USER:PASSWORD@HOST:PORT',
 };
 
@@ -40,15 +58,24 @@ export function errorFailure(cause: unknown): Failure {
   const inner = innerErrors(cause);
   const codes = inner.map(({ code }) => code ?? '');
   // Node says only "aborted" or "socket hang up" when the other side ends a connection.
-  const reasons = inner.map(({ code, message }) => (code === 'ECONNRESET' ? 'the connection was reset' : message || code));
+  const reasons = inner.map(({ code, message }) =>
+    code === 'ECONNRESET' ? 'the connection was reset' : message || code,
+  );
   const words = `could not be downloaded: ${[...new Set(reasons)].join(', ')}`;
   if (codes.some((code) => UNREACHABLE_CODES.has(code))) return { words, hint: UNREACHED, kind: 'unreachable', cause };
   if (codes.some((code) => PASSING_CODES.has(code))) return { words, hint: UNREACHED, kind: 'passing', cause };
   if (codes.some((code) => /CERT|UNABLE_TO_VERIFY/.test(code)))
-    return { words, hint: 'if a proxy or mirror has its own CA, name the file with its certificate in NODE_EXTRA_CA_CERTS', kind: 'final', cause };
+    return {
+      words,
+      hint: 'if a proxy or mirror has its own CA, name the file with its certificate in NODE_EXTRA_CA_CERTS',
+      kind: 'final',
+      cause,
+    };
   return {
     words,
-    hint: inner.some(({ syscall }) => syscall === 'write' || syscall === 'open') ? 'check the free space and the rights of the cache' : UNREACHED,
+    hint: inner.some(({ syscall }) => syscall === 'write' || syscall === 'open')
+      ? 'check the free space and the rights of the cache'
+      : UNREACHED,
     kind: 'final',
     cause,
   };

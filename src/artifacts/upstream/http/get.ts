@@ -13,12 +13,15 @@ export interface Get {
 
 const REDIRECTS = new Set([301, 302, 303, 307, 308]);
 const MAX_REDIRECTS = 10;
-/** Node's default is 250 ms for each address of a name. That is too short for a far or busy line (nodejs/node issue 54359). */
+/**
+ * Node's default is 250 ms for each address of a name.
+ * That is too short for a far or busy line (nodejs/node issue 54359).
+ */
 const CONNECTING = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 3000 } as const;
 
 /**
- * Sends a GET request, follows redirects, and returns the last answer with its bytes unchanged. Node's `fetch` ignores proxies before Node 24, and does not say
- * which server failed. Throws the errors of Node's sockets.
+ * Sends a GET request, follows redirects, and returns the last answer with its bytes unchanged. Node's `fetch` ignores
+ * proxies before Node 24, and does not say which server failed. Throws the errors of Node's sockets.
  */
 export async function get(first: URL, request: Get): Promise<IncomingMessage> {
   // The storage servers to which registries redirect must not see the token, and reject it.

@@ -18,7 +18,9 @@ it.each<readonly [url: string, noProxy: string, isDirect: boolean]>([
   ['https://localhost:5000', '', true],
   ['http://dl.example', '', true],
 ])('%s with NO_PROXY=%s is direct: %s', (url, noProxy, isDirect) => {
-  expect(proxyFor(new URL(url), { https_proxy: 'proxy:3128', NO_PROXY: noProxy })?.href).toBe(isDirect ? undefined : 'http://proxy:3128/');
+  expect(proxyFor(new URL(url), { https_proxy: 'proxy:3128', NO_PROXY: noProxy })?.href).toBe(
+    isDirect ? undefined : 'http://proxy:3128/',
+  );
 });
 
 it.each(['socks5://me:secret@proxy', 'http://me:secret@'])('rejects %s without repeating it', (value) => {

@@ -5,8 +5,8 @@ const LOOPBACK = ['localhost', '127.0.0.0/8', '::1'];
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /**
- * The proxy for a URL, or undefined for a direct connection. Reads HTTPS_PROXY, HTTP_PROXY and NO_PROXY in either case, with the rules of Go programs such as
- * kubectl. Throws `usage`, without the value, because it may contain a password.
+ * The proxy for a URL, or undefined for a direct connection. Reads HTTPS_PROXY, HTTP_PROXY and NO_PROXY in either case,
+ * with the rules of Go programs such as kubectl. Throws `usage`, without the value, because it may contain a password.
  */
 export function proxyFor(url: URL, env: NodeJS.ProcessEnv): URL | undefined {
   const variable = (name: string): string => env[name] || env[name.toLowerCase()] || '';
@@ -21,7 +21,10 @@ export function proxyFor(url: URL, env: NodeJS.ProcessEnv): URL | undefined {
   });
 }
 
-/** An entry is `*`, an address, a range, a name with its subdomains, or `.name` for only the subdomains. Names and addresses may have a port. */
+/**
+ * An entry is `*`, an address, a range, a name with its subdomains, or `.name` for only the subdomains.
+ * Names and addresses may have a port.
+ */
 function covers(entry: string, url: URL): boolean {
   if (entry === '*') return true;
   const host = withoutBrackets(url.hostname);

@@ -1,10 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { AppError } from '../../../errors/app-error.ts';
 import { StallWatch } from '../../../hosts/stall-watch.ts';
-import type { PollClock } from '../../../util/poll.ts';
-import { pause } from '../../../util/poll.ts';
-import type { Failure } from './failures.ts';
-import { UNREACHED, errorFailure, statusFailure } from './failures.ts';
+import { pause, type PollClock } from '../../../util/poll.ts';
+import { UNREACHED, errorFailure, statusFailure, type Failure } from './failures.ts';
 import { get } from './get.ts';
 
 export interface FetchOptions {
@@ -40,7 +38,10 @@ const CONNECT_MS = 15_000;
 const SILENCE_MS = 60_000;
 /** The pauses between attempts that bring no new bytes. They add up to about a minute. */
 const PAUSES_MS = [250, 500, 1000, 2000, 4000, 8000, 16_000, 30_000];
-/** A workstation without internet access must find that out quickly, so a server that was never reached gets fewer attempts. */
+/**
+ * A workstation without internet access must find that out quickly,
+ * so a server that was never reached gets fewer attempts.
+ */
 const UNREACHED_ATTEMPTS = 3;
 /** Docker Hub asks for pauses of hours when its limit is reached. */
 const LONGEST_PAUSE_MS = 120_000;
@@ -54,7 +55,10 @@ interface Contact {
   wasReached: boolean;
 }
 
-/** Repeats a request after failures that may pass, and asks only for the missing bytes. Throws `artifact-failed` with the URL, or `interrupted`. */
+/**
+ * Repeats a request after failures that may pass, and asks only for the missing bytes.
+ * Throws `artifact-failed` with the URL, or `interrupted`.
+ */
 export async function transfer<T>(url: string, receiver: Receiver<T>, options: FetchOptions): Promise<T> {
   const contact: Contact = { server: '', wasReached: false };
   let mostBytes = receiver.storedBytes();
@@ -67,11 +71,20 @@ export async function transfer<T>(url: string, receiver: Receiver<T>, options: F
     const pauseMs = pauseAfter(outcome, failures, contact);
     if (pauseMs === undefined) throw failed(url, outcome, attempts, contact);
     options.onRetry?.(`${url} ${outcome.words}; next attempt in ${pauseMs / SECOND_MS} s`);
-    await pause(pauseMs, { what: `the next attempt to download ${url}`, signal: options.signal, ...(options.clock && { clock: options.clock }) });
+    await pause(pauseMs, {
+      what: `the next attempt to download ${url}`,
+      signal: options.signal,
+      ...(options.clock && { clock: options.clock }),
+    });
   }
 }
 
-async function attempt<T>(url: string, receiver: Receiver<T>, options: FetchOptions, contact: Contact): Promise<{ readonly value: T } | Failure> {
+async function attempt<T>(
+  url: string,
+  receiver: Receiver<T>,
+  options: FetchOptions,
+  contact: Contact,
+): Promise<{ readonly value: T } | Failure> {
   const { headers, login, expect = [], env = process.env } = options;
   using watch = new StallWatch(CONNECT_MS);
   const signal = AbortSignal.any([options.signal, watch.signal]);
@@ -91,14 +104,21 @@ async function attempt<T>(url: string, receiver: Receiver<T>, options: FetchOpti
   let answer: IncomingMessage | undefined;
   try {
     answer = await withToken(ask, login);
-    if (![200, ...expect, ...(from > 0 ? RANGE_STATUS : [])].includes(answer.statusCode ?? 0)) return statusFailure(answer);
+    if (![200, ...expect, ...(from > 0 ? RANGE_STATUS : [])].includes(answer.statusCode ?? 0))
+      return statusFailure(answer);
     const value = await receiver.receive(answer, goesOn);
-    return value === undefined ? { words: 'did not continue where the download had stopped', hint: UNREACHED, kind: 'passing' } : { value };
+    return value === undefined
+      ? { words: 'did not continue where the download had stopped', hint: UNREACHED, kind: 'passing' }
+      : { value };
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
     if (options.signal.aborted) throw new AppError('interrupted', `the download of ${url} was interrupted`, { cause });
     if (!watch.signal.aborted) return errorFailure(cause);
-    return { words: 'could not be downloaded: the server does not answer', hint: UNREACHED, kind: contact.wasReached ? 'passing' : 'unreachable' };
+    return {
+      words: 'could not be downloaded: the server does not answer',
+      hint: UNREACHED,
+      kind: contact.wasReached ? 'passing' : 'unreachable',
+    };
   } finally {
     answer?.destroy();
   }
@@ -118,7 +138,12 @@ function pauseAfter({ kind, afterMs = 0 }: Failure, failures: number, { wasReach
   return kind === 'unreachable' && !wasReached && failures >= UNREACHED_ATTEMPTS ? undefined : Math.max(ownMs, afterMs);
 }
 
-function failed(url: string, { words, hint, afterMs = 0, cause }: Failure, attempts: number, { server }: Contact): AppError {
+function failed(
+  url: string,
+  { words, hint, afterMs = 0, cause }: Failure,
+  attempts: number,
+  { server }: Contact,
+): AppError {
   const details = [
     ...(server === new URL(url).host ? [] : [`the request went to ${server}`]),
     ...(attempts > 1 ? [`kubewright tried ${attempts} times`] : []),

@@ -1,5 +1,16 @@
 import type { ListedWorkloads } from '../../../sim/encode-workloads.ts';
-import { avoiding, budgetJson, claiming, following, localVolumeJson, nodeJson, ownedBy, podJson, requesting, spreading } from './api-objects.ts';
+import {
+  avoiding,
+  budgetJson,
+  claiming,
+  following,
+  localVolumeJson,
+  nodeJson,
+  ownedBy,
+  podJson,
+  requesting,
+  spreading,
+} from './api-objects.ts';
 
 const REPLICAS = 5;
 
@@ -9,11 +20,20 @@ function rulesOf(number: number): object {
   return number % 10 > 5 ? spreading(`app${number}`) : {};
 }
 
-/** Applications of five pods in one namespace. Each has a budget. Every second one has anti-affinity. Of every ten, one has local volumes, one follows another, and two have a spread constraint. */
+/**
+ * Applications of five pods in one namespace. Each has a budget. Every second one has anti-affinity.
+ * Of every ten, one has local volumes, one follows another, and two have a spread constraint.
+ */
 export function busyCluster(workers: readonly string[], size: number): ListedWorkloads {
   const pods = Array.from({ length: size }, (_, index) => {
     const number = Math.floor(index / REPLICAS);
-    return { app: `app${number}`, name: `app${number}-${index % REPLICAS}`, node: workers[index % workers.length] ?? '', number, isLocal: number % 10 === 1 };
+    return {
+      app: `app${number}`,
+      name: `app${number}-${index % REPLICAS}`,
+      node: workers[index % workers.length] ?? '',
+      number,
+      isLocal: number % 10 === 1,
+    };
   });
   return {
     nodes: workers.map((name) => nodeJson(name)),

@@ -3,8 +3,7 @@ import type { TextRef } from '../../../plan/plan.ts';
 import { ADOPTION_DIR, ADOPTION_RECORD } from '../../../shell/adoption-paths.ts';
 import { command } from '../../../shell/quote.ts';
 import { LEDGER } from '../../../shell/remote-paths.ts';
-import type { Kind } from '../../../actions/kind.ts';
-import { inputWords } from '../../../actions/kind.ts';
+import { inputWords, type Kind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
 
 /** A node that has recorded its layout, so that its adoption can be undone. */
@@ -15,7 +14,10 @@ export interface AdoptionBegunAction {
   readonly manifests: readonly string[];
 }
 
-/** It becomes the real directory with one rename. After a power cut, it may have the earlier ledger already, so it is never emptied. */
+/**
+ * It becomes the real directory with one rename.
+ * After a power cut, it may have the earlier ledger already, so it is never emptied.
+ */
 const DRAFT = `${ADOPTION_DIR}.new`;
 
 export const adoptionBegunKind: Kind<AdoptionBegunAction> = {
@@ -38,5 +40,12 @@ export const adoptionBegunKind: Kind<AdoptionBegunAction> = {
     ].join('\n'),
     inputs: [record],
   }),
-  predict: ({ record }, view) => withFile(view, ADOPTION_RECORD, { type: 'file', sha256: record.text, sizeBytes: 0, mode: '600', owner: 'root:root' }),
+  predict: ({ record }, view) =>
+    withFile(view, ADOPTION_RECORD, {
+      type: 'file',
+      sha256: record.text,
+      sizeBytes: 0,
+      mode: '600',
+      owner: 'root:root',
+    }),
 };

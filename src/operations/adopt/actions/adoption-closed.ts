@@ -1,13 +1,22 @@
 import { fileKey } from '../../../facts/keys.ts';
 import { ADMIN_CONF, ETCD_DATA, KUBERNETES_DIR, MANIFESTS_DIR } from '../../../facts/kubernetes-paths.ts';
 import { ROOTS_KUBECONFIG } from '../../../facts/machine/machine-paths.ts';
-import { ADOPTION_DIR, ADOPTION_RECORD, EARLIER_LEDGER, ETCD_SWITCH, ETCD_UNIT } from '../../../shell/adoption-paths.ts';
+import {
+  ADOPTION_DIR,
+  ADOPTION_RECORD,
+  EARLIER_LEDGER,
+  ETCD_SWITCH,
+  ETCD_UNIT,
+} from '../../../shell/adoption-paths.ts';
 import { command } from '../../../shell/quote.ts';
 import { BACKUP_DIR, BLOB_DIR, INPUTS_DIR, LEDGER, SALT } from '../../../shell/remote-paths.ts';
 import type { Kind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
 
-/** A node without the record of its old layout. `finished`: its ledger gives the old files to the cluster. `undone`: it has the ledger from before, or none. */
+/**
+ * A node without the record of its old layout. `finished`: its ledger gives the old files to the cluster.
+ * `undone`: it has the ledger from before, or none.
+ */
 export interface AdoptionClosedAction {
   readonly kind: 'adoption-closed';
   readonly how: 'finished' | 'undone';
@@ -19,10 +28,19 @@ export interface AdoptionClosedAction {
 
 const UNITS = '/etc/systemd/system';
 const RENEWAL = 'k8s-certs-renew';
-/** Kubespray's files that nothing reads any more. Its timer would restart the control plane every month, and the files of its joins have tokens. */
+/**
+ * Kubespray's files that nothing reads any more.
+ * Its timer would restart the control plane every month, and the files of its joins have tokens.
+ */
 const OF_KUBESPRAY = [
   ...[`${UNITS}/${RENEWAL}.timer`, `${UNITS}/${RENEWAL}.service`, `/usr/local/bin/${RENEWAL}.sh`],
-  ...['kubelet.env', 'kubelet-config.yaml', 'kubeadm-controlplane.yaml', 'kubeadm-client.conf', 'kubeadm-cert-controlplane.conf'].map((name) => `${KUBERNETES_DIR}/${name}`),
+  ...[
+    'kubelet.env',
+    'kubelet-config.yaml',
+    'kubeadm-controlplane.yaml',
+    'kubeadm-client.conf',
+    'kubeadm-cert-controlplane.conf',
+  ].map((name) => `${KUBERNETES_DIR}/${name}`),
 ];
 const OF_ETCD_UNIT = [`${UNITS}/${ETCD_UNIT}`, '/etc/etcd.env', '/usr/local/bin/etcd', '/usr/local/bin/etcdctl.sh'];
 /** Kubespray's certificates for etcd. Pods may mount them, so they stay until the node leaves. */
@@ -33,11 +51,13 @@ const OF_MEMBER = [`${ETCD_DATA}/member`, `${OLD_ETCD_PKI}/ssl/ca-key.pem`];
 /** The switch goes last, because it keeps the unit from starting. */
 const REMOVE_ETCD_UNIT = `systemctl disable -q ${ETCD_UNIT} 2> /dev/null || :
 ${command('rm', '-f', ...OF_ETCD_UNIT)}
-if [ -z "$(find /lib/systemd/system /usr/lib/systemd/system -name ${ETCD_UNIT} 2> /dev/null)" ]; then rm -f ${ETCD_SWITCH}; rmdir "$(dirname ${ETCD_SWITCH})" 2> /dev/null || :; fi`;
+if [ -z "$(find /lib/systemd/system /usr/lib/systemd/system -name ${ETCD_UNIT} 2> /dev/null)" ]; then \
+rm -f ${ETCD_SWITCH}; rmdir "$(dirname ${ETCD_SWITCH})" 2> /dev/null || :; fi`;
 
 /**
- * Writes the ledger again as if the machine had been bare. A later removal then deletes the old files with the new ones, and starts no old unit. Files that
- * kubewright only edits keep their earlier state. So does a containerd that Docker uses too.
+ * Writes the ledger again as if the machine had been bare. A later removal then deletes the old files with the new
+ * ones, and starts no old unit. Files that kubewright only edits keep their earlier state.
+ * So does a containerd that Docker uses too.
  */
 const CLAIM = `shared=
 if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else kw_ledger containerd.service unit; fi
@@ -47,7 +67,8 @@ if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else
   [ ! -f ${OLD_ETCD_PKI}/ssl/ca.pem ] || kw_line ${OLD_ETCD_PKI} tree '' false '' ''
 } | sed -E -e "$shared" -e '\\#"path":"/etc/(hosts|cloud/[^"]*)"#b' \\
   -e '/"what":"tree"/s/"was":"[0-9]+ ([0-7]+ [^ "]+)[^"]*"/"was":"0 \\1"/' \\
-  -e '/"what":"(file|program|removed|secret)"/s/"existed":true,"backup":"[0-9a-f]*","was":"[^"]*"/"existed":false,"backup":"","was":""/' \\
+  -e '/"what":"(file|program|removed|secret)"/s/"existed":true,\
+"backup":"[0-9a-f]*","was":"[^"]*"/"existed":false,"backup":"","was":""/' \\
   -e '/"what":"unit"/s/"was":"[^"]*"/"was":"disabled inactive"/' \\
   -e '/"what":"(links|chains)"/s/"was":"[^"]*"/"was":""/' > ${LEDGER}.new
 sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
@@ -55,7 +76,8 @@ for copy in ${BACKUP_DIR}/*; do grep -qF "\\"backup\\":\\"\${copy##*/}\\"" ${LED
 
 /** A copy of the old `admin.conf` names the old endpoint. A file that differs in more than its server is the user's. */
 const UPDATE_ROOTS_KUBECONFIG = `login() { grep -v '^ *server: ' "$1"; }
-if [ -f ${ADMIN_CONF} ] && [ -f ${ROOTS_KUBECONFIG} ] && [ ! -L ${ROOTS_KUBECONFIG} ] && [ "$(login ${ADMIN_CONF})" = "$(login ${ROOTS_KUBECONFIG})" ]; then install -m 600 ${ADMIN_CONF} ${ROOTS_KUBECONFIG}; fi`;
+if [ -f ${ADMIN_CONF} ] && [ -f ${ROOTS_KUBECONFIG} ] && [ ! -L ${ROOTS_KUBECONFIG} ] && [ "$(login ${ADMIN_CONF})" \
+= "$(login ${ROOTS_KUBECONFIG})" ]; then install -m 600 ${ADMIN_CONF} ${ROOTS_KUBECONFIG}; fi`;
 
 function finishShell({ hadEtcdUnit, hasLeftEtcd }: AdoptionClosedAction): readonly string[] {
   return [
@@ -67,26 +89,39 @@ function finishShell({ hadEtcdUnit, hasLeftEtcd }: AdoptionClosedAction): readon
     ...(hasLeftEtcd === true ? [command('rm', '-rf', ...OF_MEMBER)] : []),
     'systemctl daemon-reload',
     // Kubespray gives them to the user kube, who could then start any static pod.
-    `for owned in ${KUBERNETES_DIR} ${MANIFESTS_DIR} /opt/cni /etc/cni; do [ ! -d "$owned" ] || find "$owned" -maxdepth 2 ! -type l -user kube -exec chown root:root {} + 2> /dev/null || :; done`,
+    `for owned in ${KUBERNETES_DIR} ${MANIFESTS_DIR} /opt/cni /etc/cni; do [ ! -d "$owned" ] || ` +
+      'find "$owned" -maxdepth 2 ! -type l -user kube -exec chown root:root {} + 2> /dev/null || :; done',
     CLAIM,
     `rm -rf ${ADOPTION_DIR}`,
   ];
 }
 
-/** The record goes first. With it and the earlier ledger, another `--undo` would take back the repairs of `audit --fix`. The snapshot of etcd stays. */
+/**
+ * The record goes first. With it and the earlier ledger, another `--undo` would take back the repairs of `audit --fix`.
+ * The snapshot of etcd stays.
+ */
 const UNDO = [
   `sync; rm -rf ${ADOPTION_DIR}.old; mv -T ${ADOPTION_DIR} ${ADOPTION_DIR}.old`,
-  `if [ -f ${ADOPTION_DIR}.old/ledger.jsonl ]; then mv -f ${ADOPTION_DIR}.old/ledger.jsonl ${LEDGER}; else ${command('rm', '-rf', LEDGER, SALT, BACKUP_DIR, BLOB_DIR, INPUTS_DIR)}; fi`,
+  `if [ -f ${ADOPTION_DIR}.old/ledger.jsonl ]; then mv -f ${ADOPTION_DIR}.old/ledger.jsonl ${LEDGER}; ` +
+    `else ${command('rm', '-rf', LEDGER, SALT, BACKUP_DIR, BLOB_DIR, INPUTS_DIR)}; fi`,
   `rm -rf ${ADOPTION_DIR}.old`,
 ];
 
 export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
   words: ({ how }) =>
     how === 'finished'
-      ? `delete the old units and the copies for --undo, give the old directories to the cluster, and update a copy of admin.conf in ${ROOTS_KUBECONFIG}`
+      ? 'delete the old units and the copies for --undo, give the old directories to the cluster, ' +
+        `and update a copy of admin.conf in ${ROOTS_KUBECONFIG}`
       : 'delete the record of the adoption',
   details: ({ how, hadEtcdUnit, hasLeftEtcd }) => ({
-    command: command('rm', '-rf', ...(how === 'finished' ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : []), ...(hasLeftEtcd === true ? OF_MEMBER : [])] : []), ADOPTION_DIR),
+    command: command(
+      'rm',
+      '-rf',
+      ...(how === 'finished'
+        ? [...OF_KUBESPRAY, ...(hadEtcdUnit ? OF_ETCD_UNIT : []), ...(hasLeftEtcd === true ? OF_MEMBER : [])]
+        : []),
+      ADOPTION_DIR,
+    ),
   }),
   probes: () => [{ probe: 'file', path: ADOPTION_RECORD, text: true }],
   progress: (_action, reading) => {
@@ -94,6 +129,9 @@ export const adoptionClosedKind: Kind<AdoptionClosedAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.type === 'absent' ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: [`[ -d ${ADOPTION_DIR} ] || exit 0`, ...(action.how === 'finished' ? finishShell(action) : UNDO)].join('\n'), inputs: [] }),
+  script: (action) => ({
+    shell: [`[ -d ${ADOPTION_DIR} ] || exit 0`, ...(action.how === 'finished' ? finishShell(action) : UNDO)].join('\n'),
+    inputs: [],
+  }),
   predict: (_action, view) => withFile(view, ADOPTION_RECORD, { type: 'absent' }),
 };

@@ -1,5 +1,11 @@
-import { CONVERTED_ENTRIES, OWN_CONFIG_MAP, STATE_ENTRY, adoptionStateKey, keptKey } from '../../../facts/adoption/adoption-state.ts';
-import type { AdoptionState } from '../../../facts/adoption/adoption-state.ts';
+import {
+  CONVERTED_ENTRIES,
+  OWN_CONFIG_MAP,
+  STATE_ENTRY,
+  adoptionStateKey,
+  keptKey,
+  type AdoptionState,
+} from '../../../facts/adoption/adoption-state.ts';
 import type { ClusterFacts } from '../../../facts/cluster-facts.ts';
 import { foreign } from '../../../model/foreign.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
@@ -8,7 +14,10 @@ import type { Kind } from '../../../actions/kind.ts';
 import { withCluster } from '../../../actions/predict.ts';
 import { configMapWords, printEntry } from './config-map-shell.ts';
 
-/** The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings. `none` deletes it. */
+/**
+ * The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings.
+ * `none` deletes it.
+ */
 export interface AdoptionStateAction {
   readonly kind: 'adoption-state';
   readonly state: AdoptionState;
@@ -36,17 +45,31 @@ const BEGIN = [
 function commandOf({ state }: AdoptionStateAction): string {
   if (state === 'none') return kubectl('delete', ...NAMES, '--ignore-not-found');
   const dropped = state === 'finished' ? CONVERTED_ENTRIES.map((entry) => [keptKey(entry), null] as const) : [];
-  return kubectl('patch', ...NAMES, '--type=merge', '-p', JSON.stringify({ data: { [STATE_ENTRY]: state, ...Object.fromEntries(dropped) } }));
+  return kubectl(
+    'patch',
+    ...NAMES,
+    '--type=merge',
+    '-p',
+    JSON.stringify({ data: { [STATE_ENTRY]: state, ...Object.fromEntries(dropped) } }),
+  );
 }
 
-function mapsAfter(state: AdoptionState, { [OWN_CONFIG_MAP]: own = {}, ...others }: ClusterFacts['configMaps']): ClusterFacts['configMaps'] {
+function mapsAfter(
+  state: AdoptionState,
+  { [OWN_CONFIG_MAP]: own = {}, ...others }: ClusterFacts['configMaps'],
+): ClusterFacts['configMaps'] {
   if (state === 'none') return others;
   const copies = CONVERTED_ENTRIES.flatMap((entry) => {
     const text = state === 'begun' ? others[entry.configMap]?.[entry.key] : undefined;
     return text === undefined ? [] : [[keptKey(entry), text] as const];
   });
-  const left = Object.entries(own).filter(([key]) => state !== 'finished' || !CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key));
-  return { ...others, [OWN_CONFIG_MAP]: { ...Object.fromEntries([...copies, ...left]), [STATE_ENTRY]: foreign(state) } };
+  const left = Object.entries(own).filter(
+    ([key]) => state !== 'finished' || !CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
+  );
+  return {
+    ...others,
+    [OWN_CONFIG_MAP]: { ...Object.fromEntries([...copies, ...left]), [STATE_ENTRY]: foreign(state) },
+  };
 }
 
 export const adoptionStateKind: Kind<AdoptionStateAction> = {

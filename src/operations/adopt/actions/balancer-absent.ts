@@ -3,7 +3,10 @@ import { command } from '../../../shell/quote.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
 
-/** Removes the static pod that serves the API on a worker's loopback, and waits until its port is free. `--undo` has a copy of the manifest. */
+/**
+ * Removes the static pod that serves the API on a worker's loopback, and waits until its port is free.
+ * `--undo` has a copy of the manifest.
+ */
 export interface BalancerAbsentAction {
   readonly kind: 'balancer-absent';
   /** Without it, kubewright's own proxy gives the port back. Its reload ends after `systemctl` has returned. */

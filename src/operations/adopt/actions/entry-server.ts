@@ -2,8 +2,12 @@ import type { EntryName } from '../../../facts/adoption/adoption-state.ts';
 import type { ClusterScoped } from '../../../model/scope.ts';
 import { quote } from '../../../shell/quote.ts';
 import type { Kind } from '../../../actions/kind.ts';
-import { configMapEntryKey, restartDueShell, withEntry } from '../../../actions/kinds/config-map-entry.ts';
-import type { ConfigMapEntryAction } from '../../../actions/kinds/config-map-entry.ts';
+import {
+  configMapEntryKey,
+  restartDueShell,
+  withEntry,
+  type ConfigMapEntryAction,
+} from '../../../actions/kinds/config-map-entry.ts';
 import { patchEntry, printEntry } from './config-map-shell.ts';
 
 /** The server of a kubeconfig in a ConfigMap. The rest of the text stays, and does not pass through the plan. */
@@ -12,7 +16,8 @@ export interface EntryServerAction extends EntryName, Pick<ConfigMapEntryAction,
   readonly to: ClusterScoped<string>;
 }
 
-const withServer = (text: string, to: string): string => text.replaceAll(/^( *server: ).*$/gm, (_line, start: string) => `${start}${to}`);
+const withServer = (text: string, to: string): string =>
+  text.replaceAll(/^( *server: ).*$/gm, (_line, start: string) => `${start}${to}`);
 
 export const entryServerKind: Kind<EntryServerAction> = {
   words: ({ configMap, key, to }) => `point ${key} of ConfigMap ${configMap} to ${to}`,
@@ -27,7 +32,8 @@ export const entryServerKind: Kind<EntryServerAction> = {
   script: (action) => ({
     shell: [
       `${printEntry(action)} > "$KW_IN/now"`,
-      `KW_TO=${quote(action.to)} awk '$1 == "server:" { print substr($0, 1, index($0, "server:") + 7) ENVIRON["KW_TO"]; next } { print }' "$KW_IN/now" > "$KW_IN/entry"`,
+      `KW_TO=${quote(action.to)} awk '$1 == "server:" { print substr($0, 1, ` +
+        `index($0, "server:") + 7) ENVIRON["KW_TO"]; next } { print }' "$KW_IN/now" > "$KW_IN/entry"`,
       '[ -s "$KW_IN/entry" ]',
       ...restartDueShell(action),
       patchEntry(action),
@@ -35,8 +41,11 @@ export const entryServerKind: Kind<EntryServerAction> = {
     inputs: [],
   }),
   predict: (action, view) => {
-    const text = view.cluster.state === 'known' ? view.cluster.value.configMaps[action.configMap]?.[action.key] : undefined;
+    const text =
+      view.cluster.state === 'known' ? view.cluster.value.configMaps[action.configMap]?.[action.key] : undefined;
     // Only the predicted facts get this text.
-    return text === undefined ? view : withEntry({ ...action, text: withServer(text, action.to) as ClusterScoped<string> }, view);
+    return text === undefined
+      ? view
+      : withEntry({ ...action, text: withServer(text, action.to) as ClusterScoped<string> }, view);
   },
 };

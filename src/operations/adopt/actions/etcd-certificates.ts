@@ -2,15 +2,19 @@ import { fileKey } from '../../../facts/keys.ts';
 import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { Slot, TextRef } from '../../../plan/plan.ts';
 import { command, quote } from '../../../shell/quote.ts';
-import type { Kind } from '../../../actions/kind.ts';
-import { inputWords } from '../../../actions/kind.ts';
+import { inputWords, type Kind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
 import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm.ts';
-import { ETCD_CLIENT_PAIR } from '../../../adoptable/facts/etcd-certificate-files.ts';
-import { ETCD_PAIRS } from '../../../adoptable/facts/etcd-certificate-files.ts';
-import { ETCD_CERTIFICATE_FILES } from '../../../adoptable/facts/etcd-certificate-files.ts';
+import {
+  ETCD_CLIENT_PAIR,
+  ETCD_PAIRS,
+  ETCD_CERTIFICATE_FILES,
+} from '../../../adoptable/facts/etcd-certificate-files.ts';
 
-/** kubeadm's certificates for etcd, from the CA that the running members trust. Old and new members then accept each other. */
+/**
+ * kubeadm's certificates for etcd, from the CA that the running members trust.
+ * Old and new members then accept each other.
+ */
 export interface EtcdCertificatesAction {
   readonly kind: 'etcd-certificates';
   readonly authority: string;
@@ -25,9 +29,12 @@ export const ETCD_WORK_DIR = '/run/kubewright/etcd-certificates';
 const PHASES = ['etcd-server', 'etcd-peer', 'etcd-healthcheck-client', 'apiserver-etcd-client'];
 
 function placeShell(pair: string): string {
-  const put = (name: string, mode: string): string => `(umask 077; cat $d/${name} > "$KW_IN/new"); kw_put_secret ${PKI_DIR}/${name} ${mode} root:root`;
+  const put = (name: string, mode: string): string =>
+    `(umask 077; cat $d/${name} > "$KW_IN/new"); kw_put_secret ${PKI_DIR}/${name} ${mode} root:root`;
   const both = `${put(`${pair}.key`, '600')}\n${put(`${pair}.crt`, '644')}`;
-  return pair === ETCD_CLIENT_PAIR ? `if [ ! -s ${PKI_DIR}/${pair}.key ] || [ ! -s ${PKI_DIR}/${pair}.crt ]; then\n${both}\nfi` : both;
+  return pair === ETCD_CLIENT_PAIR
+    ? `if [ ! -s ${PKI_DIR}/${pair}.key ] || [ ! -s ${PKI_DIR}/${pair}.crt ]; then\n${both}\nfi`
+    : both;
 }
 
 export const etcdCertificatesKind: Kind<EtcdCertificatesAction> = {
@@ -45,14 +52,18 @@ export const etcdCertificatesKind: Kind<EtcdCertificatesAction> = {
   script: ({ authority, authorityKey, config }) => ({
     shell: [
       `d=${ETCD_WORK_DIR}; rm -rf $d; (umask 077; mkdir -p $d/etcd); trap 'rm -rf ${ETCD_WORK_DIR}' EXIT`,
-      `${command('cp', '--', authority)} $d/etcd/ca.crt; cp -- ${typeof authorityKey === 'string' ? quote(authorityKey) : inputWords([authorityKey])} $d/etcd/ca.key`,
+      `${command('cp', '--', authority)} $d/etcd/ca.crt; ` +
+        `cp -- ${typeof authorityKey === 'string' ? quote(authorityKey) : inputWords([authorityKey])} $d/etcd/ca.key`,
       `cat ${inputWords([config])} > $d/kubeadm.yaml`,
-      `for phase in ${PHASES.join(' ')}; do ${CLEAN_ENVIRONMENT} kubeadm init phase certs $phase --config $d/kubeadm.yaml; done`,
-      'openssl verify -CAfile $d/etcd/ca.crt $d/etcd/server.crt $d/etcd/peer.crt $d/apiserver-etcd-client.crt > /dev/null',
+      `for phase in ${PHASES.join(' ')}; do ` +
+        `${CLEAN_ENVIRONMENT} kubeadm init phase certs $phase --config $d/kubeadm.yaml; done`,
+      'openssl verify -CAfile $d/etcd/ca.crt $d/etcd/server.crt ' +
+        '$d/etcd/peer.crt $d/apiserver-etcd-client.crt > /dev/null',
       ...ETCD_PAIRS.map(placeShell),
       `sync ${ETCD_CERTIFICATE_FILES.join(' ')}`,
     ].join('\n'),
     inputs: typeof authorityKey === 'string' ? [config] : [config, authorityKey],
   }),
-  predict: (_action, view) => ETCD_CERTIFICATE_FILES.reduce((seen, path) => withFile(seen, path, { type: 'later', after: 'kubeadm' }), view),
+  predict: (_action, view) =>
+    ETCD_CERTIFICATE_FILES.reduce((seen, path) => withFile(seen, path, { type: 'later', after: 'kubeadm' }), view),
 };

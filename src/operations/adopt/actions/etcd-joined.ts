@@ -2,20 +2,19 @@ import type { EtcdMemberFact } from '../../../facts/cluster-facts.ts';
 import { clusterKey, fileKey } from '../../../facts/keys.ts';
 import { ETCD_DATA, MANIFESTS_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { View } from '../../../facts/snapshot.ts';
-import { known } from '../../../plan/fact.ts';
-import type { Reading } from '../../../plan/fact.ts';
+import { known, type Reading } from '../../../plan/fact.ts';
 import type { Content } from '../../../plan/plan.ts';
 import { ADOPTION_DIR, ETCD_MOVE_MARK } from '../../../shell/adoption-paths.ts';
 import { etcdctlAt } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { limit } from '../../../shell/time-limit.ts';
-import type { Kind } from '../../../actions/kind.ts';
-import { DRIFTED_EXIT, inputsOf } from '../../../actions/kind.ts';
+import { DRIFTED_EXIT, inputsOf, type Kind } from '../../../actions/kind.ts';
 import { withCluster, withFile } from '../../../actions/predict.ts';
 import { ETCD_DRAFT, ETCD_MANIFEST, ETCD_POD_SHELL, etcdManifestShell } from './etcd-pod-shell.ts';
 
-// A learner has no vote, so nothing is lost if it goes. An interrupted one therefore never continues: its data may be half written. The mark is on the disk
-// before the learner exists, and goes after everything else. Only with the mark does a script delete data.
+// A learner has no vote, so nothing is lost if it goes. An interrupted one therefore never continues: its data may be
+// half written. The mark is on the disk before the learner exists, and goes after everything else.
+// Only with the mark does a script delete data.
 
 interface NewMember {
   readonly node: string;
@@ -24,7 +23,10 @@ interface NewMember {
   readonly servers: readonly string[];
 }
 
-/** A running control plane has a new etcd member that votes. It starts as a learner. If it does not catch up, the action removes it again. */
+/**
+ * A running control plane has a new etcd member that votes. It starts as a learner.
+ * If it does not catch up, the action removes it again.
+ */
 export interface EtcdJoinedAction extends NewMember {
   readonly kind: 'etcd-joined';
   /** It has the version of the running members, or a later patch. */
@@ -44,7 +46,10 @@ const CATCH_UP_SECONDS = 600;
 const POD_SECONDS = 180;
 const CONNECT_SECONDS = 5;
 
-/** `look` sets `$members`, and `$mine` and `$id` for the member of this node. The list has ID, status, name, peer URLs, client URLs and whether it is a learner. */
+/**
+ * `look` sets `$members`, and `$mine` and `$id` for the member of this node.
+ * The list has ID, status, name, peer URLs, client URLs and whether it is a learner.
+ */
 const membersShell = ({ peerURL, servers }: NewMember): string => `${ETCD_POD_SHELL}
 export KW_URL=${quote(peerURL)}
 ask() { ${etcdctlAt(servers)} "$@"; }
@@ -66,7 +71,8 @@ give_up() {
 /** A learner needs only the leader. A firewall between two new members would show when the old ones are gone. */
 const REACHES_PEERS = `for url in $(printf '%s\\n' "$members" | awk -F', ' '{ sub(/,.*/, "", $4); print $4 }'); do
   peer=\${url#*//}
-  timeout ${limit(CONNECT_SECONDS)} bash -c 'exec 3<> "/dev/tcp/$0/$1"' "\${peer%:*}" "\${peer##*:}" 2> /dev/null || { printf 'this node cannot reach the etcd member at %s. Open that port for it\\n' "$url"; exit 1; }
+  timeout ${limit(CONNECT_SECONDS)} bash -c 'exec 3<> "/dev/tcp/$0/$1"' "\${peer%:*}" "\${peer##*:}" 2> /dev/null \
+|| { printf 'this node cannot reach the etcd member at %s. Open that port for it\\n' "$url"; exit 1; }
 done`;
 
 /** A new member must name all members, and itself. The names come from etcd, so only plain ones reach the manifest. */
@@ -74,7 +80,8 @@ const PLACE_MANIFEST = `place_manifest() {
   KW_ALL=$(printf '%s\\n' "$members" | awk -F', ' '{
     name = $4 == ENVIRON["KW_URL"] ? ENVIRON["KW_NODE"] : $3 ~ /^[A-Za-z0-9._-]+$/ && $3 != ENVIRON["KW_NODE"] ? $3 : $1
     for (i = split($4, urls, ","); i > 0; i--) printf "%s%s=%s", n++ ? "," : "", name, urls[i]
-  }') awk 'at = index($0, "- --initial-cluster=") { print substr($0, 1, at + 19) ENVIRON["KW_ALL"]; next } { print }' "$KW_IN/first" > "$KW_IN/new"
+  }') awk 'at = index($0, "- --initial-cluster=") { print substr($0, 1, at + 19) ENVIRON["KW_ALL"]; \
+next } { print }' "$KW_IN/first" > "$KW_IN/new"
   keep_draft; mv -fT ${ETCD_DRAFT} ${ETCD_MANIFEST}; sync ${MANIFESTS_DIR}
 }`;
 
@@ -86,11 +93,13 @@ export KW_NODE=${quote(node)}
 ${etcdManifestShell(config, image)}
 mv "$KW_IN/new" "$KW_IN/first"
 look
-if [ -n "$id" ] || [ -e ${ETCD_DATA}/member ] || [ -e ${ETCD_MANIFEST} ]; then echo 'this node has an etcd member already, or its data or manifest'; exit ${DRIFTED_EXIT}; fi
+if [ -n "$id" ] || [ -e ${ETCD_DATA}/member ] || [ -e ${ETCD_MANIFEST} ]; then \
+echo 'this node has an etcd member already, or its data or manifest'; exit ${DRIFTED_EXIT}; fi
 ${REACHES_PEERS}
 (umask 077; mkdir -p ${ETCD_DATA}; : > ${ETCD_MOVE_MARK}); sync ${ETCD_MOVE_MARK} ${ADOPTION_DIR}
 said=
-is_added() { look && { [ -n "$id" ] || { said=$(ask ${command('member', 'add', node, '--learner', `--peer-urls=${peerURL}`)} 2>&1) && look && [ -n "$id" ]; }; }; }
+is_added() { look && { [ -n "$id" ] || { said=$(ask \
+${command('member', 'add', node, '--learner', `--peer-urls=${peerURL}`)} 2>&1) && look && [ -n "$id" ]; }; }; }
 is_promoted() {
   look || return 1
   votes || { [ "$(printf %x "$(own_id)" 2> /dev/null)" = "$id" ] && said=$(ask member promote "$id" 2>&1); }
@@ -108,13 +117,15 @@ give_up
 exit 1`;
 }
 
-const isVoterAt = (peerURL: string, { peerURLs, isLearner }: EtcdMemberFact): boolean => peerURLs.includes(peerURL) && !isLearner;
+const isVoterAt = (peerURL: string, { peerURLs, isLearner }: EtcdMemberFact): boolean =>
+  peerURLs.includes(peerURL) && !isLearner;
 
 /** Undefined if etcd has not answered. */
 function hasVote(peerURL: string, reading: Reading<View>): boolean | undefined {
   const key = clusterKey(
     `etcd has a voter at ${peerURL}`,
-    ({ etcdMembers }) => (etcdMembers.state === 'known' ? etcdMembers.value.some((member) => isVoterAt(peerURL, member)) : undefined),
+    ({ etcdMembers }) =>
+      etcdMembers.state === 'known' ? etcdMembers.value.some((member) => isVoterAt(peerURL, member)) : undefined,
     (has) => String(has ?? 'unknown'),
   );
   const fact = reading.read(key);
@@ -123,7 +134,9 @@ function hasVote(peerURL: string, reading: Reading<View>): boolean | undefined {
 
 const withMember = (view: View, peerURL: string, own: readonly EtcdMemberFact[]): View =>
   withCluster(view, ({ etcdMembers }) =>
-    etcdMembers.state === 'known' ? { etcdMembers: known([...etcdMembers.value.filter(({ peerURLs }) => !peerURLs.includes(peerURL)), ...own]) } : {},
+    etcdMembers.state === 'known'
+      ? { etcdMembers: known([...etcdMembers.value.filter(({ peerURLs }) => !peerURLs.includes(peerURL)), ...own]) }
+      : {},
   );
 
 export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
@@ -147,7 +160,15 @@ export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
   script: (action) => ({ shell: joinShell(action), inputs: inputsOf(action.config) }),
   predict: ({ node, peerURL }, view) =>
     withMember(withFile(view, ETCD_MANIFEST, { type: 'later', after: 'kubeadm' }), peerURL, [
-      { id: 'known after the step', name: node, peerURLs: [peerURL], clientURLs: [], isLearner: false, isHealthy: true, isLeader: false },
+      {
+        id: 'known after the step',
+        name: node,
+        peerURLs: [peerURL],
+        clientURLs: [],
+        isLearner: false,
+        isHealthy: true,
+        isLeader: false,
+      },
     ]),
 };
 
@@ -163,5 +184,10 @@ export const etcdLearnerAbsentKind: Kind<EtcdLearnerAbsentAction> = {
   },
   lasts: () => ({ mostSeconds: POD_SECONDS }),
   script: (action) => ({ shell: `[ -e ${ETCD_MOVE_MARK} ] || exit 0\n${membersShell(action)}\ngive_up`, inputs: [] }),
-  predict: ({ peerURL }, view) => withMember(withFile(withFile(view, ETCD_MANIFEST, { type: 'absent' }), ETCD_MOVE_MARK, { type: 'absent' }), peerURL, []),
+  predict: ({ peerURL }, view) =>
+    withMember(
+      withFile(withFile(view, ETCD_MANIFEST, { type: 'absent' }), ETCD_MOVE_MARK, { type: 'absent' }),
+      peerURL,
+      [],
+    ),
 };

@@ -1,7 +1,10 @@
 import { takeLeadShell } from '../../../shell/etcd-shell.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 
-/** A member on a machine that runs no scripts does not lead etcd. Otherwise all writes would wait for an election when it is removed. */
+/**
+ * A member on a machine that runs no scripts does not lead etcd.
+ * Otherwise all writes would wait for an election when it is removed.
+ */
 export interface EtcdLeadTakenAction {
   readonly kind: 'etcd-lead-taken';
   /** The ID of that member, in hexadecimal. */

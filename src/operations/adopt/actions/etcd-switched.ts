@@ -4,18 +4,19 @@ import type { Content } from '../../../plan/plan.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { etcdctl } from '../../../shell/kubectl.ts';
 import { quote } from '../../../shell/quote.ts';
-import type { Kind } from '../../../actions/kind.ts';
-import { inputsOf } from '../../../actions/kind.ts';
+import { inputsOf, type Kind } from '../../../actions/kind.ts';
 import { withFile, withHost } from '../../../actions/predict.ts';
-import { healthShell } from '../../../actions/kinds/component-health.ts';
-import type { ComponentHealth } from '../../../actions/kinds/component-health.ts';
+import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-health.ts';
 import { ETCD_DRAFT, ETCD_MANIFEST, ETCD_POD_SHELL, etcdManifestShell } from './etcd-pod-shell.ts';
 import { FREE_ETCD_SHELL } from '../../../actions/kinds/etcd-start-shell.ts';
 
-// The unit and the static pod run the same member, with the same data and ports. A condition of the unit lets it start only without the manifest. So that
-// one file decides, and exactly one of the two starts after a power cut.
+// The unit and the static pod run the same member, with the same data and ports. A condition of the unit lets it start
+// only without the manifest. So that one file decides, and exactly one of the two starts after a power cut.
 
-/** The etcd member of this node runs as a static pod, under the name of the node. If it does not work there, the action starts its unit again. */
+/**
+ * The etcd member of this node runs as a static pod, under the name of the node.
+ * If it does not work there, the action starts its unit again.
+ */
 export interface EtcdPodAction {
   readonly kind: 'etcd-pod';
   readonly node: string;
@@ -38,17 +39,25 @@ const probes = [
   { probe: 'unit', unit: ETCD_UNIT },
 ] as const;
 
-/** The kubelet must have ended the pod, or two processes would compete for the data. The unit reports its start only when it has a quorum. */
+/**
+ * The kubelet must have ended the pod, or two processes would compete for the data.
+ * The unit reports its start only when it has a quorum.
+ */
 const TO_UNIT = `to_unit() {
   rm -f ${ETCD_MANIFEST}; sync "$(dirname ${ETCD_MANIFEST})"
   systemctl is-active -q ${ETCD_UNIT} || kw_until ${DEADLINE_SECONDS} 'the pod of etcd to end' has_ended
   systemctl start --no-block ${ETCD_UNIT}
-  kw_until ${DEADLINE_SECONDS} '${ETCD_UNIT} to answer' answers || { journalctl -u ${ETCD_UNIT} --no-pager -n 5 2>&1 | cut -c 1-400; exit 1; }
+  kw_until ${DEADLINE_SECONDS} '${ETCD_UNIT} to answer' answers \
+|| { journalctl -u ${ETCD_UNIT} --no-pager -n 5 2>&1 | cut -c 1-400; exit 1; }
 }`;
 
-const awaitServer = (health: ComponentHealth): string => `is_ready() { ${healthShell(health)}; }; kw_until ${DEADLINE_SECONDS} 'the API server to be ready' is_ready`;
+const awaitServer = (health: ComponentHealth): string =>
+  `is_ready() { ${healthShell(health)}; }; kw_until ${DEADLINE_SECONDS} 'the API server to be ready' is_ready`;
 
-/** etcd may need longer to stop than its unit allows. systemd then kills it, and would list the unit as failed from then on. */
+/**
+ * etcd may need longer to stop than its unit allows. systemd then kills it,
+ * and would list the unit as failed from then on.
+ */
 function toPodShell({ node, image, config, health }: EtcdPodAction): string {
   return `${ETCD_POD_SHELL}
 ${TO_UNIT}
@@ -58,12 +67,14 @@ systemctl daemon-reload
 id=$(own_id); [ -n "$id" ] || { echo 'the etcd member does not answer, so kubewright leaves it as it is'; exit 1; }
 is_renamed() {
   kw_free_etcd
-  answers && [ "$(own_id)" = "$id" ] && ${etcdctl('member', 'list')} | awk -F', ' '{ print $3 }' | grep -qxF ${quote(node)}
+  answers && [ "$(own_id)" = "$id" ] \
+&& ${etcdctl('member', 'list')} | awk -F', ' '{ print $3 }' | grep -qxF ${quote(node)}
 }
 keep_draft
 systemctl stop ${ETCD_UNIT}
 systemctl reset-failed ${ETCD_UNIT} || :
-if ! mv -fT ${ETCD_DRAFT} ${ETCD_MANIFEST} || ! kw_until ${DEADLINE_SECONDS} 'the pod of etcd to answer as the same member' is_renamed; then
+if ! mv -fT ${ETCD_DRAFT} ${ETCD_MANIFEST} \
+|| ! kw_until ${DEADLINE_SECONDS} 'the pod of etcd to answer as the same member' is_renamed; then
   echo 'etcd does not work as a static pod. kubewright starts ${ETCD_UNIT} again. The messages of the pod:'
   last_words
   to_unit
@@ -73,7 +84,9 @@ ${awaitServer(health)}`;
 }
 
 const withUnit = (view: View, active: string): View =>
-  withHost(view, ({ units }) => ({ units: { ...units, [ETCD_UNIT]: { load: 'loaded', enabled: 'enabled', mainPid: 0, ...units[ETCD_UNIT], active } } }));
+  withHost(view, ({ units }) => ({
+    units: { ...units, [ETCD_UNIT]: { load: 'loaded', enabled: 'enabled', mainPid: 0, ...units[ETCD_UNIT], active } },
+  }));
 
 export const etcdPodKind: Kind<EtcdPodAction> = {
   words: ({ node }) => `stop ${ETCD_UNIT}, and run its member as a static pod with the name ${node}`,
@@ -105,6 +118,11 @@ export const etcdUnitKind: Kind<EtcdUnitAction> = {
     return manifest.value.type === 'absent' && unit.value.active === 'active' ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: 3 * DEADLINE_SECONDS }),
-  script: ({ health }) => ({ shell: [ETCD_POD_SHELL, TO_UNIT, `systemctl cat ${ETCD_UNIT} > /dev/null`, 'to_unit', awaitServer(health)].join('\n'), inputs: [] }),
+  script: ({ health }) => ({
+    shell: [ETCD_POD_SHELL, TO_UNIT, `systemctl cat ${ETCD_UNIT} > /dev/null`, 'to_unit', awaitServer(health)].join(
+      '\n',
+    ),
+    inputs: [],
+  }),
   predict: (_action, view) => withUnit(withFile(view, ETCD_MANIFEST, { type: 'absent' }), 'active'),
 };

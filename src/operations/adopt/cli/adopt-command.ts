@@ -18,11 +18,33 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
         placeholder: 'USER@ADDRESS',
         brief: 'a control plane; kubewright finds the other nodes and writes a new cluster file',
       },
-      identityFile: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'private key for --host; by default ssh chooses' },
-      knownHosts: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'known host keys for --host; by default those of your ssh' },
-      check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only list what is converted, what stays, and what prevents the adoption' },
+      identityFile: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'private key for --host; by default ssh chooses',
+      },
+      knownHosts: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'known host keys for --host; by default those of your ssh',
+      },
+      check: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'only list what is converted, what stays, and what prevents the adoption',
+      },
       undo: { kind: 'boolean', optional: true, withNegated: false, brief: 'restore the old layout; no data is lost' },
-      finish: { kind: 'boolean', optional: true, withNegated: false, brief: 'delete the old layout; --undo is not possible afterwards' },
+      finish: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'delete the old layout; --undo is not possible afterwards',
+      },
       allow: {
         kind: 'parsed',
         parse: parseConsent,
@@ -39,12 +61,22 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
   docs: describeCommand({
     brief: 'take over a running cluster that Kubespray or kubeadm made',
     text: [
-      "Converts the control planes and the kubelets to kubewright's layout, one node after another. It drains nothing, and containers keep running. The network plugin and other add-ons stay yours.",
-      'Clusters with etcd in several static pods or on other machines, and those before 1.33, were tested only in a simulation. They need --allow adopt-untried.',
-      'It first writes every running setting into the cluster file, and stops if one has no place there. After an interruption, run it again.',
+      "Converts the control planes and the kubelets to kubewright's layout, one node after another. " +
+        'It drains nothing, and containers keep running. The network plugin and other add-ons stay yours.',
+      'Clusters with etcd in several static pods or on other machines, and those before 1.33, ' +
+        'were tested only in a simulation. They need --allow adopt-untried.',
+      'It first writes every running setting into the cluster file, and stops if one has no place there. ' +
+        'After an interruption, run it again.',
       'Until --finish, --undo restores the old layout, and other commands that change the cluster are rejected.',
-      'etcd on other machines moves to the control planes if there are at least three. That needs --allow move-etcd, and --undo is not possible afterwards.',
+      'etcd on other machines moves to the control planes if there are at least three. ' +
+        'That needs --allow move-etcd, and --undo is not possible afterwards.',
     ].join('\n'),
-    examples: ['kubewright adopt --check', 'kubewright adopt', 'kubewright adopt --host root@10.0.0.11', 'kubewright adopt --undo', 'kubewright adopt --finish'],
+    examples: [
+      'kubewright adopt --check',
+      'kubewright adopt',
+      'kubewright adopt --host root@10.0.0.11',
+      'kubewright adopt --undo',
+      'kubewright adopt --finish',
+    ],
   }),
 });

@@ -14,20 +14,16 @@ import { renderReport } from '../../../render/findings.ts';
 import type { Paint } from '../../../render/paint.ts';
 import { renderPlan } from '../../../render/plan.ts';
 import { renderSummary } from '../../../render/summary.ts';
-import type { CliContext } from '../../../cli/context.ts';
-import { exitWith } from '../../../cli/context.ts';
+import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { summaryViewOf } from '../../../cli/deploy/with-deployment.ts';
 import { consentWords } from '../../../cli/flags/allow-words.ts';
-import { fileWords, sourceFlagWords } from '../../../cli/flags/flags.ts';
-import type { SourceFlag } from '../../../cli/flags/flags.ts';
+import { fileWords, sourceFlagWords, type SourceFlag } from '../../../cli/flags/flags.ts';
 import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
-import { carryOut } from '../../../cli/run/carry-out.ts';
-import type { Wording } from '../../../cli/run/carry-out.ts';
+import { carryOut, type Wording } from '../../../cli/run/carry-out.ts';
 import { invocationOf, refuseTakeOver } from '../../../cli/run/invocation.ts';
-import { settleContextOf, withFleet } from '../../../cli/run/with-fleet.ts';
-import type { FleetRequest } from '../../../cli/run/with-fleet.ts';
+import { settleContextOf, withFleet, type FleetRequest } from '../../../cli/run/with-fleet.ts';
 import { answer, say } from '../../../cli/terminal.ts';
 import { writeNewClusterFile } from '../../../app/files/write-new-cluster-file.ts';
 
@@ -48,64 +44,99 @@ const GOAL = "the cluster has kubewright's layout";
 export async function adopt(this: CliContext, flags: AdoptFlags): Promise<void> {
   const modes = (['check', 'undo', 'finish'] as const).filter((mode) => flags[mode] === true);
   const [mode] = modes;
-  if (modes.length > 1) throw new AppError('usage', `--${modes.join(' and --')} cannot be used together`, { hint: 'to see the plan of --undo or --finish, add --dry-run' });
+  if (modes.length > 1)
+    throw new AppError('usage', `--${modes.join(' and --')} cannot be used together`, {
+      hint: 'to see the plan of --undo or --finish, add --dry-run',
+    });
   if (flags.host === undefined && (flags.identityFile ?? flags.knownHosts) !== undefined)
-    throw new AppError('usage', '--identity-file and --known-hosts are only for --host', { hint: 'write them into the cluster file, below spec.ssh' });
+    throw new AppError('usage', '--identity-file and --known-hosts are only for --host', {
+      hint: 'write them into the cluster file, below spec.ssh',
+    });
   if (mode === 'undo' || mode === 'finish') return end(this, flags, mode);
   return (mode === 'check' ? check(this, flags) : convert(this, flags)).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'cluster-file-missing') throw cause;
     // The usual hint names init, which is for new clusters.
     throw new AppError(cause.code, cause.message, {
-      hint: 'name one with -f FILE, write one with kubewright import INVENTORY, or name a control plane with --host USER@ADDRESS',
+      hint:
+        'name one with -f FILE, write one with kubewright import INVENTORY, ' +
+        'or name a control plane with --host USER@ADDRESS',
       cause,
     });
   });
 }
 
 /** With `--host`, the file does not exist yet. */
-async function fileOf(context: CliContext, { host, file = DEFAULT_PATH, identityFile, knownHosts, ...sudo }: AdoptFlags): Promise<Pick<FleetRequest, 'text'>> {
+async function fileOf(
+  context: CliContext,
+  { host, file = DEFAULT_PATH, identityFile, knownHosts, ...sudo }: AdoptFlags,
+): Promise<Pick<FleetRequest, 'text'>> {
   if (host === undefined) return {};
   if (existsSync(file))
-    throw new AppError('usage', `--host writes a new cluster file, and ${file} exists`, { hint: 'remove --host to use that file, or name another one with -f FILE' });
-  const access = { ...(identityFile !== undefined && { identityFile: resolve(identityFile) }), ...(knownHosts !== undefined && { knownHostsFile: resolve(knownHosts) }) };
+    throw new AppError('usage', `--host writes a new cluster file, and ${file} exists`, {
+      hint: 'remove --host to use that file, or name another one with -f FILE',
+    });
+  const access = {
+    ...(identityFile !== undefined && { identityFile: resolve(identityFile) }),
+    ...(knownHosts !== undefined && { knownHostsFile: resolve(knownHosts) }),
+  };
   checkAccessFiles(access);
   // A node can report any address as its own, and that machine would get the password.
   if (sudoWords(sudo) !== '')
-    throw new AppError('usage', '--host cannot be used with a password for sudo', { hint: 'write the nodes into a cluster file with kubewright init or kubewright import' });
+    throw new AppError('usage', '--host cannot be used with a password for sudo', {
+      hint: 'write the nodes into a cluster file with kubewright init or kubewright import',
+    });
   return { text: await (await context.verbs.adopt()).fileFromHost(host, access, context.interruption.signal) };
 }
 
 async function check(context: CliContext, flags: AdoptFlags): Promise<void> {
   refuseTakeOver(flags, '--check');
-  await withFleet(context, { file: flags.file, sudo: flags, onlyLooks: true, ...(await fileOf(context, flags)) }, async ({ loaded, fleet }) => {
-    const { report, isConverted, flags: needed } = await (await context.verbs.adopt()).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
-    const hasErrors = report.findings.some(({ severity }) => severity === 'error');
-    answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
-    const next = isConverted
-      ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
-      : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`;
-    say(context.terminal, `next: ${hasErrors ? 'fix the errors, and check again' : next}`);
-    exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
-  });
+  await withFleet(
+    context,
+    { file: flags.file, sudo: flags, onlyLooks: true, ...(await fileOf(context, flags)) },
+    async ({ loaded, fleet }) => {
+      const {
+        report,
+        isConverted,
+        flags: needed,
+      } = await (
+        await context.verbs.adopt()
+      ).checkAdoption(loaded, settleContextOf(context, fleet, PREVIEW), flags.allow ?? []);
+      const hasErrors = report.findings.some(({ severity }) => severity === 'error');
+      answer(context.terminal, { ...report, ok: !hasErrors }, renderReport);
+      const next = isConverted
+        ? `kubewright adopt --finish${fileWords(flags.file)}${sudoWords(flags)}, or --undo`
+        : `run the command without --check${needed.length === 0 ? '' : `, and with ${needed.join(' ')}`}`;
+      say(context.terminal, `next: ${hasErrors ? 'fix the errors, and check again' : next}`);
+      exitWith(context, hasErrors ? exitCodes.refused : exitCodes.ok);
+    },
+  );
 }
 
 async function convert(context: CliContext, flags: AdoptFlags): Promise<void> {
   const { verbs, terminal } = context;
   if (flags.file === '-' && flags.dryRun !== true)
-    throw new AppError('usage', 'adopt writes into the cluster file, so that cannot be standard input', { hint: 'name a file with -f FILE' });
+    throw new AppError('usage', 'adopt writes into the cluster file, so that cannot be standard input', {
+      hint: 'name a file with -f FILE',
+    });
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   const { purpose } = invocation;
   await withFleet(
     context,
-    { file: flags.file, sudo: flags, onlyLooks: purpose.kind === 'preview', secrets: true, ...(await fileOf(context, flags)) },
+    {
+      file: flags.file,
+      sudo: flags,
+      onlyLooks: purpose.kind === 'preview',
+      secrets: true,
+      ...(await fileOf(context, flags)),
+    },
     async ({ loaded, fleet }) => {
       const { planClusterAdoption } = await verbs.adopt();
       const request = { ...settleContextOf(context, fleet, purpose), source: flags.source };
       const deployment = deployOperation(loaded, { ...request, verify: flags.verify }, verbs);
       const operation: Operation<PlannedAdoption> = {
         command: 'adopt',
-runsDuringAdoption: true,
+        runsDuringAdoption: true,
         plan: () => planClusterAdoption(loaded, { ...request, onArtifact: artifactNarrator(request.onProgress) }),
         beforeRun: async (planned) => {
           const { edited, ...written } = planned.loaded;
@@ -120,7 +151,8 @@ runsDuringAdoption: true,
   );
 }
 
-const findingsOf = ({ report }: PlannedAdoption, paint: Paint): string => (report.findings.length === 0 ? '' : `${renderReport(report, paint)}\n`);
+const findingsOf = ({ report }: PlannedAdoption, paint: Paint): string =>
+  report.findings.length === 0 ? '' : `${renderReport(report, paint)}\n`;
 
 function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
   const own = `${fileWords(flags.file)}${sudoWords(flags)}`;
@@ -132,27 +164,37 @@ function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
     proposal: (planned) => (plan, paint) =>
       plan.steps.length === 0
         ? ''
-        : `${findingsOf(planned, paint)}${renderSummary(plan, { paint, members: summaryViewOf(planned).members })}--dry-run shows each step with its diffs\n`,
+        : `${findingsOf(planned, paint)}` +
+          `${renderSummary(plan, { paint, members: summaryViewOf(planned).members })}--dry-run ` +
+          'shows each step with its diffs\n',
     unasked: () => ({ command: 'adopt', hint: 'run the same command with --dry-run to see the plan, then with --yes' }),
     closing: ({ hasWayBack, unreachedMembers }, { verification }) => ({
       goal: GOAL,
       next: [
-        `kubewright adopt --finish${own}, when your workloads are well${hasWayBack ? `. Until then, kubewright adopt --undo${own} goes back` : ''}`,
+        `kubewright adopt --finish${own}, ` +
+          `when your workloads are well${hasWayBack ? `. Until then, kubewright adopt --undo${own} goes back` : ''}`,
         ...unreachedMembers.map((member) => `stop etcd on the machine of ${member}, and delete its data and keys`),
         'do not run Kubespray or kubeadm upgrade on this cluster any more',
       ],
-      ...(verification !== undefined && verification.exitCode !== 0 && { report: verification.report, checkAgain: `kubewright verify${own}` }),
+      ...(verification !== undefined &&
+        verification.exitCode !== 0 && { report: verification.report, checkAgain: `kubewright verify${own}` }),
     }),
   };
 }
 
 async function end(context: CliContext, flags: AdoptFlags, mode: 'undo' | 'finish'): Promise<void> {
-  if (flags.host !== undefined) throw new AppError('usage', `--${mode} needs the cluster file of the adoption, not --host`, { hint: 'name it with -f FILE' });
+  if (flags.host !== undefined)
+    throw new AppError('usage', `--${mode} needs the cluster file of the adoption, not --host`, {
+      hint: 'name it with -f FILE',
+    });
   await carryOutCommand(context, flags, {
     command: `adopt --${mode}`,
-runsDuringAdoption: true,
+    runsDuringAdoption: true,
     goal: mode === 'undo' ? 'the cluster has its old layout' : 'the adoption is finished',
-    next: mode === 'undo' ? ['kubewright audit shows the faults of the old layout'] : ['kubewright backup, and keep the cluster file in version control'],
+    next:
+      mode === 'undo'
+        ? ['kubewright audit shows the faults of the old layout']
+        : ['kubewright backup, and keep the cluster file in version control'],
     plan: async (loaded, settle) => {
       const { planAdoptionUndo, planAdoptionFinish } = await context.verbs.adopt();
       return (mode === 'undo' ? planAdoptionUndo : planAdoptionFinish)(loaded, settle);

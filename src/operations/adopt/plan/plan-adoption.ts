@@ -1,19 +1,15 @@
 import { CLUSTER_INFO, PROXY_KUBECONFIG } from '../../../facts/adoption/adoption-state.ts';
 import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
-import { contextOf } from '../../../model/cluster.ts';
-import type { Cluster } from '../../../model/cluster.ts';
+import { contextOf, type Cluster } from '../../../model/cluster.ts';
 import { NO_FEATURES, withAsked } from '../../../model/features.ts';
 import { text } from '../../../model/scope.ts';
 import { partsOf } from '../../../parts/parts-of.ts';
 import { appliedSettingsAction } from '../../../planners/built-ins/plan-built-ins.ts';
-import { DraftBoard } from '../../../planners/board/draft-board.ts';
-import type { RefusedStep } from '../../../planners/board/draft-board.ts';
-import { CONTROL_PLANES, goal } from '../../../planners/board/step-types.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
+import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
+import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import type { DeployInput } from '../../../planners/deploy/plan-deploy.ts';
-import { servingNodes } from '../../../planners/planning/planning.ts';
-import type { Planning } from '../../../planners/planning/planning.ts';
+import { servingNodes, type Planning } from '../../../planners/planning/planning.ts';
 import { readAuthority } from '../../../planners/deploy/read-authority.ts';
 import { planNodeSettings } from '../../../planners/nodes/plan-node-settings.ts';
 import { planTidy } from '../../../planners/nodes/plan-tidy.ts';
@@ -28,8 +24,7 @@ import { KUBEADM, KUBELET } from '../../../facts/shared-names.ts';
 import type { Adoption } from './adoption.ts';
 import { etcdImageFor } from '../../../adoptable/plan/etcd-image.ts';
 import { membersOf } from '../../../adoptable/plan/etcd-move.ts';
-import { controlPlanesOf, etcdVersionsOf } from '../../../adoptable/plan/found-cluster.ts';
-import type { FoundCluster } from '../../../adoptable/plan/found-cluster.ts';
+import { controlPlanesOf, etcdVersionsOf, type FoundCluster } from '../../../adoptable/plan/found-cluster.ts';
 import { keyOf } from '../../../adoptable/plan/found-keys.ts';
 import { inGroups } from './in-groups.ts';
 import { machineGoals, planBeginning } from './plan-beginning.ts';
@@ -38,14 +33,23 @@ import { planBalancer, planEndpoint } from './plan-endpoint.ts';
 import { planNewMembers, planOldMembers } from './plan-etcd-move.ts';
 import { planKubelet } from './plan-kubelet.ts';
 
-export interface AdoptionInput extends Pick<DeployInput, 'cluster' | 'desired' | 'snapshot' | 'artifacts' | 'release' | 'isContent'> {
+export interface AdoptionInput extends Pick<
+  DeployInput,
+  'cluster' | 'desired' | 'snapshot' | 'artifacts' | 'release' | 'isContent'
+> {
   readonly found: FoundCluster;
 }
 
 const ON_ANY = { anyOf: CONTROL_PLANES } as const;
 
-/** Plans the conversion of a cluster that has passed the check, or what is left of it. Every step leaves a working cluster. Pure. */
-export function planAdoption(input: AdoptionInput): { readonly plan: DeployPlan; readonly refused: readonly RefusedStep[] } {
+/**
+ * Plans the conversion of a cluster that has passed the check, or what is left of it.
+ * Every step leaves a working cluster. Pure.
+ */
+export function planAdoption(input: AdoptionInput): {
+  readonly plan: DeployPlan;
+  readonly refused: readonly RefusedStep[];
+} {
   const adoption = adoptionOf(input);
   const { planning, nodes, controlPlanes } = adoption;
   const { board } = planning;
@@ -61,28 +65,59 @@ export function planAdoption(input: AdoptionInput): { readonly plan: DeployPlan;
   planKubeProxy(planning, turns);
   inGroups(turns, nodes, (node, own) => planBalancer(adoption, node, own));
   planShared(adoption, input.cluster, turns);
-  turns.add({ id: 'cluster/converted', title: 'record that the cluster is converted', on: ON_ANY, actions: [goal({ kind: 'adoption-state', state: 'converted' })] });
+  turns.add({
+    id: 'cluster/converted',
+    title: 'record that the cluster is converted',
+    on: ON_ANY,
+    actions: [goal({ kind: 'adoption-state', state: 'converted' })],
+  });
   return { plan: board.plan(input.desired), refused: board.refused() };
 }
 
-function adoptionOf({ cluster, desired, snapshot, found, artifacts, release, isContent = () => false }: AdoptionInput): Adoption {
+function adoptionOf({
+  cluster,
+  desired,
+  snapshot,
+  found,
+  artifacts,
+  release,
+  isContent = () => false,
+}: AdoptionInput): Adoption {
   const { wide } = cluster;
   const board = new DraftBoard(snapshot);
-  const nodes = cluster.nodes.flatMap((node) => found.nodes.filter(({ name }) => name === node.name).map((own) => ({ context: contextOf(cluster, node), found: own })));
+  const nodes = cluster.nodes.flatMap((node) =>
+    found.nodes
+      .filter(({ name }) => name === node.name)
+      .map((own) => ({ context: contextOf(cluster, node), found: own })),
+  );
   // Later defaults change what workloads may do, so an adopted cluster gets only those that it has already.
   const defaults = withAsked(NO_FEATURES, wide.defaults);
   const contexts = nodes.map(({ context }) => context);
   const ca = readAuthority(board, contexts, snapshot);
-  const planning: Planning = { wide, board, artifacts, release, defaults, parts: partsOf({ wide, defaults }), isContent, ca, leftOut: new Map(), isAdopting: true };
+  const planning: Planning = {
+    wide,
+    board,
+    artifacts,
+    release,
+    defaults,
+    parts: partsOf({ wide, defaults }),
+    isContent,
+    ca,
+    leftOut: new Map(),
+    isAdopting: true,
+  };
   const members = membersOf(found);
-  const leads = ({ found: { name } }: (typeof nodes)[number]): number => Number(members.some((member) => member.name === name && member.isLeader));
+  const leads = ({ found: { name } }: (typeof nodes)[number]): number =>
+    Number(members.some((member) => member.name === name && member.isLeader));
   const [key] = controlPlanesOf(found).flatMap((node) => keyOf(node) ?? []);
   return {
     planning,
     desired,
     cluster: found,
     nodes,
-    controlPlanes: nodes.filter(({ found: { role } }) => role === 'control-plane').toSorted((a, b) => leads(a) - leads(b)),
+    controlPlanes: nodes
+      .filter(({ found: { role } }) => role === 'control-plane')
+      .toSorted((a, b) => leads(a) - leads(b)),
     etcdImage: etcdImageFor(etcdVersionsOf(found), release) ?? 'etcd',
     key: key && { name: key.name, readsPlainText: key.readsPlainText },
   };
@@ -111,10 +146,29 @@ function planShared({ planning, nodes, controlPlanes }: Adoption, cluster: Clust
     { name: KUBEADM, document: clusterConfiguration(wide, defaults), countsAsNothing: () => false },
     { name: KUBELET, document: kubeletConfiguration(wide, defaults), countsAsNothing: kubeletZeros },
   ].flatMap((wanted) => documentChange(planning, wanted) ?? []);
-  const actions = [...documents.map(goal), goal({ kind: 'entry-server', ...CLUSTER_INFO, to: endpointOf(planning) }), appliedSettingsAction(planning)];
-  turns.add({ id: 'cluster/record-settings', title: 'change the settings for joining nodes, and record those of the file', on: ON_ANY, actions });
+  const actions = [
+    ...documents.map(goal),
+    goal({ kind: 'entry-server', ...CLUSTER_INFO, to: endpointOf(planning) }),
+    appliedSettingsAction(planning),
+  ];
+  turns.add({
+    id: 'cluster/record-settings',
+    title: 'change the settings for joining nodes, and record those of the file',
+    on: ON_ANY,
+    actions,
+  });
   board.hold(turns.needs());
-  turns.waitFor(...nodes.flatMap(({ context }) => [planTidy(planning, context), planNodeSettings(planning, context, []), planSchedulable(planning, context, [])]));
+  turns.waitFor(
+    ...nodes.flatMap(({ context }) => [
+      planTidy(planning, context),
+      planNodeSettings(planning, context, []),
+      planSchedulable(planning, context, []),
+    ]),
+  );
   const contexts = controlPlanes.map(({ context }) => context);
-  turns.waitFor(...board.addedBy(() => planEncryption(planning, { cluster, controlPlanes: contexts, joining: [], before: turns.last() })));
+  turns.waitFor(
+    ...board.addedBy(() =>
+      planEncryption(planning, { cluster, controlPlanes: contexts, joining: [], before: turns.last() }),
+    ),
+  );
 }

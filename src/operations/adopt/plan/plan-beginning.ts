@@ -1,19 +1,19 @@
 import type { Action } from '../../../actions/action.ts';
 import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
-import { ADOPTED_REMARK, EARLIER_ENDPOINT_REMARK } from '../../../facts/adoption/adoption-record.ts';
-import type { AdoptionRecord } from '../../../facts/adoption/adoption-record.ts';
+import {
+  ADOPTED_REMARK,
+  EARLIER_ENDPOINT_REMARK,
+  type AdoptionRecord,
+} from '../../../facts/adoption/adoption-record.ts';
 import { encryptionFactsKey } from '../../../facts/keys.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { PLAIN_TEXT } from '../../../model/encryption-config.ts';
-import type { Planned, Slot } from '../../../plan/plan.ts';
-import { slotId } from '../../../plan/plan.ts';
+import { slotId, type Planned, type Slot } from '../../../plan/plan.ts';
 import { kubeconfigsOf } from '../../../rules/verify/kubeconfig-server.ts';
 import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
-import { after } from '../../../planners/board/step-handle.ts';
-import type { StepHandle } from '../../../planners/board/step-handle.ts';
+import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, means } from '../../../planners/board/step-types.ts';
-import { artifactsOf, hostIdOfNode, isControlPlane } from '../../../planners/planning/planning.ts';
-import type { Planning } from '../../../planners/planning/planning.ts';
+import { artifactsOf, hostIdOfNode, isControlPlane, type Planning } from '../../../planners/planning/planning.ts';
 import { HOSTS_FILE, endpointsIn, hostsText, withLocalhost } from '../../../planners/files/system.ts';
 import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
 import { artifactRef, blobOf } from '../../../planners/planning/artifact-refs.ts';
@@ -25,16 +25,25 @@ import { isOfKubelet } from '../../../adoptable/plan/kubelet-paths.ts';
 import { planEtcdCertificates } from './plan-etcd-certificates.ts';
 
 /** The key for Secrets that the API servers use already. It passes through the workstation's memory. */
-export const KEY_SLOT: Slot<'text'> = { slot: slotId('adopted-encryption-key'), type: 'text', secret: true, shown: 'key that encrypts Secrets' };
+export const KEY_SLOT: Slot<'text'> = {
+  slot: slotId('adopted-encryption-key'),
+  type: 'text',
+  secret: true,
+  shown: 'key that encrypts Secrets',
+};
 
 /** The goals of a deployment on this machine. The check has rejected machines that kubewright cannot prepare. */
 export function machineGoals({ planning }: Adoption, { context }: AdoptedNode): readonly Planned<Action>[] {
   const actions = actionsOrObstacle(planning, context);
-  if (typeof actions === 'string') throw new Error(`${context.node.name} has passed the check of an adoption, but ${actions}`);
+  if (typeof actions === 'string')
+    throw new Error(`${context.node.name} has passed the check of an adoption, but ${actions}`);
   return actions;
 }
 
-/** Drafts everything that only adds files, then the backup, then the mark in the cluster. Nothing restarts. Returns the steps that all later ones need. */
+/**
+ * Drafts everything that only adds files, then the backup, then the mark in the cluster. Nothing restarts.
+ * Returns the steps that all later ones need.
+ */
 export function planBeginning(adoption: Adoption): readonly StepHandle[] {
   const { planning, cluster, nodes, controlPlanes } = adoption;
   const { board } = planning;
@@ -51,34 +60,82 @@ export function planBeginning(adoption: Adoption): readonly StepHandle[] {
           title: 'back up etcd and the keys',
           on: { hostId: hostIdOfNode(first.context) },
           needs: after(...prepared),
-          actions: [means({ kind: 'etcd-saved', node: first.found.name, name: 'before-adoption', ...(server !== undefined && { server }) })],
+          actions: [
+            means({
+              kind: 'etcd-saved',
+              node: first.found.name,
+              name: 'before-adoption',
+              ...(server !== undefined && { server }),
+            }),
+          ],
         })
       : undefined;
   const actions = [goal({ kind: 'adoption-state', state: 'begun' })];
-  return [...prepared, board.add({ id: 'cluster/begin-adoption', title: 'keep the old shared settings', on: { anyOf: CONTROL_PLANES }, needs: after(saved), actions })];
+  return [
+    ...prepared,
+    board.add({
+      id: 'cluster/begin-adoption',
+      title: 'keep the old shared settings',
+      on: { anyOf: CONTROL_PLANES },
+      needs: after(saved),
+      actions,
+    }),
+  ];
 }
 
-function planMachine(adoption: Adoption, node: AdoptedNode): { readonly machine: StepHandle; readonly images: StepHandle } {
+function planMachine(
+  adoption: Adoption,
+  node: AdoptedNode,
+): { readonly machine: StepHandle; readonly images: StepHandle } {
   const { planning } = adoption;
   const { context, found } = node;
   const on = { hostId: hostIdOfNode(context) };
-  const own = machineGoals(adoption, node).flatMap((each) => (isOfKubelet(each) ? [] : [withAdoptedHosts(planning, node, each)]));
+  const own = machineGoals(adoption, node).flatMap((each) =>
+    isOfKubelet(each) ? [] : [withAdoptedHosts(planning, node, each)],
+  );
   const actions = [recordGoal(adoption, node), ...own, ...keyGoals(adoption, node)];
-  const machine = planning.board.add({ id: `${found.name}/prepare`, title: 'record the old layout, and prepare the machine', on, actions });
+  const machine = planning.board.add({
+    id: `${found.name}/prepare`,
+    title: 'record the old layout, and prepare the machine',
+    on,
+    actions,
+  });
   const images = [...imageActions(planning, context), ...laterEtcd(adoption, node)];
-  return { machine, images: planning.board.add({ id: `${found.name}/images`, title: 'import images', on, needs: after(machine), actions: images }) };
+  return {
+    machine,
+    images: planning.board.add({
+      id: `${found.name}/images`,
+      title: 'import images',
+      on,
+      needs: after(machine),
+      actions: images,
+    }),
+  };
 }
 
-/** Marks `/etc/hosts` as that of an adopted node. It keeps another name of the endpoint from `audit --fix`, because kubelets use that until their turn. */
-function withAdoptedHosts(planning: Planning, { context, found }: AdoptedNode, planned: Planned<Action>): Planned<Action> {
+/**
+ * Marks `/etc/hosts` as that of an adopted node.
+ * It keeps another name of the endpoint from `audit --fix`, because kubelets use that until their turn.
+ */
+function withAdoptedHosts(
+  planning: Planning,
+  { context, found }: AdoptedNode,
+  planned: Planned<Action>,
+): Planned<Action> {
   const { endpoint } = planning.wide;
   const now = found.host.files[HOSTS_FILE];
   if (planned.action.kind !== 'file' || planned.action.path !== HOSTS_FILE || now?.type !== 'file') return planned;
   const { text = '' } = now;
   if (text.includes(ADOPTED_REMARK)) return planned;
-  const earlier = endpointsIn(text).flatMap((name) => (name === endpoint.host ? [] : [`127.0.0.1 ${name} ${EARLIER_ENDPOINT_REMARK}`]));
+  const earlier = endpointsIn(text).flatMap((name) =>
+    name === endpoint.host ? [] : [`127.0.0.1 ${name} ${EARLIER_ENDPOINT_REMARK}`],
+  );
   return goal(
-    fileOfNode(planning, context, { path: HOSTS_FILE, mode: now.mode, text: hostsText(withLocalhost([text.trimEnd(), ADOPTED_REMARK, ...earlier].join('\n')), endpoint) }),
+    fileOfNode(planning, context, {
+      path: HOSTS_FILE,
+      mode: now.mode,
+      text: hostsText(withLocalhost([text.trimEnd(), ADOPTED_REMARK, ...earlier].join('\n')), endpoint),
+    }),
   );
 }
 
@@ -86,19 +143,51 @@ function recordGoal({ planning, desired }: Adoption, { found }: AdoptedNode): Pl
   const servers = kubeconfigsOf(found.role).map((path) => [path, found.host.kubeconfigs[path]?.server ?? ''] as const);
   const hosts = found.host.files[HOSTS_FILE];
   const [endpoint] = endpointsIn(hosts?.type === 'file' ? (hosts.text ?? '') : '');
-  const record: AdoptionRecord = { desired, endpoint, servers: Object.fromEntries(servers), hadEtcdUnit: hasEtcdUnit(found) || found.etcd === 'leaves', etcd: found.etcd };
-  const ofControlPlane = (['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'] as const).map(manifestPath).filter((path) => found.survey.texts.has(path));
-  return goal({ kind: 'adoption-begun', record: planning.board.texts.add(`${JSON.stringify(record, undefined, 2)}\n`), manifests: [...ofControlPlane, ...balancersOf(found)] });
+  const record: AdoptionRecord = {
+    desired,
+    endpoint,
+    servers: Object.fromEntries(servers),
+    hadEtcdUnit: hasEtcdUnit(found) || found.etcd === 'leaves',
+    etcd: found.etcd,
+  };
+  const ofControlPlane = (['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'] as const)
+    .map(manifestPath)
+    .filter((path) => found.survey.texts.has(path));
+  return goal({
+    kind: 'adoption-begun',
+    record: planning.board.texts.add(`${JSON.stringify(record, undefined, 2)}\n`),
+    manifests: [...ofControlPlane, ...balancersOf(found)],
+  });
 }
 
 /** The same key in kubewright's file. A later round may have changed that file since. */
 function keyGoals({ planning, key }: Adoption, { context }: AdoptedNode): readonly Planned<Action>[] {
-  if (key === undefined || !isControlPlane(context) || planning.board.read(hostIdOfNode(context), encryptionFactsKey)?.digest !== '') return [];
-  return [goal({ kind: 'encryption-keys', path: ENCRYPTION_CONFIG, keys: [key.name, ...(key.readsPlainText ? [PLAIN_TEXT] : [])], given: { name: key.name, slot: KEY_SLOT } })];
+  if (
+    key === undefined ||
+    !isControlPlane(context) ||
+    planning.board.read(hostIdOfNode(context), encryptionFactsKey)?.digest !== ''
+  )
+    return [];
+  return [
+    goal({
+      kind: 'encryption-keys',
+      path: ENCRYPTION_CONFIG,
+      keys: [key.name, ...(key.readsPlainText ? [PLAIN_TEXT] : [])],
+      given: { name: key.name, slot: KEY_SLOT },
+    }),
+  ];
 }
 
 function laterEtcd({ planning, etcdImage }: Adoption, { context, found }: AdoptedNode): readonly Planned<Action>[] {
   if (etcdImage !== 'etcd-bridge' || !getsEtcdPod(found)) return [];
   const ref = artifactRef(artifactsOf(planning, context), 'images-etcd-bridge');
-  return [goal({ kind: 'images', archive: ref.name, blob: blobOf(ref), images: ref.images, ...(planning.wide.pull !== undefined && { isPulled: true as const }) })];
+  return [
+    goal({
+      kind: 'images',
+      archive: ref.name,
+      blob: blobOf(ref),
+      images: ref.images,
+      ...(planning.wide.pull !== undefined && { isPulled: true as const }),
+    }),
+  ];
 }

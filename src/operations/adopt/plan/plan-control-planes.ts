@@ -11,8 +11,7 @@ import type { Turns } from '../../../planners/board/turns.ts';
 import { apiServerOf, hostIdOfNode } from '../../../planners/planning/planning.ts';
 import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
 import { healthOf, planComponent, servingProof } from '../../../planners/settings/plan-components.ts';
-import { endpointServer } from './adoption.ts';
-import type { AdoptedNode, Adoption } from './adoption.ts';
+import { endpointServer, type AdoptedNode, type Adoption } from './adoption.ts';
 import { etcdConfiguration } from './etcd-configuration.ts';
 import { hasEtcdUnit, runningFlag } from '../../../adoptable/plan/found-cluster.ts';
 import { withUsualVolumes } from '../../../adoptable/plan/usual-volumes.ts';
@@ -22,34 +21,69 @@ const SWITCH = `# Written by kubewright. The member runs either as this unit or 
 ConditionPathExists=!${manifestPath('etcd')}
 `;
 
-/** Drafts all members first, because the old API servers use all of them. Then one control plane after another gets kubeadm's flags and paths. */
+/**
+ * Drafts all members first, because the old API servers use all of them.
+ * Then one control plane after another gets kubeadm's flags and paths.
+ */
 export function planControlPlanes(adoption: Adoption, turns: Turns): void {
   const { planning, controlPlanes } = adoption;
   for (const node of controlPlanes) planMember(adoption, node, turns);
   // The server whose address the others advertise restarts last, when they have their own.
-  const advertisesOther = ({ found }: AdoptedNode): boolean => ![undefined, found.address].includes(runningFlag(found, 'kube-apiserver', 'advertise-address'));
+  const advertisesOther = ({ found }: AdoptedNode): boolean =>
+    ![undefined, found.address].includes(runningFlag(found, 'kube-apiserver', 'advertise-address'));
   const [first] = controlPlanes.filter(advertisesOther);
   if (first !== undefined) planOwnAddress(planning.board, first, turns);
-  for (const { context, found } of controlPlanes.toSorted((a, b) => Number(advertisesOther(b)) - Number(advertisesOther(a)))) {
+  for (const { context, found } of controlPlanes.toSorted(
+    (a, b) => Number(advertisesOther(b)) - Number(advertisesOther(a)),
+  )) {
     const from = (text: string): string => withUsualVolumes(text, found.host);
-    for (const component of controlPlaneComponents) planComponent(planning, context, turns, { component, earlier: [], from });
-    const servers = { [ADMIN_CONF]: endpointServer(context), ...Object.fromEntries(Object.keys(READERS).map((path) => [path, apiServerOf(context)])) };
+    for (const component of controlPlaneComponents)
+      planComponent(planning, context, turns, { component, earlier: [], from });
+    const servers = {
+      [ADMIN_CONF]: endpointServer(context),
+      ...Object.fromEntries(Object.keys(READERS).map((path) => [path, apiServerOf(context)])),
+    };
     planKubeconfigs(planning.board, context, servers, turns);
   }
 }
 
-/** Gives the service `kubernetes` a second endpoint. An API server that stops normally removes the address that it advertises, and that is the only one so far. */
+/**
+ * Gives the service `kubernetes` a second endpoint.
+ * An API server that stops normally removes the address that it advertises, and that is the only one so far.
+ */
 function planOwnAddress(board: DraftBoard, { context, found }: AdoptedNode, turns: Turns): void {
-  const [path, hostId, flag] = [manifestPath('kube-apiserver'), hostIdOfNode(context), `--advertise-address=${found.address}`];
+  const [path, hostId, flag] = [
+    manifestPath('kube-apiserver'),
+    hostIdOfNode(context),
+    `--advertise-address=${found.address}`,
+  ];
   const now = board.read(hostId, fileKey(path));
   if (now?.type !== 'file' || now.text === undefined) return;
   const text = now.text.replaceAll(/--advertise-address=[\d.]+/g, flag);
   const { mode, owner, sha256 } = now;
   const kill = 'it would remove the only endpoint of the service kubernetes';
-  const pod = goal({ kind: 'static-pod', component: 'kube-apiserver', path, mode, owner, content: board.texts.add(text), was: { sha256, text: now.text }, flags: [flag], kill });
-  turns.add({ id: `${found.name}/advertise-address`, title: 'let the API server advertise its own address', on: { hostId }, actions: [pod, servingProof(context)] });
+  const pod = goal({
+    kind: 'static-pod',
+    component: 'kube-apiserver',
+    path,
+    mode,
+    owner,
+    content: board.texts.add(text),
+    was: { sha256, text: now.text },
+    flags: [flag],
+    kill,
+  });
+  turns.add({
+    id: `${found.name}/advertise-address`,
+    title: 'let the API server advertise its own address',
+    on: { hostId },
+    actions: [pod, servingProof(context)],
+  });
   // The next step edits this text.
-  board.predict(hostId, (host) => ({ ...host, files: { ...host.files, [path]: { ...now, sha256: board.texts.add(text).text, text } } }));
+  board.predict(hostId, (host) => ({
+    ...host,
+    files: { ...host.files, [path]: { ...now, sha256: board.texts.add(text).text, text } },
+  }));
 }
 
 function planMember({ planning, etcdImage }: Adoption, { context, found }: AdoptedNode, turns: Turns): void {
@@ -62,7 +96,13 @@ function planMember({ planning, etcdImage }: Adoption, { context, found }: Adopt
     on: { hostId: hostIdOfNode(context) },
     actions: [
       goal(fileOfNode(planning, context, { path: ETCD_SWITCH, mode: '644', text: SWITCH })),
-      goal({ kind: 'etcd-pod', node: found.name, image: release.images[etcdImage], config, health: healthOf('apiServer', context, []) }),
+      goal({
+        kind: 'etcd-pod',
+        node: found.name,
+        image: release.images[etcdImage],
+        config,
+        health: healthOf('apiServer', context, []),
+      }),
     ],
   });
 }
@@ -74,14 +114,33 @@ const READERS: Readonly<Record<string, string>> = {
 };
 
 /** The goal that a kubeconfig has this server. None if the node has no such file. */
-export function serverGoals(board: DraftBoard, context: NodeContext, path: string, to: string | undefined): readonly Planned<Action>[] {
+export function serverGoals(
+  board: DraftBoard,
+  context: NodeContext,
+  path: string,
+  to: string | undefined,
+): readonly Planned<Action>[] {
   const from = board.read(hostIdOfNode(context), kubeconfigKey(path));
   const program = READERS[path];
-  return from === undefined || to === undefined ? [] : [goal({ kind: 'kubeconfig-server', path, from, to, ...(program !== undefined && { reader: { program } }) })];
+  return from === undefined || to === undefined
+    ? []
+    : [goal({ kind: 'kubeconfig-server', path, from, to, ...(program !== undefined && { reader: { program } }) })];
 }
 
 /** Drafts other servers for the kubeconfigs of a control plane, except that of its kubelet. */
-export function planKubeconfigs(board: DraftBoard, context: NodeContext, servers: Readonly<Record<string, string>>, turns: Turns): void {
-  const actions = [ADMIN_CONF, ...Object.keys(READERS)].flatMap((path) => serverGoals(board, context, path, servers[path]));
-  turns.add({ id: `${context.node.name}/kubeconfigs`, title: 'change the servers in kubeconfigs', on: { hostId: hostIdOfNode(context) }, actions });
+export function planKubeconfigs(
+  board: DraftBoard,
+  context: NodeContext,
+  servers: Readonly<Record<string, string>>,
+  turns: Turns,
+): void {
+  const actions = [ADMIN_CONF, ...Object.keys(READERS)].flatMap((path) =>
+    serverGoals(board, context, path, servers[path]),
+  );
+  turns.add({
+    id: `${context.node.name}/kubeconfigs`,
+    title: 'change the servers in kubeconfigs',
+    on: { hostId: hostIdOfNode(context) },
+    actions,
+  });
 }

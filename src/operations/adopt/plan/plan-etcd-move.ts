@@ -8,17 +8,34 @@ import type { Adoption } from './adoption.ts';
 import { etcdConfiguration } from './etcd-configuration.ts';
 import { clientURLOf, outsidersOf, serversOf } from '../../../adoptable/plan/etcd-move.ts';
 
-/** Drafts a member on each control plane that has none. etcd accepts one learner at a time, so the remains of an interrupted run go first. */
+/**
+ * Drafts a member on each control plane that has none. etcd accepts one learner at a time, so the remains of an
+ * interrupted run go first.
+ */
 export function planNewMembers({ planning, cluster, controlPlanes, etcdImage }: Adoption, turns: Turns): void {
   const servers = serversOf(cluster);
   const joining = controlPlanes.flatMap(({ context, found: { name, address, etcd } }) =>
-    etcd === 'joins' ? [{ context, on: { hostId: hostIdOfNode(context) }, member: { node: name, peerURL: peerURLOf(address), servers } }] : [],
+    etcd === 'joins'
+      ? [
+          {
+            context,
+            on: { hostId: hostIdOfNode(context) },
+            member: { node: name, peerURL: peerURLOf(address), servers },
+          },
+        ]
+      : [],
   );
   for (const { on, member } of joining)
-    turns.add({ id: `${member.node}/remove-learner`, title: 'remove an unfinished etcd member', on, actions: [goal({ kind: 'etcd-learner-absent', ...member })] });
+    turns.add({
+      id: `${member.node}/remove-learner`,
+      title: 'remove an unfinished etcd member',
+      on,
+      actions: [goal({ kind: 'etcd-learner-absent', ...member })],
+    });
   for (const { context, on, member } of joining) {
     const [id, config] = [`${member.node}/add-etcd`, etcdConfiguration(planning, context, etcdImage)];
-    if (config === undefined || servers.length === 0) turns.refuse(id, on.hostId, 'the machine could not be checked, or no member of etcd is healthy');
+    if (config === undefined || servers.length === 0)
+      turns.refuse(id, on.hostId, 'the machine could not be checked, or no member of etcd is healthy');
     else
       turns.add({
         id,
@@ -52,8 +69,17 @@ export function planOldMembers(adoption: Adoption, turns: Turns): void {
 function planMark({ planning, controlPlanes }: Adoption, turns: Turns): void {
   const [first] = controlPlanes;
   if (first === undefined || controlPlanes.some(({ found }) => found.etcd === 'joins')) return;
-  const mark = fileOfNode(planning, first.context, { path: ETCD_MOVE_MARK, mode: '600', text: 'The members of etcd have changed, so the adoption cannot be undone.\n' });
-  turns.add({ id: `${first.found.name}/end-undo`, title: 'end the way back', on: { hostId: hostIdOfNode(first.context) }, actions: [goal(mark)] });
+  const mark = fileOfNode(planning, first.context, {
+    path: ETCD_MOVE_MARK,
+    mode: '600',
+    text: 'The members of etcd have changed, so the adoption cannot be undone.\n',
+  });
+  turns.add({
+    id: `${first.found.name}/end-undo`,
+    title: 'end the way back',
+    on: { hostId: hostIdOfNode(first.context) },
+    actions: [goal(mark)],
+  });
 }
 
 function planRemoval(member: EtcdMemberFact, turns: Turns): void {
@@ -66,6 +92,9 @@ function planRemoval(member: EtcdMemberFact, turns: Turns): void {
     title: `remove the etcd member at ${node}`,
     on: { anyOf: CONTROL_PLANES },
     gates: [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
-    actions: [...(server === undefined ? [] : [means({ kind: 'etcd-lead-taken', member: member.id, server })]), goal({ kind: 'member-absent', node, peerURL })],
+    actions: [
+      ...(server === undefined ? [] : [means({ kind: 'etcd-lead-taken', member: member.id, server })]),
+      goal({ kind: 'member-absent', node, peerURL }),
+    ],
   });
 }

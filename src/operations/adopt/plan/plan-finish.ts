@@ -1,18 +1,26 @@
 import { recordOn } from '../../../facts/adoption/adoption-record.ts';
 import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
-import { knownHosts } from '../../../facts/snapshot.ts';
-import type { Snapshot } from '../../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../../facts/snapshot.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { after } from '../../../planners/board/step-handle.ts';
-import { CONTROL_PLANES, goal } from '../../../planners/board/step-types.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
 
-/** Plans the end of the time in which an adoption can be undone. The cluster records that first, because `--undo` needs the files of every node. Pure. */
+/**
+ * Plans the end of the time in which an adoption can be undone.
+ * The cluster records that first, because `--undo` needs the files of every node. Pure.
+ */
 export function planFinish(snapshot: Snapshot, desired: string): DeployPlan {
   const board = new DraftBoard(snapshot);
   const on = { anyOf: CONTROL_PLANES } as const;
   const isOpen = board.read(undefined, adoptionStateKey) === 'converted';
-  const closed = isOpen ? board.add({ id: 'cluster/end-undo', title: 'end the way back', on, actions: [goal({ kind: 'adoption-state', state: 'finishing' })] }) : undefined;
+  const closed = isOpen
+    ? board.add({
+        id: 'cluster/end-undo',
+        title: 'end the way back',
+        on,
+        actions: [goal({ kind: 'adoption-state', state: 'finishing' })],
+      })
+    : undefined;
   const nodes = knownHosts(snapshot).map(([hostId, host]) =>
     board.add({
       id: `${hostId}/finish-adoption`,

@@ -1,7 +1,6 @@
 import type { Action } from '../../../actions/action.ts';
 import { fileAction } from '../../../actions/kinds/file.ts';
-import { recordOn, recordProbe } from '../../../facts/adoption/adoption-record.ts';
-import type { AdoptionRecord } from '../../../facts/adoption/adoption-record.ts';
+import { recordOn, recordProbe, type AdoptionRecord } from '../../../facts/adoption/adoption-record.ts';
 import { CONVERTED_ENTRIES, adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
 import { holdsCredential } from '../../../facts/machine/credentials.ts';
 import { RESTART_DUE_ANNOTATION } from '../../../facts/cluster-facts.ts';
@@ -9,18 +8,17 @@ import { clusterKey, fileKey, ledgerKey } from '../../../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
 import { CLUSTER_CA, CONTROL_PLANE_COMPONENTS, KUBELET_CONF, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
-import { hostOf } from '../../../facts/snapshot.ts';
-import type { Snapshot } from '../../../facts/snapshot.ts';
-import { API_SERVER_PORT, contextOf } from '../../../model/cluster.ts';
-import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../../model/control-plane-components.ts';
-import type { ControlPlaneComponent } from '../../../model/control-plane-components.ts';
+import { hostOf, type Snapshot } from '../../../facts/snapshot.ts';
+import { API_SERVER_PORT, contextOf, type Cluster, type NodeContext } from '../../../model/cluster.ts';
+import {
+  CONTROL_PLANE_PROGRAMS,
+  controlPlaneComponents,
+  type ControlPlaneComponent,
+} from '../../../model/control-plane-components.ts';
 import type { Planned } from '../../../plan/plan.ts';
 import { keptManifest } from '../../../shell/adoption-paths.ts';
-import { DraftBoard } from '../../../planners/board/draft-board.ts';
-import type { RefusedStep } from '../../../planners/board/draft-board.ts';
-import { CONTROL_PLANES, goal, means } from '../../../planners/board/step-types.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
+import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
+import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { hostIdOfNode, isControlPlane, servingNodes } from '../../../planners/planning/planning.ts';
 import { API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiProxyOf } from '../../../planners/files/api-proxy.ts';
@@ -49,9 +47,11 @@ export const undoProbes: readonly ProbeRequest[] = [
   ...undoMachineProbes,
   recordProbe,
   { probe: 'unit', unit: API_PROXY_UNIT },
-  ...[...[...CONTROL_PLANE_COMPONENTS.map(manifestPath), ...LOCAL_BALANCERS].map(keptManifest), ...API_PROXY_INPUTS, CLUSTER_CA].map(
-    (path) => ({ probe: 'file', path, text: true }) as const,
-  ),
+  ...[
+    ...[...CONTROL_PLANE_COMPONENTS.map(manifestPath), ...LOCAL_BALANCERS].map(keptManifest),
+    ...API_PROXY_INPUTS,
+    CLUSTER_CA,
+  ].map((path) => ({ probe: 'file', path, text: true }) as const),
 ];
 
 interface UndoInput {
@@ -60,8 +60,14 @@ interface UndoInput {
   readonly snapshot: Snapshot;
 }
 
-/** Plans the stages of an adoption backwards, from what the nodes have recorded. etcd keeps its data, so no write is lost. Pure. */
-export function planUndo({ cluster, desired, snapshot }: UndoInput): { readonly plan: DeployPlan; readonly refused: readonly RefusedStep[] } {
+/**
+ * Plans the stages of an adoption backwards, from what the nodes have recorded. etcd keeps its data,
+ * so no write is lost. Pure.
+ */
+export function planUndo({ cluster, desired, snapshot }: UndoInput): {
+  readonly plan: DeployPlan;
+  readonly refused: readonly RefusedStep[];
+} {
   const board = new DraftBoard(snapshot);
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const nodes = contexts.flatMap((context): readonly RecordedNode[] => {
@@ -77,21 +83,41 @@ export function planUndo({ cluster, desired, snapshot }: UndoInput): { readonly 
   for (const { context, record } of controlPlanes) {
     planKubeconfigs(board, context, record.servers, turns);
     const hadEtcdPod = !record.hadEtcdUnit && record.etcd !== 'joins';
-    for (const component of controlPlaneComponents) if (component !== 'etcd' || hadEtcdPod) planManifest(board, context, component, turns);
+    for (const component of controlPlaneComponents)
+      if (component !== 'etcd' || hadEtcdPod) planManifest(board, context, component, turns);
   }
   for (const { context } of controlPlanes.filter(({ record }) => record.hadEtcdUnit)) {
     const actions = [goal({ kind: 'etcd-unit', health: healthOf('apiServer', context, []) })];
-    turns.add({ id: `${context.node.name}/restore-etcd`, title: 'run the etcd member as a unit again', on: { hostId: hostIdOfNode(context) }, actions });
+    turns.add({
+      id: `${context.node.name}/restore-etcd`,
+      title: 'run the etcd member as a unit again',
+      on: { hostId: hostIdOfNode(context) },
+      actions,
+    });
   }
   turns.inBatches(nodes, nodes.length, ({ context, record }, own) => {
     const actions = machineUndoActions(board, hostIdOfNode(context), record);
-    own.add({ id: `${context.node.name}/restore-machine`, title: "remove kubewright's files from the machine", on: { hostId: hostIdOfNode(context) }, actions });
+    own.add({
+      id: `${context.node.name}/restore-machine`,
+      title: "remove kubewright's files from the machine",
+      on: { hostId: hostIdOfNode(context) },
+      actions,
+    });
   });
-  turns.add({ id: 'cluster/forget-adoption', title: 'delete the record of the adoption', on: ON_ANY, actions: [goal({ kind: 'adoption-state', state: 'none' })] });
+  turns.add({
+    id: 'cluster/forget-adoption',
+    title: 'delete the record of the adoption',
+    on: ON_ANY,
+    actions: [goal({ kind: 'adoption-state', state: 'none' })],
+  });
   return { plan: board.plan(desired), refused: board.refused() };
 }
 
-const restartDueKey = clusterKey('restart of kube-proxy is due', ({ workloads }) => RESTART_DUE_ANNOTATION in (workloads[KUBE_PROXY.workload]?.annotations ?? {}), String);
+const restartDueKey = clusterKey(
+  'restart of kube-proxy is due',
+  ({ workloads }) => RESTART_DUE_ANNOTATION in (workloads[KUBE_PROXY.workload]?.annotations ?? {}),
+  String,
+);
 
 function planShared(board: DraftBoard, turns: Turns): void {
   const restartDue = { workload: KUBE_PROXY.workload, digest: restartDigest(['adopt --undo']) };
@@ -100,9 +126,18 @@ function planShared(board: DraftBoard, turns: Turns): void {
     clusterKey('presence of kube-proxy', ({ workloads }) => KUBE_PROXY.workload in workloads, String),
   );
   const entries = CONVERTED_ENTRIES.map((entry) =>
-    goal({ kind: 'entry-restored', ...entry, ...(entry.configMap === KUBE_PROXY.configMap && hasKubeProxy === true && { restartDue }) }),
+    goal({
+      kind: 'entry-restored',
+      ...entry,
+      ...(entry.configMap === KUBE_PROXY.configMap && hasKubeProxy === true && { restartDue }),
+    }),
   );
-  turns.add({ id: 'cluster/restore-settings', title: 'restore the shared settings', on: ON_ANY, actions: [goal({ kind: 'adoption-state', state: 'undoing' }), ...entries] });
+  turns.add({
+    id: 'cluster/restore-settings',
+    title: 'restore the shared settings',
+    on: ON_ANY,
+    actions: [goal({ kind: 'adoption-state', state: 'undoing' }), ...entries],
+  });
   if (board.read(undefined, restartDueKey) === true)
     turns.add({
       id: 'cluster/restart-kube-proxy',
@@ -112,15 +147,24 @@ function planShared(board: DraftBoard, turns: Turns): void {
     });
 }
 
-function keptText(board: DraftBoard, context: NodeContext, path: string): { readonly text: string; readonly mode: string; readonly owner: string } | undefined {
+function keptText(
+  board: DraftBoard,
+  context: NodeContext,
+  path: string,
+): { readonly text: string; readonly mode: string; readonly owner: string } | undefined {
   const kept = board.read(hostIdOfNode(context), fileKey(keptManifest(path)));
-  return kept?.type === 'file' && kept.text !== undefined && !holdsCredential(kept.text) ? { ...kept, text: kept.text } : undefined;
+  return kept?.type === 'file' && kept.text !== undefined && !holdsCredential(kept.text)
+    ? { ...kept, text: kept.text }
+    : undefined;
 }
 
 /** kubewright's proxy gives up the port, and the old static pod takes it. */
 function planBalancer(board: DraftBoard, { context }: RecordedNode, turns: Turns): void {
   const hostId = hostIdOfNode(context);
-  const write = (path: string, { text, mode, owner }: { readonly text: string; readonly mode: string; readonly owner: string }): Planned<Action> =>
+  const write = (
+    path: string,
+    { text, mode, owner }: { readonly text: string; readonly mode: string; readonly owner: string },
+  ): Planned<Action> =>
     goal(fileAction({ path, mode, owner, content: board.texts.contentOf(text) }, board.read(hostId, fileKey(path))));
   const manifests = LOCAL_BALANCERS.flatMap((path) => {
     const kept = keptText(board, context, path);
@@ -129,13 +173,25 @@ function planBalancer(board: DraftBoard, { context }: RecordedNode, turns: Turns
   const ca = board.read(hostId, fileKey(CLUSTER_CA));
   if (manifests.length === 0 || ca?.type !== 'file') return;
   const actions = [
-    ...apiProxyFiles(apiProxyOf(withoutWorkerPort(context))).map((file) => write(file.path, { ...file, owner: 'root:root' })),
+    ...apiProxyFiles(apiProxyOf(withoutWorkerPort(context))).map((file) =>
+      write(file.path, { ...file, owner: 'root:root' }),
+    ),
     goal({ kind: 'unit', unit: API_PROXY_UNIT, want: 'running', inputs: API_PROXY_INPUTS, onChange: 'reload' }),
     means({ kind: 'balancer-absent' }),
     ...manifests,
-    means({ kind: 'endpoint-answers', host: context.wide.endpoint.host, port: API_SERVER_PORT, authority: board.texts.add(ca.text ?? '') }),
+    means({
+      kind: 'endpoint-answers',
+      host: context.wide.endpoint.host,
+      port: API_SERVER_PORT,
+      authority: board.texts.add(ca.text ?? ''),
+    }),
   ];
-  turns.add({ id: `${context.node.name}/restore-balancer`, title: `serve 127.0.0.1:${API_SERVER_PORT} with the old static pod`, on: { hostId }, actions });
+  turns.add({
+    id: `${context.node.name}/restore-balancer`,
+    title: `serve 127.0.0.1:${API_SERVER_PORT} with the old static pod`,
+    on: { hostId },
+    actions,
+  });
 }
 
 /** Giving the files back restarts the kubelet, so its kubeconfig changes before. */
@@ -144,8 +200,15 @@ function planKubelet(board: DraftBoard, { context, record }: RecordedNode, turns
   const hostId = hostIdOfNode(context);
   const ledger = board.read(hostId, ledgerKey);
   const items = ledger === undefined ? [] : kubeletItems(ledger);
-  const actions = [...serverGoals(board, context, KUBELET_CONF, record.servers[KUBELET_CONF]), goal({ kind: 'given-back', items })];
-  turns.add({ id: `${name}/restore-kubelet`, on: { hostId }, ...restartingKubelet(context, 'run the kubelet with its old unit', actions) });
+  const actions = [
+    ...serverGoals(board, context, KUBELET_CONF, record.servers[KUBELET_CONF]),
+    goal({ kind: 'given-back', items }),
+  ];
+  turns.add({
+    id: `${name}/restore-kubelet`,
+    on: { hostId },
+    ...restartingKubelet(context, 'run the kubelet with its old unit', actions),
+  });
 }
 
 /** The old manifest, except that the API server keeps advertising its own address. */
@@ -153,13 +216,25 @@ function planManifest(board: DraftBoard, context: NodeContext, component: Contro
   const { name, address } = context.node;
   const program = CONTROL_PLANE_PROGRAMS[component];
   const [path, hostId, id] = [manifestPath(program), hostIdOfNode(context), `${name}/restore-${program}-pod`];
-  const text = keptText(board, context, path)?.text.replaceAll(/--advertise-address=[\d.]+/g, `--advertise-address=${address.openFor(name)}`);
+  const text = keptText(board, context, path)?.text.replaceAll(
+    /--advertise-address=[\d.]+/g,
+    `--advertise-address=${address.openFor(name)}`,
+  );
   const now = board.read(hostId, fileKey(path));
   const command = text === undefined ? undefined : commandIn(text, program);
   // The new manifest names files that the last steps remove.
-  if (text === undefined || command === undefined) return void turns.refuse(id, hostId, `${keptManifest(path)} is missing or damaged. Put it back, or complete the adoption`);
+  if (text === undefined || command === undefined)
+    return void turns.refuse(
+      id,
+      hostId,
+      `${keptManifest(path)} is missing or damaged. Put it back, or complete the adoption`,
+    );
   if (now?.type !== 'file' || now.text === undefined || holdsCredential(now.text))
-    return void turns.refuse(id, hostId, `${path} is missing, or contains a secret. Copy ${keptManifest(path)} there, then run the command again`);
+    return void turns.refuse(
+      id,
+      hostId,
+      `${path} is missing, or contains a secret. Copy ${keptManifest(path)} there, then run the command again`,
+    );
   const settings = goal({
     kind: 'component-settings',
     component: program,

@@ -13,10 +13,8 @@ import { ADOPTION_RECORD } from '../../../shell/adoption-paths.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
-import { runnableFor } from '../../../app/plans/runnable-plan.ts';
-import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
-import { lookAtAll } from '../../../adoptable/run/look-for-adoption.ts';
-import type { WholeLook } from '../../../adoptable/run/look-for-adoption.ts';
+import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
+import { lookAtAll, type WholeLook } from '../../../adoptable/run/look-for-adoption.ts';
 
 function refuse(message: string, hint: string, details: readonly string[] = []): never {
   throw new AppError('refused', `${message}; nothing was changed`, { hint, details });
@@ -27,14 +25,24 @@ export async function planAdoptionUndo(loaded: LoadedCluster, context: SettleCon
   const { cluster, desired } = loaded;
   const look = await lookAtAll(cluster, [...undoProbes, ...ownKubeletProbes], context);
   const state = adoptionStateOf(look.facts);
-  if (state === 'finishing' || state === 'finished') refuse('adopt --finish has ended the way back', 'keep the cluster with kubewright, or build a new one');
+  if (state === 'finishing' || state === 'finished')
+    refuse('adopt --finish has ended the way back', 'keep the cluster with kubewright, or build a new one');
   const moved = knownHosts(look.snapshot).flatMap(([name, host]) => (hasMovedEtcd(host) ? [name] : []));
   if (moved.length > 0)
-    refuse(`${moved.join(', ')} changed the members of etcd, which cannot be undone`, state === 'converted' ? 'run kubewright adopt --finish' : 'continue with kubewright adopt');
+    refuse(
+      `${moved.join(', ')} changed the members of etcd, which cannot be undone`,
+      state === 'converted' ? 'run kubewright adopt --finish' : 'continue with kubewright adopt',
+    );
   refuseOtherNodes(loaded, look);
   // Before these states and after them, a node may have no record.
-  const lost = knownHosts(look.snapshot).filter(([, host]) => recordOn(host) === undefined && (state === 'begun' || state === 'converted'));
-  if (lost.length > 0) refuse(`${lost.map(([name]) => name).join(', ')} cannot go back without ${ADOPTION_RECORD}`, 'put the folder back, or complete the adoption');
+  const lost = knownHosts(look.snapshot).filter(
+    ([, host]) => recordOn(host) === undefined && (state === 'begun' || state === 'converted'),
+  );
+  if (lost.length > 0)
+    refuse(
+      `${lost.map(([name]) => name).join(', ')} cannot go back without ${ADOPTION_RECORD}`,
+      'put the folder back, or complete the adoption',
+    );
   const { plan, refused } = planUndo({ cluster, desired, snapshot: look.snapshot });
   if (refused.length > 0)
     refuse(
@@ -55,7 +63,10 @@ export async function planAdoptionFinish(loaded: LoadedCluster, context: SettleC
   return runnable(loaded, look, planFinish(look.snapshot, loaded.desired));
 }
 
-/** The file may have changed since the adoption. Its roles and addresses decide what is restored, and a node that it lacks would be left behind. */
+/**
+ * The file may have changed since the adoption. Its roles and addresses decide what is restored, and a node that it
+ * lacks would be left behind.
+ */
 function refuseOtherNodes({ cluster, path }: LoadedCluster, { facts, snapshot }: WholeLook): void {
   const hosts = new Map(knownHosts(snapshot));
   const nodes = cluster.nodes.flatMap(({ name, role, address }) => {
@@ -64,11 +75,25 @@ function refuseOtherNodes({ cluster, path }: LoadedCluster, { facts, snapshot }:
   });
   const notes = new Notes();
   checkNodes({ facts, nodes }, notes);
-  const details = notes.findings().flatMap(({ node, evidence }) => evidence.map((line) => (node === undefined ? line : `${node}: ${line}`)));
-  if (details.length > 0) refuse(`the nodes of ${path} are not those of the cluster`, 'list every node with its name, role and address', details);
+  const details = notes
+    .findings()
+    .flatMap(({ node, evidence }) => evidence.map((line) => (node === undefined ? line : `${node}: ${line}`)));
+  if (details.length > 0)
+    refuse(
+      `the nodes of ${path} are not those of the cluster`,
+      'list every node with its name, role and address',
+      details,
+    );
 }
 
 function runnable({ cluster }: LoadedCluster, { snapshot }: WholeLook, plan: DeployPlan): RunnablePlan {
   checkWellFormed(plan);
-  return { ...runnableFor(cluster, snapshot), plan, json: toJson(cluster.wide.name, plan), refused: [], snapshot, artifacts: new Map() };
+  return {
+    ...runnableFor(cluster, snapshot),
+    plan,
+    json: toJson(cluster.wide.name, plan),
+    refused: [],
+    snapshot,
+    artifacts: new Map(),
+  };
 }

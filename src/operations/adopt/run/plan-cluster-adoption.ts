@@ -7,16 +7,19 @@ import { adoptionProbes } from '../../../adoptable/plan/adoption-probes.ts';
 import { unreachedMembers } from '../../../adoptable/plan/checks/check-etcd-move.ts';
 import { etcdImageFor } from '../../../adoptable/plan/etcd-image.ts';
 import { movesEtcd } from '../../../adoptable/plan/etcd-move.ts';
-import { controlPlanesOf, etcdVersionsOf, getsEtcdPod } from '../../../adoptable/plan/found-cluster.ts';
-import type { FoundCluster } from '../../../adoptable/plan/found-cluster.ts';
+import {
+  controlPlanesOf,
+  etcdVersionsOf,
+  getsEtcdPod,
+  type FoundCluster,
+} from '../../../adoptable/plan/found-cluster.ts';
 import { keyOf } from '../../../adoptable/plan/found-keys.ts';
 import { planAdoption } from '../plan/plan-adoption.ts';
 import { KEY_SLOT } from '../plan/plan-beginning.ts';
 import { deployProbes } from '../../../planners/deploy/plan-deploy.ts';
 import { NO_IPSET } from '../../../planners/settings/kube-proxy-risks.ts';
 import { count } from '../../../util/count.ts';
-import { publishedFor } from '../../../app/releases/artifact-source.ts';
-import type { ArtifactSource } from '../../../app/releases/artifact-source.ts';
+import { publishedFor, type ArtifactSource } from '../../../app/releases/artifact-source.ts';
 import { gettingWords, neededArtifacts } from '../../../app/artifacts/needed-artifacts.ts';
 import { artifactRefsOf, filesOf } from '../../../app/artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../../../app/artifacts/wanted-artifacts.ts';
@@ -26,8 +29,7 @@ import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { runnableFor } from '../../../app/plans/runnable-plan.ts';
 import { judgeOf, operatorSecrets } from '../../../app/files/operator-secrets.ts';
-import { checkAdoption } from '../../../adoptable/run/check-adoption.ts';
-import type { AdoptionCheck } from '../../../adoptable/run/check-adoption.ts';
+import { checkAdoption, type AdoptionCheck } from '../../../adoptable/run/check-adoption.ts';
 import { lookAtAll, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
 
 export interface PlannedAdoption extends PlannedCluster {
@@ -44,35 +46,70 @@ export async function planClusterAdoption(given: LoadedCluster, context: PlanCon
   const { purpose } = context;
   const check = await checkAdoption(given, context, purpose.kind === 'run' ? purpose.consents.allowed : []);
   const loaded = await passed(check, context);
-  const sources = context.artifacts === undefined ? await lockedSources(loaded, context) : { last: context.artifacts, withNewLock: (planned: PlannedCluster) => planned };
+  const sources =
+    context.artifacts === undefined
+      ? await lockedSources(loaded, context)
+      : { last: context.artifacts, withNewLock: (planned: PlannedCluster) => planned };
   const planned = sources.withNewLock(await planWith(loaded, check, sources.last, context));
   const { found, report } = check;
-  return { ...planned, report, hasWayBack: !movesEtcd(found) && !found.nodes.some(({ host }) => hasMovedEtcd(host)), unreachedMembers: unreachedMembers(found) };
+  return {
+    ...planned,
+    report,
+    hasWayBack: !movesEtcd(found) && !found.nodes.some(({ host }) => hasMovedEtcd(host)),
+    unreachedMembers: unreachedMembers(found),
+  };
 }
 
 async function passed({ loaded, report, flags }: AdoptionCheck, { purpose }: PlanContext): Promise<LoadedCluster> {
   const errors = report.findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0 || loaded === undefined)
-    throw new AppError('refused', `adopt found ${count(errors.length, 'reason')} against the adoption; nothing was changed`, {
-      hint: 'fix them, then run the command again',
+    throw new AppError(
+      'refused',
+      `adopt found ${count(errors.length, 'reason')} against the adoption; nothing was changed`,
+      {
+        hint: 'fix them, then run the command again',
+        answer: report,
+      },
+    );
+  if (flags.length > 0 && purpose.kind === 'run' && (await purpose.consents.ask?.(report)) !== true)
+    throw new AppError('refused', 'the adoption has warnings; nothing was changed', {
+      hint: `to continue despite them, add ${flags.join(' ')}`,
       answer: report,
     });
-  if (flags.length > 0 && purpose.kind === 'run' && (await purpose.consents.ask?.(report)) !== true)
-    throw new AppError('refused', 'the adoption has warnings; nothing was changed', { hint: `to continue despite them, add ${flags.join(' ')}`, answer: report });
   return loaded;
 }
 
-async function planWith(loaded: LoadedCluster, check: AdoptionCheck, source: ArtifactSource, context: PlanContext): Promise<PlannedCluster> {
+async function planWith(
+  loaded: LoadedCluster,
+  check: AdoptionCheck,
+  source: ArtifactSource,
+  context: PlanContext,
+): Promise<PlannedCluster> {
   const { cluster, desired } = loaded;
   const { release } = source;
   // The import replaces the image that kube-proxy has now, and its pods restart.
   if (cluster.wide.kubeProxyMode === 'ipvs' && release.imageSet !== 'published')
-    throw new AppError('refused', 'kube-proxy would not work with these images; nothing was changed', { details: [NO_IPSET], hint: 'run the command with another --source' });
+    throw new AppError('refused', 'kube-proxy would not work with these images; nothing was changed', {
+      details: [NO_IPSET],
+      hint: 'run the command with another --source',
+    });
   const obtained = await obtain(loaded, check.found, source, context);
   const [key] = controlPlanesOf(check.found).flatMap((node) => keyOf(node) ?? []);
-  const given = new Map([...operatorSecrets(cluster), ...(key === undefined ? [] : [[KEY_SLOT.slot, Buffer.from(key.secret)] as const])]);
-  const input = { cluster, desired, release, artifacts: artifactRefsOf(obtained, cluster.wide.pull && publishedFor(source, cluster.wide.pull)), isContent: judgeOf(given) };
-  const { snapshot, found } = withSurveys(await lookAtAll(cluster, [...deployProbes(input), ...adoptionProbes], context), check.found.nodes);
+  const given = new Map([
+    ...operatorSecrets(cluster),
+    ...(key === undefined ? [] : [[KEY_SLOT.slot, Buffer.from(key.secret)] as const]),
+  ]);
+  const input = {
+    cluster,
+    desired,
+    release,
+    artifacts: artifactRefsOf(obtained, cluster.wide.pull && publishedFor(source, cluster.wide.pull)),
+    isContent: judgeOf(given),
+  };
+  const { snapshot, found } = withSurveys(
+    await lookAtAll(cluster, [...deployProbes(input), ...adoptionProbes], context),
+    check.found.nodes,
+  );
   const { plan, refused } = planAdoption({ ...input, snapshot, found });
   if (refused.length > 0)
     throw new AppError('refused', 'not every step of the adoption can run; nothing was changed', {
@@ -81,20 +118,49 @@ async function planWith(loaded: LoadedCluster, check: AdoptionCheck, source: Art
     });
   checkWellFormed(plan, new Set(given.keys()));
   const consentsNeeded = context.purpose.kind === 'run' ? [] : check.flags;
-  const json = { ...toJson(cluster.wide.name, plan), allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')) };
-  return { ...runnableFor(cluster, snapshot), loaded, consentsNeeded, given, plan, json, refused, snapshot, obtained, artifacts: filesOf(obtained) };
+  const json = {
+    ...toJson(cluster.wide.name, plan),
+    allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')),
+  };
+  return {
+    ...runnableFor(cluster, snapshot),
+    loaded,
+    consentsNeeded,
+    given,
+    plan,
+    json,
+    refused,
+    snapshot,
+    obtained,
+    artifacts: filesOf(obtained),
+  };
 }
 
-async function obtain({ cluster }: LoadedCluster, found: FoundCluster, source: ArtifactSource, { onProgress }: PlanContext): Promise<PlannedCluster['obtained']> {
+async function obtain(
+  { cluster }: LoadedCluster,
+  found: FoundCluster,
+  source: ArtifactSource,
+  { onProgress }: PlanContext,
+): Promise<PlannedCluster['obtained']> {
   const image = found.nodes.some(getsEtcdPod) ? etcdImageFor(etcdVersionsOf(found), source.release) : 'etcd';
   if (image === undefined)
-    throw new AppError('refused', 'kubewright has no image for the etcd that runs, or no member answers; nothing was changed', {
-      hint: 'check etcd.service on the machines of etcd',
-    });
+    throw new AppError(
+      'refused',
+      'kubewright has no image for the etcd that runs, or no member answers; nothing was changed',
+      {
+        hint: 'check etcd.service on the machines of etcd',
+      },
+    );
   const parts = partsOf({ wide: cluster.wide, defaults: withAsked(NO_FEATURES, cluster.wide.defaults) });
-  const hosts = Object.fromEntries(found.nodes.map(({ name, host }) => [name, { state: 'known', value: host } as const]));
+  const hosts = Object.fromEntries(
+    found.nodes.map(({ name, host }) => [name, { state: 'known', value: host } as const]),
+  );
   const names = neededArtifacts(source, { parts, etcdBridge: image === 'etcd-bridge', uploads: false });
-  const wanted = wantedBy({ cluster, snapshot: { hosts, cluster: { state: 'known', value: found.facts } } }, names, source);
+  const wanted = wantedBy(
+    { cluster, snapshot: { hosts, cluster: { state: 'known', value: found.facts } } },
+    names,
+    source,
+  );
   const missing = await source.countMissing(wanted);
   if (missing > 0) onProgress(gettingWords(missing, source, wanted));
   return source.obtain(wanted);

@@ -6,15 +6,13 @@ import { UNIT_ETCD_CA } from '../../../adoptable/plan/found-cluster.ts';
 import { ADOPTION_DIR, ADOPTION_RECORD, ETCD_SWITCH, ETCD_UNIT, keptManifest } from '../../../shell/adoption-paths.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { etcdMoveEffects } from './etcd-move-effects.ts';
-import { parseYamlOnce, readKubeadmDocuments } from '../../../sim/kubeadm-documents.ts';
-import type { ClusterDocument } from '../../../sim/kubeadm-documents.ts';
+import { parseYamlOnce, readKubeadmDocuments, type ClusterDocument } from '../../../sim/kubeadm-documents.ts';
 import { writeCertificates, writeEtcdManifest } from '../../../sim/kubeadm-files.ts';
 import { NO_LINES } from '../../../sim/ledger-on-disk.ts';
 import { expectOthersServing, whileDown } from '../../../sim/run-phases.ts';
 import { noteChange } from '../../../sim/sim-ledger.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
-import { ScriptFailed, textOf } from '../../../sim/work.ts';
-import type { Effect, Work } from '../../../sim/work.ts';
+import { ScriptFailed, textOf, type Effect, type Work } from '../../../sim/work.ts';
 
 /** The name under which the unit of this machine runs its member. */
 export const unitMemberName = ({ name }: Pick<SimMachine, 'name'>): string => `etcd-${name}`;
@@ -32,7 +30,9 @@ function claim(machine: SimMachine): void {
     if (form === 'unit') return { ...line, was: 'disabled inactive' };
     if (form === 'tree') return { ...line, was: line.was.replace(/^\d+ (\S+ \S+).*/, '0 $1') };
     if (form === 'names') return line.what === 'tables' ? line : { ...line, was: '' };
-    return form === 'file' && line.path !== '/etc/hosts' && line.what !== 'masked' ? { ...line, existed: false, backup: '', was: '' } : line;
+    return form === 'file' && line.path !== '/etc/hosts' && line.what !== 'masked'
+      ? { ...line, existed: false, backup: '', was: '' }
+      : line;
   });
   machine.ledger = { ...machine.ledger, lines };
 }
@@ -63,7 +63,10 @@ export const adoptionEffects: { readonly [K in ActionKind]?: Effect<ActionByKind
     const { machine } = work;
     const { own, shared } = readKubeadmDocuments(textOf([config], work));
     const serving = machine.facts.certificates[`${PKI_DIR}/apiserver.crt`];
-    const [ca, key] = [machine.text(authority), typeof authorityKey === 'string' ? machine.text(authorityKey) : textOf([authorityKey], work)];
+    const [ca, key] = [
+      machine.text(authority),
+      typeof authorityKey === 'string' ? machine.text(authorityKey) : textOf([authorityKey], work),
+    ];
     if (ca === '' || key === '') throw new ScriptFailed('cp: No such file or directory');
     for (const path of ETCD_CERTIFICATE_FILES) noteChange(machine, { path, what: 'secret' });
     for (const path of ETCD_CERTIFICATE_FILES) machine.write(path, sha256(path));
@@ -75,16 +78,21 @@ export const adoptionEffects: { readonly [K in ActionKind]?: Effect<ActionByKind
   'etcd-pod': async ({ node, config }, work) => {
     const { machine } = work;
     const { own, shared } = readKubeadmDocuments(textOf(config, work));
-    if (!machine.has(ETCD_SWITCH)) work.world.violations.push(`${ETCD_UNIT} on ${machine.name} would start next to the static pod`);
+    if (!machine.has(ETCD_SWITCH))
+      work.world.violations.push(`${ETCD_UNIT} on ${machine.name} would start next to the static pod`);
     expectOthersServing(work);
     await whileDown(work, 'etcd', async () => {
       machine.stop(ETCD_UNIT);
       await work.pause();
-      writeEtcdManifest(machine, own, { document: parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? ''), others: [] });
+      writeEtcdManifest(machine, own, {
+        document: parseYamlOnce<ClusterDocument>(shared['ClusterConfiguration'] ?? ''),
+        others: [],
+      });
       rename(work, node);
     });
   },
-  'static-pod': ({ path, content }, work) => whileDown(work, 'kube-apiserver', async () => work.machine.write(path, textOf([content], work))),
+  'static-pod': ({ path, content }, work) =>
+    whileDown(work, 'kube-apiserver', async () => work.machine.write(path, textOf([content], work))),
   'etcd-unit': async (_action, work) => {
     expectOthersServing(work);
     await whileDown(work, 'etcd', async () => {

@@ -10,7 +10,8 @@ export interface TokensAbsentAction {
   readonly ids: readonly string[];
 }
 
-const removal = ({ ids }: TokensAbsentAction): string => kubectl('-n', 'kube-system', 'delete', 'secret', '--ignore-not-found', ...ids.map((id) => `bootstrap-token-${id}`));
+const removal = ({ ids }: TokensAbsentAction): string =>
+  kubectl('-n', 'kube-system', 'delete', 'secret', '--ignore-not-found', ...ids.map((id) => `bootstrap-token-${id}`));
 
 export const tokensAbsentKind: Kind<TokensAbsentAction> = {
   words: ({ ids }) => `delete bootstrap ${ids.length === 1 ? 'token' : 'tokens'} ${ids.join(', ')}`,
@@ -28,5 +29,8 @@ export const tokensAbsentKind: Kind<TokensAbsentAction> = {
     return fact.value === 0 ? 'done' : 'absent';
   },
   script: (action) => ({ shell: removal(action), inputs: [] }),
-  predict: ({ ids }, view) => withCluster(view, ({ bootstrapTokens }) => ({ bootstrapTokens: bootstrapTokens.filter(({ id }) => !ids.includes(id)) })),
+  predict: ({ ids }, view) =>
+    withCluster(view, ({ bootstrapTokens }) => ({
+      bootstrapTokens: bootstrapTokens.filter(({ id }) => !ids.includes(id)),
+    })),
 };

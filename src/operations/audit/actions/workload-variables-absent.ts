@@ -41,6 +41,11 @@ export const workloadVariablesAbsentKind: Kind<WorkloadVariablesAbsentAction> = 
       const { proxyVariables, ...rest } = now;
       const left = proxyVariables.filter((name) => !variables.includes(name));
       if (left.length === proxyVariables.length) return {};
-      return { workloads: { ...workloads, [workload]: { ...rest, isRolledOut: false, ...(left.length > 0 && { proxyVariables: left }) } } };
+      return {
+        workloads: {
+          ...workloads,
+          [workload]: { ...rest, isRolledOut: false, ...(left.length > 0 && { proxyVariables: left }) },
+        },
+      };
     }),
 };

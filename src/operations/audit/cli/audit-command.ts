@@ -23,10 +23,33 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         placeholder: 'USER@ADDRESS',
         brief: 'a control plane; kubewright finds the other machines through it',
       },
-      file: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'cluster file [default without --host = cluster.yaml]' },
-      identityFile: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'private key for --host; by default ssh chooses' },
-      knownHosts: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'known host keys for --host; by default those of your ssh' },
-      failOn: { kind: 'enum', values: ['error', 'warning', 'notice'], default: 'error', brief: 'exit with 7 for findings of this severity or higher' },
+      file: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'cluster file [default without --host = cluster.yaml]',
+      },
+      identityFile: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'private key for --host; by default ssh chooses',
+      },
+      knownHosts: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'known host keys for --host; by default those of your ssh',
+      },
+      failOn: {
+        kind: 'enum',
+        values: ['error', 'warning', 'notice'],
+        default: 'error',
+        brief: 'exit with 7 for findings of this severity or higher',
+      },
       explain: {
         kind: 'parsed',
         parse: String,
@@ -35,7 +58,12 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         placeholder: 'CODE',
         brief: 'only explain this code',
       },
-      fix: { kind: 'boolean', optional: true, withNegated: false, brief: 'repair what was found: show the plan, ask, carry it out, and look again' },
+      fix: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'repair what was found: show the plan, ask, carry it out, and look again',
+      },
       only: {
         kind: 'parsed',
         parse: String,
@@ -46,7 +74,12 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         brief: 'with --fix: repair only findings with this code',
       },
       dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'with --fix: only show the plan' },
-      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'with --fix: do not ask before changing nodes' },
+      yes: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'with --fix: do not ask before changing nodes',
+      },
       takeOver: { ...takeOverFlag.takeOver, brief: `with --fix: ${takeOverFlag.takeOver.brief}` },
       stats: { ...statsFlag.stats, brief: `with --fix: ${statsFlag.stats.brief}` },
       ...sudoFlags,
@@ -57,9 +90,11 @@ export const auditCommand = buildCommand<AuditFlags, []>({
   docs: describeCommand({
     brief: 'find faults that will break a cluster later, in any kubeadm cluster',
     text: [
-      'Finds settings that let a cluster fail when one node goes. It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
+      'Finds settings that let a cluster fail when one node goes. ' +
+        'It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
       'It changes nothing. It also reports what it could not see, which does not change the exit code.',
-      '--fix repairs what it can while the cluster serves, one control plane after another, and keeps what it replaces. For the rest, it prints the manual steps.',
+      '--fix repairs what it can while the cluster serves, one control plane after another, ' +
+        'and keeps what it replaces. For the rest, it prints the manual steps.',
     ].join('\n'),
     usage: [
       '--host USER@ADDRESS... [--identity-file FILE] [--known-hosts FILE] [--fail-on error|warning|notice]',
@@ -78,4 +113,3 @@ export const auditCommand = buildCommand<AuditFlags, []>({
     ],
   }),
 });
-

@@ -1,13 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { PlannedRepair, RepairRequest } from '../run/repair-cluster.ts';
 import { planJson } from '../../../contract/plan.ts';
-import type { ReportJson } from '../../../contract/report.ts';
-import { auditReportJson } from '../../../contract/report.ts';
+import { auditReportJson, type ReportJson } from '../../../contract/report.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld, twoSteps } from '../../../cli/testing/planned-cluster.ts';
 import type { Verbs } from '../../../app/verbs.ts';
 
-const finding = { code: 'shared-advertise-address', severity: 'error' as const, title: 't', evidence: ['e'], why: 'w', fix: 'f' };
+const finding = {
+  code: 'shared-advertise-address',
+  severity: 'error' as const,
+  title: 't',
+  evidence: ['e'],
+  why: 'w',
+  fix: 'f',
+};
 
 interface World {
   readonly steps?: typeof twoSteps;
@@ -16,7 +22,10 @@ interface World {
   readonly left?: ReportJson;
 }
 
-function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], []) }: World = {}): { readonly verbs: Partial<Verbs>; readonly log: unknown[] } {
+function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], []) }: World = {}): {
+  readonly verbs: Partial<Verbs>;
+  readonly log: unknown[];
+} {
   const log: unknown[] = [];
   const world = plannedWorld({ steps });
   const planned = {
@@ -38,7 +47,10 @@ function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], 
       log.push(['plan', only, purpose.kind === 'run']);
       return planned;
     },
-    openNamedHosts: () => ({ reach: { given: [], more: () => [] }, [Symbol.asyncDispose]: async () => void log.push('closed') }),
+    openNamedHosts: () => ({
+      reach: { given: [], more: () => [] },
+      [Symbol.asyncDispose]: async () => void log.push('closed'),
+    }),
     openAuditCluster: () => {
       throw new Error('no file was given');
     },
@@ -52,14 +64,20 @@ function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], 
   return { verbs: { ...world.verbs, audit, apply }, log };
 }
 
-const run = (world: ReturnType<typeof repairing>, ...words: readonly string[]) => runOnBench(['audit', '--fix', '--host', 'root@10.0.0.11', ...words], { verbs: world.verbs });
+const run = (world: ReturnType<typeof repairing>, ...words: readonly string[]) =>
+  runOnBench(['audit', '--fix', '--host', 'root@10.0.0.11', ...words], { verbs: world.verbs });
 
 describe('audit --fix', () => {
   it('with --dry-run shows findings, handwork and plan, and changes nothing', async () => {
     const world = repairing();
     const { stdout, exitCode } = await run(world, '--dry-run');
     expect(exitCode).toBe(0);
-    for (const part of ['error  shared-advertise-address', 'manual steps\n  etcd-even-members: add a member', '1. prepare the machine']) expect(stdout).toContain(part);
+    for (const part of [
+      'error  shared-advertise-address',
+      'manual steps\n  etcd-even-members: add a member',
+      '1. prepare the machine',
+    ])
+      expect(stdout).toContain(part);
     expect(world.log).toEqual([['plan', [], false], 'closed']);
   });
 
@@ -80,14 +98,19 @@ describe('audit --fix', () => {
   it('takes no place of another run where nothing is to be changed, or nobody can answer', async () => {
     for (const words of [['--dry-run', '--yes'], []]) {
       const world = repairing();
-      expect(await run(world, '--take-over', 'r9', ...words)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--take-over ends another run') as string });
+      expect(await run(world, '--take-over', 'r9', ...words)).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining('--take-over ends another run') as string,
+      });
       expect(world.log).toEqual(['closed']);
     }
   });
 
   it('proposes the command for the same machines and findings', async () => {
     const { stderr } = await run(repairing(), '--only', finding.code, '--sudo-password-env', 'PW');
-    expect(stderr).toContain(`look at kubewright audit --fix --host root@10.0.0.11 --only ${finding.code} --sudo-password-env PW --dry-run`);
+    expect(stderr).toContain(
+      `look at kubewright audit --fix --host root@10.0.0.11 --only ${finding.code} --sudo-password-env PW --dry-run`,
+    );
   });
 
   it('asks nobody where nobody can answer: it says how to go on, and changes nothing', async () => {
@@ -97,13 +120,21 @@ describe('audit --fix', () => {
   });
 
   it('says what is left out, and that decides the exit code of what is shown', async () => {
-    const { stderr, exitCode } = await run(repairing({ refused: [{ id: 'cp-2/kube-apiserver', hostId: undefined, why: 'the machine could not be checked' }] }), '--dry-run');
+    const { stderr, exitCode } = await run(
+      repairing({
+        refused: [{ id: 'cp-2/kube-apiserver', hostId: undefined, why: 'the machine could not be checked' }],
+      }),
+      '--dry-run',
+    );
     expect(stderr).toContain('skipped cp-2/kube-apiserver: the machine could not be checked');
     expect(exitCode).toBe(4);
   });
 
   it('knows the codes of findings', async () =>
-    expect(await run(repairing(), '--only', 'nope')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(finding.code) as string }));
+    expect(await run(repairing(), '--only', 'nope')).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(finding.code) as string,
+    }));
 
   it.each(['--dry-run', '--yes', '--only=x', '--take-over=x'])('is what %s belongs to', async (flag) => {
     const { verbs } = repairing();

@@ -10,13 +10,10 @@ import { harmlessValue } from '../../../render/harmless.ts';
 import { renderPlan } from '../../../render/plan.ts';
 import { visibleJson } from '../../../util/hidden-characters.ts';
 import { carryOut, previewFirst } from '../../../cli/run/carry-out.ts';
-import type { CliContext } from '../../../cli/context.ts';
-import { exitWith } from '../../../cli/context.ts';
+import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
-import type { Words } from '../../../cli/terminal.ts';
-import { say, show } from '../../../cli/terminal.ts';
-import type { RunFlags } from '../../../cli/run/invocation.ts';
-import { invocationOf } from '../../../cli/run/invocation.ts';
+import { say, show, type Words } from '../../../cli/terminal.ts';
+import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
 
 export interface FixFlags extends Omit<RunFlags, 'allow'> {
   readonly failOn: ReportSeverity;
@@ -27,15 +24,23 @@ const COMMAND = 'audit --fix';
 const GOAL = 'kubewright can repair none of the findings that are left';
 
 /**
- * `audit --fix`: shows the findings and the plan that repairs them, asks the user, runs the plan, and audits again. `again` is the command that continues if
- * the run stops early.
+ * `audit --fix`: shows the findings and the plan that repairs them, asks the user, runs the plan, and audits again.
+ * `again` is the command that continues if the run stops early.
  */
-export async function auditFix(context: CliContext, { reach }: OpenAudit, { again, ...flags }: FixFlags & { readonly again: string }): Promise<void> {
+export async function auditFix(
+  context: CliContext,
+  { reach }: OpenAudit,
+  { again, ...flags }: FixFlags & { readonly again: string },
+): Promise<void> {
   const { terminal, interruption, verbs } = context;
   const { planClusterRepair, auditCluster, ruleCodes } = await verbs.audit();
   const only = flags.only ?? [];
   const unexpected = only.find((code) => !ruleCodes().includes(code));
-  if (unexpected !== undefined) throw new AppError('usage', `the audit has no rule ${JSON.stringify(unexpected)}`, { hint: 'use one of these', details: [...ruleCodes()] });
+  if (unexpected !== undefined)
+    throw new AppError('usage', `the audit has no rule ${JSON.stringify(unexpected)}`, {
+      hint: 'use one of these',
+      details: [...ruleCodes()],
+    });
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   const request = { reach, only, signal: interruption.signal, onProgress: (line: string): void => say(terminal, line) };
@@ -47,7 +52,8 @@ export async function auditFix(context: CliContext, { reach }: OpenAudit, { agai
       again,
       preview: wordsOf,
       proposal: wordsOf,
-      notes: ({ byHand }) => (terminal.format === 'json' ? byHand.map(({ code, steps }) => `manual steps: ${code}: ${steps.join('; ')}`) : []),
+      notes: ({ byHand }) =>
+        terminal.format === 'json' ? byHand.map(({ code, steps }) => `manual steps: ${code}: ${steps.join('; ')}`) : [],
       unasked: () => ({ command: COMMAND, hint: previewFirst(again) }),
       closing: () => ({ goal: GOAL, next: [] }),
     },
@@ -62,7 +68,13 @@ export async function auditFix(context: CliContext, { reach }: OpenAudit, { agai
 function wordsOf({ report, byHand, ownValues }: PlannedRepair): Words<PlanJson> {
   const found = harmlessValue({ report, byHand });
   return (plan, paint) =>
-    [renderReport(found.report, paint), renderByHand(found.byHand, paint), renderPlan(plan, { paint, nothing: GOAL, ownValues })].filter((block) => block !== '').join('\n');
+    [
+      renderReport(found.report, paint),
+      renderByHand(found.byHand, paint),
+      renderPlan(plan, { paint, nothing: GOAL, ownValues }),
+    ]
+      .filter((block) => block !== '')
+      .join('\n');
 }
 
 /** Shows the findings that are left. In JSON, they are the last line, after the events of the run. */

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
-import type { ReportJson, ReportSeverity } from '../../../contract/report.ts';
-import { auditReportJson } from '../../../contract/report.ts';
+import { auditReportJson, type ReportJson, type ReportSeverity } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { ruleJson, ruleSchema } from '../../../contract/rule.ts';
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
@@ -10,12 +9,30 @@ import { plannedWorld } from '../../../cli/testing/planned-cluster.ts';
 import type { Verbs } from '../../../app/verbs.ts';
 
 const [FOLDER, FILE] = [import.meta.dirname, import.meta.filename];
-const finding = (severity: ReportSeverity) => ({ code: 'x', severity, title: 't', evidence: ['e'], why: 'w', fix: 'f' });
-const rule = ruleJson({ code: 'shared-advertise-address', severity: 'error', grades: 'g', title: 't', why: 'w', fix: 'f', isRepaired: true });
+const finding = (severity: ReportSeverity) => ({
+  code: 'x',
+  severity,
+  title: 't',
+  evidence: ['e'],
+  why: 'w',
+  fix: 'f',
+});
+const rule = ruleJson({
+  code: 'shared-advertise-address',
+  severity: 'error',
+  grades: 'g',
+  title: 't',
+  why: 'w',
+  fix: 'f',
+  isRepaired: true,
+});
 
 function auditing(report: ReportJson): { readonly verbs: Partial<Verbs>; readonly opened: unknown[] } {
   const opened: unknown[] = [];
-  const open: OpenAudit = { reach: { given: [], more: () => [] }, [Symbol.asyncDispose]: async () => void opened.push('closed') };
+  const open: OpenAudit = {
+    reach: { given: [], more: () => [] },
+    [Symbol.asyncDispose]: async () => void opened.push('closed'),
+  };
   const audit: Verbs['audit'] = async () => ({
     auditCluster: async ({ onProgress }) => {
       onProgress?.('looking');
@@ -56,7 +73,20 @@ describe('audit', () => {
 
   it('goes out from the hosts that are named, without a cluster file', async () => {
     const { verbs, opened } = auditing(auditReportJson([], []));
-    await runOnBench(['audit', '--host', 'root@10.0.0.11,ops@cp-2', '--host', '[fd00::1]', '--identity-file', FILE, '--known-hosts', FILE], { verbs });
+    await runOnBench(
+      [
+        'audit',
+        '--host',
+        'root@10.0.0.11,ops@cp-2',
+        '--host',
+        '[fd00::1]',
+        '--identity-file',
+        FILE,
+        '--known-hosts',
+        FILE,
+      ],
+      { verbs },
+    );
     const hosts = [
       { user: 'root', address: '10.0.0.11' },
       { user: 'ops', address: 'cp-2' },
@@ -71,9 +101,14 @@ describe('audit', () => {
     ['--identity-file', '/nowhere/key', 'no such file or directory'],
   ])('names %s %s that cannot be read, and dials nobody', async (flag, path, why) => {
     const { verbs, opened } = auditing(auditReportJson([], []));
-    const { exitCode, stderr, asked } = await runOnBench(['audit', '--host', 'ops@10.88.2.11', '--ask-sudo-password', flag, path], { verbs, isTerminal: true });
+    const { exitCode, stderr, asked } = await runOnBench(
+      ['audit', '--host', 'ops@10.88.2.11', '--ask-sudo-password', flag, path],
+      { verbs, isTerminal: true },
+    );
     expect({ exitCode, asked, opened }).toEqual({ exitCode: 2, asked: [], opened: [] });
-    expect(stderr).toContain(`error: ${flag} ${path} cannot be read: ${why}. kubewright did not connect to any machine [local-file]\n`);
+    expect(stderr).toContain(
+      `error: ${flag} ${path} cannot be read: ${why}. kubewright did not connect to any machine [local-file]\n`,
+    );
   });
 
   it('goes out from the cluster file otherwise', async () => {
@@ -87,13 +122,21 @@ describe('audit', () => {
     const readClusterFile = (): never => {
       throw new AppError('cluster-file-missing', 'cluster file cluster.yaml does not exist');
     };
-    const { exitCode, stderr } = await runOnBench(['audit'], { verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => readClusterFile() }) } });
-    expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: expect.stringContaining('--host USER@ADDRESS') as string });
+    const { exitCode, stderr } = await runOnBench(['audit'], {
+      verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => readClusterFile() }) },
+    });
+    expect({ exitCode, stderr }).toEqual({
+      exitCode: 3,
+      stderr: expect.stringContaining('--host USER@ADDRESS') as string,
+    });
   });
 
   it('takes either of them', async () => {
     const { verbs } = auditing(auditReportJson([], []));
-    expect(await runOnBench(['audit', '-f', 'x', '--host', 'a@b'], { verbs })).toMatchObject({ exitCode: 2, stdout: '' });
+    expect(await runOnBench(['audit', '-f', 'x', '--host', 'a@b'], { verbs })).toMatchObject({
+      exitCode: 2,
+      stdout: '',
+    });
   });
 
   it('shows what hurts first as it came', async () => {
@@ -138,7 +181,18 @@ describe('audit --explain', () => {
 });
 
 describe('parseNamedHost', () => {
-  it.each(['', '@x', 'a b', '-oProxyCommand=x', 'root@-x', 'root@', 'a@b@c', 'root@x/y', 'root@10.0.0.11:2222', 'cp-1:22'])('refuses %j', (input) =>
+  it.each([
+    '',
+    '@x',
+    'a b',
+    '-oProxyCommand=x',
+    'root@-x',
+    'root@',
+    'a@b@c',
+    'root@x/y',
+    'root@10.0.0.11:2222',
+    'cp-1:22',
+  ])('refuses %j', (input) =>
     expect(() => parseNamedHost(input)).toThrow(expect.objectContaining({ code: 'usage' }) as Error),
   );
 });

@@ -5,14 +5,11 @@ import { AppError } from '../../../errors/app-error.ts';
 import { renderReport } from '../../../render/findings.ts';
 import { renderRule } from './render-rule.ts';
 import { command } from '../../../shell/quote.ts';
-import { auditFix } from './audit-fix.ts';
-import type { FixFlags } from './audit-fix.ts';
-import type { CliContext } from '../../../cli/context.ts';
-import { exitWith } from '../../../cli/context.ts';
+import { auditFix, type FixFlags } from './audit-fix.ts';
+import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
 import type { CommonFlags } from '../../../cli/flags/flags.ts';
-import type { SudoFlags } from '../../../cli/flags/sudo-flags.ts';
-import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
+import { sudoWords, type SudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import { sudoPasswordFor } from '../../../cli/run/sudo-password.ts';
 import { answer, say } from '../../../cli/terminal.ts';
 import { usersOf } from '../../../cli/run/with-fleet.ts';
@@ -55,31 +52,55 @@ function againOf({ host = [], file, identityFile, knownHosts, only = [], ...sudo
 function refuseFixFlags({ only, dryRun, yes, takeOver, stats }: AuditFlags): void {
   if (stats === true) throw new AppError('usage', '--stats needs --fix', { hint: 'add --fix, or remove --stats' });
   if (only !== undefined || dryRun === true || yes === true || takeOver !== undefined)
-    throw new AppError('usage', '--only, --dry-run, --yes and --take-over need --fix', { hint: 'add --fix, or remove them' });
+    throw new AppError('usage', '--only, --dry-run, --yes and --take-over need --fix', {
+      hint: 'add --fix, or remove them',
+    });
 }
 
 async function explain({ verbs, terminal }: CliContext, code: string): Promise<void> {
   const { explainRule, ruleCodes } = await verbs.audit();
   const rule = explainRule(code);
-  if (rule === undefined) throw new AppError('usage', `the audit has no rule ${JSON.stringify(code)}`, { hint: 'use one of these', details: [...ruleCodes()] });
+  if (rule === undefined)
+    throw new AppError('usage', `the audit has no rule ${JSON.stringify(code)}`, {
+      hint: 'use one of these',
+      details: [...ruleCodes()],
+    });
   answer(terminal, rule, renderRule);
 }
 
-async function openFor(context: CliContext, { host, file, identityFile, knownHosts, ...sudo }: AuditFlags): Promise<OpenAudit> {
+async function openFor(
+  context: CliContext,
+  { host, file, identityFile, knownHosts, ...sudo }: AuditFlags,
+): Promise<OpenAudit> {
   const { verbs, interruption } = context;
   const { openNamedHosts, openAuditCluster } = await verbs.audit();
   if (host !== undefined && host.length > 0) {
-    if (file !== undefined) throw new AppError('usage', '--file and --host cannot be used together', { hint: 'remove one of the two flags' });
-    const access = { ...(identityFile !== undefined && { identityFile: resolve(identityFile) }), ...(knownHosts !== undefined && { knownHostsFile: resolve(knownHosts) }) };
+    if (file !== undefined)
+      throw new AppError('usage', '--file and --host cannot be used together', { hint: 'remove one of the two flags' });
+    const access = {
+      ...(identityFile !== undefined && { identityFile: resolve(identityFile) }),
+      ...(knownHosts !== undefined && { knownHostsFile: resolve(knownHosts) }),
+    };
     checkAccessFiles(access);
-    return openNamedHosts(host, { ...access, sudoPassword: await sudoPasswordFor(() => host.map(({ user }) => user), sudo, context) }, interruption.hardSignal);
+    return openNamedHosts(
+      host,
+      { ...access, sudoPassword: await sudoPasswordFor(() => host.map(({ user }) => user), sudo, context) },
+      interruption.hardSignal,
+    );
   }
   const { readClusterFile } = await verbs.clusterFile();
   const { cluster } = await readClusterFile(file, interruption.signal, { isDialled: true }).catch((error: unknown) => {
     const isNoneNamed = error instanceof AppError && error.code === 'cluster-file-missing' && file === undefined;
     throw isNoneNamed
-      ? new AppError(error.code, error.message, { hint: 'name a machine of the cluster with --host USER@ADDRESS, or a cluster file with -f FILE', cause: error })
+      ? new AppError(error.code, error.message, {
+          hint: 'name a machine of the cluster with --host USER@ADDRESS, or a cluster file with -f FILE',
+          cause: error,
+        })
       : error;
   });
-  return openAuditCluster(cluster, { sudoPassword: await sudoPasswordFor(() => usersOf(cluster), sudo, context) }, interruption.hardSignal);
+  return openAuditCluster(
+    cluster,
+    { sudoPassword: await sudoPasswordFor(() => usersOf(cluster), sudo, context) },
+    interruption.hardSignal,
+  );
 }

@@ -23,14 +23,19 @@ export interface UnservedApi {
   readonly why: string;
 }
 
-const EACH_RULE = '{{range .rules}}{{range .operations}}{{.}},{{end}};{{range .apiGroups}}{{.}},{{end}};{{range .resources}}{{.}},{{end}}|{{end}}';
+const EACH_RULE =
+  '{{range .rules}}{{range .operations}}{{.}},{{end}};{{range .apiGroups}}' +
+  '{{.}},{{end}};{{range .resources}}{{.}},{{end}}|{{end}}';
 const WEBHOOKS = [
-  '{{range .items}}{{$kind := .kind}}{{$configuration := .metadata.name}}{{range .webhooks}}{{if ne .failurePolicy "Ignore"}}',
-  '{{$kind}}/{{$configuration}}|{{.name}}|{{with .clientConfig.service}}{{.namespace}}/{{.name}}{{end}}|{{with .clientConfig.caBundle}}{{.}}{{end}}|',
+  '{{range .items}}{{$kind := .kind}}{{$configuration := .metadata.name}}' +
+    '{{range .webhooks}}{{if ne .failurePolicy "Ignore"}}',
+  '{{$kind}}/{{$configuration}}|{{.name}}|{{with .clientConfig.service}}' +
+    '{{.namespace}}/{{.name}}{{end}}|{{with .clientConfig.caBundle}}{{.}}{{end}}|',
   `${EACH_RULE}{{"\\n"}}{{end}}{{end}}{{end}}`,
 ].join('');
 const APIS = [
-  '{{range .items}}{{$name := .metadata.name}}{{range .status.conditions}}{{if and (eq .type "Available") (ne .status "True")}}',
+  '{{range .items}}{{$name := .metadata.name}}{{range .status.conditions}}{{if and ' +
+    '(eq .type "Available") (ne .status "True")}}',
   '{{$name}}|{{.reason | urlquery}}{{"\\n"}}{{end}}{{end}}{{end}}',
 ].join('');
 const READY = '{{range .items}}{{range .endpoints}}{{if .conditions.ready}}ready{{end}}{{end}}{{end}}';
@@ -43,7 +48,10 @@ type Get = (...words: readonly string[]) => string;
 /** Questions to the API. `get` builds a command line from the arguments of `kubectl get`. */
 export function admissionSections(get: Get): readonly ScriptSection[] {
   return [
-    { name: 'webhooks', shell: get('validatingwebhookconfigurations,mutatingwebhookconfigurations', '-o', `go-template=${WEBHOOKS}`) },
+    {
+      name: 'webhooks',
+      shell: get('validatingwebhookconfigurations,mutatingwebhookconfigurations', '-o', `go-template=${WEBHOOKS}`),
+    },
     { name: 'apis', shell: get('apiservices', '-o', `go-template=${APIS}`) },
   ];
 }
@@ -52,16 +60,20 @@ export function admissionSections(get: Get): readonly ScriptSection[] {
 export function backendsSection(get: Get): ScriptSection {
   return {
     name: 'backends',
-    shell: `cut -d'|' -f3 "$d/webhooks" | grep / | sort -u | head -n ${MOST_SERVICES} | while IFS=/ read -r space name; do
-  ready=$(${get('endpointslices', '-o', `go-template=${READY}`)} -n "$space" -l "kubernetes.io/service-name=$name" </dev/null) && printf '%s/%s|%s\\n' "$space" "$name" "$ready"
+    shell: `cut -d'|' -f3 "$d/webhooks" | grep / | sort -u \
+| head -n ${MOST_SERVICES} | while IFS=/ read -r space name; do
+  ready=$(${get('endpointslices', '-o', `go-template=${READY}`)} -n "$space" \
+-l "kubernetes.io/service-name=$name" </dev/null) && printf '%s/%s|%s\\n' "$space" "$name" "$ready"
 done`,
   };
 }
 
 function judgesNewPods(rule: string): boolean {
   const [operations = [], groups = [], resources = []] = rule.split(';').map((words) => words.split(','));
-  const has = (words: readonly string[], ...wanted: readonly string[]): boolean => wanted.some((word) => words.includes(word));
-  // The last comma leaves an empty word, and the core API group is also an empty word. Two empty words therefore mean that the group is in the list.
+  const has = (words: readonly string[], ...wanted: readonly string[]): boolean =>
+    wanted.some((word) => words.includes(word));
+  // The last comma leaves an empty word, and the core API group is also an empty word.
+  // Two empty words therefore mean that the group is in the list.
   const isCore = has(groups, '*') || groups.filter((group) => group === '').length > 1;
   return has(operations, '*', 'CREATE') && isCore && has(resources, '*', '*/*', 'pods');
 }
@@ -70,7 +82,8 @@ function endOf(bundle: string): Pick<WebhookView, 'authorityEnds'> {
   try {
     return { authorityEnds: new Date(new X509Certificate(decodeBase64(bundle)).validTo).toISOString() };
   } catch {
-    // There is no readable certificate. The API server then trusts the CAs of its machine, or reports the problem itself.
+    // There is no readable certificate. The API server then trusts the CAs of its machine,
+    // or reports the problem itself.
     return {};
   }
 }

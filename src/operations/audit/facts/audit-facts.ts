@@ -1,7 +1,17 @@
 import type { Fact } from '../../../plan/fact.ts';
-import type { CertificateFact, KubeconfigFact, KubeletConfigFact, LineSetting, LineText, MachineFacts, ManifestFact } from '../../../facts/machine/machine-facts.ts';
+import type {
+  CertificateFact,
+  KubeconfigFact,
+  KubeletConfigFact,
+  LineSetting,
+  LineText,
+  MachineFacts,
+  ManifestFact,
+} from '../../../facts/machine/machine-facts.ts';
 
-/** A machine as an audit sees it. Any tool may have made the cluster, so the paths come from the machine's processes. */
+/**
+ * A machine as an audit sees it. Any tool may have made the cluster, so the paths come from the machine's processes.
+ */
 export interface AuditFacts extends MachineFacts {
   /** Files in the directory from which the kubelet reads static pods. */
   readonly manifests: readonly ManifestFact[];
@@ -34,7 +44,10 @@ export interface UnitSettings {
 }
 
 /** What is at a path, or behind the link there. Only files that all control planes must have alike have a digest. */
-export type PathFact = { readonly type: 'absent' } | { readonly type: 'file'; readonly sha256?: string } | { readonly type: 'directory' | 'other' };
+export type PathFact =
+  | { readonly type: 'absent' }
+  | { readonly type: 'file'; readonly sha256?: string }
+  | { readonly type: 'directory' | 'other' };
 
 export interface MachineCertificate extends CertificateFact {
   /** RFC 3339, UTC. */

@@ -1,6 +1,5 @@
 import { answersAt, hostOfServer, serverAt } from '../../../facts/machine/addresses.ts';
-import { componentOf, valueOf } from '../../../facts/machine/components.ts';
-import type { MachineComponent } from '../../../facts/machine/components.ts';
+import { componentOf, valueOf, type MachineComponent } from '../../../facts/machine/components.ts';
 import { pathsOf } from '../../../facts/machine/machine-paths.ts';
 import type { Discovered } from './parse-discovered.ts';
 
@@ -28,7 +27,11 @@ export interface EtcdAccess {
 export function clusterAccess(found: Discovered): ClusterAccess | undefined {
   const apiServer = componentOf(found, 'kube-apiserver');
   if (apiServer?.process === undefined) return undefined;
-  return { server: serverOf(apiServer), kubeconfigs: pathsOf(found).adminKubeconfigs, etcd: etcdAccess(apiServer, componentOf(found, 'etcd')) };
+  return {
+    server: serverOf(apiServer),
+    kubeconfigs: pathsOf(found).adminKubeconfigs,
+    etcd: etcdAccess(apiServer, componentOf(found, 'etcd')),
+  };
 }
 
 function serverOf(apiServer: MachineComponent): string {
@@ -36,9 +39,12 @@ function serverOf(apiServer: MachineComponent): string {
 }
 
 function etcdAccess(apiServer: MachineComponent, etcd: MachineComponent | undefined): EtcdAccess | undefined {
-  const [caFile, certFile, keyFile] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) => valueOf(apiServer, flag));
+  const [caFile, certFile, keyFile] = ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((flag) =>
+    valueOf(apiServer, flag),
+  );
   const endpoints = (etcd?.process && beside(etcd)) ?? valueOf(apiServer, 'etcd-servers');
-  if (caFile === undefined || certFile === undefined || keyFile === undefined || endpoints === undefined) return undefined;
+  if (caFile === undefined || certFile === undefined || keyFile === undefined || endpoints === undefined)
+    return undefined;
   return { endpoints, caFile, certFile, keyFile, pid: etcd?.process?.pid };
 }
 

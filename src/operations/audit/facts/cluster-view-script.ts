@@ -4,15 +4,23 @@ import { tokenSection } from '../../../facts/probes/bootstrap-tokens.ts';
 import { NODES_PATH, overviewSections } from '../../../facts/probes/cluster-overview.ts';
 import { etcdMemberSections } from '../../../facts/probes/etcd-members.ts';
 import { podSection } from '../../../facts/probes/workloads.ts';
-import type { ScriptSection } from '../../../facts/section-script.ts';
-import { OWN_DIRECTORY, sectionsShell } from '../../../facts/section-script.ts';
+import { OWN_DIRECTORY, sectionsShell, type ScriptSection } from '../../../facts/section-script.ts';
 import { servingRequestsShell } from '../../../facts/serving-requests.ts';
 import { admissionSections, backendsSection } from './admission.ts';
 import { ASK_SERVERS } from './ask-servers.ts';
 import type { ClusterAccess, EtcdAccess } from './cluster-access.ts';
 
 /** ConfigMaps that all nodes share. Some network plugins keep addresses of etcd in theirs. */
-const CONFIG_MAPS = ['kubeadm-config', 'kubelet-config', 'kube-proxy', 'coredns', 'calico-config', 'cilium-config', 'kube-router-netpol', 'kubewright'];
+const CONFIG_MAPS = [
+  'kubeadm-config',
+  'kubelet-config',
+  'kube-proxy',
+  'coredns',
+  'calico-config',
+  'cilium-config',
+  'kube-router-netpol',
+  'kubewright',
+];
 
 /** kubeadm writes this name into every API server's certificate. */
 const SERVER_NAME = 'kubernetes';
@@ -24,7 +32,8 @@ const raw = (path: string): string => get('--raw', path);
 const SHARED_SERVERS = [
   'cat "$d/system" "$d/public"',
   String.raw`sed 's/\\n/\n/g'`,
-  String.raw`sed -nE 's#^[- ]*server: *[\\"]*(https?://[^ "\\]+).*#\1#p; s#^controlPlaneEndpoint: *[\\"]*([^ "\\/]+:[0-9]+).*#https://\1#p'`,
+  String.raw`sed -nE 's#^[- ]*server: *[\\"]*(https?://[^ "\\]+).*#\1#p; ` +
+    String.raw`s#^controlPlaneEndpoint: *[\\"]*([^ "\\/]+:[0-9]+).*#https://\1#p'`,
   ASK_SERVERS,
 ].join(' | ');
 
@@ -36,7 +45,10 @@ const SECTIONS: readonly ScriptSection[] = [
   // For services with a selector, the controller labels the slices that it maintains.
   {
     name: 'manual',
-    shell: raw('/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=endpointslice.kubernetes.io%2Fmanaged-by%21%3Dendpointslice-controller.k8s.io'),
+    shell: raw(
+      '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=' +
+        'endpointslice.kubernetes.io%2Fmanaged-by%21%3Dendpointslice-controller.k8s.io',
+    ),
   },
   { name: 'deployments', shell: raw('/apis/apps/v1/namespaces/kube-system/deployments') },
   { name: 'daemonsets', shell: raw('/apis/apps/v1/namespaces/kube-system/daemonsets') },
@@ -48,16 +60,29 @@ const SECTIONS: readonly ScriptSection[] = [
 
 /** Chooses the first kubeconfig that the API server accepts. `kc` uses it. */
 function chooser({ server, kubeconfigs }: ClusterAccess): string {
-  const options = command('--server', server, '--tls-server-name', SERVER_NAME, timeFlag('--request-timeout', 8), '--cache-dir', '/run/kubewright/kubectl-cache');
+  const options = command(
+    '--server',
+    server,
+    '--tls-server-name',
+    SERVER_NAME,
+    timeFlag('--request-timeout', 8),
+    '--cache-dir',
+    '/run/kubewright/kubectl-cache',
+  );
   return [
     `kc() { kubectl --kubeconfig "$k" ${options} "$@"; }`,
-    `for k in ${kubeconfigs.map(quote).join(' ')}; do [ -f "$k" ] && why=$(${raw(NODES_PATH)} 2>&1 >"$d/tried") && break; k=; done`,
-    `if [ -z "$k" ]; then printf '{"refused":"%s"}\\n' "$({ command -v kubectl >/dev/null 2>&1 && printf '%s' "\${why:-no kubeconfig of an administrator was found}" || printf 'there is no kubectl'; } | tail -n 1 | base64 -w0)"; exit 0; fi`,
+    `for k in ${kubeconfigs.map(quote).join(' ')}; do ` +
+      `[ -f "$k" ] && why=$(${raw(NODES_PATH)} 2>&1 >"$d/tried") && break; k=; done`,
+    `if [ -z "$k" ]; then printf '{"refused":"%s"}\\n' "$({ command -v kubectl >/dev/null 2>&1 && ` +
+      `printf '%s' "\${why:-no kubeconfig of an administrator was found}" || ` +
+      `printf 'there is no kubectl'; } | tail -n 1 | base64 -w0)"; exit 0; fi`,
   ].join('\n');
 }
 
 function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess): readonly ScriptSection[] {
-  const program = `e=$(command -v etcdctl) || e=/proc/${pid ?? 'none'}/root/usr/local/bin/etcdctl; [ -x "$e" ] || { echo 'no etcdctl was found, on the machine or in the image of its member' >&2; exit 127; }`;
+  const program =
+    `e=$(command -v etcdctl) || e=/proc/${pid ?? 'none'}/root/usr/local/bin/etcdctl; ` +
+    `[ -x "$e" ] || { echo 'no etcdctl was found, on the machine or in the image of its member' >&2; exit 127; }`;
   const options = command(
     `--endpoints=${endpoints}`,
     `--cacert=${caFile}`,
@@ -69,12 +94,17 @@ function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess)
     'json',
   );
   // Environment variables for etcdctl on this machine must not change the command.
-  const ask = (...words: readonly string[]): string => `${program}\nenv -i PATH="$PATH" "$e" ${options} ${command(...words)}`;
+  const ask = (...words: readonly string[]): string =>
+    `${program}\nenv -i PATH="$PATH" "$e" ${options} ${command(...words)}`;
   return etcdMemberSections(ask);
 }
 
 /** The script that reads a cluster through the control plane on which it runs. It uses only `get` and `list`. */
 export function clusterViewScript(access: ClusterAccess): string {
   const sections = [...SECTIONS, ...(access.etcd === undefined ? [] : etcdSections(access.etcd))];
-  return [OWN_DIRECTORY, chooser(access), sectionsShell(sections, [{ name: 'servers', shell: SHARED_SERVERS }, backendsSection(get)])].join('\n');
+  return [
+    OWN_DIRECTORY,
+    chooser(access),
+    sectionsShell(sections, [{ name: 'servers', shell: SHARED_SERVERS }, backendsSection(get)]),
+  ].join('\n');
 }

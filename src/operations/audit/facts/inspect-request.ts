@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
 import { classifyFlag } from '../../../model/flag-table.ts';
-import { componentOf } from '../../../facts/machine/components.ts';
-import type { MachineComponent } from '../../../facts/machine/components.ts';
+import { componentOf, type MachineComponent } from '../../../facts/machine/components.ts';
 import { kubeletField } from '../../../facts/machine/kubelet-files.ts';
 import { ROOTS_KUBECONFIG } from '../../../facts/machine/machine-paths.ts';
 import type { Discovered } from './parse-discovered.ts';
@@ -33,14 +32,41 @@ export interface BalancerSource {
 
 /** Flags for paths of certificates and keys. */
 export const CERTIFICATE_FLAGS: readonly string[] = [
-  ...['tls-cert-file', 'client-ca-file', 'etcd-cafile', 'etcd-certfile', 'kubelet-client-certificate', 'proxy-client-cert-file', 'requestheader-client-ca-file'],
-  ...['root-ca-file', 'cluster-signing-cert-file', 'cert-file', 'peer-cert-file', 'trusted-ca-file', 'peer-trusted-ca-file'],
+  ...[
+    'tls-cert-file',
+    'client-ca-file',
+    'etcd-cafile',
+    'etcd-certfile',
+    'kubelet-client-certificate',
+    'proxy-client-cert-file',
+    'requestheader-client-ca-file',
+  ],
+  ...[
+    'root-ca-file',
+    'cluster-signing-cert-file',
+    'cert-file',
+    'peer-cert-file',
+    'trusted-ca-file',
+    'peer-trusted-ca-file',
+  ],
 ];
 export const KEY_FLAGS: readonly string[] = [
-  ...['tls-private-key-file', 'etcd-keyfile', 'kubelet-client-key', 'proxy-client-key-file', 'service-account-signing-key-file', 'service-account-key-file'],
+  ...[
+    'tls-private-key-file',
+    'etcd-keyfile',
+    'kubelet-client-key',
+    'proxy-client-key-file',
+    'service-account-signing-key-file',
+    'service-account-key-file',
+  ],
   ...['cluster-signing-key-file', 'service-account-private-key-file', 'key-file', 'peer-key-file'],
 ];
-const KUBECONFIG_FLAGS = ['kubeconfig', 'authentication-kubeconfig', 'authorization-kubeconfig', 'bootstrap-kubeconfig'];
+const KUBECONFIG_FLAGS = [
+  'kubeconfig',
+  'authentication-kubeconfig',
+  'authorization-kubeconfig',
+  'bootstrap-kubeconfig',
+];
 /** systemd-resolved provides this file for pods. kubeadm writes its path into the shared configuration. */
 export const RESOLVED_FILE = '/run/systemd/resolve/resolv.conf';
 const USUAL_NGINX_CONFIG = '/etc/nginx/nginx.conf';
@@ -48,7 +74,10 @@ const USUAL_NGINX_CONFIG = '/etc/nginx/nginx.conf';
 /** Decides what to read on a machine, from the first look at it. */
 export function inspectRequest(found: Discovered): InspectRequest {
   const components = COMPONENTS.flatMap((name) => componentOf(found, name) ?? []);
-  const certificates = unique([...namedPaths(components, CERTIFICATE_FLAGS), ...kubeletPaths(found, ['authentication.x509.clientCAFile', 'tlsCertFile'])]);
+  const certificates = unique([
+    ...namedPaths(components, CERTIFICATE_FLAGS),
+    ...kubeletPaths(found, ['authentication.x509.clientCAFile', 'tlsCertFile']),
+  ]);
   const kubeconfigs = namedPaths(components, KUBECONFIG_FLAGS);
   const keys = namedPaths(components, KEY_FLAGS);
   const digests = filesOf(components);
@@ -58,9 +87,21 @@ export function inspectRequest(found: Discovered): InspectRequest {
     keys,
     kubeconfigs: unique([...kubeconfigs, ROOTS_KUBECONFIG]),
     kubeconfigDirectories: unique(kubeconfigs.map((path) => posix.dirname(path))),
-    files: unique([...certificates, ...keys, ...digests, ...hostPathsOf(found), ...namedPaths(components, ['data-dir']), ...kubeletPaths(found, KUBELET_PATHS), RESOLVED_FILE]),
+    files: unique([
+      ...certificates,
+      ...keys,
+      ...digests,
+      ...hostPathsOf(found),
+      ...namedPaths(components, ['data-dir']),
+      ...kubeletPaths(found, KUBELET_PATHS),
+      RESOLVED_FILE,
+    ]),
     digests,
-    environmentFiles: unique(Object.entries(found.units).flatMap(([unit, { environmentFiles }]) => (unit.startsWith('etcd') ? environmentFiles : []))),
+    environmentFiles: unique(
+      Object.entries(found.units).flatMap(([unit, { environmentFiles }]) =>
+        unit.startsWith('etcd') ? environmentFiles : [],
+      ),
+    ),
     balancers: balancersOf(found),
   };
 }
@@ -76,22 +117,38 @@ function isPath(value: string): boolean {
 }
 
 function namedPaths(components: readonly MachineComponent[], flags: readonly string[]): readonly string[] {
-  return unique(components.flatMap(({ settings }) => settings.filter(({ name, value }) => flags.includes(name) && isPath(value)).map(({ value }) => value)));
+  return unique(
+    components.flatMap(({ settings }) =>
+      settings.filter(({ name, value }) => flags.includes(name) && isPath(value)).map(({ value }) => value),
+    ),
+  );
 }
 
-/** Files that cluster-wide flags name. Every control plane must have them with the same content. Logs are excluded, because they differ on each one. */
+/**
+ * Files that cluster-wide flags name. Every control plane must have them with the same content.
+ * Logs are excluded, because they differ on each one.
+ */
 function filesOf(components: readonly MachineComponent[]): readonly string[] {
   return unique(
     components.flatMap(({ name, settings }) =>
       name === 'kube-proxy'
         ? []
-        : settings.filter((setting) => classifyFlag(name, setting.name).names === 'file' && setting.name !== 'audit-log-path' && isPath(setting.value)).map(({ value }) => value),
+        : settings
+            .filter(
+              (setting) =>
+                classifyFlag(name, setting.name).names === 'file' &&
+                setting.name !== 'audit-log-path' &&
+                isPath(setting.value),
+            )
+            .map(({ value }) => value),
     ),
   );
 }
 
 function hostPathsOf({ manifests }: Discovered): readonly string[] {
-  return manifests.flatMap((manifest) => (manifest.type === 'pod' ? manifest.hostPaths.map(({ path }) => path).filter(isPath) : []));
+  return manifests.flatMap((manifest) =>
+    manifest.type === 'pod' ? manifest.hostPaths.map(({ path }) => path).filter(isPath) : [],
+  );
 }
 
 function kubeletPaths(found: Discovered, fields: readonly string[]): readonly string[] {
@@ -101,9 +158,14 @@ function kubeletPaths(found: Discovered, fields: readonly string[]): readonly st
 /** Only master processes, because nginx's workers have no command line of their own. */
 function balancersOf({ processes }: Discovered): readonly BalancerSource[] {
   const programs: readonly string[] = BALANCERS;
-  const masters = processes.filter(({ name, args }) => programs.includes(name) && (name !== 'nginx' || (args[0] ?? '').includes('master')));
+  const masters = processes.filter(
+    ({ name, args }) => programs.includes(name) && (name !== 'nginx' || (args[0] ?? '').includes('master')),
+  );
   const sources = masters.map(({ name, pid, args }) => ({ program: name, pid, path: configPath(name, args) }));
-  return sources.filter(({ path, program }, index) => isPath(path) && sources.findIndex((other) => other.path === path && other.program === program) === index);
+  return sources.filter(
+    ({ path, program }, index) =>
+      isPath(path) && sources.findIndex((other) => other.path === path && other.program === program) === index,
+  );
 }
 
 function configPath(program: string, args: readonly string[]): string {

@@ -1,8 +1,7 @@
 import { quote } from '../../../shell/quote.ts';
 import { PRINT_CERTIFICATES } from '../../../facts/probes/certificates.ts';
 import { VERIFICATION_KEYS, kubeconfigShell } from '../../../facts/probes/kubeconfigs.ts';
-import type { ScriptSection } from '../../../facts/section-script.ts';
-import { TEXT_LIMIT_BYTES, sectionScript } from '../../../facts/section-script.ts';
+import { TEXT_LIMIT_BYTES, sectionScript, type ScriptSection } from '../../../facts/section-script.ts';
 import { ASK_SERVERS } from './ask-servers.ts';
 import type { InspectRequest } from './inspect-request.ts';
 
@@ -13,7 +12,10 @@ function each(words: readonly string[], body: string): string {
   return words.length === 0 ? ':' : `for f in ${words.map(quote).join(' ')}; do\n${body}\ndone`;
 }
 
-/** Shell that runs `body` once for each file that the words and patterns match, as `$f`. A named file may also be in a listed directory. */
+/**
+ * Shell that runs `body` once for each file that the words and patterns match, as `$f`.
+ * A named file may also be in a listed directory.
+ */
 function eachFile(words: readonly string[], body: string): string {
   if (words.length === 0) return ':';
   return `seen=' '; k=0; for f in ${words.join(' ')}; do
@@ -26,14 +28,20 @@ done`;
 
 function certificates({ certificates: files, directories }: InspectRequest): string {
   if (files.length === 0) return ':';
-  const listed = directories.flatMap((directory) => ['crt', 'pem', 'cert'].map((ending) => `${quote(directory)}/*.${ending}`));
+  const listed = directories.flatMap((directory) =>
+    ['crt', 'pem', 'cert'].map((ending) => `${quote(directory)}/*.${ending}`),
+  );
   return eachFile([...files.map(quote), ...listed], PRINT_CERTIFICATES);
 }
 
 /** Lists only names. */
 function directories({ directories: paths, kubeconfigDirectories }: InspectRequest): string {
   const all = [...new Set([...paths, ...kubeconfigDirectories])];
-  return each(all, `[ -d "$f" ] && for g in "$f"/*; do [ -e "$g" ] && printf '%s|%s\\n' "$f" "\${g##*/}"; done | head -n ${MOST_FILES}`);
+  return each(
+    all,
+    '[ -d "$f" ] && for g in "$f"/*; do [ -e "$g" ] && ' +
+      `printf '%s|%s\\n' "$f" "\${g##*/}"; done | head -n ${MOST_FILES}`,
+  );
 }
 
 /** openssl reads the key on the machine and prints only its public half, for the digest. */
@@ -41,7 +49,8 @@ const KEY = `if ! command -v openssl >/dev/null 2>&1; then printf '%s|no-openssl
 elif [ ! -f "$f" ]; then printf '%s|absent\\n' "$f"
 else
   if grep -qa 'PUBLIC KEY' "$f"; then set -- -pubin; else set -- -passin pass:; fi
-  if openssl pkey "$@" -in "$f" -pubout -outform DER > "$d/public" 2>/dev/null; then sum=$(sha256sum < "$d/public"); printf '%s|%s\\n' "$f" "\${sum%% *}"; else printf '%s|unreadable\\n' "$f"; fi
+  if openssl pkey "$@" -in "$f" -pubout -outform DER > "$d/public" 2>/dev/null; then \
+sum=$(sha256sum < "$d/public"); printf '%s|%s\\n' "$f" "\${sum%% *}"; else printf '%s|unreadable\\n' "$f"; fi
 fi`;
 
 function kubeconfigWords({ kubeconfigs, kubeconfigDirectories }: InspectRequest): readonly string[] {
@@ -59,14 +68,23 @@ function servers(request: InspectRequest): string {
 }
 
 function files({ files: paths, digests }: InspectRequest): string {
-  const kinds = each(paths, `if [ -f "$f" ]; then echo "file|$f"; elif [ -d "$f" ]; then echo "directory|$f"; elif [ -e "$f" ]; then echo "other|$f"; fi`);
-  return `${kinds}\n${each(digests, `[ -f "$f" ] && [ "$(stat -L -c %s "$f")" -le 1048576 ] && printf 'digest|%s|%s\\n' "$f" "$(sha256sum < "$f" | cut -c1-64)"`)}`;
+  const kinds = each(
+    paths,
+    'if [ -f "$f" ]; then echo "file|$f"; elif [ -d "$f" ]; then ' +
+      'echo "directory|$f"; elif [ -e "$f" ]; then echo "other|$f"; fi',
+  );
+  return `${kinds}\n${each(
+    digests,
+    '[ -f "$f" ] && [ "$(stat -L -c %s "$f")" -le 1048576 ] && ' +
+      `printf 'digest|%s|%s\\n' "$f" "$(sha256sum < "$f" | cut -c1-64)"`,
+  )}`;
 }
 
 function environmentFiles(request: InspectRequest): string {
   return each(
     request.environmentFiles,
-    `[ -f "$f" ] && { printf '#%s\\n' "$f"; head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^(export )?ETCD_[A-Z0-9_]+=' | grep -avE ':(export )?ETCD_[A-Z_]*(PASSWORD|USER)'; }`,
+    `[ -f "$f" ] && { printf '#%s\\n' "$f"; head -c ${TEXT_LIMIT_BYTES} "$f" | ` +
+      "grep -anE '^(export )?ETCD_[A-Z0-9_]+=' | grep -avE ':(export )?ETCD_[A-Z_]*(PASSWORD|USER)'; }",
   );
 }
 
@@ -74,19 +92,32 @@ function environmentFiles(request: InspectRequest): string {
 function balancers({ balancers: sources }: InspectRequest): string {
   const shells = sources.map(
     ({ program, pid, path }) =>
-      `f=/proc/${pid}/root${quote(path)}; [ -f "$f" ] && { printf '#%s|%s\\n' ${quote(program)} ${quote(path)}; head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^[[:space:]]*server[[:space:]]+[^ ]+' | sed 's/[[:space:]]\\{1,\\}/ /g'; }`,
+      `f=/proc/${pid}/root${quote(path)}; [ -f "$f" ] && ` +
+      `{ printf '#%s|%s\\n' ${quote(program)} ${quote(path)}; head -c ${TEXT_LIMIT_BYTES} "$f" | ` +
+      "grep -anE '^[[:space:]]*server[[:space:]]+[^ ]+' | sed 's/[[:space:]]\\{1,\\}/ /g'; }",
   );
   return shells.length === 0 ? ':' : shells.join('\n');
 }
 
-const JOIN_FILES = `[ -f "$f" ] && head -c ${TEXT_LIMIT_BYTES} "$f" | grep -qaE '^kind: *JoinConfiguration' && { printf '#%s\\n' "$f"; head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^ *(apiServerEndpoint|unsafeSkipCAVerification):'; }`;
+const JOIN_FILES =
+  `[ -f "$f" ] && head -c ${TEXT_LIMIT_BYTES} "$f" | grep -qaE '^kind: *JoinConfiguration' && { printf '#%s\\n' ` +
+  `"$f"; head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^ *(apiServerEndpoint|unsafeSkipCAVerification):'; }`;
 
 function joinFiles({ kubeconfigDirectories }: InspectRequest): string {
   if (kubeconfigDirectories.length === 0) return ':';
-  return `for f in ${kubeconfigDirectories.map((directory) => `${quote(directory)}/*.conf ${quote(directory)}/*.yaml ${quote(directory)}/*.yml`).join(' ')}; do\n${JOIN_FILES}\ndone`;
+  return (
+    'for f in ' +
+    kubeconfigDirectories
+      .map((directory) => `${quote(directory)}/*.conf ${quote(directory)}/*.yaml ${quote(directory)}/*.yml`)
+      .join(' ') +
+    `; do\n${JOIN_FILES}\ndone`
+  );
 }
 
-/** The second look at a machine: the files that its processes name. It changes nothing, and no private key leaves the machine. */
+/**
+ * The second look at a machine: the files that its processes name.
+ * It changes nothing, and no private key leaves the machine.
+ */
 export function inspectScript(request: InspectRequest): string {
   const sections: readonly ScriptSection[] = [
     { name: 'certificates', shell: certificates(request) },

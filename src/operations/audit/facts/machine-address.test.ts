@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { isMachineAddress } from './machine-address.ts';
 
-it.each(['10.88.0.11', '192.168.1.4', '203.0.113.7', '8.8.8.8', '100.64.0.1', 'fd00::1', '2a00:1450::1'])('%s may be a machine', (text) =>
-  expect(isMachineAddress(text)).toBe(true),
+it.each(['10.88.0.11', '192.168.1.4', '203.0.113.7', '8.8.8.8', '100.64.0.1', 'fd00::1', '2a00:1450::1'])(
+  '%s may be a machine',
+  (text) => expect(isMachineAddress(text)).toBe(true),
 );
 
 it.each([

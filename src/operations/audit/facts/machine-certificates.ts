@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { RawCertificate } from '../../../facts/probes/certificates.ts';
-import { certificateFact } from '../../../facts/probes/certificates.ts';
+import { certificateFact, type RawCertificate } from '../../../facts/probes/certificates.ts';
 import type { MachineCertificate } from './audit-facts.ts';
 
 /** Removes duplicate certificates. */
@@ -22,7 +21,10 @@ export function machineCertificate(raw: RawCertificate, others: readonly RawCert
   };
 }
 
-/** A self-signed certificate without extensions, such as etcd's from openssl, can also sign. It does not matter whether it says that it is a CA. */
+/**
+ * A self-signed certificate without extensions, such as etcd's from openssl, can also sign.
+ * It does not matter whether it says that it is a CA.
+ */
 function isSigner(candidate: RawCertificate, { issuer, certificate }: RawCertificate): boolean {
   try {
     return candidate.subject === issuer && certificate.verify(candidate.certificate.publicKey);

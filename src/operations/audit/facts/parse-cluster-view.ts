@@ -1,15 +1,11 @@
-import { known, unknown } from '../../../plan/fact.ts';
-import type { Fact } from '../../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { configMapsOf } from '../../../facts/observe/parse-cluster.ts';
 import { fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
 import { parseTokens } from '../../../facts/probes/bootstrap-tokens.ts';
-import type { WorkloadJson } from '../../../facts/probes/workloads.ts';
-import { workloadFact } from '../../../facts/probes/workloads.ts';
-import type { SliceJson } from '../../../facts/probes/cluster-overview.ts';
-import { parseOverview } from '../../../facts/probes/cluster-overview.ts';
+import { workloadFact, type WorkloadJson } from '../../../facts/probes/workloads.ts';
+import { parseOverview, type SliceJson } from '../../../facts/probes/cluster-overview.ts';
 import { sectionAnswer, whyUnanswered } from '../../../facts/section-script.ts';
-import type { BootstrapTokenFact } from '../../../facts/cluster-facts.ts';
-import { RESTART_DUE_ANNOTATION } from '../../../facts/cluster-facts.ts';
+import { RESTART_DUE_ANNOTATION, type BootstrapTokenFact } from '../../../facts/cluster-facts.ts';
 import { parseUnservedApis, parseWebhooks } from './admission.ts';
 import { answersOf } from './ask-servers.ts';
 import type { ClusterView, ManualEndpoints, PodView, WorkloadView } from './cluster-view.ts';
@@ -21,7 +17,10 @@ interface ManualSliceJson extends SliceJson {
 
 const NEEDED = ['version', 'nodes', 'system', 'public', 'slices', 'manual', 'deployments', 'daemonsets', 'pods'];
 
-/** Reads one control plane's answer to `clusterViewScript`. Unknown, with the reason, if its API server did not answer. Throws if the text is not such an answer. */
+/**
+ * Reads one control plane's answer to `clusterViewScript`. Unknown, with the reason, if its API server did not answer.
+ * Throws if the text is not such an answer.
+ */
 export function parseClusterView(answer: string, via: string): Fact<ClusterView> {
   const sections = sectionsOf(answer);
   const refused = sections.get('refused');
@@ -29,7 +28,8 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
   const why = whyUnanswered(sections, NEEDED);
   if (why !== undefined) return unknown(`${via}: ${why}`);
   const overview = parseOverview(sections);
-  const list = <T>(name: string): readonly T[] => (JSON.parse(sections.get(name) ?? '') as { items?: readonly T[] }).items ?? [];
+  const list = <T>(name: string): readonly T[] =>
+    (JSON.parse(sections.get(name) ?? '') as { items?: readonly T[] }).items ?? [];
   const pods = linesOf(sections.get('pods') ?? '');
   const workloads = [
     ...list<WorkloadJson>('deployments').map((item) => ({ ...item, kind: 'Deployment' })),
@@ -40,7 +40,12 @@ export function parseClusterView(answer: string, via: string): Fact<ClusterView>
     ...overview,
     ...(!sections.has('members') && { etcdMembers: unknown('the certificate of the API server for etcd is unknown') }),
     configMaps: Object.fromEntries([...configMapsOf(sections.get('system')), ...configMapsOf(sections.get('public'))]),
-    workloads: Object.fromEntries(workloads.map((workload) => [`kube-system/${workload.kind}/${workload.metadata.name}`, workloadView(workload, pods)])),
+    workloads: Object.fromEntries(
+      workloads.map((workload) => [
+        `kube-system/${workload.kind}/${workload.metadata.name}`,
+        workloadView(workload, pods),
+      ]),
+    ),
     pods: pods.map(podView),
     manualEndpoints: list<ManualSliceJson>('manual').map(manualEndpoints),
     answers: answersOf(linesOf(sections.get('servers') ?? '').map((line) => fieldsOf(line, 3))),
@@ -53,11 +58,19 @@ function workloadView(workload: WorkloadJson, pods: readonly string[]): Workload
   const { annotations, ...fact } = workloadFact(workload, pods);
   const containers = workload.spec.template?.spec?.containers ?? [];
   const environment = containers.flatMap(({ env }) =>
-    (env ?? []).filter(({ name }) => isProxyVariable(name)).map(({ name, value }) => ({ name, value: withoutCredentials(value ?? '') })),
+    (env ?? [])
+      .filter(({ name }) => isProxyVariable(name))
+      .map(({ name, value }) => ({ name, value: withoutCredentials(value ?? '') })),
   );
   const { [RESTART_DUE_ANNOTATION]: restartDue } = annotations;
   const args = [...(containers[0]?.command ?? []), ...(containers[0]?.args ?? [])];
-  return { ...fact, labels: workload.metadata.labels ?? {}, args, environment, ...(restartDue !== undefined && { restartDue }) };
+  return {
+    ...fact,
+    labels: workload.metadata.labels ?? {},
+    args,
+    environment,
+    ...(restartDue !== undefined && { restartDue }),
+  };
 }
 
 function podView(line: string): PodView {

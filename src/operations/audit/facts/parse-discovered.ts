@@ -1,5 +1,4 @@
-import { unknown } from '../../../plan/fact.ts';
-import type { Fact } from '../../../plan/fact.ts';
+import { unknown, type Fact } from '../../../plan/fact.ts';
 import { parseKubeletConfig } from '../../../facts/machine/kubelet-files.ts';
 import type { KubeletConfigFact, RunningMachine } from '../../../facts/machine/machine-facts.ts';
 import { parseRunningMachine } from '../../../facts/machine/running-machine.ts';
@@ -32,13 +31,17 @@ function kubeletConfigOf(section: string): Fact<KubeletConfigFact> {
   if (line === undefined) return unknown('no kubelet configuration was found');
   const [path = '', size = '', content = ''] = fieldsOf(line, 3);
   const bytes = Buffer.from(content, 'base64');
-  if (bytes.length < Number(size)) return unknown(`${path} has ${size} bytes, which is too large for a kubelet configuration`);
+  if (bytes.length < Number(size))
+    return unknown(`${path} has ${size} bytes, which is too large for a kubelet configuration`);
   const text = utf8Of(bytes);
   if (text === undefined) return unknown(`${path} is not UTF-8 text`);
   return parseKubeletConfig(path, text);
 }
 
-/** `systemctl show` prints `EnvironmentFiles=/etc/etcd.env (ignore_errors=no)`, one line a file, and addresses with prefix lengths. */
+/**
+ * `systemctl show` prints `EnvironmentFiles=/etc/etcd.env (ignore_errors=no)`, one line a file,
+ * and addresses with prefix lengths.
+ */
 function unitSettings(values: (property: string) => readonly string[]): UnitSettings {
   const environmentFiles = values('EnvironmentFiles').map((entry) => entry.replace(/ \(ignore_errors=\w+\)$/, ''));
   const allowed = values('IPAddressAllow').flatMap((entry) => entry.split(' '));

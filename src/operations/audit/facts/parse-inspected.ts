@@ -1,11 +1,8 @@
-import { known, unknown } from '../../../plan/fact.ts';
-import type { Fact } from '../../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import type { LineSetting, LineText } from '../../../facts/machine/machine-facts.ts';
 import { blocksOf, fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
-import type { RawCertificate } from '../../../facts/probes/certificates.ts';
-import { parseCertificates } from '../../../facts/probes/certificates.ts';
-import type { RawKubeconfig } from '../../../facts/probes/kubeconfigs.ts';
-import { keyedLine, kubeconfigFact, parseKubeconfigs } from '../../../facts/probes/kubeconfigs.ts';
+import { parseCertificates, type RawCertificate } from '../../../facts/probes/certificates.ts';
+import { keyedLine, kubeconfigFact, parseKubeconfigs, type RawKubeconfig } from '../../../facts/probes/kubeconfigs.ts';
 import { answersOf } from './ask-servers.ts';
 import type { InspectRequest } from './inspect-request.ts';
 import type { AuditFacts, BalancerFact, JoinFileFact, KubeconfigView, PathFact } from './audit-facts.ts';
@@ -20,18 +17,29 @@ export function parseInspected(answer: string, request: InspectRequest): Inspect
   const of = (name: string): string => sections.get(name) ?? '';
   const pems = parseCertificates(of('certificates'));
   const rawKubeconfigs = parseKubeconfigs(of('kubeconfigs'));
-  const authorities = distinctCertificates([...pems.flatMap(([, found]) => found), ...rawKubeconfigs.flatMap(([, { authorities: found }]) => found)]);
+  const authorities = distinctCertificates([
+    ...pems.flatMap(([, found]) => found),
+    ...rawKubeconfigs.flatMap(([, { authorities: found }]) => found),
+  ]);
   const servers = linesOf(of('servers')).map((line) => fieldsOf(line, 3));
   return {
-    certificates: Object.fromEntries(pems.flatMap(([path, [first]]) => (first === undefined ? [] : [[path, machineCertificate(first, authorities)]]))),
+    certificates: Object.fromEntries(
+      pems.flatMap(([path, [first]]) => (first === undefined ? [] : [[path, machineCertificate(first, authorities)]])),
+    ),
     directories: listings(linesOf(of('directories'))),
     publicKeys: Object.fromEntries(linesOf(of('keys')).map(publicKeyEntry)),
     kubeconfigs: Object.fromEntries(rawKubeconfigs.map(([path, raw]) => [path, kubeconfigView(raw, authorities)])),
     files: pathFacts(request.files, linesOf(of('files'))),
-    environmentFiles: Object.fromEntries(blocksOf(of('environment')).map(([path, block]) => [path, linesOf(block).flatMap(environmentLine)])),
+    environmentFiles: Object.fromEntries(
+      blocksOf(of('environment')).map(([path, block]) => [path, linesOf(block).flatMap(environmentLine)]),
+    ),
     balancers: blocksOf(of('balancers')).map(balancerOf),
     joinFiles: blocksOf(of('joins')).map(joinFileOf),
-    names: Object.fromEntries(servers.flatMap(([kind, name = '', found = '']) => (kind === 'name' ? [[name, found.split(' ').filter((word) => word !== '')]] : []))),
+    names: Object.fromEntries(
+      servers.flatMap(([kind, name = '', found = '']) =>
+        kind === 'name' ? [[name, found.split(' ').filter((word) => word !== '')]] : [],
+      ),
+    ),
     answers: answersOf(servers),
   };
 }

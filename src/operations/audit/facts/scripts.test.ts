@@ -1,5 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -29,12 +38,19 @@ function put(path: string, content: string | Uint8Array): void {
 }
 
 /** A process as /proc shows it. */
-function process(pid: number, args: readonly string[], { unit = '', pod = 'x', environment = [] as readonly string[], net = 'net:[1]', comm = '' } = {}): void {
+function process(
+  pid: number,
+  args: readonly string[],
+  { unit = '', pod = 'x', environment = [] as readonly string[], net = 'net:[1]', comm = '' } = {},
+): void {
   put(`proc/${pid}/comm`, `${comm || (args[0]?.split('/').at(-1) ?? '')}\n`.slice(0, 16));
   put(`proc/${pid}/cmdline`, `${args.join('\0')}\0`);
   put(`proc/${pid}/environ`, `${environment.join('\0')}\0`);
   put(`proc/${pid}/stat`, `${pid} (x y) S ${Array.from({ length: 40 }, (_, index) => index + 4).join(' ')}\n`);
-  put(`proc/${pid}/cgroup`, unit === '' ? `0::/kubepods.slice/kubepods-${pod}.slice/cri-containerd-1.scope\n` : `0::/system.slice/${unit}\n`);
+  put(
+    `proc/${pid}/cgroup`,
+    unit === '' ? `0::/kubepods.slice/kubepods-${pod}.slice/cri-containerd-1.scope\n` : `0::/system.slice/${unit}\n`,
+  );
   mkdirSync(at(`proc/${pid}/ns`), { recursive: true });
   put(net, '');
   symlinkSync(at(net), at(`proc/${pid}/ns/net`));
@@ -71,10 +87,16 @@ function pair(path: string, name: string): void {
 
 /** Runs a script as a machine would, on the tree in `root`. */
 function run(script: string): string {
-  const moved = ['/proc', '/sys/class', '/run/kubewright', '/root/.kube', '/etc/machine-id', '/etc/ssh', '/etc/kubewright', '/etc/rancher'].reduce(
-    (text, path) => text.replaceAll(new RegExp(`(?<![\\w}/.])${path}`, 'g'), at(path)),
-    script,
-  );
+  const moved = [
+    '/proc',
+    '/sys/class',
+    '/run/kubewright',
+    '/root/.kube',
+    '/etc/machine-id',
+    '/etc/ssh',
+    '/etc/kubewright',
+    '/etc/rancher',
+  ].reduce((text, path) => text.replaceAll(new RegExp(`(?<![\\w}/.])${path}`, 'g'), at(path)), script);
   return execFileSync('sh', ['-c', moved], { encoding: 'utf8', timeout: STARTS_MS });
 }
 
@@ -86,11 +108,25 @@ beforeAll(() => {
   pair('pki/other', 'another');
   pair('pki/etcd', 'etcd');
   process(1, ['/sbin/init']);
-  // Anyone who can create a pod on the host network can start these. So can a cluster in containers, such as one of kind.
-  process(0, ['kubelet', '--config', at('conf/enc.yaml'), `--pod-manifest-path=${at('forged')}`], { unit: 'docker.service', net: 'net:[2]' });
+  // Anyone who can create a pod on the host network can start these.
+  // So can a cluster in containers, such as one of kind.
+  process(0, ['kubelet', '--config', at('conf/enc.yaml'), `--pod-manifest-path=${at('forged')}`], {
+    unit: 'docker.service',
+    net: 'net:[2]',
+  });
   process(8, ['kubelet', '--config', at('conf/enc.yaml'), `--pod-manifest-path=${at('forged')}`], { pod: API_POD });
   process(9, ['etcd', '--name=forged', 'x'.repeat(1_000_000)], { pod: API_POD });
-  process(10, ['/usr/bin/kubelet', '--config', at('kubelet.yaml'), `--kubeconfig=${at('conf/kubelet.conf')}`, '--node-ip=10.0.0.1'], { unit: 'kubelet.service' });
+  process(
+    10,
+    [
+      '/usr/bin/kubelet',
+      '--config',
+      at('kubelet.yaml'),
+      `--kubeconfig=${at('conf/kubelet.conf')}`,
+      '--node-ip=10.0.0.1',
+    ],
+    { unit: 'kubelet.service' },
+  );
   process(11, [
     'kube-apiserver',
     '--advertise-address=10.0.0.1',
@@ -111,21 +147,39 @@ beforeAll(() => {
   });
   process(13, ['etcd', '--name=of-a-pod'], { net: 'net:[2]' });
   process(14, [`nginx: master process nginx -c ${at('nginx.conf')}`], { comm: 'nginx' });
-  put(`${root.slice(1)}/nginx.conf`, 'upstream x {\n  server 10.0.0.1:6443;\n\tserver 10.0.0.2:6443 weight=1;\n}\nserver { listen 1; }\n');
-  put('kubelet.yaml', `kind: KubeletConfiguration\n"staticPodPath": "${at('pods')}"\nauthentication:\n  anonymous: { enabled: false }\n`);
+  put(
+    `${root.slice(1)}/nginx.conf`,
+    'upstream x {\n  server 10.0.0.1:6443;\n\tserver 10.0.0.2:6443 weight=1;\n}\nserver { listen 1; }\n',
+  );
+  put(
+    'kubelet.yaml',
+    `kind: KubeletConfiguration\n"staticPodPath": "${at('pods')}"\nauthentication:\n  anonymous: { enabled: false }\n`,
+  );
   put('conf/enc.yaml', `secret: ${SECRET}\n`);
   put(
     'conf/kubelet.conf',
-    `apiVersion: v1\nclusters:\n- cluster:\n    server: https://127.0.0.1:1\nusers:\n- name: x\n  user:\n    client-key-data: ${SECRET}\n    token: ${SECRET}\n- user: { token: ${SECRET} }\n`,
+    'apiVersion: v1\nclusters:\n- cluster:\n    server: https://127.0.0.1:1\nusers:\n- name: x\n' +
+      `  user:\n    client-key-data: ${SECRET}\n    token: ${SECRET}\n- user: { token: ${SECRET} }\n`,
   );
-  put('conf/join.yaml', `kind: JoinConfiguration\ndiscovery:\n  bootstrapToken:\n    apiServerEndpoint: 10.0.0.1:6443\n    token: ${SECRET}\n    unsafeSkipCAVerification: true\n`);
+  put(
+    'conf/join.yaml',
+    'kind: JoinConfiguration\ndiscovery:\n  bootstrapToken:\n    apiServerEndpoint: 10.0.0.1:6443\n' +
+      `    token: ${SECRET}\n    unsafeSkipCAVerification: true\n`,
+  );
   put(
     'pods/good.yaml',
-    'kind: Pod\nmetadata: { name: p }\nspec:\n  containers:\n  - command: [kube-apiserver, --advertise-address=10.0.0.1]\n    env:\n    - { name: HTTP_PROXY, value: "http://u:p@proxy" }\n    - { name: SECRET, value: hidden }\n',
+    'kind: Pod\nmetadata: { name: p }\nspec:\n  containers:\n' +
+      '  - command: [kube-apiserver, --advertise-address=10.0.0.1]\n    env:\n' +
+      '    - { name: HTTP_PROXY, value: "http://u:p@proxy" }\n    - { name: SECRET, value: hidden }\n',
   );
   put(
     'pods/bomb.yaml',
-    `kind: Pod\na0: &a0 [x,x,x,x,x,x,x,x,x]\n${Array.from({ length: 12 }, (_, index) => `a${index + 1}: &a${index + 1} [${Array.from({ length: 9 }, () => `*a${index}`).join(',')}]`).join('\n')}\n`,
+    'kind: Pod\na0: &a0 [x,x,x,x,x,x,x,x,x]\n' +
+      Array.from(
+        { length: 12 },
+        (_, index) => `a${index + 1}: &a${index + 1} [${Array.from({ length: 9 }, () => `*a${index}`).join(',')}]`,
+      ).join('\n') +
+      '\n',
   );
   put('pods/broken.yaml', 'kind: Pod\n  bad: [\n');
   put('pods/bytes.yaml', Buffer.from([0x6b, 0xff, 0xfe, 0x00, 0x80]));
@@ -167,7 +221,10 @@ describe('what runs', () => {
       ETCD_KEY_FILE: at('pki/etcd.key'),
       HTTPS_PROXY: 'http://proxy:3128',
     });
-    expect(settingOf(componentOf(facts, 'etcd'), 'name')).toMatchObject({ value: 'etcd1', where: 'ETCD_NAME, process 12' });
+    expect(settingOf(componentOf(facts, 'etcd'), 'name')).toMatchObject({
+      value: 'etcd1',
+      where: 'ETCD_NAME, process 12',
+    });
   });
 });
 
@@ -177,7 +234,10 @@ describe('files that the processes name', () => {
     expect(apiserver).toMatchObject({ subject: 'CN=kube-apiserver', names: ['k1'], addresses: ['10.0.0.1'] });
     expect(apiserver?.signedBy).toEqual([apiserver?.fingerprint]);
     expect(facts.publicKeys[at('pki/etcd.key')]).toEqual({ state: 'known', value: etcd?.publicKey });
-    expect(facts.publicKeys[at('pki/other.key')]).toEqual({ state: 'known', value: facts.certificates[at('pki/other.crt')]?.publicKey });
+    expect(facts.publicKeys[at('pki/other.key')]).toEqual({
+      state: 'known',
+      value: facts.certificates[at('pki/other.crt')]?.publicKey,
+    });
     expect(facts.directories[at('pki')]).toContain('other.key');
   });
 
@@ -194,15 +254,28 @@ describe('files that the processes name', () => {
         ],
       },
     ]);
-    expect(facts.joinFiles).toEqual([{ path: at('conf/join.yaml'), endpoint: { text: '10.0.0.1:6443', line: 4 }, skipsVerification: { text: 'true', line: 6 } }]);
-    expect(facts.kubeletConfig).toMatchObject({ state: 'known', value: { path: at('kubelet.yaml'), fields: { 'authentication.anonymous.enabled': { text: 'false', line: 4 } } } });
-    expect(facts.files[at('conf/enc.yaml')]).toMatchObject({ type: 'file', sha256: expect.stringMatching(/^[0-9a-f]{64}$/) as string });
+    expect(facts.joinFiles).toEqual([
+      {
+        path: at('conf/join.yaml'),
+        endpoint: { text: '10.0.0.1:6443', line: 4 },
+        skipsVerification: { text: 'true', line: 6 },
+      },
+    ]);
+    expect(facts.kubeletConfig).toMatchObject({
+      state: 'known',
+      value: { path: at('kubelet.yaml'), fields: { 'authentication.anonymous.enabled': { text: 'false', line: 4 } } },
+    });
+    expect(facts.files[at('conf/enc.yaml')]).toMatchObject({
+      type: 'file',
+      sha256: expect.stringMatching(/^[0-9a-f]{64}$/) as string,
+    });
   });
 });
 
 it('brings no secret', () => {
   for (const answer of answers)
-    for (const secret of [SECRET, 'hidden', 'PRIVATE KEY', 'pass@', 'me:pass']) expect(answer.replaceAll(/\|[A-Za-z0-9+/=]{40,}$/gm, '')).not.toContain(secret);
+    for (const secret of [SECRET, 'hidden', 'PRIVATE KEY', 'pass@', 'me:pass'])
+      expect(answer.replaceAll(/\|[A-Za-z0-9+/=]{40,}$/gm, '')).not.toContain(secret);
   expect(JSON.stringify(facts)).not.toMatch(/hidden|PRIVATE KEY|pass@|u:p@/);
 });
 
@@ -236,12 +309,23 @@ describe('hostile files in the directory of static pods', () => {
 
   it('do not hide the good ones', () => {
     const good = facts.manifests.filter(({ type }) => type === 'pod');
-    expect(good.map(({ path }) => path)).toEqual(expect.arrayContaining([at('pods/good.yaml'), at('pods/linked.yaml')]));
+    expect(good.map(({ path }) => path)).toEqual(
+      expect.arrayContaining([at('pods/good.yaml'), at('pods/linked.yaml')]),
+    );
     expect(good[0]).toMatchObject({ component: expect.any(String) as string });
-    expect(facts.manifests.find(({ path }) => path === at('pods/good.yaml'))).toMatchObject({ environment: [{ name: 'HTTP_PROXY', value: 'http://proxy', line: 7 }] });
+    expect(facts.manifests.find(({ path }) => path === at('pods/good.yaml'))).toMatchObject({
+      environment: [{ name: 'HTTP_PROXY', value: 'http://proxy', line: 7 }],
+    });
   });
 });
 
-it.each(['', 'not json', '[]', '{}', '{"identity":"%%%"}', '{"identity":5}', 'null', `{"identity":"${'A'.repeat(100_000)}"}`])('takes %j for no answer', (answer) =>
-  expect(() => parseDiscovered(answer)).toThrow(/./),
-);
+it.each([
+  '',
+  'not json',
+  '[]',
+  '{}',
+  '{"identity":"%%%"}',
+  '{"identity":5}',
+  'null',
+  `{"identity":"${'A'.repeat(100_000)}"}`,
+])('takes %j for no answer', (answer) => expect(() => parseDiscovered(answer)).toThrow(/./));

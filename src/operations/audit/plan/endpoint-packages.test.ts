@@ -22,10 +22,14 @@ test.each([
   ['rocky', '9.4', 'dnf'],
 ])('haproxy comes to %s %s by %s', (osId, osVersion, manager) => {
   const step = answerOn(osId, osVersion).plan.steps.find(({ id }) => id === 'w-1/endpoint');
-  expect(step?.actions.flatMap(({ action }) => (action.kind === 'packages' ? [action.manager] : []))).toEqual([manager]);
+  expect(step?.actions.flatMap(({ action }) => (action.kind === 'packages' ? [action.manager] : []))).toEqual([
+    manager,
+  ]);
 });
 
 test('a distribution that is not in the table gets none', () => {
   const { refused } = answerOn('arch', '');
-  expect(refused.find(({ id }) => id === 'w-1/endpoint')?.why).toBe('kubewright does not know how to install haproxy on its distribution');
+  expect(refused.find(({ id }) => id === 'w-1/endpoint')?.why).toBe(
+    'kubewright does not know how to install haproxy on its distribution',
+  );
 });

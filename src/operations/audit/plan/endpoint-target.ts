@@ -14,7 +14,10 @@ export interface EndpointTarget {
   readonly port: number;
   /** `https://host:port`. */
   readonly server: string;
-  /** Whether a proxy on every machine serves it, which the repair sets up. Otherwise, somebody's load balancer already serves it. */
+  /**
+   * Whether a proxy on every machine serves it, which the repair sets up.
+   * Otherwise, somebody's load balancer already serves it.
+   */
   readonly isOurs: boolean;
 }
 
@@ -22,8 +25,8 @@ const PORT = 7443;
 const API_PORT = 6443;
 
 /**
- * Returns the cluster's endpoint if that does not name a single machine. Otherwise returns a name of kubewright that each machine serves for itself. The result depends only on
- * shared state.
+ * Returns the cluster's endpoint if that does not name a single machine.
+ * Otherwise returns a name of kubewright that each machine serves for itself. The result depends only on shared state.
  */
 export function endpointTarget({ view }: Pick<RepairPlanning, 'view'>): EndpointTarget {
   const endpoint = sharedValueAt(view, KUBEADM, 'controlPlaneEndpoint')?.value ?? '';
@@ -33,15 +36,19 @@ export function endpointTarget({ view }: Pick<RepairPlanning, 'view'>): Endpoint
     return { host, port, server: serverAt(host, port), isOurs: false };
   }
   const name = sharedValueAt(view, KUBEADM, 'clusterName')?.value ?? '';
-  const own = parseReported('host', `api.${name}.kubewright.internal`) ?? constant('api.kubernetes.kubewright.internal');
+  const own =
+    parseReported('host', `api.${name}.kubewright.internal`) ?? constant('api.kubernetes.kubewright.internal');
   return { host: own, port: PORT, server: serverAt(own, PORT), isOurs: true };
 }
 
 /**
- * Returns why the endpoint that the cluster already names must not be used: it is known to lead nowhere. Undefined if no problem is known. A later proof on each machine shows
- * whether it answers.
+ * Returns why the endpoint that the cluster already names must not be used: it is known to lead nowhere.
+ * Undefined if no problem is known. A later proof on each machine shows whether it answers.
  */
-export function leadsNowhere({ view }: Pick<RepairPlanning, 'view'>, { host, isOurs }: EndpointTarget): string | undefined {
+export function leadsNowhere(
+  { view }: Pick<RepairPlanning, 'view'>,
+  { host, isOurs }: EndpointTarget,
+): string | undefined {
   if (isOurs) return undefined;
   const lost = isAddress(host) ? [] : seenMachines(view).filter(({ facts }) => facts.names[host]?.length === 0);
   if (lost.length > 0) return `${host} does not resolve on ${lost.map(({ name }) => name).join(', ')}`;

@@ -1,5 +1,4 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import type { AuditFacts } from '../facts/audit-facts.ts';
@@ -7,8 +6,7 @@ import { MARK, hostileText } from '../../../model/testing/hostile-values.ts';
 import { known, unknown } from '../../../plan/fact.ts';
 import type { DeployPlan, DeployStep } from '../../../planners/board/step-types.ts';
 import { KUBEADM_CONFIG, changed, on, setConfigMap } from '../testing/audit-changes.ts';
-import { flawed, flaws } from '../testing/flaws.ts';
-import type { FlawName } from '../testing/flaws.ts';
+import { flawed, flaws, type FlawName } from '../testing/flaws.ts';
 import { repairOf } from '../testing/repaired-world.ts';
 
 vi.setConfig({ testTimeout: 240_000 });
@@ -37,7 +35,15 @@ const BALANCER = { name: 'api.example.internal', address: '10.88.210.100' } as c
 /** Texts that no node has, and texts of other nodes. */
 const anyText = fc.oneof(
   hostileText('10.88.210.12'),
-  fc.constantFrom('10.88.210.11', '10.88.210.12', 'cp-1', 'cp-3', 'https://10.88.210.11:6443', 'https://10.88.210.21:6443', ''),
+  fc.constantFrom(
+    '10.88.210.11',
+    '10.88.210.12',
+    'cp-1',
+    'cp-3',
+    'https://10.88.210.11:6443',
+    'https://10.88.210.21:6443',
+    '',
+  ),
 );
 const anyLies: Arbitrary<Lies> = fc.record({
   as: fc.constantFrom('w-1', 'w-2', 'cp-1', 'cp-2'),
@@ -56,7 +62,8 @@ function withTexts(facts: AuditFacts, texts: Lies['texts']): AuditFacts {
   const places: ((text: string) => void)[] = [];
   const visit = (node: object): void => {
     for (const [key, value] of Object.entries(node) as readonly [string, unknown][]) {
-      if (typeof value === 'string' && !PARSED.has(key)) places.push((text) => void Object.assign(node, { [key]: text }));
+      if (typeof value === 'string' && !PARSED.has(key))
+        places.push((text) => void Object.assign(node, { [key]: text }));
       if (typeof value === 'object' && value !== null) visit(value);
     }
   };
@@ -83,7 +90,10 @@ function clusterWith(names: readonly FlawName[], endpoint: keyof typeof endpoint
   if (host === undefined || names.includes('endpoint')) return base;
   return changed(base, (draft) => {
     setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('api.dev.kubewright.internal:7443', `${host}:6443`));
-    for (const [configMap, key] of [['kube-system/kube-proxy', 'kubeconfig.conf'] as const, ['kube-public/cluster-info', 'kubeconfig'] as const])
+    for (const [configMap, key] of [
+      ['kube-system/kube-proxy', 'kubeconfig.conf'] as const,
+      ['kube-public/cluster-info', 'kubeconfig'] as const,
+    ])
       setConfigMap(draft, [configMap, key], (text) => text.replace('api.dev.kubewright.internal:7443', `${host}:6443`));
     for (const { name } of draft.machines) {
       const facts = on(draft, name);
@@ -101,8 +111,12 @@ function seenWith(honest: AuditSnapshot, lies: Lies): AuditSnapshot {
   const { as, texts, says } = lies;
   const shown = honest.machines.find(({ name }) => name === as)?.facts;
   if (shown?.state !== 'known') throw new Error(`no ${as}`);
-  const facts = says === 'nothing' ? unknown('it says nothing') : known(withClaims(withTexts(shown.value, texts), lies));
-  return { ...honest, machines: honest.machines.map((machine) => (machine.name === LIAR ? { ...machine, facts } : machine)) };
+  const facts =
+    says === 'nothing' ? unknown('it says nothing') : known(withClaims(withTexts(shown.value, texts), lies));
+  return {
+    ...honest,
+    machines: honest.machines.map((machine) => (machine.name === LIAR ? { ...machine, facts } : machine)),
+  };
 }
 
 type Planner = (audited: AuditSnapshot) => DeployPlan;
@@ -110,7 +124,10 @@ const planner: Planner = (audited) => repairOf(audited).plan;
 
 const isElsewhere = ({ on }: DeployStep): boolean => !('hostId' in on) || on.hostId !== LIAR;
 
-/** Changes on other machines that the plan lacks if the worker tells the truth. The plan may do less, because it leaves out steps that rely on the worker. */
+/**
+ * Changes on other machines that the plan lacks if the worker tells the truth.
+ * The plan may do less, because it leaves out steps that rely on the worker.
+ */
 function newElsewhere(plan: Planner, honest: AuditSnapshot, lies: Lies): readonly string[] {
   const expected = new Map(plan(honest).steps.map(({ id, actions }) => [id, JSON.stringify(actions)]));
   const { steps, texts } = plan(seenWith(honest, lies));
@@ -118,7 +135,10 @@ function newElsewhere(plan: Planner, honest: AuditSnapshot, lies: Lies): readonl
     const shown = JSON.stringify(actions);
     const written = Object.entries(texts).filter(([digest]) => shown.includes(digest));
     const isMarked = [shown, ...written.map(([, text]) => text)].some((text) => text.includes(MARK));
-    return [...(expected.get(id) === shown ? [] : [`${id} is another step`]), ...(isMarked ? [`${id} has a value of ${LIAR}`] : [])];
+    return [
+      ...(expected.get(id) === shown ? [] : [`${id} is another step`]),
+      ...(isMarked ? [`${id} has a value of ${LIAR}`] : []),
+    ];
   });
 }
 
@@ -139,7 +159,11 @@ describe('one hostile worker', () => {
       const said = facts.state === 'known' ? facts.value.identity.hostname : '';
       return {
         ...plan,
-        steps: plan.steps.map((step) => (isElsewhere(step) ? { ...step, actions: [...step.actions, { role: 'means', action: { kind: 'node-absent', node: said } }] } : step)),
+        steps: plan.steps.map((step) =>
+          isElsewhere(step)
+            ? { ...step, actions: [...step.actions, { role: 'means', action: { kind: 'node-absent', node: said } }] }
+            : step,
+        ),
       };
     };
     expect(fc.check(property(credulous), { numRuns: 300, endOnFailure: true }).failed).toBe(true);

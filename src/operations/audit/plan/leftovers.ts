@@ -1,12 +1,13 @@
 import { workloadPods } from './workload-pods.ts';
-import { CONTROL_PLANES, goal } from '../../../planners/board/step-types.ts';
-import type { Draft } from '../../../planners/board/step-types.ts';
-import { hostIdOfMachine, repairsOf } from './repair-planning.ts';
-import type { RepairPlanning } from './repair-planning.ts';
+import { CONTROL_PLANES, goal, type Draft } from '../../../planners/board/step-types.ts';
+import { hostIdOfMachine, repairsOf, type RepairPlanning } from './repair-planning.ts';
 import { restartDigest, restartOfWorkload, rolledOut } from '../../../planners/settings/restart-workload.ts';
 import { rolloutObstacle } from './rollout-obstacle.ts';
 
-/** Drafts independent repairs, which come last: files and tokens that were left behind, variables of workloads, and restarts of pods. */
+/**
+ * Drafts independent repairs, which come last: files and tokens that were left behind, variables of workloads, and
+ * restarts of pods.
+ */
 export function planLeftovers(planning: RepairPlanning): void {
   planFiles(planning);
   planTokens(planning);
@@ -14,9 +15,13 @@ export function planLeftovers(planning: RepairPlanning): void {
   for (const { workload, digest } of repairsOf(planning, 'restart-workload')) {
     addRollout(planning, workload, {
       id: `workload/${workload}`,
-      title: digest === undefined ? `spread the pods of ${workload}` : `start the pods of ${workload} with their configuration`,
+      title:
+        digest === undefined
+          ? `spread the pods of ${workload}`
+          : `start the pods of ${workload} with their configuration`,
       on: { anyOf: CONTROL_PLANES },
-      // Without a digest, the current pods are the problem. Their names identify the restart, because new pods have other names.
+      // Without a digest, the current pods are the problem.
+      // Their names identify the restart, because new pods have other names.
       actions: restartOfWorkload(workload, digest ?? restartDigest(workloadPods(planning.view, workload))),
     });
   }
@@ -43,7 +48,9 @@ function planEnvironment(planning: RepairPlanning): void {
 }
 
 function planFiles(planning: RepairPlanning): void {
-  const files = repairsOf(planning, 'remove-files').flatMap((repair) => repair.files.map((file) => ({ ...file, code: repair.code })));
+  const files = repairsOf(planning, 'remove-files').flatMap((repair) =>
+    repair.files.map((file) => ({ ...file, code: repair.code })),
+  );
   for (const machine of planning.view.machines) {
     const here = files.filter(({ node }) => node === machine.name);
     if (here.length === 0) continue;
@@ -59,5 +66,10 @@ function planFiles(planning: RepairPlanning): void {
 function planTokens(planning: RepairPlanning): void {
   const ids = [...new Set(repairsOf(planning, 'delete-tokens').flatMap((repair) => repair.ids))].sort();
   if (ids.length === 0) return;
-  planning.board.add({ id: 'shared/tokens', title: 'delete bootstrap tokens', on: { anyOf: CONTROL_PLANES }, actions: [goal({ kind: 'tokens-absent', ids })] });
+  planning.board.add({
+    id: 'shared/tokens',
+    title: 'delete bootstrap tokens',
+    on: { anyOf: CONTROL_PLANES },
+    actions: [goal({ kind: 'tokens-absent', ids })],
+  });
 }

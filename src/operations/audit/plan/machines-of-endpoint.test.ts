@@ -1,8 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { known } from '../../../plan/fact.ts';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
-import type { SnapshotDraft } from '../testing/audit-changes.ts';
-import { KUBEADM_CONFIG, changed, manifest, on, setConfigMap, setFlag } from '../testing/audit-changes.ts';
+import {
+  KUBEADM_CONFIG,
+  changed,
+  manifest,
+  on,
+  setConfigMap,
+  setFlag,
+  type SnapshotDraft,
+} from '../testing/audit-changes.ts';
 import { flawed } from '../testing/flaws.ts';
 import type { RepairAnswer } from './plan-repair.ts';
 import { afterRepair, findingsOf, repairOf, secondLook } from '../testing/repaired-world.ts';
@@ -25,17 +32,25 @@ function withEtcdHost(draft: SnapshotDraft): void {
 }
 
 describe('a machine that is no node', () => {
-  it('gets no proxy and no line in its hosts file, and nobody waits for it; a kubeconfig there that leads to one machine is told to a person', () => {
-    const answer = repairOf(
-      changed(flawed(['endpoint']), (draft) => {
-        withEtcdHost(draft);
-        on(draft, 'etcd-1').kubeconfigs = { '/etc/kubernetes/admin.conf': structuredClone(on(draft, 'cp-2').kubeconfigs['/etc/kubernetes/admin.conf']!) };
-      }),
-    );
-    expect(ids(answer)).toEqual(ids(repairOf(flawed(['endpoint']))));
-    expect(answer.refused).toEqual([]);
-    expect(saidOf(answer, 'admin-conf-of-one-node')).toContain('etcd-1 is not a node, so kubewright sets up no proxy there. In /etc/kubernetes/admin.conf');
-  });
+  it(
+    'gets no proxy and no line in its hosts file, and nobody waits for it; ' +
+      'a kubeconfig there that leads to one machine is told to a person',
+    () => {
+      const answer = repairOf(
+        changed(flawed(['endpoint']), (draft) => {
+          withEtcdHost(draft);
+          on(draft, 'etcd-1').kubeconfigs = {
+            '/etc/kubernetes/admin.conf': structuredClone(on(draft, 'cp-2').kubeconfigs['/etc/kubernetes/admin.conf']!),
+          };
+        }),
+      );
+      expect(ids(answer)).toEqual(ids(repairOf(flawed(['endpoint']))));
+      expect(answer.refused).toEqual([]);
+      expect(saidOf(answer, 'admin-conf-of-one-node')).toContain(
+        'etcd-1 is not a node, so kubewright sets up no proxy there. In /etc/kubernetes/admin.conf',
+      );
+    },
+  );
 });
 
 describe("somebody's balancer", () => {
@@ -47,25 +62,38 @@ describe("somebody's balancer", () => {
     for (const { name } of draft.machines) {
       const facts = on(draft, name);
       facts.names = { ...facts.names, [NAME]: ['10.88.210.100'] };
-      for (const certificate of Object.values(facts.certificates)) if (certificate.names.includes(OURS)) certificate.names.push(NAME);
+      for (const certificate of Object.values(facts.certificates))
+        if (certificate.names.includes(OURS)) certificate.names.push(NAME);
     }
     on(draft, 'etcd-1').kubeconfigs = {
-      '/etc/kubernetes/admin.conf': { ...structuredClone(on(draft, 'cp-2').kubeconfigs['/etc/kubernetes/admin.conf']!), server: 'https://10.88.210.11:6443' },
+      '/etc/kubernetes/admin.conf': {
+        ...structuredClone(on(draft, 'cp-2').kubeconfigs['/etc/kubernetes/admin.conf']!),
+        server: 'https://10.88.210.11:6443',
+      },
     };
   });
 
-  it('serves machines that are no nodes too: a kubeconfig there is led to it, after the proof that it answers there', () => {
-    const answer = repairOf(audited);
-    expect(answer.plan.steps.map(({ id, needs }) => [id, needs.map(({ step }) => step)])).toEqual([
-      ['etcd-1/prove-endpoint', []],
-      ['etcd-1/people-kubeconfigs', ['etcd-1/prove-endpoint']],
-    ]);
-    expect(answer.plan.steps[1]?.actions).toMatchObject([{ action: { kind: 'kubeconfig-server', to: `https://${NAME}:6443` } }]);
-    expect({ said: saidOf(answer, 'admin-conf-of-one-node'), refused: answer.refused }).toEqual({ said: '', refused: [] });
-    const after = afterRepair(audited, answer.plan);
-    expect(findingsOf(after.audited).map(({ code }) => code)).not.toContain('admin-conf-of-one-node');
-    expect(ids(repairOf(after.audited, after.snapshot))).toEqual([]);
-  });
+  it(
+    'serves machines that are no nodes too: ' +
+      'a kubeconfig there is led to it, after the proof that it answers there',
+    () => {
+      const answer = repairOf(audited);
+      expect(answer.plan.steps.map(({ id, needs }) => [id, needs.map(({ step }) => step)])).toEqual([
+        ['etcd-1/prove-endpoint', []],
+        ['etcd-1/people-kubeconfigs', ['etcd-1/prove-endpoint']],
+      ]);
+      expect(answer.plan.steps[1]?.actions).toMatchObject([
+        { action: { kind: 'kubeconfig-server', to: `https://${NAME}:6443` } },
+      ]);
+      expect({ said: saidOf(answer, 'admin-conf-of-one-node'), refused: answer.refused }).toEqual({
+        said: '',
+        refused: [],
+      });
+      const after = afterRepair(audited, answer.plan);
+      expect(findingsOf(after.audited).map(({ code }) => code)).not.toContain('admin-conf-of-one-node');
+      expect(ids(repairOf(after.audited, after.snapshot))).toEqual([]);
+    },
+  );
 
   it('that is unknown there is nobody led to', () => {
     const answer = repairOf(changed(audited, (draft) => void (on(draft, 'etcd-1').names = { [NAME]: [] })));
@@ -80,7 +108,12 @@ describe('shared places that hold the endpoint already, whose name the workers r
   });
 
   it('are left alone where a single worker says so, and its own kubeconfig is mended', () => {
-    const answer = repairOf(changed(flawed([], { controlPlanes: 3, workers: 2 }), (draft) => void (on(draft, 'w-1').names['api.dev.kubewright.internal'] = ['10.88.210.12'])));
+    const answer = repairOf(
+      changed(
+        flawed([], { controlPlanes: 3, workers: 2 }),
+        (draft) => void (on(draft, 'w-1').names['api.dev.kubewright.internal'] = ['10.88.210.12']),
+      ),
+    );
     expect(ids(answer).filter((id) => !id.startsWith('w-1/'))).toEqual([]);
   });
 
@@ -88,7 +121,11 @@ describe('shared places that hold the endpoint already, whose name the workers r
     const answer = repairOf(audited);
     expect(findingsOf(audited).map(({ code }) => code)).toContain('endpoint-of-one-node');
     expect(ids(answer).filter((id) => id.startsWith('shared/'))).toEqual([]);
-    expect(ids(answer)).toEqual(['endpoint', 'prove-endpoint'].flatMap((step) => ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'].map((node) => `${node}/${step}`)));
+    expect(ids(answer)).toEqual(
+      ['endpoint', 'prove-endpoint'].flatMap((step) =>
+        ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'].map((node) => `${node}/${step}`),
+      ),
+    );
     expect(answer.byHand).toEqual([]);
     const after = afterRepair(audited, answer.plan);
     expect(findingsOf(after.audited).map(({ code }) => code)).toEqual([]);
@@ -102,14 +139,17 @@ describe('shared places that hold the endpoint already, whose name the workers r
       hosts: Object.fromEntries(
         Object.entries(seen.hosts).map(([hostId, fact]) => [
           hostId,
-          fact.state === 'known' ? known({ ...fact.value, files: { ...fact.value.files, '/etc/hosts': { type: 'absent' } } }) : fact,
+          fact.state === 'known'
+            ? known({ ...fact.value, files: { ...fact.value.files, '/etc/hosts': { type: 'absent' } } })
+            : fact,
         ]),
       ),
     });
     expect(ids(answer)).toEqual([]);
     expect(saidOf(answer, 'endpoint-of-one-node')).toBe(
       [
-        'controlPlaneEndpoint in ClusterConfiguration of ConfigMap kube-system/kubeadm-config is correctly api.dev.kubewright.internal:7443, but that name means only one control plane',
+        'controlPlaneEndpoint in ClusterConfiguration of ConfigMap kube-system/kubeadm-config is ' +
+          'correctly api.dev.kubewright.internal:7443, but that name means only one control plane',
         'make https://api.dev.kubewright.internal:7443 lead to every API server, on every machine',
       ].join('\n'),
     );
@@ -124,7 +164,9 @@ describe("an API server's own address", () => {
       change(draft);
     });
   const flagsOf = ({ plan }: RepairAnswer, node: string) =>
-    plan.steps.find(({ id }) => id === `${node}/kube-apiserver`)?.actions.flatMap(({ action }) => (action.kind === 'static-pod' ? action.flags : []));
+    plan.steps
+      .find(({ id }) => id === `${node}/kube-apiserver`)
+      ?.actions.flatMap(({ action }) => (action.kind === 'static-pod' ? action.flags : []));
   const withSecond = (draft: SnapshotDraft): void => {
     on(draft, 'cp-2').addresses.push({ interface: 'eth1', address: '10.89.0.12', prefixLength: 24 });
     on(draft, 'cp-2').certificates['/etc/kubernetes/pki/apiserver.crt']!.addresses.push('10.89.0.12');
@@ -143,7 +185,10 @@ describe("an API server's own address", () => {
     const answer = repairOf(noted('10.88.210.99'));
     expect(ids(answer)).toEqual(['shared/kubeadm-config', 'cp-1/prove-api', 'cp-2/prove-api', 'cp-3/kube-apiserver']);
     expect(saidOf(answer, 'shared-advertise-address')).toMatch(
-      /cp-2: the manifest of its API server contains 10\.88\.210\.99 as the node's address, but the machine does not have it; other machines use 10\.88\.210\.12\n/,
+      new RegExp(
+        String.raw`cp-2: the manifest of its API server contains 10\.88\.210\.99 as the node's ` +
+          String.raw`address, but the machine does not have it; other machines use 10\.88\.210\.12\n`,
+      ),
     );
   });
 
@@ -158,18 +203,26 @@ describe("an API server's own address", () => {
   });
 });
 
-it('a kubeconfig that names the endpoint already, on a machine that alone resolves it to one control plane, is told to a person', () => {
-  const [OURS, NAME] = ['api.dev.kubewright.internal', 'api.example.internal'];
-  const audited = changed(flawed([], { controlPlanes: 3, workers: 2 }), (draft) => {
-    setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace(`${OURS}:7443`, `${NAME}:6443`));
-    for (const { name } of draft.machines) {
-      const facts = on(draft, name);
-      facts.names = { ...facts.names, [NAME]: [name === 'w-2' ? '10.88.210.11' : '10.88.210.100'] };
-      for (const certificate of Object.values(facts.certificates)) if (certificate.names.includes(OURS)) certificate.names.push(NAME);
-    }
-    on(draft, 'w-2').kubeconfigs['/etc/kubernetes/kubelet.conf']!.server = `https://${NAME}:6443`;
-  });
-  const answer = repairOf(audited);
-  expect(ids(answer)).toEqual([]);
-  expect(saidOf(answer, 'kubelet-of-one-node')).toContain(`/etc/kubernetes/kubelet.conf on w-2 correctly uses https://${NAME}:6443, but that name means only one control plane`);
-});
+it(
+  'a kubeconfig that names the endpoint already, ' +
+    'on a machine that alone resolves it to one control plane, is told to a person',
+  () => {
+    const [OURS, NAME] = ['api.dev.kubewright.internal', 'api.example.internal'];
+    const audited = changed(flawed([], { controlPlanes: 3, workers: 2 }), (draft) => {
+      setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace(`${OURS}:7443`, `${NAME}:6443`));
+      for (const { name } of draft.machines) {
+        const facts = on(draft, name);
+        facts.names = { ...facts.names, [NAME]: [name === 'w-2' ? '10.88.210.11' : '10.88.210.100'] };
+        for (const certificate of Object.values(facts.certificates))
+          if (certificate.names.includes(OURS)) certificate.names.push(NAME);
+      }
+      on(draft, 'w-2').kubeconfigs['/etc/kubernetes/kubelet.conf']!.server = `https://${NAME}:6443`;
+    });
+    const answer = repairOf(audited);
+    expect(ids(answer)).toEqual([]);
+    expect(saidOf(answer, 'kubelet-of-one-node')).toContain(
+      `/etc/kubernetes/kubelet.conf on w-2 correctly uses https://${NAME}:6443, ` +
+        'but that name means only one control plane',
+    );
+  },
+);

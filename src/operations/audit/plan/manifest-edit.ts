@@ -12,8 +12,8 @@ export interface FlagEdit {
 }
 
 /**
- * Changes the values of flags in a static pod's manifest. Each flag is on its own line, as kubeadm writes it, and nothing else changes. Undefined if a flag is there twice, or not
- * with the value that was observed.
+ * Changes the values of flags in a static pod's manifest. Each flag is on its own line, as kubeadm writes it, and
+ * nothing else changes. Undefined if a flag is there twice, or not with the value that was observed.
  */
 export function withFlags(manifest: string, edits: readonly FlagEdit[]): string | undefined {
   const lines = manifest.split('\n');
@@ -35,11 +35,16 @@ interface Pod {
   readonly spec?: { readonly containers?: readonly { readonly env?: readonly { readonly name?: string }[] }[] };
 }
 
-/** Removes these variables from the containers of a static pod's manifest. Undefined if the manifest cannot be read or has none of them. */
+/**
+ * Removes these variables from the containers of a static pod's manifest.
+ * Undefined if the manifest cannot be read or has none of them.
+ */
 export function withoutVariables(manifest: string, variables: readonly string[]): string | undefined {
   const pod = parse(manifest, { logLevel: 'silent' }) as Pod | null;
   const paths = (pod?.spec?.containers ?? []).flatMap(({ env = [] }, container) =>
-    env.flatMap(({ name }, index) => (name !== undefined && variables.includes(name) ? [`spec.containers.${container}.env.${index}`] : [])),
+    env.flatMap(({ name }, index) =>
+      name !== undefined && variables.includes(name) ? [`spec.containers.${container}.env.${index}`] : [],
+    ),
   );
   return paths.length === 0 ? undefined : withoutPaths(manifest, paths);
 }

@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import type { Action } from '../../../actions/action.ts';
-import { KUBEADM_CONFIG, KUBE_PROXY_CONFIG, changed, cluster, manifest, setConfigMap, setFlag } from '../testing/audit-changes.ts';
+import {
+  KUBEADM_CONFIG,
+  KUBE_PROXY_CONFIG,
+  changed,
+  cluster,
+  manifest,
+  setConfigMap,
+  setFlag,
+} from '../testing/audit-changes.ts';
 import { flawed } from '../testing/flaws.ts';
 import type { RepairAnswer } from './plan-repair.ts';
 import { afterRepair, findingsOf, repairOf } from '../testing/repaired-world.ts';
@@ -16,15 +24,21 @@ function actionOf<K extends Action['kind']>({ plan }: RepairAnswer, step: string
 /** Findings that remain after the plan, and the steps of a second plan. */
 function leftAfter(audited: AuditSnapshot, { plan }: RepairAnswer): readonly string[] {
   const after = afterRepair(audited, plan);
-  return [...findingsOf(after.audited).map(({ code }) => code), ...repairOf(after.audited, after.snapshot).plan.steps.map(({ id }) => id)];
+  return [
+    ...findingsOf(after.audited).map(({ code }) => code),
+    ...repairOf(after.audited, after.snapshot).plan.steps.map(({ id }) => id),
+  ];
 }
 
 it('an API server gets all members, one control plane at a time and while another serves', () => {
   const audited = changed(flawed([]), (draft) => {
-    for (const node of ['cp-2', 'cp-3']) setFlag(draft, node, ['kube-apiserver', 'etcd-servers'], 'https://10.88.210.11:2379');
+    for (const node of ['cp-2', 'cp-3'])
+      setFlag(draft, node, ['kube-apiserver', 'etcd-servers'], 'https://10.88.210.11:2379');
   });
   const answer = repairOf(audited);
-  expect(actionOf(answer, 'cp-2/kube-apiserver', 'static-pod')).toMatchObject({ flags: [`--etcd-servers=${MEMBERS.join(',')}`] });
+  expect(actionOf(answer, 'cp-2/kube-apiserver', 'static-pod')).toMatchObject({
+    flags: [`--etcd-servers=${MEMBERS.join(',')}`],
+  });
   expect(answer.plan.steps.find(({ id }) => id === 'cp-3/kube-apiserver')).toMatchObject({
     needs: expect.arrayContaining([expect.objectContaining({ step: 'cp-2/kube-apiserver' })]) as unknown[],
     gates: [{ gate: 'api-served-without', node: 'cp-3' }],
@@ -35,24 +49,36 @@ it('an API server gets all members, one control plane at a time and while anothe
 it('the list that a control plane gets when it joins holds the members that there are', () => {
   const audited = changed(flawed([]), (draft) =>
     setConfigMap(draft, KUBEADM_CONFIG, (text) =>
-      text.replace(/^etcd:\n(?: +.*\n)+/m, `etcd:\n  external:\n    endpoints:\n    - ${MEMBERS[0]}\n    - https://10.88.210.99:2379\n`),
+      text.replace(
+        /^etcd:\n(?: +.*\n)+/m,
+        `etcd:\n  external:\n    endpoints:\n    - ${MEMBERS[0]}\n    - https://10.88.210.99:2379\n`,
+      ),
     ),
   );
   const answer = repairOf(audited);
-  expect(actionOf(answer, 'shared/kubeadm-config', 'config-map-entry')).toMatchObject({ text: expect.stringContaining(MEMBERS.map((url) => `    - ${url}\n`).join('')) as string });
-  expect(actionOf(answer, 'shared/kubeadm-config', 'config-map-entry')).toMatchObject({ text: expect.not.stringContaining('10.88.210.99') as string });
+  expect(actionOf(answer, 'shared/kubeadm-config', 'config-map-entry')).toMatchObject({
+    text: expect.stringContaining(MEMBERS.map((url) => `    - ${url}\n`).join('')) as string,
+  });
+  expect(actionOf(answer, 'shared/kubeadm-config', 'config-map-entry')).toMatchObject({
+    text: expect.not.stringContaining('10.88.210.99') as string,
+  });
   expect(leftAfter(audited, answer)).toEqual([]);
 });
 
 it("a shell's proxy goes out of the DaemonSet, which is rolled out after", () => {
   const audited = changed(flawed([]), (draft) => {
-    cluster(draft).workloads['kube-system/DaemonSet/kube-proxy']!.environment = [{ name: 'HTTPS_PROXY', value: 'http://proxy:3128' }];
+    cluster(draft).workloads['kube-system/DaemonSet/kube-proxy']!.environment = [
+      { name: 'HTTPS_PROXY', value: 'http://proxy:3128' },
+    ];
   });
   const answer = repairOf(audited);
   const { plan, byHand, refused } = answer;
   expect({ byHand, refused }).toEqual({ byHand: [], refused: [] });
   expect(plan.steps.map(({ actions }) => actions.map(({ action }) => action))).toMatchObject([
-    [{ kind: 'workload-variables-absent', workload: 'kube-system/DaemonSet/kube-proxy', variables: ['HTTPS_PROXY'] }, { kind: 'rolled-out' }],
+    [
+      { kind: 'workload-variables-absent', workload: 'kube-system/DaemonSet/kube-proxy', variables: ['HTTPS_PROXY'] },
+      { kind: 'rolled-out' },
+    ],
   ]);
   expect(leftAfter(audited, answer)).toEqual([]);
 });
@@ -90,7 +116,9 @@ describe("a shell's proxy in static pods", () => {
     const answer = repairOf(inManifests(['etcd']));
     expect(answer.plan.steps).toEqual([]);
     expect(answer.byHand.map(({ steps }) => steps[0])).toEqual(
-      ['cp-1', 'cp-2'].map((node) => `change etcd on ${node}: remove the variable HTTPS_PROXY, remove the variable NO_PROXY`),
+      ['cp-1', 'cp-2'].map(
+        (node) => `change etcd on ${node}: remove the variable HTTPS_PROXY, remove the variable NO_PROXY`,
+      ),
     );
   });
 });
@@ -104,17 +132,25 @@ it('bootstrap tokens without an end are deleted by their ids', () => {
 
 it("an address of one machine in kube-proxy's configuration is emptied, and its pods start anew", () => {
   const audited = changed(flawed([]), (draft) =>
-    setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('metricsBindAddress: ""', 'metricsBindAddress: 10.88.210.11:10249')),
+    setConfigMap(draft, KUBE_PROXY_CONFIG, (text) =>
+      text.replace('metricsBindAddress: ""', 'metricsBindAddress: 10.88.210.11:10249'),
+    ),
   );
   const answer = repairOf(audited);
-  expect(actionOf(answer, 'shared/kube-proxy', 'config-map-entry')).toMatchObject({ text: expect.stringContaining('metricsBindAddress: ""') as string });
-  expect(actionOf(answer, 'shared/kube-proxy', 'workload-restarted')).toMatchObject({ workload: 'kube-system/DaemonSet/kube-proxy' });
+  expect(actionOf(answer, 'shared/kube-proxy', 'config-map-entry')).toMatchObject({
+    text: expect.stringContaining('metricsBindAddress: ""') as string,
+  });
+  expect(actionOf(answer, 'shared/kube-proxy', 'workload-restarted')).toMatchObject({
+    workload: 'kube-system/DaemonSet/kube-proxy',
+  });
   expect(leftAfter(audited, answer)).toEqual([]);
 });
 
 it("an address of one machine goes out of the kubelets' configuration", () => {
   const audited = flawed(['kubelet']);
   const answer = repairOf(audited);
-  expect(actionOf(answer, 'shared/kubelet-config', 'config-map-entry')).toMatchObject({ text: expect.not.stringMatching(/^address:/m) as string });
+  expect(actionOf(answer, 'shared/kubelet-config', 'config-map-entry')).toMatchObject({
+    text: expect.not.stringMatching(/^address:/m) as string,
+  });
   expect(leftAfter(audited, answer)).toEqual([]);
 });

@@ -1,12 +1,10 @@
-import fc from 'fast-check';
-import type { Arbitrary } from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import type { ClusterScoped } from '../../../model/scope.ts';
 import { canonicalJson } from '../../../util/canonical-json.ts';
 import type { DeployPlan, DeployStep } from '../../../planners/board/step-types.ts';
-import { LEAKING, flawed, flaws } from '../testing/flaws.ts';
-import type { FlawName } from '../testing/flaws.ts';
+import { LEAKING, flawed, flaws, type FlawName } from '../testing/flaws.ts';
 import { afterRepair, findingsOf, repairOf } from '../testing/repaired-world.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -32,14 +30,18 @@ const anyFlawed: Arbitrary<Described> = fc.record({
 });
 const auditOf = ({ names, ...counts }: Described): AuditSnapshot => flawed(names, counts);
 
-const repairable = (audited: AuditSnapshot): readonly string[] => findingsOf(audited).flatMap(({ code, repair }) => (repair === undefined ? [] : [code]));
+const repairable = (audited: AuditSnapshot): readonly string[] =>
+  findingsOf(audited).flatMap(({ code, repair }) => (repair === undefined ? [] : [code]));
 
 /** Texts that the plan puts into shared state. */
 function sharedTexts({ steps }: DeployPlan): readonly string[] {
-  return steps.flatMap(({ actions }) => actions.flatMap(({ action }) => (action.kind === 'config-map-entry' ? [action.text] : [])));
+  return steps.flatMap(({ actions }) =>
+    actions.flatMap(({ action }) => (action.kind === 'config-map-entry' ? [action.text] : [])),
+  );
 }
 
-const restartsApiServer = ({ actions }: DeployStep): boolean => actions.some(({ action }) => action.kind === 'static-pod' || action.kind === 'serving-names');
+const restartsApiServer = ({ actions }: DeployStep): boolean =>
+  actions.some(({ action }) => action.kind === 'static-pod' || action.kind === 'serving-names');
 
 /** All steps that come before one, according to its needs. */
 function before({ steps }: DeployPlan, id: string): ReadonlySet<string> {
@@ -67,12 +69,18 @@ const rules = {
   "no machine's value is put into shared state": (plan: Planner) =>
     fc.property(anyFlawed, (described) => {
       const audited = auditOf(described);
-      const own = audited.machines.flatMap(({ name, address }) => [name, address]).filter((value) => value !== LEAKING.name && value !== LEAKING.address);
+      const own = audited.machines
+        .flatMap(({ name, address }) => [name, address])
+        .filter((value) => value !== LEAKING.name && value !== LEAKING.address);
       for (const text of sharedTexts(plan(audited))) {
-        for (const value of own) expect(text).not.toMatch(new RegExp(String.raw`(?<![\w.])${value.replaceAll('.', String.raw`\.`)}(?![\w.])`));
+        for (const value of own)
+          expect(text).not.toMatch(new RegExp(String.raw`(?<![\w.])${value.replaceAll('.', String.raw`\.`)}(?![\w.])`));
       }
       const after = afterRepair(audited, plan(audited));
-      const texts = after.audited.cluster.state === 'known' ? Object.values(after.audited.cluster.value.configMaps).flatMap((data) => Object.values(data)) : [];
+      const texts =
+        after.audited.cluster.state === 'known'
+          ? Object.values(after.audited.cluster.value.configMaps).flatMap((data) => Object.values(data))
+          : [];
       expect(texts.filter((text) => text.includes(LEAKING.address))).toEqual([]);
     }),
   'the order of machines changes nothing': (plan: Planner) =>
@@ -86,14 +94,24 @@ const rules = {
     fc.property(anyFlawed, (described) => {
       const made = plan(auditOf(described));
       const touched = made.steps.filter(restartsApiServer).map(({ id }) => id);
-      touched.forEach((id, index) => expect([...before(made, id)]).toEqual(expect.arrayContaining(touched.slice(0, index))));
+      touched.forEach((id, index) =>
+        expect([...before(made, id)]).toEqual(expect.arrayContaining(touched.slice(0, index))),
+      );
     }),
   'shared state names the endpoint after every machine serves it': (plan: Planner) =>
     fc.property(anyFlawed, (described) => {
       const made = plan(auditOf(described));
-      const serving = made.steps.filter(({ id }) => id.endsWith('/serving-certificate') || (/\/(prove-)?endpoint$/.test(id) && !id.startsWith('shared/'))).map(({ id }) => id);
+      const serving = made.steps
+        .filter(
+          ({ id }) =>
+            id.endsWith('/serving-certificate') || (/\/(prove-)?endpoint$/.test(id) && !id.startsWith('shared/')),
+        )
+        .map(({ id }) => id);
       const led = made.steps.filter((step) => step.id.startsWith('shared/') && step.id.endsWith('endpoint'));
-      if (led.length > 0) expect(serving).toEqual(expect.arrayContaining(auditOf(described).machines.map(({ name }) => `${name}/prove-endpoint`)));
+      if (led.length > 0)
+        expect(serving).toEqual(
+          expect.arrayContaining(auditOf(described).machines.map(({ name }) => `${name}/prove-endpoint`)),
+        );
       for (const { id } of led) expect([...before(made, id)]).toEqual(expect.arrayContaining(serving));
     }),
 };
@@ -112,7 +130,11 @@ const withSteps =
   };
 
 const mutants: readonly (readonly [defect: string, planner: Planner, rule: keyof typeof rules])[] = [
-  ['that leaves the last step out', withSteps((steps) => steps.slice(0, -1)), 'the plan after its own success is empty, and nothing is left that it could mend'],
+  [
+    'that leaves the last step out',
+    withSteps((steps) => steps.slice(0, -1)),
+    'the plan after its own success is empty, and nothing is left that it could mend',
+  ],
   [
     "that writes the first machine's address into shared state",
     withSteps((steps, { machines }) =>
@@ -120,7 +142,13 @@ const mutants: readonly (readonly [defect: string, planner: Planner, rule: keyof
         ...step,
         actions: step.actions.map((planned) =>
           planned.action.kind === 'config-map-entry'
-            ? { ...planned, action: { ...planned.action, text: `${planned.action.text}server: ${machines[1]?.address ?? ''}\n` as ClusterScoped<string> } }
+            ? {
+                ...planned,
+                action: {
+                  ...planned.action,
+                  text: `${planned.action.text}server: ${machines[1]?.address ?? ''}\n` as ClusterScoped<string>,
+                },
+              }
             : planned,
         ),
       })),
@@ -130,11 +158,19 @@ const mutants: readonly (readonly [defect: string, planner: Planner, rule: keyof
   [
     'that takes the machines as they come',
     withSteps((steps, { machines }) =>
-      [...steps].sort((a, b) => machines.findIndex(({ name }) => a.id.startsWith(name)) - machines.findIndex(({ name }) => b.id.startsWith(name))),
+      [...steps].sort(
+        (a, b) =>
+          machines.findIndex(({ name }) => a.id.startsWith(name)) -
+          machines.findIndex(({ name }) => b.id.startsWith(name)),
+      ),
     ),
     'the order of machines changes nothing',
   ],
-  ['that waits for no API server', withSteps((steps) => steps.map((step) => (restartsApiServer(step) ? { ...step, needs: [] } : step))), 'API servers are touched one at a time'],
+  [
+    'that waits for no API server',
+    withSteps((steps) => steps.map((step) => (restartsApiServer(step) ? { ...step, needs: [] } : step))),
+    'API servers are touched one at a time',
+  ],
   [
     'that changes shared state at once',
     withSteps((steps) => steps.map((step) => (step.id.startsWith('shared/') ? { ...step, needs: [] } : step))),
@@ -144,7 +180,10 @@ const mutants: readonly (readonly [defect: string, planner: Planner, rule: keyof
 
 describe('a planner with a defect is found:', () => {
   it.each(mutants)('one %s', (_defect, mutant, rule) => {
-    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, { numRuns: 60, endOnFailure: true });
+    const { failed } = fc.check(rules[rule](mutant) as fc.IPropertyWithHooks<unknown>, {
+      numRuns: 60,
+      endOnFailure: true,
+    });
     expect(failed).toBe(true);
   });
 });

@@ -5,12 +5,10 @@ import type { ComponentName } from '../../../facts/machine/programs.ts';
 import { API_SERVER_PORT } from '../../../model/cluster.ts';
 import { parseReported } from '../../../model/reported.ts';
 import type { AuditView } from '../rules/audit-view.ts';
-import type { Machine } from '../rules/evidence/machine.ts';
-import { componentOn, apiServerAddress } from '../rules/evidence/machine.ts';
+import { componentOn, apiServerAddress, type Machine } from '../rules/evidence/machine.ts';
 import type { Finding } from '../../../rules/finding.ts';
 import type { Repair } from '../../../rules/repair.ts';
-import { toHostId } from '../../../plan/plan.ts';
-import type { HostId } from '../../../plan/plan.ts';
+import { toHostId, type HostId } from '../../../plan/plan.ts';
 import type { ServingNode } from '../../../planners/board/step-types.ts';
 import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 
@@ -32,8 +30,13 @@ export interface RepairPlanning {
 export type RepairOf<K extends Repair['kind']> = Extract<Repair, { readonly kind: K }>;
 
 /** Repairs of one kind, with the codes of their findings. */
-export function repairsOf<K extends Repair['kind']>({ findings }: Pick<RepairPlanning, 'findings'>, kind: K): readonly (RepairOf<K> & { readonly code: string })[] {
-  return findings.flatMap(({ code, repair }) => (repair !== undefined && isOf(repair, kind) ? [{ ...repair, code }] : []));
+export function repairsOf<K extends Repair['kind']>(
+  { findings }: Pick<RepairPlanning, 'findings'>,
+  kind: K,
+): readonly (RepairOf<K> & { readonly code: string })[] {
+  return findings.flatMap(({ code, repair }) =>
+    repair !== undefined && isOf(repair, kind) ? [{ ...repair, code }] : [],
+  );
 }
 
 function isOf<K extends Repair['kind']>(repair: Repair, kind: K): repair is RepairOf<K> {
@@ -49,7 +52,9 @@ export function notSeen({ unseen }: Pick<Machine, 'unseen'>): string {
 
 /** The port of an API server. An invalid value is ignored, because no API server starts with one. */
 export function apiPort(machine: Machine): number {
-  return Number(parseReported('port', valueOf(componentOn(machine, 'kube-apiserver'), 'secure-port')) ?? API_SERVER_PORT);
+  return Number(
+    parseReported('port', valueOf(componentOn(machine, 'kube-apiserver'), 'secure-port')) ?? API_SERVER_PORT,
+  );
 }
 
 /** URL of the API server on a control plane, by its own address. */
@@ -59,7 +64,10 @@ export function ownServerOf(machine: Machine): string {
 
 /** The control planes, for `Turns`. Repairs restart no etcd member. */
 export function servingMachines({ view }: RepairPlanning): readonly ServingNode[] {
-  return view.controlPlanes.map((machine) => ({ node: machine.name, server: parseReported('server', ownServerOf(machine)) }));
+  return view.controlPlanes.map((machine) => ({
+    node: machine.name,
+    server: parseReported('server', ownServerOf(machine)),
+  }));
 }
 
 /** The manifest from which a component of a machine was started. */

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { SnapshotDraft } from '../testing/audit-changes.ts';
-import { changed, cluster, on } from '../testing/audit-changes.ts';
+import { changed, cluster, on, type SnapshotDraft } from '../testing/audit-changes.ts';
 import { revertedRepairs } from './reverted-repairs.ts';
 import { flawed } from '../testing/flaws.ts';
 import { findingsOf, viewOf } from '../testing/repaired-world.ts';
@@ -12,7 +11,9 @@ function adviceWith(marks: readonly string[], change?: (draft: SnapshotDraft) =>
     on(draft, 'cp-1').marks = [...marks];
     change?.(draft);
   });
-  return revertedRepairs({ view: viewOf(audited), findings: findingsOf(audited) }).map(({ code, steps }) => `${code}: ${steps.at(-1)}`);
+  return revertedRepairs({ view: viewOf(audited), findings: findingsOf(audited) }).map(
+    ({ code, steps }) => `${code}: ${steps.at(-1)}`,
+  );
 }
 
 it.each([

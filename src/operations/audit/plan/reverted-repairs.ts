@@ -10,11 +10,18 @@ const REVERTS = "Kubespray's next upgrade writes kubeadm-config from the invento
 export function revertedRepairs({ view, findings }: Pick<RepairPlanning, 'view' | 'findings'>): readonly ByHand[] {
   if (makerOf(view).name !== 'Kubespray') return [];
   return findings.flatMap(({ code, repair }) => {
-    if (repair === undefined || !('shared' in repair) || !repair.shared.some(({ configMap }) => configMap === KUBEADM.configMap)) return [];
+    if (
+      repair === undefined ||
+      !('shared' in repair) ||
+      !repair.shared.some(({ configMap }) => configMap === KUBEADM.configMap)
+    )
+      return [];
     return [{ code, steps: [REVERTS, adviceFor(repair)] }];
   });
 }
 
 function adviceFor(repair: Repair): string {
-  return repair.kind === 'own-flag' ? `if the inventory sets ${repair.flag}, remove it there` : 'run kubewright audit after each upgrade';
+  return repair.kind === 'own-flag'
+    ? `if the inventory sets ${repair.flag}, remove it there`
+    : 'run kubewright audit after each upgrade';
 }

@@ -1,23 +1,21 @@
 import { isNode } from '../rules/evidence/machine.ts';
 import { KUBEADM, KUBE_PROXY_KUBECONFIG, KUBE_PROXY_WORKLOAD } from '../../../facts/shared-names.ts';
-import type { StepHandle, StepsByNode } from '../../../planners/board/step-handle.ts';
-import { isPlanned, after } from '../../../planners/board/step-handle.ts';
+import { isPlanned, after, type StepHandle, type StepsByNode } from '../../../planners/board/step-handle.ts';
 import { planKubeconfigs } from './endpoint-kubeconfigs.ts';
 import { offerEndpointProofs } from './endpoint-proofs.ts';
 import { planEndpointProxies } from './endpoint-proxies.ts';
 import { planServingNames } from './endpoint-serving-names.ts';
-import { endpointTarget, leadsNowhere } from './endpoint-target.ts';
-import type { EndpointTarget } from './endpoint-target.ts';
-import { repairsOf } from './repair-planning.ts';
-import type { RepairPlanning } from './repair-planning.ts';
-import { planSharedEdit } from './shared-edit.ts';
-import type { EntryEdit } from './shared-edit.ts';
+import { endpointTarget, leadsNowhere, type EndpointTarget } from './endpoint-target.ts';
+import { repairsOf, type RepairPlanning } from './repair-planning.ts';
+import { planSharedEdit, type EntryEdit } from './shared-edit.ts';
 import { withValue } from '../../../planners/documents/yaml-edit.ts';
 
 /**
- * Drafts the change to an endpoint that does not name a single machine. Each step comes after those that it relies on. First, every certificate gets the name. Then the proxies
- * start, and each machine proves that the endpoint answers there. kube-proxy and the files on machines follow. Settings for machines that join change last, so shared state never
- * names an address that nobody serves. If a step is refused, those that rely on it are refused too. `before`: steps that restart API servers.
+ * Drafts the change to an endpoint that does not name a single machine. Each step comes after those that it relies on.
+ * First, every certificate gets the name. Then the proxies start, and each machine proves that the endpoint answers
+ * there. kube-proxy and the files on machines follow. Settings for machines that join change last, so shared state
+ * never names an address that nobody serves. If a step is refused, those that rely on it are refused too.
+ * `before`: steps that restart API servers.
  */
 export function planStableEndpoint(planning: RepairPlanning, before: readonly StepHandle[]): void {
   if (repairsOf(planning, 'stable-endpoint').length === 0) return;
@@ -57,14 +55,23 @@ function leaveToHand(planning: RepairPlanning, { host, server }: EndpointTarget,
   planning.byHand.push(...codes.map((code) => ({ code, steps })));
 }
 
-/** Reports places that have the right value and still lead to one machine. No new text fixes that, only a change of the server behind the name. */
+/**
+ * Reports places that have the right value and still lead to one machine.
+ * No new text fixes that, only a change of the server behind the name.
+ */
 function sayUnchanged(planning: RepairPlanning, target: EndpointTarget): void {
   for (const { code, shared } of repairsOf(planning, 'stable-endpoint')) {
     const same = shared.filter(({ configMap, value }) => value === targetIn(configMap, target));
     const steps = same.map(
-      ({ configMap, key, path }) => `${path} in ${key} of ConfigMap ${configMap} is correctly ${targetIn(configMap, target)}, but that name means only one control plane`,
+      ({ configMap, key, path }) =>
+        `${path} in ${key} of ConfigMap ${configMap} is correctly ${targetIn(configMap, target)}, ` +
+        'but that name means only one control plane',
     );
-    if (steps.length > 0) planning.byHand.push({ code, steps: [...steps, `make ${target.server} lead to every API server, on every machine`] });
+    if (steps.length > 0)
+      planning.byHand.push({
+        code,
+        steps: [...steps, `make ${target.server} lead to every API server, on every machine`],
+      });
   }
 }
 
@@ -79,7 +86,9 @@ function sharedEdits(planning: RepairPlanning, target: EndpointTarget): readonly
     shared.map(({ configMap, key, path }) => {
       const value = targetIn(configMap, target);
       const [namespace = '', name = ''] = configMap.split('/');
-      const byHand = [{ code, steps: [`kubectl -n ${namespace} edit configmap ${name}: in ${key}, set ${path} to ${value}`] }];
+      const byHand = [
+        { code, steps: [`kubectl -n ${namespace} edit configmap ${name}: in ${key}, set ${path} to ${value}`] },
+      ];
       return { configMap, key, edit: (text: string) => withValue(text, path, value), byHand };
     }),
   );

@@ -8,7 +8,9 @@ export const apiServerInsecure = defineAuditRule({
   severity: 'warning',
   title: 'an API server does not check what clients may do',
   why: 'every node and pod that reaches it can do everything in the cluster',
-  fix: 'set --authorization-mode of the API server to Node,RBAC in its manifest and in extraArgs of the ConfigMap kube-system/kubeadm-config',
+  fix:
+    'set --authorization-mode of the API server to Node,RBAC in its manifest ' +
+    'and in extraArgs of the ConfigMap kube-system/kubeadm-config',
   judge: (view) =>
     view.controlPlanes.flatMap((machine) => {
       const apiServer = componentOn(machine, 'kube-apiserver');
@@ -17,7 +19,11 @@ export const apiServerInsecure = defineAuditRule({
       const modes = (mode?.value ?? 'AlwaysAllow').split(',');
       return complainOf(
         modes.includes('AlwaysAllow')
-          ? [mode === undefined ? 'kube-apiserver has no --authorization-mode: everything is allowed' : `${mode.where}: --authorization-mode=${mode.value}`]
+          ? [
+              mode === undefined
+                ? 'kube-apiserver has no --authorization-mode: everything is allowed'
+                : `${mode.where}: --authorization-mode=${mode.value}`,
+            ]
           : [],
         { node: machine.name },
       );

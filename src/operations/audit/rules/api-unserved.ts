@@ -4,5 +4,8 @@ import { apiUnservedTexts } from '../../../rules/evidence/api-unserved-texts.ts'
 
 export const apiUnserved = defineAuditRule({
   ...apiUnservedTexts,
-  judge: ({ cluster }) => (cluster?.unservedApis ?? []).flatMap(({ name, why }) => complainOf([`apiservice/${name} is not available: ${why}`])),
+  judge: ({ cluster }) =>
+    (cluster?.unservedApis ?? []).flatMap(({ name, why }) =>
+      complainOf([`apiservice/${name} is not available: ${why}`]),
+    ),
 });

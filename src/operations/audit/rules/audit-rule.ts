@@ -1,5 +1,4 @@
-import type { Rule } from '../../../rules/rule.ts';
-import { defineRule } from '../../../rules/rule.ts';
+import { defineRule, type Rule } from '../../../rules/rule.ts';
 import type { AuditView } from './audit-view.ts';
 
 /** One check of the audit. */

@@ -38,7 +38,9 @@ describe('one broken thing is found by name, and nothing else is reported', () =
   it.each(cases)('%s', (...[, snapshot, code, severity, evidence]) => {
     const isKubesprays = snapshot.machines.some(({ name }) => name === 'k1');
     const { findings } = auditFindings(snapshot, NOW);
-    const others = isKubesprays ? findings.filter((finding) => !KUBESPRAYS.has(finding.code) || finding.code === code) : findings;
+    const others = isKubesprays
+      ? findings.filter((finding) => !KUBESPRAYS.has(finding.code) || finding.code === code)
+      : findings;
     expect([...new Set(others.map((finding) => finding.code))]).toEqual([code]);
     expect(
       others.some((finding) => finding.severity === severity && finding.evidence.join('\n').includes(evidence)),
@@ -55,7 +57,10 @@ describe('one broken thing is found by name, and nothing else is reported', () =
 it('tells an address in a manifest that the kubelet has not taken beside what else of it does not run, each once', () => {
   const snapshot = broken((draft) => {
     const pod = manifest(draft, 'cp-2', 'kube-apiserver');
-    const args = pod.args.map(({ text, line }) => ({ text: text.startsWith('--advertise-address=') ? '--advertise-address=10.88.210.11' : text, line }));
+    const args = pod.args.map(({ text, line }) => ({
+      text: text.startsWith('--advertise-address=') ? '--advertise-address=10.88.210.11' : text,
+      line,
+    }));
     pod.args = [...args, { text: '--event-ttl=2h', line: 99 }];
   });
   const { findings } = auditFindings(snapshot, NOW);
@@ -63,18 +68,32 @@ it('tells an address in a manifest that the kubelet has not taken beside what el
     ['advertise-address-foreign', undefined],
     ['manifest-not-running', undefined],
   ]);
-  expect(findings.flatMap(({ evidence }) => evidence).filter((line) => line.includes('advertise-address'))).toHaveLength(1);
+  expect(
+    findings.flatMap(({ evidence }) => evidence).filter((line) => line.includes('advertise-address')),
+  ).toHaveLength(1);
 });
 
 it('says of each rule whether its findings can be mended, and one that says so has a case that is', () => {
-  const automatic = cases.flatMap(([, snapshot, code]) => auditFindings(snapshot, NOW).findings.filter((finding) => finding.code === code && finding.repair !== undefined));
+  const automatic = cases.flatMap(([, snapshot, code]) =>
+    auditFindings(snapshot, NOW).findings.filter((finding) => finding.code === code && finding.repair !== undefined),
+  );
   const repaired = auditRules.filter(({ isRepaired }) => isRepaired === true).map(({ code }) => code);
-  const fromKubespray = ['endpoint-of-one-node', 'cluster-info-of-one-node', 'admin-conf-of-one-node', 'hostname-override-shared', 'super-admin-conf', 'join-file-left'];
+  const fromKubespray = [
+    'endpoint-of-one-node',
+    'cluster-info-of-one-node',
+    'admin-conf-of-one-node',
+    'hostname-override-shared',
+    'super-admin-conf',
+    'join-file-left',
+  ];
   expect([...new Set(automatic.map(({ code }) => code))].filter((code) => !repaired.includes(code))).toEqual([]);
-  expect(repaired.filter((code) => !automatic.some((finding) => finding.code === code) && !fromKubespray.includes(code))).toEqual([]);
+  expect(
+    repaired.filter((code) => !automatic.some((finding) => finding.code === code) && !fromKubespray.includes(code)),
+  ).toEqual([]);
 });
 
 it('gives every rule a code of its own, and all that a person needs', () => {
   expect(new Set(auditRules.map(({ code }) => code)).size).toBe(auditRules.length);
-  for (const { title, why, fix } of auditRules) expect([title, why, fix].every((text) => text.trim() !== '')).toBe(true);
+  for (const { title, why, fix } of auditRules)
+    expect([title, why, fix].every((text) => text.trim() !== '')).toBe(true);
 });

@@ -1,6 +1,5 @@
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
-import type { Departed } from './evidence/departed.ts';
-import { departedOf } from './evidence/departed.ts';
+import { departedOf, type Departed } from './evidence/departed.ts';
 import { machineOf } from './evidence/machine.ts';
 import type { Present } from './evidence/present.ts';
 import { sharedDocuments } from './evidence/shared-documents.ts';
@@ -21,7 +20,8 @@ export function auditView({ machines: audited, cluster: fact }: AuditSnapshot, n
       name,
       cluster?.nodes[name],
       audited.find((machine) => machine.name === name),
-      // A running API server does not make a worker a control plane: only the cluster decides that. After an interrupted join, the label may be missing.
+      // A running API server does not make a worker a control plane: only the cluster decides that.
+      // After an interrupted join, the label may be missing.
       { mayServe: cluster === undefined || members?.some((member) => member.name === name) === true },
     ),
   );

@@ -2,8 +2,7 @@ import type { ComponentName } from '../../../facts/machine/programs.ts';
 import type { Complaint } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
-import type { Machine } from './evidence/machine.ts';
-import { seenMachines } from './evidence/machine.ts';
+import { seenMachines, type Machine } from './evidence/machine.ts';
 import { certificateOf } from './evidence/certificates-in-use.ts';
 import { usedKubeconfigs } from './evidence/kubeconfigs-of-machines.ts';
 
@@ -22,14 +21,20 @@ const OF_ETCD: readonly (readonly [ComponentName, string])[] = [
   ['kube-apiserver', 'etcd-cafile'],
   ['etcd', 'trusted-ca-file'],
 ];
-const OF_FRONT_PROXY: readonly (readonly [ComponentName, string])[] = [['kube-apiserver', 'requestheader-client-ca-file']];
+const OF_FRONT_PROXY: readonly (readonly [ComponentName, string])[] = [
+  ['kube-apiserver', 'requestheader-client-ca-file'],
+];
 
 export const authorityDiffers = defineAuditRule({
   code: 'authority-differs',
   severity: 'error',
   title: 'machines of the cluster trust different CAs',
-  why: 'machines reject certificates from a CA that they do not trust. Nodes, etcd members and control planes fail one after another as their certificates are renewed',
-  fix: 'find out which CA is right: openssl x509 -in FILE -noout -fingerprint -sha256. Put it on every machine, and reissue all certificates that the other CA signed',
+  why:
+    'machines reject certificates from a CA that they do not trust. ' +
+    'Nodes, etcd members and control planes fail one after another as their certificates are renewed',
+  fix:
+    'find out which CA is right: openssl x509 -in FILE -noout -fingerprint -sha256. ' +
+    'Put it on every machine, and reissue all certificates that the other CA signed',
   judge: (view) => [
     ...judge('the CA of the cluster', [...seenBy(view, OF_CLUSTER), ...ofKubelets(view)]),
     ...judge('the CA of etcd', seenBy(view, OF_ETCD)),
@@ -58,7 +63,9 @@ function seenBy(view: AuditView, flags: readonly (readonly [ComponentName, strin
   return seenMachines(view).flatMap((machine) =>
     flags.flatMap(([component, flag]) => {
       const used = certificateOf(machine, component, flag);
-      return used === undefined ? [] : [{ machine: machine.name, path: used.path, fingerprint: used.certificate.fingerprint }];
+      return used === undefined
+        ? []
+        : [{ machine: machine.name, path: used.path, fingerprint: used.certificate.fingerprint }];
     }),
   );
 }
@@ -67,13 +74,20 @@ function ofKubelets(view: AuditView): readonly SeenAuthority[] {
   const configured = seenMachines(view).flatMap((machine) => clientAuthority(machine));
   const kubeconfigs = usedKubeconfigs(view).flatMap(({ machine, path, use, view: { authorities } }) => {
     const [fingerprint, ...others] = authorities;
-    return use === 'people' || fingerprint === undefined || others.length > 0 ? [] : [{ machine: machine.name, path, fingerprint }];
+    return use === 'people' || fingerprint === undefined || others.length > 0
+      ? []
+      : [{ machine: machine.name, path, fingerprint }];
   });
   return [...configured, ...kubeconfigs];
 }
 
 function clientAuthority({ name, facts }: Machine): readonly SeenAuthority[] {
-  const path = facts?.kubeletConfig.state === 'known' ? facts.kubeletConfig.value.fields['authentication.x509.clientCAFile']?.text : undefined;
+  const path =
+    facts?.kubeletConfig.state === 'known'
+      ? facts.kubeletConfig.value.fields['authentication.x509.clientCAFile']?.text
+      : undefined;
   const certificate = path === undefined ? undefined : facts?.certificates[path];
-  return path === undefined || certificate === undefined ? [] : [{ machine: name, path, fingerprint: certificate.fingerprint }];
+  return path === undefined || certificate === undefined
+    ? []
+    : [{ machine: name, path, fingerprint: certificate.fingerprint }];
 }

@@ -4,8 +4,7 @@ import type { ComponentName } from '../../../facts/machine/programs.ts';
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
-import type { Machine } from './evidence/machine.ts';
-import { componentOn } from './evidence/machine.ts';
+import { componentOn, type Machine } from './evidence/machine.ts';
 
 /** CAs with the flag that names their certificate. kubeadm names the key ca.key, Kubespray ca-key.pem. */
 const AUTHORITIES: readonly (readonly [words: string, component: ComponentName, flag: string])[] = [
@@ -18,7 +17,9 @@ export const caKeyOnOneNode = defineAuditRule({
   code: 'ca-key-on-one-node',
   severity: 'warning',
   title: 'a CA key exists on only one control plane',
-  why: 'only that machine can sign certificates. Without it, you cannot add a control plane or renew certificates, unless you replace the CA everywhere',
+  why:
+    'only that machine can sign certificates. ' +
+    'Without it, you cannot add a control plane or renew certificates, unless you replace the CA everywhere',
   fix: 'copy the key of the CA to the other control planes, or keep it outside the cluster in a safe place',
   judge: (view) => AUTHORITIES.flatMap(([words, component, flag]) => judge(view, words, component, flag)),
 });
@@ -29,10 +30,17 @@ function judge(view: AuditView, words: string, component: ComponentName, flag: s
   const [only, ...others] = having;
   if (only?.key === undefined || others.length > 0 || all.length < 2) return [];
   const lacking = all.filter(({ key }) => key === undefined).map(({ node }) => node);
-  return complainOf([`${only.node} has the key of ${words}, ${only.key}; ${lacking.join(', ')} ${lacking.length === 1 ? 'has' : 'have'} only its certificate`]);
+  return complainOf([
+    `${only.node} has the key of ${words}, ${only.key}; ` +
+      `${lacking.join(', ')} ${lacking.length === 1 ? 'has' : 'have'} only its certificate`,
+  ]);
 }
 
-function keyOf(machine: Machine, component: ComponentName, flag: string): { readonly node: string; readonly key: string | undefined } | undefined {
+function keyOf(
+  machine: Machine,
+  component: ComponentName,
+  flag: string,
+): { readonly node: string; readonly key: string | undefined } | undefined {
   const path = settingOf(componentOn(machine, component), flag)?.value;
   const directory = path === undefined ? undefined : posix.dirname(path);
   const names = directory === undefined ? undefined : machine.facts?.directories[directory];

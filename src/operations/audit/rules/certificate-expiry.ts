@@ -8,12 +8,18 @@ export const auditedCertificateExpiry = defineAuditRule({
   code: 'certificate-expiry',
   severity: 'warning',
   title: 'a certificate in use expires within 30 days',
-  why: 'nobody accepts an expired certificate, so the control plane, etcd or the node stops working. On machines that were set up together, this happens at the same time',
-  fix: 'run kubewright certs renew. In clusters of other tools, run kubeadm certs renew all on the machine, and restart its static pods. The kubelet renews its own certificate: if it does not, read journalctl -u kubelet',
+  why:
+    'nobody accepts an expired certificate, so the control plane, etcd or the node stops working. ' +
+    'On machines that were set up together, this happens at the same time',
+  fix:
+    'run kubewright certs renew. In clusters of other tools, run kubeadm certs renew all on the machine, ' +
+    'and restart its static pods. The kubelet renews its own certificate: if it does not, read journalctl -u kubelet',
   grades: 'an error if it has expired',
   judge: (view) =>
     seenMachines(view).flatMap((machine) => {
-      const near = certificatesInUse(machine).flatMap(({ path, certificate }) => nearExpiry(path, certificate, view.now) ?? []);
+      const near = certificatesInUse(machine).flatMap(
+        ({ path, certificate }) => nearExpiry(path, certificate, view.now) ?? [],
+      );
       return complainBySeverity(near, (some, severity) => ({
         evidence: some.map(({ line }) => line),
         node: machine.name,

@@ -1,13 +1,17 @@
 import type { ComponentName } from '../../../facts/machine/programs.ts';
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
-import type { Machine } from './evidence/machine.ts';
-import { seenMachines } from './evidence/machine.ts';
+import { seenMachines, type Machine } from './evidence/machine.ts';
 import { certificateOf } from './evidence/certificates-in-use.ts';
 import { usedKubeconfigs } from './evidence/kubeconfigs-of-machines.ts';
 
 /** Certificates, each with the file on the same machine that contains the CA by which clients verify them. */
-const PAIRS: readonly (readonly [component: ComponentName, certificate: string, authorityComponent: ComponentName, authority: string])[] = [
+const PAIRS: readonly (readonly [
+  component: ComponentName,
+  certificate: string,
+  authorityComponent: ComponentName,
+  authority: string,
+])[] = [
   ['kube-apiserver', 'tls-cert-file', 'kube-controller-manager', 'root-ca-file'],
   ['kube-apiserver', 'kubelet-client-certificate', 'kube-apiserver', 'client-ca-file'],
   ['kube-apiserver', 'etcd-certfile', 'kube-apiserver', 'etcd-cafile'],
@@ -22,14 +26,22 @@ export const certificateForeignAuthority = defineAuditRule({
   title: 'a certificate is signed by the wrong CA',
   why: 'clients reject the connection',
   fix: 'reissue the certificate with kubeadm init phase certs or kubeconfig, signed by the CA that all machines have',
-  judge: (view) => seenMachines(view).flatMap((machine) => complainOf([...ofFlags(machine), ...ofKubeconfigs(machine)], { node: machine.name })),
+  judge: (view) =>
+    seenMachines(view).flatMap((machine) =>
+      complainOf([...ofFlags(machine), ...ofKubeconfigs(machine)], { node: machine.name }),
+    ),
 });
 
 function ofFlags(machine: Machine): readonly string[] {
   return PAIRS.flatMap(([component, flag, authorityComponent, authorityFlag]) => {
     const used = certificateOf(machine, component, flag);
     const authority = certificateOf(machine, authorityComponent, authorityFlag);
-    if (used === undefined || authority === undefined || used.certificate.signedBy.includes(authority.certificate.fingerprint)) return [];
+    if (
+      used === undefined ||
+      authority === undefined ||
+      used.certificate.signedBy.includes(authority.certificate.fingerprint)
+    )
+      return [];
     return [`${used.path} (issuer ${used.certificate.issuer}) is not signed by ${authority.path}`];
   });
 }
@@ -40,7 +52,9 @@ function ofKubeconfigs(machine: Machine): readonly string[] {
   if (authority === undefined) return [];
   return usedKubeconfigs({ machines: [machine] }).flatMap(({ path, use, view: { clientCertificate } }) =>
     // Kubeconfigs that people keep there may belong to another cluster.
-    use === 'people' || clientCertificate === undefined || clientCertificate.signedBy.includes(authority.certificate.fingerprint)
+    use === 'people' ||
+    clientCertificate === undefined ||
+    clientCertificate.signedBy.includes(authority.certificate.fingerprint)
       ? []
       : [`the client certificate of ${path} (issuer ${clientCertificate.issuer}) is not signed by ${authority.path}`],
   );

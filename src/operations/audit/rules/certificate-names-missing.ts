@@ -4,8 +4,7 @@ import { settingOf, valueOf } from '../../../facts/machine/components.ts';
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
-import type { Machine } from './evidence/machine.ts';
-import { componentOn, apiServerAddress, seenMachines } from './evidence/machine.ts';
+import { componentOn, apiServerAddress, seenMachines, type Machine } from './evidence/machine.ts';
 import { certificateOf } from './evidence/certificates-in-use.ts';
 import { sharedValueAt } from './evidence/shared-documents.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
@@ -19,8 +18,13 @@ export const certificateNamesMissing = defineAuditRule({
   severity: 'error',
   title: 'a serving certificate lacks a name that clients use',
   why: 'clients that use that name or address reject the connection',
-  fix: "move the certificate and its key away, run kubeadm init phase certs NAME with the machine's own configuration, and restart the static pod",
-  judge: (view) => seenMachines(view).flatMap((machine) => complainOf([...ofApiServer(view, machine), ...ofEtcd(machine)], { node: machine.name })),
+  fix:
+    'move the certificate and its key away, ' +
+    "run kubeadm init phase certs NAME with the machine's own configuration, and restart the static pod",
+  judge: (view) =>
+    seenMachines(view).flatMap((machine) =>
+      complainOf([...ofApiServer(view, machine), ...ofEtcd(machine)], { node: machine.name }),
+    ),
 });
 
 function ofApiServer(view: AuditView, machine: Machine): readonly string[] {
@@ -31,7 +35,12 @@ function ofApiServer(view: AuditView, machine: Machine): readonly string[] {
   const endpoint = hostOfServer(sharedValueAt(view, KUBEADM, 'controlPlaneEndpoint')?.value ?? '');
   // If the endpoint is a single machine, only that machine must serve it, and another rule reports it.
   const isOfAnother = view.machines.some(({ addresses, name }) => addresses.includes(endpoint) || name === endpoint);
-  const wanted = [apiServerAddress(machine), addressInAnyRange(range, 1) ?? '', ...(isNeutralHost(endpoint) || isOfAnother ? [] : [endpoint]), ...SERVICE_NAMES];
+  const wanted = [
+    apiServerAddress(machine),
+    addressInAnyRange(range, 1) ?? '',
+    ...(isNeutralHost(endpoint) || isOfAnother ? [] : [endpoint]),
+    ...SERVICE_NAMES,
+  ];
   return lacking(used.certificate, wanted).map((name) => `${used.path} lacks ${name}`);
 }
 
@@ -46,7 +55,9 @@ function ofEtcd(machine: Machine): readonly string[] {
     const used = certificateOf(machine, 'etcd', flag);
     const setting = settingOf(component, urls);
     // Another rule reports an advertised address that is not the machine's.
-    const own = (setting?.value.split(',') ?? []).map(hostOfServer).filter((host) => !isAddress(host) || machine.addresses.includes(host));
+    const own = (setting?.value.split(',') ?? [])
+      .map(hostOfServer)
+      .filter((host) => !isAddress(host) || machine.addresses.includes(host));
     return used === undefined ? [] : lacking(used.certificate, own).map((name) => `${used.path} lacks ${name}`);
   });
 }

@@ -20,8 +20,12 @@ export const controlPlaneFilesDiffer = defineAuditRule({
   code: 'control-plane-files-differ',
   severity: 'warning',
   title: 'a file that must be the same on all control planes differs',
-  why: 'the API allows, logs or encrypts different things, depending on the API server that answers. With different encryption keys, an API server cannot read objects that another one wrote',
-  fix: 'if kubewright rotate encryption-key was interrupted, run it again. Otherwise compare the reported files, and put the right one on every control plane',
+  why:
+    'the API allows, logs or encrypts different things, depending on the API server that answers. ' +
+    'With different encryption keys, an API server cannot read objects that another one wrote',
+  fix:
+    'if kubewright rotate encryption-key was interrupted, run it again. ' +
+    'Otherwise compare the reported files, and put the right one on every control plane',
   grades: 'an error for encryption keys',
   judge: (view) => {
     const files = filesOf(view);
@@ -29,7 +33,14 @@ export const controlPlaneFilesDiffer = defineAuditRule({
       const of = files.filter(({ component, flag }) => `${component} --${flag}` === name);
       if (new Set(of.map(({ sha256 }) => sha256)).size < 2) return [];
       const severity: Severity = BREAKS.has(of[0]?.flag ?? '') ? 'error' : 'warning';
-      return [{ severity, evidence: of.map(({ machine, path, sha256 }) => `${machine}: ${name}=${path} has sha256 ${sha256.slice(0, 16)}`) }];
+      return [
+        {
+          severity,
+          evidence: of.map(
+            ({ machine, path, sha256 }) => `${machine}: ${name}=${path} has sha256 ${sha256.slice(0, 16)}`,
+          ),
+        },
+      ];
     });
   },
 });
@@ -40,7 +51,9 @@ function filesOf({ controlPlanes }: AuditView): readonly FileOfFlag[] {
       (componentOn(machine, component)?.settings ?? []).flatMap(({ name: flag, value: path }) => {
         const file = machine.facts?.files[path];
         const isShared = classifyFlag(component, flag).names === 'file';
-        return isShared && file?.type === 'file' && file.sha256 !== undefined ? [{ flag, component, machine: machine.name, path, sha256: file.sha256 }] : [];
+        return isShared && file?.type === 'file' && file.sha256 !== undefined
+          ? [{ flag, component, machine: machine.name, path, sha256: file.sha256 }]
+          : [];
       }),
     ),
   );

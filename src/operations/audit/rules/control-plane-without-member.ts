@@ -11,7 +11,9 @@ export const controlPlaneWithoutMember = defineAuditRule({
   code: 'control-plane-without-member',
   severity: 'error',
   title: 'a control plane has no member in etcd',
-  why: 'its API server depends on the etcd members of other control planes, and etcd tolerates fewer failures than the number of control planes suggests',
+  why:
+    'its API server depends on the etcd members of other control planes, ' +
+    'and etcd tolerates fewer failures than the number of control planes suggests',
   fix: 'drain the node, remove it from the cluster, wipe /var/lib/etcd there, and join it again as a control plane',
   judge: (view) => {
     const isStacked = valuesOf(view, KUBEADM).some(({ path }) => path.startsWith('etcd.local'));
@@ -20,12 +22,20 @@ export const controlPlaneWithoutMember = defineAuditRule({
     return view.controlPlanes.flatMap((machine) => {
       const name = valueOf(componentOn(machine, 'etcd'), 'name') ?? machine.name;
       const addresses = [...machine.addresses, ...(machine.node?.internalIPs ?? [])];
-      const isMember = members.some((member) => member.name === name || member.peerURLs.some((url) => addresses.includes(hostOfServer(url))));
+      const isMember = members.some(
+        (member) => member.name === name || member.peerURLs.some((url) => addresses.includes(hostOfServer(url))),
+      );
       return machine.node === undefined || isMember
         ? []
-        : complainOf([`etcd has no member named ${name} and none at ${addresses.join(', ')}; its members are ${members.map((member) => member.name || member.id).join(', ')}`], {
-            node: machine.name,
-          });
+        : complainOf(
+            [
+              `etcd has no member named ${name} and none at ${addresses.join(', ')}; ` +
+                `its members are ${members.map((member) => member.name || member.id).join(', ')}`,
+            ],
+            {
+              node: machine.name,
+            },
+          );
     });
   },
 });

@@ -5,8 +5,16 @@ export const etcdLearner = defineAuditRule({
   code: 'etcd-learner',
   severity: 'warning',
   title: 'an etcd member is a learner',
-  why: 'a learner does not vote, and etcd allows only one. No control plane can join until it is promoted or removed. A learner that stays is left from an interrupted join',
-  fix: 'if its machine is healthy, run etcdctl member promote ID. Otherwise run etcdctl member remove ID, and join the machine again',
+  why:
+    'a learner does not vote, and etcd allows only one. No control plane can join until it is promoted or removed. ' +
+    'A learner that stays is left from an interrupted join',
+  fix:
+    'if its machine is healthy, run etcdctl member promote ID. ' +
+    'Otherwise run etcdctl member remove ID, and join the machine again',
   judge: ({ members = [] }) =>
-    members.flatMap(({ name, id, peerURLs, isLearner }) => complainOf(isLearner ? [`member ${name || 'without a name'} (${id}) at ${peerURLs.join(', ')} is a learner`] : [])),
+    members.flatMap(({ name, id, peerURLs, isLearner }) =>
+      complainOf(
+        isLearner ? [`member ${name || 'without a name'} (${id}) at ${peerURLs.join(', ')} is a learner`] : [],
+      ),
+    ),
 });

@@ -6,7 +6,10 @@ import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { componentOn, seenMachines } from './evidence/machine.ts';
 
-export const auditedEtcdSpace = defineAuditRule({ ...SPACE_WORDS, judge: (view) => judgeSpace(view.members ?? [], (member) => quotaOf(view, member)) });
+export const auditedEtcdSpace = defineAuditRule({
+  ...SPACE_WORDS,
+  judge: (view) => judgeSpace(view.members ?? [], (member) => quotaOf(view, member)),
+});
 
 /** etcd reports its quota since 3.6. For older ones, the flag of its process counts. */
 function quotaOf(view: AuditView, { name, database }: EtcdMemberFact): number | undefined {

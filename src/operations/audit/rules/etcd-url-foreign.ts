@@ -8,30 +8,41 @@ import { extraArgsIn } from './evidence/shared-documents.ts';
 
 const FLAGS = ['advertise-client-urls', 'initial-advertise-peer-urls'];
 
-/** Compares the URLs that a member advertises, and those in etcd's list of members, with the interfaces of its machine. */
+/**
+ * Compares the URLs that a member advertises, and those in etcd's list of members, with the interfaces of its machine.
+ */
 export const etcdUrlForeign = defineAuditRule({
   code: 'etcd-url-foreign',
   severity: 'error',
   title: 'an etcd member has an address that its machine does not have',
-  why: 'the other members and the API servers connect to that address and do not reach this member. It counts as lost although it runs',
-  fix: 'correct the peer URL with etcdctl member update ID --peer-urls=https://ADDRESS:2380. Correct the flags in the reported manifest or environment file, and restart the member',
+  why:
+    'the other members and the API servers connect to that address and do not reach this member. ' +
+    'It counts as lost although it runs',
+  fix:
+    'correct the peer URL with etcdctl member update ID --peer-urls=https://ADDRESS:2380. ' +
+    'Correct the flags in the reported manifest or environment file, and restart the member',
   judge: (view) => {
     const shared = new Set(extraArgsIn(view, 'etcd.local').map(({ flag }) => flag));
     return seenMachines(view).flatMap((machine) => {
       const own = machine.facts.addresses.map(({ address }) => address);
       const component = componentOn(machine, 'etcd');
-      const foreign = (urls: readonly string[]): readonly string[] => urls.filter((url) => !own.includes(hostOfServer(url)) && !isNeutralHost(hostOfServer(url)));
+      const foreign = (urls: readonly string[]): readonly string[] =>
+        urls.filter((url) => !own.includes(hostOfServer(url)) && !isNeutralHost(hostOfServer(url)));
       const flags = FLAGS.filter((flag) => !shared.has(flag)).flatMap((flag) => {
         const setting = settingOf(component, flag);
         return setting === undefined
           ? []
-          : foreign(setting.value.split(',')).map((url) => `${setting.where}: --${flag} contains ${url}; the machine has ${machine.addresses.join(', ')}`);
+          : foreign(setting.value.split(',')).map(
+              (url) => `${setting.where}: --${flag} contains ${url}; the machine has ${machine.addresses.join(', ')}`,
+            );
       });
       const listed =
         flags.length > 0
           ? []
           : listedUrls(view, settingOf(component, 'name')?.value).flatMap(({ kind, url }) =>
-              foreign([url]).length > 0 ? [`etcd has the ${kind} URL ${url} for its member; the machine has ${machine.addresses.join(', ')}`] : [],
+              foreign([url]).length > 0
+                ? [`etcd has the ${kind} URL ${url} for its member; the machine has ${machine.addresses.join(', ')}`]
+                : [],
             );
       return complainOf([...flags, ...listed], { node: machine.name });
     });
@@ -39,8 +50,14 @@ export const etcdUrlForeign = defineAuditRule({
 });
 
 /** URLs of a member in etcd's list. Empty if several members share the name, because their machine is then unclear. */
-function listedUrls({ members = [] }: AuditView, name: string | undefined): readonly { readonly kind: string; readonly url: string }[] {
+function listedUrls(
+  { members = [] }: AuditView,
+  name: string | undefined,
+): readonly { readonly kind: string; readonly url: string }[] {
   const [member, ...others] = members.filter((candidate) => candidate.name === name);
   if (name === undefined || member === undefined || others.length > 0) return [];
-  return [...member.peerURLs.map((url) => ({ kind: 'peer', url })), ...member.clientURLs.map((url) => ({ kind: 'client', url }))];
+  return [
+    ...member.peerURLs.map((url) => ({ kind: 'peer', url })),
+    ...member.clientURLs.map((url) => ({ kind: 'client', url })),
+  ];
 }

@@ -13,9 +13,16 @@ export const hostPathMissing = defineAuditRule({
   code: 'host-path-missing',
   severity: 'error',
   title: 'a component uses a path that does not exist on its machine',
-  why: 'the static pod does not start there. If the path is in extraArgs or extraVolumes of kubeadm-config, every control plane that joins needs it too',
-  fix: 'put the file on every control plane, or remove the flag or volume from the manifest and from the ConfigMap kube-system/kubeadm-config',
-  judge: (view) => seenMachines(view).flatMap((machine) => complainOf([...missingVolumes(machine), ...missingFiles(machine)], { node: machine.name })),
+  why:
+    'the static pod does not start there. ' +
+    'If the path is in extraArgs or extraVolumes of kubeadm-config, every control plane that joins needs it too',
+  fix:
+    'put the file on every control plane, ' +
+    'or remove the flag or volume from the manifest and from the ConfigMap kube-system/kubeadm-config',
+  judge: (view) =>
+    seenMachines(view).flatMap((machine) =>
+      complainOf([...missingVolumes(machine), ...missingFiles(machine)], { node: machine.name }),
+    ),
 });
 
 type Seen = ReturnType<typeof seenMachines>[number];
@@ -36,8 +43,14 @@ function missingFiles(machine: Seen): readonly string[] {
     const component = componentOn(machine, name);
     const mounted = component?.manifest?.hostPaths.map(({ path }) => path);
     return (component?.settings ?? [])
-      .filter((setting) => (classifyFlag(name, setting.name).names === 'file' || NAME_PAIRS.has(setting.name)) && machine.facts.files[setting.value]?.type === 'absent')
-      .filter(({ value }) => mounted === undefined || mounted.some((path) => value !== path && value.startsWith(`${path}/`)))
+      .filter(
+        (setting) =>
+          (classifyFlag(name, setting.name).names === 'file' || NAME_PAIRS.has(setting.name)) &&
+          machine.facts.files[setting.value]?.type === 'absent',
+      )
+      .filter(
+        ({ value }) => mounted === undefined || mounted.some((path) => value !== path && value.startsWith(`${path}/`)),
+      )
       .map((setting) => `${setting.where}: --${setting.name}=${setting.value} does not exist`);
   });
 }

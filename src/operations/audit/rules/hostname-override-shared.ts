@@ -9,7 +9,9 @@ export const hostnameOverrideShared = defineAuditRule({
   code: 'hostname-override-shared',
   severity: 'warning',
   title: 'the shared kube-proxy configuration contains the name of one node',
-  why: "a kube-proxy with the name of another node sends traffic for local endpoints to the wrong place and reports the health of that node. A flag in kubeadm's DaemonSet hides this, until someone changes the DaemonSet",
+  why:
+    'a kube-proxy with the name of another node sends traffic for local endpoints to the wrong place and reports ' +
+    "the health of that node. A flag in kubeadm's DaemonSet hides this, until someone changes the DaemonSet",
   fix: 'set hostnameOverride to an empty text in config.conf of the ConfigMap kube-system/kube-proxy',
   isRepaired: true,
   grades: 'an error if the DaemonSet does not give each kube-proxy its own name',
@@ -23,7 +25,9 @@ export const hostnameOverrideShared = defineAuditRule({
         severity: isHidden ? 'warning' : 'error',
         evidence: [
           `${override.where} is ${override.value}`,
-          isHidden ? `DaemonSet kube-proxy passes ${OWN_NAME}, which takes precedence` : `DaemonSet kube-proxy passes no ${OWN_NAME}`,
+          isHidden
+            ? `DaemonSet kube-proxy passes ${OWN_NAME}, which takes precedence`
+            : `DaemonSet kube-proxy passes no ${OWN_NAME}`,
         ],
         repair: { kind: 'shared-value', shared: [override.place], to: '' },
       },

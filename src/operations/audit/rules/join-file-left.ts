@@ -16,9 +16,18 @@ export const joinFileLeft = defineAuditRule({
       machine.facts.joinFiles.flatMap(({ path, endpoint }) => {
         const whom = endpoint === undefined ? undefined : whomServerNames(view, endpoint.text, machine);
         const words = whom?.kind === 'one' || whom?.kind === 'nobody' ? whom.words : undefined;
-        return endpoint === undefined || whom === undefined || words === undefined || severityOfNamed(view, whom) === 'notice'
+        return endpoint === undefined ||
+          whom === undefined ||
+          words === undefined ||
+          severityOfNamed(view, whom) === 'notice'
           ? []
-          : [{ node: machine.name, path, line: `${machine.name}: ${path}:${endpoint.line}: apiServerEndpoint ${endpoint.text}: ${words}` }];
+          : [
+              {
+                node: machine.name,
+                path,
+                line: `${machine.name}: ${path}:${endpoint.line}: apiServerEndpoint ${endpoint.text}: ${words}`,
+              },
+            ];
       }),
     );
     return complainOf(

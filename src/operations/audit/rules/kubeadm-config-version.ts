@@ -9,7 +9,9 @@ export const kubeadmConfigVersion = defineAuditRule({
   severity: 'warning',
   title: 'kubeadm-config has another version than the API servers',
   why: 'the next control plane that joins gets that other version, and its kubelet may not work with it',
-  fix: 'finish the upgrade with kubeadm upgrade apply, or correct kubernetesVersion in the ConfigMap kube-system/kubeadm-config',
+  fix:
+    'finish the upgrade with kubeadm upgrade apply, ' +
+    'or correct kubernetesVersion in the ConfigMap kube-system/kubeadm-config',
   judge: (view) => {
     const said = sharedValueAt(view, KUBEADM, 'kubernetesVersion');
     const version = plainVersion(said?.value ?? '');

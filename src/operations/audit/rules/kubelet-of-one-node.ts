@@ -8,7 +8,9 @@ export const kubeletOfOneNode = defineAuditRule({
   severity: 'warning',
   title: 'a kubelet reaches the API through one other machine',
   why: 'when that machine is down, the healthy node becomes NotReady and Kubernetes evicts its pods',
-  fix: 'in the reported file, change the server to a name that all control planes serve. On a control plane, use its own API server. Then restart the kubelet',
+  fix:
+    'in the reported file, change the server to a name that all control planes serve. ' +
+    'On a control plane, use its own API server. Then restart the kubelet',
   isRepaired: true,
   grades: GRADES_OF_SERVERS,
   judge: (view) => judgeKubeconfigs(view, 'kubelet'),

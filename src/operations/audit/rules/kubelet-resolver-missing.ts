@@ -16,9 +16,17 @@ export const kubeletResolverMissing = defineAuditRule({
     return seenMachines(view).flatMap(({ name, facts }) => {
       const { kubeletConfig, files } = facts;
       const field = kubeletConfig.state === 'known' ? kubeletConfig.value.fields['resolvConf'] : undefined;
-      if (field === undefined || kubeletConfig.state !== 'known' || files[field.text]?.type !== 'absent' || (field.text === shared && shared.startsWith('/run/systemd/')))
+      if (
+        field === undefined ||
+        kubeletConfig.state !== 'known' ||
+        files[field.text]?.type !== 'absent' ||
+        (field.text === shared && shared.startsWith('/run/systemd/'))
+      )
         return [];
-      return complainOf([`${kubeletConfig.value.path}:${field.line}: resolvConf is ${field.text}, which does not exist`], { node: name });
+      return complainOf(
+        [`${kubeletConfig.value.path}:${field.line}: resolvConf is ${field.text}, which does not exist`],
+        { node: name },
+      );
     });
   },
 });

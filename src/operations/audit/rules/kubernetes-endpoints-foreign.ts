@@ -9,9 +9,16 @@ export const kubernetesEndpointsForeign = defineAuditRule({
   severity: 'error',
   title: 'the service kubernetes has an endpoint that is not a control plane',
   why: 'some API requests of pods go to an address without an API server of this cluster, and hang',
-  fix: 'find the API server that advertises the address. The address of a removed API server disappears within a minute, unless --endpoint-reconciler-type is something else than lease',
+  fix:
+    'find the API server that advertises the address. The address of a removed API server ' +
+    'disappears within a minute, unless --endpoint-reconciler-type is something else than lease',
   judge: (view) => {
-    if (view.cluster === undefined || sharedAdvertiseAddress(view) !== undefined || view.controlPlanes.some((machine) => advertisesForeign(machine))) return [];
+    if (
+      view.cluster === undefined ||
+      sharedAdvertiseAddress(view) !== undefined ||
+      view.controlPlanes.some((machine) => advertisesForeign(machine))
+    )
+      return [];
     const own = view.controlPlanes.flatMap(({ addresses, node }) => [...addresses, ...(node?.internalIPs ?? [])]);
     return complainOf(
       view.cluster.apiEndpoints

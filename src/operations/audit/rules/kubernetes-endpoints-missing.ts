@@ -10,7 +10,9 @@ export const kubernetesEndpointsMissing = defineAuditRule({
   severity: 'error',
   title: 'a running API server is missing from the service kubernetes',
   why: 'pods do not reach it. If the others fail, pods lose the API although this one runs',
-  fix: 'check in its log (crictl logs of kube-apiserver) whether it reaches etcd. Check also its --advertise-address and --endpoint-reconciler-type',
+  fix:
+    'check in its log (crictl logs of kube-apiserver) whether it reaches etcd. ' +
+    'Check also its --advertise-address and --endpoint-reconciler-type',
   judge: (view) => {
     const { cluster } = view;
     if (cluster === undefined || sharedAdvertiseAddress(view) !== undefined) return [];
@@ -21,7 +23,13 @@ export const kubernetesEndpointsMissing = defineAuditRule({
       const expected = advertised === undefined ? machine.addresses : [advertised];
       return expected.some((address) => cluster.apiEndpoints.includes(address))
         ? []
-        : complainOf([`endpoints of default/kubernetes are ${cluster.apiEndpoints.join(', ') || 'none'}, without ${expected.join(', ')}`], { node: machine.name });
+        : complainOf(
+            [
+              `endpoints of default/kubernetes are ${cluster.apiEndpoints.join(', ') || 'none'}, ` +
+                `without ${expected.join(', ')}`,
+            ],
+            { node: machine.name },
+          );
     });
   },
 });

@@ -15,8 +15,12 @@ export const manifestsDiffer = defineAuditRule({
   code: 'manifests-differ',
   severity: 'warning',
   title: 'control planes run one component with different flags',
-  why: 'the cluster behaves differently, depending on the control plane that answers or leads. Faults come and go with the leader, and an upgrade overwrites manual changes',
-  fix: 'decide which value is right. Write it into extraArgs of the ConfigMap kube-system/kubeadm-config and into the manifests that lack it',
+  why:
+    'the cluster behaves differently, depending on the control plane that answers or leads. ' +
+    'Faults come and go with the leader, and an upgrade overwrites manual changes',
+  fix:
+    'decide which value is right. ' +
+    'Write it into extraArgs of the ConfigMap kube-system/kubeadm-config and into the manifests that lack it',
   judge: (view) => COMPONENTS.flatMap((component) => complainOf(differences(view, component))),
 });
 
@@ -37,7 +41,9 @@ function differences(view: AuditView, component: StaticComponent): readonly stri
       };
     });
     const isOne = (of: (value: (typeof values)[number]) => string): boolean => new Set(values.map(of)).size < 2;
-    return isOne(({ shown }) => shown) || isOne(({ plain }) => plain) ? [] : [`${component} --${flag}: ${values.map(({ machine, shown }) => `${machine} ${shown}`).join(', ')}`];
+    return isOne(({ shown }) => shown) || isOne(({ plain }) => plain)
+      ? []
+      : [`${component} --${flag}: ${values.map(({ machine, shown }) => `${machine} ${shown}`).join(', ')}`];
   });
 }
 

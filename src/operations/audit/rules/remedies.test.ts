@@ -1,6 +1,14 @@
 import { expect, it } from 'vitest';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
-import { KUBE_PROXY_CONFIG, broken, cluster, members, setConfigMap, setFlag, setSharedArg } from '../testing/audit-changes.ts';
+import {
+  KUBE_PROXY_CONFIG,
+  broken,
+  cluster,
+  members,
+  setConfigMap,
+  setFlag,
+  setSharedArg,
+} from '../testing/audit-changes.ts';
 import { NOW } from '../testing/audit-healthy.ts';
 import { auditFindings } from './audit-rules.ts';
 import type { Finding } from '../../../rules/finding.ts';
@@ -9,10 +17,14 @@ function findingOf(code: string, snapshot: AuditSnapshot): Finding {
   return auditFindings(snapshot, NOW).findings.find((finding) => finding.code === code)!;
 }
 
-const proxyField = (from: string, to: string): AuditSnapshot => broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace(from, to)));
+const proxyField = (from: string, to: string): AuditSnapshot =>
+  broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace(from, to)));
 
 it('an entry of a list goes, since kube-proxy does not start with an empty one', () => {
-  const { repair } = findingOf('shared-kube-proxy-field', proxyField('nodePortAddresses: null', 'nodePortAddresses:\n- 10.88.210.11/32'));
+  const { repair } = findingOf(
+    'shared-kube-proxy-field',
+    proxyField('nodePortAddresses: null', 'nodePortAddresses:\n- 10.88.210.11/32'),
+  );
   expect(repair).toMatchObject({ kind: 'shared-value' });
   expect(repair).not.toHaveProperty('to');
 });
@@ -20,7 +32,8 @@ it('an entry of a list goes, since kube-proxy does not start with an empty one',
 it('members that advertise one address are mended by hand first: in the flags they would be one member three times', () => {
   const snapshot = broken((draft) => {
     for (const member of members(draft)) Object.assign(member, { clientURLs: ['https://10.88.210.11:2379'] });
-    for (const node of ['cp-2', 'cp-3']) setFlag(draft, node, ['kube-apiserver', 'etcd-servers'], 'https://10.88.210.11:2379');
+    for (const node of ['cp-2', 'cp-3'])
+      setFlag(draft, node, ['kube-apiserver', 'etcd-servers'], 'https://10.88.210.11:2379');
   });
   expect(findingOf('etcd-servers-stale', snapshot)).not.toHaveProperty('repair');
 });
@@ -39,13 +52,31 @@ it('no API server is given a learner', () => {
     );
     setFlag(draft, 'cp-2', ['kube-apiserver', 'etcd-servers'], 'https://10.88.210.11:2379');
   });
-  expect(findingOf('etcd-servers-stale', snapshot)).toMatchObject({ repair: { servers: ['https://10.88.210.11:2379', 'https://10.88.210.12:2379'] } });
+  expect(findingOf('etcd-servers-stale', snapshot)).toMatchObject({
+    repair: { servers: ['https://10.88.210.11:2379', 'https://10.88.210.12:2379'] },
+  });
 });
 
-it.each<readonly [what: string, isRepaired: boolean, change: (draft: Parameters<Parameters<typeof broken>[0]>[0]) => void]>([
+it.each<
+  readonly [what: string, isRepaired: boolean, change: (draft: Parameters<Parameters<typeof broken>[0]>[0]) => void]
+>([
   ['two pods and two nodes that are ready: restarted', true, () => undefined],
-  ['one pod alone: by hand', false, (draft) => Object.assign(cluster(draft).workloads['kube-system/Deployment/coredns']!, { podNodes: ['w-1'], desired: 1, ready: 1 })],
-  ['one node that is ready: by hand', false, (draft) => Object.values(cluster(draft).nodes).forEach((node) => Object.assign(node, { isReady: node.name === 'w-1' }))],
+  [
+    'one pod alone: by hand',
+    false,
+    (draft) =>
+      Object.assign(cluster(draft).workloads['kube-system/Deployment/coredns']!, {
+        podNodes: ['w-1'],
+        desired: 1,
+        ready: 1,
+      }),
+  ],
+  [
+    'one node that is ready: by hand',
+    false,
+    (draft) =>
+      Object.values(cluster(draft).nodes).forEach((node) => Object.assign(node, { isReady: node.name === 'w-1' })),
+  ],
 ])('CoreDNS on one node, %s', (_, isRepaired, change) => {
   const snapshot = broken((draft) => {
     cluster(draft).workloads['kube-system/Deployment/coredns']!.podNodes = ['w-1', 'w-1'];

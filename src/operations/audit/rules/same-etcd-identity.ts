@@ -1,6 +1,5 @@
 import { valueOf } from '../../../facts/machine/components.ts';
-import type { Complaint } from '../../../rules/rule.ts';
-import { complainOf } from '../../../rules/rule.ts';
+import { complainOf, type Complaint } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { componentOn } from './evidence/machine.ts';
@@ -11,8 +10,12 @@ export const sameEtcdIdentity = defineAuditRule({
   code: 'same-etcd-identity',
   severity: 'error',
   title: 'two etcd members have the same name or peer URL',
-  why: 'etcd identifies members by these values. It mistakes one member for the other, and one of them does not start after its next restart',
-  fix: 'remove one of the two members with etcdctl member remove, delete its data, and add it again with its own name and URL',
+  why:
+    'etcd identifies members by these values. ' +
+    'It mistakes one member for the other, and one of them does not start after its next restart',
+  fix:
+    'remove one of the two members with etcdctl member remove, ' +
+    'delete its data, and add it again with its own name and URL',
   judge: (view) => {
     const listed = listedTwice(view);
     // Do not report the same problem a second time from the processes.
@@ -21,9 +24,14 @@ export const sameEtcdIdentity = defineAuditRule({
 });
 
 function listedTwice({ members = [] }: AuditView): readonly Complaint[] {
-  const names = members.map(({ name }) => name).filter((name, index, all) => name !== '' && all.indexOf(name) !== index);
+  const names = members
+    .map(({ name }) => name)
+    .filter((name, index, all) => name !== '' && all.indexOf(name) !== index);
   const urls = members.flatMap(({ peerURLs }) => peerURLs).filter((url, index, all) => all.indexOf(url) !== index);
-  return complainOf([...names.map((name) => `two members are called ${name}`), ...urls.map((url) => `two members have the peer URL ${url}`)]);
+  return complainOf([
+    ...names.map((name) => `two members are called ${name}`),
+    ...urls.map((url) => `two members have the peer URL ${url}`),
+  ]);
 }
 
 function startedTwice(view: AuditView): readonly Complaint[] {

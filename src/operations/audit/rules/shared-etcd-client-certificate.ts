@@ -4,8 +4,7 @@ import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import { componentOn } from './evidence/machine.ts';
 import { namesOfMachines, wordIn } from './evidence/names-in-text.ts';
-import type { SharedValue } from './evidence/shared-documents.ts';
-import { sharedValueAt } from './evidence/shared-documents.ts';
+import { sharedValueAt, type SharedValue } from './evidence/shared-documents.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
 
 const PLACES = ['etcd.external.certFile', 'etcd.external.keyFile', 'etcd.external.caFile'];
@@ -15,8 +14,12 @@ export const sharedEtcdClientCertificate = defineAuditRule({
   code: 'shared-etcd-client-certificate',
   severity: 'warning',
   title: "kubeadm-config gives one machine's etcd client certificate to every API server",
-  why: 'without the file, a control plane does not start its API server. If the file was copied everywhere, one key gives access to etcd from all machines. Nobody then dares to delete it when its machine is removed',
-  fix: 'give each control plane its own client certificate, at the same path without a machine name. Write that path into etcd.external of kubeadm-config and into the kube-apiserver manifests',
+  why:
+    'without the file, a control plane does not start its API server. If the file was copied everywhere, ' +
+    'one key gives access to etcd from all machines. Nobody then dares to delete it when its machine is removed',
+  fix:
+    'give each control plane its own client certificate, at the same path without a machine name. ' +
+    'Write that path into etcd.external of kubeadm-config and into the kube-apiserver manifests',
   grades: 'an error if a control plane lacks the file, or if the machine is no longer in the cluster',
   judge: (view) => {
     const named = PLACES.flatMap((path) => leak(view, sharedValueAt(view, KUBEADM, path)));
@@ -38,17 +41,24 @@ export const sharedEtcdClientCertificate = defineAuditRule({
   },
 });
 
-function leak(view: AuditView, value: SharedValue | undefined): readonly { readonly value: SharedValue; readonly line: string; readonly isPresent: boolean }[] {
+function leak(
+  view: AuditView,
+  value: SharedValue | undefined,
+): readonly { readonly value: SharedValue; readonly line: string; readonly isPresent: boolean }[] {
   if (value === undefined) return [];
   const { present, gone } = namesOfMachines(view);
   const name = [...present, ...gone].find((candidate) => wordIn(posix.basename(value.value), candidate));
-  return name === undefined ? [] : [{ value, line: `${value.where} is ${value.value}, named after ${name}`, isPresent: present.includes(name) }];
+  return name === undefined
+    ? []
+    : [{ value, line: `${value.where} is ${value.value}, named after ${name}`, isPresent: present.includes(name) }];
 }
 
 function inUse({ controlPlanes }: AuditView, paths: readonly string[]): readonly string[] {
   return controlPlanes.flatMap((machine) => {
     const setting = settingOf(componentOn(machine, 'kube-apiserver'), 'etcd-certfile');
-    return setting !== undefined && paths.includes(setting.value) ? [`${machine.name}: ${setting.where}: --etcd-certfile=${setting.value}`] : [];
+    return setting !== undefined && paths.includes(setting.value)
+      ? [`${machine.name}: ${setting.where}: --etcd-certfile=${setting.value}`]
+      : [];
   });
 }
 

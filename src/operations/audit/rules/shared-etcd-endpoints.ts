@@ -8,8 +8,12 @@ export const sharedEtcdEndpoints = defineAuditRule({
   code: 'shared-etcd-endpoints',
   severity: 'error',
   title: 'kubeadm-config has an outdated list of etcd members',
-  why: 'every control plane that joins or is upgraded gets this list for its API server. Requests wait for removed members. If members are missing, the API server fails when the listed ones fail',
-  fix: 'write the client URLs of the current members into etcd.external.endpoints in the ConfigMap kube-system/kubeadm-config',
+  why:
+    'every control plane that joins or is upgraded gets this list for its API server. ' +
+    'Requests wait for removed members. If members are missing, the API server fails when the listed ones fail',
+  fix:
+    'write the client URLs of the current members into ' +
+    'etcd.external.endpoints in the ConfigMap kube-system/kubeadm-config',
   isRepaired: true,
   grades: 'a warning if the list only lacks members',
   judge: (view) => {
@@ -27,7 +31,12 @@ export const sharedEtcdEndpoints = defineAuditRule({
           ...dead.map(({ where, value }) => `${where} is ${value}, where etcd has no member`),
           ...missing.map((url) => `${listed[0]?.where.replace(/\.\d+$/, '')} lacks the member at ${url}`),
         ],
-        repair: { kind: 'etcd-servers', servers: [...urls].sort(), shared: listed.map(({ place }) => place), nodes: [] },
+        repair: {
+          kind: 'etcd-servers',
+          servers: [...urls].sort(),
+          shared: listed.map(({ place }) => place),
+          nodes: [],
+        },
       },
     ];
   },

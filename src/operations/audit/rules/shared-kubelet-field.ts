@@ -2,12 +2,14 @@ import { hostOfServer, isAddress, isNeutralHost } from '../../../facts/machine/a
 import { classifyField } from '../../../model/flag-table.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
-import type { SharedValue } from './evidence/shared-documents.ts';
-import { valuesOf } from './evidence/shared-documents.ts';
+import { valuesOf, type SharedValue } from './evidence/shared-documents.ts';
 import { KUBELET } from '../../../facts/shared-names.ts';
 import { namesOfMachines, wordIn } from './evidence/names-in-text.ts';
 
-/** Fields that describe a machine but do not identify it. Many machines have the same value, and then it is harmless in shared state. */
+/**
+ * Fields that describe a machine but do not identify it.
+ * Many machines have the same value, and then it is harmless in shared state.
+ */
 const OF_MANY: ReadonlySet<string> = new Set([
   'resolvConf',
   'failCgroupV1',
@@ -18,15 +20,25 @@ const OF_MANY: ReadonlySet<string> = new Set([
   'imageServiceEndpoint',
   'volumePluginDir',
 ]);
-const CGROUPS: ReadonlySet<string> = new Set(['cgroupRoot', 'kubeletCgroups', 'systemCgroups', 'systemReservedCgroup', 'kubeReservedCgroup']);
+const CGROUPS: ReadonlySet<string> = new Set([
+  'cgroupRoot',
+  'kubeletCgroups',
+  'systemCgroups',
+  'systemReservedCgroup',
+  'kubeReservedCgroup',
+]);
 
 /** Every kubelet would get the identity or the hardware limits of one node. */
 export const sharedKubeletField = defineAuditRule({
   code: 'shared-kubelet-field',
   severity: 'warning',
   title: "the shared kubelet configuration contains one machine's value",
-  why: 'each node that joins or is upgraded uses this value. It pretends to be that machine, or its kubelet does not start, because it lacks that address or those processors',
-  fix: "remove the field from the ConfigMap kube-system/kubelet-config. Set it only on that machine, with a kubeadm patch of the kubelet's configuration",
+  why:
+    'each node that joins or is upgraded uses this value. ' +
+    'It pretends to be that machine, or its kubelet does not start, because it lacks that address or those processors',
+  fix:
+    'remove the field from the ConfigMap kube-system/kubelet-config. ' +
+    "Set it only on that machine, with a kubeadm patch of the kubelet's configuration",
   isRepaired: true,
   grades: 'an error if no machine has the address',
   judge: (view) =>
@@ -49,10 +61,17 @@ export const sharedKubeletField = defineAuditRule({
     }),
 });
 
-/** Whether a field of the shared kubelet configuration has the value of one node, by the flag table or because it names a machine. */
+/**
+ * Whether a field of the shared kubelet configuration has the value of one node,
+ * by the flag table or because it names a machine.
+ */
 export function isKubeletFieldOfOneNode(view: AuditView, field: SharedValue): boolean {
   const top = field.path.split('.')[0] ?? '';
-  const isNodes = classifyField('KubeletConfiguration', field.path).scope === 'node' && !OF_MANY.has(top) && !CGROUPS.has(top) && !isNeutral(field.value);
+  const isNodes =
+    classifyField('KubeletConfiguration', field.path).scope === 'node' &&
+    !OF_MANY.has(top) &&
+    !CGROUPS.has(top) &&
+    !isNeutral(field.value);
   return isNodes || namesMachine(view, field);
 }
 
@@ -63,5 +82,8 @@ function isNeutral(value: string): boolean {
 
 /** People write these fields to name a node, although no version of the configuration has them. */
 function namesMachine(view: AuditView, { path, value }: SharedValue): boolean {
-  return /^(hostnameOverride|nodeIP|nodeName)$/i.test(path) && (isAddress(value) || namesOfMachines(view).present.some((name) => wordIn(value, name)));
+  return (
+    /^(hostnameOverride|nodeIP|nodeName)$/i.test(path) &&
+    (isAddress(value) || namesOfMachines(view).present.some((name) => wordIn(value, name)))
+  );
 }

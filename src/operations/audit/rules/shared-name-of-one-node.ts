@@ -4,22 +4,33 @@ import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
 import type { Machine } from './evidence/machine.ts';
 import { wordIn } from './evidence/names-in-text.ts';
-import type { SharedValue } from './evidence/shared-documents.ts';
-import { sharedValueAt, valuesOf } from './evidence/shared-documents.ts';
+import { sharedValueAt, valuesOf, type SharedValue } from './evidence/shared-documents.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
 
 /** Variables and paths that kubeadm gives to every control plane. Other rules judge flags. */
-const GIVEN_TO_ALL = /^(?:(apiServer|controllerManager|scheduler|etcd\.local)\.(?:extraEnvs\.\d+\.value|extraVolumes\.\d+\.hostPath)|(etcd\.local)\.dataDir)$/;
+const GIVEN_TO_ALL = new RegExp(
+  String.raw`^(?:(apiServer|controllerManager|scheduler|etcd\.local)\.(?:extraEnvs\.\d+\.value|` +
+    String.raw`extraVolumes\.\d+\.hostPath)|(etcd\.local)\.dataDir)$`,
+);
 
-const PROGRAMS: Readonly<Record<string, string>> = { apiServer: 'kube-apiserver', controllerManager: 'kube-controller-manager', scheduler: 'kube-scheduler', 'etcd.local': 'etcd' };
+const PROGRAMS: Readonly<Record<string, string>> = {
+  apiServer: 'kube-apiserver',
+  controllerManager: 'kube-controller-manager',
+  scheduler: 'kube-scheduler',
+  'etcd.local': 'etcd',
+};
 
 /** Other control planes do not have what these names point to. */
 export const sharedNameOfOneNode = defineAuditRule({
   code: 'shared-name-of-one-node',
   severity: 'warning',
   title: 'kubeadm-config gives every control plane a variable or path that names single machines',
-  why: 'each control plane that joins or is upgraded gets this value. It may use a proxy to reach machines that the value does not name, or mount a directory that only another machine has',
-  fix: 'remove the value from the ConfigMap kube-system/kubeadm-config, or use one that fits every control plane: address ranges, and paths without machine names',
+  why:
+    'each control plane that joins or is upgraded gets this value. It may use a proxy to reach machines ' +
+    'that the value does not name, or mount a directory that only another machine has',
+  fix:
+    'remove the value from the ConfigMap kube-system/kubeadm-config, ' +
+    'or use one that fits every control plane: address ranges, and paths without machine names',
   judge: (view) => namesOfSingleMachines(view).map((leak) => complain(view, leak)),
 });
 
@@ -44,7 +55,16 @@ export function namesOfSingleMachines(view: AuditView): readonly NamingValue[] {
     if (named.length === 0 || view.controlPlanes.every((machine) => named.includes(machine))) return [];
     const variable = variableOf(view, field);
     const where = `${field.where}${variable === undefined ? '' : ` (${variable})`}`;
-    return [{ field, program, variable, words: `${where} is ${field.value}, which names ${named.map(({ name }) => name).join(', ')} and not every control plane` }];
+    return [
+      {
+        field,
+        program,
+        variable,
+        words:
+          `${where} is ${field.value}, ` +
+          `which names ${named.map(({ name }) => name).join(', ')} and not every control plane`,
+      },
+    ];
   });
 }
 
@@ -53,8 +73,10 @@ function complain(view: AuditView, { field, program, variable, words }: NamingVa
   return {
     evidence: [words],
     fix: [
-      `kubectl -n kube-system edit configmap kubeadm-config: in ${KUBEADM.key}, remove ${field.path.replace(/\.(?:value|hostPath)$/, '')}, or make it fit every control plane`,
-      `then change ${what} in the manifest of ${program} in the same way on ${view.controlPlanes.map(({ name }) => name).join(', ')}, one after another. Wait until each is healthy`,
+      `kubectl -n kube-system edit configmap kubeadm-config: in ${KUBEADM.key}, ` +
+        `remove ${field.path.replace(/\.(?:value|hostPath)$/, '')}, or make it fit every control plane`,
+      `then change ${what} in the manifest of ${program} in the same way on ` +
+        `${view.controlPlanes.map(({ name }) => name).join(', ')}, one after another. Wait until each is healthy`,
     ].join('; '),
   };
 }

@@ -20,7 +20,8 @@ import { auditFindings, auditRules } from './audit-rules.ts';
 import { makerOf } from './evidence/maker.ts';
 import { auditView } from './audit-view.ts';
 
-const codes = (snapshot: AuditSnapshot): readonly string[] => auditFindings(snapshot, NOW).findings.map(({ code }) => code);
+const codes = (snapshot: AuditSnapshot): readonly string[] =>
+  auditFindings(snapshot, NOW).findings.map(({ code }) => code);
 
 const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
   ['a bind-address of all interfaces', broken((draft) => setSharedArg(draft, 'bind-address', '0.0.0.0'))],
@@ -29,28 +30,71 @@ const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
   [
     'a member that listens for metrics on loopback',
     broken((draft) =>
-      setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('  local:', '  local:\n    extraArgs:\n    - name: listen-metrics-urls\n      value: http://127.0.0.1:2381')),
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace(
+          '  local:',
+          '  local:\n    extraArgs:\n    - name: listen-metrics-urls\n      value: http://127.0.0.1:2381',
+        ),
+      ),
     ),
   ],
-  ['loopback for kube-proxy', broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('metricsBindAddress: ""', 'metricsBindAddress: 127.0.0.1:10249')))],
+  [
+    'loopback for kube-proxy',
+    broken((draft) =>
+      setConfigMap(draft, KUBE_PROXY_CONFIG, (text) =>
+        text.replace('metricsBindAddress: ""', 'metricsBindAddress: 127.0.0.1:10249'),
+      ),
+    ),
+  ],
   [
     'a range of node port addresses in which all machines are',
-    broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('nodePortAddresses: null', 'nodePortAddresses: [10.88.210.0/24]'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBE_PROXY_CONFIG, (text) =>
+        text.replace('nodePortAddresses: null', 'nodePortAddresses: [10.88.210.0/24]'),
+      ),
+    ),
   ],
-  ['primary node port addresses', broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('nodePortAddresses: null', 'nodePortAddresses: [primary]')))],
-  ['kubelets that bear cgroup v1 and swap', broken((draft) => setConfigMap(draft, KUBELET_CONFIG_MAP, (text) => `${text}failCgroupV1: false\nfailSwapOn: false\n`))],
-  ['kubelets on all addresses', broken((draft) => setConfigMap(draft, KUBELET_CONFIG_MAP, (text) => `${text}address: 0.0.0.0\n`))],
+  [
+    'primary node port addresses',
+    broken((draft) =>
+      setConfigMap(draft, KUBE_PROXY_CONFIG, (text) =>
+        text.replace('nodePortAddresses: null', 'nodePortAddresses: [primary]'),
+      ),
+    ),
+  ],
+  [
+    'kubelets that bear cgroup v1 and swap',
+    broken((draft) =>
+      setConfigMap(draft, KUBELET_CONFIG_MAP, (text) => `${text}failCgroupV1: false\nfailSwapOn: false\n`),
+    ),
+  ],
+  [
+    'kubelets on all addresses',
+    broken((draft) => setConfigMap(draft, KUBELET_CONFIG_MAP, (text) => `${text}address: 0.0.0.0\n`)),
+  ],
   [
     'names of the cluster in certSANs',
-    broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('apiServer: {}', 'apiServer: { certSANs: [k8s.example.com, 203.0.113.7] }'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace('apiServer: {}', 'apiServer: { certSANs: [k8s.example.com, 203.0.113.7] }'),
+      ),
+    ),
   ],
   [
     'names of all control planes in certSANs',
-    broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('apiServer: {}', 'apiServer: { certSANs: [cp-1, cp-2, 10.88.210.13] }'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace('apiServer: {}', 'apiServer: { certSANs: [cp-1, cp-2, 10.88.210.13] }'),
+      ),
+    ),
   ],
   [
     'names of all control planes in the certificates of etcd',
-    broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('  local:', '  local:\n    serverCertSANs: [cp-1, cp-2, cp-3, etcd.example.com]'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace('  local:', '  local:\n    serverCertSANs: [cp-1, cp-2, cp-3, etcd.example.com]'),
+      ),
+    ),
   ],
   [
     'variables and volumes that fit every control plane',
@@ -58,7 +102,9 @@ const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
       setConfigMap(draft, KUBEADM_CONFIG, (text) =>
         text.replace(
           'apiServer: {}',
-          'apiServer:\n  extraEnvs:\n  - name: NO_PROXY\n    value: 10.88.210.0/24,10.88.210.1,.svc\n  - name: MEMBERS\n    value: cp-1,cp-2,10.88.210.13\n  - name: NODE\n    value: cp-11\n  extraVolumes:\n  - hostPath: /etc/audit-policy',
+          'apiServer:\n  extraEnvs:\n  - name: NO_PROXY\n    value: 10.88.210.0/24,10.88.210.1,.svc\n' +
+            '  - name: MEMBERS\n    value: cp-1,cp-2,10.88.210.13\n  - name: NODE\n' +
+            '    value: cp-11\n  extraVolumes:\n  - hostPath: /etc/audit-policy',
         ),
       ),
     ),
@@ -69,9 +115,14 @@ const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
       const { machines } = draft;
       draft.machines = machines.map((machine) => (machine.name === 'w-1' ? { ...machine, name: 'etcd' } : machine));
       const { nodes } = cluster(draft);
-      cluster(draft).nodes = { ...Object.fromEntries(Object.entries(nodes).filter(([name]) => name !== 'w-1')), etcd: { ...nodes['w-1']!, name: 'etcd' } };
+      cluster(draft).nodes = {
+        ...Object.fromEntries(Object.entries(nodes).filter(([name]) => name !== 'w-1')),
+        etcd: { ...nodes['w-1']!, name: 'etcd' },
+      };
       Object.assign(cluster(draft).workloads['kube-system/Deployment/coredns']!, { podNodes: ['cp-3', 'etcd'] });
-      Object.assign(cluster(draft).workloads['kube-system/DaemonSet/kube-router-netpol']!, { podNodes: ['cp-1', 'cp-2', 'cp-3', 'etcd'] });
+      Object.assign(cluster(draft).workloads['kube-system/DaemonSet/kube-router-netpol']!, {
+        podNodes: ['cp-1', 'cp-2', 'cp-3', 'etcd'],
+      });
     }),
   ],
   [
@@ -89,10 +140,23 @@ const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
   [
     'a virtual address as the endpoint, held by one machine at a time',
     broken((draft) => {
-      for (const [configMap, key] of [KUBEADM_CONFIG, ['kube-public/cluster-info', 'kubeconfig'], ['kube-system/kube-proxy', 'kubeconfig.conf']] as const)
-        setConfigMap(draft, [configMap, key], (text) => text.replace('api.dev.kubewright.internal:7443', '10.88.210.100:6443'));
-      on(draft, 'cp-2').addresses.push({ interface: 'host0', address: '10.88.210.100', prefixLength: 32, isFloating: true });
-      for (const { name } of draft.machines) for (const kubeconfig of Object.values(on(draft, name).kubeconfigs)) kubeconfig.server = 'https://10.88.210.100:6443';
+      for (const [configMap, key] of [
+        KUBEADM_CONFIG,
+        ['kube-public/cluster-info', 'kubeconfig'],
+        ['kube-system/kube-proxy', 'kubeconfig.conf'],
+      ] as const)
+        setConfigMap(draft, [configMap, key], (text) =>
+          text.replace('api.dev.kubewright.internal:7443', '10.88.210.100:6443'),
+        );
+      on(draft, 'cp-2').addresses.push({
+        interface: 'host0',
+        address: '10.88.210.100',
+        prefixLength: 32,
+        isFloating: true,
+      });
+      for (const { name } of draft.machines)
+        for (const kubeconfig of Object.values(on(draft, name).kubeconfigs))
+          kubeconfig.server = 'https://10.88.210.100:6443';
       for (const name of ['cp-1', 'cp-2', 'cp-3']) {
         const certificate = on(draft, name).certificates['/etc/kubernetes/pki/apiserver.crt']!;
         certificate.addresses = [...certificate.addresses, '10.88.210.100'];
@@ -108,13 +172,17 @@ const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
   [
     'a name that resolves to all control planes',
     broken((draft) => {
-      for (const { name } of draft.machines) on(draft, name).names['api.dev.kubewright.internal'] = ['10.88.210.11', '10.88.210.12', '10.88.210.13'];
+      for (const { name } of draft.machines)
+        on(draft, name).names['api.dev.kubewright.internal'] = ['10.88.210.11', '10.88.210.12', '10.88.210.13'];
     }),
   ],
   [
     'a node port of haproxy for something else',
     broken((draft) => {
-      on(draft, 'w-1').balancers = [...on(draft, 'w-1').balancers, { program: 'haproxy', path: '/etc/haproxy/haproxy.cfg', upstreams: [{ text: '192.0.2.1:80', line: 3 }] }];
+      on(draft, 'w-1').balancers = [
+        ...on(draft, 'w-1').balancers,
+        { program: 'haproxy', path: '/etc/haproxy/haproxy.cfg', upstreams: [{ text: '192.0.2.1:80', line: 3 }] },
+      ];
     }),
   ],
   [
@@ -132,7 +200,8 @@ const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
   [
     "a machine's own address and name in a flag",
     broken((draft) => {
-      for (const [index, name] of ['cp-1', 'cp-2', 'cp-3'].entries()) setFlag(draft, name, ['kube-apiserver', 'goaway-chance'], `${name}/10.88.210.1${index + 1}`);
+      for (const [index, name] of ['cp-1', 'cp-2', 'cp-3'].entries())
+        setFlag(draft, name, ['kube-apiserver', 'goaway-chance'], `${name}/10.88.210.1${index + 1}`);
     }),
   ],
   [
@@ -144,7 +213,9 @@ const NEUTRAL: readonly (readonly [string, AuditSnapshot])[] = [
   [
     'a NO_PROXY of the runtime that lists some machines and the range of all',
     broken((draft) => {
-      on(draft, 'w-1').processes.find((process) => process.name === 'containerd')!.environment = { NO_PROXY: 'localhost,10.88.210.11,10.88.210.12,10.88.210.0/24' };
+      on(draft, 'w-1').processes.find((process) => process.name === 'containerd')!.environment = {
+        NO_PROXY: 'localhost,10.88.210.11,10.88.210.12,10.88.210.0/24',
+      };
     }),
   ],
   [
@@ -182,18 +253,28 @@ describe('what could not be seen', () => {
   it('is told once for a machine, and is no finding', () => {
     const { findings, unknown: unseen } = auditFindings(
       broken((draft) => {
-        draft.machines.find(({ name }) => name === 'cp-2')!.facts = { state: 'unreachable', why: 'it refuses the login' };
+        draft.machines.find(({ name }) => name === 'cp-2')!.facts = {
+          state: 'unreachable',
+          why: 'it refuses the login',
+        };
       }),
       NOW,
     );
     expect(findings).toEqual([]);
-    expect(unseen).toEqual([{ node: 'cp-2', what: 'the machine: processes, files, certificates', why: 'it refuses the login' }]);
+    expect(unseen).toEqual([
+      { node: 'cp-2', what: 'the machine: processes, files, certificates', why: 'it refuses the login' },
+    ]);
   });
 
   it('is the cluster, where no API server answered', () => {
-    const { findings, unknown: unseen } = auditFindings({ ...ourCluster(3, 1), cluster: unknown('no API server answered') }, NOW);
+    const { findings, unknown: unseen } = auditFindings(
+      { ...ourCluster(3, 1), cluster: unknown('no API server answered') },
+      NOW,
+    );
     expect(findings).toEqual([]);
-    expect(unseen).toEqual([{ what: 'the cluster: nodes, shared objects, etcd members', why: 'no API server answered' }]);
+    expect(unseen).toEqual([
+      { what: 'the cluster: nodes, shared objects, etcd members', why: 'no API server answered' },
+    ]);
   });
 
   it.each([
@@ -232,7 +313,9 @@ describe('what could not be seen', () => {
       },
       { node: 'w-1', what: 'the machine: processes, files, certificates', why: 'it was not looked at' },
     ],
-  ])('%s', (_, change, unseen) => expect(auditFindings(broken(change), NOW)).toEqual({ findings: [], unknown: [unseen] }));
+  ])('%s', (_, change, unseen) =>
+    expect(auditFindings(broken(change), NOW)).toEqual({ findings: [], unknown: [unseen] }),
+  );
 
   it.each(auditRules.map((rule) => [rule.code, rule] as const))('breaks nothing: %s', (_, rule) =>
     expect(rule.check(auditView({ machines: [], cluster: unknown('x') }, NOW))).toEqual({ findings: [], unknown: [] }),
@@ -241,7 +324,10 @@ describe('what could not be seen', () => {
 
 describe('hostile shared objects', () => {
   const huge = `kind: ClusterConfiguration\nlist:\n${'- x\n'.repeat(100_000)}`;
-  const bomb = `a0: &a0 [x,x]\n${Array.from({ length: 40 }, (_, index) => `a${index + 1}: &a${index + 1} [*a${index},*a${index}]`).join('\n')}\n`;
+  const bomb =
+    'a0: &a0 [x,x]\n' +
+    Array.from({ length: 40 }, (_, index) => `a${index + 1}: &a${index + 1} [*a${index},*a${index}]`).join('\n') +
+    '\n';
   it.each([
     ['huge', huge],
     ['a bomb of aliases', bomb],
@@ -255,7 +341,9 @@ describe('hostile shared objects', () => {
       broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, () => text)),
       NOW,
     );
-    expect([...new Set(findings.map(({ code }) => code))].filter((code) => code !== 'shared-object-broken')).toEqual([]);
+    expect([...new Set(findings.map(({ code }) => code))].filter((code) => code !== 'shared-object-broken')).toEqual(
+      [],
+    );
   });
 
   it.each([KUBE_PROXY_CONFIG, KUBELET_CONFIG_MAP] as const)('%s %s that is a list of nothing', (configMap, key) =>

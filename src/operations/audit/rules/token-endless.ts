@@ -12,7 +12,9 @@ export const tokenEndless = defineAuditRule({
     if (cluster?.tokens.state !== 'known') return [];
     const endless = cluster.tokens.value.filter(({ expires }) => expires === undefined);
     return complainOf(
-      endless.map(({ id, description }) => `token ${id}${description === '' ? '' : ` (${description})`} has no expiration`),
+      endless.map(
+        ({ id, description }) => `token ${id}${description === '' ? '' : ` (${description})`} has no expiration`,
+      ),
       { repair: { kind: 'delete-tokens', ids: endless.map(({ id }) => id) } },
     );
   },

@@ -5,14 +5,21 @@ export const tokenExpired = defineAuditRule({
   code: 'token-expired',
   severity: 'warning',
   title: 'expired bootstrap tokens still exist',
-  why: 'the controller manager deletes expired tokens. If they still exist, its token cleaner does not run, and other tokens will stay too',
+  why:
+    'the controller manager deletes expired tokens. ' +
+    'If they still exist, its token cleaner does not run, and other tokens will stay too',
   fix: 'run kubeadm token delete ID, and check that --controllers of kube-controller-manager contains tokencleaner',
   isRepaired: true,
   judge: ({ cluster, now }) => {
     if (cluster?.tokens.state !== 'known') return [];
-    const expired = cluster.tokens.value.filter(({ expires }) => expires !== undefined && Date.parse(expires) < now.getTime() - TOLERANCE_MS);
+    const expired = cluster.tokens.value.filter(
+      ({ expires }) => expires !== undefined && Date.parse(expires) < now.getTime() - TOLERANCE_MS,
+    );
     return complainOf(
-      expired.map(({ id, description, expires }) => `token ${id}${description === '' ? '' : ` (${description})`} expired at ${expires ?? ''}`),
+      expired.map(
+        ({ id, description, expires }) =>
+          `token ${id}${description === '' ? '' : ` (${description})`} expired at ${expires ?? ''}`,
+      ),
       { repair: { kind: 'delete-tokens', ids: expired.map(({ id }) => id) } },
     );
   },

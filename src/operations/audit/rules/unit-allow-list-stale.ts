@@ -9,8 +9,12 @@ export const unitAllowListStale = defineAuditRule({
   code: 'unit-allow-list-stale',
   severity: 'error',
   title: 'a unit accepts only listed machines, and a control plane is missing',
-  why: 'the API server on that control plane does not reach the kubelet. Logs, exec, port-forward and metrics fail whenever that API server answers',
-  fix: 'add the network of the machines as one range to IPAddressAllow of the reported unit. Then reload systemd and restart the unit',
+  why:
+    'the API server on that control plane does not reach the kubelet. ' +
+    'Logs, exec, port-forward and metrics fail whenever that API server answers',
+  fix:
+    'add the network of the machines as one range to IPAddressAllow of the reported unit. ' +
+    'Then reload systemd and restart the unit',
   judge: (view) =>
     seenMachines(view).flatMap(({ name, facts }) =>
       complainOf(
@@ -22,11 +26,16 @@ export const unitAllowListStale = defineAuditRule({
 
 function missing({ controlPlanes }: AuditView, unit: string, allowed: readonly string[]): readonly string[] {
   // Ignore lists that contain only ranges, or no control plane of this cluster.
-  const lists = controlPlanes.some(({ addresses }) => allowed.some((entry) => isAddress(entry) && addresses.includes(entry)));
+  const lists = controlPlanes.some(({ addresses }) =>
+    allowed.some((entry) => isAddress(entry) && addresses.includes(entry)),
+  );
   if (!lists) return [];
-  const isLetIn = (address: string): boolean => allowed.some((entry) => entry === address || entry === 'any' || isInRange(address, entry));
+  const isLetIn = (address: string): boolean =>
+    allowed.some((entry) => entry === address || entry === 'any' || isInRange(address, entry));
   const out = controlPlanes.filter(({ addresses }) => addresses.length > 0 && !addresses.some(isLetIn));
   return out.map(
-    ({ name, addresses }) => `IPAddressAllow of ${unit} lists ${allowed.filter((entry) => !isNeutralHost(entry)).join(' ')} and not ${addresses[0] ?? ''}, the address of ${name}`,
+    ({ name, addresses }) =>
+      `IPAddressAllow of ${unit} lists ${allowed.filter((entry) => !isNeutralHost(entry)).join(' ')} ` +
+      `and not ${addresses[0] ?? ''}, the address of ${name}`,
   );
 }

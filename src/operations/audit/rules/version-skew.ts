@@ -44,10 +44,20 @@ function ofKubelets(view: AuditView): readonly Complaint[] {
     const version = plainVersion(node?.kubeletVersion ?? '');
     if (version === undefined) return [];
     const line = (api: string, words: string) => `kubelet of ${name}: ${version}, API server: ${api}: ${words}`;
-    if (minorsBehind(version, oldest) < 0) return [{ node: name, evidence: [line(oldest, 'a kubelet must not be newer')] }];
-    if (minorsBehind(version, newest) > KUBELET_MAY_BE_BEHIND) return [{ node: name, evidence: [line(newest, `a kubelet may be ${KUBELET_MAY_BE_BEHIND} minor versions older`)] }];
+    if (minorsBehind(version, oldest) < 0)
+      return [{ node: name, evidence: [line(oldest, 'a kubelet must not be newer')] }];
+    if (minorsBehind(version, newest) > KUBELET_MAY_BE_BEHIND)
+      return [
+        { node: name, evidence: [line(newest, `a kubelet may be ${KUBELET_MAY_BE_BEHIND} minor versions older`)] },
+      ];
     return minorsBehind(version, newest) > 0
-      ? [{ node: name, evidence: [line(newest, 'supported, but upgrade it before the next upgrade of the control planes')], severity: 'warning' }]
+      ? [
+          {
+            node: name,
+            evidence: [line(newest, 'supported, but upgrade it before the next upgrade of the control planes')],
+            severity: 'warning',
+          },
+        ]
       : [];
   });
 }

@@ -9,7 +9,9 @@ export const webhookAuthorityExpired = defineAuditRule({
   severity: 'warning',
   title: 'the CA of a webhook expires within two weeks',
   why: 'from then on the API server cannot verify the webhook, and rejects every object that the webhook would judge',
-  fix: 'renew the certificate of the webhook and the caBundle in its configuration, as the documentation of its software describes',
+  fix:
+    'renew the certificate of the webhook and the caBundle in its configuration, ' +
+    'as the documentation of its software describes',
   grades: 'an error if it has expired',
   judge: ({ cluster, now }) =>
     (cluster?.webhooks ?? []).flatMap(({ configuration, name, authorityEnds }) => {

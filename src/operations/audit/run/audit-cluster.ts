@@ -1,7 +1,5 @@
-import type { ReportJson } from '../../../contract/report.ts';
-import { auditReportJson } from '../../../contract/report.ts';
-import type { RuleJson } from '../../../contract/rule.ts';
-import { ruleJson } from '../../../contract/rule.ts';
+import { auditReportJson, type ReportJson } from '../../../contract/report.ts';
+import { ruleJson, type RuleJson } from '../../../contract/rule.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import type { AuditFacts } from '../facts/audit-facts.ts';
 import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
@@ -9,9 +7,8 @@ import { COMPONENTS } from '../../../facts/machine/programs.ts';
 import { auditFindings, auditRules } from '../rules/audit-rules.ts';
 import type { RuleResult } from '../../../rules/finding.ts';
 import { unseenLines, withAdvice } from '../../../app/look/unseen-fact.ts';
-import type { AuditLook } from './observe-for-audit.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
-import { lookForAudit } from './observe-for-audit.ts';
+import { lookForAudit, type AuditLook } from './observe-for-audit.ts';
 
 export interface AuditRequest {
   readonly reach: AuditReach;
@@ -21,10 +18,13 @@ export interface AuditRequest {
 }
 
 /**
- * Inspects any cluster that was made with kubeadm, and changes nothing. The report lists what could not be seen. Throws `cluster-unreachable` if no machine
- * answers or none is part of a cluster.
+ * Inspects any cluster that was made with kubeadm, and changes nothing. The report lists what could not be seen.
+ * Throws `cluster-unreachable` if no machine answers or none is part of a cluster.
  */
-export async function auditCluster({ only = [], ...request }: AuditRequest & { readonly only?: readonly string[] }): Promise<ReportJson> {
+export async function auditCluster({
+  only = [],
+  ...request
+}: AuditRequest & { readonly only?: readonly string[] }): Promise<ReportJson> {
   const { snapshot } = await lookAtCluster(request);
   return reportOf(onlyOf(auditFindings(snapshot, new Date()), only), snapshot);
 }
@@ -49,7 +49,8 @@ export async function lookAtCluster({ reach, signal, onProgress = () => undefine
     });
   }
   onProgress(`inspected ${machines.map(({ name }) => name).join(', ')}`);
-  if (cluster.state !== 'known' && !machines.some(({ facts }) => facts.state === 'known' && holdsCluster(facts.value))) throw noClusterOn(machines);
+  if (cluster.state !== 'known' && !machines.some(({ facts }) => facts.state === 'known' && holdsCluster(facts.value)))
+    throw noClusterOn(machines);
   return look;
 }
 
@@ -61,7 +62,8 @@ function trustWords({ given, controlPlanes }: AuditReach, cluster: AuditSnapshot
   return [
     isNamed
       ? `${via} reports the state of the cluster. kubewright trusts it because you named it`
-      : `${via} reports the state of the cluster. kubewright trusts it because its certificate is from the CA of ${given.map(({ target }) => target.name).join(', ')}, which you named`,
+      : `${via} reports the state of the cluster. kubewright trusts it because its certificate ` +
+        `is from the CA of ${given.map(({ target }) => target.name).join(', ')}, which you named`,
   ];
 }
 
@@ -69,15 +71,21 @@ const KUBERNETES = new Set<string>(COMPONENTS);
 
 /** A node runs at least a kubelet, or has a static pod or a kubeconfig for one. */
 function holdsCluster({ processes, manifests, kubeconfigs }: AuditFacts): boolean {
-  return processes.some(({ name }) => KUBERNETES.has(name)) || manifests.length > 0 || Object.keys(kubeconfigs).length > 0;
+  return (
+    processes.some(({ name }) => KUBERNETES.has(name)) || manifests.length > 0 || Object.keys(kubeconfigs).length > 0
+  );
 }
 
 function noClusterOn(machines: AuditSnapshot['machines']): AppError {
   const seen = machines.filter(({ facts }) => facts.state === 'known').map(({ name }) => name);
-  return new AppError('cluster-unreachable', `there is no cluster on ${seen.join(', ')}: no kubelet, static pod or kubeconfig of Kubernetes was found`, {
-    hint: 'name a control plane of the cluster',
-    details: unseenLines(machines.flatMap(({ facts }) => (facts.state === 'known' ? [] : [facts]))),
-  });
+  return new AppError(
+    'cluster-unreachable',
+    `there is no cluster on ${seen.join(', ')}: no kubelet, static pod or kubeconfig of Kubernetes was found`,
+    {
+      hint: 'name a control plane of the cluster',
+      details: unseenLines(machines.flatMap(({ facts }) => (facts.state === 'known' ? [] : [facts]))),
+    },
+  );
 }
 
 /** Findings in the form that commands print. */

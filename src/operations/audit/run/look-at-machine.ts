@@ -7,12 +7,10 @@ import { inspectRequest } from '../facts/inspect-request.ts';
 import { inspectScript } from '../facts/inspect-script.ts';
 import type { AuditFacts } from '../facts/audit-facts.ts';
 import { parseClusterView } from '../facts/parse-cluster-view.ts';
-import type { Discovered } from '../facts/parse-discovered.ts';
-import { parseDiscovered } from '../facts/parse-discovered.ts';
+import { parseDiscovered, type Discovered } from '../facts/parse-discovered.ts';
 import { parseInspected } from '../facts/parse-inspected.ts';
 import type { Host } from '../../../hosts/host.ts';
-import { known, unknown } from '../../../plan/fact.ts';
-import type { Fact } from '../../../plan/fact.ts';
+import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { unseenFact } from '../../../app/look/unseen-fact.ts';
 
 const LOOK_TIMEOUT_MS = 20_000;
@@ -27,22 +25,37 @@ export interface Looked {
 
 /** First round trip: the identity of the machine and its running processes. */
 export function discoverMachine(host: Host, signal: AbortSignal): Promise<Fact<Discovered>> {
-  return factOf(host, signal, async () => parseDiscovered(await host.read(discoverScript(), { signal, timeoutMs: LOOK_TIMEOUT_MS })));
+  return factOf(host, signal, async () =>
+    parseDiscovered(await host.read(discoverScript(), { signal, timeoutMs: LOOK_TIMEOUT_MS })),
+  );
 }
 
 /** Second round trip: the files that those processes use. */
-export async function inspectMachine(host: Host, found: Fact<Discovered>, signal: AbortSignal): Promise<Fact<AuditFacts>> {
+export async function inspectMachine(
+  host: Host,
+  found: Fact<Discovered>,
+  signal: AbortSignal,
+): Promise<Fact<AuditFacts>> {
   if (found.state !== 'known') return found;
   const request = inspectRequest(found.value);
-  return factOf(host, signal, async () => ({ ...found.value, ...parseInspected(await host.read(inspectScript(request), { signal, timeoutMs: LOOK_TIMEOUT_MS }), request) }));
+  return factOf(host, signal, async () => ({
+    ...found.value,
+    ...parseInspected(await host.read(inspectScript(request), { signal, timeoutMs: LOOK_TIMEOUT_MS }), request),
+  }));
 }
 
 /** Reads the cluster through this machine's own API server. Undefined if none runs. */
-export async function readClusterThrough(host: Host, found: Discovered, signal: AbortSignal): Promise<Fact<ClusterView> | undefined> {
+export async function readClusterThrough(
+  host: Host,
+  found: Discovered,
+  signal: AbortSignal,
+): Promise<Fact<ClusterView> | undefined> {
   const access = clusterAccess(found);
   if (access === undefined) return undefined;
   const { name } = host.target;
-  const answer = await factOf(host, signal, async () => parseClusterView(await host.read(clusterViewScript(access), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), name));
+  const answer = await factOf(host, signal, async () =>
+    parseClusterView(await host.read(clusterViewScript(access), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), name),
+  );
   return answer.state === 'known' ? answer.value : answer;
 }
 
@@ -52,7 +65,10 @@ async function factOf<T>(host: Host, signal: AbortSignal, look: () => Promise<T>
     return known(await look());
   } catch (error) {
     if (signal.aborted) throw error;
-    if (!(error instanceof AppError)) return unknown(`the answer of ${host.target.name} is invalid: ${error instanceof Error ? error.message : String(error)}`);
+    if (!(error instanceof AppError))
+      return unknown(
+        `the answer of ${host.target.name} is invalid: ${error instanceof Error ? error.message : String(error)}`,
+      );
     return unseenFact(error, signal);
   }
 }

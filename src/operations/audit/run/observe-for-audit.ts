@@ -4,16 +4,13 @@ import type { ClusterView } from '../facts/cluster-view.ts';
 import { isMachineAddress } from '../facts/machine-address.ts';
 import { addressesOfMachine, leadsOf, undialledAddresses } from '../facts/machines-of-cluster.ts';
 import type { Host } from '../../../hosts/host.ts';
-import { unknown } from '../../../plan/fact.ts';
-import type { Fact } from '../../../plan/fact.ts';
-import { toHostId } from '../../../plan/plan.ts';
-import type { HostId } from '../../../plan/plan.ts';
+import { unknown, type Fact } from '../../../plan/fact.ts';
+import { toHostId, type HostId } from '../../../plan/plan.ts';
 import { splitWords } from '../../../rules/evidence/control-plane-doubts.ts';
 import { AwaitedMachines } from '../../../app/look/awaited-machines.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { confirmedBy } from './confirm-leads.ts';
-import { discoverMachine, inspectMachine, readClusterThrough } from './look-at-machine.ts';
-import type { Looked } from './look-at-machine.ts';
+import { discoverMachine, inspectMachine, readClusterThrough, type Looked } from './look-at-machine.ts';
 import { nameOf } from './name-machines.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 
@@ -32,10 +29,15 @@ interface Believed {
 }
 
 /**
- * Inspects the given machines, then the cluster through one of them, then all further machines that the cluster names. Each machine takes two round trips.
- * Machines found on the way are not asked about the cluster, unless a given machine has confirmed their API server over TLS.
+ * Inspects the given machines, then the cluster through one of them, then all further machines that the cluster names.
+ * Each machine takes two round trips. Machines found on the way are not asked about the cluster, unless a given machine
+ * has confirmed their API server over TLS.
  */
-export async function lookForAudit(reach: AuditReach, signal: AbortSignal, onProgress?: (line: string) => void): Promise<AuditLook> {
+export async function lookForAudit(
+  reach: AuditReach,
+  signal: AbortSignal,
+  onProgress?: (line: string) => void,
+): Promise<AuditLook> {
   using awaited = new AwaitedMachines(onProgress);
   const more = (addresses: readonly string[]): readonly Host[] => reach.more(addresses.filter(isMachineAddress));
   const given = await lookAt(reach.given, awaited, signal);
@@ -55,7 +57,8 @@ export async function lookForAudit(reach: AuditReach, signal: AbortSignal, onPro
     if (confirmed.length > 0) cluster = await readCluster(confirmed, signal);
     else if (leads.found.length > 0)
       cluster = unknown(
-        `no API server at ${leads.found.map(({ host }) => host.target.address).join(', ')} has a certificate from the CA of the named machines. Name a control plane`,
+        `no API server at ${leads.found.map(({ host }) => host.target.address).join(', ')} ` +
+          'has a certificate from the CA of the named machines. Name a control plane',
       );
     machines = [...seen, ...(await leads.machines)];
   }
@@ -73,7 +76,12 @@ interface Looking {
 
 /** Returns before the inspection ends, so that the cluster is read at the same time. */
 async function lookAt(hosts: readonly Host[], awaited: AwaitedMachines, signal: AbortSignal): Promise<Looking> {
-  const found = await Promise.all(hosts.map(async (host) => ({ host, found: await awaited.answerOf(host.target.name, discoverMachine(host, signal)) })));
+  const found = await Promise.all(
+    hosts.map(async (host) => ({
+      host,
+      found: await awaited.answerOf(host.target.name, discoverMachine(host, signal)),
+    })),
+  );
   const inspect = async (entry: Omit<Looked, 'facts'>): Promise<Looked> => ({
     ...entry,
     facts: await awaited.answerOf(entry.host.target.name, inspectMachine(entry.host, entry.found, signal)),
@@ -89,21 +97,33 @@ async function readCluster(found: readonly Omit<Looked, 'facts'>[], signal: Abor
     if (answer?.state === 'known') return answer;
     if (answer !== undefined) failures.push(answer.why);
   }
-  return unknown(failures.length === 0 ? 'no reachable machine runs an API server' : `no API server answered: ${failures.join('; ')}`);
+  return unknown(
+    failures.length === 0
+      ? 'no reachable machine runs an API server'
+      : `no API server answered: ${failures.join('; ')}`,
+  );
 }
 
-/** Returns the first answer, unless its machine trusts another CA than most of the candidates. In that case, asks the majority. */
+/**
+ * Returns the first answer, unless its machine trusts another CA than most of the candidates.
+ * In that case, asks the majority.
+ */
 async function believed(first: Fact<ClusterView>, speakers: readonly Looked[], signal: AbortSignal): Promise<Believed> {
   const votes = speakers.flatMap(({ host, facts }) => {
-    const certificates = new Set(facts.state === 'known' ? Object.values(facts.value.kubeconfigs).flatMap(({ authorities }) => authorities) : []);
+    const certificates = new Set(
+      facts.state === 'known' ? Object.values(facts.value.kubeconfigs).flatMap(({ authorities }) => authorities) : [],
+    );
     return certificates.size === 0 ? [] : [{ name: host.target.name, certificates }];
   });
   const { agreed, differing, partial, split } = compareVotes(votes);
   if (split.length > 0) return { cluster: unknown(splitWords(split)), doubts: [splitWords(split)] };
   const doubts = [...differing, ...partial].map(
-    (name) => `kubewright ignores what ${name} reports about the cluster: its kubeconfigs trust another CA than those of ${agreed.join(', ')}`,
+    (name) =>
+      `kubewright ignores what ${name} reports about the cluster: ` +
+      `its kubeconfigs trust another CA than those of ${agreed.join(', ')}`,
   );
-  if (first.state !== 'known' || votes.length === 0 || agreed.includes(first.value.via)) return { cluster: first, doubts };
+  if (first.state !== 'known' || votes.length === 0 || agreed.includes(first.value.via))
+    return { cluster: first, doubts };
   const others = speakers.filter(({ host }) => agreed.includes(host.target.name));
   return { cluster: await readCluster(others, signal), doubts };
 }

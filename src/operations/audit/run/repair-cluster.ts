@@ -2,10 +2,8 @@ import type { ReportJson } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { sharedValueAt } from '../rules/evidence/shared-documents.ts';
 import { KUBEADM } from '../../../facts/shared-names.ts';
-import type { AuditView } from '../rules/audit-view.ts';
-import { auditView } from '../rules/audit-view.ts';
-import { hostIdOfMachine } from '../plan/repair-planning.ts';
-import type { ByHand } from '../plan/repair-planning.ts';
+import { auditView, type AuditView } from '../rules/audit-view.ts';
+import { hostIdOfMachine, type ByHand } from '../plan/repair-planning.ts';
 import { whyNoApi, planRepair, repairProbes } from '../plan/plan-repair.ts';
 import { revertedRepairs } from '../plan/reverted-repairs.ts';
 import { auditFindings } from '../rules/audit-rules.ts';
@@ -16,8 +14,7 @@ import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { refuseRejectedPods } from '../../../app/refusals/refuse-rejected-pods.ts';
 import { sayWhatIsLeft } from '../../../app/journal/run-journal.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
-import type { AuditRequest } from './audit-cluster.ts';
-import { lookAtCluster, onlyOf, reportOf } from './audit-cluster.ts';
+import { lookAtCluster, onlyOf, reportOf, type AuditRequest } from './audit-cluster.ts';
 import type { Purpose } from '../../../app/consents/purpose.ts';
 
 export interface RepairRequest extends AuditRequest {
@@ -38,8 +35,8 @@ export interface PlannedRepair extends RunnablePlan {
 }
 
 /**
- * Audits a cluster, looks again at what the repairs would change, and plans them. Changes nothing. Throws `cluster-unreachable` if no API server answers,
- * because no repair is safe without one.
+ * Audits a cluster, looks again at what the repairs would change, and plans them. Changes nothing.
+ * Throws `cluster-unreachable` if no API server answers, because no repair is safe without one.
  */
 export async function planClusterRepair(request: RepairRequest): Promise<PlannedRepair> {
   const { signal, only, purpose, onProgress = () => undefined } = request;
@@ -52,13 +49,23 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
   const journalName = cluster;
   sayWhatIsLeft(journalName, { purpose, onProgress });
   const controlPlanes = view.controlPlanes.filter(({ facts }) => facts !== undefined).map(hostIdOfMachine);
-  const snapshot = await observeStarted(repairProbes({ findings, view }), { fleet, controlPlanes, signal, onProgress, purpose });
+  const snapshot = await observeStarted(repairProbes({ findings, view }), {
+    fleet,
+    controlPlanes,
+    signal,
+    onProgress,
+    purpose,
+  });
   const { plan, refused, byHand } = planRepair({ findings, view, snapshot });
   if (whyNoApi({ view, snapshot }) !== undefined && refused.length > 0)
-    throw new AppError('cluster-unreachable', 'no API server answers, and every repair needs one; nothing was changed', {
-      details: refused.map(({ id, why }) => `${id}: ${why}`),
-      retry: 'safe',
-    });
+    throw new AppError(
+      'cluster-unreachable',
+      'no API server answers, and every repair needs one; nothing was changed',
+      {
+        details: refused.map(({ id, why }) => `${id}: ${why}`),
+        retry: 'safe',
+      },
+    );
   checkWellFormed(plan);
   const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
   if (asked !== undefined) await refuseRejectedPods(plan, asked, signal);
@@ -74,7 +81,9 @@ export async function planClusterRepair(request: RepairRequest): Promise<Planned
 
 /** Notices are repaired only if the user asks for their codes. */
 function toRepair({ findings, unknown }: RuleResult, only: readonly string[]): RuleResult {
-  return only.length > 0 ? onlyOf({ findings, unknown }, only) : { findings: findings.filter(({ severity }) => severity !== 'notice'), unknown };
+  return only.length > 0
+    ? onlyOf({ findings, unknown }, only)
+    : { findings: findings.filter(({ severity }) => severity !== 'notice'), unknown };
 }
 
 const DEFAULT_NAME = 'kubernetes';

@@ -6,7 +6,13 @@ import type { StaticPod } from '../../../facts/machine/machine-facts.ts';
 import { foreign as foreignText } from '../../../model/foreign.ts';
 import { kubespray, ourCluster } from './audit-healthy.ts';
 
-type Draft<T> = T extends (...args: never) => unknown ? T : T extends string ? T : T extends object ? { -readonly [K in keyof T]: Draft<T[K]> } : T;
+type Draft<T> = T extends (...args: never) => unknown
+  ? T
+  : T extends string
+    ? T
+    : T extends object
+      ? { -readonly [K in keyof T]: Draft<T[K]> }
+      : T;
 export type SnapshotDraft = Draft<AuditSnapshot>;
 
 /** A snapshot with something changed. */
@@ -40,13 +46,20 @@ export function members(draft: SnapshotDraft): Draft<readonly EtcdMemberFact[]> 
 }
 
 export function manifest(draft: SnapshotDraft, node: string, component: string): Draft<StaticPod> {
-  const found = on(draft, node).manifests.find((candidate) => candidate.type === 'pod' && candidate.component === component);
+  const found = on(draft, node).manifests.find(
+    (candidate) => candidate.type === 'pod' && candidate.component === component,
+  );
   if (found?.type !== 'pod') throw new Error(`${node} has no manifest of ${component}`);
   return found;
 }
 
 /** Sets a flag of a component in its manifest and its running process. `undefined` removes it. */
-export function setFlag(draft: SnapshotDraft, node: string, [component, flag]: readonly [component: string, flag: string], value: string | undefined): void {
+export function setFlag(
+  draft: SnapshotDraft,
+  node: string,
+  [component, flag]: readonly [component: string, flag: string],
+  value: string | undefined,
+): void {
   const facts = on(draft, node);
   const word = `--${flag}=${value ?? ''}`;
   const isIt = (text: string): boolean => text.startsWith(`--${flag}=`);
@@ -62,7 +75,11 @@ export function setFlag(draft: SnapshotDraft, node: string, [component, flag]: r
   }
 }
 
-export function setConfigMap(draft: SnapshotDraft, [configMap, key]: readonly [configMap: string, key: string], change: (text: string) => string): void {
+export function setConfigMap(
+  draft: SnapshotDraft,
+  [configMap, key]: readonly [configMap: string, key: string],
+  change: (text: string) => string,
+): void {
   const data = cluster(draft).configMaps[configMap];
   const text = data?.[key];
   if (data === undefined || text === undefined) throw new Error(`no ${configMap} ${key}`);
@@ -77,5 +94,7 @@ export const KUBE_PROXY_CONFIG = ['kube-system/kube-proxy', 'config.conf'] as co
 
 /** An extra argument in ClusterConfiguration. */
 export function setSharedArg(draft: SnapshotDraft, flag: string, value: string): void {
-  setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('apiServer: {}', `apiServer:\n  extraArgs:\n  - name: ${flag}\n    value: ${value}`));
+  setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+    text.replace('apiServer: {}', `apiServer:\n  extraArgs:\n  - name: ${flag}\n    value: ${value}`),
+  );
 }

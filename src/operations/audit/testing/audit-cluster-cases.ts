@@ -11,7 +11,13 @@ const PKI = '/etc/kubernetes/pki';
 
 function withWebhook(change: Partial<WebhookView>): AuditSnapshot {
   return broken((draft) => {
-    const webhook = { configuration: 'validatingwebhookconfiguration/policies', name: 'pods.example.com', service: 'policies/gone', isServed: true, judgesPods: false };
+    const webhook = {
+      configuration: 'validatingwebhookconfiguration/policies',
+      name: 'pods.example.com',
+      service: 'policies/gone',
+      isServed: true,
+      judgesPods: false,
+    };
     cluster(draft).webhooks = [{ ...webhook, ...change }];
   });
 }
@@ -22,7 +28,8 @@ export const clusterCases: readonly AuditCase[] = [
     'a kubelet whose request nobody approves',
     broken((draft) => {
       const node = cluster(draft).nodes['w-1'];
-      if (node !== undefined) node.servingRequest = { name: 'csr-abcde', state: 'pending', since: '2026-01-01T00:00:00Z' };
+      if (node !== undefined)
+        node.servingRequest = { name: 'csr-abcde', state: 'pending', since: '2026-01-01T00:00:00Z' };
     }),
     'kubelet-certificate-pending',
     'error',
@@ -70,7 +77,11 @@ export const clusterCases: readonly AuditCase[] = [
         isHealthy: false,
         isLeader: false,
       });
-      cluster(draft).etcdMembers = known([...members(draft), dead('cp-9', '10.88.210.19'), dead('cp-8', '10.88.210.18')]);
+      cluster(draft).etcdMembers = known([
+        ...members(draft),
+        dead('cp-9', '10.88.210.19'),
+        dead('cp-8', '10.88.210.18'),
+      ]);
     }),
     'etcd-member-without-node',
     'error',
@@ -85,7 +96,13 @@ export const clusterCases: readonly AuditCase[] = [
     'error',
     'member cp-3',
   ],
-  ['two members', changed(ourCluster(2, 1), () => undefined), 'etcd-even-members', 'warning', '2 members (cp-1, cp-2): 2 must be there, none may fail'],
+  [
+    'two members',
+    changed(ourCluster(2, 1), () => undefined),
+    'etcd-even-members',
+    'warning',
+    '2 members (cp-1, cp-2): 2 must be there, none may fail',
+  ],
   [
     'a control plane without a member',
     changed(ourCluster(4, 1), (draft) => {
@@ -107,7 +124,10 @@ export const clusterCases: readonly AuditCase[] = [
   [
     'a full database of etcd',
     broken((draft) => {
-      Object.assign(members(draft)[1]!, { alarms: ['NOSPACE'], database: { sizeBytes: 2 * 1024 ** 3, usedBytes: 1024 ** 3, quotaBytes: 2 * 1024 ** 3 } });
+      Object.assign(members(draft)[1]!, {
+        alarms: ['NOSPACE'],
+        database: { sizeBytes: 2 * 1024 ** 3, usedBytes: 1024 ** 3, quotaBytes: 2 * 1024 ** 3 },
+      });
     }),
     'etcd-alarm',
     'error',
@@ -134,7 +154,11 @@ export const clusterCases: readonly AuditCase[] = [
   [
     'one replica of CoreDNS',
     broken((draft) => {
-      Object.assign(cluster(draft).workloads['kube-system/Deployment/coredns']!, { podNodes: ['w-1'], ready: 1, desired: 1 });
+      Object.assign(cluster(draft).workloads['kube-system/Deployment/coredns']!, {
+        podNodes: ['w-1'],
+        ready: 1,
+        desired: 1,
+      });
     }),
     'coredns-on-one-node',
     'warning',
@@ -189,7 +213,9 @@ export const clusterCases: readonly AuditCase[] = [
   [
     'a network plugin that asks a dead member',
     foreign((draft) => {
-      cluster(draft).configMaps['kube-system/calico-config'] = { etcd_endpoints: foreignText('https://10.89.0.11:2379,https://10.89.0.99:2379') };
+      cluster(draft).configMaps['kube-system/calico-config'] = {
+        etcd_endpoints: foreignText('https://10.89.0.11:2379,https://10.89.0.99:2379'),
+      };
     }),
     'plugin-etcd-endpoints',
     'error',
@@ -225,7 +251,8 @@ export const clusterCases: readonly AuditCase[] = [
   [
     'a certificate that has ended',
     broken((draft) => {
-      on(draft, 'w-1').kubeconfigs['/etc/kubernetes/kubelet.conf']!.clientCertificate!.notAfter = '2026-11-20T00:00:00.000Z';
+      on(draft, 'w-1').kubeconfigs['/etc/kubernetes/kubelet.conf']!.clientCertificate!.notAfter =
+        '2026-11-20T00:00:00.000Z';
     }),
     'certificate-expiry',
     'error',
@@ -320,11 +347,30 @@ export const clusterCases: readonly AuditCase[] = [
     withWebhook({ isServed: false, judgesPods: true }),
     'webhook-unserved',
     'error',
-    'validatingwebhookconfiguration/policies: webhook pods.example.com has failurePolicy Fail, and its service policies/gone has no ready endpoint',
+    'validatingwebhookconfiguration/policies: ' +
+      'webhook pods.example.com has failurePolicy Fail, and its service policies/gone has no ready endpoint',
   ],
-  ['a webhook for other objects without a service', withWebhook({ isServed: false }), 'webhook-unserved', 'warning', 'policies/gone'],
-  ['a webhook whose CA has expired', withWebhook({ authorityEnds: '2026-11-23T00:00:00.000Z' }), 'webhook-authority-expired', 'error', 'expires at 2026-11-23'],
-  ['a webhook whose CA ends soon', withWebhook({ authorityEnds: '2026-11-30T00:00:00.000Z' }), 'webhook-authority-expired', 'warning', 'expires at 2026-11-30'],
+  [
+    'a webhook for other objects without a service',
+    withWebhook({ isServed: false }),
+    'webhook-unserved',
+    'warning',
+    'policies/gone',
+  ],
+  [
+    'a webhook whose CA has expired',
+    withWebhook({ authorityEnds: '2026-11-23T00:00:00.000Z' }),
+    'webhook-authority-expired',
+    'error',
+    'expires at 2026-11-23',
+  ],
+  [
+    'a webhook whose CA ends soon',
+    withWebhook({ authorityEnds: '2026-11-30T00:00:00.000Z' }),
+    'webhook-authority-expired',
+    'warning',
+    'expires at 2026-11-30',
+  ],
   [
     'a registered API without a service',
     broken((draft) => {
@@ -347,7 +393,8 @@ export const clusterCases: readonly AuditCase[] = [
     'a kubelet that does not renew its certificate',
     broken((draft) => {
       const { kubeletConfig } = on(draft, 'w-1');
-      if (kubeletConfig.state === 'known') kubeletConfig.value.fields['rotateCertificates'] = { text: 'false', line: 9 };
+      if (kubeletConfig.state === 'known')
+        kubeletConfig.value.fields['rotateCertificates'] = { text: 'false', line: 9 };
     }),
     'kubelet-certificate-not-renewed',
     'warning',

@@ -1,5 +1,15 @@
 import type { AuditCase } from './audit-case.ts';
-import { KUBEADM_CONFIG, broken, cluster, foreign, manifest, members, on, setConfigMap, setFlag } from './audit-changes.ts';
+import {
+  KUBEADM_CONFIG,
+  broken,
+  cluster,
+  foreign,
+  manifest,
+  members,
+  on,
+  setConfigMap,
+  setFlag,
+} from './audit-changes.ts';
 
 /** Problems of a component on one machine, of its manifest, or of its etcd member. */
 export const componentCases: readonly AuditCase[] = [
@@ -14,7 +24,10 @@ export const componentCases: readonly AuditCase[] = [
     "another's advertise-address in one manifest that the kubelet has not taken yet",
     broken((draft) => {
       const pod = manifest(draft, 'cp-2', 'kube-apiserver');
-      pod.args = pod.args.map(({ text, line }) => ({ text: text.startsWith('--advertise-address=') ? '--advertise-address=10.88.210.11' : text, line }));
+      pod.args = pod.args.map(({ text, line }) => ({
+        text: text.startsWith('--advertise-address=') ? '--advertise-address=10.88.210.11' : text,
+        line,
+      }));
     }),
     'advertise-address-foreign',
     'error',
@@ -24,7 +37,10 @@ export const componentCases: readonly AuditCase[] = [
     'a copy of a manifest next to it',
     broken((draft) => {
       const [first] = on(draft, 'cp-1').manifests;
-      on(draft, 'cp-1').manifests = [...on(draft, 'cp-1').manifests, ...(first === undefined ? [] : [{ ...first, path: `${first.path}.bak` }])];
+      on(draft, 'cp-1').manifests = [
+        ...on(draft, 'cp-1').manifests,
+        ...(first === undefined ? [] : [{ ...first, path: `${first.path}.bak` }]),
+      ];
     }),
     'manifest-twice',
     'error',
@@ -33,7 +49,10 @@ export const componentCases: readonly AuditCase[] = [
   [
     'a manifest that is no YAML',
     broken((draft) => {
-      on(draft, 'cp-1').manifests = [...on(draft, 'cp-1').manifests, { path: '/etc/kubernetes/manifests/etcd.yaml.bak', type: 'broken', why: 'line 3: bad' }];
+      on(draft, 'cp-1').manifests = [
+        ...on(draft, 'cp-1').manifests,
+        { path: '/etc/kubernetes/manifests/etcd.yaml.bak', type: 'broken', why: 'line 3: bad' },
+      ];
     }),
     'manifest-broken',
     'error',
@@ -42,7 +61,10 @@ export const componentCases: readonly AuditCase[] = [
   [
     'a manifest that is not what runs',
     broken((draft) => {
-      manifest(draft, 'cp-2', 'kube-scheduler').args = [...manifest(draft, 'cp-2', 'kube-scheduler').args, { text: '--v=4', line: 21 }];
+      manifest(draft, 'cp-2', 'kube-scheduler').args = [
+        ...manifest(draft, 'cp-2', 'kube-scheduler').args,
+        { text: '--v=4', line: 21 },
+      ];
     }),
     'manifest-not-running',
     'warning',
@@ -69,7 +91,10 @@ export const componentCases: readonly AuditCase[] = [
     broken((draft) => {
       ['cp-1', 'cp-2', 'cp-3'].forEach((name, index) => {
         setFlag(draft, name, ['kube-apiserver', 'encryption-provider-config'], '/etc/kubernetes/pki/enc.yaml');
-        on(draft, name).files['/etc/kubernetes/pki/enc.yaml'] = { type: 'file', sha256: String(Math.min(index, 1)).repeat(64) };
+        on(draft, name).files['/etc/kubernetes/pki/enc.yaml'] = {
+          type: 'file',
+          sha256: String(Math.min(index, 1)).repeat(64),
+        };
       });
     }),
     'control-plane-files-differ',
@@ -106,7 +131,9 @@ export const componentCases: readonly AuditCase[] = [
   ],
   [
     'an API server that asks a dead member',
-    foreign((draft) => setFlag(draft, 'k2', ['kube-apiserver', 'etcd-servers'], 'https://10.89.0.12:2379,https://10.89.0.99:2379')),
+    foreign((draft) =>
+      setFlag(draft, 'k2', ['kube-apiserver', 'etcd-servers'], 'https://10.89.0.12:2379,https://10.89.0.99:2379'),
+    ),
     'etcd-servers-stale',
     'error',
     'contains 10.89.0.99',
@@ -145,7 +172,14 @@ export const componentCases: readonly AuditCase[] = [
   ],
   [
     'the initial cluster of a member names one that is gone',
-    broken((draft) => setFlag(draft, 'cp-3', ['etcd', 'initial-cluster'], 'cp-1=https://10.88.210.11:2380,cp-0=https://10.88.210.10:2380,cp-3=https://10.88.210.13:2380')),
+    broken((draft) =>
+      setFlag(
+        draft,
+        'cp-3',
+        ['etcd', 'initial-cluster'],
+        'cp-1=https://10.88.210.11:2380,cp-0=https://10.88.210.10:2380,cp-3=https://10.88.210.13:2380',
+      ),
+    ),
     'etcd-initial-cluster-stale',
     'notice',
     'contains cp-0=https://10.88.210.10:2380',

@@ -5,8 +5,7 @@ import type { AuditSnapshot } from '../facts/audit-snapshot.ts';
 import type { ClusterView, PodView, WorkloadView } from '../facts/cluster-view.ts';
 import type { NodeFact } from '../../../facts/cluster-facts.ts';
 import { known } from '../../../plan/fact.ts';
-import type { OurNode } from './audit-machines.ts';
-import { ENDPOINT, KUBELET_CONFIG, ourMachine } from './audit-machines.ts';
+import { ENDPOINT, KUBELET_CONFIG, ourMachine, type OurNode } from './audit-machines.ts';
 
 /** The time of the recordings. */
 export const NOW = new Date('2026-11-24T00:00:00Z');
@@ -46,21 +45,47 @@ const KUBE_PROXY = [
   '',
 ].join('\n');
 
-const kubeconfigText = (server: string): string => `apiVersion: v1\nclusters:\n- cluster:\n    server: ${server}\n  name: ""\nkind: Config\n`;
+const kubeconfigText = (server: string): string =>
+  `apiVersion: v1\nclusters:\n- cluster:\n    server: ${server}\n  name: ""\nkind: Config\n`;
 
 function nodeFact({ name, address, isControlPlane }: OurNode): NodeFact {
-  const labels: Readonly<Record<string, string>> = isControlPlane ? { 'node-role.kubernetes.io/control-plane': '' } : {};
-  return { name, isReady: true, isControlPlane, internalIPs: [address], labels, annotations: {}, taints: [], podCIDR: '', kubeletVersion: 'v1.36.3' };
+  const labels: Readonly<Record<string, string>> = isControlPlane
+    ? { 'node-role.kubernetes.io/control-plane': '' }
+    : {};
+  return {
+    name,
+    isReady: true,
+    isControlPlane,
+    internalIPs: [address],
+    labels,
+    annotations: {},
+    taints: [],
+    podCIDR: '',
+    kubeletVersion: 'v1.36.3',
+  };
 }
 
 function workload(podNodes: readonly string[], change: Partial<WorkloadView> = {}): WorkloadView {
-  return { labels: {}, args: [], environment: [], desired: podNodes.length, ready: podNodes.length, isRolledOut: true, podNodes, ...change };
+  return {
+    labels: {},
+    args: [],
+    environment: [],
+    desired: podNodes.length,
+    ready: podNodes.length,
+    isRolledOut: true,
+    podNodes,
+    ...change,
+  };
 }
 
 function clusterView(nodes: readonly OurNode[]): ClusterView {
   const controlPlanes = nodes.filter(({ isControlPlane }) => isControlPlane);
   const names = nodes.map(({ name }) => name);
-  const pods: readonly PodView[] = nodes.map(({ name, address }) => ({ name: `kube-proxy-${name}`, node: name, hostIP: address }));
+  const pods: readonly PodView[] = nodes.map(({ name, address }) => ({
+    name: `kube-proxy-${name}`,
+    node: name,
+    hostIP: address,
+  }));
   return {
     via: names[0] ?? '',
     version: 'v1.36.3',
@@ -83,7 +108,13 @@ function clusterView(nodes: readonly OurNode[]): ClusterView {
       'kube-system/Deployment/coredns': workload(names.slice(-2), { labels: { 'k8s-app': 'kube-dns' } }),
       'kube-system/Deployment/metrics-server': workload(names.slice(-2)),
       'kube-system/DaemonSet/kube-router-netpol': workload(names),
-      'kube-system/DaemonSet/kube-proxy': workload(names, { args: ['/usr/local/bin/kube-proxy', '--config=/var/lib/kube-proxy/config.conf', '--hostname-override=$(NODE_NAME)'] }),
+      'kube-system/DaemonSet/kube-proxy': workload(names, {
+        args: [
+          '/usr/local/bin/kube-proxy',
+          '--config=/var/lib/kube-proxy/config.conf',
+          '--hostname-override=$(NODE_NAME)',
+        ],
+      }),
     },
     pods,
     manualEndpoints: [],
@@ -92,10 +123,17 @@ function clusterView(nodes: readonly OurNode[]): ClusterView {
   };
 }
 
-/** A healthy cluster of kubewright. Control planes are cp-1 to cp-N from 10.88.210.11 on, workers w-1 to w-N from 10.88.210.21 on. */
+/**
+ * A healthy cluster of kubewright. Control planes are cp-1 to cp-N from 10.88.210.11 on, workers w-1 to w-N from
+ * 10.88.210.21 on.
+ */
 export function ourCluster(controlPlanes: number, workers: number): AuditSnapshot {
   const numbered = (count: number, prefix: string, first: number, isControlPlane: boolean): readonly OurNode[] =>
-    Array.from({ length: count }, (_, index) => ({ name: `${prefix}-${index + 1}`, address: `10.88.210.${first + index}`, isControlPlane }));
+    Array.from({ length: count }, (_, index) => ({
+      name: `${prefix}-${index + 1}`,
+      address: `10.88.210.${first + index}`,
+      isControlPlane,
+    }));
   const nodes = [...numbered(controlPlanes, 'cp', 11, true), ...numbered(workers, 'w', 21, false)];
   const members = nodes.filter(({ isControlPlane }) => isControlPlane);
   return { machines: nodes.map((node) => ourMachine(node, members)), cluster: known(clusterView(nodes)) };
@@ -103,5 +141,7 @@ export function ourCluster(controlPlanes: number, workers: number): AuditSnapsho
 
 /** Two recorded states of a Kubespray cluster: new, and after the removal of a control plane. */
 export function kubespray(state: 'healthy' | 'after-removal'): AuditSnapshot {
-  return JSON.parse(readFileSync(join(import.meta.dirname, 'recorded', `kubespray-${state}.json`), 'utf8')) as AuditSnapshot;
+  return JSON.parse(
+    readFileSync(join(import.meta.dirname, 'recorded', `kubespray-${state}.json`), 'utf8'),
+  ) as AuditSnapshot;
 }

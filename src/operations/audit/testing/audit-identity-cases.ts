@@ -49,7 +49,13 @@ export const identityCases: readonly AuditCase[] = [
     'error',
     'host name of cp-1 and w-1 is cp-1',
   ],
-  ["another's node-ip", broken((draft) => setFlag(draft, 'w-1', ['kubelet', 'node-ip'], '10.88.210.11')), 'node-ip-foreign', 'error', '--node-ip=10.88.210.11 is on no interface'],
+  [
+    "another's node-ip",
+    broken((draft) => setFlag(draft, 'w-1', ['kubelet', 'node-ip'], '10.88.210.11')),
+    'node-ip-foreign',
+    'error',
+    '--node-ip=10.88.210.11 is on no interface',
+  ],
   [
     "another's InternalIP",
     broken((draft) => {
@@ -101,7 +107,8 @@ export const identityCases: readonly AuditCase[] = [
   [
     'an API server that asks nobody',
     broken((draft) => {
-      for (const name of ['cp-1', 'cp-2', 'cp-3']) setFlag(draft, name, ['kube-apiserver', 'authorization-mode'], 'AlwaysAllow');
+      for (const name of ['cp-1', 'cp-2', 'cp-3'])
+        setFlag(draft, name, ['kube-apiserver', 'authorization-mode'], 'AlwaysAllow');
     }),
     'api-server-insecure',
     'warning',

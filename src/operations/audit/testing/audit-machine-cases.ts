@@ -46,7 +46,10 @@ export const machineCases: readonly AuditCase[] = [
   [
     'an upstream of nobody',
     broken((draft) => {
-      on(draft, 'w-1').balancers[0]!.upstreams = [...on(draft, 'w-1').balancers[0]!.upstreams, { text: '10.88.210.14:6443', line: 30 }];
+      on(draft, 'w-1').balancers[0]!.upstreams = [
+        ...on(draft, 'w-1').balancers[0]!.upstreams,
+        { text: '10.88.210.14:6443', line: 30 },
+      ];
     }),
     'balancer-upstreams-stale',
     'error',
@@ -67,7 +70,9 @@ export const machineCases: readonly AuditCase[] = [
       on(draft, 'cp-2').addresses.push({ interface: 'eth1', address: '10.89.0.12', prefixLength: 24 });
       on(draft, 'cp-2').certificates['/etc/kubernetes/pki/apiserver.crt']!.addresses.push('10.89.0.12');
       manifest(draft, 'cp-2', 'kube-apiserver').advertisedEndpoint = '10.89.0.12:6443';
-      on(draft, 'w-1').balancers[0]!.upstreams = on(draft, 'w-1').balancers[0]!.upstreams.filter(({ text }) => !text.startsWith('10.88.210.12:'));
+      on(draft, 'w-1').balancers[0]!.upstreams = on(draft, 'w-1').balancers[0]!.upstreams.filter(
+        ({ text }) => !text.startsWith('10.88.210.12:'),
+      );
     }),
     'balancer-upstreams-stale',
     'warning',
@@ -136,7 +141,9 @@ export const machineCases: readonly AuditCase[] = [
   [
     "a list of machines in the runtime's NO_PROXY",
     broken((draft) => {
-      on(draft, 'w-1').processes.find((process) => process.name === 'containerd')!.environment = { NO_PROXY: 'localhost,10.88.210.11,10.88.210.12,10.88.210.21' };
+      on(draft, 'w-1').processes.find((process) => process.name === 'containerd')!.environment = {
+        NO_PROXY: 'localhost,10.88.210.11,10.88.210.12,10.88.210.21',
+      };
     }),
     'runtime-no-proxy-list',
     'warning',
@@ -154,7 +161,13 @@ export const machineCases: readonly AuditCase[] = [
   [
     'a join configuration left',
     broken((draft) => {
-      on(draft, 'w-1').joinFiles = [{ path: '/etc/kubernetes/join.conf', endpoint: { text: '10.88.210.11:6443', line: 6 }, skipsVerification: undefined }];
+      on(draft, 'w-1').joinFiles = [
+        {
+          path: '/etc/kubernetes/join.conf',
+          endpoint: { text: '10.88.210.11:6443', line: 6 },
+          skipsVerification: undefined,
+        },
+      ];
     }),
     'join-file-left',
     'notice',
@@ -163,7 +176,9 @@ export const machineCases: readonly AuditCase[] = [
   [
     'a join that believed everybody',
     broken((draft) => {
-      on(draft, 'w-1').joinFiles = [{ path: '/etc/kubernetes/join.conf', endpoint: undefined, skipsVerification: { text: 'true', line: 8 } }];
+      on(draft, 'w-1').joinFiles = [
+        { path: '/etc/kubernetes/join.conf', endpoint: undefined, skipsVerification: { text: 'true', line: 8 } },
+      ];
     }),
     'join-insecure',
     'warning',

@@ -18,7 +18,11 @@ export const ENDPOINT = 'https://api.dev.kubewright.internal:7443';
 const PKI = '/etc/kubernetes/pki';
 const MANIFESTS = '/etc/kubernetes/manifests';
 
-const AUTHORITIES = { cluster: sha256('kubernetes'), etcd: sha256('etcd-ca'), frontProxy: sha256('front-proxy-ca') } as const;
+const AUTHORITIES = {
+  cluster: sha256('kubernetes'),
+  etcd: sha256('etcd-ca'),
+  frontProxy: sha256('front-proxy-ca'),
+} as const;
 
 export const KUBELET_CONFIG = [
   'apiVersion: kubelet.config.k8s.io/v1beta1',
@@ -45,41 +49,84 @@ export const KUBELET_CONFIG = [
 ].join('\n');
 
 /** Command lines on a control plane of kubeadm 1.36. `before`: the members at the time of its join. */
-function commandsOf({ name, address }: OurNode, before: readonly OurNode[]): Readonly<Record<string, readonly string[]>> {
+function commandsOf(
+  { name, address }: OurNode,
+  before: readonly OurNode[],
+): Readonly<Record<string, readonly string[]>> {
   const conf = (component: string): readonly string[] =>
-    ['authentication-kubeconfig', 'authorization-kubeconfig', 'kubeconfig'].map((flag) => `--${flag}=/etc/kubernetes/${component}.conf`);
+    ['authentication-kubeconfig', 'authorization-kubeconfig', 'kubeconfig'].map(
+      (flag) => `--${flag}=/etc/kubernetes/${component}.conf`,
+    );
   return {
     etcd: [
-      ...['etcd', `--advertise-client-urls=https://${address}:2379`, `--cert-file=${PKI}/etcd/server.crt`, '--client-cert-auth=true', '--data-dir=/var/lib/etcd'],
-      ...[`--initial-advertise-peer-urls=https://${address}:2380`, `--initial-cluster=${[...before].map((node) => `${node.name}=https://${node.address}:2380`).join(',')}`],
+      ...[
+        'etcd',
+        `--advertise-client-urls=https://${address}:2379`,
+        `--cert-file=${PKI}/etcd/server.crt`,
+        '--client-cert-auth=true',
+        '--data-dir=/var/lib/etcd',
+      ],
+      ...[
+        `--initial-advertise-peer-urls=https://${address}:2380`,
+        `--initial-cluster=${[...before].map((node) => `${node.name}=https://${node.address}:2380`).join(',')}`,
+      ],
       ...[
         `--key-file=${PKI}/etcd/server.key`,
         `--listen-client-urls=https://127.0.0.1:2379,https://${address}:2379`,
         `--listen-peer-urls=https://${address}:2380`,
         `--name=${name}`,
       ],
-      ...[`--peer-cert-file=${PKI}/etcd/peer.crt`, `--peer-key-file=${PKI}/etcd/peer.key`, `--peer-trusted-ca-file=${PKI}/etcd/ca.crt`, `--trusted-ca-file=${PKI}/etcd/ca.crt`],
+      ...[
+        `--peer-cert-file=${PKI}/etcd/peer.crt`,
+        `--peer-key-file=${PKI}/etcd/peer.key`,
+        `--peer-trusted-ca-file=${PKI}/etcd/ca.crt`,
+        `--trusted-ca-file=${PKI}/etcd/ca.crt`,
+      ],
     ],
     'kube-apiserver': [
-      ...['kube-apiserver', `--advertise-address=${address}`, '--authorization-mode=Node,RBAC', `--client-ca-file=${PKI}/ca.crt`, '--enable-admission-plugins=NodeRestriction'],
+      ...[
+        'kube-apiserver',
+        `--advertise-address=${address}`,
+        '--authorization-mode=Node,RBAC',
+        `--client-ca-file=${PKI}/ca.crt`,
+        '--enable-admission-plugins=NodeRestriction',
+      ],
       ...[
         `--etcd-cafile=${PKI}/etcd/ca.crt`,
         `--etcd-certfile=${PKI}/apiserver-etcd-client.crt`,
         `--etcd-keyfile=${PKI}/apiserver-etcd-client.key`,
         '--etcd-servers=https://127.0.0.1:2379',
       ],
-      ...[`--kubelet-client-certificate=${PKI}/apiserver-kubelet-client.crt`, `--kubelet-client-key=${PKI}/apiserver-kubelet-client.key`],
+      ...[
+        `--kubelet-client-certificate=${PKI}/apiserver-kubelet-client.crt`,
+        `--kubelet-client-key=${PKI}/apiserver-kubelet-client.key`,
+      ],
       ...[
         `--proxy-client-cert-file=${PKI}/front-proxy-client.crt`,
         `--proxy-client-key-file=${PKI}/front-proxy-client.key`,
         `--requestheader-client-ca-file=${PKI}/front-proxy-ca.crt`,
       ],
-      ...['--secure-port=6443', `--service-account-key-file=${PKI}/sa.pub`, `--service-account-signing-key-file=${PKI}/sa.key`, '--service-cluster-ip-range=10.96.0.0/16'],
+      ...[
+        '--secure-port=6443',
+        `--service-account-key-file=${PKI}/sa.pub`,
+        `--service-account-signing-key-file=${PKI}/sa.key`,
+        '--service-cluster-ip-range=10.96.0.0/16',
+      ],
       ...[`--tls-cert-file=${PKI}/apiserver.crt`, `--tls-private-key-file=${PKI}/apiserver.key`],
     ],
     'kube-controller-manager': [
-      ...['kube-controller-manager', '--bind-address=127.0.0.1', '--cluster-cidr=10.244.0.0/16', ...conf('controller-manager'), `--root-ca-file=${PKI}/ca.crt`],
-      ...[`--cluster-signing-cert-file=${PKI}/ca.crt`, `--cluster-signing-key-file=${PKI}/ca.key`, `--service-account-private-key-file=${PKI}/sa.key`],
+      ...[
+        'kube-controller-manager',
+        '--bind-address=127.0.0.1',
+        '--cluster-cidr=10.244.0.0/16',
+        ...conf('controller-manager'),
+        `--root-ca-file=${PKI}/ca.crt`,
+      ],
+      ...[
+        `--cluster-signing-cert-file=${PKI}/ca.crt`,
+        `--cluster-signing-key-file=${PKI}/ca.key`,
+        `--service-account-private-key-file=${PKI}/sa.key`,
+      ],
     ],
     'kube-scheduler': ['kube-scheduler', '--bind-address=127.0.0.1', ...conf('scheduler')],
   };
@@ -116,7 +163,13 @@ function certificate(subject: string, change: Partial<MachineCertificate> = {}):
 }
 
 function authority(subject: string, fingerprint: string): MachineCertificate {
-  return certificate(subject, { issuer: `CN=${subject}`, isCA: true, notAfter: '2036-11-20T18:56:29.000Z', fingerprint, signedBy: [fingerprint] });
+  return certificate(subject, {
+    issuer: `CN=${subject}`,
+    isCA: true,
+    notAfter: '2036-11-20T18:56:29.000Z',
+    fingerprint,
+    signedBy: [fingerprint],
+  });
 }
 
 function certificatesOf({ name, address, isControlPlane }: OurNode): Readonly<Record<string, MachineCertificate>> {
@@ -127,13 +180,23 @@ function certificatesOf({ name, address, isControlPlane }: OurNode): Readonly<Re
   return {
     ...ca,
     [`${PKI}/apiserver.crt`]: certificate('kube-apiserver', {
-      names: ['api.dev.kubewright.internal', name, 'kubernetes', 'kubernetes.default', 'kubernetes.default.svc', 'kubernetes.default.svc.cluster.local'],
+      names: [
+        'api.dev.kubewright.internal',
+        name,
+        'kubernetes',
+        'kubernetes.default',
+        'kubernetes.default.svc',
+        'kubernetes.default.svc.cluster.local',
+      ],
       addresses: ['10.96.0.1', address],
     }),
     [`${PKI}/apiserver-kubelet-client.crt`]: certificate(`kubelet-client-${name}`),
     [`${PKI}/apiserver-etcd-client.crt`]: certificate(`etcd-client-${name}`, etcd),
     [`${PKI}/front-proxy-ca.crt`]: authority('front-proxy-ca', AUTHORITIES.frontProxy),
-    [`${PKI}/front-proxy-client.crt`]: certificate(`front-proxy-client-${name}`, { issuer: 'CN=front-proxy-ca', signedBy: [AUTHORITIES.frontProxy] }),
+    [`${PKI}/front-proxy-client.crt`]: certificate(`front-proxy-client-${name}`, {
+      issuer: 'CN=front-proxy-ca',
+      signedBy: [AUTHORITIES.frontProxy],
+    }),
     [`${PKI}/etcd/ca.crt`]: authority('etcd-ca', AUTHORITIES.etcd),
     [`${PKI}/etcd/server.crt`]: certificate(`${name} server`, serving),
     [`${PKI}/etcd/peer.crt`]: certificate(`${name} peer`, serving),
@@ -143,7 +206,13 @@ function certificatesOf({ name, address, isControlPlane }: OurNode): Readonly<Re
 function publicKeysOf(certificates: Readonly<Record<string, MachineCertificate>>): AuditFacts['publicKeys'] {
   const ofCertificates = Object.entries(certificates).filter(([path, { isCA }]) => !isCA || path === `${PKI}/ca.crt`);
   const sa = known(sha256('service account'));
-  return { ...Object.fromEntries(ofCertificates.map(([path, { publicKey }]) => [path.replace(/\.crt$/, '.key'), known(publicKey)])), [`${PKI}/sa.key`]: sa, [`${PKI}/sa.pub`]: sa };
+  return {
+    ...Object.fromEntries(
+      ofCertificates.map(([path, { publicKey }]) => [path.replace(/\.crt$/, '.key'), known(publicKey)]),
+    ),
+    [`${PKI}/sa.key`]: sa,
+    [`${PKI}/sa.pub`]: sa,
+  };
 }
 
 function kubeconfigsOf({ name, address, isControlPlane }: OurNode): Readonly<Record<string, KubeconfigView>> {
@@ -164,7 +233,11 @@ function kubeconfigsOf({ name, address, isControlPlane }: OurNode): Readonly<Rec
 
 function processesOf(node: OurNode, commands: Readonly<Record<string, readonly string[]>>): readonly ProcessFact[] {
   const kubelet = [
-    ...['/usr/local/bin/kubelet', '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf', '--kubeconfig=/etc/kubernetes/kubelet.conf'],
+    ...[
+      '/usr/local/bin/kubelet',
+      '--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf',
+      '--kubeconfig=/etc/kubernetes/kubelet.conf',
+    ],
     ...['--config=/var/lib/kubelet/config.yaml', `--node-ip=${node.address}`],
   ];
   const all: readonly (readonly [name: string, args: readonly string[], unit: string])[] = [
@@ -172,9 +245,20 @@ function processesOf(node: OurNode, commands: Readonly<Record<string, readonly s
     ['kubelet', kubelet, 'kubelet.service'],
     ['containerd', ['/usr/local/bin/containerd'], 'containerd.service'],
     ['haproxy', ['/usr/sbin/haproxy', '-Ws', '-f', '/etc/kubewright/api-proxy.cfg'], 'kubewright-api-proxy.service'],
-    ['kube-proxy', ['/usr/local/bin/kube-proxy', '--config=/var/lib/kube-proxy/config.conf', `--hostname-override=${node.name}`], ''],
+    [
+      'kube-proxy',
+      ['/usr/local/bin/kube-proxy', '--config=/var/lib/kube-proxy/config.conf', `--hostname-override=${node.name}`],
+      '',
+    ],
   ];
-  return all.map(([name, args, unit], index) => ({ name, pid: 1900 + index, startTicks: 324_331 + index, args, environment: {}, unit }));
+  return all.map(([name, args, unit], index) => ({
+    name,
+    pid: 1900 + index,
+    startTicks: 324_331 + index,
+    args,
+    environment: {},
+    unit,
+  }));
 }
 
 /** The machine of a node. `controlPlanes` are in the order in which they joined. */
@@ -202,8 +286,16 @@ export function ourMachine(node: OurNode, controlPlanes: readonly OurNode[]): Au
     ],
     processes: processesOf(node, commands),
     manifests: Object.entries(commands).map(([component, command]) => manifestOf(component, command)),
-    kubeletConfig: known({ path: '/var/lib/kubelet/config.yaml', fields: Object.fromEntries(leaves.map(({ path, value, line }) => [path, { text: value, line }])) }),
-    units: { 'kubelet.service': { environmentFiles: ['/var/lib/kubelet/kubeadm-flags.env', '/etc/default/kubelet'], allowedAddresses: [] } },
+    kubeletConfig: known({
+      path: '/var/lib/kubelet/config.yaml',
+      fields: Object.fromEntries(leaves.map(({ path, value, line }) => [path, { text: value, line }])),
+    }),
+    units: {
+      'kubelet.service': {
+        environmentFiles: ['/var/lib/kubelet/kubeadm-flags.env', '/etc/default/kubelet'],
+        allowedAddresses: [],
+      },
+    },
     marks: ['/etc/kubewright'],
     files: {
       '/etc/resolv.conf': { type: 'file' },
@@ -212,7 +304,14 @@ export function ourMachine(node: OurNode, controlPlanes: readonly OurNode[]): Au
     },
     directories: isControlPlane
       ? {
-          '/etc/kubernetes': ['admin.conf', 'controller-manager.conf', 'kubelet.conf', 'manifests', 'pki', 'scheduler.conf'],
+          '/etc/kubernetes': [
+            'admin.conf',
+            'controller-manager.conf',
+            'kubelet.conf',
+            'manifests',
+            'pki',
+            'scheduler.conf',
+          ],
           [PKI]: ['apiserver.crt', 'apiserver.key', 'ca.crt', 'ca.key', 'etcd', 'sa.key', 'sa.pub'],
           [`${PKI}/etcd`]: ['ca.crt', 'ca.key', 'peer.crt', 'peer.key', 'server.crt', 'server.key'],
         }
@@ -221,7 +320,13 @@ export function ourMachine(node: OurNode, controlPlanes: readonly OurNode[]): Au
     publicKeys: isControlPlane ? publicKeysOf(certificates) : {},
     kubeconfigs: kubeconfigsOf(node),
     environmentFiles: {},
-    balancers: [{ program: 'haproxy', path: '/etc/kubewright/api-proxy.cfg', upstreams: controlPlanes.map((each, index) => ({ text: `${each.address}:6443`, line: 24 + index })) }],
+    balancers: [
+      {
+        program: 'haproxy',
+        path: '/etc/kubewright/api-proxy.cfg',
+        upstreams: controlPlanes.map((each, index) => ({ text: `${each.address}:6443`, line: 24 + index })),
+      },
+    ],
     joinFiles: [],
     names: { 'api.dev.kubewright.internal': ['127.0.0.1'] },
     answers: { [ENDPOINT]: true, ...(isControlPlane && { [`https://${address}:6443`]: true }) },

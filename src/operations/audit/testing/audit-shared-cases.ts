@@ -1,5 +1,18 @@
 import type { AuditCase } from './audit-case.ts';
-import { KUBEADM_CONFIG, KUBELET_CONFIG_MAP, KUBE_PROXY_CONFIG, broken, changed, cluster, foreign, manifest, on, setConfigMap, setFlag, setSharedArg } from './audit-changes.ts';
+import {
+  KUBEADM_CONFIG,
+  KUBELET_CONFIG_MAP,
+  KUBE_PROXY_CONFIG,
+  broken,
+  changed,
+  cluster,
+  foreign,
+  manifest,
+  on,
+  setConfigMap,
+  setFlag,
+  setSharedArg,
+} from './audit-changes.ts';
 import { kubespray, ourCluster } from './audit-healthy.ts';
 
 const RESOLVED = '/run/systemd/resolve/resolv.conf';
@@ -17,7 +30,8 @@ export const sharedCases: readonly AuditCase[] = [
     'all of what the flawed template does',
     broken((draft) => {
       setSharedArg(draft, 'advertise-address', '10.88.210.11');
-      for (const node of ['cp-2', 'cp-3']) setFlag(draft, node, ['kube-apiserver', 'advertise-address'], '10.88.210.11');
+      for (const node of ['cp-2', 'cp-3'])
+        setFlag(draft, node, ['kube-apiserver', 'advertise-address'], '10.88.210.11');
       cluster(draft).apiEndpoints = ['10.88.210.11'];
     }),
     'shared-advertise-address',
@@ -26,18 +40,37 @@ export const sharedCases: readonly AuditCase[] = [
   ],
   [
     'the same in the form of v1beta3',
-    broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('apiServer: {}', 'apiServer:\n  extraArgs:\n    advertise-address: 10.88.210.99'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace('apiServer: {}', 'apiServer:\n  extraArgs:\n    advertise-address: 10.88.210.99'),
+      ),
+    ),
     'shared-advertise-address',
     'error',
     'which belongs to no machine of this cluster',
   ],
-  ['bind-address in kubeadm-config', broken((draft) => setSharedArg(draft, 'bind-address', '10.88.210.12')), 'shared-bind-address', 'warning', 'of cp-2'],
-  ['a bind-address of nobody', broken((draft) => setSharedArg(draft, 'bind-address', '10.88.210.99')), 'shared-bind-address', 'error', 'which belongs to no machine'],
+  [
+    'bind-address in kubeadm-config',
+    broken((draft) => setSharedArg(draft, 'bind-address', '10.88.210.12')),
+    'shared-bind-address',
+    'warning',
+    'of cp-2',
+  ],
+  [
+    'a bind-address of nobody',
+    broken((draft) => setSharedArg(draft, 'bind-address', '10.88.210.99')),
+    'shared-bind-address',
+    'error',
+    'which belongs to no machine',
+  ],
   [
     "a member's client URL in kubeadm-config",
     broken((draft) =>
       setConfigMap(draft, KUBEADM_CONFIG, (text) =>
-        text.replace('  local:', '  local:\n    extraArgs:\n    - name: advertise-client-urls\n      value: https://10.88.210.11:2379'),
+        text.replace(
+          '  local:',
+          '  local:\n    extraArgs:\n    - name: advertise-client-urls\n      value: https://10.88.210.11:2379',
+        ),
       ),
     ),
     'shared-etcd-identity',
@@ -53,7 +86,11 @@ export const sharedCases: readonly AuditCase[] = [
   ],
   [
     'one control plane as the endpoint',
-    broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('api.dev.kubewright.internal:7443', '10.88.210.11:6443'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace('api.dev.kubewright.internal:7443', '10.88.210.11:6443'),
+      ),
+    ),
     'endpoint-of-one-node',
     'warning',
     'the address of cp-1',
@@ -65,8 +102,12 @@ export const sharedCases: readonly AuditCase[] = [
         on(draft, name).names['api.dev.kubewright.internal'] = ['10.88.210.12'];
         on(draft, name).kubeconfigs = {};
       }
-      setConfigMap(draft, ['kube-public/cluster-info', 'kubeconfig'], (text) => text.replace('api.dev.kubewright.internal:7443', '127.0.0.1:6443'));
-      setConfigMap(draft, ['kube-system/kube-proxy', 'kubeconfig.conf'], (text) => text.replace('api.dev.kubewright.internal:7443', '127.0.0.1:6443'));
+      setConfigMap(draft, ['kube-public/cluster-info', 'kubeconfig'], (text) =>
+        text.replace('api.dev.kubewright.internal:7443', '127.0.0.1:6443'),
+      );
+      setConfigMap(draft, ['kube-system/kube-proxy', 'kubeconfig.conf'], (text) =>
+        text.replace('api.dev.kubewright.internal:7443', '127.0.0.1:6443'),
+      );
     }),
     'endpoint-of-one-node',
     'warning',
@@ -75,7 +116,9 @@ export const sharedCases: readonly AuditCase[] = [
   [
     'cluster-info of a control plane that does not answer',
     broken((draft) => {
-      setConfigMap(draft, ['kube-public/cluster-info', 'kubeconfig'], (text) => text.replace('api.dev.kubewright.internal:7443', '10.88.210.99:6443'));
+      setConfigMap(draft, ['kube-public/cluster-info', 'kubeconfig'], (text) =>
+        text.replace('api.dev.kubewright.internal:7443', '10.88.210.99:6443'),
+      );
       cluster(draft).answers['https://10.88.210.99:6443'] = false;
     }),
     'cluster-info-of-one-node',
@@ -84,14 +127,22 @@ export const sharedCases: readonly AuditCase[] = [
   ],
   [
     'cluster-info of one control plane',
-    broken((draft) => setConfigMap(draft, ['kube-public/cluster-info', 'kubeconfig'], (text) => text.replace('api.dev.kubewright.internal:7443', '10.88.210.13:6443'))),
+    broken((draft) =>
+      setConfigMap(draft, ['kube-public/cluster-info', 'kubeconfig'], (text) =>
+        text.replace('api.dev.kubewright.internal:7443', '10.88.210.13:6443'),
+      ),
+    ),
     'cluster-info-of-one-node',
     'warning',
     'the address of cp-3',
   ],
   [
     'kube-proxy of one control plane',
-    broken((draft) => setConfigMap(draft, ['kube-system/kube-proxy', 'kubeconfig.conf'], (text) => text.replace('api.dev.kubewright.internal:7443', '10.88.210.11:6443'))),
+    broken((draft) =>
+      setConfigMap(draft, ['kube-system/kube-proxy', 'kubeconfig.conf'], (text) =>
+        text.replace('api.dev.kubewright.internal:7443', '10.88.210.11:6443'),
+      ),
+    ),
     'kube-proxy-of-one-node',
     'warning',
     'the address of cp-1',
@@ -99,7 +150,9 @@ export const sharedCases: readonly AuditCase[] = [
   [
     "the only control plane's address as kube-proxy's server",
     changed(ourCluster(1, 1), (draft) =>
-      setConfigMap(draft, ['kube-system/kube-proxy', 'kubeconfig.conf'], (text) => text.replace('api.dev.kubewright.internal:7443', '10.88.210.11:6443')),
+      setConfigMap(draft, ['kube-system/kube-proxy', 'kubeconfig.conf'], (text) =>
+        text.replace('api.dev.kubewright.internal:7443', '10.88.210.11:6443'),
+      ),
     ),
     'kube-proxy-of-one-node',
     'notice',
@@ -116,7 +169,9 @@ export const sharedCases: readonly AuditCase[] = [
   ],
   [
     'hostnameOverride in kube-proxy',
-    broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('hostnameOverride: ""', 'hostnameOverride: cp-1'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('hostnameOverride: ""', 'hostnameOverride: cp-1')),
+    ),
     'hostname-override-shared',
     'warning',
     'hostnameOverride is cp-1',
@@ -177,14 +232,22 @@ export const sharedCases: readonly AuditCase[] = [
   ],
   [
     'an address in kube-proxy',
-    broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('bindAddress: 0.0.0.0', 'bindAddress: 10.88.210.12'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBE_PROXY_CONFIG, (text) =>
+        text.replace('bindAddress: 0.0.0.0', 'bindAddress: 10.88.210.12'),
+      ),
+    ),
     'shared-kube-proxy-field',
     'warning',
     'the address of cp-2',
   ],
   [
     'node port addresses of one machine',
-    broken((draft) => setConfigMap(draft, KUBE_PROXY_CONFIG, (text) => text.replace('nodePortAddresses: null', 'nodePortAddresses:\n- 10.88.210.11/32'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBE_PROXY_CONFIG, (text) =>
+        text.replace('nodePortAddresses: null', 'nodePortAddresses:\n- 10.88.210.11/32'),
+      ),
+    ),
     'shared-kube-proxy-field',
     'warning',
     'a range without an address of cp-2, cp-3, w-1',
@@ -220,14 +283,22 @@ export const sharedCases: readonly AuditCase[] = [
   ],
   [
     'names of two of three control planes in certSANs',
-    broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('apiServer: {}', 'apiServer:\n  certSANs: [k8s.example.com, cp-1, 10.88.210.12]'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace('apiServer: {}', 'apiServer:\n  certSANs: [k8s.example.com, cp-1, 10.88.210.12]'),
+      ),
+    ),
     'cert-sans-stale',
     'warning',
     'lists cp-1, cp-2 and not cp-3',
   ],
   [
     "one member's name in the certificates of all of etcd",
-    broken((draft) => setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('  local:', '  local:\n    peerCertSANs: [etcd.example.com, cp-1]'))),
+    broken((draft) =>
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace('  local:', '  local:\n    peerCertSANs: [etcd.example.com, cp-1]'),
+      ),
+    ),
     'cert-sans-stale',
     'warning',
     'etcd.local.peerCertSANs lists cp-1 and not cp-2',
@@ -235,7 +306,12 @@ export const sharedCases: readonly AuditCase[] = [
   [
     'a variable of every API server that names two of three control planes',
     broken((draft) =>
-      setConfigMap(draft, KUBEADM_CONFIG, (text) => text.replace('apiServer: {}', 'apiServer:\n  extraEnvs:\n  - name: NO_PROXY\n    value: 10.88.210.11,10.88.210.12,.svc')),
+      setConfigMap(draft, KUBEADM_CONFIG, (text) =>
+        text.replace(
+          'apiServer: {}',
+          'apiServer:\n  extraEnvs:\n  - name: NO_PROXY\n    value: 10.88.210.11,10.88.210.12,.svc',
+        ),
+      ),
     ),
     'shared-name-of-one-node',
     'warning',
@@ -252,7 +328,10 @@ export const sharedCases: readonly AuditCase[] = [
     'a volume that is called by one machine',
     broken((draft) =>
       setConfigMap(draft, KUBEADM_CONFIG, (text) =>
-        text.replace('scheduler: {}', 'scheduler:\n  extraVolumes:\n  - name: policy\n    hostPath: /etc/policy-cp-2\n    mountPath: /policy'),
+        text.replace(
+          'scheduler: {}',
+          'scheduler:\n  extraVolumes:\n  - name: policy\n    hostPath: /etc/policy-cp-2\n    mountPath: /policy',
+        ),
       ),
     ),
     'shared-name-of-one-node',
@@ -268,7 +347,13 @@ export const sharedCases: readonly AuditCase[] = [
     'warning',
     'ConfigMap kube-public/cluster-info, kubeconfig: there is none',
   ],
-  ['a kubelet-config that is no YAML', broken((draft) => setConfigMap(draft, KUBELET_CONFIG_MAP, () => 'a: [b\nc: }')), 'shared-object-broken', 'error', 'kubelet: line'],
+  [
+    'a kubelet-config that is no YAML',
+    broken((draft) => setConfigMap(draft, KUBELET_CONFIG_MAP, () => 'a: [b\nc: }')),
+    'shared-object-broken',
+    'error',
+    'kubelet: line',
+  ],
   [
     'a dead member among the endpoints of kubeadm-config',
     foreign((draft) => {

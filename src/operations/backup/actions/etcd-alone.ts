@@ -9,7 +9,10 @@ import { timeFlag } from '../../../shell/time-limit.ts';
 import type { Kind } from '../../../actions/kind.ts';
 import { withHost } from '../../../actions/predict.ts';
 
-/** The etcd member on this machine is the only one of its cluster, with all data that it had. The others are removed from the list, and can never take part again. */
+/**
+ * The etcd member on this machine is the only one of its cluster, with all data that it had.
+ * The others are removed from the list, and can never take part again.
+ */
 export interface EtcdAloneAction {
   readonly kind: 'etcd-alone';
   readonly node: string;
@@ -24,34 +27,46 @@ const MANIFEST = manifestPath('etcd');
 /** etcd reads its whole log at the start. */
 const ALONE_SECONDS = 180;
 /**
- * Writes of members that are gone may have reached watching clients. New writes must not get the same revisions, because clients would then take old objects for new ones. The
- * members lose at most the writes of one heartbeat (100 ms) this way.
+ * Writes of members that are gone may have reached watching clients. New writes must not get the same revisions,
+ * because clients would then take old objects for new ones.
+ * The members lose at most the writes of one heartbeat (100 ms) this way.
  */
 const SKIPPED_REVISIONS = 100;
 const KEY = Buffer.from('kubewright/recovered');
 
 const OWN_SOCKET = ['--listen-client-urls=unix://client:1', '--listen-peer-urls=unix://peer:1'];
-const ask = (...words: readonly string[]): string => command('etcdctl', '--endpoints=unix://client:1', timeFlag('--dial-timeout', 2), timeFlag('--command-timeout', 10), ...words);
+const ask = (...words: readonly string[]): string =>
+  command(
+    'etcdctl',
+    '--endpoints=unix://client:1',
+    timeFlag('--dial-timeout', 2),
+    timeFlag('--command-timeout', 10),
+    ...words,
+  );
 
 /** Prints the flags in a manifest of kubeadm, one a line. */
 const FLAGS = command('sed', '-n', `s/^ *- *["']\\{0,1\\}\\(--[^"']*\\)["']\\{0,1\\} *$/\\1/p`, MANIFEST);
 
 /**
- * Starts etcd once with `--force-new-cluster`, as a process of this script. No manifest ever has the flag. The process has a network of its own, because etcd would otherwise talk to
- * members that still run. Its program and its other flags are those of the static pod.
+ * Starts etcd once with `--force-new-cluster`, as a process of this script. No manifest ever has the flag. The process
+ * has a network of its own, because etcd would otherwise talk to members that still run.
+ * Its program and its other flags are those of the static pod.
  */
 const FORCE = `systemctl start containerd
-mkdir "$work/image"; ctr -n k8s.io images mount "$(sed -n 's/^ *image: *//p' ${MANIFEST} | head -n 1)" "$work/image" > /dev/null
+mkdir "$work/image"; \
+ctr -n k8s.io images mount "$(sed -n 's/^ *image: *//p' ${MANIFEST} | head -n 1)" "$work/image" > /dev/null
 cd "$work"; ${FLAGS} > flags
 set --; while IFS= read -r flag; do set -- "$@" "$flag"; done < flags
-unshare --net sh -c 'ip link set lo up; exec "$@"' sh "$work/image/usr/local/bin/etcd" "$@" --force-new-cluster ${command(...OWN_SOCKET)} > log 2>&1 &
+unshare --net sh -c 'ip link set lo up; \
+exec "$@"' sh "$work/image/usr/local/bin/etcd" "$@" --force-new-cluster ${command(...OWN_SOCKET)} > log 2>&1 &
 etcd=$!
 is_alone() {
   kill -0 "$etcd" 2>/dev/null || { tail -n 12 log; exit 1; }
   members=$(${ask('member', 'list')} 2>/dev/null) && [ "$(printf '%s\\n' "$members" | wc -l)" = 1 ]
 }
 kw_until ${ALONE_SECONDS} 'etcd is the only member of its cluster' is_alone || { tail -n 12 log; exit 1; }
-curl -fsS --noproxy '*' --unix-socket client:1 'http://localhost/v3/kv/put?[1-${SKIPPED_REVISIONS}]' -d '{"key":"${KEY.toString('base64')}"}' > /dev/null
+curl -fsS --noproxy '*' --unix-socket client:1 'http://localhost/v3/kv/put?[1-${SKIPPED_REVISIONS}]' \
+-d '{"key":"${KEY.toString('base64')}"}' > /dev/null
 ${ask('del', KEY.toString())} > /dev/null
 kill "$etcd"; wait "$etcd" 2> /dev/null || :
 etcd=`;
@@ -73,7 +88,9 @@ const copyTo = (directory: string): string => `if [ ! -d ${quote(`${directory}/m
 fi`;
 
 export const etcdAloneKind: Kind<EtcdAloneAction> = {
-  words: ({ node, others, directory }) => `make the etcd member of ${node} the only one, without ${others.join(', ') || 'others'}, and keep a copy of its data in ${directory}`,
+  words: ({ node, others, directory }) =>
+    `make the etcd member of ${node} the only one, ` +
+    `without ${others.join(', ') || 'others'}, and keep a copy of its data in ${directory}`,
   details: ({ node, directory }) => ({
     command: `${command('cp', '-a', MEMBER, directory)}\netcd --force-new-cluster`,
     restarts: `the control plane of ${node}`,
@@ -85,26 +102,56 @@ export const etcdAloneKind: Kind<EtcdAloneAction> = {
     return fact.value.hasLeader && fact.value.members.length === 1 ? 'done' : 'absent';
   },
   lasts: () => ({ usualSeconds: 15, mostSeconds: ALONE_SECONDS }),
-  script: ({ directory }) => ({ shell: [STILL_CONTROL_PLANE, TIDY, 'kw_still', copyTo(directory), FORCE].join('\n'), inputs: [] }),
+  script: ({ directory }) => ({
+    shell: [STILL_CONTROL_PLANE, TIDY, 'kw_still', copyTo(directory), FORCE].join('\n'),
+    inputs: [],
+  }),
   predict: ({ node, others }, view) => {
     const { host } = withHost(view, ({ ownEtcd }) =>
-      ownEtcd === undefined ? {} : { ownEtcd: { ...ownEtcd, hasLeader: true, members: [{ id: '', name: node, isLearner: false }] } },
+      ownEtcd === undefined
+        ? {}
+        : { ownEtcd: { ...ownEtcd, hasLeader: true, members: [{ id: '', name: node, isLearner: false }] } },
     );
-    return { host, cluster: known(view.cluster.state === 'known' ? { ...view.cluster.value, ...membersAfter(node) } : clusterAfter(node, others)) };
+    return {
+      host,
+      cluster: known(
+        view.cluster.state === 'known' ? { ...view.cluster.value, ...membersAfter(node) } : clusterAfter(node, others),
+      ),
+    };
   },
 };
 
 const membersAfter = (name: string): Pick<ClusterFacts, 'etcdMembers'> => ({
-  etcdMembers: known([{ id: '', name, peerURLs: [], clientURLs: [], isLearner: false, isHealthy: true, isLeader: true }]),
+  etcdMembers: known([
+    { id: '', name, peerURLs: [], clientURLs: [], isLearner: false, isHealthy: true, isLeader: true },
+  ]),
 });
 
 /** The cluster that answers again, with the objects that later steps of the plan change. */
 function clusterAfter(node: string, others: readonly string[]): ClusterFacts {
   const nodes = [node, ...others].map((name) => ({
-    ...{ name, isReady: false, isControlPlane: true, internalIPs: [], labels: {}, annotations: {}, taints: [], podCIDR: '', kubeletVersion: '' },
+    ...{
+      name,
+      isReady: false,
+      isControlPlane: true,
+      internalIPs: [],
+      labels: {},
+      annotations: {},
+      taints: [],
+      podCIDR: '',
+      kubeletVersion: '',
+    },
   }));
   return {
-    ...{ via: toHostId(node), uid: '', version: '', nodes: Object.fromEntries(nodes.map((each) => [each.name, each])), configMaps: {}, apiEndpoints: [], workloads: {} },
+    ...{
+      via: toHostId(node),
+      uid: '',
+      version: '',
+      nodes: Object.fromEntries(nodes.map((each) => [each.name, each])),
+      configMaps: {},
+      apiEndpoints: [],
+      workloads: {},
+    },
     ...{ bootstrapTokens: [], ...membersAfter(node) },
   };
 }

@@ -27,7 +27,9 @@ export interface EtcdAlarmAbsentAction {
 const MORE_SECONDS = 180;
 
 function withMembers(view: View, change: (member: EtcdMemberFact) => EtcdMemberFact): View {
-  return withCluster(view, ({ etcdMembers }) => (etcdMembers.state === 'known' ? { etcdMembers: known(etcdMembers.value.map(change)) } : {}));
+  return withCluster(view, ({ etcdMembers }) =>
+    etcdMembers.state === 'known' ? { etcdMembers: known(etcdMembers.value.map(change)) } : {},
+  );
 }
 
 export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
@@ -54,7 +56,9 @@ export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
   script: ({ node }) => ({ shell: defragShell(node), inputs: [] }),
   predict: ({ node }, view) =>
     withMembers(view, (member) =>
-      member.name === node && member.database !== undefined ? { ...member, database: { ...member.database, sizeBytes: member.database.usedBytes } } : member,
+      member.name === node && member.database !== undefined
+        ? { ...member, database: { ...member.database, sizeBytes: member.database.usedBytes } }
+        : member,
     ),
 };
 
@@ -65,7 +69,10 @@ export const etcdCompactedKind: MeansKind<EtcdCompactedAction> = {
   lasts: () => ({ mostSeconds: WHOLE_DATABASE_SECONDS + MORE_SECONDS }),
   script: () => ({ shell: COMPACT_SHELL, inputs: [] }),
   // How much is left is not known before, so every member is defragmented afterwards.
-  predict: (_action, view) => withMembers(view, (member) => (member.database === undefined ? member : { ...member, database: { ...member.database, usedBytes: 0 } })),
+  predict: (_action, view) =>
+    withMembers(view, (member) =>
+      member.database === undefined ? member : { ...member, database: { ...member.database, usedBytes: 0 } },
+    ),
 };
 
 export const etcdAlarmAbsentKind: Kind<EtcdAlarmAbsentAction> = {
@@ -76,7 +83,12 @@ export const etcdAlarmAbsentKind: Kind<EtcdAlarmAbsentAction> = {
     const fact = reading.read(
       clusterKey(
         'alarm NOSPACE of etcd',
-        ({ etcdMembers }) => (etcdMembers.state === 'known' ? (etcdMembers.value.some(({ alarms = [] }) => alarms.includes('NOSPACE')) ? 'yes' : 'no') : 'unknown'),
+        ({ etcdMembers }) =>
+          etcdMembers.state === 'known'
+            ? etcdMembers.value.some(({ alarms = [] }) => alarms.includes('NOSPACE'))
+              ? 'yes'
+              : 'no'
+            : 'unknown',
         String,
       ),
     );

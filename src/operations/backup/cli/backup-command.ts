@@ -3,18 +3,29 @@ import type { BackupFlags, VerifyBackupFlags } from './backup.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import type { CliContext } from '../../../cli/context.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
-import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
-import { commonAliases, commonFlags, fileAliases, fileFlag } from '../../../cli/flags/flags.ts';
+import {
+  commonAliases,
+  commonFlags,
+  fileAliases,
+  fileFlag,
+  type CommonFlags,
+  type FileFlag,
+} from '../../../cli/flags/flags.ts';
 import { parseFolder } from '../../../cli/flags/parse-folder.ts';
-import type { SudoFlags } from '../../../cli/flags/sudo-flags.ts';
-import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
+import { sudoFlags, type SudoFlags } from '../../../cli/flags/sudo-flags.ts';
 
 const create = buildCommand<BackupFlags, []>({
   loader: async () => (await import('./backup.ts')).backup,
   parameters: {
     flags: {
-      out: { kind: 'parsed', parse: parseFolder, placeholder: 'DIR', brief: 'folder for the backup, or s3://BUCKET/FOLDER' },
-      // Not checked here, because an error of the command line would show the value, which may be a secret key by mistake.
+      out: {
+        kind: 'parsed',
+        parse: parseFolder,
+        placeholder: 'DIR',
+        brief: 'folder for the backup, or s3://BUCKET/FOLDER',
+      },
+      // Not checked here, because an error of the command line would show the value,
+      // which may be a secret key by mistake.
       recipient: {
         kind: 'parsed',
         parse: String,
@@ -23,7 +34,13 @@ const create = buildCommand<BackupFlags, []>({
         placeholder: 'KEY',
         brief: 'public key of age (age1...) whose secret key can decrypt the backup; can be repeated',
       },
-      recipientsFile: { kind: 'parsed', parse: String, optional: true, placeholder: 'FILE', brief: 'file with such keys, one a line' },
+      recipientsFile: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'FILE',
+        brief: 'file with such keys, one a line',
+      },
       ...fileFlag,
       ...sudoFlags,
       ...commonFlags,
@@ -33,9 +50,12 @@ const create = buildCommand<BackupFlags, []>({
   docs: describeCommand({
     brief: 'write an encrypted backup of the cluster',
     text: [
-      'Writes one encrypted file with a snapshot of etcd, the keys of the cluster, the cluster file and its lock file. It changes nothing on the nodes, and needs no API server.',
-      'For S3, the login and the address come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.',
-      'Only the secret key of a recipient can decrypt it. age-keygen -o backup.key makes a pair of keys and prints the recipient. Keep the secret key elsewhere than the backups.',
+      'Writes one encrypted file with a snapshot of etcd, the keys of the cluster, ' +
+        'the cluster file and its lock file. It changes nothing on the nodes, and needs no API server.',
+      'For S3, the login and the address come from AWS_ACCESS_KEY_ID, ' +
+        'AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.',
+      'Only the secret key of a recipient can decrypt it. age-keygen -o backup.key makes a pair of keys ' +
+        'and prints the recipient. Keep the secret key elsewhere than the backups.',
     ].join('\n'),
     usage: ['--out DIR --recipient age1... [--file FILE]', '--out DIR --recipients-file FILE [--file FILE]'],
     examples: [
@@ -50,18 +70,33 @@ const verify = buildCommand<VerifyBackupFlags, [string]>({
   loader: async () => (await import('./backup.ts')).verifyBackupFile,
   parameters: {
     flags: {
-      identity: { kind: 'parsed', parse: String, placeholder: 'KEYFILE', brief: 'file with the secret key of a recipient, as age-keygen writes it' },
-      source: { kind: 'enum', values: ['go', 'upstream'], optional: true, brief: 'build or download etcd if the cache lacks it' },
+      identity: {
+        kind: 'parsed',
+        parse: String,
+        placeholder: 'KEYFILE',
+        brief: 'file with the secret key of a recipient, as age-keygen writes it',
+      },
+      source: {
+        kind: 'enum',
+        values: ['go', 'upstream'],
+        optional: true,
+        brief: 'build or download etcd if the cache lacks it',
+      },
       ...commonFlags,
     },
     aliases: commonAliases,
-    positional: { kind: 'tuple', parameters: [{ parse: String, placeholder: 'BACKUP', brief: 'backup to check: a file, or s3://BUCKET/FILE' }] },
+    positional: {
+      kind: 'tuple',
+      parameters: [{ parse: String, placeholder: 'BACKUP', brief: 'backup to check: a file, or s3://BUCKET/FILE' }],
+    },
   },
   docs: describeCommand({
     brief: 'check that a backup can be restored',
     text: [
-      'Decrypts a backup and compares every file with its digest. Then it restores the snapshot into a new etcd on this workstation, and compares the keys with those that the cluster had.',
-      'It needs no cluster. It downloads etcd if this workstation uses source upstream. Without etcd, it reports what it could not check. Damaged, incomplete and foreign files end with exit code 5.',
+      'Decrypts a backup and compares every file with its digest. Then it restores the snapshot ' +
+        'into a new etcd on this workstation, and compares the keys with those that the cluster had.',
+      'It needs no cluster. It downloads etcd if this workstation uses source upstream. Without etcd, ' +
+        'it reports what it could not check. Damaged, incomplete and foreign files end with exit code 5.',
     ].join('\n'),
     examples: ['kubewright backup verify backups/demo-2026-01-31T120000Z.tar.age --identity backup.key'],
   }),
@@ -72,7 +107,9 @@ const list = buildCommand<CommonFlags & FileFlag & SudoFlags, []>({
   parameters: { flags: { ...fileFlag, ...sudoFlags, ...commonFlags }, aliases: fileAliases },
   docs: describeCommand({
     brief: 'list the snapshots of etcd on the control planes',
-    text: 'Lists what spec.backup, upgrades and restores have saved on the control planes, the oldest first. kubewright restore accepts these names.',
+    text:
+      'Lists what spec.backup, upgrades and restores have saved on the control planes, the oldest first. ' +
+      'kubewright restore accepts these names.',
     examples: ['kubewright backup list'],
   }),
 });
@@ -82,7 +119,12 @@ export const backupCommands = buildRouteMap<string, CliContext>({
   defaultCommand: 'create',
   docs: describeCommand({
     brief: 'write and check encrypted backups of the cluster',
-    text: 'Writes an encrypted backup of the cluster, and checks backups. kubewright backup is short for kubewright backup create.',
-    examples: ['kubewright backup -o backups --recipients-file backup.pub', 'kubewright backup verify BACKUP --identity backup.key'],
+    text:
+      'Writes an encrypted backup of the cluster, and checks backups. ' +
+      'kubewright backup is short for kubewright backup create.',
+    examples: [
+      'kubewright backup -o backups --recipients-file backup.pub',
+      'kubewright backup verify BACKUP --identity backup.key',
+    ],
   }),
 });

@@ -25,14 +25,29 @@ function worldOf(asked: unknown[]): Partial<Verbs> {
       listSnapshots: async () =>
         snapshotListJson({
           snapshots: [
-            { name: 'cp-3:before-1.37.2-etcd-3.6.8', node: 'cp-3', time: '2026-01-30T12:00:00.000Z', sizeBytes: 12_345_678 },
-            { name: 'cp-1:etcd-2026-01-31T120000Z', node: 'cp-1', time: '2026-01-31T12:00:00.000Z', sizeBytes: 23_456_789 },
+            {
+              name: 'cp-3:before-1.37.2-etcd-3.6.8',
+              node: 'cp-3',
+              time: '2026-01-30T12:00:00.000Z',
+              sizeBytes: 12_345_678,
+            },
+            {
+              name: 'cp-1:etcd-2026-01-31T120000Z',
+              node: 'cp-1',
+              time: '2026-01-31T12:00:00.000Z',
+              sizeBytes: 23_456_789,
+            },
           ],
           silent: ['cp-2: no route to host'],
         }),
       verifyBackup: async ({ path, identity }) => {
         asked.push({ path, identity });
-        return backupCheckJson({ path, ...facts, checked: ['the digest of every file'], unchecked: [{ what: 'whether etcd starts', why: 'there is none' }] });
+        return backupCheckJson({
+          path,
+          ...facts,
+          checked: ['the digest of every file'],
+          unchecked: [{ what: 'whether etcd starts', why: 'there is none' }],
+        });
       },
     }),
   };
@@ -40,7 +55,10 @@ function worldOf(asked: unknown[]): Partial<Verbs> {
 
 it('a backup says what it holds and how to check it', async () => {
   const asked: unknown[] = [];
-  const run = await runOnBench(['backup', '-o', 'b', '--recipient', 'age1x', '--recipient', 'age1y', '--recipients-file', 'f'], { verbs: worldOf(asked) });
+  const run = await runOnBench(
+    ['backup', '-o', 'b', '--recipient', 'age1x', '--recipient', 'age1y', '--recipients-file', 'f'],
+    { verbs: worldOf(asked) },
+  );
   expect(asked).toEqual([{ directory: 'b', recipients: ['age1x', 'age1y', 'in f'] }]);
   expect(run).toMatchObject({ exitCode: 0, stderr: '' });
   expect(run.stdout).toMatchInlineSnapshot(`
@@ -54,7 +72,9 @@ it('a backup says what it holds and how to check it', async () => {
 it('a check says what it could not check, and needs no cluster file', async () => {
   const asked: unknown[] = [];
   const { backup } = worldOf(asked);
-  const run = await runOnBench(['backup', 'verify', 'b/x.tar.age', '--identity', 'k'], { verbs: { ...(backup !== undefined && { backup }) } });
+  const run = await runOnBench(['backup', 'verify', 'b/x.tar.age', '--identity', 'k'], {
+    verbs: { ...(backup !== undefined && { backup }) },
+  });
   expect(asked).toEqual([{ path: 'b/x.tar.age', identity: 'k' }]);
   expect(run).toMatchObject({ exitCode: 0, stderr: '' });
   expect(run.stdout).toMatchInlineSnapshot(`
@@ -69,9 +89,16 @@ it('a list does not say that there are no snapshots if a control plane did not a
   const verbs = worldOf([]);
   const silent = {
     ...verbs,
-    backup: async () => ({ ...(await verbs.backup!()), listSnapshots: async () => snapshotListJson({ snapshots: [], silent: ['cp-2: no route to host'] }) }),
+    backup: async () => ({
+      ...(await verbs.backup!()),
+      listSnapshots: async () => snapshotListJson({ snapshots: [], silent: ['cp-2: no route to host'] }),
+    }),
   };
-  expect(await runOnBench(['backup', 'list'], { verbs: silent })).toMatchObject({ exitCode: 4, stdout: '', stderr: 'cp-2: no route to host\n' });
+  expect(await runOnBench(['backup', 'list'], { verbs: silent })).toMatchObject({
+    exitCode: 4,
+    stdout: '',
+    stderr: 'cp-2: no route to host\n',
+  });
 });
 
 it('-o is a folder here', async () => {

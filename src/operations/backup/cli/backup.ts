@@ -2,8 +2,7 @@ import type { BackupCheckJson, BackupJson, SnapshotListJson } from '../../../con
 import { exitCodes } from '../../../errors/codes.ts';
 import { quote } from '../../../shell/quote.ts';
 import { count } from '../../../util/count.ts';
-import type { CliContext } from '../../../cli/context.ts';
-import { exitWith } from '../../../cli/context.ts';
+import { exitWith, type CliContext } from '../../../cli/context.ts';
 import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
 import { megabytes } from '../../../util/megabytes.ts';
 import type { SudoFlags } from '../../../cli/flags/sudo-flags.ts';
@@ -16,12 +15,26 @@ export interface BackupFlags extends CommonFlags, FileFlag, SudoFlags {
   readonly recipientsFile?: string;
 }
 
-export async function backup(this: CliContext, { file, out, recipient = [], recipientsFile, ...sudo }: BackupFlags): Promise<void> {
+export async function backup(
+  this: CliContext,
+  { file, out, recipient = [], recipientsFile, ...sudo }: BackupFlags,
+): Promise<void> {
   const { signal } = this.interruption;
   const { backUpCluster, readRecipients } = await this.verbs.backup();
   const recipients = await readRecipients(recipient, recipientsFile, signal);
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
-    answer(this.terminal, await backUpCluster({ loaded, fleet, directory: out, recipients, signal, onProgress: (line) => say(this.terminal, line) }), renderBackup);
+    answer(
+      this.terminal,
+      await backUpCluster({
+        loaded,
+        fleet,
+        directory: out,
+        recipients,
+        signal,
+        onProgress: (line) => say(this.terminal, line),
+      }),
+      renderBackup,
+    );
   });
 }
 
@@ -40,14 +53,29 @@ export interface VerifyBackupFlags extends CommonFlags {
   readonly source?: 'go' | 'upstream';
 }
 
-export async function verifyBackupFile(this: CliContext, { identity, source }: VerifyBackupFlags, path: string): Promise<void> {
+export async function verifyBackupFile(
+  this: CliContext,
+  { identity, source }: VerifyBackupFlags,
+  path: string,
+): Promise<void> {
   const { verifyBackup } = await this.verbs.backup();
-  answer(this.terminal, await verifyBackup({ path, identity, source, signal: this.interruption.signal, onProgress: (line) => say(this.terminal, line) }), renderCheck);
+  answer(
+    this.terminal,
+    await verifyBackup({
+      path,
+      identity,
+      source,
+      signal: this.interruption.signal,
+      onProgress: (line) => say(this.terminal, line),
+    }),
+    renderCheck,
+  );
 }
 
 function renderBackup({ path, sizeBytes, etcd }: BackupJson): string {
   return [
-    `${path}: ${megabytes(sizeBytes)}, ${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}, from ${etcd.node}`,
+    `${path}: ${megabytes(sizeBytes)}, ` +
+      `${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}, from ${etcd.node}`,
     'next:',
     `  kubewright backup verify ${quote(path)} --identity KEYFILE`,
     '',
@@ -57,12 +85,15 @@ function renderBackup({ path, sizeBytes, etcd }: BackupJson): string {
 function renderList({ snapshots, silent }: SnapshotListJson): string {
   if (snapshots.length === 0) return silent.length === 0 ? 'the control planes have no snapshots of etcd\n' : '';
   const width = Math.max(...snapshots.map(({ name }) => name.length));
-  return snapshots.map(({ name, time, sizeBytes }) => `${name.padEnd(width)}  ${time}  ${megabytes(sizeBytes)}\n`).join('');
+  return snapshots
+    .map(({ name, time, sizeBytes }) => `${name.padEnd(width)}  ${time}  ${megabytes(sizeBytes)}\n`)
+    .join('');
 }
 
 function renderCheck({ path, cluster, time, kubernetes, etcd, checked, unchecked }: BackupCheckJson): string {
   return [
-    `${path}: cluster ${cluster} with Kubernetes ${kubernetes} at ${time}, ${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}`,
+    `${path}: cluster ${cluster} with Kubernetes ${kubernetes} at ${time}, ` +
+      `${count(etcd.keys, 'key')} of etcd at revision ${etcd.revision}`,
     ...checked.map((what) => `  ok           ${what}`),
     ...unchecked.map(({ what, why }) => `  not checked  ${what}: ${why}`),
     '',

@@ -1,7 +1,6 @@
 import { buildRouteMap } from '@stricli/core';
 import { buildCommand } from '../../../cli/help/build-command.ts';
-import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
-import { carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
+import { carryOutFlags, type CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import type { CliContext } from '../../../cli/context.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { fileAliases } from '../../../cli/flags/flags.ts';
@@ -12,8 +11,11 @@ const defrag = buildCommand<CarryOutFlags, []>({
   docs: describeCommand({
     brief: "give back free space in etcd's database, and end the alarm NOSPACE",
     text: [
-      'Defragments the database of one etcd member after another, the leader last. A member does not answer meanwhile, for about 5 seconds per GB, so the others must have a quorum. Members that would gain little are left out.',
-      'If etcd has reached its quota and accepts no changes, the command also removes old revisions first, and disarms the alarm at the end.',
+      'Defragments the database of one etcd member after another, the leader last. ' +
+        'A member does not answer meanwhile, for about 5 seconds per GB, so the others must have a quorum. ' +
+        'Members that would gain little are left out.',
+      'If etcd has reached its quota and accepts no changes, ' +
+        'the command also removes old revisions first, and disarms the alarm at the end.',
     ].join('\n'),
     examples: ['kubewright etcd defrag --dry-run', 'kubewright etcd defrag'],
   }),

@@ -25,17 +25,29 @@ export const recoverCommand = buildCommand<RecoverFlags, []>({
       },
       ...takeOverFlag,
       ...statsFlag,
-      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow recover=CLUSTER' },
+      yes: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'do not ask; also needs --allow recover=CLUSTER',
+      },
     },
     aliases: { ...fileAliases, y: 'yes' },
   },
   docs: describeCommand({
     brief: 'bring the API back after most control planes were lost',
     text: [
-      'Finds out which members of etcd are alive and how recent their data is. If it is enough to start a machine, it reports that and changes nothing.',
-      'Otherwise etcd continues with one member: the reachable one with the most recent data. Clients reach only its control plane, and the others stop. The old data of all of them is kept on their machines.',
-      'Writes that only lost members had are gone. Name each control plane that will never come back with --dead. Afterwards, kubewright apply joins new control planes.',
+      'Finds out which members of etcd are alive and how recent their data is. ' +
+        'If it is enough to start a machine, it reports that and changes nothing.',
+      'Otherwise etcd continues with one member: the reachable one with the most recent data. Clients reach ' +
+        'only its control plane, and the others stop. The old data of all of them is kept on their machines.',
+      'Writes that only lost members had are gone. Name each control plane that will never come back with --dead. ' +
+        'Afterwards, kubewright apply joins new control planes.',
     ].join('\n'),
-    examples: ['kubewright recover', 'kubewright recover --dead cp-2 --dead cp-3', 'kubewright recover --dead cp-2 --dead cp-3 --yes --allow recover=prod'],
+    examples: [
+      'kubewright recover',
+      'kubewright recover --dead cp-2 --dead cp-3',
+      'kubewright recover --dead cp-2 --dead cp-3 --yes --allow recover=prod',
+    ],
   }),
 });

@@ -23,10 +23,14 @@ function recovering(): { readonly verbs: Partial<Verbs>; readonly log: unknown[]
     log.push('apply');
     return (await verbs.apply?.()) ?? Promise.reject(new Error('nobody applies'));
   };
-  return { verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), recover, apply }, log };
+  return {
+    verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), recover, apply },
+    log,
+  };
 }
 
-const run = (world: ReturnType<typeof recovering>, words: readonly string[], options: object = {}) => runOnBench(['recover', ...words], { verbs: world.verbs, ...options });
+const run = (world: ReturnType<typeof recovering>, words: readonly string[], options: object = {}) =>
+  runOnBench(['recover', ...words], { verbs: world.verbs, ...options });
 
 describe('recover', () => {
   it('with --dry-run shows the plan and changes nothing', async () => {
@@ -44,7 +48,13 @@ describe('recover', () => {
       log: [['plan', true, 'cp-2'], 'apply'],
       said: 'run kubewright apply',
     },
-    { what: 'leaves all as it is after a no', agrees: false, words: [], log: [['plan', true]], said: 'nothing was changed' },
+    {
+      what: 'leaves all as it is after a no',
+      agrees: false,
+      words: [],
+      log: [['plan', true]],
+      said: 'nothing was changed',
+    },
     {
       what: 'asks nobody if the cluster is named',
       agrees: false,

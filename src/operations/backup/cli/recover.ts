@@ -3,8 +3,7 @@ import type { PlannedRecovery } from '../run/plan-cluster-recovery.ts';
 import { renderSummary } from '../../../render/summary.ts';
 import { KEPT_DIR } from '../../../shell/remote-paths.ts';
 import type { CliContext } from '../../../cli/context.ts';
-import type { DeadFlag } from '../../../cli/flags/flags.ts';
-import { deadWords, fileWords } from '../../../cli/flags/flags.ts';
+import { deadWords, fileWords, type DeadFlag } from '../../../cli/flags/flags.ts';
 import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 
@@ -26,15 +25,22 @@ export async function recover(this: CliContext, flags: RecoverFlags): Promise<vo
   });
 }
 
-const membersOf = ({ survival }: PlannedRecovery): readonly string[] => (survival === undefined ? [] : [survival.survivor.name, ...survival.others]);
+const membersOf = ({ survival }: PlannedRecovery): readonly string[] =>
+  survival === undefined ? [] : [survival.survivor.name, ...survival.others];
 
 function nextLines({ survival }: PlannedRecovery, option: string): readonly string[] {
   const lost = survival?.lost ?? [];
-  const replaced = lost.length === 0 ? '' : `install new machines for ${lost.join(', ')}, or remove these nodes from the cluster file. Then `;
+  const replaced =
+    lost.length === 0
+      ? ''
+      : `install new machines for ${lost.join(', ')}, or remove these nodes from the cluster file. Then `;
   return [
     `next: ${replaced}run kubewright apply${option}`,
     ...(survival === undefined
       ? []
-      : [`etcd's old data is in ${KEPT_DIR} on ${[survival.survivor.name, ...survival.others].join(', ')}. Delete it when kubewright verify finds nothing`]),
+      : [
+          `etcd's old data is in ${KEPT_DIR} on ${[survival.survivor.name, ...survival.others].join(', ')}. ` +
+            'Delete it when kubewright verify finds nothing',
+        ]),
   ];
 }

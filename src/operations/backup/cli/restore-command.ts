@@ -1,6 +1,15 @@
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
-import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, statsFlag, takeOverFlag, verifyFlag } from '../../../cli/flags/flags.ts';
+import {
+  commonFlags,
+  deadFlag,
+  fileAliases,
+  fileFlag,
+  sourceFlag,
+  statsFlag,
+  takeOverFlag,
+  verifyFlag,
+} from '../../../cli/flags/flags.ts';
 import { parseConsent } from '../../../app/consents/consent-words.ts';
 import type { RestoreFlags } from './restore.ts';
 import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
@@ -9,7 +18,13 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
   loader: async () => (await import('./restore.ts')).restore,
   parameters: {
     flags: {
-      identity: { kind: 'parsed', parse: String, optional: true, placeholder: 'KEYFILE', brief: 'file with the secret key of a recipient, as age-keygen writes it' },
+      identity: {
+        kind: 'parsed',
+        parse: String,
+        optional: true,
+        placeholder: 'KEYFILE',
+        brief: 'file with the secret key of a recipient, as age-keygen writes it',
+      },
       ...fileFlag,
       ...sourceFlag,
       ...sudoFlags,
@@ -23,13 +38,22 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
         variadic: ',',
         placeholder: 'CODE[=NAME]',
         brief:
-          'restore=CLUSTER: restore this cluster, with --yes; replace=CLUSTER: replace the cluster that is on the machines; CODE or CODE=NODE: continue despite this warning about the machines',
+          'restore=CLUSTER: restore this cluster, with --yes; replace=CLUSTER: replace the cluster ' +
+          'that is on the machines; CODE or CODE=NODE: continue despite this warning about the machines',
       },
-      dead: { ...deadFlag.dead, brief: 'this control plane of the old cluster, which is no longer in the file, will not come back' },
+      dead: {
+        ...deadFlag.dead,
+        brief: 'this control plane of the old cluster, which is no longer in the file, will not come back',
+      },
       ...takeOverFlag,
       ...statsFlag,
       ...verifyFlag,
-      yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask; also needs --allow restore=CLUSTER' },
+      yes: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'do not ask; also needs --allow restore=CLUSTER',
+      },
     },
     aliases: { ...fileAliases, y: 'yes' },
     positional: {
@@ -38,7 +62,9 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
         {
           parse: String,
           placeholder: 'BACKUP',
-          brief: 'file that kubewright backup has written, its address s3://BUCKET/FILE, or the NODE:NAME of a snapshot in kubewright backup list',
+          brief:
+            'file that kubewright backup has written, its address s3://BUCKET/FILE, ' +
+            'or the NODE:NAME of a snapshot in kubewright backup list',
         },
       ],
     },
@@ -46,10 +72,14 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
   docs: describeCommand({
     brief: 'create the cluster again from a backup',
     text: [
-      'Creates the cluster of the cluster file with the objects and keys of a backup. The machines may be new ones with other names and addresses, or those of the old cluster.',
-      'It checks the whole backup before it connects to any machine. Then it shows the plan and asks. If something fails, run it again.',
-      'If the old cluster still runs on the machines, or parts of it, --allow replace=CLUSTER stops it first. Its data stays on the machines.',
-      'Nodes, their pods, leases and events are not restored. Controllers create their pods again. Data in volumes is not part of a backup.',
+      'Creates the cluster of the cluster file with the objects and keys of a backup. ' +
+        'The machines may be new ones with other names and addresses, or those of the old cluster.',
+      'It checks the whole backup before it connects to any machine. ' +
+        'Then it shows the plan and asks. If something fails, run it again.',
+      'If the old cluster still runs on the machines, or parts of it, --allow replace=CLUSTER stops it first. ' +
+        'Its data stays on the machines.',
+      'Nodes, their pods, leases and events are not restored. ' +
+        'Controllers create their pods again. Data in volumes is not part of a backup.',
       'The file must ask for the version of Kubernetes in the backup. You can upgrade afterwards.',
     ].join('\n'),
     examples: [

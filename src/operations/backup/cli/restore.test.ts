@@ -14,9 +14,15 @@ async function restore(...words: readonly string[]) {
   const world = plannedWorld();
   const { calls } = world;
   const unpacked: string[] = [];
-  const backup = { manifest: { cluster: 'demo' }, [Symbol.asyncDispose]: async () => void calls.push('remove the snapshot') } as unknown as OpenedBackup;
+  const backup = {
+    manifest: { cluster: 'demo' },
+    [Symbol.asyncDispose]: async () => void calls.push('remove the snapshot'),
+  } as unknown as OpenedBackup;
   const fakes = async () => ({
-    uploadedFiles: () => ({ read: readUploaded, unpack: async ({ purpose }: { readonly purpose: Purpose }) => void unpacked.push(purpose.kind) }),
+    uploadedFiles: () => ({
+      read: readUploaded,
+      unpack: async ({ purpose }: { readonly purpose: Purpose }) => void unpacked.push(purpose.kind),
+    }),
     isSnapshotName: (name: string) => name.startsWith('cp-'),
     openSnapshot: async ({ name }: { readonly name: string }) => {
       calls.push(`read ${name}`);
@@ -26,8 +32,15 @@ async function restore(...words: readonly string[]) {
       calls.push(`check ${path} with ${identity}`);
       return backup;
     },
-    planRestore: async (_loaded: unknown, _backup: unknown, { purpose, mayReplace }: { readonly purpose: Purpose; readonly mayReplace: boolean }) => {
-      calls.push(`plan with ${JSON.stringify(purpose.kind === 'run' ? purpose.consents.allowed : undefined)}${mayReplace ? ' and replace' : ''}`);
+    planRestore: async (
+      _loaded: unknown,
+      _backup: unknown,
+      { purpose, mayReplace }: { readonly purpose: Purpose; readonly mayReplace: boolean },
+    ) => {
+      calls.push(
+        `plan with ${JSON.stringify(purpose.kind === 'run' ? purpose.consents.allowed : undefined)}` +
+          (mayReplace ? ' and replace' : ''),
+      );
       return (await world.verbs.plan!()).planCluster({} as never, {} as never);
     },
   });
@@ -43,10 +56,27 @@ async function restore(...words: readonly string[]) {
 
 describe('restore', () => {
   it('checks the backup before it connects, and removes the snapshot at the end', async () => {
-    const { calls, exitCode } = await run('--yes', '--allow', 'restore=demo', '--allow', 'swap-on=w-1', '-f', 'new.yaml');
+    const { calls, exitCode } = await run(
+      '--yes',
+      '--allow',
+      'restore=demo',
+      '--allow',
+      'swap-on=w-1',
+      '-f',
+      'new.yaml',
+    );
     expect(exitCode).toBe(0);
     expect(calls).toEqual([
-      ...['check my demo.age with k', 'read new.yaml', 'open', 'plan with [{"code":"swap-on","node":"w-1"}]', 'plan', 'apply', 'verify', 'close'],
+      ...[
+        'check my demo.age with k',
+        'read new.yaml',
+        'open',
+        'plan with [{"code":"swap-on","node":"w-1"}]',
+        'plan',
+        'apply',
+        'verify',
+        'close',
+      ],
       'remove the snapshot',
     ]);
   });
@@ -71,12 +101,19 @@ describe('restore', () => {
   });
 
   it('replaces a cluster only if its name is given', async () => {
-    expect((await run('--yes', '--allow', 'restore=demo', '--allow', 'replace=demo')).calls).toContain('plan with [] and replace');
+    expect((await run('--yes', '--allow', 'restore=demo', '--allow', 'replace=demo')).calls).toContain(
+      'plan with [] and replace',
+    );
     expect((await run('--yes', '--allow', 'restore=demo', '--allow', 'replace=prod')).calls).toContain('plan with []');
   });
 
   it('reads a snapshot from its node, and needs a key for everything else', async () => {
-    expect((await restore('cp-3:before', '--yes', '--allow', 'restore=demo')).calls.slice(0, 4)).toEqual(['read default', 'open', 'read cp-3:before', 'close']);
+    expect((await restore('cp-3:before', '--yes', '--allow', 'restore=demo')).calls.slice(0, 4)).toEqual([
+      'read default',
+      'open',
+      'read cp-3:before',
+      'close',
+    ]);
     const { exitCode, stderr, calls } = await restore('my demo.age');
     expect({ exitCode, calls }).toEqual({ exitCode: 2, calls: [] });
     expect(stderr).toContain('add --identity KEYFILE');

@@ -22,14 +22,23 @@ export interface RestoreFlags extends Omit<ApplyFlags, 'check' | 'plan' | 'until
 
 const GOAL = 'the cluster has the contents of the backup';
 
-export async function restore(this: CliContext, { allow = [], identity, ...flags }: RestoreFlags, path: string): Promise<void> {
-  const invocation = await invocationOf(this, { ...flags, allow: allow.filter(({ code }) => code !== 'restore' && code !== 'replace') });
+export async function restore(
+  this: CliContext,
+  { allow = [], identity, ...flags }: RestoreFlags,
+  path: string,
+): Promise<void> {
+  const invocation = await invocationOf(this, {
+    ...flags,
+    allow: allow.filter(({ code }) => code !== 'restore' && code !== 'replace'),
+  });
   if (invocation === undefined) return;
   const { planRestore, uploadedFiles } = await this.verbs.restore();
   await using backup = await open(this, path, { ...flags, identity });
   const { cluster } = backup.manifest;
   const mayReplace = allow.some(({ code, node }) => code === 'replace' && node === cluster);
-  const again = `kubewright restore ${quote(path)}${identity === undefined ? '' : ` --identity ${quote(identity)}`}${optionsOf(flags)}${consentWords(allow.filter(({ code }) => code !== 'restore'))}`;
+  const again =
+    `kubewright restore ${quote(path)}${identity === undefined ? '' : ` --identity ${quote(identity)}`}` +
+    `${optionsOf(flags)}${consentWords(allow.filter(({ code }) => code !== 'restore'))}`;
   const named = { code: 'restore', names: [cluster], deed: `the restore of cluster ${cluster}` };
   if (isUnattended(invocation)) expectNamed(named, allow, again);
   const uploaded = uploadedFiles(backup);
@@ -38,21 +47,38 @@ export async function restore(this: CliContext, { allow = [], identity, ...flags
     await uploaded.unpack(context);
     return planned;
   };
-  const wording = { ...applyWording(flags, GOAL), again, unasked: () => ({ command: 'restore', hint: previewFirst(again, confirmingFlags(named)) }) };
+  const wording = {
+    ...applyWording(flags, GOAL),
+    again,
+    unasked: () => ({ command: 'restore', hint: previewFirst(again, confirmingFlags(named)) }),
+  };
   // Awaited here, because the run needs the snapshot until it has ended.
-  await withDeployment(this, flags, { purpose: invocation.purpose, verify: flags.verify, planWith, readFile: uploaded.read }, ({ operation, fleet }) =>
-    carryOut(this, invocation, { operation: { ...operation, command: 'restore' }, fleet, wording }),
+  await withDeployment(
+    this,
+    flags,
+    { purpose: invocation.purpose, verify: flags.verify, planWith, readFile: uploaded.read },
+    ({ operation, fleet }) =>
+      carryOut(this, invocation, { operation: { ...operation, command: 'restore' }, fleet, wording }),
   );
 }
 
-/** Reads and checks the whole backup before kubewright plans anything. Connects to machines only if it is a snapshot on one of them. */
-async function open(context: CliContext, path: string, { file, identity, ...sudo }: Omit<RestoreFlags, 'allow'>): Promise<OpenedBackup> {
+/**
+ * Reads and checks the whole backup before kubewright plans anything.
+ * Connects to machines only if it is a snapshot on one of them.
+ */
+async function open(
+  context: CliContext,
+  path: string,
+  { file, identity, ...sudo }: Omit<RestoreFlags, 'allow'>,
+): Promise<OpenedBackup> {
   const { terminal, verbs, interruption } = context;
   const { openBackup, openSnapshot, isSnapshotName } = await verbs.restore();
   const how = { signal: interruption.signal, onProgress: (line: string) => say(terminal, line) };
   if (identity !== undefined) return openBackup({ path, identity, ...how });
   if (!isSnapshotName(path))
-    throw new AppError('usage', 'a backup needs the key that decrypts it', { hint: 'add --identity KEYFILE. Only snapshots that kubewright backup list prints need none' });
+    throw new AppError('usage', 'a backup needs the key that decrypts it', {
+      hint: 'add --identity KEYFILE. Only snapshots that kubewright backup list prints need none',
+    });
   let opened: OpenedBackup | undefined;
   await withFleet(context, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
     opened = await openSnapshot({ name: path, loaded, fleet, ...how });

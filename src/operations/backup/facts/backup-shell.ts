@@ -10,16 +10,18 @@ const WHOLE_DATABASE_SECONDS = 600;
 
 /** Runs etcdctl and prints its last line after `name`, or after `failed` if it fails. */
 const answerOf = (name: string, call: string): string =>
-  `if a=$(${call} 2>&1); then printf '${name} %s\\n' "$(printf '%s' "$a" | tail -n 1)"; else printf 'failed %s\\n' "$(printf '%s' "$a" | tail -n 1)"; fi`;
+  `if a=$(${call} 2>&1); then printf '${name} %s\\n' "$(printf '%s' "$a" | tail -n 1)"; ` +
+  `else printf 'failed %s\\n' "$(printf '%s' "$a" | tail -n 1)"; fi`;
 
 /**
- * Prints the state of the etcd member on this node, the digest of the cluster's CA, the version of the API server, and the free kilobytes where a snapshot is
- * written.
+ * Prints the state of the etcd member on this node, the digest of the cluster's CA, the version of the API server, and
+ * the free kilobytes where a snapshot is written.
  */
 export const MEMBER_SHELL = [
   answerOf('status', etcdctl('-w', 'json', 'endpoint', 'status')),
   `printf 'authority %s\\n' "$(sha256sum < ${PKI}/ca.crt | cut -c1-64)"`,
-  `printf 'kubernetes %s\\n' "$(sed -n 's/^ *image: .*kube-apiserver:v\\([0-9.]*\\).*$/\\1/p' ${API_SERVER_MANIFEST} 2>/dev/null | head -n 1)"`,
+  `printf 'kubernetes %s\\n' "$(sed ` +
+    `-n 's/^ *image: .*kube-apiserver:v\\([0-9.]*\\).*$/\\1/p' ${API_SERVER_MANIFEST} 2>/dev/null | head -n 1)"`,
   `printf 'free %s\\n' "$(df -Pk /var/lib | awk 'NR == 2 { print $4 }')"`,
 ].join('\n');
 
@@ -33,12 +35,14 @@ export function revisionShell(revision: number): string {
 }
 
 /**
- * Prints files of a control plane, one line each: its path and its content in base64. The last ones are files with keys that encrypt Secrets: the one that the API
- * server's manifest names, and kubewright's own, in case the manifest is gone. Nothing is written to the node.
+ * Prints files of a control plane, one line each: its path and its content in base64. The last ones are files with keys
+ * that encrypt Secrets: the one that the API server's manifest names, and kubewright's own, in case the manifest is
+ * gone. Nothing is written to the node.
  */
 export function keyFilesShell(names: readonly string[]): string {
   return [
-    `e=$(sed -n 's/^ *- *"\\{0,1\\}--encryption-provider-config=\\([^"]*\\)"\\{0,1\\} *$/\\1/p' ${API_SERVER_MANIFEST} | head -n 1)`,
+    `e=$(sed -n 's/^ *- *"\\{0,1\\}--encryption-provider-config=\\([^"]*\\)"\\{0,1\\} ` +
+      `*$/\\1/p' ${API_SERVER_MANIFEST} | head -n 1)`,
     `k=${ENCRYPTION_CONFIG}; if [ "$k" = "$e" ] || [ ! -e "$k" ]; then k=; fi`,
     `for f in ${names.map((name) => quote(`${PKI}/${name}`)).join(' ')} \${e:+"$e"} \${k:+"$k"}; do`,
     '  printf \'%s \' "$f"; base64 -w0 < "$f" || exit 1; echo',
@@ -47,8 +51,8 @@ export function keyFilesShell(names: readonly string[]): string {
 }
 
 /**
- * Writes a snapshot of the member on this node to `$KW_OUT`. etcdctl writes to `NAME.part` and renames that, so `NAME.part` is a link to `$KW_OUT`. The directory
- * contains nothing else.
+ * Writes a snapshot of the member on this node to `$KW_OUT`. etcdctl writes to `NAME.part` and renames that, so
+ * `NAME.part` is a link to `$KW_OUT`. The directory contains nothing else.
  */
 export const DOWNLOAD_SNAPSHOT = [
   `d=$(mktemp -d) || exit 1; trap 'rm -rf "$d"' EXIT; trap 'exit 1' HUP INT TERM PIPE`,

@@ -11,8 +11,9 @@ export interface SavedWorkloads {
 }
 
 /**
- * Judges the pods and volumes of each node in a backup. A restore deletes all Node objects, and with them their pods. A backup has no data of volumes.
- * `addresses`: the nodes of the cluster file. `bare`: those whose machines have nothing of a cluster.
+ * Judges the pods and volumes of each node in a backup. A restore deletes all Node objects, and with them their pods. A
+ * backup has no data of volumes. `addresses`: the nodes of the cluster file.
+ * `bare`: those whose machines have nothing of a cluster.
  */
 export function judgeRestore(
   { nodes, pods, volumes }: SavedWorkloads,
@@ -26,7 +27,8 @@ export function judgeRestore(
       .flatMap((each) => (each.operator === 'In' ? (each.values ?? []) : []));
     const holders = values.filter((value) => concerns.has(value));
     const node = holders.find((holder) => addresses.has(holder)) ?? holders[0];
-    if (node === undefined || holders.some((holder) => addresses.get(holder) === nodes[holder] && !bare.has(holder))) continue;
+    if (node === undefined || holders.some((holder) => addresses.get(holder) === nodes[holder] && !bare.has(holder)))
+      continue;
     const [object, data] = [`volume ${name}`, `the data of the claim ${claim} is only on ${node}`];
     const doubt =
       addresses.get(node) === nodes[node]
@@ -34,9 +36,16 @@ export function judgeRestore(
         : 'which has another address now. If that is another machine';
     const concern: Concern = addresses.has(node)
       ? { effect: 'loses-data', object, why: `${data}, ${doubt}, copy the data there` }
-      : { effect: 'loses-data', object, why: `${data}, which the cluster file does not have. Its pod stays Pending until you delete the claim`, needs: 'data-loss' };
+      : {
+          effect: 'loses-data',
+          object,
+          why: `${data}, which the cluster file does not have. Its pod stays Pending until you delete the claim`,
+          needs: 'data-loss',
+        };
     concerns.get(node)?.push(concern);
   }
-  for (const { name, node, hasOwner } of pods) if (!hasOwner) concerns.get(node)?.push({ effect: 'ended', object: `pod ${name}`, why: 'no controller would start it again' });
+  for (const { name, node, hasOwner } of pods)
+    if (!hasOwner)
+      concerns.get(node)?.push({ effect: 'ended', object: `pod ${name}`, why: 'no controller would start it again' });
   return new Map([...concerns].filter(([, { length }]) => length > 0));
 }

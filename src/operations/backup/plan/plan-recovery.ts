@@ -7,23 +7,17 @@ import type { EtcdLog } from '../../../facts/own-etcd/own-etcd.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import { whyApiDown } from '../../../facts/why-api-down.ts';
-import { API_SERVER_PORT } from '../../../model/cluster.ts';
-import type { Cluster, ClusterNode } from '../../../model/cluster.ts';
+import { API_SERVER_PORT, type Cluster, type ClusterNode } from '../../../model/cluster.ts';
 import { isBefore } from '../../../model/kubernetes-version.ts';
 import { membership } from '../../../model/membership.ts';
-import { toHostId } from '../../../plan/plan.ts';
-import type { HostId } from '../../../plan/plan.ts';
+import { toHostId, type HostId } from '../../../plan/plan.ts';
 import { KEPT_DIR } from '../../../shell/remote-paths.ts';
-import type { SomeStep, DraftNeed } from '../../../planners/board/step-handle.ts';
-import { finished, after } from '../../../planners/board/step-handle.ts';
-import { DraftBoard } from '../../../planners/board/draft-board.ts';
-import type { RefusedStep } from '../../../planners/board/draft-board.ts';
+import { finished, after, type SomeStep, type DraftNeed } from '../../../planners/board/step-handle.ts';
+import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
 import { API_PROXY_INPUTS, API_PROXY_UNIT, apiProxyFiles, apiUpstream } from '../../../planners/files/api-proxy.ts';
 import { freeDraft, forgetDraft } from '../../../planners/removal/remove-node.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
-import { goal } from '../../../planners/board/step-types.ts';
-import { judgeMembers } from './judge-members.ts';
-import type { Holder, RecoveryObstacle, Survivor } from './judge-members.ts';
+import { goal, type DeployPlan } from '../../../planners/board/step-types.ts';
+import { judgeMembers, type Holder, type RecoveryObstacle, type Survivor } from './judge-members.ts';
 import { whyServing } from './seen-from-nodes.ts';
 
 export interface RecoveryInput {
@@ -69,10 +63,15 @@ const OLD_ETCD: RecoveryObstacle = {
 };
 
 /**
- * Plans a new cluster of etcd with one member. All clients and all other members are kept away first. At the end, nodes that are lost leave the cluster, so that `apply` can replace
- * them. Pure.
+ * Plans a new cluster of etcd with one member. All clients and all other members are kept away first.
+ * At the end, nodes that are lost leave the cluster, so that `apply` can replace them. Pure.
  */
-export function planRecovery({ cluster, desired, snapshot, dead }: RecoveryInput): Recovery | { readonly obstacle: RecoveryObstacle } {
+export function planRecovery({
+  cluster,
+  desired,
+  snapshot,
+  dead,
+}: RecoveryInput): Recovery | { readonly obstacle: RecoveryObstacle } {
   const board = new DraftBoard(snapshot);
   const answer = (survival?: Survival): Recovery => ({ plan: board.plan(desired), refused: board.refused(), survival });
   const hostIds = cluster.nodes.map(({ name }) => toHostId(name));
@@ -85,17 +84,27 @@ export function planRecovery({ cluster, desired, snapshot, dead }: RecoveryInput
   const serving = whyServing(board, hostIds);
   if (serving !== undefined) return { obstacle: serving };
   if (isBefore(cluster.wide.kubernetesVersion, '1.34')) return { obstacle: OLD_ETCD };
-  const planes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => ({ name, etcd: board.read(toHostId(name), ownEtcdKey) }));
+  const planes = cluster.nodes
+    .filter(({ role }) => role === 'control-plane')
+    .map(({ name }) => ({ name, etcd: board.read(toHostId(name), ownEtcdKey) }));
   const survivor = judgeMembers(planes, dead);
   if ('obstacle' in survivor) {
     // A service or a manifest that is missing on a reachable machine may be all that etcd lacks.
-    const stopped = planes.flatMap(({ name, etcd }) => (etcd?.log === undefined ? [] : whyApiDown(name, board.reading(toHostId(name)))));
+    const stopped = planes.flatMap(({ name, etcd }) =>
+      etcd?.log === undefined ? [] : whyApiDown(name, board.reading(toHostId(name))),
+    );
     return stopped.length === 0 ? survivor : { obstacle: { ...survivor.obstacle, stopped } };
   }
   const obstacle = whyNotThere(board, survivor);
   if (obstacle !== undefined) return { obstacle };
-  const others: readonly string[] = planes.map(({ name }) => name).filter((name) => name !== survivor.name && hostTraces(board.reading(toHostId(name))) === 'some');
-  const survival = { survivor, others, lost: survivor.members.filter((name) => name !== survivor.name && !others.includes(name)) };
+  const others: readonly string[] = planes
+    .map(({ name }) => name)
+    .filter((name) => name !== survivor.name && hostTraces(board.reading(toHostId(name))) === 'some');
+  const survival = {
+    survivor,
+    others,
+    lost: survivor.members.filter((name) => name !== survivor.name && !others.includes(name)),
+  };
   draft(board, cluster, survival);
   return answer(survival);
 }
@@ -106,14 +115,18 @@ function draft(board: DraftBoard, cluster: Cluster, { survivor, others, lost }: 
   const hostId = toHostId(survivor.name);
   const own = cluster.nodes.find((node) => node.name === survivor.name);
   const address = own?.address.openFor(own.name) ?? '';
-  const upstreams = new Map<string, SomeStep>(cluster.nodes.map((node) => [node.name, planUpstream(board, cluster, { node, survivor: survivor.name, address })]));
+  const upstreams = new Map<string, SomeStep>(
+    cluster.nodes.map((node) => [node.name, planUpstream(board, cluster, { node, survivor: survivor.name, address })]),
+  );
   const setAside = others.map((other) =>
     board.add({
       id: `${other}/set-aside`,
       title: 'stop its control plane, and keep the data of etcd',
       on: { hostId: toHostId(other) },
       needs: finished(upstreams.get(other)),
-      actions: [goal({ kind: 'etcd-set-aside', node: other, directory: keptIn(board.read(toHostId(other), ownEtcdKey)?.log) })],
+      actions: [
+        goal({ kind: 'etcd-set-aside', node: other, directory: keptIn(board.read(toHostId(other), ownEtcdKey)?.log) }),
+      ],
     }),
   );
   const step = board.add({
@@ -135,7 +148,10 @@ interface OneUpstream {
   readonly address: string;
 }
 
-/** Clients of this node reach only the survivor, until `apply` adds new control planes. Machines without a proxy have no clients. */
+/**
+ * Clients of this node reach only the survivor, until `apply` adds new control planes.
+ * Machines without a proxy have no clients.
+ */
 function planUpstream(board: DraftBoard, { wide }: Cluster, { node, survivor, address }: OneUpstream): SomeStep {
   const hostId = toHostId(node.name);
   const upstream = apiUpstream({ name: survivor, address, port: API_SERVER_PORT });
@@ -148,7 +164,9 @@ function planUpstream(board: DraftBoard, { wide }: Cluster, { node, survivor, ad
     title: `send API clients only to ${survivor}`,
     on: { hostId },
     actions: [
-      ...written.map(({ file: { path, mode, text }, now }) => goal(fileAction({ path, mode, owner: 'root:root', content: [board.texts.add(text)] }, now))),
+      ...written.map(({ file: { path, mode, text }, now }) =>
+        goal(fileAction({ path, mode, owner: 'root:root', content: [board.texts.add(text)] }, now)),
+      ),
       goal({ kind: 'unit', unit: API_PROXY_UNIT, want: 'running', inputs: API_PROXY_INPUTS, onChange: 'reload' }),
     ],
   });
@@ -161,20 +179,32 @@ interface Forgotten {
   readonly needs: readonly DraftNeed[];
 }
 
-/** Frees the pods and volumes of a lost node, and deletes its Node object. If its kubelet still runs, it is not lost, and stays. */
+/**
+ * Frees the pods and volumes of a lost node, and deletes its Node object.
+ * If its kubelet still runs, it is not lost, and stays.
+ */
 function planForgetting(board: DraftBoard, { node, hostId, needs }: Forgotten): void {
   const freed = board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: { hostId }, needs });
   board.add({ ...forgetDraft(node), on: { hostId }, needs: [...needs, ...after(freed)] });
 }
 
 /** Without its manifest, the kubelet would not start etcd again. Without space, there would be no copy of the data. */
-function whyNotThere(board: DraftBoard, { name, etcd: { sizeBytes, freeBytes } }: Holder): RecoveryObstacle | undefined {
+function whyNotThere(
+  board: DraftBoard,
+  { name, etcd: { sizeBytes, freeBytes } }: Holder,
+): RecoveryObstacle | undefined {
   const manifest = manifestPath('etcd');
   if (board.read(toHostId(name), fileKey(manifest))?.type !== 'file')
-    return { why: `${name} has the most recent data of etcd, but no ${manifest}`, hint: `put the file back on ${name} from a copy, and run the command again` };
+    return {
+      why: `${name} has the most recent data of etcd, but no ${manifest}`,
+      hint: `put the file back on ${name} from a copy, and run the command again`,
+    };
   if (freeBytes >= sizeBytes + SPARE_BYTES) return undefined;
   const [needed, free] = [sizeBytes + SPARE_BYTES, freeBytes].map((bytes) => Math.ceil(bytes / MEBIBYTE));
-  return { why: `${name} has ${free} MiB free in /var/lib, and a copy of etcd's data needs ${needed} MiB`, hint: `free space on ${name}, and run the command again` };
+  return {
+    why: `${name} has ${free} MiB free in /var/lib, and a copy of etcd's data needs ${needed} MiB`,
+    hint: `free space on ${name}, and run the command again`,
+  };
 }
 
 const standingKey = clusterKey(
@@ -187,12 +217,25 @@ const standingKey = clusterKey(
 );
 
 /** Nodes that an earlier run did not get to. Their members are gone, but they still have Node objects. */
-function leftToForget(board: DraftBoard, { nodes }: Cluster, dead: ReadonlySet<string>): readonly string[] | { readonly obstacle: RecoveryObstacle } {
+function leftToForget(
+  board: DraftBoard,
+  { nodes }: Cluster,
+  dead: ReadonlySet<string>,
+): readonly string[] | { readonly obstacle: RecoveryObstacle } {
   const { nodes: known = [], members } = board.read(undefined, standingKey) ?? {};
-  if (members === undefined) return { obstacle: { why: 'an API server answers, but not etcd', hint: 'run kubewright status' } };
+  if (members === undefined)
+    return { obstacle: { why: 'an API server answers, but not etcd', hint: 'run kubewright status' } };
   const [member] = [...dead].filter((name) => members.includes(name));
   if (member !== undefined)
-    return { obstacle: { why: 'etcd has a quorum, so there is nothing to recover', hint: `remove the dead node: kubewright node remove --dead ${member}` } };
-  const isBare = (name: string): boolean => members.length === 1 && nodes.some((node) => node.name === name) && hostTraces(board.reading(toHostId(name))) === 'none';
+    return {
+      obstacle: {
+        why: 'etcd has a quorum, so there is nothing to recover',
+        hint: `remove the dead node: kubewright node remove --dead ${member}`,
+      },
+    };
+  const isBare = (name: string): boolean =>
+    members.length === 1 &&
+    nodes.some((node) => node.name === name) &&
+    hostTraces(board.reading(toHostId(name))) === 'none';
   return known.filter((name) => !members.includes(name) && (dead.has(name) || isBare(name)));
 }

@@ -1,6 +1,5 @@
 import { ownEtcdKey } from '../../../facts/keys.ts';
-import { knownHosts } from '../../../facts/snapshot.ts';
-import type { Snapshot } from '../../../facts/snapshot.ts';
+import { knownHosts, type Snapshot } from '../../../facts/snapshot.ts';
 import type { HostId } from '../../../plan/plan.ts';
 import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import type { RecoveryObstacle } from './judge-members.ts';
@@ -10,8 +9,8 @@ const CHECKS_SECONDS = 30;
 const MINUTE_SECONDS = 60;
 
 /**
- * Why the cluster still works, although this workstation reaches no API server: a control plane has a leader, or the API proxy of a node still reaches an API server. To recover then
- * would make two clusters of one.
+ * Why the cluster still works, although this workstation reaches no API server: a control plane has a leader, or the
+ * API proxy of a node still reaches an API server. To recover then would make two clusters of one.
  */
 export function whyServing(board: DraftBoard, hostIds: readonly HostId[]): RecoveryObstacle | undefined {
   for (const hostId of hostIds) {
@@ -25,34 +24,45 @@ export function whyServing(board: DraftBoard, hostIds: readonly HostId[]): Recov
     if (etcd?.hasLeader === true)
       return {
         why: `etcd works: the member on ${hostId} has a leader. Only the API server does not answer`,
-        hint: `look at the log of the API server on ${hostId}: crictl logs $(crictl ps -a -q --name kube-apiserver | head -n 1)`,
+        hint:
+          `look at the log of the API server on ${hostId}: ` +
+          'crictl logs $(crictl ps -a -q --name kube-apiserver | head -n 1)',
       };
   }
   return undefined;
 }
 
-/** Whether something still answered a moment ago. API proxies and members of etcd need some seconds to notice a failure. */
+/**
+ * Whether something still answered a moment ago. API proxies and members of etcd need some seconds to notice a failure.
+ */
 export function isJustFailing(snapshot: Snapshot): boolean {
   return (
-    snapshot.cluster.state !== 'known' && knownHosts(snapshot).some(([, { ownEtcd }]) => ownEtcd?.hasLeader === true || ownEtcd?.upstreams.some(({ isReady }) => isReady) === true)
+    snapshot.cluster.state !== 'known' &&
+    knownHosts(snapshot).some(
+      ([, { ownEtcd }]) => ownEtcd?.hasLeader === true || ownEtcd?.upstreams.some(({ isReady }) => isReady) === true,
+    )
   );
 }
 
 /**
- * Unreachable control planes whose API server worked longer than the one of the survivor. Etcd continued there without the survivor, so their data is more recent. The API proxies of
- * all nodes have watched them.
+ * Unreachable control planes whose API server worked longer than the one of the survivor. Etcd continued there without
+ * the survivor, so their data is more recent. The API proxies of all nodes have watched them.
  */
 export function newerThan(survivor: string, unreachable: readonly string[], snapshot: Snapshot): readonly string[] {
   return unreachable.flatMap((name) => {
     const leads = knownHosts(snapshot).flatMap(([, { ownEtcd }]) => {
-      const since = (wanted: string): number | undefined => ownEtcd?.upstreams.find((upstream) => upstream.name === wanted)?.seconds;
+      const since = (wanted: string): number | undefined =>
+        ownEtcd?.upstreams.find((upstream) => upstream.name === wanted)?.seconds;
       const [own, other] = [since(survivor), since(name)];
       return own === undefined || other === undefined ? [] : [own - other];
     });
     const most = Math.max(0, ...leads);
     if (most <= CHECKS_SECONDS) return [];
     const long = most < 2 * MINUTE_SECONDS ? `${most} seconds` : `${Math.round(most / MINUTE_SECONDS)} minutes`;
-    return [`${name} has more recent data than ${survivor}: its API server worked for ${long} after the one of ${survivor} had stopped`];
+    return [
+      `${name} has more recent data than ${survivor}: ` +
+        `its API server worked for ${long} after the one of ${survivor} had stopped`,
+    ];
   });
 }
 
@@ -64,6 +74,9 @@ export function memberLines(names: readonly string[], { hosts }: Snapshot): read
     const { ownEtcd } = fact.value;
     if (ownEtcd?.log === undefined) return `${name}: has no data of etcd`;
     const { term, committed } = ownEtcd.log;
-    return `${name}: has data of etcd up to term ${term}, index ${committed}. etcd ${ownEtcd.isAnswering ? 'runs, but has no leader' : 'does not answer'}`;
+    return (
+      `${name}: has data of etcd up to term ${term}, index ${committed}. ` +
+      `etcd ${ownEtcd.isAnswering ? 'runs, but has no leader' : 'does not answer'}`
+    );
   });
 }

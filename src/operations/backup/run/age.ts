@@ -7,14 +7,25 @@ const FILE_LIMIT_BYTES = 1024 * 1024;
 const SECRET_KEY = /AGE-SECRET-KEY-/i;
 const MAKE_KEYS = 'age-keygen -o backup.key makes a pair of keys and prints the recipient';
 
-/** Recipients from the command line and a file. Throws `usage` if there is none or one is not valid. No message shows a secret key. */
-export async function readRecipients(named: readonly string[], file: string | undefined, signal: AbortSignal): Promise<readonly string[]> {
+/**
+ * Recipients from the command line and a file. Throws `usage` if there is none or one is not valid.
+ * No message shows a secret key.
+ */
+export async function readRecipients(
+  named: readonly string[],
+  file: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
   const recipients = [...named, ...(file === undefined ? [] : await linesIn('recipients file', file, signal))];
   if (recipients.length === 0)
-    throw new AppError('usage', 'a backup needs a recipient, because it contains every secret of the cluster', { hint: `give --recipient age1...: ${MAKE_KEYS}` });
+    throw new AppError('usage', 'a backup needs a recipient, because it contains every secret of the cluster', {
+      hint: `give --recipient age1...: ${MAKE_KEYS}`,
+    });
   for (const recipient of recipients) {
     if (SECRET_KEY.test(recipient))
-      throw new AppError('usage', 'a recipient is a public key, and this is a secret key of age', { hint: 'give the public key, age1..., that is in a comment of the key file' });
+      throw new AppError('usage', 'a recipient is a public key, and this is a secret key of age', {
+        hint: 'give the public key, age1..., that is in a comment of the key file',
+      });
     try {
       new Encrypter().addRecipient(recipient);
     } catch (cause) {
@@ -28,7 +39,10 @@ export async function readRecipients(named: readonly string[], file: string | un
 }
 
 /** Encrypts bytes for any of the recipients. Holds only a few chunks in memory. */
-export async function encrypted(recipients: readonly string[], content: AsyncIterable<Uint8Array>): Promise<AsyncIterable<Uint8Array>> {
+export async function encrypted(
+  recipients: readonly string[],
+  content: AsyncIterable<Uint8Array>,
+): Promise<AsyncIterable<Uint8Array>> {
   const encrypter = new Encrypter();
   for (const recipient of recipients) encrypter.addRecipient(recipient);
   return encrypter.encrypt(streamOf(content));
@@ -50,18 +64,28 @@ export async function readIdentities(path: string, signal: AbortSignal): Promise
 
 function notIdentity(path: string): AppError {
   return new AppError('local-file', `${path} is no identity file of age`, {
-    hint: 'name the file that age-keygen has written. Its key begins with AGE-SECRET-KEY-. If it has a passphrase, decrypt it first',
+    hint:
+      'name the file that age-keygen has written. ' +
+      'Its key begins with AGE-SECRET-KEY-. If it has a passphrase, decrypt it first',
   });
 }
 
 /** Lines of a file of age, without comments. */
 async function linesIn(what: string, path: string, signal: AbortSignal): Promise<readonly string[]> {
-  if (SECRET_KEY.test(path)) throw new AppError('usage', `the name of the ${what} is a secret key of age`, { hint: 'give the path of a file, not the key' });
-  const read = await readBoundedFile(path, { limitBytes: FILE_LIMIT_BYTES, signal }).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === undefined) throw error;
-    return { refused: systemWords(error) };
-  });
-  if ('refused' in read) throw new AppError('local-file', `${what} ${path} cannot be read: ${read.refused}`, { hint: 'name a file that you may read' });
+  if (SECRET_KEY.test(path))
+    throw new AppError('usage', `the name of the ${what} is a secret key of age`, {
+      hint: 'give the path of a file, not the key',
+    });
+  const read = await readBoundedFile(path, { limitBytes: FILE_LIMIT_BYTES, signal }).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === undefined) throw error;
+      return { refused: systemWords(error) };
+    },
+  );
+  if ('refused' in read)
+    throw new AppError('local-file', `${what} ${path} cannot be read: ${read.refused}`, {
+      hint: 'name a file that you may read',
+    });
   return read.text
     .split(/\r?\n/)
     .map((line) => line.trim())

@@ -1,9 +1,13 @@
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import type { SizedContent, TarEntry } from '../../../artifacts/tar.ts';
-import { bytesContent, tarContent } from '../../../artifacts/tar.ts';
-import type { BackupFileJson, BackupJson, BackupManifestJson } from '../../../contract/backup.ts';
-import { backupJson, backupManifestJson } from '../../../contract/backup.ts';
+import { bytesContent, tarContent, type SizedContent, type TarEntry } from '../../../artifacts/tar.ts';
+import {
+  backupJson,
+  backupManifestJson,
+  type BackupFileJson,
+  type BackupJson,
+  type BackupManifestJson,
+} from '../../../contract/backup.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { Download, Host } from '../../../hosts/host.ts';
@@ -17,12 +21,9 @@ import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { notWritten } from '../../../app/files/not-written.ts';
 import { encrypted } from './age.ts';
-import type { SeenMember } from './choose-member.ts';
-import { chooseMember } from './choose-member.ts';
-import type { KeyFile } from './read-key-files.ts';
-import { areSameFiles, readKeyFiles } from './read-key-files.ts';
-import type { RevisionSeen } from './read-members.ts';
-import { readMembers, readRevision } from './read-members.ts';
+import { chooseMember, type SeenMember } from './choose-member.ts';
+import { areSameFiles, readKeyFiles, type KeyFile } from './read-key-files.ts';
+import { readMembers, readRevision, type RevisionSeen } from './read-members.ts';
 import { isS3Address, s3PlaceOf } from './s3-store.ts';
 import { uploadToS3 } from './s3-upload.ts';
 
@@ -44,12 +45,21 @@ export interface BackupRequest {
 }
 
 /**
- * Writes a backup of the cluster: a snapshot of etcd, the keys, and the cluster file. Everything goes through memory and is encrypted before it reaches a file.
- * Changes nothing on the nodes.
+ * Writes a backup of the cluster: a snapshot of etcd, the keys, and the cluster file.
+ * Everything goes through memory and is encrypted before it reaches a file. Changes nothing on the nodes.
  */
-export async function backUpCluster({ loaded, fleet, directory, recipients, signal, onProgress }: BackupRequest): Promise<BackupJson> {
+export async function backUpCluster({
+  loaded,
+  fleet,
+  directory,
+  recipients,
+  signal,
+  onProgress,
+}: BackupRequest): Promise<BackupJson> {
   const remote = isS3Address(directory) ? s3PlaceOf(directory) : undefined;
-  const controlPlanes = loaded.cluster.nodes.flatMap(({ name, role }) => (role === 'control-plane' ? (fleet.get(toHostId(name)) ?? []) : []));
+  const controlPlanes = loaded.cluster.nodes.flatMap(({ name, role }) =>
+    role === 'control-plane' ? (fleet.get(toHostId(name)) ?? []) : [],
+  );
   const { members, silent } = await readMembers(controlPlanes, signal);
   const member = chooseMember(members, silent);
   const host = fleet.get(toHostId(member.node));
@@ -57,16 +67,29 @@ export async function backUpCluster({ loaded, fleet, directory, recipients, sign
   onProgress(`taking a snapshot of etcd on ${member.node}`);
   const keys = await readKeyFiles(host, signal);
   const seen = await readRevision(host, member.revision, signal);
-  await using snapshot = await host.download(DOWNLOAD_SNAPSHOT, { signal, timeoutMs: BACKUP_TIMEOUT_MS, limitBytes: SNAPSHOT_LIMIT_BYTES });
+  await using snapshot = await host.download(DOWNLOAD_SNAPSHOT, {
+    signal,
+    timeoutMs: BACKUP_TIMEOUT_MS,
+    limitBytes: SNAPSHOT_LIMIT_BYTES,
+  });
   await expectSameKeys(host, keys, signal);
-  if (loaded.cluster.fileSources === 'unread') onProgress('the backup lacks the files of spec.controlPlane.files, because they are missing or wrong. kubewright plan shows why');
-  const ofAddons = [...(await backedUpFiles(loaded.cluster.addonEntries ?? [], loaded.path, onProgress))].map(([path, bytes]) => ({ path, bytes }));
+  if (loaded.cluster.fileSources === 'unread')
+    onProgress(
+      'the backup lacks the files of spec.controlPlane.files, because they are missing or wrong. ' +
+        'kubewright plan shows why',
+    );
+  const ofAddons = [...(await backedUpFiles(loaded.cluster.addonEntries ?? [], loaded.path, onProgress))].map(
+    ([path, bytes]) => ({ path, bytes }),
+  );
   const files = [...(await clusterFiles(loaded)), ...ofAddons, ...namedFiles(loaded), ...keys.map(archived)];
   const manifest = manifestOf(loaded, { member, seen, snapshot, files });
   const name = `${manifest.cluster}-${manifest.time.slice(0, 19).replaceAll(':', '')}Z.tar.age`;
   const path = remote === undefined ? join(directory, name) : `${directory.replace(/\/+$/, '')}/${name}`;
   const content = await encrypted(recipients, archiveOf(manifest, files, snapshot));
-  const sizeBytes = remote === undefined ? await writeBackup(path, { content, signal }) : await uploadToS3(remote, name, content, signal);
+  const sizeBytes =
+    remote === undefined
+      ? await writeBackup(path, { content, signal })
+      : await uploadToS3(remote, name, content, signal);
   const { apiVersion: _version, kind: _kind, files: _files, ...facts } = manifest;
   return backupJson({ path, sizeBytes, ...facts });
 }
@@ -74,7 +97,10 @@ export async function backUpCluster({ loaded, fleet, directory, recipients, sign
 /** Secrets in the snapshot may need a key that a rotation has removed meanwhile. */
 async function expectSameKeys(host: Host, keys: readonly KeyFile[], signal: AbortSignal): Promise<void> {
   if (areSameFiles(keys, await readKeyFiles(host, signal))) return;
-  throw new AppError('drifted', `keys on ${host.target.name} changed during the backup`, { hint: 'wait until the other run has ended, then run the command again', retry: 'safe' });
+  throw new AppError('drifted', `keys on ${host.target.name} changed during the backup`, {
+    hint: 'wait until the other run has ended, then run the command again',
+    retry: 'safe',
+  });
 }
 
 /** A small file of the archive. */
@@ -87,22 +113,34 @@ interface ArchivedFile {
 async function clusterFiles({ path, text }: LoadedCluster): Promise<readonly ArchivedFile[]> {
   const lock = (await lookForLock(path))?.path;
   const bytes = lock === undefined ? undefined : await readFile(lock).catch(allowMissing);
-  return [{ path: 'cluster/cluster.yaml', bytes: Buffer.from(text) }, ...(bytes === undefined ? [] : [{ path: 'cluster/cluster.lock', bytes }])];
+  return [
+    { path: 'cluster/cluster.yaml', bytes: Buffer.from(text) },
+    ...(bytes === undefined ? [] : [{ path: 'cluster/cluster.lock', bytes }]),
+  ];
 }
 
-/** The files for control planes. Those below the folder of the cluster file keep their place next to it, so the unpacked folder is ready for a restore. */
+/**
+ * The files for control planes. Those below the folder of the cluster file keep their place next to it, so the unpacked
+ * folder is ready for a restore.
+ */
 function namedFiles({ path, cluster: { fileSources } }: LoadedCluster): readonly ArchivedFile[] {
-  return [...(fileSources === undefined || fileSources === 'unread' ? [] : fileSources.originals)].map(([source, text]) => {
-    const below = relative(dirname(resolve(path)), source);
-    const isElsewhere = below.startsWith('../') || ['cluster.yaml', 'cluster.lock'].includes(below);
-    return { path: isElsewhere ? join('workstation', source) : join('cluster', below), bytes: Buffer.from(text) };
-  });
+  return [...(fileSources === undefined || fileSources === 'unread' ? [] : fileSources.originals)].map(
+    ([source, text]) => {
+      const below = relative(dirname(resolve(path)), source);
+      const isElsewhere = below.startsWith('../') || ['cluster.yaml', 'cluster.lock'].includes(below);
+      return { path: isElsewhere ? join('workstation', source) : join('cluster', below), bytes: Buffer.from(text) };
+    },
+  );
 }
 
 /** Files with encryption keys keep their whole path, because two of them may have the same name. */
 export function archived({ source, bytes }: KeyFile): ArchivedFile {
   const isPki = source.startsWith(`${PKI_DIR}/`);
-  return { path: isPki ? `pki/${source.slice(PKI_DIR.length + 1)}` : join('encryption', join('/', source)), bytes, source };
+  return {
+    path: isPki ? `pki/${source.slice(PKI_DIR.length + 1)}` : join('encryption', join('/', source)),
+    bytes,
+    source,
+  };
 }
 
 interface Collected {
@@ -113,7 +151,12 @@ interface Collected {
 }
 
 function manifestOf({ cluster }: LoadedCluster, { member, seen, snapshot, files }: Collected): BackupManifestJson {
-  const small = files.map(({ path, bytes, source }): BackupFileJson => ({ path, sizeBytes: bytes.length, sha256: sha256(bytes), ...(source !== undefined && { source }) }));
+  const small = files.map(({ path, bytes, source }): BackupFileJson => ({
+    path,
+    sizeBytes: bytes.length,
+    sha256: sha256(bytes),
+    ...(source !== undefined && { source }),
+  }));
   return backupManifestJson({
     cluster: cluster.wide.name,
     time: new Date().toISOString(),
@@ -126,7 +169,11 @@ function manifestOf({ cluster }: LoadedCluster, { member, seen, snapshot, files 
 }
 
 /** The archive as tar. Its first file is the manifest. */
-function archiveOf(manifest: BackupManifestJson, files: readonly ArchivedFile[], snapshot: Download): AsyncIterable<Uint8Array> {
+function archiveOf(
+  manifest: BackupManifestJson,
+  files: readonly ArchivedFile[],
+  snapshot: Download,
+): AsyncIterable<Uint8Array> {
   const entry = (path: string, content: SizedContent): TarEntry => ({ kind: 'file', path, mode: ONLY_OWN, content });
   return tarContent([
     entry(MANIFEST_PATH, bytesContent(Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`))),

@@ -6,13 +6,19 @@ import { sourceFiles, valuesFiles } from '../../../addons/run/local-files.ts';
 
 /** Readers of backups reject larger files, and tar has no room for longer paths. */
 const LARGEST_BYTES = 16 * 1024 * 1024;
-const fits = (path: string): boolean => Buffer.byteLength(dirname(path)) <= 155 && Buffer.byteLength(path.slice(dirname(path).length + 1)) <= 100;
+const fits = (path: string): boolean =>
+  Buffer.byteLength(dirname(path)) <= 155 && Buffer.byteLength(path.slice(dirname(path).length + 1)) <= 100;
 
 /**
- * Local charts, manifests and values, by their paths in a backup. They keep their places next to the cluster file. Files outside its folder are below
- * `cluster/outside`. A file that cannot be read is reported, because etcd matters more.
+ * Local charts, manifests and values, by their paths in a backup. They keep their places next to the cluster file.
+ * Files outside its folder are below `cluster/outside`.
+ * A file that cannot be read is reported, because etcd matters more.
  */
-export async function backedUpFiles(entries: readonly AddonEntry[], clusterFile: string, onProgress: (line: string) => void): Promise<ReadonlyMap<string, Uint8Array>> {
+export async function backedUpFiles(
+  entries: readonly AddonEntry[],
+  clusterFile: string,
+  onProgress: (line: string) => void,
+): Promise<ReadonlyMap<string, Uint8Array>> {
   const all = new Map<string, Uint8Array>();
   for (const entry of entries) {
     const read = await Promise.all([sourceFiles(entry), valuesFiles(entry)]).catch((error: unknown) => {
@@ -29,5 +35,10 @@ export async function backedUpFiles(entries: readonly AddonEntry[], clusterFile:
     }
   }
   // The backup has its own files of these names.
-  return new Map([...all].map(([place, bytes]) => [/^cluster\/cluster\.(yaml|lock)$/.test(place) ? `${place}.${sha256(bytes).slice(0, 8)}` : place, bytes]));
+  return new Map(
+    [...all].map(([place, bytes]) => [
+      /^cluster\/cluster\.(yaml|lock)$/.test(place) ? `${place}.${sha256(bytes).slice(0, 8)}` : place,
+      bytes,
+    ]),
+  );
 }

@@ -1,11 +1,9 @@
 import { X509Certificate, createPrivateKey } from 'node:crypto';
-import type { FileHandle } from 'node:fs/promises';
-import { open } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupFileJson, BackupManifestJson } from '../../../contract/backup.ts';
 import { SNAPSHOT_PATH } from './back-up-cluster.ts';
-import type { ScratchFolder } from './scratch-folder.ts';
-import { scratchFolder } from './scratch-folder.ts';
+import { scratchFolder, type ScratchFolder } from './scratch-folder.ts';
 import { SnapshotHash } from './snapshot-hash.ts';
 
 /** The CAs of a cluster: certificate and key. */
@@ -20,7 +18,10 @@ export interface StoredSnapshot {
   readonly path: string;
 }
 
-/** The files of a backup, as they are decrypted. The small ones stay in memory. The snapshot gets into a file only if the caller wants it. */
+/**
+ * The files of a backup, as they are decrypted. The small ones stay in memory.
+ * The snapshot gets into a file only if the caller wants it.
+ */
 export class BackupContent implements AsyncDisposable {
   readonly #wantsSnapshot: (manifest: BackupManifestJson) => Promise<boolean>;
   readonly #snapshotHash = new SnapshotHash();

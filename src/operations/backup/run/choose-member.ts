@@ -26,25 +26,41 @@ const MOST_BEHIND = 1000;
 /** Stays free on the node. The data of etcd is usually on the same disk. */
 const SPARE_BYTES = 512 * 1024 * 1024;
 
-/** The member to take a snapshot from. Prefers followers, because the leader has more to do. `silent`: control planes that did not answer, with the reason. */
+/**
+ * The member to take a snapshot from. Prefers followers, because the leader has more to do.
+ * `silent`: control planes that did not answer, with the reason.
+ */
 export function chooseMember(members: readonly SeenMember[], silent: readonly string[] = []): SeenMember {
   const healthy = members.filter(({ isHealthy }) => isHealthy);
   const [first] = healthy;
   if (first === undefined)
     throw new AppError('cluster-unreachable', 'no control plane has a healthy etcd member', {
-      details: [...silent, ...members.map(({ node }) => `the etcd member on ${node} has no leader, no vote, or corrupt data`)],
+      details: [
+        ...silent,
+        ...members.map(({ node }) => `the etcd member on ${node} has no leader, no vote, or corrupt data`),
+      ],
     });
-  const strangers = healthy.filter(({ clusterId, authority }) => clusterId !== first.clusterId || authority !== first.authority);
+  const strangers = healthy.filter(
+    ({ clusterId, authority }) => clusterId !== first.clusterId || authority !== first.authority,
+  );
   if (strangers.length > 0) {
-    const hint = 'find out which control planes belong to the cluster: kubewright status. Take the others out of the cluster file';
-    throw new AppError('refused', `${first.node} and ${nameRanges(strangers.map(({ node }) => node))} have etcd members of different clusters`, { hint });
+    const hint =
+      'find out which control planes belong to the cluster: kubewright status. Take the others out of the cluster file';
+    throw new AppError(
+      'refused',
+      `${first.node} and ${nameRanges(strangers.map(({ node }) => node))} have etcd members of different clusters`,
+      { hint },
+    );
   }
   const newest = Math.max(...healthy.map(({ appliedIndex }) => appliedIndex));
   const current = healthy.filter(({ appliedIndex }) => appliedIndex >= newest - MOST_BEHIND);
   const spacious = current.filter(({ freeBytes, sizeBytes }) => freeBytes >= sizeBytes + SPARE_BYTES);
   const chosen = spacious.find(({ isLeader }) => !isLeader) ?? spacious[0];
   if (chosen !== undefined) return chosen;
-  const details = current.map(({ node, freeBytes, sizeBytes }) => `${node}: ${mebibytes(freeBytes)} free, ${mebibytes(sizeBytes + SPARE_BYTES)} needed`);
+  const details = current.map(
+    ({ node, freeBytes, sizeBytes }) =>
+      `${node}: ${mebibytes(freeBytes)} free, ${mebibytes(sizeBytes + SPARE_BYTES)} needed`,
+  );
   throw new AppError('refused', 'no control plane has enough free space for a snapshot of etcd in /var/lib', {
     hint: 'free space on one of them, then run the command again',
     details,

@@ -1,14 +1,12 @@
 import { SHARED_PKI_FILES } from '../../../facts/kubernetes-paths.ts';
-import type { SnapshotJson, SnapshotListJson } from '../../../contract/backup.ts';
-import { snapshotListJson } from '../../../contract/backup.ts';
+import { snapshotListJson, type SnapshotJson, type SnapshotListJson } from '../../../contract/backup.ts';
 import { controlPlaneIds } from '../../../facts/decisions/control-plane-authorities.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { LIST_SNAPSHOTS, snapshotKeysShell } from '../../../shell/snapshot-shell.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { unseenFact } from '../../../app/look/unseen-fact.ts';
-import type { KeyFile } from './read-key-files.ts';
-import { keyFilesIn } from './read-key-files.ts';
+import { keyFilesIn, type KeyFile } from './read-key-files.ts';
 
 const TIMEOUT_MS = 30_000;
 const SECOND_MS = 1000;
@@ -25,15 +23,28 @@ export async function snapshotsOn(host: Host, signal: AbortSignal): Promise<read
   return answer
     .split('\n')
     .flatMap((line): readonly NodeSnapshot[] => {
-      const [, path, name, sizeBytes, seconds] = /^(\/[\w./-]*\/([\w.-]+)\.db) (\d{1,15}) (\d{1,11})[.\d]*$/.exec(line) ?? [];
+      const [, path, name, sizeBytes, seconds] =
+        /^(\/[\w./-]*\/([\w.-]+)\.db) (\d{1,15}) (\d{1,11})[.\d]*$/.exec(line) ?? [];
       if (path === undefined || name === undefined) return [];
-      return [{ name: `${node}:${name}`, node, time: new Date(Number(seconds) * SECOND_MS).toISOString(), sizeBytes: Number(sizeBytes), path }];
+      return [
+        {
+          name: `${node}:${name}`,
+          node,
+          time: new Date(Number(seconds) * SECOND_MS).toISOString(),
+          sizeBytes: Number(sizeBytes),
+          path,
+        },
+      ];
     })
     .toSorted((a, b) => a.time.localeCompare(b.time) || a.name.localeCompare(b.name));
 }
 
 /** Snapshots on all control planes, the oldest first. */
-export async function listSnapshots({ cluster }: LoadedCluster, fleet: Fleet, signal: AbortSignal): Promise<SnapshotListJson> {
+export async function listSnapshots(
+  { cluster }: LoadedCluster,
+  fleet: Fleet,
+  signal: AbortSignal,
+): Promise<SnapshotListJson> {
   const hosts = controlPlaneIds(cluster.nodes).flatMap((hostId) => fleet.get(hostId) ?? []);
   const silent: string[] = [];
   const found = await Promise.all(
@@ -50,6 +61,13 @@ export async function listSnapshots({ cluster }: LoadedCluster, fleet: Fleet, si
 }
 
 /** The keys that belong to a snapshot. */
-export async function keysOfSnapshot(host: Host, { path }: Pick<NodeSnapshot, 'path'>, signal: AbortSignal): Promise<readonly KeyFile[]> {
-  return keyFilesIn(host, await host.read(snapshotKeysShell(path, SHARED_PKI_FILES), { signal, timeoutMs: TIMEOUT_MS }));
+export async function keysOfSnapshot(
+  host: Host,
+  { path }: Pick<NodeSnapshot, 'path'>,
+  signal: AbortSignal,
+): Promise<readonly KeyFile[]> {
+  return keyFilesIn(
+    host,
+    await host.read(snapshotKeysShell(path, SHARED_PKI_FILES), { signal, timeoutMs: TIMEOUT_MS }),
+  );
 }

@@ -5,13 +5,18 @@ import { count } from '../../../util/count.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import { observeStarted } from '../../../app/look/observe-started.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
-import { runnableFor } from '../../../app/plans/runnable-plan.ts';
+import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
 import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
-import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 
-/** Looks at the control planes and plans the defragmentation of etcd. Changes nothing. Throws `refused` if no member may stop answering now. */
-export async function planEtcdDefragmentation({ cluster, desired }: LoadedCluster, context: SettleContext): Promise<RunnablePlan> {
+/**
+ * Looks at the control planes and plans the defragmentation of etcd. Changes nothing.
+ * Throws `refused` if no member may stop answering now.
+ */
+export async function planEtcdDefragmentation(
+  { cluster, desired }: LoadedCluster,
+  context: SettleContext,
+): Promise<RunnablePlan> {
   const controlPlanes = controlPlaneIds(cluster.nodes);
   const fleet = new Map([...context.fleet].filter(([hostId]) => controlPlanes.includes(hostId)));
   context.onProgress(`looking at ${count(fleet.size, 'control plane')}`);
@@ -19,13 +24,24 @@ export async function planEtcdDefragmentation({ cluster, desired }: LoadedCluste
   refuseDisputed(cluster.nodes, snapshot);
   const { cluster: seen } = snapshot;
   if (seen.state !== 'known' || seen.value.etcdMembers.state !== 'known') {
-    const why = seen.state !== 'known' ? seen.why : seen.value.etcdMembers.state !== 'known' ? seen.value.etcdMembers.why : '';
+    const why =
+      seen.state !== 'known' ? seen.why : seen.value.etcdMembers.state !== 'known' ? seen.value.etcdMembers.why : '';
     throw new AppError('cluster-unreachable', `the members of etcd could not be checked: ${why}`, { retry: 'safe' });
   }
   const answer = planDefragmentation({ cluster, desired, snapshot });
-  if ('obstacle' in answer) throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
+  if ('obstacle' in answer)
+    throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
   const { plan, others } = answer;
-  if (others.length > 0) context.onProgress(`skipping the etcd members ${others.join(', ')}, which are not in the cluster file`);
+  if (others.length > 0)
+    context.onProgress(`skipping the etcd members ${others.join(', ')}, which are not in the cluster file`);
   checkWellFormed(plan);
-  return { ...runnableFor(cluster, snapshot), fleet, plan, json: toJson(cluster.wide.name, plan), refused: [], snapshot, artifacts: new Map() };
+  return {
+    ...runnableFor(cluster, snapshot),
+    fleet,
+    plan,
+    json: toJson(cluster.wide.name, plan),
+    refused: [],
+    snapshot,
+    artifacts: new Map(),
+  };
 }

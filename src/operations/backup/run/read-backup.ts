@@ -1,9 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Decrypter } from 'age-encryption';
-import type { TarFile } from '../../../artifacts/read-tar.ts';
-import { readTar } from '../../../artifacts/read-tar.ts';
-import type { BackupFileJson, BackupManifestJson } from '../../../contract/backup.ts';
-import { backupManifestSchema } from '../../../contract/backup.ts';
+import { readTar, type TarFile } from '../../../artifacts/read-tar.ts';
+import { backupManifestSchema, type BackupFileJson, type BackupManifestJson } from '../../../contract/backup.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { streamOf } from './age.ts';
 import { MANIFEST_PATH, SNAPSHOT_PATH } from './back-up-cluster.ts';
@@ -29,15 +27,29 @@ export interface BackupReading {
   readonly sink: FileSink;
 }
 
-/** Decrypts a backup and compares every file with the manifest. Throws `backup-unfit` if anything differs, also if the end is missing. */
-export async function readBackup({ path, decrypter, signal, onManifest, sink }: BackupReading): Promise<BackupManifestJson> {
+/**
+ * Decrypts a backup and compares every file with the manifest.
+ * Throws `backup-unfit` if anything differs, also if the end is missing.
+ */
+export async function readBackup({
+  path,
+  decrypter,
+  signal,
+  onManifest,
+  sink,
+}: BackupReading): Promise<BackupManifestJson> {
   try {
-    return await readArchive(readTar(await decrypter.decrypt(streamOf(ageFile(path, readSource(path, signal))))), { path, onManifest, sink });
+    return await readArchive(readTar(await decrypter.decrypt(streamOf(ageFile(path, readSource(path, signal))))), {
+      path,
+      onManifest,
+      sink,
+    });
   } catch (cause) {
     // With `syscall`, this workstation has the problem, for example a full disk.
     if (signal.aborted || cause instanceof AppError || (cause instanceof Error && 'syscall' in cause)) throw cause;
     const why = cause instanceof Error ? cause.message : String(cause);
-    if (NO_KEY.test(why)) throw unfit(path, 'it is encrypted for other keys', 'name the identity file of one of its recipients', cause);
+    if (NO_KEY.test(why))
+      throw unfit(path, 'it is encrypted for other keys', 'name the identity file of one of its recipients', cause);
     throw unfit(path, `it is damaged or incomplete (${why})`, undefined, cause);
   }
 }
@@ -55,16 +67,21 @@ async function* ageFile(path: string, content: AsyncIterable<Uint8Array>): Async
     if (!isAgeFile(start)) break;
     yield start;
   }
-  if (!isAgeFile(start)) throw unfit(path, 'it is not encrypted with age', 'name a file that kubewright backup has written');
+  if (!isAgeFile(start))
+    throw unfit(path, 'it is not encrypted with age', 'name a file that kubewright backup has written');
 }
 
 const isAgeFile = (start: Buffer): boolean => start.toString('latin1', 0, AGE_FILE.length) === AGE_FILE;
 
 type ArchiveReading = Pick<BackupReading, 'path' | 'onManifest' | 'sink'>;
 
-async function readArchive(files: AsyncGenerator<TarFile>, { path: backup, onManifest, sink }: ArchiveReading): Promise<BackupManifestJson> {
+async function readArchive(
+  files: AsyncGenerator<TarFile>,
+  { path: backup, onManifest, sink }: ArchiveReading,
+): Promise<BackupManifestJson> {
   const first = await files.next();
-  const manifest = first.done === true || first.value.path !== MANIFEST_PATH ? undefined : await readManifest(backup, first.value);
+  const manifest =
+    first.done === true || first.value.path !== MANIFEST_PATH ? undefined : await readManifest(backup, first.value);
   if (manifest === undefined) throw new Error('it has no manifest of kubewright');
   const large = manifest.files.find(({ path, sizeBytes }) => path !== SNAPSHOT_PATH && sizeBytes > SMALL_LIMIT_BYTES);
   if (large !== undefined) throw new Error(`${large.path} is larger than any such file`);
@@ -72,13 +89,15 @@ async function readArchive(files: AsyncGenerator<TarFile>, { path: backup, onMan
   let at = 0;
   for await (const file of files) {
     const expected = manifest.files[at];
-    if (expected?.path !== file.path || expected.sizeBytes !== file.sizeBytes) throw new Error(`${file.path} is not the file that the manifest names`);
+    if (expected?.path !== file.path || expected.sizeBytes !== file.sizeBytes)
+      throw new Error(`${file.path} is not the file that the manifest names`);
     const hash = createHash('sha256');
     for await (const chunk of file.read()) {
       hash.update(chunk);
       await sink(expected, chunk);
     }
-    if (hash.digest('hex') !== expected.sha256) throw new Error(`${file.path} does not have the digest in the manifest`);
+    if (hash.digest('hex') !== expected.sha256)
+      throw new Error(`${file.path} does not have the digest in the manifest`);
     at += 1;
   }
   const missing = manifest.files[at];
@@ -92,11 +111,13 @@ async function readManifest(backup: string, { sizeBytes, read }: TarFile): Promi
   for await (const chunk of read()) chunks.push(chunk);
   const json = jsonIn(Buffer.concat(chunks).toString('utf8'));
   const { data } = backupManifestSchema.safeParse(json);
-  if (data === undefined && isManifest(json)) throw unfit(backup, 'another version of kubewright made it', 'check it with that version');
+  if (data === undefined && isManifest(json))
+    throw unfit(backup, 'another version of kubewright made it', 'check it with that version');
   return data;
 }
 
-const isManifest = (json: unknown): boolean => typeof json === 'object' && json !== null && 'kind' in json && json.kind === 'BackupManifest';
+const isManifest = (json: unknown): boolean =>
+  typeof json === 'object' && json !== null && 'kind' in json && json.kind === 'BackupManifest';
 
 function jsonIn(text: string): unknown {
   try {
@@ -108,5 +129,8 @@ function jsonIn(text: string): unknown {
 }
 
 export function unfit(path: string, why: string, hint?: string, cause?: unknown): AppError {
-  return new AppError('backup-unfit', `${path} is no usable backup: ${why}`, { ...(hint !== undefined && { hint }), cause });
+  return new AppError('backup-unfit', `${path} is no usable backup: ${why}`, {
+    ...(hint !== undefined && { hint }),
+    cause,
+  });
 }

@@ -12,7 +12,9 @@ export interface KeyFile {
   readonly bytes: Buffer;
 }
 
-/** Reads the keys without which a snapshot is of no use: CAs, service account keys, and the keys that encrypt Secrets. */
+/**
+ * Reads the keys without which a snapshot is of no use: CAs, service account keys, and the keys that encrypt Secrets.
+ */
 export async function readKeyFiles(host: Host, signal: AbortSignal): Promise<readonly KeyFile[]> {
   return keyFilesIn(host, await host.read(keyFilesShell(SHARED_PKI_FILES), { signal, timeoutMs: TIMEOUT_MS }));
 }
@@ -25,10 +27,17 @@ export function keyFilesIn(host: Host, answer: string): readonly KeyFile[] {
   });
   const empty = files.find(({ bytes }) => bytes.length === 0);
   if (files.length >= SHARED_PKI_FILES.length && empty === undefined) return files;
-  throw new AppError('remote-failed', `${host.target.name} did not give all its keys${empty === undefined ? '' : `: ${empty.source} is empty`}`, { retry: 'safe' });
+  throw new AppError(
+    'remote-failed',
+    `${host.target.name} did not give all its keys${empty === undefined ? '' : `: ${empty.source} is empty`}`,
+    { retry: 'safe' },
+  );
 }
 
 /** Whether both have the same files with the same content. */
 export function areSameFiles(some: readonly KeyFile[], others: readonly KeyFile[]): boolean {
-  return some.length === others.length && some.every(({ source, bytes }, index) => others[index]?.source === source && others[index].bytes.equals(bytes));
+  return (
+    some.length === others.length &&
+    some.every(({ source, bytes }, index) => others[index]?.source === source && others[index].bytes.equals(bytes))
+  );
 }

@@ -29,7 +29,10 @@ export interface MembersSeen {
 /** Asks all control planes at once about their etcd members. Needs no API server. */
 export async function readMembers(hosts: readonly Host[], signal: AbortSignal): Promise<MembersSeen> {
   const answers = await Promise.all(hosts.map((host) => readMember(host, signal)));
-  return { members: answers.filter((answer) => typeof answer !== 'string'), silent: answers.filter((answer) => typeof answer === 'string') };
+  return {
+    members: answers.filter((answer) => typeof answer !== 'string'),
+    silent: answers.filter((answer) => typeof answer === 'string'),
+  };
 }
 
 async function readMember(host: Host, signal: AbortSignal): Promise<SeenMember | string> {
@@ -76,19 +79,31 @@ export async function readRevision(host: Host, revision: number, signal: AbortSi
   const lines = answersIn(await host.read(revisionShell(revision), { signal, timeoutMs: 2 * BACKUP_TIMEOUT_MS }));
   const [hash, keys] = [lines.get('hash'), /^"Count" : (\d+)$/.exec(lines.get('keys') ?? '')?.[1]];
   if (hash === undefined || keys === undefined)
-    throw new AppError('remote-failed', `etcd on ${host.target.name} did not give a hash of its keys: ${lines.get('failed') ?? 'no reason given'}`, { retry: 'safe' });
-  const [{ HashKV }] = parsed<readonly [{ readonly HashKV: { readonly hash: number; readonly compact_revision: number } }]>(host, hash);
+    throw new AppError(
+      'remote-failed',
+      `etcd on ${host.target.name} did not give a hash of its keys: ${lines.get('failed') ?? 'no reason given'}`,
+      { retry: 'safe' },
+    );
+  const [{ HashKV }] = parsed<
+    readonly [{ readonly HashKV: { readonly hash: number; readonly compact_revision: number } }]
+  >(host, hash);
   return { revision, keys: Number(keys), hash: HashKV.hash, compactRevision: HashKV.compact_revision };
 }
 
 function answersIn(answer: string): ReadonlyMap<string, string> {
-  return new Map(answer.split('\n').map((line) => [line.slice(0, line.indexOf(' ')), line.slice(line.indexOf(' ') + 1)]));
+  return new Map(
+    answer.split('\n').map((line) => [line.slice(0, line.indexOf(' ')), line.slice(line.indexOf(' ') + 1)]),
+  );
 }
 
 function parsed<T>({ target }: Host, text: string): T {
   try {
     return JSON.parse(text) as T;
   } catch (cause) {
-    throw new AppError('remote-failed', `what etcdctl on ${target.name} answered cannot be read: ${text.slice(0, 200)}`, { cause, retry: 'safe' });
+    throw new AppError(
+      'remote-failed',
+      `what etcdctl on ${target.name} answered cannot be read: ${text.slice(0, 200)}`,
+      { cause, retry: 'safe' },
+    );
   }
 }

@@ -17,7 +17,10 @@ export interface S3Access {
   readonly server?: string | undefined;
 }
 
-/** Requests to one bucket. Repeats those that fail for a passing reason, and follows the store to another region or address. */
+/**
+ * Requests to one bucket. Repeats those that fail for a passing reason,
+ * and follows the store to another region or address.
+ */
 export class S3Session {
   #access: S3Access;
   /** The address of the bucket, if the store has named one. */
@@ -53,7 +56,14 @@ export class S3Session {
         return undefined;
       }
     };
-    return (await pollUntil(attempt, { what: 'the object store', deadlineMs: Number.POSITIVE_INFINITY, everyMs: PAUSE_MS, ...(signal !== undefined && { signal }) })).value;
+    return (
+      await pollUntil(attempt, {
+        what: 'the object store',
+        deadlineMs: Number.POSITIVE_INFINITY,
+        everyMs: PAUSE_MS,
+        ...(signal !== undefined && { signal }),
+      })
+    ).value;
   }
 
   get #endpoint(): string {
@@ -71,7 +81,14 @@ export class S3Session {
       if (!response.ok) this.#follow(response, endpoint);
       return response;
     };
-    return new (await library()).S3mini({ accessKeyId, secretAccessKey, region, endpoint, requestAbortTimeout: REQUEST_MS, fetch: noting });
+    return new (await library()).S3mini({
+      accessKeyId,
+      secretAccessKey,
+      region,
+      endpoint,
+      requestAbortTimeout: REQUEST_MS,
+      fetch: noting,
+    });
   }
 
   #follow({ status, headers, url }: Response, endpoint: string): void {
@@ -92,7 +109,9 @@ function bucketAt(location: string, asked: string, endpoint: string): string | u
   if (!URL.canParse(location)) return undefined;
   const [to, from] = [new URL(location), new URL(asked)];
   const key = from.pathname.slice(new URL(endpoint).pathname.replace(/\/$/, '').length);
-  return ['https:', from.protocol].includes(to.protocol) && to.pathname.endsWith(key) ? `${to.origin}${to.pathname.slice(0, -key.length)}` : undefined;
+  return ['https:', from.protocol].includes(to.protocol) && to.pathname.endsWith(key)
+    ? `${to.origin}${to.pathname.slice(0, -key.length)}`
+    : undefined;
 }
 
 /** The store's answer that caused an error, if it sent one. */
@@ -104,14 +123,25 @@ export function answerIn(error: unknown): S3ServiceError | undefined {
 /** Faults of the network, and answers that ask for another try. */
 function isPassing(error: unknown): boolean {
   const answer = answerIn(error);
-  return answer === undefined || answer.status >= 500 || [408, 429].includes(answer.status) || ['RequestTimeout', 'BadDigest'].includes(answer.serviceCode ?? '');
+  return (
+    answer === undefined ||
+    answer.status >= 500 ||
+    [408, 429].includes(answer.status) ||
+    ['RequestTimeout', 'BadDigest'].includes(answer.serviceCode ?? '')
+  );
 }
 
-/** Loaded only when it is needed. In a checkout whose packages are older than its sources, all other commands still work. */
+/**
+ * Loaded only when it is needed. In a checkout whose packages are older than its sources,
+ * all other commands still work.
+ */
 async function library(): Promise<{ readonly S3mini: typeof S3mini }> {
   try {
     return await import('s3mini');
   } catch (cause) {
-    throw new AppError('program-missing', 'the npm package s3mini is not installed', { hint: 'install kubewright again, or run make setup in its checkout', cause });
+    throw new AppError('program-missing', 'the npm package s3mini is not installed', {
+      hint: 'install kubewright again, or run make setup in its checkout',
+      cause,
+    });
   }
 }

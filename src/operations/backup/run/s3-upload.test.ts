@@ -5,8 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readSource } from './backup-source.ts';
 import { s3PlaceOf } from './s3-store.ts';
 import { uploadToS3 } from './s3-upload.ts';
-import type { S3Bench, S3Fault } from '../testing/s3-bench.ts';
-import { startS3Bench } from '../testing/s3-bench.ts';
+import { startS3Bench, type S3Bench, type S3Fault } from '../testing/s3-bench.ts';
 
 const MIB = 1024 * 1024;
 const { signal } = new AbortController();
@@ -29,9 +28,11 @@ async function* chunksOf(bytes: Uint8Array, end?: () => void): AsyncGenerator<Ui
   end?.();
 }
 
-const upload = (address: string, name: string, content: AsyncIterable<Uint8Array>, stop = signal): Promise<number> => uploadToS3(s3PlaceOf(address), name, content, stop);
+const upload = (address: string, name: string, content: AsyncIterable<Uint8Array>, stop = signal): Promise<number> =>
+  uploadToS3(s3PlaceOf(address), name, content, stop);
 const digestOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
-const objectsOf = (start: string): readonly string[] => readdirSync(bench.directory).filter((name) => name.startsWith(start));
+const objectsOf = (start: string): readonly string[] =>
+  readdirSync(bench.directory).filter((name) => name.startsWith(start));
 
 async function download(address: string): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
@@ -68,16 +69,29 @@ describe('a backup in an object store', () => {
     ['a reset at its end', 'WRITER', END, 1, 'reset'],
     ['an error with the status 200 at its end', 'WRITER', END, 1, { status: 200, code: 'InternalError' }],
     ['a lost answer at its end', 'S3RVER', END, 1, 'lose-answer'],
-  ])('arrives in a bucket with object lock, and stays, despite %s', { timeout: 60_000 }, async (what, key, ...trouble) => {
-    const [bytes, name] = [randomBytes(999), what.replaceAll(/\W/g, '-')];
-    bench.breakNext(...trouble);
-    expect(await uploadToS3(s3PlaceOf('s3://backups/locked', { ...bench.env, AWS_ACCESS_KEY_ID: key }), name, chunksOf(bytes), signal)).toBe(999);
-    expect(digestOf(await download(`s3://backups/locked/${name}`))).toBe(digestOf(bytes));
-  });
+  ])(
+    'arrives in a bucket with object lock, and stays, despite %s',
+    { timeout: 60_000 },
+    async (what, key, ...trouble) => {
+      const [bytes, name] = [randomBytes(999), what.replaceAll(/\W/g, '-')];
+      bench.breakNext(...trouble);
+      expect(
+        await uploadToS3(
+          s3PlaceOf('s3://backups/locked', { ...bench.env, AWS_ACCESS_KEY_ID: key }),
+          name,
+          chunksOf(bytes),
+          signal,
+        ),
+      ).toBe(999);
+      expect(digestOf(await download(`s3://backups/locked/${name}`))).toBe(digestOf(bytes));
+    },
+  );
 
   it('is deleted if the store reports another size', async () => {
     bench.breakNext(/^HEAD/, 1, { status: 200, code: '', headers: { 'content-length': '5' } });
-    await expect(upload('s3://backups', 'short', chunksOf(randomBytes(9)))).rejects.toThrow('the store has 5 of 9 bytes');
+    await expect(upload('s3://backups', 'short', chunksOf(randomBytes(9)))).rejects.toThrow(
+      'the store has 5 of 9 bytes',
+    );
     expect(objectsOf('short')).toEqual([]);
   });
 
@@ -100,18 +114,39 @@ describe('a backup in an object store', () => {
   ])('nothing remains if %s', async (_what, fail, error) => {
     const stop = new AbortController();
     const name = fail === undefined ? 'broken-b' : 'broken-a';
-    await expect(upload('s3://backups', name, chunksOf(randomBytes(17 * MIB), fail ?? (() => stop.abort())), stop.signal)).rejects.toMatchObject(error);
+    await expect(
+      upload('s3://backups', name, chunksOf(randomBytes(17 * MIB), fail ?? (() => stop.abort())), stop.signal),
+    ).rejects.toMatchObject(error);
     expect(objectsOf(name)).toEqual([]);
     expect(bench.requests.filter((line) => line.startsWith(`DELETE /backups/${name}?uploadId=`))).toHaveLength(1);
   });
 
   it.each([
-    ['an unknown login', 's3://backups', { AWS_ACCESS_KEY_ID: 'nobody' }, { why: 'InvalidAccessKeyId', hint: 'check AWS_ACCESS_KEY_ID' }],
-    ['a wrong secret key', 's3://backups', { AWS_SECRET_ACCESS_KEY: 'wrong-secret' }, { why: 'SignatureDoesNotMatch', hint: 'check AWS_ACCESS_KEY_ID' }],
+    [
+      'an unknown login',
+      's3://backups',
+      { AWS_ACCESS_KEY_ID: 'nobody' },
+      { why: 'InvalidAccessKeyId', hint: 'check AWS_ACCESS_KEY_ID' },
+    ],
+    [
+      'a wrong secret key',
+      's3://backups',
+      { AWS_SECRET_ACCESS_KEY: 'wrong-secret' },
+      { why: 'SignatureDoesNotMatch', hint: 'check AWS_ACCESS_KEY_ID' },
+    ],
     ['a missing bucket', 's3://nothing', {}, { why: 'NoSuchBucket', hint: 'create the bucket' }],
   ])('%s is an error that names the address and no secret', async (_what, address, change, { why, hint }) => {
-    const error: unknown = await uploadToS3(s3PlaceOf(address, { ...bench.env, ...change }), 'x', chunksOf(randomBytes(9)), signal).catch((cause: unknown) => cause);
-    expect(error).toMatchObject({ code: 'upload-failed', message: expect.stringMatching(`${address}/x: .*${why}`) as string, hint: expect.stringContaining(hint) as string });
+    const error: unknown = await uploadToS3(
+      s3PlaceOf(address, { ...bench.env, ...change }),
+      'x',
+      chunksOf(randomBytes(9)),
+      signal,
+    ).catch((cause: unknown) => cause);
+    expect(error).toMatchObject({
+      code: 'upload-failed',
+      message: expect.stringMatching(`${address}/x: .*${why}`) as string,
+      hint: expect.stringContaining(hint) as string,
+    });
     expect(inspect(error, { depth: 9 })).not.toMatch(/wrong-secret|Signature=|AWS4-HMAC/);
   });
 
@@ -123,7 +158,10 @@ describe('a backup in an object store', () => {
   });
 
   it('treats empty variables like missing ones', () => {
-    expect(s3PlaceOf('s3://backups/x', { ...bench.env, AWS_SESSION_TOKEN: '', AWS_REGION: '' })).toMatchObject({ bucket: 'backups', key: 'x' });
+    expect(s3PlaceOf('s3://backups/x', { ...bench.env, AWS_SESSION_TOKEN: '', AWS_REGION: '' })).toMatchObject({
+      bucket: 'backups',
+      key: 'x',
+    });
   });
 
   it.each([
@@ -131,7 +169,11 @@ describe('a backup in an object store', () => {
     ['s3://key:p4ssword@backups', {}, 'no valid name of a bucket'],
     ['s3://backups', { AWS_ACCESS_KEY_ID: undefined }, 'the login for S3 is missing'],
     ['s3://backups', { AWS_SESSION_TOKEN: 'x' }, 'temporary logins'],
-    ['s3://backups', { AWS_ENDPOINT_URL: 'http://key:p4ssword@127.0.0.1' }, 'AWS_ENDPOINT_URL is no address of a server'],
+    [
+      's3://backups',
+      { AWS_ENDPOINT_URL: 'http://key:p4ssword@127.0.0.1' },
+      'AWS_ENDPOINT_URL is no address of a server',
+    ],
     ['s3://backups', { AWS_ENDPOINT_URL_S3: 'p4ssword' }, 'AWS_ENDPOINT_URL_S3 is no address of a server'],
   ])('%s with %o is a wrong command line', (address, change, why) => {
     expect(() => s3PlaceOf(address, { ...bench.env, ...change })).toThrow(why);

@@ -2,8 +2,7 @@ import { createHash } from 'node:crypto';
 import type { S3mini } from 's3mini';
 import { AppError } from '../../../errors/app-error.ts';
 import type { S3Session } from './s3-session.ts';
-import type { S3Place } from './s3-store.ts';
-import { s3Error } from './s3-store.ts';
+import { s3Error, type S3Place } from './s3-store.ts';
 
 /** Held in memory. S3 takes at most 10,000 parts, so this is enough for 160 GB. */
 const PART_BYTES = 16 * 1024 * 1024;
@@ -15,16 +14,25 @@ interface Upload {
 }
 
 /**
- * Uploads bytes of any length into a folder, and returns their number. The object appears when it is complete. The login needs only the right to write. After a
- * failure, the store keeps nothing, if the login may abort uploads.
+ * Uploads bytes of any length into a folder, and returns their number. The object appears when it is complete.
+ * The login needs only the right to write. After a failure, the store keeps nothing, if the login may abort uploads.
  */
-export async function uploadToS3({ bucket, key: folder, connect }: S3Place, name: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
+export async function uploadToS3(
+  { bucket, key: folder, connect }: S3Place,
+  name: string,
+  content: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): Promise<number> {
   const key = folder === '' ? name : `${folder}/${name}`;
   const session = connect(signal);
   // Runs also after an interruption.
   let undo: ((store: S3mini) => Promise<unknown>) | undefined;
   try {
-    const upload: Upload = { key, id: await session.request((store) => store.getMultipartUploadId(key, 'application/octet-stream')), parts: [] };
+    const upload: Upload = {
+      key,
+      id: await session.request((store) => store.getMultipartUploadId(key, 'application/octet-stream')),
+      parts: [],
+    };
     undo = (store) => store.abortMultipartUpload(key, upload.id);
     let sizeBytes = 0;
     for await (const part of partsOf(content)) {
@@ -58,7 +66,9 @@ function sendPart(session: S3Session, { key, id, parts }: Upload, part: Uint8Arr
   return session.request((store) => store.uploadPart(key, id, part, parts.length + 1, {}, undefined, checksum));
 }
 
-/** AWS sends the status 200 before it has put the parts together. A failure then shows only in the text of the answer. */
+/**
+ * AWS sends the status 200 before it has put the parts together. A failure then shows only in the text of the answer.
+ */
 function complete(session: S3Session, { key, id, parts }: Upload): Promise<void> {
   return session.request(async (store) => {
     const { etag }: { readonly etag?: string } = await store.completeMultipartUpload(key, id, parts);
@@ -66,7 +76,10 @@ function complete(session: S3Session, { key, id, parts }: Upload): Promise<void>
   });
 }
 
-/** Undefined if the store does not tell, for example because the login may not read. The library reports a missing size as 0. */
+/**
+ * Undefined if the store does not tell, for example because the login may not read.
+ * The library reports a missing size as 0.
+ */
 async function storedBytesOf(session: S3Session, key: string): Promise<number | undefined> {
   const sizeBytes = await session.request((store) => store.getContentLength(key)).catch(() => 0);
   return sizeBytes === 0 ? undefined : sizeBytes;

@@ -12,7 +12,10 @@ export interface ScratchFolder extends AsyncDisposable {
   readonly path: string;
 }
 
-/** Creates a folder for `sizeBytes`: in memory if there is enough, else in `TMPDIR`. Removes folders of processes that were killed. */
+/**
+ * Creates a folder for `sizeBytes`: in memory if there is enough, else in `TMPDIR`.
+ * Removes folders of processes that were killed.
+ */
 export async function scratchFolder(sizeBytes: number): Promise<ScratchFolder> {
   for (const parent of [IN_MEMORY, tmpdir()]) await removeAbandoned(parent);
   const parent = (await freeBytes(IN_MEMORY)) > sizeBytes ? IN_MEMORY : tmpdir();

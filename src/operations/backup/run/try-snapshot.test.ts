@@ -15,13 +15,29 @@ async function tryWith(script: string, mode = 0o755): Promise<readonly string[]>
   const etcdutl = join(folder, 'etcdutl');
   await writeFile(etcdutl, `#!/bin/sh\n${script}\n`);
   await chmod(etcdutl, mode);
-  const expected = { node: 'cp-1', version: '3.6.8', clusterId: 'c', revision: 6, keys: 5, hash: 1, compactRevision: -1 };
+  const expected = {
+    node: 'cp-1',
+    version: '3.6.8',
+    clusterId: 'c',
+    revision: 6,
+    keys: 5,
+    hash: 1,
+    compactRevision: -1,
+  };
   const programs = { etcd: join(folder, 'none'), etcdctl: join(folder, 'none'), etcdutl };
-  return trySnapshot({ programs, folder, snapshot: join(folder, 'snapshot.db'), expected, signal: new AbortController().signal });
+  return trySnapshot({
+    programs,
+    folder,
+    snapshot: join(folder, 'snapshot.db'),
+    expected,
+    signal: new AbortController().signal,
+  });
 }
 
 it('a snapshot that etcdutl rejects is bad', async () => {
-  expect(await tryWith("echo 'Error: expected sha256 [1], got [2]' >&2; exit 1")).toEqual(['etcdutl cannot restore the snapshot: Error: expected sha256 [1], got [2]']);
+  expect(await tryWith("echo 'Error: expected sha256 [1], got [2]' >&2; exit 1")).toEqual([
+    'etcdutl cannot restore the snapshot: Error: expected sha256 [1], got [2]',
+  ]);
 });
 
 it.each([

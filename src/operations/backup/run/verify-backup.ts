@@ -1,12 +1,9 @@
-import type { BackupCheckJson } from '../../../contract/backup.ts';
-import { backupCheckJson } from '../../../contract/backup.ts';
+import { backupCheckJson, type BackupCheckJson } from '../../../contract/backup.ts';
 import { readIdentities } from './age.ts';
 import { BackupContent } from './backup-content.ts';
 import { readBackup, unfit } from './read-backup.ts';
-import type { EtcdSearch } from './find-etcd.ts';
-import { findEtcd } from './find-etcd.ts';
-import type { EtcdPrograms } from './try-snapshot.ts';
-import { trySnapshot } from './try-snapshot.ts';
+import { findEtcd, type EtcdSearch } from './find-etcd.ts';
+import { trySnapshot, type EtcdPrograms } from './try-snapshot.ts';
 
 export interface VerifyBackupRequest extends EtcdSearch {
   readonly path: string;
@@ -15,24 +12,58 @@ export interface VerifyBackupRequest extends EtcdSearch {
   readonly findPrograms?: typeof findEtcd;
 }
 
-/** Decrypts a backup and checks everything in it. Needs no cluster. Throws `backup-unfit` if it could not be restored. */
-export async function verifyBackup({ path, identity, source, signal, onProgress, findPrograms = findEtcd }: VerifyBackupRequest): Promise<BackupCheckJson> {
+/**
+ * Decrypts a backup and checks everything in it. Needs no cluster. Throws `backup-unfit` if it could not be restored.
+ */
+export async function verifyBackup({
+  path,
+  identity,
+  source,
+  signal,
+  onProgress,
+  findPrograms = findEtcd,
+}: VerifyBackupRequest): Promise<BackupCheckJson> {
   const decrypter = await readIdentities(identity, signal);
   let programs: EtcdPrograms | undefined;
-  await using content = new BackupContent(async ({ kubernetes }) => (programs = await findPrograms(kubernetes, { source, signal, onProgress })) !== undefined);
+  await using content = new BackupContent(
+    async ({ kubernetes }) => (programs = await findPrograms(kubernetes, { source, signal, onProgress })) !== undefined,
+  );
   onProgress(`decrypting ${path}`);
-  const manifest = await readBackup({ path, decrypter, signal, onManifest: (read) => content.begin(read), sink: (file, chunk) => content.add(file, chunk) });
+  const manifest = await readBackup({
+    path,
+    decrypter,
+    signal,
+    onManifest: (read) => content.begin(read),
+    sink: (file, chunk) => content.add(file, chunk),
+  });
   const problem = content.problem();
   if (problem !== undefined) throw unfit(path, problem);
   const { snapshot } = content;
   const checked = ['the digest of every file', 'the digest of the snapshot', 'the keys of the CAs'];
   const { apiVersion: _version, kind: _kind, files: _files, ...facts } = manifest;
   if (snapshot === undefined || programs === undefined) {
-    const why = 'the cache has no etcd for this workstation. Add --source upstream to download it, or --source go to build it';
-    return backupCheckJson({ path, ...facts, checked, unchecked: [{ what: 'whether etcd starts with the snapshot', why }] });
+    const why =
+      'the cache has no etcd for this workstation. Add --source upstream to download it, or --source go to build it';
+    return backupCheckJson({
+      path,
+      ...facts,
+      checked,
+      unchecked: [{ what: 'whether etcd starts with the snapshot', why }],
+    });
   }
   onProgress('restoring the snapshot into a new etcd on this workstation');
-  const differences = await trySnapshot({ programs, folder: snapshot.folder, snapshot: snapshot.path, expected: manifest.etcd, signal });
+  const differences = await trySnapshot({
+    programs,
+    folder: snapshot.folder,
+    snapshot: snapshot.path,
+    expected: manifest.etcd,
+    signal,
+  });
   if (differences.length > 0) throw unfit(path, differences.join('; '));
-  return backupCheckJson({ path, ...facts, checked: [...checked, 'the keys in an etcd that started with the snapshot'], unchecked: [] });
+  return backupCheckJson({
+    path,
+    ...facts,
+    checked: [...checked, 'the keys in an etcd that started with the snapshot'],
+    unchecked: [],
+  });
 }

@@ -2,8 +2,7 @@ import type { ActionByKind, ActionKind } from '../../../actions/action.ts';
 import type { EtcdDatabase } from '../../../model/etcd-database.ts';
 import { expectOthersServing, whileDown } from '../../../sim/run-phases.ts';
 import type { SimCluster } from '../../../sim/sim-cluster.ts';
-import { ScriptFailed } from '../../../sim/work.ts';
-import type { Effect, Work } from '../../../sim/work.ts';
+import { ScriptFailed, type Effect, type Work } from '../../../sim/work.ts';
 
 /** Share of a database that old revisions have. */
 const OLD_REVISIONS = 0.5;
@@ -15,23 +14,32 @@ function clusterIn({ world }: Work): SimCluster {
 }
 
 function changeDatabases(cluster: SimCluster, change: (database: EtcdDatabase) => EtcdDatabase): void {
-  cluster.members = cluster.members.map((member) => (member.database === undefined ? member : { ...member, database: change(member.database) }));
+  cluster.members = cluster.members.map((member) =>
+    member.database === undefined ? member : { ...member, database: change(member.database) },
+  );
 }
 
 /** Effects of the actions that maintain etcd. */
 export const etcdEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
-  'etcd-compacted': (_action, work) => changeDatabases(clusterIn(work), (database) => ({ ...database, usedBytes: Math.round(database.usedBytes * (1 - OLD_REVISIONS)) })),
+  'etcd-compacted': (_action, work) =>
+    changeDatabases(clusterIn(work), (database) => ({
+      ...database,
+      usedBytes: Math.round(database.usedBytes * (1 - OLD_REVISIONS)),
+    })),
   'etcd-defragmented': async ({ node }, work) => {
     const { world, machine } = work;
     const member = world.memberOf(machine);
-    if (member?.name !== node || member.database === undefined) throw new ScriptFailed(`${machine.name} has no etcd member`);
+    if (member?.name !== node || member.database === undefined)
+      throw new ScriptFailed(`${machine.name} has no etcd member`);
     expectOthersServing(work);
     await whileDown(work, 'etcd', work.pause);
     clusterIn(work).change(member, { database: { ...member.database, sizeBytes: member.database.usedBytes } });
   },
   'etcd-alarm-absent': (_action, work) => {
     const cluster = clusterIn(work);
-    const full = cluster.members.find(({ database }) => database?.quotaBytes !== undefined && database.sizeBytes > MOST_FULL * database.quotaBytes);
+    const full = cluster.members.find(
+      ({ database }) => database?.quotaBytes !== undefined && database.sizeBytes > MOST_FULL * database.quotaBytes,
+    );
     if (full !== undefined) throw new ScriptFailed('the database of etcd still has too much after the defragmentation');
     cluster.members = cluster.members.map(({ alarms: _alarms, ...member }) => member);
   },

@@ -1,17 +1,25 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import { createServer, request as send } from 'node:http';
+import {
+  createServer,
+  request as send,
+  type IncomingMessage,
+  type RequestListener,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import S3rver from 's3rver';
-import type { S3Answer } from './s3-rules.ts';
-import { SECRET, rejectionOf } from './s3-rules.ts';
+import { SECRET, rejectionOf, type S3Answer } from './s3-rules.ts';
 
 const BUCKET = 'backups';
 
-/** `reset` ends the connection before the store sees the request, and `lose-answer` after it has carried it out. `damage` changes a byte on the way. */
+/**
+ * `reset` ends the connection before the store sees the request, and `lose-answer` after it has carried it out.
+ * `damage` changes a byte on the way.
+ */
 export type S3Fault = 'reset' | 'lose-answer' | 'damage' | S3Answer;
 
 export interface S3Bench extends AsyncDisposable {
@@ -27,7 +35,10 @@ export interface S3Bench extends AsyncDisposable {
   readonly breakNext: (pattern: RegExp, times?: number, fault?: S3Fault) => void;
 }
 
-/** A store on a port of this host. s3rver keeps the objects. It accepts almost everything, so a server before it rejects what AWS rejects (`s3-rules.ts`). */
+/**
+ * A store on a port of this host. s3rver keeps the objects.
+ * It accepts almost everything, so a server before it rejects what AWS rejects (`s3-rules.ts`).
+ */
 export async function startS3Bench(address = '127.0.0.1', region = 'us-east-1'): Promise<S3Bench> {
   const directory = mkdtempSync(join(tmpdir(), 'kw-s3-'));
   const store = new S3rver({ silent: true, directory, configureBuckets: [{ name: BUCKET, configs: [] }] });
@@ -48,9 +59,18 @@ export async function startS3Bench(address = '127.0.0.1', region = 'us-east-1'):
     if (fault === 'lose-answer') request.socket.resetAndDestroy();
     else stored.pipe(response.writeHead(stored.statusCode ?? 500, stored.headers));
   };
-  const outer = await listening(address, (request, response) => void serve(request, response).catch(() => response.destroy()));
+  const outer = await listening(
+    address,
+    (request, response) => void serve(request, response).catch(() => response.destroy()),
+  );
   const redirecting = await listening(address, (request, response) => {
-    request.resume().on('end', () => answer(response, { status: 307, code: 'TemporaryRedirect', headers: { location: `${urlOf(outer)}${request.url}` } }));
+    request.resume().on('end', () =>
+      answer(response, {
+        status: 307,
+        code: 'TemporaryRedirect',
+        headers: { location: `${urlOf(outer)}${request.url}` },
+      }),
+    );
   });
   return {
     env: { AWS_ACCESS_KEY_ID: 'S3RVER', AWS_SECRET_ACCESS_KEY: SECRET, AWS_ENDPOINT_URL: urlOf(outer) },
@@ -59,7 +79,11 @@ export async function startS3Bench(address = '127.0.0.1', region = 'us-east-1'):
     requests,
     breakNext: (pattern, times = 1, fault = 'reset') => void (broken = { pattern, left: times, fault }),
     [Symbol.asyncDispose]: async () => {
-      await Promise.all([redirecting, outer, inner].map((server) => new Promise((resolve) => server.close(resolve).closeAllConnections())));
+      await Promise.all(
+        [redirecting, outer, inner].map(
+          (server) => new Promise((resolve) => server.close(resolve).closeAllConnections()),
+        ),
+      );
       rmSync(directory, { recursive: true, force: true });
     },
   };
@@ -76,11 +100,15 @@ function urlOf(server: Server): string {
 }
 
 function answer(response: ServerResponse, { status, code, headers }: S3Answer): void {
-  response.writeHead(status, { 'content-type': 'application/xml', ...headers }).end(`<Error><Code>${code}</Code></Error>`);
+  response
+    .writeHead(status, { 'content-type': 'application/xml', ...headers })
+    .end(`<Error><Code>${code}</Code></Error>`);
 }
 
 /** s3rver gets the request without its login, which it does not know. */
 function forwarded({ method, url, headers }: IncomingMessage, body: Buffer, to: string): Promise<IncomingMessage> {
   const { authorization: _login, host: _host, expect: _expect, ...rest } = headers;
-  return new Promise((resolve, reject) => void send(`${to}${url}`, { method, headers: rest }, resolve).on('error', reject).end(body));
+  return new Promise(
+    (resolve, reject) => void send(`${to}${url}`, { method, headers: rest }, resolve).on('error', reject).end(body),
+  );
 }

@@ -5,15 +5,34 @@ import type { ImportFlags } from './import.ts';
 export const importCommand = buildCommand<ImportFlags, [string]>({
   loader: async () => (await import('./import.ts')).runImport,
   parameters: {
-    flags: { out: { kind: 'parsed', parse: String, default: 'cluster.yaml', placeholder: 'FILE', brief: 'output file, or - for standard output' } },
-    positional: { kind: 'tuple', parameters: [{ parse: String, placeholder: 'INVENTORY', brief: 'file or folder that you give to Kubespray with -i' }] },
+    flags: {
+      out: {
+        kind: 'parsed',
+        parse: String,
+        default: 'cluster.yaml',
+        placeholder: 'FILE',
+        brief: 'output file, or - for standard output',
+      },
+    },
+    positional: {
+      kind: 'tuple',
+      parameters: [
+        { parse: String, placeholder: 'INVENTORY', brief: 'file or folder that you give to Kubespray with -i' },
+      ],
+    },
   },
   docs: describeCommand({
     brief: 'write a cluster file from a Kubespray inventory',
     text: [
-      'Reads a Kubespray inventory with its group_vars and host_vars, and writes a cluster file with comments. It needs no Ansible, connects to no machine, and replaces no file.',
-      'It reports each variable that it left out, and why. Comments with TODO mark values that you must fill in. Use the file for kubewright adopt or audit, or as the start for a new cluster.',
+      'Reads a Kubespray inventory with its group_vars and host_vars, and writes a cluster file with comments. ' +
+        'It needs no Ansible, connects to no machine, and replaces no file.',
+      'It reports each variable that it left out, and why. Comments with TODO mark values that you must fill in. ' +
+        'Use the file for kubewright adopt or audit, or as the start for a new cluster.',
     ].join('\n'),
-    examples: ['kubewright import inventory/prod/hosts.yaml', 'kubewright import inventory/prod --out prod.yaml', 'kubewright import inventory/prod/hosts.ini --out -'],
+    examples: [
+      'kubewright import inventory/prod/hosts.yaml',
+      'kubewright import inventory/prod --out prod.yaml',
+      'kubewright import inventory/prod/hosts.ini --out -',
+    ],
   }),
 });

@@ -11,7 +11,8 @@ type Files = Readonly<Record<string, string>>;
 
 const verbs: Partial<Verbs> = { import: () => import('../run/import-inventory.ts') };
 const HOSTS =
-  '[kube_control_plane]\ncp-1 ip=192.0.2.1 ansible_host=192.0.2.1\n[etcd]\ncp-1\n[kube_node]\nw-1 ip=192.0.2.2 ansible_host=192.0.2.2\n[all:vars]\nkube_version=v1.36.3\n';
+  '[kube_control_plane]\ncp-1 ip=192.0.2.1 ansible_host=192.0.2.1\n[etcd]\ncp-1\n' +
+  '[kube_node]\nw-1 ip=192.0.2.2 ansible_host=192.0.2.2\n[all:vars]\nkube_version=v1.36.3\n';
 
 async function folderWith(files: Files): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'import-'));
@@ -26,7 +27,12 @@ async function folderWith(files: Files): Promise<string> {
 async function imported(files: Files, source = 'hosts.ini') {
   const folder = await folderWith(files);
   const { exitCode, stdout, stderr } = await runOnBench(['import', join(folder, source), '--out', '-'], { verbs });
-  return { exitCode, text: stdout, spec: (parse(stdout) as { readonly spec: Record<string, unknown> } | null)?.spec, report: stderr.replaceAll(`${folder}/`, '') };
+  return {
+    exitCode,
+    text: stdout,
+    spec: (parse(stdout) as { readonly spec: Record<string, unknown> } | null)?.spec,
+    report: stderr.replaceAll(`${folder}/`, ''),
+  };
 }
 
 describe('import', () => {
@@ -34,7 +40,11 @@ describe('import', () => {
     const folder = await folderWith({ 'hosts.ini': HOSTS });
     const out = join(folder, 'cluster.yaml');
     const run = () => runOnBench(['import', join(folder, 'hosts.ini'), '--out', out], { verbs });
-    expect(await run()).toMatchObject({ exitCode: 0, stdout: '', stderr: expect.stringContaining(`wrote ${out} with 2 nodes; next: kubewright adopt --check -f ${out}\n`) });
+    expect(await run()).toMatchObject({
+      exitCode: 0,
+      stdout: '',
+      stderr: expect.stringContaining(`wrote ${out} with 2 nodes; next: kubewright adopt --check -f ${out}\n`),
+    });
     expect((await readClusterFile(out)).cluster.nodes).toHaveLength(2);
     await writeFile(out, 'mine');
     expect(await run()).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('already exists') });
@@ -58,8 +68,11 @@ describe('import', () => {
 
   it('says in comments what is missing, and reports what it left out', async () => {
     const { text, report } = await imported({
-      'hosts.ini': 'db ip=192.0.2.9\n[kube-master]\ncp-1 ansible_ssh_host=192.0.2.1\n[kube-node]\nw-1\n[etcd]\ndb\n[all:vars]\nansible_user=ops\nkube_network_plugin=cilium',
-      'group_vars/k8s_cluster.yml': 'kube_network_plugin: flannel\nmetallb_enabled: true\nkube_proxy_mode: iptables\nenable_nodelocaldns: no',
+      'hosts.ini':
+        'db ip=192.0.2.9\n[kube-master]\ncp-1 ansible_ssh_host=192.0.2.1\n[kube-node]\n' +
+        'w-1\n[etcd]\ndb\n[all:vars]\nansible_user=ops\nkube_network_plugin=cilium',
+      'group_vars/k8s_cluster.yml':
+        'kube_network_plugin: flannel\nmetallb_enabled: true\nkube_proxy_mode: iptables\nenable_nodelocaldns: no',
     });
     expect(text).toMatchInlineSnapshot(`
       "# Written by kubewright import from a Kubespray inventory. It was not compared with the running cluster.
@@ -117,7 +130,10 @@ describe('import', () => {
 
   it('converts kube-proxy, the address of the API, dual stack and other settings', async () => {
     const { text, spec, report } = await imported({
-      'hosts.ini': HOSTS.replace('[kube_node]\n', '[kube_node]\ncp-1 ip6=2001:db8::1\n').replace('w-1 ', 'w-1 ip6=2001:db8::2 '),
+      'hosts.ini': HOSTS.replace('[kube_node]\n', '[kube_node]\ncp-1 ip6=2001:db8::1\n').replace(
+        'w-1 ',
+        'w-1 ip6=2001:db8::2 ',
+      ),
       'group_vars/all.yml': [
         'kube_network_plugin: flannel',
         'kube_proxy_strict_arp: true',
@@ -166,7 +182,12 @@ describe('import', () => {
     );
     expect(spec).toMatchObject({
       ssh: { user: 'second' },
-      nodes: [{ name: 'cp-1' }, { name: 'w-1' }, { name: 'rr-1', address: '198.51.100.1', role: 'worker' }, { name: 'reflector', address: '198.51.100.2', ssh: { host: 'rr-2' } }],
+      nodes: [
+        { name: 'cp-1' },
+        { name: 'w-1' },
+        { name: 'rr-1', address: '198.51.100.1', role: 'worker' },
+        { name: 'reflector', address: '198.51.100.2', ssh: { host: 'rr-2' } },
+      ],
     });
     expect(report).toContain('note: skipped group_vars/all.yml, as Ansible does');
   });
@@ -175,9 +196,12 @@ describe('import', () => {
     const { spec, text } = await imported({
       'hosts.ini': HOSTS,
       'group_vars/all.yml': [
-        '{ kube_vip_enabled: true, kube_vip_controlplane_enabled: true, kube_vip_address: 192.0.2.100, loadbalancer_apiserver: { address: "{{ kube_vip_address }}" },',
-        'kubernetes_audit: true, audit_policy_custom_rules: "- level: None\\n  users: [a]", kube_pod_security_use_default: true, kube_pod_security_default_enforce: restricted,',
-        'kube_scheduler_profiles: [{ schedulerName: default-scheduler }, { schedulerName: packed }], kube_scheduler_extenders: [] }',
+        '{ kube_vip_enabled: true, kube_vip_controlplane_enabled: true, ' +
+          'kube_vip_address: 192.0.2.100, loadbalancer_apiserver: { address: "{{ kube_vip_address }}" },',
+        'kubernetes_audit: true, audit_policy_custom_rules: "- level: None\\n  users: [a]", ' +
+          'kube_pod_security_use_default: true, kube_pod_security_default_enforce: restricted,',
+        'kube_scheduler_profiles: ' +
+          '[{ schedulerName: default-scheduler }, { schedulerName: packed }], kube_scheduler_extenders: [] }',
       ].join('\n'),
     });
     expect(spec?.['endpoint']).toEqual({ virtualAddress: '192.0.2.100' });
@@ -190,7 +214,9 @@ describe('import', () => {
   });
 
   it('asks for the CA of an identity provider', async () => {
-    const { text } = await imported({ 'hosts.ini': `${HOSTS}kube_oidc_auth=true\nkube_oidc_url=https://id.example.com\nkube_oidc_ca_file=/etc/ca.pem\n` });
+    const { text } = await imported({
+      'hosts.ini': `${HOSTS}kube_oidc_auth=true\nkube_oidc_url=https://id.example.com\nkube_oidc_ca_file=/etc/ca.pem\n`,
+    });
     expect(text).toMatch(/TODO: fill in oidcCA.*\n +oidcCA:\n/);
   });
 
@@ -208,11 +234,14 @@ describe('import', () => {
         'system_memory_reserved: 1Gi',
         'etcd_quota_backend_bytes: "4294967296"',
       ].join('\n'),
-      'host_vars/w-1.yml': 'kubelet_max_pods: 50\nnode_labels: { rack: 7, kubernetes.io/os: linux }\nnode_taints: ["gpu=:NoSchedule"]',
+      'host_vars/w-1.yml':
+        'kubelet_max_pods: 50\nnode_labels: { rack: 7, kubernetes.io/os: linux }\nnode_taints: ["gpu=:NoSchedule"]',
     });
     expect(spec?.['controlPlane']).toEqual({
       certSANs: ['api.example.com'],
-      apiServer: { extraArgs: { 'enable-admission-plugins': 'NodeRestriction,AlwaysPullImages', 'max-requests-inflight': 800 } },
+      apiServer: {
+        extraArgs: { 'enable-admission-plugins': 'NodeRestriction,AlwaysPullImages', 'max-requests-inflight': 800 },
+      },
       etcd: { extraArgs: { 'quota-backend-bytes': '4294967296' } },
     });
     expect(spec).toMatchObject({
@@ -220,10 +249,18 @@ describe('import', () => {
       registries: { 'docker.io': { mirrors: ['https://mirror.example.com'] } },
       proxy: { httpProxy: 'http://proxy.example.com:3128', noProxy: ['a.example.com', 'b.example.com'] },
       kubelet: { config: { systemReserved: { memory: '1Gi' } } },
-      nodes: [{ name: 'cp-1' }, { labels: { rack: '7' }, taints: ['gpu=:NoSchedule'], kubelet: { config: { maxPods: 50 } } }],
+      nodes: [
+        { name: 'cp-1' },
+        { labels: { rack: '7' }, taints: ['gpu=:NoSchedule'], kubelet: { config: { maxPods: 50 } } },
+      ],
     });
     expect(text).not.toContain('TODO');
-    for (const part of ['extra_args (advertise-address)  group_vars/all.yml:1', 'ssl_keys (item 1)', 'node_labels (kubernetes.io/os)']) expect(report).toContain(part);
+    for (const part of [
+      'extra_args (advertise-address)  group_vars/all.yml:1',
+      'ssl_keys (item 1)',
+      'node_labels (kubernetes.io/os)',
+    ])
+      expect(report).toContain(part);
   });
 
   it('carries over kernel settings, runtimes and data folders', async () => {
@@ -236,17 +273,28 @@ describe('import', () => {
         'kube_network_node_prefix: 25',
       ].join('\n'),
       'host_vars/w-1.yml': [
-        'containerd_additional_runtimes: [{ name: nvidia, type: io.containerd.runc.v2, engine: "", options: { BinaryName: /usr/bin/nvidia, Root: "", SystemdCgroup: "true" } }]',
+        'containerd_additional_runtimes: [{ name: nvidia, type: io.containerd.runc.v2, ' +
+          'engine: "", options: { BinaryName: /usr/bin/nvidia, Root: "", SystemdCgroup: "true" } }]',
         'kubelet_custom_flags: [--root-dir=/data/kubelet, --v=4]',
       ].join('\n'),
     });
     expect(spec?.['os']).toEqual({ sysctls: { 'vm.max_map_count': 262_144 } });
     expect(spec).toMatchObject({
       network: { nodePodPrefix: 25 },
-      containerd: { dataDir: '/data/containerd', config: expect.stringContaining('"device_ownership_from_security_context" = true') },
-      nodes: [{}, { kubelet: { dataDir: '/data/kubelet' }, containerd: { runtimes: { nvidia: { options: { BinaryName: '/usr/bin/nvidia', SystemdCgroup: true } } } } }],
+      containerd: {
+        dataDir: '/data/containerd',
+        config: expect.stringContaining('"device_ownership_from_security_context" = true'),
+      },
+      nodes: [
+        {},
+        {
+          kubelet: { dataDir: '/data/kubelet' },
+          containerd: { runtimes: { nvidia: { options: { BinaryName: '/usr/bin/nvidia', SystemdCgroup: true } } } },
+        },
+      ],
     });
-    for (const part of ['additional_sysctl (vm.overcommit_memory)', 'kubelet_custom_flags (item 2)']) expect(report).toContain(part);
+    for (const part of ['additional_sysctl (vm.overcommit_memory)', 'kubelet_custom_flags (item 2)'])
+      expect(report).toContain(part);
   });
 
   it.each([
@@ -254,7 +302,9 @@ describe('import', () => {
     ['ansible_ssh_common_args=-J ops@gate', 'ops@gate'],
     ["ansible_ssh_common_args='-o ProxyJump=gate:2200'", 'gate:2200'],
     ['ansible_ssh_extra_args=-o ProxyCommand="ssh -W %h:%p -q -p 2200 ops@gate"', 'ops@gate:2200'],
-  ])('finds the jump host in %s', async (lines, jump) => expect((await imported({ 'hosts.ini': `${HOSTS}${lines}` })).spec?.['ssh']).toEqual({ jump }));
+  ])('finds the jump host in %s', async (lines, jump) =>
+    expect((await imported({ 'hosts.ini': `${HOSTS}${lines}` })).spec?.['ssh']).toEqual({ jump }),
+  );
 
   it('prints no secret', async () => {
     const { text, report, exitCode } = await imported(
@@ -276,8 +326,17 @@ describe('import', () => {
     );
     expect(exitCode).toBe(0);
     expect(`${text}${report}`).not.toContain('hunter2');
-    expect(text).toContain('# TODO: fill in user. ansible_user was left out, because it is encrypted with Ansible Vault');
-    for (const name of ['ansible_password', 'http_proxy', 'https_proxy', 'containerd_registry_auth', 'group_vars/all/vault.yml is encrypted']) expect(report).toContain(name);
+    expect(text).toContain(
+      '# TODO: fill in user. ansible_user was left out, because it is encrypted with Ansible Vault',
+    );
+    for (const name of [
+      'ansible_password',
+      'http_proxy',
+      'https_proxy',
+      'containerd_registry_auth',
+      'group_vars/all/vault.yml is encrypted',
+    ])
+      expect(report).toContain(name);
   });
 
   it.each([
@@ -294,22 +353,32 @@ describe('import', () => {
     const withLimits = (limits: string) =>
       imported({
         'hosts.ini': HOSTS,
-        'group_vars/all.yml': `kube_apiserver_enable_admission_plugins: [NodeRestriction, EventRateLimit]\nkube_apiserver_admission_event_rate_limits: ${limits}`,
+        'group_vars/all.yml':
+          'kube_apiserver_enable_admission_plugins: [NodeRestriction, EventRateLimit]\n' +
+          `kube_apiserver_admission_event_rate_limits: ${limits}`,
       });
     const { text } = await withLimits('{ one: { type: Namespace, qps: "50", burst: 100, cache_size: 2000 } }');
-    expect(text).toContain('"kind":"Configuration","limits":[{"type":"Namespace","qps":50,"burst":100,"cacheSize":2000}]');
+    expect(text).toContain(
+      '"kind":"Configuration","limits":[{"type":"Namespace","qps":50,"burst":100,"cacheSize":2000}]',
+    );
     expect(text).not.toContain('TODO');
     expect((await withLimits('"{{ a | b }}"')).text).toContain('TODO: fill in admission');
   });
 
   it('does not guess the port of a load balancer', async () => {
-    const { spec, report } = await imported({ 'hosts.ini': HOSTS, 'group_vars/all.yml': 'loadbalancer_apiserver: { address: 192.0.2.9, port: "{{ a | int }}" }' });
+    const { spec, report } = await imported({
+      'hosts.ini': HOSTS,
+      'group_vars/all.yml': 'loadbalancer_apiserver: { address: 192.0.2.9, port: "{{ a | int }}" }',
+    });
     expect(spec).not.toHaveProperty('endpoint');
     expect(report).toContain('only Ansible can evaluate\n  loadbalancer_apiserver (port)');
   });
 
   it("asks for no work on the defaults of Kubespray's sample", async () => {
-    const { report } = await imported({ 'hosts.ini': HOSTS, 'group_vars/all.yml': 'dns_domain: "{{ cluster_name }}"\nmetallb_enabled: false' });
+    const { report } = await imported({
+      'hosts.ini': HOSTS,
+      'group_vars/all.yml': 'dns_domain: "{{ cluster_name }}"\nmetallb_enabled: false',
+    });
     expect(report).toMatch(/^left out: it is switched off\n {2}metallb_enabled .*\nnote:/);
   });
 
@@ -318,11 +387,16 @@ describe('import', () => {
     [{ 'hosts.ini': '#'.repeat(4 * 1024 * 1024 + 1) }, 'hosts.ini cannot be read: it has more than 4194304 bytes'],
     [{ 'hosts.ini': '[kube_node]\nw-1' }, 'hosts.ini has no host in the group kube_control_plane'],
     [{ 'hosts.ini': HOSTS, 'host_vars/w-1.yml': 'a: 1\n\tb: 2' }, 'host_vars/w-1.yml:2: this is not valid YAML'],
-  ])('rejects bad input %#', async (files, message) => expect(await imported(files)).toMatchObject({ exitCode: 3, text: '', report: expect.stringContaining(message) }));
+  ])('rejects bad input %#', async (files, message) =>
+    expect(await imported(files)).toMatchObject({ exitCode: 3, text: '', report: expect.stringContaining(message) }),
+  );
 
   it('ends in a folder that contains itself', async () => {
     const folder = await folderWith({ 'hosts.ini': HOSTS });
     await symlink('.', join(folder, 'again'));
-    expect(await runOnBench(['import', folder, '--out', '-'], { verbs })).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('folders nest more than 16 levels') });
+    expect(await runOnBench(['import', folder, '--out', '-'], { verbs })).toMatchObject({
+      exitCode: 3,
+      stderr: expect.stringContaining('folders nest more than 16 levels'),
+    });
   });
 });

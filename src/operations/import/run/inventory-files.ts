@@ -12,8 +12,14 @@ const [LARGEST_FILE_BYTES, LARGEST_TOTAL_BYTES] = [4 * MIB, 16 * MIB];
 /** Also ends the walk through links that lead back to their own folder. */
 const [MOST_ENTRIES, DEEPEST] = [50_000, 16];
 
-/** What Ansible skips in a folder of sources, and what Kubespray's ansible.cfg adds. Its folder `credentials` holds secrets. */
-const NO_SOURCE = /^\.|^(host_vars|group_vars|vars_plugins)$|artifacts|credentials|(~|\.(pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry|creds|gpg))$/;
+/**
+ * What Ansible skips in a folder of sources, and what Kubespray's ansible.cfg adds.
+ * Its folder `credentials` holds secrets.
+ */
+const NO_SOURCE = new RegExp(
+  String.raw`^\.|^(host_vars|group_vars|vars_plugins)$|artifacts|credentials|` +
+    String.raw`(~|\.(pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry|creds|gpg))$`,
+);
 /** Ansible reads only the first of these that exists for a group or host. */
 const ENDINGS = ['', '.yml', '.yaml', '.json'];
 
@@ -58,7 +64,8 @@ export class InventoryFiles {
     if (!(await this.isFolder(path))) return [await this.#read(path)];
     if (depth >= DEEPEST) throw unreadable(path, `folders nest more than ${DEEPEST} levels`);
     const files: (readonly TextFile[])[] = [];
-    for (const name of (await this.#list(path)).filter(isWanted)) files.push(await this.#walk(join(path, name), isWanted, depth + 1));
+    for (const name of (await this.#list(path)).filter(isWanted))
+      files.push(await this.#walk(join(path, name), isWanted, depth + 1));
     return files.flat();
   }
 
@@ -70,10 +77,13 @@ export class InventoryFiles {
   }
 
   async #read(path: string): Promise<TextFile> {
-    const read = await this.#attempt(path, () => readBoundedFile(path, { limitBytes: LARGEST_FILE_BYTES, signal: this.#signal }));
+    const read = await this.#attempt(path, () =>
+      readBoundedFile(path, { limitBytes: LARGEST_FILE_BYTES, signal: this.#signal }),
+    );
     if ('refused' in read) throw unreadable(path, read.refused);
     this.#bytes += Buffer.byteLength(read.text);
-    if (this.#bytes > LARGEST_TOTAL_BYTES) throw unreadable(path, `with it, the inventory has more than ${LARGEST_TOTAL_BYTES} bytes`);
+    if (this.#bytes > LARGEST_TOTAL_BYTES)
+      throw unreadable(path, `with it, the inventory has more than ${LARGEST_TOTAL_BYTES} bytes`);
     return { path, text: read.text };
   }
 
@@ -92,5 +102,7 @@ function holdsVariables(name: string): boolean {
 }
 
 function unreadable(path: string, why: string): AppError {
-  return new AppError('inventory-invalid', `${path} cannot be read: ${why}`, { hint: 'check the path, and name the file or folder that you give to Kubespray with -i' });
+  return new AppError('inventory-invalid', `${path} cannot be read: ${why}`, {
+    hint: 'check the path, and name the file or folder that you give to Kubespray with -i',
+  });
 }

@@ -5,8 +5,8 @@ import { CA_SHELL } from './ca-rotation-shell.ts';
 import { CLEAN_ENVIRONMENT } from '../../../actions/kinds/kubeadm.ts';
 
 /**
- * `admin.conf` of this control plane has a certificate of the new CA, and trusts the old and the new one. Copies of it work before, while and after all other certificates change, so
- * people need only one new kubeconfig.
+ * `admin.conf` of this control plane has a certificate of the new CA, and trusts the old and the new one.
+ * Copies of it work before, while and after all other certificates change, so people need only one new kubeconfig.
  */
 export interface AdminLoginAction {
   readonly kind: 'admin-login';

@@ -17,8 +17,9 @@ export interface ApiClientsRestartedAction {
 
 const AT_ONCE = 4;
 /**
- * The cluster's own programs restart first, one after another: DaemonSets, then the rest of kube-system. While kube-proxy restarts on a node or is slow, requests from there still go
- * to pods that have ended. CoreDNS answers for five seconds after its end was asked for, so it restarts when nothing else does.
+ * The cluster's own programs restart first, one after another: DaemonSets, then the rest of kube-system. While
+ * kube-proxy restarts on a node or is slow, requests from there still go to pods that have ended.
+ * CoreDNS answers for five seconds after its end was asked for, so it restarts when nothing else does.
  */
 const TURNS: readonly { readonly has: (workload: string) => boolean; readonly atOnce: number }[] = [
   { has: (workload) => workload.includes('/DaemonSet/'), atOnce: 1 },
@@ -32,7 +33,8 @@ const RESTART_ONE = `
 restart() { # NAMESPACE RESOURCE
   was_well=no; ! ${kubectl('rollout', 'status', '--timeout=1s')} -n "$1" "$2" > /dev/null 2>&1 || was_well=yes
   ${kubectl('patch', '--type=strategic', '--patch-file')} "$KW_IN/patch" -n "$1" "$2" > /dev/null || return 1
-  [ "$was_well" = no ] || ${kubectl('rollout', 'status', timeFlag('--timeout', ROLLED_OUT_SECONDS))} -n "$1" "$2" > /dev/null
+  [ "$was_well" = no ] \
+|| ${kubectl('rollout', 'status', timeFlag('--timeout', ROLLED_OUT_SECONDS))} -n "$1" "$2" > /dev/null
 }
 restart_all() { # AT_ONCE
   running=0
@@ -46,12 +48,18 @@ restart_all() { # AT_ONCE
 function restartInTurns(workloads: readonly string[]): readonly string[] {
   return TURNS.flatMap(({ atOnce }, turn) => {
     const own = workloads.filter((workload) => TURNS.findIndex(({ has }) => has(workload)) === turn);
-    return own.length === 0 ? [] : [`printf '%s\\n' ${own.map((workload) => quote(resourceOf(workload).join(' '))).join(' ')} | restart_all ${atOnce}`];
+    return own.length === 0
+      ? []
+      : [
+          `printf '%s\\n' ${own.map((workload) => quote(resourceOf(workload).join(' '))).join(' ')} | ` +
+            `restart_all ${atOnce}`,
+        ];
   });
 }
 
 export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
-  words: ({ workloads }) => `restart the pods of ${count(workloads.length, 'workload')} that may use the API: ${workloads.join(', ')}`,
+  words: ({ workloads }) =>
+    `restart the pods of ${count(workloads.length, 'workload')} that may use the API: ${workloads.join(', ')}`,
   details: ({ workloads }) => ({ restarts: `the pods of ${workloads.join(', ')}, one after another in each workload` }),
   probes: () => [],
   lasts: ({ workloads }) => ({ mostSeconds: workloads.length * ROLLED_OUT_SECONDS }),
@@ -61,7 +69,8 @@ export const apiClientsRestartedKind: MeansKind<ApiClientsRestartedAction> = {
       RESTART_ONE,
       `printf %s ${quote(restartPatch(digest))} > "$KW_IN/patch"; : > "$KW_IN/failed"`,
       ...restartInTurns(workloads),
-      `[ ! -s "$KW_IN/failed" ] || { printf 'these workloads did not restart, and their programs may lose the API. Repair or delete them, then run the command again: %s\\n' "$(cat "$KW_IN/failed")"; exit 1; }`,
+      `[ ! -s "$KW_IN/failed" ] || { printf 'these workloads did not restart, and their programs may lose the API. ` +
+        `Repair or delete them, then run the command again: %s\\n' "$(cat "$KW_IN/failed")"; exit 1; }`,
     ].join('\n'),
     inputs: [],
   }),

@@ -24,4 +24,7 @@ function endedKind(directory: string, what: string): MeansKind<{ readonly node: 
 }
 
 export const caRotationEndedKind: MeansKind<CaRotationEndedAction> = endedKind(CA_ROTATION_DIR, 'the old CAs');
-export const saKeyRotationEndedKind: MeansKind<SaKeyRotationEndedAction> = endedKind(SA_ROTATION_DIR, 'the files of the rotation');
+export const saKeyRotationEndedKind: MeansKind<SaKeyRotationEndedAction> = endedKind(
+  SA_ROTATION_DIR,
+  'the files of the rotation',
+);

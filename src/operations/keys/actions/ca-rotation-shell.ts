@@ -1,5 +1,4 @@
-import { CA_FILES, CA_ROTATION_DIR } from '../../../facts/ca-rotation.ts';
-import type { TrustState } from '../../../facts/ca-rotation.ts';
+import { CA_FILES, CA_ROTATION_DIR, type TrustState } from '../../../facts/ca-rotation.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { command } from '../../../shell/quote.ts';
 import { PUT_BACK_SHELL } from '../../../actions/kinds/put-back.ts';
@@ -8,7 +7,8 @@ import { PUT_BACK_SHELL } from '../../../actions/kinds/put-back.ts';
  * Shell functions for the CAs of a node. Each can run again after an interruption.
  * - `kw_new_ca FILE INPUT`: stores a file of the new CAs.
  * - `kw_trust CA STATE`: the CA file has the certificates of this state.
- * - `kw_embed KUBECONFIG...`: kubeconfigs contain the CAs of `ca.crt`. `kubeadm certs renew` embeds only the first of them.
+ * - `kw_embed KUBECONFIG...`: kubeconfigs contain the CAs of `ca.crt`.
+ *   `kubeadm certs renew` embeds only the first of them.
  */
 export const CA_SHELL = `${PUT_BACK_SHELL}
 kw_new_ca() {
@@ -18,7 +18,8 @@ kw_new_ca() {
 }
 kw_trust() {
   old=${CA_ROTATION_DIR}/old/$1.crt; new=${CA_ROTATION_DIR}/new/$1.crt; file=${PKI_DIR}/$1.crt
-  if [ ! -e "$old" ]; then (umask 077; mkdir -p "$(dirname "$old")"; cat "$file" > "$old.part"); mv -f "$old.part" "$old"; fi
+  if [ ! -e "$old" ]; then (umask 077; mkdir -p "$(dirname "$old")"; cat "$file" > "$old.part"); \
+mv -f "$old.part" "$old"; fi
   case $2 in both) cat "$old" "$new" ;; issued) cat "$new" "$old" ;; new) cat "$new" ;; esac > "$KW_IN/new"
   cmp -s "$KW_IN/new" "$file" || kw_rewrite "$file"
 }
@@ -31,4 +32,5 @@ kw_embed() {
   done
 }`;
 
-export const trustEach = (state: TrustState): string => `for ca in ${command(...CA_FILES)}; do kw_trust "$ca" ${state}; done`;
+export const trustEach = (state: TrustState): string =>
+  `for ca in ${command(...CA_FILES)}; do kw_trust "$ca" ${state}; done`;

@@ -1,11 +1,16 @@
-import { RENEWAL_MARK, expiredKey, expiryProbes, withWrittenCertificates } from '../../../facts/expiring-certificates.ts';
+import {
+  RENEWAL_MARK,
+  expiredKey,
+  expiryProbes,
+  withWrittenCertificates,
+} from '../../../facts/expiring-certificates.ts';
 import type { Kind } from '../../../actions/kind.ts';
 import { withFile, withHost } from '../../../actions/predict.ts';
 import { STOP_SECONDS, WRITE_CERTIFICATES } from '../../../actions/kinds/renewal-shell.ts';
 
 /**
- * A control plane whose expired certificates were replaced. etcd and the API server read the new files at their next connection, so they can find each other again. They restart
- * later, one control plane after another.
+ * A control plane whose expired certificates were replaced. etcd and the API server read the new files at their next
+ * connection, so they can find each other again. They restart later, one control plane after another.
  */
 export interface CertificatesWrittenAction {
   readonly kind: 'certificates-written';
@@ -36,5 +41,12 @@ export const certificatesWrittenKind: Kind<CertificatesWrittenAction> = {
     ].join('\n'),
     inputs: [],
   }),
-  predict: (_action, view) => withFile(withHost(view, withWrittenCertificates), RENEWAL_MARK, { type: 'file', sha256: '', sizeBytes: 0, mode: '644', owner: 'root:root' }),
+  predict: (_action, view) =>
+    withFile(withHost(view, withWrittenCertificates), RENEWAL_MARK, {
+      type: 'file',
+      sha256: '',
+      sizeBytes: 0,
+      mode: '644',
+      owner: 'root:root',
+    }),
 };

@@ -1,16 +1,31 @@
-import { CA_FILES, CA_ROTATION_DIR, CA_ROTATION_MARKS, SIGNING_CA } from '../../../facts/ca-rotation.ts';
-import type { TrustState } from '../../../facts/ca-rotation.ts';
+import {
+  CA_FILES,
+  CA_ROTATION_DIR,
+  CA_ROTATION_MARKS,
+  SIGNING_CA,
+  type TrustState,
+} from '../../../facts/ca-rotation.ts';
 import { RENEWAL_MARK } from '../../../facts/expiring-certificates.ts';
-import { ADMIN_CONF, CLUSTER_CA, KUBERNETES_DIR, PKI_DIR, SUPER_ADMIN_CONF, manifestPath } from '../../../facts/kubernetes-paths.ts';
+import {
+  ADMIN_CONF,
+  CLUSTER_CA,
+  KUBERNETES_DIR,
+  PKI_DIR,
+  SUPER_ADMIN_CONF,
+  manifestPath,
+} from '../../../facts/kubernetes-paths.ts';
 import type { Slot } from '../../../plan/plan.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { restartOf } from '../../../actions/disruption.ts';
-import type { MeansKind } from '../../../actions/kind.ts';
-import { inputName } from '../../../actions/kind.ts';
+import { inputName, type MeansKind } from '../../../actions/kind.ts';
 import { CA_SHELL, trustEach } from './ca-rotation-shell.ts';
-import type { ComponentHealth } from '../../../actions/kinds/component-health.ts';
-import { healthShell } from '../../../actions/kinds/component-health.ts';
-import { COMPONENT_READY_SECONDS, RESTART, STOP_SECONDS, WRITE_CERTIFICATES } from '../../../actions/kinds/renewal-shell.ts';
+import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-health.ts';
+import {
+  COMPONENT_READY_SECONDS,
+  RESTART,
+  STOP_SECONDS,
+  WRITE_CERTIFICATES,
+} from '../../../actions/kinds/renewal-shell.ts';
 
 /** The components of a control plane run with the CAs of this state. */
 export interface ControlPlaneCasAction {
@@ -24,13 +39,26 @@ export interface ControlPlaneCasAction {
 }
 
 const CONTROLLER_MANAGER = 'kube-controller-manager';
-const KUBECONFIGS = [ADMIN_CONF, SUPER_ADMIN_CONF, `${KUBERNETES_DIR}/controller-manager.conf`, `${KUBERNETES_DIR}/scheduler.conf`];
+const KUBECONFIGS = [
+  ADMIN_CONF,
+  SUPER_ADMIN_CONF,
+  `${KUBERNETES_DIR}/controller-manager.conf`,
+  `${KUBERNETES_DIR}/scheduler.conf`,
+];
 
-/** The controller manager ends at once if the file with which it signs has two certificates. So it signs with a copy until only one CA is left. */
+/**
+ * The controller manager ends at once if the file with which it signs has two certificates.
+ * So it signs with a copy until only one CA is left.
+ */
 function signingShell(state: ControlPlaneCasAction['state']): readonly string[] {
   const manifest = manifestPath(CONTROLLER_MANAGER);
   return [
-    ...(state === 'new' ? [] : [`cp ${CA_ROTATION_DIR}/${state === 'both' ? 'old' : 'new'}/ca.crt ${SIGNING_CA}.part; mv -f ${SIGNING_CA}.part ${SIGNING_CA}`]),
+    ...(state === 'new'
+      ? []
+      : [
+          `cp ${CA_ROTATION_DIR}/${state === 'both' ? 'old' : 'new'}/ca.crt ${SIGNING_CA}.part; ` +
+            `mv -f ${SIGNING_CA}.part ${SIGNING_CA}`,
+        ]),
     `signing=--cluster-signing-cert-file=${state === 'new' ? CLUSTER_CA : SIGNING_CA}`,
     `sed "s|--cluster-signing-cert-file=[^\\"' ]*|$signing|" ${manifest} > "$KW_IN/new"`,
     `cmp -s "$KW_IN/new" ${manifest} || kw_rewrite ${manifest}`,
@@ -38,18 +66,25 @@ function signingShell(state: ControlPlaneCasAction['state']): readonly string[] 
 }
 
 /** kubeadm signs with the first CA of a file, so its key must be there before. */
-const ISSUE = [`for ca in ${command(...CA_FILES)}; do (umask 077; cat "${CA_ROTATION_DIR}/new/$ca.key" > "$KW_IN/new"); kw_rewrite "${PKI_DIR}/$ca.key"; done`, WRITE_CERTIFICATES];
+const ISSUE = [
+  `for ca in ${command(...CA_FILES)}; do ` +
+    `(umask 077; cat "${CA_ROTATION_DIR}/new/$ca.key" > "$KW_IN/new"); kw_rewrite "${PKI_DIR}/$ca.key"; done`,
+  WRITE_CERTIFICATES,
+];
 
 const API_SERVER = 'kube-apiserver';
 /**
- * The API server ends before its etcd. It then leaves the service `kubernetes` in time. With an etcd that restarts, it would keep its clients waiting. The kubelet starts it again at
- * once.
+ * The API server ends before its etcd. It then leaves the service `kubernetes` in time.
+ * With an etcd that restarts, it would keep its clients waiting. The kubelet starts it again at once.
  */
 const STOP_API_SERVER = `served=$(kw_pids ${API_SERVER}); containers=$(crictl ps -q --name '^${API_SERVER}$')
 [ -z "$containers" ] || crictl stop --timeout ${STOP_SECONDS} $containers > /dev/null`;
-const AWAIT_API_SERVER = `before=$served; kw_until ${COMPONENT_READY_SECONDS} '${API_SERVER} to run with the CAs' is_new ${API_SERVER}`;
+const AWAIT_API_SERVER =
+  'before=$served; ' + `kw_until ${COMPONENT_READY_SECONDS} '${API_SERVER} to run with the CAs' is_new ${API_SERVER}`;
 
-const SIGNS = 'signs() { for p in $(kw_pids "$1"); do tr "\\0" "\\n" < "/proc/$p/cmdline" | grep -qxF -e "$signing" || return 1; done; }';
+const SIGNS =
+  'signs() { for p in $(kw_pids "$1"); do ' +
+  'tr "\\0" "\\n" < "/proc/$p/cmdline" | grep -qxF -e "$signing" || return 1; done; }';
 
 const WORDS: Readonly<Record<ControlPlaneCasAction['state'], (node: string) => string>> = {
   both: (node) => `add the new CAs to the components of ${node}`,
@@ -59,7 +94,10 @@ const WORDS: Readonly<Record<ControlPlaneCasAction['state'], (node: string) => s
 
 export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
   words: ({ node, state }) => WORDS[state](node),
-  details: ({ components, state }) => ({ ...(state === 'issued' && { command: 'kubeadm certs renew all' }), restarts: components.map(({ name }) => name).join(', ') }),
+  details: ({ components, state }) => ({
+    ...(state === 'issued' && { command: 'kubeadm certs renew all' }),
+    restarts: components.map(({ name }) => name).join(', '),
+  }),
   disrupts: ({ components }) => restartOf(...components.map(({ name }) => name)),
   probes: () => [],
   lasts: ({ components }) => ({ mostSeconds: components.length * 2 * COMPONENT_READY_SECONDS }),

@@ -1,13 +1,16 @@
-import { CA_ROTATION_MARKS } from '../../../facts/ca-rotation.ts';
-import type { TrustState } from '../../../facts/ca-rotation.ts';
+import { CA_ROTATION_MARKS, type TrustState } from '../../../facts/ca-rotation.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
 import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import type { Slot } from '../../../plan/plan.ts';
 import { command, quote } from '../../../shell/quote.ts';
-import type { MeansKind } from '../../../actions/kind.ts';
-import { inputName } from '../../../actions/kind.ts';
+import { inputName, type MeansKind } from '../../../actions/kind.ts';
 import { CA_SHELL } from './ca-rotation-shell.ts';
-import { FORGET_KUBELET_KEY, LEAVE_OLD_KUBELET_CERTIFICATES, placeKubeletCertificate, restartKubelet } from './kubelet-client-certificate.ts';
+import {
+  FORGET_KUBELET_KEY,
+  LEAVE_OLD_KUBELET_CERTIFICATES,
+  placeKubeletCertificate,
+  restartKubelet,
+} from './kubelet-client-certificate.ts';
 
 /** The kubelet and the API proxy of a node run with the CAs of this state. */
 export interface KubeletCasAction {
@@ -27,7 +30,9 @@ function certificateShell({ certificates }: KubeletCasAction): readonly string[]
   const { client, serving } = certificates;
   return [
     placeKubeletCertificate(`"$KW_IN/${inputName(client)}"`, KUBELET_CLIENT_CERTIFICATE),
-    ...(serving === undefined ? [] : [placeKubeletCertificate(`"$KW_IN/${inputName(serving)}"`, KUBELET_SERVING_CERTIFICATE)]),
+    ...(serving === undefined
+      ? []
+      : [placeKubeletCertificate(`"$KW_IN/${inputName(serving)}"`, KUBELET_SERVING_CERTIFICATE)]),
     FORGET_KUBELET_KEY,
     LEAVE_OLD_KUBELET_CERTIFICATES,
   ];
@@ -57,7 +62,8 @@ export const kubeletCasKind: MeansKind<KubeletCasAction> = {
         `if [ -e ${quote(proxy.ca)} ] && ! cmp -s ${CLUSTER_CA} ${quote(proxy.ca)}; then`,
         `  cat ${CLUSTER_CA} > "$KW_IN/new"; ${command('kw_put', proxy.ca, '644', 'root:root')}`,
         'fi',
-        `${command('systemctl', 'reload-or-restart', proxy.unit)} || { systemctl status --no-pager -n 20 ${quote(proxy.unit)}; exit 1; }`,
+        `${command('systemctl', 'reload-or-restart', proxy.unit)} || ` +
+          `{ systemctl status --no-pager -n 20 ${quote(proxy.unit)}; exit 1; }`,
         `rm -f ${CA_ROTATION_MARKS.kubelet}`,
       ].join('\n'),
       inputs: [given, certificates?.client, certificates?.serving].filter((slot) => slot !== undefined),

@@ -1,10 +1,13 @@
-import { kubeletExpiredKey, kubeletExpiryProbes, withKubeletCertificate } from '../../../facts/expiring-certificates.ts';
+import {
+  kubeletExpiredKey,
+  kubeletExpiryProbes,
+  withKubeletCertificate,
+} from '../../../facts/expiring-certificates.ts';
 import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { Slot } from '../../../plan/plan.ts';
 import { quote } from '../../../shell/quote.ts';
 import { limit } from '../../../shell/time-limit.ts';
-import type { Kind, MeansKind } from '../../../actions/kind.ts';
-import { inputName } from '../../../actions/kind.ts';
+import { inputName, type Kind, type MeansKind } from '../../../actions/kind.ts';
 import { withHost } from '../../../actions/predict.ts';
 
 /** A new key for a kubelet. It stays on its machine, which reports only the public key. */
@@ -56,12 +59,21 @@ export const kubeletKeyKind: MeansKind<KubeletKeyAction> = {
 
 /** As the controller manager signs them (KubeAPIServerClientKubeletSignerName, KubeletServingSignerName). */
 function extensionsOf({ node, serves }: KubeletSignatureAction): readonly string[] {
-  const use = serves === undefined ? ['extendedKeyUsage=clientAuth'] : ['extendedKeyUsage=serverAuth', `subjectAltName=DNS:${node},IP:${serves}`];
-  return ['basicConstraints=critical,CA:false', 'keyUsage=critical,digitalSignature', ...use, 'authorityKeyIdentifier=keyid'];
+  const use =
+    serves === undefined
+      ? ['extendedKeyUsage=clientAuth']
+      : ['extendedKeyUsage=serverAuth', `subjectAltName=DNS:${node},IP:${serves}`];
+  return [
+    'basicConstraints=critical,CA:false',
+    'keyUsage=critical,digitalSignature',
+    ...use,
+    'authorityKeyIdentifier=keyid',
+  ];
 }
 
 export const kubeletSignatureKind: MeansKind<KubeletSignatureAction> = {
-  words: ({ node, serves }) => `sign a ${serves === undefined ? 'client' : 'serving'} certificate for the kubelet of ${node}`,
+  words: ({ node, serves }) =>
+    `sign a ${serves === undefined ? 'client' : 'serving'} certificate for the kubelet of ${node}`,
   details: () => ({}),
   probes: () => [],
   script: (action) => {
@@ -71,8 +83,10 @@ export const kubeletSignatureKind: MeansKind<KubeletSignatureAction> = {
         `printf '%s\\n' ${extensionsOf(action).map(quote).join(' ')} > "$KW_IN/extensions"`,
         // The name comes from the plan, so a machine cannot get the certificate of another node.
         [
-          `openssl x509 -new -force_pubkey "$KW_IN/${inputName(publicKey)}" -subj ${quote(`/O=system:nodes/CN=system:node:${node}`)} -CA ${CLUSTER_CA} -CAkey ${PKI_DIR}/ca.key`,
-          `-set_serial "0x$(openssl rand -hex 16)" -days ${VALID_DAYS} -sha256 -extfile "$KW_IN/extensions" -out "$KW_IN/certificate"`,
+          `openssl x509 -new -force_pubkey "$KW_IN/${inputName(publicKey)}" ` +
+            `-subj ${quote(`/O=system:nodes/CN=system:node:${node}`)} -CA ${CLUSTER_CA} -CAkey ${PKI_DIR}/ca.key`,
+          `-set_serial "0x$(openssl rand -hex 16)" -days ${VALID_DAYS} ` +
+            '-sha256 -extfile "$KW_IN/extensions" -out "$KW_IN/certificate"',
         ].join(' '),
         `kw_slot ${inputName(slot).slice('slot-'.length)} < "$KW_IN/certificate"`,
       ].join('\n'),
@@ -86,7 +100,8 @@ export const kubeletSignatureKind: MeansKind<KubeletSignatureAction> = {
 export function placeKubeletCertificate(certificate: string, link: string): string {
   const name = link.slice(0, -'-current.pem'.length);
   return [
-    `[ "$(openssl x509 -noout -pubkey -in ${certificate})" = "$(openssl pkey -in ${KEY} -pubout)" ] || { echo 'the new certificate is not for the key of this kubelet'; exit 1; }`,
+    `[ "$(openssl x509 -noout -pubkey -in ${certificate})" = "$(openssl pkey -in ${KEY} -pubout)" ] || ` +
+      "{ echo 'the new certificate is not for the key of this kubelet'; exit 1; }",
     // Clocks may differ by seconds, and the certificate is new.
     `openssl verify -no_check_time -CAfile ${CLUSTER_CA} ${certificate} > /dev/null`,
     `pki=$(dirname ${link}); file=${name}-$(date -u +%Y-%m-%d-%H-%M-%S).pem`,
@@ -97,17 +112,24 @@ export function placeKubeletCertificate(certificate: string, link: string): stri
 
 export const FORGET_KUBELET_KEY = `rm -rf ${KEY_DIR}`;
 
-/** A kubeconfig with a copy of the old certificate must name the file. A kubelet that signed its own serving certificate makes a new one only if there is none. */
+/**
+ * A kubeconfig with a copy of the old certificate must name the file.
+ * A kubelet that signed its own serving certificate makes a new one only if there is none.
+ */
 export const LEAVE_OLD_KUBELET_CERTIFICATES = [
-  `sed -i 's|client-certificate-data: .*|client-certificate: ${KUBELET_CLIENT_CERTIFICATE}|; s|client-key-data: .*|client-key: ${KUBELET_CLIENT_CERTIFICATE}|' ${KUBELET_CONF}`,
-  `if [ -e "$pki/kubelet.crt" ] && ! openssl x509 -noout -checkend 0 -in "$pki/kubelet.crt" > /dev/null; then rm -f "$pki/kubelet.crt" "$pki/kubelet.key"; fi`,
+  `sed -i 's|client-certificate-data: .*|client-certificate: ${KUBELET_CLIENT_CERTIFICATE}|; ` +
+    `s|client-key-data: .*|client-key: ${KUBELET_CLIENT_CERTIFICATE}|' ${KUBELET_CONF}`,
+  'if [ -e "$pki/kubelet.crt" ] && ! openssl x509 -noout -checkend 0 -in "$pki/kubelet.crt" > /dev/null; then ' +
+    'rm -f "$pki/kubelet.crt" "$pki/kubelet.key"; fi',
 ].join('\n');
 
 export const restartKubelet = (node: string): string =>
   [
     'systemctl restart kubelet',
-    `is_well() { [ "$(curl -fsS --noproxy "*" --max-time ${limit(5)} http://127.0.0.1:10248/healthz 2>/dev/null)" = ok ]; }`,
-    `kw_until ${RUNS_SECONDS} ${quote(`the kubelet of ${node} to run again`)} is_well || { journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }`,
+    'is_well() { [ "$(curl -fsS --noproxy "*" ' +
+      `--max-time ${limit(5)} http://127.0.0.1:10248/healthz 2>/dev/null)" = ok ]; }`,
+    `kw_until ${RUNS_SECONDS} ${quote(`the kubelet of ${node} to run again`)} is_well || ` +
+      '{ journalctl -u kubelet --no-pager -n 10 2>&1; exit 1; }',
   ].join('\n');
 
 export const kubeletClientCertificateKind: Kind<KubeletClientCertificateAction> = {

@@ -9,22 +9,30 @@ export interface NewCasAction {
 
 /** As kubeadm makes its own. */
 const VALID_DAYS = 3650;
-const EXTENSIONS = ['basicConstraints=critical,CA:TRUE', 'keyUsage=critical,digitalSignature,keyEncipherment,keyCertSign', 'subjectKeyIdentifier=hash'];
+const EXTENSIONS = [
+  'basicConstraints=critical,CA:TRUE',
+  'keyUsage=critical,digitalSignature,keyEncipherment,keyCertSign',
+  'subjectKeyIdentifier=hash',
+];
 
 /**
- * Each new CA has a name of its own. With the same name, some programs find only one of two CAs. Its key is of the same type as the old one, which the cluster file or a person
- * chose.
+ * Each new CA has a name of its own. With the same name, some programs find only one of two CAs.
+ * Its key is of the same type as the old one, which the cluster file or a person chose.
  */
 const MAKE = `
 new=${CA_ROTATION_DIR}/new; now=$(date -u +%Y%m%d%H%M%S)
-printf '%s\\n' '[req]' distinguished_name=dn x509_extensions=ca '[dn]' '[ca]' ${EXTENSIONS.join(' ')} > "$KW_IN/openssl.cnf"
+printf '%s\\n' '[req]' distinguished_name=dn x509_extensions=ca \
+'[dn]' '[ca]' ${EXTENSIONS.join(' ')} > "$KW_IN/openssl.cnf"
 make() {
   [ ! -e "$new/$1.crt" ] || return 0
   old=$(openssl pkey -in "${PKI_DIR}/$1.key" -noout -text_pub)
-  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p'); bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
+  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p'); \
+bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
   umask 077; mkdir -p "$(dirname "$new/$1")"
-  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out "$new/$1.key"; else openssl genrsa -out "$new/$1.key" "$bits" 2> /dev/null; fi
-  openssl req -new -x509 -sha256 -days ${VALID_DAYS} -config "$KW_IN/openssl.cnf" -subj "/CN=$2-$now" -key "$new/$1.key" -out "$new/$1.part"
+  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out "$new/$1.key"; \
+else openssl genrsa -out "$new/$1.key" "$bits" 2> /dev/null; fi
+  openssl req -new -x509 -sha256 -days ${VALID_DAYS} -config "$KW_IN/openssl.cnf" \
+-subj "/CN=$2-$now" -key "$new/$1.key" -out "$new/$1.part"
   mv -f "$new/$1.part" "$new/$1.crt"
 }`.trim();
 
@@ -32,5 +40,8 @@ export const newCasKind: MeansKind<NewCasAction> = {
   words: () => 'make new CAs for the cluster, for etcd and for the front proxy',
   details: () => ({}),
   probes: () => [],
-  script: () => ({ shell: [MAKE, ...Object.entries(CLUSTER_CAS).map(([file, name]) => `make ${file} ${name}`)].join('\n'), inputs: [] }),
+  script: () => ({
+    shell: [MAKE, ...Object.entries(CLUSTER_CAS).map(([file, name]) => `make ${file} ${name}`)].join('\n'),
+    inputs: [],
+  }),
 };

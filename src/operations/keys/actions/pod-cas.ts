@@ -2,13 +2,19 @@ import { CLUSTER_CA } from '../../../facts/kubernetes-paths.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 import { KUBELET_DATA_SHELL } from '../../../shell/data-folders.ts';
 
-/** The pods of this node have the new CA in their files. Programs that read the file for each connection then need no restart. */
+/**
+ * The pods of this node have the new CA in their files.
+ * Programs that read the file for each connection then need no restart.
+ */
 export interface PodCasAction {
   readonly kind: 'pod-cas';
   readonly node: string;
 }
 
-/** The kubelet updates the files of a pod within about 90 seconds. It does not do that for pods that are ending, so this gives up without an error. */
+/**
+ * The kubelet updates the files of a pod within about 90 seconds.
+ * It does not do that for pods that are ending, so this gives up without an error.
+ */
 const UPDATED_SECONDS = 150;
 
 export const podCasKind: MeansKind<PodCasAction> = {

@@ -8,7 +8,10 @@ import { restartKubelet } from './kubelet-client-certificate.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
 import { KUBELET_DATA_SHELL } from '../../../shell/data-folders.ts';
 
-/** The pods of a node have new tokens in their files. The kubelet keeps tokens in its memory for most of their lifetime, and asks for new ones after a restart. */
+/**
+ * The pods of a node have new tokens in their files.
+ * The kubelet keeps tokens in its memory for most of their lifetime, and asks for new ones after a restart.
+ */
 export interface PodTokensAction {
   readonly kind: 'pod-tokens';
   readonly node: string;
@@ -21,7 +24,10 @@ export interface TokensReadAction {
   readonly kind: 'tokens-read';
 }
 
-/** Tokens in Secrets are signed with the new key. The controller manager writes a token into each Secret that lacks one. It never replaces a token by itself. */
+/**
+ * Tokens in Secrets are signed with the new key. The controller manager writes a token into each Secret that lacks one.
+ * It never replaces a token by itself.
+ */
 export interface SecretTokensAction {
   readonly kind: 'secret-tokens';
   readonly oldKeys: readonly string[];
@@ -35,33 +41,57 @@ const lateTokens = (node: string): string =>
   `
 ${KUBELET_DATA_SHELL}
 late() {
-  find "$kw_kubelet_data/pods" -path '*/volumes/kubernetes.io~projected/*' -type f -size -64k -exec grep -l '^eyJ' {} + 2> /dev/null | while read -r file; do
+  find "$kw_kubelet_data/pods" -path '*/volumes/kubernetes.io~projected/*' -type f -size -64k -exec grep -l '^eyJ' {} \
++ 2> /dev/null | while read -r file; do
     is_old "$(kw_token_key < "$file")" && printf '%s\\n' "$file"
   done | sed "s|^$kw_kubelet_data/pods/||; s|/.*||" | sort -u
 }
 are_new() { late > "$KW_IN/late"; [ ! -s "$KW_IN/late" ]; }
 if ! kw_until ${UPDATED_SECONDS} 'new tokens for all pods' are_new; then
   ${[
-    command('command', 'kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 30), 'get', 'pods', '-A'),
+    command(
+      'command',
+      'kubectl',
+      '--kubeconfig',
+      KUBELET_CONF,
+      '--cache-dir',
+      '/run/kubewright/kubectl-cache',
+      timeFlag('--request-timeout', 30),
+      'get',
+      'pods',
+      '-A',
+    ),
     command(`--field-selector=spec.nodeName=${node}`, '-o', RUNNING_PODS),
   ].join(' ')} > "$KW_IN/running"
   names=$(grep -F -f "$KW_IN/late" "$KW_IN/running" | cut -d' ' -f2 | tr '\\n' ' ')
-  [ -z "$names" ] || { printf 'the kubelet gave these pods no new tokens. Delete or restart them, then run the command again: %s\\n' "$names"; exit 1; }
+  [ -z "$names" ] || { printf 'the kubelet gave these pods no new tokens. \
+Delete or restart them, then run the command again: %s\\n' "$names"; exit 1; }
 fi`.trim();
 
-const RUNNING_PODS = 'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} {{.metadata.namespace}}/{{.metadata.name}}{{"\\n"}}{{end}}{{end}}';
+const RUNNING_PODS =
+  'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} ' +
+  '{{.metadata.namespace}}/{{.metadata.name}}{{"\\n"}}{{end}}{{end}}';
 
-const isOld = (keys: readonly string[]): string => (keys.length === 0 ? 'is_old() { return 1; }' : `is_old() { case $1 in ${keys.map(quote).join('|')}) ;; *) return 1 ;; esac; }`);
+const isOld = (keys: readonly string[]): string =>
+  keys.length === 0
+    ? 'is_old() { return 1; }'
+    : `is_old() { case $1 in ${keys.map(quote).join('|')}) ;; *) return 1 ;; esac; }`;
 
 export const podTokensKind: MeansKind<PodTokensAction> = {
   words: ({ node }) => `restart the kubelet of ${node}, so that its pods get new tokens`,
   details: () => ({ restarts: 'kubelet' }),
   probes: () => [],
   lasts: () => ({ mostSeconds: UPDATED_SECONDS }),
-  script: ({ node, oldKeys }) => ({ shell: [TOKEN_KEY_SHELL, isOld(oldKeys), restartKubelet(node), lateTokens(node)].join('\n'), inputs: [] }),
+  script: ({ node, oldKeys }) => ({
+    shell: [TOKEN_KEY_SHELL, isOld(oldKeys), restartKubelet(node), lateTokens(node)].join('\n'),
+    inputs: [],
+  }),
 };
 
-/** Kubernetes asks programs to read the file at least this often (kubernetes.io, "Configure Service Accounts for Pods"). Its own clients read it once a minute. */
+/**
+ * Kubernetes asks programs to read the file at least this often (kubernetes.io, "Configure Service Accounts for Pods").
+ * Its own clients read it once a minute.
+ */
 const READ_SECONDS = 300;
 
 export const tokensReadKind: MeansKind<TokensReadAction> = {
@@ -70,16 +100,28 @@ export const tokensReadKind: MeansKind<TokensReadAction> = {
   probes: () => [],
   lasts: () => ({ usualSeconds: READ_SECONDS, mostSeconds: READ_SECONDS }),
   script: () => ({
-    shell: `over=$(($(date +%s) + ${READ_SECONDS})); is_over() { [ "$(date +%s)" -ge "$over" ]; }\nkw_until ${2 * READ_SECONDS} 'programs to read their new tokens' is_over`,
+    shell:
+      `over=$(($(date +%s) + ${READ_SECONDS})); is_over() { [ "$(date +%s)" -ge "$over" ]; }\n` +
+      `kw_until ${2 * READ_SECONDS} 'programs to read their new tokens' is_over`,
     inputs: [],
   }),
 };
 
-const TOKENS = 'go-template={{range .items}}{{.metadata.namespace}} {{.metadata.name}} {{with .data}}{{with .token}}{{.}}{{end}}{{end}}{{"\\n"}}{{end}}';
+const TOKENS =
+  'go-template={{range .items}}{{.metadata.namespace}} {{.metadata.name}} ' +
+  '{{with .data}}{{with .token}}{{.}}{{end}}{{end}}{{"\\n"}}{{end}}';
 const WRITTEN_SECONDS = 120;
 
 const RENEW_SECRETS = `
-tokens() { ${kubectl(timeFlag('--request-timeout', 60), 'get', 'secrets', '-A', '--field-selector=type=kubernetes.io/service-account-token', '-o', TOKENS)}; }
+tokens() { ${kubectl(
+  timeFlag('--request-timeout', 60),
+  'get',
+  'secrets',
+  '-A',
+  '--field-selector=type=kubernetes.io/service-account-token',
+  '-o',
+  TOKENS,
+)}; }
 late() { # prints Secrets with an old token, or without any
   tokens > "$KW_IN/tokens" || return 1
   while read -r namespace name token; do
@@ -91,11 +133,13 @@ late() { # prints Secrets with an old token, or without any
 umask 077; late > "$KW_IN/late"; : > "$KW_IN/failed"
 while read -r namespace name state; do
   [ "$state" = old ] || continue
-  ${kubectl('patch', 'secret', '--type=merge', '-p', '{"data":{"token":null}}')} -n "$namespace" "$name" < /dev/null > /dev/null || printf '%s/%s ' "$namespace" "$name" >> "$KW_IN/failed"
+  ${kubectl('patch', 'secret', '--type=merge', '-p', '{"data":{"token":null}}')} \
+-n "$namespace" "$name" < /dev/null > /dev/null || printf '%s/%s ' "$namespace" "$name" >> "$KW_IN/failed"
 done < "$KW_IN/late"
 are_written() { late > "$KW_IN/late" && [ ! -s "$KW_IN/late" ]; }
 [ ! -s "$KW_IN/failed" ] && kw_until ${WRITTEN_SECONDS} 'the controller manager to write new tokens' are_written || {
-  printf 'these Secrets got no new token. Delete them or create them again, then run the command again: %s\\n' "$(cat "$KW_IN/failed"; cut -d' ' -f1,2 "$KW_IN/late" | tr ' \\n' '/ ')"; exit 1
+  printf 'these Secrets got no new token. Delete them or create them again, then run the command again: \
+%s\\n' "$(cat "$KW_IN/failed"; cut -d' ' -f1,2 "$KW_IN/late" | tr ' \\n' '/ ')"; exit 1
 }`.trim();
 
 export const secretTokensKind: MeansKind<SecretTokensAction> = {

@@ -2,10 +2,16 @@ import { CLUSTER_CA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 
-/** The objects of the cluster from which nodes, pods and other API servers read the CAs contain those of this control plane. */
+/**
+ * The objects of the cluster from which nodes, pods and other API servers read the CAs contain those
+ * of this control plane.
+ */
 export interface PublishedCasAction {
   readonly kind: 'published-cas';
-  /** Only the new CAs are left. API servers add CAs to `extension-apiserver-authentication`, but never remove one (kubernetes 82429). */
+  /**
+   * Only the new CAs are left. API servers add CAs to `extension-apiserver-authentication`, but never remove one
+   * (kubernetes 82429).
+   */
   readonly isLast: boolean;
 }
 
@@ -14,24 +20,44 @@ const PUBLISHED_SECONDS = 180;
 /** Shell that changes entries of a ConfigMap to the contents of files. Other entries stay. */
 function patch(namespace: string, name: string, files: string): string {
   const where = ['-n', namespace, 'configmap', name];
-  return `${kubectl('create', ...where, '--dry-run=client', '-o', 'json')} ${files} > "$KW_IN/patch"\n${kubectl('patch', ...where, '--type=merge', '--patch-file')} "$KW_IN/patch" > /dev/null`;
+  return (
+    `${kubectl('create', ...where, '--dry-run=client', '-o', 'json')} ${files} > "$KW_IN/patch"\n` +
+    `${kubectl('patch', ...where, '--type=merge', '--patch-file')} "$KW_IN/patch" > /dev/null`
+  );
 }
 
 /** Joining nodes read it. The controller manager signs it again for each bootstrap token. */
 const CLUSTER_INFO = ['kube-public', 'cluster-info'] as const;
 
 const PUBLISH = `
-${kubectl('get', '-n', CLUSTER_INFO[0], 'configmap', CLUSTER_INFO[1], '--ignore-not-found', '-o', 'go-template={{.data.kubeconfig}}')} > "$KW_IN/published"
+${kubectl(
+  'get',
+  '-n',
+  CLUSTER_INFO[0],
+  'configmap',
+  CLUSTER_INFO[1],
+  '--ignore-not-found',
+  '-o',
+  'go-template={{.data.kubeconfig}}',
+)} > "$KW_IN/published"
 if [ -s "$KW_IN/published" ]; then
-  sed "s|certificate-authority-data: .*|certificate-authority-data: $(base64 -w0 < ${CLUSTER_CA})|" "$KW_IN/published" > "$KW_IN/kubeconfig"
+  sed "s|certificate-authority-data: .*|certificate-authority-data: \
+$(base64 -w0 < ${CLUSTER_CA})|" "$KW_IN/published" > "$KW_IN/kubeconfig"
   ${patch(...CLUSTER_INFO, '--from-file=kubeconfig="$KW_IN/kubeconfig"')}
 fi`.trim();
 
-/** The controller manager that leads writes the CA into every namespace. It does that when it starts, so the last one to restart decides. */
+/**
+ * The controller manager that leads writes the CA into every namespace.
+ * It does that when it starts, so the last one to restart decides.
+ */
 const EVERYWHERE = `
-{ printf '{{$wanted := \`'; cat ${CLUSTER_CA}; printf '\`}}{{range .items}}{{if ne (index .data "ca.crt") $wanted}}{{.metadata.namespace}} {{end}}{{end}}'; } > "$KW_IN/template"
-is_everywhere() { left=$(${kubectl('get', 'configmaps', '-A', '--field-selector', 'metadata.name=kube-root-ca.crt', '-o', 'go-template-file')}="$KW_IN/template") && [ -z "$left" ]; }
-kw_until ${PUBLISHED_SECONDS} 'the ConfigMaps kube-root-ca.crt to have the CAs' is_everywhere || { printf 'namespaces: %s\\n' "\${left:-unknown}"; exit 1; }`.trim();
+{ printf '{{$wanted := \`'; cat ${CLUSTER_CA}; printf '\`}}{{range .items}}{{if ne \
+(index .data "ca.crt") $wanted}}{{.metadata.namespace}} {{end}}{{end}}'; } > "$KW_IN/template"
+is_everywhere() { left=\
+$(${kubectl('get', 'configmaps', '-A', '--field-selector', 'metadata.name=kube-root-ca.crt', '-o', 'go-template-file')}\
+="$KW_IN/template") && [ -z "$left" ]; }
+kw_until ${PUBLISHED_SECONDS} 'the ConfigMaps kube-root-ca.crt to have the CAs' is_everywhere \
+|| { printf 'namespaces: %s\\n' "\${left:-unknown}"; exit 1; }`.trim();
 
 export const publishedCasKind: MeansKind<PublishedCasAction> = {
   words: ({ isLast }) => `publish ${isLast ? 'only the new CAs' : 'the old and the new CA'} in the cluster`,
@@ -47,7 +73,8 @@ export const publishedCasKind: MeansKind<PublishedCasAction> = {
             patch(
               'kube-system',
               'extension-apiserver-authentication',
-              `--from-file=client-ca-file=${CLUSTER_CA} --from-file=requestheader-client-ca-file=${PKI_DIR}/front-proxy-ca.crt`,
+              `--from-file=client-ca-file=${CLUSTER_CA} ` +
+                `--from-file=requestheader-client-ca-file=${PKI_DIR}/front-proxy-ca.crt`,
             ),
           ]
         : []),

@@ -1,15 +1,23 @@
-import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS, SA_ROTATION_DIR, SA_ROTATION_MARKS } from '../facts/sa-keys.ts';
-import type { SaKeyState } from '../facts/sa-keys.ts';
+import {
+  NEW_SA_KEY,
+  NEW_SA_PUBLIC_KEY,
+  SA_KEY,
+  SA_PUBLIC_KEYS,
+  SA_ROTATION_DIR,
+  SA_ROTATION_MARKS,
+  type SaKeyState,
+} from '../facts/sa-keys.ts';
 import type { Content, Slot } from '../../../plan/plan.ts';
 import { quote } from '../../../shell/quote.ts';
-import type { MeansKind } from '../../../actions/kind.ts';
-import { inputName, inputWords, inputsOf } from '../../../actions/kind.ts';
-import type { ComponentHealth } from '../../../actions/kinds/component-health.ts';
-import { healthShell } from '../../../actions/kinds/component-health.ts';
+import { inputName, inputWords, inputsOf, type MeansKind } from '../../../actions/kind.ts';
+import { healthShell, type ComponentHealth } from '../../../actions/kinds/component-health.ts';
 import { PUT_BACK_SHELL } from '../../../actions/kinds/put-back.ts';
 import { COMPONENT_READY_SECONDS, RESTART } from '../../../actions/kinds/renewal-shell.ts';
 
-/** This control plane has a new key for service account tokens, which nobody uses yet. If an earlier run made it, it stays. */
+/**
+ * This control plane has a new key for service account tokens, which nobody uses yet.
+ * If an earlier run made it, it stays.
+ */
 export interface NewSaKeyAction {
   readonly kind: 'new-sa-key';
 }
@@ -26,7 +34,10 @@ export interface SaKeysAction {
   readonly health: ComponentHealth;
 }
 
-/** The controller manager signs the tokens in Secrets with the new key. Its own tokens are new too: it asks API servers for them, and keeps them for most of an hour. */
+/**
+ * The controller manager signs the tokens in Secrets with the new key.
+ * Its own tokens are new too: it asks API servers for them, and keeps them for most of an hour.
+ */
 export interface ControllersRestartedAction {
   readonly kind: 'controllers-restarted';
   readonly node: string;
@@ -37,9 +48,11 @@ export interface ControllersRestartedAction {
 const MAKE = `
 if [ ! -e ${NEW_SA_PUBLIC_KEY} ]; then
   old=$(openssl pkey -in ${SA_KEY} -noout -text_pub)
-  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p'); bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
+  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p'); \
+bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
   umask 077; mkdir -p ${SA_ROTATION_DIR}
-  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out ${NEW_SA_KEY}; else openssl genrsa -out ${NEW_SA_KEY} "$bits" 2> /dev/null; fi
+  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out ${NEW_SA_KEY}; \
+else openssl genrsa -out ${NEW_SA_KEY} "$bits" 2> /dev/null; fi
   openssl pkey -in ${NEW_SA_KEY} -pubout -out ${NEW_SA_PUBLIC_KEY}.part
   mv -f ${NEW_SA_PUBLIC_KEY}.part ${NEW_SA_PUBLIC_KEY}
 fi`.trim();
@@ -74,10 +87,16 @@ export const saKeysKind: MeansKind<SaKeysAction> = {
     shell: [
       PUT_BACK_SHELL,
       RESTART,
-      `(umask 077; mkdir -p ${SA_ROTATION_DIR}; cat "$KW_IN/${inputName(next.key)}" > ${NEW_SA_KEY}; cat "$KW_IN/${inputName(next.publicKey)}" > ${NEW_SA_PUBLIC_KEY}.part)`,
+      `(umask 077; mkdir -p ${SA_ROTATION_DIR}; cat "$KW_IN/${inputName(next.key)}" > ${NEW_SA_KEY}; ` +
+        `cat "$KW_IN/${inputName(next.publicKey)}" > ${NEW_SA_PUBLIC_KEY}.part)`,
       `mv -f ${NEW_SA_PUBLIC_KEY}.part ${NEW_SA_PUBLIC_KEY}`,
       `touch ${SA_ROTATION_MARKS.apiServer}`,
-      ...(state === 'signing' ? [`touch ${SA_ROTATION_MARKS.controllers}`, `(umask 077; cat ${NEW_SA_KEY} > "$KW_IN/new"); kw_rewrite ${SA_KEY}`] : []),
+      ...(state === 'signing'
+        ? [
+            `touch ${SA_ROTATION_MARKS.controllers}`,
+            `(umask 077; cat ${NEW_SA_KEY} > "$KW_IN/new"); kw_rewrite ${SA_KEY}`,
+          ]
+        : []),
       `cat ${inputWords(accepted)} > "$KW_IN/new"; kw_rewrite ${SA_PUBLIC_KEYS}`,
       ...restartAs('kube-apiserver', health, SA_ROTATION_MARKS.apiServer),
     ].join('\n'),
@@ -91,5 +110,8 @@ export const controllersRestartedKind: MeansKind<ControllersRestartedAction> = {
   disrupts: () => ['kube-controller-manager'],
   probes: () => [],
   lasts: () => ({ mostSeconds: 2 * COMPONENT_READY_SECONDS }),
-  script: ({ health }) => ({ shell: [RESTART, ...restartAs('kube-controller-manager', health, SA_ROTATION_MARKS.controllers)].join('\n'), inputs: [] }),
+  script: ({ health }) => ({
+    shell: [RESTART, ...restartAs('kube-controller-manager', health, SA_ROTATION_MARKS.controllers)].join('\n'),
+    inputs: [],
+  }),
 };

@@ -8,7 +8,11 @@ import type { Verbs } from '../../../app/verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 
-function worldWith(): { readonly verbs: Partial<Verbs>; readonly calls: readonly string[]; readonly prepares: boolean[] } {
+function worldWith(): {
+  readonly verbs: Partial<Verbs>;
+  readonly calls: readonly string[];
+  readonly prepares: boolean[];
+} {
   const { verbs, calls } = plannedWorld({ steps: twoSteps });
   const prepares: boolean[] = [];
   const planned = {
@@ -24,10 +28,15 @@ function worldWith(): { readonly verbs: Partial<Verbs>; readonly calls: readonly
       return planned;
     },
   });
-  return { verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), rotateCa }, calls, prepares };
+  return {
+    verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), rotateCa },
+    calls,
+    prepares,
+  };
 }
 
-const run = ({ verbs }: ReturnType<typeof worldWith>, ...words: readonly string[]) => runOnBench(['certs', 'rotate-ca', ...words], { verbs });
+const run = ({ verbs }: ReturnType<typeof worldWith>, ...words: readonly string[]) =>
+  runOnBench(['certs', 'rotate-ca', ...words], { verbs });
 
 describe('certs rotate-ca', () => {
   it('needs the name of the cluster if nobody is asked, and says how', async () => {
@@ -49,7 +58,9 @@ describe('certs rotate-ca', () => {
     expect({ exitCode, prepares: world.prepares }).toEqual({ exitCode: 0, prepares: [false] });
     expect(stderr).toContain('restart them after the run: shop/Pod/alone');
     expect(stderr).toContain('cp-1: /root/.kube/config is a copy of an older kubeconfig');
-    expect(stdout).toContain('older kubeconfigs no longer work. Get a new one: kubewright kubeconfig -f prod.yaml --merge');
+    expect(stdout).toContain(
+      'older kubeconfigs no longer work. Get a new one: kubewright kubeconfig -f prod.yaml --merge',
+    );
   });
 
   it('with --prepare names the two next steps', async () => {

@@ -20,11 +20,15 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
     words: prepare ? ' --prepare' : '',
     goal: prepare ? 'every node trusts the old and the new CAs' : 'the cluster has new CAs, and trusts only them',
     next: prepare
-      ? [`next: give everybody a new kubeconfig, which also works afterwards: ${login}`, `then replace the CAs: kubewright certs rotate-ca${option}`]
+      ? [
+          `next: give everybody a new kubeconfig, which also works afterwards: ${login}`,
+          `then replace the CAs: kubewright certs rotate-ca${option}`,
+        ]
       : [`next: older kubeconfigs no longer work. Get a new one: ${login}`],
     notes: (planned) => notesOf(planned, prepare),
     consent: { code: 'rotate-ca', allowed: allow, deed: 'a replacement of the CAs' },
-    plan: async (loaded, context) => (await this.verbs.rotateCa()).planClusterCaRotation(loaded, { ...context, onlyPrepares: prepare }),
+    plan: async (loaded, context) =>
+      (await this.verbs.rotateCa()).planClusterCaRotation(loaded, { ...context, onlyPrepares: prepare }),
   });
 }
 
@@ -33,8 +37,20 @@ function notesOf({ unmanaged, copies }: PlannedCaRotation, onlyPrepares: boolean
     'the key that signs service account tokens stays. kubewright certs rotate-sa-key replaces it',
     ...(unmanaged.length === 0
       ? []
-      : [`these pods may use the API, and kubewright cannot restart them. If their programs read the CA only once, restart them after the run: ${unmanaged.join(', ')}`]),
-    ...(onlyPrepares ? [] : ['kubeconfigs and client certificates from before stop working. To replace them first, run the command with --prepare']),
-    ...(onlyPrepares ? [] : copies.map(({ node, path }) => `${node}: ${path} is a copy of an older kubeconfig, and kubewright does not change it`)),
+      : [
+          'these pods may use the API, and kubewright cannot restart them. ' +
+            `If their programs read the CA only once, restart them after the run: ${unmanaged.join(', ')}`,
+        ]),
+    ...(onlyPrepares
+      ? []
+      : [
+          'kubeconfigs and client certificates from before stop working. ' +
+            'To replace them first, run the command with --prepare',
+        ]),
+    ...(onlyPrepares
+      ? []
+      : copies.map(
+          ({ node, path }) => `${node}: ${path} is a copy of an older kubeconfig, and kubewright does not change it`,
+        )),
   ];
 }

@@ -19,8 +19,12 @@ async function run(...words: readonly string[]) {
     secrets: [{ name: 'ci/build', lastUsed: '2026-12-01' }, { name: 'ci/unused' }],
     snapshot: { cluster: { state: 'unknown' } },
   } as unknown as PlannedSaKeyRotation;
-  const rotateSaKey: Verbs['rotateSaKey'] = async () => ({ planClusterSaKeyRotation: async (_loaded, { until }) => (ends.push(until), planned) });
-  const ended = await runOnBench(['certs', 'rotate-sa-key', ...words], { verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), rotateSaKey } });
+  const rotateSaKey: Verbs['rotateSaKey'] = async () => ({
+    planClusterSaKeyRotation: async (_loaded, { until }) => (ends.push(until), planned),
+  });
+  const ended = await runOnBench(['certs', 'rotate-sa-key', ...words], {
+    verbs: { ...verbs, clusterFile: async () => ({ readClusterFile: async () => loaded }), rotateSaKey },
+  });
   return { ...ended, ends, isApplied: calls.includes('apply') };
 }
 
@@ -50,5 +54,7 @@ it.each([
 
 it('does not take two ends at once', async () => {
   const { exitCode, stderr } = await run('--prepare', '--keep-old', ...ALLOWED);
-  expect({ exitCode, isExplained: stderr.includes('--prepare and --keep-old name different ends of the run') }).toEqual({ exitCode: 2, isExplained: true });
+  expect({ exitCode, isExplained: stderr.includes('--prepare and --keep-old name different ends of the run') }).toEqual(
+    { exitCode: 2, isExplained: true },
+  );
 });

@@ -25,7 +25,9 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
   const option = `${fileWords(file)}${sudoWords(flags)}`;
   const command = `kubewright certs rotate-sa-key${option}`;
   if (prepare && keepOld)
-    throw new AppError('usage', '--prepare and --keep-old name different ends of the run', { hint: `run ${command} --prepare first, then ${command} --keep-old` });
+    throw new AppError('usage', '--prepare and --keep-old name different ends of the run', {
+      hint: `run ${command} --prepare first, then ${command} --keep-old`,
+    });
   const until = prepare ? 'both' : keepOld ? 'signing' : 'new';
   const { words, goal } = ENDS[until];
   await carryOutCommand<PlannedSaKeyRotation>(this, flags, {
@@ -33,24 +35,40 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
     words,
     goal,
     next: {
-      both: ['next: give the new key to programs outside of the cluster that check tokens: kubectl get --raw /openid/v1/jwks', `then sign tokens with it: ${command}`],
-      signing: ['next: replace the tokens that people and programs outside of the cluster have', `then reject the old ones: ${command}`],
+      both: [
+        'next: give the new key to programs outside of the cluster that check tokens: ' +
+          'kubectl get --raw /openid/v1/jwks',
+        `then sign tokens with it: ${command}`,
+      ],
+      signing: [
+        'next: replace the tokens that people and programs outside of the cluster have',
+        `then reject the old ones: ${command}`,
+      ],
       new: ['next: older tokens no longer work. Make a new backup, because older ones contain the old key'],
     }[until],
     notes: (planned) => notesOf(planned, until === 'new'),
     consent: { code: 'rotate-sa-key', allowed: allow, deed: 'a replacement of the service account key' },
-    plan: async (loaded, context) => (await this.verbs.rotateSaKey()).planClusterSaKeyRotation(loaded, { ...context, until }),
+    plan: async (loaded, context) =>
+      (await this.verbs.rotateSaKey()).planClusterSaKeyRotation(loaded, { ...context, until }),
   });
 }
 
 function notesOf({ unmanaged, secrets }: PlannedSaKeyRotation, isWhole: boolean): readonly string[] {
   if (!isWhole) return [];
-  const names = secrets.map(({ name, lastUsed }) => (lastUsed === undefined ? name : `${name} (last used on ${lastUsed})`));
+  const names = secrets.map(({ name, lastUsed }) =>
+    lastUsed === undefined ? name : `${name} (last used on ${lastUsed})`,
+  );
   return [
-    'tokens that people made, such as with kubectl create token, stop working. To replace them first, run the command with --keep-old',
-    ...(names.length === 0 ? [] : [`these Secrets get new tokens, and copies of the old ones stop working at once: ${names.join(', ')}`]),
+    'tokens that people made, such as with kubectl create token, stop working. ' +
+      'To replace them first, run the command with --keep-old',
+    ...(names.length === 0
+      ? []
+      : [`these Secrets get new tokens, and copies of the old ones stop working at once: ${names.join(', ')}`]),
     ...(unmanaged.length === 0
       ? []
-      : [`these pods may use the API, and kubewright cannot restart them. If their programs read their token only once, restart them first: ${unmanaged.join(', ')}`]),
+      : [
+          'these pods may use the API, and kubewright cannot restart them. ' +
+            `If their programs read their token only once, restart them first: ${unmanaged.join(', ')}`,
+        ]),
   ];
 }

@@ -9,7 +9,15 @@ import type { Verbs } from '../../../app/verbs.ts';
 const seen = certificateListJson({
   cluster: 'demo',
   time: '2026-06-01T00:00:00.000Z',
-  certificates: [{ node: 'cp-1', path: '/etc/kubernetes/admin.conf', subject: 'CN=admin', notAfter: '2026-06-11T12:00:00.000Z', daysLeft: 10 }],
+  certificates: [
+    {
+      node: 'cp-1',
+      path: '/etc/kubernetes/admin.conf',
+      subject: 'CN=admin',
+      notAfter: '2026-06-11T12:00:00.000Z',
+      daysLeft: 10,
+    },
+  ],
   missing: [],
   unknown: [],
 });
@@ -23,7 +31,12 @@ const planned = {
 
 function worldWith(list = seen, renewal = planned): Partial<Verbs> & { readonly calls: readonly string[] } {
   const { verbs, calls } = plannedWorld();
-  return { ...verbs, calls, certs: async () => ({ listCertificates: async () => list }), renewCerts: async () => ({ planCertsRenewal: async () => renewal }) };
+  return {
+    ...verbs,
+    calls,
+    certs: async () => ({ listCertificates: async () => list }),
+    renewCerts: async () => ({ planCertsRenewal: async () => renewal }),
+  };
 }
 
 it.each([
@@ -32,23 +45,36 @@ it.each([
 ])('certs exits with %d', async (exitCode, list) => {
   const run = await runOnBench(['certs', '-o', 'json'], { verbs: worldWith(list) });
   expect({ exitCode: run.exitCode, list: JSON.parse(run.stdout) as unknown }).toEqual({ exitCode, list });
-  expect((await runOnBench(['certs'], { verbs: worldWith(list) })).stdout).toContain('cp-1  /etc/kubernetes/admin.conf  10    2026-06-11');
+  expect((await runOnBench(['certs'], { verbs: worldWith(list) })).stdout).toContain(
+    'cp-1  /etc/kubernetes/admin.conf  10    2026-06-11',
+  );
 });
 
 it('certs renew shows the plan, runs it, checks the cluster, and names copies of the old certificate', async () => {
   const verbs = worldWith();
   const { exitCode, stdout } = await runOnBench(['certs', 'renew', '--yes', '-f', 'prod.yaml'], { verbs });
-  expect({ exitCode, calls: verbs.calls }).toEqual({ exitCode: 0, calls: ['read prod.yaml', 'open', 'apply', 'verify', 'close'] });
+  expect({ exitCode, calls: verbs.calls }).toEqual({
+    exitCode: 0,
+    calls: ['read prod.yaml', 'open', 'apply', 'verify', 'close'],
+  });
   expect(stdout).toContain(
-    '  cp-1 /root/.kube/config, expires 2026-06-11\nnext: if your own kubeconfig expires soon, get a new one with kubewright kubeconfig -f prod.yaml --merge',
+    '  cp-1 /root/.kube/config, expires 2026-06-11\n' +
+      'next: if your own kubeconfig expires soon, get a new one with kubewright kubeconfig -f prod.yaml --merge',
   );
 });
 
 it('certs renew --dry-run only shows the plan, and reports skipped nodes in its exit code', async () => {
-  const verbs = worldWith(seen, { ...planned, refused: [{ id: 'cp-2/certificates', hostId: undefined, why: 'cp-2 was not reached' }] });
+  const verbs = worldWith(seen, {
+    ...planned,
+    refused: [{ id: 'cp-2/certificates', hostId: undefined, why: 'cp-2 was not reached' }],
+  });
   const { exitCode, stdout, stderr } = await runOnBench(['certs', 'renew', '--dry-run', '-o', 'json'], { verbs });
   expect(planSchema.parse(JSON.parse(stdout)).steps).toHaveLength(2);
-  expect({ exitCode, stderr, calls: verbs.calls }).toEqual({ exitCode: 4, stderr: 'skipped cp-2/certificates: cp-2 was not reached\n', calls: ['read default', 'open', 'close'] });
+  expect({ exitCode, stderr, calls: verbs.calls }).toEqual({
+    exitCode: 4,
+    stderr: 'skipped cp-2/certificates: cp-2 was not reached\n',
+    calls: ['read default', 'open', 'close'],
+  });
 });
 
 it('certs renew changes nothing without a confirmation', async () => {

@@ -1,7 +1,6 @@
 import { exitCodes } from '../../../errors/codes.ts';
 import { renderCertificates } from './render-certificates.ts';
-import type { CliContext } from '../../../cli/context.ts';
-import { exitWith } from '../../../cli/context.ts';
+import { exitWith, type CliContext } from '../../../cli/context.ts';
 import type { CommonFlags, FileFlag } from '../../../cli/flags/flags.ts';
 import type { SudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import { answer, say } from '../../../cli/terminal.ts';
@@ -12,7 +11,12 @@ export interface CertsFlags extends CommonFlags, FileFlag, SudoFlags {}
 export async function certs(this: CliContext, { file, ...sudo }: CertsFlags): Promise<void> {
   await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
     const { listCertificates } = await this.verbs.certs();
-    const list = await listCertificates({ cluster: loaded.cluster, fleet, signal: this.interruption.signal, onProgress: (line) => say(this.terminal, line) });
+    const list = await listCertificates({
+      cluster: loaded.cluster,
+      fleet,
+      signal: this.interruption.signal,
+      onProgress: (line) => say(this.terminal, line),
+    });
     answer(this.terminal, list, renderCertificates);
     if (list.unknown.length > 0) exitWith(this, exitCodes.unreachable);
   });

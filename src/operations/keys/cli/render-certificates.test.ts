@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CertificateJson } from '../../../contract/certificate-list.ts';
-import { certificateListJson } from '../../../contract/certificate-list.ts';
+import { certificateListJson, type CertificateJson } from '../../../contract/certificate-list.ts';
 import { renderCertificates } from './render-certificates.ts';
 import { paintFor } from '../../../render/paint.ts';
 
@@ -11,8 +10,14 @@ function certificate(node: string, path: string, daysLeft: number): CertificateJ
 const list = certificateListJson({
   cluster: 'demo',
   time: '2026-06-01T00:00:00.000Z',
-  certificates: [certificate('cp-1', '/etc/kubernetes/pki/apiserver.crt', -1), certificate('w-1', '/var/lib/kubelet/pki/kubelet-server-current.pem', 10)],
-  missing: [{ node: 'cp-1', path: '/etc/kubernetes/admin.conf' }, ...['w-7', 'w-8', 'w-9'].map((node) => ({ node, path: '/etc/kubernetes/kubelet.conf' }))],
+  certificates: [
+    certificate('cp-1', '/etc/kubernetes/pki/apiserver.crt', -1),
+    certificate('w-1', '/var/lib/kubelet/pki/kubelet-server-current.pem', 10),
+  ],
+  missing: [
+    { node: 'cp-1', path: '/etc/kubernetes/admin.conf' },
+    ...['w-7', 'w-8', 'w-9'].map((node) => ({ node, path: '/etc/kubernetes/kubelet.conf' })),
+  ],
   unknown: [{ node: 'cp-3', what: 'certificates', why: 'no route to cp-3' }],
 });
 
@@ -43,7 +48,9 @@ it('puts file names on lines of their own if the terminal is narrow', () => {
 });
 
 it('says that there is none', () => {
-  expect(renderCertificates({ ...list, certificates: [], missing: [], unknown: [] }, paintFor(false))).toBe('no certificates\n');
+  expect(renderCertificates({ ...list, certificates: [], missing: [], unknown: [] }, paintFor(false))).toBe(
+    'no certificates\n',
+  );
 });
 
 it('does not say that there is none if it could not look', () => {

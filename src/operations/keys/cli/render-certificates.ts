@@ -18,12 +18,25 @@ export function renderCertificates({ certificates, missing, unknown }: Certifica
     );
   const none = unknown.length === 0 ? 'no certificates\n' : '';
   const table = certificates.length === 0 ? none : tableOf(isTooWide(certificates, paint));
-  const blocks = [table, missingLines(certificates, missing), ...unknownBlock(unknown, paint).map((lines) => `${lines.join('\n')}\n`)];
+  const blocks = [
+    table,
+    missingLines(certificates, missing),
+    ...unknownBlock(unknown, paint).map((lines) => `${lines.join('\n')}\n`),
+  ];
   return blocks.filter((block) => block !== '').join('\n');
 }
 
-function rowOf({ node, path, daysLeft, notAfter }: CertificateJson, cutsPaths: boolean, paint: Paint): readonly string[] {
-  return [node, cutsPaths ? path.replace(/\/(?=[^/]+$)/, '/ ') : path, daysOf(daysLeft, paint), notAfter.slice(0, DATE_LENGTH)];
+function rowOf(
+  { node, path, daysLeft, notAfter }: CertificateJson,
+  cutsPaths: boolean,
+  paint: Paint,
+): readonly string[] {
+  return [
+    node,
+    cutsPaths ? path.replace(/\/(?=[^/]+$)/, '/ ') : path,
+    daysOf(daysLeft, paint),
+    notAfter.slice(0, DATE_LENGTH),
+  ];
 }
 
 function daysOf(daysLeft: number, paint: Paint): string {
@@ -31,10 +44,17 @@ function daysOf(daysLeft: number, paint: Paint): string {
   return daysLeft < SOON_DAYS ? paint.yellow(String(daysLeft)) : String(daysLeft);
 }
 
-/** Whether long names of nodes leave too little space for the paths on this terminal. The file names are then on a line of their own. */
+/**
+ * Whether long names of nodes leave too little space for the paths on this terminal.
+ * The file names are then on a line of their own.
+ */
 function isTooWide(certificates: readonly CertificateJson[], { columns = Number.POSITIVE_INFINITY }: Paint): boolean {
-  const longest = (of: (each: CertificateJson) => string): number => Math.max(...certificates.map((each) => of(each).length));
-  return longest(({ node }) => node) + longest(({ path }) => path) + 'EXPIRED'.length + DATE_LENGTH + 3 * '  '.length > columns;
+  const longest = (of: (each: CertificateJson) => string): number =>
+    Math.max(...certificates.map((each) => of(each).length));
+  return (
+    longest(({ node }) => node) + longest(({ path }) => path) + 'EXPIRED'.length + DATE_LENGTH + 3 * '  '.length >
+    columns
+  );
 }
 
 function missingLines(certificates: readonly CertificateJson[], missing: CertificateListJson['missing']): string {
@@ -42,7 +62,9 @@ function missingLines(certificates: readonly CertificateJson[], missing: Certifi
   const bare = [...new Set(missing.map(({ node }) => node))].filter((node) => !named.has(node));
   const lines = [
     ...(bare.length === 0 ? [] : [`not a node yet, without certificates: ${nameRanges(bare)}`]),
-    ...missing.filter(({ node }) => named.has(node)).map(({ node, path }) => `${node}: no readable certificate in ${path}`),
+    ...missing
+      .filter(({ node }) => named.has(node))
+      .map(({ node, path }) => `${node}: no readable certificate in ${path}`),
   ];
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -50,7 +50,10 @@ describe('rotate encryption-key', () => {
   });
 
   it('says why a key cannot be replaced, and what to do', async () => {
-    const { exitCode, stderr } = await run(rotating(new AppError('refused', 'cluster demo does not encrypt Secrets', { hint: 'encrypt them first' })), ['--yes']);
+    const { exitCode, stderr } = await run(
+      rotating(new AppError('refused', 'cluster demo does not encrypt Secrets', { hint: 'encrypt them first' })),
+      ['--yes'],
+    );
     expect(exitCode).toBe(5);
     expect(stderr).toContain('does not encrypt Secrets');
     expect(stderr).toContain('encrypt them first');

@@ -7,10 +7,24 @@ import { parseTokenSecrets } from './token-secrets.ts';
 const [OLD, NEXT] = [publicKeyOf('old'), publicKeyOf('next')];
 
 it('reads the keys and the marks of a control plane, and nothing else in its files', () => {
-  const file = (text: string) => ({ type: 'file', sha256: '', sizeBytes: text.length, mode: '644', owner: 'root:root', text }) as const;
-  const files = { [SA_PUBLIC_KEYS]: file(`# a word\n${OLD}${NEXT}\n-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n`), [SA_ROTATION_MARKS.apiServer]: file('') };
-  expect(heldSaKeys({ ...bareHost('cp-1'), files })).toEqual({ accepted: [OLD, NEXT], next: undefined, isRestarting: true, hasOldControllers: false });
-  expect(heldSaKeys({ ...bareHost('cp-1'), files: { [NEW_SA_PUBLIC_KEY]: file(NEXT) } })).toEqual({ accepted: [], next: NEXT, isRestarting: false, hasOldControllers: false });
+  const file = (text: string) =>
+    ({ type: 'file', sha256: '', sizeBytes: text.length, mode: '644', owner: 'root:root', text }) as const;
+  const files = {
+    [SA_PUBLIC_KEYS]: file(`# a word\n${OLD}${NEXT}\n-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n`),
+    [SA_ROTATION_MARKS.apiServer]: file(''),
+  };
+  expect(heldSaKeys({ ...bareHost('cp-1'), files })).toEqual({
+    accepted: [OLD, NEXT],
+    next: undefined,
+    isRestarting: true,
+    hasOldControllers: false,
+  });
+  expect(heldSaKeys({ ...bareHost('cp-1'), files: { [NEW_SA_PUBLIC_KEY]: file(NEXT) } })).toEqual({
+    accepted: [],
+    next: NEXT,
+    isRestarting: false,
+    hasOldControllers: false,
+  });
 });
 
 it.each([
@@ -23,8 +37,9 @@ it.each([
 ] as const)('%s', (_what, accepted, next, state) => expect(saKeyStateOf({ accepted }, next)).toBe(state));
 
 it('lists Secrets with tokens, and drops lines that are none', () =>
-  expect(parseTokenSecrets('secret|ci/build|2026-12-01\nsecret|ci/old|<no value>\nsecret|ci/new|\nsecret|$(x)/y|\nsecret|a/b\u001B[31m|\nother|a/b|\n')).toEqual([
-    { name: 'ci/build', lastUsed: '2026-12-01' },
-    { name: 'ci/old' },
-    { name: 'ci/new' },
-  ]));
+  expect(
+    parseTokenSecrets(
+      'secret|ci/build|2026-12-01\nsecret|ci/old|<no value>\n' +
+        'secret|ci/new|\nsecret|$(x)/y|\nsecret|a/b\u001B[31m|\nother|a/b|\n',
+    ),
+  ).toEqual([{ name: 'ci/build', lastUsed: '2026-12-01' }, { name: 'ci/old' }, { name: 'ci/new' }]));

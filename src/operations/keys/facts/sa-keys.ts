@@ -13,11 +13,15 @@ export const SA_ROTATION_DIR = `${PKI_DIR}/sa-key-rotation`;
 export const NEW_SA_KEY = `${SA_ROTATION_DIR}/new.key`;
 export const NEW_SA_PUBLIC_KEY = `${SA_ROTATION_DIR}/new.pub`;
 /** Each exists from before the files of a round are written until the program that reads them has restarted. */
-export const SA_ROTATION_MARKS = { apiServer: `${SA_ROTATION_DIR}/api-server-restarts`, controllers: `${SA_ROTATION_DIR}/controller-manager-restarts` } as const;
+export const SA_ROTATION_MARKS = {
+  apiServer: `${SA_ROTATION_DIR}/api-server-restarts`,
+  controllers: `${SA_ROTATION_DIR}/controller-manager-restarts`,
+} as const;
 
 /**
- * Keys of a control plane, one state after another. In neighbouring states, API servers accept each other's tokens. With `signing`, the new key comes first in `sa.pub`, because
- * kubeadm compares the type of the first one with `sa.key`.
+ * Keys of a control plane, one state after another. In neighbouring states, API servers accept each other's tokens.
+ * With `signing`, the new key comes first in `sa.pub`, because kubeadm compares the type of the
+ * first one with `sa.key`.
  */
 export const SA_KEY_STATES = ['old', 'both', 'signing', 'new'] as const;
 export type SaKeyState = (typeof SA_KEY_STATES)[number];

@@ -1,26 +1,31 @@
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
 import { platformKey } from '../../../facts/keys.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
-import type { Slot } from '../../../plan/plan.ts';
-import { slotId } from '../../../plan/plan.ts';
-import type { StepHandle } from '../../../planners/board/step-handle.ts';
-import { after } from '../../../planners/board/step-handle.ts';
+import { slotId, type Slot } from '../../../plan/plan.ts';
+import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
 import { hostIdOfNode } from '../../../planners/planning/planning.ts';
 import { CONTROL_PLANES, means } from '../../../planners/board/step-types.ts';
 
 /** Whether the cluster signs the serving certificate of the kubelet. Other kubelets sign their own. */
-const hasServingKey = platformKey('the kubelet has a serving certificate of the cluster', ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE] !== undefined);
+const hasServingKey = platformKey(
+  'the kubelet has a serving certificate of the cluster',
+  ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE] !== undefined,
+);
 
-export const servesWithCa = (board: DraftBoard, context: NodeContext): boolean => board.read(hostIdOfNode(context), hasServingKey) === true;
+export const servesWithCa = (board: DraftBoard, context: NodeContext): boolean =>
+  board.read(hostIdOfNode(context), hasServingKey) === true;
 
 interface KubeletWish {
   readonly kubelets: readonly NodeContext[];
   readonly before: readonly StepHandle[];
 }
 
-/** Drafts new certificates for kubelets. Their keys never leave them, and any control plane signs, because all have the new CA by then. Returns the last step of each. */
+/**
+ * Drafts new certificates for kubelets. Their keys never leave them, and any control plane signs, because all have the
+ * new CA by then. Returns the last step of each.
+ */
 export function planKubeletCertificates(board: DraftBoard, { kubelets, before }: KubeletWish): readonly StepHandle[] {
   return kubelets.map((context) => {
     const { name, address } = context.node;
@@ -47,7 +52,11 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
       needs: after(key),
       actions: [
         means({ kind: 'kubelet-signature', node: name, publicKey, slot: client }),
-        ...(serving === undefined ? [] : [means({ kind: 'kubelet-signature', node: name, publicKey, slot: serving, serves: address.openFor(name) })]),
+        ...(serving === undefined
+          ? []
+          : [
+              means({ kind: 'kubelet-signature', node: name, publicKey, slot: serving, serves: address.openFor(name) }),
+            ]),
       ],
     });
     const certificates = { client, ...(serving !== undefined && { serving }) };
@@ -56,7 +65,15 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
       title: 'start the kubelet with new certificates',
       on: { hostId },
       needs: after(signature),
-      actions: [means({ kind: 'kubelet-cas', node: name, state: 'issued', certificates, proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA } })],
+      actions: [
+        means({
+          kind: 'kubelet-cas',
+          node: name,
+          state: 'issued',
+          certificates,
+          proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA },
+        }),
+      ],
     });
   });
 }

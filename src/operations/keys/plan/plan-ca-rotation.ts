@@ -1,15 +1,12 @@
 import type { Action } from '../../../actions/action.ts';
-import { CA_FILES, caRotationProbes, newCaFile } from '../../../facts/ca-rotation.ts';
-import type { TrustState } from '../../../facts/ca-rotation.ts';
+import { CA_FILES, caRotationProbes, newCaFile, type TrustState } from '../../../facts/ca-rotation.ts';
 import { joinProbes } from '../../../facts/join-state.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import type { Planned, Slot } from '../../../plan/plan.ts';
-import { slotId } from '../../../plan/plan.ts';
-import type { StepHandle } from '../../../planners/board/step-handle.ts';
-import { after } from '../../../planners/board/step-handle.ts';
+import { slotId, type Planned, type Slot } from '../../../plan/plan.ts';
+import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { keepingPods, oneWorkerFirst } from '../../../planners/nodes/keeping-pods.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
@@ -17,10 +14,8 @@ import { API_PROXY_CA, API_PROXY_UNIT } from '../../../planners/files/api-proxy.
 import { hostIdOfNode, servingNodes } from '../../../planners/planning/planning.ts';
 import { componentsToRestart, renewalProofs } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { servingProof } from '../../../planners/settings/plan-components.ts';
-import type { DeployPlan, Draft } from '../../../planners/board/step-types.ts';
-import { CONTROL_PLANES, means } from '../../../planners/board/step-types.ts';
-import { caStandings } from './ca-standing.ts';
-import type { CaStanding } from './ca-standing.ts';
+import { CONTROL_PLANES, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
+import { caStandings, type CaStanding } from './ca-standing.ts';
 import { planKubeletCertificates } from './kubelet-cas.ts';
 import { casProof } from './prove-cas.ts';
 import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
@@ -35,13 +30,17 @@ export interface CaRotationInput {
   readonly onlyPrepares: boolean;
 }
 
-export type CaRotationAnswer = { readonly plan: DeployPlan; readonly isBegun: boolean } | { readonly obstacle: RotationObstacle };
+export type CaRotationAnswer =
+  | { readonly plan: DeployPlan; readonly isBegun: boolean }
+  | { readonly obstacle: RotationObstacle };
 
 /** Probes for every node. */
 export const caRotationLook: readonly ProbeRequest[] = [
   ...joinProbes,
   ...caRotationProbes(API_PROXY_CA),
-  ...CONTROL_PLANE_COMPONENTS.map((component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const),
+  ...CONTROL_PLANE_COMPONENTS.map(
+    (component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const,
+  ),
 ];
 
 type Round = Exclude<TrustState, 'old'>;
@@ -56,10 +55,16 @@ const ROUNDS: Readonly<Record<Round, { readonly id: string; readonly title: stri
 const LAST_STATE = 'new';
 
 /**
- * Plans new CAs for the cluster, for etcd and for the front proxy, or finishes what an earlier run started. Every round changes all nodes. The next one starts only when every node
- * was proven to work with it. Pure.
+ * Plans new CAs for the cluster, for etcd and for the front proxy, or finishes what an earlier run started.
+ * Every round changes all nodes. The next one starts only when every node was proven to work with it. Pure.
  */
-export function planCaRotation({ cluster, desired, snapshot, apiClients, onlyPrepares }: CaRotationInput): CaRotationAnswer {
+export function planCaRotation({
+  cluster,
+  desired,
+  snapshot,
+  apiClients,
+  onlyPrepares,
+}: CaRotationInput): CaRotationAnswer {
   const board = new DraftBoard(snapshot);
   const found = caStandings(board, cluster);
   if ('obstacle' in found) return found;
@@ -67,7 +72,13 @@ export function planCaRotation({ cluster, desired, snapshot, apiClients, onlyPre
   const planning: RotationPlanning = { board, standings, apiClients };
   const trusting = planTrust(planning);
   const issued = onlyPrepares ? [] : planIssue(planning, trusting);
-  if (!onlyPrepares) planEnd(planning, issued.length > 0 || isPast(planning, [LAST_STATE]) ? issued : [casProof(board, standings, { state: 'issued', before: [] })]);
+  if (!onlyPrepares)
+    planEnd(
+      planning,
+      issued.length > 0 || isPast(planning, [LAST_STATE])
+        ? issued
+        : [casProof(board, standings, { state: 'issued', before: [] })],
+    );
   return { plan: board.plan(desired), isBegun: standings.some(({ hasNew }) => hasNew) };
 }
 
@@ -78,15 +89,25 @@ interface RotationPlanning {
 }
 
 const isControlPlane = ({ context }: CaStanding): boolean => context.node.role === 'control-plane';
-const needs = (states: readonly TrustState[], again: TrustState) => (each: CaStanding) => states.includes(each.state) || (each.state === again && each.isRestarting);
+const needs = (states: readonly TrustState[], again: TrustState) => (each: CaStanding) =>
+  states.includes(each.state) || (each.state === again && each.isRestarting);
 /** Whether this round or a later one has changed anything. */
-const isPast = ({ standings }: RotationPlanning, states: readonly TrustState[]): boolean => standings.some(({ state }) => states.includes(state));
+const isPast = ({ standings }: RotationPlanning, states: readonly TrustState[]): boolean =>
+  standings.some(({ state }) => states.includes(state));
 
-/** First round. Programs that read the CA only once restart at its end, because the next round shows them certificates of the new CA. */
+/**
+ * First round. Programs that read the CA only once restart at its end,
+ * because the next round shows them certificates of the new CA.
+ */
 function planTrust(planning: RotationPlanning): readonly StepHandle[] {
   const { board, standings, apiClients } = planning;
   const late = standings.filter(needs(['old'], 'both'));
-  if (late.length === 0 && (isPast(planning, ['issued', 'new']) || standings.some(({ isKubeletIssued }) => isKubeletIssued) || standings.every(({ hasLogin }) => hasLogin)))
+  if (
+    late.length === 0 &&
+    (isPast(planning, ['issued', 'new']) ||
+      standings.some(({ isKubeletIssued }) => isKubeletIssued) ||
+      standings.every(({ hasLogin }) => hasLogin))
+  )
     return [];
   const before = late.length === 0 ? [] : planNewCas(planning);
   const trusting = planRound(planning, { round: 'both', nodes: late, before });
@@ -128,10 +149,18 @@ function planLogins({ board, standings }: RotationPlanning, before: StepHandle):
 const oldCaOf = ({ standings }: RotationPlanning): string => `CA after ${standings[0]?.old ?? ''}`;
 
 const secretWords = (file: string): string => `${file.endsWith('.key') ? 'key' : 'certificate'} of the new CA ${file}`;
-const slotOf = (file: string): Slot<'text'> => ({ slot: slotId(`new-ca/${file}`), type: 'text', secret: file.endsWith('.key'), shown: secretWords(file) });
+const slotOf = (file: string): Slot<'text'> => ({
+  slot: slotId(`new-ca/${file}`),
+  type: 'text',
+  secret: file.endsWith('.key'),
+  shown: secretWords(file),
+});
 const NEW_FILES = CA_FILES.flatMap((name) => [`${name}.crt`, `${name}.key`]);
 
-/** The new CAs are stored on one control plane first. If a run dies before it has sent them to others, the next one finds them there. */
+/**
+ * The new CAs are stored on one control plane first.
+ * If a run dies before it has sent them to others, the next one finds them there.
+ */
 function planNewCas({ board, standings }: RotationPlanning): readonly StepHandle[] {
   const controlPlanes = standings.filter(isControlPlane);
   const holder = controlPlanes.find(({ hasNew }) => hasNew) ?? controlPlanes[0];
@@ -140,7 +169,14 @@ function planNewCas({ board, standings }: RotationPlanning): readonly StepHandle
     id: 'cluster/new-ca',
     title: holder.hasNew ? 'read the new CAs' : 'make new CAs',
     on: { hostId: hostIdOfNode(holder.context) },
-    actions: [means({ kind: 'new-cas' }), means({ kind: 'read-files', title: 'the new CAs', files: NEW_FILES.map((file) => ({ path: newCaFile(file), slot: slotOf(file) })) })],
+    actions: [
+      means({ kind: 'new-cas' }),
+      means({
+        kind: 'read-files',
+        title: 'the new CAs',
+        files: NEW_FILES.map((file) => ({ path: newCaFile(file), slot: slotOf(file) })),
+      }),
+    ],
   });
   return [step];
 }
@@ -151,16 +187,26 @@ interface RoundWish {
   readonly before: readonly StepHandle[];
 }
 
-/** Drafts a round: control planes one after another while the others serve, then all workers. Returns the steps that the rest must wait for. */
+/**
+ * Drafts a round: control planes one after another while the others serve, then all workers.
+ * Returns the steps that the rest must wait for.
+ */
 function planRound({ board, standings }: RotationPlanning, { round, nodes, before }: RoundWish): readonly StepHandle[] {
   const { id, title } = ROUNDS[round];
   const controlPlanes = standings.filter(isControlPlane).map(({ context }) => context);
   const turns = new Turns(board, { needs: after(...before), controlPlanes: servingNodes(controlPlanes) });
-  const draftOn = (context: NodeContext, actions: Draft['actions']): Draft => ({ id: `${context.node.name}/${id}`, title, on: { hostId: hostIdOfNode(context) }, actions });
-  for (const { context } of nodes.filter(isControlPlane)) turns.addMeans(draftOn(context, controlPlaneActions(board, context, round)));
+  const draftOn = (context: NodeContext, actions: Draft['actions']): Draft => ({
+    id: `${context.node.name}/${id}`,
+    title,
+    on: { hostId: hostIdOfNode(context) },
+    actions,
+  });
+  for (const { context } of nodes.filter(isControlPlane))
+    turns.addMeans(draftOn(context, controlPlaneActions(board, context, round)));
   const workers = round === 'issued' ? [] : nodes.filter((each) => !isControlPlane(each));
   const given = round === 'both' ? slotOf('ca.crt') : undefined;
-  const plan = ({ context }: CaStanding, own: Turns): void => void own.addMeans(draftOn(context, kubeletActions(context, round, given)));
+  const plan = ({ context }: CaStanding, own: Turns): void =>
+    void own.addMeans(draftOn(context, kubeletActions(context, round, given)));
   if (round === 'both') oneWorkerFirst(turns, workers, plan);
   else turns.inBatches(workers, workers.length, plan);
   return turns.needs().map(({ step }) => step);
@@ -169,14 +215,30 @@ function planRound({ board, standings }: RotationPlanning, { round, nodes, befor
 function controlPlaneActions(board: DraftBoard, context: NodeContext, round: Round): readonly Planned<Action>[] {
   const given = round === 'both' ? NEW_FILES.map((file) => ({ file, slot: slotOf(file) })) : [];
   return [
-    means({ kind: 'control-plane-cas', node: context.node.name, state: round, components: componentsToRestart(board, context), given }),
-    ...(round === 'issued' ? renewalProofs(board, context) : [servingProof(context), ...kubeletActions(context, round)]),
+    means({
+      kind: 'control-plane-cas',
+      node: context.node.name,
+      state: round,
+      components: componentsToRestart(board, context),
+      given,
+    }),
+    ...(round === 'issued'
+      ? renewalProofs(board, context)
+      : [servingProof(context), ...kubeletActions(context, round)]),
   ];
 }
 
 /** A kubelet that ends pods does so at its first restart. */
 function kubeletActions({ node }: NodeContext, state: Round, given?: Slot<'text'>): readonly Planned<Action>[] {
-  const restart = [means({ kind: 'kubelet-cas', node: node.name, state, proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA }, ...(given !== undefined && { given }) })];
+  const restart = [
+    means({
+      kind: 'kubelet-cas',
+      node: node.name,
+      state,
+      proxy: { unit: API_PROXY_UNIT, ca: API_PROXY_CA },
+      ...(given !== undefined && { given }),
+    }),
+  ];
   return state === 'both' ? keepingPods(node.name, restart) : restart;
 }
 
@@ -210,7 +272,11 @@ function planEnd(planning: RotationPlanning, before: readonly StepHandle[]): voi
   }
 }
 
-function planPublished({ board }: RotationPlanning, id: string, { isLast, before }: { readonly isLast: boolean; readonly before: readonly StepHandle[] }): StepHandle {
+function planPublished(
+  { board }: RotationPlanning,
+  id: string,
+  { isLast, before }: { readonly isLast: boolean; readonly before: readonly StepHandle[] },
+): StepHandle {
   return board.addMeans({
     id,
     title: isLast ? 'remove the old CAs from the cluster' : 'publish the new CA in the cluster',

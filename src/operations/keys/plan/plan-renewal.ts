@@ -1,22 +1,34 @@
 import { compareAuthorities, controlPlaneIds } from '../../../facts/decisions/control-plane-authorities.ts';
-import { authorityProbes, expiredAuthorityKey, expiredKey, expiryProbes, kubeletExpiredKey, renewalMarkKey } from '../../../facts/expiring-certificates.ts';
+import {
+  authorityProbes,
+  expiredAuthorityKey,
+  expiredKey,
+  expiryProbes,
+  kubeletExpiredKey,
+  renewalMarkKey,
+} from '../../../facts/expiring-certificates.ts';
 import { fileKey, platformKey } from '../../../facts/keys.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
 import { CONTROL_PLANE_COMPONENTS, PKI_DIR, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import type { HostId, Slot } from '../../../plan/plan.ts';
-import { slotId } from '../../../plan/plan.ts';
-import { byNode, isPlanned, after, ofNodes } from '../../../planners/board/step-handle.ts';
-import type { StepHandle, SomeStep, StepsByNode, DraftNeed } from '../../../planners/board/step-handle.ts';
+import { slotId, type HostId, type Slot } from '../../../plan/plan.ts';
+import {
+  byNode,
+  isPlanned,
+  after,
+  ofNodes,
+  type StepHandle,
+  type SomeStep,
+  type StepsByNode,
+  type DraftNeed,
+} from '../../../planners/board/step-handle.ts';
 import { Turns } from '../../../planners/board/turns.ts';
-import { DraftBoard } from '../../../planners/board/draft-board.ts';
-import type { RefusedStep } from '../../../planners/board/draft-board.ts';
+import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
 import { hostIdOfNode, servingNodes } from '../../../planners/planning/planning.ts';
 import { RENEWAL_TITLE, renewalActions } from '../../../planners/settings/plan-certificate-renewal.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
-import { CONTROL_PLANES, goal, means } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { renewableNodes, renewableProbes } from './renewable-nodes.ts';
 
 export interface RenewalInput {
@@ -31,14 +43,18 @@ export interface RenewalObstacle {
   readonly hint: string;
 }
 
-export type RenewalAnswer = { readonly plan: DeployPlan; readonly refused: readonly RefusedStep[] } | { readonly obstacle: RenewalObstacle };
+export type RenewalAnswer =
+  | { readonly plan: DeployPlan; readonly refused: readonly RefusedStep[] }
+  | { readonly obstacle: RenewalObstacle };
 
 const CA_KEY = `${PKI_DIR}/ca.key`;
 
 export const renewalProbes: readonly ProbeRequest[] = [
   ...renewableProbes,
   ...expiryProbes,
-  ...CONTROL_PLANE_COMPONENTS.map((component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const),
+  ...CONTROL_PLANE_COMPONENTS.map(
+    (component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const,
+  ),
   { probe: 'file', path: CA_KEY, text: false },
   ...authorityProbes,
   { probe: 'certificate', path: KUBELET_SERVING_CERTIFICATE },
@@ -49,8 +65,9 @@ const RECOVERY_DEADLINE_MS = 360_000;
 const READY_SECONDS = 300;
 
 /**
- * Plans new certificates for every control plane, one after another while the others serve. Certificates that have expired are replaced first, on all machines at once, because with
- * them the members of etcd do not find each other. That needs no API server. Pure.
+ * Plans new certificates for every control plane, one after another while the others serve. Certificates that have
+ * expired are replaced first, on all machines at once, because with them the members of etcd do not find each other.
+ * That needs no API server. Pure.
  */
 export function planRenewal({ cluster, desired, snapshot }: RenewalInput): RenewalAnswer {
   const board = new DraftBoard(snapshot);
@@ -69,39 +86,69 @@ export function planRenewal({ cluster, desired, snapshot }: RenewalInput): Renew
   return { plan: board.plan(desired), refused: board.refused() };
 }
 
-/** Whether certificates of this control plane have expired, or an earlier run has not yet restarted everything that uses them. */
+/**
+ * Whether certificates of this control plane have expired, or an earlier run has not yet restarted
+ * everything that uses them.
+ */
 function isLost(board: DraftBoard, context: NodeContext): boolean {
   const hostId = hostIdOfNode(context);
-  return [expiredKey, kubeletExpiredKey].some((key) => (board.read(hostId, key) ?? '') !== '') || board.read(hostId, renewalMarkKey)?.type === 'file';
+  return (
+    [expiredKey, kubeletExpiredKey].some((key) => (board.read(hostId, key) ?? '') !== '') ||
+    board.read(hostId, renewalMarkKey)?.type === 'file'
+  );
 }
 
 function expiredAuthority(board: DraftBoard, controlPlanes: readonly NodeContext[]): RenewalObstacle | undefined {
-  const found = controlPlanes.map((context) => ({ name: context.node.name, path: board.read(hostIdOfNode(context), expiredAuthorityKey) ?? '' })).find(({ path }) => path !== '');
-  return found && { why: `the CA in ${found.path} on ${found.name} has expired, so nobody would accept certificates that it signs`, hint: NEW_CA_HINT };
+  const found = controlPlanes
+    .map((context) => ({ name: context.node.name, path: board.read(hostIdOfNode(context), expiredAuthorityKey) ?? '' }))
+    .find(({ path }) => path !== '');
+  return (
+    found && {
+      why: `the CA in ${found.path} on ${found.name} has expired, so nobody would accept certificates that it signs`,
+      hint: NEW_CA_HINT,
+    }
+  );
 }
 
-const NEW_CA_HINT = 'kubewright cannot replace a CA that has expired. See https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/';
+const NEW_CA_HINT =
+  'kubewright cannot replace a CA that has expired. ' +
+  'See https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/';
 
 interface Members {
   readonly controlPlanes: readonly NodeContext[];
   readonly lost: readonly NodeContext[];
 }
 
-function obstacleTo({ nodes }: Cluster, { cluster }: Snapshot, { controlPlanes, lost }: Members): RenewalObstacle | undefined {
+function obstacleTo(
+  { nodes }: Cluster,
+  { cluster }: Snapshot,
+  { controlPlanes, lost }: Members,
+): RenewalObstacle | undefined {
   const listed = nodes.filter(({ role }) => role === 'control-plane').length;
   if (controlPlanes.length === 0)
-    return { why: 'no control plane could be found whose certificates can be renewed', hint: 'read the reasons above. If there is no cluster yet, run kubewright apply' };
+    return {
+      why: 'no control plane could be found whose certificates can be renewed',
+      hint: 'read the reasons above. If there is no cluster yet, run kubewright apply',
+    };
   if (cluster.state === 'known') return undefined;
   if (lost.length === 0)
-    return { why: `no API server answers, but not because of expired certificates: ${cluster.why}`, hint: 'run kubewright status, and repair the control planes first' };
+    return {
+      why: `no API server answers, but not because of expired certificates: ${cluster.why}`,
+      hint: 'run kubewright status, and repair the control planes first',
+    };
   if (controlPlanes.length * 2 > listed) return undefined;
   return {
-    why: `no API server answers, and only ${controlPlanes.length} of ${listed} control planes can be renewed. etcd needs more than half of them`,
+    why:
+      `no API server answers, and only ${controlPlanes.length} of ${listed} control planes can be renewed. ` +
+      'etcd needs more than half of them',
     hint: 'start the other control planes, then run the command again',
   };
 }
 
-/** The file of the serving certificate that the cluster gave the kubelet. Empty if the kubelet signed its own, which no API server checks. */
+/**
+ * The file of the serving certificate that the cluster gave the kubelet.
+ * Empty if the kubelet signed its own, which no API server checks.
+ */
 const servingKey = platformKey('serving certificate that the kubelet got from the cluster', ({ certificates }) =>
   certificates[KUBELET_SERVING_CERTIFICATE] === undefined ? '' : KUBELET_SERVING_CERTIFICATE,
 );
@@ -122,9 +169,24 @@ function planKubelet(board: DraftBoard, context: NodeContext, signer: HostId | u
   const hostId = hostIdOfNode(context);
   const id = `${name}/kubelet-certificate`;
   if ((board.read(hostId, kubeletExpiredKey) ?? '') === '') return undefined;
-  if (signer === undefined) return board.refuse(id, hostId, `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`);
-  const publicKey: Slot<'text'> = { slot: slotId(`kubelet-key/${name}`), type: 'text', secret: false, shown: `public key of the kubelet of ${name}` };
-  const certificate: Slot<'text'> = { slot: slotId(`kubelet-certificate/${name}`), type: 'text', secret: false, shown: `client certificate of the kubelet of ${name}` };
+  if (signer === undefined)
+    return board.refuse(
+      id,
+      hostId,
+      `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`,
+    );
+  const publicKey: Slot<'text'> = {
+    slot: slotId(`kubelet-key/${name}`),
+    type: 'text',
+    secret: false,
+    shown: `public key of the kubelet of ${name}`,
+  };
+  const certificate: Slot<'text'> = {
+    slot: slotId(`kubelet-certificate/${name}`),
+    type: 'text',
+    secret: false,
+    shown: `client certificate of the kubelet of ${name}`,
+  };
   const key = board.addMeans({
     id: `${name}/kubelet-key`,
     title: 'make a new key for the kubelet',
@@ -155,23 +217,45 @@ interface Replaced {
   readonly isRecovery: boolean;
 }
 
-/** Drafts the renewal of each control plane. If certificates had expired, its gates also wait until the cluster answers again. */
-function planRestarts(board: DraftBoard, controlPlanes: readonly NodeContext[], { written, kubelets, isRecovery }: Replaced): readonly DraftNeed[] {
+/**
+ * Drafts the renewal of each control plane. If certificates had expired,
+ * its gates also wait until the cluster answers again.
+ */
+function planRestarts(
+  board: DraftBoard,
+  controlPlanes: readonly NodeContext[],
+  { written, kubelets, isRecovery }: Replaced,
+): readonly DraftNeed[] {
   const needs = after(...controlPlanes.flatMap(({ node }) => [written.get(node.name), kubelets.get(node.name)]));
-  const turns = new Turns(board, { needs, controlPlanes: servingNodes(controlPlanes), ...(isRecovery && { gateDeadlineMs: RECOVERY_DEADLINE_MS }) });
+  const turns = new Turns(board, {
+    needs,
+    controlPlanes: servingNodes(controlPlanes),
+    ...(isRecovery && { gateDeadlineMs: RECOVERY_DEADLINE_MS }),
+  });
   for (const context of controlPlanes) {
     const { name } = context.node;
     const actions = renewalActions(board, context, { areWritten: isPlanned(written.get(name)) });
-    turns.addMeans({ id: `${name}/certificates`, title: RENEWAL_TITLE, on: { hostId: hostIdOfNode(context) }, actions });
+    turns.addMeans({
+      id: `${name}/certificates`,
+      title: RENEWAL_TITLE,
+      on: { hostId: hostIdOfNode(context) },
+      actions,
+    });
   }
   return turns.needs();
 }
 
 /**
- * Drafts the checks of kubelets: those of control planes, and those with new certificates. They get their serving certificates from the cluster. While an API server restarts, kubelets
- * that used it may be late with their reports, and on a busy machine their nodes are not Ready for a while.
+ * Drafts the checks of kubelets: those of control planes, and those with new certificates. They get their serving
+ * certificates from the cluster. While an API server restarts, kubelets that used it may be late with their reports,
+ * and on a busy machine their nodes are not Ready for a while.
  */
-function planProofs(board: DraftBoard, concerned: readonly NodeContext[], needs: readonly DraftNeed[], kubelets: StepsByNode): void {
+function planProofs(
+  board: DraftBoard,
+  concerned: readonly NodeContext[],
+  needs: readonly DraftNeed[],
+  kubelets: StepsByNode,
+): void {
   for (const context of concerned) {
     const { name, address } = context.node;
     const hostId = hostIdOfNode(context);
@@ -182,7 +266,14 @@ function planProofs(board: DraftBoard, concerned: readonly NodeContext[], needs:
       title: 'check the certificate of the kubelet',
       on: { hostId },
       needs: [...needs, ...after(kubelets.get(name))],
-      actions: [means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports: [{ port: 10_250, certificate: file }] })],
+      actions: [
+        means({
+          kind: 'port-certificates',
+          node: name,
+          address: address.openFor(name),
+          ports: [{ port: 10_250, certificate: file }],
+        }),
+      ],
     });
   }
   const names = concerned.map(({ node }) => node.name);

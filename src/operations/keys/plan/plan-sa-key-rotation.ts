@@ -1,26 +1,21 @@
 import { joinProbes } from '../../../facts/join-state.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
-import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, keyIdsOf, saKeyProbes } from '../facts/sa-keys.ts';
-import type { SaKeyState } from '../facts/sa-keys.ts';
+import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, keyIdsOf, saKeyProbes, type SaKeyState } from '../facts/sa-keys.ts';
 import type { ComponentHealth } from '../../../actions/kinds/component-health.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import type { Slot } from '../../../plan/plan.ts';
-import { slotId } from '../../../plan/plan.ts';
-import type { StepHandle } from '../../../planners/board/step-handle.ts';
-import { after } from '../../../planners/board/step-handle.ts';
+import { slotId, type Slot } from '../../../plan/plan.ts';
+import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { hostIdOfNode, isControlPlane, servingNodes, apiServerOf } from '../../../planners/planning/planning.ts';
 import { keepingPods, oneWorkerFirst } from '../../../planners/nodes/keeping-pods.ts';
 import { componentsToRestart } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { podsProof, servingProof } from '../../../planners/settings/plan-components.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
-import { CONTROL_PLANES, means } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, means, type DeployPlan } from '../../../planners/board/step-types.ts';
 import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
-import { saKeyStandings } from './sa-key-standing.ts';
-import type { SaKeyStanding } from './sa-key-standing.ts';
+import { saKeyStandings, type SaKeyStanding } from './sa-key-standing.ts';
 import { wholeCluster } from './whole-cluster.ts';
 
 /** Where a run ends. With `both`, all API servers accept the new key. With `signing`, they also sign with it. */
@@ -46,17 +41,44 @@ export interface SaKeyRotation {
 export const saKeyRotationLook: readonly ProbeRequest[] = [
   ...joinProbes,
   ...saKeyProbes,
-  ...(['kube-apiserver', 'kube-controller-manager'] as const).map((component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const),
+  ...(['kube-apiserver', 'kube-controller-manager'] as const).map(
+    (component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const,
+  ),
 ];
 
-const ROUNDS: Readonly<Record<SaKeyGoal, { readonly id: string; readonly title: string; readonly proof: string; readonly check: string }>> = {
-  both: { id: 'accept-new-key', title: 'accept tokens of the new key too', proof: 'cluster/new-key-accepted', check: 'check that every API server accepts the new key' },
-  signing: { id: 'sign-with-new-key', title: 'sign tokens with the new key', proof: 'cluster/new-key-signs', check: 'check that every API server signs with the new key' },
-  new: { id: 'reject-old-key', title: 'accept only tokens of the new key', proof: 'cluster/old-key-rejected', check: 'check that no API server accepts the old key' },
+const ROUNDS: Readonly<
+  Record<SaKeyGoal, { readonly id: string; readonly title: string; readonly proof: string; readonly check: string }>
+> = {
+  both: {
+    id: 'accept-new-key',
+    title: 'accept tokens of the new key too',
+    proof: 'cluster/new-key-accepted',
+    check: 'check that every API server accepts the new key',
+  },
+  signing: {
+    id: 'sign-with-new-key',
+    title: 'sign tokens with the new key',
+    proof: 'cluster/new-key-signs',
+    check: 'check that every API server signs with the new key',
+  },
+  new: {
+    id: 'reject-old-key',
+    title: 'accept only tokens of the new key',
+    proof: 'cluster/old-key-rejected',
+    check: 'check that no API server accepts the old key',
+  },
 };
 
-const slotOf = (file: string, shown: string, secret: boolean): Slot<'text'> => ({ slot: slotId(`new-sa-key/${file}`), type: 'text', secret, shown });
-const NEXT = { key: slotOf('key', 'new key for service account tokens', true), publicKey: slotOf('pub', 'its public half', false) };
+const slotOf = (file: string, shown: string, secret: boolean): Slot<'text'> => ({
+  slot: slotId(`new-sa-key/${file}`),
+  type: 'text',
+  secret,
+  shown,
+});
+const NEXT = {
+  key: slotOf('key', 'new key for service account tokens', true),
+  publicKey: slotOf('pub', 'its public half', false),
+};
 
 interface KeyPlanning {
   readonly board: DraftBoard;
@@ -67,10 +89,16 @@ interface KeyPlanning {
 }
 
 /**
- * Plans a new key for service account tokens, or finishes what an earlier run started. Every round changes all control planes, one after another. The next one starts only when every
- * API server was proven to work with it. Pure.
+ * Plans a new key for service account tokens, or finishes what an earlier run started. Every round changes all control
+ * planes, one after another. The next one starts only when every API server was proven to work with it. Pure.
  */
-export function planSaKeyRotation({ cluster, desired, snapshot, apiClients, until }: SaKeyRotationInput): SaKeyRotation | { readonly obstacle: RotationObstacle } {
+export function planSaKeyRotation({
+  cluster,
+  desired,
+  snapshot,
+  apiClients,
+  until,
+}: SaKeyRotationInput): SaKeyRotation | { readonly obstacle: RotationObstacle } {
   const board = new DraftBoard(snapshot);
   const found = wholeCluster(board, cluster, 'keep old tokens and lose the API');
   if ('obstacle' in found) return found;
@@ -93,13 +121,20 @@ const isAt =
   (...states: readonly SaKeyState[]) =>
   ({ state }: Pick<SaKeyStanding, 'state'>): boolean =>
     states.includes(state);
-const EARLIER: Readonly<Record<SaKeyGoal, readonly SaKeyState[]>> = { both: ['old'], signing: ['old', 'both'], new: ['old', 'both', 'signing'] };
+const EARLIER: Readonly<Record<SaKeyGoal, readonly SaKeyState[]>> = {
+  both: ['old'],
+  signing: ['old', 'both'],
+  new: ['old', 'both', 'signing'],
+};
 
 /** Control planes that this round must change. */
 const lateFor = ({ standings }: KeyPlanning, round: SaKeyGoal): readonly SaKeyStanding[] =>
   standings.filter((each) => isAt(...EARLIER[round])(each) || (each.state === round && each.isRestarting));
 
-/** The new key is stored on one control plane first. If a run dies before it has sent it to others, the next one finds it there. */
+/**
+ * The new key is stored on one control plane first.
+ * If a run dies before it has sent it to others, the next one finds it there.
+ */
 function planNewKey(planning: KeyPlanning): readonly StepHandle[] {
   const { board, standings, until } = planning;
   const holder = standings.find(({ hasNew }) => hasNew) ?? standings[0];
@@ -137,7 +172,14 @@ function planRound(planning: KeyPlanning, round: SaKeyGoal, before: readonly Ste
       // A round cannot end without every control plane, so it stops early if too many are away.
       needsQuorum: true,
       actions: [
-        means({ kind: 'sa-keys', node: context.node.name, state: round, accepted: board.texts.contentOf(...texts), next: NEXT, health }),
+        means({
+          kind: 'sa-keys',
+          node: context.node.name,
+          state: round,
+          accepted: board.texts.contentOf(...texts),
+          next: NEXT,
+          health,
+        }),
         servingProof(context),
         ...podsProof(board, context, { goesOn: true }),
       ],
@@ -147,26 +189,39 @@ function planRound(planning: KeyPlanning, round: SaKeyGoal, before: readonly Ste
     id: proof,
     title: check,
     on: { anyOf: CONTROL_PLANES },
-    // A control plane that joined after an interruption has the new key only in `sa.pub`, and there it comes first only in the later rounds.
-    actions: [means({ kind: 'sa-keys-proven', state: round, apiServers: controlPlanesOf(planning).map(apiServerOf), ...(round === 'both' && { next: NEXT.publicKey }) })],
+    // A control plane that joined after an interruption has the new key only in `sa.pub`, and there it comes first only
+    // in the later rounds.
+    actions: [
+      means({
+        kind: 'sa-keys-proven',
+        state: round,
+        apiServers: controlPlanesOf(planning).map(apiServerOf),
+        ...(round === 'both' && { next: NEXT.publicKey }),
+      }),
+    ],
   });
   return turns.last();
 }
 
 const controlPlanesOf = ({ standings }: KeyPlanning): readonly NodeContext[] => standings.map(({ context }) => context);
 
-function healthIn({ board }: KeyPlanning, context: NodeContext, program: 'kube-apiserver' | 'kube-controller-manager'): ComponentHealth {
+function healthIn(
+  { board }: KeyPlanning,
+  context: NodeContext,
+  program: 'kube-apiserver' | 'kube-controller-manager',
+): ComponentHealth {
   const found = componentsToRestart(board, context).find(({ name }) => name === program);
   return found?.health ?? { server: apiServerOf(context), path: '/readyz' };
 }
 
 /**
- * Controller managers come after all API servers. They ask any of them for tokens, and would keep old ones. That is also true for one that joined after an interruption, so all
- * restart.
+ * Controller managers come after all API servers. They ask any of them for tokens, and would keep old ones.
+ * That is also true for one that joined after an interruption, so all restart.
  */
 function planControllers(planning: KeyPlanning, before: readonly StepHandle[]): readonly StepHandle[] {
   const { board, standings } = planning;
-  if (lateFor(planning, 'signing').length === 0 && standings.every(({ hasOldControllers }) => !hasOldControllers)) return before;
+  if (lateFor(planning, 'signing').length === 0 && standings.every(({ hasOldControllers }) => !hasOldControllers))
+    return before;
   const turns = new Turns(board, { needs: after(...before) });
   for (const { context } of standings) {
     const { name } = context.node;
@@ -174,30 +229,68 @@ function planControllers(planning: KeyPlanning, before: readonly StepHandle[]): 
       id: `${name}/controllers`,
       title: 'restart the controller manager with the new key',
       on: { hostId: hostIdOfNode(context) },
-      actions: [means({ kind: 'controllers-restarted', node: name, health: healthIn(planning, context, 'kube-controller-manager') })],
+      actions: [
+        means({
+          kind: 'controllers-restarted',
+          node: name,
+          health: healthIn(planning, context, 'kube-controller-manager'),
+        }),
+      ],
     });
   }
   return turns.last();
 }
 
-/** Replaces all old tokens that the cluster knows. The kubelets come last: they also hand out the new tokens of Secrets. */
-function planTokens({ board, standings, nodes, apiClients }: KeyPlanning, before: readonly StepHandle[]): readonly StepHandle[] {
+/**
+ * Replaces all old tokens that the cluster knows. The kubelets come last: they also hand out the new tokens of Secrets.
+ */
+function planTokens(
+  { board, standings, nodes, apiClients }: KeyPlanning,
+  before: readonly StepHandle[],
+): readonly StepHandle[] {
   if (standings.some(isAt('new'))) return before;
   const oldKeys = keyIdsOf([...new Set(standings.flatMap(({ old }) => old))]);
   const on = { anyOf: CONTROL_PLANES } as const;
   const turns = new Turns(board, { needs: after(...before) });
-  turns.addMeans({ id: 'cluster/secret-tokens', title: 'replace the tokens in Secrets', on, actions: [means({ kind: 'secret-tokens', oldKeys })] });
+  turns.addMeans({
+    id: 'cluster/secret-tokens',
+    title: 'replace the tokens in Secrets',
+    on,
+    actions: [means({ kind: 'secret-tokens', oldKeys })],
+  });
   const renew = (context: NodeContext, own: Turns): void => {
     const { name } = context.node;
     const actions = keepingPods(name, [means({ kind: 'pod-tokens', node: name, oldKeys })]);
-    own.addMeans({ id: `${name}/pod-tokens`, title: 'give pods new tokens', on: { hostId: hostIdOfNode(context) }, actions });
+    own.addMeans({
+      id: `${name}/pod-tokens`,
+      title: 'give pods new tokens',
+      on: { hostId: hostIdOfNode(context) },
+      actions,
+    });
   };
   const workers = nodes.filter((context) => !isControlPlane(context));
   turns.inBatches(nodes.filter(isControlPlane), 1, renew);
   oneWorkerFirst(turns, workers, renew);
-  const restart = means({ kind: 'api-clients-restarted', workloads: apiClients, digest: `key after ${oldKeys.join(' ')}` });
-  if (apiClients.length > 0) turns.addMeans({ id: 'cluster/api-clients', title: 'restart programs that read their token only once', on, actions: [restart] });
-  return [turns.addMeans({ id: 'cluster/tokens-read', title: 'wait until programs have read their new tokens', on, actions: [means({ kind: 'tokens-read' })] })];
+  const restart = means({
+    kind: 'api-clients-restarted',
+    workloads: apiClients,
+    digest: `key after ${oldKeys.join(' ')}`,
+  });
+  if (apiClients.length > 0)
+    turns.addMeans({
+      id: 'cluster/api-clients',
+      title: 'restart programs that read their token only once',
+      on,
+      actions: [restart],
+    });
+  return [
+    turns.addMeans({
+      id: 'cluster/tokens-read',
+      title: 'wait until programs have read their new tokens',
+      on,
+      actions: [means({ kind: 'tokens-read' })],
+    }),
+  ];
 }
 
 function planEnd(planning: KeyPlanning, before: readonly StepHandle[]): void {

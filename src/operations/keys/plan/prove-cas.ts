@@ -1,7 +1,6 @@
 import type { TrustState } from '../../../facts/ca-rotation.ts';
 import { API_SERVER_PORT } from '../../../model/cluster.ts';
-import type { StepHandle } from '../../../planners/board/step-handle.ts';
-import { after } from '../../../planners/board/step-handle.ts';
+import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { CONTROL_PLANES, means } from '../../../planners/board/step-types.ts';
 import type { CaStanding } from './ca-standing.ts';
@@ -23,8 +22,14 @@ export function casProof(
   { state, before }: { readonly state: Exclude<TrustState, 'old'>; readonly before: readonly StepHandle[] },
 ): StepHandle {
   const { id, title } = STEPS[state];
-  const nodes = standings.map(({ context }) => ({ context, name: context.node.name, address: context.node.address.openFor(context.node.name) }));
-  const apiServers = nodes.filter(({ context }) => context.node.role === 'control-plane').map(({ address }) => ({ url: `https://${address}:${API_SERVER_PORT}` }));
+  const nodes = standings.map(({ context }) => ({
+    context,
+    name: context.node.name,
+    address: context.node.address.openFor(context.node.name),
+  }));
+  const apiServers = nodes
+    .filter(({ context }) => context.node.role === 'control-plane')
+    .map(({ address }) => ({ url: `https://${address}:${API_SERVER_PORT}` }));
   const kubelets = nodes.map(({ context, name, address }) => ({
     node: name,
     url: `https://${address}:${KUBELET_PORT}`,
@@ -35,6 +40,9 @@ export function casProof(
     title,
     on: { anyOf: CONTROL_PLANES },
     needs: after(...before),
-    actions: [means({ kind: 'nodes-ready', nodes: nodes.map(({ name }) => name), deadlineSeconds: READY_SECONDS }), means({ kind: 'cas-proven', state, apiServers, kubelets })],
+    actions: [
+      means({ kind: 'nodes-ready', nodes: nodes.map(({ name }) => name), deadlineSeconds: READY_SECONDS }),
+      means({ kind: 'cas-proven', state, apiServers, kubelets }),
+    ],
   });
 }

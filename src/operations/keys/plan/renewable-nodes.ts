@@ -3,10 +3,14 @@ import { controlPlaneIds } from '../../../facts/decisions/control-plane-authorit
 import { kubeletExpiryProbes } from '../../../facts/expiring-certificates.ts';
 import { hostTraces } from '../../../facts/join-state.ts';
 import { fileKey, platformKey } from '../../../facts/keys.ts';
-import { CLUSTER_CA, KUBEADM_TRACES, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
+import {
+  CLUSTER_CA,
+  KUBEADM_TRACES,
+  KUBELET_CLIENT_CERTIFICATE,
+  KUBELET_CONF,
+} from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
-import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import { contextOf } from '../../../model/cluster.ts';
+import { contextOf, type Cluster, type NodeContext } from '../../../model/cluster.ts';
 import type { HostId } from '../../../plan/plan.ts';
 import { INIT_MARK, JOIN_MARK } from '../../../shell/remote-paths.ts';
 import type { DraftBoard } from '../../../planners/board/draft-board.ts';
@@ -21,11 +25,19 @@ export const renewableProbes: readonly ProbeRequest[] = [
 
 const kubeletSubjectKey = platformKey(
   'name in the client certificate of the kubelet',
-  ({ certificates, kubeconfigs }) => (certificates[KUBELET_CLIENT_CERTIFICATE] ?? kubeconfigs[KUBELET_CONF]?.clientCertificate)?.subject ?? '',
+  ({ certificates, kubeconfigs }) =>
+    (certificates[KUBELET_CLIENT_CERTIFICATE] ?? kubeconfigs[KUBELET_CONF]?.clientCertificate)?.subject ?? '',
 );
 
-/** The nodes of the file whose certificates can be renewed. Refuses the steps of other machines that have files of a cluster, with the reason. */
-export function renewableNodes(board: DraftBoard, cluster: Cluster, trusted: readonly HostId[]): readonly NodeContext[] {
+/**
+ * The nodes of the file whose certificates can be renewed.
+ * Refuses the steps of other machines that have files of a cluster, with the reason.
+ */
+export function renewableNodes(
+  board: DraftBoard,
+  cluster: Cluster,
+  trusted: readonly HostId[],
+): readonly NodeContext[] {
   const authority = new Set(trusted.flatMap((hostId) => [...authoritiesOn(board, hostId)]));
   const listed = new Set(controlPlaneIds(cluster.nodes));
   return cluster.nodes
@@ -34,7 +46,12 @@ export function renewableNodes(board: DraftBoard, cluster: Cluster, trusted: rea
       const hostId = hostIdOfNode(context);
       const traces = hostTraces(board.reading(hostId));
       if (traces === 'none') return false;
-      const why = traces === 'unknown' ? 'it could not be checked' : listed.has(hostId) && !trusted.includes(hostId) ? OTHER_CLUSTER : whyNotThisNode(board, context, authority);
+      const why =
+        traces === 'unknown'
+          ? 'it could not be checked'
+          : listed.has(hostId) && !trusted.includes(hostId)
+            ? OTHER_CLUSTER
+            : whyNotThisNode(board, context, authority);
       if (why !== undefined) board.refuse(`${context.node.name}/certificates`, hostId, why);
       return why === undefined;
     });
@@ -50,7 +67,9 @@ function whyNotThisNode(board: DraftBoard, context: NodeContext, authority: Read
   if (![...authoritiesOn(board, hostId)].some((digest) => authority.has(digest))) return OTHER_CLUSTER;
   const subject = board.read(hostId, kubeletSubjectKey) ?? '';
   if (subject.split(/[\s,=]+/).includes(`system:node:${context.node.name}`)) return undefined;
-  return subject === '' ? 'its kubelet has no certificate that shows which node it is' : `the certificate of its kubelet is for ${subject}`;
+  return subject === ''
+    ? 'its kubelet has no certificate that shows which node it is'
+    : `the certificate of its kubelet is for ${subject}`;
 }
 
 function authoritiesOn(board: DraftBoard, hostId: HostId): ReadonlySet<string> {

@@ -1,17 +1,21 @@
 import { fileKey } from '../../../facts/keys.ts';
 import { manifestPath } from '../../../facts/kubernetes-paths.ts';
-import { SA_KEY, SA_PUBLIC_KEYS, heldSaKeys, saKeyStateOf } from '../facts/sa-keys.ts';
-import type { HeldSaKeys, SaKeyState } from '../facts/sa-keys.ts';
+import {
+  SA_KEY,
+  SA_PUBLIC_KEYS,
+  heldSaKeys,
+  saKeyStateOf,
+  type HeldSaKeys,
+  type SaKeyState,
+} from '../facts/sa-keys.ts';
 import type { View } from '../../../facts/snapshot.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import { keyIdOf } from '../../../model/pem.ts';
-import type { FactKey } from '../../../plan/fact.ts';
-import { known } from '../../../plan/fact.ts';
+import { known, type FactKey } from '../../../plan/fact.ts';
 import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { hostIdOfNode } from '../../../planners/planning/planning.ts';
 import { commandIn } from '../../../planners/settings/static-pod-manifest.ts';
-import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
-import { obstacle } from '../../../planners/encryption/rotation-obstacle.ts';
+import { obstacle, type RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
 
 /** How far one control plane is with the replacement of the service account key. */
 export interface SaKeyStanding extends Pick<HeldSaKeys, 'isRestarting' | 'hasOldControllers'> {
@@ -44,9 +48,16 @@ export function saKeyStandings(
   board: DraftBoard,
   controlPlanes: readonly NodeContext[],
 ): { readonly standings: readonly SaKeyStanding[] } | { readonly obstacle: RotationObstacle } {
-  const members = controlPlanes.map((context) => ({ context, held: board.read(hostIdOfNode(context), heldKey) ?? NOTHING_HELD }));
+  const members = controlPlanes.map((context) => ({
+    context,
+    held: board.read(hostIdOfNode(context), heldKey) ?? NOTHING_HELD,
+  }));
   const odd = members.find(({ context, held }) => held.accepted.length === 0 || !usesFiles(board, context));
-  if (odd !== undefined) return obstacle(`the control plane ${odd.context.node.name} does not use ${SA_KEY} and ${SA_PUBLIC_KEYS}, as kubeadm sets it up`, OTHER_HINT);
+  if (odd !== undefined)
+    return obstacle(
+      `the control plane ${odd.context.node.name} does not use ${SA_KEY} and ${SA_PUBLIC_KEYS}, as kubeadm sets it up`,
+      OTHER_HINT,
+    );
   const [next, ...others] = new Set(members.flatMap(({ held }) => held.next ?? []));
   if (others.length > 0)
     return obstacle(
@@ -61,13 +72,16 @@ export function saKeyStandings(
       hasNew: held.next !== undefined,
       isRestarting,
       hasOldControllers,
-      extendsTokens: !commandOf(board, context, 'kube-apiserver').includes('--service-account-extend-token-expiration=false'),
+      extendsTokens: !commandOf(board, context, 'kube-apiserver').includes(
+        '--service-account-extend-token-expiration=false',
+      ),
     })),
   };
 }
 
 const OTHER_HINT =
-  'kubewright replaces only the key of clusters that kubeadm made. Replace it by hand: let all API servers accept both keys before one of them signs with the new one';
+  'kubewright replaces only the key of clusters that kubeadm made. ' +
+  'Replace it by hand: let all API servers accept both keys before one of them signs with the new one';
 
 function usesFiles(board: DraftBoard, context: NodeContext): boolean {
   return (['kube-apiserver', 'kube-controller-manager'] as const).every((program) => {

@@ -1,25 +1,37 @@
 import { joinState } from '../../../facts/join-state.ts';
 import { clusterKey } from '../../../facts/keys.ts';
-import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import { contextOf } from '../../../model/cluster.ts';
+import { contextOf, type Cluster, type NodeContext } from '../../../model/cluster.ts';
 import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { hostIdOfNode } from '../../../planners/planning/planning.ts';
-import type { RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
-import { APPLY_FIRST, obstacle } from '../../../planners/encryption/rotation-obstacle.ts';
+import { APPLY_FIRST, obstacle, type RotationObstacle } from '../../../planners/encryption/rotation-obstacle.ts';
 
-/** All nodes of the cluster, or why some are missing. `loss` says what happens to a node that the rotation leaves out. */
-export function wholeCluster(board: DraftBoard, cluster: Cluster, loss: string): { readonly members: readonly NodeContext[] } | { readonly obstacle: RotationObstacle } {
-  const states = cluster.nodes.map((node) => contextOf(cluster, node)).map((context) => ({ context, state: stateOf(board, context) }));
+/**
+ * All nodes of the cluster, or why some are missing. `loss` says what happens to a node that the rotation leaves out.
+ */
+export function wholeCluster(
+  board: DraftBoard,
+  cluster: Cluster,
+  loss: string,
+): { readonly members: readonly NodeContext[] } | { readonly obstacle: RotationObstacle } {
+  const states = cluster.nodes
+    .map((node) => contextOf(cluster, node))
+    .map((context) => ({ context, state: stateOf(board, context) }));
   const joined = states.filter(({ state }) => state !== 'absent');
   if (joined.length === 0) return obstacle('there is no cluster on these machines yet', APPLY_FIRST);
   const half = joined.find(({ state }) => state !== 'joined');
-  if (half !== undefined) return obstacle(`${half.context.node.name} has not joined the cluster completely`, APPLY_FIRST);
+  if (half !== undefined)
+    return obstacle(`${half.context.node.name} has not joined the cluster completely`, APPLY_FIRST);
   const strangers = board.read(undefined, strangersKey(joined.map(({ context }) => context.node.name))) ?? '';
-  if (strangers !== '') return obstacle(`the cluster file lacks ${strangers}, which would ${loss}`, `${APPLY_FIRST}, or add the missing nodes to the file`);
+  if (strangers !== '')
+    return obstacle(
+      `the cluster file lacks ${strangers}, which would ${loss}`,
+      `${APPLY_FIRST}, or add the missing nodes to the file`,
+    );
   return { members: joined.map(({ context }) => context) };
 }
 
-const stateOf = (board: DraftBoard, context: NodeContext) => joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
+const stateOf = (board: DraftBoard, context: NodeContext) =>
+  joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
 
 const strangersKey = (names: readonly string[]) =>
   clusterKey(

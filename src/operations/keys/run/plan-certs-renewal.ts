@@ -5,16 +5,12 @@ import type { Cluster } from '../../../model/cluster.ts';
 import { planRenewal, renewalProbes } from '../plan/plan-renewal.ts';
 import { count } from '../../../util/count.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
-import type { CopiedLogin } from '../../../app/inspect/copied-logins.ts';
-import { copiedLogins, copyProbes } from '../../../app/inspect/copied-logins.ts';
-import { observeSettled } from '../../../app/look/observe-settled.ts';
-import type { SettleContext } from '../../../app/look/observe-settled.ts';
-import { doubtLines } from '../../../app/refusals/refuse-disputed.ts';
+import { copiedLogins, copyProbes, type CopiedLogin } from '../../../app/inspect/copied-logins.ts';
+import { observeSettled, type SettleContext } from '../../../app/look/observe-settled.ts';
+import { doubtLines, refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
 import { unseenLines } from '../../../app/look/unseen-fact.ts';
-import { runnableFor } from '../../../app/plans/runnable-plan.ts';
+import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
-import { refuseDisputed } from '../../../app/refusals/refuse-disputed.ts';
-import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 
 export interface PlannedRenewal extends RunnablePlan {
   /** Copies of the administrator's certificate, which the renewal does not reach. */
@@ -22,17 +18,24 @@ export interface PlannedRenewal extends RunnablePlan {
 }
 
 /**
- * Looks at all nodes and plans new certificates. Changes nothing. Needs no API server if certificates have expired. Throws `refused` if the certificates cannot be renewed, or if
- * another cause keeps the API from answering.
+ * Looks at all nodes and plans new certificates. Changes nothing. Needs no API server if certificates have expired.
+ * Throws `refused` if the certificates cannot be renewed, or if another cause keeps the API from answering.
  */
-export async function planCertsRenewal({ cluster, desired }: LoadedCluster, context: SettleContext): Promise<PlannedRenewal> {
+export async function planCertsRenewal(
+  { cluster, desired }: LoadedCluster,
+  context: SettleContext,
+): Promise<PlannedRenewal> {
   const { fleet, onProgress } = context;
   onProgress(`looking at ${count(fleet.size, 'machine')}`);
-  const snapshot = await observeSettled([...renewalProbes, ...copyProbes(cluster)], { ...context, controlPlanes: controlPlaneIds(cluster.nodes) });
+  const snapshot = await observeSettled([...renewalProbes, ...copyProbes(cluster)], {
+    ...context,
+    controlPlanes: controlPlaneIds(cluster.nodes),
+  });
   refuseDisputed(cluster.nodes, snapshot);
   sayWhatIsUnknown(cluster, snapshot, onProgress);
   const answer = planRenewal({ cluster, desired, snapshot });
-  if ('obstacle' in answer) throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
+  if ('obstacle' in answer)
+    throw new AppError('refused', `${answer.obstacle.why}; nothing was changed`, { hint: answer.obstacle.hint });
   const { plan, refused } = answer;
   checkWellFormed(plan);
   return {
@@ -50,5 +53,6 @@ export async function planCertsRenewal({ cluster, desired }: LoadedCluster, cont
 function sayWhatIsUnknown({ nodes }: Cluster, snapshot: Snapshot, onProgress: (line: string) => void): void {
   const unseen = Object.values(snapshot.hosts).flatMap((fact) => (fact.state === 'known' ? [] : [fact]));
   for (const line of [...doubtLines(nodes, snapshot), ...unseenLines(unseen)]) onProgress(line);
-  if (snapshot.cluster.state !== 'known') onProgress('no API server answers. kubewright uses only the files on the machines');
+  if (snapshot.cluster.state !== 'known')
+    onProgress('no API server answers. kubewright uses only the files on the machines');
 }

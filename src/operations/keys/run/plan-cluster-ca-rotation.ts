@@ -1,7 +1,6 @@
 import type { ApiClients } from '../../../facts/api-clients.ts';
 import { caRotationLook, planCaRotation } from '../plan/plan-ca-rotation.ts';
-import type { CopiedLogin } from '../../../app/inspect/copied-logins.ts';
-import { copiedLogins, copyProbes } from '../../../app/inspect/copied-logins.ts';
+import { copiedLogins, copyProbes, type CopiedLogin } from '../../../app/inspect/copied-logins.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
@@ -20,15 +19,32 @@ export interface PlannedCaRotation extends RunnablePlan {
 }
 
 /**
- * Looks at all nodes and plans new CAs. Changes nothing. Throws `host-unreachable` if a node is unreachable, because it would no longer trust the cluster. Throws `refused` if the
- * cluster is not complete, or if its CAs are not those of kubeadm.
+ * Looks at all nodes and plans new CAs. Changes nothing. Throws `host-unreachable` if a node is unreachable, because it
+ * would no longer trust the cluster. Throws `refused` if the cluster is not complete,
+ * or if its CAs are not those of kubeadm.
  */
-export async function planClusterCaRotation(loaded: LoadedCluster, context: CaRotationContext): Promise<PlannedCaRotation> {
+export async function planClusterCaRotation(
+  loaded: LoadedCluster,
+  context: CaRotationContext,
+): Promise<PlannedCaRotation> {
   const { cluster, desired } = loaded;
-  const seen = await lookAtWholeCluster(cluster, [...caRotationLook, ...copyProbes(cluster)], context, { deed: 'replace the CAs', needed: 'the new CA' });
+  const seen = await lookAtWholeCluster(cluster, [...caRotationLook, ...copyProbes(cluster)], context, {
+    deed: 'replace the CAs',
+    needed: 'the new CA',
+  });
   const { snapshot, clients } = seen;
-  const answer = planCaRotation({ cluster, desired, snapshot, apiClients: clients.workloads, onlyPrepares: context.onlyPrepares });
+  const answer = planCaRotation({
+    cluster,
+    desired,
+    snapshot,
+    apiClients: clients.workloads,
+    onlyPrepares: context.onlyPrepares,
+  });
   if ('obstacle' in answer) return refuseObstacle(answer.obstacle);
   if (answer.isBegun) context.onProgress('an earlier run started to replace the CAs. This run continues');
-  return { ...(await wholeClusterPlan(loaded, seen, answer.plan, context)), unmanaged: clients.others, copies: copiedLogins(cluster, snapshot) };
+  return {
+    ...(await wholeClusterPlan(loaded, seen, answer.plan, context)),
+    unmanaged: clients.others,
+    copies: copiedLogins(cluster, snapshot),
+  };
 }

@@ -1,8 +1,6 @@
 import type { ApiClients } from '../../../facts/api-clients.ts';
-import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets } from '../facts/token-secrets.ts';
-import type { TokenSecret } from '../facts/token-secrets.ts';
-import type { SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
-import { planSaKeyRotation, saKeyRotationLook } from '../plan/plan-sa-key-rotation.ts';
+import { TOKEN_SECRETS_SCRIPT, parseTokenSecrets, type TokenSecret } from '../facts/token-secrets.ts';
+import { planSaKeyRotation, saKeyRotationLook, type SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
@@ -21,12 +19,19 @@ export interface PlannedSaKeyRotation extends RunnablePlan {
 }
 
 /**
- * Looks at all nodes and plans a new key for service account tokens. Changes nothing. Throws `host-unreachable` if a node is unreachable, because its pods would keep old tokens.
+ * Looks at all nodes and plans a new key for service account tokens. Changes nothing. Throws `host-unreachable` if a
+ * node is unreachable, because its pods would keep old tokens.
  * Throws `refused` if the cluster is not complete, or if it does not use the files of kubeadm.
  */
-export async function planClusterSaKeyRotation(loaded: LoadedCluster, context: SaKeyRotationContext): Promise<PlannedSaKeyRotation> {
+export async function planClusterSaKeyRotation(
+  loaded: LoadedCluster,
+  context: SaKeyRotationContext,
+): Promise<PlannedSaKeyRotation> {
   const { cluster, desired } = loaded;
-  const seen = await lookAtWholeCluster(cluster, saKeyRotationLook, context, { deed: 'replace the key for service account tokens', needed: 'new tokens for its pods' });
+  const seen = await lookAtWholeCluster(cluster, saKeyRotationLook, context, {
+    deed: 'replace the key for service account tokens',
+    needed: 'new tokens for its pods',
+  });
   const { snapshot, clients, ask } = seen;
   const answer = planSaKeyRotation({ cluster, desired, snapshot, apiClients: clients.workloads, until: context.until });
   if ('obstacle' in answer) return refuseObstacle(answer.obstacle);

@@ -19,7 +19,11 @@ const world = (change: (world: SimWorld) => void): SimWorld => {
 };
 
 test.each<[string, SimWorld, object]>([
-  ['a control plane that is away', world((it) => it.machine('cp-2').cut()), { code: 'host-unreachable', message: expect.stringContaining('cp-2 could not be checked') }],
+  [
+    'a control plane that is away',
+    world((it) => it.machine('cp-2').cut()),
+    { code: 'host-unreachable', message: expect.stringContaining('cp-2 could not be checked') },
+  ],
   [
     'a cluster that does not encrypt',
     world((it) => it.machines.forEach((machine) => machine.remove(ENCRYPTION_CONFIG))),
@@ -42,5 +46,8 @@ it('refuses while the cluster has a control plane that the file lacks', async ()
       world(() => undefined),
       smaller,
     ),
-  ).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining('the cluster file lacks the control plane cp-3') });
+  ).rejects.toMatchObject({
+    code: 'refused',
+    message: expect.stringContaining('the cluster file lacks the control plane cp-3'),
+  });
 });

@@ -1,9 +1,21 @@
 import type { ActionByKind, ActionKind } from '../../../actions/action.ts';
-import { CA_FILES, CA_ROTATION_DIR, CA_ROTATION_MARKS, SIGNING_CA, newCaFile } from '../../../facts/ca-rotation.ts';
-import type { TrustState } from '../../../facts/ca-rotation.ts';
+import {
+  CA_FILES,
+  CA_ROTATION_DIR,
+  CA_ROTATION_MARKS,
+  SIGNING_CA,
+  newCaFile,
+  type TrustState,
+} from '../../../facts/ca-rotation.ts';
 import type { HostFacts } from '../../../facts/host-facts.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
-import { ADMIN_CONF, CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, PKI_DIR, manifestPath } from '../../../facts/kubernetes-paths.ts';
+import {
+  ADMIN_CONF,
+  CLUSTER_CA,
+  KUBELET_CLIENT_CERTIFICATE,
+  PKI_DIR,
+  manifestPath,
+} from '../../../facts/kubernetes-paths.ts';
 import type { CertificateFact } from '../../../facts/machine/machine-facts.ts';
 import { foreign } from '../../../model/foreign.ts';
 import { KUBELET_UNIT } from '../../../planners/files/kubelet.ts';
@@ -12,8 +24,7 @@ import { certificateTextOf, privateKeyOf } from '../../../sim/pki-texts.ts';
 import { restartControlPlane } from '../../../sim/run-phases.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
 import { distrustIn, issuerOn, issuersIn } from '../../../sim/trust.ts';
-import { ScriptFailed, textOf } from '../../../sim/work.ts';
-import type { Effect } from '../../../sim/work.ts';
+import { ScriptFailed, textOf, type Effect } from '../../../sim/work.ts';
 
 const CLUSTER_INFO = 'kube-public/cluster-info';
 
@@ -22,7 +33,8 @@ function writeCa(machine: SimMachine, file: string, text: string): void {
   machine.write(newCaFile(file), text);
   const [subject = ''] = issuersIn(text);
   const fact: CertificateFact = { ...clientCertificate(subject), subject, issuer: subject };
-  if (file.endsWith('.crt')) machine.facts = { ...machine.facts, certificates: { ...machine.facts.certificates, [newCaFile(file)]: fact } };
+  if (file.endsWith('.crt'))
+    machine.facts = { ...machine.facts, certificates: { ...machine.facts.certificates, [newCaFile(file)]: fact } };
 }
 
 /** `kw_trust`. */
@@ -30,7 +42,12 @@ function trust(machine: SimMachine, name: string, state: TrustState): void {
   const [file, old, next] = [`${PKI_DIR}/${name}.crt`, `${CA_ROTATION_DIR}/old/${name}.crt`, newCaFile(`${name}.crt`)];
   if (!machine.has(old)) machine.write(old, machine.text(file));
   if (!machine.has(next)) throw new ScriptFailed(`${next}: No such file`);
-  const texts: Readonly<Record<TrustState, readonly string[]>> = { old: [old], both: [old, next], issued: [next, old], new: [next] };
+  const texts: Readonly<Record<TrustState, readonly string[]>> = {
+    old: [old],
+    both: [old, next],
+    issued: [next, old],
+    new: [next],
+  };
   machine.write(file, texts[state].map((path) => machine.text(path)).join(''), { mode: '644' });
 }
 
@@ -41,11 +58,18 @@ function reissue(machine: SimMachine): void {
   const isOwn = (path: string): boolean => path.startsWith(PKI_DIR) && !path.endsWith('ca.crt');
   machine.facts = {
     ...machine.facts,
-    certificates: Object.fromEntries(Object.entries(certificates).map(([path, fact]) => [path, isOwn(path) ? { ...fact, issuer: issuer(path) } : fact])),
+    certificates: Object.fromEntries(
+      Object.entries(certificates).map(([path, fact]) => [
+        path,
+        isOwn(path) ? { ...fact, issuer: issuer(path) } : fact,
+      ]),
+    ),
     kubeconfigs: Object.fromEntries(
       Object.entries(kubeconfigs).map(([path, fact]) => [
         path,
-        fact.clientCertificate === undefined || path.endsWith('kubelet.conf') ? fact : { ...fact, clientCertificate: { ...fact.clientCertificate, issuer: issuer(path) } },
+        fact.clientCertificate === undefined || path.endsWith('kubelet.conf')
+          ? fact
+          : { ...fact, clientCertificate: { ...fact.clientCertificate, issuer: issuer(path) } },
       ]),
     ),
   };
@@ -74,7 +98,11 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
     await pause();
     const manifest = manifestPath('kube-controller-manager');
     const flag = `--cluster-signing-cert-file=${state === 'new' ? CLUSTER_CA : SIGNING_CA}`;
-    machine.write(manifest, machine.text(manifest).replaceAll(/--cluster-signing-cert-file=[^"]*/g, flag), machine.file(manifest) as { readonly mode: string });
+    machine.write(
+      manifest,
+      machine.text(manifest).replaceAll(/--cluster-signing-cert-file=[^"]*/g, flag),
+      machine.file(manifest) as { readonly mode: string },
+    );
     if (state === 'issued') reissue(machine);
     await restartControlPlane(work, 'etcd');
     machine.remove(CA_ROTATION_MARKS.controlPlane);
@@ -87,8 +115,12 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
     await pause();
     if (certificates !== undefined) {
       const issuer = issuerOn(machine, 'ca');
-      const paths = [KUBELET_CLIENT_CERTIFICATE, ...(certificates.serving === undefined ? [] : [KUBELET_SERVING_CERTIFICATE])];
-      for (const path of paths) machine.certify(path, { ...(machine.facts.certificates[path] ?? clientCertificate(machine.name)), issuer });
+      const paths = [
+        KUBELET_CLIENT_CERTIFICATE,
+        ...(certificates.serving === undefined ? [] : [KUBELET_SERVING_CERTIFICATE]),
+      ];
+      for (const path of paths)
+        machine.certify(path, { ...(machine.facts.certificates[path] ?? clientCertificate(machine.name)), issuer });
     }
     machine.start(KUBELET_UNIT);
     await pause();
@@ -98,10 +130,13 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
   },
   'published-cas': (_action, { world, machine }) => {
     const { cluster } = world;
-    if (cluster === undefined || !world.isServing(machine)) throw new ScriptFailed('the connection to the server was refused');
+    if (cluster === undefined || !world.isServing(machine))
+      throw new ScriptFailed('the connection to the server was refused');
     const now = cluster.configMaps[CLUSTER_INFO]?.['kubeconfig'] ?? '';
     const data = Buffer.from(machine.text(CLUSTER_CA)).toString('base64');
-    const kubeconfig = foreign(String(now).replace(/certificate-authority-data: .*/, `certificate-authority-data: ${data}`));
+    const kubeconfig = foreign(
+      String(now).replace(/certificate-authority-data: .*/, `certificate-authority-data: ${data}`),
+    );
     cluster.configMaps = { ...cluster.configMaps, [CLUSTER_INFO]: { ...cluster.configMaps[CLUSTER_INFO], kubeconfig } };
   },
   'admin-login': (_action, { machine }) => {
@@ -109,14 +144,21 @@ export const caEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> }
     const now = kubeconfigs[ADMIN_CONF];
     const issuer = issuersIn(machine.text(newCaFile('ca.crt')))[0] ?? '';
     if (now?.clientCertificate === undefined) throw new ScriptFailed(`${ADMIN_CONF}: No such file`);
-    machine.facts = { ...machine.facts, kubeconfigs: { ...kubeconfigs, [ADMIN_CONF]: { ...now, clientCertificate: { ...now.clientCertificate, issuer } } } };
+    machine.facts = {
+      ...machine.facts,
+      kubeconfigs: {
+        ...kubeconfigs,
+        [ADMIN_CONF]: { ...now, clientCertificate: { ...now.clientCertificate, issuer } },
+      },
+    };
   },
   'cas-proven': (_action, { world }) => {
     const [first] = distrustIn(world);
     if (first !== undefined) throw new ScriptFailed(first);
   },
   'ca-rotation-ended': ({ node }, { machine }) => {
-    if (machine.command('kube-controller-manager').some((word) => word.endsWith(SIGNING_CA))) throw new Error(`${node} still signs with a file of the rotation`);
+    if (machine.command('kube-controller-manager').some((word) => word.endsWith(SIGNING_CA)))
+      throw new Error(`${node} still signs with a file of the rotation`);
     machine.emptyDirectory(CA_ROTATION_DIR);
     machine.removeDirectory(CA_ROTATION_DIR);
   },

@@ -1,8 +1,12 @@
-import type { Slot } from '../../../plan/plan.ts';
-import { slotId } from '../../../plan/plan.ts';
+import { slotId, type Slot } from '../../../plan/plan.ts';
 import type { Action } from '../../../actions/action.ts';
 
-const token: Slot<'text'> = { slot: slotId('new-ca/ca.crt'), type: 'text', secret: false, shown: 'certificate of the new CA' };
+const token: Slot<'text'> = {
+  slot: slotId('new-ca/ca.crt'),
+  type: 'text',
+  secret: false,
+  shown: 'certificate of the new CA',
+};
 const components = [{ name: 'kube-scheduler', health: { server: 'https://127.0.0.1:10259', path: '/readyz' } }];
 const proxy = { unit: 'proxy.service', ca: '/etc/kubewright/ca.crt' };
 
@@ -18,7 +22,11 @@ export const caRotationExamples: readonly Action[] = [
   { kind: 'published-cas', isLast: false },
   { kind: 'published-cas', isLast: true },
   { kind: 'pod-cas', node: 'w-1' },
-  { kind: 'api-clients-restarted', workloads: ['kube-system/DaemonSet/kube-proxy', 'shop/Deployment/web'], digest: 'd1' },
+  {
+    kind: 'api-clients-restarted',
+    workloads: ['kube-system/DaemonSet/kube-proxy', 'shop/Deployment/web'],
+    digest: 'd1',
+  },
   { kind: 'cas-proven', state: 'both', apiServers: [], kubelets: [] },
   { kind: 'admin-login', node: 'cp-2' },
   { kind: 'ca-rotation-ended', node: 'w-1' },

@@ -1,13 +1,19 @@
 import type { ActionByKind, ActionKind } from '../../../actions/action.ts';
-import { NEW_SA_KEY, NEW_SA_PUBLIC_KEY, SA_KEY, SA_PUBLIC_KEYS, SA_ROTATION_DIR, SA_ROTATION_MARKS } from '../facts/sa-keys.ts';
+import {
+  NEW_SA_KEY,
+  NEW_SA_PUBLIC_KEY,
+  SA_KEY,
+  SA_PUBLIC_KEYS,
+  SA_ROTATION_DIR,
+  SA_ROTATION_MARKS,
+} from '../facts/sa-keys.ts';
 import { keyIdOf, publicKeyBlocks } from '../../../model/pem.ts';
 import { KUBELET_UNIT } from '../../../planners/files/kubelet.ts';
 import { privateKeyOf, publicKeyOf } from '../../../sim/pki-texts.ts';
 import { signingKeysIn, startControllers } from '../../../sim/pod-tokens.ts';
 import { restartControlPlane } from '../../../sim/run-phases.ts';
 import { setTokens, tokensOn } from '../../../sim/tokens-in-use.ts';
-import { ScriptFailed, textOf } from '../../../sim/work.ts';
-import type { Effect } from '../../../sim/work.ts';
+import { ScriptFailed, textOf, type Effect } from '../../../sim/work.ts';
 
 const LOOK_EVERY_MS = 20_000;
 const READ_MS = 300_000;
@@ -49,7 +55,10 @@ export const saKeyEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
     for (const server of world.machines.values()) {
       const { apiServer } = tokensOn(server);
       if (!world.isServing(server) || apiServer === undefined) continue;
-      const isWrong = !apiServer.accepts.includes(key) || (state !== 'both' && apiServer.signs !== key) || (state === 'new' && apiServer.accepts.length > 1);
+      const isWrong =
+        !apiServer.accepts.includes(key) ||
+        (state !== 'both' && apiServer.signs !== key) ||
+        (state === 'new' && apiServer.accepts.length > 1);
       if (isWrong) throw new ScriptFailed(`timed out waiting for: ${server.name} to use the keys (${state})`);
     }
   },
@@ -67,7 +76,8 @@ export const saKeyEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
     machine.start(KUBELET_UNIT);
     await pause();
     setTokens(machine, { files: signingKeysIn(world) });
-    if (tokensOn(machine).files.some((key) => isOld(key, oldKeys))) throw new ScriptFailed(`the kubelet of ${node} gave its pods no new tokens`);
+    if (tokensOn(machine).files.some((key) => isOld(key, oldKeys)))
+      throw new ScriptFailed(`the kubelet of ${node} gave its pods no new tokens`);
   },
   'tokens-read': async (_action, { world, pause }) => {
     for (const untilMs = world.clock.now() + READ_MS; world.clock.now() <= untilMs;) {

@@ -1,8 +1,12 @@
-import type { Slot } from '../../../plan/plan.ts';
-import { slotId } from '../../../plan/plan.ts';
+import { slotId, type Slot } from '../../../plan/plan.ts';
 import type { Action } from '../../../actions/action.ts';
 
-const slot = (name: string, secret: boolean): Slot<'text'> => ({ slot: slotId(`sa-key/${name}`), type: 'text', secret, shown: name });
+const slot = (name: string, secret: boolean): Slot<'text'> => ({
+  slot: slotId(`sa-key/${name}`),
+  type: 'text',
+  secret,
+  shown: name,
+});
 const next = { key: slot('new.key', true), publicKey: slot('new.pub', false) };
 const accepted = [{ text: 't1' }, next.publicKey];
 const health = { server: 'https://10.0.0.12:6443', path: '/readyz' };

@@ -17,7 +17,13 @@ export const nodeCordonKind: Kind<NodeCordonAction> = {
   details: (action) => ({ command: commandOf(action) }),
   probes: () => [],
   progress: ({ node, isCordoned }, reading) => {
-    const fact = reading.read(clusterKey(`${node} is cordoned`, ({ nodes }) => (nodes[node] === undefined ? 'absent' : nodes[node].isCordoned === true), String));
+    const fact = reading.read(
+      clusterKey(
+        `${node} is cordoned`,
+        ({ nodes }) => (nodes[node] === undefined ? 'absent' : nodes[node].isCordoned === true),
+        String,
+      ),
+    );
     if (fact.state !== 'known') return 'unknown';
     return fact.value === !isCordoned ? 'absent' : 'done';
   },

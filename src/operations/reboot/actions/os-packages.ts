@@ -11,12 +11,17 @@ interface Updates {
   readonly packages: readonly PackageUpdate[];
 }
 
-/** These versions are in the cache of the package manager. A mirror that fails, or that has moved on, then stops the run before a node is drained. */
+/**
+ * These versions are in the cache of the package manager.
+ * A mirror that fails, or that has moved on, then stops the run before a node is drained.
+ */
 export interface UpdatesDownloadedAction extends Updates {
   readonly kind: 'updates-downloaded';
 }
 
-/** Exactly these versions are installed. The ledger does not record them, because `reset` never takes an update back. */
+/**
+ * Exactly these versions are installed. The ledger does not record them, because `reset` never takes an update back.
+ */
 export interface UpdatesInstalledAction extends Updates {
   readonly kind: 'updates-installed';
 }
@@ -25,7 +30,9 @@ const MOST_SECONDS = 3600;
 const SHOWN = 4;
 
 function listed(packages: readonly PackageUpdate[]): string {
-  const first = packages.slice(0, SHOWN).map(({ name, from, to }) => (from === undefined ? `${name} ${to} (new)` : `${name} ${from} to ${to}`));
+  const first = packages
+    .slice(0, SHOWN)
+    .map(({ name, from, to }) => (from === undefined ? `${name} ${to} (new)` : `${name} ${from} to ${to}`));
   return `${first.join(', ')}${packages.length > SHOWN ? `, and ${packages.length - SHOWN} more` : ''}`;
 }
 

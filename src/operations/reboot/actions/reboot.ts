@@ -31,15 +31,32 @@ export const rebootKind: MeansKind<RebootAction> = {
   script: ({ bootId, isOptional }) => ({
     shell: [
       `[ "$(cat ${BOOT_ID})" = ${quote(bootId)} ] || { echo '${OWN_WORDS}the machine has rebooted already'; exit 0; }`,
-      ...(isOptional === true ? [REBOOT_REASONS, `[ -n "$(kw_reboot_reasons)" ] || { echo '${OWN_WORDS}the system asks for no reboot'; exit 0; }`] : []),
-      command('systemd-run', '--quiet', '--collect', `--on-active=${REBOOT_DELAY_SECONDS}`, '--timer-property=AccuracySec=100ms', '/bin/sh', '-c', REBOOT),
+      ...(isOptional === true
+        ? [
+            REBOOT_REASONS,
+            `[ -n "$(kw_reboot_reasons)" ] || { echo '${OWN_WORDS}the system asks for no reboot'; exit 0; }`,
+          ]
+        : []),
+      command(
+        'systemd-run',
+        '--quiet',
+        '--collect',
+        `--on-active=${REBOOT_DELAY_SECONDS}`,
+        '--timer-property=AccuracySec=100ms',
+        '/bin/sh',
+        '-c',
+        REBOOT,
+      ),
       `: > ${REBOOTING}`,
     ].join('\n'),
     inputs: [],
   }),
 };
 
-/** The kubelet of this boot reports that its node is Ready. A Node object keeps the last state from before a reboot for some time. */
+/**
+ * The kubelet of this boot reports that its node is Ready.
+ * A Node object keeps the last state from before a reboot for some time.
+ */
 export interface KubeletBackAction {
   readonly kind: 'kubelet-back';
   readonly node: string;
@@ -49,9 +66,24 @@ const READY_SECONDS = 300;
 const ready = (field: string): string => `{.status.conditions[?(@.type=="Ready")].${field}}`;
 const STATUS = `jsonpath={.status.nodeInfo.bootID} ${ready('status')} ${ready('message')}`;
 
-/** Uses the kubelet's own credentials, because a worker has no others. After the reboot of the only control plane, most of the time passes before its API server answers. */
+/**
+ * Uses the kubelet's own credentials, because a worker has no others.
+ * After the reboot of the only control plane, most of the time passes before its API server answers.
+ */
 function backShell(node: string): string {
-  const get = command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', STATUS);
+  const get = command(
+    'kubectl',
+    '--kubeconfig',
+    KUBELET_CONF,
+    '--cache-dir',
+    '/run/kubewright/kubectl-cache',
+    timeFlag('--request-timeout', 5),
+    'get',
+    'node',
+    node,
+    '-o',
+    STATUS,
+  );
   return `${TELL}
 is_back() {
   boot=$(cat ${BOOT_ID})
@@ -66,7 +98,8 @@ is_back() {
   tell "$why"; return 1
 }
 kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back || {
-  { tail -n 1 "$KW_IN/errors"; journalctl -b -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}' | tail -n 2; } | cut -c 1-500
+  { tail -n 1 "$KW_IN/errors"; \
+journalctl -b -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}' | tail -n 2; } | cut -c 1-500
   printf 'the last wait was for %s\\n' "$why"; exit 1
 }`;
 }
@@ -79,7 +112,9 @@ export const kubeletBackKind: MeansKind<KubeletBackAction> = {
   script: ({ node }) => ({ shell: backShell(node), inputs: [] }),
 };
 
-/** Writes or removes `REBOOT_ANNOTATION`. One script does it for all nodes, so a killed run leaves all of them or none. */
+/**
+ * Writes or removes `REBOOT_ANNOTATION`. One script does it for all nodes, so a killed run leaves all of them or none.
+ */
 export interface RebootsNotedAction {
   readonly kind: 'reboots-noted';
   /** Without a boot ID, the annotation is removed. */
@@ -87,7 +122,9 @@ export interface RebootsNotedAction {
 }
 
 export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
-  words: ({ nodes }) => `${nodes.some(({ bootId }) => bootId !== undefined) ? 'record the boot IDs of' : 'remove the boot IDs from'} ${nameRanges(nodes.map(({ node }) => node))}`,
+  words: ({ nodes }) =>
+    `${nodes.some(({ bootId }) => bootId !== undefined) ? 'record the boot IDs of' : 'remove the boot IDs from'} ` +
+    nameRanges(nodes.map(({ node }) => node)),
   details: () => ({}),
   probes: () => [],
   lasts: ({ nodes }) => ({ mostSeconds: nodes.length }),
@@ -95,7 +132,8 @@ export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
     shell: [
       'now=$(date +%s)',
       ...nodes.map(({ node, bootId }) => {
-        const change = bootId === undefined ? `${REBOOT_ANNOTATION}-` : `${quote(`${REBOOT_ANNOTATION}=${bootId} `)}"$now"`;
+        const change =
+          bootId === undefined ? `${REBOOT_ANNOTATION}-` : `${quote(`${REBOOT_ANNOTATION}=${bootId} `)}"$now"`;
         return `${kubectl('annotate', 'node', node, '--overwrite')} ${change} > /dev/null`;
       }),
     ].join('\n'),
@@ -107,7 +145,12 @@ export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
         const now = nodes[node];
         if (now === undefined) return [];
         const { [REBOOT_ANNOTATION]: _earlier, ...others } = now.annotations;
-        return [[node, { ...now, annotations: { ...others, ...(bootId !== undefined && { [REBOOT_ANNOTATION]: bootId }) } }] as const];
+        return [
+          [
+            node,
+            { ...now, annotations: { ...others, ...(bootId !== undefined && { [REBOOT_ANNOTATION]: bootId }) } },
+          ] as const,
+        ];
       });
       return { nodes: { ...nodes, ...Object.fromEntries(changed) } };
     }),

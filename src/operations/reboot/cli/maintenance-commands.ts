@@ -12,17 +12,31 @@ import type { ChoiceFlags, DrainFlags, RebootFlags, UpdateFlags } from './mainte
 const MOST_MINUTES = 1440;
 
 function parseMinutes(input: string): number {
-  if (!/^[1-9]\d*$/.test(input) || Number(input) > MOST_MINUTES) throw new Error(`expected a whole number of minutes from 1 to ${MOST_MINUTES}`);
+  if (!/^[1-9]\d*$/.test(input) || Number(input) > MOST_MINUTES)
+    throw new Error(`expected a whole number of minutes from 1 to ${MOST_MINUTES}`);
   return Number(input);
 }
 
 const choiceFlags = {
-  pool: { kind: 'parsed', parse: String, optional: true, variadic: ',', placeholder: 'POOL', brief: 'the nodes of this pool' },
+  pool: {
+    kind: 'parsed',
+    parse: String,
+    optional: true,
+    variadic: ',',
+    placeholder: 'POOL',
+    brief: 'the nodes of this pool',
+  },
   all: { kind: 'boolean', optional: true, withNegated: false, brief: 'all nodes' },
 } as const;
 
 const rebootFlags = {
-  timeout: { kind: 'parsed', parse: parseMinutes, default: String(REBOOT_MINUTES), placeholder: 'MINUTES', brief: 'time for a machine to come back from its reboot' },
+  timeout: {
+    kind: 'parsed',
+    parse: parseMinutes,
+    default: String(REBOOT_MINUTES),
+    placeholder: 'MINUTES',
+    brief: 'time for a machine to come back from its reboot',
+  },
   ...allowFlag,
   ...verifyFlag,
   ...carryOutFlags,
@@ -31,19 +45,33 @@ const rebootFlags = {
 const positional = { kind: 'array', parameter: nodeParameter } as const;
 
 const IN_TURNS =
-  'Control planes go one after another, and only while etcd can spare them. Workers follow in the batches of spec.rollout. A node that does not come back stops the run. The same command continues an interrupted run.';
+  'Control planes go one after another, and only while etcd can spare them. Workers follow in the batches of ' +
+  'spec.rollout. A node that does not come back stops the run. The same command continues an interrupted run.';
 
 const reboot = buildCommand<RebootFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).reboot,
   parameters: {
-    flags: { ...choiceFlags, ifNeeded: { kind: 'boolean', optional: true, withNegated: false, brief: 'only nodes whose system asks for a reboot' }, ...rebootFlags },
+    flags: {
+      ...choiceFlags,
+      ifNeeded: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'only nodes whose system asks for a reboot',
+      },
+      ...rebootFlags,
+    },
     aliases,
     positional,
   },
   docs: describeCommand({
     brief: 'drain nodes, reboot them, and let them take pods again',
     text: `Drains each node, reboots it, and uncordons it when it works again. ${IN_TURNS}`,
-    examples: ['kubewright node reboot w-1', 'kubewright node reboot --pool storage', 'kubewright node reboot --all --if-needed'],
+    examples: [
+      'kubewright node reboot w-1',
+      'kubewright node reboot --pool storage',
+      'kubewright node reboot --all --if-needed',
+    ],
   }),
 });
 
@@ -52,7 +80,9 @@ const drain = buildCommand<DrainFlags, string[]>({
   parameters: { flags: { ...choiceFlags, ...allowFlag, ...carryOutFlags }, aliases, positional },
   docs: describeCommand({
     brief: 'move the pods of nodes away, and keep new ones away',
-    text: 'Cordons the nodes, and moves their pods within their disruption budgets. The plan names pods that cannot move. The nodes stay cordoned until kubewright node uncordon.',
+    text:
+      'Cordons the nodes, and moves their pods within their disruption budgets. ' +
+      'The plan names pods that cannot move. The nodes stay cordoned until kubewright node uncordon.',
     examples: ['kubewright node drain w-1', 'kubewright node drain --pool storage --dry-run'],
   }),
 });
@@ -84,8 +114,14 @@ const update = buildCommand<UpdateFlags, string[]>({
   },
   docs: describeCommand({
     brief: "update the distribution's packages, and reboot where needed",
-    text: `Updates the packages of all nodes, or of the named ones, with apt or dnf. The plan lists the versions, and exactly those are installed. Each node is drained first, and reboots if its system asks for it. ${IN_TURNS}`,
-    examples: ['kubewright os update --dry-run', 'kubewright os update', 'kubewright os update --pool storage --no-reboot'],
+    text:
+      'Updates the packages of all nodes, or of the named ones, with apt or dnf. The plan lists the versions, and ' +
+      `exactly those are installed. Each node is drained first, and reboots if its system asks for it. ${IN_TURNS}`,
+    examples: [
+      'kubewright os update --dry-run',
+      'kubewright os update',
+      'kubewright os update --pool storage --no-reboot',
+    ],
   }),
 });
 

@@ -7,8 +7,7 @@ import type { CliContext } from '../../../cli/context.ts';
 import { consentWords } from '../../../cli/flags/allow-words.ts';
 import { fileWords } from '../../../cli/flags/flags.ts';
 import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
-import type { PlannedCommand } from '../../../cli/run/carry-out-command.ts';
-import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
+import { carryOutCommand, type PlannedCommand } from '../../../cli/run/carry-out-command.ts';
 import { REBOOT_MINUTES } from './reboot-minutes.ts';
 
 export interface ChoiceFlags extends CarryOutFlags {
@@ -33,23 +32,43 @@ export interface UpdateFlags extends TurnFlags {
   readonly reboot: boolean;
 }
 
-const choiceOf = ({ pool = [], all = false }: ChoiceFlags, names: readonly string[]): NodeChoice => ({ names, pools: pool, isAll: all });
+const choiceOf = ({ pool = [], all = false }: ChoiceFlags, names: readonly string[]): NodeChoice => ({
+  names,
+  pools: pool,
+  isAll: all,
+});
 
 /** The choice is a part of the command, because `status` proposes that to continue a run. */
 const choiceWords = ({ pool = [], all }: ChoiceFlags, names: readonly string[]): string =>
-  [...names.map((name) => quote(name)), ...pool.map((name) => `--pool ${quote(name)}`), ...(all === true ? ['--all'] : [])].map((word) => ` ${word}`).join('');
+  [
+    ...names.map((name) => quote(name)),
+    ...pool.map((name) => `--pool ${quote(name)}`),
+    ...(all === true ? ['--all'] : []),
+  ]
+    .map((word) => ` ${word}`)
+    .join('');
 
 export async function reboot(this: CliContext, flags: RebootFlags, ...names: readonly string[]): Promise<void> {
   const isNeeded = flags.ifNeeded === true;
   const command = `node reboot${choiceWords(flags, names)}${isNeeded ? ' --if-needed' : ''}`;
   const goal = isNeeded ? 'none of these nodes waits for a reboot' : 'the nodes have rebooted';
-  await takeTurns(this, flags, { command, goal, next: [] }, { choice: choiceOf(flags, names), reboots: isNeeded ? 'needed' : 'always', updates: false });
+  await takeTurns(
+    this,
+    flags,
+    { command, goal, next: [] },
+    { choice: choiceOf(flags, names), reboots: isNeeded ? 'needed' : 'always', updates: false },
+  );
 }
 
 export async function update(this: CliContext, flags: UpdateFlags, ...names: readonly string[]): Promise<void> {
   const command = `os update${choiceWords(flags, names)}${flags.reboot ? '' : ' --no-reboot'}`;
   const chosen = { ...flags, all: flags.all ?? (names.length === 0 && flags.pool === undefined) };
-  const next = flags.reboot ? [] : [`kubewright node reboot${choiceWords(chosen, names)} --if-needed${fileWords(flags.file)} reboots the nodes that wait for it`];
+  const next = flags.reboot
+    ? []
+    : [
+        `kubewright node reboot${choiceWords(chosen, names)} ` +
+          `--if-needed${fileWords(flags.file)} reboots the nodes that wait for it`,
+      ];
   const choice = choiceOf(chosen, names);
   await takeTurns(
     this,
@@ -72,7 +91,11 @@ function takeTurns(
     notes: ({ notes }) => notes,
     plan: async (loaded, settle) => {
       checkAllowed(loaded.cluster, flags.allow ?? []);
-      return (await context.verbs.maintenance()).planNodeReboots(loaded, { ...settle, ...request, deadlineMs: flags.timeout * 60_000 });
+      return (await context.verbs.maintenance()).planNodeReboots(loaded, {
+        ...settle,
+        ...request,
+        deadlineMs: flags.timeout * 60_000,
+      });
     },
   });
 }
@@ -85,7 +108,11 @@ export async function drain(this: CliContext, flags: DrainFlags, ...names: reado
     next: [`kubewright node uncordon${choiceWords(flags, names)}${fileWords(flags.file)} lets them take pods again`],
     plan: async (loaded, settle) => {
       checkAllowed(loaded.cluster, flags.allow ?? []);
-      return (await this.verbs.maintenance()).planNodeCordons(loaded, { ...settle, choice: choiceOf(flags, names), want: 'drained' });
+      return (await this.verbs.maintenance()).planNodeCordons(loaded, {
+        ...settle,
+        choice: choiceOf(flags, names),
+        want: 'drained',
+      });
     },
   });
 }
@@ -95,6 +122,11 @@ export async function uncordon(this: CliContext, flags: ChoiceFlags, ...names: r
     command: `node uncordon${choiceWords(flags, names)}`,
     goal: 'the nodes take pods',
     next: [],
-    plan: async (loaded, settle) => (await this.verbs.maintenance()).planNodeCordons(loaded, { ...settle, choice: choiceOf(flags, names), want: 'uncordoned' }),
+    plan: async (loaded, settle) =>
+      (await this.verbs.maintenance()).planNodeCordons(loaded, {
+        ...settle,
+        choice: choiceOf(flags, names),
+        want: 'uncordoned',
+      }),
   });
 }

@@ -2,8 +2,7 @@ import type { Disruption } from '../../../actions/disruption.ts';
 import { CONTROL_PLANE_COMPONENTS } from '../../../facts/kubernetes-paths.ts';
 import type { OsUpdates } from '../../../facts/machine/os-updates.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
-import { CONTROL_PLANES, means } from '../../../planners/board/step-types.ts';
-import type { Gate } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, means, type Gate } from '../../../planners/board/step-types.ts';
 import type { Turns } from '../../../planners/board/turns.ts';
 import { hostIdOfNode, isControlPlane } from '../../../planners/planning/planning.ts';
 import { awaitNetworkPods } from '../../../planners/nodes/await-joined.ts';
@@ -25,7 +24,10 @@ interface Turn {
   readonly deadlineMs: number;
 }
 
-/** Drafts the updates, the reboot and the proofs of one node. The reboot has its own step, because its script ends before the machine goes down. */
+/**
+ * Drafts the updates, the reboot and the proofs of one node.
+ * The reboot has its own step, because its script ends before the machine goes down.
+ */
 export function draftTurn(context: NodeContext, work: NodeWork | undefined, { turns, deadlineMs }: Turn): void {
   if (work === undefined) return;
   const { bootId, machineId, updates, reboot } = work;
@@ -33,15 +35,34 @@ export function draftTurn(context: NodeContext, work: NodeWork | undefined, { tu
   const on = { hostId: hostIdOfNode(context) };
   if (updates !== undefined) {
     const { manager, packages } = updates;
-    turns.addMeans({ id: `${node}/update-os`, title: 'install the updates', on, actions: [means({ kind: 'updates-installed', manager, packages })] });
+    turns.addMeans({
+      id: `${node}/update-os`,
+      title: 'install the updates',
+      on,
+      actions: [means({ kind: 'updates-installed', manager, packages })],
+    });
   }
   const optional = reboot === 'if asked' ? ({ isOptional: true } as const) : {};
   const disrupts: readonly Disruption[] = isControlPlane(context) ? CONTROL_PLANE_COMPONENTS : [];
-  if (reboot !== undefined) turns.addMeans({ id: `${node}/reboot`, title: titleOf(reboot), on, disrupts, actions: [means({ kind: 'reboot', bootId, ...optional })] });
-  const gates: readonly Gate[] = reboot === undefined ? [] : [{ gate: 'rebooted', node, bootId, machineId, ...optional, deadlineMs }];
+  if (reboot !== undefined)
+    turns.addMeans({
+      id: `${node}/reboot`,
+      title: titleOf(reboot),
+      on,
+      disrupts,
+      actions: [means({ kind: 'reboot', bootId, ...optional })],
+    });
+  const gates: readonly Gate[] =
+    reboot === undefined ? [] : [{ gate: 'rebooted', node, bootId, machineId, ...optional, deadlineMs }];
   const actions = [means({ kind: 'kubelet-back', node }), ...(isControlPlane(context) ? [servingProof(context)] : [])];
   turns.addMeans({ id: `${node}/await-return`, title: 'wait until it is Ready', on, gates, actions });
-  turns.addMeans({ id: `${node}/prove-return`, title: `verify ${node}`, on: { anyOf: CONTROL_PLANES }, gates: [identityOf(node)], actions: [awaitNetworkPods(node)] });
+  turns.addMeans({
+    id: `${node}/prove-return`,
+    title: `verify ${node}`,
+    on: { anyOf: CONTROL_PLANES },
+    gates: [identityOf(node)],
+    actions: [awaitNetworkPods(node)],
+  });
 }
 
 const SHOWN = 3;
@@ -49,5 +70,7 @@ const SHOWN = 3;
 function titleOf(reboot: NonNullable<NodeWork['reboot']>): string {
   if (reboot === 'if asked') return 'reboot if the system asks for it';
   const { reasons } = reboot;
-  return reasons.length === 0 ? 'reboot' : `reboot for ${reasons.slice(0, SHOWN).join(', ')}${reasons.length > SHOWN ? ' and more' : ''}`;
+  return reasons.length === 0
+    ? 'reboot'
+    : `reboot for ${reasons.slice(0, SHOWN).join(', ')}${reasons.length > SHOWN ? ' and more' : ''}`;
 }

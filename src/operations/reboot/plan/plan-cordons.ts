@@ -2,8 +2,7 @@ import { DRAINED_ANNOTATION } from '../../../facts/cluster-facts.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
-import { CONTROL_PLANES, goal } from '../../../planners/board/step-types.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { conditionsDraft, drainDraft } from '../../../planners/drains/drain-drafts.ts';
 
@@ -17,14 +16,20 @@ export interface CordonsInput {
 
 const ANY = { anyOf: CONTROL_PLANES } as const;
 
-/** Plans the drains of nodes that stay cordoned, one after another. All are cordoned first, so that no pod moves twice. Pure. */
+/**
+ * Plans the drains of nodes that stay cordoned, one after another. All are cordoned first, so that no pod moves twice.
+ * Pure.
+ */
 export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: CordonsInput): DeployPlan {
   const board = new DraftBoard(snapshot);
   const turns = new Turns(board);
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   for (const [index, node] of nodes.entries()) {
     // The conditions may not hold because an earlier run has drained this very node.
-    const conditions = DRAINED_ANNOTATION in (registered[node]?.annotations ?? {}) ? undefined : conditionsDraft(wide, `${node}/conditions-for-drain`, node);
+    const conditions =
+      DRAINED_ANNOTATION in (registered[node]?.annotations ?? {})
+        ? undefined
+        : conditionsDraft(wide, `${node}/conditions-for-drain`, node);
     if (conditions !== undefined) turns.addMeans(conditions);
     const later = index === 0 ? nodes.slice(1) : [];
     turns.add({

@@ -1,27 +1,20 @@
-import { DRAINED_ANNOTATION } from '../../../facts/cluster-facts.ts';
-import type { NodeFact, WorkloadFact } from '../../../facts/cluster-facts.ts';
+import { DRAINED_ANNOTATION, type NodeFact, type WorkloadFact } from '../../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../../facts/host-facts.ts';
 import { clusterKey } from '../../../facts/keys.ts';
 import type { OsUpdates } from '../../../facts/machine/os-updates.ts';
 import { REBOOT_ANNOTATION, needsReboot } from '../../../facts/machine/reboot-state.ts';
 import { hostOfNode } from '../../../facts/observed.ts';
 import type { Snapshot, View } from '../../../facts/snapshot.ts';
-import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import { contextOf } from '../../../model/cluster.ts';
+import { contextOf, type Cluster, type NodeContext } from '../../../model/cluster.ts';
 import { spreadWorkloads } from '../../../parts/lists-of.ts';
 import type { FactKey } from '../../../plan/fact.ts';
-import { checkQuorum } from '../../../planners/changes/check-quorum.ts';
-import type { ExpectedMember } from '../../../planners/changes/check-quorum.ts';
-import { DraftBoard } from '../../../planners/board/draft-board.ts';
-import type { RefusedStep } from '../../../planners/board/draft-board.ts';
+import { checkQuorum, type ExpectedMember, type QuorumNotes } from '../../../planners/changes/check-quorum.ts';
+import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
 import type { StepHandle } from '../../../planners/board/step-handle.ts';
-import { CONTROL_PLANES, goal, means } from '../../../planners/board/step-types.ts';
-import type { DeployPlan } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { hostIdOfNode, isControlPlane, servingNodes } from '../../../planners/planning/planning.ts';
-import type { QuorumNotes } from '../../../planners/changes/check-quorum.ts';
-import type { NodeWork } from './node-turn.ts';
-import { draftTurn } from './node-turn.ts';
+import { draftTurn, type NodeWork } from './node-turn.ts';
 import { rollOut } from '../../../planners/drains/roll-out.ts';
 
 export interface RebootsInput {
@@ -52,21 +45,37 @@ export interface RebootsAnswer extends QuorumNotes {
 /** After a day, a command counts as a new request. */
 const REMEMBERED_MS = 24 * 3_600_000;
 
-/** Plans reboots and updates of the operating system: control planes one after another, then the workers in batches. Pure. */
+/**
+ * Plans reboots and updates of the operating system: control planes one after another, then the workers in batches.
+ * Pure.
+ */
 export function planReboots(input: RebootsInput): RebootsAnswer {
   const { cluster, snapshot, reboots } = input;
   const board = new DraftBoard(snapshot);
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const members = cluster.nodes.filter(({ name }) => name in registered).map((node) => contextOf(cluster, node));
   const nodes = seenNodes(board, input, registered);
-  const work = new Map(nodes.flatMap((seen) => workOf(seen, input).map((own) => [seen.context.node.name as string, own] as const)));
+  const work = new Map(
+    nodes.flatMap((seen) => workOf(seen, input).map((own) => [seen.context.node.name as string, own] as const)),
+  );
   const turns = new Turns(board, { controlPlanes: servingNodes(members.filter(isControlPlane)) });
   turns.waitFor(...nodes.flatMap(({ context }) => download(board, context, work.get(context.node.name))));
-  const resumed = nodes.filter((seen) => DRAINED_ANNOTATION in seen.fact.annotations || hasRebooted(seen)).map(({ context }) => context.node.name);
+  const resumed = nodes
+    .filter((seen) => DRAINED_ANNOTATION in seen.fact.annotations || hasRebooted(seen))
+    .map(({ context }) => context.node.name);
   const addons = board.read(undefined, spreadAddonsKey(resumed)) ?? [];
   const isNoted = reboots === 'always' && nodes.length > 0;
-  const noted = nodes.map(({ context, host, earlierBootId }) => ({ node: context.node.name, bootId: earlierBootId ?? host.platform.bootId }));
-  if (isNoted && work.size > 0) turns.addMeans({ id: 'cluster/begin-reboots', title: 'record the request', on: ANY, actions: [means({ kind: 'reboots-noted', nodes: noted })] });
+  const noted = nodes.map(({ context, host, earlierBootId }) => ({
+    node: context.node.name,
+    bootId: earlierBootId ?? host.platform.bootId,
+  }));
+  if (isNoted && work.size > 0)
+    turns.addMeans({
+      id: 'cluster/begin-reboots',
+      title: 'record the request',
+      on: ANY,
+      actions: [means({ kind: 'reboots-noted', nodes: noted })],
+    });
   rollOut(
     { board, wide: cluster.wide },
     {
@@ -78,38 +87,60 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
       // The pods of the only node have nowhere to go.
       drains: ({ node }) => members.length > 1 && isDisturbing(work.get(node.name)),
       // A hung kubelet is a common reason for a reboot, which ends its pods.
-      isCutOff: ({ node }) => registered[node.name]?.isSilent === true && typeof work.get(node.name)?.reboot === 'object',
-      work: (context, own) => draftTurn(context, work.get(context.node.name), { turns: own, deadlineMs: input.deadlineMs }),
+      isCutOff: ({ node }) =>
+        registered[node.name]?.isSilent === true && typeof work.get(node.name)?.reboot === 'object',
+      work: (context, own) =>
+        draftTurn(context, work.get(context.node.name), { turns: own, deadlineMs: input.deadlineMs }),
     },
   );
   const ended = noted.map(({ node }) => ({ node }));
-  if (isNoted) turns.addMeans({ id: 'cluster/end-reboots', title: 'close the request', on: ANY, actions: [means({ kind: 'reboots-noted', nodes: ended })] });
+  if (isNoted)
+    turns.addMeans({
+      id: 'cluster/end-reboots',
+      title: 'close the request',
+      on: ANY,
+      actions: [means({ kind: 'reboots-noted', nodes: ended })],
+    });
   awaitAddons(turns, addons);
   const notes: QuorumNotes = { refused: [], risks: [] };
   checkQuorum(board.steps(), expectedMembers(snapshot, work), notes);
   const rebooted = nodes.filter(hasRebooted).map(({ context }) => context.node.name);
-  return { ...notes, plan: board.plan(input.desired), skipped: board.refused(), work, rebooted: reboots === 'always' ? rebooted : [] };
+  return {
+    ...notes,
+    plan: board.plan(input.desired),
+    skipped: board.refused(),
+    work,
+    rebooted: reboots === 'always' ? rebooted : [],
+  };
 }
 
 const ANY = { anyOf: CONTROL_PLANES } as const;
 
 const ADDON_SECONDS = 180;
 
-/** A node that stays cordoned may leave a replica without a place. `resumed`: nodes whose turn an earlier run has begun. Replicas may still wait for them, or start there. */
+/**
+ * A node that stays cordoned may leave a replica without a place. `resumed`: nodes whose turn an earlier run has begun.
+ * Replicas may still wait for them, or start there.
+ */
 function spreadAddonsKey(resumed: readonly string[]): FactKey<View, readonly string[]> {
   const staysCordoned = ({ name, isCordoned, annotations }: NodeFact): boolean =>
-    isCordoned === true && (!resumed.includes(name) || (annotations[DRAINED_ANNOTATION] ?? 'cordoned-before') === 'cordoned-before');
+    isCordoned === true &&
+    (!resumed.includes(name) || (annotations[DRAINED_ANNOTATION] ?? 'cordoned-before') === 'cordoned-before');
   const comesBack = ({ isRolledOut, podNodes, desired }: WorkloadFact): boolean =>
     isRolledOut || (resumed.length > 0 && podNodes.filter((node) => !resumed.includes(node)).length < desired);
   return clusterKey(
     'add-ons whose replicas can all come back',
     ({ nodes, workloads }): readonly string[] =>
-      Object.values(nodes).some(staysCordoned) ? [] : spreadWorkloads().filter((name) => workloads[name] !== undefined && comesBack(workloads[name])),
+      Object.values(nodes).some(staysCordoned)
+        ? []
+        : spreadWorkloads().filter((name) => workloads[name] !== undefined && comesBack(workloads[name])),
     (names) => names.join(' ') || 'none',
   );
 }
 
-/** With two nodes, the second replicas start only after the last uncordon. The checks after the run would report them. */
+/**
+ * With two nodes, the second replicas start only after the last uncordon. The checks after the run would report them.
+ */
 function awaitAddons(turns: Turns, addons: readonly string[]): void {
   const actions = addons.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ADDON_SECONDS }));
   turns.add({ id: 'cluster/addons-back', title: 'wait for the add-ons', on: ANY, actions });
@@ -124,13 +155,23 @@ interface SeenNode {
 }
 
 /** The chosen nodes whose machines have answered. The others are refused. */
-function seenNodes(board: DraftBoard, { cluster, snapshot, chosen, updates, nowMs }: RebootsInput, registered: Readonly<Record<string, NodeFact>>): readonly SeenNode[] {
+function seenNodes(
+  board: DraftBoard,
+  { cluster, snapshot, chosen, updates, nowMs }: RebootsInput,
+  registered: Readonly<Record<string, NodeFact>>,
+): readonly SeenNode[] {
   return cluster.nodes.flatMap((node): readonly SeenNode[] => {
     if (!chosen.has(node.name)) return [];
     const [context, host, fact] = [contextOf(cluster, node), hostOfNode(snapshot, node.name), registered[node.name]];
     const isListed = updates?.has(node.name) !== false;
-    if (host.state === 'known' && fact !== undefined && isListed) return [{ context, host: host.value, fact, earlierBootId: notedBootId(fact, nowMs) }];
-    const why = fact === undefined ? 'it is not a node of the cluster' : host.state === 'known' ? 'its updates could not be listed' : host.why;
+    if (host.state === 'known' && fact !== undefined && isListed)
+      return [{ context, host: host.value, fact, earlierBootId: notedBootId(fact, nowMs) }];
+    const why =
+      fact === undefined
+        ? 'it is not a node of the cluster'
+        : host.state === 'known'
+          ? 'its updates could not be listed'
+          : host.why;
     board.refuse(`${node.name}/${updates === undefined ? 'reboot' : 'update-os'}`, hostIdOfNode(context), why);
     return [];
   });
@@ -141,24 +182,35 @@ function notedBootId({ annotations }: NodeFact, nowMs: number): string | undefin
   return seconds !== undefined && nowMs - Number(seconds) * 1000 > REMEMBERED_MS ? undefined : bootId;
 }
 
-const hasRebooted = ({ host, earlierBootId }: SeenNode): boolean => earlierBootId !== undefined && earlierBootId !== host.platform.bootId;
+const hasRebooted = ({ host, earlierBootId }: SeenNode): boolean =>
+  earlierBootId !== undefined && earlierBootId !== host.platform.bootId;
 
 const isDisturbing = (work: NodeWork | undefined): boolean => work?.updates !== undefined || work?.reboot !== undefined;
 
-/** Empty if the node needs no turn. A node that an earlier run has drained, or that is not back from its reboot, must show that it works. */
+/**
+ * Empty if the node needs no turn. A node that an earlier run has drained, or that is not back from its reboot, must
+ * show that it works.
+ */
 function workOf(seen: SeenNode, input: RebootsInput): readonly NodeWork[] {
   const { context, host, fact } = seen;
   const listed = input.updates?.get(context.node.name);
   const updates = listed?.packages.length === 0 ? undefined : listed;
   const reboot = rebootOf(seen, input, updates);
   const work: NodeWork = { bootId: host.platform.bootId, machineId: host.identity.machineId, updates, reboot };
-  return isDisturbing(work) || DRAINED_ANNOTATION in fact.annotations || (hasRebooted(seen) && !fact.isReady) ? [work] : [];
+  return isDisturbing(work) || DRAINED_ANNOTATION in fact.annotations || (hasRebooted(seen) && !fact.isReady)
+    ? [work]
+    : [];
 }
 
 function rebootOf(seen: SeenNode, { reboots }: RebootsInput, updates: OsUpdates | undefined): NodeWork['reboot'] {
   if (reboots === 'never') return undefined;
   if (reboots === 'always') return hasRebooted(seen) ? undefined : { reasons: [] };
-  const reasons = [...new Set([...(seen.host.reboot?.reasons ?? []), ...(updates?.packages ?? []).map(({ name }) => name).filter(needsReboot)])];
+  const reasons = [
+    ...new Set([
+      ...(seen.host.reboot?.reasons ?? []),
+      ...(updates?.packages ?? []).map(({ name }) => name).filter(needsReboot),
+    ]),
+  ];
   if (reasons.length > 0) return { reasons };
   return updates === undefined ? undefined : 'if asked';
 }
@@ -168,7 +220,14 @@ function download(board: DraftBoard, context: NodeContext, work: NodeWork | unde
   if (work?.updates === undefined) return [];
   const { manager, packages } = work.updates;
   const actions = [means({ kind: 'updates-downloaded', manager, packages })];
-  return [board.addMeans({ id: `${context.node.name}/download-updates`, title: 'download the updates', on: { hostId: hostIdOfNode(context) }, actions })];
+  return [
+    board.addMeans({
+      id: `${context.node.name}/download-updates`,
+      title: 'download the updates',
+      on: { hostId: hostIdOfNode(context) },
+      actions,
+    }),
+  ];
 }
 
 /** A member that is down may recover if its control plane only has to finish the turn of an earlier run. */

@@ -14,6 +14,9 @@ export function checkAllowed(cluster: Pick<Cluster, 'nodes'>, allowed: readonly 
   const unknown = allowed.find(({ code }) => !CODES.includes(code));
   if (unknown === undefined) return checkConsentedNodes(cluster, allowed);
   const meant = suggest(unknown.code, CODES);
-  const hint = meant === undefined ? `use one of ${CODES.join(', ')}` : `did you mean --allow ${wordsOfConsent({ ...unknown, code: meant })}?`;
+  const hint =
+    meant === undefined
+      ? `use one of ${CODES.join(', ')}`
+      : `did you mean --allow ${wordsOfConsent({ ...unknown, code: meant })}?`;
   throw new AppError('usage', `no check of this command has the code ${JSON.stringify(unknown.code)}`, { hint });
 }

@@ -10,10 +10,18 @@ export interface NodeChoice {
   readonly isAll: boolean;
 }
 
-/** Names of the chosen nodes, in the order of the cluster. Throws `usage` if the choice is empty or unclear, or names something that the file does not have. */
+/**
+ * Names of the chosen nodes, in the order of the cluster.
+ * Throws `usage` if the choice is empty or unclear, or names something that the file does not have.
+ */
 export function chooseNodes({ nodes }: Pick<Cluster, 'nodes'>, { names, pools, isAll }: NodeChoice): readonly string[] {
   const isNamed = names.length + pools.length > 0;
-  if (isAll === isNamed) throw new AppError('usage', isAll ? '--all stands for all nodes, and the command also names some' : 'the command names no node', { hint: HOW });
+  if (isAll === isNamed)
+    throw new AppError(
+      'usage',
+      isAll ? '--all stands for all nodes, and the command also names some' : 'the command names no node',
+      { hint: HOW },
+    );
   const all: readonly string[] = nodes.map(({ name }) => name);
   const allPools = [...new Set(nodes.flatMap(({ pool }) => pool ?? []))];
   expectKnown(names, all, 'node', (word) => {
@@ -23,15 +31,24 @@ export function chooseNodes({ nodes }: Pick<Cluster, 'nodes'>, { names, pools, i
     const owner = nodes.find(({ name, address }) => address.openFor(name) === word);
     return owner && `write the name of the node with that address: ${owner.name}`;
   });
-  expectKnown(pools, allPools, 'node in the pool', (word) => (all.includes(word) ? `${word} is a node. Name it without --pool` : undefined));
-  return nodes.filter(({ name, pool = '' }) => isAll || names.includes(name) || pools.includes(pool)).map(({ name }) => name);
+  expectKnown(pools, allPools, 'node in the pool', (word) =>
+    all.includes(word) ? `${word} is a node. Name it without --pool` : undefined,
+  );
+  return nodes
+    .filter(({ name, pool = '' }) => isAll || names.includes(name) || pools.includes(pool))
+    .map(({ name }) => name);
 }
 
 const HOW = 'name nodes, or pools with --pool POOL, or use only --all';
 
 const plain = (name: string): string => name.toLowerCase().replaceAll(/[-_.]/g, '');
 
-function expectKnown(given: readonly string[], known: readonly string[], what: string, explain: (word: string) => string | undefined): void {
+function expectKnown(
+  given: readonly string[],
+  known: readonly string[],
+  what: string,
+  explain: (word: string) => string | undefined,
+): void {
   const unknown = given.find((name) => !known.includes(name));
   if (unknown === undefined) return;
   // Numbered names differ in few letters, so a similar one is another machine, and no correction.

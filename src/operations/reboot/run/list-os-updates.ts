@@ -1,8 +1,7 @@
 import pLimit from 'p-limit';
 import { familyOf } from '../../../catalogue/distributions.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import type { OsUpdates } from '../../../facts/machine/os-updates.ts';
-import { UPDATES_SCRIPTS, parseOsUpdates } from '../../../facts/machine/os-updates.ts';
+import { UPDATES_SCRIPTS, parseOsUpdates, type OsUpdates } from '../../../facts/machine/os-updates.ts';
 import { hostOfNode } from '../../../facts/observed.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import { toHostId } from '../../../plan/plan.ts';
@@ -18,11 +17,20 @@ const TIMEOUT_MS = 300_000;
 /** All of them ask the same mirror. */
 const AT_ONCE = 16;
 
-/** The available updates by node. Nodes that cannot list theirs are reported and left out. Throws `refused` if a run would rely on lists that are out of date. */
-export async function listOsUpdates(names: readonly string[], snapshot: Snapshot, context: SettleContext): Promise<ReadonlyMap<string, OsUpdates>> {
+/**
+ * The available updates by node. Nodes that cannot list theirs are reported and left out.
+ * Throws `refused` if a run would rely on lists that are out of date.
+ */
+export async function listOsUpdates(
+  names: readonly string[],
+  snapshot: Snapshot,
+  context: SettleContext,
+): Promise<ReadonlyMap<string, OsUpdates>> {
   context.onProgress(`asking ${count(names.length, 'node')} for updates`);
   const limit = pLimit(AT_ONCE);
-  const updates = new Map((await Promise.all(names.map((name) => limit(() => updatesOf(name, snapshot, context))))).flat());
+  const updates = new Map(
+    (await Promise.all(names.map((name) => limit(() => updatesOf(name, snapshot, context))))).flat(),
+  );
   for (const program of new Set([...updates.values()].flatMap(({ rebooters }) => rebooters))) {
     const nodes = [...updates].flatMap(([name, { rebooters }]) => (rebooters.includes(program) ? [name] : []));
     context.onProgress(`warning: ${program} may reboot ${nameRanges(nodes)} by itself, while another node is down`);
@@ -31,13 +39,19 @@ export async function listOsUpdates(names: readonly string[], snapshot: Snapshot
   return updates;
 }
 
-async function updatesOf(name: string, snapshot: Snapshot, { fleet, signal, onProgress }: SettleContext): Promise<readonly (readonly [string, OsUpdates])[]> {
+async function updatesOf(
+  name: string,
+  snapshot: Snapshot,
+  { fleet, signal, onProgress }: SettleContext,
+): Promise<readonly (readonly [string, OsUpdates])[]> {
   const [host, facts] = [fleet.get(toHostId(name)), hostOfNode(snapshot, name)];
   if (host === undefined || facts.state !== 'known') return [];
   const manager = familyOf(facts.value.platform)?.packageManager;
   try {
     if (manager === undefined) throw new AppError('remote-failed', 'its distribution uses neither apt nor dnf');
-    return [[name, parseOsUpdates(manager, await host.read(UPDATES_SCRIPTS[manager], { signal, timeoutMs: TIMEOUT_MS }))]];
+    return [
+      [name, parseOsUpdates(manager, await host.read(UPDATES_SCRIPTS[manager], { signal, timeoutMs: TIMEOUT_MS }))],
+    ];
   } catch (error) {
     const fact = unseenFact(error, signal);
     if (fact.state !== 'known') onProgress(`${name}: ${fact.why}`);
@@ -47,14 +61,21 @@ async function updatesOf(name: string, snapshot: Snapshot, { fleet, signal, onPr
 
 /** Old lists would report a node as up to date. */
 function judgeSources(updates: ReadonlyMap<string, OsUpdates>, { purpose, onProgress }: SettleContext): void {
-  const allowed = purpose.kind === 'run' ? purpose.consents.allowed.filter(({ code }) => code === DEAD_PACKAGE_SOURCE) : [];
+  const allowed =
+    purpose.kind === 'run' ? purpose.consents.allowed.filter(({ code }) => code === DEAD_PACKAGE_SOURCE) : [];
   const lacking = [...updates].filter(([, { deadSources }]) => deadSources.length > 0);
-  const linesOf = (some: typeof lacking): readonly string[] => some.map(([name, { deadSources }]) => `${name}: ${deadSources[0] ?? ''}`);
+  const linesOf = (some: typeof lacking): readonly string[] =>
+    some.map(([name, { deadSources }]) => `${name}: ${deadSources[0] ?? ''}`);
   const open = lacking.filter(([name]) => !allowed.some(({ node }) => node === undefined || node === name));
   if (purpose.kind === 'run' && open.length > 0)
-    throw new AppError('refused', `a source of packages does not answer on ${nameRanges(open.map(([name]) => name))}, so updates may be missing; nothing was changed`, {
-      details: linesOf(open),
-      hint: `correct the sources. To install what the others have, add --allow ${DEAD_PACKAGE_SOURCE}`,
-    });
+    throw new AppError(
+      'refused',
+      `a source of packages does not answer on ${nameRanges(open.map(([name]) => name))}, ` +
+        'so updates may be missing; nothing was changed',
+      {
+        details: linesOf(open),
+        hint: `correct the sources. To install what the others have, add --allow ${DEAD_PACKAGE_SOURCE}`,
+      },
+    );
   for (const line of linesOf(lacking)) onProgress(`warning ${DEAD_PACKAGE_SOURCE} ${line}`);
 }

@@ -3,8 +3,7 @@ import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { DeployPlan } from '../../../planners/board/step-types.ts';
 import type { NodeWork } from '../plan/node-turn.ts';
 import { planDrains, planUncordons } from '../plan/plan-cordons.ts';
-import { planReboots } from '../plan/plan-reboots.ts';
-import type { RebootsInput } from '../plan/plan-reboots.ts';
+import { planReboots, type RebootsInput } from '../plan/plan-reboots.ts';
 import { count } from '../../../util/count.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { unallowedOf, workloadFlags } from '../../../app/consents/workload-consents.ts';
@@ -12,15 +11,12 @@ import { kubeletSettingsOf } from '../../../app/deploy/kubelet-settings-of.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import { checkWellFormed, toJson } from '../../../app/plans/plan-json.ts';
-import { runnableFor } from '../../../app/plans/runnable-plan.ts';
-import type { RunnablePlan } from '../../../app/plans/runnable-plan.ts';
+import { runnableFor, type RunnablePlan } from '../../../app/plans/runnable-plan.ts';
 import { refuseRejectedPods } from '../../../app/refusals/refuse-rejected-pods.ts';
 import { judgeWorkloads } from '../../../app/workloads/judge-workloads.ts';
-import type { NodeChoice } from './choose-nodes.ts';
-import { chooseNodes } from './choose-nodes.ts';
+import { chooseNodes, type NodeChoice } from './choose-nodes.ts';
 import { listOsUpdates } from './list-os-updates.ts';
-import type { RebootContext } from './look-for-maintenance.ts';
-import { lookAfterReboots, lookForMaintenance, withOnly } from './look-for-maintenance.ts';
+import { lookAfterReboots, lookForMaintenance, withOnly, type RebootContext } from './look-for-maintenance.ts';
 import { DRAINED_ANNOTATION } from '../../../facts/cluster-facts.ts';
 import type { RefusedStep } from '../../../planners/board/draft-board.ts';
 
@@ -35,7 +31,9 @@ export interface RebootRequest extends RebootContext, Pick<RebootsInput, 'reboot
   readonly updates: boolean;
 }
 
-/** Plans `node reboot` and `os update`. Changes nothing. Throws `refused` if etcd cannot spare a chosen control plane. */
+/**
+ * Plans `node reboot` and `os update`. Changes nothing. Throws `refused` if etcd cannot spare a chosen control plane.
+ */
 export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequest): Promise<PlannedMaintenance> {
   const { cluster, desired } = loaded;
   const { reboots, deadlineMs } = request;
@@ -61,16 +59,32 @@ export async function planNodeReboots(loaded: LoadedCluster, request: RebootRequ
     });
   if (rebooted.length > 0) context.onProgress(`continuing an earlier run, which has rebooted ${nameRanges(rebooted)}`);
   const controlPlanes = cluster.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
-  const stops = controlPlanes.length === 1 && work.get(controlPlanes[0] ?? '')?.reboot !== undefined ? ['the API does not answer while the only control plane reboots'] : [];
-  return { ...(await runnable(loaded, snapshot, plan, context)), refused: skipped, notes: [...summaryOf(work), ...risks, ...stops, ...memoryRisks(loaded, work)] };
+  const stops =
+    controlPlanes.length === 1 && work.get(controlPlanes[0] ?? '')?.reboot !== undefined
+      ? ['the API does not answer while the only control plane reboots']
+      : [];
+  return {
+    ...(await runnable(loaded, snapshot, plan, context)),
+    refused: skipped,
+    notes: [...summaryOf(work), ...risks, ...stops, ...memoryRisks(loaded, work)],
+  };
 }
 
-/** The memory of each NUMA node can change with a boot, and the kubelet then rejects its own record (kubernetes#131253). */
+/**
+ * The memory of each NUMA node can change with a boot, and the kubelet then rejects its own record (kubernetes#131253).
+ */
 function memoryRisks({ cluster }: LoadedCluster, work: ReadonlyMap<string, NodeWork>): readonly string[] {
   const settingsOf = kubeletSettingsOf(cluster);
-  const nodes = [...work].flatMap(([node, { reboot }]) => (reboot !== undefined && settingsOf(node)['memoryManagerPolicy'] === 'Static' ? [node] : []));
+  const nodes = [...work].flatMap(([node, { reboot }]) =>
+    reboot !== undefined && settingsOf(node)['memoryManagerPolicy'] === 'Static' ? [node] : [],
+  );
   const fix = "Then delete memory_manager_state in the kubelet's data folder, by default /var/lib/kubelet";
-  return nodes.length === 0 ? [] : [`warning: memoryManagerPolicy is Static on ${nameRanges(nodes)}. With several NUMA nodes, the kubelet may not start after a reboot. ${fix}`];
+  return nodes.length === 0
+    ? []
+    : [
+        `warning: memoryManagerPolicy is Static on ${nameRanges(nodes)}. ` +
+          `With several NUMA nodes, the kubelet may not start after a reboot. ${fix}`,
+      ];
 }
 
 /** An update may have broken the package manager of a node. The next nodes must not get it. */
@@ -79,7 +93,11 @@ function refuseUnfinished(skipped: readonly RefusedStep[], { cluster }: Snapshot
   const stuck = skipped.find(({ hostId = '' }) => DRAINED_ANNOTATION in (nodes[hostId]?.annotations ?? {}));
   if (stuck === undefined) return;
   const hint = 'repair the node, and run the command again. To continue without it, name the other nodes';
-  throw new AppError('refused', `an earlier run has drained ${stuck.hostId ?? ''}, and ${stuck.why}; nothing was changed`, { hint });
+  throw new AppError(
+    'refused',
+    `an earlier run has drained ${stuck.hostId ?? ''}, and ${stuck.why}; nothing was changed`,
+    { hint },
+  );
 }
 
 /** One line for nodes with the same work. */
@@ -87,7 +105,8 @@ function summaryOf(work: ReadonlyMap<string, NodeWork>): readonly string[] {
   const groups = new Map<string, string[]>();
   for (const [node, { updates, reboot }] of work) {
     if (updates === undefined) continue;
-    const then = reboot === undefined ? 'no reboot' : reboot === 'if asked' ? 'a reboot if the system asks for it' : 'a reboot';
+    const then =
+      reboot === undefined ? 'no reboot' : reboot === 'if asked' ? 'a reboot if the system asks for it' : 'a reboot';
     const words = `${count(updates.packages.length, 'package')}, and ${then}`;
     groups.set(words, [...(groups.get(words) ?? []), node]);
   }
@@ -109,20 +128,33 @@ export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequ
   const absent = chosen.filter((name) => !(name in registered));
   const nodes = chosen.filter((name) => name in registered);
   const wrong = nodes.length === 0 ? absent : absent.filter((name) => request.choice.names.includes(name));
-  if (wrong.length > 0) throw new AppError('refused', `the cluster has no node ${nameRanges(wrong)}; nothing was changed`, { hint: 'name only nodes that have joined' });
+  if (wrong.length > 0)
+    throw new AppError('refused', `the cluster has no node ${nameRanges(wrong)}; nothing was changed`, {
+      hint: 'name only nodes that have joined',
+    });
   if (absent.length > 0) context.onProgress(`skipping ${nameRanges(absent)}, which the cluster does not have`);
   const plan = (request.want === 'drained' ? planDrains : planUncordons)({ cluster, desired, snapshot, nodes });
   return { ...(await runnable(loaded, snapshot, plan, context)), notes: [] };
 }
 
-async function runnable({ cluster }: LoadedCluster, snapshot: Snapshot, drafted: DeployPlan, context: SettleContext): Promise<RunnablePlan> {
+async function runnable(
+  { cluster }: LoadedCluster,
+  snapshot: Snapshot,
+  drafted: DeployPlan,
+  context: SettleContext,
+): Promise<RunnablePlan> {
   const { fleet, purpose, signal, onProgress } = context;
   checkWellFormed(drafted);
   const { plan, workloads, allow } = await judgeWorkloads(drafted, { cluster, snapshot }, context);
-  const missing = purpose.kind === 'preview' ? workloadFlags(unallowedOf(workloads ?? [], purpose.allowed ?? [])) : allow;
+  const missing =
+    purpose.kind === 'preview' ? workloadFlags(unallowedOf(workloads ?? [], purpose.allowed ?? [])) : allow;
   if (missing.length > 0) onProgress(`a run needs ${missing.join(' ')}`);
   const asked = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
   if (asked !== undefined && purpose.kind !== 'preview') await refuseRejectedPods(plan, asked, signal);
-  const json = { ...toJson(cluster.wide.name, plan), ...(workloads !== undefined && { workloads }), allow: allow.map((flag) => flag.replace('--allow ', '')) };
+  const json = {
+    ...toJson(cluster.wide.name, plan),
+    ...(workloads !== undefined && { workloads }),
+    allow: allow.map((flag) => flag.replace('--allow ', '')),
+  };
   return { ...runnableFor(cluster, snapshot), fleet, plan, json, refused: [], snapshot, artifacts: new Map() };
 }

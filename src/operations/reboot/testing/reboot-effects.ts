@@ -6,23 +6,31 @@ import { awaitOn } from '../../../sim/run-phases.ts';
 import { settleWorld } from '../../../sim/sim-controllers.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
-import { ScriptFailed } from '../../../sim/work.ts';
-import type { Effect } from '../../../sim/work.ts';
+import { ScriptFailed, type Effect } from '../../../sim/work.ts';
 
 const BOOT_MS = 40_000;
 const READY_SECONDS = 300;
 
-/** What the mirror of a machine offers: `NAME VERSION` in each line. With a third word, the script of the package asks for a reboot. */
+/**
+ * What the mirror of a machine offers: `NAME VERSION` in each line.
+ * With a third word, the script of the package asks for a reboot.
+ */
 export const MIRROR = '/var/lib/apt/lists/mirror';
 
 function newerPackages(machine: SimMachine): readonly (readonly string[])[] {
   const offered = machine.text(MIRROR).split('\n');
-  return offered.map((line) => line.split(' ')).filter(([name = '', version]) => version !== undefined && machine.facts.packages[name] !== version);
+  return offered
+    .map((line) => line.split(' '))
+    .filter(([name = '', version]) => version !== undefined && machine.facts.packages[name] !== version);
 }
 
 /** The answer of apt about updates. */
 export function updatesAnswer(machine: SimMachine): string {
-  return [...newerPackages(machine).map(([name = '', version = '']) => `Inst ${name} [1] (${version} mirror [all])`), COMPLETE_MARK, ''].join('\n');
+  return [
+    ...newerPackages(machine).map(([name = '', version = '']) => `Inst ${name} [1] (${version} mirror [all])`),
+    COMPLETE_MARK,
+    '',
+  ].join('\n');
 }
 
 function want(machine: SimMachine, name: string): void {
@@ -36,7 +44,8 @@ async function reboot(world: SimWorld, machine: SimMachine): Promise<void> {
   if (!machine.has(REBOOTING)) return;
   const isMember = world.memberOf(machine) !== undefined;
   if (isMember) world.startRestart(machine, 'etcd');
-  if (world.machines.size > 1 && world.cluster?.nodes[machine.name]?.isCordoned !== true) world.violations.push(`${machine.name} reboots with its pods`);
+  if (world.machines.size > 1 && world.cluster?.nodes[machine.name]?.isCordoned !== true)
+    world.violations.push(`${machine.name} reboots with its pods`);
   machine.cut();
   world.done('reboot', machine.name);
   await world.clock.sleep(BOOT_MS, never);

@@ -5,8 +5,9 @@ import type { KubeProxyMode } from '../../../model/kube-proxy-mode.ts';
 import type { Owner } from '../../../model/part-lists.ts';
 
 /**
- * kubeadm's kube-proxy requests no processor time, so on a busy node it gets almost none. Its rules then still lead to pods that have ended, such as the replica of CoreDNS that
- * a drain has moved. Older clusters get no request unasked, because on a full node it would push out another pod.
+ * kubeadm's kube-proxy requests no processor time, so on a busy node it gets almost none. Its rules then still lead to
+ * pods that have ended, such as the replica of CoreDNS that a drain has moved.
+ * Older clusters get no request unasked, because on a full node it would push out another pod.
  */
 const REQUEST = sharedDocument({
   apiVersion: 'apps/v1',
@@ -38,7 +39,12 @@ const BY_MODE: Readonly<Record<KubeProxyMode, AppliedPart>> = {
   iptables: kubeProxy,
   nftables: { ...kubeProxy, kernelFeatures: { nf_tables: 'kube-proxy in the mode nftables' } },
   // kube-proxy loads these modules itself.
-  ipvs: { ...kubeProxy, kernelFeatures: Object.fromEntries(['dummy', 'ip_set', 'ip_vs', 'xt_set'].map((name) => [name, 'kube-proxy in the mode ipvs'])) },
+  ipvs: {
+    ...kubeProxy,
+    kernelFeatures: Object.fromEntries(
+      ['dummy', 'ip_set', 'ip_vs', 'xt_set'].map((name) => [name, 'kube-proxy in the mode ipvs']),
+    ),
+  },
   none: { name: kubeProxy.name, owner: 'user', title: kubeProxy.title, documents: () => [] },
 };
 

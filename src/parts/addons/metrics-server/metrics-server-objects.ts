@@ -1,7 +1,6 @@
 import type { Release } from '../../../catalogue/release.ts';
 import type { Features } from '../../../model/features.ts';
-import { sharedDocument } from '../../../model/scope.ts';
-import type { SharedDocument } from '../../../model/scope.ts';
+import { sharedDocument, type SharedDocument } from '../../../model/scope.ts';
 import { spreadOverNodes } from '../spread.ts';
 
 const NAMESPACE = 'kube-system';
@@ -16,13 +15,19 @@ interface MeteredCluster {
   readonly defaults: Features;
 }
 
-/** metrics-server with two replicas on different nodes, as in its own documentation for high availability. The last document is the Deployment. */
+/**
+ * metrics-server with two replicas on different nodes, as in its own documentation for high availability.
+ * The last document is the Deployment.
+ */
 export function metricsServerObjects({ images }: Release, cluster: MeteredCluster): readonly SharedDocument[] {
   return [...accessObjects(), ...serviceObjects(), deployment(images['metrics-server'], cluster)];
 }
 
 function accessObjects(): readonly SharedDocument[] {
-  const binding = (name: 'metrics-server:system:auth-delegator' | 'system:metrics-server', role: 'system:auth-delegator' | 'system:metrics-server') =>
+  const binding = (
+    name: 'metrics-server:system:auth-delegator' | 'system:metrics-server',
+    role: 'system:auth-delegator' | 'system:metrics-server',
+  ) =>
     sharedDocument({
       apiVersion: `${RBAC}/v1`,
       kind: 'ClusterRoleBinding',
@@ -75,7 +80,12 @@ function serviceObjects(): readonly SharedDocument[] {
       metadata: METADATA,
       spec: { selector: LABELS, ports: [{ name: 'https', port: 443, protocol: 'TCP', targetPort: 'https' }] },
     }),
-    sharedDocument({ apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: METADATA, spec: { minAvailable: 1, selector: { matchLabels: LABELS } } }),
+    sharedDocument({
+      apiVersion: 'policy/v1',
+      kind: 'PodDisruptionBudget',
+      metadata: METADATA,
+      spec: { minAvailable: 1, selector: { matchLabels: LABELS } },
+    }),
     sharedDocument({
       apiVersion: 'apiregistration.k8s.io/v1',
       kind: 'APIService',
@@ -92,22 +102,48 @@ function serviceObjects(): readonly SharedDocument[] {
   ];
 }
 
-const ARGS = ['--cert-dir=/tmp', '--secure-port=10250', '--kubelet-preferred-address-types=InternalIP', '--kubelet-use-node-status-port', '--metric-resolution=15s'] as const;
+const ARGS = [
+  '--cert-dir=/tmp',
+  '--secure-port=10250',
+  '--kubelet-preferred-address-types=InternalIP',
+  '--kubelet-use-node-status-port',
+  '--metric-resolution=15s',
+] as const;
 
-/** Nobody can verify serving certificates that kubelets sign themselves. Those of the cluster's CA metrics-server verifies with the CA of its service account. */
-const argsOf = (defaults: Features) => (defaults.has('signed-kubelet-certificates') ? ARGS : ([...ARGS, '--kubelet-insecure-tls'] as const));
+/**
+ * Nobody can verify serving certificates that kubelets sign themselves.
+ * Those of the cluster's CA metrics-server verifies with the CA of its service account.
+ */
+const argsOf = (defaults: Features) =>
+  defaults.has('signed-kubelet-certificates') ? ARGS : ([...ARGS, '--kubelet-insecure-tls'] as const);
 
 const probe = <const P extends '/livez' | '/readyz'>(path: P) =>
-  ({ httpGet: { path, port: 'https', scheme: 'HTTPS' }, periodSeconds: 5, failureThreshold: 3, initialDelaySeconds: 0 }) as const;
+  ({
+    httpGet: { path, port: 'https', scheme: 'HTTPS' },
+    periodSeconds: 5,
+    failureThreshold: 3,
+    initialDelaySeconds: 0,
+  }) as const;
 
-/** metrics-server makes RSA keys before it listens. Without a startup probe, the kubelet ends it after 15 s, so it never starts on a slow node. On a busy one, a restart would only add load. */
+/**
+ * metrics-server makes RSA keys before it listens. Without a startup probe, the kubelet ends it after 15 s, so it never
+ * starts on a slow node. On a busy one, a restart would only add load.
+ */
 function probesOf(defaults: Features) {
-  if (!defaults.has('patient-metrics-probes')) return { livenessProbe: probe('/livez'), readinessProbe: probe('/readyz') } as const;
+  if (!defaults.has('patient-metrics-probes'))
+    return { livenessProbe: probe('/livez'), readinessProbe: probe('/readyz') } as const;
   const livenessProbe = { ...probe('/livez'), timeoutSeconds: 5, failureThreshold: 24 } as const;
-  return { startupProbe: { ...livenessProbe, failureThreshold: 60 }, livenessProbe, readinessProbe: { ...probe('/readyz'), timeoutSeconds: 5 } } as const;
+  return {
+    startupProbe: { ...livenessProbe, failureThreshold: 60 },
+    livenessProbe,
+    readinessProbe: { ...probe('/readyz'), timeoutSeconds: 5 },
+  } as const;
 }
 
-function deployment(image: Release['images']['metrics-server'], { isSingleNode, defaults }: MeteredCluster): SharedDocument {
+function deployment(
+  image: Release['images']['metrics-server'],
+  { isSingleNode, defaults }: MeteredCluster,
+): SharedDocument {
   return sharedDocument({
     apiVersion: 'apps/v1',
     kind: 'Deployment',

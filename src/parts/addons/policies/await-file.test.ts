@@ -12,6 +12,8 @@ it.each([
   const folder = mkdtempSync(join(tmpdir(), 'kw-probe-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const sleep = `n=0; sleep() { printf .; n=$((n + 1)); [ "$n" -ne ${appearsIn} ] || : > ${folder}/file; }`;
-  const { status, stdout } = spawnSync('sh', ['-c', `${sleep}\n${AWAIT_FILE}`, 'probe', `${folder}/file`], { encoding: 'utf8' });
+  const { status, stdout } = spawnSync('sh', ['-c', `${sleep}\n${AWAIT_FILE}`, 'probe', `${folder}/file`], {
+    encoding: 'utf8',
+  });
   expect({ status, pauses: stdout.length }).toEqual(expected);
 });

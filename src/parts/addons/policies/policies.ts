@@ -11,10 +11,16 @@ export const policies: Addon = {
   title: 'the network policy controller',
   steps: { install: 'enforce network policies', remove: 'stop enforcing network policies' },
   // Older clusters may have policies that never had an effect, so they enforce them only if the file asks for it.
-  isWanted: ({ wide: { network }, defaults }, plugin) => plugin.lacksPolicies && (network.policy === undefined ? defaults.has('network-policies') : network.policy === 'enabled'),
+  isWanted: ({ wide: { network }, defaults }, plugin) =>
+    plugin.lacksPolicies &&
+    (network.policy === undefined ? defaults.has('network-policies') : network.policy === 'enabled'),
   artifacts: {
     nodeImages: ['kube-router'],
-    archive: { name: 'images-policy', why: 'which the cluster needs to enforce NetworkPolicies', otherwise: ', or write policy: disabled under spec.network in the cluster file' },
+    archive: {
+      name: 'images-policy',
+      why: 'which the cluster needs to enforce NetworkPolicies',
+      otherwise: ', or write policy: disabled under spec.network in the cluster file',
+    },
   },
   objects: objectRefs(
     'kube-system',
@@ -25,5 +31,8 @@ export const policies: Addon = {
   leftovers: { chains: ['KUBE-ROUTER-FORWARD', 'KUBE-ROUTER-INPUT', 'KUBE-ROUTER-OUTPUT'] },
   documents: ({ wide, release }) => policyObjects(wide, release),
   // Without the controller, its rules would remain on the nodes.
-  cleanup: { title: 'pods that remove the rules of network policies', documents: ({ release, wide }) => policyRemovalObjects(release, wide) },
+  cleanup: {
+    title: 'pods that remove the rules of network policies',
+    documents: ({ release, wide }) => policyRemovalObjects(release, wide),
+  },
 };

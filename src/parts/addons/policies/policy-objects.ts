@@ -1,8 +1,13 @@
 import type { Release } from '../../../catalogue/release.ts';
 import type { ClusterWide } from '../../../model/cluster.ts';
-import { sharedDocument, text } from '../../../model/scope.ts';
-import type { SharedDocument } from '../../../model/scope.ts';
-import { AWAIT_FILE, DUAL_STACK_PROGRAMS, DUAL_STACK_REMOVAL, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
+import { sharedDocument, text, type SharedDocument } from '../../../model/scope.ts';
+import {
+  AWAIT_FILE,
+  DUAL_STACK_PROGRAMS,
+  DUAL_STACK_REMOVAL,
+  POLICY_PROGRAMS,
+  POLICY_REMOVAL,
+} from './policy-programs.ts';
 
 const NAMESPACE = 'kube-system';
 const NAME = 'kube-router-netpol';
@@ -12,11 +17,19 @@ const RBAC = 'rbac.authorization.k8s.io';
 
 export const POLICY_WORKLOAD = `${NAMESPACE}/DaemonSet/${NAME}`;
 
-/** Runs kube-router's policy controller on every node. It enforces NetworkPolicies next to flannel. The last document is the DaemonSet. */
+/**
+ * Runs kube-router's policy controller on every node. It enforces NetworkPolicies next to flannel.
+ * The last document is the DaemonSet.
+ */
 export function policyObjects(wide: ClusterWide, release: Release): readonly SharedDocument[] {
   return [
     sharedDocument({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: METADATA }),
-    sharedDocument({ apiVersion: `${RBAC}/v1`, kind: 'ClusterRole', metadata: { name: NAME }, rules: rulesFor(release) }),
+    sharedDocument({
+      apiVersion: `${RBAC}/v1`,
+      kind: 'ClusterRole',
+      metadata: { name: NAME },
+      rules: rulesFor(release),
+    }),
     sharedDocument({
       apiVersion: `${RBAC}/v1`,
       kind: 'ClusterRoleBinding',
@@ -24,7 +37,12 @@ export function policyObjects(wide: ClusterWide, release: Release): readonly Sha
       roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: NAME },
       subjects: [{ kind: 'ServiceAccount', ...METADATA }],
     }),
-    sharedDocument({ apiVersion: 'v1', kind: 'ConfigMap', metadata: METADATA, data: wide.network.ipv6 === undefined ? POLICY_PROGRAMS : DUAL_STACK_PROGRAMS }),
+    sharedDocument({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: METADATA,
+      data: wide.network.ipv6 === undefined ? POLICY_PROGRAMS : DUAL_STACK_PROGRAMS,
+    }),
     daemonSet(controller(wide, release)),
   ];
 }
@@ -32,22 +50,34 @@ export function policyObjects(wide: ClusterWide, release: Release): readonly Sha
 /** The DaemonSet with pods that remove the controller's rules from their nodes. They are ready when that is done. */
 export function policyRemovalObjects({ images }: Release, { network }: ClusterWide): readonly SharedDocument[] {
   const removal = network.ipv6 === undefined ? POLICY_REMOVAL : DUAL_STACK_REMOVAL;
-  const remover = sharedDocument({ ...container(images), command: ['sh', '-c', removal], readinessProbe: whenThere('/run/policies/removed') });
+  const remover = sharedDocument({
+    ...container(images),
+    command: ['sh', '-c', removal],
+    readinessProbe: whenThere('/run/policies/removed'),
+  });
   return [daemonSet(remover)];
 }
 
-/** The controller only reads. Upstream's program also watches objects for its router and its service proxy. Only its version 2.1 needs `endpoints`. */
+/**
+ * The controller only reads. Upstream's program also watches objects for its router and its service proxy.
+ * Only its version 2.1 needs `endpoints`.
+ */
 function rulesFor({ imageSet }: Release) {
   const isWhole = imageSet === 'published';
   const read = ['get', 'list', 'watch'] as const;
   return [
-    { apiGroups: [''], resources: ['namespaces', 'nodes', 'pods', ...(isWhole ? (['endpoints', 'services'] as const) : [])], verbs: read },
+    {
+      apiGroups: [''],
+      resources: ['namespaces', 'nodes', 'pods', ...(isWhole ? (['endpoints', 'services'] as const) : [])],
+      verbs: read,
+    },
     { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: read },
     ...(isWhole ? [{ apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: read } as const] : []),
   ] as const;
 }
 
-const whenThere = <const P extends string>(path: P) => ({ exec: { command: ['sh', '-c', AWAIT_FILE, 'probe', path] }, periodSeconds: 1, timeoutSeconds: 10 }) as const;
+const whenThere = <const P extends string>(path: P) =>
+  ({ exec: { command: ['sh', '-c', AWAIT_FILE, 'probe', path] }, periodSeconds: 1, timeoutSeconds: 10 }) as const;
 
 function container(images: Release['images']) {
   return {
@@ -80,7 +110,9 @@ function controller({ network, endpoint }: ClusterWide, { images }: Release): Sh
       '--run-service-proxy=false',
       '--run-loadbalancer=false',
       text`--service-cluster-ip-range=${network.serviceCIDR}`,
-      ...(network.ipv6 === undefined ? [] : [text`--service-cluster-ip-range=${network.ipv6.serviceCIDR}`, text`--enable-ipv6=true`]),
+      ...(network.ipv6 === undefined
+        ? []
+        : [text`--service-cluster-ip-range=${network.ipv6.serviceCIDR}`, text`--enable-ipv6=true`]),
       // The health port would listen on all addresses of the node. Upstream's program serves its profiles there too.
       '--health-port=0',
     ],
@@ -95,7 +127,9 @@ function controller({ network, endpoint }: ClusterWide, { images }: Release): Sh
     startupProbe: { ...whenThere('/run/policies/applied'), failureThreshold: 75 },
     // The controller writes its rules at least every 5 minutes.
     livenessProbe: {
-      exec: { command: ['sh', '-c', '[ ! -e /run/policies/applied ] || find /run/policies/applied -mmin -11 | grep -q .'] },
+      exec: {
+        command: ['sh', '-c', '[ ! -e /run/policies/applied ] || find /run/policies/applied -mmin -11 | grep -q .'],
+      },
       periodSeconds: 60,
       timeoutSeconds: 10,
     },

@@ -6,8 +6,19 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { DUAL_STACK_PROGRAMS, POLICY_PROGRAMS, POLICY_REMOVAL } from './policy-programs.ts';
 
 const KERNEL = [
-  ...['*filter', ':INPUT ACCEPT [0:0]', ':KUBE-SERVICES - [0:0]', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-OLD - [0:0]'],
-  ...['-A INPUT -j KUBE-ROUTER-INPUT', '-A KUBE-SERVICES -j REJECT', '-A KUBE-ROUTER-INPUT -s 10.0.0.1/32 -j KUBE-POD-FW-OLD', 'COMMIT'],
+  ...[
+    '*filter',
+    ':INPUT ACCEPT [0:0]',
+    ':KUBE-SERVICES - [0:0]',
+    ':KUBE-ROUTER-INPUT - [0:0]',
+    ':KUBE-POD-FW-OLD - [0:0]',
+  ],
+  ...[
+    '-A INPUT -j KUBE-ROUTER-INPUT',
+    '-A KUBE-SERVICES -j REJECT',
+    '-A KUBE-ROUTER-INPUT -s 10.0.0.1/32 -j KUBE-POD-FW-OLD',
+    'COMMIT',
+  ],
 ];
 let root = '';
 
@@ -19,7 +30,8 @@ beforeAll(() => {
     chmodSync(join(root, path), 0o755);
   };
   for (const directory of ['programs', 'real', 'backend']) mkdirSync(join(root, directory));
-  for (const [name, text] of Object.entries(POLICY_PROGRAMS)) put(`programs/${name}`, text.replaceAll('/run/policies', root));
+  for (const [name, text] of Object.entries(POLICY_PROGRAMS))
+    put(`programs/${name}`, text.replaceAll('/run/policies', root));
   put('backend/iptables-save', `#!/bin/sh\ncat <<'END'\n${KERNEL.join('\n')}\nEND\n`);
   put('backend/iptables-restore', `#!/bin/sh\necho "$*" > ${root}/words; cat > ${root}/restored\n`);
   put('programs/ip6tables-restore', DUAL_STACK_PROGRAMS['ip6tables-restore'].replaceAll('/run/policies', root));
@@ -28,13 +40,22 @@ beforeAll(() => {
   put('backend/iptables', '#!/bin/sh\nprintf \'%s\\n\' "$@"\n');
   put('real/xtables-nft-multi', `#!/bin/sh\nname=$1; shift; exec "${root}/backend/$name" "$@"\n`);
   // The wrappers of upstream's image, on a read-only root.
-  for (const name of ['iptables', 'iptables-save', 'iptables-restore']) put(`real/${name}`, '#!/bin/sh\necho No valid subcommand given >&2; exit 1\n');
-  put('real/ipset', `#!/bin/sh\nprintf '%s\\n' 'create KUBE-SRC-A hash:ip' 'add KUBE-SRC-A 10.0.0.1' 'create others hash:ip' 'add others 9.9.9.9'\n`);
+  for (const name of ['iptables', 'iptables-save', 'iptables-restore'])
+    put(`real/${name}`, '#!/bin/sh\necho No valid subcommand given >&2; exit 1\n');
+  put(
+    'real/ipset',
+    "#!/bin/sh\nprintf '%s\\n' 'create KUBE-SRC-A hash:ip' " +
+      "'add KUBE-SRC-A 10.0.0.1' 'create others hash:ip' 'add others 9.9.9.9'\n",
+  );
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
 const run = (program: keyof typeof DUAL_STACK_PROGRAMS, args: readonly string[], input = ''): readonly string[] =>
-  execFileSync(join(root, 'programs', program), args, { input, encoding: 'utf8', env: { PATH: `${root}/programs:${root}/real:${process.env['PATH'] ?? ''}` } })
+  execFileSync(join(root, 'programs', program), args, {
+    input,
+    encoding: 'utf8',
+    env: { PATH: `${root}/programs:${root}/real:${process.env['PATH'] ?? ''}` },
+  })
     .trim()
     .split('\n');
 
@@ -44,23 +65,47 @@ it('shows kube-router only its own chains and sets', () => {
 });
 
 it('gives IPv6 rules the names that their sets have, and lets pods find their neighbors', () => {
-  const rule = (prefix: string): string => `-A KUBE-NWPLCY-A -m set --match-set ${prefix}KUBE-SRC-A src -m set --match-set inet6:KUBE-DST-A dst -j RETURN`;
+  const rule = (prefix: string): string =>
+    `-A KUBE-NWPLCY-A -m set --match-set ${prefix}KUBE-SRC-A src -m set --match-set inet6:KUBE-DST-A dst -j RETURN`;
   run('ip6tables-restore', [], ['*filter', ':KUBE-POD-FW-A - [0:0]', rule(''), 'COMMIT', ''].join('\n'));
-  const neighbors = [135, 136].map((type) => `-I KUBE-POD-FW-A 1 -p ipv6-icmp -m icmp6 --icmpv6-type ${type} -j RETURN`);
-  expect(readFileSync(join(root, 'restored6'), 'utf8').trim().split('\n')).toEqual(['*filter', ':KUBE-POD-FW-A - [0:0]', rule('inet6:'), ...neighbors, 'COMMIT']);
+  const neighbors = [135, 136].map(
+    (type) => `-I KUBE-POD-FW-A 1 -p ipv6-icmp -m icmp6 --icmpv6-type ${type} -j RETURN`,
+  );
+  expect(readFileSync(join(root, 'restored6'), 'utf8').trim().split('\n')).toEqual([
+    '*filter',
+    ':KUBE-POD-FW-A - [0:0]',
+    rule('inet6:'),
+    ...neighbors,
+    'COMMIT',
+  ]);
 });
 
-it('has it replace only these, without the rule that would overrule others, and with comments that the kernel takes', () => {
-  const long = `-A KUBE-POD-FW-NEW -m comment --comment "run through nw policy ${'x'.repeat(253)}" -j DROP`;
-  const accept = '-A KUBE-ROUTER-INPUT -m mark --mark 0x20000/0x20000 -j ACCEPT';
-  run('iptables-restore', ['--wait', '-T', 'filter'], ['*filter', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-NEW - [0:0]', long, accept, 'COMMIT', ''].join('\n'));
-  const restored = readFileSync(join(root, 'restored'), 'utf8').trim().split('\n');
-  expect(readFileSync(join(root, 'words'), 'utf8').trim()).toBe('--noflush --wait -T filter');
-  expect(restored.filter((line) => !line.includes('xxx'))).toEqual([
-    ...['*filter', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-NEW - [0:0]', ':KUBE-POD-FW-OLD - [0:0]', '-X KUBE-POD-FW-OLD', 'COMMIT'],
-  ]);
-  expect(/--comment "([^"]*)" -j DROP/.exec(restored.join('\n'))?.[1]?.length).toBeLessThan(256);
-});
+it(
+  'has it replace only these, without the rule that would overrule others, ' +
+    'and with comments that the kernel takes',
+  () => {
+    const long = `-A KUBE-POD-FW-NEW -m comment --comment "run through nw policy ${'x'.repeat(253)}" -j DROP`;
+    const accept = '-A KUBE-ROUTER-INPUT -m mark --mark 0x20000/0x20000 -j ACCEPT';
+    run(
+      'iptables-restore',
+      ['--wait', '-T', 'filter'],
+      ['*filter', ':KUBE-ROUTER-INPUT - [0:0]', ':KUBE-POD-FW-NEW - [0:0]', long, accept, 'COMMIT', ''].join('\n'),
+    );
+    const restored = readFileSync(join(root, 'restored'), 'utf8').trim().split('\n');
+    expect(readFileSync(join(root, 'words'), 'utf8').trim()).toBe('--noflush --wait -T filter');
+    expect(restored.filter((line) => !line.includes('xxx'))).toEqual([
+      ...[
+        '*filter',
+        ':KUBE-ROUTER-INPUT - [0:0]',
+        ':KUBE-POD-FW-NEW - [0:0]',
+        ':KUBE-POD-FW-OLD - [0:0]',
+        '-X KUBE-POD-FW-OLD',
+        'COMMIT',
+      ],
+    ]);
+    expect(/--comment "([^"]*)" -j DROP/.exec(restored.join('\n'))?.[1]?.length).toBeLessThan(256);
+  },
+);
 
 it('keeps one copy of a rule that an iptables with a broken check has added twice', () => {
   const rule = '-A KUBE-ROUTER-INPUT -d 10.96.0.0/16 -j RETURN';
@@ -70,13 +115,30 @@ it('keeps one copy of a rule that an iptables with a broken check has added twic
 });
 
 it('passes single commands on, but lets none of them overrule the rules of others', () => {
-  const words = ['-A', 'KUBE-NWPLCY-TAIL', '--comment', 'accept netpol-ok', '-m', 'mark', '--mark', '0x20000/0x20000', '-j'];
+  const words = [
+    '-A',
+    'KUBE-NWPLCY-TAIL',
+    '--comment',
+    'accept netpol-ok',
+    '-m',
+    'mark',
+    '--mark',
+    '0x20000/0x20000',
+    '-j',
+  ];
   expect(run('iptables', [...words, 'ACCEPT', '--wait'])).toEqual([...words, 'RETURN', '--wait']);
-  expect(run('iptables', ['-A', 'KUBE-NWPLCY-COMMON', '-j', 'ACCEPT'])).toEqual(['-A', 'KUBE-NWPLCY-COMMON', '-j', 'ACCEPT']);
+  expect(run('iptables', ['-A', 'KUBE-NWPLCY-COMMON', '-j', 'ACCEPT'])).toEqual([
+    '-A',
+    'KUBE-NWPLCY-COMMON',
+    '-j',
+    'ACCEPT',
+  ]);
 });
 
 it('removes the rules without the wrappers', () => {
   const script = POLICY_REMOVAL.replaceAll('/run/policies', root).replace(/^exec sleep.*$/m, '');
   execFileSync('sh', ['-c', script], { env: { PATH: `${root}/real:${process.env['PATH'] ?? ''}` } });
-  expect(readFileSync(join(root, 'restored'), 'utf8')).toContain('-D INPUT -j KUBE-ROUTER-INPUT\n-X KUBE-ROUTER-INPUT\n-X KUBE-POD-FW-OLD\n');
+  expect(readFileSync(join(root, 'restored'), 'utf8')).toContain(
+    '-D INPUT -j KUBE-ROUTER-INPUT\n-X KUBE-ROUTER-INPUT\n-X KUBE-POD-FW-OLD\n',
+  );
 });

@@ -1,15 +1,17 @@
-import { constant, text } from '../../../model/scope.ts';
-import type { ClusterScoped } from '../../../model/scope.ts';
+import { constant, text, type ClusterScoped } from '../../../model/scope.ts';
 
 /**
- * Programs that come before those of the same name in the PATH of kube-router. kube-router saves the whole filter table and all ipsets, edits them, and writes everything back. Changes that kube-proxy,
- * flannel or a firewall made in between would be lost, and rules of a newer iptables would be damaged (kube-router issues 1248, 1370 and 1372). With these programs, it sees and replaces only its own
- * chains and sets.
+ * Programs that come before those of the same name in the PATH of kube-router. kube-router saves the whole filter table
+ * and all ipsets, edits them, and writes everything back. Changes that kube-proxy, flannel or a firewall made in
+ * between would be lost, and rules of a newer iptables would be damaged (kube-router issues 1248, 1370 and 1372).
+ * With these programs, it sees and replaces only its own chains and sets.
  *
- * They call `xtables-nft-multi` directly. In the image, each iptables command is a wrapper that must change links at its first call, and fails on a read-only root.
+ * They call `xtables-nft-multi` directly. In the image, each iptables command is a wrapper that must change links at
+ * its first call, and fails on a read-only root.
  */
 const programsOf = (tool: ClusterScoped<string>, further: ClusterScoped<string>) => ({
-  // kube-router 2.11 adds its rule that accepts packets (see below) with this command. It warns if that chain is empty, so the rule stays and decides nothing.
+  // kube-router 2.11 adds its rule that accepts packets (see below) with this command.
+  // It warns if that chain is empty, so the rule stays and decides nothing.
   plain: text`#!/bin/sh
 case " $* " in *' --mark 0x20000/0x20000 -j ACCEPT '*)
   for word; do shift; [ "$word" != ACCEPT ] || word=RETURN; set -- "$@" "$word"; done ;;
@@ -21,9 +23,12 @@ saved=$(xtables-nft-multi ${tool}-save "$@") || exit
 printf '%s\\n' "$saved" | grep -E '^([*#]|COMMIT|(:|-A )KUBE-(ROUTER|POD-FW|NWPLCY)-)'
 `,
   // The same transaction removes chains that are not in the new text. Three kinds of rules change on the way:
-  // - kube-router accepts what policies allow before kube-proxy and the node check it. Without that rule, source ranges of load balancers and closed ports still apply.
-  // - The kernel takes comments of up to 255 characters. A single policy with a long name would block all policies, so comments are cut.
-  // - The iptables in upstream's image of kube-router 2.1 does not find existing rules, so each pass adds them again (kube-router issue 1676). Only the first copy stays.
+  // - kube-router accepts what policies allow before kube-proxy and the node check it.
+  //   Without that rule, source ranges of load balancers and closed ports still apply.
+  // - The kernel takes comments of up to 255 characters.
+  //   A single policy with a long name would block all policies, so comments are cut.
+  // - The iptables in upstream's image of kube-router 2.1 does not find existing rules, so each pass adds them again
+  //   (kube-router issue 1676). Only the first copy stays.
   restore: text`#!/bin/sh
 case " $* " in *' --help '*) exec xtables-nft-multi ${tool}-restore "$@" ;; esac
 before=$(xtables-nft-multi ${tool}-save -t filter) || exit
@@ -32,10 +37,12 @@ before=$(xtables-nft-multi ${tool}-save -t filter) || exit
   /^:/ { delete gone[substr($1, 2)] }
   /--mark 0x20000\\/0x20000 -j ACCEPT/ { next }
   /^-A KUBE-ROUTER-/ && seen[$0]++ { next }
-  match($0, /--comment "[^"]*"/) && RLENGTH > 212 { $0 = substr($0, 1, RSTART + 210) "\\"" substr($0, RSTART + RLENGTH) }
+  match($0, /--comment "[^"]*"/) \
+&& RLENGTH > 212 { $0 = substr($0, 1, RSTART + 210) "\\"" substr($0, RSTART + RLENGTH) }
 ${further}  /^COMMIT/ { for (chain in gone) print ":" chain " - [0:0]"; for (chain in gone) print "-X " chain }
   { print }
-' > /run/policies/rules && xtables-nft-multi ${tool}-restore --noflush "$@" < /run/policies/rules && touch /run/policies/applied
+' > /run/policies/rules && xtables-nft-multi ${tool}-restore --noflush "$@" < /run/policies/rules \
+&& touch /run/policies/applied
 `,
 });
 
@@ -47,31 +54,44 @@ printf '%s\\n' "$saved" | grep -E '^(create|add) KUBE-(SRC|DST)-' || :
 `);
 
 /**
- * With two families, kube-router 2.1 keeps two copies of all sets that it has seen, and writes both back. The stale copy may then win. So it sees no sets at all, and this program
- * removes those that no rule uses.
+ * With two families, kube-router 2.1 keeps two copies of all sets that it has seen, and writes both back.
+ * The stale copy may then win. So it sees no sets at all, and this program removes those that no rule uses.
  */
 const DUAL_STACK_IPSET = constant(`#!/bin/sh
 PATH=\${PATH#*:}
 [ "$1" = save ] || exec ipset "$@"
-for set in $(ipset list -terse | awk '$1 == "Name:" { name = $2 } $1 == "References:" && $2 == 0 && name ~ /^(inet6:)?KUBE-(SRC|DST)-/ { print name }'); do ipset destroy "$set" || :; done
+for set in $(ipset list -terse | awk '$1 == "Name:" { name = $2 } $1 == "References:" && $2 == 0 \
+&& name ~ /^(inet6:)?KUBE-(SRC|DST)-/ { print name }'); do ipset destroy "$set" || :; done
 `);
 
 const [IPV4_SETS, ALL_SETS] = [constant('KUBE-(SRC|DST)-'), constant('(inet6:)?KUBE-(SRC|DST)-')];
 const IPV4 = programsOf(constant('iptables'), constant(''));
 
 /**
- * Corrects two faults of kube-router 2.1. Its IPv6 sets have a prefix that its rules lack. And it rejects the packets with which a pod finds its neighbors, although ARP is not
- * filtered either.
+ * Corrects two faults of kube-router 2.1. Its IPv6 sets have a prefix that its rules lack.
+ * And it rejects the packets with which a pod finds its neighbors, although ARP is not filtered either.
  */
 const FOR_IPV6 = constant(`  { gsub(/--match-set KUBE-/, "--match-set inet6:KUBE-") }
   /^:KUBE-POD-FW-/ { pods[substr($1, 2)] }
   /--icmpv6-type 13[56] -j RETURN/ { next }
-  /^COMMIT/ { for (chain in pods) for (type = 135; type <= 136; type++) print "-I " chain " 1 -p ipv6-icmp -m icmp6 --icmpv6-type " type " -j RETURN" }
+  /^COMMIT/ { for (chain in pods) for (type = 135; type <= 136; \
+type++) print "-I " chain " 1 -p ipv6-icmp -m icmp6 --icmpv6-type " type " -j RETURN" }
 `);
 const IPV6 = programsOf(constant('ip6tables'), FOR_IPV6);
 
-export const POLICY_PROGRAMS = { iptables: IPV4.plain, 'iptables-save': IPV4.save, 'iptables-restore': IPV4.restore, ipset: IPSET };
-export const DUAL_STACK_PROGRAMS = { ...POLICY_PROGRAMS, ip6tables: IPV6.plain, 'ip6tables-save': IPV6.save, 'ip6tables-restore': IPV6.restore, ipset: DUAL_STACK_IPSET };
+export const POLICY_PROGRAMS = {
+  iptables: IPV4.plain,
+  'iptables-save': IPV4.save,
+  'iptables-restore': IPV4.restore,
+  ipset: IPSET,
+};
+export const DUAL_STACK_PROGRAMS = {
+  ...POLICY_PROGRAMS,
+  ip6tables: IPV6.plain,
+  'ip6tables-save': IPV6.save,
+  'ip6tables-restore': IPV6.restore,
+  ipset: DUAL_STACK_IPSET,
+};
 
 const chainRemoval = (tool: ClusterScoped<string>) => text`xtables-nft-multi ${tool}-save -t filter | awk '
   function ours(name) { return name ~ /^KUBE-(ROUTER|POD-FW|NWPLCY)-/ }
@@ -90,10 +110,14 @@ exec sleep 2147483647
 
 /** Removes everything that kube-router has written on a node, for a cluster that no longer enforces policies. */
 export const POLICY_REMOVAL = removalOf(chainRemoval(constant('iptables')), IPV4_SETS);
-export const DUAL_STACK_REMOVAL = removalOf(text`${chainRemoval(constant('iptables'))}\n${chainRemoval(constant('ip6tables'))}`, ALL_SETS);
+export const DUAL_STACK_REMOVAL = removalOf(
+  text`${chainRemoval(constant('iptables'))}\n${chainRemoval(constant('ip6tables'))}`,
+  ALL_SETS,
+);
 
 /**
- * A probe that waits up to 4 s for the file `$1`. So the pod is ready as soon as the file exists, and not at the next probe. It counts without `$(...)`, which the kubelet would
- * read as a variable.
+ * A probe that waits up to 4 s for the file `$1`. So the pod is ready as soon as the file exists, and not at the next
+ * probe. It counts without `$(...)`, which the kubelet would read as a variable.
  */
-export const AWAIT_FILE = 'tries=; until [ -e "$1" ]; do [ "${#tries}" -lt 40 ] || exit 1; tries=x$tries; sleep 0.1; done' as const;
+export const AWAIT_FILE =
+  'tries=; until [ -e "$1" ]; do [ "${#tries}" -lt 40 ] || exit 1; tries=x$tries; sleep 0.1; done' as const;

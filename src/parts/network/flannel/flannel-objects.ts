@@ -1,8 +1,7 @@
 import type { Release } from '../../../catalogue/release.ts';
 import type { ClusterWide } from '../../../model/cluster.ts';
 import type { Features } from '../../../model/features.ts';
-import { sharedDocument, sharedJson, text } from '../../../model/scope.ts';
-import type { SharedDocument } from '../../../model/scope.ts';
+import { sharedDocument, sharedJson, text, type SharedDocument } from '../../../model/scope.ts';
 
 const NAMESPACE = 'kube-flannel';
 export const FLANNEL_WORKLOAD = 'kube-flannel/DaemonSet/kube-flannel-ds';
@@ -17,12 +16,20 @@ const CNI_CONFIG = sharedDocument({
 });
 
 /** flannel with vxlan, as in its own documentation for Kubernetes. The last document is the DaemonSet. */
-export function flannelObjects({ network, endpoint }: ClusterWide, { images }: Release, defaults: Features): readonly SharedDocument[] {
+export function flannelObjects(
+  { network, endpoint }: ClusterWide,
+  { images }: Release,
+  defaults: Features,
+): readonly SharedDocument[] {
   const metadata = { name: 'flannel', namespace: NAMESPACE } as const;
   const rbac = 'rbac.authorization.k8s.io';
   const ipv6 = network.ipv6 && ({ EnableIPv6: true, IPv6Network: network.ipv6.podCIDR } as const);
   return [
-    sharedDocument({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE, labels: { 'pod-security.kubernetes.io/enforce': 'privileged' } } }),
+    sharedDocument({
+      apiVersion: 'v1',
+      kind: 'Namespace',
+      metadata: { name: NAMESPACE, labels: { 'pod-security.kubernetes.io/enforce': 'privileged' } },
+    }),
     sharedDocument({ apiVersion: 'v1', kind: 'ServiceAccount', metadata }),
     sharedDocument({
       apiVersion: `${rbac}/v1`,
@@ -47,7 +54,9 @@ export function flannelObjects({ network, endpoint }: ClusterWide, { images }: R
       metadata: { name: 'kube-flannel-cfg', namespace: NAMESPACE },
       data: {
         'cni-conf.json': sharedJson(CNI_CONFIG),
-        'net-conf.json': sharedJson(sharedDocument({ Network: network.podCIDR, ...ipv6, EnableNFTables: false, Backend: { Type: 'vxlan' } })),
+        'net-conf.json': sharedJson(
+          sharedDocument({ Network: network.podCIDR, ...ipv6, EnableNFTables: false, Backend: { Type: 'vxlan' } }),
+        ),
       },
     }),
     daemonSet(images, { network, endpoint }, defaults),
@@ -55,8 +64,9 @@ export function flannelObjects({ network, endpoint }: ClusterWide, { images }: R
 }
 
 /**
- * flannel reaches the API through the node's own proxy. The address of the service `kubernetes` leads nowhere until kube-proxy has written its rules. A connection that is opened
- * earlier hangs until it times out after 30 s, and a new node has no pod network for so long.
+ * flannel reaches the API through the node's own proxy. The address of the service `kubernetes` leads nowhere until
+ * kube-proxy has written its rules. A connection that is opened earlier hangs until it times out after 30 s, and a new
+ * node has no pod network for so long.
  */
 function environment({ host, port }: ClusterWide['endpoint']) {
   return [
@@ -95,8 +105,9 @@ function initContainers(images: Release['images']) {
 }
 
 /**
- * Does the work of the init containers, right after flanneld has started. The kubelet needs over a second to continue after each init container. The configuration also makes the
- * node Ready, and pods that start before flanneld fail their first try. A container of a DaemonSet may not end, so it then sleeps.
+ * Does the work of the init containers, right after flanneld has started. The kubelet needs over a second to continue
+ * after each init container. The configuration also makes the node Ready, and pods that start before flanneld fail
+ * their first try. A container of a DaemonSet may not end, so it then sleeps.
  */
 function installer(images: Release['images']) {
   return {
@@ -106,7 +117,8 @@ function installer(images: Release['images']) {
     command: [
       'sh',
       '-ec',
-      "cp -f /flannel /opt/cni/bin/flannel; cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist; trap 'exit 0' TERM; sleep 2147483647 & wait",
+      `cp -f /flannel /opt/cni/bin/flannel; cp -f /etc/kube-flannel/cni-conf.json /etc/cni/net.d/10-flannel.conflist; \
+trap 'exit 0' TERM; sleep 2147483647 & wait`,
     ],
     resources: { requests: { cpu: '50m' } },
     volumeMounts: [
@@ -117,18 +129,29 @@ function installer(images: Release['images']) {
   } as const;
 }
 
-/** By default, flanneld starts iptables for each of its rules every 5 s, to see whether the rule is still there. kube-proxy checks its own every 30 s. */
+/**
+ * By default, flanneld starts iptables for each of its rules every 5 s, to see whether the rule is still there.
+ * kube-proxy checks its own every 30 s.
+ */
 const RARER_CHECKS = '--iptables-resync=30';
 
 const FLANNELD = ['/opt/bin/flanneld'] as const;
-/** flanneld would announce any IPv6 address of the interface, such as a temporary one. The kubelet gives both addresses of the node only as one list. */
+/**
+ * flanneld would announce any IPv6 address of the interface, such as a temporary one.
+ * The kubelet gives both addresses of the node only as one list.
+ */
 const WITH_OWN_IPV6 = ['sh', '-c', 'exec /opt/bin/flanneld --public-ipv6="${HOST_IPS#*,}" "$@"', 'flanneld'] as const;
 const HOST_IPS = { name: 'HOST_IPS', valueFrom: { fieldRef: { fieldPath: 'status.hostIPs' } } } as const;
 
-function daemonSet(images: Release['images'], { network: { ipv6 }, endpoint }: Pick<ClusterWide, 'network' | 'endpoint'>, defaults: Features): SharedDocument {
+function daemonSet(
+  images: Release['images'],
+  { network: { ipv6 }, endpoint }: Pick<ClusterWide, 'network' | 'endpoint'>,
+  defaults: Features,
+): SharedDocument {
   const isQuick = defaults.has('quick-flannel-start');
   const labels = { app: 'flannel' } as const;
-  const hostPath = <const N extends string, const P extends string>(name: N, path: P) => ({ name, hostPath: { path } }) as const;
+  const hostPath = <const N extends string, const P extends string>(name: N, path: P) =>
+    ({ name, hostPath: { path } }) as const;
   return sharedDocument({
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',
@@ -149,8 +172,14 @@ function daemonSet(images: Release['images'], { network: { ipv6 }, endpoint }: P
               image: images.flannel,
               imagePullPolicy: 'IfNotPresent',
               command: ipv6 === undefined ? FLANNELD : WITH_OWN_IPV6,
-              // The node's own address, not that of its default route. Machines with several networks would announce the wrong one.
-              args: ['--ip-masq', '--kube-subnet-mgr', '--iface=$(HOST_IP)', ...(isQuick ? ([RARER_CHECKS] as const) : [])],
+              // The node's own address, not that of its default route.
+              // Machines with several networks would announce the wrong one.
+              args: [
+                '--ip-masq',
+                '--kube-subnet-mgr',
+                '--iface=$(HOST_IP)',
+                ...(isQuick ? ([RARER_CHECKS] as const) : []),
+              ],
               resources: { requests: { cpu: '100m', memory: '50Mi' } },
               securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },
               env: [...environment(endpoint), ...(ipv6 === undefined ? [] : [HOST_IPS])],

@@ -19,7 +19,11 @@ export const flannel: NetworkPlugin = {
     ['DaemonSet', 'kube-flannel-ds'],
   ]),
   workloads: [{ name: FLANNEL_WORKLOAD, check: 'runs', isOfNetwork: true }],
-  leftovers: { directories: ['/etc/cni', '/run/flannel', '/var/lib/cni'], links: ['cni0', 'flannel.1'], chains: ['FLANNEL-FWD', 'FLANNEL-POSTRTG'] },
+  leftovers: {
+    directories: ['/etc/cni', '/run/flannel', '/var/lib/cni'],
+    links: ['cni0', 'flannel.1'],
+    chains: ['FLANNEL-FWD', 'FLANNEL-POSTRTG'],
+  },
   documents: ({ wide, release, defaults }) => flannelObjects(wide, release, defaults),
   cniConfig: '10-flannel.conflist',
   kernelFeatures: { vxlan: 'the network between nodes' },

@@ -1,10 +1,12 @@
 import { planSettings } from '../../settings/plan-settings.ts';
 import type { Deployment } from '../deployment.ts';
-import type { Reached } from '../milestones.ts';
-import { withSteps } from '../milestones.ts';
+import { withSteps, type Reached } from '../milestones.ts';
 import { metricsRisks } from '../../settings/metrics-risks.ts';
 
-/** Nodes that join take over the shared settings, so these must first work on the members. Nodes that leave and join again get their settings when they join. */
+/**
+ * Nodes that join take over the shared settings, so these must first work on the members.
+ * Nodes that leave and join again get their settings when they join.
+ */
 export function changeSettings(
   { planning, staying, notes, cluster }: Deployment,
   reached: Reached<'api' | 'prepared' | 'addresses' | 'kubeProxy' | 'proofs'>,

@@ -6,8 +6,14 @@ import { isControlPlane } from '../../planning/planning.ts';
 
 type Before = Reached<'prepared' | 'repairs' | 'settings' | 'upgraded' | 'joins' | 'proofs' | 'removed'>;
 
-/** In a running cluster that adopts encryption, gives all API servers a key. By now, no API server joins, leaves or restarts any more. */
-export function encryptSecrets({ planning, cluster, contexts, notes }: Deployment, { prepared, repairs, settings, upgraded, joins, proofs, removed }: Before): object {
+/**
+ * In a running cluster that adopts encryption, gives all API servers a key.
+ * By now, no API server joins, leaves or restarts any more.
+ */
+export function encryptSecrets(
+  { planning, cluster, contexts, notes }: Deployment,
+  { prepared, repairs, settings, upgraded, joins, proofs, removed }: Before,
+): object {
   const controlPlanes = contexts.filter(isControlPlane);
   const before = [
     ...ofNodes(prepared, controlPlanes).map(({ machine }) => machine),
@@ -21,6 +27,7 @@ export function encryptSecrets({ planning, cluster, contexts, notes }: Deploymen
   ];
   const joining = controlPlanes.filter(({ node }) => isPlanned(joins.get(node.name)));
   const obstacle = planEncryption(planning, { cluster, controlPlanes, joining, before });
-  if (obstacle !== undefined) notes.risks.push(`this run does not finish the encryption of Secrets: ${obstacle}. A later apply continues it`);
+  if (obstacle !== undefined)
+    notes.risks.push(`this run does not finish the encryption of Secrets: ${obstacle}. A later apply continues it`);
   return {};
 }

@@ -1,21 +1,23 @@
 import type { NodeContext } from '../../../model/cluster.ts';
-import type { SomeStep } from '../../board/step-handle.ts';
-import { after, byNode, isPlanned, unrefused } from '../../board/step-handle.ts';
+import { after, byNode, isPlanned, unrefused, type SomeStep } from '../../board/step-handle.ts';
 import { planCertificate } from '../../nodes/kubelet-certificates.ts';
 import { planFinalAddresses } from '../../nodes/moving-control-planes.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
 import { planNodeSettings, planReturn } from '../../nodes/plan-node-settings.ts';
 import type { Planning } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
-import type { Reached } from '../milestones.ts';
-import { arrivalsOf, proxiesOf } from '../milestones.ts';
+import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
 import { planSchedulable } from '../../nodes/plan-schedulable.ts';
 import { planSettingsBack } from '../../nodes/plan-kept-settings.ts';
 
 type Joined = Reached<'api' | 'repairs' | 'joins' | 'proofs'>;
 
 /** Drafts the labels and taints of a node, once it has its Node object. */
-export function planLabels(planning: Planning, context: NodeContext, { api, repairs, joins, proofs }: Joined): SomeStep {
+export function planLabels(
+  planning: Planning,
+  context: NodeContext,
+  { api, repairs, joins, proofs }: Joined,
+): SomeStep {
   const { name } = context.node;
   const needs = [...api, ...after(...(repairs.get(name) ?? []), joins.get(name), proofs.get(name))];
   const back = planSettingsBack(planning, context, needs);
@@ -33,13 +35,22 @@ export function finishNodes(
 ): Reached<'labels' | 'undrained' | 'certificates'> {
   const { api, addons, addresses, joins, proofs } = reached;
   planFinalAddresses(planning, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
-  const labels = byNode(concerned, (context) => reached.labels.get(context.node.name) ?? planLabels(planning, context, reached));
-  const undrained = unrefused([...reached.settings.restarts, ...concerned.map((context) => planReturn(planning, context, api))]);
+  const labels = byNode(
+    concerned,
+    (context) => reached.labels.get(context.node.name) ?? planLabels(planning, context, reached),
+  );
+  const undrained = unrefused([
+    ...reached.settings.restarts,
+    ...concerned.map((context) => planReturn(planning, context, api)),
+  ]);
   for (const context of concerned) planTidy(planning, context);
   const certificates = byNode(concerned, (context) => {
     const { name } = context.node;
     // The wait occupies a control plane, so its work for the add-ons comes first.
-    return reached.certificates.get(name) ?? planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...addons.all));
+    return (
+      reached.certificates.get(name) ??
+      planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...addons.all))
+    );
   });
   return { labels, undrained, certificates };
 }

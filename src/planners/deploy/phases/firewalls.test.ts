@@ -2,26 +2,34 @@ import { describe, expect, it } from 'vitest';
 import type { FirewallRulesAction } from '../../../actions/kinds/firewall-rules.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster } from '../../../model/cluster.ts';
-import type { Firewall } from '../../../model/firewall-rules.ts';
-import { firewalls } from '../../../model/firewall-rules.ts';
+import { firewalls, type Firewall } from '../../../model/firewall-rules.ts';
 import { planDeploy } from '../plan-deploy.ts';
 import type { DeployPlan } from '../../board/step-types.ts';
-import type { NodeEntry } from '../../testing/any-cluster.ts';
-import { clusterOf, plainEntry } from '../../testing/any-cluster.ts';
+import { clusterOf, plainEntry, type NodeEntry } from '../../testing/any-cluster.ts';
 import { departing } from '../../testing/departing.ts';
 import { bareMachines, inputFor } from '../../testing/deploy-input.ts';
 import { foldPlan, settle } from '../../testing/fold-plan.ts';
 import { withCluster, withHost } from '../../testing/running.ts';
 import { nodeBytes } from '../../testing/plan-bytes.ts';
 
-const node = (name: string, address: string): NodeEntry => ({ name, address, role: name.startsWith('cp') ? 'control-plane' : 'worker', labels: {}, taints: [] });
-const fileOf = (nodes: readonly NodeEntry[], machines: object = {}): Cluster => clusterOf({ ...plainEntry, nodes, machines: { firewall: 'open', ...machines } });
+const node = (name: string, address: string): NodeEntry => ({
+  name,
+  address,
+  role: name.startsWith('cp') ? 'control-plane' : 'worker',
+  labels: {},
+  taints: [],
+});
+const fileOf = (nodes: readonly NodeEntry[], machines: object = {}): Cluster =>
+  clusterOf({ ...plainEntry, nodes, machines: { firewall: 'open', ...machines } });
 const planOf = (cluster: Cluster, snapshot: Snapshot): DeployPlan => planDeploy(inputFor(cluster, snapshot)).plan;
 const NETWORK = { nodeNetworks: ['10.0.0.0/24'] };
 
 function stock(cluster: Cluster, firewall: Firewall, others: readonly string[] = []): Snapshot {
   const machine = { firewalls: { [firewall]: { own: [], others } }, selinux: 'disabled', isLabelled: false } as const;
-  return cluster.nodes.reduce((snapshot, { name }) => withHost(snapshot, name, () => ({ machine })), bareMachines(cluster));
+  return cluster.nodes.reduce(
+    (snapshot, { name }) => withHost(snapshot, name, () => ({ machine })),
+    bareMachines(cluster),
+  );
 }
 
 /** The cluster after its first run, with the addresses in its Node objects. */
@@ -29,17 +37,27 @@ function running(cluster: Cluster, firewall: Firewall): Snapshot {
   const before = stock(cluster, firewall);
   const addresses = new Map<string, string>(cluster.nodes.map(({ name, address }) => [name, address.openFor(name)]));
   return withCluster(settle(foldPlan(planOf(cluster, before), before)), ({ nodes }) => ({
-    nodes: Object.fromEntries(Object.entries(nodes).map(([name, fact]) => [name, { ...fact, internalIPs: [addresses.get(name) ?? ''] }])),
+    nodes: Object.fromEntries(
+      Object.entries(nodes).map(([name, fact]) => [name, { ...fact, internalIPs: [addresses.get(name) ?? ''] }]),
+    ),
   }));
 }
 
-const plus = (deployed: Snapshot, cluster: Cluster, firewall: Firewall): Snapshot => ({ ...deployed, hosts: { ...stock(cluster, firewall).hosts, ...deployed.hosts } });
+const plus = (deployed: Snapshot, cluster: Cluster, firewall: Firewall): Snapshot => ({
+  ...deployed,
+  hosts: { ...stock(cluster, firewall).hosts, ...deployed.hosts },
+});
 
 function changesIn({ steps }: DeployPlan): Readonly<Record<string, FirewallRulesAction>> {
-  return Object.fromEntries(steps.flatMap(({ id, actions }) => actions.flatMap(({ action }) => (action.kind === 'firewall-rules' ? [[id, action]] : []))));
+  return Object.fromEntries(
+    steps.flatMap(({ id, actions }) =>
+      actions.flatMap(({ action }) => (action.kind === 'firewall-rules' ? [[id, action]] : [])),
+    ),
+  );
 }
 
-const needsOf = ({ steps }: DeployPlan, id: string): readonly string[] => steps.find((step) => step.id === id)?.needs.map(({ step }) => step) ?? [];
+const needsOf = ({ steps }: DeployPlan, id: string): readonly string[] =>
+  steps.find((step) => step.id === id)?.needs.map(({ step }) => step) ?? [];
 const CONTROL_PLANES = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
 
 describe.each(firewalls)('with %s', (firewall) => {
@@ -58,23 +76,38 @@ describe.each(firewalls)('with %s', (firewall) => {
   });
 
   it('control planes admit VRRP from each other while the cluster has a virtual address', () => {
-    const held = clusterOf({ ...plainEntry, machines: { firewall: 'open' }, endpoint: { virtualAddress: '10.0.0.100' } });
+    const held = clusterOf({
+      ...plainEntry,
+      machines: { firewall: 'open' },
+      endpoint: { virtualAddress: '10.0.0.100' },
+    });
     const vrrp = CONTROL_PLANES.map((address) => `vrrp from ${address}`);
     const changes = changesIn(planOf(held, stock(held, firewall)));
-    expect([changes['cp-2/prepare'], changes['w-1/prepare']].map((change) => change?.add.filter((rule) => rule.startsWith('vrrp')))).toEqual([vrrp, []]);
+    expect(
+      [changes['cp-2/prepare'], changes['w-1/prepare']].map((change) =>
+        change?.add.filter((rule) => rule.startsWith('vrrp')),
+      ),
+    ).toEqual([vrrp, []]);
     expect(changesIn(planOf(cluster, running(held, firewall)))['cp-2/firewall-close']?.remove).toEqual(vrrp);
   });
 
   it('the second run changes nothing', () => expect(planOf(cluster, deployed).steps).toEqual([]));
 
-  it('a file without the key leaves the rules as they are', () => expect(planOf(clusterOf(plainEntry), deployed).steps).toEqual([]));
+  it('a file without the key leaves the rules as they are', () =>
+    expect(planOf(clusterOf(plainEntry), deployed).steps).toEqual([]));
 
   it('all members admit a node before it joins', () => {
     const more = fileOf([...plainEntry.nodes, node('cp-4', '10.0.0.14')]);
     const plan = planOf(more, plus(deployed, more, firewall));
     expect(changesIn(plan)['cp-1/firewall']?.add).toContain('2380/tcp from 10.0.0.14');
-    expect(changesIn(plan)['w-1/firewall']?.add).toEqual(['10250/tcp from 10.0.0.14', '7444/tcp from 10.0.0.14', '8472/udp from 10.0.0.14']);
-    expect(needsOf(plan, 'cp-4/join')).toEqual(expect.arrayContaining(['cp-1/firewall', 'cp-2/firewall', 'cp-3/firewall', 'w-1/firewall']));
+    expect(changesIn(plan)['w-1/firewall']?.add).toEqual([
+      '10250/tcp from 10.0.0.14',
+      '7444/tcp from 10.0.0.14',
+      '8472/udp from 10.0.0.14',
+    ]);
+    expect(needsOf(plan, 'cp-4/join')).toEqual(
+      expect.arrayContaining(['cp-1/firewall', 'cp-2/firewall', 'cp-3/firewall', 'w-1/firewall']),
+    );
   });
 
   it('a worker within the networks of the nodes changes no other firewall', () => {
@@ -91,14 +124,18 @@ describe.each(firewalls)('with %s', (firewall) => {
     expect(nodeBytes({ ...plan, steps: plan.steps.filter(({ id }) => id === 'cp-3/firewall') }, 'cp-3')).toEqual([]);
     expect(changes['cp-4/prepare']?.add).toContain('2380/tcp from 10.0.0.13');
     for (const name of ['cp-1', 'cp-2', 'cp-4']) {
-      expect(changes[`${name}/firewall-close`]?.remove).toEqual(['10250/tcp', '2379/tcp', '2380/tcp', '7444/tcp', '8472/udp'].map((port) => `${port} from 10.0.0.13`));
+      expect(changes[`${name}/firewall-close`]?.remove).toEqual(
+        ['10250/tcp', '2379/tcp', '2380/tcp', '7444/tcp', '8472/udp'].map((port) => `${port} from 10.0.0.13`),
+      );
       expect(needsOf(plan, `${name}/firewall-close`)).toContain('cp-3/forget');
     }
   });
 
   it('fewer clients of the API take effect after the nodes have their own rules', () => {
     const plan = planOf(fileOf(plainEntry.nodes, { apiClients: ['192.0.2.0/24'] }), deployed);
-    expect(changesIn(plan)['cp-1/firewall']?.add).toEqual(expect.arrayContaining(['6443/tcp from 10.0.0.21', '6443/tcp from 10.244.0.0/16', '6443/tcp from 192.0.2.0/24']));
+    expect(changesIn(plan)['cp-1/firewall']?.add).toEqual(
+      expect.arrayContaining(['6443/tcp from 10.0.0.21', '6443/tcp from 10.244.0.0/16', '6443/tcp from 192.0.2.0/24']),
+    );
     expect(changesIn(plan)['cp-1/firewall-close']?.remove).toEqual(['6443/tcp from 0.0.0.0/0']);
     expect(needsOf(plan, 'cp-1/firewall-close')).toContain('cp-1/firewall');
   });
@@ -107,7 +144,9 @@ describe.each(firewalls)('with %s', (firewall) => {
 it("a rule that the user has already stays the user's", () => {
   const cluster = fileOf(plainEntry.nodes);
   const add = changesIn(planOf(cluster, stock(cluster, 'ufw', ['6443/tcp from 0.0.0.0/0'])))['cp-1/prepare']?.add;
-  expect(add?.filter((rule) => /^(6443|2380)/.test(rule))).toEqual(CONTROL_PLANES.map((address) => `2380/tcp from ${address}`));
+  expect(add?.filter((rule) => /^(6443|2380)/.test(rule))).toEqual(
+    CONTROL_PLANES.map((address) => `2380/tcp from ${address}`),
+  );
 });
 
 it('a machine without an active firewall gets no rules', () => {

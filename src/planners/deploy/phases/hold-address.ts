@@ -1,25 +1,41 @@
 import { fileKey, platformKey, unitKey } from '../../../facts/keys.ts';
-import { KEEPALIVED_CONFIG, VIRTUAL_ADDRESS_UNIT, interfaceFor, interfaceWith } from '../../../facts/virtual-address.ts';
+import {
+  KEEPALIVED_CONFIG,
+  VIRTUAL_ADDRESS_UNIT,
+  interfaceFor,
+  interfaceWith,
+} from '../../../facts/virtual-address.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { HostId } from '../../../plan/plan.ts';
-import type { DraftNeed, SomeStep, StepHandle } from '../../board/step-handle.ts';
-import { after, isPlanned, unrefused } from '../../board/step-handle.ts';
+import {
+  after,
+  isPlanned,
+  unrefused,
+  type DraftNeed,
+  type SomeStep,
+  type StepHandle,
+} from '../../board/step-handle.ts';
 import { goal, means } from '../../board/step-types.ts';
-import type { Candidate } from '../../files/virtual-address.ts';
-import { VIRTUAL_ADDRESS_INPUTS, isStartedFor, virtualAddressFiles } from '../../files/virtual-address.ts';
+import {
+  VIRTUAL_ADDRESS_INPUTS,
+  isStartedFor,
+  virtualAddressFiles,
+  type Candidate,
+} from '../../files/virtual-address.ts';
 import { fileOfNode } from '../../machine/file-of-node.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
-import type { Planning } from '../../planning/planning.ts';
-import { hostIdOfNode, isControlPlane } from '../../planning/planning.ts';
+import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
 
 type Before = Reached<'prepared' | 'creation' | 'joins' | 'proofs' | 'settings' | 'upgraded'>;
 
-const isRunningOn = ({ board }: Planning, hostId: HostId): boolean => board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active';
+const isRunningOn = ({ board }: Planning, hostId: HostId): boolean =>
+  board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active';
 
 /**
- * Lets the control planes hold the virtual address, once their certificates contain it. A candidate that hears nothing takes the address, and a holder sends only to its own list of
- * peers. So those that leave stop first, then the others get the new list, and only then new ones start. If none stays, those that leave stop when they retire.
+ * Lets the control planes hold the virtual address, once their certificates contain it. A candidate that hears nothing
+ * takes the address, and a holder sends only to its own list of peers. So those that leave stop first, then the others
+ * get the new list, and only then new ones start. If none stays, those that leave stop when they retire.
  */
 export function holdAddress(deployment: Deployment, reached: Before): Reached<'addressHeld'> {
   const { planning, concerned, leaving } = deployment;
@@ -29,44 +45,91 @@ export function holdAddress(deployment: Deployment, reached: Before): Reached<'a
   board.look({ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }, { probe: 'file', path: KEEPALIVED_CONFIG, text: true });
   const controlPlanes = concerned.filter(isControlPlane);
   const running = controlPlanes.filter((context) => isRunningOn(planning, hostIdOfNode(context)));
-  const arrivalOf = ({ node: { name } }: NodeContext): readonly SomeStep[] => [reached.prepared.get(name)?.machine, reached.joins.get(name), reached.proofs.get(name)];
-  const settled = after(...unrefused([reached.creation?.init, ...reached.settings.restarts, ...reached.upgraded, ...controlPlanes.flatMap(arrivalOf)]));
-  const free = offerCheck(deployment, address, reached);
-  const stopped = (running.length === 0 ? [] : leaving.forGood.filter(({ hostId }) => isRunningOn(planning, hostId))).map(({ node, hostId }) =>
-    board.add({ id: `${node}/virtual-address`, title: 'give up the virtual address', on: { hostId }, needs: settled, actions: [goal({ kind: 'address-given-up', node })] }),
+  const arrivalOf = ({ node: { name } }: NodeContext): readonly SomeStep[] => [
+    reached.prepared.get(name)?.machine,
+    reached.joins.get(name),
+    reached.proofs.get(name),
+  ];
+  const settled = after(
+    ...unrefused([
+      reached.creation?.init,
+      ...reached.settings.restarts,
+      ...reached.upgraded,
+      ...controlPlanes.flatMap(arrivalOf),
+    ]),
   );
-  const plan = (needs: readonly DraftNeed[]) => (context: NodeContext) => planCandidate(planning, context, address, [...needs, ...after(free, ...arrivalOf(context))]);
+  const free = offerCheck(deployment, address, reached);
+  const stopped = (
+    running.length === 0 ? [] : leaving.forGood.filter(({ hostId }) => isRunningOn(planning, hostId))
+  ).map(({ node, hostId }) =>
+    board.add({
+      id: `${node}/virtual-address`,
+      title: 'give up the virtual address',
+      on: { hostId },
+      needs: settled,
+      actions: [goal({ kind: 'address-given-up', node })],
+    }),
+  );
+  const plan = (needs: readonly DraftNeed[]) => (context: NodeContext) =>
+    planCandidate(planning, context, address, [...needs, ...after(free, ...arrivalOf(context))]);
   const updated = running.map(plan([...settled, ...after(...stopped)]));
-  const started = controlPlanes.filter((context) => !running.includes(context)).map(plan([...settled, ...after(...stopped, ...unrefused(updated))]));
+  const started = controlPlanes
+    .filter((context) => !running.includes(context))
+    .map(plan([...settled, ...after(...stopped, ...unrefused(updated))]));
   return { addressHeld: [...stopped, ...updated, ...started].filter(isPlanned) };
 }
 
 function candidateOf({ board }: Planning, context: NodeContext, address: string): Candidate | undefined {
   const own = context.node.address.openFor(context.node.name);
-  const key = platformKey(`interfaces for ${address}`, (host) => `${interfaceFor(host, address, own) ?? ''} ${interfaceWith(host, own) ?? ''}`);
+  const key = platformKey(
+    `interfaces for ${address}`,
+    (host) => `${interfaceFor(host, address, own) ?? ''} ${interfaceWith(host, own) ?? ''}`,
+  );
   const [heldOn = '', talksOn = ''] = board.read(hostIdOfNode(context), key)?.split(' ') ?? [];
   return heldOn === '' || talksOn === '' ? undefined : { address, heldOn, talksOn };
 }
 
-function planCandidate(planning: Planning, context: NodeContext, address: string, needs: readonly DraftNeed[]): StepHandle {
+function planCandidate(
+  planning: Planning,
+  context: NodeContext,
+  address: string,
+  needs: readonly DraftNeed[],
+): StepHandle {
   const { board } = planning;
   const [id, hostId] = [`${context.node.name}/virtual-address`, hostIdOfNode(context)];
-  // A reload leaves the address with its holder. Another address needs a new election, and only after a start does the step wait for that.
-  const onChange = isStartedFor(address, board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.startedWith) ? 'reload' : 'restart';
-  const unit = { kind: 'unit', unit: VIRTUAL_ADDRESS_UNIT, want: 'running', inputs: VIRTUAL_ADDRESS_INPUTS, onChange } as const;
+  // A reload leaves the address with its holder. Another address needs a new election, and only after a start does the
+  // step wait for that.
+  const onChange = isStartedFor(address, board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.startedWith)
+    ? 'reload'
+    : 'restart';
+  const unit = {
+    kind: 'unit',
+    unit: VIRTUAL_ADDRESS_UNIT,
+    want: 'running',
+    inputs: VIRTUAL_ADDRESS_INPUTS,
+    onChange,
+  } as const;
   board.look(...VIRTUAL_ADDRESS_INPUTS.map((path) => ({ probe: 'file', path, text: true }) as const));
   const candidate = candidateOf(planning, context, address);
-  if (candidate === undefined) return board.refuse(id, hostId, `kubewright has found no interface in the network of ${address}`);
+  if (candidate === undefined)
+    return board.refuse(id, hostId, `kubewright has found no interface in the network of ${address}`);
   return board.add({
     id,
     title: isRunningOn(planning, hostId) ? 'update keepalived' : `start keepalived for ${address}`,
     on: { hostId },
     needs,
-    actions: [...virtualAddressFiles(context, candidate).map((file) => goal(fileOfNode(planning, context, file))), goal(unit), means({ kind: 'address-served', address })],
+    actions: [
+      ...virtualAddressFiles(context, candidate).map((file) => goal(fileOfNode(planning, context, file))),
+      goal(unit),
+      means({ kind: 'address-served', address }),
+    ],
   });
 }
 
-/** Offers the check of an address that is new to the cluster. A control plane that was not seen, or that leaves, may hold it rightly. */
+/**
+ * Offers the check of an address that is new to the cluster.
+ * A control plane that was not seen, or that leaves, may hold it rightly.
+ */
 function offerCheck({ planning, contexts, leaving }: Deployment, address: string, { prepared }: Before): SomeStep {
   const { board } = planning;
   const controlPlanes = contexts.filter(isControlPlane);
@@ -76,7 +139,13 @@ function offerCheck({ planning, contexts, leaving }: Deployment, address: string
   };
   const [first] = controlPlanes;
   const candidate = first && candidateOf(planning, first, address);
-  if (first === undefined || candidate === undefined || !controlPlanes.every(isNewTo) || leaving.all.some(({ role }) => role === 'control-plane')) return undefined;
+  if (
+    first === undefined ||
+    candidate === undefined ||
+    !controlPlanes.every(isNewTo) ||
+    leaving.all.some(({ role }) => role === 'control-plane')
+  )
+    return undefined;
   return unrefused([
     board.offerMeans({
       id: `${first.node.name}/address-free`,

@@ -11,6 +11,10 @@ export function installBuiltIns(
   { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
 ): Reached<'kubeProxy' | 'addons' | 'addresses'> {
   const kubeProxy = planKubeProxy(planning, hosts, api);
-  const addons = planAddons(planning, contexts, { api, kubeProxy, images: finished(...ofNodes(prepared, members).map(({ images }) => images)) });
+  const addons = planAddons(planning, contexts, {
+    api,
+    kubeProxy,
+    images: finished(...ofNodes(prepared, members).map(({ images }) => images)),
+  });
   return { kubeProxy, addons, addresses: planAddresses(planning, contexts, api) };
 }

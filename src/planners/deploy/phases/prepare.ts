@@ -5,9 +5,21 @@ import { isControlPlane } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
-/** Gives the machines what they need before kubeadm. Unless a member that is down has left already, etcd is saved afterwards. */
-export function prepare({ planning, contexts, staying, leaving, notes }: Deployment, { removalBasis }: Reached<'removalBasis'>): Reached<'prepared' | 'removalBasis'> {
+/**
+ * Gives the machines what they need before kubeadm.
+ * Unless a member that is down has left already, etcd is saved afterwards.
+ */
+export function prepare(
+  { planning, contexts, staying, leaving, notes }: Deployment,
+  { removalBasis }: Reached<'removalBasis'>,
+): Reached<'prepared' | 'removalBasis'> {
   const prepared = planPrepares(planning, staying);
   if (leaving.all.some(isDown)) return { prepared, removalBasis };
-  return { prepared, removalBasis: { ...removalBasis, saved: offerSavedEtcd(planning, contexts.filter(isControlPlane), { removals: leaving.all, notes, prepared }) } };
+  return {
+    prepared,
+    removalBasis: {
+      ...removalBasis,
+      saved: offerSavedEtcd(planning, contexts.filter(isControlPlane), { removals: leaving.all, notes, prepared }),
+    },
+  };
 }

@@ -1,32 +1,49 @@
-import { byNode, after, isPlanned } from '../../board/step-handle.ts';
-import type { StepsByNode, SomeStep } from '../../board/step-handle.ts';
+import { byNode, after, isPlanned, type StepsByNode, type SomeStep } from '../../board/step-handle.ts';
 import { Turns } from '../../board/turns.ts';
 import type { DraftBoard } from '../../board/draft-board.ts';
 import { planProxy } from '../../nodes/plan-proxy.ts';
 import { planJoin } from '../../nodes/join.ts';
 import type { Rejoin } from '../../nodes/moving-control-planes.ts';
 import { planPrepare } from '../../machine/prepare.ts';
-import { planRemoval } from '../../removal/remove-node.ts';
-import type { RemovalSteps } from '../../removal/remove-node.ts';
+import { planRemoval, type RemovalSteps } from '../../removal/remove-node.ts';
 import type { QuorumNotes } from '../../changes/check-quorum.ts';
-import type { Planning } from '../../planning/planning.ts';
-import { isControlPlane } from '../../planning/planning.ts';
+import { isControlPlane, type Planning } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
-import type { Reached } from '../milestones.ts';
-import { arrivalsOf, proxiesOf, withSteps } from '../milestones.ts';
+import { arrivalsOf, proxiesOf, withSteps, type Reached } from '../milestones.ts';
 import { planLabels } from './finish-nodes.ts';
 import { podTakersOf } from './remove.ts';
 
 type Changed = 'removed' | 'prepared' | 'proxies' | 'joins' | 'proofs';
-type Before = Reached<Changed | 'removalBasis' | 'members' | 'joining' | 'unseen' | 'authority' | 'api' | 'repairs' | 'addons' | 'moves' | 'secrets' | 'etcdSettled'>;
+type Before = Reached<
+  | Changed
+  | 'removalBasis'
+  | 'members'
+  | 'joining'
+  | 'unseen'
+  | 'authority'
+  | 'api'
+  | 'repairs'
+  | 'addons'
+  | 'moves'
+  | 'secrets'
+  | 'etcdSettled'
+>;
 type After = Reached<Changed | 'labels'>;
 
-/** Nodes leave and join again, one after another. Each has joined and is proven before the next one leaves, so that the others keep the quorum and take its pods. */
+/**
+ * Nodes leave and join again, one after another.
+ * Each has joined and is proven before the next one leaves, so that the others keep the quorum and take its pods.
+ */
 export function rejoin({ planning, leaving: { rejoins } }: Deployment, reached: Before): After {
   const others = [...reached.members, ...reached.joining];
   // A drain waits for the labels of new nodes.
-  let now: Before & After = { ...reached, labels: byNode(rejoins.length === 0 ? [] : others, (context) => planLabels(planning, context, reached)) };
-  const turns = new Turns(planning.board, { needs: [...reached.etcdSettled, ...after(...arrivalsOf(reached, others), ...proxiesOf(reached, others))] });
+  let now: Before & After = {
+    ...reached,
+    labels: byNode(rejoins.length === 0 ? [] : others, (context) => planLabels(planning, context, reached)),
+  };
+  const turns = new Turns(planning.board, {
+    needs: [...reached.etcdSettled, ...after(...arrivalsOf(reached, others), ...proxiesOf(reached, others))],
+  });
   for (const each of rejoins) now = { ...now, ...planRejoin(planning, each, turns, now) };
   return now;
 }
@@ -38,10 +55,17 @@ function planRejoin(planning: Planning, { removal, context }: Rejoin, turns: Tur
   const earlier = turns.needs();
   // A control plane with an old version has left during the upgrade.
   const retired = reached.removed.find((steps) => steps.removal === removal);
-  const left = retired ?? planRemoval(board, removal, { ...removalBasis, needs: earlier, takers: podTakersOf(reached) });
+  const left =
+    retired ?? planRemoval(board, removal, { ...removalBasis, needs: earlier, takers: podTakersOf(reached) });
   const prepared = planPrepare(planning, context, new Turns(board, { needs: [...earlier, ...after(left.reset)] }));
   const proxy = planProxy(planning, context, prepared.machine, after(authority));
-  const needs = after(proxy, secrets.token, authority, isControlPlane(context) ? secrets.keys : undefined, left.forgotten);
+  const needs = after(
+    proxy,
+    secrets.token,
+    authority,
+    isControlPlane(context) ? secrets.keys : undefined,
+    left.forgotten,
+  );
   const { join, proof } = planJoin(planning, context, turns, { prepared, needs, areMoving: reached.moves.areMoving });
   // If the removal is refused, the node still counts as joined. So only that step stops the next one.
   turns.waitFor(left.forgotten, join, proof);
@@ -58,8 +82,16 @@ function planRejoin(planning: Planning, { removal, context }: Rejoin, turns: Tur
 }
 
 /** Rejects the plan if a node would start to leave, and could not come back. */
-function rejectHalfRejoin(board: DraftBoard, { removal, drain, member, reset }: RemovalSteps, steps: readonly SomeStep[], notes: QuorumNotes): void {
+function rejectHalfRejoin(
+  board: DraftBoard,
+  { removal, drain, member, reset }: RemovalSteps,
+  steps: readonly SomeStep[],
+  notes: QuorumNotes,
+): void {
   const refused = board.refused().find(({ id }) => steps.some((step) => step?.id === id));
   if (refused !== undefined && [drain, member?.step, reset].some(isPlanned))
-    notes.refused.push({ where: `node ${removal.node}`, why: `it would leave, and could not join again. ${refused.id} is skipped: ${refused.why}` });
+    notes.refused.push({
+      where: `node ${removal.node}`,
+      why: `it would leave, and could not join again. ${refused.id} is skipped: ${refused.why}`,
+    });
 }

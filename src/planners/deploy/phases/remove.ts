@@ -1,10 +1,8 @@
 import { after, isRefused } from '../../board/step-handle.ts';
 import { planForgottenConnections } from '../../removal/forget-connections.ts';
-import type { PodTakers } from '../../removal/remove-node.ts';
-import { planRemovals } from '../../removal/remove-node.ts';
+import { planRemovals, type PodTakers } from '../../removal/remove-node.ts';
 import type { Deployment } from '../deployment.ts';
-import type { Reached } from '../milestones.ts';
-import { arrivalsOf, proxiesOf } from '../milestones.ts';
+import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
 
 type Takers = Reached<'members' | 'unseen' | 'labels' | 'addons'>;
 
@@ -15,7 +13,8 @@ export function podTakersOf({ members, unseen, labels, addons }: Takers): PodTak
 /** Nodes leave for good when all others have joined. */
 export function remove(
   { planning, contexts, concerned, leaving }: Deployment,
-  reached: Takers & Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'addressHeld' | 'removalBasis' | 'removed'>,
+  reached: Takers &
+    Reached<'prepared' | 'proxies' | 'joins' | 'proofs' | 'upgraded' | 'addressHeld' | 'removalBasis' | 'removed'>,
 ): Reached<'removed'> {
   const removals = leaving.forGood.filter((removal) => reached.removed.every((steps) => steps.removal !== removal));
   const order = {
@@ -23,7 +22,10 @@ export function remove(
     proxies: proxiesOf(reached, concerned),
     takers: podTakersOf(reached),
   };
-  const removed = [...reached.removed, ...planRemovals(planning.board, removals, { ...reached.removalBasis, ...order })];
+  const removed = [
+    ...reached.removed,
+    ...planRemovals(planning.board, removals, { ...reached.removalBasis, ...order }),
+  ];
   const members = reached.members.filter(({ node }) => !isRefused(reached.prepared.get(node.name)?.machine));
   planForgottenConnections(planning, { contexts, members }, removed, leaving.servers);
   return { removed };

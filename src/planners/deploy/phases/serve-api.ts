@@ -1,28 +1,36 @@
 import type { NodeContext } from '../../../model/cluster.ts';
-import type { SomeStep } from '../../board/step-handle.ts';
-import { byNode, after, ofNodes, isPlanned } from '../../board/step-handle.ts';
+import { byNode, after, ofNodes, isPlanned, type SomeStep } from '../../board/step-handle.ts';
 import { planMemberProxies, planProxy } from '../../nodes/plan-proxy.ts';
 import { planAuthority } from '../../nodes/init.ts';
 import { identityProof } from '../../nodes/join.ts';
 import { planMemberRepair } from '../../nodes/repair-member.ts';
 import { isControlPlane } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
-import type { Reached } from '../milestones.ts';
-import { withSteps } from '../milestones.ts';
+import { withSteps, type Reached } from '../milestones.ts';
 
-/** Gives the members their proxies, and repairs what they have lost. Steps that use the API need the endpoint on the control plane where they run. */
+/**
+ * Gives the members their proxies, and repairs what they have lost.
+ * Steps that use the API need the endpoint on the control plane where they run.
+ */
 export function serveApi(
   { planning, creator, leaving }: Deployment,
   { prepared, creation, members, joining }: Reached<'prepared' | 'creation' | 'members' | 'joining'>,
 ): Reached<'authority' | 'proxies' | 'api' | 'repairs' | 'proofs'> {
   const machineOf = ({ node }: NodeContext): SomeStep => prepared.get(node.name)?.machine;
   const creators = creator === undefined ? [] : [creator];
-  const authority = creators.length + joining.length + leaving.rejoins.length > 0 ? planAuthority(planning, creation?.init) : undefined;
+  const authority =
+    creators.length + joining.length + leaving.rejoins.length > 0 ? planAuthority(planning, creation?.init) : undefined;
   const ofMembers = planMemberProxies(planning, members, prepared, { hasDrains: leaving.forGood.length > 0 });
-  const repairs = byNode(members, (context) => planMemberRepair(planning, context, { prepared: machineOf(context), proxy: ofMembers.get(context.node.name) }));
-  const ofCreator = byNode(creators, (context) => planProxy(planning, context, machineOf(context), after(authority, creation?.init)));
+  const repairs = byNode(members, (context) =>
+    planMemberRepair(planning, context, { prepared: machineOf(context), proxy: ofMembers.get(context.node.name) }),
+  );
+  const ofCreator = byNode(creators, (context) =>
+    planProxy(planning, context, machineOf(context), after(authority, creation?.init)),
+  );
   const proxies = withSteps(ofMembers, ofCreator);
   const api = after(creation?.init, ...ofNodes(proxies, [...creators, ...members].filter(isControlPlane)));
-  const proofs = byNode(isPlanned(creation?.init) ? creators : [], (context) => planning.board.addMeans({ ...identityProof(context), needs: api }));
+  const proofs = byNode(isPlanned(creation?.init) ? creators : [], (context) =>
+    planning.board.addMeans({ ...identityProof(context), needs: api }),
+  );
   return { authority, proxies, api, repairs, proofs };
 }

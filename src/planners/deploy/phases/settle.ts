@@ -2,11 +2,9 @@ import { adoptionStateKey } from '../../../facts/adoption/adoption-state.ts';
 import { awaitedWorkloads } from '../../built-ins/part-actions.ts';
 import { planEarlyReady } from '../../../addons/plan/plan-addon-steps.ts';
 import { joinedSoFar, awaitNetworkPods } from '../../nodes/await-joined.ts';
-import { isRefused, finished, ofNodes, after, unrefused } from '../../board/step-handle.ts';
-import type { SomeStep } from '../../board/step-handle.ts';
+import { isRefused, finished, ofNodes, after, unrefused, type SomeStep } from '../../board/step-handle.ts';
 import { planRestored } from '../../restore/plan-restored.ts';
-import { isControlPlane } from '../../planning/planning.ts';
-import type { Planning } from '../../planning/planning.ts';
+import { isControlPlane, type Planning } from '../../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../../board/step-types.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
@@ -17,7 +15,19 @@ const PULLED_READY_SECONDS = 600;
 const ROLLOUT_SECONDS = 180;
 
 type Before = Reached<
-  'prepared' | 'creation' | 'repairs' | 'proofs' | 'kubeProxy' | 'addons' | 'entries' | 'upgraded' | 'undrained' | 'secrets' | 'joins' | 'certificates' | 'removed'
+  | 'prepared'
+  | 'creation'
+  | 'repairs'
+  | 'proofs'
+  | 'kubeProxy'
+  | 'addons'
+  | 'entries'
+  | 'upgraded'
+  | 'undrained'
+  | 'secrets'
+  | 'joins'
+  | 'certificates'
+  | 'removed'
 >;
 
 /** Waits until the cluster works, ends a restore, and revokes all tokens that kubewright made, also in failed runs. */
@@ -31,7 +41,10 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
     // DaemonSets wait for the pods of a node until its object is deleted.
     ...reached.removed.filter(({ removal }) => removal.successor === undefined).map(({ forgotten }) => forgotten),
   ];
-  const ready = planReady(deployment, reached, [...changes, planEarlyReady(planning, reached.entries, after(...unrefused(changes)))]);
+  const ready = planReady(deployment, reached, [
+    ...changes,
+    planEarlyReady(planning, reached.entries, after(...unrefused(changes))),
+  ]);
   if (isRefused(ready) || hasAdoptedNetwork(planning)) planJoinedReady(planning, reached);
   planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
@@ -46,8 +59,15 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
   return { ready };
 }
 
-/** Waits until every node is Ready and every add-on is rolled out. Without kubewright's network plugin, no node can become Ready yet, so it does not wait. */
-function planReady({ planning, concerned, upgrade }: Deployment, { prepared, kubeProxy, addons }: Before, changes: readonly SomeStep[]): SomeStep {
+/**
+ * Waits until every node is Ready and every add-on is rolled out.
+ * Without kubewright's network plugin, no node can become Ready yet, so it does not wait.
+ */
+function planReady(
+  { planning, concerned, upgrade }: Deployment,
+  { prepared, kubeProxy, addons }: Before,
+  changes: readonly SomeStep[],
+): SomeStep {
   if (planning.parts.network.owner === 'user') return undefined;
   return planning.board.add({
     id: 'cluster/ready',
@@ -57,8 +77,14 @@ function planReady({ planning, concerned, upgrade }: Deployment, { prepared, kub
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
     needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...addons.all),
     actions: [
-      goal({ kind: 'nodes-ready', nodes: concerned.map(({ node }) => node.name), deadlineSeconds: readySeconds(planning) }),
-      ...awaitedWorkloads(planning, { isUpgrade: upgrade !== undefined }).map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS })),
+      goal({
+        kind: 'nodes-ready',
+        nodes: concerned.map(({ node }) => node.name),
+        deadlineSeconds: readySeconds(planning),
+      }),
+      ...awaitedWorkloads(planning, { isUpgrade: upgrade !== undefined }).map((workload) =>
+        goal({ kind: 'rolled-out', workload, deadlineSeconds: ROLLOUT_SECONDS }),
+      ),
     ],
   });
 }
@@ -72,7 +98,10 @@ function readySeconds({ parts: { network } }: Planning): number {
   return network.owner === 'user' || network.isEntry === true ? PULLED_READY_SECONDS : READY_SECONDS;
 }
 
-/** A run that cannot wait for the whole cluster, for example because a machine is unreachable, still waits for the nodes that it joins. */
+/**
+ * A run that cannot wait for the whole cluster, for example because a machine is unreachable,
+ * still waits for the nodes that it joins.
+ */
 function planJoinedReady(planning: Planning, { addons, proofs }: Before): void {
   const { board } = planning;
   const joined = joinedSoFar(board);
@@ -83,6 +112,9 @@ function planJoinedReady(planning: Planning, { addons, proofs }: Before): void {
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: after(addons.network, ...joined.map((node) => proofs.get(node))),
-    actions: joined.flatMap((node) => [goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: readySeconds(planning) }), awaitNetworkPods(node)]),
+    actions: joined.flatMap((node) => [
+      goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: readySeconds(planning) }),
+      awaitNetworkPods(node),
+    ]),
   });
 }

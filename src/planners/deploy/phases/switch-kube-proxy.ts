@@ -6,15 +6,26 @@ import { isSwitching } from '../../settings/plan-kube-proxy.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
-/** Comes after the add-ons, because the network plugin may take over the services. Nodes that join afterwards start with the new mode. */
+/**
+ * Comes after the add-ons, because the network plugin may take over the services.
+ * Nodes that join afterwards start with the new mode.
+ */
 export function switchKubeProxy(
   { planning, cluster, upgrade, notes }: Deployment,
-  { api, prepared, members, addons, kubeProxy, settings }: Reached<'api' | 'prepared' | 'members' | 'addons' | 'kubeProxy' | 'settings'>,
+  {
+    api,
+    prepared,
+    members,
+    addons,
+    kubeProxy,
+    settings,
+  }: Reached<'api' | 'prepared' | 'members' | 'addons' | 'kubeProxy' | 'settings'>,
 ): Reached<'settings'> {
   const { board, wide, release } = planning;
   const from = board.read(undefined, configuredModeKey);
   const getsImage = from !== 'ipvs' || upgrade !== undefined;
-  if (wide.kubeProxyMode === 'ipvs' && getsImage && release.imageSet !== 'published') notes.refused.push({ where: 'spec.kubeProxy.mode', why: NO_IPSET });
+  if (wide.kubeProxyMode === 'ipvs' && getsImage && release.imageSet !== 'published')
+    notes.refused.push({ where: 'spec.kubeProxy.mode', why: NO_IPSET });
   if (!isSwitching(planning)) return { settings };
   if (from !== undefined) notes.risks.push(...modeRisks(from, wide));
   const images = unrefused(ofNodes(prepared, members).map((preparation) => preparation.images));

@@ -1,29 +1,44 @@
-import type { StepHandle, SomeStep } from '../../board/step-handle.ts';
-import { after } from '../../board/step-handle.ts';
-import type { RemovalSteps } from '../../removal/remove-node.ts';
-import { planRemovals } from '../../removal/remove-node.ts';
+import { after, type StepHandle, type SomeStep } from '../../board/step-handle.ts';
+import { planRemovals, type RemovalSteps } from '../../removal/remove-node.ts';
 import { oldControlPlanes } from '../../upgrade/old-control-planes.ts';
 import { planUpgrade } from '../../upgrade/plan-upgrade.ts';
 import type { Deployment } from '../deployment.ts';
-import type { Reached } from '../milestones.ts';
-import { arrivalsOf, proxiesOf } from '../milestones.ts';
+import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
 
 /** Comes before the joins: nodes that join get the new version, which no node may have before the control planes. */
 export function upgrade(
   { planning, staying, leaving, upgrade: choices }: Deployment,
-  reached: Reached<'api' | 'prepared' | 'proxies' | 'proofs' | 'members' | 'settings' | 'moves' | 'removalBasis' | 'removed'>,
+  reached: Reached<
+    'api' | 'prepared' | 'proxies' | 'proofs' | 'members' | 'settings' | 'moves' | 'removalBasis' | 'removed'
+  >,
 ): Reached<'upgraded' | 'removed'> {
   const { api, prepared, members, settings, moves, removalBasis } = reached;
   if (choices === undefined) return { upgraded: [], removed: reached.removed };
   const old = oldControlPlanes(planning, [...leaving.forGood, ...leaving.rejoins.map(({ removal }) => removal)]);
   const retired: RemovalSteps[] = [];
   const retire = (last: readonly StepHandle[]): readonly SomeStep[] => {
-    retired.push(...planRemovals(planning.board, old, { ...removalBasis, needs: after(...arrivalsOf(reached, members), ...last), proxies: proxiesOf(reached, members) }));
+    retired.push(
+      ...planRemovals(planning.board, old, {
+        ...removalBasis,
+        needs: after(...arrivalsOf(reached, members), ...last),
+        proxies: proxiesOf(reached, members),
+      }),
+    );
     return retired.map(({ forgotten }) => forgotten);
   };
-  const before = [...api, ...after(...settings.restarts, ...settings.shared, ...reached.removed.map(({ forgotten }) => forgotten), ...moves.bothAddresses)];
+  const before = [
+    ...api,
+    ...after(
+      ...settings.restarts,
+      ...settings.shared,
+      ...reached.removed.map(({ forgotten }) => forgotten),
+      ...moves.bothAddresses,
+    ),
+  ];
   const upgraded = planUpgrade(planning, staying, { ...choices, before, prepared, retire });
   // If the upgrade is refused, those that would leave for good stay.
-  const staysOld = old.filter((removal) => removal.successor === undefined && retired.every((steps) => steps.removal !== removal)).map((removal) => ({ removal }));
+  const staysOld = old
+    .filter((removal) => removal.successor === undefined && retired.every((steps) => steps.removal !== removal))
+    .map((removal) => ({ removal }));
   return { upgraded, removed: [...reached.removed, ...retired, ...staysOld] };
 }

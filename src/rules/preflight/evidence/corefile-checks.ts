@@ -16,7 +16,9 @@ const KNOWN: ReadonlyMap<string, RegExp> = new Map(
     kubernetes: 'endpoint|tls|kubeconfig|namespaces|labels|pods|endpoint_pod_names|ttl|noendpoints|fallthrough|ignore',
     k8s_external: 'apex|ttl|fallthrough',
     prometheus: '',
-    forward: 'except|force_tcp|prefer_udp|expire|max_fails|tls|tls_servername|policy|health_check|max_concurrent|next|failfast_all_unhealthy_upstreams',
+    forward:
+      'except|force_tcp|prefer_udp|expire|max_fails|tls|tls_servername|policy|' +
+      'health_check|max_concurrent|next|failfast_all_unhealthy_upstreams',
     cache: 'success|denial|prefetch|serve_stale|disable|servfail|keepttl',
     loop: '',
     reload: '',
@@ -34,20 +36,30 @@ function unknownIn(corefile: string): readonly string[] {
     plugins.flatMap(({ words: [plugin = ''], inner }) => {
       const options = KNOWN.get(plugin);
       if (options === undefined) return [`the plugin ${plugin}`];
-      return inner.flatMap(({ words: [option = ''] }) => (options.test(option) ? [] : [`the option ${option} of ${plugin}`]));
+      return inner.flatMap(({ words: [option = ''] }) =>
+        options.test(option) ? [] : [`the option ${option} of ${plugin}`],
+      );
     }),
   );
   return [...new Set(found)];
 }
 
-/** What kubeadm says about CoreDNS if its version changes. It judges the Corefile with the settings of the file, because they come before the upgrade. */
-export function corefileChecks({ workloads, configMaps }: ClusterFacts, to: string, dns: DnsSettings): readonly FailedCheck[] {
+/**
+ * What kubeadm says about CoreDNS if its version changes.
+ * It judges the Corefile with the settings of the file, because they come before the upgrade.
+ */
+export function corefileChecks(
+  { workloads, configMaps }: ClusterFacts,
+  to: string,
+  dns: DnsSettings,
+): readonly FailedCheck[] {
   const { workload, configMap } = KUBEADM_ADDONS.coredns;
   const [image, corefile] = [workloads[workload]?.images?.[0], configMaps[configMap]?.['Corefile']];
   if (image === undefined || corefile === undefined) return [];
   const from = `v${(/:([^:/@]+)(@.*)?$/.exec(image)?.[1] ?? '').replace(/^v/, '')}`;
   if (from === to) return [];
-  if (!isRelease(from) || compareVersions(from, to) > 0) return [{ check: 'CoreDNSMigration', why: `kubeadm knows no way from the image ${image} to CoreDNS ${to}` }];
+  if (!isRelease(from) || compareVersions(from, to) > 0)
+    return [{ check: 'CoreDNSMigration', why: `kubeadm knows no way from the image ${image} to CoreDNS ${to}` }];
   const wanted = corefileWith(corefile, dns);
   return unknownIn('text' in wanted ? wanted.text : corefile).map((what) => ({
     check: 'CoreDNSUnsupportedPlugins',

@@ -24,9 +24,9 @@ type Answer = 'yes' | 'no' | 'unsure';
 const MOST_JUMPS = 16;
 
 /**
- * Returns the rules that certainly reject the packet. Every base chain of its hook must accept it: one that accepts does not decide for the others. If kubewright
- * does not understand a rule that may accept the packet, it reports nothing. Policies do not count, because flannel and kube-proxy add accepting rules to the
- * chains of iptables.
+ * Returns the rules that certainly reject the packet. Every base chain of its hook must accept it: one that accepts
+ * does not decide for the others. If kubewright does not understand a rule that may accept the packet, it reports
+ * nothing. Policies do not count, because flannel and kube-proxy add accepting rules to the chains of iptables.
  */
 export function rejectionsOf(chains: readonly PacketChain[], packet: Packet): readonly Rejection[] {
   return chains
@@ -52,19 +52,24 @@ function walk(chain: PacketChain, way: Way): Rejection | 'over' | 'back' {
     if (kind === 'return') return 'back';
     if (kind !== 'jump' && kind !== 'goto') return { chain: chain.name, rule };
     const next = way.chains.find(({ name }) => name === nameBeside(chain.name, target));
-    const outcome = next === undefined || way.depth > MOST_JUMPS ? 'back' : walk(next, { ...way, depth: way.depth + 1 });
+    const outcome =
+      next === undefined || way.depth > MOST_JUMPS ? 'back' : walk(next, { ...way, depth: way.depth + 1 });
     if (outcome !== 'back' || kind === 'goto') return outcome;
   }
   return 'back';
 }
 
-/** Returns the words of the verdict, or `next` if the rule does not apply to the packet. If that is unsure, a rule that may accept counts as accepting, and others are ignored. */
+/**
+ * Returns the words of the verdict, or `next` if the rule does not apply to the packet.
+ * If that is unsure, a rule that may accept counts as accepting, and others are ignored.
+ */
 function verdictOf({ text }: PacketRule, { packet, chains, depth }: Way): readonly string[] {
   const { answer, verdict } = judgeRule(text, packet);
   const words = verdict.split(' ');
   if (answer === 'yes') return words;
   const [kind = '', target = ''] = words;
-  const mayAccept = kind === 'accept' || kind === 'return' || (/^(jump|goto)$/.test(kind) && leadsToAccept(target, chains, depth));
+  const mayAccept =
+    kind === 'accept' || kind === 'return' || (/^(jump|goto)$/.test(kind) && leadsToAccept(target, chains, depth));
   return [answer === 'unsure' && mayAccept ? 'accept' : 'next'];
 }
 
@@ -90,7 +95,10 @@ const TESTS: readonly (readonly [pattern: RegExp, answer: (value: string, packet
   [new RegExp(`^oif(?:name)? ${VALUE}`), (value, { oifname }) => listOf(value).some((name) => isNamed(oifname, name))],
   [new RegExp(`^ip saddr ${VALUE}`), (value, { saddr }) => isAmong(saddr, value)],
   [new RegExp(`^ip daddr ${VALUE}`), (value, { daddr }) => isAmong(daddr, value)],
-  [new RegExp(`^(?:ip protocol|meta l4proto) ${VALUE}`), (value) => listOf(value).some((name) => name === 'tcp' || name === '6')],
+  [
+    new RegExp(`^(?:ip protocol|meta l4proto) ${VALUE}`),
+    (value) => listOf(value).some((name) => name === 'tcp' || name === '6'),
+  ],
   [new RegExp(`^meta nfproto ${VALUE}`), (value) => listOf(value).includes('ipv4')],
   [new RegExp(`^(?:tcp|th) dport ${VALUE}`), (value, { dport }) => listOf(value).some((port) => isPort(dport, port))],
   [new RegExp(`^(?:udp|sctp|icmp|icmpv6|ip6|arp|ether|igmp) \\S+ ${VALUE}`), () => false],
@@ -109,7 +117,11 @@ function judgeRule(text: string, packet: Packet): { readonly answer: Answer; rea
       continue;
     }
     const found = firstTest(rest);
-    if (found === undefined) return { answer: 'unsure', verdict: /(accept|drop|return|reject\b.*|(?:jump|goto) \S+)$/.exec(rest)?.[0] ?? 'next' };
+    if (found === undefined)
+      return {
+        answer: 'unsure',
+        verdict: /(accept|drop|return|reject\b.*|(?:jump|goto) \S+)$/.exec(rest)?.[0] ?? 'next',
+      };
     const holds = found.answer(packet);
     if (holds === false) return { answer: 'no', verdict: 'next' };
     if (holds === undefined) answer = 'unsure';
@@ -118,7 +130,9 @@ function judgeRule(text: string, packet: Packet): { readonly answer: Answer; rea
   return { answer, verdict: 'next' };
 }
 
-function firstTest(rest: string): { readonly length: number; readonly answer: (packet: Packet) => boolean | undefined } | undefined {
+function firstTest(
+  rest: string,
+): { readonly length: number; readonly answer: (packet: Packet) => boolean | undefined } | undefined {
   for (const [pattern, answer] of TESTS) {
     const match = pattern.exec(rest);
     if (match === null) continue;
@@ -141,7 +155,8 @@ function listOf(value: string): readonly string[] {
 }
 
 /** `docker*` in nftables, `docker+` in iptables. */
-const isNamed = (name: string, wanted: string): boolean => (/[*+]$/.test(wanted) ? name.startsWith(wanted.slice(0, -1)) : name === wanted);
+const isNamed = (name: string, wanted: string): boolean =>
+  /[*+]$/.test(wanted) ? name.startsWith(wanted.slice(0, -1)) : name === wanted;
 
 const isPort = (port: number, wanted: string): boolean => {
   const [first = wanted, last = first] = wanted.split(/[-:]/);

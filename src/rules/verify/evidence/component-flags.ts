@@ -1,8 +1,7 @@
 import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
 import { addressesIn } from '../../evidence/tokens.ts';
-import type { ExpectedNode } from '../expected-cluster.ts';
 import { ipv6AddressesIn } from '../../../model/ipv6.ts';
-import { ownAddressesOf } from '../expected-cluster.ts';
+import { ownAddressesOf, type ExpectedNode } from '../expected-cluster.ts';
 
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
@@ -21,13 +20,23 @@ export function flagsOf(args: readonly string[]): Flags {
 
 /** Components whose command line must contain the identity of the node, or must not contain that of another one. */
 export type IdentityComponent = 'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'etcd';
-export const IDENTITY_COMPONENTS: readonly IdentityComponent[] = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+export const IDENTITY_COMPONENTS: readonly IdentityComponent[] = [
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+];
 
 /** Flags that must name other nodes, such as etcd's members at the time of the join. */
 const FLAGS_OF_ALL_MEMBERS: ReadonlySet<string> = new Set(['initial-cluster']);
 
 /** Returns one line for each flag that does not have the node's own value. */
-export function foreignFlags(component: IdentityComponent, args: readonly string[], node: ExpectedNode, others: readonly ExpectedNode[]): readonly string[] {
+export function foreignFlags(
+  component: IdentityComponent,
+  args: readonly string[],
+  node: ExpectedNode,
+  others: readonly ExpectedNode[],
+): readonly string[] {
   const flags = flagsOf(args);
   return [...missingOwn(component, flags, node), ...ofOthers(component, flags, others)];
 }
@@ -53,7 +62,9 @@ function exactly(component: string, flags: Flags, flag: string, expected: string
 
 function among(component: string, flags: Flags, flag: string, expected: string): readonly string[] {
   const found = shown(flags.get(flag));
-  return found.split(',').includes(expected) ? [] : [`${component} --${flag} is ${found}, without the node's own ${expected}`];
+  return found.split(',').includes(expected)
+    ? []
+    : [`${component} --${flag} is ${found}, without the node's own ${expected}`];
 }
 
 function ofOthers(component: string, flags: Flags, others: readonly ExpectedNode[]): readonly string[] {
@@ -61,6 +72,10 @@ function ofOthers(component: string, flags: Flags, others: readonly ExpectedNode
     if (FLAGS_OF_ALL_MEMBERS.has(flag)) return [];
     const addresses = new Set([...addressesIn(values.join(' ')), ...ipv6AddressesIn(values.join(' '))]);
     if (addresses.size === 0) return [];
-    return others.flatMap((other) => ownAddressesOf(other).flatMap((own) => (addresses.has(own) ? [`${component} --${flag} contains ${own}, the address of ${other.name}`] : [])));
+    return others.flatMap((other) =>
+      ownAddressesOf(other).flatMap((own) =>
+        addresses.has(own) ? [`${component} --${flag} contains ${own}, the address of ${other.name}`] : [],
+      ),
+    );
   });
 }

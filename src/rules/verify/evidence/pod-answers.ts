@@ -1,7 +1,6 @@
 import type { PodAnswer, PodViewFacts, PodQuestion } from '../../../facts/pod-view/pod-view-facts.ts';
 import type { Observed } from '../../../facts/observed.ts';
-import type { Verdict } from '../../rule.ts';
-import { complainOf, judgeSeen } from '../../rule.ts';
+import { complainOf, judgeSeen, type Verdict } from '../../rule.ts';
 import { failsForMost } from './fails-for-most.ts';
 import type { VerifyInput } from '../verify-input.ts';
 
@@ -20,7 +19,11 @@ export interface PodRule {
 function answersOf({ probePods, answers }: PodViewFacts, node: string): Observed<readonly PodAnswer[]> {
   const pod = probePods.find((candidate) => candidate.node === node);
   if (pod === undefined) return { state: 'unknown', why: 'no probe pod was placed there' };
-  if (!pod.isReady) return { state: 'unknown', why: `its probe pod ${pod.name} did not become ready${pod.obstacle === undefined ? '' : `: ${pod.obstacle}`}` };
+  if (!pod.isReady)
+    return {
+      state: 'unknown',
+      why: `its probe pod ${pod.name} did not become ready${pod.obstacle === undefined ? '' : `: ${pod.obstacle}`}`,
+    };
   return answers[node] ?? { state: 'unknown', why: `its probe pod ${pod.name} gave no answer` };
 }
 
@@ -41,17 +44,24 @@ function brokenNodes(answers: readonly PodAnswer[]): ReadonlySet<string> {
   );
 }
 
-/** Judges the answers that each node's probe pod got to these kinds of questions. If a pod was not asked one kind, that is reported as unknown. */
+/**
+ * Judges the answers that each node's probe pod got to these kinds of questions.
+ * If a pod was not asked one kind, that is reported as unknown.
+ */
 export function judgePodView(input: VerifyInput, { asks, words, titleOfAsked = '' }: PodRule): readonly Verdict[] {
   return judgeSeen(input.podView, { what: 'the cluster as pods see it' }, (podView) => {
     const nodes = input.expected.nodes.map(({ name }) => ({ name, seen: answersOf(podView, name) }));
-    const all = nodes.flatMap(({ seen }) => (seen.state === 'known' ? seen.value.filter(({ question }) => asks.includes(question.ask)) : []));
+    const all = nodes.flatMap(({ seen }) =>
+      seen.state === 'known' ? seen.value.filter(({ question }) => asks.includes(question.ask)) : [],
+    );
     const broken = brokenNodes(all);
     const wrong = all.filter(({ isRight }) => !isRight);
     return [
       ...[...broken].flatMap((node) =>
         complainOf(
-          wrong.filter((answer) => askedNode(answer) === node).map((answer) => `${answer.node}, ${words(answer)}: ${answer.detail}`),
+          wrong
+            .filter((answer) => askedNode(answer) === node)
+            .map((answer) => `${answer.node}, ${words(answer)}: ${answer.detail}`),
           { node, title: titleOfAsked },
         ),
       ),

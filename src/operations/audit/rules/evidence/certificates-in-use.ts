@@ -1,8 +1,7 @@
 import type { MachineCertificate } from '../../facts/audit-facts.ts';
 import { settingOf } from '../../../../facts/machine/components.ts';
 import type { ComponentName } from '../../../../facts/machine/programs.ts';
-import type { Machine } from './machine.ts';
-import { componentOn } from './machine.ts';
+import { componentOn, type Machine } from './machine.ts';
 import { usedKubeconfigs } from './kubeconfigs-of-machines.ts';
 
 /** A certificate that a process presents or trusts. */
@@ -51,7 +50,10 @@ export function certificatesInUse(machine: Machine): readonly UsedCertificate[] 
 }
 
 function clientAuthority({ facts }: Machine): readonly UsedCertificate[] {
-  const path = facts?.kubeletConfig.state === 'known' ? facts.kubeletConfig.value.fields['authentication.x509.clientCAFile']?.text : undefined;
+  const path =
+    facts?.kubeletConfig.state === 'known'
+      ? facts.kubeletConfig.value.fields['authentication.x509.clientCAFile']?.text
+      : undefined;
   const certificate = path === undefined ? undefined : facts?.certificates[path];
   return path === undefined || certificate === undefined ? [] : [{ path, certificate }];
 }

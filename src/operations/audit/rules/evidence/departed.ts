@@ -16,13 +16,16 @@ interface Mention {
 }
 
 /**
- * Finds hosts that lists of members, upstreams or pods name, and that are no machine of the cluster. The address of a load balancer is never in these lists, so it
- * is not mistaken for a removed machine.
+ * Finds hosts that lists of members, upstreams or pods name, and that are no machine of the cluster.
+ * The address of a load balancer is never in these lists, so it is not mistaken for a removed machine.
  */
 export function departedOf(view: Present): Departed {
   const departed = new Map<string, string>();
-  const addresses = [...upstreams(view), ...etcdMembers(view), ...pods(view)].filter(({ host }) => isAddress(host) && !isNeutralHost(host) && !isPresent(host, view));
-  for (const { host, source } of [...addresses, ...namesOfPods(view)]) if (!departed.has(host)) departed.set(host, source);
+  const addresses = [...upstreams(view), ...etcdMembers(view), ...pods(view)].filter(
+    ({ host }) => isAddress(host) && !isNeutralHost(host) && !isPresent(host, view),
+  );
+  for (const { host, source } of [...addresses, ...namesOfPods(view)])
+    if (!departed.has(host)) departed.set(host, source);
   return departed;
 }
 
@@ -31,7 +34,12 @@ function upstreams(view: Present): readonly Mention[] {
   return seenMachines(view).flatMap(({ name, facts }) =>
     facts.balancers
       .filter((balancer) => balancer.upstreams.some(({ text }) => isPresent(hostOfServer(text), view)))
-      .flatMap((balancer) => balancer.upstreams.map(({ text }) => ({ host: hostOfServer(text), source: `an upstream in ${balancer.path} of ${name}` }))),
+      .flatMap((balancer) =>
+        balancer.upstreams.map(({ text }) => ({
+          host: hostOfServer(text),
+          source: `an upstream in ${balancer.path} of ${name}`,
+        })),
+      ),
   );
 }
 
@@ -39,13 +47,18 @@ function upstreams(view: Present): readonly Mention[] {
 function etcdMembers(view: Present): readonly Mention[] {
   if (view.members === undefined) return [];
   const ofMachines = view.machines.flatMap((machine) => [
-    ...(valueOf(componentOn(machine, 'kube-apiserver'), 'etcd-servers') ?? '').split(',').map((url) => ({ host: hostOfServer(url), source: `--etcd-servers of ${machine.name}` })),
+    ...(valueOf(componentOn(machine, 'kube-apiserver'), 'etcd-servers') ?? '')
+      .split(',')
+      .map((url) => ({ host: hostOfServer(url), source: `--etcd-servers of ${machine.name}` })),
     ...initialCluster(valueOf(componentOn(machine, 'etcd'), 'initial-cluster')).map(({ url }) => ({
       host: hostOfServer(url),
       source: `the initial cluster of etcd on ${machine.name}`,
     })),
   ]);
-  const ofKubeadm = listAt(view, KUBEADM, 'etcd.external.endpoints').map(({ value, path }) => ({ host: hostOfServer(value), source: `${path} of kubeadm-config` }));
+  const ofKubeadm = listAt(view, KUBEADM, 'etcd.external.endpoints').map(({ value, path }) => ({
+    host: hostOfServer(value),
+    source: `${path} of kubeadm-config`,
+  }));
   return [...ofMachines, ...ofKubeadm];
 }
 
@@ -73,6 +86,11 @@ export function initialCluster(value: string | undefined): readonly { readonly n
 function isPresent(address: string, { machines, members, cluster }: Present): boolean {
   // If the cluster was not seen, any host may belong to it.
   if (cluster === undefined) return true;
-  const ofMembers = (members ?? []).flatMap(({ peerURLs, clientURLs }) => [...peerURLs, ...clientURLs].map(hostOfServer));
-  return ofMembers.includes(address) || machines.some(({ addresses, node }) => addresses.includes(address) || node?.internalIPs.includes(address) === true);
+  const ofMembers = (members ?? []).flatMap(({ peerURLs, clientURLs }) =>
+    [...peerURLs, ...clientURLs].map(hostOfServer),
+  );
+  return (
+    ofMembers.includes(address) ||
+    machines.some(({ addresses, node }) => addresses.includes(address) || node?.internalIPs.includes(address) === true)
+  );
 }

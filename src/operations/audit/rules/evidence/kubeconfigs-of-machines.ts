@@ -1,11 +1,9 @@
 import type { KubeconfigView } from '../../facts/audit-facts.ts';
 import { componentOf, valueOf } from '../../../../facts/machine/components.ts';
 import type { Severity } from '../../../../rules/finding.ts';
-import type { Complaint } from '../../../../rules/rule.ts';
-import { complainBySeverity } from '../../../../rules/rule.ts';
+import { complainBySeverity, type Complaint } from '../../../../rules/rule.ts';
 import type { AuditView } from '../audit-view.ts';
-import type { Machine } from './machine.ts';
-import { seenMachines } from './machine.ts';
+import { seenMachines, type Machine } from './machine.ts';
 import { severityOfNamed, whomServerNames } from './servers.ts';
 
 /** Purpose of a kubeconfig, derived from the process that uses it. */
@@ -25,17 +23,26 @@ export function usedKubeconfigs(view: Pick<AuditView, 'machines'>): readonly Use
   return seenMachines(view).flatMap((machine) => {
     const kubelet = componentOf(machine.facts, 'kubelet');
     const ofKubelet = [valueOf(kubelet, 'kubeconfig'), valueOf(kubelet, 'bootstrap-kubeconfig')];
-    const controllers = (['kube-controller-manager', 'kube-scheduler'] as const).flatMap((name) => CONTROLLER_FLAGS.map((flag) => valueOf(componentOf(machine.facts, name), flag)));
+    const controllers = (['kube-controller-manager', 'kube-scheduler'] as const).flatMap((name) =>
+      CONTROLLER_FLAGS.map((flag) => valueOf(componentOf(machine.facts, name), flag)),
+    );
     return Object.entries(machine.facts.kubeconfigs).map(([path, kubeconfig]) => ({
       machine,
       path,
-      use: ofKubelet.includes(path) ? ('kubelet' as const) : controllers.includes(path) ? ('controller' as const) : ('people' as const),
+      use: ofKubelet.includes(path)
+        ? ('kubelet' as const)
+        : controllers.includes(path)
+          ? ('controller' as const)
+          : ('people' as const),
       view: kubeconfig,
     }));
   });
 }
 
-/** Finds kubeconfigs of one purpose whose server is another machine, or no machine. Returns one complaint for each severity. */
+/**
+ * Finds kubeconfigs of one purpose whose server is another machine, or no machine.
+ * Returns one complaint for each severity.
+ */
 export function judgeKubeconfigs(view: AuditView, use: KubeconfigUse): readonly Complaint[] {
   const wrong = usedKubeconfigs(view)
     .filter((each) => each.use === use && each.view.server !== '')
@@ -48,7 +55,11 @@ export function judgeKubeconfigs(view: AuditView, use: KubeconfigUse): readonly 
   return complainBySeverity(wrong, (some) => ({
     evidence: some.map(({ machine, where, server, words }) => `${machine.name}: ${where}: server ${server}: ${words}`),
     ...oneNode(some.map(({ machine }) => machine.name)),
-    repair: { kind: 'stable-endpoint', shared: [], nodes: some.map(({ machine, where, server }) => ({ node: machine.name, where, from: server, to: '' })) },
+    repair: {
+      kind: 'stable-endpoint',
+      shared: [],
+      nodes: some.map(({ machine, where, server }) => ({ node: machine.name, where, from: server, to: '' })),
+    },
   }));
 }
 

@@ -1,7 +1,6 @@
 import type { AuditedMachine } from '../../facts/audit-snapshot.ts';
 import { hostOfServer } from '../../../../facts/machine/addresses.ts';
-import type { MachineComponent } from '../../../../facts/machine/components.ts';
-import { componentOf } from '../../../../facts/machine/components.ts';
+import { componentOf, type MachineComponent } from '../../../../facts/machine/components.ts';
 import type { AuditFacts } from '../../facts/audit-facts.ts';
 import { addressesOfMachine } from '../../facts/machines-of-cluster.ts';
 import type { ComponentName } from '../../../../facts/machine/programs.ts';
@@ -22,14 +21,25 @@ export interface Machine {
   readonly dialled: string | undefined;
 }
 
-export function machineOf(name: string, node: NodeFact | undefined, audited: AuditedMachine | undefined, { mayServe }: { readonly mayServe: boolean }): Machine {
+export function machineOf(
+  name: string,
+  node: NodeFact | undefined,
+  audited: AuditedMachine | undefined,
+  { mayServe }: { readonly mayServe: boolean },
+): Machine {
   const facts = audited?.facts.state === 'known' ? audited.facts.value : undefined;
-  const floating = new Set(facts?.addresses.flatMap(({ address, isFloating }) => (isFloating === true ? [address] : [])) ?? []);
+  const floating = new Set(
+    facts?.addresses.flatMap(({ address, isFloating }) => (isFloating === true ? [address] : [])) ?? [],
+  );
   const own =
     facts === undefined
       ? (node?.internalIPs ?? [audited?.address ?? ''])
-      : addressesOfMachine(facts).filter((address) => !floating.has(address) || node?.internalIPs.includes(address) === true);
-  const isControlPlane = node?.isControlPlane === true || (mayServe && facts !== undefined && componentOf(facts, 'kube-apiserver') !== undefined);
+      : addressesOfMachine(facts).filter(
+          (address) => !floating.has(address) || node?.internalIPs.includes(address) === true,
+        );
+  const isControlPlane =
+    node?.isControlPlane === true ||
+    (mayServe && facts !== undefined && componentOf(facts, 'kube-apiserver') !== undefined);
   return { name, node, facts, addresses: own, dialled: audited?.address, isControlPlane, unseen: whyUnseen(audited) };
 }
 
@@ -49,7 +59,11 @@ export function componentOn({ facts }: Machine, name: ComponentName): MachineCom
 }
 
 /** Machines that were looked at, with their facts. */
-export function seenMachines({ machines }: { readonly machines: readonly Machine[] }): readonly (Machine & { readonly facts: AuditFacts })[] {
+export function seenMachines({
+  machines,
+}: {
+  readonly machines: readonly Machine[];
+}): readonly (Machine & { readonly facts: AuditFacts })[] {
   return machines.filter((machine): machine is Machine & { readonly facts: AuditFacts } => machine.facts !== undefined);
 }
 
@@ -59,12 +73,15 @@ function mainAddress({ node, addresses }: Machine): string {
 }
 
 /** A control plane's own address, or why it is unclear. */
-export type OwnAddress = { readonly state: 'told'; readonly address: string } | { readonly state: 'disputed'; readonly why: string };
+export type OwnAddress =
+  | { readonly state: 'told'; readonly address: string }
+  | { readonly state: 'disputed'; readonly why: string };
 
 /**
- * Returns the address that the API server of a machine must advertise. That is the address that kubeadm noted in the manifest, if the machine has it. Without a
- * note, it is the address that other machines use. If the machine does not have the noted address, it is unclear which one is wrong. The manifest may come from
- * another machine, or the address may have changed.
+ * Returns the address that the API server of a machine must advertise. That is the address that kubeadm noted in the
+ * manifest, if the machine has it. Without a note, it is the address that other machines use. If the machine does not
+ * have the noted address, it is unclear which one is wrong.
+ * The manifest may come from another machine, or the address may have changed.
  */
 export function apiAddress(machine: Machine): OwnAddress {
   const noted = hostOfServer(componentOn(machine, 'kube-apiserver')?.manifest?.advertisedEndpoint ?? '');
@@ -73,7 +90,9 @@ export function apiAddress(machine: Machine): OwnAddress {
     if (machine.addresses.includes(noted)) return { state: 'told', address: noted };
     return {
       state: 'disputed',
-      why: `the manifest of its API server contains ${noted} as the node's address, but the machine does not have it${known === '' ? '' : `; other machines use ${known}`}`,
+      why:
+        `the manifest of its API server contains ${noted} as the node's address, ` +
+        `but the machine does not have it${known === '' ? '' : `; other machines use ${known}`}`,
     };
   }
   return known === '' ? { state: 'disputed', why: 'its address is unknown' } : { state: 'told', address: known };

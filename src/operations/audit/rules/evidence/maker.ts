@@ -31,10 +31,13 @@ const BY_LABELS: readonly (readonly [prefix: string, name: string])[] = [
 ];
 
 export function makerOf(view: AuditView): Maker {
-  if (view.cluster?.configMaps[OWN_CONFIG_MAP] !== undefined) return { name: 'kubewright', isProven: true, why: `there is a ConfigMap ${OWN_CONFIG_MAP}` };
+  if (view.cluster?.configMaps[OWN_CONFIG_MAP] !== undefined)
+    return { name: 'kubewright', isProven: true, why: `there is a ConfigMap ${OWN_CONFIG_MAP}` };
   const marks = new Set(seenMachines(view).flatMap(({ facts }) => facts.marks));
   const byMark = BY_MARKS.find(([mark]) => marks.has(mark));
-  const keys = Object.values(view.cluster?.nodes ?? {}).flatMap(({ labels, annotations }) => Object.keys({ ...labels, ...annotations }));
+  const keys = Object.values(view.cluster?.nodes ?? {}).flatMap(({ labels, annotations }) =>
+    Object.keys({ ...labels, ...annotations }),
+  );
   const byLabel = BY_LABELS.find(([prefix]) => keys.some((key) => key.startsWith(prefix)));
   if (byLabel !== undefined) return { name: byLabel[1], isProven: false, why: `nodes are labelled ${byLabel[0]}` };
   if (byMark !== undefined) return { name: byMark[1], isProven: byMark[2], why: `machines have ${byMark[0]}` };

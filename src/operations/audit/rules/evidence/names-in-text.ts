@@ -2,7 +2,10 @@ import type { AuditView } from '../audit-view.ts';
 import { isAddress } from '../../../../facts/machine/addresses.ts';
 
 /** Names of the machines in the cluster, and of those that left it. */
-export function namesOfMachines(view: AuditView): { readonly present: readonly string[]; readonly gone: readonly string[] } {
+export function namesOfMachines(view: AuditView): {
+  readonly present: readonly string[];
+  readonly gone: readonly string[];
+} {
   const present = view.machines.map(({ name }) => name);
   return { present, gone: [...view.departed.keys()].filter((name) => !isAddress(name)) };
 }

@@ -1,15 +1,17 @@
 import type { AuditFacts } from '../../facts/audit-facts.ts';
-import type { IdentityPart } from '../../../../rules/evidence/shared-identity.ts';
-import { IDENTITY, complainOfShared } from '../../../../rules/evidence/shared-identity.ts';
+import { IDENTITY, complainOfShared, type IdentityPart } from '../../../../rules/evidence/shared-identity.ts';
 import type { Complaint } from '../../../../rules/rule.ts';
 import type { AuditView } from '../audit-view.ts';
-import type { Machine } from './machine.ts';
-import { seenMachines } from './machine.ts';
+import { seenMachines, type Machine } from './machine.ts';
 
 type Seen = Machine & { readonly facts: AuditFacts };
 
 /** Returns one complaint for each value that two machines share although it must be unique. */
-export function sharedByMachines(view: AuditView, words: string, of: (machine: Seen) => readonly string[]): readonly Complaint[] {
+export function sharedByMachines(
+  view: AuditView,
+  words: string,
+  of: (machine: Seen) => readonly string[],
+): readonly Complaint[] {
   return complainOfShared(
     words,
     seenMachines(view).map((machine) => ({ name: machine.name, values: of(machine) })),

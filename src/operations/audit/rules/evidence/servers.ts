@@ -1,8 +1,7 @@
 import { hostOfServer, isAddress, isNeutralHost } from '../../../../facts/machine/addresses.ts';
 import type { Severity } from '../../../../rules/finding.ts';
 import type { AuditView } from '../audit-view.ts';
-import type { Machine } from './machine.ts';
-import { seenMachines } from './machine.ts';
+import { seenMachines, type Machine } from './machine.ts';
 
 /** The machine that a server address names, as seen by the machine that uses it. */
 export type Named =
@@ -17,8 +16,13 @@ export function whomServerNames(view: AuditView, server: string, user?: Machine)
   const host = hostOfServer(server);
   if (isNeutralHost(host)) return { kind: 'anyone' };
   if (isAddress(host)) return whomAddressNames(view, host, user, '');
-  const named = view.machines.find(({ name, facts }) => name === host || facts?.identity.hostname.toLowerCase() === host);
-  if (named !== undefined) return named.name === user?.name ? { kind: 'itself' } : { kind: 'one', machine: named, words: `the name of ${named.name}` };
+  const named = view.machines.find(
+    ({ name, facts }) => name === host || facts?.identity.hostname.toLowerCase() === host,
+  );
+  if (named !== undefined)
+    return named.name === user?.name
+      ? { kind: 'itself' }
+      : { kind: 'one', machine: named, words: `the name of ${named.name}` };
   const addresses = resolved(view, host, user);
   const [first] = addresses;
   if (first === undefined || addresses.some(isNeutralHost)) return { kind: 'anyone' };
@@ -31,7 +35,10 @@ function sameOne(a: Named, b: Named): boolean {
   return a.kind === b.kind && (a.kind !== 'one' || (b.kind === 'one' && a.machine.name === b.machine.name));
 }
 
-/** Machines that have an address. For a worker, only the address that kubewright connected to counts: it could claim the address of a control plane or of a load balancer. */
+/**
+ * Machines that have an address. For a worker, only the address that kubewright connected to counts: it could claim the
+ * address of a control plane or of a load balancer.
+ */
 function ownersOf({ machines }: AuditView, address: string): readonly Machine[] {
   const claims = machines.filter(({ addresses }) => addresses.includes(address));
   const servers = claims.filter(({ isControlPlane }) => isControlPlane);
@@ -42,10 +49,17 @@ function whomAddressNames(view: AuditView, address: string, user: Machine | unde
   const owners = ownersOf(view, address);
   const [owner] = owners;
   if (user?.addresses.includes(address) === true) return { kind: 'itself' };
-  if (owners.length === 1 && owner !== undefined) return { kind: 'one', machine: owner, words: `${before}${address}, the address of ${owner.name}` };
+  if (owners.length === 1 && owner !== undefined)
+    return { kind: 'one', machine: owner, words: `${before}${address}, the address of ${owner.name}` };
   const source = view.departed.get(address);
-  if (source !== undefined) return { kind: 'nobody', words: `${before}${address}, which belongs to no machine of this cluster (also in ${source})` };
-  return owners.length === 0 && isUnanswered(view, address) ? { kind: 'nobody', words: `${before}${address}, where nobody answers` } : { kind: 'anyone' };
+  if (source !== undefined)
+    return {
+      kind: 'nobody',
+      words: `${before}${address}, which belongs to no machine of this cluster (also in ${source})`,
+    };
+  return owners.length === 0 && isUnanswered(view, address)
+    ? { kind: 'nobody', words: `${before}${address}, where nobody answers` }
+    : { kind: 'anyone' };
 }
 
 /** Addresses of a name as the machine resolves it. */
@@ -53,14 +67,22 @@ function resolved({ machines }: AuditView, host: string, user: Machine | undefin
   if (user !== undefined) return user.facts?.names[host] ?? [];
   const answers = seenMachines({ machines }).flatMap(({ facts, addresses }) => {
     const found = facts.names[host] ?? [];
-    return found.length === 0 ? [] : [{ found: found.join(' '), isOwn: found.some((address) => isNeutralHost(address) || addresses.includes(address)) }];
+    return found.length === 0
+      ? []
+      : [
+          {
+            found: found.join(' '),
+            isOwn: found.some((address) => isNeutralHost(address) || addresses.includes(address)),
+          },
+        ];
   });
   return agreedOn(answers)?.split(' ') ?? [];
 }
 
 /**
- * The address of a name that counts for all machines. Two machines must agree on it, because a single one could be wrong, or lie. Machines that resolve the name
- * to themselves count less: if several do, the name belongs to none of them.
+ * The address of a name that counts for all machines. Two machines must agree on it, because a single one could be
+ * wrong, or lie. Machines that resolve the name to themselves count less: if several do,
+ * the name belongs to none of them.
  */
 function agreedOn(answers: readonly { readonly found: string; readonly isOwn: boolean }[]): string | undefined {
   const others = answers.filter(({ isOwn }) => !isOwn).map(({ found }) => found);
@@ -74,16 +96,25 @@ function agreedOn(answers: readonly { readonly found: string; readonly isOwn: bo
 
 /** Whether machines tried the address and none of them got an answer. */
 export function isUnanswered({ machines, cluster }: AuditView, address: string): boolean {
-  const asked = [...seenMachines({ machines }).map(({ facts }) => facts.answers), ...(cluster === undefined ? [] : [cluster.answers])];
-  const answers = asked.flatMap((tries) => Object.entries(tries).flatMap(([server, isAnswered]) => (hostOfServer(server) === address ? [isAnswered] : [])));
+  const asked = [
+    ...seenMachines({ machines }).map(({ facts }) => facts.answers),
+    ...(cluster === undefined ? [] : [cluster.answers]),
+  ];
+  const answers = asked.flatMap((tries) =>
+    Object.entries(tries).flatMap(([server, isAnswered]) => (hostOfServer(server) === address ? [isAnswered] : [])),
+  );
   return answers.length > 0 && answers.every((isAnswered) => !isAnswered);
 }
 
-/** Severity of a value that names one machine, or none. It is a warning while that machine serves, and an error if it does not. */
+/**
+ * Severity of a value that names one machine, or none.
+ * It is a warning while that machine serves, and an error if it does not.
+ */
 export function severityOfNamed(view: AuditView, whom: Named): Severity {
   if (whom.kind === 'nobody') return 'error';
   if (whom.kind !== 'one') return 'notice';
-  if (whom.machine.addresses.some((address) => isUnanswered(view, address)) || whom.machine.node?.isReady === false) return 'error';
+  if (whom.machine.addresses.some((address) => isUnanswered(view, address)) || whom.machine.node?.isReady === false)
+    return 'error';
   // With only one control plane, the value cannot name another one.
   return view.controlPlanes.length > 1 || !whom.machine.isControlPlane ? 'warning' : 'notice';
 }

@@ -2,12 +2,10 @@ import { hostOfServer, isAddress, isNeutralHost } from '../../../../facts/machin
 import { settingOf } from '../../../../facts/machine/components.ts';
 import type { Complaint } from '../../../../rules/rule.ts';
 import { componentOn } from './machine.ts';
-import { classifyFlag } from '../../../../model/flag-table.ts';
-import type { ClassifiedComponent } from '../../../../model/flag-table.ts';
+import { classifyFlag, type ClassifiedComponent } from '../../../../model/flag-table.ts';
 import type { Severity } from '../../../../rules/finding.ts';
 import type { AuditView } from '../audit-view.ts';
-import type { SharedArg } from './shared-documents.ts';
-import { extraArgsIn } from './shared-documents.ts';
+import { extraArgsIn, type SharedArg } from './shared-documents.ts';
 
 const KUBEADM_COMPONENTS = [
   ['apiServer', 'kube-apiserver'],
@@ -26,7 +24,9 @@ export function leakedArgs(view: AuditView, covered: (leak: SharedLeak) => boole
   return KUBEADM_COMPONENTS.flatMap(([key, component]) =>
     extraArgsIn(view, key).flatMap((arg) => {
       const { scope, reason } = classifyFlag(component, arg.flag);
-      return scope === 'node' && arg.value.split(',').some((part) => !isNeutralHost(hostOfServer(part))) ? [{ ...arg, component, reason }] : [];
+      return scope === 'node' && arg.value.split(',').some((part) => !isNeutralHost(hostOfServer(part)))
+        ? [{ ...arg, component, reason }]
+        : [];
     }),
   ).filter(covered);
 }
@@ -37,11 +37,19 @@ export function complainOfLeak(view: AuditView, leak: SharedLeak): Complaint {
   const running = runningWith(view, leak);
   const owners = value.split(',').flatMap((part) => {
     const host = hostOfServer(part);
-    return view.machines.filter(({ addresses, name }) => addresses.includes(host) || name === host).map(({ name }) => name);
+    return view.machines
+      .filter(({ addresses, name }) => addresses.includes(host) || name === host)
+      .map(({ name }) => name);
   });
-  const isDead = owners.length === 0 && value.split(',').some((part) => isAddress(hostOfServer(part))) && view.cluster !== undefined;
+  const isDead =
+    owners.length === 0 && value.split(',').some((part) => isAddress(hostOfServer(part))) && view.cluster !== undefined;
   const severity: Severity = isDead ? 'error' : 'warning';
-  const whose = owners.length > 0 ? `, of ${[...new Set(owners)].join(' and ')}` : isDead ? ', which belongs to no machine of this cluster' : '';
+  const whose =
+    owners.length > 0
+      ? `, of ${[...new Set(owners)].join(' and ')}`
+      : isDead
+        ? ', which belongs to no machine of this cluster'
+        : '';
   return {
     evidence: [`${where} is ${value}${whose}`, `${component} --${flag} is ${reason}`],
     severity,
@@ -56,12 +64,19 @@ export function complainOfLeak(view: AuditView, leak: SharedLeak): Complaint {
   };
 }
 
-/** Control planes that run with another machine's value. After it is removed from shared state, nothing else shows that it is still in use there. */
+/**
+ * Control planes that run with another machine's value.
+ * After it is removed from shared state, nothing else shows that it is still in use there.
+ */
 function runningWith(view: AuditView, { component, flag, value }: SharedLeak): readonly string[] {
   if (component === 'kubelet') return [];
   return view.controlPlanes.flatMap((machine) => {
     const setting = settingOf(componentOn(machine, component), flag);
-    const isOwn = value.split(',').every((part) => machine.addresses.includes(hostOfServer(part)) || hostOfServer(part) === machine.name);
-    return setting?.value === value && !isOwn ? [`remove --${flag}=${value} from ${component} on ${machine.name} (${setting.where})`] : [];
+    const isOwn = value
+      .split(',')
+      .every((part) => machine.addresses.includes(hostOfServer(part)) || hostOfServer(part) === machine.name);
+    return setting?.value === value && !isOwn
+      ? [`remove --${flag}=${value} from ${component} on ${machine.name} (${setting.where})`]
+      : [];
   });
 }

@@ -1,14 +1,15 @@
 import type { ClusterView } from '../../facts/cluster-view.ts';
-import type { YamlLeaf } from '../../../../facts/machine/yaml-leaves.ts';
 import { shownValue } from '../../../../facts/machine/credentials.ts';
-import { yamlLeaves } from '../../../../facts/machine/yaml-leaves.ts';
+import { yamlLeaves, type YamlLeaf } from '../../../../facts/machine/yaml-leaves.ts';
 import type { SharedPlace } from '../../../../rules/repair.ts';
-import { KUBEADM } from '../../../../facts/shared-names.ts';
-import { KUBELET } from '../../../../facts/shared-names.ts';
-import { KUBE_PROXY } from '../../../../facts/shared-names.ts';
-import { KUBE_PROXY_KUBECONFIG } from '../../../../facts/shared-names.ts';
-import { CLUSTER_INFO } from '../../../../facts/shared-names.ts';
-import type { SharedName } from '../../../../facts/shared-names.ts';
+import {
+  KUBEADM,
+  KUBELET,
+  KUBE_PROXY,
+  KUBE_PROXY_KUBECONFIG,
+  CLUSTER_INFO,
+  type SharedName,
+} from '../../../../facts/shared-names.ts';
 
 const SHARED: readonly SharedName[] = [KUBEADM, KUBELET, KUBE_PROXY, KUBE_PROXY_KUBECONFIG, CLUSTER_INFO];
 
@@ -20,7 +21,9 @@ export interface ObservedSharedDocument extends SharedName {
 }
 
 export function sharedDocuments(cluster: ClusterView | undefined): readonly ObservedSharedDocument[] {
-  return cluster === undefined ? [] : SHARED.map((name) => sharedDocumentOf(name, cluster.configMaps[name.configMap]?.[name.key]));
+  return cluster === undefined
+    ? []
+    : SHARED.map((name) => sharedDocumentOf(name, cluster.configMaps[name.configMap]?.[name.key]));
 }
 
 /** Parses a text as a shared document. Credentials are replaced. */
@@ -58,7 +61,9 @@ export function sharedValueAt(documents: Documents, name: SharedName, path: stri
 
 /** Values of a list. */
 export function listAt(documents: Documents, name: SharedName, path: string): readonly SharedValue[] {
-  return valuesOf(documents, name).filter((value) => value.path.startsWith(`${path}.`) && /^\d+$/.test(value.path.slice(path.length + 1)));
+  return valuesOf(documents, name).filter(
+    (value) => value.path.startsWith(`${path}.`) && /^\d+$/.test(value.path.slice(path.length + 1)),
+  );
 }
 
 /** One extra argument that kubeadm gives to a component on every control plane. */
@@ -78,7 +83,21 @@ export function extraArgsIn(documents: Documents, component: KubeadmComponent): 
   return values.flatMap(({ path, value, place, line }) => {
     const rest = path.slice(prefix.length);
     const [, index] = /^(\d+)\.value$/.exec(rest) ?? [];
-    const flag = index === undefined ? (/^\d+\./.test(rest) ? undefined : rest) : values.find((other) => other.path === `${prefix}${index}.name`)?.value;
-    return flag === undefined ? [] : [{ flag, value, place, where: `ConfigMap ${KUBEADM.configMap}, ${KUBEADM.key}:${line}: ${component}.extraArgs ${flag}` }];
+    const flag =
+      index === undefined
+        ? /^\d+\./.test(rest)
+          ? undefined
+          : rest
+        : values.find((other) => other.path === `${prefix}${index}.name`)?.value;
+    return flag === undefined
+      ? []
+      : [
+          {
+            flag,
+            value,
+            place,
+            where: `ConfigMap ${KUBEADM.configMap}, ${KUBEADM.key}:${line}: ${component}.extraArgs ${flag}`,
+          },
+        ];
   });
 }

@@ -8,7 +8,8 @@ export function unseenOf({ machines, cluster }: AuditSnapshot): readonly Unseen[
 }
 
 function ofCluster(cluster: AuditSnapshot['cluster']): readonly Unseen[] {
-  if (cluster.state !== 'known') return [{ what: 'the cluster: nodes, shared objects, etcd members', why: cluster.why }];
+  if (cluster.state !== 'known')
+    return [{ what: 'the cluster: nodes, shared objects, etcd members', why: cluster.why }];
   const { etcdMembers, tokens } = cluster.value;
   return [
     ...(etcdMembers.state === 'known' ? [] : [{ what: 'etcd members', why: etcdMembers.why }]),
@@ -19,20 +20,41 @@ function ofCluster(cluster: AuditSnapshot['cluster']): readonly Unseen[] {
 function ofMachines({ machines, cluster }: AuditSnapshot): readonly Unseen[] {
   const names = cluster.state === 'known' ? Object.keys(cluster.value.nodes) : machines.map(({ name }) => name);
   const seen = machines.flatMap(({ name, facts }): readonly Unseen[] => {
-    if (facts.state !== 'known') return [{ node: name, what: 'the machine: processes, files, certificates', why: facts.why }];
+    if (facts.state !== 'known')
+      return [{ node: name, what: 'the machine: processes, files, certificates', why: facts.why }];
     const { kubeletConfig, publicKeys, files } = facts.value;
     // An absent key is not unknown: a rule reports it.
     const unread = Object.entries(publicKeys).filter(([path]) => files[path]?.type !== 'absent');
     const hasKubelet = names.includes(name) || facts.value.processes.some((process) => process.name === 'kubelet');
-    return [...(kubeletConfig.state === 'known' || !hasKubelet ? [] : [{ node: name, what: "the kubelet's configuration", why: kubeletConfig.why }]), ...unreadKeys(name, unread)];
+    return [
+      ...(kubeletConfig.state === 'known' || !hasKubelet
+        ? []
+        : [{ node: name, what: "the kubelet's configuration", why: kubeletConfig.why }]),
+      ...unreadKeys(name, unread),
+    ];
   });
   const missing = names.filter((name) => !machines.some((machine) => machine.name === name));
-  return [...seen, ...missing.map((name) => ({ node: name, what: 'the machine: processes, files, certificates', why: 'it was not looked at' }))];
+  return [
+    ...seen,
+    ...missing.map((name) => ({
+      node: name,
+      what: 'the machine: processes, files, certificates',
+      why: 'it was not looked at',
+    })),
+  ];
 }
 
 /** Keys without a digest, grouped by reason. */
-function unreadKeys(node: string, keys: readonly (readonly [path: string, fact: Observed<string>])[]): readonly Unseen[] {
+function unreadKeys(
+  node: string,
+  keys: readonly (readonly [path: string, fact: Observed<string>])[],
+): readonly Unseen[] {
   const reasons = new Map<string, string[]>();
-  for (const [path, fact] of keys) if (fact.state !== 'known') reasons.set(fact.why, [...(reasons.get(fact.why) ?? []), path]);
-  return [...reasons].map(([why, paths]) => ({ node, what: `whether keys belong to their certificates: ${paths.join(', ')}`, why }));
+  for (const [path, fact] of keys)
+    if (fact.state !== 'known') reasons.set(fact.why, [...(reasons.get(fact.why) ?? []), path]);
+  return [...reasons].map(([why, paths]) => ({
+    node,
+    what: `whether keys belong to their certificates: ${paths.join(', ')}`,
+    why,
+  }));
 }

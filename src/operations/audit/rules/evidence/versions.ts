@@ -1,5 +1,4 @@
-import type { Machine } from './machine.ts';
-import { componentOn } from './machine.ts';
+import { componentOn, type Machine } from './machine.ts';
 
 const TAG = /:v?(\d+\.\d+\.\d+)/;
 

@@ -1,13 +1,10 @@
 import { open } from 'node:fs/promises';
-import type { ForeignObjects } from '../../../../model/foreign.ts';
-import { foreignObjects } from '../../../../model/foreign.ts';
-import type { Message } from './protobuf.ts';
-import { messageIn, textAt } from './protobuf.ts';
+import { foreignObjects, type ForeignObjects } from '../../../../model/foreign.ts';
+import { messageIn, textAt, type Message } from './protobuf.ts';
 import { readBucket } from './read-bolt.ts';
 import { volumeIn } from './backup-volumes.ts';
 import type { Volume } from '../../../../facts/workloads/workload-facts.ts';
-import { keptOf } from '../../../../facts/kept-settings.ts';
-import type { KeptSettings } from '../../../../facts/kept-settings.ts';
+import { keptOf, type KeptSettings } from '../../../../facts/kept-settings.ts';
 import { RECORD_NAMESPACE, recordName, recordOf } from '../../../../facts/node-record.ts';
 
 const ROOT = '/registry/';
@@ -32,7 +29,15 @@ const CONFIG_MAP = { data: 2 } as const;
 const ENTRY = { key: 1, value: 2 } as const;
 
 /** Kinds that start pods, by their names in etcd. */
-const WORKLOADS: ReadonlySet<string> = new Set(['controllers', 'cronjobs', 'daemonsets', 'deployments', 'jobs', 'replicasets', 'statefulsets']);
+const WORKLOADS: ReadonlySet<string> = new Set([
+  'controllers',
+  'cronjobs',
+  'daemonsets',
+  'deployments',
+  'jobs',
+  'replicasets',
+  'statefulsets',
+]);
 /** The only ConfigMaps that are read, besides the records of nodes. */
 const CONFIG_MAPS: ReadonlySet<string> = new Set(['kube-system/kubeadm-config', 'kube-system/kubewright']);
 
@@ -92,10 +97,13 @@ function foundAt(path: string, revision: Message): Found | undefined {
   const slash = path.indexOf('/');
   const [kind, name] = [path.slice(0, slash), path.slice(slash + 1)];
   if (WORKLOADS.has(kind)) return { what: 'workload', name };
-  if (kind === 'persistentvolumes') return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
+  if (kind === 'persistentvolumes')
+    return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
   if (kind === 'pods') return { what: 'pod', pod: podIn(name, objectIn(revision)) };
-  if (kind === 'minions') return { what: 'node', name, address: addressIn(objectIn(revision)), settings: settingsIn(objectIn(revision)) };
-  if (path === 'namespaces/kube-system') return { what: 'uid', uid: textAt(objectIn(revision), OBJECT.metadata, METADATA.uid) };
+  if (kind === 'minions')
+    return { what: 'node', name, address: addressIn(objectIn(revision)), settings: settingsIn(objectIn(revision)) };
+  if (path === 'namespaces/kube-system')
+    return { what: 'uid', uid: textAt(objectIn(revision), OBJECT.metadata, METADATA.uid) };
   return kind === 'configmaps' && (CONFIG_MAPS.has(name) || name.startsWith(recordOfNode('')))
     ? { what: 'config-map', name, data: mapIn(objectIn(revision), CONFIG_MAP.data) }
     : undefined;
@@ -115,7 +123,11 @@ function fieldOf(message: Message, field: number): Message {
 
 function podIn(name: string, pod: Message): BackupPod {
   const owners = (fieldOf(pod, OBJECT.metadata).get(METADATA.ownerReferences) ?? []).map(messageIn);
-  return { name, node: textAt(pod, OBJECT.spec, POD_SPEC.nodeName), hasOwner: owners.some((owner) => owner.has(OWNER.controller)) };
+  return {
+    name,
+    node: textAt(pod, OBJECT.spec, POD_SPEC.nodeName),
+    hasOwner: owners.some((owner) => owner.has(OWNER.controller)),
+  };
 }
 
 function addressIn(node: Message): string {
@@ -128,14 +140,20 @@ function settingsIn(node: Message): KeptSettings {
   const taints = (fieldOf(node, OBJECT.spec).get(NODE_SPEC.taints) ?? []).map(messageIn);
   return {
     labels: mapIn(fieldOf(node, OBJECT.metadata), METADATA.labels),
-    taints: taints.map((taint) => ({ key: textAt(taint, TAINT.key), value: textAt(taint, TAINT.value), effect: textAt(taint, TAINT.effect) })),
+    taints: taints.map((taint) => ({
+      key: textAt(taint, TAINT.key),
+      value: textAt(taint, TAINT.value),
+      effect: textAt(taint, TAINT.effect),
+    })),
   };
 }
 
 const recordOfNode = (node: string): string => `${RECORD_NAMESPACE}/${recordName(node)}`;
 
 function nodeSettingsOf(all: readonly Found[]): BackupObjects['nodeSettings'] {
-  const maps = new Map(all.flatMap((found) => (found.what === 'config-map' ? [[found.name, found.data] as const] : [])));
+  const maps = new Map(
+    all.flatMap((found) => (found.what === 'config-map' ? [[found.name, found.data] as const] : [])),
+  );
   const entries = all.flatMap((found) => {
     if (found.what !== 'node') return [];
     const { labels = '', taints = '' } = maps.get(recordOfNode(found.name)) ?? {};
@@ -155,7 +173,13 @@ function objectsOf(all: readonly Found[]): BackupObjects {
     uid: all.find((found) => found.what === 'uid')?.uid ?? '',
     nodes: Object.fromEntries(all.flatMap((found) => (found.what === 'node' ? [[found.name, found.address]] : []))),
     nodeSettings: nodeSettingsOf(all),
-    configMaps: foreignObjects(Object.fromEntries(all.flatMap((found) => (found.what === 'config-map' && CONFIG_MAPS.has(found.name) ? [[found.name, found.data]] : [])))),
+    configMaps: foreignObjects(
+      Object.fromEntries(
+        all.flatMap((found) =>
+          found.what === 'config-map' && CONFIG_MAPS.has(found.name) ? [[found.name, found.data]] : [],
+        ),
+      ),
+    ),
     pods: all.flatMap((found) => (found.what === 'pod' ? [found.pod] : [])),
     volumes: all.flatMap((found) => (found.what === 'volume' ? (found.volume ?? []) : [])),
     workloads: new Set(all.flatMap((found) => (found.what === 'workload' ? [found.name] : []))),

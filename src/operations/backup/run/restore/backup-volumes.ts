@@ -1,6 +1,5 @@
 import type { Requirement, Volume } from '../../../../facts/workloads/workload-facts.ts';
-import type { Message } from './protobuf.ts';
-import { messageIn, textAt } from './protobuf.ts';
+import { messageIn, textAt, type Message } from './protobuf.ts';
 
 /** Numbers of fields (core/v1/generated.proto). */
 const SPEC = { source: 2, claimRef: 4, nodeAffinity: 9 } as const;
@@ -25,11 +24,15 @@ export function volumeIn(name: string, spec: Message): Volume | undefined {
   const terms = messagesAt(spec, SPEC.nodeAffinity)
     .flatMap((affinity) => messagesAt(affinity, FIRST))
     .flatMap((selector) => messagesAt(selector, FIRST))
-    .map((term) => ({ matchExpressions: messagesAt(term, TERM.matchExpressions).map(requirementIn), matchFields: messagesAt(term, TERM.matchFields).map(requirementIn) }));
+    .map((term) => ({
+      matchExpressions: messagesAt(term, TERM.matchExpressions).map(requirementIn),
+      matchFields: messagesAt(term, TERM.matchFields).map(requirementIn),
+    }));
   return {
     name,
     claim: `${textAt(spec, SPEC.claimRef, REFERENCE.namespace)}/${textAt(spec, SPEC.claimRef, REFERENCE.name)}`,
-    path: textAt(spec, SPEC.source, SOURCE.local, FIRST) || textAt(spec, SPEC.source, SOURCE.hostPath, FIRST) || undefined,
+    path:
+      textAt(spec, SPEC.source, SOURCE.local, FIRST) || textAt(spec, SPEC.source, SOURCE.hostPath, FIRST) || undefined,
     nodeTerms: terms.length === 0 ? undefined : terms,
   };
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { featuresOfVersion } from '../../../../model/features.ts';
 import { foreignObjects } from '../../../../model/foreign.ts';
-import { clusterOf, plainEntry } from '../../../../planners/testing/any-cluster.ts';
-import type { ClusterEntry } from '../../../../planners/testing/any-cluster.ts';
+import { clusterOf, plainEntry, type ClusterEntry } from '../../../../planners/testing/any-cluster.ts';
 import { ENCRYPTION_CONFIG } from '../../../../shell/remote-paths.ts';
 import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import { fitToFile } from './fit-to-file.ts';
 import type { OpenedBackup } from './open-backup.ts';
 
-const loaded = (more: Partial<ClusterEntry> = {}) => ({ path: 'cluster.yaml', cluster: clusterOf({ ...plainEntry, ...more }) }) as LoadedCluster;
+const loaded = (more: Partial<ClusterEntry> = {}) =>
+  ({ path: 'cluster.yaml', cluster: clusterOf({ ...plainEntry, ...more }) }) as LoadedCluster;
 const { network, endpoint, ...wide } = loaded().cluster.wide;
 const name: string = wide.name;
 const serviceRange: string = network.serviceCIDR;
@@ -22,11 +22,19 @@ function backupOf({
   sources = [] as string[],
 } = {}): OpenedBackup {
   const configuration = [
-    ...[`clusterName: ${name}`, `kubernetesVersion: ${configured}`, `controlPlaneEndpoint: ${endpoint.host}:${endpoint.port}`, 'networking:'],
+    ...[
+      `clusterName: ${name}`,
+      `kubernetesVersion: ${configured}`,
+      `controlPlaneEndpoint: ${endpoint.host}:${endpoint.port}`,
+      'networking:',
+    ],
     ...[`  podSubnet: ${network.podCIDR}`, `  serviceSubnet: ${serviceCIDR}`, `  dnsDomain: ${network.dnsDomain}`],
   ].join('\n');
   const applied = JSON.stringify({ networkPlugin: 'flannel', kubelet: {}, defaults: 2, features });
-  const configMaps = foreignObjects({ 'kube-system/kubeadm-config': { ClusterConfiguration: configuration }, 'kube-system/kubewright': { 'applied.json': applied } });
+  const configMaps = foreignObjects({
+    'kube-system/kubeadm-config': { ClusterConfiguration: configuration },
+    'kube-system/kubewright': { 'applied.json': applied },
+  });
   return {
     path: 'demo.tar.age',
     manifest: { cluster, kubernetes, files: sources.map((source) => ({ source })) },
@@ -38,8 +46,12 @@ describe('a backup', () => {
   it.each([
     [[], false],
     [[ENCRYPTION_CONFIG], true],
-  ])('of a cluster that has begun to adopt encryption, with the files %j, is restored with encryption: %s', (sources, isEncrypted) =>
-    expect(fitToFile(loaded(), backupOf({ features: ['encrypted-secrets'], sources })).defaults.has('encrypted-secrets')).toBe(isEncrypted),
+  ])(
+    'of a cluster that has begun to adopt encryption, with the files %j, is restored with encryption: %s',
+    (sources, isEncrypted) =>
+      expect(
+        fitToFile(loaded(), backupOf({ features: ['encrypted-secrets'], sources })).defaults.has('encrypted-secrets'),
+      ).toBe(isEncrypted),
   );
 
   it('keeps the defaults of its cluster', () => {
@@ -48,10 +60,16 @@ describe('a backup', () => {
 
   it.each([
     ['another cluster', backupOf({ cluster: 'prod' }), 'is a backup of cluster prod'],
-    ['another minor version', backupOf({ kubernetes: '1.35.9', configured: 'v1.35.9' }), 'the backup has Kubernetes 1.35.9'],
+    [
+      'another minor version',
+      backupOf({ kubernetes: '1.35.9', configured: 'v1.35.9' }),
+      'the backup has Kubernetes 1.35.9',
+    ],
     ['an upgrade that had begun', backupOf({ configured: 'v1.37.2' }), 'the backup has Kubernetes 1.37.2'],
     ['other ranges', backupOf({ serviceCIDR: '10.97.0.0/16' }), 'does not fit the cluster in the backup'],
   ])('of %s is refused before any machine is asked', (_, backup, why) => {
-    expect(() => fitToFile(loaded(), backup)).toThrow(expect.objectContaining({ code: 'refused', message: expect.stringContaining(why) as string }) as Error);
+    expect(() => fitToFile(loaded(), backup)).toThrow(
+      expect.objectContaining({ code: 'refused', message: expect.stringContaining(why) as string }) as Error,
+    );
   });
 });

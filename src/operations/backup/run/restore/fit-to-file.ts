@@ -21,20 +21,33 @@ export function boardOf({ objects: { uid, configMaps } }: OpenedBackup): DraftBo
   return new DraftBoard({ hosts: {}, cluster: known(facts) });
 }
 
-/** Throws `refused` if the backup is of another cluster than the file, or if the file has settings that the objects in the backup contradict. */
+/**
+ * Throws `refused` if the backup is of another cluster than the file, or if the file has settings that the objects in
+ * the backup contradict.
+ */
 export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup): { readonly defaults: Features } {
   const { manifest } = backup;
   const { name, kubernetesVersion } = cluster.wide;
   if (manifest.cluster !== name)
-    throw new AppError('refused', `${backup.path} is a backup of cluster ${manifest.cluster}, and ${path} describes ${name}; nothing was changed`, {
-      hint: 'name the cluster file of that cluster with -f FILE',
-    });
+    throw new AppError(
+      'refused',
+      `${backup.path} is a backup of cluster ${manifest.cluster}, and ${path} describes ${name}; nothing was changed`,
+      {
+        hint: 'name the cluster file of that cluster with -f FILE',
+      },
+    );
   const board = boardOf(backup);
   const version = newest(manifest.kubernetes, board.read(undefined, configuredVersionKey) ?? '');
   if (minorsBetween(`v${version}`, kubernetesVersion) !== 0)
-    throw new AppError('refused', `the backup has Kubernetes ${version}, and ${path} asks for ${kubernetesVersion}; nothing was changed`, {
-      hint: `write spec.kubernetes.version: ${version} into the file. After the restore, you can upgrade with kubewright apply`,
-    });
+    throw new AppError(
+      'refused',
+      `the backup has Kubernetes ${version}, and ${path} asks for ${kubernetesVersion}; nothing was changed`,
+      {
+        hint:
+          `write spec.kubernetes.version: ${version} into the file. ` +
+          'After the restore, you can upgrade with kubewright apply',
+      },
+    );
   const contradictions = listChanges(cluster, board, { isRunning: true }).flatMap((change) =>
     change.change === 'setting' && change.why !== undefined ? [`${change.field}: ${change.why}`] : [],
   );
@@ -45,7 +58,10 @@ export function fitToFile({ path, cluster }: LoadedCluster, backup: OpenedBackup
   });
 }
 
-/** A cluster records that it adopts encryption before its control planes have a file for that. A backup from in between has only Secrets in plain text. */
+/**
+ * A cluster records that it adopts encryption before its control planes have a file for that.
+ * A backup from in between has only Secrets in plain text.
+ */
 function restorableFeatures(board: DraftBoard, { manifest }: OpenedBackup): Features {
   const features = defaultsOfCluster(board);
   const isBegun = configuresEncryption(board) || manifest.files.some(({ source }) => source === ENCRYPTION_CONFIG);

@@ -17,7 +17,14 @@ const loaded = { path: 'cluster.yaml', cluster } as LoadedCluster;
 const backup = { id: ID, objects: { uid: 'u1' }, manifest: { authority: CA, etcd: { clusterId: 'c1' } } };
 const bare = bareMachines(cluster);
 
-const file = (sha256: string, text = ''): FileFact => ({ type: 'file', sha256, sizeBytes: 1, mode: '644', owner: 'root:root', text });
+const file = (sha256: string, text = ''): FileFact => ({
+  type: 'file',
+  sha256,
+  sizeBytes: 1,
+  mode: '644',
+  owner: 'root:root',
+  text,
+});
 const member = (name: string) => ({ id: name, name, isLearner: false });
 
 /** Bare machines with these additional facts. */
@@ -38,7 +45,8 @@ const etcd = (hasLeader: boolean, ...members: readonly string[]): Partial<HostFa
   hasEtcdData: true,
   ownEtcd: { sizeBytes: 1, freeBytes: 1, isAnswering: true, hasLeader, members: members.map(member), upstreams: [] },
 });
-const judge = (hosts: Parameters<typeof seen>[0], dead?: readonly string[]) => judgeMachines(loaded, backup, seen(hosts), dead);
+const judge = (hosts: Parameters<typeof seen>[0], dead?: readonly string[]) =>
+  judgeMachines(loaded, backup, seen(hosts), dead);
 
 describe('a backup meets', () => {
   it('bare machines, or those where it was begun', () => {
@@ -47,7 +55,9 @@ describe('a backup meets', () => {
   });
 
   it('its own cluster, and saves etcd where it has a leader', () => {
-    expect(judge({ 'cp-1': node(CA, etcd(false, 'cp-1')), 'cp-2': node(CA, etcd(true, 'cp-1', 'cp-2')), 'w-1': node(CA) })).toEqual({
+    expect(
+      judge({ 'cp-1': node(CA, etcd(false, 'cp-1')), 'cp-2': node(CA, etcd(true, 'cp-1', 'cp-2')), 'w-1': node(CA) }),
+    ).toEqual({
       nodes: ['cp-1', 'cp-2', 'w-1'],
       savedOn: 'cp-2',
       outside: [],
@@ -56,7 +66,9 @@ describe('a backup meets', () => {
 
   it('a cluster that another run has begun to set aside', () => {
     const half = { [KUBELET_CONF]: file('k'), [JOIN_MARK]: file('') };
-    expect(judge({ 'cp-1': { files: { [RESTORE_MARK]: file('m', SET_ASIDE) } }, 'cp-2': { files: half } })).toMatchObject({ nodes: ['cp-2'], savedOn: undefined });
+    expect(
+      judge({ 'cp-1': { files: { [RESTORE_MARK]: file('m', SET_ASIDE) } }, 'cp-2': { files: half } }),
+    ).toMatchObject({ nodes: ['cp-2'], savedOn: undefined });
   });
 
   it.each([

@@ -16,7 +16,9 @@ import type { OpenedBackup } from './open-backup.ts';
 /** What identifies a backup and its cluster. */
 export type BackupIdentity = Pick<OpenedBackup, 'id'> & {
   readonly objects: Pick<OpenedBackup['objects'], 'uid'>;
-  readonly manifest: Pick<OpenedBackup['manifest'], 'authority'> & { readonly etcd: Pick<OpenedBackup['manifest']['etcd'], 'clusterId'> };
+  readonly manifest: Pick<OpenedBackup['manifest'], 'authority'> & {
+    readonly etcd: Pick<OpenedBackup['manifest']['etcd'], 'clusterId'>;
+  };
 };
 
 /** The cluster on the machines, which the backup replaces. */
@@ -36,10 +38,17 @@ interface Machine {
 }
 
 /**
- * Decides what a backup meets on the machines. `begun`: an earlier run has begun to restore it, and this run continues. `RunningCluster`: the cluster of the backup, or what is left of
- * it. Throws `refused` if the machines belong to another cluster, or if a part of the old one could continue elsewhere. `dead`: control planes that will not come back.
+ * Decides what a backup meets on the machines. `begun`: an earlier run has begun to restore it, and this run continues.
+ * `RunningCluster`: the cluster of the backup, or what is left of it. Throws `refused` if the machines belong to
+ * another cluster, or if a part of the old one could continue elsewhere.
+ * `dead`: control planes that will not come back.
  */
-export function judgeMachines({ path, cluster }: LoadedCluster, backup: BackupIdentity, snapshot: Snapshot, dead: readonly string[] = []): 'begun' | 'bare' | RunningCluster {
+export function judgeMachines(
+  { path, cluster }: LoadedCluster,
+  backup: BackupIdentity,
+  snapshot: Snapshot,
+  dead: readonly string[] = [],
+): 'begun' | 'bare' | RunningCluster {
   const machines = cluster.nodes.flatMap(({ name, role }): readonly Machine[] => {
     const fact = hostOfNode(snapshot, name);
     return fact.state === 'known' ? [{ name, role, host: fact.value }] : [];
@@ -51,18 +60,27 @@ export function judgeMachines({ path, cluster }: LoadedCluster, backup: BackupId
   if (strangers.length > 0)
     throw new AppError(
       'refused',
-      `${nameRanges(strangers)} ${strangers.length === 1 ? 'is a node' : 'are nodes'} of another cluster than the one in the backup; nothing was changed`,
+      `${nameRanges(strangers)} ${strangers.length === 1 ? 'is a node' : 'are nodes'} ` +
+        'of another cluster than the one in the backup; nothing was changed',
       {
-        hint: `check the addresses in the cluster file. If nobody needs that cluster: kubewright reset -f ${quote(path)}`,
+        hint:
+          'check the addresses in the cluster file. ' +
+          `If nobody needs that cluster: kubewright reset -f ${quote(path)}`,
       },
     );
   const members = membersIn(snapshot, used);
   const here = new Set(used.flatMap(({ name, host }) => (host.hasEtcdData ? [name] : [])));
   const away = members.filter((name) => !here.has(name) && !dead.includes(name));
   if (members.length > 0 && away.length >= majority(members.length))
-    throw new AppError('refused', `${nameRanges(away)} could continue the old cluster without these machines; nothing was changed`, {
-      hint: `turn ${away.length === 1 ? 'it' : 'them'} off for good, and run the command again with ${away.map((name) => `--dead ${name}`).join(' ')}`,
-    });
+    throw new AppError(
+      'refused',
+      `${nameRanges(away)} could continue the old cluster without these machines; nothing was changed`,
+      {
+        hint:
+          `turn ${away.length === 1 ? 'it' : 'them'} off for good, ` +
+          `and run the command again with ${away.map((name) => `--dead ${name}`).join(' ')}`,
+      },
+    );
   const nodes = snapshot.cluster.state === 'known' ? Object.keys(snapshot.cluster.value.nodes) : members;
   const names = new Set(used.map(({ name }) => name));
   return {
@@ -86,11 +104,17 @@ function textOfMark({ files }: HostFacts): string | undefined {
 }
 
 function hasTraces(host: HostFacts): boolean {
-  return hostTraces({ read: (key) => key.pick({ host: known(host), cluster: { state: 'unknown', why: '' } }) }) !== 'none';
+  return (
+    hostTraces({ read: (key) => key.pick({ host: known(host), cluster: { state: 'unknown', why: '' } }) }) !== 'none'
+  );
 }
 
 /** Machines that do not show that they belong to the cluster of the backup. Half-done work of kubewright does. */
-function strangersAmong(used: readonly Machine[], { objects, manifest }: BackupIdentity, { cluster }: Snapshot): readonly string[] {
+function strangersAmong(
+  used: readonly Machine[],
+  { objects, manifest }: BackupIdentity,
+  { cluster }: Snapshot,
+): readonly string[] {
   const authorityOf = ({ host: { files } }: Machine): string | undefined => {
     const file = files[CLUSTER_CA];
     return file?.type === 'file' ? file.sha256 : undefined;
@@ -98,7 +122,11 @@ function strangersAmong(used: readonly Machine[], { objects, manifest }: BackupI
   const isSame =
     cluster.state === 'known' && cluster.value.uid !== '' && objects.uid !== ''
       ? cluster.value.uid === objects.uid
-      : used.some((machine) => authorityOf(machine) === manifest.authority || machine.host.ownEtcd?.log?.clusterId === manifest.etcd.clusterId);
+      : used.some(
+          (machine) =>
+            authorityOf(machine) === manifest.authority ||
+            machine.host.ownEtcd?.log?.clusterId === manifest.etcd.clusterId,
+        );
   // After a change of the CA, all nodes have another one than the backup.
   const ofControlPlanes = isSame ? used.filter(({ role }) => role === 'control-plane').map(authorityOf) : [];
   const authorities = new Set([manifest.authority, ...ofControlPlanes]);

@@ -5,10 +5,8 @@ import { sha256 } from '../../../../util/sha256.ts';
 import { readIdentities } from '../age.ts';
 import { BackupContent } from '../backup-content.ts';
 import { readBackup, unfit } from '../read-backup.ts';
-import type { BackupObjects } from './backup-objects.ts';
-import { readBackupObjects } from './backup-objects.ts';
-import type { SealedSnapshot } from './seal-snapshot.ts';
-import { sealSnapshot } from './seal-snapshot.ts';
+import { readBackupObjects, type BackupObjects } from './backup-objects.ts';
+import { sealSnapshot, type SealedSnapshot } from './seal-snapshot.ts';
 
 /** A checked backup that can be restored. Disposing removes the snapshot from this workstation. */
 export interface OpenedBackup extends AsyncDisposable {
@@ -32,13 +30,21 @@ export interface OpenBackupRequest {
   readonly onProgress: (line: string) => void;
 }
 
-/** Decrypts a backup and checks everything in it. Opens no connection. Throws `backup-unfit` if it cannot be restored. */
+/**
+ * Decrypts a backup and checks everything in it. Opens no connection. Throws `backup-unfit` if it cannot be restored.
+ */
 export async function openBackup({ path, identity, signal, onProgress }: OpenBackupRequest): Promise<OpenedBackup> {
   const content = new BackupContent(async () => true);
   return openContent({ path, signal }, content, async () => {
     const decrypter = await readIdentities(identity, signal);
     onProgress(`decrypting ${path}`);
-    return readBackup({ path, decrypter, signal, onManifest: (first) => content.begin(first), sink: (file, chunk) => content.add(file, chunk) });
+    return readBackup({
+      path,
+      decrypter,
+      signal,
+      onManifest: (first) => content.begin(first),
+      sink: (file, chunk) => content.add(file, chunk),
+    });
   });
 }
 
@@ -49,7 +55,10 @@ export async function openContent(
   fill: () => Promise<BackupManifestJson>,
 ): Promise<OpenedBackup> {
   try {
-    return { ...(await checked(from, content, await fill())), [Symbol.asyncDispose]: () => content[Symbol.asyncDispose]() };
+    return {
+      ...(await checked(from, content, await fill())),
+      [Symbol.asyncDispose]: () => content[Symbol.asyncDispose](),
+    };
   } catch (cause) {
     await content[Symbol.asyncDispose]();
     throw cause;
@@ -69,11 +78,21 @@ async function checked(
   if (secret === undefined) throw unfit(path, 'it lacks pki/ca.key');
   const objects = await readBackupObjects(stored.path, signal).catch((cause: unknown) => {
     if (signal.aborted || (cause instanceof Error && 'syscall' in cause)) throw cause;
-    throw unfit(path, `its snapshot of etcd cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`, undefined, cause);
+    throw unfit(
+      path,
+      `its snapshot of etcd cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`,
+      undefined,
+      cause,
+    );
   });
   const id = sha256(JSON.stringify(manifest));
   const { size: snapshotBytes } = await stat(stored.path);
-  const snapshot = await sealSnapshot(stored.path, join(stored.folder, 'snapshot.sealed'), { backup: id, secret }, signal);
+  const snapshot = await sealSnapshot(
+    stored.path,
+    join(stored.folder, 'snapshot.sealed'),
+    { backup: id, secret },
+    signal,
+  );
   await rm(stored.path);
   return { path, manifest, id, files, objects, snapshot, snapshotBytes };
 }

@@ -4,8 +4,12 @@ import type { Snapshot } from '../../../../facts/snapshot.ts';
 import { unknown } from '../../../../plan/fact.ts';
 import type { SlotId } from '../../../../plan/plan.ts';
 import type { Features } from '../../../../model/features.ts';
-import { BACKUP_ENCRYPTION, SNAPSHOT_KEY, backupKeySlot } from '../../../../planners/planning/restoration.ts';
-import type { Restoration } from '../../../../planners/planning/restoration.ts';
+import {
+  BACKUP_ENCRYPTION,
+  SNAPSHOT_KEY,
+  backupKeySlot,
+  type Restoration,
+} from '../../../../planners/planning/restoration.ts';
 import { ENCRYPTION_CONFIG } from '../../../../shell/remote-paths.ts';
 import { count } from '../../../../util/count.ts';
 import { nameRanges } from '../../../../util/name-ranges.ts';
@@ -14,8 +18,7 @@ import type { LoadedCluster } from '../../../../app/files/cluster-file.ts';
 import type { PlanContext, PlannedCluster } from '../../../../app/deploy/plan-context.ts';
 import { planCluster } from '../../../../app/deploy/plan-cluster.ts';
 import { fitToFile } from './fit-to-file.ts';
-import type { RunningCluster } from './judge-machines.ts';
-import { judgeMachines } from './judge-machines.ts';
+import { judgeMachines, type RunningCluster } from './judge-machines.ts';
 import type { OpenedBackup } from './open-backup.ts';
 import type { JudgedRestoration } from '../../../../app/deploy/restoring.ts';
 import { unknownPods } from './unknown-pods.ts';
@@ -32,8 +35,15 @@ export interface RestoreContext extends PlanContext {
   readonly mayReplace: boolean;
 }
 
-/** Plans the cluster of the file with the contents of a backup. Throws before it looks at any machine if the backup does not fit the file. */
-export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, context: RestoreContext): Promise<PlannedCluster> {
+/**
+ * Plans the cluster of the file with the contents of a backup.
+ * Throws before it looks at any machine if the backup does not fit the file.
+ */
+export async function planRestore(
+  loaded: LoadedCluster,
+  backup: OpenedBackup,
+  context: RestoreContext,
+): Promise<PlannedCluster> {
   const { defaults } = fitToFile(loaded, backup);
   for (const line of [...lossesOf(backup), ...lostSettings(loaded, backup)]) context.onProgress(line);
   const withWorkloads = judgeRestoredWorkloads(loaded.cluster, backup.objects, context.purpose);
@@ -48,10 +58,14 @@ export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, c
     if (typeof met === 'string') return { snapshot, restoration };
     expectNamed(loaded, met, { ...context, onProgress });
     const pods = await unknownPods(context.fleet, met.nodes, backup.objects, context.signal);
-    for (const [node, names] of Object.entries(pods)) onProgress(`${node} runs ${count(names.length, 'pod')} that the backup does not know: ${shown(names)}`);
+    for (const [node, names] of Object.entries(pods))
+      onProgress(`${node} runs ${count(names.length, 'pod')} that the backup does not know: ${shown(names)}`);
     const replaces = { keptAs, savedOn: met.savedOn, unknownPods: pods };
     // From here on, the old cluster does not count any more.
-    return { snapshot: { ...snapshot, cluster: unknown('the backup replaces the cluster') }, restoration: { ...restoration, replaces } };
+    return {
+      snapshot: { ...snapshot, cluster: unknown('the backup replaces the cluster') },
+      restoration: { ...restoration, replaces },
+    };
   };
   const restoring = { restoration, secrets: secretsOf(backup, defaults), judge };
   const planned = await planCluster(loaded, { ...context, restoring });
@@ -59,22 +73,34 @@ export async function planRestore(loaded: LoadedCluster, backup: OpenedBackup, c
 }
 
 /** Says what the restore replaces. Throws `refused` if the plan is to run and the user has not named the cluster. */
-function expectNamed({ cluster }: LoadedCluster, { nodes, outside }: RunningCluster, { mayReplace, purpose, onProgress }: RestoreContext): void {
+function expectNamed(
+  { cluster }: LoadedCluster,
+  { nodes, outside }: RunningCluster,
+  { mayReplace, purpose, onProgress }: RestoreContext,
+): void {
   const { name } = cluster.wide;
   const flag = `--allow replace=${name}`;
   if (purpose.kind === 'run' && !mayReplace)
     throw new AppError(
       'refused',
-      `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, and the restore would replace it; nothing was changed`,
+      `${nameRanges(nodes)} ${nodes.length === 1 ? 'is a node' : 'are nodes'} of cluster ${name}, ` +
+        'and the restore would replace it; nothing was changed',
       {
-        details: ['All pods there end. Everything that was written since the backup is lost for the new cluster, and stays only in copies on the machines'],
+        details: [
+          'All pods there end. Everything that was written since the backup is lost for the new cluster, ' +
+            'and stays only in copies on the machines',
+        ],
         hint: `to continue, add ${flag}`,
       },
     );
-  onProgress(`cluster ${name} on ${nameRanges(nodes)} stops, and the backup replaces it${mayReplace ? '' : `; restore needs ${flag}`}`);
+  onProgress(
+    `cluster ${name} on ${nameRanges(nodes)} stops, ` +
+      `and the backup replaces it${mayReplace ? '' : `; restore needs ${flag}`}`,
+  );
   if (outside.length > 0)
     onProgress(
-      `${nameRanges(outside)} ${outside.length === 1 ? 'belongs' : 'belong'} to the old cluster too, and not to the file. Turn ${outside.length === 1 ? 'it' : 'them'} off first`,
+      `${nameRanges(outside)} ${outside.length === 1 ? 'belongs' : 'belong'} to the old cluster too, ` +
+        `and not to the file. Turn ${outside.length === 1 ? 'it' : 'them'} off first`,
     );
 }
 
@@ -83,19 +109,32 @@ const SHOWN = 20;
 /** What the restored cluster will not have, although the backup has it. */
 function lossesOf({ objects }: OpenedBackup): readonly string[] {
   const lost = objects.pods.filter(({ node, hasOwner }) => node !== '' && !hasOwner).map(({ name }) => name);
-  return lost.length === 0 ? [] : [`pods without a controller do not come back, because their nodes are gone: ${shown(lost)}`];
+  return lost.length === 0
+    ? []
+    : [`pods without a controller do not come back, because their nodes are gone: ${shown(lost)}`];
 }
 
 /** Only nodes of the same name get their labels and taints back. */
 function lostSettings({ cluster }: LoadedCluster, { objects }: OpenedBackup): readonly string[] {
   const gone = [...objects.nodeSettings].filter(([name]) => !cluster.nodes.some((node) => node.name === name));
-  const keys = [...new Set(gone.flatMap(([, { labels, taints }]) => [...Object.keys(labels), ...taints.map(({ key }) => key)]))];
-  return gone.length === 0 ? [] : [`the file has no node ${nameRanges(gone.map(([name]) => name))}, so these labels and taints of the backup do not come back: ${shown(keys)}`];
+  const keys = [
+    ...new Set(gone.flatMap(([, { labels, taints }]) => [...Object.keys(labels), ...taints.map(({ key }) => key)])),
+  ];
+  return gone.length === 0
+    ? []
+    : [
+        `the file has no node ${nameRanges(gone.map(([name]) => name))}, ` +
+          `so these labels and taints of the backup do not come back: ${shown(keys)}`,
+      ];
 }
 
-const shown = (names: readonly string[]): string => `${names.slice(0, SHOWN).join(', ')}${names.length > SHOWN ? ` and ${names.length - SHOWN} more` : ''}`;
+const shown = (names: readonly string[]): string =>
+  `${names.slice(0, SHOWN).join(', ')}${names.length > SHOWN ? ` and ${names.length - SHOWN} more` : ''}`;
 
-function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: OpenedBackup, defaults: Features): Restoration {
+function restorationOf(
+  { id, manifest, objects, snapshot, snapshotBytes }: OpenedBackup,
+  defaults: Features,
+): Restoration {
   const { sha256, sizeBytes } = snapshot;
   const ageSeconds = Math.max(0, Math.ceil((Date.now() - Date.parse(manifest.time)) / 1000));
   return {
@@ -110,7 +149,10 @@ function restorationOf({ id, manifest, objects, snapshot, snapshotBytes }: Opene
   };
 }
 
-function secretsOf({ path, manifest, files, snapshot }: OpenedBackup, defaults: Features): ReadonlyMap<SlotId, Uint8Array> {
+function secretsOf(
+  { path, manifest, files, snapshot }: OpenedBackup,
+  defaults: Features,
+): ReadonlyMap<SlotId, Uint8Array> {
   const fileAt = (name: string | undefined): Buffer => {
     const bytes = name === undefined ? undefined : files.get(name);
     if (bytes === undefined) throw unfit(path, `it lacks ${name ?? 'the keys that encrypt Secrets'}`);

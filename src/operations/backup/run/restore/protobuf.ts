@@ -1,4 +1,7 @@
-/** The fields of a message in the binary format of Protocol Buffers, by number. Of numbers it has only the fields that are not 0, without their values. That is enough for flags. */
+/**
+ * The fields of a message in the binary format of Protocol Buffers, by number.
+ * Of numbers it has only the fields that are not 0, without their values. That is enough for flags.
+ */
 export type Message = ReadonlyMap<number, readonly Buffer[]>;
 
 const NUMBER = 0;

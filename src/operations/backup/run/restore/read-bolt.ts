@@ -1,8 +1,9 @@
 import type { FileHandle } from 'node:fs/promises';
 
 /**
- * Reads one bucket of a bbolt file, which is the database of etcd. The format has been the same since its first version (bbolt, internal/common/page.go and
- * meta.go): pages with a header of 16 bytes, in which leaves hold keys and values, and branches hold the numbers of other pages.
+ * Reads one bucket of a bbolt file, which is the database of etcd. The format has been the same since its first version
+ * (bbolt, internal/common/page.go and meta.go): pages with a header of 16 bytes, in which leaves hold keys and values,
+ * and branches hold the numbers of other pages.
  */
 
 const MAGIC = 0xed0cdaed;
@@ -55,7 +56,14 @@ async function readMeta(file: FileHandle): Promise<Meta> {
 
 function metaIn(page: Buffer): Meta | undefined {
   const [magic, version, pageBytes] = [16, 20, 24].map((at) => page.readUInt32LE(at));
-  if (magic !== MAGIC || version !== VERSION || pageBytes === undefined || pageBytes < SMALLEST_PAGE || pageBytes > LARGEST_PAGE) return undefined;
+  if (
+    magic !== MAGIC ||
+    version !== VERSION ||
+    pageBytes === undefined ||
+    pageBytes < SMALLEST_PAGE ||
+    pageBytes > LARGEST_PAGE
+  )
+    return undefined;
   return { pageBytes, root: Number(page.readBigUInt64LE(32)), transaction: page.readBigUInt64LE(64) };
 }
 
@@ -76,7 +84,8 @@ async function* entriesBelow(pages: Pages, number: number, level: number): Async
     return;
   }
   if (page.readUInt16LE(8) !== BRANCH) throw new Error(`its page ${number} is neither a leaf nor a branch`);
-  for (let index = 0; index < page.readUInt16LE(10); index += 1) yield* entriesBelow(pages, Number(page.readBigUInt64LE(HEADER_BYTES + index * ELEMENT_BYTES + 8)), level + 1);
+  for (let index = 0; index < page.readUInt16LE(10); index += 1)
+    yield* entriesBelow(pages, Number(page.readBigUInt64LE(HEADER_BYTES + index * ELEMENT_BYTES + 8)), level + 1);
 }
 
 /** A page with large values continues in the pages behind it. */
@@ -89,10 +98,16 @@ async function readPage({ file, pageBytes }: Pages, number: number): Promise<Buf
 function* leavesOf(page: Buffer): Generator<Element> {
   for (let index = 0; index < page.readUInt16LE(10); index += 1) {
     const at = HEADER_BYTES + index * ELEMENT_BYTES;
-    const [flags = 0, offset = 0, keyBytes = 0, valueBytes = 0] = [0, 4, 8, 12].map((field) => page.readUInt32LE(at + field));
+    const [flags = 0, offset = 0, keyBytes = 0, valueBytes = 0] = [0, 4, 8, 12].map((field) =>
+      page.readUInt32LE(at + field),
+    );
     const [start, middle] = [at + offset, at + offset + keyBytes];
     if (middle + valueBytes > page.length) throw new Error('one of its pages is damaged');
-    yield { key: page.subarray(start, middle), value: page.subarray(middle, middle + valueBytes), isBucket: (flags & IS_BUCKET) !== 0 };
+    yield {
+      key: page.subarray(start, middle),
+      value: page.subarray(middle, middle + valueBytes),
+      isBucket: (flags & IS_BUCKET) !== 0,
+    };
   }
 }
 

@@ -20,12 +20,22 @@ it('warns of the local volumes of a bare machine at the old address, and needs n
   const bare = bareMachines(cluster);
   const host = bare.hosts[toHostId('cp-1')];
   if (host?.state !== 'known') throw new Error('there is no cp-1');
-  const files = { ...host.value.files, [KUBELET_CONF]: { type: 'file', sha256: 'k', sizeBytes: 1, mode: '600', owner: 'root:root' } };
+  const files = {
+    ...host.value.files,
+    [KUBELET_CONF]: { type: 'file', sha256: 'k', sizeBytes: 1, mode: '600', owner: 'root:root' },
+  };
   const snapshot = { ...bare, hosts: { ...bare.hosts, 'cp-1': known({ ...host.value, files }) } };
   const nodes = Object.fromEntries(cluster.nodes.map(({ name, address }) => [name, address.openFor(name)]));
   const objects = { nodes, pods: [], volumes: ['cp-1', 'w-1'].map(volumeOn) } as unknown as BackupObjects;
   const withWorkloads = judgeRestoredWorkloads(cluster, objects, { kind: 'run', consents: { allowed: [] } });
-  expect(withWorkloads({ snapshot, json: {}, consentsNeeded: [] } as unknown as PlannedCluster).json.workloads).toEqual([
-    { node: 'w-1', operation: 'restore', moves: [], concerns: [{ effect: 'loses-data', object: 'volume on-w-1', why: expect.stringContaining('reinstalled') }] },
-  ]);
+  expect(withWorkloads({ snapshot, json: {}, consentsNeeded: [] } as unknown as PlannedCluster).json.workloads).toEqual(
+    [
+      {
+        node: 'w-1',
+        operation: 'restore',
+        moves: [],
+        concerns: [{ effect: 'loses-data', object: 'volume on-w-1', why: expect.stringContaining('reinstalled') }],
+      },
+    ],
+  );
 });

@@ -8,11 +8,20 @@ import { workloadsJson } from '../../../../app/workloads/workloads-json.ts';
 import type { BackupObjects } from './backup-objects.ts';
 import { bareAmong } from './judge-machines.ts';
 
-/** Judges the pods and volumes of a backup. For a plan that will run, throws `refused` if a loss is not allowed. Returns a function that adds the result to a plan. */
-export function judgeRestoredWorkloads({ nodes }: Cluster, objects: BackupObjects, purpose: Purpose): (planned: PlannedCluster) => PlannedCluster {
+/**
+ * Judges the pods and volumes of a backup. For a plan that will run, throws `refused` if a loss is not allowed.
+ * Returns a function that adds the result to a plan.
+ */
+export function judgeRestoredWorkloads(
+  { nodes }: Cluster,
+  objects: BackupObjects,
+  purpose: Purpose,
+): (planned: PlannedCluster) => PlannedCluster {
   const addresses = new Map(nodes.map(({ name, address }) => [name as string, address.openFor(name)]));
   const judge = (bare: readonly string[]): readonly NodeWorkloadsJson[] =>
-    [...judgeRestore(objects, addresses, new Set(bare))].map(([node, concerns]) => workloadsJson({ node, operation: 'restore', moves: [], concerns }));
+    [...judgeRestore(objects, addresses, new Set(bare))].map(([node, concerns]) =>
+      workloadsJson({ node, operation: 'restore', moves: [], concerns }),
+    );
   // A bare machine adds only a warning, so the flags are known before any machine is asked.
   if (purpose.kind === 'run') checkWorkloadConsents(judge([]), purpose.consents);
   return (planned) => {
@@ -21,6 +30,10 @@ export function judgeRestoredWorkloads({ nodes }: Cluster, objects: BackupObject
     const flags = purpose.kind === 'run' ? [] : workloadFlags(workloads);
     const { json, consentsNeeded } = planned;
     const allow = [...(json.allow ?? []), ...flags.map((flag) => flag.replace('--allow ', ''))];
-    return { ...planned, consentsNeeded: [...consentsNeeded, ...flags], json: { ...json, allow, workloads: [...workloads, ...(json.workloads ?? [])] } };
+    return {
+      ...planned,
+      consentsNeeded: [...consentsNeeded, ...flags],
+      json: { ...json, allow, workloads: [...workloads, ...(json.workloads ?? [])] },
+    };
   };
 }

@@ -23,7 +23,10 @@ export interface SealedSnapshot {
   readonly passphrase: string;
 }
 
-/** Where the key comes from. The same backup gives the same bytes, so an interrupted upload continues and no old copy stays on a node. */
+/**
+ * Where the key comes from. The same backup gives the same bytes, so an interrupted upload continues and no old copy
+ * stays on a node.
+ */
 export interface SealSource {
   /** Digest of the backup's manifest. */
   readonly backup: string;
@@ -32,7 +35,12 @@ export interface SealSource {
 }
 
 /** Compresses and encrypts a snapshot, so that a copy that stays on a node or a workstation is of no use to anyone. */
-export async function sealSnapshot(snapshot: string, path: string, { backup, secret }: SealSource, signal: AbortSignal): Promise<SealedSnapshot> {
+export async function sealSnapshot(
+  snapshot: string,
+  path: string,
+  { backup, secret }: SealSource,
+  signal: AbortSignal,
+): Promise<SealedSnapshot> {
   const passphrase = Buffer.from(hkdfSync('sha256', secret, backup, 'kubewright snapshot', KEY_BYTES)).toString('hex');
   const salt = Buffer.from(backup, 'hex').subarray(0, SALT_BYTES);
   const derived = await promisify(pbkdf2)(passphrase, salt, ROUNDS, KEY_BYTES + COUNTER_BYTES, 'sha256');

@@ -9,7 +9,10 @@ const LABELS = ['io.kubernetes.pod.namespace', 'io.kubernetes.pod.name'] as cons
 /** Prints the pods that the runtime has running, as JSON, or nothing if it does not answer. Needs no API server. */
 const PODS_SHELL = `timeout ${limit(20)} crictl pods --state ready -o json 2> /dev/null || :`;
 
-/** Pods on these machines that nothing in the backup would start again, by node, as `namespace/name`. Machines that do not answer have none. */
+/**
+ * Pods on these machines that nothing in the backup would start again, by node, as `namespace/name`.
+ * Machines that do not answer have none.
+ */
 export async function unknownPods(
   fleet: Fleet,
   nodes: readonly string[],
@@ -18,7 +21,11 @@ export async function unknownPods(
 ): Promise<Readonly<Record<string, readonly string[]>>> {
   const isKnown = knownPods(objects);
   const hosts = [...fleet.values()].filter(({ target }) => nodes.includes(target.name));
-  const found = await Promise.all(hosts.map(async (host) => [host.target.name, (await runningPods(host, signal)).filter((pod) => !isKnown(pod))] as const));
+  const found = await Promise.all(
+    hosts.map(
+      async (host) => [host.target.name, (await runningPods(host, signal)).filter((pod) => !isKnown(pod))] as const,
+    ),
+  );
   return Object.fromEntries(found.filter(([, pods]) => pods.length > 0));
 }
 
@@ -32,7 +39,12 @@ async function runningPods(host: Host, signal: AbortSignal): Promise<readonly st
 const SOURCE = 'kubernetes.io/config.source';
 
 function podsIn(answer: string): readonly string[] {
-  let json: { readonly items?: readonly { readonly labels?: Readonly<Record<string, unknown>>; readonly annotations?: Readonly<Record<string, unknown>> }[] };
+  let json: {
+    readonly items?: readonly {
+      readonly labels?: Readonly<Record<string, unknown>>;
+      readonly annotations?: Readonly<Record<string, unknown>>;
+    }[];
+  };
   try {
     json = JSON.parse(answer) as typeof json;
   } catch {
@@ -52,7 +64,8 @@ function knownPods({ pods, workloads }: Pick<BackupObjects, 'pods' | 'workloads'
   const names = new Set(pods.map(({ name }) => name));
   return (pod) => {
     if (names.has(pod)) return true;
-    for (let end = pod.lastIndexOf('-'); end > 0; end = pod.lastIndexOf('-', end - 1)) if (workloads.has(pod.slice(0, end))) return true;
+    for (let end = pod.lastIndexOf('-'); end > 0; end = pod.lastIndexOf('-', end - 1))
+      if (workloads.has(pod.slice(0, end))) return true;
     return false;
   };
 }

@@ -6,8 +6,7 @@ import { FILE_FOLDERS } from '../../../../model/control-plane-files.ts';
 import { foreignObjects } from '../../../../model/foreign.ts';
 import { clusterText } from '../../../../spec/testing/cluster-texts.ts';
 import { readClusterFile } from '../../../../app/files/cluster-file.ts';
-import type { Purpose } from '../../../../app/consents/purpose.ts';
-import { PREVIEW } from '../../../../app/consents/purpose.ts';
+import { PREVIEW, type Purpose } from '../../../../app/consents/purpose.ts';
 import type { OpenedBackup } from './open-backup.ts';
 import { uploadedFiles } from './uploaded-files.ts';
 
@@ -16,29 +15,39 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 const RUN = { kind: 'run' } as Purpose;
 const CA = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
-const hook = (ca: string): string => `clusters: [{ cluster: { certificate-authority: ${ca} } }]\nusers: [{ user: { token: hunter2 } }]\n`;
+const hook = (ca: string): string =>
+  `clusters: [{ cluster: { certificate-authority: ${ca} } }]\nusers: [{ user: { token: hunter2 } }]\n`;
 
 /** A folder with a cluster file that names `files/hook.conf`. */
 function workstation(files: Readonly<Record<string, string>> = {}) {
   const folder = mkdtempSync(join(root, 'own-'));
-  writeFileSync(join(folder, 'cluster.yaml'), clusterText({ spec: 'controlPlane: { files: { auditWebhook: files/hook.conf } }' }));
+  writeFileSync(
+    join(folder, 'cluster.yaml'),
+    clusterText({ spec: 'controlPlane: { files: { auditWebhook: files/hook.conf } }' }),
+  );
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(join(folder, 'files'), { recursive: true });
     writeFileSync(join(folder, 'files', name), text);
   }
   const load = async (uploaded?: ReturnType<typeof uploadedFiles>) =>
-    (await readClusterFile(join(folder, 'cluster.yaml'), undefined, { secrets: true, readFile: uploaded?.read })).cluster;
+    (await readClusterFile(join(folder, 'cluster.yaml'), undefined, { secrets: true, readFile: uploaded?.read }))
+      .cluster;
   return { folder, load };
 }
 
 /** `files` are those of a control plane, by their paths. The flag names the last one. */
 function backupOf(files: readonly (readonly [path: string, text: string])[]): OpenedBackup {
-  const configuration = JSON.stringify({ apiServer: { extraArgs: [{ name: 'audit-webhook-config-file', value: files.at(-1)![0] }] } });
+  const configuration = JSON.stringify({
+    apiServer: { extraArgs: [{ name: 'audit-webhook-config-file', value: files.at(-1)![0] }] },
+  });
   const archived = (source: string): string => `control-plane/api-server/${basename(source)}`;
   return {
     manifest: { cluster: 'demo', files: files.map(([source]) => ({ path: archived(source), source })) },
     files: new Map(files.map(([source, text]) => [archived(source), Buffer.from(text)])),
-    objects: { uid: 'u', configMaps: foreignObjects({ 'kube-system/kubeadm-config': { ClusterConfiguration: configuration } }) },
+    objects: {
+      uid: 'u',
+      configMaps: foreignObjects({ 'kube-system/kubeadm-config': { ClusterConfiguration: configuration } }),
+    },
   } as unknown as OpenedBackup;
 }
 
@@ -46,7 +55,10 @@ const onNode = (name: string): string => `${FILE_FOLDERS.apiServer}/${name}`;
 const HOOK = onNode('audit-webhook-0123456789abcdef.secret');
 const old = await workstation({ 'hook.conf': hook('ca.crt'), 'ca.crt': CA }).load();
 const { secrets } = old.fileSources as Exclude<typeof old.fileSources, 'unread' | undefined>;
-const backup = backupOf([[HOOK, 'an earlier version'], ...old.wide.files!.map(({ path, text }) => [path, text ?? secrets.get(path)!] as const)]);
+const backup = backupOf([
+  [HOOK, 'an earlier version'],
+  ...old.wide.files!.map(({ path, text }) => [path, text ?? secrets.get(path)!] as const),
+]);
 
 it('gives control planes the same files again, and leaves them on the workstation for the next apply', async () => {
   const [{ folder, load }, uploaded] = [workstation(), uploadedFiles(backup)];
@@ -54,7 +66,9 @@ it('gives control planes the same files again, and leaves them on the workstatio
   expect((await load(uploaded)).wide.files).toEqual(old.wide.files);
   await uploaded.unpack({ purpose: RUN, onProgress: () => undefined });
   expect((await load()).wide.files).toEqual(old.wide.files);
-  expect(readdirSync(join(folder, 'files')).map((name) => statSync(join(folder, 'files', name)).mode & 0o777)).toEqual([0o600, 0o600]);
+  expect(readdirSync(join(folder, 'files')).map((name) => statSync(join(folder, 'files', name)).mode & 0o777)).toEqual([
+    0o600, 0o600,
+  ]);
 });
 
 it('writes nothing for a preview, and names the files', async () => {
@@ -87,5 +101,7 @@ it.each([
     ],
   ],
 ] as const)('takes no file that refers to %s', (_what, files) =>
-  expect(workstation({ 'own.crt': CA }).load(uploadedFiles(backupOf(files)))).rejects.toMatchObject({ code: 'cluster-file-invalid' }),
+  expect(workstation({ 'own.crt': CA }).load(uploadedFiles(backupOf(files)))).rejects.toMatchObject({
+    code: 'cluster-file-invalid',
+  }),
 );

@@ -1,6 +1,5 @@
 import { inventoryError } from './inventory-error.ts';
-import type { Group, Inventory } from './inventory.ts';
-import { MOST_HOSTS } from './inventory.ts';
+import { MOST_HOSTS, type Group, type Inventory } from './inventory.ts';
 import type { Place, Variable } from './variable.ts';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
@@ -17,7 +16,8 @@ interface HostEntry {
 
 /** Adds all hosts that a pattern stands for. */
 export function addHosts(inventory: Inventory, group: Group, { pattern, place, variables }: HostEntry): void {
-  if (pattern === '' || pattern.length > LONGEST_PATTERN) throw inventoryError(place, `the name of a host must have 1 to ${LONGEST_PATTERN} characters`);
+  if (pattern === '' || pattern.length > LONGEST_PATTERN)
+    throw inventoryError(place, `the name of a host must have 1 to ${LONGEST_PATTERN} characters`);
   const [, names = pattern, port] = WITH_PORT.map((form) => form.exec(pattern)).find((found) => found !== null) ?? [];
   for (const name of expand(names, place)) {
     const host = inventory.addHost(name, group, place, port === undefined ? undefined : Number(port));
@@ -38,9 +38,11 @@ function expand(pattern: string, place: Place): readonly string[] {
 function partsOf(range: string, place: Place): readonly string[] {
   const [, begin = '', end, step = '1'] = /^(\d*|[a-z]):(\d+|[a-z])(?::(0*[1-9]\d*))?$/i.exec(range) ?? [];
   const isLetters = /[a-z]/i.test(begin);
-  if (end === undefined || isLetters !== /[a-z]/i.test(end)) throw inventoryError(place, 'a range of hosts must look like [1:9], [01:20:2] or [a:f]');
+  if (end === undefined || isLetters !== /[a-z]/i.test(end))
+    throw inventoryError(place, 'a range of hosts must look like [1:9], [01:20:2] or [a:f]');
   const width = /^0./.test(begin) ? begin.length : 0;
-  if (width > 0 && end.length !== width) throw inventoryError(place, 'both ends of a range with leading zeros must have the same length');
+  if (width > 0 && end.length !== width)
+    throw inventoryError(place, 'both ends of a range with leading zeros must have the same length');
   const [first, last] = isLetters ? [LETTERS.indexOf(begin), LETTERS.indexOf(end)] : [Number(begin), Number(end)];
   if (isLetters && first > last) throw inventoryError(place, 'a range of hosts ends before it begins');
   const length = Math.floor((last - first) / Number(step)) + 1;

@@ -1,7 +1,6 @@
 import { compareStrings } from '../../../../util/canonical-json.ts';
 import { inventoryError } from './inventory-error.ts';
-import type { Place, Variable } from './variable.ts';
-import { textOf } from './variable.ts';
+import { textOf, type Place, type Variable } from './variable.ts';
 
 /** Twice the number of nodes that Kubernetes supports. */
 export const MOST_HOSTS = 10_000;
@@ -42,14 +41,24 @@ export class Inventory {
   }
 
   addGroup(name: string, place: Place): Group {
-    const group = this.groups.get(name) ?? { name, place, parents: new Set(), children: new Set(), variables: new Map(), depth: 1, priority: 1 };
+    const group = this.groups.get(name) ?? {
+      name,
+      place,
+      parents: new Set(),
+      children: new Set(),
+      variables: new Map(),
+      depth: 1,
+      priority: 1,
+    };
     this.groups.set(name, group);
-    if (this.groups.size > MOST_GROUPS) throw inventoryError(place, `the inventory has more than ${MOST_GROUPS} groups`);
+    if (this.groups.size > MOST_GROUPS)
+      throw inventoryError(place, `the inventory has more than ${MOST_GROUPS} groups`);
     return group;
   }
 
   addChild(parent: Group, child: Group, place: Place): void {
-    if (child.name === 'all' || withAncestors([parent]).has(child)) throw inventoryError(place, 'this group would contain itself');
+    if (child.name === 'all' || withAncestors([parent]).has(child))
+      throw inventoryError(place, 'this group would contain itself');
     child.parents.add(parent);
     parent.children.add(child);
     deepen(child, parent.depth + 1, place);
@@ -71,7 +80,8 @@ export class Inventory {
     this.#count(variable.place);
     if ('priority' in owner && variable.name === 'ansible_group_priority') {
       owner.priority = Number(textOf(variable.value));
-      if (!Number.isInteger(owner.priority)) throw inventoryError(variable.place, 'ansible_group_priority is not a whole number');
+      if (!Number.isInteger(owner.priority))
+        throw inventoryError(variable.place, 'ansible_group_priority is not a whole number');
       return;
     }
     owner.variables.set(variable.name, variable);
@@ -87,7 +97,8 @@ export class Inventory {
 
   #count(place: Place): void {
     this.#entries += 1;
-    if (this.#entries > MOST_ENTRIES) throw inventoryError(place, `the inventory has more than ${MOST_ENTRIES} entries`);
+    if (this.#entries > MOST_ENTRIES)
+      throw inventoryError(place, `the inventory has more than ${MOST_ENTRIES} entries`);
   }
 }
 

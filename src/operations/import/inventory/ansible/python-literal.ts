@@ -1,5 +1,4 @@
-import type { Place, Value, Variable } from './variable.ts';
-import { textOf } from './variable.ts';
+import { textOf, type Place, type Value, type Variable } from './variable.ts';
 
 const TOKEN = /#.*|'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|[\w.+-]+|\S/g;
 const NUMBER = /^[-+]?(0|[1-9]\d*|\d+\.\d*|\.\d+)$/;
@@ -22,7 +21,8 @@ export function pythonLiteral(text: string, place: Place): Value {
 /** The next token is the last of the list. */
 function takeValue(tokens: string[], place: Place, depth: number): Value | undefined {
   const token = tokens.pop() ?? '';
-  if (/^['"]./.test(token)) return token.slice(1, -1).replaceAll(/\\(.)/g, (whole, letter: string) => ESCAPES[letter] ?? whole);
+  if (/^['"]./.test(token))
+    return token.slice(1, -1).replaceAll(/\\(.)/g, (whole, letter: string) => ESCAPES[letter] ?? whole);
   if (NUMBER.test(token)) return Number(token);
   if (token.length > 1) return CONSTANTS.get(token);
   const closing = CLOSING[token];

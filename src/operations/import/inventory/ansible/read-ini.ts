@@ -17,17 +17,20 @@ export function readIni(inventory: Inventory, { path, text }: TextFile): void {
   for (const [line, place] of linesOf({ path, text })) {
     const [, name, kind = 'hosts'] = SECTION.exec(line) ?? [];
     if (name !== undefined) {
-      if (!['hosts', 'children', 'vars'].includes(kind)) throw inventoryError(place, 'a section must be [GROUP], [GROUP:children] or [GROUP:vars]');
+      if (!['hosts', 'children', 'vars'].includes(kind))
+        throw inventoryError(place, 'a section must be [GROUP], [GROUP:children] or [GROUP:vars]');
       section = { group: inventory.addGroup(name, place), kind };
       if (kind === 'vars') mentioned.push([name, place]);
       else declared.add(name);
-    } else if (line.startsWith('[') && line.endsWith(']')) throw inventoryError(place, 'the name of this section has a space or another invalid character');
+    } else if (line.startsWith('[') && line.endsWith(']'))
+      throw inventoryError(place, 'the name of this section has a space or another invalid character');
     else if (section.kind === 'hosts') readHost(inventory, section.group, line, place);
     else if (section.kind === 'vars') inventory.define(section.group, variableOf(line, place));
     else mentioned.push([readChild(inventory, section.group, line, place), place]);
   }
   const [, undeclared] = mentioned.find(([name]) => !declared.has(name)) ?? [];
-  if (undeclared !== undefined) throw inventoryError(undeclared, 'this group has no section [GROUP] or [GROUP:children]');
+  if (undeclared !== undefined)
+    throw inventoryError(undeclared, 'this group has no section [GROUP] or [GROUP:children]');
 }
 
 function linesOf({ path, text }: TextFile): readonly (readonly [string, Place])[] {
@@ -42,8 +45,13 @@ function linesOf({ path, text }: TextFile): readonly (readonly [string, Place])[
 function readHost(inventory: Inventory, group: Group, line: string, place: Place): void {
   const [pattern, ...assignments] = shellWords(line) ?? [];
   if (pattern === undefined) throw inventoryError(place, 'a quote is not closed');
-  if (pattern.endsWith(':') || pattern === '---') throw inventoryError(place, 'this line looks like YAML, but the file is in INI format');
-  addHosts(inventory, group, { pattern, place, variables: assignments.map((assignment) => variableOf(assignment, place)) });
+  if (pattern.endsWith(':') || pattern === '---')
+    throw inventoryError(place, 'this line looks like YAML, but the file is in INI format');
+  addHosts(inventory, group, {
+    pattern,
+    place,
+    variables: assignments.map((assignment) => variableOf(assignment, place)),
+  });
 }
 
 function readChild(inventory: Inventory, parent: Group, line: string, place: Place): string {

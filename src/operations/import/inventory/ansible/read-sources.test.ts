@@ -2,14 +2,18 @@ import { describe, expect, it } from 'vitest';
 import { readHostVariables } from './host-variables.ts';
 import { readSources } from './read-sources.ts';
 import { resolveReferences } from './resolve-references.ts';
-import type { Value } from './variable.ts';
-import { isDictionary, isList } from './variable.ts';
+import { isDictionary, isList, type Value } from './variable.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
 const plain = (value: Value): unknown =>
-  isDictionary(value) ? Object.fromEntries([...value].map(([key, entry]) => [key, plain(entry.value)])) : isList(value) ? value.map(plain) : value;
-const filesOf = (texts: Texts) => new Map(Object.entries(texts).map(([name, text]) => [name, [{ path: `${name}.yml`, text }]]));
+  isDictionary(value)
+    ? Object.fromEntries([...value].map(([key, entry]) => [key, plain(entry.value)]))
+    : isList(value)
+      ? value.map(plain)
+      : value;
+const filesOf = (texts: Texts) =>
+  new Map(Object.entries(texts).map(([name, text]) => [name, [{ path: `${name}.yml`, text }]]));
 
 function read(text: string, path = 'hosts', groups: Texts = {}, hosts: Texts = {}) {
   const inventory = readSources(path, [{ path, text }]);
@@ -17,7 +21,10 @@ function read(text: string, path = 'hosts', groups: Texts = {}, hosts: Texts = {
   return Object.fromEntries(
     [...inventory.hosts].map(([name, host]) => [
       name,
-      { groups: inventory.groupsOf(host).map((group) => group.name), variables: plain(new Map([...dictionariesOf(host)].reverse().flatMap((dictionary) => [...dictionary]))) },
+      {
+        groups: inventory.groupsOf(host).map((group) => group.name),
+        variables: plain(new Map([...dictionariesOf(host)].reverse().flatMap((dictionary) => [...dictionary]))),
+      },
     ]),
   );
 }
@@ -25,10 +32,25 @@ function read(text: string, path = 'hosts', groups: Texts = {}, hosts: Texts = {
 describe('an inventory', () => {
   it.each([
     ['INI', '; first\r\n[web] # the servers\r\na:2222 x=1\r\n[top:children]\r\nweb\r\n[top:vars]\r\ny = two words\r\n'],
-    ['YAML', 'all:\n  children:\n    top:\n      vars: { y: two words }\n      children:\n        web:\n          hosts:\n            a:2222: { x: 1 }\n'],
-    ['JSON', '{"top": {"vars": {"y": "two words"}, "children": {"web": {"hosts": {"a": {"x": 1, "ansible_port": 2222}}}}}}'],
-    ['the list of ansible-inventory', '{"_meta": {"hostvars": {"a": {"x": 1, "ansible_port": 2222}}}, "top": {"children": ["web"], "vars": {"y": "two words"}}, "web": ["a"]}'],
-  ])('is read from %s', (_, text) => expect(read(text)).toEqual({ a: { groups: ['all', 'top', 'web'], variables: { ansible_port: 2222, x: 1, y: 'two words' } } }));
+    [
+      'YAML',
+      'all:\n  children:\n    top:\n      vars: { y: two words }\n      children:\n' +
+        '        web:\n          hosts:\n            a:2222: { x: 1 }\n',
+    ],
+    [
+      'JSON',
+      '{"top": {"vars": {"y": "two words"}, "children": {"web": {"hosts": {"a": {"x": 1, "ansible_port": 2222}}}}}}',
+    ],
+    [
+      'the list of ansible-inventory',
+      '{"_meta": {"hostvars": {"a": {"x": 1, "ansible_port": 2222}}}, ' +
+        '"top": {"children": ["web"], "vars": {"y": "two words"}}, "web": ["a"]}',
+    ],
+  ])('is read from %s', (_, text) =>
+    expect(read(text)).toEqual({
+      a: { groups: ['all', 'top', 'web'], variables: { ansible_port: 2222, x: 1, y: 'two words' } },
+    }),
+  );
 
   it.each([
     ['n[08:10].example', ['n08.example', 'n09.example', 'n10.example']],
@@ -40,12 +62,26 @@ describe('an inventory', () => {
   ])('expands %s', (pattern, names) => expect(Object.keys(read(`[g]\n${pattern}`))).toEqual(names));
 
   it('has literals of Python in INI', () => {
-    const { a } = read(`[g]\na q="two words" n=007 t=True l="['x', 2]" d='{"k": "v"}' c=1#comment\n[g:vars]\ns="quoted" # comment\nw=true # text`);
-    expect(a?.variables).toEqual({ q: 'two words', n: '007', t: true, l: ['x', 2], d: { k: 'v' }, c: 1, s: 'quoted', w: 'true # text' });
+    const { a } = read(
+      `[g]\na q="two words" n=007 t=True l="['x', 2]" d='{"k": "v"}' c=1#comment\n` +
+        '[g:vars]\ns="quoted" # comment\nw=true # text',
+    );
+    expect(a?.variables).toEqual({
+      q: 'two words',
+      n: '007',
+      t: true,
+      l: ['x', 2],
+      d: { k: 'v' },
+      c: 1,
+      s: 'quoted',
+      w: 'true # text',
+    });
   });
 
   it('has YAML 1.1 with merges and repeated keys', () => {
-    const { a } = read('a', 'hosts', { all: 'x-base: &b { p: yes, q: n }\nm: { <<: *b, r: 010, s: 1:30 }\nv: 1\nv: "no"' });
+    const { a } = read('a', 'hosts', {
+      all: 'x-base: &b { p: yes, q: n }\nm: { <<: *b, r: 010, s: 1:30 }\nv: 1\nv: "no"',
+    });
     expect(a?.variables).toEqual({ 'x-base': { p: true, q: 'n' }, m: { p: true, q: 'n', r: 8, s: 90 }, v: 'no' });
   });
 
@@ -54,7 +90,8 @@ describe('an inventory', () => {
     expect(a?.variables).toEqual({ m: { p: 2 }, l: { p: 1 } });
   });
 
-  it('takes an empty list for a file without variables', () => expect(read('a', 'hosts', { all: '[]' })['a']?.variables).toEqual({}));
+  it('takes an empty list for a file without variables', () =>
+    expect(read('a', 'hosts', { all: '[]' })['a']?.variables).toEqual({}));
 
   it.each([
     ['x: [\n"a",\nb\n]', ['a', 'b']],
@@ -63,7 +100,9 @@ describe('an inventory', () => {
     ['x:\n- "a"# one\n- [b]#two\n- c#d\n- |\n  "e"#[', ['a', ['b'], 'c#d', '"e"#[\n']],
     ['x: ["a\n# b"]', ['a # b']],
     ['x: "a\\"\n# b"', 'a" # b'],
-  ])('has %j, which only PyYAML allows', (text, x) => expect(read('a', 'hosts', { all: `${text}\nlast: 1` })['a']?.variables).toEqual({ x, last: 1 }));
+  ])('has %j, which only PyYAML allows', (text, x) =>
+    expect(read('a', 'hosts', { all: `${text}\nlast: 1` })['a']?.variables).toEqual({ x, last: 1 }),
+  );
 
   it.each([
     ['hosts', '%YAML 1.1\n---\ng:\n  hosts: a'],
@@ -75,13 +114,25 @@ describe('an inventory', () => {
   it("has Ansible's precedence", () => {
     const text = [
       '[a]\nh host=line file=line\n[b]\nh\n[c]\nh\n[z:children]\na\nb\nc',
-      '[z:vars]\ndepth=z\n[a:vars]\ndepth=a\nname=a\nall=a\n[c:vars]\nname=c\npriority=c\n[b:vars]\npriority=b\nansible_group_priority=2',
+      '[z:vars]\ndepth=z\n[a:vars]\ndepth=a\nname=a\nall=a\n[c:vars]\n' +
+        'name=c\npriority=c\n[b:vars]\npriority=b\nansible_group_priority=2',
     ].join('\n');
     const { h } = read(text, 'hosts', { all: 'all: all\ngroup: all', z: 'group: z\nhost: z' }, { h: 'file: file' });
-    expect(h?.variables).toEqual({ depth: 'a', name: 'c', priority: 'b', all: 'all', group: 'z', host: 'line', file: 'file' });
+    expect(h?.variables).toEqual({
+      depth: 'a',
+      name: 'c',
+      priority: 'b',
+      all: 'all',
+      group: 'z',
+      host: 'line',
+      file: 'file',
+    });
   });
 
-  const aliases = Array.from({ length: 30 }, (_, level) => `g${level + 1}: &g${level + 1} { children: { a: *g${level}, b: *g${level} } }`).join('\n');
+  const aliases = Array.from(
+    { length: 30 },
+    (_, level) => `g${level + 1}: &g${level + 1} { children: { a: *g${level}, b: *g${level} } }`,
+  ).join('\n');
   it.each([
     ['[g]\na password hunter2', 'hosts:2: expected NAME=VALUE'],
     ['[g]\na password="hunter2', 'hosts:2: a quote is not closed'],
@@ -110,8 +161,18 @@ describe('an inventory', () => {
 });
 
 describe('references', () => {
-  const doubling = Array.from({ length: 30 }, (_, level): [string, Value] => [`d${level + 1}`, `{{ d${level} }}{{ d${level} }}`]);
-  const known = new Map<string, Value>([['net', '192.0.2'], ['ports', [22, '{{ net }}']], ['loop', '{{ loop }}'], ['db_password', 'hunter2'], ['d0', 'x'], ...doubling]);
+  const doubling = Array.from({ length: 30 }, (_, level): [string, Value] => [
+    `d${level + 1}`,
+    `{{ d${level} }}{{ d${level} }}`,
+  ]);
+  const known = new Map<string, Value>([
+    ['net', '192.0.2'],
+    ['ports', [22, '{{ net }}']],
+    ['loop', '{{ loop }}'],
+    ['db_password', 'hunter2'],
+    ['d0', 'x'],
+    ...doubling,
+  ]);
   const unknown = (words: string): unknown => ({ unknown: expect.stringContaining(words) });
 
   it.each([

@@ -10,7 +10,10 @@ const INI_SECTION = /^\[[^\]\s]+\]/m;
 const YAML_START = /^(---|%YAML|\{|\S+ *:(\s|$))/;
 const YAML_NAME = /\.(ya?ml|json)$/;
 
-/** Reads the files with hosts and groups, in this order. Throws `inventory-invalid`, also where Ansible would only warn and lose hosts. */
+/**
+ * Reads the files with hosts and groups, in this order.
+ * Throws `inventory-invalid`, also where Ansible would only warn and lose hosts.
+ */
 export function readSources(path: string, sources: readonly TextFile[]): Inventory {
   const inventory = new Inventory({ file: path, line: 1 });
   for (const source of sources) readSource(inventory, source);
@@ -22,12 +25,19 @@ function readSource(inventory: Inventory, source: TextFile): void {
   const start = { file: path, line: 1 };
   if (isVault(text)) throw inventoryError(start, 'the file is encrypted with Ansible Vault', ASK_ANSIBLE);
   if (text.includes('\0')) throw inventoryError(start, 'the file is not text');
-  if (path.endsWith('.toml')) throw inventoryError(start, 'kubewright reads INI, YAML and JSON, but not TOML', ASK_ANSIBLE);
-  if (text.startsWith('#!') && !YAML_NAME.test(path)) throw inventoryError(start, 'the file is a script, and kubewright runs none', ASK_ANSIBLE);
+  if (path.endsWith('.toml'))
+    throw inventoryError(start, 'kubewright reads INI, YAML and JSON, but not TOML', ASK_ANSIBLE);
+  if (text.startsWith('#!') && !YAML_NAME.test(path))
+    throw inventoryError(start, 'the file is a script, and kubewright runs none', ASK_ANSIBLE);
   if (!isYaml(source)) return readIni(inventory, source);
   const top = readYaml(source);
   const plugin = top.get('plugin');
-  if (typeof plugin?.value === 'string') throw inventoryError(plugin.place, 'the file configures a plugin of Ansible, and kubewright runs none', ASK_ANSIBLE);
+  if (typeof plugin?.value === 'string')
+    throw inventoryError(
+      plugin.place,
+      'the file configures a plugin of Ansible, and kubewright runs none',
+      ASK_ANSIBLE,
+    );
   readGroups(inventory, top);
 }
 

@@ -1,13 +1,10 @@
-import type { Scalar } from 'yaml';
-import { YAMLSeq, isMap, isScalar, isSeq } from 'yaml';
+import { YAMLSeq, isMap, isScalar, isSeq, type Scalar } from 'yaml';
 import { expandAliases } from '../../../../spec/yaml-aliases.ts';
-import type { YamlDocument } from '../../../../spec/yaml-document.ts';
-import { parseYaml, positionOf, withLineFeeds } from '../../../../spec/yaml-document.ts';
+import { parseYaml, positionOf, withLineFeeds, type YamlDocument } from '../../../../spec/yaml-document.ts';
 import { DEEPEST } from '../../../../spec/yaml-tokens.ts';
 import { inventoryError } from './inventory-error.ts';
 import { standardYaml } from './standard-yaml.ts';
-import type { Dictionary, Place, TextFile, Unknown, Value } from './variable.ts';
-import { isDictionary } from './variable.ts';
+import { isDictionary, type Dictionary, type Place, type TextFile, type Unknown, type Value } from './variable.ts';
 
 const VAULT: Unknown = { unknown: 'it is encrypted with Ansible Vault' };
 
@@ -31,12 +28,17 @@ export function isVault(text: string): boolean {
 export function readYaml({ path, text }: TextFile): Dictionary {
   const { documents, lines, tooDeepAt } = parseYaml(standardYaml(withLineFeeds(text)));
   const placeOf: PlaceOf = (offset) => ({ file: path, line: positionOf(lines, offset ?? 0).line });
-  if (tooDeepAt !== undefined) throw inventoryError(placeOf(tooDeepAt), `maps or lists nest more than ${DEEPEST} levels`);
+  if (tooDeepAt !== undefined)
+    throw inventoryError(placeOf(tooDeepAt), `maps or lists nest more than ${DEEPEST} levels`);
   const [document, second] = documents;
   if (document === undefined) return new Map();
   const [error] = document.errors;
   // The parser's message may repeat the text.
-  if (error !== undefined) throw inventoryError(placeOf(error.pos[0]), `this is not valid YAML (${error.code.toLowerCase().replaceAll('_', ' ')})`);
+  if (error !== undefined)
+    throw inventoryError(
+      placeOf(error.pos[0]),
+      `this is not valid YAML (${error.code.toLowerCase().replaceAll('_', ' ')})`,
+    );
   if (second !== undefined) throw inventoryError(placeOf(second.range[0]), 'a second YAML document starts here');
   const value = valueOf(withoutAliases(document, placeOf), placeOf) ?? new Map();
   // Ansible skips such a file.
@@ -58,7 +60,9 @@ function valueOf(node: unknown, placeOf: PlaceOf): Value {
   if (isScalar(node)) return scalarOf(node);
   if (isSeq(node)) return node.items.map((item) => valueOf(item, placeOf));
   if (!isMap(node)) return null;
-  const entries = node.items.flatMap(({ key, value }) => (isScalar(key) ? [{ name: String(key.value), value: valueOf(value, placeOf), place: placeOf(key.range?.[0]) }] : []));
+  const entries = node.items.flatMap(({ key, value }) =>
+    isScalar(key) ? [{ name: String(key.value), value: valueOf(value, placeOf), place: placeOf(key.range?.[0]) }] : [],
+  );
   const dictionary = new Map(entries.map((entry) => [entry.name, entry]));
   // ansible-inventory writes the tags !vault and !unsafe like this in JSON.
   return dictionary.has('__ansible_vault') ? VAULT : (dictionary.get('__ansible_unsafe')?.value ?? dictionary);
@@ -66,7 +70,9 @@ function valueOf(node: unknown, placeOf: PlaceOf): Value {
 
 function scalarOf({ source = '', tag, type }: Scalar): Value {
   if (tag?.startsWith('!vault') === true || isVault(source)) return VAULT;
-  if (tag === '!unsafe' && /\{[{%#]/.test(source)) return { unknown: 'it contains a template that is marked as !unsafe' };
-  const [, convert] = (type === 'PLAIN' && tag === undefined ? PLAIN.find(([form]) => form.test(source)) : undefined) ?? [];
+  if (tag === '!unsafe' && /\{[{%#]/.test(source))
+    return { unknown: 'it contains a template that is marked as !unsafe' };
+  const [, convert] =
+    (type === 'PLAIN' && tag === undefined ? PLAIN.find(([form]) => form.test(source)) : undefined) ?? [];
   return convert === undefined ? source : convert(source);
 }

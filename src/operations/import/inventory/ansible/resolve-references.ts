@@ -1,5 +1,4 @@
-import type { Unknown, Value } from './variable.ts';
-import { isDictionary, isList, isUnknown, textOf } from './variable.ts';
+import { isDictionary, isList, isUnknown, textOf, type Unknown, type Value } from './variable.ts';
 
 /** `{{ name }}`, `{{ name.key }}`, `{{ name['key'] }}` and `{{ name[0] }}`. */
 const REFERENCE = /\{\{\s*([A-Za-z_]\w*(?:\.\w+|\[(?:\d+|'[^']*'|"[^"]*")\])*)\s*\}\}/;
@@ -30,7 +29,8 @@ export function resolveReferences(value: Value, lookUp: (name: string) => Value 
     left -= 1;
     if (left < 0 || open.length > DEEPEST) return TOO_LARGE;
     if (isList(part)) return part.map((item) => resolve(item, open));
-    if (isDictionary(part)) return new Map([...part].map(([name, entry]) => [name, { ...entry, value: resolve(entry.value, open) }]));
+    if (isDictionary(part))
+      return new Map([...part].map(([name, entry]) => [name, { ...entry, value: resolve(entry.value, open) }]));
     return typeof part === 'string' ? resolveText(part, open) : part;
   }
 
@@ -39,7 +39,9 @@ export function resolveReferences(value: Value, lookUp: (name: string) => Value 
     // Every second piece is a reference.
     const pieces = text.split(REFERENCE);
     if (pieces.some((piece, index) => index % 2 === 0 && /\{[{%#]/.test(piece))) return TEMPLATE;
-    const values = pieces.map((piece, index) => (index % 2 === 0 ? piece : follow(piece, open))).filter((piece) => piece !== '');
+    const values = pieces
+      .map((piece, index) => (index % 2 === 0 ? piece : follow(piece, open)))
+      .filter((piece) => piece !== '');
     const [only] = values;
     if (values.length === 1 && only !== undefined) return only;
     const texts = values.map(textOf);
@@ -49,12 +51,16 @@ export function resolveReferences(value: Value, lookUp: (name: string) => Value 
   }
 
   function follow(reference: string, open: readonly string[]): Value {
-    const [name = '', ...keys] = [...reference.matchAll(STEP)].map(([, single, double, plain]) => single ?? double ?? plain ?? '');
+    const [name = '', ...keys] = [...reference.matchAll(STEP)].map(
+      ([, single, double, plain]) => single ?? double ?? plain ?? '',
+    );
     if ([name, ...keys].some(isSecretName)) return { unknown: 'it refers to a variable that may be a secret' };
     if (open.includes(name)) return { unknown: 'its references form a cycle' };
     const target = lookUp(name);
     const found = target === undefined ? undefined : keys.reduce(partOf, resolve(target, [...open, name]));
-    return found === undefined ? { unknown: 'it refers to a fact of the machine, or to a variable that is not in the readable files' } : found;
+    return found === undefined
+      ? { unknown: 'it refers to a fact of the machine, or to a variable that is not in the readable files' }
+      : found;
   }
 
   return resolve(value, []);

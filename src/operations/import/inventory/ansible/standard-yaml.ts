@@ -11,8 +11,8 @@ interface Span {
 }
 
 /**
- * PyYAML accepts two things that the standard forbids: any indentation inside brackets and quotes, and a comment right after them. Adds the missing spaces.
- * Values and line numbers stay the same.
+ * PyYAML accepts two things that the standard forbids: any indentation inside brackets and quotes, and a comment right
+ * after them. Adds the missing spaces. Values and line numbers stay the same.
  */
 export function standardYaml(written: string): string {
   let [text, left] = [written, MOST_CHARACTERS];
@@ -28,7 +28,8 @@ export function standardYaml(written: string): string {
     text = `${text.slice(0, cut.start)}${lines.join(`\n${' '.repeat(indent)}`)}${rest.slice(whole.end)}`;
   }
   let spaced = '';
-  for (const { type, start, end } of lexemesOf(text)) spaced += `${type === 'comment' && /["'\]},]/.test(text.charAt(start - 1)) ? ' ' : ''}${text.slice(start, end)}`;
+  for (const { type, start, end } of lexemesOf(text))
+    spaced += `${type === 'comment' && /["'\]},]/.test(text.charAt(start - 1)) ? ' ' : ''}${text.slice(start, end)}`;
   return spaced;
 }
 
@@ -37,13 +38,17 @@ function firstCut(text: string): Span | undefined {
   return undefined;
 }
 
-/** The outermost values in brackets or quotes, up to the first that the lexer ends early, at a line with too little indentation. */
+/**
+ * The outermost values in brackets or quotes, up to the first that the lexer ends early,
+ * at a line with too little indentation.
+ */
 function* enclosedValues(text: string): Generator<Span & { readonly isClosed: boolean }, void, void> {
   let [depth, first] = [0, 0];
   for (const { type, start, end } of lexemesOf(text)) {
     if (depth === 0) first = start;
     const isQuoted = type.endsWith('quoted-scalar');
-    if (type === 'flow-error-end' || (isQuoted && !hasClosingQuote(text.slice(start, end)))) return yield { start: first, end, isClosed: false };
+    if (type === 'flow-error-end' || (isQuoted && !hasClosingQuote(text.slice(start, end))))
+      return yield { start: first, end, isClosed: false };
     if (/^flow-(map|seq)-start$/.test(type)) depth += 1;
     else if (/^flow-(map|seq)-end$/.test(type)) depth -= 1;
     else if (!isQuoted) continue;

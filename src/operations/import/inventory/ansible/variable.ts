@@ -27,7 +27,8 @@ export interface TextFile {
 
 export const isList = (value: Value | undefined): value is readonly Value[] => Array.isArray(value);
 export const isDictionary = (value: Value | undefined): value is Dictionary => value instanceof Map;
-export const isUnknown = (value: Value | undefined): value is Unknown => typeof value === 'object' && value !== null && 'unknown' in value;
+export const isUnknown = (value: Value | undefined): value is Unknown =>
+  typeof value === 'object' && value !== null && 'unknown' in value;
 
 /** A single value as Jinja writes it into a text. Undefined for other values. */
 export function textOf(value: Value | undefined): string | undefined {

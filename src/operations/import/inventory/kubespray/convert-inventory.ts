@@ -1,7 +1,6 @@
 import { AppError } from '../../../../errors/app-error.ts';
 import type { LoadOptions } from '../../../../spec/load-cluster.ts';
-import type { VariableFiles } from '../ansible/host-variables.ts';
-import { readHostVariables } from '../ansible/host-variables.ts';
+import { readHostVariables, type VariableFiles } from '../ansible/host-variables.ts';
 import type { Inventory } from '../ansible/inventory.ts';
 import { differencesOf } from './differences.ts';
 import { draftCluster } from './draft-cluster.ts';
@@ -11,11 +10,9 @@ import { draftNodes, isControlPlane } from './draft-nodes.ts';
 import { draftDualStack, draftKubeProxy } from './draft-services.ts';
 import { draftSsh } from './draft-ssh.ts';
 import { Draft } from './draft.ts';
-import type { LeftOut } from './left-out.ts';
-import { leftOutOf } from './left-out.ts';
+import { leftOutOf, type LeftOut } from './left-out.ts';
 import { Machine } from './machine.ts';
-import type { WrittenDraft } from './write-draft.ts';
-import { writeDraft } from './write-draft.ts';
+import { writeDraft, type WrittenDraft } from './write-draft.ts';
 import { draftSystem } from './draft-system.ts';
 
 export interface Imported extends WrittenDraft {
@@ -33,16 +30,32 @@ interface ConvertOptions extends LoadOptions {
 }
 
 /** Makes a cluster file from an inventory that has Kubespray's groups. Throws `inventory-invalid`. */
-export function convertInventory(inventory: Inventory, files: VariableFiles, { path, folder, ...loadOptions }: ConvertOptions): Imported {
+export function convertInventory(
+  inventory: Inventory,
+  files: VariableFiles,
+  { path, folder, ...loadOptions }: ConvertOptions,
+): Imported {
   const draft = new Draft();
   const dictionariesOf = readHostVariables(inventory, files);
   const machines = [...inventory.hosts.values()].map(
-    (host) => new Machine({ host, groups: new Set(inventory.groupsOf(host).map(({ name }) => name)), dictionaries: dictionariesOf(host), folder, used: draft.used }),
+    (host) =>
+      new Machine({
+        host,
+        groups: new Set(inventory.groupsOf(host).map(({ name }) => name)),
+        dictionaries: dictionariesOf(host),
+        folder,
+        used: draft.used,
+      }),
   );
-  const nodes = [...machines.filter(isControlPlane), ...machines.filter((machine) => machine.groups.has('k8s_cluster') && !isControlPlane(machine))];
+  const nodes = [
+    ...machines.filter(isControlPlane),
+    ...machines.filter((machine) => machine.groups.has('k8s_cluster') && !isControlPlane(machine)),
+  ];
   const first = machines.find(isControlPlane);
   if (first === undefined)
-    throw new AppError('inventory-invalid', `${path} has no host in the group kube_control_plane`, { hint: 'name the inventory that you give to Kubespray with -i' });
+    throw new AppError('inventory-invalid', `${path} has no host in the group kube_control_plane`, {
+      hint: 'name the inventory that you give to Kubespray with -i',
+    });
   const etcd = machines.find(({ groups }) => groups.has('etcd')) ?? first;
   const bastion = machines.find(({ name, groups }) => name === 'bastion' || groups.has('bastion'));
   draftCluster(draft, first);
@@ -54,7 +67,10 @@ export function convertInventory(inventory: Inventory, files: VariableFiles, { p
   draftPresets(draft, first);
   draftSystem(draft, nodes, first);
   const written = writeDraft(draft, loadOptions);
-  const effective = new Set([...nodes.flatMap((node) => node.effective()), ...etcd.effective().filter(({ name }) => name.startsWith('etcd_'))]);
+  const effective = new Set([
+    ...nodes.flatMap((node) => node.effective()),
+    ...etcd.effective().filter(({ name }) => name.startsWith('etcd_')),
+  ]);
   return {
     ...written,
     nodeCount: nodes.length,

@@ -1,10 +1,8 @@
 import { isClusterName } from '../../../../spec/value-forms.ts';
 import { plainVersion } from '../../../../util/plain-version.ts';
-import type { Dictionary } from '../ansible/variable.ts';
-import { isDictionary, isTrue, isUnknown, textOf } from '../ansible/variable.ts';
+import { isDictionary, isTrue, isUnknown, textOf, type Dictionary } from '../ansible/variable.ts';
 import { draftDns } from './draft-dns.ts';
-import type { Draft } from './draft.ts';
-import { withText } from './draft.ts';
+import { withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 import { draftFiles } from './draft-files.ts';
 
@@ -16,7 +14,12 @@ export function draftCluster(draft: Draft, first: Machine): void {
   draftName(draft, first);
   const version = first.take('kube_version');
   const versionPath = ['spec', 'kubernetes', 'version'];
-  if (version === undefined) draft.ask(versionPath, 'The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it');
+  if (version === undefined)
+    draft.ask(
+      versionPath,
+      'The inventory has no kube_version, and the default depends on the release of Kubespray. ' +
+        'kubectl version shows it',
+    );
   else draft.set(versionPath, withText(version, plainVersion), 'needed');
   draftNetwork(draft, first);
   draftDns(draft, first);
@@ -30,18 +33,28 @@ export function draftCluster(draft: Draft, first: Machine): void {
 
 function draftName(draft: Draft, first: Machine): void {
   const path = ['metadata', 'name'];
-  const name = withText(first.take('cluster_name') ?? { value: 'cluster.local' }, (text) => text.toLowerCase().replaceAll(/[._]/g, '-'));
+  const name = withText(first.take('cluster_name') ?? { value: 'cluster.local' }, (text) =>
+    text.toLowerCase().replaceAll(/[._]/g, '-'),
+  );
   draft.set(path, name, 'needed');
-  if (isClusterName(textOf(name.value) ?? '')) draft.comments.push({ path, text: 'From cluster_name. You may choose another name, but it cannot change later.' });
+  if (isClusterName(textOf(name.value) ?? ''))
+    draft.comments.push({ path, text: 'From cluster_name. You may choose another name, but it cannot change later.' });
 }
 
 function draftNetwork(draft: Draft, first: Machine): void {
   const path = [...NETWORK, 'plugin'];
   const plugin = first.take('kube_network_plugin') ?? { value: 'none' };
   const name = textOf(plugin.value) ?? '';
-  draft.set(path, isUnknown(plugin.value) ? plugin : { ...plugin, value: /^(flannel|calico|cilium)$/.test(name) ? name : 'none' }, 'needed');
+  draft.set(
+    path,
+    isUnknown(plugin.value) ? plugin : { ...plugin, value: /^(flannel|calico|cilium)$/.test(name) ? name : 'none' },
+    'needed',
+  );
   if (/^(weave|canal|kube-ovn|kube-router|macvlan)$/.test(name))
-    draft.comments.push({ path, text: `The cluster uses ${name}. kubewright has no preset for it. With none, you install the plugin yourself.` });
+    draft.comments.push({
+      path,
+      text: `The cluster uses ${name}. kubewright has no preset for it. With none, you install the plugin yourself.`,
+    });
   draft.set([...NETWORK, 'podCIDR'], first.take('kube_pods_subnet'), 'needed');
   draft.set([...NETWORK, 'serviceCIDR'], first.take('kube_service_addresses'), 'needed');
 }
@@ -52,10 +65,14 @@ function draftEndpoint(draft: Draft, first: Machine): void {
   const virtual = isTrue(first.peek('kube_vip_enabled')) ? first.take('kube_vip_address') : undefined;
   if (virtual !== undefined) first.take('kube_vip_enabled');
   draft.set(['spec', 'endpoint', 'virtualAddress'], virtual);
-  const address = virtual !== undefined && balancer.get('address')?.value === virtual.value ? undefined : balancer.get('address');
+  const address =
+    virtual !== undefined && balancer.get('address')?.value === virtual.value ? undefined : balancer.get('address');
   const name = first.take('apiserver_loadbalancer_domain_name');
   draftExternal(draft, name ?? address, balancer.get('port'));
-  draftCertSans(draft, [...(name === undefined || address === undefined ? [] : [address]), ...draft.itemsOf(first.take('supplementary_addresses_in_ssl_keys'))]);
+  draftCertSans(draft, [
+    ...(name === undefined || address === undefined ? [] : [address]),
+    ...draft.itemsOf(first.take('supplementary_addresses_in_ssl_keys')),
+  ]);
 }
 
 function draftExternal(draft: Draft, host: Found | undefined, givenPort: Found | undefined): void {
@@ -96,8 +113,13 @@ function draftMirrors(draft: Draft, registry: Found): void {
   if (entries.has('server')) draft.leave(registry, ONLY_URLS);
   for (const mirror of draft.itemsOf({ ...registry, value: entries.get('mirrors')?.value ?? [] })) {
     const options = dictionaryOf(mirror);
-    draft.set(['spec', 'registries', prefix, 'mirrors'], { ...mirror, value: options.get('host')?.value ?? mirror.value }, 'item');
-    if ([...options].some(([key, { value }]) => !['host', 'capabilities'].includes(key) && value !== false)) draft.leave(mirror, ONLY_URLS);
+    draft.set(
+      ['spec', 'registries', prefix, 'mirrors'],
+      { ...mirror, value: options.get('host')?.value ?? mirror.value },
+      'item',
+    );
+    if ([...options].some(([key, { value }]) => !['host', 'capabilities'].includes(key) && value !== false))
+      draft.leave(mirror, ONLY_URLS);
   }
 }
 

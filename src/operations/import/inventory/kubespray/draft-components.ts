@@ -1,9 +1,7 @@
 import type { DocumentPath } from '../../../../spec/document-path.ts';
-import type { Value } from '../ansible/variable.ts';
-import { isList, isTrue, isUnknown, textOf } from '../ansible/variable.ts';
+import { isList, isTrue, isUnknown, textOf, type Value } from '../ansible/variable.ts';
 import { isControlPlane } from './draft-nodes.ts';
-import type { Draft, Setting } from './draft.ts';
-import { withText } from './draft.ts';
+import { withText, type Draft, type Setting } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 type Names = Readonly<Record<string, string>>;
@@ -33,10 +31,17 @@ const ETCD: Names = {
   'max-request-bytes': 'etcd_max_request_bytes',
   'listen-metrics-urls': 'etcd_listen_metrics_urls',
 };
-const KUBELET_NUMBERS: Names = { maxPods: 'kubelet_max_pods', podPidsLimit: 'kubelet_pod_pids_limit', readOnlyPort: 'kube_read_only_port' };
+const KUBELET_NUMBERS: Names = {
+  maxPods: 'kubelet_max_pods',
+  podPidsLimit: 'kubelet_pod_pids_limit',
+  readOnlyPort: 'kube_read_only_port',
+};
 /** Components, by the word for them in the names of variables. */
 const COMPONENTS: Names = { apiServer: 'apiserver', controllerManager: 'controller', scheduler: 'scheduler' };
-const BIND_ADDRESSES: Names = { controllerManager: 'kube_controller_manager_bind_address', scheduler: 'kube_scheduler_bind_address' };
+const BIND_ADDRESSES: Names = {
+  controllerManager: 'kube_controller_manager_bind_address',
+  scheduler: 'kube_scheduler_bind_address',
+};
 
 /** Writes flags and configuration of the components. A value that differs between nodes goes below each node. */
 export function draftComponents(draft: Draft, nodes: readonly Machine[], first: Machine, etcd: Machine): void {
@@ -45,20 +50,28 @@ export function draftComponents(draft: Draft, nodes: readonly Machine[], first: 
     ['spec', 'controlPlane'],
     placed.filter(({ node }) => isControlPlane(node)).map(({ node, path }) => [path, flagsOf(draft, node)]),
   );
-  if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node'))) draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
-  for (const [flag, name] of Object.entries(ETCD)) draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], etcd.take(name));
+  if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node')))
+    draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
+  for (const [flag, name] of Object.entries(ETCD))
+    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], etcd.take(name));
   draft.spread(
     ['spec'],
     placed.map(({ node, path }) => [path, kubeletOf(draft, node)]),
   );
-  for (const [gate, found] of gatesOf(draft, first, 'kube_proxy')) draft.set(['spec', 'kubeProxy', 'config', 'featureGates', gate], found);
+  for (const [gate, found] of gatesOf(draft, first, 'kube_proxy'))
+    draft.set(['spec', 'kubeProxy', 'config', 'featureGates', gate], found);
 }
 
 function flagsOf(draft: Draft, node: Machine): readonly Setting[] {
-  const ofApiServer = { ...API_SERVER, ...(isTrue(node.peek('kube_oidc_auth')) && node.take('kube_oidc_auth') !== undefined && OIDC) };
+  const ofApiServer = {
+    ...API_SERVER,
+    ...(isTrue(node.peek('kube_oidc_auth')) && node.take('kube_oidc_auth') !== undefined && OIDC),
+  };
   return Object.entries(COMPONENTS).flatMap(([component, word]) => {
     const flags = new Map([
-      ...Object.entries(component === 'apiServer' ? ofApiServer : {}).map(([flag, name]) => [flag, joined(node.take(name))] as const),
+      ...Object.entries(component === 'apiServer' ? ofApiServer : {}).map(
+        ([flag, name]) => [flag, joined(node.take(name))] as const,
+      ),
       ['bind-address', node.take(BIND_ADDRESSES[component] ?? 'kube_apiserver_bind_address')] as const,
       ['feature-gates', joined(gateListOf(node, `kube_${word}`))] as const,
       ...draft.entriesOf(node.take(`kube_kubeadm_${word}_extra_args`)),
@@ -81,7 +94,9 @@ function kubeletOf(draft: Draft, node: Machine): readonly Setting[] {
       return settingAt([field], found && withText(found, Number));
     }),
     ...reserved,
-    ...draft.entriesOf(node.take('eviction_hard')).flatMap(([signal, found]) => settingAt(['evictionHard', signal], withText(found))),
+    ...draft
+      .entriesOf(node.take('eviction_hard'))
+      .flatMap(([signal, found]) => settingAt(['evictionHard', signal], withText(found))),
     ...gatesOf(draft, node, 'kubelet').flatMap(([gate, found]) => settingAt(['featureGates', gate], found)),
   ];
   const kept = named.filter(({ path, found }) => {
@@ -89,10 +104,14 @@ function kubeletOf(draft: Draft, node: Machine): readonly Setting[] {
     if (isOverridden) draft.leave(found, 'kubelet_config_extra_args sets the same field');
     return !isOverridden;
   });
-  return [...kept, ...extra.flatMap(([field, found]) => settingAt([field], found))].map(({ path, found }) => ({ path: ['kubelet', 'config', ...path], found }));
+  return [...kept, ...extra.flatMap(([field, found]) => settingAt([field], found))].map(({ path, found }) => ({
+    path: ['kubelet', 'config', ...path],
+    found,
+  }));
 }
 
-const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] => (found === undefined ? [] : [{ path, found }]);
+const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] =>
+  found === undefined ? [] : [{ path, found }];
 
 const isEmpty = (value: Value): boolean => isList(value) && value.length === 0;
 
@@ -105,7 +124,8 @@ function gateListOf(node: Machine, prefix: string): Found | undefined {
 function gatesOf(draft: Draft, node: Machine, prefix: string): readonly (readonly [gate: string, found: Found])[] {
   return draft.itemsOf(gateListOf(node, prefix)).flatMap((item) => {
     const [, gate, state] = /^(\w+)=(true|false)$/i.exec(textOf(item.value) ?? '') ?? [];
-    if (gate === undefined) draft.leave(item, isUnknown(item.value) ? item.value.unknown : 'it is not NAME=true or NAME=false');
+    if (gate === undefined)
+      draft.leave(item, isUnknown(item.value) ? item.value.unknown : 'it is not NAME=true or NAME=false');
     return gate === undefined ? [] : [[gate, { ...item, value: isTrue(state) }] as const];
   });
 }

@@ -1,7 +1,6 @@
 import { DEFAULT_DNS_DOMAIN } from '../../../../model/dns.ts';
 import { textOf } from '../ansible/variable.ts';
-import type { Draft } from './draft.ts';
-import { withText } from './draft.ts';
+import { withText, type Draft } from './draft.ts';
 import type { Machine } from './machine.ts';
 
 const DNS = ['spec', 'dns'];
@@ -23,8 +22,10 @@ export function draftDns(draft: Draft, first: Machine): void {
   draft.set([...DNS, 'replicas'], first.take('coredns_replicas', 'dns_min_replicas'));
   // The file's resources replace all defaults, so one variable brings the others with it.
   if (RESOURCES.some(([name]) => first.peek(name) !== undefined))
-    for (const [name, path, value] of RESOURCES) draft.set([...DNS, 'resources', ...path], first.take(name) ?? (value && { value }));
-  for (const server of draft.itemsOf(first.take('upstream_dns_servers'))) draft.set([...DNS, 'upstreams'], server, 'item');
+    for (const [name, path, value] of RESOURCES)
+      draft.set([...DNS, 'resources', ...path], first.take(name) ?? (value && { value }));
+  for (const server of draft.itemsOf(first.take('upstream_dns_servers')))
+    draft.set([...DNS, 'upstreams'], server, 'item');
   draftZones(draft, first);
   draft.set([...DNS, 'extraPlugins'], first.take('coredns_additional_configs'));
 }
@@ -32,13 +33,15 @@ export function draftDns(draft: Draft, first: Machine): void {
 function draftUsersDns(draft: Draft, first: Machine): void {
   draft.set([...DNS, 'provider'], { ...first.take('dns_mode'), value: 'none' });
   const servers = first.take('manual_dns_server');
-  for (const server of draft.itemsOf(servers && withText(servers, (text) => text.split(/[\s,]+/)))) draft.set([...DNS, 'clusterDNS'], server, 'item');
+  for (const server of draft.itemsOf(servers && withText(servers, (text) => text.split(/[\s,]+/))))
+    draft.set([...DNS, 'clusterDNS'], server, 'item');
 }
 
 function draftZones(draft: Draft, first: Machine): void {
   for (const entry of draft.itemsOf(first.take('coredns_external_zones'))) {
     const fields = new Map(draft.entriesOf(entry));
-    if ([...fields.keys()].some((key) => !['zones', 'nameservers'].includes(key))) draft.leave(entry, 'kubewright takes only the zones and their name servers from it');
+    if ([...fields.keys()].some((key) => !['zones', 'nameservers'].includes(key)))
+      draft.leave(entry, 'kubewright takes only the zones and their name servers from it');
     for (const zone of draft.itemsOf(fields.get('zones'))) {
       const domain = textOf(zone.value)?.replace(/\.?(:53)?$/, '');
       if (domain === undefined) draft.leave(zone, 'it is not a domain');

@@ -2,8 +2,7 @@ import { isIPv4Address } from '../../../../model/ranges.ts';
 import type { DocumentPath } from '../../../../spec/document-path.ts';
 import { isUnknown, textOf } from '../ansible/variable.ts';
 import { sshHostOf } from './draft-ssh.ts';
-import type { Draft } from './draft.ts';
-import { withText } from './draft.ts';
+import { withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 export const isControlPlane = (machine: Machine): boolean => machine.groups.has('kube_control_plane');
@@ -17,7 +16,8 @@ export function draftNodes(draft: Draft, nodes: readonly Machine[]): void {
     const sshHost = sshHostOf(node);
     const address = draftAddress(draft, [...path, 'address'], node, sshHost);
     draft.set([...path, 'role'], { value: isControlPlane(node) ? 'control-plane' : 'worker' }, 'needed');
-    for (const [key, label] of draft.entriesOf(node.take('node_labels'))) draft.set([...path, 'labels', key], withText(label));
+    for (const [key, label] of draft.entriesOf(node.take('node_labels')))
+      draft.set([...path, 'labels', key], withText(label));
     for (const taint of draft.itemsOf(node.take('node_taints'))) draft.set([...path, 'taints'], taint, 'item');
     if (sshHost.value !== address) draft.set([...path, 'ssh', 'host'], sshHost, 'needed');
   }
@@ -30,11 +30,19 @@ function draftAddress(draft: Draft, path: DocumentPath, node: Machine, sshHost: 
   const address = textOf(found.value) ?? '';
   if (isIPv4Address(address)) {
     draft.set(path, found, 'needed');
-    if (ip === undefined) draft.comments.push({ path, text: 'A guess from the address for SSH. Compare it with kubectl get nodes -o wide.' });
+    if (ip === undefined)
+      draft.comments.push({
+        path,
+        text: 'A guess from the address for SSH. Compare it with kubectl get nodes -o wide.',
+      });
     return address;
   }
   const why = isUnknown(found.value) ? found.value.unknown : 'it is not an IPv4 address';
   if (ip !== undefined) draft.leave(ip, why);
-  draft.ask(path, `${ip === undefined ? 'The host has no ip' : `ip was left out, because ${why}`}. kubectl get nodes -o wide shows the address`);
+  draft.ask(
+    path,
+    `${ip === undefined ? 'The host has no ip' : `ip was left out, because ${why}`}. ` +
+      'kubectl get nodes -o wide shows the address',
+  );
   return undefined;
 }

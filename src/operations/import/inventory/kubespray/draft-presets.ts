@@ -1,6 +1,5 @@
 import { isTrue } from '../ansible/variable.ts';
-import type { Draft } from './draft.ts';
-import { withText } from './draft.ts';
+import { withText, type Draft } from './draft.ts';
 import type { Machine } from './machine.ts';
 
 const ADDONS = ['spec', 'addons'];
@@ -10,7 +9,10 @@ export function draftPresets(draft: Draft, first: Machine): void {
   const pools = isTrue(first.peek('metallb_enabled')) ? draft.entriesOf(first.take('metallb_config')) : [];
   for (const [key, found] of pools) {
     if (key !== 'address_pools') draft.leave(found, 'the preset of MetalLB announces one pool on layer 2');
-    const ranges = key === 'address_pools' ? draft.entriesOf(found).flatMap(([, pool]) => draft.itemsOf(new Map(draft.entriesOf(pool)).get('ip_range'))) : [];
+    const ranges =
+      key === 'address_pools'
+        ? draft.entriesOf(found).flatMap(([, pool]) => draft.itemsOf(new Map(draft.entriesOf(pool)).get('ip_range')))
+        : [];
     if (ranges.length > 0) first.take('metallb_enabled');
     for (const range of ranges) draft.set([...ADDONS, 'loadBalancer', 'addresses'], range, 'item');
   }

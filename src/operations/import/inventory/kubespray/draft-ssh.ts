@@ -1,7 +1,6 @@
 import { shellWords } from '../ansible/shell-words.ts';
 import { isUnknown, textOf } from '../ansible/variable.ts';
-import type { Draft, Setting } from './draft.ts';
-import { withText } from './draft.ts';
+import { withText, type Draft, type Setting } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 /** If a host has both names, Ansible's ssh plugin takes the one with `ssh`. */
@@ -29,14 +28,25 @@ export function draftSsh(draft: Draft, nodes: readonly Machine[], bastion: Machi
   );
   if (settings.some((ofNode) => !ofNode.some(({ path }) => path.at(-1) === 'user')))
     draft.notes.push('not every node has an ansible_user. kubewright logs in as root, unless you set spec.ssh.user');
-  if (settings.flat().some(({ path, found }) => path.at(-1) === 'identityFile' && /^[^/~]/.test(textOf(found.value) ?? '')))
+  if (
+    settings
+      .flat()
+      .some(({ path, found }) => path.at(-1) === 'identityFile' && /^[^/~]/.test(textOf(found.value) ?? ''))
+  )
     draft.notes.push('identityFile is a relative path. kubewright looks for it from the folder of the cluster file');
 }
 
 function settingsOf(node: Machine, jump: Found | undefined): readonly Setting[] {
   const port = node.take(...NAMES.port);
-  const values = { user: node.take(...NAMES.user), port: port && withText(port, Number), jump, identityFile: node.take(...NAMES.identityFile) };
-  return Object.entries(values).flatMap(([key, found]): readonly Setting[] => (found === undefined ? [] : [{ path: ['ssh', key], found, kind: 'needed' }]));
+  const values = {
+    user: node.take(...NAMES.user),
+    port: port && withText(port, Number),
+    jump,
+    identityFile: node.take(...NAMES.identityFile),
+  };
+  return Object.entries(values).flatMap(([key, found]): readonly Setting[] =>
+    found === undefined ? [] : [{ path: ['ssh', key], found, kind: 'needed' }],
+  );
 }
 
 function jumpThrough(bastion: Machine): Found {
@@ -46,7 +56,10 @@ function jumpThrough(bastion: Machine): Found {
 }
 
 function hop(user: string | undefined, host: string, port: string | undefined): string {
-  return `${user === undefined ? '' : `${user}@`}${host.includes(':') ? `[${host}]` : host}${port === undefined ? '' : `:${port}`}`;
+  return (
+    `${user === undefined ? '' : `${user}@`}${host.includes(':') ? `[${host}]` : host}` +
+    (port === undefined ? '' : `:${port}`)
+  );
 }
 
 /** The jump host in the arguments for ssh: `-J`, `ProxyJump`, or a `ProxyCommand` with `ssh -W`. */
@@ -58,7 +71,10 @@ function jumpOf(draft: Draft, node: Machine): Found | undefined {
     const hosts = options.flatMap(([letter, value]) => jumpIn(letter, value) ?? []);
     if (isUnknown(found.value)) draft.leave(found, found.value.unknown);
     else if (hosts.length !== 1 || options.length > 1 || options.some(([, value]) => /\s-[ioF]/.test(value)))
-      draft.leave(found, 'kubewright takes only a jump host from it. Put other options of ssh into your ssh configuration');
+      draft.leave(
+        found,
+        'kubewright takes only a jump host from it. Put other options of ssh into your ssh configuration',
+      );
     return hosts.map((value) => ({ ...found, value }));
   });
   return jumps[0];
@@ -66,12 +82,15 @@ function jumpOf(draft: Draft, node: Machine): Found | undefined {
 
 function jumpIn(letter: string, value: string): string | undefined {
   if (letter === 'J') return value;
-  const [, keyword = '', rest = ''] = (letter === 'o' ? /^(ProxyJump|ProxyCommand)[=\s]+(.*)$/is.exec(value) : null) ?? [];
+  const [, keyword = '', rest = ''] =
+    (letter === 'o' ? /^(ProxyJump|ProxyCommand)[=\s]+(.*)$/is.exec(value) : null) ?? [];
   if (keyword.toLowerCase() === 'proxyjump') return rest;
   const [program, ...words] = shellWords(rest) ?? [];
   const options = new Map(optionsOf(words));
   const host = options.get('');
-  return program === 'ssh' && options.has('W') && !options.has('J') && host !== undefined ? hop(options.get('l'), host, options.get('p')) : undefined;
+  return program === 'ssh' && options.has('W') && !options.has('J') && host !== undefined
+    ? hop(options.get('l'), host, options.get('p'))
+    : undefined;
 }
 
 /** Options with their values. A word that is no option has an empty letter. */

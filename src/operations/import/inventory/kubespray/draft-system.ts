@@ -1,8 +1,6 @@
 import type { DocumentPath } from '../../../../spec/document-path.ts';
-import type { Value } from '../ansible/variable.ts';
-import { textOf } from '../ansible/variable.ts';
-import type { Draft, Setting } from './draft.ts';
-import { withText } from './draft.ts';
+import { textOf, type Value } from '../ansible/variable.ts';
+import { withText, type Draft, type Setting } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 /** Writes kernel settings and the settings of containerd. A value that differs between nodes goes below each node. */
@@ -13,15 +11,24 @@ export function draftSystem(draft: Draft, nodes: readonly Machine[], first: Mach
     ['spec'],
     nodes.map((node, index) => [
       ['spec', 'nodes', index],
-      [...sysctlsOf(draft, node), ...runtimesOf(draft, node), ...containerdOf(draft, node), ...kubeletFolderOf(draft, node)],
+      [
+        ...sysctlsOf(draft, node),
+        ...runtimesOf(draft, node),
+        ...containerdOf(draft, node),
+        ...kubeletFolderOf(draft, node),
+      ],
     ]),
   );
 }
 
-const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] => (found === undefined ? [] : [{ path, found }]);
+const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] =>
+  found === undefined ? [] : [{ path, found }];
 
 /** Items of a list that have a `name`, with their other keys. */
-function namedItems(draft: Draft, list: Found | undefined): readonly (readonly [name: string, fields: ReadonlyMap<string, Found>])[] {
+function namedItems(
+  draft: Draft,
+  list: Found | undefined,
+): readonly (readonly [name: string, fields: ReadonlyMap<string, Found>])[] {
   return draft.itemsOf(list).flatMap((item) => {
     const fields = new Map(draft.entriesOf(item));
     const name = textOf(fields.get('name')?.value);
@@ -44,11 +51,14 @@ function runtimesOf(draft: Draft, node: Machine): readonly Setting[] {
   return namedItems(draft, node.take('containerd_additional_runtimes')).flatMap(([name, fields]) => {
     const path = ['containerd', 'runtimes', name];
     for (const [key, found] of fields)
-      if (!['name', 'type', 'options'].includes(key) && found.value !== '') draft.leave(found, 'write further fields of a runtime in spec.containerd.config');
+      if (!['name', 'type', 'options'].includes(key) && found.value !== '')
+        draft.leave(found, 'write further fields of a runtime in spec.containerd.config');
     const options = draft.entriesOf(fields.get('options')).filter(([, { value }]) => value !== '');
     return [
       ...settingAt([...path, 'type'], fields.get('type')),
-      ...options.flatMap(([key, found]) => settingAt([...path, 'options', key], typeof found.value === 'string' ? withText(found, asOption) : found)),
+      ...options.flatMap(([key, found]) =>
+        settingAt([...path, 'options', key], typeof found.value === 'string' ? withText(found, asOption) : found),
+      ),
     ];
   });
 }
@@ -64,19 +74,25 @@ const OF_RUNTIME_PLUGIN: Readonly<Record<string, string>> = {
 };
 
 /** In an INI inventory, numbers and booleans are texts. */
-const asSetting = (text: string): Value => (/^-?\d+$/.test(text) ? Number(text) : /^(true|false)$/i.test(text) ? asOption(text.toLowerCase()) : text);
+const asSetting = (text: string): Value =>
+  /^-?\d+$/.test(text) ? Number(text) : /^(true|false)$/i.test(text) ? asOption(text.toLowerCase()) : text;
 
 function containerdOf(draft: Draft, node: Machine): readonly Setting[] {
   const named = Object.entries(OF_RUNTIME_PLUGIN).map(([variable, key]) => [key, node.take(variable)] as const);
-  const fields = [...new Map([...named, ...draft.entriesOf(node.take('containerd_extra_runtime_args'))])].flatMap(([key, found]) => {
-    if (found === undefined) return [];
-    const value = typeof found.value === 'string' ? asSetting(found.value) : found.value;
-    if (typeof value !== 'object') return [{ found, text: `${JSON.stringify(key)} = ${JSON.stringify(value)}` }];
-    draft.leave(found, 'it is not a single value');
-    return [];
-  });
+  const fields = [...new Map([...named, ...draft.entriesOf(node.take('containerd_extra_runtime_args'))])].flatMap(
+    ([key, found]) => {
+      if (found === undefined) return [];
+      const value = typeof found.value === 'string' ? asSetting(found.value) : found.value;
+      if (typeof value !== 'object') return [{ found, text: `${JSON.stringify(key)} = ${JSON.stringify(value)}` }];
+      draft.leave(found, 'it is not a single value');
+      return [];
+    },
+  );
   // Every value of an imported file has one line.
-  const config = fields[0] && { ...fields[0].found, value: `plugins."io.containerd.cri.v1.runtime" = { ${fields.map(({ text }) => text).join(', ')} }` };
+  const config = fields[0] && {
+    ...fields[0].found,
+    value: `plugins."io.containerd.cri.v1.runtime" = { ${fields.map(({ text }) => text).join(', ')} }`,
+  };
   return [
     ...settingAt(['containerd', 'dataDir'], node.take('containerd_storage_dir')),
     ...settingAt(['containerd', 'defaultRuntime'], node.take('containerd_default_runtime')),
@@ -87,7 +103,8 @@ function containerdOf(draft: Draft, node: Machine): readonly Setting[] {
 function kubeletFolderOf(draft: Draft, node: Machine): readonly Setting[] {
   return draft.itemsOf(node.take('kubelet_custom_flags')).flatMap((flag) => {
     const [, folder] = /^--root-dir[= ](\S+?)\/?$/.exec(textOf(flag.value) ?? '') ?? [];
-    if (folder === undefined) draft.leave(flag, 'kubewright takes only --root-dir from it. Write other flags as fields of spec.kubelet.config');
+    if (folder === undefined)
+      draft.leave(flag, 'kubewright takes only --root-dir from it. Write other flags as fields of spec.kubelet.config');
     return settingAt(['kubelet', 'dataDir'], folder === undefined ? undefined : { ...flag, value: folder });
   });
 }

@@ -1,10 +1,8 @@
-import type { DocumentPath } from '../../../../spec/document-path.ts';
-import { formatPath } from '../../../../spec/document-path.ts';
+import { formatPath, type DocumentPath } from '../../../../spec/document-path.ts';
 import { secretIn } from '../../../../spec/shown-value.ts';
 import { HIDDEN_CHARACTER } from '../../../../util/hidden-characters.ts';
 import { isSecretField, isSecretName } from '../ansible/resolve-references.ts';
-import type { Value, Variable } from '../ansible/variable.ts';
-import { isDictionary, isList, isUnknown, textOf } from '../ansible/variable.ts';
+import { isDictionary, isList, isUnknown, textOf, type Value, type Variable } from '../ansible/variable.ts';
 import type { Found } from './machine.ts';
 
 const UNWRITABLE = new RegExp(`${HIDDEN_CHARACTER}|[\\n\\t]|\\$\\{|\\{\\{|^__proto__$`, 'u');
@@ -13,7 +11,10 @@ const UNWRITABLE = new RegExp(`${HIDDEN_CHARACTER}|[\\n\\t]|\\$\\{|\\{\\{|^__pro
 export interface Setting {
   readonly path: DocumentPath;
   readonly found: Found;
-  /** `item`: the path is that of its list. `needed`: without a value, the file would mean something else, so the user must fill it in. */
+  /**
+   * `item`: the path is that of its list. `needed`: without a value, the file would mean something else, so the user
+   * must fill it in.
+   */
   readonly kind?: 'item' | 'needed';
 }
 
@@ -34,7 +35,8 @@ export class Draft {
 
   set(path: DocumentPath, found: Found | undefined, kind?: Setting['kind']): void {
     if (found === undefined) return;
-    const why = path.map((key) => whyUnwritable(key)).find((reason) => reason !== undefined) ?? whyUnwritable(found.value);
+    const why =
+      path.map((key) => whyUnwritable(key)).find((reason) => reason !== undefined) ?? whyUnwritable(found.value);
     if (why === undefined) return void this.settings.push({ path, found, ...(kind !== undefined && { kind }) });
     this.leave(found, why);
     if (kind === 'needed') this.ask(path, `${found.variable?.name ?? 'Its variable'} was left out, because ${why}`);
@@ -53,7 +55,8 @@ export class Draft {
   /** The items of a list. Any other value is left out. */
   itemsOf(found: Found | undefined): readonly Found[] {
     if (found === undefined) return [];
-    if (isList(found.value)) return found.value.map((value, index) => ({ ...found, value, part: found.part ?? `item ${index + 1}` }));
+    if (isList(found.value))
+      return found.value.map((value, index) => ({ ...found, value, part: found.part ?? `item ${index + 1}` }));
     this.leave(found, isUnknown(found.value) ? found.value.unknown : 'it is not a list');
     return [];
   }
@@ -82,7 +85,8 @@ export class Draft {
     for (const [node, settings] of nodes) {
       for (const setting of settings) {
         const key = keyOf(setting);
-        if (!written.has(key)) this.set([...(common.has(key) ? shared : node), ...setting.path], setting.found, setting.kind);
+        if (!written.has(key))
+          this.set([...(common.has(key) ? shared : node), ...setting.path], setting.found, setting.kind);
         if (common.has(key)) written.add(key);
       }
     }
@@ -97,13 +101,16 @@ export function withText(found: Found, change: (text: string) => Value = (text) 
 
 export function plainOf(value: Value): unknown {
   if (isList(value)) return value.map(plainOf);
-  return isDictionary(value) ? Object.fromEntries([...value].map(([key, entry]) => [key, plainOf(entry.value)])) : value;
+  return isDictionary(value)
+    ? Object.fromEntries([...value].map(([key, entry]) => [key, plainOf(entry.value)]))
+    : value;
 }
 
 export function whyUnwritable(value: Value): string | undefined {
   if (isUnknown(value)) return value.unknown;
   if (isList(value)) return value.map(whyUnwritable).find((why) => why !== undefined);
-  if (isDictionary(value) && [...value].some(([key, entry]) => isSecretField(key) && typeof entry.value === 'string')) return 'a part of it may be a secret';
+  if (isDictionary(value) && [...value].some(([key, entry]) => isSecretField(key) && typeof entry.value === 'string'))
+    return 'a part of it may be a secret';
   if (isDictionary(value)) return whyUnwritable([...value].flatMap(([key, entry]) => [key, entry.value]));
   if (typeof value !== 'string') return undefined;
   const secret = secretIn(value);

@@ -1,7 +1,6 @@
 import { secretIn } from '../../../../spec/shown-value.ts';
 import { isSecretName } from '../ansible/resolve-references.ts';
-import type { Variable } from '../ansible/variable.ts';
-import { isUnknown, placeWords } from '../ansible/variable.ts';
+import { isUnknown, placeWords, type Variable } from '../ansible/variable.ts';
 import type { Draft } from './draft.ts';
 
 /** Variables that are not in the cluster file for the same reason. It contains no values. */
@@ -15,46 +14,76 @@ export interface LeftOut {
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^ansible_(become|sudo)/, 'users other than root always become root with sudo'],
   [/^ansible_connection$/, 'kubewright always connects with SSH'],
-  [/^(ansible_|bootstrap_os$|download_|retry_|local_release_dir$|unsafe_show_logs$|credentials_dir$|kube(config|ctl)_localhost$|helm_)/, 'it only controls a run of Kubespray'],
+  [
+    new RegExp(
+      '^(ansible_|bootstrap_os$|download_|retry_|local_release_dir$|' +
+        'unsafe_show_logs$|credentials_dir$|kube(config|ctl)_localhost$|helm_)',
+    ),
+    'it only controls a run of Kubespray',
+  ],
   [/^access_ip$/, 'kubewright has one address for each node'],
   [/^kube_encrypt/, 'adopt keeps the key of the running cluster, and a new cluster gets its own'],
   [/^auto_renew_certificates/, 'kubewright apply renews certificates'],
   [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6, and gives each node a /64'],
   [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],
-  [/^(loadbalancer_apiserver|kube_vip_|nginx_|haproxy_)/, 'nodes of kubewright reach the API through a local proxy, not through a load balancer'],
+  [
+    /^(loadbalancer_apiserver|kube_vip_|nginx_|haproxy_)/,
+    'nodes of kubewright reach the API through a local proxy, not through a load balancer',
+  ],
   [
     /^(calico|cilium|flannel|kube_ovn|kube_router|macvlan|weave|multus|typha)_|^kube_network_plugin_multus$/,
     'write settings of the network plugin as values of its chart, under spec.addons.charts',
   ],
   [
     /dns|^searchdomains$|^ndots$|^resolvconf_mode$/,
-    'spec.dns has no such setting. kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',
+    'spec.dns has no such setting. ' +
+      'kubewright installs no DNS cache and no autoscaler, and leaves the resolvers of nodes as they are',
   ],
-  [/^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/, 'kubewright installs containerd itself. Write further settings and runtimes in spec.containerd'],
   [
-    /^(ingress_|metallb_|dashboard_|cert_manager_|argocd_|local_(path|volume)_provisioner_|registry_|gateway_api_|node_feature_discovery_|krew_)|_csi_/,
+    /^(container_manager$|containerd_|docker_|crio_|kata_|gvisor_)/,
+    'kubewright installs containerd itself. Write further settings and runtimes in spec.containerd',
+  ],
+  [
+    new RegExp(
+      '^(ingress_|metallb_|dashboard_|cert_manager_|argocd_|local_(path|volume)_provisioner_|' +
+        'registry_|gateway_api_|node_feature_discovery_|krew_)|_csi_',
+    ),
     'import does not convert this add-on. Add it under spec.addons',
   ],
   [/^kube_oidc_/, 'it has no effect unless kube_oidc_auth is true on the control planes'],
-  [/^(kubernetes_)?audit_webhook|^kube_webhook_/, 'the address of a webhook may be a secret. Write its kubeconfig into a file, and name that in spec.controlPlane.files'],
+  [
+    /^(kubernetes_)?audit_webhook|^kube_webhook_/,
+    'the address of a webhook may be a secret. ' +
+      'Write its kubeconfig into a file, and name that in spec.controlPlane.files',
+  ],
   [/^etcd_/, 'kubewright runs etcd as a static pod on each control plane. Set further flags in spec.controlPlane.etcd'],
   [/^ntp_/, 'kubewright does not set up time synchronization'],
   [/_dir$|^kube_(owner|cert_group)$/, 'kubewright uses fixed paths and owners'],
 ];
 
 /** Every definition that is not in the file, or only in part. `effective`: those that apply to a node. */
-export function leftOutOf(draft: Draft, definitions: Iterable<Variable>, effective: ReadonlySet<Variable>): readonly LeftOut[] {
+export function leftOutOf(
+  draft: Draft,
+  definitions: Iterable<Variable>,
+  effective: ReadonlySet<Variable>,
+): readonly LeftOut[] {
   const named = new Set(draft.left.map(({ variable }) => variable));
   const usedNames = new Set([...draft.used].map(({ name }) => name));
   const unused = [...definitions].filter((variable) => !draft.used.has(variable) && !named.has(variable));
-  const all = [...draft.left, ...unused.map((variable) => ({ variable, part: undefined, why: whyUnused(variable, effective, usedNames) }))];
+  const all = [
+    ...draft.left,
+    ...unused.map((variable) => ({ variable, part: undefined, why: whyUnused(variable, effective, usedNames) })),
+  ];
   const byReason = new Map<string, Map<string, Set<string>>>();
   for (const { variable, part, why } of all) {
     const name = part === undefined ? shownName(variable.name) : `${shownName(variable.name)} (${shownName(part)})`;
     const names = byReason.get(why) ?? new Map<string, Set<string>>();
     byReason.set(why, names.set(name, (names.get(name) ?? new Set<string>()).add(placeWords(variable.place))));
   }
-  return [...byReason].map(([why, names]) => ({ why, variables: [...names].map(([name, places]) => ({ name, places: [...places] })) }));
+  return [...byReason].map(([why, names]) => ({
+    why,
+    variables: [...names].map(([name, places]) => ({ name, places: [...places] })),
+  }));
 }
 
 function whyUnused(variable: Variable, effective: ReadonlySet<Variable>, usedNames: ReadonlySet<string>): string {
@@ -64,7 +93,9 @@ function whyUnused(variable: Variable, effective: ReadonlySet<Variable>, usedNam
   if (!effective.has(variable)) return 'another definition overrides it, or it applies to no node';
   if (usedNames.has(name)) return 'the file has the value of another host';
   if (value === false && name.endsWith('_enabled')) return 'it is switched off';
-  return REASONS.find(([names]) => names.test(name))?.[1] ?? 'kubewright has no setting that it takes from this variable';
+  return (
+    REASONS.find(([names]) => names.test(name))?.[1] ?? 'kubewright has no setting that it takes from this variable'
+  );
 }
 
 /** A broken line can turn a secret into a name. */

@@ -2,7 +2,10 @@ import type { Host } from '../ansible/inventory.ts';
 import { resolveReferences } from '../ansible/resolve-references.ts';
 import type { Dictionary, Value, Variable } from '../ansible/variable.ts';
 
-/** Defaults of Kubespray (roles/kubespray_defaults) that matter for a cluster file. `kube_version` is not here, because it differs between its releases. */
+/**
+ * Defaults of Kubespray (roles/kubespray_defaults) that matter for a cluster file.
+ * `kube_version` is not here, because it differs between its releases.
+ */
 const DEFAULTS = new Map<string, Value>([
   ['cluster_name', 'cluster.local'],
   ['dns_domain', '{{ cluster_name }}'],
@@ -75,7 +78,9 @@ export class Machine {
       return variable.value;
     };
     const value = lookUp(name);
-    return value === undefined ? undefined : { value: resolveReferences(value, lookUp), variable: this.#definition(name) };
+    return value === undefined
+      ? undefined
+      : { value: resolveReferences(value, lookUp), variable: this.#definition(name) };
   }
 
   #definition(name: string): Variable | undefined {

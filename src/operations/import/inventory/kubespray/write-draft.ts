@@ -1,14 +1,10 @@
 import { Document } from 'yaml';
-import type { DocumentPath } from '../../../../spec/document-path.ts';
-import { formatPath, valueAt } from '../../../../spec/document-path.ts';
-import type { LoadOptions } from '../../../../spec/load-cluster.ts';
-import { loadCluster } from '../../../../spec/load-cluster.ts';
-import type { Problem } from '../../../../spec/problem.ts';
-import { isError } from '../../../../spec/problem.ts';
+import { formatPath, valueAt, type DocumentPath } from '../../../../spec/document-path.ts';
+import { loadCluster, type LoadOptions } from '../../../../spec/load-cluster.ts';
+import { isError, type Problem } from '../../../../spec/problem.ts';
 import { readDocument } from '../../../../spec/read-document.ts';
 import { locate } from '../../../../spec/yaml-document.ts';
-import type { Comment, Draft, Setting } from './draft.ts';
-import { plainOf } from './draft.ts';
+import { plainOf, type Comment, type Draft, type Setting } from './draft.ts';
 
 const HEAD = [
   '# Written by kubewright import from a Kubespray inventory. It was not compared with the running cluster.',
@@ -29,20 +25,32 @@ interface Checked {
   readonly problems: readonly Problem[];
 }
 
-/** The text of the cluster file. The loader judges it: optional settings that it rejects are left out, and its other problems become comments. */
+/**
+ * The text of the cluster file. The loader judges it: optional settings that it rejects are left out, and its other
+ * problems become comments.
+ */
 export function writeDraft(draft: Draft, options: LoadOptions): WrittenDraft {
   const { text, problems } = withoutRejected(draft, draft.settings, options);
   const { located } = readDocument(text, FILE);
   const asked = new Set(draft.comments.filter(({ isTodo }) => isTodo === true).map(({ path }) => formatPath(path)));
   const comments = [
-    ...draft.comments.map((comment) => ({ ...comment, line: located === undefined ? 1 : locate(located, comment.path, 'key').line })),
-    ...problems.filter(({ path }) => !asked.has(path)).map((problem) => ({ line: problem.line, text: wordsOf(problem), isTodo: isError(problem) })),
+    ...draft.comments.map((comment) => ({
+      ...comment,
+      line: located === undefined ? 1 : locate(located, comment.path, 'key').line,
+    })),
+    ...problems
+      .filter(({ path }) => !asked.has(path))
+      .map((problem) => ({ line: problem.line, text: wordsOf(problem), isTodo: isError(problem) })),
   ];
   return withComments(text, comments);
 }
 
 function wordsOf(problem: Problem): string {
-  if (problem.code === 'version-unknown') return `${problem.message}. To audit the running cluster, use kubewright audit --host. For a new cluster, ${problem.fix}`;
+  if (problem.code === 'version-unknown')
+    return (
+      `${problem.message}. To audit the running cluster, use kubewright audit --host. ` +
+      `For a new cluster, ${problem.fix}`
+    );
   return `${isError(problem) ? '' : 'Warning: '}${problem.message}. Fix: ${problem.fix}`;
 }
 
@@ -51,24 +59,39 @@ function withoutRejected(draft: Draft, settings: readonly Setting[], options: Lo
   const loaded = loadCluster(text, FILE, options);
   const problems = loaded.ok ? loaded.warnings : loaded.problems;
   const errors = new Map(problems.filter(isError).map((problem) => [problem.path, problem]));
-  const inside = new Map([...errors].flatMap(([path, problem]) => [...path.matchAll(/[.[]/g)].map(({ index }) => [path.slice(0, index), problem] as const)));
+  const inside = new Map(
+    [...errors].flatMap(([path, problem]) =>
+      [...path.matchAll(/[.[]/g)].map(({ index }) => [path.slice(0, index), problem] as const),
+    ),
+  );
   const kept = settings.flatMap((setting, index): readonly Setting[] => {
     const path = paths[index] ?? [];
     // Errors at the whole list of nodes, or at a whole node, are no reason to remove their settings.
-    const around = path.map((_, last) => path.slice(0, last + 1)).filter((part) => part.length > (part[1] === 'nodes' ? 3 : 1));
-    const problem = [...around.map((part) => errors.get(formatPath(part))), inside.get(formatPath(path))].find((found) => found !== undefined);
+    const around = path
+      .map((_, last) => path.slice(0, last + 1))
+      .filter((part) => part.length > (part[1] === 'nodes' ? 3 : 1));
+    const problem = [...around.map((part) => errors.get(formatPath(part))), inside.get(formatPath(path))].find(
+      (found) => found !== undefined,
+    );
     if (problem === undefined || staysDespite(setting, problem)) return [setting];
     // Neither the message nor the value is shown, because a rejected value may contain a password.
     draft.leave(setting.found, `the cluster file does not accept it [${problem.code}]: ${problem.why}`);
     if (setting.kind !== 'needed') return [];
-    draft.comments.push({ path, text: `fill in ${String(path.at(-1))}. The value in the inventory is not valid here. Fix: ${problem.fix}`, isTodo: true });
+    draft.comments.push({
+      path,
+      text: `fill in ${String(path.at(-1))}. The value in the inventory is not valid here. Fix: ${problem.fix}`,
+      isTodo: true,
+    });
     return [{ ...setting, found: { value: null } }];
   });
   const isSame = kept.length === settings.length && kept.every((setting, index) => setting === settings[index]);
   return isSame ? { text, problems } : withoutRejected(draft, kept, options);
 }
 
-/** Users correct a needed value, such as an old version, in the file. Only a wrong value for SSH is removed, because it may be USER:PASSWORD@HOST. */
+/**
+ * Users correct a needed value, such as an old version, in the file.
+ * Only a wrong value for SSH is removed, because it may be USER:PASSWORD@HOST.
+ */
 function staysDespite({ kind, found }: Setting, { code }: Problem): boolean {
   return kind === 'needed' && (found.value === null || !code.startsWith('ssh-'));
 }
@@ -84,7 +107,10 @@ function textOf(settings: readonly Setting[]): { readonly text: string; readonly
   });
   const { nodes, ...others } = tree.spec as Readonly<Record<string, unknown>>;
   // yaml-1.1: other YAML readers may not take `on` or `12:30` for text.
-  const document = new Document({ ...tree, spec: { ...others, nodes } }, { compat: 'yaml-1.1', aliasDuplicateObjects: false });
+  const document = new Document(
+    { ...tree, spec: { ...others, nodes } },
+    { compat: 'yaml-1.1', aliasDuplicateObjects: false },
+  );
   return { text: document.toString({ lineWidth: 0, nullStr: '' }), paths };
 }
 
@@ -96,7 +122,10 @@ function put(tree: object, [key = '', ...rest]: DocumentPath, value: unknown): v
 }
 
 /** Every value has one line, so a comment can stand above any line. */
-function withComments(text: string, comments: readonly (Omit<Comment, 'path'> & { readonly line: number })[]): WrittenDraft {
+function withComments(
+  text: string,
+  comments: readonly (Omit<Comment, 'path'> & { readonly line: number })[],
+): WrittenDraft {
   const byLine = new Map<number, typeof comments>();
   for (const comment of comments) byLine.set(comment.line, [...(byLine.get(comment.line) ?? []), comment]);
   const lines = [...HEAD];
