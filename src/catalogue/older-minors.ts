@@ -4,7 +4,7 @@ import { kubernetes135 } from './kubernetes-1.35.ts';
 import type { Minor } from './release.ts';
 
 // Each is described by its differences from the next one.
-// `test/soak/48-older-releases.test.ts` compares them with the real programs.
+// `test/soak/releases/older-releases.test.ts` compares them with the real programs.
 
 /**
  * For the upgrade to 1.34, whose kubeadm is the first with etcd 3.6.

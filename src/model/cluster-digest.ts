@@ -1,6 +1,6 @@
 import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
-import type { AddonEntry } from './addon-entry.ts';
+import type { AddonSpec } from './addon-spec.ts';
 import type { Cluster, ClusterNode } from './cluster.ts';
 
 /**
@@ -22,7 +22,7 @@ export function digestOfCluster(cluster: Cluster): string {
 }
 
 /** Without paths on the workstation. The steps of a plan have the digests of the files. */
-function plainEntry(entry: AddonEntry): object {
+function plainEntry(entry: AddonSpec): object {
   const { name, namespace, needs, from } = entry;
   return {
     name,

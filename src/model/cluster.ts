@@ -1,4 +1,4 @@
-import type { AddonEntry } from './addon-entry.ts';
+import type { AddonSpec } from './addon-spec.ts';
 import type { RegistryLogin, SecretSource } from './secret-source.ts';
 import type { ControlPlaneComponent } from './control-plane-components.ts';
 import type { AskedFeatures } from './features.ts';
@@ -245,7 +245,7 @@ export interface Cluster {
    * Charts and manifests, each after those that it needs. Absent if there are none.
    * Only the workstation reads their files.
    */
-  readonly addonEntries?: readonly AddonEntry[];
+  readonly addonEntries?: readonly AddonSpec[];
   readonly nodes: readonly ClusterNode[];
   readonly controlPlanes: Membership<ControlPlanePeer>;
   /** How many workers an upgrade may change at the same time. Each worker is in exactly one group. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import type { ManifestsEntry } from '../model/addon-entry.ts';
+import type { ManifestsEntry } from '../model/addon-spec.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { waitsFor } from '../plan/waits-for.ts';
 import { loadCluster } from '../spec/load-cluster.ts';

@@ -1,5 +1,5 @@
 import type { Minor } from '../catalogue/release.ts';
-import { secretsOfEntry } from '../model/addon-entry.ts';
+import { secretsOfAddon } from '../model/addon-spec.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { mergedSettings } from '../model/known-settings.ts';
 import type { SecretSource } from '../model/secret-source.ts';
@@ -133,7 +133,7 @@ function missingSecrets(
       findings(password, `the password for ${name}`, ['spec', 'registries', name, 'credentials', 'password']),
     ),
     ...addonEntries.flatMap((entry) =>
-      secretsOfEntry(entry).flatMap(({ place, source }) =>
+      secretsOfAddon(entry).flatMap(({ place, source }) =>
         findings(source, `a secret of ${entry.name}`, ['spec', 'addons', 'charts', entry.name, ...place]),
       ),
     ),

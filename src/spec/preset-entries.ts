@@ -1,5 +1,5 @@
 import { GATEWAY_API_URL, presetCharts, STORAGE_HELPER, type PresetChart } from '../catalogue/presets.ts';
-import type { ManifestsEntry, PresetKey, Values } from '../model/addon-entry.ts';
+import type { ManifestsEntry, PresetKey, Values } from '../model/addon-spec.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import type { ClusterFile } from './schema.ts';
 

@@ -1,10 +1,10 @@
 import {
   inOrderOfNeeds,
   keysOfPath,
-  type AddonEntry,
+  type AddonSpec,
   type ChartEntry,
   type ManifestsEntry,
-} from '../model/addon-entry.ts';
+} from '../model/addon-spec.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { chartSchema, manifestsSchema, type WrittenChart, type WrittenManifests } from './addons-schema.ts';
@@ -16,7 +16,7 @@ type Spec = ClusterFile['spec'];
 type Absolute = (path: string) => string;
 
 /** The charts and manifests of a valid file with its presets, each after those that it needs. */
-export function resolveAddons(spec: Spec, wide: ClusterWide, absolute: Absolute): readonly AddonEntry[] {
+export function resolveAddons(spec: Spec, wide: ClusterWide, absolute: Absolute): readonly AddonSpec[] {
   const [charts, manifests] = [chartPresets(spec, wide), manifestsPresets(spec)];
   const { addons } = spec;
   const entries = [

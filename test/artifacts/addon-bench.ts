@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { compileActions } from '../../src/actions/compile.ts';
 import { inputName } from '../../src/actions/kind.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from '../../src/addons/run/plan-addons.ts';
-import { Workshop } from '../../src/addons/run/workshop.ts';
+import { LocalTools } from '../../src/addons/run/local-tools.ts';
 import { readClusterFile } from '../../src/app/files/cluster-file.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
@@ -171,12 +171,12 @@ export class AddonBench {
       .cluster;
   }
 
-  workshop(options?: { readonly isOffline: boolean }): Workshop {
+  localTools(options?: { readonly isOffline: boolean }): LocalTools {
     const programOf = async (name: 'helm' | 'kubectl'): Promise<string> => {
       this.used.programs += 1;
       return this.#programs[name];
     };
-    return new Workshop(programOf, NEVER, options);
+    return new LocalTools(programOf, NEVER, options);
   }
 
   /** Plans only these entries. Those of other tests stay as they are, unless `leaving` names them. */
@@ -188,7 +188,7 @@ export class AddonBench {
     const names = new Set([...leaving, ...entries.map(({ name }) => name)]);
     const records = Object.fromEntries(Object.entries(await this.records()).filter(([name]) => names.has(name)));
     Object.assign(this.used, { roundTrips: 0, programs: 0 });
-    await using workshop = this.workshop();
+    await using localTools = this.localTools();
     const usual = {
       kubernetes: defaultVersion,
       upgradesTo: [],
@@ -204,7 +204,7 @@ export class AddonBench {
       entries,
       records,
       host: this,
-      workshop,
+      localTools,
       onProgress: () => undefined,
       ...changes,
     });

@@ -6,6 +6,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { inputWords, type MeansKind } from '../../actions/kind.ts';
+import { upgradeFlags, type UpgradeSettings } from './helm-flags.ts';
 
 interface OfRelease {
   readonly release: string;
@@ -14,14 +15,11 @@ interface OfRelease {
 }
 
 /** Installs or upgrades a release with Helm. After a failure, it neither rolls back nor uninstalls. */
-export interface HelmReleaseAction extends OfRelease {
+export interface HelmReleaseAction extends OfRelease, UpgradeSettings {
   readonly kind: 'helm-release';
   readonly chart: Slot<'bytes'>;
   readonly values: Slot<'bytes'>;
   readonly secretValues: Slot<'bytes'>;
-  readonly waits: boolean;
-  /** Only if the plan has named fields that others own. */
-  readonly forces: boolean;
   /** Helm may take objects that exist without the release, and a pending revision of somebody else may be dropped. */
   readonly takesOver: boolean;
   readonly deletable: Deletable;
@@ -35,21 +33,6 @@ export interface HelmReleaseAbsentAction extends OfRelease {
   readonly crds: readonly string[];
   /** Absent if the chart has no delete hooks. `jobs`: the Jobs and pods among them. */
   readonly hooks?: { readonly run: boolean; readonly jobs: readonly ObjectRef[] };
-}
-
-/** Each revision is a Secret of up to 1 MiB. */
-const KEPT_REVISIONS = 5;
-
-function upgradeFlags({ namespace, waits, forces }: HelmReleaseAction): readonly string[] {
-  return [
-    `--namespace=${namespace}`,
-    '--server-side=true',
-    '--skip-crds',
-    '--reset-values',
-    `--history-max=${KEPT_REVISIONS}`,
-    ...(waits ? ['--wait'] : []),
-    ...(forces ? ['--force-conflicts'] : []),
-  ];
 }
 
 /**

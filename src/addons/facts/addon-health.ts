@@ -1,4 +1,4 @@
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { identityOf, isWorkload, objectWords } from '../../model/api-object.ts';
 import { recordIn, type AddonRecord, type AddonRecords } from './addon-records.ts';
 import type { LiveAddons } from './live-addons.ts';
@@ -16,7 +16,7 @@ export interface AddonHealth {
   readonly problems: readonly string[];
 }
 
-type Named = Pick<AddonEntry, 'name' | 'type' | 'namespace'>;
+type Named = Pick<AddonSpec, 'name' | 'type' | 'namespace'>;
 
 /** All add-ons of the file and of the cluster. `live` is undefined if it could not be read. */
 export function addonHealth(

@@ -1,4 +1,4 @@
-import type { PresetKey } from '../../model/addon-entry.ts';
+import type { PresetKey } from '../../model/addon-spec.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { markerFunctions } from '../../shell/markers.ts';
 import { quote } from '../../shell/quote.ts';

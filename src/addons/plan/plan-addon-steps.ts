@@ -19,13 +19,13 @@ import { addonActions, readyActions } from './addon-actions.ts';
 import { ADDON_IMAGES, type AddonWork, type ApplyWork } from '../../planners/planning/addon-work.ts';
 
 /** The steps of charts and manifests so far. */
-export interface EntrySteps {
+export interface AddonSteps {
   /** Steps that give nodes what the add-ons need. */
   readonly tools: StepsByNode;
   readonly byName: ReadonlyMap<string, SomeStep>;
 }
 
-export const NO_ENTRY_STEPS: EntrySteps = { tools: new Map(), byName: new Map() };
+export const NO_ADDON_STEPS: AddonSteps = { tools: new Map(), byName: new Map() };
 
 interface Turn {
   /** The network plugin and what it needs come before the joins. All others come when the cluster works. */
@@ -51,7 +51,7 @@ function titleOf({ operation, name, about: { type, version } }: AddonWork): stri
 }
 
 /** Drafts one step for each add-on whose turn it is. */
-export function planEntries(planning: Planning, before: EntrySteps, turn: Turn): EntrySteps {
+export function planAddonSteps(planning: Planning, before: AddonSteps, turn: Turn): AddonSteps {
   const { board, addonWork = [] } = planning;
   // Only the cluster shows whether a chart has to be removed.
   board.look({ probe: 'file', path: HELM, text: false });
@@ -106,7 +106,7 @@ function planTools(planning: Planning, context: NodeContext, prepared: SomeStep)
 /** Waits for the network plugin after the joins, because its operator may need two nodes. */
 export function planEarlyReady(
   { board, addonWork = [] }: Planning,
-  { byName }: EntrySteps,
+  { byName }: AddonSteps,
   needs: readonly DraftNeed[],
 ): SomeStep {
   const early = addonWork.filter(isEarlyWork).filter(({ name }) => isPlanned(byName.get(name)));

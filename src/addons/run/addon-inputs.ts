@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { dottedPath, type AddonEntry, type SecretValue, type Values } from '../../model/addon-entry.ts';
+import { dottedPath, type AddonSpec, type SecretValue, type Values } from '../../model/addon-spec.ts';
 import { isMap } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -16,7 +16,7 @@ export interface Remote {
 
 /** Everything that decides the objects of an add-on. */
 export interface AddonInputs {
-  readonly entry: AddonEntry;
+  readonly entry: AddonSpec;
   readonly files: Files;
   readonly remote: Remote | undefined;
   readonly values: Values;
@@ -28,7 +28,7 @@ export interface AddonInputs {
 }
 
 /** Reads the files and the secrets of an entry. Starts no program. Throws `addon-invalid`. */
-export async function readInputs(entry: AddonEntry, remote: Remote | undefined): Promise<AddonInputs> {
+export async function readInputs(entry: AddonSpec, remote: Remote | undefined): Promise<AddonInputs> {
   const { name, type, namespace, from, ignored, isPrivileged } = entry;
   const files = await sourceFiles(entry);
   const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));

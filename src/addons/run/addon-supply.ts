@@ -4,16 +4,16 @@ import type { Architecture, ByArchitecture } from '../../catalogue/architectures
 import type { LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { BundledAddonJson } from '../../contract/bundled-addons.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { ADDON_IMAGES } from '../../planners/planning/addon-work.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { bundledArchive, bundledFile, lockedForm, readBundledAddons } from './addon-bundle.ts';
 import type { Remote } from './addon-inputs.ts';
 import { fetchRemote, remoteName } from './remote-source.ts';
-import type { Workshop } from './workshop.ts';
+import type { LocalTools } from './local-tools.ts';
 
 export interface SupplyContext {
-  readonly workshop: Workshop;
+  readonly localTools: LocalTools;
   /** The folder of the bundle. With one, nothing is downloaded. */
   readonly bundle?: string | undefined;
   readonly locked: readonly LockedAddonJson[];
@@ -34,8 +34,8 @@ export class AddonSupply {
   }
 
   /** Undefined if the entry needs no download. Throws `artifact-failed`, `bundle-unfit` or `lock-unfit`. */
-  async remoteOf(entry: AddonEntry): Promise<Remote | undefined> {
-    const { workshop, bundle, locked, isUpdate, onProgress } = this.#context;
+  async remoteOf(entry: AddonSpec): Promise<Remote | undefined> {
+    const { localTools, bundle, locked, isUpdate, onProgress } = this.#context;
     const source = remoteName(entry);
     if (source === undefined) return undefined;
     const pinned = locked.find((addon) => addon.source === source)?.sha256;
@@ -46,15 +46,15 @@ export class AddonSupply {
           hint: NEW_BUNDLE,
         });
       refuseOther(source, pinned, held);
-      return { sha256: held, bytes: async () => readFile(await bundledFile(bundle, held, workshop.signal)) };
+      return { sha256: held, bytes: async () => readFile(await bundledFile(bundle, held, localTools.signal)) };
     }
     let fetched: Promise<Buffer> | undefined;
-    const bytes = (): Promise<Buffer> => (fetched ??= fetchRemote(entry, { workshop, pinned, isUpdate, onProgress }));
+    const bytes = (): Promise<Buffer> => (fetched ??= fetchRemote(entry, { localTools, pinned, isUpdate, onProgress }));
     return { sha256: pinned ?? sha256(await bytes()), bytes };
   }
 
   /** The lock's entry for an add-on that uses these images. Undefined if there is nothing to pin. */
-  pinOf(entry: AddonEntry, remote: Remote | undefined, used: readonly string[]): LockedAddonJson | undefined {
+  pinOf(entry: AddonSpec, remote: Remote | undefined, used: readonly string[]): LockedAddonJson | undefined {
     const { name } = entry;
     const locked = this.#context.locked.find((addon) => addon.name === name)?.images ?? [];
     const bundled = this.#bundled
@@ -80,7 +80,7 @@ export class AddonSupply {
     pins: readonly LockedAddonJson[],
     architectures: readonly Architecture[],
   ): Promise<ByArchitecture<ReadonlyMap<string, Artifact>>> {
-    const { bundle, workshop } = this.#context;
+    const { bundle, localTools } = this.#context;
     const artifactOf = async (
       { name, images: pinned = [] }: LockedAddonJson,
       architecture: string,
@@ -88,7 +88,7 @@ export class AddonSupply {
       const archive = this.#bundled
         .find((addon) => addon.name === name)
         ?.archives.find((each) => each.architecture === architecture);
-      if (bundle !== undefined) return archive && bundledArchive(bundle, archive, workshop.signal);
+      if (bundle !== undefined) return archive && bundledArchive(bundle, archive, localTools.signal);
       const images = pinned
         .filter((image) => image.architecture === architecture && !image.name.includes('@'))
         .map((image) => ({ name: image.name, digest: image.digest }));

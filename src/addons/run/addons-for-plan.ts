@@ -13,7 +13,7 @@ import { addonsWithoutHooks, allowedDeletions } from '../../app/consents/addon-c
 import type { Purpose } from '../../app/consents/purpose.ts';
 import type { Fleet } from '../../app/fleet/fleet.ts';
 import { planAddons, type AddonPlan } from './plan-addons.ts';
-import { Workshop } from './workshop.ts';
+import { LocalTools } from './local-tools.ts';
 import { workstationPrograms } from './workstation-programs.ts';
 
 export interface AddonPlanContext extends Pick<SourceContext, 'signal' | 'onArtifact'> {
@@ -37,7 +37,7 @@ export async function addonsForPlan(
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const kubernetes: string = cluster.wide.kubernetesVersion;
   const parts = plannedParts(input);
-  await using workshop = new Workshop(workstationPrograms(source, obtained, context), signal, {
+  await using localTools = new LocalTools(workstationPrograms(source, obtained, context), signal, {
     isOffline: source.bundle !== undefined,
   });
   const plan = await planAddons({
@@ -65,7 +65,7 @@ export async function addonsForPlan(
     withoutHooks: addonsWithoutHooks(context.purpose),
     allowedDeletions: allowedDeletions(context.purpose),
     comparisons: join(cacheRoot(), 'addons', 'compared'),
-    workshop,
+    localTools,
     onProgress,
   });
   // A backup has the add-ons already. Its nodes only need their images.

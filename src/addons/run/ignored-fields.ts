@@ -1,4 +1,4 @@
-import type { IgnoredFields } from '../../model/addon-entry.ts';
+import type { IgnoredFields } from '../../model/addon-spec.ts';
 import { groupOf, isMap, type ApiObject } from '../../model/api-object.ts';
 
 type Place = readonly (string | number)[];

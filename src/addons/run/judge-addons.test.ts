@@ -5,21 +5,21 @@ import type { AddonRecord, AddonRecords } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
 import { NOTHING_LIVE, type LiveAddons, type ReleaseFact } from '../facts/live-addons.ts';
 import { parseListing, type ListedObject } from '../facts/object-listing.ts';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { stableKinds } from '../../model/api-kinds.ts';
 import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { addonActions } from '../plan/addon-actions.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import type { Prepared } from './entry-about.ts';
+import type { Prepared } from './addon-about.ts';
 import { judgeAddons } from './judge-addons.ts';
 import { withPlainData } from './object-fields.ts';
 import { readLive } from './read-addons.ts';
 import type { Rendering } from './rendering.ts';
-import { standingOf } from './standing.ts';
+import { addonStatusOf } from './addon-status.ts';
 import { objectsLeavingCharts, secondPlugins } from './whole-problems.ts';
 
-function entryOf(spec: string): AddonEntry {
+function entryOf(spec: string): AddonSpec {
   const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return result.cluster.addonEntries![0]!;
@@ -73,7 +73,7 @@ const settings = inShop('v1', 'ConfigMap', 'settings');
 const claim = inShop('v1', 'PersistentVolumeClaim', 'data');
 
 interface Situation {
-  readonly entry?: AddonEntry;
+  readonly entry?: AddonSpec;
   readonly records?: AddonRecords;
   readonly live?: Partial<LiveAddons>;
   readonly runs?: readonly (readonly [ApiObject, DryRun['result']])[];
@@ -85,7 +85,7 @@ function judge(some: Partial<Rendering>, { entry = SHOP, records = {}, live: see
   const inputs = { entry, files: new Map(), remote: undefined, values: {}, secrets: [], digest: 'new' };
   const rendering = { version: '', first: [], others: [settings], hooks: [], random: [], hidden: [], ...some };
   const prepared: Prepared = {
-    ...standingOf(inputs, records[entry.name], live),
+    ...addonStatusOf(inputs, records[entry.name], live),
     rendering,
     about: EXAMPLE_ABOUT,
     pin: undefined,
@@ -117,7 +117,7 @@ describe('a release that somebody else has made', () => {
 
   /** A control plane whose release has a claim. It lists the claim only if the script asks for it. */
   async function liveOf(
-    entries: readonly AddonEntry[],
+    entries: readonly AddonSpec[],
     records: AddonRecords = {},
   ): Promise<LiveAddons & { readonly roundTrips: number }> {
     const manifest = '# Source: claim.yaml\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: { name: data }\n';

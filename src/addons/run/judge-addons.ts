@@ -1,11 +1,11 @@
 import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
 import type { LiveAddons } from '../facts/live-addons.ts';
-import { inOrderOfNeeds, neededBy } from '../../model/addon-entry.ts';
+import { inOrderOfNeeds, neededBy } from '../../model/addon-spec.ts';
 import { kindName } from '../../model/api-kinds.ts';
 import { identityOf } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
-import type { Prepared } from './entry-about.ts';
+import type { Prepared } from './addon-about.ts';
 import { judgeApply, kindsOfRendering, objectsOf } from './judge-apply.ts';
 import { judgeRemoval } from './judge-removal.ts';
 import { plainVerdict, type Verdict } from './verdict.ts';

@@ -1,11 +1,9 @@
-import { gunzipSync } from 'node:zlib';
 import type { ObjectChangeJson } from '../../contract/addon-change.ts';
 import { recordedRefs, type AddonAbout } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
 import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
 import { apiPathIn, kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
 import { below, identityOf, isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
-import type { ObjectRef } from '../../model/part-lists.ts';
 import {
   addonSlot,
   secretSlot,
@@ -25,19 +23,14 @@ import {
   type PlacedAddon,
 } from './deletions.ts';
 import { idleIgnores } from './ignored-fields.ts';
-import { judgeObject, type ObjectContext } from './judge-object.ts';
+import { judgeObject } from './judge-object.ts';
 import { blocksHook, lingeringHooks, nextEvents } from './lingering-hooks.ts';
-import { fieldId, hookEvents } from './render-chart.ts';
+import { fieldId } from './render-chart.ts';
+import { hookEvents } from './sort-objects.ts';
 import type { Rendering } from './rendering.ts';
-import { firstStepOnly, maskedPath } from './secret-keys.ts';
-import { redactorOf } from './secret-redactor.ts';
-import type { Standing } from './standing.ts';
 import { leavingChanges, type Verdict } from './verdict.ts';
-
-/** An add-on that may need a change, with its objects. */
-export interface Rendered extends Standing {
-  readonly rendering: Rendering;
-}
+import type { Rendered } from './addon-status.ts';
+import { secrecyOf, usesLookup } from './secrecy.ts';
 
 export interface ApplyContext {
   readonly live: LiveAddons;
@@ -71,31 +64,6 @@ export function hookWords({ hooks }: Rendering, events: RegExp): readonly string
   });
 }
 
-/** What a plan must not show of each object. */
-function secrecyOf({
-  inputs,
-  record,
-  rendering,
-}: Rendered): (object: ObjectRef) => Pick<ObjectContext, 'isHidden' | 'shownPath' | 'redactor'> {
-  const hidden = [...rendering.hidden, ...(record?.about.hidden ?? [])];
-  const [hidesAll, redactor] = [hidden.includes('*'), redactorOf(inputs)];
-  return (object) => {
-    const start = fieldId({ object, path: '' });
-    const paths = hidden.filter((id) => id.startsWith(start)).map((id) => id.slice(start.length));
-    return {
-      isHidden: (path) =>
-        hidesAll || paths.some((each) => each.startsWith(path)) || maskedPath(path, paths) !== undefined,
-      shownPath: (path, comesOrGoes = false) =>
-        maskedPath(path, paths) ?? (hidesAll && comesOrGoes ? firstStepOnly(path) : redactor.redact(path)),
-      redactor,
-    };
-  };
-}
-
-/** The call may be in any file of the chart, also in a helper of a library chart. */
-const usesLookup = ({ archive }: Rendering): boolean =>
-  archive !== undefined && /\blookup\s+["$.(]/.test(gunzipSync(archive).toString('latin1'));
-
 function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }: ApplyContext): readonly Judged[] {
   const { rendering } = rendered;
   const random = new Set(rendering.random.map(fieldId));
@@ -116,7 +84,7 @@ function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }:
 
 /** Undefined if a suspect add-on turns out to be as the file has it. */
 export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict | undefined {
-  const { inputs, record, release, rendering, state, why } = rendered;
+  const { inputs, record, rendering, state, why } = rendered;
   const { name, isNetwork } = inputs.entry;
   const judged = withBoundVolumes(judgeObjects(rendered, context));
   const differs = ({ object, live, change, problem }: Judged): boolean =>
@@ -141,15 +109,6 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
     ...leavingChanges(leavers),
   ];
   const work = { ...workOf(rendered, judged, context), replaced: [...oldHooks, ...replaced], pruned: leavers.doomed };
-  const secrecy = secrecyOf(rendered);
-  const regenerated =
-    release?.wasDeployed === true
-      ? [
-          ...new Set(
-            rendering.random.map(({ object, path }) => `${objectWords(object)} ${secrecy(object).shownPath(path)}`),
-          ),
-        ]
-      : [];
   const replace: readonly AddonConsent[] =
     replaced.length === 0
       ? []
@@ -169,7 +128,7 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
       operation: work.operation,
       why,
       objects,
-      regenerated,
+      regenerated: regeneratedFields(rendered),
       hooks: hookWords(rendering, nextEvents(rendered)),
       notes: idleIgnores([...objectsOf(rendering), ...rendering.hooks], inputs.entry.ignored),
     },
@@ -177,6 +136,17 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
     problems: judged.flatMap(({ problem }) => (problem === undefined ? [] : [`${name}: ${problem}`])),
     given: givenOf(rendered),
   };
+}
+
+/** The fields that get new random values, for people. */
+function regeneratedFields(rendered: Rendered): readonly string[] {
+  const { release, rendering } = rendered;
+  if (release?.wasDeployed !== true) return [];
+  const secrecy = secrecyOf(rendered);
+  const fields = rendering.random.map(
+    ({ object, path }) => `${objectWords(object)} ${secrecy(object).shownPath(path)}`,
+  );
+  return [...new Set(fields)];
 }
 
 function doomedOf(object: ApiObject, live: ApiObject | undefined, { kinds }: LiveAddons): readonly Doomed[] {

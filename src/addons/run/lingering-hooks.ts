@@ -1,16 +1,16 @@
 import type { DryRun } from '../facts/dry-run.ts';
 import { below, isJobOrPod, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
 import { isImmutable } from './judge-object.ts';
-import { hookEvents } from './render-chart.ts';
+import { hookEvents } from './sort-objects.ts';
 import type { Rendering } from './rendering.ts';
-import type { Standing } from './standing.ts';
+import type { AddonStatus } from './addon-status.ts';
 
-interface OfRelease extends Pick<Standing, 'inputs' | 'release'> {
+interface OfRelease extends Pick<AddonStatus, 'inputs' | 'release'> {
   readonly rendering: Rendering;
 }
 
 /** Matches the events of the hooks that the next revision runs. */
-export const nextEvents = ({ release }: Pick<Standing, 'release'>): RegExp =>
+export const nextEvents = ({ release }: Pick<AddonStatus, 'release'>): RegExp =>
   release?.wasDeployed === true ? /-upgrade$/ : /-install$/;
 
 /** The Jobs and pods with a fixed name among the hooks of these events, each with its namespace. */

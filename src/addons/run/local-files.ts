@@ -1,6 +1,6 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { below, isMap, itemsOf, textOf } from '../../model/api-object.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import { systemWords } from '../../util/system-words.ts';
@@ -89,7 +89,7 @@ export async function kustomizationIn(folder: string): Promise<string | undefine
 }
 
 /** The files of a local chart or of local manifests. Empty for other sources. */
-export async function sourceFiles({ name, type, from }: AddonEntry): Promise<Files> {
+export async function sourceFiles({ name, type, from }: AddonSpec): Promise<Files> {
   const reader = new Reader(name);
   if (from.at !== 'local') return reader.files;
   const kustomization = type === 'manifests' ? await kustomizationIn(from.path) : undefined;
@@ -100,7 +100,7 @@ export async function sourceFiles({ name, type, from }: AddonEntry): Promise<Fil
 }
 
 /** The files with values, in their order. */
-export async function valuesFiles(entry: AddonEntry): Promise<Files> {
+export async function valuesFiles(entry: AddonSpec): Promise<Files> {
   const read = async (path: string): Promise<Files> => {
     const reader = new Reader(entry.name);
     await reader.add(path, () => false);

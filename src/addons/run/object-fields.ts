@@ -1,5 +1,5 @@
 import type { FieldChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
-import { dottedPath } from '../../model/addon-entry.ts';
+import { dottedPath } from '../../model/addon-spec.ts';
 import { below, isMap, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 

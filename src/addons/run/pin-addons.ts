@@ -14,7 +14,7 @@ import { addonsFolder, addonsIndex, bundledFile, readBundledAddons } from './add
 import { findImage, writeImages, type FoundImage } from './addon-images.ts';
 import { readInputs, type AddonInputs } from './addon-inputs.ts';
 import { openSupply, type SupplyContext } from './addon-supply.ts';
-import { alwaysPulled } from './entry-about.ts';
+import { alwaysPulled } from './addon-about.ts';
 import { sortedNames, usedImages } from './images-of.ts';
 import { remoteName } from './remote-source.ts';
 import { renderAll } from './render-all.ts';
@@ -36,7 +36,7 @@ interface Collected {
 
 /** Renders every add-on for a new cluster, and finds its images. It leaves out those that every node gets anyway. */
 async function collect(request: PinRequest): Promise<readonly Collected[]> {
-  const { cluster, release, architectures, workshop, bundle, onProgress } = request;
+  const { cluster, release, architectures, localTools, bundle, onProgress } = request;
   const supply = await openSupply(request);
   const all = await Promise.all(
     (cluster.addonEntries ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry))),
@@ -44,7 +44,7 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
   const renderings = await renderAll(
     all.map((inputs) => ({ inputs, isUpgrade: false })),
     { kubernetes: release.kubernetes, kinds: stableKinds },
-    workshop,
+    localTools,
   );
   const own = new Set(Object.values(release.images).map(fullImageName));
   const collected: Collected[] = [];
@@ -64,7 +64,7 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
           pinned: before?.images?.find((image) => image.name === name && image.architecture === architecture)?.digest,
         },
         cluster,
-        workshop.signal,
+        localTools.signal,
       );
     if (bundle === undefined && used.length > 0) onProgress(`${entry.name}: asking for ${used.join(', ')}`);
     const images = new Map(
@@ -147,7 +147,7 @@ interface ArchivePlace {
 async function archiveOf(
   found: readonly FoundImage[],
   { architecture, directory, before }: ArchivePlace,
-  { workshop: { signal }, onProgress }: PinRequest,
+  { localTools: { signal }, onProgress }: PinRequest,
 ): Promise<Archive> {
   const images = found.map(({ name, image }) => ({ name, digest: image.digest }));
   const held = before.find(

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { NOTHING_LIVE } from '../facts/live-addons.ts';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import { addonSlot } from '../../planners/planning/addon-work.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
@@ -16,7 +16,7 @@ import { backedUpFiles } from '../../operations/backup/run/backed-up-files.ts';
 import { deletionConsents } from './deletions.ts';
 import { parseObjects } from './parse-objects.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
-import { Workshop } from './workshop.ts';
+import { LocalTools } from './local-tools.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-addons-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -25,7 +25,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 function entriesOf(
   addons: string,
   files: Readonly<Record<string, string>> = {},
-): { readonly entries: readonly AddonEntry[]; readonly file: string } {
+): { readonly entries: readonly AddonSpec[]; readonly file: string } {
   const file = join(mkdtempSync(join(root, 'case-')), 'site', 'cluster.yaml');
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(dirname(file), path)), { recursive: true });
@@ -37,8 +37,8 @@ function entriesOf(
 }
 
 /** For a cluster that does not exist yet. */
-function plan(entries: readonly AddonEntry[], changes: Partial<AddonRequest> = {}): Promise<AddonPlan> {
-  const workshop = new Workshop(
+function plan(entries: readonly AddonSpec[], changes: Partial<AddonRequest> = {}): Promise<AddonPlan> {
+  const localTools = new LocalTools(
     () => Promise.reject(new Error('plain manifests need no program')),
     new AbortController().signal,
   );
@@ -54,7 +54,7 @@ function plan(entries: readonly AddonEntry[], changes: Partial<AddonRequest> = {
     registries: [],
     locked: [],
   };
-  return planAddons({ ...usual, entries, workshop, onProgress: () => undefined, ...changes });
+  return planAddons({ ...usual, entries, localTools, onProgress: () => undefined, ...changes });
 }
 
 const object = (apiVersion: string, kind: string, rest = ''): string =>

@@ -6,7 +6,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
 import { NOTHING_LIVE, type LiveAddons } from '../facts/live-addons.ts';
 import type { Host } from '../../hosts/host.ts';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { kindsIn, stableKinds } from '../../model/api-kinds.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import type { AddonWork } from '../../planners/planning/addon-work.ts';
@@ -14,15 +14,15 @@ import type { AddonConsent } from '../../app/consents/addon-consents.ts';
 import { readInputs } from './addon-inputs.ts';
 import { openSupply, type SupplyContext } from './addon-supply.ts';
 import { afterComparison, rememberComparison } from './comparisons.ts';
-import { offlineProblems, prepare, type Offline, type Prepared } from './entry-about.ts';
+import { offlineProblems, prepare, type Offline, type Prepared } from './addon-about.ts';
 import { judgeAddons } from './judge-addons.ts';
 import { readDryRuns, readLive } from './read-addons.ts';
 import { renderAll } from './render-all.ts';
 import type { Rendering } from './rendering.ts';
-import { standingOf, type Standing } from './standing.ts';
+import { addonStatusOf, type AddonStatus } from './addon-status.ts';
 import type { Verdict } from './verdict.ts';
 import {
-  movedEntry,
+  movedAddon,
   objectsLeavingCharts,
   ownerOf,
   secondPlugins,
@@ -32,7 +32,7 @@ import {
 } from './whole-problems.ts';
 
 export interface AddonRequest extends SupplyContext, Offline {
-  readonly entries: readonly AddonEntry[];
+  readonly entries: readonly AddonSpec[];
   readonly records: AddonRecords;
   /** A control plane. Undefined if the cluster does not exist yet. */
   readonly host: Pick<Host, 'read'> | undefined;
@@ -67,24 +67,25 @@ export interface AddonPlan {
  * Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
  */
 export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
-  const { entries, records, host, workshop, bundle, kubernetes, withoutHooks, allowedDeletions, comparisons } = request;
-  const { signal } = workshop;
+  const { entries, records, host, localTools, bundle, kubernetes, withoutHooks, allowedDeletions, comparisons } =
+    request;
+  const { signal } = localTools;
   const supply = await openSupply(request);
   const [live, inputs] = await Promise.all([
     host === undefined ? NOTHING_LIVE : readLive(host, request, signal),
     Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry)))),
   ]);
-  const standings = await Promise.all(
-    inputs.map((each) => afterComparison(comparisons, standingOf(each, recordIn(records, each.entry.name), live))),
+  const addonStatuses = await Promise.all(
+    inputs.map((each) => afterComparison(comparisons, addonStatusOf(each, recordIn(records, each.entry.name), live))),
   );
-  const due = standings.filter(({ state }) => state !== 'current');
+  const due = addonStatuses.filter(({ state }) => state !== 'current');
   if (due.length > 0) request.onProgress(`rendering ${due.map(({ inputs: { entry } }) => entry.name).join(', ')}`);
   const now = await renderFor(kubernetes, due, live, request);
-  const prepared = standings.map((each) =>
+  const prepared = addonStatuses.map((each) =>
     prepare(each, now.renderings.get(each.inputs.entry.name), { supply, isBundled: bundle !== undefined }),
   );
   refuse([...now.problems, ...problemsOf(prepared, live, request)]);
-  for (const version of request.upgradesTo) await checkUpgrade(version, standings, live, request);
+  for (const version of request.upgradesTo) await checkUpgrade(version, addonStatuses, live, request);
   const rendered = prepared.flatMap((each) =>
     each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }],
   );
@@ -98,7 +99,7 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
     allowedDeletions,
   });
   refuse(verdicts.flatMap(({ problems }) => problems));
-  const unchanged = standings.filter(
+  const unchanged = addonStatuses.filter(
     ({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work),
   );
   await Promise.all(unchanged.map((each) => rememberComparison(comparisons, each)));
@@ -118,15 +119,15 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
 
 async function renderFor(
   kubernetes: string,
-  some: readonly Standing[],
+  some: readonly AddonStatus[],
   live: LiveAddons,
-  { workshop }: AddonRequest,
+  { localTools }: AddonRequest,
 ): Promise<{ readonly renderings: ReadonlyMap<string, Rendering>; readonly problems: readonly string[] }> {
   const target = { kubernetes, kinds: kindsIn(kubernetes, live.kinds.length === 0 ? stableKinds : live.kinds) };
   const renderings = await renderAll(
     some.map(({ inputs, release }) => ({ inputs, isUpgrade: release?.wasDeployed === true })),
     target,
-    workshop,
+    localTools,
   );
   return {
     renderings,
@@ -137,11 +138,11 @@ async function renderFor(
 /** The new owner of an add-on that was handed over has its own files. */
 async function checkUpgrade(
   version: string,
-  standings: readonly Standing[],
+  addonStatuses: readonly AddonStatus[],
   live: LiveAddons,
   request: AddonRequest,
 ): Promise<void> {
-  const own = standings.filter(
+  const own = addonStatuses.filter(
     ({ inputs, state }) =>
       !(inputs.entry.isBootstrapOnly && state === 'current') && (version !== request.kubernetes || state === 'current'),
   );
@@ -155,7 +156,7 @@ function problemsOf(prepared: readonly Prepared[], live: LiveAddons, request: Ad
   return [
     ...sharedObjects([...request.builtIn, ...owners]),
     ...objectsLeavingCharts(request.entries, request.records, owners, live),
-    ...prepared.flatMap(movedEntry),
+    ...prepared.flatMap(movedAddon),
     ...secondPlugins(request.entries, request.records),
     ...(request.bundle === undefined ? [] : prepared.flatMap((each) => offlineProblems(each, request))),
   ];

@@ -9,11 +9,11 @@ import {
 } from '../facts/live-addons.ts';
 import { parseReleaseManifests, releaseManifestsScript } from '../facts/release-manifests.ts';
 import type { Host } from '../../hosts/host.ts';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { apiPathIn, placed } from '../../model/api-kinds.ts';
 import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { managerOf } from '../../shell/addon-shell.ts';
-import type { Rendered } from './judge-apply.ts';
+import type { Rendered } from './addon-status.ts';
 import { lingeringHooks } from './lingering-hooks.ts';
 import { parseObjects } from './parse-objects.ts';
 
@@ -21,7 +21,7 @@ const LIVE_TIMEOUT_MS = 90_000;
 const DRY_RUN_TIMEOUT_MS = 300_000;
 
 interface Addons {
-  readonly entries: readonly AddonEntry[];
+  readonly entries: readonly AddonSpec[];
   readonly records: AddonRecords;
 }
 

@@ -4,15 +4,15 @@ import { cacheRoot } from '../../artifacts/cache.ts';
 import { downloadUnchecked } from '../../artifacts/upstream/download.ts';
 import { addressAt, publicSites, sitesHere } from '../../artifacts/upstream/sites.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { AddonEntry, RemoteChart } from '../../model/addon-entry.ts';
+import type { AddonSpec, RemoteChart } from '../../model/addon-spec.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { writeWhole } from '../../app/files/write-whole.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
-import { complaintOf, type Workshop } from './workshop.ts';
+import { complaintOf, type LocalTools } from './local-tools.ts';
 
 /** Names a chart or a file that is downloaded, in locks and bundles. Undefined for other sources. */
-export function remoteName({ from }: AddonEntry): string | undefined {
+export function remoteName({ from }: AddonSpec): string | undefined {
   if (from.at === 'url') return from.url;
   return from.at === 'remote'
     ? `${from.repository === undefined ? '' : `${from.repository} `}${from.chart} ${from.version}`
@@ -20,7 +20,7 @@ export function remoteName({ from }: AddonEntry): string | undefined {
 }
 
 export interface Fetching {
-  readonly workshop: Workshop;
+  readonly localTools: LocalTools;
   /** The digest that the lock has. */
   readonly pinned: string | undefined;
   /** Whether to download it also if the cache has it. */
@@ -33,8 +33,8 @@ export interface Fetching {
  * Throws `artifact-failed`, or `lock-unfit` if its publisher has replaced it.
  */
 export async function fetchRemote(
-  entry: AddonEntry,
-  { workshop, pinned, isUpdate, onProgress }: Fetching,
+  entry: AddonSpec,
+  { localTools, pinned, isUpdate, onProgress }: Fetching,
 ): Promise<Buffer> {
   const name = remoteName(entry) ?? '';
   const path = join(cacheRoot(), 'addons', sha256(name));
@@ -42,7 +42,9 @@ export async function fetchRemote(
   if (cached !== undefined && (pinned === undefined || sha256(cached) === pinned)) return cached;
   onProgress(`downloading ${name}`);
   const bytes =
-    entry.from.at === 'remote' ? await pullChart(entry.name, entry.from, workshop) : await downloadFile(name, workshop);
+    entry.from.at === 'remote'
+      ? await pullChart(entry.name, entry.from, localTools)
+      : await downloadFile(name, localTools);
   if (pinned !== undefined && sha256(bytes) !== pinned)
     throw new AppError(
       'lock-unfit',
@@ -56,10 +58,10 @@ export async function fetchRemote(
   return bytes;
 }
 
-async function downloadFile(url: string, workshop: Workshop): Promise<Buffer> {
-  const path = join(await workshop.folder(), 'file');
+async function downloadFile(url: string, localTools: LocalTools): Promise<Buffer> {
+  const path = join(await localTools.folder(), 'file');
   await downloadUnchecked(url.startsWith(`${publicSites.github}/`) ? addressAt(sitesHere(), url) : url, path, {
-    signal: workshop.signal,
+    signal: localTools.signal,
   });
   return readFile(path);
 }
@@ -68,9 +70,9 @@ async function downloadFile(url: string, workshop: Workshop): Promise<Buffer> {
 async function pullChart(
   addon: string,
   { repository, chart, version, login, caFile, isPlainHttp }: RemoteChart,
-  workshop: Workshop,
+  localTools: LocalTools,
 ): Promise<Buffer> {
-  const folder = await workshop.folder();
+  const folder = await localTools.folder();
   const [config, out] = [join(folder, 'config.json'), join(folder, 'out')];
   const account = login && {
     username: login.username,
@@ -102,7 +104,7 @@ async function pullChart(
           [...pull, ...ofRepository, `source/${chart}`],
         ];
   for (const words of commands) {
-    const result = await workshop.run('helm', words);
+    const result = await localTools.run('helm', words);
     if (result.exitCode !== 0)
       throw new AppError(
         'artifact-failed',

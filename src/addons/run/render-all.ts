@@ -1,11 +1,11 @@
-import { inOrderOfNeeds, neededBy } from '../../model/addon-entry.ts';
+import { inOrderOfNeeds, neededBy } from '../../model/addon-spec.ts';
 import { kindsDefinedBy, placed, type ApiKind } from '../../model/api-kinds.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import type { AddonInputs } from './addon-inputs.ts';
 import { objectsOf } from './judge-apply.ts';
 import { renderAddon } from './render-addon.ts';
 import type { Rendering, RenderTarget } from './rendering.ts';
-import type { Workshop } from './workshop.ts';
+import type { LocalTools } from './local-tools.ts';
 
 export interface ToRender {
   readonly inputs: AddonInputs;
@@ -19,7 +19,7 @@ export interface ToRender {
 export async function renderAll(
   some: readonly ToRender[],
   target: Omit<RenderTarget, 'isUpgrade'>,
-  workshop: Workshop,
+  localTools: LocalTools,
 ): Promise<ReadonlyMap<string, Rendering>> {
   const entries = some.map((each) => ({ ...each, name: each.inputs.entry.name, needs: each.inputs.entry.needs }));
   const started = new Map<string, Promise<Rendering>>();
@@ -31,7 +31,7 @@ export async function renderAll(
         renderAddon(
           entry.inputs,
           { ...target, kinds: [...target.kinds, ...definedBy(needed)], isUpgrade: entry.isUpgrade },
-          workshop,
+          localTools,
         ),
       ),
     );

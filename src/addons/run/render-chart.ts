@@ -1,76 +1,19 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
-import type { Values } from '../../model/addon-entry.ts';
-import { kindName, kindsDefinedBy, placed } from '../../model/api-kinds.ts';
-import { below, identityOf, refOf, textOf, type ApiObject } from '../../model/api-object.ts';
-import type { ProgramResult } from '../../process/run-program.ts';
+import { kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
+import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { invalidAddon } from './addon-error.ts';
-import { merged, secretTree, type AddonInputs } from './addon-inputs.ts';
-import { ignoringKustomization, withoutIgnored } from './ignored-fields.ts';
+import { type AddonInputs } from './addon-inputs.ts';
+import { ignoringKustomization } from './ignored-fields.ts';
 import { changedFields, fieldsIn, withPlainData } from './object-fields.ts';
-import { parseDocuments, parseObjects } from './parse-objects.ts';
 import type { FieldRef, Rendering, RenderTarget } from './rendering.ts';
 import { withoutSecretKeys } from './secret-keys.ts';
 import { redactorOf } from './secret-redactor.ts';
-import { complaintOf, type Workshop } from './workshop.ts';
+import { complaintOf, type LocalTools } from './local-tools.ts';
+import { PackedChart, pack } from './pack-chart.ts';
+import { sortChart, type SortedObjects } from './sort-objects.ts';
 
 export const fieldId = ({ object, path }: FieldRef): string => `${identityOf(object)} ${path}`;
-
-/** The events of a hook. Empty for other objects. */
-export const hookEvents = (object: ApiObject): readonly string[] =>
-  textOf(below(object, 'metadata', 'annotations', 'helm.sh/hook')).match(/[\w-]+/g) ?? [];
-
-/** A chart as an archive on the workstation. */
-class PackedChart {
-  readonly #inputs: AddonInputs;
-  readonly #workshop: Workshop;
-  readonly path: string;
-
-  constructor(inputs: AddonInputs, workshop: Workshop, path: string) {
-    this.#inputs = inputs;
-    this.#workshop = workshop;
-    this.path = path;
-  }
-
-  helm(words: readonly string[], secrets: AddonInputs['secrets'] = this.#inputs.secrets): Promise<ProgramResult> {
-    const { entry, values } = this.#inputs;
-    const all: Values = merged(values, secretTree(secrets));
-    return this.#workshop.run(
-      'helm',
-      [...words, entry.name, this.path, `--namespace=${entry.namespace}`, '--values=-'],
-      JSON.stringify(all),
-    );
-  }
-
-  objectsOf({ stdout }: ProgramResult): readonly ApiObject[] {
-    return parseObjects(stdout, { addon: this.#inputs.entry.name, file: 'the rendered chart' });
-  }
-
-  async version(): Promise<string> {
-    const { stdout } = await this.#workshop.run('helm', ['show', 'chart', this.path]);
-    return textOf(below(parseDocuments(stdout, { addon: this.#inputs.entry.name, file: 'Chart.yaml' })[0], 'version'));
-  }
-}
-
-async function pack(inputs: AddonInputs, workshop: Workshop): Promise<PackedChart> {
-  const { entry, files, remote } = inputs;
-  const folder = await workshop.folder();
-  const path = entry.from.at === 'local' ? entry.from.path : '';
-  const archive = (await remote?.bytes()) ?? files.get(path);
-  if (archive !== undefined) await writeFile(join(folder, 'chart.tgz'), archive);
-  else {
-    const result = await workshop.run('helm', ['package', path, `--destination=${folder}`]);
-    const hint = result.stderr.includes('missing in charts/') && { hint: `run helm dependency build ${path}` };
-    if (result.exitCode !== 0)
-      throw invalidAddon(entry.name, `${path} is not a chart that Helm can pack`, {
-        details: complaintOf(result),
-        ...hint,
-      });
-  }
-  const [file = ''] = await readdir(folder);
-  return new PackedChart(inputs, workshop, join(folder, file));
-}
 
 function templateWords({ kubernetes, kinds, isUpgrade }: RenderTarget): readonly string[] {
   const names = new Set(kinds.flatMap((kind) => [kind.apiVersion, kindName(kind)]));
@@ -87,9 +30,13 @@ function templateWords({ kubernetes, kinds, isUpgrade }: RenderTarget): readonly
  * Renders a chart twice, and once more with other secret values if it has some.
  * The differences show which fields are random, and which depend on a secret. Throws `addon-invalid`.
  */
-export async function renderChart(inputs: AddonInputs, target: RenderTarget, workshop: Workshop): Promise<Rendering> {
+export async function renderChart(
+  inputs: AddonInputs,
+  target: RenderTarget,
+  localTools: LocalTools,
+): Promise<Rendering> {
   const { entry, secrets } = inputs;
-  const chart = await pack(inputs, workshop);
+  const chart = await pack(inputs, localTools);
   const words = templateWords(target);
   const dummies = secrets.map(({ path, value }) => ({ path, value: dummyOf(value) }));
   const [whole, again, other, version] = await Promise.all([
@@ -99,7 +46,7 @@ export async function renderChart(inputs: AddonInputs, target: RenderTarget, wor
     chart.version(),
   ]);
   // Some charts reject an upgrade unless they find their old password in the cluster.
-  if (whole.exitCode !== 0 && target.isUpgrade) return renderChart(inputs, { ...target, isUpgrade: false }, workshop);
+  if (whole.exitCode !== 0 && target.isUpgrade) return renderChart(inputs, { ...target, isUpgrade: false }, localTools);
   const failed = [whole, again].find(({ exitCode }) => exitCode !== 0);
   if (failed !== undefined) {
     const redactor = redactorOf(inputs);
@@ -110,25 +57,20 @@ export async function renderChart(inputs: AddonInputs, target: RenderTarget, wor
   // Helm prints the contents of crds/ first.
   const [crds, templates] = [all.slice(0, all.length - second.length), all.slice(all.length - second.length)];
   const kinds = [...kindsDefinedBy(all), ...target.kinds];
-  const final = (objects: readonly ApiObject[]): readonly ApiObject[] =>
-    objects
-      .filter((object) => hookEvents(object).length === 0)
-      .map((object) => placed(withoutIgnored(object, entry.ignored), entry.namespace, kinds));
-  const others = final(templates);
-  const random = differences(others, final(second));
+  const sort = (objects: readonly ApiObject[]): SortedObjects => sortChart({ crds, templates: objects }, entry, kinds);
+  const sorted = sort(templates);
+  const random = differences(sorted.others, sort(second).others);
   const archive = await readFile(chart.path);
   await refuseLargeRelease(entry.name, chart, archive.length + gzipSync(again.stdout).length);
   return {
     version,
-    first: final(crds),
-    others,
-    hooks: templates.filter((object) => hookEvents(object).length > 0),
+    ...sorted,
     random,
     hidden:
       other === undefined
         ? []
         : other.exitCode === 0
-          ? differences(others, final(chart.objectsOf(other)), withoutSecretKeys).map(fieldId)
+          ? differences(sorted.others, sort(chart.objectsOf(other)).others, withoutSecretKeys).map(fieldId)
           : ['*'],
     archive,
     withoutIgnored: ignoringKustomization(templates, entry.ignored),

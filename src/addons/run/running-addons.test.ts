@@ -11,7 +11,7 @@ import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from './plan-addons.ts';
-import { Workshop } from './workshop.ts';
+import { LocalTools } from './local-tools.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-addons-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -88,7 +88,7 @@ class Site {
     if (!result.ok) throw new Error(JSON.stringify(result.problems));
     this.roundTrips = 0;
     const host = seen && { read: async (): Promise<string> => ((this.roundTrips += 1), answerOf(seen)) };
-    await using workshop = new Workshop(async () => join(this.folder, 'helm'), new AbortController().signal);
+    await using localTools = new LocalTools(async () => join(this.folder, 'helm'), new AbortController().signal);
     const usual = {
       records: {},
       kubernetes: '1.36.3',
@@ -104,7 +104,7 @@ class Site {
       ...usual,
       entries: result.cluster.addonEntries ?? [],
       host,
-      workshop,
+      localTools,
       onProgress: () => undefined,
       ...changes,
     });

@@ -1,5 +1,5 @@
 import { Redactor } from '../../engine/redact.ts';
-import { dottedPath } from '../../model/addon-entry.ts';
+import { dottedPath } from '../../model/addon-spec.ts';
 import type { AddonInputs } from './addon-inputs.ts';
 
 /** Removes the secret values of an add-on from a text. Errors of Helm and of the API server may quote them. */

@@ -1,6 +1,6 @@
 import { recordedRefs, recordIn, type AddonRecords } from '../facts/addon-records.ts';
 import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import { isBuiltIn, kindName, type ApiKind } from '../../model/api-kinds.ts';
 import { CRD, groupOf, identityOf, objectWords, refOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
@@ -8,7 +8,7 @@ import type { AddonWork } from '../../planners/planning/addon-work.ts';
 import { inheritedBy, type PlacedAddon } from './deletions.ts';
 import { objectsOf } from './judge-apply.ts';
 import type { Rendering } from './rendering.ts';
-import type { Standing } from './standing.ts';
+import type { AddonStatus } from './addon-status.ts';
 
 const KEEP_IT = 'Give it the annotation helm.sh/resource-policy: keep first';
 
@@ -18,7 +18,7 @@ export interface Owner {
 }
 
 /** The objects that an entry has after the run. */
-export function ownerOf({ inputs: { entry }, record }: Standing, rendering: Rendering | undefined): Owner {
+export function ownerOf({ inputs: { entry }, record }: AddonStatus, rendering: Rendering | undefined): Owner {
   // After a handover, the list is out of date, and other entries may take objects over.
   const recorded = record === undefined || entry.isBootstrapOnly ? [] : recordedRefs(record);
   return { name: entry.name, objects: rendering === undefined ? recorded : objectsOf(rendering).map(refOf) };
@@ -62,7 +62,7 @@ export function unservedObjects(
 }
 
 /** Changes of an entry that would leave its old objects behind. */
-export function movedEntry({ inputs: { entry }, record }: Standing): readonly string[] {
+export function movedAddon({ inputs: { entry }, record }: AddonStatus): readonly string[] {
   const { name, type, namespace, isNetwork } = entry;
   if (record === undefined || record.about.isBootstrapOnly) return [];
   const { about } = record;
@@ -79,7 +79,7 @@ export function movedEntry({ inputs: { entry }, record }: Standing): readonly st
 
 /** The entry of a network plugin may leave the file after a handover, but its pods stay. */
 export function secondPlugins(
-  entries: readonly Pick<AddonEntry, 'name' | 'isNetwork'>[],
+  entries: readonly Pick<AddonSpec, 'name' | 'isNetwork'>[],
   records: AddonRecords,
 ): readonly string[] {
   const wanted = entries.find(({ isNetwork }) => isNetwork)?.name;

@@ -3,7 +3,7 @@ import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
 import { workstationGraph } from '../../artifacts/maker.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
-import type { ProgramOf } from './workshop.ts';
+import type { ProgramOf } from './local-tools.ts';
 
 type Source = Pick<ArtifactSource, 'maker' | 'release' | 'bundle'>;
 

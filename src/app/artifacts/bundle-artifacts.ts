@@ -14,7 +14,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { count } from '../../util/count.ts';
 import { megabytes } from '../../util/megabytes.ts';
 import { bundleAddons } from '../../addons/run/pin-addons.ts';
-import { Workshop } from '../../addons/run/workshop.ts';
+import { LocalTools } from '../../addons/run/local-tools.ts';
 import { workstationPrograms } from '../../addons/run/workstation-programs.ts';
 import { lookForLock } from './artifact-lock.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
@@ -120,15 +120,19 @@ async function addAddons(
   { signal, onProgress }: ArtifactContext,
 ): Promise<void> {
   if (cluster.addonEntries === undefined) return;
-  await using workshop = new Workshop(workstationPrograms({ maker: source, release }, new Map(), { signal }), signal, {
-    isOffline: true,
-  });
+  await using localTools = new LocalTools(
+    workstationPrograms({ maker: source, release }, new Map(), { signal }),
+    signal,
+    {
+      isOffline: true,
+    },
+  );
   const addons = await bundleAddons(directory, {
     cluster,
     release,
     architectures,
     locked: held?.addons ?? [],
-    workshop,
+    localTools,
     onProgress,
   });
   const sizeBytes = addons.flatMap(({ archives }) => archives).reduce((sum, archive) => sum + archive.sizeBytes, 0);

@@ -2,7 +2,7 @@ import type { Architecture } from '../../catalogue/architectures.ts';
 import type { ArtifactLockJson, LockedAddonJson } from '../../contract/artifact-lock.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { pinAddons } from '../../addons/run/pin-addons.ts';
-import { Workshop } from '../../addons/run/workshop.ts';
+import { LocalTools } from '../../addons/run/local-tools.ts';
 import { workstationPrograms } from '../../addons/run/workstation-programs.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import { lockOf, lookForLock, readLock, refuseDifferences, writeLock } from './artifact-lock.ts';
@@ -81,14 +81,14 @@ async function pinsOf(
   { source, obtained, held, isUpdate }: Pinning,
   { signal, onProgress }: ArtifactContext,
 ): Promise<readonly LockedAddonJson[]> {
-  await using workshop = new Workshop(workstationPrograms(source, obtained, { signal }), signal);
+  await using localTools = new LocalTools(workstationPrograms(source, obtained, { signal }), signal);
   const locked = isUpdate ? [] : (held?.addons ?? []);
   return await pinAddons({
     cluster,
     release: source.release,
     architectures: [...obtained.keys()],
     bundle: source.bundle,
-    workshop,
+    localTools,
     locked,
     isUpdate,
     onProgress,

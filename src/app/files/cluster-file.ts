@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import type { Minor } from '../../catalogue/release.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { secretsOfEntry } from '../../model/addon-entry.ts';
+import { secretsOfAddon } from '../../model/addon-spec.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { digestOfCluster } from '../../model/cluster-digest.ts';
 import type { SecretSource } from '../../model/secret-source.ts';
@@ -160,7 +160,7 @@ function invalid(
 
 export function secretSources({ logins, uploadLogin, addonEntries = [] }: Cluster): readonly SecretSource[] {
   return [
-    ...addonEntries.flatMap(secretsOfEntry).map(({ source }) => source),
+    ...addonEntries.flatMap(secretsOfAddon).map(({ source }) => source),
     ...[...logins.values()].map(({ password }) => password),
     ...(uploadLogin === undefined ? [] : [uploadLogin.accessKeyId, uploadLogin.secretAccessKey]),
   ];

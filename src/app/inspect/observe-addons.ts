@@ -12,7 +12,7 @@ import {
   type PresetProofs,
 } from '../../addons/facts/preset-proofs.ts';
 import type { Host } from '../../hosts/host.ts';
-import type { PresetKey } from '../../model/addon-entry.ts';
+import type { PresetKey } from '../../model/addon-spec.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { fullImageName } from '../../model/image-name.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';

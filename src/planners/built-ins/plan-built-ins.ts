@@ -52,7 +52,7 @@ interface AddonNeeds {
   readonly images: readonly DraftNeed[];
 }
 
-export interface AddonSteps {
+export interface BuiltInSteps {
   readonly network: SomeStep;
   /** The steps of all add-ons, with that of the network. */
   readonly all: readonly SomeStep[];
@@ -65,7 +65,7 @@ export function planAddons(
   planning: Planning,
   nodes: readonly NodeContext[],
   { api, kubeProxy, images }: AddonNeeds,
-): AddonSteps {
+): BuiltInSteps {
   const { parts, board } = planning;
   const context = partContext(planning, nodes);
   const on = { anyOf: CONTROL_PLANES } as const;

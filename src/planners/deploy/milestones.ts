@@ -1,5 +1,5 @@
 import type { NodeContext } from '../../model/cluster.ts';
-import type { AddonSteps } from '../built-ins/plan-built-ins.ts';
+import type { BuiltInSteps } from '../built-ins/plan-built-ins.ts';
 import {
   unrefused,
   ofNodes,
@@ -8,7 +8,7 @@ import {
   type DraftNeed,
   type StepHandle,
 } from '../board/step-handle.ts';
-import type { EntrySteps } from '../../addons/plan/plan-addon-steps.ts';
+import type { AddonSteps } from '../../addons/plan/plan-addon-steps.ts';
 import type { Creation } from '../nodes/init.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import type { RemovalBasis, RemovalSteps } from '../removal/remove-node.ts';
@@ -45,8 +45,8 @@ export interface Milestones {
   /** The last proof of each node's identity. */
   readonly proofs: StepsByNode;
   readonly kubeProxy: SomeStep;
-  readonly addons: AddonSteps;
-  readonly entries: EntrySteps;
+  readonly addons: BuiltInSteps;
+  readonly entries: AddonSteps;
   /** Waits until the cluster works. */
   readonly ready: SomeStep;
   /** Lists the addresses for which kubelets get certificates. */

@@ -1,5 +1,5 @@
 import type { AddonAbout } from '../../addons/facts/addon-records.ts';
-import type { AddonEntry } from '../../model/addon-entry.ts';
+import type { AddonSpec } from '../../model/addon-spec.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { slotId, TEMPLATED_SLOTS, type Slot, type SlotId } from '../../plan/plan.ts';
 
@@ -24,7 +24,7 @@ interface Work {
 /** Makes the objects of an add-on match its files. `repair`: the files are the same as before. */
 export interface ApplyWork extends Work {
   readonly operation: 'install' | 'upgrade' | 'repair';
-  readonly entry: AddonEntry;
+  readonly entry: AddonSpec;
   /** It is the network plugin, or that needs it. */
   readonly isEarly: boolean;
   readonly pending: readonly ObjectRef[];

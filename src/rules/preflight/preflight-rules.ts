@@ -59,12 +59,12 @@ import { etcdMembersDiffer } from './etcd-members-differ.ts';
 import { upgradeSpace } from './upgrade-space.ts';
 import { swapOn } from './swap-on.ts';
 import { systemdMissing } from './systemd-missing.ts';
-import { twinAddress } from './twin-address.ts';
-import { twinHostname } from './twin-hostname.ts';
-import { twinMac } from './twin-mac.ts';
-import { twinMachineId } from './twin-machine-id.ts';
-import { twinProductUuid } from './twin-product-uuid.ts';
-import { twinSshHostKey } from './twin-ssh-host-key.ts';
+import { sameAddress } from './same-address.ts';
+import { sameHostname } from './same-hostname.ts';
+import { sameMac } from './same-mac.ts';
+import { sameMachineId } from './same-machine-id.ts';
+import { sameProductUuid } from './same-product-uuid.ts';
+import { sameSshHostKey } from './same-ssh-host-key.ts';
 import { cloudSetupEnabled } from './cloud-setup-enabled.ts';
 import { runtimeReplaced } from './runtime-replaced.ts';
 import { ipv6Unfit } from './ipv6-unfit.ts';
@@ -99,12 +99,12 @@ export const preflightRules: readonly PreflightRule[] = [
   endpointNameTaken,
   virtualAddressUnfit,
   hostsFileRewritten,
-  twinHostname,
-  twinMachineId,
-  twinProductUuid,
-  twinMac,
-  twinAddress,
-  twinSshHostKey,
+  sameHostname,
+  sameMachineId,
+  sameProductUuid,
+  sameMac,
+  sameAddress,
+  sameSshHostKey,
   clockSkew,
   remains,
   cniConfigFirst,

@@ -32,7 +32,7 @@ function withSharing(outcome: PortTry['outcome']): PreflightInput {
   }));
 }
 
-function withTwin(field: 'hostname' | 'machineId'): PreflightInput {
+function withSame(field: 'hostname' | 'machineId'): PreflightInput {
   return withMachine('w-1', ({ identity }) => ({
     identity: { ...identity, [field]: field === 'hostname' ? 'cp-2' : 'id of cp-2' },
   }));
@@ -255,13 +255,13 @@ export const preflightCases: readonly PreflightCase[] = [
   ],
   [
     'one host name twice',
-    withTwin('hostname'),
+    withSame('hostname'),
     'twin-hostname',
     'error',
     undefined,
     'host name of cp-2 and w-1 is cp-2',
   ],
-  ['one machine-id twice', withTwin('machineId'), 'twin-machine-id', 'error', undefined, 'machine-id of cp-2 and w-1'],
+  ['one machine-id twice', withSame('machineId'), 'twin-machine-id', 'error', undefined, 'machine-id of cp-2 and w-1'],
   [
     'one product_uuid twice',
     withMachine('w-1', ({ identity }) => ({

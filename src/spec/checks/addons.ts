@@ -1,4 +1,4 @@
-import { keysOfPath, neededBy } from '../../model/addon-entry.ts';
+import { keysOfPath, neededBy } from '../../model/addon-spec.ts';
 import type { WrittenChart, WrittenManifests } from '../addons-schema.ts';
 import type { DocumentPath } from '../document-path.ts';
 import { presetNames } from '../preset-entries.ts';

@@ -144,12 +144,12 @@ describe('a chart from a server', () => {
 
   it('goes into a bundle with its image, and is installed from there without the server', async () => {
     const bundle = bench.at('bundle');
-    await using workshop = bench.workshop({ isOffline: true });
+    await using localTools = bench.localTools({ isOffline: true });
     const request = {
       release: release(defaultVersion),
       architectures: ['amd64'],
       locked: [],
-      workshop,
+      localTools,
       onProgress: () => undefined,
     };
     await bundleAddons(bundle, { ...request, cluster: await bench.cluster(remote()) });

@@ -5,7 +5,7 @@ import { foreignInManifest } from './advertise-address-foreign.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import { componentOn, seenMachines } from './evidence/machine.ts';
 import { flagPairs } from '../../../facts/machine/flag-pairs.ts';
-import { twinManifests } from './evidence/twin-manifests.ts';
+import { samePodManifests } from './evidence/same-pod-manifests.ts';
 
 /** The running process counts. The manifest shows what will run after the next restart. */
 export const manifestNotRunning = defineAuditRule({
@@ -31,7 +31,7 @@ export const manifestNotRunning = defineAuditRule({
             title: 'a component of the control plane does not run',
           });
         // The rule `manifest-twice` names the cause.
-        if (twinManifests(machine.facts.manifests).has(component.manifest.name)) return [];
+        if (samePodManifests(machine.facts.manifests).has(component.manifest.name)) return [];
         // Another rule reports that address.
         const told = name === 'kube-apiserver' ? foreignInManifest(machine)?.where : undefined;
         return complainOf(differences(component, told), { node: machine.name });

@@ -1,7 +1,7 @@
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import { seenMachines } from './evidence/machine.ts';
-import { twinManifests } from './evidence/twin-manifests.ts';
+import { samePodManifests } from './evidence/same-pod-manifests.ts';
 
 export const manifestTwice = defineAuditRule({
   code: 'manifest-twice',
@@ -14,7 +14,7 @@ export const manifestTwice = defineAuditRule({
   judge: (view) =>
     seenMachines(view).flatMap(({ name, facts }) =>
       complainOf(
-        [...twinManifests(facts.manifests)].map(([pod, paths]) => `${paths.join(' and ')} describe the pod ${pod}`),
+        [...samePodManifests(facts.manifests)].map(([pod, paths]) => `${paths.join(' and ')} describe the pod ${pod}`),
         { node: name },
       ),
     ),

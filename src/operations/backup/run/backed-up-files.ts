@@ -1,6 +1,6 @@
 import { dirname, relative } from 'node:path';
 import { AppError } from '../../../errors/app-error.ts';
-import type { AddonEntry } from '../../../model/addon-entry.ts';
+import type { AddonSpec } from '../../../model/addon-spec.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { sourceFiles, valuesFiles } from '../../../addons/run/local-files.ts';
 
@@ -15,7 +15,7 @@ const fits = (path: string): boolean =>
  * A file that cannot be read is reported, because etcd matters more.
  */
 export async function backedUpFiles(
-  entries: readonly AddonEntry[],
+  entries: readonly AddonSpec[],
   clusterFile: string,
   onProgress: (line: string) => void,
 ): Promise<ReadonlyMap<string, Uint8Array>> {

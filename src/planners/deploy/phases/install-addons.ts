@@ -1,5 +1,5 @@
 import { after, unrefused } from '../../board/step-handle.ts';
-import { planEntries, NO_ENTRY_STEPS } from '../../../addons/plan/plan-addon-steps.ts';
+import { planAddonSteps, NO_ADDON_STEPS } from '../../../addons/plan/plan-addon-steps.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, type Reached } from '../milestones.ts';
 
@@ -12,7 +12,7 @@ export function installNetworkEntries(
   { api, prepared, kubeProxy, addons }: Reached<'api' | 'prepared' | 'kubeProxy' | 'addons'>,
 ): Reached<'entries' | 'addons'> {
   const needs = [...api, ...after(kubeProxy, ...addons.all)];
-  const entries = planEntries(planning, NO_ENTRY_STEPS, {
+  const entries = planAddonSteps(planning, NO_ADDON_STEPS, {
     isEarly: true,
     needs,
     nodes: staying,
@@ -36,7 +36,7 @@ export function installAddons(
     ...after(...arrivalsOf(reached, concerned), ...unrefused([...upgraded, ready]), ...undrained, ...addons.all),
   ];
   return {
-    entries: planEntries(planning, reached.entries, {
+    entries: planAddonSteps(planning, reached.entries, {
       isEarly: false,
       needs,
       nodes: concerned,

@@ -22,6 +22,6 @@ export function sharedByHosts(
 }
 
 /** The same for a part of the machines' identities. */
-export function twinIdentity(view: PreflightView, part: IdentityPart): readonly Complaint[] {
+export function sameIdentity(view: PreflightView, part: IdentityPart): readonly Complaint[] {
   return sharedByHosts(view, part, ({ identity }) => IDENTITY[part](identity));
 }

@@ -1,7 +1,7 @@
 import { definePreflightRule } from './preflight-rule.ts';
-import { twinIdentity } from './evidence/shared-by-hosts.ts';
+import { sameIdentity } from './evidence/shared-by-hosts.ts';
 
-export const twinProductUuid = definePreflightRule({
+export const sameProductUuid = definePreflightRule({
   code: 'twin-product-uuid',
   severity: 'error',
   title: 'two machines have the same product_uuid',
@@ -10,7 +10,7 @@ export const twinProductUuid = definePreflightRule({
     'Storage and cloud drivers identify machines by it, and kubeadm requires a unique one',
   fix: 'give one of them another UUID in its hypervisor',
   judge: (view) => [
-    ...twinIdentity(view, 'product_uuid'),
+    ...sameIdentity(view, 'product_uuid'),
     ...view.fresh.flatMap(({ node, host: { identity } }) => {
       const { productUuid } = identity;
       return productUuid.state === 'known' ? [] : [{ node: node.name, what: 'product_uuid', why: productUuid.why }];

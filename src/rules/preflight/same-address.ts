@@ -3,7 +3,7 @@ import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 import { sharedByHosts } from './evidence/shared-by-hosts.ts';
 
-export const twinAddress = definePreflightRule({
+export const sameAddress = definePreflightRule({
   code: 'twin-address',
   severity: 'error',
   title: 'two machines have the same address',

@@ -19,7 +19,7 @@ const AT_ONCE = 4;
 const DEADLINE_MS = 10 * 60_000;
 
 /** Runs Helm and kubectl on the workstation. They see neither the user's clusters nor the user's settings for Helm. */
-export class Workshop implements AsyncDisposable {
+export class LocalTools implements AsyncDisposable {
   readonly signal: AbortSignal;
   readonly #programOf: ProgramOf;
   readonly #isOffline: boolean;

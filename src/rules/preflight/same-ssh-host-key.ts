@@ -1,7 +1,7 @@
 import { definePreflightRule } from './preflight-rule.ts';
-import { twinIdentity } from './evidence/shared-by-hosts.ts';
+import { sameIdentity } from './evidence/shared-by-hosts.ts';
 
-export const twinSshHostKey = definePreflightRule({
+export const sameSshHostKey = definePreflightRule({
   code: 'twin-ssh-host-key',
   severity: 'warning',
   title: 'two machines have the same SSH host key',
@@ -9,5 +9,5 @@ export const twinSshHostKey = definePreflightRule({
   fix:
     'on one of them, run rm /etc/ssh/ssh_host_* && ssh-keygen -A, and restart sshd. ' +
     'Then accept its new key on your workstation',
-  judge: (view) => twinIdentity(view, 'SSH host key'),
+  judge: (view) => sameIdentity(view, 'SSH host key'),
 });

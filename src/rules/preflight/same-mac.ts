@@ -2,7 +2,7 @@ import { macsAt } from '../evidence/shared-identity.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 import { sharedByHosts } from './evidence/shared-by-hosts.ts';
 
-export const twinMac = definePreflightRule({
+export const sameMac = definePreflightRule({
   code: 'twin-mac',
   severity: 'error',
   title: 'two machines have the same MAC address',

@@ -7,10 +7,10 @@ import { sortedNames, usedImages } from './images-of.ts';
 import { hookWords } from './judge-apply.ts';
 import { hookJobs } from './lingering-hooks.ts';
 import type { Rendering } from './rendering.ts';
-import type { Standing } from './standing.ts';
+import type { AddonStatus } from './addon-status.ts';
 
 /** An entry of the file with everything that is known about it before the dry run. */
-export interface Prepared extends Standing {
+export interface Prepared extends AddonStatus {
   /** Undefined if it stays as it is. */
   readonly rendering: Rendering | undefined;
   readonly about: AddonAbout;
@@ -21,21 +21,21 @@ export interface Prepared extends Standing {
 const MOST_HIDDEN = 500;
 
 export function prepare(
-  standing: Standing,
+  addonStatus: AddonStatus,
   rendering: Rendering | undefined,
   { supply, isBundled }: { readonly supply: AddonSupply; readonly isBundled: boolean },
 ): Prepared {
-  const { inputs, record } = standing;
+  const { inputs, record } = addonStatus;
   const { type, namespace, needs, isNetwork, isBootstrapOnly } = inputs.entry;
   const ofObjects =
-    rendering === undefined ? (record?.about ?? NO_OBJECTS) : aboutObjects(rendering, standing, isBundled);
+    rendering === undefined ? (record?.about ?? NO_OBJECTS) : aboutObjects(rendering, addonStatus, isBundled);
   const pin = supply.pinOf(inputs.entry, inputs.remote, [
     ...ofObjects.images,
     ...inputs.entry.images.map(fullImageName),
   ]);
   const pinned = sortedNames((pin?.images ?? []).map(({ name }) => name));
   return {
-    ...standing,
+    ...addonStatus,
     rendering,
     pin,
     about: { ...ofObjects, type, namespace, needs, isNetwork, isBootstrapOnly, pinned },
@@ -62,7 +62,7 @@ const isMarkedToStay = ({ metadata }: ApiObject): boolean =>
 /**
  * Fields stay hidden for good: an unfinished change may leave old secrets in fields that the new files no longer use.
  */
-function aboutObjects(rendering: Rendering, { inputs, record }: Standing, isBundled: boolean): AboutObjects {
+function aboutObjects(rendering: Rendering, { inputs, record }: AddonStatus, isBundled: boolean): AboutObjects {
   const hidden = sortedNames([...rendering.hidden, ...(record?.about.hidden ?? [])]);
   const deleteJobs = hookJobs(rendering, /-delete$/, inputs.entry.namespace).map(refOf);
   return {

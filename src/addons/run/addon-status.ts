@@ -6,9 +6,10 @@ import { managerOf, withoutFieldNames } from '../../shell/addon-shell.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { secretsFile, type AddonInputs } from './addon-inputs.ts';
+import type { Rendering } from './rendering.ts';
 
 /** How an entry of the file relates to the cluster, as far as that shows without rendering it. */
-export interface Standing {
+export interface AddonStatus {
   readonly inputs: AddonInputs;
   readonly record: AddonRecord | undefined;
   readonly release: ReleaseFact | undefined;
@@ -24,7 +25,7 @@ export interface Standing {
 
 export const ONLY_SETTINGS = 'its settings in the cluster file have changed';
 
-export function standingOf(inputs: AddonInputs, record: AddonRecord | undefined, live: LiveAddons): Standing {
+export function addonStatusOf(inputs: AddonInputs, record: AddonRecord | undefined, live: LiveAddons): AddonStatus {
   const { name, type, namespace } = inputs.entry;
   const release = type === 'chart' ? live.releases.get(`${namespace}/${name}`) : undefined;
   const [state, why] = stateOf({ inputs, record, release }, live);
@@ -49,9 +50,9 @@ function touchedOf(addon: string, { objects }: AddonRecord, live: LiveAddons): r
 }
 
 function stateOf(
-  { inputs, record, release }: Omit<Standing, 'state' | 'why'>,
+  { inputs, record, release }: Omit<AddonStatus, 'state' | 'why'>,
   live: LiveAddons,
-): readonly [Standing['state'], string] {
+): readonly [AddonStatus['state'], string] {
   const { entry, digest } = inputs;
   if (entry.isBootstrapOnly && (record === undefined ? release !== undefined : record.digest !== ''))
     return ['current', 'other software owns it now'];
@@ -86,4 +87,9 @@ function hasChanged(addon: string, then: ListedObject, now: ListedObject | undef
     !ownsSame ||
     (owned(now).includes('"f:stringData"') && now.resourceVersion !== then.resourceVersion)
   );
+}
+
+/** An add-on that may need a change, with its objects. */
+export interface Rendered extends AddonStatus {
+  readonly rendering: Rendering;
 }

@@ -73,7 +73,7 @@ export interface ManifestsEntry extends Entry {
 }
 
 /** A chart or a set of manifests of the cluster file. */
-export type AddonEntry = ChartEntry | ManifestsEntry;
+export type AddonSpec = ChartEntry | ManifestsEntry;
 
 /** Keys below `spec.addons` that stand for entries with pinned versions. */
 export type PresetKey = 'loadBalancer' | 'gateway' | 'storage';
@@ -102,8 +102,8 @@ export function neededBy(some: readonly Needing[], all: readonly Needing[]): Rea
 }
 
 /** The secrets that the workstation must have for an entry, each with its place in the entry. */
-export function secretsOfEntry(
-  entry: AddonEntry,
+export function secretsOfAddon(
+  entry: AddonSpec,
 ): readonly { readonly place: readonly string[]; readonly source: SecretSource }[] {
   if (entry.type !== 'chart') return [];
   const login = entry.from.at === 'remote' ? entry.from.login : undefined;

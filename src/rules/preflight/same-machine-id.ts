@@ -1,11 +1,11 @@
 import { definePreflightRule } from './preflight-rule.ts';
-import { twinIdentity } from './evidence/shared-by-hosts.ts';
+import { sameIdentity } from './evidence/shared-by-hosts.ts';
 
-export const twinMachineId = definePreflightRule({
+export const sameMachineId = definePreflightRule({
   code: 'twin-machine-id',
   severity: 'error',
   title: 'two machines have the same machine-id',
   why: 'DHCP servers and network plugins treat them as one machine',
   fix: 'on one of them, run rm /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup, and restart it',
-  judge: (view) => twinIdentity(view, 'machine-id'),
+  judge: (view) => sameIdentity(view, 'machine-id'),
 });

@@ -1,0 +1,60 @@
+import { readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Values } from '../../model/addon-spec.ts';
+import { below, textOf, type ApiObject } from '../../model/api-object.ts';
+import type { ProgramResult } from '../../process/run-program.ts';
+import { invalidAddon } from './addon-error.ts';
+import { merged, secretTree, type AddonInputs } from './addon-inputs.ts';
+import { parseDocuments, parseObjects } from './parse-objects.ts';
+import { complaintOf, type LocalTools } from './local-tools.ts';
+
+/** A chart as an archive on the workstation. */
+export class PackedChart {
+  readonly #inputs: AddonInputs;
+  readonly #localTools: LocalTools;
+  readonly path: string;
+
+  constructor(inputs: AddonInputs, localTools: LocalTools, path: string) {
+    this.#inputs = inputs;
+    this.#localTools = localTools;
+    this.path = path;
+  }
+
+  helm(words: readonly string[], secrets: AddonInputs['secrets'] = this.#inputs.secrets): Promise<ProgramResult> {
+    const { entry, values } = this.#inputs;
+    const all: Values = merged(values, secretTree(secrets));
+    return this.#localTools.run(
+      'helm',
+      [...words, entry.name, this.path, `--namespace=${entry.namespace}`, '--values=-'],
+      JSON.stringify(all),
+    );
+  }
+
+  objectsOf({ stdout }: ProgramResult): readonly ApiObject[] {
+    return parseObjects(stdout, { addon: this.#inputs.entry.name, file: 'the rendered chart' });
+  }
+
+  async version(): Promise<string> {
+    const { stdout } = await this.#localTools.run('helm', ['show', 'chart', this.path]);
+    return textOf(below(parseDocuments(stdout, { addon: this.#inputs.entry.name, file: 'Chart.yaml' })[0], 'version'));
+  }
+}
+
+export async function pack(inputs: AddonInputs, localTools: LocalTools): Promise<PackedChart> {
+  const { entry, files, remote } = inputs;
+  const folder = await localTools.folder();
+  const path = entry.from.at === 'local' ? entry.from.path : '';
+  const archive = (await remote?.bytes()) ?? files.get(path);
+  if (archive !== undefined) await writeFile(join(folder, 'chart.tgz'), archive);
+  else {
+    const result = await localTools.run('helm', ['package', path, `--destination=${folder}`]);
+    const hint = result.stderr.includes('missing in charts/') && { hint: `run helm dependency build ${path}` };
+    if (result.exitCode !== 0)
+      throw invalidAddon(entry.name, `${path} is not a chart that Helm can pack`, {
+        details: complaintOf(result),
+        ...hint,
+      });
+  }
+  const [file = ''] = await readdir(folder);
+  return new PackedChart(inputs, localTools, join(folder, file));
+}
