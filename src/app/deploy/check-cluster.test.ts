@@ -96,26 +96,29 @@ it('lets machines pass that are ready, with what could not be checked', async ()
     tries: 8,
   }));
 
-it('ends as apply would: 5 for an error and for a warning without consent, 0 with it, 4 for a machine that is off', async () => {
-  expect(await check({ user: 1000 })).toMatchObject({
-    exitCode: 5,
-    ok: false,
-    codes: ['root-rights-missing'],
-    next: 'fix the errors and run the command again',
-  });
-  expect(await check({ swap: 2 })).toMatchObject({
-    exitCode: 5,
-    codes: ['swap-on'],
-    next: 'fix the warnings. To continue despite the warnings, add --allow swap-on=w-1',
-  });
-  expect(await check({ swap: 2 }, [{ code: 'swap-on' }])).toMatchObject({
-    exitCode: 0,
-    ok: true,
-    codes: ['swap-on'],
-    next: undefined,
-  });
-  expect(await check(OFF)).toMatchObject({ exitCode: 4, codes: ['machine-not-reached'] });
-});
+it(
+  'ends as apply would: 5 for an error and for a warning without consent, ' + '0 with it, 4 for a machine that is off',
+  async () => {
+    expect(await check({ user: 1000 })).toMatchObject({
+      exitCode: 5,
+      ok: false,
+      codes: ['root-rights-missing'],
+      next: 'fix the errors and run the command again',
+    });
+    expect(await check({ swap: 2 })).toMatchObject({
+      exitCode: 5,
+      codes: ['swap-on'],
+      next: 'fix the warnings. To continue despite the warnings, add --allow swap-on=w-1',
+    });
+    expect(await check({ swap: 2 }, [{ code: 'swap-on' }])).toMatchObject({
+      exitCode: 0,
+      ok: true,
+      codes: ['swap-on'],
+      next: undefined,
+    });
+    expect(await check(OFF)).toMatchObject({ exitCode: 4, codes: ['machine-not-reached'] });
+  },
+);
 
 it.each([{ code: 'nonsense' }, { code: 'swap-on', node: 'nobody' }])(
   'refuses a consent that names nothing before it looks: %j',

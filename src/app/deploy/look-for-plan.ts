@@ -93,6 +93,7 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   };
 }
 
+/** After a look at only some machines, this may run the planner: only a plan shows whether others have work too. */
 function concernsOthers(
   { input, looked }: BeforeLook,
   snapshot: Snapshot,

@@ -136,6 +136,7 @@ async function planAfterLook(
   const { input, given: secrets } = addons;
   const { snapshot } = input;
 
+  // This run makes the plan. Earlier runs of the planner decide what to observe or fetch, so they lack these inputs.
   const answer = planDeploy({ ...input, aside, ignoredChecks, artifacts: artifactRefsOf(addons.obtained, published) });
   const { refused, removals, unstarted, changes } = answer;
   refuseWhatCannotBe(loaded, snapshot, answer);
@@ -229,6 +230,7 @@ async function obtainArtifacts(
   const wanted = wantedBy(look.input, needed, source);
   const missing = await source.countMissing(wanted);
   if (missing === 0) return { obtained: await source.obtain(wanted), look };
+  // This run of the planner only gives refusals. Its plan lacks the artifacts, and is old after the download.
   refuseWhatCannotBe(loaded, look.input.snapshot, planDeploy({ ...look.input, aside: look.aside }));
   context.onProgress(gettingWords(missing, source, wanted));
   const obtained = await source.obtain(wanted);

@@ -34,6 +34,7 @@ export async function withAddons(
   )
     return { input, obtained, given: secrets, changes: [], consents: [], pins: [] };
   // These reasons need no download, and explain more than what a chart would say about the same change.
+  // The real plan needs the rendered charts, so the planner runs here without them, only for its refusals.
   refuseWhatCannotBe(loaded, input.snapshot, planDeploy({ ...input, aside }));
   const { work, snapshot, images, given, ...rest } = await addonsForPlan(input, context);
   return {

@@ -12,7 +12,7 @@ import type { Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { applyPart, partContext, removePart } from './part-actions.ts';
 import { planDnsSettings } from './plan-dns-settings.ts';
-import { coreDnsGoals } from './plan-kubeadm-addons.ts';
+import { coreDnsGoals } from './plan-kubeadm-built-ins.ts';
 import { digestOf } from './objects-action.ts';
 
 /** Records the applied settings in the cluster. Later runs compare the file with them. */
@@ -45,7 +45,7 @@ function planNetwork(planning: Planning, context: PartContext, needs: readonly D
   });
 }
 
-interface AddonNeeds {
+interface BuiltInNeeds {
   readonly api: readonly DraftNeed[];
   readonly kubeProxy: SomeStep;
   /** Members import the archive of an add-on first. Nodes that join have it by then. */
@@ -59,12 +59,12 @@ export interface BuiltInSteps {
 }
 
 /**
- * Drafts the pod network and the add-ons, and removes those that are switched off. They start while nodes still join.
+ * Drafts the pod network and the other built-ins, and removes those that are switched off. They start while nodes still join.
  */
-export function planAddons(
+export function planBuiltIns(
   planning: Planning,
   nodes: readonly NodeContext[],
-  { api, kubeProxy, images }: AddonNeeds,
+  { api, kubeProxy, images }: BuiltInNeeds,
 ): BuiltInSteps {
   const { parts, board } = planning;
   const context = partContext(planning, nodes);

@@ -108,11 +108,8 @@ function patchOf({ replicas, resources }: Size, fields: string): string {
     spec: { containers: [{ name: 'coredns', resources: { $patch: 'replace', ...resources } }] },
   };
   const spec = { replicas, template };
-  return `${JSON.stringify(
-    { metadata: { annotations: { [DNS_FIELDS_ANNOTATION]: fields === '' ? null : fields } }, spec },
-    undefined,
-    2,
-  )}\n`;
+  const metadata = { annotations: { [DNS_FIELDS_ANNOTATION]: fields === '' ? null : fields } };
+  return `${JSON.stringify({ metadata, spec }, undefined, 2)}\n`;
 }
 
 function wordsOf(field: (typeof FIELDS)[number], now: CoreDnsState, dns: DnsSettings): string {

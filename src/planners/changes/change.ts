@@ -85,7 +85,7 @@ const CLAIMED_SETTINGS: readonly string[] = [
   'spec.kubeProxy.config.',
   // deploy/phases/switch-kube-proxy.ts
   'spec.kubeProxy.mode',
-  // addons/plan-addons.ts
+  // built-ins/plan-built-ins.ts
   'spec.addons.',
   // Every planner reads `Planning.defaults`.
   'spec.defaults',

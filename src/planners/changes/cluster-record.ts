@@ -92,7 +92,7 @@ export function appliedSettings(board: DraftBoard): AppliedSettings | undefined 
 }
 
 /** Entries that exist but cannot be read, so the file cannot be compared with them. */
-export function brokenEntries(board: DraftBoard): readonly { readonly configMap: string; readonly entry: string }[] {
+export function brokenRecords(board: DraftBoard): readonly { readonly configMap: string; readonly entry: string }[] {
   return [
     ...(held(board, CONFIGURATION, isConfiguration).isBroken ? [CONFIGURATION] : []),
     ...(held(board, SETTINGS, isAppliedSettings).isBroken ? [SETTINGS] : []),

@@ -10,7 +10,7 @@ import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { settingsTree } from '../documents/shared-text.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, ClusterChange } from './change.ts';
-import { appliedSettings, brokenEntries, defaultsOfCluster, heldConfiguration } from './cluster-record.ts';
+import { appliedSettings, brokenRecords, defaultsOfCluster, heldConfiguration } from './cluster-record.ts';
 import { nodeSettingChanges, sharedFlagChanges, shownSetting, type Compared } from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
 import { sansOfNodes } from './sans-of-nodes.ts';
@@ -30,7 +30,7 @@ export function listChanges(
   if (!isRunning) return nodesOfBeginning(cluster, board);
   const applied = appliedSettings(board);
   const changes = [
-    ...brokenEntries(board).map(unreadable),
+    ...brokenRecords(board).map(unreadable),
     ...configurationChanges(cluster.wide, board),
     ...(applied === undefined ? [] : settingChanges(cluster.wide, applied)),
     ...dnsAddressChange(cluster.wide, applied, board),
@@ -39,7 +39,7 @@ export function listChanges(
     ...kubeProxyModeChange(cluster.wide, board),
     ...sansOfNodes(cluster.wide, board),
     ...nodeChanges(cluster, board),
-    ...addonChanges(cluster.wide, board),
+    ...builtInChanges(cluster.wide, board),
     ...nodeSettingChanges(cluster, board),
   ];
   return [...versionChange(cluster, board, changes), ...changes];
@@ -111,18 +111,11 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
     ['spec.controlPlane.certSANs', [...wide.certSANs].sort(), [...(now.apiServer?.certSANs ?? [])].sort()],
     ...sharedFlagChanges(wide, now, defaultsOfCluster(board)),
   ];
-  return compared.flatMap(([field, wanted, found, why]) =>
-    canonicalJson(wanted) === canonicalJson(found ?? null)
-      ? []
-      : [
-          setting(
-            field,
-            wanted,
-            found,
-            why && `the file has ${shownSetting(wanted)}, the cluster has ${shownSetting(found)}: ${why}`,
-          ),
-        ],
-  );
+  return compared.flatMap(([field, wanted, found, why]) => {
+    if (canonicalJson(wanted) === canonicalJson(found ?? null)) return [];
+    const refusal = why && `the file has ${shownSetting(wanted)}, the cluster has ${shownSetting(found)}: ${why}`;
+    return [setting(field, wanted, found, refusal)];
+  });
 }
 
 /** Compares in both directions: a setting that was removed from the file is a change too. */
@@ -204,7 +197,7 @@ const workloadKey = (workload: string) =>
 const isInstalled = (board: DraftBoard, part: Part): boolean =>
   board.read(undefined, workloadKey(mainWorkloadOf(part))) === true;
 
-function addonChanges(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
+function builtInChanges(wide: ClusterWide, board: DraftBoard): readonly ClusterChange[] {
   const { unwanted } = partsOf({ wide, defaults: withAsked(defaultsOfCluster(board), wide.defaults) });
   return unwanted.flatMap((addon) =>
     addon.key !== undefined &&

@@ -88,8 +88,8 @@ function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): N
   const rejoins = (what: string): Rejoins => ({ change: 'rejoins', node: name, role: roleOf(member), to: name, what });
   if (internalIPs.length > 0 && address !== undefined)
     return rejoins(`the file has the address ${address}, the cluster has ${internalIPs.join(', ')}`);
-  const otherRole =
-    `it is a ${role.replace('-', ' ')} in the file, ` + `and a ${roleOf(member).replace('-', ' ')} in the cluster`;
+  const wantedRole = role.replace('-', ' ');
+  const otherRole = `it is a ${wantedRole} in the file, and a ${roleOf(member).replace('-', ' ')} in the cluster`;
   // An interrupted join may leave a control plane without its label. `apply` finishes that join.
   if (isControlPlane && role === 'worker') return rejoins(otherRole);
   const reading = board.reading(toHostId(name));

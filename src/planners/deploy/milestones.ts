@@ -45,8 +45,8 @@ export interface Milestones {
   /** The last proof of each node's identity. */
   readonly proofs: StepsByNode;
   readonly kubeProxy: SomeStep;
-  readonly addons: BuiltInSteps;
-  readonly entries: AddonSteps;
+  readonly builtIns: BuiltInSteps;
+  readonly addons: AddonSteps;
   /** Waits until the cluster works. */
   readonly ready: SomeStep;
   /** Lists the addresses for which kubelets get certificates. */

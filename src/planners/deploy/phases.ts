@@ -8,7 +8,7 @@ import { encryptSecrets } from './phases/encrypt-secrets.ts';
 import { finishNodes } from './phases/finish-nodes.ts';
 import { openFirewalls, closeFirewalls } from './phases/firewalls.ts';
 import { installBuiltIns } from './phases/install-built-ins.ts';
-import { installNetworkEntries, installAddons } from './phases/install-addons.ts';
+import { installNetworkAddons, installAddons } from './phases/install-addons.ts';
 import { join } from './phases/join.ts';
 import { prepare } from './phases/prepare.ts';
 import { rejoin } from './phases/rejoin.ts';
@@ -46,7 +46,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(create)
     .next(serveApi)
     .next(installBuiltIns)
-    .next(installNetworkEntries)
+    .next(installNetworkAddons)
     .next(changeSettings)
     .next(switchKubeProxy)
     .next(announceMoves)

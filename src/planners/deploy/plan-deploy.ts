@@ -5,7 +5,7 @@ import { joinProbes } from '../../facts/join-state.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
-import { contextOf, type Cluster, type ClusterWide } from '../../model/cluster.ts';
+import { contextOf, type Cluster, type ClusterWide, type ClusterNode } from '../../model/cluster.ts';
 import { ALL_FEATURES, NO_FEATURES, withAsked, type Features } from '../../model/features.ts';
 import { partsOf, type Parts } from '../../parts/parts-of.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -13,11 +13,10 @@ import type { AddonWork } from '../planning/addon-work.ts';
 import type { ArtifactRefs } from '../planning/artifact-refs.ts';
 import type { Change, Unsupported } from '../changes/change.ts';
 import { sortChanges } from '../changes/sort-changes.ts';
-import type { LeftOut, Removal } from '../changes/departures.ts';
+import { type LeftOut, type Removal, addressOf } from '../changes/departures.ts';
 import { defaultsOfCluster } from '../changes/cluster-record.ts';
 import { listChanges } from '../changes/list-changes.ts';
 import { checkQuorum, expectedMembers, type QuorumNotes } from '../changes/check-quorum.ts';
-import { departureWarnings } from '../removal/departure-warnings.ts';
 import { departuresOf } from './deployment.ts';
 import { planPhases } from './phases.ts';
 import type { DraftBoard, RefusedStep } from '../board/draft-board.ts';
@@ -265,4 +264,29 @@ export function plansEtcdBridge({
   const contexts = cluster.nodes.map((node) => contextOf(cluster, node));
   const { board } = beginBoard(input, contexts);
   return contexts.some((context) => needsEtcdBridge(board, context, release));
+}
+
+/**
+ * Lines about what stops working or is lost when nodes leave.
+ * Call it before the drafts, because they change the predicted facts.
+ */
+function departureWarnings(
+  board: DraftBoard,
+  removals: readonly Removal[],
+  nodes: readonly ClusterNode[],
+): readonly string[] {
+  return removals.flatMap((removal) => ofKubeconfigs(board, removal, nodes));
+}
+
+function ofKubeconfigs(board: DraftBoard, { node, role }: Removal, nodes: readonly ClusterNode[]): readonly string[] {
+  const old = role === 'control-plane' ? addressOf(board, node) : undefined;
+  if (
+    old === undefined ||
+    nodes.some((each) => each.role === 'control-plane' && each.address.openFor(each.name) === old)
+  )
+    return [];
+  return [
+    `kubeconfigs with the address ${old} of ${node} stop working. ` +
+      'Get a new one afterwards with kubewright kubeconfig --merge, or --out FILE',
+  ];
 }

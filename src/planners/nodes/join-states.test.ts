@@ -150,16 +150,19 @@ describe('a join that died', () => {
     expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
   });
 
-  it('has its member removed before its Node, both through another control plane, before anything of it is wiped', () => {
-    const { plan: made } = plan(died('cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }));
-    const forget = made.steps.find(({ id }) => id === 'cp-2/forget-join');
-    expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
-    expect(forget?.on).not.toEqual({ hostId: 'cp-2' });
-    expect(made.steps.find(({ id }) => id === 'cp-2/clean')?.needs).toContainEqual({
-      step: 'cp-2/forget-join',
-      when: 'succeeded',
-    });
-  });
+  it(
+    'has its member removed before its Node, both through another control ' + 'plane, before anything of it is wiped',
+    () => {
+      const { plan: made } = plan(died('cp-2', { files: etcdJoined, node: true, member: { isLearner: true } }));
+      const forget = made.steps.find(({ id }) => id === 'cp-2/forget-join');
+      expect(forget?.actions.map(({ action }) => action.kind)).toEqual(['member-absent', 'node-absent']);
+      expect(forget?.on).not.toEqual({ hostId: 'cp-2' });
+      expect(made.steps.find(({ id }) => id === 'cp-2/clean')?.needs).toContainEqual({
+        step: 'cp-2/forget-join',
+        when: 'succeeded',
+      });
+    },
+  );
 });
 
 describe('a join whose kubelet came to its end without kubeadm', () => {

@@ -59,26 +59,23 @@ export function planJoin(
     return { join: turns.refuse(joinId(context), hostIdOfNode(context), 'the machine could not be checked') };
   const cleaned = planClean(planning, context, forgotten);
   const joinsEtcd = isControlPlane(context);
+  const actions: Planned<Action>[] = [];
+  if (joinsEtcd) {
+    actions.push(...secretActions(planning));
+    if (areMoving || mayConnectFromOtherAddress(planning, context))
+      actions.push(...peerCertificateToJoin(planning, context));
+  }
+  const config = joinContent(planning, context, traits);
+  const ofWorker = !joinsEtcd && { firstImages: firstImages(planning) };
+  actions.push(goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config, ...ofWorker }));
+  actions.push(...modeActions(node.role, planning.defaults));
   const join = turns.require({
     id: joinId(context),
     title: `join as a ${joinsEtcd ? 'control plane' : 'worker'}`,
     on: { hostId: hostIdOfNode(context) },
     needs: [...after(prepared?.images, prepared?.programs, forgotten, cleaned), ...needs],
     gates: joinsEtcd ? [{ gate: 'etcd-joinable', deadlineMs: QUORUM_DEADLINE_MS }] : [],
-    actions: [
-      ...(joinsEtcd ? secretActions(planning) : []),
-      ...(joinsEtcd && (areMoving || mayConnectFromOtherAddress(planning, context))
-        ? peerCertificateToJoin(planning, context)
-        : []),
-      goal({
-        kind: 'kubeadm-join',
-        node: node.name,
-        role: node.role,
-        config: joinContent(planning, context, traits),
-        ...(!joinsEtcd && { firstImages: firstImages(planning) }),
-      }),
-      ...modeActions(node.role, planning.defaults),
-    ],
+    actions,
   });
   return isPlanned(join) ? { join, proof: turns.addMeans(identityProof(context)) } : { join };
 }

@@ -90,39 +90,42 @@ it('in a cluster with records, annotations are not read at all', () => {
   expect(settingsOf(attacked)).toEqual([]);
 });
 
-it('the annotations of an earlier version count once: what has left the file goes from the node, and so do they', () => {
-  const before = withNode(asBefore(running), 'w-1', {
-    labels: { disk: 'fast', old: '1', theirs: '1' },
-    taints: [GPU],
-    annotations: { ...annotated('disk,old', 'gpu:NoExecute'), other: 'x' },
-  });
-  const wanted = clusterWith({ labels: { disk: 'fast' } });
-  const [action, ...others] = settingsOf(before, wanted);
-  expect(others).toEqual([]);
-  expect(action).toMatchObject({
-    node: 'w-1',
-    dropLabels: ['old'],
-    dropTaints: ['gpu:NoExecute'],
-    dropsAnnotations: true,
-  });
-  expect(kindOf(action!).details().command).toContain(
-    'annotate node w-1 kubewright.dev/labels- kubewright.dev/taints-',
-  );
-  const after = settle(foldPlan(planDeploy(inputFor(wanted, before)).plan, before));
-  expect(after.cluster).toMatchObject({
-    value: {
-      nodes: {
-        'w-1': {
-          labels: { disk: 'fast', theirs: '1' },
-          taints: [],
-          annotations: { other: 'x' },
-          record: recordOf('disk', ''),
+it(
+  'the annotations of an earlier version count once: what has left the ' + 'file goes from the node, and so do they',
+  () => {
+    const before = withNode(asBefore(running), 'w-1', {
+      labels: { disk: 'fast', old: '1', theirs: '1' },
+      taints: [GPU],
+      annotations: { ...annotated('disk,old', 'gpu:NoExecute'), other: 'x' },
+    });
+    const wanted = clusterWith({ labels: { disk: 'fast' } });
+    const [action, ...others] = settingsOf(before, wanted);
+    expect(others).toEqual([]);
+    expect(action).toMatchObject({
+      node: 'w-1',
+      dropLabels: ['old'],
+      dropTaints: ['gpu:NoExecute'],
+      dropsAnnotations: true,
+    });
+    expect(kindOf(action!).details().command).toContain(
+      'annotate node w-1 kubewright.dev/labels- kubewright.dev/taints-',
+    );
+    const after = settle(foldPlan(planDeploy(inputFor(wanted, before)).plan, before));
+    expect(after.cluster).toMatchObject({
+      value: {
+        nodes: {
+          'w-1': {
+            labels: { disk: 'fast', theirs: '1' },
+            taints: [],
+            annotations: { other: 'x' },
+            record: recordOf('disk', ''),
+          },
         },
       },
-    },
-  });
-  expect(planDeploy(inputFor(wanted, after)).plan.steps).toEqual([]);
-});
+    });
+    expect(planDeploy(inputFor(wanted, after)).plan.steps).toEqual([]);
+  },
+);
 
 it('what has left the file goes from the node by its record', () => {
   const recorded = withNode(running, 'w-1', {

@@ -95,7 +95,7 @@ export interface PodTakers {
   /** Nodes that stay in the cluster as they are. */
   readonly members: readonly string[];
   readonly labels: StepsByNode;
-  readonly addons: readonly SomeStep[];
+  readonly builtIns: readonly SomeStep[];
 }
 
 interface RemovalOrder extends RemovalBasis {
@@ -121,40 +121,48 @@ export interface RemovalSteps {
   readonly forgotten?: StepHandle;
 }
 
-const NO_TAKERS: PodTakers = { members: [], labels: new Map(), addons: [] };
+const NO_TAKERS: PodTakers = { members: [], labels: new Map(), builtIns: [] };
 
 /**
  * Pods move only when new nodes can take them, and all planned labels are set.
  * A node that is not Ready does not wait: its pods serve nobody, and the cluster may have no network plugin yet.
  */
+function awaitTakers(
+  board: DraftBoard,
+  node: string,
+  takers: PodTakers,
+  needs: readonly DraftNeed[],
+): readonly DraftNeed[] {
+  const unawaited = unawaitedNodes(board, takers.members);
+  const labelSteps = [...takers.members, ...unawaited].map((name) => takers.labels.get(name));
+  const labelled = after(...labelSteps.filter(isPlanned));
+  if (unawaited.length === 0 && labelled.length === 0) return [];
+  if (board.read(undefined, isReadyKey(node)) !== true) return [];
+  // New nodes may need the built-ins to become Ready. A wait would keep a single control plane from installing them.
+  const installed = after(...takers.builtIns.filter(isPlanned));
+  const awaits = offerAwaits(board, unawaited, [...needs, ...labelled, ...installed]);
+  return [...labelled, ...after(...awaits)];
+}
+
 function planDrain(
   board: DraftBoard,
   { node, hostId, health }: Removal,
   needs: readonly DraftNeed[],
   { takers = NO_TAKERS, rules }: RemovalOrder,
 ): StepHandle {
-  const unawaited = unawaitedNodes(board, takers.members);
-  const labels = after(...[...takers.members, ...unawaited].map((name) => takers.labels.get(name)).filter(isPlanned));
-  const waits = unawaited.length + labels.length > 0 && board.read(undefined, isReadyKey(node)) === true;
-  // New nodes may need the add-ons to become Ready, and a wait would keep a single control plane from installing them.
-  const first = waits
-    ? [
-        ...labels,
-        ...after(...offerAwaits(board, unawaited, [...needs, ...labels, ...after(...takers.addons.filter(isPlanned))])),
-      ]
-    : [];
+  const takersReady = [...needs, ...awaitTakers(board, node, takers, needs)];
   // The conditions may not hold because of this node, if it is sick or an earlier run has begun to drain it.
   const conditions = conditionsDraft(rules, `${node}/conditions-for-removal`, node);
   const isAwaited =
     conditions !== undefined && health === 'healthy' && board.read(undefined, isUntouchedKey(node)) === true;
-  const held = isAwaited ? board.offerMeans({ ...conditions, needs: [...needs, ...first] }) : undefined;
+  const held = isAwaited ? board.offerMeans({ ...conditions, needs: takersReady }) : undefined;
   const drain = drainDraft(rules, {
     id: `${node}/drain`,
     node,
     pool: controlPlanesBut(hostId),
     ...(health !== 'healthy' && { isCutOff: true }),
   });
-  return board.add({ ...drain, needs: [...needs, ...first, ...after(held)] });
+  return board.add({ ...drain, needs: [...takersReady, ...after(held)] });
 }
 
 /**
@@ -170,24 +178,19 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   const others = { anyOf: controlPlanesBut(hostId) } as const;
   const hasMachine = hostTraces(board.reading(hostId)) === 'some';
   const drain = hasMachine && needsDrain(removal) ? planDrain(board, removal, beforeDrain, order) : undefined;
-  const member =
-    order.downMembers.get(node) ??
-    planMember(board, removal, { needs, saved, drain, isOrderly: hasMachine && !isDown(removal) });
+  const isOrderly = hasMachine && !isDown(removal);
+  const member = order.downMembers.get(node) ?? planMember(board, removal, { needs, saved, drain, isOrderly });
+  const outOfEtcd = [...needs, ...after(drain, member?.step)];
+
   const rejoins = successor !== undefined && hostId === toHostId(successor);
-  const reset = hasMachine
-    ? planMachineReset(board, { node, hostId, needs: [...needs, ...after(drain, member?.step)], rejoins }).step
-    : undefined;
+  const reset = hasMachine ? planMachineReset(board, { node, hostId, needs: outOfEtcd, rejoins }).step : undefined;
   const stopped = [...needs, ...after(member?.step, reset)];
+
   // A silent kubelet confirms no unmounts either.
-  const freed =
-    health === 'healthy'
-      ? undefined
-      : board.add({ ...freeDraft(node, SILENT_DEADLINE_MS), on: others, needs: stopped });
-  const forgotten = board.add({
-    ...forgetDraft(node),
-    on: others,
-    needs: [...stopped, ...after(freed, removal.abandoned === undefined ? undefined : order.departed)],
-  });
+  const freeing = { ...freeDraft(node, SILENT_DEADLINE_MS), on: others, needs: stopped };
+  const freed = health === 'healthy' ? undefined : board.add(freeing);
+  const recorded = removal.abandoned === undefined ? undefined : order.departed;
+  const forgotten = board.add({ ...forgetDraft(node), on: others, needs: [...stopped, ...after(freed, recorded)] });
   return { removal, drain, member, reset, forgotten };
 }
 
@@ -241,13 +244,14 @@ export function planDownMembers(
   removals: readonly Removal[],
   { notes, saved }: Pick<RemovalBasis, 'notes' | 'saved'>,
 ): RemovalBasis['downMembers'] {
-  const members = new Map(
-    removals.map((removal) => [
-      removal.node,
-      mayLeave(board, removal, notes) ? planMember(board, removal, { needs: [], saved, isOrderly: false }) : undefined,
-    ]),
-  );
-  board.hold(after(...[...members.values()].map((member) => member?.step)));
+  const members = new Map<string, LeavingMember | undefined>();
+  for (const removal of removals) {
+    const isPermitted = mayLeave(board, removal, notes);
+    const member = isPermitted ? planMember(board, removal, { needs: [], saved, isOrderly: false }) : undefined;
+    members.set(removal.node, member);
+  }
+  const steps = [...members.values()].map((member) => member?.step);
+  board.hold(after(...steps));
   return members;
 }
 
@@ -270,27 +274,21 @@ function planMember(
   const peerURL = parseReported('server', board.read(undefined, peerOf(node)));
   if (peerURL === undefined) return undefined;
   const gates = [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }] as const;
-  const givenUp =
-    board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active'
-      ? [goal({ kind: 'address-given-up', node })]
-      : [];
+  const runsKeepalived = board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active';
+  const giveUp = goal({ kind: 'address-given-up', node });
+  const retire = goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) });
   const retirement: Draft = {
     id: `${node}/retire`,
     title: 'hand over leadership and stop the control plane',
     on: { hostId },
     needs: [...needs, ...after(drain)],
     gates,
-    actions: [
-      ...givenUp,
-      goal({ kind: 'control-plane-retired', node, ...(health === 'kubelet-silent' && { isSilent: true }) }),
-    ],
+    actions: runsKeepalived ? [giveUp, retire] : [retire],
   };
   const retired = isOrderly ? board.add(retirement) : undefined;
   const address = new URL(peerURL).hostname;
-  const [endpoint, member] = [
-    goal({ kind: 'endpoint-absent', node, address }),
-    goal({ kind: 'member-absent', node, peerURL }),
-  ];
+  const endpoint = goal({ kind: 'endpoint-absent', node, address });
+  const member = goal({ kind: 'member-absent', node, peerURL });
   const step = board.add({
     id: `${node}/leave-etcd`,
     title: `remove ${node} from etcd`,

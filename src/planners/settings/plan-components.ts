@@ -106,20 +106,11 @@ export function planComponent(
     health: healthOf(component, context, command),
   };
   const change = [...fileActions(planning, context, component), goal(settings)];
-  return turns.add({
-    id,
-    title: `change the settings of ${program}`,
-    on: { hostId },
-    actions:
-      component === 'apiServer'
-        ? [
-            ...earlier.flatMap((other) => podsProof(board, other)),
-            ...change,
-            servingProof(context),
-            ...podsProof(board, context),
-          ]
-        : change,
-  });
+  const step = { id, title: `change the settings of ${program}`, on: { hostId } };
+  if (component !== 'apiServer') return turns.add({ ...step, actions: change });
+  const proofsOfEarlier = earlier.flatMap((other) => podsProof(board, other));
+  const ownProofs = [servingProof(context), ...podsProof(board, context)];
+  return turns.add({ ...step, actions: [...proofsOfEarlier, ...change, ...ownProofs] });
 }
 
 /**

@@ -14,15 +14,15 @@ import { Turns } from '../board/turns.ts';
 import { identityProof } from '../nodes/join.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import { joinStateOf, isControlPlane, servingNodes, type Planning } from '../planning/planning.ts';
-import { CONTROL_PLANES, controlPlanesBut } from '../board/step-types.ts';
-import { agreementGate } from './agreement-gate.ts';
+import { CONTROL_PLANES, controlPlanesBut, type Gate } from '../board/step-types.ts';
 import { bridgeEtcd } from './bridge-etcd.ts';
 import { hasOtherVersion, runsOtherKubelet } from '../planning/other-versions.ts';
 import { offerSnapshot } from '../nodes/save-etcd.ts';
-import { upgradeAddons } from './upgrade-addons.ts';
+import { upgradeBuiltIns } from './upgrade-built-ins.ts';
 import { hasNewPods, proveAgain, upgradeControlPlane, refuseUpgrade } from './upgrade-control-plane.ts';
 import { kubeletUpgrade } from './upgrade-kubelet.ts';
 import { rollOut } from '../drains/roll-out.ts';
+import { clusterKey } from '../../facts/keys.ts';
 
 /** What the user has chosen for an upgrade. */
 export interface UpgradeChoices {
@@ -63,7 +63,12 @@ export function planUpgrade(
   const upgraded = upgradeControlPlanes(planning, controlPlanes, needs);
   const ends = [...upgraded, ...present(retire(upgraded))];
   const turns = new Turns(planning.board, { needs: [...(upgraded.length === 0 ? needs : []), ...after(...ends)] });
-  upgradeAddons(planning, contexts, turns, controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)]);
+  upgradeBuiltIns(
+    planning,
+    contexts,
+    turns,
+    controlPlanes.length === 0 ? [] : [agreementGate(planning, controlPlanes)],
+  );
   const workers = members.filter(
     (context) => !isControlPlane(context) && (until === undefined || context.node.name === until),
   );
@@ -123,4 +128,23 @@ function upgradeControlPlanes(
     [proven] = turns.last();
   }
   return turns.last();
+}
+
+/** A member that has just started may need a moment to answer. */
+const DEADLINE_MS = 60_000;
+
+const registeredKey = clusterKey(
+  'control planes with a Node object',
+  ({ nodes }) => Object.values(nodes).flatMap(({ name, isControlPlane }) => (isControlPlane ? [name] : [])),
+  (names) => names.join(' '),
+);
+
+/** Stops an upgrade if the new etcd of the control plane before has other members than the rest. */
+function agreementGate({ board }: Planning, controlPlanes: readonly NodeContext[]): Gate {
+  return {
+    gate: 'etcd-agreed',
+    nodes: controlPlanes.map(({ node }) => node.name),
+    registered: board.read(undefined, registeredKey) ?? [],
+    deadlineMs: DEADLINE_MS,
+  };
 }

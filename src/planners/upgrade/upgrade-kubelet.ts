@@ -5,7 +5,8 @@ import { minorsBetween } from '../../model/kubernetes-version.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import type { Rollout } from '../drains/roll-out.ts';
-import { kubeletPrograms, runtimeActions } from '../machine/prepare.ts';
+import { kubeletPrograms } from '../machine/program-actions.ts';
+import { runtimeActions } from '../machine/prepare-actions.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
@@ -13,6 +14,8 @@ import { runsOtherKubelet } from '../planning/other-versions.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
 import { keepingPods } from '../nodes/keeping-pods.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
+import type { Action } from '../../actions/action.ts';
+import type { Planned } from '../../plan/plan.ts';
 
 /**
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods
@@ -51,17 +54,22 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
     title: `upgrade the kubelet to ${version}`,
     on: { hostId: hostIdOfNode(context) },
     disrupts,
-    actions: keepingPods(name, [
-      ...(role === 'worker'
-        ? [means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) })]
-        : []),
-      ...kubeletPrograms(planning, context),
-      // An earlier run has upgraded this control plane, and the file has changed since.
-      // The new kubelet may not start with the old settings.
-      ...(role === 'control-plane' ? settingsReader(planning)(context) : []),
-      goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs: kubeletInputs(wide), onChange: 'restart' }),
-      goal({ kind: 'kubelet-version', node: name, version }),
-      ...(role === 'control-plane' ? [upgradeProof(planning, context)] : []),
-    ]),
+    actions: keepingPods(name, kubeletActions(planning, context, version)),
   });
+}
+
+function kubeletActions(planning: Planning, context: NodeContext, version: string): readonly Planned<Action>[] {
+  const { name, role } = context.node;
+  const actions: Planned<Action>[] = [];
+  if (role === 'worker')
+    actions.push(means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) }));
+  actions.push(...kubeletPrograms(planning, context));
+  // An earlier run has upgraded this control plane, and the file has changed since.
+  // The new kubelet may not start with the old settings.
+  if (role === 'control-plane') actions.push(...settingsReader(planning)(context));
+  const inputs = kubeletInputs(planning.wide);
+  actions.push(goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart' }));
+  actions.push(goal({ kind: 'kubelet-version', node: name, version }));
+  if (role === 'control-plane') actions.push(upgradeProof(planning, context));
+  return actions;
 }

@@ -14,7 +14,7 @@ import { readAuthority } from '../../../planners/deploy/read-authority.ts';
 import { planNodeSettings } from '../../../planners/nodes/plan-node-settings.ts';
 import { planTidy } from '../../../planners/nodes/plan-tidy.ts';
 import { restartDigest } from '../../../planners/settings/restart-workload.ts';
-import { planEncryption } from '../../../planners/encryption/adopt-encryption.ts';
+import { planEncryption } from '../../../planners/encryption/enable-encryption.ts';
 import { planKubeProxySettings } from '../../../planners/settings/plan-kube-proxy.ts';
 import { documentChange } from '../../../planners/settings/plan-shared-document.ts';
 import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';

@@ -17,7 +17,8 @@ import { artifactsOf, hostIdOfNode, isControlPlane, type Planning } from '../../
 import { HOSTS_FILE, endpointsIn, hostsText, withLocalhost } from '../../../planners/files/system.ts';
 import { fileOfNode } from '../../../planners/machine/file-of-node.ts';
 import { artifactRef, blobOf } from '../../../planners/planning/artifact-refs.ts';
-import { actionsOrObstacle, imageActions } from '../../../planners/machine/prepare.ts';
+import { imageActions } from '../../../planners/machine/prepare.ts';
+import { actionsOrObstacle } from '../../../planners/machine/prepare-actions.ts';
 import type { AdoptedNode, Adoption } from './adoption.ts';
 import { serversOf } from '../../../adoptable/plan/etcd-move.ts';
 import { balancersOf, getsEtcdPod, hasEtcdUnit } from '../../../adoptable/plan/found-cluster.ts';

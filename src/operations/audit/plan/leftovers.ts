@@ -1,8 +1,8 @@
-import { workloadPods } from './workload-pods.ts';
 import { CONTROL_PLANES, goal, type Draft } from '../../../planners/board/step-types.ts';
 import { hostIdOfMachine, repairsOf, type RepairPlanning } from './repair-planning.ts';
 import { restartDigest, restartOfWorkload, rolledOut } from '../../../planners/settings/restart-workload.ts';
 import { rolloutObstacle } from './rollout-obstacle.ts';
+import type { AuditView } from '../rules/audit-view.ts';
 
 /**
  * Drafts independent repairs, which come last: files and tokens that were left behind, variables of workloads, and
@@ -72,4 +72,13 @@ function planTokens(planning: RepairPlanning): void {
     on: { anyOf: CONTROL_PLANES },
     actions: [goal({ kind: 'tokens-absent', ids })],
   });
+}
+
+/** Names of the pods of a workload in kube-system, sorted. */
+function workloadPods({ cluster }: Pick<AuditView, 'cluster'>, workload: string): readonly string[] {
+  const name = workload.split('/').at(-1) ?? '';
+  return (cluster?.pods ?? [])
+    .map((pod) => pod.name)
+    .filter((pod) => pod.startsWith(`${name}-`))
+    .sort();
 }

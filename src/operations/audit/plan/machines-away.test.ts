@@ -134,25 +134,28 @@ describe('a host that refuses SSH', () => {
     },
   );
 
-  it('and is a worker: what all share goes on naming what it is served by; all that the others can have is done', () => {
-    const answer = repairOf(refusingLogin(EVERYTHING, 'w-1'));
-    expect(refusedIds(answer)).toEqual([
-      'shared/endpoint',
-      'shared/kube-proxy-endpoint',
-      'w-1/endpoint',
-      'w-1/prove-endpoint',
-    ]);
-    expect(ids(answer)).toEqual(
-      expect.arrayContaining([
-        'shared/kubeadm-config',
-        'cp-3/kube-apiserver',
-        'cp-3/serving-certificate',
-        'cp-3/endpoint',
-        'cp-2/people-kubeconfigs',
-      ]),
-    );
-    expect(whyOf(answer, 'w-1/endpoint')).toBe('the machine could not be checked (it refuses the login)');
-  });
+  it(
+    'and is a worker: what all share goes on naming what it is served by; ' + 'all that the others can have is done',
+    () => {
+      const answer = repairOf(refusingLogin(EVERYTHING, 'w-1'));
+      expect(refusedIds(answer)).toEqual([
+        'shared/endpoint',
+        'shared/kube-proxy-endpoint',
+        'w-1/endpoint',
+        'w-1/prove-endpoint',
+      ]);
+      expect(ids(answer)).toEqual(
+        expect.arrayContaining([
+          'shared/kubeadm-config',
+          'cp-3/kube-apiserver',
+          'cp-3/serving-certificate',
+          'cp-3/endpoint',
+          'cp-2/people-kubeconfigs',
+        ]),
+      );
+      expect(whyOf(answer, 'w-1/endpoint')).toBe('the machine could not be checked (it refuses the login)');
+    },
+  );
 
   it('only at the second look: nothing is planned there by what the first has seen', () => {
     const seen = secondLook(EVERYTHING);

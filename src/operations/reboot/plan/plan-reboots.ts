@@ -11,11 +11,12 @@ import type { FactKey } from '../../../plan/fact.ts';
 import { checkQuorum, type ExpectedMember, type QuorumNotes } from '../../../planners/changes/check-quorum.ts';
 import { DraftBoard, type RefusedStep } from '../../../planners/board/draft-board.ts';
 import type { StepHandle } from '../../../planners/board/step-handle.ts';
-import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
+import { CONTROL_PLANES, goal, means, type DeployPlan, type Draft } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { hostIdOfNode, isControlPlane, servingNodes } from '../../../planners/planning/planning.ts';
 import { draftTurn, type NodeWork } from './node-turn.ts';
 import { rollOut } from '../../../planners/drains/roll-out.ts';
+import type { Action } from '../../../actions/action.ts';
 
 export interface RebootsInput {
   readonly cluster: Cluster;
@@ -63,19 +64,13 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
   const resumed = nodes
     .filter((seen) => DRAINED_ANNOTATION in seen.fact.annotations || hasRebooted(seen))
     .map(({ context }) => context.node.name);
-  const addons = board.read(undefined, spreadAddonsKey(resumed)) ?? [];
+  const builtIns = board.read(undefined, spreadBuiltInsKey(resumed)) ?? [];
   const isNoted = reboots === 'always' && nodes.length > 0;
   const noted = nodes.map(({ context, host, earlierBootId }) => ({
     node: context.node.name,
     bootId: earlierBootId ?? host.platform.bootId,
   }));
-  if (isNoted && work.size > 0)
-    turns.addMeans({
-      id: 'cluster/begin-reboots',
-      title: 'record the request',
-      on: ANY,
-      actions: [means({ kind: 'reboots-noted', nodes: noted })],
-    });
+  if (isNoted && work.size > 0) turns.addMeans(noteDraft('cluster/begin-reboots', 'record the request', noted));
   rollOut(
     { board, wide: cluster.wide },
     {
@@ -94,14 +89,8 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
     },
   );
   const ended = noted.map(({ node }) => ({ node }));
-  if (isNoted)
-    turns.addMeans({
-      id: 'cluster/end-reboots',
-      title: 'close the request',
-      on: ANY,
-      actions: [means({ kind: 'reboots-noted', nodes: ended })],
-    });
-  awaitAddons(turns, addons);
+  if (isNoted) turns.addMeans(noteDraft('cluster/end-reboots', 'close the request', ended));
+  awaitBuiltIns(turns, builtIns);
   const notes: QuorumNotes = { refused: [], risks: [] };
   checkQuorum(board.steps(), expectedMembers(snapshot, work), notes);
   const rebooted = nodes.filter(hasRebooted).map(({ context }) => context.node.name);
@@ -116,13 +105,17 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
 
 const ANY = { anyOf: CONTROL_PLANES } as const;
 
-const ADDON_SECONDS = 180;
+function noteDraft(id: string, title: string, nodes: Extract<Action, { kind: 'reboots-noted' }>['nodes']): Draft {
+  return { id, title, on: ANY, actions: [means({ kind: 'reboots-noted', nodes })] };
+}
+
+const BUILT_IN_SECONDS = 180;
 
 /**
  * A node that stays cordoned may leave a replica without a place. `resumed`: nodes whose turn an earlier run has begun.
  * Replicas may still wait for them, or start there.
  */
-function spreadAddonsKey(resumed: readonly string[]): FactKey<View, readonly string[]> {
+function spreadBuiltInsKey(resumed: readonly string[]): FactKey<View, readonly string[]> {
   const staysCordoned = ({ name, isCordoned, annotations }: NodeFact): boolean =>
     isCordoned === true &&
     (!resumed.includes(name) || (annotations[DRAINED_ANNOTATION] ?? 'cordoned-before') === 'cordoned-before');
@@ -141,8 +134,8 @@ function spreadAddonsKey(resumed: readonly string[]): FactKey<View, readonly str
 /**
  * With two nodes, the second replicas start only after the last uncordon. The checks after the run would report them.
  */
-function awaitAddons(turns: Turns, addons: readonly string[]): void {
-  const actions = addons.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: ADDON_SECONDS }));
+function awaitBuiltIns(turns: Turns, addons: readonly string[]): void {
+  const actions = addons.map((workload) => goal({ kind: 'rolled-out', workload, deadlineSeconds: BUILT_IN_SECONDS }));
   turns.add({ id: 'cluster/addons-back', title: 'wait for the add-ons', on: ANY, actions });
 }
 

@@ -1,5 +1,5 @@
 import { isPlanned, ofNodes } from '../../board/step-handle.ts';
-import { planEncryption } from '../../encryption/adopt-encryption.ts';
+import { planEncryption } from '../../encryption/enable-encryption.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { isControlPlane } from '../../planning/planning.ts';
@@ -7,7 +7,7 @@ import { isControlPlane } from '../../planning/planning.ts';
 type Before = Reached<'prepared' | 'repairs' | 'settings' | 'upgraded' | 'joins' | 'proofs' | 'removed'>;
 
 /**
- * In a running cluster that adopts encryption, gives all API servers a key.
+ * In a running cluster that turns on encryption, gives all API servers a key.
  * By now, no API server joins, leaves or restarts any more.
  */
 export function encryptSecrets(

@@ -31,9 +31,9 @@ export function planLabels(
 /** Gives every node what it needs after its join, and what an interrupted run has left undone. */
 export function finishNodes(
   { planning, concerned }: Deployment,
-  reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'addons' | 'addresses' | 'settings' | 'certificates'>,
+  reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'builtIns' | 'addresses' | 'settings' | 'certificates'>,
 ): Reached<'labels' | 'undrained' | 'certificates'> {
-  const { api, addons, addresses, joins, proofs } = reached;
+  const { api, builtIns, addresses, joins, proofs } = reached;
   planFinalAddresses(planning, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
   const labels = byNode(
     concerned,
@@ -49,7 +49,7 @@ export function finishNodes(
     // The wait occupies a control plane, so its work for the add-ons comes first.
     return (
       reached.certificates.get(name) ??
-      planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...addons.all))
+      planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...builtIns.all))
     );
   });
   return { labels, undrained, certificates };

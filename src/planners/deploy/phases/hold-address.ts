@@ -26,6 +26,7 @@ import { fileOfNode } from '../../machine/file-of-node.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
+import type { Removal } from '../../changes/departures.ts';
 
 type Before = Reached<'prepared' | 'creation' | 'joins' | 'proofs' | 'settings' | 'upgraded'>;
 
@@ -50,33 +51,30 @@ export function holdAddress(deployment: Deployment, reached: Before): Reached<'a
     reached.joins.get(name),
     reached.proofs.get(name),
   ];
-  const settled = after(
-    ...unrefused([
-      reached.creation?.init,
-      ...reached.settings.restarts,
-      ...reached.upgraded,
-      ...controlPlanes.flatMap(arrivalOf),
-    ]),
-  );
+  const fresh = controlPlanes.filter((context) => !running.includes(context));
+  const arrivals = controlPlanes.flatMap(arrivalOf);
+  const settled = unrefused([reached.creation?.init, ...reached.settings.restarts, ...reached.upgraded, ...arrivals]);
   const free = offerCheck(deployment, address, reached);
-  const stopped = (
-    running.length === 0 ? [] : leaving.forGood.filter(({ hostId }) => isRunningOn(planning, hostId))
-  ).map(({ node, hostId }) =>
-    board.add({
-      id: `${node}/virtual-address`,
-      title: 'give up the virtual address',
-      on: { hostId },
-      needs: settled,
-      actions: [goal({ kind: 'address-given-up', node })],
-    }),
-  );
-  const plan = (needs: readonly DraftNeed[]) => (context: NodeContext) =>
-    planCandidate(planning, context, address, [...needs, ...after(free, ...arrivalOf(context))]);
-  const updated = running.map(plan([...settled, ...after(...stopped)]));
-  const started = controlPlanes
-    .filter((context) => !running.includes(context))
-    .map(plan([...settled, ...after(...stopped, ...unrefused(updated))]));
+  const leavers = running.length === 0 ? [] : leaving.forGood.filter(({ hostId }) => isRunningOn(planning, hostId));
+  const planAfter = (earlier: readonly SomeStep[], context: NodeContext): StepHandle =>
+    planCandidate(planning, context, address, after(...earlier, free, ...arrivalOf(context)));
+
+  const stopped = leavers.map((removal) => planGivingUp(planning, removal, after(...settled)));
+  const beforeUpdates = [...settled, ...stopped];
+  const updated = running.map((context) => planAfter(beforeUpdates, context));
+  const beforeStarts = [...beforeUpdates, ...unrefused(updated)];
+  const started = fresh.map((context) => planAfter(beforeStarts, context));
   return { addressHeld: [...stopped, ...updated, ...started].filter(isPlanned) };
+}
+
+function planGivingUp({ board }: Planning, { node, hostId }: Removal, needs: readonly DraftNeed[]): StepHandle {
+  return board.add({
+    id: `${node}/virtual-address`,
+    title: 'give up the virtual address',
+    on: { hostId },
+    needs,
+    actions: [goal({ kind: 'address-given-up', node })],
+  });
 }
 
 function candidateOf({ board }: Planning, context: NodeContext, address: string): Candidate | undefined {
@@ -139,20 +137,14 @@ function offerCheck({ planning, contexts, leaving }: Deployment, address: string
   };
   const [first] = controlPlanes;
   const candidate = first && candidateOf(planning, first, address);
-  if (
-    first === undefined ||
-    candidate === undefined ||
-    !controlPlanes.every(isNewTo) ||
-    leaving.all.some(({ role }) => role === 'control-plane')
-  )
-    return undefined;
-  return unrefused([
-    board.offerMeans({
-      id: `${first.node.name}/address-free`,
-      title: `check that ${address} is free`,
-      on: { hostId: hostIdOfNode(first) },
-      needs: after(prepared.get(first.node.name)?.machine),
-      actions: [means({ kind: 'address-free', address, interface: candidate.heldOn })],
-    }),
-  ]).at(0);
+  if (first === undefined || candidate === undefined || !controlPlanes.every(isNewTo)) return undefined;
+  if (leaving.all.some(({ role }) => role === 'control-plane')) return undefined;
+  const check = board.offerMeans({
+    id: `${first.node.name}/address-free`,
+    title: `check that ${address} is free`,
+    on: { hostId: hostIdOfNode(first) },
+    needs: after(prepared.get(first.node.name)?.machine),
+    actions: [means({ kind: 'address-free', address, interface: candidate.heldOn })],
+  });
+  return unrefused([check]).at(0);
 }

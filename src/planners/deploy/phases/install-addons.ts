@@ -7,19 +7,22 @@ import { arrivalsOf, type Reached } from '../milestones.ts';
  * Installs a network plugin that is a chart or manifests.
  * It comes after the record of the settings, which tells a later run which plugin the cluster has.
  */
-export function installNetworkEntries(
+export function installNetworkAddons(
   { planning, staying }: Deployment,
-  { api, prepared, kubeProxy, addons }: Reached<'api' | 'prepared' | 'kubeProxy' | 'addons'>,
-): Reached<'entries' | 'addons'> {
-  const needs = [...api, ...after(kubeProxy, ...addons.all)];
-  const entries = planAddonSteps(planning, NO_ADDON_STEPS, {
+  { api, prepared, kubeProxy, builtIns }: Reached<'api' | 'prepared' | 'kubeProxy' | 'builtIns'>,
+): Reached<'addons' | 'builtIns'> {
+  const needs = [...api, ...after(kubeProxy, ...builtIns.all)];
+  const addons = planAddonSteps(planning, NO_ADDON_STEPS, {
     isEarly: true,
     needs,
     nodes: staying,
     prepared: (node) => prepared.get(node)?.machine,
   });
-  const steps = [...entries.byName.values()];
-  return { entries, addons: { ...addons, network: steps.at(-1) ?? addons.network, all: [...addons.all, ...steps] } };
+  const steps = [...addons.byName.values()];
+  return {
+    addons,
+    builtIns: { ...builtIns, network: steps.at(-1) ?? builtIns.network, all: [...builtIns.all, ...steps] },
+  };
 }
 
 /**
@@ -28,15 +31,17 @@ export function installNetworkEntries(
  */
 export function installAddons(
   { planning, concerned }: Deployment,
-  reached: Reached<'api' | 'prepared' | 'joins' | 'proofs' | 'upgraded' | 'undrained' | 'addons' | 'entries' | 'ready'>,
-): Reached<'entries'> {
-  const { api, prepared, upgraded, undrained, addons, ready } = reached;
+  reached: Reached<
+    'api' | 'prepared' | 'joins' | 'proofs' | 'upgraded' | 'undrained' | 'builtIns' | 'addons' | 'ready'
+  >,
+): Reached<'addons'> {
+  const { api, prepared, upgraded, undrained, builtIns, ready } = reached;
   const needs = [
     ...api,
-    ...after(...arrivalsOf(reached, concerned), ...unrefused([...upgraded, ready]), ...undrained, ...addons.all),
+    ...after(...arrivalsOf(reached, concerned), ...unrefused([...upgraded, ready]), ...undrained, ...builtIns.all),
   ];
   return {
-    entries: planAddonSteps(planning, reached.entries, {
+    addons: planAddonSteps(planning, reached.addons, {
       isEarly: false,
       needs,
       nodes: concerned,

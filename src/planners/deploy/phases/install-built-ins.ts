@@ -1,5 +1,5 @@
-import { planAddons } from '../../built-ins/plan-built-ins.ts';
-import { planKubeProxy } from '../../built-ins/plan-kubeadm-addons.ts';
+import { planBuiltIns } from '../../built-ins/plan-built-ins.ts';
+import { planKubeProxy } from '../../built-ins/plan-kubeadm-built-ins.ts';
 import { finished, ofNodes } from '../../board/step-handle.ts';
 import { planAddresses } from '../../nodes/kubelet-certificates.ts';
 import type { Deployment } from '../deployment.ts';
@@ -9,12 +9,12 @@ import type { Reached } from '../milestones.ts';
 export function installBuiltIns(
   { planning, contexts, hosts }: Deployment,
   { api, prepared, members }: Reached<'api' | 'prepared' | 'members'>,
-): Reached<'kubeProxy' | 'addons' | 'addresses'> {
+): Reached<'kubeProxy' | 'builtIns' | 'addresses'> {
   const kubeProxy = planKubeProxy(planning, hosts, api);
-  const addons = planAddons(planning, contexts, {
+  const builtIns = planBuiltIns(planning, contexts, {
     api,
     kubeProxy,
     images: finished(...ofNodes(prepared, members).map(({ images }) => images)),
   });
-  return { kubeProxy, addons, addresses: planAddresses(planning, contexts, api) };
+  return { kubeProxy, builtIns, addresses: planAddresses(planning, contexts, api) };
 }

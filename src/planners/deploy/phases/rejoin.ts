@@ -23,7 +23,7 @@ type Before = Reached<
   | 'authority'
   | 'api'
   | 'repairs'
-  | 'addons'
+  | 'builtIns'
   | 'moves'
   | 'secrets'
   | 'etcdSettled'

@@ -4,10 +4,10 @@ import { planRemovals, type PodTakers } from '../../removal/remove-node.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
 
-type Takers = Reached<'members' | 'unseen' | 'labels' | 'addons'>;
+type Takers = Reached<'members' | 'unseen' | 'labels' | 'builtIns'>;
 
-export function podTakersOf({ members, unseen, labels, addons }: Takers): PodTakers {
-  return { members: [...members, ...unseen].map(({ node }) => node.name), labels, addons: addons.all };
+export function podTakersOf({ members, unseen, labels, builtIns }: Takers): PodTakers {
+  return { members: [...members, ...unseen].map(({ node }) => node.name), labels, builtIns: builtIns.all };
 }
 
 /** Nodes leave for good when all others have joined. */

@@ -20,8 +20,8 @@ type Before = Reached<
   | 'repairs'
   | 'proofs'
   | 'kubeProxy'
+  | 'builtIns'
   | 'addons'
-  | 'entries'
   | 'upgraded'
   | 'undrained'
   | 'secrets'
@@ -43,7 +43,7 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
   ];
   const ready = planReady(deployment, reached, [
     ...changes,
-    planEarlyReady(planning, reached.entries, after(...unrefused(changes))),
+    planEarlyReady(planning, reached.addons, after(...unrefused(changes))),
   ]);
   if (isRefused(ready) || hasAdoptedNetwork(planning)) planJoinedReady(planning, reached);
   planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
@@ -65,7 +65,7 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
  */
 function planReady(
   { planning, concerned, upgrade }: Deployment,
-  { prepared, kubeProxy, addons }: Before,
+  { prepared, kubeProxy, builtIns }: Before,
   changes: readonly SomeStep[],
 ): SomeStep {
   if (planning.parts.network.owner === 'user') return undefined;
@@ -75,7 +75,7 @@ function planReady(
     title: 'wait for the nodes and the add-ons',
     on: { anyOf: CONTROL_PLANES },
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
-    needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...addons.all),
+    needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...builtIns.all),
     actions: [
       goal({
         kind: 'nodes-ready',
@@ -102,7 +102,7 @@ function readySeconds({ parts: { network } }: Planning): number {
  * A run that cannot wait for the whole cluster, for example because a machine is unreachable,
  * still waits for the nodes that it joins.
  */
-function planJoinedReady(planning: Planning, { addons, proofs }: Before): void {
+function planJoinedReady(planning: Planning, { builtIns, proofs }: Before): void {
   const { board } = planning;
   const joined = joinedSoFar(board);
   if (joined.length === 0) return;
@@ -111,7 +111,7 @@ function planJoinedReady(planning: Planning, { addons, proofs }: Before): void {
     reach: 'joining',
     title: 'wait for the new nodes',
     on: { anyOf: CONTROL_PLANES },
-    needs: after(addons.network, ...joined.map((node) => proofs.get(node))),
+    needs: after(builtIns.network, ...joined.map((node) => proofs.get(node))),
     actions: joined.flatMap((node) => [
       goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: readySeconds(planning) }),
       awaitNetworkPods(node),

@@ -16,10 +16,10 @@ export function switchKubeProxy(
     api,
     prepared,
     members,
-    addons,
+    builtIns,
     kubeProxy,
     settings,
-  }: Reached<'api' | 'prepared' | 'members' | 'addons' | 'kubeProxy' | 'settings'>,
+  }: Reached<'api' | 'prepared' | 'members' | 'builtIns' | 'kubeProxy' | 'settings'>,
 ): Reached<'settings'> {
   const { board, wide, release } = planning;
   const from = board.read(undefined, configuredModeKey);
@@ -29,7 +29,7 @@ export function switchKubeProxy(
   if (!isSwitching(planning)) return { settings };
   if (from !== undefined) notes.risks.push(...modeRisks(from, wide));
   const images = unrefused(ofNodes(prepared, members).map((preparation) => preparation.images));
-  const needs = [...api, ...after(kubeProxy, ...addons.all, ...images, ...settings.restarts)];
+  const needs = [...api, ...after(kubeProxy, ...builtIns.all, ...images, ...settings.restarts)];
   const { shared, last } = planKubeProxyMode(planning, { members, groups: cluster.rollout, needs });
   return { settings: { ...settings, restarts: [...settings.restarts, ...last], shared: [...settings.shared, shared] } };
 }

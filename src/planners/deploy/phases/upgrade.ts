@@ -1,9 +1,11 @@
 import { after, type StepHandle, type SomeStep } from '../../board/step-handle.ts';
 import { planRemovals, type RemovalSteps } from '../../removal/remove-node.ts';
-import { oldControlPlanes } from '../../upgrade/old-control-planes.ts';
 import { planUpgrade } from '../../upgrade/plan-upgrade.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
+import { podImageKey } from '../../../facts/node-versions.ts';
+import type { Removal } from '../../changes/departures.ts';
+import type { Planning } from '../../planning/planning.ts';
 
 /** Comes before the joins: nodes that join get the new version, which no node may have before the control planes. */
 export function upgrade(
@@ -41,4 +43,16 @@ export function upgrade(
     .filter((removal) => removal.successor === undefined && retired.every((steps) => steps.removal !== removal))
     .map((removal) => ({ removal }));
   return { upgraded, removed: [...reached.removed, ...retired, ...staysOld] };
+}
+
+/**
+ * Control planes that leave with the old version. kubeadm upgrades CoreDNS and kube-proxy only when the cluster has no
+ * such control plane. So they leave before that, but after the others were upgraded, because these need the quorum.
+ */
+function oldControlPlanes({ board, release }: Planning, removals: readonly Removal[]): readonly Removal[] {
+  return removals.filter(
+    ({ role, hostId }) =>
+      role === 'control-plane' &&
+      board.read(hostId, podImageKey('kube-apiserver')) !== release.images['kube-apiserver'],
+  );
 }

@@ -4,7 +4,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { constant, sharedDocument } from '../../model/scope.ts';
 import { COREDNS_WORKLOAD } from '../../parts/addons/coredns/coredns-objects.ts';
 import { applyPart, partContext } from '../built-ins/part-actions.ts';
-import { coreDnsConfig } from '../built-ins/plan-kubeadm-addons.ts';
+import { coreDnsConfig } from '../built-ins/plan-kubeadm-built-ins.ts';
 import { PATCHES_DIR } from '../documents/patches.ts';
 import type { Turns } from '../board/turns.ts';
 import { KUBEADM_API } from '../documents/kubeadm-shared.ts';
@@ -30,7 +30,7 @@ const configuration = sharedDocument({
  * Drafts the new versions of CoreDNS and kube-proxy, if the cluster has them.
  * CoreDNS gets only its image. kubeadm replaces kube-proxy as a whole, so kubewright's changes follow as a patch.
  */
-export function upgradeAddons(
+export function upgradeBuiltIns(
   planning: Planning,
   contexts: readonly NodeContext[],
   turns: Turns,

@@ -14,7 +14,7 @@ import { isControlPlane, joinStateOf, hostIdOfNode, type Planning } from '../pla
 import { draftRounds } from './plan-key-rotation.ts';
 import { KEYS_UNSEEN, showsKeysInUse, whatCanRotate } from './rotation-obstacle.ts';
 
-// A running cluster adopts encryption by a key rotation whose old key is plain text.
+// A running cluster turns on encryption by a key rotation whose old key is plain text.
 // Its API servers first restart with only that "key", which changes nothing for clients.
 
 /** If the cluster file names its own configuration, the keys are the user's. */

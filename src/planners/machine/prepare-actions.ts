@@ -1,0 +1,264 @@
+import { familyOf, type DistributionFamily } from '../../catalogue/distributions.ts';
+import { hostPackagesOf } from '../../catalogue/host-packages.ts';
+import { leftoversKey } from '../../actions/kinds/leftovers-cleared.ts';
+import type { Action } from '../../actions/action.ts';
+import { kindOf } from '../../actions/kinds.ts';
+import { fileKey, unitKey } from '../../facts/keys.ts';
+import { KUBELET_STATE_FILES } from '../../facts/preflight/kubelet-state.ts';
+import type { HostTraits } from '../../facts/host-traits.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import type { Planned } from '../../plan/plan.ts';
+import { firstKeysActions } from '../encryption/enable-encryption.ts';
+import { blobOf } from '../planning/artifact-refs.ts';
+import { hasForeignRuntime } from './foreign-runtime.ts';
+import { fileOfNode } from './file-of-node.ts';
+import { apiProxyFiles, apiProxyOf } from '../files/api-proxy.ts';
+import { apiServerFiles } from '../files/api-server.ts';
+import { KUBELET_APPROVER_INPUTS, KUBELET_APPROVER_UNIT, kubeletApproverFiles } from '../files/kubelet-approver.ts';
+import { KUBELET_UNIT, kubeletFiles } from '../files/kubelet.ts';
+import { patchFiles, unwantedPatches, type NodeFile } from '../documents/patches.ts';
+import { CONTAINERD_UNIT } from '../files/runtime.ts';
+import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
+import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
+import { HOSTS_FILE, kernelFiles, recorderFile, wantedModules, wantedSysctls } from '../files/system.ts';
+import { registryActions } from './registry-actions.ts';
+import { artifactsOf, joinStateOf, hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
+import { snapshotActions } from './snapshot-actions.ts';
+import { runsOtherKubelet } from '../planning/other-versions.ts';
+import { goal } from '../board/step-types.ts';
+import { firewallActions } from './firewall-actions.ts';
+import { kernelActions } from './machine-actions.ts';
+import { filesInUse } from './control-plane-files.ts';
+import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
+import { dataFolders, extraPackages, kernelSettings } from './system-actions.ts';
+import { isHostsFileUnseen, hostsActions } from './hosts-actions.ts';
+import { programActions, runtimePrograms } from './program-actions.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_INPUTS } from '../files/virtual-address.ts';
+
+export type ActionsOrObstacle = readonly Planned<Action>[] | string;
+
+export function actionsOrObstacle(planning: Planning, context: NodeContext): ActionsOrObstacle {
+  const traits = traitsOf(planning, context);
+  const family = traits && familyOf(traits.platform);
+  return traits === undefined || family === undefined || isHostsFileUnseen(planning, context)
+    ? obstacleOf(traits, family)
+    : prepareActions(planning, context, { traits, family });
+}
+
+function obstacleOf(traits: HostTraits | undefined, family: DistributionFamily | undefined): string {
+  if (traits === undefined) return 'the machine could not be checked';
+  if (family === undefined)
+    return `kubewright does not know the packages of ${traits.platform.osId || 'its distribution'}`;
+  return `kubewright could not read ${HOSTS_FILE}, which it only edits and never replaces`;
+}
+
+/** Properties of a machine, and the names that its distribution uses. */
+interface Machine {
+  readonly traits: HostTraits;
+  readonly family: DistributionFamily;
+}
+
+function prepareActions(planning: Planning, context: NodeContext, machine: Machine): readonly Planned<Action>[] {
+  const { traits, family } = machine;
+  const isRuntimeKept = keepsRuntime(planning, context);
+  const joinState = joinStateOf(planning, context);
+  const isMember = joinState === 'joined';
+  const actions: Planned<Action>[] = [];
+
+  if (joinState === 'absent') actions.push(...leftoverActions(planning, context));
+  actions.push(packagesGoal(planning, context, machine, isMember));
+  actions.push(...extraPackages(context, family), ...keepalivedActions(context, family));
+  actions.push(...kernelActions(planning, context, traits));
+  // Members get their rules in a step before all joins.
+  if (!isMember) actions.push(...firewallActions(planning, context));
+  actions.push(...systemActions(planning, context, traits));
+
+  actions.push(...programActions(planning, context, isRuntimeKept));
+  if (!isRuntimeKept) actions.push(...runtimeSettings(planning, context, traits));
+  actions.push(proxyGoal(planning, context, CONTAINERD_UNIT), ...registryActions(planning, context));
+  if (!isRuntimeKept) actions.push(runningRuntime(planning, context));
+
+  actions.push(...kubeletActions(planning, context, family));
+  actions.push(...filesForKubeadm(planning, context, traits));
+  // Members get these in the step that reloads their proxy. Control planes then do not wait for each other.
+  if (!isMember) actions.push(...fileGoals(planning, context, apiProxyFiles(apiProxyOf(context))));
+  actions.push(...hostsActions(planning, context));
+
+  actions.push(...approverActions(planning, context));
+  actions.push(...shutdownActions(planning, context));
+  actions.push(...snapshotActions(planning, context));
+  return actions;
+}
+
+function fileGoals(planning: Planning, context: NodeContext, files: readonly NodeFile[]): readonly Planned<Action>[] {
+  return files.map((file) => goal(fileOfNode(planning, context, file)));
+}
+
+function systemActions(planning: Planning, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
+  return [
+    ...fileGoals(planning, context, [recorderFile, ...kernelFiles(traits)]),
+    ...wantedModules(traits).map((name) => goal({ kind: 'module', name })),
+    ...wantedSysctls(traits).map(([name, value]) => goal({ kind: 'sysctl', name, value })),
+    ...ipv6Actions(planning, context, traits),
+    ...kernelSettings(planning, context, traits),
+    ...dataFolders(planning, context),
+  ];
+}
+
+function kubeletActions(
+  planning: Planning,
+  context: NodeContext,
+  family: DistributionFamily,
+): readonly Planned<Action>[] {
+  return [
+    ...fileGoals(planning, context, kubeletFiles(context, family, planning.defaults)),
+    proxyGoal(planning, context, KUBELET_UNIT),
+    goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
+  ];
+}
+
+/** Patches, and the files that the flags of a control plane name. */
+function filesForKubeadm(planning: Planning, context: NodeContext, traits: HostTraits): readonly Planned<Action>[] {
+  const because = 'the cluster file has no flags for it on this node';
+  const ofApiServer = context.node.role === 'control-plane' ? apiServerFiles(planning.wide, planning.defaults) : [];
+  return [
+    ...fileGoals(planning, context, patchFiles(context, traits)),
+    ...unwantedPatches(context).map((path) => goal({ kind: 'absent', path, because, secret: false })),
+    ...fileGoals(planning, context, ofApiServer),
+    ...filesInUse(planning, context),
+    ...firstKeysActions(planning, context),
+  ];
+}
+
+function shutdownActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  return [
+    ...fileGoals(planning, context, shutdownFiles),
+    goal({ kind: 'unit', unit: SHUTDOWN_UNIT, want: 'running', inputs: SHUTDOWN_INPUTS, onChange: 'restart' }),
+  ];
+}
+
+/** Installs the approver on control planes, if kubelets request their serving certificates from the cluster. */
+function approverActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  if (!planning.defaults.has('signed-kubelet-certificates') || context.node.role === 'worker') return [];
+  return [
+    ...kubeletApproverFiles.map((wanted) => goal(fileOfNode(planning, context, wanted))),
+    goal({
+      kind: 'unit',
+      unit: KUBELET_APPROVER_UNIT,
+      want: 'running',
+      inputs: KUBELET_APPROVER_INPUTS,
+      onChange: 'restart',
+    }),
+  ];
+}
+
+/** Only for machines that are not members yet. On members, these files belong to the cluster. */
+function leftoverActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const found = planning.board.read(hostIdOfNode(context), leftoversKey);
+  const because = 'it belongs to pods of an earlier cluster';
+  const stateFiles = KUBELET_STATE_FILES.map((path) => goal({ kind: 'absent', path, because, secret: false }));
+  if (found === undefined || found.links.length + found.directories.length === 0) return stateFiles;
+  return [goal({ kind: 'leftovers-cleared', ...found }), ...stateFiles];
+}
+
+/**
+ * Uses the archive if there is one for the machine's release, and otherwise the mirror that the machine has configured.
+ */
+function packagesGoal(
+  planning: Planning,
+  context: NodeContext,
+  { traits: { platform }, family }: Machine,
+  isMember: boolean,
+): Planned<Action> {
+  const isArchived = platform.osId === hostPackagesOf.osId && platform.osVersion === hostPackagesOf.osVersion;
+  const archive = isArchived ? artifactsOf(planning, context).get('host-packages') : undefined;
+  const keepOff = [{ package: 'haproxy', unit: 'haproxy.service' }];
+  // Members of kubewright 0.1.0 lack Perl, and may have no mirror. Only `recover` needs it, and says so.
+  const names = isMember ? family.hostPackages.filter((name) => name !== 'perl-interpreter') : family.hostPackages;
+  return goal({
+    kind: 'packages',
+    manager: family.packageManager,
+    names,
+    keepOff,
+    ...(archive && { from: blobOf(archive) }),
+  });
+}
+
+function proxyGoal(planning: Planning, context: NodeContext, unit: string): Planned<Action> {
+  const wanted = proxyFile(unit, context);
+  return goal(
+    wanted === undefined
+      ? { kind: 'absent', path: proxyDropIn(unit), because: 'the cluster has no proxy', secret: false }
+      : fileOfNode(planning, context, wanted),
+  );
+}
+
+/**
+ * Whether the runtime stays as it is until the node's turn in an upgrade. A new one that does not work would otherwise
+ * stop all workers at once. The new images come before that turn,
+ * so a runtime that is damaged or needs another proxy cannot wait.
+ */
+function keepsRuntime(planning: Planning, context: NodeContext): boolean {
+  if (hasForeignRuntime(planning, context)) return true;
+  if (!runsOtherKubelet(planning, context) || joinStateOf(planning, context) !== 'joined') return false;
+  const { board } = planning;
+  const hostId = hostIdOfNode(context);
+  const isInstalled = ({ action }: Planned<Action>): boolean => {
+    const now = action.kind === 'program' ? board.read(hostId, fileKey(action.path)) : undefined;
+    return now?.type === 'file' || (now?.type === 'link' && (now.targetSizeBytes ?? 0) > 0);
+  };
+  const hasProxy =
+    kindOf(proxyGoal(planning, context, CONTAINERD_UNIT).action).progress(board.reading(hostId)) === 'done';
+  return (
+    hasProxy &&
+    board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' &&
+    runtimePrograms(planning, context).every(isInstalled)
+  );
+}
+
+/** containerd, runc and the CNI plugins, with their settings. Containers keep running while containerd restarts. */
+export function runtimeActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const traits = traitsOf(planning, context);
+  return traits === undefined
+    ? []
+    : [
+        ...runtimePrograms(planning, context),
+        ...runtimeSettings(planning, context, traits),
+        runningRuntime(planning, context),
+      ];
+}
+
+const FORWARDING = 'net.ipv6.conf.all.forwarding';
+const BRIDGES = 'net.bridge.bridge-nf-call-ip6tables';
+
+/** Kernel settings of a node in a dual-stack cluster. They must follow the module br_netfilter. */
+function ipv6Actions(
+  planning: Planning,
+  context: NodeContext,
+  { platform, sysctls }: HostTraits,
+): readonly Planned<Action>[] {
+  if (planning.wide.network.ipv6 === undefined) return [];
+  // A container cannot load the module. It has the settings for both families, or for none.
+  const hasBridges = platform.container === 'none' || sysctls['net.bridge.bridge-nf-call-iptables'] !== undefined;
+  const names = hasBridges ? [FORWARDING, BRIDGES] : [FORWARDING];
+  const text = `# Written by kubewright.\n${names.map((name) => `${name} = 1\n`).join('')}`;
+  return [
+    goal(fileOfNode(planning, context, { path: '/etc/sysctl.d/90-kubewright-ipv6.conf', mode: '644', text })),
+    ...names.map((name) => goal({ kind: 'sysctl', name, value: '1' })),
+  ];
+}
+
+/**
+ * Installs keepalived on control planes of a cluster with a virtual address, or removes the unit from those of others.
+ * The package's own unit does not start without a configuration.
+ */
+function keepalivedActions(
+  { node, wide }: NodeContext,
+  { packageManager }: DistributionFamily,
+): readonly Planned<Action>[] {
+  if (node.role === 'worker') return [];
+  if (wide.virtualAddress === undefined)
+    return [goal({ kind: 'unit-absent', unit: VIRTUAL_ADDRESS_UNIT, files: VIRTUAL_ADDRESS_INPUTS })];
+  return [goal({ kind: 'packages', manager: packageManager, names: ['keepalived'], keepOff: [] })];
+}
