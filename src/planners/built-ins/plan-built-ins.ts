@@ -59,7 +59,8 @@ export interface BuiltInSteps {
 }
 
 /**
- * Drafts the pod network and the other built-ins, and removes those that are switched off. They start while nodes still join.
+ * Drafts the pod network and the other built-ins, and removes those that are switched off.
+ * They start while nodes still join.
  */
 export function planBuiltIns(
   planning: Planning,

@@ -16,21 +16,14 @@ export function restoreActions(
   restoration: Restoration,
 ): readonly Planned<Action>[] {
   const { backup, blob, sizeBytes, bumpRevisions, waitingPods, keyFiles, defaults } = restoration;
-  return [
-    ...keyFiles.map((file) => means({ kind: 'place-secret', path: `${PKI_DIR}/${file}`, slot: backupKeySlot(file) })),
-    ...(defaults.has('encrypted-secrets')
-      ? [means({ kind: 'place-secret', path: ENCRYPTION_CONFIG, slot: BACKUP_ENCRYPTION })]
-      : []),
-    goal({
-      ...{
-        kind: 'etcd-restored',
-        node: node.name,
-        peerURL: peerURLOf(node.address.openFor(node.name)),
-        image: release.images.etcd,
-      },
-      ...{ backup, blob, sizeBytes, key: SNAPSHOT_KEY, bumpRevisions, waitingPods },
-    }),
-  ];
+  const secrets = keyFiles.map((file) =>
+    means({ kind: 'place-secret', path: `${PKI_DIR}/${file}`, slot: backupKeySlot(file) }),
+  );
+  if (defaults.has('encrypted-secrets'))
+    secrets.push(means({ kind: 'place-secret', path: ENCRYPTION_CONFIG, slot: BACKUP_ENCRYPTION }));
+  const member = { node: node.name, peerURL: peerURLOf(node.address.openFor(node.name)), image: release.images.etcd };
+  const snapshot = { backup, blob, sizeBytes, key: SNAPSHOT_KEY, bumpRevisions, waitingPods };
+  return [...secrets, goal({ kind: 'etcd-restored', ...member, ...snapshot })];
 }
 
 /** Drafts the removal of the mark, once the whole cluster is there. Until then, the same restore can continue. */

@@ -87,14 +87,12 @@ function planRemoval(member: EtcdMemberFact, turns: Turns): void {
   // Its own name may also be that of a control plane.
   const node = peerURL.replace(/^.*\/\//, '');
   const server = clientURLOf(member);
+  const handover = server === undefined ? [] : [means({ kind: 'etcd-lead-taken', member: member.id, server })];
   turns.add({
     id: `cluster/remove-etcd-${member.id}`,
     title: `remove the etcd member at ${node}`,
     on: { anyOf: CONTROL_PLANES },
     gates: [{ gate: 'etcd-removable', node, peerURL, deadlineMs: QUORUM_DEADLINE_MS }],
-    actions: [
-      ...(server === undefined ? [] : [means({ kind: 'etcd-lead-taken', member: member.id, server })]),
-      goal({ kind: 'member-absent', node, peerURL }),
-    ],
+    actions: [...handover, goal({ kind: 'member-absent', node, peerURL })],
   });
 }

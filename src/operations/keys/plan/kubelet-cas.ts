@@ -45,19 +45,15 @@ export function planKubeletCertificates(board: DraftBoard, { kubelets, before }:
       needs: after(...before),
       actions: [means({ kind: 'kubelet-key', node: name, slot: publicKey })],
     });
+    const request = { kind: 'kubelet-signature', node: name, publicKey } as const;
+    const signings = [means({ ...request, slot: client })];
+    if (serving !== undefined) signings.push(means({ ...request, slot: serving, serves: address.openFor(name) }));
     const signature = board.addMeans({
       id: `${name}/kubelet-signature`,
       title: `sign the certificates of ${name}'s kubelet`,
       on: { anyOf: CONTROL_PLANES },
       needs: after(key),
-      actions: [
-        means({ kind: 'kubelet-signature', node: name, publicKey, slot: client }),
-        ...(serving === undefined
-          ? []
-          : [
-              means({ kind: 'kubelet-signature', node: name, publicKey, slot: serving, serves: address.openFor(name) }),
-            ]),
-      ],
+      actions: signings,
     });
     const certificates = { client, ...(serving !== undefined && { serving }) };
     return board.addMeans({

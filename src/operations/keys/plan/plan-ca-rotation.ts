@@ -214,18 +214,10 @@ function planRound({ board, standings }: RotationPlanning, { round, nodes, befor
 
 function controlPlaneActions(board: DraftBoard, context: NodeContext, round: Round): readonly Planned<Action>[] {
   const given = round === 'both' ? NEW_FILES.map((file) => ({ file, slot: slotOf(file) })) : [];
-  return [
-    means({
-      kind: 'control-plane-cas',
-      node: context.node.name,
-      state: round,
-      components: componentsToRestart(board, context),
-      given,
-    }),
-    ...(round === 'issued'
-      ? renewalProofs(board, context)
-      : [servingProof(context), ...kubeletActions(context, round)]),
-  ];
+  const components = componentsToRestart(board, context);
+  const change = means({ kind: 'control-plane-cas', node: context.node.name, state: round, components, given });
+  if (round === 'issued') return [change, ...renewalProofs(board, context)];
+  return [change, servingProof(context), ...kubeletActions(context, round)];
 }
 
 /** A kubelet that ends pods does so at its first restart. */
