@@ -52,7 +52,7 @@ Releases and sizes:
     long: [adopt/kubeadm, adopt/older-kubespray]
     note: 1.33.4 and 1.34.3 from conda-forge, with a newer CoreDNS, etcd 3.5 and containerd 1.6.
   - what: Kubernetes 1.31 and 1.32, adopted
-    simulated: [src/sim/older-releases.test.ts, test/soak/releases/older-releases.test.ts]
+    simulated: [src/operations/adopt/run/older-releases.test.ts, test/soak/releases/older-releases.test.ts]
     note: Flags, fields and manifests are compared with the real programs.
   - what: Downloads and builds of 1.31 to 1.34
   - what: Clusters that kubewright 0.1.0 made
@@ -172,7 +172,7 @@ Data and keys:
   - what: Restore on other machines
     long: [backup/restore]
   - what: Restore to the version before an upgrade
-    simulated: [src/sim/restore-in-place.test.ts]
+    simulated: [src/operations/backup/run/restore-in-place.test.ts]
   - what: Scheduled snapshots and uploads
     long: [backup/uploaded-snapshots]
     note: With s3rver, behind a server that has AWS's rules.
@@ -218,9 +218,9 @@ Clusters of other tools:
   - what: Adoption of kubeadm's layout, one control plane
     long: [adopt/kubeadm]
   - what: Adoption of kubeadm's layout, several control planes
-    simulated: [src/sim/older-releases.test.ts]
+    simulated: [src/operations/adopt/run/older-releases.test.ts]
   - what: Adoption with ipvs, Calico, a DNS cache, kube-vip or a load balancer
-    simulated: [src/sim/adoption.test.ts, src/sim/adoption-variants.test.ts]
+    simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
   - what: Adoption with etcd on other machines
-    simulated: [src/sim/etcd-move.test.ts, test/soak/adopt/etcd-move.test.ts]
+    simulated: [src/operations/adopt/run/etcd-move.test.ts, test/soak/adopt/etcd-move.test.ts]
     note: The scripts run with real etcd on one host.

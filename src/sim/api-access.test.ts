@@ -65,20 +65,23 @@ describe('a cluster with a virtual address and files', () => {
     expect(await stepsFor(running(), entry)).toEqual([]);
   });
 
-  it('changes a file in turns, shows its difference, moves the address first, and removes the old version', async () => {
-    const [world, wanted] = [running(), { ...entry, files: { ...files, auditPolicy: policy('Request') } }];
-    const { plan, failed } = await apply(world, wanted);
-    expect(failed).toEqual([]);
-    const actions =
-      plan.steps.find(({ id }) => id === 'cp-1/kube-apiserver')?.actions.map(({ action }) => action) ?? [];
-    expect(actions.slice(0, 3)).toMatchObject([
-      { kind: 'address-handed-over' },
-      { kind: 'file', replaces: policy('Metadata') },
-      { kind: 'component-settings' },
-    ]);
-    for (const node of NAMES) expect(filesOn(world, node)).toHaveLength(3);
-    expect(await stepsFor(world, wanted)).toEqual([]);
-  });
+  it(
+    'changes a file in turns, shows its difference, moves the address first, ' + 'and removes the old version',
+    async () => {
+      const [world, wanted] = [running(), { ...entry, files: { ...files, auditPolicy: policy('Request') } }];
+      const { plan, failed } = await apply(world, wanted);
+      expect(failed).toEqual([]);
+      const actions =
+        plan.steps.find(({ id }) => id === 'cp-1/kube-apiserver')?.actions.map(({ action }) => action) ?? [];
+      expect(actions.slice(0, 3)).toMatchObject([
+        { kind: 'address-handed-over' },
+        { kind: 'file', replaces: policy('Metadata') },
+        { kind: 'component-settings' },
+      ]);
+      for (const node of NAMES) expect(filesOn(world, node)).toHaveLength(3);
+      expect(await stepsFor(world, wanted)).toEqual([]);
+    },
+  );
 
   it('stops at the first control plane if its API server rejects a file', async () => {
     const [world, wanted] = [running(), { ...entry, files: { ...files, auditPolicy: policy('Wrong') } }];

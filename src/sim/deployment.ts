@@ -3,16 +3,9 @@ import { applyCluster, type ApplyOutcome } from '../app/run/apply-cluster.ts';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { Fleet } from '../app/fleet/fleet.ts';
 import type { PlannedCluster } from '../app/deploy/plan-context.ts';
-import { planClusterCaRotation } from '../operations/keys/run/plan-cluster-ca-rotation.ts';
-import { planClusterSaKeyRotation } from '../operations/keys/run/plan-cluster-sa-key-rotation.ts';
-import { planCertsRenewal } from '../operations/keys/run/plan-certs-renewal.ts';
 import type { Restoring } from '../app/deploy/restoring.ts';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
-import { pollClockOf } from '../app/run/poll-clock.ts';
-import { planClusterRecovery } from '../operations/backup/run/plan-cluster-recovery.ts';
-import { planEtcdDefragmentation } from '../operations/backup/run/plan-etcd-defragmentation.ts';
-import { planEncryptionKeyRotation } from '../operations/keys/run/plan-encryption-key-rotation.ts';
 import type { RunnablePlan } from '../app/plans/runnable-plan.ts';
 import { anyClusterArtifacts, artifactVersion, type Artifact, type ImageArchiveName } from '../artifacts/artifact.ts';
 import { archiveNames, imageNamesIn } from '../artifacts/image-definitions.ts';
@@ -22,7 +15,6 @@ import type { RunEvent } from '../engine/events.ts';
 import { decodeJournal, encodeRecord, isJournalled } from '../engine/journal.ts';
 import { digestOfCluster } from '../model/cluster-digest.ts';
 import type { Cluster } from '../model/cluster.ts';
-import type { SaKeyGoal } from '../operations/keys/plan/plan-sa-key-rotation.ts';
 import type { DeployPlan } from '../planners/board/step-types.ts';
 import { sha256 } from '../util/sha256.ts';
 import { SimOperator } from './sim-operator.ts';
@@ -32,12 +24,6 @@ import { NO_PACKING } from '../artifacts/packed-artifacts.ts';
 import { PREVIEW, TRIAL } from '../app/consents/purpose.ts';
 import type { RunWatcher } from '../app/flow/run-and-verify.ts';
 import { runOperation } from '../app/flow/run-operation.ts';
-import {
-  planNodeCordons,
-  planNodeReboots,
-  type CordonRequest,
-  type RebootRequest,
-} from '../operations/reboot/run/plan-maintenance.ts';
 
 /** Invented artifacts of a release. Only their names are sent. */
 export function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
@@ -106,7 +92,7 @@ export function loadedOf(cluster: Cluster): LoadedCluster {
 }
 
 /** A signal that never aborts. It allows one listener per machine. */
-function never(): AbortSignal {
+export function never(): AbortSignal {
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
   return signal;
@@ -180,22 +166,6 @@ export const applyOn: Command = (world, loaded, hooks) =>
     plansAgain: world.until === undefined,
   });
 
-/** `kubewright restore --yes` with this backup. */
-export const restoreOn =
-  (restoringOf: () => Restoring): Command =>
-  (world, loaded, hooks) =>
-    carryOut(
-      world,
-      async ({ fleet }) => {
-        const restoring = restoringOf();
-        const planned = await world.clock.drive(
-          planFor(loaded, fleet, { collect: true, restoring, onProgress: (line) => world.said.push(line) }),
-        );
-        return { ...planned, ownFiles: new Map([[restoring.restoration?.blob.artifact ?? '', '/backup']]) };
-      },
-      hooks,
-    );
-
 /** `kubewright reset --yes` for the whole cluster. */
 export const resetOn: Command = (world, loaded, hooks) => resetMachinesOn(world, loaded, undefined, hooks);
 
@@ -219,140 +189,6 @@ export const resetMachinesOn = (
     hooks,
   );
 };
-
-/** `kubewright rotate encryption-key --yes`. */
-export const rotateOn: Command = (world, loaded, hooks) =>
-  carryOut(
-    world,
-    ({ fleet }) =>
-      world.clock.drive(
-        planEncryptionKeyRotation(loaded, {
-          fleet,
-          signal: never(),
-          onProgress: (line) => world.said.push(line),
-          purpose: TRIAL,
-        }),
-      ),
-    hooks,
-  );
-
-/** `kubewright certs rotate-ca --yes`. */
-export const rotateCaOn: Command = (world, loaded, hooks) => rotateCaUntil(false)(world, loaded, hooks);
-
-/** With `--prepare` if `onlyPrepares`. */
-export const rotateCaUntil =
-  (onlyPrepares: boolean): Command =>
-  (world, loaded, hooks) =>
-    carryOut(
-      world,
-      ({ fleet }) =>
-        world.clock.drive(
-          planClusterCaRotation(loaded, {
-            fleet,
-            signal: never(),
-            onProgress: (line) => world.said.push(line),
-            purpose: TRIAL,
-            onlyPrepares,
-          }),
-        ),
-      hooks,
-    );
-
-/** `kubewright certs rotate-sa-key --yes`. */
-export const rotateSaKeyOn: Command = (world, loaded, hooks) => rotateSaKeyUntil('new')(world, loaded, hooks);
-
-/** With `--prepare` until `both`, and with `--keep-old` until `signing`. */
-export const rotateSaKeyUntil =
-  (until: SaKeyGoal): Command =>
-  (world, loaded, hooks) =>
-    carryOut(
-      world,
-      ({ fleet }) =>
-        world.clock.drive(
-          planClusterSaKeyRotation(loaded, {
-            fleet,
-            signal: never(),
-            onProgress: (line) => world.said.push(line),
-            purpose: TRIAL,
-            until,
-          }),
-        ),
-      hooks,
-    );
-
-/** `kubewright certs renew --yes`. */
-export const renewOn: Command = (world, loaded, hooks) =>
-  carryOut(
-    world,
-    ({ fleet }) =>
-      world.clock.drive(
-        planCertsRenewal(loaded, {
-          fleet,
-          signal: never(),
-          onProgress: (line) => world.said.push(line),
-          purpose: TRIAL,
-        }),
-      ),
-    hooks,
-  );
-
-/** `kubewright recover --yes`, with `--dead` for the world's dead nodes. */
-export const recoverOn: Command = (world, loaded, hooks) => {
-  const context = {
-    signal: never(),
-    onProgress: (line: string) => world.said.push(line),
-    purpose: TRIAL,
-    dead: world.dead,
-    clock: pollClockOf(world.clock),
-  };
-  return carryOut(world, ({ fleet }) => world.clock.drive(planClusterRecovery(loaded, { ...context, fleet })), hooks);
-};
-
-/** `kubewright etcd defrag --yes`. */
-export const defragOn: Command = (world, loaded, hooks) =>
-  carryOut(
-    world,
-    ({ fleet }) =>
-      world.clock.drive(
-        planEtcdDefragmentation(loaded, {
-          fleet,
-          signal: never(),
-          onProgress: (line) => world.said.push(line),
-          purpose: TRIAL,
-        }),
-      ),
-    hooks,
-  );
-
-/** `kubewright node reboot --yes` or `kubewright os update --yes`. */
-export const rebootsOn =
-  (request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'>): Command =>
-  (world, loaded, hooks) => {
-    const context = {
-      signal: never(),
-      onProgress: (line: string) => world.said.push(line),
-      purpose: TRIAL,
-      deadlineMs: 300_000,
-      clock: pollClockOf(world.clock),
-    };
-    return carryOut(
-      world,
-      ({ fleet }) => world.clock.drive(planNodeReboots(loaded, { ...request, ...context, fleet })),
-      hooks,
-    );
-  };
-
-/** `kubewright node drain --yes` or `kubewright node uncordon --yes`. */
-export const cordonsOn =
-  (request: Pick<CordonRequest, 'choice' | 'want'>): Command =>
-  (world, loaded, hooks) => {
-    const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL };
-    return carryOut(
-      world,
-      ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...request, ...context, fleet })),
-      hooks,
-    );
-  };
 
 /** Runs the product's flow in one process, for a user who agrees to every plan. */
 export async function carryOut(

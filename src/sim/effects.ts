@@ -29,12 +29,14 @@ import { awaitOn, awaitTruth, runPhases, whileDown } from './run-phases.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import { noteClaim } from './sim-ledger.ts';
 import type { SimWorld } from './sim-world.ts';
-import { recoveryEffects } from './recovery-effects.ts';
+import { setAsideEffects } from './set-aside-effects.ts';
 import { expectNewServers, upgradeEffects } from './upgrade-effects.ts';
 import { ScriptFailed, textOf, type Effect, type Work } from './work.ts';
 import { systemEffects } from './system-effects.ts';
 import { rebootEffects } from '../operations/reboot/testing/reboot-effects.ts';
 import { adoptionEffects } from '../operations/adopt/testing/adoption-effects.ts';
+import { renewalEffects } from '../operations/keys/testing/renewal-effects.ts';
+import { recoveryEffects } from '../operations/backup/testing/recovery-effects.ts';
 
 /**
  * Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting.
@@ -59,9 +61,11 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   ...caEffects,
   ...saKeyEffects,
   ...certificateEffects,
+  ...renewalEffects,
   ...etcdEffects,
   ...keyEffects,
   ...upgradeEffects,
+  ...setAsideEffects,
   ...recoveryEffects,
   'addons-upgraded': (action, work) => {
     expectNewServers(work.world);

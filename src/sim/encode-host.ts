@@ -46,11 +46,6 @@ const NOT_FOUND: UnitFact = { load: 'not-found', active: 'inactive', enabled: ''
  * `parseHost` reads it, and ignores files that were not requested.
  */
 export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string {
-  const { units } = asked;
-  const texts = new Set(asked.texts);
-  const isAsked = (path: string): boolean => texts.has(path) || texts.has(path.replace(/[^/]*\.yaml$/, '*.yaml'));
-  const unitFacts = Object.entries({ ...Object.fromEntries(units.map((unit) => [unit, NOT_FOUND])), ...facts.units });
-  const files = Object.entries(facts.files).filter(([, file]) => file.type !== 'absent' && file.type !== 'later');
   const sections: Readonly<Record<string, string>> = {
     identity: identity(facts),
     platform: platform(facts.platform),
@@ -61,35 +56,8 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
           `${index + 1}: ${name}    inet ${address}/${prefixLength} scope global ${name}`,
       ),
     ),
-    stat: lines([...files.map(([path, file]) => `${path}|${stat(file)}`), COMPLETE_MARK]),
-    links: lines(
-      files.flatMap(([path, file]) =>
-        file.type === 'link' ? [`${path}|${file.target}|${file.targetSizeBytes ?? ''}`] : [],
-      ),
-    ),
-    sha256: lines(files.flatMap(([path, file]) => (file.type === 'file' ? [`${file.sha256}  ${path}`] : []))),
-    texts: printTexts(
-      files.flatMap(([path, file]) =>
-        file.type === 'file' && file.text !== undefined && isAsked(path) ? [[path, file.text] as const] : [],
-      ),
-    ),
-    units: unitFacts
-      .map(([id, unit]) =>
-        lines([
-          `MainPID=${unit.mainPid}`,
-          `Id=${id}`,
-          `LoadState=${unit.load}`,
-          `ActiveState=${unit.active}`,
-          `UnitFileState=${unit.enabled}`,
-        ]),
-      )
-      .join('\n'),
-    inputs: lines(
-      Object.entries(facts.units).flatMap(([id, { startedWith }]) =>
-        startedWith === undefined ? [] : [`${id}|${base64(startedWith)}`],
-      ),
-    ),
-    othermanifests: lines(files.flatMap(([path, file]) => otherManifest(path, file))),
+    ...fileSections(facts, asked),
+    ...unitSections(facts, asked),
     sysctls: pairs(facts.sysctls),
     packages: lines(
       Object.entries(facts.packages).flatMap(([name, version]) =>
@@ -129,6 +97,49 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     lock: facts.lock === undefined ? '' : lock(facts.lock),
   };
   return JSON.stringify(Object.fromEntries(Object.entries(sections).map(([name, text]) => [name, base64(text)])));
+}
+
+function fileSections(facts: HostFacts, asked: Asked): Readonly<Record<string, string>> {
+  const texts = new Set(asked.texts);
+  const isAsked = (path: string): boolean => texts.has(path) || texts.has(path.replace(/[^/]*\.yaml$/, '*.yaml'));
+  const files = Object.entries(facts.files).filter(([, file]) => file.type !== 'absent' && file.type !== 'later');
+  return {
+    stat: lines([...files.map(([path, file]) => `${path}|${stat(file)}`), COMPLETE_MARK]),
+    links: lines(
+      files.flatMap(([path, file]) =>
+        file.type === 'link' ? [`${path}|${file.target}|${file.targetSizeBytes ?? ''}`] : [],
+      ),
+    ),
+    sha256: lines(files.flatMap(([path, file]) => (file.type === 'file' ? [`${file.sha256}  ${path}`] : []))),
+    texts: printTexts(
+      files.flatMap(([path, file]) =>
+        file.type === 'file' && file.text !== undefined && isAsked(path) ? [[path, file.text] as const] : [],
+      ),
+    ),
+    othermanifests: lines(files.flatMap(([path, file]) => otherManifest(path, file))),
+  };
+}
+
+function unitSections(facts: HostFacts, { units }: Asked): Readonly<Record<string, string>> {
+  const unitFacts = Object.entries({ ...Object.fromEntries(units.map((unit) => [unit, NOT_FOUND])), ...facts.units });
+  return {
+    units: unitFacts
+      .map(([id, unit]) =>
+        lines([
+          `MainPID=${unit.mainPid}`,
+          `Id=${id}`,
+          `LoadState=${unit.load}`,
+          `ActiveState=${unit.active}`,
+          `UnitFileState=${unit.enabled}`,
+        ]),
+      )
+      .join('\n'),
+    inputs: lines(
+      Object.entries(facts.units).flatMap(([id, { startedWith }]) =>
+        startedWith === undefined ? [] : [`${id}|${base64(startedWith)}`],
+      ),
+    ),
+  };
 }
 
 function runtimeConfig({ files }: HostFacts): string {

@@ -13,10 +13,12 @@ import { planDeploy } from '../planners/deploy/plan-deploy.ts';
 import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { inputFor } from '../planners/testing/deploy-input.ts';
 import { withHost } from '../planners/testing/running.ts';
-import { applyOn, loadedOf, planOn, restoreOn, rotateCaOn, rotateSaKeyOn, type Command } from './deployment.ts';
+import { applyOn, loadedOf, planOn, type Command } from './deployment.ts';
+import { rotateCaOn, rotateSaKeyOn } from '../operations/keys/testing/simulated-commands.ts';
+import { restoreOn } from '../operations/backup/testing/simulated-commands.ts';
 import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
-import { backupOf } from './testing/backup-of.ts';
+import { backupOf } from '../operations/backup/testing/backup-of.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -78,19 +80,22 @@ describe('settings of kubelets', () => {
     });
   });
 
-  it('get that drain before the upgrade of their node, which would start the new kubelet with the old state file', async () => {
-    const world = running();
-    world.until = 'w-3';
-    await applyOn(world, changed({ version: '1.36.77' }));
-    world.until = undefined;
-    const { plan } = await planOn(world, withW1(STATIC, { version: '1.36.77', kubelet: { maxPods: 50 } }));
-    const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[1]
-      ?.action as Action<'kubelet-settings'>;
-    expect(settings.states).toEqual(['cpu_manager_state']);
-    expect(parse(plan.texts[settings.content.text]!)).toMatchObject(STATIC.kubelet.config);
-    expect(plan.texts[settings.content.text]).not.toContain('maxPods');
-    expect(kindsOf(plan.steps.find(({ id }) => id === 'w-2/upgrade-kubelet'))?.at(-1)).toBe('pods-kept');
-  });
+  it(
+    'get that drain before the upgrade of their node, ' + 'which would start the new kubelet with the old state file',
+    async () => {
+      const world = running();
+      world.until = 'w-3';
+      await applyOn(world, changed({ version: '1.36.77' }));
+      world.until = undefined;
+      const { plan } = await planOn(world, withW1(STATIC, { version: '1.36.77', kubelet: { maxPods: 50 } }));
+      const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[1]
+        ?.action as Action<'kubelet-settings'>;
+      expect(settings.states).toEqual(['cpu_manager_state']);
+      expect(parse(plan.texts[settings.content.text]!)).toMatchObject(STATIC.kubelet.config);
+      expect(plan.texts[settings.content.text]).not.toContain('maxPods');
+      expect(kindsOf(plan.steps.find(({ id }) => id === 'w-2/upgrade-kubelet'))?.at(-1)).toBe('pods-kept');
+    },
+  );
 });
 
 it.each<readonly [string, Command, string]>([
@@ -136,24 +141,27 @@ describe('a component of a control plane', () => {
   });
 });
 
-it('a plugin that kubeadm does not know stops an upgrade before the first change, and kubeadm gets the exception', async () => {
-  const world = running();
-  const Corefile =
-    `${world.cluster!.configMaps['kube-system/coredns']!['Corefile']}blocked.example:53 {\n` +
-    '    template ANY ANY {\n        rcode NXDOMAIN\n    }\n}\n';
-  const ignores = async (version: string) => {
-    const { plan, consentsNeeded } = await planOn(world, changed({ version }));
-    return [consentsNeeded, Object.values(plan.texts).some((text) => text.includes('- CoreDNSUnsupportedPlugins'))];
-  };
-  expect(await ignores('1.37.2')).toEqual([[], false]);
-  world.cluster!.configMaps = {
-    ...world.cluster!.configMaps,
-    ...foreignObjects({ 'kube-system/coredns': { Corefile } }),
-  };
-  expect(await ignores('1.36.77')).toEqual([[], false]);
-  expect(await ignores('1.37.2')).toEqual([['--allow kubeadm-check'], true]);
-  expect(world.said.join('\n')).toContain('CoreDNSUnsupportedPlugins: the Corefile has the plugin template');
-});
+it(
+  'a plugin that kubeadm does not know stops an upgrade before the first change, ' + 'and kubeadm gets the exception',
+  async () => {
+    const world = running();
+    const Corefile =
+      `${world.cluster!.configMaps['kube-system/coredns']!['Corefile']}blocked.example:53 {\n` +
+      '    template ANY ANY {\n        rcode NXDOMAIN\n    }\n}\n';
+    const ignores = async (version: string) => {
+      const { plan, consentsNeeded } = await planOn(world, changed({ version }));
+      return [consentsNeeded, Object.values(plan.texts).some((text) => text.includes('- CoreDNSUnsupportedPlugins'))];
+    };
+    expect(await ignores('1.37.2')).toEqual([[], false]);
+    world.cluster!.configMaps = {
+      ...world.cluster!.configMaps,
+      ...foreignObjects({ 'kube-system/coredns': { Corefile } }),
+    };
+    expect(await ignores('1.36.77')).toEqual([[], false]);
+    expect(await ignores('1.37.2')).toEqual([['--allow kubeadm-check'], true]);
+    expect(world.said.join('\n')).toContain('CoreDNSUnsupportedPlugins: the Corefile has the plugin template');
+  },
+);
 
 describe('labels and taints that others have set', () => {
   const dedicated = { key: 'dedicated', value: 'db', effect: 'PreferNoSchedule' };

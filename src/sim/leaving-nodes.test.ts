@@ -106,29 +106,32 @@ it('drains a control plane whose etcd member is down while its kubelet reports',
   expect(await judgeWorld(world, left.cluster)).toEqual([]);
 });
 
-it('names the old machine of a dead node that was replaced under its name, in the plan and when it is back', async () => {
-  const world = running();
-  world.machine('cp-2').cut();
-  const old = succeed(world, 'cp-2', '10.0.0.82');
-  const wanted = changed('cp-2', { address: '10.0.0.82' });
-  const { planned } = await applyOn(world, wanted);
-  expect(world.said.join('\n')).toContain(
-    'The old machine at 10.0.0.12 stays as it is: wipe it before it starts again',
-  );
-  expect(planned.plan.steps.find(({ id }) => id === 'cp-2/forget')?.needs).toContainEqual(
-    expect.objectContaining({ step: 'cluster/departed' }),
-  );
-  expect(await stepsOf(world, wanted)).toEqual([]);
-  old.boot();
-  const { fleet } = new SimOperator(world);
-  const reach = (machines: readonly { readonly name: string }[]): Fleet =>
-    new Map(machines.map(({ name }) => [toHostId(name), fleet.get(toHostId(`former ${name}`))!]));
-  const inFile = new Map([...fleet].filter(([hostId]) => !hostId.startsWith('former ')));
-  const { nodes } = await world.clock.drive(
-    clusterStatus({ cluster: wanted.cluster, fleet: inFile, reach, signal: new AbortController().signal }),
-  );
-  expect(nodes.filter((node) => !node.inFile)).toMatchObject([{ name: 'cp-2', address: '10.0.0.12' }]);
-});
+it(
+  'names the old machine of a dead node that was replaced under its name, ' + 'in the plan and when it is back',
+  async () => {
+    const world = running();
+    world.machine('cp-2').cut();
+    const old = succeed(world, 'cp-2', '10.0.0.82');
+    const wanted = changed('cp-2', { address: '10.0.0.82' });
+    const { planned } = await applyOn(world, wanted);
+    expect(world.said.join('\n')).toContain(
+      'The old machine at 10.0.0.12 stays as it is: wipe it before it starts again',
+    );
+    expect(planned.plan.steps.find(({ id }) => id === 'cp-2/forget')?.needs).toContainEqual(
+      expect.objectContaining({ step: 'cluster/departed' }),
+    );
+    expect(await stepsOf(world, wanted)).toEqual([]);
+    old.boot();
+    const { fleet } = new SimOperator(world);
+    const reach = (machines: readonly { readonly name: string }[]): Fleet =>
+      new Map(machines.map(({ name }) => [toHostId(name), fleet.get(toHostId(`former ${name}`))!]));
+    const inFile = new Map([...fleet].filter(([hostId]) => !hostId.startsWith('former ')));
+    const { nodes } = await world.clock.drive(
+      clusterStatus({ cluster: wanted.cluster, fleet: inFile, reach, signal: new AbortController().signal }),
+    );
+    expect(nodes.filter((node) => !node.inFile)).toMatchObject([{ name: 'cp-2', address: '10.0.0.12' }]);
+  },
+);
 
 describe('the old machine of a replaced node acts as that node', () => {
   const wanted = changed('w-1', { address: '10.0.0.91' });

@@ -73,14 +73,17 @@ it.each([RUNTIME, 'proxy: { httpsProxy: "http://proxy.example.com:3128" }'])(
   },
 );
 
-it('gives the first node its settings back if containerd rejects the new ones, and leaves the others alone', async () => {
-  const world = running();
-  world.obstacleTo = (text) => (text.includes('runsc') ? 'invalid plugin config' : undefined);
-  const { outcome } = await applyOn(world, fileWith(RUNTIME));
-  expect(outcome?.failed.map(({ step }) => step)).toEqual(['cp-1/prepare']);
-  expect([...world.machines.values()].filter((machine) => machine.has(OWN_DROP_IN))).toEqual([]);
-  expect(await goOn(world, plain)).toEqual([]);
-});
+it(
+  'gives the first node its settings back if containerd rejects the new ones, ' + 'and leaves the others alone',
+  async () => {
+    const world = running();
+    world.obstacleTo = (text) => (text.includes('runsc') ? 'invalid plugin config' : undefined);
+    const { outcome } = await applyOn(world, fileWith(RUNTIME));
+    expect(outcome?.failed.map(({ step }) => step)).toEqual(['cp-1/prepare']);
+    expect([...world.machines.values()].filter((machine) => machine.has(OWN_DROP_IN))).toEqual([]);
+    expect(await goOn(world, plain)).toEqual([]);
+  },
+);
 
 it('leaves the file of an earlier kubewright alone until the node has a drop-in', async () => {
   const world = running();

@@ -72,31 +72,34 @@ it(
   },
 );
 
-it('all nodes forget their connections to a control plane after it has left, unless its address serves again', async () => {
-  const forgetting = async (wanted: Cluster, world?: SimWorld) =>
-    (await planOn(world ?? (await running()), loadedOf(wanted))).plan.steps.filter(({ actions }) =>
-      actions.some(({ action }) => action.kind === 'connections-forgotten'),
+it(
+  'all nodes forget their connections to a control plane after it has left, ' + 'unless its address serves again',
+  async () => {
+    const forgetting = async (wanted: Cluster, world?: SimWorld) =>
+      (await planOn(world ?? (await running()), loadedOf(wanted))).plan.steps.filter(({ actions }) =>
+        actions.some(({ action }) => action.kind === 'connections-forgotten'),
+      );
+    const ofEach = { needs: [{ step: 'cp-1/leave-etcd' }], actions: [{ action: { address: '10.0.0.11' } }] };
+    expect(await forgetting(without('cp-1'))).toMatchObject(
+      ['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach })),
     );
-  const ofEach = { needs: [{ step: 'cp-1/leave-etcd' }], actions: [{ action: { address: '10.0.0.11' } }] };
-  expect(await forgetting(without('cp-1'))).toMatchObject(
-    ['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach })),
-  );
-  const interrupted = await running();
-  interrupted.machine('cp-1').remove(manifestPath('kube-apiserver'));
-  interrupted.cluster!.members = interrupted.cluster!.members.filter(({ name }) => name !== 'cp-1');
-  expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(
-    ['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach, needs: [] })),
-  );
-  // Without its member and its machine, only its own kubelet has reported the address.
-  interrupted.machine('cp-1').cut();
-  interrupted.dead = ['cp-1'];
-  settleWorld(interrupted);
-  expect(await forgetting(without('cp-1'), interrupted)).toEqual([]);
-  const renamed = await running();
-  rename(renamed, 'cp-1', 'cp-9');
-  expect(await forgetting(changed('cp-1', { name: 'cp-9' }), renamed)).toEqual([]);
-  expect(await forgetting(without('w-1'))).toEqual([]);
-});
+    const interrupted = await running();
+    interrupted.machine('cp-1').remove(manifestPath('kube-apiserver'));
+    interrupted.cluster!.members = interrupted.cluster!.members.filter(({ name }) => name !== 'cp-1');
+    expect(await forgetting(without('cp-1'), interrupted)).toMatchObject(
+      ['cp-2', 'cp-3', 'w-1'].map((hostId) => ({ on: { hostId }, ...ofEach, needs: [] })),
+    );
+    // Without its member and its machine, only its own kubelet has reported the address.
+    interrupted.machine('cp-1').cut();
+    interrupted.dead = ['cp-1'];
+    settleWorld(interrupted);
+    expect(await forgetting(without('cp-1'), interrupted)).toEqual([]);
+    const renamed = await running();
+    rename(renamed, 'cp-1', 'cp-9');
+    expect(await forgetting(changed('cp-1', { name: 'cp-9' }), renamed)).toEqual([]);
+    expect(await forgetting(without('w-1'))).toEqual([]);
+  },
+);
 
 /** A change of the file or of the machines, and the expected cluster. */
 interface Operation {
@@ -263,24 +266,27 @@ it('with a control plane down no other one leaves, with the arithmetic', async (
   });
 });
 
-it('when a dead machine returns, no proxy leads to it, and a worker is seen as a node that the file does not have', async () => {
-  for (const name of ['cp-2', 'w-1']) {
-    const world = await running();
-    world.machine(name).cut();
-    world.dead = [name];
-    const left = loadedOf(without(name));
-    await applyOn(world, left);
-    world.machine(name).boot();
-    settleWorld(world);
-    const { address } = world.machine(name);
-    const leading = [...world.machines.values()].filter(
-      (machine) => machine.name !== name && machine.text('/etc/kubewright/api-proxy.cfg').includes(`${address}:`),
-    );
-    expect(leading.map((machine) => machine.name)).toEqual([]);
-    expect(world.isServing(world.machine(name))).toBe(false);
-    expect(name in (world.cluster?.nodes ?? {})).toBe(name === 'w-1');
-  }
-});
+it(
+  'when a dead machine returns, no proxy leads to it, ' + 'and a worker is seen as a node that the file does not have',
+  async () => {
+    for (const name of ['cp-2', 'w-1']) {
+      const world = await running();
+      world.machine(name).cut();
+      world.dead = [name];
+      const left = loadedOf(without(name));
+      await applyOn(world, left);
+      world.machine(name).boot();
+      settleWorld(world);
+      const { address } = world.machine(name);
+      const leading = [...world.machines.values()].filter(
+        (machine) => machine.name !== name && machine.text('/etc/kubewright/api-proxy.cfg').includes(`${address}:`),
+      );
+      expect(leading.map((machine) => machine.name)).toEqual([]);
+      expect(world.isServing(world.machine(name))).toBe(false);
+      expect(name in (world.cluster?.nodes ?? {})).toBe(name === 'w-1');
+    }
+  },
+);
 
 it('status names a machine that is back after its node was removed as dead, and no other', async () => {
   const world = await running();

@@ -43,25 +43,28 @@ describe(`a cluster goes from ${FROM} to ${TO}`, () => {
     expect((await planOn(world, loaded)).plan.steps).toEqual([]);
   });
 
-  it('stops after the first one with --until, and the next apply upgrades the other workers before it continues', async () => {
-    const nodes: readonly NodeEntry[] = [
-      ...plainEntry.nodes,
-      { name: 'w-2', address: '10.0.0.22', role: 'worker', labels: {}, taints: [] },
-    ];
-    const world = new SimWorld(at(FROM, { nodes }), new VirtualClock());
-    await applyOn(world, loadedOf(at(FROM, { nodes })));
-    const file = loadedOf(at(TO, { nodes }));
-    world.until = 'w-2';
-    expect((await applyOn(world, file)).outcome).toMatchObject({ result: 'succeeded' });
-    expect(leftBehind(world, BETWEEN)).toEqual([`kubelet of w-1 v${FROM}`]);
-    expect((await planOn(world, file)).plan.steps).toEqual([]);
-    world.until = undefined;
-    const { planned } = await applyOnceOn(world, file);
-    expect(planned.plan.steps.map(({ id }) => id).filter((id) => id.endsWith('/upgrade-kubelet'))).toEqual([
-      'w-1/upgrade-kubelet',
-    ]);
-    expect([...(await goOn(world, file)), ...leftBehind(world, TO)]).toEqual([]);
-  });
+  it(
+    'stops after the first one with --until, ' + 'and the next apply upgrades the other workers before it continues',
+    async () => {
+      const nodes: readonly NodeEntry[] = [
+        ...plainEntry.nodes,
+        { name: 'w-2', address: '10.0.0.22', role: 'worker', labels: {}, taints: [] },
+      ];
+      const world = new SimWorld(at(FROM, { nodes }), new VirtualClock());
+      await applyOn(world, loadedOf(at(FROM, { nodes })));
+      const file = loadedOf(at(TO, { nodes }));
+      world.until = 'w-2';
+      expect((await applyOn(world, file)).outcome).toMatchObject({ result: 'succeeded' });
+      expect(leftBehind(world, BETWEEN)).toEqual([`kubelet of w-1 v${FROM}`]);
+      expect((await planOn(world, file)).plan.steps).toEqual([]);
+      world.until = undefined;
+      const { planned } = await applyOnceOn(world, file);
+      expect(planned.plan.steps.map(({ id }) => id).filter((id) => id.endsWith('/upgrade-kubelet'))).toEqual([
+        'w-1/upgrade-kubelet',
+      ]);
+      expect([...(await goOn(world, file)), ...leftBehind(world, TO)]).toEqual([]);
+    },
+  );
 });
 
 describe('an interrupted upgrade is finished by the next apply', async () => {

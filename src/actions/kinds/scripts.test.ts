@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { slotId, type Planned, type Slot } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
-import { hostileWords } from '../testing/any-action.ts';
+import { hostileWords } from '../testing/any-values.ts';
 import { FakeRoot } from '../testing/run-compiled.ts';
 
 // Starts programs and tests many cases, which takes longer on a busy machine.

@@ -25,18 +25,32 @@ it('says each action in words', () => {
     install or upgrade the release shop/shop
     uninstall the release shop/shop
     unpin 1 image that no add-on needs any more
+    delete bootstrap tokens abcdef, ghijkl
+    remove HTTP_PROXY, NO_PROXY from kube-system/DaemonSet/kube-proxy
+    make the etcd member of cp-1 the only one, without cp-2, cp-3, and keep a copy of its data in /var/lib/kubewright/kept/etcd-3-42
+    disarm the alarm NOSPACE of etcd, so that it accepts changes again
+    remove old revisions from etcd
+    defragment the etcd database of cp-2
+    replace the expired certificates of cp-2
+    give the kubelet of w-1 a new client certificate, and restart it
+    make a new key for the kubelet of w-1
+    sign a client certificate for the kubelet of w-1
+    wait until the kubelet of this boot reports w-1 as Ready
+    keep new pods away from w-1
+    reboot, if the system asks for it after the update
+    record the boot IDs of w-1
+    download 1 package
+    install libc6 2.36-9 to 2.36-10
     remove /etc/kubernetes/super-admin.conf: a key past all RBAC
     upgrade CoreDNS and kube-proxy: registry.k8s.io/kube-proxy:v1.37.2
     wait until the API server of cp-2 is ready and 10.0.0.12 is an endpoint of the service kubernetes
     renew the certificates of cp-2
-    replace the expired certificates of cp-2
     write /etc/kubernetes/manifests/kube-scheduler.yaml; the kubelet starts kube-scheduler with it
     change ClusterConfiguration of ConfigMap kube-system/kubeadm-config; the old value is kept as kubeadm-config-before-0123456789
     mark cp-2 as a control plane
     hand over the leadership of etcd, and stop the API server, controller manager and scheduler of cp-2
     forget connections to the API server of cp-2
     wait until the service kubernetes no longer contains cp-2
-    make the etcd member of cp-1 the only one, without cp-2, cp-3, and keep a copy of its data in /var/lib/kubewright/kept/etcd-3-42
     stop the control plane of cp-2, and move the data of its etcd member to /var/lib/kubewright/kept/etcd-3-41
     make the key that encrypts Secrets
     encrypt Secrets with key-4e5f6071, and also decrypt those of key-0a1b2c3d
@@ -44,9 +58,6 @@ it('says each action in words', () => {
     wait until api.demo.kubewright.internal:7443 answers with a certificate of the cluster for this name
     stop everything on cp-1, and keep its data of etcd and its keys in /var/lib/kubewright/kept/before-restore-2026-01-31T120000Z. 1 pod that the backup does not know ends: shop/cart-1
     save etcd in /var/lib/kubewright/snapshots/before-1.37.2-etcd-3.6.8.db on cp-3, and check the snapshot
-    disarm the alarm NOSPACE of etcd, so that it accepts changes again
-    remove old revisions from etcd
-    defragment the etcd database of cp-2
     hand over the leadership of etcd, if cp-2 has it
     check that no machine has 10.0.0.100
     leave the virtual address to other control planes than cp-2
@@ -70,9 +81,6 @@ it('says each action in words', () => {
     list the addresses of 2 nodes for the serving certificates of their kubelets
     wait for the serving certificate of w-1's kubelet
     point /etc/kubernetes/kubelet.conf to https://10.0.0.12:6443, and restart kubelet.service
-    give the kubelet of w-1 a new client certificate, and restart it
-    make a new key for the kubelet of w-1
-    sign a client certificate for the kubelet of w-1
     check the certificates that cp-2 shows on port 6443
     write the configuration for the new kubelet of w-1 with kubeadm
     wait until the kubelet of w-1 runs v1.37.2 and the node is Ready
@@ -125,18 +133,11 @@ it('says each action in words', () => {
     set SELinux to permissive mode
     record the data folder /data/containerd in the ledger
     restart containerd.service, and wait until it serves
-    wait until the kubelet of this boot reports w-1 as Ready
-    keep new pods away from w-1
-    reboot, if the system asks for it after the update
-    record the boot IDs of w-1
-    download 1 package
-    install libc6 2.36-9 to 2.36-10
     give vm.max_map_count its earlier value back
     turn swap off
     set net.ipv4.ip_forward = 1
     make a bootstrap token for 30 minutes
     make a bootstrap token
-    delete bootstrap tokens abcdef, ghijkl
     revoke the bootstrap tokens of kubewright
     restart containerd.service
     reload-or-restart kubewright-api-proxy.service
@@ -144,7 +145,6 @@ it('says each action in words', () => {
     remove a.service
     delete flannel
     restart the pods of kube-system/DaemonSet/kube-proxy
-    remove HTTP_PROXY, NO_PROXY from kube-system/DaemonSet/kube-proxy
     "
   `);
 });
@@ -172,12 +172,28 @@ it('shows of each action what it runs, restarts and writes', () => {
     helm-release | helm upgrade --install shop CHART --namespace=shop --server-side=true --skip-crds --reset-values --history-max=5 --wait
     helm-release-absent | helm uninstall shop --namespace=shop --ignore-not-found --wait
     images-released | ctr -n k8s.io images label -- registry.example.com/web:1 io.cri-containerd.pinned=
+    tokens-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system delete secret --ignore-not-found bootstrap-token-abcdef bootstrap-token-ghijkl
+    workload-variables-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system set env daemonset/kube-proxy HTTP_PROXY- NO_PROXY- | restarts the pods of kube-system/DaemonSet/kube-proxy, one after another
+    etcd-alone | cp -a /var/lib/etcd/member /var/lib/kubewright/kept/etcd-3-42
+    etcd --force-new-cluster | restarts the control plane of cp-1
+    etcd-alarm-absent | etcdctl alarm disarm
+    etcd-compacted | etcdctl compact REVISION
+    etcd-defragmented | etcdctl defrag
+    certificates-written | kubeadm certs renew all | restarts kubelet, kube-controller-manager, kube-scheduler
+    kubelet-client-certificate | restarts kubelet
+    kubelet-key
+    kubelet-signature
+    kubelet-back | kubectl get node w-1
+    node-cordon | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache cordon w-1
+    reboot | systemctl reboot | restarts the machine
+    reboots-noted
+    updates-downloaded
+    updates-installed | apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 --no-remove libc6=2.36-10
     absent | rm -f /etc/kubernetes/super-admin.conf
     addons-upgraded | kubectl -n kube-system set image deployment/coredns; kubeadm upgrade node phase addon kube-proxy --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     api-serving | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache --server https://10.0.0.12:6443 get --raw /readyz
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n default get endpointslices -l kubernetes.io/service-name=kubernetes
     certificates-renewed | kubeadm certs renew all | restarts kube-scheduler
-    certificates-written | kubeadm certs renew all | restarts kubelet, kube-controller-manager, kube-scheduler
     component-settings | restarts kube-scheduler | /etc/kubernetes/manifests/kube-scheduler.yaml same mode same owner
     config-map-entry | kube-system/kubeadm-config: ClusterConfiguration ConfigMap of all nodes
     control-plane-marked | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node cp-2 --overwrite node-role.kubernetes.io/control-plane= node.kubernetes.io/exclude-from-external-load-balancers=
@@ -185,8 +201,6 @@ it('shows of each action what it runs, restarts and writes', () => {
     control-plane-retired
     connections-forgotten | conntrack -D -p tcp --dst-nat --reply-src 10.0.0.12 --reply-port-src 6443
     endpoint-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get -n default endpointslices -l kubernetes.io/service-name=kubernetes -o 'jsonpath={range .items[*].endpoints[*]}{.addresses[0]}{"\\n"}{end}'
-    etcd-alone | cp -a /var/lib/etcd/member /var/lib/kubewright/kept/etcd-3-42
-    etcd --force-new-cluster | restarts the control plane of cp-1
     etcd-set-aside | mv /var/lib/etcd/member /var/lib/kubewright/kept/etcd-3-41 | restarts the control plane of cp-2, which stops until it joins again
     encryption-key
     encryption-keys
@@ -195,9 +209,6 @@ it('shows of each action what it runs, restarts and writes', () => {
     node-set-aside | cp -a /etc/kubernetes /var/lib/kubewright/kept/before-restore-2026-01-31T120000Z
     mv /var/lib/etcd/member /var/lib/kubewright/kept/before-restore-2026-01-31T120000Z | restarts all pods on cp-1
     etcd-saved | etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key --dial-timeout=2s --command-timeout=4s snapshot save /var/lib/kubewright/snapshots/before-1.37.2-etcd-3.6.8.db
-    etcd-alarm-absent | etcdctl alarm disarm
-    etcd-compacted | etcdctl compact REVISION
-    etcd-defragmented | etcdctl defrag
     etcd-handed-over | etcdctl move-leader ID
     address-free | ip neighbour show to 10.0.0.100 dev eth0
     address-given-up | systemctl stop kubewright-virtual-address.service
@@ -239,9 +250,6 @@ it('shows of each action what it runs, restarts and writes', () => {
     kubelet-addresses | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-addresses
     kubelet-certificate
     kubeconfig-server | server: https://10.0.0.11:6443  ->  server: https://10.0.0.12:6443 | restarts kubelet.service
-    kubelet-client-certificate | restarts kubelet
-    kubelet-key
-    kubelet-signature
     port-certificates
     kubelet-prepared | kubeadm upgrade node --config kubeadm.yaml | kubeadm.yaml 0600 root:root
     kubelet-version | kubectl get node w-1
@@ -312,18 +320,11 @@ it('shows of each action what it runs, restarts and writes', () => {
     selinux | setenforce 0
     data-folder
     runtime-restarted | systemctl restart containerd.service | restarts containerd.service
-    kubelet-back | kubectl get node w-1
-    node-cordon | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache cordon w-1
-    reboot | systemctl reboot | restarts the machine
-    reboots-noted
-    updates-downloaded
-    updates-installed | apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 --no-remove libc6=2.36-10
     sysctl-restored
     swap-off | swapoff -a
     sysctl | sysctl -w net.ipv4.ip_forward=1
     token-create | kubeadm token create --ttl 30m --description kubewright
     token-generate
-    tokens-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system delete secret --ignore-not-found bootstrap-token-abcdef bootstrap-token-ghijkl
     tokens-revoked | kubectl -n kube-system delete secret bootstrap-token-ID
     unit | systemctl restart containerd.service | restarts containerd.service
     unit | systemctl reload-or-restart kubewright-api-proxy.service | restarts kubewright-api-proxy.service
@@ -332,7 +333,6 @@ it('shows of each action what it runs, restarts and writes', () => {
     rm -f /etc/systemd/system/a.service
     objects-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-flannel delete --ignore-not-found clusterrole/flannel daemonset/kube-flannel-ds
     workload-restarted | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system patch daemonset/kube-proxy --type=strategic -p '{"metadata":{"annotations":{"kubewright.dev/restarted-for":"d1","kubewright.dev/restart-due":null}},"spec":{"template":{"metadata":{"annotations":{"kubewright.dev/restarted-for":"d1"}}}}}' | restarts the pods of kube-system/DaemonSet/kube-proxy, one after another
-    workload-variables-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system set env daemonset/kube-proxy HTTP_PROXY- NO_PROXY- | restarts the pods of kube-system/DaemonSet/kube-proxy, one after another
     "
   `);
 });

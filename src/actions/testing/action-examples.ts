@@ -1,16 +1,14 @@
 import type { LedgerItem } from '../../facts/ledger/ledger-facts.ts';
 import { foreign } from '../../model/foreign.ts';
 import { constant } from '../../model/scope.ts';
-import { slotId, type Slot } from '../../plan/plan.ts';
 import type { Action } from '../action.ts';
 import { addonExamples } from '../../addons/testing/addon-examples.ts';
+import { token } from './example-token.ts';
+import { rebootExamples } from '../../operations/reboot/testing/reboot-examples.ts';
+import { renewalExamples } from '../../operations/keys/testing/renewal-examples.ts';
+import { etcdExamples } from '../../operations/backup/testing/etcd-examples.ts';
+import { repairExamples } from '../../operations/audit/testing/repair-examples.ts';
 
-const token: Slot<'text'> = {
-  slot: slotId('join-token'),
-  type: 'text',
-  secret: true,
-  shown: 'bootstrap token of this run',
-};
 const blob = { artifact: 'kubelet', sha256: 'd1', sizeBytes: 5 };
 const config = [{ text: 't1' }, token];
 
@@ -58,6 +56,10 @@ const GIVEN_BACK: readonly LedgerItem[] = [
 /** One typical action of each kind. */
 export const actionExamples: readonly Action[] = [
   ...addonExamples,
+  ...repairExamples,
+  ...etcdExamples,
+  ...renewalExamples,
+  ...rebootExamples,
   { kind: 'absent', path: '/etc/kubernetes/super-admin.conf', because: 'a key past all RBAC', secret: true },
   {
     kind: 'addons-upgraded',
@@ -72,7 +74,6 @@ export const actionExamples: readonly Action[] = [
     node: 'cp-2',
     components: [{ name: 'kube-scheduler', health: { server: 'https://127.0.0.1:10259', path: '/readyz' } }],
   },
-  { kind: 'certificates-written', node: 'cp-2' },
   {
     ...{
       kind: 'component-settings',
@@ -105,7 +106,6 @@ export const actionExamples: readonly Action[] = [
   { kind: 'control-plane-retired', node: 'cp-2' },
   { kind: 'connections-forgotten', node: 'cp-2', address: '10.0.0.12' },
   { kind: 'endpoint-absent', node: 'cp-2', address: '10.0.0.12' },
-  { kind: 'etcd-alone', node: 'cp-1', others: ['cp-2', 'cp-3'], directory: '/var/lib/kubewright/kept/etcd-3-42' },
   { kind: 'etcd-set-aside', node: 'cp-2', directory: '/var/lib/kubewright/kept/etcd-3-41' },
   { kind: 'encryption-key', path: '/etc/kubewright/api-server/encryption.json' },
   {
@@ -123,9 +123,6 @@ export const actionExamples: readonly Action[] = [
     unknownPods: ['shop/cart-1'],
   },
   { kind: 'etcd-saved', node: 'cp-3', name: 'before-1.37.2-etcd-3.6.8', keepsOnly: 'before-1.37.2-' },
-  { kind: 'etcd-alarm-absent' },
-  { kind: 'etcd-compacted' },
-  { kind: 'etcd-defragmented', node: 'cp-2' },
   { kind: 'etcd-handed-over', node: 'cp-2' },
   { kind: 'address-free', address: '10.0.0.100', interface: 'eth0' },
   { kind: 'address-given-up', node: 'cp-2' },
@@ -217,9 +214,6 @@ export const actionExamples: readonly Action[] = [
     to: 'https://10.0.0.12:6443',
     reader: { unit: 'kubelet.service', healthz: '127.0.0.1:10248' },
   },
-  { kind: 'kubelet-client-certificate', node: 'w-1', certificate: token },
-  { kind: 'kubelet-key', node: 'w-1', slot: token },
-  { kind: 'kubelet-signature', node: 'w-1', publicKey: token, slot: token },
   {
     ...{ kind: 'port-certificates', node: 'cp-2', address: '10.0.0.12' },
     ports: [{ port: 6443, certificate: '/etc/kubernetes/pki/apiserver.crt' }],
@@ -362,22 +356,11 @@ export const actionExamples: readonly Action[] = [
   { kind: 'selinux', want: 'permissive' },
   { kind: 'data-folder', path: '/data/containerd' },
   { kind: 'runtime-restarted', inputs: ['/etc/containerd/config.toml'], before: 'absent' },
-  { kind: 'kubelet-back', node: 'w-1' },
-  { kind: 'node-cordon', node: 'w-1', isCordoned: true },
-  { kind: 'reboot', bootId: '0f6a1c52-8f0c-4d7a-9b63-0c1d2e3f4a5b', isOptional: true },
-  { kind: 'reboots-noted', nodes: [{ node: 'w-1', bootId: '0f6a1c52-8f0c-4d7a-9b63-0c1d2e3f4a5b' }] },
-  {
-    kind: 'updates-downloaded',
-    manager: 'dnf',
-    packages: [{ name: 'glibc.x86_64', from: '2.34-1.el9', to: '2.34-2.el9' }],
-  },
-  { kind: 'updates-installed', manager: 'apt', packages: [{ name: 'libc6', from: '2.36-9', to: '2.36-10' }] },
   { kind: 'sysctl-restored', name: 'vm.max_map_count' },
   { kind: 'swap-off' },
   { kind: 'sysctl', name: 'net.ipv4.ip_forward', value: '1' },
   { kind: 'token-create', slot: token, minutes: 30 },
   { kind: 'token-generate', slot: token },
-  { kind: 'tokens-absent', ids: ['abcdef', 'ghijkl'] },
   { kind: 'tokens-revoked' },
   {
     kind: 'unit',
@@ -396,9 +379,4 @@ export const actionExamples: readonly Action[] = [
     others: ['clusterrole/flannel'],
   },
   { kind: 'workload-restarted', workload: 'kube-system/DaemonSet/kube-proxy', digest: 'd1' },
-  {
-    kind: 'workload-variables-absent',
-    workload: 'kube-system/DaemonSet/kube-proxy',
-    variables: ['HTTP_PROXY', 'NO_PROXY'],
-  },
 ];

@@ -49,87 +49,67 @@ export const KUBELET_CONFIG = [
 ].join('\n');
 
 /** Command lines on a control plane of kubeadm 1.36. `before`: the members at the time of its join. */
-function commandsOf(
-  { name, address }: OurNode,
-  before: readonly OurNode[],
-): Readonly<Record<string, readonly string[]>> {
+function commandsOf(node: OurNode, before: readonly OurNode[]): Readonly<Record<string, readonly string[]>> {
   const conf = (component: string): readonly string[] =>
     ['authentication-kubeconfig', 'authorization-kubeconfig', 'kubeconfig'].map(
       (flag) => `--${flag}=/etc/kubernetes/${component}.conf`,
     );
   return {
-    etcd: [
-      ...[
-        'etcd',
-        `--advertise-client-urls=https://${address}:2379`,
-        `--cert-file=${PKI}/etcd/server.crt`,
-        '--client-cert-auth=true',
-        '--data-dir=/var/lib/etcd',
-      ],
-      ...[
-        `--initial-advertise-peer-urls=https://${address}:2380`,
-        `--initial-cluster=${[...before].map((node) => `${node.name}=https://${node.address}:2380`).join(',')}`,
-      ],
-      ...[
-        `--key-file=${PKI}/etcd/server.key`,
-        `--listen-client-urls=https://127.0.0.1:2379,https://${address}:2379`,
-        `--listen-peer-urls=https://${address}:2380`,
-        `--name=${name}`,
-      ],
-      ...[
-        `--peer-cert-file=${PKI}/etcd/peer.crt`,
-        `--peer-key-file=${PKI}/etcd/peer.key`,
-        `--peer-trusted-ca-file=${PKI}/etcd/ca.crt`,
-        `--trusted-ca-file=${PKI}/etcd/ca.crt`,
-      ],
-    ],
+    etcd: etcdCommand(node, before),
     'kube-apiserver': [
-      ...[
-        'kube-apiserver',
-        `--advertise-address=${address}`,
-        '--authorization-mode=Node,RBAC',
-        `--client-ca-file=${PKI}/ca.crt`,
-        '--enable-admission-plugins=NodeRestriction',
-      ],
-      ...[
-        `--etcd-cafile=${PKI}/etcd/ca.crt`,
-        `--etcd-certfile=${PKI}/apiserver-etcd-client.crt`,
-        `--etcd-keyfile=${PKI}/apiserver-etcd-client.key`,
-        '--etcd-servers=https://127.0.0.1:2379',
-      ],
-      ...[
-        `--kubelet-client-certificate=${PKI}/apiserver-kubelet-client.crt`,
-        `--kubelet-client-key=${PKI}/apiserver-kubelet-client.key`,
-      ],
-      ...[
-        `--proxy-client-cert-file=${PKI}/front-proxy-client.crt`,
-        `--proxy-client-key-file=${PKI}/front-proxy-client.key`,
-        `--requestheader-client-ca-file=${PKI}/front-proxy-ca.crt`,
-      ],
-      ...[
-        '--secure-port=6443',
-        `--service-account-key-file=${PKI}/sa.pub`,
-        `--service-account-signing-key-file=${PKI}/sa.key`,
-        '--service-cluster-ip-range=10.96.0.0/16',
-      ],
-      ...[`--tls-cert-file=${PKI}/apiserver.crt`, `--tls-private-key-file=${PKI}/apiserver.key`],
+      'kube-apiserver',
+      `--advertise-address=${node.address}`,
+      '--authorization-mode=Node,RBAC',
+      `--client-ca-file=${PKI}/ca.crt`,
+      '--enable-admission-plugins=NodeRestriction',
+      `--etcd-cafile=${PKI}/etcd/ca.crt`,
+      `--etcd-certfile=${PKI}/apiserver-etcd-client.crt`,
+      `--etcd-keyfile=${PKI}/apiserver-etcd-client.key`,
+      '--etcd-servers=https://127.0.0.1:2379',
+      `--kubelet-client-certificate=${PKI}/apiserver-kubelet-client.crt`,
+      `--kubelet-client-key=${PKI}/apiserver-kubelet-client.key`,
+      `--proxy-client-cert-file=${PKI}/front-proxy-client.crt`,
+      `--proxy-client-key-file=${PKI}/front-proxy-client.key`,
+      `--requestheader-client-ca-file=${PKI}/front-proxy-ca.crt`,
+      '--secure-port=6443',
+      `--service-account-key-file=${PKI}/sa.pub`,
+      `--service-account-signing-key-file=${PKI}/sa.key`,
+      '--service-cluster-ip-range=10.96.0.0/16',
+      `--tls-cert-file=${PKI}/apiserver.crt`,
+      `--tls-private-key-file=${PKI}/apiserver.key`,
     ],
     'kube-controller-manager': [
-      ...[
-        'kube-controller-manager',
-        '--bind-address=127.0.0.1',
-        '--cluster-cidr=10.244.0.0/16',
-        ...conf('controller-manager'),
-        `--root-ca-file=${PKI}/ca.crt`,
-      ],
-      ...[
-        `--cluster-signing-cert-file=${PKI}/ca.crt`,
-        `--cluster-signing-key-file=${PKI}/ca.key`,
-        `--service-account-private-key-file=${PKI}/sa.key`,
-      ],
+      'kube-controller-manager',
+      '--bind-address=127.0.0.1',
+      '--cluster-cidr=10.244.0.0/16',
+      ...conf('controller-manager'),
+      `--root-ca-file=${PKI}/ca.crt`,
+      `--cluster-signing-cert-file=${PKI}/ca.crt`,
+      `--cluster-signing-key-file=${PKI}/ca.key`,
+      `--service-account-private-key-file=${PKI}/sa.key`,
     ],
     'kube-scheduler': ['kube-scheduler', '--bind-address=127.0.0.1', ...conf('scheduler')],
   };
+}
+
+function etcdCommand({ name, address }: OurNode, before: readonly OurNode[]): readonly string[] {
+  return [
+    'etcd',
+    `--advertise-client-urls=https://${address}:2379`,
+    `--cert-file=${PKI}/etcd/server.crt`,
+    '--client-cert-auth=true',
+    '--data-dir=/var/lib/etcd',
+    `--initial-advertise-peer-urls=https://${address}:2380`,
+    `--initial-cluster=${[...before].map((node) => `${node.name}=https://${node.address}:2380`).join(',')}`,
+    `--key-file=${PKI}/etcd/server.key`,
+    `--listen-client-urls=https://127.0.0.1:2379,https://${address}:2379`,
+    `--listen-peer-urls=https://${address}:2380`,
+    `--name=${name}`,
+    `--peer-cert-file=${PKI}/etcd/peer.crt`,
+    `--peer-key-file=${PKI}/etcd/peer.key`,
+    `--peer-trusted-ca-file=${PKI}/etcd/ca.crt`,
+    `--trusted-ca-file=${PKI}/etcd/ca.crt`,
+  ];
 }
 
 function manifestOf(component: string, command: readonly string[]): ManifestFact {
@@ -302,20 +282,7 @@ export function ourMachine(node: OurNode, controlPlanes: readonly OurNode[]): Au
       '/run/systemd/resolve/resolv.conf': { type: 'absent' },
       ...(isControlPlane && { [PKI]: { type: 'directory' }, '/var/lib/etcd': { type: 'directory' } }),
     },
-    directories: isControlPlane
-      ? {
-          '/etc/kubernetes': [
-            'admin.conf',
-            'controller-manager.conf',
-            'kubelet.conf',
-            'manifests',
-            'pki',
-            'scheduler.conf',
-          ],
-          [PKI]: ['apiserver.crt', 'apiserver.key', 'ca.crt', 'ca.key', 'etcd', 'sa.key', 'sa.pub'],
-          [`${PKI}/etcd`]: ['ca.crt', 'ca.key', 'peer.crt', 'peer.key', 'server.crt', 'server.key'],
-        }
-      : { '/etc/kubernetes': ['kubelet.conf', 'manifests', 'pki'], [PKI]: ['ca.crt'] },
+    directories: directoriesOf(node),
     certificates,
     publicKeys: isControlPlane ? publicKeysOf(certificates) : {},
     kubeconfigs: kubeconfigsOf(node),
@@ -332,4 +299,21 @@ export function ourMachine(node: OurNode, controlPlanes: readonly OurNode[]): Au
     answers: { [ENDPOINT]: true, ...(isControlPlane && { [`https://${address}:6443`]: true }) },
   };
   return { name, address, facts: known(facts) };
+}
+
+function directoriesOf({ isControlPlane }: OurNode): AuditFacts['directories'] {
+  return isControlPlane
+    ? {
+        '/etc/kubernetes': [
+          'admin.conf',
+          'controller-manager.conf',
+          'kubelet.conf',
+          'manifests',
+          'pki',
+          'scheduler.conf',
+        ],
+        [PKI]: ['apiserver.crt', 'apiserver.key', 'ca.crt', 'ca.key', 'etcd', 'sa.key', 'sa.pub'],
+        [`${PKI}/etcd`]: ['ca.crt', 'ca.key', 'peer.crt', 'peer.key', 'server.crt', 'server.key'],
+      }
+    : { '/etc/kubernetes': ['kubelet.conf', 'manifests', 'pki'], [PKI]: ['ca.crt'] };
 }

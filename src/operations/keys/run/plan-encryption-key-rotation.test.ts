@@ -2,7 +2,8 @@ import { expect, it, test, vi } from 'vitest';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
 import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
 import { ENCRYPTION_CONFIG } from '../../../shell/remote-paths.ts';
-import { applyOn, loadedOf, rotateOn } from '../../../sim/deployment.ts';
+import { applyOn, loadedOf } from '../../../sim/deployment.ts';
+import { rotateOn } from '../testing/simulated-commands.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 

@@ -1,0 +1,115 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it, vi } from 'vitest';
+import { fileFromMachine } from '../../../adoptable/run/file-from-host.ts';
+import { applyCluster } from '../../../app/run/apply-cluster.ts';
+import type { Verbs } from '../../../app/verbs.ts';
+import { NO_PACKING } from '../../../artifacts/packed-artifacts.ts';
+import { runOnBench, type CliRun } from '../../../cli/testing/cli-bench.ts';
+import type { ReportJson } from '../../../contract/report.ts';
+import { toHostId } from '../../../plan/plan.ts';
+import { SimOperator } from '../../../sim/sim-operator.ts';
+import type { SimWorld } from '../../../sim/sim-world.ts';
+import { draft, foreign, layoutOf, publishedSource } from '../testing/adopting.ts';
+import { placeEtcd } from '../testing/etcd-elsewhere.ts';
+import { encryptLikeKubespray } from '../testing/foreign-world.ts';
+import { verbs } from '../../../main/verbs.ts';
+
+vi.setConfig({ testTimeout: 300_000 });
+
+const folder = mkdtempSync(join(tmpdir(), 'kw-adopt-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const NO_JOURNAL = { path: 'memory', append: () => undefined, close: () => undefined };
+
+/** Runs the command line on simulated machines. */
+async function adopt(world: SimWorld, ...words: readonly string[]): Promise<CliRun> {
+  const operator = new SimOperator(world);
+  const { fleet } = operator;
+  const real = await verbs.adopt();
+  const own: Partial<Verbs> = {
+    openFleet: async () => ({
+      openFleet: () => ({ fleet, reach: () => fleet, [Symbol.asyncDispose]: async () => operator.kill() }),
+    }),
+    adopt: async () => ({
+      ...real,
+      fileFromHost: (host, access, signal) => fileFromMachine(fleet.get(toHostId('cp-1')), host, access, signal),
+      planClusterAdoption: (loaded, context) =>
+        real.planClusterAdoption(loaded, { ...context, artifacts: publishedSource }),
+    }),
+    apply: async () => ({
+      applyCluster: (planned, run) => {
+        world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));
+        return world.clock.drive(
+          applyCluster(planned, { ...run, clock: world.clock, openJournal: () => NO_JOURNAL, packing: NO_PACKING }),
+        );
+      },
+    }),
+  };
+  return runOnBench(['adopt', ...words], {
+    verbs: { clusterFile: verbs.clusterFile, editedFile: verbs.editedFile, import: verbs.import, ...own },
+  });
+}
+
+/** The last lines of both streams, and the exit code. */
+const ended = ({ exitCode, stdout, stderr }: CliRun): string =>
+  `${stdout.slice(-1500)}${stderr.slice(-1500)}exit ${exitCode}`;
+
+it('adopts a cluster with encrypted Secrets through one host, and goes back', async () => {
+  const [world, file] = [foreign('kubespray'), join(folder, 'new.yaml')];
+  encryptLikeKubespray(world);
+  // The file gets this name from Kubespray's cluster.local.
+  Object.assign(world, { name: 'cluster-local' });
+  const before = layoutOf(world);
+  const words = ['-f', file, '--host', 'root@10.0.0.11', '--yes', '--no-verify'];
+  expect(ended(await adopt(world, ...words))).toMatch(/adopt --undo -f \S+ goes back[^]*exit 0$/);
+  expect(readFileSync(file, 'utf8')).toMatch(/name: cluster-local[^]*encrypted-secrets/);
+  expect(Object.values(world.cluster?.secrets ?? {}).filter((key) => !key.startsWith('key '))).toEqual([]);
+  expect(ended(await adopt(world, '-f', file, '--check'))).toMatch(/next: kubewright adopt --finish/);
+  expect(ended(await adopt(world, '-f', file, '--undo', '--yes'))).toMatch(/exit 0$/);
+  expect([layoutOf(world), world.violations]).toEqual([before, []]);
+});
+
+it("needs a consent for kubeadm's layout, and writes no file without it", async () => {
+  const file = join(folder, 'refused.yaml');
+  expect(ended(await adopt(foreign('kubeadm'), '-f', file, '--host', 'root@10.0.0.11', '--yes'))).toMatch(
+    /despite them, add --allow adopt-untried[^]*exit 5$/,
+  );
+  expect(existsSync(file)).toBe(false);
+});
+
+it('checks a cluster with etcd on other machines, moves it only with consent, and finishes', async () => {
+  const [world, file] = [foreign('kubespray'), join(folder, 'imported.yaml')];
+  placeEtcd(world, { members: ['10.0.0.31'], keyOn: 'cp-1' });
+  writeFileSync(file, draft.text);
+  const checked = await adopt(world, '-f', file, '--check', '-o', 'json');
+  expect([checked.exitCode, (JSON.parse(checked.stdout) as ReportJson).findings.map(({ code }) => code)]).toEqual([
+    0,
+    expect.arrayContaining(['move-etcd']),
+  ]);
+  const shown = await adopt(world, '-f', file, '--dry-run');
+  expect([shown.exitCode, shown.stdout.includes('add an etcd member on cp-1 as a learner')]).toEqual([0, true]);
+  const words = ['-f', file, '--yes', '--no-verify', '--allow'];
+  expect(ended(await adopt(world, ...words, 'adopt-untried'))).toMatch(
+    /despite them, add --allow move-etcd[^]*exit 5$/,
+  );
+  expect(readFileSync(file, 'utf8')).toBe(draft.text);
+  const said = ended(await adopt(world, ...words, 'adopt-untried,move-etcd'));
+  expect(said).toMatch(/when your workloads are well\n[^]*stop etcd on the machine of etcd1[^]*exit 0$/);
+  expect(ended(await adopt(world, '-f', file, '--finish', '--yes'))).toMatch(/exit 0$/);
+});
+
+it('says how to get a file, and asks after the findings and a summary', async () => {
+  const [world, file] = [foreign('kubespray'), join(folder, 'guided.yaml')];
+  expect(ended(await adopt(world, '-f', file))).toMatch(/kubewright import[^]*--host[^]*exit 3$/);
+  writeFileSync(file, draft.text);
+  const { stdout } = await adopt(world, '-f', file);
+  expect(stdout).toMatch(/adopt-converts[^]*\n {2}restarts [^]*--dry-run/);
+  expect(stdout.split('\n').length).toBeLessThan(120);
+});
+
+it('rejects standard input as the file that it must write', async () => {
+  expect(ended(await adopt(foreign('kubeadm'), '-f', '-', '--host', 'root@10.0.0.11', '--yes'))).toMatch(
+    /standard input[^]*exit 2$/,
+  );
+});

@@ -1,0 +1,137 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { Restoring } from '../../../app/deploy/restoring.ts';
+import { VirtualClock } from '../../../engine/virtual-clock.ts';
+import { foreignObjects } from '../../../model/foreign.ts';
+import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
+import { RESTORE_MARK } from '../../../shell/remote-paths.ts';
+import { applyOn, loadedOf, planOn } from '../../../sim/deployment.ts';
+import { restoreOn } from '../testing/simulated-commands.ts';
+import { judgeWorld } from '../../../sim/judge-world.ts';
+import { cutWithin, mishaps, withMishap } from '../../../sim/mishaps.ts';
+import { SimWorld } from '../../../sim/sim-world.ts';
+import { backupOf } from '../testing/backup-of.ts';
+import { pointsOf } from '../../../sim/testing/sweep-points.ts';
+
+vi.setConfig({ testTimeout: 1_200_000 });
+const SAMPLE = 2;
+const THEIRS = 'shop/settings';
+
+/** The old machines, and new ones with other addresses. */
+const before = clusterOf(plainEntry);
+const after = clusterOf({
+  ...plainEntry,
+  nodes: plainEntry.nodes.map((node) => ({ ...node, address: node.address.replace(/^10\.\d+/, '10.99') })),
+});
+const loaded = loadedOf(after);
+
+/** A cluster with objects of its users, and a backup of it. */
+async function backedUp(): Promise<{ readonly restoringOf: () => Restoring; readonly newWorld: () => SimWorld }> {
+  const world = new SimWorld(before, new VirtualClock());
+  await applyOn(world, loadedOf(before));
+  const { cluster } = world;
+  if (cluster === undefined) throw new Error('there is no cluster');
+  cluster.configMaps = { ...cluster.configMaps, ...foreignObjects({ [THEIRS]: { colour: 'blue' } }) };
+  return {
+    restoringOf: backupOf(world, loaded),
+    newWorld: () => {
+      const fresh = new SimWorld(after, new VirtualClock());
+      fresh.countOnFrom(world);
+      fresh.backup = cluster;
+      return fresh;
+    },
+  };
+}
+
+describe('a backup on new machines with other addresses', async () => {
+  const { restoringOf, newWorld } = await backedUp();
+  const restore = restoreOn(restoringOf);
+  const whole = newWorld();
+  const moments: number[] = [];
+  const halfDone: number[] = [];
+  whole.onMoment = (machine, number) => {
+    moments.push(number);
+    if (machine.has(RESTORE_MARK)) halfDone.push(number);
+  };
+  const { records, outcome, planned } = await restore(whole, loaded);
+  const all = records.map((_record, index) => index + 1);
+
+  /** Lists what is wrong after a restore: it must be complete, and `plan` must have nothing to do. */
+  const problemsOf = async (world: SimWorld): Promise<readonly string[]> => [
+    ...(world.cluster?.configMaps[THEIRS]?.['colour'] === 'blue' ? [] : ['the objects of the backup are missing']),
+    ...(world.cluster?.uid === whole.backup?.uid ? [] : ['it is another cluster']),
+    ...[...world.machines.values()]
+      .filter((machine) => machine.has(RESTORE_MARK))
+      .map(({ name }) => `the mark is left on ${name}`),
+    ...(await planOn(world, loaded)).plan.steps.map(({ id, why }) => `still to do: ${id}: ${why}`),
+    ...(await judgeWorld(world, after)),
+  ];
+
+  /** Restores again after a failure. */
+  const goOn = async (world: SimWorld): Promise<readonly string[]> => {
+    const again = await restore(world, loaded);
+    return [
+      ...(again.outcome?.failed ?? []).map(
+        ({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`,
+      ),
+      ...(await problemsOf(world)),
+    ];
+  };
+
+  it('is restored with its objects and keys, and nothing is left to do', async () => {
+    expect(outcome).toMatchObject({ result: 'succeeded', exitCode: 0 });
+    expect(await problemsOf(whole)).toEqual([]);
+    const secrets = [...restoringOf().secrets.values()].map((bytes) => bytes.toString().trim());
+    expect(
+      secrets.filter((secret) =>
+        JSON.stringify([planned.plan, planned.json, records]).includes(JSON.stringify(secret).slice(1, -1)),
+      ),
+    ).toEqual([]);
+  });
+
+  it.each(Object.values(mishaps).map((mishap, turn) => ({ ...mishap, turn })))(
+    'is restored though $name right after a record',
+    async ({ turn, ...mishap }) => {
+      const problems: string[] = [];
+      const late = all.filter((at) => !JSON.stringify(records[at - 1]).includes('/prepare"'));
+      for (const at of pointsOf(all, late, { sample: SAMPLE, turn })) {
+        const world = newWorld();
+        await withMishap(world, loaded, { mishap, at, command: restore });
+        problems.push(
+          ...(await goOn(world)).map((problem) => `at ${at}, record ${JSON.stringify(records[at - 1])}: ${problem}`),
+        );
+      }
+      expect(problems).toEqual([]);
+    },
+  );
+
+  it(
+    'is restored though the power goes within a script, ' + 'and no other command makes an empty cluster meanwhile',
+    async () => {
+      const problems: string[] = [];
+      for (const at of pointsOf(moments, halfDone, { sample: SAMPLE, turn: 0 })) {
+        const world = newWorld();
+        await cutWithin(world, loaded, at, restore);
+        const isCreated =
+          world.cluster !== undefined && [...world.machines.values()].some((machine) => world.isServing(machine));
+        const isBegun = [...world.machines.values()].some((machine) => machine.has(RESTORE_MARK));
+        const planned =
+          isBegun && !isCreated ? await planOn(world, loaded).catch(({ message }: Error) => message) : 'interrupted';
+        if (typeof planned !== 'string' || !planned.includes('interrupted'))
+          problems.push(`at ${at}: apply would create an empty cluster`);
+        problems.push(...(await goOn(world)).map((problem) => `at ${at}: ${problem}`));
+      }
+      expect(problems).toEqual([]);
+    },
+  );
+
+  it('is refused where another cluster runs', async () => {
+    const world = new SimWorld(after, new VirtualClock());
+    world.countOnFrom(newWorld());
+    await applyOn(world, loaded);
+    await expect(restore(world, loaded)).rejects.toMatchObject({
+      code: 'refused',
+      message: expect.stringContaining('nodes of another cluster') as string,
+    });
+    expect(await judgeWorld(world, after)).toEqual([]);
+  });
+});

@@ -1,0 +1,249 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createServer } from 'node:tls';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { RENEWED_FILES } from '../../../facts/expiring-certificates.ts';
+import { ADMIN_CONF, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
+import { slotId, type Slot } from '../../../plan/plan.ts';
+import { parseMarker } from '../../../shell/markers.ts';
+import { STATE_DIR } from '../../../shell/remote-paths.ts';
+import type { Action } from '../../../actions/action.ts';
+import { compileActions } from '../../../actions/compile.ts';
+import { inputName } from '../../../actions/kind.ts';
+import { IS_CURRENT } from '../../../actions/kinds/renewal-shell.ts';
+
+// Starts programs, which takes longer on a busy machine.
+vi.setConfig({ testTimeout: 60_000 });
+
+const NONCE = 'abc123';
+const PKI = '/etc/kubernetes/pki';
+const CURRENT = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+const slot = (name: string): Slot<'text'> => ({ slot: slotId(name), type: 'text', secret: false, shown: name });
+
+/** A directory that represents the machine. */
+let machine: string;
+const at = (path: string): string => join(machine, path);
+const below = (shell: string): string =>
+  ['/etc/kubernetes', '/var/lib/kubelet', '/run/kubewright', STATE_DIR].reduce(
+    (text, path) => text.replaceAll(path, at(path)),
+    shell,
+  );
+
+beforeEach(() => {
+  machine = mkdtempSync(join(tmpdir(), 'kw-renewal-'));
+  for (const path of ['bin', 'in', `${PKI}/etcd`, '/var/lib/kubelet/pki', '/run/kubewright', STATE_DIR])
+    mkdirSync(at(path), { recursive: true });
+  for (const program of ['systemctl', 'journalctl', 'crictl']) standIn(program, ':');
+  standIn('curl', 'echo ok');
+});
+afterEach(() => rmSync(machine, { recursive: true, force: true }));
+
+function standIn(program: string, shell: string): void {
+  writeFileSync(at(`bin/${program}`), `#!/bin/sh\necho "${program} $*" >> ${at('calls')}\n${shell}\n`);
+  chmodSync(at(`bin/${program}`), 0o755);
+}
+
+const calls = (): readonly string[] => readFileSync(at('calls'), 'utf8').trim().split('\n');
+const openssl = (...words: readonly string[]): string =>
+  execFileSync('openssl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+
+/** A new self-signed certificate. */
+function selfSigned(name: string, path: string): void {
+  openssl(
+    ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '1'],
+    '-subj',
+    `/CN=${name}`,
+    '-keyout',
+    at(`${path}.key`),
+    '-out',
+    at(`${path}.crt`),
+  );
+}
+
+interface Ended {
+  readonly exitCode: number;
+  readonly lines: readonly string[];
+  readonly slots: Readonly<Record<string, string>>;
+}
+
+/** Runs the real script of the action, while servers in this process answer. */
+async function run(action: Action, values: Readonly<Record<string, string>> = {}): Promise<Ended> {
+  const { script, inputs } = compileActions([{ role: 'means', action }]);
+  for (const input of inputs)
+    writeFileSync(at(`in/${inputName(input)}`), 'slot' in input ? (values[input.slot] ?? '') : '');
+  const shell = below(script).replace(/^export PATH=.*$/m, `export PATH=${at('bin')}:/usr/bin:/bin`);
+  const child = spawn('sh', ['-c', `exec 2>&1\n${shell}`], {
+    env: { KW_IN: at('in'), KW_NONCE: NONCE, HOME: machine },
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  let text = '';
+  child.stdout.setEncoding('utf8').on('data', (part: string) => void (text += part));
+  const [exitCode] = (await once(child, 'close')) as [number];
+  const lines = text.trim().split('\n');
+  const slots = lines.flatMap((line) => {
+    const marker = parseMarker(line, NONCE);
+    return marker?.type === 'slot'
+      ? [[marker.slot, Buffer.from(marker.base64, 'base64').toString('utf8')] as const]
+      : [];
+  });
+  return {
+    exitCode,
+    lines: lines.filter((line) => parseMarker(line, NONCE) === undefined),
+    slots: Object.fromEntries(slots),
+  };
+}
+
+describe('a kubelet with an expired certificate', () => {
+  const [publicKey, certificate] = [slot('kubelet-key/w-1'), slot('kubelet-certificate/w-1')];
+  const place = (text: string): Promise<Ended> =>
+    run({ kind: 'kubelet-client-certificate', node: 'w-1', certificate }, { [certificate.slot]: text });
+
+  async function signed(): Promise<string> {
+    const { slots } = await run({ kind: 'kubelet-key', node: 'w-1', slot: publicKey });
+    const made = await run(
+      { kind: 'kubelet-signature', node: 'w-1', publicKey, slot: certificate },
+      { [publicKey.slot]: slots['kubelet-key_w-1'] ?? '' },
+    );
+    expect(made).toMatchObject({ exitCode: 0 });
+    return made.slots['kubelet-certificate_w-1'] ?? '';
+  }
+
+  beforeEach(() => selfSigned('kubernetes', `${PKI}/ca`));
+
+  it('gets one for its own new key, which never leaves it, and starts', async () => {
+    writeFileSync(at(KUBELET_CONF), 'users:\n- user:\n    client-certificate-data: QUJD\n    client-key-data: QUJD\n');
+    const text = await signed();
+    expect(text).not.toContain('PRIVATE');
+    expect(await place(text)).toMatchObject({ exitCode: 0 });
+    expect(readlinkSync(at(CURRENT))).toMatch(/kubelet-client-\d{4}(-\d\d){5}\.pem$/);
+    const shown = openssl(
+      'x509',
+      '-noout',
+      '-subject',
+      '-nameopt',
+      'RFC2253',
+      '-ext',
+      'extendedKeyUsage',
+      '-in',
+      at(CURRENT),
+    );
+    expect(shown).toMatch(/subject=CN=system:node:w-1,O=system:nodes\n[^]*TLS Web Client Authentication/);
+    expect(openssl('pkey', '-pubout', '-in', at(CURRENT))).toBe(
+      openssl('x509', '-noout', '-pubkey', '-in', at(CURRENT)),
+    );
+    expect(readFileSync(at(KUBELET_CONF), 'utf8')).toBe(
+      `users:\n- user:\n    client-certificate: ${at(CURRENT)}\n    client-key: ${at(CURRENT)}\n`,
+    );
+    expect(calls()).toContain('systemctl restart kubelet');
+  });
+
+  it('takes no certificate for another key or from another CA', async () => {
+    const others = await signed();
+    const own = await signed();
+    expect(await place(others)).toMatchObject({
+      exitCode: 1,
+      lines: [expect.stringContaining('not for the key of this kubelet')],
+    });
+    selfSigned('another', `${PKI}/ca`);
+    expect((await place(own)).exitCode).not.toBe(0);
+    expect(() => readlinkSync(at(CURRENT))).toThrow('ENOENT');
+  });
+});
+
+describe('expired certificates of a control plane', () => {
+  const write = (): Promise<Ended> => run({ kind: 'certificates-written', node: 'cp-1' });
+
+  it('are written by kubeadm, and the kubelet starts again', async () => {
+    // The times of files are exact only to a tick, up to 10 ms. The real kubeadm takes longer than that.
+    standIn('kubeadm', `sleep 0.05; touch ${RENEWED_FILES.map(at).join(' ')}`);
+    expect(await write()).toMatchObject({ exitCode: 0 });
+    expect(calls()).toEqual(expect.arrayContaining(['kubeadm certs renew all', 'systemctl restart kubelet']));
+  });
+
+  it('keep both CAs in kubeconfigs while the CAs are replaced, though kubeadm embeds only the first', async () => {
+    selfSigned('old', `${PKI}/ca`);
+    const both = readFileSync(at(`${PKI}/ca.crt`), 'utf8').repeat(2);
+    writeFileSync(at(`${PKI}/ca.crt`), both);
+    standIn(
+      'kubeadm',
+      `sleep 0.05; touch ${RENEWED_FILES.map(at).join(' ')}; ` +
+        `echo '    certificate-authority-data: b2xk' > ${at(ADMIN_CONF)}`,
+    );
+    expect(await write()).toMatchObject({ exitCode: 0 });
+    expect(readFileSync(at(ADMIN_CONF), 'utf8')).toBe(
+      `    certificate-authority-data: ${Buffer.from(both).toString('base64')}\n`,
+    );
+  });
+
+  it('stay if kubeadm has no key of the CA. It succeeds then, but the step does not', async () => {
+    for (const path of RENEWED_FILES) writeFileSync(at(path), '');
+    standIn('kubeadm', 'echo "Detected external etcd-ca, certificate for serving etcd can\'t be renewed"');
+    const { exitCode, lines } = await write();
+    expect({ exitCode, last: lines.at(-1) }).toEqual({
+      exitCode: 1,
+      last: expect.stringContaining('Is the key of its CA on this control plane?'),
+    });
+  });
+});
+
+it.each([
+  { written: 'before', ageSeconds: 60, exitCode: 0 },
+  { written: 'after', ageSeconds: -60, exitCode: 1 },
+])('a process is current if its certificates were written $written its start', async ({ ageSeconds, exitCode }) => {
+  const process = spawn('sleep', ['60']);
+  const seconds = Date.now() / 1000 - ageSeconds;
+  for (const path of RENEWED_FILES) {
+    writeFileSync(at(path), '');
+    utimesSync(at(path), seconds, seconds);
+  }
+  const child = spawn('sh', ['-c', `kw_pids() { echo ${process.pid}; }\n${below(IS_CURRENT)}\nis_current etcd`]);
+  expect(await once(child, 'close')).toEqual([exitCode, null]);
+  process.kill();
+});
+
+describe('the certificate that a port shows', () => {
+  async function checked(shown: string): Promise<Ended> {
+    selfSigned('server', '/etc/kubernetes/pki/etcd/server');
+    selfSigned('client', '/etc/kubernetes/pki/etcd/healthcheck-client');
+    selfSigned('old', '/etc/kubernetes/pki/old');
+    const read = (path: string): Buffer => readFileSync(at(`${PKI}/${path}`));
+    const server = createServer({
+      cert: read(`${shown}.crt`),
+      key: read(`${shown}.key`),
+      ca: read('etcd/healthcheck-client.crt'),
+      requestCert: true,
+      rejectUnauthorized: true,
+    });
+    server.listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const ports = [{ port, certificate: `${PKI}/etcd/server.crt`, client: `${PKI}/etcd/healthcheck-client.crt` }];
+    const ended = await run({ kind: 'port-certificates', node: 'cp-1', address: '127.0.0.1', ports });
+    server.close();
+    return ended;
+  }
+
+  it('must be the one in the file', async () => expect(await checked('etcd/server')).toMatchObject({ exitCode: 0 }));
+
+  it('is not an old one, which a server still uses', async () => {
+    // A fast clock, so that the test does not wait for the deadline.
+    standIn('date', `n=$(cat ${at('now')} 2>/dev/null || echo 0); echo $((n + 60)) | tee ${at('now')}`);
+    expect(await checked('old')).toMatchObject({
+      exitCode: 1,
+      lines: [expect.stringContaining('timed out waiting for: 127.0.0.1:')],
+    });
+  });
+});

@@ -1,0 +1,192 @@
+import { expect, it, vi } from 'vitest';
+import { VirtualClock } from '../../../engine/virtual-clock.ts';
+import type { HostFacts } from '../../../facts/host-facts.ts';
+import { KUBELET_CLIENT_CERTIFICATE, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
+import { clusterOf, plainEntry } from '../../../planners/testing/any-cluster.ts';
+import { applyOn, loadedOf, planOn } from '../../../sim/deployment.ts';
+import { renewOn } from '../testing/simulated-commands.ts';
+import { copyWorld } from '../../../sim/grow-world.ts';
+import { judgeWorld } from '../../../sim/judge-world.ts';
+import { cutWithin, mishaps, withMishap } from '../../../sim/mishaps.ts';
+import { SimWorld } from '../../../sim/sim-world.ts';
+import { pointsOf } from '../../../sim/testing/sweep-points.ts';
+
+vi.setConfig({ testTimeout: 600_000 });
+
+const DAY_MS = 86_400_000;
+const APISERVER = `${PKI_DIR}/apiserver.crt`;
+const cluster = clusterOf(plainEntry);
+const loaded = loadedOf(cluster);
+const deployed = new SimWorld(cluster, new VirtualClock());
+await applyOn(deployed, loaded);
+
+/** The deployed world. On these machines, all certificates but the CAs expire in this number of days. */
+function worldWith(names: readonly string[], days: number, of: (path: string) => boolean = () => true): SimWorld {
+  const world = copyWorld(deployed, cluster);
+  world.deeds.push(...deployed.deeds);
+  const notAfter = new Date(Date.now() + days * DAY_MS).toISOString();
+  const isConcerned = (path: string): boolean => !path.endsWith('ca.crt') && of(path);
+  for (const name of names) {
+    const machine = world.machine(name);
+    const { certificates, kubeconfigs }: HostFacts = machine.facts;
+    machine.facts = {
+      ...machine.facts,
+      certificates: Object.fromEntries(
+        Object.entries(certificates).map(([path, fact]) => [path, isConcerned(path) ? { ...fact, notAfter } : fact]),
+      ),
+      kubeconfigs: Object.fromEntries(
+        Object.entries(kubeconfigs).map(([path, fact]) => [
+          path,
+          fact.clientCertificate === undefined || !isConcerned(path)
+            ? fact
+            : { ...fact, clientCertificate: { ...fact.clientCertificate, notAfter } },
+        ]),
+      ),
+    };
+  }
+  return world;
+}
+
+const everybody = ['cp-1', 'cp-2', 'cp-3', 'w-1'];
+const stepsOf = ({ planned }: Awaited<ReturnType<typeof renewOn>>): readonly string[] =>
+  planned.plan.steps.map(({ id }) => id);
+
+/** Problems after one more run. */
+async function goOnRenewing(world: SimWorld): Promise<readonly string[]> {
+  const { outcome } = await renewOn(world, loaded);
+  const { plan } = await planOn(world, loaded);
+  return [
+    ...(outcome?.failed ?? []).map(({ step, error }) => `${step} failed: ${error.message} ${error.details.join(' ')}`),
+    ...plan.steps.map(({ id, why }) => `apply would do ${id}: ${why}`),
+    ...(await judgeWorld(world, cluster)),
+  ];
+}
+
+it(
+  'apply renews certificates that expire soon, one control plane after another, ' + 'and then nothing is left to do',
+  async () => {
+    const world = worldWith(['cp-1', 'cp-3'], 50, (path) => path === APISERVER);
+    const { plan } = await planOn(world, loaded);
+    expect(plan.steps.map(({ id, needs }) => [id, needs.map(({ step }) => step)])).toEqual([
+      ['cp-1/certificates', []],
+      ['cp-3/certificates', ['cp-1/certificates']],
+    ]);
+    expect((await applyOn(world, loaded)).outcome).toMatchObject({ result: 'succeeded' });
+    expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+    expect(await judgeWorld(world, cluster)).toEqual([]);
+  },
+);
+
+it('apply skips the renewal while a control plane is off, because etcd would lose its quorum', async () => {
+  const world = worldWith(everybody, 10);
+  world.machine('cp-2').cut();
+  const { planned, outcome } = await applyOn(world, loaded);
+  expect(planned.refused.find(({ id }) => id === 'cp-1/certificates')?.why).toContain(
+    'only 1 of 3 etcd members would be healthy',
+  );
+  expect(outcome?.failed).toEqual([]);
+});
+
+it('apply renews earlier if the cluster file says so', async () => {
+  const early = { ...cluster, wide: { ...cluster.wide, renewalDays: 90 } };
+  const world = worldWith(['cp-2'], 70);
+  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+  expect((await planOn(world, loadedOf(early))).plan.steps.map(({ id }) => id)).toEqual(['cp-2/certificates']);
+});
+
+it(
+  'certs renew renews valid certificates too, one control plane after another, ' + 'and leaves kubelets alone',
+  async () => {
+    const world = worldWith([], 0);
+    const end = await renewOn(world, loaded);
+    expect(end.planned.plan.steps.map(({ id, needs }) => [id, needs.map(({ step }) => step)]).slice(0, 3)).toEqual([
+      ['cp-1/certificates', []],
+      ['cp-2/certificates', ['cp-1/certificates']],
+      ['cp-3/certificates', ['cp-2/certificates']],
+    ]);
+    expect(stepsOf(end).slice(3)).toEqual([
+      'cp-1/kubelet-port',
+      'cp-2/kubelet-port',
+      'cp-3/kubelet-port',
+      'cluster/nodes-ready',
+    ]);
+    expect(end.outcome).toMatchObject({ result: 'succeeded', exitCode: 0 });
+    expect(await judgeWorld(world, cluster)).toEqual([]);
+  },
+);
+
+it.each([
+  { what: 'everything', names: everybody, of: () => true },
+  { what: 'everything on one control plane', names: ['cp-2'], of: () => true },
+  {
+    what: 'the certificates of control planes but not those of kubelets',
+    names: everybody,
+    of: (path: string) => path.startsWith(PKI_DIR),
+  },
+  {
+    what: 'only what kubelets log in with',
+    names: everybody,
+    of: (path: string) => path === KUBELET_CLIENT_CERTIFICATE,
+  },
+  { what: 'the login of a worker', names: ['w-1'], of: () => true },
+])('certs renew brings the cluster back after these expired: $what', async ({ names, of }) => {
+  const world = worldWith(names, -1, of);
+  expect(await goOnRenewing(world)).toEqual([]);
+});
+
+it('continues after any interruption while everything is expired', async () => {
+  const whole = worldWith(everybody, -1);
+  const moments: number[] = [];
+  whole.onMoment = (_machine, number) => moments.push(number);
+  const { records } = await renewOn(whole, loaded);
+  const all = records.map((_record, index) => index + 1);
+  const problems: string[] = [];
+  for (const [turn, mishap] of Object.values(mishaps).entries()) {
+    for (const at of pointsOf(all, all, { sample: 4, turn })) {
+      const world = worldWith(everybody, -1);
+      await withMishap(world, loaded, { mishap, at, command: renewOn });
+      problems.push(...(await goOnRenewing(world)).map((problem) => `${mishap.name} at ${at}: ${problem}`));
+    }
+  }
+  for (const at of pointsOf(moments, moments, { sample: 4, turn: 1 })) {
+    const world = worldWith(everybody, -1);
+    await cutWithin(world, loaded, at, renewOn);
+    problems.push(...(await goOnRenewing(world)).map((problem) => `power cut at ${at}: ${problem}`));
+  }
+  expect(problems).toEqual([]);
+});
+
+it('renews two of three control planes while the third is off, and names it', async () => {
+  const world = worldWith(everybody, -1);
+  world.machine('cp-3').cut();
+  const { planned, outcome } = await renewOn(world, loaded);
+  expect(planned.refused.map(({ id, why }) => [id, why])).toEqual([
+    ['cp-3/certificates', expect.stringContaining('could not be checked')],
+  ]);
+  expect(world.clusterVia(world.machine('cp-1')).state).toBe('known');
+  expect(outcome?.failed.map(({ step, error }) => [step, error.code])).toEqual([['cp-1/certificates', 'gate-closed']]);
+  world.machine('cp-3').boot();
+  expect(await goOnRenewing(world)).toEqual([]);
+});
+
+it.each([
+  {
+    what: 'too few control planes',
+    change: (world: SimWorld) => ['cp-1', 'cp-2'].forEach((name) => world.machine(name).cut()),
+    days: -1,
+    why: 'only 1 of 3 control planes',
+  },
+  {
+    what: 'another cause',
+    change: (world: SimWorld) => ['cp-1', 'cp-2'].forEach((name) => world.machine(name).stop('kubelet.service')),
+    days: 300,
+    why: 'not because of expired',
+  },
+])('refuses without an API server and with $what', async ({ change, days, why }) => {
+  const world = worldWith(everybody, days);
+  change(world);
+  await expect(renewOn(world, loaded)).rejects.toMatchObject({
+    code: 'refused',
+    message: expect.stringContaining(why),
+  });
+});

@@ -1,0 +1,83 @@
+import { planClusterCaRotation } from '../run/plan-cluster-ca-rotation.ts';
+import { planClusterSaKeyRotation } from '../run/plan-cluster-sa-key-rotation.ts';
+import { planCertsRenewal } from '../run/plan-certs-renewal.ts';
+import { planEncryptionKeyRotation } from '../run/plan-encryption-key-rotation.ts';
+import type { SaKeyGoal } from '../plan/plan-sa-key-rotation.ts';
+import { TRIAL } from '../../../app/consents/purpose.ts';
+import { never, type Command, carryOut } from '../../../sim/deployment.ts';
+
+/** `kubewright rotate encryption-key --yes`. */
+export const rotateOn: Command = (world, loaded, hooks) =>
+  carryOut(
+    world,
+    ({ fleet }) =>
+      world.clock.drive(
+        planEncryptionKeyRotation(loaded, {
+          fleet,
+          signal: never(),
+          onProgress: (line) => world.said.push(line),
+          purpose: TRIAL,
+        }),
+      ),
+    hooks,
+  );
+
+/** `kubewright certs rotate-ca --yes`. */
+export const rotateCaOn: Command = (world, loaded, hooks) => rotateCaUntil(false)(world, loaded, hooks);
+
+/** With `--prepare` if `onlyPrepares`. */
+export const rotateCaUntil =
+  (onlyPrepares: boolean): Command =>
+  (world, loaded, hooks) =>
+    carryOut(
+      world,
+      ({ fleet }) =>
+        world.clock.drive(
+          planClusterCaRotation(loaded, {
+            fleet,
+            signal: never(),
+            onProgress: (line) => world.said.push(line),
+            purpose: TRIAL,
+            onlyPrepares,
+          }),
+        ),
+      hooks,
+    );
+
+/** `kubewright certs rotate-sa-key --yes`. */
+export const rotateSaKeyOn: Command = (world, loaded, hooks) => rotateSaKeyUntil('new')(world, loaded, hooks);
+
+/** With `--prepare` until `both`, and with `--keep-old` until `signing`. */
+export const rotateSaKeyUntil =
+  (until: SaKeyGoal): Command =>
+  (world, loaded, hooks) =>
+    carryOut(
+      world,
+      ({ fleet }) =>
+        world.clock.drive(
+          planClusterSaKeyRotation(loaded, {
+            fleet,
+            signal: never(),
+            onProgress: (line) => world.said.push(line),
+            purpose: TRIAL,
+            until,
+          }),
+        ),
+      hooks,
+    );
+
+/** `kubewright certs renew --yes`. */
+export const renewOn: Command = (world, loaded, hooks) =>
+  carryOut(
+    world,
+    ({ fleet }) =>
+      world.clock.drive(
+        planCertsRenewal(loaded, {
+          fleet,
+          signal: never(),
+          onProgress: (line) => world.said.push(line),
+          purpose: TRIAL,
+        }),
+      ),
+    hooks,
+  );

@@ -1,0 +1,34 @@
+import { pollClockOf } from '../../../app/run/poll-clock.ts';
+import { TRIAL } from '../../../app/consents/purpose.ts';
+import { planNodeCordons, planNodeReboots, type CordonRequest, type RebootRequest } from '../run/plan-maintenance.ts';
+import { never, type Command, carryOut } from '../../../sim/deployment.ts';
+
+/** `kubewright node reboot --yes` or `kubewright os update --yes`. */
+export const rebootsOn =
+  (request: Pick<RebootRequest, 'choice' | 'reboots' | 'updates'>): Command =>
+  (world, loaded, hooks) => {
+    const context = {
+      signal: never(),
+      onProgress: (line: string) => world.said.push(line),
+      purpose: TRIAL,
+      deadlineMs: 300_000,
+      clock: pollClockOf(world.clock),
+    };
+    return carryOut(
+      world,
+      ({ fleet }) => world.clock.drive(planNodeReboots(loaded, { ...request, ...context, fleet })),
+      hooks,
+    );
+  };
+
+/** `kubewright node drain --yes` or `kubewright node uncordon --yes`. */
+export const cordonsOn =
+  (request: Pick<CordonRequest, 'choice' | 'want'>): Command =>
+  (world, loaded, hooks) => {
+    const context = { signal: never(), onProgress: (line: string) => world.said.push(line), purpose: TRIAL };
+    return carryOut(
+      world,
+      ({ fleet }) => world.clock.drive(planNodeCordons(loaded, { ...request, ...context, fleet })),
+      hooks,
+    );
+  };
