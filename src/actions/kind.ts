@@ -78,11 +78,15 @@ export interface MeansKind<A> {
   readonly disrupts?: (action: A) => readonly Disruption[];
   /** The action needs new pods, or ends pods that are then replaced. */
   readonly startsPods?: true;
+  /** A service of the node does not answer for a moment, although nothing restarts. */
+  readonly pausesService?: true;
+  /** The action adds a member to etcd without `kubeadm init` or `kubeadm join`. */
+  readonly addsEtcdMember?: true;
   /** Facts after the action, as far as they are known before it. Absent if they stay the same. */
   readonly predict?: (action: A, view: View) => View;
 }
 
-/** One kind of action: data plus pure functions. A new kind needs its own file and a line in the registry. */
+/** One kind of action: data plus pure functions. A new kind needs a line in the registry. */
 export interface Kind<A> extends MeansKind<A> {
   readonly progress: (action: A, reading: Reading<View>) => Progress;
   readonly predict: (action: A, view: View) => View;

@@ -83,6 +83,14 @@ export class BoundKind {
     return this.#kind.startsPods === true;
   }
 
+  pausesService(): boolean {
+    return this.#kind.pausesService === true;
+  }
+
+  addsEtcdMember(): boolean {
+    return this.#kind.addsEtcdMember === true;
+  }
+
   predict(view: View): View {
     return this.#kind.predict?.(this.#action, view) ?? view;
   }

@@ -28,6 +28,12 @@ it.each<[what: string, action: Action, effect: string]>([
   ['a member that leaves etcd', { kind: 'member-absent', node: 'cp-2', peerURL: 'https://10.0.0.12:2380' }, 'none -1'],
   ['the end of a control plane', { kind: 'node-stopped', units: [], items: [data], others: [] }, 'node -1'],
   ['the end of a worker', { kind: 'node-stopped', units: [], items: [], others: [] }, 'node 0'],
+  ['a defragmentation', { kind: 'etcd-defragmented', node: 'cp-1' }, 'service 0'],
+  [
+    'a member that moves to a control plane',
+    { kind: 'etcd-joined', node: 'cp-1', peerURL: 'https://10.0.0.11:2380', servers: [], image: 'etcd', config: [] },
+    'none 1',
+  ],
 ])('tells what a step does to the cluster: %s', (_what, action, effect) => {
   const { disruption, etcdMembers } = effectOf({ actions: [goal(action)] });
   expect(`${disruption} ${etcdMembers}`).toBe(effect);

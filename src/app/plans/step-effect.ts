@@ -17,14 +17,14 @@ export function effectOf({ actions }: Pick<DeployStep, 'actions'>): StepEffect {
 
 function disruptionBy(actions: readonly Action[]): StepEffect['disruption'] {
   if (actions.some(({ kind }) => kind === 'node-stopped' || kind === 'node-registered')) return 'node';
-  if (actions.some(({ kind }) => kind === 'etcd-defragmented')) return 'service';
+  if (actions.some((action) => kindOf(action).pausesService())) return 'service';
   return actions.some((action) => kindOf(action).details().restarts !== undefined) ? 'service' : 'none';
 }
 
 function membersBy(action: Action): -1 | 0 | 1 {
   if (
     action.kind === 'kubeadm-init' ||
-    action.kind === 'etcd-joined' ||
+    kindOf(action).addsEtcdMember() ||
     (action.kind === 'kubeadm-join' && action.role === 'control-plane')
   )
     return 1;

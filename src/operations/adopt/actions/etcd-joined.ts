@@ -140,6 +140,7 @@ const withMember = (view: View, peerURL: string, own: readonly EtcdMemberFact[])
   );
 
 export const etcdJoinedKind: Kind<EtcdJoinedAction> = {
+  addsEtcdMember: true,
   words: ({ node }) => `add an etcd member on ${node} as a learner, and give it a vote when it has caught up`,
   details: ({ node, peerURL, image, config }) => ({
     command: [

@@ -33,6 +33,7 @@ function withMembers(view: View, change: (member: EtcdMemberFact) => EtcdMemberF
 }
 
 export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
+  pausesService: true,
   words: ({ node }) => `defragment the etcd database of ${node}`,
   details: () => ({ command: 'etcdctl defrag' }),
   disrupts: () => ['etcd'],
