@@ -1,17 +1,10 @@
-const LONGEST = 60;
+import { secretPatterns } from '../util/secret-patterns.ts';
 
-const SECRETS: readonly { readonly what: string; readonly pattern: RegExp }[] = [
-  { what: 'a private key', pattern: /-----BEGIN [A-Z ]*PRIVATE KEY-----/ },
-  { what: 'a bootstrap token', pattern: /(?<![\w.-])[a-z0-9]{6}\.[a-z0-9]{16}(?![\w.-])/ },
-  { what: 'a bearer token', pattern: /\beyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]{8,}/ },
-  { what: 'an age key', pattern: /\bAGE-SECRET-KEY-1[0-9A-Z]{20,}/i },
-  { what: 'a cloud access key', pattern: /\bAKIA[0-9A-Z]{16}\b/ },
-  { what: 'a URL with a password', pattern: /\b[a-z][a-z0-9+.-]*:\/\/[^\s/@:]+:[^\s/@]+@/i },
-];
+const LONGEST = 60;
 
 /** The kind of secret in a text, recognised by its format. Undefined if there is no known one. */
 export function secretIn(text: string): string | undefined {
-  return SECRETS.find(({ pattern }) => pattern.test(text))?.what;
+  return secretPatterns.find(({ certain }) => certain?.test(text) === true)?.what;
 }
 
 /** A value for messages. It is quoted and short, and never contains a secret. */

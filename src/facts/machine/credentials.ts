@@ -1,6 +1,7 @@
 import { withoutSecrets } from '../diagnosis/plain-line.ts';
 import { withoutCredentials } from './proxy-variables.ts';
 import { yamlLeaves, type YamlLeaf } from './yaml-leaves.ts';
+import { PEM_IN_BASE64, secretPatterns } from '../../util/secret-patterns.ts';
 
 /**
  * Names of fields with credentials. Names of fields with only the path of a credential end differently
@@ -11,15 +12,8 @@ const SECRET_NAME = new RegExp(
     '(client|private|api|access|secret|encryption)[-_]?key([-_]?data)?)$',
   'i',
 );
-/**
- * A bootstrap token (kubeadm, bootstraptoken/v1), a PEM private key, a JSON web token, or a header with a credential.
- */
-const SECRET_VALUE = new RegExp(
-  String.raw`\b[a-z0-9]{6}\.[a-z0-9]{16}\b|-----BEGIN [A-Z ]*PRIVATE KEY-----|` +
-    String.raw`\beyJ[\w-]{8,}\.eyJ[\w-]{8,}\.|\b(Bearer|Basic) +\S`,
-);
-/** Base64 of `-----BEGIN ... PRIVATE KEY`, with any text in between. */
-const PEM_IN_BASE64 = /\bLS0tLS1CRUdJTi[A-Za-z0-9+/=]+/g;
+
+const looksSecret = (text: string): boolean => secretPatterns.some(({ likely }) => likely?.test(text) === true);
 
 const NOT_SHOWN = '(a credential, not shown)';
 
@@ -50,9 +44,9 @@ export function shownText(text: string): string {
 }
 
 function isCredential(text: string): boolean {
-  if (withoutCredentials(text) !== text || SECRET_VALUE.test(text)) return true;
+  if (withoutCredentials(text) !== text || looksSecret(text)) return true;
   return [...text.matchAll(PEM_IN_BASE64)].some(([encoded]) =>
-    SECRET_VALUE.test(Buffer.from(encoded, 'base64').toString('latin1')),
+    looksSecret(Buffer.from(encoded, 'base64').toString('latin1')),
   );
 }
 
