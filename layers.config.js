@@ -108,6 +108,7 @@ export const operationLists = [
   'src/cli/application.ts',
   'src/cli/deploy/node-command.ts',
   'src/main/library.ts',
+  'src/operations/allow.ts',
   'src/operations/verbs.ts',
 ];
 

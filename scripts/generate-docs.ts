@@ -2,6 +2,7 @@
 // With --check it writes nothing, and fails if a page is out of date.
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { allowPage } from './docs/allow-page.ts';
 import { clusterFilePage } from './docs/cluster-file-page.ts';
 import { commandsPage } from './docs/commands-page.ts';
 import { errorsPage } from './docs/errors-page.ts';
@@ -11,6 +12,7 @@ import { supportPage } from './docs/support-page.ts';
 import { verifyCodesPage } from './docs/verify-codes-page.ts';
 
 const documents: Readonly<Record<string, () => string | Promise<string>>> = {
+  'docs/allow.md': allowPage,
   'docs/cluster-file.md': clusterFilePage,
   'docs/commands.md': commandsPage,
   'docs/errors.md': errorsPage,

@@ -4,7 +4,6 @@ import type * as ArtifactLock from './artifacts/artifact-lock.ts';
 import type * as Artifacts from './artifacts/artifacts.ts';
 import type * as BundleArtifacts from './artifacts/bundle-artifacts.ts';
 import type * as CheckCluster from './deploy/check-cluster.ts';
-import type * as CheckConsents from './consents/check-consents.ts';
 import type * as ClusterFile from './files/cluster-file.ts';
 import type * as ReviewedPlan from './files/reviewed-plan.ts';
 import type * as ClusterFileSchema from './files/cluster-file-schema.ts';
@@ -51,7 +50,7 @@ export interface Verbs extends OperationVerbs {
   >;
   readonly diagnose: () => Promise<Pick<typeof Diagnose, 'diagnose'>>;
   readonly reviewedPlan: () => Promise<Pick<typeof ReviewedPlan, 'readReviewedPlan'>>;
-  readonly check: () => Promise<Pick<typeof CheckCluster, 'checkCluster'> & Pick<typeof CheckConsents, 'checkCodes'>>;
+  readonly check: () => Promise<Pick<typeof CheckCluster, 'checkCluster'>>;
   readonly lock: () => Promise<Pick<typeof ArtifactLock, 'writeLock'> & Pick<typeof LockArtifacts, 'lockArtifacts'>>;
   readonly apply: () => Promise<Pick<typeof ApplyCluster, 'applyCluster'>>;
   readonly status: () => Promise<Pick<typeof Status, 'clusterStatus'>>;

@@ -102,7 +102,7 @@ describe('help', () => {
   it('describes a command', async () => {
     expect((await runOnBench(['apply', '--help'])).stdout).toMatchInlineSnapshot(`
       "USAGE
-        kubewright apply [--file FILE] [--source SOURCE] [--check] [--allow CODE[=NODE]]... [--plan FILE] [--dead NODE]... [--until NODE] [--no-verify] [--yes]
+        kubewright apply [--file FILE] [--source SOURCE] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE] [--no-verify] [--yes]
         kubewright apply --help
 
       Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.
@@ -136,7 +136,7 @@ describe('help', () => {
         -o --output text|json         output format [default = text]
            --no-color                 print no colours, like NO_COLOR
            --check                    only check the machines
-           --allow CODE[=NODE]...     continue despite this warning, for all nodes or for one; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; or for workloads: blocked-drain, pod-loss, data-loss [several times, or with ","]
+           --allow CODE[=NAME]...     CODE[=NODE]: continue despite this warning; remove=NODE: remove a node that is no longer in the cluster file; rejoin=NODE: let a node leave the cluster and join again; reinstalled=NODE: join a machine that was installed again in place of the node; unstarted-member=ADDRESS: remove an etcd member that never finished its join; also blocked-drain[=NODE], pod-loss[=NODE], data-loss[=NODE], remove-addon=ADDON, take-over=ADDON, replace=ADDON, delete-crds=ADDON, delete-namespaces=ADDON, delete-claims=ADDON, skip-hooks=ADDON [several times, or with ","]
            --plan FILE                carry out only what this reviewed plan contains; plan -o json writes it
            --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
            --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run
@@ -220,7 +220,10 @@ describe('help', () => {
       '  kubewright plan [--file FILE] [--source SOURCE] [--dead NODE]... [--until NODE] [--exit-code] [--details]',
     ],
     ['status', '     --interval SECONDS         with --watch: seconds between two updates [default = 5]'],
-    ['reset', '  kubewright reset [--file FILE] [--node NAME[=ADDRESS]]... [--dry-run] [--allow CODE=NAME]... [--yes]'],
+    [
+      'reset',
+      '  kubewright reset [--file FILE] [--node NAME[=ADDRESS]]... [--dry-run] [--allow CODE[=NAME]]... [--yes]',
+    ],
     ['kubeconfig', '     --merge [FILE]             add it to this kubeconfig'],
     ['audit', '  kubewright audit --explain CODE'],
     ['init', '  kubewright init [--control-plane [NAME=]ADDRESS]... [--worker [NAME=]ADDRESS]... '],

@@ -13,6 +13,7 @@ import { exitCodes } from '../errors/codes.ts';
 import type { ApplyOptions, ApplyResult, Cluster, Plan, PlanOptions, PlanResult } from './api.ts';
 import { call, unlessStopped, type Call } from './call.ts';
 import { openCluster, type OpenCluster } from './clusters.ts';
+import { applyAllows } from '../app/consents/allow.ts';
 
 export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}): Promise<PlanResult> {
   return call(options, async (running) => {
@@ -29,10 +30,10 @@ export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}):
 export function apply(verbs: Verbs, cluster: Cluster, options: ApplyOptions = {}): Promise<ApplyResult> {
   return call(options, async (running) => {
     const { allow = [], reviewed, verify } = options;
-    const purpose = {
-      kind: 'run',
-      consents: { allowed: allow.map((value) => parsed('allow', value, parseConsent)) },
-    } as const;
+    const allowed = allow.map((value) => parsed('allow', value, parseConsent));
+    const { checkWord } = await import('../app/consents/allow-registry.ts');
+    for (const consent of allowed) checkWord(applyAllows, consent);
+    const purpose = { kind: 'run', consents: { allowed } } as const;
     await using open = await openCluster(verbs, cluster, running, 'run');
     const operation = deployOperation(
       open.loaded,

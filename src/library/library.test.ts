@@ -176,12 +176,15 @@ describe('apply', () => {
     },
   );
 
-  it.each([{ allow: ['Swap On'] }, { source: 'bundle:' }, { sudoPassword: '' }, { reviewed: {} as never }] as const)(
-    'rejects the option %j',
-    async (options) => {
-      await expect(apply(on(bare()), cluster, options)).rejects.toMatchObject({ code: 'usage' });
-    },
-  );
+  it.each([
+    { allow: ['Swap On'] },
+    { allow: ['swap-no'] },
+    { source: 'bundle:' },
+    { sudoPassword: '' },
+    { reviewed: {} as never },
+  ] as const)('rejects the option %j', async (options) => {
+    await expect(apply(on(bare()), cluster, options)).rejects.toMatchObject({ code: 'usage' });
+  });
 });
 
 it('status shows the nodes', async () => {

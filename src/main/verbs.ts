@@ -21,10 +21,7 @@ export const verbs: Verbs = {
   }),
   diagnose: () => import('../app/diagnose/diagnose.ts'),
   reviewedPlan: () => import('../app/files/reviewed-plan.ts'),
-  check: async () => ({
-    ...(await import('../app/deploy/check-cluster.ts')),
-    ...(await import('../app/consents/check-consents.ts')),
-  }),
+  check: () => import('../app/deploy/check-cluster.ts'),
   lock: async () => ({
     ...(await import('../app/artifacts/artifact-lock.ts')),
     ...(await import('../app/artifacts/lock-artifacts.ts')),

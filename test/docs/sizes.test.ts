@@ -4,7 +4,7 @@ import { pages, readRepository } from './documents.ts';
 const MAX_WORDS = 2000;
 const MAX_LIMITS = 20;
 /** Generated references, in which people look things up. */
-const GENERATED = /^docs\/(cluster-file\.md|commands\.md|errors\.md|support\.md|verify-codes\.md|rules\/)/;
+const GENERATED = /^docs\/(allow\.md|cluster-file\.md|commands\.md|errors\.md|support\.md|verify-codes\.md|rules\/)/;
 
 it.each(pages().filter(({ path }) => !GENERATED.test(path)))('$path is short enough to read', ({ text }) => {
   expect(

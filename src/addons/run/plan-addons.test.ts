@@ -336,5 +336,4 @@ it('lets Helm delete more than the plan names only with a flag for each object',
   const named = ['delete-claims=shop/data', 'replace=shop/shop:reader'];
   const allowed = ['delete-claims=shop', ...named].map(parseConsent);
   expect(allowedDeletions({ kind: 'run', consents: { allowed } })).toEqual(named);
-  expect(() => parseConsent('swap-on=cp-1/data')).toThrow('write CODE');
 });

@@ -1,24 +1,14 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { Purpose } from './purpose.ts';
-
-/** Each takes the name of an add-on, as in `--allow remove-addon=shop`. `--yes` does not include them. */
-export const ADDON_CODES = [
-  'remove-addon',
-  'take-over',
-  'replace',
-  'delete-crds',
-  'delete-namespaces',
-  'delete-claims',
-  'skip-hooks',
-] as const;
+import { addonWords } from './allow.ts';
 
 export interface AddonConsent {
-  readonly code: (typeof ADDON_CODES)[number];
+  readonly code: (typeof addonWords)[number]['code'];
   readonly addon: string;
   readonly why: string;
 }
 
-export const isOfAddon = ({ code }: { readonly code: string }): boolean => ADDON_CODES.some((each) => each === code);
+const isOfAddon = ({ code }: { readonly code: string }): boolean => addonWords.some((word) => word.code === code);
 
 /**
  * Names of the add-ons whose delete hooks the user wants to skip.

@@ -1,49 +1,17 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
-import { preflightRules } from '../../rules/preflight/preflight-rules.ts';
 import { removedApisUsed } from '../../rules/preflight/removed-apis-used.ts';
-import { suggest } from '../../spec/suggest.ts';
-import { isOfAddon, ADDON_CODES } from './addon-consents.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Consent, Consents } from './consents.ts';
-import { UNSTARTED_MEMBER } from './member-consents.ts';
-import { MEMBERSHIP_CODES, isOfMembership } from './removal-consents.ts';
-import { isOfWorkloads } from './workload-consents.ts';
-import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
+import { isOfMembership } from './removal-consents.ts';
+import { isOfPreflight } from './allow-registry.ts';
 
 const SHOWN = 10;
 
-/** Codes of the preflight rules, and of the checks of workloads. */
-export function checkCodes(): readonly string[] {
-  return [...preflightRules.map(({ code }) => code), ...WORKLOAD_CODES];
-}
-
-/** Throws `usage` if `--allow` names an unknown check or node. Called before any machine is asked. */
-export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed: given }: Consents): void {
-  // A node that leaves is not in the file.
-  const allowed = given.filter(
-    (consent) =>
-      !isOfMembership(consent) && !isOfWorkloads(consent) && !isOfAddon(consent) && consent.code !== UNSTARTED_MEMBER,
-  );
-  const codes = checkCodes();
-  const unknownCode = allowed.find(({ code }) => !codes.includes(code));
-  if (unknownCode !== undefined) throw unknownCodeError(unknownCode, codes);
-  checkConsentedNodes(cluster, allowed);
-}
-
-function unknownCodeError(consent: Consent, codes: readonly string[]): AppError {
-  const ofNodes = [...MEMBERSHIP_CODES, UNSTARTED_MEMBER];
-  const meant = suggest(consent.code, [...codes, ...ofNodes, ...ADDON_CODES]);
-  const message = `no check has the code ${JSON.stringify(consent.code)}`;
-  if (meant !== undefined)
-    return new AppError('usage', message, {
-      hint: `did you mean --allow ${wordsOfConsent({ ...consent, code: meant })}?`,
-    });
-  return new AppError('usage', message, {
-    hint: `use the code from the report, or one of these. For nodes that leave, the codes are ${ofNodes.join(', ')}`,
-    details: [...codes],
-  });
+/** Throws `usage` if a warning is allowed for an unknown node. Other words may name a node that has left the file. */
+export function checkConsents(cluster: Pick<Cluster, 'nodes'>, { allowed }: Consents): void {
+  checkConsentedNodes(cluster, allowed.filter(isOfPreflight));
 }
 
 /** Warnings about what the next version removes. */

@@ -1,4 +1,3 @@
-import { isOfAddon } from './addon-consents.ts';
 import type { Consent } from './consents.ts';
 import { AppError } from '../../errors/app-error.ts';
 
@@ -7,12 +6,11 @@ export function wordsOfConsent({ code, node }: Consent): string {
   return node === undefined ? code : `${code}=${node}`;
 }
 
-const FORM = /^([a-z][a-z0-9-]*)(?:=([a-z0-9][-a-z0-9.]*(\/[^\p{Cc}/]+)?))?$/u;
+const FORM = /^([a-z][a-z0-9-]*)(?:=([a-z0-9][-a-z0-9.]*(?:\/[^\p{Cc}/]+)?))?$/u;
 
 /** Reads `CODE`, `CODE=NODE` or `CODE=ADDON/OBJECT`. Throws `usage`. */
 export function parseConsent(input: string): Consent {
-  const [, code, node, object] = FORM.exec(input) ?? [];
-  if (code === undefined || (object !== undefined && !isOfAddon({ code })))
-    throw new AppError('usage', 'write CODE or CODE=NODE');
+  const [, code, node] = FORM.exec(input) ?? [];
+  if (code === undefined) throw new AppError('usage', `--allow ${JSON.stringify(input)}: write CODE or CODE=NODE`);
   return { code, ...(node !== undefined && { node }) };
 }

@@ -3,7 +3,7 @@ import type { UnstartedMember } from '../../planners/nodes/unstarted-members.ts'
 import type { Purpose } from './purpose.ts';
 
 /** As in `--allow unstarted-member=10.0.0.14`. The member has no name, so its address stands for it. */
-export const UNSTARTED_MEMBER = 'unstarted-member';
+const UNSTARTED_MEMBER = 'unstarted-member';
 
 const flagOf = ({ address }: UnstartedMember): string => `--allow ${UNSTARTED_MEMBER}=${address}`;
 const wordsOf = ({ address }: UnstartedMember): string =>

@@ -1,20 +1,11 @@
 import { AppError } from '../../errors/app-error.ts';
-import type { DepartureConsent, Removal } from '../../planners/changes/departures.ts';
+import type { Removal } from '../../planners/changes/departures.ts';
 import type { Consent, Consents } from './consents.ts';
 import { wordsOfConsent } from './consent-words.ts';
 import type { Purpose } from './purpose.ts';
+import { membershipWords } from './allow.ts';
 
-/**
- * Codes that permit a node to leave, as in `--allow remove=NODE`. `--yes` does not include them.
- * `--dead NODE` needs no `--allow`.
- */
-export const MEMBERSHIP_CODES: readonly string[] = [
-  'remove',
-  'rejoin',
-  'reinstalled',
-] satisfies readonly DepartureConsent[];
-
-export const isOfMembership = ({ code }: Consent): boolean => MEMBERSHIP_CODES.includes(code);
+export const isOfMembership = ({ code }: Consent): boolean => membershipWords.some((word) => word.code === code);
 
 /** Nodes that the user reports as reinstalled. */
 export function reinstalledOf({ allowed }: Consents): ReadonlySet<string> {

@@ -153,14 +153,8 @@ describe('warnings', () => {
   });
 });
 
-it('a consent that names no check, or no node of the file, is refused before anything is looked at', () => {
+it('a consent that names no node of the file is refused before anything is looked at', () => {
   const check = (consent: Consent) => () => checkConsents(demoCluster, { allowed: [consent] });
-  expect(check({ code: 'swap' })).toThrow(
-    expect.objectContaining({ code: 'usage', details: expect.arrayContaining(['swap-on']) }),
-  );
-  expect(check({ code: 'remvoe', node: 'w-2' })).toThrow(
-    expect.objectContaining({ code: 'usage', hint: 'did you mean --allow remove=w-2?', details: [] }),
-  );
   expect(check({ code: 'swap-on', node: 'w-2' })).toThrow(
     expect.objectContaining({
       code: 'usage',

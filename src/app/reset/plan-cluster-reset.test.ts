@@ -131,15 +131,13 @@ describe('a plan that takes a cluster from its machines', () => {
   );
 
   it.each([
-    [{ code: 'swap-on', node: 'w-1' }, 'reset does not know --allow swap-on=w-1'],
-    [{ code: 'unreachable' }, 'reset does not know --allow unreachable'],
     [{ code: 'unreachable', node: 'nobody' }, '--allow unreachable=nobody does not name a node of the cluster file'],
     [
       { code: 'left-behind', node: 'w-1' },
       '--allow left-behind=w-1 names a node in the cluster file, which is reset like the others',
     ],
     [{ code: 'reset', node: 'other' }, '--allow reset=other does not name the cluster of the file, demo'],
-  ])('takes no consent but its own, and asks no machine before it says so: %j', async (consent, message) => {
+  ])('rejects a name that does not fit, and asks no machine before it says so: %j', async (consent, message) => {
     const asked: string[] = [];
     const nobody = new Map(
       demoCluster.nodes.map(({ name }) => [toHostId(name), readingHost(name, () => String(asked.push(name)))] as const),

@@ -16,9 +16,9 @@ import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import type { Consent } from '../consents/consents.ts';
 import { doubtLines } from '../refusals/refuse-disputed.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
+import type { resetAllows } from '../consents/allow.ts';
 
-/** Codes that `--allow` accepts. `reset=CLUSTER` permits the command itself, the others permit parts of the plan. */
-export const resetConsents = ['reset', 'unreachable', 'left-behind', 'containers'] as const;
+type ResetCode = (typeof resetAllows.words)[number]['code'];
 
 export interface ResetContext extends SettleContext {
   readonly allowed: readonly Consent[];
@@ -164,13 +164,6 @@ function checkConsents(
   { wide, nodes }: LoadedCluster['cluster'],
   subjects: readonly string[],
 ): void {
-  const unexpected = allowed.find(
-    ({ code, node }) => node === undefined || !resetConsents.some((known) => known === code),
-  );
-  if (unexpected !== undefined)
-    throw new AppError('usage', `reset does not know --allow ${wordsOfConsent(unexpected)}`, {
-      hint: 'use reset=CLUSTER, unreachable=NODE, left-behind=NODE or containers=NODE',
-    });
   const ofOther = allowed.find(({ code, node }) => code === 'reset' && !subjects.includes(node ?? ''));
   if (ofOther !== undefined) {
     const hint = subjects.map((subject) => `--allow reset=${subject}`).join(' ');
@@ -195,7 +188,7 @@ function checkConsents(
   );
 }
 
-const isAllowed = (allowed: readonly Consent[], code: (typeof resetConsents)[number], node: string): boolean =>
+const isAllowed = (allowed: readonly Consent[], code: ResetCode, node: string): boolean =>
   allowed.some((consent) => consent.code === code && consent.node === node);
 
 function refuseOthers({ notOurs, leftBehind, others }: ResetAnswer, path: string, allowed: readonly Consent[]): void {

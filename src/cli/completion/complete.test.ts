@@ -11,8 +11,6 @@ const verbs = {
   lab: async () => ({ listLabs: async () => machines }) as unknown as Awaited<ReturnType<Verbs['lab']>>,
   audit: async () =>
     ({ ruleCodes: () => ['node-not-ready', 'version-skew'] }) as unknown as Awaited<ReturnType<Verbs['audit']>>,
-  check: async () =>
-    ({ checkCodes: () => ['swap-on', 'mtu-too-small'] }) as unknown as Awaited<ReturnType<Verbs['check']>>,
   artifacts: async () =>
     ({ artifactNames: () => ['kubeadm', 'etcd'], kubernetesVersions: async () => ['1.36.3'] }) as unknown as Awaited<
       ReturnType<Verbs['artifacts']>

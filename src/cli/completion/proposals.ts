@@ -19,11 +19,6 @@ export const proposeArtifactNames: Propose = async function () {
   return (await this.verbs.artifacts()).artifactNames();
 };
 
-/** Codes of preflight's rules, as `--allow` takes them. */
-export const proposeCheckCodes: Propose = async function () {
-  return (await this.verbs.check()).checkCodes();
-};
-
 /** Kubernetes releases that this workstation knows. */
 export const proposeKubernetesVersions: Propose = async function () {
   return (await this.verbs.artifacts()).kubernetesVersions();

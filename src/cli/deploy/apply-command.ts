@@ -13,6 +13,7 @@ import {
 import type { ApplyFlags } from './apply.ts';
 import { allowFlag, yesAliases, yesFlag } from '../flags/consent-flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
+import { applyAllows } from '../../app/consents/allow.ts';
 
 export const applyCommand = buildCommand<ApplyFlags, []>({
   loader: async () => (await import('./apply.ts')).apply,
@@ -23,12 +24,7 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       ...sudoFlags,
       ...commonFlags,
       check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only check the machines' },
-      allow: {
-        ...allowFlag.allow,
-        brief:
-          `${allowFlag.allow.brief}; or let a node leave: remove=NODE, rejoin=NODE, reinstalled=NODE; ` +
-          'or for workloads: blocked-drain, pod-loss, data-loss',
-      },
+      ...allowFlag(applyAllows),
       plan: {
         kind: 'parsed',
         parse: String,

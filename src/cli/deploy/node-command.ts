@@ -9,13 +9,14 @@ import { parsePlaced, type Placed } from '../flags/parse-placed.ts';
 import { nodeParameter } from '../flags/node-parameter.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
+import { applyAllows } from '../../app/consents/allow.ts';
 
 const applyFlags = {
   ...fileFlag,
   ...sourceFlag,
   ...sudoFlags,
   ...commonFlags,
-  ...allowFlag,
+  ...allowFlag(applyAllows),
   ...takeOverFlag,
   ...statsFlag,
   ...verifyFlag,

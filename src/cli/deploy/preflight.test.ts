@@ -114,7 +114,6 @@ describe('apply --check', () => {
         given.push(context);
         return { report, exitCode, next: exitCode === 0 ? undefined : next };
       },
-      checkCodes: () => [],
     });
     return { given, calls, verbs: { ...verbs, check } };
   }

@@ -23,6 +23,8 @@ const CONSENTS = new Set(['allow', 'yes']);
  * `command` is the part that was understood, such as `kubewright lab up`.
  */
 export function usageError(error: unknown, command: string): AppError {
+  // stricli does not wrap the error of an asynchronous parser.
+  if (error instanceof AppError) return error;
   if (error instanceof FlagNotFoundError && command.endsWith(' plan') && CONSENTS.has(error.input))
     return new AppError('usage', `unknown flag --${error.input}`, {
       hint: `plan changes nothing and needs no consent. Pass --${error.input} to kubewright apply`,

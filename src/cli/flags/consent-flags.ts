@@ -1,18 +1,45 @@
 import { parseConsent } from '../../app/consents/consent-words.ts';
-import { proposeCheckCodes } from '../completion/proposals.ts';
 import { fileAliases } from './flags.ts';
+import { formOf, needsName, type AllowList } from '../../app/consents/allow.ts';
+import type { Consent } from '../../app/consents/consents.ts';
 
-export const allowFlag = {
-  allow: {
-    kind: 'parsed',
-    parse: parseConsent,
-    proposeCompletions: proposeCheckCodes,
-    optional: true,
-    variadic: ',',
-    placeholder: 'CODE[=NODE]',
-    brief: 'continue despite this warning, for all nodes or for one',
-  },
-} as const;
+/** Loaded only for a value of `--allow`, because it needs all rules of preflight. */
+const loadRegistry = () => import('../../app/consents/allow-registry.ts');
+
+async function parseAllowed(list: AllowList, input: string): Promise<Consent> {
+  const consent = parseConsent(input);
+  const { checkWord } = await loadRegistry();
+  checkWord(list, consent);
+  return consent;
+}
+
+/** `--allow` for a command with these words. A wrong word ends the command before it starts. */
+export const allowFlag = (list: AllowList) =>
+  ({
+    allow: {
+      kind: 'parsed',
+      parse: (input: string) => parseAllowed(list, input),
+      proposeCompletions: async (): Promise<readonly string[]> => {
+        const { wordsOf } = await loadRegistry();
+        return wordsOf(list).map((word) => (needsName(word) ? `${word.code}=` : word.code));
+      },
+      optional: true,
+      variadic: ',',
+      placeholder: 'CODE[=NAME]',
+      brief: briefOf(list),
+    },
+  }) as const;
+
+/** The help explains the first words of a list, and only names the others. */
+const MOST_EXPLAINED = 4;
+
+function briefOf({ words, hasPreflight }: AllowList): string {
+  const parts = words.slice(0, MOST_EXPLAINED).map((word) => `${formOf(word)}: ${word.meaning}`);
+  if (hasPreflight === true) parts.unshift('CODE[=NODE]: continue despite this warning');
+  const others = words.slice(MOST_EXPLAINED).map(formOf);
+  if (others.length > 0) parts.push(`also ${others.join(', ')}`);
+  return parts.join('; ');
+}
 
 export const yesFlag = {
   yes: { kind: 'boolean', optional: true, withNegated: false, brief: 'do not ask before changing nodes' },

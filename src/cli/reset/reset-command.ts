@@ -1,11 +1,12 @@
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../flags/flags.ts';
-import { parseConsent } from '../../app/consents/consent-words.ts';
 import type { ResetFlags } from './reset.ts';
 import { parseNamed } from '../flags/parse-placed.ts';
 import { proposeNodeNames } from '../completion/proposals.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
+import { allowFlag } from '../flags/consent-flags.ts';
+import { resetAllows } from '../../app/consents/allow.ts';
 
 export const resetCommand = buildCommand<ResetFlags, []>({
   loader: async () => (await import('./reset.ts')).reset,
@@ -31,18 +32,7 @@ export const resetCommand = buildCommand<ResetFlags, []>({
         withNegated: false,
         brief: 'only show what would be removed and restored',
       },
-      allow: {
-        kind: 'parsed',
-        parse: parseConsent,
-        proposeCompletions: () => ['reset=', 'unreachable=', 'left-behind=', 'containers='],
-        optional: true,
-        variadic: ',',
-        placeholder: 'CODE=NAME',
-        brief:
-          'reset=CLUSTER, or with --node reset=NODE: reset it; unreachable=NODE: continue without this machine; ' +
-          'left-behind=NODE: continue although this node is not in the file; ' +
-          'containers=NODE: also end containers of other software there',
-      },
+      ...allowFlag(resetAllows),
       ...takeOverFlag,
       ...statsFlag,
       yes: {

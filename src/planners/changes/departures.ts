@@ -15,7 +15,7 @@ import { whyNotNode, type OwnCluster } from './machine-of-node.ts';
  * How the user must name the node to allow its departure: dead nodes with `--dead`, the others with
  * `--allow CODE=NODE`.
  */
-export type DepartureConsent = 'remove' | 'dead' | 'rejoin' | 'reinstalled';
+type DepartureConsent = 'remove' | 'dead' | 'rejoin' | 'reinstalled';
 
 /**
  * - `kubelet-silent`: its etcd member is healthy, but its kubelet may neither confirm evictions nor stop static pods.

@@ -1,10 +1,11 @@
 import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
-import { parseConsent } from '../../../app/consents/consent-words.ts';
 import { fileAliases, sourceFlag, verifyFlag } from '../../../cli/flags/flags.ts';
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import type { AdoptFlags } from './adopt.ts';
+import { allowFlag } from '../../../cli/flags/consent-flags.ts';
+import { adoptAllows } from '../allow.ts';
 
 export const adoptCommand = buildCommand<AdoptFlags, []>({
   loader: async () => (await import('./adopt.ts')).adopt,
@@ -45,14 +46,7 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
         withNegated: false,
         brief: 'delete the old layout; --undo is not possible afterwards',
       },
-      allow: {
-        kind: 'parsed',
-        parse: parseConsent,
-        optional: true,
-        variadic: ',',
-        placeholder: 'CODE[=NODE]',
-        brief: 'continue despite this warning, such as adopt-untried, api-pause or move-etcd',
-      },
+      ...allowFlag(adoptAllows),
       ...sourceFlag,
       ...verifyFlag,
     },

@@ -1,9 +1,10 @@
 import { buildCommand } from '../../../cli/help/build-command.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { commonFlags, deadFlag, fileAliases, fileFlag, statsFlag, takeOverFlag } from '../../../cli/flags/flags.ts';
-import { parseConsent } from '../../../app/consents/consent-words.ts';
 import type { RecoverFlags } from './recover.ts';
 import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
+import { allowFlag } from '../../../cli/flags/consent-flags.ts';
+import { recoverAllows } from '../allow.ts';
 
 export const recoverCommand = buildCommand<RecoverFlags, []>({
   loader: async () => (await import('./recover.ts')).recover,
@@ -14,15 +15,7 @@ export const recoverCommand = buildCommand<RecoverFlags, []>({
       ...commonFlags,
       dead: { ...deadFlag.dead, brief: 'this control plane will never come back with its data' },
       dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the members and the plan' },
-      allow: {
-        kind: 'parsed',
-        parse: parseConsent,
-        proposeCompletions: () => ['recover='],
-        optional: true,
-        variadic: ',',
-        placeholder: 'recover=CLUSTER',
-        brief: 'the cluster to recover, for runs without a question',
-      },
+      ...allowFlag(recoverAllows),
       ...takeOverFlag,
       ...statsFlag,
       yes: {

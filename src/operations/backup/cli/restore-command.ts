@@ -10,9 +10,10 @@ import {
   takeOverFlag,
   verifyFlag,
 } from '../../../cli/flags/flags.ts';
-import { parseConsent } from '../../../app/consents/consent-words.ts';
 import type { RestoreFlags } from './restore.ts';
 import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
+import { allowFlag } from '../../../cli/flags/consent-flags.ts';
+import { restoreAllows } from '../allow.ts';
 
 export const restoreCommand = buildCommand<RestoreFlags, [string]>({
   loader: async () => (await import('./restore.ts')).restore,
@@ -30,17 +31,7 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
       ...sudoFlags,
       ...commonFlags,
       dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
-      allow: {
-        kind: 'parsed',
-        parse: parseConsent,
-        proposeCompletions: () => ['restore=', 'replace='],
-        optional: true,
-        variadic: ',',
-        placeholder: 'CODE[=NAME]',
-        brief:
-          'restore=CLUSTER: restore this cluster, with --yes; replace=CLUSTER: replace the cluster ' +
-          'that is on the machines; CODE or CODE=NODE: continue despite this warning about the machines',
-      },
+      ...allowFlag(restoreAllows),
       dead: {
         ...deadFlag.dead,
         brief: 'this control plane of the old cluster, which is no longer in the file, will not come back',

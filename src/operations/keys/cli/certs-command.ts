@@ -8,8 +8,10 @@ import type { CertsFlags } from './certs.ts';
 import type { CliContext } from '../../../cli/context.ts';
 import { describeCommand } from '../../../cli/help/describe.ts';
 import { commonFlags, fileAliases, fileFlag, statsFlag, takeOverFlag, verifyFlag } from '../../../cli/flags/flags.ts';
-import { parseConsent } from '../../../app/consents/consent-words.ts';
 import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
+import type { AllowList } from '../../../app/consents/allow.ts';
+import { allowFlag } from '../../../cli/flags/consent-flags.ts';
+import { rotateCaAllows, rotateSaKeyAllows } from '../allow.ts';
 
 /** A flag without a value. */
 const wish = (brief: string) => ({ kind: 'boolean', optional: true, withNegated: false, brief }) as const;
@@ -66,17 +68,9 @@ const renew = buildCommand<RenewFlags, []>({
 });
 
 /** With `--yes`, the user must also name the cluster. */
-const namedClusterFlags = (code: string, gets: string) =>
+const namedClusterFlags = (code: string, list: AllowList) =>
   ({
-    allow: {
-      kind: 'parsed',
-      parse: parseConsent,
-      proposeCompletions: () => [`${code}=`],
-      optional: true,
-      variadic: ',',
-      placeholder: `${code}=CLUSTER`,
-      brief: `the cluster that gets ${gets}, for runs without a question`,
-    },
+    ...allowFlag(list),
     yes: wish(`do not ask; also needs --allow ${code}=CLUSTER`),
   }) as const;
 
@@ -88,7 +82,7 @@ const rotate = buildCommand<RotateCaFlags, []>({
       prepare: wish(
         'only let all nodes trust the new CAs, so that people can get new kubeconfigs before the old ones end',
       ),
-      ...namedClusterFlags('rotate-ca', 'new CAs'),
+      ...namedClusterFlags('rotate-ca', rotateCaAllows),
     },
     aliases: { ...fileAliases, y: 'yes' },
   },
@@ -122,7 +116,7 @@ const rotateSa = buildCommand<RotateSaKeyFlags, []>({
         'only let API servers accept the new key, so that programs outside of the cluster can learn it first',
       ),
       keepOld: wish('stop while old tokens still work, so that people can replace theirs'),
-      ...namedClusterFlags('rotate-sa-key', 'a new key'),
+      ...namedClusterFlags('rotate-sa-key', rotateSaKeyAllows),
     },
     aliases: { ...fileAliases, y: 'yes' },
   },

@@ -8,6 +8,7 @@ import { describeCommand } from '../../../cli/help/describe.ts';
 import { carryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { REBOOT_MINUTES } from './reboot-minutes.ts';
 import type { ChoiceFlags, DrainFlags, RebootFlags, UpdateFlags } from './maintenance.ts';
+import { maintenanceAllows } from '../allow.ts';
 
 const MOST_MINUTES = 1440;
 
@@ -37,7 +38,7 @@ const rebootFlags = {
     placeholder: 'MINUTES',
     brief: 'time for a machine to come back from its reboot',
   },
-  ...allowFlag,
+  ...allowFlag(maintenanceAllows),
   ...verifyFlag,
   ...carryOutFlags,
 } as const;
@@ -77,7 +78,7 @@ const reboot = buildCommand<RebootFlags, string[]>({
 
 const drain = buildCommand<DrainFlags, string[]>({
   loader: async () => (await import('./maintenance.ts')).drain,
-  parameters: { flags: { ...choiceFlags, ...allowFlag, ...carryOutFlags }, aliases, positional },
+  parameters: { flags: { ...choiceFlags, ...allowFlag(maintenanceAllows), ...carryOutFlags }, aliases, positional },
   docs: describeCommand({
     brief: 'move the pods of nodes away, and keep new ones away',
     text:

@@ -1,5 +1,4 @@
 import type { Consent } from '../../../app/consents/consents.ts';
-import { checkAllowed } from '../run/check-allowed.ts';
 import type { NodeChoice } from '../run/choose-nodes.ts';
 import type { PlannedMaintenance, RebootRequest } from '../run/plan-maintenance.ts';
 import { quote } from '../../../shell/quote.ts';
@@ -9,6 +8,7 @@ import { fileWords } from '../../../cli/flags/flags.ts';
 import type { CarryOutFlags } from '../../../cli/flags/carry-out-flags.ts';
 import { carryOutCommand, type PlannedCommand } from '../../../cli/run/carry-out-command.ts';
 import { REBOOT_MINUTES } from './reboot-minutes.ts';
+import { checkConsentedNodes } from '../../../app/consents/check-consents.ts';
 
 export interface ChoiceFlags extends CarryOutFlags {
   readonly pool?: readonly string[];
@@ -90,7 +90,7 @@ function takeTurns(
     verify: flags.verify,
     notes: ({ notes }) => notes,
     plan: async (loaded, settle) => {
-      checkAllowed(loaded.cluster, flags.allow ?? []);
+      checkConsentedNodes(loaded.cluster, flags.allow ?? []);
       return (await context.verbs.maintenance()).planNodeReboots(loaded, {
         ...settle,
         ...request,
@@ -107,7 +107,7 @@ export async function drain(this: CliContext, flags: DrainFlags, ...names: reado
     goal: 'the nodes are drained and cordoned',
     next: [`kubewright node uncordon${choiceWords(flags, names)}${fileWords(flags.file)} lets them take pods again`],
     plan: async (loaded, settle) => {
-      checkAllowed(loaded.cluster, flags.allow ?? []);
+      checkConsentedNodes(loaded.cluster, flags.allow ?? []);
       return (await this.verbs.maintenance()).planNodeCordons(loaded, {
         ...settle,
         choice: choiceOf(flags, names),

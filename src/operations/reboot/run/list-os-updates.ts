@@ -11,7 +11,7 @@ import type { SettleContext } from '../../../app/look/observe-settled.ts';
 import { unseenFact } from '../../../app/look/unseen-fact.ts';
 
 /** Permits an update although a source of packages does not answer. */
-export const DEAD_PACKAGE_SOURCE = 'dead-package-source';
+const DEAD_PACKAGE_SOURCE = 'dead-package-source';
 
 const TIMEOUT_MS = 300_000;
 /** All of them ask the same mirror. */

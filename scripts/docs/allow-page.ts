@@ -1,0 +1,27 @@
+import { allowRegistry, preflightWords } from '../../src/app/consents/allow-registry.ts';
+import { formOf, type AllowWord } from '../../src/app/consents/allow.ts';
+
+/** `docs/allow.md`: the words of `--allow` for each command. */
+export function allowPage(): string {
+  const sections = allowRegistry.flatMap(({ commands, words, hasPreflight }) => [
+    `## ${commands.map((command) => `\`${command}\``).join(', ')}`,
+    tableOf(words),
+    ...(hasPreflight === true ? ['You can also allow the [warnings of preflight](#warnings-of-preflight).'] : []),
+  ]);
+  const blocks = [
+    '# Words of `--allow`',
+    'Generated from the source by `make generate`: do not edit.',
+    '`--allow` permits what `--yes` alone does not. Repeat the flag, or separate its values with commas. ' +
+      'If you leave out a name in brackets, the word counts for all nodes.',
+    ...sections,
+    '## Warnings of preflight',
+    'Some of these [rules](rules/preflight/README.md) also find errors. You cannot allow an error.',
+    tableOf(preflightWords),
+  ];
+  return `${blocks.join('\n\n')}\n`;
+}
+
+function tableOf(words: readonly AllowWord[]): string {
+  const rows = words.map((word) => `| \`${formOf(word)}\` | ${word.meaning} |`);
+  return ['| word | meaning |', '|---|---|', ...rows].join('\n');
+}

@@ -1,0 +1,64 @@
+// The words of `--allow`. Every start of the program loads this file, so it imports nothing.
+
+export interface AllowWord {
+  readonly code: string;
+  /** The kind of name after the code. Without a name in brackets, the word counts for all nodes. */
+  readonly takes: '[=NODE]' | '=NODE' | '=CLUSTER' | '=ADDON' | '=ADDRESS';
+  /** What the user permits, imperative. */
+  readonly meaning: string;
+}
+
+/** The words that some commands accept. An operation has its own in its file `allow.ts`. */
+export interface AllowList {
+  readonly commands: readonly string[];
+  readonly words: readonly AllowWord[];
+  /** The commands also accept the code of each rule of preflight. */
+  readonly hasPreflight?: true;
+}
+
+export const membershipWords = [
+  { code: 'remove', takes: '=NODE', meaning: 'remove a node that is no longer in the cluster file' },
+  { code: 'rejoin', takes: '=NODE', meaning: 'let a node leave the cluster and join again' },
+  { code: 'reinstalled', takes: '=NODE', meaning: 'join a machine that was installed again in place of the node' },
+] as const satisfies readonly AllowWord[];
+
+export const workloadWords = [
+  { code: 'blocked-drain', takes: '[=NODE]', meaning: 'try a drain although some pods cannot move' },
+  { code: 'pod-loss', takes: '[=NODE]', meaning: 'end pods that nothing starts again' },
+  { code: 'data-loss', takes: '[=NODE]', meaning: 'continue although data on the node is lost' },
+] as const satisfies readonly AllowWord[];
+
+export const addonWords = [
+  { code: 'remove-addon', takes: '=ADDON', meaning: 'remove an add-on that is no longer in the cluster file' },
+  { code: 'take-over', takes: '=ADDON', meaning: 'take over a release or objects that kubewright did not install' },
+  { code: 'replace', takes: '=ADDON', meaning: 'delete and recreate objects whose fields cannot change' },
+  { code: 'delete-crds', takes: '=ADDON', meaning: 'delete its CustomResourceDefinitions, with all their objects' },
+  { code: 'delete-namespaces', takes: '=ADDON', meaning: 'delete its namespaces, with all that they contain' },
+  { code: 'delete-claims', takes: '=ADDON', meaning: 'delete its PersistentVolumeClaims' },
+  { code: 'skip-hooks', takes: '=ADDON', meaning: 'remove it without running its delete hooks' },
+] as const satisfies readonly AllowWord[];
+
+export const applyAllows: AllowList = {
+  commands: ['apply', 'node add', 'node remove', 'node replace', 'node move'],
+  words: [
+    ...membershipWords,
+    { code: 'unstarted-member', takes: '=ADDRESS', meaning: 'remove an etcd member that never finished its join' },
+    ...workloadWords,
+    ...addonWords,
+  ],
+  hasPreflight: true,
+};
+
+export const resetAllows = {
+  commands: ['reset'],
+  words: [
+    { code: 'reset', takes: '=CLUSTER', meaning: 'confirm the reset, with --yes. With --node, name each node instead' },
+    { code: 'unreachable', takes: '=NODE', meaning: 'continue without this machine' },
+    { code: 'left-behind', takes: '=NODE', meaning: 'continue although this node is not in the file' },
+    { code: 'containers', takes: '=NODE', meaning: 'also end containers of other software there' },
+  ],
+} as const satisfies AllowList;
+
+export const formOf = ({ code, takes }: AllowWord): string => `${code}${takes}`;
+
+export const needsName = ({ takes }: AllowWord): boolean => takes.startsWith('=');
