@@ -17,7 +17,8 @@ SINCE_FLAG = $(if $(SINCE),--since='$(SINCE)')
 # With -n, -q or -t, make must run nothing. Otherwise this file turns on question mode. Lines that begin with + still
 # run, but make prints no line of its own if one of them fails. So the last line of `make test` is always its count.
 # The programs that make starts must not inherit this mode.
-ifeq (,$(findstring n,$(firstword -$(MAKEFLAGS)))$(findstring q,$(firstword -$(MAKEFLAGS)))$(findstring t,$(firstword -$(MAKEFLAGS))))
+SHORT_FLAGS := $(firstword -$(MAKEFLAGS))
+ifeq (,$(findstring n,$(SHORT_FLAGS))$(findstring q,$(SHORT_FLAGS))$(findstring t,$(SHORT_FLAGS)))
 RUN := +@
 MAKEFLAGS += --question --no-print-directory
 else
@@ -25,7 +26,8 @@ RUN := @
 endif
 unexport MAKEFLAGS
 
-.PHONY: help setup demo test-changed test-fast test test-publishers soak soak-list conformance bench build generate format lint clean
+.PHONY: help setup demo test-changed test-fast test test-publishers soak soak-list conformance
+.PHONY: bench build generate format lint clean
 
 help: ## print this list
 	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-16s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -46,7 +48,8 @@ test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, 
 	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/run-checks.ts test
 
 test-publishers: ## build and test a lab cluster with downloads from the publishers' own servers (Linux, root, internet)
-	$(RUN)scripts/setup.sh lab tests && KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
+	$(RUN)scripts/setup.sh lab tests && \
+	  KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
 
 soak: ## run the long tests of TOPIC=NAME, or all for hours; continues where the last run stopped
 	$(RUN)scripts/setup.sh $(if $(TOPIC),lab build tests) && $(TSX) scripts/soak.ts $(TOPIC_FLAG) $(SINCE_FLAG)
@@ -55,7 +58,8 @@ soak-list: ## list the long tests that are left, or that have not passed since S
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/soak.ts --list $(TOPIC_FLAG) $(SINCE_FLAG)
 
 conformance: ## run upstream's network tests on a lab (Linux, root), or SUITE=all on CLUSTER=FILE
-	$(RUN)scripts/setup.sh $(if $(CLUSTER),npm,lab build) && $(TSX) scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
+	$(RUN)scripts/setup.sh $(if $(CLUSTER),npm,lab build) && \
+	  $(TSX) scripts/conformance.ts --suite='$(SUITE)' $(if $(CLUSTER),--cluster='$(CLUSTER)')
 
 bench: ## measure plans, changes, the audit and the demo (Linux, root); the figures go to bench/results/
 	$(RUN)scripts/setup.sh willing lab build && $(TSX) scripts/bench.ts

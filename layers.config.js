@@ -105,7 +105,7 @@ export const topicFolders = {
 /** The only files of the product that may import an operation. Each names it in lines of its own. */
 export const operationLists = [
   'src/actions/registry.ts',
-  'src/cli/application.ts',
+  'src/cli/command-list.ts',
   'src/cli/deploy/node-command.ts',
   'src/main/library.ts',
   'src/operations/allow.ts',

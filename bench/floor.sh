@@ -33,15 +33,21 @@ each() {
 }
 
 prepare() {
-  tar -C "$work/tree/$1" --owner=0 --group=0 -chf - . | on "$1" 'tar -C / --no-overwrite-dir -xf - && sysctl -q -p /etc/sysctl.d/90-kubewright.conf && systemctl daemon-reload &&
-    systemctl enable -q containerd kubelet kubewright-api-proxy kubewright-shutdown && systemctl restart containerd kubewright-shutdown &&
-    { [ ! -e /etc/systemd/system/kubewright-kubelet-approver.service ] || systemctl enable -q --now kubewright-kubelet-approver; }'
-  while read -r archive; do on "$1" 'ctr -n k8s.io images import --local - > /dev/null' < "$archive"; done < "$work/images/$(sed -n "s/^$1 //p" "$work/hosts")"
+  tar -C "$work/tree/$1" --owner=0 --group=0 -chf - . | on "$1" 'tar -C / --no-overwrite-dir -xf - &&
+    sysctl -q -p /etc/sysctl.d/90-kubewright.conf && systemctl daemon-reload &&
+    systemctl enable -q containerd kubelet kubewright-api-proxy kubewright-shutdown &&
+      systemctl restart containerd kubewright-shutdown &&
+    { [ ! -e /etc/systemd/system/kubewright-kubelet-approver.service ] ||
+      systemctl enable -q --now kubewright-kubelet-approver; }'
+  while read -r archive; do
+    on "$1" 'ctr -n k8s.io images import --local - > /dev/null' < "$archive"
+  done < "$work/images/$(sed -n "s/^$1 //p" "$work/hosts")"
 }
 
 # Drops standard output, because kubeadm only describes its steps there.
 kubeadm_on() {
-  sed "s/@join-token@/$token/; s/@ca-pin@/$pin/" "$work/kubeadm/$1.yaml" | on "$1" "umask 077 && cat > /run/kubeadm.yaml && kubeadm $2 --config /run/kubeadm.yaml > /dev/null && rm /run/kubeadm.yaml"
+  sed "s/@join-token@/$token/; s/@ca-pin@/$pin/" "$work/kubeadm/$1.yaml" | on "$1" "umask 077 &&
+    cat > /run/kubeadm.yaml && kubeadm $2 --config /run/kubeadm.yaml > /dev/null && rm /run/kubeadm.yaml"
 }
 
 start_proxy() {
@@ -49,7 +55,8 @@ start_proxy() {
 }
 
 kubectl_apply() {
-  cat "$work"/objects/*.yaml | on "$first" 'kubectl --kubeconfig /etc/kubernetes/admin.conf apply --server-side --force-conflicts -f - > /dev/null'
+  cat "$work"/objects/*.yaml |
+    on "$first" 'kubectl --kubeconfig /etc/kubernetes/admin.conf apply --server-side --force-conflicts -f - > /dev/null'
 }
 
 give_pki() {
@@ -70,8 +77,10 @@ join_worker() {
 each prepare $names
 kubeadm_on "$first" 'init --skip-token-print'
 on "$first" cat /etc/kubernetes/pki/ca.crt > "$work/ca.crt"
-pin=sha256:$(openssl x509 -in "$work/ca.crt" -pubkey -noout | openssl pkey -pubin -outform der | sha256sum | cut -d' ' -f1)
-(umask 077 && on "$first" 'tar -C /etc/kubernetes/pki -cf - ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key' > "$work/pki.tar")
+pin=sha256:$(openssl x509 -in "$work/ca.crt" -pubkey -noout | openssl pkey -pubin -outform der | sha256sum |
+  cut -d' ' -f1)
+(umask 077 && on "$first" 'tar -C /etc/kubernetes/pki -cf - ca.crt ca.key sa.pub sa.key \
+  front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key' > "$work/pki.tar")
 each start_proxy $names
 each give_pki $(echo "$control_planes" | sed 1d)
 kubectl_apply &
@@ -86,4 +95,5 @@ on "$first" "export KUBECONFIG=/etc/kubernetes/admin.conf
   kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=180s > /dev/null &&
   kubectl -n kube-system rollout status deployment/coredns --timeout=180s > /dev/null &&
   kubectl -n kube-system rollout status deployment/metrics-server --timeout=180s > /dev/null &&
-  kubectl -n kube-system delete secret bootstrap-token-${token%.*} > /dev/null && rm -f /etc/kubernetes/super-admin.conf"
+  kubectl -n kube-system delete secret bootstrap-token-${token%.*} > /dev/null &&
+    rm -f /etc/kubernetes/super-admin.conf"

@@ -13,12 +13,16 @@ fail() {
   exit 1
 }
 [ "$(kubectl get nodes --no-headers | awk '$2 == "Ready"' | wc -l)" = "$1" ] || fail 'not every node is Ready'
-kubectl wait pod --all --all-namespaces --for=condition=Ready --timeout=120s > /dev/null || fail 'not every pod is ready'
-[ "$(kubectl get endpointslices kubernetes -o 'jsonpath={.endpoints[*].addresses[0]}' | wc -w)" = "$2" ] || fail 'not every control plane is behind the service kubernetes'
+kubectl wait pod --all --all-namespaces --for=condition=Ready --timeout=120s > /dev/null ||
+  fail 'not every pod is ready'
+[ "$(kubectl get endpointslices kubernetes -o 'jsonpath={.endpoints[*].addresses[0]}' | wc -w)" = "$2" ] ||
+  fail 'not every control plane is behind the service kubernetes'
 etcd() {
-  etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/peer.crt --key /etc/kubernetes/pki/etcd/peer.key --endpoints https://127.0.0.1:2379 "$@"
+  etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/peer.crt \
+    --key /etc/kubernetes/pki/etcd/peer.key --endpoints https://127.0.0.1:2379 "$@"
 }
-[ "$(etcd member list | grep -c ', started, .*, false$')" = "$2" ] || fail 'not every control plane is a voting member of etcd'
+[ "$(etcd member list | grep -c ', started, .*, false$')" = "$2" ] ||
+  fail 'not every control plane is a voting member of etcd'
 tries=0
 until [ "$(kubectl top nodes --no-headers 2> /dev/null | awk '$2 != "<unknown>"' | wc -l)" = "$1" ]; do
   tries=$((tries + 1))

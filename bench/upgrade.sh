@@ -16,8 +16,12 @@ on() {
 }
 
 send() {
-  while read -r program; do on "$1" "cat > /root/${program##*/} && chmod 755 /root/${program##*/}" < "$program"; done < "$work/programs"
-  while read -r archive; do on "$1" 'ctr -n k8s.io images import --local - > /dev/null' < "$archive"; done < "$work/images/$(sed -n "s/^$1 //p" "$work/hosts")"
+  while read -r program; do
+    on "$1" "cat > /root/${program##*/} && chmod 755 /root/${program##*/}" < "$program"
+  done < "$work/programs"
+  while read -r archive; do
+    on "$1" 'ctr -n k8s.io images import --local - > /dev/null' < "$archive"
+  done < "$work/images/$(sed -n "s/^$1 //p" "$work/hosts")"
 }
 
 upgrade() {
@@ -47,7 +51,9 @@ done
 systemctl restart kubelet
 END
   on "$first" "export KUBECONFIG=/etc/kubernetes/admin.conf
-    until [ \"\$(kubectl get node $1 -o 'jsonpath={.status.nodeInfo.kubeletVersion}')\" = v$version ]; do sleep 0.5; done
+    until [ \"\$(kubectl get node $1 -o 'jsonpath={.status.nodeInfo.kubeletVersion}')\" = v$version ]; do
+      sleep 0.5
+    done
     kubectl wait --for=condition=Ready --timeout=180s node/$1 > /dev/null"
 }
 
@@ -61,4 +67,5 @@ for name in $names; do
   if [ "$name" = "$first" ]; then upgrade "$name" apply; else upgrade "$name" node; fi
 done
 on "$first" 'export KUBECONFIG=/etc/kubernetes/admin.conf
-  kubectl -n kube-system rollout status daemonset/kube-proxy --timeout=180s > /dev/null && kubectl -n kube-system rollout status deployment/coredns --timeout=180s > /dev/null'
+  kubectl -n kube-system rollout status daemonset/kube-proxy --timeout=180s > /dev/null &&
+    kubectl -n kube-system rollout status deployment/coredns --timeout=180s > /dev/null'

@@ -13,10 +13,7 @@ import {
 } from '../../src/model/flag-table.ts';
 import { markdownTable } from './markdown-table.ts';
 
-const SCOPES = `kubeadm stores the settings of each component once, and gives them to every node that joins. \
-kubewright therefore accepts each setting in only one of two scopes:
-
-${markdownTable(
+const SCOPE_TABLE = markdownTable(
   ['component', 'whole cluster', 'one node'],
   [
     ['control planes', '`spec.controlPlane.COMPONENT.extraArgs`', '`spec.nodes[].COMPONENT.extraArgs`'],
@@ -27,7 +24,12 @@ ${markdownTable(
     ],
     ['kube-proxy', '`spec.kubeProxy.config`', '-'],
   ],
-)}
+);
+
+const SCOPES = `kubeadm stores the settings of each component once, and gives them to every node that joins. \
+kubewright therefore accepts each setting in only one of two scopes:
+
+${SCOPE_TABLE}
 
 \`COMPONENT\` is \`apiServer\`, \`controllerManager\`, \`scheduler\` or \`etcd\`. \
 Settings that are in none of the lists below belong to the cluster. All of them can change while the cluster runs.`;

@@ -32,8 +32,8 @@ kw_hash() { kw_hashed=$(exec sha256sum < "$1") || :; kw_hashed=\${kw_hashed%% *}
 kw_sha() { kw_hash "$1"; printf '%s\\n' "$kw_hashed"; }
 kw_expect() {
   if [ "\${2#link }" != "$2" ] && [ "link $(readlink "$1")" = "$2" ]; then return 0; fi
-  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then \
-printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
+  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then
+    printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
   if [ -f "$1" ]; then kw_hash "$1"; now=$kw_hashed; else now=absent; fi
   [ "$now" = "$2" ] || { printf '%s: expected %s, found %s\\n' "$1" "$2" "$now"; exit ${DRIFTED_EXIT}; }
 }
@@ -46,8 +46,8 @@ kw_put() {
   kw_replace "$1" "$2" "$3"
 }
 kw_put_secret() {
-  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then \
-printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
+  if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then
+    printf '%s is not a regular file\\n' "$1"; exit ${DRIFTED_EXIT}; fi
   kw_ledger "$1" secret "$(kw_seal "$KW_IN/new")"
   kw_mkdir "\${1%/*}"
   kw_replace "$1" "$2" "$3"

@@ -101,7 +101,7 @@ describe('a node that is stopped', () => {
     expect(readdirSync(root.at('run/netns'))).toEqual(['cni-12', 'foreign']);
   });
 
-  it('loses the network namespace of a pod that only the runtime knows any more, asked before the pods are removed', () => {
+  it('loses the network namespace of a pod that only the runtime knows, asked before pods are removed', () => {
     for (const name of ['cni-a', 'cni-b']) put(`run/netns/${name}`, '');
     mkdirSync(dirname(root.at(RUNTIME_SOCKET)), { recursive: true });
     using _answers = { [Symbol.dispose]: listenOn(root.at(RUNTIME_SOCKET)) };

@@ -18,9 +18,11 @@ import { buildHostPackages, hostPackagesRecipe } from './host-packages-build.ts'
 import { buildImageBase, imageBaseRecipe } from './image-base-build.ts';
 import { buildIpsetLayer, ipsetLayerRecipe } from './ipset-layer-build.ts';
 import { archiveImages, inputsOf } from './image-definitions.ts';
-import { buildPause, pauseSource } from './pause-build.ts';
 import type { ArtifactPhase } from './artifact-event.ts';
 import type { Tool } from './requirements.ts';
+import { runProgram } from '../process/run-program.ts';
+import { assetPath } from './asset-path.ts';
+import { compilerFor } from './cross-build.ts';
 
 /** Artifacts that are made together, in one run of a compiler. */
 export interface BuildUnit {
@@ -206,4 +208,30 @@ function archiveUnit(name: ImageArchiveName, release: Release): BuildUnit {
       return images;
     },
   };
+}
+
+interface PauseBuild {
+  readonly version: string;
+  readonly architecture: Architecture;
+  readonly output: string;
+  readonly signal: AbortSignal;
+}
+
+/** Compiles pause from kubewright's own source. It is static, because its image contains no other files. */
+async function buildPause({ version, architecture, output, signal }: PauseBuild): Promise<void> {
+  const flags = [
+    '-std=gnu11',
+    '-Os',
+    '-Wall',
+    '-Werror',
+    '-static',
+    '-s',
+    '-Wl,--build-id=none',
+    `-DVERSION="${version}"`,
+  ];
+  await runProgram(compilerFor(architecture), [...flags, '-o', output, pauseSource()], { signal });
+}
+
+function pauseSource(): string {
+  return assetPath('pause', 'pause.c');
 }

@@ -116,13 +116,11 @@ function header(entry: TarEntry, type: keyof typeof TYPE_FLAGS): Uint8Array {
   block.write(octal(0, 7), 329);
   block.write(octal(0, 7), 337);
   block.write(prefix, 345);
-  block.write(
-    `${octal(
-      block.reduce((sum, byte) => sum + byte, 0),
-      6,
-    )}\0 `,
-    148,
+  const checksum = octal(
+    block.reduce((sum, byte) => sum + byte, 0),
+    6,
   );
+  block.write(`${checksum}\0 `, 148);
   return block;
 }
 

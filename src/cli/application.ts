@@ -6,35 +6,10 @@ import {
   type Application,
   type ApplicationText,
 } from '@stricli/core';
-import { applyCommand } from './deploy/apply-command.ts';
-import { auditCommand } from '../operations/audit/cli/audit-command.ts';
-import { adoptCommand } from '../operations/adopt/cli/adopt-command.ts';
-import { artifactsCommands } from './artifacts/artifacts-command.ts';
-import { backupCommands } from '../operations/backup/cli/backup-command.ts';
 import { buildCommand } from './help/build-command.ts';
-import { certsCommands } from '../operations/keys/cli/certs-command.ts';
-import { completionCommand } from './completion/completion-command.ts';
 import type { CliContext } from './context.ts';
 import { describeCommand } from './help/describe.ts';
-import { etcdCommands } from '../operations/backup/cli/etcd-command.ts';
-import { explainCommand } from './deploy/explain-command.ts';
-import { importCommand } from '../operations/import/cli/import-command.ts';
-import { initCommand } from './deploy/init-command.ts';
-import { kubeconfigCommand } from './inspect/kubeconfig-command.ts';
-import { labCommands } from './lab/lab-command.ts';
-import { nodeCommands } from './deploy/node-command.ts';
-import { planCommand } from './deploy/plan-command.ts';
-import { recoverCommand } from '../operations/backup/cli/recover-command.ts';
-import { resetCommand } from './reset/reset-command.ts';
-import { restoreCommand } from '../operations/backup/cli/restore-command.ts';
-import { rotateCommands } from '../operations/keys/cli/rotate-command.ts';
-import { schemaCommand } from './deploy/schema-command.ts';
-import { statusCommand } from './inspect/status-command.ts';
-import { diagnoseCommand } from './inspect/diagnose-command.ts';
-import { uiCommand } from './page/ui-command.ts';
-import { verifyCommand } from './inspect/verify-command.ts';
-import { versionsCommand } from './inspect/versions-command.ts';
-import { osCommands } from '../operations/reboot/cli/maintenance-commands.ts';
+import { commands } from './command-list.ts';
 
 export interface CliIdentity {
   readonly name: string;
@@ -48,39 +23,10 @@ export interface CliIdentity {
  */
 const CLOSE_ENOUGH = { threshold: 6, weights: { insertion: 1, deletion: 2, substitution: 3, transposition: 1 } };
 
-/**
- * All commands. Their descriptions and flags are loaded at once, for help.
- * The code of a command is loaded when the command runs.
- */
 export function buildCli({ name, version, text }: CliIdentity): Application<CliContext> {
   const root = buildRouteMap<string, CliContext>({
     routes: {
-      init: initCommand,
-      import: importCommand,
-      explain: explainCommand,
-      adopt: adoptCommand,
-      plan: planCommand,
-      apply: applyCommand,
-      node: nodeCommands,
-      os: osCommands,
-      status: statusCommand,
-      verify: verifyCommand,
-      ui: uiCommand,
-      diagnose: diagnoseCommand,
-      versions: versionsCommand,
-      certs: certsCommands,
-      backup: backupCommands,
-      etcd: etcdCommands,
-      restore: restoreCommand,
-      audit: auditCommand,
-      rotate: rotateCommands,
-      recover: recoverCommand,
-      reset: resetCommand,
-      kubeconfig: kubeconfigCommand,
-      artifacts: artifactsCommands,
-      lab: labCommands,
-      schema: schemaCommand,
-      completion: completionCommand,
+      ...commands,
       version: versionCommand(name, version),
     },
     docs: describeCommand({

@@ -1,12 +1,11 @@
 import { run, text_en, type ApplicationText, type StricliProcess } from '@stricli/core';
-import type { AppError } from '../errors/app-error.ts';
+import { AppError } from '../errors/app-error.ts';
 import { exitCodes } from '../errors/codes.ts';
 import { harmless } from '../render/harmless.ts';
 import { buildCli } from './application.ts';
 import { completionLines } from './completion/complete.ts';
 import { COMPLETE_COMMAND } from './completion/completion-scripts.ts';
 import type { CliContext, Interruption } from './context.ts';
-import { combined } from './failures/combined.ts';
 import { toAppError } from '../app/flow/to-app-error.ts';
 import { fitted, terminalOf, withSpacedOutput, type Streams, type Terminal } from './terminal.ts';
 import { unknownCommand, usageError } from './failures/usage-error.ts';
@@ -108,4 +107,14 @@ function collectInto(
 /** The exit code of an interrupted command shows which signal it was. */
 function endedAs(exitCode: number, { exitCode: ofSignal }: Interruption): number {
   return exitCode === exitCodes.interrupted ? (ofSignal() ?? exitCode) : exitCode;
+}
+
+/** Combines several problems of one command line into one error. */
+function combined([first, ...others]: readonly [AppError, ...AppError[]]): AppError {
+  if (others.length === 0) return first;
+  return new AppError(first.code, first.message, {
+    hint: first.hint,
+    details: [...first.details, ...others.map(({ message }) => message)],
+    cause: first,
+  });
 }

@@ -92,7 +92,7 @@ describe('events', () => {
 });
 
 describe('an audit', () => {
-  it('keeps the order of its findings and the data of their repairs, and is not less ok for what it could not see', () => {
+  it('keeps the order of its findings and the data of their repairs, and stays ok despite unknowns', () => {
     const finding = { severity: 'warning' as const, title: 't', evidence: ['e'], why: 'w', fix: 'f' };
     const report = auditReportJson(
       [

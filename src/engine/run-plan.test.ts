@@ -1,72 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { AppError } from '../errors/app-error.ts';
-import { slotId, type Need, type Slot, type SlotId } from '../plan/plan.ts';
+import { type Need } from '../plan/plan.ts';
 import type { RunEvent } from './events.ts';
-import type { Explainer } from './ports.ts';
-import type { RunResult } from './run-result.ts';
 import { runPlan } from './run-plan.ts';
-import { FakeWorld, fakeStep, type FakeAction, type FakeGate, type FakeStep } from './testing/fake-world.ts';
+import { FakeWorld, fakeStep } from './testing/fake-world.ts';
 import { VirtualClock } from './virtual-clock.ts';
+import { after, doing, token, secret, tryRun, type Outcome } from './testing/try-run.ts';
 
-const after = (...steps: string[]): Need[] => steps.map((step) => ({ step, when: 'succeeded' }));
 const finishing = (...steps: string[]): Need[] => steps.map((step) => ({ step, when: 'finished' }));
-const doing = (action: Partial<FakeAction>): FakeStep['actions'] => [
-  { role: 'goal', action: { takesMs: 1000, ...action } },
-];
 const failing = doing({ fails: true });
-const token: Slot<'text'> = { slot: slotId('token'), type: 'text', secret: true, shown: 'join token' };
-const secret = 'abcdef.0123456789abcdef';
-
-interface Trial {
-  readonly steps: readonly FakeStep[];
-  readonly parallel?: number;
-  readonly pools?: Readonly<Record<string, readonly string[]>>;
-  readonly abortAtMs?: number;
-  readonly hardAtMs?: number;
-  readonly lostAtMs?: number;
-  readonly slots?: readonly Slot[];
-  readonly given?: ReadonlyMap<SlotId, Uint8Array>;
-  readonly explain?: Explainer['look'];
-}
-
-interface Outcome {
-  readonly world: FakeWorld;
-  readonly events: readonly RunEvent[];
-  readonly result: RunResult;
-}
-
-async function tryRun(trial: Trial): Promise<Outcome> {
-  const clock = new VirtualClock();
-  const world = new FakeWorld(clock, trial.pools);
-  const [soft, hard] = [new AbortController(), new AbortController()];
-  const never = new AbortController().signal;
-  const abortAt = (atMs: number | undefined, controller: AbortController): void =>
-    void (atMs !== undefined && clock.sleep(atMs, never).then(() => controller.abort()));
-  abortAt(trial.abortAtMs, soft);
-  abortAt(trial.hardAtMs, hard);
-  abortAt(trial.lostAtMs, world.lost);
-  const events: RunEvent[] = [];
-  const deadlineMs = (gate: FakeGate): number => gate.deadlineMs;
-  const options = {
-    signal: soft.signal,
-    hardSignal: hard.signal,
-    emit: (event: RunEvent) => void events.push(event),
-    limits: { parallel: trial.parallel ?? 10 },
-    gateEveryMs: 250,
-    deadlineMs,
-    slotsOf: () => trial.slots ?? [],
-    ...(trial.given !== undefined && { given: trial.given }),
-    clock,
-  };
-  const result = await clock.drive(
-    runPlan(
-      { desired: '', basis: [], steps: trial.steps, texts: {} },
-      { ...world.ports(), ...(trial.explain && { explain: { mostMs: 15_000, look: trial.explain } }) },
-      options,
-    ),
-  );
-  return { world, events, result };
-}
 
 const spans = ({ world }: Outcome): string[] =>
   world.seen.map(({ what, step, hostId, atMs }) => `${atMs} ${what} ${step} on ${hostId}`);
@@ -356,73 +298,6 @@ describe('stopping', () => {
   it('has succeeded when a request to stop came too late to matter', async () => {
     const outcome = await tryRun({ steps: [fakeStep('a')], abortAtMs: 500 });
     expect(outcome.result.result).toBe('succeeded');
-  });
-});
-
-describe('slots', () => {
-  const make = fakeStep('make', { provides: [token.slot], actions: doing({ provides: { token: secret } }) });
-  const leak = (fails: boolean): FakeStep =>
-    fakeStep('leak', {
-      needs: after('make'),
-      actions: doing({
-        fails,
-        says: (outputs) => [
-          `token ${Buffer.from(outputs.bytes(token)).toString()}`,
-          `base64 ${Buffer.from(`x${secret}y`).toString('base64')}`,
-        ],
-      }),
-    });
-
-  it('gives values to later steps, redacts them everywhere, and zeroes them', async () => {
-    const outcome = await tryRun({ steps: [make, leak(true)], slots: [token] });
-    expect(outcome.events.flatMap((event) => (event.type === 'action.output' ? [event.line] : [])))
-      .toMatchInlineSnapshot(`
-      [
-        "token [redacted]",
-        "base64 eG[redacted]eQ==",
-      ]
-    `);
-    expect(JSON.stringify([outcome.events, outcome.result])).not.toContain(secret);
-    expect(outcome.result.failed[0]?.error.details[0]).toBe('token [redacted]');
-    expect(outcome.world.provided.every((bytes) => bytes.every((byte) => byte === 0))).toBe(true);
-  });
-
-  it('redacts parts of a templated secret in output and errors, and keeps the names of steps', async () => {
-    const actions = doing({ fails: true, says: () => ["unknown anchor 'shop9xyz' referenced"] });
-    const given = new Map([[slotId('templated/shop/0'), Buffer.from('*shop9xyz')]]);
-    const { events, result } = await tryRun({ steps: [fakeStep('shop', { actions })], given });
-    expect(JSON.stringify(events)).not.toContain('9xyz');
-    expect(events).toContainEqual(expect.objectContaining({ type: 'action.output', step: 'shop' }));
-    expect(result.failed[0]?.error.details).toEqual(['unknown anchor [redacted] referenced']);
-  });
-
-  it('never zeroes what a step that was left may still be sending', async () => {
-    const outcome = await tryRun({ steps: [make, leak(false)], slots: [token], abortAtMs: 1500, hardAtMs: 1600 });
-    expect(outcome.world.provided.map((bytes) => Buffer.from(bytes).toString())).toEqual([secret]);
-  });
-
-  it('hands on, redacts and zeroes what the run brings along, before any step has ended', async () => {
-    const bytes = new TextEncoder().encode(secret);
-    const outcome = await tryRun({
-      steps: [{ ...leak(false), needs: [] }],
-      slots: [token],
-      given: new Map([[token.slot, bytes]]),
-    });
-    expect(outcome.events.flatMap((event) => (event.type === 'action.output' ? [event.line] : []))[0]).toBe(
-      'token [redacted]',
-    );
-    expect(JSON.stringify([outcome.events, outcome.result])).not.toContain(secret);
-    expect(bytes.every((byte) => byte === 0)).toBe(true);
-  });
-
-  it('shows what the plan says is public', async () => {
-    const outcome = await tryRun({ steps: [make, leak(false)], slots: [{ ...token, secret: false }] });
-    expect(JSON.stringify(outcome.events)).toContain(secret);
-  });
-
-  it('takes a slot of which the plan says nothing for secret', async () => {
-    const outcome = await tryRun({ steps: [make, leak(false)] });
-    expect(JSON.stringify(outcome.events)).not.toContain(secret);
   });
 });
 

@@ -1,4 +1,4 @@
-import { mkdir, statfs } from 'node:fs/promises';
+import { mkdir, statfs, readFile, writeFile } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
 import { topCgroups } from './cgroups.ts';
 import { hostRanges } from './host-routes.ts';
@@ -11,7 +11,6 @@ import {
   MAX_WORKERS,
   overlapping,
 } from './lab-addresses.ts';
-import { raiseKernelLimits } from './kernel-limits.ts';
 import { withLabLock, type LabRun } from './lab-lock.ts';
 import { bridgeName, checkLabName, machineNames, machineOfCgroup } from './lab-names.ts';
 import { labPaths, labsDirectory } from './lab-paths.ts';
@@ -24,6 +23,26 @@ import { ensureLabKey, ensureMachineFiles, writeKnownHosts } from './machine-fil
 import { checkMountablePath } from './mounts.ts';
 import { bridgeNames, ensureBridge } from './network.ts';
 import { ensureRootfs } from './rootfs.ts';
+
+/**
+ * Kernel limits that all machines on a host share, because they apply per user and all machines run as root. Three or
+ * four machines with Kubernetes use up the defaults for one machine (128 instances). systemd then fails at boot with
+ * "Too many open files".
+ */
+const LEAST = { 'fs.inotify.max_user_instances': 8192, 'fs.inotify.max_user_watches': 1_048_576 } as const;
+
+/**
+ * Raises limits that are too low and reports it. Never lowers any. The values stay until the next boot of this host.
+ */
+async function raiseKernelLimits(run: LabRun): Promise<void> {
+  for (const [name, least] of Object.entries(LEAST)) {
+    const path = `/proc/sys/${name.replaceAll('.', '/')}`;
+    const now = Number(await readFile(path, 'utf8'));
+    if (now >= least) continue;
+    await writeFile(path, String(least));
+    run.onProgress?.({ message: `raised ${name} of this host from ${now} to ${least}, because lab machines share it` });
+  }
+}
 
 export interface LabRequest {
   readonly name: string;

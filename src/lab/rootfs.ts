@@ -8,10 +8,9 @@ import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
 import { hostDebianSources } from './debian-sources.ts';
 import type { LabRun } from './lab-lock.ts';
-import { DEFAULT_SYSTEM, describeSystem, type LabSystem } from './lab-systems.ts';
+import { DEFAULT_SYSTEM, describeSystem, type LabSystem, type SystemDescription } from './lab-systems.ts';
 import { PREPARE_SCRIPT_FILE, PREPARE_UNIT_NAME, ROOTFS_FILES, type RootfsFile } from './rootfs-files.ts';
 import { REPOSITORY, type Traits } from './systems/traits.ts';
-import { vmTraits } from './vm/vm-traits.ts';
 
 /** Includes udev. Without it, networkd waits forever, because /sys is writable in the machines. */
 const PACKAGES = [
@@ -221,4 +220,16 @@ export async function requireRootfs(lab: string, rootfs: string): Promise<void> 
       cause,
     });
   });
+}
+
+/**
+ * Additions to a root filesystem from which virtual machines start.
+ * They have their own kernel, so they need no preparation of cgroups.
+ */
+function vmTraits({ hasAppArmor }: SystemDescription): Traits {
+  return {
+    packages: ['linux-image-cloud-amd64', ...(hasAppArmor ? ['apparmor'] : [])],
+    files: [],
+    script: `systemctl --quiet disable ${PREPARE_UNIT_NAME}`,
+  };
 }

@@ -1,6 +1,5 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { runCli } from '../cli/run-cli.ts';
-import { askOnTerminal, askSecretOnTerminal } from './ask-on-terminal.ts';
 import { listenForInterruption } from './interruption.ts';
 import { verbs } from './verbs.ts';
 import { watchOutput } from './watch-output.ts';
@@ -21,3 +20,17 @@ process.exitCode = await runCli(process.argv.slice(2), {
   },
   version: manifest.version,
 });
+
+/** Asks on the terminal. The package for questions is loaded only here, because most commands ask nothing. */
+async function askOnTerminal(question: string): Promise<boolean> {
+  const { confirm, isCancel } = await import('@clack/prompts');
+  const agreed = await confirm({ message: question, initialValue: false });
+  return !isCancel(agreed) && agreed;
+}
+
+/** Asks for a secret on stderr, without showing the input. */
+async function askSecretOnTerminal(question: string): Promise<string | undefined> {
+  const { password, isCancel } = await import('@clack/prompts');
+  const given = await password({ message: question, output: process.stderr });
+  return isCancel(given) ? undefined : given;
+}

@@ -30,11 +30,12 @@ export function encryptionConfig(keys: readonly EncryptionKey[]): string {
       providers: keys[0]?.name === PLAIN_TEXT ? [...plain, ...secretbox] : [...secretbox, ...plain],
     },
   ];
-  return `${JSON.stringify(
+  const json = JSON.stringify(
     { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources },
     null,
     2,
-  )}\n`;
+  );
+  return `${json}\n`;
 }
 
 /**

@@ -6,12 +6,27 @@ import { useClusterLooks } from './cluster/use-cluster-looks.ts';
 import { ask } from './data/ask.ts';
 import { repeat } from './data/clock.ts';
 import { useLook, type Look } from './data/use-look.ts';
-import { useRoute, VIEWS, type View } from './data/use-route.ts';
 import { Frame } from './parts/frame.tsx';
 import { Awaited, FailureNote, Refresh } from './parts/look-state.tsx';
 import { Heading, Mark } from './parts/surfaces.tsx';
 import { PlanView } from './plan/plan-view.tsx';
 import { RunsView } from './runs/runs-view.tsx';
+
+const VIEWS = ['cluster', 'plan', 'runs'] as const;
+type View = (typeof VIEWS)[number];
+
+/** The view in the address, and the run in `#runs/ID`. */
+function useRoute(): { readonly view: View; readonly item: string | undefined } {
+  const [hash, setHash] = useState(location.hash);
+  useEffect(() => {
+    const follow = (): void => setHash(location.hash);
+    addEventListener('hashchange', follow);
+    follow();
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  const [name, item] = hash.slice(1).split('/');
+  return { view: VIEWS.find((view) => view === name) ?? 'cluster', item };
+}
 
 const RUNS_EVERY_MS = 1000;
 const TITLES: Readonly<Record<View, string>> = { cluster: 'Cluster', plan: 'Plan', runs: 'Runs' };

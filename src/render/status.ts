@@ -182,11 +182,11 @@ function snapshotLine({ nodes, snapshotsEveryHours, time }: StatusJson, paint: P
   const words =
     `snapshots of etcd: last good one ${formatAge(ageMs)} ago on ${last.name}, ${megabytes(last.sizeBytes)}; ` +
     all.map(({ name, kept }) => `${name} has ${kept}`).join(', ');
-  return `${
+  const painted =
     snapshotsEveryHours !== undefined && ageMs > 2 * snapshotsEveryHours * HOUR_MS
       ? paint.yellow(`${words}. The next one is overdue`)
-      : words
-  }\n`;
+      : words;
+  return `${painted}\n`;
 }
 
 /** The age of the newest snapshot in the object store, and why uploads fail. */

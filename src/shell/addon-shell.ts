@@ -75,18 +75,19 @@ const LATE = 'failed calling webhook|no matches for kind|could not find the requ
  */
 export function patientShell(namespace: string, seconds: number): string {
   const inNamespace = (...words: readonly string[]): string => kubectl('-n', namespace, 'get', ...words);
-  return `settled() { status=0; "$@" > /dev/null 2> "$KW_IN/error" || status=$?; \
-[ "$status" = 0 ] || ! grep -qE ${quote(LATE)} "$KW_IN/error"; }
-patiently() {
-  kw_pause=2 kw_until ${seconds} 'webhooks and new kinds' settled "$@" && [ "$status" = 0 ] && return 0
-  { ${inNamespace(
+  const listWarnings = inNamespace(
     'events',
     '--field-selector=type=Warning',
     '--sort-by=.lastTimestamp',
     '-o',
     'custom-columns=:.involvedObject.name,:.message',
     '--no-headers',
-  )} 2> /dev/null || :; } | tail -n 7
+  );
+  return `settled() { status=0; "$@" > /dev/null 2> "$KW_IN/error" || status=$?
+    [ "$status" = 0 ] || ! grep -qE ${quote(LATE)} "$KW_IN/error"; }
+patiently() {
+  kw_pause=2 kw_until ${seconds} 'webhooks and new kinds' settled "$@" && [ "$status" = 0 ] && return 0
+  { ${listWarnings} 2> /dev/null || :; } | tail -n 7
   tail -n 7 "$KW_IN/error"; return 1
 }`;
 }

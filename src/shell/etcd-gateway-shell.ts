@@ -10,8 +10,8 @@ export type EtcdLogin = readonly [ca: string, certificate: string, key: string];
  * gateway of etcd, because Kubespray installs etcdctl only next to members.
  * The gateway writes large numbers as strings, and may add blanks after commas.
  */
-export const etcdGatewayShell = ([ca, certificate, key]: EtcdLogin, servers: readonly string[]): string => `gateway() {
-  said=$(${command(
+export const etcdGatewayShell = ([ca, certificate, key]: EtcdLogin, servers: readonly string[]): string => {
+  const askGateway = command(
     'curl',
     '-q',
     '-gsSf',
@@ -25,7 +25,9 @@ export const etcdGatewayShell = ([ca, certificate, key]: EtcdLogin, servers: rea
     certificate,
     '--key',
     key,
-  )} "$@") || return 1
+  );
+  return `gateway() {
+  said=$(${askGateway} "$@") || return 1
   printf %s "$said" | tr -d '\\n' | sed -e 's/, *"/,"/g' -e 's/"\\(dbSize[A-Za-z]*\\)":"\\([0-9]*\\)"/"\\1":\\2/g'
 }
 gateway_list() { for url in ${command(...servers)}; do \
@@ -42,3 +44,4 @@ health_of() { gateway "$1/health" > /dev/null && printf '{"endpoint":"%s","healt
 status_of() { status=$(gateway -d '{}' "$1/v3/maintenance/status") && printf '{"Status":%s}' "$status"; }
 gateway_health() { gateway_each health_of; }
 gateway_status() { gateway_each status_of; }`;
+};

@@ -56,8 +56,8 @@ const ANSWERS = `answers() { ${etcdctl('get', 'kubewright')} > /dev/null 2>&1; }
  */
 export const defragShell = (node: string): string => `${leadership(node)}
 ask
-if leads && [ -n "$(others)" ]; then \
-printf '%s is still the leader of etcd, and all changes would wait for it\\n' "$KW_NODE"; exit 1; fi
+if leads && [ -n "$(others)" ]; then
+  printf '%s is still the leader of etcd, and all changes would wait for it\\n' "$KW_NODE"; exit 1; fi
 free=$(df -Pk ${DATA} | awk 'NR == 2 { print $4 }')
 needed=$(($(of dbSizeInUse) / 1024 + ${SPARE_KIBIBYTES}))
 if [ "$free" -lt "$needed" ]; then printf 'No space left on device: \

@@ -69,8 +69,8 @@ Keep them with firewall-cmd --runtime-to-permanent, or drop them with firewall-c
 export const UFW_RULES_AWAY = `rules=$(${PRINT_UFW_RULES} | sed -n 's/^### tuple ### \\(.*\\) ${UFW_MARK}$/\\1/p')
 printf '%s\\n' "$rules" | while read -r action protocol port to _ from _; do
   case $action in
-    allow) if [ "$port" = any ]; then set --; else set -- port "$port"; fi; \
-ufw delete allow proto "$protocol" from "$from" to "$to" "$@" < /dev/null ;;
+    allow) if [ "$port" = any ]; then set --; else set -- port "$port"; fi
+      ufw delete allow proto "$protocol" from "$from" to "$to" "$@" < /dev/null ;;
     route:allow) ufw route delete allow from "$from" to "$to" < /dev/null ;;
   esac
 done`;

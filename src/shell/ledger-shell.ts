@@ -149,8 +149,8 @@ kw_chains() { for filter in $(kw_filters); do \
 $filter-save 2>/dev/null | sed -nE 's/^:(${CLUSTER_CHAINS}) .*/\\1/p'; done | sort -u | tr '\\n' ' '; }
 kw_unit_state() {
   enabled=disabled; if [ "$(systemctl is-enabled "$1" 2>/dev/null)" = enabled ]; then enabled=enabled; fi
-  case $(systemctl is-active "$1" 2>/dev/null) in active | activating | reloading) printf '%s active' $enabled ;; \
-*) printf '%s inactive' $enabled ;; esac
+  case $(systemctl is-active "$1" 2>/dev/null) in active | activating | reloading) printf '%s active' $enabled ;;
+    *) printf '%s inactive' $enabled ;; esac
 }
 kw_sealed() { cat ${SALT} "$1" | sha256sum | cut -d' ' -f1; }
 kw_tables() { command -v nft > /dev/null && nft list tables 2>/dev/null | awk '{printf "%s/%s ", $2, $3}'; }`.trim();
@@ -192,14 +192,14 @@ kw_line() {
 }
 kw_seal() {
   kw_ground
-  [ -s ${SALT} ] || { (umask 077; head -c 32 /dev/urandom > ${SALT}.new); \
-sync -d ${SALT}.new; mv -f ${SALT}.new ${SALT}; }
+  [ -s ${SALT} ] || { (umask 077; head -c 32 /dev/urandom > ${SALT}.new)
+    sync -d ${SALT}.new; mv -f ${SALT}.new ${SALT}; }
   kw_sealed "$1"
 }
 kw_keep() {
   backup=$(kw_sha "$1")
-  cp -p "$1" "${BACKUP_DIR}/$backup.new"; sync "${BACKUP_DIR}/$backup.new"; \
-mv -f "${BACKUP_DIR}/$backup.new" "${BACKUP_DIR}/$backup"
+  cp -p "$1" "${BACKUP_DIR}/$backup.new"; sync "${BACKUP_DIR}/$backup.new"
+  mv -f "${BACKUP_DIR}/$backup.new" "${BACKUP_DIR}/$backup"
 }
 # Of a tree, which may be a link to one, in which nothing but directories lies: these.
 kw_directories() {
@@ -269,8 +269,8 @@ kw_ledger() {
   kw_json "$1"; line="{\\"path\\":\\"$json\\","
   is_known=; if grep -qaF "$line" ${LEDGER} && kw_has "$line"; then is_known=yes; fi
   if [ -n "$is_known" ] && kw_has "$line\\"what\\":\\"$2\\",\\"sha256\\":\\"\${3:-}\\""; then return 0; fi
-  if [ ! -e ${CHECKED} ]; then kw_claim; kw_later_trees; \
-: > ${CHECKED}; elif [ -f ${AUTHORITY_FILE} ]; then kw_claim; fi
+  if [ ! -e ${CHECKED} ]; then kw_claim; kw_later_trees
+    : > ${CHECKED}; elif [ -f ${AUTHORITY_FILE} ]; then kw_claim; fi
   existed=false; backup=; was=
   if [ -z "$is_known" ]; then kw_before "$1" "$2"; fi
   kw_line "$1" "$2" "\${3:-}" "$existed" "$backup" "$was" >> ${LEDGER}

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { minors } from '../catalogue/catalogue.ts';
 import { clusterFileTemplate, type ClusterFileChoices } from './cluster-file-template.ts';
 import { loadCluster } from './load-cluster.ts';
-import { DEFAULT_RANGES } from './schema.ts';
+import { DEFAULT_RANGES } from './network-schema.ts';
 
 const choices: ClusterFileChoices = {
   name: 'demo',

@@ -2,38 +2,24 @@ import { describe, expect, it } from 'vitest';
 import { loadCluster } from './load-cluster.ts';
 import { problemCodes, type ProblemCode } from './problem-codes.ts';
 import { clusterText, controlPlane, loadOptions, unmark, worker } from './testing/cluster-texts.ts';
+import { addonCases } from './testing/addon-problem-cases.ts';
+import { componentCases } from './testing/component-problem-cases.ts';
+import { flags, kubelet, kubeProxy, nodeKubelet, spec, network, dns, nodes } from './testing/problem-texts.ts';
 
 const BYTES_ABOVE_A_MEBIBYTE = 1024 * 1024 + 1;
 const NESTED = 65;
 
-const flags = (flag: string, component = 'apiServer'): string =>
-  clusterText({ spec: `controlPlane: { ${component}: { extraArgs: { ${flag} } } }` });
-const nodeFlags = (flag: string, component: string): string =>
-  clusterText({ nodes: [controlPlane(1, `${component}: { extraArgs: { ${flag} } }`)] });
-const kubelet = (field: string): string => clusterText({ spec: `kubelet: { config: { ${field} } }` });
-const kubeProxy = (field: string): string => clusterText({ spec: `kubeProxy: { config: { ${field} } }` });
-const nodeKubelet = (field: string): string =>
-  clusterText({ nodes: [controlPlane(1), worker(`kubelet: { config: { ${field} } }`)] });
 const registry = (text: string, name = 'r.example.com'): string =>
   clusterText({ spec: `registries: { ${name}: { ${text} } }` });
 const password = (text: string): string => registry(`credentials: { username: ops, password: ${text} }`);
-const spec = (text: string): string => clusterText({ spec: text });
-const network = (range: string): string => clusterText({ spec: `network: { ${range} }` });
-const dns = (settings: string): string => clusterText({ spec: `dns: { ${settings} }` });
-const nodes = (...list: readonly string[]): string => clusterText({ nodes: list });
 
 const endpoint = (setting: string): string => clusterText({ spec: `endpoint: { ${setting} }` });
-const inline = (key: string, content: string): string =>
-  clusterText({ spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: v1, ${content} }" } } }` });
 
 const dual = (ranges: string, ...addresses: readonly string[]): string =>
   clusterText({
     spec: `network: { ipv6: { ${ranges} } }`,
     nodes: addresses.map((address, index) => controlPlane(index + 1, `ipv6Address: ${address}`)),
   });
-
-const addons = (text: string): string => clusterText({ spec: `addons: { ${text} }` });
-const chart = (text: string): string => addons(`charts: { shop: { chart: ./shop, ${text} } }`);
 
 const RECIPIENT = 'age14up96v5x6a8u7yr8un4m54ycdzafveydj704x8j45nvc9qw4naes7e57du';
 /** Settings for uploads, with others that are right. */
@@ -116,86 +102,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'version-invalid': [clusterText({ version: '¦v1.36' }), clusterText({ version: '¦latest' })],
   'version-unknown': [clusterText({ version: '¦1.30.9' })],
 
-  'addon-name-invalid': [addons('charts: { ¦Shop: { chart: ./shop } }')],
-  'addon-name-taken': [addons('gateway: {}, manifests: { ¦traefik: { path: ./m } }')],
-  'addon-source': [
-    ...[
-      '{}',
-      '{ chart: shop, repository: "https://example.com" }',
-      '{ chart: ./shop, version: 1.0.0 }',
-      '{ chart: "oci://u:p@example.com/shop", version: 1.0.0 }',
-    ].map((entry) => addons(`charts: { ¦shop: ${entry} }`)),
-    addons('manifests: { ¦base: {} }'),
-    addons('manifests: { ¦base: { path: "https://example.com/a.yaml" } }'),
-  ],
-  'addon-needs': [chart('needs: ¦[base]'), chart('needs: ¦[shop]')],
-  'addon-network': [chart('networkPlugin: ¦true'), network('plugin: ¦addon')],
-  'addon-preset-namespace': [addons('gateway: {}, charts: { traefik: { namespace: ¦web } }')],
-  'addon-path-invalid': [addons('manifests: { base: { path: ¦"" } }')],
-  'addon-url-invalid': [chart('repository: ¦"https://u:p@example.com"')],
-  'addon-keys-invalid': [chart('secretValues: { ¦"a..b": { fromEnv: A } }')],
-  'addon-keys-overlap': ['a: { fromEnv: A }, ¦a.b: { fromEnv: B }', '¦a.b.c: { fromEnv: A }, a.b: { fromEnv: B }'].map(
-    (values) => chart(`secretValues: { ${values} }`),
-  ),
-  'addon-ignore-identity': ['metadata', 'metadata.name', 'kind'].map((field) =>
-    chart(`ignore: [{ kind: Pod, fields: [¦${field}] }]`),
-  ),
-  'addon-timeout-invalid': [chart('timeoutSeconds: ¦0')],
-  'chart-version-invalid': [chart('version: ¦^1.0.0')],
-  'namespace-invalid': [chart('namespace: ¦Shop')],
-  'image-invalid': [chart('images: [¦"a b"]')],
-  'addresses-invalid': [
-    addons('loadBalancer: { addresses: [¦192.0.2.1] }'),
-    addons('loadBalancer: { addresses: ¦[] }'),
-  ],
-  'addresses-unusable': [
-    '¦10.0.0.0/24',
-    '¦10.0.0.21-10.0.0.30',
-    '¦10.0.0.250-10.0.0.240',
-    '10.0.0.240/28, ¦10.0.0.255-10.0.1.3',
-    '¦10.96.0.0/28',
-    '¦10.244.3.0/28',
-  ].map((ranges) => addons(`loadBalancer: { addresses: [${ranges}] }`)),
-  'gateway-address-outside': ['', 'loadBalancer: { addresses: [10.0.0.240/28] }, '].map((pool) =>
-    addons(`${pool}gateway: { address: ¦10.0.0.100 }`),
-  ),
-  'storage-path-invalid': [addons('storage: { path: ¦volumes }')],
-
-  'policy-without-flannel': [network('plugin: none, policy: ¦enabled'), network('plugin: cilium, policy: ¦enabled')],
-
-  'dns-domain-invalid': [
-    dns('domain: ¦Corp_Example'),
-    dns('domain: ¦corp.example.'),
-    dns('stubDomains: { ¦"a b": [192.0.2.1] }'),
-  ],
-  'dns-address-unusable': [dns('address: ¦10.97.0.10'), dns('address: ¦10.96.0.1'), dns('address: ¦10.96.255.255')],
-  'dns-server-invalid': [
-    dns('upstreams: [¦dns.example]'),
-    dns('upstreams: [¦"192.0.2.1:70000"]'),
-    dns('stubDomains: { a.example: [¦"192.0.2.1 }"] }'),
-  ],
-  'dns-server-count': [dns('upstreams: ¦[]'), dns('clusterDNS: ¦[192.0.2.1, 192.0.2.2, 192.0.2.3, 192.0.2.4]')],
-  'dns-loop': [
-    dns('upstreams: [¦127.0.0.53]'),
-    dns('upstreams: [192.0.2.1, ¦10.96.0.10]'),
-    dns('clusterDNS: [169.254.25.10], stubDomains: { a.example: [¦169.254.25.10] }'),
-  ],
-  'dns-zone-taken': [dns('stubDomains: { cluster.local: ¦[192.0.2.1] }'), dns('extraServers: ¦".:53 { log }"')],
-  'dns-replicas-invalid': [dns('replicas: ¦0')],
-  'dns-one-replica': [dns('replicas: ¦1')],
-  'dns-amount-invalid': [
-    dns('resources: { limits: { memory: ¦512m } }'),
-    dns('resources: { requests: { cpu: ¦1core } }'),
-  ],
-  'dns-request-over-limit': [dns('resources: { requests: { memory: ¦1Gi }, limits: { memory: 1G } }')],
-  'dns-setting-unused': [dns('provider: none, replicas: ¦3')],
-  'corefile-misplaced': [
-    dns('extraPlugins: ¦"forward . 192.0.2.1"'),
-    dns('extraPlugins: ¦"a.example:53 { log }"'),
-    dns('extraServers: ¦log'),
-  ],
-  'corefile-invalid': [dns('extraPlugins: ¦"hosts {"'), dns('extraPlugins: ¦"} a.example {"')],
-
+  ...addonCases,
   'range-invalid': [network('podCIDR: ¦10.244.0.0'), network('serviceCIDR: ¦fd00::/108')],
   'range-host-bits': [network('podCIDR: ¦10.244.1.0/16')],
   'network-host-bits': [clusterText({ spec: 'machines: { nodeNetworks: [¦10.0.0.5/24] }' })],
@@ -301,138 +208,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   ].map((text) => endpoint(`external: ¦"${text}"`)),
   'endpoint-of-node': [endpoint('virtualAddress: ¦10.0.0.21'), endpoint('external: ¦cp-1:443')],
 
-  'file-path-invalid': ['""', '{ fromFile: a.yaml }', '7'].map((text) =>
-    clusterText({ spec: `controlPlane: { files: { admission: ¦${text} } }` }),
-  ),
-  'file-missing': [
-    clusterText({ spec: 'controlPlane: { files: { auditPolicy: ¦audit.yaml } }' }),
-    inline('admission', 'kind: AdmissionConfiguration, plugins: [{ path: a.yaml }]'),
-  ],
-  'file-content-invalid': [
-    inline('auditPolicy', 'kind: Pod'),
-    inline('auditWebhook', '['),
-    inline('scheduler', 'kind: KubeSchedulerConfiguration, clientConnection: { kubeconfig: /root/config }'),
-  ],
-  'file-conflict': [
-    clusterText({ spec: 'controlPlane: { files: { ¦oidcCA: ca.crt } }' }),
-    clusterText({
-      spec: 'controlPlane: { files: { ¦authentication: a.yaml }, apiServer: { extraArgs: { oidc-client-id: a } } }',
-    }),
-    clusterText({ spec: 'podSecurity: baseline\ncontrolPlane: { files: { ¦admission: a.yaml } }' }),
-  ],
-  'file-denies-anonymous': [
-    inline('authentication', 'kind: AuthenticationConfiguration, anonymous: { enabled: false }'),
-  ],
-  'file-lacks-authorizer': [inline('authorization', 'kind: AuthorizationConfiguration, authorizers: [{ type: RBAC }]')],
-  'file-lacks-default-scheduler': [
-    inline('scheduler', 'kind: KubeSchedulerConfiguration, profiles: [{ schedulerName: mine }]'),
-  ],
-  'file-rejects-system-pods': [
-    inline(
-      'admission',
-      'kind: AdmissionConfiguration, plugins: ' +
-        '[{ configuration: { kind: PodSecurityConfiguration, defaults: { enforce: baseline } } }]',
-    ),
-  ],
-
-  'flag-unknown': [
-    flags('¦event-ttll: 2h'),
-    nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦bind-addres: 10.0.0.11 } }')),
-    flags('¦node-monitor-period-seconds: 5', 'controllerManager'),
-    flags('¦event-ttl: 2h', 'scheduler'),
-    nodeFlags('¦election-timout: 2000', 'etcd'),
-  ],
-  'flag-name-invalid': [flags('¦--event-ttl: 2h'), flags('¦event_ttl: 2h')],
-  'flag-value-invalid': [flags('event-ttl: ¦"2h\\n--anonymous-auth=false"')],
-  'flag-node-scoped': [
-    flags('¦advertise-address: 10.0.0.11'),
-    flags('¦bind-address: 10.0.0.11'),
-    flags('event-ttl: 2h, ¦advertise_address: 10.0.0.11'),
-    flags('¦bind-address: 10.0.0.99', 'controllerManager'),
-    flags('¦listen-metrics-urls: "http://127.0.0.1:2381,http://0.0.0.0:2381"', 'etcd'),
-    flags('¦bind-address: 10.0.0.11', 'scheduler'),
-    flags('¦listen-metrics-urls: "http://127.0.0.1:2381"', 'etcd'),
-  ],
-  'flag-cluster-scoped': [
-    nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦event-ttl: 2h } }')),
-    nodeFlags('¦quota-backend-bytes: 4294967296', 'etcd'),
-  ],
-  'flag-managed': [
-    flags('¦anonymous-auth: false'),
-    nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦advertise-address: 10.0.0.11 } }')),
-    nodes(controlPlane(1, 'apiServer: { extraArgs: { ¦secure-port: 8443 } }')),
-    flags('¦cluster-cidr: 10.200.0.0/16', 'controllerManager'),
-    nodeFlags('¦leader-elect: false', 'scheduler'),
-    flags('¦data-dir: /data', 'etcd'),
-    nodeFlags('¦initial-cluster-state: new', 'etcd'),
-  ],
-  'flag-names-file': [
-    flags('audit-log-path: ¦/etc/kubernetes/audit.log'),
-    flags('audit-policy-file: ¦/etc/kubernetes/audit.yaml'),
-    flags('config: ¦/etc/kubernetes/scheduler.yaml', 'scheduler'),
-    nodeFlags('flex-volume-plugin-dir: ¦/opt', 'controllerManager'),
-  ],
-  'flag-value-lacks': [
-    flags('enable-admission-plugins: ¦PodNodeSelector'),
-    nodeFlags('listen-metrics-urls: ¦"http://10.0.0.11:2381"', 'etcd'),
-  ],
-  'component-on-worker': [
-    nodes(controlPlane(1), worker('¦apiServer: { extraArgs: {} }')),
-    nodes(controlPlane(1), worker('¦etcd: {}')),
-  ],
-  'address-of-other-node': [
-    nodes(controlPlane(1, 'apiServer: { extraArgs: { bind-address: ¦10.0.0.21 } }'), worker('labels: {}')),
-    nodeKubelet('address: ¦10.0.0.11'),
-  ],
-  'node-address-in-cluster-scope': [
-    flags('oidc-issuer-url: ¦"https://10.0.0.21:8443/"'),
-    kubelet('tracing: ¦{ endpoint: "10.0.0.21:4317" }'),
-    flags('distributed-tracing-address: ¦"10.0.0.21:4317"', 'etcd'),
-  ],
-
-  'field-unknown': [
-    spec('pools: { a: { kubelet: { config: { ¦maxPod: 5 } } } }'),
-    kubelet('¦maxPod: 200'),
-    kubelet('¦constructor: 1'),
-    nodeKubelet('¦maxPod: 200'),
-    kubeProxy('iptables: { ¦masqueradeAl: true }'),
-  ],
-  'field-type': [
-    kubelet('maxPods: ¦"200"'),
-    kubelet('evictionHard: ¦{ memory.available: 100 }'),
-    kubelet('featureGates: ¦[A]'),
-    nodeKubelet('maxPods: ¦many'),
-    kubeProxy('conntrack: { tcpCloseWaitTimeout: ¦60 }'),
-    kubelet('crashLoopBackOff: { maxContainerRestartPeriod: ¦1 }'),
-  ],
-  'field-value-rejected': [kubelet('maxPods: ¦-5'), nodeKubelet('cpuManagerPolicy: ¦Static')],
-  'field-surprising': [
-    kubelet('¦evictionHard: { memory.available: 200Mi }'),
-    kubelet('¦readOnlyPort: 10255'),
-    kubelet('¦enforceNodeAllocatable: [pods, system-reserved]'),
-    nodeKubelet('¦reservedSystemCPUs: "0", systemReserved: { cpu: "1" }'),
-  ],
-  'field-node-scoped': [
-    kubelet('¦resolvConf: /run/systemd/resolve/resolv.conf'),
-    kubelet('¦providerID: x'),
-    kubelet('¦failSwapOn: false'),
-    kubelet('¦registerWithTaints: []'),
-    kubeProxy('¦bindAddress: 10.0.0.11'),
-    kubeProxy('¦hostnameOverride: cp-1'),
-    kubeProxy('¦metricsBindAddress: "10.0.0.99:10249"'),
-    kubeProxy('¦nodePortAddresses: [10.0.0.0/24, 10.0.1.7/32]'),
-  ],
-  'field-managed': [
-    kubelet('¦staticPodPath: /etc/kubernetes/manifests'),
-    kubelet('¦authentication: { anonymous: { enabled: true } }'),
-    kubelet('¦clusterDNS: [10.96.0.10]'),
-    nodeKubelet('¦cgroupDriver: cgroupfs'),
-    nodeKubelet('¦failSwapOn: false'),
-    nodeKubelet('¦registerWithTaints: []'),
-    kubeProxy('¦mode: ipvs'),
-    kubeProxy('conntrack: { ¦min: 0 }'),
-  ],
-
+  ...componentCases,
   'label-invalid': [nodes(worker('labels: { ¦a/b/c: x }')), nodes(worker('labels: { disk: ¦"very fast" }'))],
   'label-reserved': [
     nodes(worker('labels: { ¦node-role.kubernetes.io/control-plane: "" }')),

@@ -13,6 +13,9 @@ import type {
   SshAccess,
   Taint,
   UploadLogin,
+  ComponentArg,
+  SharedSetting,
+  SharedSettings,
 } from '../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, eachComponent } from '../model/control-plane-components.ts';
 import { DNS_INDEX } from '../model/dns.ts';
@@ -20,24 +23,23 @@ import { sharedArgs } from '../model/flag-table.ts';
 import { membership } from '../model/membership.ts';
 import { NODE_POD_RANGE_PREFIX, addressInRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
-import type { MaxUnavailable, RolloutGroup } from '../model/rollout.ts';
 import { NodeScoped, constant, text, type NodeName } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
-import { componentArgs } from './component-args.ts';
 import { resolveAddons } from './resolve-addons.ts';
-import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
+import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry, ExtraArgs } from './schema.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries.ts';
-import { sharedSettings } from './shared-settings.ts';
 import { parseTaint } from './value-forms.ts';
-import type { LocatedDocument } from './yaml-document.ts';
 import { resolveMachines } from './resolve-machines.ts';
 import { withDerivedSettings } from './derived-settings.ts';
 import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { auditLogFolder } from '../model/audit-log-folder.ts';
-import { resolveWorkloadKeys } from './resolve-workload-keys.ts';
 import { ownKubeletConfig, systemResolver } from './resolve-system.ts';
 import type { NodeSystem } from '../model/node-system.ts';
+import type { DocumentPath } from './document-path.ts';
+import { sourceAt, type LocatedDocument } from './yaml-document.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutGroup, type RolloutCondition } from '../model/rollout.ts';
 
 const ENDPOINT_PORT = 7443;
 
@@ -296,4 +298,64 @@ function resolveSsh(ssh: ClusterFile['spec']['ssh'], absolute: (path: string) =>
 
 function workerPortOf({ endpoint: { workerPort } }: ClusterFile['spec']): { readonly workerPort?: 6443 } {
   return workerPort === undefined ? {} : { workerPort };
+}
+
+/**
+ * Flags by name, with each value exactly as in the file. So `1.10` does not become a number.
+ * Several values of one flag keep their order.
+ */
+function componentArgs(
+  args: ExtraArgs,
+  located: LocatedDocument,
+  under: DocumentPath,
+): readonly ComponentArg<string>[] {
+  return Object.keys(args)
+    .sort(compareStrings)
+    .flatMap((name) => argValues(args[name], located, [...under, name]).map((value) => ({ name, value })));
+}
+
+function argValues(
+  value: ExtraArgs[string] | undefined,
+  located: LocatedDocument,
+  path: DocumentPath,
+): readonly string[] {
+  if (value === undefined) return [];
+  if (!Array.isArray(value)) return [sourceAt(located, path) ?? String(value)];
+  return value.map((item, index) => sourceAt(located, [...path, index]) ?? String(item));
+}
+
+/** Defaults are left out, so that a file without these keys keeps its digest. */
+function resolveWorkloadKeys({
+  drain,
+  conditions,
+  conditionTimeoutSeconds,
+}: ClusterFile['spec']['rollout']): Pick<ClusterWide, 'drain' | 'conditions'> {
+  const all = conditions.map(({ resource, namespace, name, selector, for: state }): RolloutCondition => ({
+    resource,
+    ...(namespace !== undefined && { namespace }),
+    ...(name !== undefined && { name }),
+    ...(selector !== undefined && { selector }),
+    for: state,
+  }));
+  return {
+    ...(!isDeepStrictEqual(drain, DEFAULT_DRAIN) && { drain }),
+    ...(all.length > 0 && { conditions: { all, timeoutSeconds: conditionTimeoutSeconds } }),
+  };
+}
+
+/**
+ * Marks a tree of settings as shared by the cluster, and sorts its keys.
+ * The caller must have checked each field with the flag table.
+ */
+function sharedSettings(tree: Readonly<Record<string, unknown>>): SharedSettings {
+  const sorted = Object.entries(tree).sort(([a], [b]) => compareStrings(a, b));
+  return { entries: sorted.map(([key, value]) => [clusterScoped(key), sharedSetting(value)] as const) };
+}
+
+function sharedSetting(value: unknown): SharedSetting {
+  if (typeof value === 'string') return clusterScoped(value);
+  if (typeof value === 'number') return clusterScoped(value);
+  if (typeof value === 'boolean') return value ? clusterScoped(true) : clusterScoped(false);
+  if (Array.isArray(value)) return value.map(sharedSetting);
+  return typeof value === 'object' && value !== null ? sharedSettings(Object.fromEntries(Object.entries(value))) : null;
 }

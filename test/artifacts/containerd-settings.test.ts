@@ -115,7 +115,7 @@ max_container_log_line_size = 4096 }"`);
   });
 });
 
-it('containerd starts with a default runtime that does not exist, and the check notices that it does not serve', async () =>
+it('containerd starts with a missing default runtime, and the check notices that it does not serve', async () =>
   expect((await startWith('broken', clusterWith('containerd: { defaultRuntime: missing }'))).isServing).toBe(false));
 
 it('containerd trusts a private CA for its own host, and for no other', async () => {

@@ -85,7 +85,7 @@ beforeAll(async () => {
 afterAll(() => local.remove());
 
 /** `certs rotate-ca` relies on all of this. */
-it('a controller manager signs with one CA only, and publishes both; an API server forgets none by itself', async () => {
+it('a controller manager signs with one CA, and publishes both; an API server forgets none by itself', async () => {
   let said = '';
   const failing = manager(root.at(CLUSTER_CA), 'pipe');
   failing.stderr?.on('data', (text: Buffer) => void (said += text.toString()));

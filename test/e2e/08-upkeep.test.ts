@@ -93,7 +93,7 @@ describe('a running cluster', () => {
     },
   );
 
-  it('loses the control plane that ran init, while kubectl, the API by its service, names and metrics go on', async () => {
+  it('loses the first control plane, while kubectl, the API by its service, names and metrics go on', async () => {
     const others = machines.filter(({ name }) => name !== first.name);
     const remaining = { machines: others, operator, pods: await startProbePods(operator) };
     await allGood(everythingOf(remaining), WELL_WITHIN_MS);

@@ -140,7 +140,7 @@ async function mute(onTaken: () => void = () => undefined): Promise<{ readonly p
   return { port, [Symbol.dispose]: close };
 }
 
-test('a machine that takes the connection and says nothing is not waited for when nobody wants its answer any more', async () => {
+test('a connected, silent machine is not waited for when nobody wants its answer any more', async () => {
   const taken = new AbortController();
   using machine = await mute(() => taken.abort());
   const began = performance.now();

@@ -3,27 +3,32 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { beforeAll, describe, expect, it } from 'vitest';
 
-const CASES_FILE = fileURLToPath(new URL('scope-leaks.ts', import.meta.url));
+const CASE_FILES = ['scope-leaks.ts', 'observed-leaks.ts'].map((name) => fileURLToPath(new URL(name, import.meta.url)));
 const SCOPE_FILE = fileURLToPath(new URL('../../src/model/scope.ts', import.meta.url));
 const REPORTED_FILE = fileURLToPath(new URL('../../src/model/reported.ts', import.meta.url));
 const CASE = /^\/\/ (?<kind>leak|fine): (?<name>.+)$/;
 const COMPILE_TIMEOUT_MS = 60_000;
 
+interface Place {
+  readonly path: string;
+  readonly line: number;
+}
+
 interface Case {
+  readonly path: string;
   readonly kind: string;
   readonly name: string;
   readonly firstLine: number;
   readonly lastLine: number;
 }
 
-const source = readFileSync(CASES_FILE, 'utf8');
-const cases = casesOf(source);
+const cases = CASE_FILES.flatMap(casesOf);
 
-function casesOf(text: string): readonly Case[] {
-  const lines = text.split('\n');
+function casesOf(path: string): readonly Case[] {
+  const lines = readFileSync(path, 'utf8').split('\n');
   const starts = lines.flatMap((line, index) => {
     const { kind, name } = CASE.exec(line)?.groups ?? {};
-    return kind === undefined || name === undefined ? [] : [{ kind, name, firstLine: index }];
+    return kind === undefined || name === undefined ? [] : [{ path, kind, name, firstLine: index }];
   });
   return starts.map((start, index) => ({ ...start, lastLine: (starts[index + 1]?.firstLine ?? lines.length) - 1 }));
 }
@@ -32,7 +37,7 @@ function casesOf(text: string): readonly Case[] {
  * Compiles the cases without their expectations. `replaced` has other texts for some files.
  * Returns the lines with errors.
  */
-function linesWithErrors(replaced: ReadonlyMap<string, string>): readonly number[] {
+function linesWithErrors(replaced: ReadonlyMap<string, string>): readonly Place[] {
   const options: ts.CompilerOptions = {
     target: ts.ScriptTarget.ES2023,
     module: ts.ModuleKind.NodeNext,
@@ -48,22 +53,25 @@ function linesWithErrors(replaced: ReadonlyMap<string, string>): readonly number
   const host = ts.createCompilerHost(options);
   const read = host.readFile.bind(host);
   host.readFile = (path) => replaced.get(path) ?? read(path);
-  const program = ts.createProgram([CASES_FILE], options, host);
-  const file = program.getSourceFile(CASES_FILE);
-  if (file === undefined) throw new Error(`${CASES_FILE} is not in the program`);
-  return [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)].map(
-    (found) => file.getLineAndCharacterOfPosition(found.start ?? 0).line,
-  );
+  const program = ts.createProgram(CASE_FILES, options, host);
+  return CASE_FILES.flatMap((path) => {
+    const file = program.getSourceFile(path);
+    if (file === undefined) throw new Error(`${path} is not in the program`);
+    const found = [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)];
+    return found.map(({ start = 0 }) => ({ path, line: file.getLineAndCharacterOfPosition(start).line }));
+  });
 }
 
-const withoutExpectations = source.replaceAll(/^ *\/\/ @ts-expect-error.*$/gm, '//');
-const doesNotCompile = ({ firstLine, lastLine }: Case, errors: readonly number[]): boolean =>
-  errors.some((line) => line >= firstLine && line <= lastLine);
+const withoutExpectations = CASE_FILES.map(
+  (path) => [path, readFileSync(path, 'utf8').replaceAll(/^ *\/\/ @ts-expect-error.*$/gm, '//')] as const,
+);
+const doesNotCompile = (one: Case, errors: readonly Place[]): boolean =>
+  errors.some(({ path, line }) => path === one.path && line >= one.firstLine && line <= one.lastLine);
 
 describe('scopes at compile time', () => {
-  let errors: readonly number[] = [];
+  let errors: readonly Place[] = [];
   beforeAll(() => {
-    errors = linesWithErrors(new Map([[CASES_FILE, withoutExpectations]]));
+    errors = linesWithErrors(new Map(withoutExpectations));
   }, COMPILE_TIMEOUT_MS);
 
   it.each(cases.filter(({ kind }) => kind === 'leak'))('does not compile: $name', (leak) => {
@@ -75,9 +83,7 @@ describe('scopes at compile time', () => {
   });
 
   it('has errors in no other place', () => {
-    expect(
-      errors.filter((line) => !cases.some(({ firstLine, lastLine }) => line >= firstLine && line <= lastLine)),
-    ).toEqual([]);
+    expect(errors.filter((error) => !cases.some((one) => doesNotCompile(one, [error])))).toEqual([]);
   });
 
   it(
@@ -89,7 +95,7 @@ describe('scopes at compile time', () => {
       expect(scopeSource).toContain(brand);
       const mutant = linesWithErrors(
         new Map([
-          [CASES_FILE, withoutExpectations],
+          ...withoutExpectations,
           [SCOPE_FILE, scopeSource.replace(brand, 'export type ClusterScoped<T> = T;')],
         ]),
       );
@@ -118,10 +124,7 @@ describe('scopes at compile time', () => {
       const reportedSource = readFileSync(REPORTED_FILE, 'utf8');
       expect(reportedSource).toContain(brand);
       const mutant = linesWithErrors(
-        new Map([
-          [CASES_FILE, withoutExpectations],
-          [REPORTED_FILE, reportedSource.replace(brand, 'string')],
-        ]),
+        new Map([...withoutExpectations, [REPORTED_FILE, reportedSource.replace(brand, 'string')]]),
       );
       const open = cases
         .filter((leak) => leak.kind === 'leak' && !doesNotCompile(leak, mutant))

@@ -8,8 +8,8 @@ import { DRIFTED_EXIT } from '../kind.ts';
  */
 const FUNCTIONS = `
 kw_drifted() { printf '%s has changed since kubewright made the plan\\n' "$1"; exit ${DRIFTED_EXIT}; }
-kw_look() { kw_seen=$(echo; \
-find "$@" -maxdepth 0 -type l -printf 'link %l %p\\n' -o -type f -exec sha256sum {} + 2> /dev/null || :; echo .); }
+kw_look() { kw_seen=$(echo
+  find "$@" -maxdepth 0 -type l -printf 'link %l %p\\n' -o -type f -exec sha256sum {} + 2> /dev/null || :; echo .); }
 kw_saw() { case \${kw_seen:-} in *"
 $1
 "*) return 0 ;; esac; return 1; }

@@ -46,16 +46,18 @@ const POD_SECONDS = 120;
 const system = (...words: readonly Word[]): string => kubectl('-n', 'kube-system', ...words);
 const patchFrom = (file: string): string => `${system('patch', COREDNS_OBJECT, '--patch-file')} ${file}`;
 
+const COREFILE_PATCH = system(
+  'create',
+  'configmap',
+  'coredns',
+  '--dry-run=client',
+  '-o',
+  'go-template={"data":{"Corefile":{{printf "%q" .data.Corefile}}}}',
+);
+
 /** The patch that kubectl prints has only the entry `Corefile`, so other entries stay. */
 const PUT_COREFILE = `put_corefile() {
-  ${system(
-    'create',
-    'configmap',
-    'coredns',
-    '--dry-run=client',
-    '-o',
-    'go-template={"data":{"Corefile":{{printf "%q" .data.Corefile}}}}',
-  )} --from-file=Corefile="$1" > "$KW_IN/corefile.yaml"
+  ${COREFILE_PATCH} --from-file=Corefile="$1" > "$KW_IN/corefile.yaml"
   ${system('patch', 'configmap/coredns', '--type=merge', '--patch-file')} "$KW_IN/corefile.yaml"
 }`;
 
@@ -92,9 +94,15 @@ function corefileShell({ text, content, was }: NonNullable<DnsSettingsAction['co
 }
 
 /** Fails as soon as a new pod has ended twice. A large Deployment gets more time as long as it gains ready pods. */
-const proofShell = (
-  hasCorefile: boolean,
-): string => `new_pods() { ${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} \
+const proofShell = (hasCorefile: boolean): string => {
+  const failureReason = system(
+    'get',
+    'pod',
+    '-o',
+    'jsonpath={.status.containerStatuses[0].lastState.terminated.reason} ' +
+      '{.status.conditions[?(@.type=="PodScheduled")].message}{"\\n"}',
+  );
+  return `new_pods() { ${system('get', 'pods', '-l', 'k8s-app=kube-dns', '-o', PODS)} \
 | awk 'FILENAME != "-" { old[$1]; next } !($1 in old)' "$KW_IN/pods" -; }
 most=-1
 until ${system('rollout', 'status', COREDNS_OBJECT, timeFlag('--timeout', 3))} > /dev/null 2>&1; do
@@ -106,19 +114,14 @@ until ${system('rollout', 'status', COREDNS_OBJECT, timeFlag('--timeout', 3))} >
   [ -n "$failed" ] || failed=$(awk '$2 != "true" { print $1; exit }' "$KW_IN/new-pods")
   echo 'CoreDNS did not become ready with the settings of spec.dns. kubewright restored the old ones.'
   if [ -n "$failed" ]; then
-    { ${system('logs', '--tail=2')} "$failed"; ${system(
-      'get',
-      'pod',
-      '-o',
-      'jsonpath={.status.containerStatuses[0].lastState.terminated.reason} ' +
-        '{.status.conditions[?(@.type=="PodScheduled")].message}{"\\n"}',
-    )} "$failed"; } 2>&1 | cut -c 1-500
+    { ${system('logs', '--tail=2')} "$failed"; ${failureReason} "$failed"; } 2>&1 | cut -c 1-500
   fi
   ${hasCorefile ? 'put_corefile "$KW_IN/corefile"' : ':'} > /dev/null
   sed 's/"template":{/&"$patch":"replace",/' "$KW_IN/undo" > "$KW_IN/undo.json"
   ${patchFrom('"$KW_IN/undo.json"')} > /dev/null
   exit 1
 done`;
+};
 
 export const dnsSettingsKind: Kind<DnsSettingsAction> = {
   words: ({ changes }) => `change CoreDNS: ${changes.join(', ')}`,

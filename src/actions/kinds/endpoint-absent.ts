@@ -41,8 +41,8 @@ export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
   script: ({ address }) => ({
     // If the list cannot be read, the address counts as present.
     shell: `left=${limit(GONE_WITHIN_SECONDS)}
-while addresses=$(${SLICES}) || addresses=${quote(address)}; \
-printf '%s\\n' "$addresses" | grep -qxF ${quote(address)}; do
+while addresses=$(${SLICES}) || addresses=${quote(address)}
+  printf '%s\\n' "$addresses" | grep -qxF ${quote(address)}; do
   [ "$left" -gt 0 ] || { echo ${quote(`the service kubernetes still contains ${address}`)}; exit 1; }
   left=$((left - 1)); sleep 1
 done`,

@@ -93,8 +93,8 @@ round() {
     now=$(${listPods(node)}) || continue
     pods=$now; count=$(staying | wc -l)
     # A node without such pods may not be cordoned yet.
-    if [ "$count" = 0 ] && is_cordoned; then kill "$drainer" 2> /dev/null || :; \
-wait "$drainer" 2> /dev/null || :; ${WARN_OF_FINALIZERS}; return 0; fi
+    if [ "$count" = 0 ] && is_cordoned; then kill "$drainer" 2> /dev/null || :
+      wait "$drainer" 2> /dev/null || :; ${WARN_OF_FINALIZERS}; return 0; fi
     [ "$count" = 0 ] || tell "$(explain 1)$([ "$count" = 1 ] || echo " (and $((count - 1)) more)")"
   done
   wait "$drainer"

@@ -25,8 +25,8 @@ const backupOf = ({ backup }: LedgerItem): string => `${BACKUP_DIR}/${backup}`;
 const FUNCTIONS = `
 kw_copy_back() {
   beside=$(dirname "$1")/.$(basename "$1").kubewright-new
-  mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"; \
-chmod "$3" "$beside"; mv -f "$beside" "$1"; kw_label "$1"
+  mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"
+  chmod "$3" "$beside"; mv -f "$beside" "$1"; kw_label "$1"
 }
 kw_link_back() {
   mkdir -p "$(dirname "$1")"; ln -sfn "$2" "$1.kubewright-new"; mv -fT "$1.kubewright-new" "$1"

@@ -10,10 +10,34 @@ import { withCluster, withHost } from '../predict.ts';
 import { healthShell } from './component-health.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
-import { AWAIT_LEADERS } from './leaders-shell.ts';
 import { nodeWorksShell } from './node-works-shell.ts';
 import { READY_SECONDS, proofShell, watchShell, type UpgradedPod } from './upgrade-proof-shell.ts';
 import { fileKey } from '../../facts/keys.ts';
+import { fieldLines, kubectl } from '../../shell/kubectl.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+
+const LEADER_SECONDS = 60;
+const LEASES = kubectl(
+  'get',
+  'lease',
+  '-n',
+  'kube-system',
+  'kube-controller-manager',
+  'kube-scheduler',
+  timeFlag('--request-timeout', 5),
+  '-o',
+  fieldLines('.metadata.name', '.spec.renewTime'),
+);
+
+/**
+ * Waits until the controller manager and the scheduler have both renewed their leases. They end when the only etcd
+ * member restarts, and then need about 20 s to lead again. kubeadm's check `CreateJob` allows 15 s.
+ * It never fails, because the election can be switched off.
+ */
+const AWAIT_LEADERS = `kw_leases() { ${LEASES} 2> /dev/null | grep -F '|'; }
+kw_are_renewed() { renewed=$(kw_leases) && ! echo "$renewed" | grep -qxF "$leases"; }
+if leases=$(kw_leases); then
+  kw_pause=1 kw_until ${LEADER_SECONDS} 'the controller manager and the scheduler to lead' kw_are_renewed || :; fi`;
 
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {

@@ -26,8 +26,40 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
-import { unpackMeanwhile } from './unpack-images-shell.ts';
-import { WAKE_KUBELET } from './wake-kubelet-shell.ts';
+import { timeFlag, limitWord } from '../../shell/time-limit.ts';
+
+const MOST_SECONDS = 30;
+const ctr = (...words: readonly string[]): string =>
+  command('timeout', limitWord(MOST_SECONDS), 'ctr', '-n', 'k8s.io', ...words);
+
+/**
+ * Shell that unpacks images next to `kubeadm join`, which mostly waits. It takes one after another. The pods of a new
+ * node start at the same time, and containerd would unpack the layer that they share once for each.
+ * A failure is ignored, because containerd unpacks what is left when a pod needs it. The action waits for the end.
+ */
+function unpackMeanwhile(images: readonly string[]): string {
+  const list = ctr('images', 'ls', ...images.map((name) => `name==${JSON.stringify(name)}`));
+  return `{
+  for digest in $(${list} | awk 'NR > 1 { print $3 }'); do ${ctr('snapshots', 'unpack')} "$digest" || break; done
+} > /dev/null 2>&1 &
+unpacker=$!
+trap 'wait "$unpacker" || :' EXIT`;
+}
+
+/**
+ * Shell that runs next to `kubeadm join` on a control plane. It restarts the kubelet once, when the node's own API
+ * server is ready. It ends with the action, which waits for a restart that has begun. The kubelet talks only to that
+ * API server, but starts before it, and doubles its pause after each failed request.
+ * So it can get its certificate and its pods half a minute late. Containers keep running.
+ */
+const WAKE_KUBELET = `{
+  until [ -e ${manifestPath('etcd')} ] \
+&& ${kubectl(timeFlag('--request-timeout', 20), 'get', '--raw', '/readyz')}; do sleep 0.5; done
+  trap '' TERM
+  systemctl try-restart kubelet.service
+} > /dev/null 2>&1 &
+waker=$!
+trap '{ kill "$waker" && wait "$waker"; } 2> /dev/null || :' EXIT`;
 
 /** `kubeadm init` with this configuration: the cluster exists and this node is its control plane. */
 export interface KubeadmInitAction {

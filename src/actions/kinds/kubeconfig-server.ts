@@ -63,14 +63,8 @@ function readerRestart(reader: KubeconfigReader): readonly string[] {
     return [
       `main_pid() { ${command('systemctl', 'show', '-p', 'MainPID', '--value', reader.unit)}; }`,
       // systemd also calls a unit active between two crashes. So the same process must stay and answer.
-      `stays() { p=$(main_pid); case $p in ''|0|"$old") return 1;; esac; ${
-        reader.healthz === ''
-          ? `lives "$p" ${STAYS_SECONDS}`
-          : `is_well ${reader.healthz
-              .split(/:(?=\d+$)/)
-              .map(quote)
-              .join(' ')}`
-      } && [ "$(main_pid)" = "$p" ]; }`,
+      `stays() { p=$(main_pid); case $p in ''|0|"$old") return 1;; esac; ` +
+        `${healthShell(reader.healthz)} && [ "$(main_pid)" = "$p" ]; }`,
       `old=$(main_pid); ${command('systemctl', 'restart', reader.unit)}`,
       `kw_until ${RESTART_SECONDS} ${quote(`the new process of ${reader.unit} stays and is well`)} stays || ` +
         `{ journalctl -u ${quote(reader.unit)} --no-pager -n 10 2>&1; exit 1; }`,
@@ -148,3 +142,9 @@ export const kubeconfigServerKind: Kind<KubeconfigServerAction> = {
       kubeconfigs: { ...kubeconfigs, [path]: { ...kubeconfigs[path], server: to } },
     })),
 };
+
+function healthShell(healthz: string): string {
+  if (healthz === '') return `lives "$p" ${STAYS_SECONDS}`;
+  const hostAndPort = healthz.split(/:(?=\d+$)/);
+  return `is_well ${hostAndPort.map(quote).join(' ')}`;
+}

@@ -34,8 +34,8 @@ export const HAS_ENDED = '{ [ "$phase" = Succeeded ] || [ "$phase" = Failed ]; }
 
 /** Warns about each pod of a list in `$pods` that has ended, and whose object stays. */
 export const WARN_OF_FINALIZERS = `printf '%s\\n' "$pods" | while ${READ_POD}; do
-  if ${HAS_ENDED} && [ "$deleted" != - ] && [ -n "$finalizers" ]; then \
-echo "${OWN_WARNING}pod $pod has ended, but the finalizer $finalizers keeps its object"; fi
+  if ${HAS_ENDED} && [ "$deleted" != - ] && [ -n "$finalizers" ]; then
+    echo "${OWN_WARNING}pod $pod has ended, but the finalizer $finalizers keeps its object"; fi
 done`;
 
 /** Shell function `tell`, which shows what the script waits for whenever that changes. */
@@ -68,8 +68,8 @@ while volumes=$(attached) || volumes='(not listed)'; [ -n "$volumes" ]; do
   left=; for volume in $volumes; do case $used in *" $volume "*) ;; *) left="$left $volume" ;; esac; done
   [ -n "$left" ] || break
   [ "$(date +%s)" -lt "$until" ] || { echo \
-${quote(`${OWN_WARNING}these volumes are still attached to ${node}, so their pods may not start elsewhere:`)}"$left"; \
-break; }
+${quote(`${OWN_WARNING}these volumes are still attached to ${node}, so their pods may not start elsewhere:`)}"$left"
+  break; }
   tell ${quote(`volumes to detach from ${node}:`)}"$left"; sleep 2
 done`;
 }

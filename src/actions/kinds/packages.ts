@@ -4,9 +4,9 @@ import { BLOB_DIR } from '../../shell/remote-paths.ts';
 import { guardSshd } from '../packages/guard-sshd.ts';
 import { packageManagers as managers } from '../packages/package-managers.ts';
 import type { PackageManagerShell } from '../packages/package-manager.ts';
-import { reportChanges } from '../packages/report-changes.ts';
 import type { BlobRef, Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
 
 /** Packages of the host's distribution. Only missing ones are installed. */
 export interface PackagesAction {
@@ -72,3 +72,24 @@ export const packagesKind: Kind<PackagesAction> = {
       packages: { ...now, ...Object.fromEntries(names.map((name) => [name, "the distribution's"])) },
     })),
 };
+
+/**
+ * Shell that names each package which is installed now and has changed when the shell ends, also after a failure.
+ * rpm keeps several versions of a kernel, so only a version that is gone counts as a change.
+ */
+function reportChanges({ listInstalled }: PackageManagerShell): string {
+  return `kw_packages() { ${listInstalled} | LC_ALL=C sort; }
+kw_package_changes() {
+  kw_packages > "$KW_IN/packages-after"
+  [ -s "$KW_IN/packages-after" ] || return 0
+  grep -vxFf "$KW_IN/packages-after" "$KW_IN/packages-before" | while read -r name was; do
+    change="removed package $name $was"
+    while read -r other now; do
+      [ "$other" != "$name" ] || change="changed package $name from $was to $now"
+    done < "$KW_IN/packages-after"
+    printf '${OWN_WARNING}the installation %s\\n' "$change"
+  done
+}
+kw_packages > "$KW_IN/packages-before"
+trap kw_package_changes EXIT`;
+}

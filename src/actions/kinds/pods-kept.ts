@@ -92,6 +92,10 @@ fi`;
  */
 function keptShell({ node, expected = [] }: PodsKeptAction): string {
   const allowed = quote(` ${expected.join(' ')} `);
+  const complaint = quote(
+    `the kubelet of ${node} ended these pods when it restarted. ` +
+      'The change stays on this node, and no further node follows:',
+  );
   return `if [ -s "$KW_IN/pods-before" ]; then
 ${KUBELET_DATA_SHELL}
 are_judged() {
@@ -109,10 +113,7 @@ ${warnOfUnjudged(node, allowed)}
 awk -v allowed=${allowed} '$3 == "Failed" && $4 != "-" && $4 != "DeadlineExceeded" \
 && !index(allowed, " " $2 " ") { print $2 " (" $4 ")" }' "$KW_IN/pods-now" > "$KW_IN/pods-lost"
 if [ -s "$KW_IN/pods-lost" ]; then
-  printf '%s\\n' ${quote(
-    `the kubelet of ${node} ended these pods when it restarted. ` +
-      'The change stays on this node, and no further node follows:',
-  )}
+  printf '%s\\n' ${complaint}
   head -n ${SHOWN} "$KW_IN/pods-lost"
   exit 1
 fi

@@ -18,6 +18,11 @@ const CONTINUED: readonly (readonly [error: string, ended: readonly string[]])[]
  * of the members ends the join after the learner was added (`listMembers` in util/etcd/etcd.go).
  */
 export function repeatJoin(join: string): string {
+  const phaseCases = CONTINUED.map(
+    ([error, ended]) =>
+      `    *'error execution phase ${error}'*) skipped=` +
+      `${ended.length === 0 ? '' : `--skip-phases=${ended.join(',')}`} ;;`,
+  ).join('\n');
   return `attempt=1; skipped=
 while :; do
   began=$(date +%s)
@@ -26,11 +31,7 @@ while :; do
   [ "$status" != 0 ] || break
   [ "$attempt" -lt ${ATTEMPTS} ] && [ $(($(date +%s) - began)) -lt ${limit(OWN_RETRIES_SECONDS)} ] || exit "$status"
   case $(cat "$KW_IN/join.log") in
-${CONTINUED.map(
-  ([error, ended]) =>
-    `    *'error execution phase ${error}'*) skipped=` +
-    `${ended.length === 0 ? '' : `--skip-phases=${ended.join(',')}`} ;;`,
-).join('\n')}
+${phaseCases}
     *) exit "$status" ;;
   esac
   attempt=$((attempt + 1))

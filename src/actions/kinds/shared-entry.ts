@@ -49,17 +49,18 @@ export const sharedEntryKind: Kind<SharedEntryAction> = {
   script: (action) => {
     const { configMap, key, content, was } = action;
     const [namespace = '', name = ''] = configMap.split('/');
+    const readEntry = kubectl(
+      'get',
+      '-n',
+      namespace,
+      'configmap',
+      name,
+      '-o',
+      `go-template={{index .data ${JSON.stringify(key)}}}`,
+    );
     return {
       shell: [
-        `${kubectl(
-          'get',
-          '-n',
-          namespace,
-          'configmap',
-          name,
-          '-o',
-          `go-template={{index .data ${JSON.stringify(key)}}}`,
-        )} > "$KW_IN/now"`,
+        `${readEntry} > "$KW_IN/now"`,
         `cat ${inputWords([content])} > "$KW_IN/wanted"`,
         'now=$(kw_sha "$KW_IN/now")',
         `if [ "$now" != ${content.text} ]; then`,

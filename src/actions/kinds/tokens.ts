@@ -63,18 +63,20 @@ export const tokenCreateKind: MeansKind<TokenCreateAction> = {
     })),
 };
 
+const LIST_TOKENS = kubectl(
+  '-n',
+  'kube-system',
+  'get',
+  'secrets',
+  '--field-selector',
+  'type=bootstrap.kubernetes.io/token',
+  '-o',
+  'jsonpath={range .items[*]}{.metadata.name} {.data.description}{"\\n"}{end}',
+);
+
 // Reads the list before the loop. In a pipe, a failure would look like an empty list.
 const REVOKE = [
-  `tokens=$(${kubectl(
-    '-n',
-    'kube-system',
-    'get',
-    'secrets',
-    '--field-selector',
-    'type=bootstrap.kubernetes.io/token',
-    '-o',
-    'jsonpath={range .items[*]}{.metadata.name} {.data.description}{"\\n"}{end}',
-  )})`,
+  `tokens=$(${LIST_TOKENS})`,
   `printf '%s\\n' "$tokens" | while read -r name description; do`,
   `  if [ "$(printf %s "$description" | base64 -d)" = ${TOKEN_DESCRIPTION} ]; then ` +
     `${kubectl('-n', 'kube-system', 'delete', 'secret')} "$name" --wait=false; fi`,

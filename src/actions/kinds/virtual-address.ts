@@ -65,8 +65,8 @@ holds() { [ -n "$address" ] && [ -n "$(ip -4 -o address show to "$address/32")" 
 answers() { ${readyAt(ANY_API_SERVER, limitWord(2))} --resolve "${ANY_API_SERVER}:$address"; }
 if holds && ${command('systemctl', 'is-active', '-q', VIRTUAL_ADDRESS_UNIT)}; then
   ${RESTART}
-  if kw_pause=0.1 kw_until ${ELECTION_SECONDS} "an API server at $address" answers && ! holds; then \
-:; else printf 'no other control plane has taken %s from %s\\n' "$address" ${quote(node)}; fi
+  if kw_pause=0.1 kw_until ${ELECTION_SECONDS} "an API server at $address" answers && ! holds; then
+    :; else printf 'no other control plane has taken %s from %s\\n' "$address" ${quote(node)}; fi
 fi`,
     inputs: [],
   }),
@@ -99,9 +99,8 @@ export const addressFreeKind: MeansKind<AddressFreeAction> = {
   probes: () => [],
   // Some networks answer ARP for every address. So only a machine that also accepts or rejects a connection counts.
   // A new cluster has no CA yet, and a curl that misses its CA file may end before it connects.
-  script: ({ address, interface: name }) => ({
-    shell: `${command('ip', 'neighbour', 'flush', 'to', address, 'dev', name)}
-status=0; ${command(
+  script: ({ address, interface: name }) => {
+    const askAddress = command(
       'curl',
       '-q',
       '-s',
@@ -112,12 +111,16 @@ status=0; ${command(
       '--max-time',
       limitWord(2),
       `https://${address}:${API_SERVER_PORT}/`,
-    )} || status=$?
+    );
+    return {
+      shell: `${command('ip', 'neighbour', 'flush', 'to', address, 'dev', name)}
+status=0; ${askAddress} || status=$?
 mac=$(${command('ip', 'neighbour', 'show', 'to', address, 'dev', name)} | sed -n 's/.*lladdr \\([0-9a-f:]*\\).*/\\1/p')
 if [ -n "$mac" ] && [ "$status" != ${SILENT} ]; then printf 'the machine with the MAC address %s already has %s. \
 Write a free address as spec.endpoint.virtualAddress\\n' "$mac" ${quote(address)}; exit 1; fi`,
-    inputs: [],
-  }),
+      inputs: [],
+    };
+  },
 };
 
 export const addressServedKind: MeansKind<AddressServedAction> = {

@@ -25,24 +25,28 @@ export const AWAIT_COREDNS =
   `${rollout('deployment/coredns')} || ` +
   warnOf('deployment/coredns', 'not all replicas of CoreDNS are ready, so lookups of names may fail');
 
+const COUNT_UPDATED = kubectl(
+  '-n',
+  'kube-system',
+  'get',
+  'daemonset/kube-proxy',
+  '--ignore-not-found',
+  '-o',
+  'jsonpath={.status.updatedNumberScheduled}',
+);
+
+const WARN_OF_PROXY = warnOf(
+  'daemonset/kube-proxy',
+  'kube-proxy is not ready on all nodes, so services there may lead to pods that have moved',
+);
+
 /**
  * Waits as long as kube-proxy reaches further nodes.
  * While it restarts on a node, services there still lead to pods that have moved.
  */
 export const AWAIT_KUBE_PROXY = `reached=
 until ${rollout('daemonset/kube-proxy')}; do
-  now=$(${kubectl(
-    '-n',
-    'kube-system',
-    'get',
-    'daemonset/kube-proxy',
-    '--ignore-not-found',
-    '-o',
-    'jsonpath={.status.updatedNumberScheduled}',
-  )} || echo unknown)
-  [ "$now" != "$reached" ] || { ${warnOf(
-    'daemonset/kube-proxy',
-    'kube-proxy is not ready on all nodes, so services there may lead to pods that have moved',
-  )}; break; }
+  now=$(${COUNT_UPDATED} || echo unknown)
+  [ "$now" != "$reached" ] || { ${WARN_OF_PROXY}; break; }
   reached=$now
 done`;

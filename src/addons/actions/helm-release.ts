@@ -47,19 +47,18 @@ function recoverShell({ release, namespace, takesOver }: HelmReleaseAction): str
     String.raw`{.${REVISION_LABEL.replaceAll('.', String.raw`\.`)}}{"\n"}{end}`;
   const drop = (more: string): string =>
     `${kubectl('-n', namespace, 'delete', 'secrets', '-l')} ${quote(selector)}${more} || return`;
+  const onPending = takesOver
+    ? ':'
+    : `[ "$1" = "\${3:-}" ] || { echo "somebody else has begun revision $1 since the plan" >&2; return 1; }`;
   return `recover() {
   all=$(${kubectl('-n', namespace, 'get', 'secrets', '-l', selector, '-o', columns)}) || return
   set -- $(printf '%s\\n' "$all" | sort -n | tail -n 1); next=1
   [ $# -gt 0 ] || return 0
-  case $2 in pending-*) ${
-    takesOver
-      ? ':'
-      : `[ "$1" = "\${3:-}" ] || { echo "somebody else has begun revision $1 since the plan" >&2; return 1; }`
-  } ;; esac
+  case $2 in pending-*) ${onPending} ;; esac
   case "$2 $all" in
     uninstall*) ${drop('')} ;;
-    pending-*deployed* | pending-*superseded*) ${drop('",version=$1"')}; \
-next=$(printf '%s\\n' "$all" | sort -n | tail -n 2 | { read -r before _; echo $((before + 1)); }) ;;
+    pending-*deployed* | pending-*superseded*) ${drop('",version=$1"')}
+      next=$(printf '%s\\n' "$all" | sort -n | tail -n 2 | { read -r before _; echo $((before + 1)); }) ;;
     *deployed* | *superseded*) next=$(($1 + 1)) ;;
     *) ${drop('')} ;;
   esac

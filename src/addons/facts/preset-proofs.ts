@@ -128,22 +128,23 @@ within served || fail "a new service of the type LoadBalancer did not answer at 
   };
   const remove = `${kubectl('delete', 'namespaces', '--wait=false', '-l', LABEL)} > /dev/null 2>&1`;
   const manifest = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels: { [LABEL]: 'true' } } };
-  return `${OWN_DIRECTORY}
-${markerFunctions}
-end=$(($(date +%s) + ${limit(seconds)}))
-within() { until "$@"; do [ "$(date +%s)" -lt "$end" ] || return 1; sleep 1; done; }
-fail() { printf '%s\\n' "$1"; exit 1; }
-create() { said=$(printf %s "$1" | ${own('create', '-f', '-')} 2>&1 > /dev/null) || fail "$said"; }
-warning() { ${own(
+  const listWarnings = own(
     'get',
     'events',
     '--field-selector=type=Warning',
     '--sort-by=.lastTimestamp',
     '-o',
     'jsonpath={range .items[*]}: {.message}{"\\n"}{end}',
-  )} | tail -n 1; }
-answers() { case $address in *:*) address="[$address]" ;; esac; \
-[ "$(curl -sg --noproxy '*' --max-time ${limit(3)} -H 'Host: ${HOST}' "http://$address/")" = web ]; }
+  );
+  return `${OWN_DIRECTORY}
+${markerFunctions}
+end=$(($(date +%s) + ${limit(seconds)}))
+within() { until "$@"; do [ "$(date +%s)" -lt "$end" ] || return 1; sleep 1; done; }
+fail() { printf '%s\\n' "$1"; exit 1; }
+create() { said=$(printf %s "$1" | ${own('create', '-f', '-')} 2>&1 > /dev/null) || fail "$said"; }
+warning() { ${listWarnings} | tail -n 1; }
+answers() { case $address in *:*) address="[$address]" ;; esac
+  [ "$(curl -sg --noproxy '*' --max-time ${limit(3)} -H 'Host: ${HOST}' "http://$address/")" = web ]; }
 clean() { ${remove}; rm -rf "$d"; }
 ${remove}; trap clean EXIT
 printf %s ${quote(JSON.stringify(manifest))} | ${kubectl('create', '-f', '-')} > /dev/null || exit 1

@@ -23,7 +23,7 @@ const problemsWith = (outlasting: readonly string[]) =>
     { live, isWanted: () => false, needs: [] },
   ).problems;
 
-it('rejects the removal of a chart whose claim is marked to stay only in the cluster, because Helm would delete it', () => {
+it('rejects the removal of a chart whose claim is marked to stay only in the cluster', () => {
   expect(problemsWith([])).toEqual([
     expect.stringMatching(/^shop: Helm would delete PersistentVolumeClaim shop\/data/),
   ]);

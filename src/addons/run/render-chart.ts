@@ -10,7 +10,7 @@ import type { FieldRef, Rendering, RenderTarget } from './rendering.ts';
 import { withoutSecretKeys } from './secret-keys.ts';
 import { redactorOf } from './secret-redactor.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
-import { PackedChart, pack } from './pack-chart.ts';
+import { type PackedChart, pack } from './pack-chart.ts';
 import { sortChart, type SortedObjects } from './sort-objects.ts';
 
 export const fieldId = ({ object, path }: FieldRef): string => `${identityOf(object)} ${path}`;

@@ -108,10 +108,11 @@ export function surveyScript({ paths, etcd }: SurveyRequest): string {
     { name: 'settings', shell: '"$runtime" config dump' },
     ...(etcd === undefined ? [] : controlPlaneSections(etcd)),
   ];
-  return `${SURVEY_MARK}\n${sectionScript(
+  const script = sectionScript(
     sections,
     etcd === undefined ? BEFORE : `${BEFORE}\n${etcdGatewayShell(etcd.login, etcd.servers)}`,
-  )}`;
+  );
+  return `${SURVEY_MARK}\n${script}`;
 }
 
 /** Throws `remote-failed` if the answer does not have the script's format. */

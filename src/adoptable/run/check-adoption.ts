@@ -15,8 +15,8 @@ import { readFlags } from '../plan/checks/read-flags.ts';
 import { readKubeProxy } from '../plan/checks/read-kube-proxy.ts';
 import { readKubelets } from '../plan/checks/read-kubelets.ts';
 import { readRuntimes } from '../plan/checks/read-runtime.ts';
-import { isMemberOf, membersOf } from '../plan/etcd-move.ts';
-import { controlPlanesOf, hasEtcdUnit, type FoundCluster } from '../plan/found-cluster.ts';
+import { isMemberOf, membersOf, movesEtcd } from '../plan/etcd-move.ts';
+import { controlPlanesOf, hasEtcdUnit, getsEtcdPod, type FoundCluster } from '../plan/found-cluster.ts';
 import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { plainVersion } from '../../util/plain-version.ts';
@@ -25,10 +25,10 @@ import { judgePreflight } from '../../app/deploy/preflight.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 import { creatorProbes, isMadeByKubewright } from '../../app/refusals/refuse-foreign-cluster.ts';
-import { readinessPause } from './readiness-pause.ts';
 import { completeFile, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
-import { untried } from './untried.ts';
+import { pausesReadiness } from '../plan/wanted-kubelet.ts';
+import { isBefore } from '../../model/kubernetes-version.ts';
 
 /** As in `--allow api-pause`. */
 const API_PAUSE = 'api-pause';
@@ -174,4 +174,47 @@ function pauseReasons(found: FoundCluster): readonly string[] {
   return old.length === 1 && controlPlanes.some(hasEtcdUnit)
     ? ['all API servers use one member of etcd, which restarts before they use the new ones']
     : [];
+}
+
+/** The warning for clusters whose pods leave their services while a kubelet restarts. */
+function readinessPause(version: string): readonly FindingJson[] {
+  if (!pausesReadiness(version)) return [];
+  return [
+    {
+      code: 'readiness-pause',
+      severity: 'warning',
+      title: 'the pods of a node are not ready after its kubelet restarts, until their probes pass',
+      evidence: [`the kubelets have ${version}, and only those of 1.35 or newer keep the readiness of their pods`],
+      why:
+        'containers keep running, but services send them no new requests meanwhile. ' +
+        'Up to a tenth of the workers restart together, and the next ones wait for their pods',
+      fix:
+        'give services that must not pause pods on several nodes, ' +
+        'choose a quiet time, and add --allow readiness-pause',
+    },
+  ];
+}
+
+/** The warning for conversions that have run only in the simulation. The cluster must still have its old layout. */
+function untried(found: FoundCluster): readonly FindingJson[] {
+  const version = plainVersion(found.facts.version);
+  const controlPlanes = controlPlanesOf(found);
+  const evidence = [
+    ...(movesEtcd(found) ? ['etcd moves to other machines'] : []),
+    ...(controlPlanes.length === 1 || controlPlanes.every(getsEtcdPod)
+      ? []
+      : ['several members of etcd run in static pods, as with kubeadm']),
+    ...(isBefore(version, '1.33') ? [`the cluster has Kubernetes ${version}`] : []),
+  ];
+  if (evidence.length === 0) return [];
+  return [
+    {
+      code: 'adopt-untried',
+      severity: 'warning',
+      title: 'the conversion of such a cluster has run only in a simulation',
+      evidence,
+      why: 'a fault in it can stop the control plane of this cluster',
+      fix: 'try it on a copy of the cluster, and take a backup with your old tool. Then add --allow adopt-untried',
+    },
+  ];
 }

@@ -91,13 +91,7 @@ export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson>
     otherNodes: cluster.nodes.length - chosen.length,
     missing,
   };
-  const about = {
-    kubewright: version,
-    node: process.version,
-    system: `${process.platform} ${release()} ${process.arch}`,
-    time,
-    ...contents,
-  };
+  const about = { kubewright: version, ...aboutWorkstation(), time, ...contents };
   const values = Object.entries({
     'about.json': about,
     'status.json': status,
@@ -162,4 +156,8 @@ async function archiveOf(folder: string, files: readonly TextFile[]): Promise<Bu
         }) as const,
     );
   return promisify(gzip)(await buffer(tarContent(entries).read()));
+}
+
+function aboutWorkstation(): { readonly node: string; readonly system: string } {
+  return { node: process.version, system: `${process.platform} ${release()} ${process.arch}` };
 }

@@ -54,11 +54,12 @@ export class Scrubber {
 
   /** Each text is scrubbed before it is quoted, so the result is valid JSON. */
   json(value: unknown, indent?: number): string {
-    return `${JSON.stringify(
+    const scrubbed = JSON.stringify(
       value,
       (_key, inner: unknown) => (typeof inner === 'string' ? this.text(inner) : inner),
       indent,
-    )}\n`;
+    );
+    return `${scrubbed}\n`;
   }
 
   /**

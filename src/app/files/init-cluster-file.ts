@@ -5,7 +5,7 @@ import type { Role } from '../../model/cluster.ts';
 import { clusterFileTemplate, type ClusterFileChoices } from '../../spec/cluster-file-template.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { formatProblem, isError } from '../../spec/problem.ts';
-import { DEFAULT_RANGES } from '../../spec/schema.ts';
+import { DEFAULT_RANGES } from '../../spec/network-schema.ts';
 import { isFolder, notWritten } from './not-written.ts';
 import { READABLE_MODE, writeWhole } from './write-whole.ts';
 

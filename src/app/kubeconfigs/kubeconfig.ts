@@ -201,8 +201,8 @@ function healthyAdminConf(server: string, endpointHost: string, sharedHost: stri
       ? ''
       : ` if ${check(sharedHost)} >/dev/null 2>&1; then printf '\\n%s\\n' ${quote(CERTIFIED)}; fi;`;
   return `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
-if [ -f ${quote(ADMIN_CONF)} ] && ${check(endpointHost)} >/dev/null 2>&1; then \
-cat ${quote(ADMIN_CONF)};${certified} fi`;
+if [ -f ${quote(ADMIN_CONF)} ] && ${check(endpointHost)} >/dev/null 2>&1; then
+  cat ${quote(ADMIN_CONF)};${certified} fi`;
 }
 
 /**

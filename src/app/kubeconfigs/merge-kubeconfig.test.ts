@@ -70,7 +70,7 @@ describe('mergeKubeconfig', () => {
     },
   );
 
-  it('sets the current context where no file names one, and in a file that kubectl does not read with the others', async () => {
+  it('sets the current context where no file names one, and in a file that kubectl does not merge', async () => {
     await writeFile(join(directory, 'second'), '');
     const env = { KUBECONFIG: `${join(directory, 'first')}:${join(directory, 'second')}` };
     expect(await mergeKubeconfig(entries, {}, env)).toMatchObject({

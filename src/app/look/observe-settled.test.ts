@@ -88,7 +88,7 @@ it('a machine that never stops reporting a script is named, and not waited for w
 describe('the lock of a run that lives', () => {
   const held = { lock: lockOf('ann@laptop pid 4', LIVE), works: true };
 
-  it('is taken with a higher number where the run is named; what works is waited for, and looked at afterwards', async () => {
+  it('is taken with a higher number where the run is named; a look follows the wait for its work', async () => {
     const { snapshot, taken, followed, lines } = await settle(held, true, 'r9');
     expect(taken).toEqual([[4, 'r9']]);
     expect(followed).toEqual(['w-1/join']);

@@ -57,7 +57,7 @@ function look(
 }
 
 describe('observeStatus', () => {
-  it('sees the cluster through a control plane that answers, beside one that is silent, within its budget', async () => {
+  it('sees the cluster through a control plane that answers, beside a silent one, within its budget', async () => {
     const { hosts, cluster: seen } = await look([silent('cp-1'), controlPlane('cp-2')], {
       patienceMs: 200,
       mostMs: 200,

@@ -11,7 +11,7 @@ import { withPackedImages } from './with-packed-images.ts';
 
 const COPY = { path: '/cache/copy', sha256: 'c'.repeat(64), sizeBytes: 7 };
 
-it('nodes get the copy of an archive instead of its original, and label each image with its original digest', async () => {
+it('nodes get the copy of an archive instead of its original, and label images with original digests', async () => {
   const cluster = clusterOf(plainEntry);
   const shown = await planOn(new SimWorld(cluster, new VirtualClock()), loadedOf(cluster));
   const original = [...shown.artifacts.values()].find(({ name }) => name === 'images-node')!;

@@ -59,29 +59,13 @@ export function publishedFiles(
     versions.crictl,
     `crictl-v${versions.crictl}-linux-${architecture}.tar.gz`,
   );
-  const cni = of(
-    'containernetworking/plugins',
-    versions['cni-plugins'],
-    `cni-plugins-linux-${architecture}-v${versions['cni-plugins']}.tgz`,
-  );
+  const cniFile = `cni-plugins-linux-${architecture}-v${versions['cni-plugins']}.tgz`;
+  const cni = of('containernetworking/plugins', versions['cni-plugins'], cniFile);
   const age = of('FiloSottile/age', versions.age, `age-v${versions.age}-linux-${architecture}.tar.gz`);
   const inBin = ['containerd', 'containerd-shim-runc-v2', 'ctr'] as const;
-  const kubernetes = (['kubeadm', 'kubelet', 'kubectl'] as const).map((name): PublishedFile => {
-    const url = `${sites.kubernetes}/release/v${versions.kubernetes}/bin/linux/${architecture}/${name}`;
-    const sha256 = publishedDigest(name, versions.kubernetes, architecture);
-    return {
-      url,
-      version: versions.kubernetes,
-      sha256,
-      sumsUrl: `${url}.sha256`,
-      signedBy: KUBERNETES_SIGNER,
-      programs: { [name]: '' },
-      isArchive: false,
-    };
-  });
   const archive = { isArchive: true } as const;
   return [
-    ...kubernetes,
+    ...publishedKubernetes(versions.kubernetes, architecture, sites),
     {
       ...archive,
       ...known('containerd', build),
@@ -173,4 +157,24 @@ export function digestIn(sums: string, fileName: string): string | undefined {
   const found = isAlone ? only : lines.find(([, name = '']) => name.replace(/^\*?(\.\/)?/, '') === fileName);
   const digest = found?.[0]?.toLowerCase() ?? '';
   return DIGEST.test(digest) ? digest : undefined;
+}
+
+function publishedKubernetes(
+  version: string,
+  architecture: Architecture,
+  sites: UpstreamSites,
+): readonly PublishedFile[] {
+  return (['kubeadm', 'kubelet', 'kubectl'] as const).map((name): PublishedFile => {
+    const url = `${sites.kubernetes}/release/v${version}/bin/linux/${architecture}/${name}`;
+    const sha256 = publishedDigest(name, version, architecture);
+    return {
+      url,
+      version,
+      sha256,
+      sumsUrl: `${url}.sha256`,
+      signedBy: KUBERNETES_SIGNER,
+      programs: { [name]: '' },
+      isArchive: false,
+    };
+  });
 }

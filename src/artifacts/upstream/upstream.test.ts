@@ -77,7 +77,7 @@ describe('a mirror', () => {
 });
 
 describe('source upstream', () => {
-  it('gives all that machines of a cluster are given, each program as it was published, and asks nothing twice', async () => {
+  it('gives all that machines need, each program as it was published, and asks nothing twice', async () => {
     const found = await obtain(...clusterArtifacts);
     expect([...found.keys()].sort()).toEqual([...clusterArtifacts].sort());
     const text = async (name: ArtifactName): Promise<string> => readFile(found.get(name)?.path ?? '', 'utf8');

@@ -72,7 +72,7 @@ describe('an upgrade over two minor versions', () => {
     expect(stdout).toContain('next: fix the problems above. Then continue with kubewright apply\n');
   });
 
-  it('carries out only the first one with --until, because nobody has seen the new version on that worker yet', async () => {
+  it('carries out only the first one with --until, because that worker has not shown the new version', async () => {
     const { exitCode, stdout, calls } = await apply(['--yes', '--until', 'w-1']);
     expect({ exitCode, calls }).toEqual({ exitCode: 0, calls: ['read default', 'open', ...PLAN_RUN_CHECK, 'close'] });
     expect(stdout).toContain('next: kubewright apply   # upgrades the other workers, then continues with 1.37.2\n');

@@ -49,26 +49,12 @@ export function plannedWorld({
   carryOut = async () => ({}),
 }: PlannedWorld = {}): WorldLog {
   const calls: string[] = [];
-  const loaded = {
-    cluster: {
-      nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }],
-      wide: { network: { plugin }, endpoint: { port: 7443 }, addons: {} },
-    },
-    warnings,
-  } as unknown as LoadedCluster;
+  const loaded = loadedCluster(plugin, warnings);
   const json = planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts });
   const verbs: Partial<Verbs> = {
     clusterFile: async () => ({
       readClusterFile: async (path, _signal, options) => {
-        const edits = options?.edits ?? [];
-        if (edits.length > 0)
-          Object.assign(loaded, {
-            path: path ?? 'cluster.yaml',
-            edited: {
-              before: 'nodes:\n',
-              after: `nodes:\n${edits.map((edit) => `${JSON.stringify(edit)}\n`).join('')}`,
-            },
-          });
+        recordEdits(loaded, path, options?.edits ?? []);
         return called(`read ${path ?? 'default'}`, loaded);
       },
     }),
@@ -122,4 +108,25 @@ function finished(stepsRun: number): ApplyOutcome {
     traffic,
     journal: stepsRun === 0 ? undefined : '/journals/1.jsonl',
   };
+}
+
+function recordEdits(loaded: LoadedCluster, path: string | undefined, edits: readonly unknown[]): void {
+  if (edits.length > 0)
+    Object.assign(loaded, {
+      path: path ?? 'cluster.yaml',
+      edited: {
+        before: 'nodes:\n',
+        after: `nodes:\n${edits.map((edit) => `${JSON.stringify(edit)}\n`).join('')}`,
+      },
+    });
+}
+
+function loadedCluster(plugin: string, warnings: PlannedWorld['warnings']): LoadedCluster {
+  return {
+    cluster: {
+      nodes: [{ name: 'cp-1', address: { openFor: () => '10.0.0.11' } }],
+      wide: { network: { plugin }, endpoint: { port: 7443 }, addons: {} },
+    },
+    warnings,
+  } as unknown as LoadedCluster;
 }

@@ -16,8 +16,8 @@ const FIELDS =
 const NOW = `
 kw_file() {
   if [ -L "$1" ]; then printf 'link %s|' "$(readlink "$1")"
-  elif [ -f "$1" ]; then digest=$(exec sha256sum < "$1"); \
-printf 'file %s|%s' "$(stat -c '%a %U:%G' "$1")" "\${digest%% *}"
+  elif [ -f "$1" ]; then digest=$(exec sha256sum < "$1")
+    printf 'file %s|%s' "$(stat -c '%a %U:%G' "$1")" "\${digest%% *}"
   elif [ -d "$1" ]; then printf 'directory|'
   else printf 'absent|'
   fi
@@ -32,18 +32,18 @@ kw_all() {
 }
 kw_files() {
   set --
-  while IFS='|' read -r _what path; do if [ -L "$path" ] || [ -f "$path" ]; then \
-set -- "$@" "$path"; else kw_each "$path"; fi; done
+  while IFS='|' read -r _what path; do if [ -L "$path" ] || [ -f "$path" ]; then
+    set -- "$@" "$path"; else kw_each "$path"; fi; done
   [ "$#" -gt 0 ] || return 0
   all=$(kw_all "$@")
   if [ "$(printf %s "$all" | grep -ac '|')" = "$#" ]; then printf '%s\\n' "$all"; else kw_each "$@"; fi
 }
 kw_tree() {
-  if [ -d "$1" ]; then \
-printf '%s %s|' "$(find "$1/" -mindepth 1 | wc -l)" "$(stat -Lc '%a %U:%G' "$1")"; else printf 'absent|'; fi
+  if [ -d "$1" ]; then
+    printf '%s %s|' "$(find "$1/" -mindepth 1 | wc -l)" "$(stat -Lc '%a %U:%G' "$1")"; else printf 'absent|'; fi
 }
-kw_links() { for i in /sys/class/net/*; do i=\${i##*/}; \
-case $i in ${CLUSTER_LINKS}) printf '%s ' "$i";; esac; done; printf '|'; }
+kw_links() { for i in /sys/class/net/*; do i=\${i##*/}
+  case $i in ${CLUSTER_LINKS}) printf '%s ' "$i";; esac; done; printf '|'; }
 kw_now() {
   case $1 in
     tree) kw_tree "$2" ;;
@@ -54,8 +54,8 @@ kw_now() {
     chains) kw_chains; printf '|' ;;
     tables) kw_tables; printf '|' ;;
     package | module | cluster) printf '|' ;;
-    secret) state=$(kw_file "$2"); printf '%s|' "\${state%|*}"; \
-case $state in file*) [ ! -s ${SALT} ] || kw_sealed "$2" ;; esac ;;
+    secret) state=$(kw_file "$2"); printf '%s|' "\${state%|*}"
+      case $state in file*) [ ! -s ${SALT} ] || kw_sealed "$2" ;; esac ;;
     *) kw_file "$2" ;;
   esac
 }`.trim();

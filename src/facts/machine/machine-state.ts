@@ -37,8 +37,8 @@ const OWN_RICH_RULES =
 /** Shell that prints what `parseMachineState` reads. It changes nothing. */
 export const MACHINE_STATE = `${IS_UFW_ACTIVE} \
 && { echo 'active|ufw'; ${PRINT_UFW_RULES} | sed -n 's/^### tuple ### /ufw|/p'; }
-${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'; \
-firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; ${ZONED_RANGES} | sed 's/^/zoned|/'; }
+${IS_FIREWALLD_ACTIVE} && { echo 'active|firewalld'
+  firewall-cmd --list-all-policies | ${OWN_RICH_RULES}; ${ZONED_RANGES} | sed 's/^/zoned|/'; }
 [ -e ${SELINUX_MODE} ] && {
   printf 'selinux|%s\\n' "$(cat ${SELINUX_MODE})"
   ${HAS_SELINUX_MODULE} && [ -z "$(restorecon -inRv ${PROGRAMS_DIR})" ] && echo 'labelled|yes'

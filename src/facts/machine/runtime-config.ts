@@ -19,8 +19,8 @@ export interface RuntimeFile {
 
 /** Shell that prints `#PATH` for each file, followed by its table headers and the lines that set a `root`. */
 export const RUNTIME_CONFIG = `for f in ${CONTAINERD_CONFIG} ${DROP_INS_DIR}/*.toml; do
-  [ ! -f "$f" ] || { printf '#%s\\n' "$f"; \
-grep -E '^[[:space:]]*(\\[[^],]*\\]+[[:space:]]*(#.*)?$|root[[:space:]]*=)' "$f"; }
+  [ ! -f "$f" ] || { printf '#%s\\n' "$f"
+    grep -E '^[[:space:]]*(\\[[^],]*\\]+[[:space:]]*(#.*)?$|root[[:space:]]*=)' "$f"; }
 done`;
 
 const RUNTIME_TABLE = /^\s*\[.*\.containerd\.runtimes\.["']?([\w-]+)/;

@@ -54,8 +54,8 @@ wait $batch`,
 export function waitingFunctions({ seconds, secondsUnready }: PodViewPatience): string {
   return `is_silent() { grep -qxF -- "$1" "$d/silent"; }
 takes_none() { case "$1" in ${NODE_PRESSURES.map((pressure) => `*${pressure}*`).join('|')}) ;; *) return 1 ;; esac; }
-seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then \
-echo ${limit(secondsUnready)}; else echo ${limit(seconds)}; fi; }`;
+seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then
+  echo ${limit(secondsUnready)}; else echo ${limit(seconds)}; fi; }`;
 }
 
 /**

@@ -68,8 +68,8 @@ END
 && [ "$(date +%s)" -lt "$end" ] || { printf '%s\\n' "$why" >&2; exit 1; }
   if [ -z "$there" ]; then continue
   elif [ -z "$goes" ]; then
-    if [ "$asks" != ${quote(through)} ] && [ "$(age "$since")" -lt ${limit(LEFT_AFTER_SECONDS)} ]; then \
-printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}; fi
+    if [ "$asks" != ${quote(through)} ] && [ "$(age "$since")" -lt ${limit(LEFT_AFTER_SECONDS)} ]; then
+      printf '%s|%s|%s\\n' "$run" "$asks" "$since"; exit ${AT_WORK_EXIT}; fi
     ${deleteNamespaceOf('"$run"', '--wait=false')} > /dev/null || exit 1
   elif [ -n "$run" ] && [ "$troubles" = NamespaceDeletionDiscoveryFailure ] && [ "\${finalized:-}" != "$ns" ]; then
     finalized=$ns

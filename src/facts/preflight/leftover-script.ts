@@ -93,8 +93,8 @@ print "unitset|" f "|Environment=" word[i] }
  */
 const UNIT_FILES = `for d in $(systemctl show -p UnitPath --value); do \
 for u in ${command(...OWN_UNITS)}; do for f in "$d/$u" "$d/$u.d"/*.conf; do
-  if [ -L "$f" ] || [ -f "$f" ]; then \
-printf 'unitfile|%s|%s|%s\\n' "$u" "$f" "$(readlink "$f")"; [ ! -f "$f" ] || kw_settings "$f"; fi
+  if [ -L "$f" ] || [ -f "$f" ]; then
+    printf 'unitfile|%s|%s|%s\\n' "$u" "$f" "$(readlink "$f")"; [ ! -f "$f" ] || kw_settings "$f"; fi
 done; done; done`;
 
 /** Lines in `DIRECTORY/*.conf`, in all directories from which systemd reads configuration. */

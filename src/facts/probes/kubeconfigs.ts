@@ -14,8 +14,8 @@ export const VERIFICATION_KEYS = [
 
 /** Prints the certificate in a file that a kubeconfig names, as if the kubeconfig contained it in line 0. */
 const named = (key: string): string => `case "$lines" in *[!-]${key}:*)
-  c=$(head -c ${TEXT_LIMIT_BYTES} "$f" | sed -n 's/^[- ]*${key}: *//p' | head -n 1 | tr -d '"'); \
-[ -n "$c" ] && [ -f "$c" ] && printf '0:${key}-data: %s\\n' "$(${certificatesShell('"$c"')} | base64 -w0)";;
+  c=$(head -c ${TEXT_LIMIT_BYTES} "$f" | sed -n 's/^[- ]*${key}: *//p' | head -n 1 | tr -d '"')
+    [ -n "$c" ] && [ -f "$c" ] && printf '0:${key}-data: %s\\n' "$(${certificatesShell('"$c"')} | base64 -w0)";;
 esac`;
 
 /**

@@ -62,7 +62,7 @@ describe('the address that kubeadm noted for an API server', () => {
   });
 });
 
-it('gives words and proxy variables with their lines, and paths of the host with whether the kubelet makes them', () => {
+it('gives words and proxy variables with their lines, and host paths with whether the kubelet makes them', () => {
   const text = `apiVersion: v1
 kind: Pod
 metadata: { name: kube-scheduler }

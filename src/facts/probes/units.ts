@@ -9,14 +9,15 @@ const LINKED = ['enabled', 'disabled'];
  * disk. The links decide at the next boot. systemd repeats its first answer about them until it reloads all units.
  */
 export function unitsShell(units: readonly string[]): string {
-  return `${command(
+  const showUnits = command(
     'systemctl',
     'show',
     '--no-pager',
     '-p',
     'Id,LoadState,ActiveState,UnitFileState,MainPID',
     ...units,
-  )}; echo
+  );
+  return `${showUnits}; echo
 for f in ${command(...units)}; do
   state=disabled; for link in /etc/systemd/system/*.wants/"$f" /etc/systemd/system/*.requires/"$f"; do \
 [ ! -L "$link" ] || state=enabled; done

@@ -70,7 +70,8 @@ const OBJECTS = [
 export const JOB_CHECK: ScriptSection = {
   name: 'job',
   shell: `${OWN_API_SERVER}
-${command('printf', '%s\\n', ...OBJECTS.map((object) => JSON.stringify(object)))} | \
+${command('printf', '%s\\n', ...OBJECTS.map((object) => JSON.stringify(object)))} |
+  \
 ${kubectl(timeFlag('--request-timeout', CHECK_SECONDS), 'create', '--dry-run=server', '--validate=false', '-f', '-')} \
 > /dev/null 2> "$d/rejection" && exit 0
 grep -m 1 -A 5 -E '^(Error from server|The .* is invalid)' "$d/rejection" || { cat "$d/rejection" >&2; exit 1; }`,

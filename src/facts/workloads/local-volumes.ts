@@ -34,14 +34,18 @@ export function judgeLocalVolumes(volumes: readonly Volume[], { node, staying, u
       selectsNode(nodeTerms, node) && isOnDisk(volume, node) && !staying.some((other) => selectsNode(nodeTerms, other))
     );
   };
-  return volumes.filter(isLost).map(({ name, claim, path, nodeTerms }) => ({
-    effect: 'loses-data',
-    object: `volume ${name}`,
-    why: `the data of the claim ${claim} is only on ${node.name}${path === undefined ? '' : `, in ${path}`}. ${
+  return volumes.filter(isLost).map(({ name, claim, path, nodeTerms }) => {
+    const advice =
       nodeTerms === undefined
         ? 'Its pod finds it elsewhere only if all nodes share that directory'
-        : 'Copy it first. To start its pod with an empty volume, delete the claim afterwards'
-    }`,
-    needs: 'data-loss',
-  }));
+        : 'Copy it first. To start its pod with an empty volume, delete the claim afterwards';
+    return {
+      effect: 'loses-data',
+      object: `volume ${name}`,
+      why:
+        `the data of the claim ${claim} is only on ${node.name}` +
+        `${path === undefined ? '' : `, in ${path}`}. ${advice}`,
+      needs: 'data-loss',
+    };
+  });
 }

@@ -9,7 +9,7 @@ import type { VerifyInput } from '../verify/verify-input.ts';
 import type { BrokenCase } from './broken-case.ts';
 import { healthyInput } from './healthy-snapshot.ts';
 import { withMachine } from './preflight-bare.ts';
-import type { PreflightCase } from './preflight-cases.ts';
+import type { PreflightCase } from './preflight-case.ts';
 
 const ADDRESS = '10.0.0.100';
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;

@@ -141,28 +141,7 @@ function healthyHost(node: ExpectedNode): HostFacts {
   );
   return {
     identity: { hostname: node.name, machineId: node.name, productUuid: known(node.name), macs: {}, sshHostKeys: [] },
-    platform: {
-      ...{
-        osId: 'debian',
-        osLike: [],
-        osVersion: '12',
-        osName: 'Debian 12',
-        kernel: '6.1',
-        architecture: 'x86_64',
-        container: 'none',
-        cgroup: 'v2',
-        hasCapSysResource: true,
-      },
-      ...{
-        openFilesHardLimit: 1_048_576,
-        isSwapOn: false,
-        isResolvedActive: false,
-        kernelModules: [],
-        cpus: 2,
-        memoryBytes: 4e9,
-        bootId: node.name,
-      },
-    },
+    platform: platformOf(node),
     addresses: [{ interface: 'eth0', address: node.address, prefixLength: 24 }],
     files: {
       '/etc/hosts': textFile(HOSTS),
@@ -339,5 +318,26 @@ export function withCluster(change: Partial<ClusterFacts>): VerifyInput {
   return {
     ...healthyInput,
     snapshot: { ...healthyInput.snapshot, cluster: known({ ...healthyClusterFacts, ...change }) },
+  };
+}
+
+function platformOf(node: ExpectedNode): HostFacts['platform'] {
+  return {
+    osId: 'debian',
+    osLike: [],
+    osVersion: '12',
+    osName: 'Debian 12',
+    kernel: '6.1',
+    architecture: 'x86_64',
+    container: 'none',
+    cgroup: 'v2',
+    hasCapSysResource: true,
+    openFilesHardLimit: 1_048_576,
+    isSwapOn: false,
+    isResolvedActive: false,
+    kernelModules: [],
+    cpus: 2,
+    memoryBytes: 4e9,
+    bootId: node.name,
   };
 }

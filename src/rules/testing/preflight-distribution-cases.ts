@@ -4,7 +4,7 @@ import { preflightWith } from '../../facts/testing/recorded-preflight.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import type { PreflightInput } from '../preflight/preflight-input.ts';
 import { withMachine } from './preflight-bare.ts';
-import type { PreflightCase } from './preflight-cases.ts';
+import type { PreflightCase } from './preflight-case.ts';
 
 type Change = readonly [from: string, to: string];
 

@@ -3,7 +3,7 @@ import { known } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { PreflightInput } from '../preflight/preflight-input.ts';
 import { preflightNodes, readyHost, readyInput } from './preflight-bare.ts';
-import type { PreflightCase } from './preflight-cases.ts';
+import type { PreflightCase } from './preflight-case.ts';
 
 interface Network {
   readonly device?: string;

@@ -1,5 +1,5 @@
 import { plainLists } from '../../parts/testing/plain-parts.ts';
-import type { PreflightCase } from './preflight-cases.ts';
+import type { PreflightCase } from './preflight-case.ts';
 import { withMachine, withPreflight } from './preflight-bare.ts';
 
 /** A machine that prints these lines in addition to its recording. */

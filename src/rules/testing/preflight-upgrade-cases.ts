@@ -2,7 +2,7 @@ import type { UpgradeFacts } from '../../facts/upgrade/upgrade-facts.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { PreflightInput } from '../preflight/preflight-input.ts';
 import { preflightNodes, readyInput, withMachine } from './preflight-bare.ts';
-import type { PreflightCase } from './preflight-cases.ts';
+import type { PreflightCase } from './preflight-case.ts';
 import { healthyClusterFacts } from './healthy-snapshot.ts';
 
 const GIBIBYTE = 2 ** 30;

@@ -6,7 +6,7 @@ import type { VerifyInput } from '../verify/verify-input.ts';
 import type { BrokenCase } from './broken-case.ts';
 import { healthyInput, withHost } from './healthy-snapshot.ts';
 import { readyInput, withMachine } from './preflight-bare.ts';
-import type { PreflightCase } from './preflight-cases.ts';
+import type { PreflightCase } from './preflight-case.ts';
 
 const onWorker = (nodes: readonly ExpectedNode[], system: Partial<NodeSystem>): readonly ExpectedNode[] =>
   nodes.map((node) => (node.name === 'w-1' ? { ...node, system: { ...PLAIN_SYSTEM, ...system } } : node));

@@ -1,4 +1,5 @@
-// A client in a pod: ten times a second it asks for a name, an HTTP service and the API, each over a connection of its own. It prints a line for each failure, and every second a line of counts.
+// A client in a pod: ten times a second it asks for a name, an HTTP service and the API, each over a connection of its
+// own. It prints a line for each failure, and every second a line of counts.
 // A failure lists how far the request came, and whether the client itself stood still meanwhile.
 // With the path of a ConfigMap, it also patches that about three times a second.
 package main

@@ -152,7 +152,7 @@ describe('a cluster with a virtual address and single sign-on', () => {
     await awaitHolders(1);
   });
 
-  it('serves again within 10 s after the holder has lost its power, and leaves the address where it is then', async () => {
+  it('serves again within 10 s after the holder has lost its power, and the address then stays', async () => {
     const [holder] = await awaitHolders(1);
     const others = machines.filter((machine) => machine !== holder);
     const outageMs = await outageDuring('power cut', async () => {

@@ -88,7 +88,7 @@ describe("a cluster of kubeadm's whose endpoint is its first control plane", () 
       await offerName(story.operator, AFTERWARDS);
     });
 
-    it('kubectl fails on every machine, though two API servers serve; no new service is reached from any pod', async () => {
+    it('kubectl fails on every machine, though two API servers serve; no pod reaches a new service', async () => {
       expect(await operatorTry(story.operator, 'get', 'nodes')).toMatchObject({ isGood: true });
       const attempts = {
         ...Object.fromEntries(story.others.map((machine) => [machine.name, () => getNodes(machine)])),

@@ -8,7 +8,7 @@ import { isControlPlane } from '../../lab-support/shared-cluster.ts';
 
 const cluster = new EditedCluster();
 
-it('certs renew renews every control plane, and brings a worker back whose kubelet has an expired certificate', async () => {
+it('certs renew renews every control plane, and brings a worker back whose certificate has expired', async () => {
   const { machines, file: clusterFile } = cluster;
   const worker = machines.find((machine) => !isControlPlane(machine))!;
   const certificates = async (): Promise<CertificateListJson['certificates']> =>

@@ -60,7 +60,7 @@ describe('six machines that are not fit', () => {
 
   afterAll(() => clearLab(LAB));
 
-  it('are refused by one report that names every fault with its cause and what to do, and are as they were', async () => {
+  it('are refused by one report that names every fault with cause and fix, and are as they were', async () => {
     const seen = machines.filter(({ name }) => name !== 'w-1');
     const before = await Promise.all(seen.map(machineState));
     const { exitCode, stdout, seconds } = await kubewright(['apply', '--yes', '-f', clusterFile, '-o', 'json']);

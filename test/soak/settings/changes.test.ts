@@ -149,7 +149,7 @@ describe('changed settings of a running cluster', () => {
     ).not.toContain('k8s.example.com');
   });
 
-  it('certificates of one control plane that expire in 30 days are renewed, and only its components start again', async () => {
+  it('expiring certificates of one control plane are renewed, and only its components start again', async () => {
     const shortened = [
       `${KUBECTL} -n kube-system get configmap kubeadm-config ` +
         "-o jsonpath='{.data.ClusterConfiguration}' > /run/short.yaml",

@@ -51,8 +51,8 @@ const OF_MEMBER = [`${ETCD_DATA}/member`, `${OLD_ETCD_PKI}/ssl/ca-key.pem`];
 /** The switch goes last, because it keeps the unit from starting. */
 const REMOVE_ETCD_UNIT = `systemctl disable -q ${ETCD_UNIT} 2> /dev/null || :
 ${command('rm', '-f', ...OF_ETCD_UNIT)}
-if [ -z "$(find /lib/systemd/system /usr/lib/systemd/system -name ${ETCD_UNIT} 2> /dev/null)" ]; then \
-rm -f ${ETCD_SWITCH}; rmdir "$(dirname ${ETCD_SWITCH})" 2> /dev/null || :; fi`;
+if [ -z "$(find /lib/systemd/system /usr/lib/systemd/system -name ${ETCD_UNIT} 2> /dev/null)" ]; then
+  rm -f ${ETCD_SWITCH}; rmdir "$(dirname ${ETCD_SWITCH})" 2> /dev/null || :; fi`;
 
 /**
  * Writes the ledger again as if the machine had been bare. A later removal then deletes the old files with the new

@@ -93,8 +93,8 @@ export KW_NODE=${quote(node)}
 ${etcdManifestShell(config, image)}
 mv "$KW_IN/new" "$KW_IN/first"
 look
-if [ -n "$id" ] || [ -e ${ETCD_DATA}/member ] || [ -e ${ETCD_MANIFEST} ]; then \
-echo 'this node has an etcd member already, or its data or manifest'; exit ${DRIFTED_EXIT}; fi
+if [ -n "$id" ] || [ -e ${ETCD_DATA}/member ] || [ -e ${ETCD_MANIFEST} ]; then
+  echo 'this node has an etcd member already, or its data or manifest'; exit ${DRIFTED_EXIT}; fi
 ${REACHES_PEERS}
 (umask 077; mkdir -p ${ETCD_DATA}; : > ${ETCD_MOVE_MARK}); sync ${ETCD_MOVE_MARK} ${ADOPTION_DIR}
 said=

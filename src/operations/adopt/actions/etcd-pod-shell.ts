@@ -22,8 +22,8 @@ own_id() { ${etcdctl('endpoint', 'status', '-w', 'json')} 2> /dev/null \
 | sed -n 's/.*"member_id":\\([0-9]*\\).*/\\1/p'; }
 has_ended() { ! kw_pids etcd | grep -q . \
 && [ -z "$(crictl pods -q --state Ready --namespace '^kube-system$' --label component=etcd 2> /dev/null)" ]; }
-keep_draft() { (umask 077; cat "$KW_IN/new" > ${ETCD_DRAFT}); \
-kw_label ${ETCD_DRAFT}; sync ${ETCD_DRAFT}; rm -f "$KW_IN/new"; }
+keep_draft() { (umask 077; cat "$KW_IN/new" > ${ETCD_DRAFT})
+  kw_label ${ETCD_DRAFT}; sync ${ETCD_DRAFT}; rm -f "$KW_IN/new"; }
 last_words() { for c in $(crictl ps -a -q -l --name '^etcd$'); do \
 crictl logs --tail 3 "$c" 2>&1 | cut -c 1-400; done; }`;
 

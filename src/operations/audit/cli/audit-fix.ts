@@ -4,7 +4,6 @@ import type { PlanJson } from '../../../contract/plan.ts';
 import type { ReportJson, ReportSeverity } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { exitCodes } from '../../../errors/codes.ts';
-import { renderByHand } from './render-by-hand.ts';
 import { renderReport } from '../../../render/findings.ts';
 import { harmlessValue } from '../../../render/harmless.ts';
 import { renderPlan } from '../../../render/plan.ts';
@@ -14,6 +13,7 @@ import { exitWith, type CliContext } from '../../../cli/context.ts';
 import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
 import { say, show, type Words } from '../../../cli/terminal.ts';
 import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
+import type { Paint } from '../../../render/paint.ts';
 
 export interface FixFlags extends Omit<RunFlags, 'allow'> {
   readonly failOn: ReportSeverity;
@@ -81,4 +81,15 @@ function wordsOf({ report, byHand, ownValues }: PlannedRepair): Words<PlanJson> 
 function tellLeft({ terminal }: CliContext, report: ReportJson): void {
   if (terminal.format === 'json') terminal.stdout.write(`${visibleJson(report)}\n`);
   else show(terminal, report, (value, paint) => `\nfindings after the repair:\n\n${renderReport(value, paint)}`);
+}
+
+/** The manual steps that a plan of repairs leaves to the user. Empty if there are none, else ends with a newline. */
+function renderByHand(
+  byHand: readonly { readonly code: string; readonly steps: readonly string[] }[],
+  paint: Paint,
+): string {
+  if (byHand.length === 0) return '';
+  return (
+    `${paint.bold('manual steps')}\n` + byHand.map(({ code, steps }) => `  ${code}: ${steps.join('; ')}\n`).join('')
+  );
 }

@@ -3,7 +3,6 @@ import { checkAccessFiles } from '../../../app/fleet/check-access.ts';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { renderReport } from '../../../render/findings.ts';
-import { renderRule } from './render-rule.ts';
 import { command } from '../../../shell/quote.ts';
 import { auditFix, type FixFlags } from './audit-fix.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
@@ -13,6 +12,8 @@ import { sudoWords, type SudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import { sudoPasswordFor } from '../../../cli/run/sudo-password.ts';
 import { answer, say } from '../../../cli/terminal.ts';
 import { usersOf } from '../../../cli/run/with-fleet.ts';
+import type { RuleJson } from '../../../contract/rule.ts';
+import type { Paint } from '../../../render/paint.ts';
 
 export interface AuditFlags extends CommonFlags, FixFlags, SudoFlags {
   readonly host?: readonly NamedHost[];
@@ -102,5 +103,20 @@ async function openFor(
     cluster,
     { sudoPassword: await sudoPasswordFor(() => usersOf(cluster), sudo, context) },
     interruption.hardSignal,
+  );
+}
+
+/** The description of a rule for people. Ends with a newline. */
+function renderRule({ code, severity, grades, title, why, fix, isRepaired }: RuleJson, paint: Paint): string {
+  const grade = grades === undefined ? severity : `${severity}; ${grades}`;
+  return (
+    [
+      paint.bold(code),
+      `  ${title}`,
+      `  severity: ${grade}`,
+      `  why:      ${why}`,
+      `  fix:      ${fix}`,
+      `  --fix:    ${isRepaired ? 'repairs it' : 'only prints the manual steps'}`,
+    ].join('\n') + '\n'
   );
 }

@@ -199,7 +199,7 @@ esac`,
 
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('reads the cluster with the first kubeconfig that is taken, and the member by the etcdctl of its own image', () => {
+  it('reads the cluster with the first accepted kubeconfig, and the member by etcdctl of its image', () => {
     const fact = parseClusterView(run(), 'cp-1');
     expect(fact).toMatchObject({
       state: 'known',

@@ -49,8 +49,8 @@ const KEY = `if ! command -v openssl >/dev/null 2>&1; then printf '%s|no-openssl
 elif [ ! -f "$f" ]; then printf '%s|absent\\n' "$f"
 else
   if grep -qa 'PUBLIC KEY' "$f"; then set -- -pubin; else set -- -passin pass:; fi
-  if openssl pkey "$@" -in "$f" -pubout -outform DER > "$d/public" 2>/dev/null; then \
-sum=$(sha256sum < "$d/public"); printf '%s|%s\\n' "$f" "\${sum%% *}"; else printf '%s|unreadable\\n' "$f"; fi
+  if openssl pkey "$@" -in "$f" -pubout -outform DER > "$d/public" 2>/dev/null; then
+    sum=$(sha256sum < "$d/public"); printf '%s|%s\\n' "$f" "\${sum%% *}"; else printf '%s|unreadable\\n' "$f"; fi
 fi`;
 
 function kubeconfigWords({ kubeconfigs, kubeconfigDirectories }: InspectRequest): readonly string[] {
@@ -73,11 +73,12 @@ function files({ files: paths, digests }: InspectRequest): string {
     'if [ -f "$f" ]; then echo "file|$f"; elif [ -d "$f" ]; then ' +
       'echo "directory|$f"; elif [ -e "$f" ]; then echo "other|$f"; fi',
   );
-  return `${kinds}\n${each(
+  const printDigests = each(
     digests,
     '[ -f "$f" ] && [ "$(stat -L -c %s "$f")" -le 1048576 ] && ' +
       `printf 'digest|%s|%s\\n' "$f" "$(sha256sum < "$f" | cut -c1-64)"`,
-  )}`;
+  );
+  return `${kinds}\n${printDigests}`;
 }
 
 function environmentFiles(request: InspectRequest): string {

@@ -203,7 +203,7 @@ beforeAll(() => {
 afterAll(() => rmSync(root, { recursive: true }));
 
 describe('what runs', () => {
-  it('is read with its arguments and units; what runs in a network of its own, or in a pod from the API, is not', () => {
+  it('is read with its arguments and units; what runs in its own network, or in a pod from the API, is not', () => {
     expect(facts.processes.map(({ name, pid, unit }) => [name, pid, unit])).toEqual([
       ['kubelet', 10, 'kubelet.service'],
       ['kube-apiserver', 11, ''],

@@ -54,7 +54,7 @@ describe('one broken thing is found by name, and nothing else is reported', () =
   });
 });
 
-it('tells an address in a manifest that the kubelet has not taken beside what else of it does not run, each once', () => {
+it('tells an address in a manifest that the kubelet has not taken beside its other changes, each once', () => {
   const snapshot = broken((draft) => {
     const pod = manifest(draft, 'cp-2', 'kube-apiserver');
     const args = pod.args.map(({ text, line }) => ({

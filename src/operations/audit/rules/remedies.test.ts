@@ -29,7 +29,7 @@ it('an entry of a list goes, since kube-proxy does not start with an empty one',
   expect(repair).not.toHaveProperty('to');
 });
 
-it('members that advertise one address are mended by hand first: in the flags they would be one member three times', () => {
+it('members that advertise one address are mended by hand first: flags would name one member thrice', () => {
   const snapshot = broken((draft) => {
     for (const member of members(draft)) Object.assign(member, { clientURLs: ['https://10.88.210.11:2379'] });
     for (const node of ['cp-2', 'cp-3'])

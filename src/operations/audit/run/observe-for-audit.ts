@@ -2,16 +2,15 @@ import { compareVotes } from '../../../facts/decisions/authority-votes.ts';
 import type { AuditSnapshot, AuditedMachine } from '../facts/audit-snapshot.ts';
 import type { ClusterView } from '../facts/cluster-view.ts';
 import { isMachineAddress } from '../facts/machine-address.ts';
-import { addressesOfMachine, leadsOf, undialledAddresses } from '../facts/machines-of-cluster.ts';
+import { addressesOfMachine, leadsOf, undialledAddresses, nameOfMachine } from '../facts/machines-of-cluster.ts';
 import type { Host } from '../../../hosts/host.ts';
-import { unknown, type Fact } from '../../../plan/fact.ts';
+import { unknown, known, type Fact } from '../../../plan/fact.ts';
 import { toHostId, type HostId } from '../../../plan/plan.ts';
 import { splitWords } from '../../../rules/evidence/control-plane-doubts.ts';
 import { AwaitedMachines } from '../../../app/look/awaited-machines.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { confirmedBy } from './confirm-leads.ts';
 import { discoverMachine, inspectMachine, readClusterThrough, type Looked } from './look-at-machine.ts';
-import { nameOf } from './name-machines.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 
 /** Everything that an audit saw, and the connections to the machines. */
@@ -141,4 +140,26 @@ function named(looked: readonly Looked[], cluster: Fact<ClusterView>, reach: Aud
     fleet.set(toHostId(name), host);
   }
   return { snapshot: { machines: [...machines.values()], cluster }, fleet };
+}
+
+/**
+ * Name of the node that runs on a machine. If the machine was reached at a node's address, only that address counts.
+ * Its own list of addresses could otherwise claim the place of another node.
+ * `listed` contains the names in a cluster file. A machine of the file never gets the name of another one there.
+ */
+function nameOf(
+  { host: { target }, facts }: Pick<Looked, 'host' | 'facts'>,
+  cluster: Fact<ClusterView>,
+  listed: readonly string[],
+): string {
+  const nodes = cluster.state === 'known' ? cluster.value.nodes : {};
+  if (listed.includes(target.name) && target.name in nodes) return target.name;
+  const isNodes = Object.values(nodes).some(({ internalIPs }) => internalIPs.includes(target.address));
+  const addresses = [{ interface: '', address: target.address, prefixLength: 0 }];
+  const name = nameOfMachine(
+    facts.state === 'known' && isNodes ? known({ ...facts.value, addresses }) : facts,
+    target,
+    cluster,
+  );
+  return listed.includes(name) ? target.name : name;
 }

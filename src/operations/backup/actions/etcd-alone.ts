@@ -53,7 +53,7 @@ const FLAGS = command('sed', '-n', `s/^ *- *["']\\{0,1\\}\\(--[^"']*\\)["']\\{0,
  * Its program and its other flags are those of the static pod.
  */
 const FORCE = `systemctl start containerd
-mkdir "$work/image"; \
+mkdir "$work/image"
 ctr -n k8s.io images mount "$(sed -n 's/^ *image: *//p' ${MANIFEST} | head -n 1)" "$work/image" > /dev/null
 cd "$work"; ${FLAGS} > flags
 set --; while IFS= read -r flag; do set -- "$@" "$flag"; done < flags

@@ -95,7 +95,7 @@ describe('restore', () => {
     expect(calls).not.toContain('apply');
   });
 
-  it('reads the cluster file with the files of an uploaded backup, and tells them whether the plan will run', async () => {
+  it('reads the cluster file with files of an upload, and tells them whether the plan will run', async () => {
     expect(await run('--dry-run')).toMatchObject({ readers: [readUploaded], unpacked: ['preview'] });
     expect(await run('--yes', '--allow', 'restore=demo')).toMatchObject({ readers: [readUploaded], unpacked: ['run'] });
   });

@@ -1,10 +1,30 @@
-import { X509Certificate, createPrivateKey } from 'node:crypto';
+import { X509Certificate, createPrivateKey, createHash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupFileJson, BackupManifestJson } from '../../../contract/backup.ts';
 import { SNAPSHOT_PATH } from './back-up-cluster.ts';
 import { scratchFolder, type ScratchFolder } from './scratch-folder.ts';
-import { SnapshotHash } from './snapshot-hash.ts';
+
+const DIGEST_BYTES = 32;
+
+/** Checks the digest that etcd writes at the end of a snapshot: the sha256 of everything before it. */
+class SnapshotHash {
+  readonly #hash = createHash('sha256');
+  /** The last bytes so far, which may be the digest. */
+  #tail = Buffer.alloc(0);
+
+  update(chunk: Uint8Array): void {
+    const all = Buffer.concat([this.#tail, chunk]);
+    const end = Math.max(0, all.length - DIGEST_BYTES);
+    this.#hash.update(all.subarray(0, end));
+    this.#tail = Buffer.from(all.subarray(end));
+  }
+
+  /** Whether the bytes so far are a complete snapshot. */
+  isComplete(): boolean {
+    return this.#hash.digest().equals(this.#tail);
+  }
+}
 
 /** The CAs of a cluster: certificate and key. */
 const PAIRS = ['pki/ca', 'pki/front-proxy-ca', 'pki/etcd/ca'];

@@ -1,39 +1,9 @@
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { parse } from 'yaml';
+import { readFile, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { readClusterFile } from '../../../app/files/cluster-file.ts';
-import type { Verbs } from '../../../app/verbs.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
-
-type Files = Readonly<Record<string, string>>;
-
-const verbs: Partial<Verbs> = { import: () => import('../run/import-inventory.ts') };
-const HOSTS =
-  '[kube_control_plane]\ncp-1 ip=192.0.2.1 ansible_host=192.0.2.1\n[etcd]\ncp-1\n' +
-  '[kube_node]\nw-1 ip=192.0.2.2 ansible_host=192.0.2.2\n[all:vars]\nkube_version=v1.36.3\n';
-
-async function folderWith(files: Files): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'import-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(dirname(join(folder, name)), { recursive: true });
-    await writeFile(join(folder, name), text);
-  }
-  return folder;
-}
-
-async function imported(files: Files, source = 'hosts.ini') {
-  const folder = await folderWith(files);
-  const { exitCode, stdout, stderr } = await runOnBench(['import', join(folder, source), '--out', '-'], { verbs });
-  return {
-    exitCode,
-    text: stdout,
-    spec: (parse(stdout) as { readonly spec: Record<string, unknown> } | null)?.spec,
-    report: stderr.replaceAll(`${folder}/`, ''),
-  };
-}
+import { verbs, HOSTS, folderWith, imported, type Files } from '../testing/import-bench.ts';
 
 describe('import', () => {
   it('writes a file that kubewright accepts, and never replaces one', async () => {
@@ -191,120 +161,6 @@ describe('import', () => {
     });
     expect(report).toContain('note: skipped group_vars/all.yml, as Ansible does');
   });
-
-  it('writes the virtual address and the files of the control plane', async () => {
-    const { spec, text } = await imported({
-      'hosts.ini': HOSTS,
-      'group_vars/all.yml': [
-        '{ kube_vip_enabled: true, kube_vip_controlplane_enabled: true, ' +
-          'kube_vip_address: 192.0.2.100, loadbalancer_apiserver: { address: "{{ kube_vip_address }}" },',
-        'kubernetes_audit: true, audit_policy_custom_rules: "- level: None\\n  users: [a]", ' +
-          'kube_pod_security_use_default: true, kube_pod_security_default_enforce: restricted,',
-        'kube_scheduler_profiles: ' +
-          '[{ schedulerName: default-scheduler }, { schedulerName: packed }], kube_scheduler_extenders: [] }',
-      ].join('\n'),
-    });
-    expect(spec?.['endpoint']).toEqual({ virtualAddress: '192.0.2.100' });
-    const { wide } = (await readClusterFile('cluster.yaml', undefined, { text, secrets: true })).cluster;
-    expect(wide.files?.map((file) => parse(file.text ?? '') as unknown)).toMatchObject([
-      { plugins: [{ configuration: { defaults: { enforce: 'restricted', warn: 'restricted' } } }] },
-      { rules: [{ level: 'None', users: ['a'] }] },
-      { profiles: [{ schedulerName: 'default-scheduler' }, { schedulerName: 'packed' }] },
-    ]);
-  });
-
-  it('asks for the CA of an identity provider', async () => {
-    const { text } = await imported({
-      'hosts.ini': `${HOSTS}kube_oidc_auth=true\nkube_oidc_url=https://id.example.com\nkube_oidc_ca_file=/etc/ca.pem\n`,
-    });
-    expect(text).toMatch(/TODO: fill in oidcCA.*\n +oidcCA:\n/);
-  });
-
-  it('carries settings over, for all nodes or for one, and leaves out those that the loader rejects', async () => {
-    const { spec, report, text } = await imported({
-      'hosts.ini': HOSTS,
-      'group_vars/all.yml': [
-        'kube_kubeadm_apiserver_extra_args: { advertise-address: "{{ ip }}", max-requests-inflight: 800 }',
-        'kube_apiserver_enable_admission_plugins: [NodeRestriction, AlwaysPullImages]',
-        'supplementary_addresses_in_ssl_keys: [not a name, api.example.com]',
-        'loadbalancer_apiserver: { address: 192.0.2.100, port: 8443 }',
-        'containerd_registries_mirrors: [{ prefix: docker.io, mirrors: [{ host: "https://mirror.example.com" }] }]',
-        'http_proxy: http://proxy.example.com:3128',
-        'additional_no_proxy: a.example.com,b.example.com',
-        'system_memory_reserved: 1Gi',
-        'etcd_quota_backend_bytes: "4294967296"',
-      ].join('\n'),
-      'host_vars/w-1.yml':
-        'kubelet_max_pods: 50\nnode_labels: { rack: 7, kubernetes.io/os: linux }\nnode_taints: ["gpu=:NoSchedule"]',
-    });
-    expect(spec?.['controlPlane']).toEqual({
-      certSANs: ['api.example.com'],
-      apiServer: {
-        extraArgs: { 'enable-admission-plugins': 'NodeRestriction,AlwaysPullImages', 'max-requests-inflight': 800 },
-      },
-      etcd: { extraArgs: { 'quota-backend-bytes': '4294967296' } },
-    });
-    expect(spec).toMatchObject({
-      endpoint: { external: '192.0.2.100:8443' },
-      registries: { 'docker.io': { mirrors: ['https://mirror.example.com'] } },
-      proxy: { httpProxy: 'http://proxy.example.com:3128', noProxy: ['a.example.com', 'b.example.com'] },
-      kubelet: { config: { systemReserved: { memory: '1Gi' } } },
-      nodes: [
-        { name: 'cp-1' },
-        { labels: { rack: '7' }, taints: ['gpu=:NoSchedule'], kubelet: { config: { maxPods: 50 } } },
-      ],
-    });
-    expect(text).not.toContain('TODO');
-    for (const part of [
-      'extra_args (advertise-address)  group_vars/all.yml:1',
-      'ssl_keys (item 1)',
-      'node_labels (kubernetes.io/os)',
-    ])
-      expect(report).toContain(part);
-  });
-
-  it('carries over kernel settings, runtimes and data folders', async () => {
-    const { spec, report } = await imported({
-      'hosts.ini': HOSTS,
-      'group_vars/all.yml': [
-        'additional_sysctl: [{ name: vm.max_map_count, value: 262144 }, { name: vm.overcommit_memory, value: 2 }]',
-        'containerd_storage_dir: /data/containerd',
-        'containerd_extra_runtime_args: { device_ownership_from_security_context: true }',
-        'kube_network_node_prefix: 25',
-      ].join('\n'),
-      'host_vars/w-1.yml': [
-        'containerd_additional_runtimes: [{ name: nvidia, type: io.containerd.runc.v2, ' +
-          'engine: "", options: { BinaryName: /usr/bin/nvidia, Root: "", SystemdCgroup: "true" } }]',
-        'kubelet_custom_flags: [--root-dir=/data/kubelet, --v=4]',
-      ].join('\n'),
-    });
-    expect(spec?.['os']).toEqual({ sysctls: { 'vm.max_map_count': 262_144 } });
-    expect(spec).toMatchObject({
-      network: { nodePodPrefix: 25 },
-      containerd: {
-        dataDir: '/data/containerd',
-        config: expect.stringContaining('"device_ownership_from_security_context" = true'),
-      },
-      nodes: [
-        {},
-        {
-          kubelet: { dataDir: '/data/kubelet' },
-          containerd: { runtimes: { nvidia: { options: { BinaryName: '/usr/bin/nvidia', SystemdCgroup: true } } } },
-        },
-      ],
-    });
-    for (const part of ['additional_sysctl (vm.overcommit_memory)', 'kubelet_custom_flags (item 2)'])
-      expect(report).toContain(part);
-  });
-
-  it.each([
-    ['[bastion]\ngate ansible_host=198.51.100.1 ansible_port=2200 ansible_user=guard', 'guard@198.51.100.1:2200'],
-    ['ansible_ssh_common_args=-J ops@gate', 'ops@gate'],
-    ["ansible_ssh_common_args='-o ProxyJump=gate:2200'", 'gate:2200'],
-    ['ansible_ssh_extra_args=-o ProxyCommand="ssh -W %h:%p -q -p 2200 ops@gate"', 'ops@gate:2200'],
-  ])('finds the jump host in %s', async (lines, jump) =>
-    expect((await imported({ 'hosts.ini': `${HOSTS}${lines}` })).spec?.['ssh']).toEqual({ jump }),
-  );
 
   it('prints no secret', async () => {
     const { text, report, exitCode } = await imported(

@@ -18,8 +18,8 @@ kw_new_ca() {
 }
 kw_trust() {
   old=${CA_ROTATION_DIR}/old/$1.crt; new=${CA_ROTATION_DIR}/new/$1.crt; file=${PKI_DIR}/$1.crt
-  if [ ! -e "$old" ]; then (umask 077; mkdir -p "$(dirname "$old")"; cat "$file" > "$old.part"); \
-mv -f "$old.part" "$old"; fi
+  if [ ! -e "$old" ]; then (umask 077; mkdir -p "$(dirname "$old")"; cat "$file" > "$old.part")
+    mv -f "$old.part" "$old"; fi
   case $2 in both) cat "$old" "$new" ;; issued) cat "$new" "$old" ;; new) cat "$new" ;; esac > "$KW_IN/new"
   cmp -s "$KW_IN/new" "$file" || kw_rewrite "$file"
 }

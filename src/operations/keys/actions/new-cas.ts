@@ -26,11 +26,11 @@ printf '%s\\n' '[req]' distinguished_name=dn x509_extensions=ca \
 make() {
   [ ! -e "$new/$1.crt" ] || return 0
   old=$(openssl pkey -in "${PKI_DIR}/$1.key" -noout -text_pub)
-  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p'); \
-bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
+  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p')
+  bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
   umask 077; mkdir -p "$(dirname "$new/$1")"
-  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out "$new/$1.key"; \
-else openssl genrsa -out "$new/$1.key" "$bits" 2> /dev/null; fi
+  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out "$new/$1.key"
+  else openssl genrsa -out "$new/$1.key" "$bits" 2> /dev/null; fi
   openssl req -new -x509 -sha256 -days ${VALID_DAYS} -config "$KW_IN/openssl.cnf" \
 -subj "/CN=$2-$now" -key "$new/$1.key" -out "$new/$1.part"
   mv -f "$new/$1.part" "$new/$1.crt"

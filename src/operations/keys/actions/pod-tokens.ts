@@ -112,8 +112,7 @@ const TOKENS =
   '{{with .data}}{{with .token}}{{.}}{{end}}{{end}}{{"\\n"}}{{end}}';
 const WRITTEN_SECONDS = 120;
 
-const RENEW_SECRETS = `
-tokens() { ${kubectl(
+const LIST_TOKENS = kubectl(
   timeFlag('--request-timeout', 60),
   'get',
   'secrets',
@@ -121,7 +120,10 @@ tokens() { ${kubectl(
   '--field-selector=type=kubernetes.io/service-account-token',
   '-o',
   TOKENS,
-)}; }
+);
+
+const RENEW_SECRETS = `
+tokens() { ${LIST_TOKENS}; }
 late() { # prints Secrets with an old token, or without any
   tokens > "$KW_IN/tokens" || return 1
   while read -r namespace name token; do

@@ -29,8 +29,7 @@ function patch(namespace: string, name: string, files: string): string {
 /** Joining nodes read it. The controller manager signs it again for each bootstrap token. */
 const CLUSTER_INFO = ['kube-public', 'cluster-info'] as const;
 
-const PUBLISH = `
-${kubectl(
+const READ_CLUSTER_INFO = kubectl(
   'get',
   '-n',
   CLUSTER_INFO[0],
@@ -39,7 +38,10 @@ ${kubectl(
   '--ignore-not-found',
   '-o',
   'go-template={{.data.kubeconfig}}',
-)} > "$KW_IN/published"
+);
+
+const PUBLISH = `
+${READ_CLUSTER_INFO} > "$KW_IN/published"
 if [ -s "$KW_IN/published" ]; then
   sed "s|certificate-authority-data: .*|certificate-authority-data: \
 $(base64 -w0 < ${CLUSTER_CA})|" "$KW_IN/published" > "$KW_IN/kubeconfig"

@@ -48,11 +48,11 @@ export interface ControllersRestartedAction {
 const MAKE = `
 if [ ! -e ${NEW_SA_PUBLIC_KEY} ]; then
   old=$(openssl pkey -in ${SA_KEY} -noout -text_pub)
-  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p'); \
-bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
+  curve=$(printf '%s\\n' "$old" | sed -n 's/^ASN1 OID: //p')
+  bits=$(printf '%s\\n' "$old" | sed -n 's/.*Public-Key: (\\([0-9]*\\) bit.*/\\1/p')
   umask 077; mkdir -p ${SA_ROTATION_DIR}
-  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out ${NEW_SA_KEY}; \
-else openssl genrsa -out ${NEW_SA_KEY} "$bits" 2> /dev/null; fi
+  if [ -n "$curve" ]; then openssl ecparam -name "$curve" -genkey -noout -out ${NEW_SA_KEY}
+  else openssl genrsa -out ${NEW_SA_KEY} "$bits" 2> /dev/null; fi
   openssl pkey -in ${NEW_SA_KEY} -pubout -out ${NEW_SA_PUBLIC_KEY}.part
   mv -f ${NEW_SA_PUBLIC_KEY}.part ${NEW_SA_PUBLIC_KEY}
 fi`.trim();

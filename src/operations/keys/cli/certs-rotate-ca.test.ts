@@ -52,7 +52,7 @@ describe('certs rotate-ca', () => {
     }
   });
 
-  it('says before the run which pods and kubeconfigs it leaves to others, and how to get a new one afterwards', async () => {
+  it('says before the run which pods and kubeconfigs it leaves to others, and how to get a new one', async () => {
     const world = worldWith();
     const { exitCode, stdout, stderr } = await run(world, '--yes', '--allow', 'rotate-ca=demo', '-f', 'prod.yaml');
     expect({ exitCode, prepares: world.prepares }).toEqual({ exitCode: 0, prepares: [false] });

@@ -98,8 +98,8 @@ is_back() {
   tell "$why"; return 1
 }
 kw_pause=2 kw_until ${READY_SECONDS} ${quote(`${node} to be Ready after its reboot`)} is_back || {
-  { tail -n 1 "$KW_IN/errors"; \
-journalctl -b -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}' | tail -n 2; } | cut -c 1-500
+  { tail -n 1 "$KW_IN/errors"
+    journalctl -b -u kubelet --no-pager -o cat -n 200 2>&1 | grep -E '^[EF][0-9]{4}' | tail -n 2; } | cut -c 1-500
   printf 'the last wait was for %s\\n' "$why"; exit 1
 }`;
 }

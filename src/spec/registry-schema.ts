@@ -1,0 +1,50 @@
+import { z } from 'zod';
+import { isMirrorUrl, isNoProxyEntry, isProxyUrl, isRegistryUser } from './url-forms.ts';
+import { secret } from './secret-schema.ts';
+import { registryCaSchema } from './system-schema.ts';
+import { form } from './value-schemas.ts';
+
+export const proxy = z.strictObject({
+  httpProxy: form('proxy-url-invalid', isProxyUrl).optional().describe('URL of the proxy for http'),
+  httpsProxy: form('proxy-url-invalid', isProxyUrl).optional().describe('URL of the proxy for https'),
+  noProxy: z
+    .array(form('no-proxy-invalid', isNoProxyEntry))
+    .default([])
+    .describe(
+      'names, domains, addresses and ranges that nodes reach without the proxy. kubewright adds those of the cluster',
+    ),
+});
+
+export const registry = z.strictObject({
+  mirrors: z
+    .array(form('mirror-url-invalid', isMirrorUrl))
+    .default([])
+    .describe(
+      'URLs of mirrors, which nodes try in this order before the registry itself. ' +
+        'A URL with a path must be the root of the API, so it contains /v2',
+    ),
+  ca: registryCaSchema,
+  credentials: z
+    .strictObject({
+      username: form('registry-user-invalid', isRegistryUser).describe('user name for the login'),
+      password: secret.describe('password or access token: { fromFile: PATH } or { fromEnv: NAME }'),
+    })
+    .optional()
+    .describe('login of every node for this registry, also if it is the mirror of another one'),
+});
+
+export const distribution = z.strictObject({
+  mode: z
+    .enum(['push', 'pull'])
+    .default('push')
+    .describe(
+      'push: your workstation sends programs and images to the nodes. ' +
+        'pull: each node downloads them itself, and uses only files with the planned digest',
+    ),
+  mirror: form('mirror-url-invalid', isMirrorUrl)
+    .optional()
+    .describe(
+      'with pull: URL of a mirror for programs, with the paths of dl.k8s.io and github.com below it. ' +
+        'For images, use spec.registries',
+    ),
+});

@@ -1,0 +1,71 @@
+import { error, form, warning } from './problem-code-entry.ts';
+
+/** The part of `problemCodes` for the operating system and the runtime. */
+export const systemProblemCodes = {
+  'package-invalid': form(
+    'is not the name of a package',
+    'kubewright passes it to apt or dnf',
+    'the name without a version, like open-iscsi',
+  ),
+  'module-invalid': form(
+    'is not the name of a kernel module',
+    'kubewright passes it to modprobe',
+    'the name without parameters, like iscsi_tcp',
+  ),
+  'sysctl-invalid': form(
+    'is not the name of a kernel setting',
+    'it names a file below /proc/sys',
+    'parts with dots between them, like vm.max_map_count',
+  ),
+  'sysctl-value-invalid': form(
+    'is not the value of a kernel setting',
+    'it becomes one line of a file in sysctl.d',
+    'a whole number with up to 15 digits, or one line of text in quotes',
+  ),
+  'sysctl-managed': error(
+    'a kernel setting has another value than a node needs',
+    'the value would not last',
+    'remove it',
+  ),
+  'sysctl-of-kube-proxy': warning(
+    'kube-proxy also sets this kernel setting',
+    'the two would overwrite each other',
+    'write it under spec.kubeProxy.config.conntrack',
+  ),
+  'runtime-name-invalid': form(
+    'is not an RFC 1123 label',
+    'a RuntimeClass names the runtime as its handler',
+    'lower-case letters, digits and "-", like nvidia',
+  ),
+  'containerd-config-invalid': error(
+    'the settings of containerd are not TOML',
+    'containerd would not start',
+    'correct the text',
+  ),
+  'containerd-config-version': error(
+    'the settings of containerd are for another version of its configuration',
+    'containerd would ignore them',
+    'use the plugins io.containerd.cri.v1.runtime and io.containerd.cri.v1.images. ' +
+      'containerd config default prints their settings',
+  ),
+  'containerd-config-managed': error(
+    'the settings of containerd contain one that kubewright sets',
+    'the node relies on its value',
+    'remove it',
+  ),
+  'data-dir-invalid': form(
+    'is not a plain absolute path',
+    'unit files and the table of mounts contain it',
+    'letters, digits, "_", "." and "-", like /data/containerd',
+  ),
+  'data-dir-taken': error(
+    'a data folder overlaps a folder with another purpose',
+    'the program deletes files there, and reset empties it',
+    'a folder of its own, like /data/containerd',
+  ),
+  'ca-invalid': form(
+    'contains no readable certificate',
+    'containerd would pull nothing from the registry',
+    'the lines from BEGIN CERTIFICATE to END CERTIFICATE, below ca: |',
+  ),
+} as const;
