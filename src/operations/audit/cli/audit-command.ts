@@ -7,7 +7,7 @@ import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import type { Propose } from '../../../cli/completion/proposals.ts';
 
 /** Codes of the audit's rules. */
-export const proposeRuleCodes: Propose = async function () {
+const proposeRuleCodes: Propose = async function () {
   return (await this.verbs.audit()).ruleCodes();
 };
 
