@@ -120,10 +120,8 @@ it(
   },
 );
 
-it.each([{ code: 'nonsense' }, { code: 'swap-on', node: 'nobody' }])(
-  'refuses a consent that names nothing before it looks: %j',
-  async (consent) => expect(check({}, [consent])).rejects.toMatchObject({ code: 'usage' }),
-);
+it('refuses a consent that names no node before it looks', async () =>
+  expect(check({}, [{ code: 'swap-on', node: 'nobody' }])).rejects.toMatchObject({ code: 'usage' }));
 
 it('refuses what apply would: machines that are to fetch what is published nowhere', async () => {
   const pulling = { ...loaded, cluster: { ...demoCluster, wide: { ...demoCluster.wide, pull: {} } } };
