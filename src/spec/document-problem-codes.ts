@@ -1,4 +1,4 @@
-import { error } from './problem-code-entry.ts';
+import { error, warning } from './problem-code-entry.ts';
 
 /** The part of `problemCodes` for YAML, keys and types. */
 export const documentProblemCodes = {
@@ -55,6 +55,11 @@ export const documentProblemCodes = {
     'a number, a boolean or an empty value is at a place for text',
     'YAML reads text of this form as another type, and digits may be lost',
     'put it in quotes',
+  ),
+  'value-ambiguous': warning(
+    'a value such as no or 0644 means something else in files of Helm and Kubernetes',
+    'the cluster file is YAML 1.2, and they read YAML 1.1. A chart takes the text "no" as true',
+    'write true, false or a decimal number, or put the text in quotes',
   ),
   'interpolation-refused': error(
     'a value contains a variable or a template',

@@ -16,6 +16,7 @@ import { issuesOf, schemaFindings } from './schema-findings.ts';
 import { clusterFileSchema, type ClusterFile } from './schema.ts';
 import { isWritten, locate, type LocatedDocument } from './yaml-document.ts';
 import { readFiles, type ReadFile } from './files/read-files.ts';
+import { ambiguousValues } from './ambiguous-values.ts';
 
 const SSH_FILES = ['identityFile', 'knownHostsFile'] as const;
 export type SshFile = (typeof SSH_FILES)[number];
@@ -66,7 +67,11 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
     written,
     isRefused: (path: DocumentPath) => refused.has(formatPath(path)),
   };
-  const findings = [...told, ...allChecks.flatMap((check) => check(right, context))];
+  const findings = [
+    ...told,
+    ...ambiguousValues(located.document.contents),
+    ...allChecks.flatMap((check) => check(right, context)),
+  ];
   const problems = sortProblems([...read.problems, ...findings.map((finding) => withPlace(finding, located))]);
   if (!parsed.success || problems.some(isError)) return { ok: false, problems };
   const { cluster, findings: ofFiles } = withFiles(

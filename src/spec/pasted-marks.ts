@@ -73,3 +73,8 @@ export function pastedMarks(text: string, { file, lines }: TextPlace): readonly 
     return [toProblem({ code: 'yaml-pasted', path: [], message, fix }, file, positionOf(lines, offset))];
   });
 }
+
+/** Words for such a character in one line, if it has one. */
+export function firstPastedMark(line: string): string | undefined {
+  return MARKS.find(({ pattern }) => line.search(pattern) !== -1)?.what;
+}

@@ -65,6 +65,16 @@ export function formatProblem(problem: Problem): readonly string[] {
   return [`${file}:${line}:${column}: ${severity}: ${message} [${code}]`, `  why: ${why}`, `  fix: ${fix}`];
 }
 
+const MOST_SHOWN = 50;
+
+/** The lines of the first problems, and the number of the others. Warnings never take the place of errors. */
+export function formatProblems(problems: readonly Problem[]): readonly string[] {
+  if (problems.length <= MOST_SHOWN) return problems.flatMap(formatProblem);
+  const errorsFirst = [...problems.filter(isError), ...problems.filter((problem) => !isError(problem))];
+  const shown = sortProblems(errorsFirst.slice(0, MOST_SHOWN));
+  return [...shown.flatMap(formatProblem), `and ${problems.length - MOST_SHOWN} more`];
+}
+
 /** The error of a command whose cluster file is not valid (exit code 3). */
 export function clusterFileError(problems: readonly Problem[]): AppError {
   const count = problems.filter(isError).length;
@@ -72,6 +82,6 @@ export function clusterFileError(problems: readonly Problem[]): AppError {
   return new AppError(
     'cluster-file-invalid',
     `cluster file ${file} has ${count === 1 ? 'a problem' : `${count} problems`}`,
-    { details: problems.flatMap(formatProblem) },
+    { details: formatProblems(problems) },
   );
 }

@@ -4,8 +4,8 @@ import type { Problem } from './problem.ts';
 import { expandAliases } from './yaml-aliases.ts';
 import { parseYaml, withLineFeeds, type LocatedDocument, type ParsedYaml, type YamlDocument } from './yaml-document.ts';
 import { refusedNodes, syntaxProblems, textProblem, type TextPlace } from './yaml-problems.ts';
+import { INPUT_LIMITS } from '../util/input-limits.ts';
 
-const LARGEST_BYTES = 1024 * 1024;
 const BYTE_ORDER_MARK = '\uFEFF';
 
 /** The only document in a text as a plain tree, or problems if the whole YAML is rejected. */
@@ -15,7 +15,7 @@ export type ReadDocument =
 
 export function readDocument(text: string, file: string): ReadDocument {
   const sizeBytes = Buffer.byteLength(text);
-  if (sizeBytes > LARGEST_BYTES)
+  if (sizeBytes > INPUT_LIMITS.clusterFile)
     return {
       problems: [
         textProblem('file-too-large', { file, lines: parseYaml('').lines }, 0, `the file has ${sizeBytes} bytes`),

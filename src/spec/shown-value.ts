@@ -1,4 +1,5 @@
 import { secretPatterns } from '../util/secret-patterns.ts';
+import { withoutLogin } from '../util/without-login.ts';
 
 const LONGEST = 60;
 
@@ -18,5 +19,6 @@ export function shown(value: unknown): string {
 function shownText(value: string): string {
   const secret = secretIn(value);
   if (secret !== undefined) return `(${secret}, not shown)`;
-  return JSON.stringify(value.length > LONGEST ? `${value.slice(0, LONGEST)}...` : value);
+  const text = withoutLogin(value);
+  return JSON.stringify(text.length > LONGEST ? `${text.slice(0, LONGEST)}...` : text);
 }

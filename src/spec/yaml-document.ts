@@ -1,5 +1,6 @@
 import {
   Composer,
+  Lexer,
   LineCounter,
   isMap,
   isNode,
@@ -40,9 +41,9 @@ export interface ParsedYaml {
  * Parses all documents of a text, each with its own errors. Never throws.
  * Duplicate keys are checked elsewhere, because the parser's check takes quadratic time.
  */
-export function parseYaml(text: string): ParsedYaml {
+export function parseYaml(text: string, lexer: Pick<Lexer, 'lex'> = new Lexer()): ParsedYaml {
   const lines = new LineCounter();
-  const read = tokensOf(text, lines.addNewLine);
+  const read = tokensOf(text, lines.addNewLine, lexer);
   if ('tooDeepAt' in read) return { documents: [], lines, tooDeepAt: read.tooDeepAt };
   const composer = new Composer<ParsedNode, true>({
     version: '1.2',

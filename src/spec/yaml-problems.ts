@@ -56,7 +56,7 @@ export function syntaxProblems(document: YamlDocument, place: TextPlace): readon
 export function refusedNodes(document: YamlDocument, place: TextPlace): readonly Problem[] {
   const problems: Problem[] = [];
   visit(document, (_key, node, parents) => {
-    if (isMap(node)) problems.push(...refusedKeys(node, place));
+    if (isMap(node)) for (const problem of refusedKeys(node, place)) problems.push(problem);
     if (!isNode(node)) return;
     const found = refusedNode(node, (code, message) => textProblem(code, place, node.range?.[0] ?? 0, message));
     problems.push(

@@ -1,4 +1,4 @@
-import { Lexer, Parser, type CST } from 'yaml';
+import { Parser, type CST, type Lexer } from 'yaml';
 
 /** Maximum depth of maps and lists. A cluster file has six levels, and a kubelet setting in it has a few more. */
 export const DEEPEST = 64;
@@ -10,11 +10,11 @@ export type Tokens = { readonly tokens: readonly CST.Token[] } | { readonly tooD
  * text, because the composer is recursive. A hundred thousand brackets would end the whole process there (yaml 2.9,
  * Node 20), not only the call.
  */
-export function tokensOf(text: string, onNewLine: (offset: number) => void): Tokens {
+export function tokensOf(text: string, onNewLine: (offset: number) => void, lexer: Pick<Lexer, 'lex'>): Tokens {
   const parser = new Parser(onNewLine);
   const tokens: CST.Token[] = [];
   onNewLine(0);
-  for (const lexeme of new Lexer().lex(text)) {
+  for (const lexeme of lexer.lex(text)) {
     tokens.push(...parser.next(lexeme));
     if (parser.stack.length > DEEPEST) return { tooDeepAt: parser.offset };
   }

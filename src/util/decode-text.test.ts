@@ -14,6 +14,8 @@ it.each([
   ['UTF-16, the other way round', marked([0xfe, 0xff], swapped)],
   ['UTF-16 without a mark', wide],
   ['the same, the other way round', swapped],
-])('reads %s', (_what, bytes) => expect(decodeText(bytes)).toBe(TEXT));
+])('reads %s', (_what, bytes) => expect(decodeText(bytes)).toEqual({ text: TEXT }));
 
-it.each(['', 'x', '\0\0'])('leaves %j as it is', (text) => expect(decodeText(Buffer.from(text))).toBe(text));
+it.each(['', 'x', '\0\0', 'a\0bcdefg', '\uFFFD'])('leaves %j as it is', (text) =>
+  expect(decodeText(Buffer.from(text))).toEqual({ text }),
+);

@@ -5,7 +5,7 @@ import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
 import { invalidAddon } from './addon-error.ts';
-import { sourceFiles, valuesFiles, type Files } from './local-files.ts';
+import { sourceFiles, valuesFiles, wholeChartFolder, type Files } from './local-files.ts';
 import { hasRoundedNumber, parseDocuments } from './parse-objects.ts';
 
 /** A chart or a file that is not on the workstation. With a lock, its digest is known without its bytes. */
@@ -25,6 +25,8 @@ export interface AddonInputs {
    * The same on every workstation. It leaves out the secret values, because anybody could try to guess them from it.
    */
   readonly digest: string;
+  /** The digest in records of earlier versions, which also counted the files that `.helmignore` excludes. */
+  readonly earlierDigest?: string;
 }
 
 /** Reads the files and the secrets of an entry. Starts no program. Throws `addon-invalid`. */
@@ -39,28 +41,38 @@ export async function readInputs(entry: AddonSpec, remote: Remote | undefined): 
     path,
     value: secretOf(source, `the value ${dottedPath(path)} of ${name}`, 'any text'),
   }));
-  const content =
+  const contentOf = (counted: Files): unknown =>
     from.at === 'local'
-      ? [...files].map(([path, bytes]) => [relative(from.path, path), sha256(bytes)])
+      ? [...counted].map(([path, bytes]) => [relative(from.path, path), sha256(bytes)])
       : from.at === 'preset'
         ? from.objects
         : remote?.sha256;
-  const digest = sha256(
-    canonicalJson({
-      type,
-      namespace,
-      content,
-      values,
-      secrets: secrets.map(({ path }) => path),
-      ignored,
-      isPrivileged,
-    }),
-  ).slice(0, 16);
-  return { entry, files, remote, values, secrets, digest };
+  const digestOf = (counted: Files): string =>
+    sha256(
+      canonicalJson({
+        type,
+        namespace,
+        content: contentOf(counted),
+        values,
+        secrets: secrets.map(({ path }) => path),
+        ignored,
+        isPrivileged,
+      }),
+    ).slice(0, 16);
+  const whole = await wholeChartFolder(entry);
+  return {
+    entry,
+    files,
+    remote,
+    values,
+    secrets,
+    digest: digestOf(files),
+    ...(whole && { earlierDigest: digestOf(whole) }),
+  };
 }
 
 function valuesIn(addon: string, file: string, bytes: Buffer): Values {
-  const documents = parseDocuments(bytes.toString('utf8'), { addon, file });
+  const documents = parseDocuments(bytes, { addon, file });
   if (!documents.every(isMap)) throw invalidAddon(addon, `${file} is not a map of values`);
   return documents.reduce(merged, {});
 }

@@ -62,7 +62,7 @@ function stateOf(
       : ['upgrade', 'a release of this name exists already'];
   if (record.digest === '')
     return [record.objects.length === 0 ? 'install' : 'upgrade', 'its last change did not finish'];
-  if (record.digest !== digest) return ['upgrade', 'its files or values have changed'];
+  if (![digest, inputs.earlierDigest].includes(record.digest)) return ['upgrade', 'its files or values have changed'];
   if (entry.type === 'chart') {
     if (release === undefined) return ['repair', 'somebody has uninstalled its release'];
     if (!release.isOwn) return ['repair', `somebody else has made revision ${release.revision} of its release`];

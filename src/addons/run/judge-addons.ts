@@ -95,14 +95,11 @@ function needsOf({ inputs: { entry }, rendering }: Prepared, all: readonly Prepa
 }
 
 /** For settings that change no object. */
-function noteOf({ inputs: { entry, digest }, record, about, why }: Prepared): readonly Verdict[] {
+function noteOf({ inputs: { entry, digest, earlierDigest }, record, about, why }: Prepared): readonly Verdict[] {
   const settings = ({ needs, isNetwork, isBootstrapOnly, pinned }: Prepared['about']): string =>
     canonicalJson({ needs, isNetwork, isBootstrapOnly, pinned });
-  if (record !== undefined && settings(record.about) === settings(about)) return [];
-  return [
-    plainVerdict(
-      { operation: 'note', name: entry.name, about, digest: record?.digest ?? digest, needs: [], released: [] },
-      why,
-    ),
-  ];
+  // With the earlier digest in the record, the next change of an ignored file would cause an upgrade.
+  const noted = record === undefined || record.digest === earlierDigest ? digest : record.digest;
+  if (record?.digest === noted && settings(record.about) === settings(about)) return [];
+  return [plainVerdict({ operation: 'note', name: entry.name, about, digest: noted, needs: [], released: [] }, why)];
 }

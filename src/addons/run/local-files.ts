@@ -1,19 +1,19 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { AddonSpec } from '../../model/addon-spec.ts';
 import { below, isMap, itemsOf, textOf } from '../../model/api-object.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { invalidAddon } from './addon-error.ts';
 import { parseDocuments } from './parse-objects.ts';
+import { INPUT_LIMITS, limitWords } from '../../util/input-limits.ts';
+import { HELM_IGNORE, ignoredByHelm } from './helm-ignore.ts';
 
 /** By absolute path, in the order of the paths. */
 export type Files = ReadonlyMap<string, Buffer>;
 
 export const KUSTOMIZATIONS = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 const MANIFEST = /\.(ya?ml|json)$/;
-/** Far above any chart. More means that the path names another folder. */
-const LARGEST_BYTES = 64 * 1024 * 1024;
 
 /** Reads files and folders, and follows links. Throws `addon-invalid`. */
 class Reader {
@@ -32,13 +32,13 @@ class Reader {
   /** `takes` chooses among the entries of folders. `above`: the real paths of the folders that lead here. */
   async add(
     path: string,
-    takes: (name: string, isFolder: boolean) => boolean,
+    takes: (path: string, isFolder: boolean) => boolean,
     above: readonly string[] = [],
   ): Promise<void> {
     // Editors leave hidden links that lead nowhere.
-    if (above.length > 0 && !takes(basename(path), true) && !takes(basename(path), false)) return;
+    if (above.length > 0 && !takes(path, true) && !takes(path, false)) return;
     const found = await this.#attempt(path, () => stat(path));
-    if (above.length > 0 && !takes(basename(path), found.isDirectory())) return;
+    if (above.length > 0 && !takes(path, found.isDirectory())) return;
     if (found.isDirectory()) {
       const real = await realpath(path);
       if (above.includes(real)) throw invalidAddon(this.#addon, `${path} is a link to a folder above it`);
@@ -48,7 +48,8 @@ class Reader {
     }
     if (!found.isFile()) throw invalidAddon(this.#addon, `${path} is not a regular file`);
     this.#sizeBytes += found.size;
-    if (this.#sizeBytes > LARGEST_BYTES) throw invalidAddon(this.#addon, `its files have more than 64 MiB, at ${path}`);
+    if (this.#sizeBytes > INPUT_LIMITS.addon)
+      throw invalidAddon(this.#addon, `its files have more than ${limitWords(INPUT_LIMITS.addon)}, at ${path}`);
     this.#files.set(path, await this.#attempt(path, () => readFile(path)));
   }
 
@@ -56,7 +57,7 @@ class Reader {
   async addKustomization(file: string): Promise<void> {
     if (this.#files.has(file)) return;
     await this.add(file, () => true);
-    const [document] = parseDocuments(this.#files.get(file)?.toString('utf8') ?? '', { addon: this.#addon, file });
+    const [document] = parseDocuments(this.#files.get(file) ?? '', { addon: this.#addon, file });
     const parts = ['resources', 'bases', 'components'].flatMap((key) => itemsOf(below(document, key)).map(textOf));
     for (const text of textsIn(document)) {
       const path = resolve(dirname(file), text.slice(text.indexOf('=') + 1));
@@ -88,14 +89,42 @@ export async function kustomizationIn(folder: string): Promise<string | undefine
   return name && join(folder, name);
 }
 
-/** The files of a local chart or of local manifests. Empty for other sources. */
+const isClutter = (path: string): boolean => ['.git', '.DS_Store'].includes(basename(path));
+
+async function chartFiles(addon: string, chart: string): Promise<Files> {
+  const reader = new Reader(addon);
+  const rules = join(chart, HELM_IGNORE);
+  if ((await stat(rules).catch(() => undefined)) !== undefined) await reader.add(rules, () => false);
+  // Helm takes these bytes as they are.
+  const isIgnored = ignoredByHelm(reader.files.get(rules)?.toString() ?? '');
+  await reader.add(chart, (path, isFolder) => !isClutter(path) && !isIgnored(relative(chart, path), isFolder));
+  return reader.files;
+}
+
+/** All files of a local chart, also those that Helm leaves out. Undefined for other sources, or if that fails. */
+export async function wholeChartFolder({ name, type, from }: AddonSpec): Promise<Files | undefined> {
+  if (type !== 'chart' || from.at !== 'local') return undefined;
+  const reader = new Reader(name);
+  return reader
+    .add(from.path, (path) => !isClutter(path))
+    .then(
+      () => reader.files,
+      () => undefined,
+    );
+}
+
+/** The files of a local chart that Helm packs, or those of local manifests. Empty for other sources. */
 export async function sourceFiles({ name, type, from }: AddonSpec): Promise<Files> {
   const reader = new Reader(name);
   if (from.at !== 'local') return reader.files;
-  const kustomization = type === 'manifests' ? await kustomizationIn(from.path) : undefined;
+  if (type === 'chart') return chartFiles(name, from.path);
+  const kustomization = await kustomizationIn(from.path);
   if (kustomization !== undefined) await reader.addKustomization(kustomization);
-  else if (type === 'chart') await reader.add(from.path, (file) => file !== '.git' && file !== '.DS_Store');
-  else await reader.add(from.path, (file, isFolder) => !file.startsWith('.') && (isFolder || MANIFEST.test(file)));
+  else
+    await reader.add(
+      from.path,
+      (file, isFolder) => !basename(file).startsWith('.') && (isFolder || MANIFEST.test(file)),
+    );
   return reader.files;
 }
 

@@ -19,7 +19,7 @@ export function parseManifests(bytes: Buffer, addon: string, file: string): read
       'is a kustomization',
       'write its folder as the path, or name that folder in a kustomization.yaml at the path',
     );
-  const objects = parseObjects(bytes.toString('utf8'), { addon, file, isHandWritten: true });
+  const objects = parseObjects(bytes, { addon, file, isHandWritten: true });
   if (objects.some((object) => groupOf(object) === 'kubewright.dev'))
     reject('is a file of kubewright', 'move the manifests into their own folder');
   if (objects.some((object) => below(object, 'sops', 'mac') !== undefined))

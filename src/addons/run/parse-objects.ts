@@ -1,30 +1,10 @@
-import { isMap as isMapNode, isScalar, parseAllDocuments, type Document, type ScalarTag, type Tags } from 'yaml';
 import { below, CRD, isMap, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
 import { invalidAddon } from './addon-error.ts';
-
-/** Kubernetes and Helm read YAML 1.1, where 0644 is octal and `yes` is true. They keep dates and times as text. */
-function likeKubernetes(tags: Tags): Tags {
-  const kept = tags.filter(
-    (tag) => typeof tag === 'string' || !(tag.tag.endsWith(':timestamp') || tag.format === 'TIME'),
-  );
-  return [
-    ...kept.map((tag) =>
-      typeof tag !== 'string' && tag.collection === undefined && /:(int|float)$/.test(tag.tag) ? onlyFinite(tag) : tag,
-    ),
-    NEW_OCTAL,
-  ];
-}
-
-/** The library takes `.`, `e2` and `12e45678` for numbers, and JSON would turn them into null. */
-function onlyFinite(tag: ScalarTag): ScalarTag {
-  const resolve: ScalarTag['resolve'] = (text, ...rest) => {
-    const read = tag.resolve(text, ...rest);
-    return Number.isFinite(isScalar(read) ? read.value : read) ? read : text;
-  };
-  return { ...tag, resolve };
-}
-
-const NEW_OCTAL: ScalarTag = { tag: 'tag:yaml.org,2002:int', default: true, test: /^0o[0-7]+$/, resolve: Number };
+import { readJsonStream } from '../../spec/kubernetes-yaml/json-stream.ts';
+import { readKubernetesYaml } from '../../spec/kubernetes-yaml/kubernetes-yaml.ts';
+import { withoutYamlComments } from '../../spec/yaml-comments.ts';
+import { decodeText } from '../../util/decode-text.ts';
+import { lineFinder } from '../../util/line-finder.ts';
 
 interface Origin {
   readonly addon: string;
@@ -35,47 +15,35 @@ interface Origin {
 }
 
 /** The documents that are not empty. Errors name only the line, because its text may be a secret. */
-export function parseDocuments(text: string, { addon, file, isHandWritten }: Origin): readonly unknown[] {
-  return parseAllDocuments(text, {
-    version: '1.1',
-    customTags: likeKubernetes,
-    uniqueKeys: false,
-    logLevel: 'silent',
-  }).flatMap((document) => {
-    const [error] = document.errors;
-    if (error !== undefined)
-      throw invalidAddon(
-        addon,
-        `${file} is not YAML at line ${error.linePos?.[0].line ?? 1} ` +
-          `(${error.code.toLowerCase().replaceAll('_', ' ')})`,
-      );
-    const second = isHandWritten && secondKindIn(document);
-    if (second !== undefined)
-      throw invalidAddon(addon, `${file} has a second kind at line ${text.slice(0, second).split('\n').length}`, {
-        hint: 'write a line with --- between two objects',
-      });
-    try {
-      const value: unknown = document.toJS();
-      return value === null ? [] : [value];
-    } catch (cause) {
-      throw invalidAddon(addon, `${file} has aliases that cannot be resolved`, { cause });
-    }
-  });
+export function parseDocuments(content: string | Buffer, origin: Origin): readonly unknown[] {
+  const read = typeof content === 'string' ? { text: content } : decodeText(content, withoutYamlComments);
+  if ('refused' in read)
+    throw invalidAddon(origin.addon, `${origin.file} cannot be read: ${read.refused}`, { hint: 'save it as UTF-8' });
+  return readJsonStream(read.text) ?? yamlDocuments(read.text, origin);
 }
 
-/** The offset in the text. */
-function secondKindIn({ contents }: Document.Parsed): number | undefined {
-  return (isMapNode(contents) ? contents.items : []).filter(({ key }) => isScalar(key) && key.value === 'kind')[1]?.key
-    .range[0];
+function yamlDocuments(text: string, { addon, file, isHandWritten }: Origin): readonly unknown[] {
+  const lineAt = lineFinder(text);
+  const values: unknown[] = [];
+  for (const read of readKubernetesYaml(text)) {
+    if ('why' in read) throw invalidAddon(addon, `${file} is not YAML at line ${lineAt(read.offset)} (${read.why})`);
+    const second = isHandWritten && read.repeated.find(({ key, isAtTop }) => isAtTop && key === 'kind');
+    if (second !== undefined)
+      throw invalidAddon(addon, `${file} has a second kind at line ${lineAt(second.offset)}`, {
+        hint: 'write a line with --- between two objects',
+      });
+    if (read.value !== null) values.push(read.value);
+  }
+  return values;
 }
 
 /** Throws `addon-invalid` unless every document is an object or a list of objects. */
-export function parseObjects(text: string, origin: Origin): readonly ApiObject[] {
+export function parseObjects(content: string | Buffer, origin: Origin): readonly ApiObject[] {
   const flat = (value: unknown): readonly unknown[] =>
     textOf(below(value, 'kind')).endsWith('List') && below(value, 'items') !== undefined
       ? itemsOf(below(value, 'items')).flatMap(flat)
       : [value];
-  return parseDocuments(text, origin)
+  return parseDocuments(content, origin)
     .flatMap(flat)
     .map((value, index) => {
       const why = problemOf(value);

@@ -10,6 +10,8 @@ import { sha256 } from '../../util/sha256.ts';
 import { writeWhole } from '../../app/files/write-whole.ts';
 import { secretOf } from '../../app/files/operator-secrets.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
+import { readBoundedBytes } from '../../app/files/read-bounded-file.ts';
 
 /** Names a chart or a file that is downloaded, in locks and bundles. Undefined for other sources. */
 export function remoteName({ from }: AddonSpec): string | undefined {
@@ -63,7 +65,7 @@ async function downloadFile(url: string, localTools: LocalTools): Promise<Buffer
   await downloadUnchecked(url.startsWith(`${publicSites.github}/`) ? addressAt(sitesHere(), url) : url, path, {
     signal: localTools.signal,
   });
-  return readFile(path);
+  return readDownload(path, url);
 }
 
 /** The login goes through Helm's files of settings, because other users can read the arguments of a program. */
@@ -117,5 +119,12 @@ async function pullChart(
       );
   }
   const [file = ''] = await readdir(out);
-  return readFile(join(out, file));
+  return readDownload(join(out, file), chart);
+}
+
+function readDownload(path: string, source: string): Buffer {
+  const bytes = readBoundedBytes(path, INPUT_LIMITS.addon);
+  if ('refused' in bytes)
+    throw new AppError('artifact-failed', `${source} is no add-on: ${bytes.refused}`, { hint: 'check its address' });
+  return bytes;
 }

@@ -50,8 +50,7 @@ async function manifestsOf(
   localTools: LocalTools,
 ): Promise<readonly ApiObject[]> {
   if (from.at === 'preset') return from.objects as readonly ApiObject[];
-  if (from.at !== 'local')
-    return parseObjects((await remote?.bytes())?.toString('utf8') ?? '', { addon, file: 'the downloaded file' });
+  if (from.at !== 'local') return parseObjects((await remote?.bytes()) ?? '', { addon, file: 'the downloaded file' });
   if ((await kustomizationIn(from.path)) === undefined)
     return [...files].flatMap(([file, bytes]) => parseManifests(bytes, addon, file));
   const result = await localTools.run('kubectl', ['kustomize', from.path]);

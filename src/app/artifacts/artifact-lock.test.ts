@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, readdir, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -59,6 +59,27 @@ describe('the lock file', () => {
 
   it('is not looked for beside what is no file', async () => expect(await readLock('/dev/null')).toBeUndefined());
 
+  it('may have a byte order mark', async () => {
+    const lock = lockOf(source(first), new Map([['amd64', first]]));
+    await writeFile(join(root, 'prod.lock'), `\uFEFF${JSON.stringify(lock)}`);
+    expect((await readLock(clusterFile))?.lock).toEqual(lock);
+  });
+
+  it.each([
+    ['{\n<<<<<<< HEAD\n', 'contains a merge conflict at line 2'],
+    ['{\n"a": 1,\n}', 'is not JSON at line 3'],
+    ['', 'is empty'],
+  ])('that holds %j gets its cause', async (text, cause) => {
+    await writeFile(join(root, 'prod.lock'), text);
+    await expect(readLock(clusterFile)).rejects.toThrow(cause);
+  });
+
+  it('has a limit', async () => {
+    await writeFile(join(root, 'prod.lock'), '');
+    await truncate(join(root, 'prod.lock'), 17e6);
+    await expect(readLock(clusterFile)).rejects.toThrow('more than 16 MiB');
+  });
+
   it.each(['{', '{}', 'apiVersion: x'])('that holds %j is refused with what to do', async (text) => {
     await writeFile(join(root, 'prod.lock'), text);
     await expect(readLock(clusterFile)).rejects.toMatchObject({
@@ -66,7 +87,11 @@ describe('the lock file', () => {
       exitCode: 5,
       hint: expect.stringContaining('version control') as string,
     });
-    expect(await lookForLock(clusterFile)).toEqual({ path: join(root, 'prod.lock'), lock: undefined, isDamaged: true });
+    expect(await lookForLock(clusterFile)).toEqual({
+      path: join(root, 'prod.lock'),
+      lock: undefined,
+      damage: expect.any(String) as string,
+    });
   });
 });
 

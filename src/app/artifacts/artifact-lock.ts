@@ -1,4 +1,4 @@
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { dirname, extname, join, basename } from 'node:path';
 import { anyClusterArtifacts, chartArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
@@ -11,6 +11,9 @@ import { count } from '../../util/count.ts';
 import type { ArtifactSource, ObtainedArtifacts } from '../releases/artifact-source.ts';
 import { joinParts, lockDifferences, type ArtifactAtHand } from './lock-differences.ts';
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
+import { lineFinder } from '../../util/line-finder.ts';
+import { readBoundedFile } from '../files/read-bounded-file.ts';
 
 /** The lock file of a cluster file. */
 export interface LockFile {
@@ -28,8 +31,8 @@ const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts];
  */
 export async function readLock(clusterFile: string): Promise<LockFile | undefined> {
   const found = await lookForLock(clusterFile);
-  if (found?.isDamaged !== true) return found && { path: found.path, lock: found.lock };
-  throw new AppError('lock-unfit', `${found.path} is not a lock file of this version of kubewright`, {
+  if (found?.damage === undefined) return found && { path: found.path, lock: found.lock };
+  throw new AppError('lock-unfit', `${found.path} ${found.damage}`, {
     hint:
       'restore it from version control, or accept the current programs and images: ' +
       `kubewright artifacts lock --update -f ${quote(clusterFile)}`,
@@ -37,25 +40,33 @@ export async function readLock(clusterFile: string): Promise<LockFile | undefine
 }
 
 /** Like `readLock`, for callers that replace the lock. A damaged lock counts as none. */
-export async function lookForLock(
-  clusterFile: string,
-): Promise<(LockFile & { readonly isDamaged: boolean }) | undefined> {
+export async function lookForLock(clusterFile: string): Promise<(LockFile & { readonly damage?: string }) | undefined> {
   if (!(await stat(clusterFile).catch(allowMissing))?.isFile()) return undefined;
   const path = join(
     dirname(clusterFile),
     `${basename(clusterFile, extname(clusterFile) === EXTENSION ? '' : extname(clusterFile))}${EXTENSION}`,
   );
-  const text = await readFile(path, 'utf8').catch(allowMissing);
-  const lock = text === undefined ? undefined : artifactLockSchema.safeParse(jsonOf(text)).data;
-  return { path, lock, isDamaged: text !== undefined && lock === undefined };
+  const limits = { limitBytes: INPUT_LIMITS.lock, signal: new AbortController().signal };
+  const read = await readBoundedFile(path, limits).catch(allowMissing);
+  if (read === undefined) return { path, lock: undefined };
+  const parsed = 'text' in read ? parseLock(read.text) : `is not a lock file: ${read.refused}`;
+  return typeof parsed === 'string' ? { path, lock: undefined, damage: parsed } : { path, lock: parsed };
 }
 
-function jsonOf(text: string): unknown {
+/** The lock, or words about its damage that follow the name of the file. */
+function parseLock(text: string): ArtifactLockJson | string {
+  if (text.trim() === '') return 'is empty';
+  const lineAt = lineFinder(text);
+  const conflict = text.search(/^(<{7}|={7}|>{7})/m);
+  if (conflict !== -1) return `contains a merge conflict at line ${lineAt(conflict)}`;
   try {
-    return JSON.parse(text);
+    const { data, error } = artifactLockSchema.safeParse(JSON.parse(text));
+    const field = error?.issues[0]?.path.join('.') ?? '';
+    return data ?? `is not a lock file of this version of kubewright${field && `: ${field} is missing or wrong`}`;
   } catch (cause) {
-    if (cause instanceof SyntaxError) return undefined;
-    throw cause;
+    if (!(cause instanceof SyntaxError)) throw cause;
+    const offset = /at position (\d+)/.exec(cause.message)?.[1];
+    return offset === undefined ? 'is not JSON' : `is not JSON at line ${lineAt(Number(offset))}`;
   }
 }
 

@@ -11,12 +11,13 @@ import { editNodes } from '../../spec/edit/edit-nodes.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
-import { clusterFileError, formatProblem, type Problem } from '../../spec/problem.ts';
+import { clusterFileError, formatProblems, type Problem } from '../../spec/problem.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { whyMissing } from './operator-secrets.ts';
 import { whyUnreadable } from './readable-files.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
 import { readControlPlaneFile } from './read-control-plane-file.ts';
+import { withoutYamlComments } from '../../spec/yaml-comments.ts';
 
 const DEFAULT_PATH = 'cluster.yaml';
 /** Far above any real cluster file. kubewright rejects a larger file before it has read all of it. */
@@ -100,7 +101,7 @@ export async function readClusterFile(
     cluster,
     minor,
     desired: digestOfCluster(cluster),
-    warnings: warnings.flatMap(formatProblem),
+    warnings: formatProblems(warnings),
     ...(after !== before && { edited: { before, after }, ...uneditedOf(path, before) }),
   };
 }
@@ -151,7 +152,7 @@ function invalid(
     return clusterFileError(problems);
   const taken = takenAddress(path, before, edits);
   if (taken !== undefined) return taken;
-  const details = problems.flatMap(formatProblem);
+  const details = formatProblems(problems);
   return new AppError('cluster-file-invalid', `with this change, ${path} would not be valid; it was not changed`, {
     details,
     hint: 'correct the command',
@@ -183,7 +184,7 @@ function withEdits(path: string, text: string, edits: readonly NodeEdit[]): stri
 }
 
 async function readText(path: string, signal: AbortSignal): Promise<string> {
-  const limits = { limitBytes: READ_LIMIT_BYTES, signal };
+  const limits = { limitBytes: READ_LIMIT_BYTES, withoutComments: withoutYamlComments, signal };
   const read = await (path === STANDARD_INPUT ? readStandardInput(limits) : readBoundedFile(path, limits)).catch(
     (cause: unknown) => {
       throw isFileError(cause) ? unreadable(path, cause) : cause;
@@ -191,7 +192,7 @@ async function readText(path: string, signal: AbortSignal): Promise<string> {
   );
   if ('text' in read) return read.text;
   throw new AppError('cluster-file-invalid', `${path} is not a cluster file: ${read.refused}`, {
-    hint: 'name the cluster file with -f FILE',
+    hint: read.refused.includes('UTF-') ? 'save it as UTF-8' : 'name the cluster file with -f FILE',
   });
 }
 

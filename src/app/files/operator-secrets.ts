@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import type { Cluster } from '../../model/cluster.ts';
 import type { SecretSource } from '../../model/secret-source.ts';
 import type { SlotId } from '../../plan/plan.ts';
@@ -6,9 +5,11 @@ import { loginSlot } from '../../planners/files/registries.ts';
 import { ACCESS_KEY_ID_SLOT, SECRET_ACCESS_KEY_SLOT } from '../../planners/files/snapshot-uploads.ts';
 import type { IsContent } from '../../planners/planning/planning.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { decodeText } from '../../util/decode-text.ts';
+import { REPLACEMENT, decodeText } from '../../util/decode-text.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { fileSlot } from '../../planners/machine/control-plane-files.ts';
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
+import { readBoundedBytes } from './read-bounded-file.ts';
 
 const LONGEST_SECRET = 64 * 1024;
 
@@ -18,7 +19,7 @@ type Read = { readonly value: string } | { readonly why: string };
 function readSecret(source: SecretSource, form?: 'any text'): Read {
   const read = source.from === 'file' ? readFile(source.path) : readVariable(source.variable);
   if ('why' in read) return read;
-  const value = read.value.replace(/[\r\n]+$/, '');
+  const value = read.value.replace(/(?<![\r\n])[\r\n]+$/, '');
   const where = source.from === 'file' ? source.path : source.variable;
   if (value === '') return { why: `${where} is empty` };
   if (form === 'any text') return { value };
@@ -29,12 +30,16 @@ function readSecret(source: SecretSource, form?: 'any text'): Read {
 
 function readVariable(variable: string): Read {
   const value = process.env[variable];
-  return value === undefined ? { why: `${variable} is not set` } : { value };
+  if (value === undefined) return { why: `${variable} is not set` };
+  // Node has decoded the variable already.
+  return value.includes(REPLACEMENT) ? { why: `${variable} is not UTF-8 text` } : { value };
 }
 
 function readFile(path: string): Read {
   try {
-    return { value: decodeText(readFileSync(path)) };
+    const bytes = readBoundedBytes(path, INPUT_LIMITS.secret);
+    const read = 'refused' in bytes ? bytes : decodeText(bytes);
+    return 'refused' in read ? { why: `${path} cannot be used: ${read.refused}` } : { value: read.text };
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : '';
     return { why: `${path} ${code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`}` };

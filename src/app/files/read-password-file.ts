@@ -1,12 +1,11 @@
 import { AppError } from '../../errors/app-error.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { readBoundedFile } from './read-bounded-file.ts';
-
-const LIMIT_BYTES = 4096;
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
 
 /** Reads the first line of a password file or pipe. No message shows any of it. Throws `local-file`. */
 export async function readPasswordFile(path: string, signal: AbortSignal): Promise<string> {
-  const read = await readBoundedFile(path, { limitBytes: LIMIT_BYTES, signal }).catch(
+  const read = await readBoundedFile(path, { limitBytes: INPUT_LIMITS.sudoPassword, signal }).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code === undefined) throw error;
       return { refused: systemWords(error) };

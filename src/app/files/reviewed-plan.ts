@@ -2,13 +2,11 @@ import { planSchema, type PlanJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { readBoundedFile } from './read-bounded-file.ts';
-
-/** A plan for a thousand bare machines has about a tenth of this. */
-const LIMIT_BYTES = 512 * 1024 * 1024;
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
 
 /** Reads a plan that `kubewright plan -o json` printed. Throws `local-file`. */
 export async function readReviewedPlan(path: string, signal: AbortSignal): Promise<PlanJson> {
-  const read = await readBoundedFile(path, { limitBytes: LIMIT_BYTES, signal }).catch(
+  const read = await readBoundedFile(path, { limitBytes: INPUT_LIMITS.reviewedPlan, signal }).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code === undefined) throw error;
       return { refused: systemWords(error) };

@@ -4,6 +4,7 @@ import { decodeText, encodeLike } from '../../util/decode-text.ts';
 import { notWritten } from './not-written.ts';
 import type { LoadedCluster } from './cluster-file.ts';
 import { READABLE_MODE, writeWhole } from './write-whole.ts';
+import { withoutYamlComments } from '../../spec/yaml-comments.ts';
 
 /**
  * Writes the edits of a cluster file, and keeps its encoding, owner and mode.
@@ -13,7 +14,8 @@ export async function saveEditedFile({ path, edited }: Pick<LoadedCluster, 'path
   if (edited === undefined) return;
   try {
     const bytes = await readFile(path);
-    if (decodeText(bytes) !== edited.before)
+    const now = decodeText(bytes, withoutYamlComments);
+    if ('refused' in now || now.text !== edited.before)
       throw new AppError('refused', `${path} was edited while kubewright made the plan; nothing was changed`, {
         hint: 'run the command again',
       });

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -74,4 +74,10 @@ it('names what a dead run left unfinished', () => {
   };
   expect(suspectsIn([...events, left])).toHaveLength(1);
   expect(suspectsIn([...events, { ...left, code: 'step-failed' }])).toEqual([]);
+});
+
+it('rejects a journal above its limit', () => {
+  const path = write();
+  truncateSync(path, 270e6);
+  expect(() => readJournal(path)).toThrow('more than 256 MiB');
 });

@@ -1,7 +1,10 @@
-import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, readdirSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, mkdirSync, openSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../engine/events.ts';
 import { decodeJournal, encodeRecord, isJournalled, type JournalContent } from '../../engine/journal.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
+import { readBoundedBytes } from '../files/read-bounded-file.ts';
 
 const PRIVATE_FILE = 0o600;
 const PRIVATE_DIRECTORY = 0o700;
@@ -49,7 +52,13 @@ export function listJournals(directory: string): readonly string[] {
 }
 
 export function readJournal(path: string): JournalContent {
-  return decodeJournal(readFileSync(path, 'utf8'));
+  const bytes = readBoundedBytes(path, INPUT_LIMITS.journal);
+  if ('refused' in bytes)
+    throw new AppError('local-file', `the journal ${path} cannot be read: ${bytes.refused}`, {
+      hint: 'move it to another folder',
+    });
+  // A kill may have cut the last record inside a character, so the strict decoder does not fit.
+  return decodeJournal(bytes.toString('utf8'));
 }
 
 function writeWhole(file: number, bytes: Uint8Array): void {

@@ -8,6 +8,7 @@ import { allowMissing } from '../../util/allow-missing.ts';
 import { isOursAndDead } from '../locks/lock-owner.ts';
 import { listJournals } from '../journal/journal-file.ts';
 import { journalDirectory } from '../journal/run-journal.ts';
+import { INPUT_LIMITS } from '../../util/input-limits.ts';
 
 const MOST_RUNS = 100;
 /** Enough for the first record of a journal, and for the last one of a finished run. */
@@ -29,7 +30,7 @@ export async function listRuns(cluster: string): Promise<RunList> {
 /** Whole records of a journal, from a byte on. Undefined if the cluster has no such run. */
 export async function readRun(cluster: string, id: string, from: number): Promise<RunPart | undefined> {
   const path = listJournals(journalDirectory(cluster)).find((each) => idOf(each) === id);
-  for (let length = PART_BYTES; path !== undefined; length *= 2) {
+  for (let length = PART_BYTES; path !== undefined && length <= INPUT_LIMITS.journal; length *= 2) {
     const bytes = await bytesOf(path, from, length);
     const whole = bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1);
     // Otherwise one record is longer than the part.

@@ -46,7 +46,7 @@ it.each([
     'write the PEM text itself',
   ],
   [file('authorization', '', ', apiServer: { extraArgs: { authorization-webhook-version: v1 } }'), 'file-conflict'],
-  [file('auditPolicy', 'kind: Policy\n---\nkind: Policy\n'), 'is not one YAML map'],
+  [file('auditPolicy', 'kind: Policy\n---\nkind: Policy\n'), 'has a second document'],
 ])('reports %s', (spec, words) => expect(problemsOf(spec)).toEqual([expect.stringContaining(words)]));
 
 it.each([

@@ -85,3 +85,14 @@ it('repeats nothing of a file that it rejects', () => {
   expect(findings.map(({ code }) => code)).toEqual(['file-content-invalid', 'secret-written']);
   expect(JSON.stringify(findings)).not.toContain('hunter2');
 });
+
+it('takes about as long for many keys in one map as in many maps', () => {
+  const cpuTime = (prefix: string): number => {
+    const keys = Array.from({ length: 20_000 }, (_, index) => `${prefix}key${index}: 1\n`).join('');
+    const before = process.cpuUsage();
+    expect(read({ tracing: { content: `${HEAD}TracingConfiguration\nall:\n${keys}` } }, {}).findings).toEqual([]);
+    return process.cpuUsage(before).user;
+  };
+  const inManyMaps = cpuTime('- ');
+  expect(cpuTime('  ')).toBeLessThan(2 * inManyMaps);
+}, 60_000);

@@ -1,6 +1,6 @@
 import { scryptSync } from 'node:crypto';
 import { basename, dirname, isAbsolute, resolve } from 'node:path';
-import { LineCounter, isMap, isNode, isPair, parseDocument, visit, type Document, type Scalar } from 'yaml';
+import { isMap, isNode, isPair, visit, type Document, type Scalar } from 'yaml';
 import { clusterScoped } from '../../model/cluster-scoped.ts';
 import {
   FILE_FLAGS,
@@ -16,6 +16,8 @@ import type { SpecFinding } from '../problem.ts';
 import { isUsablePath } from '../value-forms.ts';
 import { OF_EVERY_API_SERVER, REFERENCES, formOfKey, type FileForm } from './file-forms.ts';
 import { SCHEDULER_KUBECONFIG, judgeContent, type Flaw } from './judge-content.ts';
+import { lineFinder } from '../../util/line-finder.ts';
+import { readKubernetesYaml, type KubernetesDocument } from '../kubernetes-yaml/kubernetes-yaml.ts';
 
 interface FileText {
   readonly text: string;
@@ -46,6 +48,8 @@ interface ReadFiles {
 const CREDENTIAL = /\b(token|password|client-key-data|client-secret|keyData)["']?\s*:/;
 /** Templates often end with it. Kubernetes reads only the first document. */
 const LAST_SEPARATOR = /\n---\s*$/;
+/** The reader has applied its own limit. */
+const ANY_ALIASES = { maxAliasCount: -1 };
 const DIGEST_DIGITS = 16;
 const LONGEST_STEM = 40;
 
@@ -160,23 +164,15 @@ function stemOf({ key, source, isNamed }: Wanted): string {
 
 /** Checks a YAML file, and returns its text for control planes. A file without references stays as it is. */
 function rewritten(found: Found, wanted: Wanted, text: string): string | undefined {
-  const lineCounter = new LineCounter();
-  const document: Document = parseDocument(text.replace(LAST_SEPARATOR, '\n'), { lineCounter, merge: true });
-  const lineAt = (offset: number | undefined): number | undefined =>
-    offset === undefined ? undefined : lineCounter.linePos(offset).line;
-  const content = contentOf(document);
-  // The message of the parser would show a part of the text.
-  if (content === undefined)
-    return report(
-      found,
-      wanted,
-      { code: 'file-content-invalid', says: 'is not one YAML map' },
-      lineAt(document.errors[0]?.pos[0]),
-    );
+  const lineAt = lineFinder(text);
+  const read = onlyMapIn(text);
+  if ('says' in read)
+    return report(found, wanted, { code: 'file-content-invalid', says: read.says }, lineAt(read.offset));
+  const { document, value: content } = read;
   const flaws = judgeContent(wanted.form, content);
   for (const flaw of flaws) {
     const node = document.getIn(flaw.at, true);
-    report(found, wanted, flaw, lineAt(isNode(node) ? node.range?.[0] : undefined));
+    report(found, wanted, flaw, isNode(node) && node.range ? lineAt(node.range[0]) : undefined);
   }
   if (flaws.length > 0) return undefined;
   const changes =
@@ -184,18 +180,23 @@ function rewritten(found: Found, wanted: Wanted, text: string): string | undefin
   if (changes === 0) return text;
   // Kubernetes reads a text that begins with a brace as JSON.
   return text.trimStart().startsWith('{')
-    ? `${JSON.stringify(document.toJS(), undefined, 2)}\n`
+    ? `${JSON.stringify(document.toJS(ANY_ALIASES), undefined, 2)}\n`
     : document.toString({ lineWidth: 0 });
 }
 
-function contentOf(document: Document): unknown {
-  if (document.errors.length > 0 || !isMap(document.contents)) return undefined;
-  try {
-    return document.toJS();
-  } catch {
-    // An alias has no anchor, or stands for too much.
-    return undefined;
+function onlyMapIn(text: string): KubernetesDocument | { readonly says: string; readonly offset: number } {
+  const [first, second] = readKubernetesYaml(text.replace(LAST_SEPARATOR, '\n'));
+  if (first === undefined) return { says: 'contains only comments', offset: 0 };
+  if ('why' in first) return { says: `is not YAML: ${first.why}`, offset: first.offset };
+  if (second !== undefined) {
+    const offset = 'why' in second ? second.offset : second.document.range[0];
+    return { says: 'has a second document, and Kubernetes reads only the first', offset };
   }
+  const [repeated] = first.repeated;
+  if (repeated !== undefined) return { says: 'has the same key twice in one map', offset: repeated.offset };
+  if (isMap(first.document.contents)) return first;
+  const what = Array.isArray(first.value) ? 'a list' : 'a single value';
+  return { says: `contains ${what}, not a map of keys and values`, offset: first.document.range[0] };
 }
 
 /**
@@ -238,7 +239,7 @@ function completeScheduler(document: Document): number {
   const [lacksKubeconfig, lacksProfiling] = [document.getIn(at) !== path, !document.has('enableProfiling')];
   if (lacksKubeconfig) {
     if (!isMap(document.get(at[0])))
-      document.set(at[0], document.createNode((document.toJS() as Record<string, unknown>)[at[0]] ?? {}));
+      document.set(at[0], document.createNode((document.toJS(ANY_ALIASES) as Record<string, unknown>)[at[0]] ?? {}));
     if (isMap(document.get(at[0]))) document.setIn(at, path);
   }
   if (lacksProfiling) document.set('enableProfiling', false);

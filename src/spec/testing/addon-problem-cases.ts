@@ -6,6 +6,12 @@ const chart = (text: string): string => addons(`charts: { shop: { chart: ./shop,
 
 /** Files with problems of add-ons and DNS, by code. */
 export const addonCases = {
+  'value-ambiguous': [
+    ...['{ ingress: { enabled: ¦no } }', '{ modes: [¦0644] }', '{ size: ¦1_000 }'].map((text) =>
+      chart(`values: ${text}`),
+    ),
+    clusterText({ spec: 'containerd: { runtimes: { kata: { options: { SystemdCgroup: ¦off } } } }' }),
+  ],
   'addon-name-invalid': [addons('charts: { ¦Shop: { chart: ./shop } }')],
   'addon-name-taken': [addons('gateway: {}, manifests: { ¦traefik: { path: ./m } }')],
   'addon-source': [

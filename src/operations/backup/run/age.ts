@@ -2,8 +2,8 @@ import { Decrypter, Encrypter } from 'age-encryption';
 import { AppError } from '../../../errors/app-error.ts';
 import { systemWords } from '../../../util/system-words.ts';
 import { readBoundedFile } from '../../../app/files/read-bounded-file.ts';
+import { INPUT_LIMITS } from '../../../util/input-limits.ts';
 
-const FILE_LIMIT_BYTES = 1024 * 1024;
 const SECRET_KEY = /AGE-SECRET-KEY-/i;
 const MAKE_KEYS = 'age-keygen -o backup.key makes a pair of keys and prints the recipient';
 
@@ -76,7 +76,7 @@ async function linesIn(what: string, path: string, signal: AbortSignal): Promise
     throw new AppError('usage', `the name of the ${what} is a secret key of age`, {
       hint: 'give the path of a file, not the key',
     });
-  const read = await readBoundedFile(path, { limitBytes: FILE_LIMIT_BYTES, signal }).catch(
+  const read = await readBoundedFile(path, { limitBytes: INPUT_LIMITS.ageKeys, signal }).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code === undefined) throw error;
       return { refused: systemWords(error) };

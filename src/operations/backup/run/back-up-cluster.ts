@@ -1,4 +1,4 @@
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { bytesContent, tarContent, type SizedContent, type TarEntry } from '../../../artifacts/tar.ts';
 import {
@@ -13,7 +13,6 @@ import { PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import type { Download, Host } from '../../../hosts/host.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { BACKUP_TIMEOUT_MS, DOWNLOAD_SNAPSHOT } from '../facts/backup-shell.ts';
-import { allowMissing } from '../../../util/allow-missing.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { backedUpFiles } from './backed-up-files.ts';
 import { lookForLock } from '../../../app/artifacts/artifact-lock.ts';
@@ -26,6 +25,8 @@ import { areSameFiles, readKeyFiles, type KeyFile } from './read-key-files.ts';
 import { readMembers, readRevision, type RevisionSeen } from './read-members.ts';
 import { isS3Address, s3PlaceOf } from './s3-store.ts';
 import { uploadToS3 } from './s3-upload.ts';
+import { INPUT_LIMITS } from '../../../util/input-limits.ts';
+import { readBoundedBytes } from '../../../app/files/read-bounded-file.ts';
 
 export const MANIFEST_PATH = 'manifest.json';
 export const SNAPSHOT_PATH = 'etcd/snapshot.db';
@@ -111,11 +112,12 @@ interface ArchivedFile {
 }
 
 async function clusterFiles({ path, text }: LoadedCluster): Promise<readonly ArchivedFile[]> {
-  const lock = (await lookForLock(path))?.path;
-  const bytes = lock === undefined ? undefined : await readFile(lock).catch(allowMissing);
+  const found = await lookForLock(path);
+  const exists = found !== undefined && (found.lock ?? found.damage) !== undefined;
+  const bytes = exists ? readBoundedBytes(found.path, INPUT_LIMITS.lock) : undefined;
   return [
     { path: 'cluster/cluster.yaml', bytes: Buffer.from(text) },
-    ...(bytes === undefined ? [] : [{ path: 'cluster/cluster.lock', bytes }]),
+    ...(bytes === undefined || 'refused' in bytes ? [] : [{ path: 'cluster/cluster.lock', bytes }]),
   ];
 }
 

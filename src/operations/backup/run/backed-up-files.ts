@@ -2,7 +2,7 @@ import { dirname, relative } from 'node:path';
 import { AppError } from '../../../errors/app-error.ts';
 import type { AddonSpec } from '../../../model/addon-spec.ts';
 import { sha256 } from '../../../util/sha256.ts';
-import { sourceFiles, valuesFiles } from '../../../addons/run/local-files.ts';
+import { sourceFiles, valuesFiles, wholeChartFolder } from '../../../addons/run/local-files.ts';
 
 /** Readers of backups reject larger files, and tar has no room for longer paths. */
 const LARGEST_BYTES = 16 * 1024 * 1024;
@@ -21,7 +21,8 @@ export async function backedUpFiles(
 ): Promise<ReadonlyMap<string, Uint8Array>> {
   const all = new Map<string, Uint8Array>();
   for (const entry of entries) {
-    const read = await Promise.all([sourceFiles(entry), valuesFiles(entry)]).catch((error: unknown) => {
+    const sources = wholeChartFolder(entry).then((files) => files ?? sourceFiles(entry));
+    const read = await Promise.all([sources, valuesFiles(entry)]).catch((error: unknown) => {
       if (!(error instanceof AppError)) throw error;
       onProgress(`the backup lacks the files of ${error.message.replace(/; nothing was changed$/, '')}`);
       return [];

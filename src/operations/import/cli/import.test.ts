@@ -240,7 +240,7 @@ describe('import', () => {
 
   it.each<[Files, string]>([
     [{}, 'hosts.ini cannot be read: no such file or directory'],
-    [{ 'hosts.ini': '#'.repeat(4 * 1024 * 1024 + 1) }, 'hosts.ini cannot be read: it has more than 4194304 bytes'],
+    [{ 'hosts.ini': '#'.repeat(4 * 1024 * 1024 + 1) }, 'hosts.ini cannot be read: it has more than 4 MiB'],
     [{ 'hosts.ini': '[kube_node]\nw-1' }, 'hosts.ini has no host in the group kube_control_plane'],
     [{ 'hosts.ini': HOSTS, 'host_vars/w-1.yml': 'a: 1\n\tb: 2' }, 'host_vars/w-1.yml:2: this is not valid YAML'],
   ])('rejects bad input %#', async (files, message) =>

@@ -6,6 +6,7 @@ import { allowMissing } from '../../../util/allow-missing.ts';
 import { compareStrings } from '../../../util/canonical-json.ts';
 import { systemWords } from '../../../util/system-words.ts';
 import { readBoundedFile } from '../../../app/files/read-bounded-file.ts';
+import { withoutYamlComments } from '../../../spec/yaml-comments.ts';
 
 const MIB = 1024 * 1024;
 const [LARGEST_FILE_BYTES, LARGEST_TOTAL_BYTES] = [4 * MIB, 16 * MIB];
@@ -78,7 +79,7 @@ export class InventoryFiles {
 
   async #read(path: string): Promise<TextFile> {
     const read = await this.#attempt(path, () =>
-      readBoundedFile(path, { limitBytes: LARGEST_FILE_BYTES, signal: this.#signal }),
+      readBoundedFile(path, { limitBytes: LARGEST_FILE_BYTES, withoutComments, signal: this.#signal }),
     );
     if ('refused' in read) throw unreadable(path, read.refused);
     this.#bytes += Buffer.byteLength(read.text);
@@ -105,4 +106,9 @@ function unreadable(path: string, why: string): AppError {
   return new AppError('inventory-invalid', `${path} cannot be read: ${why}`, {
     hint: 'check the path, and name the file or folder that you give to Kubespray with -i',
   });
+}
+
+/** Of INI and of YAML. */
+function withoutComments(text: string): string {
+  return withoutYamlComments(text.replaceAll(/^[ \t]*;.*/gm, ''));
 }

@@ -1,9 +1,9 @@
 import { YAMLSeq, isMap, isScalar, isSeq, type Scalar } from 'yaml';
+import { LibyamlLexer, isErrorForLibyaml } from '../../../../spec/libyaml-lexer.ts';
 import { expandAliases } from '../../../../spec/yaml-aliases.ts';
 import { parseYaml, positionOf, withLineFeeds, type YamlDocument } from '../../../../spec/yaml-document.ts';
 import { DEEPEST } from '../../../../spec/yaml-tokens.ts';
 import { inventoryError } from './inventory-error.ts';
-import { standardYaml } from './standard-yaml.ts';
 import { isDictionary, type Dictionary, type Place, type TextFile, type Unknown, type Value } from './variable.ts';
 
 const VAULT: Unknown = { unknown: 'it is encrypted with Ansible Vault' };
@@ -26,13 +26,13 @@ export function isVault(text: string): boolean {
 
 /** The dictionary in a YAML or JSON file. Of two equal keys, the later one counts, as in Ansible. */
 export function readYaml({ path, text }: TextFile): Dictionary {
-  const { documents, lines, tooDeepAt } = parseYaml(standardYaml(withLineFeeds(text)));
+  const { documents, lines, tooDeepAt } = parseYaml(withLineFeeds(text), new LibyamlLexer());
   const placeOf: PlaceOf = (offset) => ({ file: path, line: positionOf(lines, offset ?? 0).line });
   if (tooDeepAt !== undefined)
     throw inventoryError(placeOf(tooDeepAt), `maps or lists nest more than ${DEEPEST} levels`);
   const [document, second] = documents;
   if (document === undefined) return new Map();
-  const [error] = document.errors;
+  const error = document.errors.find(isErrorForLibyaml);
   // The parser's message may repeat the text.
   if (error !== undefined)
     throw inventoryError(
