@@ -40,7 +40,8 @@ const oneModuleGraph = {
 /** Tests on lab machines share one lab, so they run one after another in one process. */
 const onTheLab = {
   chaiConfig,
-  globalSetup: ['test/lab-support/deploy-shared-cluster.ts'],
+  globalSetup: ['test/lab-support/predictions/global-setup.ts', 'test/lab-support/deploy-shared-cluster.ts'],
+  setupFiles: ['test/lab-support/predictions/fail-on-mismatch.ts'],
   fileParallelism: false,
   maxWorkers: 1,
   isolate: false,

@@ -8,6 +8,7 @@ import { commitOf } from './checks/checkout.ts';
 import { runTiers, summarise } from './checks/run-tiers.ts';
 import { SAVED_LAB_NAME, soakNames, soakTiers, soakTopics } from './checks/soak-files.ts';
 import { SoakRecord } from './checks/soak-record.ts';
+import { allKindsTested } from './checks/tiers.ts';
 
 const EXIT_USAGE = 2;
 const root = join(import.meta.dirname, '..');
@@ -35,7 +36,8 @@ async function main(): Promise<void> {
     `${pending.length} of ${names.length} have not passed ${since === undefined ? 'in this run' : `since ${since}`}`,
   );
   if (list) return;
-  const results = await runTiers(soakTiers(pending), async (result) =>
+  const tiers = [...soakTiers(pending), ...(wanted === undefined ? [allKindsTested] : [])];
+  const results = await runTiers(tiers, async (result) =>
     names.includes(result.name) ? record.note(result) : undefined,
   );
   if (results.every(({ failed }) => failed === 0)) {

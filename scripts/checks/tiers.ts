@@ -78,6 +78,13 @@ const ready: Tier = {
 const artifacts: Tier = { name: 'artifacts', atOnce: 1, checks: [{ name: 'artifacts', vitestProject: 'artifacts' }] };
 const e2e: Tier = { name: 'e2e', atOnce: 1, onTheLab: true, checks: [{ name: 'e2e', vitestProject: 'e2e' }] };
 
+/** After all long tests, every kind of action must have met a machine, or be exempt. */
+export const allKindsTested: Tier = {
+  name: 'kinds',
+  atOnce: 1,
+  checks: [{ name: 'kinds of actions', command: script('judge-predictions') }],
+};
+
 /** The tiers that `make test-fast` and `make test` run. */
 export const suites = {
   fast: [fast],

@@ -12,9 +12,12 @@ import { readmeCommands } from '../lab-support/readme-commands.ts';
 import { read } from '../lab-support/on-machine.ts';
 import { etcdMembers } from '../lab-support/etcd.ts';
 import { nodesOf, podsOf } from '../lab-support/cluster-objects.ts';
+import { EvidenceFolder } from '../lab-support/predictions/evidence-folder.ts';
+import { verdictsOf } from '../lab-support/predictions/verdicts.ts';
 import { BY_SUDO } from '../lab-support/shared-settings.ts';
 import { SUDO_USER } from '../lab-support/sudo-users.ts';
 import {
+  KEPT_IN,
   deployedCluster,
   isControlPlane,
   operatorOf,
@@ -40,6 +43,13 @@ describe('apply on bare machines', () => {
     const cluster = deployedCluster();
     expect(cluster.applyExitCode, whyNotDeployed(cluster)).toBe(0);
     expect(sharedFile(cluster, 'events').trimEnd().split('\n').at(-1)).toContain('"result":"succeeded"');
+  });
+
+  // Each test fails after a mismatch. This one fails if nothing is compared. A kept cluster has no evidence.
+  it.skipIf(KEPT_IN !== undefined)('leaves what its steps predict, on the nodes and in the cluster', () => {
+    const verdicts = new EvidenceFolder().all().flatMap(verdictsOf);
+    const confirmed = verdicts.filter(({ result }) => result === 'confirmed').map(({ kind }) => kind);
+    expect(confirmed).toEqual(expect.arrayContaining(['file', 'unit', 'images', 'kubeadm-join', 'objects']));
   });
 
   it('makes every machine a Ready node under its own name and address', async () => {

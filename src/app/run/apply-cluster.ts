@@ -28,6 +28,7 @@ import { slotsOf } from '../plans/plan-json.ts';
 import { journalDirectory, startJournal } from '../journal/run-journal.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import { runStepOn } from './run-step-on-host.ts';
+import { publishWiring } from './run-wiring.ts';
 import { StepPools } from './step-pools.ts';
 import { FileExchange } from '../sharing/file-exchange.ts';
 import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
@@ -92,7 +93,8 @@ export async function applyCluster(shown: RunnablePlan, given: ApplyContext): Pr
     context.emit(event);
   };
   try {
-    const result = await runPlan(planned.plan, portsOf(planned, context, runId), {
+    const wiring = { planned, fleet: context.fleet, signal: context.signal, ports: portsOf(planned, context, runId) };
+    const result = await runPlan(planned.plan, publishWiring(wiring), {
       signal: context.signal,
       ...(context.hardSignal !== undefined && { hardSignal: context.hardSignal }),
       emit,
