@@ -163,9 +163,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     if (pin !== undefined) provide(pin.slot, `sha256:${sha256(machine.text(pin.path))}`);
   },
   'place-secret': ({ path, slot }, work) =>
-    work.machine.write(path, textOf([{ ...slot, type: 'text' }], work), {
-      mode: path.endsWith('.key') ? '600' : '644',
-    }),
+    work.machine.write(path, textOf([{ ...slot, type: 'text' }], work), { mode: '600' }),
   'nodes-ready': ({ nodes, deadlineSeconds }, work) =>
     awaitTruth(work, deadlineSeconds, (cluster) => nodes.every((name) => cluster.nodes[name]?.isReady === true)),
   'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
