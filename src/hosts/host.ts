@@ -12,10 +12,15 @@ export interface HostTarget {
   /** In the format of ssh's `-J`. */
   readonly jump?: string;
   readonly identityFile?: string;
+  /** A key for jump hosts, in addition to `identityFile` and those of the user's configuration. */
+  readonly jumpIdentityFile?: string;
   readonly knownHostsFile?: string;
   /** Rejects a host key that ssh does not know yet, even if the user's configuration accepts it. */
   readonly onlyKnownKey?: boolean;
 }
+
+/** The cause of `host-unreachable` for a machine that accepts the login, and so is alive. */
+export const NO_COMMANDS = 'login-runs-no-commands';
 
 /** Traffic per host since the adapter was created. A round trip is one remote command over the open connection. */
 export interface Traffic {

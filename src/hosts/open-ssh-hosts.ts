@@ -6,6 +6,7 @@ import type { Host, HostTarget } from './host.ts';
 import { hostPrograms } from './host-programs.ts';
 import { openSshHost } from './open-ssh-host.ts';
 import { defaultPatience, type Patience } from './patience.ts';
+import { Routes } from './routes.ts';
 import { makeSocketDirectory } from './socket-directory.ts';
 import { SshLink } from './ssh-link.ts';
 import { SudoTrials } from './sudo-trials.ts';
@@ -58,6 +59,8 @@ export interface OpenSshOptions {
   readonly sudoPassword?: string | undefined;
   /** Use the same object for all hosts of one command, if they are opened at different times. */
   readonly sudoTrials?: SudoTrials;
+  /** Like `sudoTrials`, one for the whole command. */
+  readonly routes?: Routes;
   /** `defaultPatience` applies to missing values. */
   readonly patience?: Partial<Patience>;
   readonly layout?: HostLayout;
@@ -75,7 +78,13 @@ export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOpt
   const connecting = limits();
   const { sshArguments = [], connectSeconds = CONNECT_SECONDS, sudoPassword, sudoTrials = new SudoTrials() } = options;
   const patience = { ...defaultPatience(), ...options.patience };
-  const settings = { sudoPassword, sudoTrials, connectSeconds, patience };
+  const settings = {
+    sudoPassword,
+    sudoTrials,
+    connectSeconds,
+    patience,
+    routes: options.routes ?? new Routes(sshArguments),
+  };
   const argumentsFor = ({ knownHostsFile }: HostTarget): readonly string[] =>
     knownHostsFile === undefined ? sshArguments : [...sshArguments, ...onlyNamedKeys()];
   const links = targets.map(

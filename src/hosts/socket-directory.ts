@@ -1,20 +1,21 @@
-import { mkdtempSync, readdirSync, rmdirSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** The path of a socket may have about 104 bytes. ssh appends about 20 while it creates the socket. */
 const MAX_BASE_LENGTH = 50;
 const NAME = /^kw-(\d+)-[A-Za-z0-9]{6}$/;
+const OWN_FILE = /^\d+(\.\d+)?\.log$/;
 
 /**
  * A directory for the control sockets of this process. Its mode is 0700, because anybody who can open a socket is
- * logged in. Also removes empty directories of killed processes.
+ * logged in. Also removes unused directories of killed processes.
  */
 export function makeSocketDirectory(): string {
   const base = socketBase();
   readdirSync(base)
     .filter(isLeftOver)
-    .forEach((name) => removeIfEmpty(join(base, name)));
+    .forEach((name) => removeIfUnused(join(base, name)));
   return mkdtempSync(join(base, `kw-${process.pid}-`));
 }
 
@@ -38,8 +39,12 @@ function isAlive(pid: number): boolean {
   }
 }
 
-function removeIfEmpty(path: string): void {
+function removeIfUnused(path: string): void {
   try {
+    const found = lstatSync(path);
+    if (!found.isDirectory() || found.uid !== process.getuid?.()) return;
+    for (const entry of readdirSync(path, { withFileTypes: true }))
+      if (entry.isFile() && OWN_FILE.test(entry.name)) unlinkSync(join(path, entry.name));
     rmdirSync(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

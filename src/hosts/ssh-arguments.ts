@@ -67,6 +67,11 @@ export function sessionArguments(
   ];
 }
 
+/** The login without kubewright's other options. */
+export function loginArguments(target: HostTarget): readonly string[] {
+  return ['-l', target.user, ...access(target), '--', target.address];
+}
+
 /** Ends the shared connection. */
 export function closeArguments(target: HostTarget, socketPath: string): readonly string[] {
   return ['-O', 'exit', ...options({ ControlPath: sshPath(socketPath), LogLevel: 'QUIET' }), '--', target.address];
@@ -87,7 +92,7 @@ export function manualCommand(target: HostTarget, remote = 'true'): string {
 }
 
 function connection(target: HostTarget, socketPath: string, extra: readonly string[]): readonly string[] {
-  // If an option is given twice, ssh uses the first value.
+  // If an option is given twice, ssh uses the first value. An earlier ProxyCommand also replaces ProxyJump.
   return [
     ...extra,
     ...COMMON,
@@ -118,12 +123,12 @@ function access(target: HostTarget): readonly string[] {
   ];
 }
 
-function options(values: Readonly<Record<string, string | number>>): readonly string[] {
+export function options(values: Readonly<Record<string, string | number>>): readonly string[] {
   return Object.entries(values).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
 }
 
 /** ssh splits values at blanks and expands `%`. A leading `~` keeps its meaning. */
-function sshPath(path: string): string {
+export function sshPath(path: string): string {
   const plain = path.replaceAll('%', '%%');
   return /\s/.test(plain) ? `"${plain}"` : plain;
 }

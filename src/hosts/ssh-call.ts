@@ -1,7 +1,7 @@
 import { AppError } from '../errors/app-error.ts';
 import { isAnswer } from './answer-parser.ts';
 import type { HostTarget } from './host.ts';
-import { isPasswordExpired, lastLines, loginAnswered, sshFailure } from './ssh-failure.ts';
+import { isPasswordExpired, lastLines, loginAnswered, shellReplaced, sshFailure } from './ssh-failure.ts';
 import { SSH_FAILED, type SshEnd } from './ssh-process.ts';
 import type { SshSession } from './ssh-session.ts';
 import { sudoFailure, withoutMarks } from './sudo.ts';
@@ -72,6 +72,7 @@ export class SshCall implements AsyncDisposable {
   /** The reason why the output ended without a trailer. Call it only then. */
   async failure(): Promise<AppError> {
     const { exitCode, stderr } = await this.#end;
+    if (this.#session.isShellReplaced) return shellReplaced(this.#target);
     if (exitCode === SSH_FAILED || isPasswordExpired(stderr)) return sshFailure(this.#target, stderr);
     const refusal = sudoFailure(this.#target, { exitCode, stderr });
     if (refusal) return refusal;

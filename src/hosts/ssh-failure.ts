@@ -1,15 +1,17 @@
 import { AppError } from '../errors/app-error.ts';
-import type { HostTarget } from './host.ts';
+import { NO_COMMANDS, type HostTarget } from './host.ts';
 import { manualCommand } from './ssh-arguments.ts';
 import { moreTimeHint } from './timeout-factor.ts';
 
-interface Failure {
+export interface Failure {
   readonly pattern: RegExp;
   /** Text after "cp-1 (10.0.0.11)". */
   readonly words: string;
   /** Whether the next try may succeed without any change by a person. */
   readonly passing: boolean;
   readonly hint: (target: HostTarget) => string;
+  /** For a jump host, if it differs. */
+  readonly jumpHint?: (jump: HostTarget) => string;
 }
 
 const SSH_PORT = 22;
@@ -37,6 +39,7 @@ const FAILURES: readonly Failure[] = [
         ? `log in once and check the key that ssh shows: ${manualCommand(target)}. ` +
           'Or name a file with the key in knownHostsFile'
         : `add the host key to ${target.knownHostsFile}`,
+    jumpHint: (jump) => `log in once and check the key that ssh shows: ${manualCommand(jump)}`,
   },
   {
     pattern: EXPIRED_PASSWORD,
@@ -107,7 +110,7 @@ function knownName({ address, port }: HostTarget): string {
   return port === undefined || port === SSH_PORT ? address : `'[${address}]:${port}'`;
 }
 
-function dialled({ address, port }: HostTarget): string {
+export function dialled({ address, port }: HostTarget): string {
   return port === undefined || port === SSH_PORT ? address : `${address}:${port}`;
 }
 
@@ -115,27 +118,35 @@ function inFile(target: HostTarget): string {
   return target.knownHostsFile === undefined ? '' : ` -f ${target.knownHostsFile}`;
 }
 
-/** With jump hosts, ssh's messages do not show which host failed. */
+/** If a connection through jump hosts is lost, ssh's messages do not show which host failed. */
 function throughJump({ jump }: HostTarget): string {
-  return jump === undefined
+  return jump === undefined || jump === 'none'
     ? ''
     : `; the connection goes through ${jump}, so the messages of ssh below may be about that host`;
 }
 
 const DETAIL_LINES = 10;
 
+export function causeOf(stderr: string): Failure | undefined {
+  return FAILURES.find(({ pattern }) => pattern.test(stderr));
+}
+
 /**
  * Translates the messages of ssh after a failed or lost connection.
  * `retry: 'safe'` if another try may succeed without changes.
  */
 export function sshFailure(target: HostTarget, stderr: string): AppError {
-  const failure = FAILURES.find(({ pattern }) => pattern.test(stderr));
+  const failure = causeOf(stderr);
   const words = failure?.words ?? 'closed the connection';
-  return new AppError('host-unreachable', `${target.name} (${dialled(target)}) ${words}${throughJump(target)}`, {
-    hint: (failure?.hint ?? byHand)(target),
-    retry: (failure?.passing ?? true) ? 'safe' : 'never',
-    details: lastLines(stderr),
-  });
+  return new AppError(
+    'host-unreachable',
+    `${target.name} (${dialled(target)}) ${words}${failure?.passing === false ? '' : throughJump(target)}`,
+    {
+      hint: (failure?.hint ?? byHand)(target),
+      retry: (failure?.passing ?? true) ? 'safe' : 'never',
+      details: lastLines(stderr),
+    },
+  );
 }
 
 /**
@@ -152,8 +163,21 @@ export function loginAnswered(target: HostTarget, said: readonly string[]): AppE
         `or remove command= from the key in authorized_keys of ${target.user}; ${byHand(target)}`,
       retry: 'never',
       details: said,
+      found: { code: NO_COMMANDS, node: target.name },
     },
   );
+}
+
+/** The error for a login whose start-up file replaces the shell. The new shell never gets the command. */
+export function shellReplaced(target: HostTarget): AppError {
+  const what = `lets ${target.user} log in, but starts another shell instead of the command`;
+  return new AppError('host-unreachable', `${target.name} (${dialled(target)}) ${what}`, {
+    hint:
+      `look for a line like "exec bash" in ~/.bashrc or ~/.zshenv of ${target.user}. ` +
+      'Remove it, or limit it to interactive shells: case $- in *i*) exec bash ;; esac',
+    found: { code: NO_COMMANDS, node: target.name },
+    retry: 'never',
+  });
 }
 
 /** Whether an sshd closed the connection before authentication. It may be that of the machine or of a jump host. */

@@ -4,6 +4,8 @@ import { AppError } from '../errors/app-error.ts';
 import type { HostTarget } from './host.ts';
 import { IdleSessions } from './idle-sessions.ts';
 import type { Patience } from './patience.ts';
+import { routeArguments, type Route } from './route.ts';
+import type { Routes } from './routes.ts';
 import { closeArguments, connectWithin, sessionArguments } from './ssh-arguments.ts';
 import { SshCall } from './ssh-call.ts';
 import { SshLogin } from './ssh-login.ts';
@@ -32,6 +34,7 @@ export interface LinkSettings {
   readonly connecting: LimitFunction;
   /** Time within which the host must accept the connection. */
   readonly connectSeconds: number;
+  readonly routes: Routes;
   readonly patience: Patience;
 }
 
@@ -54,6 +57,7 @@ export class SshLink {
   #refusal: AppError | undefined;
   /** The login that is under way. */
   #login: SshLogin | undefined;
+  #route: Route | undefined;
   #closed = false;
 
   constructor(target: HostTarget, settings: LinkSettings) {
@@ -151,11 +155,12 @@ export class SshLink {
 
   #startSession(): SshSession {
     const { socketPath, sshArguments, connectSeconds, sudoPassword } = this.#settings;
+    const way = this.#route === undefined ? [] : routeArguments(this.#route, { target: this.target, connectSeconds });
     const child = spawnSsh(
       sessionArguments(
         this.target,
         socketPath,
-        [...connectWithin(connectSeconds), ...sshArguments],
+        [...connectWithin(connectSeconds), ...way, ...sshArguments],
         remoteCommand(this.target, sudoPassword !== undefined),
       ),
     );
@@ -192,7 +197,7 @@ export class SshLink {
   async #startMaster(): Promise<void> {
     if (this.#closed) throw new AppError('interrupted', `the connection to ${this.target.name} was closed`);
     this.#login = new SshLogin(this.target, { ...this.#settings, loginMs: this.#settings.patience.loginMs });
-    await this.#login.complete().finally(() => (this.#login = undefined));
+    this.#route = await this.#login.complete().finally(() => (this.#login = undefined));
   }
 }
 

@@ -1,10 +1,14 @@
-import { text } from 'node:stream/consumers';
+import { readFile, rm } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
+import { allowMissing } from '../util/allow-missing.ts';
 import type { HostTarget } from './host.ts';
 import { hungError } from './patience.ts';
+import { logsOf, routeArguments, type Route } from './route.ts';
+import { routeFailure, type RouteFailure } from './route-failure.ts';
+import type { Routes } from './routes.ts';
 import { connectWithin, masterArguments } from './ssh-arguments.ts';
 import { isDropped, isGreetingLate, sshFailure } from './ssh-failure.ts';
-import { endSsh, spawnSsh, sshEnd, type SshProcess } from './ssh-process.ts';
+import { endSsh, spawnSsh, sshEnd, type SshEnd, type SshProcess } from './ssh-process.ts';
 import { timeoutFactor } from './timeout-factor.ts';
 
 /** Number of tries if sshd drops a login. It does that when there are many at the same time (MaxStartups). */
@@ -22,6 +26,7 @@ const PROCESS_MS = 1500;
 export interface LoginSettings {
   readonly socketPath: string;
   readonly sshArguments: readonly string[];
+  readonly routes: Routes;
   readonly connectSeconds: number;
   /** Ends a login that hangs. ssh's own `ConnectTimeout` covers only the time until sshd's greeting. */
   readonly loginMs: number;
@@ -51,9 +56,15 @@ export class SshLogin {
     return this.#isSlow || performance.now() > this.#acceptedByMs;
   }
 
-  /** Resolves when the connection is open. Throws `host-unreachable`. */
-  complete(): Promise<void> {
-    return this.#try(this.#settings.connectSeconds, MAX_TRIES);
+  /** Resolves when the connection is open, with its route if that is known. Throws `host-unreachable`. */
+  async complete(): Promise<Route | undefined> {
+    const { routes, connectSeconds } = this.#settings;
+    const expected = routes.isLikely(this.#target) ? await routes.find(this.#target) : undefined;
+    const route = expected ?? (await this.#tryDirectly(connectSeconds, MAX_TRIES));
+    if (route === undefined) return undefined;
+    const failure = await routes.trialsOf(route).attempt(() => this.#tryThrough(route, MAX_TRIES));
+    if (failure !== undefined) throw failure.errorFor(this.#target);
+    return route;
   }
 
   end(): void {
@@ -65,9 +76,38 @@ export class SshLogin {
     if (this.#isEnded) throw new AppError('interrupted', `the connection to ${this.#target.name} was closed`);
   }
 
-  async #try(seconds: number, triesLeft: number): Promise<void> {
-    const { socketPath, sshArguments, connectSeconds, loginMs } = this.#settings;
-    const args = masterArguments(this.#target, socketPath, [...connectWithin(seconds), ...sshArguments]);
+  get #longSeconds(): number {
+    return Math.min(GREETING_TIMES * this.#settings.connectSeconds, MOST_GREETING_SECONDS) * timeoutFactor();
+  }
+
+  /** Returns a route if the login failed, and ssh turns out to use one. Its system-wide files may name it. */
+  async #tryDirectly(seconds: number, triesLeft: number): Promise<Route | undefined> {
+    const { exitCode, stderr } = await this.#start(seconds, []);
+    if (exitCode === 0) return undefined;
+    const isLate = seconds === this.#settings.connectSeconds && isGreetingLate(stderr);
+    if (!isLate && !(triesLeft > 1 && isDropped(stderr))) throw sshFailure(this.#target, stderr);
+    const route = triesLeft === MAX_TRIES ? await this.#settings.routes.find(this.#target) : undefined;
+    if (route !== undefined) return route;
+    this.#isSlow ||= isLate;
+    return isLate ? this.#tryDirectly(this.#longSeconds, triesLeft) : this.#tryDirectly(seconds, triesLeft - 1);
+  }
+
+  async #tryThrough(route: Route, triesLeft: number): Promise<RouteFailure | undefined> {
+    const { socketPath: logPrefix } = this.#settings;
+    // Behind a jump host, a slow machine looks like one that is off. It gets more time only if the user asks for that.
+    const connectSeconds = route.hasProgram || timeoutFactor() > 1 ? this.#longSeconds : this.#settings.connectSeconds;
+    const way = routeArguments(route, { target: this.#target, connectSeconds, logPrefix });
+    const { exitCode, stderr } = await this.#start(connectSeconds, way);
+    const logs = await Promise.all(logsOf(route, logPrefix).map(takeLog));
+    if (exitCode === 0) return undefined;
+    const failure = routeFailure(route, logs, stderr);
+    if (failure === undefined && triesLeft > 1 && isDropped(stderr)) return this.#tryThrough(route, triesLeft - 1);
+    return failure ?? { errorFor: (target) => sshFailure(target, stderr) };
+  }
+
+  async #start(seconds: number, way: readonly string[]): Promise<SshEnd> {
+    const { socketPath, sshArguments, loginMs } = this.#settings;
+    const args = masterArguments(this.#target, socketPath, [...connectWithin(seconds), ...way, ...sshArguments]);
     this.#throwIfEnded();
     const child = (this.#child = spawnSsh(args));
     child.stdin.end();
@@ -75,30 +115,17 @@ export class SshLogin {
     this.#acceptedByMs = performance.now() + seconds * 1000 + PROCESS_MS;
     const late = AbortSignal.timeout(loginMs);
     late.addEventListener('abort', () => endSsh(child), { once: true });
-    const { exitCode, stderr } = await sshEnd(child);
-    if (exitCode === 0) return;
+    const end = await sshEnd(child);
+    if (end.exitCode === 0) return end;
     this.#acceptedByMs = Number.POSITIVE_INFINITY;
     this.#throwIfEnded();
     if (late.aborted) throw hungError(this.#target, `did not complete the login within ${loginMs / 1000} s`);
-    if (seconds === connectSeconds && isGreetingLate(stderr)) {
-      this.#isSlow = await isDirect(args);
-      // Behind a jump host or a proxy, a machine that is off looks the same.
-      // It gets more time only if the user asks for that.
-      if (this.#isSlow || timeoutFactor() > 1)
-        return this.#try(Math.min(GREETING_TIMES * connectSeconds, MOST_GREETING_SECONDS) * timeoutFactor(), triesLeft);
-    }
-    if (triesLeft > 1 && isDropped(stderr)) return this.#try(seconds, triesLeft - 1);
-    throw sshFailure(this.#target, stderr);
+    return end;
   }
 }
 
-/**
- * Whether ssh itself connects to the host. The user's configuration may name a jump host or a proxy, so ssh is asked
- * for the settings that apply.
- */
-async function isDirect(args: readonly string[]): Promise<boolean> {
-  const child = spawnSsh(['-G', ...args]);
-  child.stdin.end();
-  const [settings, { exitCode }] = await Promise.all([text(child.stdout), sshEnd(child)]);
-  return exitCode === 0 && !/^proxy(jump|command) (?!none$)/m.test(settings);
+async function takeLog(path: string): Promise<string> {
+  const text = await readFile(path, 'utf8').catch(allowMissing);
+  await rm(path, { force: true });
+  return text ?? '';
 }

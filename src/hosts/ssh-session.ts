@@ -30,6 +30,9 @@ export class SshSession {
   #requests = 0;
   #isEnded = false;
   #isKilled = false;
+  /** What a shell prints if it takes the first line of the session, a number, for a command. */
+  #strayLine: RegExp | undefined;
+  #isShellReplaced = false;
   /** Standard error since the end of the last request. */
   #stderr = '';
   #onDone: ((end: SshEnd) => void) | undefined;
@@ -117,7 +120,7 @@ export class SshSession {
    */
   send(frame: Uint8Array): Promise<SshEnd> {
     if (this.isUsed) this.#stderr = '';
-    else void this.write(encodeFrame({ program: serveProgram(), words: [this.#key] }));
+    else this.#serve();
     this.#requests += 1;
     this.#meter.roundTrip();
     void this.write(Buffer.concat([Buffer.from(this.#key), frame]));
@@ -127,9 +130,25 @@ export class SshSession {
     });
   }
 
+  /** Whether a shell has read the input as commands, instead of running the remote command. */
+  get isShellReplaced(): boolean {
+    return this.#isShellReplaced;
+  }
+
+  #serve(): void {
+    const program = serveProgram();
+    const firstLine = Buffer.byteLength(program);
+    this.#strayLine = new RegExp(`^\\S*sh: ((\\S+ )?1: ${firstLine}: |command not found: ${firstLine}$)`, 'm');
+    void this.write(encodeFrame({ program, words: [this.#key] }));
+  }
+
   #hear(text: string): void {
     const mark = doneMark(this.#key);
     this.#stderr = (this.#stderr + text).slice(-STDERR_LIMIT);
+    if (this.#requests === 1 && this.#strayLine?.test(this.#stderr) === true) {
+      this.#isShellReplaced = true;
+      this.kill();
+    }
     const at = this.#stderr.indexOf(mark);
     if (at < 0) return;
     this.#onDone?.({ exitCode: 0, stderr: this.#stderr.slice(0, at) });

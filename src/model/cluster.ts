@@ -77,6 +77,8 @@ export interface Taint {
 export interface SshAccess {
   /** Users other than root need sudo. */
   readonly user: string;
+  /** `user` does not apply, and ssh has yet to be asked for its own. */
+  readonly userFromConfig?: boolean;
   readonly port?: number;
   /** Hosts to jump through, as ssh's `-J` takes them; `none` for none. */
   readonly jump?: string;

@@ -7,10 +7,10 @@ export interface UnknownFact {
   readonly state: 'unknown' | 'unreachable';
   readonly why: string;
   /**
-   * The kind of failure, if the machine was reached: the user may not become root, or a command that promises an answer
-   * in time could not wait for it.
+   * The kind of failure, if the machine was reached: the user may not become root, its login runs no commands,
+   * or a command that promises an answer in time could not wait for it.
    */
-  readonly code?: 'sudo-refused' | 'slow';
+  readonly code?: 'sudo-refused' | 'login-runs-no-commands' | 'slow';
   /** Advice for the user, one or more lines. It does not affect decisions. */
   readonly advice?: string;
 }

@@ -34,10 +34,14 @@ const maxUnavailable = z.union(
 
 export const ssh = z.strictObject({
   user: user.default('root').describe('user for the login on every node. Users other than root become root with sudo'),
+  userFromConfig: z
+    .boolean()
+    .optional()
+    .describe('log in as the user that your ssh configuration has for each machine, instead of spec.ssh.user'),
   port: port.describe('port of sshd on every node, if it differs from your ssh configuration'),
   jump: jump.describe(
     'jump hosts for every node, like -J of ssh: [user@]host[:port], several with commas. ' +
-      'Your ssh configuration applies to them',
+      'Your ssh configuration applies to them, and they are offered identityFile too',
   ),
   identityFile: identityFile.describe('private key. By default, your ssh configuration applies'),
   knownHostsFile: form('ssh-path-invalid', isUsablePath)

@@ -224,7 +224,7 @@ export const problemCodes = {
   ),
   'ssh-jump-invalid': form(
     'is not a jump host',
-    'kubewright passes it to ProxyJump of ssh unchanged',
+    'kubewright passes each host to ssh',
     '[user@]host[:port], several with commas',
   ),
   'ssh-path-invalid': form(

@@ -68,7 +68,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
     wide,
     ...(addonEntries.length > 0 && { addonEntries }),
     ssh,
-    sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), { ...ssh, ...resolveNodeSsh(entry.ssh, absolute) }])),
+    sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), resolveNodeSsh(ssh, entry.ssh ?? {}, absolute)])),
     logins: resolveLogins(spec.registries, absolute),
     ...(spec.backup?.upload !== undefined && { uploadLogin: resolveUploadLogin(spec.backup.upload, absolute) }),
     nodes,
@@ -274,10 +274,13 @@ function roleOf({ name, role }: NodeEntry): Role {
 }
 
 function resolveNodeSsh(
-  { user, host, port, jump, identityFile }: NonNullable<NodeEntry['ssh']> = {},
+  { userFromConfig, ...shared }: SshAccess,
+  { user, host, port, jump, identityFile }: NonNullable<NodeEntry['ssh']>,
   absolute: (path: string) => string,
-): Partial<NodeSshAccess> {
+): NodeSshAccess {
   return {
+    ...shared,
+    ...(user === undefined && userFromConfig === true && { userFromConfig }),
     ...(user !== undefined && { user }),
     ...(host !== undefined && { host }),
     ...(port !== undefined && { port }),
@@ -289,6 +292,7 @@ function resolveNodeSsh(
 function resolveSsh(ssh: ClusterFile['spec']['ssh'], absolute: (path: string) => string): SshAccess {
   return {
     user: ssh.user,
+    ...(ssh.userFromConfig === true && { userFromConfig: true }),
     ...(ssh.port !== undefined && { port: ssh.port }),
     ...(ssh.jump !== undefined && { jump: ssh.jump }),
     ...(ssh.identityFile !== undefined && { identityFile: absolute(ssh.identityFile) }),

@@ -13,6 +13,7 @@ import type { ReadFile } from '../../spec/files/read-files.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterFileError, formatProblems, type Problem } from '../../spec/problem.ts';
 import { systemWords } from '../../util/system-words.ts';
+import { withConfiguredUsers } from './configured-users.ts';
 import { whyMissing } from './operator-secrets.ts';
 import { whyUnreadable } from './readable-files.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
@@ -87,8 +88,8 @@ export async function readClusterFile(
     ...(isDialled && { whyUnreadable }),
   });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
-  const { cluster, warnings } = result;
-  withholdSecretVariables(cluster);
+  withholdSecretVariables(result.cluster);
+  const cluster = isDialled ? withConfiguredUsers(result.cluster) : result.cluster;
   const minor = minorOf(cluster.wide.kubernetesVersion);
   if (minor === undefined)
     throw new AppError(
@@ -101,7 +102,7 @@ export async function readClusterFile(
     cluster,
     minor,
     desired: digestOfCluster(cluster),
-    warnings: formatProblems(warnings),
+    warnings: formatProblems(result.warnings),
     ...(after !== before && { edited: { before, after }, ...uneditedOf(path, before) }),
   };
 }

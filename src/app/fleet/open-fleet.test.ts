@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { readClusterFile } from '../files/cluster-file.ts';
 import { openFleet } from './open-fleet.ts';
 
@@ -43,4 +43,24 @@ it('keeps one connection to a former machine, however often a command looks at i
   ]);
   expect(again).toBe(first);
   expect(moved?.target.address).toBe('10.0.0.23');
+});
+
+it("takes ssh's own user only on request, and only for nodes without one", async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'kw-fleet-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeFileSync(join(directory, 'config'), 'Host 10.0.0.11\n User alice\nHost *\n User bob\n');
+  writeFileSync(join(directory, 'ssh'), `#!/bin/sh\nPATH=\${PATH#*:}\nexec ssh -F ${directory}/config "$@"\n`, {
+    mode: 0o755,
+  });
+  vi.stubEnv('PATH', `${directory}:${process.env['PATH']}`);
+  const { signal } = new AbortController();
+  const usersFor = async (text: string): Promise<readonly string[]> => {
+    const { cluster } = await readClusterFile('-', signal, { text, isDialled: true });
+    await using open = openFleet(cluster, { signal });
+    const former = open.reach([{ name: 'w-2', address: '10.0.0.22' }]);
+    return [...open.fleet.values(), ...former.values()].map(({ target }) => target.user);
+  };
+  expect(await usersFor(FILE)).toEqual(['root', 'admin', 'root']);
+  expect(await usersFor(`${FILE}  ssh: { userFromConfig: true }\n`)).toEqual(['alice', 'admin', 'bob']);
 });

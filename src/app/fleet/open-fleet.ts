@@ -1,5 +1,6 @@
 import type { HostTarget } from '../../hosts/host.ts';
 import { openSshHosts } from '../../hosts/open-ssh-hosts.ts';
+import { Routes } from '../../hosts/routes.ts';
 import { SudoTrials } from '../../hosts/sudo-trials.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
@@ -38,11 +39,13 @@ export function openFleet(
   { signal, onlyLooks, sudoPassword, sudoTrials = new SudoTrials(), unedited = cluster }: FleetAccess,
 ): OpenFleet {
   const opened: AsyncDisposable[] = [];
+  const routes = new Routes();
   const open = (targets: readonly HostTarget[]): Fleet => {
     const hosts = openSshHosts(targets, {
       signal,
       sudoPassword,
       sudoTrials,
+      routes,
       connectSeconds: onlyLooks === true ? LOOK_CONNECT_SECONDS : undefined,
     });
     opened.push(hosts);

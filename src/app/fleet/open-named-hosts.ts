@@ -1,6 +1,7 @@
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostTarget, Host } from '../../hosts/host.ts';
 import { openSshHosts, type OpenSshOptions } from '../../hosts/open-ssh-hosts.ts';
+import { Routes } from '../../hosts/routes.ts';
 import { SudoTrials } from '../../hosts/sudo-trials.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { sshTargets } from './ssh-targets.ts';
@@ -64,8 +65,9 @@ function openAudit(
 ): OpenAudit {
   const opened: AsyncDisposable[] = [];
   const sudoTrials = new SudoTrials();
+  const routes = new Routes();
   const open = (some: readonly HostTarget[]) => {
-    const hosts = openSshHosts(some, { ...options, sudoTrials });
+    const hosts = openSshHosts(some, { ...options, sudoTrials, routes });
     opened.push(hosts);
     return [...hosts.hosts.values()];
   };

@@ -1,13 +1,13 @@
 import type { HostTarget } from '../../hosts/host.ts';
-import type { Cluster, NodeSshAccess } from '../../model/cluster.ts';
+import type { Cluster, NodeSshAccess, SshAccess } from '../../model/cluster.ts';
 import type { FormerMachine } from './fleet.ts';
+import { withConfiguredUser } from '../files/configured-users.ts';
 
 /** Address and login by which this workstation reaches each node. */
 export function sshTargets({ nodes, ssh, sshOf }: Cluster): readonly HostTarget[] {
-  return nodes.map(({ name, address }) => {
-    const { host, ...access }: NodeSshAccess = sshOf.get(name) ?? ssh;
-    return { ...access, name, address: host ?? address.openFor(name) };
-  });
+  return nodes.map(({ name, address }) =>
+    targetOf({ name, address: address.openFor(name) }, sshOf.get(name) ?? ssh, ssh),
+  );
 }
 
 /**
@@ -16,7 +16,13 @@ export function sshTargets({ nodes, ssh, sshOf }: Cluster): readonly HostTarget[
  */
 export function formerTarget({ name, address }: FormerMachine, { nodes, ssh, sshOf }: Cluster): HostTarget {
   const node = nodes.find((each) => each.address.openFor(each.name) === address);
-  const { host = address, ...access }: NodeSshAccess = (node && sshOf.get(node.name)) ?? ssh;
+  const access = (node && sshOf.get(node.name)) ?? ssh;
   // The address comes from the node itself, so ssh must already know the machine's host key.
-  return { ...access, name, address: host, onlyKnownKey: true };
+  return { ...targetOf({ name, address }, access, ssh), onlyKnownKey: true };
+}
+
+function targetOf({ name, address }: FormerMachine, own: NodeSshAccess, shared: SshAccess): HostTarget {
+  const { host = address, ...access } = withConfiguredUser(own, address);
+  const jumpIdentityFile = shared.identityFile === own.identityFile ? undefined : shared.identityFile;
+  return { ...access, ...(jumpIdentityFile !== undefined && { jumpIdentityFile }), name, address: host };
 }

@@ -1,5 +1,6 @@
 import type { UnknownJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
+import { NO_COMMANDS } from '../../hosts/host.ts';
 import { unknown, type Fact, type UnknownFact } from '../../plan/fact.ts';
 
 /** Errors of the workstation. They say nothing about the machine that was asked. */
@@ -13,6 +14,7 @@ export function unseenFact(error: unknown, signal: AbortSignal): Fact<never> {
   if (signal.aborted || !(error instanceof AppError) || OF_THIS_MACHINE.has(error.code)) throw error;
   const unreachable = { state: 'unreachable', why: error.message, advice: adviceOf(error).join('\n') } as const;
   if (error.code === 'sudo-refused') return { ...unreachable, code: error.code };
+  if (error.found?.code === NO_COMMANDS) return { ...unreachable, code: NO_COMMANDS };
   if (error.code === 'host-unreachable') return unreachable;
   const isLate = error.code === 'remote-failed' && error.retry === 'safe';
   return isLate ? { ...unreachable, state: 'unknown' } : unknown(error.message);

@@ -10,7 +10,8 @@ export function lostNodes({ snapshot, expected }: Pick<VerifyInput, 'snapshot' |
   if (cluster.state !== 'known') return [];
   const isUnreachable = (name: string): boolean => {
     const host = hostOfNode(snapshot, name);
-    return host.state === 'unreachable' && host.code !== 'sudo-refused';
+    // Every code stands for a machine that has answered.
+    return host.state === 'unreachable' && host.code === undefined;
   };
   return expected.nodes
     .map(({ name }) => name)

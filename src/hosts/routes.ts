@@ -1,0 +1,81 @@
+import type { HostTarget } from './host.ts';
+import type { Hop, Route } from './route.ts';
+import { RouteTrials } from './route-trials.ts';
+import { loginArguments } from './ssh-arguments.ts';
+import { mayNameProxy, sshConfiguration, type SshConfiguration } from './ssh-configuration.ts';
+
+const HOP = /^(?:ssh:\/\/)?(?:(?<user>.+)@)?(?:\[(?<bracketed>[^\]]+)\]|(?<plain>[^:]+))(?::(?<port>\d+))?$/;
+
+/** Finds the routes of hosts. Hosts with the same route share what its logins have shown. */
+export class Routes {
+  readonly #sshArguments: readonly string[];
+  readonly #jumps = new Map<string, Promise<Route>>();
+  readonly #trials = new Map<string, RouteTrials>();
+  #hasProxies: boolean;
+
+  constructor(sshArguments: readonly string[] = []) {
+    this.#sshArguments = sshArguments;
+    this.#hasProxies = mayNameProxy(sshArguments);
+  }
+
+  /** Whether to look for a route before the first login. Otherwise that can wait until a login fails. */
+  isLikely({ jump }: HostTarget): boolean {
+    return jump === undefined ? this.#hasProxies : jump !== 'none';
+  }
+
+  /** Undefined if ssh connects by itself. */
+  async find(target: HostTarget): Promise<Route | undefined> {
+    if (target.jump !== undefined) return target.jump === 'none' ? undefined : this.#through(target.jump);
+    const configuration = await sshConfiguration([...this.#sshArguments, ...loginArguments(target)]);
+    const jump = valueOf(configuration, 'proxyjump');
+    const written = jump ?? valueOf(configuration, 'proxycommand');
+    if (written === undefined) return undefined;
+    this.#hasProxies = true;
+    return jump === undefined ? { written, hops: [], hasProgram: true } : this.#through(jump);
+  }
+
+  trialsOf({ written }: Route): RouteTrials {
+    const trials = this.#trials.get(written) ?? new RouteTrials();
+    this.#trials.set(written, trials);
+    return trials;
+  }
+
+  #through(jump: string): Promise<Route> {
+    const route = this.#jumps.get(jump) ?? this.#askFor(jump);
+    this.#jumps.set(jump, route);
+    return route;
+  }
+
+  async #askFor(jump: string): Promise<Route> {
+    const names = jump.split(',');
+    const hops = await Promise.all(names.map((name, index) => this.#hop(name, names.slice(0, index))));
+    return { written: jump, hops, hasProgram: hops[0]?.hasProgram === true };
+  }
+
+  async #hop(written: string, before: readonly string[]): Promise<Hop & Pick<Route, 'hasProgram'>> {
+    const { user, bracketed, plain, port } = HOP.exec(written)?.groups ?? {};
+    const host = bracketed ?? plain ?? written;
+    const fileIndex = this.#sshArguments.indexOf('-F');
+    const destination = [
+      ...(fileIndex < 0 ? [] : this.#sshArguments.slice(fileIndex, fileIndex + 2)),
+      ...(user === undefined ? [] : ['-l', user]),
+      ...(port === undefined ? [] : ['-p', port]),
+      '--',
+      host,
+    ];
+    const configuration = await sshConfiguration(destination);
+    const login = {
+      name: written,
+      address: host,
+      user: configuration('user')[0] ?? user ?? '',
+      ...(port !== undefined && { port: Number(port) }),
+      ...(before.length > 0 && { jump: before.join(',') }),
+    };
+    const hasProgram = valueOf(configuration, 'proxycommand') !== undefined;
+    return { written, destination, login, identityFiles: configuration('identityfile'), hasProgram };
+  }
+}
+
+function valueOf(configuration: SshConfiguration, option: string): string | undefined {
+  return configuration(option).find((value) => value !== 'none');
+}
