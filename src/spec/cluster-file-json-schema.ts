@@ -14,6 +14,9 @@ export function clusterFileJsonSchema(minors: readonly string[]): Readonly<Recor
     // The schema of the input, where keys with a default may be missing.
     io: 'input',
     override: ({ jsonSchema, path }) => {
+      // The loader fills in the nodes of `nodesFrom` before it checks the schema.
+      if (path.join('/') === 'properties/spec')
+        jsonSchema.required = (jsonSchema.required ?? []).filter((key) => key !== 'nodes');
       if (path.join('/') === VERSION)
         jsonSchema.pattern = `^v?(${minors.map((minor) => minor.replace('.', '\\.')).join('|')})\\.(0|[1-9][0-9]*)$`;
     },

@@ -43,6 +43,17 @@ export const documentProblemCodes = {
   ),
   'yaml-key': error('a key is not a plain word', 'keys are names', 'write a plain key'),
 
+  'nodes-from-unfit': error(
+    'the file of nodesFrom has no readable list of nodes',
+    'kubewright takes all nodes from it',
+    'write a list like that of spec.nodes, or define the output kubewright_nodes and run tofu output -json > FILE',
+  ),
+  'nodes-twice': error(
+    'the file has both nodes and nodesFrom',
+    'only one list can say which nodes exist',
+    'keep one of the two. Settings for listed nodes fit into spec.pools',
+  ),
+
   'key-unknown': error('the file has an unknown key', 'it would have no effect', 'remove it'),
   'key-missing': error('a required key is missing', 'it has no default', 'write it'),
   'type-wrong': error('a value has the wrong type', 'the key takes another type', 'write a value of that type'),

@@ -9,12 +9,12 @@ import { originsOf, type Origins } from './origins.ts';
 import { formatPath, type DocumentPath } from './document-path.ts';
 import { withPools } from './pools.ts';
 import { isError, sortProblems, toProblem, type Problem, type SpecFinding } from './problem.ts';
-import { readDocument } from './read-document.ts';
+import { readWithListedNodes, type ReadNodes } from './listed-nodes.ts';
 import { absolutePath, resolveCluster } from './resolve-cluster.ts';
 import { salvage } from './salvage.ts';
 import { issuesOf, schemaFindings } from './schema-findings.ts';
 import { clusterFileSchema, type ClusterFile } from './schema.ts';
-import { isWritten, locate, type LocatedDocument } from './yaml-document.ts';
+import { holderOf, isWritten, locate, type LocatedDocument } from './yaml-document.ts';
 import { readFiles, type ReadFile } from './files/read-files.ts';
 import { ambiguousValues } from './ambiguous-values.ts';
 
@@ -34,6 +34,7 @@ export interface LoadOptions {
    * no command that works without them.
    */
   readonly readFile?: ReadFile;
+  readonly readNodes?: ReadNodes;
   /** Returns why ssh could not read one of its files. Absent if there will be no connections. */
   readonly whyUnreadable?: (path: string, kind: SshFile) => string | undefined;
 }
@@ -48,7 +49,7 @@ export type LoadResult =
  * It is pure and never throws, because problems are part of the result.
  */
 export function loadCluster(text: string, fileName: string, options: LoadOptions): LoadResult {
-  const read = readDocument(text, fileName);
+  const read = readWithListedNodes(text, fileName, options.readNodes);
   if (read.located === undefined) return { ok: false, problems: sortProblems(read.problems) };
   const { located, raw } = read;
   const parsed = clusterFileSchema.safeParse(raw);
@@ -179,5 +180,5 @@ function unreadableFiles(
 
 function withPlace(finding: SpecFinding, located: LocatedDocument): Problem {
   const path = finding.otherPath !== undefined && !isWritten(located, finding.path) ? finding.otherPath : finding.path;
-  return toProblem({ ...finding, path }, located.file, locate(located, path, finding.at));
+  return toProblem({ ...finding, path }, holderOf(located, path).file, locate(located, path, finding.at));
 }

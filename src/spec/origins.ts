@@ -1,6 +1,6 @@
 import { formatPath, type DocumentPath } from './document-path.ts';
 import type { ClusterFile } from './schema.ts';
-import { isWritten, locate, type LocatedDocument, type Position } from './yaml-document.ts';
+import { holderOf, isWritten, locate, type LocatedDocument, type Position } from './yaml-document.ts';
 
 /** The source of a value in the resolved cluster. */
 export type Origin = ({ readonly from: 'file'; readonly file: string } & Position) | { readonly from: 'default' };
@@ -15,7 +15,7 @@ export function originsOf(file: ClusterFile, located: LocatedDocument): Origins 
 
 function originAt(located: LocatedDocument, path: DocumentPath): Origin {
   return isWritten(located, path)
-    ? { from: 'file', file: located.file, ...locate(located, path) }
+    ? { from: 'file', file: holderOf(located, path).file, ...locate(located, path) }
     : { from: 'default' };
 }
 

@@ -301,6 +301,8 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     nodes(controlPlane(1, 'ssh: { port: ¦65536 }')),
     clusterText({ spec: 'pools: { a: { ssh: { port: ¦70000 } } }' }),
   ],
+  'nodes-from-unfit': [clusterText({ spec: 'nodesFrom: ¦nodes.json', nodes: [] })],
+  'nodes-twice': [clusterText({ spec: 'nodesFrom: ¦nodes.json' })],
   'ssh-user-invalid': [
     clusterText({ spec: 'ssh: { user: ¦ops@bastion }' }),
     nodes(controlPlane(1, 'ssh: { user: ¦"-l" }')),

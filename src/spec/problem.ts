@@ -2,6 +2,7 @@ import { AppError } from '../errors/app-error.ts';
 import { formatPath, type DocumentPath } from './document-path.ts';
 import { problemCodes, type ProblemCode } from './problem-codes.ts';
 import type { Position } from './yaml-document.ts';
+import { compareStrings } from '../util/canonical-json.ts';
 
 /** One problem in a cluster file: its place, its reason, and what to write instead. */
 export interface Problem {
@@ -54,7 +55,7 @@ export function isError(problem: Problem): boolean {
 
 /** Sorted by position in the file. */
 export function sortProblems(problems: readonly Problem[]): readonly Problem[] {
-  return [...problems].sort((a, b) => a.line - b.line || a.column - b.column);
+  return [...problems].sort((a, b) => compareStrings(a.file, b.file) || a.line - b.line || a.column - b.column);
 }
 
 /**
@@ -78,7 +79,7 @@ export function formatProblems(problems: readonly Problem[]): readonly string[] 
 /** The error of a command whose cluster file is not valid (exit code 3). */
 export function clusterFileError(problems: readonly Problem[]): AppError {
   const count = problems.filter(isError).length;
-  const file = problems[0]?.file ?? '';
+  const file = [...new Set(problems.filter(isError).map((problem) => problem.file))].join(' with ');
   return new AppError(
     'cluster-file-invalid',
     `cluster file ${file} has ${count === 1 ? 'a problem' : `${count} problems`}`,

@@ -4,7 +4,7 @@ import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import { plainVersion } from '../util/plain-version.ts';
 import { dnsSchema } from './dns-schema.ts';
 import type { ProblemCode } from './problem-codes.ts';
-import { isCertSan, isClusterName } from './value-forms.ts';
+import { isCertSan, isClusterName, isUsablePath } from './value-forms.ts';
 import { isRegistryName } from './url-forms.ts';
 import { addonEntriesShape } from './addons-schema.ts';
 import type { secret } from './secret-schema.ts';
@@ -133,10 +133,16 @@ const spec = z.strictObject({
     .record(form('pool-name-invalid', isClusterName), pool)
     .default({})
     .describe('settings for several nodes, by the name of the pool'),
+  nodesFrom: form('ssh-path-invalid', isUsablePath)
+    .optional()
+    .describe(
+      'file with the nodes, instead of spec.nodes: ' +
+        'a list in JSON or YAML, or the text of tofu output -json with the output kubewright_nodes',
+    ),
   nodes: z
     .array(node)
     .min(1, { error: 'no-control-plane' satisfies ProblemCode })
-    .describe('the machines, in any order'),
+    .describe('the machines, in any order. Required without spec.nodesFrom'),
 });
 
 /** The schema of the cluster file. It is strict, so an unknown key is an error. */

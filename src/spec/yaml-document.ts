@@ -28,6 +28,8 @@ export interface LocatedDocument {
   readonly file: string;
   readonly document: YamlDocument;
   readonly lines: LineCounter;
+  /** The file with the values of `spec.nodes`, if that is another one. */
+  readonly nodeList?: LocatedDocument;
 }
 
 export interface ParsedYaml {
@@ -73,12 +75,19 @@ export function positionOf(lines: LineCounter, offset: number): Position {
  * If the path is not in the file, that of its nearest parent.
  */
 export function locate(located: LocatedDocument, path: DocumentPath, at: 'key' | 'value' = 'value'): Position {
+  const holder = holderOf(located, path);
+  if (holder !== located) return locate(holder, path.slice(2), at);
   const top = located.document.contents;
   const steps = stepsTo(top, path);
   const last = steps.at(-1) ?? { key: undefined, value: top };
   const isValue = at === 'value' && steps.length === path.length && !isBlank(last.value);
   const offset = isValue ? (startOf(last.value) ?? startOf(last.key)) : (startOf(last.key) ?? startOf(last.value));
   return positionOf(located.lines, offset ?? 0);
+}
+
+/** The file in which the value at a path is written. */
+export function holderOf(located: LocatedDocument, [spec, nodes]: DocumentPath): LocatedDocument {
+  return spec === 'spec' && nodes === 'nodes' ? (located.nodeList ?? located) : located;
 }
 
 /** `key:` without a value. */

@@ -10,10 +10,11 @@ import { withholdVariable } from '../../process/child-environment.ts';
 import { editNodes } from '../../spec/edit/edit-nodes.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
-import { loadCluster } from '../../spec/load-cluster.ts';
+import { loadCluster, type LoadOptions } from '../../spec/load-cluster.ts';
 import { clusterFileError, formatProblems, type Problem } from '../../spec/problem.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { withConfiguredUsers } from './configured-users.ts';
+import { listNotEdited, nodeListReader, withInlinedNodes } from './node-list.ts';
 import { whyMissing } from './operator-secrets.ts';
 import { whyUnreadable } from './readable-files.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
@@ -81,8 +82,7 @@ export async function readClusterFile(
   const before = text ?? (await readText(path, signal));
   const after = withEdits(path, before, edits);
   const result = loadCluster(after, path, {
-    minors,
-    home: homedir(),
+    ...optionsFor(path),
     readFile,
     ...(secrets && { whyMissing }),
     ...(isDialled && { whyUnreadable }),
@@ -107,13 +107,17 @@ export async function readClusterFile(
   };
 }
 
+function optionsFor(path: string): LoadOptions {
+  return { minors, home: homedir(), readNodes: nodeListReader(path) };
+}
+
 function withholdSecretVariables(cluster: LoadedCluster['cluster']): void {
   for (const source of secretSources(cluster))
     if (source.from === 'environment' && !OF_AWS.test(source.variable)) withholdVariable(source.variable);
 }
 
 function uneditedOf(path: string, text: string): Pick<LoadedCluster, 'unedited'> {
-  const result = loadCluster(text, path, { minors, home: homedir() });
+  const result = loadCluster(text, path, optionsFor(path));
   return result.ok ? { unedited: result.cluster } : {};
 }
 
@@ -147,8 +151,7 @@ function invalid(
 ): AppError {
   if (
     after === before ||
-    !loadCluster(before, path, { minors, home: homedir(), readFile: readControlPlaneFile, whyMissing: () => undefined })
-      .ok
+    !loadCluster(before, path, { ...optionsFor(path), readFile: readControlPlaneFile, whyMissing: () => undefined }).ok
   )
     return clusterFileError(problems);
   const taken = takenAddress(path, before, edits);
@@ -175,6 +178,16 @@ function withEdits(path: string, text: string, edits: readonly NodeEdit[]): stri
     throw new AppError('usage', 'a cluster file from standard input cannot be edited', {
       hint: 'name the file with -f FILE',
     });
+  const inlined = withInlinedNodes(path, text);
+  if (inlined === undefined) return edited(path, text, edits);
+  const after = edited(inlined.file, inlined.text, edits);
+  if (after === inlined.text) return text;
+  // `reset --node` only reads the file as if it had the machine.
+  if (edits.every((edit) => edit.edit === 'add' && edit.mayReplace === true)) return after;
+  throw listNotEdited(path, inlined.file, edits);
+}
+
+function edited(path: string, text: string, edits: readonly NodeEdit[]): string {
   const result = editNodes(text, edits);
   if (result.ok) return result.text;
   throw new AppError('usage', `${path} cannot be edited: ${result.why}`, {

@@ -4,7 +4,8 @@ import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/cont
 import { classifyField, classifyFlag, type Classification, type ConfigurationKind } from '../../model/flag-table.ts';
 import { findKey, keysBelow, shownKey, type FoundKey, type KeySchema } from '../../spec/explain/find-key.ts';
 import { layersOf, placesOf, valuesOf, type ReadFile } from '../../spec/explain/key-values.ts';
-import { readDocument } from '../../spec/read-document.ts';
+import { readWithListedNodes } from '../../spec/listed-nodes.ts';
+import { nodeListReader } from './node-list.ts';
 import { clusterFileSchema } from '../../spec/schema.ts';
 import { suggest } from '../../spec/suggest.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
@@ -63,7 +64,7 @@ async function valuesFor(key: FoundKey, { file, node, signal }: ExplainRequest):
 }
 
 function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, name: string | undefined): Values {
-  const document = readDocument(text, path);
+  const document = readWithListedNodes(text, path, nodeListReader(path));
   if (document.located === undefined) throw new AppError('internal', `${path} passed the checks, but cannot be read`);
   const read: ReadFile = { file: clusterFileSchema.parse(document.raw), located: document.located };
   const names = read.file.spec.nodes.map((node) => node.name);

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
 import type { OpenFleet } from '../../app/fleet/open-fleet.ts';
 import { allowMissing } from '../../util/allow-missing.ts';
@@ -51,7 +52,7 @@ export async function openLiveCluster(
     use: async (work, options) => {
       const loaded = await readClusterFile(file, signal, { isDialled: true, ...options, ...kept });
       const former = current;
-      if (loaded.text !== former.loaded.text) current = generationOf(loaded, former);
+      if (!isSame(loaded, former.loaded)) current = generationOf(loaded, former);
       const used = current;
       used.users += 1;
       try {
@@ -64,6 +65,11 @@ export async function openLiveCluster(
     },
     [Symbol.asyncDispose]: async () => current.open[Symbol.asyncDispose](),
   };
+}
+
+/** Nodes and logins may also come from other files. */
+function isSame(a: LoadedCluster, b: LoadedCluster): boolean {
+  return a.text === b.text && a.desired === b.desired && isDeepStrictEqual(a.cluster.sshOf, b.cluster.sshOf);
 }
 
 /** Standard input and pipes can be read only once. */

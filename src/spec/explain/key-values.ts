@@ -2,7 +2,7 @@ import { valueAt, type DocumentPath } from '../document-path.ts';
 import { derivations } from '../derived-settings.ts';
 import { clusterFileSchema, type ClusterFile } from '../schema.ts';
 import { ANY_ITEM, ANY_NAME, schemaAt } from '../schema-walk.ts';
-import { isWritten, locate, type LocatedDocument } from '../yaml-document.ts';
+import { holderOf, isWritten, locate, type LocatedDocument } from '../yaml-document.ts';
 import { shownKey, type FoundKey } from './find-key.ts';
 
 export interface Source {
@@ -59,7 +59,7 @@ export function layersOf(key: FoundKey, { file, located }: ReadFile, node: numbe
     sourceOf: (below) => {
       const whole = [...path, ...below];
       return isWritten(located, whole)
-        ? { from, where: `${located.file}:${locate(located, whole, 'key').line}` }
+        ? { from, where: `${holderOf(located, whole).file}:${locate(located, whole, 'key').line}` }
         : { from: 'default', where: 'kubewright' };
     },
   });
