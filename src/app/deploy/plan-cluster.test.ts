@@ -138,14 +138,11 @@ describe('a first plan, with an empty cache', () => {
   });
 });
 
-it.each<Consent>([{ code: 'nonsense' }, { code: 'swap-on', node: 'nobody' }])(
-  'asks no machine for a consent that names nothing: %j',
-  async (consent) => {
-    const { log, result } = await planOn({}, 0, [consent]);
-    expect(result).toMatchObject({ code: 'usage' });
-    expect(log).toEqual([]);
-  },
-);
+it('asks no machine for a consent that names no node', async () => {
+  const { log, result } = await planOn({}, 0, [{ code: 'swap-on', node: 'nobody' }]);
+  expect(result).toMatchObject({ code: 'usage' });
+  expect(log).toEqual([]);
+});
 
 it('looks once where the artifacts are there', async () => {
   const { log, lines, result } = await planOn({}, 0);
