@@ -42,6 +42,15 @@ export interface FileSources {
   readonly secrets: ReadonlyMap<string, string>;
   /** The texts as the user wrote them, by their absolute path on the workstation. */
   readonly originals: ReadonlyMap<string, string>;
+  /** By the path on control planes. */
+  readonly origins: ReadonlyMap<string, FileOrigin>;
+}
+
+export interface FileOrigin {
+  /** The key that leads to the file, itself or through other files. */
+  readonly key: ControlPlaneFileKey;
+  /** The path on the workstation. Absent if the text is in the cluster file. */
+  readonly source?: string;
 }
 
 /** The key of the cluster file that sets a flag. */

@@ -12,6 +12,11 @@ export const componentProblemCodes = {
     'the program would not start on any control plane',
     'use a flag from the --help of the program',
   ),
+  'flag-value-type': error(
+    'the value of a flag has the wrong type',
+    'the component would not start',
+    'write a value of the type in its --help',
+  ),
   'flag-value-invalid': error(
     'the value of a flag contains line breaks or control characters',
     'it becomes a single argument of a process',

@@ -14,7 +14,7 @@ import { absolutePath, resolveCluster } from './resolve-cluster.ts';
 import { salvage } from './salvage.ts';
 import { issuesOf, schemaFindings } from './schema-findings.ts';
 import { clusterFileSchema, type ClusterFile } from './schema.ts';
-import { holderOf, isWritten, locate, type LocatedDocument } from './yaml-document.ts';
+import { holderOf, isWritten, locate, sourceAt, type LocatedDocument } from './yaml-document.ts';
 import { readFiles, type ReadFile } from './files/read-files.ts';
 import { ambiguousValues } from './ambiguous-values.ts';
 
@@ -66,6 +66,7 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
     minor,
     settings,
     written,
+    sourceAt: (path: DocumentPath) => sourceAt(located, path),
     isRefused: (path: DocumentPath) => refused.has(formatPath(path)),
   };
   const findings = [

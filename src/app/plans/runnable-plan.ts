@@ -32,6 +32,8 @@ export interface RunnablePlan {
    * Repairs have none, because they contain no such proofs.
    */
   readonly expected: ExpectedCluster | undefined;
+  /** With it, the error of a step names the user's setting that a component has rejected. */
+  readonly desiredCluster?: Cluster;
   /** Given if the plan needs machines that are not in the cluster file, such as those of nodes that leave. */
   readonly fleet?: Fleet;
   /** Values of slots that no step provides: the user's own secrets. */
@@ -42,7 +44,12 @@ export interface RunnablePlan {
 export function runnableFor(
   cluster: Cluster,
   { hosts }: Snapshot,
-): Pick<RunnablePlan, 'journalName' | 'controlPlanes' | 'expected'> {
+): Pick<RunnablePlan, 'journalName' | 'controlPlanes' | 'expected' | 'desiredCluster'> {
   const { trusted } = compareAuthorities(hosts, controlPlaneIds(cluster.nodes));
-  return { journalName: cluster.wide.name, controlPlanes: trusted, expected: expectedOf(cluster) };
+  return {
+    journalName: cluster.wide.name,
+    controlPlanes: trusted,
+    expected: expectedOf(cluster),
+    desiredCluster: cluster,
+  };
 }

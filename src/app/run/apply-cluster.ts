@@ -172,7 +172,7 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
         { ...run, fence: locked?.fenceOf(hostId) ?? run.fence },
       );
     },
-    explain: explainFailures({ fleet, controlPlanes: () => reader.controlPlanes }),
+    explain: explainFailures({ fleet, controlPlanes: () => reader.controlPlanes, cluster: planned.desiredCluster }),
     judge: (gate, signal) => judgeGate(gate, { fleet, expected, reader }, signal),
     lock: async (hostIds, signal) => {
       const reachable = new Set(knownHosts(planned.snapshot).map(([hostId]) => hostId));

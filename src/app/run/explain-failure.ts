@@ -6,6 +6,7 @@ import type { TroubleFacts } from '../../facts/diagnosis/trouble-facts.ts';
 import { TROUBLE_SCRIPT } from '../../facts/diagnosis/trouble-script.ts';
 import type { Host } from '../../hosts/host.ts';
 import { NOT_WRITABLE } from '../../hosts/upload-host.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import type { HostId } from '../../plan/plan.ts';
 import type { FailureEvidence } from '../../rules/diagnosis/cause.ts';
 import { findCause } from '../../rules/diagnosis/cause-rules.ts';
@@ -13,6 +14,7 @@ import { troubleLines } from '../../rules/diagnosis/trouble-lines.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { RESTARTED } from '../../hosts/run-outcome.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
+import { withRejectedSetting } from './rejected-setting.ts';
 
 /** Timeout of the script on the machine. Each of its commands has a shorter one. */
 const SCRIPT_MS = 10_000;
@@ -31,6 +33,8 @@ export interface FailureWorld {
   readonly fleet: Fleet;
   /** Control planes that can show the cluster, the most likely one first. */
   readonly controlPlanes: () => readonly HostId[];
+  /** The desired cluster, if the run applies the user's settings. */
+  readonly cluster?: Cluster | undefined;
   readonly deadlineMs?: number;
 }
 
@@ -38,7 +42,12 @@ export interface FailureWorld {
  * Looks at the nodes of a failure and, through a control plane, at the cluster.
  * If nothing is seen in time, the error stays as it is.
  */
-export function explainFailures({ fleet, controlPlanes, deadlineMs = scaled(DEADLINE_MS) }: FailureWorld): Explainer {
+export function explainFailures({
+  fleet,
+  controlPlanes,
+  cluster,
+  deadlineMs = scaled(DEADLINE_MS),
+}: FailureWorld): Explainer {
   const look: Explainer['look'] = (hostId, error, signal) => {
     if (error.found !== undefined || !isAboutNode(error)) return undefined;
     const inTime = AbortSignal.any([signal, AbortSignal.timeout(deadlineMs)]);
@@ -49,7 +58,12 @@ export function explainFailures({ fleet, controlPlanes, deadlineMs = scaled(DEAD
       return look;
     };
     const observer = controlPlanes().find((each) => fleet.has(each));
-    return explain(error, hostId, { named: nodesIn(error, hostId, [...fleet.keys()]), observer, look: lookOnce });
+    const explained = explain(error, hostId, {
+      named: nodesIn(error, hostId, [...fleet.keys()]),
+      observer,
+      look: lookOnce,
+    });
+    return cluster === undefined ? explained : explained.then((each) => withRejectedSetting(each, cluster));
   };
   return { mostMs: deadlineMs, look };
 }

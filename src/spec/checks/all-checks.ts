@@ -23,6 +23,7 @@ import { checkIPv6Addresses, checkIPv6Ranges } from './dual-stack.ts';
 import { checkSystem } from './system.ts';
 import { checkKubeletSurprises } from './kubelet-surprises.ts';
 import { checkKubeletValues } from './kubelet-values.ts';
+import { checkFlagValues } from './flag-values.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -41,6 +42,7 @@ export const allChecks: readonly Check[] = [
   checkMaxPods,
   checkDns,
   checkFlags,
+  checkFlagValues,
   checkNodeAddresses,
   checkConfigurationFields,
   checkKubeletSurprises,

@@ -16,6 +16,8 @@ export interface FileCheckContext {
   readonly written: PartlyClusterFile;
   /** Whether the schema has rejected the value at a path. That problem is already reported. */
   readonly isRefused: (path: DocumentPath) => boolean;
+  /** A single value exactly as in the file. */
+  readonly sourceAt: (path: DocumentPath) => string | undefined;
 }
 
 /**

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import { loadCluster } from '../load-cluster.ts';
-import { clusterText, controlPlane, loadOptions } from '../testing/cluster-texts.ts';
+import { apiVersionOf, clusterText, controlPlane, loadOptions } from '../testing/cluster-texts.ts';
 
 const DUAL = 'network: { ipv6: {} }\n';
 const sysctl = (setting: string): string => `os: { sysctls: { ${setting} } }`;
 const toml = (text: string): string => `containerd: { config: ${JSON.stringify(text)} }`;
 const file = (key: string, text: string, more = ''): string =>
-  `controlPlane: { files: { ${key}: { content: ${JSON.stringify(`apiVersion: v1\n${text}`)} } }${more} }`;
+  'controlPlane: ' +
+  `{ files: { ${key}: { content: ${JSON.stringify(`apiVersion: ${apiVersionOf(key)}\n${text}`)} } }${more} }`;
 
 function problemsOf(spec: string): readonly string[] {
   const nodes = [controlPlane(1, spec.startsWith(DUAL) ? 'ipv6Address: "2001:db8::11"' : '')];

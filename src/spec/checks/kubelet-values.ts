@@ -5,6 +5,7 @@ import { suggest } from '../suggest.ts';
 import { placedNodes, type Check } from './check.ts';
 import { isMap, merged, type Fields } from './kubelet-fields.ts';
 import { placedFields, type PlacedFields } from './placed-settings.ts';
+import { isDuration } from '../../model/flag-type.ts';
 
 /** Words that follow the name of a field. */
 interface Fault {
@@ -38,11 +39,7 @@ const text =
   (value) =>
     typeof value === 'string' && unless(isRight(value), value, wanted);
 
-/** As for Go's time.ParseDuration. */
-const duration = text(
-  (value) => /^[-+]?(0|((\d+(\.\d*)?|\.\d+)(ns|[uµμ]s|ms|s|m|h))+)$/.test(value),
-  'a time with the unit s, m or h, like 30s or 168h',
-);
+const duration = text(isDuration, 'a time with the unit s, m or h, like 30s or 168h');
 const quantity = text(isQuantity, 'an amount like 500Mi, 1Gi or 100m');
 const threshold = text(
   (value) => isQuantity(value) || /^(\d+(\.\d*)?|\.\d+)%$/.test(value),

@@ -23,6 +23,18 @@ export const KINDS: Readonly<Partial<Record<FileForm, string>>> = {
   tracing: 'TracingConfiguration',
 };
 
+const OF_API_SERVER = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `apiserver.config.k8s.io/${version}`);
+
+/** The versions of each kind that some supported release reads, the newest first (`register.go` of each API). */
+export const API_VERSIONS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['AdmissionConfiguration', ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1']],
+  ['AuthenticationConfiguration', OF_API_SERVER],
+  ['AuthorizationConfiguration', OF_API_SERVER],
+  ['KubeSchedulerConfiguration', ['kubescheduler.config.k8s.io/v1']],
+  ['Policy', ['audit.k8s.io/v1']],
+  ['TracingConfiguration', OF_API_SERVER],
+]);
+
 type References = readonly (readonly [field: RegExp, form: FileForm])[];
 
 const WEBHOOK = [/(^|\.)kubeConfigFile$/, 'kubeconfig'] as const;

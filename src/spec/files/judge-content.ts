@@ -1,6 +1,6 @@
 import { valueAt, type DocumentPath } from '../document-path.ts';
 import type { ProblemCode } from '../problem-codes.ts';
-import { KINDS, type FileForm } from './file-forms.ts';
+import { API_VERSIONS, KINDS, type FileForm } from './file-forms.ts';
 
 /** A problem at a place in one of the user's files. Its words contain no value of that file, which may be a secret. */
 export interface Flaw {
@@ -28,7 +28,7 @@ const listAt = (content: unknown, path: DocumentPath): readonly unknown[] => {
 };
 
 /**
- * Finds what the component would accept although it breaks the cluster, and files of the wrong kind.
+ * Finds what the component would accept although it breaks the cluster, and files of the wrong kind or version.
  * The component itself checks the rest when it starts.
  */
 export function judgeContent(form: FileForm, content: unknown): readonly Flaw[] {
@@ -38,7 +38,24 @@ export function judgeContent(form: FileForm, content: unknown): readonly Flaw[] 
     (valueAt(content, ['kind']) !== kind || typeof valueAt(content, ['apiVersion']) !== 'string')
   )
     return [{ code: 'file-content-invalid', at: ['kind'], says: `needs an apiVersion and kind: ${kind}` }];
-  return JUDGES[form]?.(content) ?? [];
+  return [...(kind === undefined ? [] : judgeVersion(kind, content)), ...(JUDGES[form]?.(content) ?? [])];
+}
+
+/** With one of these keys, the API server reads a file for admission as that of a plugin, whatever its version. */
+const UNVERSIONED = ['imagePolicy', 'podNodeSelectorPluginConfig'];
+
+function judgeVersion(kind: string, content: unknown): readonly Flaw[] {
+  const versions = API_VERSIONS.get(kind) ?? [];
+  if (versions.some((version) => version === valueAt(content, ['apiVersion']))) return [];
+  if (kind === KINDS.admission && UNVERSIONED.some((key) => valueAt(content, [key]) !== undefined)) return [];
+  return [
+    {
+      code: 'file-content-invalid',
+      at: ['apiVersion'],
+      says: `has an apiVersion that Kubernetes does not read for ${kind}`,
+      fix: `write apiVersion: ${versions[0]}`,
+    },
+  ];
 }
 
 const JUDGES: Readonly<Partial<Record<FileForm, (content: unknown) => readonly Flaw[]>>> = {

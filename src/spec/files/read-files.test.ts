@@ -70,7 +70,10 @@ it.each(['', 'anonymous: { enabled: true }'])('accepts anonymous requests to all
 });
 
 it.each(['', 'clientConnection:', 'clientConnection: { qps: 9 }'])('gives the scheduler its kubeconfig: %j', (line) => {
-  const [file] = read({ scheduler: { content: `${HEAD}KubeSchedulerConfiguration\n${line}` } }, {}).files;
+  const [file] = read(
+    { scheduler: { content: `apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n${line}` } },
+    {},
+  ).files;
   expect(parse(file!.text!)).toMatchObject({
     clientConnection: { kubeconfig: '/etc/kubernetes/scheduler.conf' },
     enableProfiling: false,
@@ -96,3 +99,15 @@ it('takes about as long for many keys in one map as in many maps', () => {
   const inManyMaps = cpuTime('- ');
   expect(cpuTime('  ')).toBeLessThan(2 * inManyMaps);
 }, 60_000);
+
+it.each([
+  ['auditPolicy', 'Policy', 'audit.k8s.io/v1beta1', 'audit.k8s.io/v1'],
+  ['scheduler', 'KubeSchedulerConfiguration', 'kubescheduler.config.k8s.io/v1beta3', 'kubescheduler.config.k8s.io/v1'],
+  ['admission', 'AdmissionConfiguration', 'apiserver.config.k8s.io/v1alpha1', 'apiserver.k8s.io/v1alpha1'],
+  ['authentication', 'AuthenticationConfiguration', 'v1', 'apiserver.config.k8s.io/v1beta1'],
+])('%s: rejects a %s of %s at its line, and accepts %s', (key, kind, wrong, right) => {
+  const findingsFor = (version: string): unknown =>
+    read({ [key]: 'a.yaml' }, { '/work/a.yaml': `kind: ${kind}\napiVersion: ${version}\n` }).findings;
+  expect(findingsFor(wrong)).toMatchObject([{ message: expect.stringContaining('a.yaml:2 has an apiVersion') }]);
+  expect(findingsFor(right)).toEqual([]);
+});

@@ -9,6 +9,7 @@ import {
   withoutVersion,
   type ControlPlaneFile,
   type ControlPlaneFileKey,
+  type FileOrigin,
   type FileSources,
 } from '../../model/control-plane-files.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -58,7 +59,15 @@ const LONGEST_STEM = 40;
  * It gives each its path on control planes, and writes that path into the references.
  */
 export function readFiles({ cluster, named, absolute, read }: FilesRequest): ReadFiles {
-  const found: Found = { cluster, read, files: new Map(), secrets: new Map(), originals: new Map(), findings: [] };
+  const found: Found = {
+    cluster,
+    read,
+    files: new Map(),
+    secrets: new Map(),
+    originals: new Map(),
+    origins: new Map(),
+    findings: [],
+  };
   for (const key of controlPlaneFileKeys) {
     const entry = named[key];
     if (entry === undefined) continue;
@@ -68,7 +77,7 @@ export function readFiles({ cluster, named, absolute, read }: FilesRequest): Rea
   }
   return {
     files: [...found.files.values()],
-    sources: { secrets: found.secrets, originals: found.originals },
+    sources: { secrets: found.secrets, originals: found.originals, origins: found.origins },
     findings: found.findings,
   };
 }
@@ -77,6 +86,7 @@ interface Found extends Pick<FilesRequest, 'cluster' | 'read'> {
   readonly files: Map<string, ControlPlaneFile>;
   readonly secrets: Map<string, string>;
   readonly originals: Map<string, string>;
+  readonly origins: Map<string, FileOrigin>;
   readonly findings: SpecFinding[];
 }
 
@@ -141,6 +151,7 @@ function keep(found: Found, wanted: Wanted, { text, isSecret }: FileText): strin
     ? `${slowDigest(text, found.cluster)}.secret`
     : `${sha256(text).slice(0, DIGEST_DIGITS)}.${form === 'certificates' ? 'crt' : 'yaml'}`;
   const path = `${FILE_FOLDERS[component]}/${stemOf(wanted)}-${version}`;
+  found.origins.set(path, { key, ...(wanted.inline === undefined && { source: wanted.source }) });
   if (isSecret) found.secrets.set(path, text);
   if (isNamed || !found.files.has(path))
     found.files.set(path, {

@@ -72,3 +72,9 @@ export function controlPlane(number: number, rest = ''): string {
 export function worker(rest: string): string {
   return `{ name: w-1, address: 10.0.0.21, role: worker, ${rest} }`;
 }
+
+/** For a key below `spec.controlPlane.files`. */
+export function apiVersionOf(key: string): string {
+  if (key === 'auditPolicy') return 'audit.k8s.io/v1';
+  return key === 'scheduler' ? 'kubescheduler.config.k8s.io/v1' : 'apiserver.config.k8s.io/v1';
+}

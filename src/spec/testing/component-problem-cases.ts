@@ -1,10 +1,12 @@
-import { clusterText, controlPlane, worker } from './cluster-texts.ts';
+import { apiVersionOf, clusterText, controlPlane, worker } from './cluster-texts.ts';
 import { flags, kubelet, kubeProxy, nodeKubelet, spec, nodes } from './problem-texts.ts';
 
 const nodeFlags = (flag: string, component: string): string =>
   clusterText({ nodes: [controlPlane(1, `${component}: { extraArgs: { ${flag} } }`)] });
 const inline = (key: string, content: string): string =>
-  clusterText({ spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: v1, ${content} }" } } }` });
+  clusterText({
+    spec: `controlPlane: { files: { ${key}: ¦{ content: "{ apiVersion: ${apiVersionOf(key)}, ${content} }" } } }`,
+  });
 
 /** Files with problems of components' files, flags and fields, by code. */
 export const componentCases = {
@@ -50,6 +52,7 @@ export const componentCases = {
     nodeFlags('¦election-timout: 2000', 'etcd'),
   ],
   'flag-name-invalid': [flags('¦--event-ttl: 2h'), flags('¦event_ttl: 2h')],
+  'flag-value-type': [flags('event-ttl: ¦7d'), flags('event-ttl: [1h, ¦60]')],
   'flag-value-invalid': [flags('event-ttl: ¦"2h\\n--anonymous-auth=false"')],
   'flag-node-scoped': [
     flags('¦advertise-address: 10.0.0.11'),

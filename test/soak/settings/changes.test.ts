@@ -126,7 +126,7 @@ describe('changed settings of a running cluster', () => {
       SAVED_LAB.name,
       clusterFile,
       {},
-      { controlPlane: { scheduler: { extraArgs: { 'kube-api-qps': 'many' } } } },
+      { controlPlane: { scheduler: { extraArgs: { vmodule: 'many' } } } },
     );
     const { exitCode, stdout, stderr } = await kubewright(['apply', '--yes', ...words]);
     expect([exitCode !== 0, `${stdout}${stderr}`.includes('many')], `${stdout}\n${stderr}`).toEqual([true, true]);

@@ -1,0 +1,32 @@
+import { typeOfFlag } from '../../catalogue/flag-types.ts';
+import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
+import { FLAG_FORMS, type FlagType } from '../../model/flag-type.ts';
+import type { DocumentPath } from '../document-path.ts';
+import type { SpecFinding } from '../problem.ts';
+import { shown } from '../shown-value.ts';
+import type { Check } from './check.ts';
+import { placedArgs } from './placed-settings.ts';
+
+/** The kubelet replaces `$(NAME)` before the program sees it. */
+const VARIABLE = /\$\(\w+\)/;
+
+/** A program does not start if it cannot parse a value. It gets the text as in the file, so `1e3` is not `1000`. */
+export const checkFlagValues: Check = (file, { sourceAt }) =>
+  placedArgs(file).flatMap(({ component, args, under }) =>
+    Object.entries(args).flatMap(([name, value]) => {
+      const type = typeOfFlag(CONTROL_PLANE_PROGRAMS[component], name);
+      const paths = Array.isArray(value) ? value.map((_, index) => [...under, name, index]) : [[...under, name]];
+      return type === undefined ? [] : paths.flatMap((path) => judgeValue(name, type, sourceAt(path), path));
+    }),
+  );
+
+function judgeValue(
+  name: string,
+  type: FlagType,
+  text: string | undefined,
+  path: DocumentPath,
+): readonly SpecFinding[] {
+  const { words, fits } = FLAG_FORMS[type];
+  if (text === undefined || fits(text) || VARIABLE.test(text)) return [];
+  return [{ code: 'flag-value-type', path, message: `--${name} does not take ${shown(text)}`, fix: `write ${words}` }];
+}
