@@ -7,6 +7,7 @@ import type * as CheckCluster from './deploy/check-cluster.ts';
 import type * as ClusterFile from './files/cluster-file.ts';
 import type * as ReviewedPlan from './files/reviewed-plan.ts';
 import type * as ClusterFileSchema from './files/cluster-file-schema.ts';
+import type * as Validate from './deploy/validate-cluster.ts';
 import type * as ExplainKey from './files/explain-key.ts';
 import type * as InitClusterFile from './files/init-cluster-file.ts';
 import type * as Kubeconfig from './kubeconfigs/kubeconfig.ts';
@@ -41,6 +42,7 @@ export interface Verbs extends OperationVerbs {
       Pick<typeof AvailableReleases, 'newestRelease'>
   >;
   readonly schema: () => Promise<Pick<typeof ClusterFileSchema, 'clusterFileSchemaJson'>>;
+  readonly validate: () => Promise<Pick<typeof Validate, 'validateCluster'>>;
   readonly explain: () => Promise<Pick<typeof ExplainKey, 'explainKey'>>;
   readonly openFleet: () => Promise<Pick<typeof OpenFleet, 'openFleet'>>;
   readonly plan: () => Promise<Pick<typeof PlanCluster, 'planCluster'>>;

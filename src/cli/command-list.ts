@@ -24,6 +24,7 @@ import { uiCommand } from './page/ui-command.ts';
 import { verifyCommand } from './inspect/verify-command.ts';
 import { versionsCommand } from './inspect/versions-command.ts';
 import { osCommands } from '../operations/reboot/cli/maintenance-commands.ts';
+import { validateCommand } from './deploy/validate-command.ts';
 
 /**
  * All commands, in the order of the help. Their descriptions and flags are loaded at once.
@@ -33,6 +34,7 @@ export const commands = {
   init: initCommand,
   import: importCommand,
   explain: explainCommand,
+  validate: validateCommand,
   adopt: adoptCommand,
   plan: planCommand,
   apply: applyCommand,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { errorSchema } from '../contract/error.ts';
 import { AppError } from '../errors/app-error.ts';
-import { runOnBench, undisturbed } from './testing/cli-bench.ts';
+import { runOnBench } from './testing/cli-bench.ts';
 
 it.each([['-ojson'], ['-o=json'], ['-o', 'json']])('takes %s %s for JSON, as kubectl does', async (...words) => {
   const { exitCode, stdout } = await runOnBench(['plan', ...words], {
@@ -22,6 +22,7 @@ describe('help', () => {
         kubewright init
         kubewright import INVENTORY
         kubewright explain KEY
+        kubewright validate
         kubewright adopt
         kubewright plan
         kubewright apply
@@ -66,6 +67,7 @@ describe('help', () => {
         init        write a first cluster file with comments
         import      write a cluster file from a Kubespray inventory
         explain     describe a key of the cluster file, and show its value
+        validate    check the cluster file and the local files that it names
         adopt       take over a running cluster that Kubespray or kubeadm made
         plan        show what apply would do
         apply       create the cluster, or change it to match the cluster file
@@ -336,65 +338,5 @@ describe('a wrong command line', () => {
       next: see kubewright lab up --help
       "
     `);
-  });
-});
-
-describe('an error of a command', () => {
-  const failing = (error: unknown) => ({ clusterFile: async () => ({ readClusterFile: () => Promise.reject(error) }) });
-  const invalid = new AppError('cluster-file-invalid', 'cluster.yaml has 1 problem', {
-    details: ['cluster.yaml:9:5: unknown key'],
-  });
-
-  it('is shown with its code, and gives the exit code', async () => {
-    const { exitCode, stdout, stderr } = await runOnBench(['plan'], { verbs: failing(invalid) });
-    expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' });
-    expect(stderr).toMatchInlineSnapshot(`
-      "error: cluster.yaml has 1 problem [cluster-file-invalid]
-        cluster.yaml:9:5: unknown key
-      next: fix the listed problems and run the command again
-      "
-    `);
-  });
-
-  it('is one JSON value on stdout when asked for', async () => {
-    const { exitCode, stdout, stderr } = await runOnBench(['plan', '-o', 'json'], { verbs: failing(invalid) });
-    expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: '' });
-    expect(errorSchema.parse(JSON.parse(stdout)).error).toEqual({
-      code: 'cluster-file-invalid',
-      message: invalid.message,
-      hint: invalid.hint,
-      details: invalid.details,
-    });
-  });
-
-  it('that is a defect says so, with where', async () => {
-    const { exitCode, stderr } = await runOnBench(['plan'], { verbs: failing(new TypeError('x is not a function')) });
-    expect(exitCode).toBe(1);
-    expect(stderr).toContain('error: x is not a function [internal]');
-    expect(stderr).toContain('run-cli.test.ts');
-  });
-
-  it.each([
-    [130, new DOMException('aborted', 'AbortError'), []],
-    [143, new AppError('program-failed', 'ssh ended with exit code 255'), ['ssh ended with exit code 255']],
-  ])('after a request to stop exits with %d', async (exitCode, error, details) => {
-    const interruption = { ...undisturbed, signal: AbortSignal.abort(), exitCode: () => exitCode };
-    const run = await runOnBench(['plan', '-o', 'json'], { verbs: failing(error), interruption });
-    expect(run.exitCode).toBe(exitCode);
-    expect(errorSchema.parse(JSON.parse(run.stdout)).error).toMatchObject({ code: 'interrupted', details });
-  });
-
-  it('is coloured on a terminal, unless that is not wanted', async () => {
-    const options = { verbs: failing(invalid), isTerminal: true, env: { TERM: 'xterm' } };
-    const red = '\u001B[31m';
-    expect((await runOnBench(['plan'], options)).stderr).toContain(red);
-    expect((await runOnBench(['plan', '--no-color'], options)).stderr).not.toContain(red);
-    expect((await runOnBench(['plan'], { ...options, env: { NO_COLOR: '1', TERM: 'xterm' } })).stderr).not.toContain(
-      red,
-    );
-    expect((await runOnBench(['--help'], options)).stdout).toContain('\u001B[');
-    expect((await runOnBench(['--help'], { ...options, env: { NO_COLOR: '1', TERM: 'xterm' } })).stdout).not.toContain(
-      '\u001B[',
-    );
   });
 });

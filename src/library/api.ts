@@ -3,6 +3,7 @@ import type { EventJson } from '../contract/event.ts';
 import type { PlanJson } from '../contract/plan.ts';
 import type { ReportJson } from '../contract/report.ts';
 import type { StatusJson } from '../contract/status.ts';
+import type { ValidationJson } from '../contract/validation.ts';
 import type { AppError } from '../errors/app-error.ts';
 import type { ClusterFileInput } from '../spec/schema.ts';
 
@@ -16,6 +17,8 @@ export type RunEvent = EventJson;
 export type Status = StatusJson;
 /** The value that `verify -o json` and `audit -o json` print. */
 export type Report = ReportJson;
+/** The value that `validate -o json` prints. */
+export type Validation = ValidationJson;
 
 /** A valid cluster file. It is plain data and holds no connection. */
 export interface Cluster {
@@ -43,6 +46,30 @@ export interface Options {
   readonly onProgress?: ((line: string) => unknown) | undefined;
   /** Only users other than root need it. */
   readonly sudoPassword?: string | undefined;
+}
+
+export interface ValidateOptions extends Options {
+  /** Whether the secrets and the files for ssh must exist. Default: true. */
+  readonly secrets?: boolean | undefined;
+}
+
+export interface KubeconfigOptions extends Options {
+  /** Use the address of a control plane, although the cluster has one for people. */
+  readonly direct?: boolean | undefined;
+  /** Issues a login for this user of Kubernetes. Default: the administrator's login. */
+  readonly user?: string | undefined;
+  readonly groups?: readonly string[] | undefined;
+  /** How long the login of `user` lasts, from `10m` to `365d`. Default: `8h`. */
+  readonly ttl?: string | undefined;
+}
+
+export interface Kubeconfig {
+  /** The file as YAML. It contains a private key. */
+  readonly text: string;
+  /** The URL of the API in it. */
+  readonly server: string;
+  /** Undefined for the administrator's login. */
+  readonly expires: Date | undefined;
 }
 
 export interface PlanOptions extends Options {

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { toAppError } from '../app/flow/to-app-error.ts';
 import type { Options } from './api.ts';
-import { checkOptions } from './check-arguments.ts';
+import { checkOptions, type Forms } from './check-arguments.ts';
 
 /** One call of the library. */
 export interface Call {
@@ -17,8 +17,8 @@ export interface Call {
 }
 
 /** Runs one call. Throws only `AppError`, and errors of the program's own callbacks. */
-export async function call<T>(options: Options, work: (call: Call) => Promise<T>): Promise<T> {
-  checkOptions(options);
+export async function call<T>(options: Options, work: (call: Call) => Promise<T>, ownOptions: Forms = {}): Promise<T> {
+  checkOptions(options, ownOptions);
   const { signal: given, onProgress, sudoPassword } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any(given === undefined ? [stop.signal] : [stop.signal, given]);

@@ -1,12 +1,14 @@
 import { AppError } from '../errors/app-error.ts';
 import type { ApplyOptions, AuditHosts, Cluster, DefineOptions, Options } from './api.ts';
 
+export type Forms = Readonly<Record<string, Form>>;
 type Form = readonly [words: string, fits: (value: unknown) => boolean];
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
 const isText = (value: unknown): value is string => typeof value === 'string';
 const TEXT: Form = ['a string', isText];
 const TEXTS: Form = ['a list of strings', (value) => Array.isArray(value) && value.every(isText)];
+const BOOLEAN: Form = ['true or false', (value) => typeof value === 'boolean'];
 const CALLBACK: Form = ['a function', (value) => typeof value === 'function'];
 
 /** The options of all functions, so that a program can pass one object to each of them. */
@@ -22,15 +24,19 @@ const FORMS: Readonly<Record<keyof ApplyOptions, Form>> = {
   reviewed: ['a plan', isObject],
   confirm: CALLBACK,
   onEvent: CALLBACK,
-  verify: ['true or false', (value) => typeof value === 'boolean'],
+  verify: BOOLEAN,
 };
+
+/** Only one function takes these. In `apply`, `user` would look like the user for ssh. */
+export const KUBECONFIG_FORMS: Forms = { direct: BOOLEAN, user: TEXT, groups: TEXTS, ttl: TEXT };
+export const VALIDATE_FORMS: Forms = { secrets: BOOLEAN };
 
 /**
  * Not every program has types. With an ignored option, such as `dryRun` or a misspelled `confirm`, `apply` would change
  * machines. Throws `usage`.
  */
-export function checkOptions(options: Options): void {
-  checkFields(options, FORMS);
+export function checkOptions(options: Options, own: Forms): void {
+  checkFields(options, { ...FORMS, ...own });
 }
 
 /** Without its path, a cluster has no lock. Throws `usage`. */
@@ -54,7 +60,7 @@ export function checkAuditHosts(target: Partial<AuditHosts>): void {
   }
 }
 
-function checkFields(options: object, known: Readonly<Record<string, Form>>): void {
+function checkFields(options: object, known: Forms): void {
   const forms = new Map(Object.entries(known));
   const hint = `use only the options ${[...forms.keys()].join(', ')}`;
   if (!isObject(options)) throw new AppError('usage', 'the options must be an object', { hint });

@@ -3,9 +3,9 @@ import { stringify } from 'yaml';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
 import type { OpenFleet } from '../app/fleet/open-fleet.ts';
 import type { Verbs } from '../app/verbs.ts';
-import type { Cluster, ClusterDefinition, DefineOptions } from './api.ts';
+import type { Cluster, ClusterDefinition, DefineOptions, ValidateOptions, Validation } from './api.ts';
 import { call, type Call } from './call.ts';
-import { checkDefineOptions, checkedCluster } from './check-arguments.ts';
+import { VALIDATE_FORMS, checkDefineOptions, checkedCluster } from './check-arguments.ts';
 
 /** As for standard input: relative paths start at the working directory, and there is no lock. */
 const NO_PATH = '-';
@@ -29,6 +29,18 @@ export function defineCluster(
       await (await verbs.clusterFile()).readClusterFile(path === undefined ? NO_PATH : resolve(path), signal, { text }),
     );
   });
+}
+
+export function validate(verbs: Verbs, cluster: Cluster, options: ValidateOptions = {}): Promise<Validation> {
+  return call(
+    options,
+    async ({ signal }) => {
+      const { path, text } = checkedCluster(cluster);
+      const { validateCluster } = await verbs.validate();
+      return validateCluster({ file: path, text, secrets: options.secrets ?? true, signal });
+    },
+    VALIDATE_FORMS,
+  );
 }
 
 const clusterOf = ({ cluster, path, text, warnings }: LoadedCluster): Cluster => ({

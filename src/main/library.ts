@@ -7,15 +7,20 @@ import type {
   Cluster,
   ClusterDefinition,
   DefineOptions,
+  Kubeconfig,
+  KubeconfigOptions,
   Options,
   PlanOptions,
   PlanResult,
   Report,
   Status,
+  ValidateOptions,
+  Validation,
 } from '../library/api.ts';
 import * as clusters from '../library/clusters.ts';
 import * as deploy from '../library/deploy.ts';
 import * as inspect from '../library/inspect.ts';
+import * as access from '../library/kubeconfig.ts';
 import * as auditing from '../operations/audit/library/audit.ts';
 import { verbs } from './verbs.ts';
 
@@ -29,6 +34,10 @@ export const readCluster = (path: string): Promise<Cluster> => clusters.readClus
 export const defineCluster = (definition: ClusterDefinition, options?: DefineOptions): Promise<Cluster> =>
   clusters.defineCluster(verbs, definition, options);
 
+/** Checks the local files that the cluster names, and throws if one is wrong. No connection, and no download. */
+export const validate = (cluster: Cluster, options?: ValidateOptions): Promise<Validation> =>
+  clusters.validate(verbs, cluster, options);
+
 /** Looks at the machines, and returns what `apply` would do. Does not change them. */
 export const plan = (cluster: Cluster, options?: PlanOptions): Promise<PlanResult> =>
   deploy.plan(verbs, cluster, options);
@@ -36,6 +45,10 @@ export const plan = (cluster: Cluster, options?: PlanOptions): Promise<PlanResul
 /** Creates the cluster, or changes it to match its file. Throws if it cannot start. Failed steps are in the result. */
 export const apply = (cluster: Cluster, options?: ApplyOptions): Promise<ApplyResult> =>
   deploy.apply(verbs, cluster, options);
+
+/** A kubeconfig for use outside the cluster. Writes no file. */
+export const kubeconfig = (cluster: Cluster, options?: KubeconfigOptions): Promise<Kubeconfig> =>
+  access.kubeconfig(verbs, cluster, options);
 
 /** The nodes, etcd and certificates at this moment. */
 export const status = (cluster: Cluster, options?: Options): Promise<Status> => inspect.status(verbs, cluster, options);

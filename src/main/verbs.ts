@@ -11,6 +11,7 @@ export const verbs: Verbs = {
     ...(await import('../app/releases/available-releases.ts')),
   }),
   schema: () => import('../app/files/cluster-file-schema.ts'),
+  validate: () => import('../app/deploy/validate-cluster.ts'),
   explain: () => import('../app/files/explain-key.ts'),
   openFleet: () => import('../app/fleet/open-fleet.ts'),
   plan: () => import('../app/deploy/plan-cluster.ts'),

@@ -166,7 +166,7 @@ export const problemCodes = {
   'secret-missing': error(
     'a secret is missing at the place that the file names',
     'the nodes need it during the run',
-    'put the secret there',
+    'put the secret there, as text in UTF-8',
   ),
   'secret-path-invalid': form(
     'is not a usable path',

@@ -10,6 +10,7 @@ import { IGNORE_CASE, MANIFEST_CASES, YAML_CASES } from '../../src/addons/testin
 import { localChart } from '../../src/addons/testing/local-chart.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
+import { validateAddon } from '../../src/addons/run/validate-addon.ts';
 
 const { signal } = new AbortController();
 const root = mkdtempSync(join(tmpdir(), 'kw-addon-files-'));
@@ -57,4 +58,21 @@ it('Helm packs exactly the files that count for the digest', async () => {
   const packed = execFileSync('tar', ['-tzf', join(root, 'c-1.0.0.tgz')], { encoding: 'utf8' });
   const counted = [...(await sourceFiles(entry)).keys()].map((path) => relative(root, path));
   expect(counted).toEqual(packed.trim().split('\n').toSorted());
+});
+
+const validated = (files: Readonly<Record<string, string>>): Promise<string | undefined> =>
+  validateAddon(localChart(mkdtempSync(join(root, 'chart-')), files), defaultVersion, tools);
+
+it.each([
+  { 'templates/a.yaml': 'a: {{ if }}' },
+  { 'values.schema.json': '{ "required": ["a"] }' },
+  { 'Chart.yaml': 'apiVersion: v2\nname: c\nversion: 1.0.0\nkubeVersion: <1.20.0' },
+])('validate rejects a chart with %j', async (files) => {
+  await expect(validated(files)).rejects.toThrow('Helm cannot render it');
+});
+
+it('validate accepts a chart, and does not judge one that needs the cluster', async () => {
+  expect(await validated({ 'templates/a.yaml': 'kind: Pod' })).toBeUndefined();
+  const template = 'a: {{ (lookup "v1" "Secret" "a" "a").data.a }}';
+  expect(await validated({ 'templates/a.yaml': template })).toContain('without the cluster');
 });

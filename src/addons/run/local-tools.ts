@@ -23,12 +23,17 @@ export class LocalTools implements AsyncDisposable {
   readonly signal: AbortSignal;
   readonly #programOf: ProgramOf;
   readonly #isOffline: boolean;
+  readonly #isSealed: boolean;
   readonly #programs = new Map<string, Promise<string>>();
   readonly #limit = pLimit(AT_ONCE);
   #folder: Promise<string> | undefined;
 
-  /** `isOffline`: the nodes have no network, so a chart whose schema refers to the internet must fail here already. */
-  constructor(programOf: ProgramOf, signal: AbortSignal, { isOffline = false } = {}) {
+  /**
+   * `isOffline`: the nodes have no network, so a chart whose schema refers to the internet must fail here already.
+   * `isSealed`: no program may download anything.
+   */
+  constructor(programOf: ProgramOf, signal: AbortSignal, { isOffline = false, isSealed = false } = {}) {
+    this.#isSealed = isSealed;
     this.#isOffline = isOffline;
     this.#programOf = programOf;
     this.signal = signal;
@@ -53,6 +58,7 @@ export class LocalTools implements AsyncDisposable {
       KUBECONFIG: join(home, 'none'),
     };
     const env = {
+      ...(this.#isSealed && NO_NETWORK),
       ...Object.fromEntries(unset.map((variable) => [variable, undefined])),
       ...own,
       ...(this.#isOffline && words[0] === 'template' && NO_NETWORK),

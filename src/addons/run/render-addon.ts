@@ -1,3 +1,4 @@
+import type { AppError } from '../../errors/app-error.ts';
 import { kindsDefinedBy, placed } from '../../model/api-kinds.ts';
 import { type ApiObject } from '../../model/api-object.ts';
 import { invalidAddon } from './addon-error.ts';
@@ -23,16 +24,18 @@ export async function renderAddon(
     ? renderChart(inputs, target, localTools)
     : renderManifests(inputs, target, localTools));
   if (rendering.first.length + rendering.others.length + rendering.hooks.length > 0) return rendering;
-  throw invalidAddon(entry.name, 'it has no objects', {
+  throw noObjects(entry.name);
+}
+
+export function noObjects(addon: string): AppError {
+  return invalidAddon(addon, 'it has no objects', {
     hint: 'check its path and its values. To remove the add-on, delete its entry from the cluster file',
   });
 }
 
 async function renderManifests(inputs: AddonInputs, target: RenderTarget, localTools: LocalTools): Promise<Rendering> {
-  const { name, namespace, ignored } = inputs.entry;
-  const written = await manifestsOf(inputs, localTools);
-  if (written.some(hasRoundedNumber))
-    throw invalidAddon(name, 'a number in its objects has more than 15 digits', { hint: 'write it in quotes' });
+  const { namespace, ignored } = inputs.entry;
+  const written = await checkedManifests(inputs, localTools);
   const kinds = [...kindsDefinedBy(written), ...target.kinds];
   const all = written.map((object) =>
     placed(withoutIgnored(withPlainData(withoutServerFields(object)), ignored), namespace, kinds),
@@ -43,6 +46,15 @@ async function renderManifests(inputs: AddonInputs, target: RenderTarget, localT
     random: [],
     hidden: [],
   };
+}
+
+/** The objects of manifests as they are written. Throws `addon-invalid`. */
+export async function checkedManifests(inputs: AddonInputs, localTools: LocalTools): Promise<readonly ApiObject[]> {
+  const written = await manifestsOf(inputs, localTools);
+  if (!written.some(hasRoundedNumber)) return written;
+  throw invalidAddon(inputs.entry.name, 'a number in its objects has more than 15 digits', {
+    hint: 'write it in quotes',
+  });
 }
 
 async function manifestsOf(

@@ -1,9 +1,11 @@
 import { nativeArchitecture } from '../../artifacts/architecture.ts';
 import { ensureGraph } from '../../artifacts/ensure-artifacts.ts';
-import { workstationGraph } from '../../artifacts/maker.ts';
+import { makerNames, workstationGraph } from '../../artifacts/maker.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
 import type { ProgramOf } from './local-tools.ts';
+import { readArtifact } from '../../artifacts/artifact-record.ts';
+import { findRelease, presumedRelease } from '../../catalogue/catalogue.ts';
 
 type Source = Pick<ArtifactSource, 'maker' | 'release' | 'bundle'>;
 
@@ -28,5 +30,18 @@ export function workstationPrograms(
         hint: 'use Linux or macOS, on amd64 or arm64',
       });
     return made.path;
+  };
+}
+
+/** Only the programs that the cache has for this version of Kubernetes. Throws `program-missing` for the others. */
+export function cachedPrograms(kubernetes: string): ProgramOf {
+  return async (name) => {
+    const release = findRelease(kubernetes) ?? presumedRelease(kubernetes);
+    for (const maker of makerNames) {
+      const graph = release && workstationGraph(maker, release);
+      const cached = graph && (await readArtifact(graph.dirOf(name)));
+      if (cached !== undefined) return cached.path;
+    }
+    throw new AppError('program-missing', `its objects need ${name}, which is not in the cache yet`);
   };
 }

@@ -57,8 +57,8 @@ export interface EditedText {
 }
 
 export interface ClusterFileOptions {
-  /** Whether the secrets that the file refers to must exist. */
-  readonly secrets?: boolean;
+  /** Whether the secrets that the file refers to must exist. `presumed`: only the files for control planes must. */
+  readonly secrets?: boolean | 'presumed';
   /** Whether the files for ssh must exist. */
   readonly isDialled?: boolean;
   /** Edits of the text, made before it is checked. */
@@ -84,7 +84,7 @@ export async function readClusterFile(
   const result = loadCluster(after, path, {
     ...optionsFor(path),
     readFile,
-    ...(secrets && { whyMissing }),
+    ...(secrets !== false && { whyMissing: secrets === 'presumed' ? () => undefined : whyMissing }),
     ...(isDialled && { whyUnreadable }),
   });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);

@@ -2,8 +2,8 @@ import { accessSync, constants, statSync } from 'node:fs';
 import type { SshFile } from '../../spec/load-cluster.ts';
 import { systemWords } from '../../util/system-words.ts';
 
-/** Why ssh cannot use a file. Undefined if it can. For a key in an agent, the public half is enough. */
-export function whyUnreadable(path: string, kind: SshFile): string | undefined {
+/** Why a program cannot use a file. Undefined if it can. For a key in an agent, the public half is enough. */
+export function whyUnreadable(path: string, kind?: SshFile): string | undefined {
   const why = whyNoFile(path);
   return kind === 'identityFile' && why !== undefined && whyNoFile(`${path}.pub`) === undefined ? undefined : why;
 }

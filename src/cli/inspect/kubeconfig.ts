@@ -5,7 +5,7 @@ import type { FileFlag } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { say } from '../terminal.ts';
 import { withFleet } from '../run/with-fleet.ts';
-import { loginOf, type LoginFlags } from './login-flags.ts';
+import { loginOf, type LoginFlags } from '../../app/kubeconfigs/login-flags.ts';
 
 export interface KubeconfigFlags extends FileFlag, SudoFlags, LoginFlags {
   readonly direct?: boolean;

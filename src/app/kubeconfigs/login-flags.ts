@@ -1,10 +1,10 @@
-import type { LoginWish } from '../../app/kubeconfigs/issue-login.ts';
+import type { LoginWish } from './issue-login.ts';
 import { AppError } from '../../errors/app-error.ts';
 
 export interface LoginFlags {
-  readonly user?: string;
-  readonly group?: readonly string[];
-  readonly ttl?: string;
+  readonly user?: string | undefined;
+  readonly group?: readonly string[] | undefined;
+  readonly ttl?: string | undefined;
 }
 
 const UNITS: Readonly<Record<string, number>> = { m: 60, h: 3600, d: 86_400 };

@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { OpenFleet } from '../app/fleet/open-fleet.ts';
+import type { Verbs } from '../app/verbs.ts';
+import { verbs as realVerbs } from '../main/verbs.ts';
+import { clusterText, controlPlane } from '../spec/testing/cluster-texts.ts';
+import type { Cluster } from './api.ts';
+import { validate } from './clusters.ts';
+import { status } from './inspect.ts';
+import { kubeconfig } from './kubeconfig.ts';
+
+const clusterWith = (spec: string): Cluster => ({
+  name: 'demo',
+  path: '-',
+  text: clusterText({ spec, nodes: [controlPlane(1)] }),
+  warnings: [],
+});
+const cluster = clusterWith('endpoint: { virtualAddress: 10.0.0.100 }');
+const user = { 'client-certificate-data': 'Y2VydA==', 'client-key-data': 'a2V5' };
+const adminConf = JSON.stringify({
+  clusters: [{ cluster: { 'certificate-authority-data': 'Y2E=' } }],
+  users: [{ user }],
+});
+const open = {
+  fleet: new Map([['cp-1', { read: async () => `${adminConf}\n# certified\n` }]]),
+  [Symbol.asyncDispose]: async () => undefined,
+};
+const verbs: Verbs = {
+  ...realVerbs,
+  openFleet: async () => ({ openFleet: () => open as unknown as OpenFleet }),
+  kubeconfig: async () => ({
+    ...(await realVerbs.kubeconfig()),
+    withLogin: async (admin, wish) => ({ ...admin, text: JSON.stringify(wish), expires: new Date(0) }),
+  }),
+};
+
+it("kubeconfig returns the administrator's login for the address of the cluster, or of a node", async () => {
+  const { text, server } = await kubeconfig(verbs, cluster);
+  expect(server).toBe('https://10.0.0.100:6443');
+  expect(parse(text)).toMatchObject({ clusters: [{ cluster: { server } }], users: [{ user }] });
+  expect(await kubeconfig(verbs, cluster, { direct: true })).toMatchObject({ server: 'https://10.0.0.11:6443' });
+}, 60_000);
+
+it("kubeconfig never returns the administrator's login in place of a user's", async () => {
+  const { text } = await kubeconfig(verbs, cluster, { user: 'ann', groups: ['dev'], ttl: '1h' });
+  expect(JSON.parse(text)).toEqual({ user: 'ann', groups: ['dev'], seconds: 3600 });
+  for (const options of [{ ttl: '1h' }, { user: '' }, { username: 'ann' } as object])
+    await expect(kubeconfig(verbs, cluster, options)).rejects.toMatchObject({ code: 'usage' });
+  await expect(status(verbs, cluster, { user: 'ann' } as object)).rejects.toThrow('unknown option user');
+});
+
+it('validate checks the local files of a cluster', async () => {
+  const lacking = clusterWith('ssh: { identityFile: no-such-key }');
+  await expect(validate(verbs, lacking)).rejects.toMatchObject({ code: 'cluster-file-invalid' });
+  expect(await validate(verbs, lacking, { secrets: false })).toMatchObject({ kind: 'Validation', cluster: 'demo' });
+}, 60_000);
