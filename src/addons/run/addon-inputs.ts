@@ -7,6 +7,7 @@ import { secretOf } from '../../app/files/operator-secrets.ts';
 import { invalidAddon } from './addon-error.ts';
 import { sourceFiles, valuesFiles, wholeChartFolder, type Files } from './local-files.ts';
 import { hasRoundedNumber, parseDocuments } from './parse-objects.ts';
+import { overPreset } from './preset-values.ts';
 
 /** A chart or a file that is not on the workstation. With a lock, its digest is known without its bytes. */
 export interface Remote {
@@ -34,7 +35,7 @@ export async function readInputs(entry: AddonSpec, remote: Remote | undefined): 
   const { name, type, namespace, from, ignored, isPrivileged } = entry;
   const files = await sourceFiles(entry);
   const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));
-  const values = type === 'chart' ? [entry.presetValues, ...written, entry.values].reduce(merged) : {};
+  const values = type === 'chart' ? overPreset(entry.presetValues, [...written, entry.values].reduce(merged)) : {};
   if (hasRoundedNumber(values))
     throw invalidAddon(name, 'a number in its values has more than 15 digits', { hint: 'write it in quotes' });
   const secrets = (type === 'chart' ? entry.secretValues : []).map(({ path, source }) => ({
