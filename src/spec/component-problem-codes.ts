@@ -43,6 +43,11 @@ export const componentProblemCodes = {
     'your list replaces the one that kubeadm sets',
     'add it to the list',
   ),
+  'flag-needs-other': error(
+    'a flag works only together with another one',
+    'the program would not start on any control plane',
+    'write both flags, or neither',
+  ),
   'component-on-worker': error(
     'a worker has settings of a component of control planes',
     'workers do not run this component',

@@ -159,7 +159,13 @@ function stringNeeded(path: DocumentPath, value: number | boolean | null): SpecF
   const ofVersion = problemCodes[path[2] === 'charts' ? 'chart-version-invalid' : 'version-invalid'].fix;
   const fix =
     lastKey(path) === 'version' ? ofVersion : value === null ? 'write the value' : problemCodes['string-needed'].fix;
-  return { code: 'string-needed', path, message: `${lastKey(path)} ${read}`, fix };
+  return {
+    code: 'string-needed',
+    path,
+    message: `${lastKey(path)} ${read}`,
+    fix,
+    ...(value === null && { why: 'this key needs a value' }),
+  };
 }
 
 function lastKey(path: DocumentPath, at: 'key' | 'value' = 'value'): string {

@@ -26,9 +26,23 @@ const IN_OWN_FOLDER = {
 
 /** Flags of control plane components must be in the scope of the flag table. */
 export const checkFlags: Check = (file, context) =>
-  placedArgs(file).flatMap((placed) =>
-    Object.entries(placed.args).flatMap(([name, value]) => oneFlag({ name, value }, placed, context)),
-  );
+  placedArgs(file).flatMap((placed) => [
+    ...Object.entries(placed.args).flatMap(([name, value]) => oneFlag({ name, value }, placed, context)),
+    ...oidcFindings(placed, context),
+  ]);
+
+const OIDC_PAIR = ['oidc-issuer-url', 'oidc-client-id'];
+
+function oidcFindings(
+  { component, place, args, under }: PlacedArgs,
+  { isRefused }: FileCheckContext,
+): readonly SpecFinding[] {
+  if (component !== 'apiServer' || place.scope !== 'cluster') return [];
+  const given = OIDC_PAIR.find((name) => (args[name] ?? '') !== '');
+  const missing = OIDC_PAIR.find((name) => (args[name] ?? '') === '' && !isRefused([...under, name]));
+  if (given === undefined || missing === undefined) return [];
+  return [{ code: 'flag-needs-other', path: [...under, given], at: 'key', message: `--${given} needs --${missing}` }];
+}
 
 function oneFlag(
   { name, value }: { readonly name: string; readonly value: unknown },

@@ -25,7 +25,7 @@ export const componentCases = {
   'file-conflict': [
     clusterText({ spec: 'controlPlane: { files: { ¦oidcCA: ca.crt } }' }),
     clusterText({
-      spec: 'controlPlane: { files: { ¦authentication: a.yaml }, apiServer: { extraArgs: { oidc-client-id: a } } }',
+      spec: 'controlPlane: { files: { ¦authentication: a.yaml }, apiServer: { extraArgs: { oidc-groups-claim: a } } }',
     }),
     clusterText({ spec: 'podSecurity: baseline\ncontrolPlane: { files: { ¦admission: a.yaml } }' }),
   ],
@@ -86,6 +86,7 @@ export const componentCases = {
     flags('enable-admission-plugins: ¦PodNodeSelector'),
     nodeFlags('listen-metrics-urls: ¦"http://10.0.0.11:2381"', 'etcd'),
   ],
+  'flag-needs-other': [flags('¦oidc-client-id: kubernetes'), flags('¦oidc-issuer-url: https://id.example.com')],
   'component-on-worker': [
     nodes(controlPlane(1), worker('¦apiServer: { extraArgs: {} }')),
     nodes(controlPlane(1), worker('¦etcd: {}')),
@@ -95,7 +96,7 @@ export const componentCases = {
     nodeKubelet('address: ¦10.0.0.11'),
   ],
   'node-address-in-cluster-scope': [
-    flags('oidc-issuer-url: ¦"https://10.0.0.21:8443/"'),
+    flags('oidc-client-id: a, oidc-issuer-url: ¦"https://10.0.0.21:8443/"'),
     kubelet('tracing: ¦{ endpoint: "10.0.0.21:4317" }'),
     flags('distributed-tracing-address: ¦"10.0.0.21:4317"', 'etcd'),
   ],
