@@ -105,3 +105,6 @@ function refuse(what: string, needed: number, members: readonly QuorumMember[]):
   const down = members.filter(({ isHealthy }) => !isHealthy).map(({ name }) => name);
   return { isPermitted: false, why: `${what}, and ${needed} are needed: ${down.join(', ')} must be healthy first` };
 }
+
+/** An adoption moves etcd only to so many control planes. With fewer, it would not survive the loss of a member. */
+export const LEAST_CONTROL_PLANES_FOR_MOVE = 3;

@@ -64,7 +64,7 @@ const CALICO_IMAGES = ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-f
  * The operator writes its defaults for missing fields into the list of pools (pkg/controller/ippool/defaults.go).
  * That list has only one owner, so every plan would want to remove them again.
  */
-function calicoPool(cidr: string, family: 4 | 6): Values {
+export function calicoPool(cidr: string, family: 4 | 6): Values {
   const defaults = {
     allowedUses: ['Workload', 'Tunnel'],
     assignmentMode: 'Automatic',

@@ -117,7 +117,8 @@ function isContinued(
   return state !== 'none' || records.length > 0;
 }
 
-function readCluster(
+/** Completes the file from the cluster, and notes each reason against the adoption. */
+export function readCluster(
   given: LoadedCluster,
   { found, snapshot }: { readonly found: FoundCluster; readonly snapshot: Snapshot },
   notes: Notes,
@@ -134,6 +135,10 @@ function readCluster(
     return { loaded: undefined, findings: [] };
   }
   readClusterSettings(found, held, notes);
+  // The running plugin stays, so the values that `import` wrote for its preset go with the preset.
+  for (const entry of given.cluster.addonEntries ?? [])
+    if (entry.type === 'chart' && entry.isNetwork && Object.keys(entry.presetValues).length > 0)
+      notes.set(['spec', 'addons', 'charts', entry.name], undefined);
   readFlags({ found, held, notes });
   readKubelets(found, notes);
   readKubeProxy(found, notes);

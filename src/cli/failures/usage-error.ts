@@ -30,6 +30,13 @@ export function usageError(error: unknown, command: string): AppError {
       hint: `plan changes nothing and needs no consent. Pass --${error.input} to kubewright apply`,
       cause: error,
     });
+  const isLikeAnsible =
+    error instanceof UnexpectedPositionalError || (error instanceof AliasNotFoundError && error.input === 'i');
+  if (isLikeAnsible && /^\S+ import$/.test(command))
+    return new AppError('usage', wordsOf(error).what, {
+      hint: 'name one inventory, without -i. To merge several, import the output of ansible-inventory -i A -i B --list',
+      cause: error,
+    });
   const guess = error instanceof FlagNotFoundError ? hintForGuess(command, `--${kebab(error.input)}`) : undefined;
   const { what, meant = [], input = '', hint = guess ?? hintOf(input, meant, command), details = [] } = wordsOf(error);
   return new AppError('usage', what, { hint, details, cause: error });

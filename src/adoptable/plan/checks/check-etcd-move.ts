@@ -1,6 +1,7 @@
 import { ETCD_CERTIFICATE_FILES } from '../../facts/etcd-certificate-files.ts';
 import type { EtcdMemberFact } from '../../../facts/cluster-facts.ts';
 import { ETCD_DATA, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
+import { LEAST_CONTROL_PLANES_FOR_MOVE } from '../../../model/quorum.ts';
 import type { Finding } from '../../../rules/finding.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { count } from '../../../util/count.ts';
@@ -26,8 +27,6 @@ import type { Notes } from './notes.ts';
 
 /** As in `--allow move-etcd`. */
 const MOVE_ETCD = 'move-etcd';
-/** With fewer, etcd would no longer survive the loss of a member. */
-const LEAST_CONTROL_PLANES = 3;
 const QUOTA_FLAG = 'quota-backend-bytes';
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 /** A database grows between two compactions. */
@@ -46,7 +45,7 @@ export function moveWarnings(found: FoundCluster): readonly Finding[] {
   if (
     !movesEtcd(found) ||
     found.facts.etcdMembers.state !== 'known' ||
-    controlPlanesOf(found).length < LEAST_CONTROL_PLANES
+    controlPlanesOf(found).length < LEAST_CONTROL_PLANES_FOR_MOVE
   )
     return [];
   const evidence = [
@@ -77,7 +76,7 @@ export function checkMembership(found: FoundCluster, notes: Notes): void {
   const { etcdMembers } = found.facts;
   const { length } = controlPlanesOf(found);
   if (etcdMembers.state !== 'known') return notes.reject('adopt-health', `etcd does not answer: ${etcdMembers.why}`);
-  if (movesEtcd(found) && length < LEAST_CONTROL_PLANES)
+  if (movesEtcd(found) && length < LEAST_CONTROL_PLANES_FOR_MOVE)
     notes.reject(
       'adopt-etcd',
       `the members of etcd are ${etcdMembers.value.map(wordsOf).join(', ')}, ` +
@@ -85,8 +84,8 @@ export function checkMembership(found: FoundCluster, notes: Notes): void {
       {
         why:
           'kubewright runs one member on each control plane and no others. ' +
-          `It moves etcd only to ${LEAST_CONTROL_PLANES} or more, so that etcd survives the loss of one`,
-        fix: `add control planes with the tool that made the cluster, until there are ${LEAST_CONTROL_PLANES}`,
+          `It moves etcd only to ${LEAST_CONTROL_PLANES_FOR_MOVE} or more, so that etcd survives the loss of one`,
+        fix: `add control planes with the tool that made the cluster, until there are ${LEAST_CONTROL_PLANES_FOR_MOVE}`,
       },
     );
   for (const { name } of outsidersOf(found).filter(({ peerURLs }) => peerURLs.length === 0))

@@ -2,6 +2,7 @@ import { KUBELET_DROP_INS, KUBELET_ENVIRONMENTS } from '../../facts/survey.ts';
 import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { kubeletConfigPath } from '../../../facts/machine/kubelet-files.ts';
 import { classifyField } from '../../../model/flag-table.ts';
+import { KERNEL_DEFAULTS } from '../../../model/kernel-defaults.ts';
 import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
 import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
 import { kubeletZeros } from '../../../planners/settings/kubelet-zeros.ts';
@@ -24,15 +25,6 @@ const USUAL: Fields = {
 };
 /** kubewright derives them from the machine, or only a new node reads them. */
 const NOT_COMPARED = ['containerRuntimeEndpoint', 'failSwapOn', 'failCgroupV1', 'registerWithTaints'];
-/** A kubelet with `protectKernelDefaults` does not start without them (kubelet, cm/container_manager_linux.go). */
-const KERNEL_DEFAULTS = {
-  'kernel.keys.root_maxbytes': 25_000_000,
-  'kernel.keys.root_maxkeys': 1_000_000,
-  'kernel.panic': 10,
-  'kernel.panic_on_oops': 1,
-  'vm.overcommit_memory': 1,
-  'vm.panic_on_oom': 0,
-};
 
 function writtenConfig({ host, survey }: FoundNode): Fields | undefined {
   const written = readYaml(

@@ -206,11 +206,12 @@ it('takes what import writes, and leaves out the add-ons and the address that th
   const vars = {
     kube_version: '1.36.3',
     upstream_dns_servers: ['10.0.0.1'],
-    coredns_replicas: 3,
+    dns_min_replicas: 3,
     metallb_enabled: true,
     metallb_config: { address_pools: { primary: { ip_range: ['10.0.0.200-10.0.0.210'] } } },
     local_path_provisioner_enabled: true,
     kube_vip_enabled: true,
+    kube_vip_controlplane_enabled: true,
     kube_vip_address: '10.0.0.100',
   };
   writeFileSync(

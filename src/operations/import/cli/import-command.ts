@@ -26,7 +26,8 @@ export const importCommand = buildCommand<ImportFlags, [string]>({
     text: [
       'Reads a Kubespray inventory with its group_vars and host_vars, and writes a cluster file with comments. ' +
         'It needs no Ansible, connects to no machine, and replaces no file.',
-      'It reports each variable that it left out, and why. Comments with TODO mark values that you must fill in. ' +
+      "It reports the variables that differ from Kubespray's defaults, and those that will block adopt. " +
+        'Comments with TODO mark values that you must fill in. ' +
         'Use the file for kubewright adopt or audit, or as the start for a new cluster.',
     ].join('\n'),
     examples: [

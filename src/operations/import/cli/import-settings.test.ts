@@ -11,6 +11,7 @@ it('writes the virtual address and the files of the control plane', async () => 
         'kube_vip_address: 192.0.2.100, loadbalancer_apiserver: { address: "{{ kube_vip_address }}" },',
       'kubernetes_audit: true, audit_policy_custom_rules: "- level: None\\n  users: [a]", ' +
         'kube_pod_security_use_default: true, kube_pod_security_default_enforce: restricted,',
+      'kube_apiserver_admission_control_config_file: true, kube_apiserver_enable_admission_plugins: [PodSecurity],',
       'kube_scheduler_profiles: ' +
         '[{ schedulerName: default-scheduler }, { schedulerName: packed }], kube_scheduler_extenders: [] }',
     ].join('\n'),
@@ -27,6 +28,7 @@ it('writes the virtual address and the files of the control plane', async () => 
 it('asks for the CA of an identity provider', async () => {
   const { text } = await imported({
     'hosts.ini': `${HOSTS}kube_oidc_auth=true\nkube_oidc_url=https://id.example.com\nkube_oidc_ca_file=/etc/ca.pem\n`,
+    'group_vars/all.yml': 'kube_oidc_client_id: kubernetes',
   });
   expect(text).toMatch(/TODO: fill in oidcCA.*\n +oidcCA:\n/);
 });
@@ -81,6 +83,7 @@ it('carries over kernel settings, runtimes and data folders', async () => {
       'additional_sysctl: [{ name: vm.max_map_count, value: 262144 }, { name: vm.overcommit_memory, value: 2 }]',
       'containerd_storage_dir: /data/containerd',
       'containerd_extra_runtime_args: { device_ownership_from_security_context: true }',
+      'kube_network_plugin: flannel',
       'kube_network_node_prefix: 25',
     ].join('\n'),
     'host_vars/w-1.yml': [

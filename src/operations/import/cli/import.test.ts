@@ -81,7 +81,8 @@ describe('import', () => {
       "
     `);
     expect(report).toMatchInlineSnapshot(`
-      "left out: another definition overrides it, or it applies to no node
+      "converted: kube_network_plugin, kube_proxy_mode
+      left out: another definition overrides it, or it applies to no node
         ip  hosts.ini:1
         kube_network_plugin  hosts.ini:10
       left out: import does not convert this add-on. Add it under spec.addons
@@ -91,9 +92,10 @@ describe('import', () => {
       note: cp-1, w-1: no ip in the inventory. Kubespray took the address of the default route, so check the address in the file
       note: db: only etcd runs here, so these hosts are not in spec.nodes. kubewright does not log in to them
       note: cp-1: no etcd member runs here. kubewright runs one on every control plane
-      note: adopt moves etcd only to 3 or more control planes, and the inventory has 1. Add control planes with Kubespray first
       line 12: TODO: fill in version. The inventory has no kube_version, and the default depends on the release of Kubespray. kubectl version shows it
       line 29: TODO: fill in address. The host has no ip. kubectl get nodes -o wide shows the address
+      verdict: 1 setting will block adopt. adopt --check decides
+        the group etcd  hosts.ini:1  adopt moves etcd only to 3 or more control planes, and the inventory has 1. Add control planes with Kubespray first
       "
     `);
   });
@@ -110,9 +112,10 @@ describe('import', () => {
         'kube_proxy_metrics_bind_address: 0.0.0.0:10249',
         'kube_scheduler_bind_address: "::"',
         'kube_vip_enabled: true',
+        'kube_vip_controlplane_enabled: true',
         'kube_vip_address: 192.0.2.100',
         'ipv6_stack: true',
-        'kube_pods_subnet_ipv6: fd85:ee78:d8a6:8607::1:0000/112',
+        'kube_pods_subnet_ipv6: fd85:ee78:d8a6:8607::2:0000/112',
         'kube_service_addresses_ipv6: fd85:ee78:d8a6:8607::1000/116',
         'metallb_enabled: true',
         'metallb_config: { address_pools: { primary: { ip_range: [192.0.2.240/28] } } }',
@@ -211,6 +214,7 @@ describe('import', () => {
         'hosts.ini': HOSTS,
         'group_vars/all.yml':
           'kube_apiserver_enable_admission_plugins: [NodeRestriction, EventRateLimit]\n' +
+          'kube_apiserver_admission_control_config_file: true\n' +
           `kube_apiserver_admission_event_rate_limits: ${limits}`,
       });
     const { text } = await withLimits('{ one: { type: Namespace, qps: "50", burst: 100, cache_size: 2000 } }');
@@ -235,7 +239,7 @@ describe('import', () => {
       'hosts.ini': HOSTS,
       'group_vars/all.yml': 'dns_domain: "{{ cluster_name }}"\nmetallb_enabled: false',
     });
-    expect(report).toMatch(/^left out: it is switched off\n {2}metallb_enabled .*\nnote:/);
+    expect(report).toMatch(/^not listed: 2 variables with Kubespray's default\nconverted: kube_version\nnote:/);
   });
 
   it.each<[Files, string]>([

@@ -28,5 +28,8 @@ export async function importInventory(path: string, { signal }: { readonly signa
       `skipped ${skipped}, as Ansible does: ` +
         'no group or host has this name, or another file or folder for it comes first',
     );
+  const above = join(folder, '..', 'group_vars');
+  if (await files.hasFolder(above))
+    inventory.notes.push(`did not read ${above}. Ansible reads it if your playbook is next to it`);
   return convertInventory(inventory, { groups, hosts }, { path, folder: resolve(folder), minors, home: homedir() });
 }

@@ -40,6 +40,11 @@ export class InventoryFiles {
     return (await this.#attempt(path, () => stat(path))).isDirectory();
   }
 
+  /** The same for a path that may be missing. */
+  async hasFolder(path: string): Promise<boolean> {
+    return (await this.#attempt(path, () => stat(path).catch(allowMissing)))?.isDirectory() === true;
+  }
+
   /** The files with hosts and groups. */
   async sources(path: string): Promise<readonly TextFile[]> {
     return this.#walk(path, (name) => !NO_SOURCE.test(name), 0);
@@ -47,7 +52,7 @@ export class InventoryFiles {
 
   /** The files in a folder `group_vars` or `host_vars`, for these groups or hosts. */
   async variables(folder: string, names: Iterable<string>): Promise<ReadonlyMap<string, readonly TextFile[]>> {
-    const isThere = (await this.#attempt(folder, () => stat(folder).catch(allowMissing)))?.isDirectory() === true;
+    const isThere = await this.hasFolder(folder);
     const entries = new Set(isThere ? await this.#list(folder) : []);
     const unread = new Set(entries);
     const files = new Map<string, readonly TextFile[]>();

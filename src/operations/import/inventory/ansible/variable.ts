@@ -30,6 +30,15 @@ export const isDictionary = (value: Value | undefined): value is Dictionary => v
 export const isUnknown = (value: Value | undefined): value is Unknown =>
   typeof value === 'object' && value !== null && 'unknown' in value;
 
+export const itemsIn = (value: Value | undefined): readonly Value[] => (isList(value) ? value : []);
+export const fieldOf = (value: Value | undefined, key: string): Value | undefined =>
+  isDictionary(value) ? value.get(key)?.value : undefined;
+
+export function isEmpty(value: Value): boolean {
+  if (isDictionary(value)) return value.size === 0;
+  return isList(value) ? value.length === 0 : value === null || value === '';
+}
+
 /** A single value as Jinja writes it into a text. Undefined for other values. */
 export function textOf(value: Value | undefined): string | undefined {
   if (typeof value === 'boolean') return value ? 'True' : 'False';

@@ -5,44 +5,33 @@ import type { Inventory } from '../ansible/inventory.ts';
 import { differencesOf } from './differences.ts';
 import { draftCluster } from './draft-cluster.ts';
 import { draftComponents } from './draft-components.ts';
-import { draftNodes, isControlPlane } from './draft-nodes.ts';
+import { draftNodes, isControlPlane, isEtcdMember } from './draft-nodes.ts';
 import { draftDualStack, draftKubeProxy } from './draft-services.ts';
 import { draftSsh } from './draft-ssh.ts';
-import { Draft, withText } from './draft.ts';
-import { leftOutOf, type LeftOut } from './left-out.ts';
+import { Draft } from './draft.ts';
+import { leftOutOf, shownName, type LeftOut } from './left-out.ts';
 import { Machine } from './machine.ts';
 import { writeDraft, type WrittenDraft } from './write-draft.ts';
 import { draftSystem } from './draft-system.ts';
-import { isTrue } from '../ansible/variable.ts';
+import { draftPresets } from './draft-presets.ts';
+import { isDefault } from './is-default.ts';
+import { obstaclesOf, type Obstacle } from './verdict.ts';
 
-const ADDONS = ['spec', 'addons'];
-
-/** Writes the add-ons for which kubewright has a preset. */
-function draftPresets(draft: Draft, first: Machine): void {
-  const pools = isTrue(first.peek('metallb_enabled')) ? draft.entriesOf(first.take('metallb_config')) : [];
-  for (const [key, found] of pools) {
-    if (key !== 'address_pools') draft.leave(found, 'the preset of MetalLB announces one pool on layer 2');
-    const ranges =
-      key === 'address_pools'
-        ? draft.entriesOf(found).flatMap(([, pool]) => draft.itemsOf(new Map(draft.entriesOf(pool)).get('ip_range')))
-        : [];
-    if (ranges.length > 0) first.take('metallb_enabled');
-    for (const range of ranges) draft.set([...ADDONS, 'loadBalancer', 'addresses'], range, 'item');
-  }
-  if (!isTrue(first.peek('local_path_provisioner_enabled'))) return;
-  const enabled = first.take('local_path_provisioner_enabled');
-  const root = first.take('local_path_provisioner_claim_root') ?? { ...enabled, value: '/opt/local-path-provisioner' };
-  draft.set(
-    [...ADDONS, 'storage', 'path'],
-    withText(root, (path) => path.replace(/\/+$/, '')),
-  );
-}
+const OF_HOSTS = /^(ansible_|(access_)?ip6?$|etcd_member_name$)/;
+const NO_VARIABLES =
+  'found no variables of Kubespray, so the file and the verdict assume its defaults. ' +
+  'If your group_vars are next to a playbook, copy them next to the inventory';
 
 export interface Imported extends WrittenDraft {
   readonly nodeCount: number;
   /** Skipped input, and differences between the cluster and the file, one line each. */
   readonly notes: readonly string[];
   readonly leftOut: readonly LeftOut[];
+  /** The number of definitions that only repeat a default of Kubespray. */
+  readonly defaultCount: number;
+  /** The other variables that are in the file, without those for addresses and logins. */
+  readonly converted: readonly string[];
+  readonly obstacles: readonly Obstacle[];
 }
 
 interface ConvertOptions extends LoadOptions {
@@ -79,25 +68,50 @@ export function convertInventory(
     throw new AppError('inventory-invalid', `${path} has no host in the group kube_control_plane`, {
       hint: 'name the inventory that you give to Kubespray with -i',
     });
-  const etcd = machines.find(({ groups }) => groups.has('etcd')) ?? first;
+  const etcd = machines.find(isEtcdMember) ?? first;
   const bastion = machines.find(({ name, groups }) => name === 'bastion' || groups.has('bastion'));
   draftCluster(draft, first);
   draftNodes(draft, nodes);
   draftSsh(draft, nodes, bastion);
-  draftComponents(draft, nodes, first, etcd);
+  draftComponents(draft, nodes, etcd);
   draftKubeProxy(draft, first);
   draftDualStack(draft, nodes, first);
   draftPresets(draft, first);
   draftSystem(draft, nodes, first);
   const written = writeDraft(draft, loadOptions);
-  const effective = new Set([
-    ...nodes.flatMap((node) => node.effective()),
-    ...etcd.effective().filter(({ name }) => name.startsWith('etcd_')),
-  ]);
+  const hasSettings = [...inventory.definitions].some(({ name }) => !OF_HOSTS.test(name));
+  const notes = [
+    ...(hasSettings ? [] : [NO_VARIABLES]),
+    ...inventory.notes,
+    ...differencesOf(machines, first),
+    ...new Set(draft.notes),
+  ];
   return {
     ...written,
+    ...fatesOf(inventory, draft, nodes, etcd),
     nodeCount: nodes.length,
-    notes: [...inventory.notes, ...differencesOf(machines, first), ...draft.notes],
-    leftOut: leftOutOf(draft, inventory.definitions, effective),
+    notes,
+    obstacles: obstaclesOf(machines, draft),
+  };
+}
+
+function fatesOf(
+  { definitions }: Inventory,
+  draft: Draft,
+  nodes: readonly Machine[],
+  etcd: Machine,
+): Pick<Imported, 'defaultCount' | 'converted' | 'leftOut'> {
+  const effectiveOn = (machine: Machine) => machine.effective().map((variable) => [variable, machine] as const);
+  const effective = new Map([
+    ...nodes.flatMap(effectiveOn),
+    ...effectiveOn(etcd).filter(([{ name }]) => name.startsWith('etcd_')),
+  ]);
+  const changed = [...definitions].filter((variable) => !isDefault(variable));
+  const left = new Set(draft.left.map(({ variable }) => variable));
+  const whole = changed.filter((variable) => draft.used.has(variable) && !left.has(variable));
+  return {
+    defaultCount: definitions.size - changed.length,
+    converted: [...new Set(whole.map(({ name }) => shownName(name)))].filter((name) => !OF_HOSTS.test(name)),
+    leftOut: leftOutOf(draft, changed, effective),
   };
 }

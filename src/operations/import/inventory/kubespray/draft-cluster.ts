@@ -1,13 +1,13 @@
 import { isClusterName } from '../../../../spec/value-forms.ts';
 import { plainVersion } from '../../../../util/plain-version.ts';
-import { isDictionary, isTrue, isUnknown, textOf, type Dictionary } from '../ansible/variable.ts';
+import { isTrue, isUnknown, textOf } from '../ansible/variable.ts';
 import { draftDns } from './draft-dns.ts';
 import { withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 import { draftFiles } from './draft-files.ts';
+import { draftRegistries } from './draft-registries.ts';
 
 const NETWORK = ['spec', 'network'];
-const ONLY_URLS = 'kubewright takes only the URLs of mirrors from it';
 
 /** Writes the settings that exist once in a cluster. They come from the variables of one control plane. */
 export function draftCluster(draft: Draft, first: Machine): void {
@@ -26,7 +26,7 @@ export function draftCluster(draft: Draft, first: Machine): void {
   draftEndpoint(draft, first);
   draftFiles(draft, first);
   draftProxy(draft, first);
-  for (const registry of draft.itemsOf(first.take('containerd_registries_mirrors'))) draftMirrors(draft, registry);
+  if (first.hasContainerd()) draftRegistries(draft, first);
   const metrics = first.take('metrics_server_enabled');
   draft.set(['spec', 'addons', 'metricsServer', 'enabled'], metrics && withText(metrics, isTrue));
 }
@@ -50,7 +50,7 @@ function draftNetwork(draft: Draft, first: Machine): void {
     isUnknown(plugin.value) ? plugin : { ...plugin, value: /^(flannel|calico|cilium)$/.test(name) ? name : 'none' },
     'needed',
   );
-  if (/^(weave|canal|kube-ovn|kube-router|macvlan)$/.test(name))
+  if (/^(weave|canal|kube-ovn|kube-router|macvlan|custom_cni)$/.test(name))
     draft.comments.push({
       path,
       text: `The cluster uses ${name}. kubewright has no preset for it. With none, you install the plugin yourself.`,
@@ -62,21 +62,34 @@ function draftNetwork(draft: Draft, first: Machine): void {
 /** The addresses for people. Nodes use their own proxies, whatever they used before. */
 function draftEndpoint(draft: Draft, first: Machine): void {
   const balancer = new Map(draft.entriesOf(first.take('loadbalancer_apiserver')));
-  const virtual = isTrue(first.peek('kube_vip_enabled')) ? first.take('kube_vip_address') : undefined;
-  if (virtual !== undefined) first.take('kube_vip_enabled');
+  const floating = kubeVipAddress(first);
+  // kubewright announces its address with ARP, which reaches only the network of the control planes.
+  const isRouted = first.isOn('kube_vip_bgp_enabled') && !first.isOn('kube_vip_arp_enabled');
+  const virtual = isRouted ? undefined : floating;
   draft.set(['spec', 'endpoint', 'virtualAddress'], virtual);
-  const address =
-    virtual !== undefined && balancer.get('address')?.value === virtual.value ? undefined : balancer.get('address');
-  const name = first.take('apiserver_loadbalancer_domain_name');
-  draftExternal(draft, name ?? address, balancer.get('port'));
+  const unlessVirtual = (found: Found | undefined): Found | undefined =>
+    found?.value === virtual?.value ? undefined : found;
+  const address = unlessVirtual(balancer.get('address'));
+  const name = unlessVirtual(first.take('apiserver_loadbalancer_domain_name'));
+  // Without a load balancer, Kubespray puts the name only into the certificate.
+  const external = balancer.size === 0 ? undefined : (name ?? address);
+  if (external !== undefined) draftExternal(draft, external, balancer.get('port') ?? first.take('kube_apiserver_port'));
+  const others = [name, address, unlessVirtual(floating)].filter((found) => found !== undefined);
   draftCertSans(draft, [
-    ...(name === undefined || address === undefined ? [] : [address]),
+    ...others.filter(({ value }) => value !== external?.value),
     ...draft.itemsOf(first.take('supplementary_addresses_in_ssl_keys')),
   ]);
 }
 
-function draftExternal(draft: Draft, host: Found | undefined, givenPort: Found | undefined): void {
-  if (host === undefined) return;
+/** Undefined if kube-vip does not run, or only for services. */
+function kubeVipAddress(first: Machine): Found | undefined {
+  if (!first.isOn('kube_vip_enabled') || !first.takeSwitch('kube_vip_controlplane_enabled')) return undefined;
+  first.take('kube_vip_enabled');
+  first.take('kube_vip_arp_enabled');
+  return first.take('kube_vip_address');
+}
+
+function draftExternal(draft: Draft, host: Found, givenPort: Found | undefined): void {
   if (isUnknown(givenPort?.value)) {
     draft.leave(givenPort, givenPort.value.unknown);
     return draft.leave(host, 'the port of the load balancer is unknown');
@@ -101,28 +114,7 @@ function draftProxy(draft: Draft, first: Machine): void {
   draft.set(['spec', 'proxy', 'httpProxy'], first.take('http_proxy'));
   draft.set(['spec', 'proxy', 'httpsProxy'], first.take('https_proxy'));
   if (draft.settings.length === before) return;
-  const direct = first.take('no_proxy', 'additional_no_proxy');
+  const direct = first.take('no_proxy', 'additional_no_proxy_list', 'additional_no_proxy');
   const hosts = direct && withText(direct, (text) => text.split(/[\s,]+/).filter((host) => host !== ''));
   for (const host of draft.itemsOf(hosts)) draft.set(['spec', 'proxy', 'noProxy'], host, 'item');
-}
-
-function draftMirrors(draft: Draft, registry: Found): void {
-  const entries = dictionaryOf(registry);
-  const prefix = textOf(entries.get('prefix')?.value);
-  if (prefix === undefined) return draft.leave(registry, 'it has no readable prefix');
-  if (entries.has('server')) draft.leave(registry, ONLY_URLS);
-  for (const mirror of draft.itemsOf({ ...registry, value: entries.get('mirrors')?.value ?? [] })) {
-    const options = dictionaryOf(mirror);
-    draft.set(
-      ['spec', 'registries', prefix, 'mirrors'],
-      { ...mirror, value: options.get('host')?.value ?? mirror.value },
-      'item',
-    );
-    if ([...options].some(([key, { value }]) => !['host', 'capabilities'].includes(key) && value !== false))
-      draft.leave(mirror, ONLY_URLS);
-  }
-}
-
-function dictionaryOf({ value }: Found): Dictionary {
-  return isDictionary(value) ? value : new Map();
 }

@@ -1,7 +1,11 @@
-import type { DocumentPath } from '../../../../spec/document-path.ts';
-import { isList, isTrue, isUnknown, textOf, type Value } from '../ansible/variable.ts';
+import { CONTROL_PLANE_PROGRAMS } from '../../../../model/control-plane-components.ts';
+import { classifyFlag, withValue } from '../../../../model/flag-table.ts';
+import { isEmpty, isList, isUnknown, textOf } from '../ansible/variable.ts';
+import { usesOidcFlags } from './draft-files.ts';
+import { kubeletOf } from './draft-kubelet.ts';
 import { isControlPlane } from './draft-nodes.ts';
-import { withText, type Draft, type Setting } from './draft.ts';
+import type { Draft, Setting } from './draft.ts';
+import { gateListOf } from './feature-gates.ts';
 import type { Found, Machine } from './machine.ts';
 
 type Names = Readonly<Record<string, string>>;
@@ -13,6 +17,31 @@ const API_SERVER: Names = {
   'service-node-port-range': 'kube_apiserver_node_port_range',
   'event-ttl': 'event_ttl_duration',
   'request-timeout': 'kube_apiserver_request_timeout',
+  'bind-address': 'kube_apiserver_bind_address',
+  'runtime-config': 'kube_api_runtime_config',
+  'etcd-compaction-interval': 'kube_apiserver_etcd_compaction_interval',
+  'default-not-ready-toleration-seconds': 'kube_apiserver_pod_eviction_not_ready_timeout_seconds',
+  'default-unreachable-toleration-seconds': 'kube_apiserver_pod_eviction_unreachable_timeout_seconds',
+  'kubelet-preferred-address-types': 'kubelet_preferred_address_types',
+  'enable-aggregator-routing': 'kube_api_aggregator_routing',
+};
+const CONTROLLER_MANAGER: Names = {
+  'bind-address': 'kube_controller_manager_bind_address',
+  'node-monitor-grace-period': 'kube_controller_node_monitor_grace_period',
+  'node-monitor-period': 'kube_controller_node_monitor_period',
+  'terminated-pod-gc-threshold': 'kube_controller_terminated_pod_gc_threshold',
+  'leader-elect-lease-duration': 'kube_controller_manager_leader_elect_lease_duration',
+  'leader-elect-renew-deadline': 'kube_controller_manager_leader_elect_renew_deadline',
+};
+const SCHEDULER: Names = {
+  'bind-address': 'kube_scheduler_bind_address',
+  'leader-elect-lease-duration': 'kube_scheduler_leader_elect_lease_duration',
+  'leader-elect-renew-deadline': 'kube_scheduler_leader_elect_renew_deadline',
+};
+const OF_ALL: Names = {
+  profiling: 'kube_profiling',
+  'tls-min-version': 'tls_min_version',
+  'tls-cipher-suites': 'tls_cipher_suites',
 };
 const OIDC: Names = {
   'oidc-issuer-url': 'kube_oidc_url',
@@ -30,21 +59,22 @@ const ETCD: Names = {
   'auto-compaction-retention': 'etcd_compaction_retention',
   'max-request-bytes': 'etcd_max_request_bytes',
   'listen-metrics-urls': 'etcd_listen_metrics_urls',
+  metrics: 'etcd_metrics',
+  'log-level': 'etcd_log_level',
 };
-const KUBELET_NUMBERS: Names = {
-  maxPods: 'kubelet_max_pods',
-  podPidsLimit: 'kubelet_pod_pids_limit',
-  readOnlyPort: 'kube_read_only_port',
-};
-/** Components, by the word for them in the names of variables. */
-const COMPONENTS: Names = { apiServer: 'apiserver', controllerManager: 'controller', scheduler: 'scheduler' };
-const BIND_ADDRESSES: Names = {
-  controllerManager: 'kube_controller_manager_bind_address',
-  scheduler: 'kube_scheduler_bind_address',
-};
+/** Only the unit of etcd gets these. */
+const ETCD_UNIT: Names = { 'cipher-suites': 'etcd_tls_cipher_suites', 'max-wals': 'etcd_max_wals' };
+/** Each component with the word for it in the names of variables. */
+const COMPONENTS = [
+  ['apiServer', 'apiserver', API_SERVER],
+  ['controllerManager', 'controller', CONTROLLER_MANAGER],
+  ['scheduler', 'scheduler', SCHEDULER],
+] as const;
+/** The API server starts only with both, or with neither. */
+const NEEDED = ['oidc-issuer-url', 'oidc-client-id'];
 
 /** Writes flags and configuration of the components. A value that differs between nodes goes below each node. */
-export function draftComponents(draft: Draft, nodes: readonly Machine[], first: Machine, etcd: Machine): void {
+export function draftComponents(draft: Draft, nodes: readonly Machine[], etcd: Machine): void {
   const placed = nodes.map((node, index) => ({ node, path: ['spec', 'nodes', index] }));
   draft.spread(
     ['spec', 'controlPlane'],
@@ -52,82 +82,42 @@ export function draftComponents(draft: Draft, nodes: readonly Machine[], first: 
   );
   if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node')))
     draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
-  for (const [flag, name] of Object.entries(ETCD))
-    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], etcd.take(name));
+  const isUnit = etcd.peek('etcd_deployment_type') !== 'kubeadm';
+  for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) }))
+    draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], joined(etcd.take(name)));
   draft.spread(
     ['spec'],
     placed.map(({ node, path }) => [path, kubeletOf(draft, node)]),
   );
-  for (const [gate, found] of gatesOf(draft, first, 'kube_proxy'))
-    draft.set(['spec', 'kubeProxy', 'config', 'featureGates', gate], found);
 }
 
 function flagsOf(draft: Draft, node: Machine): readonly Setting[] {
-  const ofApiServer = {
-    ...API_SERVER,
-    ...(isTrue(node.peek('kube_oidc_auth')) && node.take('kube_oidc_auth') !== undefined && OIDC),
-  };
-  return Object.entries(COMPONENTS).flatMap(([component, word]) => {
+  return COMPONENTS.flatMap(([component, word, own]) => {
+    const names = { ...own, ...OF_ALL, ...(component === 'apiServer' && usesOidcFlags(node) && OIDC) };
     const flags = new Map([
-      ...Object.entries(component === 'apiServer' ? ofApiServer : {}).map(
-        ([flag, name]) => [flag, joined(node.take(name))] as const,
-      ),
-      ['bind-address', node.take(BIND_ADDRESSES[component] ?? 'kube_apiserver_bind_address')] as const,
+      ...Object.entries(names).map(([flag, name]) => [flag, joined(node.take(name))] as const),
       ['feature-gates', joined(gateListOf(node, `kube_${word}`))] as const,
       ...draft.entriesOf(node.take(`kube_kubeadm_${word}_extra_args`)),
     ]);
-    return [...flags].flatMap(([flag, found]) => settingAt([component, 'extraArgs', flag], found));
+    return [...flags].flatMap(([flag, found]): readonly Setting[] => {
+      if (found === undefined) return [];
+      const { scope } = withValue(classifyFlag(CONTROL_PLANE_PROGRAMS[component], flag), found.value);
+      const setting = {
+        path: [component, 'extraArgs', flag],
+        found: flag === 'enable-admission-plugins' ? withNodeRestriction(draft, found) : found,
+        isOfNode: scope === 'node',
+      };
+      return [NEEDED.includes(flag) ? { ...setting, kind: 'needed' } : setting];
+    });
   });
 }
 
-function kubeletOf(draft: Draft, node: Machine): readonly Setting[] {
-  const reserved = ['kube', 'system'].flatMap((scope) =>
-    ['cpu', 'memory', 'ephemeral-storage', 'pid'].flatMap((resource) => {
-      const found = node.take(`${scope}_${resource.replace('-', '_')}_reserved`);
-      return settingAt([`${scope}Reserved`, resource], found && withText(found));
-    }),
-  );
-  const extra = draft.entriesOf(node.take('kubelet_config_extra_args'));
-  const named = [
-    ...Object.entries(KUBELET_NUMBERS).flatMap(([field, name]) => {
-      const found = node.take(name);
-      return settingAt([field], found && withText(found, Number));
-    }),
-    ...reserved,
-    ...draft
-      .entriesOf(node.take('eviction_hard'))
-      .flatMap(([signal, found]) => settingAt(['evictionHard', signal], withText(found))),
-    ...gatesOf(draft, node, 'kubelet').flatMap(([gate, found]) => settingAt(['featureGates', gate], found)),
-  ];
-  const kept = named.filter(({ path, found }) => {
-    const isOverridden = extra.some(([field]) => field === path[0]);
-    if (isOverridden) draft.leave(found, 'kubelet_config_extra_args sets the same field');
-    return !isOverridden;
-  });
-  return [...kept, ...extra.flatMap(([field, found]) => settingAt([field], found))].map(({ path, found }) => ({
-    path: ['kubelet', 'config', ...path],
-    found,
-  }));
-}
-
-const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] =>
-  found === undefined ? [] : [{ path, found }];
-
-const isEmpty = (value: Value): boolean => isList(value) && value.length === 0;
-
-/** A component's own list replaces the common one, unless it is empty. */
-function gateListOf(node: Machine, prefix: string): Found | undefined {
-  const own = node.take(`${prefix}_feature_gates`);
-  return own === undefined || isEmpty(own.value) ? node.take('kube_feature_gates') : own;
-}
-
-function gatesOf(draft: Draft, node: Machine, prefix: string): readonly (readonly [gate: string, found: Found])[] {
-  return draft.itemsOf(gateListOf(node, prefix)).flatMap((item) => {
-    const [, gate, state] = /^(\w+)=(true|false)$/i.exec(textOf(item.value) ?? '') ?? [];
-    if (gate === undefined)
-      draft.leave(item, isUnknown(item.value) ? item.value.unknown : 'it is not NAME=true or NAME=false');
-    return gate === undefined ? [] : [[gate, { ...item, value: isTrue(state) }] as const];
-  });
+/** The list replaces that of kubeadm, so Kubespray's cluster runs without this plugin. */
+function withNodeRestriction(draft: Draft, found: Found): Found {
+  const plugins = textOf(found.value);
+  if (plugins === undefined || plugins.split(',').includes('NodeRestriction')) return found;
+  draft.notes.push('added NodeRestriction to the admission plugins. Without it, a kubelet can change other nodes');
+  return { ...found, value: `NodeRestriction,${plugins}` };
 }
 
 /** A list as the value of one flag. */

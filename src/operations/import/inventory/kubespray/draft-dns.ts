@@ -1,6 +1,6 @@
 import { DEFAULT_DNS_DOMAIN } from '../../../../model/dns.ts';
 import { textOf } from '../ansible/variable.ts';
-import { withText, type Draft } from './draft.ts';
+import { asYaml, withText, type Draft } from './draft.ts';
 import type { Machine } from './machine.ts';
 
 const DNS = ['spec', 'dns'];
@@ -19,7 +19,10 @@ export function draftDns(draft: Draft, first: Machine): void {
   if (clusterDomain?.value !== DEFAULT_DNS_DOMAIN) draft.set([...DNS, 'domain'], clusterDomain, 'needed');
   draft.set([...DNS, 'address'], first.take('skydns_server'));
   if (['manual', 'none'].includes(textOf(first.peek('dns_mode')) ?? '')) return draftUsersDns(draft, first);
-  draft.set([...DNS, 'replicas'], first.take('coredns_replicas', 'dns_min_replicas'));
+  draft.set(
+    [...DNS, 'replicas'],
+    asYaml(first.take(first.isOn('enable_dns_autoscaler') ? 'dns_min_replicas' : 'coredns_replicas')),
+  );
   // The file's resources replace all defaults, so one variable brings the others with it.
   if (RESOURCES.some(([name]) => first.peek(name) !== undefined))
     for (const [name, path, value] of RESOURCES)
@@ -32,6 +35,7 @@ export function draftDns(draft: Draft, first: Machine): void {
 
 function draftUsersDns(draft: Draft, first: Machine): void {
   draft.set([...DNS, 'provider'], { ...first.take('dns_mode'), value: 'none' });
+  if (first.peek('dns_mode') !== 'manual') return;
   const servers = first.take('manual_dns_server');
   for (const server of draft.itemsOf(servers && withText(servers, (text) => text.split(/[\s,]+/))))
     draft.set([...DNS, 'clusterDNS'], server, 'item');

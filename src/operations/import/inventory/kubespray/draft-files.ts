@@ -1,7 +1,7 @@
 import { parseDocument } from 'yaml';
 import type { ControlPlaneFileKey } from '../../../../model/control-plane-files.ts';
-import { isDictionary, isList, isTrue, isUnknown, textOf, type Value } from '../ansible/variable.ts';
-import { plainOf, whyUnwritable, type Draft } from './draft.ts';
+import { isDictionary, isEmpty, isUnknown, itemsIn, textOf } from '../ansible/variable.ts';
+import { plainOf, whyUnwritable, withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 const FILES = ['spec', 'controlPlane', 'files'];
@@ -12,13 +12,30 @@ const AUDIT_FLAGS = {
   'audit-log-maxsize': 'audit_log_maxsize',
 };
 
-const isOn = (first: Machine, name: string): boolean => isTrue(first.peek(name)) && first.take(name) !== undefined;
+/** Kubespray gives each of these plugins a file of its own, if the inventory enables it by name. */
+export const CONFIGURED_PLUGINS: readonly string[] = [
+  'EventRateLimit',
+  'ImagePolicyWebhook',
+  'PodSecurity',
+  'PodNodeSelector',
+  'ResourceQuota',
+];
+
+export const admissionPluginsOf = (node: Machine): readonly string[] =>
+  itemsIn(node.peek('kube_apiserver_enable_admission_plugins')).flatMap((item) => textOf(item)?.split(',') ?? []);
+
+export function usesOidcFlags(node: Machine): boolean {
+  const hasProvider = node.peek('kube_oidc_url') !== undefined && node.peek('kube_oidc_client_id') !== undefined;
+  return (
+    hasProvider && !node.isOn('kube_apiserver_use_authentication_config_file') && node.takeSwitch('kube_oidc_auth')
+  );
+}
 
 /** Writes the files that Kubespray makes from variables. Each has one line, as JSON. */
 export function draftFiles(draft: Draft, first: Machine): void {
-  if (isTrue(first.peek('kube_oidc_auth'))) draftOidcCa(draft, first);
-  if (isOn(first, 'kubernetes_audit')) draftAudit(draft, first);
-  if (isOn(first, 'kube_apiserver_use_authorization_config_file')) {
+  if (usesOidcFlags(first)) draftOidcCa(draft, first);
+  if (first.takeSwitch('kubernetes_audit')) draftAudit(draft, first);
+  if (first.takeSwitch('kube_apiserver_use_authorization_config_file')) {
     const authorizers = first.take('kube_apiserver_authorization_config_authorizers');
     draftFile(draft, 'authorization', [authorizers], () => ({
       apiVersion: API_SERVER_CONFIG,
@@ -26,6 +43,7 @@ export function draftFiles(draft: Draft, first: Machine): void {
       authorizers: valueOf(authorizers),
     }));
   }
+  if (first.takeSwitch('kube_apiserver_use_authentication_config_file')) draftAuthentication(draft, first);
   draftAdmission(draft, first);
   const scheduler = ['profiles', 'extenders', 'config_extra_opts']
     .map((name) => first.take(`kube_scheduler_${name}`))
@@ -41,8 +59,6 @@ export function draftFiles(draft: Draft, first: Machine): void {
 }
 
 const valueOf = (found: Found | undefined): unknown => found && plainOf(found.value);
-const isEmpty = (value: Value): boolean =>
-  (isList(value) && value.length === 0) || (isDictionary(value) && value.size === 0);
 
 /** A file is written whole or not at all. */
 function draftFile(
@@ -55,7 +71,7 @@ function draftFile(
   const why = given.map(({ value }) => whyUnwritable(value)).find((reason) => reason !== undefined);
   if (why !== undefined) for (const found of given) draft.leave(found, why);
   else if (given[0] !== undefined)
-    draft.set([...FILES, key, 'content'], { ...given[0], value: JSON.stringify(document()) });
+    draft.set([...FILES, key, 'content'], { ...given[0], value: JSON.stringify(document()) }, 'needed');
 }
 
 /** The CA is a file on the control planes, or has several lines. */
@@ -68,7 +84,32 @@ function draftOidcCa(draft: Draft, first: Machine): void {
   );
 }
 
+function draftAuthentication(draft: Draft, first: Machine): void {
+  const jwt = first.take('kube_apiserver_authentication_config_jwt');
+  const anonymous = first.take('kube_apiserver_authentication_config_anonymous');
+  draftFile(draft, 'authentication', [jwt, anonymous], () => ({
+    // Kubernetes has v1 only since 1.34.
+    apiVersion: /^v?1\.3[0-3]\./.test(textOf(first.peek('kube_version')) ?? '')
+      ? `${API_SERVER_CONFIG}beta1`
+      : API_SERVER_CONFIG,
+    kind: 'AuthenticationConfiguration',
+    jwt: valueOf(jwt),
+    anonymous: valueOf(anonymous),
+  }));
+}
+
+/** Kubespray's path is one inside the container. On the node, the file is in audit_log_hostpath. */
+function auditLogOf(first: Machine): Found | undefined {
+  if (!first.isChanged('audit_log_path') && !first.isChanged('audit_log_hostpath')) return undefined;
+  const inContainer = first.takeOrDefault('audit_log_path');
+  const name = textOf(inContainer?.value)?.split('/').at(-1);
+  if (name === undefined || name === '-') return inContainer;
+  const folder = first.takeOrDefault('audit_log_hostpath');
+  return folder && withText({ ...inContainer, ...folder }, (path) => `${path.replace(/\/$/, '')}/${name}`);
+}
+
 function draftAudit(draft: Draft, first: Machine): void {
+  draft.set(['spec', 'controlPlane', 'apiServer', 'extraArgs', 'audit-log-path'], auditLogOf(first));
   for (const [flag, name] of Object.entries(AUDIT_FLAGS))
     draft.set(['spec', 'controlPlane', 'apiServer', 'extraArgs', flag], first.take(name));
   const found = first.take('audit_policy_custom_rules');
@@ -90,9 +131,9 @@ interface AdmissionPlugin {
 }
 
 function draftAdmission(draft: Draft, first: Machine): void {
-  const enabled = first.peek('kube_apiserver_enable_admission_plugins');
-  const limits = isList(enabled) && enabled.includes('EventRateLimit') ? [eventRateLimitOf(first)] : [];
-  const plugins = [...limits, ...(isTrue(first.peek('kube_pod_security_use_default')) ? [podSecurityOf(first)] : [])];
+  const enabled = admissionPluginsOf(first);
+  const hasFile = first.takeSwitch('kube_apiserver_admission_control_config_file');
+  const plugins = hasFile ? enabled.flatMap((name) => pluginOf(first, name) ?? []) : [];
   const before = draft.settings.length;
   const document = {
     apiVersion: API_SERVER_CONFIG,
@@ -105,8 +146,29 @@ function draftAdmission(draft: Draft, first: Machine): void {
     plugins.flatMap(({ used }) => used),
     () => document,
   );
-  if (limits.length > 0 && draft.settings.length === before)
-    draft.ask([...FILES, 'admission'], 'The plugin EventRateLimit needs an AdmissionConfiguration with its limits');
+  if (draft.settings.length > before) return;
+  const needy = enabled.find((name) => name === 'EventRateLimit' || name === 'ImagePolicyWebhook') ?? plugins[0]?.name;
+  if (needy !== undefined) draft.ask([...FILES, 'admission'], `The plugin ${needy} needs an AdmissionConfiguration`);
+}
+
+/** The content of the plugin's own file. Undefined if that file changes nothing. */
+function pluginOf(first: Machine, name: string): AdmissionPlugin | undefined {
+  if (name === 'EventRateLimit') return eventRateLimitOf(first);
+  if (name === 'PodSecurity' && first.isOn('kube_pod_security_use_default')) return podSecurityOf(first);
+  const from = (variable: string, configure: (value: unknown) => object): AdmissionPlugin | undefined => {
+    const found = first.isChanged(variable) ? first.take(variable) : undefined;
+    return found && { name, configuration: configure(valueOf(found)), used: [found] };
+  };
+  if (name === 'PodNodeSelector')
+    return from('kube_apiserver_admission_plugins_podnodeselector_default_node_selector', (selector) => ({
+      podNodeSelectorPluginConfig: { clusterDefaultNodeSelector: selector },
+    }));
+  if (name !== 'ResourceQuota') return undefined;
+  return from('kube_resource_quota_limited_resources', (limitedResources) => ({
+    apiVersion: API_SERVER_CONFIG,
+    kind: 'ResourceQuotaConfiguration',
+    limitedResources,
+  }));
 }
 
 function eventRateLimitOf(first: Machine): AdmissionPlugin {

@@ -6,6 +6,13 @@ import { withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 export const isControlPlane = (machine: Machine): boolean => machine.groups.has('kube_control_plane');
+export const isNode = (machine: Machine): boolean => machine.groups.has('k8s_cluster');
+export const isEtcdMember = (machine: Machine): boolean =>
+  machine.peek('etcd_deployment_type') === 'kubeadm' ? isControlPlane(machine) : machine.groups.has('etcd');
+
+/** Whether the members of etcd are not exactly the control planes. */
+export const movesEtcd = (machines: readonly Machine[]): boolean =>
+  machines.some(isEtcdMember) && machines.some((machine) => isEtcdMember(machine) !== isControlPlane(machine));
 
 /** Writes the name, address, role, labels and taints of each node. */
 export function draftNodes(draft: Draft, nodes: readonly Machine[]): void {

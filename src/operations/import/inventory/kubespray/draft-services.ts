@@ -1,32 +1,65 @@
 import { ipv6Prefix, isIPv6Range } from '../../../../model/ipv6.ts';
-import { isTrue, textOf } from '../ansible/variable.ts';
-import { withText, type Draft } from './draft.ts';
-import type { Machine } from './machine.ts';
+import { textOf } from '../ansible/variable.ts';
+import { asYaml, withText, type Draft } from './draft.ts';
+import { gatesOf } from './feature-gates.ts';
+import type { Found, Machine } from './machine.ts';
 
 const KUBE_PROXY = ['spec', 'kubeProxy'];
 const IPV6 = ['spec', 'network', 'ipv6'];
 
+/** Fields of kube-proxy's configuration, with their variables. Those of `ipvs` apply only in that mode. */
+const FIELDS = {
+  metricsBindAddress: 'kube_proxy_metrics_bind_address',
+  healthzBindAddress: 'kube_proxy_healthz_bind_address',
+  configSyncPeriod: 'kube_proxy_config_sync_period',
+  'clientConnection.burst': 'kube_proxy_client_burst',
+  'clientConnection.qps': 'kube_proxy_client_qps',
+  'conntrack.maxPerCore': 'kube_proxy_conntrack_max_per_core',
+  'conntrack.min': 'kube_proxy_conntrack_min',
+  'conntrack.tcpCloseWaitTimeout': 'kube_proxy_conntrack_tcp_close_wait_timeout',
+  'conntrack.tcpEstablishedTimeout': 'kube_proxy_conntrack_tcp_established_timeout',
+  'iptables.masqueradeAll': 'kube_proxy_masquerade_all',
+  'iptables.masqueradeBit': 'kube_proxy_masquerade_bit',
+  'iptables.minSyncPeriod': 'kube_proxy_min_sync_period',
+  'iptables.syncPeriod': 'kube_proxy_sync_period',
+  'ipvs.minSyncPeriod': 'kube_proxy_min_sync_period',
+  'ipvs.syncPeriod': 'kube_proxy_sync_period',
+  'ipvs.strictARP': 'kube_proxy_strict_arp',
+  'ipvs.scheduler': 'kube_proxy_scheduler',
+  'ipvs.excludeCIDRs': 'kube_proxy_exclude_cidrs',
+  'ipvs.tcpTimeout': 'kube_proxy_tcp_timeout',
+  'ipvs.tcpFinTimeout': 'kube_proxy_tcp_fin_timeout',
+  'ipvs.udpTimeout': 'kube_proxy_udp_timeout',
+};
+/** Plugins with the switch that lets them replace kube-proxy (kubeadm_init_phases_skip). */
+const REPLACEMENTS = new Map([
+  ['calico', 'calico_bpf_enabled'],
+  ['cilium', 'cilium_kube_proxy_replacement'],
+  ['kube-router', 'kube_router_run_service_proxy'],
+]);
+
 /** Writes the mode of kube-proxy with its settings. Kubespray's default is ipvs. */
 export function draftKubeProxy(draft: Draft, first: Machine): void {
-  const isReplaced =
-    first.peek('kube_network_plugin') === 'cilium' &&
-    /^(true|strict)$/i.test(textOf(first.peek('cilium_kube_proxy_replacement')) ?? '');
-  const removal = isReplaced
-    ? first.take('cilium_kube_proxy_replacement')
-    : isTrue(first.peek('kube_proxy_remove'))
-      ? first.take('kube_proxy_remove')
-      : undefined;
-  if (removal !== undefined) return draft.set([...KUBE_PROXY, 'mode'], { ...removal, value: 'none' });
+  const switches = [
+    REPLACEMENTS.get(textOf(first.peek('kube_network_plugin')) ?? '') ?? [],
+    'kube_proxy_remove',
+  ].flat();
+  const removal = switches.find((name) => first.isOn(name) || first.peek(name) === 'strict');
+  if (removal !== undefined) return draft.set([...KUBE_PROXY, 'mode'], { ...first.take(removal), value: 'none' });
   const mode = first.take('kube_proxy_mode');
   if (mode?.value !== 'iptables') draft.set([...KUBE_PROXY, 'mode'], mode);
   const config = [...KUBE_PROXY, 'config'];
-  draft.set([...config, 'metricsBindAddress'], first.take('kube_proxy_metrics_bind_address'));
-  for (const range of draft.itemsOf(first.take('kube_proxy_nodeport_addresses')))
-    draft.set([...config, 'nodePortAddresses'], range, 'item');
-  if (mode?.value !== 'ipvs') return;
-  const strict = first.take('kube_proxy_strict_arp');
-  draft.set([...config, 'ipvs', 'strictARP'], strict && withText(strict, isTrue));
-  draft.set([...config, 'ipvs', 'scheduler'], first.take('kube_proxy_scheduler'));
+  for (const [field, name] of Object.entries(FIELDS))
+    if (mode?.value === 'ipvs' || !field.startsWith('ipvs.'))
+      draft.set([...config, ...field.split('.')], asYaml(first.take(name)));
+  for (const range of draft.itemsOf(nodePortRanges(first))) draft.set([...config, 'nodePortAddresses'], range, 'item');
+  for (const [gate, found] of gatesOf(draft, first, 'kube_proxy')) draft.set([...config, 'featureGates', gate], found);
+}
+
+function nodePortRanges(first: Machine): Found | undefined {
+  if (first.isChanged('kube_proxy_nodeport_addresses')) return first.take('kube_proxy_nodeport_addresses');
+  const ranges = first.take('kube_proxy_nodeport_addresses_cidr');
+  return ranges && withText(ranges, (text) => text.split(/[\s,]+/));
 }
 
 /** Kubespray gives each node a /120, and kubewright a /64. So its usual range for pods is too small. */
@@ -37,13 +70,16 @@ const FITTING_PREFIXES = {
 
 /** Writes the IPv6 ranges and the second address of each node, if the cluster has both families. */
 export function draftDualStack(draft: Draft, nodes: readonly Machine[], first: Machine): void {
-  const name = ['ipv6_stack', 'enable_dual_stack_networks'].find((each) => isTrue(first.peek(each)));
-  if (name === undefined || !isTrue(first.peek('ipv4_stack') ?? true)) return;
-  draft.set(IPV6, { ...first.take(name), value: new Map() }, 'needed');
+  if (!first.hasIpv6() || !first.isOn('ipv4_stack')) return;
+  draft.set(IPV6, { ...first.take('ipv6_stack', 'enable_dual_stack_networks'), value: new Map() }, 'needed');
   for (const [key, [variable, least, most]] of Object.entries(FITTING_PREFIXES)) {
-    const found = first.take(variable);
+    const found = first.takeOrDefault(variable);
     const range = textOf(found?.value) ?? '';
     if (isIPv6Range(range) && ipv6Prefix(range) >= least && ipv6Prefix(range) <= most) draft.set([...IPV6, key], found);
+    else if (!first.isChanged(variable))
+      draft.notes.push(
+        `Kubespray's default of ${variable} is too small for kubewright, so the file has its default range`,
+      );
     else if (found !== undefined)
       draft.leave(found, `kubewright needs a prefix from /${least} to /${most}, so the file has its default range`);
   }

@@ -1,28 +1,37 @@
-import type { DocumentPath } from '../../../../spec/document-path.ts';
+import { parseRange } from '../../../../model/ranges.ts';
 import { textOf, type Value } from '../ansible/variable.ts';
-import { withText, type Draft, type Setting } from './draft.ts';
+import { asYaml, settingAt, withText, type Draft, type Setting } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
 /** Writes kernel settings and the settings of containerd. A value that differs between nodes goes below each node. */
 export function draftSystem(draft: Draft, nodes: readonly Machine[], first: Machine): void {
-  const prefix = first.take('kube_network_node_prefix');
-  draft.set(['spec', 'network', 'nodePodPrefix'], prefix && withText(prefix, Number));
+  draft.set(['spec', 'network', 'nodePodPrefix'], nodePrefixOf(first));
   draft.spread(
     ['spec'],
     nodes.map((node, index) => [
       ['spec', 'nodes', index],
       [
         ...sysctlsOf(draft, node),
-        ...runtimesOf(draft, node),
-        ...containerdOf(draft, node),
+        ...(node.hasContainerd() ? [...runtimesOf(draft, node), ...containerdOf(draft, node)] : []),
         ...kubeletFolderOf(draft, node),
       ],
     ]),
   );
 }
 
-const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] =>
-  found === undefined ? [] : [{ path, found }];
+const CALICO_BLOCK_PREFIX = 26;
+/** The controller manager splits a range into at most 2^16 parts. */
+const MOST_NODE_BITS = 16;
+
+/** Calico ignores the part of each node, which then only limits the number of nodes. `adopt` chooses the same size. */
+function nodePrefixOf(first: Machine): Found | undefined {
+  if (first.hasPlugin('calico') && !first.isOn('calico_ipam_host_local')) {
+    const range = parseRange(textOf(first.peek('kube_pods_subnet')) ?? '');
+    return { value: Math.min(CALICO_BLOCK_PREFIX, (range?.prefix ?? CALICO_BLOCK_PREFIX) + MOST_NODE_BITS) };
+  }
+  const hasPool = first.hasPlugin('cilium') && !first.isChanged('cilium_ipam_mode');
+  return asYaml(first.take(...(hasPool ? ['cilium_pool_mask_size'] : []), 'kube_network_node_prefix'));
+}
 
 /** Items of a list that have a `name`, with their other keys. */
 function namedItems(
@@ -73,16 +82,12 @@ const OF_RUNTIME_PLUGIN: Readonly<Record<string, string>> = {
   enable_cdi: 'enable_cdi',
 };
 
-/** In an INI inventory, numbers and booleans are texts. */
-const asSetting = (text: string): Value =>
-  /^-?\d+$/.test(text) ? Number(text) : /^(true|false)$/i.test(text) ? asOption(text.toLowerCase()) : text;
-
 function containerdOf(draft: Draft, node: Machine): readonly Setting[] {
-  const named = Object.entries(OF_RUNTIME_PLUGIN).map(([variable, key]) => [key, node.take(variable)] as const);
+  const named = Object.entries(OF_RUNTIME_PLUGIN).map(([variable, key]) => [key, asYaml(node.take(variable))] as const);
   const fields = [...new Map([...named, ...draft.entriesOf(node.take('containerd_extra_runtime_args'))])].flatMap(
     ([key, found]) => {
       if (found === undefined) return [];
-      const value = typeof found.value === 'string' ? asSetting(found.value) : found.value;
+      const { value } = found;
       if (typeof value !== 'object') return [{ found, text: `${JSON.stringify(key)} = ${JSON.stringify(value)}` }];
       draft.leave(found, 'it is not a single value');
       return [];

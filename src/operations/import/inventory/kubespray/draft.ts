@@ -2,7 +2,16 @@ import { formatPath, type DocumentPath } from '../../../../spec/document-path.ts
 import { secretIn } from '../../../../spec/shown-value.ts';
 import { HIDDEN_CHARACTER } from '../../../../util/hidden-characters.ts';
 import { isSecretField, isSecretName } from '../ansible/resolve-references.ts';
-import { isDictionary, isList, isUnknown, textOf, type Value, type Variable } from '../ansible/variable.ts';
+import {
+  isDictionary,
+  isList,
+  isTrue,
+  isUnknown,
+  textOf,
+  type Dictionary,
+  type Value,
+  type Variable,
+} from '../ansible/variable.ts';
 import type { Found } from './machine.ts';
 
 const UNWRITABLE = new RegExp(`${HIDDEN_CHARACTER}|[\\n\\t]|\\$\\{|\\{\\{|^__proto__$`, 'u');
@@ -16,6 +25,8 @@ export interface Setting {
    * must fill it in.
    */
   readonly kind?: 'item' | 'needed';
+  /** It goes below each node, even if all nodes have the same value. */
+  readonly isOfNode?: boolean;
 }
 
 export interface Comment {
@@ -30,6 +41,8 @@ export class Draft {
   readonly comments: Comment[] = [];
   /** Differences that users must know, one line each. */
   readonly notes: string[] = [];
+  /** Settings for which the loader has an error. */
+  readonly rejected: { readonly setting: Setting; readonly code: string }[] = [];
   readonly used = new Set<Variable>();
   readonly left: { readonly variable: Variable; readonly part: string | undefined; readonly why: string }[] = [];
 
@@ -79,7 +92,7 @@ export class Draft {
   /** Writes settings that all nodes have in common once, below `shared`, and the others below each node. */
   spread(shared: DocumentPath, nodes: readonly (readonly [path: DocumentPath, settings: readonly Setting[]])[]): void {
     const keyOf = ({ path, found }: Setting): string => `${formatPath(path)} ${JSON.stringify(plainOf(found.value))}`;
-    const keys = nodes.map(([, settings]) => new Set(settings.map(keyOf)));
+    const keys = nodes.map(([, settings]) => new Set(settings.filter(({ isOfNode }) => isOfNode !== true).map(keyOf)));
     const common = new Set([...(keys[0] ?? [])].filter((key) => keys.every((ofNode) => ofNode.has(key))));
     const written = new Set<string>();
     for (const [node, settings] of nodes) {
@@ -99,6 +112,24 @@ export function withText(found: Found, change: (text: string) => Value = (text) 
   return text === undefined ? found : { ...found, value: change(text) };
 }
 
+/** The value after a template has written it into YAML without quotes. In INI, numbers and switches are texts. */
+export function asYaml(found: Found | undefined): Found | undefined {
+  if (typeof found?.value !== 'string') return found;
+  if (/^-?\d{1,15}(\.\d+)?$/.test(found.value)) return { ...found, value: Number(found.value) };
+  return /^(true|false|yes|no)$/i.test(found.value) ? { ...found, value: isTrue(found.value) } : found;
+}
+
+export const settingAt = (path: DocumentPath, found: Found | undefined): readonly Setting[] =>
+  found === undefined ? [] : [{ path, found }];
+
+/** Also finds variables of an environment, which have the form `{ name, value }`. */
+function hasSecretField(fields: Dictionary): boolean {
+  const name = textOf(fields.get('name')?.value) ?? '';
+  return [...fields].some(
+    ([key, { value }]) => isSecretField(key === 'value' ? name : key) && typeof value === 'string',
+  );
+}
+
 export function plainOf(value: Value): unknown {
   if (isList(value)) return value.map(plainOf);
   return isDictionary(value)
@@ -109,8 +140,7 @@ export function plainOf(value: Value): unknown {
 export function whyUnwritable(value: Value): string | undefined {
   if (isUnknown(value)) return value.unknown;
   if (isList(value)) return value.map(whyUnwritable).find((why) => why !== undefined);
-  if (isDictionary(value) && [...value].some(([key, entry]) => isSecretField(key) && typeof entry.value === 'string'))
-    return 'a part of it may be a secret';
+  if (isDictionary(value) && hasSecretField(value)) return 'a part of it may be a secret';
   if (isDictionary(value)) return whyUnwritable([...value].flatMap(([key, entry]) => [key, entry.value]));
   if (typeof value !== 'string') return undefined;
   const secret = secretIn(value);

@@ -1,7 +1,9 @@
 import { secretIn } from '../../../../spec/shown-value.ts';
 import { isSecretName } from '../ansible/resolve-references.ts';
-import { isUnknown, placeWords, type Variable } from '../ansible/variable.ts';
+import { isUnknown, placeWords, textOf, type Variable } from '../ansible/variable.ts';
 import type { Draft } from './draft.ts';
+import { isDefault } from './is-default.ts';
+import type { Machine } from './machine.ts';
 
 /** Variables that are not in the cluster file for the same reason. It contains no values. */
 export interface LeftOut {
@@ -9,6 +11,9 @@ export interface LeftOut {
   /** `places`: `FILE:LINE` of each definition. */
   readonly variables: readonly { readonly name: string; readonly places: readonly string[] }[];
 }
+
+/** The definitions that apply to a node, each with one such node. */
+type Effective = ReadonlyMap<Variable, Machine>;
 
 /** The first match counts. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
@@ -22,12 +27,21 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     'it only controls a run of Kubespray',
   ],
   [/^access_ip$/, 'kubewright has one address for each node'],
-  [/^kube_encrypt/, 'adopt keeps the key of the running cluster, and a new cluster gets its own'],
+  [/^kube_encrypt/, 'a new cluster encrypts Secrets with its own key. adopt keeps only a key of secretbox'],
+  [
+    /^kube_pod_security_|^kube_apiserver_admission_|^kube_resource_quota_/,
+    'Kubespray uses it only with kube_apiserver_admission_control_config_file, for a plugin that is enabled by name',
+  ],
+  [/^kubelet_(rotate_server_certificates|csr_approver_)/, 'kubelets of a new cluster get signed certificates anyway'],
+  [/^(kube|system)_reserved/, 'the file has the reserved amounts, but kubewright makes no cgroups for them'],
+  [/^kube_network_node_prefix$/, 'the network plugin does not use it'],
+  [/^(coredns|dns_min)_replicas$/, 'Kubespray uses dns_min_replicas with its autoscaler, and coredns_replicas without'],
+  [/^kube_vip_/, 'import takes from kube-vip only an address for the API. For services, use spec.addons.loadBalancer'],
   [/^auto_renew_certificates/, 'kubewright apply renews certificates'],
   [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6, and gives each node a /64'],
   [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],
   [
-    /^(loadbalancer_apiserver|kube_vip_|nginx_|haproxy_)/,
+    /^(loadbalancer_apiserver|nginx_|haproxy_)/,
     'nodes of kubewright reach the API through a local proxy, not through a load balancer',
   ],
   [
@@ -50,7 +64,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     ),
     'import does not convert this add-on. Add it under spec.addons',
   ],
-  [/^kube_oidc_/, 'it has no effect unless kube_oidc_auth is true on the control planes'],
+  [/^kube_oidc_/, 'it has no effect without kube_oidc_auth, a URL and a client ID, or with an authentication file'],
   [
     /^(kubernetes_)?audit_webhook|^kube_webhook_/,
     'the address of a webhook may be a secret. ' +
@@ -61,21 +75,26 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/_dir$|^kube_(owner|cert_group)$/, 'kubewright uses fixed paths and owners'],
 ];
 
-/** Every definition that is not in the file, or only in part. `effective`: those that apply to a node. */
-export function leftOutOf(
-  draft: Draft,
-  definitions: Iterable<Variable>,
-  effective: ReadonlySet<Variable>,
-): readonly LeftOut[] {
+/** Every definition that differs from Kubespray's default and is not in the file, or only in part. */
+export function leftOutOf(draft: Draft, definitions: Iterable<Variable>, effective: Effective): readonly LeftOut[] {
   const named = new Set(draft.left.map(({ variable }) => variable));
   const usedNames = new Set([...draft.used].map(({ name }) => name));
-  const unused = [...definitions].filter((variable) => !draft.used.has(variable) && !named.has(variable));
+  // A host in several groups often has the same address in each.
+  const usedTexts = new Set([...draft.used].map(({ name, value }) => `${name}=${textOf(value) ?? ''}`));
+  const isRepeated = (variable: Variable): boolean =>
+    !effective.has(variable) &&
+    typeof variable.value === 'string' &&
+    usedTexts.has(`${variable.name}=${variable.value}`);
+  const unused = [...definitions].filter(
+    (variable) => !draft.used.has(variable) && !named.has(variable) && !isRepeated(variable),
+  );
   const all = [
     ...draft.left,
     ...unused.map((variable) => ({ variable, part: undefined, why: whyUnused(variable, effective, usedNames) })),
   ];
   const byReason = new Map<string, Map<string, Set<string>>>();
   for (const { variable, part, why } of all) {
+    if (isDefault(variable)) continue;
     const name = part === undefined ? shownName(variable.name) : `${shownName(variable.name)} (${shownName(part)})`;
     const names = byReason.get(why) ?? new Map<string, Set<string>>();
     byReason.set(why, names.set(name, (names.get(name) ?? new Set<string>()).add(placeWords(variable.place))));
@@ -86,8 +105,9 @@ export function leftOutOf(
   }));
 }
 
-function whyUnused(variable: Variable, effective: ReadonlySet<Variable>, usedNames: ReadonlySet<string>): string {
-  const { name, value } = variable;
+function whyUnused(variable: Variable, effective: Effective, usedNames: ReadonlySet<string>): string {
+  const { name } = variable;
+  const value = effective.get(variable)?.peek(name) ?? variable.value;
   if (isUnknown(value)) return value.unknown;
   if (isSecretName(name)) return 'it may be a secret';
   if (!effective.has(variable)) return 'another definition overrides it, or it applies to no node';
@@ -99,6 +119,6 @@ function whyUnused(variable: Variable, effective: ReadonlySet<Variable>, usedNam
 }
 
 /** A broken line can turn a secret into a name. */
-function shownName(name: string): string {
+export function shownName(name: string): string {
   return /^[\w./ -]{1,100}$/.test(name) && secretIn(name) === undefined ? name : '(name not shown)';
 }

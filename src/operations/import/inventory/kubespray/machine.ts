@@ -1,22 +1,18 @@
 import type { Host } from '../ansible/inventory.ts';
 import { resolveReferences } from '../ansible/resolve-references.ts';
-import type { Dictionary, Value, Variable } from '../ansible/variable.ts';
+import { isTrue, isUnknown, type Dictionary, type Place, type Value, type Variable } from '../ansible/variable.ts';
+import { DEFAULT_VALUES } from './default-values.ts';
+import { isDefault } from './is-default.ts';
 
-/**
- * Defaults of Kubespray (roles/kubespray_defaults) that matter for a cluster file.
- * `kube_version` is not here, because it differs between its releases.
- */
-const DEFAULTS = new Map<string, Value>([
-  ['cluster_name', 'cluster.local'],
-  ['dns_domain', '{{ cluster_name }}'],
-  ['kube_override_hostname', '{{ inventory_hostname }}'],
-  ['kube_network_plugin', 'calico'],
-  ['kube_pods_subnet', '10.233.64.0/18'],
-  ['kube_service_addresses', '10.233.0.0/18'],
-  ['kube_proxy_mode', 'ipvs'],
-  ['enable_nodelocaldns', true],
-  ['metrics_server_enabled', false],
-  ['etcd_deployment_type', 'host'],
+/** Variables whose default goes into the file even if the inventory does not name them. */
+const IMPLIED = new Set([
+  'cluster_name',
+  'dns_domain',
+  'kube_network_plugin',
+  'kube_pods_subnet',
+  'kube_service_addresses',
+  'kube_proxy_mode',
+  'metrics_server_enabled',
 ]);
 
 /** The value of a variable for one host, or a part of it. */
@@ -43,10 +39,12 @@ interface MachineInput {
 export class Machine {
   readonly name: string;
   readonly groups: ReadonlySet<string>;
+  readonly place: Place;
   readonly #input: MachineInput;
 
   constructor(input: MachineInput) {
     this.name = input.host.name;
+    this.place = input.host.place;
     this.groups = input.groups;
     this.#input = input;
   }
@@ -65,6 +63,41 @@ export class Machine {
     return this.#find(name, new Set())?.value;
   }
 
+  /** For a value that another setting needs. */
+  takeOrDefault(name: string): Found | undefined {
+    const value = DEFAULT_VALUES.get(name) ?? null;
+    return this.take(name) ?? (value === null ? undefined : { value });
+  }
+
+  /** Whether a switch is on, in the inventory or by default. */
+  isOn(name: string): boolean {
+    return isTrue(this.peek(name) ?? DEFAULT_VALUES.get(name));
+  }
+
+  /** The same, and a switch that is on counts as imported. */
+  takeSwitch(name: string): boolean {
+    return this.isOn(name) && this.takeOrDefault(name) !== undefined;
+  }
+
+  /** Whether the inventory gives the variable another value than Kubespray's default. */
+  isChanged(name: string): boolean {
+    const variable = this.definition(name);
+    if (variable === undefined || isDefault(variable)) return false;
+    return !isDefault({ name, value: this.peek(name) ?? null });
+  }
+
+  hasPlugin(name: string): boolean {
+    return this.peek('kube_network_plugin') === name;
+  }
+
+  hasContainerd(): boolean {
+    return !this.isChanged('container_manager') || isUnknown(this.peek('container_manager'));
+  }
+
+  hasIpv6(): boolean {
+    return isTrue(this.peek('ipv6_stack') ?? this.peek('enable_dual_stack_networks'));
+  }
+
   /** The definitions that no other one overrides. */
   effective(): readonly Variable[] {
     return [...new Map([...this.#input.dictionaries].reverse().flatMap((dictionary) => [...dictionary])).values()];
@@ -72,7 +105,7 @@ export class Machine {
 
   #find(name: string, used: Set<Variable>): Found | undefined {
     const lookUp = (wanted: string): Value | undefined => {
-      const variable = this.#definition(wanted);
+      const variable = this.definition(wanted);
       if (variable === undefined) return this.#builtIn(wanted);
       used.add(variable);
       return variable.value;
@@ -80,16 +113,20 @@ export class Machine {
     const value = lookUp(name);
     return value === undefined
       ? undefined
-      : { value: resolveReferences(value, lookUp), variable: this.#definition(name) };
+      : {
+          value: resolveReferences(value, (other) => lookUp(other) ?? DEFAULT_VALUES.get(other) ?? undefined),
+          variable: this.definition(name),
+        };
   }
 
-  #definition(name: string): Variable | undefined {
+  definition(name: string): Variable | undefined {
     return this.#input.dictionaries.find((dictionary) => dictionary.has(name))?.get(name);
   }
 
   #builtIn(name: string): Value | undefined {
-    if (name === 'inventory_hostname' || name === 'ansible_host') return this.name;
+    if (['inventory_hostname', 'ansible_host', 'kube_override_hostname'].includes(name)) return this.name;
     if (name === 'inventory_hostname_short') return this.name.split('.')[0];
-    return name === 'inventory_dir' ? this.#input.folder : DEFAULTS.get(name);
+    if (name === 'inventory_dir') return this.#input.folder;
+    return IMPLIED.has(name) ? DEFAULT_VALUES.get(name) : undefined;
   }
 }

@@ -13,6 +13,11 @@ const HEAD = [
   '',
 ];
 const FILE = 'cluster.yaml';
+/** Lets the loader judge the files for control planes. A path in them is one of a node, not of the workstation. */
+const WITHOUT_FILES: Partial<LoadOptions> = {
+  readFile: () => ({ why: 'copy it from a control plane to your workstation, and write that path' }),
+  whyMissing: () => undefined,
+};
 
 export interface WrittenDraft {
   readonly text: string;
@@ -56,7 +61,7 @@ function wordsOf(problem: Problem): string {
 
 function withoutRejected(draft: Draft, settings: readonly Setting[], options: LoadOptions): Checked {
   const { text, paths } = textOf(settings);
-  const loaded = loadCluster(text, FILE, options);
+  const loaded = loadCluster(text, FILE, { ...options, ...WITHOUT_FILES });
   const problems = loaded.ok ? loaded.warnings : loaded.problems;
   const errors = new Map(problems.filter(isError).map((problem) => [problem.path, problem]));
   const inside = new Map(
@@ -73,6 +78,7 @@ function withoutRejected(draft: Draft, settings: readonly Setting[], options: Lo
     const problem = [...around.map((part) => errors.get(formatPath(part))), inside.get(formatPath(path))].find(
       (found) => found !== undefined,
     );
+    if (problem !== undefined) draft.rejected.push({ setting, code: problem.code });
     if (problem === undefined || staysDespite(setting, problem)) return [setting];
     // Neither the message nor the value is shown, because a rejected value may contain a password.
     draft.leave(setting.found, `the cluster file does not accept it [${problem.code}]: ${problem.why}`);
@@ -116,7 +122,9 @@ function textOf(settings: readonly Setting[]): { readonly text: string; readonly
 
 function put(tree: object, [key = '', ...rest]: DocumentPath, value: unknown): void {
   if (rest.length === 0) return void Reflect.set(tree, key, value);
-  const child = valueAt(tree, [key]) ?? (typeof rest[0] === 'number' ? [] : {});
+  const earlier = valueAt(tree, [key]);
+  const empty = typeof rest[0] === 'number' ? [] : {};
+  const child = typeof earlier === 'object' && earlier !== null ? earlier : empty;
   Reflect.set(tree, key, child);
   put(child, rest, value);
 }

@@ -1,0 +1,210 @@
+import { expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
+import type { Survey } from '../../../adoptable/facts/survey.ts';
+import { adoptionProbes } from '../../../adoptable/plan/adoption-probes.ts';
+import { Notes } from '../../../adoptable/plan/checks/notes.ts';
+import type { FoundCluster } from '../../../adoptable/plan/found-cluster.ts';
+import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
+import { readCluster } from '../../../adoptable/run/check-adoption.ts';
+import { lookAtAll, surveyNodes, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
+import {
+  KUBELET_CONFIG,
+  MANIFESTS_DIR,
+  PKI_DIR,
+  SUPER_ADMIN_CONF,
+  manifestPath,
+} from '../../../facts/kubernetes-paths.ts';
+import { foreignObjects } from '../../../model/foreign.ts';
+import { preflightProbes } from '../../../rules/preflight/preflight-rules.ts';
+import { FOREIGN_KEYS } from '../../../sim/secrets-in-use.ts';
+import { SimOperator } from '../../../sim/sim-operator.ts';
+import { mergeTrees, type Tree } from '../../../util/merge-trees.ts';
+import type { BLOCKERS } from '../../import/inventory/kubespray/blockers.ts';
+import { imported } from '../../import/testing/import-bench.ts';
+import { contextOf, draft, foreign, load } from '../testing/adopting.ts';
+import { encryptLikeKubespray } from '../testing/foreign-world.ts';
+
+const world = foreign('kubespray');
+encryptLikeKubespray(world);
+const context = contextOf(new SimOperator(world));
+const look = await world.clock.drive(lookAtAll(draft.cluster, [...preflightProbes, ...adoptionProbes], context));
+const { found, snapshot } = withSurveys(look, await world.clock.drive(surveyNodes(draft.cluster, look, context)));
+
+const HOSTS =
+  '[kube_control_plane]\ncp-1 ip=10.0.0.11\ncp-2 ip=10.0.0.12\ncp-3 ip=10.0.0.13\n' +
+  '[etcd:children]\nkube_control_plane\n[kube_node]\nw-1 ip=10.0.0.21\n[all:vars]\nkube_version=1.36.3\n';
+const importWith = (variables: object) =>
+  imported({ 'hosts.ini': HOSTS, 'group_vars/all.json': JSON.stringify(variables) });
+
+function reasons(cluster: FoundCluster, file = draft): string {
+  const notes = new Notes();
+  readCluster(file, { found: cluster, snapshot }, notes);
+  return notes
+    .findings()
+    .flatMap(({ severity, evidence }) => (severity === 'error' ? evidence : []))
+    .join('\n');
+}
+
+/** What Kubespray's templates make of a variable. */
+type Change = (cluster: FoundCluster) => FoundCluster;
+type Process = Survey['processes'][number];
+
+const both =
+  (first: Change, second: Change): Change =>
+  (cluster) =>
+    second(first(cluster));
+const survey =
+  (change: (old: Survey) => Partial<Survey>): Change =>
+  (cluster) => ({
+    ...cluster,
+    nodes: cluster.nodes.map((node) => ({ ...node, survey: { ...node.survey, ...change(node.survey) } })),
+  });
+const edit = (path: string, change: (text: string) => string): Change =>
+  survey(({ texts }) => ({ texts: new Map(texts).set(path, change(texts.get(path) ?? '')) }));
+const process = (name: string, change: (old: Process) => Partial<Process>): Change =>
+  survey(({ processes }) => ({
+    processes: processes.map((old) => (old.name === name ? { ...old, ...change(old) } : old)),
+  }));
+const flag = (program: string, name: string, value: string): Change =>
+  process(program, ({ args }) => ({
+    args: [...args.filter((word) => !word.startsWith(`--${name}=`)), `--${name}=${value}`],
+  }));
+const api = (name: string, value: string): Change => flag('kube-apiserver', name, value);
+const apiFile = (name: string, text: string): Change =>
+  both(
+    api(name, `${PKI_DIR}/a.yaml`),
+    edit(`${PKI_DIR}/a.yaml`, () => text),
+  );
+const withFields = (text: string, fields: Tree): string => stringify(mergeTrees(parse(text) as Tree, fields));
+const kubelet = (fields: Tree): Change => edit(KUBELET_CONFIG, (text) => withFields(text, fields));
+const containerd = (from: string | RegExp, to: string): Change =>
+  survey(({ runtime }) => ({ runtime: { ...runtime, settings: runtime.settings.replace(from, to) } }));
+const kubeadm =
+  (fields: Tree): Change =>
+  ({ facts, nodes }) => {
+    const name = 'kube-system/kubeadm-config';
+    const text = withFields(facts.configMaps[name]!['ClusterConfiguration']!, fields);
+    const configMaps = { ...facts.configMaps, ...foreignObjects({ [name]: { ClusterConfiguration: text } }) };
+    return { nodes, facts: { ...facts, configMaps } };
+  };
+const otherPeers: Change = ({ facts, nodes }) => {
+  const text = JSON.stringify(facts.etcdMembers).replace('10.0.0.11:2380', '10.1.0.11:2380');
+  return { nodes, facts: { ...facts, etcdMembers: JSON.parse(text) as typeof facts.etcdMembers } };
+};
+const dualStack = kubeadm({ networking: { podSubnet: '10.244.0.0/16,fd00::/112' } });
+const ENCRYPTS = { kube_encrypt_secret_data: true };
+const ADMISSION =
+  'apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n' +
+  'plugins: [{ name: PodSecurity, path: /etc/kubernetes/podsecurity.yaml }]';
+const TOKENS = '"volumes":[{"name":"token-auth-config","hostPath":{"path":"/etc/kubernetes/tokens"}},';
+
+type Case = readonly [value: unknown, change: Change, reason: string, others?: object];
+
+const CASES: Readonly<Record<keyof typeof BLOCKERS, Case>> = {
+  container_manager: ['crio', flag('kubelet', 'container-runtime-endpoint', '/run/crio/crio.sock'), 'not containerd'],
+  ipv4_stack: [false, kubeadm({ networking: { podSubnet: 'fd00::/112' } }), 'the ranges are', { ipv6_stack: true }],
+  ipv6_stack: [true, dualStack, 'the ranges are'],
+  enable_dual_stack_networks: [true, dualStack, 'the ranges are'],
+  kube_network_plugin: ['kube-ovn', kubeadm({ networking: { podSubnet: undefined } }), 'no podSubnet'],
+  calico_datastore: ['etcd', survey(() => ({ pluginUsesEtcd: true })), 'its data in etcd'],
+  cloud_provider: ['external', flag('kubelet', 'cloud-provider', 'external'), '--cloud-provider'],
+  etcd_deployment_type: ['docker', process('etcd', () => ({ unit: '' })), 'etcd runs neither'],
+  etcd_events_cluster_enabled: [true, api('etcd-servers-overrides', '/events#https://a:2383'), 'servers-overrides'],
+  etcd_data_dir: ['/data', flag('etcd', 'data-dir', '/data'), '--data-dir'],
+  access_ip: ['10.1.0.11', otherPeers, 'only peer URL'],
+  kube_apiserver_port: [8443, api('secure-port', '8443'), '--secure-port'],
+  loadbalancer_apiserver_port: [8443, edit('/etc/nginx/nginx.conf', () => 'listen 127.0.0.1:8443;'), ':8443'],
+  kube_vip_enabled: [true, edit(`${MANIFESTS_DIR}/kube-vip.yml`, () => `path: ${SUPER_ADMIN_CONF}`), 'super-admin'],
+  kube_api_anonymous_auth: [false, api('anonymous-auth', 'False'), '--anonymous-auth'],
+  authorization_modes: [['RBAC'], api('authorization-mode', 'RBAC'), '--authorization-mode'],
+  kube_token_auth: [
+    true,
+    edit(manifestPath('kube-apiserver'), (text) => text.replace('"volumes":[', TOKENS)),
+    'token-auth-config',
+  ],
+  kube_webhook_token_auth: [true, apiFile('authentication-token-webhook-config-file', 'clusters: []'), 'a secret'],
+  kube_webhook_authorization: [true, apiFile('authorization-webhook-config-file', 'clusters: []'), '-webhook-config'],
+  kubernetes_audit_webhook: [true, apiFile('audit-webhook-config-file', 'clusters: []'), 'a secret'],
+  kube_apiserver_enable_admission_plugins: [
+    ['PodSecurity'],
+    api('enable-admission-plugins', 'PodSecurity'),
+    'lacks NodeRestriction',
+  ],
+  kube_apiserver_admission_control_config_file: [
+    true,
+    apiFile('admission-control-config-file', ADMISSION),
+    'copies only the files',
+    { kube_apiserver_enable_admission_plugins: ['NodeRestriction', 'PodSecurity'] },
+  ],
+  kube_encryption_algorithm: [
+    'aescbc',
+    edit(FOREIGN_KEYS, (text) => text.replace('secretbox', 'aescbc')),
+    'another form',
+    ENCRYPTS,
+  ],
+  kube_encryption_resources: [
+    ['pods'],
+    edit(FOREIGN_KEYS, (text) => text.replace('secrets', 'pods')),
+    'another form',
+    ENCRYPTS,
+  ],
+  kubeadm_feature_gates: [['A=true'], kubeadm({ featureGates: { A: true } }), 'feature gates'],
+  kubelet_rotate_server_certificates: [true, kubelet({ serverTLSBootstrap: true }), 'serverTLSBootstrap'],
+  kubelet_rotate_certificates: [false, kubelet({ rotateCertificates: undefined }), 'rotateCertificates'],
+  kubelet_authentication_token_webhook: [
+    false,
+    kubelet({ authentication: { webhook: { enabled: false } } }),
+    'authentication',
+  ],
+  kubelet_authorization_mode_webhook: [false, kubelet({ authorization: { mode: 'AlwaysAllow' } }), 'authorization'],
+  kubelet_healthz_port: [1024, kubelet({ healthzPort: 1024 }), 'healthzPort'],
+  kubelet_healthz_bind_address: ['0.0.0.0', kubelet({ healthzBindAddress: '0.0.0.0' }), 'healthzBindAddress'],
+  kubelet_systemd_hardening: [true, edit(KUBELET_UNIT_PATH, () => 'IPAddressDeny=any'), 'IPAddressDeny'],
+  kubelet_cgroup_driver: ['cgroupfs', kubelet({ cgroupDriver: 'cgroupfs' }), 'cgroupDriver'],
+  kubelet_flexvolumes_plugins_dir: ['/opt', flag('kubelet', 'volume-plugin-dir', '/opt'), '--volume-plugin-dir'],
+  kubelet_custom_flags: [['--root-dir=/data/k'], flag('kubelet', 'root-dir', '/data/k'), '--root-dir'],
+  kube_reserved: [true, kubelet({ kubeReservedCgroup: '/kube.slice' }), 'kubeReservedCgroup'],
+  system_reserved: [true, kubelet({ systemReservedCgroup: '/system.slice' }), 'systemReservedCgroup'],
+  containerd_storage_dir: ['/data/c', containerd(/^/, 'root = "/data/c"\n'), 'setting root'],
+  containerd_state_dir: ['/data/c', containerd(/^/, 'state = "/data/c"\n'), 'setting state'],
+  containerd_metrics_address: [':1338', containerd(/^/, 'metrics.address = ":1338"\n'), 'metrics.address'],
+  containerd_debug_address: ['/run/d', containerd(/^/, 'debug.address = "/run/d"\n'), 'debug.address'],
+  containerd_use_systemd_cgroup: [false, containerd('true', 'false'), 'cgroup driver'],
+  containerd_registries_mirrors: [
+    [{ prefix: 'a.example', server: 'http://a.example', mirrors: [{ host: 'http://a.example' }] }],
+    edit(
+      '/etc/containerd/certs.d/a.example/hosts.toml',
+      () => 'server = "http://a.example"\n[host."http://a.example"]',
+    ),
+    'has server',
+  ],
+};
+
+it.each(Object.entries(CASES))(
+  'import and adopt agree that %s blocks',
+  async (name, [value, change, reason, others]) => {
+    const { report } = await importWith({ [name]: value, ...others });
+    expect(report).toMatch(new RegExp(`verdict: 1 setting will block .*\n  ${name}  group_vars/all.json:1  .*\n$`));
+    expect(reasons(change(found))).toContain(reason);
+  },
+);
+
+it.each([
+  {
+    calico_mtu: 1400,
+    calico_vxlan_mode: 'CrossSubnet',
+    kubelet_protect_kernel_defaults: true,
+    kubelet_fail_swap_on: false,
+  },
+  { kube_network_plugin: 'cilium', cilium_enable_hubble: true, calico_datastore: 'etcd' },
+  {
+    containerd_storage_dir: '/var/lib/containerd',
+    containerd_default_runtime: 'a',
+    containerd_additional_runtimes: [{ name: 'a', type: 'io.containerd.runc.v2' }],
+  },
+  { kube_encryption_algorithm: 'aescbc', kubelet_custom_flags: ['--v=4'], preinstall_selinux_state: 'enforcing' },
+])('adopt takes the file that import writes for %j', async (variables) => {
+  const { text, report } = await importWith(variables);
+  expect(report).toContain('found nothing that blocks');
+  expect(reasons(found, await load(text))).toBe('');
+});

@@ -1,0 +1,115 @@
+import { expect, it } from 'vitest';
+import { runOnBench } from '../../../cli/testing/cli-bench.ts';
+import { valueAt } from '../../../spec/document-path.ts';
+import { HOSTS, imported, verbs } from '../testing/import-bench.ts';
+
+const importWith = (variables: string) => imported({ 'hosts.ini': HOSTS, 'group_vars/all.yml': `{ ${variables} }` });
+
+const FLAGS = 'controlPlane.apiServer.extraArgs';
+const CALICO = 'addons.charts.calico.values';
+const NETWORK = `${CALICO}.installation.calicoNetwork`;
+const CILIUM = 'addons.charts.cilium.values';
+const VIP = 'kube_vip_enabled: true, kube_vip_address: 192.0.2.100';
+const OIDC = 'kube_oidc_auth: true, kube_oidc_client_id: k';
+const pools = (second: string, more = ''): string =>
+  'metallb_enabled: true, metallb_config: { address_pools: ' +
+  `{ a: { ip_range: [192.0.2.240/28] }, b: { ip_range: [203.0.113.0/28], ${second} } }, ${more} }`;
+const mirror = (options: string): string =>
+  `containerd_registries_mirrors: [{ prefix: a.example, mirrors: [{ host: "https://b.example", ${options} }] }]`;
+
+it.each<[variables: string, path: string, value: unknown]>([
+  [
+    'kube_apiserver_enable_admission_plugins: [AlwaysPullImages]',
+    `${FLAGS}.enable-admission-plugins`,
+    'NodeRestriction,AlwaysPullImages',
+  ],
+  ['kube_pod_security_use_default: true', 'controlPlane', undefined],
+  [
+    'kube_pod_security_use_default: true, kube_apiserver_admission_control_config_file: true',
+    'controlPlane',
+    undefined,
+  ],
+  [OIDC, FLAGS, undefined],
+  [`${OIDC}, kube_oidc_url: "{{ a | lower }}"`, FLAGS, { 'oidc-issuer-url': null, 'oidc-client-id': 'k' }],
+  [
+    `${OIDC}, kube_oidc_url: "https://a.example", kube_apiserver_use_authentication_config_file: true`,
+    FLAGS,
+    undefined,
+  ],
+  [
+    'kubernetes_audit: true, audit_log_path: /var/log/a.json',
+    `${FLAGS}.audit-log-path`,
+    '/var/log/kubernetes/audit/a.json',
+  ],
+  ['tls_min_version: VersionTLS13', 'controlPlane.scheduler.extraArgs', { 'tls-min-version': 'VersionTLS13' }],
+  ['kubelet_cpu_manager_policy: static', 'kubelet.config.kubeReserved', { cpu: '100m' }],
+  ['kubelet_shutdown_grace_period: 120s', 'kubelet.config.shutdownGracePeriodCriticalPods', '20s'],
+  ['kubelet_fail_swap_on: "false"', 'nodes.1.kubelet.config.memorySwap', { swapBehavior: 'LimitedSwap' }],
+  ['apiserver_loadbalancer_domain_name: lb.example', 'endpoint', undefined],
+  ['apiserver_loadbalancer_domain_name: lb.example', 'controlPlane.certSANs', ['lb.example']],
+  [VIP, 'endpoint', undefined],
+  [`${VIP}, kube_vip_controlplane_enabled: true, kube_vip_bgp_enabled: true`, 'controlPlane.certSANs', ['192.0.2.100']],
+  [pools('auto_assign: false'), 'addons.loadBalancer.addresses', ['192.0.2.240/28']],
+  [pools('', 'layer2: [a]'), 'addons.loadBalancer.addresses', ['192.0.2.240/28']],
+  [`container_manager: crio, ${mirror('')}`, 'registries', undefined],
+  ['coredns_replicas: 5', 'dns', undefined],
+  ['coredns_replicas: 5, dns_min_replicas: 3, enable_dns_autoscaler: false', 'dns.replicas', 5],
+  ['calico_bpf_enabled: true', 'kubeProxy', { mode: 'none' }],
+  ['kube_network_plugin: kube-router, kube_router_run_service_proxy: true', 'kubeProxy', { mode: 'none' }],
+  ['kube_network_plugin: flannel, calico_bpf_enabled: true', 'kubeProxy', { mode: 'ipvs' }],
+  ['kube_network_node_prefix: 24', 'network.nodePodPrefix', 26],
+  ['calico_pool_blocksize: 26, cilium_mtu: 1400', 'addons.charts', undefined],
+  ['calico_mtu: 1500, calico_veth_mtu: "1440"', NETWORK, { mtu: 1440 }],
+  ['calico_ip_auto_method: interface=eth.*', NETWORK, { nodeAddressAutodetectionV4: { interface: 'eth.*' } }],
+  [
+    'calico_ipip_mode: Always, calico_vxlan_mode: Never',
+    NETWORK,
+    {
+      bgp: 'Enabled',
+      ipPools: [expect.objectContaining({ cidr: '10.233.64.0/18', encapsulation: 'IPIP', blockSize: 26 })],
+    },
+  ],
+  ['calico_ipip_mode: Always', NETWORK, undefined],
+  ['calico_wireguard_enabled: true', CALICO, { defaultFelixConfiguration: { enabled: true, wireguardEnabled: true } }],
+  [
+    'kube_network_plugin: cilium, cilium_tunnel_mode: disabled, cilium_encryption_type: wireguard',
+    CILIUM,
+    { routingMode: 'native' },
+  ],
+  [
+    'kube_network_plugin: cilium, cilium_cluster_id: "3", cilium_extra_values: { cluster: { name: a } }',
+    CILIUM,
+    { cluster: { id: 3, name: 'a' } },
+  ],
+  ['kube_network_plugin: cilium, cilium_extra_values: { tls: { ca: { key: a } } }', CILIUM, undefined],
+  ['kube_network_plugin: cilium, cilium_extra_values: { extraEnv: [{ name: A_TOKEN, value: a }] }', CILIUM, undefined],
+])('with %s, spec.%s is %j', async (variables, path, value) => {
+  const { spec, exitCode } = await importWith(variables);
+  const keys = path.split('.').map((key) => (/^\d$/.test(key) ? Number(key) : key));
+  expect([exitCode, valueAt(spec, keys)]).toEqual([0, value]);
+});
+
+it.each([
+  [mirror('capabilities: [pull]'), /mirrors \(capabilities of item 1\)/],
+  [pools('auto_assign: false'), /metallb_config \(b\)/],
+  ['system_reserved: "{{ a | bool }}"', /may block adopt.*\n {2}system_reserved .*only Ansible knows/],
+  ['kube_kubeadm_apiserver_extra_args: { token-auth-file: /a }', /may block adopt.*\n {2}kube_kubeadm_apiserver/],
+  ['kube_proxy_conntrack_min: 131072', /found nothing that blocks/],
+  ['kube_version: v1.29.1', /will block adopt.*\n {2}kube_version {2}group_vars\/all.yml:1/],
+  ['kube_scheduler_extenders: [{ urlPrefix: "https://a.example", tlsConfig: { caFile: /a } }]', /TODO: .*copy it from/],
+  [
+    'ndots: "2", kube_log_level: 4, kubeadm_patches: []',
+    /^not listed: 2 .*\n.*\nleft out.*\n {2}kube_log_level .*\nnote/,
+  ],
+])('reports %s', async (variables, words) => expect((await importWith(variables)).report).toMatch(words));
+
+it('says that it has not read the variables next to a playbook', async () => {
+  const files = { 'inventory/hosts.ini': HOSTS.replace(/kube_version.*/, ''), 'group_vars/all.yml': 'ndots: 1' };
+  const { report } = await imported(files, 'inventory/hosts.ini');
+  expect(report).toContain('found no variables');
+  expect(report).toContain('did not read group_vars');
+});
+
+it.each(['-i a -i b', 'a b'])('names the way to merge the inventories in %s', async (words) =>
+  expect((await runOnBench(['import', ...words.split(' ')], { verbs })).stderr).toContain('ansible-inventory'),
+);

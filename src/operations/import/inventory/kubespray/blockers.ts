@@ -1,0 +1,126 @@
+import { fieldOf, isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
+import { CONFIGURED_PLUGINS, admissionPluginsOf } from './draft-files.ts';
+import { isControlPlane, isEtcdMember } from './draft-nodes.ts';
+import { hasOwnOptions } from './draft-registries.ts';
+import type { Machine } from './machine.ts';
+
+/** A variable blocks if it differs from Kubespray's default, and both tests pass. */
+export interface Blocker {
+  /** Follows the words "adopt rejects". */
+  readonly what: string;
+  /** The nodes on which Kubespray uses the variable. */
+  readonly on?: (node: Machine) => boolean;
+  readonly when?: (value: Value, node: Machine) => boolean;
+}
+
+const withSwitch =
+  (name: string) =>
+  (node: Machine): boolean =>
+    isControlPlane(node) && node.isOn(name);
+const withoutSwitch =
+  (name: string) =>
+  (node: Machine): boolean =>
+    isControlPlane(node) && !node.isOn(name);
+const encrypts = withSwitch('kube_encrypt_secret_data');
+const authorizesByFlags = withoutSwitch('kube_apiserver_use_authorization_config_file');
+const authenticatesByFlags = withoutSwitch('kube_apiserver_use_authentication_config_file');
+const hasContainerd = (node: Machine): boolean => node.hasContainerd();
+const isStacked = (node: Machine): boolean => isControlPlane(node) && isEtcdMember(node);
+const isDualStack = (node: Machine): boolean => node.isOn('ipv4_stack');
+
+function hasLocalBalancer(node: Machine): boolean {
+  if (isControlPlane(node)) return false;
+  const isChosen = node.peek('loadbalancer_apiserver_localhost') !== undefined;
+  return isChosen ? node.isOn('loadbalancer_apiserver_localhost') : node.peek('loadbalancer_apiserver') === undefined;
+}
+
+const ADOPTED_KUBELET_FLAG = /^--(v|node-labels|register-with-taints|runtime-cgroups|pod-infra-container-image)[= ]/;
+
+/**
+ * Variables that make a cluster which `adopt` rejects. `import-verdict.test.ts` shows the real checks such a cluster
+ * for each entry, and fails when they accept it. Then remove the entry.
+ */
+export const BLOCKERS = {
+  container_manager: { what: 'other runtimes than containerd' },
+  ipv4_stack: { what: 'clusters without IPv4' },
+  ipv6_stack: { what: 'dual stack', on: isDualStack, when: (_, node) => node.hasIpv6() },
+  enable_dual_stack_networks: { what: 'dual stack', on: isDualStack, when: (_, node) => node.hasIpv6() },
+  kube_network_plugin: { what: 'kube-ovn, for which kubeadm has no pod range', when: (name) => name === 'kube-ovn' },
+  calico_datastore: { what: "Calico's data in etcd", on: (node) => node.hasPlugin('calico') },
+  cloud_provider: { what: 'kubelets with a cloud provider' },
+  etcd_deployment_type: { what: 'etcd in Docker', on: isStacked, when: (type) => type === 'docker' },
+  etcd_events_cluster_enabled: { what: 'a second etcd for events', on: isControlPlane },
+  etcd_data_dir: { what: 'another data folder of etcd', on: isEtcdMember },
+  access_ip: {
+    what: 'a member of etcd with another address than its node',
+    on: (node) => isStacked(node) && node.peek('etcd_deployment_type') !== 'kubeadm',
+    when: (address, node) => address !== (node.peek('ip') ?? address),
+  },
+  kube_apiserver_port: { what: 'another port of the API than 6443', on: isControlPlane },
+  loadbalancer_apiserver_port: { what: 'another port of the local balancer than 6443', on: hasLocalBalancer },
+  kube_vip_enabled: { what: 'kube-vip while its manifest mounts super-admin.conf', on: isControlPlane },
+  kube_api_anonymous_auth: { what: 'API servers without anonymous requests', on: authenticatesByFlags },
+  authorization_modes: { what: 'other modes than Node,RBAC', on: authorizesByFlags },
+  kube_token_auth: { what: 'static tokens', on: isControlPlane },
+  kube_webhook_token_auth: { what: 'the file of a webhook', on: isControlPlane },
+  kube_webhook_authorization: { what: 'the file of a webhook', on: isControlPlane },
+  kubernetes_audit_webhook: { what: 'the file of a webhook', on: isControlPlane },
+  kube_apiserver_enable_admission_plugins: {
+    what: 'API servers without NodeRestriction',
+    on: isControlPlane,
+    when: (_, node) => !admissionPluginsOf(node).includes('NodeRestriction'),
+  },
+  kube_apiserver_admission_control_config_file: {
+    what: 'an admission file that names other files',
+    on: isControlPlane,
+    when: (_, node) => admissionPluginsOf(node).some((name) => CONFIGURED_PLUGINS.includes(name)),
+  },
+  kube_encryption_algorithm: { what: 'other encryption than secretbox', on: encrypts },
+  kube_encryption_resources: { what: 'encryption of more than Secrets', on: encrypts },
+  kubeadm_feature_gates: { what: 'feature gates of kubeadm', on: isControlPlane },
+  kubelet_rotate_server_certificates: { what: 'kubelets that request their serving certificates' },
+  kubelet_rotate_certificates: { what: 'kubelets that do not renew their certificates' },
+  kubelet_authentication_token_webhook: { what: 'kubelets that accept no tokens' },
+  kubelet_authorization_mode_webhook: { what: 'kubelets that allow every request' },
+  kubelet_healthz_port: { what: 'another health port of the kubelet' },
+  kubelet_healthz_bind_address: { what: 'another health address of the kubelet' },
+  kubelet_systemd_hardening: { what: "a packet filter in the kubelet's unit" },
+  kubelet_cgroup_driver: { what: 'the driver cgroupfs', when: (driver) => driver !== 'systemd' },
+  kubelet_flexvolumes_plugins_dir: { what: 'further flags of the kubelet' },
+  kubelet_custom_flags: {
+    what: 'further flags of the kubelet',
+    when: (flags) => !isList(flags) || flags.some((flag) => !ADOPTED_KUBELET_FLAG.test(textOf(flag) ?? '')),
+  },
+  kube_reserved: { what: 'reserved cgroups' },
+  system_reserved: { what: 'reserved cgroups' },
+  containerd_storage_dir: { what: 'other folders of containerd', on: hasContainerd },
+  containerd_state_dir: { what: 'other folders of containerd', on: hasContainerd },
+  containerd_metrics_address: { what: 'further addresses of containerd', on: hasContainerd },
+  containerd_debug_address: { what: 'further addresses of containerd', on: hasContainerd },
+  containerd_use_systemd_cgroup: { what: 'the driver cgroupfs', on: hasContainerd },
+  containerd_registries_mirrors: {
+    what: 'a registry with its own server, or a mirror with options',
+    on: hasContainerd,
+    when: (registries) => itemsIn(registries).some(hasOwnOptions),
+  },
+} satisfies Readonly<Record<string, Blocker>>;
+
+const changesOnlyMetadata = (patch: Value): boolean =>
+  fieldOf(fieldOf(patch, 'patch'), 'metadata') !== undefined && fieldOf(fieldOf(patch, 'patch'), 'spec') === undefined;
+
+/** Variables whose effect depends on their content, on the release of Kubespray, or on the machines. */
+export const DOUBTS: Readonly<Record<string, Blocker>> = {
+  apiserver_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
+  controller_manager_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
+  scheduler_extra_volumes: { what: 'volumes that no flag needs', on: isControlPlane },
+  kubeadm_patches: {
+    what: 'most changes of static pods',
+    when: (patches) => !isList(patches) || !patches.every(changesOnlyMetadata),
+  },
+  kube_external_ca_mode: { what: 'control planes without the key of the CA', on: isControlPlane },
+  kube_config_dir: { what: "files that are not at kubeadm's paths" },
+  etcd_extra_vars: { what: 'flags of etcd that kubewright sets itself', on: isEtcdMember },
+  cilium_identity_allocation_mode: { what: "Cilium's data in etcd", on: (node) => node.hasPlugin('cilium') },
+  containerd_registry_auth: { what: 'logins in the configuration of containerd', on: hasContainerd },
+  containerd_extra_args: { what: 'logins, folders and addresses in the settings of containerd', on: hasContainerd },
+};
