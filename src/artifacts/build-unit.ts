@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import type { Release } from '../catalogue/release.ts';
 import { sha256 } from '../util/sha256.ts';
 import type { Architecture } from '../catalogue/architectures.ts';
@@ -21,7 +20,7 @@ import { archiveImages, inputsOf } from './image-definitions.ts';
 import type { ArtifactPhase } from './artifact-event.ts';
 import type { Tool } from './requirements.ts';
 import { runProgram } from '../process/run-program.ts';
-import { assetPath } from './asset-path.ts';
+import { readAsset } from './read-asset.ts';
 import { compilerFor } from './cross-build.ts';
 
 /** Artifacts that are made together, in one run of a compiler. */
@@ -123,7 +122,7 @@ const pauseUnit: BuildUnit = {
   outputs: ['pause'],
   inputs: [],
   tools: ['gcc', 'libc'],
-  recipe: () => sha256(readFileSync(pauseSource())),
+  recipe: () => sha256(pauseSource()),
   make: async ({ release, architecture, outputs, signal, onProgress }) => {
     onProgress('building', 'pause.c');
     for (const output of outputs.values())
@@ -229,9 +228,12 @@ async function buildPause({ version, architecture, output, signal }: PauseBuild)
     '-Wl,--build-id=none',
     `-DVERSION="${version}"`,
   ];
-  await runProgram(compilerFor(architecture), [...flags, '-o', output, pauseSource()], { signal });
+  await runProgram(compilerFor(architecture), [...flags, '-o', output, '-x', 'c', '-'], {
+    stdin: pauseSource(),
+    signal,
+  });
 }
 
 function pauseSource(): string {
-  return assetPath('pause', 'pause.c');
+  return readAsset('pause/pause.c');
 }

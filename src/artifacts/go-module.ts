@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import type { Release } from '../catalogue/release.ts';
 import type { BinaryName } from './artifact.ts';
-import { assetPath } from './asset-path.ts';
+import { readAsset } from './read-asset.ts';
 
 export interface ModuleVersion {
   readonly path: string;
@@ -216,7 +215,7 @@ export function kubeRouterModule({ versions }: Release): GoModule {
       { path: 'github.com/cloudnativelabs/kube-router/v2', version: `v${versions['kube-router']}` },
     ],
     replaces: { [JSON_REFERENCE]: { path: JSON_REFERENCE, version: 'v0.20.2' } },
-    ownProgram: readFileSync(assetPath('kube-router', 'main.go'), 'utf8'),
+    ownProgram: readAsset('kube-router/main.go'),
     packages: { 'kube-router': './program' },
   };
 }

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import type { ImageRole, Release } from '../catalogue/release.ts';
 import type { ArtifactName, BinaryName, ImageArchiveName } from './artifact.ts';
-import { assetPath } from './asset-path.ts';
+import { readAsset } from './read-asset.ts';
 import { firstArchiveImages } from './first-image-definitions.ts';
 import type { ImageDefinition } from './image-definition.ts';
 
@@ -26,7 +25,7 @@ const distroless = {
 function withWrapper(path: string): Pick<ImageDefinition, 'base' | 'texts' | 'links'> {
   return {
     base: 'image-base',
-    texts: { [path]: readFileSync(assetPath('iptables-wrapper', 'iptables-wrapper.sh'), 'utf8') },
+    texts: { [path]: readAsset('iptables-wrapper/iptables-wrapper.sh') },
     links: Object.fromEntries(FIREWALL_COMMANDS.map((name) => [`usr/sbin/${name}`, `/${path}`])),
   };
 }

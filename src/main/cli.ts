@@ -4,10 +4,15 @@ import { listenForInterruption } from './interruption.ts';
 import { verbs } from './verbs.ts';
 import { watchOutput } from './watch-output.ts';
 
+/** Node's own exit code for a module that still awaits something when nothing is left to run. */
+const EXIT_UNSETTLED = 13;
+
 const hasReader = watchOutput(process);
 const { stdin, stdout, stderr, env } = process;
 
-process.exitCode = await runCli(process.argv.slice(2), {
+// The executable is CommonJS, which cannot await here. A command whose promise never settles must still fail.
+process.exitCode = EXIT_UNSETTLED;
+void runCli(process.argv.slice(2), {
   streams: { stdin, stdout, stderr, env, hasReader },
   interruption: listenForInterruption(process),
   verbs,
@@ -19,7 +24,7 @@ process.exitCode = await runCli(process.argv.slice(2), {
     return value;
   },
   version: manifest.version,
-});
+}).then((exitCode) => (process.exitCode = exitCode));
 
 /** Asks on the terminal. The package for questions is loaded only here, because most commands ask nothing. */
 async function askOnTerminal(question: string): Promise<boolean> {

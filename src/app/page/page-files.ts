@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { embeddedFile } from '../../process/embedded-file.ts';
 import { AppError } from '../../errors/app-error.ts';
 
 /** The bundle of `src/page`. */
@@ -9,21 +10,23 @@ export interface PageFiles {
   readonly style: string;
 }
 
+export async function readPageFiles(): Promise<PageFiles> {
+  return { script: await readPageFile('page.js'), style: await readPageFile('page.css') };
+}
+
 /**
- * Reads the folder `page`, which `scripts/bundle.js` writes next to the entry of the program.
+ * Reads from the folder `page`, which `scripts/bundle.js` writes next to the entry of the program.
  * This module is in that entry or in one of its chunks.
  */
-export async function readPageFiles(): Promise<PageFiles> {
+async function readPageFile(name: string): Promise<string> {
+  const embedded = embeddedFile(`page/${name}`);
+  if (embedded !== undefined) return embedded;
   const folder = [join(import.meta.dirname, 'page'), join(import.meta.dirname, '../page')].find((each) =>
-    existsSync(join(each, 'page.js')),
+    existsSync(join(each, name)),
   );
   if (folder === undefined)
     throw new AppError('internal', 'this build of kubewright has no page', {
       hint: 'start kubewright with bin/kubewright, or install the packed file',
     });
-  const [script, style] = await Promise.all([
-    readFile(join(folder, 'page.js'), 'utf8'),
-    readFile(join(folder, 'page.css'), 'utf8'),
-  ]);
-  return { script, style };
+  return readFile(join(folder, name), 'utf8');
 }

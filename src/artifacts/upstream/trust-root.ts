@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { TrustedRoot } from '@sigstore/protobuf-specs';
 import { TUFError, getTrustedRoot } from '@sigstore/tuf';
+import seeds from '@sigstore/tuf/seeds.json' with { type: 'json' };
 
 /** The keys of Sigstore's CA and logs. */
 export type TrustRoot = TrustedRoot;
@@ -12,24 +12,14 @@ const PUBLISHED_AT = 'https://tuf-repo-cdn.sigstore.dev';
 const KEYS = 'trusted_root.json';
 const PATIENCE_MS = 5000;
 
-interface Seed {
-  readonly 'root.json': string;
-  readonly targets: Readonly<Record<string, string>>;
-}
-
-const decoded = (base64 = ''): string => Buffer.from(base64, 'base64').toString('utf8');
+const decoded = (base64: string): string => Buffer.from(base64, 'base64').toString('utf8');
 
 /** The keys that the package `@sigstore/tuf` contains. They verify signatures without a network. */
-function seed(): Seed {
-  const seeds = createRequire(import.meta.url)('@sigstore/tuf/seeds.json') as Readonly<Record<string, Seed>>;
-  const found = seeds[PUBLISHED_AT];
-  if (found === undefined) throw new Error(`@sigstore/tuf ships no keys of ${PUBLISHED_AT}`);
-  return found;
-}
+const seed = seeds[PUBLISHED_AT];
 
 /** The keys at the time when the package was published. */
 export function shippedRoot(): TrustRoot {
-  return TrustedRoot.fromJSON(JSON.parse(decoded(seed().targets[KEYS])));
+  return TrustedRoot.fromJSON(JSON.parse(decoded(seed.targets[KEYS])));
 }
 
 /**
@@ -39,7 +29,7 @@ export function shippedRoot(): TrustRoot {
 export async function currentRoot(
   directory: string,
   site: string = PUBLISHED_AT,
-  root: string = decoded(seed()['root.json']),
+  root: string = decoded(seed['root.json']),
 ): Promise<TrustRoot | undefined> {
   await mkdir(directory, { recursive: true });
   const rootPath = join(directory, 'first-root.json');
