@@ -27,7 +27,7 @@ endif
 unexport MAKEFLAGS
 
 .PHONY: help setup demo test-changed test-fast test test-publishers soak soak-list conformance
-.PHONY: bench build generate format lint clean
+.PHONY: bench build release generate format lint clean
 
 help: ## print this list
 	$(RUN)awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-16s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -67,6 +67,9 @@ bench: ## measure plans, changes, the audit and the demo (Linux, root); the figu
 build: ## build the package in dist/
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/build.ts
 
+release: ## build the executable for this platform, the npm package, licences and checksums in release/
+	$(RUN)scripts/setup.sh npm && $(TSX) scripts/release.ts
+
 generate: ## write the documents that are generated from the source
 	$(RUN)scripts/setup.sh npm && $(TSX) scripts/generate-docs.ts
 
@@ -77,4 +80,4 @@ lint: ## run only the linter
 	$(RUN)scripts/setup.sh npm && $(BIN)/oxlint
 
 clean: ## remove build results; caches outside the checkout and lab machines stay
-	$(RUN)rm -rf dist coverage .test-results node_modules/.cache
+	$(RUN)rm -rf dist release coverage .test-results node_modules/.cache

@@ -66,6 +66,7 @@ export async function bundlePage(root, outDir) {
       `/*! ${folder.replace(/.*\//, '')}\n` +
         `${readFileSync(join(root, folder, 'LICENSE'), 'utf8').replaceAll('\r', '')}*/\n`,
     );
+  return metafile;
 }
 
 /**

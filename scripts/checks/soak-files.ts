@@ -12,6 +12,8 @@ interface Needs {
   readonly releases?: readonly string[];
   /** QEMU. */
   readonly vm?: true;
+  /** buildah. */
+  readonly image?: true;
   /** A new cluster with the settings of the end-to-end tests. */
   readonly sharedCluster?: true;
 }
@@ -23,6 +25,8 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'audit/corruptions': { sharedCluster: true },
   'charts/lifecycle': { releases: ['1.36.8'] },
   'charts/presets': { vm: true },
+  'install/cluster': { image: true },
+  'install/executable': { image: true },
   'interruptions/killed-join': { sharedCluster: true },
   'network/ipvs': { vm: true },
   'outages/power-cut': { sharedCluster: true },
@@ -86,6 +90,8 @@ export function soakTiers(names: readonly string[]): readonly Tier[] {
   const versions = new Set(needs.flatMap(({ releases = [] }) => [defaultVersion, ...releases]));
   const preparations = [...versions].map(ensureRelease);
   if (needs.some(({ vm }) => vm)) preparations.push({ name: 'install QEMU', command: ['scripts/setup.sh', 'vm'] });
+  if (needs.some(({ image }) => image))
+    preparations.push({ name: 'install buildah', command: ['scripts/setup.sh', 'image'] });
   return [
     { name: 'sweep', atOnce: 1, checks: ofProject('unit') },
     { name: 'ready', atOnce: 1, blocking: true, checks: preparations },

@@ -68,13 +68,7 @@ export async function startMirror(
   scratch: string,
   isShaky = false,
 ): Promise<UpstreamMirror> {
-  const shelf: Shelf = { files: new Map(), digests: [], scratch };
-  const files = publishedFiles(release, hostArchitecture(), mirrorSites('http://mirror'));
-  const programs = files.flatMap((file) => Object.keys(file.programs) as ArtifactName[]);
-  const artifacts = await ensureArtifacts(release, [...new Set([...anyClusterArtifacts, ...programs])], {
-    signal: NEVER,
-  });
-  await Promise.all([publishFiles(files, artifacts, shelf), publishImages(release, artifacts, shelf)]);
+  const shelf = await fillShelf(release, scratch);
   const list = join(scratch, 'digests');
   writeFileSync(list, shelf.digests.join(''));
   const served: Served[] = [];
@@ -87,6 +81,18 @@ export async function startMirror(
     ...(!isShaky && { requestsAToken: Infinity }),
   });
   return { ...publisher, digests: list, served };
+}
+
+/** The files of that server, by their paths. */
+export async function fillShelf(release: Release, scratch: string): Promise<Shelf> {
+  const shelf: Shelf = { files: new Map(), digests: [], scratch };
+  const files = publishedFiles(release, hostArchitecture(), mirrorSites('http://mirror'));
+  const programs = files.flatMap((file) => Object.keys(file.programs) as ArtifactName[]);
+  const artifacts = await ensureArtifacts(release, [...new Set([...anyClusterArtifacts, ...programs])], {
+    signal: NEVER,
+  });
+  await Promise.all([publishFiles(files, artifacts, shelf), publishImages(release, artifacts, shelf)]);
+  return shelf;
 }
 
 function artifactOf(artifacts: ReadonlyMap<ArtifactName, Artifact>, name: string): Artifact {

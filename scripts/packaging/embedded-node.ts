@@ -1,0 +1,26 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AppError } from '../../src/errors/app-error.ts';
+import type { Component } from './licences.ts';
+
+const HINT = 'run make release with a Node from nodejs.org';
+/** Below Node's prefix: in the archives of nodejs.org, and in packages that are made from them. */
+const LICENCE_PATHS = ['LICENSE', 'share/doc/node/LICENSE', 'share/doc/nodejs/LICENSE', 'share/doc/nodejs/copyright'];
+
+/** Many package managers link Node to their own libraries. Its copy would start here, but not on other machines. */
+export function refuseSharedNode(buildVariables: object): void {
+  const enabled = Object.entries(buildVariables).flatMap(([name, value]) => (String(value) === 'true' ? [name] : []));
+  const shared = enabled.filter((name) => name.startsWith('node_shared'));
+  if (shared.length === 0) return;
+  throw new AppError('usage', `this Node needs libraries that other machines lack: ${shared.join(', ')}`, {
+    hint: HINT,
+  });
+}
+
+/** The running Node. Its licence file also covers the libraries in it, such as V8 and OpenSSL. */
+export function nodeComponent(): Component {
+  const prefix = join(process.execPath, '../..');
+  const path = LICENCE_PATHS.map((each) => join(prefix, each)).find((each) => existsSync(each));
+  if (path === undefined) throw new AppError('usage', `the Node in ${prefix} has no licence file`, { hint: HINT });
+  return { name: 'node', version: process.versions.node, licence: 'MIT and others', text: readFileSync(path, 'utf8') };
+}
