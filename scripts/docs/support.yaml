@@ -41,6 +41,19 @@ Systems:
   - what: WSL as the workstation
   - what: Labs with KVM
 
+Installation:
+  - what: The executable and its image, on Linux with amd64
+    simulated: [test/soak/install/executable.test.ts]
+    note: With Node 20, buildah and a local base of Debian 12, without nodes. Signatures are from a test CA.
+  - what: A cluster that the executable builds
+    long: [install/cluster]
+  - what: The executable on macOS or arm64, and the image on its default base
+  - what: npm, from the packed file or a git URL
+    simulated: [test/artifacts/installed-package.test.ts, test/soak/install/git-url.test.ts]
+    note: Real installations, without nodes.
+  - what: The repository's workflows for tests and releases
+    note: actionlint accepts them.
+
 Releases and sizes:
   - what: Kubernetes 1.36
     every: [test/e2e/01-deploy.test.ts, test/e2e/10-upgrade.test.ts]
