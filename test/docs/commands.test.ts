@@ -45,7 +45,17 @@ describe('pages name only what there is', () => {
 
   it('runs nothing but programs that pages say are needed', () => {
     const programs = unique(pages().flatMap(runnableLines).map(programOf));
-    expect(programs).toEqual(['apt-get', 'dpkg', 'kubectl', 'kubewright', 'make', 'npm']);
+    expect(programs).toEqual([
+      'apt-get',
+      'dpkg',
+      'kubectl',
+      'kubewright',
+      'make',
+      'npm',
+      'podman',
+      'sha256sum',
+      'sudo',
+    ]);
   });
 });
 

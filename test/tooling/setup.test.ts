@@ -67,12 +67,12 @@ describe('make on a new machine', () => {
     expect(installed.filter((name) => [...LAB, ...COMPILERS].includes(name))).toEqual([]);
   });
 
-  it('soak installs every package of the list, once, and test all but those for virtual machines', async () => {
+  it('soak installs every package of the list, once, and test all but those for long tests', async () => {
     const listed = readFileSync(join(root, 'scripts/host-packages.txt'), 'utf8').match(/^[a-z]\S*/gm);
     const all = [...new Set(listed)];
     expect((await make('soak', 'Debian')).installed).toEqual(all);
     expect((await make('test', 'Debian')).installed).toEqual(
-      all.filter((name) => !['qemu-system-x86', 'e2fsprogs'].includes(name)),
+      all.filter((name) => !['qemu-system-x86', 'e2fsprogs', 'buildah'].includes(name)),
     );
   });
 });
