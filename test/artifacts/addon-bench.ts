@@ -1,7 +1,10 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { Agent, request } from 'node:https';
 import { dirname, join } from 'node:path';
+import { text as textIn } from 'node:stream/consumers';
 import { compileActions } from '../../src/actions/compile.ts';
 import { inputName } from '../../src/actions/kind.ts';
 import { planAddons, type AddonPlan, type AddonRequest } from '../../src/addons/run/plan-addons.ts';
@@ -36,6 +39,7 @@ export interface StepResult {
  */
 export class AddonBench {
   readonly #local = new LocalPrograms();
+  readonly #agent = new Agent({ keepAlive: true, maxSockets: 4 });
   #programs = { helm: '', kubectl: '' };
   /** Scripts that plans have sent to the control plane, and programs that they have asked for. */
   readonly used = { roundTrips: 0, programs: 0 };
@@ -129,6 +133,19 @@ export class AddonBench {
     return this.#local.kubectl(`--cache-dir=${this.at('kubectl-cache')}`, ...words);
   }
 
+  /** Reads a path, or changes it with a merge patch. It costs much less than kubectl. */
+  async api(path: string, patch?: object): Promise<unknown> {
+    const sent = request(`https://127.0.0.1:${this.#local.ports.api}${path}`, {
+      method: patch === undefined ? 'GET' : 'PATCH',
+      headers: { authorization: 'Bearer token', ...(patch && { 'content-type': 'application/merge-patch+json' }) },
+      ca: readFileSync(this.at(CLUSTER_CA)),
+      agent: this.#agent,
+    }).end(JSON.stringify(patch));
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    const body = await textIn(response);
+    return body.startsWith('{') ? JSON.parse(body) : undefined;
+  }
+
   async helm(...words: readonly string[]): Promise<string> {
     return (
       await runProgram(this.#programs.helm, ['--kubeconfig', this.at(ADMIN_CONF), ...words], {
@@ -217,6 +234,7 @@ export class AddonBench {
   async run(
     { work, given }: AddonPlan,
     killWhen?: (output: string) => boolean | Promise<boolean>,
+    everyMs = 20,
   ): Promise<StepResult> {
     let output = '';
     for (const each of work) {
@@ -236,7 +254,7 @@ export class AddonBench {
         await pollUntil(async () => child.exitCode !== null || (await killWhen(output)) || undefined, {
           what: 'the moment for the kill',
           deadlineMs: 200_000,
-          everyMs: 20,
+          everyMs,
         });
         if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
       }
@@ -247,8 +265,8 @@ export class AddonBench {
   }
 
   /** Throws unless every step succeeds. */
-  async apply(...request: Parameters<AddonBench['plan']>): Promise<AddonPlan> {
-    const plan = await this.plan(...request);
+  async apply(...asked: Parameters<AddonBench['plan']>): Promise<AddonPlan> {
+    const plan = await this.plan(...asked);
     const { exitCode, output } = await this.run(plan);
     if (exitCode !== 0) throw new Error(`a step ended with ${exitCode}:\n${output}`);
     return plan;
