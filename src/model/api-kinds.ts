@@ -8,6 +8,8 @@ export interface ApiKind {
   readonly isNamespaced: boolean;
   /** Its name in paths. Absent if no API server has told it. */
   readonly plural?: string;
+  /** The kinds of its subresources, such as `Scale`. Charts can ask for these too. */
+  readonly subkinds?: readonly string[];
 }
 
 /** Kinds that people apply and that every supported release serves. Those after `|` have no namespace. */
@@ -68,6 +70,29 @@ export const kindName = ({ apiVersion, kind }: Pick<ObjectRef, 'apiVersion' | 'k
 export function kindsIn(kubernetes: string, kinds: readonly ApiKind[]): readonly ApiKind[] {
   const minor = Number(kubernetes.split('.')[1]);
   return kinds.filter((kind) => minor < (REMOVED_IN[kindName(kind)] ?? Number.POSITIVE_INFINITY));
+}
+
+/** Keeps the first one of each name. */
+export function uniqueKinds(kinds: readonly ApiKind[]): readonly ApiKind[] {
+  const first = new Map(kinds.toReversed().map((kind) => [kindName(kind), kind]));
+  return [...new Set(kinds)].filter((kind) => first.get(kindName(kind)) === kind);
+}
+
+/** A short, sorted form with one line for each API version, such as `batch/v1 CronJob Job`. */
+export function kindLines(kinds: readonly ApiKind[]): readonly string[] {
+  const versions = new Map<string, Set<string>>();
+  for (const { apiVersion, kind } of kinds)
+    versions.set(apiVersion, (versions.get(apiVersion) ?? new Set<string>()).add(kind));
+  return [...versions].map(([version, names]) => [version, ...[...names].sort()].join(' ')).sort();
+}
+
+/** Reads `kindLines`, and takes all further facts from the `known` kinds. */
+export function kindsOfLines(lines: readonly string[], known: readonly ApiKind[]): readonly ApiKind[] {
+  const byName = new Map(uniqueKinds(known).map((kind) => [kindName(kind), kind]));
+  return lines.flatMap((line) => {
+    const [apiVersion = '', ...names] = line.split(' ');
+    return names.map((kind) => byName.get(kindName({ apiVersion, kind })) ?? { apiVersion, kind, isNamespaced: true });
+  });
 }
 
 /** The kinds that the CRDs among these objects add. */

@@ -16,6 +16,9 @@ export interface ApiObject {
 
 export const CRD = 'CustomResourceDefinition';
 
+/** Every cluster has these. The API server rejects their deletion, or the cluster needs them. */
+export const LASTING_NAMESPACES = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
+
 export const groupOf = ({ apiVersion }: Pick<ObjectRef, 'apiVersion'>): string =>
   apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
 

@@ -41,7 +41,7 @@ it('shows fields, owners, restarts, random values and hooks', () => {
     '        - level = info',
     '        + level = debug',
     '  - ConfigMap shop/old',
-    '  makes these again, unless the chart reads them from the cluster: Secret shop/web data.key',
+    '  makes these again: Secret shop/web data.key',
     '  runs the hooks Job migrate (pre-upgrade)',
   ]);
 });

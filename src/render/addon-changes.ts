@@ -32,9 +32,7 @@ export function addonLines(
       ...(isCounted ? [paint.green(`+ ${count(created.length, 'object')}`)] : []),
       ...all.slice(0, all.length - more),
       ...(more === 0 ? [] : [paint.dim(`and ${count(more, 'more line')}: see plan --details`)]),
-      ...(regenerated.length === 0
-        ? []
-        : [paint.yellow(`makes these again, unless the chart reads them from the cluster: ${regenerated.join(', ')}`)]),
+      ...(regenerated.length === 0 ? [] : [paint.yellow(`makes these again: ${regenerated.join(', ')}`)]),
       ...(hooks.length === 0 ? [] : [`runs the hooks ${hooks.join(', ')}`]),
       ...notes.map((note) => paint.yellow(note)),
     ];

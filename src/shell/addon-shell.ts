@@ -46,6 +46,9 @@ export const LISTING = [
   `jsonpath={range .items[*]}${COLUMNS.join('{"\\t"}')}{"\\n"}{end}`,
 ];
 
+/** Matches the error output of `kubectl get` for kinds that the cluster does not serve. They have no objects. */
+export const ONLY_UNSERVED = 'no matches for kind|^ensure CRDs|^Warning:|^[EW][0-9]{4} ';
+
 /** A text in JSON. awk and JavaScript read this pattern alike. */
 const JSON_TEXT = /"([^"\\]|\\.)*"/g;
 

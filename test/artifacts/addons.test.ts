@@ -325,44 +325,6 @@ describe('manifests', () => {
   });
 });
 
-describe('a deletion that the plan did not name', () => {
-  const claim = (name: string, annotations: object = {}): string => {
-    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
-    return JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name, annotations }, spec });
-  };
-  const unlessFound = (kind: string, name: string, text: string): string =>
-    `{{ if not (lookup "v1" "${kind}" .Release.Namespace "${name}") }}\n---\n${text}\n{{ end }}\n`;
-  const stage = (name: string, round: number): object =>
-    chart(name, { chart: `./${name}`, values: { round }, timeoutSeconds: 30 });
-  // No controller removes the finalizer of a deleted claim.
-  const DELETED = 'jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}';
-  const deleted = (namespace: string): string => bench.kubectl('-n', namespace, 'get', 'pvc', '-o', DELETED);
-
-  it('stops the step, until each object is kept or allowed', async () => {
-    const claims = ['data', 'logs'].map((name) => unlessFound('PersistentVolumeClaim', name, claim(name)));
-    const seed = unlessFound('ConfigMap', 'seed', JSON.stringify(configMap('seed')));
-    bench.write(chartFiles('once', [...claims, seed].join('')));
-    await bench.apply(stage('once', 1));
-    const { exitCode, output } = await bench.run(await bench.plan(stage('once', 2)));
-    expect([exitCode, deleted('once'), names('once', 'configmaps')]).toEqual([1, '', ['seed']]);
-    expect(output).toContain('ConfigMap once/seed, PersistentVolumeClaim once/data, PersistentVolumeClaim once/logs');
-    expect(output).toContain('--allow replace=once/seed --allow delete-claims=once/data');
-    bench.kubectl('-n', 'once', 'annotate', 'pvc', 'logs', 'helm.sh/resource-policy=keep');
-    await bench.apply(stage('once', 2), { allowedDeletions: ['replace=once/seed', 'delete-claims=once/data'] });
-    expect([deleted('once'), names('once', 'configmaps')]).toEqual(['data', []]);
-  });
-
-  it('stops the step if Helm would make a claim again as a hook', async () => {
-    bench.write(chartFiles('hooked', claim('data', { 'helm.sh/hook': 'pre-upgrade' })));
-    await bench.apply(stage('hooked', 1));
-    bench.write({ 'claim.json': claim('data') });
-    bench.kubectl('-n', 'hooked', 'create', '-f', bench.at('claim.json'));
-    const { output } = await bench.run(await bench.plan(stage('hooked', 2)));
-    expect(deleted('hooked')).toBe('');
-    expect(output).toContain('did not name: PersistentVolumeClaim hooked/data (a hook)');
-  });
-});
-
 describe("a secret value in Helm's errors", () => {
   const HEAD = 'apiVersion: v1\nkind: Secret\nmetadata: { name: a }\n';
   const UNQUOTED = 'stringData:\n  pw: {{ .Values.pw }}\n';
@@ -382,8 +344,9 @@ describe("a secret value in Helm's errors", () => {
 
   it('is hidden on a node', async () => {
     vi.stubEnv('PW', '*abc9xyz');
-    bench.write(chartFiles('leak', `${HEAD}{{ if lookup "v1" "Namespace" "" "leak" }}\n${UNQUOTED}{{ end }}`));
+    bench.write(chartFiles('leak', `${HEAD}{{ if lookup "v1" "Namespace" "" "later" }}\n${UNQUOTED}{{ end }}`));
     const plan = await bench.plan(file('leak'));
+    bench.kubectl('create', 'namespace', 'later');
     const redactor = new Redactor();
     for (const [slot, bytes] of plan.given) if (slot.startsWith(TEMPLATED_SLOTS)) redactor.addTemplated(bytes);
     const shown = redactor.redactOutput((await bench.run(plan)).output);

@@ -66,12 +66,15 @@ describe('the removal of a release with a delete hook', () => {
     root.standIn('kubectl', `case "$*" in *' get job/clean '*) printf %s '${job}' ;; esac`);
     const jobs = [{ apiVersion: 'batch/v1', kind: 'Job', namespace: 'shop', name: 'clean' }];
     mkdirSync(dirname(root.at(HELM)), { recursive: true });
-    writeFileSync(root.at(HELM), '#!/bin/sh\ncase "$*" in *--no-hooks*) ;; *) exit 1 ;; esac\n', { mode: 0o700 });
+    writeFileSync(root.at(HELM), '#!/bin/sh\ncase "$*" in *--no-hooks* | *get?manifest*) ;; *) exit 1 ;; esac\n', {
+      mode: 0o700,
+    });
     return run({
       kind: 'helm-release-absent',
       release: 'shop',
       namespace: 'shop',
       deadlineSeconds: 3,
+      deletable: [],
       crds: [],
       hooks: { run: runsHooks, jobs },
     });

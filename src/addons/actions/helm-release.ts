@@ -1,16 +1,14 @@
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Slot } from '../../plan/plan.ts';
 import { HELM_SHELL, patientShell, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
-import { helmGuardShell, type Deletable } from '../../shell/helm-guard-shell.ts';
+import { uninstallGuardShell, upgradeGuardShell, type Guarded } from './helm-guard-shell.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { inputWords, type MeansKind } from '../../actions/kind.ts';
 import { upgradeFlags, type UpgradeSettings } from './helm-flags.ts';
 
-interface OfRelease {
-  readonly release: string;
-  readonly namespace: string;
+interface OfRelease extends Guarded {
   readonly deadlineSeconds: number;
 }
 
@@ -22,7 +20,6 @@ export interface HelmReleaseAction extends OfRelease, UpgradeSettings {
   readonly secretValues: Slot<'bytes'>;
   /** Helm may take objects that exist without the release, and a pending revision of somebody else may be dropped. */
   readonly takesOver: boolean;
-  readonly deletable: Deletable;
   /** A kustomization that removes ignored fields from the objects. */
   readonly withoutIgnored?: string;
 }
@@ -114,7 +111,7 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
       HELM_SHELL,
       patientShell(namespace, deadlineSeconds),
       recoverShell(action),
-      helmGuardShell(action),
+      upgradeGuardShell(action),
       ...(withoutIgnored === undefined ? [] : [pluginShell(withoutIgnored)]),
       `ln -f ${inputWords(chart)} "$KW_IN/chart.tgz"`,
       `release() { ${command('helm', 'upgrade', '--install', release)} "$KW_IN/chart.tgz" ${command(...flags)} ` +
@@ -177,7 +174,14 @@ export const helmReleaseAbsentKind: MeansKind<HelmReleaseAbsentAction> = {
       `patiently ${command(...uninstallWords(action), timeout)}` +
       (hooks?.run === true ? ` || { ${way}; exit 1; }` : '');
     return {
-      shell: [HELM_SHELL, patientShell(namespace, deadlineSeconds), ...oldJobs, ...emptied, uninstall].join('\n'),
+      shell: [
+        HELM_SHELL,
+        patientShell(namespace, deadlineSeconds),
+        uninstallGuardShell(action),
+        ...oldJobs,
+        ...emptied,
+        uninstall,
+      ].join('\n'),
       inputs: [],
     };
   },

@@ -35,6 +35,8 @@ export interface AddonAbout {
    * It reads only its own record for that, not the annotations in the cluster.
    */
   readonly outlasting: readonly string[];
+  /** The kinds that the chart was rendered for, as `kindLines`. Absent if it never asks, and in records of 0.2.0. */
+  readonly apis?: readonly string[];
 }
 
 export interface AddonRecord {
@@ -118,6 +120,7 @@ function aboutOf(json: unknown): AddonAbout | undefined {
     deleteHooks: texts('deleteHooks'),
     ...(deleteJobs.length > 0 && { deleteJobs }),
     outlasting: texts('outlasting'),
+    ...(texts('apis').length > 0 && { apis: texts('apis') }),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { ApiKind } from '../../model/api-kinds.ts';
 import { below, identityOf, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
-import { LISTING, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
+import { LISTING, ONLY_UNSERVED, REVISION_LABEL, SECRETS_LABEL } from '../../shell/addon-shell.ts';
 import { API_ACCESS, apiAs } from '../../shell/api-requests.ts';
 import { kubectl, OWN_API_SERVER } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
@@ -49,7 +49,7 @@ export const releaseKey = ({ namespace, name }: ReleaseName): string => `${names
 
 export const NOTHING_LIVE: LiveAddons = { objects: new Map(), releases: new Map(), kinds: [], images: [] };
 
-const DISCOVERY = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+export const DISCOVERY = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 /** The contents of Helm's Secrets stay on the API server. */
 const METADATA = 'application/json;g=meta.k8s.io;v=v1;as=PartialObjectMetadataList';
 const TIMEOUT = timeFlag('--request-timeout', 30);
@@ -63,7 +63,7 @@ function listingShell(refs: readonly ObjectRef[]): string {
   if (refs.length === 0) return ':';
   return `${command('printf', '%s\\n', ...new Set(refs.map(askedFor)))} \
 | ${kubectl(TIMEOUT, ...LISTING)} 2> "$d/complaints" && exit 0
-[ -s "$d/complaints" ] && ! grep -vE 'no matches for kind|^ensure CRDs|^Warning:|^[EW][0-9]{4} ' "$d/complaints" >&2`;
+[ -s "$d/complaints" ] && ! ${command('grep', '-vE', ONLY_UNSERVED)} "$d/complaints" >&2`;
 }
 
 interface Extras {
@@ -141,6 +141,9 @@ function kindsOf(group: unknown): readonly ApiKind[] {
         kind: textOf(below(resource, 'responseKind', 'kind')),
         isNamespaced: below(resource, 'scope') === 'Namespaced',
         plural: textOf(below(resource, 'resource')),
+        subkinds: itemsOf(below(resource, 'subresources')).flatMap(
+          (each) => textOf(below(each, 'responseKind', 'kind')) || [],
+        ),
       })),
     )
     .filter(({ apiVersion, kind, plural }) =>

@@ -84,16 +84,7 @@ function application(work: ApplyWork): readonly Action[] {
   ];
 }
 
-function release({
-  name,
-  entry,
-  isEarly,
-  forces,
-  takesOver,
-  withoutIgnored,
-  pruned,
-  allowedDeletions,
-}: ApplyWork): Action {
+function release({ name, entry, isEarly, forces, takesOver, withoutIgnored, pruned, deletedHooks }: ApplyWork): Action {
   return {
     kind: 'helm-release',
     release: name,
@@ -105,7 +96,7 @@ function release({
     waits: entry.waits && !isEarly,
     forces,
     takesOver,
-    deletable: { uids: pruned.map(({ uid }) => uid), allowed: allowedDeletions },
+    deletable: [...pruned, ...deletedHooks].map(({ uid }) => uid),
     ...(withoutIgnored !== undefined && { withoutIgnored }),
   };
 }
@@ -120,8 +111,11 @@ function removal({ name: addon, about, pending, doomed, beforeHelm, crds, skipsH
     unlessApplied: false,
   }));
   const hooks = about.deleteHooks.length > 0 && { hooks: { run: !skipsHooks, jobs: about.deleteJobs ?? [] } };
+  const deletable = doomed.map(({ uid }) => uid);
   const uninstall: readonly Action[] =
-    about.type === 'chart' ? [{ kind: 'helm-release-absent', release: addon, ...place, crds, ...hooks }] : [];
+    about.type === 'chart'
+      ? [{ kind: 'helm-release-absent', release: addon, ...place, deletable, crds, ...hooks }]
+      : [];
   return [
     { kind: 'addon-begun', addon, about, pending },
     ...deletions.slice(0, beforeHelm),

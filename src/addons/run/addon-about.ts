@@ -44,7 +44,7 @@ export function prepare(
 
 type AboutObjects = Pick<
   AddonAbout,
-  'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks' | 'deleteJobs' | 'outlasting'
+  'version' | 'isBundled' | 'images' | 'hidden' | 'deleteHooks' | 'deleteJobs' | 'outlasting' | 'apis'
 >;
 
 const NO_OBJECTS: AboutObjects = {
@@ -72,6 +72,7 @@ function aboutObjects(rendering: Rendering, { inputs, record }: AddonStatus, isB
     hidden: hidden.length > MOST_HIDDEN ? ['*'] : hidden,
     deleteHooks: hookWords(rendering, /-delete$/),
     ...(deleteJobs.length > 0 && { deleteJobs }),
+    ...(rendering.apis !== undefined && { apis: rendering.apis }),
     outlasting:
       rendering.archive === undefined
         ? []

@@ -21,6 +21,10 @@ export interface AddonStatus {
   readonly why: string;
   /** Of a suspect add-on: a digest of its files and of the versions of the touched objects. */
   readonly suspicion?: string;
+  /** The same for a chart that was rendered for new API versions. */
+  readonly apiSuspicion?: string;
+  /** Of a suspect add-on: the objects whose differences count, by `identityOf`. */
+  readonly doubted?: readonly string[];
 }
 
 export const ONLY_SETTINGS = 'its settings in the cluster file have changed';
@@ -30,22 +34,26 @@ export function addonStatusOf(inputs: AddonInputs, record: AddonRecord | undefin
   const release = type === 'chart' ? live.releases.get(`${namespace}/${name}`) : undefined;
   const [state, why] = stateOf({ inputs, record, release }, live);
   if (state !== 'suspect' || record === undefined) return { inputs, record, release, state, why };
-  const versions = touchedOf(name, record, live).map((now) => [now?.uid ?? '', now?.resourceVersion ?? '']);
+  const doubted = touchedOf(name, record, live);
+  const versions = doubted
+    .map((identity) => live.objects.get(identity))
+    .map((now) => [now?.uid ?? '', now?.resourceVersion ?? '']);
   return {
     inputs,
     record,
     release,
     state,
     why,
+    doubted,
     suspicion: sha256(canonicalJson([inputs.digest, release?.revision ?? 0, versions])),
   };
 }
 
-/** The recorded objects that somebody has touched, as they are now. Undefined for a missing one. */
-function touchedOf(addon: string, { objects }: AddonRecord, live: LiveAddons): readonly (ListedObject | undefined)[] {
+/** The recorded objects that somebody has touched, by `identityOf`. */
+function touchedOf(addon: string, { objects }: AddonRecord, live: LiveAddons): readonly string[] {
   return objects.flatMap((then) => {
     const now = live.objects.get(identityOf(then.ref));
-    return hasChanged(addon, then, now) ? [now] : [];
+    return hasChanged(addon, then, now) ? [identityOf(then.ref)] : [];
   });
 }
 

@@ -9,7 +9,7 @@ import { known } from '../../plan/fact.ts';
 import { plannedParts, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import type { ArtifactSource, ObtainedArtifacts, SourceContext } from '../../app/releases/artifact-source.ts';
-import { addonsWithoutHooks, allowedDeletions } from '../../app/consents/addon-consents.ts';
+import { addonsWithoutHooks } from '../../app/consents/addon-consents.ts';
 import type { Purpose } from '../../app/consents/purpose.ts';
 import type { Fleet } from '../../app/fleet/fleet.ts';
 import { planAddons, type AddonPlan } from './plan-addons.ts';
@@ -63,7 +63,6 @@ export async function addonsForPlan(
     bundle: source.bundle,
     locked: lockedAddons,
     withoutHooks: addonsWithoutHooks(context.purpose),
-    allowedDeletions: allowedDeletions(context.purpose),
     comparisons: join(cacheRoot(), 'addons', 'compared'),
     localTools,
     onProgress,

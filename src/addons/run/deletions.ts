@@ -2,14 +2,11 @@ import { recordedRefs, type AddonAbout, type AddonRecord } from '../facts/addon-
 import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
 import type { ListedObject } from '../facts/object-listing.ts';
 import { apiPathIn, isBuiltIn } from '../../model/api-kinds.ts';
-import { CRD, identityOf, objectWords } from '../../model/api-object.ts';
+import { CRD, identityOf, LASTING_NAMESPACES, objectWords } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { Doomed } from '../../planners/planning/addon-work.ts';
 import { managerOf } from '../../shell/addon-shell.ts';
 import type { AddonConsent } from '../../app/consents/addon-consents.ts';
-
-/** The API server rejects their deletion, or the cluster needs them. */
-const LASTING_NAMESPACES = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 
 /** Custom resources and their CRDs go while their controller runs. A claim goes only after the pods that use it. */
 function rankOf(ref: ObjectRef): number {

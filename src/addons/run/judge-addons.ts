@@ -2,12 +2,12 @@ import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
 import type { DryRun } from '../facts/dry-run.ts';
 import type { LiveAddons } from '../facts/live-addons.ts';
 import { inOrderOfNeeds, neededBy } from '../../model/addon-spec.ts';
-import { kindName } from '../../model/api-kinds.ts';
 import { identityOf } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Prepared } from './addon-about.ts';
-import { judgeApply, kindsOfRendering, objectsOf } from './judge-apply.ts';
+import { judgeApply, kindsOfRendering } from './judge-apply.ts';
 import { judgeRemoval } from './judge-removal.ts';
+import { buildsOn } from './step-order.ts';
 import { plainVerdict, type Verdict } from './verdict.ts';
 import { neededContainers, ownerOf } from './whole-problems.ts';
 
@@ -16,8 +16,6 @@ export interface Evidence {
   readonly live: LiveAddons;
   readonly dryRuns: ReadonlyMap<string, DryRun>;
   readonly isRunning: boolean;
-  /** The result of `allowedDeletions`. */
-  readonly allowedDeletions?: readonly string[] | undefined;
   /** Names of add-ons whose removal runs no hooks. */
   readonly withoutHooks?: readonly string[] | undefined;
 }
@@ -76,15 +74,7 @@ export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): r
 
 /** Adds the entries that define its kinds or its namespaces. */
 function needsOf({ inputs: { entry }, rendering }: Prepared, all: readonly Prepared[]): readonly string[] {
-  const objects = rendering === undefined ? [] : objectsOf(rendering);
-  const [kinds, namespaces] = [
-    new Set(objects.map(kindName)),
-    new Set(objects.map(({ metadata }) => metadata.namespace)),
-  ];
-  const provides = ({ rendering: other }: Prepared): boolean =>
-    other !== undefined &&
-    (kindsOfRendering(other).some((kind) => kinds.has(kind)) ||
-      objectsOf(other).some(({ kind, metadata }) => kind === 'Namespace' && namespaces.has(metadata.name)));
+  const provides = (other: Prepared): boolean => buildsOn(rendering, other.inputs.entry.name, other.rendering);
   const written = all.map(({ inputs }) => inputs.entry);
   const isLater = ({ inputs }: Prepared): boolean =>
     inputs.entry === entry || neededBy([inputs.entry], written).has(entry.name);

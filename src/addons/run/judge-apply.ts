@@ -22,15 +22,16 @@ import {
   someWords,
   type PlacedAddon,
 } from './deletions.ts';
+import { deletedHooks } from './deleted-hooks.ts';
 import { idleIgnores } from './ignored-fields.ts';
 import { judgeObject } from './judge-object.ts';
 import { blocksHook, lingeringHooks, nextEvents } from './lingering-hooks.ts';
-import { fieldId } from './render-chart.ts';
+import { fieldId } from './differences.ts';
 import { hookEvents } from './sort-objects.ts';
 import type { Rendering } from './rendering.ts';
 import { leavingChanges, type Verdict } from './verdict.ts';
 import type { Rendered } from './addon-status.ts';
-import { secrecyOf, usesLookup } from './secrecy.ts';
+import { secrecyOf } from './secrecy.ts';
 
 export interface ApplyContext {
   readonly live: LiveAddons;
@@ -43,8 +44,6 @@ export interface ApplyContext {
   readonly about: AddonAbout;
   readonly needs: readonly string[];
   readonly isEarly: boolean;
-  /** The result of `allowedDeletions`. */
-  readonly allowedDeletions?: readonly string[] | undefined;
 }
 
 export const objectsOf = ({ first, others }: Rendering): readonly ApiObject[] => [...first, ...others];
@@ -75,11 +74,21 @@ function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }:
       unchecked: isRunning ? `the cluster does not serve ${kindName(ref)} yet` : 'the cluster does not exist yet',
       isAnswerOld: changingKinds.has(kindName(ref)),
       isRandom: (path) => random.has(fieldId({ object: ref, path })),
-      mayKeepRandom: () => usesLookup(rendering),
       ...secrecy(ref),
     });
     return { ...verdict, object, live: run?.live };
   });
+}
+
+/** Other objects may differ only because a new revision would, and random fields always do. */
+function confirmsDoubt({ doubted = [] }: Rendered, judged: readonly Judged[], doomed: readonly Doomed[]): boolean {
+  const isRandomOnly = ({ restarts, fields, owners }: ObjectChangeJson): boolean =>
+    restarts === true && (fields ?? owners) === undefined;
+  const differs = ({ object, live, change, problem }: Judged): boolean =>
+    (change === undefined ? problem !== undefined : !isRandomOnly(change)) &&
+    !(object.kind === 'Job' && live === undefined);
+  const refs = [...judged.filter(differs).map(({ object }) => refOf(object)), ...doomed.map(({ object }) => object)];
+  return refs.some((ref) => doubted.includes(identityOf(ref)));
 }
 
 /** Undefined if a suspect add-on turns out to be as the file has it. */
@@ -87,10 +96,8 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
   const { inputs, record, rendering, state, why } = rendered;
   const { name, isNetwork } = inputs.entry;
   const judged = withBoundVolumes(judgeObjects(rendered, context));
-  const differs = ({ object, live, change, problem }: Judged): boolean =>
-    (change ?? problem) !== undefined && !(object.kind === 'Job' && live === undefined);
-  if (state === 'suspect' && !judged.some(differs)) return undefined;
   const found = leaversOf(inputs.entry, record, context.live, context.isWanted);
+  if (state === 'suspect' && !confirmsDoubt(rendered, judged, found.doomed)) return undefined;
   // Only Helm removes objects of a network plugin, when a new version of its chart has dropped them.
   const leavers =
     isNetwork && inputs.entry.type === 'manifests'
@@ -103,11 +110,12 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
   );
   const takeOver = takeOverConsents(rendered, judged);
   const oldHooks = blockingHooks(rendered, context);
+  const hooks = deletedHooks(rendered, leavers, context.dryRuns, context.live.kinds);
   const objects: readonly ObjectChangeJson[] = [
     ...leavingChanges({ doomed: oldHooks, kept: [] }),
     ...judged.flatMap(({ change }) => change ?? []),
     ...leavingChanges(leavers),
-  ];
+  ].filter(({ object }) => !hooks.changes.some((hook) => hook.object === object));
   const work = { ...workOf(rendered, judged, context), replaced: [...oldHooks, ...replaced], pruned: leavers.doomed };
   const replace: readonly AddonConsent[] =
     replaced.length === 0
@@ -122,17 +130,21 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
           },
         ];
   return {
-    work,
+    work: { ...work, deletedHooks: hooks.doomed },
     change: {
       name,
       operation: work.operation,
       why,
-      objects,
+      objects: [...hooks.changes, ...objects],
       regenerated: regeneratedFields(rendered),
       hooks: hookWords(rendering, nextEvents(rendered)),
-      notes: idleIgnores([...objectsOf(rendering), ...rendering.hooks], inputs.entry.ignored),
+      notes: [...hooks.notes, ...idleIgnores([...objectsOf(rendering), ...rendering.hooks], inputs.entry.ignored)],
     },
-    consents: [...takeOver, ...replace, ...deletionConsents(name, [...replaced, ...leavers.doomed], context.live)],
+    consents: [
+      ...takeOver,
+      ...replace,
+      ...deletionConsents(name, [...replaced, ...leavers.doomed, ...hooks.doomed], context.live),
+    ],
     problems: judged.flatMap(({ problem }) => (problem === undefined ? [] : [`${name}: ${problem}`])),
     given: givenOf(rendered),
   };
@@ -202,7 +214,7 @@ function workOf(
   { inputs, record, release, rendering, state }: Rendered,
   judged: readonly Judged[],
   context: ApplyContext,
-): Omit<ApplyWork, 'replaced' | 'pruned'> {
+): Omit<ApplyWork, 'replaced' | 'pruned' | 'deletedHooks'> {
   const { entry, digest } = inputs;
   const { about, needs, isEarly } = context;
   const pending = new Map(
@@ -226,7 +238,6 @@ function workOf(
     needs,
     isEarly,
     released: [],
-    allowedDeletions: context.allowedDeletions ?? [],
     pending: [...pending.values()],
     first: rendering.first.map(refOf),
     hasOthers: rendering.others.length > 0,
@@ -250,8 +261,9 @@ function givenOf({ inputs, rendering }: Rendered): Verdict['given'] {
           values: Buffer.from(JSON.stringify(inputs.values)),
           'secret-values': Buffer.from(secretsFile(inputs).text),
         };
+  const secrets = [...inputs.secrets.map(({ value }) => value), ...(rendering.lookedUp ?? [])];
   return [
     ...Object.entries(files).map(([input, bytes]) => [addonSlot(name, input as AddonInput).slot, bytes] as const),
-    ...inputs.secrets.map(({ value }, index) => [secretSlot(name, index), Buffer.from(value)] as const),
+    ...secrets.map((value, index) => [secretSlot(name, index), Buffer.from(value)] as const),
   ];
 }

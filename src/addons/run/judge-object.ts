@@ -10,8 +10,6 @@ export interface ObjectContext {
   /** This plan changes something that the API server's answer depends on, such as the CRD. */
   readonly isAnswerOld: boolean;
   readonly isRandom: (path: string) => boolean;
-  /** Whether the chart may take the values of its random fields from the cluster. */
-  readonly mayKeepRandom: () => boolean;
   readonly isHidden: (path: string) => boolean;
   /** The path without keys that may be secret. `comesOrGoes`: only one of the old and the new object has it. */
   readonly shownPath: (path: string, comesOrGoes?: boolean) => string;
@@ -75,34 +73,11 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
   if (live !== undefined && isImmutable(result)) {
     const all = changedFields(fieldsIn(live), fieldsIn(withPlainData(object)));
     const fields = all.filter(({ to }) => to !== undefined);
-    if (keepsItsData(object, all, context)) return updateOf(object, fields, conflicts, context);
     return { change: { object: words, change: 'replace', ...shown(object, fields, context) } };
   }
   if (context.isAnswerOld || NOT_YET.test(result.message) || /does not support dry run/.test(result.message))
     return { change: { object: words, change, unchecked: message } };
   return { problem: `the API server rejects ${words}: ${message}` };
-}
-
-/**
- * The plan renders without `lookup`, so it makes new values where Helm will keep the old ones.
- * A replacement would lose them.
- */
-function keepsItsData(
-  object: ApiObject,
-  changes: readonly FieldChangeJson[],
-  { isRandom, mayKeepRandom }: ObjectContext,
-): boolean {
-  // The API server adds a type.
-  const fixed = changes.filter(
-    ({ path, from, to }) =>
-      !path.startsWith('metadata.') && !(path === 'type' && from === '"Opaque"' && to === undefined),
-  );
-  return (
-    isSecret(object) &&
-    fixed.length > 0 &&
-    fixed.every(({ path, from }) => from !== undefined && isRandom(path)) &&
-    mayKeepRandom()
-  );
 }
 
 function updateOf(
@@ -115,8 +90,8 @@ function updateOf(
   const owners = [
     ...new Set(conflicts.map(({ field, manager }) => `${context.shownPath(field.replace(/^\./, ''))} from ${manager}`)),
   ];
-  if (fields.length + owners.length === 0) return {};
   const restarts = isWorkload(object) && all.some(({ path }) => path.startsWith('spec.template.'));
+  if (fields.length + owners.length === 0 && !restarts) return {};
   return {
     change: {
       object: objectWords(refOf(object)),

@@ -1,4 +1,3 @@
-import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { DryRun } from '../facts/dry-run.ts';
 import { parseListing } from '../facts/object-listing.ts';
@@ -56,42 +55,11 @@ describe('a replacement', () => {
     });
   });
 
-  describe('of an immutable Secret with a random key', () => {
-    const secret = (data: object, rest: object = {}): ApiObject =>
-      inShop('v1', 'Secret', 'login', { immutable: true, data, ...rest });
-    const LOOKS_UP = '{{ $old := lookup "v1" "Secret" .Release.Namespace "login" }}';
-    const judged = (template: string, object: ApiObject, old: object = { key: 'b2xk', user: 'YQ==' }) =>
-      judge(
-        { others: [object], random: [{ object: refOf(object), path: 'data.key' }], archive: gzipSync(template) },
-        situation(secret(old, { type: 'Opaque' }), rejected('Forbidden: field is immutable when `immutable` is set')),
-      );
-    const same = { key: 'bmV3', user: 'YQ==' };
-
-    it('is not planned if the chart reads from the cluster', () => {
-      expect(judged(LOOKS_UP, secret(same))).toMatchObject({
-        flags: [],
-        problems: [],
-        objects: [],
-        work: { replaced: [] },
-      });
-    });
-
-    it('is not planned for a new label', () => {
-      const labelled = secret(same, { metadata: { name: 'login', namespace: 'shop', labels: { chart: '2' } } });
-      expect(judged(LOOKS_UP, labelled)).toMatchObject({
-        flags: [],
-        objects: [{ change: 'update', fields: [{ path: 'metadata.labels.chart', to: '"2"' }] }],
-      });
-    });
-
-    it.each([
-      ['the chart never reads from the cluster', '{{ randAlphaNum 8 }}', same, undefined],
-      ['another key changes', LOOKS_UP, { ...same, user: 'Yg==' }, undefined],
-      ['another key leaves', LOOKS_UP, { key: same.key }, undefined],
-      ['the random key is new', LOOKS_UP, same, { user: same.user }],
-    ])('is planned if %s', (_name, template, data, old) =>
-      expect(judged(template, secret(data), old).flags).toEqual(['replace']),
-    );
+  it('is planned for an immutable Secret with a random key', () => {
+    const secret = (key: string): ApiObject => inShop('v1', 'Secret', 'login', { immutable: true, data: { key } });
+    const rendering = { others: [secret('bmV3')], random: [{ object: refOf(secret('')), path: 'data.key' }] };
+    const answer = rejected('Forbidden: field is immutable when `immutable` is set');
+    expect(judge(rendering, situation(secret('b2xk'), answer)).flags).toEqual(['replace']);
   });
 
   it('hides a Secret that has a key without a value', () => {

@@ -54,6 +54,7 @@ export class LocalTools implements AsyncDisposable {
       HELM_CACHE_HOME: home,
       HELM_CONFIG_HOME: home,
       HELM_DATA_HOME: home,
+      KUBECACHEDIR: join(home, 'discovery'),
       DOCKER_CONFIG: home,
       KUBECONFIG: join(home, 'none'),
     };
@@ -61,7 +62,7 @@ export class LocalTools implements AsyncDisposable {
       ...(this.#isSealed && NO_NETWORK),
       ...Object.fromEntries(unset.map((variable) => [variable, undefined])),
       ...own,
-      ...(this.#isOffline && words[0] === 'template' && NO_NETWORK),
+      ...(this.#isOffline && ['template', 'upgrade'].includes(words[0] ?? '') && NO_NETWORK),
     };
     return this.#limit(() =>
       runProgram(path, words, {

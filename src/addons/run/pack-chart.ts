@@ -1,11 +1,11 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Values } from '../../model/addon-spec.ts';
-import { below, textOf, type ApiObject } from '../../model/api-object.ts';
+import type { ApiObject } from '../../model/api-object.ts';
 import type { ProgramResult } from '../../process/run-program.ts';
 import { invalidAddon } from './addon-error.ts';
 import { merged, secretTree, type AddonInputs } from './addon-inputs.ts';
-import { parseDocuments, parseObjects } from './parse-objects.ts';
+import { parseObjects } from './parse-objects.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
 
 /** A chart as an archive on the workstation. */
@@ -32,11 +32,6 @@ export class PackedChart {
 
   objectsOf({ stdout }: ProgramResult): readonly ApiObject[] {
     return parseObjects(stdout, { addon: this.#inputs.entry.name, file: 'the rendered chart' });
-  }
-
-  async version(): Promise<string> {
-    const { stdout } = await this.#localTools.run('helm', ['show', 'chart', this.path]);
-    return textOf(below(parseDocuments(stdout, { addon: this.#inputs.entry.name, file: 'Chart.yaml' })[0], 'version'));
   }
 }
 

@@ -42,9 +42,14 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
     (cluster.addonEntries ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry))),
   );
   const renderings = await renderAll(
-    all.map((inputs) => ({ inputs, isUpgrade: false })),
-    { kubernetes: release.kubernetes, kinds: stableKinds },
-    localTools,
+    all.map((inputs) => ({ inputs, release: undefined, state: 'install' })),
+    {
+      kubernetes: release.kubernetes,
+      kinds: stableKinds,
+      read: undefined,
+      entries: cluster.addonEntries ?? [],
+      localTools,
+    },
   );
   const own = new Set(Object.values(release.images).map(fullImageName));
   const collected: Collected[] = [];

@@ -8,8 +8,7 @@ import { fullImageName } from '../../model/image-name.ts';
 import { addonSlot } from '../../planners/planning/addon-work.ts';
 import { loadCluster } from '../../spec/load-cluster.ts';
 import { clusterText, loadOptions } from '../../spec/testing/cluster-texts.ts';
-import { addonsWithoutHooks, allowedDeletions, checkAddonConsents } from '../../app/consents/addon-consents.ts';
-import { parseConsent } from '../../app/consents/consent-words.ts';
+import { addonsWithoutHooks, checkAddonConsents } from '../../app/consents/addon-consents.ts';
 import { checkConsents } from '../../app/consents/check-consents.ts';
 import { PREVIEW } from '../../app/consents/purpose.ts';
 import { backedUpFiles } from '../../operations/backup/run/backed-up-files.ts';
@@ -330,10 +329,4 @@ it.each([
 ])('says whether the preset of %s is untested', async (_name, isNetwork, notes) => {
   const [entry] = entriesOf(ONE, { 'a/x.yaml': CRD }).entries;
   expect((await plan([{ ...entry!, isPreset: true, isNetwork }])).changes[0]?.notes).toEqual(notes);
-});
-
-it('lets Helm delete more than the plan names only with a flag for each object', () => {
-  const named = ['delete-claims=shop/data', 'replace=shop/shop:reader'];
-  const allowed = ['delete-claims=shop', ...named].map(parseConsent);
-  expect(allowedDeletions({ kind: 'run', consents: { allowed } })).toEqual(named);
 });

@@ -17,8 +17,9 @@ import { afterComparison, rememberComparison } from './comparisons.ts';
 import { offlineProblems, prepare, type Offline, type Prepared } from './addon-about.ts';
 import { judgeAddons } from './judge-addons.ts';
 import { readDryRuns, readLive } from './read-addons.ts';
-import { renderAll } from './render-all.ts';
-import type { Rendering } from './rendering.ts';
+import { renderAll, type RenderContext, type Renderings } from './render-all.ts';
+import { clusterReader } from './api-stand-in/future-objects.ts';
+import { withChangedApis } from './changed-apis.ts';
 import { addonStatusOf, type AddonStatus } from './addon-status.ts';
 import type { Verdict } from './verdict.ts';
 import {
@@ -44,8 +45,6 @@ export interface AddonRequest extends SupplyContext, Offline {
   readonly builtIn: readonly Owner[];
   readonly architectures: readonly Architecture[];
   readonly encryptsSecrets: boolean;
-  /** The result of `allowedDeletions`. */
-  readonly allowedDeletions?: readonly string[] | undefined;
   /** Names of add-ons whose removal runs no hooks. */
   readonly withoutHooks?: readonly string[];
   /** The folder where plans note that touched objects are still as the file has them. */
@@ -63,12 +62,11 @@ export interface AddonPlan {
 
 /**
  * Compares the charts and manifests with the cluster, and changes nothing. It takes one round trip, a second one if
- * some add-on has to be rendered, and two more for a takeover.
+ * some add-on has to be rendered, one for each object or list that charts look up, and two more for a takeover.
  * Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
  */
 export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
-  const { entries, records, host, localTools, bundle, kubernetes, withoutHooks, allowedDeletions, comparisons } =
-    request;
+  const { entries, records, host, localTools, bundle, kubernetes, withoutHooks, comparisons } = request;
   const { signal } = localTools;
   const supply = await openSupply(request);
   const [live, inputs] = await Promise.all([
@@ -78,14 +76,21 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   const addonStatuses = await Promise.all(
     inputs.map((each) => afterComparison(comparisons, addonStatusOf(each, recordIn(records, each.entry.name), live))),
   );
+  const context = {
+    ...request,
+    kinds: live.kinds.length === 0 ? stableKinds : live.kinds,
+    read: host && clusterReader(host, signal),
+  };
+  const now = forVersion(kubernetes, context);
   const due = addonStatuses.filter(({ state }) => state !== 'current');
   if (due.length > 0) request.onProgress(`rendering ${due.map(({ inputs: { entry } }) => entry.name).join(', ')}`);
-  const now = await renderFor(kubernetes, due, live, request);
-  const prepared = addonStatuses.map((each) =>
-    prepare(each, now.renderings.get(each.inputs.entry.name), { supply, isBundled: bundle !== undefined }),
+  const renderings = await renderAll(due, now);
+  const checked = await Promise.all(addonStatuses.map((each) => withChangedApis(each, renderings, now)));
+  const prepared = checked.map(({ status, rendering }) =>
+    prepare(status, rendering, { supply, isBundled: bundle !== undefined }),
   );
-  refuse([...now.problems, ...problemsOf(prepared, live, request)]);
-  for (const version of request.upgradesTo) await checkUpgrade(version, addonStatuses, live, request);
+  refuse([...unservedIn(renderings, now), ...problemsOf(prepared, live, request)]);
+  for (const version of request.upgradesTo) await checkUpgrade(version, addonStatuses, context);
   const rendered = prepared.flatMap((each) =>
     each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }],
   );
@@ -96,10 +101,9 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
     dryRuns,
     isRunning: host !== undefined,
     withoutHooks,
-    allowedDeletions,
   });
   refuse(verdicts.flatMap(({ problems }) => problems));
-  const unchanged = addonStatuses.filter(
+  const unchanged = prepared.filter(
     ({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work),
   );
   await Promise.all(unchanged.map((each) => rememberComparison(comparisons, each)));
@@ -117,30 +121,21 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   };
 }
 
-async function renderFor(
-  kubernetes: string,
-  some: readonly AddonStatus[],
-  live: LiveAddons,
-  { localTools }: AddonRequest,
-): Promise<{ readonly renderings: ReadonlyMap<string, Rendering>; readonly problems: readonly string[] }> {
-  const target = { kubernetes, kinds: kindsIn(kubernetes, live.kinds.length === 0 ? stableKinds : live.kinds) };
-  const renderings = await renderAll(
-    some.map(({ inputs, release }) => ({ inputs, isUpgrade: release?.wasDeployed === true })),
-    target,
-    localTools,
-  );
-  return {
-    renderings,
-    problems: [...renderings].flatMap(([name, rendering]) => unservedObjects(name, rendering, target)),
-  };
+type PlanContext = AddonRequest & RenderContext;
+
+function forVersion(kubernetes: string, context: PlanContext): PlanContext {
+  return { ...context, kubernetes, kinds: kindsIn(kubernetes, context.kinds) };
+}
+
+function unservedIn(renderings: Renderings, context: RenderContext): readonly string[] {
+  return [...renderings].flatMap(([name, rendering]) => unservedObjects(name, rendering, context));
 }
 
 /** The new owner of an add-on that was handed over has its own files. */
 async function checkUpgrade(
   version: string,
   addonStatuses: readonly AddonStatus[],
-  live: LiveAddons,
-  request: AddonRequest,
+  request: PlanContext,
 ): Promise<void> {
   const own = addonStatuses.filter(
     ({ inputs, state }) =>
@@ -148,7 +143,8 @@ async function checkUpgrade(
   );
   if (own.length === 0) return;
   request.onProgress(`checking the add-ons against Kubernetes ${version}`);
-  refuse((await renderFor(version, own, live, request)).problems);
+  const later = forVersion(version, request);
+  refuse(unservedIn(await renderAll(own, later), later));
 }
 
 function problemsOf(prepared: readonly Prepared[], live: LiveAddons, request: AddonRequest): readonly string[] {

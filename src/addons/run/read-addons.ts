@@ -14,7 +14,7 @@ import { apiPathIn, placed } from '../../model/api-kinds.ts';
 import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { managerOf } from '../../shell/addon-shell.ts';
 import type { Rendered } from './addon-status.ts';
-import { lingeringHooks } from './lingering-hooks.ts';
+import { nextHooks } from './deleted-hooks.ts';
 import { parseObjects } from './parse-objects.ts';
 
 const LIVE_TIMEOUT_MS = 90_000;
@@ -83,7 +83,7 @@ export async function readDryRuns(
   { kinds }: LiveAddons,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, DryRun>> {
-  const hooks = all.flatMap(lingeringHooks).map((object) => ({ object, manager: 'helm' }));
+  const hooks = all.flatMap((each) => nextHooks(each, kinds)).map((object) => ({ object, manager: 'helm' }));
   const requests = all
     .flatMap(({ inputs: { entry }, rendering: { first, others } }) => [
       ...first.map((object) => ({ object, manager: managerOf(entry.name) })),

@@ -1,33 +1,36 @@
 import { readFile } from 'node:fs/promises';
-import { gzipSync } from 'node:zlib';
-import { kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
-import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { kindLines, kindsDefinedBy } from '../../model/api-kinds.ts';
+import { below, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
+import type { ProgramResult } from '../../process/run-program.ts';
 import { invalidAddon } from './addon-error.ts';
-import { type AddonInputs } from './addon-inputs.ts';
+import type { AddonInputs } from './addon-inputs.ts';
+import type { SecretFilter } from './api-stand-in/helm-replier.ts';
+import { differences, fieldId } from './differences.ts';
+import { dataOf, dummyOf, dummySecret } from './dummy-secrets.ts';
+import { helmDryRun, type HelmRun } from './helm-dry-run.ts';
 import { ignoringKustomization } from './ignored-fields.ts';
-import { changedFields, fieldsIn, withPlainData } from './object-fields.ts';
-import type { FieldRef, Rendering, RenderTarget } from './rendering.ts';
+import { complaintOf, type LocalTools } from './local-tools.ts';
+import { pack } from './pack-chart.ts';
+import { parseObjects } from './parse-objects.ts';
+import type { Rendering, RenderTarget } from './rendering.ts';
 import { withoutSecretKeys } from './secret-keys.ts';
 import { redactorOf } from './secret-redactor.ts';
-import { complaintOf, type LocalTools } from './local-tools.ts';
-import { type PackedChart, pack } from './pack-chart.ts';
 import { sortChart, type SortedObjects } from './sort-objects.ts';
 
-export const fieldId = ({ object, path }: FieldRef): string => `${identityOf(object)} ${path}`;
-
-function templateWords({ kubernetes, kinds, isUpgrade }: RenderTarget): readonly string[] {
-  const names = new Set(kinds.flatMap((kind) => [kind.apiVersion, kindName(kind)]));
-  return [
-    'template',
-    '--skip-tests',
-    `--kube-version=${kubernetes}`,
-    ...[...names].map((name) => `--api-versions=${name}`),
-    ...(isUpgrade ? ['--is-upgrade'] : []),
-  ];
+interface ChartRun extends HelmRun {
+  /** The Secrets that the chart has read so far. */
+  readonly found: readonly ApiObject[];
 }
 
+const UPGRADE = ['upgrade', '--install', '--skip-crds', '--reset-values', '--output=json'];
+
+/** These match the text of a chart's archive, where a zero byte ends the name of each file. */
+const SUBCHART = /charts\/[^\s\p{Cc}]+\p{Cc}{2}/u;
+const MAY_ASK_FOR_APIS = /APIVersions|\.tgz\p{Cc}{8}/u;
+
 /**
- * Renders a chart twice, and once more with other secret values if it has some.
+ * Renders a chart twice, and once more with other secrets if it uses some.
  * The differences show which fields are random, and which depend on a secret. Throws `addon-invalid`.
  */
 export async function renderChart(
@@ -35,91 +38,115 @@ export async function renderChart(
   target: RenderTarget,
   localTools: LocalTools,
 ): Promise<Rendering> {
-  const { entry, secrets } = inputs;
+  const { entry, values } = inputs;
   const chart = await pack(inputs, localTools);
-  const words = templateWords(target);
-  const dummies = secrets.map(({ path, value }) => ({ path, value: dummyOf(value) }));
-  const [whole, again, other, version] = await Promise.all([
-    chart.helm([...words, '--include-crds']),
-    chart.helm(words),
-    secrets.length === 0 ? undefined : chart.helm(words, dummies),
-    chart.version(),
-  ]);
-  // Some charts reject an upgrade unless they find their old password in the cluster.
-  if (whole.exitCode !== 0 && target.isUpgrade) return renderChart(inputs, { ...target, isUpgrade: false }, localTools);
-  const failed = [whole, again].find(({ exitCode }) => exitCode !== 0);
-  if (failed !== undefined) {
-    const redactor = redactorOf(inputs);
-    const details = complaintOf(failed).map((line) => redactor.redactOutput(line));
-    throw invalidAddon(entry.name, `Helm cannot render it for Kubernetes ${target.kubernetes}`, { details });
-  }
-  const [all, second] = [chart.objectsOf(whole), chart.objectsOf(again)];
-  // Helm prints the contents of crds/ first.
-  const [crds, templates] = [all.slice(0, all.length - second.length), all.slice(all.length - second.length)];
-  const kinds = [...kindsDefinedBy(all), ...target.kinds];
-  const sort = (objects: readonly ApiObject[]): SortedObjects => sortChart({ crds, templates: objects }, entry, kinds);
-  const sorted = sort(templates);
-  const random = differences(sorted.others, sort(second).others);
+  const found: ApiObject[] = [];
+  const filter: SecretFilter = (secret) => {
+    found.push(secret);
+    return [secret];
+  };
+  const bare = { chart, inputs, target, localTools, filter, found };
+  const allCrds = chart.objectsOf(succeeded(await localTools.run('helm', ['show', 'crds', chart.path]), bare));
   const archive = await readFile(chart.path);
-  await refuseLargeRelease(entry.name, chart, archive.length + gzipSync(again.stdout).length);
+  const source = gunzipSync(archive).toString('latin1');
+  const crds = allCrds.length > 0 && SUBCHART.test(source) ? await enabledCrds(allCrds, bare) : allCrds;
+  const run = afterCrds(crds, bare);
+  const [result, again] = await Promise.all([helmDryRun(UPGRADE, run), helmDryRun(UPGRADE, run)]);
+  const { version, templates } = releaseIn(succeeded(result, run), entry.name);
+  refuseLargeRelease(entry.name, result.stdout);
+  const kinds = [...kindsDefinedBy([...crds, ...templates]), ...target.kinds];
+  const sort = (objects: readonly ApiObject[]): SortedObjects => sortChart({ crds, templates: objects }, entry, kinds);
+  const othersIn = (other: ProgramResult): readonly ApiObject[] => sort(releaseIn(other, entry.name).templates).others;
+  const sorted = sort(templates);
+  const hiddenBy = (other: ProgramResult): readonly string[] =>
+    other.exitCode === 0 ? differences(sorted.others, othersIn(other), withoutSecretKeys).map(fieldId) : ['*'];
+  const asksForApis = [source, JSON.stringify(values)].some((text) => MAY_ASK_FOR_APIS.test(text));
   return {
     version,
     ...sorted,
-    random,
-    hidden:
-      other === undefined
-        ? []
-        : other.exitCode === 0
-          ? differences(sorted.others, sort(chart.objectsOf(other)).others, withoutSecretKeys).map(fieldId)
-          : ['*'],
+    random: differences(sorted.others, othersIn(succeeded(again, run))),
+    hidden: inputs.secrets.length + found.length === 0 ? [] : hiddenBy(await withOtherSecrets(run)),
+    lookedUp: valuesOf(found),
+    ...(asksForApis && { apis: kindLines([...run.target.kinds, ...kindsDefinedBy(templates)]) }),
     archive,
     withoutIgnored: ignoringKustomization(templates, entry.ignored),
   };
 }
 
-/** Has another character in every place, and the same form, so that a chart's schema accepts it if possible. */
-function dummyOf(secret: string): string {
-  const shifted = secret.replaceAll(/[a-zA-Z0-9]/g, (character) => {
-    const [usual, spare] = /\d/.test(character) ? '12' : /[a-z]/.test(character) ? 'ab' : 'AB';
-    return (character === usual ? spare : usual) ?? '';
-  });
-  return shifted === secret ? `${secret}a` : shifted;
+/** Helm's own records are large and compressed, and templates cannot unpack them. */
+function valuesOf(secrets: readonly ApiObject[]): readonly string[] {
+  const entries = secrets.filter(({ type }) => type !== 'helm.sh/release.v1').flatMap(dataOf);
+  return [...new Set(entries.map(([, bytes]) => bytes.toString('utf8')))];
 }
 
-/** Fields of the first objects that the others do not have with the same value. */
-function differences(
-  objects: readonly ApiObject[],
-  others: readonly ApiObject[],
-  rewrite: typeof withoutSecretKeys = (paths) => paths,
-): readonly FieldRef[] {
-  const byIdentity = new Map(others.map((object) => [identityOf(refOf(object)), object]));
-  return objects.flatMap((object) => {
-    const other = byIdentity.get(identityOf(refOf(object)));
-    if (JSON.stringify(other) === JSON.stringify(object)) return [];
-    const [theirs, own] = [fieldsIn(other === undefined ? {} : withPlainData(other)), fieldsIn(withPlainData(object))];
-    const paths = changedFields(theirs, own).map(({ path }) => path);
-    return rewrite(paths, theirs, own).map((path) => ({ object: refOf(object), path }));
+function succeeded(result: ProgramResult, { inputs, target, found }: ChartRun): ProgramResult {
+  if (result.exitCode === 0) return result;
+  const stderr = redactorOf(inputs, { lookedUp: valuesOf(found) }).redactOutput(result.stderr);
+  throw invalidAddon(inputs.entry.name, `Helm cannot render it for Kubernetes ${target.kubernetes}`, {
+    details: complaintOf({ ...result, stderr }),
+    hint:
+      'fix the chart or its values. If it needs objects or kinds of another add-on, name that in needs' +
+      (target.read === undefined ? '. If it needs a running cluster, add it after the first apply' : ''),
   });
+}
+
+/** The step applies the contents of `crds/` before Helm runs, so the templates see them. */
+function afterCrds(crds: readonly ApiObject[], run: ChartRun): ChartRun {
+  const { kinds, earlier } = run.target;
+  const { first } = sortChart({ crds, templates: [] }, run.inputs.entry, kinds);
+  const target = { ...run.target, kinds: [...kinds, ...kindsDefinedBy(first)], earlier: [...earlier, ...first] };
+  return { ...run, target };
+}
+
+/** Only `helm template` leaves out the CRDs of subcharts that the values turn off. It prints the others first. */
+async function enabledCrds(all: readonly ApiObject[], run: ChartRun): Promise<readonly ApiObject[]> {
+  const words = ['template', '--include-crds', '--no-hooks', ...(run.target.revision > 1 ? ['--is-upgrade'] : [])];
+  const printed = run.chart.objectsOf(succeeded(await helmDryRun(words, afterCrds(all, run)), run));
+  const known = new Set(all.map((crd) => JSON.stringify(crd)));
+  const end = printed.findIndex((object) => !known.has(JSON.stringify(object)));
+  return end === -1 ? printed : printed.slice(0, end);
+}
+
+/** A chart that parses a certificate rejects a dummy. It usually makes a new one if the Secret is missing. */
+async function withOtherSecrets(run: ChartRun): Promise<ProgramResult> {
+  const secrets = run.inputs.secrets.map(({ path, value }) => ({ path, value: dummyOf(value) }));
+  const render = (filter: SecretFilter): Promise<ProgramResult> =>
+    helmDryRun(UPGRADE, { ...run, inputs: { ...run.inputs, secrets }, filter });
+  const result = await render((secret) => [dummySecret(secret)]);
+  return result.exitCode === 0 || run.found.length === 0 ? result : render(() => []);
+}
+
+function releaseIn(
+  { stdout }: ProgramResult,
+  addon: string,
+): { readonly version: string; readonly templates: readonly ApiObject[] } {
+  const release: unknown = JSON.parse(stdout);
+  const hooks = itemsOf(below(release, 'hooks')).filter((hook) =>
+    itemsOf(below(hook, 'events')).some((event) => event !== 'test'),
+  );
+  const nameless = hooks.find((hook) => textOf(below(hook, 'name')) === '');
+  if (nameless !== undefined)
+    throw invalidAddon(addon, `a hook in ${textOf(below(nameless, 'path'))} has no metadata.name`, {
+      hint: 'Helm cannot apply or delete a hook with generateName. Write a name that ends with {{ .Release.Revision }}',
+    });
+  const templates = [release, ...hooks].flatMap((each) =>
+    parseObjects(textOf(below(each, 'manifest')), { addon, file: 'the rendered chart' }),
+  );
+  return { version: textOf(below(release, 'chart', 'metadata', 'version')), templates };
 }
 
 const SECRET_LIMIT_BYTES = 1024 * 1024;
-/** Smaller charts are far from the limit. */
-const SUSPICIOUS_BYTES = 200 * 1024;
 
 /**
  * Helm keeps the chart and its objects in one Secret, as base64 of gzip of JSON.
  * It would fail only after the CRDs have been applied.
  */
-async function refuseLargeRelease(addon: string, chart: PackedChart, packedBytes: number): Promise<void> {
-  if (packedBytes < SUSPICIOUS_BYTES) return;
-  const { exitCode, stdout } = await chart.helm(['install', '--dry-run=client', '--output=json']);
-  const sizeBytes = exitCode === 0 ? (gzipSync(stdout, { level: 9 }).length * 4) / 3 : 0;
+function refuseLargeRelease(addon: string, json: string): void {
+  const sizeBytes = (gzipSync(json, { level: 9 }).length * 4) / 3;
   if (sizeBytes > SECRET_LIMIT_BYTES)
     throw invalidAddon(
       addon,
       `Helm's record of the release would have ${Math.ceil(sizeBytes / 1024)} KiB, and a Secret holds at most 1024 KiB`,
-      {
-        hint: 'list large files in .helmignore, or move the CRDs to an entry under spec.addons.manifests',
-      },
+      { hint: 'list large files in .helmignore, or move the CRDs to an entry under spec.addons.manifests' },
     );
 }

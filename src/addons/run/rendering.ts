@@ -2,11 +2,21 @@ import type { ApiKind } from '../../model/api-kinds.ts';
 import type { ApiObject } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 
-/** The cluster that a chart is rendered for. */
+/** Reads an object or a list by its path. Undefined if there is none. */
+export type ClusterReader = (path: string) => Promise<unknown>;
+
+/** The cluster as it will be when the step of an add-on runs. */
 export interface RenderTarget {
   readonly kubernetes: string;
   readonly kinds: readonly ApiKind[];
-  readonly isUpgrade: boolean;
+  /** Of the release. 1 is an installation. */
+  readonly revision: number;
+  /** Undefined if the cluster does not exist yet. */
+  readonly read: ClusterReader | undefined;
+  /** The objects that the run applies first. */
+  readonly earlier: readonly ApiObject[];
+  /** The namespaces that the run ensures first. */
+  readonly namespaces: readonly string[];
 }
 
 /** One field of one object, with the path of `fieldsIn`. */
@@ -26,10 +36,16 @@ export interface Rendering {
   /** Fields that differ in every rendering. */
   readonly random: readonly FieldRef[];
   /**
-   * Fields that depend on secret values, by `fieldId`, or `*` for all.
+   * Fields that depend on secret values or on Secrets of the cluster, by `fieldId`, or `*` for all.
    * A path ends with a wildcard where a key depends on them.
    */
   readonly hidden: readonly string[];
+  /** The values of the Secrets that the chart has read. */
+  readonly lookedUp?: readonly string[];
+  /** The kinds that it saw or defines, as `kindLines`. Absent if it never asks for API versions. */
+  readonly apis?: readonly string[];
+  /** Add-ons that must come first, because their kinds change these objects. */
+  readonly after?: readonly string[];
   readonly archive?: Buffer;
   readonly withoutIgnored?: string | undefined;
 }

@@ -1,8 +1,6 @@
-import { gunzipSync } from 'node:zlib';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import { type ObjectContext } from './judge-object.ts';
-import { fieldId } from './render-chart.ts';
-import type { Rendering } from './rendering.ts';
+import { fieldId } from './differences.ts';
 import { firstStepOnly, maskedPath } from './secret-keys.ts';
 import { redactorOf } from './secret-redactor.ts';
 import type { Rendered } from './addon-status.ts';
@@ -14,7 +12,7 @@ export function secrecyOf({
   rendering,
 }: Rendered): (object: ObjectRef) => Pick<ObjectContext, 'isHidden' | 'shownPath' | 'redactor'> {
   const hidden = [...rendering.hidden, ...(record?.about.hidden ?? [])];
-  const [hidesAll, redactor] = [hidden.includes('*'), redactorOf(inputs)];
+  const [hidesAll, redactor] = [hidden.includes('*'), redactorOf(inputs, rendering)];
   return (object) => {
     const start = fieldId({ object, path: '' });
     const paths = hidden.filter((id) => id.startsWith(start)).map((id) => id.slice(start.length));
@@ -27,7 +25,3 @@ export function secrecyOf({
     };
   };
 }
-
-/** The call may be in any file of the chart, also in a helper of a library chart. */
-export const usesLookup = ({ archive }: Rendering): boolean =>
-  archive !== undefined && /\blookup\s+["$.(]/.test(gunzipSync(archive).toString('latin1'));

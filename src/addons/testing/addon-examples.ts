@@ -48,9 +48,9 @@ export const addonExamples: readonly Action[] = [
     secretValues: EXAMPLE_BYTES,
     waits: true,
     forces: false,
-    deletable: { uids: [], allowed: [] },
+    deletable: [],
     takesOver: false,
   },
-  { kind: 'helm-release-absent', ...ofRelease, crds: ['carts.example.com'] },
+  { kind: 'helm-release-absent', ...ofRelease, deletable: [], crds: ['carts.example.com'] },
   { kind: 'images-released', images: ['registry.example.com/web:1'] },
 ];

@@ -1,14 +1,12 @@
 import { AppError } from '../../errors/app-error.ts';
 import type { Purpose } from './purpose.ts';
-import { addonWords } from './allow.ts';
+import type { addonWords } from './allow.ts';
 
 export interface AddonConsent {
   readonly code: (typeof addonWords)[number]['code'];
   readonly addon: string;
   readonly why: string;
 }
-
-const isOfAddon = ({ code }: { readonly code: string }): boolean => addonWords.some((word) => word.code === code);
 
 /**
  * Names of the add-ons whose delete hooks the user wants to skip.
@@ -18,15 +16,6 @@ export function addonsWithoutHooks(purpose: Purpose): readonly string[] {
   return purpose.kind === 'run'
     ? purpose.consents.allowed.flatMap(({ code, node }) => (code === 'skip-hooks' ? (node ?? []) : []))
     : [];
-}
-
-/**
- * The values of `--allow` that name one object, such as `delete-claims=shop/data`. A step asks for them if Helm would
- * delete more than the plan has named. The flag for a whole add-on covers only the objects in the plan.
- */
-export function allowedDeletions(purpose: Purpose): readonly string[] {
-  const given = purpose.kind === 'run' ? purpose.consents.allowed.filter(isOfAddon) : [];
-  return given.flatMap(({ code, node = '' }) => (node.includes('/') ? [`${code}=${node}`] : []));
 }
 
 const flagOf = ({ code, addon }: AddonConsent): string => `--allow ${code}=${addon}`;

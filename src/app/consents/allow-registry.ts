@@ -25,10 +25,6 @@ export function checkWord(list: AllowList, consent: Consent): void {
   // Any rule counts, because it may have been a warning in an earlier release.
   const isRule = list.hasPreflight === true && isOfPreflight(consent);
   if (word === undefined && !isRule) throw unknownWordError(list, consent);
-  if (consent.node?.includes('/') === true && word?.takes !== '=ADDON')
-    throw new AppError('usage', `--allow ${consent.code} takes no name of an object`, {
-      hint: 'write CODE or CODE=NODE',
-    });
   if (word !== undefined && needsName(word) && consent.node === undefined)
     throw new AppError('usage', `--allow ${word.code} needs a name`, { hint: `write --allow ${formOf(word)}` });
 }

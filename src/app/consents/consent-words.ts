@@ -6,9 +6,9 @@ export function wordsOfConsent({ code, node }: Consent): string {
   return node === undefined ? code : `${code}=${node}`;
 }
 
-const FORM = /^([a-z][a-z0-9-]*)(?:=([a-z0-9][-a-z0-9.]*(?:\/[^\p{Cc}/]+)?))?$/u;
+const FORM = /^([a-z][a-z0-9-]*)(?:=([a-z0-9][-a-z0-9.]*))?$/;
 
-/** Reads `CODE`, `CODE=NODE` or `CODE=ADDON/OBJECT`. Throws `usage`. */
+/** Reads `CODE` or `CODE=NODE`. Throws `usage`. */
 export function parseConsent(input: string): Consent {
   const [, code, node] = FORM.exec(input) ?? [];
   if (code === undefined) throw new AppError('usage', `--allow ${JSON.stringify(input)}: write CODE or CODE=NODE`);

@@ -20,7 +20,7 @@ it.each(cases)('$command suggests each of its words for a typo', async ({ comman
 
 it.each([
   ['apply --allow remvoe', 'did you mean --allow remove=NODE?'],
-  ['apply --allow delete-claim=shop/data', 'did you mean --allow delete-claims=shop/data?'],
+  ['apply --allow delete-claim=shop', 'did you mean --allow delete-claims=shop?'],
   ['apply --allow swap-on=w-1/data', 'write CODE or CODE=NODE'],
   ['apply --allow nonsense', 'remove-addon=ADDON'],
   ['apply --allow nonsense,Swap', 'write CODE or CODE=NODE'],

@@ -34,8 +34,8 @@ export interface ApplyWork extends Work {
   readonly workloads: readonly ObjectRef[];
   readonly replaced: readonly Doomed[];
   readonly pruned: readonly Doomed[];
-  /** Values of `--allow` for objects that Helm may delete although the plan does not name them. */
-  readonly allowedDeletions: readonly string[];
+  /** Existing objects that Helm deletes because they are hooks. */
+  readonly deletedHooks: readonly Doomed[];
   readonly forces: boolean;
   readonly takesOver: boolean;
   readonly withoutIgnored?: string | undefined;

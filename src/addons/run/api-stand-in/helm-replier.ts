@@ -1,0 +1,58 @@
+import { uniqueKinds } from '../../../model/api-kinds.ts';
+import type { ApiObject } from '../../../model/api-object.ts';
+import type { ReleaseName } from '../../facts/live-addons.ts';
+import { isSecret } from '../object-fields.ts';
+import type { RenderTarget } from '../rendering.ts';
+import { groupsReply, pluralOf, resourcesReply, versionReply } from './discovery.ts';
+import { futureObjects, type Lookup } from './future-objects.ts';
+import type { Replier, Reply } from './serve-reads.ts';
+
+/** Gives what a chart sees in place of a Secret. An empty list hides it. */
+export type SecretFilter = (secret: ApiObject) => readonly ApiObject[];
+
+/** The groups are the API version, the namespace, the plural and the name. Subresources do not match. */
+const API_PATH = /^\/apis?\/((?<=apis\/)[^/]+\/[^/]+|v1)(?:(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?)?$/;
+
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+
+/** Templates get only the number of the last revision, so its real Secret stays in the cluster. */
+function historyReply({ name, namespace }: ReleaseName, nextRevision: number): Reply {
+  const last = { name, namespace, version: nextRevision - 1, info: { status: 'deployed' }, chart: { metadata: {} } };
+  const secret = { metadata: { name, namespace }, data: { release: base64(base64(JSON.stringify(last))) } };
+  return { body: { apiVersion: 'v1', kind: 'SecretList', items: nextRevision === 1 ? [] : [secret] } };
+}
+
+async function lookupReply(lookup: Lookup, target: RenderTarget, filter: SecretFilter): Promise<Reply | undefined> {
+  const items = (await futureObjects(lookup, target)).flatMap((each) => (isSecret(each) ? filter(each) : [each]));
+  const list = { apiVersion: lookup.of.apiVersion, kind: `${lookup.of.kind}List`, metadata: {}, items };
+  const body = lookup.name === '' ? list : items[0];
+  return body && { body };
+}
+
+/**
+ * Answers one dry run of Helm as the cluster will when the step runs.
+ *
+ * Helm also reads each rendered object to check its owner. The plan does that itself in one round trip, so these reads
+ * find nothing. Only `lookup` asks for the kinds of an API version right before it reads (pkg/engine/lookup_func.go).
+ */
+export function helmReplier(release: ReleaseName, target: RenderTarget, filter: SecretFilter): Replier {
+  const kinds = uniqueKinds(target.kinds);
+  // An operator of an earlier step may add kinds that no plan can know.
+  const mayGetKinds = target.read === undefined || target.earlier.length > 0;
+  let announced: string | undefined;
+  return async (url) => {
+    const [path = '', query = ''] = url.split('?');
+    if (path === '/version') return versionReply(target.kubernetes);
+    if (path === '/api' || path === '/apis') return groupsReply(path, kinds);
+    if (query.includes('labelSelector=')) return historyReply(release, target.revision);
+    const [, apiVersion, namespace = '', plural, name = ''] = API_PATH.exec(path) ?? [];
+    const isLookup = announced === apiVersion;
+    announced = plural === undefined ? apiVersion : undefined;
+    if (apiVersion === undefined) return undefined;
+    const served = kinds.filter((kind) => kind.apiVersion === apiVersion);
+    if (plural === undefined) return served.length > 0 || mayGetKinds ? resourcesReply(apiVersion, served) : undefined;
+    const of = served.find((kind) => pluralOf(kind) === plural);
+    if (!isLookup || of === undefined) return undefined;
+    return lookupReply({ of, namespace, name: decodeURIComponent(name) }, target, filter);
+  };
+}
