@@ -117,6 +117,9 @@ Add-ons:
   - what: Charts and manifests
     long: [charts/lifecycle]
     note: Also from a bundle.
+  - what: Plans of charts that read the cluster
+    simulated: [test/artifacts/chart-rendering.test.ts, test/soak/charts/rendering.test.ts]
+    note: Compared with the objects of a real API server before and after. No pods.
   - what: Public charts, kustomizations, takeovers, failed hooks
     simulated: [test/artifacts/addons.test.ts, test/soak/charts/sources.test.ts]
     note: With a real API server, but no pods.

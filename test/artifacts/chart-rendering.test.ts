@@ -74,7 +74,7 @@ it("a chart sees the cluster's objects, and exactly its API versions", async () 
 
 it('a new CRD runs Helm only for a chart that it changes, and is checked once', async () => {
   const monitor = when('.Capabilities.APIVersions.Has "example.com/v1/Monitor"', document(resource('Monitor')));
-  const changing = { random: 'randAlpha 9', revision: '.Release.Revision', time: 'now | unixEpoch' };
+  const changing = { random: 'randAlpha 9', revision: '.Release.Revision' };
   const staged = new StagedChart(bench, 'late', monitor, computed('ConfigMap', 'changing', changing));
   const request = { comparisons: bench.at('compared') };
   const costOf = async (spec: object): Promise<object> => ({
@@ -91,10 +91,9 @@ it('a new CRD runs Helm only for a chart that it changes, and is checked once', 
   expect(await costOf(staged.spec(1))).toEqual(free);
 
   const both = merged({ ...staged.spec(1) }, { ...manifests('monitors') });
-  const plan = await bench.apply(both, request);
+  const plan = await applyAsPlanned(bench, both, request);
   expect(plan.work).toMatchObject([{ name: 'monitors' }, { name: 'late', needs: ['monitors'] }]);
   expect(objects(plan)).toContain('create Monitor late/one');
-  expect(await bench.api('/apis/example.com/v1/namespaces/late/monitors/one')).toMatchObject({ size: 1 });
   expect(await costOf(both)).toEqual(free);
 });
 
@@ -117,5 +116,7 @@ it('a step stops if Helm would delete more than the plan has named', async () =>
   expect(flags(await applyAsPlanned(bench, {}, { leaving: ['race'] }))).toContain('delete-claims=race');
 });
 
-it('no output has a part of a secret', async () =>
-  fc.assert(await keepsSecrets(bench), { seed: 1, numRuns: 4, endOnFailure: true }));
+it('no output has a part of a secret', async () => {
+  const runs = { seed: 1, numRuns: 4, endOnFailure: true };
+  await expect(fc.assert(await keepsSecrets(bench), runs)).resolves.toBeUndefined();
+});

@@ -3,6 +3,7 @@ import { changedFields, fieldsIn } from '../../src/addons/run/object-fields.ts';
 import type { AddonPlan } from '../../src/addons/run/plan-addons.ts';
 import type { ObjectChangeJson } from '../../src/contract/addon-change.ts';
 import { below, isWorkload, itemsOf, objectWords, refOf, textOf, type ApiObject } from '../../src/model/api-object.ts';
+import { pollUntil } from '../../src/util/poll.ts';
 import type { AddonBench } from './addon-bench.ts';
 
 /** By `objectWords`. */
@@ -16,7 +17,12 @@ const isBookkeeping = ({ type, metadata: { labels = {} } }: ApiObject): boolean 
   type === 'helm.sh/release.v1' || BOOKKEEPING_LABELS.some((label) => label in labels);
 
 async function listed(bench: AddonBench, path: string, key = 'items'): Promise<readonly unknown[]> {
-  const answer = await bench.api(path);
+  // The API server answers 429 while it fills its cache for a new kind.
+  const ask = async (): Promise<unknown> => {
+    const body = (await bench.api(path)) ?? {};
+    return below(body, 'code') === 429 ? undefined : body;
+  };
+  const answer = await pollUntil(ask, { what: path, deadlineMs: 60_000, everyMs: 200 });
   // No pod serves an aggregated API here, and the kind of a deleted CRD may go at any time.
   expect([undefined, 404, 503], path).toContain(below(answer, 'code'));
   return itemsOf(below(answer, key));

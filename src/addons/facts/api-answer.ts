@@ -8,9 +8,18 @@ import { limitWord } from '../../shell/time-limit.ts';
 const SECTION = 'lookup';
 const ANSWER_SECONDS = 40;
 
-/** Reads one object or list. It changes nothing. */
+/** Reads one object or list. It changes nothing. The first list of a new kind is rejected, and needs another try. */
 export function apiAnswerScript(path: string): string {
-  const shell = command('api', '--max-time', limitWord(ANSWER_SECONDS), '-w', '%{http_code}', urlOf(path));
+  const limits = [
+    '--max-time',
+    limitWord(ANSWER_SECONDS),
+    '--retry',
+    '5',
+    '--retry-max-time',
+    limitWord(ANSWER_SECONDS),
+  ];
+  const ask = command('api', ...limits, '-w', '%{http_code}', urlOf(path));
+  const shell = `code=$(${ask} -o "$d/body") && cat "$d/body" && printf %s "$code"`;
   return sectionScript([{ name: SECTION, shell }], API_ACCESS);
 }
 

@@ -162,7 +162,7 @@ describe('the Job of an earlier hook', () => {
   it.each<[string, ApiObject, ApiObject, DryRun['result'], boolean]>([
     ['goes if it has failed', lingering, failed(lingering), accepted, true],
     ['goes if the new one differs', lingering, lingering, rejected(CANNOT_CHANGE), true],
-    ['stays while it may still succeed', lingering, lingering, accepted, false],
+    ['is left to Helm while it may still succeed', lingering, lingering, accepted, false],
     [
       'is left to Helm if that deletes it',
       hook('before-hook-creation,hook-succeeded'),
@@ -171,14 +171,16 @@ describe('the Job of an earlier hook', () => {
       false,
     ],
     ['stays if the hook does not run', hook('hook-succeeded', 'pre-install'), failed(lingering), accepted, false],
-    ['stays if it is no hook', lingering, failed(annotated(lingering, {})), accepted, false],
+    ['is left to Helm if it is no hook', lingering, failed(annotated(lingering, {})), accepted, false],
   ])('%s', (...[, rendered, live, result, goes]) => {
     const { work, words, flags } = judge(
       { hooks: [rendered] },
       { records: { shop: recordOf() }, live: { releases: new Map([['shop/shop', OWN]]) }, runs: [[live, result]] },
     );
     expect(addonActions(work)[1]?.action.kind).toBe(goes ? 'addon-object-absent' : 'helm-release');
-    expect([words.includes('delete Job shop/migrate'), flags]).toEqual([goes, []]);
+    // Whoever deletes it, it is gone after the hook has succeeded.
+    const runs = rendered.metadata.annotations?.['helm.sh/hook'] === 'pre-upgrade';
+    expect([words.includes('delete Job shop/migrate'), flags]).toEqual([runs, []]);
   });
 });
 

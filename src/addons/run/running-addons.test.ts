@@ -72,10 +72,11 @@ class Site {
 
   constructor(files: Readonly<Record<string, string>>) {
     const helm =
-      `#!/bin/sh\n[ "$1" = template ] || exit 0\nkey=$(sed -n 's/.*"key":"\\([^"]*\\)".*/\\1/p')\n` +
+      `#!/bin/sh\n[ "$1" = upgrade ] || exit 0\nkey=$(sed -n 's/.*"key":"\\([^"]*\\)".*/\\1/p')\n` +
       '! grep -qs "^$key$" "${0%/*}/rejected" || exit 1\nsed "s/KEY/$key/g" "${0%/*}/template"\n';
     mkdirSync(join(this.folder, 'base'));
-    for (const [name, text] of Object.entries({ helm, 'shop.tgz': '', ...files }))
+    const template = JSON.stringify({ manifest: files['template'] });
+    for (const [name, text] of Object.entries({ helm, 'shop.tgz': gzipSync(''), ...files, template }))
       writeFileSync(join(this.folder, name), text, { mode: 0o700 });
   }
 

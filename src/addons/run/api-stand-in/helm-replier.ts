@@ -40,11 +40,7 @@ export function helmReplier(release: ReleaseName, target: RenderTarget, filter: 
   // An operator of an earlier step may add kinds that no plan can know.
   const mayGetKinds = target.read === undefined || target.earlier.length > 0;
   let announced: string | undefined;
-  return async (url) => {
-    const [path = '', query = ''] = url.split('?');
-    if (path === '/version') return versionReply(target.kubernetes);
-    if (path === '/api' || path === '/apis') return groupsReply(path, kinds);
-    if (query.includes('labelSelector=')) return historyReply(release, target.revision);
+  const replyInGroup: Replier = async (path) => {
     const [, apiVersion, namespace = '', plural, name = ''] = API_PATH.exec(path) ?? [];
     const isLookup = announced === apiVersion;
     announced = plural === undefined ? apiVersion : undefined;
@@ -54,5 +50,11 @@ export function helmReplier(release: ReleaseName, target: RenderTarget, filter: 
     const of = served.find((kind) => pluralOf(kind) === plural);
     if (!isLookup || of === undefined) return undefined;
     return lookupReply({ of, namespace, name: decodeURIComponent(name) }, target, filter);
+  };
+  return async (url) => {
+    const [path = '', query = ''] = url.split('?');
+    if (path === '/version') return versionReply(target.kubernetes);
+    if (path === '/api' || path === '/apis') return groupsReply(path, kinds);
+    return query.includes('labelSelector=') ? historyReply(release, target.revision) : replyInGroup(path);
   };
 }
