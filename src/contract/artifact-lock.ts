@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { API_VERSION, headerOf } from './header.ts';
+import { HOST_KEY } from '../util/host-key.ts';
 
 const artifact = z.strictObject({
   name: z.string(),
@@ -30,6 +31,20 @@ export const lockedAddonSchema = z.strictObject({
     .describe('absent until `artifacts lock` or a bundle has pinned them'),
 });
 
+const hostKey = z.string().regex(HOST_KEY);
+
+const pinnedMachine = z.strictObject({
+  name: z.string(),
+  address: z.string(),
+  host: z
+    .string()
+    .regex(/^[\w:][\w.:%-]*$/)
+    .optional()
+    .describe('address for SSH, if it is another one'),
+  port: z.int().positive().optional(),
+  key: hostKey,
+});
+
 /** Tags as in image names, such as `3.6.8-0` for etcd. */
 const kubeadm = z
   .strictObject({ etcd: z.string(), coredns: z.string(), pause: z.string() })
@@ -52,6 +67,10 @@ export const artifactLockSchema = z.strictObject({
     .readonly()
     .optional()
     .describe('charts and manifests; absent if there is nothing to pin'),
+  hostKeys: z
+    .strictObject({ nodes: z.array(pinnedMachine).readonly(), jumps: z.record(z.string(), hostKey) })
+    .optional()
+    .describe('SSH host keys of nodes and jump hosts; absent if none is pinned'),
 });
 
 export type ArtifactLockJson = z.infer<typeof artifactLockSchema>;

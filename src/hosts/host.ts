@@ -17,6 +17,21 @@ export interface HostTarget {
   readonly knownHostsFile?: string;
   /** Rejects a host key that ssh does not know yet, even if the user's configuration accepts it. */
   readonly onlyKnownKey?: boolean;
+  /** The only host key that counts, whatever ssh knows. */
+  readonly hostKey?: string;
+  /** The same for jump hosts, by `host[:port]`. */
+  readonly jumpHostKeys?: Readonly<Record<string, string>>;
+  /**
+   * Accepts the first key that the host and each jump host show, unless the fields above have one.
+   * `unknown`: only if ssh knows no other. `changed`: for the host itself, even then.
+   */
+  readonly acceptsKeys?: 'unknown' | 'changed';
+}
+
+/** Keys that only `acceptsKeys` has let pass. */
+export interface AcceptedKeys {
+  readonly own: string | undefined;
+  readonly jumps: Readonly<Record<string, string>>;
 }
 
 /** The cause of `host-unreachable` for a machine that accepts the login, and so is alive. */
@@ -138,6 +153,8 @@ export interface Host {
   readonly connectAhead?: (signal: AbortSignal) => Promise<void>;
   /** Whether the machine has accepted the connection. A machine that has, and does not answer, is slow. */
   readonly isConnected?: () => boolean;
+  /** Returns the keys that were accepted so far. Later logins accept no further ones. */
+  readonly endAccepting?: () => AcceptedKeys;
   /** Runs a script that changes nothing, and returns its standard output. Needs one round trip. */
   read(script: string, options: { readonly signal: AbortSignal; readonly timeoutMs: number }): Promise<string>;
   /**

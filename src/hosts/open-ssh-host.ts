@@ -23,6 +23,7 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
     traffic: () => link.meter.traffic(),
     connectAhead: (signal) => link.connectAhead(signal),
     isConnected: () => link.isConnected,
+    endAccepting: () => link.keys.endAccepting(),
     read: (script, { signal, timeoutMs }) =>
       readHost(link, programs.read, script, { signal, timeoutMs: scaled(timeoutMs), loginMs }),
     run: (given, signal) => {

@@ -1,8 +1,9 @@
 import { AppError } from '../errors/app-error.ts';
 import type { HostTarget } from './host.ts';
+import { jumpHostKey } from './host-keys.ts';
 import type { Hop, Route } from './route.ts';
 import { manualCommand } from './ssh-arguments.ts';
-import { causeOf, dialled, isDropped, lastLines } from './ssh-failure.ts';
+import { causeOf, detailsOf, dialled, isDropped } from './ssh-failure.ts';
 
 /** Commands such as `ui` try again for hours. fail2ban counts the rejected logins of ten minutes. */
 const [REJECTION_MS, OTHER_REFUSAL_MS] = [600_000, 60_000];
@@ -31,11 +32,16 @@ interface Explanation {
  * Reads the messages of a route, in the order of `logsOf`. `stderr` is that of the host's own ssh.
  * Undefined if they show no more than a dropped connection, or if the host itself has answered.
  */
-export function routeFailure(route: Route, logs: readonly string[], stderr: string): RouteFailure | undefined {
+export function routeFailure(
+  route: Route,
+  tried: HostTarget,
+  logs: readonly string[],
+  stderr: string,
+): RouteFailure | undefined {
   if (causeOf(stderr)?.passing === false) return undefined;
   const [ofProgram = '', ...ofHops] = logs.map((log) => log.replaceAll(NOISE, ''));
   const explained =
-    route.hops.flatMap((hop, index) => explainHop(hop, ofHops[index] ?? '') ?? [])[0] ??
+    route.hops.flatMap((hop, index) => explainHop(hop, ofHops[index] ?? '', tried) ?? [])[0] ??
     explainProgram(route, ofProgram);
   if (explained === undefined) return undefined;
   const { words, hint, said, scope } = explained;
@@ -45,12 +51,12 @@ export function routeFailure(route: Route, logs: readonly string[], stderr: stri
       new AppError('host-unreachable', `${target.name} (${dialled(target)}) was not reached: ${words}`, {
         hint: hint ?? `to test the login: ${manualCommand(target)}`,
         retry: scope === 'passing' ? 'safe' : 'never',
-        details: lastLines(said),
+        details: detailsOf(said),
       }),
   };
 }
 
-function explainHop({ written, login }: Hop, said: string): Explanation | undefined {
+function explainHop({ written, login }: Hop, said: string, tried: HostTarget): Explanation | undefined {
   const subject = `the jump host ${written}`;
   const reason = NOT_FORWARDED.exec(said)?.[1];
   if (reason?.startsWith('administratively prohibited') === true) {
@@ -58,7 +64,7 @@ function explainHop({ written, login }: Hop, said: string): Explanation | undefi
     return { words: `${subject} does not forward this connection`, hint, said, scope: 'host' };
   }
   if (reason !== undefined) return { words: `${subject} works, but cannot connect further`, said, scope: 'passing' };
-  const cause = causeOf(said);
+  const cause = causeOf(said, jumpHostKey(tried, login.name));
   if (cause === undefined) return undefined;
   const hint = (cause.jumpHint ?? cause.hint)(login);
   return { words: `${subject} ${cause.words}`, hint, said, scope: cause.passing ? 'passing' : 'route' };

@@ -1,5 +1,6 @@
 import { quote } from '../shell/quote.ts';
 import type { HostTarget } from './host.ts';
+import type { HostKeys } from './host-keys.ts';
 import { connectWithin, options, sshPath } from './ssh-arguments.ts';
 
 /** One jump host. */
@@ -8,10 +9,11 @@ export interface Hop {
   readonly written: string;
   /** Arguments of ssh that name it, with the host at the end. */
   readonly destination: readonly string[];
-  /** Its login after the user's configuration, for messages. */
+  /** Its login after the user's configuration, for messages. Its name is `host[:port]`. */
   readonly login: HostTarget;
   /** The keys that ssh offers by itself, with `~` and `%` not expanded. */
   readonly identityFiles: readonly string[];
+  readonly knownFiles: readonly string[];
 }
 
 /** The way to a host to which ssh does not connect by itself. */
@@ -25,6 +27,7 @@ export interface Route {
 
 export interface RouteUse {
   readonly target: HostTarget;
+  readonly keys: HostKeys;
   readonly connectSeconds: number;
   /** Where the messages of the route go: see `logsOf`. */
   readonly logPrefix?: string;
@@ -46,7 +49,12 @@ export function routeArguments(route: Route, use: RouteUse): readonly string[] {
     // The first hop gives up before the outer ssh does, so that the error names it.
     const way = index === 0 ? connectWithin(Math.max(1, use.connectSeconds - 1)) : options({ ProxyCommand: proxy });
     const hopLog = hopLogs[index];
-    const own = [...way, ...(hopLog === undefined ? [] : ['-E', hopLog]), ...hopOptions(hop, use.target)];
+    const own = [
+      ...way,
+      ...(hopLog === undefined ? [] : ['-E', hopLog]),
+      ...use.keys.ofJump(hop.login.name, hop.knownFiles),
+      ...hopOptions(hop, use.target),
+    ];
     proxy = ['ssh', ...own.map(withoutTokens), '-W', '[%h]:%p', ...hop.destination].map(quoted).join(' ');
   }
   // The user's login shell reads this line, and not every shell knows `2>>`.

@@ -2,7 +2,7 @@ import type { HostTarget } from './host.ts';
 import type { Hop, Route } from './route.ts';
 import { RouteTrials } from './route-trials.ts';
 import { loginArguments } from './ssh-arguments.ts';
-import { mayNameProxy, sshConfiguration, type SshConfiguration } from './ssh-configuration.ts';
+import { knownFilesOf, mayNameProxy, sshConfiguration, type SshConfiguration } from './ssh-configuration.ts';
 
 const HOP = /^(?:ssh:\/\/)?(?:(?<user>.+)@)?(?:\[(?<bracketed>[^\]]+)\]|(?<plain>[^:]+))(?::(?<port>\d+))?$/;
 
@@ -65,14 +65,21 @@ export class Routes {
     ];
     const configuration = await sshConfiguration(destination);
     const login = {
-      name: written,
+      name: written.slice(written.lastIndexOf('@') + 1),
       address: host,
       user: configuration('user')[0] ?? user ?? '',
       ...(port !== undefined && { port: Number(port) }),
       ...(before.length > 0 && { jump: before.join(',') }),
     };
     const hasProgram = valueOf(configuration, 'proxycommand') !== undefined;
-    return { written, destination, login, identityFiles: configuration('identityfile'), hasProgram };
+    return {
+      written,
+      destination,
+      login,
+      identityFiles: configuration('identityfile'),
+      knownFiles: knownFilesOf(configuration),
+      hasProgram,
+    };
   }
 }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 /** The path of a socket may have about 104 bytes. ssh appends about 20 while it creates the socket. */
 const MAX_BASE_LENGTH = 50;
 const NAME = /^kw-(\d+)-[A-Za-z0-9]{6}$/;
-const OWN_FILE = /^\d+(\.\d+)?\.log$/;
+const OWN_FILE = /^\d+(\.\d+)?\.(log|keys)$/;
 
 /**
  * A directory for the control sockets of this process. Its mode is 0700, because anybody who can open a socket is

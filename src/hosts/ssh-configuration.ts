@@ -23,6 +23,12 @@ export async function sshConfiguration(args: readonly string[]): Promise<SshConf
   return (option) => valuesIn(printed, option);
 }
 
+export function knownFilesOf(configuration: SshConfiguration): readonly string[] {
+  // ssh prints the paths in one line, without quotes.
+  const paths = configuration('userknownhostsfile').flatMap((line) => line.split(/ (?=[/~])/));
+  return paths.filter((path) => path !== 'none');
+}
+
 /** The user with whom `ssh HOST` would log in. */
 export function configuredUser(host: string): string {
   const answer = spawnSync('ssh', ['-G', '-T', '--', host], {

@@ -37,9 +37,11 @@ const FAILURES: readonly Failure[] = [
     hint: (target) =>
       target.knownHostsFile === undefined
         ? `log in once and check the key that ssh shows: ${manualCommand(target)}. ` +
-          'Or name a file with the key in knownHostsFile'
+          'Or name a file with the key in knownHostsFile. For a new machine, you can pass --accept-host-keys to apply'
         : `add the host key to ${target.knownHostsFile}`,
-    jumpHint: (jump) => `log in once and check the key that ssh shows: ${manualCommand(jump)}`,
+    jumpHint: (jump) =>
+      `log in once and check the key that ssh shows: ${manualCommand(jump)}. ` +
+      'Or set it in spec.ssh.jumpHostKeys, or pass --accept-host-keys to apply',
   },
   {
     pattern: EXPIRED_PASSWORD,
@@ -127,7 +129,24 @@ function throughJump({ jump }: HostTarget): string {
 
 const DETAIL_LINES = 10;
 
-export function causeOf(stderr: string): Failure | undefined {
+const NOT_AS_PINNED: Failure = {
+  pattern: /Host key verification failed/,
+  words: 'has another host key than the pinned one: it was installed again, or someone intercepts the connection',
+  passing: false,
+  hint: ({ name }) =>
+    'if it was installed again, set its new key as ssh.hostKey of the node. ' +
+    `For a node without hostKey, you can also run kubewright apply --accept-host-keys --allow reinstalled=${name}`,
+  jumpHint: ({ name }) => `if it was installed again, set its new key for ${name} in spec.ssh.jumpHostKeys`,
+};
+
+/** For a pinned key, only the fingerprint. The other lines of ssh advise to edit a temporary file. */
+export function detailsOf(stderr: string): readonly string[] {
+  const shown = /^Offending .* in .*\d\.keys:/m.test(stderr) ? /SHA256:[\w+/]+/.exec(stderr)?.[0] : undefined;
+  return shown === undefined ? lastLines(stderr) : [`it shows the key ${shown}`];
+}
+
+export function causeOf(stderr: string, pinnedKey?: string): Failure | undefined {
+  if (pinnedKey !== undefined && NOT_AS_PINNED.pattern.test(stderr)) return NOT_AS_PINNED;
   return FAILURES.find(({ pattern }) => pattern.test(stderr));
 }
 
@@ -136,7 +155,7 @@ export function causeOf(stderr: string): Failure | undefined {
  * `retry: 'safe'` if another try may succeed without changes.
  */
 export function sshFailure(target: HostTarget, stderr: string): AppError {
-  const failure = causeOf(stderr);
+  const failure = causeOf(stderr, target.hostKey);
   const words = failure?.words ?? 'closed the connection';
   return new AppError(
     'host-unreachable',
@@ -144,7 +163,7 @@ export function sshFailure(target: HostTarget, stderr: string): AppError {
     {
       hint: (failure?.hint ?? byHand)(target),
       retry: (failure?.passing ?? true) ? 'safe' : 'never',
-      details: lastLines(stderr),
+      details: detailsOf(stderr),
     },
   );
 }

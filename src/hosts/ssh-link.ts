@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import type { HostTarget } from './host.ts';
+import { HostKeys } from './host-keys.ts';
 import { IdleSessions } from './idle-sessions.ts';
 import type { Patience } from './patience.ts';
 import { routeArguments, type Route } from './route.ts';
@@ -43,6 +44,7 @@ export interface LinkSettings {
  */
 export class SshLink {
   readonly target: HostTarget;
+  readonly keys: HostKeys;
   readonly meter = new TrafficMeter();
   readonly #settings: LinkSettings;
   readonly #sessions = pLimit(MAX_SESSIONS);
@@ -63,6 +65,7 @@ export class SshLink {
   constructor(target: HostTarget, settings: LinkSettings) {
     this.target = target;
     this.#settings = settings;
+    this.keys = new HostKeys(target, settings.socketPath);
     this.#idle = new IdleSessions(settings.patience.idleMs);
   }
 
@@ -155,12 +158,15 @@ export class SshLink {
 
   #startSession(): SshSession {
     const { socketPath, sshArguments, connectSeconds, sudoPassword } = this.#settings;
-    const way = this.#route === undefined ? [] : routeArguments(this.#route, { target: this.target, connectSeconds });
+    const way =
+      this.#route === undefined
+        ? []
+        : routeArguments(this.#route, { target: this.target, keys: this.keys, connectSeconds });
     const child = spawnSsh(
       sessionArguments(
         this.target,
         socketPath,
-        [...connectWithin(connectSeconds), ...way, ...sshArguments],
+        [...connectWithin(connectSeconds), ...way, ...this.keys.ofHost(), ...sshArguments],
         remoteCommand(this.target, sudoPassword !== undefined),
       ),
     );
@@ -196,7 +202,11 @@ export class SshLink {
 
   async #startMaster(): Promise<void> {
     if (this.#closed) throw new AppError('interrupted', `the connection to ${this.target.name} was closed`);
-    this.#login = new SshLogin(this.target, { ...this.#settings, loginMs: this.#settings.patience.loginMs });
+    this.#login = new SshLogin(this.target, {
+      ...this.#settings,
+      keys: this.keys,
+      loginMs: this.#settings.patience.loginMs,
+    });
     this.#route = await this.#login.complete().finally(() => (this.#login = undefined));
   }
 }

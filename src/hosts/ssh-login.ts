@@ -2,6 +2,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
 import { allowMissing } from '../util/allow-missing.ts';
 import type { HostTarget } from './host.ts';
+import type { HostKeys } from './host-keys.ts';
 import { hungError } from './patience.ts';
 import { logsOf, routeArguments, type Route } from './route.ts';
 import { routeFailure, type RouteFailure } from './route-failure.ts';
@@ -26,6 +27,7 @@ const PROCESS_MS = 1500;
 export interface LoginSettings {
   readonly socketPath: string;
   readonly sshArguments: readonly string[];
+  readonly keys: HostKeys;
   readonly routes: Routes;
   readonly connectSeconds: number;
   /** Ends a login that hangs. ssh's own `ConnectTimeout` covers only the time until sshd's greeting. */
@@ -58,7 +60,8 @@ export class SshLogin {
 
   /** Resolves when the connection is open, with its route if that is known. Throws `host-unreachable`. */
   async complete(): Promise<Route | undefined> {
-    const { routes, connectSeconds } = this.#settings;
+    const { routes, connectSeconds, keys, sshArguments } = this.#settings;
+    await keys.findKnownFiles(sshArguments);
     const expected = routes.isLikely(this.#target) ? await routes.find(this.#target) : undefined;
     const route = expected ?? (await this.#tryDirectly(connectSeconds, MAX_TRIES));
     if (route === undefined) return undefined;
@@ -93,21 +96,26 @@ export class SshLogin {
   }
 
   async #tryThrough(route: Route, triesLeft: number): Promise<RouteFailure | undefined> {
-    const { socketPath: logPrefix } = this.#settings;
+    const { socketPath: logPrefix, keys } = this.#settings;
     // Behind a jump host, a slow machine looks like one that is off. It gets more time only if the user asks for that.
     const connectSeconds = route.hasProgram || timeoutFactor() > 1 ? this.#longSeconds : this.#settings.connectSeconds;
-    const way = routeArguments(route, { target: this.#target, connectSeconds, logPrefix });
+    const way = routeArguments(route, { target: this.#target, keys, connectSeconds, logPrefix });
     const { exitCode, stderr } = await this.#start(connectSeconds, way);
     const logs = await Promise.all(logsOf(route, logPrefix).map(takeLog));
     if (exitCode === 0) return undefined;
-    const failure = routeFailure(route, logs, stderr);
+    const failure = routeFailure(route, this.#target, logs, stderr);
     if (failure === undefined && triesLeft > 1 && isDropped(stderr)) return this.#tryThrough(route, triesLeft - 1);
     return failure ?? { errorFor: (target) => sshFailure(target, stderr) };
   }
 
   async #start(seconds: number, way: readonly string[]): Promise<SshEnd> {
-    const { socketPath, sshArguments, loginMs } = this.#settings;
-    const args = masterArguments(this.#target, socketPath, [...connectWithin(seconds), ...way, ...sshArguments]);
+    const { socketPath, sshArguments, loginMs, keys } = this.#settings;
+    const args = masterArguments(this.#target, socketPath, [
+      ...connectWithin(seconds),
+      ...way,
+      ...keys.ofHost(),
+      ...sshArguments,
+    ]);
     this.#throwIfEnded();
     const child = (this.#child = spawnSsh(args));
     child.stdin.end();

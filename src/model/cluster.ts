@@ -82,6 +82,8 @@ export interface SshAccess {
   readonly port?: number;
   /** Hosts to jump through, as ssh's `-J` takes them; `none` for none. */
   readonly jump?: string;
+  /** By `host[:port]`. */
+  readonly jumpHostKeys?: Readonly<Record<string, string>>;
   /** Absolute path of a private key. */
   readonly identityFile?: string;
   /** Absolute path of a known_hosts file. */
@@ -94,6 +96,21 @@ export interface NodeSshAccess extends SshAccess {
    * It is an address, a name, or a `Host` of the user's ssh configuration.
    */
   readonly host?: string;
+  readonly hostKey?: string;
+}
+
+/** The host key of a machine, and the way to it. Its removal needs both when the file no longer has the node. */
+export interface PinnedMachine {
+  readonly name: string;
+  readonly address: string;
+  readonly host?: string | undefined;
+  readonly port?: number | undefined;
+  readonly key: string;
+}
+
+export interface PinnedKeys {
+  readonly nodes: readonly PinnedMachine[];
+  readonly jumps: Readonly<Record<string, string>>;
 }
 
 /** Pod Security Standards that API servers can enforce in every namespace. */
@@ -234,6 +251,8 @@ export interface Cluster {
   readonly ssh: SshAccess;
   /** For every node in the file. Only the workstation uses it, never a planner. */
   readonly sshOf: ReadonlyMap<NodeName, NodeSshAccess>;
+  /** Host keys from the lock. Those in the cluster file have precedence. */
+  readonly pinnedKeys?: PinnedKeys;
   /** By registry name. Only the workstation uses the values, never a planner. */
   readonly logins: ReadonlyMap<string, RegistryLogin>;
   /** Set if control planes upload snapshots. Like `logins`, only for the workstation. */

@@ -8,11 +8,15 @@ import { workloadKeys } from './rollout-schema.ts';
 import { ipv6AddressSchema } from './ipv6-schema.ts';
 import { containerdSchema, osSchema } from './system-schema.ts';
 import { form, component, configuration, kubeletDataDir } from './value-schemas.ts';
+import { parseHostKey } from '../util/host-key.ts';
 
 const user = form('ssh-user-invalid', isSshUser);
 const identityFile = form('ssh-path-invalid', isUsablePath).optional();
 
 const port = z.int().min(1, { error: 'port-invalid' }).max(LAST_PORT, { error: 'port-invalid' }).optional();
+const hostKey = form('ssh-host-key-invalid', (text) => parseHostKey(text) !== undefined).overwrite(
+  (text) => parseHostKey(text) ?? text,
+);
 const jump = form('ssh-jump-invalid', isJump).optional();
 
 /** Connection settings that several machines may share. */
@@ -43,6 +47,10 @@ export const ssh = z.strictObject({
     'jump hosts for every node, like -J of ssh: [user@]host[:port], several with commas. ' +
       'Your ssh configuration applies to them, and they are offered identityFile too',
   ),
+  jumpHostKeys: z
+    .record(z.string(), hostKey)
+    .optional()
+    .describe('public host keys of jump hosts, by host[:port] as in jump. Only these keys then count for them'),
   identityFile: identityFile.describe('private key. By default, your ssh configuration applies'),
   knownHostsFile: form('ssh-path-invalid', isUsablePath)
     .optional()
@@ -107,6 +115,9 @@ export const node = z.strictObject({
       host: form('ssh-host-invalid', isSshHost)
         .optional()
         .describe('address for SSH, if it differs from the address that other nodes use'),
+      hostKey: hostKey
+        .optional()
+        .describe('public host key of the machine, like ssh-ed25519 AAAA... Only this key then counts'),
       ...sharedReach,
     })
     .optional()

@@ -7,6 +7,7 @@ import { componentCases } from './testing/component-problem-cases.ts';
 import { flags, kubelet, kubeProxy, nodeKubelet, spec, network, dns, nodes } from './testing/problem-texts.ts';
 
 const BYTES_ABOVE_A_MEBIBYTE = 1024 * 1024 + 1;
+const HOST_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`;
 const NESTED = 65;
 
 const registry = (text: string, name = 'r.example.com'): string =>
@@ -311,6 +312,12 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     nodes(controlPlane(1, 'ssh: { host: ¦root@cp-1.example.com }')),
     nodes(controlPlane(1, 'ssh: { host: ¦-oProxyCommand=x }')),
   ],
+  'ssh-host-key-invalid': [
+    'SHA256:abc',
+    'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAA',
+    HOST_KEY.replace('ed25519', 'rsa'),
+  ].map((key) => nodes(controlPlane(1, `ssh: { hostKey: ¦"${key}" }`))),
+  'ssh-jump-unused': [spec(`ssh: { jump: ops@gate, jumpHostKeys: { ¦ops@gate: ${HOST_KEY} } }`)],
   'ssh-jump-invalid': [
     clusterText({ spec: 'ssh: { jump: ¦"bastion -v" }' }),
     nodes(controlPlane(1, 'ssh: { jump: ¦"bastion -v" }')),

@@ -222,6 +222,16 @@ export const problemCodes = {
     'kubewright passes it to ssh unchanged',
     'a name or an address, without user and port',
   ),
+  'ssh-host-key-invalid': form(
+    'is not a public host key',
+    'ssh compares the whole key, so a fingerprint is not enough',
+    'the line in /etc/ssh/ssh_host_ed25519_key.pub of the machine',
+  ),
+  'ssh-jump-unused': error(
+    'a host key is for no jump host of the file',
+    'it would protect nothing',
+    'write host[:port] exactly as in ssh.jump, without the user',
+  ),
   'ssh-jump-invalid': form(
     'is not a jump host',
     'kubewright passes each host to ssh',

@@ -275,7 +275,7 @@ function roleOf({ name, role }: NodeEntry): Role {
 
 function resolveNodeSsh(
   { userFromConfig, ...shared }: SshAccess,
-  { user, host, port, jump, identityFile }: NonNullable<NodeEntry['ssh']>,
+  { user, host, hostKey, port, jump, identityFile }: NonNullable<NodeEntry['ssh']>,
   absolute: (path: string) => string,
 ): NodeSshAccess {
   return {
@@ -283,6 +283,7 @@ function resolveNodeSsh(
     ...(user === undefined && userFromConfig === true && { userFromConfig }),
     ...(user !== undefined && { user }),
     ...(host !== undefined && { host }),
+    ...(hostKey !== undefined && { hostKey }),
     ...(port !== undefined && { port }),
     ...(jump !== undefined && { jump }),
     ...(identityFile !== undefined && { identityFile: absolute(identityFile) }),
@@ -295,6 +296,7 @@ function resolveSsh(ssh: ClusterFile['spec']['ssh'], absolute: (path: string) =>
     ...(ssh.userFromConfig === true && { userFromConfig: true }),
     ...(ssh.port !== undefined && { port: ssh.port }),
     ...(ssh.jump !== undefined && { jump: ssh.jump }),
+    ...(ssh.jumpHostKeys !== undefined && { jumpHostKeys: ssh.jumpHostKeys }),
     ...(ssh.identityFile !== undefined && { identityFile: absolute(ssh.identityFile) }),
     ...(ssh.knownHostsFile !== undefined && { knownHostsFile: absolute(ssh.knownHostsFile) }),
   };

@@ -6,7 +6,8 @@ import { clusterArtifacts, type Artifact } from '../../artifacts/artifact.ts';
 import { presumedRelease, release } from '../../catalogue/catalogue.ts';
 import { artifactLockSchema } from '../../contract/artifact-lock.ts';
 import { sha256 } from '../../util/sha256.ts';
-import { lockOf, lookForLock, readLock, refuseDifferences, underLock, writeLock } from './artifact-lock.ts';
+import { lockOf, readLock, refuseDifferences, underLock, writeLock } from './artifact-lock.ts';
+import { lookForLock } from '../files/lock-file.ts';
 import { sourceAtHand, type ArtifactSource } from '../releases/artifact-source.ts';
 
 let root = '';

@@ -1,28 +1,15 @@
-import { stat } from 'node:fs/promises';
-import { dirname, extname, join, basename } from 'node:path';
 import { anyClusterArtifacts, chartArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { findRelease } from '../../catalogue/catalogue.ts';
-import { artifactLockJson, artifactLockSchema, type ArtifactLockJson } from '../../contract/artifact-lock.ts';
+import { artifactLockJson, type ArtifactLockJson } from '../../contract/artifact-lock.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
-import { allowMissing } from '../../util/allow-missing.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource, ObtainedArtifacts } from '../releases/artifact-source.ts';
 import { joinParts, lockDifferences, type ArtifactAtHand } from './lock-differences.ts';
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';
-import { INPUT_LIMITS } from '../../util/input-limits.ts';
-import { lineFinder } from '../../util/line-finder.ts';
-import { readBoundedFile } from '../files/read-bounded-file.ts';
+import { lookForLock, type LockFile } from '../files/lock-file.ts';
 
-/** The lock file of a cluster file. */
-export interface LockFile {
-  readonly path: string;
-  /** Undefined if there is none yet. */
-  readonly lock: ArtifactLockJson | undefined;
-}
-
-const EXTENSION = '.lock';
 const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts];
 
 /**
@@ -37,37 +24,6 @@ export async function readLock(clusterFile: string): Promise<LockFile | undefine
       'restore it from version control, or accept the current programs and images: ' +
       `kubewright artifacts lock --update -f ${quote(clusterFile)}`,
   });
-}
-
-/** Like `readLock`, for callers that replace the lock. A damaged lock counts as none. */
-export async function lookForLock(clusterFile: string): Promise<(LockFile & { readonly damage?: string }) | undefined> {
-  if (!(await stat(clusterFile).catch(allowMissing))?.isFile()) return undefined;
-  const path = join(
-    dirname(clusterFile),
-    `${basename(clusterFile, extname(clusterFile) === EXTENSION ? '' : extname(clusterFile))}${EXTENSION}`,
-  );
-  const limits = { limitBytes: INPUT_LIMITS.lock, signal: new AbortController().signal };
-  const read = await readBoundedFile(path, limits).catch(allowMissing);
-  if (read === undefined) return { path, lock: undefined };
-  const parsed = 'text' in read ? parseLock(read.text) : `is not a lock file: ${read.refused}`;
-  return typeof parsed === 'string' ? { path, lock: undefined, damage: parsed } : { path, lock: parsed };
-}
-
-/** The lock, or words about its damage that follow the name of the file. */
-function parseLock(text: string): ArtifactLockJson | string {
-  if (text.trim() === '') return 'is empty';
-  const lineAt = lineFinder(text);
-  const conflict = text.search(/^(<{7}|={7}|>{7})/m);
-  if (conflict !== -1) return `contains a merge conflict at line ${lineAt(conflict)}`;
-  try {
-    const { data, error } = artifactLockSchema.safeParse(JSON.parse(text));
-    const field = error?.issues[0]?.path.join('.') ?? '';
-    return data ?? `is not a lock file of this version of kubewright${field && `: ${field} is missing or wrong`}`;
-  } catch (cause) {
-    if (!(cause instanceof SyntaxError)) throw cause;
-    const offset = /at position (\d+)/.exec(cause.message)?.[1];
-    return offset === undefined ? 'is not JSON' : `is not JSON at line ${lineAt(Number(offset))}`;
-  }
 }
 
 /** Reports differences from the lock, or throws. */

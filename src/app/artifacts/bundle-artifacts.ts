@@ -16,7 +16,7 @@ import { megabytes } from '../../util/megabytes.ts';
 import { bundleAddons } from '../../addons/run/pin-addons.ts';
 import { LocalTools } from '../../addons/run/local-tools.ts';
 import { workstationPrograms } from '../../addons/run/workstation-programs.ts';
-import { lookForLock } from './artifact-lock.ts';
+import { lookForLock } from '../files/lock-file.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import { settleMaker, type ArtifactContext } from './artifacts.ts';
 import { readClusterFile, type LoadedCluster } from '../files/cluster-file.ts';

@@ -144,7 +144,7 @@ function whyOther(isSameSource: boolean, isSameRecipe: boolean | undefined): str
 
 /**
  * The next lock with these pins of add-ons. `next` is undefined if its artifacts stay as they are, and so is the result
- * if nothing changes.
+ * if nothing changes. Host keys stay.
  */
 export function withAddonPins(
   before: ArtifactLockJson | undefined,
@@ -156,5 +156,9 @@ export function withAddonPins(
   if (base === undefined || (next === undefined && canonicalJson(base.addons ?? []) === canonicalJson(sorted)))
     return undefined;
   const { addons: _old, ...rest } = base;
-  return { ...rest, ...(sorted.length > 0 && { addons: sorted }) };
+  return {
+    ...rest,
+    ...(sorted.length > 0 && { addons: sorted }),
+    ...(before?.hostKeys !== undefined && { hostKeys: before.hostKeys }),
+  };
 }

@@ -9,6 +9,7 @@ import type { Operation } from '../flow/operation.ts';
 import { concernedFleet } from '../look/concerned-fleet.ts';
 import { partListsOf } from '../look/part-lists-of.ts';
 import { refuseUnreviewed } from '../refusals/refuse-unreviewed.ts';
+import { HostKeyPins } from './host-key-pins.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { verifyApplied } from './verify-applied.ts';
 
@@ -46,6 +47,11 @@ export function deployOperation(
   const { edited: _written, ...saved } = loaded;
   const planNext = async (reached: string): Promise<PlannedCluster> =>
     (await planner())(saved, { ...context, dead: undefined, changed: undefined, reached });
+  const pins = HostKeyPins.of(loaded, {
+    fleet,
+    onProgress,
+    writeLock: async (path, lock) => (await verbs.lock()).writeLock(path, lock),
+  });
   return {
     command: 'apply',
     plan: async () => {
@@ -56,12 +62,17 @@ export function deployOperation(
         ),
       );
       const planned = await (await planner())(loaded, context);
+      pins?.review(planned.snapshot);
       if (reviewed !== undefined) refuseUnreviewed(planned.json, reviewed);
       return planned;
     },
     beforeRun: async (planned) => {
-      if (planned.loaded.edited !== undefined) await (await verbs.editedFile()).saveEditedFile(planned.loaded);
       if (planned.newLock !== undefined) await keepNewLock(planned.newLock, verbs, onProgress);
+      await pins?.beforeRun();
+      if (planned.loaded.edited !== undefined) await (await verbs.editedFile()).saveEditedFile(planned.loaded);
+    },
+    afterRun: async ({ refused, json }) => {
+      if (refused.length === 0 && json.stages === undefined && until === undefined) await pins?.afterRun();
     },
     verify: (planned) => {
       if (!verify || planned.json.steps.length === 0 || awaitsNetworkPlugin(planned)) return undefined;

@@ -12,7 +12,7 @@ import { evidenceScript, parseEvidence } from '../../facts/diagnosis/evidence-sc
 import { toHostId } from '../../plan/plan.ts';
 import { count } from '../../util/count.ts';
 import { withVisibleCharacters } from '../../util/hidden-characters.ts';
-import { lookForLock } from '../artifacts/artifact-lock.ts';
+import { lookForLock } from '../files/lock-file.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { notWritten } from '../files/not-written.ts';
 import { writeWhole } from '../files/write-whole.ts';

@@ -14,6 +14,7 @@ import { loadCluster, type LoadOptions } from '../../spec/load-cluster.ts';
 import { clusterFileError, formatProblems, type Problem } from '../../spec/problem.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { withConfiguredUsers } from './configured-users.ts';
+import { withPinnedKeys } from './lock-file.ts';
 import { listNotEdited, nodeListReader, withInlinedNodes } from './node-list.ts';
 import { whyMissing } from './operator-secrets.ts';
 import { whyUnreadable } from './readable-files.ts';
@@ -89,7 +90,7 @@ export async function readClusterFile(
   });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   withholdSecretVariables(result.cluster);
-  const cluster = isDialled ? withConfiguredUsers(result.cluster) : result.cluster;
+  const cluster = isDialled ? await withPinnedKeys(withConfiguredUsers(result.cluster), path) : result.cluster;
   const minor = minorOf(cluster.wide.kubernetesVersion);
   if (minor === undefined)
     throw new AppError(

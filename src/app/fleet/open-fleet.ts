@@ -5,7 +5,7 @@ import { SudoTrials } from '../../hosts/sudo-trials.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { Fleet, Reach } from './fleet.ts';
-import { formerTarget, sshTargets } from './ssh-targets.ts';
+import { formerTarget, sshTargets, type Accepting } from './ssh-targets.ts';
 
 /** The machines of a cluster, reachable until disposed. */
 export interface OpenFleet extends AsyncDisposable {
@@ -31,12 +31,13 @@ export interface FleetAccess {
   readonly sudoTrials?: SudoTrials | undefined;
   /** The cluster before this command edited its file. */
   readonly unedited?: Cluster | undefined;
+  readonly accepting?: Accepting | undefined;
 }
 
 /** Prepares SSH access to every node. Each connection opens when it is first needed. */
 export function openFleet(
   cluster: Cluster,
-  { signal, onlyLooks, sudoPassword, sudoTrials = new SudoTrials(), unedited = cluster }: FleetAccess,
+  { signal, onlyLooks, sudoPassword, sudoTrials = new SudoTrials(), unedited = cluster, accepting }: FleetAccess,
 ): OpenFleet {
   const opened: AsyncDisposable[] = [];
   const routes = new Routes();
@@ -51,17 +52,18 @@ export function openFleet(
     opened.push(hosts);
     return new Map([...hosts.hosts].map(([name, host]) => [toHostId(name), host]));
   };
+  const before = { ...unedited, ...(cluster.pinnedKeys !== undefined && { pinnedKeys: cluster.pinnedKeys }) };
   // `ui` and `status --watch` ask for the same machines every few seconds.
   const reached = new Map<string, Fleet>();
   const reach: Reach = (machines) => {
-    const targets = machines.map((machine) => formerTarget(machine, unedited));
+    const targets = machines.map((machine) => formerTarget(machine, before));
     const key = JSON.stringify(targets);
     const fleet = reached.get(key) ?? open(targets);
     reached.set(key, fleet);
     return fleet;
   };
   return {
-    fleet: open(sshTargets(cluster)),
+    fleet: open(sshTargets(cluster, accepting)),
     reach,
     sudoTrials,
     [Symbol.asyncDispose]: async () => {

@@ -14,6 +14,8 @@ export interface Operation<P extends RunnablePlan> {
   readonly plan: () => Promise<P>;
   /** Writes files on the workstation, after the user has agreed and before the first step. */
   readonly beforeRun?: (planned: P) => Promise<void>;
+  /** Writes files on the workstation after all steps have succeeded. */
+  readonly afterRun?: (planned: P) => Promise<void>;
   /** The checks after a run that changed something. Undefined if there are none. */
   readonly verify?: (planned: P) => Verify | undefined;
   /** Plans again after an upgrade has reached a version on its way. Without it, the operation ends after one plan. */

@@ -47,6 +47,7 @@ export async function runOperation<P extends RunnablePlan>(
       verify: operation.verify?.(planned),
       watch: () => requester.watch(planned),
     });
+    if (outcome.result === 'succeeded') await operation.afterRun?.(planned);
 
     const [version = '', next] = planned.json.stages ?? [];
     if (next === undefined || planNext === undefined || outcome.exitCode !== exitCodes.ok || outcome.stepsRun === 0)

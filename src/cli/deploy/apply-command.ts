@@ -14,6 +14,7 @@ import type { ApplyFlags } from './apply.ts';
 import { allowFlag, yesAliases, yesFlag } from '../flags/consent-flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 import { applyAllows } from '../../app/consents/allow.ts';
+import { hostKeysFlag } from '../flags/host-keys-flag.ts';
 
 export const applyCommand = buildCommand<ApplyFlags, []>({
   loader: async () => (await import('./apply.ts')).apply,
@@ -22,6 +23,7 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       ...fileFlag,
       ...sourceFlag,
       ...sudoFlags,
+      ...hostKeysFlag,
       ...commonFlags,
       check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only check the machines' },
       ...allowFlag(applyAllows),

@@ -13,6 +13,7 @@ import { consentWords } from '../flags/allow-words.ts';
 import { sudoWords } from '../flags/sudo-flags.ts';
 import type { Wording } from '../run/carry-out.ts';
 import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
+import { hostKeysWords } from '../flags/host-keys-flag.ts';
 
 interface Flags extends DeployFlags {
   readonly plan?: string;
@@ -28,7 +29,7 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
   const { source, plan, allow = [], dead, until } = flags;
   return {
     again:
-      `kubewright apply${optionWords(flags)}${sourceFlagWords(source)}${consentWords(allow)}` +
+      `kubewright apply${optionWords(flags)}${sourceFlagWords(source)}${hostKeysWords(flags)}${consentWords(allow)}` +
       `${plan === undefined ? '' : ` --plan ${quote(plan)}`}${deadWords(dead)}${untilWords(until)}`,
     preview:
       ({ loaded, refused }) =>

@@ -7,6 +7,7 @@ import { withFleet } from '../run/with-fleet.ts';
 import { answer, say } from '../terminal.ts';
 import { applyWording } from './apply-wording.ts';
 import { withDeployment, type DeployFlags, type DeployWish } from './with-deployment.ts';
+import { acceptingOf } from '../flags/host-keys-flag.ts';
 
 export interface ApplyFlags extends CommonFlags, DeployFlags, Omit<RunFlags, 'dryRun'> {
   readonly check?: boolean;
@@ -46,7 +47,14 @@ async function check(context: CliContext, { file, source, allow = [], ...flags }
   refuseTakeOver(flags, '--check');
   await withFleet(
     context,
-    { file, sudo: flags, onlyLooks: true, judgesFile: true, secrets: true },
+    {
+      file,
+      sudo: flags,
+      accepting: acceptingOf({ ...flags, allow }),
+      onlyLooks: true,
+      judgesFile: true,
+      secrets: true,
+    },
     async ({ loaded, fleet }) => {
       const { checkCluster } = await verbs.check();
       const onProgress = (line: string): void => say(terminal, line);

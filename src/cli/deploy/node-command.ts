@@ -10,11 +10,13 @@ import { nodeParameter } from '../flags/node-parameter.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
 import { applyAllows } from '../../app/consents/allow.ts';
+import { hostKeysFlag } from '../flags/host-keys-flag.ts';
 
 const applyFlags = {
   ...fileFlag,
   ...sourceFlag,
   ...sudoFlags,
+  ...hostKeysFlag,
   ...commonFlags,
   ...allowFlag(applyAllows),
   ...takeOverFlag,

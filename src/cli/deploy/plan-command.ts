@@ -3,6 +3,7 @@ import { describeCommand } from '../help/describe.ts';
 import { commonFlags, deadFlag, fileAliases, fileFlag, sourceFlag, untilFlag } from '../flags/flags.ts';
 import type { PlanFlags } from './plan.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
+import { hostKeysFlag } from '../flags/host-keys-flag.ts';
 
 export const planCommand = buildCommand<PlanFlags, []>({
   loader: async () => (await import('./plan.ts')).plan,
@@ -11,6 +12,7 @@ export const planCommand = buildCommand<PlanFlags, []>({
       ...fileFlag,
       ...sourceFlag,
       ...sudoFlags,
+      ...hostKeysFlag,
       ...deadFlag,
       ...untilFlag,
       ...commonFlags,

@@ -4,6 +4,7 @@ import { deadWords, fileWords, sourceFlagWords, untilWords } from '../flags/flag
 import { sudoWords } from '../flags/sudo-flags.ts';
 import { refusedLines } from '../run/skipped-steps.ts';
 import { ownValuesOf, summaryViewOf, type DeployFlags } from './with-deployment.ts';
+import { hostKeysWords } from '../flags/host-keys-flag.ts';
 
 /** A plan for the page. */
 export function planReportOf(planned: PlannedCluster, flags: DeployFlags): PlanReport {
@@ -23,6 +24,9 @@ export function applyWords({ consentsNeeded }: PlannedCluster, flags: DeployFlag
 }
 
 /** The flags that `plan` and `apply` share, as part of a command line. */
-export function deployWords({ file, source, dead, until, ...sudo }: DeployFlags): string {
-  return `${fileWords(file)}${sourceFlagWords(source)}${sudoWords(sudo)}${deadWords(dead)}${untilWords(until)}`;
+export function deployWords({ file, source, dead, until, ...login }: DeployFlags): string {
+  return (
+    `${fileWords(file)}${sourceFlagWords(source)}${sudoWords(login)}` +
+    `${hostKeysWords(login)}${deadWords(dead)}${untilWords(until)}`
+  );
 }

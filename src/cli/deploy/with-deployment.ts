@@ -8,8 +8,9 @@ import type { DeadFlag, FileFlag, SourceFlag, UntilFlag } from '../flags/flags.t
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import type { Job } from '../run/carry-out.ts';
 import { settleContextOf, withFleet } from '../run/with-fleet.ts';
+import { acceptingOf, type HostKeysFlag } from '../flags/host-keys-flag.ts';
 
-export interface DeployFlags extends DeadFlag, FileFlag, SourceFlag, SudoFlags, UntilFlag {}
+export interface DeployFlags extends DeadFlag, FileFlag, HostKeysFlag, SourceFlag, SudoFlags, UntilFlag {}
 
 export interface DeployWish
   extends
@@ -21,13 +22,22 @@ export interface DeployWish
 /** Reads the cluster file, and keeps its machines reachable until `use` has ended. */
 export async function withDeployment(
   context: CliContext,
-  { file, source, dead, until, ...sudo }: DeployFlags,
+  { file, source, dead, until, ...login }: DeployFlags,
   { edits, readFile, ...wish }: DeployWish,
   use: (deployment: Omit<Job<PlannedCluster>, 'wording'>) => Promise<unknown>,
 ): Promise<void> {
   await withFleet(
     context,
-    { file, sudo, onlyLooks: wish.purpose.kind === 'preview', secrets: true, judgesFile: true, edits, readFile },
+    {
+      file,
+      sudo: login,
+      accepting: acceptingOf(login),
+      onlyLooks: wish.purpose.kind === 'preview',
+      secrets: true,
+      judgesFile: true,
+      edits,
+      readFile,
+    },
     async ({ loaded, fleet, reach }) => {
       await use({
         fleet,

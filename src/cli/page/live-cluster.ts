@@ -69,7 +69,11 @@ export async function openLiveCluster(
 
 /** Nodes and logins may also come from other files. */
 function isSame(a: LoadedCluster, b: LoadedCluster): boolean {
-  return a.text === b.text && a.desired === b.desired && isDeepStrictEqual(a.cluster.sshOf, b.cluster.sshOf);
+  return (
+    a.text === b.text &&
+    a.desired === b.desired &&
+    isDeepStrictEqual([a.cluster.sshOf, a.cluster.pinnedKeys], [b.cluster.sshOf, b.cluster.pinnedKeys])
+  );
 }
 
 /** Standard input and pipes can be read only once. */

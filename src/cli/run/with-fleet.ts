@@ -1,5 +1,5 @@
 import type { ClusterFileOptions, LoadedCluster } from '../../app/files/cluster-file.ts';
-import type { OpenFleet } from '../../app/fleet/open-fleet.ts';
+import type { FleetAccess, OpenFleet } from '../../app/fleet/open-fleet.ts';
 import type { FileEdit } from '../../app/files/file-edit.ts';
 import type { CliContext } from '../context.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
@@ -15,7 +15,7 @@ export interface LoadedFleet {
 }
 
 /** The parts of a cluster file that a command needs, and how it uses them. */
-export interface FleetRequest extends Pick<ClusterFileOptions, 'readFile'> {
+export interface FleetRequest extends Pick<ClusterFileOptions, 'readFile'>, Pick<FleetAccess, 'accepting'> {
   readonly file: string | undefined;
   /** True if the command changes no machine. A person then waits for the answer. */
   readonly onlyLooks: boolean;
@@ -36,7 +36,7 @@ export interface FleetRequest extends Pick<ClusterFileOptions, 'readFile'> {
  */
 export async function withFleet(
   context: CliContext,
-  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text, readFile }: FleetRequest,
+  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text, readFile, accepting }: FleetRequest,
   use: (loaded: LoadedFleet) => Promise<void>,
 ): Promise<void> {
   const { terminal, verbs, interruption } = context;
@@ -57,7 +57,13 @@ export async function withFleet(
   );
   const { openFleet } = await verbs.openFleet();
   // The first request to stop must not close the connections to running steps.
-  await using open = openFleet(cluster, { signal: interruption.hardSignal, onlyLooks, sudoPassword, unedited });
+  await using open = openFleet(cluster, {
+    signal: interruption.hardSignal,
+    onlyLooks,
+    sudoPassword,
+    unedited,
+    accepting,
+  });
   await use({ loaded, fleet: open.fleet, reach: open.reach });
 }
 

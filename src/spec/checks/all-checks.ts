@@ -24,6 +24,7 @@ import { checkSystem } from './system.ts';
 import { checkKubeletSurprises } from './kubelet-surprises.ts';
 import { checkKubeletValues } from './kubelet-values.ts';
 import { checkFlagValues } from './flag-values.ts';
+import { checkJumpHostKeys } from './jump-host-keys.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -60,4 +61,5 @@ export const allChecks: readonly Check[] = [
   checkSecrets,
   checkAddons,
   checkLoadBalancer,
+  checkJumpHostKeys,
 ];

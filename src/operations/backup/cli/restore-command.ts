@@ -14,6 +14,7 @@ import type { RestoreFlags } from './restore.ts';
 import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import { allowFlag } from '../../../cli/flags/consent-flags.ts';
 import { restoreAllows } from '../allow.ts';
+import { hostKeysFlag } from '../../../cli/flags/host-keys-flag.ts';
 
 export const restoreCommand = buildCommand<RestoreFlags, [string]>({
   loader: async () => (await import('./restore.ts')).restore,
@@ -29,6 +30,7 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
       ...fileFlag,
       ...sourceFlag,
       ...sudoFlags,
+      ...hostKeysFlag,
       ...commonFlags,
       dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
       ...allowFlag(restoreAllows),

@@ -15,7 +15,7 @@ import { toHostId } from '../../../plan/plan.ts';
 import { BACKUP_TIMEOUT_MS, DOWNLOAD_SNAPSHOT } from '../facts/backup-shell.ts';
 import { sha256 } from '../../../util/sha256.ts';
 import { backedUpFiles } from './backed-up-files.ts';
-import { lookForLock } from '../../../app/artifacts/artifact-lock.ts';
+import { lookForLock } from '../../../app/files/lock-file.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
 import { notWritten } from '../../../app/files/not-written.ts';
