@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { link, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { pollUntil } from '../util/poll.ts';
 import { allowMissing } from '../util/allow-missing.ts';
@@ -30,6 +31,13 @@ export interface LockState {
 /** Longer than any complete build on a slow machine. */
 const LOCK_DEADLINE_MS = 4 * 60 * 60 * 1000;
 const RELEASED = 'released';
+/** A holder touches its file this often. The limit leaves room for caches of NFS, and for clocks that differ. */
+const [TOUCH_EVERY_MS, SILENT_LIMIT_MS] = [5000, 120_000];
+
+interface Holder extends ProcessIdentity {
+  /** Earlier versions do not touch their file. */
+  readonly touches?: true;
+}
 
 /**
  * Takes the inter-process lock in `dir`. Returns `undefined` if `isDone` returned true first.
@@ -43,10 +51,7 @@ export async function acquireLock(dir: string, wait: LockWait): Promise<HeldLock
   const attempt = async (): Promise<HeldLock | 'done' | undefined> => {
     if (await wait.isDone()) return 'done';
     const { generation, owner } = await lockState(dir);
-    if (owner === 'free')
-      return (await claim(dir, generation + 1))
-        ? { generation: generation + 1, release: () => release(dir, generation + 1) }
-        : attempt();
+    if (owner === 'free') return (await claim(dir, generation + 1)) ? hold(dir, generation + 1) : attempt();
     if (told !== generation) wait.onWait(owner, join(dir, String(generation)));
     told = generation;
     return undefined;
@@ -67,12 +72,36 @@ export async function lockState(dir: string): Promise<LockState> {
   // A newer holder removed this file between listing and reading.
   if (text === undefined) return lockState(dir);
   if (text === RELEASED) return { generation, owner: 'free' };
-  const owner = JSON.parse(text) as ProcessIdentity;
+  const owner = JSON.parse(text) as Holder;
+  if (await isSilent(owner, join(dir, String(generation)))) return { generation, owner: 'free' };
   return { generation, owner: (await isAlive(owner)) ? owner : 'free' };
 }
 
+/**
+ * A process under another host name cannot be looked up.
+ * A Mac changes its name with the network, and so does each container.
+ */
+async function isSilent({ host, touches }: Holder, file: string): Promise<boolean> {
+  if (touches !== true || host === hostname()) return false;
+  const found = await stat(file).catch(allowMissing);
+  return found !== undefined && Date.now() - found.mtimeMs > SILENT_LIMIT_MS;
+}
+
+function hold(dir: string, generation: number): HeldLock {
+  // If it fails, the next touch tries again.
+  const touch = (): void => void utimes(join(dir, String(generation)), new Date(), new Date()).catch(() => undefined);
+  const timer = setInterval(touch, TOUCH_EVERY_MS).unref();
+  return {
+    generation,
+    release: () => {
+      clearInterval(timer);
+      return release(dir, generation);
+    },
+  };
+}
+
 async function claim(dir: string, generation: number): Promise<boolean> {
-  const draft = await writeDraft(dir, JSON.stringify(await ownIdentity()));
+  const draft = await writeDraft(dir, JSON.stringify({ ...(await ownIdentity()), touches: true } satisfies Holder));
   try {
     await link(draft, join(dir, String(generation)));
   } catch (cause) {
