@@ -1,4 +1,4 @@
-import { error, warning } from './problem-code-entry.ts';
+import { error, notice, warning } from './problem-code-entry.ts';
 
 /** The part of `problemCodes` for flags and fields of components. */
 export const componentProblemCodes = {
@@ -90,6 +90,7 @@ export const componentProblemCodes = {
       'every node would get this value',
     'remove it',
   ),
+  'field-repeated': notice('a field repeats the value that kubewright sets', 'kubewright ignores it', 'remove it'),
   'field-managed': error(
     'a setting that kubewright or kubeadm sets itself',
     'the cluster depends on its value',

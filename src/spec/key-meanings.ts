@@ -168,7 +168,16 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
 
 const ofKubelet = (key: string): KeyMeaning | undefined =>
   /^(extra)?(args|flags)$/.test(key) ? KUBELET_FLAGS : undefined;
-const ofOs = (key: string): KeyMeaning | undefined => (key === 'kernelmodules' ? to('os.modules') : undefined);
+const OS_FILES: KeyMeaning = {
+  to: [],
+  how: 'remove it: kubewright does not write your files to nodes. Use cloud-init, or the image of the machines',
+};
+const INSECURE_REGISTRY: KeyMeaning = {
+  to: [],
+  how: 'for plain HTTP, write mirrors: [http://HOST:PORT]. For a private or self-signed certificate, write it as ca',
+};
+const ofOs = (key: string): KeyMeaning | undefined =>
+  key === 'kernelmodules' ? to('os.modules') : key === 'files' ? OS_FILES : undefined;
 const ofSwitch =
   (meaning: KeyMeaning) =>
   (key: string): KeyMeaning | undefined =>
@@ -209,6 +218,7 @@ const plain = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '
  */
 export function meaningOfKey(key: string, place: string): KeyMeaning | undefined {
   const word = plain(key);
+  if (place.startsWith('spec.registries.') && /^(insecure|skipverify|plainhttp)/.test(word)) return INSECURE_REGISTRY;
   return (
     MEANINGS_AT[place.replace(/^spec\.pools\.[^.]+/, 'spec.pools.NAME')]?.(word) ??
     (Object.hasOwn(MEANINGS, word) ? MEANINGS[word] : undefined)
@@ -221,7 +231,6 @@ const CONTROL_PLANE_WORDS = [
   'controlplane',
   'server',
   'manager',
-  'etcd',
   'single',
   'controller+worker',
 ];
@@ -231,6 +240,13 @@ const OTHER_PLUGINS = ['canal', 'weave', 'antrea', 'kuberouter', 'kubeovn', 'mul
 /** What to write for a value that other tools use with this key. */
 export function meaningOfValue(key: string, value: string): string | undefined {
   const word = plain(value);
+  if (key === 'role' && word === 'etcd')
+    return 'remove this node: kubewright has no separate machines for etcd, and every control plane runs a member';
+  if (key === 'podSecurity' && word === 'restricted')
+    return (
+      'write baseline, and give your namespaces the label pod-security.kubernetes.io/enforce=restricted. ' +
+      'kubewright cannot make restricted the default'
+    );
   if (key === 'role' && CONTROL_PLANE_WORDS.includes(word)) return 'write control-plane';
   if (key === 'role' && WORKER_WORDS.includes(word)) return 'write worker';
   if (key === 'plugin' && OTHER_PLUGINS.includes(word))

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadCluster } from './load-cluster.ts';
 import { clusterText, controlPlane, loadOptions, worker } from './testing/cluster-texts.ts';
+import { digestOfCluster } from '../model/cluster-digest.ts';
 
 type Parts = Parameters<typeof clusterText>[0];
 
@@ -157,3 +158,23 @@ it.each([
   ['defaults: 4', [expect.stringContaining('defaults 4 is not a list of names')]],
   ['defaults: audit-log', [expect.stringContaining('-> write names in brackets')]],
 ])('%s', (spec, problems) => expect(unknownKeysOf(inSpec(spec))).toEqual(problems));
+
+it.each([
+  [node('{ name: e-1, address: 10.0.0.31, role: etcd }'), 'no separate machines for etcd'],
+  [inSpec('os: { files: [] }'), 'cloud-init'],
+  [inSpec('podSecurity: restricted'), 'enforce=restricted'],
+  [inSpec('registries: { r.example.com: { insecure: true } }'), 'mirrors: [http://HOST:PORT]'],
+  [inSpec('controlPlane: { apiServer: { extraArgs: { encryption-provider-config: /a } } }'), 'encrypts the Secrets'],
+])('the hint for %j leads to what its author wants', (parts, words) => {
+  const result = loadCluster(clusterText(parts), 'cluster.yaml', loadOptions);
+  expect(result.ok ? [] : result.problems.map(({ fix }) => fix)).toEqual([expect.stringContaining(words)]);
+});
+
+it("fields with kubewright's own values are valid, and change nothing", () => {
+  const own = 'kubelet: { config: { cgroupDriver: systemd, serverTLSBootstrap: true } }';
+  const [plain, repeated] = [inNode(''), { ...inNode(own), ...inSpec(own) }].map((parts) => {
+    const result = loadCluster(clusterText(parts), 'cluster.yaml', loadOptions);
+    return result.ok ? digestOfCluster(result.cluster) : result.problems;
+  });
+  expect(repeated).toBe(plain);
+});

@@ -40,6 +40,7 @@ import type { DocumentPath } from './document-path.ts';
 import { sourceAt, type LocatedDocument } from './yaml-document.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutGroup, type RolloutCondition } from '../model/rollout.ts';
+import { withoutRepeatedFields } from './repeated-fields.ts';
 
 const ENDPOINT_PORT = 7443;
 
@@ -117,7 +118,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
       const args = componentArgs(controlPlane[key].extraArgs, located, ['spec', 'controlPlane', key, 'extraArgs']);
       return sharedArgs(CONTROL_PLANE_PROGRAMS[key], args).passed;
     }),
-    kubeletConfig: sharedSettings(spec.kubelet.config),
+    kubeletConfig: sharedSettings(withoutRepeatedFields(spec.kubelet.config)),
     kubeProxyConfig: sharedSettings(spec.kubeProxy.config),
     ...resolveSwitches(spec),
     ...(spec.podSecurity !== 'privileged' && { podSecurity: spec.podSecurity }),

@@ -3,6 +3,7 @@ import { canonicalJson, compareStrings } from '../util/canonical-json.ts';
 import { mergeTrees, type Tree } from '../util/merge-trees.ts';
 import { containerdDropIn } from './containerd-toml.ts';
 import type { ClusterFile, NodeEntry, PoolEntry } from './schema.ts';
+import { withoutRepeatedFields } from './repeated-fields.ts';
 
 type Spec = ClusterFile['spec'];
 type Level = Pick<NodeEntry, 'os' | 'containerd'> & {
@@ -57,5 +58,5 @@ const sortedSet = (names: readonly string[]): readonly string[] => [...new Set(n
 
 /** The node's own fields of KubeletConfiguration, over those of its pool. */
 export function ownKubeletConfig(spec: Spec, node: NodeEntry): Tree {
-  return mergeTrees(poolOf(spec, node)?.kubelet?.config ?? {}, node.kubelet?.config ?? {});
+  return withoutRepeatedFields(mergeTrees(poolOf(spec, node)?.kubelet?.config ?? {}, node.kubelet?.config ?? {}));
 }

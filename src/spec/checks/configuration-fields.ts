@@ -2,6 +2,7 @@ import type { FieldType } from '../../model/field-type.ts';
 import { classifyField, withValue } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
+import { repeatedField } from '../repeated-fields.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
 import { inOthers, ofVersion, type Check, type FileCheckContext } from './check.ts';
@@ -60,6 +61,17 @@ function scopeFinding(
   path: DocumentPath,
   { kind, place }: PlacedFields,
 ): SpecFinding | undefined {
+  const repeated = repeatedField(field, value);
+  if (repeated !== undefined) {
+    const message = `${field} has no effect here: kubewright gives new clusters this value itself`;
+    return {
+      code: 'field-repeated',
+      path,
+      at: 'key',
+      message,
+      ...(repeated.fix !== undefined && { fix: repeated.fix }),
+    };
+  }
   const { scope, reason, instead, setFrom, isFixed } = withValue(classifyField(kind, field), value);
   const words = { path, at: 'key', why: reason, ...(instead !== undefined && { fix: instead }) } as const;
   if (scope === 'managed')

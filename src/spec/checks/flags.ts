@@ -14,6 +14,7 @@ import { inOthers, ofVersion, type Check, type FileCheckContext } from './check.
 import { placedArgs, type PlacedArgs } from './placed-settings.ts';
 import { keyOfFlag } from '../../model/control-plane-files.ts';
 import { auditLogFolder } from '../../model/audit-log-folder.ts';
+import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
 
 const FLAG_NAME = /^[a-z][a-z0-9-]*$/;
 // oxlint-disable-next-line no-control-regex -- the pattern must match control characters
@@ -143,6 +144,12 @@ function scopeFinding(
   return undefined;
 }
 
+const ALREADY_ENCRYPTED = {
+  fix:
+    'remove it: kubewright encrypts the Secrets of new clusters itself. ' +
+    'For an older cluster, add encrypted-secrets to spec.defaults',
+};
+
 function valueFindings(
   { name, names, reason, mustHold, fitsAll }: Classification,
   values: readonly string[],
@@ -156,7 +163,15 @@ function valueFindings(
     names === 'file' &&
     values.some((value) => value !== STANDARD_OUTPUT && !(isLog && auditLogFolder(value) !== undefined));
   const files: readonly SpecFinding[] = isFile
-    ? [{ code: 'flag-names-file', path, message: `--${name} names ${reason}`, ...(isLog && IN_OWN_FOLDER) }]
+    ? [
+        {
+          code: 'flag-names-file',
+          path,
+          message: `--${name} names ${reason}`,
+          ...(isLog && IN_OWN_FOLDER),
+          ...(name === ENCRYPTION_FLAG && ALREADY_ENCRYPTED),
+        },
+      ]
     : [];
   const lacks =
     mustHold !== undefined && !values.some((value) => value.split(',').includes(mustHold) || fitsAll?.(value) === true);

@@ -133,6 +133,7 @@ export const componentCases = {
     kubeProxy('¦metricsBindAddress: "10.0.0.99:10249"'),
     kubeProxy('¦nodePortAddresses: [10.0.0.0/24, 10.0.1.7/32]'),
   ],
+  'field-repeated': [kubelet('¦serverTLSBootstrap: true'), nodeKubelet('¦cgroupDriver: systemd')],
   'field-managed': [
     kubelet('¦staticPodPath: /etc/kubernetes/manifests'),
     kubelet('¦authentication: { anonymous: { enabled: true } }'),
