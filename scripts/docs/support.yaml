@@ -35,6 +35,12 @@ Systems:
   - what: arm64 nodes
     simulated: [test/protocol/any-workstation.test.ts]
     note: Of the builds for another processor, only that of pause has run.
+  - what: Nodes from OpenTofu
+    simulated: [src/app/files/node-list.test.ts]
+    note: Reads real output. The modules for Proxmox and Hetzner have never run.
+  - what: Pinned host keys, failures of jump hosts
+    simulated: [test/protocol/host-keys.test.ts, test/protocol/jump.test.ts]
+    note: The real ssh, without a cluster.
   - what: macOS as the workstation
     simulated: [test/protocol/any-workstation.test.ts]
     note: Without Apple's ssh, tar, ps and file system.

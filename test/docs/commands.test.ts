@@ -55,6 +55,7 @@ describe('pages name only what there is', () => {
       'podman',
       'sha256sum',
       'sudo',
+      'tofu',
     ]);
   });
 });
