@@ -104,7 +104,7 @@ describe('help', () => {
   it('describes a command', async () => {
     expect((await runOnBench(['apply', '--help'])).stdout).toMatchInlineSnapshot(`
       "USAGE
-        kubewright apply [--file FILE] [--source SOURCE] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE] [--no-verify] [--yes]
+        kubewright apply [--file FILE] [--source SOURCE] [--accept-host-keys] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE] [--no-verify] [--yes]
         kubewright apply --help
 
       Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.
@@ -135,6 +135,7 @@ describe('help', () => {
            --ask-sudo-password        ask once for the sudo password of users other than root
            --sudo-password-file FILE  read the sudo password from the first line of this file or pipe
            --sudo-password-env NAME   read the sudo password from this environment variable
+           --accept-host-keys         accept unknown SSH host keys of new machines; a run pins them in the lock
         -o --output text|json         output format [default = text]
            --no-color                 print no colours, like NO_COLOR
            --check                    only check the machines
@@ -219,7 +220,8 @@ describe('help', () => {
     ['plan', '  -f --file FILE                       cluster file, or - for standard input [default = cluster.yaml]'],
     [
       'plan',
-      '  kubewright plan [--file FILE] [--source SOURCE] [--dead NODE]... [--until NODE] [--exit-code] [--details]',
+      '  kubewright plan [--file FILE] [--source SOURCE] [--accept-host-keys] ' +
+        '[--dead NODE]... [--until NODE] [--exit-code] [--details]',
     ],
     ['status', '     --interval SECONDS         with --watch: seconds between two updates [default = 5]'],
     [
