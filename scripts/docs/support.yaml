@@ -129,6 +129,9 @@ Add-ons:
   - what: Public charts, kustomizations, takeovers, failed hooks
     simulated: [test/artifacts/addons.test.ts, test/soak/charts/sources.test.ts]
     note: With a real API server, but no pods.
+  - what: Objects of Helm 3 and kubectl, shared CRDs, charts without server-side apply
+    simulated: [test/artifacts/addon-changes.test.ts, test/soak/charts/changes.test.ts]
+    note: With a real API server, but no pods.
   - what: Manifests from a URL, nodes that pull pinned images, a restore with add-ons
   - what: MetalLB, Traefik, local-path
     long: [charts/presets]

@@ -67,6 +67,8 @@ export interface MeansKind<A> {
   readonly script: (action: A) => ActionScript;
   /** Only for kinds that wait for another node, and whose output names the cause of a failure. */
   readonly subject?: (action: A) => Subject;
+  /** The hint after a failure. Only for kinds that usually fail for the user's files, and not for the node. */
+  readonly advice?: (action: A) => string;
   /** Only for kinds that wait for something. */
   readonly lasts?: (action: A) => Duration;
   readonly blobs?: (action: A) => readonly BlobRef[];

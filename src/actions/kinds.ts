@@ -79,6 +79,10 @@ export class BoundKind {
     return this.#kind.disrupts?.(this.#action) ?? [];
   }
 
+  advice(): string | undefined {
+    return this.#kind.advice?.(this.#action);
+  }
+
   startsPods(): boolean {
     return this.#kind.startsPods === true;
   }

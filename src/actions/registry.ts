@@ -1,6 +1,8 @@
 import type { MeansKind } from './kind.ts';
 import { absentKind } from './kinds/absent.ts';
-import { addonObjectAbsentKind, addonObjectsKind, addonReadyKind } from '../addons/actions/addon-objects.ts';
+import { addonObjectAbsentKind, addonObjectsKind } from '../addons/actions/addon-objects.ts';
+import { addonPatchedKind } from '../addons/actions/addon-patched.ts';
+import { addonReadyKind } from '../addons/actions/addon-ready.ts';
 import { addonBegunKind, addonRecordedKind } from '../addons/actions/addon-recorded.ts';
 import { etcdHandedOverKind } from './kinds/etcd-handed-over.ts';
 import { helmReleaseKind, helmReleaseAbsentKind } from '../addons/actions/helm-release.ts';
@@ -102,6 +104,7 @@ export const registry = {
   'addon-begun': addonBegunKind,
   'addon-object-absent': addonObjectAbsentKind,
   'addon-objects': addonObjectsKind,
+  'addon-patched': addonPatchedKind,
   'addon-ready': addonReadyKind,
   'addon-recorded': addonRecordedKind,
   'helm-release': helmReleaseKind,

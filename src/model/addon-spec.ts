@@ -62,6 +62,10 @@ export interface ChartEntry extends Entry {
   readonly valuesFiles: readonly string[];
   readonly values: Values;
   readonly secretValues: readonly SecretValue[];
+  /** The folders `crds/` are left out. */
+  readonly skipsCrds?: true;
+  /** Helm patches its objects as Helm 3 did. */
+  readonly isClientSide?: true;
 }
 
 export interface ManifestsEntry extends Entry {
@@ -74,6 +78,8 @@ export interface ManifestsEntry extends Entry {
 
 /** A chart or a set of manifests of the cluster file. */
 export type AddonSpec = ChartEntry | ManifestsEntry;
+
+export const isClientSide = (entry: AddonSpec): boolean => entry.type === 'chart' && entry.isClientSide === true;
 
 /** Keys below `spec.addons` that stand for entries with pinned versions. */
 export type PresetKey = 'loadBalancer' | 'gateway' | 'storage';

@@ -1,5 +1,5 @@
 import { ADMIN_KUBECONFIG, kubectl, OWN_URL } from './kubectl.ts';
-import { command, quote } from './quote.ts';
+import { command, quote, type Word } from './quote.ts';
 import { limit } from './time-limit.ts';
 
 /** Not in the PATH, where users may have their own. */
@@ -16,6 +16,12 @@ export const SECRETS_LABEL = 'kubewright.dev/secret-values';
 /** The field manager of an add-on's manifests, and of the CRDs that Helm leaves alone. */
 export const managerOf = (addon: string): string => `kubewright-${addon}`;
 
+/** The managers of kubectl's commands that add fields to pod templates. */
+export const EDITORS = ['set', 'edit', 'patch', 'replace', 'client-side-apply'].map((verb) => `kubectl-${verb}`);
+
+/** Without server-side apply, Helm's operation is an update. */
+const LISTED_MANAGERS = [...['helm', ...EDITORS].map((name) => `@.manager=="${name}"`), '@.operation=="Apply"'];
+
 const COLUMNS = [
   '{.apiVersion}',
   '{.kind}',
@@ -29,7 +35,9 @@ const COLUMNS = [
   '{.status.readyReplicas}{.status.numberReady}',
   '{.spec.replicas}{.status.desiredNumberScheduled}',
   '{.spec.persistentVolumeClaimRetentionPolicy.whenDeleted}',
-  String.raw`{range .metadata.managedFields[?(@.operation=="Apply")]}{.manager}={.fieldsV1}{"\t"}{end}`,
+  LISTED_MANAGERS.map(
+    (test) => String.raw`{range .metadata.managedFields[?(${test})]}{.manager}={.fieldsV1}{"\t"}{end}`,
+  ).join(''),
 ];
 
 /**
@@ -72,13 +80,12 @@ export const HELM_SHELL = `helm() {
 /** Helm and kubectl print these while a webhook has no endpoints yet, or while a new kind is not served yet. */
 const LATE = 'failed calling webhook|no matches for kind|could not find the requested resource';
 
-/**
- * Shell function `patiently COMMAND...`. It repeats the command while something that it needs is late.
- * After a failure, it shows why pods of the namespace do not work, and then the error.
- */
-export function patientShell(namespace: string, seconds: number): string {
-  const inNamespace = (...words: readonly string[]): string => kubectl('-n', namespace, 'get', ...words);
-  const listWarnings = inNamespace(
+/** Prints the last warnings of a namespace. It never fails. */
+export function warningsShell(namespace: Word): string {
+  const list = kubectl(
+    '-n',
+    namespace,
+    'get',
     'events',
     '--field-selector=type=Warning',
     '--sort-by=.lastTimestamp',
@@ -86,11 +93,19 @@ export function patientShell(namespace: string, seconds: number): string {
     'custom-columns=:.involvedObject.name,:.message',
     '--no-headers',
   );
+  return `{ ${list} 2> /dev/null || :; } | tail -n 7`;
+}
+
+/**
+ * Shell function `patiently COMMAND...`. It repeats the command while something that it needs is late.
+ * After a failure, it shows why pods of the namespace do not work, and then the error.
+ */
+export function patientShell(namespace: string, seconds: number): string {
   return `settled() { status=0; "$@" > /dev/null 2> "$KW_IN/error" || status=$?
     [ "$status" = 0 ] || ! grep -qE ${quote(LATE)} "$KW_IN/error"; }
 patiently() {
   kw_pause=2 kw_until ${seconds} 'webhooks and new kinds' settled "$@" && [ "$status" = 0 ] && return 0
-  { ${listWarnings} 2> /dev/null || :; } | tail -n 7
+  ${warningsShell(namespace)}
   tail -n 7 "$KW_IN/error"; return 1
 }`;
 }

@@ -51,7 +51,7 @@ const common = {
     .boolean()
     .default(false)
     .describe('label the namespace so that it admits pods with access to their node'),
-  wait: z.boolean().default(true).describe('wait until its workloads are ready'),
+  wait: z.boolean().default(true).describe('wait until its workloads are ready and its Jobs are complete'),
   timeoutSeconds: z
     .int()
     .min(1, SECONDS_WRONG)
@@ -95,6 +95,11 @@ export const chartSchema = z.strictObject({
     .record(keys, secret)
     .default({})
     .describe('values that plans hide, by their keys with dots between them: { fromFile: PATH } or { fromEnv: NAME }'),
+  skipCrds: z.boolean().default(false).describe('leave out the folder crds/ of the chart and of its subcharts'),
+  serverSideApply: z
+    .boolean()
+    .default(true)
+    .describe('with false, Helm patches objects as Helm 3 did. For charts that server-side apply rejects'),
   ...common,
 });
 

@@ -76,6 +76,8 @@ function chartOf(
     presetValues: preset?.values ?? {},
     valuesFiles: written.valuesFiles.map(absolute),
     values: written.values,
+    ...(written.skipCrds && { skipsCrds: true }),
+    ...(!written.serverSideApply && { isClientSide: true }),
     secretValues: Object.entries(written.secretValues)
       .sort(([a], [b]) => compareStrings(a, b))
       .map(([path, secret]) => ({ path: keysOfPath(path), source: sourceOf(secret, absolute) })),

@@ -102,7 +102,7 @@ describe('a chart', () => {
 });
 
 describe('an interruption', () => {
-  const waiting = (maps: readonly string[]): object => chart('cut', { wait: true, values: { maps } });
+  const waiting = (maps: readonly string[]): object => chart('cut', { wait: true, values: { maps, holds: true } });
   const exists = (name: string) => (): boolean => names('cut', 'configmaps').includes(name);
   const statuses = (): string =>
     bench.kubectl('-n', 'cut', 'get', 'secrets', '-l', 'owner=helm', '-o', 'jsonpath={..labels.status}');
@@ -125,7 +125,9 @@ describe('an interruption', () => {
 
   it('by a failure uninstalls nothing, and shows the error', async () => {
     const failed = await bench.run(
-      await bench.plan(chart('cut', { wait: true, timeoutSeconds: 1, values: { maps: ['b'] }, privileged: true })),
+      await bench.plan(
+        chart('cut', { wait: true, timeoutSeconds: 1, values: { maps: ['b'], holds: true }, privileged: true }),
+      ),
     );
     expect(failed).toMatchObject({ exitCode: 1, output: expect.stringContaining('UPGRADE FAILED') as unknown });
     expect(names('cut', 'deployments')).toEqual(['cut']);

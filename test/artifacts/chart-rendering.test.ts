@@ -67,8 +67,8 @@ it("a chart sees the cluster's objects, and exactly its API versions", async () 
   const staged = new StagedChart(bench, 'sees', ...templates);
   const withoutCluster = await bench.plan(staged.spec(1), { host: undefined });
   expect(objects(await staged.apply(1))).toEqual(objects(withoutCluster));
-  // One for the state, one for each lookup, and one for the dry run.
-  expect(bench.used.roundTrips).toBe(5);
+  // One for the state, one for each lookup, one for the dry run, and one for that outside the missing namespace.
+  expect(bench.used.roundTrips).toBe(6);
   expect(objects(await staged.apply(2))).toEqual([]);
 });
 

@@ -52,7 +52,10 @@ export function chartFiles(
   };
 }
 
-/** A web server with a password, a random key, a hook and one ConfigMap for each name in the value `maps`. */
+/**
+ * A web server with a password, a random key, a hook and one ConfigMap for each name in the value `maps`.
+ * With `holds`, the hook also follows an upgrade, so Helm itself waits for the server.
+ */
 export const SHOP_TEMPLATES = `apiVersion: apps/v1
 kind: Deployment
 metadata: { name: {{ .Release.Name }} }
@@ -82,7 +85,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}-hook
-  annotations: { helm.sh/hook: "post-install,pre-delete" }
+  annotations: { helm.sh/hook: "post-install,pre-delete{{ if .Values.holds }},post-upgrade{{ end }}" }
 {{- range .Values.maps }}
 ---
 apiVersion: v1

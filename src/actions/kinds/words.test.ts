@@ -20,6 +20,7 @@ it('says each action in words', () => {
     record that shop is changing, and ensure the privileged namespace shop
     delete Deployment shop/web
     apply the objects of shop
+    prepare the live objects of shop
     wait until the workloads of shop are rolled out
     bring the add-on shop to 1.0.0, digest 0123
     install or upgrade the release shop/shop
@@ -167,6 +168,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     addon-begun
     addon-object-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache delete --raw /apis/apps/v1/namespaces/shop/deployments/web   # only with the UID u1
     addon-objects | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache apply --server-side --field-manager=kubewright-shop -f -
+    addon-patched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache patch --type=merge --field-manager=helm   # Deployment shop/web
     addon-ready
     addon-recorded
     helm-release | helm upgrade --install shop CHART --namespace=shop --server-side=true --skip-crds --reset-values --history-max=5 --wait

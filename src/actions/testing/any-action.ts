@@ -62,6 +62,7 @@ const byKind: AnyFields<ActionKind> = {
     ownPods: fc.array(word),
   }),
   'addon-objects': fc.record({ ...ofAddon, objects: bytes, forces: fc.boolean(), crds: fc.array(word) }),
+  'addon-patched': fc.record({ ...ofAddon, objects: fc.array(objectRef), patches: bytes }),
   'addon-ready': fc.record({ ...ofAddon, workloads: fc.array(objectRef) }),
   'addon-recorded': fc.record({
     addon: word,

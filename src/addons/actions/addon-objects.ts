@@ -7,7 +7,10 @@ import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { inputName, inputWords, type MeansKind } from '../../actions/kind.ts';
 
-interface OfAddon {
+export const addonAdvice = (addon: string): string =>
+  `check the files and values of the add-on ${addon}, and what its pods need`;
+
+export interface OfAddon {
   readonly addon: string;
   readonly namespace: string;
   readonly deadlineSeconds: number;
@@ -21,12 +24,8 @@ export interface AddonObjectsAction extends OfAddon {
   readonly forces: boolean;
   /** Names of the CRDs among them. The action waits until the API serves their kinds. */
   readonly crds: readonly string[];
-}
-
-/** Waits for the rollouts of an add-on's workloads. */
-export interface AddonReadyAction extends OfAddon {
-  readonly kind: 'addon-ready';
-  readonly workloads: readonly ObjectRef[];
+  /** They belong to a release, and Helm applies them again. */
+  readonly isForHelm?: true;
 }
 
 /** Deletes one object, unless another one has taken its name since the plan. It never removes finalizers. */
@@ -46,13 +45,15 @@ export interface AddonObjectAbsentAction extends OfAddon {
    * A claim stays while pods mount it, so the action deletes those.
    */
   readonly ownPods?: readonly string[];
+  /** Only for a workload whose successor adopts its pods. */
+  readonly keepsPods?: true;
 }
 
-const applyWords = ({ addon, forces }: AddonObjectsAction): readonly string[] => [
+const applyWords = ({ addon, forces, isForHelm }: AddonObjectsAction): readonly string[] => [
   'apply',
   '--server-side',
   ...(forces ? ['--force-conflicts'] : []),
-  `--field-manager=${managerOf(addon)}`,
+  `--field-manager=${isForHelm === true ? 'helm' : managerOf(addon)}`,
   '-f',
 ];
 
@@ -61,6 +62,7 @@ export const addonObjectsKind: MeansKind<AddonObjectsAction> = {
   details: (action) => ({ command: kubectl(...applyWords(action), '-') }),
   probes: () => [],
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 2 * deadlineSeconds }),
+  advice: ({ addon }) => addonAdvice(addon),
   script: (action) => {
     const { namespace, deadlineSeconds, objects, crds } = action;
     const established = kubectl(
@@ -79,37 +81,10 @@ export const addonObjectsKind: MeansKind<AddonObjectsAction> = {
             `established() { ${established} > /dev/null 2>&1; }`,
             `kw_until ${deadlineSeconds} 'the API server to serve the new kinds' established`,
           ]),
-      `ln -f ${inputWords(objects)} "$KW_IN/applied.${inputName(objects)}"`,
+      ...(action.isForHelm === true ? [] : [`ln -f ${inputWords(objects)} "$KW_IN/applied.${inputName(objects)}"`]),
     ];
     return { shell: lines.join('\n'), inputs: [objects] };
   },
-};
-
-export const addonReadyKind: MeansKind<AddonReadyAction> = {
-  words: ({ addon }) => `wait until the workloads of ${addon} are rolled out`,
-  details: () => ({}),
-  probes: () => [],
-  lasts: ({ deadlineSeconds, workloads }) => ({ mostSeconds: deadlineSeconds * workloads.length }),
-  script: ({ workloads, deadlineSeconds }) => ({
-    shell: [
-      ':',
-      ...workloads.flatMap(({ kind, name, namespace = 'default' }) => [
-        patientShell(namespace, deadlineSeconds),
-        'patiently ' +
-          kubectl(
-            '-n',
-            namespace,
-            'rollout',
-            'status',
-            `${kind.toLowerCase()}/${name}`,
-            timeFlag('--timeout', deadlineSeconds),
-          ) +
-          ` || { ${command('printf', '%s\\n', `${kind} ${namespace}/${name} is not ready`)}; exit 1; }`,
-      ]),
-    ].join('\n'),
-    inputs: [],
-  }),
-  startsPods: true,
 };
 
 /**
@@ -148,17 +123,18 @@ each_user may_go || exit 1`;
 }
 
 export const addonObjectAbsentKind: MeansKind<AddonObjectAbsentAction> = {
-  words: ({ object, ownPods }) =>
-    `delete ${objectWords(object)}${ownPods === undefined ? '' : ' and the pods that mount it'}`,
+  words: ({ object, ownPods, keepsPods }) =>
+    `delete ${objectWords(object)}${ownPods === undefined ? '' : ' and the pods that mount it'}` +
+    (keepsPods === true ? ' without its pods' : ''),
   details: ({ path, uid }) => ({ command: `${kubectl('delete', '--raw', path)}   # only with the UID ${uid}` }),
   probes: () => [],
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  script: ({ namespace, object, path, uid, unlessApplied, ownPods, deadlineSeconds }) => {
+  script: ({ namespace, object, path, uid, unlessApplied, ownPods, keepsPods, deadlineSeconds }) => {
     const why = isClaim(object) ? 'It stays while a pod mounts it' : 'Its finalizers need their controller';
     const options = JSON.stringify({
       apiVersion: 'v1',
       kind: 'DeleteOptions',
-      propagationPolicy: 'Background',
+      propagationPolicy: keepsPods === true ? 'Orphan' : 'Background',
       preconditions: { uid },
     });
     const lines = [

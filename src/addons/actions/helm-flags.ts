@@ -1,6 +1,8 @@
 export interface UpgradeSettings {
   readonly namespace: string;
+  /** Only for hooks that run after the objects. `addon-ready` decides whether the add-on is ready. */
   readonly waits: boolean;
+  readonly isClientSide?: true;
   /** Only if the plan has named fields that others own. */
   readonly forces: boolean;
 }
@@ -8,14 +10,14 @@ export interface UpgradeSettings {
 /** Each revision is a Secret of up to 1 MiB. */
 const KEPT_REVISIONS = 5;
 
-export function upgradeFlags({ namespace, waits, forces }: UpgradeSettings): readonly string[] {
+export function upgradeFlags({ namespace, waits, forces, isClientSide }: UpgradeSettings): readonly string[] {
   return [
     `--namespace=${namespace}`,
-    '--server-side=true',
+    `--server-side=${isClientSide !== true}`,
     '--skip-crds',
     '--reset-values',
     `--history-max=${KEPT_REVISIONS}`,
     ...(waits ? ['--wait'] : []),
-    ...(forces ? ['--force-conflicts'] : []),
+    ...(forces && isClientSide !== true ? ['--force-conflicts'] : []),
   ];
 }

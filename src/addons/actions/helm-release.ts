@@ -6,6 +6,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { inputWords, type MeansKind } from '../../actions/kind.ts';
+import { addonAdvice } from './addon-objects.ts';
 import { upgradeFlags, type UpgradeSettings } from './helm-flags.ts';
 
 interface OfRelease extends Guarded {
@@ -96,6 +97,7 @@ export const helmReleaseKind: MeansKind<HelmReleaseAction> = {
     command: command('helm', 'upgrade', '--install', action.release, 'CHART', ...upgradeFlags(action)),
   }),
   probes: () => [],
+  advice: ({ release }) => addonAdvice(release),
   // Hooks before, the objects and hooks after each have the limit.
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: 3 * deadlineSeconds }),
   script: (action) => {

@@ -19,13 +19,13 @@ function answer(code: number, message: string): string {
 }
 
 it('reads why the API server rejects an object', () => {
-  expect(parseDryRuns(answer(422, 'spec.replicas: Invalid value'), 1)).toMatchObject([
+  expect(parseDryRuns(answer(422, 'spec.replicas: Invalid value'), [{}])).toMatchObject([
     { live: undefined, result: { code: 422, message: 'spec.replicas: Invalid value' } },
   ]);
 });
 
 it.each([429, 503, 504])('does not take the status %d for a fault of the object', (code) => {
-  expect(() => parseDryRuns(answer(code, 'later'), 1)).toThrow(
+  expect(() => parseDryRuns(answer(code, 'later'), [{}])).toThrow(
     expect.objectContaining({ code: 'remote-failed', retry: 'safe' }),
   );
 });

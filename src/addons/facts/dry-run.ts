@@ -10,7 +10,9 @@ import { sectionScript, whyUnanswered } from '../../facts/section-script.ts';
 export interface DryRunRequest {
   readonly path: string;
   readonly manager: string;
-  readonly object: ApiObject;
+  readonly object: object;
+  /** By default, a server-side apply. With `merge`, the object is a JSON merge patch. */
+  readonly method?: 'merge' | 'create';
 }
 
 interface Rejection {
@@ -34,9 +36,22 @@ const LARGEST_BYTES = 256 * 1024 * 1024;
 const ANSWER_SECONDS = 40;
 const NOT_FOUND = 404;
 
+const APPLY = { method: undefined, verb: 'PATCH', type: 'apply-patch+yaml' };
+/** The sections of the script. Like Helm's client-side apply, the last two drop unknown fields. */
+const WRITES = [
+  { ...APPLY, name: 'polite', query: 'fieldValidation=Strict&force=false' },
+  { ...APPLY, name: 'forced', query: 'fieldValidation=Strict&force=true' },
+  { method: 'merge', verb: 'PATCH', type: 'merge-patch+json', name: 'merge', query: 'fieldValidation=Ignore' },
+  { method: 'create', verb: 'POST', type: 'json', name: 'create', query: 'fieldValidation=Ignore' },
+];
+
+type Methods = readonly Pick<DryRunRequest, 'method'>[];
+const writesOf = (requests: Methods): typeof WRITES =>
+  WRITES.filter((write) => requests.some(({ method }) => method === write.method));
+
 /**
  * Reads each object, and applies it server-side as a dry run, without and with force.
- * Each of the three takes one connection for all objects. Helm's own dry run validates no objects.
+ * Each section takes one connection for all objects. Helm's own dry run validates no objects.
  */
 export function dryRunScript(requests: readonly DryRunRequest[]): string {
   const bodies = gzipSync(requests.map(({ object }) => `${JSON.stringify(object)}\n`).join('')).toString('base64');
@@ -55,17 +70,17 @@ export function dryRunScript(requests: readonly DryRunRequest[]): string {
       ) +
       ` > ${name}.raw && gzip -1 < ${name}.raw | base64 -w0`,
   });
-  const patches = (force: boolean): readonly string[] => [
-    ...['-X', 'PATCH', '-H', 'Content-Type: application/apply-patch+yaml', '-H', 'Expect:'],
-    ...requests.flatMap(({ path, manager }, index) => [
-      '-T',
-      `body${String(index).padStart(5, '0')}`,
-      urlOf(`${path}?dryRun=All&fieldValidation=Strict&force=${force}&fieldManager=${manager}`),
-    ]),
-  ];
+  const writes = writesOf(requests).map(({ name, verb, type, query, ...write }) => {
+    const uploads = requests.flatMap(({ path, manager, method }, index) => {
+      const target = method === 'create' ? path.slice(0, path.lastIndexOf('/')) : path;
+      const url = urlOf(`${target}?dryRun=All&${query}&fieldManager=${manager}`);
+      return method === write.method ? ['-T', `body${String(index).padStart(5, '0')}`, url] : [];
+    });
+    return all(name, ['-X', verb, '-H', `Content-Type: application/${type}`, '-H', 'Expect:', ...uploads]);
+  });
   const reads = requests.map(({ path }) => urlOf(path));
   const before = `${API_ACCESS}\nprintf %s ${bodies} | base64 -d | gzip -d | split -l 1 -d -a 5 - "$d/body" || exit 1`;
-  return sectionScript([all('live', reads), all('polite', patches(false)), all('forced', patches(true))], before);
+  return sectionScript([all('live', reads), ...writes], before);
 }
 
 interface Answer {
@@ -80,17 +95,16 @@ const BUSY = new Set([429, 503, 504]);
  * In the order of the requests. Throws `remote-failed` if an answer is missing,
  * or if the API server was too busy for one.
  */
-export function parseDryRuns(answer: string, count: number): readonly DryRun[] {
+export function parseDryRuns(answer: string, requests: Methods): readonly DryRun[] {
   const sections = sectionsOf(answer);
-  const why = whyUnanswered(sections, ['live', 'polite', 'forced']);
+  const names = ['live', ...writesOf(requests).map(({ name }) => name)];
+  const why = whyUnanswered(sections, names);
   if (why !== undefined) throw unreadable(`the dry run of the add-ons failed: ${why}`);
-  const [live, polite, forced] = [
-    answersIn(sections.get('live')),
-    answersIn(sections.get('polite')),
-    answersIn(sections.get('forced')),
-  ];
-  return Array.from({ length: count }, (_each, index) => {
-    const [now, tried, made] = [live[index], polite[index], forced[index]];
+  const answers = new Map(names.map((name) => [name, answersIn(sections.get(name)).toReversed()]));
+  const next = (name: string): Answer | undefined => answers.get(name)?.pop();
+  return requests.map(({ method }) => {
+    const [now, made] = [next('live'), next(method ?? 'forced')];
+    const tried = method === undefined ? next('polite') : made;
     if (now === undefined || tried === undefined || made === undefined)
       throw unreadable('the dry run of the add-ons is not complete');
     const busy = [now, tried, made].find(({ code }) => BUSY.has(code));

@@ -1,9 +1,11 @@
 import type { Action } from '../../actions/action.ts';
+import { isClientSide } from '../../model/addon-spec.ts';
 import { CRD, isClaim } from '../../model/api-object.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { goal, means } from '../../planners/board/step-types.ts';
 import {
   addonSlot,
+  type AddonInput,
   type AddonWork,
   type ApplyWork,
   type Doomed,
@@ -50,7 +52,7 @@ function needsPrivileges({ entry: { isPrivileged, isNetwork, namespace }, pendin
 }
 
 function application(work: ApplyWork): readonly Action[] {
-  const { name: addon, entry, about, pending, first, forces, isEarly } = work;
+  const { name: addon, entry, about, pending, first, forces, isEarly, patched, templateCrds } = work;
   const place = { namespace: entry.namespace, deadlineSeconds: entry.timeoutSeconds };
   const absent = (doomed: Doomed, unlessApplied: boolean): Action<'addon-object-absent'> => ({
     kind: 'addon-object-absent',
@@ -61,7 +63,7 @@ function application(work: ApplyWork): readonly Action[] {
   });
   const podsIn = (namespace: string | undefined): readonly string[] =>
     pending.filter((ref) => ref.kind === 'Pod' && ref.namespace === namespace).map(({ name }) => name);
-  const apply = (input: 'first' | 'objects', crds: readonly string[]): Action => ({
+  const apply = (input: AddonInput, crds: readonly string[]): Action<'addon-objects'> => ({
     kind: 'addon-objects',
     addon,
     ...place,
@@ -70,21 +72,42 @@ function application(work: ApplyWork): readonly Action[] {
     crds,
   });
   const crds = first.filter(({ kind }) => kind === CRD).map(({ name }) => name);
-  // The pods of a network plugin may need nodes that have not joined yet.
-  const manifests = [...(work.hasOthers ? [apply('objects', [])] : []), ...(isEarly ? [] : readyActions(work))];
+  const manifests = work.hasOthers ? [apply('objects', [])] : [];
+  const patch: Action = {
+    kind: 'addon-patched',
+    addon,
+    ...place,
+    objects: patched,
+    patches: addonSlot(addon, 'patches'),
+  };
   return [
     { kind: 'addon-begun', addon, about, pending, namespace: needsPrivileges(work) ? 'privileged' : 'plain' },
+    // Claims grow first, because only the old StatefulSet shows that they must.
+    ...(patched.length === 0 ? [] : [patch]),
     ...work.replaced.map((doomed) => ({
       ...absent(doomed, false),
       ...(isClaim(doomed.object) && { ownPods: podsIn(doomed.object.namespace) }),
     })),
     ...(first.length === 0 ? [] : [apply('first', crds)]),
+    ...(templateCrds.length === 0 ? [] : [{ ...apply('template-crds', templateCrds), isForHelm: true as const }]),
     ...(entry.type === 'chart' ? [release(work)] : manifests),
+    // The pods of a network plugin may need nodes that have not joined yet.
+    ...(isEarly ? [] : readyActions(work)),
     ...work.pruned.map((doomed) => absent(doomed, true)),
   ];
 }
 
-function release({ name, entry, isEarly, forces, takesOver, withoutIgnored, pruned, deletedHooks }: ApplyWork): Action {
+function release({
+  name,
+  entry,
+  isEarly,
+  holdsHooks,
+  forces,
+  takesOver,
+  withoutIgnored,
+  pruned,
+  deletedHooks,
+}: ApplyWork): Action {
   return {
     kind: 'helm-release',
     release: name,
@@ -93,7 +116,8 @@ function release({ name, entry, isEarly, forces, takesOver, withoutIgnored, prun
     chart: addonSlot(name, 'chart'),
     values: addonSlot(name, 'values'),
     secretValues: addonSlot(name, 'secret-values'),
-    waits: entry.waits && !isEarly,
+    waits: holdsHooks && !isEarly,
+    ...(isClientSide(entry) && { isClientSide: true }),
     forces,
     takesOver,
     deletable: [...pruned, ...deletedHooks].map(({ uid }) => uid),

@@ -58,6 +58,7 @@ export async function readInputs(entry: AddonSpec, remote: Remote | undefined): 
         secrets: secrets.map(({ path }) => path),
         ignored,
         isPrivileged,
+        ...(type === 'chart' && { skipsCrds: entry.skipsCrds, isClientSide: entry.isClientSide }),
       }),
     ).slice(0, 16);
   const whole = await wholeChartFolder(entry);

@@ -2,10 +2,11 @@ import type { AddonRecord } from '../facts/addon-records.ts';
 import type { LiveAddons, ReleaseFact } from '../facts/live-addons.ts';
 import type { ListedObject } from '../facts/object-listing.ts';
 import { identityOf } from '../../model/api-object.ts';
-import { managerOf, withoutFieldNames } from '../../shell/addon-shell.ts';
+import { EDITORS, managerOf, withoutFieldNames } from '../../shell/addon-shell.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { secretsFile, type AddonInputs } from './addon-inputs.ts';
+import { isEmpty, parseFieldSet, podPart } from './field-sets.ts';
 import type { Rendering } from './rendering.ts';
 
 /** How an entry of the file relates to the cluster, as far as that shows without rendering it. */
@@ -90,8 +91,12 @@ function hasChanged(addon: string, then: ListedObject, now: ListedObject | undef
   if (now === undefined) return then.ref.kind !== 'Job';
   const owned = ({ fields }: ListedObject): string => `${fields['helm'] ?? ''} ${fields[managerOf(addon)] ?? ''}`;
   const ownsSame = owned(then) === owned(now) || owned(then) === withoutFieldNames(owned(now));
+  const hasAdditions = EDITORS.some(
+    (editor) => !isEmpty(podPart(parseFieldSet(now.fields[editor]))) && now.fields[editor] !== then.fields[editor],
+  );
   return (
     now.uid !== then.uid ||
+    hasAdditions ||
     !ownsSame ||
     (owned(now).includes('"f:stringData"') && now.resourceVersion !== then.resourceVersion)
   );

@@ -1,10 +1,12 @@
 import { parseAllDocuments } from 'yaml';
-import type { AddonChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
+import type { AddonChangeJson, FieldChangeJson, ObjectChangeJson } from '../../contract/addon-change.ts';
 import { nameOfObject } from '../../facts/addon-objects.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import { isWithin } from '../../planners/built-ins/is-within.ts';
 import type { DeployPlan } from '../../planners/board/step-types.ts';
+import { managersOf } from './field-sets.ts';
+import { mergeApplied } from './merge-applied.ts';
 import { changedFields, fieldsIn, shownFields } from './object-fields.ts';
 
 /**
@@ -21,7 +23,7 @@ export function builtInChanges({ steps, texts }: DeployPlan, { cluster }: Snapsh
       const applied = parseAllDocuments(texts[action.objects.text] ?? '').map(
         (document) => document.toJS() as ApiObject,
       );
-      const objects = applied.flatMap((object) => changeOf(object, seen[nameOfObject(object)]));
+      const objects = applied.flatMap((object) => builtInChange(object, seen[nameOfObject(object)]));
       const isDrift = action.changed !== undefined;
       const operation = isDrift
         ? 'repair'
@@ -38,14 +40,29 @@ export function builtInChanges({ steps, texts }: DeployPlan, { cluster }: Snapsh
 }
 
 /** `live` is null if the object does not exist, and undefined if it was not read. */
-function changeOf(object: ApiObject, live: object | null | undefined): readonly ObjectChangeJson[] {
+export function builtInChange(object: ApiObject, live: object | null | undefined): readonly ObjectChangeJson[] {
   const words = objectWords(refOf(object));
   if (live === undefined || live === null) return live === null ? [{ object: words, change: 'create' }] : [];
-  if (isWithin(live, object)) return [];
-  // Other fields come from the API server, which also omits empty values.
-  const fields = changedFields(fieldsIn(live), fieldsIn(object)).filter(
-    ({ from, to }) => to !== undefined && !(from === undefined && isWithin(undefined, JSON.parse(to))) && to !== '{}',
-  );
+  const fields = [...(isWithin(live, object) ? [] : writtenFields(object, live)), ...leavingFields(object, live)];
+  if (fields.length === 0 && isWithin(live, object)) return [];
   const restarts = isWorkload(object) && fields.some(({ path }) => path.startsWith('spec.template.'));
   return [{ object: words, change: 'update', ...shownFields(fields, () => false), ...(restarts && { restarts }) }];
+}
+
+/** Other fields come from the API server, which also omits empty values. */
+function writtenFields(object: ApiObject, live: object): readonly FieldChangeJson[] {
+  return changedFields(fieldsIn(live), fieldsIn(object)).filter(
+    ({ from, to }) => to !== undefined && !(from === undefined && isWithin(undefined, JSON.parse(to))) && to !== '{}',
+  );
+}
+
+/** References are replaced as a whole, and the API server completes them again. */
+const DEFAULTED = /\.(apiVersion|apiGroup|divisor)$/;
+
+/** Fields that kubewright has applied earlier, and no longer has. */
+function leavingFields(object: ApiObject, live: object): readonly FieldChangeJson[] {
+  if (!managersOf(live).some(({ manager }) => manager === 'kubewright')) return [];
+  return changedFields(fieldsIn(live), fieldsIn(mergeApplied(live, object, 'kubewright'))).filter(
+    ({ path, from, to }) => to === undefined && from !== '{}' && !DEFAULTED.test(path),
+  );
 }

@@ -85,6 +85,7 @@ export function deletionConsents(addon: string, doomed: readonly Doomed[], live:
     live.objects.get(identityOf(ref))?.deletesClaims === true ? 'PersistentVolumeClaim' : ref.kind;
   return DESTRUCTIVE.flatMap(({ code, kinds, loss }) => {
     const refs = doomed
+      .filter(({ keepsPods }) => keepsPods !== true)
       .map(({ object }) => object)
       .filter((ref) => isBuiltIn(ref) && kinds.some((kind) => kind === lostKind(ref)));
     return refs.length === 0 ? [] : [{ code, addon, why: `these are deleted ${loss}: ${someWords(refs)}` }];

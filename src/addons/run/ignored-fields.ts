@@ -37,12 +37,15 @@ export function idleIgnores(objects: readonly ApiObject[], ignored: readonly Ign
     );
 }
 
+export const ignoredPaths = (object: ApiObject, ignored: readonly IgnoredFields[]): IgnoredFields['paths'] =>
+  ignored.filter((each) => isAbout(object, each)).flatMap((each) => each.paths);
+
 /** The object without its ignored fields, and where they were. */
 function strip(
   object: ApiObject,
   ignored: readonly IgnoredFields[],
 ): { readonly object: ApiObject; readonly places: readonly Place[] } {
-  const paths = ignored.filter((each) => isAbout(object, each)).flatMap((each) => each.paths);
+  const paths = ignoredPaths(object, ignored);
   let rest: unknown = object;
   const places = paths.flatMap((path) => {
     const found = placesOf(rest, path);

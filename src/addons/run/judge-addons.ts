@@ -1,20 +1,20 @@
 import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
-import type { DryRun } from '../facts/dry-run.ts';
 import type { LiveAddons } from '../facts/live-addons.ts';
 import { inOrderOfNeeds, neededBy } from '../../model/addon-spec.ts';
 import { identityOf } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Prepared } from './addon-about.ts';
-import { judgeApply, kindsOfRendering } from './judge-apply.ts';
+import { judgeApply, kindsOfRendering, objectsOf } from './judge-apply.ts';
 import { judgeRemoval } from './judge-removal.ts';
 import { buildsOn } from './step-order.ts';
+import type { Trial } from './trial.ts';
 import { plainVerdict, type Verdict } from './verdict.ts';
-import { neededContainers, ownerOf } from './whole-problems.ts';
+import { neededContainers, ownerOf, sharedCrds } from './whole-problems.ts';
 
 export interface Evidence {
   readonly records: AddonRecords;
   readonly live: LiveAddons;
-  readonly dryRuns: ReadonlyMap<string, DryRun>;
+  readonly dryRuns: ReadonlyMap<string, Trial>;
   readonly isRunning: boolean;
   /** Names of add-ons whose removal runs no hooks. */
   readonly withoutHooks?: readonly string[] | undefined;
@@ -40,12 +40,16 @@ export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): r
   const network = ordered.filter(({ about }) => about.isNetwork);
   const early = new Set([...network.map(({ name }) => name), ...neededBy(network, ordered)]);
   const presets = ordered.filter(({ inputs }) => inputs.entry.isPreset).map(({ name }) => name);
+  const coming = entries.flatMap(({ rendering: each }) =>
+    each === undefined ? [] : [...objectsOf(each), ...each.hooks],
+  );
   const applied = ordered.flatMap((entry) => {
     const { name, rendering, about, inputs } = entry;
     // An add-on that has no step of its own still orders the others.
     // The user's applications may need the presets without naming them.
     const needs = [...neededBy([entry], ordered), ...(inputs.entry.isPreset ? [] : presets)];
-    const context = { ...evidence, isWanted, changingKinds, about, needs, isEarly: early.has(name) };
+    const shared = sharedCrds(name, entries);
+    const context = { ...evidence, coming, shared, isWanted, changingKinds, about, needs, isEarly: early.has(name) };
     return (rendering && judgeApply({ ...entry, rendering }, context)) ?? noteOf(entry);
   });
   const gone = Object.entries(records).filter(([name]) => !ordered.some((entry) => entry.name === name));

@@ -1,9 +1,8 @@
 import type { ObjectChangeJson } from '../../contract/addon-change.ts';
 import { recordedRefs, type AddonAbout } from '../facts/addon-records.ts';
-import type { DryRun } from '../facts/dry-run.ts';
 import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
 import { apiPathIn, kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
-import { below, identityOf, isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
+import { below, identityOf, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import {
   addonSlot,
   secretSlot,
@@ -24,23 +23,20 @@ import {
 } from './deletions.ts';
 import { deletedHooks } from './deleted-hooks.ts';
 import { idleIgnores } from './ignored-fields.ts';
-import { judgeObject } from './judge-object.ts';
+import { hookProblems, judgeObjects, withFailedJobs, type ObjectsContext } from './judge-objects.ts';
+import { objectNotes } from './object-notes.ts';
+import { preparationsOf, type Preparations } from './preparations.ts';
+import { hasFailed, isAwaited } from './readiness.ts';
+import { adoptsPods } from './replaced-workloads.ts';
 import { blocksHook, lingeringHooks, nextEvents } from './lingering-hooks.ts';
-import { fieldId } from './differences.ts';
 import { hookEvents } from './sort-objects.ts';
 import type { Rendering } from './rendering.ts';
 import { leavingChanges, type Verdict } from './verdict.ts';
 import type { Rendered } from './addon-status.ts';
 import { secrecyOf } from './secrecy.ts';
 
-export interface ApplyContext {
-  readonly live: LiveAddons;
-  /** By `identityOf`. */
-  readonly dryRuns: ReadonlyMap<string, DryRun>;
-  readonly isRunning: boolean;
+export interface ApplyContext extends ObjectsContext {
   readonly isWanted: (identity: string) => boolean;
-  /** Kinds whose CRDs this plan applies, by `kindName`. */
-  readonly changingKinds: ReadonlySet<string>;
   readonly about: AddonAbout;
   readonly needs: readonly string[];
   readonly isEarly: boolean;
@@ -63,23 +59,6 @@ export function hookWords({ hooks }: Rendering, events: RegExp): readonly string
   });
 }
 
-function judgeObjects(rendered: Rendered, { dryRuns, isRunning, changingKinds }: ApplyContext): readonly Judged[] {
-  const { rendering } = rendered;
-  const random = new Set(rendering.random.map(fieldId));
-  const secrecy = secrecyOf(rendered);
-  return objectsOf(rendering).map((object) => {
-    const ref = refOf(object);
-    const run = dryRuns.get(identityOf(ref));
-    const verdict = judgeObject(object, run, {
-      unchecked: isRunning ? `the cluster does not serve ${kindName(ref)} yet` : 'the cluster does not exist yet',
-      isAnswerOld: changingKinds.has(kindName(ref)),
-      isRandom: (path) => random.has(fieldId({ object: ref, path })),
-      ...secrecy(ref),
-    });
-    return { ...verdict, object, live: run?.live };
-  });
-}
-
 /** Other objects may differ only because a new revision would, and random fields always do. */
 function confirmsDoubt({ doubted = [] }: Rendered, judged: readonly Judged[], doomed: readonly Doomed[]): boolean {
   const isRandomOnly = ({ restarts, fields, owners }: ObjectChangeJson): boolean =>
@@ -95,9 +74,11 @@ function confirmsDoubt({ doubted = [] }: Rendered, judged: readonly Judged[], do
 export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict | undefined {
   const { inputs, record, rendering, state, why } = rendered;
   const { name, isNetwork } = inputs.entry;
-  const judged = withBoundVolumes(judgeObjects(rendered, context));
+  const compared = withBoundVolumes(judgeObjects(rendered, context));
   const found = leaversOf(inputs.entry, record, context.live, context.isWanted);
-  if (state === 'suspect' && !confirmsDoubt(rendered, judged, found.doomed)) return undefined;
+  if (state === 'suspect' && !confirmsDoubt(rendered, compared, found.doomed)) return undefined;
+  const judged = withFailedJobs(rendered, compared);
+  const preparations = preparationsOf(rendered, judged);
   // Only Helm removes objects of a network plugin, when a new version of its chart has dropped them.
   const leavers =
     isNetwork && inputs.entry.type === 'manifests'
@@ -108,27 +89,22 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
       change?.change === 'replace' ? doomedOf(object, live, context.live) : [],
     ),
   );
-  const takeOver = takeOverConsents(rendered, judged);
+  const takeOver = takeOverConsents(rendered, judged, context);
   const oldHooks = blockingHooks(rendered, context);
   const hooks = deletedHooks(rendered, leavers, context.dryRuns, context.live.kinds);
   const objects: readonly ObjectChangeJson[] = [
     ...leavingChanges({ doomed: oldHooks, kept: [] }),
     ...judged.flatMap(({ change }) => change ?? []),
+    ...preparations.changes,
     ...leavingChanges(leavers),
   ].filter(({ object }) => !hooks.changes.some((hook) => hook.object === object));
-  const work = { ...workOf(rendered, judged, context), replaced: [...oldHooks, ...replaced], pruned: leavers.doomed };
-  const replace: readonly AddonConsent[] =
-    replaced.length === 0
-      ? []
-      : [
-          {
-            code: 'replace',
-            addon: name,
-            why:
-              'fields that cannot change differ, so these are deleted and made again: ' +
-              someWords(replaced.map(({ object }) => object)),
-          },
-        ];
+  const work = {
+    ...workOf(rendered, judged, context),
+    ...preparations.work,
+    replaced: [...oldHooks, ...replaced],
+    pruned: leavers.doomed,
+  };
+  const problems = [...judged.flatMap(({ problem }) => problem ?? []), ...hookProblems(rendered, context)];
   return {
     work: { ...work, deletedHooks: hooks.doomed },
     change: {
@@ -138,16 +114,34 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
       objects: [...hooks.changes, ...objects],
       regenerated: regeneratedFields(rendered),
       hooks: hookWords(rendering, nextEvents(rendered)),
-      notes: [...hooks.notes, ...idleIgnores([...objectsOf(rendering), ...rendering.hooks], inputs.entry.ignored)],
+      notes: [...hooks.notes, ...notesOf(rendered, judged), ...preparations.notes],
     },
     consents: [
       ...takeOver,
-      ...replace,
+      ...replaceConsents(name, judged),
       ...deletionConsents(name, [...replaced, ...leavers.doomed, ...hooks.doomed], context.live),
     ],
-    problems: judged.flatMap(({ problem }) => (problem === undefined ? [] : [`${name}: ${problem}`])),
-    given: givenOf(rendered),
+    problems: problems.map((problem) => `${name}: ${problem}`),
+    given: [...givenOf(rendered), ...preparations.given],
   };
+}
+
+/** A Job or a pod that has failed has nothing to lose. */
+function replaceConsents(addon: string, judged: readonly Judged[]): readonly AddonConsent[] {
+  const refs = judged.flatMap(({ object, live, change }) =>
+    change?.change === 'replace' && live !== undefined && !hasFailed(live) ? [refOf(object)] : [],
+  );
+  const why = `fields that cannot change differ, so these are deleted and made again: ${someWords(refs)}`;
+  return refs.length === 0 ? [] : [{ code: 'replace', addon, why }];
+}
+
+function notesOf(rendered: Rendered, judged: readonly Judged[]): readonly string[] {
+  const { rendering, inputs } = rendered;
+  const secrecy = secrecyOf(rendered);
+  return [
+    ...idleIgnores([...objectsOf(rendering), ...rendering.hooks], inputs.entry.ignored),
+    ...judged.flatMap((each) => objectNotes(each, secrecy(refOf(each.object)).shownPath)),
+  ];
 }
 
 /** The fields that get new random values, for people. */
@@ -163,7 +157,10 @@ function regeneratedFields(rendered: Rendered): readonly string[] {
 
 function doomedOf(object: ApiObject, live: ApiObject | undefined, { kinds }: LiveAddons): readonly Doomed[] {
   const [path, uid] = [apiPathIn(kinds, refOf(object)), live?.metadata.uid];
-  return path !== undefined && uid !== undefined ? [{ object: refOf(object), path, uid }] : [];
+  const keepsPods = live !== undefined && adoptsPods(live, object);
+  return path !== undefined && uid !== undefined
+    ? [{ object: refOf(object), path, uid, ...(keepsPods && { keepsPods }) }]
+    : [];
 }
 
 /** Hooks have no mark of their release. They count as its own only if it exists, or if a step has begun it. */
@@ -188,8 +185,9 @@ function isMarkedFor(addon: PlacedAddon, { metadata: { annotations = {} } }: Api
 function takeOverConsents(
   { inputs: { entry }, record, release }: Rendered,
   judged: readonly Judged[],
+  { shared }: ApplyContext,
 ): readonly AddonConsent[] {
-  const own = new Set((record === undefined ? [] : recordedRefs(record)).map(identityOf));
+  const own = new Set([...(record === undefined ? [] : recordedRefs(record)).map(identityOf), ...shared.keys()]);
   const isOfRelease = (live: ApiObject): boolean => release !== undefined && isMarkedFor(entry, live);
   const foreign = judged
     .filter(
@@ -214,7 +212,7 @@ function workOf(
   { inputs, record, release, rendering, state }: Rendered,
   judged: readonly Judged[],
   context: ApplyContext,
-): Omit<ApplyWork, 'replaced' | 'pruned' | 'deletedHooks'> {
+): Omit<ApplyWork, 'replaced' | 'pruned' | 'deletedHooks' | keyof Preparations['work']> {
   const { entry, digest } = inputs;
   const { about, needs, isEarly } = context;
   const pending = new Map(
@@ -226,9 +224,6 @@ function workOf(
   const isStranger = ({ object, live }: Judged): boolean =>
     rendering.others.includes(object) &&
     (object.kind === 'Namespace' || (live !== undefined && !isMarkedFor(entry, live)));
-  // kubectl cannot wait for workloads whose pods are replaced by hand.
-  const rolls = (object: ApiObject): boolean =>
-    isWorkload(object) && below(object, 'spec', 'updateStrategy', 'type') !== 'OnDelete';
   return {
     operation: state === 'install' || state === 'upgrade' ? state : 'repair',
     name: entry.name,
@@ -241,7 +236,7 @@ function workOf(
     pending: [...pending.values()],
     first: rendering.first.map(refOf),
     hasOthers: rendering.others.length > 0,
-    workloads: rendering.others.filter(rolls).map(refOf),
+    workloads: rendering.others.filter(isAwaited).map(refOf),
     forces: judged.some(({ change }) => change?.owners !== undefined),
     takesOver: release?.isOwn === false || judged.some(isStranger),
     withoutIgnored: rendering.withoutIgnored,

@@ -3,12 +3,16 @@ import type { Redactor } from '../../engine/redact.ts';
 import type { DryRun } from '../facts/dry-run.ts';
 import { isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import { changedFields, fieldsIn, isSecret, shownFields, withPlainData } from './object-fields.ts';
+import { adoptsPods } from './replaced-workloads.ts';
+import type { Trial } from './trial.ts';
 
 export interface ObjectContext {
   /** Why an object has no dry run. */
   readonly unchecked: string;
+  /** Without a dry run, it may still exist in another version of its API. */
+  readonly exists: boolean;
   /** This plan changes something that the API server's answer depends on, such as the CRD. */
-  readonly isAnswerOld: boolean;
+  readonly isAnswerOld: (message: string) => boolean;
   readonly isRandom: (path: string) => boolean;
   readonly isHidden: (path: string) => boolean;
   /** The path without keys that may be secret. `comesOrGoes`: only one of the old and the new object has it. */
@@ -51,13 +55,14 @@ const unquoted = (text: string): string => text.replaceAll(/"(?:[^"\\]|\\.)*"/g,
 /** Its namespace, its account or a webhook may come only with this run. */
 const NOT_YET = new RegExp(
   'namespaces? "[^"]*" not found|failed calling webhook|serviceaccount "[^"]*" not found|' +
-    'no (Priority|Runtime)Class|violates PodSecurity',
+    'no (Priority|Runtime)Class|violates PodSecurity|does not support dry run',
 );
 
 /** Compares an object with the cluster, by the API server's dry run. */
-export function judgeObject(object: ApiObject, run: DryRun | undefined, context: ObjectContext): ObjectVerdict {
+export function judgeObject(object: ApiObject, run: Trial | undefined, context: ObjectContext): ObjectVerdict {
   const words = objectWords(refOf(object));
-  if (run === undefined) return { change: { object: words, change: 'create', unchecked: context.unchecked } };
+  if (run === undefined)
+    return { change: { object: words, change: context.exists ? 'update' : 'create', unchecked: context.unchecked } };
   const { live, result, conflicts } = run;
   const change = live === undefined ? 'create' : 'update';
   if ('object' in result)
@@ -70,13 +75,14 @@ export function judgeObject(object: ApiObject, run: DryRun | undefined, context:
       ? result.message.replaceAll(/(value:? |got |String\()("(?:[^"\\]|\\.)*"|\S+)/g, '$1(hidden)')
       : result.message,
   );
+  if (live !== undefined && run.successor !== undefined) return successionOf(live, run.successor, context);
   if (live !== undefined && isImmutable(result)) {
     const all = changedFields(fieldsIn(live), fieldsIn(withPlainData(object)));
     const fields = all.filter(({ to }) => to !== undefined);
     return { change: { object: words, change: 'replace', ...shown(object, fields, context) } };
   }
-  if (context.isAnswerOld || NOT_YET.test(result.message) || /does not support dry run/.test(result.message))
-    return { change: { object: words, change, unchecked: message } };
+  if (context.isAnswerOld(result.message) || NOT_YET.test(result.message))
+    return { change: { object: words, change, ...expectedChange(object, run, context), unchecked: message } };
   return { problem: `the API server rejects ${words}: ${message}` };
 }
 
@@ -101,6 +107,25 @@ function updateOf(
       ...(restarts && { restarts }),
     },
   };
+}
+
+/** Without the API server's answer, its defaults may show as removed fields. */
+function expectedChange(
+  object: ApiObject,
+  { live, merged, conflicts }: Trial,
+  context: ObjectContext,
+): ObjectChangeJson | undefined {
+  return live && merged && updateOf(object, changedFields(fieldsIn(live), fieldsIn(merged)), conflicts, context).change;
+}
+
+/** For a workload that is deleted and made again. Its controller and Helm add their metadata again. */
+function successionOf(live: ApiObject, successor: ApiObject, context: ObjectContext): ObjectVerdict {
+  const fields = changedFields(fieldsIn(live), fieldsIn(successor)).filter(
+    ({ path, to }) => to !== undefined || !path.startsWith('metadata.'),
+  );
+  const restarts = !adoptsPods(live, successor) || fields.some(({ path }) => path.startsWith('spec.template.'));
+  const object = objectWords(refOf(successor));
+  return { change: { object, change: 'replace', ...shown(successor, fields, context), ...(restarts && { restarts }) } };
 }
 
 function shown(

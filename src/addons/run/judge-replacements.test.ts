@@ -74,11 +74,12 @@ describe('a replacement', () => {
   });
 
   it.each([
-    ['Delete', ['replace', 'delete-claims']],
-    ['Retain', ['replace']],
-  ])('of a StatefulSet with the policy %s for its claims needs %j', (policy, flags) => {
-    const set = inShop('apps/v1', 'StatefulSet', 'db');
-    const usual = situation(set, rejected(CANNOT_CHANGE));
+    ['Delete', 'new', ['replace', 'delete-claims']],
+    ['Retain', 'new', ['replace']],
+    ['Delete', 'old', ['replace']],
+  ])('of a StatefulSet with the policy %s for its claims and the %s service needs %j', (policy, serviceName, flags) => {
+    const set = inShop('apps/v1', 'StatefulSet', 'db', { spec: { serviceName } });
+    const usual = situation({ ...set, spec: { serviceName: 'old' } }, rejected(CANNOT_CHANGE));
     const objects = byIdentity(
       ...parseListing(`apps/v1\tStatefulSet\tshop\tdb\tu1\t1\tshop/shop\t\t1\t1\t${policy}\thelm={}\t\n`),
     );

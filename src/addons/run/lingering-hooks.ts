@@ -1,6 +1,7 @@
 import type { DryRun } from '../facts/dry-run.ts';
-import { below, isJobOrPod, itemsOf, textOf, type ApiObject } from '../../model/api-object.ts';
+import { below, isJobOrPod, textOf, type ApiObject } from '../../model/api-object.ts';
 import { isImmutable } from './judge-object.ts';
+import { hasFailed } from './readiness.ts';
 import { hookEvents } from './sort-objects.ts';
 import type { Rendering } from './rendering.ts';
 import type { AddonStatus } from './addon-status.ts';
@@ -40,11 +41,5 @@ export function lingeringHooks(rendered: OfRelease): readonly ApiObject[] {
  */
 export function blocksHook({ live, result }: DryRun): boolean {
   if (live === undefined || hookEvents(live).length === 0) return false;
-  const isFailure = (condition: unknown): boolean =>
-    below(condition, 'type') === 'Failed' && below(condition, 'status') === 'True';
-  return (
-    below(live, 'status', 'phase') === 'Failed' ||
-    itemsOf(below(live, 'status', 'conditions')).some(isFailure) ||
-    isImmutable(result)
-  );
+  return hasFailed(live) || isImmutable(result);
 }

@@ -91,10 +91,10 @@ describe('a plan is refused for', () => {
   const offline = { bundle: root };
   it.each<[string, string, Readonly<Record<string, string>>, string, Partial<AddonRequest>?]>([
     [
-      'a CRD in two add-ons',
+      'a CRD that differs in two add-ons',
       TWO,
-      { 'a/x.yaml': CRD, 'b/x.yaml': CRD },
-      'CustomResourceDefinition one belongs to both a and b',
+      { 'a/x.yaml': CRD, 'b/x.yaml': CRD.replace('name: one', 'name: one, labels: { new: a }') },
+      'b: CustomResourceDefinition one differs from that of a',
     ],
     [
       'an object of a built-in add-on',

@@ -1,5 +1,5 @@
 import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
-import { dryRunScript, parseDryRuns, type DryRun, type DryRunRequest } from '../facts/dry-run.ts';
+import { dryRunScript, parseDryRuns } from '../facts/dry-run.ts';
 import {
   liveAddonsScript,
   parseLiveAddons,
@@ -9,13 +9,18 @@ import {
 } from '../facts/live-addons.ts';
 import { parseReleaseManifests, releaseManifestsScript } from '../facts/release-manifests.ts';
 import type { Host } from '../../hosts/host.ts';
-import type { AddonSpec } from '../../model/addon-spec.ts';
+import { isClientSide, type AddonSpec } from '../../model/addon-spec.ts';
 import { apiPathIn, placed } from '../../model/api-kinds.ts';
 import { identityOf, refOf, type ApiObject } from '../../model/api-object.ts';
 import { managerOf } from '../../shell/addon-shell.ts';
 import type { Rendered } from './addon-status.ts';
 import { nextHooks } from './deleted-hooks.ts';
 import { parseObjects } from './parse-objects.ts';
+import { parseFieldSet } from './field-sets.ts';
+import { ignoredPaths } from './ignored-fields.ts';
+import { withHelmMarks } from './sort-objects.ts';
+import type { Trial } from './trial.ts';
+import { tryObjects, type Candidate } from './try-objects.ts';
 
 const LIVE_TIMEOUT_MS = 90_000;
 const DRY_RUN_TIMEOUT_MS = 300_000;
@@ -62,48 +67,38 @@ export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal:
   };
 }
 
-/** Helm adds these to every object of a release. */
-function withHelmMarks(object: ApiObject, { name, namespace }: Rendered['inputs']['entry']): ApiObject {
-  const { labels, annotations } = object.metadata;
-  const marks = { 'meta.helm.sh/release-name': name, 'meta.helm.sh/release-namespace': namespace };
-  return {
-    ...object,
-    metadata: {
-      ...object.metadata,
-      labels: { ...labels, 'app.kubernetes.io/managed-by': 'Helm' },
-      annotations: { ...annotations, ...marks },
-    },
-  };
+function candidatesOf({ inputs: { entry }, record, rendering }: Rendered): readonly Omit<Candidate, 'path'>[] {
+  const recorded = new Map(record?.objects.map(({ ref, fields }) => [identityOf(ref), fields]));
+  const candidate = (object: ApiObject, manager: string): Omit<Candidate, 'path'> => ({
+    object,
+    manager,
+    ignored: ignoredPaths(object, entry.ignored),
+    recorded: parseFieldSet(recorded.get(identityOf(refOf(object)))?.[manager]),
+    isClientSide: manager === 'helm' && isClientSide(entry),
+  });
+  const ofKubectl = (object: ApiObject): Omit<Candidate, 'path'> => candidate(object, managerOf(entry.name));
+  const ofHelm = (object: ApiObject): Omit<Candidate, 'path'> => candidate(withHelmMarks(object, entry), 'helm');
+  return [...rendering.first.map(ofKubectl), ...rendering.others.map(entry.type === 'chart' ? ofHelm : ofKubectl)];
 }
 
-/** Tries all objects of kinds that the cluster serves, in one round trip. By `identityOf`. */
+const OF_HOOKS = { manager: 'helm', ignored: [], recorded: {}, isClientSide: false, isHook: true } as const;
+
+/** Tries all objects of kinds that the cluster serves. By `identityOf`. */
 export async function readDryRuns(
   host: Pick<Host, 'read'>,
   all: readonly Rendered[],
   { kinds }: LiveAddons,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, DryRun>> {
-  const hooks = all.flatMap((each) => nextHooks(each, kinds)).map((object) => ({ object, manager: 'helm' }));
-  const requests = all
-    .flatMap(({ inputs: { entry }, rendering: { first, others } }) => [
-      ...first.map((object) => ({ object, manager: managerOf(entry.name) })),
-      ...others.map((object) =>
-        entry.type === 'chart'
-          ? { object: withHelmMarks(object, entry), manager: 'helm' }
-          : { object, manager: managerOf(entry.name) },
-      ),
-    ])
-    .concat(hooks)
-    .flatMap((request): readonly DryRunRequest[] => {
-      const path = apiPathIn(kinds, refOf(request.object));
-      return path === undefined ? [] : [{ ...request, path }];
-    });
-  if (requests.length === 0) return new Map();
-  const runs = parseDryRuns(
-    await host.read(dryRunScript(requests), { signal, timeoutMs: DRY_RUN_TIMEOUT_MS }),
-    requests.length,
-  );
-  return new Map(
-    runs.map((run, index) => [requests[index] === undefined ? '' : identityOf(refOf(requests[index].object)), run]),
-  );
+): Promise<ReadonlyMap<string, Trial>> {
+  const hooks = all.flatMap((each) => nextHooks(each, kinds)).map((object) => ({ object, ...OF_HOOKS }));
+  const candidates = [...all.flatMap(candidatesOf), ...hooks].flatMap((candidate): readonly Candidate[] => {
+    const path = apiPathIn(kinds, refOf(candidate.object));
+    return path === undefined ? [] : [{ ...candidate, path }];
+  });
+  const trials = await tryObjects(candidates, async (requests) => {
+    if (requests.length === 0) return [];
+    return parseDryRuns(await host.read(dryRunScript(requests), { signal, timeoutMs: DRY_RUN_TIMEOUT_MS }), requests);
+  });
+  const identities = candidates.map(({ object }) => identityOf(refOf(object)));
+  return new Map(trials.map((trial, index) => [identities[index] ?? '', trial]));
 }

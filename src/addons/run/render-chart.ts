@@ -52,7 +52,7 @@ export async function renderChart(
   const crds = allCrds.length > 0 && SUBCHART.test(source) ? await enabledCrds(allCrds, bare) : allCrds;
   const run = afterCrds(crds, bare);
   const [result, again] = await Promise.all([helmDryRun(UPGRADE, run), helmDryRun(UPGRADE, run)]);
-  const { version, templates } = releaseIn(succeeded(result, run), entry.name);
+  const { version, templates, sources } = releaseIn(succeeded(result, run), entry.name);
   refuseLargeRelease(entry.name, result.stdout);
   const kinds = [...kindsDefinedBy([...crds, ...templates]), ...target.kinds];
   const sort = (objects: readonly ApiObject[]): SortedObjects => sortChart({ crds, templates: objects }, entry, kinds);
@@ -64,6 +64,7 @@ export async function renderChart(
   return {
     version,
     ...sorted,
+    sources,
     random: differences(sorted.others, othersIn(succeeded(again, run))),
     hidden: inputs.secrets.length + found.length === 0 ? [] : hiddenBy(await withOtherSecrets(run)),
     lookedUp: valuesOf(found),
@@ -119,7 +120,7 @@ async function withOtherSecrets(run: ChartRun): Promise<ProgramResult> {
 function releaseIn(
   { stdout }: ProgramResult,
   addon: string,
-): { readonly version: string; readonly templates: readonly ApiObject[] } {
+): Required<Pick<Rendering, 'version' | 'sources'>> & { readonly templates: readonly ApiObject[] } {
   const release: unknown = JSON.parse(stdout);
   const hooks = itemsOf(below(release, 'hooks')).filter((hook) =>
     itemsOf(below(hook, 'events')).some((event) => event !== 'test'),
@@ -129,10 +130,20 @@ function releaseIn(
     throw invalidAddon(addon, `a hook in ${textOf(below(nameless, 'path'))} has no metadata.name`, {
       hint: 'Helm cannot apply or delete a hook with generateName. Write a name that ends with {{ .Release.Revision }}',
     });
-  const templates = [release, ...hooks].flatMap((each) =>
-    parseObjects(textOf(below(each, 'manifest')), { addon, file: 'the rendered chart' }),
+  const texts = [
+    ...textOf(below(release, 'manifest'))
+      .split(/^---\n(?=# Source: )/m)
+      .map((text) => ({ text, path: /^# Source: (.*)/.exec(text)?.[1] ?? 'chart' })),
+    ...hooks.map((hook) => ({ text: textOf(below(hook, 'manifest')), path: textOf(below(hook, 'path')) })),
+  ];
+  const all = texts.flatMap(({ text, path }) =>
+    parseObjects(text, { addon, file: `the rendered ${path}` }).map((object) => ({ object, path })),
   );
-  return { version: textOf(below(release, 'chart', 'metadata', 'version')), templates };
+  return {
+    version: textOf(below(release, 'chart', 'metadata', 'version')),
+    templates: all.map(({ object }) => object),
+    sources: new Map(all.map(({ object, path }) => [`${object.kind} ${object.metadata.name}`, path])),
+  };
 }
 
 const SECRET_LIMIT_BYTES = 1024 * 1024;

@@ -46,6 +46,8 @@ export interface Rendering {
   readonly apis?: readonly string[];
   /** Add-ons that must come first, because their kinds change these objects. */
   readonly after?: readonly string[];
+  /** The template that an object comes from, by its kind and name, such as `Deployment web`. */
+  readonly sources?: ReadonlyMap<string, string>;
   readonly archive?: Buffer;
   readonly withoutIgnored?: string | undefined;
 }

@@ -2,9 +2,13 @@ import { recordedRefs, recordIn, type AddonRecords } from '../facts/addon-record
 import { releaseKey, type LiveAddons } from '../facts/live-addons.ts';
 import type { AddonSpec } from '../../model/addon-spec.ts';
 import { isBuiltIn, kindName, type ApiKind } from '../../model/api-kinds.ts';
-import { CRD, groupOf, identityOf, objectWords, refOf } from '../../model/api-object.ts';
+import { CRD, groupOf, identityOf, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
 import type { AddonWork } from '../../planners/planning/addon-work.ts';
+import { managerOf } from '../../shell/addon-shell.ts';
+import { canonicalJson } from '../../util/canonical-json.ts';
+import type { Prepared } from './addon-about.ts';
+import { differingCrd, type SharedCrd } from './judge-objects.ts';
 import { inheritedBy, type PlacedAddon } from './deletions.ts';
 import { objectsOf } from './judge-apply.ts';
 import type { Rendering } from './rendering.ts';
@@ -15,30 +19,60 @@ const KEEP_IT = 'Give it the annotation helm.sh/resource-policy: keep first';
 export interface Owner {
   readonly name: string;
   readonly objects: readonly ObjectRef[];
+  /**
+   * The CRDs that belong to no release, so that others may have them too. By `identityOf`.
+   * Their contents are known only if the add-on was rendered.
+   */
+  readonly crds?: ReadonlyMap<string, ApiObject | undefined>;
 }
 
 /** The objects that an entry has after the run. */
 export function ownerOf({ inputs: { entry }, record }: AddonStatus, rendering: Rendering | undefined): Owner {
   // After a handover, the list is out of date, and other entries may take objects over.
   const recorded = record === undefined || entry.isBootstrapOnly ? [] : recordedRefs(record);
-  return { name: entry.name, objects: rendering === undefined ? recorded : objectsOf(rendering).map(refOf) };
+  const { name } = entry;
+  if (rendering !== undefined) {
+    const crds = rendering.first
+      .filter(({ kind }) => kind === CRD)
+      .map((crd) => [identityOf(refOf(crd)), crd] as const);
+    return { name, objects: objectsOf(rendering).map(refOf), crds: new Map(crds) };
+  }
+  const crds = record?.objects.filter(({ ref, fields }) => ref.kind === CRD && managerOf(name) in fields);
+  return { name, objects: recorded, crds: new Map(crds?.map(({ ref }) => [identityOf(ref), undefined])) };
 }
 
-/** Two owners would undo each other's changes, and one could delete the object of the other. */
+/** The CRDs that other entries have installed, by `identityOf`. */
+export function sharedCrds(name: string, entries: readonly Prepared[]): ReadonlyMap<string, SharedCrd> {
+  const others = entries.filter(({ inputs: { entry } }) => entry.name !== name && !entry.isBootstrapOnly);
+  const all = others.flatMap(({ inputs, record, rendering }) => {
+    const shared = { addon: inputs.entry.name, mayChange: rendering !== undefined };
+    const refs = record === undefined ? [] : recordedRefs(record);
+    return refs.filter(({ kind }) => kind === CRD).map((ref) => [identityOf(ref), shared] as const);
+  });
+  return new Map([...all, ...all.filter(([, { mayChange }]) => !mayChange)]);
+}
+
+/** Two owners would undo each other's changes, and one could delete the object of the other. Equal CRDs pass. */
 export function sharedObjects(owners: readonly Owner[]): readonly string[] {
-  const first = new Map<string, string>();
-  return owners.flatMap(({ name, objects }) =>
-    objects.flatMap((ref) => {
+  const first = new Map<string, Owner>();
+  return owners.flatMap((owner) =>
+    owner.objects.flatMap((ref) => {
       const other = first.get(identityOf(ref));
-      first.set(identityOf(ref), other ?? name);
-      if (other === undefined) return [];
-      return [
-        other === name
-          ? `${name} has ${objectWords(ref)} twice`
-          : `${objectWords(ref)} belongs to both ${other} and ${name}. Leave it out of one of them`,
-      ];
+      first.set(identityOf(ref), other ?? owner);
+      return other === undefined ? [] : sharingProblems(ref, other, owner);
     }),
   );
+}
+
+function sharingProblems(ref: ObjectRef, one: Owner, other: Owner): readonly string[] {
+  const [identity, words] = [identityOf(ref), objectWords(ref)];
+  const sharing = [one, other].filter(({ crds }) => crds?.has(identity) === true);
+  const way = sharing.length === 0 ? '' : '. skipCrds: true leaves out the folder crds/ of a chart';
+  if (one.name === other.name) return [`${one.name} has ${words} twice${way}`];
+  if (sharing.length < 2)
+    return [`${words} belongs to both ${one.name} and ${other.name}. Leave it out of one of them${way}`];
+  const contents = sharing.flatMap(({ crds }) => crds?.get(identity) ?? []).map((crd) => canonicalJson(crd));
+  return new Set(contents).size > 1 ? [`${other.name}: ${differingCrd(words, one.name)}`] : [];
 }
 
 /**

@@ -38,6 +38,7 @@ export const addonExamples: readonly Action[] = [
     unlessApplied: true,
   },
   { kind: 'addon-objects', ...ofAddon, objects: EXAMPLE_BYTES, forces: false, crds: ['carts.example.com'] },
+  { kind: 'addon-patched', ...ofAddon, objects: [web], patches: EXAMPLE_BYTES },
   { kind: 'addon-ready', ...ofAddon, workloads: [web] },
   { kind: 'addon-recorded', addon: 'shop', state: 'applied', about: EXAMPLE_ABOUT, digest: '0123' },
   {

@@ -216,9 +216,10 @@ function failure(
       hint: `${subject.advice}. Then run the command again`,
       found: { code: PODS_STAY, node: subject.node },
     });
+  const advice = (planned && kindOf(planned.action).advice()) ?? `fix the cause on ${hostId}`;
   return new AppError('step-failed', `${what}: exit code ${exitCode} on ${hostId}`, {
     retry: 'safe',
     details: tail,
-    hint: `fix the cause on ${hostId}, then run the command again. It continues from there`,
+    hint: `${advice}, then run the command again. It continues from there`,
   });
 }

@@ -8,6 +8,8 @@ export interface Doomed {
   readonly object: ObjectRef;
   readonly path: string;
   readonly uid: string;
+  /** A workload whose successor adopts its pods. */
+  readonly keepsPods?: true;
 }
 
 interface Work {
@@ -31,6 +33,13 @@ export interface ApplyWork extends Work {
   /** Namespaces and CRDs. They are applied before the other objects. */
   readonly first: readonly ObjectRef[];
   readonly hasOthers: boolean;
+  /** Names of the CRDs among a chart's templates that its other objects need. */
+  readonly templateCrds: readonly string[];
+  /** Live objects that get a patch first. */
+  readonly patched: readonly ObjectRef[];
+  /** Helm waits for the objects before it runs the hooks that follow them. */
+  readonly holdsHooks: boolean;
+  /** Also Jobs and pods. */
   readonly workloads: readonly ObjectRef[];
   readonly replaced: readonly Doomed[];
   readonly pruned: readonly Doomed[];
@@ -63,6 +72,8 @@ export type AddonWork = ApplyWork | RemoveWork | RecordWork;
 const SHOWN = {
   first: 'namespaces and CRDs',
   objects: 'objects',
+  patches: 'patches',
+  'template-crds': 'CRDs among the templates',
   chart: 'chart',
   values: 'values',
   'secret-values': 'secret values',

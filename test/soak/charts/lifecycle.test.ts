@@ -138,7 +138,7 @@ describe.skipIf(!canRun('the test of charts on a lab', 'charts'))('charts and ma
   });
 
   it('an upgrade that is killed, with its script on the node, ends with the objects of the file', async () => {
-    await writeFile({ maps: ['b'], delay: 600 });
+    await writeFile({ maps: ['b'], delay: 600, holds: true });
     await killApplyAt(clusterFile, {
       look: async () => (await ask(controlPlane, `${KUBECTL} -n shop get configmap b`)).exitCode === 0,
     });

@@ -1,0 +1,114 @@
+import { refLines } from '../facts/object-listing.ts';
+import type { ObjectRef } from '../../model/part-lists.ts';
+import { listAppliedShell, warningsShell } from '../../shell/addon-shell.ts';
+import { fieldLines, kubectl } from '../../shell/kubectl.ts';
+import { command } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+import type { MeansKind } from '../../actions/kind.ts';
+import { addonAdvice, type OfAddon } from './addon-objects.ts';
+
+/**
+ * Waits until the workloads of a chart or of manifests are rolled out, their pods are ready, and their Jobs are
+ * complete. A failed Job or pod ends the wait at once. The limit starts again whenever one of them gets ready.
+ */
+export interface AddonReadyAction extends OfAddon {
+  readonly kind: 'addon-ready';
+  readonly workloads: readonly ObjectRef[];
+}
+
+/** Variables of `JUDGE`. No kind has both fields of a pair. */
+const COLUMNS = {
+  kind: '.kind',
+  space: '.metadata.namespace',
+  name: '.metadata.name',
+  generation: '.metadata.generation',
+  observed: '.status.observedGeneration',
+  wanted: '.spec.replicas}{.status.desiredNumberScheduled',
+  updated: '.status.updatedReplicas}{.status.updatedNumberScheduled',
+  available: '.status.availableReplicas}{.status.numberAvailable',
+  present: '.status.replicas',
+  partition: '.spec.updateStrategy.rollingUpdate.partition',
+  held: '.spec.paused}{.spec.suspend',
+  states: '.status.phase} {.status.conditions[?(@.status=="True")].type',
+  reason: '.status.conditions[?(@.type=="Failed")].reason',
+};
+
+/** Prints `STATE NAMESPACE NAME WORDS` for each object that is not ready. */
+const JUDGE = `function say(state, words) { print state, space, name, kind " " space "/" name " " words }
+part == "live" {
+  ${Object.keys(COLUMNS)
+    .map((name, index) => `${name} = $${index + 1}`)
+    .join('; ')}
+  seen[kind, space, name] = 1
+  if (held == "true") next
+  if (kind == "Job" || kind == "Pod") {
+    if (states ~ /(^| )Failed( |$)/) say("failed", "has failed" (reason == "" ? "" : ": " reason))
+    else if (states !~ /(^| )(Complete|Succeeded|Ready)( |$)/) say("waits", \
+"is not " (kind == "Job" ? "done" : "ready"))
+  } else if (observed + 0 < generation + 0 || updated + partition < wanted + 0 || available + 0 < wanted + 0 ||
+      (kind == "Deployment" && present + 0 > updated + 0))
+    say("waits", "is not ready: of " (wanted + 0) " pods, " (updated + 0) " are new and " (available + 0) " available")
+  next
+}
+!(($2, $3, $4) in seen) { kind = $2; space = $3; name = $4; say(kind == "Job" ? "gone" : "waits", "is absent") }`;
+
+const AS_OBJECTS = String.raw`{ printf "{\"apiVersion\":\"%s\",\"kind\":\"%s\",", $1, $2
+  printf "\"metadata\":{\"namespace\":\"%s\",\"name\":\"%s\"}}\n", $3, $4 }`;
+
+const TIMEOUT = timeFlag('--request-timeout', 30);
+const LIST = kubectl(TIMEOUT, 'get', '-f', '-', '--ignore-not-found', '-o', fieldLines(...Object.values(COLUMNS)));
+const JOB_EVENTS = kubectl(
+  TIMEOUT,
+  { shell: '--namespace="$space"' },
+  'get',
+  'events',
+  { shell: '--field-selector="involvedObject.kind=Job,involvedObject.name=$name"' },
+  '--sort-by=.lastTimestamp',
+  '-o',
+  fieldLines('.reason'),
+);
+
+/** Shell function `has_progressed`. If a Job has deleted itself, only its events show how it ended. */
+const PROGRESS = String.raw`has_progressed() {
+  ${command('awk', AS_OBJECTS)} awaited | ${LIST} > live 2> error || return
+  ${command('awk', JUDGE)} 'FS=|' part=live live 'FS=\t' part=awaited awaited > states || return
+  while read -r state space name words; do
+    [ "$state" = gone ] || { echo "$state $space $words"; continue; }
+    ${JOB_EVENTS} > events 2> error || return
+    reason=$(grep -E '^(Completed|PodFailurePolicy|FailedIndexes|.*Exceeded)$' events | tail -n 1)
+    case $reason in '' | Completed) ;; *) echo "failed $space Job $space/$name has failed: $reason" ;; esac
+  done < states > open
+  [ "$(wc -l < open)" -lt "$left" ] || grep -q ^failed open
+}`;
+
+/** A chart may give its Jobs another name in each rendering. */
+const appliedJobsShell = (namespace: string): string => String.raw`${listAppliedShell(namespace)}
+list_applied
+awk '$1 == "batch/v1" && $2 == "Job"' "$KW_IN/listing" | cut -f 1-4 >> awaited
+sort -u -o awaited awaited; rm "$KW_IN/listing"`;
+
+function readyShell({ workloads, namespace, deadlineSeconds }: AddonReadyAction): string {
+  return `mkdir -p "$KW_IN/ready"; cd "$KW_IN/ready"; : > open
+${command('printf', '%s', refLines(workloads))} > awaited
+${workloads.some(({ kind }) => kind === 'Job') ? appliedJobsShell(namespace) : ''}
+${PROGRESS}
+left=$(wc -l < awaited)
+while [ "$left" -gt 0 ]; do
+  if kw_pause=2 kw_until ${deadlineSeconds} 'workloads and Jobs' has_progressed && ! grep -q ^failed open; then
+    left=$(wc -l < open); continue
+  fi
+  grep ^failed open > causes || cp open causes
+  ! read -r _ space _ < causes || ${warningsShell({ shell: '"$space"' })}
+  tail -n 3 error; head -n 7 causes | cut -d ' ' -f 3-; exit 1
+done`;
+}
+
+export const addonReadyKind: MeansKind<AddonReadyAction> = {
+  words: ({ addon }) => `wait until the workloads of ${addon} are rolled out`,
+  details: () => ({}),
+  probes: () => [],
+  lasts: ({ deadlineSeconds, workloads }) => ({ mostSeconds: deadlineSeconds * workloads.length }),
+  advice: ({ addon }) => addonAdvice(addon),
+  script: (action) => ({ shell: readyShell(action), inputs: [] }),
+  startsPods: true,
+};

@@ -1,0 +1,108 @@
+import type { LiveAddons } from '../facts/live-addons.ts';
+import { isClientSide } from '../../model/addon-spec.ts';
+import { kindName } from '../../model/api-kinds.ts';
+import { identityOf, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
+import type { Rendered } from './addon-status.ts';
+import type { Judged } from './bound-volumes.ts';
+import { lacksKind, mayPassLater } from './coming-objects.ts';
+import { ignoredPaths } from './ignored-fields.ts';
+import { judgeObject, type ObjectVerdict } from './judge-object.ts';
+import { hasFailed } from './readiness.ts';
+import { nextHooks } from './deleted-hooks.ts';
+import { fieldId } from './differences.ts';
+import { secrecyOf } from './secrecy.ts';
+import { isInvalid, needsClientSide, type Trial } from './trial.ts';
+
+/** A CRD that another add-on has installed. */
+export interface SharedCrd {
+  readonly addon: string;
+  /** That add-on was rendered too, so the two files were compared already. */
+  readonly mayChange: boolean;
+}
+
+export interface ObjectsContext {
+  readonly live: LiveAddons;
+  /** By `identityOf`. */
+  readonly dryRuns: ReadonlyMap<string, Trial>;
+  readonly isRunning: boolean;
+  /** Kinds whose CRDs this plan applies, by `kindName`. */
+  readonly changingKinds: ReadonlySet<string>;
+  /** The objects and hooks of all rendered add-ons. */
+  readonly coming: readonly ApiObject[];
+  /** By `identityOf`. */
+  readonly shared: ReadonlyMap<string, SharedCrd>;
+}
+
+export const differingCrd = (words: string, other: string): string =>
+  `${words} differs from that of ${other}. Give both the same version, or set skipCrds: true for one chart`;
+
+/** Compares each object of an add-on with the cluster. A problem names the file of its object. */
+export function judgeObjects(rendered: Rendered, context: ObjectsContext): readonly Judged[] {
+  const { rendering, inputs } = rendered;
+  const { dryRuns, isRunning, changingKinds, coming } = context;
+  const random = new Set(rendering.random.map(fieldId));
+  const secrecy = secrecyOf(rendered);
+  const neverComes = lacksKind(coming, inputs.entry.type === 'chart' ? [...rendering.others, ...rendering.hooks] : []);
+  return [...rendering.first, ...rendering.others].map((object) => {
+    const ref = refOf(object);
+    const trial = dryRuns.get(identityOf(ref));
+    const verdict = judgeObject(object, trial, {
+      unchecked: isRunning ? `the cluster does not serve ${kindName(ref)} yet` : 'the cluster does not exist yet',
+      exists: context.live.objects.has(identityOf(ref)),
+      isAnswerOld: (message) => changingKinds.has(kindName(ref)) || mayPassLater(object, message, context),
+      isRandom: (path) => random.has(fieldId({ object: ref, path })),
+      ...secrecy(ref),
+    });
+    const judged = { ...verdict, object, live: trial?.live, trial };
+    const isUnknown = !context.live.kinds.some((kind) => kindName(kind) === kindName(ref)) && neverComes(object);
+    const problem = isUnknown
+      ? `${objectWords(ref)} needs a CRD for ${kindName(ref)}, which neither the cluster nor an add-on has`
+      : problemOf(judged, rendered, context);
+    return { ...judged, ...(problem !== undefined && { problem: located(problem, object, rendered) }) };
+  });
+}
+
+function located(problem: string, { kind, metadata }: ApiObject, { rendering }: Rendered): string {
+  const source = rendering.sources?.get(`${kind} ${metadata.name}`);
+  return source === undefined ? problem : `${source}: ${problem}`;
+}
+
+/** New hooks that the API server can never accept. Nobody knows which of their values are secret. */
+export function hookProblems(rendered: Rendered, { live, dryRuns }: ObjectsContext): readonly string[] {
+  return nextHooks(rendered, live.kinds).flatMap((hook) => {
+    const trial = dryRuns.get(identityOf(refOf(hook)));
+    if (trial === undefined || trial.live !== undefined || !isInvalid(hook, trial)) return [];
+    const { problem } = judgeObject(hook, trial, {
+      ...secrecyOf(rendered)(refOf(hook)),
+      unchecked: '',
+      exists: false,
+      isAnswerOld: () => false,
+      isRandom: () => false,
+      isHidden: () => true,
+    });
+    return problem === undefined ? [] : [located(problem, hook, rendered)];
+  });
+}
+
+function problemOf(
+  { object, change, problem, trial }: Judged,
+  { inputs: { entry } }: Rendered,
+  { shared }: ObjectsContext,
+): ObjectVerdict['problem'] {
+  const words = objectWords(refOf(object));
+  const other = shared.get(identityOf(refOf(object)));
+  if (other?.mayChange === false && change?.owners !== undefined) return differingCrd(words, other.addon);
+  if (isClientSide(entry) && ignoredPaths(object, entry.ignored).length > 0)
+    return `with serverSideApply: false, Helm would delete the ignored fields of ${words}. Remove one of the two keys`;
+  const hasWayOut = problem !== undefined && entry.type === 'chart' && trial !== undefined && needsClientSide(trial);
+  return hasWayOut ? `${problem}. If Helm 3 accepts this chart, set serverSideApply: false` : problem;
+}
+
+/** A Job or a pod that has failed would stop every later run, so the step makes it again. */
+export function withFailedJobs({ inputs: { entry } }: Rendered, all: readonly Judged[]): readonly Judged[] {
+  return all.map((judged) => {
+    const { object, live, change } = judged;
+    if (!entry.waits || live === undefined || !hasFailed(live)) return judged;
+    return { ...judged, change: { ...change, object: objectWords(refOf(object)), change: 'replace' } };
+  });
+}
