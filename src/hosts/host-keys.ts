@@ -49,7 +49,12 @@ export class HostKeys {
       const key = acceptedIn(file);
       return key === undefined ? [] : [[name, key] as const];
     });
-    return { own: acceptedIn(this.#ownFile), jumps: Object.fromEntries(jumps) };
+    return { own: this.unchecked, jumps: Object.fromEntries(jumps) };
+  }
+
+  /** The key of the host, if only `acceptsKeys` has let it pass. */
+  get unchecked(): string | undefined {
+    return acceptedIn(this.#ownFile);
   }
 
   get #ownFile(): string {

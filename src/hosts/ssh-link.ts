@@ -12,7 +12,7 @@ import { SshCall } from './ssh-call.ts';
 import { SshLogin } from './ssh-login.ts';
 import { endSsh, spawnSsh, sshEnd } from './ssh-process.ts';
 import { SshSession } from './ssh-session.ts';
-import { needsSudo, remoteCommand } from './sudo.ts';
+import { needsSudo, notToldStranger, remoteCommand, type SudoVerdict } from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
 import { TrafficMeter } from './traffic-meter.ts';
 
@@ -125,7 +125,7 @@ export class SshLink {
     const session = this.#startSession();
     const stopWatching = killOnAbort(session, signal);
     try {
-      const verdict = await session.become(password, this.#settings.sudoTrials);
+      const verdict = await session.become(password, { tell: (_target, send) => this.#tellIfKnown(send) });
       if (verdict === 'in') this.#isLetIn = true;
       else if (verdict !== 'lost') throw (this.#refusal = verdict.error);
       return session;
@@ -136,6 +136,13 @@ export class SshLink {
     } finally {
       stopWatching();
     }
+  }
+
+  /** Anybody on the way can show a new host key, and the password may also be that of all other nodes. */
+  async #tellIfKnown(send: () => Promise<SudoVerdict>): Promise<SudoVerdict> {
+    const { unchecked } = this.keys;
+    if (unchecked !== undefined) return { error: notToldStranger(this.target, unchecked), isOfPassword: false };
+    return await this.#settings.sudoTrials.tell(this.target, send);
   }
 
   /** Closes the shared connection, even if it is still being opened. Scripts on the host continue. */

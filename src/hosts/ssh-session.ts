@@ -56,7 +56,7 @@ export class SshSession {
    * Becomes root. Sends the password to sudo once, when sudo asks and it is this machine's turn.
    * If the result is 'lost', `failure` has the reason.
    */
-  async become(password: string, trials: SudoTrials): Promise<SudoVerdict> {
+  async become(password: string, trials: Pick<SudoTrials, 'tell'>): Promise<SudoVerdict> {
     const before = await this.#saidBySudo('', 1);
     if (before.includes(SUDO_LETS_IN)) return 'in';
     if (!before.includes(SUDO_ASKS)) return this.#unasked(before);

@@ -138,6 +138,15 @@ export function notTold(target: HostTarget, first: HostTarget): AppError {
   );
 }
 
+/** The error if a machine asks for the password, and nobody has checked its host key. */
+export function notToldStranger({ user, name, address }: HostTarget, key: string): AppError {
+  const message = `kubewright did not send the sudo password of ${user} to ${name} (${address}): its host key is new`;
+  return new AppError('sudo-refused', message, {
+    details: [`it shows ${key}`],
+    hint: 'compare the key with /etc/ssh/ssh_host_*_key.pub on the machine, and set it as ssh.hostKey of the node',
+  });
+}
+
 function refused(target: HostTarget, stderr: string, { words, hint }: Omit<Refusal, 'pattern'>): AppError {
   const details = lastLines(withoutMarks(stderr));
   return new AppError('sudo-refused', `${target.name} (${target.address}) ${words(target)}`, {

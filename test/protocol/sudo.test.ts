@@ -237,3 +237,19 @@ test('a connection that is lost before sudo has answered is made anew', async ()
   bench.server.cut();
   expect(await opened.host.read('echo again', options)).toBe('again\n');
 });
+
+test.each([
+  ['a new key', 'no-keys', 'password', 'its host key is new', []],
+  ['a new key, and no need for it', 'no-keys', 'free', 'read', []],
+  ['a known key', 'known_hosts', 'password', 'read', [RIGHT]],
+])('while keys are accepted, only a known machine gets the password: %s', async (_, known, mode, words, given) => {
+  writeFileSync(file('mode'), mode);
+  const target = { ...bench.target, user: 'ops', knownHostsFile: file(known), acceptsKeys: 'unknown' } as const;
+  await using opened = openSshHosts([target], {
+    signal: new AbortController().signal,
+    layout: bench.layout,
+    sudoPassword: RIGHT,
+  });
+  expect(await opened.hosts.get('cp-1')!.read('echo read', options).catch(String)).toContain(words);
+  expect(tried()).toEqual(given);
+});
