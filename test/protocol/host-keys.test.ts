@@ -3,6 +3,7 @@ import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { readLock, writeLock } from '../../src/app/artifacts/artifact-lock.ts';
+import { lockArtifacts } from '../../src/app/artifacts/lock-artifacts.ts';
 import { withAddonPins } from '../../src/app/artifacts/lock-differences.ts';
 import { PREVIEW } from '../../src/app/consents/purpose.ts';
 import { deployOperation, type DeployVerbs } from '../../src/app/deploy/deploy-operation.ts';
@@ -129,4 +130,11 @@ test('neither an upgrade nor a merge conflict drops the keys', async () => {
   expect(withAddonPins({ ...LOCK, hostKeys }, { ...LOCK, kubernetes: '1.37.0' }, [])).toMatchObject({ hostKeys });
   writeFileSync(file('cluster.lock'), `=======\n${JSON.stringify({ ...LOCK, hostKeys })}`);
   await expect(apply()).rejects.toThrow('its host keys cannot be checked');
+  await expect(pins()).rejects.toThrow('its host keys cannot be checked');
+  const source = { source: 'bundle', directory: file('no-bundle') } as const;
+  const update = lockArtifacts(
+    { file: file('cluster.yaml'), source, isUpdate: true },
+    { signal, onProgress: () => undefined },
+  );
+  await expect(update).rejects.toThrow('its host keys cannot be checked');
 });

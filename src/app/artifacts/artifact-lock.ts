@@ -8,7 +8,7 @@ import { count } from '../../util/count.ts';
 import type { ArtifactSource, ObtainedArtifacts } from '../releases/artifact-source.ts';
 import { joinParts, lockDifferences, type ArtifactAtHand } from './lock-differences.ts';
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';
-import { lookForLock, type LockFile } from '../files/lock-file.ts';
+import { lookForLock, refuseHiddenKeys, type LockFile } from '../files/lock-file.ts';
 
 const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts];
 
@@ -18,6 +18,7 @@ const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts];
  */
 export async function readLock(clusterFile: string): Promise<LockFile | undefined> {
   const found = await lookForLock(clusterFile);
+  refuseHiddenKeys(found);
   if (found?.damage === undefined) return found && { path: found.path, lock: found.lock };
   throw new AppError('lock-unfit', `${found.path} ${found.damage}`, {
     hint:

@@ -6,7 +6,7 @@ import { LocalTools } from '../../addons/run/local-tools.ts';
 import { workstationPrograms } from '../../addons/run/workstation-programs.ts';
 import { artifactNarrator } from './artifact-narrator.ts';
 import { lockOf, readLock, refuseDifferences, writeLock } from './artifact-lock.ts';
-import { lookForLock } from '../files/lock-file.ts';
+import { lookForLock, refuseHiddenKeys } from '../files/lock-file.ts';
 import type { ArtifactSource, SourceWish, ObtainedArtifacts } from '../releases/artifact-source.ts';
 import { sourceForVersion } from '../releases/source-for-version.ts';
 import type { ArtifactContext } from './artifacts.ts';
@@ -44,6 +44,7 @@ export async function lockArtifacts(
   const found = await (isUpdate ? lookForLock : readLock)(loaded.path);
   if (found === undefined)
     throw new AppError('usage', `${loaded.path} is not a regular file, so a lock file cannot be next to it`);
+  refuseHiddenKeys(found);
   const version = loaded.cluster.wide.kubernetesVersion;
   const source = await sourceForVersion(version, wish, {
     signal,
@@ -67,7 +68,9 @@ export async function lockArtifacts(
     pins,
   );
   if (changed !== undefined) await writeLock(found.path, changed);
-  return { path: found.path, lock: changed ?? { ...lock, ...(pins.length > 0 && { addons: pins }) }, differences };
+  const hostKeys = found.lock?.hostKeys;
+  const unchanged = { ...lock, ...(pins.length > 0 && { addons: pins }), ...(hostKeys && { hostKeys }) };
+  return { path: found.path, lock: changed ?? unchanged, differences };
 }
 
 interface Pinning {

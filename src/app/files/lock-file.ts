@@ -62,10 +62,15 @@ export async function withPinnedKeys(cluster: Cluster, clusterFile: string): Pro
     if (cause instanceof Error && 'syscall' in cause) return undefined;
     throw cause;
   });
-  if (found?.hidesKeys === true)
-    throw new AppError('lock-unfit', `${found.path} ${found.damage}, so its host keys cannot be checked`, {
-      hint: 'correct it, or restore it from version control',
-    });
+  refuseHiddenKeys(found);
   const pinnedKeys = found?.lock?.hostKeys;
   return pinnedKeys === undefined ? cluster : { ...cluster, pinnedKeys };
+}
+
+/** Throws `lock-unfit` for a damaged lock with host keys. Unlike digests, they cannot be computed again. */
+export function refuseHiddenKeys(found: FoundLock | undefined): void {
+  if (found?.hidesKeys !== true) return;
+  throw new AppError('lock-unfit', `${found.path} ${found.damage}, so its host keys cannot be checked`, {
+    hint: 'correct it, or restore it from version control. To give up all its keys, delete it',
+  });
 }
