@@ -8,7 +8,7 @@ import type { DeadFlag, FileFlag, SourceFlag, UntilFlag } from '../flags/flags.t
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import type { Job } from '../run/carry-out.ts';
 import { settleContextOf, withFleet } from '../run/with-fleet.ts';
-import { acceptingOf, type HostKeysFlag } from '../flags/host-keys-flag.ts';
+import { acceptingOf, type AcceptingFlags, type HostKeysFlag } from '../flags/host-keys-flag.ts';
 
 export interface DeployFlags extends DeadFlag, FileFlag, HostKeysFlag, SourceFlag, SudoFlags, UntilFlag {}
 
@@ -22,7 +22,7 @@ export interface DeployWish
 /** Reads the cluster file, and keeps its machines reachable until `use` has ended. */
 export async function withDeployment(
   context: CliContext,
-  { file, source, dead, until, ...login }: DeployFlags,
+  { file, source, dead, until, ...login }: DeployFlags & AcceptingFlags,
   { edits, readFile, ...wish }: DeployWish,
   use: (deployment: Omit<Job<PlannedCluster>, 'wording'>) => Promise<unknown>,
 ): Promise<void> {

@@ -17,10 +17,11 @@ export const hostKeysFlag = {
 export const hostKeysWords = ({ acceptHostKeys }: HostKeysFlag): string =>
   acceptHostKeys === true ? ' --accept-host-keys' : '';
 
-export function acceptingOf({
-  acceptHostKeys,
-  allow = [],
-}: HostKeysFlag & { readonly allow?: readonly Consent[] }): Accepting | undefined {
+export interface AcceptingFlags extends HostKeysFlag {
+  readonly allow?: readonly Consent[];
+}
+
+export function acceptingOf({ acceptHostKeys, allow = [] }: AcceptingFlags): Accepting | undefined {
   const named = allow.flatMap(({ code, node }) => (code === 'reinstalled' ? (node ?? []) : []));
   return acceptHostKeys === true ? { reinstalled: new Set(named) } : undefined;
 }

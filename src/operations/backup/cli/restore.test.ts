@@ -50,8 +50,19 @@ async function restore(...words: readonly string[]) {
     readers.push(options?.readFile);
     return files.readClusterFile(path, signal, options);
   };
-  const verbs = { ...world.verbs, restore: fakes, clusterFile: async () => ({ ...files, readClusterFile }) };
-  return { ...(await runOnBench(['restore', ...words], { verbs })), calls, unpacked, readers };
+  const fleets = await world.verbs.openFleet!();
+  const accepting: unknown[] = [];
+  const openFleet: typeof fleets.openFleet = (cluster, access) => {
+    accepting.push(access.accepting);
+    return fleets.openFleet(cluster, access);
+  };
+  const verbs = {
+    ...world.verbs,
+    openFleet: async () => ({ openFleet }),
+    restore: fakes,
+    clusterFile: async () => ({ ...files, readClusterFile }),
+  };
+  return { ...(await runOnBench(['restore', ...words], { verbs })), calls, unpacked, readers, accepting };
 }
 
 describe('restore', () => {
@@ -79,6 +90,12 @@ describe('restore', () => {
       ],
       'remove the snapshot',
     ]);
+  });
+
+  it('accepts the new host key of a reinstalled machine, also in the command that it proposes', async () => {
+    const flags = ['--accept-host-keys', '--allow', 'reinstalled=cp-1', '--yes'];
+    expect((await run(...flags)).stderr).toContain(flags.join(' '));
+    expect((await run(...flags, '--allow', 'restore=demo')).accepting).toEqual([{ reinstalled: new Set(['cp-1']) }]);
   });
 
   it('needs the name of the cluster besides --yes, and says how to write it', async () => {

@@ -6,6 +6,7 @@ import { applyWording } from '../../../cli/deploy/apply-wording.ts';
 import { withDeployment } from '../../../cli/deploy/with-deployment.ts';
 import type { CliContext } from '../../../cli/context.ts';
 import { consentWords } from '../../../cli/flags/allow-words.ts';
+import { hostKeysWords } from '../../../cli/flags/host-keys-flag.ts';
 import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
 import { say } from '../../../cli/terminal.ts';
 import { withFleet } from '../../../cli/run/with-fleet.ts';
@@ -55,7 +56,7 @@ export async function restore(
   // Awaited here, because the run needs the snapshot until it has ended.
   await withDeployment(
     this,
-    flags,
+    { ...flags, allow },
     { purpose: invocation.purpose, verify: flags.verify, planWith, readFile: uploaded.read },
     ({ operation, fleet }) =>
       carryOut(this, invocation, { operation: { ...operation, command: 'restore' }, fleet, wording }),
@@ -87,6 +88,6 @@ async function open(
   return opened;
 }
 
-function optionsOf({ file, source, dead, ...sudo }: Omit<RestoreFlags, 'identity' | 'allow'>): string {
-  return `${deadWords(dead)}${fileWords(file)}${sourceFlagWords(source)}${sudoWords(sudo)}`;
+function optionsOf({ file, source, dead, ...login }: Omit<RestoreFlags, 'identity' | 'allow'>): string {
+  return `${deadWords(dead)}${fileWords(file)}${sourceFlagWords(source)}${sudoWords(login)}${hostKeysWords(login)}`;
 }
