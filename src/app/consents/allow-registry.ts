@@ -25,7 +25,7 @@ export function checkWord(list: AllowList, consent: Consent): void {
   // Any rule counts, because it may have been a warning in an earlier release.
   const isRule = list.hasPreflight === true && isOfPreflight(consent);
   if (word === undefined && !isRule) throw unknownWordError(list, consent);
-  if (word !== undefined && needsName(word) && consent.node === undefined)
+  if (word !== undefined && needsName(word) && consent.node === undefined && list.ignoresBareWords !== true)
     throw new AppError('usage', `--allow ${word.code} needs a name`, { hint: `write --allow ${formOf(word)}` });
 }
 

@@ -14,6 +14,8 @@ export interface AllowList {
   readonly words: readonly AllowWord[];
   /** The commands also accept the code of each rule of preflight. */
   readonly hasPreflight?: true;
+  /** A word without its name is no error, because scripts for earlier releases may have one. It permits nothing. */
+  readonly ignoresBareWords?: true;
 }
 
 export const membershipWords = [
@@ -47,6 +49,7 @@ export const applyAllows: AllowList = {
     ...addonWords,
   ],
   hasPreflight: true,
+  ignoresBareWords: true,
 };
 
 export const resetAllows = {

@@ -3,6 +3,7 @@ import { allowRegistry } from '../../app/consents/allow-registry.ts';
 import { workloadWords } from '../../app/consents/allow.ts';
 import { WORKLOAD_CODES } from '../../facts/workloads/concern.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
+import { plannedWorld } from '../testing/planned-cluster.ts';
 
 const cases = allowRegistry.flatMap(({ commands, words }) => commands.map((command) => ({ command, words })));
 
@@ -28,6 +29,11 @@ it.each([
   ['reset --allow unreachable', 'write --allow unreachable=NODE'],
 ])('rejects %s', async (line, text) => {
   expect(await runOnBench(line.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(text) });
+});
+
+it.each(['node remove w-1 --allow remove', 'apply --allow rejoin,take-over'])('runs %s, as 0.2.0 did', async (line) => {
+  const ended = await runOnBench([...line.split(' '), '--yes'], { verbs: plannedWorld().verbs });
+  expect(ended).toMatchObject({ exitCode: 0 });
 });
 
 it('has a word for each concern about workloads', () => {

@@ -8,6 +8,7 @@ export const restoreAllows: AllowList = {
     ...applyAllows.words.filter(({ code }) => code !== 'replace'),
   ],
   hasPreflight: true,
+  ignoresBareWords: true,
 };
 
 export const recoverAllows: AllowList = {
