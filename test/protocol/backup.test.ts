@@ -116,10 +116,12 @@ test('a backup holds everything, is encrypted, and can be checked', async () => 
   });
 });
 
-test('a backup holds the files of the control plane next to the cluster file', async () => {
+test('a backup holds the list of nodes and the files of the control plane next to the cluster file', async () => {
+  const [head, nodes] = CLUSTER_FILE.split('  nodes:\n');
+  writeFileSync(join(bench.root, 'nodes.yaml'), nodes!);
   writeFileSync(join(bench.root, 'audit.yaml'), '{ apiVersion: audit.k8s.io/v1, kind: Policy }');
   const withFiles = await readClusterFile(loaded.path, signal, {
-    text: `${CLUSTER_FILE}  controlPlane: { files: { auditPolicy: audit.yaml } }\n`,
+    text: `${head}  nodesFrom: nodes.yaml\n  controlPlane: { files: { auditPolicy: audit.yaml } }\n`,
   });
   const { path } = await backUpCluster({
     loaded: withFiles,
@@ -129,7 +131,9 @@ test('a backup holds the files of the control plane next to the cluster file', a
     signal,
     onProgress: () => undefined,
   });
-  expect((await read(path)).files.map((file) => file.path)).toContain('cluster/audit.yaml');
+  expect((await read(path)).files.map((file) => file.path)).toEqual(
+    expect.arrayContaining(['cluster/audit.yaml', 'cluster/nodes.yaml']),
+  );
 });
 
 test('other software can read it: age and tar, with the files as they were on the node', async () => {

@@ -6,6 +6,7 @@ import type { AppError } from '../../errors/app-error.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import { unmark } from '../../spec/testing/cluster-texts.ts';
 import { readClusterFile, type LoadedCluster } from './cluster-file.ts';
+import { nodeListFiles } from './node-list.ts';
 
 /** What OpenTofu printed for examples/opentofu/existing, with two more outputs that contain "hunter2". */
 const OUTPUT = readFileSync(new URL('../testing/tofu-output.txt', import.meta.url), 'utf8');
@@ -34,6 +35,14 @@ it('reads the same cluster from the output of OpenTofu, and from lists in JSON a
     nodes.map((node) => `- ${JSON.stringify(node)}\r\n`).join(''),
   ])
     expect((await load(list)).desired).toBe(loaded.desired);
+});
+
+it('copies the list without the other outputs', async () => {
+  const { path, text, desired } = await load(OUTPUT);
+  const [source, copy] = nodeListFiles(path, text)[0]!;
+  expect(source).toBe(join(path, '../nodes.json'));
+  expect(copy).not.toContain('hunter2');
+  expect((await load(copy)).desired).toBe(desired);
 });
 
 it.each([

@@ -1,11 +1,12 @@
 import { homedir } from 'node:os';
-import { isAbsolute, relative } from 'node:path';
+import { isAbsolute, relative, resolve } from 'node:path';
 import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import { readWithListedNodes, type ReadNodes } from '../../spec/listed-nodes.ts';
 import { clusterFileError } from '../../spec/problem.ts';
 import { absolutePath } from '../../spec/resolve-cluster.ts';
+import type { LocatedDocument } from '../../spec/yaml-document.ts';
 import { readControlPlaneFile } from './read-control-plane-file.ts';
 import { stringify } from 'yaml';
 
@@ -27,12 +28,23 @@ export interface InlinedNodes {
 
 /** Undefined if the cluster file has its own nodes. */
 export function withInlinedNodes(path: string, text: string): InlinedNodes | undefined {
+  const located = locatedWithList(path, text);
+  if (located?.nodeList === undefined) return undefined;
+  located.document.deleteIn(['spec', 'nodesFrom']);
+  return { file: located.nodeList.file, text: stringify(located.document.toJS(), { lineWidth: 0 }) };
+}
+
+/** The absolute path and the text of the list, without the other outputs in its file. Empty without `nodesFrom`. */
+export function nodeListFiles(path: string, text: string): readonly (readonly [source: string, text: string])[] {
+  const list = locatedWithList(path, text)?.nodeList;
+  return list === undefined ? [] : [[resolve(list.file), list.document.toString({ lineWidth: 0 })]];
+}
+
+function locatedWithList(path: string, text: string): LocatedDocument | undefined {
   if (!text.includes('nodesFrom')) return undefined;
   const { located, problems } = readWithListedNodes(text, path, nodeListReader(path));
   if (located === undefined) throw clusterFileError(problems);
-  if (located.nodeList === undefined) return undefined;
-  located.document.deleteIn(['spec', 'nodesFrom']);
-  return { file: located.nodeList.file, text: stringify(located.document.toJS(), { lineWidth: 0 }) };
+  return located;
 }
 
 /** Another tool writes the list, and would undo an edit. */

@@ -18,6 +18,7 @@ import { backedUpFiles } from './backed-up-files.ts';
 import { lookForLock } from '../../../app/files/lock-file.ts';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { Fleet } from '../../../app/fleet/fleet.ts';
+import { nodeListFiles } from '../../../app/files/node-list.ts';
 import { notWritten } from '../../../app/files/not-written.ts';
 import { encrypted } from './age.ts';
 import { chooseMember, type SeenMember } from './choose-member.ts';
@@ -122,17 +123,16 @@ async function clusterFiles({ path, text }: LoadedCluster): Promise<readonly Arc
 }
 
 /**
- * The files for control planes. Those below the folder of the cluster file keep their place next to it, so the unpacked
- * folder is ready for a restore.
+ * The list of nodes, and the files for control planes. Those below the folder of the cluster file keep their place next
+ * to it, so the unpacked folder is ready for a restore.
  */
-function namedFiles({ path, cluster: { fileSources } }: LoadedCluster): readonly ArchivedFile[] {
-  return [...(fileSources === undefined || fileSources === 'unread' ? [] : fileSources.originals)].map(
-    ([source, text]) => {
-      const below = relative(dirname(resolve(path)), source);
-      const isElsewhere = below.startsWith('../') || ['cluster.yaml', 'cluster.lock'].includes(below);
-      return { path: isElsewhere ? join('workstation', source) : join('cluster', below), bytes: Buffer.from(text) };
-    },
-  );
+function namedFiles({ path, text: clusterText, cluster: { fileSources } }: LoadedCluster): readonly ArchivedFile[] {
+  const originals = fileSources === undefined || fileSources === 'unread' ? [] : fileSources.originals;
+  return [...nodeListFiles(path, clusterText), ...originals].map(([source, text]) => {
+    const below = relative(dirname(resolve(path)), source);
+    const isElsewhere = below.startsWith('../') || ['cluster.yaml', 'cluster.lock'].includes(below);
+    return { path: isElsewhere ? join('workstation', source) : join('cluster', below), bytes: Buffer.from(text) };
+  });
 }
 
 /** Files with encryption keys keep their whole path, because two of them may have the same name. */
