@@ -83,6 +83,12 @@ it.each<[variables: string, path: string, value: unknown]>([
   ],
   ['kube_network_plugin: cilium, cilium_extra_values: { tls: { ca: { key: a } } }', CILIUM, undefined],
   ['kube_network_plugin: cilium, cilium_extra_values: { extraEnv: [{ name: A_TOKEN, value: a }] }', CILIUM, undefined],
+  [
+    'kube_network_plugin: cilium, cilium_extra_values: { clustermesh: { config: { clusters: ' +
+      `[{ tls: { key: ${btoa('-----BEGIN EC PRIVATE KEY-----')} } }] } } }`,
+    CILIUM,
+    undefined,
+  ],
 ])('with %s, spec.%s is %j', async (variables, path, value) => {
   const { spec, exitCode } = await importWith(variables);
   const keys = path.split('.').map((key) => (/^\d$/.test(key) ? Number(key) : key));

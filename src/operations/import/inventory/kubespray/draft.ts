@@ -1,6 +1,7 @@
 import { formatPath, type DocumentPath } from '../../../../spec/document-path.ts';
 import { secretIn } from '../../../../spec/shown-value.ts';
 import { HIDDEN_CHARACTER } from '../../../../util/hidden-characters.ts';
+import { PEM_IN_BASE64 } from '../../../../util/secret-patterns.ts';
 import { isSecretField, isSecretName } from '../ansible/resolve-references.ts';
 import {
   isDictionary,
@@ -143,7 +144,9 @@ export function whyUnwritable(value: Value): string | undefined {
   if (isDictionary(value) && hasSecretField(value)) return 'a part of it may be a secret';
   if (isDictionary(value)) return whyUnwritable([...value].flatMap(([key, entry]) => [key, entry.value]));
   if (typeof value !== 'string') return undefined;
-  const secret = secretIn(value);
+  // Charts take private keys in base64, and in a list the name `key` does not reveal them.
+  const decoded = value.replaceAll(PEM_IN_BASE64, (block) => Buffer.from(block, 'base64').toString('latin1'));
+  const secret = secretIn(decoded);
   if (secret !== undefined) return `it contains ${secret}`;
   return UNWRITABLE.test(value) ? 'it contains characters that a cluster file does not allow' : undefined;
 }
