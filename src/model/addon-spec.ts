@@ -35,7 +35,7 @@ export interface IgnoredFields {
   readonly paths: readonly (readonly string[])[];
 }
 
-interface Entry {
+interface CommonSpec {
   readonly name: string;
   /** For objects that name none. */
   readonly namespace: string;
@@ -54,7 +54,7 @@ interface Entry {
   readonly isPreset: boolean;
 }
 
-export interface ChartEntry extends Entry {
+export interface ChartSpec extends CommonSpec {
   readonly type: 'chart';
   readonly from: LocalSource | RemoteChart;
   /** Later ones override earlier ones: a preset's values, files, values, secret values. */
@@ -68,7 +68,7 @@ export interface ChartEntry extends Entry {
   readonly isClientSide?: true;
 }
 
-export interface ManifestsEntry extends Entry {
+export interface ManifestsSpec extends CommonSpec {
   readonly type: 'manifests';
   readonly from:
     | LocalSource
@@ -77,11 +77,11 @@ export interface ManifestsEntry extends Entry {
 }
 
 /** A chart or a set of manifests of the cluster file. */
-export type AddonSpec = ChartEntry | ManifestsEntry;
+export type AddonSpec = ChartSpec | ManifestsSpec;
 
-export const isClientSide = (entry: AddonSpec): boolean => entry.type === 'chart' && entry.isClientSide === true;
+export const isClientSide = (addon: AddonSpec): boolean => addon.type === 'chart' && addon.isClientSide === true;
 
-/** Keys below `spec.addons` that stand for entries with pinned versions. */
+/** Keys below `spec.addons` that stand for add-ons with pinned versions. */
 export type PresetKey = 'loadBalancer' | 'gateway' | 'storage';
 
 interface Needing {
@@ -89,32 +89,32 @@ interface Needing {
   readonly needs: readonly string[];
 }
 
-/** Puts each entry after those that it needs, and otherwise keeps the order. Ignores unknown names and cycles. */
-export function inOrderOfNeeds<T extends Needing>(entries: readonly T[]): readonly T[] {
+/** Puts each add-on after those that it needs, and otherwise keeps the order. Ignores unknown names and cycles. */
+export function inOrderOfNeeds<T extends Needing>(addons: readonly T[]): readonly T[] {
   const seen = new Set<string>();
-  const visit = (entry: T): readonly T[] => {
-    if (seen.has(entry.name)) return [];
-    seen.add(entry.name);
-    return [...entries.filter(({ name }) => entry.needs.includes(name)).flatMap(visit), entry];
+  const visit = (addon: T): readonly T[] => {
+    if (seen.has(addon.name)) return [];
+    seen.add(addon.name);
+    return [...addons.filter(({ name }) => addon.needs.includes(name)).flatMap(visit), addon];
   };
-  return entries.flatMap(visit);
+  return addons.flatMap(visit);
 }
 
-/** The names of everything that these entries need, directly or through others. */
+/** The names of everything that these add-ons need, directly or through others. */
 export function neededBy(some: readonly Needing[], all: readonly Needing[]): ReadonlySet<string> {
   const names = new Set(some.flatMap(({ needs }) => needs));
-  for (const name of names) for (const next of all.find((entry) => entry.name === name)?.needs ?? []) names.add(next);
+  for (const name of names) for (const next of all.find((addon) => addon.name === name)?.needs ?? []) names.add(next);
   return names;
 }
 
-/** The secrets that the workstation must have for an entry, each with its place in the entry. */
+/** The secrets that the workstation must have for an add-on, each with its place in the add-on. */
 export function secretsOfAddon(
-  entry: AddonSpec,
+  addon: AddonSpec,
 ): readonly { readonly place: readonly string[]; readonly source: SecretSource }[] {
-  if (entry.type !== 'chart') return [];
-  const login = entry.from.at === 'remote' ? entry.from.login : undefined;
+  if (addon.type !== 'chart') return [];
+  const login = addon.from.at === 'remote' ? addon.from.login : undefined;
   return [
-    ...entry.secretValues.map(({ path, source }) => ({ place: ['secretValues', dottedPath(path)], source })),
+    ...addon.secretValues.map(({ path, source }) => ({ place: ['secretValues', dottedPath(path)], source })),
     ...(login === undefined ? [] : [{ place: ['credentials', 'password'], source: login.password }]),
   ];
 }

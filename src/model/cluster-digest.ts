@@ -16,20 +16,20 @@ export function digestOfCluster(cluster: Cluster): string {
       wide: { ...wide, ...addons },
       nodes: cluster.nodes.map(plainNode),
       controlPlanes: cluster.controlPlanes.members,
-      addons: cluster.addonEntries?.map(plainEntry),
+      addons: cluster.addonSpecs?.map(plainAddon),
     }),
   );
 }
 
 /** Without paths on the workstation. The steps of a plan have the digests of the files. */
-function plainEntry(entry: AddonSpec): object {
-  const { name, namespace, needs, from } = entry;
+function plainAddon(addon: AddonSpec): object {
+  const { name, namespace, needs, from } = addon;
   return {
     name,
     namespace,
     needs,
     ...(from.at === 'remote' && { chart: from.chart, version: from.version }),
-    ...(entry.type === 'chart' && { values: entry.values }),
+    ...(addon.type === 'chart' && { values: addon.values }),
   };
 }
 

@@ -266,7 +266,7 @@ export interface Cluster {
    * Charts and manifests, each after those that it needs. Absent if there are none.
    * Only the workstation reads their files.
    */
-  readonly addonEntries?: readonly AddonSpec[];
+  readonly addonSpecs?: readonly AddonSpec[];
   readonly nodes: readonly ClusterNode[];
   readonly controlPlanes: Membership<ControlPlanePeer>;
   /** How many workers an upgrade may change at the same time. Each worker is in exactly one group. */

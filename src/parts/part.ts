@@ -74,7 +74,7 @@ export interface NetworkPlugin extends AppliedPart, NetworkTraits {
 }
 
 /** A part that the cluster file switches on and off. Its step is `cluster/NAME`. */
-export interface Addon extends AppliedPart {
+export interface BuiltInAddon extends AppliedPart {
   /** Titles of its step. */
   readonly steps: { readonly install: string; readonly remove: string };
   /** Its key below `spec.addons`, whose field `enabled` switches it. Absent if other settings do. */

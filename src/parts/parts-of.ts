@@ -8,7 +8,7 @@ import { controlPlane, kubelet } from './kubernetes.ts';
 import { cilium, calico, addonPlugin, metalLb } from './network/chart-plugins.ts';
 import { flannel } from './network/flannel/flannel.ts';
 import { usersPlugin } from './network/users-plugin.ts';
-import type { Addon, AppliedPart, Choices, NetworkPlugin, Part } from './part.ts';
+import type { BuiltInAddon, AppliedPart, Choices, NetworkPlugin, Part } from './part.ts';
 import { containerd } from './runtime/containerd.ts';
 import { monitoringOf } from './monitoring.ts';
 
@@ -24,9 +24,9 @@ export interface Parts {
   /** Presets that need something of the nodes. Entries of `spec.addons` install them. */
   readonly presets?: readonly Part[];
   readonly dns: AppliedPart;
-  readonly addons: readonly Addon[];
+  readonly addons: readonly BuiltInAddon[];
   /** Add-ons that are switched off. A plan removes them if kubewright has installed them. */
-  readonly unwanted: readonly Addon[];
+  readonly unwanted: readonly BuiltInAddon[];
 }
 
 export const networkPlugins: Readonly<Record<ClusterWide['network']['plugin'], NetworkPlugin>> = {
@@ -42,7 +42,7 @@ export function partsOf(choices: Choices): Parts {
   const { wide } = choices;
   const network = networkPlugins[wide.network.plugin];
   const services = kubeProxyFor(wide.kubeProxyMode, network.owner);
-  const isWanted = (addon: Addon): boolean =>
+  const isWanted = (addon: BuiltInAddon): boolean =>
     (addon.key === undefined || wide.addons[addon.key] === true) && addon.isWanted?.(choices, network) !== false;
   return {
     etcd: stackedEtcd,

@@ -10,7 +10,7 @@ import { sharedDocument } from '../model/scope.ts';
 import { builtInAddons } from '../parts/addons/built-in-addons.ts';
 import { watchedObjects } from '../parts/lists-of.ts';
 import { objectRefs } from '../parts/object-refs.ts';
-import type { Addon } from '../parts/part.ts';
+import type { BuiltInAddon } from '../parts/part.ts';
 import { clusterOf, plainEntry } from '../planners/testing/any-cluster.ts';
 import { healthyInput } from '../rules/testing/healthy-snapshot.ts';
 import { addonDown } from '../rules/verify/addon-down.ts';
@@ -21,7 +21,7 @@ import { SimWorld } from './sim-world.ts';
 const WORKLOAD = 'greetings/DaemonSet/greeter';
 
 /** All that the folder of a new add-on contains. */
-const greeter: Addon = {
+const greeter: BuiltInAddon = {
   name: 'greeter',
   owner: 'kubewright',
   title: 'the greeter',
@@ -67,7 +67,7 @@ async function findingsOf(world: SimWorld, cluster: Cluster): Promise<readonly s
 }
 
 it('an add-on with a line in the list is planned, observed, awaited, verified and removed', async () => {
-  const list = builtInAddons as Addon[];
+  const list = builtInAddons as BuiltInAddon[];
   list.push(greeter);
   onTestFinished(() => void list.pop());
   const [on, off] = [withGreeter(true), withGreeter(false)];

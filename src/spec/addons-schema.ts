@@ -110,7 +110,7 @@ export const manifestsSchema = z.strictObject({
 });
 
 /** The keys of `spec.addons` that are no built-in add-ons. */
-export const addonEntriesShape = {
+export const addonSpecsShape = {
   loadBalancer: z
     .strictObject({
       addresses: z

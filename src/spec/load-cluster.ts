@@ -119,7 +119,7 @@ function withFiles(
 }
 
 function missingSecrets(
-  { logins, uploadLogin, addonEntries = [] }: Cluster,
+  { logins, uploadLogin, addonSpecs = [] }: Cluster,
   { whyMissing = () => undefined }: LoadOptions,
 ): readonly SpecFinding[] {
   const findings = (source: SecretSource, what: string, place: DocumentPath): readonly SpecFinding[] => {
@@ -139,9 +139,9 @@ function missingSecrets(
     ...[...logins].flatMap(([name, { password }]) =>
       findings(password, `the password for ${name}`, ['spec', 'registries', name, 'credentials', 'password']),
     ),
-    ...addonEntries.flatMap((entry) =>
-      secretsOfAddon(entry).flatMap(({ place, source }) =>
-        findings(source, `a secret of ${entry.name}`, ['spec', 'addons', 'charts', entry.name, ...place]),
+    ...addonSpecs.flatMap((addon) =>
+      secretsOfAddon(addon).flatMap(({ place, source }) =>
+        findings(source, `a secret of ${addon.name}`, ['spec', 'addons', 'charts', addon.name, ...place]),
       ),
     ),
     ...(uploadLogin === undefined

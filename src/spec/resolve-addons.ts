@@ -1,14 +1,8 @@
-import {
-  inOrderOfNeeds,
-  keysOfPath,
-  type AddonSpec,
-  type ChartEntry,
-  type ManifestsEntry,
-} from '../model/addon-spec.ts';
+import { inOrderOfNeeds, keysOfPath, type AddonSpec, type ChartSpec, type ManifestsSpec } from '../model/addon-spec.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { chartSchema, manifestsSchema, type WrittenChart, type WrittenManifests } from './addons-schema.ts';
-import { chartPresets, manifestsPresets, type ChartPreset, type ManifestsPreset } from './preset-entries.ts';
+import { chartPresets, manifestsPresets, type ChartPreset, type ManifestsPreset } from './presets.ts';
 import { sourceOf } from './resolve-registries.ts';
 import type { ClusterFile } from './schema.ts';
 
@@ -19,7 +13,7 @@ type Absolute = (path: string) => string;
 export function resolveAddons(spec: Spec, wide: ClusterWide, absolute: Absolute): readonly AddonSpec[] {
   const [charts, manifests] = [chartPresets(spec, wide), manifestsPresets(spec)];
   const { addons } = spec;
-  const entries = [
+  const specs = [
     ...Object.keys({ ...charts, ...addons.charts }).map((name) =>
       chartOf(name, own(addons.charts, name) ?? chartSchema.parse({}), own(charts, name), { spec, absolute }),
     ),
@@ -29,7 +23,7 @@ export function resolveAddons(spec: Spec, wide: ClusterWide, absolute: Absolute)
   ];
   // The user's applications may need an address, a Gateway or a volume, without naming the presets.
   return inOrderOfNeeds(
-    entries.toSorted((a, b) => Number(b.isPreset) - Number(a.isPreset) || compareStrings(a.name, b.name)),
+    specs.toSorted((a, b) => Number(b.isPreset) - Number(a.isPreset) || compareStrings(a.name, b.name)),
   );
 }
 
@@ -40,7 +34,7 @@ function commonOf(
   name: string,
   written: WrittenChart | WrittenManifests,
   preset: ChartPreset | ManifestsPreset | undefined,
-): Omit<ManifestsEntry, 'type' | 'from'> {
+): Omit<ManifestsSpec, 'type' | 'from'> {
   const isNetwork = written.networkPlugin || preset?.isNetwork === true;
   return {
     name,
@@ -67,7 +61,7 @@ function chartOf(
   written: WrittenChart,
   preset: ChartPreset | undefined,
   surroundings: Surroundings,
-): ChartEntry {
+): ChartSpec {
   const { absolute } = surroundings;
   return {
     ...commonOf(name, written, preset),
@@ -84,7 +78,7 @@ function chartOf(
   };
 }
 
-/** An entry that names its own chart does not get the repository of its preset. */
+/** An add-on that names its own chart does not get the repository of its preset. */
 function addressOf(
   { chart, repository, version }: WrittenChart,
   preset: ChartPreset | undefined,
@@ -100,7 +94,7 @@ function chartSource(
   written: WrittenChart,
   preset: ChartPreset | undefined,
   { spec, absolute }: Surroundings,
-): ChartEntry['from'] {
+): ChartSpec['from'] {
   const { chart, repository, version } = addressOf(written, preset);
   const registry = /^oci:\/\/([^/]+)/.exec(chart)?.[1];
   if (repository === undefined && registry === undefined) return { at: 'local', path: absolute(chart) };
@@ -123,7 +117,7 @@ function manifestsOf(
   written: WrittenManifests,
   preset: ManifestsPreset | undefined,
   absolute: Absolute,
-): ManifestsEntry {
+): ManifestsSpec {
   const { path, url } = written;
   const from =
     path === undefined

@@ -64,10 +64,10 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
     )
     .sort((a, b) => compareStrings(a.name, b.name));
   const wide = resolveWide(withDerivedSettings(file), located);
-  const addonEntries = resolveAddons(spec, wide, absolute);
+  const addonSpecs = resolveAddons(spec, wide, absolute);
   return {
     wide,
-    ...(addonEntries.length > 0 && { addonEntries }),
+    ...(addonSpecs.length > 0 && { addonSpecs }),
     ssh,
     sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), resolveNodeSsh(ssh, entry.ssh ?? {}, absolute)])),
     logins: resolveLogins(spec.registries, absolute),

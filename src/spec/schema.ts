@@ -6,7 +6,7 @@ import { dnsSchema } from './dns-schema.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { isCertSan, isClusterName, isUsablePath } from './value-forms.ts';
 import { isRegistryName } from './url-forms.ts';
-import { addonEntriesShape } from './addons-schema.ts';
+import { addonSpecsShape } from './addons-schema.ts';
 import type { secret } from './secret-schema.ts';
 import { machinesSchema } from './machines-schema.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
@@ -118,7 +118,7 @@ const spec = z.strictObject({
           enabled: z.boolean().default(true).describe('install metrics-server, which kubectl top needs'),
         })
         .prefault({}),
-      ...addonEntriesShape,
+      ...addonSpecsShape,
     })
     .prefault({}),
   defaults: z

@@ -201,7 +201,7 @@ export class AddonBench {
     spec: object,
     { leaving = [], ...changes }: Partial<AddonRequest> & { readonly leaving?: readonly string[] } = {},
   ): Promise<AddonPlan> {
-    const { addonEntries: entries = [] } = await this.cluster(spec);
+    const { addonSpecs: entries = [] } = await this.cluster(spec);
     const names = new Set([...leaving, ...entries.map(({ name }) => name)]);
     const records = Object.fromEntries(Object.entries(await this.records()).filter(([name]) => names.has(name)));
     Object.assign(this.used, { roundTrips: 0, programs: 0 });

@@ -41,7 +41,7 @@ export async function addonsForPlan(
     isOffline: source.bundle !== undefined,
   });
   const plan = await planAddons({
-    entries: cluster.addonEntries ?? [],
+    entries: cluster.addonSpecs ?? [],
     records: seen?.addonRecords ?? {},
     host: seen && fleet.get(seen.via),
     kubernetes,

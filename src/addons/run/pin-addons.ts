@@ -21,7 +21,7 @@ import { renderAll } from './render-all.ts';
 import type { Rendering } from './rendering.ts';
 
 export interface PinRequest extends SupplyContext {
-  readonly cluster: Pick<Cluster, 'addonEntries' | 'logins'> & { readonly wide: Pick<Cluster['wide'], 'registries'> };
+  readonly cluster: Pick<Cluster, 'addonSpecs' | 'logins'> & { readonly wide: Pick<Cluster['wide'], 'registries'> };
   readonly release: Pick<Release, 'kubernetes' | 'images'>;
   readonly architectures: readonly string[];
 }
@@ -39,7 +39,7 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
   const { cluster, release, architectures, localTools, bundle, onProgress } = request;
   const supply = await openSupply(request);
   const all = await Promise.all(
-    (cluster.addonEntries ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry))),
+    (cluster.addonSpecs ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry))),
   );
   const renderings = await renderAll(
     all.map((inputs) => ({ inputs, release: undefined, state: 'install' })),
@@ -47,7 +47,7 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
       kubernetes: release.kubernetes,
       kinds: stableKinds,
       read: undefined,
-      entries: cluster.addonEntries ?? [],
+      entries: cluster.addonSpecs ?? [],
       localTools,
     },
   );

@@ -32,7 +32,7 @@ function entriesOf(
   }
   const result = loadCluster(clusterText({ spec: `addons: ${addons}` }), file, loadOptions);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return { entries: result.cluster.addonEntries ?? [], file };
+  return { entries: result.cluster.addonSpecs ?? [], file };
 }
 
 /** For a cluster that does not exist yet. */

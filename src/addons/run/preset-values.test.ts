@@ -8,7 +8,7 @@ async function calicoWith(values: string): Promise<unknown> {
   const spec = `network: { plugin: calico }\naddons: { charts: { calico: { values: ${values} } } }`;
   const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return (await readInputs(result.cluster.addonEntries![0]!, undefined)).values;
+  return (await readInputs(result.cluster.addonSpecs![0]!, undefined)).values;
 }
 
 it.each([

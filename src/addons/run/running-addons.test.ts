@@ -103,7 +103,7 @@ class Site {
     };
     return await planAddons({
       ...usual,
-      entries: result.cluster.addonEntries ?? [],
+      entries: result.cluster.addonSpecs ?? [],
       host,
       localTools,
       onProgress: () => undefined,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { whyUnreadable } from '../../app/files/readable-files.ts';
 import { AppError } from '../../errors/app-error.ts';
-import type { AddonSpec, ChartEntry, ManifestsEntry } from '../../model/addon-spec.ts';
+import type { AddonSpec, ChartSpec, ManifestsSpec } from '../../model/addon-spec.ts';
 import { invalidAddon } from './addon-error.ts';
 import { readInputs } from './addon-inputs.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
@@ -30,14 +30,14 @@ export async function validateAddon(
   }
 }
 
-async function validateManifests(entry: ManifestsEntry, tools: LocalTools): Promise<string | undefined> {
+async function validateManifests(entry: ManifestsSpec, tools: LocalTools): Promise<string | undefined> {
   if (entry.from.at === 'url') return NEEDS_DOWNLOAD;
   const objects = await checkedManifests(await readInputs(entry, undefined), tools);
   if (objects.length === 0) throw noObjects(entry.name);
   return undefined;
 }
 
-async function validateChart(entry: ChartEntry, kubernetes: string, tools: LocalTools): Promise<string | undefined> {
+async function validateChart(entry: ChartSpec, kubernetes: string, tools: LocalTools): Promise<string | undefined> {
   const { name, from, secretValues } = entry;
   const inputs = await readInputs({ ...entry, secretValues: [] }, undefined);
   if (from.at === 'remote') {

@@ -16,7 +16,7 @@ import { addonStatusOf } from '../run/addon-status.ts';
 export function entryOf(spec: string): AddonSpec {
   const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  const [addon] = result.cluster.addonEntries ?? [];
+  const [addon] = result.cluster.addonSpecs ?? [];
   if (addon === undefined) throw new Error('the file has no add-on');
   return addon;
 }

@@ -12,7 +12,7 @@ export function localChart(folder: string, files: Readonly<Record<string, string
   }
   const text = clusterText({ spec: `addons: { charts: { c: { chart: ${JSON.stringify(folder)} } } }` });
   const result = loadCluster(text, 'cluster.yaml', loadOptions);
-  const entry = result.ok ? result.cluster.addonEntries?.[0] : undefined;
+  const entry = result.ok ? result.cluster.addonSpecs?.[0] : undefined;
   if (entry === undefined) throw new Error(JSON.stringify(result));
   return entry;
 }

@@ -136,9 +136,9 @@ export function readCluster(
   }
   readClusterSettings(found, held, notes);
   // The running plugin stays, so the values that `import` wrote for its preset go with the preset.
-  for (const entry of given.cluster.addonEntries ?? [])
-    if (entry.type === 'chart' && entry.isNetwork && Object.keys(entry.presetValues).length > 0)
-      notes.set(['spec', 'addons', 'charts', entry.name], undefined);
+  for (const addon of given.cluster.addonSpecs ?? [])
+    if (addon.type === 'chart' && addon.isNetwork && Object.keys(addon.presetValues).length > 0)
+      notes.set(['spec', 'addons', 'charts', addon.name], undefined);
   readFlags({ found, held, notes });
   readKubelets(found, notes);
   readKubeProxy(found, notes);

@@ -119,7 +119,7 @@ async function addAddons(
   { directory, source, release, architectures, held }: AddonOrder,
   { signal, onProgress }: ArtifactContext,
 ): Promise<void> {
-  if (cluster.addonEntries === undefined) return;
+  if (cluster.addonSpecs === undefined) return;
   await using localTools = new LocalTools(
     workstationPrograms({ maker: source, release }, new Map(), { signal }),
     signal,

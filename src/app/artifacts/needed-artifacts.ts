@@ -74,8 +74,8 @@ function needsHelm({ cluster, snapshot }: Pick<DeployInput, 'cluster' | 'snapsho
   return hasCharts(cluster) || records.some(({ about }) => about.type === 'chart' && !about.isBootstrapOnly);
 }
 
-export const hasCharts = ({ addonEntries = [] }: Pick<Cluster, 'addonEntries'>): boolean =>
-  addonEntries.some(({ type }) => type === 'chart');
+export const hasCharts = ({ addonSpecs = [] }: Pick<Cluster, 'addonSpecs'>): boolean =>
+  addonSpecs.some(({ type }) => type === 'chart');
 
 /** Throws `bundle-unfit` if the source is a bundle without Helm. */
 export function helmFrom({ names, bundle, words }: ArtifactSource): readonly ArtifactName[] {

@@ -29,7 +29,7 @@ export async function withAddons(
   const { obtained } = context;
   const { cluster } = input.snapshot;
   if (
-    loaded.cluster.addonEntries === undefined &&
+    loaded.cluster.addonSpecs === undefined &&
     (cluster.state !== 'known' || cluster.value.addonRecords === undefined)
   )
     return { input, obtained, given: secrets, changes: [], consents: [], pins: [] };

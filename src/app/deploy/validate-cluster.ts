@@ -29,9 +29,9 @@ export async function validateCluster({ file, text, secrets, signal }: ValidateR
   await using tools = new LocalTools(cachedPrograms(kubernetesVersion), signal, { isSealed: true });
   const results = await Promise.allSettled([
     readLock(path).then(() => []),
-    ...(cluster.addonEntries ?? []).map(async (entry) => {
-      const why = await validateAddon(entry, kubernetesVersion, tools);
-      return why === undefined ? [] : [`add-on ${entry.name}: ${why}`];
+    ...(cluster.addonSpecs ?? []).map(async (addon) => {
+      const why = await validateAddon(addon, kubernetesVersion, tools);
+      return why === undefined ? [] : [`add-on ${addon.name}: ${why}`];
     }),
   ]);
   const details = results.flatMap((result) => (result.status === 'rejected' ? linesOf(result.reason) : []));

@@ -164,9 +164,9 @@ function invalid(
   });
 }
 
-export function secretSources({ logins, uploadLogin, addonEntries = [] }: Cluster): readonly SecretSource[] {
+export function secretSources({ logins, uploadLogin, addonSpecs = [] }: Cluster): readonly SecretSource[] {
   return [
-    ...addonEntries.flatMap(secretsOfAddon).map(({ source }) => source),
+    ...addonSpecs.flatMap(secretsOfAddon).map(({ source }) => source),
     ...[...logins.values()].map(({ password }) => password),
     ...(uploadLogin === undefined ? [] : [uploadLogin.accessKeyId, uploadLogin.secretAccessKey]),
   ];

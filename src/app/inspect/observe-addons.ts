@@ -46,7 +46,7 @@ async function observeLive(
 /** For `status`. It takes one round trip if the cluster has add-ons. */
 export async function observeAddonHealth(look: AddonLook, timeoutMs: number): Promise<readonly AddonHealth[]> {
   const live = Object.keys(look.records).length === 0 ? undefined : await observeLive(look, timeoutMs);
-  return addonHealth(look.cluster.addonEntries ?? [], look.records, live?.state === 'known' ? live.value : undefined);
+  return addonHealth(look.cluster.addonSpecs ?? [], look.records, live?.state === 'known' ? live.value : undefined);
 }
 
 /** For `verify`. `release` is the one that the cluster runs. Without `withPods`, the presets are not tried. */
@@ -56,7 +56,7 @@ export async function observeAddons(
   withPods: boolean,
 ): Promise<Pick<VerifyInput, 'addons' | 'presetProofs'>> {
   const { cluster, records } = look;
-  if (cluster.addonEntries === undefined) return {};
+  if (cluster.addonSpecs === undefined) return {};
   const abouts = Object.values(records).map(({ about }) => about);
   const live = await observeLive(
     look,
@@ -64,7 +64,7 @@ export async function observeAddons(
     abouts.some(({ isBundled }) => isBundled),
   );
   if (live.state !== 'known') return { addons: live };
-  const health = addonHealth(cluster.addonEntries, records, live.value);
+  const health = addonHealth(cluster.addonSpecs, records, live.value);
   const own = makerNames.flatMap((maker) =>
     Object.values(releasesFrom(maker, release)).flatMap(({ images }) => Object.values(images)),
   );
@@ -73,7 +73,7 @@ export async function observeAddons(
   // A preset that is not even ready would only let its proof wait in vain.
   const isBroken = health.some(
     ({ name, problems }) =>
-      problems.length > 0 && cluster.addonEntries?.some((entry) => entry.name === name && entry.isPreset),
+      problems.length > 0 && cluster.addonSpecs?.some((addon) => addon.name === name && addon.isPreset),
   );
   const presets = withPods && !isBroken ? PRESETS.filter((key) => cluster.wide.addons[key] === true) : [];
   return {

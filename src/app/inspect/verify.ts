@@ -125,7 +125,7 @@ async function addonFacts(
   snapshot: Snapshot,
   withPods: boolean,
 ): ReturnType<typeof observeAddons> {
-  if (cluster.addonEntries === undefined) return {};
+  if (cluster.addonSpecs === undefined) return {};
   if (snapshot.cluster.state !== 'known') return { addons: snapshot.cluster };
   const seen = snapshot.cluster.value;
   const [host, release] = [fleet.get(seen.via), presumedRelease(plainVersion(seen.version))];

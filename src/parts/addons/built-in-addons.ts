@@ -1,6 +1,6 @@
-import type { Addon } from '../part.ts';
+import type { BuiltInAddon } from '../part.ts';
 import { metricsServer } from './metrics-server/metrics-server.ts';
 import { policies } from './policies/policies.ts';
 
 /** Every add-on that a cluster file can switch on, in the order of their steps. */
-export const builtInAddons: readonly Addon[] = [metricsServer, policies];
+export const builtInAddons: readonly BuiltInAddon[] = [metricsServer, policies];

@@ -6,7 +6,7 @@ import type { NodeContext } from '../../model/cluster.ts';
 import { objectName } from '../../model/part-lists.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import { listsOf } from '../../parts/lists-of.ts';
-import { mainWorkloadOf, type Addon, type AppliedPart, type PartContext } from '../../parts/part.ts';
+import { mainWorkloadOf, type BuiltInAddon, type AppliedPart, type PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
@@ -38,7 +38,7 @@ export const isOwnKey = (workload: string) =>
   );
 
 /** The actions that remove an add-on. None if somebody else has installed it. */
-export function removePart(planning: Planning, addon: Addon, context: PartContext): readonly Planned<Action>[] {
+export function removePart(planning: Planning, addon: BuiltInAddon, context: PartContext): readonly Planned<Action>[] {
   const { title, cleanup, objects = [] } = addon;
   const workload = mainWorkloadOf(addon);
   if (planning.board.read(undefined, isOwnKey(workload)) !== true) return [];

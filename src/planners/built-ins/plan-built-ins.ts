@@ -3,7 +3,7 @@ import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { SharedDocument } from '../../model/scope.ts';
-import type { Addon, PartContext } from '../../parts/part.ts';
+import type { BuiltInAddon, PartContext } from '../../parts/part.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { after, type DraftNeed, type SomeStep } from '../board/step-handle.ts';
 import { APPLIED_SETTINGS, appliedSettingsObjects } from '../documents/applied-settings.ts';
@@ -80,7 +80,7 @@ export function planBuiltIns(
   const dns = board.add({ id: 'cluster/dns', title, on, needs: api, actions });
   const dnsSettings = planDnsSettings(planning, [...api, ...after(dns)]);
   const network = planNetwork(planning, context, [...api, ...after(kubeProxy)]);
-  const draftOf = (addon: Addon) => ({
+  const draftOf = (addon: BuiltInAddon) => ({
     id: `cluster/${addon.name}`,
     on,
     needs: addon.artifacts?.archive === undefined ? api : [...api, ...images],

@@ -2,7 +2,7 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { RuleResult } from '../finding.ts';
 import { mergeResults } from '../rule.ts';
 import { addonDown } from './addon-down.ts';
-import { addonUnhealthy, presetBroken, imageNotBundled } from './addon-entries.ts';
+import { addonUnhealthy, presetBroken, imageNotBundled } from './addon-health.ts';
 import { addonMissing } from './addon-missing.ts';
 import { apiEndpointOfNode } from './api-endpoint-of-node.ts';
 import { apiEndpoints } from './api-endpoints.ts';

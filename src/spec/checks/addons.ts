@@ -1,7 +1,7 @@
 import { keysOfPath, neededBy } from '../../model/addon-spec.ts';
 import type { WrittenChart, WrittenManifests } from '../addons-schema.ts';
 import type { DocumentPath } from '../document-path.ts';
-import { presetNames } from '../preset-entries.ts';
+import { presetNames } from '../presets.ts';
 import type { SpecFinding } from '../problem.ts';
 import type { Partly, PartlyClusterFile } from '../salvage.ts';
 import { shown } from '../shown-value.ts';
@@ -42,7 +42,7 @@ export const checkAddons: Check = (file, { isRefused }) => {
   const isTold = ({ path }: Placed): boolean =>
     ['chart', 'repository', 'version', 'path', 'url'].some((key) => isRefused([...path, key])) || isRefused(path);
   return [
-    ...all.filter((entry) => !isTold(entry)).flatMap(sourceFindings),
+    ...all.filter((addon) => !isTold(addon)).flatMap(sourceFindings),
     ...all
       .filter(({ name, group }) => namesIn(group === 'charts' ? 'manifests' : 'charts').includes(name))
       .map(({ name, path }): SpecFinding => ({
@@ -58,17 +58,17 @@ export const checkAddons: Check = (file, { isRefused }) => {
         path: [...path, 'namespace'],
         message: `${name} is a preset, and has its own namespace`,
       })),
-    ...all.flatMap((entry) => needsFindings(entry, all, [...namesIn('charts'), ...namesIn('manifests')])),
+    ...all.flatMap((addon) => needsFindings(addon, all, [...namesIn('charts'), ...namesIn('manifests')])),
     ...all.flatMap(overlapFindings),
     ...(isRefused(['spec', 'network', 'plugin']) ? [] : networkFindings(file, all)),
   ];
 };
 
-function sourceFindings(entry: Placed): readonly SpecFinding[] {
-  const why = entry.group === 'charts' ? chartProblem(entry) : manifestsProblem(entry);
+function sourceFindings(addon: Placed): readonly SpecFinding[] {
+  const why = addon.group === 'charts' ? chartProblem(addon) : manifestsProblem(addon);
   return why === undefined
     ? []
-    : [{ code: 'addon-source', path: entry.path, at: 'key', message: `${entry.name} ${why}` }];
+    : [{ code: 'addon-source', path: addon.path, at: 'key', message: `${addon.name} ${why}` }];
 }
 
 function manifestsProblem({ written: { path, url }, isPreset }: Placed): string | undefined {
@@ -116,17 +116,17 @@ function whyUnknown(need: string, names: readonly string[]): string {
     : `but that preset has the ${ofPreset.length === 1 ? 'entry' : 'entries'} ${ofPreset.join(' and ')}`;
 }
 
-function needsFindings(entry: Placed, all: readonly Placed[], names: readonly string[]): readonly SpecFinding[] {
-  const path = [...entry.path, 'needs'];
-  const unknown = entry.needs.filter((need) => !names.includes(need));
+function needsFindings(addon: Placed, all: readonly Placed[], names: readonly string[]): readonly SpecFinding[] {
+  const path = [...addon.path, 'needs'];
+  const unknown = addon.needs.filter((need) => !names.includes(need));
   return [
     ...unknown.map((need): SpecFinding => ({
       code: 'addon-needs',
       path,
-      message: `${entry.name} needs ${shown(need)}, ${whyUnknown(need, names)}`,
+      message: `${addon.name} needs ${shown(need)}, ${whyUnknown(need, names)}`,
     })),
-    ...(neededBy([entry], all).has(entry.name)
-      ? [{ code: 'addon-needs', path, message: `${entry.name} needs itself, directly or through others` } as const]
+    ...(neededBy([addon], all).has(addon.name)
+      ? [{ code: 'addon-needs', path, message: `${addon.name} needs itself, directly or through others` } as const]
       : []),
   ];
 }

@@ -80,7 +80,7 @@ export async function backUpCluster({
       'the backup lacks the files of spec.controlPlane.files, because they are missing or wrong. ' +
         'kubewright plan shows why',
     );
-  const ofAddons = [...(await backedUpFiles(loaded.cluster.addonEntries ?? [], loaded.path, onProgress))].map(
+  const ofAddons = [...(await backedUpFiles(loaded.cluster.addonSpecs ?? [], loaded.path, onProgress))].map(
     ([path, bytes]) => ({ path, bytes }),
   );
   const files = [...(await clusterFiles(loaded)), ...ofAddons, ...namedFiles(loaded), ...keys.map(archived)];

@@ -15,14 +15,14 @@ const fits = (path: string): boolean =>
  * A file that cannot be read is reported, because etcd matters more.
  */
 export async function backedUpFiles(
-  entries: readonly AddonSpec[],
+  addons: readonly AddonSpec[],
   clusterFile: string,
   onProgress: (line: string) => void,
 ): Promise<ReadonlyMap<string, Uint8Array>> {
   const all = new Map<string, Uint8Array>();
-  for (const entry of entries) {
-    const sources = wholeChartFolder(entry).then((files) => files ?? sourceFiles(entry));
-    const read = await Promise.all([sources, valuesFiles(entry)]).catch((error: unknown) => {
+  for (const addon of addons) {
+    const sources = wholeChartFolder(addon).then((files) => files ?? sourceFiles(addon));
+    const read = await Promise.all([sources, valuesFiles(addon)]).catch((error: unknown) => {
       if (!(error instanceof AppError)) throw error;
       onProgress(`the backup lacks the files of ${error.message.replace(/; nothing was changed$/, '')}`);
       return [];

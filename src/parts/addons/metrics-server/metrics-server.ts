@@ -1,9 +1,9 @@
 import { kubeletPort } from '../../kubernetes.ts';
 import { objectRefs } from '../../object-refs.ts';
-import type { Addon } from '../../part.ts';
+import type { BuiltInAddon } from '../../part.ts';
 import { METRICS_SERVER_WORKLOAD, metricsServerObjects } from './metrics-server-objects.ts';
 
-export const metricsServer: Addon = {
+export const metricsServer: BuiltInAddon = {
   name: 'metrics-server',
   owner: 'kubewright',
   title: 'metrics-server',

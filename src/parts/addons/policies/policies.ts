@@ -1,11 +1,11 @@
 import { objectRefs } from '../../object-refs.ts';
-import type { Addon } from '../../part.ts';
+import type { BuiltInAddon } from '../../part.ts';
 import { POLICY_WORKLOAD, policyObjects, policyRemovalObjects } from './policy-objects.ts';
 
 const KINDS = ['ConfigMap', 'ServiceAccount', 'ClusterRoleBinding', 'ClusterRole', 'DaemonSet'] as const;
 
 /** Enforces NetworkPolicies next to a network plugin that does not. */
-export const policies: Addon = {
+export const policies: BuiltInAddon = {
   name: 'network-policies',
   owner: 'kubewright',
   title: 'the network policy controller',

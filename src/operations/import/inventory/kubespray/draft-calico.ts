@@ -1,4 +1,4 @@
-import { calicoPool } from '../../../../spec/preset-entries.ts';
+import { calicoPool } from '../../../../spec/presets.ts';
 import { isUnknown, textOf, type Value } from '../ansible/variable.ts';
 import { asYaml, withText, type Draft } from './draft.ts';
 import type { Machine } from './machine.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import type { ManifestsEntry } from '../model/addon-spec.ts';
+import type { ManifestsSpec } from '../model/addon-spec.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { waitsFor } from '../plan/waits-for.ts';
 import { loadCluster } from '../spec/load-cluster.ts';
@@ -14,7 +14,7 @@ kubeProxy: { mode: none }
 addons: { manifests: { net: { path: net, networkPlugin: true, needs: [kinds] }, \
 kinds: { path: kinds }, shop: { path: shop } } }`;
 
-/** Each entry gets one DaemonSet in place of its folder. */
+/** Each add-on gets one DaemonSet in place of its folder. */
 function fileOf(version: string, spec = SPEC): Cluster {
   const result = loadCluster(
     clusterText({ version, spec, nodes: [controlPlane(1), worker('labels: {}')] }),
@@ -22,16 +22,16 @@ function fileOf(version: string, spec = SPEC): Cluster {
     loadOptions,
   );
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  const from = (name: string): ManifestsEntry['from'] => ({
+  const from = (name: string): ManifestsSpec['from'] => ({
     at: 'preset',
     objects: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name } }],
   });
   return {
     ...result.cluster,
-    addonEntries: (result.cluster.addonEntries ?? []).map((entry) => ({
-      ...entry,
+    addonSpecs: (result.cluster.addonSpecs ?? []).map((addon) => ({
+      ...addon,
       type: 'manifests',
-      from: from(entry.name),
+      from: from(addon.name),
     })),
   };
 }
@@ -73,7 +73,7 @@ it('a cluster whose network plugin is an add-on, without kube-proxy, is created,
 });
 
 it('the plan shows the changed field of a built-in add-on', async () => {
-  const { addonEntries: _none, ...cluster } = fileOf('1.36.3', '');
+  const { addonSpecs: _none, ...cluster } = fileOf('1.36.3', '');
   const world = new SimWorld(cluster, new VirtualClock());
   await applyOn(world, loadedOf(cluster));
   const edited = JSON.stringify(world.cluster!.objects['deployment/metrics-server']).replace(

@@ -9,7 +9,7 @@ function withoutKubeProxy(plugin: string) {
     loadOptions,
   );
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return { entries: result.cluster.addonEntries, endpoint: result.cluster.wide.endpoint };
+  return { entries: result.cluster.addonSpecs, endpoint: result.cluster.wide.endpoint };
 }
 
 it("Cilium without kube-proxy reaches the API through each node's proxy", () => {
@@ -45,7 +45,7 @@ it("Calico's pools have every field that its operator would fill in", () => {
     { ...filled, name: 'default-ipv6-ippool', blockSize: 122, cidr: 'fd00:1::/56' },
   ];
   const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
-  expect(result.ok ? result.cluster.addonEntries : result.problems).toMatchObject([
+  expect(result.ok ? result.cluster.addonSpecs : result.problems).toMatchObject([
     { presetValues: { installation: { calicoNetwork: { ipPools } } } },
   ]);
 });

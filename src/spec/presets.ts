@@ -1,5 +1,5 @@
 import { GATEWAY_API_URL, presetCharts, STORAGE_HELPER, type PresetChart } from '../catalogue/presets.ts';
-import type { ManifestsEntry, PresetKey, Values } from '../model/addon-spec.ts';
+import type { ManifestsSpec, PresetKey, Values } from '../model/addon-spec.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import type { ClusterFile } from './schema.ts';
 
@@ -14,9 +14,9 @@ interface Preset {
 }
 
 export type ChartPreset = Preset & PresetChart & { readonly values: Values };
-export type ManifestsPreset = Preset & Pick<ManifestsEntry, 'from'>;
+export type ManifestsPreset = Preset & Pick<ManifestsSpec, 'from'>;
 
-/** The names of the entries that each preset stands for. */
+/** The names of the add-ons that each preset stands for. */
 const NAMES: Readonly<
   Record<PresetKey | 'cilium' | 'calico', { readonly chart: string; readonly manifests?: string }>
 > = {
@@ -27,7 +27,7 @@ const NAMES: Readonly<
   storage: { chart: 'local-path' },
 };
 
-/** The names of the entries of these presets. */
+/** The names of the add-ons of these presets. */
 export function presetNames(
   isOn: (key: keyof typeof NAMES) => boolean,
 ): Readonly<Record<'charts' | 'manifests', readonly string[]>> {
