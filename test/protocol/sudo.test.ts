@@ -239,10 +239,10 @@ test('a connection that is lost before sudo has answered is made anew', async ()
 });
 
 test.each([
-  ['a new key', 'no-keys', 'password', 'its host key is new', []],
-  ['a new key, and no need for it', 'no-keys', 'free', 'read', []],
-  ['a known key', 'known_hosts', 'password', 'read', [RIGHT]],
-])('while keys are accepted, only a known machine gets the password: %s', async (_, known, mode, words, given) => {
+  ['no-keys', 'password', 'its host key is new', []],
+  ['no-keys', 'free', 'read', []],
+  ['known_hosts', 'password', 'read', [RIGHT]],
+])('while keys are accepted, only a known machine gets the password: %s, %s', async (known, mode, words, given) => {
   writeFileSync(file('mode'), mode);
   const target = { ...bench.target, user: 'ops', knownHostsFile: file(known), acceptsKeys: 'unknown' } as const;
   await using opened = openSshHosts([target], {

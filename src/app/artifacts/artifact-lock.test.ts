@@ -91,6 +91,7 @@ describe('the lock file', () => {
     expect(await lookForLock(clusterFile)).toEqual({
       path: join(root, 'prod.lock'),
       lock: undefined,
+      hidesKeys: false,
       damage: expect.any(String) as string,
     });
   });

@@ -68,9 +68,15 @@ export async function lockArtifacts(
     pins,
   );
   if (changed !== undefined) await writeLock(found.path, changed);
-  const hostKeys = found.lock?.hostKeys;
-  const unchanged = { ...lock, ...(pins.length > 0 && { addons: pins }), ...(hostKeys && { hostKeys }) };
-  return { path: found.path, lock: changed ?? unchanged, differences };
+  return { path: found.path, lock: changed ?? withPins(lock, pins, found.lock), differences };
+}
+
+function withPins(
+  lock: ArtifactLockJson,
+  addons: readonly LockedAddonJson[],
+  held: ArtifactLockJson | undefined,
+): ArtifactLockJson {
+  return { ...lock, ...(addons.length > 0 && { addons }), ...(held?.hostKeys && { hostKeys: held.hostKeys }) };
 }
 
 interface Pinning {
