@@ -124,8 +124,13 @@ Add-ons:
     long: [charts/lifecycle]
     note: Also from a bundle.
   - what: Plans of charts that read the cluster
-    simulated: [test/artifacts/chart-rendering.test.ts, test/soak/charts/rendering.test.ts]
-    note: Compared with the objects of a real API server before and after. No pods.
+    simulated:
+      [
+        test/artifacts/chart-rendering.test.ts,
+        test/soak/charts/rendering.test.ts,
+        test/soak/charts/large-charts.test.ts,
+      ]
+    note: Compared with the objects of a real API server before and after, also for eight public charts. No pods.
   - what: Public charts, kustomizations, takeovers, failed hooks
     simulated: [test/artifacts/addons.test.ts, test/soak/charts/sources.test.ts]
     note: With a real API server, but no pods.
