@@ -83,12 +83,18 @@ export function stampEvents(
   };
 }
 
+/** Readers match these with the plan or with fixed words. A Secret that a chart looks up may hold any of them. */
+const IDENTIFIERS = new Set(['type', 'step', 'after', 'failed', 'node', 'code', 'result']);
+
 function redactTexts<T>(value: T, redact: (text: string) => string): T;
 function redactTexts(value: unknown, redact: (text: string) => string): unknown {
   if (typeof value === 'string') return redact(value);
   if (Array.isArray(value)) return value.map((item: unknown) => redactTexts(item, redact));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, inner]) => [key, key === 'type' ? inner : redactTexts(inner as unknown, redact)]),
+    Object.entries(value).map(([key, inner]) => [
+      key,
+      IDENTIFIERS.has(key) ? inner : redactTexts(inner as unknown, redact),
+    ]),
   );
 }

@@ -40,6 +40,13 @@ describe('slots', () => {
     expect(result.failed[0]?.error.details).toEqual(['unknown anchor [redacted] referenced']);
   });
 
+  it('keeps the ID of a step if a Secret has the same word, such as the name of a user', async () => {
+    const actions = doing({ says: () => ['user postgres'] });
+    const given = new Map([[slotId('templated/postgres/0'), Buffer.from('postgres')]]);
+    const { events } = await tryRun({ steps: [fakeStep('addon-postgres', { actions })], given });
+    expect(events).toContainEqual(expect.objectContaining({ step: 'addon-postgres', line: 'user [redacted]' }));
+  });
+
   it('never zeroes what a step that was left may still be sending', async () => {
     const outcome = await tryRun({ steps: [make, leak(false)], slots: [token], abortAtMs: 1500, hardAtMs: 1600 });
     expect(outcome.world.provided.map((bytes) => Buffer.from(bytes).toString())).toEqual([secret]);
