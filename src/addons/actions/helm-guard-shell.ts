@@ -19,7 +19,8 @@ const COLUMNS = [
   String.raw`{.metadata.annotations.meta\.helm\.sh/release-name}`,
   String.raw`{.metadata.annotations.helm\.sh/resource-policy}`,
 ];
-const LINES = `jsonpath={range .items[*]}${COLUMNS.join('{"\\t"}')}{"\\n"}{end}`;
+const LINE = `${COLUMNS.join('{"\\t"}')}{"\\n"}`;
+const LINES = `jsonpath={range .items[*]}${LINE}{end}`;
 
 /** Prints the hooks that Helm deletes in this operation. Without a policy, it deletes a hook first. */
 const hooksTemplate = (operation: 'install' | 'upgrade'): string =>
@@ -38,6 +39,8 @@ $1 == "" || $1 in passes || (part == "old" && $6 == "keep") { next }
 {
   passes[$1] = 1
   remark = part == "hooks" ? " (a hook)" : $5 == release ? "" : " (no longer of this release; " way ")"
+  if ($6 == "keep-ignored")
+    remark = " (only the chart can keep it: set its resource policy there, or remove the annotation)"
   objects = objects ", " $2 " " ($3 == "" ? "" : $3 "/") $4 remark
 }
 END { if (objects != "") print "Helm would delete objects that the plan did not name: " substr(objects, 3) }`;
@@ -99,12 +102,22 @@ keeps_to_plan() (
 )`;
 }
 
+/** An upgrade reads the policy of the live object, but a removal that of the manifest (pkg/action/uninstall.go). */
+const WITH_WRITTEN_POLICY = String.raw`BEGIN { FS = OFS = "\t" }
+part == "written" { if ($6 == "keep") { kept[$2, "", $4] = 1; kept[$2, ($3 == "" ? home : $3), $4] = 1 }; next }
+$6 == "keep" && !(($2, $3, $4) in kept) { $6 = "keep-ignored" }
+{ print }`;
+
 /** Shell that stops the action if `helm uninstall` would delete more than it may. The release may be gone already. */
 export function uninstallGuardShell(guarded: Guarded): string {
+  const readWritten = kubectl('label', '--local', '--overwrite', 'read=yes', '-f', '-', '-o', `jsonpath=${LINE}`);
+  const withWrittenPolicy = command('awk', WITH_WRITTEN_POLICY, `home=${guarded.namespace}`);
   return `${sharedShell(guarded, 'save it and delete it first')}
 begin_guard
 ${getManifest(guarded)} > "$guard/old.yaml" 2> "$guard/error" || grep -q 'release: not found' "$guard/error" ||
   { cat "$guard/error"; exit 1; }
-existing "$guard/old.yaml" > "$guard/old"
+existing "$guard/old.yaml" > "$guard/live"
+if grep -q 'keep$' "$guard/live"; then ${readWritten} < "$guard/old.yaml"; fi > "$guard/written"
+${withWrittenPolicy} part=written "$guard/written" part=live "$guard/live" > "$guard/old"
 only_planned`;
 }
