@@ -30,7 +30,7 @@ export interface LiveAddons {
   /** All releases, by `namespace/name`. */
   readonly releases: ReadonlyMap<string, ReleaseFact>;
   /**
-   * The objects in revisions that somebody else has made, by `namespace/name` of the release.
+   * The objects in revisions that somebody else or an unfinished step has made, by `namespace/name` of the release.
    * Absent unless a plan has read them.
    */
   readonly inherited?: ReadonlyMap<string, readonly ObjectRef[]>;

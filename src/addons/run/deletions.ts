@@ -29,7 +29,7 @@ export interface PlacedAddon extends Pick<AddonAbout, 'type' | 'namespace'> {
   readonly name: string;
 }
 
-/** The objects of an add-on that no record lists, because somebody else has installed them with Helm. */
+/** The objects of an add-on that its record may lack: those of somebody else's revision, or of an unfinished step. */
 export const inheritedBy = (addon: PlacedAddon, live: LiveAddons): readonly ObjectRef[] =>
   addon.type === 'chart' ? (live.inherited?.get(releaseKey(addon)) ?? []) : [];
 

@@ -43,7 +43,7 @@ const recordOf = (changes: Partial<AddonRecord> = {}): AddonRecord => ({
   ...changes,
 });
 
-describe('a release that somebody else has made', () => {
+describe('a revision whose objects no record lists', () => {
   const base64 = (bytes: string | Buffer): string => Buffer.from(bytes).toString('base64');
   const answer = (sections: Readonly<Record<string, string>>): string =>
     JSON.stringify(
@@ -59,10 +59,11 @@ describe('a release that somebody else has made', () => {
   async function liveOf(
     entries: readonly AddonSpec[],
     records: AddonRecords = {},
+    labels: object = {},
   ): Promise<LiveAddons & { readonly roundTrips: number }> {
     const manifest = '# Source: claim.yaml\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: { name: data }\n';
     const secret = {
-      metadata: { namespace: 'shop', labels: { name: 'shop', version: '1', status: 'deployed' } },
+      metadata: { namespace: 'shop', labels: { name: 'shop', version: '1', status: 'deployed', ...labels } },
       data: { release: base64(base64(gzipSync(JSON.stringify({ manifest })))) },
     };
     const secrets = JSON.stringify({ items: [secret] });
@@ -109,6 +110,15 @@ describe('a release that somebody else has made', () => {
     expect(problems).toEqual([
       expect.stringContaining('PersistentVolumeClaim shop/data moves from the chart shop to base'),
     ]);
+  });
+
+  it('may be of an unfinished step, where Helm has made other objects than the plan saw', async () => {
+    const own = { 'kubewright.dev/revision': '1' };
+    const records = { shop: recordOf() };
+    const { words, flags } = judge({}, { records, live: await liveOf([SHOP], records, own) });
+    expect(words).toContain('delete PersistentVolumeClaim shop/data');
+    expect(flags).toEqual(['delete-claims']);
+    expect((await liveOf([SHOP], { shop: recordOf({ digest: 'old' }) }, own)).roundTrips).toBe(1);
   });
 
   it('is not read after a handover', async () => {

@@ -62,7 +62,8 @@ export interface AddonPlan {
 
 /**
  * Compares the charts and manifests with the cluster, and changes nothing. It takes one round trip, a second one if
- * some add-on has to be rendered, one for each object or list that charts look up, and two more for a takeover.
+ * some add-on has to be rendered, one for each object or list that charts look up, and two more for a takeover or
+ * after an unfinished step.
  * Throws `refused` with all reasons against the plan, and the errors of files that cannot be read or downloaded.
  */
 export async function planAddons(request: AddonRequest): Promise<AddonPlan> {

@@ -43,17 +43,20 @@ function managedReleases({ entries, records }: Addons): readonly ReleaseName[] {
 }
 
 /**
- * One round trip to a control plane. It takes two more if somebody else has made the last revision of a release.
- * No record lists its objects, but Helm would delete those that the next revision lacks.
+ * One round trip to a control plane. It takes two more if somebody else has made the last revision of a release, or if
+ * its step did not finish. No record lists all its objects, but Helm would delete those that the next revision lacks.
  */
 export async function readLive(host: Pick<Host, 'read'>, addons: Addons, signal: AbortSignal): Promise<LiveAddons> {
   const read = (script: string): Promise<string> => host.read(script, { signal, timeoutMs: LIVE_TIMEOUT_MS });
   const live = parseLiveAddons(await read(liveAddonsScript(addons.records)));
-  const foreign = managedReleases(addons).filter((release) => live.releases.get(releaseKey(release))?.isOwn === false);
-  if (foreign.length === 0) return live;
-  const manifests = parseReleaseManifests(await read(releaseManifestsScript(foreign)), foreign);
+  const unlisted = managedReleases(addons).filter((release) => {
+    const last = live.releases.get(releaseKey(release));
+    return last !== undefined && (!last.isOwn || recordIn(addons.records, release.name)?.digest === '');
+  });
+  if (unlisted.length === 0) return live;
+  const manifests = parseReleaseManifests(await read(releaseManifestsScript(unlisted)), unlisted);
   const inherited = new Map(
-    foreign.map((release, index) => {
+    unlisted.map((release, index) => {
       const objects = parseObjects(manifests[index] ?? '', { addon: release.name, file: 'its installed release' });
       return [
         releaseKey(release),
