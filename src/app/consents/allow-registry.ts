@@ -44,7 +44,12 @@ function unknownWordError(list: AllowList, consent: Consent): AppError {
   const message = `no check of this command has the code ${JSON.stringify(consent.code)}`;
   const nearest = suggest(consent.code, codes);
   const meant = words.find(({ code }) => code === nearest);
-  if (meant === undefined) return new AppError('usage', message, choices);
+  if (meant === undefined) {
+    // The second name of `remove=w-1,w-2` arrives here as a code.
+    const looksLikeNode = consent.node === undefined && /\d/.test(consent.code);
+    const aboutNames = looksLikeNode ? '. For several names, repeat the code: CODE=a,CODE=b' : '';
+    return new AppError('usage', message, { ...choices, hint: choices.hint + aboutNames });
+  }
   const lacksName = needsName(meant) && consent.node === undefined;
   const value = lacksName ? formOf(meant) : wordsOfConsent({ ...consent, code: meant.code });
   return new AppError('usage', message, { hint: `did you mean --allow ${value}?` });

@@ -11,6 +11,16 @@ const FORM = /^([a-z][a-z0-9-]*)(?:=([a-z0-9][-a-z0-9.]*))?$/;
 /** Reads `CODE` or `CODE=NODE`. Throws `usage`. */
 export function parseConsent(input: string): Consent {
   const [, code, node] = FORM.exec(input) ?? [];
-  if (code === undefined) throw new AppError('usage', `--allow ${JSON.stringify(input)}: write CODE or CODE=NODE`);
+  if (code === undefined) throw malformedError(input);
   return { code, ...(node !== undefined && { node }) };
+}
+
+function malformedError(input: string): AppError {
+  const tidied = input
+    .trim()
+    .toLowerCase()
+    .replaceAll('_', '-')
+    .replace(/ *[:=] */, '=');
+  const advice = FORM.test(tidied) ? { hint: `did you mean --allow ${tidied}?` } : {};
+  return new AppError('usage', `--allow ${JSON.stringify(input)}: write CODE or CODE=NODE`, advice);
 }
