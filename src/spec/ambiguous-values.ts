@@ -15,12 +15,29 @@ export function ambiguousValues(node: unknown, path: DocumentPath = []): readonl
     return node.items.flatMap(({ key, value }) =>
       isScalar(key) ? ambiguousValues(value, [...path, String(key.value)]) : [],
     );
-  return isScalar(node) && node.type === 'PLAIN' ? judgePlain(node, path) : [];
+  if (!isScalar(node) || node.type !== 'PLAIN' || !UNTYPED.test(path.join('/'))) return [];
+  return [...judgePlain(node, path), ...judgeVersion(node, path)];
+}
+
+/** `tag: 1.10` would install the image 1.1. */
+function judgeVersion({ source = '', value }: Scalar, path: DocumentPath): readonly SpecFinding[] {
+  const isVersion = /(tag|version)$/i.test(String(path.at(-1)));
+  const losesZeros = typeof value === 'number' && /^\d+\.\d*0$/.test(source);
+  if (!isVersion || !losesZeros) return [];
+  return [
+    {
+      code: 'value-ambiguous',
+      path,
+      message: `${source} becomes the number ${shown(value)}`,
+      why: 'a number loses its trailing zeros, and may then name another version',
+      fix: `write ${shown(source)}`,
+    },
+  ];
 }
 
 function judgePlain({ source = '', value }: Scalar, path: DocumentPath): readonly SpecFinding[] {
   const other = plainValue(source);
-  if (other === value || typeof other === 'string' || !UNTYPED.test(path.join('/'))) return [];
+  if (other === value || typeof other === 'string') return [];
   const here = `the ${typeof value === 'string' ? 'text' : 'number'} ${shown(value)}`;
   return [
     {

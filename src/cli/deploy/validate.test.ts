@@ -47,6 +47,12 @@ it('passes with warnings, downloads nothing, and says what it has not checked', 
   expect(existsSync(join(root, 'cache'))).toBe(false);
 });
 
+it('warns of tags and versions that lose digits as numbers', async () => {
+  const values = '{ image: { tag: 1.10 }, pgVersion: 16.0, version: 1.2, tag: "1.20", ratio: 0.50 }';
+  const { stderr } = await validate(`addons: { charts: { near: { chart: ./near, values: ${values} } } }`, FILES);
+  expect(stderr.match(/(?<=fix: ).*/g)).toEqual(['write "1.10"', 'write "16.0"']);
+});
+
 it('names the mistakes of all add-ons and of the lock at once', async () => {
   const { exitCode, stderr } = await validate(ADDONS, {
     'base/a.yaml': 'a:\n\tb: 1',
