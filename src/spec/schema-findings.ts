@@ -151,7 +151,8 @@ function wrongType(path: DocumentPath, value: unknown, expected: string): SpecFi
   const wanted = TYPE_WORDS[expected] ?? 'a value or a list of values';
   // A file with only one text is not a cluster file. It may be a token, so the message does not repeat it.
   const read = path.length === 0 && !Array.isArray(value) ? `one ${typeof value}` : shown(value);
-  return { code: 'type-wrong', path, message: `${lastKey(path)} is ${read}, not ${wanted}`, fix: `write ${wanted}` };
+  const subject = typeof path.at(-1) === 'number' ? `an item of ${lastKey(path)}` : lastKey(path);
+  return { code: 'type-wrong', path, message: `${subject} is ${read}, not ${wanted}`, fix: `write ${wanted}` };
 }
 
 function stringNeeded(path: DocumentPath, value: number | boolean | null): SpecFinding {

@@ -61,6 +61,10 @@ it.each([
   expect(error).not.toContain('hunter2');
 });
 
+it('blames the item, not the list, for a bare address', async () => {
+  expect(await errorOf(load('["10.0.0.1"]'))).toContain('an item of nodes is "10.0.0.1", not a map');
+});
+
 it.each<[NodeEdit, RegExp]>([
   [{ edit: 'remove', name: 'w-1' }, /take w-1 out of the list.*--allow remove=w-1/s],
   [{ edit: 'remove', name: 'w-9' }, /has no node w-9/],

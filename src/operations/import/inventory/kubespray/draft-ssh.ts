@@ -27,7 +27,10 @@ export function draftSsh(draft: Draft, nodes: readonly Machine[], bastion: Machi
     settings.map((ofNode, index) => [['spec', 'nodes', index], ofNode]),
   );
   if (settings.some((ofNode) => !ofNode.some(({ path }) => path.at(-1) === 'user')))
-    draft.notes.push('not every node has an ansible_user. kubewright logs in as root, unless you set spec.ssh.user');
+    draft.notes.push(
+      'not every node has an ansible_user. ' +
+        'kubewright logs in as root, unless you set spec.ssh.user or spec.ssh.userFromConfig',
+    );
   if (
     settings
       .flat()
