@@ -62,6 +62,20 @@ describe('the wait', () => {
     expect(await addon.wait([migration()], () => addon.endJob('Complete'))).toMatchObject({ exitCode: 0 });
   });
 
+  it('follows a pod with a random name', async () => {
+    const addon = new ChangingAddon(bench, 'pod');
+    addon.byHand('create', { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } });
+    const spec = { restartPolicy: 'Never', containers: [{ name: 'main', image: 'web:1' }] };
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'once-{{ randNumeric 8 }}' }, spec };
+    const pods = `/api/v1/namespaces/${addon.name}/pods`;
+    const failAll = async () => {
+      const { items } = (await bench.api(pods)) as { items: ApiObject[] };
+      for (const { metadata } of items)
+        await bench.api(`${pods}/${metadata.name}/status`, { status: { phase: 'Failed' } });
+    };
+    expect((await addon.wait([pod], failAll, 20)).output).toMatch(/Pod pod-chart\/once-\d+ has failed/);
+  });
+
   it('leaves out a claim without a pod, a paused Deployment and a suspended Job', async () => {
     const hook = configMap('hook', {}, { annotations: { 'helm.sh/hook': 'post-install' } });
     const file = [volumeClaim('data'), workload({}, { paused: true }), migration({ suspend: true }), hook];

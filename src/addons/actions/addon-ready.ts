@@ -33,7 +33,7 @@ const COLUMNS = {
   reason: '.status.conditions[?(@.type=="Failed")].reason',
 };
 
-/** Prints `STATE NAMESPACE NAME WORDS` for each object that is not ready. */
+/** Prints `STATE NAMESPACE NAME WORDS` for each object that is not ready. An absent pod will not come back. */
 const JUDGE = `function say(state, words) { print state, space, name, kind " " space "/" name " " words }
 part == "live" {
   ${Object.keys(COLUMNS)
@@ -43,14 +43,17 @@ part == "live" {
   if (held == "true") next
   if (kind == "Job" || kind == "Pod") {
     if (states ~ /(^| )Failed( |$)/) say("failed", "has failed" (reason == "" ? "" : ": " reason))
-    else if (states !~ /(^| )(Complete|Succeeded|Ready)( |$)/) say("waits", \
-"is not " (kind == "Job" ? "done" : "ready"))
+    else if (states !~ /(^| )(Complete|Succeeded|Ready)( |$)/)
+      say("waits", "is not " (kind == "Job" ? "done" : "ready"))
   } else if (observed + 0 < generation + 0 || updated + partition < wanted + 0 || available + 0 < wanted + 0 ||
       (kind == "Deployment" && present + 0 > updated + 0))
     say("waits", "is not ready: of " (wanted + 0) " pods, " (updated + 0) " are new and " (available + 0) " available")
   next
 }
-!(($2, $3, $4) in seen) { kind = $2; space = $3; name = $4; say(kind == "Job" ? "gone" : "waits", "is absent") }`;
+!(($2, $3, $4) in seen) {
+  kind = $2; space = $3; name = $4
+  if (kind != "Pod") say(kind == "Job" ? "gone" : "waits", "is absent")
+}`;
 
 const AS_OBJECTS = String.raw`{ printf "{\"apiVersion\":\"%s\",\"kind\":\"%s\",", $1, $2
   printf "\"metadata\":{\"namespace\":\"%s\",\"name\":\"%s\"}}\n", $3, $4 }`;
@@ -81,16 +84,16 @@ const PROGRESS = String.raw`has_progressed() {
   [ "$(wc -l < open)" -lt "$left" ] || grep -q ^failed open
 }`;
 
-/** A chart may give its Jobs another name in each rendering. */
+/** A chart may give its Jobs and pods another name in each rendering. */
 const appliedJobsShell = (namespace: string): string => String.raw`${listAppliedShell(namespace)}
 list_applied
-awk '$1 == "batch/v1" && $2 == "Job"' "$KW_IN/listing" | cut -f 1-4 >> awaited
+awk '($1 == "batch/v1" && $2 == "Job") || ($1 == "v1" && $2 == "Pod")' "$KW_IN/listing" | cut -f 1-4 >> awaited
 sort -u -o awaited awaited; rm "$KW_IN/listing"`;
 
 function readyShell({ workloads, namespace, deadlineSeconds }: AddonReadyAction): string {
   return `mkdir -p "$KW_IN/ready"; cd "$KW_IN/ready"; : > open
 ${command('printf', '%s', refLines(workloads))} > awaited
-${workloads.some(({ kind }) => kind === 'Job') ? appliedJobsShell(namespace) : ''}
+${workloads.some(({ kind }) => kind === 'Job' || kind === 'Pod') ? appliedJobsShell(namespace) : ''}
 ${PROGRESS}
 left=$(wc -l < awaited)
 while [ "$left" -gt 0 ]; do
