@@ -126,9 +126,10 @@ export const addonRecordedKind: Kind<AddonRecordedAction> = {
   script: (action) => ({ shell: recordedShell(action), inputs: [] }),
   predict: ({ addon, state, about, digest }, view) =>
     withCluster(view, ({ addonRecords = {} }) => {
-      const { [addon]: _before, ...others } = addonRecords;
+      const { [addon]: before, ...others } = addonRecords;
+      const objects = state === 'noted' ? (before?.objects ?? []) : [];
       return {
-        addonRecords: state === 'gone' ? others : { ...others, [addon]: { about, digest, objects: [], pending: [] } },
+        addonRecords: state === 'gone' ? others : { ...others, [addon]: { about, digest, objects, pending: [] } },
       };
     }),
 };
