@@ -13,8 +13,9 @@ const BASE64_ALIGNMENTS = [0, 1, 2] as const;
 
 /** Replaces secrets in texts for people and for the journal. */
 export class Redactor {
+  readonly #needles = new Set<string>();
   /** The longest first. A secret inside another one would otherwise leave the rest of that one. */
-  #needles: readonly string[] = [];
+  #sorted: readonly string[] | undefined;
   readonly #fragments = new SecretFragments();
 
   /** Redacts the value, its random-looking parts, and its escaped and base64 forms from now on. */
@@ -27,9 +28,8 @@ export class Redactor {
       ...base64Forms(bytes),
       ...base64Forms(Buffer.from(text.trim())),
     ];
-    this.#needles = [...new Set([...this.#needles, ...needles])]
-      .filter(({ length }) => length >= SHORTEST_SECRET)
-      .sort((a, b) => b.length - a.length);
+    for (const needle of needles) if (needle.length >= SHORTEST_SECRET) this.#needles.add(needle);
+    this.#sorted = undefined;
   }
 
   /** For a secret that passes through templates. `redactOutput` then removes its parts too. */
@@ -45,8 +45,9 @@ export class Redactor {
   }
 
   redact(text: string): string {
+    this.#sorted ??= [...this.#needles].sort((a, b) => b.length - a.length);
     let result = text;
-    for (const needle of this.#needles) result = result.replaceAll(needle, REDACTED);
+    for (const needle of this.#sorted) result = result.replaceAll(needle, REDACTED);
     return result;
   }
 }

@@ -41,9 +41,7 @@ export function withHelmMarks(object: ApiObject, { name, namespace }: AddonInput
 
 /** Several subcharts or files may bring the same CRD. */
 function withoutRepeats(objects: readonly ApiObject[]): readonly ApiObject[] {
-  const isSame = (a: ApiObject, b: ApiObject): boolean =>
-    a === b || (a.metadata.name === b.metadata.name && canonicalJson(a) === canonicalJson(b));
-  return objects.filter((object) => objects.find((other) => isSame(object, other)) === object);
+  return [...new Map(objects.map((object) => [canonicalJson(object), object])).values()];
 }
 
 const comesFirst = ({ kind }: ApiObject): boolean => kind === 'Namespace' || kind === CRD;
