@@ -8,6 +8,8 @@ import { merged, secretTree, type AddonInputs } from './addon-inputs.ts';
 import { parseObjects } from './parse-objects.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
 
+const GZIP_START = Buffer.from([0x1f, 0x8b]);
+
 /** A chart as an archive on the workstation. */
 export class PackedChart {
   readonly #inputs: AddonInputs;
@@ -40,6 +42,10 @@ export async function pack(inputs: AddonInputs, localTools: LocalTools): Promise
   const folder = await localTools.folder();
   const path = entry.from.at === 'local' ? entry.from.path : '';
   const archive = (await remote?.bytes()) ?? files.get(path);
+  if (files.get(path)?.subarray(0, GZIP_START.length).equals(GZIP_START) === false)
+    throw invalidAddon(entry.name, `${path} is not the archive of a chart`, {
+      hint: 'name the folder that has Chart.yaml, or a .tgz file',
+    });
   if (archive !== undefined) await writeFile(join(folder, 'chart.tgz'), archive);
   else {
     const result = await localTools.run('helm', ['package', path, `--destination=${folder}`]);

@@ -53,6 +53,11 @@ it('warns of tags and versions that lose digits as numbers', async () => {
   expect(stderr.match(/(?<=fix: ).*/g)).toEqual(['write "1.10"', 'write "16.0"']);
 });
 
+it('rejects Chart.yaml in the place of its folder', async () => {
+  const ended = await validate('addons: { charts: { near: { chart: ./near/Chart.yaml } } }', FILES);
+  expect(ended).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('is not the archive of a chart') });
+});
+
 it('names the mistakes of all add-ons and of the lock at once', async () => {
   const { exitCode, stderr } = await validate(ADDONS, {
     'base/a.yaml': 'a:\n\tb: 1',
