@@ -82,7 +82,7 @@ const e2e: Tier = { name: 'e2e', atOnce: 1, onTheLab: true, checks: [{ name: 'e2
 export const allKindsTested: Tier = {
   name: 'kinds',
   atOnce: 1,
-  checks: [{ name: 'kinds of actions', command: script('judge-predictions') }],
+  checks: [{ name: 'kinds of actions', command: [bin('tsx'), 'test/lab-support/predictions/judge-predictions.ts'] }],
 };
 
 /** The tiers that `make test-fast` and `make test` run. */

@@ -91,17 +91,11 @@ export async function readClusterFile(
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   withholdSecretVariables(result.cluster);
   const cluster = isDialled ? await withPinnedKeys(withConfiguredUsers(result.cluster), path) : result.cluster;
-  const minor = minorOf(cluster.wide.kubernetesVersion);
-  if (minor === undefined)
-    throw new AppError(
-      'internal',
-      `version ${cluster.wide.kubernetesVersion} passed the checks, but is not in the catalogue`,
-    );
   return {
     path,
     text: after,
     cluster,
-    minor,
+    minor: knownMinorOf(cluster.wide.kubernetesVersion),
     desired: digestOfCluster(cluster),
     warnings: formatProblems(result.warnings),
     ...(after !== before && { edited: { before, after }, ...uneditedOf(path, before) }),
@@ -222,4 +216,11 @@ function unreadable(path: string, cause: NodeJS.ErrnoException): AppError {
 
 function isFileError(cause: unknown): cause is NodeJS.ErrnoException {
   return cause instanceof Error && 'syscall' in cause;
+}
+
+function knownMinorOf(version: string): LoadedCluster['minor'] {
+  const minor = minorOf(version);
+  if (minor === undefined)
+    throw new AppError('internal', `version ${version} passed the checks, but is not in the catalogue`);
+  return minor;
 }

@@ -2,8 +2,8 @@
 // With a folder of evidence, judges that instead with the predictions of this checkout, and updates the record.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { EvidenceFolder } from '../test/lab-support/predictions/evidence-folder.ts';
-import { concludeFrom, openKinds, readRecord } from '../test/lab-support/predictions/kinds-record.ts';
+import { EvidenceFolder } from './evidence-folder.ts';
+import { concludeFrom, openKinds, readRecord } from './kinds-record.ts';
 
 const EXIT_USAGE = 2;
 const [folder] = process.argv.slice(2);
