@@ -50,7 +50,7 @@ const cases: readonly (readonly [file: string, imports: string, rule: string | u
   ['src/operations/keys/plan/up.ts', '../run/read.ts', 'layer-planners'],
   ['src/operations/adopt/run/side.ts', '../../keys/run/read.ts', 'operations-apart'],
   ['src/app/flow/operation.ts', '../../operations/keys/run/read.ts', 'operations-through-lists'],
-  ['src/cli/application.ts', '../operations/keys/run/read.ts', undefined],
+  ['src/cli/command-list.ts', '../operations/keys/run/read.ts', undefined],
   ['src/adoptable/run/down.ts', '../../app/target.ts', undefined],
   ['src/app/deploy/adoptable.ts', '../../adoptable/run/down.ts', 'adoptable-above-the-core'],
   ['src/app/look/up.ts', '../flow/operation.ts', 'order-app'],
