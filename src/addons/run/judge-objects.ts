@@ -1,7 +1,7 @@
 import type { LiveAddons } from '../facts/live-addons.ts';
 import { isClientSide } from '../../model/addon-spec.ts';
 import { kindName } from '../../model/api-kinds.ts';
-import { identityOf, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
+import { identityOf, isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import type { Rendered } from './addon-status.ts';
 import type { Judged } from './bound-volumes.ts';
 import { lacksKind, mayPassLater } from './coming-objects.ts';
@@ -42,6 +42,10 @@ export function judgeObjects(rendered: Rendered, context: ObjectsContext): reado
   const { dryRuns, isRunning, changingKinds, coming } = context;
   const random = new Set(rendering.random.map(fieldId));
   const secrecy = secrecyOf(rendered);
+  // An operator of an earlier run may define its kinds only when this run gives it a node.
+  const isSettled = [...context.live.objects.values()].every(
+    ({ ref, pods }) => !isWorkload(ref) || pods.ready >= pods.wanted,
+  );
   const neverComes = lacksKind(coming, inputs.entry.type === 'chart' ? [...rendering.others, ...rendering.hooks] : []);
   return [...rendering.first, ...rendering.others].map((object) => {
     const ref = refOf(object);
@@ -54,7 +58,8 @@ export function judgeObjects(rendered: Rendered, context: ObjectsContext): reado
       ...secrecy(ref),
     });
     const judged = { ...verdict, object, live: trial?.live, trial };
-    const isUnknown = !context.live.kinds.some((kind) => kindName(kind) === kindName(ref)) && neverComes(object);
+    const isUnknown =
+      isSettled && !context.live.kinds.some((kind) => kindName(kind) === kindName(ref)) && neverComes(object);
     const problem = isUnknown
       ? `${objectWords(ref)} needs a CRD for ${kindName(ref)}, which neither the cluster nor an add-on has`
       : problemOf(judged, rendered, context);

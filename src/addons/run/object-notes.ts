@@ -1,4 +1,4 @@
-import { isWorkload, objectWords, refOf } from '../../model/api-object.ts';
+import { below, isWorkload, objectWords, refOf, type ApiObject } from '../../model/api-object.ts';
 import type { Judged } from './bound-volumes.ts';
 import { managersOf } from './field-sets.ts';
 import { mergeApplied } from './merge-applied.ts';
@@ -27,11 +27,20 @@ export function objectNotes(
 function podNotes({ object, live, change }: Judged): readonly string[] {
   if (change?.change !== 'replace' || live === undefined) return [];
   if (!isWorkload(object)) return hasFailed(live) ? ['it has failed, and runs again'] : [];
-  const pods = adoptsPods(live, object)
-    ? `its pods stay, and the new ${object.kind} adopts them`
-    : 'all its pods stop at once';
   const changesClaims = change.fields?.some(({ path }) => /^spec\.volumeClaimTemplates.*(?<!\.storage)$/.test(path));
-  return [pods, ...(changesClaims === true ? ['only new claims get the new settings of its claim templates'] : [])];
+  return [
+    fateOfPods(live, object),
+    ...(changesClaims === true ? ['only new claims get the new settings of its claim templates'] : []),
+  ];
+}
+
+function fateOfPods(live: ApiObject, object: ApiObject): string {
+  if (!adoptsPods(live, object)) return 'all its pods stop at once';
+  // The new object also lacks ignored fields.
+  const replicas = Number(below(object, 'spec', 'replicas') ?? 1);
+  return replicas < Number(below(live, 'spec', 'replicas'))
+    ? `the new ${object.kind} keeps ${replicas} of its pods, and the others stop`
+    : `its pods stay, and the new ${object.kind} adopts them`;
 }
 
 const withoutItems = (path: string): string => path.replaceAll(/\[[^\]]*\]/g, '');

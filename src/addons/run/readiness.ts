@@ -24,6 +24,8 @@ export function stallingHelm(objects: readonly ApiObject[]): readonly ApiObject[
   );
   return objects.filter((object) => {
     if (isClaim(object)) return !mounted.has(object.metadata.name);
+    // Helm itself skips a paused one.
+    if (object.kind === 'Deployment') return false;
     const vanishes = below(object, 'spec', 'ttlSecondsAfterFinished') !== undefined;
     return (isWorkload(object) || isJobOrPod(object)) && (vanishes || !isAwaited(object));
   });

@@ -107,6 +107,8 @@ function asReplacement({ object, path, manager }: Candidate, trial: Trial): Foll
     requests: [{ path, manager, object: renamed, method: 'create' }, ...claims],
     conclude: ([made = trial, ...runs]) => ({
       ...trial,
+      // An update of a StatefulSet does not validate its claim templates.
+      ...(isInvalid(object, made) && { result: made.result }),
       ...('object' in made.result && { successor: { ...object, spec: made.result.object['spec'] } }),
       claims: runs.map((run, index) => ({ ...run, patch: claims[index]?.object })),
     }),

@@ -188,6 +188,26 @@ describe('manifests', () => {
     ]);
   });
 
+  it('keep a StatefulSet whose successor is invalid, and name the pods that a smaller one stops', async () => {
+    const addon = named('smaller');
+    const set = (size: string, replicas?: number): readonly object[] => [
+      workload({}, { replicas, volumeClaimTemplates: [volumeClaim('data', size)] }, 'StatefulSet'),
+    ];
+    await addon.apply(set('1Gi', 3));
+    await expect(addon.plan(set('0', 3))).rejects.toMatchObject(refusal('must be greater than zero'));
+    expect(notesOf(await addon.plan(set('2Gi')))).toContain('keeps 1 of its pods');
+  });
+
+  it('may use a kind of an operator that has not started yet', async () => {
+    const [operator, user] = [named('operator'), named('user')];
+    await operator.apply([workload()]);
+    user.spec([resource('Later')]);
+    const entries = [operator, user].map(({ name }) => [name, { path: `./${name}`, namespace: name }] as const);
+    expect(objects(await bench.plan({ addons: { manifests: Object.fromEntries(entries) } }))).toEqual([
+      'create Later user-manifests/one',
+    ]);
+  });
+
   it('may have an object that only their own new limit admits', async () => {
     const addon = named('limit');
     const limit = (storage: string): object => ({
