@@ -137,7 +137,10 @@ Add-ons:
   - what: Objects of Helm 3 and kubectl, shared CRDs, charts without server-side apply
     simulated: [test/artifacts/addon-changes.test.ts, test/soak/charts/changes.test.ts]
     note: With a real API server, but no pods.
-  - what: Manifests from a URL, nodes that pull pinned images, a restore with add-ons
+  - what: A restore with add-ons, a failed Job, a StatefulSet that keeps its pods
+    long: [charts/restore]
+    note: On one node. Its claim asks for more space, but no driver grows the volume.
+  - what: Manifests from a URL, nodes that pull pinned images
   - what: MetalLB, Traefik, local-path
     long: [charts/presets]
     byHand: true
