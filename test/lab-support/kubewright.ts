@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { collectText } from './on-machine.ts';
+import { collectText } from './collect-text.ts';
 
 /** The checkout. */
 export const ROOT = join(import.meta.dirname, '..', '..');

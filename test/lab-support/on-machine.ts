@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { sshArguments } from '../../src/lab/lab-ssh.ts';
 import { MachineShell, type Answer } from './machine-shell.ts';
 import type { Machine } from './test-lab.ts';
+import { collectText } from './collect-text.ts';
 
 const DEADLINE_MS = 120_000;
 const SHOWN = 2000;
@@ -123,19 +124,4 @@ export async function askEach<T>(
   question: (machine: Machine) => Promise<T>,
 ): Promise<ReadonlyMap<string, T>> {
   return new Map(await Promise.all(machines.map(async (machine) => [machine.name, await question(machine)] as const)));
-}
-
-/** Collects a stream as text, and passes on each complete line. */
-export function collectText(stream: NodeJS.ReadableStream, onLine?: (line: string) => void): () => string {
-  const chunks: string[] = [];
-  let pending = '';
-  stream.setEncoding('utf8');
-  stream.on('data', (chunk: string) => {
-    chunks.push(chunk);
-    if (onLine === undefined) return;
-    const lines = (pending + chunk).split('\n');
-    pending = lines.pop() ?? '';
-    for (const line of lines) onLine(line);
-  });
-  return () => chunks.join('');
 }
