@@ -1,6 +1,6 @@
 import type { ObjectChangeJson } from '../../contract/addon-change.ts';
 import { apiPathIn, placed, type ApiKind } from '../../model/api-kinds.ts';
-import { CRD, identityOf, objectWords, refOf, textOf, type ApiObject } from '../../model/api-object.ts';
+import { below, CRD, identityOf, itemsOf, objectWords, refOf, textOf, type ApiObject } from '../../model/api-object.ts';
 import type { Doomed } from '../../planners/planning/addon-work.ts';
 import type { DryRun } from '../facts/dry-run.ts';
 import type { Rendered } from './addon-status.ts';
@@ -29,6 +29,11 @@ function fateOf(hook: ApiObject, leavesRelease: boolean): 'delete' | 'replace' |
 
 export interface DeletedHooks {
   readonly doomed: readonly Doomed[];
+  /**
+   * Those that the step deletes before Helm runs. Without `--wait`, Helm 4 does not wait for their finalizers. It
+   * would apply the hook to the old object, which then goes.
+   */
+  readonly beforeHelm: readonly Doomed[];
   readonly changes: readonly ObjectChangeJson[];
   readonly notes: readonly string[];
 }
@@ -48,8 +53,14 @@ export function deletedHooks(
     return uid === undefined || path === undefined || change === undefined ? [] : [{ object, path, uid, change }];
   });
   const lost = all.filter(({ object, change }) => change === 'delete' && leaving.has(identityOf(object)));
+  const slow = all.filter(({ object, change }) => {
+    const finalizers = itemsOf(below(dryRuns.get(identityOf(object))?.live, 'metadata', 'finalizers'));
+    return change === 'replace' && finalizers.length > 0 && !leaving.has(identityOf(object));
+  });
+  const asDoomed = ({ object, path, uid }: Doomed): Doomed => ({ object, path, uid });
   return {
-    doomed: all.map(({ object, path, uid }) => ({ object, path, uid })),
+    doomed: all.map(asDoomed),
+    beforeHelm: slow.map(asDoomed),
     changes: all.map(({ object, change }) => ({ object: objectWords(object), change })),
     notes: lost.map(
       ({ object }) =>

@@ -101,7 +101,7 @@ export function judgeApply(rendered: Rendered, context: ApplyContext): Verdict |
   const work = {
     ...workOf(rendered, judged, context),
     ...preparations.work,
-    replaced: [...oldHooks, ...replaced],
+    replaced: [...oldHooks, ...replaced, ...hooks.beforeHelm],
     pruned: leavers.doomed,
   };
   const problems = [...judged.flatMap(({ problem }) => problem ?? []), ...hookProblems(rendered, context)];
