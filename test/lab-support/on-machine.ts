@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { sshArguments } from '../../src/lab/lab-ssh.ts';
 import { MachineShell, type Answer } from './machine-shell.ts';
 import type { Machine } from './test-lab.ts';
-import { collectText } from './collect-text.ts';
 
 const DEADLINE_MS = 120_000;
 const SHOWN = 2000;
