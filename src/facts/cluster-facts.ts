@@ -5,6 +5,7 @@ import type { ForeignObjects } from '../model/foreign.ts';
 import type { HostId } from '../plan/plan.ts';
 import type { AddonRecords } from '../addons/facts/addon-records.ts';
 import type { NodeRecord } from './node-record.ts';
+import type { NetworkAgent } from '../model/network-agent.ts';
 
 /** The latest request of a kubelet for its own serving certificate, if it has not received one. */
 export interface ServingRequest {
@@ -107,7 +108,7 @@ export function isDrained(node: NodeFact): boolean {
   return (hasMoved(node) && node.isCordoned === true) || isReleased(node);
 }
 
-/** A Deployment or DaemonSet from kubewright or kubeadm. */
+/** A Deployment or DaemonSet from kubewright or kubeadm, or one that the network needs. */
 export interface WorkloadFact {
   readonly annotations: Readonly<Record<string, string>>;
   readonly desired: number;
@@ -119,6 +120,8 @@ export interface WorkloadFact {
   readonly images?: readonly string[];
   /** Names of proxy variables in its containers. Absent if there are none. */
   readonly proxyVariables?: readonly string[];
+  /** Present if it is a network plugin or a DNS cache. */
+  readonly agent?: NetworkAgent;
 }
 
 export interface BootstrapTokenFact {

@@ -3,6 +3,7 @@ import { DEPARTED_NODES } from '../facts/departed-nodes.ts';
 import { recordName } from '../facts/node-record.ts';
 import { DNS_SERVICE } from '../facts/kubeadm-addons.ts';
 import type { ClusterFacts, EtcdMemberFact, NodeFact, WorkloadFact } from '../facts/cluster-facts.ts';
+import { podOfAgent } from './sim-agents.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
@@ -142,7 +143,7 @@ function services({ services: all = [DNS_SERVICE], dnsAddress }: ClusterFacts): 
 
 function workload(
   full: string,
-  { annotations, desired, ready, isRolledOut, images: [image] = [], proxyVariables = [] }: WorkloadFact,
+  { annotations, desired, ready, isRolledOut, images: [image] = [], proxyVariables = [], agent }: WorkloadFact,
 ): object {
   const [namespace, kind, name] = full.split('/');
   const updated = isRolledOut ? desired : desired + 1;
@@ -150,10 +151,12 @@ function workload(
     kind === 'DaemonSet'
       ? { desiredNumberScheduled: desired, numberReady: ready, updatedNumberScheduled: updated }
       : { replicas: desired, readyReplicas: ready, updatedReplicas: updated };
-  const template = { spec: { containers: [{ image, env: proxyVariables.map((variable) => ({ name: variable })) }] } };
+  const containers = [{ image, env: proxyVariables.map((variable) => ({ name: variable })) }];
+  const template = { spec: agent === undefined ? { containers } : podOfAgent(agent) };
+  const ownerReferences = agent?.isOperated && [{ apiVersion: 'operator.tigera.io/v1' }];
   return {
     kind,
-    metadata: { namespace, name, annotations, generation: 1 },
+    metadata: { namespace, name, annotations, generation: 1, ownerReferences },
     spec: { replicas: desired, template },
     status: { ...status, observedGeneration: 1 },
   };

@@ -83,7 +83,7 @@ it('an add-on with a line in the list is planned, observed, awaited, verified an
   expect(await findingsOf(world, on)).toEqual([]);
 
   const script = clusterScript(watchedObjects());
-  for (const path of ['/apis/storage.k8s.io/v1/storageclasses/cards', '/apis/apps/v1/namespaces/greetings/daemonsets'])
+  for (const path of ['/apis/storage.k8s.io/v1/storageclasses/cards', '/apis/apps/v1/daemonsets'])
     expect(script).toContain(path);
   world.cluster!.objects = { ...world.cluster!.objects, 'storageclass/cards': null };
   expect(await actionsOf(world, on)).toContain(

@@ -53,12 +53,16 @@ function sharedObjects(namespace: string): string {
   return apiList(...named('configmaps', SHARED_CONFIG_MAPS), ...named('services', [DNS_SERVICE]));
 }
 
-/** Only the namespaces of kubewright and kubeadm, because users' workloads could make the answer too large. */
+/**
+ * Deployments only in the namespaces of kubewright and kubeadm, because users' could make the answer too large.
+ * DaemonSets are few, and a network plugin can be in any namespace.
+ */
 function workloadLists({ workloads }: Watched): string {
   const lists = workloads
     .map((name) => name.split('/'))
+    .filter(([, kind]) => kind !== 'DaemonSet')
     .map(([namespace, kind = '']) => `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`);
-  return apiList(...new Set(lists));
+  return apiList('/apis/apps/v1/daemonsets', ...new Set(lists));
 }
 
 const sections: readonly ScriptSection[] = [

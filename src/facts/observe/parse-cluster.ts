@@ -12,9 +12,10 @@ import { listedObjects } from './listed-objects.ts';
 import { parseTokens } from '../probes/bootstrap-tokens.ts';
 import { parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { parseEtcdMembers } from '../probes/etcd-members.ts';
-import { workloadFact, type WorkloadJson } from '../probes/workloads.ts';
+import { workloadFact } from '../probes/workloads.ts';
 import { whyUnanswered } from '../section-script.ts';
 import { linesOf, sectionsOf } from './sections.ts';
+import type { WorkloadJson } from '../probes/workload-json.ts';
 
 interface ConfigMapJson {
   /** Absent in lists of one kind. */
@@ -75,12 +76,7 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     ...overview,
     nodes: withRecords(overview.nodes, parseRecords(objects('records'))),
     configMaps: Object.fromEntries([...configMapsOf(sections.get('system')), ...configMapsOf(sections.get('public'))]),
-    workloads: Object.fromEntries(
-      objects<WorkloadJson>('workloads').map((workload) => [
-        `${workload.metadata.namespace}/${workload.kind}/${workload.metadata.name}`,
-        workloadFact(workload, pods),
-      ]),
-    ),
+    workloads: workloadsOf(objects<WorkloadJson>('workloads'), pods, watched),
     services: objects<ConfigMapJson>('system').flatMap(({ kind, metadata }) =>
       kind === 'Service' ? [`${metadata.namespace}/${metadata.name}`] : [],
     ),
@@ -89,6 +85,22 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     ...addonObjects(sections, watched),
     ...parseAddonRecords(sections),
   });
+}
+
+/** Leaves out the DaemonSets in the namespaces of users, unless the network needs them. */
+function workloadsOf(
+  all: readonly WorkloadJson[],
+  pods: readonly string[],
+  watched: Watched,
+): ClusterFacts['workloads'] {
+  const namespaces = new Set(['kube-system', ...watched.workloads.map((name) => name.split('/')[0])]);
+  const entries = all.flatMap((workload) => {
+    const { namespace, name } = workload.metadata;
+    const fact = workloadFact(workload, pods);
+    const isOfUsers = workload.kind === 'DaemonSet' && !namespaces.has(namespace) && fact.agent === undefined;
+    return isOfUsers ? [] : [[`${namespace}/${workload.kind}/${name}`, fact] as const];
+  });
+  return Object.fromEntries(entries);
 }
 
 interface ServiceJson extends Pick<ConfigMapJson, 'kind' | 'metadata'> {

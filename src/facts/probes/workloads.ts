@@ -2,38 +2,8 @@ import { isProxyVariable } from '../machine/proxy-variables.ts';
 import type { WorkloadFact } from '../cluster-facts.ts';
 import type { ScriptSection } from '../section-script.ts';
 import { fieldLines } from '../../shell/kubectl.ts';
-
-/** The fields of a Deployment or DaemonSet that are read here. */
-export interface WorkloadJson {
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace?: string;
-    readonly labels?: Record<string, string>;
-    readonly annotations?: Record<string, string>;
-    readonly generation?: number;
-  };
-  readonly spec: {
-    readonly replicas?: number;
-    readonly template?: { readonly spec?: { readonly containers?: readonly ContainerJson[] } };
-  };
-  readonly status: {
-    readonly observedGeneration?: number;
-    readonly readyReplicas?: number;
-    readonly updatedReplicas?: number;
-    readonly replicas?: number;
-    readonly desiredNumberScheduled?: number;
-    readonly numberReady?: number;
-    readonly updatedNumberScheduled?: number;
-  };
-}
-
-interface ContainerJson {
-  readonly image?: string;
-  readonly command?: readonly string[];
-  readonly args?: readonly string[];
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
-}
+import { agentOf } from './agent-of.ts';
+import type { WorkloadJson } from './workload-json.ts';
 
 /** The fields of a pod that show its workload and its node. */
 const POD_FIELDS = [
@@ -65,6 +35,7 @@ export function workloadFact(workload: WorkloadJson, pods: readonly string[]): W
   const isSettled = isDaemonSet || (status.replicas ?? 0) === desired;
   const isRolledOut =
     status.observedGeneration === metadata.generation && updated === desired && ready === desired && isSettled;
+  const agent = agentOf(workload);
   return {
     annotations: metadata.annotations ?? {},
     desired,
@@ -73,6 +44,7 @@ export function workloadFact(workload: WorkloadJson, pods: readonly string[]): W
     podNodes: podNodes(workload, pods),
     ...imagesOf(workload),
     ...proxyVariablesOf(workload),
+    ...(agent !== undefined && { agent }),
   };
 }
 

@@ -23,6 +23,7 @@ import { FOREIGN_KEYS } from '../../../sim/secrets-in-use.ts';
 import type { SimMachine } from '../../../sim/sim-machine.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
 import { makeOlder } from '../../../sim/testing/older-world.ts';
+import { calicoAgent, DNS_CACHE_AGENT } from '../../../sim/sim-agents.ts';
 
 /**
  * `kubespray`: etcd as a unit, a balancer on workers, the shared advertise-address, ipvs, a DNS cache and Calico.
@@ -30,6 +31,10 @@ import { makeOlder } from '../../../sim/testing/older-world.ts';
  */
 export type Layout = 'kubespray' | 'kubeadm';
 
+const AGENTS = [
+  ['kube-system/DaemonSet/calico-node', calicoAgent()],
+  ['kube-system/DaemonSet/nodelocaldns', DNS_CACHE_AGENT],
+] as const;
 const UNITS = '/etc/systemd/system';
 const flags = (values: Readonly<Record<string, string>>): object => ({
   extraArgs: Object.entries(values).map(([name, value]) => ({ name, value })),
@@ -83,12 +88,12 @@ export function makeForeign(world: SimWorld, cluster: Cluster, layout: Layout): 
     }),
   };
   const own = Object.entries(objects.workloads).filter(([name]) => /coredns|kube-proxy|flannel/.test(name));
-  const namesOf = (name: string): readonly string[] =>
-    layout === 'kubespray' && name.includes('flannel')
-      ? ['kube-system/DaemonSet/calico-node', 'kube-system/DaemonSet/nodelocaldns']
-      : [name];
   objects.workloads = Object.fromEntries(
-    own.flatMap(([name, workload]) => namesOf(name).map((each) => [each, { ...workload, annotations: {} }])),
+    own.flatMap(([name, workload]) =>
+      layout === 'kubespray' && name.includes('flannel')
+        ? AGENTS.map(([each, agent]) => [each, { ...workload, annotations: {}, images: [agent.image], agent }])
+        : [[name, { ...workload, annotations: {} }]],
+    ),
   );
 }
 

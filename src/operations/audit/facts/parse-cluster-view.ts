@@ -2,7 +2,7 @@ import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import { configMapsOf } from '../../../facts/observe/parse-cluster.ts';
 import { fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
 import { parseTokens } from '../../../facts/probes/bootstrap-tokens.ts';
-import { workloadFact, type WorkloadJson } from '../../../facts/probes/workloads.ts';
+import { workloadFact } from '../../../facts/probes/workloads.ts';
 import { parseOverview, type SliceJson } from '../../../facts/probes/cluster-overview.ts';
 import { sectionAnswer, whyUnanswered } from '../../../facts/section-script.ts';
 import { RESTART_DUE_ANNOTATION, type BootstrapTokenFact } from '../../../facts/cluster-facts.ts';
@@ -10,6 +10,7 @@ import { parseUnservedApis, parseWebhooks } from './admission.ts';
 import { answersOf } from './ask-servers.ts';
 import type { ClusterView, ManualEndpoints, PodView, WorkloadView } from './cluster-view.ts';
 import { isProxyVariable, withoutCredentials } from '../../../facts/machine/proxy-variables.ts';
+import type { WorkloadJson } from '../../../facts/probes/workload-json.ts';
 
 interface ManualSliceJson extends SliceJson {
   readonly metadata: { readonly name: string };

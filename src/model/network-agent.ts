@@ -1,0 +1,38 @@
+import type { NodePort } from './node-ports.ts';
+
+/** Programs of which kubewright knows more than their DaemonSet shows. */
+export type AgentProduct = 'calico' | 'cilium' | 'flannel' | 'multus';
+
+/** A DaemonSet without which the pods of a node have no network or no DNS, whoever has installed it. */
+export interface NetworkAgent {
+  /** `plugin`: it installs CNI programs or their configuration. `dns-cache`: it answers the pods of its node. */
+  readonly role: 'plugin' | 'dns-cache';
+  readonly product?: AgentProduct;
+  /** Of its main container. */
+  readonly image: string;
+  /** `3.31.7`. Absent if the tag of the image shows none. */
+  readonly version?: string;
+  /** Calico's operator writes the DaemonSet. It changes some time after the chart. */
+  readonly isOperated?: true;
+  /** Paths of the node that it mounts, sorted. */
+  readonly hostPaths: readonly string[];
+  /** Ports that its containers declare. They are in the node's network. */
+  readonly ports: readonly Pick<NodePort, 'port' | 'protocol'>[];
+  /** Addresses that a DNS cache gives to each node. */
+  readonly addresses?: readonly string[];
+  /** Calico's port, if its variables name one. */
+  readonly vxlanPort?: number;
+  readonly hasBgp?: true;
+  readonly hasTypha?: true;
+}
+
+export interface FoundAgent extends NetworkAgent {
+  /** `namespace/DaemonSet/name`. */
+  readonly workload: string;
+}
+
+/** The agent that gives pods their addresses. Others, such as Multus, only add to it. */
+export function mainPluginOf(agents: readonly FoundAgent[]): FoundAgent | undefined {
+  const plugins = agents.filter(({ role, product }) => role === 'plugin' && product !== 'multus');
+  return plugins.find(({ product }) => product !== undefined) ?? plugins[0];
+}
