@@ -1,15 +1,9 @@
-import {
-  buildApplication,
-  buildRouteMap,
-  help,
-  version as versionFlag,
-  type Application,
-  type ApplicationText,
-} from '@stricli/core';
+import { buildApplication, help, version as versionFlag, type Application, type ApplicationText } from '@stricli/core';
 import { buildCommand } from './help/build-command.ts';
 import type { CliContext } from './context.ts';
 import { describeCommand } from './help/describe.ts';
-import { commands } from './command-list.ts';
+import { commandGroups } from './command-list.ts';
+import { groupedRoutes } from './help/grouped-routes.ts';
 
 export interface CliIdentity {
   readonly name: string;
@@ -24,11 +18,8 @@ export interface CliIdentity {
 const CLOSE_ENOUGH = { threshold: 6, weights: { insertion: 1, deletion: 2, substitution: 3, transposition: 1 } };
 
 export function buildCli({ name, version, text }: CliIdentity): Application<CliContext> {
-  const root = buildRouteMap<string, CliContext>({
-    routes: {
-      ...commands,
-      version: versionCommand(name, version),
-    },
+  const root = groupedRoutes({
+    groups: { ...commandGroups, Tools: { ...commandGroups.Tools, version: versionCommand(name, version) } },
     docs: describeCommand({
       brief: 'builds and keeps highly available Kubernetes clusters on your own machines',
       text:

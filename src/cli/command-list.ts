@@ -27,35 +27,49 @@ import { osCommands } from '../operations/reboot/cli/maintenance-commands.ts';
 import { validateCommand } from './deploy/validate-command.ts';
 
 /**
- * All commands, in the order of the help. Their descriptions and flags are loaded at once.
+ * All commands, in the groups of the help. Their descriptions and flags are loaded at once.
  * The code of a command is loaded when the command runs.
  */
-export const commands = {
-  init: initCommand,
-  import: importCommand,
-  explain: explainCommand,
-  validate: validateCommand,
-  adopt: adoptCommand,
-  plan: planCommand,
-  apply: applyCommand,
-  node: nodeCommands,
-  os: osCommands,
-  status: statusCommand,
-  verify: verifyCommand,
-  ui: uiCommand,
-  diagnose: diagnoseCommand,
-  versions: versionsCommand,
-  certs: certsCommands,
-  backup: backupCommands,
-  etcd: etcdCommands,
-  restore: restoreCommand,
-  audit: auditCommand,
-  rotate: rotateCommands,
-  recover: recoverCommand,
-  reset: resetCommand,
-  kubeconfig: kubeconfigCommand,
-  artifacts: artifactsCommands,
-  lab: labCommands,
-  schema: schemaCommand,
-  completion: completionCommand,
+export const commandGroups = {
+  'Write the cluster file': {
+    init: initCommand,
+    explain: explainCommand,
+    validate: validateCommand,
+  },
+  'Build and change': {
+    plan: planCommand,
+    apply: applyCommand,
+    node: nodeCommands,
+    kubeconfig: kubeconfigCommand,
+    reset: resetCommand,
+  },
+  Inspect: {
+    status: statusCommand,
+    verify: verifyCommand,
+    audit: auditCommand,
+    ui: uiCommand,
+    versions: versionsCommand,
+    diagnose: diagnoseCommand,
+  },
+  Maintain: {
+    os: osCommands,
+    certs: certsCommands,
+    rotate: rotateCommands,
+    etcd: etcdCommands,
+  },
+  'Back up and recover': {
+    backup: backupCommands,
+    restore: restoreCommand,
+    recover: recoverCommand,
+  },
+  'Bring a cluster over': {
+    import: importCommand,
+    adopt: adoptCommand,
+  },
+  Tools: {
+    artifacts: artifactsCommands,
+    lab: labCommands,
+    schema: schemaCommand,
+    completion: completionCommand,
+  },
 };

@@ -13,41 +13,22 @@ it.each([['-ojson'], ['-o=json'], ['-o', 'json']])('takes %s %s for JSON, as kub
   });
 });
 
+it('explain lists the sections without a key', async () => {
+  const verbs = { explain: () => import('../app/files/explain-key.ts') };
+  expect(await runOnBench(['explain'], { verbs })).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining('network'),
+  });
+});
+
 describe('help', () => {
   it('lists the commands', async () => {
     const { stdout, exitCode } = await runOnBench([]);
     expect(exitCode).toBe(0);
     expect(stdout).toMatchInlineSnapshot(`
       "USAGE
-        kubewright init
-        kubewright import INVENTORY
-        kubewright explain KEY
-        kubewright validate
-        kubewright adopt
-        kubewright plan
-        kubewright apply
-        kubewright node add|remove|replace|move|reboot|drain|uncordon ...
-        kubewright os update ...
-        kubewright status
-        kubewright verify
-        kubewright ui
-        kubewright diagnose
-        kubewright versions
-        kubewright certs list|renew|rotate-ca|rotate-sa-key ...
-        kubewright backup create|list|verify ...
-        kubewright etcd defrag ...
-        kubewright restore BACKUP
-        kubewright audit
-        kubewright rotate encryption-key ...
-        kubewright recover
-        kubewright reset
-        kubewright kubeconfig
-        kubewright artifacts ensure|list|verify|bundle|lock|prune ...
-        kubewright lab up|down|list|ssh|cluster-file|start|stop|cut|partition|heal|save|restore ...
-        kubewright schema
-        kubewright completion SHELL
-        kubewright version
-        kubewright --help
+        kubewright COMMAND [FLAGS]
+        kubewright [COMMAND] --help
         kubewright --version
 
       Builds and keeps highly available Kubernetes clusters on your own machines, over SSH, with upstream kubeadm, from one file.
@@ -58,35 +39,44 @@ describe('help', () => {
         kubewright apply                do it
         kubewright lab up               create machines on this host to try it
 
-      FLAGS
-        -h --help     print this help
-        -v --version  print the version
-           --         end of the flags
-
       COMMANDS
+
+      Write the cluster file:
         init        write a first cluster file with comments
-        import      write a cluster file from a Kubespray inventory
         explain     describe a key of the cluster file, and show its value
         validate    check the cluster file and the local files that it names
-        adopt       take over a running cluster that Kubespray or kubeadm made
+
+      Build and change:
         plan        show what apply would do
         apply       create the cluster, or change it to match the cluster file
         node        add, remove, replace, move, reboot and drain nodes
-        os          maintain the operating system of the nodes
+        kubeconfig  print a kubeconfig for administrators or for one user
+        reset       remove the cluster and restore its machines
+
+      Inspect:
         status      show the current state of the cluster
         verify      check the running cluster against the cluster file
-        ui          show the cluster, the plan and the runs in a browser
-        diagnose    write one archive for a bug report
-        versions    list the releases of Kubernetes, and what the cluster runs
-        certs       list and renew the certificates of every node, and replace the CAs and the service account key
-        backup      write and check encrypted backups of the cluster
-        etcd        maintain the cluster's etcd
-        restore     create the cluster again from a backup
         audit       find faults that will break a cluster later, in any kubeadm cluster
+        ui          show the cluster, the plan and the runs in a browser
+        versions    list the releases of Kubernetes, and what the cluster runs
+        diagnose    write one archive for a bug report
+
+      Maintain:
+        os          maintain the operating system of the nodes
+        certs       list and renew the certificates of every node, and replace the CAs and the service account key
         rotate      replace keys of a running cluster
+        etcd        maintain the cluster's etcd
+
+      Back up and recover:
+        backup      write and check encrypted backups of the cluster
+        restore     create the cluster again from a backup
         recover     bring the API back after most control planes were lost
-        reset       remove the cluster and restore its machines
-        kubeconfig  print a kubeconfig for administrators or for one user
+
+      Bring a cluster over:
+        import      write a cluster file from a Kubespray inventory
+        adopt       take over a running cluster that Kubespray or kubeadm made
+
+      Tools:
         artifacts   manage the programs and images for nodes
         lab         create machines on this host to try kubewright
         schema      print the JSON Schema of the cluster file, for editors

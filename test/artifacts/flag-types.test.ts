@@ -3,6 +3,8 @@ import type { BinaryName } from '../../src/artifacts/artifact.ts';
 import { ensureArtifacts } from '../../src/artifacts/ensure-artifacts.ts';
 import { defaultVersion, release } from '../../src/catalogue/catalogue.ts';
 import { typeOfFlag } from '../../src/catalogue/flag-types.ts';
+import { flagDefaults } from '../../src/catalogue/program-defaults.ts';
+import { CONTROL_PLANE_PROGRAMS } from '../../src/model/control-plane-components.ts';
 import { FLAG_FORMS, type FlagType } from '../../src/model/flag-type.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 
@@ -32,6 +34,15 @@ it.each(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const
     expect(flags.map(([, name]) => [name, typeOfFlag(program, name!)])).toEqual(
       flags.map(([, name, type = '']) => [name, IN_HELP[type]]),
     );
+  },
+);
+
+it.each(['apiServer', 'controllerManager', 'scheduler'] as const)(
+  'the defaults of %s are those of its help',
+  async (component) => {
+    const { stdout } = await answerOf(CONTROL_PLANE_PROGRAMS[component], '--help');
+    const lines = [...stdout.matchAll(/^ +--([\w-]+) .*\(default (true|\d[\w.-]*)\)$/gm)];
+    expect(flagDefaults[component]).toEqual(Object.fromEntries(lines.map(([, name, value]) => [name, value])));
   },
 );
 

@@ -11,6 +11,7 @@ import { suggest } from '../../spec/suggest.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { readClusterFile, type LoadedCluster } from './cluster-file.ts';
 import { defaultLayers } from './default-layers.ts';
+import { impliedDefaults } from './implied-defaults.ts';
 
 export interface ExplainRequest {
   readonly key: string;
@@ -56,8 +57,11 @@ async function valuesFor(key: FoundKey, { file, node, signal }: ExplainRequest):
     )
       throw cause;
     const tree = key.schema.properties === undefined ? key.schema.default : undefined;
+    // kubewright and kubeadm replace some defaults of flags and fields, and only the file tells which.
+    const isPlain = key.schema.type !== 'object';
+    const implied = isPlain ? impliedDefaults(key.path) : [];
     return {
-      values: valuesOf(key, [{ tree, sourceOf: () => ({ from: 'default', where: 'kubewright' }) }]),
+      values: valuesOf(key, [{ tree, sourceOf: () => ({ from: 'default', where: 'kubewright' }) }, ...implied]),
       notes: [`${cause.message}, so only the default is known`],
     };
   }
@@ -79,14 +83,15 @@ function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, 
   // The whole list of nodes, or the whole file, is no value that helps anybody.
   if (key.path.length < 2 || shownKey(key.path) === 'spec.nodes') return { values: [], notes: [] };
   const layers = layersOf(key, read, name === undefined ? undefined : names.indexOf(name));
-  const values = valuesOf(key, [...layers, ...(shared === undefined ? [] : defaultLayers(shared, cluster.wide, node))]);
+  const set = valuesOf(key, [...layers, ...(shared === undefined ? [] : defaultLayers(shared, cluster.wide, node))]);
+  const values = set.length > 0 || shared === undefined ? set : valuesOf(key, impliedDefaults(shared, cluster.wide));
   const others = name === undefined ? nodesWithOwnValue(key, read) : [];
   if (others.length > 0)
     return {
       values,
       notes: [`${nameRanges(others)}: the node or its pool sets it. To see the value, add --node NAME`],
     };
-  return { values, notes: values.length === 0 ? [NOT_SET] : [] };
+  return { values, notes: values.length === 0 ? [notSet(key)] : [] };
 }
 
 /** The schema takes any name below `config`, so a misspelt field would look like one that the file does not set. */
@@ -117,7 +122,12 @@ function nodesWithOwnValue(key: FoundKey, read: ReadFile): readonly string[] {
   return read.file.spec.nodes.flatMap(({ name }, index) => (hasOwn(index) ? [name] : []));
 }
 
-const NOT_SET = 'the file does not set it, so the default applies';
+function notSet({ path, entry }: FoundKey): string {
+  const isPassedOn = entry !== '' && ['config', 'extraArgs'].includes(String(path.at(-1)));
+  return isPassedOn
+    ? `neither the file nor kubewright sets it. The reference of the program has the default of ${entry}`
+    : 'the file does not set it, and it has no default value';
+}
 
 function typeOf({ type = 'any value', enum: choices, const: only, anyOf, items }: KeySchema): string {
   if (choices !== undefined || only !== undefined) return (choices ?? [only]).map(String).join(' | ');

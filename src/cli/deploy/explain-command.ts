@@ -4,7 +4,7 @@ import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import type { ExplainFlags } from './explain.ts';
 
-export const explainCommand = buildCommand<ExplainFlags, [string]>({
+export const explainCommand = buildCommand<ExplainFlags, [key?: string]>({
   loader: async () => (await import('./explain.ts')).explain,
   parameters: {
     flags: {
@@ -23,7 +23,12 @@ export const explainCommand = buildCommand<ExplainFlags, [string]>({
     positional: {
       kind: 'tuple',
       parameters: [
-        { parse: String, placeholder: 'KEY', brief: 'key of the cluster file, with or without spec. at its start' },
+        {
+          parse: String,
+          optional: true,
+          placeholder: 'KEY',
+          brief: 'key of the cluster file, with or without spec. at its start',
+        },
       ],
     },
   },
@@ -32,10 +37,11 @@ export const explainCommand = buildCommand<ExplainFlags, [string]>({
     text: [
       'Describes a key of the cluster file. ' +
         'It shows the effective value, and whether that comes from the node, its pool, the cluster or a default.',
-      'It reads only the file, and connects to no node. Without a file, it shows the default.',
+      'It reads only the file, and connects to no node. ' +
+        'Without a file, it shows the default. Without a key, it lists the sections.',
     ].join('\n'),
     examples: [
-      'kubewright explain spec',
+      'kubewright explain',
       'kubewright explain kubeProxy.mode',
       'kubewright explain kubelet.config.maxPods --node w-1',
       'kubewright explain controlPlane.apiServer.extraArgs --node cp-1 -o json',

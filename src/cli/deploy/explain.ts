@@ -7,7 +7,7 @@ export interface ExplainFlags extends CommonFlags, FileFlag {
   readonly node?: string;
 }
 
-export async function explain(this: CliContext, { file, node }: ExplainFlags, key: string): Promise<void> {
+export async function explain(this: CliContext, { file, node }: ExplainFlags, key = 'spec'): Promise<void> {
   const { explainKey } = await this.verbs.explain();
   answer(this.terminal, await explainKey({ key, node, file, signal: this.interruption.signal }), renderKey);
 }

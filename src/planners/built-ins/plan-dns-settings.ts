@@ -12,7 +12,7 @@ import type { Planning } from '../planning/planning.ts';
 const STEP = 'cluster/dns-settings';
 const FIELDS = ['replicas', 'resources'] as const;
 /** kubeadm phases/addons/dns. */
-const OF_KUBEADM = {
+export const KUBEADM_DNS = {
   replicas: 2,
   resources: { requests: { cpu: '100m', memory: '70Mi' }, limits: { memory: '170Mi' } },
 } as const;
@@ -93,8 +93,8 @@ type Size = Pick<DnsSettingsAction, 'replicas' | 'resources'>;
 
 function sizeOf(changed: readonly string[], dns: DnsSettings): Size {
   return {
-    ...(changed.includes('replicas') && { replicas: dns.replicas ?? OF_KUBEADM.replicas }),
-    ...(changed.includes('resources') && { resources: dns.resources ?? OF_KUBEADM.resources }),
+    ...(changed.includes('replicas') && { replicas: dns.replicas ?? KUBEADM_DNS.replicas }),
+    ...(changed.includes('resources') && { resources: dns.resources ?? KUBEADM_DNS.resources }),
   };
 }
 
@@ -114,10 +114,10 @@ function patchOf({ replicas, resources }: Size, fields: string): string {
 
 function wordsOf(field: (typeof FIELDS)[number], now: CoreDnsState, dns: DnsSettings): string {
   if (field === 'replicas')
-    return `replicas${now.replicas === 0 ? '' : ` from ${now.replicas}`} to ${dns.replicas ?? OF_KUBEADM.replicas}`;
+    return `replicas${now.replicas === 0 ? '' : ` from ${now.replicas}`} to ${dns.replicas ?? KUBEADM_DNS.replicas}`;
   return (
     `resources${now.resources === undefined ? '' : ` from ${shown(now.resources)}`} ` +
-    `to ${shown(dns.resources ?? OF_KUBEADM.resources)}`
+    `to ${shown(dns.resources ?? KUBEADM_DNS.resources)}`
   );
 }
 
