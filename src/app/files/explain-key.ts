@@ -1,9 +1,17 @@
 import { keyJson, type KeyJson } from '../../contract/key.ts';
 import { AppError } from '../../errors/app-error.ts';
+import type { ClusterNode, ClusterWide } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 import { classifyField, classifyFlag, type Classification, type ConfigurationKind } from '../../model/flag-table.ts';
 import { findKey, keysBelow, shownKey, type FoundKey, type KeySchema } from '../../spec/explain/find-key.ts';
-import { layersOf, placesOf, valuesOf, type ReadFile } from '../../spec/explain/key-values.ts';
+import {
+  layersOf,
+  placesOf,
+  valuesOf,
+  type KeyValue,
+  type Layer,
+  type ReadFile,
+} from '../../spec/explain/key-values.ts';
 import { readWithListedNodes } from '../../spec/listed-nodes.ts';
 import { nodeListReader } from './node-list.ts';
 import { clusterFileSchema } from '../../spec/schema.ts';
@@ -83,8 +91,7 @@ function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, 
   // The whole list of nodes, or the whole file, is no value that helps anybody.
   if (key.path.length < 2 || shownKey(key.path) === 'spec.nodes') return { values: [], notes: [] };
   const layers = layersOf(key, read, name === undefined ? undefined : names.indexOf(name));
-  const set = valuesOf(key, [...layers, ...(shared === undefined ? [] : defaultLayers(shared, cluster.wide, node))]);
-  const values = set.length > 0 || shared === undefined ? set : valuesOf(key, impliedDefaults(shared, cluster.wide));
+  const values = withDefaults(key, layers, cluster.wide, node);
   const others = name === undefined ? nodesWithOwnValue(key, read) : [];
   if (others.length > 0)
     return {
@@ -92,6 +99,18 @@ function valuesIn({ text, path, cluster, minor }: LoadedCluster, key: FoundKey, 
       notes: [`${nameRanges(others)}: the node or its pool sets it. To see the value, add --node NAME`],
     };
   return { values, notes: values.length === 0 ? [notSet(key)] : [] };
+}
+
+function withDefaults(
+  key: FoundKey,
+  layers: readonly Layer[],
+  wide: ClusterWide,
+  node: ClusterNode | undefined,
+): readonly KeyValue[] {
+  const { shared } = placesOf(key);
+  if (shared === undefined) return valuesOf(key, layers);
+  const set = valuesOf(key, [...layers, ...defaultLayers(shared, wide, node)]);
+  return set.length > 0 ? set : valuesOf(key, impliedDefaults(shared, wide));
 }
 
 /** The schema takes any name below `config`, so a misspelt field would look like one that the file does not set. */
