@@ -1,4 +1,5 @@
 import { auditRules } from '../../src/operations/audit/rules/audit-rules.ts';
+import { upgradeRules } from '../../src/operations/audit/rules/upgrade/upgrade-rules.ts';
 import { preflightRules } from '../../src/rules/preflight/preflight-rules.ts';
 import type { Rule } from '../../src/rules/rule.ts';
 import { markdownTable } from './markdown-table.ts';
@@ -25,8 +26,10 @@ const sets: readonly RuleSet[] = [
     folder: RULE_FOLDERS[0],
     source: 'src/operations/audit/rules/',
     heading: 'Rules of `kubewright audit`',
-    about: 'The most urgent rules come first. `kubewright audit --explain CODE` shows the same text.',
-    rules: auditRules,
+    about:
+      'The most urgent rules come first. Those from `blocked-drain` on are only for `--upgrade`. ' +
+      '`kubewright audit --explain CODE` shows the same text.',
+    rules: [...auditRules, ...upgradeRules],
     isRepairable: true,
   },
   {

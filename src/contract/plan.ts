@@ -120,6 +120,18 @@ const workloads = z
   .optional()
   .describe('what happens to the pods and volumes of nodes that are drained, removed or restarted');
 
+const dependent = z.strictObject({
+  node: z.string(),
+  object: z.string(),
+  why: z.string().describe('follows the object in a sentence; names fields, and never their values'),
+  allow: z.string().optional().describe('the value of `--allow` that the run needs for it'),
+});
+const dependents = z
+  .array(dependent)
+  .readonly()
+  .optional()
+  .describe('what contains the address of a node that leaves or moves, or runs only there; absent if nothing does');
+
 /**
  * Not part of the digest, because live objects change during a run. The steps have the digests of the add-ons' files.
  */
@@ -148,10 +160,12 @@ export const planSchema = z.strictObject({
   addons,
   allow,
   workloads,
+  dependents,
   estimate: estimate.optional(),
 });
 
 export type PlanJson = z.infer<typeof planSchema>;
+export type DependentJson = z.infer<typeof dependent>;
 export type EstimateJson = z.infer<typeof estimate>;
 export type ChangeJson = z.infer<typeof change>;
 export type PlanStepJson = PlanJson['steps'][number];

@@ -31,6 +31,8 @@ export const unseenSchema = z.strictObject({
 export const reportSchema = z.strictObject({
   ...headerOf('Report'),
   ok: z.boolean(),
+  complete: z.boolean().optional().describe('whether every check had an answer; an audit can be `ok` without that'),
+  upgrade: z.strictObject({ from: z.string(), to: z.string() }).optional().describe('only of `audit --upgrade`'),
   findings: z.array(findingSchema).readonly(),
   unknown: z.array(unseenSchema).readonly().describe('facts that a check needs and could not get'),
 });
@@ -53,7 +55,7 @@ export function reportJson(
   const sorted = [...findings].sort(
     (a, b) => rankOf(a) - rankOf(b) || compareStrings(a.code, b.code) || compareStrings(a.node ?? '', b.node ?? ''),
   );
-  return { apiVersion: API_VERSION, kind: 'Report', ok, findings: sorted, unknown };
+  return { apiVersion: API_VERSION, kind: 'Report', ok, complete: unknown.length === 0, findings: sorted, unknown };
 }
 
 /**
@@ -68,7 +70,7 @@ export function judgedReportJson(
   const sorted = (['error', 'warning', 'notice'] as const).flatMap((severity) =>
     findings.filter((finding) => finding.severity === severity),
   );
-  return { apiVersion: API_VERSION, kind: 'Report', ok, findings: sorted, unknown };
+  return { apiVersion: API_VERSION, kind: 'Report', ok, complete: unknown.length === 0, findings: sorted, unknown };
 }
 
 /**
@@ -80,6 +82,7 @@ export function auditReportJson(findings: readonly FindingJson[], unknown: reado
     apiVersion: API_VERSION,
     kind: 'Report',
     ok: findings.every(({ severity }) => severity !== 'error'),
+    complete: unknown.length === 0,
     findings,
     unknown,
   };

@@ -27,7 +27,7 @@ export function renderReport(report: ReportJson, paint: Paint): string {
  * The key by which findings are grouped. They may differ in their node, evidence and fix.
  * Findings without a node are not grouped.
  */
-const headOf = ({ severity, code, node, title, why }: FindingJson): readonly unknown[] | undefined =>
+export const headOf = ({ severity, code, node, title, why }: FindingJson): readonly unknown[] | undefined =>
   node === undefined ? undefined : [severity, code, title, why];
 
 /** Groups entries with the same key, at the position of the first one. */
@@ -49,7 +49,7 @@ export function groupsOf<T>(
 const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): string =>
   nameRanges(entries.flatMap(({ node }) => node ?? []));
 
-function findingLines(findings: readonly [FindingJson, ...FindingJson[]], paint: Paint): readonly string[] {
+export function findingLines(findings: readonly [FindingJson, ...FindingJson[]], paint: Paint): readonly string[] {
   const [{ severity, code, title, why }] = findings;
   const nodes = nodesOf(findings);
   const head = [paint[colorOf[severity]](severity), code, ...(nodes === '' ? [] : [paint.bold(nodes)])].join('  ');
@@ -86,7 +86,7 @@ export function unknownBlock(unknown: readonly UnknownJson[], paint: Paint): rea
   return [[paint.yellow('could not be checked'), ...lines]];
 }
 
-function sumUp({ ok, findings, unknown }: ReportJson, paint: Paint): string {
+export function sumUp({ ok, findings, unknown }: ReportJson, paint: Paint): string {
   const counts = severities.flatMap((severity) => {
     const number = findings.filter((finding) => finding.severity === severity).length;
     return number === 0 ? [] : [count(number, severity)];

@@ -4,6 +4,7 @@ import { harmless, harmlessValue } from './harmless.ts';
 import { paintFor } from './paint.ts';
 import { renderPlan, type PlanView } from './plan.ts';
 import { renderSummary, type SummaryView } from './summary.ts';
+import { codeBlock } from './code-block.ts';
 
 /** A comment on GitHub has at most 65,536 characters. The sum of these leaves room for the rest. */
 const MOST_CHARACTERS = { summary: 10_000, skipped: 5000, details: 45_000 };
@@ -43,21 +44,4 @@ export function renderPlanMarkdown(given: PlanJson, { skipped, ownValues = {}, .
       : []),
   ];
   return `${blocks.join('\n\n')}\n`;
-}
-
-/** Only a line that starts with a fence can end the block. Four spaces before such a line make it text again. */
-function codeBlock(text: string, mostCharacters: number): string {
-  const lines = text
-    .trimEnd()
-    .split('\n')
-    .map((line) => (/^[ \t]{0,3}```/.test(line) ? `    ${line}` : line));
-  let size = 0;
-  const shown = lines.filter((line) => (size += line.length + 1) <= mostCharacters);
-  const rest = lines.length - shown.length;
-  return [
-    '```text',
-    ...shown,
-    '```',
-    ...(rest === 0 ? [] : ['', `Not shown: ${count(rest, 'line')}. To see all, run \`kubewright plan --details\`.`]),
-  ].join('\n');
 }

@@ -8,6 +8,7 @@ import { groupEqual, placesOf, type Place } from './plan-places.ts';
 import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
 import { workloadBlocks } from './workloads.ts';
+import { dependentBlocks } from './dependents.ts';
 
 const NEEDS_SHOWN = 4;
 
@@ -36,7 +37,8 @@ export function renderPlan(
     ...stagesWords(plan),
   ].join('\n');
   const addons = plan.addons === undefined ? [] : [addonLines(plan.addons, paint, 'full').join('\n')];
-  return `${[...blocks, ...addons, ...workloadBlocks(plan.workloads ?? [], paint), last].join('\n\n')}\n`;
+  const effects = [...workloadBlocks(plan.workloads ?? [], paint), ...dependentBlocks(plan.dependents ?? [], paint)];
+  return `${[...blocks, ...addons, ...effects, last].join('\n\n')}\n`;
 }
 
 /** `12 steps on 4 nodes`. Steps of a pool run on one of these nodes or on another one. */

@@ -9,6 +9,7 @@ import { stagesWords } from './stages-words.ts';
 import { sendsWords } from './transfer-words.ts';
 import type { Paint } from './paint.ts';
 import { workloadRows } from './workloads.ts';
+import { dependentRows } from './dependents.ts';
 
 const THE_CLUSTER = 'the cluster';
 const SHOWN_CHANGES = 3;
@@ -38,6 +39,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
     ...workRows(plan.steps, new Set(members)),
     ...restartRows(plan.steps, new Set(members)),
     ...workloadRows(plan.workloads ?? []),
+    ...dependentRows(plan.dependents ?? []),
     ...(plan.estimate === undefined
       ? []
       : [{ label: 'takes', work: [`${estimateWords(plan.estimate)}, ${estimateBasisWords(plan.estimate)}`] }]),

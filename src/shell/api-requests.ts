@@ -1,6 +1,6 @@
 import { AUTHORITY_FILE } from './ledger-shell.ts';
 import { ADMIN_KUBECONFIG, CONTROLLER_KUBECONFIG } from './kubectl.ts';
-import { command } from './quote.ts';
+import { command, quote } from './quote.ts';
 import { limit } from './time-limit.ts';
 
 /** Shorter than the time limit of commands that only look. If an API server hangs, curl can therefore report it. */
@@ -24,6 +24,11 @@ export const API_ACCESS = [
     `--cacert ${AUTHORITY_FILE} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`,
   '}',
 ].join('\n');
+
+/** The same for the API server at this URL, if one is given. */
+export function apiAccessAt(server: string | undefined): string {
+  return server === undefined ? API_ACCESS : `${API_ACCESS}\nown=${quote(server.replace('https://', ''))}`;
+}
 
 export const urlOf = (path: string): string => `https://${NAME}${path}`;
 

@@ -33,6 +33,7 @@ import { UPDATES_SCRIPTS } from '../facts/machine/os-updates.ts';
 import { updatesAnswer } from '../operations/reboot/testing/reboot-effects.ts';
 import { SURVEY_MARK } from '../adoptable/facts/survey.ts';
 import { encodeMembersAt, encodeSurvey } from './encode-survey.ts';
+import { SEARCH_MARK } from '../facts/dependents/search-script.ts';
 
 /** Higher than every process id of Linux, so its process counts as dead. */
 const DEAD_PID = 'pid 4194305';
@@ -174,6 +175,7 @@ export class SimOperator {
     if (fixed !== undefined) return fixed;
     if (script === liveAddonsScript({})) return encodeLiveAddons();
     if (script === UPDATES_SCRIPTS.apt) return updatesAnswer(machine);
+    if (script.startsWith(SEARCH_MARK)) return world.addressSearch;
     if (script === WORKLOADS_SCRIPT) return encodeWorkloads(world.workloads);
     if (script.startsWith(conditionsScript([]))) return world.conditions();
     const members = encodeMembersAt(world, machine, script);

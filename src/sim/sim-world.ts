@@ -59,6 +59,8 @@ export class SimWorld {
   listedBy: (node: string, members: readonly SimMember[]) => readonly SimMember[] = (_node, members) => members;
   /** What the API lists for the judgement of drains. Steps do not change it. */
   workloads: ListedWorkloads = {};
+  /** The answer to a search for addresses. */
+  addressSearch = 'end';
   /** Answers the script that checks `spec.rollout.conditions`. */
   conditions: () => string = () => '';
   /** What every node shows before an upgrade. */

@@ -239,3 +239,33 @@ describe('the conditions of a rollout (longhorn#1798, rancher#38856)', () => {
     expect(ids.filter((id) => /^w-1\/(drain|conditions)/.test(id))).toEqual(['w-1/drain']);
   });
 });
+
+describe('what depends on a node that leaves', () => {
+  const less = fileWith(WITHOUT);
+  const found = (...lines: readonly string[]): SimWorld =>
+    Object.assign(running(), { addressSearch: lines.join('\n').replaceAll(' ', '\t') });
+  const hit = (object: string): string => `hit 10.0.0.21 /api/v1 ${object} data.host`;
+
+  it.each([
+    [[hit('ConfigMap kube-system kubernetes-services-endpoint'), 'end'], 'belongs to the network plugin'],
+    [[hit('ConfigMap kube-system coredns'), 'end'], "belongs to the cluster's DNS"],
+    [['static kube-system kube-vip-w-1 w-1', 'end'], 'static pod kube-system/kube-vip runs on no node that stays'],
+    [['failed /api/v1/secrets timeout'], 'could not be searched'],
+  ])('needs a flag for %j', async (lines, words) => {
+    expect((await planOn(found(...lines), less)).json.allow).toEqual(['remove=w-1', 'dependents=w-1']);
+    await expect(planToRun(found(...lines), less, 'remove=w-1', 'dependents=w-2')).rejects.toMatchObject({
+      code: 'refused',
+      details: [expect.stringContaining(words)],
+    });
+    await planToRun(found(...lines), less, 'remove=w-1', 'dependents=w-1');
+  });
+
+  it('only names an application, and no static pod that another node has too', async () => {
+    const world = found(hit('Secret shop db'), 'static a vip-w-1 w-1', 'static a vip-w-2 w-2', 'end');
+    const { json } = await planToRun(world, less, 'remove=w-1');
+    expect(json.dependents).toHaveLength(1);
+    expect(renderSummary(json, { paint: paintFor(false), members: [] })).toMatch(
+      /depends on w-1 +Secret shop\/db has 10.0.0.21 in data.host/,
+    );
+  });
+});

@@ -1,10 +1,9 @@
 // The shell of drains and of verify against a real API server, controller manager and kubectl.
 // No kubelet runs, so the tests set the status of pods.
-import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Action } from '../../src/actions/action.ts';
-import { ADMIN_CONF, CLUSTER_CA } from '../../src/facts/kubernetes-paths.ts';
+import { ADMIN_CONF } from '../../src/facts/kubernetes-paths.ts';
 import { namespaceManifest } from '../../src/facts/pod-view/probe-manifest.ts';
 import { SICKNESS_SECTIONS, parseSickness } from '../../src/facts/pod-view/sickness.ts';
 import { NAMESPACE_INPUT, takeNamespace } from '../../src/facts/pod-view/take-namespace.ts';
@@ -14,10 +13,10 @@ import { parseWorkloads } from '../../src/facts/workloads/parse-workloads.ts';
 import { WORKLOADS_SCRIPT } from '../../src/facts/workloads/workloads-script.ts';
 import { DEFAULT_DRAIN, type DrainPolicy } from '../../src/model/rollout.ts';
 import { LocalPrograms } from './local-programs.ts';
+import { readOn, serveAsControlPlane } from './local-control-plane.ts';
 
 const local = new LocalPrograms();
 const { root } = local;
-const openssl = (...words: readonly string[]): void => void execFileSync('openssl', words, { stdio: 'ignore' });
 
 function create(...items: readonly object[]): void {
   writeFileSync(root.at('objects.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
@@ -64,18 +63,7 @@ function createProtected(name: string): void {
   });
 }
 
-/** Runs a script that only reads, with the directories of the node moved. */
-function sh(script: string): string {
-  const moved = script
-    .replaceAll(/\/(etc\/kubernetes|run\/kubewright)/g, `${root.path}/$1`)
-    .replace(/PATH=\/usr\/local\S*/, `PATH=${root.at('bin')}:/usr/bin:/bin`);
-  const { status, stdout, stderr } = spawnSync('sh', ['-c', moved], {
-    encoding: 'utf8',
-    env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, KW_IN: root.path, HOME: root.path },
-  });
-  expect(status, stderr).toBe(0);
-  return stdout;
-}
+const sh = (script: string): string => readOn(local, script);
 
 const drain = (name: string, policy: Partial<DrainPolicy> = {}): Extract<Action, { kind: 'node-drained' }> => ({
   kind: 'node-drained',
@@ -87,42 +75,7 @@ const isCordoned = (name: string): boolean =>
 const exists = (object: string): boolean => local.kubectl('get', object, '--ignore-not-found', '-o', 'name') !== '';
 
 beforeAll(async () => {
-  await local.prepare();
-  const key = ['-newkey', 'rsa:2048', '-nodes', '-days', '9'];
-  openssl('req', '-x509', ...key, '-subj', '/CN=ca', '-keyout', local.at('ca.key'), '-out', root.at(CLUSTER_CA));
-  // One certificate serves the API and logs the administrator in.
-  const [crt, pem] = [local.at('own.crt'), local.at('own.key')];
-  const signed = [
-    '-CA',
-    root.at(CLUSTER_CA),
-    '-CAkey',
-    local.at('ca.key'),
-    '-addext',
-    'subjectAltName=IP:127.0.0.1,DNS:kubernetes',
-  ];
-  openssl('req', '-x509', ...key, '-subj', '/O=system:masters/CN=admin', ...signed, '-keyout', pem, '-out', crt);
-  const data = (path: string): string => readFileSync(path).toString('base64');
-  const cluster =
-    `    certificate-authority-data: ${data(root.at(CLUSTER_CA))}\n` +
-    `    server: https://127.0.0.1:${local.ports.api}`;
-  const user = `    client-certificate-data: ${data(crt)}\n    client-key-data: ${data(pem)}`;
-  const config =
-    `clusters:\n- name: x\n  cluster:\n${cluster}\nusers:\n- name: x\n  user:\n${user}\n` +
-    'contexts: [{ name: x, context: { cluster: x, user: x } }]\ncurrent-context: x\n';
-  for (const path of [ADMIN_CONF, '/etc/kubernetes/controller-manager.conf']) writeFileSync(root.at(path), config);
-  await local.serve({
-    ...{
-      'tls-cert-file': crt,
-      'tls-private-key-file': pem,
-      'client-ca-file': root.at(CLUSTER_CA),
-      'disable-admission-plugins': 'ServiceAccount',
-    },
-    ...{
-      'service-account-issuer': 'https://kubernetes.default.svc',
-      'service-account-key-file': pem,
-      'service-account-signing-key-file': pem,
-    },
-  });
+  await serveAsControlPlane(local);
   local.start('kube-controller-manager', {
     kubeconfig: root.at(ADMIN_CONF),
     'secure-port': 0,

@@ -30,8 +30,8 @@ export async function audited(words: readonly string[]): Promise<Audited> {
   return { exitCode, seconds, report, codes: [...new Set(report.findings.map(({ code }) => code))] };
 }
 
-export async function auditedFrom(machine: Machine): Promise<Audited> {
-  return audited(reachOf(machine));
+export async function auditedFrom(machine: Machine, ...words: readonly string[]): Promise<Audited> {
+  return audited([...reachOf(machine), ...words]);
 }
 
 export function findingsOf({ report }: Audited, code: string): readonly FindingJson[] {

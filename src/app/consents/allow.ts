@@ -45,6 +45,11 @@ export const applyAllows: AllowList = {
   words: [
     ...membershipWords,
     { code: 'unstarted-member', takes: '=ADDRESS', meaning: 'remove an etcd member that never finished its join' },
+    {
+      code: 'dependents',
+      takes: '[=NODE]',
+      meaning: 'continue although the network, DNS or a static pod needs the node',
+    },
     ...workloadWords,
     ...addonWords,
   ],

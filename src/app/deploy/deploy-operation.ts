@@ -71,8 +71,9 @@ export function deployOperation(
       await pins?.beforeRun();
       if (planned.loaded.edited !== undefined) await (await verbs.editedFile()).saveEditedFile(planned.loaded);
     },
-    afterRun: async ({ refused, json }) => {
+    afterRun: async ({ refused, json, afterRun }) => {
       if (refused.length === 0 && json.stages === undefined && until === undefined) await pins?.afterRun();
+      await afterRun?.();
     },
     verify: (planned) => {
       if (!verify || planned.json.steps.length === 0 || awaitsNetworkPlugin(planned)) return undefined;

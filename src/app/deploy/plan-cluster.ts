@@ -144,7 +144,10 @@ async function planAfterLook(
   const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
   sayUnknownNodes(look.input, removals, context);
-  const { plan, workloads, allow } = await refuseUnallowed(answer, cluster, snapshot, { ...context, fleet });
+  const { plan, workloads, dependents, allow } = await refuseUnallowed(answer, cluster, snapshot, {
+    ...context,
+    fleet,
+  });
 
   const consentsNeeded =
     context.purpose.kind === 'run'
@@ -156,6 +159,7 @@ async function planAfterLook(
     ...(addonChanges.length > 0 && { addons: addonChanges }),
     allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')),
     ...(workloads !== undefined && { workloads }),
+    ...(dependents.length > 0 && { dependents }),
   };
   return {
     ...runnableFor(cluster, snapshot),

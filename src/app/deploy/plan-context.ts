@@ -43,6 +43,8 @@ export interface PlannedCluster extends RunnablePlan {
   readonly obtained: ObtainedArtifacts;
   /** `--allow` flags that `apply` needs for this plan. Empty if the plan will run, because they were given. */
   readonly consentsNeeded: readonly string[];
+  /** Reports what can be seen only after the plan has run. */
+  readonly afterRun?: () => Promise<void>;
   /** What the lock should pin of charts and manifests. */
   readonly addonPins?: readonly LockedAddonJson[];
   /** The new lock file, written next to the cluster file when the plan runs. Undefined if the lock stays as it is. */

@@ -6,6 +6,8 @@ import type { SettleContext } from '../look/observe-settled.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { judgeWorkloads, type JudgedPlan } from '../workloads/judge-workloads.ts';
 import { refuseRejectedPods } from './refuse-rejected-pods.ts';
+import { judgeDependents, dependentFlags } from '../workloads/judge-dependents.ts';
+import type { DependentJson } from '../../contract/plan.ts';
 
 /** Rejects what the user has not allowed, and what pods prevent. */
 export async function refuseUnallowed(
@@ -13,7 +15,7 @@ export async function refuseUnallowed(
   cluster: Cluster,
   snapshot: Snapshot,
   context: SettleContext,
-): Promise<JudgedPlan> {
+): Promise<JudgedPlan & { readonly dependents: readonly DependentJson[] }> {
   const { signal, purpose, fleet, onProgress } = context;
   checkRemovalConsents(answer.removals, context);
   checkMemberConsents(answer.unstarted, context);
@@ -23,5 +25,10 @@ export async function refuseUnallowed(
     judgeWorkloads(answer.plan, { cluster, snapshot, removals: answer.removals }, context),
     purpose.kind === 'run' && asked !== undefined ? refuseRejectedPods(answer.plan, asked, signal) : undefined,
   ]);
-  return judged;
+  const dependents = await judgeDependents({ cluster, snapshot, removals: answer.removals }, context);
+  return {
+    ...judged,
+    dependents,
+    allow: purpose.kind === 'run' ? [] : [...judged.allow, ...dependentFlags(dependents)],
+  };
 }

@@ -2,7 +2,7 @@ import type { Role } from '../../model/cluster.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { linesOf, sectionsOf, unreadable } from '../observe/sections.ts';
 import { sectionAnswer } from '../section-script.ts';
-import type { ApiClient, RequestedApi, SpaceFact, UpgradeFacts } from './upgrade-facts.ts';
+import type { ApiClient, RequestedApi, SpaceFact, UpgradeFacts, ApiUse } from './upgrade-facts.ts';
 import { INCOMPLETE, PLACES } from './upgrade-script.ts';
 import { parseEtcdMembers } from '../probes/etcd-members.ts';
 import { NODE_CHECKS, parseKubeadmChecks } from './kubeadm-checks.ts';
@@ -31,6 +31,12 @@ export function parseUpgrade(answer: string, role: Role): UpgradeFacts {
       clients: clientsIn(sections),
     },
   };
+}
+
+/** Reads the answer to `apiUseScript`. */
+export function parseApiUse(answer: string): ApiUse {
+  const sections = sectionsOf(answer);
+  return { requested: requestedIn(sections), clients: clientsIn(sections) };
 }
 
 function requestedIn(sections: ReadonlyMap<string, string>): Fact<readonly RequestedApi[]> {

@@ -45,3 +45,6 @@ export interface UpgradeFacts {
     readonly clients: Fact<readonly ApiClient[]>;
   };
 }
+
+/** What one API server knows about the use of deprecated APIs. */
+export type ApiUse = Pick<NonNullable<UpgradeFacts['controlPlane']>, 'requested' | 'clients'>;

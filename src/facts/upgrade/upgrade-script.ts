@@ -1,5 +1,5 @@
 import type { Role } from '../../model/cluster.ts';
-import { API_ACCESS, apiGet } from '../../shell/api-requests.ts';
+import { API_ACCESS, apiGet, apiAccessAt } from '../../shell/api-requests.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { manifestPath } from '../kubernetes-paths.ts';
@@ -40,16 +40,18 @@ function first(name) { return match($0, \
  * Reads the current log, and the older ones only if the metric shows a resource that will be gone.
  * An API server that restarted has an empty metric.
  */
-function clientsShell(minor: string): string {
+function clientsShell(minors: readonly string[], root = ''): string {
+  const releases = `"(${minors.join('|').replaceAll('.', '\\.')})"`;
   const all = 'cat "$log"; for f in $old; do case $f in *.gz) zcat "$f" ;; *) cat "$f" ;; esac; done';
   return [
     `log=$(sed -n 's/^ *- *"\\{0,1\\}--audit-log-path=\\([^"]*\\)"\\{0,1\\} ` +
       `*$/\\1/p' ${manifestPath('kube-apiserver')} | head -n 1)`,
+    ...(root === '' ? [] : [`log=${quote(root)}$log`]),
     `[ -f "$log" ] || { echo 'its API server writes no audit log' >&2; exit 1; }`,
-    `old=; if grep -qF ${quote(`removed_release="${minor}"`)} "$d/apis"; then ` +
+    `old=; if grep -qE ${quote(`removed_release=${releases}`)} "$d/apis"; then ` +
       'old=$(ls -t "${log%.*}"-* 2> /dev/null || :); fi',
     `export log old; { timeout ${limit(LOG_SECONDS)} sh -c ${quote(all)}; echo "exit $?"; } | ` +
-      `grep -E ${quote(`"k8s.io/removed-release":"${minor.replace('.', '\\.')}"|^exit `)} | ` +
+      `grep -E ${quote(`"k8s.io/removed-release":${releases}|^exit `)} | ` +
       `${FIELDS} | sort -u | head -n ${MOST_CLIENTS}`,
   ].join('\n');
 }
@@ -68,7 +70,19 @@ export function upgradeScript(role: Role, minor: string): string {
     NODE_CHECKS,
     JOB_CHECK,
   ];
-  return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, [{ name: 'clients', shell: clientsShell(minor) }])].join(
+  return [OWN_DIRECTORY, API_ACCESS, sectionsShell(first, [{ name: 'clients', shell: clientsShell([minor]) }])].join(
     '\n',
   );
+}
+
+/**
+ * Reads only the use of APIs that these minor releases remove, from any API server.
+ * Other tools mount the audit log at another path than it has on the node, so it is read through the process.
+ */
+export function apiUseScript(
+  minors: readonly string[],
+  { server, pid }: { readonly server: string; readonly pid: number },
+): string {
+  const clients = { name: 'clients', shell: clientsShell(minors, `/proc/${pid}/root`) };
+  return [OWN_DIRECTORY, apiAccessAt(server), sectionsShell([{ name: 'apis', shell: APIS }], [clients])].join('\n');
 }

@@ -1,4 +1,5 @@
 import type * as AuditCluster from './run/audit-cluster.ts';
+import type * as AuditUpgrade from './run/audit-upgrade.ts';
 import type * as RepairCluster from './run/repair-cluster.ts';
 import type * as OpenAudit from '../../app/fleet/open-named-hosts.ts';
 
@@ -8,6 +9,7 @@ export interface AuditVerbs {
       Pick<typeof OpenAudit, 'openNamedHosts' | 'openAuditCluster'> &
       Pick<typeof RepairCluster, 'planClusterRepair'>
   >;
+  readonly auditUpgrade: () => Promise<typeof AuditUpgrade>;
 }
 
 export const auditVerbs: AuditVerbs = {
@@ -16,4 +18,5 @@ export const auditVerbs: AuditVerbs = {
     ...(await import('../../app/fleet/open-named-hosts.ts')),
     ...(await import('./run/repair-cluster.ts')),
   }),
+  auditUpgrade: () => import('./run/audit-upgrade.ts'),
 };

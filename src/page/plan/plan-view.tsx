@@ -59,7 +59,7 @@ export function PlanView({
       </Heading>
       {incomplete}
       <Overview report={report} />
-      <PodsCard workloads={plan.workloads ?? []} />
+      <PodsCard workloads={plan.workloads} dependents={plan.dependents} />
       <LanesCard report={report} lanes={lanes} />
       <AddonChangesCard addons={plan.addons ?? []} />
       <FilesCard lanes={lanes} texts={plan.texts} />

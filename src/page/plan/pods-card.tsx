@@ -3,6 +3,7 @@ import type { ConcernJson, NodeWorkloadsJson } from '../../contract/workloads.ts
 import { EFFECTS } from '../../render/workloads.ts';
 import { useFilter, useFirst } from '../parts/long-lists.tsx';
 import { Card, Mark, sentence, Table, type Tone } from '../parts/surfaces.tsx';
+import type { PlanJson, DependentJson } from '../../contract/plan.ts';
 
 interface Row extends Pick<ConcernJson, 'object' | 'why' | 'allow'> {
   readonly node: string;
@@ -11,9 +12,12 @@ interface Row extends Pick<ConcernJson, 'object' | 'why' | 'allow'> {
 }
 
 /** What a plan does to pods and volumes. The worst comes first, and pods that only move come last. */
-export function PodsCard({ workloads }: { readonly workloads: readonly NodeWorkloadsJson[] }): VNode | null {
+export function PodsCard({
+  workloads = [],
+  dependents = [],
+}: Pick<PlanJson, 'workloads' | 'dependents'>): VNode | null {
   const { field, matches } = useFilter('Filter pods', { hasKey: false });
-  const all = rowsOf(workloads);
+  const all = [...dependents.map(dependentRow), ...rowsOf(workloads)];
   const { shown, more } = useFirst(
     all.filter(({ node, object, effect }) => matches([node, object, effect])),
     10,
@@ -39,6 +43,10 @@ export function PodsCard({ workloads }: { readonly workloads: readonly NodeWorkl
       {more}
     </Card>
   );
+}
+
+function dependentRow(dependent: DependentJson): Row {
+  return { ...dependent, effect: 'depends on the node', tone: dependent.allow === undefined ? 'warn' : 'bad' };
 }
 
 function rowsOf(workloads: readonly NodeWorkloadsJson[]): readonly Row[] {

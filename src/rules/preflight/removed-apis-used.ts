@@ -1,5 +1,5 @@
 import { minorsBetween } from '../../model/kubernetes-version.ts';
-import type { ApiClient } from '../../facts/upgrade/upgrade-facts.ts';
+import type { ApiClient, ApiUse } from '../../facts/upgrade/upgrade-facts.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import { complainOf, type Verdict } from '../rule.ts';
 import type { PreflightView, UpgradeInput } from './preflight-input.ts';
@@ -31,6 +31,13 @@ const serversOf = ({ facts }: UpgradeInput): readonly Server[] =>
 
 function usesOf(upgrade: UpgradeInput): readonly string[] {
   const servers = serversOf(upgrade).map(([, seen]) => seen);
+  return removedApiLines(servers, upgrade);
+}
+
+type Versions = Pick<UpgradeInput, 'from' | 'to'>;
+
+/** One line for each API in use that a release on the way removes, with its clients. */
+export function removedApiLines(servers: readonly ApiUse[], upgrade: Versions): readonly string[] {
   const requested = servers.flatMap(({ requested: apis }) =>
     apis.state === 'known' ? apis.value.filter(({ removedIn }) => isRemoved(removedIn, upgrade)) : [],
   );
@@ -40,7 +47,7 @@ function usesOf(upgrade: UpgradeInput): readonly string[] {
 }
 
 /** An API that an earlier release has removed is served no more. */
-function isRemoved(removedIn: string, { from, to }: UpgradeInput): boolean {
+function isRemoved(removedIn: string, { from, to }: Versions): boolean {
   return minorsBetween(from, `${removedIn}.0`) > 0 && minorsBetween(`${removedIn}.0`, to) >= 0;
 }
 

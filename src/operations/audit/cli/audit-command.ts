@@ -11,6 +11,12 @@ const proposeRuleCodes: Propose = async function () {
   return (await this.verbs.audit()).ruleCodes();
 };
 
+function parseTarget(text: string): string {
+  const version = /^v?(1\.[1-9]\d?(\.(0|[1-9]\d?))?)$/.exec(text)?.[1];
+  if (version === undefined) throw new Error('expected a version of Kubernetes, such as 1.37 or 1.37.2');
+  return version;
+}
+
 export const auditCommand = buildCommand<AuditFlags, []>({
   loader: async () => (await import('./audit.ts')).audit,
   parameters: {
@@ -50,6 +56,13 @@ export const auditCommand = buildCommand<AuditFlags, []>({
         default: 'error',
         brief: 'exit with 7 for findings of this severity or higher',
       },
+      upgrade: {
+        kind: 'parsed',
+        parse: parseTarget,
+        optional: true,
+        placeholder: 'VERSION',
+        brief: 'only report what stands in the way of an upgrade to this version of Kubernetes',
+      },
       explain: {
         kind: 'parsed',
         parse: String,
@@ -84,6 +97,7 @@ export const auditCommand = buildCommand<AuditFlags, []>({
       stats: { ...statsFlag.stats, brief: `with --fix: ${statsFlag.stats.brief}` },
       ...sudoFlags,
       ...commonFlags,
+      output: { ...commonFlags.output, values: [...commonFlags.output.values, 'markdown'] },
     },
     aliases: { ...commonAliases, f: 'file', y: 'yes' },
   },
@@ -93,6 +107,8 @@ export const auditCommand = buildCommand<AuditFlags, []>({
       'Finds settings that let a cluster fail when one node goes. ' +
         'It works on clusters of kubeadm, Kubespray and kubewright, and needs no cluster file.',
       'It changes nothing. It also reports what it could not see, which does not change the exit code.',
+      '--upgrade reports what would stop an upgrade or be lost in it, and whether adopt would accept the cluster. ' +
+        'It downloads nothing. -o markdown prints a report to pass on.',
       '--fix repairs what it can while the cluster serves, one control plane after another, ' +
         'and keeps what it replaces. For the rest, it prints the manual steps.',
     ].join('\n'),
@@ -100,12 +116,14 @@ export const auditCommand = buildCommand<AuditFlags, []>({
       '--host USER@ADDRESS... [--identity-file FILE] [--known-hosts FILE] [--fail-on error|warning|notice]',
       '[--file FILE] [--fail-on error|warning|notice]',
       '--fix [--host USER@ADDRESS... | --file FILE] [--only CODE]... [--dry-run] [--yes]',
+      '--upgrade VERSION [--host USER@ADDRESS... | --file FILE] [--output markdown]',
       '--explain CODE',
     ],
     examples: [
       'kubewright audit --host root@10.0.0.11',
       'kubewright audit --host ops@10.0.0.11 --ask-sudo-password',
       'kubewright audit --fail-on warning',
+      'kubewright audit --host root@10.0.0.11 --upgrade 1.37 -o markdown > upgrade.md',
       'kubewright audit --explain shared-advertise-address',
       "kubewright audit --host root@10.0.0.11 -o json | jq '.findings[].code'",
       'kubewright audit --fix --dry-run --host root@10.0.0.11',

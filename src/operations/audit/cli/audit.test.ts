@@ -154,6 +154,22 @@ describe('audit', () => {
   });
 });
 
+describe('audit --upgrade', () => {
+  it.each(['--upgrade latest', '--upgrade 1.37 --fix', '--fix -o markdown'])('rejects %s', async (words) => {
+    const { verbs, opened } = auditing(auditReportJson([], []));
+    expect([(await runOnBench(['audit', ...words.split(' ')], { verbs })).exitCode, opened]).toEqual([2, []]);
+  });
+
+  it('prints Markdown in which the text of a cluster stays text', async () => {
+    const report = auditReportJson([{ ...finding('error'), title: '```', evidence: ['a\n```\n<b>'] }], []);
+    const auditUpgrade = async (to: string) => ({ ...report, upgrade: { from: '1.36.3', to } });
+    const verbs = { ...auditing(report).verbs, auditUpgrade: async () => ({ auditUpgrade }) };
+    const { stdout, exitCode } = await runOnBench(['audit', '--upgrade', 'v1.37', '-o', 'markdown'], { verbs });
+    expect(stdout).toMatch(/^# kubewright audit: upgrade of Kubernetes from 1.36.3 to 1.37\n\n\*\*not ok: 1 error/);
+    expect([exitCode, stdout.match(/^ {0,3}```/gm)?.length]).toEqual([7, 2]);
+  });
+});
+
 describe('audit --explain', () => {
   it('says what a finding means, and looks at nothing', async () => {
     const { verbs, opened } = auditing(auditReportJson([], []));

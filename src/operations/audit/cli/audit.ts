@@ -14,8 +14,11 @@ import { answer, say } from '../../../cli/terminal.ts';
 import { usersOf } from '../../../cli/run/with-fleet.ts';
 import type { RuleJson } from '../../../contract/rule.ts';
 import type { Paint } from '../../../render/paint.ts';
+import { renderReportMarkdown } from './report-markdown.ts';
 
-export interface AuditFlags extends CommonFlags, FixFlags, SudoFlags {
+export interface AuditFlags extends Omit<CommonFlags, 'output'>, FixFlags, SudoFlags {
+  readonly output: CommonFlags['output'] | 'markdown';
+  readonly upgrade?: string;
   readonly host?: readonly NamedHost[];
   readonly file?: string;
   readonly identityFile?: string;
@@ -25,15 +28,20 @@ export interface AuditFlags extends CommonFlags, FixFlags, SudoFlags {
 }
 
 export async function audit(this: CliContext, flags: AuditFlags): Promise<void> {
+  refuseMixedModes(flags);
   if (flags.explain !== undefined) return explain(this, flags.explain);
   if (flags.fix !== true) refuseFixFlags(flags);
   await using open = await openFor(this, flags);
   // Awaited here, because the connections close when this function ends.
   if (flags.fix === true) return await auditFix(this, open, { ...flags, again: againOf(flags) });
-  const { auditCluster } = await this.verbs.audit();
   const onProgress = (line: string): void => say(this.terminal, line);
-  const report = await auditCluster({ reach: open.reach, signal: this.interruption.signal, onProgress });
-  answer(this.terminal, report, renderReport);
+  const request = { reach: open.reach, signal: this.interruption.signal, onProgress };
+  const report =
+    flags.upgrade === undefined
+      ? await (await this.verbs.audit()).auditCluster(request)
+      : await (await this.verbs.auditUpgrade()).auditUpgrade(flags.upgrade, request);
+  if (flags.output === 'markdown') this.terminal.stdout.write(renderReportMarkdown(report));
+  else answer(this.terminal, report, renderReport);
   exitWith(this, exitCodeOfFindings(report, flags.failOn));
 }
 
@@ -47,6 +55,14 @@ function againOf({ host = [], file, identityFile, knownHosts, only = [], ...sudo
     ...only.map((code) => ['--only', code] as const),
   ];
   return `${command('kubewright', 'audit', '--fix', ...valued.flat())}${sudoWords(sudo)}`;
+}
+
+function refuseMixedModes({ upgrade, output, fix, explain: code }: AuditFlags): void {
+  if ((upgrade === undefined && output !== 'markdown') || (fix !== true && code === undefined)) return;
+  const ofReport = upgrade === undefined ? '-o markdown' : '--upgrade';
+  throw new AppError('usage', `${ofReport} and ${fix === true ? '--fix' : '--explain'} cannot be used together`, {
+    hint: 'remove one of the two flags',
+  });
 }
 
 /** Rejects flags that need `--fix`. */

@@ -1,6 +1,7 @@
 import type { Fact } from '../../../plan/fact.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { AuditFacts } from './audit-facts.ts';
+import type { AddressSearch } from '../../../facts/dependents/parse-search.ts';
 
 /** A machine that an audit looked at or tried to look at. */
 export interface AuditedMachine {
@@ -13,4 +14,6 @@ export interface AuditedMachine {
 export interface AuditSnapshot {
   readonly machines: readonly AuditedMachine[];
   readonly cluster: Fact<ClusterView>;
+  /** Objects with addresses of control planes. Absent if nobody searched. */
+  readonly search?: Fact<AddressSearch>;
 }

@@ -86,6 +86,7 @@ import { workloadRestartDue } from './workload-restart-due.ts';
 import type { AuditRule } from './audit-rule.ts';
 import { auditView } from './audit-view.ts';
 import { unseenOf } from './evidence/unseen.ts';
+import { objectOfOneNode } from './object-of-one-node.ts';
 
 /** All audit rules, the most harmful problems first. */
 export const auditRules: readonly AuditRule[] = [
@@ -111,6 +112,7 @@ export const auditRules: readonly AuditRule[] = [
   kubeletOfOneNode,
   controllerOfOneNode,
   adminConfOfOneNode,
+  objectOfOneNode,
   balancerUpstreamsStale,
   sharedBindAddress,
   sharedNodeFlag,
@@ -176,13 +178,16 @@ export const auditRules: readonly AuditRule[] = [
 
 const SEVERITIES = ['error', 'warning', 'notice'] as const;
 
+export const bySeverity = (findings: RuleResult['findings']): RuleResult['findings'] =>
+  SEVERITIES.flatMap((severity) => findings.filter((finding) => finding.severity === severity));
+
 /** Returns all findings, errors first, and everything that the audit could not see. */
 export function auditFindings(snapshot: AuditSnapshot, now: Date): RuleResult {
   const view = auditView(snapshot, now);
   const results = auditRules.map((rule) => rule.check(view));
   const found = results.flatMap(({ findings }) => findings);
   return {
-    findings: SEVERITIES.flatMap((severity) => found.filter((finding) => finding.severity === severity)),
+    findings: bySeverity(found),
     unknown: [...unseenOf(snapshot), ...results.flatMap(({ unknown }) => unknown)],
   };
 }

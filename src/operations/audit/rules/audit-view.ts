@@ -9,9 +9,10 @@ export interface AuditView extends Present {
   /** Machines that left the cluster. */
   readonly departed: Departed;
   readonly now: Date;
+  readonly search?: AuditSnapshot['search'];
 }
 
-export function auditView({ machines: audited, cluster: fact }: AuditSnapshot, now: Date): AuditView {
+export function auditView({ machines: audited, cluster: fact, search }: AuditSnapshot, now: Date): AuditView {
   const cluster = fact.state === 'known' ? fact.value : undefined;
   const members = cluster?.etcdMembers.state === 'known' ? cluster.etcdMembers.value : undefined;
   const names = new Set([...Object.keys(cluster?.nodes ?? {}), ...audited.map(({ name }) => name)]);
@@ -32,5 +33,5 @@ export function auditView({ machines: audited, cluster: fact }: AuditSnapshot, n
     members,
     shared: sharedDocuments(cluster),
   };
-  return { ...known, departed: departedOf(known), now };
+  return { ...known, departed: departedOf(known), now, search };
 }

@@ -9,6 +9,9 @@ import type { RuleResult } from '../../../rules/finding.ts';
 import { unseenLines, withAdvice } from '../../../app/look/unseen-fact.ts';
 import type { AuditReach } from '../../../app/fleet/open-named-hosts.ts';
 import { lookForAudit, type AuditLook } from './observe-for-audit.ts';
+import { searchAddresses } from '../../../app/look/search-addresses.ts';
+import { apiServersOf } from './api-servers-of.ts';
+import { upgradeRules } from '../rules/upgrade/upgrade-rules.ts';
 
 export interface AuditRequest {
   readonly reach: AuditReach;
@@ -35,7 +38,16 @@ export function onlyOf({ findings, unknown }: RuleResult, only: readonly string[
 }
 
 /** Inspects the whole cluster once. Throws `cluster-unreachable` if no machine answers or none is part of a cluster. */
-export async function lookAtCluster({ reach, signal, onProgress = () => undefined }: AuditRequest): Promise<AuditLook> {
+export async function lookAtCluster(request: AuditRequest): Promise<AuditLook> {
+  return withSearch(await lookWithoutSearch(request), request.signal);
+}
+
+/** The same without the search for addresses, which reads most objects of the cluster. */
+export async function lookWithoutSearch({
+  reach,
+  signal,
+  onProgress = () => undefined,
+}: AuditRequest): Promise<AuditLook> {
   onProgress('looking at the machines and the cluster');
   const look = await lookForAudit(reach, signal, onProgress);
   const { machines, cluster } = look.snapshot;
@@ -52,6 +64,18 @@ export async function lookAtCluster({ reach, signal, onProgress = () => undefine
   if (cluster.state !== 'known' && !machines.some(({ facts }) => facts.state === 'known' && holdsCluster(facts.value)))
     throw noClusterOn(machines);
   return look;
+}
+
+async function withSearch(look: AuditLook, signal: AbortSignal): Promise<AuditLook> {
+  const { cluster } = look.snapshot;
+  if (cluster.state !== 'known') return look;
+  const asked = apiServersOf(look).find(({ hasAnswered }) => hasAnswered);
+  const addresses = Object.values(cluster.value.nodes).flatMap((node) => (node.isControlPlane ? node.internalIPs : []));
+  const search =
+    asked === undefined
+      ? ({ state: 'unknown', why: `${cluster.value.via} was not inspected as a control plane` } as const)
+      : await searchAddresses(asked.host, addresses, { signal, server: asked.server });
+  return { ...look, snapshot: { ...look.snapshot, search } };
 }
 
 /** Without a cluster file, kubewright does not know the control planes. It trusts the machines that the user named. */
@@ -94,14 +118,16 @@ export function reportOf({ findings, unknown }: RuleResult, { machines }: Pick<A
   return auditReportJson(findings, withAdvice(unknown, factsOf));
 }
 
+const ALL_RULES = [...auditRules, ...upgradeRules];
+
 /** Describes a rule. Undefined if no rule has this code. */
 export function explainRule(code: string): RuleJson | undefined {
-  const rule = auditRules.find((candidate) => candidate.code === code);
+  const rule = ALL_RULES.find((candidate) => candidate.code === code);
   if (rule === undefined) return undefined;
   const { severity, grades, title, why, fix, isRepaired = false } = rule;
   return ruleJson({ code, severity, ...(grades !== undefined && { grades }), title, why, fix, isRepaired });
 }
 
 export function ruleCodes(): readonly string[] {
-  return auditRules.map(({ code }) => code);
+  return ALL_RULES.map(({ code }) => code);
 }

@@ -60,7 +60,7 @@ export async function readClusterThrough(
 }
 
 /** An answer that cannot be read is a fact about the machine, not a defect of kubewright. */
-async function factOf<T>(host: Host, signal: AbortSignal, look: () => Promise<T>): Promise<Fact<T>> {
+export async function factOf<T>(host: Host, signal: AbortSignal, look: () => Promise<T>): Promise<Fact<T>> {
   try {
     return known(await look());
   } catch (error) {

@@ -2,6 +2,7 @@ import { AppError } from '../../../errors/app-error.ts';
 import { encoded, recorded } from '../../../facts/testing/recorded-answers.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { readingHost } from '../../../app/testing/reading-host.ts';
+import { SEARCH_MARK } from '../../../facts/dependents/search-script.ts';
 
 export interface Fake {
   readonly hostname: string;
@@ -127,6 +128,7 @@ export function world(answers: Answers): {
       trips[address] = (trips[address] ?? 0) + 1;
       if (fake === undefined) throw new AppError('host-unreachable', `${address} did not answer in time`);
       if (typeof fake === 'function') return fake();
+      if (script.startsWith(SEARCH_MARK)) return 'end\n';
       if (script.includes('systemd-detect-virt')) return discovered(fake);
       if (script.includes('--connect-to'))
         return [...script.matchAll(/echo (https:\S+)/g)]

@@ -5,11 +5,24 @@ import { broken, changed, cluster, foreign, members, on } from './audit-changes.
 
 import { ourCluster } from './audit-healthy.ts';
 import { webhookCases } from './audit-webhook-cases.ts';
+import { parseSearch } from '../../../facts/dependents/parse-search.ts';
 
 const PKI = '/etc/kubernetes/pki';
 
 /** Problems of the whole cluster, or of its certificates. */
 export const clusterCases: readonly AuditCase[] = [
+  [
+    'a plugin with the address of a control plane',
+    {
+      ...ourCluster(3, 1),
+      search: parseSearch('hit\t10.88.210.11\t/api/v1\tConfigMap\tkube-system\tcilium-config\tdata.host\nend', [
+        '10.88.210.11',
+      ]),
+    },
+    'object-of-one-node',
+    'warning',
+    'ConfigMap kube-system/cilium-config belongs to the network plugin, and has 10.88.210.11 in data.host',
+  ],
   [
     'a kubelet whose request nobody approves',
     broken((draft) => {

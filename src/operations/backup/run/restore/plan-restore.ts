@@ -23,6 +23,7 @@ import type { OpenedBackup } from './open-backup.ts';
 import type { JudgedRestoration } from '../../../../app/deploy/restoring.ts';
 import { unknownPods } from './unknown-pods.ts';
 import { judgeRestoredWorkloads } from './restored-workloads.ts';
+import { reportOldAddresses } from './report-old-addresses.ts';
 
 /** Name of the snapshot among the files that nodes get. */
 const SNAPSHOT_FILE = 'etcd-snapshot';
@@ -69,7 +70,11 @@ export async function planRestore(
   };
   const restoring = { restoration, secrets: secretsOf(backup, defaults), judge };
   const planned = await planCluster(loaded, { ...context, restoring });
-  return { ...withWorkloads(planned), ownFiles: new Map([[SNAPSHOT_FILE, backup.snapshot.path]]) };
+  return {
+    ...withWorkloads(planned),
+    ownFiles: new Map([[SNAPSHOT_FILE, backup.snapshot.path]]),
+    afterRun: () => reportOldAddresses(loaded.cluster, backup.objects.nodes, context),
+  };
 }
 
 /** Says what the restore replaces. Throws `refused` if the plan is to run and the user has not named the cluster. */

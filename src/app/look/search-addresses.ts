@@ -1,0 +1,28 @@
+import { unseenFact } from './unseen-fact.ts';
+import { type AddressSearch, parseSearch } from '../../facts/dependents/parse-search.ts';
+import { searchScript } from '../../facts/dependents/search-script.ts';
+import type { Host } from '../../hosts/host.ts';
+import { parseReported } from '../../model/reported.ts';
+import type { Fact } from '../../plan/fact.ts';
+
+const TIMEOUT_MS = 180_000;
+
+interface SearchOptions {
+  readonly signal: AbortSignal;
+  /** URL of the node's own API server. Default: the one in its kubeconfigs. */
+  readonly server?: string | undefined;
+}
+
+/** Asks a control plane which objects contain these addresses. Changes nothing. */
+export async function searchAddresses(
+  host: Host,
+  reported: readonly string[],
+  { signal, server }: SearchOptions,
+): Promise<Fact<AddressSearch>> {
+  const addresses = [...new Set(reported.flatMap((address) => parseReported('address', address) ?? []))];
+  try {
+    return parseSearch(await host.read(searchScript(addresses, server), { signal, timeoutMs: TIMEOUT_MS }), addresses);
+  } catch (error) {
+    return unseenFact(error, signal);
+  }
+}

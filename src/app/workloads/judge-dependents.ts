@@ -1,0 +1,89 @@
+import type { Consents } from '../consents/consents.ts';
+import type { SettleContext } from '../look/observe-settled.ts';
+import { searchAddresses } from '../look/search-addresses.ts';
+import type { DependentJson } from '../../contract/plan.ts';
+import { AppError } from '../../errors/app-error.ts';
+import { type Dependent, dependentsOf, lastStaticPods } from '../../facts/dependents/dependents-of.ts';
+import type { AddressSearch } from '../../facts/dependents/parse-search.ts';
+import type { Snapshot } from '../../facts/snapshot.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { Fact } from '../../plan/fact.ts';
+import type { Removal } from '../../planners/changes/departures.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { networkAgentsOf } from '../../facts/network-agents.ts';
+
+/** As in `--allow dependents=cp-1`. */
+const DEPENDENTS = 'dependents';
+
+interface Planned {
+  readonly cluster: Cluster;
+  readonly snapshot: Snapshot;
+  readonly removals: readonly Removal[];
+}
+
+/**
+ * Names what depends on the nodes that leave or move. For a plan that will run, throws `refused` if something vital
+ * does, or if the search fails, unless the user has allowed that.
+ */
+export async function judgeDependents(planned: Planned, context: SettleContext): Promise<readonly DependentJson[]> {
+  const { snapshot, removals } = planned;
+  const { fleet, signal, purpose } = context;
+  const host = snapshot.cluster.state === 'known' ? fleet.get(snapshot.cluster.value.via) : undefined;
+  if (removals.length === 0 || host === undefined || purpose.kind === 'trial') return [];
+  const addresses = removals.flatMap((removal) => lostAddresses(removal, planned));
+  const search = await searchAddresses(host, addresses, { signal });
+  const dependents = removals.flatMap((removal) => {
+    const { node, consent } = removal;
+    // The harm is done already, and the removal is a part of the repair.
+    const isGone = consent === 'dead' || consent === 'reinstalled';
+    return foundFor(removal, search, planned).map(({ object, why, isVital }) => ({
+      node,
+      object,
+      why,
+      ...(isVital && !isGone && { allow: `${DEPENDENTS}=${node}` }),
+    }));
+  });
+  if (purpose.kind === 'run') checkAllowed(dependents, purpose.consents);
+  return dependents;
+}
+
+export const dependentFlags = (dependents: readonly DependentJson[]): readonly string[] => [
+  ...new Set(dependents.flatMap(({ allow }) => (allow === undefined ? [] : [`--allow ${allow}`]))),
+];
+
+/** An address stays if a node of the file has it. That of a control plane must also keep its API server. */
+function lostAddresses({ node, role, abandoned }: Removal, { cluster, snapshot }: Planned): readonly string[] {
+  const reported = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes[node]?.internalIPs : undefined;
+  const addresses = reported ?? (abandoned === undefined ? [] : [abandoned]);
+  const heir = cluster.nodes.find(({ name, address }) => addresses.includes(address.openFor(name)));
+  return heir !== undefined && (role === 'worker' || heir.role === role) ? [] : addresses;
+}
+
+function foundFor(removal: Removal, search: Fact<AddressSearch>, planned: Planned): readonly Dependent[] {
+  if (search.state !== 'known')
+    return [{ object: 'the cluster', why: `could not be searched: ${search.why}`, isVital: true }];
+  const { snapshot, removals } = planned;
+  const agents = snapshot.cluster.state === 'known' ? networkAgentsOf(snapshot.cluster.value) : [];
+  const leaving = removals.map(({ node }) => node);
+  return [
+    ...lastStaticPods(search.value, removal.node, leaving),
+    ...dependentsOf(search.value, lostAddresses(removal, planned), agents),
+    ...search.value.unread.map(({ list, why }) => ({
+      object: list,
+      why: `could not be searched: ${why}`,
+      isVital: false,
+    })),
+  ];
+}
+
+function checkAllowed(dependents: readonly DependentJson[], { allowed }: Consents): void {
+  const isAllowed = (name: string): boolean =>
+    allowed.some(({ code, node = name }) => code === DEPENDENTS && node === name);
+  const open = dependents.filter(({ node, allow }) => allow !== undefined && !isAllowed(node));
+  if (open.length === 0) return;
+  const nodes = nameRanges([...new Set(open.map(({ node }) => node))]);
+  throw new AppError('refused', `the cluster may depend on ${nodes}; nothing was changed`, {
+    details: open.map(({ node, object, why }) => `${node}: ${object} ${why}`),
+    hint: `fix what is listed, or add ${dependentFlags(open).join(' ')}`,
+  });
+}

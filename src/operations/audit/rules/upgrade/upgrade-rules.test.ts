@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { auditView } from '../audit-view.ts';
+import { upgradeFindings } from './upgrade-rules.ts';
+import type { UpgradeView } from './upgrade-view.ts';
+import { ourCluster, NOW } from '../../testing/audit-healthy.ts';
+import { known, unknown } from '../../../../plan/fact.ts';
+
+const clear: UpgradeView = {
+  audit: auditView(ourCluster(3, 1), NOW),
+  from: '1.35.4',
+  to: '1.36.0',
+  drains: known([]),
+  apiUse: {},
+  agents: known([]),
+  adoption: known('kept'),
+};
+const withPlugin = (image: string): Partial<UpgradeView> => ({
+  agents: known([{ workload: 'a/DaemonSet/b', role: 'plugin', image, hostPaths: [], ports: [] }]),
+});
+
+it.each<readonly [Partial<UpgradeView>, readonly string[]]>([
+  [withPlugin('quay.io/calico/node:v3.32.1'), []],
+  [withPlugin('quay.io/calico/node:v3.29.4'), ['warning plugin-version']],
+  [withPlugin('example.org/own:1'), ['notice plugin-version']],
+  [{ adoption: known([]) }, ['notice adoption']],
+  [{ adoption: known([{ code: 'a', severity: 'error', title: 'b', evidence: [], fix: '' }]) }, ['warning adoption']],
+  [{ audit: auditView(ourCluster(1, 0), new Date('2200-01-01')) }, ['error certificate-expiry']],
+  [{ drains: unknown('late') }, ['late']],
+  [{ apiUse: { 'cp-1': unknown('late') } }, ['late']],
+])('judges case %#', (change, expected) => {
+  const result = upgradeFindings({ ...clear, ...change });
+  const found = result.findings.map(({ severity, code }) => `${severity} ${code}`);
+  expect([...found, ...result.unknown.map(({ why }) => why)]).toEqual(expected);
+});
