@@ -30,6 +30,8 @@ it('makes a machine itself: name, hosts, resolver and network', () => {
     LinkLocalAddressing=no
     IPv6AcceptRA=no
     ",
+      "etc/tmpfiles.d/lab.conf": "d /sys/fs/bpf
+    ",
     }
   `);
 });
@@ -39,11 +41,13 @@ it('leaves resolv.conf to the resolver of an imitated system', () => {
     'etc/hostname',
     'etc/hosts',
     'etc/NetworkManager/system-connections/host0.nmconnection',
+    'etc/tmpfiles.d/lab.conf',
   ]);
   expect(Object.keys(ownFiles({ ...MACHINE, system: 'ubuntu-24.04-like' }))).toEqual([
     'etc/hostname',
     'etc/hosts',
     'etc/netplan/50-cloud-init.yaml',
+    'etc/tmpfiles.d/lab.conf',
   ]);
 });
 

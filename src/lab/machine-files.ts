@@ -28,6 +28,8 @@ const HOST_KERNEL_MASKS: Readonly<Record<string, string>> = {
   'etc/sysctl.d/99-protect-links.conf': '',
   'etc/systemd/system/systemd-binfmt.service': '',
 };
+/** systemd-nspawn makes its own `/sys/fs`, without this mount point. Calico's agent does not start without it. */
+const BPF_FOLDER = { 'etc/tmpfiles.d/lab.conf': 'd /sys/fs/bpf\n' };
 
 /** The key that gives access to all machines of the lab. */
 export async function ensureLabKey(lab: string): Promise<void> {
@@ -84,7 +86,7 @@ export function identityFiles(lab: LabState, machine: LabMachineState): Readonly
   return {
     'etc/hostname': `${name}\n`,
     ...describeSystem(systemOf(lab, machine)).networkFiles(name, link),
-    ...(isVm ? { 'etc/fstab': VM_FSTAB } : HOST_KERNEL_MASKS),
+    ...(isVm ? { 'etc/fstab': VM_FSTAB } : { ...HOST_KERNEL_MASKS, ...BPF_FOLDER }),
   };
 }
 
