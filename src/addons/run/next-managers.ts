@@ -18,6 +18,7 @@ import { isSecret } from './object-fields.ts';
 /** Holds ignored fields, which the API server would remove if they had no manager. */
 const KEEPER = 'kubewright.ignored';
 const LAST_APPLIED = ['metadata', 'annotations', 'kubectl.kubernetes.io/last-applied-configuration'];
+const RELEASE_MARK = ['metadata', 'annotations', 'meta.helm.sh/release-name'];
 /** These write a whole object from a file. */
 const AUTHOR = /^(helm|kubectl(-create|-replace|-client-side-apply)?|kubewright-.*)$/;
 
@@ -78,7 +79,9 @@ function isPredecessor(other: Manager, isTakeOver: boolean, { manager, object }:
   // kubectl itself takes these fields in a server-side apply.
   if (isClientSide && manager !== 'helm') return true;
   const isShared = object.kind === 'Namespace' || object.kind === CRD;
-  return isTakeOver && !isShared && (isClientSide || AUTHOR.test(other.manager));
+  // Programs with Helm's library, such as that of Cilium, write under their own name.
+  const isHelm = manager === 'helm' && !isKubectl(other.manager) && !isEmpty(partAt(other.fieldsV1, RELEASE_MARK));
+  return isTakeOver && !isShared && (isClientSide || isHelm || AUTHOR.test(other.manager));
 }
 
 /** The key of a workload's strategy, if the file leaves rolling updates and the live object has their settings. */
