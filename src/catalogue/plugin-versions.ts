@@ -12,7 +12,7 @@ export interface PluginVersion {
  */
 const NEWEST_TESTED: Readonly<Record<PluginVersion['plugin'], Readonly<Record<string, string>>>> = {
   Calico: { '3.27': '1.29', '3.28': '1.30', '3.29': '1.32', '3.30': '1.35', '3.31': '1.35', '3.32': '1.36' },
-  Cilium: { '1.15': '1.29', '1.16': '1.30', '1.17': '1.32', '1.18': '1.33', '1.19': '1.35', '1.20': '1.36' },
+  Cilium: { '1.15': '1.29', '1.16': '1.30', '1.17': '1.32', '1.18': '1.33', '1.19': '1.34', '1.20': '1.36' },
 };
 
 /** Private registries keep the end of the path, or join it with a dash. */

@@ -68,12 +68,24 @@ export interface ChartSpec extends CommonSpec {
   readonly isClientSide?: true;
 }
 
+/** Releases of Calico, without a leading `v`. */
+export interface CalicoVersions {
+  /** That of the local files. */
+  readonly base: string;
+  /** That which the cluster gets. */
+  readonly version: string;
+  readonly hasApiServer: boolean;
+}
+
 export interface ManifestsSpec extends CommonSpec {
   readonly type: 'manifests';
   readonly from:
     | LocalSource
     | { readonly at: 'url'; readonly url: string }
     | { readonly at: 'preset'; readonly objects: readonly object[] };
+  readonly calico?: CalicoVersions;
+  /** With a later release of Kubernetes than this one, CoreDNS gets the image of that release. */
+  readonly upgradesCoreDnsAfter?: string;
 }
 
 /** A chart or a set of manifests of the cluster file. */

@@ -4,6 +4,7 @@ import { isIPv4Address } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { secret } from './secret-schema.ts';
 import { isClusterName } from './value-forms.ts';
+import { isRelease } from '../model/kubernetes-version.ts';
 
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString =>
   z.string().refine(isRight, { error: code });
@@ -103,9 +104,24 @@ export const chartSchema = z.strictObject({
   ...common,
 });
 
+const release = form('chart-version-invalid', isRelease);
+
 export const manifestsSchema = z.strictObject({
   path: path.optional().describe('file, folder or kustomization on your workstation'),
   url: url.optional().describe('address of one file, instead of path'),
+  version: release
+    .optional()
+    .describe("with basedOn, the release of Calico to run. The files get the changes of upstream's manifest"),
+  basedOn: z
+    .strictObject({
+      calico: release.describe('the release of Calico in the files. It stays when you change version'),
+      apiServer: z.boolean().default(false).describe("the files also have Calico's API server"),
+    })
+    .optional()
+    .describe('marks the files at path as manifests of Calico. adopt --hand-over writes it'),
+  upgradeCoreDNSAfter: release
+    .optional()
+    .describe('with each later release of Kubernetes than this one, CoreDNS in these files gets its image'),
   ...common,
 });
 

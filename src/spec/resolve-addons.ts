@@ -5,6 +5,7 @@ import { chartSchema, manifestsSchema, type WrittenChart, type WrittenManifests 
 import { chartPresets, manifestsPresets, type ChartPreset, type ManifestsPreset } from './presets.ts';
 import { sourceOf } from './resolve-registries.ts';
 import type { ClusterFile } from './schema.ts';
+import { plainVersion } from '../util/plain-version.ts';
 
 type Spec = ClusterFile['spec'];
 type Absolute = (path: string) => string;
@@ -118,7 +119,7 @@ function manifestsOf(
   preset: ManifestsPreset | undefined,
   absolute: Absolute,
 ): ManifestsSpec {
-  const { path, url } = written;
+  const { path, url, version, basedOn, upgradeCoreDNSAfter } = written;
   const from =
     path === undefined
       ? url === undefined
@@ -126,5 +127,16 @@ function manifestsOf(
         : ({ at: 'url', url } as const)
       : ({ at: 'local', path: absolute(path) } as const);
   if (from === undefined) throw new Error(`the manifests ${name} are nowhere, and the file was taken for valid`);
-  return { ...commonOf(name, written, preset), type: 'manifests', from };
+  const calico = basedOn && {
+    base: plainVersion(basedOn.calico),
+    version: plainVersion(version ?? basedOn.calico),
+    hasApiServer: basedOn.apiServer,
+  };
+  return {
+    ...commonOf(name, written, preset),
+    type: 'manifests',
+    from,
+    ...(calico !== undefined && { calico }),
+    ...(upgradeCoreDNSAfter !== undefined && { upgradesCoreDnsAfter: upgradeCoreDNSAfter }),
+  };
 }

@@ -24,13 +24,20 @@ export function releaseManifestsScript(releases: readonly ReleaseName[]): string
  * The objects of each release as YAML, in the order of the releases. They may contain secrets. Throws `remote-failed`.
  */
 export function parseReleaseManifests(answer: string, releases: readonly ReleaseName[]): readonly string[] {
+  return parseRevisions(answer, releases).map((revisions) =>
+    revisions.map((revision) => textOf(below(revision, 'manifest'))).join('\n---\n'),
+  );
+}
+
+/** Helm's records of the revisions of each release, with their charts and values. Throws `remote-failed`. */
+export function parseRevisions(answer: string, releases: readonly ReleaseName[]): readonly (readonly unknown[])[] {
   const sections = sectionsOf(answer);
   return releases.map((release, index) => {
     const why = whyUnanswered(sections, [sectionOf(index)]);
     if (why !== undefined) throw unreadable(`the release ${releaseKey(release)} could not be read: ${why}`);
     try {
       const secrets = itemsOf(below(JSON.parse(sections.get(sectionOf(index)) ?? ''), 'items'));
-      return secrets.map(manifestOf).join('\n---\n');
+      return secrets.map(revisionIn);
     } catch {
       throw unreadable(`a Secret of the release ${releaseKey(release)} does not have Helm's format`);
     }
@@ -38,12 +45,7 @@ export function parseReleaseManifests(answer: string, releases: readonly Release
 }
 
 /** Helm stores base64 of gzip of JSON, and the API encodes that once more. */
-function manifestOf(secret: unknown): string {
+function revisionIn(secret: unknown): unknown {
   const stored = Buffer.from(textOf(below(secret, 'data', 'release')), 'base64').toString('utf8');
-  return textOf(
-    below(
-      JSON.parse(gunzipSync(Buffer.from(stored, 'base64'), { maxOutputLength: LARGEST_BYTES }).toString('utf8')),
-      'manifest',
-    ),
-  );
+  return JSON.parse(gunzipSync(Buffer.from(stored, 'base64'), { maxOutputLength: LARGEST_BYTES }).toString('utf8'));
 }

@@ -8,6 +8,7 @@ import { invalidAddon } from './addon-error.ts';
 import { sourceFiles, valuesFiles, wholeChartFolder, type Files } from './local-files.ts';
 import { hasRoundedNumber, parseDocuments } from './parse-objects.ts';
 import { overPreset } from './preset-values.ts';
+import { releaseDnsImage, type ReleaseImages } from './release-dns.ts';
 
 /** A chart or a file that is not on the workstation. With a lock, its digest is known without its bytes. */
 export interface Remote {
@@ -20,6 +21,8 @@ export interface AddonInputs {
   readonly entry: AddonSpec;
   readonly files: Files;
   readonly remote: Remote | undefined;
+  /** Replaces an older image of CoreDNS. */
+  readonly dnsImage?: string | undefined;
   readonly values: Values;
   readonly secrets: readonly (Pick<SecretValue, 'path'> & { readonly value: string })[];
   /**
@@ -31,7 +34,11 @@ export interface AddonInputs {
 }
 
 /** Reads the files and the secrets of an entry. Starts no program. Throws `addon-invalid`. */
-export async function readInputs(entry: AddonSpec, remote: Remote | undefined): Promise<AddonInputs> {
+export async function readInputs(
+  entry: AddonSpec,
+  remote: Remote | undefined,
+  release?: ReleaseImages,
+): Promise<AddonInputs> {
   const { name, type, namespace, from, ignored, isPrivileged } = entry;
   const files = await sourceFiles(entry);
   const written = [...(await valuesFiles(entry))].map(([file, bytes]) => valuesIn(name, file, bytes));
@@ -42,6 +49,7 @@ export async function readInputs(entry: AddonSpec, remote: Remote | undefined): 
     path,
     value: secretOf(source, `the value ${dottedPath(path)} of ${name}`, 'any text'),
   }));
+  const dnsImage = release && releaseDnsImage(entry, release);
   const contentOf = (counted: Files): unknown =>
     from.at === 'local'
       ? [...counted].map(([path, bytes]) => [relative(from.path, path), sha256(bytes)])
@@ -58,6 +66,8 @@ export async function readInputs(entry: AddonSpec, remote: Remote | undefined): 
         secrets: secrets.map(({ path }) => path),
         ignored,
         isPrivileged,
+        dnsImage,
+        ...(type === 'manifests' && entry.calico && { calico: entry.calico, upstream: remote?.sha256 }),
         ...(type === 'chart' && { skipsCrds: entry.skipsCrds, isClientSide: entry.isClientSide }),
       }),
     ).slice(0, 16);
@@ -66,6 +76,7 @@ export async function readInputs(entry: AddonSpec, remote: Remote | undefined): 
     entry,
     files,
     remote,
+    dnsImage,
     values,
     secrets,
     digest: digestOf(files),

@@ -15,6 +15,7 @@ import type { Fleet } from '../../app/fleet/fleet.ts';
 import { planAddons, type AddonPlan } from './plan-addons.ts';
 import { LocalTools } from './local-tools.ts';
 import { workstationPrograms } from './workstation-programs.ts';
+import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 
 export interface AddonPlanContext extends Pick<SourceContext, 'signal' | 'onArtifact'> {
   readonly source: ArtifactSource;
@@ -58,6 +59,7 @@ export async function addonsForPlan(
     architectures: [...obtained.keys()],
     encryptsSecrets:
       seen === undefined || withAsked(recordedFeatures(seen), cluster.wide.defaults).has('encrypted-secrets'),
+    isAdopted: seen !== undefined && adoptionStateOf(seen) !== 'none',
     ownImages: Object.values(source.release.images).map(fullImageName),
     registries: cluster.wide.registries.map(({ name }) => name),
     bundle: source.bundle,

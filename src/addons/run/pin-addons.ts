@@ -38,8 +38,10 @@ interface Collected {
 async function collect(request: PinRequest): Promise<readonly Collected[]> {
   const { cluster, release, architectures, localTools, bundle, onProgress } = request;
   const supply = await openSupply(request);
+  const ownImages = Object.values(release.images).map(fullImageName);
+  const reached = { kubernetes: release.kubernetes, ownImages };
   const all = await Promise.all(
-    (cluster.addonSpecs ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry))),
+    (cluster.addonSpecs ?? []).map(async (entry) => readInputs(entry, await supply.remoteOf(entry), reached)),
   );
   const renderings = await renderAll(
     all.map((inputs) => ({ inputs, release: undefined, state: 'install' })),
@@ -51,7 +53,6 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
       localTools,
     },
   );
-  const own = new Set(Object.values(release.images).map(fullImageName));
   const collected: Collected[] = [];
   for (const inputs of all) {
     const { entry, remote } = inputs;
@@ -59,7 +60,7 @@ async function collect(request: PinRequest): Promise<readonly Collected[]> {
     const used = sortedNames([
       ...(rendering === undefined ? [] : usedImages(rendering).map(({ name }) => name)),
       ...entry.images.map(fullImageName),
-    ]).filter((name) => !own.has(name));
+    ]).filter((name) => !ownImages.includes(name));
     const before = supply.pinOf(entry, remote, used);
     const find = (architecture: string) => (name: string) =>
       findImage(

@@ -31,6 +31,7 @@ import {
   unservedObjects,
   type Owner,
 } from './whole-problems.ts';
+import { adoptedPluginProblems } from './adopted-plugin.ts';
 
 export interface AddonRequest extends SupplyContext, Offline {
   readonly entries: readonly AddonSpec[];
@@ -45,6 +46,8 @@ export interface AddonRequest extends SupplyContext, Offline {
   readonly builtIn: readonly Owner[];
   readonly architectures: readonly Architecture[];
   readonly encryptsSecrets: boolean;
+  /** Another tool has made the cluster, with its network plugin. */
+  readonly isAdopted?: boolean;
   /** Names of add-ons whose removal runs no hooks. */
   readonly withoutHooks?: readonly string[];
   /** The folder where plans note that touched objects are still as the file has them. */
@@ -72,7 +75,7 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
   const supply = await openSupply(request);
   const [live, inputs] = await Promise.all([
     host === undefined ? NOTHING_LIVE : readLive(host, request, signal),
-    Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry)))),
+    Promise.all(entries.map(async (entry) => readInputs(entry, await supply.remoteOf(entry), request))),
   ]);
   const addonStatuses = await Promise.all(
     inputs.map((each) => afterComparison(comparisons, addonStatusOf(each, recordIn(records, each.entry.name), live))),
@@ -96,13 +99,8 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
     each.rendering === undefined ? [] : [{ ...each, rendering: each.rendering }],
   );
   const dryRuns = host === undefined ? new Map() : await readDryRuns(host, rendered, live, signal);
-  const verdicts = judgeAddons(prepared, {
-    records,
-    live,
-    dryRuns,
-    isRunning: host !== undefined,
-    withoutHooks,
-  });
+  if (request.isAdopted === true) refuse(await adoptedPluginProblems(prepared, { ...context, dryRuns }));
+  const verdicts = judgeAddons(prepared, { records, live, dryRuns, isRunning: host !== undefined, withoutHooks });
   refuse(verdicts.flatMap(({ problems }) => problems));
   const unchanged = prepared.filter(
     ({ inputs: { entry } }) => !verdicts.some(({ work }) => work.name === entry.name && 'entry' in work),

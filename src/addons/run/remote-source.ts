@@ -12,9 +12,13 @@ import { secretOf } from '../../app/files/operator-secrets.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
 import { INPUT_LIMITS } from '../../util/input-limits.ts';
 import { readBoundedBytes } from '../../app/files/read-bounded-file.ts';
+import { calicoOf, calicoSourceName, downloadCalico } from './calico/calico-source.ts';
 
 /** Names a chart or a file that is downloaded, in locks and bundles. Undefined for other sources. */
-export function remoteName({ from }: AddonSpec): string | undefined {
+export function remoteName(entry: AddonSpec): string | undefined {
+  const { from } = entry;
+  const calico = calicoOf(entry);
+  if (calico !== undefined) return calicoSourceName(calico);
   if (from.at === 'url') return from.url;
   return from.at === 'remote'
     ? `${from.repository === undefined ? '' : `${from.repository} `}${from.chart} ${from.version}`
@@ -43,10 +47,7 @@ export async function fetchRemote(
   const cached = isUpdate === true ? undefined : await readFile(path).catch(allowMissing);
   if (cached !== undefined && (pinned === undefined || sha256(cached) === pinned)) return cached;
   onProgress(`downloading ${name}`);
-  const bytes =
-    entry.from.at === 'remote'
-      ? await pullChart(entry.name, entry.from, localTools)
-      : await downloadFile(name, localTools);
+  const bytes = await download(entry, localTools);
   if (pinned !== undefined && sha256(bytes) !== pinned)
     throw new AppError(
       'lock-unfit',
@@ -58,6 +59,13 @@ export async function fetchRemote(
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await writeWhole(path, bytes, { mode: 0o600, replace: true });
   return bytes;
+}
+
+function download(entry: AddonSpec, localTools: LocalTools): Promise<Buffer> {
+  if (entry.from.at === 'remote') return pullChart(entry.name, entry.from, localTools);
+  const calico = calicoOf(entry);
+  const fileAt = (url: string): Promise<Buffer> => downloadFile(url, localTools);
+  return calico === undefined ? fileAt(remoteName(entry) ?? '') : downloadCalico(calico, fileAt);
 }
 
 async function downloadFile(url: string, localTools: LocalTools): Promise<Buffer> {

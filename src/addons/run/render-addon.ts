@@ -12,6 +12,8 @@ import { renderChart } from './render-chart.ts';
 import type { Rendering, RenderTarget } from './rendering.ts';
 import { complaintOf, type LocalTools } from './local-tools.ts';
 import { sortManifests } from './sort-objects.ts';
+import { calicoOf, inCalicoVersion } from './calico/calico-source.ts';
+import { withDnsImage } from './release-dns.ts';
 
 /** Throws `addon-invalid`, also if there is no object: a wrong path or value must not delete everything. */
 export async function renderAddon(
@@ -35,22 +37,22 @@ export function noObjects(addon: string): AppError {
 
 async function renderManifests(inputs: AddonInputs, target: RenderTarget, localTools: LocalTools): Promise<Rendering> {
   const { namespace, ignored } = inputs.entry;
-  const written = await checkedManifests(inputs, localTools);
+  const written = withDnsImage(await checkedManifests(inputs, localTools), inputs.dnsImage);
   const kinds = [...kindsDefinedBy(written), ...target.kinds];
   const all = written.map((object) =>
     placed(withoutIgnored(withPlainData(withoutServerFields(object)), ignored), namespace, kinds),
   );
   return {
-    version: '',
+    version: calicoOf(inputs.entry)?.version ?? '',
     ...sortManifests(all),
     random: [],
     hidden: [],
   };
 }
 
-/** The objects of manifests as they are written. Throws `addon-invalid`. */
+/** The objects of manifests as they are written, in the wanted version of Calico. Throws `addon-invalid`. */
 export async function checkedManifests(inputs: AddonInputs, localTools: LocalTools): Promise<readonly ApiObject[]> {
-  const written = await manifestsOf(inputs, localTools);
+  const written = await inCalicoVersion(await manifestsOf(inputs, localTools), inputs);
   if (!written.some(hasRoundedNumber)) return written;
   throw invalidAddon(inputs.entry.name, 'a number in its objects has more than 15 digits', {
     hint: 'write it in quotes',

@@ -27,7 +27,7 @@ export interface FieldRef {
 
 /** The objects of an add-on, each with the namespace that it will have, and without ignored fields. */
 export interface Rendering {
-  /** Of the chart. Empty for manifests. */
+  /** Of the chart or of Calico. Empty for other manifests. */
   readonly version: string;
   /** kubewright applies these before the others. For a chart, they are the contents of `crds/`. */
   readonly first: readonly ApiObject[];

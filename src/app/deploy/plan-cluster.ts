@@ -34,6 +34,7 @@ import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import { planStage, type Between, type Sources } from './plan-stage.ts';
 import { withAddons } from './plan-with-addons.ts';
 import { preflight, type Passed } from './preflight.ts';
+import { oldPluginNotice } from './old-plugin-notice.ts';
 
 /**
  * Looks at every machine and plans the changes to reach the state in the cluster file. Changes nothing. Errors that do
@@ -143,6 +144,8 @@ async function planAfterLook(
   checkWellFormed(answer.plan, new Set(secrets.keys()));
   const addonFlags = checkAddonConsents(addons.consents, context.purpose, context.onProgress);
   const addonChanges = [...builtInChanges(answer.plan, snapshot), ...addons.changes];
+  const notice = oldPluginNotice(input, context.lastVersion ?? cluster.wide.kubernetesVersion);
+  if (notice !== undefined) context.onProgress(notice);
   sayUnknownNodes(look.input, removals, context);
   const { plan, workloads, dependents, allow } = await refuseUnallowed(answer, cluster, snapshot, {
     ...context,

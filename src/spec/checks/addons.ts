@@ -40,7 +40,8 @@ export const checkAddons: Check = (file, { isRefused }) => {
     ...Object.keys(addons?.[group] ?? {}),
   ];
   const isTold = ({ path }: Placed): boolean =>
-    ['chart', 'repository', 'version', 'path', 'url'].some((key) => isRefused([...path, key])) || isRefused(path);
+    ['chart', 'repository', 'version', 'path', 'url', 'basedOn'].some((key) => isRefused([...path, key])) ||
+    isRefused(path);
   return [
     ...all.filter((addon) => !isTold(addon)).flatMap(sourceFindings),
     ...all
@@ -71,7 +72,10 @@ function sourceFindings(addon: Placed): readonly SpecFinding[] {
     : [{ code: 'addon-source', path: addon.path, at: 'key', message: `${addon.name} ${why}` }];
 }
 
-function manifestsProblem({ written: { path, url }, isPreset }: Placed): string | undefined {
+function manifestsProblem({ written: { path, url, version, basedOn }, isPreset }: Placed): string | undefined {
+  if (version !== undefined && basedOn === undefined)
+    return 'has a version, which only manifests with basedOn can have';
+  if (basedOn !== undefined && path === undefined) return 'has basedOn, but no path';
   if (path !== undefined && url !== undefined) return 'has both path and url';
   if (path?.includes('://') === true) return 'has a URL as its path';
   return path === undefined && url === undefined && !isPreset ? 'has neither path nor url' : undefined;

@@ -1,0 +1,41 @@
+/** The manifest with Typha has everything that the one without it has. */
+export type CalicoManifest = 'calico-typha.yaml' | 'apiserver.yaml';
+
+export const calicoManifestUrl = (version: string, file: CalicoManifest): string =>
+  `https://github.com/projectcalico/calico/raw/v${version}/manifests/${file}`;
+
+/** The sha256 of `calico-typha.yaml` at each tag. Only `cluster.lock` pins other versions and files. */
+export const CALICO_MANIFEST_DIGESTS: Readonly<Record<string, string>> = {
+  '3.28.0': '847fe66a4e87d1c03f630c6f9b3f6cf82a8ef3bc1d74925a96a3cebdff58efe4',
+  '3.28.1': '98bf64ff5db2efc0427979b04f6f7574cd389ba7b1ddc05ebc9372e8307fab97',
+  '3.28.2': 'a350c2184c092492bf550b8f623b111c92705f28c5c324d50deb5632b00404fe',
+  '3.28.3': 'f95053c3e0628147e93fb4cf6f243b76e05f3be99fcf6fe565473b46c6763a50',
+  '3.28.4': 'ed8ae40a0604d4184927d1bfc6c974281a5a703da4bb01e1754dc4c92b7f6329',
+  '3.28.5': '0126ae47ad72cd8c6266f5ea07a299c0ab0ff56a6f06743d26494b10291080f0',
+  '3.29.0': 'd199bbd9c2a0e64ccb6cd250adb8781444466097a2687e413665bec4ca6511e3',
+  '3.29.1': 'e5dc0a94f5d6c72a309f7fcd4e3535c5e6ee1f698281e41f20c7a022ca764fae',
+  '3.29.2': 'bca8b463a97c1850195ecf7cb16a14ddb140227de276ca744150140f9ca3f0bf',
+  '3.29.3': '14af09e3f51ace580b892e91cc91029075bca4058676a7d1602972e0386c1d4e',
+  '3.29.4': '56f2dd58608f20ce1e2e799b8f2e704cb3becbb0a7d666fc7f499f2571401970',
+  '3.29.5': 'e918c9331acf46ddb716eb3b0edada2a5522e9de1839886aa2074ec72c1c4e1d',
+  '3.29.6': '507496275ea6069de13c3e6c22342351e1205657d3daa17efa59ba760cebf073',
+  '3.29.7': 'a6553e0feac5d703981568c9d7954f52d6b2abb51adace0a52bb65a80e9275d6',
+  '3.30.0': '238cf808c20787a7188c4eb0e203883ec7d68819a8960a87523257cabe54d58f',
+  '3.30.1': 'e86a0905f77546de08d805ff6963fad9e85a2bc53776598e04d4e69d27bcff69',
+  '3.30.2': '4bee2a4c5a36ec98a9abdd007ade2e0107014d118ecfec2553d5067f63a6aa0f',
+  '3.30.3': 'b132c5e8c745ebd8ca002625a11887f0fe127b103b8b618e682adedf9890ac2c',
+  '3.30.4': '0e940a03b83d5ce1d136fdd0773118aa6c1f8329bb4bafd81bc0a65485dce96c',
+  '3.30.5': '63337b681d1b662c969d43ff49a322cb060e72ddac74442fc676c41ae144ffd0',
+  '3.30.6': '5b1190f2b14766d60dc328c1b6a4e8b849a77a81f03ea9237d888aee7e2a402b',
+  '3.30.7': 'a11fc074d2f7197e38af5fefdc58697e881da8eadc0778f2493a18a0a5908cfd',
+  '3.31.0': '603b3c07bd7bd9e73f35cd25b3ff80165e0fe0e8ab69e22ed3a4526ca0058d33',
+  '3.31.1': '69880417ca90e8511b06da4d306ad8cbe8112f3b2ea4b6ee0ed57ee8946bff7c',
+  '3.31.2': 'bd493f129e3ab638dd1203830aed770a3fd0b7d4a7ac820f13f42a80fac2448a',
+  '3.31.3': 'd0290fea5a8fb6574a9e5bf5caf10ddd1ec21ad8026ff2ef9b4d019f7f5f842f',
+  '3.31.4': '47e5ec86e20c1b166a9002babc4b00078581981b48db498aaf53c640f3dc4362',
+  '3.31.5': '2ae3bd12dc6df2e38dc2afc5f976e517b416a2c86746be52fc66b8f398aad3ed',
+  '3.31.6': '49b9841c90514c675066f878aff13dc1bd8c1c542abc176c23b76c74885a4971',
+  '3.31.7': '86bdaabf6098f98320773a257f3408f70a8654e9ccf26a48e717ef2d028d71b7',
+  '3.32.0': '25e472d44d11b357d8efa3eab0d1a1659446a9aed1887cfdda984a68a65dc7d3',
+  '3.32.1': '7ecc42a5ca2bd47764384f5c52b89b007c06cbf907fd3214c1cf4abc75ead76f',
+};
