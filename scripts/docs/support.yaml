@@ -254,6 +254,13 @@ Clusters of other tools:
     simulated: [src/operations/adopt/run/older-releases.test.ts]
   - what: Adoption with ipvs, Calico, a DNS cache, kube-vip or a load balancer
     simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
+  - what: Hand-over of the DNS cache and autoscaler, and of Calico with BGP, Typha or its API server
+    simulated: [test/soak/charts/hand-over-calico.test.ts]
+    note: Kubespray's templates and upgrades from Calico 3.29 to 3.32, on a real API server without pods.
+  - what: Hand-over and upgrades of Cilium
+    simulated: [test/soak/charts/hand-over-cilium.test.ts]
+    note: Upstream's charts 1.18 to 1.20 with Kubespray's values, on a real API server. Its agent has never run.
+  - what: Hand-over of other plugins and releases, or with a bundle; Cilium from manifests to its chart
   - what: Adoption with etcd on other machines
     simulated: [src/operations/adopt/run/etcd-move.test.ts, test/soak/adopt/etcd-move.test.ts]
     note: The scripts run with real etcd on one host.

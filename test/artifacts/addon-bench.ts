@@ -28,6 +28,8 @@ const NEVER = new AbortController().signal;
 const openssl = (...words: readonly string[]): void => void execFileSync('openssl', words, { stdio: 'ignore' });
 const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
 
+type KillWhen = (output: string) => boolean | Promise<boolean>;
+
 export interface StepResult {
   readonly exitCode: number | null;
   readonly output: string;
@@ -231,14 +233,19 @@ export class AddonBench {
    * Runs the steps of a plan until one fails. `killWhen` is asked all the time, and ends the script with all its
    * programs, as a power cut would.
    */
-  async run(
-    { work, given }: AddonPlan,
-    killWhen?: (output: string) => boolean | Promise<boolean>,
+  run({ work, given }: AddonPlan, killWhen?: KillWhen, everyMs?: number): Promise<StepResult> {
+    return this.runSteps(work.map(addonActions), given, killWhen, everyMs);
+  }
+
+  async runSteps(
+    steps: readonly ReturnType<typeof addonActions>[],
+    given: AddonPlan['given'],
+    killWhen?: KillWhen,
     everyMs = 20,
   ): Promise<StepResult> {
     let output = '';
-    for (const each of work) {
-      const { script, inputs } = compileActions(addonActions(each));
+    for (const actions of steps) {
+      const { script, inputs } = compileActions(actions);
       const folder = mkdtempSync(this.at('in-'));
       for (const input of inputs)
         writeFileSync(join(folder, inputName(input)), 'slot' in input ? given.get(input.slot)! : '');

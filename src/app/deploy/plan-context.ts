@@ -33,6 +33,8 @@ export interface PlanContext extends SettleContext {
   readonly lockedAddons?: readonly LockedAddonJson[] | undefined;
   /** The version in the cluster file, if the plan may reach only one on the way to it. */
   readonly lastVersion?: string | undefined;
+  /** Add-ons that the command itself takes over, without `--allow`. */
+  readonly takenOver?: readonly string[];
   /** Replaces every other source. */
   readonly artifacts?: ArtifactSource;
 }

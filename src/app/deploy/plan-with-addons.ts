@@ -8,6 +8,7 @@ import type { AddonConsent } from '../consents/addon-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { refuseWhatCannotBe } from '../refusals/refuse-plan.ts';
 import type { Look } from './look-for-plan.ts';
+import type { PlanContext } from './plan-context.ts';
 
 /** The input of a plan with its charts and manifests. */
 export interface WithAddons {
@@ -24,9 +25,9 @@ export interface WithAddons {
 export async function withAddons(
   loaded: LoadedCluster,
   { input, aside, secrets }: Look,
-  context: AddonPlanContext,
+  context: AddonPlanContext & Pick<PlanContext, 'takenOver'>,
 ): Promise<WithAddons> {
-  const { obtained } = context;
+  const { obtained, takenOver = [] } = context;
   const { cluster } = input.snapshot;
   if (
     loaded.cluster.addonSpecs === undefined &&
@@ -39,6 +40,7 @@ export async function withAddons(
   const { work, snapshot, images, given, ...rest } = await addonsForPlan(input, context);
   return {
     ...rest,
+    consents: rest.consents.filter(({ code, addon }) => code !== 'take-over' || !takenOver.includes(addon)),
     input: { ...input, snapshot, addonWork: work },
     obtained: new Map(
       [...obtained].map(([architecture, artifacts]) => [

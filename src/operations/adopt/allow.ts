@@ -11,6 +11,7 @@ export const adoptAllows: AllowList = {
     { code: 'api-pause', takes: '[=NODE]', meaning: 'let the API pause while etcd or the API server restarts' },
     { code: 'readiness-pause', takes: '[=NODE]', meaning: 'let pods be unready after their kubelet restarts' },
     { code: 'move-etcd', takes: '[=NODE]', meaning: 'move etcd to the control planes, which cannot be undone' },
+    { code: 'take-over', takes: '=ADDON', meaning: 'with --hand-over, accept that its objects change' },
     ...workloadWords,
   ],
   hasPreflight: true,

@@ -2,6 +2,7 @@ import type * as CheckAdoption from '../../adoptable/run/check-adoption.ts';
 import type * as EndAdoption from './run/end-adoption.ts';
 import type * as FileFromHost from '../../adoptable/run/file-from-host.ts';
 import type * as PlanAdoption from './run/plan-cluster-adoption.ts';
+import type * as HandOver from './run/hand-over/hand-over-operation.ts';
 
 export interface AdoptVerbs {
   readonly adopt: () => Promise<
@@ -10,6 +11,7 @@ export interface AdoptVerbs {
       typeof EndAdoption &
       typeof FileFromHost
   >;
+  readonly handOver: () => Promise<typeof HandOver>;
 }
 
 export const adoptVerbs: AdoptVerbs = {
@@ -19,4 +21,5 @@ export const adoptVerbs: AdoptVerbs = {
     ...(await import('../../adoptable/run/file-from-host.ts')),
     ...(await import('./run/plan-cluster-adoption.ts')),
   }),
+  handOver: () => import('./run/hand-over/hand-over-operation.ts'),
 };

@@ -20,6 +20,7 @@ import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { NODE_MASK_FLAG } from '../documents/default-flags.ts';
 import { isOwnKey } from '../built-ins/part-actions.ts';
+import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(
@@ -34,7 +35,7 @@ export function listChanges(
     ...configurationChanges(cluster.wide, board),
     ...(applied === undefined ? [] : settingChanges(cluster.wide, applied)),
     ...dnsAddressChange(cluster.wide, applied, board),
-    ...pluginChange(cluster.wide, applied?.networkPlugin ?? pluginInstalled(board)),
+    ...pluginChange(cluster.wide, applied?.networkPlugin ?? pluginInstalled(board), board),
     ...defaultsChange(cluster.wide, board),
     ...kubeProxyModeChange(cluster.wide, board),
     ...sansOfNodes(cluster.wide, board),
@@ -155,8 +156,14 @@ function pluginInstalled(board: DraftBoard): string | undefined {
   )?.name;
 }
 
-function pluginChange({ network: { plugin } }: ClusterWide, found: string | undefined): readonly ClusterChange[] {
+function pluginChange(
+  { network: { plugin } }: ClusterWide,
+  found: string | undefined,
+  board: DraftBoard,
+): readonly ClusterChange[] {
   if (found === undefined || found === plugin) return [];
+  // A hand-over. The plan of the add-ons checks that the entry is the running plugin.
+  if (found === 'none' && plugin === 'addon' && board.read(undefined, adoptionStateKey) === 'finished') return [];
   const why =
     `the file has ${plugin}, but the cluster was created with ${found}. ` +
     'The network plugin of a running cluster cannot change';

@@ -46,6 +46,18 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
         withNegated: false,
         brief: 'delete the old layout; --undo is not possible afterwards',
       },
+      handOver: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'after --finish, make the network plugin, DNS and metrics-server add-ons of the cluster file',
+      },
+      writeOnly: {
+        kind: 'boolean',
+        optional: true,
+        withNegated: false,
+        brief: 'with --hand-over, only write the files; a second run without this flag completes it',
+      },
       ...allowFlag(adoptAllows),
       ...sourceFlag,
       ...verifyFlag,
@@ -55,8 +67,8 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
   docs: describeCommand({
     brief: 'take over a running cluster that Kubespray or kubeadm made',
     text: [
-      "Converts the control planes and the kubelets to kubewright's layout, one node after another. " +
-        'It drains nothing, and containers keep running. The network plugin and other add-ons stay yours.',
+      "Converts the control planes and the kubelets to kubewright's layout, one node after another. It drains " +
+        'nothing, and containers keep running. The network plugin and other add-ons stay yours until --hand-over.',
       'Clusters with etcd in several static pods or on other machines, and those before 1.33, ' +
         'were tested only in a simulation. They need --allow adopt-untried.',
       'It first writes every running setting into the cluster file, and stops if one has no place there. ' +
@@ -71,6 +83,7 @@ export const adoptCommand = buildCommand<AdoptFlags, []>({
       'kubewright adopt --host root@10.0.0.11',
       'kubewright adopt --undo',
       'kubewright adopt --finish',
+      'kubewright adopt --hand-over',
     ],
   }),
 });

@@ -15,6 +15,8 @@ import { draft, foreign, layoutOf, publishedSource } from '../testing/adopting.t
 import { placeEtcd } from '../testing/etcd-elsewhere.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 import { verbs } from '../../../main/verbs.ts';
+import { planCluster } from '../../../app/deploy/plan-cluster.ts';
+import { installedNamesScript } from '../facts/installed-objects.ts';
 
 vi.setConfig({ testTimeout: 300_000 });
 
@@ -36,6 +38,10 @@ async function adopt(world: SimWorld, ...words: readonly string[]): Promise<CliR
       fileFromHost: (host, access, signal) => fileFromMachine(fleet.get(toHostId('cp-1')), host, access, signal),
       planClusterAdoption: (loaded, context) =>
         real.planClusterAdoption(loaded, { ...context, artifacts: publishedSource }),
+    }),
+    handOver: verbs.handOver,
+    plan: async () => ({
+      planCluster: (loaded, context) => planCluster(loaded, { ...context, artifacts: publishedSource }),
     }),
     apply: async () => ({
       applyCluster: (planned, run) => {
@@ -78,7 +84,7 @@ it("needs a consent for kubeadm's layout, and writes no file without it", async 
   expect(existsSync(file)).toBe(false);
 });
 
-it('checks a cluster with etcd on other machines, moves it only with consent, and finishes', async () => {
+it('checks a cluster with etcd on other machines, moves it only with consent, finishes and hands over', async () => {
   const [world, file] = [foreign('kubespray'), join(folder, 'imported.yaml')];
   placeEtcd(world, { members: ['10.0.0.31'], keyOn: 'cp-1' });
   writeFileSync(file, draft.text);
@@ -96,7 +102,15 @@ it('checks a cluster with etcd on other machines, moves it only with consent, an
   expect(readFileSync(file, 'utf8')).toBe(draft.text);
   const said = ended(await adopt(world, ...words, 'adopt-untried,move-etcd'));
   expect(said).toMatch(/when your workloads are well\n[^]*stop etcd on the machine of etcd1[^]*exit 0$/);
-  expect(ended(await adopt(world, '-f', file, '--finish', '--yes'))).toMatch(/exit 0$/);
+  expect(ended(await adopt(world, '-f', file, '--hand-over'))).toMatch(/adopt --finish first[^]*exit 5$/);
+  expect(ended(await adopt(world, '-f', file, '--finish', '--yes'))).toMatch(/--hand-over[^]*exit 0$/);
+  const noObjects = JSON.stringify({ 'installed-names': '', 'installed-names.exit': 0 });
+  world.disguise = (host) => ({
+    ...host,
+    read: async (script, options) => (script === installedNamesScript() ? noObjects : host.read(script, options)),
+  });
+  for (const flag of ['--yes', '--write-only'])
+    expect(ended(await adopt(world, '-f', file, '--hand-over', flag))).toMatch(/stays yours: the network[^]*exit 0$/);
 });
 
 it('says how to get a file, and asks after the findings and a summary', async () => {

@@ -26,6 +26,7 @@ import { invocationOf, refuseTakeOver } from '../../../cli/run/invocation.ts';
 import { settleContextOf, withFleet, type FleetRequest } from '../../../cli/run/with-fleet.ts';
 import { answer, say } from '../../../cli/terminal.ts';
 import { writeNewClusterFile } from '../../../app/files/write-new-cluster-file.ts';
+import { handOver } from './hand-over.ts';
 
 export interface AdoptFlags extends CarryOutFlags, SourceFlag {
   readonly host?: NamedHost;
@@ -34,6 +35,8 @@ export interface AdoptFlags extends CarryOutFlags, SourceFlag {
   readonly check?: boolean;
   readonly undo?: boolean;
   readonly finish?: boolean;
+  readonly handOver?: boolean;
+  readonly writeOnly?: boolean;
   readonly allow?: readonly Consent[];
   readonly verify: boolean;
 }
@@ -42,17 +45,20 @@ const DEFAULT_PATH = 'cluster.yaml';
 const GOAL = "the cluster has kubewright's layout";
 
 export async function adopt(this: CliContext, flags: AdoptFlags): Promise<void> {
-  const modes = (['check', 'undo', 'finish'] as const).filter((mode) => flags[mode] === true);
+  const given = { ...flags, 'hand-over': flags.handOver };
+  const modes = (['check', 'undo', 'finish', 'hand-over'] as const).filter((mode) => given[mode] === true);
   const [mode] = modes;
   if (modes.length > 1)
     throw new AppError('usage', `--${modes.join(' and --')} cannot be used together`, {
-      hint: 'to see the plan of --undo or --finish, add --dry-run',
+      hint: 'to see the plan of --undo, --finish or --hand-over, add --dry-run',
     });
   if (flags.host === undefined && (flags.identityFile ?? flags.knownHosts) !== undefined)
     throw new AppError('usage', '--identity-file and --known-hosts are only for --host', {
       hint: 'write them into the cluster file, below spec.ssh',
     });
-  if (mode === 'undo' || mode === 'finish') return end(this, flags, mode);
+  if (flags.writeOnly === true && mode !== 'hand-over')
+    throw new AppError('usage', '--write-only is only for --hand-over', { hint: 'add that flag, or remove this one' });
+  if (mode !== undefined && mode !== 'check') return end(this, flags, mode);
   return (mode === 'check' ? check(this, flags) : convert(this, flags)).catch((cause: unknown) => {
     if (!(cause instanceof AppError) || cause.code !== 'cluster-file-missing') throw cause;
     // The usual hint names init, which is for new clusters.
@@ -182,11 +188,12 @@ function wordingOf(flags: AdoptFlags): Wording<PlannedAdoption> {
   };
 }
 
-async function end(context: CliContext, flags: AdoptFlags, mode: 'undo' | 'finish'): Promise<void> {
+async function end(context: CliContext, flags: AdoptFlags, mode: 'undo' | 'finish' | 'hand-over'): Promise<void> {
   if (flags.host !== undefined)
     throw new AppError('usage', `--${mode} needs the cluster file of the adoption, not --host`, {
       hint: 'name it with -f FILE',
     });
+  if (mode === 'hand-over') return handOver(context, flags);
   await carryOutCommand(context, flags, {
     command: `adopt --${mode}`,
     runsDuringAdoption: true,
@@ -194,7 +201,10 @@ async function end(context: CliContext, flags: AdoptFlags, mode: 'undo' | 'finis
     next:
       mode === 'undo'
         ? ['kubewright audit shows the faults of the old layout']
-        : ['kubewright backup, and keep the cluster file in version control'],
+        : [
+            `kubewright adopt --hand-over${fileWords(flags.file)}, so that the network plugin and DNS get upgrades`,
+            'kubewright backup, and keep the cluster file in version control',
+          ],
     plan: async (loaded, settle) => {
       const { planAdoptionUndo, planAdoptionFinish } = await context.verbs.adopt();
       return (mode === 'undo' ? planAdoptionUndo : planAdoptionFinish)(loaded, settle);

@@ -25,6 +25,7 @@ export function backupOf(
   world: SimWorld,
   loaded: LoadedCluster,
   nodeSettings?: Restoration['nodeSettings'],
+  defaults = featuresOfVersion(3),
 ): () => Restoring {
   const from = world.machine(FROM);
   const files = new Map([
@@ -44,7 +45,7 @@ export function backupOf(
     waitingPods: [],
     nodeSettings,
     keyFiles: SHARED_PKI_FILES,
-    defaults: featuresOfVersion(3),
+    defaults,
   } as const;
   return () => ({
     restoration,

@@ -1,0 +1,76 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { merged, readInputs, secretTree } from '../../../../addons/run/addon-inputs.ts';
+import { parseObjects } from '../../../../addons/run/parse-objects.ts';
+import { readClusterFile } from '../../../../app/files/cluster-file.ts';
+import type { ApiObject } from '../../../../model/api-object.ts';
+import { clusterText } from '../../../../spec/testing/cluster-texts.ts';
+import { draftHandOver, type HandOverDraft } from './draft-hand-over.ts';
+import type { Installed } from './find-installed.ts';
+import { HandOverFiles } from './hand-over-files.ts';
+import { KNOWN_ADDONS } from './known-addons.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'kw-hand-over-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const FILE = join(folder, 'prod/cluster.yaml');
+const ADOPTED = clusterText({ spec: 'network: { plugin: none } # mine\ndns: { provider: none }' });
+const load = (text: string) => readClusterFile(FILE, undefined, { text });
+
+async function draftOf(name: string, found: Partial<Installed>, text = ADOPTED): Promise<HandOverDraft> {
+  const known = KNOWN_ADDONS.find((each) => each.name === name)!;
+  const workload = { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name } };
+  const installed = [{ known, name, namespace: 'kube-system', workload, objects: [workload], ...found }];
+  return draftHandOver(
+    await load(text),
+    { installed, staying: [] },
+    { records: {}, secretsFolder: join(folder, 'own') },
+  );
+}
+
+it('a release keeps all its values, and those that reach a Secret leave the folder', async () => {
+  const config = {
+    mode: 'Off',
+    login: 'hidden-1',
+    encoded: Buffer.from('hidden-2').toString('base64'),
+    lines: 'hidden-3\nhidden-4\n',
+    peers: [{ key: 'hidden-5' }],
+    '../../out': 'hidden-6',
+    adminPassword: 'hidden-7',
+  };
+  const stringData = { url: 'a:hidden-1@b', key: 'hidden-2', file: '  hidden-3\n  hidden-4\nhidden-5 hidden-6' };
+  const manifest = JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'x' }, stringData });
+  const chart = { metadata: { version: '1.19.6' }, values: { image: { tag: 'v1.19.6' } } };
+  const { text, files } = await draftOf('cilium', {
+    revision: { chart, manifest, config: { ...config, ...chart.values } },
+  });
+  const open = files.filter(({ path }) => path.startsWith('./'));
+  expect(open.map((file) => file.text)).toEqual(['mode: "Off"\nupgradeCompatibility: "1.19"\n']);
+  const entries = (await load(text)).cluster.addonSpecs!;
+  const inputs = await new HandOverFiles(FILE, files).withCopies(entries, ([entry]) => readInputs(entry!, undefined));
+  expect(inputs.secrets.map(({ path }) => path.join())).toEqual(['adminPassword', 'encoded', 'login']);
+  expect(merged(inputs.values, secretTree(inputs.secrets))).toEqual({ ...config, upgradeCompatibility: '1.19' });
+});
+
+it('texts of objects stay texts, and fields of the server go', async () => {
+  const texts = ['Off', 'y', '0644', '0o7', '1e3', '1_0', '1:30', '~', '2026-01-01', '', ' a\n\tb \n', '---\n', '<<'];
+  const data = Object.fromEntries(texts.map((text, index) => [`key${index}`, text]));
+  const written: ApiObject = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'coredns' }, data };
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': '{}' };
+  const live = { ...written, metadata: { name: 'coredns', uid: '1', annotations }, status: {} };
+  const { files } = await draftOf('coredns', { objects: [live] });
+  expect(parseObjects(files[0]!.text, { addon: 'coredns', file: 'x', isHandWritten: true })).toEqual([written]);
+});
+
+it('a second run keeps the entry, and no run takes or overwrites other files', async () => {
+  const { text, files } = await draftOf('flannel', {});
+  expect(text).toContain('{ plugin: addon } # mine');
+  expect(await draftOf('flannel', {}, text)).toMatchObject({ text, files: [], names: ['flannel'] });
+  const placed = new HandOverFiles(FILE, files);
+  await placed.write();
+  await placed.refuseOthers();
+  const others = ['flannel.yaml', 'more.yml'].map((name) => join(folder, 'prod/addons/flannel', name));
+  for (const path of others) writeFileSync(path, 'mine');
+  await expect(placed.refuseOthers()).rejects.toMatchObject({ code: 'refused', details: others });
+});
