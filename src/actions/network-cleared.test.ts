@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Planned } from '../plan/plan.ts';
 import type { Action } from './action.ts';
 import { FakeRoot } from './testing/run-compiled.ts';
+import { JOIN_MARK, STATE_DIR } from '../shell/remote-paths.ts';
 
 // Starts programs, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 30_000 });
@@ -104,6 +105,37 @@ describe('the packet filter', () => {
     };
     expect([removed(['KUBE-FORWARD']), removed([chain])]).toEqual([false, true]);
     expect(root.read('restored')).toContain(`-D INPUT -j ${chain}\n-X ${chain}`);
+  });
+
+  it('loses the rules of Calico and of the DNS cache that lead to no chain', () => {
+    const theirs = ['-A INPUT -d 169.254.25.1/32 -j ACCEPT', '-A INPUT -d 169.254.25.10/32 -j DROP'];
+    const ours = [
+      '-A FORWARD -m comment --comment "cali:mp77cMpurHhyjLrM" -j MARK --set-xmark 0x10000/0x10000',
+      '-A INPUT -d 169.254.25.10/32 -p udp -m udp --dport 53 -j ACCEPT',
+    ];
+    put(root.at('rules'), ['*filter', ...theirs, ...ours, 'COMMIT\n'].join('\n'));
+    for (const program of ['iptables-legacy', 'ip6tables-legacy', 'ip6tables-nft']) root.lacks(`${program}-save`);
+    root.standIn('iptables-nft-save', `cat ${root.at('rules')}`);
+    root.standIn('iptables-nft-restore', `cat > ${root.at('restored')}`);
+    for (const program of ['rm', 'tc', 'perl', 'umount']) root.standIn(program);
+    root.standIn('ip', `[ "$4" != nodelocaldns ] || echo '7: nodelocaldns    inet 169.254.25.10/32 scope global'`);
+    const action = { kind: 'network-cleared', links: ['nodelocaldns'], chains: ['cali-INPUT'], tables: [] } as const;
+    expect(root.run([goal(action)]).exitCode).toBe(0);
+    expect(root.read('restored').match(/^-D.*/gm)).toEqual(ours.map((rule) => rule.replace('-A', '-D')));
+  });
+
+  it.each([
+    ['sshd', ['80', 'bird']],
+    ['bird', ['80']],
+  ])('with the process %s, a machine that is set aside loses the routes of %j', (process, protocols) => {
+    root.hidesProcesses();
+    root.moves('/var/lib/calico');
+    for (const folder of ['proc/7', 'var/lib/calico']) mkdirSync(root.at(folder), { recursive: true });
+    put(root.at('proc/7/comm'), `${process}\n`);
+    put(JOIN_MARK.replace(STATE_DIR, root.at('state')), '');
+    for (const program of ['rm', 'ip', 'env', 'kubeadm']) root.standIn(program);
+    expect(root.run([goal({ kind: 'kubeadm-reset', node: 'w-1', endsCluster: false })]).exitCode).toBe(0);
+    expect(root.read('calls').match(/(?<=^ip route flush proto ).*/gm)).toEqual(protocols);
   });
 
   it("loses Calico's ipsets without the program ipset, its IPv6 routes and its pinned programs", () => {

@@ -58,6 +58,7 @@ const CLUSTER_SYSCTLS = [
     'net/bridge/bridge-nf-call-iptables',
   ],
   ...[
+    'net/netfilter/nf_conntrack_acct',
     'net/netfilter/nf_conntrack_max',
     'net/netfilter/nf_conntrack_tcp_timeout_close_wait',
     'net/netfilter/nf_conntrack_tcp_timeout_established',
@@ -74,16 +75,19 @@ const LEDGER_TABLES = 'packet filter tables';
 /** Names of chains that kube-proxy, the kubelet, flannel, Cilium, Calico and CNI plugins make. */
 export const CLUSTER_CHAINS = '((KUBE|FLANNEL|CNI)-[A-Za-z0-9-]+|(OLD_)?CILIUM_[A-Za-z0-9_]+|cali-[A-Za-z0-9_.-]+)';
 
+/** With nftables, kube-proxy, Calico and flannel share their tables with nobody. */
+export const UNSHARED_TABLES = '(ip|ip6|arp)/(kube-proxy|calico-arp|calico|flannel-ipv[46])';
+
 /** Tables of nftables that these programs make, or that iptables makes for them, as `FAMILY/NAME`. */
-export const CLUSTER_TABLES = '(ip|ip6)/(filter|nat|mangle|raw|security|kube-proxy|calico|flannel-ipv[46])';
+export const CLUSTER_TABLES = `((ip|ip6)/(filter|nat|mangle|raw|security)|${UNSHARED_TABLES})`;
 
 /**
- * Network interfaces that kube-proxy and CNI plugins make, as a pattern of `case`.
+ * Network interfaces that kube-proxy, CNI plugins and the DNS cache make, as a pattern of `case`.
  * Interfaces of pods disappear with the pods.
  */
 export const CLUSTER_LINKS =
   'cni0 | flannel.* | flannel-v6.* | kube-ipvs0 | cilium_* | ' +
-  'lxc_health | vxlan.calico | vxlan-v6.calico | bpfin.cali | bpfout.cali';
+  'lxc_health | vxlan.calico | vxlan-v6.calico | bpfin.cali | bpfout.cali | wireguard.cali | wg-v6.cali | nodelocaldns';
 
 /** containerd's directory of running tasks, as `NAMESPACE/ID`, and its socket. */
 export const TASKS_DIR = '/run/containerd/io.containerd.runtime.v2.task';

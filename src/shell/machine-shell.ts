@@ -9,6 +9,7 @@ import {
 } from './firewall-shell.ts';
 import { command, quote } from './quote.ts';
 import { CONFIG_DIR } from './remote-paths.ts';
+import { withoutClusterDns } from './resolver-shell.ts';
 
 /** Exists while SELinux is enabled. It contains 1 in enforcing mode. */
 export const SELINUX_MODE = '/sys/fs/selinux/enforce';
@@ -87,6 +88,13 @@ export const MACHINE_STATES = {
     now: `cat ${SELINUX_MODE} 2> /dev/null || :`,
     back: (was) => `[ ! -e ${SELINUX_MODE} ] || ${command('setenforce', was)}`,
     shown: (was) => command('setenforce', was),
+  },
+  // Only an adoption records this. Nobody knows the earlier files, so the ledger has the words that must go.
+  resolver: {
+    path: 'DNS of the cluster',
+    now: 'printf present',
+    back: withoutClusterDns,
+    shown: (was) => `# remove ${quote(was)} from the settings of resolv.conf, resolved, NetworkManager and dhclient`,
   },
 } as const satisfies Readonly<Record<string, MachineState>>;
 

@@ -27,6 +27,7 @@ import { DRIFTED_EXIT, inputWords, inputsOf, type Kind, type Progress } from '..
 import { withHost } from '../predict.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
 import { timeFlag, limitWord } from '../../shell/time-limit.ts';
+import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
 
 const MOST_SECONDS = 30;
 const ctr = (...words: readonly string[]): string =>
@@ -342,6 +343,7 @@ export const kubeadmResetKind: Kind<KubeadmResetAction> = {
         `--skip-phases=remove-etcd-member --cri-socket unix://${RUNTIME_SOCKET}`,
       `rm -rf ${LEFT_BY_RESET.join(' ')}`,
       REMOVE_LINKS,
+      `if [ -d /var/lib/calico ]; then\n${CALICO_ROUTES_AWAY}\nfi`,
       `rm -f ${INIT_MARK} ${JOIN_MARK}`,
     ].join('\n'),
     inputs: [],

@@ -1,7 +1,13 @@
 import { ledgerKey } from '../../facts/keys.ts';
 import { formOf } from '../../facts/ledger/ledger-facts.ts';
 import { IP_SETS_SHELL } from '../../shell/ip-sets-shell.ts';
-import { CLUSTER_CHAINS, CLUSTER_LINKS, CLUSTER_TABLES, STATE_SHELL } from '../../shell/ledger-shell.ts';
+import {
+  CLUSTER_CHAINS,
+  CLUSTER_LINKS,
+  CLUSTER_TABLES,
+  STATE_SHELL,
+  UNSHARED_TABLES,
+} from '../../shell/ledger-shell.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
 import { count } from '../../util/count.ts';
@@ -30,15 +36,22 @@ export interface NetworkClearedAction {
  * It also removes chains whose names end with a digest, unless they are in `KW_KEPT`. kube-proxy makes such chains for
  * each new pod of a service, and kube-router renames its own after each change.
  * So the drain of a node makes chains that the plan could not know.
+ * Calico and the DNS cache also have rules that lead to no chain. `KW_CACHE` has the addresses of the cache.
  */
 const REMOVE_CHAINS = `
 function listed(name, list) { return index(ENVIRON[list], " " name " ") > 0 }
 function generated(name) { return (match(name, /^KUBE-(SVC|SVL|EXT|FW|SEP|POD-FW|NWPLCY)-/) \
 && length(name) == RLENGTH + 16) || (name ~ /^cali-/ && listed("cali-INPUT", "KW_CHAINS")) }
 function ours(name) { return listed(name, "KW_CHAINS") || (generated(name) && !listed(name, "KW_KEPT")) }
+function is_lone() {
+  if (/ --comment "?cali:/) return listed("cali-INPUT", "KW_CHAINS")
+  if ($2 !~ /^(PREROUTING|INPUT|OUTPUT)$/ || !/ -j (ACCEPT|NOTRACK|CT --notrack)$/) return 0
+  return / --comment "NodeLocal DNS Cache: / || (($3 == "-s" || $3 == "-d") && listed($4, "KW_CACHE"))
+}
 /^\\*/ { print; count = 0; next }
 /^:/ { name = substr($1, 2); if (ours(name)) { chains[++count] = name; print ":" name " - [0:0]" } next }
 /^-A/ && !ours($2) {
+  if (is_lone()) { sub(/^-A/, "-D"); print; next }
   # What a comment says is no part of the rule.
   bare = $0; gsub(/"([^"\\\\]|\\\\.)*"/, "", bare); n = split(bare, word, " ")
   for (i = 3; i < n; i++) if ((word[i] == "-j" || word[i] == "-g") \
@@ -59,6 +72,9 @@ const REMOVE_LATER_LINKS = `if earlier=$(grep -sF '"what":"links"' ${LEDGER}); t
   done
 fi`;
 
+const CACHE_ADDRESSES =
+  'export KW_CACHE=" $(ip -o address show nodelocaldns 2> /dev/null | ' + `awk '{ printf "%s ", $4 }')"`;
+
 /** `is_empty FAMILY NAME`: the table has no rules, only base chains that accept. */
 const IS_EMPTY =
   'is_empty() { ! nft list table "$1" "$2" 2>/dev/null | ' +
@@ -70,7 +86,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
     `${count(chains.length, 'chain')} of the packet filter`,
   details: ({ links, chains, tables }) => ({
     command: [
-      ...pluginCleanup([...links, ...chains]).shown,
+      ...pluginCleanup([...links, ...chains, ...tables]).shown,
       ...links.map((link) => command('ip', 'link', 'delete', link)),
       ...(chains.length === 0 ? [] : [`iptables-restore --noflush   # without ${chains.join(' ')}`]),
       ...tables
@@ -92,7 +108,8 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
     shell: [
       STATE_SHELL,
       IS_EMPTY,
-      ...pluginCleanup([...links, ...chains]).before,
+      ...pluginCleanup([...links, ...chains, ...tables]).before,
+      ...(links.includes('nodelocaldns') ? [CACHE_ADDRESSES] : []),
       // If an interface is gone, it was removed together with its other end.
       ...links.map(
         (link) =>
@@ -104,7 +121,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
       `export KW_KEPT=${quote(` ${kept.join(' ')} `)}`,
       'for filter in $(kw_filters); do ' +
         `$filter-save 2>/dev/null | awk ${quote(REMOVE_CHAINS)} | $filter-restore --noflush; done`,
-      ...pluginCleanup([...links, ...chains]).after,
+      ...pluginCleanup([...links, ...chains, ...tables]).after,
       ...(chains.includes(POLICY_CHAIN) ? [IP_SETS_SHELL, command('kw_ip_sets_away', POLICY_SETS)] : []),
       ...tables.filter(isOfCluster).map((table) => {
         const words = command(...table.split('/'));
@@ -133,8 +150,7 @@ export const networkClearedKind: Kind<NetworkClearedAction> = {
 const POLICY_CHAIN = 'KUBE-ROUTER-FORWARD';
 const POLICY_SETS = '(?:inet6:)?KUBE-(?:SRC|DST)-[A-Z0-9]+';
 
-/** With nftables, kube-proxy, Calico and flannel share their tables with nobody. */
-const isUnshared = (table: string): boolean => /\/(kube-proxy|calico|flannel-ipv[46])$/.test(table);
+const isUnshared = (table: string): boolean => new RegExp(`^${UNSHARED_TABLES}$`).test(table);
 
 /** Other software has made empty tables with other names. */
 const isOfCluster = (table: string): boolean => IS_TABLE.test(table);

@@ -5,7 +5,7 @@ import { command } from '../../shell/quote.ts';
 /** What a network plugin leaves on a node besides interfaces and chains. The ledger does not know these. */
 interface PluginLeftovers {
   readonly name: string;
-  /** Matches its interfaces and chains. Only a node with one of them loses the rest. */
+  /** Matches its interfaces, chains and tables. Only a node with one of them loses the rest. */
   readonly mark: RegExp;
   /** How the names of its tc filters and XDP programs start. */
   readonly programs: readonly string[];
@@ -17,6 +17,19 @@ interface PluginLeftovers {
   /** Runs when no rule refers to anything of the plugin any more. */
   readonly after: readonly string[];
 }
+
+/**
+ * Felix marks its routes with the protocol 80. Calico's pod has ended, so a BIRD that still runs is the machine's own,
+ * and its routes stay. The kernel's `tunl0` cannot be deleted, and loses its routes with its address.
+ */
+export const CALICO_ROUTES_AWAY = `protocols=80
+grep -qsxE 'bird6?' /proc/[0-9]*/comm || protocols='80 bird'
+[ -z "$(ip route show dev tunl0 proto bird 2> /dev/null; ip route show dev tunl0 proto 80 2> /dev/null)" ] \
+|| ip address flush dev tunl0
+for protocol in $protocols; do
+  ip route flush proto $protocol 2> /dev/null || :
+  ip -6 route flush proto $protocol 2> /dev/null || :
+done`;
 
 const PLUGINS: readonly PluginLeftovers[] = [
   {
@@ -31,18 +44,13 @@ const PLUGINS: readonly PluginLeftovers[] = [
   },
   {
     name: 'Calico',
-    mark: /^(cali-|.*\.cali(co)?$)/,
+    mark: /^(cali-|.*\.cali(co)?$|ip6?\/calico$)/,
     programs: ['cali_', 'calico_'],
     // From felix/bpf/bpfdefs. Felix treats these folders as its own.
     pinnedLinks: ['/sys/fs/bpf/ctlb', '/sys/fs/bpf/tcx/*_ingress', '/sys/fs/bpf/tcx/*_egress'],
     pinnedMaps: ['/sys/fs/bpf/tc/globals/cali_*'],
     paths: ['/run/calico', '/run/nodeagent', '/var/lib/calico', '/var/log/calico'],
-    // Felix marks its routes with the protocol 80.
-    before: [
-      'kw_unmount /run/calico',
-      'ip route flush proto 80 2> /dev/null || :',
-      'ip -6 route flush proto 80 2> /dev/null || :',
-    ],
+    before: ['kw_unmount /run/calico', CALICO_ROUTES_AWAY],
     after: [IP_SETS_SHELL, command('kw_ip_sets_away', 'cali[46][!-~]+')],
   },
 ];

@@ -19,6 +19,7 @@ const FORMS = {
   firewalld: 'state',
   semodule: 'state',
   enforce: 'state',
+  resolver: 'state',
   links: 'names',
   chains: 'names',
   tables: 'names',

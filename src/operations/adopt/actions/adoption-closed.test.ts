@@ -22,6 +22,8 @@ function finished(files: Readonly<Record<string, string>>): FakeRoot {
     '/etc/cni',
     '/etc/ssl/etcd',
     '/run/docker.sock',
+    ...['/var/lib/kubelet', '/etc/resolv.conf', '/etc/resolvconf', '/etc/dhclient.conf', '/etc/dhcp'],
+    ...['/etc/systemd/resolved.conf', '/etc/systemd/resolved.conf.d', '/etc/NetworkManager'],
   );
   root.standIn('systemctl');
   for (const [path, text] of Object.entries({ 'state/adoption/record.json': '{}', ...files })) {
@@ -54,4 +56,46 @@ it("updates root's copy of admin.conf, and makes no link through which kubectl c
 it('keeps another kubeconfig of root', () => {
   const theirs = kubeconfig('https://10.0.0.11:6443', 'ops');
   expect(finished({ [ADMIN_CONF]: OWN, [ROOTS_KUBECONFIG]: theirs }).read(ROOTS_KUBECONFIG)).toBe(theirs);
+});
+
+it("gives the cluster its tables of nftables, and leaves the user's", () => {
+  const line = { path: 'packet filter tables', what: 'tables', was: 'ip/kube-proxy inet/mine ip6/calico ip/filter ' };
+  const root = finished({ 'state/ledger.jsonl': `${JSON.stringify(line)}\n` });
+  expect(root.ledger()[0]?.was).toBe('inet/mine ip/filter ');
+});
+
+/** Each file as Kubespray leaves it, and without the cluster. */
+const RESOLVERS = {
+  '/etc/resolv.conf': [
+    'domain cluster.local\nsearch default.svc.cluster.local svc.cluster.local a.example\n' +
+      'nameserver 169.254.25.10\nnameserver 169.254.25.100\n',
+    'search a.example\nnameserver 169.254.25.100\n',
+  ],
+  '/etc/dhcp/dhclient.conf': [
+    'supersede domain-name-servers 169.254.25.10,192.0.2.1;\n' +
+      'supersede domain-name "cluster.local";\nrequest routers;\n',
+    'supersede domain-name-servers 192.0.2.1;\nrequest routers;\n',
+  ],
+  '/etc/systemd/resolved.conf.d/kubespray.conf': [
+    '[Resolve]\nDNS=169.254.25.10\nFallbackDNS=192.0.2.1\nDomains=default.svc.cluster.local svc.cluster.local\n',
+    '[Resolve]\nFallbackDNS=192.0.2.1\n',
+  ],
+  '/etc/NetworkManager/conf.d/dns.conf': [
+    'servers = 169.254.25.10,192.0.2.1,192.0.2.2\n',
+    'servers = 192.0.2.1,192.0.2.2\n',
+  ],
+} as const;
+
+it("lets a later removal take the cluster's DNS out of the machine's resolvers", () => {
+  const kubelet = { '/var/lib/kubelet/config.yaml': 'clusterDNS:\n  - 169.254.25.10\nclusterDomain: cluster.local\n' };
+  const files = Object.entries(RESOLVERS);
+  const root = finished({ ...kubelet, ...Object.fromEntries(files.map(([path, [before]]) => [path, before])) });
+  const items = root.ledgerFacts().items.filter(({ what }) => what === 'resolver');
+  expect(root.run([{ role: 'goal', action: { kind: 'given-back', items } }])).toMatchObject({ exitCode: 0 });
+  expect(files.map(([path]) => root.read(path))).toEqual(files.map(([, [, after]]) => after));
+  expect(
+    finished(kubelet)
+      .ledger()
+      .map(({ what }) => what),
+  ).not.toContain('resolver');
 });

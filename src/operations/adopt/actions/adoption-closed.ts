@@ -1,5 +1,11 @@
 import { fileKey } from '../../../facts/keys.ts';
-import { ADMIN_CONF, ETCD_DATA, KUBERNETES_DIR, MANIFESTS_DIR } from '../../../facts/kubernetes-paths.ts';
+import {
+  ADMIN_CONF,
+  ETCD_DATA,
+  KUBELET_CONFIG,
+  KUBERNETES_DIR,
+  MANIFESTS_DIR,
+} from '../../../facts/kubernetes-paths.ts';
 import { ROOTS_KUBECONFIG } from '../../../facts/machine/machine-paths.ts';
 import {
   ADOPTION_DIR,
@@ -12,6 +18,9 @@ import { command } from '../../../shell/quote.ts';
 import { BACKUP_DIR, BLOB_DIR, INPUTS_DIR, LEDGER, SALT } from '../../../shell/remote-paths.ts';
 import type { Kind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
+import { UNSHARED_TABLES } from '../../../shell/ledger-shell.ts';
+import { MACHINE_STATES } from '../../../shell/machine-shell.ts';
+import { clusterDnsIn, FILES_WITH_CLUSTER_DNS } from '../../../shell/resolver-shell.ts';
 
 /**
  * A node without the record of its old layout. `finished`: its ledger gives the old files to the cluster.
@@ -65,11 +74,15 @@ if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else
   [ ! -f ${EARLIER_LEDGER} ] || cat ${EARLIER_LEDGER}
   cat ${LEDGER}
   [ ! -f ${OLD_ETCD_PKI}/ssl/ca.pem ] || kw_line ${OLD_ETCD_PKI} tree '' false '' ''
+  export KW_DNS="$(${clusterDnsIn(KUBELET_CONFIG)} 2> /dev/null)"
+  named=$(${FILES_WITH_CLUSTER_DNS})
+  [ -z "$KW_DNS" ] || [ -z "$named" ] || kw_line '${MACHINE_STATES.resolver.path}' resolver '' true '' "$KW_DNS"
 } | sed -E -e "$shared" -e '\\#"path":"/etc/(hosts|cloud/[^"]*)"#b' \\
   -e '/"what":"tree"/s/"was":"[0-9]+ ([0-7]+ [^ "]+)[^"]*"/"was":"0 \\1"/' \\
   -e '/"what":"(file|program|removed|secret)"/s/"existed":true,\
 "backup":"[0-9a-f]*","was":"[^"]*"/"existed":false,"backup":"","was":""/' \\
   -e '/"what":"unit"/s/"was":"[^"]*"/"was":"disabled inactive"/' \\
+  -e '/"what":"tables"/s#${UNSHARED_TABLES} ##g' \\
   -e '/"what":"(links|chains)"/s/"was":"[^"]*"/"was":""/' > ${LEDGER}.new
 sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
 for copy in ${BACKUP_DIR}/*; do grep -qF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} || rm -rf "$copy"; done`;
