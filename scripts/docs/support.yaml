@@ -95,6 +95,8 @@ Network:
     simulated: [test/soak/charts/public-charts.test.ts]
     byHand: true
     note: 3.31.7 with vxlan, built from source without eBPF code. No recorded test runs its pods.
+  - what: Firewall rules and NetworkManager's settings for ipvs, a DNS cache, BGP and other tunnels
+    simulated: [src/sim/found-parts.test.ts, src/sim/calico.test.ts]
   - what: Cilium
     simulated: [test/soak/charts/public-charts.test.ts]
     note: A real API server accepts its objects. Its pods have never run.

@@ -12,6 +12,8 @@ import { certificatesRenewedKind } from './kinds/certificates-renewed.ts';
 import { componentSettingsKind } from './kinds/component-settings.ts';
 import { configMapEntryKind } from './kinds/config-map-entry.ts';
 import { controlPlaneRetiredKind } from './kinds/control-plane-retired.ts';
+import { networkManagerReloadedKind, pkiLinkedKind } from './kinds/agent-needs.ts';
+import { pluginReadyKind } from './kinds/plugin-ready.ts';
 import { daemonPodsReadyKind } from './kinds/daemon-pods-ready.ts';
 import { controlPlaneSchedulableKind } from './kinds/control-plane-schedulable.ts';
 import { kubeProxyDueKind, kubeProxySwitchedKind } from './kinds/kube-proxy-due.ts';
@@ -122,6 +124,9 @@ export const registry = {
   'control-plane-retired': controlPlaneRetiredKind,
   'control-plane-schedulable': controlPlaneSchedulableKind,
   'daemon-pods-ready': daemonPodsReadyKind,
+  'plugin-ready': pluginReadyKind,
+  'network-manager-reloaded': networkManagerReloadedKind,
+  'pki-linked': pkiLinkedKind,
   'data-folder': dataFolderKind,
   'departed-nodes': departedNodesKind,
   'component-running': componentRunningKind,

@@ -6,6 +6,7 @@ import type { HostId } from '../plan/plan.ts';
 import type { AddonRecords } from '../addons/facts/addon-records.ts';
 import type { NodeRecord } from './node-record.ts';
 import type { NetworkAgent } from '../model/network-agent.ts';
+import type { PluginState } from './probes/plugin-state.ts';
 
 /** The latest request of a kubelet for its own serving certificate, if it has not received one. */
 export interface ServingRequest {
@@ -148,6 +149,8 @@ export interface ClusterFacts {
   readonly etcdMembers: Fact<readonly EtcdMemberFact[]>;
   /** `namespace/Kind/name`. */
   readonly workloads: Readonly<Record<string, WorkloadFact>>;
+  /** Absent if the network plugin has no such objects. */
+  readonly plugin?: PluginState;
   /** `namespace/name` of the requested services that exist. Absent if none was requested. */
   readonly services?: readonly string[];
   /** Address of the service of CoreDNS. Absent if that service does not exist, or was not read. */

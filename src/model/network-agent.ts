@@ -36,3 +36,16 @@ export function mainPluginOf(agents: readonly FoundAgent[]): FoundAgent | undefi
   const plugins = agents.filter(({ role, product }) => role === 'plugin' && product !== 'multus');
   return plugins.find(({ product }) => product !== undefined) ?? plugins[0];
 }
+
+/** How a plugin carries the packets of pods between nodes. */
+export type Tunnel =
+  | { readonly kind: 'vxlan' | 'geneve' | 'wireguard'; readonly port: number }
+  | { readonly kind: 'ipip' };
+
+/** The network as a cluster or its backup shows it. */
+export interface FoundNetwork {
+  readonly agents: readonly FoundAgent[];
+  readonly tunnels: readonly Tunnel[];
+}
+
+export const isPortNumber = (port: number): boolean => Number.isInteger(port) && port > 0 && port < 65_536;

@@ -11,6 +11,14 @@ export interface NodePort {
   readonly from: Role | 'all' | 'itself';
 }
 
+/**
+ * Packets that a firewall must admit, and that preflight does not test.
+ * `dns-cache`: questions of pods to their node. `ipvs`: services, whose addresses are then the node's own.
+ */
+export type Opening =
+  | { readonly for: 'port'; readonly port: NodePort }
+  | { readonly for: 'ipip' | 'dns-cache' | 'ipvs' };
+
 /** The ports of all parts of a cluster. */
 export interface PortSettings {
   readonly ports: readonly NodePort[];

@@ -1,5 +1,5 @@
 import type { ImageRole } from '../catalogue/release.ts';
-import type { NodePort } from '../model/node-ports.ts';
+import type { NodePort, Opening } from '../model/node-ports.ts';
 import type { PartLists, Watched } from '../model/part-lists.ts';
 import type { OwnArchive, Part } from './part.ts';
 import { allOf, everyAppliedPart, type Parts } from './parts-of.ts';
@@ -39,10 +39,11 @@ export function watchedObjects(): Watched {
 }
 
 /** DaemonSets whose pods a new node needs before it can take others. A cluster may lack some of them. */
-export function networkWorkloads(): readonly string[] {
-  return everyAppliedPart().flatMap(({ workloads = [] }) =>
+export function networkWorkloads(found: readonly string[]): readonly string[] {
+  const own = everyAppliedPart().flatMap(({ workloads = [] }) =>
     workloads.flatMap(({ name, isOfNetwork }) => (isOfNetwork === true ? [name] : [])),
   );
+  return [...new Set([...own, ...found])];
 }
 
 /** Deployments whose replicas must run on different nodes. A cluster may lack some of them. */
@@ -57,3 +58,4 @@ export const nodeImagesOf = (parts: Parts): readonly ImageRole[] =>
 export const archivesOf = (parts: readonly Part[]): readonly OwnArchive[] =>
   parts.flatMap(({ artifacts }) => artifacts?.archive ?? []);
 export const programsOf = ({ artifacts }: Part): readonly string[] => artifacts?.programs ?? [];
+export const openingsOf = (parts: Parts): readonly Opening[] => allOf(parts).flatMap(({ openings = [] }) => openings);

@@ -1,9 +1,10 @@
 import type { ImageRole, Release } from '../catalogue/release.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import type { Features } from '../model/features.ts';
-import type { NodePort } from '../model/node-ports.ts';
+import type { NodePort, Opening } from '../model/node-ports.ts';
 import type { KernelFeatures, NetworkTraits, ObjectRef, Owner, Workload } from '../model/part-lists.ts';
 import type { SharedDocument } from '../model/scope.ts';
+import type { FoundNetwork } from '../model/network-agent.ts';
 
 /** One ingredient of a cluster. A list that is absent is empty. */
 export interface Part {
@@ -11,6 +12,9 @@ export interface Part {
   readonly owner: Owner;
   readonly artifacts?: PartArtifacts;
   readonly ports?: readonly NodePort[];
+  readonly openings?: readonly Opening[];
+  /** Paths of the node that its pods mount. Only parts that were found in the cluster list them. */
+  readonly hostPaths?: readonly string[];
   readonly kernelFeatures?: KernelFeatures;
   /** The objects that it applies. A removal deletes them in this order, and the workload last. */
   readonly objects?: readonly ObjectRef[];
@@ -49,6 +53,8 @@ export interface Leftovers {
 export interface Choices {
   readonly wide: ClusterWide;
   readonly defaults: Features;
+  /** Undefined if there is no cluster yet. */
+  readonly found?: FoundNetwork | undefined;
 }
 
 /** What the objects of a part may depend on. No value of a node is among it. */

@@ -11,6 +11,7 @@ import { usersPlugin } from './network/users-plugin.ts';
 import type { BuiltInAddon, AppliedPart, Choices, NetworkPlugin, Part } from './part.ts';
 import { containerd } from './runtime/containerd.ts';
 import { monitoringOf } from './monitoring.ts';
+import { foundParts } from './network/found-parts.ts';
 
 /** What one cluster is made of. */
 export interface Parts {
@@ -23,6 +24,8 @@ export interface Parts {
   readonly network: NetworkPlugin;
   /** Presets that need something of the nodes. Entries of `spec.addons` install them. */
   readonly presets?: readonly Part[];
+  /** Plugins and DNS caches in the cluster, whoever has installed them. */
+  readonly found?: readonly Part[];
   readonly dns: AppliedPart;
   readonly addons: readonly BuiltInAddon[];
   /** Add-ons that are switched off. A plan removes them if kubewright has installed them. */
@@ -52,6 +55,7 @@ export function partsOf(choices: Choices): Parts {
     ...(wide.exposesMetrics === true && { monitoring: monitoringOf([controlPlane, stackedEtcd, kubelet, services]) }),
     network,
     ...(wide.addons['loadBalancer'] === true && { presets: [metalLb] }),
+    ...(choices.found !== undefined && { found: foundParts(choices.found, network) }),
     dns: wide.dns?.provider === 'none' ? usersDns : coreDns,
     addons: builtInAddons.filter(isWanted),
     unwanted: builtInAddons.filter((addon) => !isWanted(addon)),
@@ -71,6 +75,7 @@ export function allOf(parts: Parts): readonly Part[] {
     parts.dns,
     ...parts.addons,
     ...(parts.presets ?? []),
+    ...(parts.found ?? []),
     ...(parts.monitoring === undefined ? [] : [parts.monitoring]),
   ];
 }

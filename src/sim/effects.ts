@@ -37,6 +37,7 @@ import { rebootEffects } from '../operations/reboot/testing/reboot-effects.ts';
 import { adoptionEffects } from '../operations/adopt/testing/adoption-effects.ts';
 import { renewalEffects } from '../operations/keys/testing/renewal-effects.ts';
 import { recoveryEffects } from '../operations/backup/testing/recovery-effects.ts';
+import { notePlugin, pluginReady } from './plugin-effects.ts';
 
 /**
  * Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting.
@@ -174,6 +175,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   },
   'kubelet-certificate': ({ deadlineSeconds }, work) =>
     awaitOn(work, deadlineSeconds, () => work.machine.has(KUBELET_SERVING_CERTIFICATE)),
+  'plugin-ready': pluginReady,
   'rolled-out': ({ workload, deadlineSeconds }, work) =>
     awaitTruth(work, deadlineSeconds, (cluster) => cluster.workloads[workload]?.isRolledOut === true),
 };
@@ -206,6 +208,7 @@ async function rewrite({ path, content, was }: Rewriting, work: Work, start: () 
 export async function perform(action: Action, work: Work): Promise<void> {
   if (action.kind === 'file') expectUnchanged(action, work);
   noteAction(action, work);
+  notePlugin(action, work);
   const effect = effects[action.kind] as Effect<Action> | undefined;
   await (effect ?? asPredicted)(action, work);
 }

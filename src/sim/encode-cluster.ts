@@ -34,6 +34,7 @@ export function encodeCluster(facts: ClusterFacts): string {
     public: JSON.stringify({ items: configMaps(facts, 'kube-public') }),
     slices: JSON.stringify({ items: [{ endpoints: facts.apiEndpoints.map((address) => ({ addresses: [address] })) }] }),
     workloads: JSON.stringify({ items: Object.entries(facts.workloads).map(([name, value]) => workload(name, value)) }),
+    plugin: ['404 page not found', ...(facts.plugin?.complaints ?? []).map(tigeraStatus)].join('\n'),
     ...addons(facts),
     'addon-records': JSON.stringify({
       items: Object.entries(facts.addonRecords ?? {}).map(([name, record]) => addonRecord(name, record)),
@@ -59,6 +60,11 @@ export function encodeCluster(facts: ClusterFacts): string {
   const failing =
     facts.etcdMembers.state === 'known' ? new Map<string, string>() : new Map([['members', facts.etcdMembers.why]]);
   return answer(sections, failing);
+}
+
+function tigeraStatus(message: string): string {
+  const conditions = [{ type: 'Degraded', status: 'True', reason: 'InvalidConfigurationError', message }];
+  return JSON.stringify({ kind: 'TigeraStatus', status: { conditions } });
 }
 
 function addonRecord(name: string, { about, digest }: AddonRecord): object {

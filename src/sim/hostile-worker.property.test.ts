@@ -37,7 +37,7 @@ const withoutOne = {
   'cluster/joined-ready': JSON.stringify(
     joining.flatMap((node) => [
       goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: 180 }),
-      awaitNetworkPods(node),
+      awaitNetworkPods(node, []),
     ]),
   ),
 };

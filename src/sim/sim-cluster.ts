@@ -30,6 +30,9 @@ export class SimCluster {
   nodes: Readonly<Record<string, NodeFact>> = {};
   configMaps: ClusterFacts['configMaps'] = {};
   workloads: Readonly<Record<string, WorkloadFact>> = {};
+  plugin: ClusterFacts['plugin'];
+  /** Until then, the agents of the network plugin restart. */
+  agentsBusyUntilMs = 0;
   services: readonly string[] = [DNS_SERVICE];
   /** Undefined while the service of CoreDNS has kubeadm's address. */
   dnsAddress: string | undefined;

@@ -55,6 +55,8 @@ export class SimWorld {
   disguise: (host: Host) => Host = (host) => host;
   /** Returns why programs reject settings with this text, in their words. Undefined if they accept them. */
   obstacleTo: (text: string) => string | undefined = () => undefined;
+  /** Why Calico's operator rejects the next Installation. */
+  operatorComplaint: string | undefined;
   /** The members that the etcd of a node lists when an upgrade asks it. */
   listedBy: (node: string, members: readonly SimMember[]) => readonly SimMember[] = (_node, members) => members;
   /** What the API lists for the judgement of drains. Steps do not change it. */
@@ -227,6 +229,7 @@ export class SimWorld {
           ? known(this.memberFacts())
           : unknown('etcdctl reaches no member'),
       workloads: Object.fromEntries(workloads),
+      ...(cluster.plugin !== undefined && { plugin: cluster.plugin }),
       services: cluster.services,
       ...(cluster.dnsAddress !== undefined && { dnsAddress: cluster.dnsAddress }),
       bootstrapTokens: cluster.tokens.map(({ id, description }) => ({ id, description })),
@@ -268,8 +271,9 @@ export class SimWorld {
   /** A node is Ready if its kubelet has registered and there is a network plugin. */
   isReady(name: string): boolean {
     const hasNetwork =
-      Object.keys(this.cluster?.workloads ?? {}).some((workload) => /flannel|calico-node/.test(workload)) ||
-      Object.values(this.cluster?.addonRecords ?? {}).some(({ about }) => about.isNetwork);
+      Object.entries(this.cluster?.workloads ?? {}).some(
+        ([workload, { agent }]) => agent?.role === 'plugin' || workload.includes('flannel'),
+      ) || Object.values(this.cluster?.addonRecords ?? {}).some(({ about }) => about.isNetwork);
     return (
       hasNetwork &&
       [...this.machines.values()].some(

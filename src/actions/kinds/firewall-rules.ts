@@ -2,6 +2,7 @@ import { firewallKey } from '../../facts/machine/machine-keys.ts';
 import {
   familyOfRule,
   partsOfRule,
+  PROTOCOL_VALUES,
   sortedRules,
   type Firewall,
   type FirewallRule,
@@ -37,10 +38,13 @@ export interface FirewallRulesAction {
 const partsOf = (rules: readonly FirewallRule[]): readonly RuleParts[] =>
   rules.flatMap((rule) => partsOfRule(rule) ?? []);
 
+const ufwPorts = (ports: string): string => ports.replace('-', ':');
+
 /** New rules come before the user's, which may deny everything else. */
 function ufwCommand(verb: 'prepend' | 'delete', rule: RuleParts): string {
   const comment = verb === 'prepend' ? ['comment', UFW_COMMENT] : [];
   if (rule.chain === 'forward') return command('ufw', 'route', verb, 'allow', rule.side, rule.range, ...comment);
+  if ('to' in rule) return command('ufw', verb, 'allow', 'from', rule.range, 'to', rule.to, ...comment);
   if (rule.port === undefined) {
     const [narrow, wide] = [['proto', 'vrrp'], []].map((protocol) =>
       command('ufw', verb, 'allow', ...protocol, 'from', rule.range, ...comment),
@@ -62,20 +66,25 @@ function ufwCommand(verb: 'prepend' | 'delete', rule: RuleParts): string {
     'to',
     'any',
     'port',
-    rule.port,
+    ufwPorts(rule.port),
     ...comment,
   );
+}
+
+/** A pattern for the rule in the file of ufw. */
+function ufwTuple(rule: RuleParts, anywhere: string): string {
+  if ('to' in rule) return `allow[^ ]* any any ${rule.to} any ${rule.range}`;
+  const fromRange = `${anywhere} any ${rule.range}`;
+  if (rule.chain === 'forward')
+    return `route:allow[^ ]* any any ${rule.side === 'to' ? `${rule.range} any ${anywhere}` : fromRange}`;
+  const packets = rule.port === undefined ? '(vrrp|any) any' : `${rule.protocol} ${ufwPorts(rule.port)}`;
+  return `allow[^ ]* ${packets} ${fromRange}`;
 }
 
 /** ufw skips a rule without an error if it has one for the same packets with another action. */
 function ufwCheck(rule: RuleParts): string {
   const [anywhere, file] = familyOfRule(rule) === 'ipv4' ? ['0.0.0.0/0', UFW_RULES] : ['::/0', UFW_IPV6_RULES];
-  const ends =
-    rule.chain === 'forward' && rule.side === 'to' ? `${rule.range} any ${anywhere}` : `${anywhere} any ${rule.range}`;
-  const tuple =
-    rule.chain === 'forward'
-      ? `route:allow[^ ]* any any ${ends}`
-      : `allow[^ ]* ${rule.port === undefined ? '(vrrp|any) any' : `${rule.protocol} ${rule.port}`} ${ends}`;
+  const tuple = ufwTuple(rule, anywhere);
   return (
     `grep -qE ${quote(`^### tuple ### ${tuple} in( |$)`)} ${file} || { echo ` +
     quote(`another rule of ufw blocks the same packets. Delete it, to make room for: ${ufwCommand('prepend', rule)}`) +
@@ -89,7 +98,12 @@ function richRule(rule: RuleParts): string {
       `rule family="${familyOfRule(rule)}" ` +
       `${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}" accept`
     );
-  if (rule.port === undefined) return `rule family="ipv4" source address="${rule.range}" protocol value="vrrp" accept`;
+  if ('to' in rule)
+    return `rule family="${familyOfRule(rule)}" source address="${rule.range}" destination address="${rule.to}" accept`;
+  if (rule.port === undefined)
+    return (
+      `rule family="ipv4" source address="${rule.range}" ` + `protocol value="${PROTOCOL_VALUES[rule.protocol]}" accept`
+    );
   return (
     `rule family="${familyOfRule(rule)}" source address="${rule.range}" ` +
     `port port="${rule.port}" protocol="${rule.protocol}" accept`

@@ -100,6 +100,9 @@ it('says each action in words', () => {
     replace the pod of kube-proxy on w-1
     wait for the rules of kube-proxy in the mode nftables, and remove those of other modes
     record that w-1 has the new mode of kube-proxy
+    wait until the pods of calico-system/DaemonSet/calico-node are new and ready
+    reload NetworkManager
+    link /etc/kubernetes/ssl, which the network plugin mounts
     wait until the pods of the network run on w-1
     wait until kube-scheduler runs with the flags of its manifest, because its process has others
     check that the kubelet of w-1 has kept its pods
@@ -278,6 +281,9 @@ it('shows of each action what it runs, restarts and writes', () => {
     kube-proxy-replaced | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system delete pods --selector k8s-app=kube-proxy --field-selector spec.nodeName=w-1 | restarts kube-proxy on w-1
     kube-proxy-rules | /usr/local/bin/kube-proxy --cleanup   # if old rules are left
     kube-proxy-switched | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 kubewright.dev/kube-proxy-due-
+    plugin-ready
+    network-manager-reloaded | systemctl reload NetworkManager.service
+    pki-linked | ln -sfnT pki /etc/kubernetes/ssl
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
     component-running
     pods-kept

@@ -2,6 +2,8 @@ import type { AddonSpec } from '../../model/addon-spec.ts';
 import { identityOf, isWorkload, objectWords } from '../../model/api-object.ts';
 import { recordIn, type AddonRecord, type AddonRecords } from './addon-records.ts';
 import type { LiveAddons } from './live-addons.ts';
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import { agentProblems, operatorProblems } from '../../facts/network-problems.ts';
 
 /** The state of one chart or set of manifests. */
 export interface AddonHealth {
@@ -38,6 +40,21 @@ export function addonHealth(
       inFile: inFile(name),
       ...stateOf(name, record, live),
     };
+  });
+}
+
+/** The agents of an operator are not among the objects of its chart. */
+export function withOperatorHealth(
+  all: readonly AddonHealth[],
+  seen: Pick<ClusterFacts, 'nodes'> & Partial<ClusterFacts>,
+): readonly AddonHealth[] {
+  const cluster = { workloads: {}, ...seen };
+  const problems = [...operatorProblems(cluster), ...agentProblems(cluster, ({ isOperated }) => isOperated === true)];
+  return all.map((health) => {
+    const isPlugin = recordIn(cluster.addonRecords ?? {}, health.name)?.about.isNetwork === true;
+    if (!isPlugin || problems.length === 0 || health.state === 'handed-over') return health;
+    const state = health.state === 'unfinished' ? health.state : 'unhealthy';
+    return { ...health, state, problems: [...health.problems, ...problems] };
   });
 }
 

@@ -17,6 +17,8 @@ import { artifactsOf, hostIdOfNode, isControlPlane, type Planning } from '../../
 import { artifactRef, blobOf } from '../../planners/planning/artifact-refs.ts';
 import { addonActions, readyActions } from './addon-actions.ts';
 import { ADDON_IMAGES, type AddonWork, type ApplyWork } from '../../planners/planning/addon-work.ts';
+import { awaitPlugin } from '../../planners/planning/plugin-waits.ts';
+import { operatorProblems } from '../../facts/network-problems.ts';
 
 /** The steps of charts and manifests so far. */
 export interface AddonSteps {
@@ -103,17 +105,22 @@ function planTools(planning: Planning, context: NodeContext, prepared: SomeStep)
   return isPlanned(installed) ? installed : released;
 }
 
-/** Waits for the network plugin after the joins, because its operator may need two nodes. */
-export function planEarlyReady(
-  { board, addonWork = [] }: Planning,
-  { byName }: AddonSteps,
-  needs: readonly DraftNeed[],
-): SomeStep {
+/**
+ * Waits for the network plugin after the joins, because its operator may need two nodes.
+ * Settings that an operator has rejected fail every run, although the chart is as the file says.
+ */
+export function planEarlyReady(planning: Planning, { byName }: AddonSteps, needs: readonly DraftNeed[]): SomeStep {
+  const { board, parts, addonWork = [] } = planning;
   const early = addonWork.filter(isEarlyWork).filter(({ name }) => isPlanned(byName.get(name)));
-  const actions = early.flatMap(readyActions).map(means);
+  const cluster = board.peek();
+  const isRejected =
+    parts.network.isEntry === true && cluster.state === 'known' && operatorProblems(cluster.value).length > 0;
+  const isDue = isRejected || early.some(({ entry }) => entry.isNetwork && entry.waits);
+  const actions = [...early.flatMap(readyActions).map(means), ...(isDue ? awaitPlugin(planning) : [])];
   if (actions.length === 0) return undefined;
   return board.addMeans({
     id: 'cluster/network-ready',
+    reach: 'joining',
     title: 'wait for the network plugin',
     on,
     needs: [...needs, ...after(...early.map(({ name }) => byName.get(name)))],

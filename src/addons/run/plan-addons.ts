@@ -173,7 +173,7 @@ function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest): readonly
   const { entry } = work;
   const hasSecrets = entry.type === 'chart' && entry.secretValues.length > 0;
   return [
-    ...(entry.isPreset && entry.isNetwork
+    ...(entry.isPreset && entry.isNetwork && entry.name !== 'calico'
       ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright']
       : []),
     ...(hasSecrets && !encryptsSecrets

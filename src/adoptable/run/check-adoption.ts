@@ -29,6 +29,7 @@ import { completeFile, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
 import { pausesReadiness } from '../plan/wanted-kubelet.ts';
 import { isBefore } from '../../model/kubernetes-version.ts';
+import { readNodeNeeds } from '../plan/checks/read-node-needs.ts';
 
 /** As in `--allow api-pause`. */
 const API_PAUSE = 'api-pause';
@@ -142,6 +143,7 @@ export function readCluster(
   readFlags({ found, held, notes });
   readKubelets(found, notes);
   readKubeProxy(found, notes);
+  readNodeNeeds(found, notes);
   readRuntimes(found, notes);
   const completed = completeFile(given, notes);
   if (completed.loaded !== undefined)

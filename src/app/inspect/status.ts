@@ -17,6 +17,7 @@ import { lookAtDeparted, type ReturnedMachine } from '../look/look-at-departed.t
 import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes.ts';
 import { observeAddonHealth } from './observe-addons.ts';
 import { outsideAccessOf } from './outside-access.ts';
+import { withOperatorHealth } from '../../addons/facts/addon-health.ts';
 
 export interface StatusRequest {
   readonly cluster: Cluster;
@@ -67,7 +68,7 @@ export async function clusterStatus({ cluster, fleet, reach, signal }: StatusReq
   return {
     ...status,
     endpoint: { ...status.endpoint, ...outsideAccessOf(cluster.wide, snapshot) },
-    ...(addons.length > 0 && { addons }),
+    ...(seen !== undefined && addons.length > 0 && { addons: withOperatorHealth(addons, seen) }),
   };
 }
 

@@ -85,7 +85,10 @@ const isAnywhere = (range: string | undefined): boolean => range === '0.0.0.0/0'
 function ufwRule(tuple: string): string {
   const [action = '', protocol, port, to, sourcePort, from, direction] = tuple.split(' ');
   if (sourcePort !== 'any' || direction !== 'in') return '';
-  if (/^allow(_|$)/.test(action)) return isAnywhere(to) ? `${packetsOf(protocol, port)} from ${from}` : '';
+  if (/^allow(_|$)/.test(action)) {
+    if (isAnywhere(to)) return `${packetsOf(protocol, port)} from ${from}`;
+    return `${protocol} ${port}` === 'any any' ? `all from ${from} to ${to}` : '';
+  }
   if (!/^route:allow(_|$)/.test(action) || protocol !== 'any' || port !== 'any') return '';
   if (isAnywhere(to)) return `forward from ${from}`;
   return isAnywhere(from) ? `forward to ${to}` : '';
@@ -93,15 +96,19 @@ function ufwRule(tuple: string): string {
 
 /** With an old ufw, kubewright admits VRRP by a rule for all protocols. */
 const packetsOf = (protocol = '', port = ''): string =>
-  port === 'any' && ['vrrp', 'any'].includes(protocol) ? 'vrrp' : `${port}/${protocol}`;
+  port === 'any' && ['vrrp', 'any'].includes(protocol) ? 'vrrp' : `${port.replace(':', '-')}/${protocol}`;
 
 function richRule(line: string): string {
-  const peer = /^rule family="ipv4" source address="([^"]+)" protocol value="vrrp" accept$/.exec(line)?.[1];
-  if (peer !== undefined) return `vrrp from ${peer}`;
+  const [, peer, carried] =
+    /^rule family="ipv4" source address="([^"]+)" protocol value="(vrrp|4)" accept$/.exec(line) ?? [];
+  if (peer !== undefined) return `${carried === '4' ? 'ipip' : 'vrrp'} from ${peer}`;
+  const [, from, to] =
+    /^rule family="ipv[46]" source address="(\S+)" destination address="(\S+)" accept$/.exec(line) ?? [];
+  if (to !== undefined) return `all from ${from} to ${to}`;
   const [, side, range, port, protocol] =
     new RegExp(
       '^rule family="ipv[46]" (source|' +
-        String.raw`destination) address="([^"]+)" (?:port port="(\d+)" protocol="(\w+)" )?accept$`,
+        String.raw`destination) address="([^"]+)" (?:port port="([\d-]+)" protocol="(\w+)" )?accept$`,
     ).exec(line) ?? [];
   if (side === undefined) return '';
   return `${port === undefined ? 'forward' : `${port}/${protocol}`} ${side === 'source' ? 'from' : 'to'} ${range}`;

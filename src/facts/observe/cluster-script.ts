@@ -15,6 +15,7 @@ import { podSection } from '../probes/workloads.ts';
 import { servingRequestsShell } from '../serving-requests.ts';
 import { sectionScript, type ScriptSection } from '../section-script.ts';
 import { KEPT_SETTINGS_NAME } from '../kept-settings.ts';
+import { pluginSection } from '../probes/plugin-state.ts';
 
 /** ConfigMaps that all nodes share. They must never contain a value of one node. */
 const SHARED_CONFIG_MAPS = [
@@ -80,6 +81,7 @@ const sections: readonly ScriptSection[] = [
     ),
   },
   addonRecordsSection,
+  pluginSection,
   { name: 'requests', shell: servingRequestsShell(get) },
   ...etcdMemberSections(members),
 ];

@@ -16,6 +16,7 @@ import { workloadFact } from '../probes/workloads.ts';
 import { whyUnanswered } from '../section-script.ts';
 import { linesOf, sectionsOf } from './sections.ts';
 import type { WorkloadJson } from '../probes/workload-json.ts';
+import { parsePluginState } from '../probes/plugin-state.ts';
 
 interface ConfigMapJson {
   /** Absent in lists of one kind. */
@@ -84,6 +85,7 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
     ...addonObjects(sections, watched),
     ...parseAddonRecords(sections),
+    ...parsePluginState(sections),
   });
 }
 

@@ -35,6 +35,6 @@ describe('the view of a status', () => {
   });
 
   it('asks for less than ten seconds, one question beside the other', () => {
-    expect(statusScript().match(/ &$/gm)).toHaveLength(8);
+    expect(statusScript().match(/ &$/gm)).toHaveLength(10);
   });
 });

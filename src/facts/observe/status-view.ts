@@ -9,6 +9,10 @@ import { etcdMemberSections } from '../probes/etcd-members.ts';
 import { sectionScript, whyUnanswered } from '../section-script.ts';
 import { configMapsOf } from './parse-cluster.ts';
 import { sectionsOf } from './sections.ts';
+import type { ClusterFacts } from '../cluster-facts.ts';
+import { OPERATED_AGENTS, parsePluginState, pluginSection, type PluginState } from '../probes/plugin-state.ts';
+import type { WorkloadJson } from '../probes/workload-json.ts';
+import { workloadFact } from '../probes/workloads.ts';
 
 /**
  * The part of the cluster that a status shows. It is smaller than the facts for planning, so the answer comes sooner.
@@ -18,6 +22,9 @@ export type StatusView = ClusterOverview & {
   /** Absent if there are none. */
   readonly departed?: DepartedNodes;
   readonly addonRecords?: AddonRecords;
+  readonly plugin?: PluginState;
+  /** Only the agents of Calico's operator. Absent if there are none. */
+  readonly workloads?: ClusterFacts['workloads'];
 };
 
 /** Short, because a user waits. A member that has not answered by then counts as not healthy. */
@@ -33,6 +40,8 @@ export function statusScript(): string {
       shell: apiList(`/api/v1/namespaces/${DEPARTED_NODES.namespace}/configmaps/${DEPARTED_NODES.name}`),
     },
     addonRecordsSection,
+    pluginSection,
+    { name: 'operated', shell: apiGet('/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node') },
     ...etcdMemberSections(members),
   ];
   return sectionScript(sections, API_ACCESS);
@@ -49,10 +58,18 @@ export function parseStatusView(answer: string, via: HostId): Fact<StatusView> {
       via,
       ...parseOverview(sections),
       ...parseAddonRecords(sections),
+      ...parsePluginState(sections),
+      ...operatedIn(sections),
       ...(Object.keys(departed).length > 0 && { departed }),
     });
   } catch (error) {
     // The objects do not have the form of API objects, so the whole answer is rejected.
     return unknown(`${via}: its answer cannot be read: ${error instanceof Error ? error.message : String(error)}`);
   }
+}
+
+function operatedIn(sections: ReadonlyMap<string, string>): Pick<StatusView, 'workloads'> {
+  if (whyUnanswered(sections, ['operated']) !== undefined) return {};
+  const daemonSet = JSON.parse(sections.get('operated') ?? '') as WorkloadJson;
+  return { workloads: { [OPERATED_AGENTS]: workloadFact(daemonSet, []) } };
 }

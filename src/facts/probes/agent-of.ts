@@ -1,4 +1,4 @@
-import type { AgentProduct, NetworkAgent } from '../../model/network-agent.ts';
+import { isPortNumber, type AgentProduct, type NetworkAgent } from '../../model/network-agent.ts';
 import { isIPv4Address } from '../../model/ranges.ts';
 import type { ContainerJson, PodSpecJson, WorkloadJson } from './workload-json.ts';
 
@@ -13,33 +13,38 @@ export const AGENT_CONTAINERS: readonly (readonly [AgentProduct, string])[] = [
 const CNI_PATH = /^\/(etc\/cni(\/net\.d)?|opt\/cni(\/bin)?)$/;
 const PLAIN_PATH = /^(\/[\w@+-][\w.@+-]*)+$/;
 
-const isPort = (port: number): boolean => Number.isInteger(port) && port > 0 && port < 65_536;
 const plainPath = (path: string): string => path.replace(/\/+$/, '').replace(/^\/var\/run\//, '/run/');
 
 /** Recognises a network plugin or a DNS cache by what its pods do on a node. Undefined for other workloads. */
 export function agentOf({ kind, metadata, spec }: WorkloadJson): NetworkAgent | undefined {
   const pod = spec.template?.spec;
-  if (kind !== 'DaemonSet' || pod?.hostNetwork !== true) return undefined;
-  const { containers = [], volumes = [] } = pod;
+  return kind === 'DaemonSet' && pod?.hostNetwork === true ? agentIn(pod, metadata) : undefined;
+}
+
+function agentIn(pod: PodSpecJson, metadata: WorkloadJson['metadata']): NetworkAgent | undefined {
+  const { containers = [] } = pod;
   const cache = containers.find((container) => localAddresses(container).length > 0);
   const [product, mainName] = AGENT_CONTAINERS.find(([, own]) => containers.some(({ name }) => name === own)) ?? [];
   const main = cache ?? containers.find(({ name }) => name === mainName) ?? containers[0];
   if (main === undefined || (cache === undefined && product === undefined && !writesCni(pod))) return undefined;
-  const { image = '' } = main;
-  const version = /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1];
-  const paths = volumes.map(({ hostPath }) => plainPath(hostPath?.path ?? '')).filter((path) => PLAIN_PATH.test(path));
-  const isOperated = metadata.ownerReferences?.some(({ apiVersion }) => apiVersion.startsWith('operator.tigera.io/'));
   return {
-    role: cache === undefined ? 'plugin' : 'dns-cache',
+    ...(cache === undefined ? { role: 'plugin' } : { role: 'dns-cache', addresses: localAddresses(cache) }),
     ...(product !== undefined && { product }),
-    image,
-    ...(version !== undefined && { version }),
-    ...(isOperated === true && { isOperated }),
-    hostPaths: [...new Set(paths)].sort(),
+    ...imageOf(main),
+    hostPaths: hostPathsOf(pod),
     ports: containers.flatMap(declaredPorts),
-    ...(cache !== undefined && { addresses: localAddresses(cache) }),
-    ...(product === 'calico' && calicoSettings(main)),
+    ...(product === 'calico' && calicoSettings(main, metadata)),
   };
+}
+
+function imageOf({ image = '' }: ContainerJson): Pick<NetworkAgent, 'image' | 'version'> {
+  const version = /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1];
+  return { image, ...(version !== undefined && { version }) };
+}
+
+function hostPathsOf({ volumes = [] }: PodSpecJson): readonly string[] {
+  const paths = volumes.map(({ hostPath }) => plainPath(hostPath?.path ?? '')).filter((path) => PLAIN_PATH.test(path));
+  return [...new Set(paths)].sort();
 }
 
 /** Scanners and monitors mount these folders too, but only to read them. */
@@ -57,15 +62,19 @@ function localAddresses({ command = [], args = [] }: ContainerJson): readonly st
 
 function declaredPorts({ ports = [] }: ContainerJson): NetworkAgent['ports'] {
   return ports
-    .filter(({ containerPort, protocol }) => isPort(containerPort) && protocol !== 'SCTP')
+    .filter(({ containerPort, protocol }) => isPortNumber(containerPort) && protocol !== 'SCTP')
     .map(({ containerPort, protocol }) => ({ port: containerPort, protocol: protocol === 'UDP' ? 'udp' : 'tcp' }));
 }
 
 /** The backend is in a ConfigMap, but the probe asks BIRD only if it runs. */
-function calicoSettings({ env = [], readinessProbe }: ContainerJson): Partial<NetworkAgent> {
+function calicoSettings(
+  { env = [], readinessProbe }: ContainerJson,
+  { ownerReferences = [] }: WorkloadJson['metadata'],
+): Partial<NetworkAgent> {
   const vxlanPort = Number(env.find(({ name }) => name === 'FELIX_VXLANPORT')?.value);
   return {
-    ...(isPort(vxlanPort) && { vxlanPort }),
+    ...(ownerReferences.some(({ apiVersion }) => apiVersion.startsWith('operator.tigera.io/')) && { isOperated: true }),
+    ...(isPortNumber(vxlanPort) && { vxlanPort }),
     ...(readinessProbe?.exec?.command?.includes('-bird-ready') === true && { hasBgp: true }),
     ...(env.some(({ name }) => name === 'FELIX_TYPHAK8SSERVICENAME') && { hasTypha: true }),
   };

@@ -4,7 +4,7 @@ import type { NetworkPlugin, Part } from '../part.ts';
 /** An entry of `spec.addons` installs these, so they have no objects of their own here. */
 const OF_ENTRY = { owner: 'kubewright', isEntry: true, documents: () => [], lacksPolicies: false } as const;
 
-const betweenNodes = (port: number, protocol: NodePort['protocol'], owner: string): NodePort => ({
+export const betweenNodes = (port: number, protocol: NodePort['protocol'], owner: string): NodePort => ({
   port,
   protocol,
   owner,

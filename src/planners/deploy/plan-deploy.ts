@@ -34,6 +34,7 @@ import { upgradeProbe } from '../../actions/kinds/kubeadm-upgraded.ts';
 import { decideStart, type Start } from './decide-start.ts';
 import { planKeepSettings } from '../nodes/plan-kept-settings.ts';
 import { checkManifestCopies } from '../settings/manifest-copies.ts';
+import { foundNetworkOf } from '../../facts/found-network.ts';
 
 export interface DeployInput {
   readonly cluster: Cluster;
@@ -212,7 +213,7 @@ function planningOf(
     artifacts,
     release,
     defaults,
-    parts: partsOf({ wide, defaults }),
+    parts: partsOf({ wide, defaults, found: restoration?.network ?? foundNetworkOf(board.peek()) }),
     isContent,
     restoration,
     addonWork: input.addonWork,

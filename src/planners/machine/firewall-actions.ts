@@ -6,13 +6,14 @@ import type { NodeContext, Role } from '../../model/cluster.ts';
 import {
   firewalls,
   rulesFor,
+  rulesOfFirewall,
   sortedRules,
   type Firewall,
   type FirewallRule,
   type Peer,
 } from '../../model/firewall-rules.ts';
 import { parseReported } from '../../model/reported.ts';
-import { listsOf } from '../../parts/lists-of.ts';
+import { listsOf, openingsOf } from '../../parts/lists-of.ts';
 import type { HostId, Planned } from '../../plan/plan.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
@@ -42,7 +43,8 @@ export function wantedRules(
   const settings = wide.machines?.firewall;
   if (settings === undefined) return [];
   const planes = controlPlanes.members.map(({ address }): Peer => ({ role: 'control-plane', address }));
-  return rulesFor(role, { ...wide, ports: listsOf(parts).ports }, settings, [
+  const nodePorts = wide.args.apiServer.find(({ name }) => name === 'service-node-port-range')?.value;
+  return rulesFor(role, { ...wide, ports: listsOf(parts).ports, openings: openingsOf(parts), nodePorts }, settings, [
     ...planes,
     ...(board.read(undefined, registeredKey) ?? []),
   ]);
@@ -68,7 +70,7 @@ export function ruleActions(
     const now = board.read(hostId, firewallKey(firewall));
     if (now === undefined || (change !== 'open' && now.own.length === 0)) return [];
     const [present, needed] = [new Set([...now.own, ...now.others]), new Set(wanted)];
-    const add = change === 'close' ? [] : wanted.filter((rule) => !present.has(rule));
+    const add = change === 'close' ? [] : rulesOfFirewall(firewall, wanted).filter((rule) => !present.has(rule));
     const remove = change === 'close' ? now.own.filter((rule) => !needed.has(rule)) : [];
     if (change === 'close' && remove.length === 0) return [];
     const stored = change === 'close' ? now.own.filter((rule) => needed.has(rule)) : sortedRules([...now.own, ...add]);

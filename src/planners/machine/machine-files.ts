@@ -1,4 +1,10 @@
-import { familyOfRule, partsOfRule, type FirewallRule, type RuleParts } from '../../model/firewall-rules.ts';
+import {
+  familyOfRule,
+  partsOfRule,
+  PROTOCOL_VALUES,
+  type FirewallRule,
+  type RuleParts,
+} from '../../model/firewall-rules.ts';
 import { POLICIES } from '../../shell/firewall-shell.ts';
 import { PROGRAMS_DIR, SELINUX_MODULE } from '../../shell/machine-shell.ts';
 import type { NodeFile } from '../documents/patches.ts';
@@ -76,6 +82,8 @@ export function policyFiles(rules: readonly FirewallRule[]): readonly NodeFile[]
 
 function conditionsOf(rule: RuleParts): string {
   if (rule.chain === 'forward') return `<${rule.side === 'from' ? 'source' : 'destination'} address="${rule.range}"/>`;
-  if (rule.port === undefined) return `<source address="${rule.range}"/><protocol value="vrrp"/>`;
+  if ('to' in rule) return `<source address="${rule.range}"/><destination address="${rule.to}"/>`;
+  if (rule.port === undefined)
+    return `<source address="${rule.range}"/><protocol value="${PROTOCOL_VALUES[rule.protocol]}"/>`;
   return `<source address="${rule.range}"/><port port="${rule.port}" protocol="${rule.protocol}"/>`;
 }

@@ -35,6 +35,7 @@ import { isHostsFileUnseen, hostsActions } from './hosts-actions.ts';
 import { programActions, runtimePrograms } from './program-actions.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 import { VIRTUAL_ADDRESS_INPUTS } from '../files/virtual-address.ts';
+import { agentActions } from './agent-actions.ts';
 
 export type ActionsOrObstacle = readonly Planned<Action>[] | string;
 
@@ -72,6 +73,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   actions.push(...kernelActions(planning, context, traits));
   // Members get their rules in a step before all joins.
   if (!isMember) actions.push(...firewallActions(planning, context));
+  if (!isMember) actions.push(...agentActions(planning, context));
   actions.push(...systemActions(planning, context, traits));
 
   actions.push(...programActions(planning, context, isRuntimeKept));

@@ -5,6 +5,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { after, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { CONTROL_PLANES, means } from '../board/step-types.ts';
+import { foundNetworkOf } from '../../facts/found-network.ts';
 
 const PODS_SECONDS = 180;
 /** With the user's own network plugin, a new node must pull its images first. */
@@ -40,9 +41,13 @@ export function unawaitedNodes(board: DraftBoard, members: readonly string[]): r
  * Waits for the pods of the network on a node that is Ready.
  * The action names one node, so that `apply --plan` recognises it when other nodes have joined.
  */
-export function awaitNetworkPods(node: string): Planned<Action> {
-  return means({ kind: 'daemon-pods-ready', node, workloads: networkWorkloads(), deadlineSeconds: PODS_SECONDS });
+export function awaitNetworkPods(node: string, found: readonly string[]): Planned<Action> {
+  return means({ kind: 'daemon-pods-ready', node, workloads: networkWorkloads(found), deadlineSeconds: PODS_SECONDS });
 }
+
+/** The DaemonSets of the cluster's network plugins and DNS caches. */
+export const agentNames = (board: DraftBoard): readonly string[] =>
+  foundNetworkOf(board.peek())?.agents.map(({ workload }) => workload) ?? [];
 
 /**
  * Offers the steps that wait until new nodes can take pods. They are not a part of the drain, because a script
@@ -63,7 +68,7 @@ export function offerAwaits(
         on: { anyOf: CONTROL_PLANES },
         needs: steps.length === 0 ? needs : after(steps.at(-1)),
         gates: [{ gate: 'node-ready', node, deadlineMs: READY_DEADLINE_MS }],
-        actions: [awaitNetworkPods(node)],
+        actions: [awaitNetworkPods(node, agentNames(board))],
       }),
     );
   return steps;

@@ -2,6 +2,7 @@ import type { BlobRef } from '../../actions/kind.ts';
 import type { Features } from '../../model/features.ts';
 import { slotId, type Slot } from '../../plan/plan.ts';
 import type { KeptSettings } from '../../facts/kept-settings.ts';
+import type { FoundNetwork } from '../../model/network-agent.ts';
 
 /** A backup that becomes the contents of a new cluster. Its keys are in slots whose values come with the run. */
 export interface Restoration {
@@ -16,6 +17,7 @@ export interface Restoration {
   readonly waitingPods: readonly string[];
   /** Labels and taints that others had set, by node. Nodes of the same name get them back. */
   readonly nodeSettings?: ReadonlyMap<string, KeptSettings> | undefined;
+  readonly network?: FoundNetwork | undefined;
   /** Files of the CAs and service account keys, by their names in the directory for keys. */
   readonly keyFiles: readonly string[];
   /** Version of the defaults that the cluster had. */

@@ -26,6 +26,7 @@ import { changedManifest, commandIn } from './static-pod-manifest.ts';
 import { fileActions } from '../machine/control-plane-files.ts';
 import { hasCommand } from '../../actions/kinds/component-running.ts';
 import { hostOfNode } from '../../facts/observed.ts';
+import { networkAgentsOf } from '../../facts/network-agents.ts';
 
 /**
  * Drafts the flags and the certificate names of running control planes, one after another.
@@ -139,7 +140,10 @@ export function servingProof(context: NodeContext): Planned<Action> {
 /** A DaemonSet that fails already must not hold up settings that may repair it. */
 const workingNetworkKey = clusterKey(
   'DaemonSets of the network that are rolled out',
-  ({ workloads }) => networkWorkloads().filter((name) => workloads[name]?.isRolledOut === true),
+  ({ workloads }) => {
+    const found = networkAgentsOf({ workloads }).map(({ workload }) => workload);
+    return networkWorkloads(found).filter((name) => workloads[name]?.isRolledOut === true);
+  },
   (names) => names.join(' ') || 'none',
 );
 

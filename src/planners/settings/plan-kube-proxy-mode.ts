@@ -11,8 +11,8 @@ import { CONTROL_PLANES, goal, means } from '../board/step-types.ts';
 import { Turns } from '../board/turns.ts';
 import { hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { rollOut } from '../drains/roll-out.ts';
-import { rolledOut } from './restart-workload.ts';
 import { kubeProxyChange } from './plan-kube-proxy.ts';
+import { awaitPlugin } from '../planning/plugin-waits.ts';
 
 /** What kubeadm creates next to the DaemonSet (kubeadm phases/addons/proxy). */
 const OTHER_OBJECTS = [
@@ -54,8 +54,7 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
   const change = sharedChange(planning);
   const title = mode === 'none' ? 'remove kube-proxy' : `give new pods of kube-proxy the mode ${mode}`;
   // The step of a chart ends before its pods have the new settings.
-  const takeOver =
-    mode === 'none' ? (planning.parts.network.workloads ?? []).map(({ name }) => means(rolledOut(name))) : [];
+  const takeOver = mode === 'none' ? awaitPlugin(planning, { servesServices: true }) : [];
   const shared =
     change &&
     turns.require({

@@ -2,7 +2,7 @@ import { NODE_POD_RANGE_PREFIX, formatRange, parseRange, rangesOverlap } from '.
 import { defineMachineRule } from './preflight-rule.ts';
 
 /** Interfaces of Kubernetes network plugins. Their routes lead to the ranges of the cluster. */
-export const OF_PODS = /^(cni|flannel|cali|cilium|kube-|veth|vxlan)/;
+export const OF_PODS = /^(cni|flannel|cali|cilium|kube-|nodelocaldns|veth|vxlan)/;
 
 export const rangeOverRoute = defineMachineRule({
   code: 'range-over-route',

@@ -68,8 +68,6 @@ export function checkMachines({ facts, nodes }: FoundCluster, endpointPort: numb
     checkStaticPods(node, notes);
     checkBalancerPort(node, notes);
   }
-  const hasBalancers = nodes.some((node) => balancersOf(node).length > 0);
-  if (hasBalancers) notes.set(['spec', 'endpoint', 'workerPort'], API_SERVER_PORT);
 }
 
 function checkStaticPods(node: FoundNode, notes: Notes): void {

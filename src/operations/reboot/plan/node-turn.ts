@@ -22,13 +22,15 @@ export interface NodeWork {
 interface Turn {
   readonly turns: Turns;
   readonly deadlineMs: number;
+  /** DaemonSets of the network. Their CNI file survives a reboot, so the node is Ready before they run. */
+  readonly agents: readonly string[];
 }
 
 /**
  * Drafts the updates, the reboot and the proofs of one node.
  * The reboot has its own step, because its script ends before the machine goes down.
  */
-export function draftTurn(context: NodeContext, work: NodeWork | undefined, { turns, deadlineMs }: Turn): void {
+export function draftTurn(context: NodeContext, work: NodeWork | undefined, { turns, deadlineMs, agents }: Turn): void {
   if (work === undefined) return;
   const { bootId, machineId, updates, reboot } = work;
   const node = context.node.name;
@@ -61,7 +63,7 @@ export function draftTurn(context: NodeContext, work: NodeWork | undefined, { tu
     title: `verify ${node}`,
     on: { anyOf: CONTROL_PLANES },
     gates: [identityOf(node)],
-    actions: [awaitNetworkPods(node)],
+    actions: [awaitNetworkPods(node, agents)],
   });
 }
 

@@ -17,6 +17,7 @@ import { hostIdOfNode, isControlPlane, servingNodes } from '../../../planners/pl
 import { draftTurn, type NodeWork } from './node-turn.ts';
 import { rollOut } from '../../../planners/drains/roll-out.ts';
 import type { Action } from '../../../actions/action.ts';
+import { agentNames } from '../../../planners/nodes/await-joined.ts';
 
 export interface RebootsInput {
   readonly cluster: Cluster;
@@ -85,7 +86,11 @@ export function planReboots(input: RebootsInput): RebootsAnswer {
       isCutOff: ({ node }) =>
         registered[node.name]?.isSilent === true && typeof work.get(node.name)?.reboot === 'object',
       work: (context, own) =>
-        draftTurn(context, work.get(context.node.name), { turns: own, deadlineMs: input.deadlineMs }),
+        draftTurn(context, work.get(context.node.name), {
+          turns: own,
+          deadlineMs: input.deadlineMs,
+          agents: agentNames(board),
+        }),
     },
   );
   const ended = noted.map(({ node }) => ({ node }));

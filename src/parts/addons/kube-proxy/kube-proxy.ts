@@ -41,6 +41,7 @@ const BY_MODE: Readonly<Record<KubeProxyMode, AppliedPart>> = {
   // kube-proxy loads these modules itself.
   ipvs: {
     ...kubeProxy,
+    openings: [{ for: 'ipvs' }],
     kernelFeatures: Object.fromEntries(
       ['dummy', 'ip_set', 'ip_vs', 'xt_set'].map((name) => [name, 'kube-proxy in the mode ipvs']),
     ),

@@ -1,16 +1,19 @@
-import { after, unrefused } from '../../board/step-handle.ts';
+import { after, unrefused, type DraftNeed } from '../../board/step-handle.ts';
 import { planAddonSteps, NO_ADDON_STEPS } from '../../../addons/plan/plan-addon-steps.ts';
 import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, type Reached } from '../milestones.ts';
+import { CONTROL_PLANES } from '../../board/step-types.ts';
+import { awaitPlugin, pluginWorkOf, runningAgents } from '../../planning/plugin-waits.ts';
 
 /**
  * Installs a network plugin that is a chart or manifests.
  * It comes after the record of the settings, which tells a later run which plugin the cluster has.
  */
 export function installNetworkAddons(
-  { planning, staying }: Deployment,
+  deployment: Deployment,
   { api, prepared, kubeProxy, builtIns }: Reached<'api' | 'prepared' | 'kubeProxy' | 'builtIns'>,
 ): Reached<'addons' | 'builtIns'> {
+  const { planning, staying } = deployment;
   const needs = [...api, ...after(kubeProxy, ...builtIns.all)];
   const addons = planAddonSteps(planning, NO_ADDON_STEPS, {
     isEarly: true,
@@ -19,10 +22,28 @@ export function installNetworkAddons(
     prepared: (node) => prepared.get(node)?.machine,
   });
   const steps = [...addons.byName.values()];
+  holdForAgents(deployment, [...api, ...after(...unrefused(steps))]);
   return {
     addons,
     builtIns: { ...builtIns, network: steps.at(-1) ?? builtIns.network, all: [...builtIns.all, ...steps] },
   };
+}
+
+/**
+ * All later steps wait for the agents, because a drain must not move pods to a node whose agent restarts.
+ * An upgrade always waits: an earlier run or the user may have started a rollout.
+ */
+function holdForAgents({ planning, upgrade }: Deployment, needs: readonly DraftNeed[]): void {
+  const isDue = upgrade !== undefined || pluginWorkOf(planning)?.entry.waits === true;
+  if (!isDue || runningAgents(planning).length === 0) return;
+  const ready = planning.board.addMeans({
+    id: 'cluster/agents-ready',
+    title: 'wait for the agents of the network plugin',
+    on: { anyOf: CONTROL_PLANES },
+    needs,
+    actions: awaitPlugin(planning),
+  });
+  planning.board.hold(after(ready));
 }
 
 /**

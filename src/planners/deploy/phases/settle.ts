@@ -45,7 +45,7 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
     ...changes,
     planEarlyReady(planning, reached.addons, after(...unrefused(changes))),
   ]);
-  if (isRefused(ready) || hasAdoptedNetwork(planning)) planJoinedReady(planning, reached);
+  if (isRefused(ready) || hasOtherNetwork(planning)) planJoinedReady(planning, reached);
   planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
   planning.board.add({
@@ -89,9 +89,13 @@ function planReady(
   });
 }
 
-/** The user's network plugin runs already, so new nodes become Ready by themselves. */
-function hasAdoptedNetwork({ parts, board }: Planning): boolean {
-  return parts.network.owner === 'user' && board.read(undefined, adoptionStateKey) === 'finished';
+const foundNames = ({ parts: { found = [] } }: Planning): readonly string[] => found.map(({ name }) => name);
+
+/** A plugin or a DNS cache runs already, and `planReady` does not wait for it. */
+function hasOtherNetwork(planning: Planning): boolean {
+  const { owner, workloads = [] } = planning.parts.network;
+  if (foundNames(planning).some((found) => workloads.every(({ name }) => name !== found))) return true;
+  return owner === 'user' && planning.board.read(undefined, adoptionStateKey) === 'finished';
 }
 
 function readySeconds({ parts: { network } }: Planning): number {
@@ -114,7 +118,7 @@ function planJoinedReady(planning: Planning, { builtIns, proofs }: Before): void
     needs: after(builtIns.network, ...joined.map((node) => proofs.get(node))),
     actions: joined.flatMap((node) => [
       goal({ kind: 'nodes-ready', nodes: [node], deadlineSeconds: readySeconds(planning) }),
-      awaitNetworkPods(node),
+      awaitNetworkPods(node, foundNames(planning)),
     ]),
   });
 }

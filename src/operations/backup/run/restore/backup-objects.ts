@@ -6,6 +6,10 @@ import { volumeIn } from './backup-volumes.ts';
 import type { Volume } from '../../../../facts/workloads/workload-facts.ts';
 import { keptOf, type KeptSettings } from '../../../../facts/kept-settings.ts';
 import { RECORD_NAMESPACE, recordName, recordOf } from '../../../../facts/node-record.ts';
+import { tunnelsOf } from '../../../../facts/found-network.ts';
+import { ciliumTunnelsOf } from '../../../../facts/probes/plugin-state.ts';
+import type { FoundAgent, FoundNetwork } from '../../../../model/network-agent.ts';
+import { agentIn } from './backup-agents.ts';
 
 const ROOT = '/registry/';
 /** Bytes of a key in etcd's database: a revision. A deletion has one byte more. */
@@ -18,7 +22,7 @@ const ABORT_EVERY = 4096;
 const KEY_VALUE = { key: 1, value: 5 } as const;
 const ENVELOPE = { raw: 2 } as const;
 const OBJECT = { metadata: 1, spec: 2, status: 3 } as const;
-const METADATA = { uid: 5, labels: 11, ownerReferences: 13 } as const;
+const METADATA = { uid: 5, labels: 11, annotations: 12, ownerReferences: 13 } as const;
 const OWNER = { controller: 6 } as const;
 const POD_SPEC = { nodeName: 10 } as const;
 const NODE_SPEC = { taints: 5 } as const;
@@ -28,11 +32,10 @@ const NODE_ADDRESS = { type: 1, address: 2 } as const;
 const CONFIG_MAP = { data: 2 } as const;
 const ENTRY = { key: 1, value: 2 } as const;
 
-/** Kinds that start pods, by their names in etcd. */
+/** Kinds that start pods besides DaemonSets, by their names in etcd. */
 const WORKLOADS: ReadonlySet<string> = new Set([
   'controllers',
   'cronjobs',
-  'daemonsets',
   'deployments',
   'jobs',
   'replicasets',
@@ -40,6 +43,7 @@ const WORKLOADS: ReadonlySet<string> = new Set([
 ]);
 /** The only ConfigMaps that are read, besides the records of nodes. */
 const CONFIG_MAPS: ReadonlySet<string> = new Set(['kube-system/kubeadm-config', 'kube-system/kubewright']);
+const CILIUM_CONFIG = 'kube-system/cilium-config';
 
 export interface BackupPod {
   /** `namespace/name`. */
@@ -59,6 +63,8 @@ export interface BackupObjects {
   /** Labels and taints that came neither from Kubernetes nor from the cluster file. Only nodes that have some. */
   readonly nodeSettings: ReadonlyMap<string, KeptSettings>;
   readonly configMaps: ForeignObjects;
+  /** Absent if the snapshot has no network plugin. */
+  readonly network?: FoundNetwork;
   readonly pods: readonly BackupPod[];
   readonly volumes: readonly Volume[];
   /** `namespace/name` of everything that starts pods. */
@@ -86,25 +92,31 @@ export async function readBackupObjects(path: string, signal: AbortSignal): Prom
 
 type Found =
   | { readonly what: 'uid'; readonly uid: string }
-  | { readonly what: 'node'; readonly name: string; readonly address: string; readonly settings: KeptSettings }
+  | {
+      readonly what: 'node';
+      readonly name: string;
+      readonly address: string;
+      readonly settings: KeptSettings;
+      readonly annotations: Readonly<Record<string, string>>;
+    }
   | { readonly what: 'config-map'; readonly name: string; readonly data: Readonly<Record<string, string>> }
   | { readonly what: 'volume'; readonly volume: Volume | undefined }
   | { readonly what: 'pod'; readonly pod: BackupPod }
-  | { readonly what: 'workload'; readonly name: string };
+  | { readonly what: 'workload'; readonly name: string; readonly agent?: FoundAgent | undefined };
 
 /** Undefined for everything that a restore does not ask for. */
 function foundAt(path: string, revision: Message): Found | undefined {
   const slash = path.indexOf('/');
   const [kind, name] = [path.slice(0, slash), path.slice(slash + 1)];
+  if (kind === 'daemonsets') return { what: 'workload', name, agent: agentIn(name, objectIn(revision)) };
   if (WORKLOADS.has(kind)) return { what: 'workload', name };
   if (kind === 'persistentvolumes')
     return { what: 'volume', volume: volumeIn(name, fieldOf(objectIn(revision), OBJECT.spec)) };
   if (kind === 'pods') return { what: 'pod', pod: podIn(name, objectIn(revision)) };
-  if (kind === 'minions')
-    return { what: 'node', name, address: addressIn(objectIn(revision)), settings: settingsIn(objectIn(revision)) };
+  if (kind === 'minions') return nodeIn(name, objectIn(revision));
   if (path === 'namespaces/kube-system')
     return { what: 'uid', uid: textAt(objectIn(revision), OBJECT.metadata, METADATA.uid) };
-  return kind === 'configmaps' && (CONFIG_MAPS.has(name) || name.startsWith(recordOfNode('')))
+  return kind === 'configmaps' && (CONFIG_MAPS.has(name) || name === CILIUM_CONFIG || name.startsWith(recordOfNode('')))
     ? { what: 'config-map', name, data: mapIn(objectIn(revision), CONFIG_MAP.data) }
     : undefined;
 }
@@ -128,6 +140,11 @@ function podIn(name: string, pod: Message): BackupPod {
     node: textAt(pod, OBJECT.spec, POD_SPEC.nodeName),
     hasOwner: owners.some((owner) => owner.has(OWNER.controller)),
   };
+}
+
+function nodeIn(name: string, node: Message): Found {
+  const annotations = mapIn(fieldOf(node, OBJECT.metadata), METADATA.annotations);
+  return { what: 'node', name, address: addressIn(node), settings: settingsIn(node), annotations };
 }
 
 function addressIn(node: Message): string {
@@ -168,11 +185,27 @@ function mapIn(message: Message, field: number): Readonly<Record<string, string>
   return Object.fromEntries(entries.map((entry) => [textAt(entry, ENTRY.key), textAt(entry, ENTRY.value)]));
 }
 
+function networkOf(all: readonly Found[]): Pick<BackupObjects, 'network'> {
+  const agents = all
+    .flatMap((found) => (found.what === 'workload' ? (found.agent ?? []) : []))
+    .sort((a, b) => a.workload.localeCompare(b.workload));
+  const nodes = all
+    .filter((found) => found.what === 'node')
+    .map(({ annotations, settings }) => ({
+      annotations,
+      isControlPlane: 'node-role.kubernetes.io/control-plane' in settings.labels,
+    }));
+  const cilium = all.filter((found) => found.what === 'config-map').find(({ name }) => name === CILIUM_CONFIG);
+  const tunnels = tunnelsOf(agents, nodes, cilium && { ciliumTunnels: ciliumTunnelsOf(cilium.data) });
+  return agents.length === 0 ? {} : { network: { agents, tunnels } };
+}
+
 function objectsOf(all: readonly Found[]): BackupObjects {
   return {
     uid: all.find((found) => found.what === 'uid')?.uid ?? '',
     nodes: Object.fromEntries(all.flatMap((found) => (found.what === 'node' ? [[found.name, found.address]] : []))),
     nodeSettings: nodeSettingsOf(all),
+    ...networkOf(all),
     configMaps: foreignObjects(
       Object.fromEntries(
         all.flatMap((found) =>

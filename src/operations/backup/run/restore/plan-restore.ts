@@ -149,6 +149,7 @@ function restorationOf(
     bumpRevisions: LEAST_BUMP + ageSeconds * WRITES_PER_SECOND,
     waitingPods: objects.pods.flatMap(({ name, node }) => (node === '' ? [name] : [])),
     nodeSettings: objects.nodeSettings,
+    network: objects.network,
     keyFiles: SHARED_PKI_FILES,
     defaults,
   };

@@ -1,0 +1,33 @@
+import { KUBERNETES_DIR } from '../../facts/kubernetes-paths.ts';
+import type { MeansKind } from '../kind.ts';
+
+/** NetworkManager reads its files again. Its connections stay. */
+export interface NetworkManagerReloadedAction {
+  readonly kind: 'network-manager-reloaded';
+}
+
+const RELOAD = 'systemctl reload NetworkManager.service';
+
+export const networkManagerReloadedKind: MeansKind<NetworkManagerReloadedAction> = {
+  words: () => 'reload NetworkManager',
+  details: () => ({ command: RELOAD }),
+  probes: () => [],
+  script: () => ({ shell: RELOAD, inputs: [] }),
+};
+
+/** Kubespray's name for the folder with the cluster's CA. Calico with `typha_secure` mounts it. */
+export const KUBESPRAYS_PKI = `${KUBERNETES_DIR}/ssl`;
+
+/** A link from that name to kubeadm's folder. A copy would be wrong after a rotation of the CA. */
+export interface PkiLinkedAction {
+  readonly kind: 'pki-linked';
+}
+
+const LINK = `ln -sfnT pki ${KUBESPRAYS_PKI}`;
+
+export const pkiLinkedKind: MeansKind<PkiLinkedAction> = {
+  words: () => `link ${KUBESPRAYS_PKI}, which the network plugin mounts`,
+  details: () => ({ command: LINK }),
+  probes: () => [],
+  script: () => ({ shell: `kw_ground; kw_mkdir ${KUBERNETES_DIR}\n[ -d ${KUBESPRAYS_PKI} ] || ${LINK}`, inputs: [] }),
+};

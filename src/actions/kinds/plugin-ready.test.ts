@@ -1,0 +1,95 @@
+import { writeFileSync } from 'node:fs';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { FakeRoot } from '../testing/run-compiled.ts';
+import type { PluginReadyAction } from './plugin-ready.ts';
+
+let root: FakeRoot;
+beforeEach(() => {
+  root = new FakeRoot();
+  writeFileSync(root.at('round'), '0\n');
+  // A clock on which each pause takes a minute.
+  root.standIn('sleep', `read -r n < ${root.at('round')}; echo $((n + 1)) > ${root.at('round')}`);
+  root.standIn('date', `read -r n < ${root.at('round')}; echo $((1000 + n * 60))`);
+});
+afterEach(() => root.remove());
+
+const WELL = {
+  installation: '4|v3.31.7|Iptables',
+  status: '4|False|AllObjectsAvailable|All Objects Available',
+  rollout: '2|2|3|3|3|RollingUpdate',
+  nodes: 'True True True',
+  operator: 'v3.31.7',
+  bpf: 'false',
+};
+type State = Partial<typeof WELL>;
+
+function answers(state: State): string {
+  const { installation, status, rollout, nodes, operator, bpf } = { ...WELL, ...state };
+  return `case "$*" in
+  *' installations.'*) echo 'Installation|default|${installation}||||'; echo 'TigeraStatus|calico|1|||${status}' ;;
+  *' daemonsets '*) echo 'calico-system|calico-node|${rollout}'; echo 'shop|logs|1|1|3|3||RollingUpdate' ;;
+  *' nodes '*) printf '%s\\n' ${nodes} ;;
+  *' pods '*) echo 'ReplicaSet|tigera-operator|of-${operator}|Running' ;;
+  *' exec '*) echo 'Calico: ${operator}' ;;
+  *' daemonset/'*) printf quay.io/calico/node:v3.31.7 ;;
+  *' felixconfigurations.'*) printf ${bpf} ;;
+  *) exit 1 ;; esac`;
+}
+
+/** The API shows the next state after each pause. The last one stays. */
+function run(states: readonly State[], more: Partial<PluginReadyAction> = {}) {
+  const cases = states.map((state, index) => `${index === states.length - 1 ? '*' : index}) ${answers(state)} ;;`);
+  root.standIn('kubectl', `read -r n < ${root.at('round')}; case $n in ${cases.join('\n')} esac`);
+  const agents = ['calico-system/DaemonSet/calico-node'];
+  const action = { kind: 'plugin-ready', agents, isOperated: true, deadlineSeconds: 100, ...more } as const;
+  const { exitCode, output } = root.run([{ role: 'means', action }]);
+  return { exitCode, said: output.join('\n'), pauses: Number(root.read('round')) };
+}
+
+it.each<[string, State]>([
+  ['all is well', {}],
+  [
+    'only a node that is down lacks its pod',
+    { nodes: 'True Unknown True', rollout: '2|2|3|2|2|', status: '4|True|PodFailure|x' },
+  ],
+  ['the user replaces the pods', { rollout: '2|2|3||3|OnDelete' }],
+])('does not wait if %s', (_, state) => expect(run([state])).toEqual({ exitCode: 0, said: '', pauses: 0 }));
+
+it.each<[string, State]>([
+  ['has not read its newest settings', { status: '3|True|InvalidConfigurationError|of the earlier settings' }],
+  ['the operator reports: Error querying', { status: '4|True|ResourceReadError|Error querying' }],
+  ['has not installed Calico v3.32.1', { operator: 'v3.32.1' }],
+  ['has not started its rollout', { rollout: '3|2|3|3|3|' }],
+  ['2 are new and 3 available', { rollout: '2|2|3|2|3|' }],
+  ['3 are new and 2 available', { rollout: '2|2|3|3|2|' }],
+  ['3 are new and 0 available', { rollout: '2|2|3|3||', nodes: 'False False False' }],
+  ['has not switched eBPF on', { installation: '4|v3.31.7|BPF' }],
+])('waits, and then says "%s"', (words, state) =>
+  expect(run([state])).toEqual({ exitCode: 1, said: expect.stringContaining(words) as unknown, pauses: 2 }),
+);
+
+it('waits beyond its limit while more nodes get new pods', () => {
+  const states = [0, 1, 2, 3, 4].map((updated) => ({ rollout: `2|2|4|${updated}|4|` }));
+  expect(run(states)).toMatchObject({ exitCode: 0, pauses: 4 });
+});
+
+const REJECTED = { status: '4|True|InvalidConfigurationError|Invalid Installation provided: a | b' };
+
+it('ends early if the operator keeps rejecting the settings', () =>
+  expect(run([REJECTED], { deadlineSeconds: 600 })).toEqual({
+    exitCode: 1,
+    said: 'the operator rejects the settings: Invalid Installation provided: a | b',
+    pauses: 1,
+  }));
+
+it('goes on after a rejection that passes', () => expect(run([REJECTED, {}]).exitCode).toBe(0));
+
+it('lets kube-proxy go only after eBPF has been on for a while', () => {
+  const installation = '4|v3.31.7|BPF';
+  const states = [{ installation }, { installation, bpf: 'true' }];
+  expect(run(states, { servesServices: true })).toMatchObject({ exitCode: 0, pauses: 2 });
+  expect(run([{}], { servesServices: true })).toMatchObject({
+    exitCode: 1,
+    said: 'without kube-proxy, Calico needs linuxDataplane: BPF',
+  });
+});

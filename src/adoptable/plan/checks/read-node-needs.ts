@@ -1,0 +1,34 @@
+import { networkAgentsOf } from '../../../facts/network-agents.ts';
+import { API_SERVER_PORT } from '../../../model/cluster.ts';
+import { mainPluginOf } from '../../../model/network-agent.ts';
+import { balancersOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
+import type { Notes } from './notes.ts';
+
+/** Kubespray sets these on every node. Each comes with the kernel's default. */
+export const CARRIED_SYSCTLS = { 'fs.inotify.max_user_instances': '128', 'net.ipv4.ip_local_reserved_ports': '' };
+
+/** Writes into the file what the nodes have for their network and their pods, so that new nodes get it too. */
+export function readNodeNeeds({ facts, nodes }: FoundCluster, notes: Notes): void {
+  const agents = networkAgentsOf(facts);
+  const { product } = mainPluginOf(agents) ?? {};
+  // Kubespray's Calico and Cilium use localhost:6443. Without a worker, no balancer shows that.
+  const mayUseLocalhost =
+    (product === 'calico' || product === 'cilium') && nodes.every(({ role }) => role !== 'worker');
+  if (mayUseLocalhost || nodes.some((node) => balancersOf(node).length > 0))
+    notes.set(['spec', 'endpoint', 'workerPort'], API_SERVER_PORT);
+  for (const [name, usual] of Object.entries(CARRIED_SYSCTLS)) readSysctl(nodes, { name, usual }, notes);
+}
+
+/** New nodes get the value of a control plane. Every node keeps its own. */
+function readSysctl(
+  nodes: readonly FoundNode[],
+  { name, usual }: { readonly name: string; readonly usual: string },
+  notes: Notes,
+): void {
+  const owners = nodes.filter(({ host }) => host.platform.container === 'none' || name.startsWith('net.'));
+  const valueOn = ({ host }: FoundNode): string => host.sysctls[name]?.trim() ?? '';
+  const shared = owners.filter(({ role }) => role === 'control-plane').map(valueOn)[0] ?? usual;
+  if (shared === usual || !owners.every((node) => /^\d[\d,-]*$/.test(valueOn(node)))) return;
+  notes.set(['spec', 'os', 'sysctls', name], shared);
+  for (const node of owners) if (valueOn(node) !== shared) notes.set(['os', 'sysctls', name], valueOn(node), node.name);
+}

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { VirtualClock } from '../../../engine/virtual-clock.ts';
+import { applyOn } from '../../../sim/deployment.ts';
+import { copyWorld } from '../../../sim/grow-world.ts';
+import { SimWorld } from '../../../sim/sim-world.ts';
+import { adopted, completedFile, fileOf, finishOn, load, NODES, run } from '../testing/adopting.ts';
+import { makeForeign } from '../testing/foreign-world.ts';
+
+const RESERVED = { 'net.ipv4.ip_local_reserved_ports': '30000-32767' };
+
+it("the first worker and a new control plane get what Kubespray's nodes have", async () => {
+  const given = await fileOf({ nodes: NODES.slice(0, 1) });
+  const before = new SimWorld(given.cluster, new VirtualClock());
+  await applyOn(before, given);
+  makeForeign(before, given.cluster, 'kubespray');
+  before.machine('cp-1').set(RESERVED);
+  const completed = await completedFile(before, given);
+  expect([...(await adopted(before, completed)), ...(await run(finishOn, before, completed))]).toEqual([]);
+
+  const file = parse(completed.text) as { spec: { nodes: object[] } };
+  file.spec.nodes.push(...NODES.slice(1));
+  const grown = await load(stringify(file));
+  const world = copyWorld(before, grown.cluster);
+  for (const name of ['cp-2', 'cp-3', 'w-1']) world.machine(name).set({ 'net.ipv4.ip_local_reserved_ports': '' });
+  expect(await run(applyOn, world, grown)).toEqual([]);
+  const worker = world.machine('w-1');
+  expect(
+    worker
+      .paths('/etc/kubewright')
+      .map((path) => worker.text(path))
+      .join(''),
+  ).toContain('bind 127.0.0.1:6443');
+  expect(worker.facts.sysctls).toMatchObject(RESERVED);
+  const waits = [...world.steps.values()].flatMap(({ actions }) =>
+    actions.flatMap(({ action }) =>
+      action.kind === 'daemon-pods-ready' && action.node === 'w-1' ? action.workloads : [],
+    ),
+  );
+  expect(waits).toEqual(
+    expect.arrayContaining(['calico-node', 'nodelocaldns'].map((name) => `kube-system/DaemonSet/${name}`)),
+  );
+});
