@@ -9,7 +9,7 @@ TSX := $(BIN)/tsx
 SINCE :=
 # Topics of long tests or single ones, as in `make soak TOPIC=backup,upgrade/etcd`.
 TOPIC :=
-# For `make conformance`: network or all, and the file of a running cluster.
+# For `make conformance`: network, policies or all, and the file of a running cluster.
 SUITE := network
 CLUSTER :=
 TOPIC_FLAG = $(if $(TOPIC),--topic='$(TOPIC)')

@@ -1,4 +1,5 @@
 // Builds upstream's test program and runs its cases, on a lab of its own or on the cluster in `--cluster FILE`.
+// With `--lab NAME`, that cluster runs on this lab, whose machines get the images of the cases.
 // `--check` builds and runs nothing. See docs/conformance.md.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,7 +23,12 @@ const LAB = 'kwconform';
 const SUBNET = '10.88.179.0/24';
 
 const { values } = parseArgs({
-  options: { suite: { type: 'string', default: 'network' }, cluster: { type: 'string' }, check: { type: 'boolean' } },
+  options: {
+    suite: { type: 'string', default: 'network' },
+    cluster: { type: 'string' },
+    lab: { type: 'string' },
+    check: { type: 'boolean' },
+  },
 });
 const ownCluster = values.cluster === undefined ? undefined : resolve(values.cluster);
 process.chdir(join(import.meta.dirname, '..'));
@@ -37,28 +43,38 @@ try {
   process.exitCode = error.exitCode;
 }
 
-async function main(): Promise<void> {
+function chosenSuite(): Parameters<typeof selectionOf>[0] {
   const { suite, check } = values;
-  if (suite !== 'network' && suite !== 'all')
-    throw new AppError('usage', `there is no suite ${suite}`, { hint: 'write SUITE=network or SUITE=all' });
+  if (suite !== 'network' && suite !== 'policies' && suite !== 'all')
+    throw new AppError('usage', `there is no suite ${suite}`, {
+      hint: 'write SUITE=network, SUITE=policies or SUITE=all',
+    });
   if (suite === 'all' && ownCluster === undefined && check !== true)
     throw new AppError('usage', 'the whole suite needs nodes with internet access', {
       hint: 'name their cluster file with CLUSTER=FILE',
     });
+  return suite;
+}
+
+async function main(): Promise<void> {
+  const suite = chosenSuite();
   const cluster = ownCluster === undefined ? undefined : (await readClusterFile(ownCluster)).cluster;
   const version = cluster?.wide.kubernetesVersion ?? defaultVersion;
   const release = presumedRelease(version);
   if (release === undefined) throw new AppError('usage', `kubewright does not know Kubernetes ${version}`);
   const module = await prepareTestModule(release, join(WORK, version));
-  const selection = selectionOf(suite, ownCluster !== undefined);
-  if (check === true) return checkOnly(module, selection);
+  const selection = selectionOf(suite, ownCluster !== undefined && values.lab === undefined);
+  if (values.check === true) return checkOnly(module, selection);
 
   console.log(`conformance: building the tests of Kubernetes ${version}`);
   const programs = { ...(await module.build()), kubectl: await artifact('kubectl', version) };
-  if (ownCluster !== undefined)
-    return runCases(ownCluster, programs, selection, { dnsDomain: cluster?.wide.network.dnsDomain ?? '' });
+  if (ownCluster !== undefined) {
+    const ofLab = values.lab === undefined ? {} : { registries: await giveImages(module, values.lab) };
+    return runCases(ownCluster, programs, selection, { dnsDomain: cluster?.wide.network.dnsDomain ?? '', ...ofLab });
+  }
   try {
-    const { file, registries } = await raiseLab(module);
+    const file = await raiseLab();
+    const registries = await giveImages(module, LAB);
     await runCases(file, programs, selection, { dnsDomain: 'cluster.local', registries });
   } finally {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
@@ -100,33 +116,32 @@ async function artifact(name: string, version: string): Promise<string> {
   return (JSON.parse(stdout) as ArtifactListJson).artifacts.find((each) => each.name === name)?.path ?? name;
 }
 
-/**
- * Cases need two nodes for their pods. Returns the cluster file,
- * and the list that tells the test program where its images are.
- */
-async function raiseLab({ sources }: TestModule): Promise<{ readonly file: string; readonly registries: string }> {
-  const [file, registries, sshFile] = [
-    join(WORK, 'cluster.yaml'),
-    join(WORK, 'registries.yaml'),
-    join(WORK, 'ssh_config'),
-  ];
-  const images = await buildTestImages(
-    { sources, agnhost: await artifact('agnhost', defaultVersion), coredns: await artifact('coredns', defaultVersion) },
-    WORK,
-  );
+/** Cases need two nodes for their pods. Returns the cluster file. */
+async function raiseLab(): Promise<string> {
+  const file = join(WORK, 'cluster.yaml');
   await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
   await mustShow(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET, '--control-planes', '1', '--workers', '2']);
   await rm(join(WORK, 'cluster.lock'), { force: true });
   await writeFile(file, (await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB])).stdout);
   await mustShow(TOOL, ['apply', '-f', file, '--yes', '--source', 'go']);
-  const { hosts, sshConfig } = await labHosts(LAB, WORK);
+  return file;
+}
+
+/** Returns the list that tells the test program where its images are. */
+async function giveImages({ sources }: TestModule, lab: string): Promise<string> {
+  const [registries, sshFile] = [join(WORK, 'registries.yaml'), join(WORK, 'ssh_config')];
+  const images = await buildTestImages(
+    { sources, agnhost: await artifact('agnhost', defaultVersion), coredns: await artifact('coredns', defaultVersion) },
+    WORK,
+  );
+  const { hosts, sshConfig } = await labHosts(lab, WORK);
   await writeFile(sshFile, sshConfig);
   for (const { name } of hosts)
     await runProgram('ssh', ['-F', sshFile, '-S', 'none', name, 'ctr -n k8s.io images import -'], {
       stdin: createReadStream(images),
     });
   await writeFile(registries, stringify({ promoterE2eRegistry: TEST_REGISTRY }));
-  return { file, registries };
+  return registries;
 }
 
 type Programs = Readonly<Record<'tests' | 'ginkgo' | 'kubectl', string>>;

@@ -28,6 +28,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'install/cluster': { image: true },
   'install/executable': { image: true },
   'interruptions/killed-join': { sharedCluster: true },
+  'network/firewalled-ipvs': { vm: true },
   'network/ipvs': { vm: true },
   'outages/power-cut': { sharedCluster: true },
   'releases/catalogue': { releases: knownVersions() },

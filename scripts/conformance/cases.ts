@@ -14,12 +14,14 @@ export const NEEDS_NGINX: readonly string[] = [
 
 /** They need the kernel's module `sctp` on the nodes. Lab machines cannot load modules. */
 const SCTP = String.raw`\[Feature:SCTPConnectivity\]`;
+const POLICIES = String.raw`Netpol.*\[Feature:NetworkPolicy\]`;
 
 /** `hasAllImages`: whether the nodes pull upstream's images. */
-export function selectionOf(suite: 'network' | 'all', hasAllImages: boolean): Selection {
+export function selectionOf(suite: 'network' | 'policies' | 'all', hasAllImages: boolean): Selection {
   // Certification allows no skipped case, and some cases must run alone.
   if (suite === 'all') return { focus: String.raw`\[Conformance\]`, skip: [], parallel: 1, timeout: '8h' };
-  const focus = String.raw`\[sig-network\].*(\[Conformance\]|Netpol.*\[Feature:NetworkPolicy\])`;
+  if (suite === 'policies') return { focus: POLICIES, skip: [SCTP], parallel: 4, timeout: '1h' };
+  const focus = String.raw`\[sig-network\].*(\[Conformance\]|${POLICIES})`;
   return { focus, skip: [SCTP, ...(hasAllImages ? [] : NEEDS_NGINX)], parallel: 4, timeout: '1h' };
 }
 
