@@ -21,6 +21,7 @@ import { kubeProxyReplacedKind, kubeProxyRulesKind } from './kinds/kube-proxy-ru
 import { departedNodesKind } from './kinds/departed-nodes.ts';
 import { componentRunningKind } from './kinds/component-running.ts';
 import { settingsBackKind, settingsKeptKind } from './kinds/kept-settings.ts';
+import { nodeInitializedKind } from './kinds/node-initialized.ts';
 import { podsKeptKind, podsNotedKind } from './kinds/pods-kept.ts';
 import { dnsAddressKind } from './kinds/dns-address.ts';
 import { dnsSettingsKind } from './kinds/dns-settings.ts';
@@ -173,6 +174,7 @@ export const registry = {
   'node-drained': nodeDrainedKind,
   'node-out-of-service': nodeOutOfServiceKind,
   'node-reporting': nodeReportingKind,
+  'node-initialized': nodeInitializedKind,
   'node-returned': nodeReturnedKind,
   'node-registered': nodeRegisteredKind,
   'node-settings': nodeSettingsKind,

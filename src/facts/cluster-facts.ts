@@ -43,8 +43,10 @@ export interface NodeFact {
   /** No new pods are scheduled there, because of `kubectl cordon` or a drain. */
   readonly isCordoned?: true;
   readonly isControlPlane: boolean;
-  /** Only valid IP addresses. */
+  /** Only valid IP addresses. Those of `--node-ip` count too if a cloud controller lists them as external. */
   readonly internalIPs: readonly string[];
+  /** Its further addresses and DNS names, which a cloud controller adds. Absent if there are none. */
+  readonly otherAddresses?: readonly string[];
   /** The kubelet reported an invalid address. */
   readonly hasWrongAddress?: true;
   readonly labels: Readonly<Record<string, string>>;

@@ -27,5 +27,5 @@ export const departedOf = ({ configMaps }: Pick<ClusterFacts, 'configMaps'>): De
 export function replacedAddress(cluster: Pick<ClusterFacts, 'configMaps'>, node: string): string | undefined {
   const old = departedOf(cluster)[node];
   const listed = cluster.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]?.[node];
-  return old === undefined || listed === undefined || listed.split(',').includes(old) ? undefined : old;
+  return old === undefined || listed === undefined || listed.split(/[, ]/).includes(old) ? undefined : old;
 }

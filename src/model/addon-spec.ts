@@ -42,6 +42,8 @@ interface CommonSpec {
   readonly needs: readonly string[];
   /** It is installed before nodes must be Ready, and is never removed. */
   readonly isNetwork: boolean;
+  /** It is installed as early as a network plugin. Absent if the file says neither yes nor no. */
+  readonly isCloudController?: boolean;
   /** kubewright installs it once. Other software owns it afterwards. */
   readonly isBootstrapOnly: boolean;
   /** Its namespace admits pods with access to their node. */
@@ -90,6 +92,9 @@ export interface ManifestsSpec extends CommonSpec {
 
 /** A chart or a set of manifests of the cluster file. */
 export type AddonSpec = ChartSpec | ManifestsSpec;
+
+/** Without such an add-on, no node takes ordinary pods. */
+export const isNeededByNodes = (addon: AddonSpec): boolean => addon.isNetwork || addon.isCloudController === true;
 
 export const isClientSide = (addon: AddonSpec): boolean => addon.type === 'chart' && addon.isClientSide === true;
 

@@ -43,6 +43,8 @@ function plainNode(node: ClusterNode): object {
     taints: node.taints.openFor(node.name),
     args: node.args.openFor(node.name),
     kubeletConfig: node.kubeletConfig.openFor(node.name),
+    ...(node.extraAddresses !== undefined && { extraAddresses: node.extraAddresses.openFor(node.name) }),
+    ...(node.kubeletArgs !== undefined && { kubeletArgs: node.kubeletArgs.openFor(node.name) }),
     ...(node.system !== undefined && { system: node.system.openFor(node.name) }),
   };
 }

@@ -182,6 +182,8 @@ export interface ClusterWide {
   };
   /** If absent, kubewright runs CoreDNS with kubeadm's settings. */
   readonly dns?: DnsSettings;
+  /** The user's cloud controller initialises each Node. */
+  readonly cloudProvider?: 'external';
   readonly certSANs: readonly ClusterScoped<string>[];
   readonly args: ComponentArgs<ClusterScoped<string>>;
   readonly kubeletConfig: SharedSettings;
@@ -224,12 +226,16 @@ export interface ClusterNode {
   readonly address: NodeScoped<string>;
   /** Set in a dual-stack cluster. etcd and the API servers do not use it. */
   readonly ipv6Address?: NodeScoped<string>;
+  /** Further addresses and DNS names that the kubelet may have in its serving certificate, sorted. */
+  readonly extraAddresses?: NodeScoped<readonly string[]>;
   readonly labels: NodeScoped<Readonly<Record<string, string>>>;
   readonly taints: NodeScoped<readonly Taint[]>;
   /** Flags only for this node's components. Workers have none. */
   readonly args: NodeScoped<ComponentArgs<string>>;
   /** KubeletConfiguration fields only for this node's kubelet. They override the fields for all nodes. */
   readonly kubeletConfig: NodeScoped<Readonly<Record<string, unknown>>>;
+  /** Flags of the kubelet from the cluster, the pool and the node. Absent if there are none. */
+  readonly kubeletArgs?: NodeScoped<readonly ComponentArg<string>[]>;
   /** Read it with `systemOf`. Absent if the file has no such settings for the node. */
   readonly system?: NodeScoped<NodeSystem>;
   /** Only for commands that select nodes. Its settings are already among those of the node. */

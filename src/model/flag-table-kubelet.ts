@@ -1,6 +1,7 @@
-import { cluster, each, managed, node, type FlagRules } from './flag-rule.ts';
+import { cluster, each, managed, node, fixed, type FlagRules } from './flag-rule.ts';
 
 const DERIVED = 'remove it: kubewright derives it on each node';
+const OF_NODE = 'write it under kubelet.extraArgs of a node';
 
 /** Flags of the kubelet in the Kubernetes releases of the catalogue. Most are also fields of KubeletConfiguration. */
 export const kubeletFlags: FlagRules = {
@@ -12,11 +13,11 @@ export const kubeletFlags: FlagRules = {
   ),
   'node-labels': node('labels of this node', DERIVED, 'spec.nodes[].labels'),
   'register-with-taints': node('taints of this node', DERIVED, 'spec.nodes[].taints'),
-  'provider-id': node('the identity of this machine at its provider', DERIVED),
-  ...each(node('an address of this machine', DERIVED), ['address', 'healthz-bind-address']),
-  ...each(node('files of this machine', DERIVED), [
-    'tls-cert-file',
-    'tls-private-key-file',
+  'provider-id': node('the identity of this machine at its provider', OF_NODE),
+  address: node('an address of this machine', OF_NODE),
+  'healthz-bind-address': fixed('an address of this machine', DERIVED),
+  ...each(fixed('files of this machine', DERIVED), ['tls-cert-file', 'tls-private-key-file']),
+  ...each(node('files of this machine', OF_NODE), [
     'resolv-conf',
     'volume-plugin-dir',
     'machine-id-file',
@@ -25,13 +26,13 @@ export const kubeletFlags: FlagRules = {
     'container-hints',
     'experimental-mounter-path',
   ]),
-  ...each(node('the container runtime of this machine', DERIVED), [
+  ...each(fixed('the container runtime of this machine', DERIVED), [
     'container-runtime-endpoint',
     'image-service-endpoint',
     'containerd',
   ]),
-  ...each(node('static pods of this machine', DERIVED), ['manifest-url', 'manifest-url-header']),
-  ...each(node('it depends on the kernel and the cgroups of this machine', DERIVED), [
+  ...each(node('static pods of this machine', OF_NODE), ['manifest-url', 'manifest-url-header']),
+  ...each(node('it depends on the kernel and the cgroups of this machine', OF_NODE), [
     'fail-swap-on',
     'fail-cgroupv1',
     'oom-score-adj',
@@ -51,7 +52,6 @@ export const kubeletFlags: FlagRules = {
     'kubeconfig',
     'bootstrap-kubeconfig',
     'cert-dir',
-    'root-dir',
     'client-ca-file',
     'pod-manifest-path',
   ]),
@@ -61,6 +61,8 @@ export const kubeletFlags: FlagRules = {
     'authorization-mode',
   ]),
   ...each(managed('it follows from the network of the cluster'), ['cluster-dns', 'cluster-domain', 'pod-cidr']),
+  'root-dir': managed('kubewright must know where the volumes of pods are', 'write it as kubelet.dataDir'),
+  'cgroups-per-qos': managed('kubewright finds the processes of pods by these groups'),
   'cgroup-driver': managed('the container runtime must have the same'),
   ...each(managed('kubeadm, the API server and the checks connect to the kubelet there'), [
     'port',
@@ -92,3 +94,24 @@ export const kubeletFlags: FlagRules = {
   'storage-driver-host': cluster('a database outside of the cluster'),
   vmodule: cluster('its "file" is a pattern of source files'),
 };
+
+/** Fields of KubeletConfiguration that plans and preflight judge, by the flag that would override them unseen. */
+export const JUDGED_KUBELET_FIELDS: ReadonlyMap<string, string> = new Map([
+['max-pods', 'maxPods'],
+['pods-per-core', 'podsPerCore'],
+['kube-reserved', 'kubeReserved'],
+['system-reserved', 'systemReserved'],
+['reserved-cpus', 'reservedSystemCPUs'],
+['reserved-memory', 'reservedMemory'],
+['eviction-hard', 'evictionHard'],
+['cpu-manager-policy', 'cpuManagerPolicy'],
+['cpu-manager-policy-options', 'cpuManagerPolicyOptions'],
+['memory-manager-policy', 'memoryManagerPolicy'],
+['topology-manager-policy', 'topologyManagerPolicy'],
+['topology-manager-policy-options', 'topologyManagerPolicyOptions'],
+['topology-manager-scope', 'topologyManagerScope'],
+['cgroup-root', 'cgroupRoot'],
+['resolv-conf', 'resolvConf'],
+['fail-swap-on', 'failSwapOn'],
+['protect-kernel-defaults', 'protectKernelDefaults'],
+]);

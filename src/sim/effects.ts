@@ -5,6 +5,7 @@ import { TOKEN_DESCRIPTION } from '../actions/kinds/tokens.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../facts/kubelet-addresses.ts';
 import { ADMIN_CONF, manifestPath } from '../facts/kubernetes-paths.ts';
 import type { View } from '../facts/snapshot.ts';
+import { isUninitialized } from '../model/cloud-provider.ts';
 import { known } from '../plan/fact.ts';
 import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
 import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
@@ -167,6 +168,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     work.machine.write(path, textOf([{ ...slot, type: 'text' }], work), { mode: '600' }),
   'nodes-ready': ({ nodes, deadlineSeconds }, work) =>
     awaitTruth(work, deadlineSeconds, (cluster) => nodes.every((name) => cluster.nodes[name]?.isReady === true)),
+  'node-initialized': ({ node, deadlineSeconds }, work) => awaitTruth(work, deadlineSeconds, ({ nodes }) => nodes[node] !== undefined && !isUninitialized(nodes[node])),
   'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
   'component-settings': (action, work) => {
     const { component } = action;

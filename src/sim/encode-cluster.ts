@@ -110,6 +110,7 @@ function node({
   pressures = [],
   isControlPlane,
   internalIPs,
+  otherAddresses = [],
   labels,
   annotations,
   taints,
@@ -124,7 +125,7 @@ function node({
         { type: 'Ready', status: isReady ? 'True' : 'Unknown' },
         ...pressures.map((type) => ({ type, status: 'True' })),
       ],
-      addresses: internalIPs.map((address) => ({ type: 'InternalIP', address })),
+      addresses: [...internalIPs.map((address) => ({ type: 'InternalIP', address })), ...otherAddresses.map((address) => ({ type: 'ExternalIP', address }))],
       nodeInfo: { kubeletVersion },
     },
   };

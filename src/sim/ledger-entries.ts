@@ -1,4 +1,5 @@
 import type { Action, ActionByKind, ActionKind } from '../actions/action.ts';
+import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
 import { INIT_MARK, JOIN_MARK, STORE_DIR } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
 import { keysTextOf } from './key-effects.ts';
@@ -23,6 +24,7 @@ const changes: { readonly [K in ActionKind]?: (action: ActionByKind[K], work: Wo
   ],
   'kubeadm-init': () => [{ path: INIT_MARK, what: 'mark' }],
   'kubeadm-join': () => [{ path: JOIN_MARK, what: 'mark' }],
+  'kubelet-settings': ({ path, content }) => path === KUBELET_DROP_IN ? [{ path, what: 'file', sha256: content.text }] : [],
   module: ({ name }) => [{ path: name, what: 'module' }],
   packages: ({ names, keepOff }, { machine }) => {
     const isMissing = (name: string): boolean => machine.facts.packages[name] === undefined;

@@ -3,6 +3,7 @@ import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF, KUBELET_CONFIG, manifestPath } fr
 import { KUBELET_APPROVER_UNIT } from '../planners/files/kubelet-approver.ts';
 import { admitKubelet, clientCertificate } from './client-certificate.ts';
 import { useSecrets } from './secrets-in-use.ts';
+import { initializeNode, isInCloud, marksOfCloud } from './sim-cloud.ts';
 import { replicate } from './sim-own-etcd.ts';
 import { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -27,6 +28,7 @@ export function settleWorld(world: SimWorld): void {
   for (const machine of world.machines.values()) {
     bootstrap(world, machine);
     register(world, machine);
+    initializeNode(world, machine);
     certifyKubelet(world, machine);
   }
   useSecrets(world);
@@ -95,7 +97,7 @@ function register(world: SimWorld, machine: SimMachine): void {
     podCIDR: '',
     kubeletVersion: '',
   };
-  const node = world.cluster?.nodes[machine.name] ?? fresh;
+  const node = world.cluster?.nodes[machine.name] ?? (isInCloud(machine) ? { ...fresh, ...marksOfCloud(address ?? '') } : fresh);
   world.cluster?.put({ ...node, internalIPs: address?.split(',') ?? [], kubeletVersion: machine.kubeletVersion });
   machine.hasRegistered = true;
 }
@@ -107,16 +109,19 @@ function register(world: SimWorld, machine: SimMachine): void {
 function certifyKubelet(world: SimWorld, machine: SimMachine): void {
   const wants = machine.text(KUBELET_CONFIG).includes('serverTLSBootstrap: true');
   const isValid = machine.has(KUBELET_SERVING_CERTIFICATE) && !machine.hasExpired(KUBELET_SERVING_CERTIFICATE);
-  if (!machine.hasRegistered || !wants || isValid) return;
+  const others = world.cluster?.nodes[machine.name]?.otherAddresses ?? [];
+  const isComplete = others.every((other) => machine.facts.certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(other));
+  if (!machine.hasRegistered || !wants || (isValid && isComplete)) return;
   const isApproved = [...world.machines.values()].some(
     (other) => other.isRunning(KUBELET_APPROVER_UNIT) && world.isServing(other),
   );
   const addresses = world.cluster?.nodes[machine.name]?.internalIPs ?? [];
   const listed = world.cluster?.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]?.[machine.name];
-  if (isApproved && listed !== undefined && addresses.join(',') === listed)
+  const [own, extra = ''] = listed?.split(' ') ?? [];
+  if (isApproved && addresses.join(',') === own && others.every((other) => extra.split(',').includes(`IP:${other}`)))
     machine.certify(KUBELET_SERVING_CERTIFICATE, {
       ...clientCertificate(`system:node:${machine.name}`),
       names: [machine.name],
-      addresses,
+      addresses: [...addresses, ...others],
     });
 }

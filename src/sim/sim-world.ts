@@ -32,6 +32,8 @@ export type Restarting = 'etcd' | 'kube-apiserver';
 
 /** The machines and their cluster. It records what happens to the cluster. */
 export class SimWorld {
+  /** The external address of each machine that a cloud controller knows, by its own address. */
+  readonly cloud = new Map<string, string>();
   /** The name of the cluster in the cluster file. */
   readonly name: string;
   readonly clock: VirtualClock;

@@ -40,7 +40,7 @@ const ENDPOINT_INTERFACE: KeyMeaning = {
 };
 const DUAL_STACK: KeyMeaning = { to: [], how: 'write ipv6: {} under spec.network, and give each node an ipv6Address' };
 const ETCD_NODES: KeyMeaning = { to: [], how: 'remove it: every node with role: control-plane runs an etcd member' };
-const KUBELET_FLAGS: KeyMeaning = {
+const KUBELET_FIELDS: KeyMeaning = {
   to: ['kubelet.config'],
   how: 'write kubelet: { config: { FIELD: VALUE } } with fields of KubeletConfiguration, like maxPods: 200',
 };
@@ -157,7 +157,9 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   },
   runtimetype: { to: [], how: 'write it as type, under the name of the runtime in containerd.runtimes' },
   ...each(['args', 'flags', 'extraflags', 'extravars'], to('extraArgs')),
-  ...each(['maxpods', 'kubeletmaxpods', 'kubeletextraargs', 'kubeletconfiguration', 'kubeletconfig'], KUBELET_FLAGS),
+  ...each(['maxpods', 'kubeletmaxpods', 'kubeletconfiguration', 'kubeletconfig'], KUBELET_FIELDS),
+  ...each(['kubeletextraargs', 'kubeletcustomflags'], to('kubelet.extraArgs')),
+  ...each(['cloud', 'externalcloudprovider'], to('spec.cloudProvider')),
   ...each(['http'], to('proxy.httpProxy')),
   ...each(['https'], to('proxy.httpsProxy')),
   ...each(
@@ -166,8 +168,6 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ),
 };
 
-const ofKubelet = (key: string): KeyMeaning | undefined =>
-  /^(extra)?(args|flags)$/.test(key) ? KUBELET_FLAGS : undefined;
 const OS_FILES: KeyMeaning = {
   to: [],
   how: 'remove it: kubewright does not write your files to nodes. Use cloud-init, or the image of the machines',
@@ -189,7 +189,6 @@ const FORCED_DRAIN: KeyMeaning = {
 
 /** Meanings that depend on the map, by its path without list positions. */
 const MEANINGS_AT: Readonly<Record<string, (key: string) => KeyMeaning | undefined>> = {
-  ...Object.fromEntries(['spec', 'spec.nodes', 'spec.pools.NAME'].map((owner) => [`${owner}.kubelet`, ofKubelet])),
   'spec.rollout.drain': (key) =>
     key === 'timeout'
       ? to('drain.timeoutSeconds')

@@ -3,11 +3,11 @@ import { isIPv4Address } from '../model/ranges.ts';
 import { isLabelKey, isLabelValue } from '../model/object-names.ts';
 import { roles } from '../model/cluster.ts';
 import type { ProblemCode } from './problem-codes.ts';
-import { LAST_PORT, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath } from './value-forms.ts';
+import { LAST_PORT, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath, isCertSan } from './value-forms.ts';
 import { workloadKeys } from './rollout-schema.ts';
 import { ipv6AddressSchema } from './ipv6-schema.ts';
 import { containerdSchema, osSchema } from './system-schema.ts';
-import { form, component, configuration, kubeletDataDir } from './value-schemas.ts';
+import { form, component, configuration, kubeletDataDir, kubeletArgs } from './value-schemas.ts';
 import { parseHostKey } from '../util/host-key.ts';
 
 const user = form('ssh-user-invalid', isSshUser);
@@ -85,6 +85,7 @@ export const pool = z.strictObject({
       config: configuration(
         'fields of KubeletConfiguration for the nodes of the pool, with precedence over spec.kubelet.config',
       ),
+      extraArgs: kubeletArgs,
       dataDir: kubeletDataDir,
     })
     .optional()
@@ -103,6 +104,8 @@ export const node = z.strictObject({
   ),
   address: form('address-invalid', isIPv4Address).describe('IPv4 address that other nodes use'),
   ipv6Address: ipv6AddressSchema,
+  extraAddresses: z.array(form('extra-address-invalid', (text) => isCertSan(text) && !text.startsWith('*'))).optional()
+    .describe('further addresses and DNS names that the cloud controller gives the node. Its kubelet gets a serving certificate only for those that the file names'),
   pool: z
     .string()
     .optional()
@@ -129,6 +132,7 @@ export const node = z.strictObject({
   kubelet: z
     .strictObject({
       config: configuration('fields of KubeletConfiguration for this node, with precedence over spec.kubelet.config'),
+      extraArgs: kubeletArgs,
       dataDir: kubeletDataDir,
     })
     .optional()

@@ -1,4 +1,5 @@
 import { addonProblemCodes } from './addon-problem-codes.ts';
+import { cloudProblemCodes } from './cloud-problem-codes.ts';
 import { error, form, type ProblemCodeEntry } from './problem-code-entry.ts';
 import { documentProblemCodes } from './document-problem-codes.ts';
 import { networkProblemCodes } from './network-problem-codes.ts';
@@ -56,6 +57,7 @@ export const problemCodes = {
 
   ...networkProblemCodes,
   ...systemProblemCodes,
+  ...cloudProblemCodes,
   ...controlPlaneProblemCodes,
   ...dnsProblemCodes,
   ...componentProblemCodes,

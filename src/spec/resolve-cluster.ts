@@ -20,12 +20,14 @@ import type {
 import { CONTROL_PLANE_PROGRAMS, eachComponent } from '../model/control-plane-components.ts';
 import { DNS_INDEX } from '../model/dns.ts';
 import { sharedArgs } from '../model/flag-table.ts';
+import { canonicalIPv6 } from '../model/ipv6.ts';
 import { membership } from '../model/membership.ts';
 import { NODE_POD_RANGE_PREFIX, addressInRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
 import { NodeScoped, constant, text, type NodeName } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { resolveAddons } from './resolve-addons.ts';
+import { kubeletArgsOf, componentArgs } from './resolve-args.ts';
 import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry, ExtraArgs } from './schema.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries.ts';
@@ -60,7 +62,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   const systemOf = systemResolver(spec);
   const nodes = spec.nodes
     .map((entry, index) =>
-      resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), system: systemOf(entry) }),
+      resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), kubeletArgs: kubeletArgsOf(spec, index, located), system: systemOf(entry) }),
     )
     .sort((a, b) => compareStrings(a.name, b.name));
   const wide = resolveWide(withDerivedSettings(file), located);
@@ -113,6 +115,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...(logs !== undefined && { auditLogFolder: clusterScoped(logs) }),
     network: resolveNetwork(spec),
     ...resolveDns(spec.dns),
+    ...(spec.cloudProvider !== undefined && { cloudProvider: spec.cloudProvider }),
     certSANs: sharedSans(spec).map((san) => clusterScoped(san)),
     args: eachComponent((key) => {
       const args = componentArgs(controlPlane[key].extraArgs, located, ['spec', 'controlPlane', key, 'extraArgs']);
@@ -224,6 +227,7 @@ function resolveProxy({ httpProxy, httpsProxy, noProxy }: ProxyEntry): OutboundP
 /** Settings that a node shares with its pool or the cluster. */
 interface Inherited {
   readonly kubeletConfig: Readonly<Record<string, unknown>>;
+  readonly kubeletArgs: readonly ComponentArg<string>[];
   readonly system: NodeSystem | undefined;
 }
 
@@ -231,9 +235,10 @@ function resolveNode(
   entry: NodeEntry,
   index: number,
   located: LocatedDocument,
-  { kubeletConfig, system }: Inherited,
+  { kubeletConfig, kubeletArgs, system }: Inherited,
 ): ClusterNode {
   const name = nodeName(entry);
+  const extraAddresses = [...new Set(entry.extraAddresses?.map(canonicalIPv6))].sort(compareStrings);
   return {
     name,
     role: roleOf(entry),
@@ -251,6 +256,8 @@ function resolveNode(
       ),
     ),
     kubeletConfig: new NodeScoped(name, kubeletConfig),
+    ...(extraAddresses.length > 0 && { extraAddresses: new NodeScoped(name, extraAddresses) }),
+    ...(kubeletArgs.length > 0 && { kubeletArgs: new NodeScoped(name, kubeletArgs) }),
     ...(system !== undefined && { system: new NodeScoped(name, system) }),
     ...(entry.pool !== undefined && { pool: entry.pool }),
   };
@@ -305,30 +312,6 @@ function resolveSsh(ssh: ClusterFile['spec']['ssh'], absolute: (path: string) =>
 
 function workerPortOf({ endpoint: { workerPort } }: ClusterFile['spec']): { readonly workerPort?: 6443 } {
   return workerPort === undefined ? {} : { workerPort };
-}
-
-/**
- * Flags by name, with each value exactly as in the file. So `1.10` does not become a number.
- * Several values of one flag keep their order.
- */
-function componentArgs(
-  args: ExtraArgs,
-  located: LocatedDocument,
-  under: DocumentPath,
-): readonly ComponentArg<string>[] {
-  return Object.keys(args)
-    .sort(compareStrings)
-    .flatMap((name) => argValues(args[name], located, [...under, name]).map((value) => ({ name, value })));
-}
-
-function argValues(
-  value: ExtraArgs[string] | undefined,
-  located: LocatedDocument,
-  path: DocumentPath,
-): readonly string[] {
-  if (value === undefined) return [];
-  if (!Array.isArray(value)) return [sourceAt(located, path) ?? String(value)];
-  return value.map((item, index) => sourceAt(located, [...path, index]) ?? String(item));
 }
 
 /** Defaults are left out, so that a file without these keys keeps its digest. */

@@ -16,7 +16,7 @@ import { network } from './network-schema.ts';
 import { ssh, rollout, pool, node } from './nodes-schema.ts';
 import { backup } from './backup-schema.ts';
 import { proxy, registry, distribution } from './registry-schema.ts';
-import { form, type extraArgs, component, configuration, kubeletDataDir } from './value-schemas.ts';
+import { form, component, configuration, kubeletDataDir, kubeletArgs, type extraArgs } from './value-schemas.ts';
 
 /** `verify` reports certificates that expire earlier. */
 const LEAST_RENEWAL_DAYS = 30;
@@ -79,6 +79,8 @@ const spec = z.strictObject({
   }),
   endpoint: endpointSchema.prefault({}),
   network: network.prefault({}),
+  cloudProvider: z.literal('external', { error: 'cloud-provider-invalid' satisfies ProblemCode }).optional()
+    .describe('with external, a node takes pods only after your cloud controller has initialised it. It cannot change later'),
   dns: dnsSchema.prefault({}).describe('DNS inside the cluster'),
   ssh: ssh.prefault({}),
   machines: machinesSchema
@@ -95,7 +97,7 @@ const spec = z.strictObject({
   kubeProxy: kubeProxy.prefault({}),
   monitoring: monitoring.prefault({}),
   kubelet: z
-    .strictObject({ config: configuration('fields of KubeletConfiguration for every node'), dataDir: kubeletDataDir })
+    .strictObject({ config: configuration('fields of KubeletConfiguration for every node'), extraArgs: kubeletArgs, dataDir: kubeletDataDir })
     .prefault({}),
   os: osSchema.optional().describe('packages and kernel settings for every node'),
   containerd: containerdSchema.optional().describe('containerd on every node'),

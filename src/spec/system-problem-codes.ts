@@ -32,6 +32,7 @@ export const systemProblemCodes = {
     'the two would overwrite each other',
     'write it under spec.kubeProxy.config.conntrack',
   ),
+  'flag-hides-field': error('a flag of the kubelet overrides a field that kubewright checks', 'the field tells kubewright whether the kubelet can start, whether its pods still fit, and whether it needs a drain', 'write the field under kubelet.config'),
   'runtime-name-invalid': form(
     'is not an RFC 1123 label',
     'a RuntimeClass names the runtime as its handler',

@@ -16,6 +16,8 @@ async function answerOf(program: BinaryName, ...flags: readonly string[]): Retur
 
 const IN_HELP: Readonly<Record<string, FlagType>> = {
   '': 'boolean',
+  // The help of --seccomp-default has this word in backquotes, so it is printed in the place of the type.
+  RuntimeDefault: 'boolean',
   int: 'integer',
   int32: 'int32',
   Level: 'int32',
@@ -25,7 +27,7 @@ const IN_HELP: Readonly<Record<string, FlagType>> = {
   portRange: 'ports',
 };
 
-it.each(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const)(
+it.each(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const)(
   'the types of the flags of %s are those of its help',
   async (program) => {
     const lines = (await answerOf(program, '--help')).stdout.matchAll(/^ {1,8}(?:-\w, )?--([\w-]+)(?: (\S+))?/gm);

@@ -1,8 +1,11 @@
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import { platformKey } from '../../facts/keys.ts';
+import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
-import { quote } from '../../shell/quote.ts';
-import { limit } from '../../shell/time-limit.ts';
+import { canonicalIPv6 } from '../../model/ipv6.ts';
+import { parseReported, reportedIn } from '../../model/reported.ts';
+import { quote, command } from '../../shell/quote.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 
@@ -12,40 +15,80 @@ export interface KubeletCertificateAction {
   readonly node: string;
   readonly address: string;
   readonly deadlineSeconds: number;
+  /** With a cloud controller, the certificate must be for every address of the Node. */
+  readonly cloud?: CloudAddresses;
 }
 
-const certificateAfter = ({ node, address }: KubeletCertificateAction): CertificateFact => ({
+export interface CloudAddresses {
+  readonly own: readonly string[];
+  /** `extraAddresses` of the cluster file. */
+  readonly extra: readonly string[];
+  /** Those of them that the Node had when the plan was made. */
+  readonly given: readonly string[];
+}
+
+const certificateAfter = ({ node, address, cloud }: KubeletCertificateAction): CertificateFact => ({
   subject: `O=system:nodes, CN=system:node:${node}`,
   issuer: 'CN=kubernetes',
-  names: [node],
-  addresses: [address],
+  names: [node, ...(cloud?.given ?? []).filter((name) => parseReported('address', name) === undefined)],
+  addresses: [address, ...reportedIn('address', cloud?.given ?? [])],
   notAfter: '',
   fingerprint: '',
 });
+
+const IS_FOR = `is_for() {
+  [ -e ${KUBELET_SERVING_CERTIFICATE} ] || return 1
+  for name; do
+    case $name in *:*) check=-checkip ;; *[!0-9.]*) check=-checkhost ;; *) check=-checkip ;; esac
+    openssl x509 -in ${KUBELET_SERVING_CERTIFICATE} -noout "$check" "$name" 2>/dev/null \
+| grep -q 'does match' || return 1
+  done
+}`;
+
+const eachPattern = (names: readonly string[]): string => command(...names.flatMap((name) => ['-e', name]));
+
+/** Fails at once if the Node has an address that the file lacks, because no approver takes that request. */
+function isForNodeShell(node: string, { own, extra }: CloudAddresses): string {
+  const login = ['--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache'];
+  const format = 'jsonpath={range .status.addresses[*]}{.address}{"\\n"}{end}';
+  const get = command('kubectl', ...login, timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', format);
+  const advice = `its kubelet asks for addresses that the cluster file lacks. If they belong to ${node}, write this in its entry`;
+  return `is_for_node() {
+  all=$(command ${get} 2> /dev/null | grep -xE '[A-Za-z0-9.:-]+') || return 1
+  further=$(printf '%s\\n' "$all" | grep -vxF ${eachPattern([node, ...own])} | sort -u)
+  if printf '%s' "$further" | grep -qvxF ${eachPattern([node, ...extra])}; then
+    printf '%s: extraAddresses: [%s]\\n' ${quote(advice)} "$(echo $further | sed 's/ /, /g')"
+    exit 1
+  fi
+  is_for $all
+}`;
+}
 
 export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
   words: ({ node }) => `wait for the serving certificate of ${node}'s kubelet`,
   details: () => ({}),
   probes: () => [{ probe: 'certificate', path: KUBELET_SERVING_CERTIFICATE }],
-  progress: ({ address }, reading) => {
+  progress: ({ address, cloud }, reading) => {
+    const wanted = [address, ...(cloud?.given ?? [])];
     const fact = reading.read(
-      platformKey(
-        `the kubelet has a serving certificate for ${address}`,
-        ({ certificates }) => certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(address) ?? false,
-      ),
+      platformKey(`the kubelet has a serving certificate for ${wanted.join(' ')}`, ({ certificates }) => {
+        const { names = [], addresses = [] } = certificates[KUBELET_SERVING_CERTIFICATE] ?? {};
+        return wanted.every((name) => [...names, ...addresses.map(canonicalIPv6)].includes(name));
+      }),
     );
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
-  script: ({ address, deadlineSeconds }) => ({
+  script: ({ node, address, deadlineSeconds, cloud }) => ({
     shell: [
+      IS_FOR,
+      ...(cloud === undefined ? [] : [isForNodeShell(node, cloud)]),
       `end=$(($(date +%s) + ${limit(deadlineSeconds)}))`,
-      `until [ -e ${KUBELET_SERVING_CERTIFICATE} ] && openssl x509 -in ${KUBELET_SERVING_CERTIFICATE} ` +
-        `-noout -checkip ${quote(address)} 2>/dev/null | grep -q 'does match'; do`,
+      `until ${cloud === undefined ? command('is_for', address) : 'is_for_node'}; do`,
       `  [ "$(date +%s)" -lt "$end" ] || { echo 'no control plane has approved its request. ` +
         "For the reason, run journalctl -u kubewright-kubelet-approver on the control planes'; exit 1; }",
-      '  sleep 0.2',
+      `  sleep ${cloud === undefined ? 0.2 : 1}`,
       'done',
     ].join('\n'),
     inputs: [],

@@ -2,7 +2,7 @@ import { fileKey } from '../../facts/keys.ts';
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import type { TextRef } from '../../plan/plan.ts';
-import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
+import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/data-folders.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { inputWords, type Kind } from '../kind.ts';
@@ -47,6 +47,11 @@ function withoutStates(states: readonly KubeletState[]): readonly string[] {
       ];
 }
 
+const RELOAD = 'systemctl daemon-reload';
+
+/** The flags are in a file of kubewright that systemd reads. The configuration is a file of kubeadm. */
+const ofDropIn = (path: string, line: string): readonly string[] => (path === KUBELET_DROP_IN ? [line] : []);
+
 export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
   words: ({ node, states = [] }) =>
     `change the settings of ${node}'s kubelet${states.length === 0 ? '' : `, and remove its ${states.join(' and ')}`}`,
@@ -75,7 +80,9 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       `}`,
       `begin=$(date -u +%Y-%m-%dT%H:%M:%SZ)`,
       ...withoutStates(states),
+      ...ofDropIn(path, command('kw_ledger', path, 'file', content.text)),
       `${command('kw_change', path)} ${inputWords([content])}`,
+      ...ofDropIn(path, RELOAD),
       `systemctl restart ${UNIT} || :`,
       `end=$(($(date +%s) + ${limit(READY_SECONDS)}))`,
       'until is_ready; do',
@@ -89,6 +96,7 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
         "grep -E '^[EF][0-9]{4}|err=' | tail -n 2 | cut -c 1-500",
       ...withoutStates(states),
       `    ${command('kw_put_back', path)}`,
+      ...ofDropIn(path, RELOAD),
       `    systemctl restart ${UNIT}`,
       '    exit 1',
       '  fi',

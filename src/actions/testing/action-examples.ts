@@ -262,6 +262,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'departed-nodes', nodes: { 'w-1': '10.0.0.21' } },
   { kind: 'node-out-of-service', node: 'w-1' },
   { kind: 'node-reporting', node: 'cp-2' },
+  { kind: 'node-initialized', node: 'w-1', addresses: ['10.0.0.21'], deadlineSeconds: 300 },
   { kind: 'node-returned', node: 'w-1' },
   {
     kind: 'node-settings',

@@ -273,6 +273,7 @@ const byKind: AnyFields<ActionKind> = {
   'node-absent': fc.record({ node }),
   'node-drained': fc.record({ node }),
   'node-out-of-service': fc.record({ node }),
+  'node-initialized': fc.record({ node, addresses: fc.array(word, { minLength: 1 }), deadlineSeconds: fc.nat(600) }),
   'node-returned': fc.record({ node }),
   'node-registered': fc.record({ node, hasFlannel: fc.boolean() }),
   'node-settings': fc.record(

@@ -1,6 +1,6 @@
 import { recordIn, type AddonRecords } from '../facts/addon-records.ts';
 import type { LiveAddons } from '../facts/live-addons.ts';
-import { inOrderOfNeeds, neededBy } from '../../model/addon-spec.ts';
+import { inOrderOfNeeds, neededBy, isNeededByNodes } from '../../model/addon-spec.ts';
 import { identityOf } from '../../model/api-object.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import type { Prepared } from './addon-about.ts';
@@ -37,8 +37,8 @@ export function judgeAddons(entries: readonly Prepared[], evidence: Evidence): r
   const ordered = inOrderOfNeeds(
     entries.map((entry) => ({ ...entry, name: entry.inputs.entry.name, needs: needsOf(entry, entries) })),
   );
-  const network = ordered.filter(({ about }) => about.isNetwork);
-  const early = new Set([...network.map(({ name }) => name), ...neededBy(network, ordered)]);
+  const ofNodes = ordered.filter(({ inputs }) => isNeededByNodes(inputs.entry));
+  const early = new Set([...ofNodes.map(({ name }) => name), ...neededBy(ofNodes, ordered)]);
   const presets = ordered.filter(({ inputs }) => inputs.entry.isPreset).map(({ name }) => name);
   const coming = entries.flatMap(({ rendering: each }) =>
     each === undefined ? [] : [...objectsOf(each), ...each.hooks],

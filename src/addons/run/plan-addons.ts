@@ -16,11 +16,13 @@ import { openSupply, type SupplyContext } from './addon-supply.ts';
 import { afterComparison, rememberComparison } from './comparisons.ts';
 import { offlineProblems, prepare, type Offline, type Prepared } from './addon-about.ts';
 import { judgeAddons } from './judge-addons.ts';
+import { objectsOf } from './judge-apply.ts';
 import { readDryRuns, readLive } from './read-addons.ts';
 import { renderAll, type RenderContext, type Renderings } from './render-all.ts';
 import { clusterReader } from './api-stand-in/future-objects.ts';
 import { withChangedApis } from './changed-apis.ts';
 import { addonStatusOf, type AddonStatus } from './addon-status.ts';
+import { unmarkedController } from './unmarked-controller.ts';
 import type { Verdict } from './verdict.ts';
 import {
   movedAddon,
@@ -111,7 +113,7 @@ export async function planAddons(request: AddonRequest): Promise<AddonPlan> {
     work: verdicts.map(({ work }) => work),
     changes: verdicts.map((verdict) => ({
       ...verdict.change,
-      notes: [...verdict.change.notes, ...notesOf(verdict, request)],
+      notes: [...verdict.change.notes, ...notesOf(verdict, request, renderings)],
     })),
     consents: verdicts.flatMap(({ consents }) => consents),
     given: new Map(verdicts.flatMap(({ given }) => given)),
@@ -168,14 +170,16 @@ function refuse(problems: readonly string[]): void {
   });
 }
 
-function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest): readonly string[] {
+function notesOf({ work }: Verdict, { encryptsSecrets }: AddonRequest, renderings: Renderings): readonly string[] {
   if (!('entry' in work)) return [];
   const { entry } = work;
+  const rendering = renderings.get(entry.name);
   const hasSecrets = entry.type === 'chart' && entry.secretValues.length > 0;
   return [
     ...(entry.isPreset && entry.isNetwork && entry.name !== 'calico'
       ? ['this preset is untested: an API server has accepted its objects, but its pods have never run with kubewright']
       : []),
+    ...unmarkedController(entry, rendering === undefined ? [] : objectsOf(rendering)),
     ...(hasSecrets && !encryptsSecrets
       ? ['etcd stores its secret values unencrypted. To change that, add encrypted-secrets to spec.defaults']
       : []),

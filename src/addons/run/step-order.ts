@@ -1,13 +1,12 @@
-import { inOrderOfNeeds, neededBy, type AddonSpec } from '../../model/addon-spec.ts';
+import { inOrderOfNeeds, neededBy, isNeededByNodes, type AddonSpec } from '../../model/addon-spec.ts';
 import { kindName, kindsDefinedBy } from '../../model/api-kinds.ts';
 import { objectsOf } from './judge-apply.ts';
 import type { Rendering } from './rendering.ts';
 
 /** All entries in an order in which their steps can run. Each has those whose steps certainly come before it. */
 export function earlierEntries(entries: readonly AddonSpec[]): ReadonlyMap<string, readonly string[]> {
-  const network = entries.filter(({ isNetwork }) => isNetwork);
-  const neededEarly = neededBy(network, entries);
-  const isEarly = ({ name, isNetwork }: AddonSpec): boolean => isNetwork || neededEarly.has(name);
+  const neededEarly = neededBy(entries.filter(isNeededByNodes), entries);
+  const isEarly = (entry: AddonSpec): boolean => isNeededByNodes(entry) || neededEarly.has(entry.name);
   const ordered = inOrderOfNeeds(entries).toSorted((a, b) => Number(isEarly(b)) - Number(isEarly(a)));
   return new Map(
     ordered.map((entry, index) => {

@@ -20,7 +20,8 @@ const NODES_AT_ONCE = 64;
 const LOOKS_PER_SECOND = 2;
 
 const NODE_LINE =
-  'jsonpath={range .items[*]}{.metadata.name}{"|"}{.status.addresses[?(@.type=="InternalIP")].address}{"|' +
+  'jsonpath={range .items[*]}{.metadata.name}{"|"}{.status.addresses[?(@.type=="InternalIP")].address}' +
+  '{range .status.addresses[?(@.type=="ExternalIP")]}{" "}{.address}{end}{"|' +
   '"}{.status.conditions[?(@.type=="Ready")].status}{"|"}{.status.conditions[?(@.status=="True")].type}{"\\n"}{end}';
 
 /** Every node with its name, its addresses, whether it is Ready, and all conditions that are True. */
@@ -37,6 +38,7 @@ export const silentSection = (unable: readonly string[]): ScriptSection => ({
 ${unable.length === 0 ? '' : `printf '%s\\n' ${unable.map(quote).join(' ')}`}
 while IFS='|' read -r node addresses rest; do
   case ${quote(` ${unable.join(' ')} `)} in *" $node "*) continue ;; esac
+  addresses=\${addresses# }
   ( curl -sk --noproxy '*' -o /dev/null --connect-timeout ${limit(KUBELET_CONNECT_SECONDS)} \
 --max-time ${limit(KUBELET_CONNECT_SECONDS * 2)} "https://\${addresses%% *}:${KUBELET_PORT}/healthz" \
 || echo "$node" ) & batch="$batch $!"

@@ -1,3 +1,5 @@
+import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
+import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { parseReported, reportedIn } from '../../model/reported.ts';
 import { NO_NETWORK, NODE_PRESSURES, type ClusterFacts, type NodeFact } from '../cluster-facts.ts';
 import type { ScriptSection } from '../section-script.ts';
@@ -77,11 +79,6 @@ function nodesOf(nodes: readonly NodeJson[]): Readonly<Record<string, NodeFact>>
 
 function nodeFact(node: NodeJson): NodeFact {
   const labels = node.metadata.labels ?? {};
-  const addresses = (node.status.addresses ?? [])
-    .filter(({ type }) => type === 'InternalIP')
-    .map(({ address }) => address);
-  // Each kubelet writes its own addresses. A wrong one counts only against that node.
-  const internalIPs = reportedIn('address', addresses);
   const runtimeVersion = node.status.nodeInfo?.containerRuntimeVersion;
   return {
     name: node.metadata.name,
@@ -89,8 +86,7 @@ function nodeFact(node: NodeJson): NodeFact {
     ...(wasNeverReady(node) && { wasNeverReady: true }),
     ...(node.spec.unschedulable === true && { isCordoned: true }),
     isControlPlane: CONTROL_PLANE_LABEL in labels,
-    internalIPs,
-    ...(internalIPs.length < addresses.length && { hasWrongAddress: true }),
+    ...addressFacts(node),
     labels,
     annotations: node.metadata.annotations ?? {},
     taints: (node.spec.taints ?? []).map(({ key, value, effect }) => ({ key, value: value ?? '', effect })),
@@ -98,6 +94,21 @@ function nodeFact(node: NodeJson): NodeFact {
     kubeletVersion: node.status.nodeInfo?.kubeletVersion ?? '',
     ...(runtimeVersion !== undefined && { runtimeVersion }),
   };
+}
+
+/** A kubelet can write any number of addresses into its Node. */
+const MOST_ADDRESSES = 32;
+
+/** Each kubelet writes its own addresses. A wrong one counts only against that node. */
+function addressFacts({ metadata, status: { addresses = [] } }: NodeJson): Pick<NodeFact, 'internalIPs' | 'otherAddresses' | 'hasWrongAddress'> {
+  const ofType = (wanted: string): readonly string[] => addresses.flatMap(({ type, address }) => (type === wanted ? [address] : []));
+  const all = addresses.map(({ address }) => address);
+  const provided = (metadata.annotations?.[PROVIDED_ADDRESSES] ?? '').split(',').filter((address) => all.includes(address));
+  const own = provided.some((address) => ofType('ExternalIP').includes(address)) ? provided : ofType('InternalIP');
+  const internalIPs = reportedIn('address', own);
+  const others = [...new Set(all)].filter((address) => address !== metadata.name && !own.includes(address));
+  const otherAddresses = others.slice(0, MOST_ADDRESSES).flatMap((address) => parseReported('address', address) ?? parseReported('node-name', address) ?? []).map(canonicalIPv6);
+  return { internalIPs, ...(otherAddresses.length > 0 && { otherAddresses }), ...(internalIPs.length < own.length && { hasWrongAddress: true }) };
 }
 
 interface Condition {

@@ -10,6 +10,7 @@ import type { AppliedSettings } from '../documents/applied-settings.ts';
 import { settingsTree } from '../documents/shared-text.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { Change, ClusterChange } from './change.ts';
+import { cloudProviderChange } from './cloud-provider-change.ts';
 import { appliedSettings, brokenRecords, defaultsOfCluster, heldConfiguration } from './cluster-record.ts';
 import { nodeSettingChanges, sharedFlagChanges, shownSetting, type Compared } from './component-changes.ts';
 import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
@@ -36,6 +37,7 @@ export function listChanges(
     ...(applied === undefined ? [] : settingChanges(cluster.wide, applied)),
     ...dnsAddressChange(cluster.wide, applied, board),
     ...pluginChange(cluster.wide, applied?.networkPlugin ?? pluginInstalled(board), board),
+    ...cloudProviderChange(cluster.wide, board),
     ...defaultsChange(cluster.wide, board),
     ...kubeProxyModeChange(cluster.wide, board),
     ...sansOfNodes(cluster.wide, board),

@@ -3,11 +3,13 @@ import { DRAINED_ANNOTATION } from '../../facts/cluster-facts.ts';
 import { hostTraces, isUnrecognised, joinState } from '../../facts/join-state.ts';
 import { whyUnrecognised } from '../../facts/unrecognised-node.ts';
 import type { Cluster, ClusterNode, Role } from '../../model/cluster.ts';
+import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import type { NodeChange, Rejoins } from './change.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
+import { appliedSettings } from './cluster-record.ts';
 
 interface Member {
   readonly name: string;
@@ -15,6 +17,8 @@ interface Member {
   readonly internalIPs: readonly string[];
   /** An earlier run started to remove it from the cluster. */
   readonly wasLeaving: boolean;
+  /** Only its etcd member is left. */
+  readonly hasVanished?: true;
 }
 
 const membersKey = clusterKey(
@@ -33,9 +37,26 @@ const membersKey = clusterKey(
       .join(' '),
 );
 
+const withoutNodeKey = clusterKey(
+  'etcd members that are down and have no Node',
+  ({ etcdMembers, nodes }): readonly string[] =>
+    (etcdMembers.state === 'known' ? etcdMembers.value : []).flatMap(({ name, isHealthy, isLearner }) =>
+      isHealthy || isLearner || name in nodes ? [] : (parseReported('node-name', name) ?? []),
+    ),
+  String,
+);
+
+/** A cloud controller deletes the Node of a machine that has vanished. A control plane is then still a member of etcd. */
+function vanishedMembers(nodes: readonly ClusterNode[], board: DraftBoard): readonly Member[] {
+  if (appliedSettings(board)?.cloudProvider === undefined) return [];
+  const isGone = (name: string): boolean => nodes.every((node) => node.name !== name) || hostTraces(board.reading(toHostId(name))) === 'none';
+  const names = (board.read(undefined, withoutNodeKey) ?? []).filter(isGone);
+  return names.map((name) => ({ name, isControlPlane: true, internalIPs: [], wasLeaving: false, hasVanished: true }));
+}
+
 /** Returns one change for each node of the file or the cluster. Nodes of the cluster come first. */
 export function nodeChanges({ nodes }: Pick<Cluster, 'nodes'>, board: DraftBoard): readonly NodeChange[] {
-  const members = board.read(undefined, membersKey) ?? [];
+  const members = [...(board.read(undefined, membersKey) ?? []), ...vanishedMembers(nodes, board)];
   const wanted = new Map(nodes.map((node) => [node.name as string, node] as const));
   const ofMembers = members.map((member): NodeChange => {
     const node = wanted.get(member.name);
@@ -93,7 +114,7 @@ function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): N
   // An interrupted join may leave a control plane without its label. `apply` finishes that join.
   if (isControlPlane && role === 'worker') return rejoins(otherRole);
   const reading = board.reading(toHostId(name));
-  if (joinState(name, role, reading) !== 'foreign') return { change: 'stays', node: name, role };
+  if (member.hasVanished !== true && joinState(name, role, reading) !== 'foreign') return { change: 'stays', node: name, role };
   if (!isControlPlane && role === 'control-plane' && joinState(name, 'worker', reading) === 'joined')
     return rejoins(otherRole);
   if (member.wasLeaving) return rejoins('an earlier run started to remove it from the cluster');

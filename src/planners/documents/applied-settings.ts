@@ -12,6 +12,7 @@ export const APPLIED_ENTRY = 'applied.json';
 /** Settings that no other object of the cluster stores as the file has them. */
 export interface AppliedSettings extends FeatureRecord {
   readonly networkPlugin: string;
+  readonly cloudProvider?: string;
   /** Absent if the DNS service has kubeadm's address. */
   readonly dnsAddress?: string;
   readonly kubelet: Readonly<Record<string, unknown>>;
@@ -20,13 +21,14 @@ export interface AppliedSettings extends FeatureRecord {
 }
 
 export function appliedSettingsObjects(
-  { network, kubeletConfig, kubeProxyConfig }: ClusterWide,
+  { network, kubeletConfig, kubeProxyConfig, cloudProvider }: ClusterWide,
   defaults: Features,
 ): readonly SharedDocument[] {
   const kubeProxy = kubeProxyConfig.entries.length > 0 && { kubeProxy: settingsTree(kubeProxyConfig) };
   const dns = hasOwnDnsAddress(network) && { dnsAddress: network.dnsAddress };
   const settings = sharedDocument({
     networkPlugin: network.plugin,
+    ...(cloudProvider !== undefined && { cloudProvider }),
     ...dns,
     kubelet: settingsTree(kubeletConfig),
     ...kubeProxy,

@@ -54,20 +54,34 @@ body() {
   case $hex in 3081*) echo "\${hex#??????}";; 3082*) echo "\${hex#????????}";; esac
 }
 
-# Request of a kubelet with the key $d/key: NODE ADDRESS,...
+# Request of a kubelet with the key $d/key: NODE TYPE:NAME,...
 own_request() {
-  addresses=$(printf '%s\\n' "$2" | tr , '\\n' | sort | sed 's/^/,IP:/' | tr -d '\\n')
   openssl req -new -config "$d/openssl.cnf" -key "$d/key" \
--subj "/O=system:nodes/CN=system:node:$1" -addext "subjectAltName=DNS:$1$addresses" -outform DER
+-subj "/O=system:nodes/CN=system:node:$1" -addext "subjectAltName=$2" -outform DER
 }
 
-# Whether the request in $d/request is that of this kubelet, but for the key: NODE ADDRESS,...
+names_in() { openssl req -config "$d/openssl.cnf" -inform DER -noout -text 2>/dev/null \
+| sed -n '/Subject Alternative Name/{n;p;}' | tr -d ' '; }
+
+# The names that $d/der must have, one a line: NODE ADDRESS,... TYPE:NAME,...
+# A cloud controller adds further names later, and may replace the host name. The request only chooses among them.
+due_names() {
+  printf '%s\\n' "$2" | tr , '\\n' | sed 's/^/IP:/'
+  [ -n "$3" ] || { echo "DNS:$1"; return; }
+  chosen=$(names_in < "$d/der")
+  for name in "DNS:$1" $(printf '%s' "$3" | tr , ' '); do
+    case ,$chosen, in *",$(own_request "$1" "$name" | names_in),"*) echo "$name";; esac
+  done
+}
+
+# Whether the request in $d/request is that of this kubelet, but for the key: NODE ADDRESS,... TYPE:NAME,...
 is_right() {
   # One block in its only form: no two readers see different requests in it.
   sed '1d;$d' "$d/request" | base64 -d > "$d/der" 2>/dev/null || return 1
   { echo '-----BEGIN CERTIFICATE REQUEST-----'; base64 -w64 "$d/der"; \
 echo '-----END CERTIFICATE REQUEST-----'; } | cmp -s - "$d/request" || return 1
-  own=$(own_request "$1" "$2" | body)
+  own=$(own_request "$1" "$(due_names "$@" | sort -u | paste -sd, -)" | body)
+  [ -n "$own" ] || return 1
   before=\${own%%"$point"*}
   after=\${own#*"$point"}
   after=\${after%%"$ecdsa_with_sha256"*}$ecdsa_with_sha256
@@ -77,14 +91,15 @@ echo '-----END CERTIFICATE REQUEST-----'; } | cmp -s - "$d/request" || return 1
   case $asked in "$after"*) ;; *) return 1;; esac
 }
 
-# Says why a request may not be approved, and nothing of one that may: NODE ADDRESS,... REQUEST GROUP,... USAGE,...
+# Says why a request may not be approved, and nothing of one that may:
+# NODE ADDRESS,... REQUEST GROUP,... USAGE,... TYPE:NAME,...
 objection() {
   [ -n "$2" ] || { echo "$1 is not in the ConfigMap ${namespace}/${name}"; return; }
   case ,$4 in *,system%3Anodes,*) ;; *) echo 'it does not come from a node'; return;; esac
   [ "$5" = digital+signature,server+auth, ] || { echo "its usages are $5"; return; }
   case $3 in csr-*[!a-z0-9]*) echo 'kubelets do not name their requests so'; \
 return;; csr-*) ;; *) echo 'kubelets do not name their requests so'; return;; esac
-  is_right "$1" "$2" || echo "it does not ask for exactly $1 and $2"
+  is_right "$1" "$2" "$6" || echo "it does not ask for exactly $1 and $2\${6:+, and at most for $6}"
 }
 
 # Succeeds if it approved something, or if the cluster does not answer yet.
@@ -101,8 +116,9 @@ look() {
   while read -r user _time request groups usages text; do
     node=\${user#system%3Anode%3A}
     addresses=$(awk -v user="$user" '"system%3Anode%3A" $1 == user { print $2 }' "$d/addresses")
+    extra=$(awk -v user="$user" '"system%3Anode%3A" $1 == user { print $3 }' "$d/addresses")
     printf '%s' "$text" | base64 -d > "$d/request"
-    why=$(objection "$node" "$addresses" "$request" "$groups" "$usages")
+    why=$(objection "$node" "$addresses" "$request" "$groups" "$usages" "$extra")
     if [ -n "$why" ]; then echo "$request of $node stays pending: $why"
     else ${kubectl('--request-timeout=30s', 'certificate', 'approve')} "$request" < /dev/null && found=0; fi
   done < "$d/newest"

@@ -32,6 +32,26 @@ RestartSec=2
 WantedBy=multi-user.target
 `;
 
+/** One argument of `ExecStart`, in which systemd expands nothing. It has no blank (systemd.service(5)). */
+function unitWord(word: string): string {
+  return word
+    .replaceAll(/[\\"' ]/g, (mark) => `\\x${mark.charCodeAt(0).toString(16)}`)
+    .replaceAll(/[%$]/g, (mark) => mark.repeat(2));
+}
+
+/** The flags that the cluster file asks for, each after a blank. */
+function ownFlags({ node, wide: { cloudProvider } }: NodeContext): string {
+  const ofCloud = cloudProvider === undefined ? [] : [{ name: 'cloud-provider', value: cloudProvider }];
+  const args = [...ofCloud, ...(node.kubeletArgs?.openFor(node.name) ?? [])];
+  return args.map(({ name, value }) => ` --${name}=${unitWord(value)}`).join('');
+}
+
+/** Whether this text is kubewright's drop-in, with other flags than the cluster file has for the node. */
+export function hasOtherFlags(dropIn: string, context: NodeContext): boolean {
+  const found = / \$KUBELET_KUBEADM_ARGS(.*) \$KUBELET_EXTRA_ARGS$/m.exec(dropIn)?.[1];
+  return dropIn.startsWith('# Written by kubewright.') && found !== undefined && found !== ownFlags(context);
+}
+
 type KubeletNames = Pick<DistributionFamily, 'kubeletEnvironment'>;
 
 /**
@@ -39,7 +59,7 @@ type KubeletNames = Pick<DistributionFamily, 'kubeletEnvironment'>;
  * has another one at the join. A later change of the host name would then cut the kubelet off from its Node object.
  */
 const kubeadmDropIn = (
-  node: string,
+  context: NodeContext,
   inputs: readonly string[],
   { kubeletEnvironment }: KubeletNames,
   dataDir: string | undefined,
@@ -52,15 +72,16 @@ EnvironmentFile=-${KUBELET_FLAGS}
 EnvironmentFile=-${kubeletEnvironment}
 ExecStartPre=-${RECORD_INPUTS} ${KUBELET_UNIT} ${inputs.join(' ')}
 ExecStart=
-ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS --hostname-override=${node}\
-${dataDir === undefined ? '' : ` --root-dir=${dataDir}`} $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
+ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS --hostname-override=${context.node.name}\
+${dataDir === undefined ? '' : ` --root-dir=${dataDir}`} $KUBELET_KUBEADM_ARGS${ownFlags(context)} $KUBELET_EXTRA_ARGS
 `;
 
 export function kubeletFiles(
-  { node, wide }: NodeContext,
+  context: NodeContext,
   names: KubeletNames,
   defaults: Features,
 ): readonly NodeFile[] {
+  const { node, wide } = context;
   // CIS 4.1.1.
   const mode = defaults.has('private-files') ? '600' : '644';
   return [
@@ -68,7 +89,7 @@ export function kubeletFiles(
     {
       path: KUBELET_DROP_IN,
       mode,
-      text: kubeadmDropIn(node.name, kubeletInputs(wide), names, systemOf(node).kubeletDataDir),
+      text: kubeadmDropIn(context, kubeletInputs(wide), names, systemOf(node).kubeletDataDir),
     },
   ];
 }

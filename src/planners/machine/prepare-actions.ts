@@ -8,6 +8,7 @@ import { KUBELET_STATE_FILES } from '../../facts/preflight/kubelet-state.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
+import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
 import { firstKeysActions } from '../encryption/enable-encryption.ts';
 import { blobOf } from '../planning/artifact-refs.ts';
 import { hasForeignRuntime } from './foreign-runtime.ts';
@@ -21,6 +22,7 @@ import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
 import { HOSTS_FILE, kernelFiles, recorderFile, wantedModules, wantedSysctls } from '../files/system.ts';
+import { kubeletFlagsChange } from './kubelet-flags.ts';
 import { registryActions } from './registry-actions.ts';
 import { artifactsOf, joinStateOf, hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
 import { snapshotActions } from './snapshot-actions.ts';
@@ -113,8 +115,10 @@ function kubeletActions(
   context: NodeContext,
   family: DistributionFamily,
 ): readonly Planned<Action>[] {
+  const waitsForTurn = kubeletFlagsChange(planning, context) !== undefined;
+  const files = kubeletFiles(context, family, planning.defaults).filter(({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN);
   return [
-    ...fileGoals(planning, context, kubeletFiles(context, family, planning.defaults)),
+    ...fileGoals(planning, context, files),
     proxyGoal(planning, context, KUBELET_UNIT),
     goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
   ];

@@ -1,4 +1,7 @@
 import type { Action } from '../../actions/action.ts';
+import type { CloudAddresses } from '../../actions/kinds/kubelet-certificate.ts';
+import { clusterKey } from '../../facts/keys.ts';
+import { addressEntry } from '../../facts/kubelet-addresses.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
 import { KUBELET_APPROVER_UNIT } from '../files/kubelet-approver.ts';
@@ -18,7 +21,7 @@ export function planAddresses(
   api: readonly DraftNeed[],
 ): SomeStep {
   if (!defaults.has('signed-kubelet-certificates')) return undefined;
-  const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, addressesOf(node).join(',')]));
+  const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, addressEntry(addressesOf(node), node.extraAddresses?.openFor(node.name) ?? [])]));
   return board.add({
     id: 'cluster/addresses',
     reach: 'joining',
@@ -37,6 +40,7 @@ export function planCertificate(planning: Planning, context: NodeContext, needs:
     node: node.name,
     address: node.address.openFor(node.name),
     deadlineSeconds: DEADLINE_SECONDS,
+    ...(planning.wide.cloudProvider !== undefined && { cloud: cloudAddresses(planning, context) }),
   };
   planning.board.ask(action);
   if (!planning.defaults.has('signed-kubelet-certificates') || joinStateOf(planning, context) !== 'joined')
@@ -48,4 +52,10 @@ export function planCertificate(planning: Planning, context: NodeContext, needs:
     needs,
     actions: [goal(action)],
   });
+}
+
+function cloudAddresses({ board }: Planning, { node }: NodeContext): CloudAddresses {
+  const extra = node.extraAddresses?.openFor(node.name) ?? [];
+  const givenKey = clusterKey(`further addresses of ${node.name}`, ({ nodes }) => extra.filter((address) => nodes[node.name]?.otherAddresses?.includes(address)), String);
+  return { own: addressesOf(node), extra, given: board.read(undefined, givenKey) ?? [] };
 }

@@ -27,7 +27,7 @@ interface Work {
 export interface ApplyWork extends Work {
   readonly operation: 'install' | 'upgrade' | 'repair';
   readonly entry: AddonSpec;
-  /** It is the network plugin, or that needs it. */
+  /** It is the network plugin or the cloud controller, or one of them needs it. */
   readonly isEarly: boolean;
   readonly pending: readonly ObjectRef[];
   /** Namespaces and CRDs. They are applied before the other objects. */

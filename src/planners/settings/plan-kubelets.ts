@@ -11,6 +11,7 @@ import { isFields, readYaml, type Fields } from '../documents/read-yaml.ts';
 import { kubeletConfiguration } from '../documents/kubeadm-shared.ts';
 import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import { ownKubeletSettings } from '../documents/patches.ts';
+import { kubeletFlagsChange } from '../machine/kubelet-flags.ts';
 import type { Preparation } from '../machine/prepare.ts';
 import { withFields } from '../documents/yaml-edit.ts';
 import { joinStateOf, hostIdOfNode, traitsOf, isControlPlane, type Planning } from '../planning/planning.ts';
@@ -101,12 +102,13 @@ function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletC
   if (joinStateOf(planning, context) !== 'joined') return undefined;
   if (!runsOtherKubelet(planning, context) || change?.drain !== undefined) {
     const why = change?.drain === undefined ? '' : `, with a drain for ${change.drain.fields.join(', ')}`;
-    const title = change === undefined ? 'restart the kubelet' : `change the settings of the kubelet${why}`;
+    const changes = [change?.action, kubeletFlagsChange(planning, context)].filter((action) => action !== undefined);
+    const title = changes.length === 0 ? 'restart the kubelet' : `change the settings of the kubelet${why}`;
     return {
       id,
       title,
       on: { hostId },
-      actions: keepingPods(name, [...(change === undefined ? [] : [change.action]), goal(unit)]),
+      actions: keepingPods(name, [...changes, goal(unit)]),
     };
   }
   // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while

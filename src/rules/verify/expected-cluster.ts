@@ -14,6 +14,7 @@ export interface ExpectedNode {
   readonly role: Role;
   readonly address: string;
   readonly ipv6Address?: string;
+  readonly extraAddresses?: readonly string[];
   /** From the node's labels in the cluster file. */
   readonly zone?: string;
   readonly system?: NodeSystem;
@@ -54,13 +55,14 @@ export function expectedOf({ wide, nodes, fileSources }: Cluster): ExpectedClust
   return {
     name: wide.name,
     endpoint: { host: wide.endpoint.host, port: wide.endpoint.port },
-    nodes: nodes.map(({ name, role, address, ipv6Address, labels, system }) => {
+    nodes: nodes.map(({ name, role, address, ipv6Address, extraAddresses, labels, system }) => {
       const zone = labels.openFor(name)[ZONE_LABEL];
       return {
         name,
         role,
         address: address.openFor(name),
         ...(ipv6Address !== undefined && { ipv6Address: ipv6Address.openFor(name) }),
+        ...(extraAddresses !== undefined && { extraAddresses: extraAddresses.openFor(name) }),
         ...(zone !== undefined && { zone }),
         ...(system !== undefined && { system: system.openFor(name) }),
       };

@@ -1,5 +1,5 @@
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
-import type { ClusterFacts } from '../../facts/cluster-facts.ts';
+import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { FIX_REQUEST, WHY_CERTIFICATE, openRequest } from '../evidence/serving-request-words.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
@@ -24,6 +24,18 @@ function flawOf(certificate: CertificateFact | undefined, address: string, now: 
     : undefined;
 }
 
+/** No approver takes such a request, however new it is. */
+function unlistedAddresses({ name, extraAddresses = [] }: ExpectedNode, fact: NodeFact | undefined): readonly Verdict[] {
+  const { servingRequest, otherAddresses = [] } = fact ?? {};
+  const unlisted = otherAddresses.filter((address) => !extraAddresses.includes(address));
+  if (servingRequest === undefined || unlisted.length === 0) return [];
+  const line = `extraAddresses: [${otherAddresses.toSorted().join(', ')}]`;
+  return complainOf([`its request ${servingRequest.name} is ${servingRequest.state}, and the cluster file lacks ${unlisted.join(', ')}`], {
+    node: name,
+    fix: `if these addresses belong to ${name}, write this in its entry, and run kubewright apply: ${line}`,
+  });
+}
+
 function judgeNode(node: ExpectedNode, cluster: ClusterFacts, input: VerifyInput): readonly Verdict[] {
   const fact = cluster.nodes[node.name];
   const request = fact && openRequest(fact, input.now);
@@ -33,6 +45,8 @@ function judgeNode(node: ExpectedNode, cluster: ClusterFacts, input: VerifyInput
       { node: node.name },
     );
   if (!asksForCertificates(cluster)) return complain(undefined);
+  const unlisted = unlistedAddresses(node, fact);
+  if (unlisted.length > 0) return unlisted;
   return onHost(node, input, 'serving certificate of the kubelet', ({ certificates }) =>
     complain(flawOf(certificates[KUBELET_SERVING_CERTIFICATE], node.address, input.now)),
   );

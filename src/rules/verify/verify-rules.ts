@@ -32,6 +32,7 @@ import { nodeMetrics } from './node-metrics.ts';
 import { nodePressure } from './node-pressure.ts';
 import { nodeReady } from './node-ready.ts';
 import { nodeSet } from './node-set.ts';
+import { nodeUninitialized } from './node-uninitialized.ts';
 import { podDns } from './pod-dns.ts';
 import { podNetwork } from './pod-network.ts';
 import { podService } from './pod-service.ts';
@@ -85,6 +86,7 @@ export const verifyRules: readonly VerifyRule[] = [
   nodeSettings,
   nodeSet,
   nodeReady,
+  nodeUninitialized,
   ...identityRules,
   sharedConfig,
   apiEndpoints,

@@ -3,7 +3,7 @@ import { classifyField, classifyFlag } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { placedNodes, type Check } from './check.ts';
-import { placedArgs, placedFields, type PlacedArgs, type PlacedFields } from './placed-settings.ts';
+import { placedArgs, placedFields, programOf, type PlacedArgs, type PlacedFields } from './placed-settings.ts';
 import { canonicalIPv6, ipv6AddressesIn } from '../../model/ipv6.ts';
 
 /** A setting at any place in the file. */
@@ -28,7 +28,7 @@ export const checkNodeAddresses: Check = (file) => {
 
 function argsIn({ component, args, under, place }: PlacedArgs): readonly PlacedSetting[] {
   const isOurs = (name: string): boolean =>
-    place.scope === 'node' || classifyFlag(CONTROL_PLANE_PROGRAMS[component], name).scope === 'cluster';
+    place.scope === 'node' || classifyFlag(programOf(component), name).scope === 'cluster';
   return Object.entries(args).flatMap(([name, value]) =>
     isOurs(name) ? [{ value, path: [...under, name], place }] : [],
   );

@@ -1,4 +1,5 @@
 import { checkAddons } from './addons.ts';
+import { checkCloudController, checkExtraAddresses } from './cloud.ts';
 import { checkLoadBalancer } from './load-balancer.ts';
 import { checkNodeAddresses } from './addresses-in-settings.ts';
 import type { Check } from './check.ts';
@@ -60,6 +61,8 @@ export const allChecks: readonly Check[] = [
   checkDistribution,
   checkSecrets,
   checkAddons,
+  checkCloudController,
+  checkExtraAddresses,
   checkLoadBalancer,
   checkJumpHostKeys,
 ];

@@ -5,18 +5,19 @@ import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import type { Check } from './check.ts';
-import { placedArgs } from './placed-settings.ts';
+import { placedArgs, programOf } from './placed-settings.ts';
 
-/** The kubelet replaces `$(NAME)` before the program sees it. */
+/** In a static pod, the kubelet replaces `$(NAME)` before the program sees it. */
 const VARIABLE = /\$\(\w+\)/;
 
 /** A program does not start if it cannot parse a value. It gets the text as in the file, so `1e3` is not `1000`. */
 export const checkFlagValues: Check = (file, { sourceAt }) =>
   placedArgs(file).flatMap(({ component, args, under }) =>
     Object.entries(args).flatMap(([name, value]) => {
-      const type = typeOfFlag(CONTROL_PLANE_PROGRAMS[component], name);
+      const type = typeOfFlag(programOf(component), name);
       const paths = Array.isArray(value) ? value.map((_, index) => [...under, name, index]) : [[...under, name]];
-      return type === undefined ? [] : paths.flatMap((path) => judgeValue(name, type, sourceAt(path), path));
+      const plain = paths.filter((path) => component === 'kubelet' || !VARIABLE.test(sourceAt(path) ?? ''));
+      return type === undefined ? [] : plain.flatMap((path) => judgeValue(name, type, sourceAt(path), path));
     }),
   );
 
@@ -27,6 +28,6 @@ function judgeValue(
   path: DocumentPath,
 ): readonly SpecFinding[] {
   const { words, fits } = FLAG_FORMS[type];
-  if (text === undefined || fits(text) || VARIABLE.test(text)) return [];
+  if (text === undefined || fits(text)) return [];
   return [{ code: 'flag-value-type', path, message: `--${name} does not take ${shown(text)}`, fix: `write ${words}` }];
 }

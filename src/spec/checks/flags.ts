@@ -1,4 +1,5 @@
 import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
+import { JUDGED_KUBELET_FIELDS } from '../../model/flag-table-kubelet.ts';
 import {
   classifyFlag,
   flagName,
@@ -11,7 +12,7 @@ import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
 import { inOthers, ofVersion, type Check, type FileCheckContext } from './check.ts';
-import { placedArgs, type PlacedArgs } from './placed-settings.ts';
+import { placedArgs, programOf, type PlacedArgs } from './placed-settings.ts';
 import { keyOfFlag } from '../../model/control-plane-files.ts';
 import { auditLogFolder } from '../../model/audit-log-folder.ts';
 import { ENCRYPTION_FLAG } from '../../model/encryption-config.ts';
@@ -25,7 +26,7 @@ const IN_OWN_FOLDER = {
   fix: 'write a file in a folder of its own, like /var/log/audit-of-api/audit.log',
 };
 
-/** Flags of control plane components must be in the scope of the flag table. */
+/** Flags must be in the scope of the flag table. Only kubelets may differ in a flag that all could share. */
 export const checkFlags: Check = (file, context) =>
   placedArgs(file).flatMap((placed) => [
     ...Object.entries(placed.args).flatMap(([name, value]) => oneFlag({ name, value }, placed, context)),
@@ -51,10 +52,12 @@ function oneFlag(
   context: FileCheckContext,
 ): readonly SpecFinding[] {
   const path = [...placed.under, name];
-  const program = CONTROL_PLANE_PROGRAMS[placed.component];
+  const program = programOf(placed.component);
   const classification = classifyFlag(program, name);
   const stranger = unknownFlag({ program, name: classification.name, path }, context);
   if (stranger !== undefined && FLAG_NAME.test(name)) return [stranger];
+  const ofKubelet = placed.component === 'kubelet' ? kubeletFinding(name, path) : undefined;
+  if (ofKubelet !== undefined) return [ofKubelet];
   const key = keyOfFlag(placed.component, classification.name);
   const scope = scopeFinding(
     placed.place.scope === 'cluster' ? withValue(classification, value) : classification,
@@ -68,6 +71,17 @@ function oneFlag(
       ? {}
       : { fix: `remove it, and write the path on your workstation as spec.controlPlane.files.${key}` };
   return [...nameFinding(name, path), ...findings.map((finding) => ({ ...finding, ...remedy }))];
+}
+
+function kubeletFinding(name: string, path: DocumentPath): SpecFinding | undefined {
+  const place = { path, at: 'key' } as const;
+  if (name === 'cloud-provider')
+    return { ...place, code: 'flag-managed', message: `kubewright sets --${name} itself`, fix: 'write cloudProvider: external under spec' };
+  if (name === 'provider-id' && path[1] === 'pools')
+    return { ...place, code: 'flag-node-scoped', message: `--${name} belongs to one node, not to a pool` };
+  const field = JUDGED_KUBELET_FIELDS.get(name);
+  if (field === undefined) return undefined;
+  return { ...place, code: 'flag-hides-field', message: `--${name} would override the field ${field}`, fix: `write it as kubelet.config.${field}` };
 }
 
 function nameFinding(name: string, path: DocumentPath): readonly SpecFinding[] {
@@ -133,7 +147,7 @@ function scopeFinding(
     };
   if (scope === 'node' && isFixed === true)
     return { ...words, code: 'flag-managed', message: `kubewright sets --${name} on each node`, ...remedy };
-  if (scope === 'cluster' && place.scope === 'node')
+  if (scope === 'cluster' && place.scope === 'node' && component !== 'kubelet')
     return {
       path,
       at: 'key',

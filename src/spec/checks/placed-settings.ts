@@ -1,5 +1,5 @@
-import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
-import type { ConfigurationKind } from '../../model/flag-table.ts';
+import { controlPlaneComponents, CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import type { ConfigurationKind, ClassifiedComponent } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
 import type { ExtraArgs } from '../schema.ts';
@@ -15,7 +15,7 @@ type Place =
 
 /** The flags of one component at one place in the file. */
 export interface PlacedArgs {
-  readonly component: ControlPlaneComponent;
+  readonly component: ControlPlaneComponent | 'kubelet';
   readonly args: { readonly [Name in keyof ExtraArgs]?: unknown };
   readonly under: DocumentPath;
   readonly place: Place;
@@ -29,8 +29,25 @@ export interface PlacedFields {
   readonly place: Place;
 }
 
+export function programOf(component: PlacedArgs['component']): ClassifiedComponent {
+  return component === 'kubelet' ? component : CONTROL_PLANE_PROGRAMS[component];
+}
+
 /** Every `extraArgs` of the file. */
 export function placedArgs(file: PartlyClusterFile): readonly PlacedArgs[] {
+  return [...argsOfControlPlanes(file), ...argsOfKubelets(file)];
+}
+
+function argsOfKubelets(file: PartlyClusterFile): readonly PlacedArgs[] {
+  const at = (level: DocumentPath, place: Place, args: PlacedArgs['args'] = {}): PlacedArgs => ({ component: 'kubelet', args, under: ['spec', ...level, 'kubelet', 'extraArgs'], place });
+  return [
+    at([], { scope: 'cluster' }, file.spec?.kubelet?.extraArgs),
+    ...Object.entries(file.spec?.pools ?? {}).map(([name, pool]) => at(['pools', name], { scope: 'node', address: undefined }, pool?.kubelet?.extraArgs)),
+    ...placedNodes(file).map(({ index, node: { address, ipv6Address, kubelet } }) => at(['nodes', index], { scope: 'node', address, ipv6Address }, kubelet?.extraArgs)),
+  ];
+}
+
+function argsOfControlPlanes(file: PartlyClusterFile): readonly PlacedArgs[] {
   const { controlPlane } = file.spec ?? {};
   return controlPlaneComponents.flatMap((component): readonly PlacedArgs[] => [
     {

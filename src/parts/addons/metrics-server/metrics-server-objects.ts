@@ -1,4 +1,5 @@
 import type { Release } from '../../../catalogue/release.ts';
+import type { ClusterWide } from '../../../model/cluster.ts';
 import type { Features } from '../../../model/features.ts';
 import { sharedDocument, type SharedDocument } from '../../../model/scope.ts';
 import { spreadOverNodes } from '../spread.ts';
@@ -11,6 +12,7 @@ const METADATA = { name: 'metrics-server', namespace: NAMESPACE, labels: LABELS 
 const SUBJECTS = [{ kind: 'ServiceAccount', name: 'metrics-server', namespace: NAMESPACE }] as const;
 
 interface MeteredCluster {
+  readonly wide?: Pick<ClusterWide, 'cloudProvider'>;
   readonly isSingleNode: boolean;
   readonly defaults: Features;
 }
@@ -117,6 +119,9 @@ const ARGS = [
 const argsOf = (defaults: Features) =>
   defaults.has('signed-kubelet-certificates') ? ARGS : ([...ARGS, '--kubelet-insecure-tls'] as const);
 
+/** Some clouds list a node's only address as external. A repeated flag adds to the list. */
+const IN_CLOUD = ['--kubelet-preferred-address-types=ExternalIP'] as const;
+
 const probe = <const P extends '/livez' | '/readyz'>(path: P) =>
   ({
     httpGet: { path, port: 'https', scheme: 'HTTPS' },
@@ -142,7 +147,7 @@ function probesOf(defaults: Features) {
 
 function deployment(
   image: Release['images']['metrics-server'],
-  { isSingleNode, defaults }: MeteredCluster,
+  { isSingleNode, defaults, wide }: MeteredCluster,
 ): SharedDocument {
   return sharedDocument({
     apiVersion: 'apps/v1',
@@ -165,7 +170,7 @@ function deployment(
               name: 'metrics-server',
               image,
               imagePullPolicy: 'IfNotPresent',
-              args: argsOf(defaults),
+              args: [...argsOf(defaults), ...(wide?.cloudProvider === undefined ? [] : IN_CLOUD)],
               ports: [{ name: 'https', containerPort: 10250, protocol: 'TCP' }],
               ...probesOf(defaults),
               resources: { requests: { cpu: '100m', memory: '200Mi' } },

@@ -2,11 +2,12 @@ import type { NodeContext } from '../../../model/cluster.ts';
 import { after, byNode, isPlanned, unrefused, type SomeStep } from '../../board/step-handle.ts';
 import { planCertificate } from '../../nodes/kubelet-certificates.ts';
 import { planFinalAddresses } from '../../nodes/moving-control-planes.ts';
+import { planInitialization } from '../../nodes/plan-initialization.ts';
 import { planTidy } from '../../nodes/plan-tidy.ts';
 import { planNodeSettings, planReturn } from '../../nodes/plan-node-settings.ts';
 import type { Planning } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
-import { arrivalsOf, proxiesOf, type Reached } from '../milestones.ts';
+import { arrivalsOf, proxiesOf, withSteps, type Reached } from '../milestones.ts';
 import { planSchedulable } from '../../nodes/plan-schedulable.ts';
 import { planSettingsBack } from '../../nodes/plan-kept-settings.ts';
 
@@ -43,14 +44,18 @@ export function finishNodes(
     ...reached.settings.restarts,
     ...concerned.map((context) => planReturn(planning, context, api)),
   ]);
+  const arrived = unrefused([...arrivalsOf(reached, concerned), ...labels.values(), ...builtIns.all, addresses]);
+  const initialized = unrefused([planInitialization(planning, concerned, { id: 'cluster/cloud', needs: [...api, ...after(...arrived, ...undrained)] })]).filter(isPlanned);
   for (const context of concerned) planTidy(planning, context);
   const certificates = byNode(concerned, (context) => {
     const { name } = context.node;
     // The wait occupies a control plane, so its work for the add-ons comes first.
     return (
       reached.certificates.get(name) ??
-      planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...builtIns.all))
+      planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...builtIns.all, ...initialized))
     );
   });
-  return { labels, undrained, certificates };
+  // A drain waits for the labels of the nodes that take its pods, and the cloud controller sets the last ones.
+  const labelled = withSteps(labels, byNode(concerned, () => initialized[0]));
+  return { labels: labelled, undrained: [...undrained, ...initialized], certificates };
 }

@@ -1,6 +1,7 @@
-import { byNode, after, isPlanned, type StepsByNode, type SomeStep } from '../../board/step-handle.ts';
+import { byNode, after, isPlanned, unrefused, type StepsByNode, type SomeStep } from '../../board/step-handle.ts';
 import { Turns } from '../../board/turns.ts';
 import type { DraftBoard } from '../../board/draft-board.ts';
+import { planInitialization } from '../../nodes/plan-initialization.ts';
 import { planProxy } from '../../nodes/plan-proxy.ts';
 import { planJoin } from '../../nodes/join.ts';
 import type { Rejoin } from '../../nodes/moving-control-planes.ts';
@@ -70,6 +71,8 @@ function planRejoin(planning: Planning, { removal, context }: Rejoin, turns: Tur
   // If the removal is refused, the node still counts as joined. So only that step stops the next one.
   turns.waitFor(left.forgotten, join, proof);
   rejectHalfRejoin(board, left, [left.reset, left.forgotten, prepared.machine, join], removalBasis.notes);
+  const installed = after(...unrefused(reached.builtIns.all));
+  turns.waitFor(planInitialization(planning, [context], { id: `${name}/cloud`, needs: [...turns.needs(), ...installed] }));
   const own = (steps: StepsByNode, step: SomeStep): StepsByNode => withSteps(steps, new Map([[name, step]]));
   const joined = { joins: own(reached.joins, join), proofs: own(reached.proofs, proof) };
   return {
