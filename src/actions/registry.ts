@@ -81,6 +81,7 @@ import { kubeletVersionKind } from './kinds/kubelet-version.ts';
 import { upgradeProvenKind } from './kinds/upgrade-proven.ts';
 import { unitAbsentKind } from './kinds/unit-absent.ts';
 import { unitKind } from './kinds/unit.ts';
+import { fileRestoredKind, unitsRestartedKind } from './kinds/user-files.ts';
 import { nodesReadyKind, rolledOutKind } from './kinds/wait.ts';
 import { workloadRestartedKind } from './kinds/workload-restarted.ts';
 import { firewallRulesKind } from './kinds/firewall-rules.ts';
@@ -198,6 +199,8 @@ export const registry = {
   selinux: selinuxKind,
   'swap-off': swapOffKind,
   sysctl: sysctlKind,
+  'file-restored': fileRestoredKind,
+  'units-restarted': unitsRestartedKind,
   'sysctl-restored': sysctlRestoredKind,
   'token-create': tokenCreateKind,
   'token-generate': tokenGenerateKind,

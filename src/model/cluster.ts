@@ -273,6 +273,12 @@ export interface Cluster {
    * Only the workstation reads their files.
    */
   readonly addonSpecs?: readonly AddonSpec[];
+  /** What only the workstation knows about `os.files`. */
+  readonly userFiles?: {
+    readonly secrets: ReadonlyMap<string, SecretSource>;
+    /** The texts without secrets, by their absolute path on the workstation. */
+    readonly originals: ReadonlyMap<string, string>;
+  };
   readonly nodes: readonly ClusterNode[];
   readonly controlPlanes: Membership<ControlPlanePeer>;
   /** How many workers an upgrade may change at the same time. Each worker is in exactly one group. */

@@ -9,6 +9,8 @@ export interface NodeSystem {
   readonly modules: readonly string[];
   /** Words of a value are separated by one blank. */
   readonly sysctls: Readonly<Record<string, string>>;
+  /** Sorted by path. Absent if there are none. */
+  readonly files?: readonly UserFile[];
   /** The text of kubewright's drop-in for containerd. Absent if the node needs none. */
   readonly containerdConfig?: string;
   /** Absent for `DATA_DIRS.containerd`. */
@@ -16,6 +18,21 @@ export interface NodeSystem {
   /** Absent for `DATA_DIRS.kubelet`. */
   readonly kubeletDataDir?: string;
 }
+
+/** An entry of `os.files`. */
+export interface UserFile {
+  readonly path: string;
+  readonly mode: string;
+  readonly owner: string;
+  /** Planners never see the text of a secret, only its key in `Cluster.userFiles`. */
+  readonly content: { readonly text: string } | { readonly secret: string };
+  /** The unit that restarts after a change. */
+  readonly restart?: string;
+}
+
+/** The ledger and the list on the node take such a path without escapes. */
+export const USER_FILE_PATH = /^(\/(?!\.\.?(\/|$))[\w.@+:-]{1,200})+$/;
+export const UNIT_NAME = /^\w[\w.@:-]*$/;
 
 export const PLAIN_SYSTEM: NodeSystem = { packages: [], modules: [], sysctls: {} };
 

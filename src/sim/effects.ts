@@ -216,10 +216,10 @@ export async function perform(action: Action, work: Work): Promise<void> {
 }
 
 /** Throws if the file has changed since the plan was made. */
-function expectUnchanged({ path, was }: ActionByKind['file'], { machine }: Work): void {
+function expectUnchanged({ path, was, followsPackages }: ActionByKind['file'], { machine }: Work): void {
   const now = machine.file(path);
   const found = now.type === 'file' ? now.sha256 : now.type;
-  if ('hidden' in was || 'link' in was) return;
+  if ('hidden' in was || 'link' in was || followsPackages === true) return;
   if (found !== ('absent' in was ? 'absent' : was.sha256))
     throw new ScriptFailed(`${path}: found ${found}`, DRIFTED_EXIT);
 }

@@ -24,6 +24,17 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     machine.start(CONTAINERD_UNIT);
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
+  'file-restored': ({ path }, { machine }) => {
+    const [now, lines] = [machine.file(path), machine.ledger.lines.filter((line) => line.path === path)];
+    if (now.type !== 'file' || !lines.some(({ sha256 }) => sha256 === now.sha256)) return;
+    const copy = machine.ledger.copies[lines[0]?.backup ?? ''];
+    if (copy !== undefined) machine.put({ [path]: copy });
+    else if (lines[0]?.existed === false) machine.remove(path);
+  },
+  'units-restarted': ({ units }, { world }) => {
+    const obstacle = world.obstacleTo(units.join(' '));
+    if (obstacle !== undefined) throw new ScriptFailed(obstacle);
+  },
   'sysctl-restored': ({ name }, { machine }) => {
     const line = machine.ledger.lines.find(({ path }) => path === sysctlPath(name));
     if (line?.existed === true) machine.set({ [name]: line.was });

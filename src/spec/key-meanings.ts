@@ -168,16 +168,12 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ),
 };
 
-const OS_FILES: KeyMeaning = {
-  to: [],
-  how: 'remove it: kubewright does not write your files to nodes. Use cloud-init, or the image of the machines',
-};
 const INSECURE_REGISTRY: KeyMeaning = {
   to: [],
   how: 'for plain HTTP, write mirrors: [http://HOST:PORT]. For a private or self-signed certificate, write it as ca',
 };
 const ofOs = (key: string): KeyMeaning | undefined =>
-  key === 'kernelmodules' ? to('os.modules') : key === 'files' ? OS_FILES : undefined;
+  key === 'kernelmodules' ? to('os.modules') : undefined;
 const ofSwitch =
   (meaning: KeyMeaning) =>
   (key: string): KeyMeaning | undefined =>

@@ -5,6 +5,7 @@ import { mergedSettings } from '../model/known-settings.ts';
 import type { SecretSource } from '../model/secret-source.ts';
 import { plainVersion } from '../util/plain-version.ts';
 import { allChecks } from './checks/all-checks.ts';
+import { withUserFiles } from './files/user-files.ts';
 import { originsOf, type Origins } from './origins.ts';
 import { formatPath, type DocumentPath } from './document-path.ts';
 import { withPools } from './pools.ts';
@@ -76,12 +77,7 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   ];
   const problems = sortProblems([...read.problems, ...findings.map((finding) => withPlace(finding, located))]);
   if (!parsed.success || problems.some(isError)) return { ok: false, problems };
-  const { cluster, findings: ofFiles } = withFiles(
-    resolveCluster(withPools(parsed.data), located, options.home),
-    parsed.data,
-    located.file,
-    options,
-  );
+  const { cluster, findings: ofFiles } = resolveWithFiles(parsed.data, located, options);
   const missing = [
     ...ofFiles,
     ...missingSecrets(cluster, options),
@@ -89,6 +85,13 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   ].map((finding) => withPlace(finding, located));
   if (missing.length > 0) return { ok: false, problems: sortProblems([...problems, ...missing]) };
   return { ok: true, cluster, warnings: problems, origins: originsOf(parsed.data, located) };
+}
+
+function resolveWithFiles(file: ClusterFile, located: LocatedDocument, options: LoadOptions): ReturnType<typeof withFiles> {
+  const resolved = resolveCluster(withPools(file), located, options.home);
+  const ofNodes = withUserFiles(resolved, file, { ...options, absolute: absolutePath(located.file, options.home) });
+  const { cluster, findings } = withFiles(ofNodes.cluster, file, located.file, options);
+  return { cluster, findings: [...ofNodes.findings, ...findings] };
 }
 
 function withFiles(

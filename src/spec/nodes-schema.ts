@@ -76,7 +76,7 @@ export const pool = z.strictObject({
   labels: labels.describe('labels of each node object of the pool'),
   taints: taints.describe('taints of each node of the pool'),
   ssh: z.strictObject(sharedReach).optional().describe('SSH settings for the machines of the pool'),
-  os: osSchema.optional().describe('packages and kernel settings for the nodes of the pool, in addition to spec.os'),
+  os: osSchema.optional().describe('packages, files and kernel settings for the nodes of the pool, in addition to spec.os'),
   containerd: containerdSchema
     .optional()
     .describe('containerd on the nodes of the pool, with precedence over spec.containerd'),
@@ -139,7 +139,7 @@ export const node = z.strictObject({
     .describe('node scope: the kubelet of this node'),
   os: osSchema
     .optional()
-    .describe('packages and kernel settings for this node, in addition to those of its pool and spec.os'),
+    .describe('packages, files and kernel settings for this node, in addition to those of its pool and spec.os'),
   containerd: containerdSchema
     .optional()
     .describe('containerd on this node, with precedence over its pool and spec.containerd'),

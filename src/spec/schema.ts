@@ -99,7 +99,7 @@ const spec = z.strictObject({
   kubelet: z
     .strictObject({ config: configuration('fields of KubeletConfiguration for every node'), extraArgs: kubeletArgs, dataDir: kubeletDataDir })
     .prefault({}),
-  os: osSchema.optional().describe('packages and kernel settings for every node'),
+  os: osSchema.optional().describe('packages, files and kernel settings for every node'),
   containerd: containerdSchema.optional().describe('containerd on every node'),
   proxy: proxy.optional().describe('HTTP proxy for the container runtime and the kubelet of every node'),
   backup: backup

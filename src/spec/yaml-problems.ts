@@ -61,7 +61,7 @@ export function refusedNodes(document: YamlDocument, place: TextPlace): readonly
     const found = refusedNode(node, (code, message) => textProblem(code, place, node.range?.[0] ?? 0, message));
     problems.push(
       ...found.filter(
-        ({ code }) => code !== 'interpolation-refused' || !(isCorefileText(parents.at(-1)) || isInValues(parents)),
+        ({ code }) => code !== 'interpolation-refused' || !(isCorefileText(parents.at(-1)) || isInValues(parents) || isForNodes(parents)),
       ),
     );
   });
@@ -79,6 +79,12 @@ function isInValues(above: readonly unknown[]): boolean {
     .filter(isPair)
     .map(({ key }) => (isScalar(key) ? key.value : undefined));
   return spec === 'spec' && addons === 'addons' && charts === 'charts' && values === 'values';
+}
+
+/** Files and commands go to nodes as they are, where `${NAME}` has its own meaning. */
+function isForNodes(above: readonly unknown[]): boolean {
+  const keys = above.filter(isPair).map(({ key }) => (isScalar(key) ? String(key.value) : ''));
+  return /(^| )os files \S+ content$|^spec rollout (beforeDrain|afterReturn) run$/.test(keys.join(' '));
 }
 
 function refusedNode(node: Node, report: Report): readonly Problem[] {

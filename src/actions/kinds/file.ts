@@ -37,6 +37,8 @@ export interface FileAction {
   readonly isPrivate?: true;
   /** The text of an earlier version at another path. Plans show the difference to it. */
   readonly replaces?: string;
+  /** A package of the same step may bring a file at this path, which is then no drift. */
+  readonly followsPackages?: true;
 }
 
 /**
@@ -105,12 +107,12 @@ export const fileKind: Kind<FileAction> = {
       ? 'done'
       : 'absent';
   },
-  script: ({ path, mode, owner, content, was }) => {
+  script: ({ path, mode, owner, content, was, followsPackages }) => {
     const gathered = `cat ${inputWords(content)} > "$KW_IN/new"`;
     const shell =
       'hidden' in was
         ? [`(umask 077; ${gathered})`, command('kw_put_secret', path, mode, owner)]
-        : [command('kw_expect', path, expectedOf(was)), gathered, command('kw_put', path, mode, owner)];
+        : [followsPackages === true ? ':' : command('kw_expect', path, expectedOf(was)), gathered, command('kw_put', path, mode, owner)];
     return { shell: shell.join('\n'), inputs: inputsOf(content) };
   },
   predict: ({ path, mode, owner, content }, view) => {

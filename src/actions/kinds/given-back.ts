@@ -22,7 +22,7 @@ export interface GivenBackAction {
 
 const backupOf = ({ backup }: LedgerItem): string => `${BACKUP_DIR}/${backup}`;
 
-const FUNCTIONS = `
+export const GIVE_BACK_SHELL = `
 kw_copy_back() {
   beside=$(dirname "$1")/.$(basename "$1").kubewright-new
   mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"
@@ -178,7 +178,7 @@ export const givenBackKind: Kind<GivenBackAction> = {
     const shellsOf = (...forms: readonly LedgerForm[]): readonly string[] =>
       others.flatMap((item) => (forms.includes(formOf(item)) ? [shellOf(item)] : []));
     const shell = [
-      ...[FUNCTIONS, asPlanned(items), ...shellsOf('unit')],
+      ...[GIVE_BACK_SHELL, asPlanned(items), ...shellsOf('unit')],
       ...[asPlanned(made), command('rm', '-f', '--', ...made.map(({ path }) => path)), ...shellsOf('file')],
       // Both mostly wait, for the disk and for systemd.
       sideBySide([...shellsOf('tree'), 'systemctl daemon-reload']),

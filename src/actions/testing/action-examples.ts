@@ -360,6 +360,8 @@ export const actionExamples: readonly Action[] = [
   { kind: 'selinux', want: 'permissive' },
   { kind: 'data-folder', path: '/data/containerd' },
   { kind: 'runtime-restarted', inputs: ['/etc/containerd/config.toml'], before: 'absent' },
+  { kind: 'file-restored', path: '/etc/motd' },
+  { kind: 'units-restarted', units: ['chrony.service'], ifRunning: [] },
   { kind: 'sysctl-restored', name: 'vm.max_map_count' },
   { kind: 'swap-off' },
   { kind: 'sysctl', name: 'net.ipv4.ip_forward', value: '1' },

@@ -370,6 +370,8 @@ const byKind: AnyFields<ActionKind> = {
     { inputs: fc.array(path, { maxLength: 2 }), before: fc.oneof(text, fc.constant('absent' as const)) },
     { requiredKeys: ['inputs'] },
   ),
+  'file-restored': fc.record({ path: word }),
+  'units-restarted': fc.record({ units: fc.array(word), ifRunning: fc.array(word) }),
   'sysctl-restored': fc.record({ name: word }),
   'swap-off': fc.constant({}),
   sysctl: fc.record({ name: fc.constantFrom('net.ipv4.ip_forward', 'vm.overcommit'), value: word }),

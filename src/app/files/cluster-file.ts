@@ -158,8 +158,9 @@ function invalid(
   });
 }
 
-export function secretSources({ logins, uploadLogin, addonSpecs = [] }: Cluster): readonly SecretSource[] {
+export function secretSources({ logins, uploadLogin, userFiles, addonSpecs = [] }: Cluster): readonly SecretSource[] {
   return [
+    ...(userFiles?.secrets.values() ?? []),
     ...addonSpecs.flatMap(secretsOfAddon).map(({ source }) => source),
     ...[...logins.values()].map(({ password }) => password),
     ...(uploadLogin === undefined ? [] : [uploadLogin.accessKeyId, uploadLogin.secretAccessKey]),

@@ -3,6 +3,7 @@ import type { SecretSource } from '../../model/secret-source.ts';
 import type { SlotId } from '../../plan/plan.ts';
 import { loginSlot } from '../../planners/files/registries.ts';
 import { ACCESS_KEY_ID_SLOT, SECRET_ACCESS_KEY_SLOT } from '../../planners/files/snapshot-uploads.ts';
+import { userFileSlot } from '../../planners/machine/user-files.ts';
 import type { IsContent } from '../../planners/planning/planning.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { REPLACEMENT, decodeText } from '../../util/decode-text.ts';
@@ -15,10 +16,10 @@ const LONGEST_SECRET = 64 * 1024;
 
 type Read = { readonly value: string } | { readonly why: string };
 
-/** Reads a secret from the place in the cluster file. It must be one line, unless it is a value of a chart. */
-function readSecret(source: SecretSource, form?: 'any text'): Read {
+/** Reads a secret from the place in the cluster file. It must be one line, unless it is a value of a chart or a file. */
+function readSecret(source: SecretSource, form?: 'any text' | 'whole file'): Read {
   const read = source.from === 'file' ? readFile(source.path) : readVariable(source.variable);
-  if ('why' in read) return read;
+  if ('why' in read || form === 'whole file') return read;
   const value = read.value.replace(/(?<![\r\n])[\r\n]+$/, '');
   const where = source.from === 'file' ? source.path : source.variable;
   if (value === '') return { why: `${where} is empty` };
@@ -64,13 +65,15 @@ export function operatorSecrets({
   logins,
   uploadLogin,
   fileSources,
-}: Pick<Cluster, 'logins' | 'uploadLogin' | 'fileSources'>): ReadonlyMap<SlotId, Uint8Array> {
+  userFiles,
+}: Pick<Cluster, 'logins' | 'uploadLogin' | 'fileSources' | 'userFiles'>): ReadonlyMap<SlotId, Uint8Array> {
   if (fileSources === 'unread')
     throw new AppError('cluster-file-invalid', 'the files of spec.controlPlane.files are missing or wrong', {
       hint: 'kubewright plan shows why',
     });
   return new Map([
     ...[...(fileSources?.secrets ?? [])].map(([path, text]) => [fileSlot(path).slot, Buffer.from(text)] as const),
+    ...[...(userFiles?.secrets ?? [])].map(([key, source]) => [userFileSlot(key).slot, Buffer.from(secretOf(source, `the text for ${key}`, 'whole file'))] as const),
     ...[...logins].map(([registry, { username, password }]) => {
       const login = `${username}:${secretOf(password, `the password for ${registry}`)}`;
       return [loginSlot(registry).slot, Buffer.from(Buffer.from(login).toString('base64'))] as const;
@@ -91,7 +94,7 @@ export function operatorSecrets({
 }
 
 /** Throws `cluster-file-invalid` if the secret is missing. */
-export function secretOf(source: SecretSource, what: string, form?: 'any text'): string {
+export function secretOf(source: SecretSource, what: string, form?: 'any text' | 'whole file'): string {
   const read = readSecret(source, form);
   // It existed when the cluster file was read.
   if ('why' in read) throw new AppError('cluster-file-invalid', `${what} is missing: ${read.why}`);

@@ -3,6 +3,7 @@ import type { Release } from '../../catalogue/release.ts';
 import { bareSnapshot } from '../../facts/bare-host.ts';
 import { joinProbes } from '../../facts/join-state.ts';
 import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
+import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { knownHosts, type Snapshot } from '../../facts/snapshot.ts';
 import { contextOf, type Cluster, type ClusterWide, type ClusterNode } from '../../model/cluster.ts';
@@ -102,6 +103,7 @@ const startProbes: readonly ProbeRequest[] = [
   upgradeProbe,
   { probe: 'file', path: CLUSTER_CA, text: true },
   { probe: 'file', path: REGISTRY_LIST, text: true },
+  { probe: 'file', path: USER_FILE_LIST, text: true },
   ...patchPaths.map((path) => ({ probe: 'file', path, text: true }) as const),
 ];
 

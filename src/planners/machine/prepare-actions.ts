@@ -38,6 +38,7 @@ import { programActions, runtimePrograms } from './program-actions.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 import { VIRTUAL_ADDRESS_INPUTS } from '../files/virtual-address.ts';
 import { agentActions } from './agent-actions.ts';
+import { userFileActions, fileConflict } from './user-files.ts';
 
 export type ActionsOrObstacle = readonly Planned<Action>[] | string;
 
@@ -62,7 +63,7 @@ interface Machine {
   readonly family: DistributionFamily;
 }
 
-function prepareActions(planning: Planning, context: NodeContext, machine: Machine): readonly Planned<Action>[] {
+function prepareActions(planning: Planning, context: NodeContext, machine: Machine): ActionsOrObstacle {
   const { traits, family } = machine;
   const isRuntimeKept = keepsRuntime(planning, context);
   const joinState = joinStateOf(planning, context);
@@ -72,6 +73,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   if (joinState === 'absent') actions.push(...leftoverActions(planning, context));
   actions.push(packagesGoal(planning, context, machine, isMember));
   actions.push(...extraPackages(context, family), ...keepalivedActions(context, family));
+  actions.push(...userFileActions(planning, context));
   actions.push(...kernelActions(planning, context, traits));
   // Members get their rules in a step before all joins.
   if (!isMember) actions.push(...firewallActions(planning, context));
@@ -92,7 +94,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   actions.push(...approverActions(planning, context));
   actions.push(...shutdownActions(planning, context));
   actions.push(...snapshotActions(planning, context));
-  return actions;
+  return fileConflict(context, actions) ?? actions;
 }
 
 function fileGoals(planning: Planning, context: NodeContext, files: readonly NodeFile[]): readonly Planned<Action>[] {

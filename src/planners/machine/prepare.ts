@@ -2,6 +2,7 @@ import { everyHostPackage } from '../../catalogue/distributions.ts';
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { unitKey } from '../../facts/keys.ts';
+import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { CLOUD_HOSTS_TEMPLATES } from '../../facts/preflight/cloud-hosts-templates.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
@@ -69,13 +70,14 @@ export function planPrepares(planning: Planning, contexts: readonly NodeContext[
  */
 const BATCHES = 10;
 
-/** Files whose change restarts containerd or changes the kernel. */
+/** Files whose change restarts containerd or the user's units, or changes the kernel. */
 const DISTURBING: ReadonlySet<string> = new Set([
   CONTAINERD_CONFIG,
   OWN_DROP_IN,
   proxyDropIn(CONTAINERD_UNIT),
   OWN_MODULES,
   OWN_SYSCTLS,
+  USER_FILE_LIST,
 ]);
 
 /**

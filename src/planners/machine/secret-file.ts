@@ -5,29 +5,30 @@ import type { Planning } from '../planning/planning.ts';
 
 const FILE_OF_ROOT = { mode: '600', owner: 'root:root' } as const;
 
+type Target = Pick<FileAction, 'path' | 'mode' | 'owner'>;
 type Parts = readonly (string | Slot<'text'>)[];
 
-/** A file that may contain secrets of the user. Only root can read it, and no plan shows its old content. */
-export function secretFile(planning: Planning, hostId: HostId, path: string, parts: Parts): FileAction {
+/** A file that may contain secrets of the user. No plan shows its old content. By default, only root reads it. */
+export function secretFile(planning: Planning, hostId: HostId, place: string | Target, parts: Parts): FileAction {
+  const target = typeof place === 'string' ? { path: place, ...FILE_OF_ROOT } : place;
   const hasSecret = parts.some((part) => typeof part !== 'string');
-  const isAsWanted = hasSecret && planning.board.read(hostId, secretKey(path, parts, planning)) === true;
+  const isAsWanted = hasSecret && planning.board.read(hostId, secretKey(target, parts, planning)) === true;
   return {
     kind: 'file',
-    path,
-    ...FILE_OF_ROOT,
+    ...target,
     content: planning.board.texts.contentOf(...parts),
     was: { hidden: true, isAsWanted },
   };
 }
 
 /** This fact is only yes or no. The digest of a file with a short password would let others guess it. */
-const secretKey = (path: string, parts: Parts, { isContent }: Planning) =>
+const secretKey = ({ path, mode, owner }: Target, parts: Parts, { isContent }: Planning) =>
   platformKey(`whether ${path} holds the login of now`, ({ files }) => {
     const fact = files[path];
     return (
       fact?.type === 'file' &&
-      fact.mode === FILE_OF_ROOT.mode &&
-      fact.owner === FILE_OF_ROOT.owner &&
+      fact.mode === mode &&
+      fact.owner === owner &&
       isContent(parts, fact.sha256)
     );
   });

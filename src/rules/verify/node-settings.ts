@@ -4,7 +4,7 @@ import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
 import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
-import { systemOn, sysctlValue, type NodeSystem } from '../../model/node-system.ts';
+import { systemOn, sysctlValue, type NodeSystem, type UserFile } from '../../model/node-system.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { registryCaPath } from '../../facts/machine/system-files.ts';
 import { dataFolderProbes, otherDataFolders } from '../evidence/data-folders.ts';
@@ -18,7 +18,8 @@ export function nodeSettingsProbes({ nodes, registryCas = {} }: ExpectedCluster)
   const systems = [...new Set(nodes.flatMap(({ system }) => system ?? []))];
   return [
     ...Object.keys(registryCas).map((name) => ({ probe: 'file', path: registryCaPath(name), text: false }) as const),
-    ...systems.flatMap(({ packages, modules, sysctls }): readonly ProbeRequest[] => [
+    ...systems.flatMap(({ packages, modules, sysctls, files = [] }): readonly ProbeRequest[] => [
+      ...files.map(({ path }) => ({ probe: 'file', path, text: false }) as const),
       ...packages.map((name) => ({ probe: 'package', name }) as const),
       ...modules.map((name) => ({ probe: 'module', name }) as const),
       ...Object.keys(sysctls).map((name) => ({ probe: 'sysctl', name }) as const),
@@ -56,7 +57,16 @@ function differences(system: NodeSystem, host: HostFacts): readonly string[] {
       ? ['containerd was started with other settings than those of the cluster file']
       : []),
     ...otherDataFolders(system, host),
+    ...(system.files ?? []).flatMap((file) => fileDifferences(file, host)),
   ];
+}
+
+/** `verify` needs no secrets, so only `plan` compares their texts. */
+function fileDifferences({ path, mode, owner, content }: UserFile, { files }: HostFacts): readonly string[] {
+  const found = files[path];
+  if (found?.type !== 'file') return [`${path} is missing`];
+  if ('text' in content && found.sha256 !== sha256(content.text)) return [`${path} has another text`];
+  return found.mode === mode && found.owner === owner ? [] : [`${path} does not have the mode ${mode} and the owner ${owner}`];
 }
 
 function missingCas({ registryCas = {} }: ExpectedCluster, { files }: HostFacts): readonly string[] {

@@ -15,6 +15,7 @@ import { checkPolicy } from './policy.ts';
 import { checkPools, checkRoles } from './pools.ts';
 import { checkProxy } from './proxy.ts';
 import { checkSecrets } from './secrets.ts';
+import { checkUserFiles } from './user-files.ts';
 import { checkVersion } from './version.ts';
 import { checkNodeNetworks } from './machines.ts';
 import { checkKubeProxy } from './kube-proxy.ts';
@@ -57,6 +58,7 @@ export const allChecks: readonly Check[] = [
   checkLabelsAndTaints,
   checkNodeNetworks,
   checkSystem,
+  checkUserFiles,
   checkProxy,
   checkDistribution,
   checkSecrets,

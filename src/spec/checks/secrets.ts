@@ -3,6 +3,7 @@ import type { SpecFinding } from '../problem.ts';
 import type { Partly, PartlyClusterFile } from '../salvage.ts';
 import type { SecretEntry } from '../schema.ts';
 import type { Check } from './check.ts';
+import { placedFiles } from './user-files.ts';
 
 interface NamedSecret {
   readonly path: DocumentPath;
@@ -20,7 +21,8 @@ export const checkSecrets: Check = (file, { isRefused }) =>
     return [{ code: 'secret-reference', path, message: `${what} has ${named === 0 ? 'no source' : 'two sources'}` }];
   });
 
-function secretsIn({ spec }: PartlyClusterFile): readonly NamedSecret[] {
+function secretsIn(file: PartlyClusterFile): readonly NamedSecret[] {
+  const { spec } = file;
   const upload = spec?.backup?.upload?.credentials;
   const place = ['spec', 'backup', 'upload', 'credentials'];
   return [
@@ -41,6 +43,7 @@ function secretsIn({ spec }: PartlyClusterFile): readonly NamedSecret[] {
         secret,
       })),
     ]),
+    ...placedFiles(file).map(({ target, written: { secret }, path }) => ({ path: [...path, 'secret'], what: `the text of ${target}`, secret })),
     { path: [...place, 'accessKeyId'], what: 'the ID of the access key for uploads', secret: upload?.accessKeyId },
     { path: [...place, 'secretAccessKey'], what: 'the access key for uploads', secret: upload?.secretAccessKey },
   ];

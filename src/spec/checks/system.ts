@@ -12,7 +12,7 @@ interface Level extends Partly<Pick<NodeEntry, 'os' | 'containerd' | 'kubelet'>>
   readonly under: DocumentPath;
 }
 
-function levelsOf(file: PartlyClusterFile): readonly Level[] {
+export function levelsOf(file: PartlyClusterFile): readonly Level[] {
   return [
     { ...file.spec, under: ['spec'] },
     ...Object.entries(file.spec?.pools ?? {}).map(([name, pool]) => ({ ...pool, under: ['spec', 'pools', name] })),

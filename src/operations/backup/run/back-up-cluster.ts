@@ -123,12 +123,13 @@ async function clusterFiles({ path, text }: LoadedCluster): Promise<readonly Arc
 }
 
 /**
- * The list of nodes, and the files for control planes. Those below the folder of the cluster file keep their place next
+ * The list of nodes, and the files for nodes. Those below the folder of the cluster file keep their place next
  * to it, so the unpacked folder is ready for a restore.
  */
-function namedFiles({ path, text: clusterText, cluster: { fileSources } }: LoadedCluster): readonly ArchivedFile[] {
+function namedFiles({ path, text: clusterText, cluster: { fileSources, userFiles } }: LoadedCluster): readonly ArchivedFile[] {
   const originals = fileSources === undefined || fileSources === 'unread' ? [] : fileSources.originals;
-  return [...nodeListFiles(path, clusterText), ...originals].map(([source, text]) => {
+  const texts = new Map([...nodeListFiles(path, clusterText), ...originals, ...(userFiles?.originals ?? [])]);
+  return [...texts].map(([source, text]) => {
     const below = relative(dirname(resolve(path)), source);
     const isElsewhere = below.startsWith('../') || ['cluster.yaml', 'cluster.lock'].includes(below);
     return { path: isElsewhere ? join('workstation', source) : join('cluster', below), bytes: Buffer.from(text) };
