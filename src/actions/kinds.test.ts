@@ -77,15 +77,13 @@ function atItsTurn(action: Action, cluster: ClusterFacts): ClusterFacts {
     };
   if (action.kind === 'node-drained' || action.kind === 'node-out-of-service')
     return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node) } };
-  if (action.kind === 'control-plane-schedulable')
+  if ('node' in action && ['control-plane-schedulable', 'kubelet-version', 'commands-due', 'node-initialized'].includes(action.kind))
     return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'kube-proxy-switched')
     return {
       ...cluster,
       nodes: { [action.node]: nodeFact(action.node, { annotations: { [SWITCH_DUE_ANNOTATION]: 'ipvs' } }) },
     };
-  if (action.kind === 'kubelet-version')
-    return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'node-settings' || action.kind === 'settings-back' || action.kind === 'control-plane-marked')
     return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'rolled-out' || action.kind === 'workload-restarted')

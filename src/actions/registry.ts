@@ -81,6 +81,7 @@ import { kubeletVersionKind } from './kinds/kubelet-version.ts';
 import { upgradeProvenKind } from './kinds/upgrade-proven.ts';
 import { unitAbsentKind } from './kinds/unit-absent.ts';
 import { unitKind } from './kinds/unit.ts';
+import { userCommandKind, commandsDueKind } from './kinds/user-command.ts';
 import { fileRestoredKind, unitsRestartedKind } from './kinds/user-files.ts';
 import { nodesReadyKind, rolledOutKind } from './kinds/wait.ts';
 import { workloadRestartedKind } from './kinds/workload-restarted.ts';
@@ -176,6 +177,8 @@ export const registry = {
   'node-out-of-service': nodeOutOfServiceKind,
   'node-reporting': nodeReportingKind,
   'node-initialized': nodeInitializedKind,
+  'user-command': userCommandKind,
+  'commands-due': commandsDueKind,
   'node-returned': nodeReturnedKind,
   'node-registered': nodeRegisteredKind,
   'node-settings': nodeSettingsKind,

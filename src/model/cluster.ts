@@ -3,7 +3,7 @@ import type { RegistryLogin, SecretSource } from './secret-source.ts';
 import type { ControlPlaneComponent } from './control-plane-components.ts';
 import type { AskedFeatures } from './features.ts';
 import type { Membership } from './membership.ts';
-import type { DrainPolicy, RolloutConditions, RolloutGroup } from './rollout.ts';
+import type { DrainPolicy, RolloutConditions, RolloutGroup, RolloutCommands } from './rollout.ts';
 import type { ClusterScoped, NodeName, NodeScoped } from './scope.ts';
 import type { MachineSettings } from './machines.ts';
 import type { KubeProxyMode } from './kube-proxy-mode.ts';
@@ -210,6 +210,7 @@ export interface ClusterWide {
   /** If absent, `DEFAULT_DRAIN`. */
   readonly drain?: DrainPolicy;
   readonly conditions?: RolloutConditions;
+  readonly commands?: RolloutCommands;
   /** If absent, control planes take no snapshots by themselves. */
   readonly backup?: SnapshotSchedule;
   /** If absent, the workstation uploads everything. */

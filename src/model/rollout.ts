@@ -28,6 +28,8 @@ export interface DrainPolicy {
   readonly podsThatStay: 'stop' | 'delete' | 'leave';
   /** For the volumes of the evicted pods to detach. The run goes on afterwards. */
   readonly volumeTimeoutSeconds: number;
+  /** For each pod to end, instead of its own grace period. */
+  readonly gracePeriodSeconds?: number | undefined;
 }
 
 /** Some pods work for long after SIGTERM. */
@@ -47,3 +49,16 @@ export interface RolloutConditions {
   readonly all: readonly RolloutCondition[];
   readonly timeoutSeconds: number;
 }
+
+/** A command of the user for `sh`. */
+export interface RolloutCommand {
+  readonly run: string;
+  /** `node`: the one whose turn it is. */
+  readonly where: 'control-plane' | 'node';
+  readonly timeoutSeconds: number;
+}
+
+export type RolloutCommands = Readonly<Record<'beforeDrain' | 'afterReturn', readonly RolloutCommand[]>>;
+
+/** A Node has it from before its first command until after its last one. So a later run knows what is still due. */
+export const COMMANDS_DUE_ANNOTATION = 'kubewright.dev/commands-due';

@@ -35,6 +35,10 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     const obstacle = world.obstacleTo(units.join(' '));
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
+  'user-command': ({ run }, { world }) => {
+    const obstacle = world.obstacleTo(run);
+    if (obstacle !== undefined) throw new ScriptFailed(obstacle);
+  },
   'sysctl-restored': ({ name }, { machine }) => {
     const line = machine.ledger.lines.find(({ path }) => path === sysctlPath(name));
     if (line?.existed === true) machine.set({ [name]: line.was });

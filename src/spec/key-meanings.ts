@@ -160,6 +160,9 @@ const MEANINGS: Readonly<Record<string, KeyMeaning>> = {
   ...each(['maxpods', 'kubeletmaxpods', 'kubeletconfiguration', 'kubeletconfig'], KUBELET_FIELDS),
   ...each(['kubeletextraargs', 'kubeletcustomflags'], to('kubelet.extraArgs')),
   ...each(['cloud', 'externalcloudprovider'], to('spec.cloudProvider')),
+  ...each(['predrain', 'preupgradehooks', 'hooks'], to('rollout.beforeDrain')),
+  ...each(['postdrain', 'afterdrain', 'postupgradehooks'], to('rollout.afterReturn')),
+  ...each(['graceperiod', 'draingraceperiod'], to('drain.gracePeriodSeconds')),
   ...each(['http'], to('proxy.httpProxy')),
   ...each(['https'], to('proxy.httpsProxy')),
   ...each(

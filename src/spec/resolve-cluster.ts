@@ -319,7 +319,9 @@ function resolveWorkloadKeys({
   drain,
   conditions,
   conditionTimeoutSeconds,
-}: ClusterFile['spec']['rollout']): Pick<ClusterWide, 'drain' | 'conditions'> {
+  beforeDrain,
+  afterReturn,
+}: ClusterFile['spec']['rollout']): Pick<ClusterWide, 'drain' | 'conditions' | 'commands'> {
   const all = conditions.map(({ resource, namespace, name, selector, for: state }): RolloutCondition => ({
     resource,
     ...(namespace !== undefined && { namespace }),
@@ -329,6 +331,7 @@ function resolveWorkloadKeys({
   }));
   return {
     ...(!isDeepStrictEqual(drain, DEFAULT_DRAIN) && { drain }),
+    ...(beforeDrain.length + afterReturn.length > 0 && { commands: { beforeDrain, afterReturn } }),
     ...(all.length > 0 && { conditions: { all, timeoutSeconds: conditionTimeoutSeconds } }),
   };
 }

@@ -40,6 +40,7 @@ export const systemProblemCodes = {
   'os-file-taken': error('a file for nodes has a path with another purpose', 'the file would not last, or would break the node', 'another path, such as that of a drop-in'),
   'unit-invalid': form('is not the name of a unit', 'kubewright passes it to systemctl', 'one name, like chrony.service'),
   'unit-managed': error('a file for nodes restarts a unit of the cluster', 'such a restart needs the checks of a rollout', 'remove restart, and run kubewright node reboot after a change'),
+  'command-invalid': form('is empty, or contains a control character', 'the plan shows it, and sh runs it', 'a command, like ceph osd set noout'),
   'runtime-name-invalid': form(
     'is not an RFC 1123 label',
     'a RuntimeClass names the runtime as its handler',

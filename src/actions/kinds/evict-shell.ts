@@ -15,6 +15,8 @@ export interface Eviction {
   readonly isCutOff?: true;
   /** Pods without a controller that the user has allowed to end, as `namespace/name`. */
   readonly ends?: readonly string[];
+  /** If absent, `DEFAULT_DRAIN`. */
+  readonly policy?: DrainPolicy;
 }
 
 /** Waits for an evicted pod only until its grace period is over. */
@@ -26,13 +28,14 @@ const NAMED_PODS = 8;
 /** Pods that are deleted after the time limit get this long to end. */
 export const DELETE_SECONDS = 120;
 
-export const drainCommand = ({ node, isCutOff, ends }: Eviction, ...more: readonly Word[]): string =>
+export const drainCommand = ({ node, isCutOff, ends, policy }: Eviction, ...more: readonly Word[]): string =>
   kubectl(
     'drain',
     node,
     '--ignore-daemonsets',
     '--delete-emptydir-data',
     ...more,
+    ...(policy?.gracePeriodSeconds === undefined ? [] : [`--grace-period=${policy.gracePeriodSeconds}`]),
     ...(isCutOff === true ? [UNCONFIRMED] : []),
     ...(ends === undefined ? [] : ['--force']),
   );

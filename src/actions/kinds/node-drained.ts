@@ -19,8 +19,6 @@ export interface NodeDrainedAction extends Eviction {
    * Nothing shows that such a drain has happened.
    */
   readonly stays?: true;
-  /** If absent, `DEFAULT_DRAIN`. */
-  readonly policy?: DrainPolicy;
 }
 
 /** Marks a node that leaves. An empty mark removes the annotation. */

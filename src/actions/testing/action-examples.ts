@@ -263,6 +263,8 @@ export const actionExamples: readonly Action[] = [
   { kind: 'node-out-of-service', node: 'w-1' },
   { kind: 'node-reporting', node: 'cp-2' },
   { kind: 'node-initialized', node: 'w-1', addresses: ['10.0.0.21'], deadlineSeconds: 300 },
+  { kind: 'user-command', node: 'w-1', run: 'ceph osd set noout', where: 'node', timeoutSeconds: 300 },
+  { kind: 'commands-due', node: 'w-1', isDue: true },
   { kind: 'node-returned', node: 'w-1' },
   {
     kind: 'node-settings',

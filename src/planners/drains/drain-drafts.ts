@@ -3,7 +3,7 @@ import type { ClusterWide } from '../../model/cluster.ts';
 import { CONTROL_PLANES, goal, type Draft, type Pool } from '../board/step-types.ts';
 
 /** The parts of the cluster file that protect workloads. */
-export type RolloutRules = Pick<ClusterWide, 'drain' | 'conditions'>;
+export type RolloutRules = Pick<ClusterWide, 'drain' | 'conditions' | 'commands'>;
 
 interface DrainOrder extends Pick<NodeDrainedAction, 'node' | 'isCutOff' | 'stays'> {
   readonly id: string;

@@ -9,6 +9,7 @@ import type { Turns } from '../board/turns.ts';
 import { returnDraft } from '../nodes/plan-node-settings.ts';
 import { batchesOf, type WorkerState, type WorkerStates } from './batches.ts';
 import { conditionsDraft, drainDraft, type RolloutRules } from './drain-drafts.ts';
+import { owesCommands, commandsAfterReturn, drainAfterCommands } from './user-commands.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 
@@ -56,7 +57,7 @@ interface Scope {
 export function rollOut(scope: Scope, rollout: Rollout): void {
   const { contexts, groups, turns } = rollout;
   const states = new Map(scope.board.read(undefined, statesKey));
-  const isDrained = ({ node }: NodeContext): boolean => states.get(node.name)?.isDrained === true;
+  const isDrained = ({ node }: NodeContext): boolean => states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
   const due = new Set(contexts.filter((context) => rollout.isDue(context)));
   const inTurns = (
     todo: readonly NodeContext[],
@@ -66,6 +67,7 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
     for (const context of todo.filter(({ node }) => node.role === 'control-plane')) {
       begin?.([context]);
       takeTurn(scope, rollout, { context, turns, isDue: due.has(context) });
+      endBatch(scope, rollout, [context]);
     }
     const workers = new Map(
       todo.filter(({ node }) => node.role === 'worker').map((context) => [context.node.name as string, context]),
@@ -76,6 +78,7 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
       turns.inBatches(batch, batch.length, (context, own) =>
         takeTurn(scope, rollout, { context, turns: own, isDue: due.has(context) }),
       );
+      endBatch(scope, rollout, batch);
     }
   };
   const [drained, others] = [contexts.filter(isDrained), [...due].filter((context) => !isDrained(context))];
@@ -86,6 +89,11 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
   inTurns(others, new Map([...states].filter(([name]) => !back.has(name))), (batch) =>
     awaitConditions(scope, rollout, batch),
   );
+}
+
+/** The commands may undo something for the whole cluster, so they wait until all nodes of the batch are back. */
+function endBatch(scope: Scope, { purpose, turns, pool }: Rollout, batch: readonly NodeContext[]): void {
+  for (const { node } of batch) commandsAfterReturn(scope, { node: node.name, purpose, turns, pool });
 }
 
 function awaitConditions({ wide }: Scope, { purpose, turns }: Rollout, batch: readonly NodeContext[]): void {
@@ -101,7 +109,7 @@ interface Turn {
 }
 
 function takeTurn(
-  { wide }: Scope,
+  scope: Scope,
   { purpose, drains = () => true, isCutOff, work, pool = CONTROL_PLANES }: Rollout,
   { context, turns, isDue }: Turn,
 ): void {
@@ -110,8 +118,8 @@ function takeTurn(
   const [drain, back] =
     purpose === 'upgrade' ? ['drain', 'return'] : [`drain-for-${purpose}`, `return-after-${purpose}`];
   if (isDue && drains(context))
-    turns.add(
-      drainDraft(wide, { id: `${node}/${drain}`, node, pool, ...(isCutOff?.(context) === true && { isCutOff: true }) }),
+    drainAfterCommands(scope, { node, purpose, turns, pool },
+      drainDraft(scope.wide, { id: `${node}/${drain}`, node, pool, ...(isCutOff?.(context) === true && { isCutOff: true }) }),
     );
   if (isDue) work(context, turns);
   turns.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${back}` });

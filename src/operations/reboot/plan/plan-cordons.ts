@@ -2,9 +2,11 @@ import { DRAINED_ANNOTATION } from '../../../facts/cluster-facts.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
+import { after } from '../../../planners/board/step-handle.ts';
 import { CONTROL_PLANES, goal, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { conditionsDraft, drainDraft } from '../../../planners/drains/drain-drafts.ts';
+import { owesCommands, commandsAfterReturn, drainAfterCommands } from '../../../planners/drains/user-commands.ts';
 
 export interface CordonsInput {
   readonly cluster: Cluster;
@@ -27,7 +29,7 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
   for (const [index, node] of nodes.entries()) {
     // The conditions may not hold because an earlier run has drained this very node.
     const conditions =
-      DRAINED_ANNOTATION in (registered[node]?.annotations ?? {})
+      DRAINED_ANNOTATION in (registered[node]?.annotations ?? {}) || owesCommands({ board, wide }, node)
         ? undefined
         : conditionsDraft(wide, `${node}/conditions-for-drain`, node);
     if (conditions !== undefined) turns.addMeans(conditions);
@@ -38,17 +40,19 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
       on: ANY,
       actions: later.map((other) => goal({ kind: 'node-cordon', node: other, isCordoned: true })),
     });
-    turns.add(drainDraft(wide, { id: `${node}/drain`, node, stays: true }));
+    drainAfterCommands({ board, wide }, { node, purpose: 'drain', turns }, drainDraft(wide, { id: `${node}/drain`, node, stays: true }));
   }
   return board.plan(desired);
 }
 
 /** Plans that nodes accept pods again, whoever has cordoned them. Pure. */
-export function planUncordons({ desired, snapshot, nodes }: CordonsInput): DeployPlan {
+export function planUncordons({ cluster: { wide }, desired, snapshot, nodes }: CordonsInput): DeployPlan {
   const board = new DraftBoard(snapshot);
-  for (const node of nodes) {
+  const uncordons = nodes.map((node) => {
     const actions = [goal({ kind: 'node-returned', node }), goal({ kind: 'node-cordon', node, isCordoned: false })];
-    board.add({ id: `${node}/uncordon`, title: `uncordon ${node}`, on: ANY, actions });
-  }
+    return board.add({ id: `${node}/uncordon`, title: `uncordon ${node}`, on: ANY, actions });
+  });
+  const turns = new Turns(board, { needs: after(...uncordons) });
+  for (const node of nodes) commandsAfterReturn({ board, wide }, { node, purpose: 'drain', turns });
   return board.plan(desired);
 }

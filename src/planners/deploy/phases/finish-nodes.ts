@@ -1,5 +1,7 @@
 import type { NodeContext } from '../../../model/cluster.ts';
 import { after, byNode, isPlanned, unrefused, type SomeStep } from '../../board/step-handle.ts';
+import { Turns } from '../../board/turns.ts';
+import { owesCommands, commandsAfterReturn } from '../../drains/user-commands.ts';
 import { planCertificate } from '../../nodes/kubelet-certificates.ts';
 import { planFinalAddresses } from '../../nodes/moving-control-planes.ts';
 import { planInitialization } from '../../nodes/plan-initialization.ts';
@@ -32,7 +34,7 @@ export function planLabels(
 /** Gives every node what it needs after its join, and what an interrupted run has left undone. */
 export function finishNodes(
   { planning, concerned }: Deployment,
-  reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'builtIns' | 'addresses' | 'settings' | 'certificates'>,
+  reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'builtIns' | 'addresses' | 'settings' | 'upgraded' | 'certificates'>,
 ): Reached<'labels' | 'undrained' | 'certificates'> {
   const { api, builtIns, addresses, joins, proofs } = reached;
   planFinalAddresses(planning, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
@@ -44,6 +46,9 @@ export function finishNodes(
     ...reached.settings.restarts,
     ...concerned.map((context) => planReturn(planning, context, api)),
   ]);
+  const turns = new Turns(planning.board, { needs: [...api, ...after(...undrained, ...unrefused(reached.upgraded))] });
+  for (const { node } of concerned)
+    if (owesCommands(planning, node.name)) commandsAfterReturn(planning, { node: node.name, purpose: 'return', turns });
   const arrived = unrefused([...arrivalsOf(reached, concerned), ...labels.values(), ...builtIns.all, addresses]);
   const initialized = unrefused([planInitialization(planning, concerned, { id: 'cluster/cloud', needs: [...api, ...after(...arrived, ...undrained)] })]).filter(isPlanned);
   for (const context of concerned) planTidy(planning, context);
