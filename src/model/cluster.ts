@@ -176,6 +176,8 @@ export interface ClusterWide {
     readonly serviceCIDR: ClusterScoped<string>;
     /** Set in a dual-stack cluster. */
     readonly ipv6?: { readonly podCIDR: ClusterScoped<string>; readonly serviceCIDR: ClusterScoped<string> };
+    /** Of the network between the nodes. If absent, that of their interfaces. */
+    readonly mtu?: ClusterScoped<number>;
     readonly dnsDomain: ClusterScoped<string>;
     /** Address of the DNS service. By default the tenth of `serviceCIDR`, as in kubeadm. */
     readonly dnsAddress: ClusterScoped<string>;

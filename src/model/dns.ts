@@ -47,4 +47,18 @@ export interface DnsSettings extends CorefileSettings {
   readonly clusterDNS?: readonly ClusterScoped<string>[];
   readonly replicas?: ClusterScoped<number>;
   readonly resources?: DnsResources;
+  /** With kubeadm's own entries. */
+  readonly placement?: DnsPlacement;
 }
+
+/** The fields of a pod that choose its nodes. */
+export interface DnsPlacement {
+  readonly nodeSelector: Readonly<Record<string, string>>;
+  readonly tolerations: readonly Readonly<Partial<Record<'key' | 'operator' | 'value' | 'effect', string>>>[];
+}
+
+/** kubeadm phases/addons/dns. */
+export const KUBEADM_PLACEMENT: DnsPlacement = {
+  nodeSelector: { 'kubernetes.io/os': 'linux' },
+  tolerations: [{ key: 'CriticalAddonsOnly', operator: 'Exists' }, { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }],
+};

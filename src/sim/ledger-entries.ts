@@ -1,4 +1,6 @@
 import type { Action, ActionByKind, ActionKind } from '../actions/action.ts';
+import { sysctlPath } from '../model/node-system.ts';
+import { sysctlsUnder } from '../model/sysctl-patterns.ts';
 import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
 import { INIT_MARK, JOIN_MARK, STORE_DIR } from '../shell/remote-paths.ts';
 import { sha256 } from '../util/sha256.ts';
@@ -39,7 +41,7 @@ const changes: { readonly [K in ActionKind]?: (action: ActionByKind[K], work: Wo
     { path, what: 'secret', sha256: sha256(textOf([{ ...slot, type: 'text' }], work)) },
   ],
   program: ({ path, blob }) => [{ path, what: 'program', sha256: blob.sha256 }],
-  sysctl: ({ name }) => [{ path: `/proc/sys/${name.replaceAll('.', '/')}`, what: 'sysctl' }],
+  sysctl: ({ name, except = [] }, { machine }) => sysctlsUnder(name, except, machine.facts.sysctls).map((each) => ({ path: sysctlPath(each), what: 'sysctl' })),
   unit: ({ unit }) => [{ path: unit, what: 'unit' }],
 };
 

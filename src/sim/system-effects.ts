@@ -1,6 +1,7 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
 import { sysctlPath } from '../model/node-system.ts';
+import { sysctlsUnder, coversSysctl } from '../model/sysctl-patterns.ts';
 import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
 import { noteChange, noteDirectory } from './sim-ledger.ts';
 import { ScriptFailed, textOf, type Effect } from './work.ts';
@@ -39,8 +40,10 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     const obstacle = world.obstacleTo(run);
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
-  'sysctl-restored': ({ name }, { machine }) => {
+  'sysctl-restored': ({ name: entry, except = [] }, { machine }) => {
+ for (const name of sysctlsUnder(entry, except, machine.facts.sysctls)) {
     const line = machine.ledger.lines.find(({ path }) => path === sysctlPath(name));
-    if (line?.existed === true) machine.set({ [name]: line.was });
+    if (line?.existed === true && !except.some((other) => coversSysctl(other, name))) machine.set({ [name]: line.was });
+}
   },
 };

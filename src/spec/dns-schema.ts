@@ -2,7 +2,7 @@ import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { parseCorefile } from '../model/corefile.ts';
 import { DEFAULT_DNS_DOMAIN } from '../model/dns.ts';
-import { isSubdomain } from '../model/object-names.ts';
+import { isSubdomain, isLabelKey, isLabelValue } from '../model/object-names.ts';
 import { isIPv4Address } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { LAST_PORT } from './value-forms.ts';
@@ -52,6 +52,16 @@ const corefileText = z
     wrong('corefile-invalid'),
   );
 
+const labelKey = z.string().refine(isLabelKey, wrong('label-invalid'));
+const labelValue = z.string().refine(isLabelValue, wrong('label-invalid'));
+
+const toleration = z.strictObject({
+  key: labelKey.optional().describe('key of the taint. By default, any'),
+  operator: z.enum(['Equal', 'Exists']).optional().describe('with Exists, the taint may have any value'),
+  value: labelValue.optional().describe('value of the taint'),
+  effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']).optional().describe('effect of the taint. By default, any'),
+}).refine(({ key, operator, value = '' }) => (operator === 'Exists' ? value === '' : key !== undefined), wrong('dns-toleration-invalid'));
+
 /** `spec.dns`. */
 export const dnsSchema = z.strictObject({
   provider: z
@@ -91,6 +101,8 @@ export const dnsSchema = z.strictObject({
     })
     .optional()
     .describe("resources of CoreDNS. They replace all of kubeadm's: requests of 100m and 70Mi, and a limit of 170Mi"),
+  nodeSelector: z.record(labelKey, labelValue).optional().describe('labels of the nodes on which CoreDNS may run'),
+  tolerations: z.array(toleration).optional().describe('taints that CoreDNS tolerates, besides that of control planes and CriticalAddonsOnly'),
   upstreams: servers
     .optional()
     .describe(

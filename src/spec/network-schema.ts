@@ -8,6 +8,9 @@ import { form } from './value-schemas.ts';
 const [LEAST_NODE_PREFIX, MOST_NODE_PREFIX] = [16, 28];
 const NO_NODE_PREFIX = { error: 'node-prefix-invalid' satisfies ProblemCode };
 
+const [LEAST_MTU, MOST_MTU] = [1000, 9216];
+const NO_MTU = { error: 'mtu-invalid' satisfies ProblemCode };
+
 function isRange(text: string): boolean {
   return parseRange(text) !== undefined;
 }
@@ -44,5 +47,6 @@ export const network = z.strictObject({
   serviceCIDR: form('range-invalid', isRange)
     .default(DEFAULT_RANGES.serviceCIDR)
     .describe('IPv4 range of the services. It cannot change later'),
+  mtu: z.int(NO_MTU).min(LEAST_MTU, NO_MTU).max(MOST_MTU, NO_MTU).optional().describe('size of the largest packet between nodes, if it is below the MTU of their interfaces. The plugin subtracts its own header. A node follows a change after its next reboot'),
   ipv6: ipv6Schema,
 });

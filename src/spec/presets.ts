@@ -41,6 +41,7 @@ export function presetNames(
 function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
   const values = {
     ipam: { mode: 'kubernetes' },
+    ...(network.mtu !== undefined && { MTU: network.mtu }),
     ipv6: { enabled: network.ipv6 !== undefined },
     hubble: { peerService: { clusterDomain: network.dnsDomain } },
     kubeProxyReplacement: kubeProxyMode === 'none',
@@ -90,6 +91,8 @@ function calico({ network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset 
       calicoNetwork: {
         bgp: 'Disabled',
         linuxDataplane: dataplane,
+        // Calico takes the MTU of pods, which lacks the header of vxlan.
+        ...(network.mtu !== undefined && { mtu: network.mtu - (network.ipv6 === undefined ? 50 : 70) }),
         nodeAddressAutodetectionV4: { kubernetes: 'NodeInternalIP' },
         ...(network.ipv6 !== undefined && { nodeAddressAutodetectionV6: { kubernetes: 'NodeInternalIP' } }),
         ipPools: [

@@ -149,6 +149,7 @@ function resolveNetwork({ network, dns }: ClusterFile['spec']): ClusterWide['net
     ...(network.ipv6 !== undefined && {
       ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) },
     }),
+    ...(network.mtu !== undefined && { mtu: clusterScoped(network.mtu) }),
     dnsDomain: clusterScoped(dns.domain),
     dnsAddress: clusterScoped(dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
   };

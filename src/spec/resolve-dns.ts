@@ -1,6 +1,6 @@
 import { clusterScoped } from '../model/cluster-scoped.ts';
 import type { ClusterWide } from '../model/cluster.ts';
-import type { DnsResources, DnsSettings } from '../model/dns.ts';
+import { KUBEADM_PLACEMENT, type DnsResources, type DnsSettings } from '../model/dns.ts';
 import type { ClusterScoped } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import type { ClusterFile } from './schema.ts';
@@ -16,6 +16,8 @@ export function resolveDns({
   clusterDNS,
   replicas,
   resources,
+  nodeSelector,
+  tolerations,
   upstreams,
   stubDomains,
   extraPlugins = '',
@@ -27,6 +29,7 @@ export function resolveDns({
     ...(clusterDNS !== undefined && { clusterDNS: scoped(clusterDNS) }),
     ...(replicas !== undefined && { replicas: clusterScoped(replicas) }),
     ...(resources !== undefined && { resources: resolveResources(resources) }),
+    ...resolvePlacement(nodeSelector, tolerations),
     ...(upstreams !== undefined && { upstreams: scoped(upstreams) }),
     ...(stubs.length > 0 && {
       stubDomains: stubs.map(([domain, servers]) => ({ domain: clusterScoped(domain), servers: scoped(servers) })),
@@ -43,4 +46,11 @@ function resolveResources(resources: NonNullable<DnsEntry['resources']>): DnsRes
     return entries.length === 0 ? [] : [[group, Object.fromEntries(entries)] as const];
   });
   return Object.fromEntries(groups);
+}
+
+function resolvePlacement(nodeSelector: DnsEntry['nodeSelector'] = {}, tolerations: DnsEntry['tolerations'] = []): Pick<DnsSettings, 'placement'> {
+  if (Object.keys(nodeSelector).length + tolerations.length === 0) return {};
+  // The API server drops empty values.
+  const stored = tolerations.map((each) => Object.fromEntries(Object.entries(each).filter(([, text]) => text !== '')));
+  return { placement: { nodeSelector: { ...KUBEADM_PLACEMENT.nodeSelector, ...nodeSelector }, tolerations: [...KUBEADM_PLACEMENT.tolerations, ...stored] } };
 }

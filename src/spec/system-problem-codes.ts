@@ -15,7 +15,7 @@ export const systemProblemCodes = {
   'sysctl-invalid': form(
     'is not the name of a kernel setting',
     'it names a file below /proc/sys',
-    'parts with dots between them, like vm.max_map_count',
+    'parts with dots between them, like vm.max_map_count. Only the name of an interface may have a *',
   ),
   'sysctl-value-invalid': form(
     'is not the value of a kernel setting',
@@ -41,6 +41,8 @@ export const systemProblemCodes = {
   'unit-invalid': form('is not the name of a unit', 'kubewright passes it to systemctl', 'one name, like chrony.service'),
   'unit-managed': error('a file for nodes restarts a unit of the cluster', 'such a restart needs the checks of a rollout', 'remove restart, and run kubewright node reboot after a change'),
   'command-invalid': form('is empty, or contains a control character', 'the plan shows it, and sh runs it', 'a command, like ceph osd set noout'),
+  'mtu-invalid': form('is not an MTU', 'it is the size of packets between nodes', 'a number from 1000 to 9216, like 1400'),
+  'mtu-unusable': error('the pod network cannot have this MTU', 'it would have no effect', 'write it in the settings of your plugin'),
   'runtime-name-invalid': form(
     'is not an RFC 1123 label',
     'a RuntimeClass names the runtime as its handler',

@@ -12,7 +12,8 @@ const form = (code: ProblemCode, pattern: RegExp): z.ZodString =>
 /** apt reads a minus at the end as "remove it". */
 const packageName = form('package-invalid', /^[A-Za-z\d]([\w+.-]*[\w+])?$/);
 const moduleName = form('module-invalid', /^[A-Za-z\d][\w-]*$/);
-const sysctlName = form('sysctl-invalid', /^[a-z][a-z\d_]*(\.[\w-]+(\/[\w-]+)*)+$/);
+/** The name of an interface may have a `*`. */
+const sysctlName = form('sysctl-invalid', /^([a-z][a-z\d_]*(\.[\w-]+(\/[\w-]+)*)+|net\.ipv[46]\.(conf|neigh)\.[\w-]*\*[\w-]*\.\w+)$/);
 const NO_VALUE = { error: 'sysctl-value-invalid' satisfies ProblemCode };
 const sysctlValue = z.union([z.int(NO_VALUE), z.string().regex(/^[\t -~]*[!-~][\t -~]*$/, NO_VALUE)], NO_VALUE);
 

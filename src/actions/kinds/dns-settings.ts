@@ -7,6 +7,7 @@ import {
 } from '../../facts/coredns-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import type { DnsPlacement } from '../../model/dns.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { kubectl } from '../../shell/kubectl.ts';
@@ -33,6 +34,7 @@ export interface DnsSettingsAction {
   readonly patch: TextRef;
   readonly replicas?: number;
   readonly resources?: Resources;
+  readonly placement?: DnsPlacement;
   /** The value of the annotation that lists the fields of the file. */
   readonly fields: string;
   /** CoreDNS serves now, so the action waits for its new pods. Otherwise the end of the run does. */
@@ -144,7 +146,7 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
       `CoreDNS has the settings ${sha256(JSON.stringify([corefile?.text, replicas, resources, fields])).slice(0, 12)}`,
       (cluster) => {
         const now = coreDnsStateOf(cluster);
-        if (now === undefined || differsIn('replicas', now, action) || differsIn('resources', now, action))
+        if (now === undefined || differsIn('replicas', now, action) || differsIn('resources', now, action) || differsIn('placement', now, action))
           return false;
         return now.fields.join(',') === fields && (corefile === undefined || now.corefile === corefile.text);
       },

@@ -1,6 +1,10 @@
-import { modulesKey, sysctlKey } from '../../facts/keys.ts';
+import { modulesKey, sysctlKey, platformKey } from '../../facts/keys.ts';
+import type { View } from '../../facts/snapshot.ts';
+import { sysctlsUnder, isSysctlPattern } from '../../model/sysctl-patterns.ts';
+import type { Reading } from '../../plan/fact.ts';
+import { eachSetting } from '../../shell/each-setting.ts';
 import { command, quote } from '../../shell/quote.ts';
-import type { Kind } from '../kind.ts';
+import type { Kind, Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { sysctlPath, sysctlValue } from '../../model/node-system.ts';
 
@@ -34,22 +38,45 @@ export interface SysctlAction {
   readonly kind: 'sysctl';
   readonly name: string;
   readonly value: string;
+  /** For a name with `*`: names and patterns that it leaves alone. */
+  readonly except?: readonly string[];
+}
+
+/** Only a yes or no, because the interfaces of pods come and go. */
+function patternProgress({ name, value, except = [] }: SysctlAction, reading: Reading<View>): Progress {
+  const fact = reading.read(platformKey(`all of ${name} are ${value}`, ({ sysctls }) => sysctlsUnder(name, except, sysctls).every((each) => sysctlValue(sysctls[each] ?? '') === sysctlValue(value))));
+  if (fact.state !== 'known') return 'unknown';
+  return fact.value ? 'done' : 'absent';
+}
+
+/** All are recorded first, because the kernel copies the value of `default` to other interfaces. */
+function patternShell({ name, value, except = [] }: SysctlAction): string {
+  const bodies = ['kw_ledger "$setting" sysctl', `printf '%s\\n' ${quote(value)} > "$setting" || [ ! -e "$setting" ]`];
+  const [path, skipped] = [sysctlPath(name), except.map(sysctlPath)];
+  // An interface whose own value was written no longer follows `default`.
+  const pinned = skipped.map((other) => eachSetting(other, [], `now=$(cat "$setting") && printf '%s\\n' "$now" > "$setting" || :`));
+  return [...pinned, ...bodies.map((body) => eachSetting(path, skipped, body))].join('\n');
 }
 
 export const sysctlKind: Kind<SysctlAction> = {
   words: ({ name, value }) => `set ${name} = ${value}`,
   details: ({ name, value }) => ({ command: command('sysctl', '-w', `${name}=${value}`) }),
   probes: ({ name }) => [{ probe: 'sysctl', name }],
-  progress: ({ name, value }, reading) => {
+  progress: (action, reading) => {
+    const { name, value } = action;
+    if (isSysctlPattern(name)) return patternProgress(action, reading);
     const fact = reading.read(sysctlKey(name));
     if (fact.state !== 'known') return 'unknown';
     return fact.value !== undefined && sysctlValue(fact.value) === sysctlValue(value) ? 'done' : 'absent';
   },
-  script: ({ name, value }) => ({
-    shell:
-      `${command('kw_ledger', sysctlPath(name), 'sysctl')}\n` +
-      `printf '%s\\n' ${quote(value)} > ${quote(sysctlPath(name))}`,
-    inputs: [],
-  }),
-  predict: ({ name, value }, view) => withHost(view, ({ sysctls }) => ({ sysctls: { ...sysctls, [name]: value } })),
+  script: (action) => {
+    const path = sysctlPath(action.name);
+    const plain = `${command('kw_ledger', path, 'sysctl')}\nprintf '%s\\n' ${quote(action.value)} > ${quote(path)}`;
+    return { shell: isSysctlPattern(action.name) ? patternShell(action) : plain, inputs: [] };
+  },
+  predict: ({ name, value, except = [] }, view) =>
+    withHost(view, ({ sysctls }) => {
+      const changed = sysctlsUnder(name, except, sysctls).map((each) => [each, value] as const);
+      return { sysctls: { ...sysctls, ...Object.fromEntries(changed) } };
+    }),
 };

@@ -1,4 +1,5 @@
 import { sysctlPath } from '../../model/node-system.ts';
+import { eachSetting } from '../../shell/each-setting.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
 import type { MeansKind } from '../kind.ts';
@@ -7,20 +8,19 @@ import type { MeansKind } from '../kind.ts';
 export interface SysctlRestoredAction {
   readonly kind: 'sysctl-restored';
   readonly name: string;
+  /** Names and patterns that the cluster file still sets. */
+  readonly except?: readonly string[];
 }
+
+const RESTORE =
+  `was=$(grep -aF -m 1 '{"path":"'"$setting"'","what":"sysctl",' ${LEDGER} | ` +
+  `sed -n 's/.*"existed":true,"backup":"","was":"\\(.*\\)","run":.*/=\\1/p' | sed 's/\\\\\\(.\\)/\\1/g'); ` +
+  `[ -z "$was" ] || printf '%s\\n' "\${was#=}" > "$setting"`;
 
 export const sysctlRestoredKind: MeansKind<SysctlRestoredAction> = {
   words: ({ name }) => `give ${name} its earlier value back`,
   details: () => ({}),
   probes: () => [],
-  script: ({ name }) => ({
-    shell: [
-      `setting=${quote(sysctlPath(name))}`,
-      `was=$(${command('grep', '-aF', '-m', '1', `{"path":"${sysctlPath(name)}","what":"sysctl",`, LEDGER)} | ` +
-        `sed -n 's/.*"existed":true,"backup":"","was":"\\(.*\\)","run":.*/=\\1/p' | sed 's/\\\\\\(.\\)/\\1/g')`,
-      // The setting exists only while its module is loaded.
-      `[ -z "$was" ] || [ ! -e "$setting" ] || printf '%s\\n' "\${was#=}" > "$setting"`,
-    ].join('\n'),
-    inputs: [],
-  }),
+  // A setting exists only while its module is loaded.
+  script: ({ name, except = [] }) => ({ shell: eachSetting(sysctlPath(name), except.map(sysctlPath), RESTORE), inputs: [] }),
 };

@@ -131,7 +131,7 @@ function networkNodes(input: PreflightInput): readonly (NetworkNode & { readonly
     if (host.state !== 'known') return [];
     const own = host.value.addresses.find((each) => each.address === address)?.interface;
     const mtu = host.value.preflight?.links.find((link) => link.name === own)?.mtu ?? DEFAULT_MTU;
-    return [{ name, role, address, isFresh: fresh.has(name), mtu }];
+    return [{ name, role, address, isFresh: fresh.has(name), mtu: Math.min(mtu, input.wide.network.mtu ?? mtu) }];
   });
 }
 

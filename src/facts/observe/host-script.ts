@@ -1,3 +1,5 @@
+import { isSysctlPattern } from '../../model/sysctl-patterns.ts';
+import { eachSetting } from '../../shell/each-setting.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import type { MergedProbes } from '../probe-request.ts';
 import { command, quote } from '../../shell/quote.ts';
@@ -128,6 +130,11 @@ const HAS_MODULE =
 
 /** Uses `cat`, because the `read` of dash would get only the first digit of a kernel setting. */
 function sysctlShell(name: string): string {
+  if (isSysctlPattern(name)) {
+    // A node has an interface for each pod, so one process reads all.
+    const paths = eachSetting(sysctlPath(name), [], `printf '%s\\0' "$setting"`);
+    return `${paths} | xargs -0r grep -sH . | sed 's,^/proc/sys/,,; y,./,/.,; s,:,|,'`;
+  }
   const path = quote(sysctlPath(name));
   return `[ -r ${path} ] && printf '%s|%s\\n' ${quote(name)} "$(exec cat ${path})"`;
 }

@@ -11,7 +11,7 @@ import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { applyPart, partContext, removePart } from './part-actions.ts';
-import { planDnsSettings } from './plan-dns-settings.ts';
+import { planDnsSettings, nodesForDns } from './plan-dns-settings.ts';
 import { coreDnsGoals } from './plan-kubeadm-built-ins.ts';
 import { digestOf } from './objects-action.ts';
 
@@ -73,12 +73,12 @@ export function planBuiltIns(
   const actions = [
     appliedSettingsAction(planning),
     ...coreDnsGoals(planning),
-    ...applyPart(planning, parts.dns, context),
+    ...applyPart(planning, parts.dns, { ...context, isSingleNode: nodesForDns(nodes).length <= 1 }),
   ];
   const title =
     parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';
   const dns = board.add({ id: 'cluster/dns', title, on, needs: api, actions });
-  const dnsSettings = planDnsSettings(planning, [...api, ...after(dns)]);
+  const dnsSettings = planDnsSettings(planning, nodes, [...api, ...after(dns)]);
   const network = planNetwork(planning, context, [...api, ...after(kubeProxy)]);
   const draftOf = (addon: BuiltInAddon) => ({
     id: `cluster/${addon.name}`,

@@ -1,8 +1,9 @@
 import type { DnsSettingsAction } from '../../actions/kinds/dns-settings.ts';
-import { DNS_FIELDS_ANNOTATION, coreDnsStateOf, differsIn, type CoreDnsState } from '../../facts/coredns-state.ts';
+import { DNS_FIELDS_ANNOTATION, coreDnsStateOf, differsIn, takesDns, type CoreDnsState } from '../../facts/coredns-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
+import type { NodeContext } from '../../model/cluster.ts';
 import { corefileWith, defaultCorefile } from '../../model/corefile.ts';
-import type { DnsSettings } from '../../model/dns.ts';
+import { KUBEADM_PLACEMENT, type DnsSettings } from '../../model/dns.ts';
 import { COREDNS_WORKLOAD } from '../../parts/addons/coredns/coredns-objects.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { DraftNeed, SomeStep } from '../board/step-handle.ts';
@@ -10,7 +11,7 @@ import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import type { Planning } from '../planning/planning.ts';
 
 const STEP = 'cluster/dns-settings';
-const FIELDS = ['replicas', 'resources'] as const;
+const FIELDS = ['replicas', 'resources', 'placement'] as const;
 /** kubeadm phases/addons/dns. */
 export const KUBEADM_DNS = {
   replicas: 2,
@@ -29,10 +30,10 @@ const servesKey = clusterKey(
 );
 
 /**
- * Drafts the replicas, the resources and the parts of the Corefile that `spec.dns` sets or has stopped setting.
+ * Drafts the replicas, the resources, the placement and the parts of the Corefile that `spec.dns` sets or has stopped setting.
  * Everything else in CoreDNS stays as it is.
  */
-export function planDnsSettings({ wide, board, parts, restoration }: Planning, needs: readonly DraftNeed[]): SomeStep {
+export function planDnsSettings({ wide, board, parts, restoration }: Planning, nodes: readonly NodeContext[], needs: readonly DraftNeed[]): SomeStep {
   const now = coreDnsNow(board);
   // A backup brings its own CoreDNS, which no plan has seen yet.
   if (parts.dns.owner === 'user' || now === undefined || (restoration !== undefined && now.corefile === undefined))
@@ -56,7 +57,7 @@ export function planDnsSettings({ wide, board, parts, restoration }: Planning, n
     patch: board.texts.add(patchOf(size, fields)),
     ...size,
     fields,
-    isProven: board.read(undefined, servesKey) === true,
+    isProven: board.read(undefined, servesKey) === true && !awaitsItsNodes(board, nodes, size),
   };
   return board.add({
     id: STEP,
@@ -65,6 +66,23 @@ export function planDnsSettings({ wide, board, parts, restoration }: Planning, n
     needs,
     actions: [goal(action)],
   });
+}
+
+/** The nodes on which CoreDNS may run, by the labels and taints of the cluster file. */
+export function nodesForDns(nodes: readonly NodeContext[]): readonly string[] {
+  return nodes.flatMap(({ wide, node: { name, role, labels, taints } }) => {
+    const ofRole = role === 'control-plane' && { 'node-role.kubernetes.io/control-plane': '' };
+    const node = { labels: { ...ofRole, ...labels.openFor(name) }, taints: taints.openFor(name) };
+    return takesDns(wide.dns?.placement, node) ? [name] : [];
+  });
+}
+
+/** Whether the new pods need nodes or labels that come later in this run. */
+function awaitsItsNodes(board: Planning['board'], contexts: readonly NodeContext[], { placement }: Size): boolean {
+  if (placement === undefined) return false;
+  const names = nodesForDns(contexts);
+  const areThereKey = clusterKey('the nodes for CoreDNS have their labels', ({ nodes }) => names.every((name) => nodes[name] !== undefined && takesDns(placement, nodes[name])), String);
+  return board.read(undefined, areThereKey) !== true;
 }
 
 /** Undefined if the Corefile stays as it is. A text says why it cannot change. */
@@ -89,7 +107,7 @@ function corefileChange(
   return { text: wanted.text, content: board.texts.add(wanted.text), ...(found !== undefined && { was }) };
 }
 
-type Size = Pick<DnsSettingsAction, 'replicas' | 'resources'>;
+type Size = Pick<DnsSettingsAction, 'replicas' | 'resources' | 'placement'>;
 
 function sizeOf(changed: readonly string[], dns: DnsSettings): Size {
   return {
@@ -103,16 +121,17 @@ function coreDnsNow(board: Planning['board']): CoreDnsState | undefined {
   return cluster.state === 'known' ? coreDnsStateOf(cluster.value) : undefined;
 }
 
-function patchOf({ replicas, resources }: Size, fields: string): string {
-  const template = resources && {
-    spec: { containers: [{ name: 'coredns', resources: { $patch: 'replace', ...resources } }] },
-  };
+function patchOf({ replicas, resources, placement }: Size, fields: string): string {
+  const containers = resources && [{ name: 'coredns', resources: { $patch: 'replace', ...resources } }];
+  const nodeSelector = placement && { $patch: 'replace', ...placement.nodeSelector };
+  const template = (resources ?? placement) && { spec: { containers, ...placement, nodeSelector } };
   const spec = { replicas, template };
   const metadata = { annotations: { [DNS_FIELDS_ANNOTATION]: fields === '' ? null : fields } };
   return `${JSON.stringify({ metadata, spec }, undefined, 2)}\n`;
 }
 
 function wordsOf(field: (typeof FIELDS)[number], now: CoreDnsState, dns: DnsSettings): string {
+  if (field === 'placement') return 'its nodeSelector and tolerations';
   if (field === 'replicas')
     return `replicas${now.replicas === 0 ? '' : ` from ${now.replicas}`} to ${dns.replicas ?? KUBEADM_DNS.replicas}`;
   return (

@@ -13,6 +13,7 @@ export const APPLIED_ENTRY = 'applied.json';
 export interface AppliedSettings extends FeatureRecord {
   readonly networkPlugin: string;
   readonly cloudProvider?: string;
+  readonly mtu?: number;
   /** Absent if the DNS service has kubeadm's address. */
   readonly dnsAddress?: string;
   readonly kubelet: Readonly<Record<string, unknown>>;
@@ -29,6 +30,7 @@ export function appliedSettingsObjects(
   const settings = sharedDocument({
     networkPlugin: network.plugin,
     ...(cloudProvider !== undefined && { cloudProvider }),
+    ...(network.mtu !== undefined && { mtu: network.mtu }),
     ...dns,
     kubelet: settingsTree(kubeletConfig),
     ...kubeProxy,

@@ -5,6 +5,7 @@ import { fileKey } from '../../facts/keys.ts';
 import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import { systemOn } from '../../model/node-system.ts';
+import { overridesOf, isSysctlPattern, coversSysctl } from '../../model/sysctl-patterns.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { goal, means } from '../board/step-types.ts';
 import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
@@ -36,13 +37,14 @@ export function kernelSettings(
   const settings = Object.entries(sysctls);
   const written = board.read(hostIdOfNode(context), fileKey(OWN_SYSCTLS));
   const earlier = [
-    ...(written?.type === 'file' ? (written.text ?? '') : '').matchAll(/^([a-z][\w-]*(?:[./][\w-]+)+) = /gm),
+    ...(written?.type === 'file' ? (written.text ?? '') : '').matchAll(/^([a-z][\w-]*(?:[./][\w*-]+)+) = /gm),
   ].map(([, name = '']) => name);
+  const stillSet = (gone: string): readonly string[] => Object.keys(sysctls).filter((name) => isSysctlPattern(name) || coversSysctl(gone, name));
   return [
     ...modules.map((name) => goal({ kind: 'module', name })),
     ...linesFile(planning, context, OWN_MODULES, modules),
-    ...earlier.filter((name) => !Object.hasOwn(sysctls, name)).map((name) => means({ kind: 'sysctl-restored', name })),
-    ...settings.map(([name, value]) => goal({ kind: 'sysctl', name, value })),
+    ...earlier.filter((name) => !Object.hasOwn(sysctls, name)).map((name) => means({ kind: 'sysctl-restored', name, ...exceptFor(stillSet(name)) })),
+    ...settings.map(([name, value]) => goal({ kind: 'sysctl', name, value, ...exceptFor(overridesOf(name, sysctls)) })),
     ...linesFile(
       planning,
       context,
@@ -51,6 +53,8 @@ export function kernelSettings(
     ),
   ];
 }
+
+const exceptFor = (except: readonly string[]): { readonly except?: readonly string[] } => except.length === 0 ? {} : { except };
 
 function linesFile(
   planning: Planning,

@@ -1,6 +1,7 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
 import { systemOn, type NodeSystem } from '../../model/node-system.ts';
+import { isSysctlPattern } from '../../model/sysctl-patterns.ts';
 import { complainOf, type Complaint } from '../rule.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 
@@ -30,7 +31,7 @@ function judgeSystem(node: string, system: NodeSystem, { platform, sysctls }: Ho
   const isLoaded = (...names: readonly string[]): boolean =>
     names.every((name) => platform.kernelModules.includes(name));
   const mayCome = (name: string): boolean =>
-    !isLoaded(...own.modules) || (OF_OWN_MODULES.test(name) && !isLoaded('br_netfilter', 'nf_conntrack'));
+    isSysctlPattern(name) || !isLoaded(...own.modules) || (OF_OWN_MODULES.test(name) && !isLoaded('br_netfilter', 'nf_conntrack'));
   const missing = Object.keys(own.sysctls).filter(
     (name) => Object.hasOwn(sysctls, name) && sysctls[name] === undefined && !mayCome(name),
   );

@@ -11,13 +11,13 @@ export const mtuTooSmall = definePreflightRule({
   why: 'small packets arrive and large ones are lost, so joins, image pulls and connections of pods hang',
   fix:
     'set the same MTU on all interfaces (ip link set dev NAME mtu N, and in their configuration), ' +
-    'and at least that on switches and tunnels',
+    'and at least that on switches and tunnels. If a router between the nodes passes less, write that as spec.network.mtu',
   judge: (view) => {
     if (view.fresh.length === 0) return [];
     const links = linksOf(view);
     const lost = lostPackets(view);
     return view.nodes.flatMap(({ name }) =>
-      complainOf([...smallerLink(links, name), ...lost.filter(({ to }) => to === name).map(({ words }) => words)], {
+      complainOf([...smallerLink(links, name, view.wide.network.mtu), ...lost.filter(({ to }) => to === name).map(({ words }) => words)], {
         node: name,
       }),
     );
@@ -48,10 +48,11 @@ function linksOf({ nodes, snapshot }: PreflightView): readonly NodeLink[] {
 const SHOWN = 3;
 
 /** Within one network, nothing fragments large packets or informs the sender. */
-function smallerLink(links: readonly NodeLink[], name: string): readonly string[] {
+function smallerLink(links: readonly NodeLink[], name: string, wanted = 0): readonly string[] {
   const own = links.find((each) => each.name === name);
   const range = own === undefined ? undefined : parseRange(own.network);
   if (own === undefined || range === undefined) return [];
+  if (own.mtu < wanted) return [`MTU of its ${own.interface} is ${own.mtu}, and spec.network.mtu is ${wanted}`];
   const larger = links.filter((other) => other.mtu > own.mtu && rangeContains(range, other.address));
   const names = larger.slice(0, SHOWN).map((other) => other.name);
   return larger

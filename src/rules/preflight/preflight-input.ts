@@ -49,7 +49,7 @@ export interface PreflightInput {
     readonly proxy?: ClusterWide['proxy'];
     readonly dns?: ClusterWide['dns'];
     readonly machines?: ClusterWide['machines'];
-    readonly network: Ranges & { readonly ipv6?: Ranges };
+    readonly network: Ranges & { readonly ipv6?: Ranges; readonly mtu?: number };
   };
   readonly parts: PartLists;
   readonly nodes: readonly ExpectedNode[];

@@ -5,6 +5,7 @@ import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { CONTAINERD_PROGRAM, isFromStore } from '../../facts/runtime-program.ts';
 import { systemOn, sysctlValue, type NodeSystem, type UserFile } from '../../model/node-system.ts';
+import { sysctlsUnder, overridesOf } from '../../model/sysctl-patterns.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { registryCaPath } from '../../facts/machine/system-files.ts';
 import { dataFolderProbes, otherDataFolders } from '../evidence/data-folders.ts';
@@ -49,10 +50,10 @@ function differences(system: NodeSystem, host: HostFacts): readonly string[] {
     ...modules.flatMap((name) =>
       host.platform.kernelModules.includes(name) ? [] : [`kernel module ${name} is not loaded`],
     ),
-    ...Object.entries(sysctls).flatMap(([name, wanted]) => {
+    ...Object.entries(sysctls).flatMap(([entry, wanted]) => sysctlsUnder(entry, overridesOf(entry, sysctls), host.sysctls).flatMap((name) => {
       const found = sysctlValue(host.sysctls[name] ?? 'missing');
       return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
-    }),
+    })),
     ...(isStale && !hasOldRuntime(host)
       ? ['containerd was started with other settings than those of the cluster file']
       : []),

@@ -1,4 +1,5 @@
 import type { WorkloadFact } from '../../facts/cluster-facts.ts';
+import { takesDns } from '../../facts/coredns-state.ts';
 import { takesSystemPods } from '../../model/system-pods.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
 import { lostNodes } from './lost-nodes.ts';
@@ -37,16 +38,16 @@ export const replicasSpread: VerifyRule = defineRule({
   judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       // The rule `node-not-ready` reports nodes without a network. No pod can run there.
-      const able = expected.nodes.filter(
-        ({ name }) => takesSystemPods(nodes[name]?.taints ?? []) && nodes[name]?.lacksNetwork !== true,
-      ).length;
+      const connected = expected.nodes.filter(({ name }) => nodes[name]?.lacksNetwork !== true).map(({ name }) => nodes[name] ?? { labels: {}, taints: [] });
+      const able = connected.filter(({ taints }) => takesSystemPods(taints)).length;
+      const forDns = connected.filter((node) => takesDns(expected.dns?.settings.placement, node)).length;
       return parts.workloads
         .filter(({ check }) => check === 'spread')
         .flatMap(({ name }) =>
           judgeWorkload(
             name,
             workloads[name],
-            name === COREDNS ? Math.min(able, expected.dns?.settings.replicas ?? able) : able,
+            name === COREDNS ? Math.min(forDns, expected.dns?.settings.replicas ?? forDns) : able,
             lostNodes({ snapshot, expected }),
           ),
         );

@@ -9,6 +9,7 @@ import { checkDistribution } from './distribution.ts';
 import { checkDns } from './dns.ts';
 import { checkFlags } from './flags.ts';
 import { checkLabelsAndTaints } from './labels-taints.ts';
+import { checkMtu } from './mtu.ts';
 import { checkAddresses, checkControlPlanes, checkDuplicates } from './nodes.ts';
 import { checkMaxPods, checkOverlaps, checkPodRange, checkRanges } from './ranges.ts';
 import { checkPolicy } from './policy.ts';
@@ -37,6 +38,7 @@ export const allChecks: readonly Check[] = [
   checkAddresses,
   checkControlPlanes,
   checkPolicy,
+  checkMtu,
   checkRanges,
   checkOverlaps,
   checkPodRange,

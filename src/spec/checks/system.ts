@@ -1,4 +1,5 @@
 import { DATA_DIRS, sysctlValue } from '../../model/node-system.ts';
+import { coversSysctl } from '../../model/sysctl-patterns.ts';
 import { isTree } from '../../util/merge-trees.ts';
 import { CRI_RUNTIME, readToml, tomlAt } from '../containerd-toml.ts';
 import type { DocumentPath } from '../document-path.ts';
@@ -56,7 +57,7 @@ const FIXED_IN_DUAL_STACK: typeof FIXED_SYSCTLS = new Map([
   ['net.ipv6.conf.all.forwarding', ['1', 'kubewright']],
   ['net.bridge.bridge-nf-call-ip6tables', ['1', 'kubewright']],
 ]);
-const IPV6_OFF = /^net\.ipv6\.conf\.(all|default)\.disable_ipv6$/;
+const IPV6_OFF = ['net.ipv6.conf.all.disable_ipv6', 'net.ipv6.conf.default.disable_ipv6'];
 const OF_KUBE_PROXY = /^net\.(nf_conntrack_max|netfilter\.nf_conntrack_(max|tcp_timeout_(established|close_wait)))$/;
 
 function sysctlFindings({ os, under }: Level, { spec }: PartlyClusterFile): readonly SpecFinding[] {
@@ -65,7 +66,7 @@ function sysctlFindings({ os, under }: Level, { spec }: PartlyClusterFile): read
     const path = [...under, 'os', 'sysctls', name];
     if (OF_KUBE_PROXY.test(name))
       return [{ code: 'sysctl-of-kube-proxy', path, at: 'key', message: `kube-proxy sets ${name} at each start` }];
-    if (isDual && IPV6_OFF.test(name) && sysctlValue(String(value ?? 0)) !== '0')
+    if (isDual && IPV6_OFF.some((each) => coversSysctl(name, each)) && sysctlValue(String(value ?? 0)) !== '0')
       return [
         {
           code: 'sysctl-managed',
@@ -74,7 +75,8 @@ function sysctlFindings({ os, under }: Level, { spec }: PartlyClusterFile): read
           why: 'the nodes and pods of a dual-stack cluster need it',
         },
       ];
-    const [fixed, who] = (isDual ? FIXED_IN_DUAL_STACK : FIXED_SYSCTLS).get(name) ?? [];
+    const allFixed = [...(isDual ? FIXED_IN_DUAL_STACK : FIXED_SYSCTLS)];
+    const [fixed, who] = allFixed.find(([each]) => coversSysctl(name, each))?.[1] ?? [];
     return fixed === undefined || value === undefined || sysctlValue(String(value)) === fixed
       ? []
       : [{ code: 'sysctl-managed', path, message: `${who} sets ${name} to ${fixed}` }];
