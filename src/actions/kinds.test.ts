@@ -77,7 +77,10 @@ function atItsTurn(action: Action, cluster: ClusterFacts): ClusterFacts {
     };
   if (action.kind === 'node-drained' || action.kind === 'node-out-of-service')
     return { ...cluster, nodes: { ...nodes, [action.node]: nodeFact(action.node) } };
-  if ('node' in action && ['control-plane-schedulable', 'kubelet-version', 'commands-due', 'node-initialized'].includes(action.kind))
+  if (
+    'node' in action &&
+    ['control-plane-schedulable', 'kubelet-version', 'commands-due', 'node-initialized'].includes(action.kind)
+  )
     return { ...cluster, nodes: { [action.node]: nodeFact(action.node), ...nodes } };
   if (action.kind === 'kube-proxy-switched')
     return {

@@ -127,12 +127,40 @@ const TYPED: Readonly<Partial<Record<ClassifiedComponent, readonly (readonly [Fl
     ['number', names(['kube-api-qps'])],
   ],
   kubelet: [
-['boolean', names(['anonymous-auth authentication-token-webhook cgroups-per-qos contention-profiling cpu-cfs-quota','enable-controller-attach-detach enable-debugging-handlers enable-load-reader enable-server','exit-on-lock-contention experimental-allocatable-ignore-eviction fail-cgroupv1 fail-swap-on','kernel-memcg-notification local-storage-capacity-isolation log-cadvisor-usage log-json-split-stream','log-text-split-stream make-iptables-util-chains protect-kernel-defaults register-node rotate-certificates','rotate-server-certificates runonce seccomp-default serialize-image-pulls storage-driver-secure'])],
-['duration', names(['authentication-token-webhook-cache-ttl authorization-webhook-cache-authorized-ttl','authorization-webhook-cache-unauthorized-ttl cpu-cfs-quota-period cpu-manager-reconcile-period','eviction-pressure-transition-period file-check-frequency global-housekeeping-interval housekeeping-interval','http-check-frequency log-flush-frequency minimum-container-ttl-duration minimum-image-ttl-duration','node-status-update-frequency runtime-request-timeout storage-driver-buffer-duration','streaming-connection-idle-timeout sync-frequency volume-stats-agg-period'])],
-['gates', names(['feature-gates'])],
-['int32', names(['container-log-max-files event-burst event-qps eviction-max-pod-grace-period healthz-port','image-gc-high-threshold image-gc-low-threshold kube-api-burst kube-api-qps max-pods maximum-dead-containers','maximum-dead-containers-per-container node-status-max-images oom-score-adj pods-per-core port read-only-port','registry-burst registry-qps v'])],
-['integer', names(['application-metrics-count-limit max-open-files pod-max-pids'])],
-],
+    [
+      'boolean',
+      names([
+        'anonymous-auth authentication-token-webhook cgroups-per-qos contention-profiling cpu-cfs-quota',
+        'enable-controller-attach-detach enable-debugging-handlers enable-load-reader enable-server',
+        'exit-on-lock-contention experimental-allocatable-ignore-eviction fail-cgroupv1 fail-swap-on',
+        'kernel-memcg-notification local-storage-capacity-isolation log-cadvisor-usage log-json-split-stream',
+        'log-text-split-stream make-iptables-util-chains protect-kernel-defaults register-node rotate-certificates',
+        'rotate-server-certificates runonce seccomp-default serialize-image-pulls storage-driver-secure',
+      ]),
+    ],
+    [
+      'duration',
+      names([
+        'authentication-token-webhook-cache-ttl authorization-webhook-cache-authorized-ttl',
+        'authorization-webhook-cache-unauthorized-ttl cpu-cfs-quota-period cpu-manager-reconcile-period',
+        'eviction-pressure-transition-period file-check-frequency global-housekeeping-interval housekeeping-interval',
+        'http-check-frequency log-flush-frequency minimum-container-ttl-duration minimum-image-ttl-duration',
+        'node-status-update-frequency runtime-request-timeout storage-driver-buffer-duration',
+        'streaming-connection-idle-timeout sync-frequency volume-stats-agg-period',
+      ]),
+    ],
+    ['gates', names(['feature-gates'])],
+    [
+      'int32',
+      names([
+        'container-log-max-files event-burst event-qps eviction-max-pod-grace-period healthz-port',
+        'image-gc-high-threshold image-gc-low-threshold kube-api-burst kube-api-qps max-pods maximum-dead-containers',
+        'maximum-dead-containers-per-container node-status-max-images oom-score-adj pods-per-core port read-only-port',
+        'registry-burst registry-qps v',
+      ]),
+    ],
+    ['integer', names(['application-metrics-count-limit max-open-files pod-max-pids'])],
+  ],
   etcd: [
     [
       'boolean',

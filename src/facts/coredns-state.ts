@@ -29,7 +29,9 @@ export interface CoreDnsState {
 interface DeploymentJson {
   readonly spec?: {
     readonly template?: {
-      readonly spec?: Partial<DnsPlacement> & { readonly containers?: readonly { readonly name?: string; readonly resources?: Resources }[] };
+      readonly spec?: Partial<DnsPlacement> & {
+        readonly containers?: readonly { readonly name?: string; readonly resources?: Resources }[];
+      };
     };
   };
 }
@@ -59,7 +61,12 @@ export function differsIn(
   { replicas, resources, placement }: CoreDnsState,
   dns: { readonly replicas?: number; readonly resources?: Resources; readonly placement?: DnsPlacement },
 ): boolean {
-  if (field === 'placement') return dns.placement !== undefined && placement !== undefined && canonicalJson(placement) !== canonicalJson(dns.placement);
+  if (field === 'placement')
+    return (
+      dns.placement !== undefined &&
+      placement !== undefined &&
+      canonicalJson(placement) !== canonicalJson(dns.placement)
+    );
   if (field === 'replicas') return dns.replicas !== undefined && dns.replicas !== replicas;
   return dns.resources !== undefined && resources !== undefined && !isSame(resources, dns.resources);
 }
@@ -73,7 +80,10 @@ function isSame(found: Resources, wanted: Resources): boolean {
 }
 
 /** Whether CoreDNS may run on a node. */
-export function takesDns(placement: DnsPlacement | undefined, { labels, taints }: Pick<NodeFact, 'labels' | 'taints'>): boolean {
+export function takesDns(
+  placement: DnsPlacement | undefined,
+  { labels, taints }: Pick<NodeFact, 'labels' | 'taints'>,
+): boolean {
   if (placement === undefined) return takesSystemPods(taints);
   const all = { ...KUBEADM_PLACEMENT.nodeSelector, ...labels };
   const isSelected = Object.entries(placement.nodeSelector).every(([key, value]) => all[key] === value);

@@ -60,5 +60,8 @@ export interface DnsPlacement {
 /** kubeadm phases/addons/dns. */
 export const KUBEADM_PLACEMENT: DnsPlacement = {
   nodeSelector: { 'kubernetes.io/os': 'linux' },
-  tolerations: [{ key: 'CriticalAddonsOnly', operator: 'Exists' }, { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }],
+  tolerations: [
+    { key: 'CriticalAddonsOnly', operator: 'Exists' },
+    { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' },
+  ],
 };

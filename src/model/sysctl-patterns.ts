@@ -12,11 +12,16 @@ export function coversSysctl(pattern: string, name: string): boolean {
 /** The entries that win over a pattern, as at a boot: plain names, and patterns later in the file. */
 export function overridesOf(pattern: string, wanted: Sysctls): readonly string[] {
   if (!isSysctlPattern(pattern)) return [];
-  return Object.keys(wanted).filter((other) => isSysctlPattern(other) ? other > pattern : coversSysctl(pattern, other));
+  return Object.keys(wanted).filter((other) =>
+    isSysctlPattern(other) ? other > pattern : coversSysctl(pattern, other),
+  );
 }
 
 /** The settings of a machine that one entry decides. */
 export function sysctlsUnder(name: string, except: readonly string[], found: Sysctls): readonly string[] {
   if (!isSysctlPattern(name)) return [name];
-  return Object.keys(found).filter((each) => found[each] !== undefined && coversSysctl(name, each) && !except.some((other) => coversSysctl(other, each)));
+  return Object.keys(found).filter(
+    (each) =>
+      found[each] !== undefined && coversSysctl(name, each) && !except.some((other) => coversSysctl(other, each)),
+  );
 }

@@ -62,6 +62,8 @@ export interface PartContext extends Choices {
   readonly release: Release;
   /** At most one node takes pods that tolerate only the taint of control planes. */
   readonly isSingleNode: boolean;
+  /** The same for CoreDNS, if the cluster file chooses its nodes. */
+  readonly hasOneDnsNode?: boolean;
 }
 
 /** A part that consists of objects of the API. */

@@ -168,7 +168,8 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     work.machine.write(path, textOf([{ ...slot, type: 'text' }], work), { mode: '600' }),
   'nodes-ready': ({ nodes, deadlineSeconds }, work) =>
     awaitTruth(work, deadlineSeconds, (cluster) => nodes.every((name) => cluster.nodes[name]?.isReady === true)),
-  'node-initialized': ({ node, deadlineSeconds }, work) => awaitTruth(work, deadlineSeconds, ({ nodes }) => nodes[node] !== undefined && !isUninitialized(nodes[node])),
+  'node-initialized': ({ node, deadlineSeconds }, work) =>
+    awaitTruth(work, deadlineSeconds, ({ nodes }) => nodes[node] !== undefined && !isUninitialized(nodes[node])),
   'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
   'component-settings': (action, work) => {
     const { component } = action;

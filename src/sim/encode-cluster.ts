@@ -125,7 +125,10 @@ function node({
         { type: 'Ready', status: isReady ? 'True' : 'Unknown' },
         ...pressures.map((type) => ({ type, status: 'True' })),
       ],
-      addresses: [...internalIPs.map((address) => ({ type: 'InternalIP', address })), ...otherAddresses.map((address) => ({ type: 'ExternalIP', address }))],
+      addresses: [
+        ...internalIPs.map((address) => ({ type: 'InternalIP', address })),
+        ...otherAddresses.map((address) => ({ type: 'ExternalIP', address })),
+      ],
       nodeInfo: { kubeletVersion },
     },
   };

@@ -26,7 +26,8 @@ const changes: { readonly [K in ActionKind]?: (action: ActionByKind[K], work: Wo
   ],
   'kubeadm-init': () => [{ path: INIT_MARK, what: 'mark' }],
   'kubeadm-join': () => [{ path: JOIN_MARK, what: 'mark' }],
-  'kubelet-settings': ({ path, content }) => path === KUBELET_DROP_IN ? [{ path, what: 'file', sha256: content.text }] : [],
+  'kubelet-settings': ({ path, content }) =>
+    path === KUBELET_DROP_IN ? [{ path, what: 'file', sha256: content.text }] : [],
   module: ({ name }) => [{ path: name, what: 'module' }],
   packages: ({ names, keepOff }, { machine }) => {
     const isMissing = (name: string): boolean => machine.facts.packages[name] === undefined;
@@ -41,7 +42,8 @@ const changes: { readonly [K in ActionKind]?: (action: ActionByKind[K], work: Wo
     { path, what: 'secret', sha256: sha256(textOf([{ ...slot, type: 'text' }], work)) },
   ],
   program: ({ path, blob }) => [{ path, what: 'program', sha256: blob.sha256 }],
-  sysctl: ({ name, except = [] }, { machine }) => sysctlsUnder(name, except, machine.facts.sysctls).map((each) => ({ path: sysctlPath(each), what: 'sysctl' })),
+  sysctl: ({ name, except = [] }, { machine }) =>
+    sysctlsUnder(name, except, machine.facts.sysctls).map((each) => ({ path: sysctlPath(each), what: 'sysctl' })),
   unit: ({ unit }) => [{ path: unit, what: 'unit' }],
 };
 

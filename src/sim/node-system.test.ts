@@ -1,24 +1,17 @@
-import { beforeAll, expect, it } from 'vitest';
-import type { LoadedCluster } from '../app/files/cluster-file.ts';
+import { beforeAll, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
 import { CONTAINERD_CONFIG, OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
 import { OWN_MODULES, OWN_SYSCTLS } from '../facts/machine/system-files.ts';
+import { USER_FILE_LIST } from '../facts/machine/user-file-list.ts';
 import { waitsFor } from '../plan/waits-for.ts';
 import { CONTAINERD_UNIT, withoutImports } from '../planners/files/runtime.ts';
-import { loadCluster } from '../spec/load-cluster.ts';
-import { clusterText, controlPlane, loadOptions } from '../spec/testing/cluster-texts.ts';
-import { applyOn, loadedOf, planOn, resetOn } from './deployment.ts';
+import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
+import { sha256 } from '../util/sha256.ts';
+import { applyOn, planOn, resetOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
 import { goOn } from './testing/go-on.ts';
-
-const WORKERS = [1, 2].map((number) => `{ name: w-${number}, address: 10.0.0.2${number}, role: worker }`);
-
-function fileWith(spec = 'ssh: {}'): LoadedCluster {
-  const result = loadCluster(clusterText({ spec, nodes: [controlPlane(1), ...WORKERS] }), 'cluster.yaml', loadOptions);
-  if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return loadedOf(result.cluster);
-}
+import { fileWith } from './testing/small-file.ts';
 
 const plain = fileWith();
 const RUNTIME = 'containerd: { runtimes: { runsc: { type: io.containerd.runsc.v1 } } }';
@@ -146,4 +139,69 @@ it('fixes data folders and the size of pod ranges when the cluster is created, a
   world.machine('w-1').write('/data/kubelet/pods/a', 'a');
   await resetOn(world, fileWith(spec));
   expect(world.machine('w-1').directories.has('/data')).toBe(false);
+});
+
+const CHRONY = '/etc/chrony.conf';
+const withFile = (entry: string) => fileWith(`os: { files: { ${CHRONY}: { ${entry} } } }`);
+const rejecting = (word: string) => (text: string) => (text.includes(word) ? `no ${word}` : undefined);
+
+it('writes a file, does not lose a failed restart, and gives the earlier text back', async () => {
+  const world = running();
+  const worker = world.machine('w-2');
+  worker.write(CHRONY, 'pool old', { mode: '644' });
+  const wanted = withFile('content: "server ${new}", restart: chrony');
+  world.obstacleTo = rejecting('chrony');
+  expect((await applyOn(world, wanted)).outcome?.failed.map(({ step }) => step)).toEqual(['cp-1/prepare']);
+  expect(worker.text(CHRONY)).toBe('pool old');
+  const [again] = (await planOn(world, wanted)).plan.steps;
+  expect(again?.actions.map(({ action }) => action.kind)).toContain('units-restarted');
+  world.obstacleTo = () => undefined;
+  expect(await goOn(world, wanted)).toEqual([]);
+  expect(worker.text(CHRONY)).toBe('server ${new}');
+  expect(await goOn(world, plain)).toEqual([]);
+  expect([worker.text(CHRONY), world.machine('w-1').has(CHRONY), worker.has(USER_FILE_LIST)]).toEqual([
+    'pool old',
+    false,
+    false,
+  ]);
+});
+
+it('keeps a secret out of plans, also when a plain text replaces it', async () => {
+  const world = running();
+  vi.stubEnv('TIME_KEY', 'hunter2\n');
+  const secret = withFile('secret: { fromEnv: TIME_KEY }, mode: "644"');
+  const { planned, records } = await applyOn(world, secret);
+  expect(world.machine('w-1').text(CHRONY)).toBe('hunter2\n');
+  expect((await planOn(world, secret)).plan.steps).toEqual([]);
+  const { plan } = await planOn(world, withFile('content: open'));
+  expect(JSON.stringify([planned.plan, records, plan])).not.toMatch(new RegExp(`hunter2|${sha256('hunter2\n')}`));
+});
+
+it('gives flags to one kubelet after another, and takes back those that it rejects', async () => {
+  const world = running();
+  const wanted = fileWith('kubelet: { extraArgs: { eviction-soft: "memory.available<5%", vmodule: "a $b=1" } }');
+  const changed = () =>
+    [...world.machines.values()].filter((machine) => machine.text(KUBELET_DROP_IN).includes('--vmodule'));
+  world.obstacleTo = rejecting('--vmodule');
+  expect((await applyOn(world, wanted)).outcome?.failed).toHaveLength(1);
+  expect(changed()).toEqual([]);
+  world.obstacleTo = () => undefined;
+  expect(await goOn(world, wanted)).toEqual([]);
+  expect(world.machine('w-2').text(KUBELET_DROP_IN)).toContain(
+    String.raw` --eviction-soft=memory.available<5%% --vmodule=a\x20$$b=1 `,
+  );
+  await resetOn(world, wanted);
+  expect(changed()).toEqual([]);
+});
+
+it('sets a pattern for all interfaces but those with an entry of their own', async () => {
+  const world = running();
+  const names = ['eth0', 'eth1'].map((link) => `net.ipv4.conf.${link}.rp_filter`);
+  for (const machine of world.machines.values()) machine.set(Object.fromEntries(names.map((name) => [name, '1'])));
+  const values = () => names.map((name) => world.machine('w-1').facts.sysctls[name]);
+  const patterns = 'net.ipv4.conf.*.rp_filter: 0, net.ipv4.conf.lxc*.rp_filter: 2';
+  expect(await goOn(world, fileWith(`os: { sysctls: { ${patterns}, ${names[1]}: 2 } }`))).toEqual([]);
+  expect(values()).toEqual(['0', '2']);
+  expect(await goOn(world, plain)).toEqual([]);
+  expect(values()).toEqual(['1', '1']);
 });

@@ -97,7 +97,8 @@ function register(world: SimWorld, machine: SimMachine): void {
     podCIDR: '',
     kubeletVersion: '',
   };
-  const node = world.cluster?.nodes[machine.name] ?? (isInCloud(machine) ? { ...fresh, ...marksOfCloud(address ?? '') } : fresh);
+  const node =
+    world.cluster?.nodes[machine.name] ?? (isInCloud(machine) ? { ...fresh, ...marksOfCloud(address ?? '') } : fresh);
   world.cluster?.put({ ...node, internalIPs: address?.split(',') ?? [], kubeletVersion: machine.kubeletVersion });
   machine.hasRegistered = true;
 }
@@ -110,7 +111,9 @@ function certifyKubelet(world: SimWorld, machine: SimMachine): void {
   const wants = machine.text(KUBELET_CONFIG).includes('serverTLSBootstrap: true');
   const isValid = machine.has(KUBELET_SERVING_CERTIFICATE) && !machine.hasExpired(KUBELET_SERVING_CERTIFICATE);
   const others = world.cluster?.nodes[machine.name]?.otherAddresses ?? [];
-  const isComplete = others.every((other) => machine.facts.certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(other));
+  const isComplete = others.every((other) =>
+    machine.facts.certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(other),
+  );
   if (!machine.hasRegistered || !wants || (isValid && isComplete)) return;
   const isApproved = [...world.machines.values()].some(
     (other) => other.isRunning(KUBELET_APPROVER_UNIT) && world.isServing(other),

@@ -41,9 +41,10 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
   'sysctl-restored': ({ name: entry, except = [] }, { machine }) => {
- for (const name of sysctlsUnder(entry, except, machine.facts.sysctls)) {
-    const line = machine.ledger.lines.find(({ path }) => path === sysctlPath(name));
-    if (line?.existed === true && !except.some((other) => coversSysctl(other, name))) machine.set({ [name]: line.was });
-}
+    for (const name of sysctlsUnder(entry, except, machine.facts.sysctls)) {
+      const line = machine.ledger.lines.find(({ path }) => path === sysctlPath(name));
+      if (line?.existed === true && !except.some((other) => coversSysctl(other, name)))
+        machine.set({ [name]: line.was });
+    }
   },
 };

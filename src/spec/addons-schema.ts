@@ -44,7 +44,12 @@ const common = {
     .boolean()
     .default(false)
     .describe('with spec.network.plugin: addon, this is the plugin. kubewright installs it before nodes must be Ready'),
-  cloudController: z.boolean().optional().describe('with spec.cloudProvider: external, this is the controller. kubewright installs it before nodes must take pods'),
+  cloudController: z
+    .boolean()
+    .optional()
+    .describe(
+      'with spec.cloudProvider: external, this is the controller. kubewright installs it before nodes must take pods',
+    ),
   bootstrapOnly: z
     .boolean()
     .default(false)

@@ -32,7 +32,11 @@ export const dnsProblemCodes = {
     'CoreDNS would not start, or not answer for services',
     'remove it, or use extraPlugins',
   ),
-  'dns-toleration-invalid': form('is not a toleration', 'the API server would reject it', 'a key with its value, or operator: Exists without a value'),
+  'dns-toleration-invalid': form(
+    'is not a toleration',
+    'the API server would reject it',
+    'a key with its value, or operator: Exists without a value',
+  ),
   'dns-replicas-invalid': form(
     'is not a number of replicas',
     'without CoreDNS, no name resolves',

@@ -55,12 +55,20 @@ const corefileText = z
 const labelKey = z.string().refine(isLabelKey, wrong('label-invalid'));
 const labelValue = z.string().refine(isLabelValue, wrong('label-invalid'));
 
-const toleration = z.strictObject({
-  key: labelKey.optional().describe('key of the taint. By default, any'),
-  operator: z.enum(['Equal', 'Exists']).optional().describe('with Exists, the taint may have any value'),
-  value: labelValue.optional().describe('value of the taint'),
-  effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']).optional().describe('effect of the taint. By default, any'),
-}).refine(({ key, operator, value = '' }) => (operator === 'Exists' ? value === '' : key !== undefined), wrong('dns-toleration-invalid'));
+const toleration = z
+  .strictObject({
+    key: labelKey.optional().describe('key of the taint. By default, any'),
+    operator: z.enum(['Equal', 'Exists']).optional().describe('with Exists, the taint may have any value'),
+    value: labelValue.optional().describe('value of the taint'),
+    effect: z
+      .enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute'])
+      .optional()
+      .describe('effect of the taint. By default, any'),
+  })
+  .refine(
+    ({ key, operator, value = '' }) => (operator === 'Exists' ? value === '' : key !== undefined),
+    wrong('dns-toleration-invalid'),
+  );
 
 /** `spec.dns`. */
 export const dnsSchema = z.strictObject({
@@ -102,7 +110,10 @@ export const dnsSchema = z.strictObject({
     .optional()
     .describe("resources of CoreDNS. They replace all of kubeadm's: requests of 100m and 70Mi, and a limit of 170Mi"),
   nodeSelector: z.record(labelKey, labelValue).optional().describe('labels of the nodes on which CoreDNS may run'),
-  tolerations: z.array(toleration).optional().describe('taints that CoreDNS tolerates, besides that of control planes and CriticalAddonsOnly'),
+  tolerations: z
+    .array(toleration)
+    .optional()
+    .describe('taints that CoreDNS tolerates, besides that of control planes and CriticalAddonsOnly'),
   upstreams: servers
     .optional()
     .describe(

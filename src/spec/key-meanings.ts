@@ -175,8 +175,7 @@ const INSECURE_REGISTRY: KeyMeaning = {
   to: [],
   how: 'for plain HTTP, write mirrors: [http://HOST:PORT]. For a private or self-signed certificate, write it as ca',
 };
-const ofOs = (key: string): KeyMeaning | undefined =>
-  key === 'kernelmodules' ? to('os.modules') : undefined;
+const ofOs = (key: string): KeyMeaning | undefined => (key === 'kernelmodules' ? to('os.modules') : undefined);
 const ofSwitch =
   (meaning: KeyMeaning) =>
   (key: string): KeyMeaning | undefined =>

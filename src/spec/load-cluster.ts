@@ -87,7 +87,11 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   return { ok: true, cluster, warnings: problems, origins: originsOf(parsed.data, located) };
 }
 
-function resolveWithFiles(file: ClusterFile, located: LocatedDocument, options: LoadOptions): ReturnType<typeof withFiles> {
+function resolveWithFiles(
+  file: ClusterFile,
+  located: LocatedDocument,
+  options: LoadOptions,
+): ReturnType<typeof withFiles> {
   const resolved = resolveCluster(withPools(file), located, options.home);
   const ofNodes = withUserFiles(resolved, file, { ...options, absolute: absolutePath(located.file, options.home) });
   const { cluster, findings } = withFiles(ofNodes.cluster, file, located.file, options);

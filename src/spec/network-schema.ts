@@ -47,6 +47,14 @@ export const network = z.strictObject({
   serviceCIDR: form('range-invalid', isRange)
     .default(DEFAULT_RANGES.serviceCIDR)
     .describe('IPv4 range of the services. It cannot change later'),
-  mtu: z.int(NO_MTU).min(LEAST_MTU, NO_MTU).max(MOST_MTU, NO_MTU).optional().describe('size of the largest packet between nodes, if it is below the MTU of their interfaces. The plugin subtracts its own header. A node follows a change after its next reboot'),
+  mtu: z
+    .int(NO_MTU)
+    .min(LEAST_MTU, NO_MTU)
+    .max(MOST_MTU, NO_MTU)
+    .optional()
+    .describe(
+      'size of the largest packet between nodes, if it is below the MTU of their interfaces. ' +
+        'The plugin subtracts its own header. A node follows a change after its next reboot',
+    ),
   ipv6: ipv6Schema,
 });

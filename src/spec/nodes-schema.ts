@@ -3,7 +3,16 @@ import { isIPv4Address } from '../model/ranges.ts';
 import { isLabelKey, isLabelValue } from '../model/object-names.ts';
 import { roles } from '../model/cluster.ts';
 import type { ProblemCode } from './problem-codes.ts';
-import { LAST_PORT, isJump, isNodeName, isSshHost, isSshUser, isTaint, isUsablePath, isCertSan } from './value-forms.ts';
+import {
+  LAST_PORT,
+  isJump,
+  isNodeName,
+  isSshHost,
+  isSshUser,
+  isTaint,
+  isUsablePath,
+  isCertSan,
+} from './value-forms.ts';
 import { workloadKeys } from './rollout-schema.ts';
 import { ipv6AddressSchema } from './ipv6-schema.ts';
 import { containerdSchema, osSchema } from './system-schema.ts';
@@ -76,7 +85,9 @@ export const pool = z.strictObject({
   labels: labels.describe('labels of each node object of the pool'),
   taints: taints.describe('taints of each node of the pool'),
   ssh: z.strictObject(sharedReach).optional().describe('SSH settings for the machines of the pool'),
-  os: osSchema.optional().describe('packages, files and kernel settings for the nodes of the pool, in addition to spec.os'),
+  os: osSchema
+    .optional()
+    .describe('packages, files and kernel settings for the nodes of the pool, in addition to spec.os'),
   containerd: containerdSchema
     .optional()
     .describe('containerd on the nodes of the pool, with precedence over spec.containerd'),
@@ -104,8 +115,13 @@ export const node = z.strictObject({
   ),
   address: form('address-invalid', isIPv4Address).describe('IPv4 address that other nodes use'),
   ipv6Address: ipv6AddressSchema,
-  extraAddresses: z.array(form('extra-address-invalid', (text) => isCertSan(text) && !text.startsWith('*'))).optional()
-    .describe('further addresses and DNS names that the cloud controller gives the node. Its kubelet gets a serving certificate only for those that the file names'),
+  extraAddresses: z
+    .array(form('extra-address-invalid', (text) => isCertSan(text) && !text.startsWith('*')))
+    .optional()
+    .describe(
+      'further addresses and DNS names that the cloud controller gives the node. ' +
+        'Its kubelet gets a serving certificate only for those that the file names',
+    ),
   pool: z
     .string()
     .optional()

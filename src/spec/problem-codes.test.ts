@@ -4,6 +4,7 @@ import { problemCodes, type ProblemCode } from './problem-codes.ts';
 import { clusterText, controlPlane, loadOptions, unmark, worker } from './testing/cluster-texts.ts';
 import { addonCases } from './testing/addon-problem-cases.ts';
 import { componentCases } from './testing/component-problem-cases.ts';
+import { nodeCases } from './testing/node-problem-cases.ts';
 import { flags, kubelet, kubeProxy, nodeKubelet, spec, network, dns, nodes } from './testing/problem-texts.ts';
 
 const BYTES_ABOVE_A_MEBIBYTE = 1024 * 1024 + 1;
@@ -104,6 +105,7 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'version-unknown': [clusterText({ version: '¦1.30.9' })],
 
   ...addonCases,
+  ...nodeCases,
   'range-invalid': [network('podCIDR: ¦10.244.0.0'), network('serviceCIDR: ¦fd00::/108')],
   'range-host-bits': [network('podCIDR: ¦10.244.1.0/16')],
   'network-host-bits': [clusterText({ spec: 'machines: { nodeNetworks: [¦10.0.0.5/24] }' })],

@@ -28,12 +28,19 @@ function argValues(
   return value.map((item, index) => sourceAt(located, [...path, index]) ?? String(item));
 }
 
-
 /** The flags of a node's kubelet. For each name, the node precedes its pool, and that the cluster. */
-export function kubeletArgsOf(spec: ClusterFile['spec'], index: number, located: LocatedDocument): readonly ComponentArg<string>[] {
+export function kubeletArgsOf(
+  spec: ClusterFile['spec'],
+  index: number,
+  located: LocatedDocument,
+): readonly ComponentArg<string>[] {
   const node = spec.nodes[index];
   const pool = node?.pool ?? '';
-  const levels = [[spec, []], [spec.pools[pool], ['pools', pool]], [node, ['nodes', index]]] as const;
+  const levels = [
+    [spec, []],
+    [spec.pools[pool], ['pools', pool]],
+    [node, ['nodes', index]],
+  ] as const;
   let args: readonly ComponentArg<string>[] = [];
   for (const [level, place] of levels) {
     const written = level?.kubelet?.extraArgs ?? {};

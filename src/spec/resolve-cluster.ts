@@ -28,7 +28,7 @@ import { NodeScoped, constant, text, type NodeName } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import { resolveAddons } from './resolve-addons.ts';
 import { kubeletArgsOf, componentArgs } from './resolve-args.ts';
-import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry, ExtraArgs } from './schema.ts';
+import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries.ts';
 import { parseTaint } from './value-forms.ts';
@@ -38,8 +38,7 @@ import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { auditLogFolder } from '../model/audit-log-folder.ts';
 import { ownKubeletConfig, systemResolver } from './resolve-system.ts';
 import type { NodeSystem } from '../model/node-system.ts';
-import type { DocumentPath } from './document-path.ts';
-import { sourceAt, type LocatedDocument } from './yaml-document.ts';
+import type { LocatedDocument } from './yaml-document.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutGroup, type RolloutCondition } from '../model/rollout.ts';
 import { withoutRepeatedFields } from './repeated-fields.ts';
@@ -62,7 +61,11 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
   const systemOf = systemResolver(spec);
   const nodes = spec.nodes
     .map((entry, index) =>
-      resolveNode(entry, index, located, { kubeletConfig: ownKubeletConfig(spec, entry), kubeletArgs: kubeletArgsOf(spec, index, located), system: systemOf(entry) }),
+      resolveNode(entry, index, located, {
+        kubeletConfig: ownKubeletConfig(spec, entry),
+        kubeletArgs: kubeletArgsOf(spec, index, located),
+        system: systemOf(entry),
+      }),
     )
     .sort((a, b) => compareStrings(a.name, b.name));
   const wide = resolveWide(withDerivedSettings(file), located);

@@ -48,9 +48,17 @@ function resolveResources(resources: NonNullable<DnsEntry['resources']>): DnsRes
   return Object.fromEntries(groups);
 }
 
-function resolvePlacement(nodeSelector: DnsEntry['nodeSelector'] = {}, tolerations: DnsEntry['tolerations'] = []): Pick<DnsSettings, 'placement'> {
+function resolvePlacement(
+  nodeSelector: DnsEntry['nodeSelector'] = {},
+  tolerations: DnsEntry['tolerations'] = [],
+): Pick<DnsSettings, 'placement'> {
   if (Object.keys(nodeSelector).length + tolerations.length === 0) return {};
   // The API server drops empty values.
   const stored = tolerations.map((each) => Object.fromEntries(Object.entries(each).filter(([, text]) => text !== '')));
-  return { placement: { nodeSelector: { ...KUBEADM_PLACEMENT.nodeSelector, ...nodeSelector }, tolerations: [...KUBEADM_PLACEMENT.tolerations, ...stored] } };
+  return {
+    placement: {
+      nodeSelector: { ...KUBEADM_PLACEMENT.nodeSelector, ...nodeSelector },
+      tolerations: [...KUBEADM_PLACEMENT.tolerations, ...stored],
+    },
+  };
 }

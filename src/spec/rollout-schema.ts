@@ -39,8 +39,13 @@ const condition = z.strictObject({
 const COMMAND_SECONDS = 300;
 
 const command = z.strictObject({
-  run: part('command-invalid', (text) => text.trim() !== '' && !/[^\P{Cc}\n\t]/u.test(text)).describe('text for sh, which runs as root. KUBEWRIGHT_NODE has the name of the node. It must be safe to repeat'),
-  where: z.enum(['control-plane', 'node']).default('control-plane').describe('control-plane: any that works, with kubectl as an administrator. node: the one whose turn it is'),
+  run: part('command-invalid', (text) => text.trim() !== '' && !/[^\P{Cc}\n\t]/u.test(text)).describe(
+    'text for sh, which runs as root. KUBEWRIGHT_NODE has the name of the node. It must be safe to repeat',
+  ),
+  where: z
+    .enum(['control-plane', 'node'])
+    .default('control-plane')
+    .describe('control-plane: any that works, with kubectl as an administrator. node: the one whose turn it is'),
   timeoutSeconds: seconds(1).default(COMMAND_SECONDS).describe('after this time, the command ends and fails'),
 });
 
@@ -51,7 +56,9 @@ export const workloadKeys = {
       timeoutSeconds: seconds(1)
         .default(DEFAULT_DRAIN.timeoutSeconds)
         .describe('how long a drain waits for all pods of a node together'),
-      gracePeriodSeconds: seconds(1).optional().describe('how long each pod gets to end, instead of its own terminationGracePeriodSeconds'),
+      gracePeriodSeconds: seconds(1)
+        .optional()
+        .describe('how long each pod gets to end, instead of its own terminationGracePeriodSeconds'),
       podsThatStay: z
         .enum(['stop', 'delete', 'leave'])
         .default(DEFAULT_DRAIN.podsThatStay)
@@ -64,8 +71,14 @@ export const workloadKeys = {
         .describe('how long a drain then waits for volumes to detach. Afterwards, the run goes on with a warning'),
     })
     .prefault({}),
-  beforeDrain: z.array(command).default([]).describe('commands before each drain of a node that stays in the cluster. A failure stops the run'),
-  afterReturn: z.array(command).default([]).describe('commands for each such node, when it and the others of its batch are back. A failure stops the run'),
+  beforeDrain: z
+    .array(command)
+    .default([])
+    .describe('commands before each drain of a node that stays in the cluster. A failure stops the run'),
+  afterReturn: z
+    .array(command)
+    .default([])
+    .describe('commands for each such node, when it and the others of its batch are back. A failure stops the run'),
   conditions: z
     .array(condition)
     .default([])

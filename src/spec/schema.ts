@@ -79,8 +79,12 @@ const spec = z.strictObject({
   }),
   endpoint: endpointSchema.prefault({}),
   network: network.prefault({}),
-  cloudProvider: z.literal('external', { error: 'cloud-provider-invalid' satisfies ProblemCode }).optional()
-    .describe('with external, a node takes pods only after your cloud controller has initialised it. It cannot change later'),
+  cloudProvider: z
+    .literal('external', { error: 'cloud-provider-invalid' satisfies ProblemCode })
+    .optional()
+    .describe(
+      'with external, a node takes pods only after your cloud controller has initialised it. It cannot change later',
+    ),
   dns: dnsSchema.prefault({}).describe('DNS inside the cluster'),
   ssh: ssh.prefault({}),
   machines: machinesSchema
@@ -97,7 +101,11 @@ const spec = z.strictObject({
   kubeProxy: kubeProxy.prefault({}),
   monitoring: monitoring.prefault({}),
   kubelet: z
-    .strictObject({ config: configuration('fields of KubeletConfiguration for every node'), extraArgs: kubeletArgs, dataDir: kubeletDataDir })
+    .strictObject({
+      config: configuration('fields of KubeletConfiguration for every node'),
+      extraArgs: kubeletArgs,
+      dataDir: kubeletDataDir,
+    })
     .prefault({}),
   os: osSchema.optional().describe('packages, files and kernel settings for every node'),
   containerd: containerdSchema.optional().describe('containerd on every node'),

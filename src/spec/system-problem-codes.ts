@@ -32,17 +32,62 @@ export const systemProblemCodes = {
     'the two would overwrite each other',
     'write it under spec.kubeProxy.config.conntrack',
   ),
-  'flag-hides-field': error('a flag of the kubelet overrides a field that kubewright checks', 'the field tells kubewright whether the kubelet can start, whether its pods still fit, and whether it needs a drain', 'write the field under kubelet.config'),
-  'os-file-path-invalid': form('is not a plain absolute path', 'it is the place of the file on each node', 'letters, digits and "_.@+:-", like /etc/chrony/sources.d/own.sources'),
-  'os-file-mode-invalid': form('is not the mode of a file', 'programs read numbers in YAML in different ways', 'three octal digits in quotes, like "644"'),
-  'os-file-owner-invalid': form('is not USER:GROUP', 'kubewright compares it with the names on the node', 'two names, like root:adm'),
-  'os-file-source': error('a file for nodes has no text, or several', 'kubewright must know what to write', 'exactly one of content, source and secret'),
-  'os-file-taken': error('a file for nodes has a path with another purpose', 'the file would not last, or would break the node', 'another path, such as that of a drop-in'),
-  'unit-invalid': form('is not the name of a unit', 'kubewright passes it to systemctl', 'one name, like chrony.service'),
-  'unit-managed': error('a file for nodes restarts a unit of the cluster', 'such a restart needs the checks of a rollout', 'remove restart, and run kubewright node reboot after a change'),
-  'command-invalid': form('is empty, or contains a control character', 'the plan shows it, and sh runs it', 'a command, like ceph osd set noout'),
-  'mtu-invalid': form('is not an MTU', 'it is the size of packets between nodes', 'a number from 1000 to 9216, like 1400'),
-  'mtu-unusable': error('the pod network cannot have this MTU', 'it would have no effect', 'write it in the settings of your plugin'),
+  'flag-hides-field': error(
+    'a flag of the kubelet overrides a field that kubewright checks',
+    'the field tells kubewright whether the kubelet can start, ' +
+      'whether its pods still fit, and whether it needs a drain',
+    'write the field under kubelet.config',
+  ),
+  'os-file-path-invalid': form(
+    'is not a plain absolute path',
+    'it is the place of the file on each node',
+    'letters, digits and "_.@+:-", like /etc/chrony/sources.d/own.sources',
+  ),
+  'os-file-mode-invalid': form(
+    'is not the mode of a file',
+    'programs read numbers in YAML in different ways',
+    'three octal digits in quotes, like "644"',
+  ),
+  'os-file-owner-invalid': form(
+    'is not USER:GROUP',
+    'kubewright compares it with the names on the node',
+    'two names, like root:adm',
+  ),
+  'os-file-source': error(
+    'a file for nodes has no text, or several',
+    'kubewright must know what to write',
+    'exactly one of content, source and secret',
+  ),
+  'os-file-taken': error(
+    'a file for nodes has a path with another purpose',
+    'the file would not last, or would break the node',
+    'another path, such as that of a drop-in',
+  ),
+  'unit-invalid': form(
+    'is not the name of a unit',
+    'kubewright passes it to systemctl',
+    'one name, like chrony.service',
+  ),
+  'unit-managed': error(
+    'a file for nodes restarts a unit of the cluster',
+    'such a restart needs the checks of a rollout',
+    'remove restart, and run kubewright node reboot after a change',
+  ),
+  'command-invalid': form(
+    'is empty, or contains a control character',
+    'the plan shows it, and sh runs it',
+    'a command, like ceph osd set noout',
+  ),
+  'mtu-invalid': form(
+    'is not an MTU',
+    'it is the size of packets between nodes',
+    'a number from 1000 to 9216, like 1400',
+  ),
+  'mtu-unusable': error(
+    'the pod network cannot have this MTU',
+    'it would have no effect',
+    'write it in the settings of your plugin',
+  ),
   'runtime-name-invalid': form(
     'is not an RFC 1123 label',
     'a RuntimeClass names the runtime as its handler',

@@ -13,7 +13,10 @@ const form = (code: ProblemCode, pattern: RegExp): z.ZodString =>
 const packageName = form('package-invalid', /^[A-Za-z\d]([\w+.-]*[\w+])?$/);
 const moduleName = form('module-invalid', /^[A-Za-z\d][\w-]*$/);
 /** The name of an interface may have a `*`. */
-const sysctlName = form('sysctl-invalid', /^([a-z][a-z\d_]*(\.[\w-]+(\/[\w-]+)*)+|net\.ipv[46]\.(conf|neigh)\.[\w-]*\*[\w-]*\.\w+)$/);
+const sysctlName = form(
+  'sysctl-invalid',
+  /^([a-z][a-z\d_]*(\.[\w-]+(\/[\w-]+)*)+|net\.ipv[46]\.(conf|neigh)\.[\w-]*\*[\w-]*\.\w+)$/,
+);
 const NO_VALUE = { error: 'sysctl-value-invalid' satisfies ProblemCode };
 const sysctlValue = z.union([z.int(NO_VALUE), z.string().regex(/^[\t -~]*[!-~][\t -~]*$/, NO_VALUE)], NO_VALUE);
 
@@ -21,11 +24,27 @@ const NO_MODE = { error: 'os-file-mode-invalid' satisfies ProblemCode };
 
 const userFile = z.strictObject({
   content: z.string().optional().describe('the text itself'),
-  source: z.string().refine(isUsablePath, { error: 'secret-path-invalid' satisfies ProblemCode }).optional().describe('text file on your workstation, instead of content'),
-  secret: secret.optional().describe('a text that plans hide, instead of content: { fromFile: PATH } or { fromEnv: NAME }. It keeps its line breaks'),
-  mode: z.string(NO_MODE).regex(/^0?[4-7][0-7]{2}$/, NO_MODE).optional().describe('permissions, in quotes. The default is "644", and "600" for a secret'),
-  owner: form('os-file-owner-invalid', /^[a-z_][\w-]*:[a-z_][\w-]*$/i).default('root:root').describe('names of the user and the group'),
-  restart: form('unit-invalid', UNIT_NAME).optional().describe('unit of systemd that restarts after the file has changed'),
+  source: z
+    .string()
+    .refine(isUsablePath, { error: 'secret-path-invalid' satisfies ProblemCode })
+    .optional()
+    .describe('text file on your workstation, instead of content'),
+  secret: secret
+    .optional()
+    .describe(
+      'a text that plans hide, instead of content: { fromFile: PATH } or { fromEnv: NAME }. It keeps its line breaks',
+    ),
+  mode: z
+    .string(NO_MODE)
+    .regex(/^0?[4-7][0-7]{2}$/, NO_MODE)
+    .optional()
+    .describe('permissions, in quotes. The default is "644", and "600" for a secret'),
+  owner: form('os-file-owner-invalid', /^[a-z_][\w-]*:[a-z_][\w-]*$/i)
+    .default('root:root')
+    .describe('names of the user and the group'),
+  restart: form('unit-invalid', UNIT_NAME)
+    .optional()
+    .describe('unit of systemd that restarts after the file has changed'),
 });
 
 export type WrittenFile = z.output<typeof userFile>;
@@ -49,7 +68,10 @@ export const osSchema = z.strictObject({
     .record(sysctlName, sysctlValue)
     .default({})
     .describe('kernel settings by name, now and at every boot. A setting that you remove gets its earlier value back'),
-  files: z.record(form('os-file-path-invalid', USER_FILE_PATH), userFile).optional().describe('files by their path on the node. A file that you remove gets its earlier content back, or is deleted'),
+  files: z
+    .record(form('os-file-path-invalid', USER_FILE_PATH), userFile)
+    .optional()
+    .describe('files by their path on the node. A file that you remove gets its earlier content back, or is deleted'),
 });
 
 /** Unit files, TOML and the table of mounts take such a path without escapes. */

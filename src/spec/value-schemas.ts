@@ -21,4 +21,8 @@ export const kubeletDataDir = dataDirSchema.describe(
   'folder for the volumes of pods, instead of /var/lib/kubelet. It cannot change after the node has joined',
 );
 
-export const kubeletArgs = extraArgs.optional().describe('flags of the kubelet by name, without "--", for settings that have no field in config. A list repeats the flag');
+export const kubeletArgs = extraArgs
+  .optional()
+  .describe(
+    'flags of the kubelet by name, without "--", for settings that have no field in config. A list repeats the flag',
+  );

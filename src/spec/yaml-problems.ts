@@ -61,7 +61,9 @@ export function refusedNodes(document: YamlDocument, place: TextPlace): readonly
     const found = refusedNode(node, (code, message) => textProblem(code, place, node.range?.[0] ?? 0, message));
     problems.push(
       ...found.filter(
-        ({ code }) => code !== 'interpolation-refused' || !(isCorefileText(parents.at(-1)) || isInValues(parents) || isForNodes(parents)),
+        ({ code }) =>
+          code !== 'interpolation-refused' ||
+          !(isCorefileText(parents.at(-1)) || isInValues(parents) || isForNodes(parents)),
       ),
     );
   });

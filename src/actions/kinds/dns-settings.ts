@@ -146,7 +146,12 @@ export const dnsSettingsKind: Kind<DnsSettingsAction> = {
       `CoreDNS has the settings ${sha256(JSON.stringify([corefile?.text, replicas, resources, fields])).slice(0, 12)}`,
       (cluster) => {
         const now = coreDnsStateOf(cluster);
-        if (now === undefined || differsIn('replicas', now, action) || differsIn('resources', now, action) || differsIn('placement', now, action))
+        if (
+          now === undefined ||
+          differsIn('replicas', now, action) ||
+          differsIn('resources', now, action) ||
+          differsIn('placement', now, action)
+        )
           return false;
         return now.fields.join(',') === fields && (corefile === undefined || now.corefile === corefile.text);
       },

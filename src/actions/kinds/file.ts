@@ -112,7 +112,11 @@ export const fileKind: Kind<FileAction> = {
     const shell =
       'hidden' in was
         ? [`(umask 077; ${gathered})`, command('kw_put_secret', path, mode, owner)]
-        : [followsPackages === true ? ':' : command('kw_expect', path, expectedOf(was)), gathered, command('kw_put', path, mode, owner)];
+        : [
+            followsPackages === true ? ':' : command('kw_expect', path, expectedOf(was)),
+            gathered,
+            command('kw_put', path, mode, owner),
+          ];
     return { shell: shell.join('\n'), inputs: inputsOf(content) };
   },
   predict: ({ path, mode, owner, content }, view) => {

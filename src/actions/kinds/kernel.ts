@@ -44,7 +44,11 @@ export interface SysctlAction {
 
 /** Only a yes or no, because the interfaces of pods come and go. */
 function patternProgress({ name, value, except = [] }: SysctlAction, reading: Reading<View>): Progress {
-  const fact = reading.read(platformKey(`all of ${name} are ${value}`, ({ sysctls }) => sysctlsUnder(name, except, sysctls).every((each) => sysctlValue(sysctls[each] ?? '') === sysctlValue(value))));
+  const fact = reading.read(
+    platformKey(`all of ${name} are ${value}`, ({ sysctls }) =>
+      sysctlsUnder(name, except, sysctls).every((each) => sysctlValue(sysctls[each] ?? '') === sysctlValue(value)),
+    ),
+  );
   if (fact.state !== 'known') return 'unknown';
   return fact.value ? 'done' : 'absent';
 }
@@ -54,7 +58,9 @@ function patternShell({ name, value, except = [] }: SysctlAction): string {
   const bodies = ['kw_ledger "$setting" sysctl', `printf '%s\\n' ${quote(value)} > "$setting" || [ ! -e "$setting" ]`];
   const [path, skipped] = [sysctlPath(name), except.map(sysctlPath)];
   // An interface whose own value was written no longer follows `default`.
-  const pinned = skipped.map((other) => eachSetting(other, [], `now=$(cat "$setting") && printf '%s\\n' "$now" > "$setting" || :`));
+  const pinned = skipped.map((other) =>
+    eachSetting(other, [], `now=$(cat "$setting") && printf '%s\\n' "$now" > "$setting" || :`),
+  );
   return [...pinned, ...bodies.map((body) => eachSetting(path, skipped, body))].join('\n');
 }
 

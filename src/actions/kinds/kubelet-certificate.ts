@@ -52,7 +52,9 @@ function isForNodeShell(node: string, { own, extra }: CloudAddresses): string {
   const login = ['--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache'];
   const format = 'jsonpath={range .status.addresses[*]}{.address}{"\\n"}{end}';
   const get = command('kubectl', ...login, timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', format);
-  const advice = `its kubelet asks for addresses that the cluster file lacks. If they belong to ${node}, write this in its entry`;
+  const advice =
+    'its kubelet asks for addresses that the cluster file lacks. ' +
+    `If they belong to ${node}, write this in its entry`;
   return `is_for_node() {
   all=$(command ${get} 2> /dev/null | grep -xE '[A-Za-z0-9.:-]+') || return 1
   further=$(printf '%s\\n' "$all" | grep -vxF ${eachPattern([node, ...own])} | sort -u)

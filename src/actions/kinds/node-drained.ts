@@ -7,7 +7,7 @@ import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
-import { DEFAULT_DRAIN, type DrainPolicy } from '../../model/rollout.ts';
+import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import { DELETE_SECONDS, drainCommand, evictShell, type Eviction } from './evict-shell.ts';
 import { TELL, awaitDetached } from './node-pods-shell.ts';
 

@@ -36,7 +36,8 @@ export const nodeInitializedKind: Kind<NodeInitializedAction> = {
   probes: () => [],
   progress: ({ node }, reading) => {
     // A Node that an earlier step of the plan makes has neither its taints nor its addresses yet.
-    const isDone = (now: NodeFact | undefined): boolean => now !== undefined && now.internalIPs.length > 0 && !isUninitialized(now);
+    const isDone = (now: NodeFact | undefined): boolean =>
+      now !== undefined && now.internalIPs.length > 0 && !isUninitialized(now);
     const fact = reading.read(clusterKey(`${node} is initialised`, ({ nodes }) => isDone(nodes[node]), String));
     if (fact.state !== 'known') return 'unknown';
     return fact.value ? 'done' : 'absent';
@@ -48,6 +49,11 @@ export const nodeInitializedKind: Kind<NodeInitializedAction> = {
       const now = nodes[node];
       if (now === undefined) return {};
       const taints = now.taints.filter(({ key }) => key !== UNINITIALIZED_TAINT);
-      return { nodes: { ...nodes, [node]: { ...now, taints, internalIPs: now.internalIPs.length > 0 ? now.internalIPs : addresses } } };
+      return {
+        nodes: {
+          ...nodes,
+          [node]: { ...now, taints, internalIPs: now.internalIPs.length > 0 ? now.internalIPs : addresses },
+        },
+      };
     }),
 };

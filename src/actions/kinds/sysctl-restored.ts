@@ -1,6 +1,5 @@
 import { sysctlPath } from '../../model/node-system.ts';
 import { eachSetting } from '../../shell/each-setting.ts';
-import { command, quote } from '../../shell/quote.ts';
 import { LEDGER } from '../../shell/remote-paths.ts';
 import type { MeansKind } from '../kind.ts';
 
@@ -22,5 +21,8 @@ export const sysctlRestoredKind: MeansKind<SysctlRestoredAction> = {
   details: () => ({}),
   probes: () => [],
   // A setting exists only while its module is loaded.
-  script: ({ name, except = [] }) => ({ shell: eachSetting(sysctlPath(name), except.map(sysctlPath), RESTORE), inputs: [] }),
+  script: ({ name, except = [] }) => ({
+    shell: eachSetting(sysctlPath(name), except.map(sysctlPath), RESTORE),
+    inputs: [],
+  }),
 };

@@ -23,7 +23,11 @@ export interface CommandsDueAction {
 
 /** The command's own exit code must not pass for one of those that kubewright gives a meaning. */
 function commandShell({ node, run, where, timeoutSeconds }: UserCommandAction): string {
-  const variables = ['HOME=/root', `KUBEWRIGHT_NODE=${node}`, ...(where === 'node' ? [] : [`KUBECONFIG=${ADMIN_KUBECONFIG}`, 'KUBECACHEDIR=/run/kubewright/kubectl-cache'])];
+  const variables = [
+    'HOME=/root',
+    `KUBEWRIGHT_NODE=${node}`,
+    ...(where === 'node' ? [] : [`KUBECONFIG=${ADMIN_KUBECONFIG}`, 'KUBECACHEDIR=/run/kubewright/kubectl-cache']),
+  ];
   return `code=0
 timeout -k 10 ${limit(timeoutSeconds)} ${command('env', ...variables, 'sh', '-ec', run)} < /dev/null 2>&1 || code=$?
 echo
@@ -43,10 +47,15 @@ export const userCommandKind: MeansKind<UserCommandAction> = {
   script: (action) => ({ shell: commandShell(action), inputs: [] }),
 };
 
-const annotate = ({ node, isDue }: CommandsDueAction): string => kubectl('annotate', 'node', node, '--overwrite', `${COMMANDS_DUE_ANNOTATION}${isDue ? '=true' : '-'}`);
+const annotate = ({ node, isDue }: CommandsDueAction): string =>
+  kubectl('annotate', 'node', node, '--overwrite', `${COMMANDS_DUE_ANNOTATION}${isDue ? '=true' : '-'}`);
 
 export const commandsDueKey = (node: string): FactKey<View, boolean> =>
-  clusterKey(`commands are due for ${node}`, ({ nodes }) => COMMANDS_DUE_ANNOTATION in (nodes[node]?.annotations ?? {}), String);
+  clusterKey(
+    `commands are due for ${node}`,
+    ({ nodes }) => COMMANDS_DUE_ANNOTATION in (nodes[node]?.annotations ?? {}),
+    String,
+  );
 
 export const commandsDueKind: Kind<CommandsDueAction> = {
   words: ({ node, isDue }) => `note that the commands after the return of ${node} ${isDue ? 'are due' : 'have run'}`,

@@ -61,7 +61,11 @@ export const unitsRestartedKind: MeansKind<UnitsRestartedAction> = {
   advice: () => 'correct the file or the name of its unit in os.files',
   probes: () => [],
   script: ({ units, ifRunning }) => ({
-    shell: [RESTART, ...ifRunning.map((unit) => command('restart_or_stop', unit)), ...units.map((unit) => command('restart', 'restart', unit))].join('\n'),
+    shell: [
+      RESTART,
+      ...ifRunning.map((unit) => command('restart_or_stop', unit)),
+      ...units.map((unit) => command('restart', 'restart', unit)),
+    ].join('\n'),
     inputs: [],
   }),
 };

@@ -274,7 +274,12 @@ const byKind: AnyFields<ActionKind> = {
   'node-drained': fc.record({ node }),
   'node-out-of-service': fc.record({ node }),
   'node-initialized': fc.record({ node, addresses: fc.array(word, { minLength: 1 }), deadlineSeconds: fc.nat(600) }),
-  'user-command': fc.record({ node, run: word, where: fc.constantFrom('node', 'control-plane'), timeoutSeconds: fc.nat(600) }),
+  'user-command': fc.record({
+    node,
+    run: word,
+    where: fc.constantFrom('node', 'control-plane'),
+    timeoutSeconds: fc.nat(600),
+  }),
   'commands-due': fc.record({ node, isDue: fc.boolean() }),
   'node-returned': fc.record({ node }),
   'node-registered': fc.record({ node, hasFlannel: fc.boolean() }),

@@ -49,7 +49,10 @@ export function readyActions({ name: addon, entry, workloads }: ApplyWork): read
  */
 function needsPrivileges({ entry, pending }: ApplyWork): boolean {
   const { isPrivileged, namespace } = entry;
-  return isPrivileged && (!isNeededByNodes(entry) || namespace !== 'default' || pending.some((ref) => ref.namespace === namespace));
+  return (
+    isPrivileged &&
+    (!isNeededByNodes(entry) || namespace !== 'default' || pending.some((ref) => ref.namespace === namespace))
+  );
 }
 
 function application(work: ApplyWork): readonly Action[] {

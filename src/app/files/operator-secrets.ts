@@ -16,7 +16,9 @@ const LONGEST_SECRET = 64 * 1024;
 
 type Read = { readonly value: string } | { readonly why: string };
 
-/** Reads a secret from the place in the cluster file. It must be one line, unless it is a value of a chart or a file. */
+/**
+ * Reads a secret from the place in the cluster file. It must be one line, unless it is a value of a chart or a file.
+ */
 function readSecret(source: SecretSource, form?: 'any text' | 'whole file'): Read {
   const read = source.from === 'file' ? readFile(source.path) : readVariable(source.variable);
   if ('why' in read || form === 'whole file') return read;
@@ -73,7 +75,10 @@ export function operatorSecrets({
     });
   return new Map([
     ...[...(fileSources?.secrets ?? [])].map(([path, text]) => [fileSlot(path).slot, Buffer.from(text)] as const),
-    ...[...(userFiles?.secrets ?? [])].map(([key, source]) => [userFileSlot(key).slot, Buffer.from(secretOf(source, `the text for ${key}`, 'whole file'))] as const),
+    ...[...(userFiles?.secrets ?? [])].map(
+      ([key, source]) =>
+        [userFileSlot(key).slot, Buffer.from(secretOf(source, `the text for ${key}`, 'whole file'))] as const,
+    ),
     ...[...logins].map(([registry, { username, password }]) => {
       const login = `${username}:${secretOf(password, `the password for ${registry}`)}`;
       return [loginSlot(registry).slot, Buffer.from(Buffer.from(login).toString('base64'))] as const;

@@ -14,7 +14,10 @@ export interface ListedFile {
 }
 
 export function printFileList(files: readonly ListedFile[]): string {
-  const lines = files.map(({ path, isSecret, isChanging, restart = '-' }) => `${path} ${isSecret ? 'secret' : 'plain'} ${isChanging ? 'changing' : 'written'} ${restart}\n`);
+  const lines = files.map(
+    ({ path, isSecret, isChanging, restart = '-' }) =>
+      `${path} ${isSecret ? 'secret' : 'plain'} ${isChanging ? 'changing' : 'written'} ${restart}\n`,
+  );
   return `# Written by kubewright.\n${lines.join('')}`;
 }
 
@@ -22,6 +25,13 @@ export function parseFileList(text: string): readonly ListedFile[] {
   return text.split('\n').flatMap((line) => {
     const [path = '', form, state, unit = ''] = line.split(' ');
     if (!USER_FILE_PATH.test(path)) return [];
-    return [{ path, isSecret: form !== 'plain', isChanging: state !== 'written', restart: UNIT_NAME.test(unit) ? unit : undefined }];
+    return [
+      {
+        path,
+        isSecret: form !== 'plain',
+        isChanging: state !== 'written',
+        restart: UNIT_NAME.test(unit) ? unit : undefined,
+      },
+    ];
   });
 }

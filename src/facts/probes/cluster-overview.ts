@@ -100,15 +100,28 @@ function nodeFact(node: NodeJson): NodeFact {
 const MOST_ADDRESSES = 32;
 
 /** Each kubelet writes its own addresses. A wrong one counts only against that node. */
-function addressFacts({ metadata, status: { addresses = [] } }: NodeJson): Pick<NodeFact, 'internalIPs' | 'otherAddresses' | 'hasWrongAddress'> {
-  const ofType = (wanted: string): readonly string[] => addresses.flatMap(({ type, address }) => (type === wanted ? [address] : []));
+function addressFacts({
+  metadata,
+  status: { addresses = [] },
+}: NodeJson): Pick<NodeFact, 'internalIPs' | 'otherAddresses' | 'hasWrongAddress'> {
+  const ofType = (wanted: string): readonly string[] =>
+    addresses.flatMap(({ type, address }) => (type === wanted ? [address] : []));
   const all = addresses.map(({ address }) => address);
-  const provided = (metadata.annotations?.[PROVIDED_ADDRESSES] ?? '').split(',').filter((address) => all.includes(address));
+  const provided = (metadata.annotations?.[PROVIDED_ADDRESSES] ?? '')
+    .split(',')
+    .filter((address) => all.includes(address));
   const own = provided.some((address) => ofType('ExternalIP').includes(address)) ? provided : ofType('InternalIP');
   const internalIPs = reportedIn('address', own);
   const others = [...new Set(all)].filter((address) => address !== metadata.name && !own.includes(address));
-  const otherAddresses = others.slice(0, MOST_ADDRESSES).flatMap((address) => parseReported('address', address) ?? parseReported('node-name', address) ?? []).map(canonicalIPv6);
-  return { internalIPs, ...(otherAddresses.length > 0 && { otherAddresses }), ...(internalIPs.length < own.length && { hasWrongAddress: true }) };
+  const otherAddresses = others
+    .slice(0, MOST_ADDRESSES)
+    .flatMap((address) => parseReported('address', address) ?? parseReported('node-name', address) ?? [])
+    .map(canonicalIPv6);
+  return {
+    internalIPs,
+    ...(otherAddresses.length > 0 && { otherAddresses }),
+    ...(internalIPs.length < own.length && { hasWrongAddress: true }),
+  };
 }
 
 interface Condition {

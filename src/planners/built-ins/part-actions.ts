@@ -12,6 +12,7 @@ import type { Planning } from '../planning/planning.ts';
 import { goal, means } from '../board/step-types.ts';
 import { objectsAction } from './objects-action.ts';
 import { KUBEADM_ADDONS } from '../../facts/kubeadm-addons.ts';
+import { nodesForDns } from './plan-dns-settings.ts';
 
 const CLEANUP_SECONDS = 180;
 
@@ -21,6 +22,7 @@ export function partContext({ wide, release, defaults }: Planning, nodes: readon
     release,
     defaults,
     isSingleNode: nodes.filter(({ node }) => takesSystemPods(node.taints.openFor(node.name))).length <= 1,
+    ...(wide.dns?.placement !== undefined && { hasOneDnsNode: nodesForDns(nodes).length <= 1 }),
   };
 }
 

@@ -11,7 +11,7 @@ import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { applyPart, partContext, removePart } from './part-actions.ts';
-import { planDnsSettings, nodesForDns } from './plan-dns-settings.ts';
+import { planDnsSettings } from './plan-dns-settings.ts';
 import { coreDnsGoals } from './plan-kubeadm-built-ins.ts';
 import { digestOf } from './objects-action.ts';
 
@@ -73,7 +73,7 @@ export function planBuiltIns(
   const actions = [
     appliedSettingsAction(planning),
     ...coreDnsGoals(planning),
-    ...applyPart(planning, parts.dns, { ...context, isSingleNode: nodesForDns(nodes).length <= 1 }),
+    ...applyPart(planning, parts.dns, context),
   ];
   const title =
     parts.dns.owner === 'user' ? 'record the settings' : 'record the settings, and spread CoreDNS over the nodes';

@@ -1,5 +1,11 @@
 import type { DnsSettingsAction } from '../../actions/kinds/dns-settings.ts';
-import { DNS_FIELDS_ANNOTATION, coreDnsStateOf, differsIn, takesDns, type CoreDnsState } from '../../facts/coredns-state.ts';
+import {
+  DNS_FIELDS_ANNOTATION,
+  coreDnsStateOf,
+  differsIn,
+  takesDns,
+  type CoreDnsState,
+} from '../../facts/coredns-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { corefileWith, defaultCorefile } from '../../model/corefile.ts';
@@ -30,10 +36,14 @@ const servesKey = clusterKey(
 );
 
 /**
- * Drafts the replicas, the resources, the placement and the parts of the Corefile that `spec.dns` sets or has stopped setting.
- * Everything else in CoreDNS stays as it is.
+ * Drafts the replicas, the resources, the placement and the parts of the Corefile that `spec.dns` sets or has stopped
+ * setting. Everything else in CoreDNS stays as it is.
  */
-export function planDnsSettings({ wide, board, parts, restoration }: Planning, nodes: readonly NodeContext[], needs: readonly DraftNeed[]): SomeStep {
+export function planDnsSettings(
+  { wide, board, parts, restoration }: Planning,
+  nodes: readonly NodeContext[],
+  needs: readonly DraftNeed[],
+): SomeStep {
   const now = coreDnsNow(board);
   // A backup brings its own CoreDNS, which no plan has seen yet.
   if (parts.dns.owner === 'user' || now === undefined || (restoration !== undefined && now.corefile === undefined))
@@ -81,7 +91,11 @@ export function nodesForDns(nodes: readonly NodeContext[]): readonly string[] {
 function awaitsItsNodes(board: Planning['board'], contexts: readonly NodeContext[], { placement }: Size): boolean {
   if (placement === undefined) return false;
   const names = nodesForDns(contexts);
-  const areThereKey = clusterKey('the nodes for CoreDNS have their labels', ({ nodes }) => names.every((name) => nodes[name] !== undefined && takesDns(placement, nodes[name])), String);
+  const areThereKey = clusterKey(
+    'the nodes for CoreDNS have their labels',
+    ({ nodes }) => names.every((name) => nodes[name] !== undefined && takesDns(placement, nodes[name])),
+    String,
+  );
   return board.read(undefined, areThereKey) !== true;
 }
 
@@ -112,6 +126,7 @@ type Size = Pick<DnsSettingsAction, 'replicas' | 'resources' | 'placement'>;
 function sizeOf(changed: readonly string[], dns: DnsSettings): Size {
   return {
     ...(changed.includes('replicas') && { replicas: dns.replicas ?? KUBEADM_DNS.replicas }),
+    ...(changed.includes('placement') && { placement: dns.placement ?? KUBEADM_PLACEMENT }),
     ...(changed.includes('resources') && { resources: dns.resources ?? KUBEADM_DNS.resources }),
   };
 }

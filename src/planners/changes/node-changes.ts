@@ -46,10 +46,13 @@ const withoutNodeKey = clusterKey(
   String,
 );
 
-/** A cloud controller deletes the Node of a machine that has vanished. A control plane is then still a member of etcd. */
+/**
+ * A cloud controller deletes the Node of a machine that has vanished. A control plane is then still a member of etcd.
+ */
 function vanishedMembers(nodes: readonly ClusterNode[], board: DraftBoard): readonly Member[] {
   if (appliedSettings(board)?.cloudProvider === undefined) return [];
-  const isGone = (name: string): boolean => nodes.every((node) => node.name !== name) || hostTraces(board.reading(toHostId(name))) === 'none';
+  const isGone = (name: string): boolean =>
+    nodes.every((node) => node.name !== name) || hostTraces(board.reading(toHostId(name))) === 'none';
   const names = (board.read(undefined, withoutNodeKey) ?? []).filter(isGone);
   return names.map((name) => ({ name, isControlPlane: true, internalIPs: [], wasLeaving: false, hasVanished: true }));
 }
@@ -114,7 +117,8 @@ function changeOfMember(node: ClusterNode, member: Member, board: DraftBoard): N
   // An interrupted join may leave a control plane without its label. `apply` finishes that join.
   if (isControlPlane && role === 'worker') return rejoins(otherRole);
   const reading = board.reading(toHostId(name));
-  if (member.hasVanished !== true && joinState(name, role, reading) !== 'foreign') return { change: 'stays', node: name, role };
+  if (member.hasVanished !== true && joinState(name, role, reading) !== 'foreign')
+    return { change: 'stays', node: name, role };
   if (!isControlPlane && role === 'control-plane' && joinState(name, 'worker', reading) === 'joined')
     return rejoins(otherRole);
   if (member.wasLeaving) return rejoins('an earlier run started to remove it from the cluster');

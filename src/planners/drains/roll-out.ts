@@ -57,7 +57,8 @@ interface Scope {
 export function rollOut(scope: Scope, rollout: Rollout): void {
   const { contexts, groups, turns } = rollout;
   const states = new Map(scope.board.read(undefined, statesKey));
-  const isDrained = ({ node }: NodeContext): boolean => states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
+  const isDrained = ({ node }: NodeContext): boolean =>
+    states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
   const due = new Set(contexts.filter((context) => rollout.isDue(context)));
   const inTurns = (
     todo: readonly NodeContext[],
@@ -118,8 +119,15 @@ function takeTurn(
   const [drain, back] =
     purpose === 'upgrade' ? ['drain', 'return'] : [`drain-for-${purpose}`, `return-after-${purpose}`];
   if (isDue && drains(context))
-    drainAfterCommands(scope, { node, purpose, turns, pool },
-      drainDraft(scope.wide, { id: `${node}/${drain}`, node, pool, ...(isCutOff?.(context) === true && { isCutOff: true }) }),
+    drainAfterCommands(
+      scope,
+      { node, purpose, turns, pool },
+      drainDraft(scope.wide, {
+        id: `${node}/${drain}`,
+        node,
+        pool,
+        ...(isCutOff?.(context) === true && { isCutOff: true }),
+      }),
     );
   if (isDue) work(context, turns);
   turns.add({ ...returnDraft(node, `uncordon ${node}`, pool), id: `${node}/${back}` });

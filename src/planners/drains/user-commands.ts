@@ -43,16 +43,29 @@ export function commandsAfterReturn({ board, wide: { commands } }: Scope, turn: 
 /** Whether a node takes pods, although its commands have not ended. After `node drain`, they wait for the uncordon. */
 export function owesCommands({ board, wide }: Scope, node: string): boolean {
   if (wide.commands === undefined || board.read(undefined, commandsDueKey(node)) !== true) return false;
-  const isBackKey = clusterKey(`${node} takes pods`, ({ nodes }) => nodes[node]?.isReady === true && nodes[node].isCordoned !== true, String);
+  const isBackKey = clusterKey(
+    `${node} takes pods`,
+    ({ nodes }) => nodes[node]?.isReady === true && nodes[node].isCordoned !== true,
+    String,
+  );
   return board.read(undefined, isBackKey) === true;
 }
 
 function draftNote({ node, purpose, turns, pool = CONTROL_PLANES }: Turn, isDue: boolean): void {
   const action = { kind: 'commands-due', node, isDue } as const;
-  turns.add({ id: `${node}/${isDue ? 'begin' : 'end'}-commands-for-${purpose}`, title: kindOf(action).words(), on: { anyOf: pool }, actions: [goal(action)] });
+  turns.add({
+    id: `${node}/${isDue ? 'begin' : 'end'}-commands-for-${purpose}`,
+    title: kindOf(action).words(),
+    on: { anyOf: pool },
+    actions: [goal(action)],
+  });
 }
 
-function draftCommands({ node, purpose, turns, pool = CONTROL_PLANES }: Turn, time: 'before' | 'after', commands: readonly RolloutCommand[]): void {
+function draftCommands(
+  { node, purpose, turns, pool = CONTROL_PLANES }: Turn,
+  time: 'before' | 'after',
+  commands: readonly RolloutCommand[],
+): void {
   for (const [index, command] of commands.entries()) {
     const action = { kind: 'user-command', node, ...command } as const;
     turns.addMeans({

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
+import { addressEntry } from '../../facts/kubelet-addresses.ts';
 import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
 import { kubeletApproverFiles } from './kubelet-approver.ts';
 
@@ -174,4 +175,17 @@ it.each([
   expect(root.calls()[0]).toContain('--watch');
   expect(root.calls().at(-1)).toMatch(/certificate approve csr-abcde$/);
   expect(() => process.kill(Number(root.read('pid')), 0)).toThrow('ESRCH');
+});
+
+it.each([
+  ['DNS:w-1,IP:10.0.0.21', true],
+  ['DNS:a.example.com,DNS:w-1,IP:10.0.0.21,IP:2001:db8::1,IP:203.0.113.7', true],
+  ['DNS:a.example.com,IP:10.0.0.21', true],
+  ['DNS:w-1,IP:203.0.113.7', false],
+  ['DNS:w-1,IP:10.0.0.21,IP:203.0.113.7,IP:203.0.113.70', false],
+  ['DNS:a.example.com,DNS:kubernetes,DNS:w-1,IP:10.0.0.21', false],
+])('with further addresses in the list, approves %s: %s', (names, isApproved) => {
+  const entry = addressEntry(['10.0.0.21'], ['2001:db8::1', '203.0.113.7', 'a.example.com']);
+  writeFileSync(root.at('addresses'), `w-1 ${entry}\nw-2 10.0.0.22 IP:203.0.113.70\n`);
+  expect(look({ text: request(W_1, names) }).approved).toEqual(isApproved ? ['csr-abcde'] : []);
 });

@@ -76,11 +76,7 @@ ExecStart=/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS -
 ${dataDir === undefined ? '' : ` --root-dir=${dataDir}`} $KUBELET_KUBEADM_ARGS${ownFlags(context)} $KUBELET_EXTRA_ARGS
 `;
 
-export function kubeletFiles(
-  context: NodeContext,
-  names: KubeletNames,
-  defaults: Features,
-): readonly NodeFile[] {
+export function kubeletFiles(context: NodeContext, names: KubeletNames, defaults: Features): readonly NodeFile[] {
   const { node, wide } = context;
   // CIS 4.1.1.
   const mode = defaults.has('private-files') ? '600' : '644';

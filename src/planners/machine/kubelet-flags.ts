@@ -17,10 +17,17 @@ export function kubeletFlagsChange(planning: Planning, context: NodeContext): Pl
   const { board, defaults, isAdopting } = planning;
   const now = board.read(hostIdOfNode(context), fileKey(KUBELET_DROP_IN));
   if (now?.type !== 'file' || now.text === undefined || !hasOtherFlags(now.text, context)) return undefined;
-  if (isAdopting === true || joinStateOf(planning, context) !== 'joined' || runsOtherKubelet(planning, context)) return undefined;
+  if (isAdopting === true || joinStateOf(planning, context) !== 'joined' || runsOtherKubelet(planning, context))
+    return undefined;
   const traits = traitsOf(planning, context);
   const family = traits && familyOf(traits.platform);
   const wanted = family && kubeletFiles(context, family, defaults).find(({ path }) => path === KUBELET_DROP_IN);
   if (wanted === undefined) return undefined;
-  return goal({ kind: 'kubelet-settings', node: context.node.name, path: KUBELET_DROP_IN, content: board.texts.add(wanted.text), was: { sha256: now.sha256, text: now.text } });
+  return goal({
+    kind: 'kubelet-settings',
+    node: context.node.name,
+    path: KUBELET_DROP_IN,
+    content: board.texts.add(wanted.text),
+    was: { sha256: now.sha256, text: now.text },
+  });
 }

@@ -118,7 +118,9 @@ function kubeletActions(
   family: DistributionFamily,
 ): readonly Planned<Action>[] {
   const waitsForTurn = kubeletFlagsChange(planning, context) !== undefined;
-  const files = kubeletFiles(context, family, planning.defaults).filter(({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN);
+  const files = kubeletFiles(context, family, planning.defaults).filter(
+    ({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN,
+  );
   return [
     ...fileGoals(planning, context, files),
     proxyGoal(planning, context, KUBELET_UNIT),

@@ -25,10 +25,5 @@ export function secretFile(planning: Planning, hostId: HostId, place: string | T
 const secretKey = ({ path, mode, owner }: Target, parts: Parts, { isContent }: Planning) =>
   platformKey(`whether ${path} holds the login of now`, ({ files }) => {
     const fact = files[path];
-    return (
-      fact?.type === 'file' &&
-      fact.mode === mode &&
-      fact.owner === owner &&
-      isContent(parts, fact.sha256)
-    );
+    return fact?.type === 'file' && fact.mode === mode && fact.owner === owner && isContent(parts, fact.sha256);
   });

@@ -39,11 +39,14 @@ export function kernelSettings(
   const earlier = [
     ...(written?.type === 'file' ? (written.text ?? '') : '').matchAll(/^([a-z][\w-]*(?:[./][\w*-]+)+) = /gm),
   ].map(([, name = '']) => name);
-  const stillSet = (gone: string): readonly string[] => Object.keys(sysctls).filter((name) => isSysctlPattern(name) || coversSysctl(gone, name));
+  const stillSet = (gone: string): readonly string[] =>
+    Object.keys(sysctls).filter((name) => isSysctlPattern(name) || coversSysctl(gone, name));
   return [
     ...modules.map((name) => goal({ kind: 'module', name })),
     ...linesFile(planning, context, OWN_MODULES, modules),
-    ...earlier.filter((name) => !Object.hasOwn(sysctls, name)).map((name) => means({ kind: 'sysctl-restored', name, ...exceptFor(stillSet(name)) })),
+    ...earlier
+      .filter((name) => !Object.hasOwn(sysctls, name))
+      .map((name) => means({ kind: 'sysctl-restored', name, ...exceptFor(stillSet(name)) })),
     ...settings.map(([name, value]) => goal({ kind: 'sysctl', name, value, ...exceptFor(overridesOf(name, sysctls)) })),
     ...linesFile(
       planning,
@@ -54,7 +57,8 @@ export function kernelSettings(
   ];
 }
 
-const exceptFor = (except: readonly string[]): { readonly except?: readonly string[] } => except.length === 0 ? {} : { except };
+const exceptFor = (except: readonly string[]): { readonly except?: readonly string[] } =>
+  except.length === 0 ? {} : { except };
 
 function linesFile(
   planning: Planning,

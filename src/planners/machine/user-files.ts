@@ -14,7 +14,12 @@ import { fileOfNode } from './file-of-node.ts';
 import { secretFile } from './secret-file.ts';
 
 export function userFileSlot(key: string): Slot<'text'> {
-  return { slot: slotId(`user-file/${sha256(key).slice(0, 16)}`), type: 'text', secret: true, shown: `secret for ${key}` };
+  return {
+    slot: slotId(`user-file/${sha256(key).slice(0, 16)}`),
+    type: 'text',
+    secret: true,
+    shown: `secret for ${key}`,
+  };
 }
 
 /**
@@ -34,7 +39,9 @@ export function userFileActions(planning: Planning, context: NodeContext): reado
     const isChanging = before?.isChanging === true || kindOf(action).progress(board.reading(hostId)) !== 'done';
     return { path: file.path, restart: file.restart, isSecret, isChanging, action };
   });
-  const gone = listed.filter(({ path }) => files.every((file) => file.path !== path)).map((file) => ({ ...file, isChanging: true }));
+  const gone = listed
+    .filter(({ path }) => files.every((file) => file.path !== path))
+    .map((file) => ({ ...file, isChanging: true }));
   if (wanted.length + gone.length === 0) return [];
   const during = printFileList([...wanted, ...gone]);
   const changing = wanted.filter(({ isChanging }) => isChanging);
@@ -54,7 +61,10 @@ function hiddenWrite(planning: Planning, context: NodeContext, { path, mode, own
 
 function shownWrite({ board }: Planning, context: NodeContext, { path, mode, owner, content }: UserFile): FileAction {
   const now = board.read(hostIdOfNode(context), fileKey(path));
-  const action = fileAction({ path, mode, owner, content: board.texts.contentOf('text' in content ? content.text : '') }, now);
+  const action = fileAction(
+    { path, mode, owner, content: board.texts.contentOf('text' in content ? content.text : '') },
+    now,
+  );
   if (now?.type === 'absent' && systemOf(context.node).packages.length > 0) return { ...action, followsPackages: true };
   if (now?.type !== 'file') return action;
   // A file that not everybody on the node may read can have the secrets of other software.
@@ -63,23 +73,35 @@ function shownWrite({ board }: Planning, context: NodeContext, { path, mode, own
 }
 
 function restartsFor(changing: readonly ListedFile[], gone: readonly ListedFile[]): readonly Planned<Action>[] {
-  const unitsOf = (files: readonly ListedFile[]): readonly string[] => [...new Set(files.flatMap(({ restart }) => restart ?? []))];
+  const unitsOf = (files: readonly ListedFile[]): readonly string[] => [
+    ...new Set(files.flatMap(({ restart }) => restart ?? [])),
+  ];
   const units = unitsOf(changing);
   const ifRunning = unitsOf(gone).filter((unit) => !units.includes(unit));
   const hasUnitFiles = [...changing, ...gone].some(({ path }) => path.includes('/systemd/system/'));
-  return units.length + ifRunning.length > 0 || hasUnitFiles ? [means({ kind: 'units-restarted', units, ifRunning })] : [];
+  return units.length + ifRunning.length > 0 || hasUnitFiles
+    ? [means({ kind: 'units-restarted', units, ifRunning })]
+    : [];
 }
 
 function finalList({ board }: Planning, files: readonly ListedFile[], before: string): Action {
   const path = USER_FILE_LIST;
   if (files.length === 0) return { kind: 'absent', path, because: 'the node has no os.files', secret: false };
   const content = board.texts.contentOf(printFileList(files.map((file) => ({ ...file, isChanging: false }))));
-  return { kind: 'file', path, mode: '644', owner: 'root:root', content, was: { sha256: sha256(before), text: before } };
+  return {
+    kind: 'file',
+    path,
+    mode: '644',
+    owner: 'root:root',
+    content,
+    was: { sha256: sha256(before), text: before },
+  };
 }
 
 /** Why the machine cannot be prepared, if a file of the user has the path of one of kubewright's. */
 export function fileConflict({ node }: NodeContext, actions: readonly Planned<Action>[]): string | undefined {
-  const writersOf = (path: string): number => actions.filter(({ action }) => 'path' in action && action.path === path).length;
+  const writersOf = (path: string): number =>
+    actions.filter(({ action }) => 'path' in action && action.path === path).length;
   const taken = systemOf(node).files?.find(({ path }) => writersOf(path) > 1);
   return taken && `os.files has ${taken.path}, which kubewright writes itself. Remove that entry`;
 }

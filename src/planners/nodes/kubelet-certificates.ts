@@ -21,7 +21,12 @@ export function planAddresses(
   api: readonly DraftNeed[],
 ): SomeStep {
   if (!defaults.has('signed-kubelet-certificates')) return undefined;
-  const addresses = Object.fromEntries(contexts.map(({ node }) => [node.name, addressEntry(addressesOf(node), node.extraAddresses?.openFor(node.name) ?? [])]));
+  const addresses = Object.fromEntries(
+    contexts.map(({ node }) => [
+      node.name,
+      addressEntry(addressesOf(node), node.extraAddresses?.openFor(node.name) ?? []),
+    ]),
+  );
   return board.add({
     id: 'cluster/addresses',
     reach: 'joining',
@@ -56,6 +61,10 @@ export function planCertificate(planning: Planning, context: NodeContext, needs:
 
 function cloudAddresses({ board }: Planning, { node }: NodeContext): CloudAddresses {
   const extra = node.extraAddresses?.openFor(node.name) ?? [];
-  const givenKey = clusterKey(`further addresses of ${node.name}`, ({ nodes }) => extra.filter((address) => nodes[node.name]?.otherAddresses?.includes(address)), String);
+  const givenKey = clusterKey(
+    `further addresses of ${node.name}`,
+    ({ nodes }) => extra.filter((address) => nodes[node.name]?.otherAddresses?.includes(address)),
+    String,
+  );
   return { own: addressesOf(node), extra, given: board.read(undefined, givenKey) ?? [] };
 }

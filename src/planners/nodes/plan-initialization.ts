@@ -8,10 +8,21 @@ import { joinStateOf, type Planning } from '../planning/planning.ts';
 /** Nodes may have to pull the image of the controller. */
 const DEADLINE_SECONDS = 300;
 
-const hasReadyKey = clusterKey('some node is Ready', ({ nodes }) => Object.values(nodes).some(({ isReady }) => isReady), String);
+const hasReadyKey = clusterKey(
+  'some node is Ready',
+  ({ nodes }) => Object.values(nodes).some(({ isReady }) => isReady),
+  String,
+);
 
-/** Drafts the wait for the cloud controller. It occupies a control plane, so it must follow all that the controller needs. */
-export function planInitialization(planning: Planning, contexts: readonly NodeContext[], { id, needs }: Pick<Draft, 'id' | 'needs'>): SomeStep {
+/**
+ * Drafts the wait for the cloud controller. It occupies a control plane,
+ * so it must follow all that the controller needs.
+ */
+export function planInitialization(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  { id, needs }: Pick<Draft, 'id' | 'needs'>,
+): SomeStep {
   const { board, wide, parts } = planning;
   if (wide.cloudProvider === undefined) return undefined;
   // The controller may need the network plugin, which the user installs after this run.
@@ -23,6 +34,13 @@ export function planInitialization(planning: Planning, contexts: readonly NodeCo
     title: 'wait until the cloud controller has initialised the nodes',
     on: { anyOf: CONTROL_PLANES },
     needs: needs ?? [],
-    actions: joined.map(({ node }) => goal({ kind: 'node-initialized', node: node.name, addresses: addressesOf(node), deadlineSeconds: DEADLINE_SECONDS })),
+    actions: joined.map(({ node }) =>
+      goal({
+        kind: 'node-initialized',
+        node: node.name,
+        addresses: addressesOf(node),
+        deadlineSeconds: DEADLINE_SECONDS,
+      }),
+    ),
   });
 }

@@ -31,7 +31,9 @@ function judgeSystem(node: string, system: NodeSystem, { platform, sysctls }: Ho
   const isLoaded = (...names: readonly string[]): boolean =>
     names.every((name) => platform.kernelModules.includes(name));
   const mayCome = (name: string): boolean =>
-    isSysctlPattern(name) || !isLoaded(...own.modules) || (OF_OWN_MODULES.test(name) && !isLoaded('br_netfilter', 'nf_conntrack'));
+    isSysctlPattern(name) ||
+    !isLoaded(...own.modules) ||
+    (OF_OWN_MODULES.test(name) && !isLoaded('br_netfilter', 'nf_conntrack'));
   const missing = Object.keys(own.sysctls).filter(
     (name) => Object.hasOwn(sysctls, name) && sysctls[name] === undefined && !mayCome(name),
   );

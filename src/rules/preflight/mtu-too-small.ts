@@ -10,16 +10,22 @@ export const mtuTooSmall = definePreflightRule({
   title: 'large packets do not reach the machine',
   why: 'small packets arrive and large ones are lost, so joins, image pulls and connections of pods hang',
   fix:
-    'set the same MTU on all interfaces (ip link set dev NAME mtu N, and in their configuration), ' +
-    'and at least that on switches and tunnels. If a router between the nodes passes less, write that as spec.network.mtu',
+    'set the same MTU on all interfaces (ip link set dev NAME mtu N, and in their configuration), and at least ' +
+    'that on switches and tunnels. If a router between the nodes passes less, write that as spec.network.mtu',
   judge: (view) => {
     if (view.fresh.length === 0) return [];
     const links = linksOf(view);
     const lost = lostPackets(view);
     return view.nodes.flatMap(({ name }) =>
-      complainOf([...smallerLink(links, name, view.wide.network.mtu), ...lost.filter(({ to }) => to === name).map(({ words }) => words)], {
-        node: name,
-      }),
+      complainOf(
+        [
+          ...smallerLink(links, name, view.wide.network.mtu),
+          ...lost.filter(({ to }) => to === name).map(({ words }) => words),
+        ],
+        {
+          node: name,
+        },
+      ),
     );
   },
 });

@@ -20,7 +20,9 @@ function differences(
       ? [`CoreDNS has ${now.replicas} replicas, spec.dns.replicas is ${settings.replicas}`]
       : []),
     ...(differsIn('resources', now, settings) ? ['CoreDNS has other resources than spec.dns.resources'] : []),
-    ...(differsIn('placement', now, settings) ? ['CoreDNS has another nodeSelector or other tolerations than spec.dns'] : []),
+    ...(differsIn('placement', now, settings)
+      ? ['CoreDNS has another nodeSelector or other tolerations than spec.dns']
+      : []),
     ...('why' in wanted ? [`spec.dns does not fit the Corefile, because ${wanted.why}`] : []),
     ...('text' in wanted && wanted.text !== now.corefile
       ? ['the Corefile has other upstreams, stub domains or extra text than spec.dns']

@@ -25,15 +25,24 @@ function flawOf(certificate: CertificateFact | undefined, address: string, now: 
 }
 
 /** No approver takes such a request, however new it is. */
-function unlistedAddresses({ name, extraAddresses = [] }: ExpectedNode, fact: NodeFact | undefined): readonly Verdict[] {
+function unlistedAddresses(
+  { name, extraAddresses = [] }: ExpectedNode,
+  fact: NodeFact | undefined,
+): readonly Verdict[] {
   const { servingRequest, otherAddresses = [] } = fact ?? {};
   const unlisted = otherAddresses.filter((address) => !extraAddresses.includes(address));
   if (servingRequest === undefined || unlisted.length === 0) return [];
   const line = `extraAddresses: [${otherAddresses.toSorted().join(', ')}]`;
-  return complainOf([`its request ${servingRequest.name} is ${servingRequest.state}, and the cluster file lacks ${unlisted.join(', ')}`], {
-    node: name,
-    fix: `if these addresses belong to ${name}, write this in its entry, and run kubewright apply: ${line}`,
-  });
+  return complainOf(
+    [
+      `its request ${servingRequest.name} is ${servingRequest.state}, ` +
+        `and the cluster file lacks ${unlisted.join(', ')}`,
+    ],
+    {
+      node: name,
+      fix: `if these addresses belong to ${name}, write this in its entry, and run kubewright apply: ${line}`,
+    },
+  );
 }
 
 function judgeNode(node: ExpectedNode, cluster: ClusterFacts, input: VerifyInput): readonly Verdict[] {

@@ -50,10 +50,12 @@ function differences(system: NodeSystem, host: HostFacts): readonly string[] {
     ...modules.flatMap((name) =>
       host.platform.kernelModules.includes(name) ? [] : [`kernel module ${name} is not loaded`],
     ),
-    ...Object.entries(sysctls).flatMap(([entry, wanted]) => sysctlsUnder(entry, overridesOf(entry, sysctls), host.sysctls).flatMap((name) => {
-      const found = sysctlValue(host.sysctls[name] ?? 'missing');
-      return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
-    })),
+    ...Object.entries(sysctls).flatMap(([entry, wanted]) =>
+      sysctlsUnder(entry, overridesOf(entry, sysctls), host.sysctls).flatMap((name) => {
+        const found = sysctlValue(host.sysctls[name] ?? 'missing');
+        return found === wanted ? [] : [`${name} is ${found}, not ${wanted}`];
+      }),
+    ),
     ...(isStale && !hasOldRuntime(host)
       ? ['containerd was started with other settings than those of the cluster file']
       : []),
@@ -67,7 +69,9 @@ function fileDifferences({ path, mode, owner, content }: UserFile, { files }: Ho
   const found = files[path];
   if (found?.type !== 'file') return [`${path} is missing`];
   if ('text' in content && found.sha256 !== sha256(content.text)) return [`${path} has another text`];
-  return found.mode === mode && found.owner === owner ? [] : [`${path} does not have the mode ${mode} and the owner ${owner}`];
+  return found.mode === mode && found.owner === owner
+    ? []
+    : [`${path} does not have the mode ${mode} and the owner ${owner}`];
 }
 
 function missingCas({ registryCas = {} }: ExpectedCluster, { files }: HostFacts): readonly string[] {

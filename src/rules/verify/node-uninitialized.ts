@@ -14,7 +14,10 @@ export const nodeUninitialized: VerifyRule = defineRule({
       expected.nodes.flatMap((node) => {
         const fact = nodes[node.name];
         if (fact === undefined || !fact.isReady || !isUninitialized(fact)) return [];
-        return complainOf([`it has the taint ${UNINITIALIZED_TAINT}`], { node: node.name, fix: initializationAdvice(node.name, ownAddressesOf(node)) });
+        return complainOf([`it has the taint ${UNINITIALIZED_TAINT}`], {
+          node: node.name,
+          fix: initializationAdvice(node.name, ownAddressesOf(node)),
+        });
       }),
     ),
 });

@@ -38,7 +38,9 @@ export const replicasSpread: VerifyRule = defineRule({
   judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {
       // The rule `node-not-ready` reports nodes without a network. No pod can run there.
-      const connected = expected.nodes.filter(({ name }) => nodes[name]?.lacksNetwork !== true).map(({ name }) => nodes[name] ?? { labels: {}, taints: [] });
+      const connected = expected.nodes
+        .filter(({ name }) => nodes[name]?.lacksNetwork !== true)
+        .map(({ name }) => nodes[name] ?? { labels: {}, taints: [] });
       const able = connected.filter(({ taints }) => takesSystemPods(taints)).length;
       const forDns = connected.filter((node) => takesDns(expected.dns?.settings.placement, node)).length;
       return parts.workloads

@@ -1,4 +1,3 @@
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { classifyField, classifyFlag } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';

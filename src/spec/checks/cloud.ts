@@ -22,15 +22,26 @@ export const checkCloudController: Check = ({ spec }, { isRefused }) => {
   const isExternal = spec?.cloudProvider !== undefined;
   if (marked.length > 0 && isExternal) return [];
   if (marked.length > 0)
-    return marked.map(({ name, path }) => ({ code: 'cloud-provider-missing', path: [...path, 'cloudController'], message: `${name} is a cloud controller, but the file has no spec.cloudProvider` }));
+    return marked.map(({ name, path }) => ({
+      code: 'cloud-provider-missing',
+      path: [...path, 'cloudController'],
+      message: `${name} is a cloud controller, but the file has no spec.cloudProvider`,
+    }));
   const likely = entries.filter(({ name, written: { cloudController, chart, path, url } }) => {
     const source = (chart ?? path ?? url ?? '').split('/').at(-1);
     return cloudController === undefined && CONTROLLER_NAME.test(`${name} ${source}`);
   });
   if (likely.length === 0 && isExternal)
-    return [{ code: 'cloud-controller-missing', path: key, message: 'no chart and no manifests have cloudController: true' }];
+    return [
+      { code: 'cloud-controller-missing', path: key, message: 'no chart and no manifests have cloudController: true' },
+    ];
   const lack = isExternal ? 'lacks cloudController: true' : 'the file has no spec.cloudProvider';
-  return likely.map(({ name, path }) => ({ code: 'cloud-controller-unmarked', path, at: 'key', message: `${name} looks like a cloud controller, but ${lack}` }));
+  return likely.map(({ name, path }) => ({
+    code: 'cloud-controller-unmarked',
+    path,
+    at: 'key',
+    message: `${name} looks like a cloud controller, but ${lack}`,
+  }));
 };
 
 /** Names and addresses by which nodes and pods reach the API or other services. */
@@ -40,13 +51,18 @@ const OF_CLUSTER = /^(kubernetes(\.default)?|localhost|127(\.\d+){3}|::1)$|\.svc
 export const checkExtraAddresses: Check = (file) => {
   const nodes = placedNodes(file);
   const owners = new Map(
-    nodes.flatMap(({ node }) => [node.name, node.address, node.ipv6Address].map((own = '') => [canonicalIPv6(own), node] as const)),
+    nodes.flatMap(({ node }) =>
+      [node.name, node.address, node.ipv6Address].map((own = '') => [canonicalIPv6(own), node] as const),
+    ),
   );
   return nodes.flatMap(({ index, node }) =>
     (node.extraAddresses ?? []).flatMap((written, position): readonly SpecFinding[] => {
       if (written === undefined) return [];
       const address = canonicalIPv6(written);
-      const finding = { code: 'extra-address-taken', path: ['spec', 'nodes', index, 'extraAddresses', position] } as const;
+      const finding = {
+        code: 'extra-address-taken',
+        path: ['spec', 'nodes', index, 'extraAddresses', position],
+      } as const;
       const owner = owners.get(address) ?? node;
       if (owner !== node) return [{ ...finding, message: `${written} belongs to the node ${owner.name}` }];
       const isTaken = isInternal(address, file) || (node.role === 'worker' && namesOfApi(file).includes(address));

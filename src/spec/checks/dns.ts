@@ -46,9 +46,18 @@ function addressFindings({ address }: Dns, services: string): readonly SpecFindi
 function unused(dns: Dns): readonly SpecFinding[] {
   if (dns.provider !== 'none') return [];
   const isSet = (value: unknown): boolean => value !== undefined && JSON.stringify(value) !== '{}';
-  const keys = (['replicas', 'resources', 'upstreams', 'stubDomains', 'extraPlugins', 'extraServers'] as const).filter(
-    (key) => isSet(dns[key]),
-  );
+  const keys = (
+    [
+      'replicas',
+      'resources',
+      'nodeSelector',
+      'tolerations',
+      'upstreams',
+      'stubDomains',
+      'extraPlugins',
+      'extraServers',
+    ] as const
+  ).filter((key) => isSet(dns[key]));
   return keys.map((key) => ({
     code: 'dns-setting-unused',
     path: at(key),

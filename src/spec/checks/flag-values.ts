@@ -1,5 +1,4 @@
 import { typeOfFlag } from '../../catalogue/flag-types.ts';
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { FLAG_FORMS, type FlagType } from '../../model/flag-type.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { SpecFinding } from '../problem.ts';

@@ -1,4 +1,3 @@
-import { CONTROL_PLANE_PROGRAMS } from '../../model/control-plane-components.ts';
 import { JUDGED_KUBELET_FIELDS } from '../../model/flag-table-kubelet.ts';
 import {
   classifyFlag,
@@ -76,12 +75,22 @@ function oneFlag(
 function kubeletFinding(name: string, path: DocumentPath): SpecFinding | undefined {
   const place = { path, at: 'key' } as const;
   if (name === 'cloud-provider')
-    return { ...place, code: 'flag-managed', message: `kubewright sets --${name} itself`, fix: 'write cloudProvider: external under spec' };
+    return {
+      ...place,
+      code: 'flag-managed',
+      message: `kubewright sets --${name} itself`,
+      fix: 'write cloudProvider: external under spec',
+    };
   if (name === 'provider-id' && path[1] === 'pools')
     return { ...place, code: 'flag-node-scoped', message: `--${name} belongs to one node, not to a pool` };
   const field = JUDGED_KUBELET_FIELDS.get(name);
   if (field === undefined) return undefined;
-  return { ...place, code: 'flag-hides-field', message: `--${name} would override the field ${field}`, fix: `write it as kubelet.config.${field}` };
+  return {
+    ...place,
+    code: 'flag-hides-field',
+    message: `--${name} would override the field ${field}`,
+    fix: `write it as kubelet.config.${field}`,
+  };
 }
 
 function nameFinding(name: string, path: DocumentPath): readonly SpecFinding[] {

@@ -7,7 +7,15 @@ export const checkMtu: Check = ({ spec }) => {
   const { mtu, plugin, ipv6 } = spec?.network ?? {};
   const finding = { code: 'mtu-unusable', path: ['spec', 'network', 'mtu'] } as const;
   if (mtu === undefined) return [];
-  if (plugin === 'addon' || plugin === 'none') return [{ ...finding, message: 'kubewright sets the MTU only for flannel, cilium and calico' }];
+  if (plugin === 'addon' || plugin === 'none')
+    return [{ ...finding, message: 'kubewright sets the MTU only for flannel, cilium and calico' }];
   if (ipv6 === undefined || mtu >= LEAST_FOR_IPV6) return [];
-  return [{ ...finding, message: `mtu ${mtu} is too small for IPv6`, why: 'the kernel turns IPv6 off on the interfaces of pods', fix: `at least ${LEAST_FOR_IPV6}` }];
+  return [
+    {
+      ...finding,
+      message: `mtu ${mtu} is too small for IPv6`,
+      why: 'the kernel turns IPv6 off on the interfaces of pods',
+      fix: `at least ${LEAST_FOR_IPV6}`,
+    },
+  ];
 };

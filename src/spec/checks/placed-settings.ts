@@ -1,4 +1,8 @@
-import { controlPlaneComponents, CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import {
+  controlPlaneComponents,
+  CONTROL_PLANE_PROGRAMS,
+  type ControlPlaneComponent,
+} from '../../model/control-plane-components.ts';
 import type { ConfigurationKind, ClassifiedComponent } from '../../model/flag-table.ts';
 import type { DocumentPath } from '../document-path.ts';
 import type { PartlyClusterFile } from '../salvage.ts';
@@ -39,11 +43,20 @@ export function placedArgs(file: PartlyClusterFile): readonly PlacedArgs[] {
 }
 
 function argsOfKubelets(file: PartlyClusterFile): readonly PlacedArgs[] {
-  const at = (level: DocumentPath, place: Place, args: PlacedArgs['args'] = {}): PlacedArgs => ({ component: 'kubelet', args, under: ['spec', ...level, 'kubelet', 'extraArgs'], place });
+  const at = (level: DocumentPath, place: Place, args: PlacedArgs['args'] = {}): PlacedArgs => ({
+    component: 'kubelet',
+    args,
+    under: ['spec', ...level, 'kubelet', 'extraArgs'],
+    place,
+  });
   return [
     at([], { scope: 'cluster' }, file.spec?.kubelet?.extraArgs),
-    ...Object.entries(file.spec?.pools ?? {}).map(([name, pool]) => at(['pools', name], { scope: 'node', address: undefined }, pool?.kubelet?.extraArgs)),
-    ...placedNodes(file).map(({ index, node: { address, ipv6Address, kubelet } }) => at(['nodes', index], { scope: 'node', address, ipv6Address }, kubelet?.extraArgs)),
+    ...Object.entries(file.spec?.pools ?? {}).map(([name, pool]) =>
+      at(['pools', name], { scope: 'node', address: undefined }, pool?.kubelet?.extraArgs),
+    ),
+    ...placedNodes(file).map(({ index, node: { address, ipv6Address, kubelet } }) =>
+      at(['nodes', index], { scope: 'node', address, ipv6Address }, kubelet?.extraArgs),
+    ),
   ];
 }
 

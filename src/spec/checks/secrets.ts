@@ -43,7 +43,11 @@ function secretsIn(file: PartlyClusterFile): readonly NamedSecret[] {
         secret,
       })),
     ]),
-    ...placedFiles(file).map(({ target, written: { secret }, path }) => ({ path: [...path, 'secret'], what: `the text of ${target}`, secret })),
+    ...placedFiles(file).map(({ target, written: { secret }, path }) => ({
+      path: [...path, 'secret'],
+      what: `the text of ${target}`,
+      secret,
+    })),
     { path: [...place, 'accessKeyId'], what: 'the ID of the access key for uploads', secret: upload?.accessKeyId },
     { path: [...place, 'secretAccessKey'], what: 'the access key for uploads', secret: upload?.secretAccessKey },
   ];

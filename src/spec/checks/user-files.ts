@@ -9,8 +9,14 @@ const TAKEN: readonly (readonly [paths: RegExp, says: string])[] = [
   [/^\/(dev|proc|run|sys|tmp|var\/run)(\/|$)/, 'does not survive a reboot'],
   [/kubewright|^\/etc\/(hosts|containerd\/config\.toml)$/, 'belongs to kubewright'],
   [/^\/etc\/systemd\/system\/(kubelet|containerd)\.service(\.d\/10-kubeadm\.conf)?$/, 'belongs to kubewright'],
-  [/^\/etc\/kubernetes\/(pki\/|manifests\/(etcd|kube-(apiserver|controller-manager|scheduler))\.)/, 'belongs to kubeadm'],
-  [/^\/etc\/kubernetes\/((super-)?admin|(bootstrap-)?kubelet|controller-manager|scheduler)\.conf$/, 'belongs to kubeadm'],
+  [
+    /^\/etc\/kubernetes\/(pki\/|manifests\/(etcd|kube-(apiserver|controller-manager|scheduler))\.)/,
+    'belongs to kubeadm',
+  ],
+  [
+    /^\/etc\/kubernetes\/((super-)?admin|(bootstrap-)?kubelet|controller-manager|scheduler)\.conf$/,
+    'belongs to kubeadm',
+  ],
   [/^\/var\/lib\/kubelet\/((instance-)?config\.yaml$|kubeadm-flags\.env$|pki\/|pods\/)/, 'belongs to the kubelet'],
   [/^\/var\/lib\/(etcd|containerd)(\/|$)/, 'is in a data folder of the cluster'],
 ];
@@ -26,11 +32,22 @@ export const checkUserFiles: Check = (file, { isRefused }) => {
     const inner = targets.find((other) => other.startsWith(`${target}/`));
     const says = inner === undefined ? TAKEN.find(([paths]) => paths.test(target))?.[1] : `is the folder of ${inner}`;
     if (says !== undefined) findings.push({ code: 'os-file-taken', path, at: 'key', message: `${target} ${says}` });
-    const texts = (['content', 'source', 'secret'] as const).filter((key) => written[key] !== undefined || isRefused([...path, key]));
+    const texts = (['content', 'source', 'secret'] as const).filter(
+      (key) => written[key] !== undefined || isRefused([...path, key]),
+    );
     if (texts.length !== 1 && !isRefused(path))
-      findings.push({ code: 'os-file-source', path, at: 'key', message: `${target} has ${texts.join(' and ') || 'no text'}` });
+      findings.push({
+        code: 'os-file-source',
+        path,
+        at: 'key',
+        message: `${target} has ${texts.join(' and ') || 'no text'}`,
+      });
     if (OWN_UNITS.test(written.restart ?? ''))
-      findings.push({ code: 'unit-managed', path: [...path, 'restart'], message: `kubewright restarts ${written.restart} itself` });
+      findings.push({
+        code: 'unit-managed',
+        path: [...path, 'restart'],
+        message: `kubewright restarts ${written.restart} itself`,
+      });
     return findings;
   });
 };
@@ -45,6 +62,10 @@ interface PlacedFile {
 /** The entries of `os.files` of the cluster, the pools and the nodes. */
 export function placedFiles(file: PartlyClusterFile): readonly PlacedFile[] {
   return levelsOf(file).flatMap(({ os, under }) =>
-    Object.entries(os?.files ?? {}).map(([target, written = {}]) => ({ target, written, path: [...under, 'os', 'files', target] })),
+    Object.entries(os?.files ?? {}).map(([target, written = {}]) => ({
+      target,
+      written,
+      path: [...under, 'os', 'files', target],
+    })),
   );
 }

@@ -9,6 +9,7 @@ import { sourceOf } from '../resolve-registries.ts';
 import type { ClusterFile, NodeEntry } from '../schema.ts';
 import { secretIn } from '../shown-value.ts';
 import type { WrittenFile } from '../system-schema.ts';
+import type { ReadFile } from './read-files.ts';
 
 interface Workstation {
   readonly absolute: (path: string) => string;
@@ -26,7 +27,11 @@ interface Found extends Workstation {
  * Gives the nodes their `os.files`. For each path, the node precedes its pool, and that the cluster.
  * There are findings only with `whyMissing`, so that a missing text blocks no command that works without it.
  */
-export function withUserFiles(cluster: Cluster, { spec }: ClusterFile, workstation: Workstation): { readonly cluster: Cluster; readonly findings: readonly SpecFinding[] } {
+export function withUserFiles(
+  cluster: Cluster,
+  { spec }: ClusterFile,
+  workstation: Workstation,
+): { readonly cluster: Cluster; readonly findings: readonly SpecFinding[] } {
   const found: Found = { ...workstation, secrets: new Map(), originals: new Map(), findings: [] };
   const filesOf = ({ os }: Pick<NodeEntry, 'os'>, level: string, under: DocumentPath): readonly UserFile[] =>
     Object.entries(os?.files ?? {}).map(([path, written]) => ({
@@ -37,11 +42,15 @@ export function withUserFiles(cluster: Cluster, { spec }: ClusterFile, workstati
       ...(written.restart !== undefined && { restart: written.restart }),
     }));
   const shared = filesOf(spec, 'all nodes', []);
-  const ofPools = new Map(Object.entries(spec.pools).map(([name, pool]) => [name, filesOf(pool, `the pool ${name}`, ['pools', name])]));
+  const ofPools = new Map(
+    Object.entries(spec.pools).map(([name, pool]) => [name, filesOf(pool, `the pool ${name}`, ['pools', name])]),
+  );
   const ofNodes = new Map(spec.nodes.map((node, index) => [node.name, filesOf(node, node.name, ['nodes', index])]));
   const nodes = cluster.nodes.map((node) => {
     const all = [...shared, ...(ofPools.get(node.pool ?? '') ?? []), ...(ofNodes.get(node.name) ?? [])];
-    const files = [...new Map(all.map((file) => [file.path, file])).values()].sort((a, b) => compareStrings(a.path, b.path));
+    const files = [...new Map(all.map((file) => [file.path, file])).values()].sort((a, b) =>
+      compareStrings(a.path, b.path),
+    );
     return files.length === 0 ? node : { ...node, system: new NodeScoped(node.name, { ...systemOf(node), files }) };
   });
   const { secrets, originals, findings } = found;
@@ -51,23 +60,47 @@ export function withUserFiles(cluster: Cluster, { spec }: ClusterFile, workstati
   };
 }
 
-function contentOf(found: Found, { content = '', source, secret }: WrittenFile, key: string, place: DocumentPath): UserFile['content'] {
+function contentOf(
+  found: Found,
+  { content = '', source, secret }: WrittenFile,
+  key: string,
+  place: DocumentPath,
+): UserFile['content'] {
   if (source !== undefined) return readSource(found, found.absolute(source), key, [...place, 'source']);
   if (secret === undefined) return { text: content };
   const from = sourceOf(secret, found.absolute);
   const why = found.whyMissing?.(from, 'any text');
-  if (why !== undefined) found.findings.push({ code: 'secret-missing', path: [...place, 'secret'], message: `the text for ${key} is missing: ${why}` });
+  if (why !== undefined)
+    found.findings.push({
+      code: 'secret-missing',
+      path: [...place, 'secret'],
+      message: `the text for ${key} is missing: ${why}`,
+    });
   found.secrets.set(key, from);
   return { secret: key };
 }
 
 function readSource(found: Found, source: string, key: string, path: DocumentPath): UserFile['content'] {
   const read = found.readFile?.(source) ?? { why: 'this command reads no files' };
-  if ('why' in read) found.findings.push({ code: 'file-missing', path, message: `${source} cannot be read: ${read.why}`, why: 'nodes get its text', fix: 'a path from the folder of the cluster file' });
+  if ('why' in read)
+    found.findings.push({
+      code: 'file-missing',
+      path,
+      message: `${source} cannot be read: ${read.why}`,
+      why: 'nodes get its text',
+      fix: 'a path from the folder of the cluster file',
+    });
   else if (secretIn(read.text) === undefined) {
     found.originals.set(source, read.text);
     return { text: read.text };
-  } else found.findings.push({ code: 'secret-written', path, message: `${source} contains a credential`, why: 'plans show the text of a source', fix: 'write secret: { fromFile: PATH } instead of source' });
+  } else
+    found.findings.push({
+      code: 'secret-written',
+      path,
+      message: `${source} contains a credential`,
+      why: 'plans show the text of a source',
+      fix: 'write secret: { fromFile: PATH } instead of source',
+    });
   // Commands that go on without the text know as little of it as of a secret.
   found.secrets.set(key, { from: 'file', path: source });
   return { secret: key };

@@ -126,7 +126,11 @@ async function clusterFiles({ path, text }: LoadedCluster): Promise<readonly Arc
  * The list of nodes, and the files for nodes. Those below the folder of the cluster file keep their place next
  * to it, so the unpacked folder is ready for a restore.
  */
-function namedFiles({ path, text: clusterText, cluster: { fileSources, userFiles } }: LoadedCluster): readonly ArchivedFile[] {
+function namedFiles({
+  path,
+  text: clusterText,
+  cluster: { fileSources, userFiles },
+}: LoadedCluster): readonly ArchivedFile[] {
   const originals = fileSources === undefined || fileSources === 'unread' ? [] : fileSources.originals;
   const texts = new Map([...nodeListFiles(path, clusterText), ...originals, ...(userFiles?.originals ?? [])]);
   return [...texts].map(([source, text]) => {

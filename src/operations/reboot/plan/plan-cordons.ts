@@ -40,7 +40,11 @@ export function planDrains({ cluster: { wide }, desired, snapshot, nodes }: Cord
       on: ANY,
       actions: later.map((other) => goal({ kind: 'node-cordon', node: other, isCordoned: true })),
     });
-    drainAfterCommands({ board, wide }, { node, purpose: 'drain', turns }, drainDraft(wide, { id: `${node}/drain`, node, stays: true }));
+    drainAfterCommands(
+      { board, wide },
+      { node, purpose: 'drain', turns },
+      drainDraft(wide, { id: `${node}/drain`, node, stays: true }),
+    );
   }
   return board.plan(desired);
 }

@@ -6,6 +6,7 @@ export const COREDNS_WORKLOAD = 'kube-system/Deployment/coredns';
 
 interface DnsCluster {
   readonly isSingleNode: boolean;
+  readonly hasOneDnsNode?: boolean;
   readonly defaults: Features;
 }
 
@@ -22,9 +23,9 @@ const READINESS = {
  * Changes kubeadm's CoreDNS. Its replicas are forced onto different nodes: kubeadm only prefers that, and puts both on
  * the first node that is Ready. This is applied before any node is Ready, so that no replica starts in the wrong place.
  */
-export function coreDnsObjects({ isSingleNode, defaults }: DnsCluster): readonly SharedDocument[] {
+export function coreDnsObjects({ isSingleNode, hasOneDnsNode, defaults }: DnsCluster): readonly SharedDocument[] {
   const spec = {
-    topologySpreadConstraints: [spreadOverNodes({ 'k8s-app': 'kube-dns' }, isSingleNode)],
+    topologySpreadConstraints: [spreadOverNodes({ 'k8s-app': 'kube-dns' }, hasOneDnsNode ?? isSingleNode)],
     ...(defaults.has('quick-dns-readiness') && READINESS),
   };
   return [

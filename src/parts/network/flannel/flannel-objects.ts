@@ -55,7 +55,12 @@ export function flannelObjects(
       data: {
         'cni-conf.json': sharedJson(CNI_CONFIG),
         'net-conf.json': sharedJson(
-          sharedDocument({ Network: network.podCIDR, ...ipv6, EnableNFTables: false, Backend: { Type: 'vxlan', ...(network.mtu !== undefined && { MTU: network.mtu }) } }),
+          sharedDocument({
+            Network: network.podCIDR,
+            ...ipv6,
+            EnableNFTables: false,
+            Backend: { Type: 'vxlan', ...(network.mtu !== undefined && { MTU: network.mtu }) },
+          }),
         ),
       },
     }),

@@ -34,7 +34,8 @@ export function planLabels(
 /** Gives every node what it needs after its join, and what an interrupted run has left undone. */
 export function finishNodes(
   { planning, concerned }: Deployment,
-  reached: Joined & Reached<'prepared' | 'proxies' | 'labels' | 'builtIns' | 'addresses' | 'settings' | 'upgraded' | 'certificates'>,
+  reached: Joined &
+    Reached<'prepared' | 'proxies' | 'labels' | 'builtIns' | 'addresses' | 'settings' | 'upgraded' | 'certificates'>,
 ): Reached<'labels' | 'undrained' | 'certificates'> {
   const { api, builtIns, addresses, joins, proofs } = reached;
   planFinalAddresses(planning, concerned, after(...arrivalsOf(reached, concerned), ...proxiesOf(reached, concerned)));
@@ -50,17 +51,29 @@ export function finishNodes(
   for (const { node } of concerned)
     if (owesCommands(planning, node.name)) commandsAfterReturn(planning, { node: node.name, purpose: 'return', turns });
   const arrived = unrefused([...arrivalsOf(reached, concerned), ...labels.values(), ...builtIns.all, addresses]);
-  const initialized = unrefused([planInitialization(planning, concerned, { id: 'cluster/cloud', needs: [...api, ...after(...arrived, ...undrained)] })]).filter(isPlanned);
+  const initialized = unrefused([
+    planInitialization(planning, concerned, {
+      id: 'cluster/cloud',
+      needs: [...api, ...after(...arrived, ...undrained)],
+    }),
+  ]).filter(isPlanned);
   for (const context of concerned) planTidy(planning, context);
   const certificates = byNode(concerned, (context) => {
     const { name } = context.node;
     // The wait occupies a control plane, so its work for the add-ons comes first.
     return (
       reached.certificates.get(name) ??
-      planCertificate(planning, context, after(addresses, joins.get(name), proofs.get(name), ...builtIns.all, ...initialized))
+      planCertificate(
+        planning,
+        context,
+        after(addresses, joins.get(name), proofs.get(name), ...builtIns.all, ...initialized),
+      )
     );
   });
   // A drain waits for the labels of the nodes that take its pods, and the cloud controller sets the last ones.
-  const labelled = withSteps(labels, byNode(concerned, () => initialized[0]));
+  const labelled = withSteps(
+    labels,
+    byNode(concerned, () => initialized[0]),
+  );
   return { labels: labelled, undrained: [...undrained, ...initialized], certificates };
 }

@@ -72,7 +72,9 @@ function planRejoin(planning: Planning, { removal, context }: Rejoin, turns: Tur
   turns.waitFor(left.forgotten, join, proof);
   rejectHalfRejoin(board, left, [left.reset, left.forgotten, prepared.machine, join], removalBasis.notes);
   const installed = after(...unrefused(reached.builtIns.all));
-  turns.waitFor(planInitialization(planning, [context], { id: `${name}/cloud`, needs: [...turns.needs(), ...installed] }));
+  turns.waitFor(
+    planInitialization(planning, [context], { id: `${name}/cloud`, needs: [...turns.needs(), ...installed] }),
+  );
   const own = (steps: StepsByNode, step: SomeStep): StepsByNode => withSteps(steps, new Map([[name, step]]));
   const joined = { joins: own(reached.joins, join), proofs: own(reached.proofs, proof) };
   return {

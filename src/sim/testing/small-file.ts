@@ -1,0 +1,14 @@
+import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import { loadCluster } from '../../spec/load-cluster.ts';
+import { clusterText, controlPlane, loadOptions } from '../../spec/testing/cluster-texts.ts';
+import { loadedOf } from '../deployment.ts';
+
+export const workerLine = (number: number, rest = 'labels: {}'): string =>
+  `{ name: w-${number}, address: 10.0.0.2${number}, role: worker, ${rest} }`;
+
+/** A valid file with these lines under `spec`. By default, it has one control plane and two workers. */
+export function fileWith(spec = 'ssh: {}', nodes = [controlPlane(1), workerLine(1), workerLine(2)]): LoadedCluster {
+  const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  return loadedOf(result.cluster);
+}

@@ -1,0 +1,48 @@
+import { clusterText, controlPlane, worker } from './cluster-texts.ts';
+
+const spec = (text: string): string => clusterText({ spec: text });
+const file = (text: string): string => spec(`os: { files: { /etc/motd: { content: a, ${text} } } }`);
+const further = (address: string): string =>
+  clusterText({
+    spec: 'endpoint: { external: "api.example.com:443" }',
+    nodes: [controlPlane(1), controlPlane(2), controlPlane(3), worker(`extraAddresses: [¦"${address}"]`)],
+  });
+const HETZNER = 'addons: { charts: { ¦hetzner: { chart: ./hcloud-cloud-controller-manager } } }';
+
+/** Files with problems of cloud controllers, and of files, flags and commands for nodes, by code. */
+export const nodeCases = {
+  'cloud-provider-invalid': [spec('cloudProvider: ¦aws')],
+  'cloud-provider-missing': [spec('addons: { charts: { own: { chart: ./own, cloudController: ¦true } } }')],
+  'cloud-controller-unmarked': [
+    spec(HETZNER),
+    spec(`cloudProvider: external\n${HETZNER}`),
+    spec('addons: { manifests: { ¦base: { path: ./ccm.yaml } } }'),
+  ],
+  'cloud-controller-missing': [spec('cloudProvider: ¦external')],
+  'extra-address-invalid': ['*.example.com', 'a,DNS:b', '1.2.3'].map(further),
+  'extra-address-taken': [
+    '10.0.0.11',
+    'cp-1',
+    'kubernetes.default.svc',
+    '10.96.0.1',
+    '127.0.0.1',
+    'api.example.com',
+    'api.demo.kubewright.internal',
+  ].map(further),
+  'flag-hides-field': [spec('kubelet: { extraArgs: { ¦cpu-manager-policy: static } }')],
+  'os-file-path-invalid': ['etc/motd', '/etc/../x', '/etc/a b', '/etc/'].map((path) =>
+    spec(`os: { files: { ¦${path}: { content: a } } }`),
+  ),
+  'os-file-mode-invalid': ['¦0644', '¦"4755"'].map((mode) => file(`mode: ${mode}`)),
+  'os-file-owner-invalid': [file('owner: ¦"0:0"')],
+  'os-file-source': ['{}', '{ content: a, source: b }'].map((entry) => spec(`os: { files: { ¦/etc/motd: ${entry} } }`)),
+  'os-file-taken': ['/etc/hosts', '/etc/kubernetes/pki/ca.crt', '/run/a', '/srv'].map((path) =>
+    spec(`os: { files: { ¦${path}: { content: a }, /srv/a: { content: a } } }`),
+  ),
+  'unit-invalid': [file('restart: ¦--all')],
+  'unit-managed': [file('restart: ¦containerd')],
+  'command-invalid': [spec('rollout: { beforeDrain: [{ run: ¦" " }] }')],
+  'mtu-invalid': [spec('network: { mtu: ¦140 }')],
+  'mtu-unusable': [spec('network: { plugin: none, mtu: ¦1400 }')],
+  'dns-toleration-invalid': [spec('dns: { tolerations: [¦{ effect: NoSchedule }] }')],
+};
