@@ -199,6 +199,20 @@ Build and change a cluster:
   - what: The page and bug reports
     long: [page/page]
     note: With Chromium.
+  - what: An external cloud controller
+    long: [nodes/cloud]
+    simulated: [src/sim/cloud.test.ts]
+    note: Upstream's node controllers with a fake cloud. Adoption and a vanished control plane are only simulated.
+  - what: Files on nodes, flags of kubelets, and a sysctl with `*`
+    long: [nodes/cloud]
+    simulated: [src/sim/node-system.test.ts]
+  - what: Your commands around drains
+    long: [nodes/cloud]
+    simulated: [src/operations/reboot/run/user-commands.test.ts]
+    note: On machines only with `node drain` and `node uncordon`, and without Ceph.
+  - what: The MTU, and the nodes of CoreDNS
+    long: [nodes/cloud]
+    note: Only in a new cluster with flannel.
 
 Data and keys:
   - what: Backup, and restore on the same machines

@@ -161,7 +161,6 @@ it.each([
 
 it.each([
   [node('{ name: e-1, address: 10.0.0.31, role: etcd }'), 'no separate machines for etcd'],
-  [inSpec('os: { files: [] }'), 'cloud-init'],
   [inSpec('podSecurity: restricted'), 'enforce=restricted'],
   [inSpec('registries: { r.example.com: { insecure: true } }'), 'mirrors: [http://HOST:PORT]'],
   [inSpec('controlPlane: { apiServer: { extraArgs: { encryption-provider-config: /a } } }'), 'encrypts the Secrets'],

@@ -1,4 +1,5 @@
 import type { ClusterFacts, WorkloadFact } from '../../facts/cluster-facts.ts';
+import { UNINITIALIZED_TAINT } from '../../model/cloud-provider.ts';
 import type { DnsSettings } from '../../model/dns.ts';
 import { constant } from '../../model/scope.ts';
 import { known } from '../../plan/fact.ts';
@@ -151,6 +152,13 @@ export const clusterCases: readonly BrokenCase[] = [
     'node-pressure',
     'w-1',
     'DiskPressure is True',
+  ],
+  [
+    'a node that the cloud does not know',
+    broken.withNode('w-1', { taints: [{ key: UNINITIALIZED_TAINT, value: 'true', effect: 'NoSchedule' }] }),
+    'node-uninitialized',
+    'w-1',
+    UNINITIALIZED_TAINT,
   ],
   ['a cordoned node', broken.withNode('w-1', { isCordoned: true }), 'node-cordoned', 'w-1', 'unschedulable'],
   ['a bare machine under the name of a dead node', withBareMachine(), 'machine-bare', 'w-1', 'has stopped reporting'],

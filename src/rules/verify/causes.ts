@@ -9,6 +9,7 @@ import { networkPolicies } from './network-policies.ts';
 import { nodeMetrics } from './node-metrics.ts';
 import { nodePressure } from './node-pressure.ts';
 import { nodeReady } from './node-ready.ts';
+import { nodeUninitialized } from './node-uninitialized.ts';
 import { podDns } from './pod-dns.ts';
 import { podNetwork } from './pod-network.ts';
 import { podService } from './pod-service.ts';
@@ -51,6 +52,7 @@ const CAUSES: readonly Cause[] = [
   },
   { rule: machineBare, symptoms: [] },
   { rule: apiDown, symptoms: [] },
+  { rule: nodeUninitialized, symptoms: [podDns, nodeMetrics, replicasSpread] },
   { rule: addonMissing, symptoms: [podDns] },
   { rule: podsRejected, symptoms: ASKING_PODS, keepsPods: true },
   {

@@ -24,14 +24,18 @@ function flawOf(certificate: CertificateFact | undefined, address: string, now: 
     : undefined;
 }
 
-/** No approver takes such a request, however new it is. */
+/** No approver takes such a request, however new it is. Without a request, the next renewal will fail. */
 function unlistedAddresses(
   { name, extraAddresses = [] }: ExpectedNode,
   fact: NodeFact | undefined,
 ): readonly Verdict[] {
   const { servingRequest, otherAddresses = [] } = fact ?? {};
   const unlisted = otherAddresses.filter((address) => !extraAddresses.includes(address));
-  if (servingRequest === undefined || unlisted.length === 0) return [];
+  if (unlisted.length === 0) return [];
+  const request =
+    servingRequest === undefined
+      ? 'its next request will stay pending'
+      : `its request ${servingRequest.name} is ${servingRequest.state}`;
   const line = `extraAddresses: [${otherAddresses.toSorted().join(', ')}]`;
   return complainOf(
     [
@@ -40,6 +44,7 @@ function unlistedAddresses(
     ],
     {
       node: name,
+      ...(servingRequest === undefined && { severity: 'warning' }),
       fix: `if these addresses belong to ${name}, write this in its entry, and run kubewright apply: ${line}`,
     },
   );
@@ -55,10 +60,11 @@ function judgeNode(node: ExpectedNode, cluster: ClusterFacts, input: VerifyInput
     );
   if (!asksForCertificates(cluster)) return complain(undefined);
   const unlisted = unlistedAddresses(node, fact);
-  if (unlisted.length > 0) return unlisted;
-  return onHost(node, input, 'serving certificate of the kubelet', ({ certificates }) =>
-    complain(flawOf(certificates[KUBELET_SERVING_CERTIFICATE], node.address, input.now)),
-  );
+  if (unlisted.length > 0 && fact?.servingRequest !== undefined) return unlisted;
+  return onHost(node, input, 'serving certificate of the kubelet', ({ certificates }) => [
+    ...complain(flawOf(certificates[KUBELET_SERVING_CERTIFICATE], node.address, input.now)),
+    ...unlisted,
+  ]);
 }
 
 export const kubeletCertificate: VerifyRule = defineRule({
