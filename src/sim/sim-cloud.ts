@@ -1,8 +1,8 @@
 import type { NodeFact } from '../facts/cluster-facts.ts';
 import { PROVIDED_ADDRESSES, UNINITIALIZED_TAINT, isUninitialized } from '../model/cloud-provider.ts';
 import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
-import { SimMachine } from './sim-machine.ts';
-import { SimWorld } from './sim-world.ts';
+import type { SimMachine } from './sim-machine.ts';
+import type { SimWorld } from './sim-world.ts';
 
 export const isInCloud = (machine: SimMachine): boolean =>
   machine.text(KUBELET_DROP_IN).includes(' --cloud-provider=external ');

@@ -110,7 +110,7 @@ function register(world: SimWorld, machine: SimMachine): void {
 function certifyKubelet(world: SimWorld, machine: SimMachine): void {
   const wants = machine.text(KUBELET_CONFIG).includes('serverTLSBootstrap: true');
   const isValid = machine.has(KUBELET_SERVING_CERTIFICATE) && !machine.hasExpired(KUBELET_SERVING_CERTIFICATE);
-  const others = world.cluster?.nodes[machine.name]?.otherAddresses ?? [];
+  const { internalIPs: addresses = [], otherAddresses: others = [] } = world.cluster?.nodes[machine.name] ?? {};
   const isComplete = others.every((other) =>
     machine.facts.certificates[KUBELET_SERVING_CERTIFICATE]?.addresses.includes(other),
   );
@@ -118,13 +118,21 @@ function certifyKubelet(world: SimWorld, machine: SimMachine): void {
   const isApproved = [...world.machines.values()].some(
     (other) => other.isRunning(KUBELET_APPROVER_UNIT) && world.isServing(other),
   );
-  const addresses = world.cluster?.nodes[machine.name]?.internalIPs ?? [];
-  const listed = world.cluster?.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]?.[machine.name];
-  const [own, extra = ''] = listed?.split(' ') ?? [];
-  if (isApproved && addresses.join(',') === own && others.every((other) => extra.split(',').includes(`IP:${other}`)))
+  if (isApproved && isListed(world, machine, addresses, others))
     machine.certify(KUBELET_SERVING_CERTIFICATE, {
       ...clientCertificate(`system:node:${machine.name}`),
       names: [machine.name],
       addresses: [...addresses, ...others],
     });
+}
+
+function isListed(
+  world: SimWorld,
+  machine: SimMachine,
+  addresses: readonly string[],
+  others: readonly string[],
+): boolean {
+  const listed = world.cluster?.configMaps[`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]?.[machine.name];
+  const [own, extra = ''] = listed?.split(' ') ?? [];
+  return addresses.join(',') === own && others.every((other) => extra.split(',').includes(`IP:${other}`));
 }

@@ -72,16 +72,8 @@ describe('a wrong key is answered with the right one', () => {
       inSpec('controlPlane: { apiServer: { event-ttl: 2h } }'),
       'write it as spec.controlPlane.apiServer.extraArgs.event-ttl',
     ],
-    [
-      'flags of the kubelet',
-      inSpec('kubelet: { extraArgs: { max-pods: 5 } }'),
-      'kubelet: { config: { FIELD: VALUE } }',
-    ],
-    [
-      'flags of the kubelets of a pool',
-      inSpec('pools: { a: { kubelet: { flags: {} } } }'),
-      'kubelet: { config: { FIELD: VALUE } }',
-    ],
+    ['flags of the kubelet', inSpec('kubelet: { args: { v: 5 } }'), 'extraArgs'],
+    ['flags of the kubelets of a pool', inSpec('pools: { a: { kubelet: { flags: {} } } }'), 'extraArgs'],
     ['the time limit of kubectl drain', inSpec('rollout: { drain: { timeout: 60 } }'), 'did you mean timeoutSeconds?'],
     ['a forced drain', inSpec('rollout: { drain: { force: true } }'), 'write podsThatStay: delete'],
     [

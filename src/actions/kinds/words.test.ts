@@ -114,6 +114,9 @@ it('says each action in words', () => {
     record machines that stay as they are: w-1
     let the pods and volumes of w-1, which is down, start elsewhere
     wait until cp-2 and its pods are Ready again
+    wait until the cloud controller has initialised w-1
+    run ceph osd set noout
+    note that the commands after the return of w-1 are due
     let w-1, which an earlier run drained, accept pods again
     remove 1 label from w-1, set 1 label and 1 taint on w-1
     stop kubelet.service, containerd.service, every container of Kubernetes, container moby/a1 of other software
@@ -137,6 +140,8 @@ it('says each action in words', () => {
     set SELinux to permissive mode
     record the data folder /data/containerd in the ledger
     restart containerd.service, and wait until it serves
+    remove /etc/motd, or give it its earlier content back
+    restart chrony.service
     give vm.max_map_count its earlier value back
     turn swap off
     set net.ipv4.ip_forward = 1
@@ -295,6 +300,9 @@ it('shows of each action what it runs, restarts and writes', () => {
     departed-nodes | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system replace configmap kubewright-departed
     node-out-of-service | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node w-1 --overwrite node.kubernetes.io/out-of-service=nodeshutdown:NoExecute
     node-reporting | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=cp-2
+    node-initialized
+    user-command | ceph osd set noout
+    commands-due | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache annotate node w-1 --overwrite kubewright.dev/commands-due=true
     node-returned | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache uncordon w-1
     node-settings | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node w-1 --overwrite disk=fast old-
     kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache taint node w-1 --overwrite dedicated=storage:NoSchedule
@@ -328,6 +336,8 @@ it('shows of each action what it runs, restarts and writes', () => {
     selinux | setenforce 0
     data-folder
     runtime-restarted | systemctl restart containerd.service | restarts containerd.service
+    file-restored
+    units-restarted | restarts chrony.service
     sysctl-restored
     swap-off | swapoff -a
     sysctl | sysctl -w net.ipv4.ip_forward=1

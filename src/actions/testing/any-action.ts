@@ -9,6 +9,7 @@ import { anyAuditFields } from '../../operations/audit/testing/any-fields.ts';
 import { anyBackupFields } from '../../operations/backup/testing/any-fields.ts';
 import { anyKeysFields } from '../../operations/keys/testing/any-fields.ts';
 import { anyRebootFields } from '../../operations/reboot/testing/any-fields.ts';
+import { anyNodeFields } from './any-node-fields.ts';
 import {
   about,
   blob,
@@ -273,14 +274,6 @@ const byKind: AnyFields<ActionKind> = {
   'node-absent': fc.record({ node }),
   'node-drained': fc.record({ node }),
   'node-out-of-service': fc.record({ node }),
-  'node-initialized': fc.record({ node, addresses: fc.array(word, { minLength: 1 }), deadlineSeconds: fc.nat(600) }),
-  'user-command': fc.record({
-    node,
-    run: word,
-    where: fc.constantFrom('node', 'control-plane'),
-    timeoutSeconds: fc.nat(600),
-  }),
-  'commands-due': fc.record({ node, isDue: fc.boolean() }),
   'node-returned': fc.record({ node }),
   'node-registered': fc.record({ node, hasFlannel: fc.boolean() }),
   'node-settings': fc.record(
@@ -377,9 +370,7 @@ const byKind: AnyFields<ActionKind> = {
     { inputs: fc.array(path, { maxLength: 2 }), before: fc.oneof(text, fc.constant('absent' as const)) },
     { requiredKeys: ['inputs'] },
   ),
-  'file-restored': fc.record({ path: word }),
-  'units-restarted': fc.record({ units: fc.array(word), ifRunning: fc.array(word) }),
-  'sysctl-restored': fc.record({ name: word }),
+  ...anyNodeFields,
   'swap-off': fc.constant({}),
   sysctl: fc.record({ name: fc.constantFrom('net.ipv4.ip_forward', 'vm.overcommit'), value: word }),
   'token-create': fc.record({ slot, minutes: fc.integer({ min: 1, max: 60 }) }),

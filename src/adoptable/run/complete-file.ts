@@ -30,6 +30,7 @@ const CARRIED_OUT = new RegExp(
     'os\\.sysctls|(containerd|kubelet)\\.config|addons\\.metricsServer|endpoint\\.(mode|workerPort|external)',
     `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|` +
       'scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.config)',
+    'cloudProvider|(nodes\\.)?kubelet\\.extraArgs|nodes\\.extraAddresses',
     `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable)`,
   ].join('|')}))(\\.|$)`,
 );

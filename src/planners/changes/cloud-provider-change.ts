@@ -1,7 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import type { ClusterWide } from '../../model/cluster.ts';
-import { DraftBoard } from '../board/draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import type { ClusterChange } from './change.ts';
 import { appliedSettings } from './cluster-record.ts';
 

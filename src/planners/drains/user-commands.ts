@@ -4,9 +4,9 @@ import { commandsDueKey } from '../../actions/kinds/user-command.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { RolloutCommand } from '../../model/rollout.ts';
 import { toHostId, type Planned } from '../../plan/plan.ts';
-import { DraftBoard } from '../board/draft-board.ts';
+import type { DraftBoard } from '../board/draft-board.ts';
 import { CONTROL_PLANES, goal, means, type Pool, type Draft } from '../board/step-types.ts';
-import { Turns } from '../board/turns.ts';
+import type { Turns } from '../board/turns.ts';
 import type { RolloutRules } from './drain-drafts.ts';
 
 interface Scope {

@@ -37,17 +37,11 @@ function unlistedAddresses(
       ? 'its next request will stay pending'
       : `its request ${servingRequest.name} is ${servingRequest.state}`;
   const line = `extraAddresses: [${otherAddresses.toSorted().join(', ')}]`;
-  return complainOf(
-    [
-      `its request ${servingRequest.name} is ${servingRequest.state}, ` +
-        `and the cluster file lacks ${unlisted.join(', ')}`,
-    ],
-    {
-      node: name,
-      ...(servingRequest === undefined && { severity: 'warning' }),
-      fix: `if these addresses belong to ${name}, write this in its entry, and run kubewright apply: ${line}`,
-    },
-  );
+  return complainOf([`${request}, because the cluster file lacks ${unlisted.join(', ')}`], {
+    node: name,
+    ...(servingRequest === undefined && { severity: 'warning' }),
+    fix: `if these addresses belong to ${name}, write this in its entry, and run kubewright apply: ${line}`,
+  });
 }
 
 function judgeNode(node: ExpectedNode, cluster: ClusterFacts, input: VerifyInput): readonly Verdict[] {

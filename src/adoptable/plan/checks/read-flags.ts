@@ -142,7 +142,7 @@ function ownFlags(source: Source, node: FoundNode, component: ControlPlaneCompon
       setFrom !== undefined ||
       isSecret ||
       isOwnFile ||
-      name === 'cloud-provider';
+      (name === 'cloud-provider' && all.at(-1) !== 'external');
     if (isRejected)
       source.notes.reject('adopt-setting', `${program} runs with --${name}${isSecret ? '' : `=${all.join(' ')}`}`, {
         node: nodeName,

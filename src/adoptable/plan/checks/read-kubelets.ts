@@ -10,6 +10,7 @@ import { runningFlag, runningFlags, withUsualPki, type FoundCluster, type FoundN
 import { KUBELET_UNIT_PATH } from '../kubelet-paths.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
+import { readCloud, isCloudFlag } from './read-cloud.ts';
 import { spread } from './spread.ts';
 
 const CONTAINERD = /^(unix:\/\/)?(\/var)?\/run\/containerd\/containerd\.sock$/;
@@ -59,6 +60,7 @@ export function runningKubelet(node: FoundNode): Fields {
 /** Reads the settings of the kubelets into the cluster file. Fields that users cannot set are compared afterwards. */
 export function readKubelets({ nodes }: FoundCluster, notes: Notes): void {
   for (const node of nodes) checkKubelet(node, notes);
+  readCloud(nodes, notes);
   const running = new Map(nodes.map((node) => [node.name, runningKubelet(node)]));
   const isFree = (node: FoundNode, [field, value]: readonly [string, unknown]): boolean => {
     const { scope, isFixed } = classifyField('KubeletConfiguration', field);
@@ -190,7 +192,7 @@ const DROPPED: Readonly<Record<string, string>> = {
 
 function checkFlags(node: FoundNode, notes: Notes): void {
   for (const [flag, value] of runningFlags(node, 'kubelet')) {
-    if (isSameInUnit(node, flag, value)) continue;
+    if (isSameInUnit(node, flag, value) || isCloudFlag(flag, value)) continue;
     if (Object.hasOwn(DROPPED, flag)) notes.converts(`the kubelet loses --${flag}: ${DROPPED[flag] ?? ''}`, node.name);
     else
       notes.reject('adopt-setting', `the kubelet runs with --${flag}`, {

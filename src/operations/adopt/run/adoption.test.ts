@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
 import { planClusterAdoption } from './plan-cluster-adoption.ts';
 import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
 import { importInventory } from '../../import/run/import-inventory.ts';
-import { KUBELET_CONFIG, PKI_DIR, manifestPath } from '../../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG, PKI_DIR, manifestPath, KUBELET_FLAGS } from '../../../facts/kubernetes-paths.ts';
 import { applyOn, madeFor, planOn } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { verifyWorld } from '../../../sim/judge-world.ts';
@@ -148,7 +149,7 @@ it('lists every reason against an adoption at once, and prints no secret', async
   const [server, worker] = [world.machine('cp-2'), world.machine('w-1')];
   const flags = [
     'anonymous-auth=false',
-    'cloud-provider=external',
+    'cloud-provider=aws',
     'token-auth-file=/etc/tokens.csv',
     'encryption-provider-config=/etc/kms.yaml',
   ].map((flag) => `"--${flag}"`);
@@ -238,4 +239,17 @@ it('writes clusterDNS only if pods ask another address than that of the service'
   for (const machine of world.machines.values())
     machine.write(KUBELET_CONFIG, machine.text(KUBELET_CONFIG).replace('10.96.0.10', '10.96.0.3'));
   expect((await completedFile(world)).text).not.toContain('clusterDNS');
+});
+
+it('adopts a cluster with an external cloud provider, if all kubelets have it', async () => {
+  const world = foreign('kubeadm');
+  for (const [index, machine] of [...world.machines.values()].entries()) {
+    if (index === 1) expect(await reasonsAgainst(world)).toContain('without --cloud-provider=external');
+    const flags = `="--cloud-provider=external --provider-id=fake://${machine.name} `;
+    machine.write(KUBELET_FLAGS, machine.text(KUBELET_FLAGS).replace('="', flags));
+  }
+  const loaded = await completedFile(world);
+  expect(await run(adoptOn, world, loaded)).toEqual([]);
+  expect(world.machine('w-1').text(KUBELET_DROP_IN)).toContain(' --cloud-provider=external --provider-id=fake://w-1 ');
+  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
 });

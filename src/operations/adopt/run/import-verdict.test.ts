@@ -107,7 +107,7 @@ const CASES: Readonly<Record<keyof typeof BLOCKERS, Case>> = {
   enable_dual_stack_networks: [true, dualStack, 'the ranges are'],
   kube_network_plugin: ['kube-ovn', kubeadm({ networking: { podSubnet: undefined } }), 'no podSubnet'],
   calico_datastore: ['etcd', survey(() => ({ pluginUsesEtcd: true })), 'its data in etcd'],
-  cloud_provider: ['external', flag('kubelet', 'cloud-provider', 'external'), '--cloud-provider'],
+  cloud_provider: ['aws', flag('kubelet', 'cloud-provider', 'aws'), '--cloud-provider'],
   etcd_deployment_type: ['docker', process('etcd', () => ({ unit: '' })), 'etcd runs neither'],
   etcd_events_cluster_enabled: [true, api('etcd-servers-overrides', '/events#https://a:2383'), 'servers-overrides'],
   etcd_data_dir: ['/data', flag('etcd', 'data-dir', '/data'), '--data-dir'],

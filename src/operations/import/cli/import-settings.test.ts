@@ -89,7 +89,7 @@ it('carries over kernel settings, runtimes and data folders', async () => {
     'host_vars/w-1.yml': [
       'containerd_additional_runtimes: [{ name: nvidia, type: io.containerd.runc.v2, ' +
         'engine: "", options: { BinaryName: /usr/bin/nvidia, Root: "", SystemdCgroup: "true" } }]',
-      'kubelet_custom_flags: [--root-dir=/data/kubelet, --v=4]',
+      'kubelet_custom_flags: [--root-dir=/data/kubelet, --node-ip=10.9.9.9, --v=4]',
     ].join('\n'),
   });
   expect(spec?.['os']).toEqual({ sysctls: { 'vm.max_map_count': 262_144 } });
@@ -102,7 +102,7 @@ it('carries over kernel settings, runtimes and data folders', async () => {
     nodes: [
       {},
       {
-        kubelet: { dataDir: '/data/kubelet' },
+        kubelet: { dataDir: '/data/kubelet', extraArgs: { v: '4' } },
         containerd: { runtimes: { nvidia: { options: { BinaryName: '/usr/bin/nvidia', SystemdCgroup: true } } } },
       },
     ],
@@ -119,3 +119,27 @@ it.each([
 ])('finds the jump host in %s', async (lines, jump) =>
   expect((await imported({ 'hosts.ini': `${HOSTS}${lines}` })).spec?.['ssh']).toEqual({ jump }),
 );
+
+it('converts the cloud provider, drains and the placement of CoreDNS', async () => {
+  const tolerations = [{ key: 'dedicated', effect: 'NoSchedule', operator: 'Exists' }];
+  const variables = {
+    cloud_provider: 'external',
+    external_cloud_provider: 'hcloud',
+    drain_grace_period: 60,
+    drain_timeout: '5m',
+    coredns_deployment_nodeselector: 'pool: "system"',
+    dns_extra_tolerations: tolerations,
+    kubelet_custom_flags: ['--storage-driver-password=hunter2'],
+  };
+  const { spec, text, report } = await imported({
+    'hosts.ini': HOSTS,
+    'group_vars/all.json': JSON.stringify(variables),
+  });
+  expect(spec).toMatchObject({
+    cloudProvider: 'external',
+    rollout: { drain: { gracePeriodSeconds: 60, timeoutSeconds: 300 } },
+    dns: { nodeSelector: { pool: 'system' }, tolerations },
+  });
+  expect(report).toContain('cloudController');
+  expect(text + report).not.toContain('hunter2');
+});

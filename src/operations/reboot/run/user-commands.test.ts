@@ -17,7 +17,7 @@ const deployed = new SimWorld(loaded.cluster, new VirtualClock());
 await applyOn(deployed, loaded);
 
 const choice = { names: ['w-1', 'w-2'], pools: [], isAll: false };
-const reboot = rebootsOn({ choice, reboots: 'always' });
+const reboot = rebootsOn({ choice, reboots: 'always', updates: false });
 const commandsIn = ({ planned }: AttemptEnd): readonly string[] =>
   planned.plan.steps.flatMap(({ id }) => (id.includes('/command-') ? [id] : []));
 

@@ -34,7 +34,10 @@ function hasLocalBalancer(node: Machine): boolean {
   return isChosen ? node.isOn('loadbalancer_apiserver_localhost') : node.peek('loadbalancer_apiserver') === undefined;
 }
 
-const ADOPTED_KUBELET_FLAG = /^--(v|node-labels|register-with-taints|runtime-cgroups|pod-infra-container-image)[= ]/;
+const ADOPTED_KUBELET_FLAG = new RegExp(
+  '^--(v|node-labels|register-with-taints|runtime-cgroups|pod-infra-container-image|' +
+    'provider-id|image-credential-provider-(config|bin-dir))[= ]',
+);
 
 /**
  * Variables that make a cluster which `adopt` rejects. `import-verdict.test.ts` shows the real checks such a cluster
@@ -47,7 +50,7 @@ export const BLOCKERS = {
   enable_dual_stack_networks: { what: 'dual stack', on: isDualStack, when: (_, node) => node.hasIpv6() },
   kube_network_plugin: { what: 'kube-ovn, for which kubeadm has no pod range', when: (name) => name === 'kube-ovn' },
   calico_datastore: { what: "Calico's data in etcd", on: (node) => node.hasPlugin('calico') },
-  cloud_provider: { what: 'kubelets with a cloud provider' },
+  cloud_provider: { what: 'other cloud providers than external', when: (name) => name !== 'external' },
   etcd_deployment_type: { what: 'etcd in Docker', on: isStacked, when: (type) => type === 'docker' },
   etcd_events_cluster_enabled: { what: 'a second etcd for events', on: isControlPlane },
   etcd_data_dir: { what: 'another data folder of etcd', on: isEtcdMember },

@@ -30,7 +30,18 @@ export function draftDns(draft: Draft, first: Machine): void {
   for (const server of draft.itemsOf(first.take('upstream_dns_servers')))
     draft.set([...DNS, 'upstreams'], server, 'item');
   draftZones(draft, first);
+  draftPlacement(draft, first);
   draft.set([...DNS, 'extraPlugins'], first.take('coredns_additional_configs'));
+}
+
+/** Kubespray has the selector as a line of YAML. */
+function draftPlacement(draft: Draft, first: Machine): void {
+  draft.set([...DNS, 'tolerations'], first.take('dns_extra_tolerations'));
+  const selector = first.take('coredns_deployment_nodeselector');
+  if (selector === undefined) return;
+  const [, key, value = ''] = /^([\w./-]+): *["']?([\w.-]*)["']?$/.exec(textOf(selector.value) ?? '') ?? [];
+  if (key === undefined) draft.leave(selector, 'it is not one label. Write the labels as spec.dns.nodeSelector');
+  else draft.set([...DNS, 'nodeSelector', key], { ...selector, value });
 }
 
 function draftUsersDns(draft: Draft, first: Machine): void {

@@ -1,11 +1,15 @@
+import { classifyFlag } from '../../../../model/flag-table.ts';
 import { parseRange } from '../../../../model/ranges.ts';
+import { isSecretName } from '../ansible/resolve-references.ts';
 import { textOf, type Value } from '../ansible/variable.ts';
 import { asYaml, settingAt, withText, type Draft, type Setting } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 
-/** Writes kernel settings and the settings of containerd. A value that differs between nodes goes below each node. */
+/** Writes the settings of the nodes' systems. A value that differs between nodes goes below each node. */
 export function draftSystem(draft: Draft, nodes: readonly Machine[], first: Machine): void {
   draft.set(['spec', 'network', 'nodePodPrefix'], nodePrefixOf(first));
+  draft.set(['spec', 'cloudProvider'], first.take('cloud_provider'));
+  draftDrain(draft, first);
   draft.spread(
     ['spec'],
     nodes.map((node, index) => [
@@ -13,7 +17,7 @@ export function draftSystem(draft: Draft, nodes: readonly Machine[], first: Mach
       [
         ...sysctlsOf(draft, node),
         ...(node.hasContainerd() ? [...runtimesOf(draft, node), ...containerdOf(draft, node)] : []),
-        ...kubeletFolderOf(draft, node),
+        ...kubeletFlagsOf(draft, node),
       ],
     ]),
   );
@@ -105,11 +109,34 @@ function containerdOf(draft: Draft, node: Machine): readonly Setting[] {
   ];
 }
 
-function kubeletFolderOf(draft: Draft, node: Machine): readonly Setting[] {
-  return draft.itemsOf(node.take('kubelet_custom_flags')).flatMap((flag) => {
-    const [, folder] = /^--root-dir[= ](\S+?)\/?$/.exec(textOf(flag.value) ?? '') ?? [];
-    if (folder === undefined)
-      draft.leave(flag, 'kubewright takes only --root-dir from it. Write other flags as fields of spec.kubelet.config');
-    return settingAt(['kubelet', 'dataDir'], folder === undefined ? undefined : { ...flag, value: folder });
-  });
+function kubeletFlagsOf(draft: Draft, node: Machine): readonly Setting[] {
+  const byName = new Map<string, Setting>();
+  for (const flag of draft.itemsOf(node.take('kubelet_custom_flags'))) {
+    const [, name, value = 'true'] = /^--([a-z][a-z\d-]*)(?:[= ]([^\s"']+))?$/.exec(textOf(flag.value) ?? '') ?? [];
+    if (name === undefined) draft.leave(flag, 'it is not one plain flag. Write it under kubelet.extraArgs');
+    else if (isSecretName(name.replace('credential-provider', '')) || name.endsWith('-header'))
+      draft.leave(flag, 'it may be a secret');
+    else if (byName.has(name))
+      draft.leave(flag, 'it repeats a flag. Write all values as a list under kubelet.extraArgs');
+    else if (name === 'root-dir')
+      byName.set(name, { path: ['kubelet', 'dataDir'], found: { ...flag, value: value.replace(/\/$/, '') } });
+    else
+      byName.set(name, {
+        path: ['kubelet', 'extraArgs', name],
+        found: { ...flag, value },
+        isOfNode: classifyFlag('kubelet', name).scope === 'node',
+      });
+  }
+  return [...byName.values()];
+}
+
+/** kubectl takes -1 for the pod's own period, and the time limit with a unit. The loader rejects other forms. */
+function draftDrain(draft: Draft, first: Machine): void {
+  const [grace, timeout] = [asYaml(first.take('drain_grace_period')), first.take('drain_timeout')];
+  const inSeconds = (text: string): Value => {
+    const [, amount, unit] = /^(\d+)([sm])$/.exec(text) ?? [];
+    return amount === undefined ? text : Number(amount) * (unit === 'm' ? 60 : 1);
+  };
+  if (grace?.value !== -1) draft.set(['spec', 'rollout', 'drain', 'gracePeriodSeconds'], grace);
+  draft.set(['spec', 'rollout', 'drain', 'timeoutSeconds'], timeout && withText(timeout, inSeconds));
 }

@@ -71,7 +71,12 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
       'Write its kubeconfig into a file, and name that in spec.controlPlane.files',
   ],
   [/^etcd_/, 'kubewright runs etcd as a static pod on each control plane. Set further flags in spec.controlPlane.etcd'],
-  [/^ntp_/, 'kubewright does not set up time synchronization'],
+  [/^ntp_/, 'the files of a time service depend on the distribution. Write them under spec.os.files'],
+  [
+    /^external_\w*(cloud|openstack|vsphere|oci)/,
+    'for a new cluster, add the controller under spec.addons, with cloudController: true',
+  ],
+  [/_upgrade_hooks$/, 'they are tasks of Ansible. Write commands as spec.rollout.beforeDrain and afterReturn'],
   [/_dir$|^kube_(owner|cert_group)$/, 'kubewright uses fixed paths and owners'],
 ];
 
