@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
+import type { SimMachine } from '../../../sim/sim-machine.ts';
 import { planClusterAdoption } from './plan-cluster-adoption.ts';
 import { sourceAtHand } from '../../../app/releases/artifact-source.ts';
 import { importInventory } from '../../import/run/import-inventory.ts';
@@ -243,11 +244,13 @@ it('writes clusterDNS only if pods ask another address than that of the service'
 
 it('adopts a cluster with an external cloud provider, if all kubelets have it', async () => {
   const world = foreign('kubeadm');
-  for (const [index, machine] of [...world.machines.values()].entries()) {
-    if (index === 1) expect(await reasonsAgainst(world)).toContain('without --cloud-provider=external');
+  const enterCloud = (machine: SimMachine): void => {
     const flags = `="--cloud-provider=external --provider-id=fake://${machine.name} `;
     machine.write(KUBELET_FLAGS, machine.text(KUBELET_FLAGS).replace('="', flags));
-  }
+  };
+  enterCloud(world.machine('w-1'));
+  expect(await reasonsAgainst(world)).toContain('without --cloud-provider=external');
+  for (const machine of world.machines.values()) if (machine.name !== 'w-1') enterCloud(machine);
   const loaded = await completedFile(world);
   expect(await run(adoptOn, world, loaded)).toEqual([]);
   expect(world.machine('w-1').text(KUBELET_DROP_IN)).toContain(' --cloud-provider=external --provider-id=fake://w-1 ');
