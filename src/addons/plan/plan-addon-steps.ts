@@ -121,7 +121,7 @@ export function planEarlyReady(planning: Planning, { byName }: AddonSteps, needs
   return board.addMeans({
     id: 'cluster/network-ready',
     reach: 'joining',
-    title: early.some(({ entry }) => entry.isNetwork) ? 'wait for the network plugin' : 'wait for the cloud controller',
+    title: `wait for the ${isDue || planning.wide.cloudProvider === undefined ? 'network plugin' : 'cloud controller'}`,
     on,
     needs: [...needs, ...after(...early.map(({ name }) => byName.get(name)))],
     actions,
