@@ -8,7 +8,6 @@ export interface PresetChart {
 
 export const presetCharts = {
   cilium: { repository: 'https://helm.cilium.io', chart: 'cilium', version: '1.20.0', namespace: 'kube-system' },
-  // From 3.32 on, the chart no longer contains its CRDs.
   calico: {
     repository: 'https://docs.tigera.io/calico/charts',
     chart: 'tigera-operator',
@@ -33,6 +32,13 @@ export const presetCharts = {
     namespace: 'local-path-storage',
   },
 } as const satisfies Readonly<Record<string, PresetChart>>;
+
+/** From 3.32 on, Calico's chart no longer contains its CRDs. Undefined for earlier versions. */
+export function calicoCrdsUrl(tag: string): string | undefined {
+  const [major = 0, minor = 0] = tag.slice(1).split('.').map(Number);
+  const isApart = major > 3 || (major === 3 && minor >= 32);
+  return isApart ? `https://github.com/projectcalico/calico/raw/${tag}/manifests/operator-crds.yaml` : undefined;
+}
 
 /** The release of the Gateway API that Traefik's chart names. */
 export const GATEWAY_API_URL =

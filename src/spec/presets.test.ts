@@ -60,3 +60,16 @@ it.each([
     warnings: codes.map((code) => ({ code })),
   });
 });
+
+it('a newer Calico gets its own images, and its CRDs before the chart', () => {
+  const spec = 'network: { plugin: calico }\naddons: { charts: { calico: { version: v3.32.1 } } }';
+  const result = loadCluster(clusterText({ spec }), 'cluster.yaml', loadOptions);
+  expect(result.ok ? result.cluster.addonSpecs : result.problems).toMatchObject([
+    { name: 'calico-crds', from: { url: expect.stringContaining('/v3.32.1/manifests/operator-crds.yaml') as unknown } },
+    {
+      name: 'calico',
+      needs: ['calico-crds'],
+      images: expect.arrayContaining(['quay.io/calico/node:v3.32.1']) as unknown,
+    },
+  ]);
+});

@@ -1,4 +1,10 @@
-import { GATEWAY_API_URL, presetCharts, STORAGE_HELPER, type PresetChart } from '../catalogue/presets.ts';
+import {
+  calicoCrdsUrl,
+  GATEWAY_API_URL,
+  presetCharts,
+  STORAGE_HELPER,
+  type PresetChart,
+} from '../catalogue/presets.ts';
 import type { ManifestsSpec, PresetKey, Values } from '../model/addon-spec.ts';
 import type { ClusterWide } from '../model/cluster.ts';
 import type { ClusterFile } from './schema.ts';
@@ -57,9 +63,21 @@ function cilium({ nodes }: Spec, { network, endpoint, kubeProxyMode }: ClusterWi
 }
 
 /** The images that the operator starts with these values. */
-const CALICO_IMAGES = ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-flexvol'].map(
-  (name) => `quay.io/calico/${name}:${presetCharts.calico.version}`,
-);
+const calicoImages = (tag: string): readonly string[] =>
+  ['cni', 'node', 'typha', 'kube-controllers', 'pod2daemon-flexvol'].map((name) => `quay.io/calico/${name}:${tag}`);
+
+const calicoTag = ({ addons }: Spec): string =>
+  (addons.charts['calico']?.version ?? presetCharts.calico.version).replace(/^v?/, 'v');
+
+const CALICO_CRDS = 'calico-crds';
+
+/** A chart with `needs` gets its CRDs from the user. An entry with the name of these manifests may name a mirror. */
+function calicoCrds(spec: Spec): ManifestsPreset | undefined {
+  const { charts } = spec.addons;
+  const hasOwn = CALICO_CRDS in charts || (charts['calico']?.needs.length ?? 0) > 0;
+  const url = spec.network.plugin === 'calico' && !hasOwn ? calicoCrdsUrl(calicoTag(spec)) : undefined;
+  return url === undefined ? undefined : { namespace: 'default', from: { at: 'url', url } };
+}
 
 /**
  * The operator writes its defaults for missing fields into the list of pools (pkg/controller/ippool/defaults.go).
@@ -83,7 +101,7 @@ export function calicoPool(cidr: string, family: 4 | 6): Values {
 }
 
 /** Without kube-proxy, Calico's eBPF data plane implements services. */
-function calico({ network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
+function calico(spec: Spec, { network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset {
   const dataplane = kubeProxyMode === 'none' ? 'BPF' : kubeProxyMode === 'nftables' ? 'Nftables' : 'Iptables';
   const values = {
     installation: {
@@ -108,7 +126,8 @@ function calico({ network, endpoint, kubeProxyMode }: ClusterWide): ChartPreset 
     goldmane: { enabled: false },
     whisker: { enabled: false },
   };
-  return { ...presetCharts.calico, isNetwork: true, images: CALICO_IMAGES, values };
+  const needs = calicoCrds(spec) === undefined ? [] : [CALICO_CRDS];
+  return { ...presetCharts.calico, isNetwork: true, needs, images: calicoImages(calicoTag(spec)), values };
 }
 
 function traefik({ addons: { gateway, loadBalancer } }: Spec): ChartPreset {
@@ -145,7 +164,7 @@ export function chartPresets(spec: Spec, wide: ClusterWide): Readonly<Record<str
   const { loadBalancer, gateway, storage } = spec.addons;
   return {
     ...(spec.network.plugin === 'cilium' && { cilium: cilium(spec, wide) }),
-    ...(spec.network.plugin === 'calico' && { calico: calico(wide) }),
+    ...(spec.network.plugin === 'calico' && { calico: calico(spec, wide) }),
     // Layer 2 needs no FRR.
     ...(loadBalancer !== undefined && {
       metallb: { ...presetCharts.metallb, isPrivileged: true, values: { frrk8s: { enabled: false } } },
@@ -155,9 +174,9 @@ export function chartPresets(spec: Spec, wide: ClusterWide): Readonly<Record<str
   };
 }
 
-export function manifestsPresets({
-  addons: { loadBalancer, gateway },
-}: Spec): Readonly<Record<string, ManifestsPreset>> {
+export function manifestsPresets(spec: Spec): Readonly<Record<string, ManifestsPreset>> {
+  const { loadBalancer, gateway } = spec.addons;
+  const crds = calicoCrds(spec);
   const pool = (addresses: readonly string[]): readonly object[] => [
     { apiVersion: 'metallb.io/v1beta1', kind: 'IPAddressPool', metadata: { name: 'default' }, spec: { addresses } },
     {
@@ -169,6 +188,7 @@ export function manifestsPresets({
   ];
   const { namespace } = presetCharts.metallb;
   return {
+    ...(crds !== undefined && { [CALICO_CRDS]: crds }),
     ...(loadBalancer !== undefined && {
       'metallb-addresses': {
         namespace,
