@@ -1,6 +1,20 @@
 import { hostPackagesOf } from '../catalogue/host-packages.ts';
 import type { Component, Release } from '../catalogue/release.ts';
 
+const moreCniPrograms = {
+  'cni-dhcp': 'cni-plugins',
+  'cni-dummy': 'cni-plugins',
+  'cni-host-device': 'cni-plugins',
+  'cni-ipvlan': 'cni-plugins',
+  'cni-macvlan': 'cni-plugins',
+  'cni-ptp': 'cni-plugins',
+  'cni-sbr': 'cni-plugins',
+  'cni-static': 'cni-plugins',
+  'cni-tap': 'cni-plugins',
+  'cni-vlan': 'cni-plugins',
+  'cni-vrf': 'cni-plugins',
+} as const;
+
 /** The component of each program, in the order in which a host needs the programs. */
 const componentOf = {
   kubeadm: 'kubernetes',
@@ -36,6 +50,7 @@ const componentOf = {
   agnhost: 'agnhost',
   age: 'age',
   helm: 'helm',
+  ...moreCniPrograms,
 } as const satisfies Readonly<Record<string, Component>>;
 
 /** A program, one file. */
@@ -114,6 +129,9 @@ export const uploadArtifacts: readonly ArtifactName[] = ['age'];
  * Unlike the others, it is in a bundle or a lock only if the cluster file has charts.
  */
 export const chartArtifacts: readonly ArtifactName[] = ['helm'];
+
+/** Like Helm, each is in a bundle or a lock only if the cluster file asks for it. */
+export const moreCniArtifacts = Object.keys(moreCniPrograms) as readonly BinaryName[];
 
 /** Artifacts that not every cluster uses. Bundles and locks of earlier versions do not have them. */
 export const optionalArtifacts: readonly ArtifactName[] = [

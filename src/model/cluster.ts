@@ -10,6 +10,7 @@ import type { KubeProxyMode } from './kube-proxy-mode.ts';
 import type { ControlPlaneFile, FileSources } from './control-plane-files.ts';
 import type { DnsSettings } from './dns.ts';
 import { PLAIN_SYSTEM, type NodeSystem } from './node-system.ts';
+import type { CniProgram } from './cni-programs.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -170,6 +171,8 @@ export interface ClusterWide {
     readonly plugin: 'flannel' | 'cilium' | 'calico' | 'addon' | 'none';
     /** If absent, the cluster's defaults decide. */
     readonly policy?: 'enabled' | 'disabled';
+    /** Sorted. Absent if there are none. */
+    readonly cniPrograms?: readonly CniProgram[];
     readonly podCIDR: ClusterScoped<string>;
     /** Prefix length of each node's part of `podCIDR`. If absent, 24. */
     readonly nodePodPrefix?: ClusterScoped<number>;

@@ -7,7 +7,13 @@ import type { Restoring } from '../app/deploy/restoring.ts';
 import { planWithArtifacts } from '../app/deploy/plan-cluster.ts';
 import { planClusterReset } from '../app/reset/plan-cluster-reset.ts';
 import type { RunnablePlan } from '../app/plans/runnable-plan.ts';
-import { anyClusterArtifacts, artifactVersion, type Artifact, type ImageArchiveName } from '../artifacts/artifact.ts';
+import {
+  anyClusterArtifacts,
+  moreCniArtifacts,
+  artifactVersion,
+  type Artifact,
+  type ImageArchiveName,
+} from '../artifacts/artifact.ts';
 import { archiveNames, imageNamesIn } from '../artifacts/image-definitions.ts';
 import { minorOf } from '../catalogue/catalogue.ts';
 import type { Release } from '../catalogue/release.ts';
@@ -28,7 +34,7 @@ import { runOperation } from '../app/flow/run-operation.ts';
 /** Invented artifacts of a release. Only their names are sent. */
 export function artifactsOf(release: Release): ReadonlyMap<Artifact['name'], Artifact> {
   return new Map(
-    anyClusterArtifacts.map((name) => {
+    [...anyClusterArtifacts, ...moreCniArtifacts].map((name) => {
       const version = artifactVersion(release, name);
       const images = isArchive(name)
         ? { images: imageNamesIn(name, release).map((image) => ({ name: image, digest: `sha256:${sha256(image)}` })) }

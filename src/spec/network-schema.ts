@@ -3,6 +3,7 @@ import { NODE_POD_RANGE_PREFIX, parseRange } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { ipv6Schema } from './ipv6-schema.ts';
 import { form } from './value-schemas.ts';
+import { MORE_CNI_PROGRAMS } from '../model/cni-programs.ts';
 
 /** A /28 has addresses for 13 pods. */
 const [LEAST_NODE_PREFIX, MOST_NODE_PREFIX] = [16, 28];
@@ -57,4 +58,8 @@ export const network = z.strictObject({
         'The plugin subtracts its own header. A node follows a change after its next reboot',
     ),
   ipv6: ipv6Schema,
+  cniPrograms: z
+    .array(z.enum(MORE_CNI_PROGRAMS))
+    .optional()
+    .describe('more reference CNI programs for /opt/cni/bin, for example for Multus. They stay until the node leaves'),
 });

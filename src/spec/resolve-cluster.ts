@@ -143,8 +143,10 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
 }
 
 function resolveNetwork({ network, dns }: ClusterFile['spec']): ClusterWide['network'] {
+  const cniPrograms = [...new Set(network.cniPrograms)].sort();
   return {
     plugin: network.plugin,
+    ...(cniPrograms.length > 0 && { cniPrograms }),
     ...(network.policy !== undefined && { policy: network.policy }),
     podCIDR: clusterScoped(network.podCIDR),
     ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),

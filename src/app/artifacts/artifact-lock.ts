@@ -1,4 +1,4 @@
-import { anyClusterArtifacts, chartArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
+import { anyClusterArtifacts, chartArtifacts, moreCniArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
 import { findRelease } from '../../catalogue/catalogue.ts';
 import { artifactLockJson, type ArtifactLockJson } from '../../contract/artifact-lock.ts';
@@ -10,7 +10,7 @@ import { joinParts, lockDifferences, type ArtifactAtHand } from './lock-differen
 import { READABLE_MODE, writeWhole } from '../files/write-whole.ts';
 import { lookForLock, refuseHiddenKeys, type LockFile } from '../files/lock-file.ts';
 
-const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts];
+const LOCKABLE = [...anyClusterArtifacts, ...chartArtifacts, ...moreCniArtifacts];
 
 /**
  * Reads the lock file next to a cluster file: `cluster.lock` for `cluster.yaml`.

@@ -22,6 +22,7 @@ import { settleMaker, type ArtifactContext } from './artifacts.ts';
 import { readClusterFile, type LoadedCluster } from '../files/cluster-file.ts';
 import { joinParts, lockedArchitectures } from './lock-differences.ts';
 import { hasCharts } from './needed-artifacts.ts';
+import { cniArtifactsOf } from '../../model/cni-programs.ts';
 
 export interface BundleChoice {
   readonly directory: string;
@@ -59,7 +60,7 @@ export async function bundleArtifacts(
     { kubernetes, source: choice.source, held },
     { signal, onProgress },
   );
-  const names = [...(withPackages ? deployArtifacts : anyClusterArtifacts), ...chartArtifactsOf(loaded)];
+  const names = [...(withPackages ? deployArtifacts : anyClusterArtifacts), ...requestedBy(loaded)];
   const directory = resolve(choice.directory);
   const folders = await partFolders(
     directory,
@@ -103,8 +104,10 @@ export async function bundleArtifacts(
   });
 }
 
-const chartArtifactsOf = (loaded: LoadedCluster | undefined): readonly ArtifactName[] =>
-  loaded !== undefined && hasCharts(loaded.cluster) ? chartArtifacts : [];
+const requestedBy = (loaded: LoadedCluster | undefined): readonly ArtifactName[] =>
+  loaded === undefined
+    ? []
+    : [...(hasCharts(loaded.cluster) ? chartArtifacts : []), ...cniArtifactsOf(loaded.cluster.wide.network)];
 
 interface AddonOrder {
   readonly directory: string;

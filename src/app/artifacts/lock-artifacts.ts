@@ -12,7 +12,7 @@ import { sourceForVersion } from '../releases/source-for-version.ts';
 import type { ArtifactContext } from './artifacts.ts';
 import { readClusterFile } from '../files/cluster-file.ts';
 import { extendedLock, lockDifferences, lockedArchitectures, withAddonPins } from './lock-differences.ts';
-import { hasCharts, helmFrom } from './needed-artifacts.ts';
+import { cniProgramsFrom, hasCharts, helmFrom } from './needed-artifacts.ts';
 import { everything } from './wanted-artifacts.ts';
 import { AppError } from '../../errors/app-error.ts';
 
@@ -54,7 +54,13 @@ export async function lockArtifacts(
     isUpdate,
   });
   onProgress(`artifacts: ${source.words}`);
-  const names = [...new Set([...source.names, ...(hasCharts(loaded.cluster) ? helmFrom(source) : [])])];
+  const names = [
+    ...new Set([
+      ...source.names,
+      ...(hasCharts(loaded.cluster) ? helmFrom(source) : []),
+      ...cniProgramsFrom(source, loaded.cluster),
+    ]),
+  ];
   const obtained = await source.obtain(
     everything({ names }, architectures ?? architecturesToLock(found.lock, source, wish)),
   );

@@ -1,4 +1,10 @@
-import { etcdBridgeArtifacts, uploadArtifacts, chartArtifacts, type ArtifactName } from '../../artifacts/artifact.ts';
+import {
+  etcdBridgeArtifacts,
+  uploadArtifacts,
+  chartArtifacts,
+  moreCniArtifacts,
+  type ArtifactName,
+} from '../../artifacts/artifact.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
@@ -6,6 +12,7 @@ import type { Parts } from '../../parts/parts-of.ts';
 import { plansEtcdBridge, plannedParts, type DeployInput } from '../../planners/deploy/plan-deploy.ts';
 import { count } from '../../util/count.ts';
 import type { ArtifactSource, WantedArtifacts } from '../releases/artifact-source.ts';
+import { cniArtifactsOf } from '../../model/cni-programs.ts';
 
 interface Group {
   readonly names: readonly string[];
@@ -49,9 +56,11 @@ export function neededArtifacts(
         },
       );
   }
-  const unwanted = [...groupsOf(wanted.parts.unwanted), ...where(false), { names: chartArtifacts }].flatMap(
-    (group) => group.names,
-  );
+  const unwanted = [
+    ...groupsOf(wanted.parts.unwanted),
+    ...where(false),
+    { names: [...chartArtifacts, ...moreCniArtifacts] },
+  ].flatMap((group) => group.names);
   return names.filter((name) => !unwanted.includes(name));
 }
 
@@ -65,7 +74,7 @@ export function artifactsForPlan(
     etcdBridge: plansEtcdBridge(input),
     uploads: input.cluster.wide.backup?.upload !== undefined,
   });
-  return [...names, ...(needsHelm(input) ? helmFrom(source) : [])];
+  return [...names, ...(needsHelm(input) ? helmFrom(source) : []), ...cniProgramsFrom(source, input.cluster)];
 }
 
 /** Helm also removes the charts that have left the file. */
@@ -82,6 +91,19 @@ export function helmFrom({ names, bundle, words }: ArtifactSource): readonly Art
   if (bundle === undefined || chartArtifacts.every((name) => names.includes(name))) return chartArtifacts;
   throw new AppError('bundle-unfit', `${words} lacks Helm, which the charts need`, {
     hint: 'make the bundle for a cluster file with charts: kubewright artifacts bundle -f FILE',
+  });
+}
+
+/** Throws `bundle-unfit` if the source is a bundle without one of `spec.network.cniPrograms`. */
+export function cniProgramsFrom(
+  { names, bundle, words }: Pick<ArtifactSource, 'names' | 'bundle' | 'words'>,
+  { wide }: Pick<Cluster, 'wide'>,
+): readonly ArtifactName[] {
+  const wanted = cniArtifactsOf(wide.network);
+  const missing = wanted.filter((name) => !names.includes(name));
+  if (bundle === undefined || missing.length === 0) return wanted;
+  throw new AppError('bundle-unfit', `${words} lacks ${missing.join(', ')}, which spec.network.cniPrograms names`, {
+    hint: 'make the bundle for a cluster file with that key: kubewright artifacts bundle -f FILE',
   });
 }
 

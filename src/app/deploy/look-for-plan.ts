@@ -1,4 +1,4 @@
-import { optionalArtifacts } from '../../artifacts/artifact.ts';
+import { moreCniArtifacts, optionalArtifacts } from '../../artifacts/artifact.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { SlotId } from '../../plan/plan.ts';
@@ -55,7 +55,7 @@ export async function firstLook(
     cluster,
     desired,
     // Old bundles lack the optional artifacts. Only the first look shows whether the cluster needs them.
-    artifacts: predictedArtifactRefs(release, [...names, ...optionalArtifacts]),
+    artifacts: predictedArtifactRefs(release, [...names, ...optionalArtifacts, ...moreCniArtifacts]),
     release,
     isContent: judgeOf(secrets),
     dead: new Set(context.dead),

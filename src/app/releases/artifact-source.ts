@@ -4,6 +4,7 @@ import {
   artifactVersion,
   clusterArtifacts,
   chartArtifacts,
+  moreCniArtifacts,
   type Artifact,
   type ArtifactName,
 } from '../../artifacts/artifact.ts';
@@ -181,7 +182,7 @@ async function bundleSource(release: Release, directory: string, signal: AbortSi
   const parts = await readParts(directory, { kubernetes: release.kubernetes, names: clusterArtifacts });
   const [{ index }] = parts;
   // Bundles of earlier versions have no images for network policies.
-  const all = [...deployArtifacts, ...chartArtifacts].filter((name) =>
+  const all = [...deployArtifacts, ...chartArtifacts, ...moreCniArtifacts].filter((name) =>
     parts.every((part) => part.index.artifacts.some((artifact) => artifact.name === name)),
   );
   return {

@@ -7,7 +7,14 @@ import { megabytes } from '../../util/megabytes.ts';
 import type { PollClock } from '../../util/poll.ts';
 import { sha256 } from '../../util/sha256.ts';
 import type { Architecture } from '../../catalogue/architectures.ts';
-import { isBinaryName, type ArtifactName, type ImageArchiveName, type ImageRecord } from '../artifact.ts';
+import {
+  artifactFileName,
+  isBinaryName,
+  moreCniArtifacts,
+  type ArtifactName,
+  type ImageArchiveName,
+  type ImageRecord,
+} from '../artifact.ts';
 import type { BuildUnit, UnitMaking } from '../build-unit.ts';
 import { archiveNames, imageNamesIn } from '../image-definitions.ts';
 import { fetchFile, type Fetching } from './fetch-file.ts';
@@ -27,9 +34,18 @@ export interface UpstreamPlace extends Pick<Fetching, 'sites' | 'trust'> {
 
 /** The units of a release that are downloaded from upstream, in the order in which machines need them. */
 export function upstreamUnits(release: Release, architecture: Architecture, from: UpstreamPlace): readonly BuildUnit[] {
-  const files = publishedFiles(release, architecture, publicSites).map((file) => fileUnit(file, from));
+  const files = publishedFiles(release, architecture, publicSites).map((file) =>
+    fileUnit(withMorePrograms(file), from),
+  );
   const archives = archiveNames.map((name) => imagesUnit(name, release, from));
   return [...files, ...archives, fileUnit(publishedHelm(release.versions.helm, { os: 'linux', architecture }), from)];
+}
+
+/** Nodes that download their programs get these from the workstation, like Helm. */
+function withMorePrograms(file: PublishedFile): PublishedFile {
+  if (file.programs['cni-bridge'] === undefined) return file;
+  const more = Object.fromEntries(moreCniArtifacts.map((name) => [name, artifactFileName(name)]));
+  return { ...file, programs: { ...file.programs, ...more } };
 }
 
 /** A published file is the same on every mirror, so the recipe contains the publisher's URL. */

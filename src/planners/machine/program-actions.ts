@@ -9,6 +9,7 @@ import { artifactsOf, type Planning, hostIdOfNode } from '../planning/planning.t
 import { runsOtherKubelet } from '../planning/other-versions.ts';
 import { goal } from '../board/step-types.ts';
 import { fileKey } from '../../facts/keys.ts';
+import { cniArtifactsOf } from '../../model/cni-programs.ts';
 
 export const KUBERNETES_PROGRAMS = ['crictl', 'kubeadm', 'kubelet', 'kubectl'];
 
@@ -90,8 +91,9 @@ export const CNI_PLUGINS = [
  */
 function ownCniPrograms({ board, wide }: Planning, context: NodeContext): readonly string[] {
   const fileOf = (name: string) => board.read(hostIdOfNode(context), fileKey(`${CNI_DIR}/${name.replace('cni-', '')}`));
-  if (wide.network.plugin === 'flannel' || fileOf('cni-firewall')?.type !== 'link') return CNI_PLUGINS;
-  return CNI_PLUGINS.filter((name) => {
+  const all = [...CNI_PLUGINS, ...cniArtifactsOf(wide.network)];
+  if (wide.network.plugin === 'flannel' || fileOf('cni-firewall')?.type !== 'link') return all;
+  return all.filter((name) => {
     const file = fileOf(name);
     return file?.type !== 'file' || file.sizeBytes === 0;
   });

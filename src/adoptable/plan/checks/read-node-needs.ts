@@ -3,6 +3,7 @@ import { API_SERVER_PORT } from '../../../model/cluster.ts';
 import { mainPluginOf } from '../../../model/network-agent.ts';
 import { balancersOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
+import { MORE_CNI_PROGRAMS } from '../../../model/cni-programs.ts';
 
 /** Kubespray sets these on every node. Each comes with the kernel's default. */
 export const CARRIED_SYSCTLS = { 'fs.inotify.max_user_instances': '128', 'net.ipv4.ip_local_reserved_ports': '' };
@@ -16,6 +17,8 @@ export function readNodeNeeds({ facts, nodes }: FoundCluster, notes: Notes): voi
     (product === 'calico' || product === 'cilium') && nodes.every(({ role }) => role !== 'worker');
   if (mayUseLocalhost || nodes.some((node) => balancersOf(node).length > 0))
     notes.set(['spec', 'endpoint', 'workerPort'], API_SERVER_PORT);
+  if (agents.some((agent) => agent.product === 'multus'))
+    notes.set(['spec', 'network', 'cniPrograms'], MORE_CNI_PROGRAMS);
   for (const [name, usual] of Object.entries(CARRIED_SYSCTLS)) readSysctl(nodes, { name, usual }, notes);
 }
 

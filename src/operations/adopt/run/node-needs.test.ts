@@ -15,6 +15,10 @@ it("the first worker and a new control plane get what Kubespray's nodes have", a
   await applyOn(before, given);
   makeForeign(before, given.cluster, 'kubespray');
   before.machine('cp-1').set(RESERVED);
+  const { workloads } = before.cluster!;
+  const calico = workloads['kube-system/DaemonSet/calico-node']!;
+  const multus = { ...calico, agent: { ...calico.agent!, product: 'multus' as const } };
+  before.cluster!.workloads = { ...workloads, 'kube-system/DaemonSet/kube-multus-ds-amd64': multus };
   const completed = await completedFile(before, given);
   expect([...(await adopted(before, completed)), ...(await run(finishOn, before, completed))]).toEqual([]);
 
@@ -32,6 +36,7 @@ it("the first worker and a new control plane get what Kubespray's nodes have", a
       .join(''),
   ).toContain('bind 127.0.0.1:6443');
   expect(worker.facts.sysctls).toMatchObject(RESERVED);
+  expect(worker.file('/opt/cni/bin/macvlan').type).toBe('link');
   const waits = [...world.steps.values()].flatMap(({ actions }) =>
     actions.flatMap(({ action }) =>
       action.kind === 'daemon-pods-ready' && action.node === 'w-1' ? action.workloads : [],

@@ -20,7 +20,7 @@ import { deployProbes } from '../../../planners/deploy/plan-deploy.ts';
 import { NO_IPSET } from '../../../planners/settings/kube-proxy-risks.ts';
 import { count } from '../../../util/count.ts';
 import { publishedFor, type ArtifactSource } from '../../../app/releases/artifact-source.ts';
-import { gettingWords, neededArtifacts } from '../../../app/artifacts/needed-artifacts.ts';
+import { gettingWords, cniProgramsFrom, neededArtifacts } from '../../../app/artifacts/needed-artifacts.ts';
 import { artifactRefsOf, filesOf } from '../../../app/artifacts/planned-artifact-refs.ts';
 import { wantedBy } from '../../../app/artifacts/wanted-artifacts.ts';
 import { lockedSources } from '../../../app/deploy/locked-sources.ts';
@@ -158,7 +158,7 @@ async function obtain(
   const names = neededArtifacts(source, { parts, etcdBridge: image === 'etcd-bridge', uploads: false });
   const wanted = wantedBy(
     { cluster, snapshot: { hosts, cluster: { state: 'known', value: found.facts } } },
-    names,
+    [...names, ...cniProgramsFrom(source, cluster)],
     source,
   );
   const missing = await source.countMissing(wanted);
