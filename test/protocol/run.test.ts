@@ -314,3 +314,10 @@ function keepRun(dir: string, number: number, ended: boolean): void {
   if (ended) writeFileSync(join(dir, 'step', 'exit'), 'exited 0\n');
   utimesSync(dir, number, number);
 }
+
+test('a script writes into a pipe, as SELinux demands, and ends although a process of it keeps the pipe', async () => {
+  const script = `tail -f /dev/null --pid=${process.pid} & echo $!; [ -p /dev/stdout ] && [ -p /dev/stderr ] && exit 7`;
+  const events = await collect(opened.host.run(request(script, { stepId: step() }), signal));
+  process.kill(Number(linesOf(events)[0]));
+  expect(exitCodeOf(events)).toBe(7);
+});
