@@ -5,6 +5,7 @@ import { inRoot, prepareApt, prepareDnf, type TestPackage } from '../../src/acti
 import { FakeRoot } from '../../src/actions/testing/run-compiled.ts';
 import { OWN_WARNING } from '../../src/util/own-words.ts';
 import { sha256 } from '../../src/util/sha256.ts';
+import { packagesShell, parsePackages } from '../../src/facts/probes/packages.ts';
 
 const PACKAGES: readonly TestPackage[] = [
   { name: 'openssl', version: 1 },
@@ -90,6 +91,13 @@ describe('the real dnf', () => {
     root.standIn('sshd', `[ "${versions}" != 21 ] || { echo OpenSSL version mismatch >&2; exit 255; }`);
   });
   const newPackages = (): string => atVersion2("rpm -qa --qf '%{NAME}\\t%{VERSION}\\n'");
+
+  it('finds a package by its name with a version, as kernel modules have it', () => {
+    const found = inRoot(root, `set +e; ${packagesShell(['ntp-1-1.noarch', 'ntp-2-1.noarch'])}; :`);
+    expect(parsePackages(found)).toEqual({ 'ntp-1-1.noarch': '1-1' });
+    run(byDnf('ntp-1-1.noarch'));
+    expect(root.calls().filter((call) => call.startsWith('dnf'))).toEqual([]);
+  });
 
   it('leaves installed packages alone', () => {
     expect(warningsOf(run(byDnf('openssl', 'socat')))).toEqual([]);

@@ -41,8 +41,10 @@ function updateCommand(packages: readonly PackageUpdate[], ...options: readonly 
   );
 }
 
+const QUERY = ['rpm', '-q', '--quiet'];
+
 export const dnfManager: PackageManagerShell = {
-  isInstalled: (name) => `${command('rpm', '-q', '--quiet', '--whatprovides', name)} 2>/dev/null`,
+  isInstalled: (name) => `{ ${command(...QUERY, '--whatprovides', name)} || ${command(...QUERY, name)}; } 2>/dev/null`,
   listInstalled: command('rpm', '-qa', '--qf', '%{NAME}.%{ARCH} %{EVR}\\n'),
   installCommand: (names) => `${command(...INSTALL, ...names)} # only the missing ones`,
   // dnf's cached repository data may be old.

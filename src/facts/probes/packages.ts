@@ -8,10 +8,12 @@ import { command } from '../../shell/quote.ts';
  * The package is listed under the requested name, as in dnf.
  */
 export function packagesShell(names: readonly string[]): string {
+  // No package provides its own name with a version.
+  const format = command('--qf', '%{VERSION}-%{RELEASE} ');
   return [
     `${command('dpkg-query', '-W', '-f', '${Package}|${db:Status-Status}|${Version}\\n', ...names)} 2>/dev/null`,
     `command -v rpm >/dev/null && for f in ${command(...names)}; do ` +
-      `v=$(${command('rpm', '-q', '--whatprovides', '--qf', '%{VERSION}-%{RELEASE} ')} "$f" 2>/dev/null) && ` +
+      `{ v=$(rpm -q --whatprovides ${format} "$f") || v=$(rpm -q ${format} "$f"); } 2>/dev/null && ` +
       `printf '%s|installed|%s\\n' "$f" "\${v%% *}"; done`,
   ].join('\n');
 }
