@@ -1,6 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { parseOsUpdates } from './os-updates.ts';
-import { needsReboot, parseRebootState } from './reboot-state.ts';
+import { needsReboot, parseRebootState, REBOOT_STATE } from './reboot-state.ts';
+import { spawn } from 'node:child_process';
+import { copyFileSync } from 'node:fs';
+import { inRoot } from '../../actions/testing/package-root.ts';
+import { FakeRoot } from '../../actions/testing/run-compiled.ts';
 
 it('reads what apt would install, also after an interrupted installation', () => {
   const answer = `#dead Failed to fetch https://ops:hunter22@mirror/./Packages  File not found
@@ -75,3 +79,24 @@ it('shows only plain words as reasons for a reboot', () =>
     reasons: ['another package', 'libc6'],
     isRebooting: true,
   }));
+
+it.each(['haproxy', 'keepalived.x86_64'])(
+  'an update of %s, which restarts only its own unit, needs a reboot',
+  (name) => {
+    expect(needsReboot(name)).toBe(true);
+  },
+);
+
+it('a proxy needs a reboot once another update has replaced its program', () => {
+  const root = new FakeRoot();
+  copyFileSync('/bin/sh', root.at('haproxy'));
+  const proxy = spawn(root.at('haproxy'));
+  onTestFinished(() => {
+    proxy.kill();
+    root.remove();
+  });
+  root.standIn('systemctl', `printf '%s\\n' ${proxy.pid} '' 0`);
+  root.standIn('rpm');
+  expect(inRoot(root, REBOOT_STATE)).not.toContain('haproxy');
+  expect(inRoot(root, `rm haproxy; ${REBOOT_STATE}`)).toContain('haproxy\n');
+});

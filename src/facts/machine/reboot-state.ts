@@ -1,4 +1,5 @@
 import { linesOf } from '../observe/sections.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../virtual-address.ts';
 
 /** Packages for which `os update` has decided on a reboot, one a line. Like all of /run, it ends with the reboot. */
 export const REBOOT_WANTED = '/run/kubewright/reboot-required';
@@ -20,7 +21,9 @@ export interface RebootState {
 /** The packages for which RHEL's needs-restarting asks for a reboot. Minimal systems lack that program. */
 const CORE_RPMS = 'kernel-core kernel-rt-core glibc linux-firmware microcode_ctl systemd dbus dbus-broker dbus-daemon';
 const CORE_DEBS = 'linux-image-.*|linux-firmware|libc6|systemd|dbus|dbus-broker|dbus-daemon|(intel|amd64)-microcode';
-const CORE_PACKAGE = new RegExp(`^(${CORE_RPMS.replaceAll(' ', '|')}|${CORE_DEBS})([:.][a-z]\\w*)?$`);
+/** Their packages restart only their own units, not those of kubewright. */
+const OF_OWN_UNITS = 'haproxy|keepalived';
+const CORE_PACKAGE = new RegExp(`^(${CORE_RPMS.replaceAll(' ', '|')}|${CORE_DEBS}|${OF_OWN_UNITS})([:.][a-z]\\w*)?$`);
 
 /**
  * Whether running programs keep the old version of this package until a reboot. Debian has no marker for most of them.
@@ -36,6 +39,9 @@ export const REBOOT_REASONS = `kw_reboot_reasons() {
   booted=$(($(sed -n 's/^btime //p' /proc/stat) + $(sed 's/.*) //' /proc/1/stat | cut -d' ' -f20) / 100))
   [ ! -e /run/reboot-required ] || grep . /run/reboot-required.pkgs 2> /dev/null || echo /run/reboot-required
   [ ! -e ${REBOOT_WANTED} ] || cat ${REBOOT_WANTED}
+  for pid in $(systemctl show --value -p MainPID kubewright-api-proxy ${VIRTUAL_ADDRESS_UNIT} 2> /dev/null); do
+    readlink "/proc/$pid/exe" | sed -En 's,.*/(${OF_OWN_UNITS})[^/]* [(]deleted[)]$,\\1,p'
+  done
   find /boot -maxdepth 1 -type f -name 'vmlinuz-*' -newerct "@$booted" -printf '%f\\n' 2> /dev/null || :
   if command -v rpm > /dev/null; then rpm -q --qf '%{INSTALLTIME} %{NAME}\\n' ${CORE_RPMS} 2> /dev/null \
 | awk -v since="$booted" '$1 ~ /^[0-9]+$/ && $1 > since { print $2 }'; fi
