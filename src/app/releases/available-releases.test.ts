@@ -1,11 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { defaultVersion } from '../../catalogue/catalogue.ts';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { defaultVersion, everyRelease } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { availableReleases, newestRelease } from './available-releases.ts';
 import { rememberTags } from './remembered-tags.ts';
+import { chooseMaker } from './choose-maker.ts';
 
 const signal = new AbortController().signal;
 let root = '';
@@ -50,5 +51,21 @@ describe('the release of a new cluster file', () => {
       version: defaultVersion,
       why: 'no source of newer releases answered',
     });
+  });
+});
+
+describe('with a mirror', () => {
+  beforeEach(() => void vi.stubEnv('KUBEWRIGHT_UPSTREAM_MIRROR', 'http://127.0.0.1:1'));
+  afterEach(() => void vi.unstubAllEnvs());
+
+  it('nobody asks the Go proxy for releases', async () => {
+    const asked: string[] = [];
+    await newestRelease({ signal, root, ask: async (maker) => (asked.push(maker), []) });
+    expect(asked).toEqual(['upstream']);
+  });
+
+  it('a failure of the mirror starts no build', async () => {
+    const chosen = chooseMaker(everyRelease.at(-1)!, { signal, root, askUpstream: async () => 'HTTP 404' });
+    await expect(chosen).rejects.toThrow('the mirror http://127.0.0.1:1 cannot be used: HTTP 404');
   });
 });

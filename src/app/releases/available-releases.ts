@@ -7,6 +7,7 @@ import { compareVersions } from '../../model/kubernetes-version.ts';
 import { makerInCache } from './choose-maker.ts';
 import { rememberedReleases } from './remembered-tags.ts';
 import { knownRelease } from './settle-release.ts';
+import { mirrorHere } from '../../artifacts/upstream/sites.ts';
 
 export interface AvailableReleases {
   /** Oldest first. */
@@ -18,7 +19,7 @@ export interface AvailableReleases {
 }
 
 export interface ReleasesQuery {
-  /** Default: all sources at once. */
+  /** Default: the user's mirror, or else all sources at once. */
   readonly source?: MakerName | undefined;
   readonly signal: AbortSignal;
   /** Default: `cacheRoot()`. */
@@ -29,7 +30,7 @@ export interface ReleasesQuery {
 
 /** Releases of Kubernetes that sources offer now, and those that this workstation knows. */
 export async function availableReleases({
-  source,
+  source = mirrorHere() === undefined ? undefined : 'upstream',
   signal,
   root = cacheRoot(),
   ask = publishedReleases,

@@ -17,6 +17,7 @@ import { restingOnTls } from '../../artifacts/upstream/resting-on-tls.ts';
 import { architectures } from '../../catalogue/architectures.ts';
 import { firstUpstreamPolicy, upstreamPolicy } from '../../catalogue/components.ts';
 import type { Release } from '../../catalogue/release.ts';
+import { AppError } from '../../errors/app-error.ts';
 
 export interface ChosenMaker {
   readonly maker: MakerName;
@@ -33,6 +34,7 @@ export interface MakerChoice extends Pick<MakerOptions, 'root'> {
 /**
  * Chooses a source if the user named none. The first choice is a source whose artifacts are all in the cache, which
  * needs no network. The next one is upstream if its servers answer, then Go modules.
+ * Throws `artifact-failed` if the user's mirror does not answer.
  */
 export async function chooseMaker(
   release: Release,
@@ -42,6 +44,11 @@ export async function chooseMaker(
   if (cached !== undefined) return { maker: cached, why: await cachedWords(cached, release, root) };
   const problem = await askUpstream(release, signal);
   if (problem === undefined) return { maker: 'upstream', why: 'its servers are reachable' };
+  const mirror = mirrorHere();
+  if (mirror !== undefined)
+    throw new AppError('artifact-failed', `the mirror ${mirror} cannot be used: ${problem}`, {
+      hint: 'correct KUBEWRIGHT_UPSTREAM_MIRROR, or pass --source go to build from Go modules',
+    });
   return { maker: 'go', why: `the servers of source upstream are unreachable (${problem})` };
 }
 
