@@ -99,7 +99,7 @@ export async function replace(
 
 /**
  * Replaces the old machine in the file with the new one.
- * All settings of the node stay, except an `ssh.host` that leads to the old machine.
+ * All settings of the node stay, except `ssh.host` and `ssh.hostKey` of the old machine.
  */
 function successionOf(name: string, successor: Placed | undefined): readonly FileEdit[] {
   // This edit changes nothing, but it fails if the file does not have the node.

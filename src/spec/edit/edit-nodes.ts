@@ -6,9 +6,11 @@ import { parseYaml, withLineFeeds, type YamlDocument } from '../yaml-document.ts
 import { addedItem, withoutItem } from './list-items.ts';
 import { withMovedAnchors } from './moved-anchors.ts';
 import type { NodeEdit, NodeEditResult } from './node-edit.ts';
-import { withField } from './set-field.ts';
+import { withField, withoutField } from './set-field.ts';
 
-type Entry = Readonly<Record<string, unknown>> & { readonly ssh?: { readonly host?: unknown } | null };
+type Entry = Readonly<Record<string, unknown>> & {
+  readonly ssh?: { readonly host?: unknown; readonly hostKey?: unknown } | null;
+};
 type Tree = { readonly spec?: { readonly nodes?: readonly Entry[] } } | null;
 
 const BYTE_ORDER_MARK = '\uFEFF';
@@ -48,8 +50,18 @@ function editNode(given: string, wish: NodeEdit): NodeEditResult {
   const item = list.items[index];
   const result = changed(text, change) ?? (item && changed(withMovedAnchors(text, item, before.uses), change));
   if (result === undefined) return { ok: false, why: 'kubewright cannot edit the form of its list of nodes' };
-  const following = sshHostEdit(nodes[index], edit);
-  return following === undefined ? { ok: true, text: mark + result } : editNode(mark + result, following);
+  const following = [sshHostEdit(nodes[index], edit), hostKeyEdit(nodes[index], edit)];
+  return editNodes(
+    mark + result,
+    following.filter((each) => each !== undefined),
+  );
+}
+
+/** Another machine has another key. */
+function hostKeyEdit(node: Entry | undefined, edit: NodeEdit): NodeEdit | undefined {
+  if (edit.edit !== 'set' || edit.field !== 'address' || edit.isOtherMachine !== true) return undefined;
+  const isStale = node?.ssh?.hostKey !== undefined && node['address'] !== edit.value;
+  return isStale ? { ...edit, field: 'ssh.hostKey' } : undefined;
 }
 
 function forNames(edit: NodeEdit, names: readonly unknown[]): NodeEdit {
@@ -123,6 +135,8 @@ function changed(text: string, change: Change): string | undefined {
 function spliced(text: string, list: YAMLSeq<Node>, { index, edit, wanted }: Change): string | undefined {
   if (edit.edit === 'add') return addedItem(text, list, { ...edit.node });
   if (edit.edit === 'remove') return withoutItem(text, list, index);
+  if (edit.field === 'ssh.hostKey')
+    return withoutField(text, list.items[index], ['ssh', 'hostKey'], wanted?.spec?.nodes?.[index]);
   return withField(text, list.items[index], edit.field.split('.'), wanted?.spec?.nodes?.[index]);
 }
 
@@ -139,5 +153,7 @@ function wantedTree(tree: Tree, edit: NodeEdit, index: number): Tree {
 }
 
 function withValue(node: Entry | undefined, { field, value }: Extract<NodeEdit, { edit: 'set' }>): Entry {
+  const { hostKey: _old, ...withoutKey } = node?.ssh ?? {};
+  if (field === 'ssh.hostKey') return { ...node, ssh: withoutKey };
   return field === 'ssh.host' ? { ...node, ssh: { ...node?.ssh, host: value } } : { ...node, [field]: value };
 }

@@ -18,13 +18,13 @@ export type NodeEdit =
   | { readonly edit: 'add'; readonly node: NewNode; readonly mayReplace?: true }
   | { readonly edit: 'remove'; readonly name: string }
   /**
-   * Changes the value of a field that the node already has.
+   * Changes the value of a field that the node already has. `ssh.hostKey` is removed instead.
    * `isOtherMachine`: the new address is that of another machine.
    */
   | {
       readonly edit: 'set';
       readonly name: string;
-      readonly field: 'name' | 'address' | 'ipv6Address' | 'ssh.host';
+      readonly field: 'name' | 'address' | 'ipv6Address' | 'ssh.host' | 'ssh.hostKey';
       readonly value: string;
       readonly isOtherMachine?: true;
     };

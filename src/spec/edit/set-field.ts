@@ -31,3 +31,20 @@ export function withField(text: string, node: unknown, path: readonly string[], 
       : `${text.includes('\r\n') ? '\r\n' : '\n'}${' '.repeat(at - text.lastIndexOf('\n', at) - 1)}`;
   return `${text.slice(0, at)}${key}: ${flowText(valueAt(wanted, [key]))}${separator}${text.slice(at)}`;
 }
+
+/** Removes a key from the map in `field` of a node. `wanted` is the whole value of that node after the change. */
+export function withoutField(
+  text: string,
+  node: unknown,
+  [field, key]: readonly [string, string],
+  wanted: unknown,
+): string | undefined {
+  const map = isMap(node) ? node.get(field, true) : undefined;
+  if (!isMap(map) || !map.range) return withField(text, node, [field], wanted);
+  const endOf = (offset: number): number => text.slice(0, offset).trimEnd().length;
+  const pair = map.items.find((item) => isScalar(item.key) && item.key.value === key);
+  const [from, to] = [pair?.key, pair?.value].map((part) => (isNode(part) ? part.range : undefined));
+  if (map.flow === true || map.items.length === 1 || !from || !to)
+    return text.slice(0, map.range[0]) + flowText(valueAt(wanted, [field])) + text.slice(endOf(map.range[1]));
+  return text.slice(0, text.lastIndexOf('\n', from[0]) + 1) + text.slice(endOf(to[1])).replace(/^[^\n]*\n?/, '');
+}
