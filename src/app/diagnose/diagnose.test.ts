@@ -174,3 +174,19 @@ it('takes the control planes and 20 workers of a large cluster, the troubled one
   expect(names([])).toEqual(['cp-1', ...Array.from({ length: 19 }, (_, index) => `w-${index + 1}`), 'w-700']);
   expect(names(['w-5'])).toEqual(['cp-1', 'w-5']);
 });
+
+it('contains the list of nodes, and no other output of its file', async () => {
+  const value = [
+    { name: 'cp-1', address: '10.0.0.11', role: 'control-plane', labels: { rack: 'listed' } },
+    { name: 'w-2', address: '10.0.0.22', role: 'worker' },
+  ];
+  writeFileSync(
+    join(folder, 'nodes.json'),
+    JSON.stringify({ other: { value: 'plain-words' }, kubewright_nodes: { value } }),
+  );
+  writeFileSync(join(folder, 'cluster.yaml'), FILE.replace(/ {2}nodes:\n[^]*/, '  nodesFrom: nodes.json\n'));
+  const { path } = await diagnose(await request());
+  const list = execFileSync('tar', ['-xzOf', path, '--wildcards', '*/nodes.yaml'], { encoding: 'utf8' });
+  expect(list).toContain('listed');
+  expect(list).not.toContain('plain-words');
+});

@@ -25,6 +25,7 @@ import { journalDirectory, lastJournal } from '../journal/run-journal.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { knownSecrets } from './known-secrets.ts';
 import { Scrubber } from './scrubber.ts';
+import { nodeListFiles } from '../files/node-list.ts';
 
 const NODE_TIMEOUT_MS = 60_000;
 const PRIVATE = 0o600;
@@ -102,6 +103,7 @@ export async function diagnose(request: DiagnoseRequest): Promise<DiagnosisJson>
   const archive = await archiveOf(name.slice(0, LONGEST_FOLDER / 2), [
     ...values.flatMap(([file, value]) => (value === undefined ? [] : [[file, scrubber.json(value, 2)] as const])),
     ['cluster.yaml', scrubber.yaml(loaded.text)],
+    ...nodeListFiles(loaded.path, loaded.text).map(([, text]) => ['nodes.yaml', scrubber.yaml(text)] as const),
     ['last-run.jsonl', (journal ?? []).map((event) => scrubber.json(event)).join('')],
     ...ofNodes.flatMap((files) => files ?? []),
   ]);
