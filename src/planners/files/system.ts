@@ -70,9 +70,11 @@ export type EndpointHost = ClusterScoped<string> | Reported<'host'>;
 
 /** Adds the endpoint's line to `/etc/hosts` and keeps everything else. The line never changes. */
 export function hostsText(now: string, endpoint: { readonly host: EndpointHost }): string {
+  const wanted = `127.0.0.1 ${endpoint.host} ${HOSTS_MARK}`;
+  if (endpointsIn(now).length === 1 && now.split('\n').includes(wanted)) return now;
   const lines = now.split('\n').filter((line) => !line.endsWith(HOSTS_MARK));
   while (lines.at(-1) === '') lines.pop();
-  return [...lines, `127.0.0.1 ${endpoint.host} ${HOSTS_MARK}`, ''].join('\n');
+  return [...lines, wanted, ''].join('\n');
 }
 
 const LOCALHOST_MARK = '# kubewright: kubeadm and the health checks need this name';
