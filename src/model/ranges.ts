@@ -102,3 +102,8 @@ function addressNumber(address: string): number {
 function toNumber(octets: readonly number[]): number {
   return octets.reduce((sum, octet) => sum * OCTET + octet, 0);
 }
+
+/** Takes the place of an address that is not known yet, so that a file can be checked. Reserved by RFC 2544. */
+export function standInAddress(index: number): string {
+  return addressInRange('198.19.0.0/16', index + 1);
+}

@@ -18,6 +18,7 @@ import { clusterFileSchema, type ClusterFile } from './schema.ts';
 import { holderOf, isWritten, locate, sourceAt, type LocatedDocument } from './yaml-document.ts';
 import { readFiles, type ReadFile } from './files/read-files.ts';
 import { ambiguousValues } from './ambiguous-values.ts';
+import { replaceNamedAddresses, type AddressesOf } from './named-addresses.ts';
 
 const SSH_FILES = ['identityFile', 'knownHostsFile'] as const;
 export type SshFile = (typeof SSH_FILES)[number];
@@ -36,6 +37,8 @@ export interface LoadOptions {
    */
   readonly readFile?: ReadFile;
   readonly readNodes?: ReadNodes;
+  /** Without it, the address of a node cannot be a name. */
+  readonly addressesOf?: AddressesOf;
   /** Returns why ssh could not read one of its files. Absent if there will be no connections. */
   readonly whyUnreadable?: (path: string, kind: SshFile) => string | undefined;
 }
@@ -53,6 +56,7 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   const read = readWithListedNodes(text, fileName, options.readNodes);
   if (read.located === undefined) return { ok: false, problems: sortProblems(read.problems) };
   const { located, raw } = read;
+  const ofNames = options.addressesOf === undefined ? [] : replaceNamedAddresses(raw, options.addressesOf);
   const parsed = clusterFileSchema.safeParse(raw);
   const issues = issuesOf(parsed.error, raw);
   const written = parsed.success ? parsed.data : salvage(raw, issues);
@@ -72,6 +76,7 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
   };
   const findings = [
     ...told,
+    ...ofNames,
     ...ambiguousValues(located.document.contents),
     ...allChecks.flatMap((check) => check(right, context)),
   ];

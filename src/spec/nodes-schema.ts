@@ -113,7 +113,9 @@ export const node = z.strictObject({
   name: form('node-name-invalid', isNodeName).describe(
     'Kubernetes node name. If you change it, the node leaves the cluster and joins again',
   ),
-  address: form('address-invalid', isIPv4Address).describe('IPv4 address that other nodes use'),
+  address: form('address-invalid', isIPv4Address).describe(
+    'IPv4 address that other nodes use, or a full DNS name that has exactly one on your workstation',
+  ),
   ipv6Address: ipv6AddressSchema,
   extraAddresses: z
     .array(form('extra-address-invalid', (text) => isCertSan(text) && !text.startsWith('*')))

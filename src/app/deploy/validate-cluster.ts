@@ -23,6 +23,7 @@ export async function validateCluster({ file, text, secrets, signal }: ValidateR
   const { path, cluster, warnings } = await readClusterFile(file, signal, {
     secrets: secrets || 'presumed',
     isDialled: secrets,
+    lookUp: 'never',
     ...(text !== undefined && { text }),
   });
   const { name, kubernetesVersion } = cluster.wide;

@@ -21,6 +21,7 @@ import { whyUnreadable } from './readable-files.ts';
 import { readBoundedFile, readStandardInput } from './read-bounded-file.ts';
 import { readControlPlaneFile } from './read-control-plane-file.ts';
 import { withoutYamlComments } from '../../spec/yaml-comments.ts';
+import { loadWithNames, type NameOptions } from './node-names.ts';
 
 const DEFAULT_PATH = 'cluster.yaml';
 /** Far above any real cluster file. kubewright rejects a larger file before it has read all of it. */
@@ -57,7 +58,7 @@ export interface EditedText {
   readonly after: string;
 }
 
-export interface ClusterFileOptions {
+export interface ClusterFileOptions extends Pick<NameOptions, 'lookUp'> {
   /** Whether the secrets that the file refers to must exist. `presumed`: only the files for control planes must. */
   readonly secrets?: boolean | 'presumed';
   /** Whether the files for ssh must exist. */
@@ -78,18 +79,28 @@ export interface ClusterFileOptions {
 export async function readClusterFile(
   path: string = DEFAULT_PATH,
   signal: AbortSignal = NEVER,
-  { secrets = false, isDialled = false, edits = [], text, readFile = readControlPlaneFile }: ClusterFileOptions = {},
+  {
+    secrets = false,
+    isDialled = false,
+    edits = [],
+    text,
+    readFile = readControlPlaneFile,
+    lookUp,
+  }: ClusterFileOptions = {},
 ): Promise<LoadedCluster> {
   const before = text ?? (await readText(path, signal));
   const after = withEdits(path, before, edits);
-  const result = loadCluster(after, path, {
-    ...optionsFor(path),
+  const options = { ...optionsFor(path), lookUp };
+  const result = await loadWithNames(after, path, {
+    ...options,
+    needsAddresses: isDialled,
     readFile,
     ...(secrets !== false && { whyMissing: secrets === 'presumed' ? () => undefined : whyMissing }),
     ...(isDialled && { whyUnreadable }),
   });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   withholdSecretVariables(result.cluster);
+  const unedited = after === before ? undefined : await loadWithNames(before, path, options);
   const cluster = isDialled ? await withPinnedKeys(withConfiguredUsers(result.cluster), path) : result.cluster;
   return {
     path,
@@ -98,12 +109,13 @@ export async function readClusterFile(
     minor: knownMinorOf(cluster.wide.kubernetesVersion),
     desired: digestOfCluster(cluster),
     warnings: formatProblems(result.warnings),
-    ...(after !== before && { edited: { before, after }, ...uneditedOf(path, before) }),
+    ...(after !== before && { edited: { before, after } }),
+    ...(unedited?.ok === true && { unedited: unedited.cluster }),
   };
 }
 
 function optionsFor(path: string): LoadOptions {
-  return { minors, home: homedir(), readNodes: nodeListReader(path) };
+  return { minors, home: homedir(), readNodes: nodeListReader(path), addressesOf: () => undefined };
 }
 
 function withholdSecretVariables(cluster: LoadedCluster['cluster']): void {
