@@ -35,10 +35,12 @@ Systems:
   - what: arm64 nodes
     simulated: [test/protocol/any-workstation.test.ts]
     note: Of the builds for another processor, only that of pause has run.
-  - what: Nodes from OpenTofu
-    simulated: [src/app/files/node-list.test.ts]
-    note: Reads real output. The modules for Proxmox and Hetzner have never run.
-  - what: Pinned host keys, failures of jump hosts
+  - what: DNS names as addresses, needrestart, a bypassed systemd-resolved
+    simulated: [src/app/files/node-names.test.ts, src/planners/machine/machine-defaults.test.ts]
+  - what: Nodes from OpenTofu, cloud-init, pinned host keys, tunnel
+    long: [deploy/rented]
+    note: One control plane behind a bastion. The modules for Proxmox and Hetzner have never run.
+  - what: Changed host keys, failures of jump hosts
     simulated: [test/protocol/host-keys.test.ts, test/protocol/jump.test.ts]
     note: The real ssh, without a cluster.
   - what: macOS as the workstation

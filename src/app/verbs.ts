@@ -12,6 +12,8 @@ import type * as ExplainKey from './files/explain-key.ts';
 import type * as InitClusterFile from './files/init-cluster-file.ts';
 import type * as Kubeconfig from './kubeconfigs/kubeconfig.ts';
 import type * as ListCertificates from './inspect/list-certificates.ts';
+import type * as ApiTunnel from './kubeconfigs/api-tunnel.ts';
+import type * as AskAddresses from './fleet/ask-addresses.ts';
 import type * as Lab from './lab/lab.ts';
 import type * as LockArtifacts from './artifacts/lock-artifacts.ts';
 import type * as MergeKubeconfig from './kubeconfigs/merge-kubeconfig.ts';
@@ -64,6 +66,8 @@ export interface Verbs extends OperationVerbs {
     Pick<typeof Kubeconfig, 'adminKubeconfig' | 'checkKubeconfigPath' | 'withLogin' | 'writeKubeconfig'> &
       Pick<typeof MergeKubeconfig, 'mergeKubeconfig'>
   >;
+  readonly tunnel: () => Promise<Pick<typeof ApiTunnel, 'openApiTunnel' | 'runWithKubeconfig'>>;
+  readonly addresses: () => Promise<Pick<typeof AskAddresses, 'askAddresses'>>;
   readonly artifacts: () => Promise<
     Pick<
       typeof Artifacts,

@@ -25,6 +25,7 @@ import { verifyCommand } from './inspect/verify-command.ts';
 import { versionsCommand } from './inspect/versions-command.ts';
 import { osCommands } from '../operations/reboot/cli/maintenance-commands.ts';
 import { validateCommand } from './deploy/validate-command.ts';
+import { tunnelCommand } from './inspect/tunnel-command.ts';
 
 /**
  * All commands, in the groups of the help. Their descriptions and flags are loaded at once.
@@ -41,6 +42,7 @@ export const commandGroups = {
     apply: applyCommand,
     node: nodeCommands,
     kubeconfig: kubeconfigCommand,
+    tunnel: tunnelCommand,
     reset: resetCommand,
   },
   Inspect: {

@@ -51,6 +51,7 @@ describe('help', () => {
         apply       create the cluster, or change it to match the cluster file
         node        add, remove, replace, move, reboot and drain nodes
         kubeconfig  print a kubeconfig for administrators or for one user
+        tunnel      reach the API through SSH
         reset       remove the cluster and restore its machines
 
       Inspect:
@@ -94,7 +95,7 @@ describe('help', () => {
   it('describes a command', async () => {
     expect((await runOnBench(['apply', '--help'])).stdout).toMatchInlineSnapshot(`
       "USAGE
-        kubewright apply [--file FILE] [--source SOURCE] [--accept-host-keys] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE] [--no-verify] [--yes]
+        kubewright apply [--file FILE] [--source SOURCE] [--accept-host-keys] [--boot-timeout SECONDS] [--check] [--allow CODE[=NAME]]... [--plan FILE] [--dead NODE]... [--until NODE] [--no-verify] [--yes]
         kubewright apply --help
 
       Checks all machines, shows the plan, asks, and carries it out. An error of the check stops it. To continue despite a warning, pass --allow.
@@ -126,10 +127,11 @@ describe('help', () => {
            --sudo-password-file FILE  read the sudo password from the first line of this file or pipe
            --sudo-password-env NAME   read the sudo password from this environment variable
            --accept-host-keys         accept unknown SSH host keys of new machines; a run pins them in the lock
+           --boot-timeout SECONDS     how long to wait for new machines; by default 180 for SSH and 900 for cloud-init
         -o --output text|json         output format [default = text]
            --no-color                 print no colours, like NO_COLOR
            --check                    only check the machines
-           --allow CODE[=NAME]...     CODE[=NODE]: continue despite this warning; remove=NODE: remove a node that is no longer in the cluster file; rejoin=NODE: let a node leave the cluster and join again; reinstalled=NODE: join a machine that was installed again in place of the node; unstarted-member=ADDRESS: remove an etcd member that never finished its join; also blocked-drain[=NODE], pod-loss[=NODE], data-loss[=NODE], remove-addon=ADDON, take-over=ADDON, replace=ADDON, delete-crds=ADDON, delete-namespaces=ADDON, delete-claims=ADDON, skip-hooks=ADDON [several times, or with ","]
+           --allow CODE[=NAME]...     CODE[=NODE]: continue despite this warning; remove=NODE: remove a node that is no longer in the cluster file; rejoin=NODE: let a node leave the cluster and join again; reinstalled=NODE: join a machine that was installed again in place of the node; unstarted-member=ADDRESS: remove an etcd member that never finished its join; also dependents[=NODE], blocked-drain[=NODE], pod-loss[=NODE], data-loss[=NODE], remove-addon=ADDON, take-over=ADDON, replace=ADDON, delete-crds=ADDON, delete-namespaces=ADDON, delete-claims=ADDON, skip-hooks=ADDON [several times, or with ","]
            --plan FILE                carry out only what this reviewed plan contains; plan -o json writes it
            --dead NODE...             remove this node, which is no longer in the cluster file, without its machine: it will not come back [several times, or with ","]
            --until NODE               upgrade the control planes and this worker to the version in the file, and leave the other workers for a later run

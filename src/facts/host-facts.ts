@@ -73,6 +73,8 @@ export interface PlatformFacts {
   readonly openFilesHardLimit: number;
   readonly isSwapOn: boolean;
   readonly isResolvedActive: boolean;
+  /** systemd-resolved runs, but `/etc/resolv.conf` does not lead to it. */
+  readonly isResolvedBypassed?: true;
   /** Loaded or built in. */
   readonly kernelModules: readonly string[];
   readonly cpus: number;

@@ -15,6 +15,7 @@ export interface HostTraits {
     | 'openFilesHardLimit'
     | 'isSwapOn'
     | 'isResolvedActive'
+    | 'isResolvedBypassed'
   >;
   readonly sysctls: HostFacts['sysctls'];
 }
@@ -46,6 +47,7 @@ function traitsOf({ platform, sysctls }: HostFacts, sysctlNames: readonly string
       openFilesHardLimit,
       isSwapOn,
       isResolvedActive,
+      ...(platform.isResolvedBypassed && { isResolvedBypassed: true }),
     },
     sysctls: present,
   };

@@ -1,5 +1,6 @@
 import type { PackedFile } from './packed-file.ts';
 import type { FetchOutcome, FetchRequest, ShareRequest, ShareState } from './shared-files.ts';
+import type { Duplex } from 'node:stream';
 
 /** How to reach one machine with OpenSSH. For missing fields, the user's ssh configuration applies. */
 export interface HostTarget {
@@ -155,6 +156,8 @@ export interface Host {
   readonly isConnected?: () => boolean;
   /** Returns the keys that were accepted so far. Later logins accept no further ones. */
   readonly endAccepting?: () => AcceptedKeys;
+  /** Opens a TCP connection to a port on the host's loopback address. If that fails, the stream has an error. */
+  readonly forward?: (port: number, signal: AbortSignal) => Promise<Duplex>;
   /** Runs a script that changes nothing, and returns its standard output. Needs one round trip. */
   read(script: string, options: { readonly signal: AbortSignal; readonly timeoutMs: number }): Promise<string>;
   /**

@@ -24,6 +24,7 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
     connectAhead: (signal) => link.connectAhead(signal),
     isConnected: () => link.isConnected,
     endAccepting: () => link.keys.endAccepting(),
+    forward: (port, signal) => link.forward(port, signal),
     read: (script, { signal, timeoutMs }) =>
       readHost(link, programs.read, script, { signal, timeoutMs: scaled(timeoutMs), loginMs }),
     run: (given, signal) => {

@@ -67,6 +67,17 @@ export function sessionArguments(
   ];
 }
 
+/** Connects the standard streams to a port on the host, over the shared connection. */
+export function forwardArguments(
+  target: HostTarget,
+  socketPath: string,
+  extra: readonly string[],
+  port: number,
+): readonly string[] {
+  const own = ['-W', `127.0.0.1:${port}`, ...options({ ControlMaster: 'no' })];
+  return [...own, ...connection(target, socketPath, extra), '--', target.address];
+}
+
 /** The login without kubewright's other options. */
 export function loginArguments(target: HostTarget): readonly string[] {
   return ['-l', target.user, ...access(target), '--', target.address];

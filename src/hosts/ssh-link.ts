@@ -7,7 +7,7 @@ import { IdleSessions } from './idle-sessions.ts';
 import type { Patience } from './patience.ts';
 import { routeArguments, type Route } from './route.ts';
 import type { Routes } from './routes.ts';
-import { closeArguments, connectWithin, sessionArguments } from './ssh-arguments.ts';
+import { closeArguments, connectWithin, sessionArguments, forwardArguments } from './ssh-arguments.ts';
 import { SshCall } from './ssh-call.ts';
 import { SshLogin } from './ssh-login.ts';
 import { endSsh, spawnSsh, sshEnd } from './ssh-process.ts';
@@ -15,6 +15,8 @@ import { SshSession } from './ssh-session.ts';
 import { needsSudo, notToldStranger, remoteCommand, type SudoVerdict } from './sudo.ts';
 import type { SudoTrials } from './sudo-trials.ts';
 import { TrafficMeter } from './traffic-meter.ts';
+import { forwardedStream } from './forwarded-stream.ts';
+import type { Duplex } from 'node:stream';
 
 /** The default of sshd's `MaxSessions` is 10. */
 const MAX_SESSIONS = 8;
@@ -163,21 +165,26 @@ export class SshLink {
     await sshEnd(child);
   }
 
+  /** sshd does not count forwarded connections as sessions. */
+  async forward(port: number, signal: AbortSignal): Promise<Duplex> {
+    await this.#connect(signal);
+    const args = forwardArguments(this.target, this.#settings.socketPath, this.#extraArguments(), port);
+    return forwardedStream(spawnSsh(args), this.target, port);
+  }
+
   #startSession(): SshSession {
-    const { socketPath, sshArguments, connectSeconds, sudoPassword } = this.#settings;
-    const way =
-      this.#route === undefined
-        ? []
-        : routeArguments(this.#route, { target: this.target, keys: this.keys, connectSeconds });
-    const child = spawnSsh(
-      sessionArguments(
-        this.target,
-        socketPath,
-        [...connectWithin(connectSeconds), ...way, ...this.keys.ofHost(), ...sshArguments],
-        remoteCommand(this.target, sudoPassword !== undefined),
-      ),
-    );
+    const { socketPath, sudoPassword } = this.#settings;
+    const remote = remoteCommand(this.target, sudoPassword !== undefined);
+    const child = spawnSsh(sessionArguments(this.target, socketPath, this.#extraArguments(), remote));
     return new SshSession(child, this.target, this.meter);
+  }
+
+  /** ssh needs them if the shared connection has just ended. */
+  #extraArguments(): readonly string[] {
+    const { sshArguments, connectSeconds } = this.#settings;
+    const use = { target: this.target, keys: this.keys, connectSeconds };
+    const way = this.#route === undefined ? [] : routeArguments(this.#route, use);
+    return [...connectWithin(connectSeconds), ...way, ...this.keys.ofHost(), ...sshArguments];
   }
 
   /**

@@ -70,6 +70,8 @@ export interface Kubeconfig {
   readonly server: string;
   /** Undefined for the administrator's login. */
   readonly expires: Date | undefined;
+  /** Why this workstation does not reach `server`. Absent if it does. */
+  readonly unreachable?: string;
 }
 
 export interface PlanOptions extends Options {
@@ -79,6 +81,8 @@ export interface PlanOptions extends Options {
   readonly dead?: readonly string[] | undefined;
   /** The only worker that an upgrade changes. */
   readonly until?: string | undefined;
+  /** Accepts unknown SSH host keys of new machines. `apply` pins them in the lock, so the cluster needs a path. */
+  readonly acceptHostKeys?: boolean | undefined;
 }
 
 /** A step that is not in the plan, mostly because its node is unreachable. */
@@ -97,6 +101,8 @@ export interface PlanResult {
 export interface ApplyOptions extends PlanOptions {
   /** Values of `--allow`, such as `remove=w-3`. A plan lists those that it needs in its field `allow`. */
   readonly allow?: readonly string[] | undefined;
+  /** Seconds to wait for new machines. Default: 180 for SSH, and 900 for cloud-init. */
+  readonly bootTimeout?: number | undefined;
   /** Rejects steps that this plan does not contain. */
   readonly reviewed?: Plan | undefined;
   /** Asked before each plan with steps runs. Default: every plan runs. */

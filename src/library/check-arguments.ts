@@ -20,6 +20,8 @@ const FORMS: Readonly<Record<keyof ApplyOptions, Form>> = {
   source: TEXT,
   dead: TEXTS,
   until: TEXT,
+  acceptHostKeys: BOOLEAN,
+  bootTimeout: ['a whole number of seconds', (value) => Number.isInteger(value) && Number(value) >= 0],
   allow: TEXTS,
   reviewed: ['a plan', isObject],
   confirm: CALLBACK,

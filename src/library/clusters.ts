@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { LoadedCluster } from '../app/files/cluster-file.ts';
-import type { OpenFleet } from '../app/fleet/open-fleet.ts';
+import type { OpenFleet, FleetAccess } from '../app/fleet/open-fleet.ts';
 import type { Verbs } from '../app/verbs.ts';
 import type { Cluster, ClusterDefinition, DefineOptions, ValidateOptions, Validation } from './api.ts';
 import { call, type Call } from './call.ts';
@@ -58,7 +58,7 @@ export interface OpenCluster extends OpenFleet {
 export async function openCluster(
   verbs: Verbs,
   given: Cluster,
-  { signal, hardSignal, sudoPassword }: Call,
+  { signal, hardSignal, sudoPassword, accepting }: Call & Pick<FleetAccess, 'accepting'>,
   use: 'look' | 'plan' | 'run',
 ): Promise<OpenCluster> {
   const { path, text } = checkedCluster(given);
@@ -70,6 +70,7 @@ export async function openCluster(
       signal: hardSignal,
       onlyLooks: use !== 'run',
       sudoPassword,
+      accepting,
     }),
     loaded,
   };

@@ -14,10 +14,12 @@ import type { ApplyOptions, ApplyResult, Cluster, Plan, PlanOptions, PlanResult 
 import { call, unlessStopped, type Call } from './call.ts';
 import { openCluster, type OpenCluster } from './clusters.ts';
 import { applyAllows } from '../app/consents/allow.ts';
+import { acceptingOf } from '../app/fleet/accepting.ts';
 
 export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}): Promise<PlanResult> {
   return call(options, async (running) => {
-    await using open = await openCluster(verbs, cluster, running, 'plan');
+    const accepting = acceptingOf({ acceptHostKeys: options.acceptHostKeys });
+    await using open = await openCluster(verbs, cluster, { ...running, accepting }, 'plan');
     return planResultOf(
       await estimated(
         deployOperation(open.loaded, { ...requestOf(open, running, options), purpose: PREVIEW }, verbs),
@@ -29,15 +31,22 @@ export function plan(verbs: Verbs, cluster: Cluster, options: PlanOptions = {}):
 
 export function apply(verbs: Verbs, cluster: Cluster, options: ApplyOptions = {}): Promise<ApplyResult> {
   return call(options, async (running) => {
-    const { allow = [], reviewed, verify } = options;
+    const { allow = [], reviewed, verify, bootTimeout } = options;
     const allowed = allow.map((value) => parsed('allow', value, parseConsent));
     const { checkWord } = await import('../app/consents/allow-registry.ts');
     for (const consent of allowed) checkWord(applyAllows, consent);
     const purpose = { kind: 'run', consents: { allowed } } as const;
-    await using open = await openCluster(verbs, cluster, running, 'run');
+    const accepting = acceptingOf({ ...options, allow: allowed });
+    await using open = await openCluster(verbs, cluster, { ...running, accepting }, 'run');
     const operation = deployOperation(
       open.loaded,
-      { ...requestOf(open, running, options), purpose, verify, reviewed: reviewed && checkedPlan(reviewed) },
+      {
+        ...requestOf(open, running, options),
+        purpose,
+        verify,
+        bootTimeout,
+        reviewed: reviewed && checkedPlan(reviewed),
+      },
       verbs,
     );
     const { applyCluster } = await verbs.apply();

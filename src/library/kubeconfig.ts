@@ -14,10 +14,17 @@ export function kubeconfig(verbs: Verbs, cluster: Cluster, options: KubeconfigOp
       const { adminKubeconfig, withLogin } = await verbs.kubeconfig();
       await using open = await openCluster(verbs, cluster, running, 'look');
       const request = { cluster: open.loaded.cluster, fleet: open.fleet, signal: running.signal, isDirect: direct };
-      const admin = await adminKubeconfig(request);
+      const { fromWorkstation } = await import('../app/kubeconfigs/from-workstation.ts');
+      const admin = await fromWorkstation(await adminKubeconfig(request), { ...request, tryTls: open.tryTls });
+      const { unreachable } = admin;
       const issued = login && (await withLogin(admin, login, request));
       const { text, entries } = issued ?? admin;
-      return { text, server: entries.cluster.server, expires: issued?.expires };
+      return {
+        text,
+        server: entries.cluster.server,
+        expires: issued?.expires,
+        ...(unreachable !== undefined && { unreachable }),
+      };
     },
     KUBECONFIG_FORMS,
   );

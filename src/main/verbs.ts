@@ -37,6 +37,8 @@ export const verbs: Verbs = {
     ...(await import('../app/kubeconfigs/kubeconfig.ts')),
     ...(await import('../app/kubeconfigs/merge-kubeconfig.ts')),
   }),
+  tunnel: () => import('../app/kubeconfigs/api-tunnel.ts'),
+  addresses: () => import('../app/fleet/ask-addresses.ts'),
   artifacts: async () => ({
     ...(await import('../app/artifacts/artifacts.ts')),
     ...(await import('../app/artifacts/bundle-artifacts.ts')),

@@ -18,6 +18,9 @@ const SINCE = {
   'quick-flannel-start': 4,
   'quick-api-server-shutdown': 5,
   'patient-metrics-probes': 5,
+  'full-file-limit': 6,
+  'machine-resolver': 6,
+  'no-needrestart': 6,
 } as const;
 
 export type Feature = keyof typeof SINCE;

@@ -11,6 +11,8 @@ export interface UnknownFact {
    * or a command that promises an answer in time could not wait for it.
    */
   readonly code?: 'sudo-refused' | 'login-runs-no-commands' | 'slow';
+  /** Another try may succeed without any change by a person. */
+  readonly mayPass?: true;
   /** Advice for the user, one or more lines. It does not affect decisions. */
   readonly advice?: string;
 }

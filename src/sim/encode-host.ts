@@ -182,7 +182,7 @@ function platform(facts: PlatformFacts): string {
     `capabilities|${(facts.hasCapSysResource ? CAP_SYS_RESOURCE : 0n).toString(16)}`,
     `nofile|${facts.openFilesHardLimit}`,
     `swap|${facts.isSwapOn ? 1 : 0}`,
-    `resolved|${facts.isResolvedActive ? 'active' : ''}`,
+    facts.isResolvedBypassed === true ? 'resolved|bypassed' : `resolved|${facts.isResolvedActive ? 'active' : ''}`,
     `cpus|${facts.cpus}`,
     `memory|${Math.floor(facts.memoryBytes / KIBIBYTE)}`,
     `boot|${facts.bootId}`,

@@ -45,6 +45,19 @@ describe('clusterFileTemplate', () => {
           user: root
           identityFile: ~/.ssh/id_ed25519
 
+        # One address of the API for people: your load balancer, or instead a free address in the network of the control planes as virtualAddress.
+        # endpoint:
+        #   external: k8s.example.com:6443
+
+        # Nameservers for outside names. By default, those of the nodes.
+        # dns:
+        #   upstreams:
+        #     - 10.0.0.53
+
+        # Snapshots of etcd on each control plane. To keep copies elsewhere, add upload.
+        # backup:
+        #   everyHours: 6
+
         # Names for access to the API servers from outside, for their certificates, and flags for all control planes. Flags for one control plane belong under its node.
         # controlPlane:
         #   certSANs:
@@ -89,7 +102,7 @@ describe('clusterFileTemplate', () => {
         #   metricsServer:
         #     enabled: false
 
-        # The machines, in any order. Other nodes use these addresses.
+        # The machines, in any order. Other nodes use these addresses. If SSH needs another one, add ssh.host.
         nodes:
           - { name: cp-1, address: 10.0.0.11, role: control-plane }
           - { name: w-1, address: 10.0.0.21, role: worker }

@@ -9,7 +9,18 @@ export interface ClusterFileChoices {
   readonly serviceCIDR: string;
   readonly user: string;
   readonly identityFile?: string | undefined;
-  readonly nodes: readonly { readonly name: string; readonly address: string; readonly role: Role }[];
+  readonly jump?: string | undefined;
+  readonly jumpHostKeys?: Readonly<Record<string, string>> | undefined;
+  readonly nodes: readonly NodeChoice[];
+}
+
+interface NodeChoice {
+  readonly name: string;
+  readonly address: string;
+  readonly role: Role;
+  /** For SSH. */
+  readonly host?: string;
+  readonly hostKey?: string | undefined;
 }
 
 const ABOUT = `A cluster of kubewright. kubewright plan shows the steps, and kubewright apply runs them.
@@ -27,11 +38,18 @@ const ABOVE = {
     'For everything else, your ssh configuration applies: keys, agents, bastions, known hosts.',
   controlPlane:
     'There are no workers, so the control planes run your applications. Add further keys of controlPlane here.',
-  nodes: 'The machines, in any order. Other nodes use these addresses.',
+  nodes: 'The machines, in any order. Other nodes use these addresses. If SSH needs another one, add ssh.host.',
 };
 
 /** Settings that many clusters need later, each with its purpose. */
 const FURTHER: readonly (readonly [why: string, settings: object])[] = [
+  [
+    'One address of the API for people: your load balancer, ' +
+      'or instead a free address in the network of the control planes as virtualAddress.',
+    { endpoint: { external: 'k8s.example.com:6443' } },
+  ],
+  ['Nameservers for outside names. By default, those of the nodes.', { dns: { upstreams: ['10.0.0.53'] } }],
+  ['Snapshots of etcd on each control plane. To keep copies elsewhere, add upload.', { backup: { everyHours: 6 } }],
   [
     'Names for access to the API servers from outside, for their certificates, and flags for all control planes. ' +
       'Flags for one control plane belong under its node.',
@@ -80,9 +98,11 @@ export function clusterFileTemplate({
   serviceCIDR,
   user,
   identityFile,
+  jump,
+  jumpHostKeys = {},
   nodes,
 }: ClusterFileChoices): string {
-  const ssh = { user, ...(identityFile !== undefined && { identityFile }) };
+  const ssh = { user, identityFile, jump, ...(Object.keys(jumpHostKeys).length > 0 && { jumpHostKeys }) };
   const hasWorkers = nodes.some(({ role }) => role === 'worker');
   const network = { plugin: 'flannel', podCIDR, serviceCIDR };
   const spec = {
@@ -90,7 +110,7 @@ export function clusterFileTemplate({
     network,
     ssh,
     ...(!hasWorkers && { controlPlane: { schedulable: true } }),
-    nodes,
+    nodes: nodes.map(({ host, hostKey, ...node }) => (host === undefined ? node : { ...node, ssh: { host, hostKey } })),
   };
   // yaml-1.1: other YAML readers may not take `on` or `12:30` for text.
   const document = new Document(

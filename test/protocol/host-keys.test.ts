@@ -6,15 +6,22 @@ import { readLock, writeLock } from '../../src/app/artifacts/artifact-lock.ts';
 import { lockArtifacts } from '../../src/app/artifacts/lock-artifacts.ts';
 import { withAddonPins } from '../../src/app/artifacts/lock-differences.ts';
 import { PREVIEW } from '../../src/app/consents/purpose.ts';
-import { deployOperation, type DeployVerbs } from '../../src/app/deploy/deploy-operation.ts';
+import { deployOperation, type DeployVerbs, type PlanWith } from '../../src/app/deploy/deploy-operation.ts';
 import type { PlannedCluster } from '../../src/app/deploy/plan-context.ts';
-import { readClusterFile } from '../../src/app/files/cluster-file.ts';
+import { readClusterFile, type LoadedCluster } from '../../src/app/files/cluster-file.ts';
 import { openFleet } from '../../src/app/fleet/open-fleet.ts';
-import { acceptingOf } from '../../src/cli/flags/host-keys-flag.ts';
+import { acceptingOf } from '../../src/app/fleet/accepting.ts';
 import { artifactLockJson } from '../../src/contract/artifact-lock.ts';
 import { known } from '../../src/plan/fact.ts';
 import { makeKey, startHostBench, type HostBench } from './host-bench.ts';
 import { programOf } from '../lab-support/program-of.ts';
+import { runOnBench } from '../../src/cli/testing/cli-bench.ts';
+import { plannedWorld } from '../../src/cli/testing/planned-cluster.ts';
+import { verbs } from '../../src/main/verbs.ts';
+import { AppError } from '../../src/errors/app-error.ts';
+import { readCluster } from '../../src/library/clusters.ts';
+import { apply as applyByLibrary } from '../../src/library/deploy.ts';
+import type { PlannedReset } from '../../src/app/reset/plan-cluster-reset.ts';
 
 const LOCK = artifactLockJson({ kubernetes: '1.36.3', architecture: 'amd64', source: 'go', artifacts: [] });
 const ACCEPT = { acceptHostKeys: true };
@@ -137,4 +144,56 @@ test('neither an upgrade nor a merge conflict drops the keys', async () => {
     { signal, onProgress: () => undefined },
   );
   await expect(update).rejects.toThrow('its host keys cannot be checked');
+});
+
+test('apply --check shows a new key, and pins nothing', async () => {
+  // The login is real. The facts are not asked, because the machine is this host.
+  const openLogins: typeof openFleet = (cluster, access) => {
+    const open = openFleet(cluster, access);
+    const hosts = [...open.fleet].map(([name, host]) => {
+      const read: typeof host.read = (_script, options) => host.read(':', options);
+      return [name, { ...host, read }] as const;
+    });
+    return { ...open, fleet: new Map(hosts) };
+  };
+  const argv = ['apply', '--check', '--accept-host-keys', '-f', file('cluster.yaml')];
+  const { stderr } = await runOnBench(argv, {
+    verbs: { ...verbs, openFleet: async () => ({ openFleet: openLogins }) },
+  });
+  expect(stderr).toContain('new host key of n-0');
+  expect(await pins()).toBeUndefined();
+});
+
+test('the library accepts keys only if it is asked to', async () => {
+  const planCluster: PlanWith = async (_loaded, { fleet }) => {
+    for (const host of fleet.values()) await host.read(':', { signal, timeoutMs: 10_000 });
+    throw new AppError('refused', 'logged in');
+  };
+  const own = { ...verbs, plan: async () => ({ planCluster }) };
+  const cluster = await readCluster(own, file('cluster.yaml'));
+  await expect(applyByLibrary(own, cluster)).rejects.toThrow('unknown host key');
+  await expect(applyByLibrary(own, cluster, { acceptHostKeys: true })).rejects.toThrow('logged in');
+});
+
+test('a reset takes the keys of the machines that it has cleared out of the lock', async () => {
+  list({ jump }, { jump });
+  await apply(ACCEPT);
+  const reset = async (...cleared: readonly string[]): Promise<unknown> => {
+    const world = plannedWorld().verbs;
+    const planClusterReset = async (loaded: LoadedCluster): Promise<PlannedReset> => {
+      const planned = await (await world.plan!()).planCluster(loaded, { onProgress: () => undefined } as never);
+      return { ...planned, stays: {}, cleared };
+    };
+    const own = {
+      ...world,
+      clusterFile: verbs.clusterFile,
+      lock: verbs.lock,
+      reset: async () => ({ planClusterReset }),
+    };
+    const argv = ['reset', '--yes', '--allow', 'reset=rented', '-f', file('cluster.yaml')];
+    expect(await runOnBench(argv, { verbs: own })).toMatchObject({ exitCode: 0 });
+    return pins();
+  };
+  expect(await reset('n-1')).toMatchObject({ nodes: [{ name: 'n-0' }], jumps: { [jump]: key } });
+  expect(await reset('n-0')).toBeUndefined();
 });

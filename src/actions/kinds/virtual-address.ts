@@ -132,7 +132,7 @@ export const addressServedKind: MeansKind<AddressServedAction> = {
     shell: `answers() { ${readyAt(`${address}:${API_SERVER_PORT}`, limitWord(2))}; }
 is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) \
 && [ "$(($(date +%s) - started))" -ge ${ELECTION_SECONDS} ] && answers; }
-kw_until ${SERVED_SECONDS} ${quote(`an API server at ${address}`)} is_served \
+kw_until ${SERVED_SECONDS} ${quote(`an API server at the virtual address ${address}`)} is_served \
 || { journalctl --no-pager -o cat -n 10 -u ${VIRTUAL_ADDRESS_UNIT}; exit 1; }`,
     inputs: [],
   }),

@@ -6,7 +6,7 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { manualFlagProbes } from '../../planners/upgrade/manual-flags.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { count } from '../../util/count.ts';
-import { readLock } from '../artifacts/artifact-lock.ts';
+import { readLock, writeLock } from '../artifacts/artifact-lock.ts';
 import { fromMirror, publishedFor, type ArtifactSource, type SourceWish } from '../releases/artifact-source.ts';
 import { everything } from '../artifacts/wanted-artifacts.ts';
 import { sourceToCheck } from '../releases/source-for-version.ts';
@@ -18,6 +18,7 @@ import type { Consents } from '../consents/consents.ts';
 import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from './preflight.ts';
 import { PREVIEW } from '../consents/purpose.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
+import { HostKeyPins } from './host-key-pins.ts';
 
 export interface Checked {
   readonly report: ReportJson;
@@ -53,6 +54,7 @@ export async function checkCluster(loaded: LoadedCluster, context: CheckContext)
     purpose: PREVIEW,
     controlPlanes: controlPlaneIds(loaded.cluster.nodes),
   });
+  HostKeyPins.of(loaded, { ...context, writeLock })?.review(snapshot);
   refuseDisputed(loaded.cluster.nodes, snapshot);
   refuseForeignCluster(loaded.cluster.nodes, snapshot);
   for (const line of doubtLines(loaded.cluster.nodes, snapshot)) context.onProgress(line);

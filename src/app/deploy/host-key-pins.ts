@@ -87,6 +87,21 @@ export class HostKeyPins {
     if (why !== undefined) this.#context.onProgress(`the host keys in the lock were not updated: ${why}`);
   }
 
+  /** Drops the keys of these machines, and with the last one those of the jump hosts. */
+  async afterReset(cleared: readonly string[]): Promise<void> {
+    const { nodes, pinnedKeys = NONE } = this.#loaded.cluster;
+    const addresses = nodes.flatMap(({ name, address }) => (cleared.includes(name) ? address.openFor(name) : []));
+    const left = pinnedKeys.nodes.filter(({ address }) => !addresses.includes(address));
+    if (left.length === pinnedKeys.nodes.length) return;
+    const why = await this.#write(left, left.length === 0 ? {} : pinnedKeys.jumps);
+    if (why !== undefined) this.#context.onProgress(`the host keys in the lock were not updated: ${why}`);
+  }
+
+  #currentJumps(): PinnedKeys['jumps'] {
+    const { pinnedKeys, ssh } = this.#loaded.cluster;
+    return { ...pinnedKeys?.jumps, ...Object.fromEntries(this.#acceptedJumps), ...ssh.jumpHostKeys };
+  }
+
   #current(): readonly PinnedMachine[] {
     const { nodes, sshOf } = this.#loaded.cluster;
     return nodes.flatMap(({ name, address }) => {
@@ -104,9 +119,8 @@ export class HostKeyPins {
   }
 
   /** Returns why it could not. */
-  async #write(nodes: readonly PinnedMachine[]): Promise<string | undefined> {
-    const { pinnedKeys, ssh } = this.#loaded.cluster;
-    const jumps = { ...pinnedKeys?.jumps, ...Object.fromEntries(this.#acceptedJumps), ...ssh.jumpHostKeys };
+  async #write(nodes: readonly PinnedMachine[], jumps = this.#currentJumps()): Promise<string | undefined> {
+    const { pinnedKeys } = this.#loaded.cluster;
     const isEmpty = nodes.length + Object.keys(jumps).length === 0;
     if (isEmpty && pinnedKeys === undefined) return undefined;
     const file = await lookForLock(this.#loaded.path);

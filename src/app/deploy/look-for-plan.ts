@@ -19,6 +19,7 @@ import { NO_RESTORE } from './restoring.ts';
 import { judgeOf, operatorSecrets } from '../files/operator-secrets.ts';
 import type { PlanContext } from './plan-context.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
+import { observeBooted } from '../look/observe-booted.ts';
 
 /** The result of one look at the machines. */
 export interface Look {
@@ -74,11 +75,8 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { cluster } = input;
   const { restoring = NO_RESTORE } = context;
   const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes];
-  const seen = await observeStarted(probes, {
-    ...context,
-    fleet: looked,
-    controlPlanes: controlPlaneIds(cluster.nodes),
-  });
+  const looking = { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) };
+  const seen = await observeBooted(cluster.nodes, () => observeStarted(probes, looking), looking);
   if (concernsOthers(before, seen, context))
     return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
   refuseDisputed(cluster.nodes, seen);

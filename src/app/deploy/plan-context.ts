@@ -3,11 +3,11 @@ import type { ArtifactLockJson, LockedAddonJson } from '../../contract/artifact-
 import type { ArtifactSource, ObtainedArtifacts, SourceWish } from '../releases/artifact-source.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import type { Reach } from '../fleet/fleet.ts';
-import type { SettleContext } from '../look/observe-settled.ts';
+import type { BootContext } from '../look/observe-booted.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { Restoring } from './restoring.ts';
 
-export interface PlanContext extends SettleContext {
+export interface PlanContext extends BootContext {
   readonly onArtifact?: (event: ArtifactEvent) => void;
   /** Opens the machines of nodes that leave. Without it, kubewright reaches only those in the fleet. */
   readonly reach?: Reach | undefined;

@@ -10,7 +10,7 @@ import { withholdVariable } from '../../process/child-environment.ts';
 import { editNodes } from '../../spec/edit/edit-nodes.ts';
 import type { NodeEdit } from '../../spec/edit/node-edit.ts';
 import type { ReadFile } from '../../spec/files/read-files.ts';
-import { loadCluster, type LoadOptions } from '../../spec/load-cluster.ts';
+import { loadCluster, type LoadOptions, type LoadResult } from '../../spec/load-cluster.ts';
 import { clusterFileError, formatProblems, type Problem } from '../../spec/problem.ts';
 import { systemWords } from '../../util/system-words.ts';
 import { withConfiguredUsers } from './configured-users.ts';
@@ -100,7 +100,6 @@ export async function readClusterFile(
   });
   if (!result.ok) throw invalid(path, { before, after }, result.problems, edits);
   withholdSecretVariables(result.cluster);
-  const unedited = after === before ? undefined : await loadWithNames(before, path, options);
   const cluster = isDialled ? await withPinnedKeys(withConfiguredUsers(result.cluster), path) : result.cluster;
   return {
     path,
@@ -109,8 +108,7 @@ export async function readClusterFile(
     minor: knownMinorOf(cluster.wide.kubernetesVersion),
     desired: digestOfCluster(cluster),
     warnings: formatProblems(result.warnings),
-    ...(after !== before && { edited: { before, after } }),
-    ...(unedited?.ok === true && { unedited: unedited.cluster }),
+    ...(after !== before && { edited: { before, after }, ...uneditedOf(await loadWithNames(before, path, options)) }),
   };
 }
 
@@ -123,8 +121,7 @@ function withholdSecretVariables(cluster: LoadedCluster['cluster']): void {
     if (source.from === 'environment' && !OF_AWS.test(source.variable)) withholdVariable(source.variable);
 }
 
-function uneditedOf(path: string, text: string): Pick<LoadedCluster, 'unedited'> {
-  const result = loadCluster(text, path, optionsFor(path));
+function uneditedOf(result: LoadResult): Pick<LoadedCluster, 'unedited'> {
   return result.ok ? { unedited: result.cluster } : {};
 }
 
@@ -136,7 +133,7 @@ function takenAddress(path: string, text: string, edits: readonly NodeEdit[]): A
   for (const edit of edits) {
     if (edit.edit !== 'add' || edit.mayReplace !== true) continue;
     const { name, address } = edit.node;
-    const owner = uneditedOf(path, text).unedited?.nodes.find(
+    const owner = uneditedOf(loadCluster(text, path, optionsFor(path))).unedited?.nodes.find(
       (node) => node.name !== name && node.address.openFor(node.name) === address,
     );
     if (owner !== undefined)

@@ -8,21 +8,32 @@ import { formatProblem, isError } from '../../spec/problem.ts';
 import { DEFAULT_RANGES } from '../../spec/network-schema.ts';
 import { isFolder, notWritten } from './not-written.ts';
 import { READABLE_MODE, writeWhole } from './write-whole.ts';
+import type { HostTarget } from '../../hosts/host.ts';
+import { standInAddress } from '../../model/ranges.ts';
 
 /** Choices of the user. Missing ones have defaults. */
 export interface InitRequest {
   readonly name: string;
-  /** `NAME=ADDRESS`, or only an address. Nodes without a name are numbered: cp-1, cp-2. */
+  /** `[NAME=]ADDRESS[@HOST]`, or `[NAME=]@HOST` for a machine to ask. Nodes without a name are numbered: cp-1, cp-2. */
   readonly controlPlanes: readonly string[];
   readonly workers: readonly string[];
   readonly user: string;
   readonly identityFile?: string | undefined;
+  readonly jump?: string | undefined;
   readonly kubernetesVersion: string;
   readonly podCIDR?: string | undefined;
   readonly serviceCIDR?: string | undefined;
 }
 
+/** What machines have said about themselves, by node, with the host keys that were accepted. */
+export interface AskedMachines {
+  readonly nodes: ReadonlyMap<string, Pick<Node, 'address' | 'hostKey'>>;
+  readonly jumpHostKeys: Readonly<Record<string, string>>;
+}
+
 export interface NewClusterFile {
+  /** Machines without an address. If there are any, the text is only a draft: call again with their answers. */
+  readonly toAsk: readonly HostTarget[];
   readonly text: string;
   /** Whether the nodes are only examples. The user must replace them before using the file. */
   readonly isExample: boolean;
@@ -36,9 +47,12 @@ const EXAMPLE = { controlPlanes: ['10.0.0.11', '10.0.0.12', '10.0.0.13'], worker
 type Node = ClusterFileChoices['nodes'][number];
 
 /** The text of a cluster file, checked as `plan` checks it. Throws `usage` with every problem of the choices. */
-export function newClusterFile(request: InitRequest): NewClusterFile {
+export function newClusterFile(request: InitRequest, asked?: AskedMachines): NewClusterFile {
   const isExample = request.controlPlanes.length === 0 && request.workers.length === 0;
   const { controlPlanes, workers } = isExample ? EXAMPLE : request;
+  const given = [...nodesOf(controlPlanes, 'control-plane'), ...nodesOf(workers, 'worker')];
+  const nodes = given.map((node) => ({ ...node, ...asked?.nodes.get(node.name) }));
+  const isOpen = ({ address, host }: Node): boolean => address === '' && host !== undefined;
   const text = clusterFileTemplate({
     name: request.name,
     kubernetesVersion: request.kubernetesVersion,
@@ -46,7 +60,9 @@ export function newClusterFile(request: InitRequest): NewClusterFile {
     serviceCIDR: request.serviceCIDR ?? DEFAULT_RANGES.serviceCIDR,
     user: request.user,
     identityFile: request.identityFile,
-    nodes: [...nodesOf(controlPlanes, 'control-plane'), ...nodesOf(workers, 'worker')],
+    jump: request.jump,
+    jumpHostKeys: asked?.jumpHostKeys,
+    nodes: nodes.map((node, index) => (isOpen(node) ? { ...node, address: standInAddress(index) } : node)),
   });
   const checked = loadCluster(text, 'the new file', { minors: minorsForNewClusters, home: homedir() });
   if (!checked.ok) {
@@ -61,7 +77,8 @@ export function newClusterFile(request: InitRequest): NewClusterFile {
   const example = isExample
     ? ['the nodes are examples. Replace them with your own machines, or name yours with --control-plane and --worker']
     : [];
-  return { text, isExample, warnings: [...example, ...checked.warnings.flatMap(formatProblem)] };
+  const toAsk = nodes.filter(isOpen).map(({ name, host = '' }) => ({ ...checked.cluster.ssh, name, address: host }));
+  return { text, isExample, toAsk, warnings: [...example, ...checked.warnings.flatMap(formatProblem)] };
 }
 
 /** Writes the file. Throws `refused` if it exists and `force` is false, and `local-file` for other failures. */
@@ -95,5 +112,16 @@ function nodesOf(words: readonly string[], role: Role): readonly Node[] {
     while (taken.has(`${prefix}-${number}`));
     return `${prefix}-${number}`;
   };
-  return nodes.map(({ name, address }) => ({ name: name ?? nextName(), address, role }));
+  return nodes.map(({ name, address }) => ({ name: name ?? nextName(), ...addressesOf(address), role }));
+}
+
+/** A name by itself is one for ssh, which may be an alias or lead to a public address. */
+function addressesOf(word: string): Pick<Node, 'address' | 'host'> {
+  const [, address, host] = /^([^@]*)@(.*)$/.exec(word) ?? [];
+  if (address === undefined || host === undefined)
+    return /^[^:]*[a-z][^:]*$/i.test(word) ? { address: '', host: word } : { address: word };
+  if (/^[\d.]*$/.test(address)) return { address, host };
+  throw new AppError('usage', `${JSON.stringify(word)} has no IPv4 address before the @`, {
+    hint: 'write ADDRESS@HOST, or @HOST to ask the machine. Name the login with --user',
+  });
 }

@@ -6,6 +6,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { toHostId } from '../../plan/plan.ts';
 import type { Fleet, Reach } from './fleet.ts';
 import { formerTarget, sshTargets, type Accepting } from './ssh-targets.ts';
+import type { TlsTrial } from '../../hosts/try-tls.ts';
 
 /** The machines of a cluster, reachable until disposed. */
 export interface OpenFleet extends AsyncDisposable {
@@ -15,6 +16,8 @@ export interface OpenFleet extends AsyncDisposable {
    * or else the login for all nodes.
    */
   readonly reach: Reach;
+  /** Connects from the workstation to the machines' network. Absent for machines without one. */
+  readonly tryTls?: ((trial: TlsTrial) => Promise<string | undefined>) | undefined;
   /** What sudo has said about the password. Absent for machines without SSH. */
   readonly sudoTrials?: SudoTrials;
 }
@@ -65,6 +68,7 @@ export function openFleet(
   return {
     fleet: open(sshTargets(cluster, accepting)),
     reach,
+    tryTls: async (trial) => (await import('../../hosts/try-tls.ts')).tryTls(trial),
     sudoTrials,
     [Symbol.asyncDispose]: async () => {
       await Promise.all(opened.map((hosts) => hosts[Symbol.asyncDispose]()));

@@ -79,6 +79,7 @@ export async function verifyCluster({
   const targets = {
     endpointHost: expected.endpoint.host,
     apiPort: API_SERVER_PORT,
+    virtualAddress: expected.virtualAddress,
     controlPlanes: controlPlanesOf(expected),
   };
   const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected)];

@@ -116,6 +116,17 @@ export async function withLogin(
   return { node: admin.node, through: admin.through, entries, text: kubeconfigOf(entries), expires };
 }
 
+/** The same login at another address, which is in no certificate. `place` is `HOST:PORT`. */
+export function atPlace(admin: AdminKubeconfig, place: string, { wide }: Cluster): AdminKubeconfig {
+  const cluster = {
+    server: `https://${place}`,
+    'tls-server-name': wide.endpoint.host,
+    'certificate-authority-data': admin.entries.cluster['certificate-authority-data'],
+  };
+  const entries = { ...admin.entries, cluster };
+  return { node: admin.node, through: place, entries, text: kubeconfigOf(entries) };
+}
+
 interface SharedAddress {
   readonly host: string;
   readonly port: number;

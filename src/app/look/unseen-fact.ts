@@ -15,7 +15,8 @@ export function unseenFact(error: unknown, signal: AbortSignal): Fact<never> {
   const unreachable = { state: 'unreachable', why: error.message, advice: adviceOf(error).join('\n') } as const;
   if (error.code === 'sudo-refused') return { ...unreachable, code: error.code };
   if (error.found?.code === NO_COMMANDS) return { ...unreachable, code: NO_COMMANDS };
-  if (error.code === 'host-unreachable') return unreachable;
+  if (error.code === 'host-unreachable')
+    return error.retry === 'safe' ? { ...unreachable, mayPass: true } : unreachable;
   const isLate = error.code === 'remote-failed' && error.retry === 'safe';
   return isLate ? { ...unreachable, state: 'unknown' } : unknown(error.message);
 }

@@ -34,6 +34,8 @@ export interface ResetContext extends SettleContext {
 export interface PlannedReset extends RunnablePlan {
   /** Description of what stays on each machine afterwards. */
   readonly stays: ResetAnswer['stays'];
+  /** Machines that need no further reset after this plan. None if one is left out, because the next try asks all. */
+  readonly cleared?: readonly string[];
 }
 
 /**
@@ -67,6 +69,8 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
       'no API server answers, so kubewright could not look for nodes that are missing in the cluster file',
     );
   checkWellFormed(plan);
+  const names = cluster.nodes.map(({ name }) => name);
+  const isWhole = refused.length === 0 && names.every((name) => snapshot.hosts[toHostId(name)]?.state === 'known');
   return {
     ...runnableFor(cluster, snapshot),
     plan,
@@ -75,6 +79,7 @@ export async function planClusterReset(loaded: LoadedCluster, context: ResetCont
     snapshot,
     artifacts: new Map(),
     stays,
+    cleared: isWhole ? names : [],
   };
 }
 

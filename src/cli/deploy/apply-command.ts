@@ -15,6 +15,7 @@ import { allowFlag, yesAliases, yesFlag } from '../flags/consent-flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 import { applyAllows } from '../../app/consents/allow.ts';
 import { hostKeysFlag } from '../flags/host-keys-flag.ts';
+import { bootTimeoutFlag } from '../flags/boot-timeout-flag.ts';
 
 export const applyCommand = buildCommand<ApplyFlags, []>({
   loader: async () => (await import('./apply.ts')).apply,
@@ -24,6 +25,7 @@ export const applyCommand = buildCommand<ApplyFlags, []>({
       ...sourceFlag,
       ...sudoFlags,
       ...hostKeysFlag,
+      ...bootTimeoutFlag,
       ...commonFlags,
       check: { kind: 'boolean', optional: true, withNegated: false, brief: 'only check the machines' },
       ...allowFlag(applyAllows),

@@ -7,9 +7,10 @@ import { withFleet } from '../run/with-fleet.ts';
 import { answer, say } from '../terminal.ts';
 import { applyWording } from './apply-wording.ts';
 import { withDeployment, type DeployFlags, type DeployWish } from './with-deployment.ts';
-import { acceptingOf } from '../flags/host-keys-flag.ts';
+import { acceptingOf } from '../../app/fleet/accepting.ts';
+import type { BootTimeoutFlag } from '../flags/boot-timeout-flag.ts';
 
-export interface ApplyFlags extends CommonFlags, DeployFlags, Omit<RunFlags, 'dryRun'> {
+export interface ApplyFlags extends BootTimeoutFlag, CommonFlags, DeployFlags, Omit<RunFlags, 'dryRun'> {
   readonly check?: boolean;
   /** A reviewed plan. */
   readonly plan?: string;

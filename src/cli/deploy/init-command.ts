@@ -3,6 +3,8 @@ import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import type { InitFlags } from './init.ts';
 import { proposeKubernetesVersions } from '../completion/proposals.ts';
+import { hostKeysFlag } from '../flags/host-keys-flag.ts';
+import { sudoFlags } from '../flags/sudo-flags.ts';
 
 const text = { kind: 'parsed', parse: String } as const;
 const nodes = { ...text, optional: true, variadic: ',', placeholder: '[NAME=]ADDRESS' } as const;
@@ -16,6 +18,18 @@ export const initCommand = buildCommand<InitFlags, []>({
       worker: { ...nodes, brief: 'a worker' },
       user: { ...text, default: 'root', placeholder: 'USER', brief: 'user that logs in on every node' },
       identityFile: { ...text, optional: true, placeholder: 'FILE', brief: 'private key; by default ssh chooses' },
+      jump: { ...text, optional: true, placeholder: 'HOST', brief: 'bastion for every node, like -J of ssh' },
+      nodeCidr: {
+        ...text,
+        optional: true,
+        placeholder: 'CIDR',
+        brief: 'network of the nodes, if an asked machine has several',
+      },
+      acceptHostKeys: {
+        ...hostKeysFlag.acceptHostKeys,
+        brief: 'accept unknown SSH host keys of asked machines, and write them into the file',
+      },
+      ...sudoFlags,
       kubernetesVersion: {
         ...text,
         parse: plainVersion,
@@ -45,6 +59,8 @@ export const initCommand = buildCommand<InitFlags, []>({
     text: [
       'Writes a valid cluster file with comments. Nodes without a name get cp-1, cp-2, w-1 and so on. ' +
         'If you name no node, the file contains examples to replace.',
+      'If SSH needs another address, a DNS name or an alias, write ADDRESS@HOST. ' +
+        'With only @HOST or a name, kubewright logs in and asks the machine for its private address.',
       'It asks upstream and the Go module proxy for the newest release of Kubernetes, ' +
         'unless you name one with --kubernetes-version. It replaces an existing file only with --force.',
     ].join('\n'),
@@ -56,6 +72,7 @@ export const initCommand = buildCommand<InitFlags, []>({
       'kubewright init --name prod --control-plane 10.0.0.11,10.0.0.12,10.0.0.13 --worker 10.0.0.21',
       'kubewright init --control-plane a=10.0.0.11 --control-plane b=10.0.0.12 ' +
         '--control-plane c=10.0.0.13 --identity-file ~/.ssh/id_ed25519',
+      'kubewright init --control-plane 10.0.0.11@203.0.113.7 --worker @203.0.113.8,w2.example.com',
       'kubewright init --out -',
     ],
   }),

@@ -1,14 +1,20 @@
 import { quote } from '../../shell/quote.ts';
 import type { CliContext } from '../context.ts';
 import { say } from '../terminal.ts';
+import type { AskedMachines, NewClusterFile } from '../../app/files/init-cluster-file.ts';
+import type { HostKeysFlag } from '../flags/host-keys-flag.ts';
+import type { SudoFlags } from '../flags/sudo-flags.ts';
+import { sudoPasswordFor } from '../run/sudo-password.ts';
 
-export interface InitFlags {
+export interface InitFlags extends HostKeysFlag, SudoFlags {
   readonly name: string;
   readonly controlPlane?: readonly string[];
   readonly worker?: readonly string[];
   readonly user: string;
   readonly identityFile?: string;
   readonly kubernetesVersion?: string;
+  readonly jump?: string;
+  readonly nodeCidr?: string;
   readonly podCidr?: string;
   readonly serviceCidr?: string;
   readonly out: string;
@@ -28,7 +34,7 @@ export async function init(
       : { version: rest.kubernetesVersion };
   if (why !== undefined)
     say(this.terminal, `the file gets Kubernetes ${version}: ${why}. To see others, run kubewright versions`);
-  const { text, warnings, isExample } = newClusterFile({
+  const request = {
     ...rest,
     kubernetesVersion: version,
     name,
@@ -36,11 +42,30 @@ export async function init(
     workers: worker,
     podCIDR: podCidr,
     serviceCIDR: serviceCidr,
-  });
+  };
+  const draft = newClusterFile(request);
+  const { text, warnings, isExample } =
+    draft.toAsk.length === 0 ? draft : newClusterFile(request, await askMachines(this, draft, rest));
   if (out === STANDARD_OUTPUT) this.terminal.stdout.write(text);
   else await writeClusterFile(out, text, { force });
   for (const warning of warnings) say(this.terminal, warning);
   const plan = `kubewright plan${out === 'cluster.yaml' ? '' : ` -f ${quote(out)}`}`;
   if (out !== STANDARD_OUTPUT)
     say(this.terminal, `wrote ${out}; next: ${isExample ? `write your machines into it, then run ${plan}` : plan}`);
+}
+
+async function askMachines(
+  context: CliContext,
+  { toAsk }: NewClusterFile,
+  flags: Pick<InitFlags, 'user' | 'nodeCidr'> & HostKeysFlag & SudoFlags,
+): Promise<AskedMachines> {
+  const { askAddresses } = await context.verbs.addresses();
+  const accepting = flags.acceptHostKeys === true && ({ acceptsKeys: 'unknown' } as const);
+  const targets = toAsk.map((target) => ({ ...target, ...accepting }));
+  return askAddresses(targets, {
+    network: flags.nodeCidr,
+    sudoPassword: await sudoPasswordFor(() => [flags.user], flags, context),
+    signal: context.interruption.signal,
+    onProgress: (line) => say(context.terminal, line),
+  });
 }

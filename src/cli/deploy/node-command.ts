@@ -11,12 +11,14 @@ import { sudoFlags } from '../flags/sudo-flags.ts';
 import { maintenanceRoutes } from '../../operations/reboot/cli/maintenance-commands.ts';
 import { applyAllows } from '../../app/consents/allow.ts';
 import { hostKeysFlag } from '../flags/host-keys-flag.ts';
+import { bootTimeoutFlag } from '../flags/boot-timeout-flag.ts';
 
 const applyFlags = {
   ...fileFlag,
   ...sourceFlag,
   ...sudoFlags,
   ...hostKeysFlag,
+  ...bootTimeoutFlag,
   ...commonFlags,
   ...allowFlag(applyAllows),
   ...takeOverFlag,

@@ -8,7 +8,9 @@ import type { DeadFlag, FileFlag, SourceFlag, UntilFlag } from '../flags/flags.t
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import type { Job } from '../run/carry-out.ts';
 import { settleContextOf, withFleet } from '../run/with-fleet.ts';
-import { acceptingOf, type AcceptingFlags, type HostKeysFlag } from '../flags/host-keys-flag.ts';
+import type { HostKeysFlag } from '../flags/host-keys-flag.ts';
+import type { BootTimeoutFlag } from '../flags/boot-timeout-flag.ts';
+import { acceptingOf, type AcceptingFlags } from '../../app/fleet/accepting.ts';
 
 export interface DeployFlags extends DeadFlag, FileFlag, HostKeysFlag, SourceFlag, SudoFlags, UntilFlag {}
 
@@ -22,7 +24,7 @@ export interface DeployWish
 /** Reads the cluster file, and keeps its machines reachable until `use` has ended. */
 export async function withDeployment(
   context: CliContext,
-  { file, source, dead, until, ...login }: DeployFlags & AcceptingFlags,
+  { file, source, dead, until, bootTimeout, ...login }: DeployFlags & BootTimeoutFlag & AcceptingFlags,
   { edits, readFile, ...wish }: DeployWish,
   use: (deployment: Omit<Job<PlannedCluster>, 'wording'>) => Promise<unknown>,
 ): Promise<void> {
@@ -43,7 +45,7 @@ export async function withDeployment(
         fleet,
         operation: deployOperation(
           loaded,
-          { ...settleContextOf(context, fleet, wish.purpose), ...wish, reach, source, dead, until },
+          { ...settleContextOf(context, fleet, wish.purpose), ...wish, reach, source, dead, until, bootTimeout },
           context.verbs,
         ),
       });

@@ -1,6 +1,3 @@
-import type { Consent } from '../../app/consents/consents.ts';
-import type { Accepting } from '../../app/fleet/ssh-targets.ts';
-
 export interface HostKeysFlag {
   readonly acceptHostKeys?: boolean;
 }
@@ -16,12 +13,3 @@ export const hostKeysFlag = {
 
 export const hostKeysWords = ({ acceptHostKeys }: HostKeysFlag): string =>
   acceptHostKeys === true ? ' --accept-host-keys' : '';
-
-export interface AcceptingFlags extends HostKeysFlag {
-  readonly allow?: readonly Consent[];
-}
-
-export function acceptingOf({ acceptHostKeys, allow = [] }: AcceptingFlags): Accepting | undefined {
-  const named = allow.flatMap(({ code, node }) => (code === 'reinstalled' ? (node ?? []) : []));
-  return acceptHostKeys === true ? { reinstalled: new Set(named) } : undefined;
-}

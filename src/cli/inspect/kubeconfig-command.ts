@@ -3,6 +3,7 @@ import { describeCommand } from '../help/describe.ts';
 import { fileFlag } from '../flags/flags.ts';
 import type { KubeconfigFlags } from './kubeconfig.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
+import { parsePort } from '../flags/parse-port.ts';
 
 export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
   loader: async () => (await import('./kubeconfig.ts')).kubeconfig,
@@ -38,6 +39,14 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
         withNegated: false,
         brief: 'use the address of one control plane instead of spec.endpoint.external or virtualAddress',
       },
+      tunnel: { kind: 'boolean', optional: true, withNegated: false, brief: 'use the address of kubewright tunnel' },
+      port: {
+        kind: 'parsed',
+        parse: parsePort,
+        optional: true,
+        placeholder: 'PORT',
+        brief: 'with --tunnel: the port that you give to kubewright tunnel',
+      },
       user: {
         kind: 'parsed',
         parse: String,
@@ -68,13 +77,14 @@ export const kubeconfigCommand = buildCommand<KubeconfigFlags, []>({
     text: [
       'Prints a kubeconfig with spec.endpoint.external, else with spec.endpoint.virtualAddress, ' +
         'else with the address of a healthy control plane. It gives full access to the cluster.',
+      'It tries the address from your workstation. If a control plane answers only at its ssh.host, it writes that.',
       'With --user, the cluster signs a new login. It has only the rights that RBAC gives ' +
         'that user and the groups. Kubernetes cannot revoke it before it expires.',
       '--merge adds it to an existing kubeconfig, or updates the entry of an earlier merge. ' +
         'Other entries and the current context stay. A copy of the old file is next to it.',
     ].join('\n'),
     usage: [
-      '[--file FILE] [--direct] [--out FILE]',
+      '[--file FILE] [--direct | --tunnel] [--out FILE]',
       '[--file FILE] --merge [FILE] [--context NAME]',
       '[--file FILE] --user NAME [--group NAME]... [--ttl TIME] [--out FILE]',
     ],

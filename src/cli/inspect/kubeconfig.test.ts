@@ -4,6 +4,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { runOnBench } from '../testing/cli-bench.ts';
 import { plannedWorld } from '../testing/planned-cluster.ts';
 import type { Verbs } from '../../app/verbs.ts';
+import { demoCluster } from '../../app/testing/demo-cluster.ts';
 
 const entries = {
   name: 'demo',
@@ -102,5 +103,37 @@ describe('kubeconfig', () => {
       exitCode: 2,
       stderr: expect.stringContaining(message) as string,
     });
+  });
+});
+
+describe('an address that the workstation does not reach', () => {
+  async function run(answering: string, ...flags: readonly string[]) {
+    const { verbs } = bench();
+    const loaded = await (await verbs.clusterFile!()).readClusterFile();
+    const sshOf = new Map(demoCluster.nodes.map(({ name }) => [name, { user: 'root', host: `${name}.example.com` }]));
+    const { openFleet } = await verbs.openFleet!();
+    const own: Partial<Verbs> = {
+      clusterFile: async () => ({
+        readClusterFile: async () => ({ ...loaded, cluster: { ...demoCluster, sshOf } }),
+      }),
+      openFleet: async () => ({
+        openFleet: (...args) => ({
+          ...openFleet(...args),
+          tryTls: async ({ url }) => (url === answering ? undefined : 'no answer'),
+        }),
+      }),
+    };
+    return runOnBench(['kubeconfig', ...flags], { verbs: { ...verbs, ...own } });
+  }
+
+  it('gives way to ssh.host', async () => {
+    expect((await run('https://cp-2.example.com:6443')).stdout).toContain('server: https://cp-2.example.com:6443');
+  });
+
+  it('is reported, with the way through SSH', async () => {
+    const { stderr } = await run('', '--out', 'admin.conf');
+    expect(stderr).not.toContain('reaches the cluster');
+    expect(stderr).toContain('kubewright tunnel -- kubectl get nodes');
+    expect((await run('', '--tunnel', '--port', '9443')).stdout).toContain('server: https://127.0.0.1:9443');
   });
 });

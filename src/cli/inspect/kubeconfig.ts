@@ -1,14 +1,17 @@
 import type { AdminKubeconfig } from '../../app/kubeconfigs/kubeconfig.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { CliContext } from '../context.ts';
-import type { FileFlag } from '../flags/flags.ts';
+import { type FileFlag, fileWords } from '../flags/flags.ts';
 import type { SudoFlags } from '../flags/sudo-flags.ts';
 import { say } from '../terminal.ts';
 import { withFleet } from '../run/with-fleet.ts';
 import { loginOf, type LoginFlags } from '../../app/kubeconfigs/login-flags.ts';
+import { fromWorkstation, throughTunnel, type TriedKubeconfig } from '../../app/kubeconfigs/from-workstation.ts';
 
 export interface KubeconfigFlags extends FileFlag, SudoFlags, LoginFlags {
   readonly direct?: boolean;
+  readonly tunnel?: boolean;
+  readonly port?: number;
   readonly out?: string;
   /** An empty value means the user's own kubeconfig. */
   readonly merge?: string;
@@ -16,8 +19,37 @@ export interface KubeconfigFlags extends FileFlag, SudoFlags, LoginFlags {
 }
 
 export async function kubeconfig(this: CliContext, flags: KubeconfigFlags): Promise<void> {
-  const { file, out, merge, context, direct, user: _user, group: _group, ttl: _ttl, ...sudo } = flags;
+  const { file, out, merge, direct, tunnel = false, port } = flags;
   const login = loginOf(flags);
+  checkFlags(flags);
+  const { adminKubeconfig, checkKubeconfigPath, withLogin, writeKubeconfig } = await this.verbs.kubeconfig();
+  if (out !== undefined) await checkKubeconfigPath(out);
+  await withFleet(this, { file, sudo: flags, onlyLooks: true }, async ({ loaded: { cluster }, fleet, tryTls }) => {
+    const request = { cluster, fleet, tryTls, signal: this.interruption.signal, isDirect: tunnel || direct };
+    const found = await adminKubeconfig(request);
+    const admin = tunnel ? throughTunnel(found, cluster, port) : await fromWorkstation(found, request);
+    const issued = login && (await withLogin(admin, login, request));
+    if (issued !== undefined)
+      say(
+        this.terminal,
+        `the login ${issued.entries.name} expires at ${issued.expires.toISOString().slice(0, 19)}Z. ` +
+          'It has the rights that RBAC gives its user and groups',
+      );
+    const made = issued ?? admin;
+    const obstacles = obstacleLines(admin, flags);
+    const isReached = obstacles.length === 0;
+    if (merge !== undefined) await mergeInto(this, made, flags, isReached);
+    else if (out === undefined) this.terminal.stdout.write(made.text);
+    else {
+      await writeKubeconfig(out, made.text);
+      const next = isReached ? `; next: kubectl --kubeconfig ${out} get nodes` : '';
+      say(this.terminal, `wrote ${out}, which ${wayWords(made, isReached)}${next}`);
+    }
+    for (const line of obstacles) say(this.terminal, line);
+  });
+}
+
+function checkFlags({ out, merge, context, direct, tunnel, port }: KubeconfigFlags): void {
   if (out !== undefined && merge !== undefined)
     throw new AppError(
       'usage',
@@ -27,51 +59,47 @@ export async function kubeconfig(this: CliContext, flags: KubeconfigFlags): Prom
     throw new AppError('usage', '--context needs --merge: it names the entry in the merged file', {
       hint: 'add --merge',
     });
-  const { adminKubeconfig, checkKubeconfigPath, withLogin, writeKubeconfig } = await this.verbs.kubeconfig();
-  if (out !== undefined) await checkKubeconfigPath(out);
-  await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet }) => {
-    const request = { cluster: loaded.cluster, fleet, signal: this.interruption.signal, isDirect: direct };
-    const admin = await adminKubeconfig(request);
-    const issued = login && (await withLogin(admin, login, request));
-    if (issued !== undefined)
-      say(
-        this.terminal,
-        `the login ${issued.entries.name} expires at ${issued.expires.toISOString().slice(0, 19)}Z. ` +
-          'It has the rights that RBAC gives its user and groups',
-      );
-    const made = issued ?? admin;
-    if (merge !== undefined) return mergeInto(this, made, { path: merge === '' ? undefined : merge, context });
-    if (out === undefined) {
-      this.terminal.stdout.write(made.text);
-      return;
-    }
-    await writeKubeconfig(out, made.text);
-    say(
-      this.terminal,
-      `wrote ${out}, which reaches the cluster through ${made.through}; next: kubectl --kubeconfig ${out} get nodes`,
-    );
-  });
+  if (direct === true && tunnel === true)
+    throw new AppError('usage', '--direct and --tunnel cannot be used together: each chooses the address');
+  if (port !== undefined && tunnel !== true)
+    throw new AppError('usage', '--port needs --tunnel', { hint: 'add --tunnel' });
 }
 
-interface Target {
-  readonly path: string | undefined;
-  readonly context: string | undefined;
+function wayWords({ through, entries }: AdminKubeconfig, isReached: boolean): string {
+  return isReached ? `reaches the cluster through ${through}` : `has the address ${entries.cluster.server}`;
+}
+
+/** What the user must do before kubectl works on this workstation. */
+function obstacleLines(
+  { unreachable, entries }: TriedKubeconfig,
+  { file, tunnel, port }: KubeconfigFlags,
+): readonly string[] {
+  const command = `kubewright tunnel${fileWords(file)}${port === undefined ? '' : ` --port ${port}`}`;
+  if (tunnel === true) return [`next: keep ${command} running while you use kubectl`];
+  if (unreachable === undefined) return [];
+  return [
+    `warning: this workstation does not reach ${entries.cluster.server} directly: ${unreachable}`,
+    `next: go through SSH with ${command} -- kubectl get nodes`,
+    `or repeat this command with --tunnel, and keep ${command} running`,
+  ];
 }
 
 async function mergeInto(
   { terminal, verbs }: CliContext,
-  { through, entries }: AdminKubeconfig,
-  target: Target,
+  made: AdminKubeconfig,
+  flags: KubeconfigFlags,
+  isReached: boolean,
 ): Promise<void> {
   const { mergeKubeconfig } = await verbs.kubeconfig();
-  const { path, context, backup, currentContext } = await mergeKubeconfig(entries, target);
-  say(terminal, `context ${context} in ${path} reaches the cluster through ${through}`);
+  const target = { path: flags.merge === '' ? undefined : flags.merge, context: flags.context };
+  const { path, context, backup, currentContext } = await mergeKubeconfig(made.entries, target);
+  say(terminal, `context ${context} in ${path} ${wayWords(made, isReached)}`);
   if (backup !== undefined) say(terminal, `copy of the old file: ${backup}`);
   const file = target.path === undefined ? '' : ` --kubeconfig ${path}`;
-  say(
-    terminal,
-    currentContext === context
-      ? `next: kubectl${file} get nodes`
-      : `the current context stays ${currentContext}; next: kubectl${file} --context ${context} get nodes`,
-  );
+  const isCurrent = currentContext === context;
+  const words = [
+    ...(isCurrent ? [] : [`the current context stays ${currentContext}`]),
+    ...(isReached ? [`next: kubectl${file}${isCurrent ? '' : ` --context ${context}`} get nodes`] : []),
+  ];
+  if (words.length > 0) say(terminal, words.join('; '));
 }

@@ -1,11 +1,9 @@
-import { AppError } from '../../errors/app-error.ts';
 import { fileFlag, sourceFlag } from '../flags/flags.ts';
 import { sudoFlags } from '../flags/sudo-flags.ts';
 import { buildCommand } from '../help/build-command.ts';
 import { describeCommand } from '../help/describe.ts';
 import type { UiFlags } from './ui.ts';
-
-const HIGHEST_PORT = 65_535;
+import { parsePort } from '../flags/parse-port.ts';
 
 export const uiCommand = buildCommand<UiFlags, []>({
   loader: async () => (await import('./ui.ts')).ui,
@@ -36,8 +34,3 @@ export const uiCommand = buildCommand<UiFlags, []>({
     examples: ['kubewright ui', 'kubewright ui -f prod.yaml --port 8443 --no-open'],
   }),
 });
-
-function parsePort(input: string): number {
-  if (/^[1-9]\d{0,4}$/.test(input) && Number(input) <= HIGHEST_PORT) return Number(input);
-  throw new AppError('usage', `write a port from 1 to ${HIGHEST_PORT}`);
-}

@@ -6,11 +6,13 @@ import { fileWords, type CommonFlags, type FileFlag } from '../flags/flags.ts';
 import { consentWords } from '../flags/allow-words.ts';
 import { sudoWords, type SudoFlags } from '../flags/sudo-flags.ts';
 import type { NamedMachine } from '../flags/parse-placed.ts';
-import { settleContextOf, withFleet } from '../run/with-fleet.ts';
+import { settleContextOf, withFleet, type LoadedFleet } from '../run/with-fleet.ts';
 import { confirmingFlags, expectNamed } from '../../app/consents/named-consents.ts';
 import { ownValuesOf } from '../deploy/with-deployment.ts';
 import { carryOut, previewFirst } from '../run/carry-out.ts';
 import { invocationOf, isUnattended, type RunFlags } from '../run/invocation.ts';
+import { HostKeyPins } from '../../app/deploy/host-key-pins.ts';
+import { say } from '../terminal.ts';
 
 export interface ResetFlags extends CommonFlags, FileFlag, SudoFlags, RunFlags {
   readonly node?: readonly NamedMachine[];
@@ -70,7 +72,7 @@ export async function reset(this: CliContext, flags: ResetFlags): Promise<void> 
         });
       await carryOut(this, invocation, {
         fleet,
-        operation: { command: 'reset', plan },
+        operation: { command: 'reset', plan, afterRun: (planned) => unpin(this, { loaded, fleet }, planned) },
         wording: {
           again,
           preview: () => (json, paint) => renderPlan(json, { paint, nothing: GOAL, ownValues: ownValuesOf(loaded) }),
@@ -84,6 +86,17 @@ export async function reset(this: CliContext, flags: ResetFlags): Promise<void> 
       });
     },
   );
+}
+
+/** Rented machines are often destroyed next, and new ones get their names and addresses. */
+async function unpin(
+  { verbs, terminal }: CliContext,
+  { loaded, fleet }: Pick<LoadedFleet, 'loaded' | 'fleet'>,
+  { cleared = [] }: PlannedReset,
+): Promise<void> {
+  if (loaded.cluster.pinnedKeys === undefined) return;
+  const { writeLock } = await verbs.lock();
+  await HostKeyPins.of(loaded, { fleet, writeLock, onProgress: (line) => say(terminal, line) })?.afterReset(cleared);
 }
 
 /** Lists machines with the same description together. */

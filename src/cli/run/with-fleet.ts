@@ -8,7 +8,7 @@ import { say } from '../terminal.ts';
 import type { Purpose } from '../../app/consents/purpose.ts';
 import type { SettleContext } from '../../app/look/observe-settled.ts';
 
-export interface LoadedFleet {
+export interface LoadedFleet extends Pick<OpenFleet, 'tryTls'> {
   readonly loaded: LoadedCluster;
   readonly fleet: OpenFleet['fleet'];
   readonly reach: OpenFleet['reach'];
@@ -64,7 +64,7 @@ export async function withFleet(
     unedited,
     accepting,
   });
-  await use({ loaded, fleet: open.fleet, reach: open.reach });
+  await use({ loaded, fleet: open.fleet, reach: open.reach, tryTls: open.tryTls });
 }
 
 /** What every planning function needs. Its progress goes to stderr. */

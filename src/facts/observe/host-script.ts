@@ -20,6 +20,7 @@ import { sysctlPath } from '../../model/node-system.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { OTHER_MANIFESTS_SHELL } from '../manifest-copies.ts';
 import { REBOOT_STATE } from '../machine/reboot-state.ts';
+import { RESOLVED_STATE } from '../probes/resolver.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -153,8 +154,8 @@ const PLATFORM = [
   `printf 'capabilities|%s\\n' "$(sed -n 's/^CapBnd:[[:space:]]*//p' /proc/self/status)"`,
   `printf 'nofile|%s\\n' "$(ulimit -Hn)"`,
   `printf 'swap|%s\\n' "$(($(wc -l < /proc/swaps) - 1))"`,
-  `printf 'resolved|%s\\n' "$([ -e /run/systemd/resolve/resolv.conf ] && ` +
-    'systemctl is-active systemd-resolved 2>/dev/null)"',
+  RESOLVED_STATE,
+  `printf 'resolved|%s\\n' "$resolved"`,
   `printf 'cpus|%s\\n' "$(nproc)"`,
   `printf 'memory|%s\\n' "$(sed -n 's/^MemTotal:[[:space:]]*\\([0-9]*\\).*/\\1/p' /proc/meminfo)"`,
   `printf 'boot|%s\\n' "$(cat /proc/sys/kernel/random/boot_id)"`,

@@ -1,7 +1,7 @@
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import { linesOf, sectionsOf } from '../observe/sections.ts';
 import type { ApiAnswer, ProxyFact, ReachFacts, UpstreamFact } from './reach-facts.ts';
-import { apiSection } from './reach-script.ts';
+import { apiSection, VIRTUAL } from './reach-script.ts';
 import { PROGRAM_MISSING, sectionAnswer } from '../section-script.ts';
 
 /**
@@ -15,6 +15,7 @@ export function parseReach(answer: string, controlPlanes: readonly string[]): Re
   const sections = sectionsOf(answer);
   return {
     apis: Object.fromEntries(controlPlanes.map((name) => [name, parseApi(sections, name)])),
+    ...(sections.has(apiSection(VIRTUAL)) && { virtualAddress: parseApi(sections, VIRTUAL) }),
     proxy: parseProxy(sections),
   };
 }

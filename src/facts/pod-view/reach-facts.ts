@@ -28,5 +28,7 @@ export type ProxyFact =
 export interface ReachFacts {
   /** By the node name of the control plane. */
   readonly apis: Readonly<Record<string, Fact<ApiAnswer>>>;
+  /** Absent if the cluster has none. */
+  readonly virtualAddress?: Fact<ApiAnswer>;
   readonly proxy: Fact<ProxyFact>;
 }

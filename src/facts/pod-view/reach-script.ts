@@ -9,6 +9,7 @@ export interface ReachTargets {
   /** The name in every API server's certificate. */
   readonly endpointHost: string;
   readonly apiPort: number;
+  readonly virtualAddress?: string | undefined;
   readonly controlPlanes: readonly { readonly name: string; readonly address: string }[];
 }
 
@@ -60,13 +61,18 @@ while :; do
 done
 printf '%s\\n' "$out"`;
 
+/** No node can have this name. */
+export const VIRTUAL = 'virtual_address';
+
 export function apiSection(name: string): string {
   return `api.${name}`;
 }
 
 /** The script with which a host reports the servers that it reaches. It takes one round trip and changes nothing. */
 export function reachScript(targets: ReachTargets): string {
-  const apis = targets.controlPlanes.map(({ name, address }) => ({
+  const { controlPlanes, virtualAddress } = targets;
+  const shared = virtualAddress === undefined ? [] : [{ name: VIRTUAL, address: virtualAddress }];
+  const apis = [...controlPlanes, ...shared].map(({ name, address }) => ({
     name: apiSection(name),
     shell: readyz(targets, address),
   }));

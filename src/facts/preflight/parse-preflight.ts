@@ -4,6 +4,7 @@ import { parsePacketFilter } from './packet-filter.ts';
 import { parseLeftovers } from './parse-leftovers.ts';
 import type { PreflightFacts, LinkFact, ListenerFact, PlaceFact } from './preflight-facts.ts';
 import { parseIPv6Routes } from './ipv6-routes.ts';
+import { parseFirstBoot } from './first-boot.ts';
 
 const KIBIBYTE = 1024;
 
@@ -19,7 +20,9 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
   const says = (kind: string): boolean => of(kind).includes('yes');
   const words = (kind: string): readonly string[] =>
     of(kind).flatMap((line) => line.split(/\s+/).filter((word) => word !== ''));
+  const [vendor] = of('vendor');
   return {
+    ...parseFirstBoot(text),
     userId: Number(of('user')[0] ?? -1),
     hasSystemd: says('systemd'),
     packageManagers: words('manager'),
@@ -43,6 +46,8 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
     cloudSetupUnits: of('cloudsetup'),
     runtimeFiles: of('runtime'),
     nameservers: words('nameserver'),
+    ...(of('wildcard').length > 0 && { wildcardDomains: words('wildcard').toSorted() }),
+    ...(vendor !== undefined && { vendor }),
     hostsSources: words('sources'),
     cloudInitHosts: of('cloudinit'),
     leftovers: parseLeftovers(of),

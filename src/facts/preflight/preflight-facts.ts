@@ -2,6 +2,7 @@ import type { Fact } from '../../plan/fact.ts';
 import type { LeftoverFacts } from './leftover-facts.ts';
 import type { PacketChain } from './packet-filter.ts';
 import type { IPv6Route } from './ipv6-routes.ts';
+import type { FirstBoot } from './first-boot.ts';
 
 /** A socket on which a program listens. */
 export interface ListenerFact {
@@ -34,7 +35,7 @@ export interface LinkFact {
 }
 
 /** The state of a machine before kubewright changes it. Preflight uses it, and no planner needs it. */
-export interface PreflightFacts {
+export interface PreflightFacts extends FirstBoot {
   readonly userId: number;
   readonly hasSystemd: boolean;
   /** Programs that install packages: `apt`, `dnf`. */
@@ -81,6 +82,10 @@ export interface PreflightFacts {
   readonly runtimeFiles: readonly string[];
   /** Name servers in the file that pods get. */
   readonly nameservers: readonly string[];
+  /** Search domains that answer every name. Absent if there are none. */
+  readonly wildcardDomains?: readonly string[];
+  /** The maker in the machine's firmware. */
+  readonly vendor?: string;
   /** `hosts` of `/etc/nsswitch.conf`, in order. */
   readonly hostsSources: readonly string[];
   /** Lines with which cloud-init rewrites `/etc/hosts`, with their files. */

@@ -6,6 +6,8 @@ import { HAS_NFTABLES, PACKET_FILTER } from './packet-filter.ts';
 import { KERNEL_FEATURE_NAMES } from './kernel-features.ts';
 import { IS_FIREWALLD_ACTIVE, IS_UFW_ACTIVE } from '../../shell/firewall-shell.ts';
 import { IPV6_ROUTES } from './ipv6-routes.ts';
+import { FIRST_BOOT } from './first-boot.ts';
+import { POD_RESOLVER } from '../probes/resolver.ts';
 
 /** kubewright's first step writes this file on every machine. */
 const PREPARED = `${CONFIG_DIR}/api-proxy.cfg`;
@@ -117,6 +119,7 @@ export const LISTENERS =
   `printf 'unit|%s|%s\\n' "$p" "$(tail -n 1 /proc/$p/cgroup)"; done; echo 'sockets|complete'; }`;
 
 const OF_FRESH_MACHINES = [
+  FIRST_BOOT,
   `[ -d /run/systemd/system ] && echo 'systemd|yes'`,
   `command -v apt-get >/dev/null && echo 'manager|apt'`,
   `command -v dnf >/dev/null && echo 'manager|dnf'`,
@@ -140,15 +143,16 @@ const OF_FRESH_MACHINES = [
   'for u in nm-cloud-setup.service nm-cloud-setup.timer; do ' +
     '[ "$(systemctl is-enabled "$u")" != enabled ] || echo "cloudsetup|$u"; done',
   OWN_RUNTIME,
-  'r=/etc/resolv.conf; systemctl is-active -q systemd-resolved && [ -e /run/systemd/resolve/resolv.conf ] && ' +
-    `r=/run/systemd/resolve/resolv.conf; sed -n 's/^[[:space:]]*nameserver[[:space:]]*/nameserver|/p' "$r"`,
+  POD_RESOLVER,
+  // A container would show the vendor of its host.
+  "systemd-detect-virt -qc || sed 's/^/vendor|/' /sys/class/dmi/id/sys_vendor 2>/dev/null",
   `sed -n 's/^hosts:[[:space:]]*/sources|/p' /etc/nsswitch.conf`,
   CLOUD_INIT,
 ].join('\n');
 
 /**
  * Shell that prints the lines `KIND|...` that `parsePreflight` reads. It changes nothing, leaves nothing behind, and
- * asks no other machine. If kubewright has already made the machine a node, the shell asks only for facts that are
+ * asks only nameservers. If kubewright has already made the machine a node, the shell asks only for facts that are
  * compared with other machines. Such a machine is never new.
  */
 export const PREFLIGHT = `${ALWAYS}\n[ -e ${PREPARED} ] && [ -e ${KUBELET_CONF} ] || {\n${OF_FRESH_MACHINES}\n}`;

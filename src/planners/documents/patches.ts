@@ -7,6 +7,7 @@ import {
   type ControlPlaneComponent,
 } from '../../model/control-plane-components.ts';
 import { nodeText } from './shared-text.ts';
+import { PLAIN_RESOLVER, RESOLVED_RESOLVER } from '../../facts/probes/resolver.ts';
 
 /** Passed to every kubeadm init, join and upgrade, because kubeadm does not remember patches. */
 export const PATCHES_DIR = '/etc/kubewright/patches';
@@ -20,9 +21,6 @@ export function componentPatch(component: ControlPlaneComponent): string {
 
 /** All files that the directory of patches may contain. */
 export const patchPaths: readonly string[] = [KUBELET_PATCH, ...controlPlaneComponents.map(componentPatch)];
-
-const RESOLVED_RESOLVER = '/run/systemd/resolve/resolv.conf';
-const PLAIN_RESOLVER = '/etc/resolv.conf';
 
 /** Fields of the kubelet's patch that kubewright derives from the host, with their possible values. */
 export const DERIVED_FIELDS: Readonly<Record<string, readonly unknown[]>> = {
@@ -42,6 +40,12 @@ export interface NodeFile {
   readonly isPrivate?: true;
 }
 
+function resolverOf(platform: HostTraits['platform']): readonly [path: string, why: string] {
+  if (!platform.isResolvedActive) return [PLAIN_RESOLVER, 'no systemd-resolved here'];
+  if (platform.isResolvedBypassed === true) return [PLAIN_RESOLVER, 'this machine does not use its systemd-resolved'];
+  return [RESOLVED_RESOLVER, 'systemd-resolved runs here: its stub is of no use in a pod'];
+}
+
 /** Kubelet settings that depend on the host, each with its reason as a comment. */
 function derivedSettings({
   platform,
@@ -50,9 +54,7 @@ function derivedSettings({
     ...(platform.cgroup === 'v1' ? ([['failCgroupV1', false, 'this host has cgroup v1']] as const) : []),
     ['failSwapOn', false, 'systemd may turn swap on at a boot, without a line in /etc/fstab'],
     // Always set, so that the directory of patches is never empty and no node depends on another's resolver.
-    platform.isResolvedActive
-      ? (['resolvConf', RESOLVED_RESOLVER, 'systemd-resolved runs here: its stub is of no use in a pod'] as const)
-      : (['resolvConf', PLAIN_RESOLVER, 'no systemd-resolved here'] as const),
+    ['resolvConf', ...resolverOf(platform)],
   ];
 }
 

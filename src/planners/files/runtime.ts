@@ -82,9 +82,10 @@ function runtimeTable({ hasCapSysResource }: RuntimeTraits['platform'], defaults
   return settings.length === 0 ? [] : [...remarks, "[plugins.'io.containerd.cri.v1.runtime']", ...settings, ''];
 }
 
-function unit(choices: RuntimeChoices, { platform }: RuntimeTraits): string {
+function unit(choices: RuntimeChoices, { platform }: RuntimeTraits, defaults: Features): string {
   const [inputs, dataDir] = [containerdInputs(choices), choices.system?.containerdDataDir];
-  const openFiles = Math.min(OPEN_FILES, platform.openFilesHardLimit);
+  // The observed limit is that of the SSH login. Where the machine allows less, systemd takes the nearest value.
+  const openFiles = defaults.has('full-file-limit') ? OPEN_FILES : Math.min(OPEN_FILES, platform.openFilesHardLimit);
   return [
     '# Written by kubewright.',
     '[Unit]',
@@ -124,7 +125,7 @@ export function runtimeFiles(
   return [
     // The file that it replaces may contain credentials of a registry.
     { path: CONTAINERD_CONFIG, mode: '644', text: config(pauseImage, facts, defaults), isPrivate: true },
-    { path: UNIT_PATH, mode: '644', text: unit(choices, facts) },
+    { path: UNIT_PATH, mode: '644', text: unit(choices, facts, defaults) },
     {
       path: '/etc/crictl.yaml',
       mode: '644',

@@ -39,6 +39,7 @@ import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 import { VIRTUAL_ADDRESS_INPUTS } from '../files/virtual-address.ts';
 import { agentActions } from './agent-actions.ts';
 import { userFileActions, fileConflict } from './user-files.ts';
+import { needrestartActions } from './needrestart-actions.ts';
 
 export type ActionsOrObstacle = readonly Planned<Action>[] | string;
 
@@ -70,6 +71,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   const isMember = joinState === 'joined';
   const actions: Planned<Action>[] = [];
 
+  actions.push(...needrestartActions(planning, context));
   if (joinState === 'absent') actions.push(...leftoverActions(planning, context));
   actions.push(packagesGoal(planning, context, machine, isMember));
   actions.push(...extraPackages(context, family), ...keepalivedActions(context, family));

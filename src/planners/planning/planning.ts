@@ -58,8 +58,11 @@ export const isControlPlane = ({ node }: NodeContext): boolean => node.role === 
 const ASKED_SYSCTLS = [...sysctlNames, CONNTRACK_SYSCTL];
 
 /** Properties of the node's host. Undefined if it was not observed. */
-export function traitsOf(planning: Pick<Planning, 'board'>, context: NodeContext): HostTraits | undefined {
-  return planning.board.read(hostIdOfNode(context), traitsKey(ASKED_SYSCTLS));
+export function traitsOf(planning: Pick<Planning, 'board' | 'defaults'>, context: NodeContext): HostTraits | undefined {
+  const traits = planning.board.read(hostIdOfNode(context), traitsKey(ASKED_SYSCTLS));
+  if (traits === undefined || planning.defaults.has('machine-resolver')) return traits;
+  const { isResolvedBypassed: _ignored, ...platform } = traits.platform;
+  return { ...traits, platform };
 }
 
 /**

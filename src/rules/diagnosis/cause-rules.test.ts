@@ -216,6 +216,18 @@ const CASES: readonly (readonly [code: string, what: string, output: readonly st
     {},
   ],
   [
+    'kernel-outdated',
+    'the package sources of n have no modules for its running kernel 6.12.0-55.el10_0.x86_64',
+    ['Error: Unable to find a match: kernel-modules-extra-6.12.0-55.el10_0.x86_64'],
+    {},
+  ],
+  [
+    'virtual-address-silent',
+    'n gets no answer at the virtual address 10.0.0.100',
+    ['timed out waiting for: an API server at the virtual address 10.0.0.100'],
+    {},
+  ],
+  [
     'packages-unavailable',
     'packages cannot be installed on n: Unable to locate package haproxy',
     ['E: Unable to locate package haproxy'],

@@ -87,6 +87,24 @@ export const surroundingCauses = [
     say: (node, _now, until) => `${node} got an expired certificate from a server: it was valid until ${until}`,
   }),
   defineTextCause({
+    code: 'kernel-outdated',
+    meaning: 'mirrors keep kernel modules only for the newest minor release, and the node runs an older kernel',
+    remedy: `run dnf install --best kernel kernel-modules-extra on the node, reboot it, ${AGAIN}`,
+    in: ['output'],
+    pattern: /Unable to find a match: kernel-modules-extra-(\S+)/,
+    say: (node, kernel) => `the package sources of ${node} have no modules for its running kernel ${kernel}`,
+  }),
+  defineTextCause({
+    code: 'virtual-address-silent',
+    meaning: 'the network drops packets for the virtual address, as most clouds do, or no control plane holds it',
+    remedy:
+      'read the lines of keepalived. ' +
+      `In a cloud, use spec.endpoint.external with a load balancer instead, ${AGAIN}`,
+    in: ['output'],
+    pattern: /timed out waiting for: an API server at the virtual address (\S+)/,
+    say: (node, address) => `${node} gets no answer at the virtual address ${address}`,
+  }),
+  defineTextCause({
     code: 'packages-unavailable',
     meaning: 'the package manager of the node cannot install what the node needs',
     remedy: `repair the package sources of the node, ${AGAIN}`,

@@ -5,7 +5,9 @@ export const addressElsewhere = defineMachineRule({
   severity: 'error',
   title: "no interface of the machine has the node's address",
   why: 'etcd and the API server cannot listen there, and the kubelet rejects an address that the machine does not have',
-  fix: 'write an address of the machine into spec.nodes[].address',
+  fix:
+    'write an address of the machine into spec.nodes[].address. ' +
+    'If SSH needs the present one, move it to ssh.host of the node',
   judgeMachine: ({ node, host: { addresses } }) =>
     addresses.some(({ address }) => address === node.address)
       ? []

@@ -77,12 +77,17 @@ import { kubeadmCheck } from './kubeadm-check.ts';
 import { kubeletSettingOverridden } from './kubelet-setting-overridden.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
 import { virtualAddressUnfit } from './virtual-address-unfit.ts';
+import { bootUnfinished } from './boot-unfinished.ts';
+import { publicAddressOpen } from './public-address-open.ts';
+import { searchDomainWildcard } from './search-domain-wildcard.ts';
+import { virtualAddressDropped } from './virtual-address-dropped.ts';
 
 /** All rules that kubewright checks before it changes anything. */
 export const preflightRules: readonly PreflightRule[] = [
   machineNotReached,
   sudoRefused,
   rootRightsMissing,
+  bootUnfinished,
   systemdMissing,
   osUnsupported,
   osUntried,
@@ -96,8 +101,10 @@ export const preflightRules: readonly PreflightRule[] = [
   addressElsewhere,
   hostnameInvalid,
   resolverUnfit,
+  searchDomainWildcard,
   endpointNameTaken,
   virtualAddressUnfit,
+  virtualAddressDropped,
   hostsFileRewritten,
   sameHostname,
   sameMachineId,
@@ -140,6 +147,7 @@ export const preflightRules: readonly PreflightRule[] = [
   diskSlow,
   clusterUnhealthy,
   firewallActive,
+  publicAddressOpen,
   selinuxEnforcing,
   swapOn,
   removedApisUsed,

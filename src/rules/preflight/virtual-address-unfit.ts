@@ -36,7 +36,7 @@ function judgeNode(
     .some(({ first, last }) => [first, last].map(addressText).includes(address));
   const unfit = [
     ...(interfaceFor(host, address, own) === undefined
-      ? [`${address} is in none of its networks: ${networks.join(', ')}`]
+      ? [`${address} is in none of its networks: ${networks.join(', ') || `it has only ${own}/32`}`]
       : []),
     ...(isEdge ? [`${address} is the first or last address of its network`] : []),
   ];

@@ -8,7 +8,7 @@ import type { ExpectedCluster } from '../verify/expected-cluster.ts';
 import type { VerifyInput } from '../verify/verify-input.ts';
 import type { BrokenCase } from './broken-case.ts';
 import { healthyInput } from './healthy-snapshot.ts';
-import { withMachine } from './preflight-bare.ts';
+import { withMachine, withPreflight } from './preflight-bare.ts';
 import type { PreflightCase } from './preflight-case.ts';
 
 const ADDRESS = '10.0.0.100';
@@ -82,7 +82,17 @@ function served(
   };
 }
 
+function droppedFor(node: string): VerifyInput {
+  const input = served(['cp-1']);
+  const answers = Object.entries(input.reach).map(([name, fact]) => {
+    const virtualAddress = known({ isReady: name !== node, detail: 'timed out' });
+    return [name, fact.state === 'known' ? known({ ...fact.value, virtualAddress }) : fact] as const;
+  });
+  return { ...input, reach: Object.fromEntries(answers) };
+}
+
 export const accessCases: readonly BrokenCase[] = [
+  ['a virtual address that the network drops', droppedFor('w-1'), 'virtual-address', undefined, 'w-1 gets no answer'],
   [
     'two holders of the virtual address',
     served(['cp-1', 'cp-3']),
@@ -131,7 +141,20 @@ const inSmallNetwork = withMachine('cp-2', ({ addresses }) => ({
   addresses: addresses.map((each) => ({ ...each, prefixLength: 26 })),
 }));
 
+const withoutNetwork = withMachine('cp-2', ({ addresses }) => ({
+  addresses: addresses.map((each) => ({ ...each, prefixLength: 32, isFloating: true })),
+}));
+
 export const addressCases: readonly PreflightCase[] = [
+  ['a virtual address next to a /32', asking(withoutNetwork), 'virtual-address-unfit', 'error', 'cp-2', '10.0.0.12/32'],
+  [
+    'a virtual address in a cloud',
+    asking(withPreflight('cp-2', ['', 'vendor|Amazon EC2'])),
+    'virtual-address-dropped',
+    'warning',
+    'cp-2',
+    'Amazon EC2',
+  ],
   [
     'a virtual address that a machine has',
     asking(withMachine('cp-2', holding)),

@@ -4,6 +4,7 @@ import { hostPackages } from '../../catalogue/host-packages.ts';
 import { readyInput, withFact, withPreflight, withMachine } from './preflight-bare.ts';
 import { betweenMachinesCases } from './preflight-peer-cases.ts';
 import type { PreflightCase } from './preflight-case.ts';
+import { rentedCases } from './rented-cases.ts';
 
 const platform = (name: string, change: Partial<PlatformFacts>): PreflightInput =>
   withMachine(name, (host) => ({ platform: { ...host.platform, ...change } }));
@@ -221,6 +222,7 @@ export const preflightCases: readonly PreflightCase[] = [
     'cloud-config.txt',
   ],
   ...betweenMachinesCases,
+  ...rentedCases,
   [
     'a read-only /etc',
     withPreflight('w-1', ['place|/etc|55897112|yes', 'place|/etc|55897112|']),

@@ -20,8 +20,17 @@ import {
 import { settingCases } from '../testing/setting-cases.ts';
 import { systemCases } from '../testing/system-cases.ts';
 import { accessCases } from '../testing/access-cases.ts';
+import { oldDefaultCases } from '../testing/rented-cases.ts';
 
-const cases = [...accessCases, ...identityCases, ...clusterCases, ...podViewCases, ...settingCases, ...systemCases];
+const cases = [
+  ...accessCases,
+  ...identityCases,
+  ...clusterCases,
+  ...podViewCases,
+  ...settingCases,
+  ...systemCases,
+  ...oldDefaultCases,
+];
 const healthyKubeProxy = { annotations: {}, desired: 4, ready: 4, isRolledOut: true, podNodes: [] };
 const nothing = { findings: [], unknown: [] };
 const lost = unknown('nobody answered');

@@ -52,6 +52,7 @@ import { namespaceStuck } from './namespace-stuck.ts';
 import { controlPlaneFiles } from './control-plane-files.ts';
 import { endpointCertified } from './endpoint-certified.ts';
 import { virtualAddress } from './virtual-address.ts';
+import { oldDefault } from './old-default.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [
@@ -84,6 +85,7 @@ export const verifyRules: readonly VerifyRule[] = [
   nodePressure,
   nodeCordoned,
   nodeSettings,
+  oldDefault,
   nodeSet,
   nodeReady,
   nodeUninitialized,

@@ -1,9 +1,10 @@
 import { hostOfNode } from '../../facts/observed.ts';
-import { VIRTUAL_ADDRESS_UNIT, holds } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT, holds, interfaceFor } from '../../facts/virtual-address.ts';
 import { complainOf, defineRule, type Verdict } from '../rule.ts';
 import { controlPlanesOf } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';
 import type { VerifyInput, VerifyRule } from './verify-input.ts';
+import { hostsSeen } from './evidence/reach-of-hosts.ts';
 
 const SEVERAL = {
   title: 'several nodes hold the virtual address',
@@ -12,7 +13,27 @@ const SEVERAL = {
     'Many clouds drop it: use spec.endpoint.external with a load balancer there',
 };
 
-function judgeHolders(address: string, { expected, snapshot }: VerifyInput): readonly Verdict[] {
+const DROPPED = {
+  title: 'the network does not deliver packets for the virtual address',
+  fix:
+    "allow the address in your provider's network. " +
+    'Most clouds cannot: use spec.endpoint.external with a load balancer there',
+};
+
+/** The holder always reaches itself. A witness is in the network of the address, and reaches the holder's own one. */
+function judgeDelivery(address: string, holder: string, input: VerifyInput): readonly Verdict[] {
+  const evidence = hostsSeen(input).flatMap(([node, { apis, virtualAddress: answer }]) => {
+    const [host, direct] = [hostOfNode(input.snapshot, node), apis[holder]];
+    const isNear = host.state === 'known' && interfaceFor(host.value, address, '') !== undefined;
+    const isWitness = isNear && direct?.state === 'known' && direct.value.isReady;
+    if (!isWitness || answer?.state !== 'known' || answer.value.isReady) return [];
+    return [`${node} gets no answer at ${address}, which ${holder} holds: ${answer.value.detail}`];
+  });
+  return complainOf(evidence, DROPPED);
+}
+
+function judgeHolders(address: string, input: VerifyInput): readonly Verdict[] {
+  const { expected, snapshot } = input;
   const seen = expected.nodes.map((node) => ({ node, host: hostOfNode(snapshot, node.name) }));
   const holders = seen.flatMap(({ node, host }) =>
     host.state === 'known' && holds(host.value, address) ? [node] : [],
@@ -25,9 +46,10 @@ function judgeHolders(address: string, { expected, snapshot }: VerifyInput): rea
       title: 'a worker holds the virtual address',
       fix: 'remove the address from the worker',
     });
+  if (holders[0] !== undefined) return judgeDelivery(address, holders[0].name, input);
   // A control plane that was not seen may be the holder. It is reported as unknown.
   const isAnyUnseen = seen.some(({ node, host }) => node.role === 'control-plane' && host.state !== 'known');
-  return holders.length > 0 || isAnyUnseen ? [] : complainOf([`no control plane has ${address}`]);
+  return isAnyUnseen ? [] : complainOf([`no control plane has ${address}`]);
 }
 
 function judgeCandidates(input: VerifyInput): readonly Verdict[] {

@@ -15,6 +15,7 @@ import { sudoFlags } from '../../../cli/flags/sudo-flags.ts';
 import { allowFlag } from '../../../cli/flags/consent-flags.ts';
 import { restoreAllows } from '../allow.ts';
 import { hostKeysFlag } from '../../../cli/flags/host-keys-flag.ts';
+import { bootTimeoutFlag } from '../../../cli/flags/boot-timeout-flag.ts';
 
 export const restoreCommand = buildCommand<RestoreFlags, [string]>({
   loader: async () => (await import('./restore.ts')).restore,
@@ -31,6 +32,7 @@ export const restoreCommand = buildCommand<RestoreFlags, [string]>({
       ...sourceFlag,
       ...sudoFlags,
       ...hostKeysFlag,
+      ...bootTimeoutFlag,
       ...commonFlags,
       dryRun: { kind: 'boolean', optional: true, withNegated: false, brief: 'only show the plan' },
       ...allowFlag(restoreAllows),

@@ -1,0 +1,45 @@
+import type { TlsTrial } from '../../hosts/try-tls.ts';
+import { API_SERVER_PORT, type Cluster } from '../../model/cluster.ts';
+import { sha256 } from '../../util/sha256.ts';
+import type { OpenFleet } from '../fleet/open-fleet.ts';
+import { atPlace, type AdminKubeconfig, type KubeconfigRequest } from './kubeconfig.ts';
+
+const TIMEOUT_MS = 4000;
+/** Below the ports that kernels and Kubernetes hand out. */
+const [FIRST_PORT, PORTS] = [16_500, 3000];
+
+export interface TriedKubeconfig extends AdminKubeconfig {
+  /** Why the workstation does not reach the API at this address. */
+  readonly unreachable?: string;
+}
+
+/** Tries the address. If that of a control plane fails and its address for SSH works, returns that one instead. */
+export async function fromWorkstation(
+  admin: AdminKubeconfig,
+  { cluster, signal, tryTls }: KubeconfigRequest & Pick<OpenFleet, 'tryTls'>,
+): Promise<TriedKubeconfig> {
+  const whyNot = async (tried: AdminKubeconfig): Promise<string | undefined> =>
+    tryTls?.({ ...trialOf(tried), timeoutMs: TIMEOUT_MS, signal });
+  const unreachable = await whyNot(admin);
+  if (unreachable === undefined) return admin;
+  const node = cluster.nodes.find(({ name }) => name === admin.through);
+  const host = node && cluster.sshOf.get(node.name)?.host;
+  if (host === undefined) return { ...admin, unreachable };
+  const other = atPlace(admin, `${host.includes(':') ? `[${host}]` : host}:${API_SERVER_PORT}`, cluster);
+  const isReached = URL.canParse(other.entries.cluster.server) && (await whyNot(other)) === undefined;
+  return isReached ? other : { ...admin, unreachable };
+}
+
+export function trialOf({ entries: { cluster } }: AdminKubeconfig): Pick<TlsTrial, 'url' | 'serverName' | 'ca'> {
+  const ca = Buffer.from(cluster['certificate-authority-data'], 'base64');
+  return { url: cluster.server, serverName: cluster['tls-server-name'], ca };
+}
+
+/** It follows from the name, so that the tunnels of several clusters can run at once. Kubeconfigs contain it. */
+export function tunnelPortOf({ wide }: Cluster): number {
+  return FIRST_PORT + (Number.parseInt(sha256(wide.name).slice(0, 8), 16) % PORTS);
+}
+
+export function throughTunnel(admin: AdminKubeconfig, cluster: Cluster, port = tunnelPortOf(cluster)): TriedKubeconfig {
+  return atPlace(admin, `127.0.0.1:${port}`, cluster);
+}

@@ -1,0 +1,130 @@
+import { AppError } from '../../errors/app-error.ts';
+import { FIRST_BOOT, parseFirstBoot, type BootWork } from '../../facts/preflight/first-boot.ts';
+import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
+import { standingOf } from '../../facts/standing.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
+import type { Role } from '../../model/cluster.ts';
+import { toHostId } from '../../plan/plan.ts';
+import { nameRanges } from '../../util/name-ranges.ts';
+import { pause, type PollClock } from '../../util/poll.ts';
+import type { SettleContext } from './observe-settled.ts';
+
+/** A wrong address looks like a machine that boots, so silence gets less time than work that a machine reports. */
+const [SILENT_MS, WORKING_MS] = [180_000, 900_000];
+/** ufw's `limit` blocks six connections within 30 s. */
+const EVERY_MS = 7000;
+const REPEAT_LINE_MS = 30_000;
+const ANSWER_MS = 30_000;
+
+export interface BootContext extends SettleContext {
+  /** How long a run waits for new machines, in seconds. 0: not at all. */
+  readonly bootTimeout?: number | undefined;
+  readonly clock?: PollClock;
+}
+
+type Nodes = readonly { readonly name: string; readonly role: Role }[];
+
+interface Booting {
+  readonly name: string;
+  readonly awaits: BootWork | 'SSH';
+  /** When it last answered, from the start of the wait. */
+  readonly heardMs: number;
+}
+
+/**
+ * Looks. If new machines are still booting, waits for them and looks again. A plan that is only shown does not wait.
+ * Preflight reports machines that stay silent. Throws `host-unreachable` for those that stay busy.
+ */
+export async function observeBooted(
+  nodes: Nodes,
+  look: () => Promise<Snapshot>,
+  context: BootContext,
+): Promise<Snapshot> {
+  const snapshot = await look();
+  if (context.purpose.kind !== 'run' || context.bootTimeout === 0) return snapshot;
+  const booting = bootingMachines(
+    nodes.filter(({ name }) => context.fleet.has(toHostId(name))),
+    snapshot,
+  );
+  if (booting.length === 0) return snapshot;
+  await awaitBoot(booting, context);
+  return look();
+}
+
+/** None if the run would fail anyway: a login is rejected, or the cluster exists and is down. */
+function bootingMachines(nodes: Nodes, snapshot: Snapshot): readonly Booting[] {
+  const { cluster } = snapshot;
+  if (cluster.state !== 'known' && nodes.some((node) => standingOf(node, snapshot) === 'ours')) return [];
+  const booting: Booting[] = [];
+  for (const { name } of nodes) {
+    const host = hostOf(snapshot, toHostId(name));
+    if (host.state === 'known') {
+      const awaits = host.value.preflight?.bootWork;
+      if (awaits !== undefined) booting.push({ name, awaits, heardMs: 0 });
+    } else if (cluster.state !== 'known' || !Object.hasOwn(cluster.value.nodes, name)) {
+      if (host.mayPass !== true) return [];
+      booting.push({ name, awaits: 'SSH', heardMs: 0 });
+    }
+  }
+  return booting;
+}
+
+async function awaitBoot(first: readonly Booting[], context: BootContext): Promise<void> {
+  const { bootTimeout, onProgress } = context;
+  const now = (): number => (context.clock ?? performance).now();
+  const limitOf = (defaultMs: number): number => (bootTimeout === undefined ? scaled(defaultMs) : bootTimeout * 1000);
+  const endOf = ({ awaits, heardMs }: Booting): number =>
+    Math.min(limitOf(WORKING_MS), awaits === 'SSH' ? heardMs + limitOf(SILENT_MS) : Infinity);
+  const startMs = now();
+  let booting = first;
+  let said = { words: '', atMs: 0 };
+  while (booting.length > 0) {
+    const atMs = now() - startMs;
+    const late = booting.filter((machine) => atMs >= endOf(machine));
+    if (late.some(({ awaits }) => awaits !== 'SSH')) throw stillBooting(late, atMs);
+    if (late.length > 0) return onProgress(`gave up on ${wordsOf(late)}. To wait longer, pass --boot-timeout`);
+    const words = wordsOf(booting);
+    if (words !== said.words || atMs - said.atMs >= REPEAT_LINE_MS) {
+      const leftMs = Math.min(...booting.map(endOf)) - atMs;
+      onProgress(`waiting up to ${Math.ceil(leftMs / 1000)} s for ${words}`);
+      said = { words, atMs };
+    }
+    await pause(EVERY_MS, { ...context, what: words });
+    const answers = await Promise.all(booting.map((machine) => askAgain(machine, now() - startMs, context)));
+    if (answers.includes('failed')) return;
+    booting = answers.filter((answer) => typeof answer !== 'string');
+  }
+}
+
+async function askAgain(
+  machine: Booting,
+  heardMs: number,
+  { fleet, signal }: BootContext,
+): Promise<Booting | 'booted' | 'failed'> {
+  try {
+    const answer = await fleet.get(toHostId(machine.name))?.read(FIRST_BOOT, { signal, timeoutMs: ANSWER_MS });
+    const awaits = parseFirstBoot(answer ?? '').bootWork;
+    return awaits === undefined ? 'booted' : { ...machine, awaits, heardMs };
+  } catch (error) {
+    if (signal.aborted || !(error instanceof AppError)) throw error;
+    // A reboot may also kill the script.
+    return error.retry === 'safe' || error.code === 'remote-failed' ? { ...machine, awaits: 'SSH' } : 'failed';
+  }
+}
+
+function wordsOf(booting: readonly Booting[]): string {
+  const kinds = [...new Set(booting.map(({ awaits }) => awaits))];
+  const namesOf = (kind: string): readonly string[] =>
+    booting.filter(({ awaits }) => awaits === kind).map(({ name }) => name);
+  return kinds.map((kind) => `${kind} on ${nameRanges(namesOf(kind))}`).join(' and ');
+}
+
+function stillBooting(late: readonly Booting[], waitedMs: number): AppError {
+  const message = `timed out after ${Math.round(waitedMs / 1000)} s waiting for ${wordsOf(late)}; nothing was changed`;
+  return new AppError('host-unreachable', message, {
+    retry: 'safe',
+    hint:
+      'read /var/log/cloud-init-output.log there. ' +
+      'To wait longer, pass --boot-timeout. With 0, kubewright does not wait',
+  });
+}

@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import type { Verbs } from '../../app/verbs.ts';
+import * as files from '../../app/files/init-cluster-file.ts';
+import { runOnBench } from '../testing/cli-bench.ts';
+
+const verbs: Partial<Verbs> = {
+  init: async () => ({ ...files, newestRelease: async () => ({ version: '1.36.3' }) }),
+  addresses: async () => ({
+    askAddresses: async (targets) => ({
+      nodes: new Map(targets.map(({ name }, index) => [name, { address: `10.0.0.2${index}` }])),
+      jumpHostKeys: {},
+    }),
+  }),
+};
+const init = (...words: readonly string[]) => runOnBench(['init', '--out', '-', ...words], { verbs });
+
+it('writes both addresses, and asks only machines without their own', async () => {
+  const { stdout } = await init('--control-plane', '10.0.0.11@203.0.113.7', '--worker', 'a=@203.0.113.8,alias');
+  expect(stdout.trimEnd().split('\n').slice(-3)).toEqual([
+    '    - { name: cp-1, address: 10.0.0.11, role: control-plane, ssh: { host: 203.0.113.7 } }',
+    '    - { name: a, address: 10.0.0.20, role: worker, ssh: { host: 203.0.113.8 } }',
+    '    - { name: w-1, address: 10.0.0.21, role: worker, ssh: { host: alias } }',
+  ]);
+});
+
+it.each(['root@10.0.0.11', '@', '@-oProxyCommand', '10.0.0.256@host'])('rejects %s', async (word) => {
+  expect(await init('--control-plane', word)).toMatchObject({ exitCode: 2, stdout: '' });
+});
+
+it.each(['endpoint', 'dns', 'backup'])('shows how to set %s', async (key) => {
+  expect((await init()).stdout).toContain(`# ${key}:\n`);
+});

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { withFact, withMachine } from '../testing/preflight-bare.ts';
+import { preflightFindings } from './preflight-rules.ts';
+
+const why = 'w-1 (10.0.0.21) did not answer in time';
+
+it.each([
+  [
+    'public',
+    withMachine('w-1', () => ({ addresses: [{ interface: 'eth0', address: '10.0.0.99', prefixLength: 24 }] })),
+  ],
+  ['private', withFact('w-1', { state: 'unreachable', why, advice: 'next: check it', mayPass: true })],
+])('names ssh.host if the file has only the %s address of a machine', (_which, input) => {
+  expect(preflightFindings(input).findings[0]?.fix).toContain('ssh.host');
+});
