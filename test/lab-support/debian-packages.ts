@@ -39,5 +39,7 @@ export async function installPackage(
       `base64 -d > '/root/packages/${file}' <<'END'\n${readFileSync(join(archives, file), 'base64')}\nEND`,
       { ...patience, isSecret: true },
     );
-  await read(machine, 'DEBIAN_FRONTEND=noninteractive dpkg -i /root/packages/*.deb && rm -r /root/packages', patience);
+  // dpkg does not order its files by Pre-Depends. The second command still checks all dependencies.
+  const install = 'dpkg --unpack --force-depends /root/packages/*.deb && dpkg --configure -a';
+  await read(machine, `export DEBIAN_FRONTEND=noninteractive; ${install} && rm -r /root/packages`, patience);
 }
