@@ -1,9 +1,11 @@
 import { command } from './quote.ts';
 
+export const KUBESPRAYS_RESOLVED = '/etc/systemd/resolved.conf.d/kubespray.conf';
+
 /** Kubespray writes the cluster's DNS into these files (its role `preinstall`). */
 const RESOLVER_FILES = [
   ...['/etc/resolv.conf', '/etc/resolvconf/resolv.conf.d/head', '/etc/dhclient.conf', '/etc/dhcp/dhclient.conf'],
-  ...['/etc/systemd/resolved.conf', '/etc/systemd/resolved.conf.d/kubespray.conf'],
+  ...['/etc/systemd/resolved.conf', KUBESPRAYS_RESOLVED],
   '/etc/NetworkManager/conf.d/dns.conf',
 ];
 

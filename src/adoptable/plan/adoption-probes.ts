@@ -12,7 +12,7 @@ import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { kubeconfigsOf } from '../../rules/verify/kubeconfig-server.ts';
 import { ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { LOCAL_BALANCERS, UNIT_ETCD_CA } from './found-cluster.ts';
-import { CARRIED_SYSCTLS } from './checks/read-node-needs.ts';
+import { CARRIED_FILES, CARRIED_SYSCTLS } from './checks/read-node-needs.ts';
 
 const SERVING_CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 const PRESENT = [
@@ -35,5 +35,5 @@ export const adoptionProbes: readonly ProbeRequest[] = [
   ...kubeconfigsOf('control-plane').map((path) => ({ probe: 'kubeconfig', path }) as const),
   ...Object.keys(CARRIED_SYSCTLS).map((name) => ({ probe: 'sysctl', name }) as const),
   ...PRESENT.map((path) => ({ probe: 'file', path, text: false }) as const),
-  ...READ.map((path) => ({ probe: 'file', path, text: true }) as const),
+  ...[...READ, ...CARRIED_FILES].map((path) => ({ probe: 'file', path, text: true }) as const),
 ];

@@ -10,6 +10,7 @@ import { loadCluster } from '../../spec/load-cluster.ts';
 import { isError } from '../../spec/problem.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import type { LoadedCluster } from '../../app/files/cluster-file.ts';
+import { KUBESPRAYS_RESOLVED } from '../../shell/resolver-shell.ts';
 
 /** The cluster file with the settings of the running cluster. Nothing is written yet. */
 export interface CompletedFile {
@@ -31,6 +32,7 @@ const CARRIED_OUT = new RegExp(
     `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|` +
       'scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.config)',
     'cloudProvider|(nodes\\.)?kubelet\\.extraArgs|nodes\\.extraAddresses',
+    `os\\.files\\.${KUBESPRAYS_RESOLVED}`,
     `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable)`,
   ].join('|')}))(\\.|$)`,
 );

@@ -4,9 +4,13 @@ import { mainPluginOf } from '../../../model/network-agent.ts';
 import { balancersOf, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 import { MORE_CNI_PROGRAMS } from '../../../model/cni-programs.ts';
+import { KUBESPRAYS_RESOLVED } from '../../../shell/resolver-shell.ts';
 
 /** Kubespray sets these on every node. Each comes with the kernel's default. */
 export const CARRIED_SYSCTLS = { 'fs.inotify.max_user_instances': '128', 'net.ipv4.ip_local_reserved_ports': '' };
+
+const RESOLV_CONF = '/etc/resolv.conf';
+export const CARRIED_FILES = [KUBESPRAYS_RESOLVED, RESOLV_CONF];
 
 /** Writes into the file what the nodes have for their network and their pods, so that new nodes get it too. */
 export function readNodeNeeds({ facts, nodes }: FoundCluster, notes: Notes): void {
@@ -19,6 +23,7 @@ export function readNodeNeeds({ facts, nodes }: FoundCluster, notes: Notes): voi
     notes.set(['spec', 'endpoint', 'workerPort'], API_SERVER_PORT);
   if (agents.some((agent) => agent.product === 'multus'))
     notes.set(['spec', 'network', 'cniPrograms'], MORE_CNI_PROGRAMS);
+  readResolvers(nodes, notes);
   for (const [name, usual] of Object.entries(CARRIED_SYSCTLS)) readSysctl(nodes, { name, usual }, notes);
 }
 
@@ -34,4 +39,25 @@ function readSysctl(
   if (shared === usual || !owners.every((node) => /^\d[\d,-]*$/.test(valueOn(node)))) return;
   notes.set(['spec', 'os', 'sysctls', name], shared);
   for (const node of owners) if (valueOn(node) !== shared) notes.set(['os', 'sysctls', name], valueOn(node), node.name);
+}
+
+/**
+ * Kubespray lets nodes resolve the names of services, for registries and NFS servers in the cluster.
+ * Only its file for systemd-resolved fits other machines: `resolv.conf` also has the servers of one machine.
+ */
+function readResolvers(nodes: readonly FoundNode[], notes: Notes): void {
+  const textOf = ({ host }: FoundNode, path: string): string => {
+    const file = host.files[path];
+    return file?.type === 'file' ? (file.text ?? '') : '';
+  };
+  const dropInOf = (node: FoundNode): string =>
+    node.host.platform.isResolvedActive ? textOf(node, KUBESPRAYS_RESOLVED) : '';
+  const [content = '', ...others] = new Set(nodes.map(dropInOf));
+  if (content !== '' && others.length === 0)
+    return notes.set(['spec', 'os', 'files', KUBESPRAYS_RESOLVED], { content, restart: 'systemd-resolved.service' });
+  const words =
+    "the node's own lookup of services. " +
+    'Nodes that join later need it in os.files, if they pull images or mount volumes by such names';
+  for (const node of nodes)
+    if (dropInOf(node) !== '' || /^search.* svc\./m.test(textOf(node, RESOLV_CONF))) notes.keeps(words, node.name);
 }

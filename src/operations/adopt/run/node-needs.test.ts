@@ -6,15 +6,20 @@ import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 import { adopted, completedFile, fileOf, finishOn, load, NODES, run } from '../testing/adopting.ts';
 import { makeForeign } from '../testing/foreign-world.ts';
+import { KUBESPRAYS_RESOLVED } from '../../../shell/resolver-shell.ts';
 
+const RESOLVER = '[Resolve]\nDNS=169.254.25.10\n';
 const RESERVED = { 'net.ipv4.ip_local_reserved_ports': '30000-32767' };
 
 it("the first worker and a new control plane get what Kubespray's nodes have", async () => {
   const given = await fileOf({ nodes: NODES.slice(0, 1) });
   const before = new SimWorld(given.cluster, new VirtualClock());
+  const first = before.machine('cp-1');
+  first.facts = { ...first.facts, platform: { ...first.facts.platform, isResolvedActive: true } };
+  first.write(KUBESPRAYS_RESOLVED, RESOLVER, { mode: '644' });
+  first.set(RESERVED);
   await applyOn(before, given);
   makeForeign(before, given.cluster, 'kubespray');
-  before.machine('cp-1').set(RESERVED);
   const { workloads } = before.cluster!;
   const calico = workloads['kube-system/DaemonSet/calico-node']!;
   const multus = { ...calico, agent: { ...calico.agent!, product: 'multus' as const } };
@@ -37,6 +42,7 @@ it("the first worker and a new control plane get what Kubespray's nodes have", a
   ).toContain('bind 127.0.0.1:6443');
   expect(worker.facts.sysctls).toMatchObject(RESERVED);
   expect(worker.file('/opt/cni/bin/macvlan').type).toBe('link');
+  expect(worker.text(KUBESPRAYS_RESOLVED)).toBe(RESOLVER);
   const waits = [...world.steps.values()].flatMap(({ actions }) =>
     actions.flatMap(({ action }) =>
       action.kind === 'daemon-pods-ready' && action.node === 'w-1' ? action.workloads : [],
