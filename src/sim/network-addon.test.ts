@@ -114,3 +114,12 @@ it.each([
   expect((await resetOn(world, loadedOf(cluster))).outcome?.failed).toEqual([]);
   expect(machine.file('/opt/cni/bin/bridge').type).toBe('absent');
 });
+
+it('installs a cloud controller before the wait for it, and other add-ons afterwards', async () => {
+  const manifests = 'own: { path: a, cloudController: true, needs: [login] }, login: { path: b }, shop: { path: c }';
+  const cluster = fileOf('1.36.3', `cloudProvider: external\naddons: { manifests: { ${manifests} } }`);
+  const { plan } = await planOn(new SimWorld(cluster, new VirtualClock()), loadedOf(cluster));
+  const steps = new Map(plan.steps.map((step) => [step.id, step]));
+  const order = ['addon-login', 'addon-own', 'cloud', 'ready', 'addon-shop'].map((name) => `cluster/${name}`);
+  expect(order.slice(1).filter((id, index) => !waitsFor(steps.get(id)!.needs, order[index]!, steps))).toEqual([]);
+});

@@ -6,12 +6,13 @@ import { USER_FILE_LIST } from '../facts/machine/user-file-list.ts';
 import { waitsFor } from '../plan/waits-for.ts';
 import { CONTAINERD_UNIT, withoutImports } from '../planners/files/runtime.ts';
 import { KUBELET_DROP_IN } from '../shell/data-folders.ts';
+import { controlPlane } from '../spec/testing/cluster-texts.ts';
 import { sha256 } from '../util/sha256.ts';
 import { applyOn, planOn, resetOn } from './deployment.ts';
 import { copyWorld } from './grow-world.ts';
 import { SimWorld } from './sim-world.ts';
 import { goOn } from './testing/go-on.ts';
-import { fileWith } from './testing/small-file.ts';
+import { fileWith, workerLine } from './testing/small-file.ts';
 
 const plain = fileWith();
 const RUNTIME = 'containerd: { runtimes: { runsc: { type: io.containerd.runsc.v1 } } }';
@@ -204,4 +205,19 @@ it('sets a pattern for all interfaces but those with an entry of their own', asy
   expect(values()).toEqual(['0', '2']);
   expect(await goOn(world, plain)).toEqual([]);
   expect(values()).toEqual(['1', '1']);
+});
+
+it('gives flannel another MTU, and CoreDNS a node whose label comes in the same run', async () => {
+  const world = running();
+  const nodes = [controlPlane(1), workerLine(1, 'labels: { dns: here }'), workerLine(2)];
+  const wanted = fileWith('network: { mtu: 1400 }\ndns: { nodeSelector: { dns: here } }', nodes);
+  const { plan } = await planOn(world, wanted);
+  const texts = Object.values(plan.texts).join('\n');
+  expect([/"MTU": ?1400/.test(texts), texts.includes('"dns": "here"')]).toEqual([true, true]);
+  expect(world.said.join()).toContain('keep their old MTU');
+  expect(plan.steps.find(({ id }) => id === 'cluster/dns-settings')?.actions).toMatchObject([
+    { action: { isProven: false } },
+  ]);
+  expect((await applyOn(world, wanted)).outcome?.failed).toEqual([]);
+  expect((await planOn(world, wanted)).plan.steps).toEqual([]);
 });

@@ -27,7 +27,8 @@ export async function buildCloudController(directory: string): Promise<string> {
 
 /** Labs have no registry, so the pod takes the program from its node. */
 export async function copyCloudController(program: string, machine: Machine): Promise<void> {
-  const shell = `mkdir -p ${FOLDER} && cat > ${FOLDER}/controller && chmod 755 ${FOLDER}/controller`;
+  const shell =
+    `rm -rf ${FOLDER} && mkdir -p ${FOLDER} && ` + `cat > ${FOLDER}/controller && chmod 755 ${FOLDER}/controller`;
   const copying = promisify(execFile)('ssh', sshArguments(machine, [shell]));
   copying.child.stdin?.end(await readFile(program));
   await copying;
@@ -43,6 +44,11 @@ export function cloudManifests(machines: Readonly<Record<string, string>>): stri
     name: 'controller',
     image: findRelease(defaultVersion)!.images.agnhost,
     command: [`${FOLDER}/controller`],
+    // The service `kubernetes` leads nowhere until kube-proxy runs.
+    env: [
+      { name: 'KUBERNETES_SERVICE_HOST', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } },
+      { name: 'KUBERNETES_SERVICE_PORT', value: '6443' },
+    ],
     resources: { requests: { cpu: '100m' } },
     volumeMounts: [{ name: 'program', mountPath: FOLDER }],
   };

@@ -5,7 +5,10 @@ import { UNINITIALIZED_TAINT } from '../../model/cloud-provider.ts';
  * A note for a cloud controller whose name does not show what it is.
  * Only its pods have both the flag and the toleration.
  */
-export function unmarkedController(entry: AddonSpec, objects: readonly object[]): readonly string[] {
+export function unmarkedController(
+  entry: Pick<AddonSpec, 'isCloudController'>,
+  objects: readonly object[],
+): readonly string[] {
   if (entry.isCloudController !== undefined) return [];
   const texts = objects.map((object) => JSON.stringify(object));
   if (!texts.some((text) => text.includes('--cloud-provider') && text.includes(UNINITIALIZED_TAINT))) return [];

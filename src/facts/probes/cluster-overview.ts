@@ -115,8 +115,8 @@ function addressFacts({
   const others = [...new Set(all)].filter((address) => address !== metadata.name && !own.includes(address));
   const otherAddresses = others
     .slice(0, MOST_ADDRESSES)
-    .flatMap((address) => parseReported('address', address) ?? parseReported('node-name', address) ?? [])
-    .map(canonicalIPv6);
+    .map((address) => canonicalIPv6(String(address)))
+    .flatMap((address) => parseReported('address', address) ?? parseReported('node-name', address) ?? []);
   return {
     internalIPs,
     ...(otherAddresses.length > 0 && { otherAddresses }),

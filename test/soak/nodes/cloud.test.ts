@@ -8,6 +8,7 @@ import { KUBECTL } from '../../lab-support/edited-cluster.ts';
 import { kubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
+import { KEPT_IN } from '../../lab-support/shared-cluster.ts';
 import { clearLab, raiseLab, readClusterFile, type TestLab, type Machine } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwcloud', subnet: '10.88.161.0/24', controlPlanes: 1, workers: 3 };
@@ -89,15 +90,19 @@ async function run(wanted: 'succeeds' | 'fails', ...words: readonly string[]): P
 }
 const APPLY = ['apply', '--yes', '--source', 'go'];
 
+async function clear(): Promise<void> {
+  if (KEPT_IN === undefined) await clearLab(LAB);
+}
+
 beforeAll(async () => {
-  await clearLab(LAB);
+  await clear();
   const [program, raised] = await Promise.all([buildCloudController(directory), raiseLab(LAB)]);
   machines = raised;
   await copyCloudController(program, machine('cp-1'));
   writeCloud(machines.map(({ name }) => name));
   writeFileSync(join(directory, 'servers.txt'), 'server one\n');
 });
-afterAll(() => clearLab(LAB));
+afterAll(clear);
 
 it('builds and verifies three nodes, which the controller initialises', async () => {
   await on('w-1', 'echo original > /etc/issue.net');
