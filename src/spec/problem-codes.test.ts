@@ -242,6 +242,9 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   ],
   'registry-name-invalid': [registry('mirrors: []', '¦library'), registry('mirrors: []', '¦"https://r.example.com"')],
   'mirror-unused': [clusterText({ spec: 'distribution: { ¦mirror: "https://mirror.example.com" }' })],
+  'mirror-without-v2': [
+    registry('mirrors: ["https://a.example.com", "https://a.example.com/v2/hub", ¦"https://a.example.com/hub"]'),
+  ],
   'mirror-url-invalid': [
     clusterText({ spec: 'distribution: { mode: pull, mirror: ¦"mirror" }' }),
     registry('mirrors: [¦mirror.example.com]'),

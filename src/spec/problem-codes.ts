@@ -1,6 +1,6 @@
 import { addonProblemCodes } from './addon-problem-codes.ts';
 import { cloudProblemCodes } from './cloud-problem-codes.ts';
-import { error, form, type ProblemCodeEntry } from './problem-code-entry.ts';
+import { error, form, type ProblemCodeEntry, warning } from './problem-code-entry.ts';
 import { documentProblemCodes } from './document-problem-codes.ts';
 import { networkProblemCodes } from './network-problem-codes.ts';
 import { systemProblemCodes } from './system-problem-codes.ts';
@@ -143,6 +143,11 @@ export const problemCodes = {
     'is not the URL of a mirror',
     'kubewright passes it to the nodes unchanged',
     'https://host with an optional port and path',
+  ),
+  'mirror-without-v2': warning(
+    'the path of a mirror lacks /v2',
+    'containerd adds nothing to a path. If the mirror does not answer there, nodes pull from the registry itself',
+    'write the root of its API, such as https://harbor.example.com/v2/PROJECT',
   ),
   'registry-user-invalid': form(
     'is not the name of a user',

@@ -28,6 +28,7 @@ import { checkKubeletSurprises } from './kubelet-surprises.ts';
 import { checkKubeletValues } from './kubelet-values.ts';
 import { checkFlagValues } from './flag-values.ts';
 import { checkJumpHostKeys } from './jump-host-keys.ts';
+import { checkMirrors } from './mirrors.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -62,6 +63,7 @@ export const allChecks: readonly Check[] = [
   checkSystem,
   checkUserFiles,
   checkProxy,
+  checkMirrors,
   checkDistribution,
   checkSecrets,
   checkAddons,
