@@ -11,15 +11,15 @@ import { applyOn, loadedOf } from './deployment.ts';
 import { SimOperator } from './sim-operator.ts';
 import { SimWorld } from './sim-world.ts';
 
-it('the proof of a node whose kubelet has stopped says so, and suspects no other node', async () => {
+it('the proof of a node whose kubelet or etcd has stopped says so, and suspects no other node', async () => {
   const cluster = clusterOf(plainEntry);
   const world = new SimWorld(cluster, new VirtualClock());
   await applyOn(world, loadedOf(cluster));
   const { fleet } = new SimOperator(world);
   const reader = new ClusterReader(fleet, [toHostId('cp-1')], { hosts: {}, cluster: unknown('not looked at') });
-  const judge = () =>
+  const judge = (node = 'w-1') =>
     world.clock.drive(
-      judgeGate(identityOf('w-1'), { fleet, expected: expectedOf(cluster), reader }, new AbortController().signal),
+      judgeGate(identityOf(node), { fleet, expected: expectedOf(cluster), reader }, new AbortController().signal),
     );
   expect(await judge()).toEqual({ open: true });
   const machine = world.machine('w-1');
@@ -29,4 +29,8 @@ it('the proof of a node whose kubelet has stopped says so, and suspects no other
     units: { ...units, 'kubelet.service': { ...units['kubelet.service']!, active: 'inactive', mainPid: 0 } },
   };
   expect(await judge()).toMatchObject({ open: false, mayOpen: true, why: 'the kubelet does not run on w-1' });
+  const controlPlane = world.machine('cp-2');
+  const seen = controlPlane.observed(world.clock.now());
+  controlPlane.observed = () => ({ ...seen, processes: seen.processes.filter(({ name }) => name !== 'etcd') });
+  expect(await judge('cp-2')).toMatchObject({ open: false, mayOpen: true, why: 'etcd does not run on cp-2' });
 });

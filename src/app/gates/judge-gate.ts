@@ -17,6 +17,7 @@ import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
 import { readyVerdict } from './ready-verdict.ts';
 import { judgeConditions } from './judge-conditions.ts';
 import { rebootedVerdict } from './rebooted-verdict.ts';
+import { NOT_RUNNING } from '../../rules/verify/process-identity.ts';
 
 const closed = (why: string, details: readonly string[] = []): GateVerdict => ({
   open: false,
@@ -161,6 +162,10 @@ async function judgeIdentity(
       `the identity of ${node} could not be checked: ${[...new Set(unknown.map(({ why }) => why))].join('; ')}`,
       details,
     );
+  // A component that restarts has no identity for a moment.
+  const evidence = findings.flatMap((finding) => finding.evidence);
+  if (evidence.every((line) => line.endsWith(NOT_RUNNING)))
+    return closed(`${evidence.join(' and ')} on ${node}`, details);
   return closed(
     `${node} has settings or certificates of another node: ` +
       [...findings.map(({ title }) => title), ...unknown.map(({ what }) => what)].join('; '),

@@ -5,6 +5,8 @@ import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost, othersOf } from './identity-rule.ts';
 import type { IdentityInput } from './verify-input.ts';
 
+export const NOT_RUNNING = ' does not run';
+
 /**
  * A host may run other processes with this name, for example of a cluster in a pod.
  * One process with the node's own identity is enough.
@@ -20,7 +22,7 @@ function judgeComponent(
     .map(({ pid, args }) => ({ pid, lines: foreignFlags(component, args, node, othersOf(node, input)) }));
   if (wrong.some(({ lines }) => lines.length === 0)) return [];
   return wrong.length === 0
-    ? [`${component} does not run`]
+    ? [`${component}${NOT_RUNNING}`]
     : wrong.flatMap(({ pid, lines }) => lines.map((line) => `process ${pid}: ${line}`));
 }
 
