@@ -48,4 +48,7 @@ it('counts down on a terminal until its time has passed, and follows each step i
   expect(plainLines({ ...ofStep, type: 'step.finished', durationMs: 12_000, leftMs: 30_000 }, paint)).toEqual([
     'done    w-1  join  12s  (about 30s left)',
   ]);
+  expect(plainLines({ ...ofStep, type: 'step.finished', durationMs: 12_000, leftMs: 300 }, paint)).toEqual([
+    'done    w-1  join  12s',
+  ]);
 });

@@ -2,6 +2,7 @@ import type { EstimateJson } from '../contract/plan.ts';
 import { count } from '../util/count.ts';
 
 const SECOND_MS = 1000;
+const LEAST_LEFT_MS = 10_000;
 
 /** `20s`, `3m 30s`, `25m`, `1h 10m`: only as exact as an estimate can be. */
 export function roughDuration(ms: number): string {
@@ -25,7 +26,9 @@ export function estimateBasisWords({ runs, unknownSteps }: EstimateJson): string
   );
 }
 
-/** `about 40s left`. Undefined without an estimate, or after its time has passed. */
+/** `about 40s left`. Undefined without an estimate, and near the end, where its error is larger than the rest. */
 export function timeLeftWords(endMs: number | undefined, nowMs: number): string | undefined {
-  return endMs === undefined || endMs <= nowMs ? undefined : `about ${roughDuration(endMs - nowMs)} left`;
+  return endMs === undefined || endMs - nowMs < LEAST_LEFT_MS
+    ? undefined
+    : `about ${roughDuration(endMs - nowMs)} left`;
 }

@@ -131,5 +131,10 @@ describe('an estimate', () => {
       undefined,
       undefined,
     ]);
+    const late = tellingTimeLeft({ steps, estimate: estimateOf(steps, [], history) }, []);
+    expect([events[1]!, at(80_000, finished('w-3/prepare'))].map(late).at(-1)).not.toHaveProperty('leftMs');
+    const more = [...steps, { ...steps[0]!, id: 'w-2/new', actions: [] }];
+    const unsure = tellingTimeLeft({ steps: more, estimate: estimateOf(more, [], history) }, []);
+    expect(events.map(unsure).filter((event) => 'leftMs' in event)).toEqual([]);
   });
 });

@@ -5,7 +5,8 @@ import { forecast } from './forecast.ts';
 
 /**
  * Returns a function that follows the events of a run, and adds `leftMs` to its start and to each finished step.
- * It adds nothing without an estimate, or after a step has failed or was skipped.
+ * It adds nothing without an estimate, after a step has failed or was skipped, while a step is left that has never run,
+ * or while one takes twice its usual time.
  */
 export function tellingTimeLeft(
   { steps, estimate }: Pick<PlanJson, 'steps' | 'estimate'>,
@@ -28,14 +29,17 @@ export function tellingTimeLeft(
     }
     return Math.round(Math.max(chainMs, workMs / PARALLEL_STEPS));
   };
+  const isUnknownAt = (nowMs: number): boolean =>
+    [...open.values()].some(({ ms, sinceMs }) => (ms === 0 ? estimate.unknownSteps > 0 : nowMs - sinceMs > 2 * ms));
   return (event) => {
-    if (event.type === 'run.started') return { ...event, leftMs: durationMs };
+    if (event.type === 'run.started') return estimate.unknownSteps > 0 ? event : { ...event, leftMs: durationMs };
     if (event.type === 'step.failed' || event.type === 'step.skipped') isOnCourse = false;
     if (event.type === 'run.finished' || !isOnCourse) return event;
     const step = open.get(event.step);
     if (step !== undefined) step.sinceMs = Math.min(step.sinceMs, Date.parse(event.time));
     if (event.type !== 'step.finished') return event;
     open.delete(event.step);
-    return { ...event, leftMs: leftAt(Date.parse(event.time)) };
+    const nowMs = Date.parse(event.time);
+    return isUnknownAt(nowMs) ? event : { ...event, leftMs: leftAt(nowMs) };
   };
 }
