@@ -43,7 +43,7 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
       );
     },
     unasked: ({ loaded }) => (loaded.edited === undefined ? UNASKED : UNASKED_OF_EDIT),
-    closing: ({ json, refused }, { verification }) => ({
+    closing: ({ json, refused, snapshot }, { verification }) => ({
       namesResult: true,
       report:
         verification !== undefined && verification.report.findings.length + verification.report.unknown.length > 0
@@ -51,7 +51,7 @@ export function applyWording(flags: Flags, goal = goalOf(flags)): Wording<Planne
           : undefined,
       ...(endOnTheWay(flags, json) ?? {
         goal,
-        next: nextLines(flags, verification),
+        next: nextLines(flags, verification, json.steps.length > 0 && snapshot.cluster.state !== 'known'),
         checkAgain:
           verification !== undefined && verification.exitCode !== 0 && refused.length === 0
             ? `kubewright verify${optionWords(flags)}`
@@ -66,15 +66,16 @@ const optionWords = ({ file, ...sudo }: Flags): string => `${fileWords(file)}${s
 const goalOf = ({ until }: Flags): string =>
   until === undefined ? 'the cluster matches the cluster file' : `${until} has the version in the cluster file`;
 
-function nextLines(flags: Flags, verification: Verification | undefined): readonly string[] {
+function nextLines(flags: Flags, verification: Verification | undefined, isNew: boolean): readonly string[] {
   const option = optionWords(flags);
-  return [
-    'next:',
+  const lines = [
     ...(flags.until === undefined ? [] : [`  kubewright apply${option}   # upgrades the other workers`]),
     ...(verification === undefined ? [`  kubewright verify${option}`] : []),
-    `  kubewright kubeconfig${option} --out kubeconfig`,
-    '  kubectl --kubeconfig kubeconfig get nodes',
+    ...(isNew
+      ? [`  kubewright kubeconfig${option} --out kubeconfig`, '  kubectl --kubeconfig kubeconfig get nodes']
+      : []),
   ];
+  return lines.length === 0 ? [] : ['next:', ...lines];
 }
 
 /** Words for a run that ended at a version on the way. The next command is the one that continues, not `verify`. */

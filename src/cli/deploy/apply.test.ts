@@ -69,8 +69,6 @@ it('says that there is nothing to do, and asks nothing then', async () => {
 
     next:
       kubewright verify
-      kubewright kubeconfig --out kubeconfig
-      kubectl --kubeconfig kubeconfig get nodes
     "
   `);
 });
