@@ -168,6 +168,10 @@ Build and change a cluster:
     long: [nodes/changes, nodes/clients-during-changes]
   - what: Change settings of components and kubelets
     long: [settings/changes, settings/cpu-policy]
+  - what: Undo a change after which no pod starts
+    long: [settings/bad-changes]
+  - what: Stop an upgrade after which no pod starts
+    simulated: [src/sim/upgrade-runtime.test.ts]
   - what: Stop at a kubelet that does not start or ends pods
     simulated: [src/sim/kept.test.ts, src/sim/upgrade.test.ts]
   - what: Packages and sysctls of new nodes

@@ -10,6 +10,7 @@ import { DRIFTED_EXIT, inputName } from './kind.ts';
 import { FETCH_SHELL } from './fetch-shell.ts';
 import { kindOf } from './kinds.ts';
 import { LABEL_SHELL } from '../shell/machine-shell.ts';
+import { RUN_LOCK } from '../shell/remote-paths.ts';
 
 /**
  * Shell functions for all scripts:
@@ -86,6 +87,18 @@ kw_until() {
 || { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep "\${kw_pause:-0.5}"; done
 }`;
 
+/** A run that has lost its connection tries this long to get it back (`hosts/patience.ts`). */
+const RECONNECT_SECONDS = 120;
+
+/** Ends the script when its run has released the host's lock, or has stopped renewing it. systemd ends the rest. */
+const END_WITH_RUN = `kw_is_followed() {
+  held=$(sed -n "s/^{[^,]*,\\"runId\\":\\"$KW_RUN\\",\\"until\\":\\([0-9]*\\),.*/\\1/p" ${RUN_LOCK} 2> /dev/null)
+  [ $((\${held:-0} + ${limit(RECONNECT_SECONDS)})) -gt "$(date +%s)" ]
+}
+if kw_is_followed; then
+  (while kill -0 $$; do kw_is_followed || kill $$; sleep 0.5; done) > /dev/null 2>&1 &
+fi`;
+
 export interface CompiledStep {
   readonly script: string;
   /** Texts and slots that the script reads, each once. */
@@ -99,16 +112,18 @@ export interface CompiledStep {
 export function compileActions(actions: readonly Planned<Action>[], cluster = ''): CompiledStep {
   const scripts = actions.map(({ action }) => kindOf(action).script());
   // `set -e` has no effect in a subshell left of `||` or in an `if`. So the script checks the status afterwards.
-  const parts = scripts.map(
-    ({ shell }, index) =>
+  const parts = scripts.map(({ shell, undo }, index) => {
+    const action =
       `kw_started ${index}\n(\nset -eu\n${shell}\n)\nkw_status=$?\n` +
-      `[ "$kw_status" = 0 ] || exit "$kw_status"\nkw_finished ${index}`,
-  );
+      `[ "$kw_status" = 0 ] || exit "$kw_status"\nkw_finished ${index}`;
+    return undo === undefined ? action : `${action}\nkw_undo() (\n${undo}\n)\ntrap '[ "$?" = 0 ] || kw_undo' EXIT`;
+  });
   const inputs = new Map(scripts.flatMap((script) => script.inputs.map((input) => [inputName(input), input] as const)));
   return {
     script: [
       'umask 022\nexport PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n' +
         `KW_CLUSTER=${quote(cluster)}\n${markerFunctions}\n${OWN_API_SERVER}\n${PRELUDE}`,
+      ...(actions.length > 0 && actions.every(({ action }) => kindOf(action).onlyWaits()) ? [END_WITH_RUN] : []),
       ...parts,
     ].join('\n'),
     inputs: [...inputs.values()],

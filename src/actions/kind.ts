@@ -15,6 +15,8 @@ export type Progress = 'absent' | 'partial' | 'done' | 'unknown';
 export interface ActionScript {
   readonly shell: string;
   readonly inputs: readonly (TextRef | Slot)[];
+  /** Shell that runs if a later action of the step fails. It runs without `set -e`. */
+  readonly undo?: string;
 }
 
 /** A file of the artifact cache that the host must hold as a blob before the script runs. */
@@ -80,6 +82,8 @@ export interface MeansKind<A> {
   readonly disrupts?: (action: A) => readonly Disruption[];
   /** The action needs new pods, or ends pods that are then replaced. */
   readonly startsPods?: true;
+  /** The action changes nothing. A step that has only such actions ends with its run. */
+  readonly onlyWaits?: true;
   /** A service of the node does not answer for a moment, although nothing restarts. */
   readonly pausesService?: true;
   /** The action adds a member to etcd without `kubeadm init` or `kubeadm join`. */

@@ -87,6 +87,10 @@ export class BoundKind {
     return this.#kind.startsPods === true;
   }
 
+  onlyWaits(): boolean {
+    return this.#kind.onlyWaits === true;
+  }
+
   pausesService(): boolean {
     return this.#kind.pausesService === true;
   }

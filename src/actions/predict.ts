@@ -1,4 +1,4 @@
-import type { ClusterFacts } from '../facts/cluster-facts.ts';
+import type { ClusterFacts, EtcdMemberFact } from '../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../facts/host-facts.ts';
 import type { View } from '../facts/snapshot.ts';
 import { known } from '../plan/fact.ts';
@@ -19,4 +19,10 @@ export function withCluster(view: View, change: (cluster: ClusterFacts) => Parti
   return view.cluster.state === 'known'
     ? { ...view, cluster: known({ ...view.cluster.value, ...change(view.cluster.value) }) }
     : view;
+}
+
+export function withMembers(view: View, change: (member: EtcdMemberFact) => EtcdMemberFact): View {
+  return withCluster(view, ({ etcdMembers }) =>
+    etcdMembers.state === 'known' ? { etcdMembers: known(etcdMembers.value.map(change)) } : {},
+  );
 }

@@ -102,6 +102,9 @@ import { auditKinds } from '../operations/audit/kinds.ts';
 import { backupKinds } from '../operations/backup/kinds.ts';
 import { keysKinds } from '../operations/keys/kinds.ts';
 import { rebootKinds } from '../operations/reboot/kinds.ts';
+import { podStartsKind, podTriedKind } from './kinds/pod-starts.ts';
+import { etcdAlarmAbsentKind } from './kinds/etcd-alarm-absent.ts';
+import { authorsRecordedKind } from './kinds/authors-recorded.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -120,6 +123,7 @@ export const registry = {
   'address-given-up': addressGivenUpKind,
   'address-handed-over': addressHandedOverKind,
   'address-served': addressServedKind,
+  'authors-recorded': authorsRecordedKind,
   'certificates-renewed': certificatesRenewedKind,
   'component-settings': componentSettingsKind,
   'config-map-entry': configMapEntryKind,
@@ -133,6 +137,8 @@ export const registry = {
   'data-folder': dataFolderKind,
   'departed-nodes': departedNodesKind,
   'component-running': componentRunningKind,
+  'pod-starts': podStartsKind,
+  'pod-tried': podTriedKind,
   'pods-kept': podsKeptKind,
   'pods-noted': podsNotedKind,
   'settings-back': settingsBackKind,
@@ -144,6 +150,7 @@ export const registry = {
   'encryption-keys': encryptionKeysKind,
   'encryption-secret': encryptionSecretKind,
   'endpoint-answers': endpointAnswersKind,
+  'etcd-alarm-absent': etcdAlarmAbsentKind,
   'etcd-set-aside': etcdSetAsideKind,
   'etcd-saved': etcdSavedKind,
   'node-set-aside': nodeSetAsideKind,

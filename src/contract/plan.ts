@@ -109,6 +109,16 @@ const changes = z
   .readonly()
   .optional()
   .describe('differences between the cluster file and the cluster, without nodes that stay');
+const setting = z.strictObject({
+  key: z.string().describe('without spec., it may stand in the cluster, a pool or a node'),
+  from: z.json(),
+  to: z.json(),
+  nodes: z.array(z.string()).readonly().optional().describe('absent for settings of the whole cluster'),
+  effect: z.string().optional(),
+  applied: z.strictObject({ at: z.string(), by: z.string() }).optional().describe('who applied the value that goes'),
+});
+export type SettingJson = z.infer<typeof setting>;
+const settings = z.array(setting).readonly().optional().describe('settings that change, by the keys of the file');
 const allow = z
   .array(z.string())
   .readonly()
@@ -157,6 +167,7 @@ export const planSchema = z.strictObject({
   sharesBytes,
   stages,
   changes,
+  settings,
   addons,
   allow,
   workloads,

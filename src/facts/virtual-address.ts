@@ -1,6 +1,6 @@
 import { isWithinRange } from '../model/ranges.ts';
 import { CONFIG_DIR } from '../shell/remote-paths.ts';
-import type { HostFacts } from './host-facts.ts';
+import type { HostFacts, FileFact } from './host-facts.ts';
 
 export const VIRTUAL_ADDRESS_UNIT = 'kubewright-virtual-address.service';
 export const KEEPALIVED_CONFIG = `${CONFIG_DIR}/virtual-address.conf`;
@@ -29,4 +29,18 @@ export function interfaceFor({ addresses }: Addresses, address: string, own: str
       isWithinRange(address, `${each.address}/${each.prefixLength}`),
   );
   return (fitting.find((each) => each.address === own) ?? fitting[0])?.interface;
+}
+
+/** A virtual address, and the interface that gets it. */
+export interface HeldAddress {
+  readonly address: string;
+  readonly heldOn: string;
+}
+
+/** The addresses in a configuration of keepalived. It has two while one replaces the other. */
+export function configuredAddresses(file: FileFact | undefined): readonly HeldAddress[] {
+  const text = file?.type === 'file' ? (file.text ?? '') : '';
+  return [...text.matchAll(/^ +(\d{1,3}(?:\.\d{1,3}){3})\/32 dev (\S+)$/gm)]
+    .map(([, address = '', heldOn = '']) => ({ address, heldOn }))
+    .filter(({ heldOn }) => INTERFACE.test(heldOn));
 }

@@ -1,8 +1,6 @@
-import type { ChangeJson } from '../contract/plan.ts';
+import type { PlanJson, SettingJson } from '../contract/plan.ts';
 import { canonicalJson } from '../util/canonical-json.ts';
 import { nameRanges } from '../util/name-ranges.ts';
-
-const SHOWN_SETTINGS = 6;
 
 /** A line of the summary. */
 export interface Row {
@@ -11,13 +9,14 @@ export interface Row {
 }
 
 /** The differences between the cluster file and a running cluster, in a few lines. */
-export function changeRows(changes: readonly ChangeJson[]): readonly Row[] {
+export function changeRows({ changes = [], settings }: Pick<PlanJson, 'changes' | 'settings'>): readonly Row[] {
   const nodes = (kind: 'joins' | 'leaves' | 'rejoins'): readonly string[] => {
     const names = changes.flatMap((change) => (change.change === kind ? [change.node] : []));
     return names.length === 0 ? [] : [nameRanges(names)];
   };
-  const settings = changes.flatMap((change) => (change.change === 'setting' ? [settingWords(change)] : []));
-  const more = settings.length - SHOWN_SETTINGS;
+  const ofEarlierVersion = changes.flatMap((change) =>
+    change.change === 'setting' ? [{ ...change, key: change.field }] : [],
+  );
   return [
     {
       label: 'version',
@@ -26,24 +25,43 @@ export function changeRows(changes: readonly ChangeJson[]): readonly Row[] {
     { label: 'joins', work: nodes('joins') },
     { label: 'leaves', work: nodes('leaves') },
     { label: 'joins again', work: nodes('rejoins') },
-    ...[...settings.slice(0, SHOWN_SETTINGS), ...(more > 0 ? [`and ${more} more`] : [])].map((words) => ({
-      label: 'setting',
-      work: [words],
-    })),
+    ...settingRows(settings ?? ofEarlierVersion),
   ].filter(({ work }) => work.length > 0);
 }
 
+/** Keys that follow each other with the same remarks share them. */
+function settingRows(settings: readonly SettingJson[]): readonly Row[] {
+  const remarks = settings.map(remarksOf);
+  return settings.flatMap((setting, index) => {
+    const own = remarks[index] ?? [];
+    const shown = own.join() === remarks[index + 1]?.join() ? [] : own;
+    return [
+      { label: 'setting', work: [settingWords(setting)] },
+      ...shown.map((line) => ({ label: '', work: [`  ${line}`] })),
+    ];
+  });
+}
+
+function remarksOf({ nodes, effect, applied }: SettingJson): readonly string[] {
+  const where = nodes === undefined ? '' : `on ${nameRanges(nodes)}: `;
+  const when = applied?.at.replace(/T(\d\d:\d\d).*/, ' at $1 UTC');
+  return [
+    ...(effect === undefined ? [] : [`${where}${effect}`]),
+    ...(applied === undefined ? [] : [`undoes what ${applied.by} applied on ${when}`]),
+  ];
+}
+
 /** Of two lists, only the entries that differ are shown. */
-function settingWords({ field, from, to }: Extract<ChangeJson, { change: 'setting' }>): string {
+function settingWords({ key, from, to }: SettingJson): string {
   const words = (value: unknown, other: unknown): string => {
-    if (!Array.isArray(value) || !Array.isArray(other)) return valueWords(value);
-    const others = new Set(other.map(valueWords));
+    if (!Array.isArray(value)) return valueWords(value);
+    const others = new Set([other ?? []].flat().map(valueWords));
     const own = value.map(valueWords).filter((item) => !others.has(item));
     return own.length === 0 ? valueWords(null) : own.join(', ');
   };
   const [before, after] = [words(from, to), words(to, from)];
   // Only the order or a hidden value differs.
-  return before === after ? `${field} changes` : `${field}: ${before} -> ${after}`;
+  return before === after ? `${key} changes` : `${key}: ${before} -> ${after}`;
 }
 
 function valueWords(value: unknown): string {

@@ -74,10 +74,9 @@ it('names the changes of nodes that serve already, and what restarts there', () 
   ];
   expect(summaryOf(steps, { members: ['cp-1', 'cp-2', 'w-1', 'w-2'] })).toMatchInlineSnapshot(`
     "cluster demo: 5 steps on 5 nodes
-      cp-1, cp-2, w-1  prepare the machine (write /etc/containerd/config.toml, restart containerd.service)
-      w-2              prepare the machine (4 changes)
-      w-3              prepare the machine
-      restarts         containerd.service on cp-1, cp-2, w-1, w-2
+      cp-1, cp-2, w-1, w-3  prepare the machine
+      w-2                   prepare the machine (4 changes)
+      restarts              containerd.service on cp-1, cp-2, w-1, w-2
     "
   `);
 });

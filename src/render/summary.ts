@@ -35,7 +35,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
   const { members, consents = [] } = harmlessValue(view);
   const rows = [
     // In a new cluster, every node joins.
-    ...(members.length === 0 ? [] : changeRows(plan.changes ?? [])),
+    ...(members.length === 0 ? [] : changeRows(plan)),
     ...workRows(plan.steps, new Set(members)),
     ...restartRows(plan.steps, new Set(members)),
     ...workloadRows(plan.workloads ?? []),
@@ -45,16 +45,50 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
       : [{ label: 'takes', work: [`${estimateWords(plan.estimate)}, ${estimateBasisWords(plan.estimate)}`] }]),
     ...(consents.length === 0 ? [] : [{ label: 'apply needs', work: consents }]),
   ];
-  const width = Math.min(LONGEST_LABEL, Math.max(...rows.map(({ label }) => label.length)));
-  const lines = rows.map(({ label, work }) => `  ${paint.bold(label.padEnd(width))}  ${work.join('; ')}`);
   return (
     [
       `cluster ${plan.cluster}: ${sizeOf(plan.steps)}${sendsWords(plan)}`,
-      ...lines,
+      ...rowLines(rows, paint),
       ...addonLines(plan.addons ?? [], paint, 'brief'),
       ...stagesWords(plan),
     ].join('\n') + '\n'
   );
+}
+
+/** One line for each round of a rotation, in their order. `--dry-run` has the details. */
+export function renderOutline({ cluster, steps, workloads = [] }: PlanJson, paint: Paint): string {
+  if (steps.length === 0) return '';
+  const nodesOf = new Map<string, string[]>();
+  for (const { title, on } of steps)
+    nodesOf.set(title, [...(nodesOf.get(title) ?? []), ...('lane' in on ? [on.lane] : [])]);
+  const rounds = [...nodesOf].map(([title, nodes]) => ({
+    label: nodes.length === 0 ? THE_CLUSTER : nameRanges([...new Set(nodes)]),
+    work: [title],
+  }));
+  const rows = [...rounds, ...restartRows(steps, new Set([...nodesOf.values()].flat())), ...workloadRows(workloads)];
+  return [`cluster ${cluster}: ${sizeOf(steps)}. --dry-run shows the details`, ...rowLines(rows, paint), ''].join('\n');
+}
+
+function rowLines(rows: readonly Row[], paint: Paint): readonly string[] {
+  const width = Math.min(LONGEST_LABEL, Math.max(...rows.map(({ label }) => label.length)));
+  return rows.flatMap(({ label, work }) =>
+    inLines(work, COLUMNS - width - MARGINS).map(
+      (line, index) => `  ${paint.bold((index === 0 ? label : '').padEnd(width))}  ${line}`,
+    ),
+  );
+}
+
+const [COLUMNS, MARGINS] = [120, 4];
+
+/** Breaks only between the parts, so that each can be copied or searched for. */
+function inLines(parts: readonly string[], room: number): readonly string[] {
+  const lines: string[] = [];
+  for (const part of parts) {
+    const joined = `${lines.at(-1)}; ${part}`;
+    if (lines.length > 0 && joined.length <= room) lines[lines.length - 1] = joined;
+    else lines.push(part);
+  }
+  return lines;
 }
 
 /** A longer list of nodes shifts only its own line. */
@@ -73,12 +107,19 @@ function workRows(steps: readonly PlanStepJson[], members: ReadonlySet<string>):
     const words = wordsOf(step, members);
     nodesOf.set(words, [...(nodesOf.get(words) ?? []), ...('lane' in step.on ? [step.on.lane] : [])]);
   }
-  const rows = new Map<string, string[]>();
+  const rows: { readonly label: string; readonly work: string[] }[] = [];
+  const [byLabel, lastOn] = [new Map<string, string[]>(), new Map<string, string>()];
   for (const [words, nodes] of nodesOf) {
     const label = nodes.length === 0 ? THE_CLUSTER : nameRanges(nodes);
-    rows.set(label, [...(rows.get(label) ?? []), words]);
+    // A change of a member must not stand above its earlier ones.
+    const isInOrder = nodes.every((node) => !members.has(node) || lastOn.get(node) === label);
+    const work = (isInOrder ? byLabel.get(label) : undefined) ?? [];
+    if (work.length === 0) rows.push({ label, work });
+    work.push(words);
+    byLabel.set(label, work);
+    for (const node of nodes) lastOn.set(node, label);
   }
-  return [...rows].map(([label, work]) => ({ label, work }));
+  return rows;
 }
 
 /** Whether a step only helps or proves other steps, and has no lasting effect. */
@@ -88,13 +129,13 @@ function isHelper({ actions, gates = [] }: PlanStepJson): boolean {
     : actions.every(({ role, kind }) => (role === 'means' && !LASTING.has(kind)) || PASSING.has(kind));
 }
 
-/** On a new node everything changes, so its changes are not listed. */
+/** On a new node everything changes, so its changes are not listed. Paths of files belong to the details. */
 function wordsOf({ on, title, actions }: PlanStepJson, members: ReadonlySet<string>): string {
   if (!('lane' in on) || !members.has(on.lane)) return title;
   const changes = actions.flatMap(({ role, title: change }) =>
     role === 'goal' && !repeats(change, title, on.lane) ? [change] : [],
   );
-  if (changes.length === 0) return title;
+  if (changes.length === 0 || changes.some((change) => / \/\w/.test(change))) return title;
   return `${title} (${changes.length > SHOWN_CHANGES ? `${changes.length} changes` : changes.join(', ')})`;
 }
 

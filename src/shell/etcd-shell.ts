@@ -9,7 +9,7 @@ const [LONG, MEBIBYTE] = [timeFlag('--command-timeout', WHOLE_DATABASE_SECONDS),
 /** Stays free next to the new copy of the database. */
 const SPARE_KIBIBYTES = 65_536;
 /** Above this share of the quota, the alarm would be back after a few changes. */
-const MOST_FULL = 0.95;
+export const MOST_FULL = 0.95;
 
 /**
  * Defines `ask`, which asks the member on this node for its status, and `of NAME`, which prints a number of the answer.

@@ -11,6 +11,8 @@ export const AUDIT_POLICY = `${API_SERVER_DIR}/audit-policy.yaml` as const;
 export const ADMISSION_CONFIG = `${API_SERVER_DIR}/admission.yaml` as const;
 /** Keys with which API servers encrypt Secrets. */
 export const ENCRYPTION_CONFIG = `${API_SERVER_DIR}/encryption.json` as const;
+/** One line of JSON about the run that holds the host, or held it last. */
+export const RUN_LOCK = `${STATE_DIR}/lock.json`;
 export const BLOB_DIR = `${STATE_DIR}/blobs`;
 export const LEDGER = `${STATE_DIR}/ledger.jsonl`;
 export const BACKUP_DIR = `${STATE_DIR}/backup`;

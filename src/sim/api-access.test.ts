@@ -129,12 +129,20 @@ describe('a cluster with a virtual address and files', () => {
 });
 
 describe('the address for people', () => {
-  it('is elected again when the virtual address changes', async () => {
+  it('serves at a new virtual address before the old one leaves keepalived and the certificates', async () => {
     const [world, wanted] = [running(), { ...entry, endpoint: { virtualAddress: '10.0.0.101' } }];
+    const states = new Set<string>();
+    const serves = (address: string): boolean =>
+      NAMES.every(
+        (node) =>
+          world.machine(node).text(KEEPALIVED_CONFIG).includes(address) && namesOn(world, node).includes(address),
+      );
+    world.onMoment = () => void states.add(['10.0.0.100', '10.0.0.101'].filter(serves).join(' '));
     const { plan, failed } = await apply(world, wanted);
     expect(failed).toEqual([]);
+    expect([...states]).toEqual(['10.0.0.100', '10.0.0.100 10.0.0.101', '10.0.0.101']);
     for (const node of NAMES) {
-      expect(unitActions(plan, node)).toEqual(['restart']);
+      expect(unitActions(plan, node)).toEqual(['reload']);
       expect(namesOn(world, node).filter((name) => name.startsWith('10.0.0.10'))).toEqual(['10.0.0.101']);
     }
     expect(await stepsFor(world, wanted)).toEqual([]);

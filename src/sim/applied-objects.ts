@@ -3,6 +3,7 @@ import { nameOfObject } from '../facts/addon-objects.ts';
 import { foreignObjects } from '../model/foreign.ts';
 import { parseAllDocuments } from 'yaml';
 import type { SimCluster } from './sim-cluster.ts';
+import { AUTHOR_PREFIX } from '../facts/setting-authors.ts';
 
 interface ApiObject {
   readonly kind: string;
@@ -27,9 +28,10 @@ export function appliedObjects(cluster: SimCluster, text: string): void {
     ...Object.fromEntries(objects.map((object) => [nameOfObject(object), object])),
   };
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
-  // A server-side apply keeps the entries that an adoption wrote, because they have another manager.
+  // A server-side apply keeps the entries of authors and of an adoption, because they have another manager.
   const kept = Object.entries(cluster.configMaps[OWN_CONFIG_MAP] ?? {}).filter(
-    ([key]) => key === STATE_ENTRY || CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
+    ([key]) =>
+      key === STATE_ENTRY || key.startsWith(AUTHOR_PREFIX) || CONVERTED_ENTRIES.some((entry) => keptKey(entry) === key),
   );
   cluster.configMaps = {
     ...cluster.configMaps,

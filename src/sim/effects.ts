@@ -39,6 +39,9 @@ import { adoptionEffects } from '../operations/adopt/testing/adoption-effects.ts
 import { renewalEffects } from '../operations/keys/testing/renewal-effects.ts';
 import { recoveryEffects } from '../operations/backup/testing/recovery-effects.ts';
 import { notePlugin, pluginReady } from './plugin-effects.ts';
+import { trialEffects } from './trial-effects.ts';
+import { foreign } from '../model/foreign.ts';
+import { OWN_CONFIG_MAP } from '../facts/adoption/adoption-state.ts';
 
 /**
  * Effects that `predict` cannot describe: file contents, kubeadm's side effects, and waiting.
@@ -58,6 +61,15 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   absent: ({ path }, { machine }) => machine.remove(path),
   'encryption-key': ({ path }, { machine }) => machine.write(path, encryptionTextOf(machine.name)),
   ...systemEffects,
+  ...trialEffects,
+  'authors-recorded': ({ entries }, { world, machine }) => {
+    const own = world.cluster?.configMaps[OWN_CONFIG_MAP];
+    if (world.cluster === undefined || own === undefined || !world.isServing(machine)) return;
+    const time = new Date(world.clock.now()).toISOString().replace(/\.\d+/, '');
+    const author = foreign(`${time} ${machine.lock?.owner.split(' pid ')[0]}`);
+    const recorded = { ...own, ...Object.fromEntries(entries.map((entry) => [entry, author])) };
+    world.cluster.configMaps = { ...world.cluster.configMaps, [OWN_CONFIG_MAP]: recorded };
+  },
   ...rebootEffects,
   'reboots-noted': changeCluster,
   ...caEffects,
@@ -173,7 +185,7 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'kubelet-settings': (action, work) => rewrite(action, work, () => work.machine.start(KUBELET_UNIT)),
   'component-settings': (action, work) => {
     const { component } = action;
-    const write = (): Promise<void> => rewrite(action, work, () => undefined);
+    const write = (): Promise<void> => rewrite(action, work, () => takeQuota(work));
     return component === 'etcd' || component === 'kube-apiserver' ? whileDown(work, component, write) : write();
   },
   'kubelet-certificate': ({ deadlineSeconds }, work) =>
@@ -182,6 +194,13 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
   'rolled-out': ({ workload, deadlineSeconds }, work) =>
     awaitTruth(work, deadlineSeconds, (cluster) => cluster.workloads[workload]?.isRolledOut === true),
 };
+
+function takeQuota({ world, machine }: Work): void {
+  const member = world.memberOf(machine);
+  const [, quota] = /--quota-backend-bytes=(\d+)/.exec(machine.text(manifestPath('etcd'))) ?? [];
+  if (member?.database !== undefined && quota !== undefined)
+    world.cluster?.change(member, { database: { ...member.database, quotaBytes: Number(quota) } });
+}
 
 type Rewriting = Pick<ActionByKind['kubelet-settings'], 'path' | 'content' | 'was'>;
 

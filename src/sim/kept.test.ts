@@ -48,8 +48,10 @@ describe('settings of kubelets', () => {
   it('go to one worker first, whose step fails if it loses pods', async () => {
     const steps = await stepsOf(running(), changed({ kubelet: { maxPods: 50 } }));
     const [first, ...others] = steps.filter(({ id }) => /^w-\d\/kubelet$/.test(id));
-    expect(kindsOf(first)).toEqual(['pods-noted', 'kubelet-settings', 'pods-kept']);
-    expect(others.map(({ needs }) => needs)).toEqual([2, 3].map(() => [{ step: 'w-1/kubelet', when: 'succeeded' }]));
+    expect(kindsOf(first)).toEqual(['pods-noted', 'pod-tried', 'kubelet-settings', 'pod-starts', 'pods-kept']);
+    expect(steps.find(({ id }) => id.endsWith('/kubelet'))).toBe(first);
+    const last = steps.findLast(({ id }) => /^cp-\d\/kubelet$/.test(id))?.id;
+    expect(others.map(({ needs }) => needs)).toEqual([2, 3].map(() => [{ step: last, when: 'succeeded' }]));
   });
 
   it('get a drain for another policy, and the state file goes while the kubelet is stopped', async () => {
@@ -61,8 +63,9 @@ describe('settings of kubelets', () => {
       'w-1/drain-for-kubelet',
       'w-1/kubelet',
       'w-1/return-after-kubelet',
+      'cluster/authors',
     ]);
-    expect(kindOf(steps[2]!.actions[1]!.action).script().shell).toMatch(
+    expect(kindOf(steps[2]!.actions[2]!.action).script().shell).toMatch(
       /systemctl stop kubelet.service\nrm -f \S*cpu_manager_state[^]*kw_change /,
     );
     expect(outcome?.failed).toEqual([]);
@@ -88,7 +91,7 @@ describe('settings of kubelets', () => {
       await applyOn(world, changed({ version: '1.36.77' }));
       world.until = undefined;
       const { plan } = await planOn(world, withW1(STATIC, { version: '1.36.77', kubelet: { maxPods: 50 } }));
-      const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[1]
+      const settings = plan.steps.find(({ id }) => id === 'w-1/kubelet')?.actions[2]
         ?.action as Action<'kubelet-settings'>;
       expect(settings.states).toEqual(['cpu_manager_state']);
       expect(parse(plan.texts[settings.content.text]!)).toMatchObject(STATIC.kubelet.config);

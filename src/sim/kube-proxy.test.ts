@@ -74,7 +74,12 @@ describe('a running cluster', () => {
   it('goes to nftables and back, one drained node after another', async () => {
     const world = running();
     for (const change of [{ kubeProxyMode: 'nftables' }, {}]) {
-      expect(await settle(world, change)).toEqual(['cluster/kube-proxy-mode', ...turnOf('cp-1'), ...turnOf('w-1')]);
+      expect(await settle(world, change)).toEqual([
+        'cluster/kube-proxy-mode',
+        ...turnOf('cp-1'),
+        ...turnOf('w-1'),
+        'cluster/authors',
+      ]);
       expect(configOf(world)).toMatchObject({ mode: change.kubeProxyMode ?? 'iptables' });
     }
   });

@@ -62,8 +62,8 @@ it.each([RUNTIME, 'proxy: { httpsProxy: "http://proxy.example.com:3128" }'])(
   'restarts containerd on one node after another for %s',
   async (spec) => {
     const steps = new Map((await planOn(running(), fileWith(spec))).plan.steps.map((step) => [step.id, step]));
-    expect(waitsFor(steps.get('w-1/prepare')!.needs, 'cp-1/prepare', steps)).toBe(true);
-    expect(waitsFor(steps.get('w-2/prepare')!.needs, 'w-1/prepare', steps)).toBe(true);
+    expect(waitsFor(steps.get('cp-1/prepare')!.needs, 'w-1/prepare', steps)).toBe(true);
+    expect(waitsFor(steps.get('w-2/prepare')!.needs, 'cp-1/prepare', steps)).toBe(true);
   },
 );
 
@@ -73,7 +73,7 @@ it(
     const world = running();
     world.obstacleTo = (text) => (text.includes('runsc') ? 'invalid plugin config' : undefined);
     const { outcome } = await applyOn(world, fileWith(RUNTIME));
-    expect(outcome?.failed.map(({ step }) => step)).toEqual(['cp-1/prepare']);
+    expect(outcome?.failed.map(({ step }) => step)).toEqual(['w-1/prepare']);
     expect([...world.machines.values()].filter((machine) => machine.has(OWN_DROP_IN))).toEqual([]);
     expect(await goOn(world, plain)).toEqual([]);
   },

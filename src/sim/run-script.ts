@@ -53,6 +53,10 @@ async function runActions(
     if (error instanceof JobDied) return;
     if (!(error instanceof ScriptFailed)) throw error;
     job.emit({ type: 'output', index: undefined, line: error.message });
+    if (work.undo !== undefined) {
+      work.undo();
+      settleWorld(world);
+    }
     job.end(error.exitCode);
   }
 }

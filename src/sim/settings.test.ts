@@ -59,7 +59,7 @@ describe('a changed setting of all kubelets', () => {
   const wanted = changed({ kubelet: { maxPods: 200, syncFrequency: '90s' } });
 
   it(
-    'reaches control planes one after another, ' +
+    'reaches one worker, then control planes one after another, ' +
       'then workers in small groups, then what kubeadm gives to nodes that join',
     async () => {
       const world = running();
@@ -67,8 +67,9 @@ describe('a changed setting of all kubelets', () => {
       expect(failed).toEqual([]);
       expect(steps).toEqual([
         'cluster/dns',
-        ...['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2', 'w-3', 'w-4', 'w-5'].map((node) => `${node}/kubelet`),
+        ...['w-1', 'cp-1', 'cp-2', 'cp-3', 'w-2', 'w-3', 'w-4', 'w-5'].map((node) => `${node}/kubelet`),
         'cluster/kubelet-settings',
+        'cluster/authors',
       ]);
       for (const machine of world.machines.values())
         expect(parse(machine.text(KUBELET_CONFIG))).toMatchObject({
@@ -86,7 +87,7 @@ describe('a changed setting of all kubelets', () => {
     const world = running();
     world.obstacleTo = (text) => (text.includes('maxPods') ? 'maxPods is refused' : undefined);
     const { failed } = await apply(world, wanted);
-    expect(failed).toEqual(['cp-1/kubelet']);
+    expect(failed).toEqual(['w-1/kubelet']);
     for (const machine of world.machines.values()) expect(machine.text(KUBELET_CONFIG)).not.toContain('maxPods');
     expect(world.cluster?.configMaps['kube-system/kubelet-config']?.['kubelet']).not.toContain('maxPods');
     expect((await planOn(world, loadedOf(cluster))).plan.steps.map(({ id }) => id)).toEqual(['cluster/dns']);
@@ -98,7 +99,7 @@ it('a changed setting of one kubelet changes that node only', async () => {
     node.name === 'w-2' ? { ...node, kubelet: { config: { maxPods: 50 } } } : node,
   );
   const { steps } = await apply(running(), changed({ nodes }));
-  expect(steps).toEqual(['w-2/prepare', 'w-2/kubelet']);
+  expect(steps).toEqual(['w-2/prepare', 'w-2/kubelet', 'cluster/authors']);
 });
 
 it('a configuration that somebody has changed by hand is shown with the difference and put back', async () => {
@@ -125,8 +126,8 @@ describe('a changed flag of a control plane component', () => {
     const { steps, started, failed } = await apply(world, wanted);
     expect(failed).toEqual([]);
     const turns = ['cp-1', 'cp-2', 'cp-3'].flatMap((node) => [`${node}/kube-scheduler`, `${node}/prove`]);
-    expect(steps).toEqual([...turns, 'cluster/control-plane-settings']);
-    expect(started).toEqual(steps);
+    expect(steps).toEqual([...turns, 'cluster/control-plane-settings', 'cluster/authors']);
+    expect(started.filter((id) => id !== 'cluster/authors')).toEqual(steps.slice(0, -1));
     for (const node of ['cp-1', 'cp-2', 'cp-3']) expect(command(world, node)).toContain('--kube-api-qps=60');
     expect(world.cluster?.configMaps['kube-system/kubeadm-config']?.['ClusterConfiguration']).toContain('kube-api-qps');
     expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
@@ -171,7 +172,7 @@ it('a flag of one node changes that node only, and goes when the file no longer 
   const world = running();
   const before = world.machine('cp-2').command('kube-controller-manager');
   const steps = ['cp-2/prepare', 'cp-2/kube-controller-manager', 'cp-2/prove'];
-  expect((await apply(world, changed({ nodes }))).steps).toEqual(steps);
+  expect((await apply(world, changed({ nodes }))).steps).toEqual([...steps, 'cluster/authors']);
   expect(world.machine('cp-2').command('kube-controller-manager').at(-1)).toBe('--bind-address=10.0.0.12');
   expect((await apply(world, cluster)).steps).toEqual(steps);
   expect(world.machine('cp-2').command('kube-controller-manager')).toEqual(before);
@@ -200,10 +201,11 @@ it('a new name of the API gets into the certificate of each control plane, witho
   expect(steps).toEqual([
     ...['cp-1', 'cp-2', 'cp-3'].map((node) => `${node}/serving-certificate`),
     'cluster/control-plane-settings',
+    'cluster/authors',
   ]);
   expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
   const back = await apply(world, cluster);
-  expect(back).toMatchObject({ steps, failed: [] });
+  expect(back).toMatchObject({ steps: steps.slice(0, -1), failed: [] });
   for (const name of ['cp-1', 'cp-2', 'cp-3']) {
     const { names, addresses } = world.machine(name).facts.certificates['/etc/kubernetes/pki/apiserver.crt']!;
     expect([...names, ...addresses]).not.toEqual(
@@ -219,7 +221,7 @@ it('a changed setting of kube-proxy gets into its configuration, and its pods st
   const world = running();
   const { steps, failed } = await apply(world, wanted);
   expect(failed).toEqual([]);
-  expect(steps).toEqual(['cluster/dns', 'cluster/kube-proxy-settings']);
+  expect(steps).toEqual(['cluster/dns', 'cluster/kube-proxy-settings', 'cluster/authors']);
   expect(world.cluster?.configMaps['kube-system/kube-proxy']?.['config.conf']).toContain('tcpCloseWaitTimeout: 30m');
   expect((await planOn(world, loadedOf(wanted))).plan.steps).toEqual([]);
 });
@@ -262,6 +264,10 @@ it('a Pod Security Standard comes to the API servers, and goes', async () => {
     ...nodes.map((node) => `${node}/prepare`),
     ...nodes.flatMap((node) => [`${node}/kube-apiserver`, `${node}/prove`]),
     'cluster/control-plane-settings',
+    'cluster/authors',
+  ]);
+  expect((await planOn(world, loadedOf(cluster))).json.settings).toMatchObject([
+    { key: 'spec.podSecurity', from: 'baseline', to: null },
   ]);
   expect(world.machine('cp-3').command('kube-apiserver')).toContain(flag);
   expect((await apply(world, cluster)).failed).toEqual([]);

@@ -55,3 +55,15 @@ it.each<readonly [string, (machine: SimMachine) => void]>([
   damage(world.machine('w-1'));
   expect(changing((await planOn(world, loaded)).plan).filter((id) => id.startsWith('w-1'))).toEqual(['w-1/prepare']);
 });
+
+it('stops at the first node that starts no pod with its new kubelet, also in the next run', async () => {
+  const world = copyWorld(deployed, wanted);
+  const isNew = ({ kubeletVersion }: SimMachine): boolean => kubeletVersion === 'v1.36.3';
+  const failures = async () => (await applyOn(world, loaded)).outcome?.failed.map(({ step }) => step);
+  world.obstacleToPods = (machine) => (isNew(machine) ? 'no sandbox' : undefined);
+  expect([await failures(), await failures()]).toEqual([['cp-1/upgrade-kubelet'], ['cp-1/upgrade-kubelet']]);
+  expect([...world.machines.values()].filter(isNew).map(({ name }) => name)).toEqual(['cp-1']);
+  world.obstacleToPods = () => undefined;
+  expect(await failures()).toEqual([]);
+  expect((await planOn(world, loaded)).plan.steps).toEqual([]);
+});

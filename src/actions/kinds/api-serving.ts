@@ -43,6 +43,7 @@ export const apiServingKind: Kind<ApiServingAction> = {
     return fact.value ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: 2 * DEADLINE_SECONDS }),
+  onlyWaits: true,
   script: ({ node, address, server }) => ({
     shell: [
       `ask() { ${kubectl(timeFlag('--request-timeout', 5))} "$@" --server ${quote(server)} 2>/dev/null; }`,

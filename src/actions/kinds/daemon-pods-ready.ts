@@ -17,6 +17,7 @@ export const daemonPodsReadyKind: MeansKind<DaemonPodsReadyAction> = {
   details: ({ node }) => ({ command: kubectl('get', ...podsOn(node)) }),
   probes: () => [],
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
+  onlyWaits: true,
   script: ({ node, workloads, deadlineSeconds }) => ({
     shell: `${nodeWorksShell(node, workloads)}
 kw_pause=1 kw_until ${deadlineSeconds} ${quote(`the pods of the network on ${node}`)} works \

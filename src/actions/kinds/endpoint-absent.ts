@@ -38,6 +38,7 @@ export const endpointAbsentKind: Kind<EndpointAbsentAction> = {
     return fact.value ? 'absent' : 'done';
   },
   lasts: () => ({ mostSeconds: GONE_WITHIN_SECONDS }),
+  onlyWaits: true,
   script: ({ address }) => ({
     // If the list cannot be read, the address counts as present.
     shell: `left=${limit(GONE_WITHIN_SECONDS)}

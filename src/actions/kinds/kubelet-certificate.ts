@@ -82,6 +82,7 @@ export const kubeletCertificateKind: Kind<KubeletCertificateAction> = {
     return fact.value ? 'done' : 'absent';
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
+  onlyWaits: true,
   script: ({ node, address, deadlineSeconds, cloud }) => ({
     shell: [
       IS_FOR,

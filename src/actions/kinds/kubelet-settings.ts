@@ -37,7 +37,7 @@ const READY = '{range .status.conditions[?(@.type=="Ready")]}{.status} {.lastHea
  * A kubelet that runs would write the files again.
  * Without them it starts with any policy, so they go before the settings change.
  */
-function withoutStates(states: readonly KubeletState[]): readonly string[] {
+export function withoutStates(states: readonly KubeletState[]): readonly string[] {
   return states.length === 0
     ? []
     : [

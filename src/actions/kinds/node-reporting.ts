@@ -26,6 +26,7 @@ export const nodeReportingKind: MeansKind<NodeReportingAction> = {
   details: ({ node }) => ({ command: kubectl('get', ...podsOn(node)) }),
   probes: () => [],
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
+  onlyWaits: true,
   script: ({ node, workloads = [], goesOn }) => ({
     shell: `${nodeWorksShell(node, workloads)}
 kw_pause=2 kw_until ${DEADLINE_SECONDS} ${quote(`${node} and its pods to be Ready again`)} works || {

@@ -16,8 +16,11 @@ export interface ServingNamesAction {
   readonly key: string;
   readonly authority: string;
   readonly authorityKey: string;
-  /** Digest of the certificate as the plan saw it. If the host has another one, the action fails as drifted. */
-  readonly was: string;
+  /**
+   * Digest of the certificate as the plan saw it. If the host has another one, the action fails as drifted.
+   * Absent if an earlier step may replace it.
+   */
+  readonly was?: string;
   /** The configuration from which kubeadm makes the certificate. Its `certificatesDir` is `SERVING_WORK_DIR`. */
   readonly config: TextRef;
   /** `host:port` of the API server. */
@@ -91,7 +94,7 @@ function namesWords(names: readonly string[], without: readonly string[]): strin
 function makeShell({ certificate, was, authority, authorityKey, config }: ServingNamesAction): string {
   const d = SERVING_WORK_DIR;
   return [
-    command('kw_expect', certificate, was),
+    ...(was === undefined ? [] : [command('kw_expect', certificate, was)]),
     `rm -rf ${d}; mkdir -p -m 0700 ${d}; trap 'rm -rf ${d}' EXIT`,
     command('ln', '-s', authority, `${d}/ca.crt`),
     command('ln', '-s', authorityKey, `${d}/ca.key`),

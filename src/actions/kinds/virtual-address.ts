@@ -60,7 +60,7 @@ export const addressHandedOverKind: MeansKind<AddressHandedOverAction> = {
   // keepalived announces its end, so another one takes over at once.
   // If none can, the step goes on: it may be their repair.
   script: ({ node }) => ({
-    shell: `address=$(sed -n 's|^ *\\([0-9.]*\\)/32 dev .*|\\1|p' ${KEEPALIVED_CONFIG} 2> /dev/null) || :
+    shell: `address=$(sed -n 's|^ *\\([0-9.]*\\)/32 dev .*|\\1|p' ${KEEPALIVED_CONFIG} 2> /dev/null | head -n 1)
 holds() { [ -n "$address" ] && [ -n "$(ip -4 -o address show to "$address/32")" ]; }
 answers() { ${readyAt(ANY_API_SERVER, limitWord(2))} --resolve "${ANY_API_SERVER}:$address"; }
 if holds && ${command('systemctl', 'is-active', '-q', VIRTUAL_ADDRESS_UNIT)}; then

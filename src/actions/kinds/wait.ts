@@ -38,6 +38,7 @@ export const nodesReadyKind: Kind<NodesReadyAction> = {
     return fact.value.length === 0 ? 'done' : 'absent';
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
+  onlyWaits: true,
   script: ({ nodes, deadlineSeconds }) => ({
     shell:
       `${kubectl('wait', '--for=condition=Ready', timeFlag('--timeout', deadlineSeconds), 'node', ...nodes)} || ` +
@@ -73,6 +74,7 @@ export const rolledOutKind: Kind<RolledOutAction> = {
     return fact.value ? 'done' : 'absent';
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
+  onlyWaits: true,
   script: ({ workload, deadlineSeconds }) => {
     const [namespace] = resourceOf(workload);
     return {

@@ -29,7 +29,6 @@ it('says each action in words', () => {
     delete bootstrap tokens abcdef, ghijkl
     remove HTTP_PROXY, NO_PROXY from kube-system/DaemonSet/kube-proxy
     make the etcd member of cp-1 the only one, without cp-2, cp-3, and keep a copy of its data in /var/lib/kubewright/kept/etcd-3-42
-    disarm the alarm NOSPACE of etcd, so that it accepts changes again
     remove old revisions from etcd
     defragment the etcd database of cp-2
     replace the expired certificates of cp-2
@@ -106,6 +105,10 @@ it('says each action in words', () => {
     wait until the pods of the network run on w-1
     wait until kube-scheduler runs with the flags of its manifest, because its process has others
     check that the kubelet of w-1 has kept its pods
+    write your user name, your workstation's name and the time to ConfigMap kube-system/kubewright
+    disarm the alarm NOSPACE of etcd, so that it accepts changes again
+    start a pod on w-1 before the change
+    check that w-1 still starts a pod
     note the running pods of w-1
     give w-1 back: label disk=ssd
     keep for w-1: label disk=ssd
@@ -186,7 +189,6 @@ it('shows of each action what it runs, restarts and writes', () => {
     workload-variables-absent | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system set env daemonset/kube-proxy HTTP_PROXY- NO_PROXY- | restarts the pods of kube-system/DaemonSet/kube-proxy, one after another
     etcd-alone | cp -a /var/lib/etcd/member /var/lib/kubewright/kept/etcd-3-42
     etcd --force-new-cluster | restarts the control plane of cp-1
-    etcd-alarm-absent | etcdctl alarm disarm
     etcd-compacted | etcdctl compact REVISION
     etcd-defragmented | etcdctl defrag
     certificates-written | kubeadm certs renew all | restarts kubelet, kube-controller-manager, kube-scheduler
@@ -292,6 +294,10 @@ it('shows of each action what it runs, restarts and writes', () => {
     daemon-pods-ready | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache get pods --all-namespaces --field-selector spec.nodeName=w-1
     component-running
     pods-kept
+    authors-recorded
+    etcd-alarm-absent | etcdctl alarm disarm
+    pod-tried
+    pod-starts
     pods-noted
     settings-back | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node w-1 --overwrite disk=ssd
     settings-kept | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-system patch configmap kubewright-kept --type=merge -p '{"data":{"w-1":"{\\"labels\\":{\\"disk\\":\\"ssd\\"},\\"taints\\":[]}"}}'

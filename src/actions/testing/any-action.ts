@@ -33,6 +33,7 @@ import {
   workload,
   type AnyFields,
 } from './any-values.ts';
+import { anyChangeFields } from './any-change-fields.ts';
 
 const byKind: AnyFields<ActionKind> = {
   ...anyAdoptFields,
@@ -127,6 +128,8 @@ const byKind: AnyFields<ActionKind> = {
     command: fc.array(word, { minLength: 1 }),
   }),
   'pods-kept': fc.record({ node, expected: fc.array(word) }),
+  'etcd-alarm-absent': fc.constant({}),
+  ...anyChangeFields,
   'pods-noted': fc.record({ node }),
   'settings-back': fc.record({ node, labels: fc.dictionary(fc.constantFrom('disk', 'rack'), word), taints }),
   'settings-kept': fc.record({ node, labels: fc.dictionary(fc.constantFrom('disk', 'rack'), word), taints }),

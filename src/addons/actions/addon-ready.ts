@@ -112,6 +112,7 @@ export const addonReadyKind: MeansKind<AddonReadyAction> = {
   probes: () => [],
   lasts: ({ deadlineSeconds, workloads }) => ({ mostSeconds: deadlineSeconds * workloads.length }),
   advice: ({ addon }) => addonAdvice(addon),
+  onlyWaits: true,
   script: (action) => ({ shell: readyShell(action), inputs: [] }),
   startsPods: true,
 };

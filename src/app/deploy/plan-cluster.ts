@@ -19,7 +19,7 @@ import { unknownNodeLines } from '../consents/workload-consents.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { TRIAL } from '../consents/purpose.ts';
 import { unseenLines } from '../look/unseen-fact.ts';
-import { changesJson } from '../plans/changes-json.ts';
+import { changesJson, settingsJson } from '../plans/changes-json.ts';
 import { checkWellFormed, toJson } from '../plans/plan-json.ts';
 import { runnableFor } from '../plans/runnable-plan.ts';
 import { transferSize } from '../plans/transfer-size.ts';
@@ -159,6 +159,7 @@ async function planAfterLook(
   const json = {
     ...toJson(cluster.wide.name, plan),
     changes: changesJson(changes),
+    ...(answer.keys.length > 0 && { settings: settingsJson(answer.keys) }),
     ...(addonChanges.length > 0 && { addons: addonChanges }),
     allow: consentsNeeded.map((flag) => flag.replace('--allow ', '')),
     ...(workloads !== undefined && { workloads }),

@@ -1,13 +1,25 @@
-import type { ChangeJson } from '../../contract/plan.ts';
+import type { ChangeJson, SettingJson } from '../../contract/plan.ts';
 import { shownValue } from '../../facts/machine/credentials.ts';
 import type { Change } from '../../planners/changes/change.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
+import type { ChangedKey } from '../../planners/settings/changed-keys.ts';
+import { keyEffect } from '../../planners/settings/key-effects.ts';
 
 type Json = Extract<ChangeJson, { change: 'setting' }>['to'];
 
 /** The changes in the form that commands print: without nodes that stay, and without credentials. */
 export function changesJson(changes: readonly Change[]): readonly ChangeJson[] {
   return [...new Map(changes.flatMap(changeJson).map((change) => [canonicalJson(change), change])).values()];
+}
+
+/** The changed keys, without credentials. */
+export function settingsJson(keys: readonly ChangedKey[]): readonly SettingJson[] {
+  return keys.map((change) => {
+    const { key, from, to } = change;
+    const effect = keyEffect(change);
+    const path = key.replace(/\]$/, '');
+    return { ...change, from: shown(from, path), to: shown(to, path), ...(effect !== undefined && { effect }) };
+  });
 }
 
 function changeJson(change: Change): readonly ChangeJson[] {

@@ -24,17 +24,20 @@ export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
 /** The id that plans of kubewright 0.1.0 have for the step. */
 const formerId = ({ id }: PlanStepJson): string => id.replace(/\/forget-join$/, '/forget');
 
+/** These belong to the change that they accompany. Plans of earlier versions have only that change. */
+const IMPLIED: ReadonlySet<string> = new Set(['etcd-handed-over', 'pod-tried', 'pod-starts', 'authors-recorded']);
+
 function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): readonly string[] {
   // A proof changes nothing, so it needs no review.
-  if (step.actions.length === 0) return [];
+  const actions = step.actions.filter(({ kind }) => !IMPLIED.has(kind));
+  if (actions.length === 0) return [];
   if (reviewed === undefined) return [`not reviewed: ${step.id}: ${step.title}`];
   // After an interruption, the new key is read where it is, instead of made anywhere.
   if (step.actions.every(({ kind }) => kind === 'encryption-secret')) return [];
   if (canonicalJson(step.on) !== canonicalJson(reviewed.on)) return [`not reviewed: ${step.id} on another node`];
   const known = new Set(reviewed.actions.map(canonicalJson));
-  // The handover belongs to the restart that follows it. Plans of kubewright 0.1.0 have only the restart.
-  return step.actions
-    .filter((action) => action.kind !== 'etcd-handed-over' && !known.has(canonicalJson(action)))
+  return actions
+    .filter((action) => !known.has(canonicalJson(action)))
     .map(({ title }) => `not reviewed: ${step.id}: ${title}`);
 }
 

@@ -12,6 +12,8 @@ import { acceptSlot } from './accept-slot.ts';
 import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { OWN_WORDS, PODS_STAY } from '../../util/own-words.ts';
+import { failedChange } from './failed-change.ts';
+import { UNDONE } from '../../actions/kinds/pod-starts.ts';
 
 /**
  * Time for a step, in addition to the waits that its actions declare.
@@ -205,9 +207,12 @@ function failure(
   if (exitCode === DRIFTED_EXIT)
     return new AppError(
       'drifted',
-      `${hostId}: ${tail.at(-1) ?? what}: changed since kubewright made the plan, and left as it is`,
+      `${hostId}: ${tail.findLast((line) => !line.startsWith(UNDONE)) ?? what}: ` +
+        'changed since kubewright made the plan, and left as it is',
       { retry: 'safe' },
     );
+  const ofChange = failedChange(step, index, tail);
+  if (ofChange !== undefined) return ofChange;
   const subject = planned && kindOf(planned.action).subject();
   if (subject !== undefined)
     return new AppError('step-failed', `could not ${what}`, {

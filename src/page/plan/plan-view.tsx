@@ -126,7 +126,7 @@ function Changes({ report: { plan, members, next }, restarts }: OfRestarts & { r
   const rows =
     members.length === 0
       ? [{ label: 'new cluster', work: [nameRanges(plan.steps.flatMap(nodeOf))] }]
-      : changeRows(plan.changes ?? []);
+      : changeRows(plan);
   return (
     <Card title="Changes">
       <dl class="facts wide">

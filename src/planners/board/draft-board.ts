@@ -252,12 +252,16 @@ export class DraftBoard {
 
   /** Makes the draft a step, and stores its predictions. */
   #plan(draft: Draft, pending: readonly Planned<Action>[], after: View): StepHandle {
-    const { id, title, on } = draft;
+    const { id, on } = draft;
     this.#expectNoStep(id);
     const { takesDown, gates, first } = guardOf(draft, pending);
     const needs = this.#needsOf(draft, takesDown);
     const provides = pending.flatMap(({ action }) => kindOf(action).provides()).map(({ slot }) => slot.slot);
-    const why = whyOf(pending.filter(({ role }) => role === 'goal').map(({ action }) => kindOf(action).words()));
+    const goals = pending.filter(({ role }) => role === 'goal').map(({ action }) => action);
+    const title = draft.titleFor?.(goals) ?? draft.title;
+    // A rotation has no goals, because no fact shows its progress. Its means are its work.
+    const work = goals.length === 0 && provides.length === 0 ? pending.map(({ action }) => action) : goals;
+    const why = whyOf(work.map((action) => kindOf(action).words()));
     this.#steps.set(id, {
       id,
       title,

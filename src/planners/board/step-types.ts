@@ -116,6 +116,8 @@ export type Reach = { readonly node: string } | 'joining' | 'all';
 export interface Draft {
   readonly id: string;
   readonly title: string;
+  /** Replaces the title with one for the goals that are open. */
+  readonly titleFor?: (goals: readonly Action[]) => string;
   readonly on: { readonly hostId: HostId } | { readonly anyOf: Pool };
   readonly needs?: readonly DraftNeed[];
   /** Default: all for a step of a pool, and only its own machine for any other. */

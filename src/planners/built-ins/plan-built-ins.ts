@@ -53,6 +53,8 @@ interface BuiltInNeeds {
 }
 
 export interface BuiltInSteps {
+  /** Writes kubewright's ConfigMap. */
+  readonly record: SomeStep;
   readonly network: SomeStep;
   /** The steps of all add-ons, with that of the network. */
   readonly all: readonly SomeStep[];
@@ -91,5 +93,5 @@ export function planBuiltIns(
   const removed = parts.unwanted.map((addon) =>
     board.add({ ...draftOf(addon), title: addon.steps.remove, actions: removePart(planning, addon, context) }),
   );
-  return { network, all: [dns, dnsSettings, network, ...installed, ...removed] };
+  return { record: dns, network, all: [dns, dnsSettings, network, ...installed, ...removed] };
 }

@@ -7,6 +7,7 @@ import type { Rejoin } from '../nodes/moving-control-planes.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
 import type { Planning } from '../planning/planning.ts';
 import type { UpgradeChoices } from '../upgrade/plan-upgrade.ts';
+import type { ChangedKey } from '../settings/changed-keys.ts';
 
 /** Nodes that leave, grouped by the way they leave. */
 interface Departures {
@@ -36,6 +37,7 @@ export interface Deployment {
   readonly leaving: Departures;
   /** Set if a part of the cluster has another version than the file. */
   readonly upgrade: UpgradeChoices | undefined;
+  readonly keys: readonly ChangedKey[];
   readonly notes: QuorumNotes;
 }
 

@@ -19,6 +19,8 @@ import { settle } from './phases/settle.ts';
 import { switchKubeProxy } from './phases/switch-kube-proxy.ts';
 import { upgrade } from './phases/upgrade.ts';
 import { holdAddress } from './phases/hold-address.ts';
+import { disarmEtcd } from './phases/disarm-etcd.ts';
+import { recordAuthors } from './phases/record-authors.ts';
 
 /**
  * Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile.
@@ -45,6 +47,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
   return machines
     .next(create)
     .next(serveApi)
+    .next(disarmEtcd)
     .next(installBuiltIns)
     .next(installNetworkAddons)
     .next(changeSettings)
@@ -59,5 +62,6 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(encryptSecrets)
     .next(settle)
     .next(installAddons)
+    .next(recordAuthors)
     .next(closeFirewalls).reached;
 }

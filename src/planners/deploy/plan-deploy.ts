@@ -36,6 +36,8 @@ import { decideStart, type Start } from './decide-start.ts';
 import { planKeepSettings } from '../nodes/plan-kept-settings.ts';
 import { checkManifestCopies } from '../settings/manifest-copies.ts';
 import { foundNetworkOf } from '../../facts/found-network.ts';
+import { changedKeys, type ChangedKey } from '../settings/changed-keys.ts';
+import { lostAddresses, machineKeys } from '../settings/key-effects.ts';
 
 export interface DeployInput {
   readonly cluster: Cluster;
@@ -79,6 +81,8 @@ export interface DeployAnswer {
   readonly unsupported: readonly Unsupported[];
   /** Every difference between the file and the cluster. Empty if the cluster could not be observed. */
   readonly changes: readonly Change[];
+  /** The settings that change, in the keys of the cluster file. */
+  readonly keys: readonly ChangedKey[];
   /** Nodes that leave, some of them to join again. The user must allow each by name. */
   readonly removals: readonly Removal[];
   /** etcd members that are removed because their join never finished. */
@@ -162,9 +166,12 @@ function draftDeploy(input: DeployInput): Drafted {
   const members = isRunning ? expectedMembers(planning, contexts) : [];
   const leaving = departuresOf(board, removals, contexts);
   const concerned = contexts.filter(({ node }) => !aside.has(node.name));
+  const keys = isRunning ? changedKeys(planning, concerned, changes) : [];
+  notes.risks.push(...lostAddresses(keys, cluster.wide));
   planKeepSettings(planning, removals);
   const { unstarted } = planPhases({
-    planning,
+    planning: { ...planning, machineKeys: machineKeys(keys) },
+    keys,
     cluster,
     contexts,
     concerned,
@@ -183,6 +190,7 @@ function draftDeploy(input: DeployInput): Drafted {
   const unobserved = 'unobserved' in start ? start.unobserved : undefined;
   return {
     board,
+    keys,
     changes,
     removals,
     unstarted,

@@ -30,6 +30,8 @@ export interface Rollout {
   /** Nodes of the cluster. Control planes take their turns in this order. */
   readonly contexts: readonly NodeContext[];
   readonly groups: readonly RolloutGroup[];
+  /** Workers that go before the control planes, each alone. */
+  readonly canaries?: readonly NodeContext[];
   /** Work on control planes gets the gates of these turns. */
   readonly turns: Turns;
   /** Whether the node still needs the work. */
@@ -55,7 +57,7 @@ interface Scope {
  * Nodes that an interrupted run drained come first, even if their work is done.
  */
 export function rollOut(scope: Scope, rollout: Rollout): void {
-  const { contexts, groups, turns } = rollout;
+  const { contexts, groups, turns, canaries = [] } = rollout;
   const states = new Map(scope.board.read(undefined, statesKey));
   const isDrained = ({ node }: NodeContext): boolean =>
     states.get(node.name)?.isDrained === true || owesCommands(scope, node.name);
@@ -87,9 +89,10 @@ export function rollOut(scope: Scope, rollout: Rollout): void {
   // So these nodes share no batch with others.
   inTurns(drained, states);
   const back = new Set<string>(drained.map(({ node }) => node.name));
-  inTurns(others, new Map([...states].filter(([name]) => !back.has(name))), (batch) =>
-    awaitConditions(scope, rollout, batch),
-  );
+  const known = new Map([...states].filter(([name]) => !back.has(name)));
+  const first = others.filter((context) => canaries.includes(context)).map((context) => [context]);
+  for (const part of [...first, others.filter((context) => !canaries.includes(context))])
+    inTurns(part, known, (batch) => awaitConditions(scope, rollout, batch));
 }
 
 /** The commands may undo something for the whole cluster, so they wait until all nodes of the batch are back. */

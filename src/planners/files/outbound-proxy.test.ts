@@ -69,7 +69,7 @@ describe('the way out of the network', () => {
 
   it('restarts runtimes and kubelets when it comes and when it goes', () => {
     const steps = cluster.nodes.flatMap(({ name }) => [`${name}/prepare`, `${name}/kubelet`]).sort();
-    expect([...stepsOf(cluster, plain)].sort()).toEqual(steps);
+    expect([...stepsOf(cluster, plain)].sort()).toEqual(['cluster/authors', ...steps]);
     expect([...stepsOf(plain, cluster)].sort()).toEqual(steps);
     expect(stepsOf(cluster, cluster)).toEqual([]);
   });

@@ -24,6 +24,20 @@ export function registryList(names: readonly string[], withCa: readonly string[]
   return [LIST_REMARK, ...names, ...withCa.map((name) => `${CA_MARK}${name}`), ''].join('\n');
 }
 
+const mirrorsMark = (name: string): string => `# mirrors of ${name}:`;
+
+/** Further lines of the list. Plans show the old mirrors from them, because a `hosts.toml` may contain a login. */
+export function mirrorLines(registries: readonly Registry[]): string {
+  return registries.map(({ name, mirrors }) => `${[mirrorsMark(name), ...mirrors].join(' ')}\n`).join('');
+}
+
+/** Undefined in the lists of earlier versions. */
+export function mirrorsInList(text: string, name: string): readonly string[] | undefined {
+  const mark = `${mirrorsMark(name)} `;
+  const line = text.split('\n').find((each) => `${each} `.startsWith(mark));
+  return line === undefined ? undefined : (line.slice(mark.length).match(/\S+/g) ?? []);
+}
+
 export function casInList(text: string): readonly string[] {
   return text
     .split('\n')

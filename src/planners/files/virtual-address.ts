@@ -1,4 +1,9 @@
-import { KEEPALIVED_CONFIG, KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import {
+  KEEPALIVED_CONFIG,
+  KEEPALIVED_PID,
+  VIRTUAL_ADDRESS_UNIT,
+  type HeldAddress,
+} from '../../facts/virtual-address.ts';
 import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';
@@ -17,6 +22,8 @@ export interface Candidate {
   readonly heldOn: string;
   /** The interface with the node's own address. */
   readonly talksOn: string;
+  /** Earlier addresses, which stay until the new one serves. */
+  readonly former?: readonly HeldAddress[];
 }
 
 const HIGHEST_PRIORITY = 250;
@@ -35,12 +42,53 @@ const routerId = (address: string): number => Math.max(1, Number(address.split('
  * address where it is, because every move breaks open connections.
  * If two have held it, the neighbours may have heard the loser last. The winner therefore announces it again.
  */
-function config({ node, controlPlanes: { members } }: NodeContext, { address, heldOn, talksOn }: Candidate): string {
+function instance(
+  { node, controlPlanes: { members } }: NodeContext,
+  { address, talksOn }: Candidate,
+  id: number,
+  held: readonly HeldAddress[],
+): string {
   const own = node.address.openFor(node.name);
   const others = members.filter(({ name }) => name !== node.name).map((peer) => peer.address);
   const step = Math.min(PRIORITY_STEP, Math.floor(HIGHEST_PRIORITY / members.length));
   // Without a peer, keepalived would send to the multicast group of all routers in the network.
   const peers = others.length > 0 ? others : ['127.0.0.1'];
+  return `vrrp_instance ${id === routerId(address) ? 'api' : `former_${id}`} {
+  state BACKUP
+  nopreempt
+  interface ${talksOn}
+  virtual_router_id ${id}
+  priority ${HIGHEST_PRIORITY - step * members.findIndex(({ name }) => name === node.name)}
+  advert_int 1
+  higher_prio_send_advert true
+  garp_master_delay 1
+  garp_master_refresh 10
+  unicast_src_ip ${own}
+  unicast_peer {
+${peers.map((peer) => `    ${peer}`).join('\n')}
+  }
+  virtual_ipaddress {
+${held.map((each) => `    ${each.address}/32 dev ${each.heldOn}`).join('\n')}
+  }
+  track_script {
+    api_server
+  }
+}
+`;
+}
+
+/** At a reload, keepalived recognises an instance by its router ID, and leaves its addresses where they are. */
+function config(context: NodeContext, candidate: Candidate): string {
+  const all = [...(candidate.former ?? []), candidate];
+  const ids = [...new Set(all.map(({ address }) => routerId(address)))];
+  const instances = ids.map((id) =>
+    instance(
+      context,
+      candidate,
+      id,
+      all.filter(({ address }) => routerId(address) === id),
+    ),
+  );
   return `# Written by kubewright: peers are the other control planes of the cluster.
 global_defs {
   script_user root
@@ -55,36 +103,16 @@ vrrp_script api_server {
   rise 1
   init_fail
 }
-vrrp_instance api {
-  state BACKUP
-  nopreempt
-  interface ${talksOn}
-  virtual_router_id ${routerId(address)}
-  priority ${HIGHEST_PRIORITY - step * members.findIndex(({ name }) => name === node.name)}
-  advert_int 1
-  higher_prio_send_advert true
-  garp_master_delay 1
-  garp_master_refresh 10
-  unicast_src_ip ${own}
-  unicast_peer {
-${peers.map((peer) => `    ${peer}`).join('\n')}
-  }
-  virtual_ipaddress {
-    ${address}/32 dev ${heldOn}
-  }
-  track_script {
-    api_server
-  }
-}
-`;
+${instances.join('')}`;
 }
 
 /**
  * A keepalived that is killed leaves the address behind. At a shutdown, this unit stops before those that end the pods.
  */
-function unit(address: string): string {
+function unit(...addresses: readonly string[]): string {
   const record = `-${RECORD_INPUTS} ${VIRTUAL_ADDRESS_UNIT} ${VIRTUAL_ADDRESS_INPUTS.join(' ')}`;
-  const drop = `-ip -4 address flush to ${address}/32`;
+  const drop = (when: string): string =>
+    addresses.map((address) => `${when}=-ip -4 address flush to ${address}/32`).join('\n');
   return `# Written by kubewright.
 [Unit]
 Description=Holds the virtual address of the cluster's API
@@ -94,12 +122,12 @@ StartLimitIntervalSec=0
 
 [Service]
 ExecStartPre=${record}
-ExecStartPre=${drop}
+${drop('ExecStartPre')}
 ExecStart=/usr/sbin/keepalived --dont-fork --dont-respawn --vrrp --use-file ${KEEPALIVED_CONFIG} \
 --pid ${KEEPALIVED_PID} --vrrp_pid ${KEEPALIVED_PID.replace('.pid', '-vrrp.pid')}
 ExecReload=${record}
 ExecReload=/bin/kill -HUP $MAINPID
-ExecStopPost=${drop}
+${drop('ExecStopPost')}
 KillMode=mixed
 Restart=always
 RestartSec=1
@@ -123,6 +151,10 @@ exec ${readyAt(`${address.openFor(name)}:${API_SERVER_PORT}`, String(CHECK_SECON
   return [
     { path: CHECK, mode: '755', text: check },
     { path: KEEPALIVED_CONFIG, mode: '644', text: config(context, candidate) },
-    { path: UNIT_PATH, mode: '644', text: unit(candidate.address) },
+    {
+      path: UNIT_PATH,
+      mode: '644',
+      text: unit(candidate.address, ...(candidate.former ?? []).map((each) => each.address)),
+    },
   ];
 }

@@ -35,8 +35,6 @@ import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
 import { dataFolders, extraPackages, kernelSettings } from './system-actions.ts';
 import { isHostsFileUnseen, hostsActions } from './hosts-actions.ts';
 import { programActions, runtimePrograms } from './program-actions.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
-import { VIRTUAL_ADDRESS_INPUTS } from '../files/virtual-address.ts';
 import { agentActions } from './agent-actions.ts';
 import { userFileActions, fileConflict } from './user-files.ts';
 import { needrestartActions } from './needrestart-actions.ts';
@@ -262,15 +260,13 @@ function ipv6Actions(
 }
 
 /**
- * Installs keepalived on control planes of a cluster with a virtual address, or removes the unit from those of others.
+ * Installs keepalived on control planes of a cluster with a virtual address.
  * The package's own unit does not start without a configuration.
  */
 function keepalivedActions(
   { node, wide }: NodeContext,
   { packageManager }: DistributionFamily,
 ): readonly Planned<Action>[] {
-  if (node.role === 'worker') return [];
-  if (wide.virtualAddress === undefined)
-    return [goal({ kind: 'unit-absent', unit: VIRTUAL_ADDRESS_UNIT, files: VIRTUAL_ADDRESS_INPUTS })];
+  if (node.role === 'worker' || wide.virtualAddress === undefined) return [];
   return [goal({ kind: 'packages', manager: packageManager, names: ['keepalived'], keepOff: [] })];
 }

@@ -1,19 +1,16 @@
 import { everyHostPackage } from '../../catalogue/distributions.ts';
 import type { Action } from '../../actions/action.ts';
-import { kindOf } from '../../actions/kinds.ts';
 import { unitKey } from '../../facts/keys.ts';
-import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { CLOUD_HOSTS_TEMPLATES } from '../../facts/preflight/cloud-hosts-templates.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { archivesOf } from '../../parts/lists-of.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { addonImageActions } from '../../addons/plan/plan-addon-steps.ts';
 import { artifactRef, blobOf } from '../planning/artifact-refs.ts';
-import { after, unrefused, type StepHandle } from '../board/step-handle.ts';
+import { after, unrefused, type StepHandle, type DraftNeed } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { CNI_PLUGINS, KUBERNETES_PROGRAMS } from './program-actions.ts';
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
-import { proxyDropIn } from '../files/outbound-proxy.ts';
 import {
   artifactsOf,
   joinStateOf,
@@ -24,9 +21,12 @@ import {
 } from '../planning/planning.ts';
 import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import { goal } from '../board/step-types.ts';
-import { CONTAINERD_CONFIG, OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
-import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
 import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts';
+import { UPGRADE_UNPROVEN } from '../../actions/kinds/pod-starts.ts';
+import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
+import { concernsPods, updateTitle } from './machine-topics.ts';
+import { canariesOf, hasTrace, isOpenOn, provingPods } from './proving-pods.ts';
+import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 
 /** The steps that prepare one machine. */
 export interface Preparation {
@@ -37,30 +37,39 @@ export interface Preparation {
 
 /**
  * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running
- * cluster, and for workers whose runtime or kernel settings change.
+ * cluster. A change of the runtime or the kernel goes to one worker of each pool, then to the control planes, then
+ * to the other workers in batches.
  * If such a change fails on one node, it does not reach the later ones.
  */
 export function planPrepares(planning: Planning, contexts: readonly NodeContext[]): ReadonlyMap<string, Preparation> {
   // Only the observation shows which of these a machine needs.
   planning.board.look(...everyHostPackage.map((name) => ({ probe: 'package', name }) as const));
   planning.board.look(...CLOUD_HOSTS_TEMPLATES.map((path) => ({ probe: 'file', path, text: true }) as const));
+  planning.board.look(
+    ...[TRIAL_MANIFEST, UPGRADE_UNPROVEN].map((path) => ({ probe: 'file', path, text: false }) as const),
+  );
+  const work = new Map(contexts.map((context) => [context, workOn(planning, context)]));
+  const prepared = new Map<string, Preparation>();
+  const plan = (context: NodeContext, turns: Turns, needs: readonly DraftNeed[] = []): void => {
+    const actions = work.get(context)?.actions ?? [];
+    prepared.set(context.node.name, draftPrepare(planning, context, turns, { actions, needs }));
+  };
+  const risky = new Set(contexts.filter((context) => work.get(context)?.isRisky));
+  const canaries = canariesOf(planning, [...risky]);
+  const first = new Turns(planning.board);
+  for (const context of canaries) plan(context, first);
+
   const controlPlanes = joinedControlPlanes(planning, contexts);
   const turns = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
-  const disturbed = new Set<NodeContext>();
-  const prepared = new Map<string, Preparation>();
   for (const context of contexts) {
-    const actions = actionsOrObstacle(planning, context);
-    if (disturbsWorker(planning, context, actions)) {
-      disturbed.add(context);
-      continue;
-    }
-    const own = controlPlanes.includes(context) ? turns : new Turns(planning.board);
-    prepared.set(context.node.name, draftPrepare(planning, context, own, actions));
+    // Repairs of members do not wait for the trial.
+    const needs = risky.has(context) || joinStateOf(planning, context) !== 'joined' ? first.needs() : [];
+    if (controlPlanes.includes(context)) plan(context, turns, needs);
+    else if (!risky.has(context)) plan(context, new Turns(planning.board), needs);
   }
-  const batches = new Turns(planning.board, { needs: after(...unrefused(turns.last())) });
-  batches.inBatches([...disturbed], Math.ceil(disturbed.size / BATCHES), (context, own) =>
-    prepared.set(context.node.name, planPrepare(planning, context, own)),
-  );
+  const workers = [...risky].filter(({ node }) => !prepared.has(node.name));
+  const batches = new Turns(planning.board, { needs: [...first.needs(), ...after(...unrefused(turns.last()))] });
+  batches.inBatches(workers, Math.ceil((canaries.length + workers.length) / BATCHES), plan);
   return prepared;
 }
 
@@ -70,39 +79,33 @@ export function planPrepares(planning: Planning, contexts: readonly NodeContext[
  */
 const BATCHES = 10;
 
-/** Files whose change restarts containerd or the user's units, or changes the kernel. */
-const DISTURBING: ReadonlySet<string> = new Set([
-  CONTAINERD_CONFIG,
-  OWN_DROP_IN,
-  proxyDropIn(CONTAINERD_UNIT),
-  OWN_MODULES,
-  OWN_SYSCTLS,
-  USER_FILE_LIST,
-]);
+interface MachineWork {
+  readonly actions: ActionsOrObstacle;
+  /** The runtime or the kernel of a node with running containers changes. */
+  readonly isRisky: boolean;
+}
 
-/**
- * Whether a worker with running containers gets other settings of its runtime or kernel.
- * A stopped runtime is repaired at once.
- */
-function disturbsWorker(planning: Planning, context: NodeContext, actions: ActionsOrObstacle): boolean {
-  const { board, leftOut } = planning;
-  const hostId = hostIdOfNode(context);
-  if (
-    typeof actions === 'string' ||
-    context.node.role !== 'worker' ||
-    leftOut.has(context.node.name) ||
-    joinStateOf(planning, context) !== 'joined'
-  )
-    return false;
-  const disturbs = (action: Action): boolean =>
-    action.kind === 'file' || action.kind === 'absent'
-      ? DISTURBING.has(action.path)
-      : action.kind !== 'packages' && kindOf(action).disrupts().includes('runtime');
-  const isOpen = (action: Action): boolean => kindOf(action).progress(board.reading(hostId)) === 'absent';
-  return (
-    board.read(hostId, unitKey(CONTAINERD_UNIT))?.active === 'active' &&
-    actions.some(({ action }) => disturbs(action) && isOpen(action))
+/** A stopped runtime is repaired at once, without a trial. */
+function workOn(planning: Planning, context: NodeContext): MachineWork {
+  const { board, leftOut, machineKeys } = planning;
+  const { name } = context.node;
+  const actions = actionsOrObstacle(planning, context);
+  const plain = { actions, isRisky: false };
+  if (typeof actions === 'string' || leftOut.has(name) || joinStateOf(planning, context) !== 'joined') return plain;
+  if (board.read(hostIdOfNode(context), unitKey(CONTAINERD_UNIT))?.active !== 'active') return plain;
+  const start = actions.findIndex(({ action }) => concernsPods(action) && isOpenOn(planning, context, action));
+  if (start < 0 && !hasTrace(planning, context, TRIAL_MANIFEST)) return plain;
+  const end = actions.findLastIndex(({ action }) => concernsPods(action)) + 1;
+  const earlier = actions.slice(0, start < 0 ? end : start);
+  const hasFiles = actions.some(
+    ({ action }) => 'path' in action && action.path === USER_FILE_LIST && isOpenOn(planning, context, action),
   );
+  const change = {
+    actions: actions.slice(earlier.length, end),
+    keys: [...(machineKeys?.get(name) ?? []), ...(hasFiles ? ['os.files'] : [])],
+    unit: CONTAINERD_UNIT,
+  };
+  return { actions: [...earlier, ...provingPods(planning, context, change), ...actions.slice(end)], isRisky: true };
 }
 
 /**
@@ -110,10 +113,15 @@ function disturbsWorker(planning: Planning, context: NodeContext, actions: Actio
  * endpoint name and images.
  */
 export function planPrepare(planning: Planning, context: NodeContext, turns: Turns): Preparation {
-  return draftPrepare(planning, context, turns, actionsOrObstacle(planning, context));
+  return draftPrepare(planning, context, turns, { actions: actionsOrObstacle(planning, context), needs: [] });
 }
 
-function draftPrepare(planning: Planning, context: NodeContext, turns: Turns, actions: ActionsOrObstacle): Preparation {
+function draftPrepare(
+  planning: Planning,
+  context: NodeContext,
+  turns: Turns,
+  { actions, needs }: { readonly actions: ActionsOrObstacle; readonly needs: readonly DraftNeed[] },
+): Preparation {
   const { board } = planning;
   const { name } = context.node;
   const hostId = hostIdOfNode(context);
@@ -123,7 +131,8 @@ function draftPrepare(planning: Planning, context: NodeContext, turns: Turns, ac
   const later = sendsProgramsLast(planning, context) ? actions.filter(isOnlyForJoin) : [];
   const leftOut = planning.leftOut.get(name);
   const first = actions.filter((action) => !later.includes(action));
-  const draft = { id: prepareId, title: 'prepare the machine', on: { hostId }, actions: first };
+  const ofMember = joinStateOf(planning, context) === 'joined' && { titleFor: updateTitle };
+  const draft = { id: prepareId, title: 'prepare the machine', on: { hostId }, ...ofMember, needs, actions: first };
   const machine = leftOut === undefined ? turns.require(draft) : turns.refuse(prepareId, hostId, leftOut);
   const title = planning.wide.pull === undefined ? 'import images' : 'pull images';
   const images = board.add({

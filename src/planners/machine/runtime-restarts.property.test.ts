@@ -70,8 +70,10 @@ describe('changed runtimes of a running cluster', () => {
         const steps = prepareSteps(cluster, drifted);
         expect(steps.map(({ id }) => id).sort()).toEqual(drifted.map((name) => `${name}/prepare`).sort());
         const turns = steps.filter(isOfControlPlane);
+        const canary = steps.find((step) => !isOfControlPlane(step));
         for (const [index, step] of turns.entries()) {
-          expect(needsOf(step)).toEqual(
+          expect(needsOf(step).includes(canary?.id ?? '')).toBe(canary !== undefined);
+          expect(needsOf(step).filter((id) => id !== canary?.id)).toEqual(
             turns
               .slice(0, index)
               .slice(-1)
@@ -86,15 +88,15 @@ describe('changed runtimes of a running cluster', () => {
     );
   });
 
-  it('restart on workers after the control planes and in batches, and hold no machine up that is only to join', () => {
+  it('restart on one worker first, and on the others after the control planes', () => {
     const cluster = clusters.get(3)!;
     const running = neverJoined(runningSnapshot(cluster), cluster, 'cp-3');
     const steps = prepareSteps(cluster, ['cp-1', 'w-1', 'w-2'], running);
     expect(steps.map((step) => [step.id, needsOf(step), step.gates.length])).toEqual([
-      ['cp-1/prepare', [], 1],
-      ['cp-3/prepare', [], 0],
-      ['w-1/prepare', ['cp-1/prepare'], 0],
-      ['w-2/prepare', ['w-1/prepare'], 0],
+      ['w-1/prepare', [], 0],
+      ['cp-1/prepare', ['w-1/prepare'], 1],
+      ['cp-3/prepare', ['w-1/prepare'], 0],
+      ['w-2/prepare', ['w-1/prepare', 'cp-1/prepare'], 0],
     ]);
   });
 

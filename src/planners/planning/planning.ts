@@ -38,6 +38,8 @@ export interface Planning {
    * Nodes that get no steps, with the reason: kubewright cannot repair them, or they wait for a decision of the user.
    */
   readonly leftOut: ReadonlyMap<string, string>;
+  /** The keys of the cluster file that change the runtime or the kernel of each member. */
+  readonly machineKeys?: ReadonlyMap<string, readonly string[]>;
   /** Set while the cluster is being adopted. Its nodes keep their runtime. */
   readonly isAdopting?: true;
   /** Set if a backup becomes the contents of the new cluster. */

@@ -1,11 +1,11 @@
 import type { Action } from '../../actions/action.ts';
 import { holdsCredential } from '../../facts/machine/credentials.ts';
-import { clusterKey, fileKey, unitKey } from '../../facts/keys.ts';
+import { fileKey, unitKey } from '../../facts/keys.ts';
 import { KUBELET_CONFIG } from '../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
-import { after, isPlanned, type StepsByNode, type StepHandle, type SomeStep } from '../board/step-handle.ts';
+import { after, type StepsByNode, type StepHandle, type SomeStep } from '../board/step-handle.ts';
 import { Turns } from '../board/turns.ts';
 import { isFields, readYaml, type Fields } from '../documents/read-yaml.ts';
 import { kubeletConfiguration } from '../documents/kubeadm-shared.ts';
@@ -24,6 +24,7 @@ import type { RolloutGroup } from '../../model/rollout.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { keepingPods, kubeletsAtOnce } from '../nodes/keeping-pods.ts';
 import { FIELDS_OF_POLICIES, drainNeedOf, type DrainNeed } from './drained-fields.ts';
+import { canariesOf, isOpenOn, isReady, provingPods } from '../machine/proving-pods.ts';
 
 const kubeletStep = (node: string): string => `${node}/kubelet`;
 
@@ -40,9 +41,10 @@ interface KubeletSteps {
 }
 
 /**
- * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started. Control
- * planes go one after another, then one worker, then the others in small batches. If a node loses pods or does not
- * become Ready again, no other batch follows. Nodes whose settings need a drain take turns as in an upgrade.
+ * Drafts the settings of running kubelets. A kubelet also restarts if its files have changed since it started.
+ * One worker of each pool goes first, then one control plane after another, then the other workers in small batches.
+ * If a node loses pods or starts no new one, no other batch follows.
+ * Nodes whose settings need a drain take turns as in an upgrade.
  */
 export function planKubelets(
   planning: Planning,
@@ -52,8 +54,12 @@ export function planKubelets(
   const changeOf = changeReader(planning);
   const changes = new Map(contexts.map((context) => [context, changeOf(context)]));
   const steps = new Map<string, SomeStep>();
+  const drafts = new Map(contexts.map((context) => [context, kubeletDraft(planning, context, changes.get(context))]));
+  const isDue = (context: NodeContext): boolean =>
+    drafts.get(context)?.actions.some(({ role, action }) => role === 'goal' && isOpenOn(planning, context, action)) ===
+    true;
   const plan = (context: NodeContext, turns: Turns): void => {
-    const draft = kubeletDraft(planning, context, changes.get(context));
+    const draft = steps.has(context.node.name) ? undefined : drafts.get(context);
     if (draft !== undefined)
       steps.set(context.node.name, turns.add({ ...draft, needs: after(prepared.get(context.node.name)?.machine) }));
   };
@@ -64,29 +70,31 @@ export function planKubelets(
   );
   const inPlace = contexts.filter((context) => !drained.has(context));
   const turns = new Turns(planning.board);
-  turns.inBatches(inPlace.filter(isControlPlane), 1, plan);
+  const controlPlanes = inPlace.filter(isControlPlane);
+  const stopped = controlPlanes.filter((context) => !runsKubelet(planning, context));
+  const canaries = canariesOf(planning, inPlace.filter(isDue));
+  turns.inBatches([...stopped, ...canaries, ...controlPlanes], 1, plan);
   // The pods of a node that is not Ready never end, and the new settings may be what repairs it.
-  const drains = ({ node }: NodeContext): boolean => planning.board.read(undefined, readyKey(node.name)) === true;
+  const drains = (context: NodeContext): boolean => isReady(planning, context);
   if (drained.size > 0)
     rollOut(planning, {
       purpose: 'kubelet',
       contexts: [...drained],
       groups: rollout,
+      canaries: canariesOf(planning, [...drained]),
       turns,
       isDue: () => true,
       drains,
       work: plan,
     });
   const workers = inPlace.filter((context) => !isControlPlane(context));
-  const first = workers.findIndex((context) => {
-    turns.inBatches([context], 1, plan);
-    return isPlanned(steps.get(context.node.name));
-  });
-  if (first >= 0) turns.inBatches(workers.slice(first + 1), kubeletsAtOnce(workers.length), plan);
+  if (canaries.length === 0) turns.inBatches(workers.filter(isDue).slice(0, 1), 1, plan);
+  turns.inBatches(workers, kubeletsAtOnce(workers.length), plan);
   return { byNode: steps, last: turns.last() };
 }
 
-const readyKey = (node: string) => clusterKey(`${node} is Ready`, ({ nodes }) => nodes[node]?.isReady === true, String);
+const runsKubelet = ({ board }: Planning, context: NodeContext): boolean =>
+  board.read(hostIdOfNode(context), unitKey(KUBELET_UNIT))?.active === 'active';
 
 function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletChange | undefined): Draft | undefined {
   const { name } = context.node;
@@ -102,14 +110,16 @@ function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletC
   if (joinStateOf(planning, context) !== 'joined') return undefined;
   if (!runsOtherKubelet(planning, context) || change?.drain !== undefined) {
     const why = change?.drain === undefined ? '' : `, with a drain for ${change.drain.fields.join(', ')}`;
-    const changes = [change?.action, kubeletFlagsChange(planning, context)].filter((action) => action !== undefined);
+    const flags = kubeletFlagsChange(planning, context);
+    const changes = [change?.action, flags].filter((action) => action !== undefined);
     const title = changes.length === 0 ? 'restart the kubelet' : `change the settings of the kubelet${why}`;
-    return {
-      id,
-      title,
-      on: { hostId },
-      actions: keepingPods(name, [...changes, goal(unit)]),
-    };
+    const actions = [...changes, goal(unit)];
+    const keys = change?.fields.map((field) => `kubelet.config.${field}`) ?? [];
+    if (flags !== undefined) keys.push('kubelet.extraArgs');
+    const proven = runsKubelet(planning, context)
+      ? provingPods(planning, context, { actions, keys, unit: KUBELET_UNIT })
+      : actions;
+    return { id, title, on: { hostId }, actions: keepingPods(name, proven) };
   }
   // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while
   // all control planes are Ready. A kubelet that fails again and again is not stopped: its own upgrade must repair it.
@@ -124,6 +134,7 @@ function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletC
 }
 
 interface KubeletChange {
+  readonly fields: readonly string[];
   readonly action: Planned<Action>;
   readonly drain: DrainNeed | undefined;
 }
@@ -164,11 +175,12 @@ function changeReader(
         'Remove it, then run the command again';
       return void board.refuse(kubeletStep(node.name), hostIdOfNode(context), why);
     }
-    const { text, drain } = changed;
+    const { text, drain, fields } = changed;
     const states = drain !== undefined && drain.states.length > 0 && { states: drain.states };
     const was = { sha256: file.sha256, text: file.text };
     return {
       drain,
+      fields,
       action: goal({
         kind: 'kubelet-settings',
         node: node.name,
@@ -182,6 +194,7 @@ function changeReader(
 }
 
 interface ChangedText {
+  readonly fields: readonly string[];
   readonly text: string;
   readonly drain: DrainNeed | undefined;
 }
@@ -206,5 +219,5 @@ function changedText(text: string, wanted: Fields, isOld: boolean): ChangedText 
     differing.length === 0
       ? undefined
       : withFields(text, Object.fromEntries(differing.map((field) => [field, whole[field]])));
-  return changed === undefined ? undefined : { text: changed, drain: drainNeedOf(found, whole) };
+  return changed === undefined ? undefined : { text: changed, fields: differing, drain: drainNeedOf(found, whole) };
 }

@@ -1,4 +1,4 @@
-import { SERVING_WORK_DIR } from '../../actions/kinds/serving-names.ts';
+import { SERVING_WORK_DIR, type ServingNamesAction } from '../../actions/kinds/serving-names.ts';
 import { certificateKey, fileKey } from '../../facts/keys.ts';
 import { CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
@@ -12,6 +12,7 @@ import { nodeText } from '../documents/shared-text.ts';
 import { joinStateOf, hostIdOfNode, type Planning } from '../planning/planning.ts';
 import { goal } from '../board/step-types.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
+import { KEEPALIVED_CONFIG, configuredAddresses, type HeldAddress } from '../../facts/virtual-address.ts';
 
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 /** The names that the certificate of this node may have from a cluster file, one in each line. */
@@ -36,23 +37,14 @@ export function planServingCertificate(planning: Planning, context: NodeContext,
   const now = board.read(hostId, certificateKey(CERTIFICATE));
   // A certificate has the bytes of an IPv6 address, whatever its spelling in the file.
   const missing = wide.certSANs.map(canonicalIPv6).filter((name) => now?.includes(name) === false);
-  const removed = removedNames(planning, context).filter((name) => now?.includes(name) === true);
+  const inUse = formerAddresses(planning, context).map(({ address }) => address);
+  const removed = removedNames(planning, context).filter(
+    (name) => now?.includes(name) === true && !inUse.includes(name),
+  );
   if (file?.type !== 'file' || now === undefined || missing.length + removed.length === 0) return;
-  const names = [...now, ...missing].filter((name) => !removed.includes(name));
-  const action = goal({
-    kind: 'serving-names',
-    names: missing,
-    ...(removed.length > 0 && { without: removed }),
-    certificate: CERTIFICATE,
-    key: `${PKI_DIR}/apiserver.key`,
-    authority: CLUSTER_CA,
-    authorityKey: `${PKI_DIR}/ca.key`,
-    was: file.sha256,
-    config: board.texts.add(certificateConfig(planning, context, names)),
-    shownAt: `${node.address.openFor(node.name)}:${API_SERVER_PORT}`,
-  });
+  const action = goal({ ...reissue(planning, context, { now, missing, removed }), was: file.sha256 });
   // The list comes first and keeps the names that go, so it covers the old and the new certificate.
-  const given = [...wide.certSANs.map(canonicalIPv6), ...removed].map((name) => `${name}\n`).join('');
+  const given = [...wide.certSANs.map(canonicalIPv6), ...removed, ...inUse].map((name) => `${name}\n`).join('');
   const list = goal(
     fileOfNode(planning, context, { path: GIVEN_NAMES, mode: '644', text: `# Written by kubewright.\n${given}` }),
   );
@@ -62,6 +54,46 @@ export function planServingCertificate(planning: Planning, context: NodeContext,
     on: { hostId },
     actions: [list, action],
   });
+}
+
+/** Virtual addresses that the control plane still serves, and that the cluster file no longer has. */
+export function formerAddresses({ board, wide }: Planning, context: NodeContext): readonly HeldAddress[] {
+  const configured = configuredAddresses(board.read(hostIdOfNode(context), fileKey(KEEPALIVED_CONFIG)));
+  return configured.filter(({ address }) => address !== wide.virtualAddress);
+}
+
+/** Removes virtual addresses from the certificate, after their last use. */
+export function planFormerNames(
+  planning: Planning,
+  context: NodeContext,
+  former: readonly HeldAddress[],
+  turns: Turns,
+): void {
+  const hostId = hostIdOfNode(context);
+  const now = planning.board.read(hostId, certificateKey(CERTIFICATE)) ?? [];
+  const wanted = new Set<string>([...planning.wide.certSANs, context.node.address.openFor(context.node.name)]);
+  const removed = former.map(({ address }) => address).filter((name) => now.includes(name) && !wanted.has(name));
+  if (removed.length === 0) return;
+  const actions = [goal(reissue(planning, context, { now, missing: [], removed }))];
+  turns.add({ id: `${context.node.name}/former-names`, title: titleOf([], removed), on: { hostId }, actions });
+}
+
+type Names = Readonly<Record<'now' | 'missing' | 'removed', readonly string[]>>;
+
+function reissue(planning: Planning, context: NodeContext, { now, missing, removed }: Names): ServingNamesAction {
+  const { node } = context;
+  const names = [...now, ...missing].filter((name) => !removed.includes(name));
+  return {
+    kind: 'serving-names',
+    names: missing,
+    ...(removed.length > 0 && { without: removed }),
+    certificate: CERTIFICATE,
+    key: `${PKI_DIR}/apiserver.key`,
+    authority: CLUSTER_CA,
+    authorityKey: `${PKI_DIR}/ca.key`,
+    config: planning.board.texts.add(certificateConfig(planning, context, names)),
+    shownAt: `${node.address.openFor(node.name)}:${API_SERVER_PORT}`,
+  };
 }
 
 function titleOf(missing: readonly string[], removed: readonly string[]): string {

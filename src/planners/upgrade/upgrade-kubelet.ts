@@ -16,6 +16,8 @@ import { keepingPods } from '../nodes/keeping-pods.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Planned } from '../../plan/plan.ts';
+import { UPGRADE_UNPROVEN } from '../../actions/kinds/pod-starts.ts';
+import { hasTrace, provingPods, isOpenOn } from '../machine/proving-pods.ts';
 
 /**
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods
@@ -25,7 +27,7 @@ export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'i
   const { board, wide } = planning;
   return {
     purpose: 'upgrade',
-    isDue: (context) => runsOtherKubelet(planning, context),
+    isDue: (context) => runsOtherKubelet(planning, context) || hasTrace(planning, context, UPGRADE_UNPROVEN),
     drains: (context) =>
       hasForeignRuntime(planning, context) ||
       minorsBetween(board.read(undefined, kubeletVersionKey(context.node.name)) ?? '', `v${wide.kubernetesVersion}`) !==
@@ -41,20 +43,25 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
   const version = `v${wide.kubernetesVersion}`;
   // The containers of static pods may start again too.
   const disrupts: readonly Disruption[] = role === 'control-plane' ? ['etcd'] : [];
+  const proving = (actions: readonly Planned<Action>[]): readonly Planned<Action>[] =>
+    provingPods(planning, context, { actions, keys: [] });
+  const runtime = runtimeActions(planning, context);
   // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
   turns.add({
     id: `${name}/upgrade-runtime`,
     title: 'upgrade the container runtime',
     on: { hostId: hostIdOfNode(context) },
     disrupts,
-    actions: runtimeActions(planning, context),
+    actions: runtime.some(({ action }) => isOpenOn(planning, context, action)) ? proving(runtime) : runtime,
   });
+  // After a failed trial, only the trial is left.
+  const kubelet = runsOtherKubelet(planning, context) ? kubeletActions(planning, context, version) : [];
   turns.add({
     id: `${name}/upgrade-kubelet`,
     title: `upgrade the kubelet to ${version}`,
     on: { hostId: hostIdOfNode(context) },
     disrupts,
-    actions: keepingPods(name, kubeletActions(planning, context, version)),
+    actions: kubelet.length === 0 ? proving([]) : keepingPods(name, proving(kubelet)),
   });
 }
 

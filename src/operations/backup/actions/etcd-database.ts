@@ -1,11 +1,8 @@
-import type { EtcdMemberFact } from '../../../facts/cluster-facts.ts';
 import { clusterKey } from '../../../facts/keys.ts';
-import type { View } from '../../../facts/snapshot.ts';
 import { isWorthDefragmenting } from '../../../model/etcd-database.ts';
-import { known } from '../../../plan/fact.ts';
-import { COMPACT_SHELL, DISARM_SHELL, WHOLE_DATABASE_SECONDS, defragShell } from '../../../shell/etcd-shell.ts';
+import { COMPACT_SHELL, WHOLE_DATABASE_SECONDS, defragShell } from '../../../shell/etcd-shell.ts';
 import type { Kind, MeansKind } from '../../../actions/kind.ts';
-import { withCluster } from '../../../actions/predict.ts';
+import { withMembers } from '../../../actions/predict.ts';
 
 /** The database of this node's etcd member has few free pages. */
 export interface EtcdDefragmentedAction {
@@ -18,19 +15,8 @@ export interface EtcdCompactedAction {
   readonly kind: 'etcd-compacted';
 }
 
-/** No member of etcd has the alarm NOSPACE. */
-export interface EtcdAlarmAbsentAction {
-  readonly kind: 'etcd-alarm-absent';
-}
-
 /** The gate, the handover and the wait for the member need time too. */
 const MORE_SECONDS = 180;
-
-function withMembers(view: View, change: (member: EtcdMemberFact) => EtcdMemberFact): View {
-  return withCluster(view, ({ etcdMembers }) =>
-    etcdMembers.state === 'known' ? { etcdMembers: known(etcdMembers.value.map(change)) } : {},
-  );
-}
 
 export const etcdDefragmentedKind: Kind<EtcdDefragmentedAction> = {
   pausesService: true,
@@ -74,32 +60,4 @@ export const etcdCompactedKind: MeansKind<EtcdCompactedAction> = {
     withMembers(view, (member) =>
       member.database === undefined ? member : { ...member, database: { ...member.database, usedBytes: 0 } },
     ),
-};
-
-export const etcdAlarmAbsentKind: Kind<EtcdAlarmAbsentAction> = {
-  words: () => 'disarm the alarm NOSPACE of etcd, so that it accepts changes again',
-  details: () => ({ command: 'etcdctl alarm disarm' }),
-  probes: () => [],
-  progress: (_action, reading) => {
-    const fact = reading.read(
-      clusterKey(
-        'alarm NOSPACE of etcd',
-        ({ etcdMembers }) =>
-          etcdMembers.state === 'known'
-            ? etcdMembers.value.some(({ alarms = [] }) => alarms.includes('NOSPACE'))
-              ? 'yes'
-              : 'no'
-            : 'unknown',
-        String,
-      ),
-    );
-    if (fact.state !== 'known' || fact.value === 'unknown') return 'unknown';
-    return fact.value === 'yes' ? 'absent' : 'done';
-  },
-  script: () => ({ shell: DISARM_SHELL, inputs: [] }),
-  predict: (_action, view) =>
-    withMembers(view, ({ alarms = [], ...member }) => {
-      const others = alarms.filter((alarm) => alarm !== 'NOSPACE');
-      return { ...member, ...(others.length > 0 && { alarms: others }) };
-    }),
 };

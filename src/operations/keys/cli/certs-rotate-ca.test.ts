@@ -8,7 +8,7 @@ import type { Verbs } from '../../../app/verbs.ts';
 
 const loaded = { cluster: { wide: { name: 'demo' }, nodes: [] }, warnings: [] } as unknown as LoadedCluster;
 
-function worldWith(): {
+function worldWith(isPrepared = false): {
   readonly verbs: Partial<Verbs>;
   readonly calls: readonly string[];
   readonly prepares: boolean[];
@@ -18,6 +18,7 @@ function worldWith(): {
   const planned = {
     json: planJson({ cluster: 'demo', desired: 'd', basis: [], steps: twoSteps, texts: {} }),
     refused: [],
+    isPrepared,
     unmanaged: ['shop/Pod/alone'],
     copies: [{ node: 'cp-1', path: '/root/.kube/config', notAfter: '' }],
     snapshot: { cluster: { state: 'unknown' } },
@@ -61,6 +62,12 @@ describe('certs rotate-ca', () => {
     expect(stdout).toContain(
       'older kubeconfigs no longer work. Get a new one: kubewright kubeconfig -f prod.yaml --merge',
     );
+  });
+
+  it.each([false, true])('shows no details, and advises --prepare only before it has run (%s)', async (isPrepared) => {
+    const { stdout, stderr } = await run(worldWith(isPrepared), '--yes', '--allow', 'rotate-ca=demo');
+    expect(stdout).not.toContain('why:');
+    expect(stderr.includes('--prepare')).toBe(!isPrepared);
   });
 
   it('with --prepare names the two next steps', async () => {

@@ -5,6 +5,7 @@ import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import type { CliContext } from '../../../cli/context.ts';
 import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
 import { fileWords } from '../../../cli/flags/flags.ts';
+import { renderOutline } from '../../../render/summary.ts';
 
 export interface RotateCaFlags extends CarryOutFlags {
   readonly prepare?: boolean;
@@ -25,6 +26,7 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
           `then replace the CAs: kubewright certs rotate-ca${option}`,
         ]
       : [`next: older kubeconfigs no longer work. Get a new one: ${login}`],
+    proposal: () => renderOutline,
     notes: (planned) => notesOf(planned, prepare),
     consent: { code: 'rotate-ca', allowed: allow, deed: 'a replacement of the CAs' },
     plan: async (loaded, context) =>
@@ -32,7 +34,11 @@ export async function rotateCa(this: CliContext, flags: RotateCaFlags): Promise<
   });
 }
 
-function notesOf({ unmanaged, copies }: PlannedCaRotation, onlyPrepares: boolean): readonly string[] {
+function notesOf({ unmanaged, copies, isPrepared }: PlannedCaRotation, onlyPrepares: boolean): readonly string[] {
+  const loss = isPrepared
+    ? 'kubeconfigs and client certificates from before the preparation stop working'
+    : 'kubeconfigs and client certificates from before stop working. ' +
+      'To replace them first, run the command with --prepare';
   return [
     'the key that signs service account tokens stays. kubewright certs rotate-sa-key replaces it',
     ...(unmanaged.length === 0
@@ -41,12 +47,7 @@ function notesOf({ unmanaged, copies }: PlannedCaRotation, onlyPrepares: boolean
           'these pods may use the API, and kubewright cannot restart them. ' +
             `If their programs read the CA only once, restart them after the run: ${unmanaged.join(', ')}`,
         ]),
-    ...(onlyPrepares
-      ? []
-      : [
-          'kubeconfigs and client certificates from before stop working. ' +
-            'To replace them first, run the command with --prepare',
-        ]),
+    ...(onlyPrepares ? [] : [loss]),
     ...(onlyPrepares
       ? []
       : copies.map(

@@ -6,6 +6,7 @@ import { carryOutCommand } from '../../../cli/run/carry-out-command.ts';
 import type { CliContext } from '../../../cli/context.ts';
 import { sudoWords } from '../../../cli/flags/sudo-flags.ts';
 import { fileWords } from '../../../cli/flags/flags.ts';
+import { renderOutline } from '../../../render/summary.ts';
 
 export interface RotateSaKeyFlags extends CarryOutFlags {
   readonly prepare?: boolean;
@@ -46,6 +47,7 @@ export async function rotateSaKey(this: CliContext, flags: RotateSaKeyFlags): Pr
       ],
       new: ['next: older tokens no longer work. Make a new backup, because older ones contain the old key'],
     }[until],
+    proposal: () => renderOutline,
     notes: (planned) => notesOf(planned, until === 'new'),
     consent: { code: 'rotate-sa-key', allowed: allow, deed: 'a replacement of the service account key' },
     plan: async (loaded, context) =>

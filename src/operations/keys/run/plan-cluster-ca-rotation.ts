@@ -14,6 +14,8 @@ export interface CaRotationContext extends SettleContext {
 export interface PlannedCaRotation extends RunnablePlan {
   /** Pods that may use the API, and that kubewright cannot restart. */
   readonly unmanaged: ApiClients['others'];
+  /** Every node trusts the new CAs, and new kubeconfigs work with them. */
+  readonly isPrepared: boolean;
   /** Copies of the administrator's certificate on the machines. */
   readonly copies: readonly CopiedLogin[];
 }
@@ -44,6 +46,7 @@ export async function planClusterCaRotation(
   if (answer.isBegun) context.onProgress('an earlier run started to replace the CAs. This run continues');
   return {
     ...(await wholeClusterPlan(loaded, seen, answer.plan, context)),
+    isPrepared: !answer.plan.steps.some(({ actions }) => actions.some(({ action }) => action.kind === 'admin-login')),
     unmanaged: clients.others,
     copies: copiedLogins(cluster, snapshot),
   };

@@ -4,6 +4,7 @@ import {
   VIRTUAL_ADDRESS_UNIT,
   interfaceFor,
   interfaceWith,
+  type HeldAddress,
 } from '../../../facts/virtual-address.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { HostId } from '../../../plan/plan.ts';
@@ -27,23 +28,59 @@ import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
 import type { Removal } from '../../changes/departures.ts';
+import { Turns } from '../../board/turns.ts';
+import { isOpenOn } from '../../machine/proving-pods.ts';
+import { formerAddresses, planFormerNames } from '../../settings/plan-serving-certificate.ts';
 
 type Before = Reached<'prepared' | 'creation' | 'joins' | 'proofs' | 'settings' | 'upgraded'>;
 
 const isRunningOn = ({ board }: Planning, hostId: HostId): boolean =>
   board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.active === 'active';
 
+/** Gives the cluster the virtual address of the file. An earlier one goes last, and then leaves the certificates. */
+export function holdAddress(deployment: Deployment, reached: Before): Reached<'addressHeld'> {
+  const { planning, concerned } = deployment;
+  const { board, wide } = planning;
+  board.ask(REMOVAL);
+  board.look({ probe: 'file', path: KEEPALIVED_CONFIG, text: true });
+  const former = new Map(
+    concerned.filter(isControlPlane).map((context) => [context, formerAddresses(planning, context)]),
+  );
+  const address = wide.virtualAddress;
+  const steps = address === undefined ? planRemoval(deployment, reached) : planHolders(deployment, reached, address);
+  const addressHeld = steps.filter(isPlanned);
+  const turns = new Turns(board, { needs: after(...addressHeld) });
+  for (const [context, addresses] of former)
+    if (addresses.length > 0) planFormerNames(planning, context, addresses, turns);
+  return { addressHeld };
+}
+
+const REMOVAL = { kind: 'unit-absent', unit: VIRTUAL_ADDRESS_UNIT, files: VIRTUAL_ADDRESS_INPUTS } as const;
+
+/** By then, the certificates have the name that may replace the address. */
+function planRemoval({ planning, concerned }: Deployment, { settings, upgraded }: Before): readonly StepHandle[] {
+  const holders = concerned.filter(
+    (context) =>
+      isControlPlane(context) && !planning.leftOut.has(context.node.name) && isOpenOn(planning, context, REMOVAL),
+  );
+  return holders.map((context) =>
+    planning.board.add({
+      id: `${context.node.name}/virtual-address`,
+      title: 'remove the virtual address',
+      on: { hostId: hostIdOfNode(context) },
+      needs: after(...unrefused([...settings.restarts, ...upgraded])),
+      actions: [goal(REMOVAL)],
+    }),
+  );
+}
+
 /**
  * Lets the control planes hold the virtual address, once their certificates contain it. A candidate that hears nothing
  * takes the address, and a holder sends only to its own list of peers. So those that leave stop first, then the others
  * get the new list, and only then new ones start. If none stays, those that leave stop when they retire.
  */
-export function holdAddress(deployment: Deployment, reached: Before): Reached<'addressHeld'> {
+function planHolders(deployment: Deployment, reached: Before, address: string): readonly StepHandle[] {
   const { planning, concerned, leaving } = deployment;
-  const { board, wide } = planning;
-  const address = wide.virtualAddress;
-  if (address === undefined) return { addressHeld: [] };
-  board.look({ probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT }, { probe: 'file', path: KEEPALIVED_CONFIG, text: true });
   const controlPlanes = concerned.filter(isControlPlane);
   const running = controlPlanes.filter((context) => isRunningOn(planning, hostIdOfNode(context)));
   const arrivalOf = ({ node: { name } }: NodeContext): readonly SomeStep[] => [
@@ -56,15 +93,25 @@ export function holdAddress(deployment: Deployment, reached: Before): Reached<'a
   const settled = unrefused([reached.creation?.init, ...reached.settings.restarts, ...reached.upgraded, ...arrivals]);
   const free = offerCheck(deployment, address, reached);
   const leavers = running.length === 0 ? [] : leaving.forGood.filter(({ hostId }) => isRunningOn(planning, hostId));
-  const planAfter = (earlier: readonly SomeStep[], context: NodeContext): StepHandle =>
-    planCandidate(planning, context, address, after(...earlier, free, ...arrivalOf(context)));
+  const moving = running.filter((context) => formerAddresses(planning, context).length > 0);
+  const planAfter = (
+    earlier: readonly SomeStep[],
+    context: NodeContext,
+    former: readonly HeldAddress[] = [],
+  ): StepHandle => {
+    const needs = after(...earlier, free, ...arrivalOf(context));
+    return planCandidate(planning, context, { address, former, isMoving: moving.includes(context) }, needs);
+  };
 
   const stopped = leavers.map((removal) => planGivingUp(planning, removal, after(...settled)));
-  const beforeUpdates = [...settled, ...stopped];
+  const doubled = moving.map((context) =>
+    planAfter([...settled, ...stopped], context, formerAddresses(planning, context)),
+  );
+  const beforeUpdates = [...settled, ...stopped, ...doubled];
   const updated = running.map((context) => planAfter(beforeUpdates, context));
   const beforeStarts = [...beforeUpdates, ...unrefused(updated)];
   const started = fresh.map((context) => planAfter(beforeStarts, context));
-  return { addressHeld: [...stopped, ...updated, ...started].filter(isPlanned) };
+  return [...stopped, ...doubled, ...updated, ...started];
 }
 
 function planGivingUp({ board }: Planning, { node, hostId }: Removal, needs: readonly DraftNeed[]): StepHandle {
@@ -87,19 +134,32 @@ function candidateOf({ board }: Planning, context: NodeContext, address: string)
   return heldOn === '' || talksOn === '' ? undefined : { address, heldOn, talksOn };
 }
 
+interface Holding {
+  readonly address: string;
+  /** Earlier addresses that the step keeps. */
+  readonly former: readonly HeldAddress[];
+  /** The control plane had another address before the run. */
+  readonly isMoving: boolean;
+}
+
+function updateTitle({ address, former, isMoving }: Holding): string {
+  if (former.length > 0) return `serve ${address} next to the old address`;
+  return isMoving ? 'remove the old virtual address' : 'update keepalived';
+}
+
 function planCandidate(
   planning: Planning,
   context: NodeContext,
-  address: string,
+  holding: Holding,
   needs: readonly DraftNeed[],
 ): StepHandle {
   const { board } = planning;
-  const [id, hostId] = [`${context.node.name}/virtual-address`, hostIdOfNode(context)];
-  // A reload leaves the address with its holder. Another address needs a new election, and only after a start does the
-  // step wait for that.
-  const onChange = isStartedFor(address, board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.startedWith)
-    ? 'reload'
-    : 'restart';
+  const { address, former, isMoving } = holding;
+  const id = `${context.node.name}/${former.length > 0 ? 'both-virtual-addresses' : 'virtual-address'}`;
+  const hostId = hostIdOfNode(context);
+  // A reload leaves an address with its holder.
+  const isStarted = isMoving || isStartedFor(address, board.read(hostId, unitKey(VIRTUAL_ADDRESS_UNIT))?.startedWith);
+  const onChange = isStarted ? 'reload' : 'restart';
   const unit = {
     kind: 'unit',
     unit: VIRTUAL_ADDRESS_UNIT,
@@ -113,11 +173,13 @@ function planCandidate(
     return board.refuse(id, hostId, `kubewright has found no interface in the network of ${address}`);
   return board.add({
     id,
-    title: isRunningOn(planning, hostId) ? 'update keepalived' : `start keepalived for ${address}`,
+    title: isRunningOn(planning, hostId) ? updateTitle(holding) : `start keepalived for ${address}`,
     on: { hostId },
     needs,
     actions: [
-      ...virtualAddressFiles(context, candidate).map((file) => goal(fileOfNode(planning, context, file))),
+      ...virtualAddressFiles(context, { ...candidate, former }).map((file) =>
+        goal(fileOfNode(planning, context, file)),
+      ),
       goal(unit),
       means({ kind: 'address-served', address }),
     ],

@@ -1,0 +1,60 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { OWN_WARNING } from '../../util/own-words.ts';
+import type { Action } from '../action.ts';
+import { FakeRoot } from '../testing/run-compiled.ts';
+
+const TRIAL = { node: 'w-1', image: 'registry.k8s.io/pause:3.10' };
+const ERROR = String.raw`"Error syncing pod, skipping" err="failed to \"CreatePodSandbox\": desc = no runtime" pod=`;
+
+/** Changes a kernel setting and removes a file. Pods start unless the setting is `bad`. */
+function change(from: string, to: string, node = '110 Ready') {
+  const root = new FakeRoot();
+  onTestFinished(() => root.remove());
+  root.moves('/etc/kubernetes');
+  const [setting, file, manifests] = [root.at('proc/sys/net/a'), root.at('file'), root.at('etc/kubernetes/manifests')];
+  writeFileSync(setting, `${from}\n`);
+  writeFileSync(file, 'old');
+  for (const name of ['systemctl', 'sleep', 'chown']) root.standIn(name);
+  root.standIn('date', `echo $((40 * $(grep -c ^date ${root.at('calls')})))`);
+  root.standIn('kubectl', `case "$*" in *'get node'*) echo ${node} ;; *) echo pod/a; echo pod/b ;; esac`);
+  root.standIn('crictl', `[ -e ${manifests}/*.json ] && ! grep -q bad ${setting} && echo id`);
+  root.standIn('journalctl', `printf '%s%s\\n' '${ERROR}' "$(cat ${manifests}/*.json)"`);
+  const actions: readonly Action[] = [
+    {
+      kind: 'pod-tried',
+      ...TRIAL,
+      back: { paths: [file], sysctls: ['net.*'], others: ['chrony'], unit: 'containerd.service', states: [] },
+    },
+    { kind: 'absent', path: file, because: '', secret: false },
+    { kind: 'sysctl', name: 'net.a', value: to },
+    { kind: 'pod-starts', ...TRIAL, keys: [] },
+  ];
+  return { root, manifests, ...root.run(actions.map((action) => ({ role: 'means', action }))) };
+}
+
+it('keeps a change after which a pod starts', () => {
+  const { root, manifests, exitCode, output } = change('old', 'new');
+  expect([exitCode, output, root.read('proc/sys/net/a'), readdirSync(manifests)]).toEqual([0, [], 'new\n', []]);
+});
+
+it('undoes a change after which none starts, and says why', () => {
+  const { root, exitCode, output } = change('old', 'bad');
+  expect([exitCode, root.read('proc/sys/net/a'), root.read('file')]).toEqual([1, 'old\n', 'old']);
+  expect(root.calls()).toContain('systemctl restart chrony');
+  expect(output).toEqual([
+    'no new pod starts on w-1: no runtime',
+    'kubewright has undone the change on w-1, which starts pods again',
+  ]);
+});
+
+it.each([
+  ['bad', '110 Ready', 'no runtime'],
+  ['old', '3 Ready', 'it has no room for another pod'],
+  ['old', '110 DiskPressure Ready', 'it has the condition DiskPressure'],
+])('only warns if none starts before: %s, %s', (from, node, why) => {
+  expect(change(from, 'bad', node)).toMatchObject({
+    exitCode: 0,
+    output: [`${OWN_WARNING}w-1 starts no new pod even before the change: ${why}`],
+  });
+});

@@ -1,0 +1,99 @@
+import { fileKey } from '../../facts/keys.ts';
+import { quote } from '../../shell/quote.ts';
+import { OWN_WARNING } from '../../util/own-words.ts';
+import type { Kind, MeansKind } from '../kind.ts';
+import { withFile } from '../predict.ts';
+import { TRIAL_MANIFEST, TRIAL_SECONDS, trialPodShell } from './trial-pod-shell.ts';
+import { keepShell, restoreShell, type WayBack } from './way-back-shell.ts';
+
+interface Trial {
+  readonly node: string;
+  /** The pause image. */
+  readonly image: string;
+}
+
+/**
+ * Tries a new pod before a change. If it starts, every failure up to the step's `PodStartsAction` takes the way back.
+ * If not, the step goes on with a warning, because the change may be the repair.
+ */
+export interface PodTriedAction extends Trial {
+  readonly kind: 'pod-tried';
+  /** Absent in an upgrade. */
+  readonly back?: WayBack;
+}
+
+/** A node that has started a pod before a change still starts one. As a goal: no earlier trial is unfinished. */
+export interface PodStartsAction extends Trial {
+  readonly kind: 'pod-starts';
+  /** What changes, as keys of the cluster file. Empty if only programs or kubewright's own files change. */
+  readonly keys: readonly string[];
+  readonly isUpgrade?: true;
+}
+
+/** An upgrade does not go back. So the next run must know that the node has started pods before it. */
+export const UPGRADE_UNPROVEN = '/run/kubewright/upgrade-unproven';
+export const UNDONE = 'kubewright has undone the change';
+const PASSED = '"$KW_IN/pod-started"';
+/** A node that an earlier step has restarted may need a moment. */
+const SETTLED_SECONDS = 10;
+
+const LASTS = { usualSeconds: 4, mostSeconds: 2 * TRIAL_SECONDS };
+const takesPods = (seconds: number): string => `kw_pause=1 kw_until ${seconds} 'the node' takes_pods > /dev/null`;
+const say = (words: string): string => `printf '%s: %s\\n' ${quote(words)} "$why"`;
+
+function goBackShell({ node, image }: Trial, back: WayBack): string {
+  const restored = `${UNDONE} on ${node}`;
+  return `[ -e ${PASSED} ] || exit 0
+${restoreShell(back)}
+${trialPodShell(node, image)}
+if [ -n "$unrestored" ]; then printf 'kubewright could not restore:%s\\n' "$unrestored"
+elif ${takesPods(TRIAL_SECONDS)} && has_room && starts_pod; then
+  printf '%s\\n' ${quote(`${restored}, which starts pods again`)}
+else ${say(`${restored}, but no new pod starts there`)}; fi`;
+}
+
+export const podTriedKind: MeansKind<PodTriedAction> = {
+  words: ({ node }) => `start a pod on ${node} before the change`,
+  details: () => ({}),
+  probes: () => [],
+  lasts: () => LASTS,
+  script: ({ node, image, back }) => ({
+    shell: `${trialPodShell(node, image)}
+rm -f ${TRIAL_MANIFEST}
+if ${takesPods(SETTLED_SECONDS)} && has_room && starts_pod; then
+${back === undefined ? `: > ${UPGRADE_UNPROVEN}` : `${keepShell(back)}\n: > ${PASSED}`}
+else ${say(`${OWN_WARNING}${node} starts no new pod even before the change`)}; fi`,
+    inputs: [],
+    ...(back !== undefined && { undo: goBackShell({ node, image }, back) }),
+  }),
+};
+
+const tracesOf = ({ isUpgrade }: PodStartsAction): readonly string[] =>
+  isUpgrade === true ? [TRIAL_MANIFEST, UPGRADE_UNPROVEN] : [TRIAL_MANIFEST];
+
+export const podStartsKind: Kind<PodStartsAction> = {
+  words: ({ node }) => `check that ${node} still starts a pod`,
+  details: () => ({}),
+  probes: (action) => tracesOf(action).map((path) => ({ probe: 'file', path, text: false })),
+  progress: (action, reading) => {
+    const traces = tracesOf(action).map((path) => reading.read(fileKey(path)));
+    if (traces.some(({ state }) => state !== 'known')) return 'unknown';
+    return traces.some((trace) => trace.state === 'known' && trace.value.type !== 'absent') ? 'absent' : 'done';
+  },
+  lasts: () => LASTS,
+  script: ({ node, image, isUpgrade }) => {
+    const mark = isUpgrade === true ? UPGRADE_UNPROVEN : PASSED;
+    // A kubelet of another version may restart the network plugin.
+    return {
+      shell: `[ -e ${mark} ] || exit 0
+${trialPodShell(node, image)}
+is_patient=${isUpgrade === true ? 'yes' : ''}
+fail() { ${say(`no new pod starts on ${node}`)}; exit 1; }
+${takesPods(TRIAL_SECONDS)} || fail
+if has_room; then starts_pod || fail; else ${say(`${OWN_WARNING}${node} cannot test the change`)}; fi
+rm -f ${mark}`,
+      inputs: [],
+    };
+  },
+  predict: (action, view) => tracesOf(action).reduce((seen, path) => withFile(seen, path, { type: 'absent' }), view),
+};

@@ -1,0 +1,49 @@
+import type { ClusterWide } from '../../model/cluster.ts';
+import { NAME_KEYS, onlyIn, type ChangedKey } from './changed-keys.ts';
+
+const EFFECTS: readonly (readonly [RegExp, string])[] = [
+  [/^containerd\./, 'restarts containerd, and containers keep running'],
+  [/^os\.sysctls\./, 'changes the kernel at once'],
+  [/^os\.modules/, 'loads new modules at once, and removed ones stay until a reboot'],
+  [/^spec\.proxy\./, 'restarts containerd and the kubelet'],
+  [/^spec\.registries/, 'counts from the next pull on'],
+  [/^(spec\.)?kubelet\./, 'restarts the kubelet'],
+  [/^spec\.kubeProxy\./, 'replaces the pods of kube-proxy'],
+  [/^spec\.podSecurity/, 'restarts one API server after another'],
+  [/^spec\.addons\./, 'removes the add-on'],
+  [/\.extraArgs$|^spec\.controlPlane\.files\./, 'restarts the component on one control plane after another'],
+];
+
+const isName = ({ key }: ChangedKey): boolean => Object.values<string>(NAME_KEYS).includes(key);
+
+/** What users of the cluster notice of a change. */
+export function keyEffect(change: ChangedKey): string | undefined {
+  const { key, from, to } = change;
+  if (!isName(change)) return EFFECTS.find(([pattern]) => pattern.test(key))?.[1];
+  if (key !== NAME_KEYS.virtual) return 'the API servers get new certificates, without a restart';
+  if (to === undefined) return 'the API no longer answers there';
+  return from === undefined ? 'the API answers there too' : 'the new address serves before the old one goes';
+}
+
+/** Warns of each address of the API that goes. */
+export function lostAddresses(changes: readonly ChangedKey[], { certSANs }: ClusterWide): readonly string[] {
+  return changes
+    .filter(isName)
+    .flatMap(({ key, from, to }) =>
+      onlyIn(from, key === NAME_KEYS.virtual ? to : certSANs).map(
+        (name) =>
+          `kubeconfigs with the address ${String(name)} stop working, because ${key} no longer has it. ` +
+          'Get a new one afterwards with kubewright kubeconfig --merge, or --out FILE',
+      ),
+    );
+}
+
+/** The keys that change the runtime or the kernel, by node. An error names them if no pod starts afterwards. */
+export function machineKeys(changes: readonly ChangedKey[]): ReadonlyMap<string, readonly string[]> {
+  const byNode = new Map<string, readonly string[]>();
+  for (const { key, nodes = [] } of changes) {
+    const [short] = /^(containerd|os)\.\w+|^spec\.proxy/.exec(key) ?? [];
+    if (short !== undefined) for (const node of nodes) byNode.set(node, [...new Set(byNode.get(node)).add(short)]);
+  }
+  return byNode;
+}

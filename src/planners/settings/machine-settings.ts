@@ -1,0 +1,140 @@
+import { TomlError, parse } from 'smol-toml';
+import { fileKey } from '../../facts/keys.ts';
+import { OWN_DROP_IN } from '../../facts/machine/runtime-config.ts';
+import { OWN_MODULES, OWN_SYSCTLS } from '../../facts/machine/system-files.ts';
+import { systemOf, type NodeContext } from '../../model/cluster.ts';
+import { controlPlaneComponents, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
+import { systemOn } from '../../model/node-system.ts';
+import { COMMAND_END, DERIVED_FIELDS, KUBELET_PATCH, componentPatch } from '../documents/patches.ts';
+import { isFields, readYaml } from '../documents/read-yaml.ts';
+import { proxyDropIn, proxyFile, proxyVariables } from '../files/outbound-proxy.ts';
+import { REGISTRY_LIST, mirrorsInList, namesInList } from '../files/registries.ts';
+import { CONTAINERD_UNIT } from '../files/runtime.ts';
+import { hasRegistry } from '../machine/registry-actions.ts';
+import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
+
+/** Values by their keys in the cluster file. A key without `spec.` may stand in the cluster, a pool or a node. */
+export type Settings = Readonly<Record<string, unknown>>;
+
+export const below = (key: string, values: Settings): Settings =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [`${key}.${name}`, value]));
+
+/** What the file asks of one machine. */
+export function wantedOn(planning: Planning, context: NodeContext): Settings {
+  const { node, wide } = context;
+  const system = systemOn(systemOf(node), traitsOf(planning, context)?.platform ?? { container: 'none' });
+  return {
+    ...below('os.sysctls', system.sysctls),
+    'os.modules': system.modules,
+    ...runtimeKeys(system.containerdConfig ?? ''),
+    ...proxyKeys(proxyFile(CONTAINERD_UNIT, context)?.text ?? '', context),
+    ...Object.fromEntries(wide.registries.map(({ name, mirrors }) => [mirrorsKey(name), mirrors])),
+    ...below('kubelet.config', node.kubeletConfig.openFor(node.name)),
+    ...flagKeys((component) => node.args.openFor(node.name)[component].map(({ name, value }) => `${name}=${value}`)),
+  };
+}
+
+/** The same keys, read back from kubewright's files on a member. They are only shown, and decide nothing. */
+export function foundOn(planning: Planning, context: NodeContext, parsed: Map<string, unknown>): Settings {
+  const textOf = (path: string): string => {
+    const file = planning.board.read(hostIdOfNode(context), fileKey(path));
+    return file?.type === 'file' ? (file.text ?? '') : '';
+  };
+  // Most nodes have the same patches, so each text is parsed once.
+  const patchAt = (path: string): unknown => {
+    const text = textOf(path);
+    if (!parsed.has(text)) parsed.set(text, readYaml(text));
+    return parsed.get(text);
+  };
+  const sysctls = [...textOf(OWN_SYSCTLS).matchAll(/^([\w./-]+) = (.*)$/gm)];
+  return {
+    ...Object.fromEntries(sysctls.map(([, name, value]) => [`os.sysctls.${name}`, value])),
+    'os.modules': textOf(OWN_MODULES).match(/^\w+$/gm) ?? [],
+    ...runtimeKeys(textOf(OWN_DROP_IN)),
+    ...proxyKeys(textOf(proxyDropIn(CONTAINERD_UNIT)), context),
+    ...mirrorKeys(planning, context, textOf(REGISTRY_LIST)),
+    ...kubeletKeys(patchAt(KUBELET_PATCH), context),
+    ...flagKeys((component) => flagsIn(patchAt(componentPatch(component)))),
+  };
+}
+
+const CRI = 'plugins.io.containerd.cri.v1.runtime.containerd';
+
+function runtimeKeys(text: string): Settings {
+  const keyOf = (path: string): string => {
+    if (path === 'root') return 'dataDir';
+    if (path === `${CRI}.default_runtime_name`) return 'defaultRuntime';
+    const isOfRuntime = path.startsWith(`${CRI}.runtimes.`) && /\.(runtime_type$|options\.)/.test(path);
+    return isOfRuntime ? path.slice(CRI.length + 1).replace(/runtime_type$/, 'type') : `config[${path}]`;
+  };
+  // kubewright adds these two by itself.
+  const own = leavesOf(tablesOf(text)).filter(
+    ([path, value]) => path !== 'version' && !(path.endsWith('.SystemdCgroup') && value === true),
+  );
+  return Object.fromEntries(own.map(([path, value]) => [`containerd.${keyOf(path)}`, value]));
+}
+
+function tablesOf(text: string): Settings {
+  if (text === '') return {};
+  try {
+    const tables = parse(text, { integersAsBigInt: 'asNeeded' });
+    return JSON.parse(
+      JSON.stringify(tables, (_key, value: unknown) => (typeof value === 'bigint' ? String(value) : value)),
+    ) as Settings;
+  } catch (error) {
+    if (error instanceof TomlError || error instanceof RangeError) return {};
+    throw error;
+  }
+}
+
+const DEEPEST = 10;
+
+function leavesOf(tables: Settings, above: readonly string[] = []): readonly (readonly [string, unknown])[] {
+  return Object.entries(tables).flatMap(([key, value]) => {
+    const path = [...above, key];
+    if (!isFields(value)) return [[path.join('.'), value] as const];
+    return path.length < DEEPEST ? leavesOf(value, path) : [];
+  });
+}
+
+function proxyKeys(text: string, context: NodeContext): Settings {
+  if (text === '') return {};
+  const valueOf = (name: string): string | undefined => new RegExp(`^Environment="${name}=(.*)"$`, 'm').exec(text)?.[1];
+  const added = new Map(proxyVariables({ ...context, wide: { ...context.wide, proxy: { noProxy: [] } } }));
+  const own = new Set(added.get('NO_PROXY')?.split(','));
+  const noProxy = valueOf('NO_PROXY')
+    ?.split(',')
+    .filter((name) => !own.has(name));
+  return below('spec.proxy', { httpProxy: valueOf('HTTP_PROXY'), httpsProxy: valueOf('HTTPS_PROXY'), noProxy });
+}
+
+const mirrorsKey = (registry: string): string => `spec.registries[${registry}].mirrors`;
+
+function mirrorKeys(planning: Planning, context: NodeContext, list: string): Settings {
+  const mirrorsOf = (name: string): unknown => {
+    const wanted = planning.wide.registries.find((registry) => registry.name === name);
+    if (wanted !== undefined && hasRegistry(planning, context, wanted)) return wanted.mirrors;
+    return mirrorsInList(list, name) ?? '(not recorded)';
+  };
+  return Object.fromEntries(namesInList(list).map((name) => [mirrorsKey(name), mirrorsOf(name)]));
+}
+
+function kubeletKeys(patch: unknown, { node }: NodeContext): Settings {
+  const wanted = node.kubeletConfig.openFor(node.name);
+  const derived = new Map(Object.entries(DERIVED_FIELDS));
+  const given = Object.entries(isFields(patch) ? patch : {}).filter(
+    ([field, value]) => Object.hasOwn(wanted, field) || derived.get(field)?.includes(value) !== true,
+  );
+  return below('kubelet.config', Object.fromEntries(given));
+}
+
+export function flagKeys(flagsOf: (component: ControlPlaneComponent) => readonly string[]): Settings {
+  return Object.fromEntries(controlPlaneComponents.map((component) => [`${component}.extraArgs`, flagsOf(component)]));
+}
+
+function flagsIn(patch: unknown): readonly string[] {
+  const operations = Array.isArray(patch) ? patch.filter(isFields) : [];
+  return operations.flatMap(({ path, value }) =>
+    path === COMMAND_END && typeof value === 'string' ? [value.replace(/^--/, '')] : [],
+  );
+}
