@@ -152,7 +152,12 @@ it('writes a file, does not lose a failed restart, and gives the earlier text ba
   worker.write(CHRONY, 'pool old', { mode: '644' });
   const wanted = withFile('content: "server ${new}", restart: chrony');
   world.obstacleTo = rejecting('chrony');
-  expect((await applyOn(world, wanted)).outcome?.failed.map(({ step }) => step)).toEqual(['cp-1/prepare']);
+  const before = world.machine('w-1').text(CHRONY);
+  await applyOn(world, wanted);
+  expect(world.machine('w-1').text(CHRONY)).toBe(before);
+  // A node that started no pod before does not go back.
+  world.obstacleToPods = () => 'no sandbox';
+  expect((await applyOn(world, wanted)).outcome?.failed.map(({ step }) => step)).toEqual(['w-1/prepare']);
   expect(worker.text(CHRONY)).toBe('pool old');
   const [again] = (await planOn(world, wanted)).plan.steps;
   expect(again?.actions.map(({ action }) => action.kind)).toContain('units-restarted');

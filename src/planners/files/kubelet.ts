@@ -40,7 +40,7 @@ function unitWord(word: string): string {
 }
 
 /** The flags that the cluster file asks for, each after a blank. */
-function ownFlags({ node, wide: { cloudProvider } }: NodeContext): string {
+export function ownFlags({ node, wide: { cloudProvider } }: NodeContext): string {
   const ofCloud = cloudProvider === undefined ? [] : [{ name: 'cloud-provider', value: cloudProvider }];
   const args = [...ofCloud, ...(node.kubeletArgs?.openFor(node.name) ?? [])];
   return args.map(({ name, value }) => ` --${name}=${unitWord(value)}`).join('');
@@ -48,8 +48,14 @@ function ownFlags({ node, wide: { cloudProvider } }: NodeContext): string {
 
 /** Whether this text is kubewright's drop-in, with other flags than the cluster file has for the node. */
 export function hasOtherFlags(dropIn: string, context: NodeContext): boolean {
-  const found = / \$KUBELET_KUBEADM_ARGS(.*) \$KUBELET_EXTRA_ARGS$/m.exec(dropIn)?.[1];
-  return dropIn.startsWith('# Written by kubewright.') && found !== undefined && found !== ownFlags(context);
+  const found = flagsOfDropIn(dropIn);
+  return found !== undefined && found !== ownFlags(context);
+}
+
+/** In the form of `ownFlags`. Undefined if the drop-in is not kubewright's. */
+export function flagsOfDropIn(dropIn: string): string | undefined {
+  if (!dropIn.startsWith('# Written by kubewright.')) return undefined;
+  return / \$KUBELET_KUBEADM_ARGS(.*) \$KUBELET_EXTRA_ARGS$/m.exec(dropIn)?.[1];
 }
 
 type KubeletNames = Pick<DistributionFamily, 'kubeletEnvironment'>;

@@ -102,7 +102,7 @@ function workOn(planning: Planning, context: NodeContext): MachineWork {
   );
   const change = {
     actions: actions.slice(earlier.length, end),
-    keys: [...(machineKeys?.get(name) ?? []), ...(hasFiles ? ['os.files'] : [])],
+    keys: [...new Set([...(machineKeys?.get(name) ?? []), ...(hasFiles ? ['os.files'] : [])])],
     unit: CONTAINERD_UNIT,
   };
   return { actions: [...earlier, ...provingPods(planning, context, change), ...actions.slice(end)], isRisky: true };

@@ -12,6 +12,9 @@ import { REGISTRY_LIST, mirrorsInList, namesInList } from '../files/registries.t
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { hasRegistry } from '../machine/registry-actions.ts';
 import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
+import { USER_FILE_LIST, parseFileList } from '../../facts/machine/user-file-list.ts';
+import { flagsOfDropIn, ownFlags } from '../files/kubelet.ts';
+import { KUBELET_DROP_IN } from '../../shell/data-folders.ts';
 
 /** Values by their keys in the cluster file. A key without `spec.` may stand in the cluster, a pool or a node. */
 export type Settings = Readonly<Record<string, unknown>>;
@@ -26,6 +29,8 @@ export function wantedOn(planning: Planning, context: NodeContext): Settings {
   return {
     ...below('os.sysctls', system.sysctls),
     'os.modules': system.modules,
+    'os.files': system.files?.map(({ path }) => path),
+    'kubelet.extraArgs': kubeletFlagsIn(ownFlags(context)),
     ...runtimeKeys(system.containerdConfig ?? ''),
     ...proxyKeys(proxyFile(CONTAINERD_UNIT, context)?.text ?? '', context),
     ...Object.fromEntries(wide.registries.map(({ name, mirrors }) => [mirrorsKey(name), mirrors])),
@@ -46,10 +51,12 @@ export function foundOn(planning: Planning, context: NodeContext, parsed: Map<st
     if (!parsed.has(text)) parsed.set(text, readYaml(text));
     return parsed.get(text);
   };
-  const sysctls = [...textOf(OWN_SYSCTLS).matchAll(/^([\w./-]+) = (.*)$/gm)];
+  const sysctls = [...textOf(OWN_SYSCTLS).matchAll(/^([\w./*-]+) = (.*)$/gm)];
   return {
     ...Object.fromEntries(sysctls.map(([, name, value]) => [`os.sysctls.${name}`, value])),
     'os.modules': textOf(OWN_MODULES).match(/^\w+$/gm) ?? [],
+    'os.files': parseFileList(textOf(USER_FILE_LIST)).map(({ path }) => path),
+    'kubelet.extraArgs': kubeletFlagsIn(flagsOfDropIn(textOf(KUBELET_DROP_IN)) ?? ownFlags(context)),
     ...runtimeKeys(textOf(OWN_DROP_IN)),
     ...proxyKeys(textOf(proxyDropIn(CONTAINERD_UNIT)), context),
     ...mirrorKeys(planning, context, textOf(REGISTRY_LIST)),
@@ -57,6 +64,9 @@ export function foundOn(planning: Planning, context: NodeContext, parsed: Map<st
     ...flagKeys((component) => flagsIn(patchAt(componentPatch(component)))),
   };
 }
+
+const kubeletFlagsIn = (words: string): readonly string[] =>
+  words.split(' --').filter((flag) => flag !== '' && !flag.startsWith('cloud-provider='));
 
 const CRI = 'plugins.io.containerd.cri.v1.runtime.containerd';
 
