@@ -7,6 +7,7 @@ import { release } from '../../../src/catalogue/catalogue.ts';
 import { VirtualClock } from '../../../src/engine/virtual-clock.ts';
 import { below, itemsOf } from '../../../src/model/api-object.ts';
 import { backupOf } from '../../../src/operations/backup/testing/backup-of.ts';
+import { waitsFor } from '../../../src/plan/waits-for.ts';
 import { verifyWorld } from '../../../src/sim/judge-world.ts';
 import { copyWorld } from '../../../src/sim/grow-world.ts';
 import { SimWorld } from '../../../src/sim/sim-world.ts';
@@ -111,7 +112,7 @@ describe.skipIf(isSkipped)("Kubespray's default add-ons", () => {
     const agentOf = (): object => ({ ...containersOf(bench.get('daemonset', 'calico-node')).at(-1), image: '' });
     const [agent, { data }] = [agentOf(), bench.get('configmap', 'calico-config')];
     bench.edit('spec.kubernetes.version', '1.37.2');
-    const { json, addonPins } = await bench.apply();
+    const { plan, json, addonPins } = await bench.apply();
     expect(json.allow).toEqual([]);
     expect(json.addons?.map(({ name }) => name)).toEqual(['calico', 'coredns']);
     expect(addonPins).toMatchObject([{ source: 'calico-typha.yaml of Calico 3.31.7 and 3.32.1' }]);
@@ -125,6 +126,9 @@ describe.skipIf(isSkipped)("Kubespray's default add-ons", () => {
     expect(kubectl('get deployments,services -o name')).not.toContain('typha');
     expect(imagesOf('deployment', 'coredns')).toEqual([release('1.37.2').images.coredns]);
     expect(below(bench.get('deployment', 'coredns'), 'spec', 'replicas')).toBe(4);
+    const steps = new Map(plan.steps.map((step) => [step.id, step]));
+    const drains = plan.steps.filter(({ actions }) => actions.some(({ action }) => action.kind.includes('drain')));
+    expect(new Set(drains.map(({ needs }) => waitsFor(needs, 'cluster/addon-calico', steps)))).toEqual(new Set([true]));
   });
 
   it('a backup is restored on bare machines, and applies no add-on', async () => {
