@@ -111,6 +111,7 @@ describe.skipIf(isSkipped)("Kubespray's default add-ons", () => {
   it('Calico gets its next version before Kubernetes does, and CoreDNS the image of the release', async () => {
     const agentOf = (): object => ({ ...containersOf(bench.get('daemonset', 'calico-node')).at(-1), image: '' });
     const [agent, { data }] = [agentOf(), bench.get('configmap', 'calico-config')];
+    bench.edit(VERSION, '3.32.1');
     bench.edit('spec.kubernetes.version', '1.37.2');
     const { plan, json, addonPins } = await bench.apply();
     expect(json.allow).toEqual([]);
