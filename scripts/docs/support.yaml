@@ -258,6 +258,10 @@ Clusters of other tools:
   - what: Audit
     every: [test/e2e/04-audit.test.ts]
     long: [audit/corruptions]
+  - what: Search for a node's address, and the audit before an upgrade
+    long: [audit/day-two]
+    simulated: [test/soak/audit/address-search.test.ts, src/operations/audit/run/audit-upgrade.test.ts]
+    note: Removed APIs, static pods and restores only with prepared answers.
   - what: Repairs of the audit
     long: [audit/story-shared-address, audit/story-one-endpoint]
   - what: Kubespray's playbooks after a repair

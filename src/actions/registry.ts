@@ -105,6 +105,11 @@ import { rebootKinds } from '../operations/reboot/kinds.ts';
 import { podStartsKind, podTriedKind } from './kinds/pod-starts.ts';
 import { etcdAlarmAbsentKind } from './kinds/etcd-alarm-absent.ts';
 import { authorsRecordedKind } from './kinds/authors-recorded.ts';
+import {
+  kubeletClientCertificateKind,
+  kubeletKeyKind,
+  kubeletSignatureKind,
+} from './kinds/kubelet-client-certificate.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -172,6 +177,9 @@ export const registry = {
   'kubeconfig-server': kubeconfigServerKind,
   'kubelet-addresses': kubeletAddressesKind,
   'kubelet-certificate': kubeletCertificateKind,
+  'kubelet-client-certificate': kubeletClientCertificateKind,
+  'kubelet-key': kubeletKeyKind,
+  'kubelet-signature': kubeletSignatureKind,
   'kubelet-settings': kubeletSettingsKind,
   'ledger-closed': ledgerClosedKind,
   'leftovers-cleared': leftoversClearedKind,

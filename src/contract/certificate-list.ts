@@ -7,6 +7,7 @@ const certificate = z.strictObject({
   path: z.string().describe('file with the certificate: PEM or kubeconfig'),
   subject: z.string(),
   notAfter: z.iso.datetime(),
+  startsAt: z.iso.datetime().optional().describe('only if it is not valid yet'),
   daysLeft: z.int().describe('whole days; negative once it has expired'),
 });
 

@@ -28,6 +28,7 @@ export const eventSchema = z.discriminatedUnion('type', [
   event('run.started', {
     runId: z.string().optional(),
     command: z.string().optional(),
+    changes: z.string().optional().describe('what the run changes, in a few words for people'),
     owner: z.string().optional().describe('the process, as in its locks'),
     steps: z.int().nonnegative(),
     sendsBytes: z.number().optional(),

@@ -41,6 +41,9 @@ export interface RunSummary {
   readonly id: string;
   readonly startedAt: string;
   readonly command?: string;
+  readonly changes?: string;
+  /** Only if the checks after the run did not pass. */
+  readonly failedChecks?: readonly string[];
   readonly steps: number;
   /** `unfinished`: the journal has no end, and its process is gone or unknown. */
   readonly state: Extract<EventFields, { type: 'run.finished' }>['result'] | 'running' | 'unfinished';

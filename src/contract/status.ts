@@ -27,6 +27,26 @@ const upload = z.strictObject({
 
 const failedUpload = z.strictObject({ time: z.iso.datetime(), why: z.string() });
 
+const disk = z.strictObject({
+  mountPoint: z.string(),
+  paths: z.array(z.string()).readonly().describe('the folders on it that the node needs'),
+  sizeBytes: z.number(),
+  freeBytes: z.number(),
+  lacks: z.enum(['space', 'inodes']).optional().describe('only if it is full, or nearly so'),
+});
+
+const resources = z.strictObject({
+  system: z.string(),
+  kernel: z.string(),
+  architecture: z.string(),
+  cpus: z.number(),
+  load: z.number().describe('average of the last minute'),
+  memoryBytes: z.number(),
+  freeMemoryBytes: z.number(),
+  pods: z.number().describe('that the kubelet has a folder for'),
+  disks: z.array(disk).readonly(),
+});
+
 const node = z.strictObject({
   name: z.string(),
   role: z.enum(['control-plane', 'worker']),
@@ -54,6 +74,7 @@ const node = z.strictObject({
     .readonly()
     .optional()
     .describe('packages and kernels that take effect only after a reboot; absent if the machine needs none'),
+  resources: resources.optional().describe('absent if the machine did not answer'),
   components: z.array(component).readonly(),
   lastSnapshot: snapshot
     .optional()
@@ -95,6 +116,7 @@ const lastRun = z.strictObject({
     .describe('null while it runs, or if it was killed'),
   stepsRun: z.int().nonnegative().nullable(),
   unfinished: z.array(z.string()).readonly().describe('steps that started and have no known end'),
+  failedChecks: z.array(z.string()).readonly().optional().describe('only if the checks after the run did not pass'),
   journal: z.string(),
 });
 
@@ -153,6 +175,14 @@ export const statusSchema = z.strictObject({
   lastRunUnread: z.string().optional().describe('why the last run is unknown: its journal cannot be read'),
   locks: z.array(lock).readonly().describe('current locks'),
   working: z.array(script).readonly().describe('scripts that are running on machines'),
+  timedOut: z
+    .strictObject({
+      seconds: z.number(),
+      hidesCluster: z.boolean().describe('nothing is known about the API for this reason'),
+      hint: z.string(),
+    })
+    .optional()
+    .describe('only if the time of this command ran out before an answer came'),
   unknown: z.array(unseen).readonly(),
 });
 

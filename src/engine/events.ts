@@ -17,6 +17,7 @@ export type EventBody =
       readonly type: 'run.started';
       readonly runId?: string;
       readonly command?: string;
+      /** What it changes, in a few words. */ readonly changes?: string;
       /** The process, as in its locks. */ readonly owner?: string;
       readonly steps: number;
       /** About how much the workstation sends to nodes. */ readonly sendsBytes?: number;

@@ -5,6 +5,7 @@ import { fileKey, platformKey } from './keys.ts';
 import { ADMIN_CONF, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, KUBERNETES_DIR, PKI_DIR } from './kubernetes-paths.ts';
 import type { CertificateFact } from './machine/machine-facts.ts';
 import type { ProbeRequest } from './probe-request.ts';
+import { KUBELET_SERVING_CERTIFICATE } from './kubelet-addresses.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -47,15 +48,23 @@ export const expiredAuthorityKey = platformKey(
 
 function firstExpiry({ certificates, kubeconfigs, lookedAt }: HostFacts, days: number): string {
   if (lookedAt === undefined) return '';
-  const dates = [
-    ...CERTIFICATES.map((path) => certificates[path]?.notAfter),
-    ...KUBECONFIGS.map((path) => kubeconfigs[path]?.clientCertificate?.notAfter),
+  const all = [
+    ...CERTIFICATES.map((path) => certificates[path]),
+    ...KUBECONFIGS.map((path) => kubeconfigs[path]?.clientCertificate),
   ];
-  const soon = dates.filter(
-    (date): date is string => date !== undefined && Date.parse(date) < lookedAt.untilMs + days * DAY_MS,
-  );
+  // Nobody accepts a certificate before its start either, so it counts as expired.
+  const [early] = all.flatMap((fact) => fact?.startsAt ?? []);
+  if (early !== undefined) return early;
+  const soon = all
+    .map((fact) => fact?.notAfter)
+    .filter((date): date is string => date !== undefined && Date.parse(date) < lookedAt.untilMs + days * DAY_MS);
   return soon.toSorted((a, b) => Date.parse(a) - Date.parse(b))[0] ?? '';
 }
+
+const renewed = ({ startsAt: _past, ...fact }: CertificateFact, notAfter: string): CertificateFact => ({
+  ...fact,
+  notAfter,
+});
 
 const inOneYear = ({ lookedAt }: HostFacts): string => new Date((lookedAt?.untilMs ?? 0) + 365 * DAY_MS).toISOString();
 
@@ -68,14 +77,14 @@ export function withWrittenCertificates(host: HostFacts): Pick<HostFacts, 'certi
   const certificates = Object.fromEntries(
     Object.entries(host.certificates).map(([path, fact]) => [
       path,
-      CERTIFICATES.includes(path) ? { ...fact, notAfter } : fact,
+      CERTIFICATES.includes(path) ? renewed(fact, notAfter) : fact,
     ]),
   );
   const kubeconfigs = Object.fromEntries(
     Object.entries(host.kubeconfigs).map(([path, fact]) => [
       path,
       KUBECONFIGS.includes(path) && fact.clientCertificate !== undefined
-        ? { ...fact, clientCertificate: { ...fact.clientCertificate, notAfter } }
+        ? { ...fact, clientCertificate: renewed(fact.clientCertificate, notAfter) }
         : fact,
     ]),
   );
@@ -89,6 +98,7 @@ export function withRenewedCertificates(host: HostFacts): Partial<HostFacts> {
 
 export const kubeletExpiryProbes: readonly ProbeRequest[] = [
   { probe: 'certificate', path: KUBELET_CLIENT_CERTIFICATE },
+  { probe: 'certificate', path: KUBELET_SERVING_CERTIFICATE },
   { probe: 'kubeconfig', path: KUBELET_CONF },
 ];
 
@@ -114,14 +124,24 @@ export const kubeletExpiredKey = platformKey('expired client certificate of the 
   );
 });
 
+/** A kubelet never replaces such a certificate by itself (rke2 1702, k0s 3732). */
+export const kubeletEarlyKey = platformKey('a certificate of the kubelet is not valid yet', (host) =>
+  [...kubeletLogins(host), host.certificates[KUBELET_SERVING_CERTIFICATE]].some((fact) => fact?.startsAt !== undefined),
+);
+
 /** The facts of a node whose kubelet got a new client certificate at the time of the look. */
 export function withKubeletCertificate(host: HostFacts): Partial<HostFacts> {
   const now = kubeletLogins(host)[0];
   if (now === undefined) return {};
-  const clientCertificate = { ...now, notAfter: inOneYear(host) };
+  const clientCertificate = renewed(now, inOneYear(host));
+  const serving = host.certificates[KUBELET_SERVING_CERTIFICATE];
   const conf = host.kubeconfigs[KUBELET_CONF];
   return {
-    certificates: { ...host.certificates, [KUBELET_CLIENT_CERTIFICATE]: clientCertificate },
+    certificates: {
+      ...host.certificates,
+      [KUBELET_CLIENT_CERTIFICATE]: clientCertificate,
+      ...(serving?.startsAt !== undefined && { [KUBELET_SERVING_CERTIFICATE]: renewed(serving, inOneYear(host)) }),
+    },
     ...(conf !== undefined && {
       kubeconfigs: { ...host.kubeconfigs, [KUBELET_CONF]: { server: conf.server, clientCertificate } },
     }),

@@ -8,6 +8,7 @@ import type { MachineState } from './machine/machine-state.ts';
 import type { RuntimeFile } from './machine/runtime-config.ts';
 import type { ManifestCopy } from './manifest-copies.ts';
 import type { RebootState } from './machine/reboot-state.ts';
+import type { ResourceFacts } from './machine/resources.ts';
 
 /**
  * The state of a file. `later`: a step will write it, so its content is known only after that step.
@@ -110,6 +111,8 @@ export interface HostFacts extends MachineFacts {
   readonly runtime?: readonly RuntimeFile[];
   /** Only if it was requested. */
   readonly reboot?: RebootState;
+  /** Only if it was requested. */
+  readonly resources?: ResourceFacts;
   /** Only if it was requested. */
   readonly encryption?: EncryptionFacts;
   /** Only if it was requested. */

@@ -12,6 +12,8 @@ export type ProbeRequest =
   | { readonly probe: 'module'; readonly name: string }
   /** Whether the machine needs a reboot, or has begun one (`machine/reboot-state.ts`). */
   | { readonly probe: 'reboot' }
+  /** Load, memory, disks and pods (`machine/resources.ts`). */
+  | { readonly probe: 'resources' }
   /** The files of containerd's configuration (`machine/runtime-config.ts`). */
   | { readonly probe: 'runtime' }
   | { readonly probe: 'package'; readonly name: string }
@@ -42,6 +44,7 @@ export interface MergedProbes {
   readonly modules: readonly string[];
   readonly runtime: boolean;
   readonly reboot: boolean;
+  readonly resources: boolean;
   readonly packages: readonly string[];
   readonly certificates: readonly string[];
   readonly kubeconfigs: readonly string[];
@@ -72,6 +75,7 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     sysctls: all('sysctl', (request) => request.name),
     modules: all('module', (request) => request.name),
     reboot: requests.some(({ probe }) => probe === 'reboot'),
+    resources: requests.some(({ probe }) => probe === 'resources'),
     runtime: requests.some(({ probe }) => probe === 'runtime'),
     packages: all('package', (request) => request.name),
     certificates: all('certificate', (request) => request.path),

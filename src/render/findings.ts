@@ -49,6 +49,16 @@ export function groupsOf<T>(
 const nodesOf = (entries: readonly { readonly node?: string | undefined }[]): string =>
   nameRanges(entries.flatMap(({ node }) => node ?? []));
 
+/** One line for each error and warning, with all nodes that share it. */
+export function briefFindings(findings: readonly FindingJson[]): readonly string[] {
+  const grave = findings.filter(({ severity }) => severity !== 'notice');
+  return groupsOf(grave, headOf).map((group) => {
+    const [{ severity, title, node, evidence }] = group;
+    const place = node === undefined ? '' : ` on ${nodesOf(group)}`;
+    return [`${severity}${place}`, title, ...evidence.slice(0, 1)].join(': ');
+  });
+}
+
 export function findingLines(findings: readonly [FindingJson, ...FindingJson[]], paint: Paint): readonly string[] {
   const [{ severity, code, title, why }] = findings;
   const nodes = nodesOf(findings);

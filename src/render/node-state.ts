@@ -7,10 +7,12 @@ const SERVICES: readonly string[] = ['kubelet', 'containerd', 'api-proxy'];
 export function nodeStateWords(status: StatusNodeJson, isApiSeen: boolean): readonly string[] {
   const { ready, schedulable, conditions, reached, slow, inFile } = status;
   const node = ready === null ? (isApiSeen ? 'not in the cluster' : 'unknown') : ready ? 'Ready' : 'NotReady';
+  const fullDisks = status.resources?.disks.filter(({ lacks }) => lacks !== undefined) ?? [];
   return [
     node,
     ...(schedulable === false ? ['SchedulingDisabled'] : []),
     ...conditions,
+    ...fullDisks.map(({ mountPoint }) => `disk ${mountPoint} is full`),
     ...(status.rebootFor === undefined ? [] : ['waits for a reboot']),
     ...(ready === null ? [] : causesOf(status)),
     ...(inFile ? [] : [reached ? 'removed, but its machine runs again' : 'not in the cluster file']),

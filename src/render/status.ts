@@ -58,10 +58,11 @@ function isStarting(nodes: readonly StatusNodeJson[]): boolean {
   );
 }
 
-function headOf({ cluster, time, kubernetes, via, endpoint, nodes }: StatusJson, paint: Paint): string {
+function headOf({ cluster, time, kubernetes, via, endpoint, nodes, timedOut }: StatusJson, paint: Paint): string {
+  const silent = isStarting(nodes) ? 'the API does not answer yet' : 'the API does not answer';
   const seen =
     via === null
-      ? paint.yellow(isStarting(nodes) ? 'the API does not answer yet' : 'the API does not answer')
+      ? paint.yellow(timedOut?.hidesCluster === true ? `no answer within ${timedOut.seconds} s` : silent)
       : `Kubernetes ${kubernetes ?? ''}, reported by ${via}`;
   const servers = via === null ? '' : `; API servers: ${endpoint.apiServers.join(', ') || paint.red('none')}`;
   return (
@@ -218,6 +219,7 @@ function runLines({ lastRun, lastRunUnread, locks, working, time }: StatusJson, 
         `, started ${age(lastRun.startedAt)} ago${stepsOf(lastRun)}; ${lastRun.journal}`;
   return [
     `last run: ${run}`,
+    ...(lastRun?.failedChecks ?? []).map((line) => paint.yellow(`  the checks after it failed: ${line}`)),
     ...(lastRun?.unfinished ?? []).map((step) => `  started and not finished: ${step}`),
     ...(lastRun === null ||
     lastRun.command === null ||
@@ -240,11 +242,12 @@ function stepsOf({ stepsRun }: NonNullable<StatusJson['lastRun']>): string {
   return stepsRun === null ? '' : `, ${count(stepsRun, 'step')}`;
 }
 
-function unseenLines({ unknown }: StatusJson, paint: Paint): string {
+function unseenLines({ unknown, timedOut }: StatusJson, paint: Paint): string {
   if (unknown.length === 0) return '';
   return [
     paint.yellow('could not be checked'),
     ...unknown.map(({ node, what, why }) => `  ${node === undefined ? '' : `${node}: `}${what}: ${why}`),
+    ...(timedOut === undefined ? [] : [`next: ${timedOut.hint}`]),
     '',
   ].join('\n');
 }

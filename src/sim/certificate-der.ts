@@ -74,7 +74,7 @@ export function certificatePem(fact: CertificateFact): string {
     der(TAG.integer, Buffer.from([1]), serial),
     algorithm,
     distinguishedName(fact.issuer),
-    der(TAG.sequence, time(NOT_BEFORE), time(fact.notAfter)),
+    der(TAG.sequence, time(fact.startsAt ?? NOT_BEFORE), time(fact.notAfter)),
     distinguishedName(fact.subject),
     der(TAG.sequence, algorithm, bits(Buffer.alloc(KEY_BYTES, 1))),
     ...(fact.names.length + fact.addresses.length === 0 ? [] : [alternativeNames(fact)]),

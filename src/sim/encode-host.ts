@@ -89,6 +89,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
     machine: '',
     runtime: runtimeConfig(facts),
     reboot: rebootState(facts),
+    resources: 'load 0.4\nMemAvailable: 1500000 kB\npods 6\n40000000 31000000 0 0 / /\n',
     etcddata: facts.hasEtcdData ? 'yes\n' : '',
     ledger,
     encryption: facts.encryption === undefined ? '' : printEncryption(facts.encryption),

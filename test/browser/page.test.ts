@@ -14,6 +14,10 @@ import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { withManyWorkers, withWorkers } from './many-workers.ts';
 import { buildPage, SimulatedSite } from './simulated-site.ts';
 import { watchPage } from './watched-page.ts';
+import { noteFailedChecks } from '../../src/app/journal/failed-checks.ts';
+import { listJournals } from '../../src/app/journal/journal-file.ts';
+import { journalDirectory } from '../../src/app/journal/run-journal.ts';
+import { reportJson } from '../../src/contract/report.ts';
 
 const MINUTE_MS = 60_000;
 const MORE_PODS = { kubelet: { config: { maxPods: 200 } } };
@@ -102,6 +106,10 @@ it('follows a cluster from its first plan, through its deployment, to a step tha
   await page.getByText('Quorum holds if 1 member fails').waitFor();
   await card(page, 'Certificates').getByRole('table').waitFor();
   await picture('cluster');
+  await card(page, 'Nodes').getByRole('button', { name: 'cp-1' }).click();
+  expect(await card(page, 'Resources').innerText()).toMatch(/load 0.40[^]*Memory[^]*9.2 GB of 41.0 GB[^]*Pods\s+6/);
+  await picture('resources');
+  await page.keyboard.press('Escape');
 
   // An edit of the file needs no restart.
   await site.describe({ workers: 3, spec: MORE_PODS });
@@ -122,6 +130,10 @@ it('follows a cluster from its first plan, through its deployment, to a step tha
   await page.keyboard.press('Escape');
   await page.getByRole('link', { name: /apply succeeded/ }).click();
   await heading(page, 'apply succeeded');
+  await page.getByRole('link', { name: /apply failed.*kubelet/ }).waitFor();
+  noteFailedChecks(listJournals(journalDirectory('prod'))[0]!, reportJson([], [{ what: 'DNS', why: 'late' }]));
+  await heading(page, 'apply ran, but the checks after it failed');
+  await picture('failed-checks');
 
   site.world.machine('cp-3').cut();
   await page.keyboard.press('1');

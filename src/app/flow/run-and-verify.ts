@@ -3,6 +3,7 @@ import { exitCodes } from '../../errors/codes.ts';
 import type { Verification, Verify } from './operation.ts';
 import type { RunnablePlan } from '../plans/runnable-plan.ts';
 import type { ApplyContext, applyCluster, ApplyOutcome } from '../run/apply-cluster.ts';
+import { noteFailedChecks } from '../journal/failed-checks.ts';
 
 /** Where plans run. */
 export interface Runner extends Pick<ApplyContext, 'fleet' | 'signal' | 'hardSignal'> {
@@ -51,6 +52,7 @@ export async function runAndVerify(
     if (verify === undefined || outcome.result !== 'succeeded' || outcome.stepsRun === 0) return outcome;
     const verification = await verifyFor(watcher, verify);
     const { ok, findings, unknown } = verification.report;
+    if (!ok && outcome.journal !== undefined) noteFailedChecks(outcome.journal, verification.report);
     finished &&= { ...finished, verification: { ok, findings, unknown } };
     return {
       ...outcome,

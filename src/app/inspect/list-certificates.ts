@@ -71,8 +71,9 @@ export function certificateListOf(
   });
   const certificates = entries.flatMap(({ node, path, certificate }): readonly CertificateJson[] => {
     if (certificate === undefined) return [];
-    const { subject, notAfter } = certificate;
-    return [{ node, path, subject, notAfter, daysLeft: Math.floor((Date.parse(notAfter) - now.getTime()) / DAY_MS) }];
+    const { subject, notAfter, startsAt } = certificate;
+    const daysLeft = Math.floor((Date.parse(notAfter) - now.getTime()) / DAY_MS);
+    return [{ node, path, subject, notAfter, daysLeft, ...(startsAt !== undefined && { startsAt }) }];
   });
   const unknown = nodes.flatMap((node) => {
     const fact = hostOfNode(snapshot, node.name);

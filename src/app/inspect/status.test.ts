@@ -385,3 +385,9 @@ describe('in words', () => {
     );
   });
 });
+
+it('says that its own time ran out, and how to wait longer', () => {
+  const cluster = unknown('no control plane answered: cp-1 did not report the state of the cluster within 8 s');
+  const text = renderStatus(statusWith({ ...healthyInput.snapshot, cluster }), paintFor(false));
+  expect(text).toMatch(/^cluster demo at \S+ no answer within 8 s\n[^]*KUBEWRIGHT_TIMEOUT_FACTOR=3/);
+});

@@ -10,7 +10,7 @@ import { endpointServer, expectedOf, type ExpectedCluster } from '../../rules/ve
 import { runningScripts } from '../locks/collect-runs.ts';
 import { isOursAndDead } from '../locks/lock-owner.ts';
 import type { Fleet, Reach } from '../fleet/fleet.ts';
-import { observeStatus, type StatusSnapshot } from '../look/observe-status.ts';
+import { observeStatus, type StatusSnapshot, STATUS_LOOK_MS } from '../look/observe-status.ts';
 import { journalDirectory, lastRun, unreadWords } from '../journal/run-journal.ts';
 import type { DepartedNodes } from '../../facts/departed-nodes.ts';
 import { lookAtDeparted, type ReturnedMachine } from '../look/look-at-departed.ts';
@@ -18,6 +18,9 @@ import { nodeStatuses, returnedStatus, statusProbes } from '../look/status-nodes
 import { observeAddonHealth } from './observe-addons.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import { withOperatorHealth } from '../../addons/facts/addon-health.ts';
+import { failedChecksOf } from '../journal/failed-checks.ts';
+import { isOutOfTime } from '../look/unseen-fact.ts';
+import { scaled, timeoutFactor, moreTimeHint } from '../../hosts/timeout-factor.ts';
 
 export interface StatusRequest {
   readonly cluster: Cluster;
@@ -46,14 +49,12 @@ export async function clusterStatus({ cluster, fleet, reach, signal }: StatusReq
     probes: (hostId) => statusProbes(roles.get(hostId) ?? 'worker'),
     signal,
   });
-  const patienceMs = Math.max(
-    LEAST_FOR_DEPARTED_MS,
-    Math.min(MOST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now()),
-  );
+  // Without the user's factor, which hosts add themselves.
+  const leftMs = Math.max(LEAST_FOR_DEPARTED_MS, ANSWER_MS - (performance.now() - startMs) / timeoutFactor());
+  const patienceMs = scaled(Math.min(MOST_FOR_DEPARTED_MS, leftMs));
   const departed = departedNodes(expected, snapshot);
   const seen = snapshot.cluster.state === 'known' ? snapshot.cluster.value : undefined;
   const host = seen && fleet.get(seen.via);
-  const leftMs = Math.max(LEAST_FOR_DEPARTED_MS, startMs + ANSWER_MS - performance.now());
   const [returned, addons] = await Promise.all([
     reach === undefined
       ? []
@@ -122,8 +123,23 @@ export function statusOf(
         : [],
     ),
     working: runningScripts(snapshot).map(({ hostId, run }) => ({ node: hostId, step: run.stepId })),
+    ...timedOutOf(expected, snapshot),
     unknown: unseenOf(expected, snapshot),
   });
+}
+
+/** A machine that accepts no connection is not slow. */
+function timedOutOf({ nodes }: ExpectedCluster, snapshot: StatusSnapshot): Pick<StatusJson, 'timedOut'> {
+  const { cluster } = snapshot;
+  const slow = nodes.filter(({ name }) => {
+    const fact = hostOfNode(snapshot, name);
+    return fact.state !== 'known' && fact.code === 'slow';
+  });
+  const hidesCluster =
+    cluster.state !== 'known' && (isOutOfTime(cluster) || slow.some(({ role }) => role === 'control-plane'));
+  const members = cluster.state === 'known' ? cluster.value.etcdMembers : cluster;
+  const isLate = slow.length > 0 || (members.state !== 'known' && isOutOfTime(members));
+  return isLate ? { timedOut: { seconds: scaled(STATUS_LOOK_MS) / 1000, hidesCluster, hint: moreTimeHint() } } : {};
 }
 
 /** Names of the nodes whose addresses the service `kubernetes` has. */
@@ -176,6 +192,7 @@ export function lastRunOf(directory: string): LastRunSeen {
         result: finished?.result ?? null,
         stepsRun: finished?.stepsRun ?? null,
         unfinished,
+        ...failedChecksOf(path),
         journal: path,
       },
     };

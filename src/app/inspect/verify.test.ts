@@ -195,3 +195,24 @@ describe('observeInside', () => {
     await expect(observe(host)).rejects.toMatchObject({ code: 'locked' });
   });
 });
+
+it('reports what the machines show while the probe pods wait', async () => {
+  const order: string[] = [];
+  const host: Host = {
+    ...readingHost('cp-1', (script) =>
+      script === readinessScript(undefined) ? 'ok' : encoded(recorded('control-plane')),
+    ),
+    run: async function* () {
+      await new Promise((resolve) => setImmediate(resolve));
+      order.push('pods');
+      yield { type: 'exited', exitCode: 1 };
+    },
+  };
+  await verifyCluster({
+    cluster: demoCluster,
+    fleet: new Map([[toHostId('cp-1'), host]]),
+    signal: new AbortController().signal,
+    onEarlyFindings: (findings) => order.push(...findings.map(({ code }) => code)),
+  });
+  expect(order.slice(0, order.indexOf('pods'))).toContain('process-identity');
+});

@@ -39,7 +39,7 @@ const PATIENCE: PodViewPatience = { seconds: 60, secondsUnready: 15 };
 const NO_PODS = 'no probe pods were asked for';
 
 /** A request for checks from pods. */
-interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods'>> {
+interface PodsRequest extends Required<Omit<VerifyRequest, 'withPods' | 'onEarlyFindings'>> {
   /** Nodes that cannot start containers. */
   readonly unable: ReadonlySet<string>;
   /**
@@ -60,6 +60,8 @@ export interface VerifyRequest {
    * Default: true. Without probe pods, nothing changes in the cluster, and the report lacks the checks that need them.
    */
   readonly withPods?: boolean;
+  /** Receives what the machines and the API show, if the probe pods have not answered by then. */
+  readonly onEarlyFindings?: (findings: ReportJson['findings']) => void;
 }
 
 /**
@@ -73,6 +75,7 @@ export async function verifyCluster({
   signal,
   onProgress = () => undefined,
   withPods = true,
+  onEarlyFindings,
 }: VerifyRequest): Promise<ReportJson> {
   const expected = expectedOf(cluster);
   onProgress(`looking at ${count(fleet.size, 'machine')} and the cluster`);
@@ -95,26 +98,23 @@ export async function verifyCluster({
     apiServers.push(hostId);
   };
   const request = { cluster, fleet, signal, onProgress, unable, versions };
-  const [snapshot, reach, first] = await Promise.all([
+  const fromOutside = Promise.all([
     observeFleet(fleet, probes, { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress }).finally(() =>
       apiServers.end(),
     ),
     observeReach(fleet, targets, signal),
-    withPods ? observeFromPods(request, expected, apiServers) : undefined,
-  ]);
+  ]).then(([snapshot, reach]) => ({ expected, snapshot, reach, parts: partListsOf(cluster, snapshot) }));
+  const fromPods = withPods ? observeFromPods(request, expected, apiServers) : Promise.resolve(undefined);
+  const early = await Promise.race([fromOutside, fromPods.then(() => undefined)]);
+  if (early !== undefined && versions.size > 0)
+    onEarlyFindings?.(verifyFindings({ ...early, podView: unknown(NO_PODS), now: new Date() }).findings);
+  const [outside, first] = await Promise.all([fromOutside, fromPods]);
+  const { snapshot } = outside;
   const podView = first === undefined ? unknown(NO_PODS) : await fromTrusted(first, snapshot, { request, expected });
   const seen = nodesSeen(expected, snapshot.hosts);
   if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
-  const { findings, unknown: unseen } = verifyFindings({
-    ...addons,
-    expected,
-    parts: partListsOf(cluster, snapshot),
-    snapshot,
-    reach,
-    podView,
-    now: new Date(),
-  });
+  const { findings, unknown: unseen } = verifyFindings({ ...addons, ...outside, podView, now: new Date() });
   const inFleet = unseen.filter(
     ({ node, why }) => why !== NO_PODS && (node === undefined || fleet.has(toHostId(node))),
   );

@@ -68,7 +68,10 @@ async function readHost(host: Host, { probes, script }: Look, signal: AbortSigna
   try {
     const fromMs = Date.now();
     const answer = await host.read(script, { signal, timeoutMs: HOST_TIMEOUT_MS });
-    return known({ ...readable(host, () => parseHost(answer, probes)), lookedAt: { fromMs, untilMs: Date.now() } });
+    return known({
+      ...readable(host, () => parseHost(answer, probes, Date.now())),
+      lookedAt: { fromMs, untilMs: Date.now() },
+    });
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -181,3 +181,9 @@ describe('observeStatus', () => {
     await expect(looking).rejects.toThrow('aborted');
   });
 });
+
+it('gives status the factor for time limits', async () => {
+  vi.stubEnv('KUBEWRIGHT_TIMEOUT_FACTOR', '3');
+  const seen = await look([silent('cp-1')], { patienceMs: 10, mostMs: 10 }).finally(() => vi.unstubAllEnvs());
+  expect(seen.hosts).toMatchObject({ 'cp-1': { why: 'no answer within 0.03 s' } });
+});

@@ -8,13 +8,13 @@ import { lookAtFleet, type Seen } from './look-at-fleet.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { observeHost } from './observe-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
+import { scaled } from '../../hosts/timeout-factor.ts';
 
-const CLUSTER_TIMEOUT_MS = 7000;
 /**
  * `status` promises an answer within ten seconds.
  * The rest is for machines of removed nodes, and for closing connections.
  */
-const MOST_MS = 8000;
+export const STATUS_LOOK_MS = 8000;
 /**
  * Later answers of a large fleet may be this far apart.
  * The next control plane is also asked about the cluster if one is silent for this long.
@@ -41,14 +41,14 @@ export function observeStatus({
   probes,
   signal,
   patienceMs = PATIENCE_MS,
-  mostMs = MOST_MS,
+  mostMs = STATUS_LOOK_MS,
 }: StatusLook): Promise<StatusSnapshot> {
   return lookAtFleet({
     fleet,
     controlPlanes,
     signal,
     headStartMs: patienceMs,
-    budget: { patienceMs, mostMs },
+    budget: { patienceMs: scaled(patienceMs), mostMs: scaled(mostMs) },
     readHost: (hostId, host, stop) => observeHost(host, [...probes(hostId), ...CONTROL_PLANE_TRACES], stop),
     readCluster: readView,
   });
@@ -56,7 +56,7 @@ export function observeStatus({
 
 async function readView(hostId: HostId, host: Host, signal: AbortSignal): Promise<Fact<StatusView>> {
   try {
-    return parseStatusView(await host.read(statusScript(), { signal, timeoutMs: CLUSTER_TIMEOUT_MS }), hostId);
+    return parseStatusView(await host.read(statusScript(), { signal, timeoutMs: STATUS_LOOK_MS }), hostId);
   } catch (error) {
     return unseenFact(error, signal);
   }

@@ -36,6 +36,7 @@ export function statusProbes(role: Role): readonly ProbeRequest[] {
     ...certificateExpiry.probes({ role }),
     { probe: 'package', name: PROXY_PACKAGE },
     { probe: 'reboot' },
+    { probe: 'resources' },
   ];
 }
 
@@ -68,10 +69,17 @@ function ofFile(
     ...(fact.state !== 'known' && fact.code === 'slow' && { slow: true }),
     ...(host?.reboot !== undefined && host.reboot.reasons.length > 0 && { rebootFor: host.reboot.reasons }),
     components: [...(role === 'worker' || host === undefined ? [] : staticPods(host)), ...ofEveryNode(host, node)],
+    ...resourcesOf(host),
     ...lastSnapshotOf(host),
     ...uploadsOf(host),
     firstToExpire: host === undefined ? null : firstToExpire(host, role, now),
   };
+}
+
+function resourcesOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'resources'> {
+  if (host?.resources === undefined) return {};
+  const { osName, kernel, architecture, cpus, memoryBytes } = host.platform;
+  return { resources: { system: osName, kernel, architecture, cpus, memoryBytes, ...host.resources } };
 }
 
 /** Reads what the service for snapshots has written after the last good one. */

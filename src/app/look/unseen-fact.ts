@@ -2,6 +2,7 @@ import type { UnknownJson } from '../../contract/report.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { NO_COMMANDS } from '../../hosts/host.ts';
 import { unknown, type Fact, type UnknownFact } from '../../plan/fact.ts';
+import { moreTimeHint } from '../../hosts/timeout-factor.ts';
 
 /** Errors of the workstation. They say nothing about the machine that was asked. */
 const OF_THIS_MACHINE: ReadonlySet<string> = new Set(['program-missing', 'program-failed']);
@@ -31,13 +32,21 @@ export function unseenLines(facts: readonly UnknownFact[]): readonly string[] {
   return facts.flatMap(({ why, advice }) => [why, ...linesOf(advice).map((line) => `  ${line}`)]);
 }
 
-/** Adds the advice about each machine to the first entry that the machine caused. */
+/** How kubewright, curl, kubectl and etcdctl say that their own time ran out. */
+const OUT_OF_TIME = /within [\d.]+ s\b|\bin time\b|curl: \(28\)|deadline exceeded|Client\.Timeout/;
+
+export const isOutOfTime = ({ why }: { readonly why: string }): boolean => OUT_OF_TIME.test(why);
+
+/**
+ * Adds the advice about each machine to the first entry that the machine caused.
+ * If time ran out elsewhere, one entry says how to wait longer.
+ */
 export function withAdvice(
   unknowns: readonly UnknownJson[],
   facts: Readonly<Record<string, Fact<unknown>>>,
 ): readonly UnknownJson[] {
   const told = new Set<string>();
-  return unknowns.map((entry) => {
+  const advised = unknowns.map((entry) => {
     const fact = entry.node === undefined ? undefined : facts[entry.node];
     if (
       entry.node === undefined ||
@@ -51,6 +60,8 @@ export function withAdvice(
     told.add(entry.node);
     return { ...entry, advice: linesOf(fact.advice) };
   });
+  const late = advised.findLast((entry) => isOutOfTime(entry) && !told.has(entry.node ?? ''));
+  return advised.map((entry) => (entry === late ? { advice: [`next: ${moreTimeHint()}`], ...entry } : entry));
 }
 
 function linesOf(advice: string | undefined): readonly string[] {

@@ -5,6 +5,15 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ownerOfThisProcess } from '../locks/lock-owner.ts';
 import { journalDirectory } from '../journal/run-journal.ts';
 import { listRuns, readRun } from './run-records.ts';
+import { runAndVerify } from '../flow/run-and-verify.ts';
+import { applyCluster } from '../run/apply-cluster.ts';
+import { reportJson } from '../../contract/report.ts';
+import { VirtualClock } from '../../engine/virtual-clock.ts';
+import { clusterOf, plainEntry } from '../../planners/testing/any-cluster.ts';
+import { loadedOf, planOn } from '../../sim/deployment.ts';
+import { SimOperator } from '../../sim/sim-operator.ts';
+import { SimWorld } from '../../sim/sim-world.ts';
+import { NO_PACKING } from '../../artifacts/packed-artifacts.ts';
 
 let state = '';
 
@@ -58,3 +67,23 @@ it('continues after the last whole record, also if one is longer than a part', a
   });
   expect(await readRun('demo', '../demo/run', 0)).toBeUndefined();
 });
+
+it('names what a run changed, and that the checks after it failed', async () => {
+  const loaded = loadedOf(clusterOf({ ...plainEntry, nodes: plainEntry.nodes.slice(0, 1) }));
+  const world = new SimWorld(loaded.cluster, new VirtualClock());
+  const { fleet } = new SimOperator(world);
+  const planned = { ...(await planOn(world, loaded)), fleet };
+  const finding = { code: 'pod-dns', severity: 'error', title: 'no names', evidence: [], why: '', fix: '' } as const;
+  const running = runAndVerify(planned, {
+    fleet,
+    signal: new AbortController().signal,
+    command: 'apply',
+    applyCluster: (plan, context) => applyCluster(plan, { ...context, clock: world.clock, packing: NO_PACKING }),
+    verify: async () => ({ report: reportJson([finding], []), exitCode: 7 }),
+    watch: () => ({ onEvent: () => undefined, onLine: () => undefined, [Symbol.dispose]: () => undefined }),
+  });
+  expect((await world.clock.drive(running)).failed).toEqual([]);
+  expect((await listRuns(planned.journalName)).runs).toMatchObject([
+    { state: 'succeeded', changes: 'cp-1 joins', failedChecks: ['no names'] },
+  ]);
+}, 60_000);

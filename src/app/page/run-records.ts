@@ -9,6 +9,7 @@ import { isOursAndDead } from '../locks/lock-owner.ts';
 import { listJournals } from '../journal/journal-file.ts';
 import { journalDirectory } from '../journal/run-journal.ts';
 import { INPUT_LIMITS } from '../../util/input-limits.ts';
+import { failedChecksOf } from '../journal/failed-checks.ts';
 
 const MOST_RUNS = 100;
 /** Enough for the first record of a journal, and for the last one of a finished run. */
@@ -50,10 +51,11 @@ async function summaryOf(path: string): Promise<RunSummary | undefined> {
     id: idOf(path),
     startedAt: first.time,
     ...(first.command !== undefined && { command: first.command }),
+    ...(first.changes !== undefined && { changes: first.changes }),
     steps: first.steps,
   };
   return last?.type === 'run.finished'
-    ? { ...run, state: last.result, durationMs: last.durationMs }
+    ? { ...run, state: last.result, durationMs: last.durationMs, ...failedChecksOf(path) }
     : { ...run, state: isAlive ? 'running' : 'unfinished' };
 }
 

@@ -33,6 +33,7 @@ import { StepPools } from './step-pools.ts';
 import { FileExchange } from '../sharing/file-exchange.ts';
 import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
 import { withPackedImages } from './with-packed-images.ts';
+import { runChanges } from '../journal/run-changes.ts';
 
 const GATE_EVERY_MS = 250;
 
@@ -123,10 +124,12 @@ const packingOf = ({ packing, onWarning, onProgress }: ApplyContext, signal: Abo
 function startOf(
   { json }: RunnablePlan,
   { command }: ApplyContext,
-): Pick<Extract<RunEvent, { type: 'run.started' }>, 'command' | 'owner' | 'sendsBytes' | 'sharesBytes'> {
+): Pick<Extract<RunEvent, { type: 'run.started' }>, 'command' | 'changes' | 'owner' | 'sendsBytes' | 'sharesBytes'> {
   const { sendsBytes, sharesBytes } = json ?? {};
+  const changes = json === undefined ? '' : runChanges(json);
   return {
     ...(command !== undefined && { command }),
+    ...(changes !== '' && { changes }),
     owner: ownerOfThisProcess(),
     ...(sendsBytes !== undefined && { sendsBytes }),
     ...(sharesBytes !== undefined && { sharesBytes }),

@@ -1,6 +1,6 @@
 import type { ReportJson, ReportSeverity } from '../../contract/report.ts';
 import { exitCodes } from '../../errors/codes.ts';
-import { renderReport } from '../../render/findings.ts';
+import { renderReport, briefFindings } from '../../render/findings.ts';
 import { exitWith, type CliContext } from '../context.ts';
 import { exitCodeOfFindings } from '../failures/exit-code.ts';
 import { answer, say } from '../terminal.ts';
@@ -21,6 +21,9 @@ export async function verify(this: CliContext, { file, failOn, ...sudo }: Verify
       fleet,
       signal: this.interruption.signal,
       onProgress,
+      onEarlyFindings: (findings) => {
+        for (const line of briefFindings(findings)) onProgress(`found so far: ${line}`);
+      },
     });
     answer(this.terminal, report, renderReport);
     exitWith(this, exitCodeOf(report, failOn));

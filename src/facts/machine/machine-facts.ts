@@ -65,6 +65,8 @@ export interface CertificateFact {
   readonly addresses: readonly string[];
   /** RFC 3339, UTC. */
   readonly notAfter: string;
+  /** Only if it was not valid yet at the time of the look. RFC 3339, UTC. */
+  readonly startsAt?: string;
   readonly fingerprint: string;
 }
 

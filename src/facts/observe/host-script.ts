@@ -21,6 +21,7 @@ import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { OTHER_MANIFESTS_SHELL } from '../manifest-copies.ts';
 import { REBOOT_STATE } from '../machine/reboot-state.ts';
 import { RESOLVED_STATE } from '../probes/resolver.ts';
+import { RESOURCES } from '../machine/resources.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -85,6 +86,7 @@ function sections(probes: MergedProbes): readonly Section[] {
     ['podhosts', POD_HOSTS],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
     ['reboot', probes.reboot ? REBOOT_STATE : ':'],
+    ['resources', probes.resources ? RESOURCES : ':'],
     ['runtime', probes.runtime ? RUNTIME_CONFIG : ':'],
     ['machine', probes.machine ? MACHINE_STATE : ':'],
     [
@@ -158,6 +160,7 @@ const PLATFORM = [
   `printf 'resolved|%s\\n' "$resolved"`,
   `printf 'cpus|%s\\n' "$(nproc)"`,
   `printf 'memory|%s\\n' "$(sed -n 's/^MemTotal:[[:space:]]*\\([0-9]*\\).*/\\1/p' /proc/meminfo)"`,
+  "date '+clock|%s'",
   `printf 'boot|%s\\n' "$(cat /proc/sys/kernel/random/boot_id)"`,
 ].join('\n');
 

@@ -21,14 +21,15 @@ import { parseMachineState } from '../machine/machine-state.ts';
 import { parseRuntimeConfig } from '../machine/runtime-config.ts';
 import { parseManifestCopies } from '../manifest-copies.ts';
 import { parseRebootState } from '../machine/reboot-state.ts';
+import { parseResources } from '../machine/resources.ts';
 
 const KIBIBYTE = 1024;
 /** How stat shows cgroup2 if it does not know the name (statfs(2)). */
 const CGROUP2_MAGIC = '63677270';
 const CAP_SYS_RESOURCE_BIT = 24n;
 
-/** Facts of a host from the answer of `hostScript` to the same requests. */
-export function parseHost(answer: string, probes: MergedProbes): HostFacts {
+/** Facts of a host from the answer of `hostScript` to the same requests. `ownMs` is the workstation's time. */
+export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity): HostFacts {
   const sections = sectionsOf(answer);
   const of = (name: string): string => {
     const text = sections.get(name);
@@ -36,6 +37,8 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     return text;
   };
   const platform = parsePlatform(of('platform'), of('modules'));
+  // If only one of the two clocks is behind, a new certificate would not help.
+  const nowMs = Math.max(ownMs, Number(/^clock\|(\d+)$/m.exec(of('platform'))?.[1] ?? 0) * 1000);
   const preflight = probes.preflight ? parsePreflight(of('preflight')) : undefined;
   const manifestCopies = parseManifestCopies(sections.get('othermanifests') ?? '');
   return {
@@ -51,11 +54,11 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     images: parseImages(of('images')),
     certificates: Object.fromEntries(
       parseCertificates(of('certificates')).flatMap(([path, [first]]) =>
-        first === undefined ? [] : [[path, certificateFact(first)]],
+        first === undefined ? [] : [[path, certificateFact(first, nowMs)]],
       ),
     ),
     kubeconfigs: Object.fromEntries(
-      parseKubeconfigs(of('kubeconfigs')).map(([path, raw]) => [path, kubeconfigFact(raw)]),
+      parseKubeconfigs(of('kubeconfigs')).map(([path, raw]) => [path, kubeconfigFact(raw, nowMs)]),
     ),
     podHosts: Object.fromEntries(
       [...parseTexts(of('podhosts'))].map(([path, text]) => [path.split('/').at(-2) ?? path, text]),
@@ -67,6 +70,7 @@ export function parseHost(answer: string, probes: MergedProbes): HostFacts {
     ...(preflight !== undefined && { preflight }),
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
     ...(probes.reboot && { reboot: parseRebootState(sections.get('reboot') ?? '') }),
+    ...(probes.resources && parseResources(sections.get('resources') ?? '')),
     ...(probes.runtime && { runtime: parseRuntimeConfig(sections.get('runtime') ?? '') }),
     ...(probes.machine && { machine: parseMachineState(of('machine')) }),
     ...(probes.encryption !== false && { encryption: parseEncryption(of('encryption')) }),

@@ -13,6 +13,7 @@ import type { ClusterFacts } from '../cluster-facts.ts';
 import { OPERATED_AGENTS, parsePluginState, pluginSection, type PluginState } from '../probes/plugin-state.ts';
 import type { WorkloadJson } from '../probes/workload-json.ts';
 import { workloadFact } from '../probes/workloads.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 
 /**
  * The part of the cluster that a status shows. It is smaller than the facts for planning, so the answer comes sooner.
@@ -28,7 +29,7 @@ export type StatusView = ClusterOverview & {
 };
 
 /** Short, because a user waits. A member that has not answered by then counts as not healthy. */
-const ETCD_TIMEOUT = '--command-timeout=2s';
+const ETCD_TIMEOUT = timeFlag('--command-timeout', 2);
 const members = (...words: readonly string[]): string => etcdctl(ETCD_TIMEOUT, '-w', 'json', ...words);
 
 /** The script that reads the status through one control plane. */

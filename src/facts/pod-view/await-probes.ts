@@ -65,6 +65,7 @@ seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then
  * The controller normally creates them within a second.
  */
 const LOOKS_BEFORE_EVENTS = 3;
+const LOOKS_BEFORE_NEWS = 15;
 
 /** Reasons why a container waits that do not go away by themselves, because the images must already be on the nodes. */
 const NEVER_STARTS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
@@ -73,8 +74,9 @@ const NEVER_STARTS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', '
  * Waits until every node has a ready probe pod, except silent nodes and nodes that accept no pods. `pods` prints the
  * pods as `NODE|POD|ADDRESS|READY|WAITING`. `events` prints why no pod could be created.
  * In that case the wait ends, and `$d/rejected` has the last reason.
+ * `meanwhile` runs once if the pods are late.
  */
-export function awaitProbes(pods: string, events: string): string {
+export function awaitProbes(pods: string, events: string, meanwhile = ':'): string {
   return `all_ready() {
   ${pods} > "$d/ready" || return 1
   while IFS='|' read -r node _ _ conditions; do is_silent "$node" || takes_none "$conditions" \
@@ -89,6 +91,7 @@ n=0; most=$(($(seconds_to_wait) * ${LOOKS_PER_SECOND}))
 until all_ready; do
   ! is_rejected || exit 1
   n=$((n + 1)); [ "$n" -lt "$most" ] || exit 1
+  [ "$n" -ne ${LOOKS_BEFORE_NEWS} ] || { ${meanwhile}; }
   sleep ${1 / LOOKS_PER_SECOND}
 done`;
 }

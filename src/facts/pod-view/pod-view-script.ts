@@ -155,6 +155,7 @@ const WARNINGS = inNamespace(
   ...['get', 'events', '--field-selector', 'involvedObject.kind=Pod,type=Warning', '--sort-by', '.lastTimestamp'],
   ...['--output', 'jsonpath={range .items[*]}{.involvedObject.name}{"|"}{.message}{"\\n"}{end}'],
 );
+const LAST_WARNING = `${WARNINGS} | sed -n 's/^[^|]*|/a probe pod has not started yet: /p' | tail -n 1`;
 const LISTS = [
   { name: 'probes', shell: PROBE_PODS },
   {
@@ -214,9 +215,9 @@ export function podViewScript(
     `if [ "$(cat "$d/create.exit")" -eq ${AT_WORK_EXIT} ]; then ${give(['create'])}; exit 0; fi`,
     'wait "$silent"',
     withMetrics ? `${runSection({ name: 'top', shell: awaitMetrics(nodesWithMetrics) })} & top=$!` : 'top=',
-    runSection({ name: 'rollout', shell: awaitProbes(PROBE_PODS, REJECTIONS) }),
+    `${runSection({ name: 'rollout', shell: awaitProbes(PROBE_PODS, REJECTIONS, `${LAST_WARNING} >&7`) })} 7>&1`,
     runSection({ name: 'rejection', shell: '[ ! -e "$d/rejected" ] || cat "$d/rejected"' }),
-    runSection({ name: 'warnings', shell: `[ "$(cat "$d/rollout.exit")" -eq 0 ] || ${WARNINGS}` }),
+    runSection({ name: 'warnings', shell: `! grep -qvF '|True|' "$d/ready" || ${WARNINGS}` }),
     'lists=',
     ...lists.map((list) => `${runSection(list)} & lists="$lists $!"`),
     'wait $lists',

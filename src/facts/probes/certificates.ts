@@ -55,7 +55,17 @@ export function parseCertificates(
   return blocksOf(text).map(([path, pem]) => [path, rawCertificatesIn(pem)]);
 }
 
-export function certificateFact({ certificate, subject, issuer, fingerprint }: RawCertificate): CertificateFact {
+/** Clocks differ a little. Kubernetes dates its certificates back by as much. */
+const CLOCK_SLACK_MS = 300_000;
+
+export const startsLater = (notBefore: string, nowMs: number): boolean =>
+  Date.parse(notBefore) > nowMs + CLOCK_SLACK_MS;
+
+export function certificateFact(
+  { certificate, subject, issuer, fingerprint }: RawCertificate,
+  nowMs = Infinity,
+): CertificateFact {
+  const { validFrom } = certificate;
   const names = (certificate.subjectAltName ?? '').split(', ');
   const tagged = (tag: string) => [
     ...new Set(names.filter((name) => name.startsWith(tag)).map((name) => name.slice(tag.length))),
@@ -66,6 +76,7 @@ export function certificateFact({ certificate, subject, issuer, fingerprint }: R
     names: tagged('DNS:'),
     addresses: tagged('IP Address:').map(plainAddress),
     notAfter: new Date(certificate.validTo).toISOString(),
+    ...(startsLater(validFrom, nowMs) && { startsAt: new Date(validFrom).toISOString() }),
     fingerprint,
   };
 }

@@ -66,10 +66,10 @@ function rawKubeconfig(block: string): RawKubeconfig {
   };
 }
 
-export function kubeconfigFact({ server, client, embedsClient }: RawKubeconfig): KubeconfigFact {
+export function kubeconfigFact({ server, client, embedsClient }: RawKubeconfig, nowMs?: number): KubeconfigFact {
   return {
     server: server.text,
-    ...(client !== undefined && { clientCertificate: certificateFact(client) }),
+    ...(client !== undefined && { clientCertificate: certificateFact(client, nowMs) }),
     ...(embedsClient && { embedsCertificate: true }),
   };
 }

@@ -11,11 +11,6 @@ import { controllersRestartedKind, newSaKeyKind, saKeysKind } from './actions/sa
 import { saKeysProvenKind } from './actions/sa-keys-proven.ts';
 import { publishedCasKind } from './actions/published-cas.ts';
 import { certificatesWrittenKind } from './actions/certificates-written.ts';
-import {
-  kubeletClientCertificateKind,
-  kubeletKeyKind,
-  kubeletSignatureKind,
-} from './actions/kubelet-client-certificate.ts';
 
 export const keysKinds = {
   'admin-login': adminLoginKind,
@@ -26,9 +21,6 @@ export const keysKinds = {
   'control-plane-cas': controlPlaneCasKind,
   'controllers-restarted': controllersRestartedKind,
   'kubelet-cas': kubeletCasKind,
-  'kubelet-client-certificate': kubeletClientCertificateKind,
-  'kubelet-key': kubeletKeyKind,
-  'kubelet-signature': kubeletSignatureKind,
   'new-cas': newCasKind,
   'new-sa-key': newSaKeyKind,
   'pod-cas': podCasKind,

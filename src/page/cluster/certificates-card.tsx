@@ -27,22 +27,26 @@ export function CertificatesCard({ look }: { readonly look: Look<CertificateList
 /** Nodes whose file expires on the same day share a row. */
 export function CertificateTable({ certificates }: { readonly certificates: readonly CertificateJson[] }): VNode {
   const { shown, more } = useFirst(
-    groupsOf(certificates, ({ path, daysLeft }) => [path, daysLeft]),
+    groupsOf(certificates, ({ path, daysLeft, startsAt }) => [path, daysLeft, startsAt]),
     6,
   );
   return (
     <>
       <Table columns={['File', 'Nodes', 'Expires in']}>
         {shown.map((group) => {
-          const [{ path, subject, notAfter, daysLeft }] = group;
+          const [{ path, subject, notAfter, daysLeft, startsAt }] = group;
           return (
-            <tr key={`${path} ${daysLeft}`}>
+            <tr key={`${path} ${daysLeft} ${startsAt ?? ''}`}>
               <th scope="row" class="mono" title={`${path}\n${subject}`}>
                 {path.replace(/^\/etc\/kubernetes\/|^\/var\/lib\/kubelet\/pki\//, '')}
               </th>
               <td class="muted wraps">{nameRanges(group.map(({ node }) => node))}</td>
               <td title={notAfter}>
-                <Mark tone={toneOfExpiry(daysLeft)}>{daysLeft < 0 ? 'Expired' : count(daysLeft, 'day')}</Mark>
+                {startsAt === undefined ? (
+                  <Mark tone={toneOfExpiry(daysLeft)}>{daysLeft < 0 ? 'Expired' : count(daysLeft, 'day')}</Mark>
+                ) : (
+                  <Mark tone="bad">Not valid yet</Mark>
+                )}
               </td>
             </tr>
           );

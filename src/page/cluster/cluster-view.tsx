@@ -39,6 +39,7 @@ export function ClusterView({
         {status.via === null
           ? 'This is what the machines report.'
           : `Kubernetes ${status.kubernetes ?? ''}, reported by ${status.via}`}
+        {status.timedOut && ` · ${status.timedOut.hint} for kubewright ui`}
       </Heading>
       <ClusterFigures status={status} nodes={nodes} />
       {!isBare(status) && <FindingsCard look={findings} status={status} />}
@@ -73,6 +74,7 @@ function verdictOf(
   report: ReportJson | undefined,
 ): readonly [Tone, string] {
   if (isBare(status)) return ['quiet', 'No cluster on these machines yet'];
+  if (status.timedOut?.hidesCluster === true) return ['warn', `No answer within ${status.timedOut.seconds} s`];
   if (status.via === null) return ['bad', 'The API does not answer'];
   const troubled = nodes.filter(({ tone }) => tone !== 'good');
   const found = (severity: string): number =>
@@ -80,6 +82,8 @@ function verdictOf(
   const tone = troubled.some((node) => node.tone === 'bad') || found('error') > 0 ? 'bad' : 'warn';
   if (troubled.length > 0) return [tone, `${count(troubled.length, 'node needs', 'nodes need')} attention`];
   if (found('error') > 0) return [tone, `All nodes are ready, with ${count(found('error'), 'error')}`];
+  if ([...status.unknown, ...(report?.unknown ?? [])].length > 0)
+    return [tone, 'All nodes are ready, but some checks have no answer'];
   return found('warning') > 0
     ? [tone, `All nodes are ready, with ${count(found('warning'), 'warning')}`]
     : ['good', 'All nodes are ready'];

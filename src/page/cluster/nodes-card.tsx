@@ -10,6 +10,7 @@ import { useFilter, useFirst } from '../parts/long-lists.tsx';
 import { Card, Mark, Table } from '../parts/surfaces.tsx';
 import { CertificateTable } from './certificates-card.tsx';
 import type { NodeHealth } from './node-health.ts';
+import { ResourcesCard } from './resources-card.tsx';
 
 /** A larger cluster also gets a map, and lists its troubled nodes first. */
 const FIRST_ROWS = 15;
@@ -158,6 +159,7 @@ function NodeDrawer({
           <FindingList report={{ findings, unknown: [] }} />
         </Card>
       )}
+      <ResourcesCard resources={health.node.resources} />
       <Card title="Components">
         <Table columns={['Component', 'State', 'Version']}>
           {components.map((component) => (

@@ -10,13 +10,18 @@ import { useNow } from '../data/clock.ts';
 import { followArrows } from '../parts/keys.ts';
 import { useFirst } from '../parts/long-lists.tsx';
 import { FailureNote } from '../parts/look-state.tsx';
-import { Card, Heading, Meter, percent, sentence, Table, type Tone } from '../parts/surfaces.tsx';
+import { Card, Heading, Meter, percent, sentence, Table, type Tone, Mark } from '../parts/surfaces.tsx';
 import { RunRecord, type StepRecord } from './run-record.ts';
 import { FailedStep, RunStepDrawer } from './run-step.tsx';
 import { lengthOf, Timeline, type Span } from './timeline.tsx';
 import { useRunRecord } from './use-run-record.ts';
 
-export const RUN_STATES: Readonly<Record<RunSummary['state'], { readonly tone: Tone; readonly words: string }>> = {
+interface Result {
+  readonly tone: Tone;
+  readonly words: string;
+}
+
+const RUN_STATES: Readonly<Record<RunSummary['state'], Result>> = {
   running: { tone: 'busy', words: 'is running' },
   succeeded: { tone: 'good', words: 'succeeded' },
   failed: { tone: 'bad', words: 'failed' },
@@ -24,6 +29,9 @@ export const RUN_STATES: Readonly<Record<RunSummary['state'], { readonly tone: T
   cancelled: { tone: 'quiet', words: 'was stopped' },
   unfinished: { tone: 'warn', words: 'did not finish' },
 };
+
+export const resultOfRun = ({ state, failedChecks }: RunSummary): Result =>
+  failedChecks === undefined ? RUN_STATES[state] : { tone: 'bad', words: 'ran, but the checks after it failed' };
 
 const START = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' });
 export const startWords = (time: string): string => START.format(new Date(time));
@@ -44,6 +52,15 @@ export function RunView({ run }: { readonly run: RunSummary }): VNode {
     <>
       <Progress run={run} steps={steps} span={span} left={timeLeftWords(expectedEndMs, nowMs)} />
       {failure && <FailureNote failure={failure} />}
+      {run.failedChecks && (
+        <Card title="Checks after the run" note="kubewright verify repeats them">
+          {run.failedChecks.map((line) => (
+            <p key={line} class="line">
+              <Mark tone="bad">{sentence(line)}</Mark>
+            </p>
+          ))}
+        </Card>
+      )}
       {failed.shown.map((step) => (
         <FailedStep key={step.id} step={step} />
       ))}
@@ -70,12 +87,13 @@ interface ProgressProps {
 
 function Progress({ run, steps, span, left }: ProgressProps): VNode {
   const done = inState(steps, 'succeeded').length;
-  const { tone, words } = RUN_STATES[run.state];
+  const { tone, words } = resultOfRun(run);
   const facts = [
     `${done} of ${count(run.steps, 'step')}`,
     formatDuration(run.durationMs ?? span.endMs - span.startMs),
     left ?? [],
     `started ${startWords(run.startedAt)}`,
+    run.changes ?? [],
   ];
   return (
     <>

@@ -4,7 +4,7 @@ import { formatDuration } from '../../render/duration.ts';
 import { count } from '../../util/count.ts';
 import { useFirst } from '../parts/long-lists.tsx';
 import { Heading, Mark } from '../parts/surfaces.tsx';
-import { RUN_STATES, RunView, startWords } from './run-view.tsx';
+import { RunView, startWords, resultOfRun } from './run-view.tsx';
 
 /** Without a chosen run, it follows the newest. */
 export function RunsView({
@@ -25,16 +25,8 @@ export function RunsView({
   return (
     <div class="runs">
       <nav aria-label="Runs">
-        {shown.map(({ id, command = 'run', state, steps, startedAt, durationMs }) => (
-          <a key={id} href={`#runs/${id}`} aria-current={id === run.id ? 'true' : undefined}>
-            <Mark tone={RUN_STATES[state].tone}>
-              {command} <span class="unseen">{RUN_STATES[state].words}</span>
-            </Mark>
-            <span class="muted">{durationMs !== undefined && formatDuration(durationMs)}</span>
-            <small class="muted">
-              {startWords(startedAt)} · {count(steps, 'step')}
-            </small>
-          </a>
+        {shown.map((each) => (
+          <RunLink key={each.id} run={each} isCurrent={each === run} />
         ))}
         {more}
       </nav>
@@ -42,5 +34,22 @@ export function RunsView({
         <RunView key={run.id} run={run} />
       </div>
     </div>
+  );
+}
+
+function RunLink({ run, isCurrent }: { readonly run: RunSummary; readonly isCurrent: boolean }): VNode {
+  const { id, command = 'run', changes, steps, startedAt, durationMs } = run;
+  const { tone, words } = resultOfRun(run);
+  return (
+    <a href={`#runs/${id}`} aria-current={isCurrent ? 'true' : undefined}>
+      <Mark tone={tone}>
+        {command} <span class="unseen">{words}</span>
+      </Mark>
+      <span class="muted">{durationMs !== undefined && formatDuration(durationMs)}</span>
+      {changes !== undefined && <small>{changes}</small>}
+      <small class="muted">
+        {startWords(startedAt)} · {count(steps, 'step')}
+      </small>
+    </a>
   );
 }

@@ -21,6 +21,7 @@ import { upgrade } from './phases/upgrade.ts';
 import { holdAddress } from './phases/hold-address.ts';
 import { disarmEtcd } from './phases/disarm-etcd.ts';
 import { recordAuthors } from './phases/record-authors.ts';
+import { renewKubelets } from './phases/renew-kubelets.ts';
 
 /**
  * Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile.
@@ -48,6 +49,7 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(create)
     .next(serveApi)
     .next(disarmEtcd)
+    .next(renewKubelets)
     .next(installBuiltIns)
     .next(installNetworkAddons)
     .next(changeSettings)

@@ -1,9 +1,22 @@
 import { known } from '../../plan/fact.ts';
 import type { BrokenCase } from './broken-case.ts';
 import * as broken from './broken-inputs.ts';
+import { withPodView } from './broken-inputs.ts';
+import { healthyPodView } from './healthy-snapshot.ts';
 
 /** Problems that only pods see. */
 export const podViewCases: readonly BrokenCase[] = [
+  [
+    'a probe pod whose runtime is missing',
+    withPodView({
+      probePods: healthyPodView.probePods.map((pod) =>
+        pod.node === 'w-1' ? { ...pod, isReady: false, obstacle: 'nvidia-container-runtime: no such file' } : pod,
+      ),
+    }),
+    'pod-not-started',
+    'w-1',
+    'nvidia-container-runtime: no such file',
+  ],
   [
     'an aggregated API that nothing serves',
     broken.withPodView({

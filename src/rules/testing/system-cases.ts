@@ -7,6 +7,8 @@ import type { BrokenCase } from './broken-case.ts';
 import { healthyInput, withHost } from './healthy-snapshot.ts';
 import { readyInput, withMachine } from './preflight-bare.ts';
 import type { PreflightCase } from './preflight-case.ts';
+import { KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
+import { withCertificate } from './broken-inputs.ts';
 
 const onWorker = (nodes: readonly ExpectedNode[], system: Partial<NodeSystem>): readonly ExpectedNode[] =>
   nodes.map((node) => (node.name === 'w-1' ? { ...node, system: { ...PLAIN_SYSTEM, ...system } } : node));
@@ -33,6 +35,27 @@ export const runningRuntime = ({ units }: HostFacts): Partial<HostFacts> => ({
 });
 
 export const systemCases: readonly BrokenCase[] = [
+  [
+    'a full disk for logs',
+    withHost('cp-1', () => ({
+      resources: {
+        load: 1,
+        freeMemoryBytes: 1e9,
+        pods: 4,
+        disks: [{ mountPoint: '/var/log', paths: ['/var/log/pods'], sizeBytes: 1e9, freeBytes: 0, lacks: 'space' }],
+      },
+    })),
+    'disk-full',
+    'cp-1',
+    '/var/log/pods',
+  ],
+  [
+    'a certificate that starts in ten hours',
+    withCertificate('w-1', KUBELET_CLIENT_CERTIFICATE, { startsAt: '2026-06-01T10:00:00.000Z' }),
+    'certificate-not-yet-valid',
+    'w-1',
+    'is not valid before 2026-06-01T10:00:00.000Z',
+  ],
   [
     'a missing package',
     verifying({ packages: ['open-iscsi'] }),

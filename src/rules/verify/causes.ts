@@ -20,6 +20,9 @@ import { serviceStopped } from './service-stopped.ts';
 import type { VerifyRule } from './verify-input.ts';
 import { apiDown } from './api-down.ts';
 import { machineBare } from './machine-bare.ts';
+import { certificateNotYetValid } from './certificate-not-yet-valid.ts';
+import { neededDiskFull } from './disk-full.ts';
+import { podNotStarted } from './pod-not-started.ts';
 
 /** The result of one rule. */
 interface Judged extends RuleResult {
@@ -47,7 +50,15 @@ const CAUSES: readonly Cause[] = [
   // Without changes, no probe pod starts, and kubelets cannot report that they are well.
   {
     rule: etcdAlarm,
-    symptoms: [podsRejected, ...ASKING_PODS, nodeReady, nodeMetrics, networkPolicies, kubeletCertificate],
+    symptoms: [
+      podsRejected,
+      podNotStarted,
+      ...ASKING_PODS,
+      nodeReady,
+      nodeMetrics,
+      networkPolicies,
+      kubeletCertificate,
+    ],
     keepsPods: true,
   },
   { rule: machineBare, symptoms: [] },
@@ -57,11 +68,13 @@ const CAUSES: readonly Cause[] = [
   { rule: podsRejected, symptoms: ASKING_PODS, keepsPods: true },
   {
     rule: serviceStopped,
-    symptoms: [nodeReady, nodeMetrics, networkPolicies, kubeletCertificate, proxyUpstreams],
+    symptoms: [nodeReady, nodeMetrics, networkPolicies, kubeletCertificate, proxyUpstreams, podNotStarted],
     keepsPods: true,
   },
-  { rule: nodePressure, symptoms: [networkPolicies], keepsPods: true },
-  { rule: nodeReady, symptoms: [nodeMetrics, networkPolicies, replicasSpread], keepsPods: true },
+  { rule: certificateNotYetValid, symptoms: [nodeReady, nodeMetrics], keepsPods: true },
+  { rule: nodePressure, symptoms: [networkPolicies, podNotStarted, neededDiskFull], keepsPods: true },
+  { rule: nodeReady, symptoms: [nodeMetrics, networkPolicies, replicasSpread, podNotStarted], keepsPods: true },
+  { rule: podNotStarted, symptoms: [], keepsPods: true },
 ];
 
 /** Rules that find fault with a control plane whose machine is lost. */

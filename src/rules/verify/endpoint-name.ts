@@ -46,9 +46,7 @@ export const endpointName = defineIdentityRule({
   why:
     'the kubelet, kube-proxy and kubectl on the node reach the API by that name. ' +
     'Without the name, they lose the API. With the address of one machine, they lose it when that machine fails',
-  fix:
-    'give the name the address 127.0.0.1 in /etc/hosts. ' +
-    'Delete the reported pods, so that they are created again with it',
+  fix: 'run kubewright apply, which corrects /etc/hosts. Then delete the reported pods, so that they get the new file',
   probes: () => [{ probe: 'file', path: HOSTS_FILE, text: true }],
   judgeNode: (node, input) =>
     onHost(node, input, 'hosts files', (facts) => judgeNodeFiles(facts, node, input.expected.endpoint.host)),

@@ -37,8 +37,8 @@ export const manifestIdentity = defineIdentityRule({
     "the component starts with another node's address or name, " +
     'so clients do not reach its API server or etcd member. If that other node is removed, clients of this one fail',
   fix:
-    'correct the value in the reported manifest. ' +
-    'If other control planes have the same problem, correct the ConfigMap kube-system/kubeadm-config first',
+    'run kubewright apply, which restores the flags of static pods. ' +
+    'If the finding stays, correct the value in the reported manifest',
   probes: ({ role }) =>
     role === 'worker'
       ? []

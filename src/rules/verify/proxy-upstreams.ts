@@ -56,8 +56,8 @@ export const proxyUpstreams: VerifyRule = defineRule({
     'the node reaches the API only through control planes that its proxy sees. ' +
     'If they fail, it loses the API although others run',
   fix:
-    'on the node, run systemctl status kubewright-api-proxy, ' +
-    'and compare /etc/kubewright/api-proxy.cfg with the cluster file. kubewright apply corrects that file',
+    'run kubewright apply, which corrects the settings of the proxy and starts it. ' +
+    'If the finding stays, run systemctl status kubewright-api-proxy on the node',
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap(({ name }) =>
       judgeSeen(reachOf(input, name), { node: name, what: 'what it reaches of the API' }, (reach) =>

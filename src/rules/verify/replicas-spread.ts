@@ -8,6 +8,13 @@ import type { VerifyInput, VerifyRule } from './verify-input.ts';
 const COREDNS = 'kube-system/Deployment/coredns';
 const REPLICAS = 2;
 
+const DOWN = {
+  title: 'a service that every node needs does not run',
+  fix:
+    'run kubewright apply, which restores its objects. ' +
+    'If its pods still fail, read kubectl describe and kubectl logs for them',
+};
+
 function judgeWorkload(
   name: string,
   workload: WorkloadFact | undefined,
@@ -15,17 +22,20 @@ function judgeWorkload(
   lost: readonly string[],
 ): readonly Verdict[] {
   // The rule `addon-missing` reports a missing CoreDNS.
-  if (workload === undefined) return name === COREDNS ? [] : complainOf([`${name} is absent`]);
+  if (workload === undefined) return name === COREDNS ? [] : complainOf([`${name} is absent`], DOWN);
   const replicas = Math.min(REPLICAS, nodes);
   const hosts = new Set(workload.podNodes);
   // A lost node explains a missing replica, as long as another one serves.
   const explained = workload.ready === 0 ? 0 : workload.podNodes.filter((node) => lost.includes(node)).length;
-  return complainOf([
-    ...(workload.ready + explained >= replicas
-      ? []
-      : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
-    ...(hosts.size >= replicas || hosts.size === 0 ? [] : [`all pods of ${name} run on ${[...hosts].join(', ')}`]),
-  ]);
+  return complainOf(
+    [
+      ...(workload.ready + explained >= replicas
+        ? []
+        : [`${name} has ${workload.ready} pods ready, ${replicas} are needed`]),
+      ...(hosts.size >= replicas || hosts.size === 0 ? [] : [`all pods of ${name} run on ${[...hosts].join(', ')}`]),
+    ],
+    workload.ready === 0 ? DOWN : {},
+  );
 }
 
 /** If any one node fails, CoreDNS and metrics-server still run. */
@@ -33,7 +43,7 @@ export const replicasSpread: VerifyRule = defineRule({
   code: 'replicas-spread',
   severity: 'error',
   title: 'a service that every node needs depends on one node',
-  why: 'when that node fails, the whole cluster has no names or metrics until the pods run elsewhere',
+  why: 'without a ready pod of it, the whole cluster has no names or metrics',
   fix: 'when two nodes are Ready, run kubectl -n kube-system rollout restart deployment NAME',
   judge: ({ snapshot, expected, parts }: VerifyInput) =>
     judgeSeen(snapshot.cluster, { what: 'CoreDNS and metrics-server' }, ({ workloads, nodes }) => {

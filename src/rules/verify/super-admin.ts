@@ -11,7 +11,7 @@ export const superAdmin = defineIdentityRule({
     'its key bypasses all authorisation, and nobody can revoke it without replacing the CA. ' +
     'It also makes one control plane differ from the others',
   fix:
-    `delete ${SUPER_ADMIN_CONF} there. ` +
+    'run kubewright apply, which deletes it. ' +
     'If you ever need it, kubeadm init phase kubeconfig super-admin creates it again',
   probes: () => [{ probe: 'file', path: SUPER_ADMIN_CONF, text: false }],
   judgeNode: (node, input) =>

@@ -5,7 +5,14 @@ import { unknown } from '../../plan/fact.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { withFileText, withPodView, withProxy } from '../testing/broken-inputs.ts';
 import { clusterCases } from '../testing/cluster-cases.ts';
-import { healthyExpected, healthyInput, healthyPodView, withCluster, withHost } from '../testing/healthy-snapshot.ts';
+import {
+  healthyExpected,
+  healthyInput,
+  healthyPodView,
+  withCluster,
+  withHost,
+  healthyClusterFacts,
+} from '../testing/healthy-snapshot.ts';
 import { identityCases } from '../testing/identity-cases.ts';
 import { podViewCases } from '../testing/pod-view-cases.ts';
 import type { VerifyInput } from './verify-input.ts';
@@ -21,6 +28,10 @@ import { settingCases } from '../testing/setting-cases.ts';
 import { systemCases } from '../testing/system-cases.ts';
 import { accessCases } from '../testing/access-cases.ts';
 import { oldDefaultCases } from '../testing/rented-cases.ts';
+import { endpointName } from './endpoint-name.ts';
+import { manifestIdentity } from './manifest-identity.ts';
+import { proxyUpstreams } from './proxy-upstreams.ts';
+import { superAdmin } from './super-admin.ts';
 
 const cases = [
   ...accessCases,
@@ -133,7 +144,7 @@ describe('what could not be seen', () => {
       {
         node: 'w-1',
         what:
-          'services, arguments of the kubelet, kubeconfigs, ' +
+          'services, disks, arguments of the kubelet, kubeconfigs, ' +
           'hosts files, /etc/kubernetes/super-admin.conf, certificates',
         why: 'nobody answered',
       },
@@ -158,7 +169,7 @@ describe('what could not be seen', () => {
     [
       'a probe pod that did not start',
       withPodView({ probePods: healthyPodView.probePods.map((pod) => ({ ...pod, isReady: pod.node !== 'w-1' })) }),
-      { node: 'w-1', why: 'its probe pod probe-w-1 did not become ready' },
+      { node: 'w-1', why: 'its probe pod probe-w-1 did not become ready in time' },
     ],
     [
       'a node without a probe pod',
@@ -268,3 +279,15 @@ it('gives every rule a code of its own', () => {
   expect(new Set(verifyRules.map(({ code }) => code)).size).toBe(verifyRules.length);
   expect(verifyRules).toEqual(expect.arrayContaining([...identityRules]));
 });
+
+it('does not say that CoreDNS depends on one node if no pod of it is ready', () => {
+  const down = { ...healthyKubeProxy, desired: 2, ready: 0 };
+  const workloads = { ...healthyClusterFacts.workloads, 'kube-system/Deployment/coredns': down };
+  expect(verifyFindings(withCluster({ workloads })).findings).toMatchObject([
+    { title: 'a service that every node needs does not run' },
+  ]);
+});
+
+it.each([endpointName, superAdmin, proxyUpstreams, manifestIdentity])('advises apply first for $code', ({ fix }) =>
+  expect(fix).toMatch(/^run kubewright apply/),
+);

@@ -53,6 +53,9 @@ import { controlPlaneFiles } from './control-plane-files.ts';
 import { endpointCertified } from './endpoint-certified.ts';
 import { virtualAddress } from './virtual-address.ts';
 import { oldDefault } from './old-default.ts';
+import { certificateNotYetValid } from './certificate-not-yet-valid.ts';
+import { neededDiskFull } from './disk-full.ts';
+import { podNotStarted } from './pod-not-started.ts';
 
 /** Rules for the identity proof of a node. Each judges one node. */
 export const identityRules: readonly IdentityRule[] = [
@@ -83,6 +86,8 @@ export const verifyRules: readonly VerifyRule[] = [
   machineBare,
   serviceStopped,
   nodePressure,
+  neededDiskFull,
+  podNotStarted,
   nodeCordoned,
   nodeSettings,
   oldDefault,
@@ -111,6 +116,7 @@ export const verifyRules: readonly VerifyRule[] = [
   kubeletCertificate,
   kubeletLogin,
   certificateExpiry,
+  certificateNotYetValid,
 ];
 
 /** The probes that `verify` needs from a host of this role. */

@@ -4,7 +4,6 @@ import type { PlanJson } from '../../../contract/plan.ts';
 import type { ReportJson, ReportSeverity } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { exitCodes } from '../../../errors/codes.ts';
-import { renderReport } from '../../../render/findings.ts';
 import { harmlessValue } from '../../../render/harmless.ts';
 import { renderPlan } from '../../../render/plan.ts';
 import { visibleJson } from '../../../util/hidden-characters.ts';
@@ -14,6 +13,7 @@ import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
 import { say, show, type Words } from '../../../cli/terminal.ts';
 import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
 import type { Paint } from '../../../render/paint.ts';
+import { renderAudit } from './render-audit.ts';
 
 export interface FixFlags extends Omit<RunFlags, 'allow'> {
   readonly failOn: ReportSeverity;
@@ -69,7 +69,7 @@ function wordsOf({ report, byHand, ownValues }: PlannedRepair): Words<PlanJson> 
   const found = harmlessValue({ report, byHand });
   return (plan, paint) =>
     [
-      renderReport(found.report, paint),
+      renderAudit(found.report, paint),
       renderByHand(found.byHand, paint),
       renderPlan(plan, { paint, nothing: GOAL, ownValues }),
     ]
@@ -80,7 +80,7 @@ function wordsOf({ report, byHand, ownValues }: PlannedRepair): Words<PlanJson> 
 /** Shows the findings that are left. In JSON, they are the last line, after the events of the run. */
 function tellLeft({ terminal }: CliContext, report: ReportJson): void {
   if (terminal.format === 'json') terminal.stdout.write(`${visibleJson(report)}\n`);
-  else show(terminal, report, (value, paint) => `\nfindings after the repair:\n\n${renderReport(value, paint)}`);
+  else show(terminal, report, (value, paint) => `\nfindings after the repair:\n\n${renderAudit(value, paint)}`);
 }
 
 /** The manual steps that a plan of repairs leaves to the user. Empty if there are none, else ends with a newline. */

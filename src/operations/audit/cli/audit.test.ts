@@ -7,6 +7,7 @@ import { parseNamedHost } from '../../../app/fleet/parse-named-host.ts';
 import { runOnBench } from '../../../cli/testing/cli-bench.ts';
 import { plannedWorld } from '../../../cli/testing/planned-cluster.ts';
 import type { Verbs } from '../../../app/verbs.ts';
+import { reportOf } from '../run/audit-cluster.ts';
 
 const [FOLDER, FILE] = [import.meta.dirname, import.meta.filename];
 const finding = (severity: ReportSeverity) => ({
@@ -211,4 +212,12 @@ describe('parseNamedHost', () => {
   ])('refuses %j', (input) =>
     expect(() => parseNamedHost(input)).toThrow(expect.objectContaining({ code: 'usage' }) as Error),
   );
+});
+
+it('is not ok for people if its time ran out, and keeps the meaning of ok for programs', async () => {
+  const unknown = [{ what: 'the cluster', why: 'a script on cp-1 did not end within 20 s' }];
+  const report = reportOf({ findings: [], unknown }, { machines: [] });
+  const { stdout } = await runOnBench(['audit'], auditing(report));
+  expect(stdout).toMatch(/KUBEWRIGHT_TIMEOUT_FACTOR=3\n\nnot ok: 1 could not be checked\n$/);
+  expect(report).toMatchObject({ ok: true, complete: false });
 });

@@ -2,7 +2,6 @@ import { resolve } from 'node:path';
 import { checkAccessFiles } from '../../../app/fleet/check-access.ts';
 import type { NamedHost, OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import { AppError } from '../../../errors/app-error.ts';
-import { renderReport } from '../../../render/findings.ts';
 import { command } from '../../../shell/quote.ts';
 import { auditFix, type FixFlags } from './audit-fix.ts';
 import { exitWith, type CliContext } from '../../../cli/context.ts';
@@ -15,6 +14,7 @@ import { usersOf } from '../../../cli/run/with-fleet.ts';
 import type { RuleJson } from '../../../contract/rule.ts';
 import type { Paint } from '../../../render/paint.ts';
 import { renderReportMarkdown } from './report-markdown.ts';
+import { renderAudit } from './render-audit.ts';
 
 export interface AuditFlags extends Omit<CommonFlags, 'output'>, FixFlags, SudoFlags {
   readonly output: CommonFlags['output'] | 'markdown';
@@ -41,7 +41,7 @@ export async function audit(this: CliContext, flags: AuditFlags): Promise<void> 
       ? await (await this.verbs.audit()).auditCluster(request)
       : await (await this.verbs.auditUpgrade()).auditUpgrade(flags.upgrade, request);
   if (flags.output === 'markdown') this.terminal.stdout.write(renderReportMarkdown(report));
-  else answer(this.terminal, report, renderReport);
+  else answer(this.terminal, report, renderAudit);
   exitWith(this, exitCodeOfFindings(report, flags.failOn));
 }
 

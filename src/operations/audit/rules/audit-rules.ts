@@ -87,6 +87,7 @@ import type { AuditRule } from './audit-rule.ts';
 import { auditView } from './audit-view.ts';
 import { unseenOf } from './evidence/unseen.ts';
 import { objectOfOneNode } from './object-of-one-node.ts';
+import { auditedEarlyCertificate } from './certificate-not-yet-valid.ts';
 
 /** All audit rules, the most harmful problems first. */
 export const auditRules: readonly AuditRule[] = [
@@ -139,6 +140,7 @@ export const auditRules: readonly AuditRule[] = [
   apiUnserved,
   halfJoinedNode,
   auditedCertificateExpiry,
+  auditedEarlyCertificate,
   certificateNamesMissing,
   certificateKeyMismatch,
   certificateForeignAuthority,

@@ -3,7 +3,7 @@ import { known } from '../../../plan/fact.ts';
 import type { AuditCase } from './audit-case.ts';
 import { broken, changed, cluster, foreign, members, on } from './audit-changes.ts';
 
-import { ourCluster } from './audit-healthy.ts';
+import { ourCluster, NOW } from './audit-healthy.ts';
 import { webhookCases } from './audit-webhook-cases.ts';
 import { parseSearch } from '../../../facts/dependents/parse-search.ts';
 
@@ -11,6 +11,15 @@ const PKI = '/etc/kubernetes/pki';
 
 /** Problems of the whole cluster, or of its certificates. */
 export const clusterCases: readonly AuditCase[] = [
+  [
+    'a certificate that starts in ten hours',
+    broken((draft) => {
+      on(draft, 'cp-1').certificates[`${PKI}/apiserver.crt`]!.notBefore = new Date(NOW.getTime() + 36e6).toISOString();
+    }),
+    'certificate-not-yet-valid',
+    'error',
+    'is not valid before',
+  ],
   [
     'a plugin with the address of a control plane',
     {

@@ -10,7 +10,7 @@ import {
   LEAVE_OLD_KUBELET_CERTIFICATES,
   placeKubeletCertificate,
   restartKubelet,
-} from './kubelet-client-certificate.ts';
+} from '../../../actions/kinds/kubelet-client-certificate.ts';
 
 /** The kubelet and the API proxy of a node run with the CAs of this state. */
 export interface KubeletCasAction {

@@ -4,7 +4,7 @@ import { command, quote } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
 import { count } from '../../../util/count.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
-import { restartKubelet } from './kubelet-client-certificate.ts';
+import { restartKubelet } from '../../../actions/kinds/kubelet-client-certificate.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
 import { KUBELET_DATA_SHELL } from '../../../shell/data-folders.ts';
 

@@ -20,6 +20,7 @@ export function renderCertificates({ certificates, missing, unknown }: Certifica
   const table = certificates.length === 0 ? none : tableOf(isTooWide(certificates, paint));
   const blocks = [
     table,
+    earlyLines(certificates),
     missingLines(certificates, missing),
     ...unknownBlock(unknown, paint).map((lines) => `${lines.join('\n')}\n`),
   ];
@@ -27,14 +28,14 @@ export function renderCertificates({ certificates, missing, unknown }: Certifica
 }
 
 function rowOf(
-  { node, path, daysLeft, notAfter }: CertificateJson,
+  { node, path, daysLeft, notAfter, startsAt }: CertificateJson,
   cutsPaths: boolean,
   paint: Paint,
 ): readonly string[] {
   return [
     node,
     cutsPaths ? path.replace(/\/(?=[^/]+$)/, '/ ') : path,
-    daysOf(daysLeft, paint),
+    startsAt === undefined ? daysOf(daysLeft, paint) : paint.red('INVALID'),
     notAfter.slice(0, DATE_LENGTH),
   ];
 }
@@ -55,6 +56,13 @@ function isTooWide(certificates: readonly CertificateJson[], { columns = Number.
     longest(({ node }) => node) + longest(({ path }) => path) + 'EXPIRED'.length + DATE_LENGTH + 3 * '  '.length >
     columns
   );
+}
+
+function earlyLines(certificates: readonly CertificateJson[]): string {
+  const lines = certificates.flatMap(({ node, path, startsAt }) =>
+    startsAt === undefined ? [] : [`${node}: ${path} is not valid before ${startsAt}\n`],
+  );
+  return lines.length === 0 ? '' : `${lines.join('')}next: check the clocks, then run kubewright certs renew\n`;
 }
 
 function missingLines(certificates: readonly CertificateJson[], missing: CertificateListJson['missing']): string {

@@ -7,20 +7,18 @@ import {
   kubeletExpiredKey,
   renewalMarkKey,
 } from '../../../facts/expiring-certificates.ts';
-import { fileKey, platformKey } from '../../../facts/keys.ts';
+import { platformKey } from '../../../facts/keys.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
-import { CONTROL_PLANE_COMPONENTS, PKI_DIR, manifestPath } from '../../../facts/kubernetes-paths.ts';
+import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../../facts/probe-request.ts';
 import type { Snapshot } from '../../../facts/snapshot.ts';
 import type { Cluster, NodeContext } from '../../../model/cluster.ts';
-import { slotId, type HostId, type Slot } from '../../../plan/plan.ts';
 import {
   byNode,
   isPlanned,
   after,
   ofNodes,
   type StepHandle,
-  type SomeStep,
   type StepsByNode,
   type DraftNeed,
 } from '../../../planners/board/step-handle.ts';
@@ -30,6 +28,7 @@ import { hostIdOfNode, servingNodes } from '../../../planners/planning/planning.
 import { RENEWAL_TITLE, renewalActions } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { renewableNodes, renewableProbes } from './renewable-nodes.ts';
+import { signerProbe, planKubeletLogin } from '../../../planners/nodes/kubelet-login.ts';
 
 export interface RenewalInput {
   readonly cluster: Cluster;
@@ -47,15 +46,13 @@ export type RenewalAnswer =
   | { readonly plan: DeployPlan; readonly refused: readonly RefusedStep[] }
   | { readonly obstacle: RenewalObstacle };
 
-const CA_KEY = `${PKI_DIR}/ca.key`;
-
 export const renewalProbes: readonly ProbeRequest[] = [
   ...renewableProbes,
   ...expiryProbes,
   ...CONTROL_PLANE_COMPONENTS.map(
     (component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const,
   ),
-  { probe: 'file', path: CA_KEY, text: false },
+  signerProbe,
   ...authorityProbes,
   { probe: 'certificate', path: KUBELET_SERVING_CERTIFICATE },
 ];
@@ -78,8 +75,9 @@ export function planRenewal({ cluster, desired, snapshot }: RenewalInput): Renew
   const obstacle = expiredAuthority(board, controlPlanes) ?? obstacleTo(cluster, snapshot, { controlPlanes, lost });
   if (obstacle !== undefined) return { obstacle };
   const written = byNode(controlPlanes, (context) => planWriting(board, context));
-  const signer = controlPlanes.map(hostIdOfNode).find((hostId) => board.read(hostId, fileKey(CA_KEY))?.type === 'file');
-  const kubelets = byNode(nodes, (context) => planKubelet(board, context, signer, written.get(context.node.name)));
+  const kubelets = byNode(nodes, (context) =>
+    planKubeletLogin(board, context, controlPlanes, after(written.get(context.node.name))),
+  );
   const renewed = planRestarts(board, controlPlanes, { written, kubelets, isRecovery: lost.length > 0 });
   const concerned = [...new Set([...controlPlanes, ...nodes.filter(({ node }) => isPlanned(kubelets.get(node.name)))])];
   planProofs(board, concerned, renewed, kubelets);
@@ -160,53 +158,6 @@ function planWriting(board: DraftBoard, context: NodeContext): StepHandle {
     title: 'replace expired certificates',
     on: { hostId: hostIdOfNode(context) },
     actions: [goal({ kind: 'certificates-written', node: name })],
-  });
-}
-
-/** Drafts a new client certificate for a kubelet whose own has expired. Other kubelets renew theirs. */
-function planKubelet(board: DraftBoard, context: NodeContext, signer: HostId | undefined, written: SomeStep): SomeStep {
-  const { name } = context.node;
-  const hostId = hostIdOfNode(context);
-  const id = `${name}/kubelet-certificate`;
-  if ((board.read(hostId, kubeletExpiredKey) ?? '') === '') return undefined;
-  if (signer === undefined)
-    return board.refuse(
-      id,
-      hostId,
-      `no control plane that can be reached has ${CA_KEY}, which is needed to sign a certificate for its kubelet`,
-    );
-  const publicKey: Slot<'text'> = {
-    slot: slotId(`kubelet-key/${name}`),
-    type: 'text',
-    secret: false,
-    shown: `public key of the kubelet of ${name}`,
-  };
-  const certificate: Slot<'text'> = {
-    slot: slotId(`kubelet-certificate/${name}`),
-    type: 'text',
-    secret: false,
-    shown: `client certificate of the kubelet of ${name}`,
-  };
-  const key = board.addMeans({
-    id: `${name}/kubelet-key`,
-    title: 'make a new key for the kubelet',
-    on: { hostId },
-    needs: after(written),
-    actions: [means({ kind: 'kubelet-key', node: name, slot: publicKey })],
-  });
-  const signature = board.addMeans({
-    id: `${name}/kubelet-signature`,
-    title: `sign the certificate of ${name}'s kubelet`,
-    on: { hostId: signer },
-    needs: after(key),
-    actions: [means({ kind: 'kubelet-signature', node: name, publicKey, slot: certificate })],
-  });
-  return board.add({
-    id,
-    title: 'start the kubelet with a new certificate',
-    on: { hostId },
-    needs: after(signature),
-    actions: [goal({ kind: 'kubelet-client-certificate', node: name, certificate })],
   });
 }
 

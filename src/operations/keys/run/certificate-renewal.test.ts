@@ -10,6 +10,11 @@ import { judgeWorld } from '../../../sim/judge-world.ts';
 import { cutWithin, mishaps, withMishap } from '../../../sim/mishaps.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 import { pointsOf } from '../../../sim/testing/sweep-points.ts';
+import { listCertificates } from '../../../app/inspect/list-certificates.ts';
+import { KUBELET_SERVING_CERTIFICATE } from '../../../facts/kubelet-addresses.ts';
+import { renderCertificates } from '../cli/render-certificates.ts';
+import { paintFor } from '../../../render/paint.ts';
+import { SimOperator } from '../../../sim/sim-operator.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
@@ -189,4 +194,25 @@ it.each([
     code: 'refused',
     message: expect.stringContaining(why),
   });
+});
+
+it.each([
+  ['apply', 'w-1', KUBELET_CLIENT_CERTIFICATE],
+  ['apply', 'cp-1', KUBELET_SERVING_CERTIFICATE],
+  ['apply', 'cp-2', APISERVER],
+  ['certs renew', 'w-1', KUBELET_CLIENT_CERTIFICATE],
+])('%s replaces a certificate of %s that starts in ten hours: %s', async (command, node, path) => {
+  const world = worldWith([], 0);
+  const machine = world.machine(node);
+  const { certificates } = machine.facts;
+  const early = { ...certificates[path]!, startsAt: new Date(Date.now() + 36e6).toISOString() };
+  machine.facts = { ...machine.facts, certificates: { ...certificates, [path]: early } };
+  const listed = async (): Promise<string> => {
+    const request = { cluster, fleet: new SimOperator(world).fleet, signal: new AbortController().signal };
+    return renderCertificates(await world.clock.drive(listCertificates(request)), paintFor(false));
+  };
+  expect(await listed()).toContain(`${node}: ${path} is not valid before`);
+  expect((await (command === 'apply' ? applyOn : renewOn)(world, loaded)).outcome?.result).toBe('succeeded');
+  expect(await listed()).not.toContain('not valid before');
+  expect([(await planOn(world, loaded)).plan.steps, world.violations]).toEqual([[], []]);
 });

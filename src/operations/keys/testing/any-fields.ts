@@ -49,12 +49,6 @@ export const anyKeysFields: AnyFields<keyof typeof keysKinds> = {
     },
     { requiredKeys: ['node', 'state', 'proxy'] },
   ),
-  'kubelet-client-certificate': fc.record({ node, certificate: slot }),
-  'kubelet-key': fc.record({ node, slot }),
-  'kubelet-signature': fc.record(
-    { node, publicKey: slot, slot, serves: fc.constantFrom('10.0.0.1', 'fd00::1') },
-    { requiredKeys: ['node', 'publicKey', 'slot'] },
-  ),
   'new-cas': fc.constant({}),
   'new-sa-key': fc.constant({}),
   'pod-cas': fc.record({ node }),

@@ -22,7 +22,7 @@ function answersOf({ probePods, answers }: PodViewFacts, node: string): Observed
   if (!pod.isReady)
     return {
       state: 'unknown',
-      why: `its probe pod ${pod.name} did not become ready${pod.obstacle === undefined ? '' : `: ${pod.obstacle}`}`,
+      why: `its probe pod ${pod.name} did not become ready in time`,
     };
   return answers[node] ?? { state: 'unknown', why: `its probe pod ${pod.name} gave no answer` };
 }

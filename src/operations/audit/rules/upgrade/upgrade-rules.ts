@@ -23,6 +23,7 @@ import { webhookUnserved } from '../webhook-unserved.ts';
 import type { RuleResult } from '../../../../rules/finding.ts';
 import { type Rule, mergeResults } from '../../../../rules/rule.ts';
 import { bySeverity } from '../audit-rules.ts';
+import { auditedEarlyCertificate } from '../certificate-not-yet-valid.ts';
 
 /** The rules that only `audit --upgrade` has. */
 export const upgradeRules: readonly Rule<UpgradeView>[] = [
@@ -39,6 +40,7 @@ export const upgradeRules: readonly Rule<UpgradeView>[] = [
 /** Faults that stop an upgrade, or that it spreads to all control planes. */
 const OF_EVERY_AUDIT = [
   auditedCertificateExpiry,
+  auditedEarlyCertificate,
   versionSkew,
   kubeadmConfigVersion,
   nodeNotReady,

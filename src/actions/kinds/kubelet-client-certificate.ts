@@ -2,13 +2,15 @@ import {
   kubeletExpiredKey,
   kubeletExpiryProbes,
   withKubeletCertificate,
-} from '../../../facts/expiring-certificates.ts';
-import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
-import type { Slot } from '../../../plan/plan.ts';
-import { quote } from '../../../shell/quote.ts';
-import { limit } from '../../../shell/time-limit.ts';
-import { inputName, type Kind, type MeansKind } from '../../../actions/kind.ts';
-import { withHost } from '../../../actions/predict.ts';
+  kubeletEarlyKey,
+} from '../../facts/expiring-certificates.ts';
+import { CLUSTER_CA, KUBELET_CLIENT_CERTIFICATE, KUBELET_CONF, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import type { Slot } from '../../plan/plan.ts';
+import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
+import { inputName, type Kind, type MeansKind } from '../kind.ts';
+import { withHost } from '../predict.ts';
+import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 
 /** A new key for a kubelet. It stays on its machine, which reports only the public key. */
 export interface KubeletKeyAction {
@@ -123,6 +125,11 @@ export const LEAVE_OLD_KUBELET_CERTIFICATES = [
     'rm -f "$pki/kubelet.crt" "$pki/kubelet.key"; fi',
 ].join('\n');
 
+/** Without the link, the kubelet requests a new one. */
+const LEAVE_EARLY_SERVING_CERTIFICATE =
+  `if start=$(openssl x509 -noout -startdate -in ${KUBELET_SERVING_CERTIFICATE} 2> /dev/null) && ` +
+  `[ "$(date -d "\${start#*=}" +%s)" -gt "$(date +%s)" ]; then rm -f ${KUBELET_SERVING_CERTIFICATE}; fi`;
+
 export const restartKubelet = (node: string): string =>
   [
     'systemctl restart kubelet',
@@ -138,8 +145,9 @@ export const kubeletClientCertificateKind: Kind<KubeletClientCertificateAction> 
   probes: () => kubeletExpiryProbes,
   progress: (_action, reading) => {
     const expired = reading.read(kubeletExpiredKey);
-    if (expired.state !== 'known') return 'unknown';
-    return expired.value === '' ? 'done' : 'absent';
+    const early = reading.read(kubeletEarlyKey);
+    if (expired.state !== 'known' || early.state !== 'known') return 'unknown';
+    return expired.value === '' && !early.value ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: RUNS_SECONDS }),
   script: ({ node, certificate }) => ({
@@ -147,6 +155,7 @@ export const kubeletClientCertificateKind: Kind<KubeletClientCertificateAction> 
       placeKubeletCertificate(`"$KW_IN/${inputName(certificate)}"`, KUBELET_CLIENT_CERTIFICATE),
       FORGET_KUBELET_KEY,
       LEAVE_OLD_KUBELET_CERTIFICATES,
+      LEAVE_EARLY_SERVING_CERTIFICATE,
       restartKubelet(node),
     ].join('\n'),
     inputs: [certificate],

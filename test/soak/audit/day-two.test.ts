@@ -1,0 +1,98 @@
+// What the commands that only look say about a cluster in use. The last test repairs the faults of the one before it.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { release, defaultVersion } from '../../../src/catalogue/catalogue.ts';
+import type { PlanJson } from '../../../src/contract/plan.ts';
+import type { ReportJson } from '../../../src/contract/report.ts';
+import { nextMinor } from '../../../src/model/kubernetes-version.ts';
+import { addressUsers, ADDRESS_USERS, TARGET_DEFINITION, PASSWORD } from '../../lab-support/address-users.ts';
+import { applyObjects, expectNoAddressHits, expectPlantedObstacles } from '../../lab-support/audit-proofs.ts';
+import { auditedFrom, findingsOf } from '../../lab-support/audit.ts';
+import { KUBECTL } from '../../lab-support/edited-cluster.ts';
+import { expireKubelets } from '../../lab-support/expire-kubelets.ts';
+import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
+import { read } from '../../lab-support/on-machine.ts';
+import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
+import {
+  type TestLab,
+  type Machine,
+  clearLab,
+  raiseLab,
+  writeClusterFile,
+  readClusterFile,
+} from '../../lab-support/test-lab.ts';
+
+const LAB: TestLab = { name: 'kwlooks', subnet: '10.88.161.0/24', controlPlanes: 2, workers: 0 };
+const folder = scratchDirectory();
+const file = join(folder, 'cluster.yaml');
+const APPLY = ['apply', '--yes', '--source', 'go', '-f', file];
+const BRIDGE = '/opt/cni/bin/bridge';
+let first: Machine;
+let second: Machine;
+
+beforeAll(async () => {
+  await clearLab(LAB);
+  [first, second] = (await raiseLab(LAB)) as [Machine, Machine];
+  await writeClusterFile(LAB.name, file);
+  await mustKubewright([...APPLY, '--no-verify']);
+});
+afterAll(() => clearLab(LAB));
+
+it('finds no address in a new cluster, and then six objects, in the audit and in the plan of a removal', async () => {
+  await applyObjects(first, [TARGET_DEFINITION]);
+  await read(first, `${KUBECTL} wait --for=condition=Established crd --all`);
+  await expectNoAddressHits(first);
+  await applyObjects(first, addressUsers(first.address));
+  const whole = await readClusterFile(LAB.name);
+  const less = join(folder, 'less.yaml');
+  writeFileSync(less, JSON.stringify({ ...whole, spec: { ...whole.spec, nodes: whole.spec.nodes.slice(1) } }));
+  const [audit, { stdout, stderr }] = await Promise.all([
+    auditedFrom(second),
+    mustKubewright(['plan', '--source', 'go', '-f', less, '-o', 'json']),
+  ]);
+  const { dependents = [], allow } = JSON.parse(stdout) as PlanJson;
+  expect(dependents.map(({ object }) => object).sort()).toEqual(ADDRESS_USERS);
+  expect(dependents[0]?.why).toMatch(/network plugin.*env\[KUBERNETES_SERVICE_HOST\]/);
+  expect(allow).toContain('dependents=cp-1');
+  const evidence = dependents.map(({ object, why }) => `${object} ${why}`);
+  expect(findingsOf(audit, 'object-of-one-node')).toMatchObject([{ node: 'cp-1', evidence }]);
+  expect(stdout + stderr + JSON.stringify(audit)).not.toContain(PASSWORD);
+});
+
+it('names three planted obstacles of an upgrade, and no others', async () => {
+  const { report } = await expectPlantedObstacles(
+    first,
+    nextMinor(defaultVersion),
+    release(defaultVersion).images.pause,
+  );
+  expect(report.findings.filter(({ severity }) => severity !== 'notice')).toEqual([]);
+});
+
+it('names a full log disk, a pod that cannot start, and a certificate that starts in ten hours', async () => {
+  const logs = '/var/log/kubernetes/audit';
+  await expireKubelets([second], first, { from: '10 hours', until: '1 year' });
+  await read(second, 'systemctl start kubelet');
+  await read(
+    first,
+    `mount -t tmpfs -o size=1m full ${logs} && head -c 1M /dev/zero > ${logs}/all && mv ${BRIDGE} /root/`,
+  );
+  const [{ stdout, stderr }, audit] = await Promise.all([
+    kubewright(['verify', '-f', file, '-o', 'json']),
+    auditedFrom(first),
+  ]);
+  await read(first, `umount ${logs}; mv /root/bridge ${BRIDGE}`);
+  const { findings } = JSON.parse(stdout) as ReportJson;
+  expect(
+    findings.map(({ code, node }) => `${code} ${node}`),
+    stdout,
+  ).toEqual(expect.arrayContaining(['disk-full cp-1', 'pod-not-started cp-1', 'certificate-not-yet-valid cp-2']));
+  expect(stderr).toMatch(/found so far: warning on cp-1: a disk[^]*asking from inside/);
+  expect(stderr).toMatch(/a probe pod has not started yet: .*bridge/);
+  expect(audit.codes).toContain('certificate-not-yet-valid');
+});
+
+it('renews that certificate with apply, whose checks then pass', async () => {
+  const { stdout, stderr } = await mustKubewright(APPLY);
+  expect(stdout + stderr).toContain('start the kubelet with a new certificate');
+});
