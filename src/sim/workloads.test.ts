@@ -261,7 +261,13 @@ describe('what depends on a node that leaves', () => {
   });
 
   it('only names an application, and no static pod that another node has too', async () => {
-    const world = found(hit('Secret shop db'), 'static a vip-w-1 w-1', 'static a vip-w-2 w-2', 'end');
+    const world = found(
+      hit('Secret shop db'),
+      'static a vip-w-1 w-1',
+      'static a vip-w-2 w-2',
+      'static kube-system kubewright-trial-1-w-1 w-1',
+      'end',
+    );
     const { json } = await planToRun(world, less, 'remove=w-1');
     expect(json.dependents).toHaveLength(1);
     expect(renderSummary(json, { paint: paintFor(false), members: [] })).toMatch(

@@ -1,9 +1,15 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
+import { parse } from 'yaml';
 import { quote } from '../../src/shell/quote.ts';
 import { auditedFrom, type Audited, findingsOf } from './audit.ts';
 import { KUBECTL } from './edited-cluster.ts';
 import { read } from './on-machine.ts';
 import type { Machine } from './test-lab.ts';
+import type { PlanJson } from '../../src/contract/plan.ts';
+import { addressUsers, ADDRESS_USERS, TARGET_DEFINITION, PASSWORD } from './address-users.ts';
+import { mustKubewright } from './kubewright.ts';
 
 const NAMESPACE = 'obstacles';
 const IN_NAMESPACE = `${KUBECTL} -n ${NAMESPACE}`;
@@ -17,6 +23,34 @@ export async function applyObjects(controlPlane: Machine, items: readonly object
 export async function expectNoAddressHits(controlPlane: Machine): Promise<void> {
   const result = await auditedFrom(controlPlane);
   expect([...findingsOf(result, 'object-of-one-node'), ...result.report.unknown]).toEqual([]);
+}
+
+/** Expects no hit, plants six objects, and expects them in the audit and in the plan of a removal. They stay. */
+export async function expectAddressUsers(controlPlane: Machine, file: string): Promise<void> {
+  await applyObjects(controlPlane, [TARGET_DEFINITION]);
+  await read(controlPlane, `${KUBECTL} wait --for=condition=Established crd --all`);
+  await expectNoAddressHits(controlPlane);
+  await applyObjects(controlPlane, addressUsers(controlPlane.address));
+  const whole = parse(readFileSync(file, 'utf8')) as { spec: { nodes: readonly { name: string }[] } };
+  const less = join(dirname(file), 'less.yaml');
+  writeFileSync(
+    less,
+    JSON.stringify({
+      ...whole,
+      spec: { ...whole.spec, nodes: whole.spec.nodes.filter(({ name }) => name !== controlPlane.name) },
+    }),
+  );
+  const [audit, { stdout, stderr }] = await Promise.all([
+    auditedFrom(controlPlane),
+    mustKubewright(['plan', '--source', 'go', '-f', less, '-o', 'json']),
+  ]);
+  const { dependents = [], allow } = JSON.parse(stdout) as PlanJson;
+  expect(dependents.map(({ object }) => object).sort()).toEqual(ADDRESS_USERS);
+  expect(dependents[0]?.why).toMatch(/network plugin.*env\[KUBERNETES_SERVICE_HOST\]/);
+  expect(allow).toContain(`dependents=${controlPlane.name}`);
+  const evidence = dependents.map(({ object, why }) => `${object} ${why}`);
+  expect(findingsOf(audit, 'object-of-one-node')).toMatchObject([{ node: controlPlane.name, evidence }]);
+  expect(stdout + stderr + JSON.stringify(audit)).not.toContain(PASSWORD);
 }
 
 /** Their pods meet the restricted Pod Security Standard. */

@@ -73,6 +73,7 @@ it('names what a run changed, and that the checks after it failed', async () => 
   const world = new SimWorld(loaded.cluster, new VirtualClock());
   const { fleet } = new SimOperator(world);
   const planned = { ...(await planOn(world, loaded)), fleet };
+  world.steps = new Map(planned.plan.steps.map((step) => [step.id, step]));
   const finding = { code: 'pod-dns', severity: 'error', title: 'no names', evidence: [], why: '', fix: '' } as const;
   const running = runAndVerify(planned, {
     fleet,

@@ -18,7 +18,7 @@ export interface AddressSearch {
   readonly mentions: readonly Mention[];
   /** By address: how many further objects contain it. */
   readonly more: Readonly<Record<string, number>>;
-  /** Static pods besides kubeadm's. `name` is `namespace/name`, without the suffix of the node. */
+  /** Static pods besides kubeadm's and kubewright's. `name` is `namespace/name`, without the suffix of the node. */
   readonly staticPods: readonly { readonly name: string; readonly node: string }[];
   /** Custom resources that could not be listed. */
   readonly unread: readonly { readonly list: string; readonly why: string }[];
@@ -57,15 +57,16 @@ export function parseSearch(answer: string, addresses: readonly string[]): Fact<
     name: `${namespace}/${name.slice(0, -node.length - 1)}`,
     node,
   }));
-  const isKubeadms = ({ name }: (typeof pods)[number]): boolean => KUBEADM_PODS.includes(name);
-  const mirrors = new Set(pods.filter(isKubeadms).map(({ name, node }) => `Pod ${name}-${node}`));
+  const isOwn = ({ name }: (typeof pods)[number]): boolean =>
+    KUBEADM_PODS.includes(name) || name.startsWith('kube-system/kubewright-');
+  const mirrors = new Set(pods.filter(isOwn).map(({ name, node }) => `Pod ${name}-${node}`));
   const mentions = rowsOf('hit')
     .map(mentionOf)
     .filter((each) => addresses.includes(each.address) && !KEPT.test(objectOf(each)) && !mirrors.has(objectOf(each)));
   return known({
     mentions,
     more: Object.fromEntries(rowsOf('more').map(([address = '', number]) => [address, Number(number) || 0])),
-    staticPods: pods.filter((pod) => !isKubeadms(pod)),
+    staticPods: pods.filter((pod) => !isOwn(pod)),
     unread: failuresOf('unread'),
   });
 }

@@ -1,27 +1,16 @@
 // What the commands that only look say about a cluster in use. The last test repairs the faults of the one before it.
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { release, defaultVersion } from '../../../src/catalogue/catalogue.ts';
-import type { PlanJson } from '../../../src/contract/plan.ts';
 import type { ReportJson } from '../../../src/contract/report.ts';
 import { nextMinor } from '../../../src/model/kubernetes-version.ts';
-import { addressUsers, ADDRESS_USERS, TARGET_DEFINITION, PASSWORD } from '../../lab-support/address-users.ts';
-import { applyObjects, expectNoAddressHits, expectPlantedObstacles } from '../../lab-support/audit-proofs.ts';
-import { auditedFrom, findingsOf } from '../../lab-support/audit.ts';
-import { KUBECTL } from '../../lab-support/edited-cluster.ts';
+import { expectPlantedObstacles, expectAddressUsers } from '../../lab-support/audit-proofs.ts';
+import { auditedFrom } from '../../lab-support/audit.ts';
 import { expireKubelets } from '../../lab-support/expire-kubelets.ts';
 import { kubewright, mustKubewright } from '../../lab-support/kubewright.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
-import {
-  type TestLab,
-  type Machine,
-  clearLab,
-  raiseLab,
-  writeClusterFile,
-  readClusterFile,
-} from '../../lab-support/test-lab.ts';
+import { type TestLab, type Machine, clearLab, raiseLab, writeClusterFile } from '../../lab-support/test-lab.ts';
 
 const LAB: TestLab = { name: 'kwlooks', subnet: '10.88.161.0/24', controlPlanes: 2, workers: 0 };
 const folder = scratchDirectory();
@@ -40,24 +29,7 @@ beforeAll(async () => {
 afterAll(() => clearLab(LAB));
 
 it('finds no address in a new cluster, and then six objects, in the audit and in the plan of a removal', async () => {
-  await applyObjects(first, [TARGET_DEFINITION]);
-  await read(first, `${KUBECTL} wait --for=condition=Established crd --all`);
-  await expectNoAddressHits(first);
-  await applyObjects(first, addressUsers(first.address));
-  const whole = await readClusterFile(LAB.name);
-  const less = join(folder, 'less.yaml');
-  writeFileSync(less, JSON.stringify({ ...whole, spec: { ...whole.spec, nodes: whole.spec.nodes.slice(1) } }));
-  const [audit, { stdout, stderr }] = await Promise.all([
-    auditedFrom(second),
-    mustKubewright(['plan', '--source', 'go', '-f', less, '-o', 'json']),
-  ]);
-  const { dependents = [], allow } = JSON.parse(stdout) as PlanJson;
-  expect(dependents.map(({ object }) => object).sort()).toEqual(ADDRESS_USERS);
-  expect(dependents[0]?.why).toMatch(/network plugin.*env\[KUBERNETES_SERVICE_HOST\]/);
-  expect(allow).toContain('dependents=cp-1');
-  const evidence = dependents.map(({ object, why }) => `${object} ${why}`);
-  expect(findingsOf(audit, 'object-of-one-node')).toMatchObject([{ node: 'cp-1', evidence }]);
-  expect(stdout + stderr + JSON.stringify(audit)).not.toContain(PASSWORD);
+  await expectAddressUsers(first, file);
 });
 
 it('names three planted obstacles of an upgrade, and no others', async () => {
