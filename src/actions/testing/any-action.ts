@@ -34,6 +34,7 @@ import {
   type AnyFields,
 } from './any-values.ts';
 import { anyChangeFields } from './any-change-fields.ts';
+import { anyLoginFields } from './any-login-fields.ts';
 
 const byKind: AnyFields<ActionKind> = {
   ...anyAdoptFields,
@@ -256,12 +257,7 @@ const byKind: AnyFields<ActionKind> = {
     addresses: fc.dictionary(node, fc.constantFrom('10.0.0.1', 'fd00::1')),
     approver: fc.constant('approver.service'),
   }),
-  'kubelet-client-certificate': fc.record({ node, certificate: slot }),
-  'kubelet-key': fc.record({ node, slot }),
-  'kubelet-signature': fc.record(
-    { node, publicKey: slot, slot, serves: fc.constantFrom('10.0.0.1', 'fd00::1') },
-    { requiredKeys: ['node', 'publicKey', 'slot'] },
-  ),
+  ...anyLoginFields,
   'kubelet-certificate': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1'), deadlineSeconds }),
   'kubelet-prepared': fc.record({ node, config: content }),
   'kubelet-settings': fc.record({

@@ -45,7 +45,7 @@ timeout ${limit(DISK_SECONDS)} df -k --output=size,avail,itotal,iavail,file,targ
 /** Some file systems count no inodes, and show 0 or a dash. */
 const DISK_LINE = /^ *(\d{1,15}) +(\d{1,15}) +(\d+|-) +(\d+|-) +(\/\S*) +(\/.*)$/gm;
 
-export function parseResources(text: string): { readonly resources?: ResourceFacts } {
+export function parseResources(text = ''): { readonly resources?: ResourceFacts } {
   if (text === '') return {};
   const numberAfter = (name: string): number =>
     Number(new RegExp(String.raw`^${name} +(\d{1,15}(\.\d+)?)`, 'm').exec(text)?.[1] ?? 0);

@@ -38,7 +38,7 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
   };
   const platform = parsePlatform(of('platform'), of('modules'));
   // If only one of the two clocks is behind, a new certificate would not help.
-  const nowMs = Math.max(ownMs, Number(/^clock\|(\d+)$/m.exec(of('platform'))?.[1] ?? 0) * 1000);
+  const nowMs = Math.max(ownMs, clockMsIn(of('platform')));
   const preflight = probes.preflight ? parsePreflight(of('preflight')) : undefined;
   const manifestCopies = parseManifestCopies(sections.get('othermanifests') ?? '');
   return {
@@ -70,13 +70,15 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
     ...(preflight !== undefined && { preflight }),
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
     ...(probes.reboot && { reboot: parseRebootState(sections.get('reboot') ?? '') }),
-    ...(probes.resources && parseResources(sections.get('resources') ?? '')),
+    ...(probes.resources && parseResources(sections.get('resources'))),
     ...(probes.runtime && { runtime: parseRuntimeConfig(sections.get('runtime') ?? '') }),
     ...(probes.machine && { machine: parseMachineState(of('machine')) }),
     ...(probes.encryption !== false && { encryption: parseEncryption(of('encryption')) }),
     ...(probes.ownEtcd && { ownEtcd: parseOwnEtcd(of('ownetcd')) }),
   };
 }
+
+const clockMsIn = (platform: string): number => Number(/^clock\|(\d+)$/m.exec(platform)?.[1] ?? 0) * 1000;
 
 function parsePairs(text: string): Readonly<Record<string, string>> {
   return Object.fromEntries(linesOf(text).map((line) => fieldsOf(line, 2) as [string, string]));

@@ -1,0 +1,11 @@
+import fc from 'fast-check';
+import { type AnyFields, node, slot } from './any-values.ts';
+
+export const anyLoginFields: AnyFields<'kubelet-client-certificate' | 'kubelet-key' | 'kubelet-signature'> = {
+  'kubelet-client-certificate': fc.record({ node, certificate: slot }),
+  'kubelet-key': fc.record({ node, slot }),
+  'kubelet-signature': fc.record(
+    { node, publicKey: slot, slot, serves: fc.constantFrom('10.0.0.1', 'fd00::1') },
+    { requiredKeys: ['node', 'publicKey', 'slot'] },
+  ),
+};
