@@ -287,6 +287,13 @@ Clusters of other tools:
     simulated: [test/soak/charts/hand-over-cilium.test.ts]
     note: Upstream's charts 1.18 to 1.20 with Kubespray's values, on a real API server. Its agent has never run.
   - what: Hand-over of other plugins and releases, or with a bundle; Cilium from manifests to its chart
+  - what: Adoption with reserved cgroups, other data folders, dual stack, or kube-vip with BGP
+    simulated:
+      [
+        src/operations/adopt/run/hardened-life.test.ts,
+        src/operations/adopt/run/kept-settings.test.ts,
+        src/operations/adopt/run/kube-vip.test.ts,
+      ]
   - what: Adoption with etcd on other machines
     simulated: [src/operations/adopt/run/etcd-move.test.ts, test/soak/adopt/etcd-move.test.ts]
     note: The scripts run with real etcd on one host.

@@ -110,6 +110,9 @@ import {
   kubeletKeyKind,
   kubeletSignatureKind,
 } from './kinds/kubelet-client-certificate.ts';
+import { clusterInfoAccessKind } from './kinds/cluster-info-access.ts';
+import { etcdFolderKind } from './kinds/etcd-folder.ts';
+import { kubeVipAbsentKind, kubeVipRunningKind } from './kinds/kube-vip.ts';
 
 /** All kinds of actions. The type `Action` and the tests of all kinds follow from this table. */
 export const registry = {
@@ -139,6 +142,10 @@ export const registry = {
   'plugin-ready': pluginReadyKind,
   'network-manager-reloaded': networkManagerReloadedKind,
   'pki-linked': pkiLinkedKind,
+  'cluster-info-access': clusterInfoAccessKind,
+  'etcd-folder': etcdFolderKind,
+  'kube-vip-absent': kubeVipAbsentKind,
+  'kube-vip-running': kubeVipRunningKind,
   'data-folder': dataFolderKind,
   'departed-nodes': departedNodesKind,
   'component-running': componentRunningKind,

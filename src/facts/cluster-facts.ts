@@ -157,6 +157,8 @@ export interface ClusterFacts {
   readonly services?: readonly string[];
   /** Address of the service of CoreDNS. Absent if that service does not exist, or was not read. */
   readonly dnsAddress?: string;
+  /** The binding that lets everybody read cluster-info does not exist. */
+  readonly isClusterInfoPrivate?: boolean;
   readonly bootstrapTokens: readonly BootstrapTokenFact[];
   /** Objects of add-ons. Absent if they were not read. */
   readonly objects?: AddonObjects;

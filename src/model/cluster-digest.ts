@@ -45,6 +45,7 @@ function plainNode(node: ClusterNode): object {
     kubeletConfig: node.kubeletConfig.openFor(node.name),
     ...(node.extraAddresses !== undefined && { extraAddresses: node.extraAddresses.openFor(node.name) }),
     ...(node.kubeletArgs !== undefined && { kubeletArgs: node.kubeletArgs.openFor(node.name) }),
+    ...(node.kubeVipEnv !== undefined && { kubeVipEnv: node.kubeVipEnv.openFor(node.name) }),
     ...(node.system !== undefined && { system: node.system.openFor(node.name) }),
   };
 }

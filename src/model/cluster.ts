@@ -11,6 +11,8 @@ import type { ControlPlaneFile, FileSources } from './control-plane-files.ts';
 import type { DnsSettings } from './dns.ts';
 import { PLAIN_SYSTEM, type NodeSystem } from './node-system.ts';
 import type { CniProgram } from './cni-programs.ts';
+import type { KubeletFilter } from './kubelet-filter.ts';
+import type { KubeVip, KubeVipEnv } from './kube-vip.ts';
 
 export const roles = ['control-plane', 'worker'] as const;
 export type Role = (typeof roles)[number];
@@ -62,6 +64,10 @@ export interface Registry {
   readonly name: ClusterScoped<string>;
   /** URLs that the runtimes try before the registry, in this order. */
   readonly mirrors: readonly ClusterScoped<string>[];
+  /** Those of `mirrors` whose certificates are not checked. */
+  readonly unverifiedMirrors?: readonly ClusterScoped<string>[];
+  /** The URL of the registry itself, if its name does not give it. */
+  readonly server?: ClusterScoped<string>;
   /** Whether the cluster file names a login for it. Planners never see the login itself. */
   readonly hasLogin: boolean;
   /** Certificates of a private CA, in PEM format. */
@@ -158,6 +164,8 @@ export interface ClusterWide {
   };
   /** An address for people, which one control plane holds. `certSANs` contains it. */
   readonly virtualAddress?: ClusterScoped<string>;
+  /** Absent if the file has none, or if `virtualAddress` replaces it. */
+  readonly kubeVip?: KubeVip;
   /** The user's DNS name or load balancer for the API. `certSANs` contains its host. */
   readonly external?: { readonly host: ClusterScoped<string>; readonly port: ClusterScoped<number> };
   /**
@@ -178,9 +186,14 @@ export interface ClusterWide {
     readonly nodePodPrefix?: ClusterScoped<number>;
     readonly serviceCIDR: ClusterScoped<string>;
     /** Set in a dual-stack cluster. */
-    readonly ipv6?: { readonly podCIDR: ClusterScoped<string>; readonly serviceCIDR: ClusterScoped<string> };
     /** Of the network between the nodes. If absent, that of their interfaces. */
     readonly mtu?: ClusterScoped<number>;
+    readonly ipv6?: {
+      readonly podCIDR: ClusterScoped<string>;
+      readonly serviceCIDR: ClusterScoped<string>;
+      /** If absent, 64. */
+      readonly nodePodPrefix?: ClusterScoped<number>;
+    };
     readonly dnsDomain: ClusterScoped<string>;
     /** Address of the DNS service. By default the tenth of `serviceCIDR`, as in kubeadm. */
     readonly dnsAddress: ClusterScoped<string>;
@@ -195,6 +208,12 @@ export interface ClusterWide {
   readonly kubeProxyConfig: SharedSettings;
   /** If absent, iptables. With the user's own network plugin, the user may then delete kube-proxy. */
   readonly kubeProxyMode?: KubeProxyMode;
+  /** Whether everybody may read the ConfigMap cluster-info. If absent, it stays as the cluster has it. */
+  readonly clusterInfo?: 'public' | 'private';
+  /** If absent, kubelets have no packet filter. */
+  readonly kubeletFilter?: KubeletFilter;
+  /** On control planes that join, `/var/lib/etcd` becomes a link to this folder. */
+  readonly etcdDataDir?: ClusterScoped<string>;
   /** Control planes run applications too. */
   readonly isSchedulable?: true;
   /**
@@ -244,6 +263,8 @@ export interface ClusterNode {
   readonly kubeletArgs?: NodeScoped<readonly ComponentArg<string>[]>;
   /** Read it with `systemOf`. Absent if the file has no such settings for the node. */
   readonly system?: NodeScoped<NodeSystem>;
+  /** Variables of kube-vip only for this control plane. */
+  readonly kubeVipEnv?: NodeScoped<KubeVipEnv>;
   /** Only for commands that select nodes. Its settings are already among those of the node. */
   readonly pool?: string;
 }
@@ -269,6 +290,8 @@ export interface Cluster {
   readonly logins: ReadonlyMap<string, RegistryLogin>;
   /** Set if control planes upload snapshots. Like `logins`, only for the workstation. */
   readonly uploadLogin?: UploadLogin;
+  /** By the name of kube-vip's variable. Only for the workstation. */
+  readonly kubeVipSecrets?: ReadonlyMap<string, SecretSource>;
   /**
    * Set if the file names files for control planes.
    * `unread`: they are missing or wrong, so `wide` lacks them, and nothing may plan their flags.

@@ -1,5 +1,6 @@
 import type { ClusterNode, ClusterWide } from './cluster.ts';
 import { text, type ClusterScoped } from './scope.ts';
+import { canonicalIPv6 } from './ipv6.ts';
 
 /** The ranges of the pods or the services as Kubernetes takes them. IPv4 comes first, so it is the primary family. */
 export function rangesOf(
@@ -13,3 +14,10 @@ export function rangesOf(
 export function addressesOf({ name, address, ipv6Address }: ClusterNode): readonly string[] {
   return [address.openFor(name), ...(ipv6Address === undefined ? [] : [ipv6Address.openFor(name)])];
 }
+
+/** Ranges or addresses with commas between them, as the cluster file writes them. */
+export const canonicalRanges = (list: string): string =>
+  list
+    .split(',')
+    .map((range) => canonicalIPv6(range.trim()))
+    .join(',');

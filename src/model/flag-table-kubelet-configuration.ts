@@ -1,6 +1,10 @@
 import { cluster, each, fixed, managed, node, type FlagRules } from './flag-rule.ts';
 
 const DERIVED = 'remove it: kubewright derives it on each node';
+/** systemd gives a slice the same path on every machine. */
+const isInSlice = (group: unknown): boolean =>
+  typeof group === 'string' && /^\/\w+\.slice(\/kubelet\.service)?$/.test(group);
+
 const NODE_CONFIG = 'write it under each node: spec.nodes[].kubelet.config';
 
 /**
@@ -28,10 +32,9 @@ export const kubeletConfigurationFields: FlagRules = {
     'oomScoreAdj',
   ]),
   ...each(node('processors and memory of this machine', NODE_CONFIG), ['reservedSystemCPUs', 'reservedMemory']),
-  ...each(node('cgroups of this machine', NODE_CONFIG), [
-    'cgroupRoot',
+  ...each(node('cgroups of this machine', NODE_CONFIG), ['cgroupRoot', 'systemCgroups']),
+  ...each({ ...node('cgroups of this machine', NODE_CONFIG), fitsAll: isInSlice }, [
     'kubeletCgroups',
-    'systemCgroups',
     'systemReservedCgroup',
     'kubeReservedCgroup',
   ]),

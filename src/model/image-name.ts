@@ -16,3 +16,7 @@ export function fullImageName(text: string): string {
   const repository = registry === 'docker.io' && !path.includes('/') ? `library/${path}` : path;
   return `${registry}/${repository}${digest === undefined ? `:${tag}` : `@${digest}`}`;
 }
+
+/** Whether containerd asks this server for the registry anyway. */
+export const isUsualServer = (registry: string, server: unknown): boolean =>
+  server === `https://${registry}` || (registry === 'docker.io' && server === 'https://registry-1.docker.io');

@@ -42,3 +42,12 @@ export function ipv6Overlap(one: string, two: string): boolean {
 export function ipv6AddressesIn(text: string): ReadonlySet<string> {
   return new Set((text.match(/[\da-f:]+/gi) ?? []).filter(isIPv6Address).map(canonicalIPv6));
 }
+
+/** The size of Calico's blocks. */
+const BLOCK_PREFIX = 122;
+
+/** A size for the parts of nodes that kubeadm accepts with this range. It splits one into at most 2^16 parts. */
+export function fittingIpv6Prefix(podCIDR: string): number {
+  const prefix = ipv6Prefix(podCIDR);
+  return prefix < NODE_IPV6_PREFIX ? NODE_IPV6_PREFIX : Math.min(BLOCK_PREFIX, prefix + 16);
+}

@@ -18,5 +18,11 @@ export interface MachineSettings {
   readonly swap?: 'disable';
   readonly selinux?: 'label' | 'permissive';
   readonly kernelModules?: 'install';
+  readonly reservedCgroups?: 'create';
   readonly firewall?: FirewallSettings;
+}
+
+/** The unit of a control group like `/kube.slice`. Undefined for other values. */
+export function sliceOf(group: unknown): string | undefined {
+  return typeof group === 'string' ? /^\/(\w+\.slice)$/.exec(group)?.[1] : undefined;
 }

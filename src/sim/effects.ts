@@ -272,6 +272,7 @@ function changeCluster(action: Action, work: Work): void {
     services,
     dnsAddress,
     addonRecords,
+    isClusterInfoPrivate: after.value.isClusterInfoPrivate === true,
     tokens: cluster.tokens.filter(({ id }) => left.has(id)),
   });
 }

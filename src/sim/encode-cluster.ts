@@ -32,6 +32,7 @@ export function encodeCluster(facts: ClusterFacts): string {
     system: JSON.stringify({ items: [...configMaps(facts, 'kube-system'), ...services(facts)] }),
     departed: JSON.stringify({ items: configMaps(facts, DEPARTED_NODES.namespace, DEPARTED_NODES.name) }),
     public: JSON.stringify({ items: configMaps(facts, 'kube-public') }),
+    anonymous: JSON.stringify({ items: facts.isClusterInfoPrivate === true ? [] : [{ kind: 'RoleBinding' }] }),
     slices: JSON.stringify({ items: [{ endpoints: facts.apiEndpoints.map((address) => ({ addresses: [address] })) }] }),
     workloads: JSON.stringify({ items: Object.entries(facts.workloads).map(([name, value]) => workload(name, value)) }),
     plugin: ['404 page not found', ...(facts.plugin?.complaints ?? []).map(tigeraStatus)].join('\n'),

@@ -7,6 +7,7 @@ import { encodeCluster, encodeNoCluster } from './encode-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
 import { etcdVersionIn } from '../facts/node-versions.ts';
+import { CONTAINERD_CONFIG } from '../facts/machine/runtime-config.ts';
 
 /** The command of the unit of etcd, one word a line. */
 export const ETCD_UNIT_COMMAND = '/etc/etcd.env';
@@ -55,7 +56,7 @@ export function encodeSurvey(world: SimWorld, machine: SimMachine): string {
     processes: processes.map(({ args, unit }, pid) => `${pid}|1|${base64(`${args.join('\0')}\0`)}|${unit}|\n`).join(''),
     runtime: 'containerd github.com/containerd/containerd/v2 v2.3.4\n',
     defaults: `${RUNC}SystemdCgroup = false\n`,
-    settings: `${RUNC}SystemdCgroup = true\n`,
+    settings: `${/^root = .*\n/m.exec(machine.text(CONTAINERD_CONFIG))?.[0] ?? ''}${RUNC}SystemdCgroup = true\n`,
     ...(seen.state === 'known' && {
       dns: '10.96.0.3\n',
       plugin: '',

@@ -20,9 +20,14 @@ import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
 import { SimOperator } from './sim-operator.ts';
 import type { SimWorld } from './sim-world.ts';
 import { KEPT_SETTINGS } from '../facts/kept-settings.ts';
+import { KUBELET_FILTER } from '../model/kubelet-filter.ts';
 
 /** Files that contain other nodes by design: the proxy's upstreams, and the members that etcd joins. */
-const OF_ALL_MEMBERS: ReadonlySet<string> = new Set(['/etc/kubewright/api-proxy.cfg', manifestPath('etcd')]);
+const OF_ALL_MEMBERS: ReadonlySet<string> = new Set([
+  '/etc/kubewright/api-proxy.cfg',
+  manifestPath('etcd'),
+  KUBELET_FILTER,
+]);
 
 /** Lists everything that is wrong in the world after a complete deployment. */
 export async function judgeWorld(world: SimWorld, cluster: Cluster): Promise<readonly string[]> {

@@ -18,6 +18,8 @@ export interface KubeadmDocuments {
     /** Checks whose errors kubeadm ignores. */
     readonly ignored?: readonly string[];
     readonly endpoint: string;
+    /** A kubeconfig that replaces `endpoint` and `pins`. */
+    readonly discoveryFile?: string | undefined;
   };
   /** Texts of the documents that the cluster stores, by kind. */
   readonly shared: Readonly<Record<string, string>>;
@@ -34,7 +36,9 @@ interface OwnDocument {
   };
   readonly bootstrapTokens?: readonly { readonly token: string }[];
   readonly discovery?: {
-    readonly bootstrapToken: {
+    readonly file?: { readonly kubeConfigPath: string };
+    readonly tlsBootstrapToken?: string;
+    readonly bootstrapToken?: {
       readonly token: string;
       readonly caCertHashes: readonly string[];
       readonly apiServerEndpoint: string;
@@ -106,5 +110,10 @@ function ownOf({
     pins: join?.caCertHashes ?? [],
     ignored: nodeRegistration.ignorePreflightErrors ?? [],
     endpoint: join?.apiServerEndpoint ?? '',
+    ...byFile(discovery),
   };
+}
+
+function byFile({ file, tlsBootstrapToken = '' }: OwnDocument['discovery'] = {}): object {
+  return file === undefined ? {} : { discoveryFile: file.kubeConfigPath, token: tlsBootstrapToken };
 }

@@ -120,6 +120,7 @@ function storeToken(
   { document: { controlPlaneEndpoint }, authority }: Published,
 ): void {
   const data = Buffer.from(authority).toString('base64');
+  cluster.isClusterInfoPrivate = false;
   cluster.tokens = [...cluster.tokens, { id: token.split('.')[0] ?? '', token, description: TOKEN_DESCRIPTION }];
   cluster.configMaps = {
     ...cluster.configMaps,

@@ -22,7 +22,6 @@ import { markControlPlane, ownApi, refuseRemains, type Phase } from './kubeadm-i
 import type { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
-import { OF_PODS } from '../rules/preflight/range-over-route.ts';
 
 /** The phases of `kubeadm join` (kubeadm 1.36, cmd/join.go). */
 export function joinPhases(world: SimWorld, machine: SimMachine, { own }: KubeadmDocuments): readonly Phase[] {
@@ -71,12 +70,12 @@ interface Discovered {
  * Reads the shared configuration from the cluster through the endpoint.
  * It needs the token, and compares the CA with its pin.
  */
-function discover(
-  world: SimWorld,
-  machine: SimMachine,
-  { endpoint, token, pins }: KubeadmDocuments['own'],
-): Discovered {
+function discover(world: SimWorld, machine: SimMachine, own: KubeadmDocuments['own']): Discovered {
   const { cluster } = world;
+  const { token, discoveryFile } = own;
+  const { endpoint, pins } = discoveryFile === undefined ? own : readDiscoveryFile(machine, discoveryFile);
+  if (discoveryFile === undefined && cluster?.isClusterInfoPrivate === true)
+    throw new Error('configmaps "cluster-info" is forbidden: User "system:anonymous" cannot get it');
   const source = [...world.machines.values()].find((other) => other !== machine && world.isServing(other));
   if (cluster === undefined || source === undefined || !world.reaches(machine, `https://${endpoint}`))
     throw new Error(`couldn't validate the identity of the API Server: ${endpoint} does not answer`);
@@ -94,6 +93,12 @@ function discover(
     authority,
     source,
   };
+}
+
+function readDiscoveryFile(machine: SimMachine, path: string): Pick<KubeadmDocuments['own'], 'endpoint' | 'pins'> {
+  const field = (name: string): string => new RegExp(`${name}: "?([^\\s"]+)`).exec(machine.text(path))?.[1] ?? '';
+  const authority = machine.text(field('certificate-authority'));
+  return { endpoint: field('server').replace('https://', ''), pins: [`sha256:${sha256(authority)}`] };
 }
 
 /** Throws if there is an old admin.conf, because kubeadm would use it instead of discovery (kubeadm cmd/join.go). */
@@ -145,13 +150,12 @@ const knownMembers = ({ members }: SimCluster): readonly string[] =>
 
 /**
  * Whether a member may connect from an address that its certificate lacks. Others reject it then (etcd, checkCertSAN).
- * Members connect only over IPv4, and no route to another node leads over an interface of the cluster's network.
+ * Members connect only over IPv4.
  */
 function isRejected({ facts }: SimMachine): boolean {
   const certificate = facts.certificates[ETCD_PEER_CERTIFICATE];
   return facts.addresses.some(
-    ({ address, interface: link }) =>
-      !OF_PODS.test(link) && !address.includes(':') && certificate?.addresses.includes(address) !== true,
+    ({ address }) => !address.includes(':') && certificate?.addresses.includes(address) !== true,
   );
 }
 

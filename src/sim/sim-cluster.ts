@@ -36,6 +36,7 @@ export class SimCluster {
   services: readonly string[] = [DNS_SERVICE];
   /** Undefined while the service of CoreDNS has kubeadm's address. */
   dnsAddress: string | undefined;
+  isClusterInfoPrivate = false;
   tokens: readonly SimToken[] = [];
   /** The key (name and secret) that has encrypted each Secret. */
   secrets: Readonly<Record<string, string>> = {};

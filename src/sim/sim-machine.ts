@@ -6,6 +6,7 @@ import {
   KUBELET_CONFIG,
   KUBELET_FLAGS,
   manifestPath,
+  ETCD_DATA,
 } from '../facts/kubernetes-paths.ts';
 import type { EncryptionFacts } from '../facts/encryption/encryption-facts.ts';
 import type { CertificateFact, KubeconfigFact, ProcessFact } from '../facts/machine/machine-facts.ts';
@@ -73,6 +74,8 @@ export class SimMachine {
   lock: (Omit<LockFact, 'isHeld'> & { readonly untilMs: number }) | undefined;
   #boots = 1;
   #pids = 100;
+  /** The data of its member is not in kubeadm's folder. */
+  hasOtherEtcdFolder = false;
 
   constructor(name: string, address: string) {
     this.name = name;
@@ -122,7 +125,8 @@ export class SimMachine {
     return {
       ...this.facts,
       images: this.isRunning(CONTAINERD_UNIT) ? this.facts.images : unknown('the container runtime did not answer'),
-      hasEtcdData: this.etcdMemberId !== undefined,
+      hasEtcdData:
+        this.etcdMemberId !== undefined && (!this.hasOtherEtcdFolder || this.file(ETCD_DATA).type === 'link'),
       processes: this.#processes(),
       runs: this.jobs.map((job) => job.fact()),
       lock: lock && { ...lock, isHeld: lock.untilMs > nowMs },

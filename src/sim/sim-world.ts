@@ -235,6 +235,7 @@ export class SimWorld {
       workloads: Object.fromEntries(workloads),
       ...(cluster.plugin !== undefined && { plugin: cluster.plugin }),
       services: cluster.services,
+      ...(cluster.isClusterInfoPrivate && { isClusterInfoPrivate: true }),
       ...(cluster.dnsAddress !== undefined && { dnsAddress: cluster.dnsAddress }),
       bootstrapTokens: cluster.tokens.map(({ id, description }) => ({ id, description })),
       objects: cluster.objects,

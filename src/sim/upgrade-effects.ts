@@ -35,6 +35,10 @@ export const upgradeEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[
       work,
       later.filter((phase) => !isOfPod(phase)),
     );
+    const { cluster } = work.world;
+    // The phase bootstrap-token of the first control plane publishes cluster-info.
+    if (cluster !== undefined && (action.isFirst || action.hidesClusterInfo === true))
+      cluster.isClusterInfoPrivate = action.hidesClusterInfo === true;
   },
   'etcd-saved': async ({ node, server }, { world, machine, pause }) => {
     await pause();

@@ -4,6 +4,7 @@ import { isIPv4Address } from '../model/ranges.ts';
 import type { ProblemCode } from './problem-codes.ts';
 import { parseExternal } from './resolve-endpoint.ts';
 import { isUsablePath } from './value-forms.ts';
+import { kubeVipSchema } from './kube-vip-schema.ts';
 
 const form = (code: ProblemCode, isRight: (text: string) => boolean): z.ZodString =>
   z.string().refine(isRight, { error: code });
@@ -23,6 +24,7 @@ export const endpointSchema = z.strictObject({
       'a free IPv4 address in the network of the control planes, for people and outside programs. ' +
         'One control plane with a ready API server holds it',
     ),
+  kubeVip: kubeVipSchema,
   external: form('external-invalid', (text) => parseExternal(text) !== undefined)
     .optional()
     .describe(

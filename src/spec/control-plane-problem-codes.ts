@@ -57,6 +57,11 @@ export const controlPlaneProblemCodes = {
     'a control plane adds exactly this address to its network interface',
     'four decimal numbers, like 10.0.0.100',
   ),
+  'kube-vip-invalid': form(
+    'is not the name of an image or of a variable',
+    'the kubelet would ignore the manifest of kube-vip',
+    'an image like ghcr.io/kube-vip/kube-vip:v1.0.3, and variables like vip_arp',
+  ),
   'virtual-address-unusable': error(
     'clients cannot connect to the virtual address',
     'they must reach a control plane at it',

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { canonicalIPv6, isIPv6Address, isIPv6Range } from '../model/ipv6.ts';
+import { canonicalIPv6, isIPv6Address, isIPv6Range, NODE_IPV6_PREFIX } from '../model/ipv6.ts';
 import type { ProblemCode } from './problem-codes.ts';
 
 const range = z
@@ -7,12 +7,21 @@ const range = z
   .refine(isIPv6Range, { error: 'ipv6-range-invalid' satisfies ProblemCode })
   .overwrite(canonicalIPv6);
 
+const LONGEST_NODE_PREFIX = 124;
+const PREFIX_INVALID = { error: 'ipv6-prefix-invalid' satisfies ProblemCode };
+
 /** `spec.network.ipv6`. */
 export const ipv6Schema = z
   .strictObject({
     podCIDR: range
       .default('fd00:10:244::/56')
-      .describe('IPv6 range of the pods. Each node gets a /64 of it. It cannot change later'),
+      .describe('IPv6 range of the pods. Each node gets a part of it. It cannot change later'),
+    nodePodPrefix: z
+      .int()
+      .min(NODE_IPV6_PREFIX, PREFIX_INVALID)
+      .max(LONGEST_NODE_PREFIX, PREFIX_INVALID)
+      .optional()
+      .describe("prefix length of each node's part of podCIDR. The default is 64. It cannot change later"),
     serviceCIDR: range.default('fd00:10:96::/112').describe('IPv6 range of the services. It cannot change later'),
   })
   .optional()

@@ -131,7 +131,7 @@ function withFiles(
 }
 
 function missingSecrets(
-  { logins, uploadLogin, addonSpecs = [] }: Cluster,
+  { logins, uploadLogin, kubeVipSecrets, addonSpecs = [] }: Cluster,
   { whyMissing = () => undefined }: LoadOptions,
 ): readonly SpecFinding[] {
   const findings = (source: SecretSource, what: string, place: DocumentPath): readonly SpecFinding[] => {
@@ -155,6 +155,9 @@ function missingSecrets(
       secretsOfAddon(addon).flatMap(({ place, source }) =>
         findings(source, `a secret of ${addon.name}`, ['spec', 'addons', 'charts', addon.name, ...place]),
       ),
+    ),
+    ...[...(kubeVipSecrets ?? [])].flatMap(([name, source]) =>
+      findings(source, `${name} of kube-vip`, ['spec', 'endpoint', 'kubeVip', 'secretEnv', name]),
     ),
     ...(uploadLogin === undefined
       ? []

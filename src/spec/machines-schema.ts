@@ -31,6 +31,13 @@ export const machinesSchema = z.strictObject({
     .enum(['keep', 'install'])
     .default('keep')
     .describe('install: on release 10 of the RHEL family, install kernel-modules-extra if the kernel lacks modules'),
+  reservedCgroups: z
+    .enum(['keep', 'create'])
+    .default('keep')
+    .describe(
+      'create: start the slices that kubeReservedCgroup and systemReservedCgroup of the kubelet name, ' +
+        'and run containerd in the first. It takes effect when these programs next start',
+    ),
   firewall: z
     .enum(['keep', 'open'])
     .default('keep')

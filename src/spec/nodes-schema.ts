@@ -18,6 +18,7 @@ import { ipv6AddressSchema } from './ipv6-schema.ts';
 import { containerdSchema, osSchema } from './system-schema.ts';
 import { form, component, configuration, kubeletDataDir, kubeletArgs } from './value-schemas.ts';
 import { parseHostKey } from '../util/host-key.ts';
+import { nodeKubeVipSchema } from './kube-vip-schema.ts';
 
 const user = form('ssh-user-invalid', isSshUser);
 const identityFile = form('ssh-path-invalid', isUsablePath).optional();
@@ -143,6 +144,7 @@ export const node = z.strictObject({
     })
     .optional()
     .describe('SSH settings for this machine, if they differ from spec.ssh'),
+  kubeVip: nodeKubeVipSchema,
   apiServer: component.optional().describe('node scope: flags of the API server on this control plane'),
   controllerManager: component.optional().describe('node scope: flags of the controller manager on this control plane'),
   scheduler: component.optional().describe('node scope: flags of the scheduler on this control plane'),

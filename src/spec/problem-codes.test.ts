@@ -150,8 +150,16 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
     spec(`containerd: { config: ¦"[plugins.'io.containerd.grpc.v1.cri'.containerd]" }`),
   ],
   'containerd-config-managed': [spec(`pools: { a: { containerd: { config: ¦"root = '/data'" } } }`)],
+  'allowed-address-invalid': [
+    spec('kubelet: { allowedAddresses: [¦any] }'),
+    spec('kubelet: { allowedAddresses: [¦"10.0.0.1\\nUser=a"] }'),
+  ],
+  'ipv6-prefix-invalid': [spec('network: { ipv6: { nodePodPrefix: ¦128 } }')],
+  'mirror-not-listed': [spec('registries: { docker.io: { unverifiedMirrors: [¦"https://a.example"] } }')],
+  'kube-vip-invalid': [spec('endpoint: { kubeVip: { image: ¦"a b" } }')],
   'data-dir-invalid': [spec('containerd: { dataDir: ¦data }'), spec('kubelet: { dataDir: ¦/data/../etc }')],
   'data-dir-taken': [
+    spec('controlPlane: { etcd: { dataDir: ¦/var/lib } }'),
     spec('containerd: { dataDir: ¦/var/lib }'),
     spec('containerd: { dataDir: /data }\nkubelet: { dataDir: ¦/data/kubelet }'),
   ],

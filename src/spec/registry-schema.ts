@@ -23,6 +23,13 @@ export const registry = z.strictObject({
       'URLs of mirrors, which nodes try in this order before the registry itself. ' +
         'A URL with a path must be the root of the API, so it contains /v2',
     ),
+  unverifiedMirrors: z
+    .array(form('mirror-url-invalid', isMirrorUrl))
+    .optional()
+    .describe('those of the mirrors whose certificates nodes do not check. Prefer ca'),
+  server: form('mirror-url-invalid', isMirrorUrl)
+    .optional()
+    .describe('URL that nodes try after the mirrors, instead of the registry itself'),
   ca: registryCaSchema,
   credentials: z
     .strictObject({

@@ -20,7 +20,7 @@ import type {
 import { CONTROL_PLANE_PROGRAMS, eachComponent } from '../model/control-plane-components.ts';
 import { DNS_INDEX } from '../model/dns.ts';
 import { sharedArgs } from '../model/flag-table.ts';
-import { canonicalIPv6 } from '../model/ipv6.ts';
+import { canonicalIPv6, NODE_IPV6_PREFIX } from '../model/ipv6.ts';
 import { membership } from '../model/membership.ts';
 import { NODE_POD_RANGE_PREFIX, addressInRange } from '../model/ranges.ts';
 import { RENEWAL_DAYS } from '../model/renewal-days.ts';
@@ -32,7 +32,7 @@ import type { BackupEntry, ClusterFile, NodeEntry, ProxyEntry } from './schema.t
 import { resolveDns } from './resolve-dns.ts';
 import { resolveLogins, resolveRegistries, sourceOf } from './resolve-registries.ts';
 import { parseTaint } from './value-forms.ts';
-import { resolveMachines } from './resolve-machines.ts';
+import { resolveMachines, resolveKubeletFilter } from './resolve-machines.ts';
 import { withDerivedSettings } from './derived-settings.ts';
 import { endpointNames, resolveEndpoint } from './resolve-endpoint.ts';
 import { auditLogFolder } from '../model/audit-log-folder.ts';
@@ -42,6 +42,8 @@ import type { LocatedDocument } from './yaml-document.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_DRAIN, type MaxUnavailable, type RolloutGroup, type RolloutCondition } from '../model/rollout.ts';
 import { withoutRepeatedFields } from './repeated-fields.ts';
+import { resolveKubeVip, resolveKubeVipSecrets } from './resolve-kube-vip.ts';
+import { envTexts } from './kube-vip-schema.ts';
 
 const ENDPOINT_PORT = 7443;
 
@@ -76,6 +78,7 @@ export function resolveCluster(file: ClusterFile, located: LocatedDocument, home
     ssh,
     sshOf: new Map(spec.nodes.map((entry) => [nodeName(entry), resolveNodeSsh(ssh, entry.ssh ?? {}, absolute)])),
     logins: resolveLogins(spec.registries, absolute),
+    ...resolveKubeVipSecrets(spec.endpoint, absolute),
     ...(spec.backup?.upload !== undefined && { uploadLogin: resolveUploadLogin(spec.backup.upload, absolute) }),
     nodes,
     controlPlanes: membership(spec.nodes.flatMap(controlPlanePeer), (peer) => peer.name),
@@ -115,6 +118,7 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
       ...workerPortOf(spec),
     },
     ...resolveEndpoint(spec.endpoint),
+    ...resolveKubeVip(spec.endpoint),
     ...(logs !== undefined && { auditLogFolder: clusterScoped(logs) }),
     network: resolveNetwork(spec),
     ...resolveDns(spec.dns),
@@ -137,6 +141,9 @@ function resolveWide({ metadata, spec }: ClusterFile, located: LocatedDocument):
     ...(spec.backup !== undefined && { backup: resolveBackup(spec.backup) }),
     registries: resolveRegistries(spec.registries),
     ...resolveMachines(spec),
+    ...resolveKubeletFilter(spec),
+    ...(controlPlane.clusterInfo !== undefined && { clusterInfo: controlPlane.clusterInfo }),
+    ...(controlPlane.etcd.dataDir !== undefined && { etcdDataDir: clusterScoped(controlPlane.etcd.dataDir) }),
     ...resolveWorkloadKeys(spec.rollout),
     ...(spec.distribution.mode === 'pull' && { pull: resolvePull(spec.distribution) }),
   };
@@ -151,12 +158,22 @@ function resolveNetwork({ network, dns }: ClusterFile['spec']): ClusterWide['net
     podCIDR: clusterScoped(network.podCIDR),
     ...(network.nodePodPrefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: clusterScoped(network.nodePodPrefix) }),
     serviceCIDR: clusterScoped(network.serviceCIDR),
-    ...(network.ipv6 !== undefined && {
-      ipv6: { podCIDR: clusterScoped(network.ipv6.podCIDR), serviceCIDR: clusterScoped(network.ipv6.serviceCIDR) },
-    }),
     ...(network.mtu !== undefined && { mtu: clusterScoped(network.mtu) }),
+    ...(network.ipv6 !== undefined && { ipv6: resolveIpv6(network.ipv6) }),
     dnsDomain: clusterScoped(dns.domain),
     dnsAddress: clusterScoped(dns.address ?? addressInRange(network.serviceCIDR, DNS_INDEX)),
+  };
+}
+
+function resolveIpv6({
+  podCIDR,
+  serviceCIDR,
+  nodePodPrefix = NODE_IPV6_PREFIX,
+}: NonNullable<ClusterFile['spec']['network']['ipv6']>): NonNullable<ClusterWide['network']['ipv6']> {
+  return {
+    podCIDR: clusterScoped(podCIDR),
+    serviceCIDR: clusterScoped(serviceCIDR),
+    ...(nodePodPrefix !== NODE_IPV6_PREFIX && { nodePodPrefix: clusterScoped(nodePodPrefix) }),
   };
 }
 
@@ -265,6 +282,7 @@ function resolveNode(
     ...(extraAddresses.length > 0 && { extraAddresses: new NodeScoped(name, extraAddresses) }),
     ...(kubeletArgs.length > 0 && { kubeletArgs: new NodeScoped(name, kubeletArgs) }),
     ...(system !== undefined && { system: new NodeScoped(name, system) }),
+    ...(entry.kubeVip && { kubeVipEnv: new NodeScoped(name, envTexts(entry.kubeVip.env)) }),
     ...(entry.pool !== undefined && { pool: entry.pool }),
   };
 }

@@ -6,14 +6,16 @@ import { isWithinRange } from '../model/ranges.ts';
 import type { ClusterScoped } from '../model/scope.ts';
 import { compareStrings } from '../util/canonical-json.ts';
 import type { ClusterFile } from './schema.ts';
+import { ALL_NODES } from '../model/kubelet-filter.ts';
 
 /** Empty if the file permits no change, so that such a cluster keeps its digest. */
 export function resolveMachines(spec: ClusterFile['spec']): Pick<ClusterWide, 'machines'> {
-  const { swap, selinux, kernelModules, firewall } = spec.machines;
+  const { swap, selinux, kernelModules, reservedCgroups, firewall } = spec.machines;
   const machines: MachineSettings = {
     ...(swap !== 'keep' && { swap }),
     ...(selinux !== 'keep' && { selinux }),
     ...(kernelModules !== 'keep' && { kernelModules }),
+    ...(reservedCgroups !== 'keep' && { reservedCgroups }),
     ...(firewall !== 'keep' && { firewall: resolveFirewall(spec) }),
   };
   return Object.keys(machines).length === 0 ? {} : { machines };
@@ -28,6 +30,17 @@ function resolveFirewall({ machines: { nodeNetworks, apiClients }, nodes }: Clus
     otherNodes: membership(outside, String),
     apiClients: sorted(apiClients),
   };
+}
+
+/** Empty without `spec.kubelet.allowedAddresses`. */
+export function resolveKubeletFilter({ kubelet, nodes }: ClusterFile['spec']): Pick<ClusterWide, 'kubeletFilter'> {
+  const allowed = kubelet.allowedAddresses;
+  if (allowed === undefined) return {};
+  const addresses = nodes
+    .filter(({ role }) => role === 'control-plane' || allowed.includes(ALL_NODES))
+    .flatMap(({ address, ipv6Address }) => [address, ...(ipv6Address === undefined ? [] : [ipv6Address])]);
+  const ranges = sorted(allowed.filter((entry) => entry !== ALL_NODES));
+  return { kubeletFilter: { ranges, nodes: membership(addresses, String) } };
 }
 
 function sorted(ranges: readonly string[]): readonly ClusterScoped<string>[] {

@@ -11,9 +11,11 @@ type Entries = Readonly<Record<string, RegistryEntry>>;
 export function resolveRegistries(entries: Entries): readonly Registry[] {
   return Object.entries(entries)
     .sort(([a], [b]) => compareStrings(a, b))
-    .map(([name, { mirrors, credentials, ca }]) => ({
+    .map(([name, { mirrors, unverifiedMirrors, server, credentials, ca }]) => ({
       name: clusterScoped(name),
       mirrors: mirrors.map((mirror) => clusterScoped(mirror)),
+      ...(unverifiedMirrors && { unverifiedMirrors: unverifiedMirrors.map((mirror) => clusterScoped(mirror)) }),
+      ...(server !== undefined && { server: clusterScoped(server) }),
       hasLogin: credentials !== undefined,
       ...(ca !== undefined && { ca: clusterScoped(certificatesIn(ca) ?? '') }),
     }));

@@ -11,17 +11,30 @@ import type { secret } from './secret-schema.ts';
 import { machinesSchema } from './machines-schema.ts';
 import { kubeProxyModes } from '../model/kube-proxy-mode.ts';
 import { endpointSchema, filesSchema } from './access-schema.ts';
-import { containerdSchema, osSchema } from './system-schema.ts';
+import { containerdSchema, osSchema, dataDirSchema } from './system-schema.ts';
 import { network } from './network-schema.ts';
 import { ssh, rollout, pool, node } from './nodes-schema.ts';
 import { backup } from './backup-schema.ts';
 import { proxy, registry, distribution } from './registry-schema.ts';
 import { form, component, configuration, kubeletDataDir, kubeletArgs, type extraArgs } from './value-schemas.ts';
+import { ALL_NODES, isFilterEntry } from '../model/kubelet-filter.ts';
 
 /** `verify` reports certificates that expire earlier. */
 const LEAST_RENEWAL_DAYS = 30;
 /** kubeadm issues certificates for a year. With more days, every run would renew them. */
 const MOST_RENEWAL_DAYS = 300;
+
+const etcdDataDir = dataDirSchema.describe(
+  'folder for the data of etcd on control planes that join. /var/lib/etcd becomes a link to it',
+);
+
+const allowedAddresses = z
+  .array(form('allowed-address-invalid', (word) => word === ALL_NODES || isFilterEntry(word)))
+  .optional()
+  .describe(
+    'with this list, a kubelet exchanges packets only with its own node, the control planes, ' +
+      'the pods, and these addresses and ranges. nodes stands for all nodes. It needs cgroup v2',
+  );
 
 const controlPlane = z.strictObject({
   certSANs: z
@@ -38,6 +51,13 @@ const controlPlane = z.strictObject({
     .max(MOST_RENEWAL_DAYS, { error: 'renewal-days-invalid' })
     .default(RENEWAL_DAYS)
     .describe('apply renews certificates of control planes that expire within this number of days'),
+  clusterInfo: z
+    .enum(['public', 'private'])
+    .optional()
+    .describe(
+      'private: nobody reads the ConfigMap kube-public/cluster-info without a login, ' +
+        'also after an upgrade or a restore. Without this key, a cluster keeps what it has, and a new one has public',
+    ),
   files: filesSchema
     .prefault({})
     .describe(
@@ -47,7 +67,7 @@ const controlPlane = z.strictObject({
   apiServer: component.prefault({}).describe('cluster scope: flags of every API server'),
   controllerManager: component.prefault({}).describe('cluster scope: flags of every controller manager'),
   scheduler: component.prefault({}).describe('cluster scope: flags of every scheduler'),
-  etcd: component.prefault({}).describe('cluster scope: flags of every etcd member'),
+  etcd: component.extend({ dataDir: etcdDataDir }).prefault({}).describe('cluster scope: flags of every etcd member'),
 });
 
 const kubeProxy = z.strictObject({
@@ -105,6 +125,7 @@ const spec = z.strictObject({
       config: configuration('fields of KubeletConfiguration for every node'),
       extraArgs: kubeletArgs,
       dataDir: kubeletDataDir,
+      allowedAddresses,
     })
     .prefault({}),
   os: osSchema.optional().describe('packages, files and kernel settings for every node'),

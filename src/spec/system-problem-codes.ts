@@ -109,6 +109,21 @@ export const systemProblemCodes = {
     'the node relies on its value',
     'remove it',
   ),
+  'allowed-address-invalid': form(
+    'is not an address or a range',
+    'systemd would ignore it, and the kubelet would drop its packets',
+    'an address, a range like 10.0.0.0/24, or one of nodes, link-local and multicast',
+  ),
+  'mirror-not-listed': error(
+    'an unverified mirror is not among the mirrors',
+    'the entry would have no effect',
+    'write the same URL as under mirrors',
+  ),
+  'ipv6-prefix-invalid': form(
+    "is not the prefix length of a node's IPv6 range",
+    'each pod of the node needs an address in that range',
+    'a number from 64 to 124',
+  ),
   'data-dir-invalid': form(
     'is not a plain absolute path',
     'unit files and the table of mounts contain it',

@@ -31,6 +31,7 @@ kw_copy_back() {
 kw_link_back() {
   mkdir -p "$(dirname "$1")"; ln -sfn "$2" "$1.kubewright-new"; mv -fT "$1.kubewright-new" "$1"
 }
+kw_remove_tree() { if [ -L "$1" ]; then rm "$1"; elif [ -d "$1" ]; then rmdir "$1"; fi; }
 kw_empty() {
   [ -d "$1" ] || return 0
   # The directory may be a link to another place.
@@ -43,10 +44,7 @@ function shellOf(item: LedgerItem): string {
   const { path, existed, was } = item;
   switch (formOf(item)) {
     case 'tree':
-      return (
-        `${command('kw_empty', path)}\n` +
-        (existed ? modeBack(item) : `[ ! -d ${quote(path)} ] || ${command('rmdir', path)}`)
-      );
+      return `${command('kw_empty', path)}\n` + (existed ? modeBack(item) : command('kw_remove_tree', path));
     case 'directory':
       // The directory stays if other software has put something into it.
       return `[ ! -d ${quote(path)} ] || ${command('rmdir', '--ignore-fail-on-non-empty', path)}`;

@@ -26,6 +26,11 @@ export interface ImagesAction {
    * Without this, kubewright sends the archive.
    */
   readonly isPulled?: true;
+  /**
+   * With the admission plugin AlwaysPullImages: the node first proves that it can pull these.
+   * Each new pod then gives a name the registry's digest, so only the names of `images` count.
+   */
+  readonly pulledByPods?: readonly string[];
 }
 
 const CTR = ['ctr', '-n', 'k8s.io', 'images'];
@@ -79,6 +84,13 @@ fi
 ${command('rm', '-f', archive)}`;
 }
 
+function proofOfPull(name: string): string {
+  const why =
+    `this node cannot pull ${name}, and with the admission plugin AlwaysPullImages its pods must. ` +
+    'Copy the image to a mirror in spec.registries';
+  return `${command('crictl', 'pull', name)} > /dev/null || { ${command('printf', '%s\\n', why)}; exit 1; }`;
+}
+
 export const imagesKind: Kind<ImagesAction> = {
   words: ({ archive, images: list, isPulled }) =>
     `${isPulled === true ? 'pull' : 'import'} ${count(list.length, 'image')} (${archive})`,
@@ -89,13 +101,18 @@ export const imagesKind: Kind<ImagesAction> = {
         : `ctr -n k8s.io images import --local ARCHIVE   # ${list.map(({ name }) => name).join(' ')}`,
   }),
   probes: () => [],
-  progress: ({ images: wanted }, reading) => {
+  progress: ({ images: wanted, pulledByPods }, reading) => {
     const facts = wanted.map(({ name, digest }) => ({ fact: reading.read(imageKey(name)), digest }));
     if (facts.some(({ fact }) => fact.state !== 'known')) return 'unknown';
-    return facts.every(({ fact, digest }) => fact.state === 'known' && fact.value === digest) ? 'done' : 'absent';
+    const fits = (found: string | undefined, digest: string): boolean =>
+      found === digest || (pulledByPods !== undefined && found?.startsWith('sha256:') === true);
+    return facts.every(({ fact, digest }) => fact.state === 'known' && fits(fact.value, digest)) ? 'done' : 'absent';
   },
   script: (action) => ({
-    shell: action.isPulled === true ? action.images.flatMap(pullShell).join('\n') : importShell(action),
+    shell: [
+      ...(action.pulledByPods ?? []).map(proofOfPull),
+      ...(action.isPulled === true ? action.images.flatMap(pullShell) : [importShell(action)]),
+    ].join('\n'),
     inputs: [],
   }),
   blobs: ({ blob, isPulled }) => (isPulled === true ? [] : [blob]),

@@ -15,6 +15,8 @@ import { READY_SECONDS, proofShell, watchShell, type UpgradedPod } from './upgra
 import { fileKey } from '../../facts/keys.ts';
 import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
+import { HIDE_CLUSTER_INFO } from './cluster-info-access.ts';
+import { RESTART_KUBE_VIP } from './kube-vip.ts';
 
 const LEADER_SECONDS = 60;
 const LEASES = kubectl(
@@ -42,6 +44,8 @@ if leases=$(kw_leases); then
 /** The static pods of this control plane have the version, and work. */
 export interface KubeadmUpgradedAction {
   readonly kind: 'kubeadm-upgraded';
+  /** cluster-info stays private. */
+  readonly hidesClusterInfo?: true;
   readonly node: string;
   /** With its leading `v`. */
   readonly version: string;
@@ -227,6 +231,8 @@ export const kubeadmUpgradedKind: Kind<KubeadmUpgradedAction> = {
       'kw_works || kw_restore',
       // What all nodes share changes only now. So the version that does not work reaches no other node.
       kubeadmShell(action, OF_PODS),
+      ...(action.hidesClusterInfo === true ? [HIDE_CLUSTER_INFO] : []),
+      RESTART_KUBE_VIP,
       `${REMOVE_COPIES} ${UPGRADE_PATCHES} ${UPGRADE_DIR}`,
     ].join('\n'),
     inputs: inputsOf(action.config),

@@ -358,10 +358,14 @@ export const kubeadmResetKind: Kind<KubeadmResetAction> = {
       files: {
         ...files,
         ...Object.fromEntries(
-          [...KUBEADM_TRACES, CLUSTER_CA, SUPER_ADMIN_CONF, INIT_MARK, JOIN_MARK].map((path) => [
-            path,
-            { type: 'absent' },
-          ]),
+          [
+            ...KUBEADM_TRACES,
+            ...Object.keys(files).filter((path) => path.startsWith(`${MANIFESTS_DIR}/`)),
+            CLUSTER_CA,
+            SUPER_ADMIN_CONF,
+            INIT_MARK,
+            JOIN_MARK,
+          ].map((path) => [path, { type: 'absent' }]),
         ),
       },
     })).host,

@@ -3,6 +3,7 @@ import { CLUSTER_CA } from '../../facts/kubernetes-paths.ts';
 import { command } from '../../shell/quote.ts';
 import { STATE_DIR } from '../../shell/remote-paths.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
+import { RESTART_KUBE_VIP } from './kube-vip.ts';
 
 /** The grace period that the kubelet gives static pods. */
 export const STOP_SECONDS = 30;
@@ -27,6 +28,7 @@ export const WRITE_CERTIFICATES = [
     `{ printf 'kubeadm did not renew %s. Is the key of its CA on this control plane?\\n' "$f"; exit 1; }`,
   'done',
   EMBED_BOTH_CAS,
+  RESTART_KUBE_VIP,
 ].join('\n');
 
 /** A member of etcd may have to wait for its place. */

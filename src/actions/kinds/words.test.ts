@@ -141,6 +141,10 @@ it('says each action in words', () => {
     add 2 rules in firewalld
     install the SELinux module kubewright, and label the programs
     set SELinux to permissive mode
+    let nobody read cluster-info without a login
+    make /var/lib/etcd a link to /data/etcd
+    remove /etc/kubernetes/manifests/kube-vip.yml, and wait until kube-vip has ended
+    wait until kube-vip runs
     record the data folder /data/containerd in the ledger
     restart containerd.service, and wait until it serves
     remove /etc/motd, or give it its earlier content back
@@ -340,6 +344,10 @@ it('shows of each action what it runs, restarts and writes', () => {
     selinux | semodule -i /etc/kubewright/kubewright.cil
     restorecon -iR /usr/local/lib/kubewright
     selinux | setenforce 0
+    cluster-info-access | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache -n kube-public delete rolebinding kubeadm:bootstrap-signer-clusterinfo --ignore-not-found
+    etcd-folder | ln -sT /data/etcd /var/lib/etcd
+    kube-vip-absent | rm -f /etc/kubernetes/manifests/kube-vip.yml
+    kube-vip-running
     data-folder
     runtime-restarted | systemctl restart containerd.service | restarts containerd.service
     file-restored

@@ -370,7 +370,6 @@ const byKind: AnyFields<ActionKind> = {
     remove: fc.subarray(['6443/tcp from 10.0.0.9']),
   }),
   selinux: fc.record({ want: fc.constantFrom('labelled', 'permissive') }),
-  'data-folder': fc.record({ path }),
   'runtime-restarted': fc.record(
     { inputs: fc.array(path, { maxLength: 2 }), before: fc.oneof(text, fc.constant('absent' as const)) },
     { requiredKeys: ['inputs'] },

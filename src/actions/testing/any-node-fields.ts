@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { node, word } from './any-values.ts';
+import { node, word, path } from './any-values.ts';
 
 /** The kinds for what users add to nodes: files, settings, commands and a cloud. */
 export const anyNodeFields = {
@@ -13,5 +13,10 @@ export const anyNodeFields = {
   'commands-due': fc.record({ node, isDue: fc.boolean() }),
   'file-restored': fc.record({ path: word }),
   'units-restarted': fc.record({ units: fc.array(word), ifRunning: fc.array(word) }),
+  'cluster-info-access': fc.record({ isPrivate: fc.boolean() }),
+  'etcd-folder': fc.record({ folder: path, hasMember: fc.boolean() }),
+  'kube-vip-absent': fc.record({ path, address: node }),
+  'kube-vip-running': fc.record({ settings: node }),
+  'data-folder': fc.record({ path }),
   'sysctl-restored': fc.record({ name: word }),
 };

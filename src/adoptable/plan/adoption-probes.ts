@@ -7,15 +7,19 @@ import {
   PKI_DIR,
   SHARED_PKI_FILES,
   manifestPath,
+  ETCD_DATA,
 } from '../../facts/kubernetes-paths.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { kubeconfigsOf } from '../../rules/verify/kubeconfig-server.ts';
 import { ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { LOCAL_BALANCERS, UNIT_ETCD_CA } from './found-cluster.ts';
 import { CARRIED_FILES, CARRIED_SYSCTLS } from './checks/read-node-needs.ts';
+import { KUBESPRAY_KUBELET_CONFIG } from './kubelet-paths.ts';
 
 const SERVING_CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 const PRESENT = [
+  ETCD_DATA,
+  KUBESPRAY_KUBELET_CONFIG,
   PKI_DIR,
   SERVING_CERTIFICATE,
   ...SHARED_PKI_FILES.map((name) => `${PKI_DIR}/${name}`),

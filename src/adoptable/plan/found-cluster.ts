@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import { podIn, type FoundPod } from '../facts/found-pod.ts';
+import { podIn, type FoundPod, onNode } from '../facts/found-pod.ts';
 import type { Survey } from '../facts/survey.ts';
 import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { MANIFESTS_DIR, PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
+import { MANIFESTS_DIR, PKI_DIR, manifestPath, ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 import { componentOf } from '../../facts/machine/components.ts';
 import type { ComponentName } from '../../facts/machine/programs.ts';
 import type { Role } from '../../model/cluster.ts';
@@ -58,6 +58,15 @@ export const hasEtcdUnit = (node: FoundNode): boolean => getsEtcdPod(node) && no
 
 export const etcdProcessesOf = ({ survey }: FoundNode): Survey['processes'] =>
   survey.processes.filter(({ name }) => name === 'etcd');
+
+/** The folder on the node in which its member of etcd keeps its data. Undefined for kubeadm's, and without a member. */
+export function etcdFolderOf(node: FoundNode): string | undefined {
+  if (node.role === 'worker' ? node.etcd !== 'leaves' : node.etcd === 'joins') return undefined;
+  const named = runningFlag(node, 'etcd', 'data-dir') ?? ETCD_DATA;
+  const pod = podOf(node, 'etcd');
+  const folder = posix.resolve('/', (pod && onNode(pod, named)?.path) ?? named);
+  return folder === ETCD_DATA ? undefined : folder;
+}
 
 /** The versions of the members, from the first control plane that has seen them. */
 export const etcdVersionsOf = (found: Pick<FoundCluster, 'nodes'>): readonly string[] =>

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { onNode } from '../facts/found-pod.ts';
 import { ENCRYPTION_FLAG, KEY_NAME, PLAIN_TEXT, type EncryptionKey } from '../../model/encryption-config.ts';
 import { readYaml } from '../../planners/documents/read-yaml.ts';
-import { podOf, runningFlag, type FoundNode } from './found-cluster.ts';
+import { podOf, runningFlag, type FoundNode, controlPlanesOf, type FoundCluster } from './found-cluster.ts';
 
 const key = z.strictObject({
   name: z.string().regex(new RegExp(`^${KEY_NAME}$`)),
@@ -39,3 +39,6 @@ export function keyOf(node: FoundNode): FoundKey | undefined {
     ?.resources[0].providers;
   return found && { ...found[0].secretbox.keys[0], readsPlainText: found.length > 1 };
 }
+
+export const encryptsSecrets = (found: FoundCluster): boolean =>
+  controlPlanesOf(found).some((node) => runningFlag(node, 'kube-apiserver', ENCRYPTION_FLAG) !== undefined);

@@ -3,6 +3,7 @@ import { KUBELET_CONFIG, KUBELET_FLAGS } from '../../facts/kubernetes-paths.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { KUBELET_UNIT } from '../../planners/files/kubelet.ts';
 
+export const KUBESPRAY_KUBELET_CONFIG = '/etc/kubernetes/kubelet-config.yaml';
 export const KUBELET_UNIT_PATH = `/etc/systemd/system/${KUBELET_UNIT}`;
 
 /**

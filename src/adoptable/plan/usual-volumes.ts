@@ -3,6 +3,7 @@ import { isFields, readYaml, type Fields } from '../../planners/documents/read-y
 import { EXTRA_VOLUMES } from '../../planners/documents/default-flags.ts';
 import { withValue } from '../../planners/documents/yaml-edit.ts';
 import { withUsualPki } from './found-cluster.ts';
+import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 
 /** Volumes that kubeadm gives static pods by itself (kubeadm phases/controlplane/volumes.go, phases/etcd/local.go). */
 const OF_KUBEADM = ['k8s-certs', 'kubeconfig', 'flexvolume-dir', 'etcd-certs', 'etcd-data'];
@@ -25,6 +26,8 @@ export function withUsualVolumes(text: string, host: Pick<HostFacts, 'files'>): 
   const pod = readYaml(text);
   const spec = isFields(pod) && isFields(pod['spec']) ? pod['spec'] : {};
   const [found, foundMounts] = [listOf(spec['volumes']), listOf(listOf(spec['containers'])[0]?.['volumeMounts'])];
+  const usualPath = ({ name }: Fields, path: string): string =>
+    name === 'etcd-data' ? ETCD_DATA : withUsualPki(path, host);
   const volumes = found
     .filter(
       (volume) =>
@@ -32,12 +35,12 @@ export function withUsualVolumes(text: string, host: Pick<HostFacts, 'files'>): 
     )
     .map((volume) =>
       isFields(volume['hostPath'])
-        ? { ...volume, hostPath: { ...volume['hostPath'], path: withUsualPki(pathOf(volume), host) } }
+        ? { ...volume, hostPath: { ...volume['hostPath'], path: usualPath(volume, pathOf(volume)) } }
         : volume,
     );
   const mounts = foundMounts
     .filter((mount) => volumes.some((volume: Fields) => volume['name'] === mount['name']))
-    .map((mount) => ({ ...mount, mountPath: withUsualPki(String(mount['mountPath']), host) }));
+    .map((mount) => ({ ...mount, mountPath: usualPath(mount, String(mount['mountPath'])) }));
   if (JSON.stringify([volumes, mounts]) === JSON.stringify([found, foundMounts])) return text;
   return withValue(withValue(text, 'spec.volumes', volumes) ?? text, 'spec.containers.0.volumeMounts', mounts) ?? text;
 }

@@ -6,7 +6,7 @@ import { adoptionStateOf } from '../../facts/adoption/adoption-state.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { adoptionProbes } from '../plan/adoption-probes.ts';
 import { checkEtcdMove, checkMembership, moveWarnings } from '../plan/checks/check-etcd-move.ts';
-import { checkEtcd, checkMembers } from '../plan/checks/check-etcd.ts';
+import { checkEtcd, checkMembers, readEtcdFolders } from '../plan/checks/check-etcd.ts';
 import { checkMachines, checkNodes } from '../plan/checks/check-nodes.ts';
 import { compareSettings } from '../plan/checks/compare-settings.ts';
 import { Notes } from '../plan/checks/notes.ts';
@@ -15,8 +15,8 @@ import { readFlags } from '../plan/checks/read-flags.ts';
 import { readKubeProxy } from '../plan/checks/read-kube-proxy.ts';
 import { readKubelets } from '../plan/checks/read-kubelets.ts';
 import { readRuntimes } from '../plan/checks/read-runtime.ts';
-import { isMemberOf, membersOf, movesEtcd } from '../plan/etcd-move.ts';
-import { controlPlanesOf, hasEtcdUnit, getsEtcdPod, type FoundCluster } from '../plan/found-cluster.ts';
+import { isMemberOf, membersOf } from '../plan/etcd-move.ts';
+import { controlPlanesOf, hasEtcdUnit, type FoundCluster } from '../plan/found-cluster.ts';
 import { flagsDropped } from '../../rules/preflight/flags-dropped.ts';
 import { preflightProbes } from '../../rules/preflight/preflight-rules.ts';
 import { plainVersion } from '../../util/plain-version.ts';
@@ -28,8 +28,11 @@ import { creatorProbes, isMadeByKubewright } from '../../app/refusals/refuse-for
 import { completeFile, type CompletedFile } from './complete-file.ts';
 import { afterEtcdMove, lookAtAll, surveyNodes, withSurveys } from './look-for-adoption.ts';
 import { pausesReadiness } from '../plan/wanted-kubelet.ts';
-import { isBefore } from '../../model/kubernetes-version.ts';
 import { readNodeNeeds } from '../plan/checks/read-node-needs.ts';
+import { readHardening } from '../plan/checks/read-hardening.ts';
+import { untriedParts } from '../plan/checks/untried.ts';
+import { readKubeVip } from '../plan/checks/read-kube-vip.ts';
+import { readableSecrets } from '../../app/files/operator-secrets.ts';
 
 /** As in `--allow api-pause`. */
 const API_PAUSE = 'api-pause';
@@ -67,7 +70,7 @@ export async function checkAdoption(
   const preflight =
     loaded === undefined || hasOtherNodes || isResumed
       ? undefined
-      : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), context, [])).report;
+      : (await judgePreflight(loaded, afterEtcdMove(snapshot, found), { ...context, isAdopting: true }, [])).report;
   const isConverted = adoptionStateOf(found.facts) === 'converted';
   const all: readonly FindingJson[] = [
     ...[...notes.findings(), ...moveWarnings(found)].map(({ repair: _repair, ...finding }) => finding),
@@ -142,6 +145,13 @@ export function readCluster(
       notes.set(['spec', 'addons', 'charts', addon.name], undefined);
   readFlags({ found, held, notes });
   readKubelets(found, notes);
+  readHardening(found, notes);
+  readKubeVip(
+    found,
+    (name, value) => readableSecrets([given.cluster.kubeVipSecrets?.get(name) ?? []].flat()).includes(value),
+    notes,
+  );
+  readEtcdFolders(found, notes);
   readKubeProxy(found, notes);
   readNodeNeeds(found, notes);
   readRuntimes(found, notes);
@@ -204,15 +214,7 @@ function readinessPause(version: string): readonly FindingJson[] {
 
 /** The warning for conversions that have run only in the simulation. The cluster must still have its old layout. */
 function untried(found: FoundCluster): readonly FindingJson[] {
-  const version = plainVersion(found.facts.version);
-  const controlPlanes = controlPlanesOf(found);
-  const evidence = [
-    ...(movesEtcd(found) ? ['etcd moves to other machines'] : []),
-    ...(controlPlanes.length === 1 || controlPlanes.every(getsEtcdPod)
-      ? []
-      : ['several members of etcd run in static pods, as with kubeadm']),
-    ...(isBefore(version, '1.33') ? [`the cluster has Kubernetes ${version}`] : []),
-  ];
+  const evidence = untriedParts(found);
   if (evidence.length === 0) return [];
   return [
     {

@@ -28,11 +28,13 @@ const OF_NODES = 'role|labels|taints|ssh';
 const CARRIED_OUT = new RegExp(
   `^(apiVersion|kind|metadata|spec\\.(${[
     'kubernetes|ssh|network|dns|proxy|registries|rollout|distribution|defaults|kubeProxy|controlPlane',
-    'os\\.sysctls|(containerd|kubelet)\\.config|addons\\.metricsServer|endpoint\\.(mode|workerPort|external)',
-    `nodes\\.(${OF_NODES}|name|address|pool|apiServer|controllerManager|` +
-      'scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.config)',
     'cloudProvider|(nodes\\.)?kubelet\\.extraArgs|nodes\\.extraAddresses',
     `os\\.files\\.${KUBESPRAYS_RESOLVED}`,
+    'os\\.sysctls|(containerd|kubelet)\\.(config|dataDir)|' +
+      'addons\\.metricsServer|endpoint\\.(mode|workerPort|kubeVip|external)',
+    'kubelet\\.allowedAddresses|machines\\.(selinux|reservedCgroups)',
+    `nodes\\.(${OF_NODES}|name|address|ipv6Address|kubeVip|pool|apiServer|controllerManager|` +
+      'scheduler|etcd|os\\.sysctls|(containerd|kubelet)\\.(config|dataDir))',
     `pools\\.[^.]+\\.(${OF_NODES}|maxUnavailable)`,
   ].join('|')}))(\\.|$)`,
 );

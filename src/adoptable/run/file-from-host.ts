@@ -3,11 +3,12 @@ import { minorOf, minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { Host } from '../../hosts/host.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { configurationOf } from '../plan/checks/read-cluster-settings.ts';
+import { configurationOf, type FoundConfiguration } from '../plan/checks/read-cluster-settings.ts';
 import { isClusterName } from '../../spec/value-forms.ts';
 import { plainVersion } from '../../util/plain-version.ts';
 import { openNamedHosts, type NamedAccess, type NamedHost } from '../../app/fleet/open-named-hosts.ts';
 import { readCluster } from '../../app/look/observe-fleet.ts';
+import { parseRange } from '../../model/ranges.ts';
 
 /**
  * The text of a cluster file with the nodes that one control plane lists. All of them get its login.
@@ -57,11 +58,7 @@ export async function fileFromMachine(
     address: node.internalIPs[0] ?? '',
   }));
   // The ranges come now, because the default ones might contain the nodes.
-  const ranges = held?.networking.podSubnet.includes(':') === false &&
-    held.networking.podSubnet !== '' && {
-      podCIDR: held.networking.podSubnet,
-      serviceCIDR: held.networking.serviceSubnet,
-    };
+  const ranges = held && ipv4RangesOf(held);
   const spec = {
     kubernetes: { version },
     ssh: { user: host.user, ...access },
@@ -74,4 +71,10 @@ export async function fileFromMachine(
     metadata: { name: isClusterName(name) ? name : 'kubernetes' },
     spec,
   });
+}
+
+function ipv4RangesOf({ networking }: FoundConfiguration): object {
+  const [podCIDR = ''] = networking.podSubnet.split(',');
+  const [serviceCIDR] = networking.serviceSubnet.split(',');
+  return parseRange(podCIDR) === undefined ? {} : { podCIDR, serviceCIDR };
 }

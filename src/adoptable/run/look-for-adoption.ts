@@ -23,6 +23,7 @@ import {
   hasEtcdUnit,
   type FoundCluster,
   type FoundNode,
+  etcdFolderOf,
 } from '../plan/found-cluster.ts';
 import { peerURLOf } from '../../planners/planning/planning.ts';
 import { OWN_MEMBER } from '../../shell/kubectl.ts';
@@ -32,6 +33,7 @@ import type { SettleContext } from '../../app/look/observe-settled.ts';
 import { refuseUnseenNodes } from '../../app/plans/whole-cluster-plan.ts';
 import { refuseDisputed } from '../../app/refusals/refuse-disputed.ts';
 import { controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
+import { admissionPaths } from '../plan/admission-files.ts';
 
 const TIMEOUT_MS = 60_000;
 
@@ -105,8 +107,14 @@ export async function surveyNodes(
   const surveyed = nodes.map(async ({ name, role, address }): Promise<FoundNode> => {
     const [host, machine] = [hosts.get(toHostId(name)), fleet.get(toHostId(name))];
     if (host === undefined || machine === undefined) throw new AppError('internal', `${name} was not looked at`);
-    const survey = parseSurvey(await machine.read(surveyScript(requestFor(host)), { signal, timeoutMs: TIMEOUT_MS }));
-    return { name, role, address: address.openFor(name), host, survey };
+    const ask = async (request: SurveyRequest): Promise<FoundNode> => {
+      const answer = await machine.read(surveyScript(request), { signal, timeoutMs: TIMEOUT_MS });
+      return { name, role, address: address.openFor(name), host, survey: parseSurvey(answer) };
+    };
+    const request = requestFor(host);
+    const node = await ask(request);
+    const referred = admissionPaths(node);
+    return referred.length === 0 ? node : ask({ ...request, paths: [...request.paths, ...referred] });
   });
   return Promise.all(surveyed);
 }
@@ -137,11 +145,11 @@ export function withSurveys(
 }
 
 /**
- * The look as it will be after etcd has moved. Preflight takes a control plane without a member of its own for the
- * remains of another cluster.
+ * The look as it will be after etcd has moved, and has its usual path.
+ * Preflight takes a control plane without a member of its own for the remains of another cluster.
  */
 export function afterEtcdMove(snapshot: Snapshot, found: FoundCluster): Snapshot {
-  if (!movesEtcd(found)) return snapshot;
+  if (!movesEtcd(found) && found.nodes.every((node) => etcdFolderOf(node) === undefined)) return snapshot;
   const controlPlanes = controlPlanesOf(found);
   const members = controlPlanes.map(({ name, address }) => ({
     id: '',

@@ -19,6 +19,7 @@ import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from 
 import { PREVIEW } from '../consents/purpose.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 import { HostKeyPins } from './host-key-pins.ts';
+import { kubeVipProbes } from '../../facts/kube-vip.ts';
 
 export interface Checked {
   readonly report: ReportJson;
@@ -77,6 +78,7 @@ function checkProbes({ cluster }: LoadedCluster): readonly ProbeRequest[] {
   return [
     ...preflightProbes,
     ...firewalls,
+    ...(cluster.wide.virtualAddress === undefined ? [] : kubeVipProbes),
     ...manualFlagProbes,
     ...creatorProbes,
     ...everyHostPackage.map((name) => ({ probe: 'package', name }) as const),

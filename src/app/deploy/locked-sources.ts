@@ -5,9 +5,10 @@ import type { ArtifactSource, SourceWish } from '../releases/artifact-source.ts'
 import { extendedLock, withAddonPins } from '../artifacts/lock-differences.ts';
 import type { LoadedCluster } from '../files/cluster-file.ts';
 import { releaseBetween } from '../releases/release-between.ts';
-import { sourceForVersion } from '../releases/source-for-version.ts';
+import { sourceForVersion, sourceToCheck } from '../releases/source-for-version.ts';
 import type { PlanContext, PlannedCluster } from './plan-context.ts';
 import type { Sources } from './plan-stage.ts';
+import { knownRelease } from '../releases/settle-release.ts';
 
 export interface LockedSources extends Sources {
   readonly lockedAddons: ArtifactLockJson['addons'];
@@ -17,9 +18,13 @@ export interface LockedSources extends Sources {
 
 /**
  * Chooses the sources of artifacts, and holds them to `cluster.lock`. A difference stops a run.
- * Other plans only report it.
+ * Other plans only report it. `beforeAsking` runs if only its kubeadm knows the release.
  */
-export async function lockedSources(loaded: LoadedCluster, context: PlanContext): Promise<LockedSources> {
+export async function lockedSources(
+  loaded: LoadedCluster,
+  context: PlanContext,
+  beforeAsking?: (presumed: ArtifactSource) => Promise<void>,
+): Promise<LockedSources> {
   const file = await readLock(loaded.path);
   const sourceOf = (version: string): Promise<ArtifactSource> =>
     sourceForVersion(version, context.source, { ...context, lock: file?.lock });
@@ -29,7 +34,11 @@ export async function lockedSources(loaded: LoadedCluster, context: PlanContext)
       differences.forEach((line) => context.onProgress(`differs from ${file.path}: ${line}`));
     return underLock(source, file.lock, context.purpose.kind === 'run' ? refuseDifferences(file, loaded.path) : say);
   };
-  const source = await sourceOf(loaded.cluster.wide.kubernetesVersion);
+  const wanted = loaded.cluster.wide.kubernetesVersion;
+  const withLock = { ...context, lock: file?.lock };
+  if (context.source?.source !== 'bundle' && (await knownRelease(wanted, withLock)) === undefined)
+    await beforeAsking?.(await sourceToCheck(wanted, context.source, withLock));
+  const source = await sourceOf(wanted);
   context.onProgress(`artifacts: ${source.words}`);
   return {
     last: locked(source),

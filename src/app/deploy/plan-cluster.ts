@@ -45,7 +45,7 @@ export async function planCluster(loaded: LoadedCluster, given: PlanContext): Pr
   const context = checkedContext(loaded, given);
   sayWhatIsLeft(loaded.cluster.wide.name, context);
   if (context.artifacts !== undefined) return planVersion(loaded, context.artifacts, context);
-  const sources = await lockedSources(loaded, context);
+  const sources = await lockedSources(loaded, context, (presumed) => refuseEarly(loaded, presumed, context));
   return withTransferSize(
     sources.withNewLock(
       await planNextVersion(loaded, sources, {
@@ -55,6 +55,17 @@ export async function planCluster(loaded: LoadedCluster, given: PlanContext): Pr
       }),
     ),
   );
+}
+
+/** Throws what needs no exact release. Asking its kubeadm may take a build of some minutes. */
+async function refuseEarly(loaded: LoadedCluster, presumed: ArtifactSource, context: PlanContext): Promise<void> {
+  // The look of a restore may ask questions.
+  if (context.restoring !== undefined) return;
+  const look = await firstLook(loaded, presumed, context);
+  refuseOlderRelease(loaded, look.input);
+  // Preflight judges a running cluster for the next version on its way.
+  if (look.input.snapshot.cluster.state === 'known') return;
+  await judgeMachines(loaded, presumed, look, { ...context, purpose: TRIAL, onProgress: () => undefined });
 }
 
 /** Artifacts that already exist, for each version. */

@@ -34,6 +34,8 @@ export interface PreflightContext {
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
   readonly purpose: Purpose;
+  /** The nodes are members already, but kubewright has yet to prepare their machines. */
+  readonly isAdopting?: true;
   /** Where nodes get missing packages. Default: their mirror. */
   readonly packages?: PackagesWay;
   /** The source has artifacts for these. Default: all. */
@@ -97,6 +99,7 @@ export async function judgePreflight(
     network,
     upgrade,
     manualFlags: manualFlags(cluster, snapshot),
+    isAdopting: context.isAdopting,
   });
   // Nobody has asked the others.
   const unknown = unseen.filter(({ node }) => node === undefined || fleet.has(toHostId(node)));

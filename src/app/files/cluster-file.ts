@@ -167,11 +167,18 @@ function invalid(
   });
 }
 
-export function secretSources({ logins, uploadLogin, userFiles, addonSpecs = [] }: Cluster): readonly SecretSource[] {
+export function secretSources({
+  logins,
+  uploadLogin,
+  kubeVipSecrets,
+  userFiles,
+  addonSpecs = [],
+}: Cluster): readonly SecretSource[] {
   return [
     ...(userFiles?.secrets.values() ?? []),
     ...addonSpecs.flatMap(secretsOfAddon).map(({ source }) => source),
     ...[...logins.values()].map(({ password }) => password),
+    ...(kubeVipSecrets?.values() ?? []),
     ...(uploadLogin === undefined ? [] : [uploadLogin.accessKeyId, uploadLogin.secretAccessKey]),
   ];
 }

@@ -11,6 +11,7 @@ import { sha256 } from '../../util/sha256.ts';
 import { fileSlot } from '../../planners/machine/control-plane-files.ts';
 import { INPUT_LIMITS } from '../../util/input-limits.ts';
 import { readBoundedBytes } from './read-bounded-file.ts';
+import { kubeVipSlot } from '../../planners/files/kube-vip.ts';
 
 const LONGEST_SECRET = 64 * 1024;
 
@@ -66,9 +67,13 @@ export function readableSecrets(sources: readonly SecretSource[]): readonly stri
 export function operatorSecrets({
   logins,
   uploadLogin,
+  kubeVipSecrets,
   fileSources,
   userFiles,
-}: Pick<Cluster, 'logins' | 'uploadLogin' | 'fileSources' | 'userFiles'>): ReadonlyMap<SlotId, Uint8Array> {
+}: Pick<Cluster, 'logins' | 'uploadLogin' | 'kubeVipSecrets' | 'fileSources' | 'userFiles'>): ReadonlyMap<
+  SlotId,
+  Uint8Array
+> {
   if (fileSources === 'unread')
     throw new AppError('cluster-file-invalid', 'the files of spec.controlPlane.files are missing or wrong', {
       hint: 'kubewright plan shows why',
@@ -83,6 +88,10 @@ export function operatorSecrets({
       const login = `${username}:${secretOf(password, `the password for ${registry}`)}`;
       return [loginSlot(registry).slot, Buffer.from(Buffer.from(login).toString('base64'))] as const;
     }),
+    ...[...(kubeVipSecrets ?? [])].map(
+      ([name, source]) =>
+        [kubeVipSlot(name).slot, Buffer.from(JSON.stringify(secretOf(source, `${name} of kube-vip`)))] as const,
+    ),
     ...(uploadLogin === undefined
       ? []
       : [

@@ -16,6 +16,7 @@ import { servingRequestsShell } from '../serving-requests.ts';
 import { sectionScript, type ScriptSection } from '../section-script.ts';
 import { KEPT_SETTINGS_NAME } from '../kept-settings.ts';
 import { pluginSection } from '../probes/plugin-state.ts';
+import { anonymousSection } from '../probes/cluster-info-access.ts';
 
 /** ConfigMaps that all nodes share. They must never contain a value of one node. */
 const SHARED_CONFIG_MAPS = [
@@ -71,6 +72,7 @@ const sections: readonly ScriptSection[] = [
   { name: 'uid', shell: `${apiGet('/api/v1/namespaces/kube-system')} | sed -n 's/.*"uid": *"\\([^"]*\\)".*/\\1/p'` },
   { name: 'system', shell: sharedObjects('kube-system') },
   { name: 'public', shell: sharedObjects('kube-public') },
+  anonymousSection,
   podSection(get),
   tokenSection(get),
   {

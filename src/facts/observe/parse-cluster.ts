@@ -17,6 +17,7 @@ import { whyUnanswered } from '../section-script.ts';
 import { linesOf, sectionsOf } from './sections.ts';
 import type { WorkloadJson } from '../probes/workload-json.ts';
 import { parsePluginState } from '../probes/plugin-state.ts';
+import { parseAnonymous } from '../probes/cluster-info-access.ts';
 
 interface ConfigMapJson {
   /** Absent in lists of one kind. */
@@ -82,6 +83,7 @@ function factsOf(sections: ReadonlyMap<string, string>, via: HostId, watched: Wa
       kind === 'Service' ? [`${metadata.namespace}/${metadata.name}`] : [],
     ),
     ...dnsAddressOf(objects<ServiceJson>('system')),
+    ...parseAnonymous(sections),
     bootstrapTokens: parseTokens(sections.get('tokens') ?? ''),
     ...addonObjects(sections, watched),
     ...parseAddonRecords(sections),

@@ -134,7 +134,7 @@ const OF_FRESH_MACHINES = [
   DISK,
   `printf 'controllers|%s\\n' "$(cat /sys/fs/cgroup/cgroup.controllers)"`,
   KERNEL_FEATURES,
-  `find ${KUBERNETES_DIR} /var/lib/etcd /etc/cni/net.d ! -type d 2>/dev/null | head -n 50 | sed 's/^/remain|/'`,
+  `find ${KUBERNETES_DIR} /var/lib/etcd/ /etc/cni/net.d ! -type d 2>/dev/null | head -n 50 | sed 's/^/remain|/'`,
   `for f in ${command(...PROGRAMS)}; do [ -e "$f" ] && printf 'program|%s\\n' "$f"; done`,
   FIREWALLS,
   PACKET_FILTER,
@@ -150,9 +150,12 @@ const OF_FRESH_MACHINES = [
   CLOUD_INIT,
 ].join('\n');
 
+/** `audit --fix` gives the proxy to nodes of other tools too. Their kubelet is no link. */
+const IS_OWN_NODE = `[ -e ${PREPARED} ] && [ -e ${KUBELET_CONF} ] && [ -L /usr/local/bin/kubelet ]`;
+
 /**
  * Shell that prints the lines `KIND|...` that `parsePreflight` reads. It changes nothing, leaves nothing behind, and
  * asks only nameservers. If kubewright has already made the machine a node, the shell asks only for facts that are
  * compared with other machines. Such a machine is never new.
  */
-export const PREFLIGHT = `${ALWAYS}\n[ -e ${PREPARED} ] && [ -e ${KUBELET_CONF} ] || {\n${OF_FRESH_MACHINES}\n}`;
+export const PREFLIGHT = `${ALWAYS}\n${IS_OWN_NODE} || {\n${OF_FRESH_MACHINES}\n}`;

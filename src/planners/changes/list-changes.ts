@@ -19,9 +19,10 @@ import { versionChange } from './version-change.ts';
 import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
-import { NODE_MASK_FLAG } from '../documents/default-flags.ts';
+import { NODE_MASK_FLAG, NODE_IPV6_MASK_FLAG } from '../documents/default-flags.ts';
 import { isOwnKey } from '../built-ins/part-actions.ts';
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
+import { NODE_IPV6_PREFIX } from '../../model/ipv6.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(
@@ -76,9 +77,6 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
       ),
     ];
   if (now === undefined) return [];
-  const mask = now.controllerManager?.extraArgs?.findLast(
-    ({ name }) => name === NODE_MASK_FLAG || name === 'node-cidr-mask-size',
-  )?.value;
   const compared: readonly Compared[] = [
     ['metadata.name', wide.name, now.clusterName, 'the name of a cluster never changes'],
     [
@@ -99,12 +97,7 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
       now.networking?.serviceSubnet,
       'ranges of a running cluster cannot change',
     ],
-    [
-      'spec.network.nodePodPrefix',
-      wide.network.nodePodPrefix ?? NODE_POD_RANGE_PREFIX,
-      Number(mask ?? NODE_POD_RANGE_PREFIX),
-      'ranges of a running cluster cannot change',
-    ],
+    ...nodePrefixes(wide.network, now.controllerManager?.extraArgs ?? []),
     [
       'spec.dns.domain',
       wide.network.dnsDomain,
@@ -224,3 +217,17 @@ const setting = (field: string, wanted: unknown, found: unknown, why?: string): 
   found,
   ...(why !== undefined && { why }),
 });
+
+function nodePrefixes(
+  { nodePodPrefix, ipv6 }: ClusterWide['network'],
+  flags: readonly { readonly name: string; readonly value?: unknown }[],
+): readonly Compared[] {
+  const held = (...names: readonly string[]): unknown => flags.findLast(({ name }) => names.includes(name))?.value;
+  const ofIpv4 = Number(held(NODE_MASK_FLAG, 'node-cidr-mask-size') ?? NODE_POD_RANGE_PREFIX);
+  const ofIpv6 = Number(held(NODE_IPV6_MASK_FLAG) ?? NODE_IPV6_PREFIX);
+  const why = 'ranges of a running cluster cannot change';
+  return [
+    ['spec.network.nodePodPrefix', nodePodPrefix ?? NODE_POD_RANGE_PREFIX, ofIpv4, why],
+    ['spec.network.ipv6.nodePodPrefix', ipv6?.nodePodPrefix ?? NODE_IPV6_PREFIX, ofIpv6, why],
+  ];
+}

@@ -22,6 +22,8 @@ import { holdAddress } from './phases/hold-address.ts';
 import { disarmEtcd } from './phases/disarm-etcd.ts';
 import { recordAuthors } from './phases/record-authors.ts';
 import { renewKubelets } from './phases/renew-kubelets.ts';
+import { narrowKubeletFilters, widenKubeletFilters } from './phases/kubelet-filters.ts';
+import { runKubeVip } from './phases/run-kube-vip.ts';
 
 /**
  * Runs phases in order. Each gets what the earlier ones have reached, so a phase that comes too early does not compile.
@@ -42,7 +44,12 @@ class Phases<Before extends object> {
 
 /** Drafts all steps of a deployment. Steps of different phases run at the same time unless one needs the other. */
 export function planPhases(deployment: Deployment): Reached<'unstarted'> {
-  const machines = new Phases(deployment, {}).next(clearEtcd).next(removeDead).next(openFirewalls).next(prepare);
+  const machines = new Phases(deployment, {})
+    .next(clearEtcd)
+    .next(removeDead)
+    .next(openFirewalls)
+    .next(widenKubeletFilters)
+    .next(prepare);
   // A cluster that cannot be observed may still exist, so nothing more is known.
   if (!deployment.isRunning && deployment.creator === undefined) return machines.reached;
   return machines
@@ -60,10 +67,12 @@ export function planPhases(deployment: Deployment): Reached<'unstarted'> {
     .next(rejoin)
     .next(finishNodes)
     .next(holdAddress)
+    .next(runKubeVip)
     .next(remove)
     .next(encryptSecrets)
     .next(settle)
     .next(installAddons)
     .next(recordAuthors)
+    .next(narrowKubeletFilters)
     .next(closeFirewalls).reached;
 }

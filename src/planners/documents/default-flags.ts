@@ -125,6 +125,14 @@ type Flags = Pick<ClusterWide, 'args' | 'network' | 'podSecurity' | 'files'>;
 
 /** kubeadm checks only this form of the flag against the pod range. */
 export const NODE_MASK_FLAG = constant('node-cidr-mask-size-ipv4');
+export const NODE_IPV6_MASK_FLAG = constant('node-cidr-mask-size-ipv6');
+
+function nodeMasks({ nodePodPrefix, ipv6 }: ClusterWide['network']): readonly SharedArg[] {
+  return [
+    ...(nodePodPrefix === undefined ? [] : [{ name: NODE_MASK_FLAG, value: text`${nodePodPrefix}` }]),
+    ...(ipv6?.nodePodPrefix === undefined ? [] : [{ name: NODE_IPV6_MASK_FLAG, value: text`${ipv6.nodePodPrefix}` }]),
+  ];
+}
 
 const ADMISSION: SharedArg = { name: constant('admission-control-config-file'), value: constant(ADMISSION_CONFIG) };
 
@@ -146,11 +154,7 @@ export function flagsWithDefaults(
     flag.feature === 'audit-log' ? hasAuditLog(wide, features) : isAmong(flag, features);
   const given = DEFAULT_FLAGS[component].filter((flag) => isWanted(flag) && !own.some((arg) => arg.name === flag.name));
   const admission = component === 'apiServer' && podSecurity !== undefined ? [ADMISSION] : [];
-  const { nodePodPrefix } = network;
-  const mask =
-    component === 'controllerManager' && nodePodPrefix !== undefined
-      ? [{ name: NODE_MASK_FLAG, value: text`${nodePodPrefix}` }]
-      : [];
+  const mask = component === 'controllerManager' ? nodeMasks(network) : [];
   return [...given.map(({ name, value }) => ({ name, value })), ...admission, ...mask, ...own];
 }
 

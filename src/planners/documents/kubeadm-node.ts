@@ -6,6 +6,7 @@ import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
 import { PATCHES_DIR } from './patches.ts';
 import { KUBEADM_API } from './kubeadm-shared.ts';
 import { addressesOf } from '../../model/dual-stack.ts';
+import { CONFIG_DIR } from '../../shell/remote-paths.ts';
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
 /**
@@ -79,18 +80,20 @@ export function phaseConfiguration(context: NodeContext, facts: HostTraits): obj
   };
 }
 
-export function joinConfiguration(context: NodeContext, facts: HostTraits): object {
-  const { endpoint } = context.wide;
+export const DISCOVERY_FILE = `${CONFIG_DIR}/discovery.conf`;
+
+/** With a file, kubeadm accepts that it may not read cluster-info (kubeadm discovery/file). */
+function discoveryBy(way: 'token' | 'file', { wide: { endpoint } }: NodeContext): object {
+  if (way === 'file') return { file: { kubeConfigPath: DISCOVERY_FILE }, tlsBootstrapToken: TOKEN_MARK };
+  const apiServerEndpoint = `${endpoint.host}:${endpoint.port}`;
+  return { bootstrapToken: { apiServerEndpoint, token: TOKEN_MARK, caCertHashes: [PIN_MARK] } };
+}
+
+export function joinConfiguration(context: NodeContext, facts: HostTraits, way: 'token' | 'file' = 'token'): object {
   return {
     apiVersion: KUBEADM_API,
     kind: 'JoinConfiguration',
-    discovery: {
-      bootstrapToken: {
-        apiServerEndpoint: `${endpoint.host}:${endpoint.port}`,
-        token: TOKEN_MARK,
-        caCertHashes: [PIN_MARK],
-      },
-    },
+    discovery: discoveryBy(way, context),
     ...(context.node.role === 'control-plane' && { controlPlane: { localAPIEndpoint: localEndpoint(context) } }),
     nodeRegistration: nodeRegistration(context, facts),
     patches: { directory: PATCHES_DIR },

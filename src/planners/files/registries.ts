@@ -66,29 +66,41 @@ type Parts = readonly (string | Slot<'text'>)[];
  * core/remotes/docker/config, hosts.go).
  */
 export function hostsToml(
-  { name, mirrors, hasLogin }: Registry,
+  { name, mirrors, unverifiedMirrors = [], server }: Registry,
   { registries }: Pick<ClusterWide, 'registries'>,
 ): Parts {
   const withLogin = new Set<string>(
     registries.filter((registry) => registry.hasLogin).map((registry) => registry.name),
   );
   const withCa = new Set<string>(registries.filter(({ ca }) => ca !== undefined).map((registry) => registry.name));
-  const own = withCa.has(name) ? `ca = "${registryCaPath(name)}"\n` : '';
+  // The registry's login must not reach another host.
+  const host = server === undefined ? name : new URL(server).host;
+  const own = [
+    '# Written by kubewright.',
+    ...(server === undefined ? [] : [`server = "${server}"`]),
+    ...(withCa.has(host) ? [`ca = "${registryCaPath(host)}"`] : []),
+  ];
   return [
-    `# Written by kubewright.\n${own}`,
-    ...mirrors.flatMap((url) => mirrorTable(url, withLogin, withCa)),
-    ...(hasLogin ? headerTable('header', name) : []),
+    `${own.join('\n')}\n`,
+    ...mirrors.flatMap((url) => mirrorTable(url, withLogin, withCa, unverifiedMirrors)),
+    ...(withLogin.has(host) ? headerTable('header', host) : []),
   ];
 }
 
 /** If the URL has a path, that is the root of the API. Without `override_path`, containerd would append /v2 to it. */
-function mirrorTable(url: string, withLogin: ReadonlySet<string>, withCa: ReadonlySet<string>): Parts {
+function mirrorTable(
+  url: string,
+  withLogin: ReadonlySet<string>,
+  withCa: ReadonlySet<string>,
+  unverified: readonly string[],
+): Parts {
   const { host, pathname } = new URL(url);
   const ca = withCa.has(host) ? [`  ca = "${registryCaPath(host)}"`] : [];
   const table = [
     `[host."${url}"]`,
     '  capabilities = ["pull", "resolve"]',
     ...(pathname === '/' ? [] : ['  override_path = true']),
+    ...(unverified.includes(url) ? ['  skip_verify = true'] : []),
     ...ca,
     '',
   ].join('\n');

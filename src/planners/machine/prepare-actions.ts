@@ -32,12 +32,14 @@ import { firewallActions } from './firewall-actions.ts';
 import { kernelActions } from './machine-actions.ts';
 import { filesInUse } from './control-plane-files.ts';
 import { runningRuntime, runtimeSettings } from './runtime-settings.ts';
-import { dataFolders, extraPackages, kernelSettings } from './system-actions.ts';
+import { dataFolders, extraPackages, kernelSettings, etcdFolder } from './system-actions.ts';
 import { isHostsFileUnseen, hostsActions } from './hosts-actions.ts';
 import { programActions, runtimePrograms } from './program-actions.ts';
 import { agentActions } from './agent-actions.ts';
 import { userFileActions, fileConflict } from './user-files.ts';
 import { needrestartActions } from './needrestart-actions.ts';
+import { kubeletSlices } from './reserved-cgroups.ts';
+import { exactFilter } from './kubelet-filter.ts';
 
 export type ActionsOrObstacle = readonly Planned<Action>[] | string;
 
@@ -109,6 +111,7 @@ function systemActions(planning: Planning, context: NodeContext, traits: HostTra
     ...ipv6Actions(planning, context, traits),
     ...kernelSettings(planning, context, traits),
     ...dataFolders(planning, context),
+    ...etcdFolder(planning, context),
   ];
 }
 
@@ -124,6 +127,11 @@ function kubeletActions(
   return [
     ...fileGoals(planning, context, files),
     proxyGoal(planning, context, KUBELET_UNIT),
+    ...kubeletSlices(planning, context),
+    // The filters of members change in steps of their own.
+    ...(planning.isAdopting === true || joinStateOf(planning, context) !== 'joined'
+      ? exactFilter(planning, context)
+      : []),
     goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'enabled', inputs: [], onChange: 'restart' }),
   ];
 }

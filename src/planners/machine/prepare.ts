@@ -27,6 +27,7 @@ import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
 import { concernsPods, updateTitle } from './machine-topics.ts';
 import { canariesOf, hasTrace, isOpenOn, provingPods } from './proving-pods.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
+import { alwaysPulls, podImages } from './always-pulled.ts';
 
 /** The steps that prepare one machine. */
 export interface Preparation {
@@ -171,13 +172,19 @@ export function imageActions(planning: Planning, context: NodeContext): readonly
     ...archivesOf(parts.addons).map(({ name }) => name),
     ...(needsEtcdBridge(board, context, release) ? ['images-etcd-bridge'] : []),
   ];
+  const pulled = alwaysPulls(wide) ? podImages(planning) : undefined;
   return archives.map((archive) => {
     const ref = artifactRef(artifactsOf(planning, context), archive);
+    const isOfStaticPods = archive === 'images-control-plane' || archive === 'images-etcd-bridge';
+    const pulledByPods = isOfStaticPods
+      ? undefined
+      : pulled?.filter((name) => ref.images.some((image) => image.name === name));
     return goal({
       kind: 'images',
       archive,
       blob: blobOf(ref),
       images: ref.images,
+      ...(pulledByPods && { pulledByPods }),
       ...(wide.pull !== undefined && { isPulled: true as const }),
     });
   });

@@ -10,6 +10,7 @@ import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.t
 import { CONTAINERD_UNIT, containerdInputs, runtimeFiles, withoutImports } from '../files/runtime.ts';
 import { fileOfNode } from './file-of-node.ts';
 import { optionalFile } from './system-actions.ts';
+import { runtimeSlice } from './reserved-cgroups.ts';
 
 const foreignKey = platformKey(
   'whether containerd has drop-ins of other software',
@@ -39,6 +40,7 @@ export function runtimeSettings(
   );
   return [
     ...files.map((file) => goal(fileOfNode(planning, context, file))),
+    ...runtimeSlice(planning, context),
     ...optionalFile(planning, context, OWN_DROP_IN, system.containerdConfig),
   ];
 }

@@ -10,6 +10,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { goal, means } from '../board/step-types.ts';
 import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
 import { fileOfNode } from './file-of-node.ts';
+import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 
 /** `os.packages`. They may bring kernel modules, so they come first. */
 export function extraPackages(
@@ -103,4 +104,11 @@ export function dataFolders(planning: Planning, context: NodeContext): readonly 
   return paths.length === 0 || joinStateOf(planning, context) === 'joined'
     ? []
     : paths.map((path) => means({ kind: 'data-folder', path }));
+}
+
+/** Only before the join. A member keeps its folder. */
+export function etcdFolder(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const folder: string = planning.wide.etcdDataDir ?? ETCD_DATA;
+  if (folder === ETCD_DATA || context.node.role === 'worker' || joinStateOf(planning, context) !== 'absent') return [];
+  return [goal({ kind: 'etcd-folder', folder, hasMember: false })];
 }

@@ -25,6 +25,8 @@ import {
 } from '../planning/planning.ts';
 import { sharedSecrets } from './shared-secrets.ts';
 import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS, type Gate, type Draft } from '../board/step-types.ts';
+import { discoveryFile, hasPrivateClusterInfo } from './cluster-info.ts';
+import { fileOfNode } from '../machine/file-of-node.ts';
 
 const IDENTITY_DEADLINE_MS = 60_000;
 
@@ -65,6 +67,7 @@ export function planJoin(
     if (areMoving || mayConnectFromOtherAddress(planning, context))
       actions.push(...peerCertificateToJoin(planning, context));
   }
+  if (hasPrivateClusterInfo(planning)) actions.push(goal(fileOfNode(planning, context, discoveryFile(planning))));
   const config = joinContent(planning, context, traits);
   const ofWorker = !joinsEtcd && { firstImages: firstImages(planning) };
   actions.push(goal({ kind: 'kubeadm-join', node: node.name, role: node.role, config, ...ofWorker }));
@@ -112,8 +115,9 @@ export function identityProof(context: NodeContext, name = 'prove'): Draft {
   };
 }
 
-function joinContent({ board }: Planning, context: NodeContext, traits: HostTraits): Content {
-  return withSlots(board.texts, `${nodeRemarks(traits)}${nodeText(joinConfiguration(context, traits))}`, {
+function joinContent(planning: Planning, context: NodeContext, traits: HostTraits): Content {
+  const document = joinConfiguration(context, traits, hasPrivateClusterInfo(planning) ? 'file' : 'token');
+  return withSlots(planning.board.texts, `${nodeRemarks(traits)}${nodeText(document)}`, {
     [TOKEN_MARK]: TOKEN_SLOT,
     [PIN_MARK]: PIN_SLOT,
   });

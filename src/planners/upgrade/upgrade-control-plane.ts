@@ -14,6 +14,7 @@ import { healthOf, podsProof, servingProof } from '../settings/plan-components.t
 import { wantedCommand } from '../settings/static-pod-command.ts';
 import { goal, means, type Gate } from '../board/step-types.ts';
 import { compareVersions, isRelease, minorsBetween } from '../../model/kubernetes-version.ts';
+import { hasPrivateClusterInfo } from '../nodes/cluster-info.ts';
 
 const upgradeId = ({ node }: NodeContext): string => `${node.name}/upgrade`;
 
@@ -50,6 +51,7 @@ export function upgradeControlPlane(
         version,
         isFirst: isFirst && board.read(undefined, configuredVersionKey) !== version,
         pods: upgradedPods(planning, context),
+        ...(hasPrivateClusterInfo(planning) && { hidesClusterInfo: true }),
         ...(keepsEtcd && { keepsEtcd }),
         config: upgradeContent(planning, context, { keepsEtcd }),
       }),

@@ -69,6 +69,8 @@ export interface PreflightInput {
   readonly upgrade?: UpgradeInput | undefined;
   /** Default: none. */
   readonly manualFlags?: readonly ManualFlagFact[];
+  /** The rules about the system of a machine also judge members. */
+  readonly isAdopting?: true | undefined;
 }
 
 /** A machine on which the deployment has not started yet. */
@@ -86,11 +88,11 @@ export interface PreflightView extends PreflightInput {
   readonly fresh: readonly FreshMachine[];
 }
 
-export function preflightView(input: PreflightInput): PreflightView {
+export function preflightView(input: PreflightInput, { withMembers = false } = {}): PreflightView {
   const fresh = input.nodes.flatMap((node) => {
     const host = hostOfNode(input.snapshot, node.name);
-    if (host.state !== 'known' || host.value.preflight === undefined || standingOf(node, input.snapshot) === 'ours')
-      return [];
+    if (host.state !== 'known' || host.value.preflight === undefined) return [];
+    if (!withMembers && standingOf(node, input.snapshot) === 'ours') return [];
     return [{ node, host: host.value, preflight: host.value.preflight }];
   });
   return { ...input, fresh };

@@ -81,6 +81,7 @@ import { bootUnfinished } from './boot-unfinished.ts';
 import { publicAddressOpen } from './public-address-open.ts';
 import { searchDomainWildcard } from './search-domain-wildcard.ts';
 import { virtualAddressDropped } from './virtual-address-dropped.ts';
+import { KUBELET_FILTER } from '../../model/kubelet-filter.ts';
 
 /** All rules that kubewright checks before it changes anything. */
 export const preflightRules: readonly PreflightRule[] = [
@@ -159,9 +160,31 @@ export const preflightRules: readonly PreflightRule[] = [
   etcdMembersDiffer,
 ];
 
+/** Rules for new machines that hold for adopted ones too. The others look for what every running node has. */
+const OF_ADOPTED: ReadonlySet<PreflightRule> = new Set([
+  rootRightsMissing,
+  systemdMissing,
+  osUnsupported,
+  osUntried,
+  architectureDiffers,
+  cgroupUnfit,
+  kernelUnsupported,
+  endpointNameTaken,
+  hostsFileRewritten,
+  clockSkew,
+  sysctlOverridden,
+  moduleBlocked,
+  notWritable,
+  notExecutable,
+  pathBlocked,
+  diskFull,
+  selinuxEnforcing,
+]);
+
 export function preflightFindings(input: PreflightInput): RuleResult {
   const view = preflightView(input);
-  return mergeResults(preflightRules.map((rule) => rule.check(view)));
+  const wider = input.isAdopting === true ? preflightView(input, { withMembers: true }) : view;
+  return mergeResults(preflightRules.map((rule) => rule.check(OF_ADOPTED.has(rule) ? wider : view)));
 }
 
 /** The probes that preflight needs from every machine. */
@@ -169,6 +192,7 @@ export const preflightProbes = [
   ...joinProbes,
   { probe: 'preflight' },
   ...dataFolderProbes,
+  { probe: 'file', path: KUBELET_FILTER, text: true },
   { probe: 'package', name: 'keepalived' },
   { probe: 'unit', unit: VIRTUAL_ADDRESS_UNIT },
   { probe: 'file', path: '/etc/hosts', text: true },

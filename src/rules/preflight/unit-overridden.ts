@@ -4,7 +4,12 @@ import { defineMachineRule } from './preflight-rule.ts';
 
 /** The directory of kubewright's unit files. Directories that systemd reads earlier take precedence over it. */
 const OWN_DIRECTORY = '/etc/systemd/system/';
-const OWN_DROP_INS = ['10-kubeadm.conf', '20-kubewright-proxy.conf'];
+const OWN_DROP_INS = [
+  '10-kubeadm.conf',
+  '20-kubewright-proxy.conf',
+  '20-kubewright-filter.conf',
+  '20-kubewright-cgroups.conf',
+];
 
 /** With one of these settings, the unit certainly does not run as kubewright wrote it. */
 const DECISIVE = /^(ExecStart|Type|User|Group|DynamicUser|RootDirectory|RootImage|Requires|Requisite|BindsTo)=/;

@@ -6,6 +6,7 @@ import { complainOf, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
+import { kubeVipFor } from '../../facts/kube-vip.ts';
 
 const FROM_BUNDLE = {
   title: 'the control plane lacks keepalived, and a bundle has none',
@@ -14,15 +15,25 @@ const FROM_BUNDLE = {
     'or from package files, and run the command again. Or use spec.endpoint.external with a load balancer',
 };
 
+/** A control plane that becomes a worker may still hold the address. */
+function hasKeepalived(role: ExpectedNode['role'], { units }: HostFacts): boolean {
+  const { load = 'not-found', active } = units[VIRTUAL_ADDRESS_UNIT] ?? {};
+  return active === 'active' || (role === 'control-plane' && load !== 'not-found');
+}
+
 function judgeNode(
   { name, role, address: own }: ExpectedNode,
   host: HostFacts,
   address: string,
   { packages }: PreflightView,
 ): readonly Verdict[] {
-  const isOurs = role === 'control-plane' && (host.units[VIRTUAL_ADDRESS_UNIT]?.load ?? 'not-found') !== 'not-found';
-  // A control plane that becomes a worker may still hold it.
-  if (holds(host, address) && !isOurs && host.units[VIRTUAL_ADDRESS_UNIT]?.active !== 'active')
+  const kubeVip = role === 'control-plane' ? kubeVipFor(host, address) : undefined;
+  if (kubeVip?.whyStays !== undefined)
+    return complainOf([`${address} must stay with kube-vip, which ${kubeVip.whyStays}`], {
+      node: name,
+      fix: 'remove spec.endpoint.virtualAddress, and keep spec.endpoint.kubeVip',
+    });
+  if (holds(host, address) && kubeVip === undefined && !hasKeepalived(role, host))
     return complainOf([`the machine already has ${address}`], {
       node: name,
       fix: 'write a free address, or stop the software that holds this one',

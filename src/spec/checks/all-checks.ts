@@ -23,12 +23,14 @@ import { checkKubeProxy } from './kube-proxy.ts';
 import { checkFileKeys } from './control-plane-files.ts';
 import { checkEndpoint } from './endpoint.ts';
 import { checkIPv6Addresses, checkIPv6Ranges } from './dual-stack.ts';
-import { checkSystem } from './system.ts';
+import { checkSystem, checkEtcdDataDir } from './system.ts';
 import { checkKubeletSurprises } from './kubelet-surprises.ts';
 import { checkKubeletValues } from './kubelet-values.ts';
 import { checkFlagValues } from './flag-values.ts';
 import { checkJumpHostKeys } from './jump-host-keys.ts';
 import { checkMirrors } from './mirrors.ts';
+import { checkUnverifiedMirrors } from './registries.ts';
+import { checkKubeVip } from './kube-vip.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -60,6 +62,9 @@ export const allChecks: readonly Check[] = [
   checkComponentsOnWorkers,
   checkLabelsAndTaints,
   checkNodeNetworks,
+  checkKubeVip,
+  checkUnverifiedMirrors,
+  checkEtcdDataDir,
   checkSystem,
   checkUserFiles,
   checkProxy,

@@ -10,10 +10,8 @@ type RangeKey = (typeof KEYS)[number];
  * Prefixes that kubeadm accepts. The limits are those of IPv4, counted from the end of the address
  * and from a node's part.
  */
-const PREFIXES: Readonly<Record<RangeKey, readonly [least: number, most: number]>> = {
-  podCIDR: [NODE_IPV6_PREFIX - 16, NODE_IPV6_PREFIX],
-  serviceCIDR: [108, 124],
-};
+const prefixesOf = (key: RangeKey, ofNode: number): readonly [least: number, most: number] =>
+  key === 'podCIDR' ? [ofNode - 16, ofNode] : [108, 124];
 /** Unspecified, loopback and mapped IPv4 addresses; link-local ones; multicast. */
 const RESERVED = ['::/8', 'fe80::/10', 'ff00::/8'];
 const IPV6 = ['spec', 'network', 'ipv6'];
@@ -37,14 +35,16 @@ export const checkIPv6Ranges: Check = (file) => {
     message,
   };
   return [
-    ...ranges.flatMap(([key, range]) => oneRange(key, range, file.spec?.nodes?.length ?? 0)),
+    ...ranges.flatMap(([key, range]) => oneRange(key, range, file)),
     ...(ipv6Overlap(podCIDR, serviceCIDR) ? [overlap] : []),
   ];
 };
 
-function oneRange(key: RangeKey, range: string, nodes: number): readonly SpecFinding[] {
+function oneRange(key: RangeKey, range: string, { spec }: PartlyClusterFile): readonly SpecFinding[] {
+  const nodes = spec?.nodes?.length ?? 0;
+  const ofNode = spec?.network?.ipv6?.nodePodPrefix ?? NODE_IPV6_PREFIX;
   const path = [...IPV6, key];
-  const [prefix, [least, most], network] = [ipv6Prefix(range), PREFIXES[key], ipv6Network(range)];
+  const [prefix, [least, most], network] = [ipv6Prefix(range), prefixesOf(key, ofNode), ipv6Network(range)];
   const reserved = RESERVED.find((other) => ipv6Overlap(range, other));
   if (network !== range)
     return [
@@ -68,14 +68,14 @@ function oneRange(key: RangeKey, range: string, nodes: number): readonly SpecFin
         fix: 'a range in fd00::/8, or one of your own addresses',
       },
     ];
-  const parts = 2 ** (NODE_IPV6_PREFIX - prefix);
+  const parts = 2 ** (ofNode - prefix);
   if (key === 'serviceCIDR' || parts >= nodes) return [];
-  const why = `each node gets a /${NODE_IPV6_PREFIX} of it; a node without one never becomes Ready`;
+  const why = `each node gets a /${ofNode} of it; a node without one never becomes Ready`;
   return [
     {
       code: 'pod-range-too-small',
       path,
-      message: `podCIDR ${range} has ${parts} parts of /${NODE_IPV6_PREFIX} for ${nodes} nodes`,
+      message: `podCIDR ${range} has ${parts} parts of /${ofNode} for ${nodes} nodes`,
       why,
     },
   ];

@@ -48,6 +48,11 @@ function secretsIn(file: PartlyClusterFile): readonly NamedSecret[] {
       what: `the text of ${target}`,
       secret,
     })),
+    ...Object.entries(spec?.endpoint?.kubeVip?.secretEnv ?? {}).map(([name, secret]) => ({
+      path: ['spec', 'endpoint', 'kubeVip', 'secretEnv', name],
+      what: `${name} of kube-vip`,
+      secret,
+    })),
     { path: [...place, 'accessKeyId'], what: 'the ID of the access key for uploads', secret: upload?.accessKeyId },
     { path: [...place, 'secretAccessKey'], what: 'the access key for uploads', secret: upload?.secretAccessKey },
   ];

@@ -226,3 +226,18 @@ function nestedDataDirs(file: PartlyClusterFile): readonly SpecFinding[] {
   });
   return [...new Map(findings.map((finding) => [finding.path.join('.') + finding.message, finding])).values()];
 }
+
+export const checkEtcdDataDir: Check = (file) => {
+  const folder = file.spec?.controlPlane?.etcd?.dataDir;
+  if (folder === undefined || folder === '/var/lib/etcd') return [];
+  const ofOthers = levelsOf(file).flatMap((level) => PROGRAMS.flatMap((program) => level[program]?.dataDir ?? []));
+  const taken = [
+    ...TAKEN,
+    ...Object.values(DATA_DIRS),
+    ...ofOthers,
+    ...[file.spec?.addons?.storage?.path ?? []].flat(),
+  ];
+  const other = SHARED.find((each) => each === folder) ?? taken.find((each) => areNested(folder, each));
+  const path = ['spec', 'controlPlane', 'etcd', 'dataDir'];
+  return other === undefined ? [] : [{ code: 'data-dir-taken', path, message: `dataDir ${folder} overlaps ${other}` }];
+};

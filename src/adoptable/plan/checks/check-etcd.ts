@@ -1,6 +1,6 @@
 import { ETCD_CERTIFICATE_FILES } from '../../facts/etcd-certificate-files.ts';
 import type { Release } from '../../../catalogue/release.ts';
-import { PKI_DIR, SHARED_PKI_FILES } from '../../../facts/kubernetes-paths.ts';
+import { PKI_DIR, SHARED_PKI_FILES, ETCD_DATA } from '../../../facts/kubernetes-paths.ts';
 import { ETCD_UNIT } from '../../../shell/adoption-paths.ts';
 import { peerURLOf } from '../../../planners/planning/planning.ts';
 import { canKeepEtcd, etcdImageFor } from '../etcd-image.ts';
@@ -15,6 +15,7 @@ import {
   runningFlag,
   type FoundCluster,
   type FoundNode,
+  etcdFolderOf,
 } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 
@@ -62,6 +63,28 @@ export function checkEtcd(found: FoundCluster, release: Release | undefined, not
   for (const path of shared) checkShared(controlPlanes, path, notes);
   checkShared(withoutPod, etcdAuthorityOf(found).authority, notes);
   checkShared(units, UNIT_ETCD_CA.authorityKey, notes);
+}
+
+/** The data stays where it is. Control planes that join get the folder of the others, if those have the same. */
+export function readEtcdFolders(found: FoundCluster, notes: Notes): void {
+  for (const node of found.nodes) {
+    const [folder, usual] = [etcdFolderOf(node), node.host.files[ETCD_DATA]];
+    if (folder === undefined || (usual?.type === 'link' && usual.target === folder)) continue;
+    if (node.host.hasEtcdData)
+      notes.reject('adopt-etcd', `etcd uses ${folder}, but ${ETCD_DATA} has data too`, {
+        node: node.name,
+        fix: `move ${ETCD_DATA} away`,
+      });
+    else notes.converts(`${ETCD_DATA} becomes a link to ${folder}. --undo leaves it`, node.name);
+  }
+  const folders = [
+    ...new Set(
+      controlPlanesOf(found)
+        .filter(({ etcd }) => etcd !== 'joins')
+        .map(etcdFolderOf),
+    ),
+  ];
+  if (folders.length === 1) notes.set(['spec', 'controlPlane', 'etcd', 'dataDir'], folders[0]);
 }
 
 function checkUnit(node: FoundNode, notes: Notes): void {

@@ -13,6 +13,8 @@ import { API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
 import { HOSTS_FILE } from '../../../planners/files/system.ts';
 import { BALANCER_SETTINGS, balancersOf, getsEtcdPod, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
+import { kubeVipsOf } from './read-kube-vip.ts';
+import { KUBE_VIP_MANIFESTS } from '../../../facts/kube-vip.ts';
 
 const ETCD_METRICS_PORT = 2381;
 const ETCD_PORTS = [2379, 2380];
@@ -50,6 +52,10 @@ export function checkNodes({ facts, nodes }: ListedNodes, notes: Notes): void {
 
 /** Checks that every node is Ready, and that kubewright can prepare its machine. */
 export function checkMachines({ facts, nodes }: FoundCluster, endpointPort: number, notes: Notes): void {
+  const ofControlPlanes = [
+    ...CONTROL_PLANE_COMPONENTS.map(manifestPath),
+    ...(kubeVipsOf({ nodes }).length > 0 ? KUBE_VIP_MANIFESTS : []),
+  ];
   for (const node of nodes) {
     const { platform, files } = node.host;
     const reject = (seen: string, fix?: string): void =>
@@ -65,17 +71,14 @@ export function checkMachines({ facts, nodes }: FoundCluster, endpointPort: numb
     if (hosts?.type !== 'file' || hosts.text === undefined)
       reject(`${HOSTS_FILE} is not a regular text file of at most 64 KiB`);
     checkPorts(node, endpointPort, reject);
-    checkStaticPods(node, notes);
+    checkStaticPods(node, ofControlPlanes, notes);
     checkBalancerPort(node, notes);
   }
 }
 
-function checkStaticPods(node: FoundNode, notes: Notes): void {
+function checkStaticPods(node: FoundNode, ofControlPlanes: readonly string[], notes: Notes): void {
   const { name, survey } = node;
-  const own = [
-    ...(node.role === 'control-plane' ? CONTROL_PLANE_COMPONENTS.map(manifestPath) : []),
-    ...balancersOf(node),
-  ];
+  const own = [...(node.role === 'control-plane' ? ofControlPlanes : []), ...balancersOf(node)];
   for (const path of balancersOf(node))
     notes.converts(
       `${path} goes, and kubewright's proxy serves 127.0.0.1:${API_SERVER_PORT}. ` +

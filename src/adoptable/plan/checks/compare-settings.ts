@@ -19,6 +19,7 @@ import type { FoundConfiguration } from './read-cluster-settings.ts';
 import { keptFlags } from './read-flags.ts';
 import { comparedKubeProxy, runningKubeProxy } from './read-kube-proxy.ts';
 import { comparedKubelet, runningKubelet } from './read-kubelets.ts';
+import { alwaysPulls } from '../../../planners/machine/always-pulled.ts';
 
 interface Compared {
   readonly cluster: Cluster;
@@ -55,6 +56,11 @@ export function compareSettings(compared: Compared, notes: Notes): void {
         fix: 'write it into the cluster file as spec.proxy',
       });
   }
+  if (alwaysPulls(wide))
+    notes.keeps(
+      'AlwaysPullImages. Before anything restarts, ' +
+        "each node proves that it can pull the images of kubewright's pods. So do later joins and upgrades",
+    );
   const running = runningKubeProxy(found);
   if (running === undefined) return;
   const leaveAlone =

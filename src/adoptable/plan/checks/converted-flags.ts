@@ -10,6 +10,7 @@ import {
   type FoundNode,
 } from '../found-cluster.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
+import { canonicalRanges } from '../../../model/dual-stack.ts';
 
 interface Place {
   readonly component: ControlPlaneComponent;
@@ -36,6 +37,7 @@ const DEFAULTS: Readonly<Record<ControlPlaneComponent, readonly string[]>> = {
 export function convertedFlag(flag: Flag, place: Place): Converted {
   const [name, value] = flag;
   if (DEFAULTS[place.component].includes(`${name}=${value}`)) return {};
+  if (name === 'cluster-cidr' || name === 'service-cluster-ip-range') return { flag: [name, canonicalRanges(value)] };
   switch (place.component) {
     case 'apiServer':
       return ofApiServer(flag, place);
@@ -62,6 +64,11 @@ function ofApiServer(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
   if (name === 'advertise-address' && value !== node.address && isShared(value, found))
     return { note: `advertises its own address, not ${value}. --undo keeps this repair` };
+  if (name === 'enable-admission-plugins' && !value.split(',').includes('NodeRestriction'))
+    return {
+      flag: [name, `NodeRestriction,${value}`],
+      note: 'gets NodeRestriction, so a kubelet changes only its own node',
+    };
   // Kubespray sets it up to 2.31. The check rejects the reconciler that reads it.
   if (name === 'apiserver-count') return { note: 'loses --apiserver-count, which has no effect' };
   if (getsEtcdPod(node) && /^etcd-(servers|cafile|certfile|keyfile)$/.test(name))
@@ -72,7 +79,8 @@ function ofApiServer(flag: Flag, { node, found }: Place): Converted {
 function ofControllerManager(flag: Flag, { held }: Place): Converted {
   const [name, value] = flag;
   // The cluster file has the size as spec.network.nodePodPrefix, and the name as metadata.name.
-  if (/^node-cidr-mask-size(-ipv4)?$/.test(name) || (name === 'cluster-name' && value === held.clusterName)) return {};
+  if (/^node-cidr-mask-size(-ipv[46])?$/.test(name) || (name === 'cluster-name' && value === held.clusterName))
+    return {};
   if (name === 'allocate-node-cidrs' && value === 'false')
     return { note: 'gives each Node a podCIDR. Your network plugin does not use it, and --undo leaves it there' };
   return { flag };
@@ -85,7 +93,8 @@ const PROBED = 'http://127.0.0.1:2381';
 
 function ofEtcd(flag: Flag, { node, found }: Place): Converted {
   const [name, value] = flag;
-  if (OF_FIRST_START.test(name)) return {};
+  // `readEtcdFolders` has the folder.
+  if (OF_FIRST_START.test(name) || name === 'data-dir') return {};
   if (name === 'enable-v2') return { note: 'stops serving the API v2, which Kubernetes does not use' };
   if (isEtcd35(etcdVersionsOf(found)[0]) && Object.hasOwn(KUBEADM_FLAGS_OF_35, name)) return { flag };
   if (name === 'listen-client-urls')

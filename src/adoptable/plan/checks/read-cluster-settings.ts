@@ -5,6 +5,8 @@ import { plainVersion } from '../../../util/plain-version.ts';
 import { readYaml } from '../../../planners/documents/read-yaml.ts';
 import { controlPlanesOf, podOf, runningFlag, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
+import { canonicalRanges } from '../../../model/dual-stack.ts';
+import { canonicalIPv6, fittingIpv6Prefix, isIPv6Address } from '../../../model/ipv6.ts';
 
 const configuration = z.looseObject({
   kubernetesVersion: z.string(),
@@ -15,8 +17,8 @@ const configuration = z.looseObject({
   certificateValidityPeriod: z.string().default('8760h0m0s'),
   featureGates: z.record(z.string(), z.boolean()).default({}),
   networking: z.object({
-    podSubnet: z.string().default(''),
-    serviceSubnet: z.string(),
+    podSubnet: z.string().default('').transform(canonicalRanges),
+    serviceSubnet: z.string().transform(canonicalRanges),
     dnsDomain: z.string().default('cluster.local'),
   }),
 });
@@ -92,27 +94,33 @@ function readNetwork(
   notes: Notes,
 ): void {
   const [first] = controlPlanesOf(found);
-  const isUsable = parseRange(podSubnet) !== undefined && parseRange(serviceSubnet) !== undefined;
+  const [podCIDR = '', ipv6Pods] = podSubnet.split(',');
+  const [serviceCIDR = '', ipv6Services] = serviceSubnet.split(',');
+  const hasSameFamilies = (ipv6Pods === undefined) === (ipv6Services === undefined);
+  const isUsable = parseRange(podCIDR) !== undefined && parseRange(serviceCIDR) !== undefined && hasSameFamilies;
   if (podSubnet === '')
     notes.reject('adopt-network', 'kubeadm-config has no podSubnet', {
       fix: 'write the range of your pods there, and as clusterCIDR into ConfigMap kube-proxy',
     });
   else if (!isUsable)
     notes.reject('adopt-network', `the ranges are ${podSubnet} and ${serviceSubnet}`, {
-      fix: 'adopt takes only clusters with one IPv4 range each. Build a new cluster',
+      why: "etcd, the API servers and the nodes' proxies of kubewright use IPv4",
+      fix: 'adopt takes IPv4, and dual stack with IPv4 first for both pods and services. Build a new cluster',
     });
   checkPlugin(found, notes);
   if (!isUsable) return;
-  const prefix = first && nodePrefixOf(first, podSubnet);
+  const prefix = first && nodePrefixOf(first, podCIDR);
   notes.set(['spec', 'network'], {
     plugin: 'none',
-    podCIDR: podSubnet,
-    serviceCIDR: serviceSubnet,
+    podCIDR,
+    serviceCIDR,
+    ...ipv6Of(first, ipv6Pods, ipv6Services),
     ...(prefix !== undefined && prefix !== NODE_POD_RANGE_PREFIX && { nodePodPrefix: prefix }),
   });
+  readIpv6Addresses(found, ipv6Pods !== undefined, notes);
   leaveAddons(notes, {
     domain: dnsDomain,
-    address: first?.survey.dnsAddresses?.find(isIPv4Address) ?? addressInRange(serviceSubnet, 10),
+    address: first?.survey.dnsAddresses?.find(isIPv4Address) ?? addressInRange(serviceCIDR, 10),
   });
 }
 
@@ -132,6 +140,17 @@ function nodePrefixOf(node: FoundNode, podSubnet: string): number {
     ? Math.min(BLOCK_PREFIX, (parseRange(podSubnet)?.prefix ?? 0) + MOST_NODE_BITS)
     : NODE_POD_RANGE_PREFIX;
   return Number(flag('node-cidr-mask-size-ipv4') ?? flag('node-cidr-mask-size') ?? usual);
+}
+
+function ipv6Of(node: FoundNode | undefined, podCIDR: string | undefined, serviceCIDR: string | undefined): object {
+  if (node === undefined || podCIDR === undefined) return {};
+  const flag = runningFlag(node, 'kube-controller-manager', 'node-cidr-mask-size-ipv6');
+  return { ipv6: { podCIDR, serviceCIDR, nodePodPrefix: Number(flag ?? fittingIpv6Prefix(podCIDR)) } };
+}
+
+function readIpv6Addresses({ nodes, facts }: FoundCluster, isDual: boolean, notes: Notes): void {
+  for (const { name } of nodes)
+    notes.set(['ipv6Address'], isDual ? facts.nodes[name]?.internalIPs.find(isIPv6Address) : undefined, name);
 }
 
 /**
@@ -161,6 +180,7 @@ function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: Fo
     // Some clouds give it the prefix 32, which floating addresses have too.
     own,
     host.identity.hostname,
+    ...(found.facts.nodes[name]?.internalIPs ?? []),
     ...host.addresses.flatMap(({ address, isFloating }) => (isFloating === true ? [] : [address])),
   ]);
   const ofKubeadm = [
@@ -169,14 +189,15 @@ function readNames(found: FoundCluster, { controlPlaneEndpoint, networking }: Fo
     'kubernetes.default.svc',
     `kubernetes.default.svc.${networking.dnsDomain}`,
   ];
-  const service = parseRange(networking.serviceSubnet) && addressInRange(networking.serviceSubnet, 1);
+  const [services = ''] = networking.serviceSubnet.split(',');
+  const service = parseRange(services) && addressInRange(services, 1);
   // What a worker reports about itself must not decide the names of the API servers.
   const listed = found.nodes.flatMap(({ name, address }) => [name, address]);
   const isOfNode = (name: string): boolean =>
     listed.includes(name) ||
     ofControlPlanes.some((own) => name === own || (!isIPv4Address(own) && name.startsWith(`${own}.`)));
   const names = certificates
-    .flatMap((each) => [...each.names, ...each.addresses])
+    .flatMap((each) => [...each.names, ...each.addresses.map(canonicalIPv6)])
     // An earlier adoption or `audit --fix` has added the name of an endpoint.
     .filter((name) => !name.endsWith('.kubewright.internal'))
     .filter((name) => name === '127.0.0.1' || !(isOfNode(name) || ofKubeadm.includes(name) || name === service));

@@ -23,13 +23,14 @@ import {
   type FoundCluster,
   type FoundNode,
 } from '../found-cluster.ts';
-import { fileOfFlag, keyOf } from '../found-keys.ts';
+import { fileOfFlag, keyOf, encryptsSecrets } from '../found-keys.ts';
 import { isUsualVolume } from '../usual-volumes.ts';
 import { readUnseenMembers } from './check-etcd-move.ts';
 import { convertedFlag } from './converted-flags.ts';
 import type { Notes } from './notes.ts';
 import type { FoundConfiguration } from './read-cluster-settings.ts';
 import { spread } from './spread.ts';
+import { wholeAdmission } from '../admission-files.ts';
 
 /** What kubeadm requests for each component, and all that it writes below `resources`. */
 const REQUESTS: Readonly<Record<ControlPlaneComponent, string>> = {
@@ -77,11 +78,7 @@ export function readFlags(source: Source): void {
     for (const node of controlPlanes) checkPod(node, component, notes);
   }
   readFiles(controlPlanes, notes);
-  const encrypts = controlPlanes.some((node) =>
-    runningFlags(node, 'kube-apiserver').some(([name]) => name === ENCRYPTION_FLAG),
-  );
-  notes.set(['spec', 'defaults'], encrypts ? ['encrypted-secrets'] : undefined);
-  if (encrypts) checkKey(controlPlanes, notes);
+  if (encryptsSecrets(found)) checkKey(controlPlanes, notes);
 }
 
 /** The flags of a node that must be in `extraArgs`, each as the file would have it. */
@@ -123,6 +120,8 @@ function ownFlags(source: Source, node: FoundNode, component: ControlPlaneCompon
   const values = new Map<string, readonly string[]>();
   for (const [name, value] of keptFlags(source, node, component))
     values.set(name, [...(values.get(name) ?? []), value]);
+  // The default signed-kubelet-certificates brings it. `compareSettings` rejects the flag without that default.
+  values.delete('kubelet-certificate-authority');
   const own = [...values].filter(
     ([name, all]) => !all.every((value) => ofKubeadm.some((flag) => flag.name === name && flag.value === value)),
   );
@@ -194,7 +193,9 @@ function readFiles(controlPlanes: readonly FoundNode[], notes: Notes): void {
     const { component, flag } = FILE_FLAGS[key];
     const program = CONTROL_PLANE_PROGRAMS[component];
     if (controlPlanes.every((node) => runningFlags(node, program).every(([name]) => name !== flag))) continue;
-    const [text, ...others] = new Set(controlPlanes.map((node) => fileOfFlag(node, component, flag)));
+    const [text, ...others] = new Set(
+      controlPlanes.map((node) => (key === 'admission' ? wholeAdmission(node) : fileOfFlag(node, component, flag))),
+    );
     if (text === undefined || others.length > 0)
       notes.reject(
         'adopt-setting',
@@ -237,6 +238,9 @@ function checkVariables(
     else notes.reject('adopt-setting', `${manifestPath(program)} sets the variable ${name}`, { node: node.name });
 }
 
+/** Kubespray's `kube_token_auth` mounts it. Newer releases have no flag that reads it, so it can go. */
+const TOKEN_VOLUME = 'token-auth-config';
+
 function checkVolumes(
   pod: NonNullable<ReturnType<typeof podOf>>,
   running: ReturnType<typeof runningFlags>,
@@ -244,6 +248,6 @@ function checkVolumes(
 ): void {
   const used = running.flatMap(([, value]) => (value.startsWith('/') ? (onNode(pod, value)?.volume ?? []) : []));
   for (const { name, hostPath } of pod.volumes)
-    if (!isUsualVolume(name, hostPath?.path) && !used.includes(name))
+    if (!isUsualVolume(name, hostPath?.path) && !used.includes(name) && name !== TOKEN_VOLUME)
       reject(`has the volume ${name}, which no flag needs`);
 }

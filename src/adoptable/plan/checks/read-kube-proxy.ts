@@ -5,6 +5,7 @@ import { kubeProxyZeros } from '../../../planners/settings/kube-proxy-zeros.ts';
 import type { FoundCluster } from '../found-cluster.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
+import { canonicalRanges } from '../../../model/dual-stack.ts';
 
 /** Kubespray writes kube-proxy's own defaults out (kube-proxy, apis/config/v1alpha1/defaults.go). */
 const USUAL: Fields = {
@@ -33,7 +34,8 @@ const USUAL: Fields = {
  */
 export function comparedKubeProxy(fields: Fields): Fields {
   const { hostnameOverride: _name, ...others } = meantFields(fields, kubeProxyZeros, USUAL);
-  return others;
+  const ranges = others['clusterCIDR'];
+  return typeof ranges === 'string' ? { ...others, clusterCIDR: canonicalRanges(ranges) } : others;
 }
 
 /** Undefined if the cluster has no kube-proxy. */

@@ -1,7 +1,7 @@
 import { KUBELET_DROP_INS, KUBELET_ENVIRONMENTS } from '../../facts/survey.ts';
 import { BOOTSTRAP_KUBELET_CONF, KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { kubeletConfigPath } from '../../../facts/machine/kubelet-files.ts';
-import { classifyField } from '../../../model/flag-table.ts';
+import { classifyField, withValue } from '../../../model/flag-table.ts';
 import { KERNEL_DEFAULTS } from '../../../model/kernel-defaults.ts';
 import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
 import { isFields, readYaml, type Fields } from '../../../planners/documents/read-yaml.ts';
@@ -11,7 +11,8 @@ import { KUBELET_UNIT_PATH } from '../kubelet-paths.ts';
 import { meantFields } from './meant-fields.ts';
 import type { Notes } from './notes.ts';
 import { readCloud, isCloudFlag } from './read-cloud.ts';
-import { spread } from './spread.ts';
+import { spread, spreadValue } from './spread.ts';
+import { sliceOf } from '../../../model/machines.ts';
 
 const CONTAINERD = /^(unix:\/\/)?(\/var)?\/run\/containerd\/containerd\.sock$/;
 /** Fields that users cannot set, with the values that a kubelet has anyway. */
@@ -26,6 +27,8 @@ const USUAL: Fields = {
 };
 /** kubewright derives them from the machine, or only a new node reads them. */
 const NOT_COMPARED = ['containerRuntimeEndpoint', 'failSwapOn', 'failCgroupV1', 'registerWithTaints'];
+
+const RESERVED_GROUPS = ['kubeReservedCgroup', 'systemReservedCgroup'];
 
 function writtenConfig({ host, survey }: FoundNode): Fields | undefined {
   const written = readYaml(
@@ -76,14 +79,33 @@ export function readKubelets({ nodes }: FoundCluster, notes: Notes): void {
   spread(notes, byNode, {
     shared: ['spec', 'kubelet', 'config'],
     own: ['kubelet', 'config'],
-    mayShare: (field) => classifyField('KubeletConfiguration', field).scope === 'cluster',
+    mayShare: (field, value) => withValue(classifyField('KubeletConfiguration', field), value).scope === 'cluster',
   });
+  readFoldersAndGroups(nodes, notes);
   const [first] = running.values();
   const servers = first?.['clusterDNS'];
   const address = notes.settings.findLast(({ path }) => path.join('.') === 'spec.dns.address')?.value;
   notes.set(['spec', 'dns', 'clusterDNS'], JSON.stringify(servers) === JSON.stringify([address]) ? undefined : servers);
   if ([...running.values()].every((fields) => fields['protectKernelDefaults'] === true))
     for (const [name, value] of Object.entries(KERNEL_DEFAULTS)) notes.set(['spec', 'os', 'sysctls', name], value);
+}
+
+function readFoldersAndGroups(nodes: readonly FoundNode[], notes: Notes): void {
+  const folderOf = (node: FoundNode): string | undefined =>
+    runningFlag(node, 'kubelet', 'root-dir')?.replace(/\/$/, '');
+  spreadValue(notes, new Map(nodes.map((node) => [node.name, folderOf(node)])), ['kubelet', 'dataDir']);
+  const groups = nodes
+    .flatMap((node) =>
+      RESERVED_GROUPS.map((field) => ({ node: node.name, field, group: writtenConfig(node)?.[field] ?? '' })),
+    )
+    .filter(({ group }) => group !== '');
+  notes.set(['spec', 'machines', 'reservedCgroups'], groups.length > 0 ? 'create' : undefined);
+  for (const { node, field, group } of groups)
+    if (sliceOf(group) === undefined)
+      notes.reject('adopt-setting', `${field} of the kubelet is not a slice like /kube.slice`, {
+        node,
+        why: 'kubewright creates only such groups',
+      });
 }
 
 function checkKubelet(node: FoundNode, notes: Notes): void {
@@ -97,9 +119,6 @@ function checkKubelet(node: FoundNode, notes: Notes): void {
   const socket = runningFlag(node, 'kubelet', 'container-runtime-endpoint') ?? written['containerRuntimeEndpoint'];
   if (typeof socket === 'string' && socket !== '' && !CONTAINERD.test(socket))
     notes.reject('adopt-runtime', `the kubelet uses ${socket}, not containerd`, { node: name });
-  for (const field of ['kubeReservedCgroup', 'systemReservedCgroup'])
-    if ((written[field] ?? '') !== '')
-      reject(`the kubelet has ${field}, and kubewright's unit does not create that group`);
   notes.converts(
     "the kubelet gets kubewright's unit and program, and kubeadm's files. " +
       'It restarts once, and containers keep running',
@@ -115,17 +134,22 @@ function checkKubelet(node: FoundNode, notes: Notes): void {
 export const REPLACED_UNIT_FILES: readonly string[] = [KUBELET_UNIT_PATH, KUBELET_DROP_IN];
 /**
  * The keys in the usual units of Kubespray and kubeadm.
- * The flags of the process show what `Environment` and `ExecStart` mean.
+ * The flags of the process show what `Environment` and `ExecStart` mean. `readHardening` keeps the packet filter.
  */
 const USUAL_IN_UNIT = new RegExp(
   '^(Description|Documentation|After|Wants|WantedBy|Environment(File)?|' +
-    String.raw`ExecStart|Restart(Sec)?|StartLimit\w+|\w+Accounting)$`,
+    String.raw`ExecStart|Restart(Sec)?|StartLimit\w+|\w+Accounting|IPAddress(Allow|Deny))$`,
 );
 
-/** Kubespray's `kubelet_systemd_hardening`, for example, puts a packet filter there. */
+/** `spec.machines.reservedCgroups` replaces these lines. */
+const MAKES_GROUP = /^ExecStartPre=\/bin\/mkdir -p \/sys\/fs\/cgroup\/\w+\/\w+\.slice$/gm;
+
 function checkReplacedUnits({ survey }: FoundNode, reject: (seen: string, fix: string) => void): void {
   for (const path of REPLACED_UNIT_FILES) {
-    const keys = (survey.texts.get(path) ?? '').replaceAll('\\\n', ' ').matchAll(/^[ \t]*(\w+)[ \t]*=/gm);
+    const keys = (survey.texts.get(path) ?? '')
+      .replaceAll('\\\n', ' ')
+      .replaceAll(MAKES_GROUP, '')
+      .matchAll(/^[ \t]*(\w+)[ \t]*=/gm);
     const lost = new Set([...keys].flatMap(([, key = '']) => (USUAL_IN_UNIT.test(key) ? [] : [key])));
     if (lost.size > 0)
       reject(
@@ -170,14 +194,15 @@ function checkUnit({ name, survey }: FoundNode, reject: (seen: string, fix: stri
 
 /** Flags that kubewright's unit gives the same meaning. */
 function isSameInUnit({ name, address }: FoundNode, flag: string, value: string): boolean {
+  // The file gets the second address from the Node object.
+  if (flag === 'node-ip') return value.split(',')[0] === address;
   const same = {
     kubeconfig: KUBELET_CONF,
     'bootstrap-kubeconfig': BOOTSTRAP_KUBELET_CONF,
-    'node-ip': address,
     'hostname-override': name,
   };
   return (
-    ['config', 'v', 'container-runtime-endpoint'].includes(flag) ||
+    ['config', 'root-dir', 'v', 'container-runtime-endpoint'].includes(flag) ||
     Object.entries(same).some((entry) => entry[0] === flag && entry[1] === value)
   );
 }

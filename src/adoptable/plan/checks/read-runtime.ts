@@ -6,6 +6,7 @@ import type { FoundCluster, FoundNode } from '../found-cluster.ts';
 import { USUAL_OF_CONTAINERD_1, pathInContainerd2 } from './containerd-1.ts';
 import type { Notes } from './notes.ts';
 import { spread } from './spread.ts';
+import { isUsualServer } from '../../../model/image-name.ts';
 
 type Leaf = readonly [path: readonly string[], value: unknown];
 
@@ -37,15 +38,14 @@ const shown = (value: unknown): string =>
 
 /** Settings that kubewright's own configuration of containerd decides. */
 const OWN = new RegExp(
-  String.raw`^(version|imports)$|\.(pinned_images\.sandbox|restrict_oom_score_adj|` +
+  String.raw`^(version|imports|root)$|\.(pinned_images\.sandbox|restrict_oom_score_adj|` +
     String.raw`stats_collect_period|runtimes\.runc\.options\.SystemdCgroup)$`,
 );
 /** Kubespray writes these defaults out. */
 const USUAL =
   /^(debug\.level="info"|grpc\.max_(recv|send)_message_size="16777216"|.*\.image_pull_progress_timeout="5m")$/;
 /** Logins, and settings that have no place in the file or name things of one machine. */
-const REJECTED =
-  /^(root|state)$|\.registry\.(configs|auths|mirrors|headers)\.|\.(address|bin_dirs?|conf_dir|conf_template)$/;
+const REJECTED = /^state$|\.registry\.(configs|auths|mirrors|headers)\.|\.(address|bin_dirs?|conf_dir|conf_template)$/;
 
 /**
  * Reads the settings of containerd and its registries into the cluster file.
@@ -59,8 +59,8 @@ export function readRuntimes({ nodes }: FoundCluster, notes: Notes): void {
     notes.reject('adopt-runtime', `the registries in ${REGISTRIES_DIR} differ between nodes`, {
       fix: 'give all nodes the same files',
     });
-  for (const [name, mirrors] of Object.entries(first ?? {}))
-    notes.set(['spec', 'registries', name, 'mirrors'], mirrors);
+  for (const [name, fields] of Object.entries(first ?? {}))
+    for (const [key, value] of Object.entries(fields)) notes.set(['spec', 'registries', name, key], value);
   notes.keeps(
     "containerd, runc and the CNI plugins, until the first upgrade. It drains each node, and installs kubewright's",
   );
@@ -143,38 +143,45 @@ function ownSettings({ name, survey: { runtime, processes } }: FoundNode, notes:
       );
     return !isRejected;
   });
-  return kept.length === 0 ? {} : { config: `${stringify(tablesOf(kept), { numbersAsFloat: true }).trim()}\n` };
+  const root = changed.find(([path]) => path.join('.') === 'root')?.[1];
+  return {
+    ...(typeof root === 'string' && { dataDir: root.replace(/\/$/, '') }),
+    ...(kept.length > 0 && { config: `${stringify(tablesOf(kept), { numbersAsFloat: true }).trim()}\n` }),
+  };
 }
 
 /** The mirrors of each registry. kubewright writes these files again. */
-function mirrorsOf({ name: node, survey }: FoundNode, notes: Notes): Readonly<Record<string, readonly string[]>> {
+function mirrorsOf({ name: node, survey }: FoundNode, notes: Notes): Readonly<Record<string, Fields>> {
   const files = [...survey.texts]
     .filter(([path]) => path.startsWith(`${REGISTRIES_DIR}/`) && path.endsWith('/hosts.toml'))
     .toSorted(([a], [b]) => a.localeCompare(b));
-  const entries = files.map(([path, text]) => {
+  const entries = files.flatMap(([path, text]) => {
     const name = path.split('/').at(-2) ?? '';
     const { server, host, ...others } = tablesIn(text) ?? { unreadable: true };
     const hosts = Object.entries(isFields(host) ? host : {});
+    const mirrors = hosts.map(([url]) => url);
+    const unverifiedMirrors = hosts.flatMap(([url, options]) =>
+      isFields(options) && options['skip_verify'] === true && url.startsWith('https://') ? [url] : [],
+    );
+    const ownServer = isUsualServer(name, server) ? undefined : server;
     const isPlain = (url: string, [key, value]: readonly [string, unknown]): boolean =>
       (key === 'capabilities' && Array.isArray(value) && value.includes('pull') && value.includes('resolve')) ||
-      (key === 'skip_verify' && (value === false || url.startsWith('http://'))) ||
+      key === 'skip_verify' ||
       (key === 'override_path' && value === /^https?:\/\/[^/]+\/./.test(url));
     const unknown = [
       ...Object.keys(others),
-      ...([undefined, `https://${name}`, 'https://registry-1.docker.io'].some((usual) => usual === server)
-        ? []
-        : ['server']),
       ...hosts.flatMap(([url, options]) =>
         Object.entries(isFields(options) ? options : {}).flatMap((option) => (isPlain(url, option) ? [] : [option[0]])),
       ),
-      ...(hosts.some(([url]) => url.includes('@')) ? ['a login in a URL'] : []),
+      ...(shown([server, ...mirrors]).includes('@') ? ['a login in a URL'] : []),
     ];
     if (unknown.length > 0)
       notes.reject('adopt-runtime', `${path} has ${[...new Set(unknown)].join(', ')}`, {
         node,
         fix: 'keep only mirrors there. Write logins and CAs into spec.registries',
       });
-    return [name, unknown.length > 0 ? [] : hosts.map(([url]) => url)] as const;
+    const isLeftOut = unknown.length > 0 || (mirrors.length === 0 && ownServer === undefined);
+    return isLeftOut ? [] : [[name, { mirrors, unverifiedMirrors, server: ownServer }] as const];
   });
-  return Object.fromEntries(entries.filter(([, mirrors]) => mirrors.length > 0));
+  return Object.fromEntries(entries);
 }

@@ -20,3 +20,14 @@ export function spread(notes: Notes, byNode: ReadonlyMap<string, Fields>, { shar
   for (const [node, fields] of byNode)
     notes.set(own, Object.fromEntries(Object.entries(fields).filter((entry) => !isCommon(entry))), node);
 }
+
+/** The same for one value, whose path is the same below `spec` and below a node. */
+export function spreadValue(
+  notes: Notes,
+  byNode: ReadonlyMap<string, string | undefined>,
+  path: readonly string[],
+): void {
+  const [first, ...others] = new Set(byNode.values());
+  notes.set(['spec', ...path], others.length === 0 ? first : undefined);
+  for (const [node, value] of byNode) notes.set(path, others.length === 0 ? undefined : value, node);
+}

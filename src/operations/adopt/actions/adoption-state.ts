@@ -13,10 +13,11 @@ import { quote } from '../../../shell/quote.ts';
 import type { Kind } from '../../../actions/kind.ts';
 import { withCluster } from '../../../actions/predict.ts';
 import { configMapWords, printEntry } from './config-map-shell.ts';
+import { KUBELET_ADDRESSES } from '../../../facts/kubelet-addresses.ts';
 
 /**
  * The state of an adoption, in kubewright's ConfigMap. `begun` creates it, with copies of the shared settings.
- * `none` deletes it.
+ * `none` deletes it, and the list for the approver.
  */
 export interface AdoptionStateAction {
   readonly kind: 'adoption-state';
@@ -43,7 +44,7 @@ const BEGIN = [
 ].join('\n');
 
 function commandOf({ state }: AdoptionStateAction): string {
-  if (state === 'none') return kubectl('delete', ...NAMES, '--ignore-not-found');
+  if (state === 'none') return kubectl('delete', ...NAMES, KUBELET_ADDRESSES.name, '--ignore-not-found');
   const dropped = state === 'finished' ? CONVERTED_ENTRIES.map((entry) => [keptKey(entry), null] as const) : [];
   return kubectl(
     'patch',
@@ -58,7 +59,8 @@ function mapsAfter(
   state: AdoptionState,
   { [OWN_CONFIG_MAP]: own = {}, ...others }: ClusterFacts['configMaps'],
 ): ClusterFacts['configMaps'] {
-  if (state === 'none') return others;
+  const { [`${KUBELET_ADDRESSES.namespace}/${KUBELET_ADDRESSES.name}`]: _addresses, ...earlier } = others;
+  if (state === 'none') return earlier;
   const copies = CONVERTED_ENTRIES.flatMap((entry) => {
     const text = state === 'begun' ? others[entry.configMap]?.[entry.key] : undefined;
     return text === undefined ? [] : [[keptKey(entry), text] as const];

@@ -11,7 +11,7 @@ import type { ReportJson } from '../../../contract/report.ts';
 import { toHostId } from '../../../plan/plan.ts';
 import { SimOperator } from '../../../sim/sim-operator.ts';
 import type { SimWorld } from '../../../sim/sim-world.ts';
-import { draft, foreign, layoutOf, publishedSource } from '../testing/adopting.ts';
+import { draft, foreign, layoutOf, publishedSource, withIptables } from '../testing/adopting.ts';
 import { placeEtcd } from '../testing/etcd-elsewhere.ts';
 import { encryptLikeKubespray } from '../testing/foreign-world.ts';
 import { verbs } from '../../../main/verbs.ts';
@@ -62,7 +62,7 @@ const ended = ({ exitCode, stdout, stderr }: CliRun): string =>
   `${stdout.slice(-1500)}${stderr.slice(-1500)}exit ${exitCode}`;
 
 it('adopts a cluster with encrypted Secrets through one host, and goes back', async () => {
-  const [world, file] = [foreign('kubespray'), join(folder, 'new.yaml')];
+  const [world, file] = [withIptables(foreign('kubespray')), join(folder, 'new.yaml')];
   encryptLikeKubespray(world);
   // The file gets this name from Kubespray's cluster.local.
   Object.assign(world, { name: 'cluster-local' });
@@ -114,7 +114,7 @@ it('checks a cluster with etcd on other machines, moves it only with consent, fi
 });
 
 it('says how to get a file, and asks after the findings and a summary', async () => {
-  const [world, file] = [foreign('kubespray'), join(folder, 'guided.yaml')];
+  const [world, file] = [withIptables(foreign('kubespray')), join(folder, 'guided.yaml')];
   expect(ended(await adopt(world, '-f', file))).toMatch(/kubewright import[^]*--host[^]*exit 3$/);
   writeFileSync(file, draft.text);
   const { stdout } = await adopt(world, '-f', file);

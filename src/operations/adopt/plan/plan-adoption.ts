@@ -32,6 +32,8 @@ import { planControlPlanes } from './plan-control-planes.ts';
 import { planBalancer, planEndpoint } from './plan-endpoint.ts';
 import { planNewMembers, planOldMembers } from './plan-etcd-move.ts';
 import { planKubelet } from './plan-kubelet.ts';
+import { planAddresses } from '../../../planners/nodes/kubelet-certificates.ts';
+import { planKubeVip } from '../../../planners/nodes/plan-kube-vip.ts';
 
 export interface AdoptionInput extends Pick<
   DeployInput,
@@ -57,6 +59,13 @@ export function planAdoption(input: AdoptionInput): {
   // These goals need the text of `/etc/hosts`, which the board no longer has after a step changes that file.
   const goals = new Map(nodes.map((node) => [node, machineGoals(adoption, node)]));
   turns.waitFor(...planBeginning(adoption));
+  turns.waitFor(
+    planAddresses(
+      planning,
+      nodes.map(({ context }) => context),
+      turns.needs(),
+    ),
+  );
   planEndpoint(adoption, turns);
   planNewMembers(adoption, turns);
   planControlPlanes(adoption, turns);
@@ -64,6 +73,15 @@ export function planAdoption(input: AdoptionInput): {
   inGroups(turns, nodes, (node, own) => planKubelet(adoption, node, own, goals.get(node) ?? []));
   planKubeProxy(planning, turns);
   inGroups(turns, nodes, (node, own) => planBalancer(adoption, node, own));
+  // No node uses its address any more, and super-admin.conf is still there.
+  const needs = turns.needs();
+  turns.waitFor(
+    ...planKubeVip(
+      planning,
+      controlPlanes.map(({ context }) => context),
+      () => needs,
+    ),
+  );
   planShared(adoption, input.cluster, turns);
   turns.add({
     id: 'cluster/converted',

@@ -24,6 +24,7 @@ import { serversOf } from '../../../adoptable/plan/etcd-move.ts';
 import { balancersOf, getsEtcdPod, hasEtcdUnit } from '../../../adoptable/plan/found-cluster.ts';
 import { isOfKubelet } from '../../../adoptable/plan/kubelet-paths.ts';
 import { planEtcdCertificates } from './plan-etcd-certificates.ts';
+import { adoptedFolders } from './data-folders.ts';
 
 /** The key for Secrets that the API servers use already. It passes through the workstation's memory. */
 export const KEY_SLOT: Slot<'text'> = {
@@ -94,7 +95,7 @@ function planMachine(
   const own = machineGoals(adoption, node).flatMap((each) =>
     isOfKubelet(each) ? [] : [withAdoptedHosts(planning, node, each)],
   );
-  const actions = [recordGoal(adoption, node), ...own, ...keyGoals(adoption, node)];
+  const actions = [recordGoal(adoption, node), ...adoptedFolders(node), ...own, ...keyGoals(adoption, node)];
   const machine = planning.board.add({
     id: `${found.name}/prepare`,
     title: 'record the old layout, and prepare the machine',

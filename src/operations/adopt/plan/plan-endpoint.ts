@@ -14,6 +14,7 @@ import { planProxy } from '../../../planners/nodes/plan-proxy.ts';
 import { certificateConfig } from '../../../planners/settings/plan-serving-certificate.ts';
 import type { AdoptedNode, Adoption } from './adoption.ts';
 import { balancersOf } from '../../../adoptable/plan/found-cluster.ts';
+import { addressesOf } from '../../../model/dual-stack.ts';
 
 const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 
@@ -24,7 +25,7 @@ const CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 export function planEndpoint({ planning, nodes, controlPlanes }: Adoption, turns: Turns): void {
   for (const { context, found } of controlPlanes) {
     const ofOthers = controlPlanes.flatMap((other) =>
-      other.found === found ? [] : [other.found.name, other.found.address],
+      other.found === found ? [] : [other.found.name, ...addressesOf(other.context.node)],
     );
     planName(planning, context, ofOthers, turns);
   }

@@ -14,6 +14,7 @@ import { KUBELET_UNIT_PATH, isOfKubelet } from '../../../adoptable/plan/kubelet-
 import { kubeletFlagsText, restartingKubelet } from './older-kubelets.ts';
 import { serverGoals } from './plan-control-planes.ts';
 import { wantedKubelet } from '../../../adoptable/plan/wanted-kubelet.ts';
+import { addressesOf } from '../../../model/dual-stack.ts';
 
 /**
  * Drafts kubewright's unit and kubeadm's files for one kubelet, and one restart. Containers keep running. After a power
@@ -47,7 +48,7 @@ export function planKubelet(
         KUBELET_CONFIG,
         nodeText({ ...wantedKubelet(planning, context), containerRuntimeEndpoint: `unix://${RUNTIME_SOCKET}` }),
       ),
-      write(KUBELET_FLAGS, kubeletFlagsText(context, found.address)),
+      write(KUBELET_FLAGS, kubeletFlagsText(context, addressesOf(context.node).join(','))),
       // No fact shows with which kubeconfig a kubelet has started. One that runs with the new unit has the new one.
       ...serverGoals(
         board,

@@ -76,11 +76,11 @@ describe('the check', () => {
 
   it.each<[string, string, string, string | RegExp, string]>([
     [
-      'IPAddressDeny, IPAddressAllow',
+      'CPUQuota',
       'w-1',
       KUBELET_UNIT_PATH,
       /$/,
-      '[Service]\nExecStart=/usr/local/bin/kubelet \\\n  a=b\nIPAddressDeny=any\nIPAddressAllow=10.0.0.0/24\n',
+      '[Service]\nExecStart=/usr/local/bin/kubelet \\\n  a=b\nCPUQuota=50%\n',
     ],
     [
       '127.0.0.1:8443',

@@ -4,16 +4,9 @@ import type { Survey } from '../../../adoptable/facts/survey.ts';
 import { adoptionProbes } from '../../../adoptable/plan/adoption-probes.ts';
 import { Notes } from '../../../adoptable/plan/checks/notes.ts';
 import type { FoundCluster } from '../../../adoptable/plan/found-cluster.ts';
-import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
 import { readCluster } from '../../../adoptable/run/check-adoption.ts';
 import { lookAtAll, surveyNodes, withSurveys } from '../../../adoptable/run/look-for-adoption.ts';
-import {
-  KUBELET_CONFIG,
-  MANIFESTS_DIR,
-  PKI_DIR,
-  SUPER_ADMIN_CONF,
-  manifestPath,
-} from '../../../facts/kubernetes-paths.ts';
+import { KUBELET_CONFIG, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { foreignObjects } from '../../../model/foreign.ts';
 import { preflightProbes } from '../../../rules/preflight/preflight-rules.ts';
 import { FOREIGN_KEYS } from '../../../sim/secrets-in-use.ts';
@@ -91,51 +84,26 @@ const otherPeers: Change = ({ facts, nodes }) => {
   const text = JSON.stringify(facts.etcdMembers).replace('10.0.0.11:2380', '10.1.0.11:2380');
   return { nodes, facts: { ...facts, etcdMembers: JSON.parse(text) as typeof facts.etcdMembers } };
 };
-const dualStack = kubeadm({ networking: { podSubnet: '10.244.0.0/16,fd00::/112' } });
 const ENCRYPTS = { kube_encrypt_secret_data: true };
-const ADMISSION =
-  'apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n' +
-  'plugins: [{ name: PodSecurity, path: /etc/kubernetes/podsecurity.yaml }]';
-const TOKENS = '"volumes":[{"name":"token-auth-config","hostPath":{"path":"/etc/kubernetes/tokens"}},';
 
 type Case = readonly [value: unknown, change: Change, reason: string, others?: object];
 
 const CASES: Readonly<Record<keyof typeof BLOCKERS, Case>> = {
   container_manager: ['crio', flag('kubelet', 'container-runtime-endpoint', '/run/crio/crio.sock'), 'not containerd'],
   ipv4_stack: [false, kubeadm({ networking: { podSubnet: 'fd00::/112' } }), 'the ranges are', { ipv6_stack: true }],
-  ipv6_stack: [true, dualStack, 'the ranges are'],
-  enable_dual_stack_networks: [true, dualStack, 'the ranges are'],
   kube_network_plugin: ['kube-ovn', kubeadm({ networking: { podSubnet: undefined } }), 'no podSubnet'],
   calico_datastore: ['etcd', survey(() => ({ pluginUsesEtcd: true })), 'its data in etcd'],
   cloud_provider: ['aws', flag('kubelet', 'cloud-provider', 'aws'), '--cloud-provider'],
   etcd_deployment_type: ['docker', process('etcd', () => ({ unit: '' })), 'etcd runs neither'],
   etcd_events_cluster_enabled: [true, api('etcd-servers-overrides', '/events#https://a:2383'), 'servers-overrides'],
-  etcd_data_dir: ['/data', flag('etcd', 'data-dir', '/data'), '--data-dir'],
   access_ip: ['10.1.0.11', otherPeers, 'only peer URL'],
   kube_apiserver_port: [8443, api('secure-port', '8443'), '--secure-port'],
   loadbalancer_apiserver_port: [8443, edit('/etc/nginx/nginx.conf', () => 'listen 127.0.0.1:8443;'), ':8443'],
-  kube_vip_enabled: [true, edit(`${MANIFESTS_DIR}/kube-vip.yml`, () => `path: ${SUPER_ADMIN_CONF}`), 'super-admin'],
   kube_api_anonymous_auth: [false, api('anonymous-auth', 'False'), '--anonymous-auth'],
   authorization_modes: [['RBAC'], api('authorization-mode', 'RBAC'), '--authorization-mode'],
-  kube_token_auth: [
-    true,
-    edit(manifestPath('kube-apiserver'), (text) => text.replace('"volumes":[', TOKENS)),
-    'token-auth-config',
-  ],
   kube_webhook_token_auth: [true, apiFile('authentication-token-webhook-config-file', 'clusters: []'), 'a secret'],
   kube_webhook_authorization: [true, apiFile('authorization-webhook-config-file', 'clusters: []'), '-webhook-config'],
   kubernetes_audit_webhook: [true, apiFile('audit-webhook-config-file', 'clusters: []'), 'a secret'],
-  kube_apiserver_enable_admission_plugins: [
-    ['PodSecurity'],
-    api('enable-admission-plugins', 'PodSecurity'),
-    'lacks NodeRestriction',
-  ],
-  kube_apiserver_admission_control_config_file: [
-    true,
-    apiFile('admission-control-config-file', ADMISSION),
-    'copies only the files',
-    { kube_apiserver_enable_admission_plugins: ['NodeRestriction', 'PodSecurity'] },
-  ],
   kube_encryption_algorithm: [
     'aescbc',
     edit(FOREIGN_KEYS, (text) => text.replace('secretbox', 'aescbc')),
@@ -149,7 +117,6 @@ const CASES: Readonly<Record<keyof typeof BLOCKERS, Case>> = {
     ENCRYPTS,
   ],
   kubeadm_feature_gates: [['A=true'], kubeadm({ featureGates: { A: true } }), 'feature gates'],
-  kubelet_rotate_server_certificates: [true, kubelet({ serverTLSBootstrap: true }), 'serverTLSBootstrap'],
   kubelet_rotate_certificates: [false, kubelet({ rotateCertificates: undefined }), 'rotateCertificates'],
   kubelet_authentication_token_webhook: [
     false,
@@ -159,24 +126,17 @@ const CASES: Readonly<Record<keyof typeof BLOCKERS, Case>> = {
   kubelet_authorization_mode_webhook: [false, kubelet({ authorization: { mode: 'AlwaysAllow' } }), 'authorization'],
   kubelet_healthz_port: [1024, kubelet({ healthzPort: 1024 }), 'healthzPort'],
   kubelet_healthz_bind_address: ['0.0.0.0', kubelet({ healthzBindAddress: '0.0.0.0' }), 'healthzBindAddress'],
-  kubelet_systemd_hardening: [true, edit(KUBELET_UNIT_PATH, () => 'IPAddressDeny=any'), 'IPAddressDeny'],
   kubelet_cgroup_driver: ['cgroupfs', kubelet({ cgroupDriver: 'cgroupfs' }), 'cgroupDriver'],
   kubelet_flexvolumes_plugins_dir: ['/opt', flag('kubelet', 'volume-plugin-dir', '/opt'), '--volume-plugin-dir'],
-  kubelet_custom_flags: [['--root-dir=/data/k'], flag('kubelet', 'root-dir', '/data/k'), '--root-dir'],
-  kube_reserved: [true, kubelet({ kubeReservedCgroup: '/kube.slice' }), 'kubeReservedCgroup'],
-  system_reserved: [true, kubelet({ systemReservedCgroup: '/system.slice' }), 'systemReservedCgroup'],
-  containerd_storage_dir: ['/data/c', containerd(/^/, 'root = "/data/c"\n'), 'setting root'],
+  kubelet_custom_flags: [['--cert-dir=/data/k'], flag('kubelet', 'cert-dir', '/data/k'), '--cert-dir'],
   containerd_state_dir: ['/data/c', containerd(/^/, 'state = "/data/c"\n'), 'setting state'],
   containerd_metrics_address: [':1338', containerd(/^/, 'metrics.address = ":1338"\n'), 'metrics.address'],
   containerd_debug_address: ['/run/d', containerd(/^/, 'debug.address = "/run/d"\n'), 'debug.address'],
   containerd_use_systemd_cgroup: [false, containerd('true', 'false'), 'cgroup driver'],
   containerd_registries_mirrors: [
-    [{ prefix: 'a.example', server: 'http://a.example', mirrors: [{ host: 'http://a.example' }] }],
-    edit(
-      '/etc/containerd/certs.d/a.example/hosts.toml',
-      () => 'server = "http://a.example"\n[host."http://a.example"]',
-    ),
-    'has server',
+    [{ prefix: 'a.example', mirrors: [{ host: 'http://a.example', capabilities: ['pull'] }] }],
+    edit('/etc/containerd/certs.d/a.example/hosts.toml', () => '[host."http://a.example"]\ncapabilities = ["pull"]'),
+    'has capabilities',
   ],
 };
 

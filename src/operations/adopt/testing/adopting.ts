@@ -1,4 +1,4 @@
-import { stringify } from 'yaml';
+import { parseDocument, stringify, type Document } from 'yaml';
 import { checkAdoption, type AdoptionCheck } from '../../../adoptable/run/check-adoption.ts';
 import { planAdoptionFinish, planAdoptionUndo } from '../run/end-adoption.ts';
 import { planClusterAdoption, type PlannedAdoption } from '../run/plan-cluster-adoption.ts';
@@ -15,12 +15,12 @@ import { SimOperator } from '../../../sim/sim-operator.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 import { makeForeign, type Layout } from './foreign-world.ts';
 
-const node = (name: string, last: number): object => ({
+export const nodeEntry = (name: string, last: number): object => ({
   name,
   address: `10.0.0.${last}`,
   role: name.startsWith('cp-') ? 'control-plane' : 'worker',
 });
-export const NODES = [node('cp-1', 11), node('cp-2', 12), node('cp-3', 13), node('w-1', 21)];
+export const NODES = [nodeEntry('cp-1', 11), nodeEntry('cp-2', 12), nodeEntry('cp-3', 13), nodeEntry('w-1', 21)];
 export const load = (text: string): Promise<LoadedCluster> => readClusterFile('cluster.yaml', undefined, { text });
 export const fileOf = (spec: object): Promise<LoadedCluster> =>
   load(
@@ -127,4 +127,29 @@ export async function completedFile(world: SimWorld, given = draft): Promise<Loa
   if (loaded === undefined || report.findings.some(({ severity }) => severity === 'error'))
     throw new Error(await reasonsAgainst(world, given));
   return load(loaded.text);
+}
+
+export function edited({ text }: LoadedCluster, edit: (document: Document) => unknown): Promise<LoadedCluster> {
+  const document = parseDocument(text);
+  edit(document);
+  return load(document.toString());
+}
+
+/** The images of the simulation cannot run ipvs after the adoption. The further interfaces go too. */
+export function withIptables(world: SimWorld): SimWorld {
+  changeShared(world, 'mode: ipvs', 'mode: iptables');
+  for (const machine of world.machines.values())
+    machine.facts = {
+      ...machine.facts,
+      addresses: machine.facts.addresses.filter(({ address }) => address === machine.address),
+    };
+  return world;
+}
+
+/** Replaces a text in all ConfigMaps. */
+export function changeShared({ cluster }: SimWorld, from: string, to: string): void {
+  if (cluster !== undefined)
+    cluster.configMaps = JSON.parse(
+      JSON.stringify(cluster.configMaps).replaceAll(from, to),
+    ) as typeof cluster.configMaps;
 }

@@ -98,7 +98,7 @@ it.each<[variables: string, path: string, value: unknown]>([
 it.each([
   [mirror('capabilities: [pull]'), /mirrors \(capabilities of item 1\)/],
   [pools('auto_assign: false'), /metallb_config \(b\)/],
-  ['system_reserved: "{{ a | bool }}"', /may block adopt.*\n {2}system_reserved .*only Ansible knows/],
+  ['kube_webhook_token_auth: "{{ a | bool }}"', /may block adopt.*\n {2}kube_webhook_token_auth .*only Ansible knows/],
   ['kube_kubeadm_apiserver_extra_args: { token-auth-file: /a }', /may block adopt.*\n {2}kube_kubeadm_apiserver/],
   ['kube_proxy_conntrack_min: 131072', /found nothing that blocks/],
   ['kube_version: v1.29.1', /will block adopt.*\n {2}kube_version {2}group_vars\/all.yml:1/],

@@ -131,7 +131,7 @@ describe('import', () => {
       addons: { loadBalancer: { addresses: ['192.0.2.240/28'] }, storage: { path: '/opt/local-path-provisioner' } },
       nodes: [{ ipv6Address: '2001:db8::1' }, { ipv6Address: '2001:db8::2' }],
     });
-    expect(report).toMatch(/so the file has its default range\n +kube_pods_subnet_ipv6/);
+    expect(report).toMatch(/converted: .*kube_pods_subnet_ipv6/);
   });
 
   it('keeps an unsupported version, with a TODO above it', async () => {

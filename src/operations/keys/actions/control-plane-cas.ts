@@ -26,6 +26,7 @@ import {
   STOP_SECONDS,
   WRITE_CERTIFICATES,
 } from '../../../actions/kinds/renewal-shell.ts';
+import { RESTART_KUBE_VIP } from '../../../actions/kinds/kube-vip.ts';
 
 /** The components of a control plane run with the CAs of this state. */
 export interface ControlPlaneCasAction {
@@ -112,6 +113,7 @@ export const controlPlaneCasKind: MeansKind<ControlPlaneCasAction> = {
       ...signingShell(state),
       ...(state === 'issued' ? ISSUE : []),
       `kw_embed ${command(...KUBECONFIGS)}`,
+      RESTART_KUBE_VIP,
       STOP_API_SERVER,
       ...components.flatMap(({ name, health }) => [
         name === API_SERVER ? AWAIT_API_SERVER : `restart ${quote(name)}`,

@@ -31,6 +31,7 @@ import type { Removal } from '../../changes/departures.ts';
 import { Turns } from '../../board/turns.ts';
 import { isOpenOn } from '../../machine/proving-pods.ts';
 import { formerAddresses, planFormerNames } from '../../settings/plan-serving-certificate.ts';
+import { endKubeVip, kubeVipEnd } from './end-kube-vip.ts';
 
 type Before = Reached<'prepared' | 'creation' | 'joins' | 'proofs' | 'settings' | 'upgraded'>;
 
@@ -91,7 +92,8 @@ function planHolders(deployment: Deployment, reached: Before, address: string): 
   const fresh = controlPlanes.filter((context) => !running.includes(context));
   const arrivals = controlPlanes.flatMap(arrivalOf);
   const settled = unrefused([reached.creation?.init, ...reached.settings.restarts, ...reached.upgraded, ...arrivals]);
-  const free = offerCheck(deployment, address, reached);
+  const kubeVip = endKubeVip(deployment, address, after(...settled));
+  const free = kubeVip === undefined ? offerCheck(deployment, address, reached) : undefined;
   const leavers = running.length === 0 ? [] : leaving.forGood.filter(({ hostId }) => isRunningOn(planning, hostId));
   const moving = running.filter((context) => formerAddresses(planning, context).length > 0);
   const planAfter = (
@@ -107,11 +109,15 @@ function planHolders(deployment: Deployment, reached: Before, address: string): 
   const doubled = moving.map((context) =>
     planAfter([...settled, ...stopped], context, formerAddresses(planning, context)),
   );
-  const beforeUpdates = [...settled, ...stopped, ...doubled];
+  const beforeUpdates = [...settled, ...stopped, ...doubled, ...(kubeVip?.ended ?? [])];
   const updated = running.map((context) => planAfter(beforeUpdates, context));
   const beforeStarts = [...beforeUpdates, ...unrefused(updated)];
-  const started = fresh.map((context) => planAfter(beforeStarts, context));
-  return [...stopped, ...doubled, ...updated, ...started];
+  const isLast = (context: NodeContext): boolean => context === kubeVip?.last;
+  const taken = fresh.filter(isLast).map((context) => planAfter(beforeStarts, context));
+  const started = fresh
+    .filter((context) => !isLast(context))
+    .map((context) => planAfter([...beforeStarts, ...taken], context));
+  return [...stopped, ...doubled, ...updated, ...taken, ...started];
 }
 
 function planGivingUp({ board }: Planning, { node, hostId }: Removal, needs: readonly DraftNeed[]): StepHandle {
@@ -171,15 +177,21 @@ function planCandidate(
   const candidate = candidateOf(planning, context, address);
   if (candidate === undefined)
     return board.refuse(id, hostId, `kubewright has found no interface in the network of ${address}`);
+  const ending = kubeVipEnd(planning, hostId, address);
+  const start =
+    ending.length === 0
+      ? `start keepalived for ${address}`
+      : `replace kube-vip by keepalived; ${address} pauses for some seconds`;
   return board.add({
     id,
-    title: isRunningOn(planning, hostId) ? updateTitle(holding) : `start keepalived for ${address}`,
+    title: isRunningOn(planning, hostId) ? updateTitle(holding) : start,
     on: { hostId },
     needs,
     actions: [
       ...virtualAddressFiles(context, { ...candidate, former }).map((file) =>
         goal(fileOfNode(planning, context, file)),
       ),
+      ...ending,
       goal(unit),
       means({ kind: 'address-served', address }),
     ],

@@ -7,6 +7,7 @@ import { planMemberRepair } from '../../nodes/repair-member.ts';
 import { isControlPlane } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
 import { withSteps, type Reached } from '../milestones.ts';
+import { planClusterInfo } from '../../nodes/cluster-info.ts';
 
 /**
  * Gives the members their proxies, and repairs what they have lost.
@@ -28,7 +29,8 @@ export function serveApi(
     planProxy(planning, context, machineOf(context), after(authority, creation?.init)),
   );
   const proxies = withSteps(ofMembers, ofCreator);
-  const api = after(creation?.init, ...ofNodes(proxies, [...creators, ...members].filter(isControlPlane)));
+  const served = after(creation?.init, ...ofNodes(proxies, [...creators, ...members].filter(isControlPlane)));
+  const api = [...served, ...after(planClusterInfo(planning, served))];
   const proofs = byNode(isPlanned(creation?.init) ? creators : [], (context) =>
     planning.board.addMeans({ ...identityProof(context), needs: api }),
   );

@@ -1,5 +1,5 @@
 import { fieldOf, isList, itemsIn, textOf, type Value } from '../ansible/variable.ts';
-import { CONFIGURED_PLUGINS, admissionPluginsOf } from './draft-files.ts';
+import { admissionPluginsOf } from './draft-files.ts';
 import { isControlPlane, isEtcdMember } from './draft-nodes.ts';
 import { hasOwnOptions } from './draft-registries.ts';
 import type { Machine } from './machine.ts';
@@ -26,7 +26,6 @@ const authorizesByFlags = withoutSwitch('kube_apiserver_use_authorization_config
 const authenticatesByFlags = withoutSwitch('kube_apiserver_use_authentication_config_file');
 const hasContainerd = (node: Machine): boolean => node.hasContainerd();
 const isStacked = (node: Machine): boolean => isControlPlane(node) && isEtcdMember(node);
-const isDualStack = (node: Machine): boolean => node.isOn('ipv4_stack');
 
 function hasLocalBalancer(node: Machine): boolean {
   if (isControlPlane(node)) return false;
@@ -35,7 +34,7 @@ function hasLocalBalancer(node: Machine): boolean {
 }
 
 const ADOPTED_KUBELET_FLAG = new RegExp(
-  '^--(v|node-labels|register-with-taints|runtime-cgroups|pod-infra-container-image|' +
+  '^--(v|root-dir|node-labels|register-with-taints|runtime-cgroups|pod-infra-container-image|' +
     'provider-id|image-credential-provider-(config|bin-dir))[= ]',
 );
 
@@ -46,14 +45,11 @@ const ADOPTED_KUBELET_FLAG = new RegExp(
 export const BLOCKERS = {
   container_manager: { what: 'other runtimes than containerd' },
   ipv4_stack: { what: 'clusters without IPv4' },
-  ipv6_stack: { what: 'dual stack', on: isDualStack, when: (_, node) => node.hasIpv6() },
-  enable_dual_stack_networks: { what: 'dual stack', on: isDualStack, when: (_, node) => node.hasIpv6() },
   kube_network_plugin: { what: 'kube-ovn, for which kubeadm has no pod range', when: (name) => name === 'kube-ovn' },
   calico_datastore: { what: "Calico's data in etcd", on: (node) => node.hasPlugin('calico') },
   cloud_provider: { what: 'other cloud providers than external', when: (name) => name !== 'external' },
   etcd_deployment_type: { what: 'etcd in Docker', on: isStacked, when: (type) => type === 'docker' },
   etcd_events_cluster_enabled: { what: 'a second etcd for events', on: isControlPlane },
-  etcd_data_dir: { what: 'another data folder of etcd', on: isEtcdMember },
   access_ip: {
     what: 'a member of etcd with another address than its node',
     on: (node) => isStacked(node) && node.peek('etcd_deployment_type') !== 'kubeadm',
@@ -61,48 +57,31 @@ export const BLOCKERS = {
   },
   kube_apiserver_port: { what: 'another port of the API than 6443', on: isControlPlane },
   loadbalancer_apiserver_port: { what: 'another port of the local balancer than 6443', on: hasLocalBalancer },
-  kube_vip_enabled: { what: 'kube-vip while its manifest mounts super-admin.conf', on: isControlPlane },
   kube_api_anonymous_auth: { what: 'API servers without anonymous requests', on: authenticatesByFlags },
   authorization_modes: { what: 'other modes than Node,RBAC', on: authorizesByFlags },
-  kube_token_auth: { what: 'static tokens', on: isControlPlane },
   kube_webhook_token_auth: { what: 'the file of a webhook', on: isControlPlane },
   kube_webhook_authorization: { what: 'the file of a webhook', on: isControlPlane },
   kubernetes_audit_webhook: { what: 'the file of a webhook', on: isControlPlane },
-  kube_apiserver_enable_admission_plugins: {
-    what: 'API servers without NodeRestriction',
-    on: isControlPlane,
-    when: (_, node) => !admissionPluginsOf(node).includes('NodeRestriction'),
-  },
-  kube_apiserver_admission_control_config_file: {
-    what: 'an admission file that names other files',
-    on: isControlPlane,
-    when: (_, node) => admissionPluginsOf(node).some((name) => CONFIGURED_PLUGINS.includes(name)),
-  },
   kube_encryption_algorithm: { what: 'other encryption than secretbox', on: encrypts },
   kube_encryption_resources: { what: 'encryption of more than Secrets', on: encrypts },
   kubeadm_feature_gates: { what: 'feature gates of kubeadm', on: isControlPlane },
-  kubelet_rotate_server_certificates: { what: 'kubelets that request their serving certificates' },
   kubelet_rotate_certificates: { what: 'kubelets that do not renew their certificates' },
   kubelet_authentication_token_webhook: { what: 'kubelets that accept no tokens' },
   kubelet_authorization_mode_webhook: { what: 'kubelets that allow every request' },
   kubelet_healthz_port: { what: 'another health port of the kubelet' },
   kubelet_healthz_bind_address: { what: 'another health address of the kubelet' },
-  kubelet_systemd_hardening: { what: "a packet filter in the kubelet's unit" },
   kubelet_cgroup_driver: { what: 'the driver cgroupfs', when: (driver) => driver !== 'systemd' },
   kubelet_flexvolumes_plugins_dir: { what: 'further flags of the kubelet' },
   kubelet_custom_flags: {
     what: 'further flags of the kubelet',
     when: (flags) => !isList(flags) || flags.some((flag) => !ADOPTED_KUBELET_FLAG.test(textOf(flag) ?? '')),
   },
-  kube_reserved: { what: 'reserved cgroups' },
-  system_reserved: { what: 'reserved cgroups' },
-  containerd_storage_dir: { what: 'other folders of containerd', on: hasContainerd },
   containerd_state_dir: { what: 'other folders of containerd', on: hasContainerd },
   containerd_metrics_address: { what: 'further addresses of containerd', on: hasContainerd },
   containerd_debug_address: { what: 'further addresses of containerd', on: hasContainerd },
   containerd_use_systemd_cgroup: { what: 'the driver cgroupfs', on: hasContainerd },
   containerd_registries_mirrors: {
-    what: 'a registry with its own server, or a mirror with options',
+    what: 'a mirror with other options than skip_verify',
     on: hasContainerd,
     when: (registries) => itemsIn(registries).some(hasOwnOptions),
   },
@@ -119,6 +98,16 @@ export const DOUBTS: Readonly<Record<string, Blocker>> = {
   kubeadm_patches: {
     what: 'most changes of static pods',
     when: (patches) => !isList(patches) || !patches.every(changesOnlyMetadata),
+  },
+  kube_token_auth: { what: 'static tokens, which older releases of Kubespray turn on', on: isControlPlane },
+  kube_apiserver_admission_control_config_file: {
+    what: 'the file of a webhook',
+    on: isControlPlane,
+    when: (_, node) => admissionPluginsOf(node).includes('ImagePolicyWebhook'),
+  },
+  kube_vip_bgp_peerpass: {
+    what: 'a password of kube-vip without spec.endpoint.kubeVip.secretEnv',
+    on: withSwitch('kube_vip_bgp_enabled'),
   },
   kube_external_ca_mode: { what: 'control planes without the key of the CA', on: isControlPlane },
   kube_config_dir: { what: "files that are not at kubeadm's paths" },

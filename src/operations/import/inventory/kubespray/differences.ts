@@ -54,13 +54,13 @@ export function differencesOf(machines: readonly Machine[], first: Machine): rea
       'in no group of the cluster, so not in spec.nodes',
     ),
     ...ifSo(ungrouped > 0, `${count(ungrouped, 'host')} without a group: not in spec.nodes`),
-    ...settingNotes(machines, first),
+    ...settingNotes(first),
   ];
 }
 
 const ifSo = (isSo: boolean, words: string): readonly string[] => (isSo ? [words] : []);
 
-function settingNotes(machines: readonly Machine[], first: Machine): readonly string[] {
+function settingNotes(first: Machine): readonly string[] {
   return [
     ...ifSo(
       first.isOn('enable_nodelocaldns'),
@@ -68,15 +68,5 @@ function settingNotes(machines: readonly Machine[], first: Machine): readonly st
         'adopt keeps it, and a new cluster gets none. If you install one, write its address into spec.dns.clusterDNS',
     ),
     ...ifSo(first.hasIpv6() && !first.isOn('ipv4_stack'), 'the cluster has only IPv6, and the file has only IPv4'),
-    ...ifSo(
-      first.isOn('remove_anonymous_access'),
-      'adopt accepts remove_anonymous_access, but new nodes cannot join then, because they read cluster-info ' +
-        'without a login. The first upgrade allows that access again',
-    ),
-    ...ifSo(
-      machines.some((machine) => machine.peek('preinstall_selinux_state') === 'enforcing'),
-      'SELinux is enforcing, and adopt neither checks nor changes that. ' +
-        'Write spec.machines.selinux for a new cluster, or after adopt --finish',
-    ),
   ];
 }

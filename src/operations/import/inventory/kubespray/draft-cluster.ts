@@ -6,6 +6,7 @@ import { withText, type Draft } from './draft.ts';
 import type { Found, Machine } from './machine.ts';
 import { draftFiles } from './draft-files.ts';
 import { draftRegistries } from './draft-registries.ts';
+import { draftHardening } from './draft-hardening.ts';
 
 const NETWORK = ['spec', 'network'];
 
@@ -25,6 +26,7 @@ export function draftCluster(draft: Draft, first: Machine): void {
   draftDns(draft, first);
   draftEndpoint(draft, first);
   draftFiles(draft, first);
+  draftHardening(draft, first);
   draftProxy(draft, first);
   if (first.hasContainerd()) draftRegistries(draft, first);
   const metrics = first.take('metrics_server_enabled');

@@ -82,6 +82,8 @@ export function draftComponents(draft: Draft, nodes: readonly Machine[], etcd: M
   );
   if (nodes.filter(isControlPlane).every(({ groups }) => groups.has('kube_node')))
     draft.set(['spec', 'controlPlane', 'schedulable'], { value: true });
+  if (etcd.isChanged('etcd_data_dir'))
+    draft.set(['spec', 'controlPlane', 'etcd', 'dataDir'], etcd.take('etcd_data_dir'));
   const isUnit = etcd.peek('etcd_deployment_type') !== 'kubeadm';
   for (const [flag, name] of Object.entries({ ...ETCD, ...(isUnit && ETCD_UNIT) }))
     draft.set(['spec', 'controlPlane', 'etcd', 'extraArgs', flag], joined(etcd.take(name)));

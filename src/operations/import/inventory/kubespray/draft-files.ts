@@ -12,15 +12,6 @@ const AUDIT_FLAGS = {
   'audit-log-maxsize': 'audit_log_maxsize',
 };
 
-/** Kubespray gives each of these plugins a file of its own, if the inventory enables it by name. */
-export const CONFIGURED_PLUGINS: readonly string[] = [
-  'EventRateLimit',
-  'ImagePolicyWebhook',
-  'PodSecurity',
-  'PodNodeSelector',
-  'ResourceQuota',
-];
-
 export const admissionPluginsOf = (node: Machine): readonly string[] =>
   itemsIn(node.peek('kube_apiserver_enable_admission_plugins')).flatMap((item) => textOf(item)?.split(',') ?? []);
 

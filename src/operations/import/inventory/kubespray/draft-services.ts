@@ -1,4 +1,4 @@
-import { ipv6Prefix, isIPv6Range } from '../../../../model/ipv6.ts';
+import { NODE_IPV6_PREFIX, fittingIpv6Prefix, isIPv6Range } from '../../../../model/ipv6.ts';
 import { textOf } from '../ansible/variable.ts';
 import { asYaml, withText, type Draft } from './draft.ts';
 import { gatesOf } from './feature-gates.ts';
@@ -62,26 +62,20 @@ function nodePortRanges(first: Machine): Found | undefined {
   return ranges && withText(ranges, (text) => text.split(/[\s,]+/));
 }
 
-/** Kubespray gives each node a /120, and kubewright a /64. So its usual range for pods is too small. */
-const FITTING_PREFIXES = {
-  podCIDR: ['kube_pods_subnet_ipv6', 48, 56],
-  serviceCIDR: ['kube_service_addresses_ipv6', 108, 124],
-} as const;
-
 /** Writes the IPv6 ranges and the second address of each node, if the cluster has both families. */
 export function draftDualStack(draft: Draft, nodes: readonly Machine[], first: Machine): void {
   if (!first.hasIpv6() || !first.isOn('ipv4_stack')) return;
   draft.set(IPV6, { ...first.take('ipv6_stack', 'enable_dual_stack_networks'), value: new Map() }, 'needed');
-  for (const [key, [variable, least, most]] of Object.entries(FITTING_PREFIXES)) {
-    const found = first.takeOrDefault(variable);
-    const range = textOf(found?.value) ?? '';
-    if (isIPv6Range(range) && ipv6Prefix(range) >= least && ipv6Prefix(range) <= most) draft.set([...IPV6, key], found);
-    else if (!first.isChanged(variable))
-      draft.notes.push(
-        `Kubespray's default of ${variable} is too small for kubewright, so the file has its default range`,
-      );
-    else if (found !== undefined)
-      draft.leave(found, `kubewright needs a prefix from /${least} to /${most}, so the file has its default range`);
+  const pods = first.takeOrDefault('kube_pods_subnet_ipv6');
+  const range = textOf(pods?.value) ?? '';
+  draft.set([...IPV6, 'podCIDR'], pods);
+  draft.set([...IPV6, 'serviceCIDR'], first.takeOrDefault('kube_service_addresses_ipv6'));
+  if (isIPv6Range(range)) {
+    const isNamed = first.isChanged('kube_network_node_prefix_ipv6') || !first.isChanged('kube_pods_subnet_ipv6');
+    const prefix = isNamed
+      ? asYaml(first.takeOrDefault('kube_network_node_prefix_ipv6'))
+      : { value: fittingIpv6Prefix(range) };
+    if (prefix?.value !== NODE_IPV6_PREFIX) draft.set([...IPV6, 'nodePodPrefix'], prefix);
   }
   for (const [index, node] of nodes.entries()) {
     const [path, address] = [['spec', 'nodes', index, 'ipv6Address'], node.take('ip6')];

@@ -33,12 +33,15 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     'Kubespray uses it only with kube_apiserver_admission_control_config_file, for a plugin that is enabled by name',
   ],
   [/^kubelet_(rotate_server_certificates|csr_approver_)/, 'kubelets of a new cluster get signed certificates anyway'],
-  [/^(kube|system)_reserved/, 'the file has the reserved amounts, but kubewright makes no cgroups for them'],
+  [
+    /^(kube|system)_reserved/,
+    'the file has the reserved amounts. adopt adds their cgroups, with spec.machines.reservedCgroups',
+  ],
   [/^kube_network_node_prefix$/, 'the network plugin does not use it'],
   [/^(coredns|dns_min)_replicas$/, 'Kubespray uses dns_min_replicas with its autoscaler, and coredns_replicas without'],
   [/^kube_vip_/, 'import takes from kube-vip only an address for the API. For services, use spec.addons.loadBalancer'],
   [/^auto_renew_certificates/, 'kubewright apply renews certificates'],
-  [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6, and gives each node a /64'],
+  [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6'],
   [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],
   [
     /^(loadbalancer_apiserver|nginx_|haproxy_)/,

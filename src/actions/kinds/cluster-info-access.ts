@@ -1,0 +1,49 @@
+import { clusterKey } from '../../facts/keys.ts';
+import { ANONYMOUS_BINDING } from '../../facts/probes/cluster-info-access.ts';
+import { kubectl } from '../../shell/kubectl.ts';
+import type { Kind } from '../kind.ts';
+import { withCluster } from '../predict.ts';
+
+/** Whether the ConfigMap cluster-info can be read without a login. */
+export interface ClusterInfoAccessAction {
+  readonly kind: 'cluster-info-access';
+  readonly isPrivate: boolean;
+}
+
+export const privateInfoKey = clusterKey(
+  'cluster-info needs a login',
+  ({ isClusterInfoPrivate }) => isClusterInfoPrivate === true,
+  String,
+);
+
+/** `kubeadm init` and `kubeadm upgrade apply` create the binding, in a phase that also writes needed roles. */
+export const HIDE_CLUSTER_INFO = kubectl(
+  '-n',
+  'kube-public',
+  'delete',
+  'rolebinding',
+  ANONYMOUS_BINDING,
+  '--ignore-not-found',
+);
+const PUBLISH = kubectl(
+  '-n',
+  'kube-public',
+  'create',
+  'rolebinding',
+  ANONYMOUS_BINDING,
+  `--role=${ANONYMOUS_BINDING}`,
+  '--user=system:anonymous',
+);
+
+export const clusterInfoAccessKind: Kind<ClusterInfoAccessAction> = {
+  words: ({ isPrivate }) => `let ${isPrivate ? 'nobody' : 'everybody'} read cluster-info without a login`,
+  details: ({ isPrivate }) => ({ command: isPrivate ? HIDE_CLUSTER_INFO : PUBLISH }),
+  probes: () => [],
+  progress: ({ isPrivate }, reading) => {
+    const fact = reading.read(privateInfoKey);
+    if (fact.state !== 'known') return 'unknown';
+    return fact.value === isPrivate ? 'done' : 'absent';
+  },
+  script: ({ isPrivate }) => ({ shell: [HIDE_CLUSTER_INFO, ...(isPrivate ? [] : [PUBLISH])].join('\n'), inputs: [] }),
+  predict: ({ isPrivate }, view) => withCluster(view, () => ({ isClusterInfoPrivate: isPrivate })),
+};

@@ -1,0 +1,19 @@
+import { apiList } from '../../shell/api-requests.ts';
+import type { ClusterFacts } from '../cluster-facts.ts';
+import { listedObjects } from '../observe/listed-objects.ts';
+import type { ScriptSection } from '../section-script.ts';
+
+/** kubeadm's Role and RoleBinding in kube-public, through which everybody may read the ConfigMap cluster-info. */
+export const ANONYMOUS_BINDING = 'kubeadm:bootstrap-signer-clusterinfo';
+
+export const anonymousSection: ScriptSection = {
+  name: 'anonymous',
+  shell: apiList(`/apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/rolebindings/${ANONYMOUS_BINDING}`),
+};
+
+export function parseAnonymous(sections: ReadonlyMap<string, string>): Pick<ClusterFacts, 'isClusterInfoPrivate'> {
+  const isAnswered = sections.get('anonymous.exit')?.trim() === '0';
+  return isAnswered && listedObjects(sections.get('anonymous') ?? '').length === 0
+    ? { isClusterInfoPrivate: true }
+    : {};
+}

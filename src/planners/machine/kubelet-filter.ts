@@ -1,0 +1,46 @@
+import type { Action } from '../../actions/action.ts';
+import { fileAction } from '../../actions/kinds/file.ts';
+import { fileKey } from '../../facts/keys.ts';
+import type { ClusterWide, NodeContext } from '../../model/cluster.ts';
+import { addressesOf, rangesOf } from '../../model/dual-stack.ts';
+import { KUBELET_FILTER, isFilterEntry, unitList } from '../../model/kubelet-filter.ts';
+import type { HostId, Planned } from '../../plan/plan.ts';
+import { compareStrings } from '../../util/canonical-json.ts';
+import { goal } from '../board/step-types.ts';
+import { hostIdOfNode, type Planning } from '../planning/planning.ts';
+import { optionalFile } from './system-actions.ts';
+
+/** Everything that the cluster file lets a kubelet reach, except its own addresses. Undefined without a filter. */
+function sharedAllowed({ kubeletFilter, network }: ClusterWide): readonly string[] | undefined {
+  if (kubeletFilter === undefined) return undefined;
+  return [
+    'localhost',
+    ...rangesOf(network, 'podCIDR').split(','),
+    ...kubeletFilter.ranges,
+    ...kubeletFilter.nodes.members,
+  ];
+}
+
+function filterFile({ board }: Planning, hostId: HostId, allowed: readonly string[]): Planned<Action> {
+  const lines = [...new Set(allowed)].toSorted(compareStrings).map((entry) => `IPAddressAllow=${entry}`);
+  const text = ['# Written by kubewright.', '[Service]', 'IPAddressDeny=any', ...lines, ''].join('\n');
+  const file = { path: KUBELET_FILTER, mode: '600', owner: 'root:root', content: board.texts.contentOf(text) };
+  return goal(fileAction(file, board.read(hostId, fileKey(KUBELET_FILTER))));
+}
+
+/** The filter exactly as the cluster file has it, or its removal. */
+export function exactFilter(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  const allowed = sharedAllowed(planning.wide);
+  if (allowed === undefined) return optionalFile(planning, context, KUBELET_FILTER, undefined);
+  return [filterFile(planning, hostIdOfNode(context), [...allowed, ...addressesOf(context.node)])];
+}
+
+/** A node that has a filter admits the new addresses, and still those of nodes that leave or move. */
+export function widerFilter(planning: Planning, hostId: HostId): readonly Planned<Action>[] {
+  const now = planning.board.read(hostId, fileKey(KUBELET_FILTER));
+  if (now?.type !== 'file' || now.text === undefined) return [];
+  const allowed = sharedAllowed(planning.wide);
+  const because = 'the cluster file has no spec.kubelet.allowedAddresses';
+  if (allowed === undefined) return [goal({ kind: 'absent', path: KUBELET_FILTER, because, secret: false })];
+  return [filterFile(planning, hostId, [...unitList(now.text, 'IPAddressAllow').filter(isFilterEntry), ...allowed])];
+}
