@@ -259,9 +259,11 @@ Clusters of other tools:
     every: [test/e2e/04-audit.test.ts]
     long: [audit/corruptions]
   - what: Search for a node's address, and the audit before an upgrade
-    long: [audit/day-two]
     simulated: [test/soak/audit/address-search.test.ts, src/operations/audit/run/audit-upgrade.test.ts]
     note: Removed APIs, static pods and restores only with prepared answers.
+  - what: Findings of a full disk, of a pod that cannot start, and of an early certificate
+    long: [audit/day-two]
+    simulated: [src/rules/verify/verify-rules.test.ts]
   - what: Repairs of the audit
     long: [audit/story-shared-address, audit/story-one-endpoint]
   - what: Kubespray's playbooks after a repair

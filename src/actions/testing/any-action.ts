@@ -253,10 +253,6 @@ const byKind: AnyFields<ActionKind> = {
     },
     { requiredKeys: ['path', 'from', 'to'] },
   ),
-  'kubelet-addresses': fc.record({
-    addresses: fc.dictionary(node, fc.constantFrom('10.0.0.1', 'fd00::1')),
-    approver: fc.constant('approver.service'),
-  }),
   ...anyLoginFields,
   'kubelet-certificate': fc.record({ node, address: fc.constantFrom('10.0.0.1', 'fd00::1'), deadlineSeconds }),
   'kubelet-prepared': fc.record({ node, config: content }),
