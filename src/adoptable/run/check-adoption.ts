@@ -9,6 +9,7 @@ import { checkEtcdMove, checkMembership, moveWarnings } from '../plan/checks/che
 import { checkEtcd, checkMembers, readEtcdFolders } from '../plan/checks/check-etcd.ts';
 import { checkMachines, checkNodes } from '../plan/checks/check-nodes.ts';
 import { compareSettings } from '../plan/checks/compare-settings.ts';
+import { dnsLoop } from '../plan/checks/dns-loop.ts';
 import { Notes } from '../plan/checks/notes.ts';
 import { configurationOf, readClusterSettings } from '../plan/checks/read-cluster-settings.ts';
 import { readFlags } from '../plan/checks/read-flags.ts';
@@ -78,6 +79,7 @@ export async function checkAdoption(
     ...(isConverted ? [] : [...pauses(found), ...readinessPause(plainVersion(found.facts.version))]),
     // That rule takes the old path of the key for Secrets for a manual change. `readCluster` has judged every flag.
     ...(preflight?.findings ?? []).filter(({ code }) => code !== flagsDropped.code),
+    ...dnsLoop(found),
     ...findings,
   ];
   const open = all.filter(

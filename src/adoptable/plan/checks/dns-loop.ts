@@ -1,0 +1,33 @@
+import { KUBEADM_ADDONS } from '../../../facts/kubeadm-addons.ts';
+import type { Finding } from '../../../rules/finding.ts';
+import { nameRanges } from '../../../util/name-ranges.ts';
+import { controlPlanesOf, type FoundCluster } from '../found-cluster.ts';
+
+const ASKS_THE_NODES_SERVERS = /^[ \t]*forward[ \t]+\.[ \t][^\n#]*\/etc\/resolv\.conf/m;
+
+/**
+ * Kubespray writes the cluster's DNS into the resolvers of nodes after CoreDNS has started. So the first pods work,
+ * and those after a drain ask themselves. An adoption restarts none of them, so this is only a notice.
+ */
+export function dnsLoop(found: FoundCluster): readonly Finding[] {
+  const corefile = found.facts.configMaps[KUBEADM_ADDONS.coredns.configMap]?.['Corefile'] ?? '';
+  if (!ASKS_THE_NODES_SERVERS.test(corefile)) return [];
+  const services = new Set(controlPlanesOf(found).flatMap(({ survey }) => survey.dnsAddresses ?? []));
+  const looping = found.nodes.filter(({ host }) => host.preflight?.nameservers.some((server) => services.has(server)));
+  if (looping.length === 0) return [];
+  return [
+    {
+      code: 'dns-loop',
+      severity: 'notice',
+      title: 'new pods of CoreDNS will send queries to themselves',
+      evidence: [
+        'CoreDNS forwards to the nameservers of its node',
+        `${nameRanges(looping.map(({ name }) => name))}: one of them is the service of CoreDNS`,
+      ],
+      why: 'CoreDNS ends when it detects the loop, so the next drain or reboot can stop DNS in the cluster',
+      fix:
+        'before adopt --hand-over, run kubectl -n kube-system edit configmap coredns, ' +
+        'and replace /etc/resolv.conf with your nameservers',
+    },
+  ];
+}
