@@ -22,6 +22,7 @@ interface Needs {
 export const NEEDS: Readonly<Record<string, Needs>> = {
   'access/api-access': { releases: ['1.36.8'] },
   'adopt/kubespray': { releases: ['1.37.3'] },
+  'adopt/real-kubespray': { releases: ['1.37.2'] },
   'audit/corruptions': { sharedCluster: true },
   'charts/lifecycle': { releases: ['1.36.8'] },
   'charts/presets': { vm: true },

@@ -8,7 +8,7 @@ import { ROOT, mustKubewright } from './kubewright.ts';
 import { read } from './on-machine.ts';
 import { cachedKubectl, kubectl, type OperatorKubectl } from './operator-kubectl.ts';
 import { favourPods } from './pod-weight.ts';
-import { PROBE_RESOURCES } from './probe-pods.ts';
+import { ANY_PODS, PROBE_RESOURCES } from './probe-pods.ts';
 import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from './test-lab.ts';
 
 const NAMESPACE = 'kubewright-client';
@@ -26,6 +26,8 @@ export type ClientKind = 'dns' | 'http' | 'api';
 /** One request that failed. */
 export interface ClientFailure {
   readonly kind: ClientKind | 'write';
+  /** The client sends one request of each kind in each round. */
+  readonly round: number;
   readonly atMs: number;
   readonly tookMs: number;
   readonly error: string;
@@ -146,6 +148,20 @@ export async function reportOfClient(operator: OperatorKubectl): Promise<ClientR
   };
 }
 
+/** The failures of DNS and HTTP whose previous request had failed too. */
+export function repeatedFailures(failures: readonly ClientFailure[]): readonly ClientFailure[] {
+  const judged = failures.filter(({ kind }) => kind === 'dns' || kind === 'http');
+  const failedRounds = new Set(judged.map(({ kind, round }) => `${kind} ${round}`));
+  return judged.filter(({ kind, round }) => failedRounds.has(`${kind} ${round - 1}`));
+}
+
+/** Ends the client. Its servers stay. */
+export async function stopClient(operator: OperatorKubectl): Promise<void> {
+  const remove = ['--namespace', NAMESPACE, 'delete', '--ignore-not-found'];
+  await kubectl(operator, ...remove, 'daemonset/client');
+  await kubectl(operator, ...remove, 'pods', '--selector', 'app=client');
+}
+
 function writtenObjects(): readonly object[] {
   const metadata = { name: WRITTEN, namespace: NAMESPACE };
   const apiGroup = 'rbac.authorization.k8s.io';
@@ -213,7 +229,7 @@ function objects(node: string, version: string, moreArguments: readonly string[]
   };
   const subject = { kind: 'ServiceAccount', name: 'default', namespace: NAMESPACE };
   return [
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE } },
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE, labels: ANY_PODS } },
     {
       apiVersion: 'rbac.authorization.k8s.io/v1',
       kind: 'ClusterRoleBinding',

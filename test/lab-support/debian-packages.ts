@@ -5,11 +5,12 @@ import { read, type AskOptions } from './on-machine.ts';
 import type { Machine } from './test-lab.ts';
 
 /**
- * Installs a Debian package with its dependencies. This host downloads the files, because lab machines reach no mirror.
+ * Installs Debian packages with their dependencies.
+ * This host downloads the files, because lab machines reach no mirror.
  */
 export async function installPackage(
   machine: Machine,
-  name: string,
+  names: string | readonly string[],
   directory: string,
   patience: Pick<AskOptions, 'deadlineMs'> = {},
 ): Promise<void> {
@@ -29,7 +30,7 @@ export async function installPackage(
     '--no-install-recommends',
     '--download-only',
     'install',
-    name,
+    ...[names].flat(),
   ]).ended;
   if (exitCode !== 0) throw new Error(stderr);
   await read(machine, 'mkdir -p /root/packages');
@@ -39,7 +40,7 @@ export async function installPackage(
       `base64 -d > '/root/packages/${file}' <<'END'\n${readFileSync(join(archives, file), 'base64')}\nEND`,
       { ...patience, isSecret: true },
     );
-  // dpkg does not order its files by Pre-Depends. The second command still checks all dependencies.
-  const install = 'dpkg --unpack --force-depends /root/packages/*.deb && dpkg --configure -a';
-  await read(machine, `export DEBIAN_FRONTEND=noninteractive; ${install} && rm -r /root/packages`, patience);
+  // dpkg needs one more pass for each level of pre-dependencies. Python has two.
+  const pass = 'DEBIAN_FRONTEND=noninteractive dpkg -i --skip-same-version /root/packages/*.deb';
+  await read(machine, `{ ${pass} || ${pass} || ${pass}; } && rm -r /root/packages`, patience);
 }

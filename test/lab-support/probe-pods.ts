@@ -17,6 +17,9 @@ const ANSWER_SECONDS = 5;
  */
 export const PROBE_RESOURCES = { requests: { cpu: '100m' } };
 
+/** Labels of a namespace for the pods of tests, which a hardened cluster would reject. */
+export const ANY_PODS = { 'pod-security.kubernetes.io/enforce': 'privileged' };
+
 /** A service that leads each pod to the one on its own node, so that only the name can fail. */
 const serviceNamed = (name: string): object => ({
   apiVersion: 'v1',
@@ -41,7 +44,7 @@ function manifest(image: string): string {
     ],
   };
   const items = [
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: PROBE_NAMESPACE } },
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: PROBE_NAMESPACE, labels: ANY_PODS } },
     {
       apiVersion: 'apps/v1',
       kind: 'DaemonSet',

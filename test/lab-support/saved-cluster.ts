@@ -84,7 +84,7 @@ interface Listed {
 /**
  * At first, the API still shows what was true when the lab was saved. So only containers that started since then count.
  */
-async function untilServing(controlPlane: Machine, sinceMs: number): Promise<void> {
+export async function untilServing(controlPlane: Machine, sinceMs: number): Promise<void> {
   let late: readonly string[] = [];
   const serves = ({ kind, status: { conditions = [], containerStatuses = [] } }: Listed): boolean =>
     conditions.some(

@@ -31,6 +31,7 @@ const (
 
 type line struct {
 	Kind   string         `json:"kind"`
+	Round  int64          `json:"round"`
 	AtMs   int64          `json:"atMs"`
 	TookMs int64          `json:"tookMs"`
 	Error  string         `json:"error,omitempty"`
@@ -88,14 +89,15 @@ func main() {
 	}
 	var writing sync.Mutex
 	for range time.Tick(every) {
+		round := rounds.Load()
 		for kind, try := range tries {
-			go attempt(kind, try)
+			go attempt(kind, round, try)
 		}
 		// One write at a time. Patches of one object would otherwise make each other start again.
-		if len(os.Args) == 4 && rounds.Load()%writeEach == 0 && writing.TryLock() {
+		if len(os.Args) == 4 && round%writeEach == 0 && writing.TryLock() {
 			go func() {
 				defer writing.Unlock()
-				attempt("write", func(ctx context.Context) error { return write(ctx, os.Args[3]) })
+				attempt("write", round, func(ctx context.Context) error { return write(ctx, os.Args[3]) })
 			}()
 		}
 		if rounds.Add(1)%10 == 0 {
@@ -104,7 +106,7 @@ func main() {
 	}
 }
 
-func attempt(kind string, try func(context.Context) error) {
+func attempt(kind string, round int64, try func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	began, firstRound := time.Now(), rounds.Load()
@@ -121,7 +123,10 @@ func attempt(kind string, try func(context.Context) error) {
 	if err != nil {
 		seen.Lock()
 		defer seen.Unlock()
-		say(line{Kind: kind, AtMs: began.UnixMilli(), TookMs: took.Milliseconds(), Error: err.Error(), Course: seen.events})
+		say(line{
+			Kind: kind, Round: round, AtMs: began.UnixMilli(), TookMs: took.Milliseconds(),
+			Error: err.Error(), Course: seen.events,
+		})
 	}
 }
 
