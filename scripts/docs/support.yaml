@@ -296,6 +296,8 @@ Clusters of other tools:
         src/operations/adopt/run/kept-settings.test.ts,
         src/operations/adopt/run/kube-vip.test.ts,
       ]
+  - what: kube-vip with ARP, and its change to the virtual address
+    simulated: [src/operations/adopt/run/kube-vip.test.ts]
   - what: Adoption with etcd on other machines
     simulated: [src/operations/adopt/run/etcd-move.test.ts, test/soak/adopt/etcd-move.test.ts]
     note: The scripts run with real etcd on one host.
