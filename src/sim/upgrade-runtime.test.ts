@@ -67,3 +67,16 @@ it('stops at the first node that starts no pod with its new kubelet, also in the
   expect(await failures()).toEqual([]);
   expect((await planOn(world, loaded)).plan.steps).toEqual([]);
 });
+
+it('keeps the last node cordoned until it starts a pod, although all versions are new', async () => {
+  const world = copyWorld(deployed, wanted);
+  const failures = async () => (await applyOn(world, loaded)).outcome?.failed.map(({ step }) => step);
+  const left = async () => (await planOn(world, loaded)).plan.steps.map(({ id }) => id);
+  world.obstacleToPods = ({ name, kubeletVersion }) =>
+    name === 'w-1' && kubeletVersion === 'v1.36.3' ? 'no sandbox' : undefined;
+  expect([await failures(), await failures()]).toEqual([['w-1/upgrade-kubelet'], ['w-1/prove-pods']]);
+  expect(await left()).toContain('w-1/return');
+  world.obstacleToPods = () => undefined;
+  expect(await failures()).toEqual([]);
+  expect(await left()).toEqual([]);
+});

@@ -7,8 +7,9 @@ import { KUBELET_UNIT, kubeletInputs } from '../files/kubelet.ts';
 import type { Rollout } from '../drains/roll-out.ts';
 import { kubeletPrograms } from '../machine/program-actions.ts';
 import { runtimeActions } from '../machine/prepare-actions.ts';
-import { hostIdOfNode, type Planning } from '../planning/planning.ts';
-import { goal, means } from '../board/step-types.ts';
+import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
+import { goal, means, type Draft } from '../board/step-types.ts';
+import type { SomeStep } from '../board/step-handle.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
@@ -34,6 +35,20 @@ export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'i
         0,
     work: (context, turns) => upgradeKubelet(planning, context, turns),
   };
+}
+
+/** Repeats the failed trial of an upgrade's last node. All versions are new by then, so the plan has no upgrade. */
+export function planOpenTrial(planning: Planning, context: NodeContext, needs: Draft['needs'] = []): SomeStep {
+  const { name } = context.node;
+  if (!hasTrace(planning, context, UPGRADE_UNPROVEN) || planning.leftOut.has(name)) return undefined;
+  if (joinStateOf(planning, context) !== 'joined') return undefined;
+  return planning.board.add({
+    id: `${name}/prove-pods`,
+    title: 'start a pod after the upgrade',
+    on: { hostId: hostIdOfNode(context) },
+    needs,
+    actions: provingPods(planning, context, { actions: [], keys: [] }),
+  });
 }
 
 /** Drafts the new runtime and kubelet of one node. */

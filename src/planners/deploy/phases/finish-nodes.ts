@@ -12,6 +12,7 @@ import type { Deployment } from '../deployment.ts';
 import { arrivalsOf, proxiesOf, withSteps, type Reached } from '../milestones.ts';
 import { planSchedulable } from '../../nodes/plan-schedulable.ts';
 import { planSettingsBack } from '../../nodes/plan-kept-settings.ts';
+import { planOpenTrial } from '../../upgrade/upgrade-kubelet.ts';
 
 type Joined = Reached<'api' | 'repairs' | 'joins' | 'proofs'>;
 
@@ -33,7 +34,7 @@ export function planLabels(
 
 /** Gives every node what it needs after its join, and what an interrupted run has left undone. */
 export function finishNodes(
-  { planning, concerned }: Deployment,
+  { planning, concerned, upgrade }: Deployment,
   reached: Joined &
     Reached<'prepared' | 'proxies' | 'labels' | 'builtIns' | 'addresses' | 'settings' | 'upgraded' | 'certificates'>,
 ): Reached<'labels' | 'undrained' | 'certificates'> {
@@ -43,10 +44,14 @@ export function finishNodes(
     concerned,
     (context) => reached.labels.get(context.node.name) ?? planLabels(planning, context, reached),
   );
-  const undrained = unrefused([
-    ...reached.settings.restarts,
-    ...concerned.map((context) => planReturn(planning, context, api)),
-  ]);
+  const returns = concerned.flatMap((context) => {
+    // These steps may be what lets the node start pods again.
+    const repairs = [reached.prepared.get(context.node.name)?.machine, ...builtIns.all, ...reached.settings.restarts];
+    const trial =
+      upgrade === undefined ? planOpenTrial(planning, context, [...api, ...after(...unrefused(repairs))]) : undefined;
+    return [trial, planReturn(planning, context, [...api, ...after(trial)])];
+  });
+  const undrained = unrefused([...reached.settings.restarts, ...returns]);
   const turns = new Turns(planning.board, { needs: [...api, ...after(...undrained, ...unrefused(reached.upgraded))] });
   for (const { node } of concerned)
     if (owesCommands(planning, node.name)) commandsAfterReturn(planning, { node: node.name, purpose: 'return', turns });
