@@ -2,6 +2,7 @@ import { manifestPath } from '../kubernetes-paths.ts';
 import { DATA_DIRS } from '../../model/node-system.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
 import { limit } from '../../shell/time-limit.ts';
+import { CONTAINERD_CONFIG, OWN_DROP_IN } from './runtime-config.ts';
 
 /** A file system that the node needs. */
 export interface DiskFact {
@@ -37,7 +38,7 @@ read -r load _ < /proc/loadavg; echo "load $load"
 grep '^MemAvailable:' /proc/meminfo
 set -- "$kw_kubelet_data"/pods/*; [ -e "$1" ] || shift; echo "pods $#"
 audit=$(sed -n 's|.*--audit-log-path=\(/.*\)/.*|\1|p' ${manifestPath('kube-apiserver')})
-runtime=$(sed -n 's/^root *= *.\(.*\).$/\1/p' /etc/containerd/config.toml)
+runtime=$(sed -n 's/^root *= *.\(.*\).$/\1/p' ${CONTAINERD_CONFIG} ${OWN_DROP_IN} | tail -n 1)
 [ -n "$runtime" ] || runtime=${DATA_DIRS.containerd}
 timeout ${limit(DISK_SECONDS)} df -k --output=size,avail,itotal,iavail,file,target \
   ${FOLDERS} "$kw_kubelet_data" "$runtime" "$audit"`;
