@@ -125,10 +125,10 @@ export const LEAVE_OLD_KUBELET_CERTIFICATES = [
     'rm -f "$pki/kubelet.crt" "$pki/kubelet.key"; fi',
 ].join('\n');
 
-/** Without the link, the kubelet requests a new one. */
+/** Without the link, the kubelet requests a new one. The `date` of uutils cannot read the dates of openssl. */
 const LEAVE_EARLY_SERVING_CERTIFICATE =
-  `if start=$(openssl x509 -noout -startdate -in ${KUBELET_SERVING_CERTIFICATE} 2> /dev/null) && ` +
-  `[ "$(date -d "\${start#*=}" +%s)" -gt "$(date +%s)" ]; then rm -f ${KUBELET_SERVING_CERTIFICATE}; fi`;
+  `if openssl verify -CAfile ${CLUSTER_CA} ${KUBELET_SERVING_CERTIFICATE} 2>&1 | grep -q 'not yet valid'; then ` +
+  `rm -f ${KUBELET_SERVING_CERTIFICATE}; fi`;
 
 export const restartKubelet = (node: string): string =>
   [
