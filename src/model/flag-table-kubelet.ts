@@ -110,6 +110,8 @@ export const JUDGED_KUBELET_FIELDS: ReadonlyMap<string, string> = new Map([
   ['topology-manager-policy', 'topologyManagerPolicy'],
   ['topology-manager-policy-options', 'topologyManagerPolicyOptions'],
   ['topology-manager-scope', 'topologyManagerScope'],
+  // Plans hide the value of the field, which is often a login.
+  ['manifest-url-header', 'staticPodURLHeader'],
   ['cgroup-root', 'cgroupRoot'],
   ['resolv-conf', 'resolvConf'],
   ['fail-swap-on', 'failSwapOn'],

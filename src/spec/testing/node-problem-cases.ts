@@ -29,7 +29,10 @@ export const nodeCases = {
     'api.example.com',
     'api.demo.kubewright.internal',
   ].map(further),
-  'flag-hides-field': [spec('kubelet: { extraArgs: { ¦cpu-manager-policy: static } }')],
+  'flag-hides-field': [
+    spec('kubelet: { extraArgs: { ¦cpu-manager-policy: static } }'),
+    spec('kubelet: { extraArgs: { ¦manifest-url-header: "a:b" } }'),
+  ],
   'os-file-path-invalid': ['etc/motd', '/etc/../x', '/etc/a b', '/etc/'].map((path) =>
     spec(`os: { files: { ¦${path}: { content: a } } }`),
   ),
