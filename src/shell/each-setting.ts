@@ -1,6 +1,7 @@
 import { quote } from './quote.ts';
 
-const glob = (path: string): string => path.split('*').map(quote).join('*');
+/** A path for the shell in which only `*` has a meaning. */
+export const glob = (path: string): string => path.split('*').map(quote).join('*');
 
 /** Shell that runs `body` for each existing `$setting` that the path matches. Only `*` has a meaning in these paths. */
 export function eachSetting(path: string, except: readonly string[], body: string): string {

@@ -1,3 +1,4 @@
+import { glob } from '../../shell/each-setting.ts';
 import { sysctlPath } from '../../model/node-system.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { withoutStates, type KubeletState } from './kubelet-settings.ts';
@@ -17,7 +18,6 @@ export interface WayBack {
 const copyOf = (index: number): string => `"$KW_IN/kept-file-${index}"`;
 const VALUES = '"$KW_IN/kept-values"';
 const RUNNING = '"$KW_IN/kept-units"';
-const globOf = (name: string): string => sysctlPath(name).split('*').map(quote).join('*');
 const startOf = (unit: string): string => command('systemctl', 'show', '-p', 'InvocationID', '--value', unit);
 
 /** The copies last as long as the step. */
@@ -26,7 +26,7 @@ export function keepShell({ paths, sysctls, unit, others = [] }: WayBack): strin
     'keep() { if [ -e "$1" ] || [ -L "$1" ]; then cp -a "$1" "$2"; fi; }',
     `keep_values() { for path; do ! value=$(cat "$path" 2> /dev/null) || printf '%s %s\\n' "$path" "$value"; done; }`,
     ...paths.map((path, index) => `keep ${quote(path)} ${copyOf(index)}`),
-    `keep_values ${sysctls.map(globOf).join(' ')} > ${VALUES}`,
+    `keep_values ${sysctls.map(sysctlPath).map(glob).join(' ')} > ${VALUES}`,
     ...others.map(quote).map((other) => `! systemctl is-active -q ${other} || echo ${other} >> ${RUNNING}`),
     `${startOf(unit)} > "$KW_IN/kept-start"`,
   ].join('\n');
