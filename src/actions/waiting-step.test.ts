@@ -23,9 +23,11 @@ it('a step that only waits ends with its run, but not with a short loss of the c
   const change: Action = { kind: 'sysctl', name: 'net.a', value: '1' };
   const ends = [
     exitCodeWith(0, WAIT),
+    exitCodeWith(0, { kind: 'node-initialized', node: 'w-1', addresses: [], deadlineSeconds: 1 }),
+    exitCodeWith(0, { kind: 'plugin-ready', agents: [], deadlineSeconds: 1 }),
     exitCodeWith(now - 200, WAIT),
     exitCodeWith(now - 5, WAIT),
     exitCodeWith(0, WAIT, change),
   ];
-  expect(await Promise.all(ends)).toEqual([null, null, 0, 0]);
+  expect(await Promise.all(ends)).toEqual([null, null, null, null, 0, 0]);
 });

@@ -26,6 +26,7 @@ export const endpointAnswersKind: MeansKind<EndpointAnswersAction> = {
   details: (action) => ({ command: `${handshake(action)} -CAfile ca.crt` }),
   probes: () => [],
   lasts: () => ({ mostSeconds: DEADLINE_SECONDS }),
+  onlyWaits: true,
   script: (action) => ({
     shell: [
       "command -v openssl > /dev/null || { printf 'openssl is missing on this machine, " +

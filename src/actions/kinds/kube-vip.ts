@@ -66,6 +66,7 @@ export const kubeVipRunningKind: MeansKind<KubeVipRunningAction> = {
   probes: () => [],
   advice: () => 'check spec.endpoint.kubeVip, and that the node can pull its image. Then run the command again',
   lasts: () => ({ usualSeconds: STEADY_SECONDS, mostSeconds: STARTED_SECONDS }),
+  onlyWaits: true,
   script: ({ settings }) => ({
     shell: `${PIDS_SHELL}
 vip_pid= vip_since=0

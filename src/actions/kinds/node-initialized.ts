@@ -43,6 +43,7 @@ export const nodeInitializedKind: Kind<NodeInitializedAction> = {
     return fact.value ? 'done' : 'absent';
   },
   lasts: ({ deadlineSeconds }) => ({ mostSeconds: deadlineSeconds }),
+  onlyWaits: true,
   script: (action) => ({ shell: waitShell(action), inputs: [] }),
   predict: ({ node, addresses }, view) =>
     withCluster(view, ({ nodes }) => {

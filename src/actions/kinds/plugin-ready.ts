@@ -85,6 +85,7 @@ export const pluginReadyKind: MeansKind<PluginReadyAction> = {
   probes: () => [],
   lasts: () => ({ mostSeconds: MOST_SECONDS }),
   advice: () => "correct the network plugin's settings, or read kubectl logs for its pods. Then run the command again",
+  onlyWaits: true,
   script: (action) => ({ shell: readyShell(action), inputs: [] }),
   startsPods: true,
 };

@@ -109,6 +109,7 @@ export const kubeletBackKind: MeansKind<KubeletBackAction> = {
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
   probes: () => [],
   lasts: () => ({ mostSeconds: READY_SECONDS }),
+  onlyWaits: true,
   script: ({ node }) => ({ shell: backShell(node), inputs: [] }),
 };
 
