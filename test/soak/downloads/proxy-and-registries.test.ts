@@ -121,7 +121,7 @@ describe('a proxy and registries of nodes that are in a cluster', () => {
     const before = await startsOf([...GET_THE_PROXY, ...GET_NO_PROXY]);
     writeFileSync(passwordFile, FIRST, { mode: 0o600 });
     const steps = await change({ registries: registriesWith() });
-    expect(steps.toSorted()).toEqual(machines.map(({ name }) => `${name}/prepare`).toSorted());
+    expect(steps.toSorted()).toEqual(['cluster/authors', ...machines.map(({ name }) => `${name}/prepare`)].toSorted());
     expect(await startsOf([...GET_THE_PROXY, ...GET_NO_PROXY])).toEqual(before);
     expect(await pullEverywhere()).toEqual([basic(FIRST)]);
     expect(new Set(registry.requests.map(({ from }) => from))).toEqual(new Set(machines.map(({ address }) => address)));
