@@ -39,6 +39,7 @@ Systems:
     simulated: [src/app/files/node-names.test.ts, src/planners/machine/machine-defaults.test.ts]
   - what: Nodes from OpenTofu, cloud-init, pinned host keys, tunnel
     long: [deploy/rented]
+    simulated: [src/app/files/node-list.test.ts, src/app/look/observe-booted.test.ts, test/protocol/tunnel.test.ts]
     note: One control plane behind a bastion. The modules for Proxmox and Hetzner have never run.
   - what: Changed host keys, failures of jump hosts
     simulated: [test/protocol/host-keys.test.ts, test/protocol/jump.test.ts]
