@@ -5,10 +5,23 @@ export type PublishedName = keyof typeof digests;
  * By version: the sha256 of the file for amd64, then for arm64. For an archive, it is the digest of the archive itself.
  * These are the publishers' files as known on 2026-08-21. Kubespray's `checksums.yml` of that day (commit 46dbdd3) has
  * the same digests. Those of Kubernetes before 1.35 and of etcd 3.5 are only from that file, and from its tags v2.29.1
- * and v2.31.0. For a new version, add one line.
+ * and v2.31.0. Those of Kubernetes 1.37 are from kOps' `k8s-1.37.yaml` (commit 8206ce6).
+ * For a new version, add one line.
  */
 const digests = {
   kubeadm: {
+    '1.37.3':
+      '7c3088f320de24b5bbf14998b2e4c6f04bf723e6346d923c843a671c3eae8e44 ' +
+      '84c049c6cdb31ad66b4cecd4fbbd3a1ec188b866150341b6ad18da563b1db6da',
+    '1.37.2':
+      'e621beed70d51a71d283d67c6a5fd6db93e641dfe2213883128200d9e52a937b ' +
+      '9607a9010951383304662012e4ca1d6f6a86afa298bcdb82cad855c5b87a67c8',
+    '1.37.1':
+      '087b6340dcea496f2cde2b3888ecd414354c08a0aceabd6b7ca195cccb66ecd3 ' +
+      '9b22275e7f7669db5eed4f6d90694083e5d19e4bb79e193e446c67701bcf9d7b',
+    '1.37.0':
+      '9406f2e75c7fc99391f5fb0575b07914f2d90750d2b8c2c473e9c9c5194c9352 ' +
+      'f0fb888ee3eea7ee01c84151ec1ca9df8fa2fc1207e0265dea9aac8db50510dc',
     '1.36.4':
       '10d054585907f2c8bb823c84f6a66b3bd2a474c3d795475f04e9a44f78650fe6 ' +
       '6a849c07d3e1c708f5c40f1ac8be03a56124204dfc7e1931e4113634019c0dad',
@@ -65,6 +78,18 @@ const digests = {
       '4598c2f0c69e60feb47a070376da358f16efe0e1403c6aca97fa8f7ab1d0e7c0',
   },
   kubelet: {
+    '1.37.3':
+      '2e70bce3577027e4c841a960cf357f6225995deb7e00a3b1a411723a820f36ae ' +
+      '6cee0b602c761034f9327b448bef5ce9e1312d3960b8c9c95bf049d58a14f016',
+    '1.37.2':
+      'a0e0c4baca9d7e1e0a674359f1615b562a1091dc414c6f7a6094ec23aa2cbe59 ' +
+      'de19336829ed3d3e0dea00bd22663f82e0f6709ded074879854a709e914cdaf6',
+    '1.37.1':
+      'cee008c1640c3b41820ef31d35b3cffc132b0c4b78c288be2b8022ebc7aa8293 ' +
+      '03e64bb3e1611d1b9ea40095b382af014bd2aa0b5f1b6670af6bbfaa0b735443',
+    '1.37.0':
+      'ee554f77da57ad40a5d5f8625ac9c4af8b75d9d5a259367a885e5e816954b044 ' +
+      '7855ce2c3a3393d3c871fdeedcef32e38531f6852179130764763a9da79e2aa8',
     '1.36.4':
       'cf2562db46c48ab84cc3791540778ee7fb1a0a008529adbb434723dd02ed8b4b ' +
       'fd53ea3fcbd077844f50a3c67e9b52f62972a563674956bab0c0f4fb7ea37d50',
@@ -121,6 +146,18 @@ const digests = {
       'fb6f02f3324a72307acc11998eb5b1c3778167ae165c98f9d49bd011498e72f8',
   },
   kubectl: {
+    '1.37.3':
+      '9a1b55af2795b25dd288dbef62387db9b5530087ab918d28c6ad067f2e3cb07c ' +
+      'da160b41491cc5c5e575d78bb665810fb900f70fad666d834094b24ec56d304f',
+    '1.37.2':
+      'c04487523e7aa7d1493f7808174c899db93d7a9cf57531420cd76b9bd415f8f4 ' +
+      'fcc16f63186659d9722014b7e02d5fdd2d4e669cb8c0ab66365d7d3b8ba03509',
+    '1.37.1':
+      '65691ff77eb6fa44c908b77a1082c9f092c3b9733b5cefabec0d1104890e21a8 ' +
+      'ff749f4b78d9c4f1ec87307df9b50119ed819e2094aa9810cb9acffc3286c8c7',
+    '1.37.0':
+      '6129359f4e1f3848a5572ccb0b26cf28b8ca08cef38c95a765b2f64a2c961a2f ' +
+      '922df28df248cc00a9e025f947704f1d1482de64ece54cfe57e61f19eaf1eef3',
     '1.36.4':
       '8b8f088da2dab964f853b38464033b1be15ede2839eca751482357c45abdd05a ' +
       '0ecf44450ee6063bf19dd166a103ee6df4a9034455c2abce626e6eea657d73fb',
