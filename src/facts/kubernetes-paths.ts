@@ -49,3 +49,5 @@ export const KUBEADM_TRACES = [
 
 /** The client certificate and key with which a kubelet connects to the API server. The kubelet renews them. */
 export const KUBELET_CLIENT_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+
+export const VIRTUAL_ADDRESS_UNIT = 'kubewright-virtual-address.service';

@@ -1,6 +1,5 @@
 import type { FoundAgent } from '../model/network-agent.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
-import { clusterKey } from './keys.ts';
 
 /** The network plugins and DNS caches of a cluster, by name. One that selects no node is switched off. */
 export function networkAgentsOf({ workloads }: Pick<ClusterFacts, 'workloads'>): readonly FoundAgent[] {
@@ -8,9 +7,3 @@ export function networkAgentsOf({ workloads }: Pick<ClusterFacts, 'workloads'>):
     .flatMap(([workload, { agent, desired }]) => (agent === undefined || desired === 0 ? [] : [{ ...agent, workload }]))
     .sort((a, b) => a.workload.localeCompare(b.workload));
 }
-
-export const networkAgentsKey = clusterKey(
-  'agents of the network',
-  networkAgentsOf,
-  (agents) => agents.map(({ workload }) => workload).join(' ') || 'none',
-);

@@ -2,7 +2,6 @@ import { isWithinRange } from '../model/ranges.ts';
 import { CONFIG_DIR } from '../shell/remote-paths.ts';
 import type { HostFacts, FileFact } from './host-facts.ts';
 
-export const VIRTUAL_ADDRESS_UNIT = 'kubewright-virtual-address.service';
 export const KEEPALIVED_CONFIG = `${CONFIG_DIR}/virtual-address.conf`;
 /** SELinux lets keepalived write only files whose names begin like this. */
 export const KEEPALIVED_PID = '/run/keepalived-kubewright.pid';

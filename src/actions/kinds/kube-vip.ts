@@ -1,11 +1,11 @@
 import { fileKey } from '../../facts/keys.ts';
 import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind, MeansKind } from '../kind.ts';
 import { withFile } from '../predict.ts';
-import { KUBE_VIP_MANIFEST } from '../../facts/kube-vip.ts';
+import { KUBE_VIP_MANIFEST } from '../../facts/adoption/kube-vip.ts';
 
 /** kube-vip has ended on this control plane, and has given up its address. */
 export interface KubeVipAbsentAction {

@@ -25,7 +25,8 @@ it.each([
   const file = { path, mode: '600', owner: String(process.getuid?.()), content: [{ text: sha256('new') }] };
   expect(run({ kind: 'file', ...file, was, followsPackages: true }).exitCode).toBe(0);
   if (form === 'edited') writeFileSync(path, 'edited');
-  const output = after === before ? [] : [expect.stringContaining('stays as it is')];
+  const notice: unknown = expect.stringContaining('stays as it is');
+  const output = after === before ? [] : [notice];
   for (const _round of [1, 2]) expect(run({ kind: 'file-restored', path })).toMatchObject({ exitCode: 0, output });
   expect(existsSync(path) ? root.read('own.conf') : undefined).toBe(after);
 });

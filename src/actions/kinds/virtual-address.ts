@@ -1,5 +1,6 @@
 import { unitKey } from '../../facts/keys.ts';
-import { KEEPALIVED_CONFIG, KEEPALIVED_PID, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { KEEPALIVED_CONFIG, KEEPALIVED_PID } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT } from '../../model/cluster.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';

@@ -19,7 +19,7 @@ import { codeOfRefusal, howToGoOn, judgePreflight, type PreflightContext } from 
 import { PREVIEW } from '../consents/purpose.ts';
 import { creatorProbes, refuseForeignCluster } from '../refusals/refuse-foreign-cluster.ts';
 import { HostKeyPins } from './host-key-pins.ts';
-import { kubeVipProbes } from '../../facts/kube-vip.ts';
+import { kubeVipProbes } from '../../facts/adoption/kube-vip.ts';
 
 export interface Checked {
   readonly report: ReportJson;

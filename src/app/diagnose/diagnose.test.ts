@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import { diagnosisSchema } from '../../contract/diagnosis.ts';
 import { VirtualClock } from '../../engine/virtual-clock.ts';
 import { evidenceScript } from '../../facts/diagnosis/evidence-script.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { ETCD_SNAPSHOTS_UNIT } from '../../planners/files/etcd-snapshots.ts';
 import { KUBELET_APPROVER_UNIT } from '../../planners/files/kubelet-approver.ts';
 import { SNAPSHOT_UPLOADS_UNIT } from '../../planners/files/snapshot-uploads.ts';

@@ -1,5 +1,5 @@
 import { linesOf } from '../observe/sections.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../kubernetes-paths.ts';
 
 /** Packages for which `os update` has decided on a reboot, one a line. Like all of /run, it ends with the reboot. */
 export const REBOOT_WANTED = '/run/kubewright/reboot-required';

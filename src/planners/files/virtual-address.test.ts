@@ -1,7 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { FakeRoot } from '../../actions/testing/run-compiled.ts';
-import { KEEPALIVED_CONFIG, VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { KEEPALIVED_CONFIG } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { contextOf } from '../../model/cluster.ts';
 import { means } from '../board/step-types.ts';
 import { virtualAddressFiles } from './virtual-address.ts';

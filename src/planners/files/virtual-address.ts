@@ -1,9 +1,5 @@
-import {
-  KEEPALIVED_CONFIG,
-  KEEPALIVED_PID,
-  VIRTUAL_ADDRESS_UNIT,
-  type HeldAddress,
-} from '../../facts/virtual-address.ts';
+import { KEEPALIVED_CONFIG, KEEPALIVED_PID, type HeldAddress } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
 import { readyAt } from '../../shell/readiness-shell.ts';
 import { RECORD_INPUTS } from '../../shell/remote-paths.ts';

@@ -1,5 +1,5 @@
 import { platformKey } from '../../facts/keys.ts';
-import { KUBE_VIP_MANIFEST, OTHER_KUBE_VIP_MANIFEST } from '../../facts/kube-vip.ts';
+import { KUBE_VIP_MANIFEST, OTHER_KUBE_VIP_MANIFEST } from '../../facts/adoption/kube-vip.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { after, isPlanned, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import { goal, means } from '../board/step-types.ts';

@@ -24,7 +24,7 @@ import { resetProbes } from '../reset/plan-reset.ts';
 import { QUORUM_DEADLINE_MS, controlPlanesBut, goal, type Draft } from '../board/step-types.ts';
 import { DRAINED_ANNOTATION, type EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { conditionsDraft, drainDraft, type RolloutRules } from '../drains/drain-drafts.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */

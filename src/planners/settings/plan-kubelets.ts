@@ -108,19 +108,8 @@ function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletC
   };
   planning.board.ask(unit);
   if (joinStateOf(planning, context) !== 'joined') return undefined;
-  if (!runsOtherKubelet(planning, context) || change?.drain !== undefined) {
-    const why = change?.drain === undefined ? '' : `, with a drain for ${change.drain.fields.join(', ')}`;
-    const flags = kubeletFlagsChange(planning, context);
-    const changes = [change?.action, flags].filter((action) => action !== undefined);
-    const title = changes.length === 0 ? 'restart the kubelet' : `change the settings of the kubelet${why}`;
-    const actions = [...changes, goal(unit)];
-    const keys = change?.fields.map((field) => `kubelet.config.${field}`) ?? [];
-    if (flags !== undefined) keys.push('kubelet.extraArgs');
-    const proven = runsKubelet(planning, context)
-      ? provingPods(planning, context, { actions, keys, unit: KUBELET_UNIT })
-      : actions;
-    return { id, title, on: { hostId }, actions: keepingPods(name, proven) };
-  }
+  if (!runsOtherKubelet(planning, context) || change?.drain !== undefined)
+    return { id, on: { hostId }, ...restartWith(planning, context, change, unit) };
   // An upgrade writes the settings again, and restarts the kubelet in the node's turn. But kubeadm upgrades only while
   // all control planes are Ready. A kubelet that fails again and again is not stopped: its own upgrade must repair it.
   if (!isControlPlane(context) || planning.board.read(hostId, unitKey(KUBELET_UNIT))?.active !== 'inactive')
@@ -131,6 +120,25 @@ function kubeletDraft(planning: Planning, context: NodeContext, change: KubeletC
     on: { hostId },
     actions: [goal(unit), means({ kind: 'nodes-ready', nodes: [name], deadlineSeconds: READY_SECONDS })],
   };
+}
+
+function restartWith(
+  planning: Planning,
+  context: NodeContext,
+  change: KubeletChange | undefined,
+  unit: Action,
+): Pick<Draft, 'title' | 'actions'> {
+  const why = change?.drain === undefined ? '' : `, with a drain for ${change.drain.fields.join(', ')}`;
+  const flags = kubeletFlagsChange(planning, context);
+  const changes = [change?.action, flags].filter((action) => action !== undefined);
+  const title = changes.length === 0 ? 'restart the kubelet' : `change the settings of the kubelet${why}`;
+  const actions = [...changes, goal(unit)];
+  const keys = change?.fields.map((field) => `kubelet.config.${field}`) ?? [];
+  if (flags !== undefined) keys.push('kubelet.extraArgs');
+  const proven = runsKubelet(planning, context)
+    ? provingPods(planning, context, { actions, keys, unit: KUBELET_UNIT })
+    : actions;
+  return { title, actions: keepingPods(context.node.name, proven) };
 }
 
 interface KubeletChange {

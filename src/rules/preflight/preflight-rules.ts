@@ -75,7 +75,7 @@ import { runtimeUndefined } from './runtime-undefined.ts';
 import { dataFolderProbes } from '../evidence/data-folders.ts';
 import { kubeadmCheck } from './kubeadm-check.ts';
 import { kubeletSettingOverridden } from './kubelet-setting-overridden.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { virtualAddressUnfit } from './virtual-address-unfit.ts';
 import { bootUnfinished } from './boot-unfinished.ts';
 import { publicAddressOpen } from './public-address-open.ts';

@@ -1,12 +1,13 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { hostOfNode } from '../../facts/observed.ts';
-import { VIRTUAL_ADDRESS_UNIT, holds, interfaceFor } from '../../facts/virtual-address.ts';
+import { holds, interfaceFor } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { addressText, parseRange } from '../../model/ranges.ts';
 import { complainOf, type Verdict } from '../rule.ts';
 import type { ExpectedNode } from '../verify/expected-cluster.ts';
 import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
-import { kubeVipFor } from '../../facts/kube-vip.ts';
+import { kubeVipFor } from '../../facts/adoption/kube-vip.ts';
 
 const FROM_BUNDLE = {
   title: 'the control plane lacks keepalived, and a bundle has none',

@@ -1,5 +1,6 @@
 import { hostOfNode } from '../../facts/observed.ts';
-import { VIRTUAL_ADDRESS_UNIT, holds, interfaceFor } from '../../facts/virtual-address.ts';
+import { holds, interfaceFor } from '../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { complainOf, defineRule, type Verdict } from '../rule.ts';
 import { controlPlanesOf } from './expected-cluster.ts';
 import { onHost } from './identity-rule.ts';

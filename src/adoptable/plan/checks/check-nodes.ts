@@ -14,7 +14,7 @@ import { HOSTS_FILE } from '../../../planners/files/system.ts';
 import { BALANCER_SETTINGS, balancersOf, getsEtcdPod, type FoundCluster, type FoundNode } from '../found-cluster.ts';
 import type { Notes } from './notes.ts';
 import { kubeVipsOf } from './read-kube-vip.ts';
-import { KUBE_VIP_MANIFESTS } from '../../../facts/kube-vip.ts';
+import { KUBE_VIP_MANIFESTS } from '../../../facts/adoption/kube-vip.ts';
 
 const ETCD_METRICS_PORT = 2381;
 const ETCD_PORTS = [2379, 2380];

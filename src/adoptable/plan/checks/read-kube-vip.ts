@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { SETTINGS_VARIABLE } from '../../../actions/kinds/kube-vip.ts';
-import { KUBE_VIP_MANIFESTS, kubeVipEnvIn } from '../../../facts/kube-vip.ts';
+import { KUBE_VIP_MANIFESTS, kubeVipEnvIn } from '../../../facts/adoption/kube-vip.ts';
 import { ADMIN_CONF, SUPER_ADMIN_CONF } from '../../../facts/kubernetes-paths.ts';
 import { NODE_ADDRESS, isKubeVipSecret, whyKubeVipStays, type KubeVipEnv } from '../../../model/kube-vip.ts';
 import { readYaml } from '../../../planners/documents/read-yaml.ts';

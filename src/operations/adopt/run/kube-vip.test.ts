@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { LoadedCluster } from '../../../app/files/cluster-file.ts';
 import type { AppError } from '../../../errors/app-error.ts';
-import { KUBE_VIP_MANIFEST, kubeVipEnvIn } from '../../../facts/kube-vip.ts';
+import { KUBE_VIP_MANIFEST, kubeVipEnvIn } from '../../../facts/adoption/kube-vip.ts';
 import { ADMIN_CONF, SUPER_ADMIN_CONF, PKI_DIR } from '../../../facts/kubernetes-paths.ts';
 import { applyOn, planOn } from '../../../sim/deployment.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';

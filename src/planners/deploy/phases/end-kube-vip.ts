@@ -1,6 +1,6 @@
 import type { Action } from '../../../actions/action.ts';
 import { platformKey } from '../../../facts/keys.ts';
-import { kubeVipFor, kubeVipProbes } from '../../../facts/kube-vip.ts';
+import { kubeVipFor, kubeVipProbes } from '../../../facts/adoption/kube-vip.ts';
 import { hostOfNode } from '../../../facts/observed.ts';
 import { holds } from '../../../facts/virtual-address.ts';
 import type { NodeContext } from '../../../model/cluster.ts';

@@ -1,11 +1,6 @@
 import { fileKey, platformKey, unitKey } from '../../../facts/keys.ts';
-import {
-  KEEPALIVED_CONFIG,
-  VIRTUAL_ADDRESS_UNIT,
-  interfaceFor,
-  interfaceWith,
-  type HeldAddress,
-} from '../../../facts/virtual-address.ts';
+import { KEEPALIVED_CONFIG, interfaceFor, interfaceWith, type HeldAddress } from '../../../facts/virtual-address.ts';
+import { VIRTUAL_ADDRESS_UNIT } from '../../../facts/kubernetes-paths.ts';
 import type { NodeContext } from '../../../model/cluster.ts';
 import type { HostId } from '../../../plan/plan.ts';
 import {

@@ -1,8 +1,8 @@
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { addressOfKubeVip, whyKubeVipStays, type KubeVipEnv } from '../model/kube-vip.ts';
-import type { HostFacts } from './host-facts.ts';
-import { MANIFESTS_DIR } from './kubernetes-paths.ts';
+import { addressOfKubeVip, whyKubeVipStays, type KubeVipEnv } from '../../model/kube-vip.ts';
+import type { HostFacts } from '../host-facts.ts';
+import { MANIFESTS_DIR } from '../kubernetes-paths.ts';
 
 /** Kubespray's name, which kubewright uses too. */
 export const KUBE_VIP_MANIFEST = `${MANIFESTS_DIR}/kube-vip.yml`;
