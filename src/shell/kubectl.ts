@@ -7,11 +7,11 @@ export const CONTROLLER_KUBECONFIG = '/etc/kubernetes/controller-manager.conf';
 const ETCD_PKI = '/etc/kubernetes/pki/etcd';
 
 /** In memory, because a look at a node must not leave kubectl's discovery cache on its disk. */
-const CACHE_DIR = '/run/kubewright/kubectl-cache';
+export const KUBECTL_CACHE = '/run/kubewright/kubectl-cache';
 
 /** A kubectl command line for the shell of a control plane, with its admin.conf. */
 export function kubectl(...words: readonly Word[]): string {
-  return command('kubectl', '--kubeconfig', ADMIN_KUBECONFIG, '--cache-dir', CACHE_DIR, ...words);
+  return command('kubectl', '--kubeconfig', ADMIN_KUBECONFIG, '--cache-dir', KUBECTL_CACHE, ...words);
 }
 
 /** The output format that prints these fields of each listed object as one line, separated by `|`. */

@@ -1,13 +1,13 @@
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
 import { platformKey } from '../../facts/keys.ts';
-import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import type { CertificateFact } from '../../facts/machine/machine-facts.ts';
 import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { parseReported, reportedIn } from '../../model/reported.ts';
 import { quote, command } from '../../shell/quote.ts';
-import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { askAsKubelet } from '../kubelet-kubectl.ts';
 
 /** The kubelet of this host serves with a certificate of the cluster's CA for its address. */
 export interface KubeletCertificateAction {
@@ -49,14 +49,13 @@ const eachPattern = (names: readonly string[]): string => command(...names.flatM
 
 /** Fails at once if the Node has an address that the file lacks, because no approver takes that request. */
 function isForNodeShell(node: string, { own, extra }: CloudAddresses): string {
-  const login = ['--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache'];
   const format = 'jsonpath={range .status.addresses[*]}{.address}{"\\n"}{end}';
-  const get = command('kubectl', ...login, timeFlag('--request-timeout', 5), 'get', 'node', node, '-o', format);
+  const get = askAsKubelet(5, 'get', 'node', node, '-o', format);
   const advice =
     'its kubelet asks for addresses that the cluster file lacks. ' +
     `If they belong to ${node}, write this in its entry`;
   return `is_for_node() {
-  all=$(command ${get} 2> /dev/null | grep -xE '[A-Za-z0-9.:-]+') || return 1
+  all=$(${get} 2> /dev/null | grep -xE '[A-Za-z0-9.:-]+') || return 1
   further=$(printf '%s\\n' "$all" | grep -vxF ${eachPattern([node, ...own])} | sort -u)
   if printf '%s' "$further" | grep -qvxF ${eachPattern([node, ...extra])}; then
     printf '%s: extraAddresses: [%s]\\n' ${quote(advice)} "$(echo $further | sed 's/ /, /g')"

@@ -1,5 +1,4 @@
 import { fileKey } from '../../facts/keys.ts';
-import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { STARTED_LATER } from '../../facts/unit-inputs.ts';
 import type { TextRef } from '../../plan/plan.ts';
 import { KUBELET_DATA_SHELL, KUBELET_DROP_IN } from '../../shell/data-folders.ts';
@@ -8,6 +7,7 @@ import { limit } from '../../shell/time-limit.ts';
 import { inputWords, type Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { PUT_BACK_SHELL } from './put-back.ts';
+import { askAsKubelet } from '../kubelet-kubectl.ts';
 
 /** A file in which the kubelet records what it has assigned to pods. */
 export type KubeletState = 'cpu_manager_state' | 'memory_manager_state';
@@ -70,11 +70,9 @@ export const kubeletSettingsKind: Kind<KubeletSettingsAction> = {
       command('kw_expect', path, was.sha256),
       PUT_BACK_SHELL,
       'restarts() { systemctl show -p NRestarts --value ' + UNIT + '; }',
-      // Uses the kubelet's own credentials, because a worker has no others.
       // The last heartbeat must come from the process that was started with the new file.
       `is_ready() {`,
-      `  set -- $(command kubectl --kubeconfig ${KUBELET_CONF} --cache-dir /run/kubewright/kubectl-cache ` +
-        `--request-timeout=${limit(5)}s ${command('get', 'node', node, '-o', `jsonpath=${READY}`)} 2>/dev/null)`,
+      `  set -- $(${askAsKubelet(5, 'get', 'node', node, '-o', `jsonpath=${READY}`)} 2>/dev/null)`,
       '  [ "${1:-}" = True ] && ' +
         `[ "$(printf '%s\\n' "$begin" "\${2:-}" | sort | head -n 1)" = "$begin" ] && [ "$(restarts)" = 0 ]`,
       `}`,

@@ -1,9 +1,9 @@
-import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { kubeletVersionKey } from '../../facts/node-versions.ts';
-import { command, quote } from '../../shell/quote.ts';
-import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { quote } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { askAsKubelet } from '../kubelet-kubectl.ts';
 
 /**
  * The running kubelet has this version, and its node is Ready.
@@ -24,22 +24,7 @@ const [KUBELET, KUBECTL] = ['/usr/local/bin/kubelet', '/usr/local/bin/kubectl'];
 /** The kubelet writes both in the same update. */
 const STATUS = 'jsonpath={.status.nodeInfo.kubeletVersion} {.status.conditions[?(@.type=="Ready")].status}';
 
-/** Uses the kubelet's own credentials, because a worker has no others. */
-const ask = (node: string): string =>
-  'command ' +
-  command(
-    'kubectl',
-    '--kubeconfig',
-    KUBELET_CONF,
-    '--cache-dir',
-    '/run/kubewright/kubectl-cache',
-    timeFlag('--request-timeout', 5),
-    'get',
-    'node',
-    node,
-    '-o',
-    STATUS,
-  );
+const ask = (node: string): string => askAsKubelet(5, 'get', 'node', node, '-o', STATUS);
 
 export const kubeletVersionKind: Kind<KubeletVersionAction> = {
   words: ({ node, version }) => `wait until the kubelet of ${node} runs ${version} and the node is Ready`,

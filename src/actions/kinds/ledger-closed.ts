@@ -16,6 +16,7 @@ import {
 import { command } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { KUBECTL_CACHE } from '../../shell/kubectl.ts';
 
 /**
  * Removes the ledger, because everything in it is undone.
@@ -34,17 +35,7 @@ export interface LedgerClosedAction {
 
 // The ledger goes last. While it exists, the next run continues one that died here.
 const REMOVE = [
-  command(
-    'rm',
-    '-rf',
-    BACKUP_DIR,
-    BLOB_DIR,
-    SNAPSHOT_DIR,
-    OLD_SNAPSHOT_DIR,
-    UPGRADE_DIR,
-    INPUTS_DIR,
-    '/run/kubewright/kubectl-cache',
-  ),
+  command('rm', '-rf', BACKUP_DIR, BLOB_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, UPGRADE_DIR, INPUTS_DIR, KUBECTL_CACHE),
   command('rm', '-f', INIT_MARK, JOIN_MARK, SALT, LEDGER),
 ].join('\n');
 

@@ -1,9 +1,9 @@
 import { clusterKey } from '../../facts/keys.ts';
-import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { kubectl } from '../../shell/kubectl.ts';
-import { command, quote } from '../../shell/quote.ts';
+import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
+import { kubeletKubectl } from '../kubelet-kubectl.ts';
 
 /** The node has its Node object again. A kubelet registers only when it starts (kubernetes 71398). */
 export interface NodeRegisteredAction {
@@ -28,9 +28,6 @@ export interface ControlPlaneMarkedAction {
 const PODS_SECONDS = 90;
 const REGISTERED_SECONDS = 60;
 
-/** Uses the node's own credentials, because a worker has no others. */
-const asNode = (...words: readonly string[]): string =>
-  command('kubectl', '--kubeconfig', KUBELET_CONF, '--cache-dir', '/run/kubewright/kubectl-cache', ...words);
 const ofNode = (node: string): readonly string[] => ['--all-namespaces', '--field-selector', `spec.nodeName=${node}`];
 
 /**
@@ -38,7 +35,7 @@ const ofNode = (node: string): readonly string[] => ['--all-namespaces', '--fiel
  * within a minute. Mirror pods of manifests stay.
  */
 function endPods(node: string): readonly string[] {
-  const list = asNode(
+  const list = kubeletKubectl(
     'get',
     'pods',
     ...ofNode(node),
@@ -50,7 +47,7 @@ function endPods(node: string): readonly string[] {
     `pods() { all=$(${list}) && printf '%s\\n' "$all" | awk 'NF > 0 && $3 != "file" { print $1, $2 }'; }`,
     `none_left() { left=$(pods) && [ -z "$left" ]; }`,
     'pods | while read -r space pod; do ' +
-      `${asNode('delete', 'pod', '--wait=false', '--ignore-not-found', '--namespace')} ` +
+      `${kubeletKubectl('delete', 'pod', '--wait=false', '--ignore-not-found', '--namespace')} ` +
       '"$space" "$pod" < /dev/null; done',
     `kw_until ${PODS_SECONDS} ${quote(`the pods that ${node} had have ended`)} none_left`,
   ];
@@ -70,7 +67,7 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   },
   script: ({ node, hasFlannel }) => ({
     shell: [
-      `is_registered() { ${asNode('get', 'node', node)} > /dev/null 2>&1; }`,
+      `is_registered() { ${kubeletKubectl('get', 'node', node)} > /dev/null 2>&1; }`,
       'if ! is_registered; then',
       ...endPods(node),
       'systemctl stop kubelet.service',

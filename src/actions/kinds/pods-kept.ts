@@ -1,9 +1,8 @@
-import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 import { KUBELET_DATA_SHELL } from '../../shell/data-folders.ts';
-import { command, quote } from '../../shell/quote.ts';
-import { timeFlag } from '../../shell/time-limit.ts';
+import { quote } from '../../shell/quote.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
+import { askAsKubelet } from '../kubelet-kubectl.ts';
 
 /** Notes the running pods of a node, for `PodsKeptAction` in the same step. */
 export interface PodsNotedAction {
@@ -29,23 +28,8 @@ const PODS =
   'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.uid}} ' +
   '{{.metadata.namespace}}/{{.metadata.name}} {{.status.phase}} {{or .status.reason "-"}}{{"\\n"}}{{end}}{{end}}';
 
-/** Uses the kubelet's own credentials, because a worker has no others. */
 const list = (node: string): string =>
-  'command ' +
-  command(
-    'kubectl',
-    '--kubeconfig',
-    KUBELET_CONF,
-    '--cache-dir',
-    '/run/kubewright/kubectl-cache',
-    timeFlag('--request-timeout', 10),
-    'get',
-    'pods',
-    '-A',
-    `--field-selector=spec.nodeName=${node}`,
-    '-o',
-    PODS,
-  );
+  askAsKubelet(10, 'get', 'pods', '-A', `--field-selector=spec.nodeName=${node}`, '-o', PODS);
 
 export const podsNotedKind: MeansKind<PodsNotedAction> = {
   words: ({ node }) => `note the running pods of ${node}`,

@@ -1,6 +1,7 @@
-import { KUBELET_CONF, MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
-import { command, quote, type Word } from '../../shell/quote.ts';
-import { limit, timeFlag } from '../../shell/time-limit.ts';
+import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
+import { quote, type Word } from '../../shell/quote.ts';
+import { limit } from '../../shell/time-limit.ts';
+import { askAsKubelet } from '../kubelet-kubectl.ts';
 
 const NAME = 'kubewright-trial';
 export const TRIAL_MANIFEST = `${MANIFESTS_DIR}/${NAME}.json`;
@@ -45,10 +46,7 @@ const manifestOf = (node: string): object => ({
 
 const NODE_STATE = 'jsonpath={.status.allocatable.pods} {.status.conditions[?(@.status=="True")].type}';
 
-/** Uses the kubelet's own credentials, because a worker has no others. */
-const get = (...words: readonly Word[]): string =>
-  `command kubectl --kubeconfig ${KUBELET_CONF} --cache-dir /run/kubewright/kubectl-cache ` +
-  `${command(timeFlag('--request-timeout', 10), 'get', ...words)} 2> /dev/null`;
+const get = (...words: readonly Word[]): string => `${askAsKubelet(10, 'get', ...words)} 2> /dev/null`;
 
 /**
  * The kubelet treats a static pod as critical. It admits it under pressure, and ends another pod if the node is full

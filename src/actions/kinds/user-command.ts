@@ -2,7 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
 import { COMMANDS_DUE_ANNOTATION, type RolloutCommand } from '../../model/rollout.ts';
 import type { FactKey } from '../../plan/fact.ts';
-import { ADMIN_KUBECONFIG, kubectl } from '../../shell/kubectl.ts';
+import { ADMIN_KUBECONFIG, kubectl, KUBECTL_CACHE } from '../../shell/kubectl.ts';
 import { command } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind, Kind } from '../kind.ts';
@@ -26,7 +26,7 @@ function commandShell({ node, run, where, timeoutSeconds }: UserCommandAction): 
   const variables = [
     'HOME=/root',
     `KUBEWRIGHT_NODE=${node}`,
-    ...(where === 'node' ? [] : [`KUBECONFIG=${ADMIN_KUBECONFIG}`, 'KUBECACHEDIR=/run/kubewright/kubectl-cache']),
+    ...(where === 'node' ? [] : [`KUBECONFIG=${ADMIN_KUBECONFIG}`, `KUBECACHEDIR=${KUBECTL_CACHE}`]),
   ];
   return `code=0
 timeout -k 10 ${limit(timeoutSeconds)} ${command('env', ...variables, 'sh', '-ec', run)} < /dev/null 2>&1 || code=$?

@@ -1,7 +1,6 @@
-import { KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { command, quote } from '../../../shell/quote.ts';
-import { timeFlag } from '../../../shell/time-limit.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
+import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 
 /**
  * Waits until the kubelet that runs now has reported its node as Ready.
@@ -18,17 +17,7 @@ const UNIT = 'kubelet.service';
 const DEADLINE_SECONDS = 120;
 const READY = 'jsonpath={range .status.conditions[?(@.type=="Ready")]}{.status} {.lastHeartbeatTime}{end}';
 
-const ask = (...words: readonly string[]): string =>
-  'command ' +
-  command(
-    'kubectl',
-    '--kubeconfig',
-    KUBELET_CONF,
-    '--cache-dir',
-    '/run/kubewright/kubectl-cache',
-    timeFlag('--request-timeout', 5),
-    ...words,
-  );
+const ask = (...words: readonly string[]): string => askAsKubelet(5, ...words);
 
 const hasReported = (node: string): string => `has_reported() {
   [ "$(systemctl show -p NRestarts --value ${UNIT})" = 0 ] && systemctl is-active -q ${UNIT} || return 1

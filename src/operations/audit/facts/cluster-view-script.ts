@@ -9,6 +9,7 @@ import { servingRequestsShell } from '../../../facts/serving-requests.ts';
 import { admissionSections, backendsSection } from './admission.ts';
 import { ASK_SERVERS } from './ask-servers.ts';
 import type { ClusterAccess, EtcdAccess } from './cluster-access.ts';
+import { KUBECTL_CACHE } from '../../../shell/kubectl.ts';
 
 /** ConfigMaps that all nodes share. Some network plugins keep addresses of etcd in theirs. */
 const CONFIG_MAPS = [
@@ -67,7 +68,7 @@ function chooser({ server, kubeconfigs }: ClusterAccess): string {
     SERVER_NAME,
     timeFlag('--request-timeout', 8),
     '--cache-dir',
-    '/run/kubewright/kubectl-cache',
+    KUBECTL_CACHE,
   );
   return [
     `kc() { kubectl --kubeconfig "$k" ${options} "$@"; }`,

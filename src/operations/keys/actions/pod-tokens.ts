@@ -1,4 +1,3 @@
-import { KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
@@ -7,6 +6,7 @@ import type { MeansKind } from '../../../actions/kind.ts';
 import { restartKubelet } from '../../../actions/kinds/kubelet-client-certificate.ts';
 import { TOKEN_KEY_SHELL } from './token-key-shell.ts';
 import { KUBELET_DATA_SHELL } from '../../../shell/data-folders.ts';
+import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 
 /**
  * The pods of a node have new tokens in their files.
@@ -48,21 +48,9 @@ late() {
 }
 are_new() { late > "$KW_IN/late"; [ ! -s "$KW_IN/late" ]; }
 if ! kw_until ${UPDATED_SECONDS} 'new tokens for all pods' are_new; then
-  ${[
-    command(
-      'command',
-      'kubectl',
-      '--kubeconfig',
-      KUBELET_CONF,
-      '--cache-dir',
-      '/run/kubewright/kubectl-cache',
-      timeFlag('--request-timeout', 30),
-      'get',
-      'pods',
-      '-A',
-    ),
-    command(`--field-selector=spec.nodeName=${node}`, '-o', RUNNING_PODS),
-  ].join(' ')} > "$KW_IN/running"
+  ${[askAsKubelet(30, 'get', 'pods', '-A'), command(`--field-selector=spec.nodeName=${node}`, '-o', RUNNING_PODS)].join(
+    ' ',
+  )} > "$KW_IN/running"
   names=$(grep -F -f "$KW_IN/late" "$KW_IN/running" | cut -d' ' -f2 | tr '\\n' ' ')
   [ -z "$names" ] || { printf 'the kubelet gave these pods no new tokens. \
 Delete or restart them, then run the command again: %s\\n' "$names"; exit 1; }

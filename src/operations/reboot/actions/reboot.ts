@@ -1,13 +1,12 @@
-import { KUBELET_CONF } from '../../../facts/kubernetes-paths.ts';
 import { REBOOTING, REBOOT_ANNOTATION, REBOOT_REASONS } from '../../../facts/machine/reboot-state.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
-import { timeFlag } from '../../../shell/time-limit.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../../util/own-words.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
 import { withCluster } from '../../../actions/predict.ts';
 import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
+import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
@@ -67,27 +66,14 @@ const ready = (field: string): string => `{.status.conditions[?(@.type=="Ready")
 const STATUS = `jsonpath={.status.nodeInfo.bootID} ${ready('status')} ${ready('message')}`;
 
 /**
- * Uses the kubelet's own credentials, because a worker has no others.
  * After the reboot of the only control plane, most of the time passes before its API server answers.
  */
 function backShell(node: string): string {
-  const get = command(
-    'kubectl',
-    '--kubeconfig',
-    KUBELET_CONF,
-    '--cache-dir',
-    '/run/kubewright/kubectl-cache',
-    timeFlag('--request-timeout', 5),
-    'get',
-    'node',
-    node,
-    '-o',
-    STATUS,
-  );
+  const get = askAsKubelet(5, 'get', 'node', node, '-o', STATUS);
   return `${TELL}
 is_back() {
   boot=$(cat ${BOOT_ID})
-  seen=$(command ${get} 2> "$KW_IN/errors") || seen=
+  seen=$(${get} 2> "$KW_IN/errors") || seen=
   case $seen in
     "$boot True"*) return 0 ;;
     "$boot "*) why="the kubelet to be Ready: $(printf '%s\\n' "\${seen#* * }" | head -n 1 | cut -c 1-200)" ;;
