@@ -14,6 +14,7 @@ async function exitCodeWith(until: number, ...actions: readonly Action[]): Promi
   const lock = root.at('state/lock.json');
   writeFileSync(lock, lockUntil(2 ** 32));
   writeFileSync(`${lock}.new`, lockUntil(until));
+  root.standIn('crictl');
   root.standIn('kubectl', `mv ${lock}.new ${lock}; sleep 3`);
   return (await root.runBeside(actions.map((action) => ({ role: 'goal', action })))).exitCode;
 }
@@ -25,9 +26,10 @@ it('a step that only waits ends with its run, but not with a short loss of the c
     exitCodeWith(0, WAIT),
     exitCodeWith(0, { kind: 'node-initialized', node: 'w-1', addresses: [], deadlineSeconds: 1 }),
     exitCodeWith(0, { kind: 'plugin-ready', agents: [], deadlineSeconds: 1 }),
+    exitCodeWith(0, { kind: 'upgrade-proven', node: 'cp-1', version: 'v1.36.3', pods: [] }),
     exitCodeWith(now - 200, WAIT),
     exitCodeWith(now - 5, WAIT),
     exitCodeWith(0, WAIT, change),
   ];
-  expect(await Promise.all(ends)).toEqual([null, null, null, null, 0, 0]);
+  expect(await Promise.all(ends)).toEqual([null, null, null, null, null, 0, 0]);
 });

@@ -35,6 +35,7 @@ export const componentRunningKind: Kind<ComponentRunningAction> = {
     return fact.value ? 'done' : 'absent';
   },
   lasts: () => ({ mostSeconds: STARTED_SECONDS }),
+  onlyWaits: true,
   script: ({ component, command }) => ({
     shell: `has_flags() {
   for p in $(kw_pids ${quote(component)}); do

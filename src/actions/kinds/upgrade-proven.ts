@@ -36,6 +36,7 @@ export const upgradeProvenKind: MeansKind<UpgradeProvenAction> = {
   }),
   probes: () => [],
   lasts: ({ pods }) => ({ mostSeconds: (pods.length + 1) * READY_SECONDS }),
+  onlyWaits: true,
   script: (action) => ({
     shell:
       `${adoptedShell(action)}\n${proofShell(action)}\nkw_works || ` +

@@ -129,6 +129,7 @@ export const addressServedKind: MeansKind<AddressServedAction> = {
   details: ({ address }) => ({ command: readyAt(`${address}:${API_SERVER_PORT}`, '2') }),
   probes: () => [],
   lasts: () => ({ usualSeconds: ELECTION_SECONDS, mostSeconds: SERVED_SECONDS }),
+  onlyWaits: true,
   script: ({ address }) => ({
     shell: `answers() { ${readyAt(`${address}:${API_SERVER_PORT}`, limitWord(2))}; }
 is_served() { started=$(stat -c %Y ${KEEPALIVED_PID} 2> /dev/null) \

@@ -49,6 +49,7 @@ export const kubeletReportingKind: MeansKind<KubeletReportingAction> = {
   details: ({ node }) => ({ command: command('kubectl', 'get', 'node', node) }),
   probes: () => [],
   lasts: ({ awaitsPods }) => ({ mostSeconds: DEADLINE_SECONDS + (awaitsPods === true ? PODS_SECONDS : 0) }),
+  onlyWaits: true,
   script: ({ node, awaitsPods }) => ({
     shell: [
       `begin=$(date -d "$(TZ=UTC systemctl show -p ExecMainStartTimestamp --value ${UNIT})" +%s)`,

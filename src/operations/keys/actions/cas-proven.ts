@@ -89,5 +89,6 @@ export const casProvenKind: MeansKind<CasProvenAction> = {
   lasts: ({ apiServers, kubelets }) => ({
     mostSeconds: (apiServers.length + 1) * (kubelets.length + 1) * PROVEN_SECONDS,
   }),
+  onlyWaits: true,
   script: (action) => ({ shell: scriptOf(action).join('\n'), inputs: [] }),
 };

@@ -22,6 +22,7 @@ export const podCasKind: MeansKind<PodCasAction> = {
   details: () => ({}),
   probes: () => [],
   lasts: () => ({ mostSeconds: UPDATED_SECONDS }),
+  onlyWaits: true,
   script: () => ({
     shell: [
       KUBELET_DATA_SHELL,

@@ -87,6 +87,7 @@ export const tokensReadKind: MeansKind<TokensReadAction> = {
   details: () => ({}),
   probes: () => [],
   lasts: () => ({ usualSeconds: READ_SECONDS, mostSeconds: READ_SECONDS }),
+  onlyWaits: true,
   script: () => ({
     shell:
       `over=$(($(date +%s) + ${READ_SECONDS})); is_over() { [ "$(date +%s)" -ge "$over" ]; }\n` +

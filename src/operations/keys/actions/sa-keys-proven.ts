@@ -83,5 +83,6 @@ export const saKeysProvenKind: MeansKind<SaKeysProvenAction> = {
   details: () => ({}),
   probes: () => [],
   lasts: ({ apiServers }) => ({ mostSeconds: apiServers.length * (apiServers.length + 2) * PROVEN_SECONDS }),
+  onlyWaits: true,
   script: (action) => ({ shell: scriptOf(action).join('\n'), inputs: action.next === undefined ? [] : [action.next] }),
 };
