@@ -99,6 +99,13 @@ if kw_is_followed; then
   (while kill -0 $$; do kw_is_followed || kill $$; sleep 0.5; done) > /dev/null 2>&1 &
 fi`;
 
+/**
+ * dash runs no EXIT trap when a signal ends it. The time limit and systemd send SIGTERM, and SIGKILL 10 s later.
+ * `$kw_is_ending` tells the way back that it must not wait for anything.
+ */
+const UNDO_ON_FAILURE = `trap '[ "$?" = 0 ] || kw_undo' EXIT
+trap 'trap "" TERM; kw_is_ending=yes; exit 143' TERM`;
+
 export interface CompiledStep {
   readonly script: string;
   /** Texts and slots that the script reads, each once. */
@@ -116,7 +123,7 @@ export function compileActions(actions: readonly Planned<Action>[], cluster = ''
     const action =
       `kw_started ${index}\n(\nset -eu\n${shell}\n)\nkw_status=$?\n` +
       `[ "$kw_status" = 0 ] || exit "$kw_status"\nkw_finished ${index}`;
-    return undo === undefined ? action : `${action}\nkw_undo() (\n${undo}\n)\ntrap '[ "$?" = 0 ] || kw_undo' EXIT`;
+    return undo === undefined ? action : `${action}\nkw_undo() (\n${undo}\n)\n${UNDO_ON_FAILURE}`;
   });
   const inputs = new Map(scripts.flatMap((script) => script.inputs.map((input) => [inputName(input), input] as const)));
   return {

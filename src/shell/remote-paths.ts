@@ -61,3 +61,6 @@ export const API_PROXY_SOCKET = '/run/kubewright/api-proxy.sock';
  * The old manifests of a control plane during its upgrade. While the directory exists, that upgrade is not finished.
  */
 export const UPGRADE_DIR = `${STATE_DIR}/upgrade`;
+
+/** The node has started pods before its upgrade, and none since. Users often reboot such a node before the next run. */
+export const UPGRADE_UNPROVEN = `${STATE_DIR}/upgrade-unproven`;

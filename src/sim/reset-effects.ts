@@ -2,7 +2,7 @@ import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { DRIFTED_EXIT } from '../actions/kind.ts';
 import { inOrder } from '../actions/kinds/given-back.ts';
 import { formOf, type LedgerItem } from '../facts/ledger/ledger-facts.ts';
-import { INIT_MARK, JOIN_MARK } from '../shell/remote-paths.ts';
+import { INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN } from '../shell/remote-paths.ts';
 import { settingAt, stateOf } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { ScriptFailed, type Effect } from './work.ts';
@@ -54,7 +54,7 @@ export const resetEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]
     machine.ledger = { ...machine.ledger, copies: {} };
     machine.blobs.clear();
     await pause();
-    machine.remove(INIT_MARK, JOIN_MARK);
+    machine.remove(INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN);
     machine.ledger = { lines: [], copies: {}, kept: machine.ledger.kept };
   },
 };

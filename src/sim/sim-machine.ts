@@ -325,6 +325,7 @@ export class SimMachine {
   boot(): void {
     this.isUp = true;
     this.#boots += 1;
+    for (const path of this.paths('/run/kubewright/')) this.remove(path);
     this.facts = { ...this.facts, platform: { ...this.facts.platform, bootId: `${this.name}-${this.#boots}` } };
     const settings = this.paths('/etc/sysctl.d/').flatMap((path) => [...this.text(path).matchAll(/^(\S+) = (.*)$/gm)]);
     this.set(Object.fromEntries(settings.map(([, name = '', value = '']) => [name, value])));

@@ -1,9 +1,9 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
-import { UPGRADE_UNPROVEN } from '../actions/kinds/pod-starts.ts';
 import { TRIAL_MANIFEST } from '../actions/kinds/trial-pod-shell.ts';
 import type { WayBack } from '../actions/kinds/way-back-shell.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { ScriptFailed, type Effect, type Work } from './work.ts';
+import { UPGRADE_UNPROVEN } from '../shell/remote-paths.ts';
 
 function obstacleOn({ world, machine }: Work): string | undefined {
   return machine.hasKubelet ? world.obstacleToPods(machine) : 'its kubelet or containerd does not run';

@@ -76,6 +76,15 @@ it('keeps the last node cordoned until it starts a pod, although all versions ar
     name === 'w-1' && kubeletVersion === 'v1.36.3' ? 'no sandbox' : undefined;
   expect([await failures(), await failures()]).toEqual([['w-1/upgrade-kubelet'], ['w-1/prove-pods']]);
   expect(await left()).toContain('w-1/return');
+  // Neither a reboot nor the next minor version gets past the trial.
+  world.machine('w-1').cut();
+  world.machine('w-1').boot();
+  const next = loadedOf(clusterOf({ ...plainEntry, version: '1.37.2' }));
+  const later = Object.assign(copyWorld(world, next.cluster), { obstacleToPods: world.obstacleToPods });
+  expect((await applyOn(later, next)).outcome?.failed.map(({ step }) => step)).toEqual(['w-1/prove-pods']);
+  expect(later.machine('cp-1').kubeletVersion).toBe('v1.36.3');
+  later.obstacleToPods = () => undefined;
+  expect((await applyOn(later, next)).outcome?.failed).toEqual([]);
   world.obstacleToPods = () => undefined;
   expect(await failures()).toEqual([]);
   expect(await left()).toEqual([]);

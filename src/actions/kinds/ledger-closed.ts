@@ -12,6 +12,7 @@ import {
   SALT,
   SNAPSHOT_DIR,
   UPGRADE_DIR,
+  UPGRADE_UNPROVEN,
 } from '../../shell/remote-paths.ts';
 import { command } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
@@ -36,7 +37,7 @@ export interface LedgerClosedAction {
 // The ledger goes last. While it exists, the next run continues one that died here.
 const REMOVE = [
   command('rm', '-rf', BACKUP_DIR, BLOB_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, UPGRADE_DIR, INPUTS_DIR, KUBECTL_CACHE),
-  command('rm', '-f', INIT_MARK, JOIN_MARK, SALT, LEDGER),
+  command('rm', '-f', INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN, SALT, LEDGER),
 ].join('\n');
 
 // Restored files must be on the disk before their copies are deleted.

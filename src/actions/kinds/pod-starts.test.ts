@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { OWN_WARNING } from '../../util/own-words.ts';
@@ -8,7 +9,7 @@ const TRIAL = { node: 'w-1', image: 'registry.k8s.io/pause:3.10' };
 const ERROR = String.raw`"Error syncing pod, skipping" err="failed to \"CreatePodSandbox\": desc = no runtime" pod=`;
 
 /** Changes a kernel setting and removes a file. Pods start unless the setting is `bad`. */
-function change(from: string, to: string, node = '110 Ready') {
+function prepare(from: string, to: string, node = '110 Ready') {
   const root = new FakeRoot();
   onTestFinished(() => root.remove());
   root.moves('/etc/kubernetes');
@@ -20,6 +21,9 @@ function change(from: string, to: string, node = '110 Ready') {
   root.standIn('kubectl', `case "$*" in *'get node'*) echo ${node} ;; *) echo pod/a; echo pod/b ;; esac`);
   root.standIn('crictl', `[ -e ${manifests}/*.json ] && ! grep -q bad ${setting} && echo id`);
   root.standIn('journalctl', `printf '%s%s\\n' '${ERROR}' "$(cat ${manifests}/*.json)"`);
+  // `timeout` treats SIGALRM as the end of its time.
+  const expire = `kill -ALRM "$(cat ${root.at('timer')})"; exec tail -f /dev/null`;
+  if (to === 'bad and slow') root.standIn('journalctl', expire);
   const actions: readonly Action[] = [
     {
       kind: 'pod-tried',
@@ -30,7 +34,12 @@ function change(from: string, to: string, node = '110 Ready') {
     { kind: 'sysctl', name: 'net.a', value: to },
     { kind: 'pod-starts', ...TRIAL, keys: [] },
   ];
-  return { root, manifests, ...root.run(actions.map((action) => ({ role: 'means', action }))) };
+  return { root, manifests, planned: actions.map((action) => ({ role: 'means', action }) as const) };
+}
+
+function change(from: string, to: string, node?: string) {
+  const { root, manifests, planned } = prepare(from, to, node);
+  return { root, manifests, ...root.run(planned) };
 }
 
 it('keeps a change after which a pod starts', () => {
@@ -57,4 +66,13 @@ it.each([
     exitCode: 0,
     output: [`${OWN_WARNING}w-1 starts no new pod even before the change: ${why}`],
   });
+});
+
+it('undoes a change whose step reaches its time limit, without a wait', () => {
+  const { root, manifests, planned } = prepare('old', 'bad and slow');
+  const script = `echo $PPID > ${root.at('timer')}\n${root.scriptOf(planned)}`;
+  const env = { KW_IN: root.path, KW_NONCE: 'nonce', KW_RUN: 'run' };
+  const { status } = spawnSync('timeout', ['-k', '10', '60', 'sh', '-c', script], { env });
+  expect([status, root.read('proc/sys/net/a'), readdirSync(manifests)]).toEqual([124, 'old\n', []]);
+  expect(root.calls()).toContain('systemctl restart --no-block chrony');
 });

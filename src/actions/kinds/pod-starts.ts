@@ -5,6 +5,7 @@ import type { Kind, MeansKind } from '../kind.ts';
 import { withFile } from '../predict.ts';
 import { TRIAL_MANIFEST, TRIAL_SECONDS, trialPodShell } from './trial-pod-shell.ts';
 import { keepShell, restoreShell, type WayBack } from './way-back-shell.ts';
+import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
 interface Trial {
   readonly node: string;
@@ -30,8 +31,6 @@ export interface PodStartsAction extends Trial {
   readonly isUpgrade?: true;
 }
 
-/** An upgrade does not go back. So the next run must know that the node has started pods before it. */
-export const UPGRADE_UNPROVEN = '/run/kubewright/upgrade-unproven';
 export const UNDONE = 'kubewright has undone the change';
 const PASSED = '"$KW_IN/pod-started"';
 /** A node that an earlier step has restarted may need a moment. */
@@ -44,9 +43,11 @@ const say = (words: string): string => `printf '%s: %s\\n' ${quote(words)} "$why
 function goBackShell({ node, image }: Trial, back: WayBack): string {
   const restored = `${UNDONE} on ${node}`;
   return `[ -e ${PASSED} ] || exit 0
+rm -f ${TRIAL_MANIFEST}
 ${restoreShell(back)}
 ${trialPodShell(node, image)}
 if [ -n "$unrestored" ]; then printf 'kubewright could not restore:%s\\n' "$unrestored"
+elif [ -n "\${kw_is_ending:-}" ]; then printf '%s\\n' ${quote(restored)}
 elif ${takesPods(TRIAL_SECONDS)} && has_room && starts_pod; then
   printf '%s\\n' ${quote(`${restored}, which starts pods again`)}
 else ${say(`${restored}, but no new pod starts there`)}; fi`;

@@ -18,6 +18,8 @@ export interface WayBack {
 const copyOf = (index: number): string => `"$KW_IN/kept-file-${index}"`;
 const VALUES = '"$KW_IN/kept-values"';
 const RUNNING = '"$KW_IN/kept-units"';
+/** systemd finishes the job by itself if the step has no time left. */
+const NO_WAIT = '${kw_is_ending:+--no-block}';
 const startOf = (unit: string): string => command('systemctl', 'show', '-p', 'InvocationID', '--value', unit);
 
 /** The copies last as long as the step. */
@@ -49,8 +51,8 @@ done < ${VALUES}`;
  */
 export function restoreShell({ paths, unit, states, others = [] }: WayBack): string {
   const asBefore = (other: string): string =>
-    `if grep -qsxF ${other} ${RUNNING}; then systemctl reset-failed ${other}; ` +
-    `systemctl restart ${other} || unrestored="$unrestored "${other}; else systemctl stop ${other}; fi`;
+    `if grep -qsxF ${other} ${RUNNING}; then systemctl reset-failed ${other}; systemctl restart ` +
+    `${NO_WAIT} ${other} || unrestored="$unrestored "${other}; else systemctl stop ${NO_WAIT} ${other}; fi`;
   return [
     RESTORE,
     ...paths.map(quote).map((path, index) => `restore ${path} ${copyOf(index)} || unrestored="$unrestored "${path}`),
@@ -59,7 +61,7 @@ export function restoreShell({ paths, unit, states, others = [] }: WayBack): str
     `if [ "$(${startOf(unit)})" != "$(cat "$KW_IN/kept-start")" ] || ! systemctl is-active -q ${quote(unit)}; then`,
     ...withoutStates(states),
     command('systemctl', 'reset-failed', unit),
-    command('systemctl', 'restart', unit),
+    `systemctl restart ${NO_WAIT} ${quote(unit)}`,
     'fi',
   ].join('\n');
 }

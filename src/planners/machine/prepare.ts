@@ -22,12 +22,12 @@ import {
 import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import { goal } from '../board/step-types.ts';
 import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts';
-import { UPGRADE_UNPROVEN } from '../../actions/kinds/pod-starts.ts';
 import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
 import { concernsPods, updateTitle } from './machine-topics.ts';
 import { canariesOf, hasTrace, isOpenOn, provingPods } from './proving-pods.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { alwaysPulls, podImages } from './always-pulled.ts';
+import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
 /** The steps that prepare one machine. */
 export interface Preparation {

@@ -20,7 +20,7 @@ import { hasOtherVersion, runsOtherKubelet } from '../planning/other-versions.ts
 import { offerSnapshot } from '../nodes/save-etcd.ts';
 import { upgradeBuiltIns } from './upgrade-built-ins.ts';
 import { hasNewPods, proveAgain, upgradeControlPlane, refuseUpgrade } from './upgrade-control-plane.ts';
-import { kubeletUpgrade } from './upgrade-kubelet.ts';
+import { kubeletUpgrade, planEarlierTrials } from './upgrade-kubelet.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { clusterKey } from '../../facts/keys.ts';
 
@@ -56,10 +56,11 @@ export function planUpgrade(
   const controlPlanes = members.filter(isControlPlane);
   const refused = refuseUnseen(planning, contexts, controlPlanes);
   if (refused !== undefined) return refused;
-  const needs = [
+  const preparations = [
     ...before,
     ...after(...unrefused(ofNodes(prepared, contexts).flatMap(({ machine, images }) => [machine, images]))),
   ];
+  const needs = [...preparations, ...after(...planEarlierTrials(planning, members, preparations))];
   const upgraded = upgradeControlPlanes(planning, controlPlanes, needs);
   const ends = [...upgraded, ...present(retire(upgraded))];
   const turns = new Turns(planning.board, { needs: [...(upgraded.length === 0 ? needs : []), ...after(...ends)] });

@@ -11,30 +11,42 @@ import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.t
 import { goal, means, type Draft } from '../board/step-types.ts';
 import type { SomeStep } from '../board/step-handle.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
-import { runsOtherKubelet } from '../planning/other-versions.ts';
+import { runsOtherKubelet, hasOtherVersion } from '../planning/other-versions.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
 import { keepingPods } from '../nodes/keeping-pods.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { UPGRADE_UNPROVEN } from '../../actions/kinds/pod-starts.ts';
 import { hasTrace, provingPods, isOpenOn } from '../machine/proving-pods.ts';
+import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
 /**
  * The upgrade of kubelets as a rollout. A kubelet with another minor version may start the containers of all pods
  * again, so the pods move first (Kubernetes, "Version Skew Policy").
  */
 export function kubeletUpgrade(planning: Planning): Pick<Rollout, 'purpose' | 'isDue' | 'drains' | 'work'> {
-  const { board, wide } = planning;
   return {
     purpose: 'upgrade',
     isDue: (context) => runsOtherKubelet(planning, context) || hasTrace(planning, context, UPGRADE_UNPROVEN),
-    drains: (context) =>
-      hasForeignRuntime(planning, context) ||
-      minorsBetween(board.read(undefined, kubeletVersionKey(context.node.name)) ?? '', `v${wide.kubernetesVersion}`) !==
-        0,
+    drains: (context) => hasForeignRuntime(planning, context) || changesMinor(planning, context),
     work: (context, turns) => upgradeKubelet(planning, context, turns),
   };
+}
+
+function changesMinor({ board, wide }: Planning, { node }: NodeContext): boolean {
+  return minorsBetween(board.read(undefined, kubeletVersionKey(node.name)) ?? '', `v${wide.kubernetesVersion}`) !== 0;
+}
+
+/** Repeats failed trials before the next minor version begins. A patch release does not wait: it may be the repair. */
+export function planEarlierTrials(
+  planning: Planning,
+  members: readonly NodeContext[],
+  needs: Draft['needs'],
+): readonly SomeStep[] {
+  if (!hasOtherVersion(planning)) return [];
+  return members
+    .filter((context) => changesMinor(planning, context))
+    .map((context) => planOpenTrial(planning, context, needs));
 }
 
 /** Repeats the failed trial of an upgrade's last node. All versions are new by then, so the plan has no upgrade. */
