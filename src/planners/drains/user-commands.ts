@@ -40,6 +40,20 @@ export function commandsAfterReturn({ board, wide: { commands } }: Scope, turn: 
   draftNote(turn, false);
 }
 
+/**
+ * Ends the commands of a node that was drained for maintenance, and now leaves instead. Its note goes with its Node,
+ * so Ceph would keep `noout` forever. Commands for its own machine have no use anymore.
+ */
+export function commandsOfLeavingNode({ board, wide: { commands } }: Scope, turn: Turn): void {
+  if (commands === undefined || board.read(undefined, commandsDueKey(turn.node)) !== true) return;
+  draftCommands(
+    turn,
+    'after',
+    commands.afterReturn.filter(({ where }) => where !== 'node'),
+    'to end the maintenance',
+  );
+}
+
 /** Whether a node takes pods, although its commands have not ended. After `node drain`, they wait for the uncordon. */
 export function owesCommands({ board, wide }: Scope, node: string): boolean {
   if (wide.commands === undefined || board.read(undefined, commandsDueKey(node)) !== true) return false;
@@ -65,12 +79,13 @@ function draftCommands(
   { node, purpose, turns, pool = CONTROL_PLANES }: Turn,
   time: 'before' | 'after',
   commands: readonly RolloutCommand[],
+  occasion = time === 'before' ? 'before the drain' : 'after the return',
 ): void {
   for (const [index, command] of commands.entries()) {
     const action = { kind: 'user-command', node, ...command } as const;
     turns.addMeans({
       id: `${node}/command-${index + 1}-${time}-${purpose}`,
-      title: `${time === 'before' ? 'before the drain' : 'after the return'} of ${node}, ${kindOf(action).words()}`,
+      title: `${occasion} of ${node}, ${kindOf(action).words()}`,
       on: command.where === 'node' ? { hostId: toHostId(node) } : { anyOf: pool },
       actions: [means(action)],
     });

@@ -26,6 +26,7 @@ import { DRAINED_ANNOTATION, type EtcdMemberFact } from '../../facts/cluster-fac
 import { conditionsDraft, drainDraft, type RolloutRules } from '../drains/drain-drafts.ts';
 import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
+import { commandsOfLeavingNode } from '../drains/user-commands.ts';
 
 /** The cluster takes 40 to 50 s to notice that a kubelet has ended. */
 const SILENT_DEADLINE_MS = 120_000;
@@ -148,8 +149,11 @@ function planDrain(
   board: DraftBoard,
   { node, hostId, health }: Removal,
   needs: readonly DraftNeed[],
-  { takers = NO_TAKERS, rules }: RemovalOrder,
+  { takers = NO_TAKERS, rules, notes }: RemovalOrder,
 ): StepHandle {
+  // Ceph's `noout` would keep the data of this node from being copied to others.
+  if ((rules.commands?.beforeDrain.length ?? 0) > 0)
+    notes.risks.push(`spec.rollout.beforeDrain does not run for ${node}, because it leaves the cluster`);
   const takersReady = [...needs, ...awaitTakers(board, node, takers, needs)];
   // The conditions may not hold because of this node, if it is sick or an earlier run has begun to drain it.
   const conditions = conditionsDraft(rules, `${node}/conditions-for-removal`, node);
@@ -190,7 +194,9 @@ export function planRemoval(board: DraftBoard, removal: Removal, order: RemovalO
   const freeing = { ...freeDraft(node, SILENT_DEADLINE_MS), on: others, needs: stopped };
   const freed = health === 'healthy' ? undefined : board.add(freeing);
   const recorded = removal.abandoned === undefined ? undefined : order.departed;
-  const forgotten = board.add({ ...forgetDraft(node), on: others, needs: [...stopped, ...after(freed, recorded)] });
+  const turns = new Turns(board, { needs: [...stopped, ...after(freed, recorded)] });
+  commandsOfLeavingNode({ board, wide: order.rules }, { node, purpose: 'removal', turns, pool: others.anyOf });
+  const forgotten = board.add({ ...forgetDraft(node), on: others, needs: turns.needs() });
   return { removal, drain, member, reset, forgotten };
 }
 

@@ -7,6 +7,7 @@ import { copyWorld } from '../../../sim/grow-world.ts';
 import { SimWorld } from '../../../sim/sim-world.ts';
 import { fileWith } from '../../../sim/testing/small-file.ts';
 import { rebootsOn, cordonsOn } from '../testing/simulated-commands.ts';
+import { controlPlane } from '../../../spec/testing/cluster-texts.ts';
 
 const loaded = fileWith(`rollout:
   workers: { maxUnavailable: 2 }
@@ -62,4 +63,12 @@ it('leaves the commands after node drain to node uncordon', async () => {
   expect(commandsIn(await cordonsOn({ choice: one, want: 'uncordoned' })(world, loaded))).toEqual([
     'w-1/command-1-after-drain',
   ]);
+});
+
+it('begins no commands for a node that leaves, but ends those of its earlier drain', async () => {
+  const rollout = 'rollout: { beforeDrain: [{ run: set }], afterReturn: [{ run: clear }, { run: df, where: node }] }';
+  const world = copyWorld(deployed, loaded.cluster);
+  await cordonsOn({ choice: { ...choice, names: ['w-2'] }, want: 'drained' })(world, fileWith(rollout));
+  const end = await applyOn(world, fileWith(rollout, [controlPlane(1)]));
+  expect([commandsIn(end), end.outcome?.failed]).toEqual([['w-2/command-1-after-removal'], []]);
 });
