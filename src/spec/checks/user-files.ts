@@ -19,6 +19,8 @@ const TAKEN: readonly (readonly [paths: RegExp, says: string])[] = [
   ],
   [/^\/var\/lib\/kubelet\/((instance-)?config\.yaml$|kubeadm-flags\.env$|pki\/|pods\/)/, 'belongs to the kubelet'],
   [/^\/var\/lib\/(etcd|containerd)(\/|$)/, 'is in a data folder of the cluster'],
+  [/^\/etc\/kubernetes\/manifests\/kube-vip\.ya?ml$/, 'belongs to spec.endpoint.kubeVip'],
+  [/^\/(etc(\/containerd|\/kubernetes(\/manifests|\/pki)?)?|var\/lib\/kubelet)$/, 'is a folder, not a file in it'],
 ];
 
 const OWN_UNITS = /^((kubelet|containerd)(\.service)?$|kubewright-)/;

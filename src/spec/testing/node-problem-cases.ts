@@ -39,9 +39,15 @@ export const nodeCases = {
   'os-file-mode-invalid': ['¦0644', '¦"4755"'].map((mode) => file(`mode: ${mode}`)),
   'os-file-owner-invalid': [file('owner: ¦"0:0"')],
   'os-file-source': ['{}', '{ content: a, source: b }'].map((entry) => spec(`os: { files: { ¦/etc/motd: ${entry} } }`)),
-  'os-file-taken': ['/etc/hosts', '/etc/kubernetes/pki/ca.crt', '/run/a', '/srv'].map((path) =>
-    spec(`os: { files: { ¦${path}: { content: a }, /srv/a: { content: a } } }`),
-  ),
+  'os-file-taken': [
+    '/etc/hosts',
+    '/etc/kubernetes/pki/ca.crt',
+    '/etc/kubernetes/manifests',
+    '/etc/kubernetes/manifests/kube-vip.yml',
+    '/etc/kubernetes/manifests/kube-vip.yaml',
+    '/run/a',
+    '/srv',
+  ].map((path) => spec(`os: { files: { ¦${path}: { content: a }, /srv/a: { content: a } } }`)),
   'unit-invalid': [file('restart: ¦--all')],
   'unit-managed': [file('restart: ¦containerd')],
   'command-invalid': [spec('rollout: { beforeDrain: [{ run: ¦" " }] }')],
