@@ -295,6 +295,11 @@ describe('a wrong command line', () => {
       'unknown flag --allow',
       'plan changes nothing and needs no consent. Pass --allow to kubewright apply',
     ],
+    [
+      'tunnel kubectl get pods -A',
+      'unknown flag -A',
+      'if it belongs to your command, write kubewright tunnel -- COMMAND',
+    ],
     ['plan -x', 'unknown flag -x', 'see kubewright plan --help'],
     ['plan -o yaml', '--output takes text, json, markdown or html, not "yaml"', 'see kubewright plan --help'],
     ['lab up --workers many', '--workers "many": write a whole number', 'see kubewright lab up --help'],

@@ -11,7 +11,7 @@ export const kubeletFlags: FlagRules = {
     DERIVED,
     'spec.nodes[].name',
   ),
-  'node-labels': node('labels of this node', DERIVED, 'spec.nodes[].labels'),
+  'node-labels': node('labels of this node', 'write them as labels of a node or a pool', 'spec.nodes[].labels'),
   'register-with-taints': node('taints of this node', DERIVED, 'spec.nodes[].taints'),
   'provider-id': node('the identity of this machine at its provider', OF_NODE),
   address: node('an address of this machine', OF_NODE),

@@ -9,7 +9,7 @@ export const componentProblemCodes = {
   ),
   'flag-unknown': error(
     'the program does not have this flag',
-    'the program would not start on any control plane',
+    'the program would not start',
     'use a flag from the --help of the program',
   ),
   'flag-value-type': error(

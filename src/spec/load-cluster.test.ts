@@ -335,3 +335,8 @@ describe('a file that is no cluster file', () => {
     expect(JSON.stringify(result)).not.toContain(SECRET);
   });
 });
+
+it('names the keys of a map that was written as text', () => {
+  const result = loadCluster(clusterText({ spec: 'rollout: { beforeDrain: [sync] }' }), 'cluster.yaml', loadOptions);
+  expect(result).toMatchObject({ problems: [{ fix: 'write a map with keys such as run, where, timeoutSeconds' }] });
+});

@@ -5,9 +5,11 @@ import { meaningOfValue } from './key-meanings.ts';
 import { meantKey } from './meant-key.ts';
 import { isProblemCode, problemCodes } from './problem-codes.ts';
 import { clusterFileSchema } from './schema.ts';
-import { schemaAt } from './schema-walk.ts';
+import { schemaAt, keysAt } from './schema-walk.ts';
 import { shown } from './shown-value.ts';
 import { suggest } from './suggest.ts';
+
+const SHOWN_KEYS = 3;
 
 const TYPE_WORDS: Readonly<Record<string, string>> = {
   object: 'a map',
@@ -152,7 +154,9 @@ function wrongType(path: DocumentPath, value: unknown, expected: string): SpecFi
   // A file with only one text is not a cluster file. It may be a token, so the message does not repeat it.
   const read = path.length === 0 && !Array.isArray(value) ? `one ${typeof value}` : shown(value);
   const subject = typeof path.at(-1) === 'number' ? `an item of ${lastKey(path)}` : lastKey(path);
-  return { code: 'type-wrong', path, message: `${subject} is ${read}, not ${wanted}`, fix: `write ${wanted}` };
+  const keys = expected === 'object' ? keysAt(clusterFileSchema, path).slice(0, SHOWN_KEYS) : [];
+  const fix = keys.length === 0 ? `write ${wanted}` : `write ${wanted} with keys such as ${keys.join(', ')}`;
+  return { code: 'type-wrong', path, message: `${subject} is ${read}, not ${wanted}`, fix };
 }
 
 function stringNeeded(path: DocumentPath, value: number | boolean | null): SpecFinding {

@@ -27,6 +27,7 @@ spec:
   kubeProxy: { mode: ipvs }
   addons: { loadBalancer: { addresses: [10.0.0.240/28] } }
   registries: { docker.io: { mirrors: ['https://m.example.com'] } }
+  os: { files: { /etc/a.d/b.sources: { content: text } } }
 `,
 );
 
@@ -41,6 +42,7 @@ it.each([
   ['kubelet.config.seccompDefault', 'w-1', ['true default kubewright, in new clusters']],
   ['containerd.defaultRuntime', undefined, ['runc default kubewright']],
   ['dns.address', undefined, ['10.96.0.10 default kubeadm']],
+  ['os.files./etc/a.d/b.sources.content', undefined, ['text cluster FILE:17']],
   ['dns.replicas', undefined, ['2 default kubeadm']],
   ['kubelet.config.containerLogMaxSize', 'w-1', ['10Mi default Kubernetes 1.36']],
   ['apiServer.extraArgs.event-ttl', undefined, ['1h0m0s default Kubernetes 1.36']],
@@ -83,3 +85,8 @@ it.each([
   ['registries.docker.io.mirors', undefined, 'did you mean spec.registries["docker.io"].mirrors?'],
   ['ssh.user', 'w-9', 'its nodes: cp-1, w-1'],
 ])('rejects %s for %s', (key, node, hint) => expect(explain(key, node)).rejects.toMatchObject({ code: 'usage', hint }));
+
+it('knows the flags of the kubelet', async () => {
+  await expect(explain('kubelet.extraArgs.node-label')).rejects.toMatchObject({ hint: 'did you mean node-labels?' });
+  expect((await explain('kubelet.extraArgs.node-labels')).notes.join()).toContain('write them as labels');
+});

@@ -2,7 +2,13 @@ import { keyJson, type KeyJson } from '../../contract/key.ts';
 import { AppError } from '../../errors/app-error.ts';
 import type { ClusterNode, ClusterWide } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
-import { classifyField, classifyFlag, type Classification, type ConfigurationKind } from '../../model/flag-table.ts';
+import {
+  classifyField,
+  classifyFlag,
+  type Classification,
+  type ConfigurationKind,
+  type ClassifiedComponent,
+} from '../../model/flag-table.ts';
 import { findKey, keysBelow, shownKey, type FoundKey, type KeySchema } from '../../spec/explain/find-key.ts';
 import {
   layersOf,
@@ -125,9 +131,8 @@ function expectField({ path, entry }: FoundKey, { minor, settings }: LoadedClust
 }
 
 function expectFlag({ path, entry }: FoundKey, { minor, settings }: LoadedCluster['minor']): void {
-  const component = controlPlaneComponents.find((each) => each === path.at(-2));
-  if (component === undefined || path.at(-1) !== 'extraArgs' || entry === '') return;
-  const program = CONTROL_PLANE_PROGRAMS[component];
+  const program = programOf(String(path.at(-2)));
+  if (program === undefined || path.at(-1) !== 'extraArgs' || entry === '') return;
   if (settings.flags[program].includes(entry)) return;
   const meant = suggest(entry, settings.flags[program]);
   const hint = meant === undefined ? `look it up in the reference of ${program}` : `did you mean ${meant}?`;
@@ -167,8 +172,8 @@ function scopeNotes({ path, entry }: FoundKey): readonly string[] {
 }
 
 function ruleOf(owner: string, map: string, entry: string): Classification | undefined {
-  const component = controlPlaneComponents.find((each) => each === owner);
-  if (component !== undefined && map === 'extraArgs') return classifyFlag(CONTROL_PLANE_PROGRAMS[component], entry);
+  const program = programOf(owner);
+  if (program !== undefined && map === 'extraArgs') return classifyFlag(program, entry);
   const kind = configurationOf(owner, map);
   return kind && classifyField(kind, entry);
 }
@@ -176,4 +181,10 @@ function ruleOf(owner: string, map: string, entry: string): Classification | und
 function configurationOf(owner: string, map: string): ConfigurationKind | undefined {
   if (map !== 'config') return undefined;
   return owner === 'kubelet' ? 'KubeletConfiguration' : owner === 'kubeProxy' ? 'KubeProxyConfiguration' : undefined;
+}
+
+function programOf(owner: string): ClassifiedComponent | undefined {
+  if (owner === 'kubelet') return owner;
+  const component = controlPlaneComponents.find((each) => each === owner);
+  return component && CONTROL_PLANE_PROGRAMS[component];
 }

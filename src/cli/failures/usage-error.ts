@@ -37,6 +37,13 @@ export function usageError(error: unknown, command: string): AppError {
       hint: 'name one inventory, without -i. To merge several, import the output of ansible-inventory -i A -i B --list',
       cause: error,
     });
+  const isForeign =
+    error instanceof AliasNotFoundError || (error instanceof FlagNotFoundError && error.corrections.length === 0);
+  if (isForeign && command.endsWith(' tunnel'))
+    return new AppError('usage', wordsOf(error).what, {
+      hint: `if it belongs to your command, write ${command} -- COMMAND`,
+      cause: error,
+    });
   const guess = error instanceof FlagNotFoundError ? hintForGuess(command, `--${kebab(error.input)}`) : undefined;
   const { what, meant = [], input = '', hint = guess ?? hintOf(input, meant, command), details = [] } = wordsOf(error);
   return new AppError('usage', what, { hint, details, cause: error });

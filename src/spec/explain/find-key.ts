@@ -30,6 +30,7 @@ export interface FoundKey {
 const ROOTS: readonly (readonly string[])[] = [[], ['spec'], ['spec', 'controlPlane'], ['spec', 'nodes']];
 /** Short endings of a host, such as `io` and `com`, are similar to the key `ca`. */
 const LONGEST_ENDING = 3;
+const DOTTED_NAMES = new Set(['registries', 'files']);
 const PART = /\["([^"]+)"\]|\[\d*\]|([^.[\]]+)/g;
 
 export const shownKey = (path: DocumentPath): string => formatPath(path).replaceAll(`[${ANY_ITEM}]`, '[]');
@@ -74,7 +75,8 @@ function walk(found: FoundKey, parts: readonly string[]): Walked {
   const values = valuesOf(schema);
   if (values !== undefined && values.properties === undefined)
     return { found: { ...found, entry: parts.join('.') }, rest: [] };
-  if (values !== undefined && path.at(-1) === 'registries') return walkRegistry({ ...found, schema: values }, parts);
+  if (values !== undefined && DOTTED_NAMES.has(String(path.at(-1))))
+    return walkDottedName({ ...found, schema: values }, parts);
   const child = values ?? childOf(schema, part);
   return child === undefined ? { found, rest: parts } : walk({ ...found, path: [...path, part], schema: child }, rest);
 }
@@ -86,13 +88,17 @@ function childOf(schema: KeySchema, part: string): KeySchema | undefined {
   ];
 }
 
-/** The name of a registry has dots of its own. It ends before a key, also before a misspelt one. */
-function walkRegistry(found: FoundKey, parts: readonly string[]): Walked {
+/**
+ * The name of a registry or a file has dots of its own. It ends before a key, a registry also before a misspelt one.
+ */
+function walkDottedName(found: FoundKey, parts: readonly string[]): Walked {
   const tries = parts.map((_, last) =>
     walk({ ...found, path: [...found.path, parts.slice(0, last + 1).join('.')] }, parts.slice(last + 1)),
   );
   const isSlip = ({ found: { schema }, rest: [wrong = ''] }: Walked): boolean =>
-    wrong.length > LONGEST_ENDING && suggest(wrong, Object.keys(keysBelow(schema))) !== undefined;
+    wrong.length > LONGEST_ENDING &&
+    found.path.at(-1) === 'registries' &&
+    suggest(wrong, Object.keys(keysBelow(schema))) !== undefined;
   return tries.find((each) => each.rest.length === 0 || isSlip(each)) ?? { found, rest: parts };
 }
 
