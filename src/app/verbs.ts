@@ -14,6 +14,7 @@ import type * as Kubeconfig from './kubeconfigs/kubeconfig.ts';
 import type * as ListCertificates from './inspect/list-certificates.ts';
 import type * as ApiTunnel from './kubeconfigs/api-tunnel.ts';
 import type * as AskAddresses from './fleet/ask-addresses.ts';
+import type * as RecordedAddresses from './look/recorded-addresses.ts';
 import type * as Lab from './lab/lab.ts';
 import type * as LockArtifacts from './artifacts/lock-artifacts.ts';
 import type * as MergeKubeconfig from './kubeconfigs/merge-kubeconfig.ts';
@@ -68,6 +69,7 @@ export interface Verbs extends OperationVerbs {
   >;
   readonly tunnel: () => Promise<Pick<typeof ApiTunnel, 'openApiTunnel' | 'runWithKubeconfig'>>;
   readonly addresses: () => Promise<Pick<typeof AskAddresses, 'askAddresses'>>;
+  readonly recordedAddresses: () => Promise<Pick<typeof RecordedAddresses, 'recordedAddresses'>>;
   readonly artifacts: () => Promise<
     Pick<
       typeof Artifacts,

@@ -14,6 +14,7 @@ export const verbs: Verbs = {
   validate: () => import('../app/deploy/validate-cluster.ts'),
   explain: () => import('../app/files/explain-key.ts'),
   openFleet: () => import('../app/fleet/open-fleet.ts'),
+  recordedAddresses: () => import('../app/look/recorded-addresses.ts'),
   plan: () => import('../app/deploy/plan-cluster.ts'),
   estimate: () => import('../app/estimates/estimate.ts'),
   page: async () => ({

@@ -4,7 +4,7 @@ import { valueAt } from './document-path.ts';
 import type { SpecFinding } from './problem.ts';
 
 /** The IPv4 addresses of a DNS name. Undefined if the command works without them. */
-export type AddressesOf = (name: string) => readonly string[] | undefined;
+export type AddressesOf = (name: string, node: string) => readonly string[] | undefined;
 
 /** A full name, and not an address with a typing error. */
 const isDnsName = (text: string): boolean =>
@@ -20,7 +20,7 @@ export function replaceNamedAddresses(raw: unknown, addressesOf: AddressesOf): r
   return nodes.flatMap((node: object, index): readonly SpecFinding[] => {
     const [name, ssh] = [valueAt(node, ['address']), valueAt(node, ['ssh']) ?? {}];
     if (typeof name !== 'string' || !isDnsName(name)) return [];
-    const found = addressesOf(name);
+    const found = addressesOf(name, String(valueAt(node, ['name'])));
     const isMap = typeof ssh === 'object' && !Array.isArray(ssh);
     nodes[index] = { ...node, address: found?.[0] ?? standInAddress(index), ssh: isMap ? { host: name, ...ssh } : ssh };
     if (found === undefined || found.length === 1) return [];

@@ -51,6 +51,8 @@ export interface LoadedCluster {
   readonly edited?: EditedText;
   /** The cluster before the edits, if it is valid. It has the SSH settings of the machines that leave the file. */
   readonly unedited?: Cluster;
+  /** Nodes whose DNS name has no answer. Their addresses are stand-ins, which no plan may get. */
+  readonly unanswered?: readonly string[];
 }
 
 export interface EditedText {
@@ -58,7 +60,7 @@ export interface EditedText {
   readonly after: string;
 }
 
-export interface ClusterFileOptions extends Pick<NameOptions, 'lookUp'> {
+export interface ClusterFileOptions extends Pick<NameOptions, 'lookUp' | 'recorded'> {
   /** Whether the secrets that the file refers to must exist. `presumed`: only the files for control planes must. */
   readonly secrets?: boolean | 'presumed';
   /** Whether the files for ssh must exist. */
@@ -86,6 +88,7 @@ export async function readClusterFile(
     text,
     readFile = readControlPlaneFile,
     lookUp,
+    recorded,
   }: ClusterFileOptions = {},
 ): Promise<LoadedCluster> {
   const before = text ?? (await readText(path, signal));
@@ -94,6 +97,7 @@ export async function readClusterFile(
   const result = await loadWithNames(after, path, {
     ...options,
     needsAddresses: isDialled,
+    recorded,
     readFile,
     ...(secrets !== false && { whyMissing: secrets === 'presumed' ? () => undefined : whyMissing }),
     ...(isDialled && { whyUnreadable }),
@@ -108,6 +112,7 @@ export async function readClusterFile(
     minor: knownMinorOf(cluster.wide.kubernetesVersion),
     desired: digestOfCluster(cluster),
     warnings: formatProblems(result.warnings),
+    ...(result.unanswered !== undefined && { unanswered: result.unanswered }),
     ...(after !== before && { edited: { before, after }, ...uneditedOf(await loadWithNames(before, path, options)) }),
   };
 }

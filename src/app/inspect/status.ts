@@ -24,6 +24,8 @@ import { scaled, timeoutFactor, moreTimeHint } from '../../hosts/timeout-factor.
 
 export interface StatusRequest {
   readonly cluster: Cluster;
+  /** Nodes whose address is only a stand-in. */
+  readonly unanswered?: readonly string[] | undefined;
   readonly fleet: Fleet;
   /** Without it, machines of removed nodes are not looked for. */
   readonly reach?: Reach;
@@ -39,7 +41,13 @@ const [LEAST_FOR_DEPARTED_MS, MOST_FOR_DEPARTED_MS] = [500, 2000];
  * The current state of a cluster, as far as it can be seen within ten seconds.
  * Takes one round trip to each machine and one more to a control plane. Changes nothing and judges nothing.
  */
-export async function clusterStatus({ cluster, fleet, reach, signal }: StatusRequest): Promise<StatusJson> {
+export async function clusterStatus({
+  cluster,
+  unanswered = [],
+  fleet,
+  reach,
+  signal,
+}: StatusRequest): Promise<StatusJson> {
   const expected = expectedOf(cluster);
   const roles = new Map(cluster.nodes.map(({ name, role }) => [toHostId(name), role]));
   const startMs = performance.now();
@@ -68,6 +76,7 @@ export async function clusterStatus({ cluster, fleet, reach, signal }: StatusReq
   });
   return {
     ...status,
+    nodes: status.nodes.map((node) => (unanswered.includes(node.name) ? { ...node, address: undefined } : node)),
     endpoint: { ...status.endpoint, ...outsideAccessOf(cluster.wide, snapshot) },
     ...(seen !== undefined && addons.length > 0 && { addons: withOperatorHealth(addons, seen) }),
   };

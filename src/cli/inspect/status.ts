@@ -24,9 +24,10 @@ export async function status(this: CliContext, { file, watch, interval, ...sudo 
   const { signal } = this.interruption;
   if (interval !== undefined && watch !== true)
     throw new AppError('usage', '--interval needs --watch', { hint: 'add --watch, or remove --interval' });
-  await withFleet(this, { file, sudo, onlyLooks: true }, async ({ loaded, fleet, reach }) => {
+  await withFleet(this, { file, sudo, onlyLooks: true, takesStandIns: true }, async ({ loaded, fleet, reach }) => {
     const { clusterStatus } = await this.verbs.status();
-    const look = (): Promise<StatusJson> => clusterStatus({ cluster: loaded.cluster, fleet, reach, signal });
+    const look = (): Promise<StatusJson> =>
+      clusterStatus({ cluster: loaded.cluster, unanswered: loaded.unanswered, fleet, reach, signal });
     if (watch !== true) {
       const seen = await look();
       answer(this.terminal, seen, renderStatus);

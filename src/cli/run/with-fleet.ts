@@ -24,6 +24,8 @@ export interface FleetRequest extends Pick<ClusterFileOptions, 'readFile'>, Pick
   readonly secrets?: boolean;
   /** Whether the command plans the state in the file. Only then are unwise settings reported. */
   readonly judgesFile?: boolean;
+  /** Whether the command works with `LoadedCluster.unanswered`. */
+  readonly takesStandIns?: boolean;
   /** The text of a file that does not exist yet. */
   readonly text?: string;
   /** Edits of the file. They are not written here. */
@@ -36,16 +38,16 @@ export interface FleetRequest extends Pick<ClusterFileOptions, 'readFile'>, Pick
  */
 export async function withFleet(
   context: CliContext,
-  { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text, readFile, accepting }: FleetRequest,
+  request: FleetRequest,
   use: (loaded: LoadedFleet) => Promise<void>,
 ): Promise<void> {
+  const { file, onlyLooks, sudo, secrets = false, judgesFile = false, edits = [], text, readFile, accepting } = request;
   const { terminal, verbs, interruption } = context;
   const { readClusterFile } = await verbs.clusterFile();
-  const loaded = await readClusterFile(file, interruption.signal, {
-    secrets,
-    isDialled: true,
-    edits,
-    ...(readFile !== undefined && { readFile }),
+  const options = { secrets, isDialled: true, edits, ...(readFile !== undefined && { readFile }) };
+  let loaded = await readClusterFile(file, interruption.signal, {
+    ...options,
+    recorded: 'later',
     ...(text !== undefined && { text }),
   });
   for (const warning of judgesFile ? loaded.warnings : []) say(terminal, warning);
@@ -64,6 +66,13 @@ export async function withFleet(
     unedited,
     accepting,
   });
+  for (const node of loaded.unanswered ?? []) say(terminal, `the DNS name of ${node} has no answer`);
+  if (loaded.unanswered !== undefined && request.takesStandIns !== true) {
+    const { recordedAddresses } = await verbs.recordedAddresses();
+    const recorded = await recordedAddresses(cluster, open.fleet, interruption.signal);
+    const before = loaded.edited?.before ?? loaded.text;
+    loaded = await readClusterFile(file, interruption.signal, { ...options, text: before, recorded });
+  }
   await use({ loaded, fleet: open.fleet, reach: open.reach, tryTls: open.tryTls });
 }
 
