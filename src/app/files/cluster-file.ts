@@ -52,7 +52,7 @@ export interface LoadedCluster {
   /** The cluster before the edits, if it is valid. It has the SSH settings of the machines that leave the file. */
   readonly unedited?: Cluster;
   /** Nodes whose DNS name has no answer. Their addresses are stand-ins, which no plan may get. */
-  readonly unanswered?: readonly string[];
+  readonly unanswered?: readonly string[] | undefined;
 }
 
 export interface EditedText {
@@ -112,7 +112,7 @@ export async function readClusterFile(
     minor: knownMinorOf(cluster.wide.kubernetesVersion),
     desired: digestOfCluster(cluster),
     warnings: formatProblems(result.warnings),
-    ...(result.unanswered !== undefined && { unanswered: result.unanswered }),
+    unanswered: result.unanswered,
     ...(after !== before && { edited: { before, after }, ...uneditedOf(await loadWithNames(before, path, options)) }),
   };
 }

@@ -37,14 +37,7 @@ export function usageError(error: unknown, command: string): AppError {
       hint: 'name one inventory, without -i. To merge several, import the output of ansible-inventory -i A -i B --list',
       cause: error,
     });
-  const isForeign =
-    error instanceof AliasNotFoundError || (error instanceof FlagNotFoundError && error.corrections.length === 0);
-  if (isForeign && command.endsWith(' tunnel'))
-    return new AppError('usage', wordsOf(error).what, {
-      hint: `if it belongs to your command, write ${command} -- COMMAND`,
-      cause: error,
-    });
-  const guess = error instanceof FlagNotFoundError ? hintForGuess(command, `--${kebab(error.input)}`) : undefined;
+  const guess = hintForUnknownFlag(error, command);
   const { what, meant = [], input = '', hint = guess ?? hintOf(input, meant, command), details = [] } = wordsOf(error);
   return new AppError('usage', what, { hint, details, cause: error });
 }
@@ -143,4 +136,11 @@ function wordsOfArgument(error: unknown): Words | undefined {
   if (error instanceof UnexpectedPositionalError) return { what: `unexpected argument ${JSON.stringify(error.input)}` };
   if (error instanceof UnsatisfiedPositionalError) return { what: `${error.placeholder} is missing` };
   return undefined;
+}
+
+function hintForUnknownFlag(error: unknown, command: string): string | undefined {
+  const isLong = error instanceof FlagNotFoundError;
+  const isForeign = isLong ? error.corrections.length === 0 : error instanceof AliasNotFoundError;
+  if (isForeign && command.endsWith(' tunnel')) return `if it belongs to your command, write ${command} -- COMMAND`;
+  return isLong ? hintForGuess(command, `--${kebab(error.input)}`) : undefined;
 }

@@ -1,5 +1,5 @@
 import { kubectl } from '../../../shell/kubectl.ts';
-import { command, quote } from '../../../shell/quote.ts';
+import { quote } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
 import { count } from '../../../util/count.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
@@ -48,9 +48,8 @@ late() {
 }
 are_new() { late > "$KW_IN/late"; [ ! -s "$KW_IN/late" ]; }
 if ! kw_until ${UPDATED_SECONDS} 'new tokens for all pods' are_new; then
-  ${[askAsKubelet(30, 'get', 'pods', '-A'), command(`--field-selector=spec.nodeName=${node}`, '-o', RUNNING_PODS)].join(
-    ' ',
-  )} > "$KW_IN/running"
+  ${askAsKubelet(30, 'get', 'pods', '-A', `--field-selector=spec.nodeName=${node}`, '-o', RUNNING_PODS)} \
+> "$KW_IN/running"
   names=$(grep -F -f "$KW_IN/late" "$KW_IN/running" | cut -d' ' -f2 | tr '\\n' ' ')
   [ -z "$names" ] || { printf 'the kubelet gave these pods no new tokens. \
 Delete or restart them, then run the command again: %s\\n' "$names"; exit 1; }
