@@ -93,7 +93,7 @@ const RECONNECT_SECONDS = 120;
 /** Ends the script when its run has released the host's lock, or has stopped renewing it. systemd ends the rest. */
 const END_WITH_RUN = `kw_is_followed() {
   held=$(sed -n "s/^{[^,]*,\\"runId\\":\\"$KW_RUN\\",\\"until\\":\\([0-9]*\\),.*/\\1/p" ${RUN_LOCK} 2> /dev/null)
-  [ $((\${held:-0} + ${limit(RECONNECT_SECONDS)})) -gt "$(date +%s)" ]
+  [ -n "$held" ] && [ $((held + ${limit(RECONNECT_SECONDS)})) -gt "$(date +%s)" ]
 }
 if kw_is_followed; then
   (while kill -0 $$; do kw_is_followed || kill $$; sleep 0.5; done) > /dev/null 2>&1 &
