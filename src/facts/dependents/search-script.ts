@@ -15,6 +15,11 @@ export const SEARCH_MARK = '# search for addresses';
 
 const PAGE = 500;
 const PAGE_SECONDS = 30;
+/**
+ * An API server answers 429 until its cache of a kind is filled, which the first request may start.
+ * The retries end before a page can time out, because half a page would already be in the pipe.
+ */
+const RETRIES = `--retry 10 --retry-max-time ${limit(PAGE_SECONDS / 2)}`;
 /** Keeps the answer small in a cluster of any size. */
 const MOST_HITS = 1000;
 
@@ -22,7 +27,7 @@ const MOST_HITS = 1000;
 const PAGES = String.raw`pages() {
   next=
   while :; do
-    api -f -G --max-time ${limit(PAGE_SECONDS)} --data-urlencode "continue=$next" \
+    api -f -G ${RETRIES} --max-time ${limit(PAGE_SECONDS)} --data-urlencode "continue=$next" \
       --data-urlencode "labelSelector=$2" --data-urlencode "fieldSelector=$3" \
       "https://kubernetes$1?limit=${PAGE}" 2> "$d/error" |
       awk -v wanted="$wanted" -v list="$1" -v tokenFile="$d/next" "$reader" || return 1
@@ -30,7 +35,7 @@ const PAGES = String.raw`pages() {
     [ -n "$next" ] || return 0
   done
 }
-tell() { printf '%s\t%s\t%s\n' "$1" "$2" "$(head -n 1 "$d/error")"; }
+tell() { printf '%s\t%s\t%s\n' "$1" "$2" "$(tail -n 1 "$d/error")"; }
 must() { pages "$@" || { tell failed "$1"; exit; }; }`;
 
 /** The cluster's own objects count apart, so that many applications cannot hide a hit in the network plugin. */
