@@ -259,9 +259,13 @@ Clusters of other tools:
   - what: Audit
     every: [test/e2e/04-audit.test.ts]
     long: [audit/corruptions]
-  - what: Search for a node's address, and the audit before an upgrade
-    simulated: [test/soak/audit/address-search.test.ts, src/operations/audit/run/audit-upgrade.test.ts]
-    note: Removed APIs, static pods and restores only with prepared answers.
+  - what: Search for a node's address
+    byHand: true
+    simulated: [test/soak/audit/address-search.test.ts]
+    note: Static pods and restores only with prepared answers.
+  - what: Audit before an upgrade
+    simulated: [src/operations/audit/run/audit-upgrade.test.ts]
+    note: Removed APIs only with prepared answers.
   - what: Findings of a full disk, of a pod that cannot start, and of an early certificate
     long: [audit/day-two]
     simulated: [src/rules/verify/verify-rules.test.ts]
