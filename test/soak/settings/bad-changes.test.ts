@@ -118,6 +118,12 @@ it('stops a containerd that does not start at one node', async () => {
   expect(await stopped(() => apply({}, env))).toContain('containerd does not work on w-1');
 });
 
+it('has failed no request of the client', async () => {
+  const { counts, failures } = await reportOfClient(watched.operator);
+  process.stdout.write(`${JSON.stringify(counts)}\n`);
+  expect(failures.filter(({ atMs }) => atMs >= watched.fromMs)).toEqual([]);
+});
+
 it('lets a good change pass, with pods that meet the restricted standard', async () => {
   const label = `${KUBECTL} label namespace kube-system pod-security.kubernetes.io/enforce`;
   await read(named('cp-1'), `${label}=restricted`);
@@ -127,12 +133,6 @@ it('lets a good change pass, with pods that meet the restricted standard', async
   expect(said).not.toContain('starts no new pod');
   const logs = await onAll('journalctl -u kubelet -o cat | grep kubewright-trial | grep "mirror pod"');
   expect(logs.filter((log) => log.includes('Failed creating'))).toEqual([]);
-});
-
-it('has failed no request of the client', async () => {
-  const { counts, failures } = await reportOfClient(watched.operator);
-  process.stdout.write(`${JSON.stringify(counts)}\n`);
-  expect(failures.filter(({ atMs }) => atMs >= watched.fromMs)).toEqual([]);
 });
 
 const MOVED = { endpoint: { virtualAddress: NEW }, os: { sysctls: { 'net.core.somaxconn': 2000 } } };
