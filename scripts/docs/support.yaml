@@ -171,6 +171,8 @@ Build and change a cluster:
     long: [settings/changes, settings/cpu-policy]
   - what: Undo a change after which no pod starts
     long: [settings/bad-changes]
+  - what: Change the virtual address, raise the quota of a full etcd
+    long: [settings/bad-changes]
   - what: Stop an upgrade after which no pod starts
     simulated: [src/sim/upgrade-runtime.test.ts]
   - what: Stop at a kubelet that does not start or ends pods

@@ -12,8 +12,8 @@ import { ask, read } from '../../lab-support/on-machine.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../lab-support/test-lab.ts';
 
-const LAB: TestLab = { name: 'kwtrial', subnet: '10.88.143.0/24', controlPlanes: 3, workers: 2 };
-const [OLD, NEW] = ['10.88.143.100', '10.88.143.101'];
+const LAB: TestLab = { name: 'kwtrial', subnet: '10.88.144.0/24', controlPlanes: 3, workers: 2 };
+const [OLD, NEW] = ['10.88.144.100', '10.88.144.101'];
 const QUOTA_BYTES = 24 * 1024 ** 2;
 const withQuota = (bytes: number): object => ({
   controlPlane: { etcd: { extraArgs: { 'quota-backend-bytes': bytes } } },
