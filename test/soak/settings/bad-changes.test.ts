@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readArtifact, writeRecord } from '../../../src/artifacts/artifact-record.ts';
 import { cacheRoot } from '../../../src/artifacts/cache.ts';
+import { expectAddressUsers } from '../../lab-support/audit-proofs.ts';
 import { reportOfClient, watchWithClient } from '../../lab-support/cluster-client.ts';
 import { installPackage } from '../../lab-support/debian-packages.ts';
 import { KUBECTL } from '../../lab-support/edited-cluster.ts';
@@ -159,4 +160,8 @@ for i in $(seq 100); do ${KUBECTL} create configmap big-$i --from-file=/run/big 
   expect(said).not.toContain('of another node');
   expect(exitCode).toBe(0);
   await read(named('cp-2'), `${KUBECTL} create configmap accepted`);
+});
+
+it('names six kinds of objects with the address of a control plane', async () => {
+  await expect(expectAddressUsers(named('cp-1'), file)).resolves.toBeUndefined();
 });
