@@ -22,6 +22,7 @@ import { markControlPlane, ownApi, refuseRemains, type Phase } from './kubeadm-i
 import type { SimCluster } from './sim-cluster.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
+import { OF_PODS } from '../rules/preflight/range-over-route.ts';
 
 /** The phases of `kubeadm join` (kubeadm 1.36, cmd/join.go). */
 export function joinPhases(world: SimWorld, machine: SimMachine, { own }: KubeadmDocuments): readonly Phase[] {
@@ -150,12 +151,13 @@ const knownMembers = ({ members }: SimCluster): readonly string[] =>
 
 /**
  * Whether a member may connect from an address that its certificate lacks. Others reject it then (etcd, checkCertSAN).
- * Members connect only over IPv4.
+ * Members connect only over IPv4, and no route to another node leads over an interface of the cluster's network.
  */
 function isRejected({ facts }: SimMachine): boolean {
   const certificate = facts.certificates[ETCD_PEER_CERTIFICATE];
   return facts.addresses.some(
-    ({ address }) => !address.includes(':') && certificate?.addresses.includes(address) !== true,
+    ({ address, interface: link }) =>
+      !OF_PODS.test(link) && !address.includes(':') && certificate?.addresses.includes(address) !== true,
   );
 }
 
