@@ -9,12 +9,15 @@ const RESOLVER_FILES = [
   '/etc/NetworkManager/conf.d/dns.conf',
 ];
 
-/** Shell that prints the cluster's domain and the DNS servers of its pods, from the configuration of a kubelet. */
-export const clusterDnsIn = (kubeletConfig: string): string =>
+/** Shell that prints the cluster's domain and the DNS servers of its pods, except those in `others`. */
+export const clusterDnsIn = (kubeletConfig: string, others: readonly string[]): string =>
   command(
     'awk',
+    '-v',
+    `others= ${others.join(' ')} `,
     `{ gsub(/"/, "") } /^[a-zA-Z]/ { key = $1 }
-key == "clusterDomain:" && NF == 2 { domain = $2 } key == "clusterDNS:" && $1 == "-" { servers = servers " " $2 }
+key == "clusterDomain:" && NF == 2 { domain = $2 }
+key == "clusterDNS:" && $1 == "-" && !index(others, " " $2 " ") { servers = servers " " $2 }
 END { if (domain != "") print domain servers }`,
     kubeletConfig,
   );
@@ -22,6 +25,7 @@ END { if (domain != "") print domain servers }`,
 /**
  * Removes these servers and the domains of services from the lists in a file, and lines that are empty then.
  * The rest stays, because Kubespray has moved the machine's own servers into the same lines.
+ * A file with only the cluster's domain stays, because that may be the site's domain too.
  */
 const WITHOUT = String.raw`BEGIN {
   count = split(ENVIRON["KW_DNS"], words, " "); for (i = 1; i <= count; i++) ours[words[i]]
@@ -32,7 +36,8 @@ match($0, /^((nameserver|search|domain|supersede domain-[a-z-]+) +|(DNS|Domains|
   between = list ~ /,/ ? "," : " "; count = split(list, items, /[ ,]+/); kept = ""; found = 0
   for (i = 1; i <= count; i++) {
     bare = items[i]; gsub(/"/, "", bare)
-    if (bare in ours) found = changed = 1; else if (bare != "") kept = kept (kept == "" ? "" : between) items[i]
+    if ((bare in ours) && bare != words[1]) changed = 1
+    if (bare in ours) found = 1; else if (bare != "") kept = kept (kept == "" ? "" : between) items[i]
   }
   if (found) { if (kept != "") print head kept tail; next }
 }

@@ -10,7 +10,7 @@ const kubeconfig = (server: string, user = 'admin'): string =>
 const OWN = kubeconfig('https://api.demo.kubewright.internal:7443');
 
 /** A node with these files after `adopt --finish`. */
-function finished(files: Readonly<Record<string, string>>): FakeRoot {
+function finished(files: Readonly<Record<string, string>>, otherDns: readonly string[] = []): FakeRoot {
   const root = new FakeRoot();
   onTestFinished(() => root.remove());
   root.moves(
@@ -31,7 +31,7 @@ function finished(files: Readonly<Record<string, string>>): FakeRoot {
     writeFileSync(root.at(path), text);
   }
   expect(
-    root.run([{ role: 'means', action: { kind: 'adoption-closed', how: 'finished', hadEtcdUnit: false } }]),
+    root.run([{ role: 'means', action: { kind: 'adoption-closed', how: 'finished', hadEtcdUnit: false, otherDns } }]),
   ).toMatchObject({ exitCode: 0 });
   return root;
 }
@@ -98,4 +98,17 @@ it("lets a later removal take the cluster's DNS out of the machine's resolvers",
       .ledger()
       .map(({ what }) => what),
   ).not.toContain('resolver');
+});
+
+it("leaves the site's own server and domain, although pods use them too", () => {
+  const own = 'search a.example\nnameserver 192.0.2.1\n';
+  const files = {
+    '/var/lib/kubelet/config.yaml': 'clusterDNS:\n  - 10.96.0.10\n  - 192.0.2.1\nclusterDomain: a.example\n',
+    '/etc/resolv.conf': own,
+    '/etc/systemd/resolved.conf': 'DNS=10.96.0.10 192.0.2.1\n',
+  };
+  const root = finished(files, ['192.0.2.1']);
+  const items = root.ledgerFacts().items.filter(({ what }) => what === 'resolver');
+  expect(root.run([{ role: 'goal', action: { kind: 'given-back', items } }])).toMatchObject({ exitCode: 0 });
+  expect([root.read('/etc/resolv.conf'), root.read('/etc/systemd/resolved.conf')]).toEqual([own, 'DNS=192.0.2.1\n']);
 });

@@ -33,6 +33,8 @@ export interface AdoptionClosedAction {
   readonly hadEtcdUnit: boolean;
   /** A worker whose member was removed. Its copy of all Secrets and the key of etcd's CA go too. */
   readonly hasLeftEtcd?: true;
+  /** DNS servers of pods that are no part of the cluster. The machine keeps them when it leaves. */
+  readonly otherDns?: readonly string[];
 }
 
 const UNITS = '/etc/systemd/system';
@@ -68,13 +70,13 @@ if [ -z "$(find /lib/systemd/system /usr/lib/systemd/system -name ${ETCD_UNIT} 2
  * ones, and starts no old unit. Files that kubewright only edits keep their earlier state.
  * So does a containerd that Docker uses too.
  */
-const CLAIM = `shared=
+const claimShell = (otherDns: readonly string[]): string => `shared=
 if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else kw_ledger containerd.service unit; fi
 {
   [ ! -f ${EARLIER_LEDGER} ] || cat ${EARLIER_LEDGER}
   cat ${LEDGER}
   [ ! -f ${OLD_ETCD_PKI}/ssl/ca.pem ] || kw_line ${OLD_ETCD_PKI} tree '' false '' ''
-  export KW_DNS="$(${clusterDnsIn(KUBELET_CONFIG)} 2> /dev/null)"
+  export KW_DNS="$(${clusterDnsIn(KUBELET_CONFIG, otherDns)} 2> /dev/null)"
   named=$(${FILES_WITH_CLUSTER_DNS})
   [ -z "$KW_DNS" ] || [ -z "$named" ] || kw_line '${MACHINE_STATES.resolver.path}' resolver '' true '' "$KW_DNS"
 } | sed -E -e "$shared" -e '\\#"path":"/etc/(hosts|cloud/[^"]*)"#b' \\
@@ -92,7 +94,7 @@ const UPDATE_ROOTS_KUBECONFIG = `login() { grep -v '^ *server: ' "$1"; }
 if [ -f ${ADMIN_CONF} ] && [ -f ${ROOTS_KUBECONFIG} ] && [ ! -L ${ROOTS_KUBECONFIG} ] && [ "$(login ${ADMIN_CONF})" \
 = "$(login ${ROOTS_KUBECONFIG})" ]; then install -m 600 ${ADMIN_CONF} ${ROOTS_KUBECONFIG}; fi`;
 
-function finishShell({ hadEtcdUnit, hasLeftEtcd }: AdoptionClosedAction): readonly string[] {
+function finishShell({ hadEtcdUnit, hasLeftEtcd, otherDns = [] }: AdoptionClosedAction): readonly string[] {
   return [
     'umask 077',
     `systemctl disable -q --now ${RENEWAL}.timer 2> /dev/null || :`,
@@ -104,7 +106,7 @@ function finishShell({ hadEtcdUnit, hasLeftEtcd }: AdoptionClosedAction): readon
     // Kubespray gives them to the user kube, who could then start any static pod.
     `for owned in ${KUBERNETES_DIR} ${MANIFESTS_DIR} /opt/cni /etc/cni; do [ ! -d "$owned" ] || ` +
       'find "$owned" -maxdepth 2 ! -type l -user kube -exec chown root:root {} + 2> /dev/null || :; done',
-    CLAIM,
+    claimShell(otherDns),
     `rm -rf ${ADOPTION_DIR}`,
   ];
 }

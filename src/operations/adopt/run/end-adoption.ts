@@ -60,7 +60,7 @@ export async function planAdoptionFinish(loaded: LoadedCluster, context: SettleC
   if (state === 'none' || state === 'begun') refuse('the cluster is not converted', 'run kubewright adopt first');
   if (state === 'undoing') refuse('an undo of the adoption is not finished', 'run kubewright adopt --undo');
   refuseOtherNodes(loaded, look);
-  return runnable(loaded, look, planFinish(look.snapshot, loaded.desired));
+  return runnable(loaded, look, planFinish(look.snapshot, loaded.cluster.wide, loaded.desired));
 }
 
 /**
