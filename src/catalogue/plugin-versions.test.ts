@@ -7,8 +7,8 @@ it.each([
   ['registry.example.com:5000/calico-node:v3.9.0', 'v1.36.3', 'after 1.29. For 1.36, use Calico 3.32 or newer'],
   [
     `quay.io/cilium/cilium:v1.15.9@sha256:${'0'.repeat(64)}`,
-    '1.33.0',
-    'after 1.29. For 1.33, use Cilium 1.18 or newer',
+    '1.35.0',
+    'after 1.33. For 1.35, use Cilium 1.20 or newer',
   ],
   ['quay.io/cilium/cilium:v1.20.0', '1.99.0', 'after 1.36. For 1.99, look for a newer Cilium'],
   ['quay.io/cilium/cilium:v1.99.0', '1.99.0', undefined],

@@ -9,10 +9,11 @@ export interface PluginVersion {
 /**
  * For each minor version of a plugin, the newest Kubernetes that its makers test it with. Oldest first.
  * See "System requirements for Kubernetes" in Calico's docs, and "Kubernetes Compatibility" in Cilium's.
+ * A version without a row gets the limit of the next one.
  */
 const NEWEST_TESTED: Readonly<Record<PluginVersion['plugin'], Readonly<Record<string, string>>>> = {
   Calico: { '3.27': '1.29', '3.28': '1.30', '3.29': '1.32', '3.30': '1.35', '3.31': '1.35', '3.32': '1.36' },
-  Cilium: { '1.15': '1.29', '1.16': '1.30', '1.17': '1.32', '1.18': '1.33', '1.19': '1.34', '1.20': '1.36' },
+  Cilium: { '1.18': '1.33', '1.20': '1.36' },
 };
 
 /** Private registries keep the end of the path, or join it with a dash. */
