@@ -100,6 +100,7 @@ Network:
     note: 3.31.7 with vxlan, built from source without eBPF code. No recorded test runs its pods.
   - what: Firewall rules and NetworkManager's settings for ipvs, a DNS cache, BGP and other tunnels
     simulated: [src/sim/found-parts.test.ts, src/sim/calico.test.ts]
+  - what: More reference CNI programs
   - what: Cilium
     simulated: [test/soak/charts/public-charts.test.ts]
     note: A real API server accepts its objects. Its pods have never run.
@@ -303,6 +304,9 @@ Clusters of other tools:
         src/operations/adopt/run/kept-settings.test.ts,
         src/operations/adopt/run/kube-vip.test.ts,
       ]
+  - what: The kubelet's packet filter
+    simulated: [src/operations/adopt/run/hardened-life.test.ts]
+    note: No test has seen it drop a packet, or change for a running kubelet.
   - what: kube-vip with ARP, and its change to the virtual address
     simulated: [src/operations/adopt/run/kube-vip.test.ts]
   - what: Adoption with etcd on other machines
