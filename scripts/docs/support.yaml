@@ -211,17 +211,21 @@ Build and change a cluster:
     note: With Chromium.
   - what: An external cloud controller
     long: [nodes/cloud]
+    byHand: true
     simulated: [src/sim/cloud.test.ts]
     note: Upstream's node controllers with a fake cloud. Adoption and a vanished control plane are only simulated.
   - what: Files on nodes, flags of kubelets, and a sysctl with `*`
     long: [nodes/cloud]
+    byHand: true
     simulated: [src/sim/node-system.test.ts]
   - what: Your commands around drains
     long: [nodes/cloud]
+    byHand: true
     simulated: [src/operations/reboot/run/user-commands.test.ts]
     note: On machines only with `node drain` and `node uncordon`, and without Ceph.
   - what: The MTU, and the nodes of CoreDNS
     long: [nodes/cloud]
+    byHand: true
     note: Only in a new cluster with flannel.
 
 Data and keys:

@@ -148,12 +148,12 @@ it('ends the join with that line, removes a node and the files, and changes a fl
 
 it('runs the commands around a drain, and stops if one fails', async () => {
   await writeNodes(LATER);
-  await on('w-3', 'touch /root/busy');
-  expect(await run('fails', 'node', 'drain', 'w-3', '--yes')).toContain('the command ended with exit code 1');
-  await on('w-3', 'rm /root/busy');
-  expect(await run('succeeds', 'node', 'drain', 'w-3', '--yes')).toContain('run test ! -e /root/busy');
+  await on('w-1', 'touch /root/busy');
+  expect(await run('fails', 'node', 'drain', 'w-1', '--yes')).toContain('the command ended with exit code 1');
+  await on('w-1', 'rm /root/busy');
+  expect(await run('succeeds', 'node', 'drain', 'w-1', '--yes')).toContain('run test ! -e /root/busy');
   expect(await on('cp-1', 'cat /root/turns')).toBe('before:');
-  await run('succeeds', 'node', 'uncordon', 'w-3', '--yes');
+  await run('succeeds', 'node', 'uncordon', 'w-1', '--yes');
   expect(await on('cp-1', 'cat /root/turns')).toBe('before:\nafter:');
 });
 

@@ -118,11 +118,12 @@ export interface CordonRequest extends SettleContext {
   readonly want: 'drained' | 'uncordoned';
 }
 
-/** Plans `node drain` and `node uncordon`. They need only the API, so the machines of the nodes may be off. */
+/** Plans `node drain` and `node uncordon`. Machines of the nodes may be off, unless the user has commands for them. */
 export async function planNodeCordons(loaded: LoadedCluster, request: CordonRequest): Promise<PlannedMaintenance> {
   const { cluster, desired } = loaded;
   const chosen = chooseNodes(cluster, request.choice);
-  const context = withOnly(cluster, [], request);
+  const commands = cluster.wide.commands?.[request.want === 'drained' ? 'beforeDrain' : 'afterReturn'] ?? [];
+  const context = withOnly(cluster, commands.some(({ where }) => where === 'node') ? chosen : [], request);
   const snapshot = await lookForMaintenance(cluster, context);
   const registered = snapshot.cluster.state === 'known' ? snapshot.cluster.value.nodes : {};
   const absent = chosen.filter((name) => !(name in registered));

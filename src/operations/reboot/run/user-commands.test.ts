@@ -19,8 +19,10 @@ await applyOn(deployed, loaded);
 
 const choice = { names: ['w-1', 'w-2'], pools: [], isAll: false };
 const reboot = rebootsOn({ choice, reboots: 'always', updates: false });
-const commandsIn = ({ planned }: AttemptEnd): readonly string[] =>
-  planned.plan.steps.flatMap(({ id }) => (id.includes('/command-') ? [id] : []));
+function commandsIn({ planned, outcome }: AttemptEnd): readonly string[] {
+  expect(outcome?.failed ?? []).toEqual([]);
+  return planned.plan.steps.flatMap(({ id }) => (id.includes('/command-') ? [id] : []));
+}
 
 function failingAt(word: string): SimWorld {
   const world = copyWorld(deployed, loaded.cluster);
