@@ -106,6 +106,10 @@ fi`;
 const UNDO_ON_FAILURE = `trap '[ "$?" = 0 ] || kw_undo' EXIT
 trap 'trap "" TERM; kw_is_ending=yes; exit 143' TERM`;
 
+/** Whether a step with these actions only waits. */
+export const endsWithRun = (actions: readonly Planned<Action>[]): boolean =>
+  actions.length > 0 && actions.every(({ action }) => kindOf(action).onlyWaits());
+
 export interface CompiledStep {
   readonly script: string;
   /** Texts and slots that the script reads, each once. */
@@ -130,7 +134,7 @@ export function compileActions(actions: readonly Planned<Action>[], cluster = ''
     script: [
       'umask 022\nexport PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n' +
         `KW_CLUSTER=${quote(cluster)}\n${markerFunctions}\n${OWN_API_SERVER}\n${PRELUDE}`,
-      ...(actions.length > 0 && actions.every(({ action }) => kindOf(action).onlyWaits()) ? [END_WITH_RUN] : []),
+      ...(endsWithRun(actions) ? [END_WITH_RUN] : []),
       ...parts,
     ].join('\n'),
     inputs: [...inputs.values()],

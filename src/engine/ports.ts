@@ -86,6 +86,8 @@ export interface Ports<A, G> {
    * Checks a gate once on fresh facts, with a timeout of its own. The engine repeats this until the gate's deadline.
    */
   readonly judge: (gate: G, signal: AbortSignal) => Promise<GateVerdict>;
+  /** Whether the step changes nothing, and its script ends when the lock is released. */
+  readonly onlyWaits?: (step: Step<A, G>) => boolean;
   readonly explain?: Explainer;
   /** Locks the hosts of the plan. The port adds the hosts of pools. Throws `locked` if another run holds one. */
   readonly lock: (hostIds: readonly HostId[], signal: AbortSignal) => Promise<Lock>;

@@ -330,3 +330,13 @@ it('ends with what emit threw, once what runs has ended', async () => {
   expect(world.seen.map(({ what, step }) => `${what} ${step}`)).toEqual(['began a', 'began b', 'ended a', 'ended b']);
   expect(world.released).toBe(1);
 });
+
+it.each([
+  ['at once', [], 500, ['wait']],
+  ['after a step that changes something', [fakeStep('b', { hostId: 'n-2' })], 1000, ['wait']],
+  ['not before a step that cleans up', [fakeStep('b', { needs: finishing('wait') })], 10_000, []],
+])('the first stop ends a step that only waits: %s', async (_when, others, durationMs, skipped) => {
+  const steps = [fakeStep('wait', { actions: doing({ takesMs: 9000 }) }), ...others];
+  const { result } = await tryRun({ steps, waits: ['wait'], abortAtMs: 500 });
+  expect(result).toMatchObject({ durationMs, failed: [], skipped: skipped.map((step) => ({ step })) });
+});

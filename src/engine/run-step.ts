@@ -10,7 +10,7 @@ import type { Redactor } from './redact.ts';
 import { isCleaner } from './scheduler.ts';
 import { mayNotStart, type StopSignals } from './stop.ts';
 
-/** `left`: the script continues on the host without the run. `stopped`: the step never started. */
+/** `left`: the script continues on the host without the run. `stopped`: the step has changed nothing. */
 export type StepEnd =
   | { readonly end: 'succeeded' | 'stopped' }
   | { readonly end: 'left' | 'failed'; readonly error: AppError };
@@ -27,6 +27,8 @@ export interface StepContext<A, G> {
   readonly clock: Clock;
   readonly gateEveryMs: number;
   readonly deadlineMs: (gate: G) => number;
+  /** Aborts when a stopped run has nothing left but steps that only wait. */
+  readonly waitsEnded: AbortSignal;
   readonly onStarted: () => void;
   /** The step whose end let this one begin. */
   readonly after: string | undefined;
@@ -51,6 +53,7 @@ export async function runStep<A, G>(step: Step<A, G>, hostId: HostId, context: S
     return { end: 'succeeded' };
   } catch (error) {
     const failure = asAppError(error);
+    if (context.waitsEnded.aborted && failure.code === 'interrupted') return { end: 'stopped' };
     if (stop.hardSignal.aborted && failure.code === 'interrupted') return { end: 'left', error: failure };
     return { end: 'failed', error: await explainFailure(step, hostId, failure, context) };
   }
@@ -104,21 +107,23 @@ function openGates<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<
 
 async function followActions<A, G>(step: Step<A, G>, hostId: HostId, context: StepContext<A, G>): Promise<void> {
   const { ports, outputs, fence, stop } = context;
-  const events = ports.run(hostId, step, { outputs, fence, signal: stop.hardSignal })[Symbol.asyncIterator]();
+  const signal =
+    ports.onlyWaits?.(step) === true ? AbortSignal.any([stop.hardSignal, context.waitsEnded]) : stop.hardSignal;
+  const events = ports.run(hostId, step, { outputs, fence, signal })[Symbol.asyncIterator]();
   const left = (): AppError =>
     new AppError('interrupted', `stopped following ${step.id}, which finishes on ${hostId} by itself`, {
       retry: 'safe',
     });
   try {
     for (;;) {
-      const next = await abortable(events.next(), stop.hardSignal, left);
+      const next = await abortable(events.next(), signal, left);
       if (next.done) return;
       acceptEvent(step, hostId, next.value, context);
     }
   } catch (error) {
     // Not awaited, because a port that hangs would keep the run from ending. Later errors of the port do not matter.
     void Promise.resolve(events.return?.()).catch(() => undefined);
-    throw stop.hardSignal.aborted ? left() : error;
+    throw signal.aborted ? left() : error;
   }
 }
 

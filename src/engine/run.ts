@@ -8,7 +8,7 @@ import { isCleaner, type nextMoves } from './scheduler.ts';
 import { Scoreboard } from './scoreboard.ts';
 import { mayNotStart, stageOf, stopReason } from './stop.ts';
 
-export interface RunContext<A, G> extends Omit<StepContext<A, G>, 'onStarted' | 'after'> {
+export interface RunContext<A, G> extends Omit<StepContext<A, G>, 'onStarted' | 'after' | 'waitsEnded'> {
   readonly parallel: number;
   readonly moves: typeof nextMoves;
 }
@@ -21,6 +21,7 @@ export class Run<A, G> {
   /** A step holds what it takes down from before its gates, so that they judge what the previous step has left. */
   readonly #down = new Set<string>();
   readonly #awaited = new Map<string, readonly HostId[]>();
+  readonly #waits = new AbortController();
   #running = 0;
   /** Steps start only when another one ends, so this one is what a new step has waited for. */
   #lastEnded: string | undefined;
@@ -54,8 +55,17 @@ export class Run<A, G> {
       });
       this.#advance();
       if (this.#running === 0) return;
+      if (this.#mayEndWaits()) this.#waits.abort();
       await woken;
     }
+  }
+
+  /** A script blocks its host until the run ends. So a wait goes on while any step still has to clean up. */
+  #mayEndWaits(): boolean {
+    const { stop, ports } = this.#context;
+    const { steps, states, pending } = this.#board;
+    if (stageOf(stop) !== 'stopping' || pending.size > 0) return false;
+    return [...steps.values()].every((step) => states.get(step.id) !== 'running' || ports.onlyWaits?.(step) === true);
   }
 
   #advance(): void {
@@ -110,7 +120,7 @@ export class Run<A, G> {
       beganMs = clock.now();
       this.#board.began();
     };
-    const end = await runStep(step, hostId, { ...this.#context, onStarted, after });
+    const end = await runStep(step, hostId, { ...this.#context, onStarted, after, waitsEnded: this.#waits.signal });
     this.#lastEnded = step.id;
     this.#busy.delete(hostId);
     this.#settle(step, hostId, { ...end, durationMs: clock.now() - beganMs });

@@ -34,6 +34,7 @@ import { FileExchange } from '../sharing/file-exchange.ts';
 import { upcomingFiles, wantedFiles } from '../sharing/wanted-files.ts';
 import { withPackedImages } from './with-packed-images.ts';
 import { runChanges } from '../journal/run-changes.ts';
+import { endsWithRun } from '../../actions/compile.ts';
 
 const GATE_EVERY_MS = 250;
 
@@ -175,6 +176,7 @@ function portsOf(planned: RunnablePlan, context: ApplyContext, runId: string): P
         { ...run, fence: locked?.fenceOf(hostId) ?? run.fence },
       );
     },
+    onlyWaits: ({ actions }) => endsWithRun(actions),
     explain: explainFailures({ fleet, controlPlanes: () => reader.controlPlanes, cluster: planned.desiredCluster }),
     judge: (gate, signal) => judgeGate(gate, { fleet, expected, reader }, signal),
     lock: async (hostIds, signal) => {

@@ -15,6 +15,8 @@ export const secret = 'abcdef.0123456789abcdef';
 
 interface Trial {
   readonly steps: readonly FakeStep[];
+  /** The steps that only wait. */
+  readonly waits?: readonly string[];
   readonly parallel?: number;
   readonly pools?: Readonly<Record<string, readonly string[]>>;
   readonly abortAtMs?: number;
@@ -57,7 +59,11 @@ export async function tryRun(trial: Trial): Promise<Outcome> {
   const result = await clock.drive(
     runPlan(
       { desired: '', basis: [], steps: trial.steps, texts: {} },
-      { ...world.ports(), ...(trial.explain && { explain: { mostMs: 15_000, look: trial.explain } }) },
+      {
+        ...world.ports(),
+        onlyWaits: ({ id }) => trial.waits?.includes(id) === true,
+        ...(trial.explain && { explain: { mostMs: 15_000, look: trial.explain } }),
+      },
       options,
     ),
   );
