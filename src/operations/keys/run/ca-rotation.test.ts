@@ -58,6 +58,13 @@ const swept = await sweepCommand({ loaded, command: rotateCaOn, copyOf, goOn });
 const middle =
   1 + swept.end.records.findIndex(({ type }, index, all) => type === 'step.finished' && index >= all.length / 2);
 
+it('gives each step its own work as the reason, unless it provides a value for others', () => {
+  const { steps } = swept.end.planned.plan;
+  const vague = steps.filter(({ why, provides }) => provides.length === 0 && !why.startsWith('still to do: '));
+  expect(vague.map(({ id }) => id)).toEqual([]);
+  expect(steps.find(({ id }) => id === 'w-1/trust-new-ca')?.why).toContain('CA');
+});
+
 it('replaces the CAs of a running cluster in three rounds', async () => {
   const { outcome, planned } = swept.end;
   expect(outcome?.failed).toEqual([]);
