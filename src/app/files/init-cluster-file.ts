@@ -9,7 +9,7 @@ import { DEFAULT_RANGES } from '../../spec/network-schema.ts';
 import { isFolder, notWritten } from './not-written.ts';
 import { READABLE_MODE, writeWhole } from './write-whole.ts';
 import type { HostTarget } from '../../hosts/host.ts';
-import { standInAddress } from '../../model/ranges.ts';
+import { standInAddress, isIPv4Address } from '../../model/ranges.ts';
 
 /** Choices of the user. Missing ones have defaults. */
 export interface InitRequest {
@@ -51,6 +51,7 @@ export function newClusterFile(request: InitRequest, asked?: AskedMachines): New
   const isExample = request.controlPlanes.length === 0 && request.workers.length === 0;
   const { controlPlanes, workers } = isExample ? EXAMPLE : request;
   const given = [...nodesOf(controlPlanes, 'control-plane'), ...nodesOf(workers, 'worker')];
+  checkHosts(given);
   const nodes = given.map((node) => ({ ...node, ...asked?.nodes.get(node.name) }));
   const isOpen = ({ address, host }: Node): boolean => address === '' && host !== undefined;
   const text = clusterFileTemplate({
@@ -96,6 +97,26 @@ export async function writeClusterFile(
         cause,
       });
     throw notWritten('the cluster file', path, cause);
+  }
+}
+
+/** A cluster file may have one host with several ports, but these flags have no ports. */
+function checkHosts(nodes: readonly Node[]): void {
+  const seen = new Map<string, Node>();
+  for (const node of nodes) {
+    const { name, address, host } = node;
+    if (host !== undefined && /^\d+\.[\d.]*$/.test(host) && !isIPv4Address(host))
+      throw new AppError('usage', `the SSH host ${host} of ${name} is not an IPv4 address`, {
+        hint: 'write four numbers from 0 to 255, or a name',
+      });
+    const target = (host ?? address).toLowerCase();
+    const other = seen.get(target);
+    // The check of the file reports equal addresses.
+    if (other !== undefined && (host ?? other.host) !== undefined)
+      throw new AppError('usage', `${other.name} and ${name} have the same SSH host ${JSON.stringify(target)}`, {
+        hint: 'name each machine once. If only their ports differ, give each a Host in your ssh configuration',
+      });
+    seen.set(target, node);
   }
 }
 

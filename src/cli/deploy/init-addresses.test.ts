@@ -30,3 +30,14 @@ it.each(['root@10.0.0.11', '@', '@-oProxyCommand', '10.0.0.256@host'])('rejects 
 it.each(['endpoint', 'dns', 'backup'])('shows how to set %s', async (key) => {
   expect((await init()).stdout).toContain(`# ${key}:\n`);
 });
+
+it.each([
+  ['10.0.0.11@127.0.0.300', 'is not an IPv4 address'],
+  ['@127.0.0.300', 'is not an IPv4 address'],
+  ['10.0.0.11@host --worker 10.0.0.12@HOST', 'cp-1 and w-1 have the same SSH host'],
+  ['10.0.0.11 --worker @10.0.0.11', 'cp-1 and w-1 have the same SSH host'],
+  ['10.0.0.11 --node-cidr 10.0.0.0/24', '--node-cidr has no effect'],
+])('says what is wrong with %s', async (words, message) => {
+  const result = await init('--control-plane', ...words.split(' '));
+  expect(result).toMatchObject({ exitCode: 2, stdout: '', stderr: expect.stringContaining(message) });
+});

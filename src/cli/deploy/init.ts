@@ -1,3 +1,4 @@
+import { AppError } from '../../errors/app-error.ts';
 import { quote } from '../../shell/quote.ts';
 import type { CliContext } from '../context.ts';
 import { say } from '../terminal.ts';
@@ -44,6 +45,10 @@ export async function init(
     serviceCIDR: serviceCidr,
   };
   const draft = newClusterFile(request);
+  if (rest.nodeCidr !== undefined && draft.toAsk.length === 0)
+    throw new AppError('usage', '--node-cidr has no effect, because no machine is asked for its address', {
+      hint: 'remove it, or write @HOST for the machines to ask',
+    });
   const { text, warnings, isExample } =
     draft.toAsk.length === 0 ? draft : newClusterFile(request, await askMachines(this, draft, rest));
   if (out === STANDARD_OUTPUT) this.terminal.stdout.write(text);
