@@ -79,6 +79,8 @@ it('describes a key, and names the nodes with another value', async () => {
 it.each([
   ['network.podCidr', undefined, 'did you mean spec.network.podCIDR?'],
   ['exposeMetrics', undefined, 'did you mean spec.monitoring.exposeMetrics?'],
+  ['maxPods', undefined, 'did you mean spec.kubelet.config.maxPods?'],
+  ['event-ttl', undefined, 'did you mean spec.controlPlane.apiServer.extraArgs.event-ttl?'],
   ['constructor', undefined, 'to list the keys, run kubewright explain spec'],
   ['kubelet.config.maxpods', undefined, 'did you mean maxPods?'],
   ['apiServer.extraArgs.oidc-isuer-url', undefined, 'did you mean oidc-issuer-url?'],

@@ -1,9 +1,12 @@
+import { minors } from '../../catalogue/catalogue.ts';
 import { AppError } from '../../errors/app-error.ts';
 import { clusterFileJsonSchema } from '../cluster-file-json-schema.ts';
 import { formatPath, type DocumentPath } from '../document-path.ts';
 import { clusterFileSchema } from '../schema.ts';
 import { ANY_ITEM, placesOfKey } from '../schema-walk.ts';
 import { suggest } from '../suggest.ts';
+import { mergedSettings } from '../../model/known-settings.ts';
+import { CONTROL_PLANE_PROGRAMS, controlPlaneComponents } from '../../model/control-plane-components.ts';
 
 /** The parts of JSON Schema that describe a key. */
 export interface KeySchema {
@@ -109,8 +112,25 @@ function unknownKey(written: string, parts: readonly string[], tries: readonly W
     return meant === undefined ? [] : [[...found.path, meant, ...rest]];
   });
   const elsewhere = placesOfKey(clusterFileSchema, parts.at(-1) ?? '');
-  const meant = (elsewhere.length > 0 ? elsewhere : misspelled.slice(0, 1)).map(shownKey);
+  const passedOn = placesOfSetting(parts.at(-1) ?? '');
+  const guesses = [elsewhere.map(shownKey), passedOn, misspelled.slice(0, 1).map(shownKey)];
+  const meant = guesses.find((keys) => keys.length > 0) ?? [];
   const hint =
     meant.length === 0 ? 'to list the keys, run kubewright explain spec' : `did you mean ${meant.join(' or ')}?`;
   return new AppError('usage', `the cluster file has no key ${written}`, { hint });
+}
+
+/** The keys for a field or a flag of a component. The schema does not have their names. */
+function placesOfSetting(name: string): readonly string[] {
+  const { fields, flags } = mergedSettings(minors.map(({ settings }) => settings));
+  const below = (key: string, known: readonly string[]): readonly string[] =>
+    known.filter((each) => each === name).map((each) => `spec.${key}.${each}`);
+  return [
+    ...below('kubelet.config', Object.keys(fields.KubeletConfiguration)),
+    ...below('kubeProxy.config', Object.keys(fields.KubeProxyConfiguration)),
+    ...below('kubelet.extraArgs', flags.kubelet),
+    ...controlPlaneComponents.flatMap((each) =>
+      below(`controlPlane.${each}.extraArgs`, flags[CONTROL_PLANE_PROGRAMS[each]]),
+    ),
+  ];
 }
