@@ -3,7 +3,7 @@ import type { SettleContext } from '../look/observe-settled.ts';
 import { searchAddresses } from '../look/search-addresses.ts';
 import type { DependentJson } from '../../contract/plan.ts';
 import { AppError } from '../../errors/app-error.ts';
-import { type Dependent, dependentsOf, lastStaticPods } from '../../facts/dependents/dependents-of.ts';
+import { type Dependent, dependentsOf, lastStaticPods, PLUGIN_REPAIR } from '../../facts/dependents/dependents-of.ts';
 import type { AddressSearch } from '../../facts/dependents/parse-search.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -84,6 +84,6 @@ function checkAllowed(dependents: readonly DependentJson[], { allowed }: Consent
   const nodes = nameRanges([...new Set(open.map(({ node }) => node))]);
   throw new AppError('refused', `the cluster may depend on ${nodes}; nothing was changed`, {
     details: open.map(({ node, object, why }) => `${node}: ${object} ${why}`),
-    hint: `fix what is listed, or add ${dependentFlags(open).join(' ')}`,
+    hint: `fix what is listed (for the network plugin, see ${PLUGIN_REPAIR}), or add ${dependentFlags(open).join(' ')}`,
   });
 }

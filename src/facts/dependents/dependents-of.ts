@@ -66,3 +66,6 @@ export function lastStaticPods(
     .filter((pod) => pod.node === node && !staying.has(pod.name))
     .map(({ name }) => ({ object: `static pod ${name}`, why: 'runs on no node that stays', isVital: true }));
 }
+
+/** How to point a network plugin to the proxy on its own node. */
+export const PLUGIN_REPAIR = 'docs/hand-over.md#a-plugin-that-names-one-control-plane';

@@ -1,4 +1,4 @@
-import { dependentsOf } from '../../../facts/dependents/dependents-of.ts';
+import { dependentsOf, PLUGIN_REPAIR } from '../../../facts/dependents/dependents-of.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import { judgeSeen, complainOf } from '../../../rules/rule.ts';
 
@@ -11,7 +11,7 @@ export const objectOfOneNode = defineAuditRule({
   why: 'their users fail when that node is down, leaves or moves. If the network plugin is one, no new pod starts',
   fix:
     'use an address that outlives the node: kubernetes.default.svc in pods, ' +
-    'or the endpoint of the API in the network plugin',
+    `or the endpoint of the API in the network plugin (${PLUGIN_REPAIR})`,
   judge: ({ search, controlPlanes, cluster }) => {
     if (search === undefined) return [];
     // Lists of several machines have the rule `manual-endpoints-stale`.
