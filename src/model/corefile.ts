@@ -158,3 +158,21 @@ function withMainBlock(
     `${indent}${wanted}${options}`,
   );
 }
+
+const STUB_BLOCK = /^([\w.-]+):53 \{\n {4}errors\n {4}cache 30\n {4}forward \. ([ -~]+)\n\}\n/gm;
+
+/** What `corefileWith` has added to a text, by the keys below `spec.dns`. */
+export function settingsInCorefile(text: string): Readonly<Record<string, unknown>> {
+  const markedAt = (indent: string): string => text.split(`\n${indent}${BEGIN}\n`)[1]?.split(END)[0] ?? '';
+  const servers = markedAt('');
+  const [, forward = ''] = text.split(REPLACED)[1]?.split('\n') ?? [];
+  const stubs = [...servers.matchAll(STUB_BLOCK)].map(
+    ([, domain, addresses]) => [`stubDomains[${domain}]`, addresses?.split(' ')] as const,
+  );
+  return {
+    upstreams: /forward \. ([^{#]+)/.exec(forward)?.[1]?.match(/[!-~]+/g),
+    ...Object.fromEntries(stubs),
+    extraPlugins: markedAt('    '),
+    extraServers: servers.replaceAll(STUB_BLOCK, ''),
+  };
+}

@@ -37,6 +37,7 @@ import { planKeepSettings } from '../nodes/plan-kept-settings.ts';
 import { checkManifestCopies } from '../settings/manifest-copies.ts';
 import { foundNetworkOf } from '../../facts/found-network.ts';
 import { changedKeys, type ChangedKey } from '../settings/changed-keys.ts';
+import { stepKeys } from '../settings/step-keys.ts';
 import { lostAddresses, machineKeys } from '../settings/key-effects.ts';
 
 export interface DeployInput {
@@ -190,7 +191,7 @@ function draftDeploy(input: DeployInput): Drafted {
   const unobserved = 'unobserved' in start ? start.unobserved : undefined;
   return {
     board,
-    keys,
+    keys: isRunning ? [...keys, ...stepKeys(planning, concerned, input.snapshot)] : keys,
     changes,
     removals,
     unstarted,

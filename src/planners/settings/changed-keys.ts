@@ -90,25 +90,42 @@ function authorIn({ board }: Planning, key: string, value: unknown): Author | un
   return cluster.state === 'known' ? authorOf(cluster.value, key, value) : undefined;
 }
 
-function differences(found: Settings, wanted: Settings): readonly ChangedKey[] {
+export function differences(found: Settings, wanted: Settings): readonly ChangedKey[] {
   return Object.keys({ ...found, ...wanted })
     .toSorted(compareStrings)
     .map((key) => ({ key, from: found[key], to: wanted[key] }))
     .filter(({ from, to }) => shownSetting(from ?? []) !== shownSetting(to ?? []));
 }
 
+export const differenceOf = (key: string, from: unknown, to: unknown): readonly ChangedKey[] =>
+  differences({ [key]: from }, { [key]: to });
+
+const NOT_SHOWN = '(not shown)';
+
+/** A change of a secret, or of a value that is too long for a line. */
+export function hiddenChange(key: string, wasSet: boolean, isSet: boolean): ChangedKey {
+  return { key, from: wasSet ? NOT_SHOWN : undefined, to: isSet ? NOT_SHOWN : undefined };
+}
+
 /** Nodes with the same change share an entry. */
-function ofMachines(planning: Planning, members: readonly NodeContext[]): readonly ChangedKey[] {
+export function mergedByNodes(changes: readonly ChangedKey[]): readonly ChangedKey[] {
   const groups = new Map<string, ChangedKey & { readonly nodes: string[] }>();
+  for (const { nodes = [], ...change } of changes) {
+    const id = JSON.stringify(change);
+    const group = groups.get(id) ?? { ...change, nodes: [] };
+    group.nodes.push(...nodes);
+    groups.set(id, group);
+  }
+  return [...groups.values()].map(({ nodes, ...change }) => (nodes.length === 0 ? change : { ...change, nodes }));
+}
+
+function ofMachines(planning: Planning, members: readonly NodeContext[]): readonly ChangedKey[] {
   const parsed = new Map<string, unknown>();
-  for (const context of members)
-    for (const change of differences(foundOn(planning, context, parsed), wantedOn(planning, context))) {
-      const id = JSON.stringify(change);
-      const group = groups.get(id) ?? { ...change, nodes: [] };
-      group.nodes.push(context.node.name);
-      groups.set(id, group);
-    }
-  return [...groups.values()];
+  const changes = members.flatMap((context) => {
+    const own = differences(foundOn(planning, context, parsed), wantedOn(planning, context));
+    return own.map((change) => ({ ...change, nodes: [context.node.name] }));
+  });
+  return mergedByNodes(changes);
 }
 
 function byKey(all: readonly string[], virtual: string | undefined, external: string | undefined): Settings {

@@ -7,6 +7,24 @@ const EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^os\.files/, 'restarts the units that the entries name'],
   [/^os\.modules/, 'loads new modules at once, and removed ones stay until a reboot'],
   [/^spec\.proxy\./, 'restarts containerd and the kubelet'],
+  [/^os\.packages/, 'installs the missing packages'],
+  [/^spec\.backup\.upload/, 'counts from the next upload on'],
+  [/^spec\.backup/, 'changes the schedule of snapshots'],
+  [/^spec\.dns\.clusterDNS/, 'restarts the kubelet, and counts for new pods'],
+  [/^spec\.dns\.replicas/, 'starts or ends pods of CoreDNS'],
+  [/^spec\.dns\.(resources|nodeSelector|tolerations)/, 'replaces the pods of CoreDNS'],
+  [/^spec\.dns\.(upstreams|stubDomains|extra)/, 'changes the Corefile of CoreDNS'],
+  [/^spec\.network\.mtu/, 'counts after a reboot of each node'],
+  [/^spec\.network\.policy/, 'decides whether NetworkPolicies are enforced'],
+  [/^spec\.network\.cniPrograms/, 'installs the missing programs'],
+  [/^spec\.endpoint\.workerPort/, 'changes the ports of the API proxy'],
+  [/^spec\.endpoint\.kubeVip/, 'changes the static pod of kube-vip'],
+  [/^spec\.controlPlane\.schedulable/, 'counts for new pods'],
+  [/^spec\.controlPlane\.clusterInfo/, 'decides who may read the ConfigMap cluster-info'],
+  [/^spec\.machines\./, 'changes the machine at once, and for every boot'],
+  [/^spec\.kubelet\.allowedAddresses/, "changes the kubelet's packet filter"],
+  [/^labels\.|^taints$/, 'changes the Node object at once'],
+  [/^spec\.registries.*\]$/, 'changes credentials, server or unverifiedMirrors, from the next pull on'],
   [/^spec\.registries/, 'counts from the next pull on'],
   [/^(spec\.)?kubelet\./, 'restarts the kubelet'],
   [/^spec\.kubeProxy\./, 'replaces the pods of kube-proxy'],
@@ -20,6 +38,7 @@ const isName = ({ key }: ChangedKey): boolean => Object.values<string>(NAME_KEYS
 /** What users of the cluster notice of a change. */
 export function keyEffect(change: ChangedKey): string | undefined {
   const { key, from, to } = change;
+  if (key.startsWith('spec.addons.') && to === true) return 'installs the add-on';
   if (!isName(change)) return EFFECTS.find(([pattern]) => pattern.test(key))?.[1];
   if (key !== NAME_KEYS.virtual) return 'the API servers get new certificates, without a restart';
   if (to === undefined) return 'the API no longer answers there';

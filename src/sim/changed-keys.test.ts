@@ -1,0 +1,136 @@
+import { rootCertificates } from 'node:tls';
+import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { VirtualClock } from '../engine/virtual-clock.ts';
+import { changeRows } from '../render/change-rows.ts';
+import { controlPlane } from '../spec/testing/cluster-texts.ts';
+import { sha256 } from '../util/sha256.ts';
+import { applyOn, planOn } from './deployment.ts';
+import { copyWorld } from './grow-world.ts';
+import { SimWorld } from './sim-world.ts';
+import { fileWith, workerLine } from './testing/small-file.ts';
+
+/** Lines that start with this belong to the worker. */
+const NODE = 'node: ';
+const fileOf = (text: string) =>
+  text.startsWith(NODE)
+    ? fileWith('', [controlPlane(1), workerLine(1, text.slice(NODE.length))])
+    : fileWith(text, [controlPlane(1), workerLine(1)]);
+
+const plain = fileOf('');
+const deployed = new SimWorld(plain.cluster, new VirtualClock());
+beforeAll(async () => void (await applyOn(deployed, plain)));
+beforeEach(() => void vi.stubEnv('OLD', 'hunter1').stubEnv('NEW', 'hunter2'));
+
+const RECIPIENT = 'age14up96v5x6a8u7yr8un4m54ycdzafveydj704x8j45nvc9qw4naes7e57du';
+const file = (fields: string): string => `os: { files: { /etc/a: { ${fields} } } }`;
+const registry = (fields: string): string => `registries: { r.io: { ${fields} } }`;
+const MIRROR = 'mirrors: ["https://m.io"]';
+const login = (variable: string): string => `credentials: { username: ops, password: { fromEnv: ${variable} } }`;
+const ca = (index: number): string => `ca: ${JSON.stringify(rootCertificates[index])}`;
+const upload = (name: string, variable: string): string =>
+  `backup: { upload: { to: "s3://bucket/${name}", endpoint: "https://s.io", region: ${name}, ` +
+  `recipients: [${RECIPIENT}], ` +
+  `credentials: { accessKeyId: { fromEnv: OLD }, secretAccessKey: { fromEnv: ${variable} } } } }`;
+
+/** The lines of the plan, the new file, and the file that the cluster has. */
+const CASES: readonly (readonly [lines: readonly string[], after: string, before?: string])[] = [
+  [['os.packages: not set -> jq'], 'os: { packages: [jq] }'],
+  [['os.files: not set -> /etc/a'], file('content: a')],
+  [['os.files[/etc/a].content changes'], file('content: b'), file('content: a')],
+  [
+    [
+      'os.files[/etc/a].mode: 644 -> 600',
+      'os.files[/etc/a].owner: root:root -> root:adm',
+      'os.files[/etc/a].restart: not set -> a.service',
+    ],
+    file('content: a, mode: "600", owner: "root:adm", restart: a.service'),
+    file('content: a'),
+  ],
+  [['os.files[/etc/a].secret changes'], file('secret: { fromEnv: NEW }'), file('secret: { fromEnv: OLD }')],
+  [
+    ['spec.registries[r.io].credentials: not set -> (not shown)'],
+    registry(`${MIRROR}, ${login('NEW')}`),
+    registry(MIRROR),
+  ],
+  [['spec.registries[r.io] changes'], registry(login('NEW')), registry(login('OLD'))],
+  [['spec.registries[r.io]: (not shown) -> not set'], '', registry(login('OLD'))],
+  [
+    ['spec.registries[r.io].mirrors: not set -> https://m.io', 'spec.registries[r.io].ca: not set -> (not shown)'],
+    registry(`${MIRROR}, ${ca(0)}, ${login('OLD')}`),
+    registry(login('OLD')),
+  ],
+  [['spec.registries[r.io].ca changes'], registry(ca(1)), registry(ca(0))],
+  [
+    [
+      'spec.registries[r.io].server: not set -> https://s.io',
+      'spec.registries[r.io].unverifiedMirrors: not set -> https://m.io',
+    ],
+    registry(`${MIRROR}, server: "https://s.io", unverifiedMirrors: ["https://m.io"]`),
+    registry(MIRROR),
+  ],
+  [
+    ['spec.backup.everyHours: 1 -> 3', 'spec.backup.keep: 2 -> 4'],
+    'backup: { everyHours: 3, keep: 4 }',
+    'backup: { everyHours: 1, keep: 2 }',
+  ],
+  [['spec.backup: (not shown) -> not set'], '', 'backup: { keep: 2 }'],
+  [
+    [
+      'spec.backup.upload.region: one -> two',
+      'spec.backup.upload.to: https://s.io/bucket/one -> https://s.io/bucket/two',
+      'spec.backup.upload.credentials changes',
+    ],
+    upload('two', 'NEW'),
+    upload('one', 'OLD'),
+  ],
+  [['spec.dns.replicas: 2 -> 3'], 'dns: { replicas: 3 }', 'dns: { replicas: 2 }'],
+  [
+    ['spec.dns.nodeSelector: ', 'spec.dns.resources: ', 'spec.dns.tolerations: '],
+    'dns: { resources: { limits: { memory: 1Gi } }, tolerations: [{ key: a, operator: Exists }], ' +
+      'nodeSelector: { node-role.kubernetes.io/control-plane: "" } }',
+  ],
+  [['spec.dns.upstreams: 10.0.0.2 -> 10.0.0.3'], 'dns: { upstreams: [10.0.0.3] }', 'dns: { upstreams: [10.0.0.2] }'],
+  [['spec.dns.stubDomains[a.io]: not set -> 10.0.0.2'], 'dns: { stubDomains: { a.io: [10.0.0.2] } }'],
+  [
+    ['spec.dns.extraPlugins: (not shown) -> not set', 'spec.dns.extraServers: not set -> (not shown)'],
+    'dns: { extraServers: "a.io:53 {\\n  whoami\\n}" }',
+    'dns: { extraPlugins: log }',
+  ],
+  [['spec.dns.clusterDNS: 10.96.0.10 -> 10.96.0.11'], 'dns: { clusterDNS: [10.96.0.11] }'],
+  [['spec.network.mtu: not set -> 1400'], 'network: { mtu: 1400 }'],
+  [['spec.network.policy: enabled -> disabled'], 'network: { policy: disabled }'],
+  [['spec.network.cniPrograms: not set -> macvlan'], 'network: { cniPrograms: [macvlan] }'],
+  [['spec.endpoint.workerPort: not set -> 6443'], 'endpoint: { workerPort: 6443 }'],
+  [['spec.endpoint.external: not set -> a.io'], 'endpoint: { external: a.io }'],
+  [['spec.controlPlane.certSANs: not set -> a.io'], 'controlPlane: { certSANs: [a.io] }'],
+  [['spec.controlPlane.schedulable: false -> true'], 'controlPlane: { schedulable: true }'],
+  [['spec.controlPlane.clusterInfo: public -> private'], 'controlPlane: { clusterInfo: private }'],
+  [['spec.controlPlane.scheduler.extraArgs: not set -> v=3'], 'controlPlane: { scheduler: { extraArgs: { v: 3 } } }'],
+  [['spec.podSecurity: not set -> baseline'], 'podSecurity: baseline'],
+  [['spec.kubeProxy.mode: iptables -> nftables'], 'kubeProxy: { mode: nftables }'],
+  [['spec.kubelet.config.maxPods: not set -> 50'], 'kubelet: { config: { maxPods: 50 } }'],
+  [['kubelet.extraArgs: not set -> v=3'], 'kubelet: { extraArgs: { v: 3 } }'],
+  [['spec.kubelet.allowedAddresses: not set -> 10.1.0.0/24'], 'kubelet: { allowedAddresses: [10.1.0.0/24] }'],
+  [['spec.proxy.httpProxy: not set -> http://p.io:3128'], 'proxy: { httpProxy: "http://p.io:3128" }'],
+  [['spec.machines.swap: not set -> disable'], 'machines: { swap: disable }'],
+  [
+    ['spec.addons.metricsServer.enabled: false -> true'],
+    'addons: { metricsServer: { enabled: true } }',
+    'addons: { metricsServer: { enabled: false } }',
+  ],
+  [
+    ['labels.a: b -> not set', 'labels.c: not set -> d', 'taints: a:NoSchedule -> c=d:NoSchedule'],
+    `${NODE}labels: { c: d }, taints: ["c=d:NoSchedule"]`,
+    `${NODE}labels: { a: b }, taints: ["a:NoSchedule"]`,
+  ],
+];
+
+it.for(CASES)('the plan says %j, with an effect and without secrets', async ([lines, after, before = '']) => {
+  const world = copyWorld(deployed, plain.cluster);
+  if (before !== '') await applyOn(world, fileOf(before));
+  const { json } = await planOn(world, fileOf(after));
+  const shown = changeRows(json).flatMap(({ label, work }) => (label === 'setting' ? work : []));
+  expect(shown).toEqual(lines.map((line): unknown => expect.stringContaining(line)));
+  expect(json.settings?.filter(({ effect }) => effect === undefined)).toEqual([]);
+  expect(JSON.stringify(json)).not.toMatch(new RegExp(`hunter|${sha256('hunter1').slice(0, 12)}`));
+});
