@@ -292,7 +292,15 @@ Clusters of other tools:
     long: [adopt/kubeadm]
   - what: Adoption of kubeadm's layout, several control planes
     simulated: [src/operations/adopt/run/older-releases.test.ts]
-  - what: Adoption with ipvs, Calico, a DNS cache, kube-vip or a load balancer
+  - what: Import, `adopt --check` and `audit --upgrade` with Kubespray's Calico and hardening settings
+    byHand: true
+    note: Kubespray 46dbdd39, Kubernetes 1.36.3, Calico 3.31.7, three control planes and a worker.
+  - what: Adoption of that cluster
+    simulated: [src/operations/adopt/run/hardened-life.test.ts]
+    note: Its components were converted on machines, but the last steps and `--finish` have not run there.
+  - what: Its hand-over, joins, upgrades and restore
+    simulated: [src/operations/adopt/run/hardened-life.test.ts, test/soak/charts/hand-over-calico.test.ts]
+  - what: Adoption with ipvs, a DNS cache, kube-vip or a load balancer
     simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
   - what: Hand-over of the DNS cache and autoscaler, and of Calico with BGP, Typha or its API server
     simulated: [test/soak/charts/hand-over-calico.test.ts]
@@ -310,7 +318,7 @@ Clusters of other tools:
       ]
   - what: The kubelet's packet filter
     simulated: [src/operations/adopt/run/hardened-life.test.ts]
-    note: No test has seen it drop a packet, or change for a running kubelet.
+    note: It drops packets on an adopted node. No test has seen it change for a running kubelet.
   - what: kube-vip with ARP, and its change to the virtual address
     simulated: [src/operations/adopt/run/kube-vip.test.ts]
   - what: Adoption with etcd on other machines

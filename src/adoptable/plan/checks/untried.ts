@@ -7,13 +7,13 @@ import { controlPlanesOf, etcdFolderOf, getsEtcdPod, type FoundCluster } from '.
 import { configurationOf } from './read-cluster-settings.ts';
 import { runningKubeProxy } from './read-kube-proxy.ts';
 import { kubeVipsOf } from './read-kube-vip.ts';
-import { whyKubeVipStays } from '../../../model/kube-vip.ts';
 
 /** What this cluster has, and no cluster had that was adopted on machines. docs/support.md lists those. */
 export function untriedParts(found: FoundCluster): readonly string[] {
   const version = plainVersion(found.facts.version);
   const controlPlanes = controlPlanesOf(found);
-  const plugin = mainPluginOf(networkAgentsOf(found.facts));
+  const agents = networkAgentsOf(found.facts);
+  const plugin = mainPluginOf(agents);
   const parts: readonly (readonly [isSo: boolean, words: string])[] = [
     [movesEtcd(found), 'etcd moves to other machines'],
     [
@@ -26,10 +26,8 @@ export function untriedParts(found: FoundCluster): readonly string[] {
       plugin !== undefined && plugin.product !== 'calico' && plugin.product !== 'flannel',
       `the network plugin is ${plugin?.workload}`,
     ],
-    [
-      kubeVipsOf(found).some(({ plain }) => whyKubeVipStays(plain) !== undefined),
-      'kube-vip does more than hold an address with ARP',
-    ],
+    [agents.some(({ role }) => role === 'dns-cache'), 'the nodes have a DNS cache'],
+    [kubeVipsOf(found).length > 0, 'the control planes run kube-vip'],
     [runningKubeProxy(found)?.['mode'] === 'ipvs', 'kube-proxy has the mode ipvs'],
     [configurationOf(found)?.networking.podSubnet.includes(',') === true, 'the cluster has IPv4 and IPv6'],
   ];

@@ -95,6 +95,7 @@ it('adds NodeRestriction, and names what has never run', async () => {
   const { loaded, report } = await checkOn(world);
   expect(loaded?.text).toContain('NodeRestriction,AlwaysPullImages');
   expect(report.findings.find(({ code }) => code === 'adopt-untried')?.evidence).toEqual([
+    'the nodes have a DNS cache',
     'kube-proxy has the mode ipvs',
   ]);
 });

@@ -135,9 +135,11 @@ export function edited({ text }: LoadedCluster, edit: (document: Document) => un
   return load(document.toString());
 }
 
-/** The images of the simulation cannot run ipvs after the adoption. The further interfaces go too. */
+/** The images of the simulation cannot run ipvs after the adoption. The DNS cache and the interfaces go too. */
 export function withIptables(world: SimWorld): SimWorld {
   changeShared(world, 'mode: ipvs', 'mode: iptables');
+  const { 'kube-system/DaemonSet/nodelocaldns': _cache, ...others } = world.cluster?.workloads ?? {};
+  if (world.cluster !== undefined) world.cluster.workloads = others;
   for (const machine of world.machines.values())
     machine.facts = {
       ...machine.facts,
