@@ -1,6 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
+import { labList } from '../../../src/lab/lab-list.ts';
 import { labPaths } from '../../../src/lab/lab-paths.ts';
 import { mustKubewright } from '../kubewright.ts';
 import { clearLab, machinesOf, raiseLab, type TestLab } from '../test-lab.ts';
@@ -32,7 +33,7 @@ export function stagedLab(lab: TestLab): StagedLab {
     existsSync(record) ? (JSON.parse(readFileSync(record, 'utf8')) as string[]) : [];
 
   beforeAll(async () => {
-    if (IS_LIVE && existsSync(directory)) return;
+    if (IS_LIVE && existsSync(directory) && (await labList(lab.name)).some(({ state }) => state === 'running')) return;
     if (existsSync(savedDirectory)) {
       restoredAtMs = Date.now();
       await mustKubewright(['lab', 'restore', '--name', lab.name]);

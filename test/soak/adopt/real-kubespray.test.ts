@@ -6,7 +6,6 @@ import { release } from '../../../src/catalogue/catalogue.ts';
 import { gatewayOf } from '../../../src/lab/lab-addresses.ts';
 import { labPaths } from '../../../src/lab/lab-paths.ts';
 import { workloadContainers } from '../../lab-support/adoption/foreign-cluster.ts';
-import { getNodes } from '../../lab-support/attempts.ts';
 import { expectNoAddressHits, expectPlantedObstacles } from '../../lab-support/audit-proofs.ts';
 import { mustKubewright } from '../../lab-support/kubewright.ts';
 import { guardPods, startGuardedPods, strangerKeptOut } from '../../lab-support/life/guarded-pods.ts';
@@ -17,7 +16,6 @@ import { runKubespray } from '../../lab-support/life/run-kubespray.ts';
 import { stagedLab } from '../../lab-support/life/staged-lab.ts';
 import { read } from '../../lab-support/on-machine.ts';
 import { kubectl } from '../../lab-support/operator-kubectl.ts';
-import { PROBE_NAMESPACE } from '../../lab-support/probe-pods.ts';
 import { allGood } from '../../lab-support/samples.ts';
 import { untilServing } from '../../lab-support/saved-cluster.ts';
 import { machinesOf, raiseLab, type TestLab } from '../../lab-support/test-lab.ts';
@@ -44,19 +42,16 @@ describe.skipIf(!canRun)('the life of a cluster of Kubespray, with Calico and it
   beforeAll(() => startNodeMirror(LAB, mirror));
   beforeAll(async () => {
     const sinceMs = restoredAtMs();
-    if (sinceMs === undefined) return;
-    const cluster = await open();
-    await allGood({ api: () => getNodes(cluster.machine(STAYS)) }, 300_000);
-    // Before that, metrics-server waits for the certificates of the kubelets.
-    const hasWorkloads = (await cluster.fields('.metadata.name', 'namespaces')).includes(PROBE_NAMESPACE);
-    if (hasWorkloads) await untilServing(cluster.machine(STAYS), sinceMs);
+    if (sinceMs !== undefined) await untilServing((await open()).machine(STAYS), sinceMs);
   });
 
   it('Kubespray builds it', async () => {
     const machines = await machinesOf(LAB.name);
     await writeInventory(machines, { checkout, directory, mirror: nodeMirrorUrl(LAB) });
     await runKubespray(machines, checkout, directory);
-    expect(await (await open()).fields('.metadata.name', 'nodes')).toHaveLength(machines.length);
+    const cluster = await open();
+    await kubectl(cluster.operator, 'certificate', 'approve', ...(await cluster.fields('.metadata.name', 'csr')));
+    expect(await cluster.fields('.metadata.name', 'nodes')).toHaveLength(machines.length);
   });
 
   it('import writes a file that passes the check, which names the loop of CoreDNS', async () => {
@@ -75,8 +70,6 @@ describe.skipIf(!canRun)('the life of a cluster of Kubespray, with Calico and it
   it('the cluster gets workloads and a NetworkPolicy', async () => {
     const cluster = await open();
     const { operator } = cluster;
-    const requests = await cluster.fields('.metadata.name', 'csr');
-    if (requests.length > 0) await kubectl(operator, 'certificate', 'approve', ...requests);
     await untilServing(cluster.machine(STAYS), 0);
     await startGuardedPods(operator);
     const policy = await strangerKeptOut(operator, cluster.machine('w-1'));
