@@ -1,8 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../engine/virtual-clock.ts';
-import { PKI_DIR, manifestPath } from '../facts/kubernetes-paths.ts';
+import { PKI_DIR, manifestPath, VIRTUAL_ADDRESS_UNIT } from '../facts/kubernetes-paths.ts';
 import { KEEPALIVED_CONFIG } from '../facts/virtual-address.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../facts/kubernetes-paths.ts';
 import { FILE_FOLDERS } from '../model/control-plane-files.ts';
 import { clusterOf, plainEntry, type ClusterEntry, type NodeEntry } from '../planners/testing/any-cluster.ts';
 import { applyOn, loadedOf, planOn } from './deployment.ts';

@@ -14,7 +14,7 @@ import { mustKubewright } from './kubewright.ts';
 const NAMESPACE = 'obstacles';
 const IN_NAMESPACE = `${KUBECTL} -n ${NAMESPACE}`;
 
-export async function applyObjects(controlPlane: Machine, items: readonly object[]): Promise<void> {
+async function applyObjects(controlPlane: Machine, items: readonly object[]): Promise<void> {
   const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
   await read(controlPlane, `printf %s ${quote(list)} | ${KUBECTL} apply --validate=false -f -`);
 }

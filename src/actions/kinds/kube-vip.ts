@@ -1,6 +1,5 @@
 import { fileKey } from '../../facts/keys.ts';
-import { MANIFESTS_DIR } from '../../facts/kubernetes-paths.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
+import { MANIFESTS_DIR, VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind, MeansKind } from '../kind.ts';

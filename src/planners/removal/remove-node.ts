@@ -1,7 +1,7 @@
 import type { FactKey } from '../../plan/fact.ts';
 import { clusterKey, unitKey } from '../../facts/keys.ts';
 import type { View } from '../../facts/snapshot.ts';
-import { KUBELET_CLIENT_CERTIFICATE } from '../../facts/kubernetes-paths.ts';
+import { KUBELET_CLIENT_CERTIFICATE, VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { hostTraces } from '../../facts/join-state.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import { judgeQuorum } from '../../model/quorum.ts';
@@ -24,7 +24,6 @@ import { resetProbes } from '../reset/plan-reset.ts';
 import { QUORUM_DEADLINE_MS, controlPlanesBut, goal, type Draft } from '../board/step-types.ts';
 import { DRAINED_ANNOTATION, type EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { conditionsDraft, drainDraft, type RolloutRules } from '../drains/drain-drafts.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import type { QuorumNotes } from '../changes/check-quorum.ts';
 import { commandsOfLeavingNode } from '../drains/user-commands.ts';
 

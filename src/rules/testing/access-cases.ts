@@ -1,6 +1,5 @@
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import { VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
+import { PKI_DIR, VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { reportedIn } from '../../model/reported.ts';
 import { known } from '../../plan/fact.ts';
 import type { PreflightInput } from '../preflight/preflight-input.ts';
