@@ -39,6 +39,7 @@ Systems:
     simulated: [src/app/files/node-names.test.ts, src/planners/machine/machine-defaults.test.ts]
   - what: Nodes from OpenTofu, cloud-init, pinned host keys, tunnel
     long: [deploy/rented]
+    byHand: true
     simulated: [src/app/files/node-list.test.ts, src/app/look/observe-booted.test.ts, test/protocol/tunnel.test.ts]
     note: One control plane behind a bastion. The modules for Proxmox and Hetzner have never run.
   - what: Changed host keys, failures of jump hosts
@@ -271,6 +272,7 @@ Clusters of other tools:
     simulated: [test/soak/audit/address-search.test.ts]
     note: Static pods and restores only with prepared answers.
   - what: Audit before an upgrade
+    byHand: true
     simulated: [src/operations/audit/run/audit-upgrade.test.ts]
     note: Removed APIs only with prepared answers.
   - what: Findings of a full disk, of a pod that cannot start, and of an early certificate

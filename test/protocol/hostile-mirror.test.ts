@@ -22,7 +22,7 @@ afterAll(() => mirror.close());
  */
 it.each([
   ['1.36.3', 'instead of '],
-  ['1.37.2', `is not signed by ${RELEASER.identity}`],
+  ['1.37.99', `is not signed by ${RELEASER.identity}`],
 ])('a mirror that signs its own kubeadm %s is found out', async (version, said) => {
   const program = Buffer.from(`evil kubeadm v${version}`);
   const { signature, certificate } = await (await testSigner()).sign(program, RELEASER);

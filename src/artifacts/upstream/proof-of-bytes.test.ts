@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { release, type KnownVersion } from '../../catalogue/catalogue.ts';
+import { presumedRelease } from '../../catalogue/catalogue.ts';
 import { publishedDigest } from '../../catalogue/published-digests.ts';
 import { sha256 } from '../../util/sha256.ts';
 import { hostArchitecture } from '../architecture.ts';
@@ -23,7 +23,7 @@ const RELEASER = {
 };
 const PROMOTER = { ...RELEASER, identity: 'krel-trust@k8s-releng-prod.iam.gserviceaccount.com' };
 /** Its programs have no digest in the catalogue. */
-const NEWER: KnownVersion = '1.37.2';
+const NEWER = '1.37.99';
 
 let signer: TestSigner;
 let publisher: UpstreamServer;
@@ -47,11 +47,11 @@ interface Way {
 }
 
 const events: ArtifactEvent[] = [];
-function obtain(version: KnownVersion, name: ArtifactName, { isMirrored = true, digests = new Map() }: Way = {}) {
+function obtain(version: string, name: ArtifactName, { isMirrored = true, digests = new Map() }: Way = {}) {
   events.length = 0;
   const sites = isMirrored ? { ...mirror.sites, mirrorOf: publisher.sites } : mirror.sites;
   const trust = { digests, shippedRoot: async () => signer.root, currentRoot: async () => undefined };
-  const graph = makerGraph('upstream', releaseFrom('upstream', release(version)), { root, sites, trust });
+  const graph = makerGraph('upstream', releaseFrom('upstream', presumedRelease(version)!), { root, sites, trust });
   return ensureGraph(graph, [name], {
     signal: new AbortController().signal,
     onProgress: (event) => events.push(event),
@@ -75,7 +75,7 @@ describe('a program whose digest the catalogue knows', () => {
   ])(
     '%s is not taken from a server whose bytes and digests agree on something else',
     async (name, path, [...known]) => {
-      publish(releaseFrom('upstream', release('1.36.3')), mirror);
+      publish(releaseFrom('upstream', presumedRelease('1.36.3')!), mirror);
       const bytes = mirror.files.get(pathEnding(mirror, path)) ?? '';
       for (const isMirrored of [true, false])
         await expect(obtain('1.36.3', name, { isMirrored })).rejects.toMatchObject(
@@ -159,7 +159,7 @@ describe('a program that is newer than the catalogue', () => {
 
 describe('a program that nobody signs', () => {
   const archive = `/etcd-v3.7.0-linux-${ARCHITECTURE}.tar.gz`;
-  beforeEach(() => publish(releaseFrom('upstream', release(NEWER)), mirror));
+  beforeEach(() => publish(releaseFrom('upstream', presumedRelease(NEWER)!), mirror));
 
   it('is taken from its publisher, with the digest that is published there', async () => {
     expect((await obtain(NEWER, 'etcdctl', { isMirrored: false })).size).toBe(1);
@@ -184,7 +184,7 @@ describe('a program that nobody signs', () => {
 });
 
 describe('images', () => {
-  const known = releaseFrom('upstream', release('1.36.3'));
+  const known = releaseFrom('upstream', presumedRelease('1.36.3')!);
   beforeEach(() => publish(known, mirror));
   const sign = (by = PROMOTER): Promise<void> =>
     signImage(Object.values(known.images), mirror, (payload) => signer.sign(payload, by));
