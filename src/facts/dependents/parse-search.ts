@@ -36,6 +36,8 @@ const KEPT = new RegExp(
     'ConfigMap kube-(system|public)/kubewright(-.*)?',
     'ConfigMap kube-system/(kubeadm-config|kubelet-config|kube-proxy)',
     'ConfigMap kube-public/cluster-info',
+    // The copy that a change leaves. Not every one has the annotation `kept-from`.
+    'ConfigMap kube-(system|public)/.+-before-[0-9a-f]{10}',
   ].join('|')})$`,
 );
 
