@@ -41,6 +41,8 @@ export interface Milestones {
   readonly proxies: StepsByNode;
   /** After these, any control plane can use the API. */
   readonly api: readonly DraftNeed[];
+  /** New certificates, without which these kubelets cannot report their nodes as Ready. */
+  readonly renewedKubelets: readonly DraftNeed[];
   readonly repairs: ReadonlyMap<string, readonly StepHandle[]>;
   /** The last proof of each node's identity. */
   readonly proofs: StepsByNode;

@@ -10,7 +10,7 @@ import { hostIdOfNode, joinedControlPlanes } from '../../planning/planning.ts';
 export function renewKubelets(
   { planning }: Deployment,
   { members, prepared, api }: Reached<'members' | 'prepared' | 'api'>,
-): Reached<'api'> {
+): Reached<'api' | 'renewedKubelets'> {
   const { board } = planning;
   board.look(signerProbe, ...kubeletExpiryProbes, ...ownKubeletProbes);
   const renewed = members.flatMap((context) => {
@@ -23,5 +23,8 @@ export function renewKubelets(
     );
   });
   // One node that fails must not stop the others.
-  return { api: [...api, ...renewed.map((need) => ({ ...need, when: 'finished' as const }))] };
+  return {
+    renewedKubelets: renewed,
+    api: [...api, ...renewed.map((need) => ({ ...need, when: 'finished' as const }))],
+  };
 }

@@ -28,6 +28,7 @@ type Before = Reached<
   | 'joins'
   | 'certificates'
   | 'removed'
+  | 'renewedKubelets'
 >;
 
 /** Waits until the cluster works, ends a restore, and revokes all tokens that kubewright made, also in failed runs. */
@@ -65,7 +66,7 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
  */
 function planReady(
   { planning, concerned, upgrade }: Deployment,
-  { prepared, kubeProxy, builtIns }: Before,
+  { prepared, kubeProxy, builtIns, renewedKubelets }: Before,
   changes: readonly SomeStep[],
 ): SomeStep {
   if (planning.parts.network.owner === 'user') return undefined;
@@ -75,7 +76,10 @@ function planReady(
     title: 'wait for the nodes and the add-ons',
     on: { anyOf: CONTROL_PLANES },
     // If a machine could not be observed, its preparation is refused, and then this step is refused too.
-    needs: after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...builtIns.all),
+    needs: [
+      ...after(...ofNodes(prepared, concerned).map(({ machine }) => machine), ...changes, kubeProxy, ...builtIns.all),
+      ...renewedKubelets,
+    ],
     actions: [
       goal({
         kind: 'nodes-ready',
