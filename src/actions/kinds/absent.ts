@@ -13,8 +13,11 @@ export interface AbsentAction {
   readonly secret: boolean;
 }
 
-export const absentKind: Kind<AbsentAction> = {
-  words: ({ path, because }) => `remove ${path}: ${because}`,
+/** The goal of every kind that removes one file. */
+export const fileGone = <A extends { readonly kind: string; readonly path: string }>(): Omit<
+  Kind<A>,
+  'words' | 'script'
+> => ({
   details: ({ path }) => ({ command: command('rm', '-f', path) }),
   probes: ({ path }) => [{ probe: 'file', path, text: false }],
   progress: ({ path }, reading) => {
@@ -22,9 +25,14 @@ export const absentKind: Kind<AbsentAction> = {
     if (fact.state !== 'known') return 'unknown';
     return fact.value.type === 'absent' ? 'done' : 'absent';
   },
+  predict: ({ path }, view) => withFile(view, path, { type: 'absent' }),
+});
+
+export const absentKind: Kind<AbsentAction> = {
+  words: ({ path, because }) => `remove ${path}: ${because}`,
+  ...fileGone(),
   script: ({ path, secret }) => ({
     shell: `${command('kw_ledger', path, secret ? 'secret' : 'removed')}\n${command('rm', '-f', '--', path)}`,
     inputs: [],
   }),
-  predict: ({ path }, view) => withFile(view, path, { type: 'absent' }),
 };

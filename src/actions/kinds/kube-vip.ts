@@ -1,9 +1,8 @@
-import { fileKey } from '../../facts/keys.ts';
 import { MANIFESTS_DIR, VIRTUAL_ADDRESS_UNIT } from '../../facts/kubernetes-paths.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind, MeansKind } from '../kind.ts';
-import { withFile } from '../predict.ts';
+import { fileGone } from './absent.ts';
 import { KUBE_VIP_MANIFEST } from '../../facts/adoption/kube-vip.ts';
 
 /** kube-vip has ended on this control plane, and has given up its address. */
@@ -39,13 +38,7 @@ const STEADY_SECONDS = 5;
 
 export const kubeVipAbsentKind: Kind<KubeVipAbsentAction> = {
   words: ({ path }) => `remove ${path}, and wait until kube-vip has ended`,
-  details: ({ path }) => ({ command: command('rm', '-f', path) }),
-  probes: ({ path }) => [{ probe: 'file', path, text: false }],
-  progress: ({ path }, reading) => {
-    const fact = reading.read(fileKey(path));
-    if (fact.state !== 'known') return 'unknown';
-    return fact.value.type === 'absent' ? 'done' : 'absent';
-  },
+  ...fileGone(),
   // kube-vip deletes the address when it ends, also if keepalived has added it. One that is killed leaves it behind.
   script: ({ path, address }) => ({
     shell: `${PIDS_SHELL}
@@ -56,7 +49,6 @@ kw_pause=0.1 kw_until ${ENDED_SECONDS} 'kube-vip to end' has_ended ||
 systemctl is-active -q ${VIRTUAL_ADDRESS_UNIT} || ${command('ip', '-4', 'address', 'flush', 'to', `${address}/32`)}`,
     inputs: [],
   }),
-  predict: ({ path }, view) => withFile(view, path, { type: 'absent' }),
 };
 
 export const kubeVipRunningKind: MeansKind<KubeVipRunningAction> = {

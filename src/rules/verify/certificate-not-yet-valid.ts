@@ -8,7 +8,7 @@ import type { VerifyRule, VerifyInput } from './verify-input.ts';
 /** The rules about expiry ask for these files. */
 export const certificateNotYetValid: VerifyRule = defineRule({
   ...EARLY_CERTIFICATE,
-  fix: 'check the clocks of the control planes. Then run kubewright apply, which replaces all but those of CAs',
+  fix: 'check the clocks of the control planes. Then run kubewright apply. It does not replace a CA',
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap((node) =>
       onHost(node, input, 'certificates', (host) => {

@@ -15,7 +15,7 @@ export const neededDiskFull: VerifyRule = defineRule({
   severity: 'warning',
   title: 'a disk that the node needs is full, or nearly so',
   why: 'logs and audit events are lost, new containers may not start, and etcd stops if it cannot write',
-  fix: 'free or add space on the node. du -xh -d 2 with the mount point shows what fills it',
+  fix: 'free or add space on the node. To find the largest folders, run du -xh -d 2 on the mount point',
   probes: () => [{ probe: 'resources' }],
   judge: (input: VerifyInput) =>
     input.expected.nodes.flatMap((node) =>
