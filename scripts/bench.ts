@@ -9,13 +9,14 @@ import { measureDrains } from './bench/drains.ts';
 import { measureAddons } from './bench/addons.ts';
 import { measureFloor } from './bench/floor.ts';
 import { measureLabSizes } from './bench/lab-sizes.ts';
+import type { Store } from './bench/lab-work.ts';
 import { measureNodes } from './bench/nodes.ts';
 import { measurePlanSizes } from './bench/plan-size.ts';
 import { measureSharing } from './bench/sharing.ts';
 import { measureStartUp } from './bench/start-up.ts';
 import { measureUpgrade } from './bench/upgrade.ts';
 
-const measurements: Readonly<Record<string, () => Promise<object>>> = {
+const measurements: Readonly<Record<string, (store: Store) => Promise<object>>> = {
   'start-up': measureStartUp,
   'plan-size': measurePlanSizes,
   drains: measureDrains,
@@ -34,13 +35,11 @@ mkdirSync('bench/results', { recursive: true });
 const wanted = process.argv.slice(2);
 for (const [name, measure] of Object.entries(measurements)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
-  const figures = {
-    measuredAt: new Date().toISOString(),
-    node: process.versions.node,
-    cpus: cpus().length,
-    ...(await measure()),
+  const host = { measuredAt: new Date().toISOString(), node: process.versions.node, cpus: cpus().length };
+  const store = (figures: object): string => {
+    const text = JSON.stringify({ ...host, ...figures }, undefined, 2);
+    writeFileSync(`bench/results/${name}.json`, `${text}\n`);
+    return text;
   };
-  const text = JSON.stringify(figures, undefined, 2);
-  writeFileSync(`bench/results/${name}.json`, `${text}\n`);
-  console.log(`${name}: ${text}`);
+  console.log(`${name}: ${store(await measure(store))}`);
 }

@@ -6,12 +6,15 @@ import { allowPage } from './docs/allow-page.ts';
 import { clusterFilePage } from './docs/cluster-file-page.ts';
 import { commandsPage } from './docs/commands-page.ts';
 import { errorsPage } from './docs/errors-page.ts';
-import { performancePage } from './docs/performance-page.ts';
+import { performancePage, withHeadlineFigures } from './docs/performance-page.ts';
 import { RULE_FOLDERS, rulePages } from './docs/rule-pages.ts';
 import { supportPage } from './docs/support-page.ts';
 import { verifyCodesPage } from './docs/verify-codes-page.ts';
 
+const root = join(import.meta.dirname, '..');
+
 const documents: Readonly<Record<string, () => string | Promise<string>>> = {
+  'README.md': () => withHeadlineFigures(readFileSync(join(root, 'README.md'), 'utf8')),
   'docs/allow.md': allowPage,
   'docs/cluster-file.md': clusterFilePage,
   'docs/commands.md': commandsPage,
@@ -22,7 +25,6 @@ const documents: Readonly<Record<string, () => string | Promise<string>>> = {
   ...rulePages(),
 };
 
-const root = join(import.meta.dirname, '..');
 const isCheck = process.argv.includes('--check');
 
 for (const [path, make] of Object.entries(documents)) {

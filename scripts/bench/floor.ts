@@ -5,9 +5,10 @@ import { planSchema } from '../../src/contract/plan.ts';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
 import { runProgram } from '../../src/process/run-program.ts';
 import { writeFloorWork } from './floor-work.ts';
-import { labHosts, ROUNDS } from './lab-work.ts';
-import { middle } from './median.ts';
+import { labHosts, ROUNDS, SOURCE, type Store } from './lab-work.ts';
+import { medianRatio, middle } from './median.ts';
 import { round1, runTimed } from './run-timed.ts';
+import { timeApply } from './time-apply.ts';
 
 const LAB = 'kwfloor';
 const SUBNET = '10.88.239.0/24';
@@ -31,7 +32,7 @@ interface Round extends Afterwards {
  * Compares deployments by `bench/floor.sh` and by apply. They alternate, each on new machines, with the same artifacts
  * and the same check from outside at the end. If no lab can be created, returns the reason.
  */
-export async function measureFloor(): Promise<object> {
+export async function measureFloor(store: Store): Promise<object> {
   const { problems } = await labRequirements();
   if (problems.length > 0) return { notMeasured: `it needs a lab: ${problems.join('; ')}` };
   const directory = await mkdtemp(join(tmpdir(), 'kubewright-floor-'));
@@ -44,7 +45,7 @@ export async function measureFloor(): Promise<object> {
       );
       let applyMemoryMb = 0;
       const applySeconds = await onBareMachines(join(directory, `${round}-apply`), async (work) => {
-        const ran = runTimed(TOOL, ['apply', '-f', join(work, CLUSTER_FILE), '--yes', '--no-verify']);
+        const ran = timeApply(join(work, CLUSTER_FILE));
         const [seconds, memoryMb] = await Promise.all([ran.seconds, ran.watchMb()]);
         applyMemoryMb = memoryMb;
         return seconds;
@@ -55,22 +56,26 @@ export async function measureFloor(): Promise<object> {
         applyMemoryMb,
         ...(await afterwards(join(directory, `${round}-apply`, CLUSTER_FILE))),
       });
+      store(figuresOf(rounds));
       console.log(
         `round ${round + 1}: floor ${floorSeconds} s, apply ${applySeconds} s, ` +
           `memory of apply's processes ${applyMemoryMb} MB`,
       );
     }
-    const floorMedian = middle(rounds.map(({ floorSeconds }) => floorSeconds));
-    const applyMedian = middle(rounds.map(({ applySeconds }) => applySeconds));
-    return {
-      rounds,
-      medianSeconds: { floor: floorMedian, apply: applyMedian },
-      ratio: Math.round((applyMedian / floorMedian) * 100) / 100,
-    };
+    return figuresOf(rounds);
   } finally {
     await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+function figuresOf(rounds: readonly Round[]): object {
+  const median = (key: keyof Round): number => round1(middle(rounds.map((round) => round[key])));
+  return {
+    rounds,
+    medianSeconds: { floor: median('floorSeconds'), apply: median('applySeconds') },
+    ratio: medianRatio(rounds, 'applySeconds', 'floorSeconds'),
+  };
 }
 
 async function afterwards(clusterFile: string): Promise<Afterwards> {
@@ -110,8 +115,8 @@ async function layOut(work: string): Promise<void> {
   const clusterFile = join(work, CLUSTER_FILE);
   await writeFile(clusterFile, (await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB])).stdout);
   const [planned, listed, { hosts, sshConfig }] = [
-    await runProgram(TOOL, ['plan', '-f', clusterFile, '-o', 'json']),
-    await runProgram(TOOL, ['artifacts', 'list', '-o', 'json']),
+    await runProgram(TOOL, ['plan', '-f', clusterFile, ...SOURCE, '-o', 'json']),
+    await runProgram(TOOL, ['artifacts', 'list', ...SOURCE, '-o', 'json']),
     await labHosts(LAB, work),
   ];
   await writeFloorWork({

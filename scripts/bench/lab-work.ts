@@ -5,6 +5,12 @@ const TOOL = 'bin/kubewright';
 /** How often a measurement on a lab is repeated. */
 export const ROUNDS = Number(process.env['KUBEWRIGHT_BENCH_ROUNDS'] ?? 3);
 
+/** The plain scripts and kubewright must get the same files. */
+export const SOURCE = ['--source', 'go'] as const;
+
+/** Writes the figures so far, so that an interrupted measurement keeps its finished rounds. */
+export type Store = (figures: object) => void;
+
 export interface LabHost {
   readonly name: string;
   readonly address: string;

@@ -23,5 +23,16 @@ export async function medianOf(runs: number, work: () => Promise<unknown>): Prom
 }
 
 export function middle(figures: readonly number[]): number {
-  return figures.toSorted((a, b) => a - b)[Math.floor(figures.length / 2)] ?? 0;
+  const sorted = figures.toSorted((a, b) => a - b);
+  const half = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(half)] ?? Number.NaN) + (sorted[Math.ceil(half)] ?? Number.NaN)) / 2;
+}
+
+/** The median of the rounds' own ratios, because the speed of a host changes between rounds. */
+export function medianRatio<Key extends string>(
+  rounds: readonly Readonly<Record<NoInfer<Key>, number>>[],
+  of: Key,
+  to: Key,
+): number {
+  return Math.round(100 * middle(rounds.map((round) => round[of] / round[to]))) / 100;
 }

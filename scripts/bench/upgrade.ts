@@ -1,17 +1,18 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { labRequirements } from '../../src/lab/lab-requirements.ts';
-import { runProgram } from '../../src/process/run-program.ts';
-import { labHosts, ROUNDS } from './lab-work.ts';
-import { middle } from './median.ts';
+import { mustKubewright } from '../../test/lab-support/kubewright.ts';
+import { untilServing } from '../../test/lab-support/saved-cluster.ts';
+import { clearLab, raiseLab, writeClusterFile, type Machine, type TestLab } from '../../test/lab-support/test-lab.ts';
+import { awaitIdleHost } from './host-load.ts';
+import { labHosts, ROUNDS, SOURCE, type Store } from './lab-work.ts';
+import { medianRatio, middle } from './median.ts';
 import { round1, runTimed } from './run-timed.ts';
+import { timeApply } from './time-apply.ts';
 
-const LAB = 'kwuptime';
-const SUBNET = '10.88.230.0/24';
-const TOOL = 'bin/kubewright';
+const LAB: TestLab = { name: 'kwuptime', subnet: '10.88.230.0/24', controlPlanes: 3, workers: 2 };
 const [FROM, TO] = ['1.36.3', '1.36.8'] as const;
 const PROGRAMS = ['kubeadm', 'kubelet', 'kubectl'];
 const ARCHIVES = { 'control-plane': ['images-control-plane', 'images-node'], worker: ['images-node'] } as const;
@@ -24,70 +25,85 @@ interface Round {
 }
 
 /**
- * Compares an upgrade to another patch release by `bench/upgrade.sh` and by apply. They alternate, each on a new
- * cluster, with the same files in the cache. If it cannot be measured here, returns the reason.
+ * Compares an upgrade to another patch release by `bench/upgrade.sh` and by apply. They alternate, each on the same
+ * saved cluster, with the same files in the cache. If it cannot be measured here, returns the reason.
  */
-export async function measureUpgrade(): Promise<object> {
+export async function measureUpgrade(store: Store): Promise<object> {
   const { problems } = await labRequirements();
   if (problems.length > 0) return { notMeasured: `it needs a lab: ${problems.join('; ')}` };
   const directory = await mkdtemp(join(tmpdir(), 'kubewright-upgrade-'));
   try {
-    await runProgram(TOOL, ['artifacts', 'ensure', '--kubernetes', TO]);
+    await mustKubewright(['artifacts', 'ensure', '--kubernetes', TO, ...SOURCE]);
+    const saved = await deployAndSave(join(directory, 'saved'));
     const rounds: Round[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
-      const scriptSeconds = await onNewCluster(join(directory, `${round}`), async (work) => {
-        await layOut(work);
-        return runTimed('bench/upgrade.sh', [work, TO]).seconds;
-      });
-      const applySeconds = await onNewCluster(join(directory, `${round}-apply`), async (work) => {
-        await writeClusterFile(work, TO);
-        return runTimed(TOOL, ['apply', '-f', fileIn(work), '--yes', '--no-verify']).seconds;
-      });
+      const [ofScript, ofApply] = [join(directory, `${round}`), join(directory, `${round}-apply`)];
+      await restore(saved, ofApply);
+      const applySeconds = round1(await timeApply(fileIn(ofApply)).seconds);
+      console.log(`round ${round + 1}: apply ${applySeconds} s`);
+      await restore(saved, ofScript);
+      await layOut(ofScript);
+      const scriptSeconds = round1(await runTimed('bench/upgrade.sh', [ofScript, TO]).seconds);
+      console.log(`round ${round + 1}: script ${scriptSeconds} s`);
       rounds.push({ scriptSeconds, applySeconds });
-      console.log(`round ${round + 1}: script ${scriptSeconds} s, apply ${applySeconds} s`);
+      store(figuresOf(rounds));
     }
-    const [script, apply] = [
-      middle(rounds.map(({ scriptSeconds }) => scriptSeconds)),
-      middle(rounds.map(({ applySeconds }) => applySeconds)),
-    ];
-    return {
-      from: FROM,
-      to: TO,
-      rounds,
-      medianSeconds: { script, apply },
-      ratio: Math.round((apply / script) * 100) / 100,
-    };
+    return figuresOf(rounds);
   } finally {
-    await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
+    await clearLab(LAB);
     await rm(directory, { recursive: true, force: true });
   }
 }
 
-const fileIn = (work: string): string => join(work, 'cluster.yaml');
-
-/** Deploys three control planes and two workers with the old release, and measures the upgrade. */
-async function onNewCluster(work: string, upgrade: (work: string) => Promise<number>): Promise<number> {
-  await runProgram(TOOL, ['lab', 'down', '--name', LAB]);
-  await runProgram(TOOL, ['lab', 'up', '--name', LAB, '--subnet', SUBNET, '--control-planes', '3', '--workers', '2']);
-  await mkdir(work, { recursive: true, mode: 0o700 });
-  await writeClusterFile(work, FROM);
-  await runTimed(TOOL, ['apply', '-f', fileIn(work), '--yes', '--no-verify']).seconds;
-  return round1(await upgrade(work));
+function figuresOf(rounds: readonly Round[]): object {
+  const median = (key: keyof Round): number => round1(middle(rounds.map((round) => round[key])));
+  return {
+    from: FROM,
+    to: TO,
+    rounds,
+    medianSeconds: { script: median('scriptSeconds'), apply: median('applySeconds') },
+    ratio: medianRatio(rounds, 'applySeconds', 'scriptSeconds'),
+  };
 }
 
-async function writeClusterFile(work: string, version: string): Promise<void> {
-  const { stdout } = await runProgram(TOOL, ['lab', 'cluster-file', '--name', LAB]);
-  const whole = z.looseObject({ spec: z.looseObject({}) }).parse(parse(stdout));
-  await writeFile(fileIn(work), stringify({ ...whole, spec: { ...whole.spec, kubernetes: { version } } }));
+const fileIn = (work: string): string => join(work, 'cluster.yaml');
+
+interface Saved {
+  /** Has the lock file of the deployment, and a cluster file with the new release. */
+  readonly directory: string;
+  readonly controlPlane: Machine;
+}
+
+async function deployAndSave(directory: string): Promise<Saved> {
+  await clearLab(LAB);
+  const controlPlane = (await raiseLab(LAB)).find(({ role }) => role === 'control-plane');
+  if (controlPlane === undefined) throw new Error(`the lab ${LAB.name} has no control plane`);
+  await mkdir(directory, { mode: 0o700 });
+  await writeClusterFile(LAB.name, fileIn(directory), {}, { kubernetes: { version: FROM } });
+  await timeApply(fileIn(directory)).seconds;
+  await untilServing(controlPlane, 0);
+  await mustKubewright(['lab', 'save', '--name', LAB.name]);
+  await writeClusterFile(LAB.name, fileIn(directory), {}, { kubernetes: { version: TO } });
+  return { directory, controlPlane };
+}
+
+/** Also the first upgrade gets a restored cluster, so that all start from the same state. */
+async function restore({ directory, controlPlane }: Saved, work: string): Promise<void> {
+  const beganMs = Date.now();
+  await mustKubewright(['lab', 'restore', '--name', LAB.name]);
+  await cp(directory, work, { recursive: true });
+  await untilServing(controlPlane, beganMs);
+  await awaitIdleHost();
+  console.log(`restored the cluster in ${Math.round((Date.now() - beganMs) / 1000)} s`);
 }
 
 /** Prepares the input for `bench/upgrade.sh`. */
 async function layOut(work: string): Promise<void> {
-  const { stdout } = await runProgram(TOOL, ['artifacts', 'list', '--kubernetes', TO, '-o', 'json']);
+  const { stdout } = await mustKubewright(['artifacts', 'list', '--kubernetes', TO, ...SOURCE, '-o', 'json']);
   const { artifacts } = artifactList.parse(JSON.parse(stdout));
   const paths = (names: readonly string[]): string =>
     artifacts.flatMap(({ name, path }) => (path !== undefined && names.includes(name) ? [`${path}\n`] : [])).join('');
-  const { hosts, sshConfig } = await labHosts(LAB, work);
+  const { hosts, sshConfig } = await labHosts(LAB.name, work);
   const files = {
     hosts: hosts.map(({ name, role }) => `${name} ${role}\n`).join(''),
     ssh_config: sshConfig,

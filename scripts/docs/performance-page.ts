@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { medianRatio, middle } from '../bench/median.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const RESULTS = join(import.meta.dirname, '..', '..', 'bench', 'results');
@@ -108,6 +109,29 @@ export function performancePage(): string {
   ].join('\n\n')}\n`;
 }
 
+const HEADLINE_START = 'On a host with 2 cores,';
+
+/** The README, with the latest measurements in its paragraph of figures. */
+export function withHeadlineFigures(readme: string): string {
+  const old = readme.split('\n').find((line) => line.startsWith(HEADLINE_START));
+  if (old === undefined) throw new Error(`README.md has no paragraph that starts with "${HEADLINE_START}"`);
+  const stored = (name: string): unknown => JSON.parse(readFileSync(join(RESULTS, `${name}.json`), 'utf8'));
+  const built = floorFigures.parse(stored('floor')).rounds;
+  const upgraded = upgradeFigures.parse(stored('upgrade')).rounds;
+  const seconds = (values: readonly number[]): string => `${middle(values).toFixed(0)} s`;
+  const basis = ({ length }: readonly unknown[]): string =>
+    length === 1 ? 'one run each' : `medians of ${length} runs`;
+  const sentences = [
+    `${HEADLINE_START} \`apply --no-verify\` builds a cluster of four lab machines in`,
+    `${seconds(column(built, 'applySeconds'))}, including a check from outside.`,
+    `A plain script of kubeadm commands takes ${seconds(column(built, 'floorSeconds'))} (${basis(built)}).`,
+    `A patch upgrade of five machines takes ${seconds(column(upgraded, 'applySeconds'))},`,
+    `and ${seconds(column(upgraded, 'scriptSeconds'))} with a plain script (${basis(upgraded)}).`,
+    '[Performance](docs/performance.md) has the method.',
+  ];
+  return readme.replace(old, sentences.join(' '));
+}
+
 /** Empty if nobody has measured it yet. */
 function read<T>(
   name: string,
@@ -124,10 +148,17 @@ function read<T>(
 }
 
 function row(what: string, values: readonly number[], unit = 's'): Row {
-  const sorted = [...values].sort((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  const median = ((sorted[Math.floor(middle)] ?? Number.NaN) + (sorted[Math.ceil(middle)] ?? Number.NaN)) / 2;
+  const median = middle(values);
   return { what, median: `${median.toFixed(median < 10 ? 1 : 0)} ${unit}`, runs: values.length };
+}
+
+function ratioRow<Key extends string>(
+  what: string,
+  rounds: readonly Readonly<Record<NoInfer<Key> | 'applySeconds', number>>[],
+  script: Key,
+): Row {
+  const ratio = medianRatio<Key | 'applySeconds'>(rounds, 'applySeconds', script);
+  return { what, median: `${ratio.toFixed(2)} times`, runs: rounds.length };
 }
 
 function column<Key extends string>(rounds: readonly Readonly<Record<Key, number>>[], key: Key): readonly number[] {
@@ -139,6 +170,7 @@ function floor({ rounds }: z.infer<typeof floorFigures>): Measurement {
     rows: [
       row('create a cluster of 4 nodes, and check it from outside', column(rounds, 'applySeconds')),
       row('create and check it with a plain script', column(rounds, 'floorSeconds')),
+      ratioRow('time of that creation against the script', rounds, 'floorSeconds'),
       row('memory of `apply` on the workstation', column(rounds, 'applyMemoryMb'), 'MB'),
       row('`verify`', column(rounds, 'verifySeconds')),
       row('`plan`', column(rounds, 'planSeconds')),
@@ -169,6 +201,7 @@ function upgrade({ from, to, rounds }: z.infer<typeof upgradeFigures>): Measurem
     rows: [
       row(`upgrade 5 nodes from ${from} to ${to}`, column(rounds, 'applySeconds')),
       row('upgrade them with a plain script', column(rounds, 'scriptSeconds')),
+      ratioRow('time of that upgrade against the script', rounds, 'scriptSeconds'),
     ],
     method:
       'Three control planes and two workers. `bench/upgrade.sh` runs the same commands of kubeadm, and checks nothing.',
