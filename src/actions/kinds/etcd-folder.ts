@@ -1,6 +1,7 @@
 import { fileKey } from '../../facts/keys.ts';
 import { ETCD_DATA } from '../../facts/kubernetes-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { setMode } from '../../shell/set-mode.ts';
 import type { Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -28,7 +29,7 @@ export const etcdFolderKind: Kind<EtcdFolderAction> = {
 mkdir -p "$folder"; rmdir "$folder/lost+found" 2> /dev/null || :
 other=$(find "$folder/" -mindepth 1 -maxdepth 1${hasMember ? ' ! -name member' : ''} | head -n 1)
 [ -z "$other" ] || { printf 'etcd needs a folder of its own. Move %s away\\n' "$other"; exit 1; }
-chmod 700 "$folder"
+${setMode(folder, '700')}
 if [ -d ${ETCD_DATA} ] && [ ! -L ${ETCD_DATA} ]; then
   kw_ledger ${ETCD_DATA} tree ${sha256(folder)}
   rmdir ${ETCD_DATA} ||

@@ -10,6 +10,7 @@ import {
 } from '../../facts/ledger/ledger-facts.ts';
 import { BACKUP_DIR } from '../../shell/remote-paths.ts';
 import { command, quote } from '../../shell/quote.ts';
+import { setMode } from '../../shell/set-mode.ts';
 import { compareStrings } from '../../util/canonical-json.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
@@ -87,12 +88,11 @@ function modeBack({ path, was }: LedgerItem): string {
     const directory = `${path}/${name.join(',')}`;
     return (
       `${command('mkdir', '-p', directory)}; ${command('chown', itsOwner, directory)}; ` +
-      `${command('chmod', itsMode, directory)}; `
+      `${setMode(directory, itsMode)}; `
     );
   });
   return (
-    `[ ! -d ${quote(path)} ] || ` +
-    `{ ${within.join('')}${command('chown', owner, path)}; ${command('chmod', mode, path)}; }`
+    `[ ! -d ${quote(path)} ] || ` + `{ ${within.join('')}${command('chown', owner, path)}; ${setMode(path, mode)}; }`
   );
 }
 

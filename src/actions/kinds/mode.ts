@@ -1,6 +1,7 @@
 import type { FileFact } from '../../facts/host-facts.ts';
 import { fileKey } from '../../facts/keys.ts';
 import { command } from '../../shell/quote.ts';
+import { setMode } from '../../shell/set-mode.ts';
 import type { Kind } from '../kind.ts';
 import { withFile } from '../predict.ts';
 
@@ -29,7 +30,7 @@ export const modeKind: Kind<ModeAction> = {
     const { value } = fact;
     return value.type === 'link' || ('mode' in value && value.mode === action.mode) ? 'done' : 'absent';
   },
-  script: (action) => ({ shell: command('chmod', '--', action.mode, action.path), inputs: [] }),
+  script: (action) => ({ shell: setMode(action.path, action.mode), inputs: [] }),
   predict: (action, view) =>
     withFile(
       view,
