@@ -161,8 +161,11 @@ function sendsProgramsLast(planning: Planning, context: NodeContext): boolean {
   return planning.ca !== undefined && planning.wide.pull === undefined && joinStateOf(planning, context) === 'absent';
 }
 
+/** The step of the images pulls with crictl. */
+const JOIN_PROGRAMS = [...KUBERNETES_PROGRAMS, ...CNI_PLUGINS].filter((name) => name !== 'crictl');
+
 const isOnlyForJoin = ({ action }: Planned<Action>): boolean =>
-  action.kind === 'program' && [...KUBERNETES_PROGRAMS, ...CNI_PLUGINS].includes(action.blob.artifact);
+  action.kind === 'program' && JOIN_PROGRAMS.includes(action.blob.artifact);
 
 export function imageActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
   const { wide, parts, board, release } = planning;

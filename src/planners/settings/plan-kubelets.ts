@@ -208,6 +208,8 @@ interface ChangedText {
 }
 
 const CRI_SOCKET = `unix://${RUNTIME_SOCKET}`;
+/** The same socket. On an adopted node, each upgrade writes this name again. */
+const KUBEADM_SOCKET = `unix:///var${RUNTIME_SOCKET}`;
 
 /**
  * Returns the text with the wanted settings. Undefined if it already has them,
@@ -218,8 +220,8 @@ function changedText(text: string, wanted: Fields, isOld: boolean): ChangedText 
   if (!isFields(found) || found['kind'] !== wanted['kind']) return undefined;
   // Some versions of kubeadm write the socket here, others write it into the kubelet's arguments.
   const socket = found['containerRuntimeEndpoint'];
-  const whole: Fields =
-    socket === undefined || socket === '' ? wanted : { ...wanted, containerRuntimeEndpoint: CRI_SOCKET };
+  const containerRuntimeEndpoint = socket === KUBEADM_SOCKET ? socket : CRI_SOCKET;
+  const whole: Fields = socket === undefined || socket === '' ? wanted : { ...wanted, containerRuntimeEndpoint };
   const differing = differingFields(found, whole, kubeletZeros).filter(
     (field) => !isOld || FIELDS_OF_POLICIES.includes(field),
   );

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { parse } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
 import { everyRelease } from '../../../catalogue/catalogue.ts';
 import { VirtualClock } from '../../../engine/virtual-clock.ts';
@@ -120,6 +120,8 @@ it('a control plane joins, after it has pulled the images and all kubelets admit
     action.kind === 'images' ? action.pulledByPods : [],
   );
   expect(pulled.join()).toMatch(/agnhost.*pause.*kube-proxy/);
+  const prepared = stepOf('cp-4/prepare').actions.map(({ action }) => action);
+  expect(prepared).toContainEqual(expect.objectContaining({ path: '/usr/local/bin/crictl' }));
   await expectHardened();
 });
 
@@ -148,6 +150,14 @@ it('the cluster gets the next minor version', async () => {
   expect(world.machine('w-1').text('/etc/systemd/system/containerd.service.d/20-kubewright-cgroups.conf')).toContain(
     'Slice=kube.slice',
   );
+});
+
+it("kubeadm's own name of containerd's socket restarts no kubelet", async () => {
+  const worker = world.machine('w-1');
+  const containerRuntimeEndpoint = 'unix:///var/run/containerd/containerd.sock';
+  worker.write(KUBELET_CONFIG, stringify({ ...parse(worker.text(KUBELET_CONFIG)), containerRuntimeEndpoint }));
+  worker.start('kubelet.service');
+  expect((await planOn(world, loaded)).plan.steps.map(({ id }) => id)).toEqual([]);
 });
 
 it('its backup is restored on bare machines', async () => {
