@@ -10,6 +10,7 @@ import { isFields, readYaml } from '../documents/read-yaml.ts';
 import { proxyDropIn, proxyFile, proxyVariables } from '../files/outbound-proxy.ts';
 import { REGISTRY_LIST, mirrorsInList, namesInList } from '../files/registries.ts';
 import { CONTAINERD_UNIT } from '../files/runtime.ts';
+import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import { hasRegistry } from '../machine/registry-actions.ts';
 import { hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
 import { USER_FILE_LIST, parseFileList } from '../../facts/machine/user-file-list.ts';
@@ -51,13 +52,15 @@ export function foundOn(planning: Planning, context: NodeContext, parsed: Map<st
     if (!parsed.has(text)) parsed.set(text, readYaml(text));
     return parsed.get(text);
   };
+  // An adopted containerd has these settings in its own file, which no plan changes.
+  const runtime = hasForeignRuntime(planning, context) ? systemOf(context.node).containerdConfig : textOf(OWN_DROP_IN);
   const sysctls = [...textOf(OWN_SYSCTLS).matchAll(/^([\w./*-]+) = (.*)$/gm)];
   return {
     ...Object.fromEntries(sysctls.map(([, name, value]) => [`os.sysctls.${name}`, value])),
     'os.modules': textOf(OWN_MODULES).match(/^\w+$/gm) ?? [],
     'os.files': parseFileList(textOf(USER_FILE_LIST)).map(({ path }) => path),
     'kubelet.extraArgs': kubeletFlagsIn(flagsOfDropIn(textOf(KUBELET_DROP_IN)) ?? ownFlags(context)),
-    ...runtimeKeys(textOf(OWN_DROP_IN)),
+    ...runtimeKeys(runtime ?? ''),
     ...proxyKeys(textOf(proxyDropIn(CONTAINERD_UNIT)), context),
     ...mirrorKeys(planning, context, textOf(REGISTRY_LIST)),
     ...kubeletKeys(patchAt(KUBELET_PATCH), context),

@@ -3,7 +3,7 @@ import { KUBELET_UNIT_PATH } from '../../../adoptable/plan/kubelet-paths.ts';
 import { ADMIN_CONF, ETCD_DATA, KUBELET_FLAGS, MANIFESTS_DIR, manifestPath } from '../../../facts/kubernetes-paths.ts';
 import { CONTAINERD_CONFIG, OWN_DROP_IN } from '../../../facts/machine/runtime-config.ts';
 import { KUBELET_DROP_IN } from '../../../shell/data-folders.ts';
-import { applyOn } from '../../../sim/deployment.ts';
+import { applyOn, planOn } from '../../../sim/deployment.ts';
 import { ETCD_UNIT_COMMAND } from '../../../sim/encode-survey.ts';
 import { copyWorld } from '../../../sim/grow-world.ts';
 import { settleWorld } from '../../../sim/sim-controllers.ts';
@@ -49,6 +49,7 @@ it.each(['kubespray', 'kubeadm'] as const)(
     expect([...(await adopted(world, loaded)), ...(await run(finishOn, world, loaded))]).toEqual([]);
     const larger = await edited(loaded, (file) => file.addIn(['spec', 'nodes'], nodeEntry('cp-4', 14)));
     const grown = copyWorld(world, larger.cluster);
+    expect((await planOn(grown, larger)).json.settings ?? []).toEqual([]);
     expect(await run(applyOn, grown, larger)).toEqual([]);
     expect(grown.machine('cp-4').text(OWN_DROP_IN)).toContain('root = "/data/containerd"');
     for (const machine of [grown.machine('cp-1'), grown.machine('cp-4')]) {
