@@ -123,3 +123,13 @@ it("a new node gets what the user's plugin and DNS cache need, and the run waits
   expect(world.machine('w-1').text('/etc/NetworkManager/conf.d/kubewright.conf')).toMatch(/:nodelocaldns;.*:cali\*;/);
   expect((await planOn(world, loadedOf(fileOf({ spec })))).plan.steps).toEqual([]);
 });
+
+it('a join also waits for the agents that the wait for the whole cluster does not know', async () => {
+  const world = await deployed(fileOf({ nodes: [controlPlane(1)] }));
+  const cache = { annotations: {}, desired: 1, ready: 1, isRolledOut: true, podNodes: [], agent: DNS_CACHE_AGENT };
+  world.cluster!.workloads = { ...world.cluster!.workloads, 'net/DaemonSet/cache': cache };
+  expect((await apply(world, fileOf())).find(({ kind }) => kind === 'daemon-pods-ready')).toMatchObject({
+    node: 'w-1',
+    workloads: expect.arrayContaining(['net/DaemonSet/cache']) as unknown,
+  });
+});

@@ -46,8 +46,9 @@ export function settle(deployment: Deployment, reached: Before): Reached<'ready'
     ...changes,
     planEarlyReady(planning, reached.addons, after(...unrefused(changes))),
   ]);
-  if (isRefused(ready) || hasOtherNetwork(planning)) planJoinedReady(planning, reached);
-  planRestored(planning, concerned.filter(isControlPlane), [...changes, ...reached.certificates.values(), ready]);
+  const joinedReady = isRefused(ready) || hasOtherNetwork(planning) ? planJoinedReady(deployment, reached) : undefined;
+  const settled = [...changes, ...reached.certificates.values(), ready, joinedReady];
+  planRestored(planning, concerned.filter(isControlPlane), settled);
   const needs = finished(creation?.init ?? reached.secrets.token, ...ofNodes(joins, concerned));
   planning.board.add({
     id: 'cluster/tokens',
@@ -110,11 +111,13 @@ function readySeconds({ parts: { network } }: Planning): number {
  * A run that cannot wait for the whole cluster, for example because a machine is unreachable,
  * still waits for the nodes that it joins.
  */
-function planJoinedReady(planning: Planning, { builtIns, proofs }: Before): void {
-  const { board } = planning;
-  const joined = joinedSoFar(board);
-  if (joined.length === 0) return;
-  board.add({
+function planJoinedReady({ planning, creator }: Deployment, { builtIns, proofs }: Before): SomeStep {
+  const { board, restoration } = planning;
+  const restored = restoration === undefined || creator === undefined ? [] : [creator.node.name];
+  const joined = [...restored, ...joinedSoFar(board)];
+  if (joined.length === 0) return undefined;
+  // An earlier step may already wait until these nodes are Ready, but not for their agents.
+  return board.addMeans({
     id: 'cluster/joined-ready',
     reach: 'joining',
     title: 'wait for the new nodes',
