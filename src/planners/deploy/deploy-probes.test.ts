@@ -3,7 +3,8 @@ import type { HostFacts } from '../../facts/host-facts.ts';
 import { mergeProbes } from '../../facts/probe-request.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { known } from '../../plan/fact.ts';
-import { planDeploy } from './plan-deploy.ts';
+import { NO_FEATURES } from '../../model/features.ts';
+import { deployProbes, planDeploy } from './plan-deploy.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { inputFor, requestsFor } from '../testing/deploy-input.ts';
 import { runningSnapshot, withHost } from '../testing/running.ts';
@@ -63,4 +64,13 @@ it('everything is asked for by which units are seen to run with other files', ()
       cluster.nodes.flatMap(({ name }) => [`${name}/prepare`, `${name}/proxy`, `${name}/kubelet`]),
     ),
   );
+});
+
+it('a restore asks all that apply asks, because it may continue with a running cluster', () => {
+  const input = inputFor(cluster, runningSnapshot(cluster));
+  const blob = { artifact: 'snapshot', sha256: 'd7', sizeBytes: 1 };
+  const sizes = { sizeBytes: 1, bumpRevisions: 1 };
+  const restoration = { backup: 'ab', blob, ...sizes, waitingPods: [], keyFiles: [], defaults: NO_FEATURES };
+  const asked = new Set(deployProbes({ ...input, restoration }).map((probe) => JSON.stringify(probe)));
+  expect(deployProbes(input).filter((probe) => !asked.has(JSON.stringify(probe)))).toEqual([]);
 });

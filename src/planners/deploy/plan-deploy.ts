@@ -124,7 +124,9 @@ export function deployProbes({ cluster, ...input }: Omit<DeployInput, 'snapshot'
     cluster: { ...cluster, nodes },
     snapshot: bareSnapshot(hostIds, startProbes),
   });
-  return [...board.probes(), ...startProbes];
+  // A restore may continue with a running cluster, and its backup may have fewer defaults than a new one.
+  const ofApply = input.restoration === undefined ? [] : deployProbes({ ...input, cluster, restoration: undefined });
+  return [...board.probes(), ...startProbes, ...ofApply];
 }
 
 /** Two nodes of each sort, so that one joins another. A thousand similar workers need the same probes. */
