@@ -83,7 +83,7 @@ func main() {
 	tries := map[string]func(context.Context) error{
 		"dns": func(ctx context.Context) error { return resolve(ctx, name) },
 		"http": func(ctx context.Context) error {
-			return send(ctx, &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}, url, "")
+			return send(ctx, newClient(nil), url, "")
 		},
 		"api": func(ctx context.Context) error { return askAPI(ctx, "/api/v1/namespaces/default", "") },
 	}
@@ -210,5 +210,12 @@ func apiClient() *http.Client {
 	if ca, err := os.ReadFile(account + "ca.crt"); err == nil {
 		pool.AppendCertsFromPEM(ca)
 	}
-	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: pool}}}
+	return newClient(&tls.Config{RootCAs: pool})
+}
+
+// Requests that share a resolver wait for the same question, so one lost packet would count as many failures.
+func newClient(config *tls.Config) *http.Client {
+	dialer := net.Dialer{Resolver: &net.Resolver{PreferGo: true}}
+	transport := http.Transport{DisableKeepAlives: true, DialContext: dialer.DialContext, TLSClientConfig: config}
+	return &http.Client{Transport: &transport}
 }

@@ -13,13 +13,14 @@ import { canRun } from '../../lab-support/upstream-charts.ts';
 
 const LAB: TestLab = { name: 'kwcalico', subnet: '10.88.141.0/24', controlPlanes: 1, workers: 1 };
 
-/** The whole network of a machine, and its mounts and files with a name of Calico's. */
+/** The whole network of a machine, and its mounts and files with a name of Calico's, except the logs of steps. */
 const NETWORK = `ls /sys/class/net; ip route show table all; ip rule; ip -6 rule
 ip -6 route show table all | grep -v '^\\(local\\|anycast\\) '
 for each in iptables-nft ip6tables-nft iptables-legacy ip6tables-legacy; do \
 $each-save | grep -E '^(-A |:[^ ]* - )'; done
 nft list tables; grep -i cali /proc/mounts; cat /proc/sys/net/netfilter/nf_conntrack_acct
-find /etc /opt /run /usr/libexec /usr/local /var -iname '*calico*' -o -name '*tigera*' -o -name '*nodeagent*'; :`;
+find /etc /opt /run /usr/libexec /usr/local /var -path /run/kubewright -prune -o \
+\\( -iname '*calico*' -o -name '*tigera*' -o -name '*nodeagent*' \\) -print; :`;
 
 describe.skipIf(!canRun("the test of Calico's preset", 'images'))("Calico's preset", () => {
   const cluster = new BundledCluster(LAB);
