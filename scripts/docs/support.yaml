@@ -96,12 +96,16 @@ Network:
     simulated: [src/sim/kube-proxy.test.ts, test/soak/network/ipvs.test.ts]
     note: ipvs runs in one real kube-proxy, but not in a whole cluster.
   - what: Calico
+    long: [network/calico, network/calico-policies]
     simulated: [test/soak/charts/public-charts.test.ts]
     byHand: true
-    note: 3.31.7 with vxlan, built from source without eBPF code. No recorded test runs its pods.
-  - what: Firewall rules and NetworkManager's settings for ipvs, a DNS cache, BGP and other tunnels
+    note: 3.31.7 with vxlan, built from source without eBPF code and BIRD. It passes upstream's 45 NetworkPolicy cases.
+  - what: firewalld with ipvs and a DNS cache
+    long: [network/firewalled-ipvs]
+    byHand: true
+    note: On one virtual worker with its own kube-proxy.
+  - what: NetworkManager's settings, and firewall rules for BGP and other tunnels
     simulated: [src/sim/found-parts.test.ts, src/sim/calico.test.ts]
-    note: A real DNS cache answers a pod behind firewalld, without a record.
   - what: More reference CNI programs
   - what: Cilium
     simulated: [test/soak/charts/public-charts.test.ts]
@@ -298,11 +302,11 @@ Clusters of other tools:
   - what: Import, `adopt --check` and `audit --upgrade` with Kubespray's Calico and hardening settings
     byHand: true
     note: Kubespray 46dbdd39, Kubernetes 1.36.3, Calico 3.31.7, three control planes and a worker.
-  - what: Adoption of that cluster
-    simulated: [src/operations/adopt/run/hardened-life.test.ts]
-    note: Its components were converted on machines, but the last steps and `--finish` have not run there.
-  - what: Its hand-over, joins, upgrades and restore
+  - what: Its adoption, hand-over, a join, a removal, reboots, minor upgrades and a restore
+    long: [adopt/real-kubespray]
+    byHand: true
     simulated: [src/operations/adopt/run/hardened-life.test.ts, test/soak/charts/hand-over-calico.test.ts]
+    note: Stage by stage, not in one run. Reboots [lose requests](hand-over.md#before-you-reboot) with Kubespray's settings.
   - what: Adoption with ipvs, a DNS cache, kube-vip or a load balancer
     simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
   - what: Hand-over of the DNS cache and autoscaler, and of Calico with BGP, Typha or its API server
