@@ -1,4 +1,4 @@
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -132,6 +132,22 @@ describe.skipIf(!canRun)('the life of a cluster of Kubespray, with Calico and it
     const left = (): Promise<readonly string[]> => cluster.fields('.spec.nodeName', 'pods', '-A');
     await expect.poll(left, PATIENT).not.toContain('cp-1');
     await cluster.expectWorking();
+  });
+
+  it('Calico and CoreDNS get the settings that the manual advises before a reboot', async () => {
+    const cluster = await open();
+    for (const [addon, from, to] of [
+      ['calico', /(\\?")type\1: \1calico\1,/, '$& $1policy_setup_timeout_seconds$1: 30,'],
+      ['coredns', /lameduck \d+s/, 'lameduck 15s'],
+    ] as const) {
+      const path = join(directory, `addons/${addon}/${addon}.yaml`);
+      const text = readFileSync(path, 'utf8');
+      expect(text).toMatch(from);
+      writeFileSync(path, text.replace(from, to));
+    }
+    await cluster.run('apply', ...UNATTENDED);
+    for (const verb of ['restart', 'status'])
+      await kubectl(cluster.operator, ...SYSTEM, 'rollout', verb, 'daemonset/calico-node');
   });
 
   it('all nodes reboot', async () => {
