@@ -1,15 +1,28 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { sharedChunks } from './shared-chunks.js';
 
 /** Some packages are CommonJS and call `require`, which does not exist in a module. */
-const REQUIRE =
+export const REQUIRE =
   "import { createRequire as createRequireOfBundle } from 'node:module'; " +
   'const require = createRequireOfBundle(import.meta.url);';
 
+/** Packages with many files that most commands load. The published package contains them too. */
+const ALWAYS_BUNDLED = new Set(['diff', 'smol-toml', 'yaml', 'zod']);
+
+/**
+ * Half of zod is translations of its messages. It imports the English ones separately.
+ * @type {import('esbuild').Plugin}
+ */
+const WITHOUT_TRANSLATIONS = {
+  name: 'without-translations',
+  setup: (plugin) => plugin.onLoad({ filter: /\/zod\/v4\/locales\/index\.js$/ }, () => ({ contents: 'export {};' })),
+};
+
 /**
  * Bundles `src/main/cli.ts` into `outDir`. The result is a small entry chunk `cli.js`, and a chunk for each part that
- * is loaded when it is needed. With `packages: 'external'`, Node loads the npm packages at run time, as in the
+ * is loaded when it is needed. With `packages: 'external'`, Node loads most npm packages at run time, as in the
  * published package, which also has the entry `library.js`.
  * With `'bundle'`, they are part of the bundle, which starts faster.
  * @param {{ readonly root: string, readonly outDir: string, readonly packages: 'external' | 'bundle' }} options
@@ -28,12 +41,13 @@ export async function bundle({ root, outDir, packages }) {
     format: 'esm',
     platform: 'node',
     target: 'node20.19',
-    packages,
+    external: packages === 'external' ? dependenciesOf(root).filter((name) => !ALWAYS_BUNDLED.has(name)) : [],
+    plugins: [sharedChunks(root), WITHOUT_TRANSLATIONS],
     chunkNames: 'chunks/[name]-[hash]',
     metafile: true,
     logLevel: 'warning',
     sourcemap: packages === 'bundle' ? 'linked' : false,
-    ...(packages === 'bundle' && { banner: { js: REQUIRE } }),
+    banner: { js: REQUIRE },
   });
   return result.metafile;
 }
@@ -59,14 +73,31 @@ export async function bundlePage(root, outDir) {
     metafile: true,
     logLevel: 'warning',
   });
-  const packages = new Set(Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/[^/]+/.exec(path) ?? []));
-  for (const folder of packages)
-    appendFileSync(
-      join(outDir, 'page.js'),
-      `/*! ${folder.replace(/.*\//, '')}\n` +
-        `${readFileSync(join(root, folder, 'LICENSE'), 'utf8').replaceAll('\r', '')}*/\n`,
-    );
+  appendFileSync(join(outDir, 'page.js'), licencesOf(root, metafile));
   return metafile;
+}
+
+/**
+ * @param {string} root
+ */
+function dependenciesOf(root) {
+  /** @type {unknown} */
+  const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  return Object.keys(/** @type {{ dependencies: object }} */ (manifest).dependencies);
+}
+
+/**
+ * The licence of each package in a bundle, as comments.
+ * @param {string} root
+ * @param {import('esbuild').Metafile} metafile
+ */
+function licencesOf(root, { inputs }) {
+  const folders = new Set(Object.keys(inputs).flatMap((path) => /^.*node_modules\/[^/]+/.exec(path) ?? []));
+  const comments = [...folders].map((folder) => {
+    const text = readFileSync(join(root, folder, 'LICENSE'), 'utf8').replaceAll('\r', '');
+    return `/*! ${folder.replace(/.*\//, '')}\n${text}*/\n`;
+  });
+  return comments.join('');
 }
 
 /**
@@ -78,6 +109,7 @@ export async function buildPublished(root) {
   rmSync(outDir, { recursive: true, force: true });
   const metafile = await bundle({ root, outDir, packages: 'external' });
   addShebang(join(outDir, 'cli.js'));
+  writeFileSync(join(outDir, 'LICENSES.txt'), licencesOf(root, metafile));
   // Loaded only here, because the compiler is slow to load and `bundle` also runs before commands.
   (await import('./declarations.js')).writeDeclarations(root, join(outDir, 'types'));
   return metafile;

@@ -20,6 +20,13 @@ import { pathToFileURL } from 'node:url';
 const DAY_MS = 24 * 3600 * 1000;
 const EXIT_USAGE = 2;
 const MIN_NODE = [20, 19];
+const BUILD_FILES = [
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+  'scripts/bundle.js',
+  'scripts/shared-chunks.js',
+];
 
 /** A file in the cache with the directory of the newest bundle, and a description of its sources. */
 const NEWEST = 'newest';
@@ -84,8 +91,7 @@ async function currentBundle(root) {
   const directory = mkdtempSync(join(cache, 'bundle-'));
   // Other users of this checkout may read it.
   chmodSync(directory, 0o755);
-  const { bundle } = await import('./bundle.js');
-  await bundle({ root, outDir: directory, packages: 'bundle' });
+  await bundleInto(root, directory);
   const aside = join(directory, NEWEST);
   writeFileSync(aside, `${basename(directory)}\n${sources}`);
   renameSync(aside, join(cache, NEWEST));
@@ -130,10 +136,20 @@ async function bundleForOnce(root) {
   const { tmpdir } = await import('node:os');
   const directory = mkdtempSync(join(tmpdir(), 'kubewright-bundle-'));
   process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
-  const { bundle } = await import('./bundle.js');
-  await bundle({ root, outDir: directory, packages: 'bundle' });
+  await bundleInto(root, directory);
   symlinkSync(join(root, 'assets'), join(directory, 'assets'));
   return directory;
+}
+
+/**
+ * @param {string} root
+ * @param {string} directory
+ */
+async function bundleInto(root, directory) {
+  const { bundle } = await import('./bundle.js');
+  await bundle({ root, outDir: directory, packages: 'bundle' });
+  // Without this, Node first tries to parse each file as CommonJS.
+  writeFileSync(join(directory, 'package.json'), JSON.stringify({ type: 'module' }));
 }
 
 /**
@@ -154,7 +170,7 @@ function touch(path) {
  * @param {string} root
  */
 function describeSources(root) {
-  return ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/bundle.js', ...sourceFiles(root, 'src')]
+  return [...BUILD_FILES, ...sourceFiles(root, 'src')]
     .map((file) => {
       const { size, mtimeMs } = statSync(`${root}/${file}`);
       return `${file} ${size} ${mtimeMs}\n`;

@@ -27,7 +27,13 @@ beforeEach(() => {
   cache = join(root, 'node_modules/.cache/kubewright');
   for (const directory of ['src/main', 'src/page/styles', 'scripts', 'node_modules'])
     mkdirSync(join(root, directory), { recursive: true });
-  for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/bundle.js'])
+  for (const file of [
+    'package.json',
+    'package-lock.json',
+    'tsconfig.json',
+    'scripts/bundle.js',
+    'scripts/shared-chunks.js',
+  ])
     writeFileSync(join(root, file), '{}');
   for (const file of ['src/page/main.tsx', 'src/page/styles/page.css']) writeFileSync(join(root, file), '');
   writeFileSync(join(root, 'src/main/cli.ts'), "process.stdout.write('started');");

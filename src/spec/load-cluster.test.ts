@@ -145,24 +145,6 @@ describe('a valid file', () => {
     },
   );
 
-  it('knows where each value comes from', () => {
-    const result = loadCluster(clusterText({ spec: 'network: { plugin: none }' }), 'cluster.yaml', loadOptions);
-    if (!result.ok) throw new Error('not valid');
-    expect(result.origins.get('spec.network.plugin')).toEqual({
-      from: 'file',
-      file: 'cluster.yaml',
-      line: 7,
-      column: 22,
-    });
-    expect(result.origins.get('spec.network.podCIDR')).toEqual({ from: 'default' });
-    expect(result.origins.get('spec.nodes.w-1.address')).toEqual({
-      from: 'file',
-      file: 'cluster.yaml',
-      line: 12,
-      column: 29,
-    });
-  });
-
   it('warns without refusing', () => {
     const result = loadCluster(clusterText({ nodes: [controlPlane(1), controlPlane(2)] }), 'cluster.yaml', loadOptions);
     expect(result.ok && result.warnings.flatMap(formatProblem)).toEqual([

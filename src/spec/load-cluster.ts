@@ -6,7 +6,6 @@ import type { SecretSource } from '../model/secret-source.ts';
 import { plainVersion } from '../util/plain-version.ts';
 import { allChecks } from './checks/all-checks.ts';
 import { withUserFiles } from './files/user-files.ts';
-import { originsOf, type Origins } from './origins.ts';
 import { formatPath, type DocumentPath } from './document-path.ts';
 import { withPools } from './pools.ts';
 import { isError, sortProblems, toProblem, type Problem, type SpecFinding } from './problem.ts';
@@ -45,7 +44,7 @@ export interface LoadOptions {
 }
 
 export type LoadResult =
-  | { readonly ok: true; readonly cluster: Cluster; readonly warnings: readonly Problem[]; readonly origins: Origins }
+  | { readonly ok: true; readonly cluster: Cluster; readonly warnings: readonly Problem[] }
   /** All problems of the file, including warnings, sorted by position. */
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
@@ -90,7 +89,7 @@ export function loadCluster(text: string, fileName: string, options: LoadOptions
     ...unreadableFiles(parsed.data, located.file, options),
   ].map((finding) => withPlace(finding, located));
   if (missing.length > 0) return { ok: false, problems: sortProblems([...problems, ...missing]) };
-  return { ok: true, cluster, warnings: problems, origins: originsOf(parsed.data, located) };
+  return { ok: true, cluster, warnings: problems };
 }
 
 function resolveWithFiles(

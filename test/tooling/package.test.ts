@@ -67,6 +67,11 @@ it('what npm packs holds the program, though nothing was built before', () => {
   expect(node(join(installed, 'dist/cli.js'), '--version').stdout).toContain(manifest.version);
 });
 
+it('the package has the licences of the packages inside its program', () => {
+  const licences = readFileSync(join(installed, 'dist/LICENSES.txt'), 'utf8');
+  expect(licences.match(/(?<=^\/\*! ).+/gm)?.sort()).toEqual(['diff', 'smol-toml', 'yaml', 'zod']);
+});
+
 it('the example program reads a cluster file, and reports a machine that refuses the connection', async () => {
   const nodes = [
     { name: 'cp-1', address: '10.0.0.11', role: 'control-plane', ssh: { host: '127.0.0.1', port: await closedPort() } },

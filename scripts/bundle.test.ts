@@ -1,0 +1,76 @@
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import type { Profiler } from 'node:inspector';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runProgram } from '../src/process/run-program.ts';
+import { clusterText } from '../src/spec/testing/cluster-texts.ts';
+import { bundle } from './bundle.js';
+
+const ROOT = join(import.meta.dirname, '..');
+const BUNDLES_MS = 120_000;
+const REJECTING_SSH = '#!/bin/sh\necho "Permission denied (publickey)." >&2\nexit 255\n';
+
+describe.each([
+  ['a checkout', 'bundle'],
+  ['the package', 'external'],
+] as const)('a start from %s', (_, packages) => {
+  let home: string;
+
+  beforeAll(async () => {
+    home = mkdtempSync(join(tmpdir(), 'bundle-'));
+    for (const name of ['node_modules', 'assets', 'package.json']) symlinkSync(join(ROOT, name), join(home, name));
+    mkdirSync(join(home, 'bin'));
+    writeFileSync(join(home, 'bin/ssh'), REJECTING_SSH, { mode: 0o755 });
+    writeFileSync(join(home, 'cluster.yaml'), clusterText({}));
+    writeFileSync(join(home, 'wrong.yaml'), clusterText({ spec: 'netwrok: {}' }));
+    await bundle({ root: ROOT, outDir: join(home, 'dist'), packages });
+  }, BUNDLES_MS);
+  afterAll(() => rmSync(home, { recursive: true }));
+
+  /** Runs a command. V8 reports the files that it has loaded, and the calls of their functions. */
+  async function start(command: string): Promise<{ output: string; files: readonly Profiler.ScriptCoverage[] }> {
+    const reports = mkdtempSync(join(home, 'coverage-'));
+    const { stdout, stderr } = await runProgram(process.execPath, ['dist/cli.js', ...command.split(' ')], {
+      cwd: home,
+      env: { PATH: join(home, 'bin'), HOME: home, KUBEWRIGHT_CACHE: join(home, 'cache'), NODE_V8_COVERAGE: reports },
+      expect: 'any',
+    });
+    const report = readFileSync(join(reports, readdirSync(reports)[0]!), 'utf8');
+    const { result } = JSON.parse(report) as Profiler.TakePreciseCoverageReturnType;
+    return { output: stdout + stderr, files: result.filter(({ url }) => url.startsWith('file:')) };
+  }
+
+  it.each([
+    ['--help', 20, 0.35, 'print the version'],
+    ['status', 45, 3.2, 'rejected the login'],
+    ['verify', 45, 3.2, 'could not be checked'],
+    ['plan --source go', 45, 4, 'rejected the login'],
+  ])('%s loads at most %d files and %d MB', async (command, mostFiles, mostMb, expected) => {
+    const { output, files } = await start(command);
+    expect(output).toContain(expected);
+    expect(files.length).toBeLessThanOrEqual(mostFiles);
+    expect(files.reduce((sum, { url }) => sum + statSync(new URL(url)).size, 0) / 1e6).toBeLessThan(mostMb);
+  });
+
+  it('looks for positions and similar words only in a file with a mistake', async () => {
+    const forMessages = ['locate', 'suggest', 'salvage'];
+    const calledFor = async (file: string): Promise<readonly string[]> => {
+      const { files } = await start(`validate -f ${file}`);
+      const called = files.flatMap(({ functions }) => functions).filter(({ ranges }) => ranges[0]!.count > 0);
+      // esbuild adds a number to a name that several modules use.
+      return forMessages.filter((name) => called.some(({ functionName }) => functionName.replace(/\d+$/, '') === name));
+    };
+    expect(await calledFor('wrong.yaml')).toEqual(forMessages);
+    expect(await calledFor('cluster.yaml')).toEqual([]);
+  });
+});
