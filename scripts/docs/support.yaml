@@ -253,6 +253,9 @@ Data and keys:
     note: With a small database.
   - what: Renewal of certificates
     long: [keys/certificates]
+  - what: The timer that renews certificates
+    long: [keys/renewal-timer]
+    note: With a shortened schedule. Adoption with a timer is only simulated.
   - what: Replacement of CAs and keys
     long: [keys/ca-rotation, keys/service-account-key, keys/encryption-key]
 

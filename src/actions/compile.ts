@@ -4,7 +4,7 @@ import { markerFunctions } from '../shell/markers.ts';
 import { LEDGER_SHELL } from '../shell/ledger-shell.ts';
 import { PIDS_SHELL } from '../shell/pod-processes.ts';
 import { quote } from '../shell/quote.ts';
-import { limit } from '../shell/time-limit.ts';
+import { limit, UNTIL_SHELL } from '../shell/time-limit.ts';
 import type { Action } from './action.ts';
 import { DRIFTED_EXIT, inputName } from './kind.ts';
 import { FETCH_SHELL } from './fetch-shell.ts';
@@ -81,11 +81,7 @@ case $mount in "$1"/*) printf '%b\\n' "$mount";; esac; done | sort -r | while IF
     umount "$mount" 2>/dev/null || umount -l "$mount"
   done
 }
-kw_until() {
-  end=$(($(date +%s) + ${limit('$1')})); awaited=$2; shift 2
-  until "$@"; do [ "$(date +%s)" -lt "$end" ] \
-|| { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep "\${kw_pause:-0.5}"; done
-}`;
+${UNTIL_SHELL}`;
 
 /** A run that has lost its connection tries this long to get it back (`hosts/patience.ts`). */
 const RECONNECT_SECONDS = 120;

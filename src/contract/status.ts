@@ -27,6 +27,13 @@ const upload = z.strictObject({
 
 const failedUpload = z.strictObject({ time: z.iso.datetime(), why: z.string() });
 
+const renewalRun = z.strictObject({
+  time: z.iso.datetime(),
+  result: z.enum(['not-due', 'renewed', 'waiting', 'failed']),
+  why: z.string().optional().describe('why it waits or has failed'),
+  renewedAt: z.iso.datetime().optional().describe('when the timer last renewed the certificates'),
+});
+
 const disk = z.strictObject({
   mountPoint: z.string(),
   paths: z.array(z.string()).readonly().describe('the folders on it that the node needs'),
@@ -83,6 +90,10 @@ const node = z.strictObject({
     .optional()
     .describe('the last snapshot that this control plane has uploaded; absent if there is none'),
   failedUpload: failedUpload.optional().describe('why the last upload failed; absent if it did not'),
+  renewalTimer: z
+    .strictObject({ active: z.boolean(), last: renewalRun.optional().describe('absent before its first run') })
+    .optional()
+    .describe('the timer that renews the certificates of this control plane; absent if there is none, or if unknown'),
   firstToExpire: certificate.nullable().describe('its certificate that expires first'),
 });
 

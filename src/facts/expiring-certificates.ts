@@ -35,7 +35,7 @@ export const firstExpiryKey = (days = RENEWAL_DAYS) =>
 export const expiredKey = platformKey('certificates that have expired', (host) => firstExpiry(host, 0));
 export const renewalMarkKey = fileKey(RENEWAL_MARK);
 
-const AUTHORITIES = ['ca', 'etcd/ca', 'front-proxy-ca'].map((name) => `${PKI_DIR}/${name}.crt`);
+export const AUTHORITIES = ['ca', 'etcd/ca', 'front-proxy-ca'].map((name) => `${PKI_DIR}/${name}.crt`);
 export const authorityProbes: readonly ProbeRequest[] = AUTHORITIES.map((path) => ({ probe: 'certificate', path }));
 /** The file of a CA that has expired; empty if all are valid. Nobody accepts certificates of such a CA. */
 export const expiredAuthorityKey = platformKey(

@@ -230,6 +230,8 @@ export interface ClusterWide {
   readonly addons: Readonly<Record<string, boolean>>;
   /** `apply` renews certificates of control planes that expire within this number of days. If absent, 60. */
   readonly renewalDays?: number;
+  /** Lifetime of new certificates of control planes, in kubeadm's form. If absent, a year. */
+  readonly validityPeriod?: ClusterScoped<string>;
   /** Defaults that a running cluster adopts. If absent, it keeps its own. */
   readonly defaults?: AskedFeatures;
   readonly proxy?: OutboundProxy;

@@ -21,6 +21,7 @@ const SINCE = {
   'full-file-limit': 6,
   'machine-resolver': 6,
   'no-needrestart': 6,
+  'certificate-timer': 7,
 } as const;
 
 export type Feature = keyof typeof SINCE;

@@ -116,3 +116,17 @@ it('names the command that continues a run that was interrupted', () => {
   expect(linesAfter('cancelled')).toContain('  to continue, run kubewright apply\n');
   expect(linesAfter('succeeded')).not.toContain('to continue');
 });
+
+it.each<[NonNullable<StatusJson['nodes'][number]['renewalTimer']>, string]>([
+  [{ active: false }, 'its timer is stopped'],
+  [{ active: true }, 'its timer has not run yet'],
+  [{ active: true, last: { time: '2026-06-01T09:00:00Z', result: 'failed', why: 'no key' } }, 'failed 3h ago: no key'],
+  [
+    { active: true, last: { time: '2026-06-01T09:00:00Z', result: 'not-due', renewedAt: '2026-06-01T08:00:00Z' } },
+    'not due 3h ago, renewed 4h ago',
+  ],
+])('shows the timer for certificates %j', (renewalTimer, words) => {
+  const node = { name: 'cp-1', role: 'control-plane', inFile: true, ready: true, schedulable: true } as const;
+  const nodes = [{ ...node, conditions: [], reached: true, components: [], firstToExpire: null, renewalTimer }];
+  expect(renderStatus({ ...plain, nodes }, paintFor(false))).toContain(`renewal of certificates:\n  cp-1: ${words}`);
+});

@@ -29,6 +29,7 @@ export function renderStatus(status: StatusJson, paint: Paint): string {
     addonsTable(status, paint),
     snapshotLine(status, paint),
     uploadLines(status, paint),
+    renewalLines(status, paint),
     runLines(status, paint),
     unseenLines(status, paint),
   ];
@@ -207,6 +208,21 @@ function uploadLines({ nodes, snapshotsEveryHours = 0, uploadsTo, time }: Status
     failure === undefined ? [] : [paint.yellow(`  ${name} failed ${age(failure.time)} ago: ${failure.why}`)],
   );
   return [isLate ? paint.yellow(words) : words, ...failed, ''].join('\n');
+}
+
+/** The last result of the timer on each control plane. */
+function renewalLines({ nodes, time }: StatusJson, paint: Paint): string {
+  const ago = (since: string): string => `${formatAge(Math.max(0, Date.parse(time) - Date.parse(since)))} ago`;
+  const wordsOf = ({ active, last }: NonNullable<StatusNodeJson['renewalTimer']>): string => {
+    if (!active) return paint.yellow('its timer is stopped. Next: kubewright apply');
+    if (last === undefined) return 'its timer has not run yet';
+    const { result, renewedAt, why = 'no reason is known' } = last;
+    if (result === 'renewed') return `renewed ${ago(last.time)}`;
+    if (result !== 'not-due') return paint.yellow(`${result} ${ago(last.time)}: ${why}`);
+    return `not due ${ago(last.time)}${renewedAt === undefined ? '' : `, renewed ${ago(renewedAt)}`}`;
+  };
+  const lines = nodes.flatMap(({ name, renewalTimer: timer }) => (timer ? [`  ${name}: ${wordsOf(timer)}\n`] : []));
+  return lines.length === 0 ? '' : `renewal of certificates:\n${lines.join('')}`;
 }
 
 function runLines({ lastRun, lastRunUnread, locks, working, time }: StatusJson, paint: Paint): string {

@@ -51,6 +51,7 @@ export const UPLOAD_SNAPSHOTS = '/usr/local/lib/kubewright/upload-snapshots';
 /** Not in the PATH, where users may have their own. */
 export const AGE = '/usr/local/lib/kubewright/age';
 export const APPROVE_KUBELETS = '/usr/local/lib/kubewright/approve-kubelets';
+export const RENEW_CERTIFICATES = '/usr/local/lib/kubewright/renew-certificates';
 export const END_TRAFFIC = '/usr/local/lib/kubewright/end-traffic';
 /** On a tmpfs: the inputs with which each unit's process was started. */
 export const INPUTS_DIR = '/run/kubewright/inputs';

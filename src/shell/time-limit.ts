@@ -21,3 +21,10 @@ export function limitWord(seconds: number): Expansion {
 export function timeFlag(flag: `--${string}`, seconds: number): Expansion {
   return { shell: `${flag}=${limit(seconds)}s` };
 }
+
+/** `kw_until SECONDS WHAT COMMAND...`: waits until the command succeeds. */
+export const UNTIL_SHELL = `kw_until() {
+  end=$(($(date +%s) + ${limit('$1')})); awaited=$2; shift 2
+  until "$@"; do [ "$(date +%s)" -lt "$end" ] \
+|| { printf 'timed out waiting for: %s\\n' "$awaited"; return 1; }; sleep "\${kw_pause:-0.5}"; done
+}`;

@@ -107,6 +107,8 @@ const CASES: readonly (readonly [lines: readonly string[], after: string, before
   [['spec.controlPlane.clusterInfo: public -> private'], 'controlPlane: { clusterInfo: private }'],
   [['spec.controlPlane.scheduler.extraArgs: not set -> v=3'], 'controlPlane: { scheduler: { extraArgs: { v: 3 } } }'],
   [['spec.controlPlane.keyType: RSA-2048 -> RSA-3072'], 'controlPlane: { keyType: RSA-3072 }'],
+  [['spec.controlPlane.certificateLifetimeDays: 365 -> 120'], 'controlPlane: { certificateLifetimeDays: 120 }'],
+  [['spec.controlPlane.certificateRenewalDays: 60 -> 300'], 'controlPlane: { certificateRenewalDays: 300 }'],
   [['spec.podSecurity: not set -> baseline'], 'podSecurity: baseline'],
   [['spec.kubeProxy.mode: iptables -> nftables'], 'kubeProxy: { mode: nftables }'],
   [['spec.kubelet.config.maxPods: not set -> 50'], 'kubelet: { config: { maxPods: 50 } }'],

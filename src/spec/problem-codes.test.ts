@@ -279,6 +279,9 @@ const cases: Readonly<Record<ProblemCode, readonly string[]>> = {
   'secret-path-invalid': [password('{ fromFile: ¦"" }'), password('{ fromFile: ¦~ops/a }')],
   'secret-variable-invalid': [password('{ fromEnv: ¦a-b }')],
 
+  'lifetime-days-invalid': ['59', '119', '3651', '179, certificateRenewalDays: 90'].map((days) =>
+    clusterText({ spec: `controlPlane: { certificateLifetimeDays: ¦${days} }` }),
+  ),
   'renewal-days-invalid': ['29', '301'].map((days) =>
     clusterText({ spec: `controlPlane: { certificateRenewalDays: ¦${days} }` }),
   ),

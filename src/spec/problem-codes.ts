@@ -191,6 +191,11 @@ export const problemCodes = {
     'kubeadm issues certificates for one year, and kubewright verify reports those with less than 30 days left',
     'a whole number from 30 to 300',
   ),
+  'lifetime-days-invalid': form(
+    'is not a lifetime of certificates',
+    'a new certificate must not be due again soon, and the CAs are valid for ten years',
+    'a whole number of days from twice certificateRenewalDays to 3650',
+  ),
   'hours-invalid': form('is not a number of hours', 'snapshots have a fixed interval', 'a whole number from 1 to 168'),
   'bucket-invalid': form(
     'is not a folder in an object store',

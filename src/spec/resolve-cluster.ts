@@ -45,6 +45,7 @@ import { withoutRepeatedFields } from './repeated-fields.ts';
 import { resolveKubeVip, resolveKubeVipSecrets } from './resolve-kube-vip.ts';
 import { envTexts } from './kube-vip-schema.ts';
 import { USUAL_KEY_TYPE } from '../model/key-type.ts';
+import { LIFETIME_DAYS, validityPeriod } from '../model/certificate-lifetime.ts';
 
 const ENDPOINT_PORT = 7443;
 
@@ -183,11 +184,16 @@ function resolveSwitches({
   kubeProxy,
   controlPlane,
   monitoring,
-}: ClusterFile['spec']): Pick<ClusterWide, 'kubeProxyMode' | 'isSchedulable' | 'exposesMetrics' | 'keyType'> {
+}: ClusterFile['spec']): Pick<
+  ClusterWide,
+  'kubeProxyMode' | 'isSchedulable' | 'exposesMetrics' | 'keyType' | 'validityPeriod'
+> {
+  const { certificateLifetimeDays: lifetimeDays = LIFETIME_DAYS.usual } = controlPlane;
   return {
     ...(kubeProxy.mode !== undefined && { kubeProxyMode: kubeProxy.mode }),
     ...(controlPlane.schedulable && { isSchedulable: true }),
     ...(controlPlane.keyType !== USUAL_KEY_TYPE && { keyType: controlPlane.keyType }),
+    ...(lifetimeDays !== LIFETIME_DAYS.usual && { validityPeriod: clusterScoped(validityPeriod(lifetimeDays)) }),
     ...(monitoring.exposeMetrics && { exposesMetrics: true }),
   };
 }

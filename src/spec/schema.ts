@@ -20,6 +20,7 @@ import { form, component, configuration, kubeletDataDir, kubeletArgs, type extra
 import { ALL_NODES, isFilterEntry } from '../model/kubelet-filter.ts';
 import { KEY_TYPES, USUAL_KEY_TYPE } from '../model/key-type.ts';
 import { ON_NODE_ADDRESS } from '../model/listen-on.ts';
+import { LIFETIME_DAYS } from '../model/certificate-lifetime.ts';
 
 /** `verify` reports certificates that expire earlier. */
 const LEAST_RENEWAL_DAYS = 30;
@@ -58,7 +59,16 @@ const controlPlane = z.strictObject({
     .min(LEAST_RENEWAL_DAYS, { error: 'renewal-days-invalid' })
     .max(MOST_RENEWAL_DAYS, { error: 'renewal-days-invalid' })
     .default(RENEWAL_DAYS)
-    .describe('apply renews certificates of control planes that expire within this number of days'),
+    .describe('the timer and apply renew certificates of control planes that expire within this number of days'),
+  certificateLifetimeDays: z
+    .int()
+    .min(LIFETIME_DAYS.least, { error: 'lifetime-days-invalid' })
+    .max(LIFETIME_DAYS.most, { error: 'lifetime-days-invalid' })
+    .optional()
+    .describe(
+      'days for which new certificates of control planes are valid, at least twice certificateRenewalDays. ' +
+        'Without it, a year',
+    ),
   keyType: z
     .enum(KEY_TYPES)
     .default(USUAL_KEY_TYPE)

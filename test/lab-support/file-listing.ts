@@ -15,6 +15,7 @@ const WRITTEN_BY_OTHERS: Readonly<Record<string, string>> = {
   '/var/lib/containerd': 'containerd: state of containers',
   '/var/lib/kubelet/pods': 'the kubelet: tokens and volumes of pods',
   '/var/lib/systemd/timers': 'systemd: when its timers last ran',
+  '/var/lib/kubewright/renewal-result': 'the timer for certificates, every hour',
   "'/tmp/runc-process*'": 'runc: a command that a probe runs in a container',
 };
 
@@ -25,11 +26,13 @@ const PRUNED = Object.keys(WRITTEN_BY_OTHERS)
 /**
  * Every file, directory and link of a machine with size, inode, mode and times. `%C@` changes with any change, also of
  * name or mode. `/tmp` itself is left out, because it changes with each file of runc.
+ * So is the folder in which the timer creates its result.
  */
 export async function fileListing(machine: Machine): Promise<ReadonlyMap<string, string>> {
   const lines = await readLines(
     machine,
-    `find / \\( ${PRUNED} \\) -prune -o -path /tmp -o -printf '%p\\t%y %s %i %m %T@ %C@\\n' 2>/dev/null; true`,
+    `find / \\( ${PRUNED} \\) -prune -o -path /tmp -o -path /var/lib/kubewright -o ` +
+      `-printf '%p\\t%y %s %i %m %T@ %C@\\n' 2>/dev/null; true`,
   );
   return new Map(lines.map((line) => [line.slice(0, line.indexOf('\t')), line.slice(line.indexOf('\t') + 1)]));
 }

@@ -10,12 +10,19 @@ import { restartOf } from '../disruption.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { healthShell, type ComponentHealth } from './component-health.ts';
-import { COMPONENT_READY_SECONDS, IS_CURRENT, RESTART, WRITE_CERTIFICATES } from './renewal-shell.ts';
+import {
+  COMPONENT_READY_SECONDS,
+  IS_CURRENT,
+  RESTART,
+  writeCertificates,
+  type CertificateTerms,
+} from './renewal-shell.ts';
 
-/** The certificates of a control plane are valid for another year, and its components use them. */
+/** The certificates of a control plane are new, and its components use them. */
 export interface CertificatesRenewedAction {
   readonly kind: 'certificates-renewed';
   readonly node: string;
+  readonly terms?: CertificateTerms;
   /** In the order in which they restart, each when the one before it is ready. */
   readonly components: readonly { readonly name: string; readonly health: ComponentHealth }[];
   /** Certificates that expire within this number of days are not renewed yet. */
@@ -41,10 +48,10 @@ export const certificatesRenewedKind: Kind<CertificatesRenewedAction> = {
     return expiry.value === '' && mark.value.type === 'absent' ? 'done' : 'absent';
   },
   lasts: ({ components }) => ({ mostSeconds: components.length * 2 * COMPONENT_READY_SECONDS }),
-  script: ({ components, areWritten }) => ({
+  script: ({ components, terms, areWritten }) => ({
     shell: [
       RESTART,
-      ...(areWritten === true ? [] : [WRITE_CERTIFICATES]),
+      ...(areWritten === true ? [] : [writeCertificates(terms)]),
       IS_CURRENT,
       ...components.flatMap(({ name, health }) => [
         `is_current ${quote(name)} || restart ${quote(name)}`,

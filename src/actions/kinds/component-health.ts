@@ -1,10 +1,10 @@
 import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
-import { command } from '../../shell/quote.ts';
+import { command, type Word } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 
 /** Where a component of a control plane reports that it is ready. */
-export interface ComponentHealth {
-  readonly server: string;
+export interface ComponentHealth<Server extends Word = string> {
+  readonly server: Server;
   readonly path: string;
 }
 
@@ -17,7 +17,7 @@ const CLIENT = [
 ];
 
 /** Shell that prints the component's answer. */
-export function askComponent({ server, path }: ComponentHealth): string {
+export function askComponent({ server, path }: ComponentHealth<Word>): string {
   const words = [
     'kubectl',
     '--kubeconfig',
@@ -35,6 +35,6 @@ export function askComponent({ server, path }: ComponentHealth): string {
 }
 
 /** Shell that succeeds if the component is ready. */
-export function healthShell(health: ComponentHealth): string {
+export function healthShell(health: ComponentHealth<Word>): string {
   return `${askComponent(health)} > /dev/null 2>&1`;
 }

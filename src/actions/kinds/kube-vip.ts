@@ -26,7 +26,7 @@ export const SETTINGS_VARIABLE = 'kubewright_settings';
  * Shell for the time after a change of `admin.conf`, which kube-vip reads only when it starts.
  * With an expired login, it could not take over its address. The kubelet starts it again.
  */
-export const RESTART_KUBE_VIP = `if grep -qs ${SETTINGS_VARIABLE} ${KUBE_VIP_MANIFEST}; then
+export const RESTART_KUBE_VIP = `if grep -qsF admin.conf ${KUBE_VIP_MANIFEST}; then
   for container in $(crictl ps -q --name '^kube-vip$'); do crictl stop --timeout 10 "$container" > /dev/null; done
 fi`;
 

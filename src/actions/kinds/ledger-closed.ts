@@ -18,6 +18,8 @@ import { command } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { KUBECTL_CACHE } from '../../shell/kubectl.ts';
+import { RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
+import { RENEWAL_RESULT, RENEWAL_SERVICE } from '../../facts/renewal-timer.ts';
 
 /**
  * Removes the ledger, because everything in it is undone.
@@ -37,8 +39,11 @@ export interface LedgerClosedAction {
 // The ledger goes last. While it exists, the next run continues one that died here.
 const REMOVE = [
   command('rm', '-rf', BACKUP_DIR, BLOB_DIR, SNAPSHOT_DIR, OLD_SNAPSHOT_DIR, UPGRADE_DIR, INPUTS_DIR, KUBECTL_CACHE),
-  command('rm', '-f', INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN, SALT, LEDGER),
+  command('rm', '-f', INIT_MARK, JOIN_MARK, UPGRADE_UNPROVEN, RENEWAL_MARK, RENEWAL_RESULT, SALT, LEDGER),
 ].join('\n');
+
+// systemd lists a failed unit even after its file is gone.
+const FORGET_FAILURE = `[ ! -e ${RENEWAL_RESULT} ] || systemctl reset-failed ${RENEWAL_SERVICE} 2> /dev/null || :`;
 
 // Restored files must be on the disk before their copies are deleted.
 const SYNC = 'sync';
@@ -60,6 +65,6 @@ export const ledgerClosedKind: Kind<LedgerClosedAction> = {
     if (fact.state !== 'known') return 'unknown';
     return hasRemains(fact.value) ? 'absent' : 'done';
   },
-  script: ({ keeps }) => ({ shell: [...keep(keeps), SYNC, REMOVE].join('\n'), inputs: [] }),
+  script: ({ keeps }) => ({ shell: [...keep(keeps), FORGET_FAILURE, SYNC, REMOVE].join('\n'), inputs: [] }),
   predict: (_action, view) => withHost(view, () => ({ ledger: NO_LEDGER })),
 };

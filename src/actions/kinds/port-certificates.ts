@@ -1,5 +1,7 @@
 import { quote } from '../../shell/quote.ts';
 import type { MeansKind } from '../kind.ts';
+import { PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { API_SERVER_PORT } from '../../model/cluster.ts';
 
 /** A port, and the file with the certificate that it must show. */
 export interface CertifiedPort {
@@ -17,10 +19,17 @@ export interface PortCertificatesAction {
   readonly ports: readonly CertifiedPort[];
 }
 
+const ETCD_CLIENT = `${PKI_DIR}/etcd/healthcheck-client.crt`;
+export const CONTROL_PLANE_PORTS: readonly CertifiedPort[] = [
+  { port: API_SERVER_PORT, certificate: `${PKI_DIR}/apiserver.crt` },
+  { port: 2379, certificate: `${PKI_DIR}/etcd/server.crt`, client: ETCD_CLIENT },
+  { port: 2380, certificate: `${PKI_DIR}/etcd/peer.crt`, client: ETCD_CLIENT },
+];
+
 /** A kubelet waits until a control plane has approved its new certificate. */
 const SHOWN_SECONDS = 180;
 
-function shownShell(address: string, { port, certificate, client }: CertifiedPort): readonly string[] {
+export function shownShell(address: string, { port, certificate, client }: CertifiedPort): readonly string[] {
   const at = `${address.includes(':') ? `[${address}]` : address}:${port}`;
   const login = client === undefined ? '' : ` -cert ${quote(client)} -key ${quote(client.replace(/\.crt$/, '.key'))}`;
   return [

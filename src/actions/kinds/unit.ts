@@ -30,13 +30,16 @@ function inputsProgress(inputs: readonly string[], startedWith: string | undefin
   return record !== undefined && startedWith === record ? 'done' : 'absent';
 }
 
+/** A timer has no process, and so no record of inputs. */
+const isTimer = ({ unit }: UnitAction): boolean => unit.endsWith('.timer');
+
 function progress(action: UnitAction, reading: Reading<View>): Progress {
   const fact = reading.read(unitKey(action.unit));
   if (fact.state !== 'known') return 'unknown';
   if (fact.value.enabled !== 'enabled') return 'absent';
   if (action.want === 'enabled') return 'done';
   if (fact.value.active !== 'active') return 'absent';
-  if (fact.value.startedWith === STARTED_LATER) return 'done';
+  if (isTimer(action) || fact.value.startedWith === STARTED_LATER) return 'done';
   return inputsProgress(action.inputs, fact.value.startedWith, reading);
 }
 
@@ -113,7 +116,8 @@ export const unitKind: Kind<UnitAction> = {
       };
       const inputs = action.inputs.flatMap((path) => (files[path] === undefined ? [] : [[path, files[path]] as const]));
       const record = inputs.length === action.inputs.length ? inputsRecord(inputs) : undefined;
-      const running = action.want === 'running' ? { active: 'active', startedWith: record ?? STARTED_LATER } : {};
+      const started = isTimer(action) ? {} : { startedWith: record ?? STARTED_LATER };
+      const running = action.want === 'running' ? { active: 'active', ...started } : {};
       return { units: { ...units, [action.unit]: { ...now, load: 'loaded', enabled: 'enabled', ...running } } };
     }),
 };

@@ -15,6 +15,7 @@ import { ETCD_SWITCH, ETCD_UNIT } from '../../shell/adoption-paths.ts';
 import { LOCAL_BALANCERS, UNIT_ETCD_CA } from './found-cluster.ts';
 import { CARRIED_FILES, CARRIED_SYSCTLS } from './checks/read-node-needs.ts';
 import { KUBESPRAY_KUBELET_CONFIG } from './kubelet-paths.ts';
+import { KUBESPRAYS_TIMER } from './checks/read-renewal.ts';
 
 const SERVING_CERTIFICATE = `${PKI_DIR}/apiserver.crt`;
 const PRESENT = [
@@ -34,6 +35,7 @@ export const adoptionProbes: readonly ProbeRequest[] = [
   recordProbe,
   moveMarkProbe,
   { probe: 'unit', unit: ETCD_UNIT },
+  { probe: 'unit', unit: KUBESPRAYS_TIMER },
   { probe: 'certificate', path: SERVING_CERTIFICATE },
   { probe: 'encryption-keys' },
   ...kubeconfigsOf('control-plane').map((path) => ({ probe: 'kubeconfig', path }) as const),

@@ -11,6 +11,7 @@ import type { ReturnedMachine } from './look-at-departed.ts';
 import type { StatusSnapshot } from './observe-status.ts';
 import { certificateExpiry, certificatesOn } from '../../rules/verify/certificate-expiry.ts';
 import type { ExpectedCluster, ExpectedNode } from '../../rules/verify/expected-cluster.ts';
+import { RENEWAL_RESULT, RENEWAL_TIMER, renewalResultOn } from '../../facts/renewal-timer.ts';
 
 const DAY_MS = 86_400_000;
 const PROXY_PACKAGE = 'haproxy';
@@ -26,13 +27,16 @@ export function statusProbes(role: Role): readonly ProbeRequest[] {
       : CONTROL_PLANE_COMPONENTS.map(
           (component) => ({ probe: 'file', path: manifestPath(component), text: true }) as const,
         );
-  const snapshots =
+  const results =
     role === 'worker'
       ? []
-      : [LAST_SNAPSHOT, LAST_UPLOAD, FAILED_UPLOAD].map((path) => ({ probe: 'file', path, text: true }) as const);
+      : [LAST_SNAPSHOT, LAST_UPLOAD, FAILED_UPLOAD, RENEWAL_RESULT].map(
+          (path) => ({ probe: 'file', path, text: true }) as const,
+        );
   return [
     ...manifests,
-    ...snapshots,
+    ...results,
+    ...(role === 'worker' ? [] : [{ probe: 'unit', unit: RENEWAL_TIMER } as const]),
     ...certificateExpiry.probes({ role }),
     { probe: 'package', name: PROXY_PACKAGE },
     { probe: 'reboot' },
@@ -72,6 +76,7 @@ function ofFile(
     ...resourcesOf(host),
     ...lastSnapshotOf(host),
     ...uploadsOf(host),
+    ...renewalTimerOf(host),
     firstToExpire: host === undefined ? null : firstToExpire(host, role, now),
   };
 }
@@ -110,6 +115,13 @@ function uploadsOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'lastUploa
     ...(done !== null && { lastUpload: { time: done[1] ?? '', sizeBytes: Number(done[2]), name: done[3] ?? '' } }),
     ...(failed !== null && { failedUpload: { time: failed[1] ?? '', why: failed[2] ?? '' } }),
   };
+}
+
+function renewalTimerOf(host: HostFacts | undefined): Pick<StatusNodeJson, 'renewalTimer'> {
+  const timer = host?.units[RENEWAL_TIMER];
+  if (host === undefined || timer === undefined || timer.load === 'not-found') return {};
+  const last = renewalResultOn(host);
+  return { renewalTimer: { active: timer.active === 'active', ...(last !== undefined && { last }) } };
 }
 
 /** State according to the Node object. */

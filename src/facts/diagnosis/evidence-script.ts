@@ -89,7 +89,13 @@ const ask = (...words: readonly string[]): string =>
   `[ -f ${ADMIN_CONF} ] || exit 0\n${OWN_API_SERVER}\n${kubectl(timeFlag('--request-timeout', 8), ...words)}`;
 
 /** Each has the unit `kubewright-NAME.service`. A pattern would also match the units in which steps run. */
-const OWN_SERVICES = ['virtual-address', 'etcd-snapshots', 'snapshot-uploads', 'kubelet-approver'];
+const OWN_SERVICES = [
+  'virtual-address',
+  'etcd-snapshots',
+  'snapshot-uploads',
+  'kubelet-approver',
+  'certificate-renewal',
+];
 
 const OF_CONTROL_PLANES: readonly Evidence[] = [
   ...OWN_SERVICES.map((name) => ({ file: `logs/${name}.log`, shell: unitLog(`kubewright-${name}.service`) })),

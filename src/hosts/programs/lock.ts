@@ -1,16 +1,10 @@
 import type { HostLayout } from '../../shell/host-layout.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { program } from './prelude.ts';
+import { WRITE_LOCK } from '../../shell/lock-shell.ts';
 
-/**
- * Writes a new file, syncs it and renames it. Otherwise, a power cut could leave an empty file, and the number would be
- * lost. Without `-d`, the `sync` of uutils writes out every file system.
- */
 const WRITE = `
-kw_write_lock() {
-  printf '{"token":%s,"runId":"%s","until":%s,"holder":%s}\\n' "$1" "$2" "$3" "$4" > "$STATE/lock.json.new" || exit 1
-  sync -d "$STATE/lock.json.new" && mv "$STATE/lock.json.new" "$STATE/lock.json" || exit 1
-}
+${WRITE_LOCK}
 kw_enter() {
   mkdir -p "$STATE" && chmod 0700 "$STATE" || exit 1
   exec 8>> "$STATE/lock.flock"

@@ -2,6 +2,7 @@ import type { HostLayout } from '../../shell/host-layout.ts';
 import { quote } from '../../shell/quote.ts';
 import { FACTOR_VARIABLE } from '../../shell/time-limit.ts';
 import { timeoutFactor } from '../timeout-factor.ts';
+import { READ_LOCK } from '../../shell/lock-shell.ts';
 
 /**
  * Functions for all programs. `end` is the nonce of the request. The answer is between the `##kw-run` and `##kw-end`
@@ -38,8 +39,7 @@ kw_sweep() {
  * `kw_fenced RUN TOKEN`: succeeds if the host has seen a higher number or another run holds the lock.
  */
 const FENCE = `
-kw_lock_line() { sed -n 's/^{"token":\\([0-9]*\\),"runId":"\\([^"]*\\)","until":\\([0-9]*\\),.*$/\\1 \\2 \\3/p' \
-"$STATE/lock.json" 2>/dev/null; }
+${READ_LOCK}
 kw_fenced() {
   set -- "$1" "$2" $(kw_lock_line)
   [ "$#" -eq 5 ] || return 1

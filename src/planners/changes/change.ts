@@ -81,6 +81,7 @@ const CLAIMED_SETTINGS: readonly string[] = [
   'spec.controlPlane.files.',
   // settings/plan-settings.ts
   'spec.controlPlane.keyType',
+  'spec.controlPlane.certificateLifetimeDays',
   // settings/plan-kubelets.ts
   'spec.kubelet.config.',
   // settings/plan-kube-proxy.ts

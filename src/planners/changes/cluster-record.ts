@@ -15,6 +15,7 @@ export interface HeldConfiguration extends HeldComponents {
   readonly kubernetesVersion?: string;
   readonly controlPlaneEndpoint?: string;
   readonly encryptionAlgorithm?: string;
+  readonly certificateValidityPeriod?: string;
   readonly networking?: { readonly podSubnet?: string; readonly serviceSubnet?: string; readonly dnsDomain?: string };
   readonly apiServer?: NonNullable<HeldComponents['apiServer']> & { readonly certSANs?: readonly string[] };
   readonly etcd?: {

@@ -24,6 +24,7 @@ import { isOwnKey } from '../built-ins/part-actions.ts';
 import { adoptionStateKey } from '../../facts/adoption/adoption-state.ts';
 import { NODE_IPV6_PREFIX } from '../../model/ipv6.ts';
 import { USUAL_KEY_TYPE } from '../../model/key-type.ts';
+import { daysOfPeriod } from '../../model/certificate-lifetime.ts';
 
 /** Lists every difference between the file and the cluster. Before the cluster exists, only its machines can differ. */
 export function listChanges(
@@ -107,6 +108,11 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
     ],
     ['spec.controlPlane.certSANs', [...wide.certSANs].sort(), [...(now.apiServer?.certSANs ?? [])].sort()],
     ['spec.controlPlane.keyType', wide.keyType ?? USUAL_KEY_TYPE, now.encryptionAlgorithm ?? USUAL_KEY_TYPE],
+    [
+      'spec.controlPlane.certificateLifetimeDays',
+      daysOfPeriod(wide.validityPeriod),
+      daysOfPeriod(now.certificateValidityPeriod),
+    ],
     ...sharedFlagChanges(wide, now, defaultsOfCluster(board)),
   ];
   return compared.flatMap(([field, wanted, found, why]) => {

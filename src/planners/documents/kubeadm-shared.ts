@@ -10,6 +10,7 @@ import { settingsTree } from './shared-text.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { tagOf } from '../../catalogue/release-of.ts';
 import { USUAL_KEY_TYPE } from '../../model/key-type.ts';
+import { USUAL_PERIOD } from '../../model/certificate-lifetime.ts';
 
 export const KUBEADM_API = 'kubeadm.k8s.io/v1beta4';
 
@@ -27,7 +28,7 @@ export function clusterConfiguration(wide: ClusterWide, defaults: Features): Sha
     apiVersion: KUBEADM_API,
     kind: 'ClusterConfiguration',
     caCertificateValidityPeriod: '87600h0m0s',
-    certificateValidityPeriod: '8760h0m0s',
+    certificateValidityPeriod: wide.validityPeriod ?? USUAL_PERIOD,
     certificatesDir: constant(PKI_DIR),
     clusterName: wide.name,
     kubernetesVersion: text`v${wide.kubernetesVersion}`,

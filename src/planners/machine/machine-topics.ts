@@ -15,6 +15,7 @@ const TOPICS: readonly (readonly [RegExp, string])[] = [
   [/kubelet\.service/, "the kubelet's service"],
   [/\/patches\//, "the node's settings for kubeadm"],
   [/snapshot|upload/, 'snapshots of etcd'],
+  [/renew-certificates|certificate-renewal/, 'the timer for certificates'],
   [/hosts/, "the endpoint's name"],
 ];
 

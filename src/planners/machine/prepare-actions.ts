@@ -40,6 +40,8 @@ import { userFileActions, fileConflict } from './user-files.ts';
 import { needrestartActions } from './needrestart-actions.ts';
 import { kubeletSlices } from './reserved-cgroups.ts';
 import { exactFilter } from './kubelet-filter.ts';
+import { RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
+import { renewalTimerFiles } from '../files/renewal-timer.ts';
 
 export type ActionsOrObstacle = readonly Planned<Action>[] | string;
 
@@ -94,6 +96,7 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   actions.push(...hostsActions(planning, context));
 
   actions.push(...approverActions(planning, context));
+  actions.push(...renewalTimerActions(planning, context));
   actions.push(...shutdownActions(planning, context));
   actions.push(...snapshotActions(planning, context));
   return fileConflict(context, actions) ?? actions;
@@ -168,6 +171,14 @@ function approverActions(planning: Planning, context: NodeContext): readonly Pla
       inputs: KUBELET_APPROVER_INPUTS,
       onChange: 'restart',
     }),
+  ];
+}
+
+function renewalTimerActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+  if (!planning.defaults.has('certificate-timer') || context.node.role === 'worker') return [];
+  return [
+    ...fileGoals(planning, context, renewalTimerFiles(context)),
+    goal({ kind: 'unit', unit: RENEWAL_TIMER, want: 'running', inputs: [], onChange: 'restart' }),
   ];
 }
 

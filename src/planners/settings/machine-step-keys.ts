@@ -7,7 +7,7 @@ import { systemOf, type NodeContext, type Registry, API_SERVER_PORT } from '../.
 import { rangesOf } from '../../model/dual-stack.ts';
 import { KUBELET_FILTER, unitList } from '../../model/kubelet-filter.ts';
 import type { UserFile } from '../../model/node-system.ts';
-import { CONFIG_DIR, UPLOAD_LOGIN } from '../../shell/remote-paths.ts';
+import { CONFIG_DIR, UPLOAD_LOGIN, RENEW_CERTIFICATES } from '../../shell/remote-paths.ts';
 import { ETCD_SNAPSHOTS_UNIT } from '../files/etcd-snapshots.ts';
 import { REGISTRY_LIST, casInList, hostsToml, mirrorsInList, namesInList, registryPath } from '../files/registries.ts';
 import { SNAPSHOT_UPLOADS_UNIT } from '../files/snapshot-uploads.ts';
@@ -16,6 +16,7 @@ import { differenceOf, differences, hiddenChange, type ChangedKey } from './chan
 import { below } from './machine-settings.ts';
 import { userFileSlot } from '../machine/user-files.ts';
 import { SWAP_OFF_UNIT } from '../machine/machine-files.ts';
+import { RENEWAL_DAYS } from '../../model/renewal-days.ts';
 
 /** A member before the run, and the actions that the plan has for it. */
 interface Machine extends NodeContext {
@@ -35,6 +36,7 @@ export function machineStepKeys(machine: Machine): Keys {
     ...files.flatMap((file) => userFileKeys(machine, file)),
     ...registryKeys(machine),
     ...backupKeys(machine),
+    ...renewalKeys(machine),
     ...hiddenFile(machine, 'spec.backup.upload.credentials', UPLOAD_LOGIN),
     ...hiddenFile(machine, 'spec.endpoint.kubeVip', KUBE_VIP_MANIFEST),
     ...networkKeys(machine),
@@ -128,6 +130,13 @@ function backupKeys(machine: Machine): Keys {
     return differences(found, { to: url, region, recipients });
   });
   return [...schedule, ...upload];
+}
+
+function renewalKeys(machine: Machine): Keys {
+  const found = /^days=(\d{1,3})$/m.exec(textAt(machine, RENEW_CERTIFICATES))?.[1];
+  if (found === undefined || actionAt(machine, RENEW_CERTIFICATES) === undefined) return [];
+  const { renewalDays = RENEWAL_DAYS } = machine.wide;
+  return differenceOf('spec.controlPlane.certificateRenewalDays', Number(found), renewalDays);
 }
 
 function networkKeys(machine: Machine): Keys {

@@ -8,8 +8,8 @@ import {
   renewalMarkKey,
 } from '../../facts/expiring-certificates.ts';
 import { fileKey } from '../../facts/keys.ts';
-import { PKI_DIR, manifestPath } from '../../facts/kubernetes-paths.ts';
-import { API_SERVER_PORT, type NodeContext } from '../../model/cluster.ts';
+import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import type { NodeContext } from '../../model/cluster.ts';
 import { CONTROL_PLANE_PROGRAMS, type ControlPlaneComponent } from '../../model/control-plane-components.ts';
 import type { Planned } from '../../plan/plan.ts';
 import type { Turns } from '../board/turns.ts';
@@ -19,6 +19,8 @@ import { hostIdOfNode, joinedControlPlanes, type Planning } from '../planning/pl
 import { goal, means } from '../board/step-types.ts';
 import { healthOf, podsProof, servingProof } from './plan-components.ts';
 import { commandIn } from './static-pod-manifest.ts';
+import { CONTROL_PLANE_PORTS } from '../../actions/kinds/port-certificates.ts';
+import { termsOf } from '../../actions/kinds/renewal-shell.ts';
 
 /** etcd first: the API server needs it. */
 const ORDER: readonly ControlPlaneComponent[] = ['etcd', 'apiServer', 'controllerManager', 'scheduler'];
@@ -74,6 +76,7 @@ export function renewalActions(
       kind: 'certificates-renewed',
       node: context.node.name,
       components,
+      terms: termsOf(context),
       ...(areWritten && { areWritten }),
       ...(days !== undefined && { days }),
     }),
@@ -95,14 +98,8 @@ export function componentsToRestart(
 /** Checks which certificates the ports of a control plane show, and that it serves. */
 export function renewalProofs(board: DraftBoard, context: NodeContext): readonly Planned<Action>[] {
   const { name, address } = context.node;
-  const client = `${PKI_DIR}/etcd/healthcheck-client.crt`;
-  const ports = [
-    { port: API_SERVER_PORT, certificate: `${PKI_DIR}/apiserver.crt` },
-    { port: 2379, certificate: `${PKI_DIR}/etcd/server.crt`, client },
-    { port: 2380, certificate: `${PKI_DIR}/etcd/peer.crt`, client },
-  ];
   return [
-    means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports }),
+    means({ kind: 'port-certificates', node: name, address: address.openFor(name), ports: CONTROL_PLANE_PORTS }),
     servingProof(context),
     ...podsProof(board, context, { goesOn: true }),
   ];

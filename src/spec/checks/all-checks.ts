@@ -32,6 +32,7 @@ import { checkMirrors } from './mirrors.ts';
 import { checkUnverifiedMirrors } from './registries.ts';
 import { checkKeyType } from './key-type.ts';
 import { checkKubeVip } from './kube-vip.ts';
+import { checkCertificateLifetime } from './certificate-lifetime.ts';
 
 /** All checks of a cluster file that the schema cannot express. */
 export const allChecks: readonly Check[] = [
@@ -65,6 +66,7 @@ export const allChecks: readonly Check[] = [
   checkNodeNetworks,
   checkKubeVip,
   checkKeyType,
+  checkCertificateLifetime,
   checkUnverifiedMirrors,
   checkEtcdDataDir,
   checkSystem,

@@ -10,12 +10,14 @@ import { processStarts } from '../../lab-support/process-starts.ts';
 import { startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import type { Machine } from '../../lab-support/test-lab.ts';
+import { HOLD_RENEWAL_TIMER } from '../../lab-support/renewal-timer.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=5s';
 const EXPIRES_WITHIN_MS = 240_000;
 
 /** kubeadm signs the certificates of a control plane again, for two minutes. */
 const SHORTEN = [
+  HOLD_RENEWAL_TIMER,
   `${KUBECTL} -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}' > /run/short.yaml`,
   `sed -i '/^certificateValidityPeriod:/d' /run/short.yaml; echo 'certificateValidityPeriod: 2m0s' >> /run/short.yaml`,
   'kubeadm certs renew all --config /run/short.yaml',

@@ -9,6 +9,7 @@ import { complaintsOf, eventsOf } from '../../lab-support/run-events.ts';
 import { SAVED_LAB, startSavedCluster, stopSavedCluster } from '../../lab-support/saved-cluster.ts';
 import { scratchDirectory } from '../../lab-support/scratch-directory.ts';
 import { writeClusterFile, type Machine } from '../../lab-support/test-lab.ts';
+import { HOLD_RENEWAL_TIMER } from '../../lab-support/renewal-timer.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const KUBELET_CONFIG = '/var/lib/kubelet/config.yaml';
@@ -151,6 +152,7 @@ describe('changed settings of a running cluster', () => {
 
   it('expiring certificates of one control plane are renewed, and only its components start again', async () => {
     const shortened = [
+      HOLD_RENEWAL_TIMER,
       `${KUBECTL} -n kube-system get configmap kubeadm-config ` +
         "-o jsonpath='{.data.ClusterConfiguration}' > /run/short.yaml",
       `echo 'certificateValidityPeriod: 720h' >> /run/short.yaml`,

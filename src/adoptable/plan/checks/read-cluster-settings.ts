@@ -8,6 +8,8 @@ import type { Notes } from './notes.ts';
 import { canonicalRanges } from '../../../model/dual-stack.ts';
 import { canonicalIPv6, fittingIpv6Prefix, isIPv6Address } from '../../../model/ipv6.ts';
 import { USUAL_KEY_TYPE } from '../../../model/key-type.ts';
+import { readRenewal } from './read-renewal.ts';
+import { USUAL_PERIOD } from '../../../model/certificate-lifetime.ts';
 
 const configuration = z.looseObject({
   kubernetesVersion: z.string(),
@@ -15,7 +17,7 @@ const configuration = z.looseObject({
   controlPlaneEndpoint: z.string().default(''),
   imageRepository: z.string().default('registry.k8s.io'),
   encryptionAlgorithm: z.string().default(USUAL_KEY_TYPE),
-  certificateValidityPeriod: z.string().default('8760h0m0s'),
+  certificateValidityPeriod: z.string().default(USUAL_PERIOD),
   featureGates: z.record(z.string(), z.boolean()).default({}),
   networking: z.object({
     podSubnet: z.string().default('').transform(canonicalRanges),
@@ -52,9 +54,7 @@ export function readClusterSettings(found: FoundCluster, held: FoundConfiguratio
     );
   const keyType = held.encryptionAlgorithm;
   notes.set(['spec', 'controlPlane', 'keyType'], keyType === USUAL_KEY_TYPE ? undefined : keyType);
-  if (held.certificateValidityPeriod !== '8760h0m0s')
-    notes.converts(`new certificates are valid for a year, not for ${held.certificateValidityPeriod}`);
-  notes.converts('kubewright apply renews certificates. A timer k8s-certs-renew of Kubespray goes with adopt --finish');
+  readRenewal(found, held.certificateValidityPeriod, notes);
   notes.converts('super-admin.conf and bootstrap-kubelet.conf are deleted. --undo does not bring them back');
   const isTainted = controlPlanesOf(found).map(
     ({ name }) => found.facts.nodes[name]?.taints.some(({ key }) => key === CONTROL_PLANE_TAINT) === true,

@@ -8,6 +8,7 @@ import type { Notes } from './notes.ts';
 import { configurationOf } from './read-cluster-settings.ts';
 import { REPLACED_UNIT_FILES, runningKubelet } from './read-kubelets.ts';
 import { KUBELET_CONFIG } from '../../../facts/kubernetes-paths.ts';
+import { hasRenewalTimer } from './read-renewal.ts';
 
 /** Reads the protections that no single flag or field shows, so that later operations keep them. */
 export function readHardening(found: FoundCluster, notes: Notes): void {
@@ -16,6 +17,7 @@ export function readHardening(found: FoundCluster, notes: Notes): void {
   if (encryptsSecrets(found)) defaults.push('encrypted-secrets');
   if (found.nodes.every(hasPrivateSettings)) defaults.push('private-files');
   if (isSigned) defaults.push('signed-kubelet-certificates');
+  if (hasRenewalTimer(found)) defaults.push('certificate-timer');
   notes.set(['spec', 'defaults'], defaults);
   if (isSigned)
     notes.converts(

@@ -21,6 +21,7 @@ import { withFile } from '../../../actions/predict.ts';
 import { UNSHARED_TABLES } from '../../../shell/ledger-shell.ts';
 import { MACHINE_STATES } from '../../../shell/machine-shell.ts';
 import { clusterDnsIn, FILES_WITH_CLUSTER_DNS } from '../../../shell/resolver-shell.ts';
+import { RENEWAL_RESULT } from '../../../facts/renewal-timer.ts';
 
 /**
  * A node without the record of its old layout. `finished`: its ledger gives the old files to the cluster.
@@ -116,7 +117,7 @@ function finishShell({ hadEtcdUnit, hasLeftEtcd, otherDns = [] }: AdoptionClosed
  * The snapshot of etcd stays.
  */
 const UNDO = [
-  `sync; rm -rf ${ADOPTION_DIR}.old; mv -T ${ADOPTION_DIR} ${ADOPTION_DIR}.old`,
+  `sync; rm -rf ${RENEWAL_RESULT} ${ADOPTION_DIR}.old; mv -T ${ADOPTION_DIR} ${ADOPTION_DIR}.old`,
   `if [ -f ${ADOPTION_DIR}.old/ledger.jsonl ]; then mv -f ${ADOPTION_DIR}.old/ledger.jsonl ${LEDGER}; ` +
     `else ${command('rm', '-rf', LEDGER, SALT, BACKUP_DIR, BLOB_DIR, INPUTS_DIR)}; fi`,
   `rm -rf ${ADOPTION_DIR}.old`,

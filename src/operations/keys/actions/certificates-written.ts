@@ -6,7 +6,12 @@ import {
 } from '../../../facts/expiring-certificates.ts';
 import type { Kind } from '../../../actions/kind.ts';
 import { withFile, withHost } from '../../../actions/predict.ts';
-import { STOP_SECONDS, WRITE_CERTIFICATES } from '../../../actions/kinds/renewal-shell.ts';
+import {
+  KUBECONFIG_CLIENTS,
+  STOP,
+  writeCertificates,
+  type CertificateTerms,
+} from '../../../actions/kinds/renewal-shell.ts';
 
 /**
  * A control plane whose expired certificates were replaced. etcd and the API server read the new files at their next
@@ -15,29 +20,25 @@ import { STOP_SECONDS, WRITE_CERTIFICATES } from '../../../actions/kinds/renewal
 export interface CertificatesWrittenAction {
   readonly kind: 'certificates-written';
   readonly node: string;
+  readonly terms?: CertificateTerms;
 }
-
-/** Both read their certificates only when they start, and no API server accepts the old ones. */
-const CLIENTS = ['kube-controller-manager', 'kube-scheduler'];
 
 export const certificatesWrittenKind: Kind<CertificatesWrittenAction> = {
   words: ({ node }) => `replace the expired certificates of ${node}`,
-  details: () => ({ command: 'kubeadm certs renew all', restarts: ['kubelet', ...CLIENTS].join(', ') }),
+  details: () => ({ command: 'kubeadm certs renew all', restarts: ['kubelet', ...KUBECONFIG_CLIENTS].join(', ') }),
   probes: () => expiryProbes,
   progress: (_action, reading) => {
     const expired = reading.read(expiredKey);
     if (expired.state !== 'known') return 'unknown';
     return expired.value === '' ? 'done' : 'absent';
   },
-  script: () => ({
+  script: ({ terms }) => ({
     shell: [
-      WRITE_CERTIFICATES,
+      writeCertificates(terms),
       // A kubelet that has just started does not delay the restart of containers that ended often.
       'systemctl restart kubelet',
-      `for name in ${CLIENTS.join(' ')}; do`,
-      `  containers=$(crictl ps -q --name "^$name$") || containers=`,
-      `  [ -z "$containers" ] || crictl stop --timeout ${STOP_SECONDS} $containers > /dev/null || :`,
-      'done',
+      STOP,
+      ...KUBECONFIG_CLIENTS.map((name) => `stop ${name}`),
     ].join('\n'),
     inputs: [],
   }),

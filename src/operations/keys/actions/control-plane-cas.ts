@@ -24,7 +24,7 @@ import {
   COMPONENT_READY_SECONDS,
   RESTART,
   STOP_SECONDS,
-  WRITE_CERTIFICATES,
+  writeCertificates,
 } from '../../../actions/kinds/renewal-shell.ts';
 import { RESTART_KUBE_VIP } from '../../../actions/kinds/kube-vip.ts';
 
@@ -70,7 +70,7 @@ function signingShell(state: ControlPlaneCasAction['state']): readonly string[] 
 const ISSUE = [
   `for ca in ${command(...CA_FILES)}; do ` +
     `(umask 077; cat "${CA_ROTATION_DIR}/new/$ca.key" > "$KW_IN/new"); kw_rewrite "${PKI_DIR}/$ca.key"; done`,
-  WRITE_CERTIFICATES,
+  writeCertificates(),
 ];
 
 const API_SERVER = 'kube-apiserver';

@@ -170,7 +170,9 @@ describe('expired certificates of a control plane', () => {
     // The times of files are exact only to a tick, up to 10 ms. The real kubeadm takes longer than that.
     standIn('kubeadm', `sleep 0.05; touch ${RENEWED_FILES.map(at).join(' ')}`);
     expect(await write()).toMatchObject({ exitCode: 0 });
-    expect(calls()).toEqual(expect.arrayContaining(['kubeadm certs renew all', 'systemctl restart kubelet']));
+    expect(calls()).toEqual(
+      expect.arrayContaining([`kubeadm certs renew all --cert-dir ${at(PKI)}`, 'systemctl restart kubelet']),
+    );
   });
 
   it('keep both CAs in kubeconfigs while the CAs are replaced, though kubeadm embeds only the first', async () => {

@@ -26,7 +26,7 @@ const list = buildCommand<CertsFlags, []>({
         'expire comes first. The list includes certificates in kubeconfigs and the serving certificates of kubelets.',
       'It reads only the files on the nodes, so it also works after everything has expired. ' +
         'It changes nothing. If it could not see a node, it reports that and exits with 4.',
-      'kubewright apply renews the certificates of control planes that expire within 60 days, ' +
+      'A timer on each control plane, and kubewright apply, renew its certificates if they expire within 60 days, ' +
         'or within spec.controlPlane.certificateRenewalDays. ' +
         'kubewright certs renew renews them at once. Kubelets renew their own.',
     ].join('\n'),

@@ -29,6 +29,7 @@ import { RENEWAL_TITLE, renewalActions } from '../../../planners/settings/plan-c
 import { CONTROL_PLANES, goal, means, type DeployPlan } from '../../../planners/board/step-types.ts';
 import { renewableNodes, renewableProbes } from './renewable-nodes.ts';
 import { signerProbe, planKubeletLogin } from '../../../planners/nodes/kubelet-login.ts';
+import { termsOf } from '../../../actions/kinds/renewal-shell.ts';
 
 export interface RenewalInput {
   readonly cluster: Cluster;
@@ -157,7 +158,7 @@ function planWriting(board: DraftBoard, context: NodeContext): StepHandle {
     id: `${name}/expired-certificates`,
     title: 'replace expired certificates',
     on: { hostId: hostIdOfNode(context) },
-    actions: [goal({ kind: 'certificates-written', node: name })],
+    actions: [goal({ kind: 'certificates-written', node: name, terms: termsOf(context) })],
   });
 }
 

@@ -96,7 +96,11 @@ it('apply renews earlier if the cluster file says so', async () => {
   const early = { ...cluster, wide: { ...cluster.wide, renewalDays: 90 } };
   const world = worldWith(['cp-2'], 70);
   expect((await planOn(world, loaded)).plan.steps).toEqual([]);
-  expect((await planOn(world, loadedOf(early))).plan.steps.map(({ id }) => id)).toEqual(['cp-2/certificates']);
+  const ofTimers = ['cp-1/prepare', 'cp-2/prepare', 'cp-3/prepare'];
+  expect((await planOn(world, loadedOf(early))).plan.steps.map(({ id }) => id)).toEqual([
+    ...ofTimers,
+    'cp-2/certificates',
+  ]);
 });
 
 it(

@@ -1,0 +1,134 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { KUBE_VIP_MANIFEST } from '../../facts/adoption/kube-vip.ts';
+import { CA_ROTATION_MARKS } from '../../facts/ca-rotation.ts';
+import { RENEWAL_MARK } from '../../facts/expiring-certificates.ts';
+import { ADMIN_CONF, CLUSTER_CA, PKI_DIR } from '../../facts/kubernetes-paths.ts';
+import { parseLock } from '../../facts/observe/parse-lock.ts';
+import { RENEWAL_RESULT, renewalResultOn } from '../../facts/renewal-timer.ts';
+import { contextOf } from '../../model/cluster.ts';
+import { ADOPTION_DIR } from '../../shell/adoption-paths.ts';
+import { PIDS_SHELL } from '../../shell/pod-processes.ts';
+import { RUN_LOCK, STATE_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
+import { renewalTimerFiles } from './renewal-timer.ts';
+import { constant } from '../../model/scope.ts';
+
+// Starts programs, which takes longer on a busy machine.
+vi.setConfig({ testTimeout: 60_000 });
+
+const cluster = clusterOf(plainEntry);
+const wide = { ...cluster.wide, keyType: 'RSA-3072', validityPeriod: constant('4800h0m0s') } as const;
+const script = renewalTimerFiles(contextOf({ ...cluster, wide }, cluster.nodes[0]!))[0]!.text;
+const SERVED = ['apiserver', 'etcd/server', 'etcd/peer'].map((name) => `${PKI_DIR}/${name}.crt`);
+const REQUEST = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=a -days'.split(' ');
+const validFor = (days: number): string =>
+  execFileSync('openssl', [...REQUEST, `${days}`], { encoding: 'utf8', stdio: 'pipe' });
+const [DUE, NEW] = [validFor(59), validFor(61)];
+const login = (certificate: string): string => `    client-certificate-data: ${btoa(certificate)}\n`;
+
+let machine: string;
+const at = (path: string): string => join(machine, path);
+const read = (path: string): string => (existsSync(at(path)) ? readFileSync(at(path), 'utf8') : '');
+const lock = () => parseLock(`${read(RUN_LOCK)}${Date.now() / 1000}`);
+const resultOf = (text: string) =>
+  renewalResultOn({
+    files: { [RENEWAL_RESULT]: { type: 'file', text, sha256: '', sizeBytes: 0, mode: '', owner: '' } },
+  });
+
+function write(path: string, text: string): void {
+  mkdirSync(dirname(at(path)), { recursive: true });
+  writeFileSync(at(path), text, { mode: 0o755 });
+}
+const standIn = (program: string, shell: string): void => write(`bin/${program}`, `#!/bin/sh\n${shell}\n`);
+
+/** Runs the script below a folder. Each wait has one try, and a stopped component gets another process. */
+function run() {
+  const moved = script
+    .replaceAll(/\/etc\/kubernetes|\/(var\/lib|run)\/kubewright/g, at)
+    .replace(/^export PATH=/m, `$&${at('bin')}:`)
+    .replace(PIDS_SHELL, () => `kw_pids() { if grep -qs "$1" stopped; then echo $$; else echo ${process.pid}; fi; }`);
+  const { status } = spawnSync('/bin/sh', ['-c', moved], {
+    cwd: machine,
+    env: { RUNTIME_DIRECTORY: machine, KW_FACTOR: '0' },
+  });
+  return { status, ...resultOf(read(RENEWAL_RESULT)) };
+}
+
+beforeEach(() => {
+  machine = mkdtempSync(join(tmpdir(), 'kw-timer-'));
+  mkdirSync(at(STATE_DIR), { recursive: true });
+  for (const path of [CLUSTER_CA, ...SERVED, 'shown']) write(path, NEW);
+  write(ADMIN_CONF, login(DUE));
+  write('new.conf', login(NEW));
+  standIn(
+    'kubeadm',
+    `[ "$1" != version ] || exec echo v1.36.3
+cat ${at(RUN_LOCK)} >> locks; cp new.conf ${at(ADMIN_CONF)}
+touch -d '1 second' ${[ADMIN_CONF, ...SERVED].map(at).join(' ')}`,
+  );
+  standIn('crictl', 'if [ "$1" = ps ]; then echo "$4" | tr -d ^$; else echo "$4" >> stopped; fi');
+  standIn('openssl', '[ "$1" != s_client ] || exec cat shown; PATH=${PATH#*:} exec openssl "$@"');
+  for (const program of ['kubectl', 'sync']) standIn(program, ':');
+});
+afterEach(() => rmSync(machine, { recursive: true, force: true }));
+
+it('renews under the next lock, restarts only the readers of kubeconfigs, and then takes no lock', () => {
+  write(RUN_LOCK, '{"token":4,"runId":"a","until":0,"holder":{}}\n');
+  write(KUBE_VIP_MANIFEST, `path: ${ADMIN_CONF}`);
+  const first = run();
+  expect(first).toMatchObject({ status: 0, result: 'renewed', renewedAt: expect.any(String) });
+  expect(parseLock(`${read('locks')}${Date.now() / 1000}`)).toMatchObject({ token: 5, isHeld: true });
+  expect(parseAllDocuments(read('renewal.yaml'))[1]?.toJS()).toMatchObject({
+    kubernetesVersion: 'v1.36.3',
+    encryptionAlgorithm: 'RSA-3072',
+    certificateValidityPeriod: '4800h0m0s',
+  });
+  expect(run()).toMatchObject({ status: 0, result: 'not-due', renewedAt: first.renewedAt });
+  expect(read('stopped')).toBe('kube-vip\nkube-controller-manager\nkube-scheduler\n');
+  expect(lock()).toMatchObject({ token: 5, isHeld: false });
+});
+
+it.each([
+  [ADOPTION_DIR, '', 'waiting', 'adoption'],
+  [UPGRADE_DIR, '', 'waiting', 'upgrade'],
+  [CA_ROTATION_MARKS.controlPlane, '', 'waiting', 'rotate-ca'],
+  [RUN_LOCK, '{"token":4,"runId":"a","until":99999999999,"holder":{}}\n', 'waiting', 'locked'],
+  [CLUSTER_CA, 'no certificate', 'failed', 'a CA'],
+])('changes nothing because of %s', (path, text, result, why) => {
+  write(path, text);
+  const before = read(RUN_LOCK);
+  expect(run()).toMatchObject({ result, why: expect.stringContaining(why) });
+  expect([read(ADMIN_CONF), read(RUN_LOCK), read('stopped')]).toEqual([login(DUE), before, '']);
+});
+
+it('fails while a port shows an old certificate, and finishes later without writing again', () => {
+  write('shown', DUE);
+  expect(run()).toMatchObject({ status: 1, result: 'failed', why: expect.stringContaining(':6443 to show') });
+  expect(lock()?.isHeld).toBe(false);
+  write('shown', NEW);
+  rmSync(at('stopped'));
+  standIn('kubeadm', 'exit 1');
+  expect(run()).toMatchObject({ status: 0, result: 'renewed' });
+  expect(existsSync(at(RENEWAL_MARK))).toBe(false);
+});
+
+it.each([
+  ['kubeadm', 'echo "error: disk full" >&2; exit 1', 'disk full'],
+  ['crictl', 'exit 1', 'the controller manager'],
+  ['kubectl', 'exit 1', 'the controller manager'],
+])('reports a failure of %s', (program, shell, why) => {
+  standIn(program, shell);
+  expect(run()).toMatchObject({ status: 1, result: 'failed', why: expect.stringContaining(why) });
+});
+
+it.each([
+  '',
+  '2026-02-31T00:00:00Z|renewed||',
+  '2026-02-01T00:00:00Z|fine||',
+  '2026-02-01T00:00:00Z|failed||\u001B[2J',
+])('status ignores the result %j', (text) => expect(resultOf(text)).toBeUndefined());

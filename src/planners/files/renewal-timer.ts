@@ -1,0 +1,178 @@
+import { healthShell } from '../../actions/kinds/component-health.ts';
+import { CONTROL_PLANE_PORTS, shownShell } from '../../actions/kinds/port-certificates.ts';
+import {
+  CERTIFICATE_IN,
+  COMPONENT_READY_SECONDS,
+  IS_CURRENT,
+  KUBECONFIG_CLIENTS,
+  STOP,
+  termsOf,
+  writeCertificates,
+  type CertificateTerms,
+} from '../../actions/kinds/renewal-shell.ts';
+import { CA_ROTATION_MARKS } from '../../facts/ca-rotation.ts';
+import { AUTHORITIES, RENEWAL_MARK, RENEWED_FILES } from '../../facts/expiring-certificates.ts';
+import { ADMIN_CONF } from '../../facts/kubernetes-paths.ts';
+import { RENEWAL_RESULT, RENEWAL_SERVICE, RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
+import type { NodeContext } from '../../model/cluster.ts';
+import { RENEWAL_DAYS } from '../../model/renewal-days.ts';
+import { ADOPTION_DIR } from '../../shell/adoption-paths.ts';
+import { hostLayout } from '../../shell/host-layout.ts';
+import { READ_LOCK, WRITE_LOCK } from '../../shell/lock-shell.ts';
+import { PIDS_SHELL } from '../../shell/pod-processes.ts';
+import { command } from '../../shell/quote.ts';
+import { INIT_MARK, JOIN_MARK, RENEW_CERTIFICATES, RESTORE_MARK, UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import { UNTIL_SHELL } from '../../shell/time-limit.ts';
+import type { NodeFile } from '../documents/patches.ts';
+
+/** systemd ends a renewal after this time, so its lock needs no refresh. */
+const MOST_SECONDS = 600;
+const RUN_ID = 'certificate-renewal';
+
+/** Work that may have stopped between two runs of kubewright. It continues or goes back with the present files. */
+const UNFINISHED = {
+  [ADOPTION_DIR]: 'the adoption',
+  [UPGRADE_DIR]: 'an upgrade',
+  [RESTORE_MARK]: 'a restore',
+  [INIT_MARK]: 'the creation of the cluster',
+  [JOIN_MARK]: 'the join',
+  [CA_ROTATION_MARKS.controlPlane]: 'a step of certs rotate-ca',
+};
+const AWAIT_UNFINISHED = Object.entries(UNFINISHED)
+  .map(([path, what]) => `[ ! -e ${path} ] || ${command('finish', 'waiting', `${what} is not finished`)}`)
+  .join('\n');
+
+/** `finish RESULT [WHY]`: records the result for `status`, and ends the script. */
+const FINISH = `utc() { date -u "$@" +%Y-%m-%dT%H:%M:%SZ; }
+finish() {
+  trap '' TERM; echo "$*"
+  if [ "$1" = renewed ]; then last=$(utc); else last=$(cut -d '|' -f 3 ${RENEWAL_RESULT} 2> /dev/null); fi
+  printf '%s|%s|%s|%.300s\\n' "$(utc)" "$1" "$last" "$(printf %s "\${2-}" | tr -cd ' -~')" > ${RENEWAL_RESULT}
+  [ "$1" != failed ] || exit 1
+  exit 0
+}`;
+
+/** `are_valid DAYS FILE...`: now, and for that long. A clock that was ahead leaves certificates that start later. */
+const ARE_VALID = `${CERTIFICATE_IN}
+are_valid() {
+  now=$(date +%s); least=$((now + $1 * 86400)); shift
+  for file; do
+    [ -e "$file" ] || continue
+    certificate_in "$file" | openssl x509 -noout -dates | cut -d = -f 2 | date -f - +%s |
+      { read -r from && read -r to && [ "$from" -le "$now" ] && [ "$to" -gt "$least" ]; } || return 1
+  done
+}`;
+
+/**
+ * `lock`: takes the node's lock with the next number, as a run does, so that older plans are rejected.
+ * It also takes the lock of steps, because a step continues after its run has died.
+ */
+const LOCK = `${READ_LOCK}
+${WRITE_LOCK}
+lock() {
+  flock -n 9 && flock -w 10 8 || return 1
+  set -- $(kw_lock_line) 0 none 0
+  [ "$2" = ${RUN_ID} ] || [ "$3" -le "$(date +%s)" ] || return 1
+  token=$(($1 + 1)); expiry=$(($(date +%s) + ${MOST_SECONDS}))
+  holder=$(printf '{"runId":"${RUN_ID}","token":%s,"owner":"${RENEWAL_TIMER}","since":"%s","expires":"%s"}' \
+"$token" "$(utc)" "$(utc -d "@$expiry")")
+  trap unlock EXIT
+  kw_write_lock "$token" ${RUN_ID} "$expiry" "$holder"
+} 8>> "$STATE/lock.flock"
+unlock() {
+  flock -w 10 8 && [ "$(kw_lock_line)" = "$token ${RUN_ID} $expiry" ] || return 0
+  kw_write_lock "$token" ${RUN_ID} 0 "$holder"
+} 8>> "$STATE/lock.flock"`;
+
+/** `is_ready NAME PORT`: a process that is not in `$stopped` answers on the address that its flags name. */
+const IS_READY = `is_ready() {
+  pid=$(kw_pids "$1"); pid=\${pid%% *}
+  [ -n "$pid" ] || return 1
+  case " $stopped " in *" $pid "*) return 1 ;; esac
+  host=$(tr '\\0' '\\n' < "/proc/$pid/cmdline" | sed -n 's/^--bind-address=//p' | tail -n 1)
+  case $host in '' | 0.0.0.0 | ::) host=127.0.0.1 ;; *:*) host="[$host]" ;; esac
+  ${healthShell({ server: { shell: '"https://$host:$2"' }, path: '/healthz' })}
+}`;
+
+/**
+ * All changes come before the first wait, because without an API the proofs can fail.
+ * A mark with content says that the files are complete, so that the next try does not write them again.
+ */
+const renewShell = (terms: CertificateTerms): string => `write_certificates() {
+${writeCertificates(terms)}
+sync -f ${ADMIN_CONF}; echo written > ${RENEWAL_MARK}
+}
+renew() {
+if is_due || [ ! -s ${RENEWAL_MARK} ]; then write_certificates; fi
+${IS_CURRENT}
+stopped=
+for client in ${command(...KUBECONFIG_CLIENTS)}; do
+  is_current "$client" || { stopped="$stopped $(kw_pids "$client")"; stop "$client"; }
+done
+${CONTROL_PLANE_PORTS.flatMap((port) => shownShell(terms.address, port)).join('\n')}
+kw_until ${COMPONENT_READY_SECONDS} 'the controller manager to run again' is_ready kube-controller-manager 10257
+kw_until ${COMPONENT_READY_SECONDS} 'the scheduler to run again' is_ready kube-scheduler 10259
+rm -f ${RENEWAL_MARK}
+}`;
+
+const scriptOf = (context: NodeContext): string => `#!/bin/sh
+# Written by kubewright. Renews the certificates of this control plane if one of them is due.
+# To run it now: systemctl start ${RENEWAL_SERVICE}
+set -u
+umask 077
+export PATH=${hostLayout.path}
+export LC_ALL=C
+STATE=${hostLayout.stateDir} KW_IN=$RUNTIME_DIRECTORY kw_pause=2
+days=${context.wide.renewalDays ?? RENEWAL_DAYS}
+
+${[PIDS_SHELL, UNTIL_SHELL, FINISH, ARE_VALID, LOCK, STOP, IS_READY, renewShell(termsOf(context))].join('\n')}
+is_due() { ! are_valid "$days" ${command(...RENEWED_FILES)}; }
+
+is_due || [ -e ${RENEWAL_MARK} ] || finish not-due
+${AWAIT_UNFINISHED}
+are_valid 0 ${command(...AUTHORITIES)} || finish failed 'a CA has expired, or the clock is wrong'
+mkdir -p ${hostLayout.runDir}; exec 9>> ${hostLayout.runDir}/lock
+trap 'finish failed "the renewal was stopped"' TERM
+lock || finish waiting 'a run of kubewright has locked this node'
+# In a condition, set -e would have no effect.
+(set -e; umask 022; renew) > "$KW_IN/log" 2>&1
+status=$?
+cat "$KW_IN/log"
+[ "$status" = 0 ] || finish failed "$(grep -v 'stack trace' "$KW_IN/log" | tail -n 1)"
+finish renewed
+`;
+
+const SERVICE = `# Written by kubewright.
+[Unit]
+Description=Renews the certificates of this control plane if they are due
+PartOf=${RENEWAL_TIMER}
+
+[Service]
+Type=oneshot
+RuntimeDirectory=kubewright-certificate-renewal
+ExecStart=${RENEW_CERTIFICATES}
+TimeoutStartSec=${MOST_SECONDS}
+`;
+
+/** Each machine has its own minute, so that controller managers rarely restart together. */
+const TIMER = `# Written by kubewright.
+[Unit]
+Description=Checks the certificates of this control plane every hour
+
+[Timer]
+OnCalendar=hourly
+RandomizedDelaySec=1h
+FixedRandomDelay=true
+
+[Install]
+WantedBy=timers.target
+`;
+
+/** All settings are in the script, so a change needs no reload of systemd. */
+export function renewalTimerFiles(context: NodeContext): readonly NodeFile[] {
+  return [
+    { path: RENEW_CERTIFICATES, mode: '755', text: scriptOf(context) },
+    { path: `/etc/systemd/system/${RENEWAL_SERVICE}`, mode: '644', text: SERVICE },
+    { path: `/etc/systemd/system/${RENEWAL_TIMER}`, mode: '644', text: TIMER },
+  ];
+}
