@@ -54,12 +54,13 @@ describe('the executable on a workstation without Node', () => {
   });
 
   it('builds a cluster from signed downloads', async () => {
-    const { exitCode, stderr } = await run(signed.trusting, 'apply', '--yes', '--no-verify', '--source', 'upstream');
-    expect(exitCode, stderr).toBe(0);
+    const { exitCode, stdout, stderr } = await run(signed.trusting, 'apply', '--yes', '--source', 'upstream');
+    expect(exitCode, `${stderr}${stdout}`).toBe(0);
     expect(server.served).toContainEqual(expect.stringMatching(/kube-apiserver.*\.sig$/));
   });
 
   it.each([
+    ['validates its file', ['validate']],
     ['verifies it', ['verify']],
     ['plans no further change', ['plan', '--exit-code']],
   ])('%s', async (_what, words) => {
