@@ -3,8 +3,9 @@
 ARG BASE=docker.io/library/debian:13-slim
 FROM ${BASE}
 
+# curl, jq and unzip are for the scripts of examples/workflows.
 RUN apt-get update \
-  && apt-get install --yes --no-install-recommends ca-certificates openssh-client procps zstd \
+  && apt-get install --yes --no-install-recommends ca-certificates curl jq openssh-client procps unzip zstd \
   && rm -rf /var/lib/apt/lists/*
 
 ARG TARGETARCH

@@ -11,6 +11,7 @@ const RELATIVE_PATH = /'(\.\.?\/[^'\n]+)'/g;
 const READERS: readonly (readonly [changed: RegExp, tests: RegExp])[] = [
   [/\.md$|^examples\/|^Makefile$|^layers\.config\.js$/, /^test\/docs\//],
   [/^(Makefile|package\.json|layers\.config\.js|\.dependency-cruiser\.mjs|bin\/.*)$/, /^test\/tooling\//],
+  [/^examples\/workflows\//, /^test\/tooling\/workflows\./],
 ];
 const AFFECTS_ALL = /^(package-lock\.json|vitest\.config\.ts|tsconfig\.json|scripts\/checks\/seed-properties\.ts)$/;
 

@@ -61,6 +61,12 @@ Installation:
   - what: npm, from the packed file or a git URL
     simulated: [test/artifacts/installed-package.test.ts, test/soak/install/git-url.test.ts]
     note: Real installations, without nodes.
+  - what: The scripts of the example workflows
+    long: [workflows/examples]
+    simulated: [test/tooling/workflows.test.ts]
+    note: One node, outside the image, with imitations of both APIs.
+  - what: The example workflows on GitHub and GitLab
+    note: actionlint accepts those for GitHub.
   - what: The repository's workflows for tests and releases
     note: actionlint accepts them.
 

@@ -47,6 +47,11 @@ describe('the executable in its image', () => {
     expect((await image.run(['sh', '-c', search, ROOT]).ended).stdout).toBe('/usr/bin/ssh\n');
   });
 
+  it('has the tools of the example workflows', async () => {
+    const { exitCode, stderr } = await image.run(['bash', '-c', 'hash curl jq unzip ssh-agent ssh-add']).ended;
+    expect(exitCode, stderr).toBe(0);
+  });
+
   it("prints its own version instead of Node's, and no warning", async () => {
     expect(await kubewright('--version')).toMatchObject({ exitCode: 0, stdout: `${manifest.version}\n`, stderr: '' });
   });

@@ -1,0 +1,32 @@
+name: Drift
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: cluster
+  cancel-in-progress: false
+
+jobs:
+  drift:
+    runs-on: [self-hosted, linux]
+    environment: cluster
+    timeout-minutes: 60
+    container:
+      image: ${{ vars.KUBEWRIGHT_IMAGE }}
+      options: --init
+      volumes: ['kubewright-cluster:/cache']
+      env:
+        KUBEWRIGHT_CACHE: /cache
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: ci/drift.sh
+        env:
+          CLUSTER_SSH_KEY: ${{ secrets.CLUSTER_SSH_KEY }}
