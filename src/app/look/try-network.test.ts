@@ -150,3 +150,30 @@ it('leaves alone who has taken a port of a machine that is no member, and says t
 
 it('dials what a member itself listens on', async () =>
   expect((await dialledOf(false)).dials).toEqual(['6443', '2379', '2380', '10250']));
+
+it('tests a large cluster in groups, so that no listener ends before it is dialled', async () => {
+  const many = Array.from({ length: 400 }, (_, index) => ({
+    ...node(`w-${1000 + index}`, `10.0.${index >> 8}.${index % 256}`, true),
+    role: 'worker' as const,
+  }));
+  const listening = new Set<string>();
+  const diallers: string[] = [];
+  let [nowMs, mostListening] = [0, 0];
+  const host = (name: string) => ({
+    ...readingHost(name, (script) => {
+      const act = actOf(script);
+      nowMs += 200;
+      if (act === 'listens') mostListening = Math.max(mostListening, listening.add(name).size);
+      if (act === 'dials') diallers.push(name);
+      if (act === 'stops') listening.delete(name);
+      return act === 'listens' ? LISTENS : 'port|15|refused\ncomplete\n';
+    }),
+    isConnected: () => name >= 'w-1128' && name < 'w-1256',
+  });
+  const fleet = new Map(many.map(({ name }) => [toHostId(name), host(name)]));
+  const facts = await tryNetwork({ fleet, parts, nodes: many, signal, now: () => nowMs });
+  expect(Object.values(facts).map((each) => each.state === 'known' && each.value.ports[0])).toMatchObject(
+    many.map((_, index) => ({ to: many[(index + 16) % 400]?.name, outcome: 'refused' })),
+  );
+  expect([mostListening, listening.size, diallers.length, diallers[0]]).toEqual([79, 0, 400, 'w-1128']);
+});

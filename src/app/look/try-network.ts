@@ -1,7 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { AppError } from '../../errors/app-error.ts';
 import type { NetworkFacts } from '../../facts/network/network-facts.ts';
-import { dialTargets, listenPorts, type DialTarget, type NetworkNode } from '../../facts/network/network-plan.ts';
+import {
+  listenPorts,
+  planDials,
+  type Dialler,
+  type DialTarget,
+  type NetworkNode,
+} from '../../facts/network/network-plan.ts';
 import {
   LISTEN_SECONDS,
   TRY_NAME,
@@ -23,6 +29,8 @@ const LISTEN_TIMEOUT_MS = 5000;
 const DIAL_TIMEOUT_MS = 20_000;
 const STOP_TIMEOUT_MS = 5000;
 const LISTEN_MS = LISTEN_SECONDS * 1000;
+/** A group and its targets fit into the open connections, and finish within the time of their listeners. */
+const GROUP_SIZE = 64;
 
 export interface TryNetworkRequest {
   readonly fleet: Fleet;
@@ -33,6 +41,9 @@ export interface TryNetworkRequest {
   readonly now?: () => number;
 }
 
+type Group = readonly Dialler<TryNetworkRequest['nodes'][number]>[];
+type Results = readonly (readonly [string, Observed<NetworkFacts>])[];
+
 /** Started listeners, and the time until which they certainly run. */
 type Listeners = Map<string, Listening & { readonly untilMs: number }>;
 
@@ -40,15 +51,42 @@ type Listeners = Map<string, Listening & { readonly untilMs: number }>;
  * Tests which ports of the others each machine reaches. New machines get listeners on their free ports. Every machine
  * dials, then the listeners are stopped. Members are only dialled, because a component that restarts must find its port
  * free. Nothing is written. Listeners end by themselves if no one can stop them.
+ * A large cluster is tested in groups, one after another.
  */
 export async function tryNetwork(
   request: TryNetworkRequest,
 ): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
+  const { fleet, nodes, parts } = request;
+  const results = new Map<string, Observed<NetworkFacts>>(
+    nodes.map(({ name }) => [name, unknown('it was not tested')]),
+  );
+  for (const group of groupsOf(planDials(nodes, parts), fleet)) {
+    const dialled = new Set(group.flatMap(({ targets }) => targets.map(({ to }) => to)));
+    const targets = nodes.filter(({ name }) => dialled.has(name));
+    for (const [name, facts] of await tryGroup({ ...request, nodes: targets }, group)) results.set(name, facts);
+  }
+  return Object.fromEntries(results);
+}
+
+/** Groups that need the fewest logins go first, before other groups take their connections. */
+function groupsOf(all: Group, fleet: Fleet): readonly Group[] {
+  const groups = Array.from({ length: Math.ceil(all.length / GROUP_SIZE) }, (_, index) => {
+    const group = all.slice(index * GROUP_SIZE, (index + 1) * GROUP_SIZE);
+    return {
+      group,
+      logins: group.filter(({ node }) => fleet.get(toHostId(node.name))?.isConnected?.() === false).length,
+    };
+  });
+  return groups.sort((a, b) => a.logins - b.logins).map(({ group }) => group);
+}
+
+/** The nodes of the request are those that the group dials. */
+async function tryGroup(request: TryNetworkRequest, group: Group): Promise<Results> {
   const nonce = `${TRY_NAME}-${randomUUID()}`;
   const listeners: Listeners = new Map();
   try {
     await startListeners(request, nonce, listeners);
-    return await dialAll(request, listeners);
+    return await dialAll(request, group, listeners);
   } finally {
     await stopListeners(request, nonce, listeners);
   }
@@ -71,18 +109,17 @@ async function startListeners(
 }
 
 async function dialAll(
-  { fleet, parts, nodes, signal, now = Date.now }: TryNetworkRequest,
+  { fleet, nodes, signal, now = Date.now }: TryNetworkRequest,
+  group: Group,
   listeners: Listeners,
-): Promise<Readonly<Record<string, Observed<NetworkFacts>>>> {
-  const dial = async (node: TryNetworkRequest['nodes'][number]): Promise<Observed<NetworkFacts>> => {
-    const { dialled, left } = splitTargets(dialTargets(node, nodes, parts), nodes, listeners);
+): Promise<Results> {
+  const dial = async ({ node, targets }: Group[number]): Promise<Observed<NetworkFacts>> => {
+    const { dialled, left } = splitTargets(targets, nodes, listeners);
     const answer = await read(fleet, node.name, dialScript(node.mtu, dialled), { signal, timeoutMs: DIAL_TIMEOUT_MS });
     const alive = new Map([...listeners].filter(([, { untilMs }]) => untilMs > now()));
     return withLeft(parseDialled(answer, dialled, alive), left);
   };
-  return Object.fromEntries(
-    await Promise.all(nodes.map(async (node) => [node.name, await orElse(() => dial(node), unknown)] as const)),
-  );
+  return Promise.all(group.map(async (each) => [each.node.name, await orElse(() => dial(each), unknown)] as const));
 }
 
 /** Also runs after an interruption, or if the answer was lost. A listener that cannot be stopped ends by itself. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { plainLists } from '../../parts/testing/plain-parts.ts';
-import { dialTargets, listenPorts, type NetworkNode } from './network-plan.ts';
+import { listenPorts, planDials, type NetworkNode } from './network-plan.ts';
 
 const parts = plainLists();
 const controlPlane = (number: number, isFresh = true): NetworkNode => ({
@@ -15,8 +15,10 @@ const worker = (number: number, isFresh = true): NetworkNode => ({
   address: `10.0.1.${number}`,
   isFresh,
 });
+const dialTargets = (from: NetworkNode, nodes: readonly NetworkNode[]) =>
+  planDials(nodes, parts).find(({ node }) => node.name === from.name)!.targets;
 const words = (from: NetworkNode, nodes: readonly NetworkNode[]) =>
-  dialTargets(from, nodes, parts).map(({ to, protocol, port }) => `${to} ${port}/${protocol}`);
+  dialTargets(from, nodes).map(({ to, protocol, port }) => `${to} ${port}/${protocol}`);
 
 it('is every port that the one needs of the other', () => {
   const nodes = [controlPlane(1), controlPlane(2), worker(1)];
@@ -29,7 +31,7 @@ it('is every port that the one needs of the other', () => {
       ['6443/tcp', '10250/tcp', '8472/udp', '7444/tcp'].map((port) => `${name} ${port}`),
     ),
   );
-  expect(words(worker(1), [controlPlane(1, false)])).toEqual(
+  expect(words(worker(1), [controlPlane(1, false), worker(1)])).toEqual(
     ['6443/tcp', '10250/tcp', '8472/udp'].map((port) => `cp-1 ${port}`),
   );
   expect(listenPorts(worker(1), parts).map(({ port }) => port)).toEqual([10250, 8472, 7444]);
@@ -37,13 +39,13 @@ it('is every port that the one needs of the other', () => {
 
 it('leaves members among themselves alone', () => {
   const nodes = [controlPlane(1, false), worker(1, false), worker(2)];
-  expect(new Set(dialTargets(nodes[0]!, nodes, parts).map(({ to }) => to))).toEqual(new Set(['w-0002']));
-  expect(new Set(dialTargets(nodes[2]!, nodes, parts).map(({ to }) => to))).toEqual(new Set(['cp-1', 'w-0001']));
+  expect(new Set(dialTargets(nodes[0]!, nodes).map(({ to }) => to))).toEqual(new Set(['w-0002']));
+  expect(new Set(dialTargets(nodes[2]!, nodes).map(({ to }) => to))).toEqual(new Set(['cp-1', 'w-0001']));
 });
 
 it('does not grow with the square of the nodes, and misses none', () => {
   const nodes = [controlPlane(1), ...Array.from({ length: 500 }, (_, number) => worker(number))];
-  const dialled = nodes.flatMap((node) => [...new Set(dialTargets(node, nodes, parts).map(({ to }) => to))]);
+  const dialled = planDials(nodes, parts).flatMap(({ targets }) => [...new Set(targets.map(({ to }) => to))]);
   expect(dialled.length).toBeLessThan(nodes.length * 18);
   expect(new Set(dialled).size).toBe(nodes.length);
 });

@@ -1,6 +1,7 @@
 import { hostOfNode } from '../../facts/observed.ts';
 import { parseRange, rangeContains } from '../../model/ranges.ts';
 import type { PreflightView } from './preflight-input.ts';
+import { byTarget } from './evidence/by-target.ts';
 import { complainOf } from '../rule.ts';
 import { definePreflightRule } from './preflight-rule.ts';
 
@@ -15,12 +16,15 @@ export const mtuTooSmall = definePreflightRule({
   judge: (view) => {
     if (view.fresh.length === 0) return [];
     const links = linksOf(view);
-    const lost = lostPackets(view);
+    const linkOf = new Map(links.map((link) => [link.name, link]));
+    const leastMtu = Math.min(...links.map(({ mtu }) => mtu));
+    const wider = links.filter(({ mtu }) => mtu > leastMtu);
+    const lost = byTarget(lostPackets(view));
     return view.nodes.flatMap(({ name }) =>
       complainOf(
         [
-          ...smallerLink(links, name, view.wide.network.mtu),
-          ...lost.filter(({ to }) => to === name).map(({ words }) => words),
+          ...smallerLink(wider, linkOf.get(name), view.wide.network.mtu),
+          ...(lost.get(name) ?? []).map(({ words }) => words),
         ],
         {
           node: name,
@@ -54,8 +58,7 @@ function linksOf({ nodes, snapshot }: PreflightView): readonly NodeLink[] {
 const SHOWN = 3;
 
 /** Within one network, nothing fragments large packets or informs the sender. */
-function smallerLink(links: readonly NodeLink[], name: string, wanted = 0): readonly string[] {
-  const own = links.find((each) => each.name === name);
+function smallerLink(links: readonly NodeLink[], own: NodeLink | undefined, wanted = 0): readonly string[] {
   const range = own === undefined ? undefined : parseRange(own.network);
   if (own === undefined || range === undefined) return [];
   if (own.mtu < wanted) return [`MTU of its ${own.interface} is ${own.mtu}, and spec.network.mtu is ${wanted}`];

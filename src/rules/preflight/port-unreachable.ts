@@ -3,6 +3,7 @@ import { SHARE_PORT } from '../../model/node-ports.ts';
 import type { Verdict } from '../rule.ts';
 import type { PreflightView } from './preflight-input.ts';
 import { definePreflightRule } from './preflight-rule.ts';
+import { byTarget } from './evidence/by-target.ts';
 import { isOpenedByPlan } from './evidence/opened-ports.ts';
 
 const WORDS: Readonly<Record<Exclude<PortTry['outcome'], 'open' | 'deaf'>, string>> = {
@@ -35,18 +36,18 @@ function closed(view: PreflightView): readonly Verdict[] {
   const failed = tries(view).filter(
     (each) => each.outcome !== 'open' && each.outcome !== 'deaf' && !isOpenedByPlan(view, each),
   );
-  return [...new Set(failed.map(({ to }) => to))].map((node) => ({
+  return [...byTarget(failed)].map(([node, own]) => ({
     node,
-    evidence: failed.filter(({ to }) => to === node).map(tryWords),
+    evidence: own.map(tryWords),
   }));
 }
 
 /** Another firewall on the way would not show. */
 function openedLater(view: PreflightView): readonly Verdict[] {
   const blocked = tries(view).filter((each) => isOpenedByPlan(view, each));
-  return [...new Set(blocked.map(({ to }) => to))].map((node) => ({
+  return [...byTarget(blocked)].map(([node, own]) => ({
     node,
-    what: `whether others reach its ports ${portsWords(blocked.filter(({ to }) => to === node))}`,
+    what: `whether others reach its ports ${portsWords(own)}`,
     why: 'its firewall blocks them until the plan opens it',
   }));
 }
@@ -60,12 +61,11 @@ function unseen(view: PreflightView): readonly Verdict[] {
     facts.state === 'known' ? [] : [{ node, what: 'which ports of the others it reaches', why: facts.why }],
   );
   const deaf = tries(view).filter(({ outcome }) => outcome === 'deaf');
-  const nodes = [...new Set(deaf.map(({ to }) => to))];
   return [
     ...unable,
-    ...nodes.map((node) => ({
+    ...[...byTarget(deaf)].map(([node, own]) => ({
       node,
-      what: `whether others reach its ports ${portsWords(deaf.filter(({ to }) => to === node))}`,
+      what: `whether others reach its ports ${portsWords(own)}`,
       why: 'kubewright could not listen there, and nothing answered',
     })),
   ];

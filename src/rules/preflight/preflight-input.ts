@@ -86,6 +86,8 @@ export interface PreflightView extends PreflightInput {
    * Machines that are neither members nor joining. On other machines, the files and processes belong to the cluster.
    */
   readonly fresh: readonly FreshMachine[];
+  /** The address of each node in the cluster file, by name. */
+  readonly addresses: ReadonlyMap<string, string>;
 }
 
 export function preflightView(input: PreflightInput, { withMembers = false } = {}): PreflightView {
@@ -95,5 +97,5 @@ export function preflightView(input: PreflightInput, { withMembers = false } = {
     if (!withMembers && standingOf(node, input.snapshot) === 'ours') return [];
     return [{ node, host: host.value, preflight: host.value.preflight }];
   });
-  return { ...input, fresh };
+  return { ...input, fresh, addresses: new Map(input.nodes.map(({ name, address }) => [name, address])) };
 }

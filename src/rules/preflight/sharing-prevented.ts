@@ -1,5 +1,6 @@
 import { SHARE_PORT } from '../../model/node-ports.ts';
 import { definePreflightRule } from './preflight-rule.ts';
+import { byTarget } from './evidence/by-target.ts';
 import { isOpenedByPlan } from './evidence/opened-ports.ts';
 
 /** Only a notice, because the cluster does not need the port. */
@@ -17,9 +18,8 @@ export const sharingPrevented = definePreflightRule({
       (each) => each.port === SHARE_PORT && each.outcome !== 'open' && !isOpenedByPlan(view, each),
     );
     // A machine that could not run the test, for example without Perl, had no listener either.
-    const tested = [...new Set(failed.map(({ to }) => to))].filter((node) => view.network?.[node]?.state === 'known');
-    return tested.map((node) => {
-      const own = failed.filter(({ to }) => to === node);
+    const tested = [...byTarget(failed)].filter(([node]) => view.network?.[node]?.state === 'known');
+    return tested.map(([node, own]) => {
       const isTaken = own.some(({ outcome }) => outcome === 'deaf');
       return {
         node,

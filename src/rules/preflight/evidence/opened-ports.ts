@@ -17,12 +17,12 @@ function isFilteredByKubelet({ files }: HostFacts, address: string): boolean {
  * If its rules admit the node already, something else blocks the port.
  */
 export function isOpenedByPlan(
-  { wide, nodes, snapshot }: PreflightView,
+  { wide, addresses, snapshot }: PreflightView,
   tried: PortTry & { readonly from: string },
 ): boolean {
   const host = hostOfNode(snapshot, tried.to);
   if (host.state !== 'known' || tried.outcome === 'open' || tried.outcome === 'deaf') return false;
-  const address = nodes.find(({ name }) => name === tried.from)?.address ?? '';
+  const address = addresses.get(tried.from) ?? '';
   if (tried.port === KUBELET_PORT && isFilteredByKubelet(host.value, address)) return true;
   if (wide.machines?.firewall === undefined) return false;
   return Object.values(host.value.machine?.firewalls ?? {}).some(
