@@ -142,6 +142,13 @@ export type LockAnswer =
   | { readonly taken: true; readonly before?: number }
   | { readonly taken: false; readonly held: boolean; readonly holder: LockHolder };
 
+export interface ReadOptions {
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+  /** Called when the script is on its way, after any wait for a connection. */
+  readonly onSent?: () => void;
+}
+
 /**
  * One machine. Every call throws `host-unreachable` if the machine is unreachable or rejects the login. The host
  * multiplies every time limit by the user's factor (`timeout-factor.ts`), and gives the factor to scripts
@@ -152,6 +159,8 @@ export interface Host {
   readonly traffic: () => Traffic;
   /** Starts to connect, and does not wait for the login. The next request reports a failure. */
   readonly connectAhead?: (signal: AbortSignal) => Promise<void>;
+  /** Logs in, and keeps the connection until the command ends. Later requests never wait for other hosts. */
+  readonly stayConnected?: (signal: AbortSignal) => Promise<void>;
   /** Whether the machine has accepted the connection. A machine that has, and does not answer, is slow. */
   readonly isConnected?: () => boolean;
   /** Returns the keys that were accepted so far. Later logins accept no further ones. */
@@ -159,7 +168,7 @@ export interface Host {
   /** Opens a TCP connection to a port on the host's loopback address. If that fails, the stream has an error. */
   readonly forward?: (port: number, signal: AbortSignal) => Promise<Duplex>;
   /** Runs a script that changes nothing, and returns its standard output. Needs one round trip. */
-  read(script: string, options: { readonly signal: AbortSignal; readonly timeoutMs: number }): Promise<string>;
+  read(script: string, options: ReadOptions): Promise<string>;
   /**
    * Starts a run and follows it until it ends. Throws `locked` if the host has seen a higher number
    * or another run holds the lock.

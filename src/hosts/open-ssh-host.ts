@@ -22,11 +22,12 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
     target: link.target,
     traffic: () => link.meter.traffic(),
     connectAhead: (signal) => link.connectAhead(signal),
+    stayConnected: (signal) => link.stayConnected(signal),
     isConnected: () => link.isConnected,
     endAccepting: () => link.keys.endAccepting(),
     forward: (port, signal) => link.forward(port, signal),
-    read: (script, { signal, timeoutMs }) =>
-      readHost(link, programs.read, script, { signal, timeoutMs: scaled(timeoutMs), loginMs }),
+    read: (script, options) =>
+      readHost(link, programs.read, script, { ...options, timeoutMs: scaled(options.timeoutMs), loginMs }),
     run: (given, signal) => {
       const request = { ...given, deadlineMs: scaled(given.deadlineMs) };
       const { fence, stepId } = request;

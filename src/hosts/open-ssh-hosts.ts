@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { hostLayout, type HostLayout } from '../shell/host-layout.ts';
+import { ConnectionPool, connectionLimit } from './connection-pool.ts';
 import type { Host, HostTarget } from './host.ts';
 import { hostPrograms } from './host-programs.ts';
 import { openSshHost } from './open-ssh-host.ts';
@@ -14,11 +15,6 @@ import { onlyNamedKeys } from './only-named-keys.ts';
 
 const CONNECT_SECONDS = 10;
 const MAX_CONNECTING = 16;
-/**
- * sshd drops some logins if there are more than 10 at the same time (its default is `MaxStartups 10:30:100`).
- * Other users may also log in to the jump host.
- */
-const MAX_CONNECTING_BY_JUMP = 8;
 
 export interface OpenSshOptions {
   /** An abort closes the connections, like disposing. */
@@ -49,6 +45,7 @@ export interface OpenSshHosts extends AsyncDisposable {
 /** Hosts for these targets. Each connects when it is first needed, and all its sessions share one connection. */
 export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOptions): OpenSshHosts {
   const programs = hostPrograms(options.layout ?? hostLayout);
+  const pool = new ConnectionPool(connectionLimit());
   const directory = makeSocketDirectory();
   const connecting = limits();
   const { sshArguments = [], connectSeconds = CONNECT_SECONDS, sudoPassword, sudoTrials = new SudoTrials() } = options;
@@ -58,6 +55,7 @@ export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOpt
     sudoTrials,
     connectSeconds,
     patience,
+    pool,
     routes: options.routes ?? new Routes(sshArguments),
   };
   const argumentsFor = ({ knownHostsFile }: HostTarget): readonly string[] =>
@@ -80,14 +78,12 @@ export function openSshHosts(targets: readonly HostTarget[], options: OpenSshOpt
 
 /**
  * How many hosts may connect at the same time. All machines that are reached directly share one limit, and each jump
- * host has its own.
+ * host has its own. `RouteTrials` lowers the number for the sshd of a jump host.
  */
 function limits(): (target: HostTarget) => LimitFunction {
-  const direct = pLimit(MAX_CONNECTING);
-  const byJump = new Map<string, LimitFunction>();
+  const byJump = new Map<string | undefined, LimitFunction>();
   return ({ jump }) => {
-    if (jump === undefined) return direct;
-    const limit = byJump.get(jump) ?? pLimit(MAX_CONNECTING_BY_JUMP);
+    const limit = byJump.get(jump) ?? pLimit(MAX_CONNECTING);
     byJump.set(jump, limit);
     return limit;
   };

@@ -1,6 +1,7 @@
 import { AppError } from '../errors/app-error.ts';
 import { ask } from './ask.ts';
 import type { Request } from './contact.ts';
+import type { ReadOptions } from './host.ts';
 import { hungError, loadHint } from './patience.ts';
 import type { SshLink } from './ssh-link.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -9,9 +10,7 @@ import { scaled } from './timeout-factor.ts';
 /** Time for the answer to arrive, in addition to the script's deadline on the host. */
 const SLACK_MS = 10_000;
 
-export interface ReadOptions {
-  readonly signal: AbortSignal;
-  readonly timeoutMs: number;
+interface Reading extends ReadOptions {
   /** See `Patience`. */
   readonly loginMs: number;
 }
@@ -24,13 +23,14 @@ export async function readHost(
   link: SshLink,
   program: string,
   script: string,
-  { signal, timeoutMs, loginMs }: ReadOptions,
+  { signal, timeoutMs, loginMs, onSent }: Reading,
 ): Promise<string> {
   const secs = Math.max(1, Math.ceil(timeoutMs / 1000));
   using late = new StallWatch(loginMs);
   late.goesOn(Number.POSITIVE_INFINITY);
   let hasBegun = false;
   const onStage = (stage: 'sent' | 'begun'): void => {
+    if (stage === 'sent') onSent?.();
     hasBegun = stage === 'begun';
     late.goesOn(hasBegun ? timeoutMs + scaled(SLACK_MS) - loginMs : 0);
   };

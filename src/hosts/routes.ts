@@ -34,9 +34,9 @@ export class Routes {
     return jump === undefined ? { written, hops: [], hasProgram: true } : this.#through(jump);
   }
 
-  trialsOf({ written }: Route): RouteTrials {
-    const trials = this.#trials.get(written) ?? new RouteTrials();
-    this.#trials.set(written, trials);
+  trialsOf(route: Route): RouteTrials {
+    const trials = this.#trials.get(route.written) ?? new RouteTrials(route);
+    this.#trials.set(route.written, trials);
     return trials;
   }
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
+import type { Connection, ConnectionPool } from './connection-pool.ts';
 import type { HostTarget } from './host.ts';
 import { HostKeys } from './host-keys.ts';
 import { IdleSessions } from './idle-sessions.ts';
@@ -37,14 +38,16 @@ export interface LinkSettings {
   readonly connecting: LimitFunction;
   /** Time within which the host must accept the connection. */
   readonly connectSeconds: number;
+  readonly pool: ConnectionPool;
   readonly routes: Routes;
   readonly patience: Patience;
 }
 
 /**
- * The connection to one host. It is opened when first needed, opened again if it is lost, and shared by all sessions.
+ * The connection to one host. It is opened when first needed, and shared by all sessions.
+ * It is opened again if it was lost, or closed to make room for another host.
  */
-export class SshLink {
+export class SshLink implements Connection {
   readonly target: HostTarget;
   readonly keys: HostKeys;
   readonly meter = new TrafficMeter();
@@ -92,8 +95,22 @@ export class SshLink {
 
   /** Returns when ssh has started, unless it has to wait for other hosts. */
   async connectAhead(signal: AbortSignal): Promise<void> {
-    this.#connect(signal).catch(() => undefined);
+    if (this.#settings.pool.isFull) return;
+    this.#connectInTurn(signal).catch(() => undefined);
     await new Promise((started) => setImmediate(started));
+  }
+
+  /** Connects, and keeps the connection outside the pool's limit until `close`. */
+  stayConnected(signal: AbortSignal): Promise<void> {
+    this.#settings.pool.exempt(this);
+    return this.#connectInTurn(signal);
+  }
+
+  async #connectInTurn(signal: AbortSignal): Promise<void> {
+    const { granted, release } = this.#settings.pool.lease(this);
+    await unlessInterrupted(granted, this.target, signal)
+      .then(() => this.#connect(signal))
+      .finally(release);
   }
 
   /** Whether the host has accepted the connection. The login may still be under way. */
@@ -150,6 +167,12 @@ export class SshLink {
   /** Closes the shared connection, even if it is still being opened. Scripts on the host continue. */
   async close(): Promise<void> {
     this.#closed = true;
+    // Requests that wait for their turn now fail.
+    this.#settings.pool.exempt(this);
+    await this.disconnect();
+  }
+
+  async disconnect(): Promise<void> {
     // The master holds the streams of all sessions. If the host is silent, they close only with the master.
     await Promise.all([this.#idle.closeAll(), this.#closeMaster()]);
   }
@@ -167,7 +190,7 @@ export class SshLink {
 
   /** sshd does not count forwarded connections as sessions. */
   async forward(port: number, signal: AbortSignal): Promise<Duplex> {
-    await this.#connect(signal);
+    await this.stayConnected(signal);
     const args = forwardArguments(this.target, this.#settings.socketPath, this.#extraArguments(), port);
     return forwardedStream(spawnSsh(args), this.target, port);
   }
@@ -188,17 +211,23 @@ export class SshLink {
   }
 
   /**
-   * Reserves one of the host's sessions. The caller must release it.
+   * Reserves the connection and one of its sessions. The caller must release them.
    * If the caller is interrupted while it waits, it leaves the queue.
    */
   async #slot(signal: AbortSignal): Promise<() => void> {
+    const lease = this.#settings.pool.lease(this);
     const taken = new Promise<() => void>((resolve) => {
       void this.#sessions(() => new Promise<void>((release) => resolve(release)));
     });
-    try {
-      return await unlessInterrupted(taken, this.target, signal);
-    } catch (error) {
+    const free = (): void => {
+      lease.release();
       void taken.then((release) => release());
+    };
+    try {
+      await unlessInterrupted(Promise.all([lease.granted, taken]), this.target, signal);
+      return free;
+    } catch (error) {
+      free();
       throw error;
     }
   }

@@ -131,3 +131,11 @@ test('a login that the node rejects is not blamed on the jump host', async () =>
   const errors = await outcomes('', { jump: 'bastion', identityFile: join(bench.root, 'bastion-id') });
   expect(errors).toMatchObject([{ message: `n-0 (127.0.0.1:${bench.server.port}) rejected the login` }]);
 });
+
+test("a jump host from the user's configuration also gets only eight logins at a time", async () => {
+  const before = bastion.dropped();
+  bastion.limitLogins(8);
+  bastion.delay('authentication', 1000);
+  expect(new Set(await outcomes('Host 127.0.0.1\n ProxyJump bastion', {}, 14))).toEqual(new Set(['here\n']));
+  expect(bastion.dropped()).toBe(before);
+});

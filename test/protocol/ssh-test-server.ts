@@ -15,6 +15,8 @@ export interface SshTestServer {
   readonly port: number;
   /** Connections made so far. */
   readonly connections: () => number;
+  /** Connections that are open now. */
+  readonly connected: () => number;
   /** Remote commands, as they came. */
   readonly commands: readonly string[];
   /** Addresses to which clients were forwarded, as `host:port`. */
@@ -96,6 +98,7 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
   const handle: SshTestServer = {
     port: (listener.address() as AddressInfo).port,
     connections: () => state.connections,
+    connected: () => sockets.size,
     commands,
     forwarded,
     cut: () => sockets.forEach((socket) => socket.destroy()),

@@ -77,6 +77,8 @@ export async function lockFleet(
     hostIds.includes(hostId) ? [{ host, seen: seen.get(hostId) ?? 0, holder: () => holderOf(hostId), onHeld }] : [],
   );
   const lost = new AbortController();
+  // Logins to many hosts take longer than a lock lasts. So they come first, and no renewal needs another.
+  await Promise.all(claims.flatMap(({ host }) => host.stayConnected?.(signal) ?? []));
   await takeAll(claims, clock, signal);
   const stop = renewEvery(claims, lost);
   return {

@@ -25,6 +25,7 @@ export async function takeOverLocks(
 async function takeOver(hostId: HostId, lock: LockFact, fleet: Fleet, signal: AbortSignal): Promise<void> {
   const host = fleet.get(hostId);
   if (host === undefined) throw new AppError('internal', `${hostId} is not in the fleet`);
+  await host.stayConnected?.(signal);
   const now = Date.now();
   const fence = { runId: randomUUID(), token: lock.token + 1 };
   const holder = {

@@ -66,8 +66,10 @@ function lookFor(requests: readonly ProbeRequest[]): Look {
 
 async function readHost(host: Host, { probes, script }: Look, signal: AbortSignal): Promise<Fact<HostFacts>> {
   try {
-    const fromMs = Date.now();
-    const answer = await host.read(script, { signal, timeoutMs: HOST_TIMEOUT_MS });
+    let fromMs = Date.now();
+    // The wait for a connection would hide a wrong clock of the machine.
+    const onSent = (): void => void (fromMs = Date.now());
+    const answer = await host.read(script, { signal, timeoutMs: HOST_TIMEOUT_MS, onSent });
     return known({
       ...readable(host, () => parseHost(answer, probes, Date.now())),
       lookedAt: { fromMs, untilMs: Date.now() },
