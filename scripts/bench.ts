@@ -13,6 +13,7 @@ import type { Store } from './bench/lab-work.ts';
 import { measureNodes } from './bench/nodes.ts';
 import { measurePlanSizes } from './bench/plan-size.ts';
 import { measureSharing } from './bench/sharing.ts';
+import { measureSshScale } from './bench/ssh-scale.ts';
 import { measureStartUp } from './bench/start-up.ts';
 import { measureUpgrade } from './bench/upgrade.ts';
 
@@ -26,6 +27,7 @@ const measurements: Readonly<Record<string, (store: Store) => Promise<object>>> 
   'lab-sizes': measureLabSizes,
   nodes: measureNodes,
   upgrade: measureUpgrade,
+  'ssh-scale': measureSshScale,
   audit: measureAudit,
   demo: measureDemo,
 };
