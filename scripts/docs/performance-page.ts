@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { medianRatio, middle } from '../bench/median.ts';
 import { markdownTable } from './markdown-table.ts';
+import { sshScaleSection } from './ssh-scale-section.ts';
 
 const RESULTS = join(import.meta.dirname, '..', '..', 'bench', 'results');
 
@@ -106,6 +107,7 @@ export function performancePage(): string {
       'Clusters have the default settings. Programs and images are in the cache. Changes run with `--no-verify`: ' +
       'add the time of `verify` for a plain `apply`. Hosts differ in speed, so compare only rows of the same method.',
     found.map(({ name, day, method }) => `- **${name}**, ${day}. ${method}`).join('\n'),
+    ...sshScaleSection(join(RESULTS, 'ssh-scale.json')),
   ].join('\n\n')}\n`;
 }
 
