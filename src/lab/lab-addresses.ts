@@ -67,3 +67,8 @@ function hostOf(subnet: string, host: number): string {
 export function ipv6Of(labIndex: number, address: string): string {
   return `fd00:88:${labIndex + 1}::${address.slice(address.lastIndexOf('.') + 1)}`;
 }
+
+/** A locally administered MAC address that contains the IPv4 address. Kubernetes needs a different one on each node. */
+export function macOf(address: string): string {
+  return ['52', '54', ...address.split('.').map((part) => Number(part).toString(16).padStart(2, '0'))].join(':');
+}

@@ -70,6 +70,7 @@ it.each([
   [{ isVm: true }, { swap: 'disable' }],
   [{ system: 'rocky-9-like' }, { firewall: 'open' }],
   [{ system: 'ubuntu-24.04-like' }, undefined],
+  [{ system: 'almalinux-10' }, { firewall: 'open', selinux: 'label', kernelModules: 'install' }],
 ] as const)('lets kubewright prepare a machine with %j: %j', (kind, machines) => {
   const { spec } = parse(clusterFileOf({ ...LAB, machines: [LAB.machines[0]!, { ...LAB.machines[1]!, ...kind }] })) as {
     spec: { machines?: object };

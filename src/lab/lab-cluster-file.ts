@@ -1,9 +1,10 @@
 import { stringify } from 'yaml';
 import { defaultVersion } from '../catalogue/catalogue.ts';
+import { cloudImages, isCloudSystem } from './cloud/cloud-images.ts';
 import { POD_CIDR, SERVICE_CIDR, ipv6Of } from './lab-addresses.ts';
 import { labPaths } from './lab-paths.ts';
 import { requireLabState, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
-import { describeSystem } from './lab-systems.ts';
+import { describeSystem, userOf } from './lab-systems.ts';
 
 /** The text of a cluster file for the lab's machines. Throws `usage` if the lab does not exist. */
 export async function labClusterFile(name: string): Promise<string> {
@@ -39,14 +40,20 @@ export function clusterFileOf(lab: LabState): string {
 
 /** Lets kubewright change the stock settings of lab machines that would stop `apply`. */
 function preparationOf(lab: LabState): object {
+  const systems = lab.machines.map((machine) => systemOf(lab, machine));
   const hasSwap = lab.machines.some(({ isVm }) => isVm);
-  const hasFirewall = lab.machines.some((machine) => describeSystem(systemOf(lab, machine)).hasFirewall);
-  return { ...(hasSwap && { swap: 'disable' }), ...(hasFirewall && { firewall: 'open' }) };
+  const isRhelFamily = systems.some((system) => isCloudSystem(system) && cloudImages[system].isRhelFamily);
+  const hasFirewall = systems.some((system) => !isCloudSystem(system) && describeSystem(system).hasFirewall);
+  return {
+    ...(hasSwap && { swap: 'disable' }),
+    ...((hasFirewall || isRhelFamily) && { firewall: 'open' }),
+    ...(isRhelFamily && { selinux: 'label', kernelModules: 'install' }),
+  };
 }
 
 function nodeOf(lab: LabState, machine: LabMachineState): object {
   const { name, address, role } = machine;
-  const { user } = describeSystem(systemOf(lab, machine));
+  const user = userOf(systemOf(lab, machine));
   return {
     name,
     address,

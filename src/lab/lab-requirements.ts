@@ -12,6 +12,7 @@ export interface LabRequirements {
 
 interface Wanted {
   readonly isVm?: boolean | undefined;
+  readonly isCloud?: boolean;
 }
 
 interface Need {
@@ -32,18 +33,22 @@ const VM_PROGRAMS: readonly Need[] = [
   { path: 'mke2fs', aptPackage: 'e2fsprogs' },
   { path: 'mkswap', aptPackage: 'util-linux' },
 ];
+const CLOUD_PROGRAMS: readonly Need[] = [
+  { path: 'qemu-img', aptPackage: 'qemu-utils' },
+  { path: 'genisoimage', aptPackage: 'genisoimage' },
+];
 const FILES: readonly Need[] = [
   { path: '/usr/share/keyrings/debian-archive-keyring.gpg', aptPackage: 'debian-archive-keyring' },
 ];
 const ELSEWHERE = 'run this as root on a Linux host, or write your own machines into a cluster file';
 
 /** Finds what is missing to run a lab, with the exact command that installs it. */
-export async function labRequirements({ isVm = false }: Wanted = {}): Promise<LabRequirements> {
+export async function labRequirements({ isVm = false, isCloud = false }: Wanted = {}): Promise<LabRequirements> {
   if (process.platform !== 'linux')
     return { problems: [`this host runs ${process.platform}, not Linux`], command: undefined };
   if (process.geteuid?.() !== 0) return { problems: ['you are not root'], command: undefined };
   const checked = await Promise.all(
-    [...PROGRAMS, ...(isVm ? VM_PROGRAMS : []), ...FILES].map(async (need) =>
+    [...PROGRAMS, ...(isVm ? VM_PROGRAMS : []), ...(isCloud ? CLOUD_PROGRAMS : []), ...FILES].map(async (need) =>
       (await isInstalled(need.path)) ? undefined : need,
     ),
   );
@@ -60,7 +65,7 @@ export async function requireLabHost(wanted: Wanted = {}): Promise<void> {
   const { problems, command } = await labRequirements(wanted);
   if (wanted.isVm === true && process.arch !== 'x64')
     throw new AppError('lab-unsupported', `virtual lab machines need an amd64 host, and this one is ${process.arch}`, {
-      hint: 'remove --vm to get containers',
+      hint: `remove ${wanted.isCloud === true ? '--os' : '--vm'} to get containers`,
     });
   const [first] = problems;
   if (first === undefined) return;

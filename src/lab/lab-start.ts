@@ -1,10 +1,12 @@
 import pLimit from 'p-limit';
 import { AppError } from '../errors/app-error.ts';
 import { setFrozen } from './cgroups.ts';
+import { awaitCloudInit } from './cloud/await-cloud-init.ts';
+import { isCloudSystem } from './cloud/cloud-images.ts';
 import { withLabLock, type LabRun } from './lab-lock.ts';
 import { bridgeName, cgroupName, linkName, type MachineRef } from './lab-names.ts';
 import { requireLabHost } from './lab-requirements.ts';
-import { requireLabState, rootfsOf, type LabMachineState, type LabState } from './lab-state.ts';
+import { requireLabState, rootfsOf, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
 import { consoleTail, machineProcesses, observeMachine, type LabMachine } from './lab-machine.ts';
 import { startMachine } from './machine-start.ts';
 import { attachLink, ensureBridge } from './network.ts';
@@ -60,6 +62,7 @@ async function startAndWait(lab: LabState, machine: LabMachineState, run: LabRun
     signal,
     details: () => consoleTail(ref),
   });
+  if (isCloudSystem(systemOf(lab, machine))) await awaitCloudInit(ref, machine.address, signal);
   onProgress?.({
     machine: machine.name,
     message: wasRunning ? 'already running' : `started; SSH answers at ${machine.address}`,

@@ -22,7 +22,7 @@ export interface LabState {
   /** Number in the names of the lab's bridge and links. Each lab on a host has another one. */
   readonly index: number;
   readonly subnet: string;
-  /** The root filesystem of its machines. A lab keeps the one with which it was created. */
+  /** The root filesystem or cloud image of its machines. A lab keeps the one with which it was created. */
   readonly rootfs: string;
   /** The system in that root filesystem. Missing in labs of kubewright 0.1.0. Use `systemOf`. */
   readonly system?: LabSystem;
@@ -90,7 +90,7 @@ export function isMissing(cause: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR';
 }
 
-/** The root filesystem of a machine. */
+/** The root filesystem or cloud image of a machine. */
 export function rootfsOf(lab: LabState, name: string): string {
   return lab.machines.find((machine) => machine.name === name)?.rootfs ?? lab.rootfs;
 }

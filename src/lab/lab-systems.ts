@@ -1,3 +1,4 @@
+import { cloudImages, isCloudSystem, type CloudSystem } from './cloud/cloud-images.ts';
 import { netplanFiles, networkdFiles, networkManagerFiles, type NetworkFiles } from './systems/network-files.ts';
 import { ROCKY_USER, rockyLike } from './systems/rocky-like.ts';
 import type { Traits } from './systems/traits.ts';
@@ -6,7 +7,7 @@ import { UBUNTU_USER, ubuntuLike } from './systems/ubuntu-like.ts';
 /** The name of Debian's release. */
 export type Suite = 'bookworm' | 'trixie';
 
-/** A system that lab machines may have. All are built from Debian's packages. */
+/** A system that the lab builds from Debian's packages. */
 export interface SystemDescription {
   readonly suite: Suite;
   readonly networkFiles: NetworkFiles;
@@ -34,11 +35,17 @@ const systems = {
   'rocky-10-like': { ...rocky, suite: 'trixie', traits: rockyLike('10') },
 } as const satisfies Readonly<Record<string, SystemDescription>>;
 
-export type LabSystem = keyof typeof systems;
+export type BuiltSystem = keyof typeof systems;
+export type LabSystem = BuiltSystem | CloudSystem;
 
-export const labSystems = Object.keys(systems) as readonly LabSystem[];
-export const DEFAULT_SYSTEM: LabSystem = 'debian-12';
+export const builtSystems = Object.keys(systems) as readonly BuiltSystem[];
+export const DEFAULT_SYSTEM: BuiltSystem = 'debian-12';
 
-export function describeSystem(system: LabSystem): SystemDescription {
+export function describeSystem(system: BuiltSystem): SystemDescription {
   return systems[system];
+}
+
+/** The user in the cluster file, if it is not root. */
+export function userOf(system: LabSystem): string | undefined {
+  return isCloudSystem(system) ? cloudImages[system].user : describeSystem(system).user;
 }

@@ -1,6 +1,8 @@
 import { mkdir, statfs, readFile, writeFile } from 'node:fs/promises';
 import { AppError } from '../errors/app-error.ts';
 import { topCgroups } from './cgroups.ts';
+import { isCloudSystem } from './cloud/cloud-images.ts';
+import { ensureCloudImage } from './cloud/ensure-cloud-image.ts';
 import { hostRanges } from './host-routes.ts';
 import {
   addressOf,
@@ -50,7 +52,7 @@ export interface LabRequest {
   readonly workers: number;
   /** System of new machines. Default: that of the lab, or Debian 12. */
   readonly system?: LabSystem | undefined;
-  /** New machines are virtual machines, not containers. */
+  /** New machines are virtual machines, not containers. Those from a cloud image always are. */
   readonly isVm?: boolean | undefined;
   /** An IPv4 /24. Default: the first demo range that nothing on this host uses. */
   readonly subnet?: string | undefined;
@@ -68,7 +70,8 @@ const OVERLAYFS_MAGIC = 0x794c7630;
  */
 export async function labUp(request: LabRequest, run: LabRun): Promise<readonly LabMachine[]> {
   checkRequest(request);
-  await requireLabHost({ isVm: request.isVm });
+  const { system, isVm } = kindOf(request, DEFAULT_SYSTEM);
+  await requireLabHost({ isVm, isCloud: isCloudSystem(system) });
   await checkStorage(request.name);
   return withLabLock(request.name, run, async () => {
     const lab = await ensureState(request, run);
@@ -82,6 +85,21 @@ export async function labUp(request: LabRequest, run: LabRun): Promise<readonly 
       run,
     );
   });
+}
+
+interface MachineKind {
+  readonly system: LabSystem;
+  readonly isVm: boolean;
+}
+
+function kindOf(request: LabRequest, usual: LabSystem): MachineKind {
+  const { system = usual, isVm = false } = request;
+  return { system, isVm: isVm || isCloudSystem(system) };
+}
+
+/** The path of the cloud image or root filesystem from which such machines start. */
+function ensureBase({ system, isVm }: MachineKind, run: LabRun): Promise<string> {
+  return isCloudSystem(system) ? ensureCloudImage(system, run) : ensureRootfs({ system, isVm }, run);
 }
 
 function checkRequest({ name, controlPlanes, workers }: LabRequest): void {
@@ -125,8 +143,8 @@ async function ensureState(request: LabRequest, run: LabRun): Promise<LabState> 
 
 async function newState(request: LabRequest, run: LabRun): Promise<LabState> {
   await refuseForeignRemains(request.name);
-  const { system = DEFAULT_SYSTEM, isVm = false } = request;
-  const rootfs = await ensureRootfs({ system, isVm }, run);
+  const { system, isVm } = kindOf(request, DEFAULT_SYSTEM);
+  const rootfs = await ensureBase({ system, isVm }, run);
   checkMountablePath(rootfs);
   const others = await readLabStates();
   const taken = [...others.map((other) => other.subnet), ...(await hostRanges())];
@@ -173,16 +191,16 @@ async function refuseForeignRemains(name: string): Promise<void> {
 }
 
 async function withMachines(lab: LabState, request: LabRequest, run: LabRun): Promise<LabState> {
-  const { system = systemOf(lab), isVm = false } = request;
+  const { system, isVm } = kindOf(request, systemOf(lab));
   const present = new Set(lab.machines.map((machine) => machine.name));
   const added = machineNames(request.controlPlanes, request.workers).filter((machine) => !present.has(machine.name));
   if (added.length === 0) {
-    if (isVm || request.system !== undefined)
+    if (request.isVm === true || request.system !== undefined)
       run.onProgress?.({ message: 'no machine is new, and --os and --vm apply only to new machines' });
     return lab;
   }
   const isLikeLab = request.system === undefined && isVm === (lab.isVm ?? false);
-  const rootfs = isLikeLab ? lab.rootfs : await ensureRootfs({ system, isVm }, run);
+  const rootfs = isLikeLab ? lab.rootfs : await ensureBase({ system, isVm }, run);
   const kind = { ...(rootfs !== lab.rootfs && { rootfs }), system, ...(isVm && { isVm }) };
   return {
     ...lab,

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { LabMachineState, LabState } from './lab-state.ts';
-import { identityFiles } from './machine-files.ts';
+import type { LabState } from './lab-state.ts';
+import { identityFiles, type BuiltMachine } from './machine-files.ts';
 
 const LAB: LabState = { name: 'demo', index: 3, subnet: '10.88.3.0/24', rootfs: '/cache/rootfs', machines: [] };
-const MACHINE: LabMachineState = { name: 'cp-1', role: 'control-plane', address: '10.88.3.11' };
+const MACHINE: BuiltMachine = { name: 'cp-1', role: 'control-plane', address: '10.88.3.11', system: 'debian-12' };
 
-const ownFiles = (machine: LabMachineState): Record<string, string> =>
+const ownFiles = (machine: BuiltMachine): Record<string, string> =>
   Object.fromEntries(Object.entries(identityFiles(LAB, machine)).filter(([, content]) => content !== ''));
-const masks = (machine: LabMachineState): readonly string[] =>
+const masks = (machine: BuiltMachine): readonly string[] =>
   Object.entries(identityFiles(LAB, machine)).flatMap(([path, content]) => (content === '' ? [path] : []));
 
 it('makes a machine itself: name, hosts, resolver and network', () => {

@@ -1,13 +1,16 @@
 import { access, chmod, chown, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { runProgram } from '../process/run-program.ts';
+import { makeCloudDisks } from './cloud/cloud-disks.ts';
+import { cloudImages, isCloudSystem } from './cloud/cloud-images.ts';
+import type { Seed } from './cloud/seed-files.ts';
 import { gatewayOf, ipv6Of } from './lab-addresses.ts';
-import { labPaths, machinePaths, machinePathsIn } from './lab-paths.ts';
+import { labPaths, machinePaths, machinePathsIn, type MachinePaths } from './lab-paths.ts';
 import type { LabRun } from './lab-lock.ts';
 import { rootfsOf, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
-import { describeSystem } from './lab-systems.ts';
+import { describeSystem, type BuiltSystem } from './lab-systems.ts';
 import { unmountUnder } from './mounts.ts';
-import { isPrivate } from './systems/network-files.ts';
+import { isPrivate, type MachineLink } from './systems/network-files.ts';
 import { USER_ID } from './systems/traits.ts';
 import { VM_DEVICE } from './vm/vm-command.ts';
 import { makeDisks, VM_FSTAB } from './vm/vm-disks.ts';
@@ -54,40 +57,66 @@ export async function ensureMachineFiles(
   // A killed run may have left the root of a virtual machine mounted.
   await unmountUnder(draft.directory);
   await rm(draft.directory, { recursive: true, force: true });
-  const { upper, data } = draft;
-  for (const name of DATA_DIRECTORIES) await makeDirectory(join(data, name), 0o755);
-  await makeDirectory(upper, 0o755);
-  for (const [path, content] of Object.entries(identityFiles(lab, machine)))
-    await writeInto(upper, path, content, isPrivate(path) ? 0o600 : 0o644);
-  const authorizedKeys = await readFile(`${labPaths(lab.name).identityFile}.pub`, 'utf8');
-  await makeHome(join(upper, 'root'), 0, authorizedKeys);
-  const { user } = describeSystem(systemOf(lab, machine));
-  if (user !== undefined) {
-    await makeDirectory(join(upper, 'home'), 0o755);
-    await makeHome(join(upper, 'home', user), USER_ID, authorizedKeys);
-  }
-  await makeDirectory(join(upper, dirname(HOST_KEY)), 0o755);
-  await makeKey(join(upper, HOST_KEY), `root@${machine.name}`);
-  if (machine.isVm === true) {
-    onProgress?.({ machine: machine.name, message: 'making its disks' });
-    await makeDisks(rootfsOf(lab, machine.name), draft, signal);
+  for (const path of ['', 'etc', dirname(HOST_KEY)]) await makeDirectory(join(draft.upper, path), 0o755);
+  await makeKey(join(draft.upper, HOST_KEY), `root@${machine.name}`);
+  const [system, rootfs] = [systemOf(lab, machine), rootfsOf(lab, machine.name)];
+  if (machine.isVm === true) onProgress?.({ machine: machine.name, message: 'making its disks' });
+  if (isCloudSystem(system)) {
+    await makeCloudDisks(rootfs, await seedOf(lab, machine, cloudImages[system].user, draft), draft, signal);
+  } else {
+    await writeOwnFiles(lab, { ...machine, system }, draft);
+    if (machine.isVm === true) await makeDisks(rootfs, draft, signal);
   }
   await rename(draft.directory, directory);
 }
 
+async function seedOf(lab: LabState, machine: LabMachineState, user: string, { upper }: MachinePaths): Promise<Seed> {
+  return {
+    name: machine.name,
+    user,
+    link: linkOf(lab, machine),
+    authorizedKey: await readLabKey(lab),
+    privateHostKey: await readFile(join(upper, HOST_KEY), 'utf8'),
+    publicHostKey: await readFile(join(upper, `${HOST_KEY}.pub`), 'utf8'),
+  };
+}
+
+export interface BuiltMachine extends LabMachineState {
+  readonly system: BuiltSystem;
+}
+
+async function writeOwnFiles(lab: LabState, machine: BuiltMachine, { upper, data }: MachinePaths): Promise<void> {
+  for (const name of DATA_DIRECTORIES) await makeDirectory(join(data, name), 0o755);
+  for (const [path, content] of Object.entries(identityFiles(lab, machine)))
+    await writeInto(upper, path, content, isPrivate(path) ? 0o600 : 0o644);
+  const authorizedKeys = await readLabKey(lab);
+  await makeHome(join(upper, 'root'), 0, authorizedKeys);
+  const { user } = describeSystem(machine.system);
+  if (user === undefined) return;
+  await makeDirectory(join(upper, 'home'), 0o755);
+  await makeHome(join(upper, 'home', user), USER_ID, authorizedKeys);
+}
+
 /** Text files that differ between machines. */
-export function identityFiles(lab: LabState, machine: LabMachineState): Readonly<Record<string, string>> {
-  const { name, address, isVm = false } = machine;
+export function identityFiles(lab: LabState, machine: BuiltMachine): Readonly<Record<string, string>> {
+  const { name, system, isVm = false } = machine;
+  return {
+    'etc/hostname': `${name}\n`,
+    ...describeSystem(system).networkFiles(name, linkOf(lab, machine)),
+    ...(isVm ? { 'etc/fstab': VM_FSTAB } : { ...HOST_KERNEL_MASKS, ...BPF_FOLDER }),
+  };
+}
+
+function linkOf(lab: LabState, { address, isVm }: LabMachineState): MachineLink {
   const gateway = gatewayOf(lab.subnet);
   const ipv6 = lab.hasIPv6 === true && {
     ipv6: { address: ipv6Of(lab.index, address), gateway: ipv6Of(lab.index, gateway) },
   };
-  const link = { device: isVm ? VM_DEVICE : 'host0', address, gateway, ...ipv6 };
-  return {
-    'etc/hostname': `${name}\n`,
-    ...describeSystem(systemOf(lab, machine)).networkFiles(name, link),
-    ...(isVm ? { 'etc/fstab': VM_FSTAB } : { ...HOST_KERNEL_MASKS, ...BPF_FOLDER }),
-  };
+  return { device: isVm === true ? VM_DEVICE : 'host0', address, gateway, ...ipv6 };
+}
+
+function readLabKey({ name }: LabState): Promise<string> {
+  return readFile(`${labPaths(name).identityFile}.pub`, 'utf8');
 }
 
 async function makeHome(home: string, owner: number, authorizedKeys: string): Promise<void> {

@@ -2,10 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { ensureCgroup, removeCgroup } from './cgroups.ts';
+import { isCloudSystem } from './cloud/cloud-images.ts';
 import type { LabRun } from './lab-lock.ts';
 import { cgroupName, linkName } from './lab-names.ts';
 import { machinePaths } from './lab-paths.ts';
-import { rootfsOf, type LabMachineState, type LabState } from './lab-state.ts';
+import { rootfsOf, systemOf, type LabMachineState, type LabState } from './lab-state.ts';
 import { launcherScript } from './launcher-script.ts';
 import { removeLink } from './network.ts';
 import { prepareContainer } from './nspawn-command.ts';
@@ -34,7 +35,8 @@ async function prepare(
     onProgress?.({ machine: machine.name, message: 'starting' });
     return prepareContainer(lab, machine.name);
   }
-  const accelerator = await chooseAccelerator(rootfsOf(lab, machine.name), signal);
+  const rootfs = isCloudSystem(systemOf(lab, machine)) ? undefined : rootfsOf(lab, machine.name);
+  const accelerator = await chooseAccelerator(rootfs, signal);
   onProgress?.({
     machine: machine.name,
     message:

@@ -1,6 +1,6 @@
 import { join, relative, sep } from 'node:path';
 import { readLabStates } from './lab-state.ts';
-import { labSystems } from './lab-systems.ts';
+import { builtSystems } from './lab-systems.ts';
 import { readMounts } from './mount-table.ts';
 import { rootfsId } from './rootfs.ts';
 
@@ -13,7 +13,7 @@ export async function rootfsInUse(cacheRoot: string): Promise<readonly string[]>
   const ofLabs = (await readLabStates()).flatMap(({ rootfs, machines }) =>
     [rootfs, ...machines.flatMap((machine) => machine.rootfs ?? [])].flatMap((path) => idUnder(entries, path)),
   );
-  const current = labSystems.flatMap((system) => [false, true].map((isVm) => rootfsId({ system, isVm })));
+  const current = builtSystems.flatMap((system) => [false, true].map((isVm) => rootfsId({ system, isVm })));
   return [...current, ...ofLabs, ...(await mountedIds(entries))];
 }
 

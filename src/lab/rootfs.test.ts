@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { systemOf, type LabState } from './lab-state.ts';
-import { labSystems } from './lab-systems.ts';
+import { builtSystems } from './lab-systems.ts';
 import { rootfsId } from './rootfs.ts';
 
 const pathOf = (id: string): string => `/home/user/.cache/kubewright/entries/${id}/rootfs`;
@@ -10,8 +10,8 @@ it('uses the root filesystem that kubewright 0.1.0 built', () => {
 });
 
 it('has one root filesystem for each system and kind of machine', () => {
-  const ids = labSystems.flatMap((system) => [false, true].map((isVm) => rootfsId({ system, isVm })));
-  expect(new Set(ids).size).toBe(labSystems.length * 2);
+  const ids = builtSystems.flatMap((system) => [false, true].map((isVm) => rootfsId({ system, isVm })));
+  expect(new Set(ids).size).toBe(builtSystems.length * 2);
 });
 
 it('knows the systems in a lab of kubewright 0.1.0, whose state has only paths', () => {

@@ -8,7 +8,7 @@ import { canonicalJson } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
 import { hostDebianSources } from './debian-sources.ts';
 import type { LabRun } from './lab-lock.ts';
-import { DEFAULT_SYSTEM, describeSystem, type LabSystem, type SystemDescription } from './lab-systems.ts';
+import { DEFAULT_SYSTEM, describeSystem, type BuiltSystem, type SystemDescription } from './lab-systems.ts';
 import { PREPARE_SCRIPT_FILE, PREPARE_UNIT_NAME, ROOTFS_FILES, type RootfsFile } from './rootfs-files.ts';
 import { REPOSITORY, type Traits } from './systems/traits.ts';
 
@@ -69,7 +69,7 @@ const DETAIL_LINES = 20;
 
 /** Which root filesystem a machine needs. */
 export interface RootfsChoice {
-  readonly system: LabSystem;
+  readonly system: BuiltSystem;
   readonly isVm: boolean;
 }
 
@@ -153,7 +153,8 @@ function packageOptions(added: readonly Traits[]): readonly string[] {
   return [`--include=${packages.join(',')}`, ...(downloaded.length > 0 ? [hook] : [])];
 }
 
-async function runConfined(argv: readonly string[], stdin: string, signal: AbortSignal): Promise<void> {
+/** Runs a part of a build in its own namespaces. Throws `artifact-failed`. */
+export async function runConfined(argv: readonly string[], stdin: string, signal: AbortSignal): Promise<void> {
   const [program, ...confinement] = CONFINED;
   await runProgram(program, [...confinement, ...argv], { stdin, signal, env: BUILD_ENVIRONMENT }).catch(
     (cause: unknown) => {

@@ -1,16 +1,19 @@
 import { createConnection } from 'node:net';
 
 const SSH_PORT = 22;
-const ANSWER_TIMEOUT_MS = 1000;
+const CONNECT_TIMEOUT_MS = 1000;
+/** An emulated machine needs seconds to start sshd for a connection. More attempts would only slow it down. */
+const GREETING_TIMEOUT_MS = 20_000;
 
 /** Whether an SSH server answers at this address. Does not log in. */
 export async function sshAnswers(address: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = createConnection({ host: address, port: SSH_PORT, timeout: ANSWER_TIMEOUT_MS });
+    const socket = createConnection({ host: address, port: SSH_PORT, timeout: CONNECT_TIMEOUT_MS });
     const finish = (answers: boolean): void => {
       socket.destroy();
       resolve(answers);
     };
+    socket.once('connect', () => socket.setTimeout(GREETING_TIMEOUT_MS));
     socket.once('data', (greeting) => finish(greeting.toString('latin1').startsWith('SSH-2.0-')));
     socket.once('timeout', () => finish(false));
     socket.once('error', () => finish(false));

@@ -50,7 +50,12 @@ export async function fetchFile(file: PublishedFile, path: string, fetching: Fet
   return download(url, { path, sha256 }, asking);
 }
 
-async function digestFrom(sumsUrl: string, { url }: PublishedFile, asking: DownloadOptions): Promise<string> {
+/** The digest of a file in its publisher's list. Throws `artifact-failed` if the list lacks it. */
+export async function digestFrom(
+  sumsUrl: string,
+  { url }: Pick<PublishedFile, 'url'>,
+  asking: DownloadOptions,
+): Promise<string> {
   const { text } = await fetchText(sumsUrl, asking);
   const sha256 = digestIn(text, basename(url));
   if (sha256 !== undefined) return sha256;

@@ -147,11 +147,12 @@ export function publishedSource(version: string): PublishedFile {
 const DIGEST = /^[0-9a-f]{64}$/;
 
 /**
- * The digest of a file in the output of `sha256sum` (`DIGEST  NAME`, `DIGEST *NAME`, `DIGEST  ./NAME`), or a bare
- * digest. Undefined if there is none.
+ * The digest of a file in the output of `sha256sum` (`DIGEST  NAME`, `DIGEST *NAME`, `DIGEST  ./NAME`,
+ * `SHA256 (NAME) = DIGEST`), or a bare digest. Undefined if there is none.
  */
 export function digestIn(sums: string, fileName: string): string | undefined {
-  const lines = sums.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line.trim().split(/\s+/)]));
+  const untagged = sums.replaceAll(/^SHA256 \((\S+)\) = (\S+)/gm, '$2  $1');
+  const lines = untagged.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line.trim().split(/\s+/)]));
   const [only] = lines;
   const isAlone = lines.length === 1 && only?.length === 1;
   const found = isAlone ? only : lines.find(([, name = '']) => name.replace(/^\*?(\.\/)?/, '') === fileName);

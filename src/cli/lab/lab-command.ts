@@ -7,7 +7,7 @@ import { proposeLabNames, proposeMachineNames } from '../completion/proposals.ts
 import type { LabChoiceFlags, LabFlags, LabUpFlags } from './lab.ts';
 
 const DEFAULT_LAB = 'demo';
-const SYSTEMS = [
+const BUILT_SYSTEMS = [
   'debian-12',
   'debian-13',
   'ubuntu-22.04-like',
@@ -15,6 +15,15 @@ const SYSTEMS = [
   'ubuntu-26.04-like',
   'rocky-9-like',
   'rocky-10-like',
+] as const;
+const CLOUD_SYSTEMS = [
+  'ubuntu-22.04',
+  'ubuntu-24.04',
+  'ubuntu-26.04',
+  'rocky-9',
+  'rocky-10',
+  'almalinux-9',
+  'almalinux-10',
 ] as const;
 
 const nameFlag = {
@@ -72,7 +81,7 @@ const up = buildCommand<LabUpFlags, []>({
       },
       os: {
         kind: 'enum',
-        values: SYSTEMS,
+        values: [...BUILT_SYSTEMS, ...CLOUD_SYSTEMS],
         optional: true,
         placeholder: 'SYSTEM',
         brief: 'system of new machines; by default that of the lab, or debian-12',
@@ -97,7 +106,8 @@ const up = buildCommand<LabUpFlags, []>({
     brief: 'create a lab or add machines, and start them',
     text:
       'Creates a lab, or adds missing machines, and starts all of them. It ends when each answers on SSH.\n' +
-      `Systems: ${SYSTEMS.join(', ')}.`,
+      `Systems: ${BUILT_SYSTEMS.join(', ')}.\n` +
+      `Publishers' cloud images: ${CLOUD_SYSTEMS.join(', ')}.`,
     examples: [
       'kubewright lab up',
       'kubewright lab up --name two --control-planes 1 --workers 2',

@@ -6,28 +6,16 @@ export const QEMU_PROCESS = QEMU.slice(0, 15);
 
 export type Accelerator = 'kvm' | 'emulation';
 
-/**
- * Nehalem is the first processor with x86-64-v2.
- * Programs would choose the vector instructions of newer ones, which are slow under emulation.
- */
-const PROCESSORS: Readonly<Record<Accelerator, readonly string[]>> = {
-  kvm: ['-accel', 'kvm', '-cpu', 'host'],
-  emulation: ['-accel', 'tcg,thread=multi', '-cpu', 'Nehalem'],
-};
+/** Arguments for a machine without devices. The console is QEMU's standard output. */
+export function machineArguments(accelerator: Accelerator, needsAvx2 = false): readonly string[] {
+  // Nehalem is the first processor with x86-64-v2.
+  // Programs would choose the vector instructions of newer ones, which are slow under emulation.
+  const emulated = ['-accel', 'tcg,thread=multi', '-cpu', needsAvx2 ? 'max' : 'Nehalem'];
+  const processor = accelerator === 'kvm' ? ['-accel', 'kvm', '-cpu', 'host'] : emulated;
+  return [...processor, '-nodefaults', '-no-user-config', '-display', 'none', '-serial', 'stdio'];
+}
 
-/**
- * Arguments that start the kernel of a root filesystem without a boot loader. The console is QEMU's standard output.
- */
-export function bootArguments(accelerator: Accelerator, rootfs: string): readonly string[] {
-  return [
-    ...PROCESSORS[accelerator],
-    '-nodefaults',
-    '-no-user-config',
-    '-display',
-    'none',
-    '-serial',
-    'stdio',
-    '-kernel',
-    join(rootfs, 'vmlinuz'),
-  ];
+/** Arguments that start the kernel of a root filesystem without a boot loader. */
+export function kernelArguments(rootfs: string, options: readonly string[]): readonly string[] {
+  return ['-kernel', join(rootfs, 'vmlinuz'), '-append', options.join(' ')];
 }

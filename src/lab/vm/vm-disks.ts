@@ -5,7 +5,7 @@ import type { MachinePaths } from '../lab-paths.ts';
 import { mountRoot, unmountUnder } from '../mounts.ts';
 
 /** Both files are sparse, so they take only the space that the machine has written. */
-const DISK_SIZE = '30G';
+export const DISK_SIZE = '30G';
 const SWAP_BYTES = 1024 ** 3;
 const SWAP_LABEL = 'swap';
 
@@ -16,6 +16,11 @@ export const VM_FSTAB =
 /** The disks of a virtual machine: the system first, then swap. They are in the directory that `lab save` copies. */
 export function diskPaths({ data }: MachinePaths): readonly [string, string] {
   return [join(data, 'disk.img'), join(data, 'swap.img')];
+}
+
+/** cache=unsafe: this host keeps the written data after a machine's power cut, so it need not reach a real disk. */
+export function driveArguments(file: string, format: 'raw' | 'qcow2'): readonly string[] {
+  return ['-drive', `file=${file},format=${format},if=virtio,cache=unsafe`];
 }
 
 /**
