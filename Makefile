@@ -12,6 +12,10 @@ TOPIC :=
 # For `make conformance`: network, policies or all, and the file of a running cluster.
 SUITE := network
 CLUSTER :=
+# For `make test-publishers`: a cloud image and a network plugin. It runs a SUITE only if the command names one.
+OS :=
+PLUGIN :=
+NAMED_SUITE = $(if $(filter file,$(origin SUITE)),,$(SUITE))
 TOPIC_FLAG = $(if $(TOPIC),--topic='$(TOPIC)')
 SINCE_FLAG = $(if $(SINCE),--since='$(SINCE)')
 # With -n, -q or -t, make must run nothing. Otherwise this file turns on question mode. Lines that begin with + still
@@ -47,9 +51,14 @@ test-fast: ## run lint, types, layers, dead code, and tests without lab machines
 test: ## run test-fast, then the tests of artifacts and of lab machines (Linux, root)
 	$(RUN)scripts/setup.sh willing lab build tests && $(TSX) scripts/run-checks.ts test
 
-test-publishers: ## build and test a lab cluster with downloads from the publishers' own servers (Linux, root, internet)
+test-publishers: ## test the publishers' downloads, also on the image OS=NAME with PLUGIN=NAME (Linux, root, internet)
+ifeq (,$(OS)$(PLUGIN)$(NAMED_SUITE))
 	$(RUN)scripts/setup.sh lab tests && \
 	  KUBEWRIGHT_TEST_PUBLISHERS=1 $(BIN)/vitest run --project e2e 01-deploy 03-network-policies
+else
+	$(RUN)scripts/setup.sh lab vm publishers && \
+	  $(TSX) scripts/test-publishers.ts --os='$(OS)' --plugin='$(PLUGIN)' --suite='$(NAMED_SUITE)'
+endif
 
 soak: ## run the long tests of TOPIC=NAME, or all for hours; continues where the last run stopped
 	$(RUN)scripts/setup.sh $(if $(TOPIC),lab build tests) && $(TSX) scripts/soak.ts $(TOPIC_FLAG) $(SINCE_FLAG)

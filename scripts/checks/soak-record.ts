@@ -8,14 +8,21 @@ export const HISTORY = 'bench/results/soak.json';
 /** Only on this machine, and only until everything has passed: what a run with this code need not repeat. */
 const PROGRESS = '.test-results/soak-progress.json';
 
-export const historySchema = z.record(
-  z.string(),
-  z.object({ commit: z.string(), day: z.string(), seconds: z.number() }),
-);
+export const passSchema = z.object({ commit: z.string(), day: z.string(), seconds: z.number() });
+export const historySchema = z.record(z.string(), passSchema);
 const progressSchema = z.object({ code: z.string(), passed: z.array(z.string()) });
 
 /** Pages and results change no outcome, and the soak writes results itself. */
 const isCode = (path: string): boolean => !/\.md$|^docs\/|^bench\/results\//.test(path);
+
+/** Undefined if the code has changes that are not committed. */
+export async function commitOfCode(root: string): Promise<string | undefined> {
+  return (await changedSince(root, 'HEAD')).some(isCode) ? undefined : commitOf(root, 'HEAD');
+}
+
+export function passOf(commit: string, seconds: number): z.infer<typeof passSchema> {
+  return { commit, day: new Date().toISOString().slice(0, 10), seconds: Math.round(seconds) };
+}
 
 /** Remembers which checks of `make soak` have passed, and with which code. */
 export class SoakRecord {
@@ -31,8 +38,7 @@ export class SoakRecord {
   }
 
   static async open(root: string): Promise<SoakRecord> {
-    const isCommitted = !(await changedSince(root, 'HEAD')).some(isCode);
-    return new SoakRecord(root, await digestOf(root, isCode), isCommitted ? await commitOf(root, 'HEAD') : undefined);
+    return new SoakRecord(root, await digestOf(root, isCode), await commitOfCode(root));
   }
 
   /**
@@ -70,11 +76,7 @@ export class SoakRecord {
     if (failed === 0) this.#write(PROGRESS, { code: this.#code, passed: [...this.#progress(), name] });
     if (this.#commit === undefined) return;
     const entries = Object.entries(this.#history()).filter(([other]) => other !== name);
-    if (failed === 0)
-      entries.push([
-        name,
-        { commit: this.#commit, day: new Date().toISOString().slice(0, 10), seconds: Math.round(seconds) },
-      ]);
+    if (failed === 0) entries.push([name, passOf(this.#commit, seconds)]);
     this.#write(HISTORY, Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1))));
   }
 

@@ -3,14 +3,17 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { HISTORY, historySchema } from '../checks/soak-record.ts';
+import { readPublisherPasses } from '../publishers/publisher-record.ts';
 import { markdownTable } from './markdown-table.ts';
 
+const ROOT = join(import.meta.dirname, '../..');
 const TABLE = 'scripts/docs/support.yaml';
 
 const rowSchema = z.strictObject({
   what: z.string(),
   every: z.array(z.string().startsWith('test/e2e/')).optional(),
   long: z.array(z.string()).optional(),
+  publishers: z.string().optional(),
   byHand: z.boolean().optional(),
   simulated: z.array(z.string()).optional(),
   note: z.string().optional(),
@@ -25,39 +28,61 @@ const LEVELS = {
   'never run': 'The code follows the documentation or source of the other software. Try it on a spare cluster first.',
 } as const;
 
-const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
+const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
 /** `docs/support.md`. `test/docs` checks that the tests which it names exist. */
-export function supportPage(): string {
+export function supportPage(ofPublishers: Passes = readPublisherPasses(ROOT)): string {
   const sections = z.record(z.string(), z.array(rowSchema)).parse(parse(read(TABLE)));
   const passes = historySchema.parse(JSON.parse(read(HISTORY)));
   const blocks = [
     '# What is proven',
-    `Generated from \`${TABLE}\` and \`${HISTORY}\` by \`make generate\`: do not edit.`,
+    `Generated from \`${TABLE}\` and the records in \`bench/results\` by \`make generate\`: do not edit.`,
     'Each system, plugin and feature has one of four levels. [Limits](limits.md) lists what kubewright cannot do.',
     markdownTable(['level', 'meaning'], Object.entries(LEVELS)),
   ];
   for (const [heading, rows] of Object.entries(sections)) {
-    const cells = rows.map((row) => [row.what, levelOf(row, passes), row.note ?? '', evidenceOf(row, passes)]);
+    const cells = rows.map((row) => {
+      const runs = publisherRuns(row, ofPublishers);
+      return [row.what, levelOf(row, passes, runs), row.note ?? '', evidenceOf(row, passes, runs)];
+    });
     blocks.push(`## ${heading}`, markdownTable(['what', 'level', 'scope', 'tests, and their last pass'], cells));
   }
   return `${blocks.join('\n\n')}\n`;
 }
 
-export function levelOf({ every = [], long = [], byHand, simulated = [] }: Row, passes: Passes): keyof typeof LEVELS {
+export function levelOf(
+  { every = [], long = [], byHand, simulated = [] }: Row,
+  passes: Passes,
+  runs: readonly string[] = [],
+): keyof typeof LEVELS {
   if (every.length > 0) return 'every change';
-  if (byHand === true || long.some((name) => name in passes)) return 'long test';
+  if (byHand === true || runs.length > 0 || long.some((name) => name in passes)) return 'long test';
   return simulated.length > 0 ? 'simulation only' : 'never run';
 }
 
-function evidenceOf({ every = [], long = [], byHand, simulated = [] }: Row, passes: Passes): string {
+function evidenceOf(
+  { every = [], long = [], byHand, simulated = [] }: Row,
+  passes: Passes,
+  runs: readonly string[],
+): string {
   const link = (path: string): string => `[${path.replace(/^(test|src)\/(soak\/)?|\.test\.ts$/g, '')}](../${path})`;
   const ofLong = long.map((name) => {
     const pass = passes[name];
-    const when = pass === undefined ? 'no pass recorded' : `${pass.day}, ${pass.commit.slice(0, 8)}`;
+    const when = pass === undefined ? 'no pass recorded' : whenOf(pass);
     return `${link(`test/soak/${name}.test.ts`)} (${when})`;
   });
-  const evidence = [...every.map(link), ...ofLong, ...simulated.map(link)];
+  const evidence = [...every.map(link), ...ofLong, ...runs, ...simulated.map(link)];
   if (byHand === true) evidence.push('by hand');
   return evidence.join(', ');
+}
+
+/** The passes of `make test-publishers` that cover this row. */
+function publisherRuns({ publishers }: Row, passes: Passes): readonly string[] {
+  if (publishers === undefined) return [];
+  const covering = Object.entries(passes).filter(([name]) => new RegExp(publishers).test(name));
+  return covering.map(([name, pass]) => `${name} (${whenOf(pass)})`);
+}
+
+function whenOf({ day, commit }: Passes[string]): string {
+  return `${day}, ${commit.slice(0, 8)}`;
 }

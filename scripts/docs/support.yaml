@@ -2,6 +2,7 @@
 # A row gets the highest level for which it has evidence. Without any, it is "never run".
 #   every:     files of `make test` that run it on lab machines
 #   long:      long tests that do so, as TOPIC/NAME. They count only with a pass in bench/results/soak.json
+#   publishers: a pattern for the passes of `make test-publishers` that cover it, which are named OS-PLUGIN[-SUITE]
 #   byHand:    true if it has passed on machines without such a record
 #   simulated: files that test it with simulated machines, imitations or single programs
 #   note:      what the evidence covers or lacks. No stories of runs
@@ -22,10 +23,24 @@ Systems:
   - what: RHEL, Rocky Linux, AlmaLinux, CentOS Stream 9 and 10
     simulated: [test/soak/systems/stock-systems.test.ts]
     note: Imitations of Rocky Linux, without its kernel and packages.
+  - what: The cloud images of Ubuntu
+    publishers: ^ubuntu-
+    note: '`make test-publishers` [tries these images](publishers.md).'
+  - what: The cloud images of Rocky Linux
+    publishers: ^rocky-
+  - what: The cloud images of AlmaLinux
+    publishers: ^almalinux-
+  - what: A lab machine from a cloud image, and an update of its kernel
+    long: [systems/cloud-image]
+    note: One worker under emulation. The image is made from Debian's packages, and comes from a local server.
+  - what: The stages of `make test-publishers`
+    long: [systems/publishers-stages]
+    note: On Debian containers with flannel and source `go`, without `os update` and upstream's tests.
   - what: Installation of packages that keeps sshd working
     simulated: [test/protocol/package-managers.test.ts]
     note: Debian 12's apt and dnf, with stand-ins for the packages and sshd.
   - what: SELinux
+    publishers: ^(rocky|almalinux)-
   - what: ufw
     every: [test/e2e/09-stock-systems.test.ts]
     note: Without IPv6 and the virtual address.
@@ -67,7 +82,7 @@ Installation:
     note: One node, outside the image, with imitations of both APIs.
   - what: The example workflows on GitHub and GitLab
     note: actionlint accepts those for GitHub.
-  - what: The repository's workflows for tests and releases
+  - what: The repository's workflows for tests, releases and nightly runs
     note: actionlint accepts them.
 
 Releases and sizes:
@@ -114,8 +129,9 @@ Network:
     simulated: [src/sim/found-parts.test.ts, src/sim/calico.test.ts]
   - what: More reference CNI programs
   - what: Cilium
+    publishers: -cilium
     simulated: [test/soak/charts/public-charts.test.ts]
-    note: A real API server accepts its objects. Its pods have never run.
+    note: A real API server accepts its objects. Only `make test-publishers` would run its pods.
   - what: Removal of the BPF programs of Cilium and Calico
     simulated: [test/artifacts/plugin-programs.test.ts]
     note: With small programs in a network namespace, not with those of the plugins.
@@ -136,6 +152,7 @@ Network:
     byHand: true
     note: All 90 [selected cases](conformance.md#cases) pass with 1.36.3, without retries.
   - what: Upstream's whole conformance suite
+    publishers: -all$
 
 Add-ons:
   - what: Charts and manifests
@@ -270,6 +287,7 @@ Programs and images:
     every: [test/e2e/01-deploy.test.ts]
     note: A local server with the publishers' layout serves programs built from Go modules.
   - what: The publishers' own servers and images
+    publishers: '.'
     note: '`make test-publishers` [tries them](downloads.md#test-the-publishers-servers).'
   - what: Bundles, without a network
     long: [downloads/offline]

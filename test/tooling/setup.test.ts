@@ -72,7 +72,12 @@ describe('make on a new machine', () => {
     const all = [...new Set(listed)];
     expect((await make('soak', 'Debian')).installed).toEqual(all);
     expect((await make('test', 'Debian')).installed).toEqual(
-      all.filter((name) => !['qemu-system-x86', 'e2fsprogs', 'buildah'].includes(name)),
+      all.filter(
+        (name) =>
+          !['qemu-system-x86', 'e2fsprogs', 'qemu-utils', 'genisoimage', 'fdisk', 'tinyproxy-bin', 'buildah'].includes(
+            name,
+          ),
+      ),
     );
   });
 });

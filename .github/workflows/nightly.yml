@@ -1,0 +1,58 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '23 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  publishers:
+    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        # Rocky Linux and AlmaLinux enforce SELinux.
+        os: [ubuntu-22.04, ubuntu-24.04, ubuntu-26.04, rocky-9, rocky-10, almalinux-9, almalinux-10]
+        plugin: [flannel, calico, cilium]
+        suite: ['']
+        include:
+          - { os: ubuntu-24.04, plugin: flannel, suite: all }
+    env:
+      OS: ${{ matrix.os }}
+      PLUGIN: ${{ matrix.plugin }}
+      SUITE: ${{ matrix.suite }}
+      NAME: ${{ matrix.os }}-${{ matrix.plugin }}${{ matrix.suite && '-' }}${{ matrix.suite }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '24'
+      - uses: actions/setup-go@v6
+        if: matrix.suite
+        with:
+          go-version: '1.26'
+          cache: false
+      - name: Make room for the disks of the machines
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      - name: Let packets between the machines pass Docker's rules
+        run: sudo iptables --policy FORWARD ACCEPT
+      - run: sudo env "PATH=$PATH" make test-publishers "OS=$OS" "PLUGIN=$PLUGIN" "SUITE=$SUITE"
+        timeout-minutes: 340
+      - uses: actions/upload-artifact@v6
+        with:
+          name: record-${{ env.NAME }}
+          path: bench/results/publishers/${{ env.NAME }}.json
+          if-no-files-found: error
+      - if: failure()
+        run: sudo chown -R "$USER" .test-results
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: failure-${{ env.NAME }}
+          path: .test-results
+          include-hidden-files: true

@@ -1,0 +1,25 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { supportPage } from '../docs/support-page.ts';
+import { notePublisherResult, readPublisherPasses } from './publisher-record.ts';
+
+it('raises only the rows that a pass covers, until a failure', () => {
+  const root = mkdtempSync(join(tmpdir(), 'records-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const row = (start: string): string | undefined =>
+    supportPage(readPublisherPasses(root))
+      .split('\n')
+      .find((line) => line.startsWith(`| ${start} |`));
+  expect(row('SELinux')).toContain('never run');
+
+  notePublisherResult(root, 'rocky-9-cilium', { commit: 'a'.repeat(40), day: '2026-01-31', seconds: 1 });
+  for (const covered of ['SELinux', 'Cilium', 'The cloud images of Rocky Linux'])
+    expect(row(covered)).toMatch(/long test.*rocky-9-cilium \(2026-01-31, a{8}\)/);
+  for (const other of ['The cloud images of Ubuntu', "Upstream's whole conformance suite"])
+    expect(row(other)).toContain('never run');
+
+  notePublisherResult(root, 'rocky-9-cilium', 'failed');
+  expect(row('SELinux')).toContain('never run');
+});
