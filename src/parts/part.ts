@@ -25,7 +25,7 @@ export interface Part {
 export interface PartArtifacts {
   /** Programs in /usr/local/bin. */
   readonly programs?: readonly string[];
-  /** Images that every node runs. A worker unpacks them while it joins. */
+  /** Images that every node runs. A new node unpacks them before or during its join. */
   readonly nodeImages?: readonly ImageRole[];
   /** An archive of images that only clusters with this part get. */
   readonly archive?: OwnArchive;

@@ -6,6 +6,7 @@ import type { BlobRef, Kind } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { count } from '../../util/count.ts';
 import { originalLabel } from '../../facts/image-copies.ts';
+import { unpackImagesShell } from './unpack-images-shell.ts';
 
 export interface ImageRef {
   readonly name: string;
@@ -31,6 +32,8 @@ export interface ImagesAction {
    * Each new pod then gives a name the registry's digest, so only the names of `images` count.
    */
   readonly pulledByPods?: readonly string[];
+  /** Images that the first pods need, on a node that has time to unpack them before its join. */
+  readonly firstImages?: readonly string[];
 }
 
 const CTR = ['ctr', '-n', 'k8s.io', 'images'];
@@ -112,6 +115,7 @@ export const imagesKind: Kind<ImagesAction> = {
     shell: [
       ...(action.pulledByPods ?? []).map(proofOfPull),
       ...(action.isPulled === true ? action.images.flatMap(pullShell) : [importShell(action)]),
+      ...(action.firstImages === undefined ? [] : [unpackImagesShell(action.firstImages)]),
     ].join('\n'),
     inputs: [],
   }),

@@ -26,23 +26,13 @@ import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
-import { timeFlag, limitWord } from '../../shell/time-limit.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
 import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
+import { unpackImagesShell } from './unpack-images-shell.ts';
 
-const MOST_SECONDS = 30;
-const ctr = (...words: readonly string[]): string =>
-  command('timeout', limitWord(MOST_SECONDS), 'ctr', '-n', 'k8s.io', ...words);
-
-/**
- * Shell that unpacks images next to `kubeadm join`, which mostly waits. It takes one after another. The pods of a new
- * node start at the same time, and containerd would unpack the layer that they share once for each.
- * A failure is ignored, because containerd unpacks what is left when a pod needs it. The action waits for the end.
- */
+/** Shell that unpacks images next to `kubeadm join`, which mostly waits. The action waits for the end. */
 function unpackMeanwhile(images: readonly string[]): string {
-  const list = ctr('images', 'ls', ...images.map((name) => `name==${JSON.stringify(name)}`));
-  return `{
-  for digest in $(${list} | awk 'NR > 1 { print $3 }'); do ${ctr('snapshots', 'unpack')} "$digest" || break; done
-} > /dev/null 2>&1 &
+  return `${unpackImagesShell(images)} &
 unpacker=$!
 trap 'wait "$unpacker" || :' EXIT`;
 }

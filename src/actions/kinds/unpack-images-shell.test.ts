@@ -70,6 +70,26 @@ it.each([
   expect(root.calls().filter((call) => call.includes('snapshots'))).toEqual(unpacked);
 });
 
+it.each([
+  [0, UNPACKED],
+  [1, UNPACKED.slice(0, 1)],
+])('unpacks the first images after their import, and succeeds if that ends with %i', (status, unpacked) => {
+  root.standIn('systemctl', 'exit 3');
+  root.standIn('ctr', `case "$*" in *' images ls '*) ${LIST} ;; *snapshots*) exit ${status} ;; esac`);
+  const action = {
+    kind: 'images',
+    archive: 'images-node',
+    blob: { sha256: 'ab', artifact: 'images-node', sizeBytes: 1 },
+    images: [{ name: 'dns:3', digest: 'sha256:dd' }],
+    firstImages: ['pause:1', 'proxy:2'],
+  } as const;
+  expect(root.run([{ role: 'goal', action }]).exitCode).toBe(0);
+  expect(root.calls().filter((call) => /import|snapshots/.test(call))).toEqual([
+    expect.stringContaining('--no-unpack'),
+    ...unpacked,
+  ]);
+});
+
 it('gives a worker the directory of manifests, whose absence its kubelet would log every second', () => {
   join({ unpack: ':', kubeadm: `test -d ${root.at('/etc/kubernetes/manifests')} && echo found > ${root.at('seen')}` });
   expect(root.read('seen')).toBe('found\n');

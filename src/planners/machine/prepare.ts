@@ -26,6 +26,7 @@ import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
 import { concernsPods, updateTitle } from './machine-topics.ts';
 import { canariesOf, hasTrace, isOpenOn, provingPods } from './proving-pods.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
+import { firstImages } from './first-images.ts';
 import { alwaysPulls, podImages } from './always-pulled.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
@@ -41,8 +42,13 @@ export interface Preparation {
  * cluster. A change of the runtime or the kernel goes to one worker of each pool, then to the control planes, then
  * to the other workers in batches.
  * If such a change fails on one node, it does not reach the later ones.
+ * `creator` is the node on which `kubeadm init` will run.
  */
-export function planPrepares(planning: Planning, contexts: readonly NodeContext[]): ReadonlyMap<string, Preparation> {
+export function planPrepares(
+  planning: Planning,
+  contexts: readonly NodeContext[],
+  creator: NodeContext | undefined,
+): ReadonlyMap<string, Preparation> {
   // Only the observation shows which of these a machine needs.
   planning.board.look(...everyHostPackage.map((name) => ({ probe: 'package', name }) as const));
   planning.board.look(...CLOUD_HOSTS_TEMPLATES.map((path) => ({ probe: 'file', path, text: true }) as const));
@@ -53,7 +59,9 @@ export function planPrepares(planning: Planning, contexts: readonly NodeContext[
   const prepared = new Map<string, Preparation>();
   const plan = (context: NodeContext, turns: Turns, needs: readonly DraftNeed[] = []): void => {
     const actions = work.get(context)?.actions ?? [];
-    prepared.set(context.node.name, draftPrepare(planning, context, turns, { actions, needs }));
+    const awaitsInit = creator !== undefined && context !== creator && context.node.role === 'control-plane';
+    const unpacked = awaitsInit ? firstImages(planning) : [];
+    prepared.set(context.node.name, draftPrepare(planning, context, turns, { actions, needs, unpacked }));
   };
   const risky = new Set(contexts.filter((context) => work.get(context)?.isRisky));
   const canaries = canariesOf(planning, [...risky]);
@@ -117,11 +125,18 @@ export function planPrepare(planning: Planning, context: NodeContext, turns: Tur
   return draftPrepare(planning, context, turns, { actions: actionsOrObstacle(planning, context), needs: [] });
 }
 
+interface Preparing {
+  readonly actions: ActionsOrObstacle;
+  readonly needs: readonly DraftNeed[];
+  /** Images that the node unpacks right after their import. */
+  readonly unpacked?: readonly string[];
+}
+
 function draftPrepare(
   planning: Planning,
   context: NodeContext,
   turns: Turns,
-  { actions, needs }: { readonly actions: ActionsOrObstacle; readonly needs: readonly DraftNeed[] },
+  { actions, needs, unpacked }: Preparing,
 ): Preparation {
   const { board } = planning;
   const { name } = context.node;
@@ -141,7 +156,7 @@ function draftPrepare(
     title,
     on: { hostId },
     needs: after(machine),
-    actions: [...imageActions(planning, context), ...addonImageActions(planning, context)],
+    actions: [...imageActions(planning, context, unpacked), ...addonImageActions(planning, context)],
   });
   const programs = board.add({
     id: `${name}/programs`,
@@ -167,7 +182,11 @@ const JOIN_PROGRAMS = [...KUBERNETES_PROGRAMS, ...CNI_PLUGINS].filter((name) => 
 const isOnlyForJoin = ({ action }: Planned<Action>): boolean =>
   action.kind === 'program' && JOIN_PROGRAMS.includes(action.blob.artifact);
 
-export function imageActions(planning: Planning, context: NodeContext): readonly Planned<Action>[] {
+export function imageActions(
+  planning: Planning,
+  context: NodeContext,
+  unpacked: readonly string[] = [],
+): readonly Planned<Action>[] {
   const { wide, parts, board, release } = planning;
   const archives = [
     ...(context.node.role === 'control-plane' ? ['images-control-plane'] : []),
@@ -179,15 +198,16 @@ export function imageActions(planning: Planning, context: NodeContext): readonly
   return archives.map((archive) => {
     const ref = artifactRef(artifactsOf(planning, context), archive);
     const isOfStaticPods = archive === 'images-control-plane' || archive === 'images-etcd-bridge';
-    const pulledByPods = isOfStaticPods
-      ? undefined
-      : pulled?.filter((name) => ref.images.some((image) => image.name === name));
+    const isInArchive = (name: string): boolean => ref.images.some((image) => image.name === name);
+    const pulledByPods = isOfStaticPods ? undefined : pulled?.filter(isInArchive);
+    const first = isOfStaticPods ? [] : unpacked.filter(isInArchive);
     return goal({
       kind: 'images',
       archive,
       blob: blobOf(ref),
       images: ref.images,
       ...(pulledByPods && { pulledByPods }),
+      ...(first.length > 0 && { firstImages: first }),
       ...(wide.pull !== undefined && { isPulled: true as const }),
     });
   });

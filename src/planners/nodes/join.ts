@@ -3,7 +3,6 @@ import type { HostTraits } from '../../facts/host-traits.ts';
 import { nodeKey } from '../../facts/join-state.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import type { NodeContext } from '../../model/cluster.ts';
-import { nodeImagesOf } from '../../parts/lists-of.ts';
 import type { Content, Planned } from '../../plan/plan.ts';
 import { after, isPlanned, type SomeStep, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import type { Turns } from '../board/turns.ts';
@@ -26,6 +25,7 @@ import {
 import { sharedSecrets } from './shared-secrets.ts';
 import { controlPlanesBut, goal, means, QUORUM_DEADLINE_MS, type Gate, type Draft } from '../board/step-types.ts';
 import { discoveryFile, hasPrivateClusterInfo } from './cluster-info.ts';
+import { firstImages } from '../machine/first-images.ts';
 import { fileOfNode } from '../machine/file-of-node.ts';
 
 const IDENTITY_DEADLINE_MS = 60_000;
@@ -94,11 +94,6 @@ export function refuseJoin({ board }: Planning, context: NodeContext, prepared: 
         ? board.refuseWith(id, hostId, prepared)
         : board.refuse(id, hostId, 'could not check whether it has joined'),
   };
-}
-
-/** Images of the pods that run on every node. Those that a node pulls are unpacked already. */
-function firstImages({ wide, release, parts }: Planning): readonly string[] {
-  return wide.pull === undefined ? nodeImagesOf(parts).map((role) => release.images[role]) : [];
 }
 
 export const identityOf = (node: string): Gate => ({ gate: 'identity', node, deadlineMs: IDENTITY_DEADLINE_MS });

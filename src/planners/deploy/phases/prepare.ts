@@ -10,10 +10,10 @@ import type { Reached } from '../milestones.ts';
  * Unless a member that is down has left already, etcd is saved afterwards.
  */
 export function prepare(
-  { planning, contexts, staying, leaving, notes }: Deployment,
+  { planning, contexts, staying, creator, leaving, notes }: Deployment,
   { removalBasis }: Reached<'removalBasis'>,
 ): Reached<'prepared' | 'removalBasis'> {
-  const prepared = planPrepares(planning, staying);
+  const prepared = planPrepares(planning, staying, creator);
   if (leaving.all.some(isDown)) return { prepared, removalBasis };
   return {
     prepared,
