@@ -156,3 +156,34 @@ it('restores the manifest from before a run that died', () => {
   root.standIn('crictl', 'echo c$$');
   expect([run().exitCode, manifest('kube-apiserver')]).toEqual([1, 'old kube-apiserver']);
 });
+
+const NEW_SERVER =
+  `*'json --name ^kube-apiserver$ --image kube-apiserver:new') ` + `echo '"io.kubernetes.pod.uid": "0a1b",' ;;`;
+
+/**
+ * Upgrades with a kubeadm that ends after three rounds of the watching loop, and returns the changes of pods.
+ * The arguments are branches of a `case`. Those of kubectl apply only until then.
+ */
+function changesOfPods(crictl: string, kubectl: string): readonly string[] {
+  const ended = root.at('ended');
+  root.standIn('sleep', `[ "$(grep -c '^sleep 1' ${root.at('calls')})" -lt 3 ] || touch ${ended}`);
+  root.standIn('kubeadm', `timeout 40 sh -c 'until [ -e ${ended} ]; do /bin/sleep 0.02; done'`);
+  root.standIn('crictl', `[ -e ${ended} ] || case "$*" in ${crictl} esac`);
+  root.standIn('kubectl', `[ -e ${ended} ] || case "$*" in ${kubectl} esac; echo '"gitVersion": "v1.37.2"'`);
+  expect(run({ ...upgrade, isFirst: false })).toMatchObject({ exitCode: 0 });
+  return root.calls().flatMap((call) => /(?<=kube-system )(?:annotate|patch) .*/.exec(call) ?? []);
+}
+
+it.each([0, 1])('gives the mirror pod the hash of the new API server once, and ignores exit code %i', (status) => {
+  expect(changesOfPods(NEW_SERVER, `*annotate*) exit ${status} ;;`)).toEqual([
+    'annotate --overwrite pod kube-apiserver-cp-1 kubernetes.io/config.hash=0a1b',
+  ]);
+});
+
+it.each([
+  ['has no container', '', ''],
+  ['is not ready', NEW_SERVER, '*/readyz) exit 1 ;;'],
+  ['is not the one that answers', NEW_SERVER, `*/version) echo '"gitVersion": "v1.37.1"'; exit ;;`],
+])('lets kubeadm wait while the new API server %s', (_why, crictl, kubectl) => {
+  expect(changesOfPods(crictl, kubectl)).toEqual([]);
+});

@@ -10,6 +10,7 @@ import { withCluster, withHost } from '../predict.ts';
 import { healthShell } from './component-health.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
+import { mirrorPodsShell } from './mirror-pods-shell.ts';
 import { nodeWorksShell } from './node-works-shell.ts';
 import { READY_SECONDS, proofShell, watchShell, type UpgradedPod } from './upgrade-proof-shell.ts';
 import { fileKey } from '../../facts/keys.ts';
@@ -174,6 +175,7 @@ function podsShell(action: KubeadmUpgradedAction): string {
   const servers = action.pods.filter(({ name }) => name === 'kube-apiserver');
   return [
     FREE_ETCD_SHELL,
+    ...servers.map((pod) => mirrorPodsShell(action.node, action.version, pod)),
     `${kubeadmShell(action, [...OF_NODE, ...(action.isFirst ? OF_CLUSTER : [])])} &`,
     'upgrader=$!',
     'while kill -0 "$upgrader" 2> /dev/null; do',
@@ -181,7 +183,7 @@ function podsShell(action: KubeadmUpgradedAction): string {
     ...servers.map(
       (pod) =>
         `  ${watchShell(pod)}; if kw_crashes; then kill "$upgrader" || :; ` +
-        `wait "$upgrader" 2> /dev/null || :; ${REMOVE_COPIES}; kw_restore; fi`,
+        `wait "$upgrader" 2> /dev/null || :; ${REMOVE_COPIES}; kw_restore; fi\n  kw_report_pods`,
     ),
     '  sleep 1',
     'done',

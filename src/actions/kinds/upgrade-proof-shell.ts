@@ -18,6 +18,14 @@ const MOST_ENDS = 3;
 /** Shell that chooses the component for `kw_crashes`. */
 export const watchShell = ({ name, image }: UpgradedPod): string => `failed=${name} image=${quote(image)}`;
 
+/** Shell that succeeds if the component is ready. An API server must also have this version. */
+export function readyShell({ name, health }: UpgradedPod, version: string): string {
+  const isNew =
+    `${askComponent({ server: health.server, path: '/version' })} 2>/dev/null | ` +
+    `grep -F gitVersion | grep -qF ${quote(`"${version}"`)}`;
+  return [healthShell(health), ...(name === 'kube-apiserver' ? [isNew] : [])].join(' && ');
+}
+
 /**
  * - `kw_crashes`: whether the component ends again and again with its new image. It counts only ends since this shell
  *   began, because the kubelet's own count includes reboots and earlier runs.
@@ -34,11 +42,6 @@ export function proofShell({
   readonly version: string;
   readonly pods: readonly UpgradedPod[];
 }): string {
-  const isNew = ({ health: { server } }: UpgradedPod): string =>
-    `${askComponent({ server, path: '/version' })} 2>/dev/null | ` +
-    `grep -F gitVersion | grep -qF ${quote(`"${version}"`)}`;
-  const isReady = (pod: UpgradedPod): string =>
-    [healthShell(pod.health), ...(pod.name === 'kube-apiserver' ? [isNew(pod)] : [])].join(' && ');
   return [
     'kw_ended() { crictl ps -a -q --state Exited "$@" 2> /dev/null || :; }',
     'kw_ended > "$KW_IN/ended"',
@@ -49,7 +52,7 @@ export function proofShell({
     `kw_settles() { end=$(($(date +%s) + ${limit(READY_SECONDS)})); until is_ready; do ` +
       'if [ "$(date +%s)" -ge "$end" ] || kw_crashes; then return 1; fi; sleep 1; done; }',
     'kw_works() {',
-    ...pods.map((pod) => `  ${watchShell(pod)}; is_ready() { ${isReady(pod)}; }; kw_settles || return 1`),
+    ...pods.map((pod) => `  ${watchShell(pod)}; is_ready() { ${readyShell(pod, version)}; }; kw_settles || return 1`),
     '  return 0',
     '}',
   ].join('\n');

@@ -1,0 +1,28 @@
+import { kubectl } from '../../shell/kubectl.ts';
+import { command, type Word } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+import { readyShell, type UpgradedPod } from './upgrade-proof-shell.ts';
+
+const inSystem = (...words: readonly Word[]): string =>
+  kubectl(timeFlag('--request-timeout', 5), '-n', 'kube-system', ...words);
+
+/**
+ * Defines `kw_report_pods`, for the loop that watches `kubeadm upgrade`. It never fails: kubeadm then waits for the
+ * kubelet, as it does without it.
+ *
+ * kubeadm waits until the mirror pod of the API server has another `config.hash` (util/apiclient/wait.go). The kubelet
+ * cannot replace that pod while the server is down, and tries again only after the startup probe, some 20 s later.
+ * So this writes the hash once the new server is ready. The hash is the uid of the static pod (kubelet/config).
+ * The kubelet still replaces the mirror pod, because it compares `config.mirror` (`IsMirrorPodOf`).
+ */
+export function mirrorPodsShell(node: string, version: string, server: UpgradedPod): string {
+  const containers = command('crictl', 'ps', '-o', 'json', '--name', `^${server.name}$`, '--image', server.image);
+  return `is_reported=
+kw_report_server() {
+  pod_hash=$(${containers} | sed -n 's/.*"io.kubernetes.pod.uid": *"\\([0-9a-f]*\\)".*/\\1/p' | head -n 1)
+  [ -n "$pod_hash" ] && ${readyShell(server, version)} || return 0
+  is_reported=yes
+  ${inSystem('annotate', '--overwrite', 'pod', `${server.name}-${node}`)} "kubernetes.io/config.hash=$pod_hash"
+}
+kw_report_pods() { [ -n "$is_reported" ] || kw_report_server > /dev/null 2>&1 || :; }`;
+}
