@@ -278,6 +278,7 @@ Data and keys:
     long: [keys/certificates]
   - what: The timer that renews certificates
     long: [keys/renewal-timer]
+    byHand: true
     note: With a shortened schedule. Adoption with a timer is only simulated.
   - what: Replacement of CAs and keys
     long: [keys/ca-rotation, keys/service-account-key, keys/encryption-key]
