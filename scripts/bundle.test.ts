@@ -1,20 +1,10 @@
-import {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import type { Profiler } from 'node:inspector';
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runProgram } from '../src/process/run-program.ts';
 import { clusterText } from '../src/spec/testing/cluster-texts.ts';
 import { bundle } from './bundle.js';
+import { runCounted, type CountedRun } from './testing/run-counted.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const BUNDLES_MS = 120_000;
@@ -31,24 +21,18 @@ describe.each([
     for (const name of ['node_modules', 'assets', 'package.json']) symlinkSync(join(ROOT, name), join(home, name));
     mkdirSync(join(home, 'bin'));
     writeFileSync(join(home, 'bin/ssh'), REJECTING_SSH, { mode: 0o755 });
-    writeFileSync(join(home, 'cluster.yaml'), clusterText({}));
+    writeFileSync(join(home, 'cluster.yaml'), clusterText({ spec: 'kubelet: { config: { cpuManagerPolicy: none } }' }));
     writeFileSync(join(home, 'wrong.yaml'), clusterText({ spec: 'netwrok: {}' }));
     await bundle({ root: ROOT, outDir: join(home, 'dist'), packages });
   }, BUNDLES_MS);
   afterAll(() => rmSync(home, { recursive: true }));
 
-  /** Runs a command. V8 reports the files that it has loaded, and the calls of their functions. */
-  async function start(command: string): Promise<{ output: string; files: readonly Profiler.ScriptCoverage[] }> {
-    const reports = mkdtempSync(join(home, 'coverage-'));
-    const { stdout, stderr } = await runProgram(process.execPath, ['dist/cli.js', ...command.split(' ')], {
+  const start = (command: string): Promise<CountedRun> =>
+    runCounted(['dist/cli.js', ...command.split(' ')], {
       cwd: home,
-      env: { PATH: join(home, 'bin'), HOME: home, KUBEWRIGHT_CACHE: join(home, 'cache'), NODE_V8_COVERAGE: reports },
+      env: { PATH: join(home, 'bin'), HOME: home, KUBEWRIGHT_CACHE: join(home, 'cache') },
       expect: 'any',
     });
-    const report = readFileSync(join(reports, readdirSync(reports)[0]!), 'utf8');
-    const { result } = JSON.parse(report) as Profiler.TakePreciseCoverageReturnType;
-    return { output: stdout + stderr, files: result.filter(({ url }) => url.startsWith('file:')) };
-  }
 
   it.each([
     ['--help', 20, 0.35, 'print the version'],

@@ -7,7 +7,7 @@ import { growWorld } from '../../src/sim/grow-world.ts';
 import { SimOperator } from '../../src/sim/sim-operator.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
 import { medianOf, type Spent } from './median.ts';
-import { clusterOf, remembering } from './plan-size.ts';
+import { clusterOf, remembering } from './large-cluster.ts';
 
 const RUNS = 5;
 const [FEW, MANY] = [500, 5000];

@@ -7,7 +7,7 @@ import { defaultVersion, findRelease } from '../../src/catalogue/catalogue.ts';
 import { VirtualClock } from '../../src/engine/virtual-clock.ts';
 import { applyOn, artifactsOf, loadedOf } from '../../src/sim/deployment.ts';
 import { SimWorld } from '../../src/sim/sim-world.ts';
-import { clusterOf } from './plan-size.ts';
+import { clusterOf } from './large-cluster.ts';
 
 const CONTROL_PLANES = 3;
 const WORKERS = [1, 10, 50];

@@ -63,9 +63,11 @@ const drainFigures = z.object({
   pods: z.record(z.string(), z.object({ plan: cpuTime })),
   ratio: z.object({ plan: z.number(), drains: z.number() }),
 });
+const planCost = z.object({ cpuMs: z.number(), memoryMb: z.number() });
 const planFigures = z.object({
   runs: z.number(),
-  nodes: z.record(z.string(), z.object({ wallMs: z.number(), memoryMb: z.number().optional() })),
+  nodes: z.record(z.string(), planCost),
+  against: planCost.extend({ commit: z.string(), size: z.number() }).optional(),
 });
 const sharingFigures = z.object({ sent: z.record(z.string(), z.object({ sentMB: z.number() })) });
 const addonPlan = z.object({ wallMs: z.number(), roundTrips: z.number() });
@@ -263,17 +265,22 @@ function addons({ addons: count, runs, unchanged, changed }: z.infer<typeof addo
   };
 }
 
-function planSize({ runs, nodes: sizes }: z.infer<typeof planFigures>): Measurement {
+function planSize({ runs, nodes: sizes, against }: z.infer<typeof planFigures>): Measurement {
+  const own = against && sizes[against.size];
+  const compared =
+    own === undefined || against === undefined
+      ? ''
+      : ` For ${against.size} nodes, it takes ${(own.cpuMs / against.cpuMs).toFixed(2)} times the processor time ` +
+        `of commit ${against.commit}, and ${(own.memoryMb / against.memoryMb).toFixed(2)} times its memory.`;
   return {
-    rows: Object.entries(sizes).flatMap(([count, { wallMs, memoryMb }]) => [
-      { ...row(`\`plan\` for ${count} nodes`, [wallMs / 1000]), runs },
-      ...(memoryMb === undefined
-        ? []
-        : [{ what: `memory of \`plan\` for ${count} nodes`, median: `${memoryMb} MB`, runs: 1 }]),
+    rows: Object.entries(sizes).flatMap(([count, { cpuMs, memoryMb }]) => [
+      { ...row(`processor time of \`plan\` for ${count} nodes`, [cpuMs / 1000]), runs },
+      { what: `memory of \`plan\` for ${count} nodes`, median: `${memoryMb} MB`, runs },
     ]),
     method:
-      'A cluster without a change. The nodes are simulated, so the time has no SSH in it. ' +
-      'The memory is the peak of a process that plans from recorded answers, without the processes of ssh.',
+      'A cluster without a change. A new process plans from the recorded answers of simulated nodes, without SSH. ' +
+      `The time starts after it has read the cluster file. The memory is its peak.${compared} ` +
+      '`KUBEWRIGHT_BENCH_AGAINST` names another checkout, which is measured in turn.',
   };
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { canonicalJson } from '../util/canonical-json.ts';
-import { sha256 } from '../util/sha256.ts';
+import { sha256OfParts } from '../util/sha256.ts';
 import { addonChangeSchema } from './addon-change.ts';
 import { API_VERSION, headerOf } from './header.ts';
 import { nodeWorkloadsSchema } from './workloads.ts';
@@ -192,6 +192,26 @@ export function planJson(plan: Omit<PlanJson, 'apiVersion' | 'kind' | 'digest'>)
 
 /** The sha256 of the plan's canonical JSON. A plan contains no time, so its digest does not depend on any. */
 export function planDigest(plan: Omit<PlanJson, 'apiVersion' | 'kind' | 'digest'>): string {
-  const { cluster, desired, basis, steps, texts } = plan;
-  return sha256(canonicalJson({ cluster, desired, basis, steps, texts }));
+  return sha256OfParts(canonicalParts(plan));
+}
+
+const FACTS_PER_PART = 200;
+
+/** The canonical JSON in parts, because the basis of a large cluster has many megabytes. Its key is the first one. */
+function* canonicalParts({
+  cluster,
+  desired,
+  basis,
+  steps,
+  texts,
+}: Parameters<typeof planDigest>[0]): Generator<string> {
+  yield '{"basis":[';
+  for (let start = 0; start < basis.length; start += FACTS_PER_PART) {
+    const withSortedKeys = basis
+      .slice(start, start + FACTS_PER_PART)
+      .map((each) => ({ digest: each.digest, fact: each.fact, lane: each.lane, shown: each.shown }));
+    if (start > 0) yield ',';
+    yield JSON.stringify(withSortedKeys).slice(1, -1);
+  }
+  yield `],${canonicalJson({ cluster, desired, steps, texts }).slice(1)}`;
 }

@@ -6,6 +6,7 @@ import type { OwnEtcdFacts } from './own-etcd/own-etcd.ts';
 import { hasRemains, type LedgerFacts } from './ledger/ledger-facts.ts';
 import type { View } from './snapshot.ts';
 import { sha256 } from '../util/sha256.ts';
+import { sharedByKey } from '../util/shared-by-key.ts';
 import type { ProcessFact } from './machine/machine-facts.ts';
 
 /** A fact about the host of a view. */
@@ -22,29 +23,33 @@ export function clusterKey<T>(
   return { key, pick: ({ cluster }) => (cluster.state === 'known' ? known(of(cluster.value)) : cluster), show };
 }
 
-export const fileKey = (path: string): FactKey<View, FileFact> =>
-  hostKey(`file ${path}`, ({ files }) => asked(files[path], path), showFile);
+export const fileKey = sharedByKey((path: string): FactKey<View, FileFact> =>
+  hostKey(`file ${path}`, ({ files }) => asked(files[path], path), showFile),
+);
 
-export const unitKey = (unit: string): FactKey<View, UnitFact> =>
+export const unitKey = sharedByKey((unit: string): FactKey<View, UnitFact> =>
   hostKey(
     `unit ${unit}`,
     ({ units }) => asked(units[unit], unit),
     ({ load, active, enabled }) => `${load}, ${active}, ${enabled}`,
-  );
+  ),
+);
 
-export const sysctlKey = (name: string): FactKey<View, string | undefined> =>
+export const sysctlKey = sharedByKey((name: string): FactKey<View, string | undefined> =>
   hostKey(
     `sysctl ${name}`,
     ({ sysctls }) => known(sysctls[name]),
     (value) => value ?? 'not in this kernel',
-  );
+  ),
+);
 
-export const packageKey = (name: string): FactKey<View, string | undefined> =>
+export const packageKey = sharedByKey((name: string): FactKey<View, string | undefined> =>
   hostKey(
     `package ${name}`,
     ({ packages }) => known(packages[name]),
     (value) => value ?? 'not installed',
-  );
+  ),
+);
 
 /** Names and addresses in the certificate at this path. */
 export const certificateKey = (path: string): FactKey<View, readonly string[]> =>

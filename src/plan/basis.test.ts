@@ -50,3 +50,11 @@ it('is ordered by host and fact, not by who read first', () => {
   readThrough(basis, { facts: facts(true) }).read(swap);
   expect(basis.relied().map(({ hostId }) => hostId)).toEqual([undefined, 'a', 'b']);
 });
+
+it('gives each host the digest of its own answer, also if the answers are shown alike', () => {
+  const basis = recordBasis();
+  for (const [name, size] of Object.entries({ a: 1, b: 1, c: 2, d: 1 }))
+    readThrough(basis, { facts: { swap: known({ on: true, size }) }, hostId: toHostId(name) }).read(swap);
+  const digests = basis.relied().map(({ digest }) => digest);
+  expect(digests.map((digest) => digests.indexOf(digest))).toEqual([0, 0, 2, 0]);
+});

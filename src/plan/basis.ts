@@ -1,34 +1,46 @@
 import { canonicalJson, compareStrings } from '../util/canonical-json.ts';
 import { sha256 } from '../util/sha256.ts';
+import { shareEqual } from '../util/share-equal.ts';
 import type { FactAnswer, Basis, Fact, FactKey, Reading } from './fact.ts';
 import type { HostId, Relied } from './plan.ts';
 
+/** An answer to one question. Hosts that give the same answer one after another share it. */
+interface Noted extends FactAnswer {
+  readonly fact: string;
+  digest?: string;
+}
+
 /** Starts an empty basis. It keeps the first answer to each question, sorted by host and fact. */
 export function recordBasis(): Basis {
-  const first = new Map<string, Map<string, Relied>>();
-  const digests = new Map<string, string>();
+  const first = new Map<HostId | undefined, Map<string, Noted>>();
+  const latest = new Map<string, Noted>();
   return {
-    relied: () => byKey(first).flatMap((facts) => byKey(facts)),
+    relied: () =>
+      [...first]
+        .sort(([a = ''], [b = '']) => compareStrings(a, b))
+        .flatMap(([hostId, facts]) => reliedOn(hostId, facts)),
     note: (hostId, fact, answer) => {
-      const facts = first.get(hostId ?? '') ?? new Map<string, Relied>();
-      first.set(hostId ?? '', facts);
+      const facts = first.get(hostId) ?? new Map<string, Noted>();
       if (facts.has(fact)) return;
+      if (facts.size === 0) first.set(hostId, facts);
       const { value, shown } = answer();
-      facts.set(fact, { fact, ...(hostId !== undefined && { hostId }), digest: digestOf(value, digests), shown });
+      const last = latest.get(fact);
+      const isRepeated = last?.shown === shown && shareEqual(value, last.value) === last.value;
+      const noted = isRepeated ? last : { fact, value, shown };
+      if (!isRepeated) latest.set(fact, noted);
+      facts.set(noted.fact, noted);
     },
   };
 }
 
-/** Most machines give the same answers, so each different answer is hashed only once. */
-function digestOf(value: unknown, digests: Map<string, string>): string {
-  const text = canonicalJson(value);
-  const digest = digests.get(text) ?? sha256(text);
-  digests.set(text, digest);
-  return digest;
-}
-
-function byKey<T>(map: ReadonlyMap<string, T>): readonly T[] {
-  return [...map].sort(([a], [b]) => compareStrings(a, b)).map(([, value]) => value);
+/** Digests are made only here, because many boards only answer a question and never give a plan. */
+function reliedOn(hostId: HostId | undefined, facts: ReadonlyMap<string, Noted>): readonly Relied[] {
+  const sorted = [...facts.values()].sort((a, b) => compareStrings(a.fact, b.fact));
+  return sorted.map((noted) => {
+    noted.digest ??= sha256(canonicalJson(noted.value));
+    const { fact, digest, shown } = noted;
+    return hostId === undefined ? { fact, digest, shown } : { fact, hostId, digest, shown };
+  });
 }
 
 /** Facts for a planner. If `facts` are predictions, the basis records `observed` instead. */

@@ -15,7 +15,9 @@ export function collectTexts(): Texts {
   // Most nodes get the same files, so each text is hashed only once.
   const refs = new Map<string, TextRef>();
   const add = (text: string): TextRef => {
-    const ref = refs.get(text) ?? { text: sha256(text) };
+    const found = refs.get(text);
+    if (found !== undefined) return found;
+    const ref = { text: sha256(text) };
     refs.set(text, ref);
     texts.set(ref.text, text);
     return ref;

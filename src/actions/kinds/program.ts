@@ -20,7 +20,7 @@ export interface ProgramAction {
 }
 
 const storePath = ({ path, blob }: ProgramAction): string =>
-  `${STORE_DIR}/${blob.sha256}/${path.split('/').at(-1) ?? ''}`;
+  `${STORE_DIR}/${blob.sha256}/${path.slice(path.lastIndexOf('/') + 1)}`;
 
 /**
  * Downloads the program unless the host has exactly these bytes. After a power cut, a file may be empty or different.

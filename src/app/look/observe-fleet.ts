@@ -13,6 +13,7 @@ import type { Host } from '../../hosts/host.ts';
 import { watchedObjects } from '../../parts/lists-of.ts';
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
+import { shareEqual } from '../../util/share-equal.ts';
 import { firstWholeAnswer } from './first-whole-answer.ts';
 import { lookAtFleet, type FleetLook } from './look-at-fleet.ts';
 import { unseenFact } from './unseen-fact.ts';
@@ -36,11 +37,17 @@ export async function observeFleet(
 ): Promise<Snapshot> {
   // Merged once for all hosts, because a plan for many machines repeats the same requests many times.
   const look = lookFor([...requests, ...CONTROL_PLANE_TRACES]);
+  // Most facts are the same on all nodes.
+  let previous: Fact<HostFacts> | undefined;
   return lookAtFleet({
     ...options,
     fleet,
     signal,
-    readHost: (_hostId, host, stop) => readHost(host, look, stop),
+    readHost: async (_hostId, host, stop) => {
+      const facts = await readHost(host, look, stop);
+      previous = shareEqual(facts, previous);
+      return previous;
+    },
     readCluster,
   });
 }

@@ -45,7 +45,7 @@ export function toJson(cluster: string, plan: DeployPlan): PlanJson {
 
 /** The JSON calls a host `lane`. */
 function reliedJson({ fact, hostId, digest, shown }: Relied): PlanJson['basis'][number] {
-  return { fact, ...(hostId !== undefined && { lane: hostId }), digest, shown };
+  return hostId === undefined ? { fact, digest, shown } : { fact, lane: hostId, digest, shown };
 }
 
 function stepJson(step: DeployStep): PlanJson['steps'][number] {

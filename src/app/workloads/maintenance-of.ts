@@ -2,7 +2,7 @@ import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { DRAINED_ANNOTATION, type ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { NodeMaintenance } from '../../facts/workloads/judge-maintenance.ts';
-import type { Cluster } from '../../model/cluster.ts';
+import type { Cluster, ClusterNode } from '../../model/cluster.ts';
 import { toHostId, type HostId } from '../../plan/plan.ts';
 import type { DeployPlan, DeployStep } from '../../planners/board/step-types.ts';
 import type { Removal } from '../../planners/changes/departures.ts';
@@ -35,6 +35,7 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
   );
   const isContinued =
     hasCrashed || removals.some(({ node }) => nodes[node]?.annotations[DRAINED_ANNOTATION] !== undefined);
+  const desired = new Map(background.cluster.nodes.map((node) => [toHostId(node.name), node]));
   const drained = new Set<string>();
   const note = (node: string, change: (now: NodeMaintenance) => Partial<NodeMaintenance>): void => {
     const now = found.get(node) ?? { node };
@@ -58,7 +59,7 @@ export function maintenanceOf({ steps, texts }: DeployPlan, background: PlanBack
       return;
     const node = step.on.hostId;
     note(node, ({ restart }) => {
-      const config = newConfig(step, texts, background.cluster);
+      const config = newConfig(step, texts, background.cluster, desired.get(node));
       if (restart !== undefined && config === undefined) return {};
       return {
         restart: {
@@ -89,16 +90,16 @@ function configOn(host: Snapshot['hosts'][HostId] | undefined): Fields | undefin
 
 /** The configuration that a step gives to its kubelet. In an upgrade, kubeadm writes that of the cluster file. */
 function newConfig(
-  { actions, on }: DeployStep,
+  { actions }: DeployStep,
   texts: DeployPlan['texts'],
-  { wide, nodes }: Cluster,
+  { wide }: Cluster,
+  node: ClusterNode | undefined,
 ): Fields | undefined {
   const [written] = actions.flatMap(({ action }) =>
     action.kind === 'kubelet-settings' ? [readYaml(texts[action.content.text] ?? '')] : [],
   );
   if (isFields(written)) return written;
   if (!actions.some(({ action }) => action.kind === 'kubelet-version')) return undefined;
-  const node = nodes.find(({ name }) => 'hostId' in on && toHostId(name) === on.hostId);
   return (
     node &&
     mergePatch(kubeletConfiguration(wide, NO_FEATURES) as unknown as Fields, node.kubeletConfig.openFor(node.name))

@@ -35,6 +35,7 @@ export class DraftBoard {
   readonly #observed: Snapshot;
   readonly #hosts: Record<HostId, Fact<HostFacts>>;
   #cluster: Snapshot['cluster'];
+  readonly #readings = new Map<HostId | undefined, LastReading>();
   readonly #steps = new Map<string, DeployStep>();
   readonly #refused = new Map<string, RefusedStep>();
   readonly #offered = new Map<string, Draft>();
@@ -50,9 +51,17 @@ export class DraftBoard {
     this.#cluster = observed.cluster;
   }
 
-  /** Facts after the steps so far, for the planner of one host. Without a host, only those of the cluster. */
+  /**
+   * Facts after the steps so far, for the planner of one host. Without a host, only those of the cluster.
+   * It is the same object until these facts change.
+   */
   reading(hostId?: HostId): Reading<View> {
-    return this.#readingOf(this.#view(hostId), hostId);
+    const last = this.#readings.get(hostId);
+    const host = hostId === undefined ? undefined : this.#hosts[hostId];
+    if (last !== undefined && last.host === host) return last.reading;
+    const reading = this.#readingOf(this.#view(hostId), hostId);
+    this.#readings.set(hostId, { host, reading });
+    return reading;
   }
 
   /** The answer, or undefined if it could not be observed. */
@@ -238,14 +247,17 @@ export class DraftBoard {
     const hostId = hostIdOf(draft);
     const pending: Planned<Action>[] = [];
     let after = this.#view(hostId);
+    let reading = this.reading(hostId);
     let unseen: string | undefined;
     for (const planned of draft.actions) {
       const bound = kindOf(planned.action);
-      const progress = planned.role === 'means' ? 'absent' : bound.progress(this.#readingOf(after, hostId));
+      const progress = planned.role === 'means' ? 'absent' : bound.progress(reading);
       if (progress === 'done') continue;
       if (progress === 'unknown') unseen ??= bound.words();
       pending.push(planned);
-      if (planned.role === 'goal') after = bound.predict(after);
+      if (planned.role !== 'goal') continue;
+      after = bound.predict(after);
+      reading = this.#readingOf(after, hostId);
     }
     return { pending, unseen, after };
   }
@@ -276,6 +288,7 @@ export class DraftBoard {
     for (const what of takesDown) this.#lastDown.set(what, id);
     const hostId = hostIdOf(draft);
     if (hostId !== undefined) this.#hosts[hostId] = after.host;
+    if (after.cluster !== this.#cluster) this.#readings.clear();
     this.#cluster = after.cluster;
     return handle(id, 'planned');
   }
@@ -305,6 +318,11 @@ function whyOf(goals: readonly string[]): string {
   if (goals.length === 0) return 'other steps need it';
   const more = goals.length - SHOWN_GOALS;
   return `still to do: ${goals.slice(0, SHOWN_GOALS).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+}
+
+interface LastReading {
+  readonly host: View['host'] | undefined;
+  readonly reading: Reading<View>;
 }
 
 interface Judged {

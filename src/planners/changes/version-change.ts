@@ -49,9 +49,8 @@ export function versionChange(
   const running = [...shared, ...kubelets.map(({ version }) => version)].toSorted(compareVersions);
   const other = running.find((version) => compareVersions(version, to) !== 0);
   if (other === undefined) return aheadOf(to, board, nodes);
-  const ofControlPlanes = kubelets.filter(({ of }) =>
-    nodes.some(({ name, role }) => name === of && role === 'control-plane'),
-  );
+  const controlPlanes = nodes.filter(({ role }) => role === 'control-plane');
+  const ofControlPlanes = kubelets.filter(({ of }) => controlPlanes.some(({ name }) => name === of));
   // Workers that were down during an upgrade must not keep settings from changing.
   const central = [...shared, ...ofControlPlanes.map(({ version }) => version)];
   const isOfControlPlanes = central.some((version) => compareVersions(version, to) !== 0);

@@ -5,6 +5,7 @@ import { CONTAINERD_CONFIG, OWN_DROP_IN, foreignDropIns, runtimeRootOf } from '.
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
+import { sharedByKey } from '../../util/shared-by-key.ts';
 import { goal } from '../board/step-types.ts';
 import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.ts';
 import { CONTAINERD_UNIT, containerdInputs, runtimeFiles, withoutImports } from '../files/runtime.ts';
@@ -16,6 +17,7 @@ const foreignKey = platformKey(
   'whether containerd has drop-ins of other software',
   (host) => foreignDropIns(host).length > 0,
 );
+const digestOf = sharedByKey(sha256);
 const rootKey = platformKey('the data folder of containerd', (host) => runtimeRootOf(host) ?? '');
 
 /**
@@ -32,7 +34,7 @@ export function runtimeSettings(
   board.look({ probe: 'runtime' });
   const now = board.read(hostIdOfNode(context), fileKey(CONTAINERD_CONFIG));
   const isKept = (text: string): boolean =>
-    now?.type === 'file' && now.sha256 === sha256(text) && !hasDropIns(planning, context);
+    now?.type === 'file' && now.sha256 === digestOf(text) && !hasDropIns(planning, context);
   const files = runtimeFiles(release.images.pause, { ...wide, system }, traits, defaults).map((file) =>
     file.path === CONTAINERD_CONFIG && isKept(withoutImports(file.text))
       ? { ...file, text: withoutImports(file.text) }

@@ -84,8 +84,17 @@ export function artifactsOf({ artifacts, board }: Planning, context: NodeContext
  */
 export function joinStateOf({ board, isAdopting }: Planning, context: NodeContext): JoinState {
   if (isAdopting === true) return 'joined';
-  return joinState(context.node.name, context.node.role, board.reading(hostIdOfNode(context)));
+  const { name, role } = context.node;
+  const reading = board.reading(hostIdOfNode(context));
+  const last = joinStates.get(reading);
+  if (last?.role === role) return last.state;
+  const state = joinState(name, role, reading);
+  joinStates.set(reading, { role, state });
+  return state;
 }
+
+/** Planners ask dozens of times for each node. A reading belongs to one node, and its facts never change. */
+const joinStates = new WeakMap<object, { readonly role: string; readonly state: JoinState }>();
 
 const ETCD_PEER_PORT = 2380;
 

@@ -1,4 +1,5 @@
 import { amountOf, isQuantity } from '../../model/quantity.ts';
+import { remembered } from '../../util/remembered.ts';
 import type { SpecFinding } from '../problem.ts';
 import { shown } from '../shown-value.ts';
 import { suggest } from '../suggest.ts';
@@ -19,13 +20,15 @@ interface Fault {
  */
 type Rule = (value: unknown, config: Fields) => Fault | false;
 
-const unless = (isRight: boolean, value: unknown, wanted: string): Fault | false =>
-  !isRight && { words: `is ${shown(value)}`, fix: `write ${wanted}` };
+const wrong = (value: unknown, wanted: string): Fault => ({ words: `is ${shown(value)}`, fix: `write ${wanted}` });
+const unless = (isRight: boolean, value: unknown, wanted: string): Fault | false => !isRight && wrong(value, wanted);
 
 function oneOf(...choices: readonly string[]): Rule {
   return (value) =>
     typeof value === 'string' &&
-    unless(value === '' || choices.includes(value), value, suggest(value, choices) ?? `one of ${choices.join(', ')}`);
+    value !== '' &&
+    !choices.includes(value) &&
+    wrong(value, suggest(value, choices) ?? `one of ${choices.join(', ')}`);
 }
 
 function whole(least: number, most = Infinity): Rule {
@@ -175,9 +178,11 @@ const RULES = new Map<string, readonly Rule[]>([
 export const checkKubeletValues: Check = (file) => {
   const [shared, ...others] = placedFields(file).filter(({ kind }) => kind === 'KubeletConfiguration');
   if (shared === undefined) return [];
+  const byOwner = new Map<string, PlacedFields[]>();
+  for (const placed of others) remembered(byOwner, JSON.stringify(placed.under.slice(1, 3)), () => []).push(placed);
+  const at = (list: string, key: string | number | undefined): readonly PlacedFields[] =>
+    byOwner.get(JSON.stringify([list, key])) ?? [];
   const findings = placedNodes(file).flatMap(({ index, node }) => {
-    const at = (list: string, key: string | number | undefined): readonly PlacedFields[] =>
-      others.filter(({ under }) => under[1] === list && under[2] === key);
     const layers = [shared, ...at('pools', node.pool), ...at('nodes', index)];
     const config = layers.reduce<Fields>((below, { fields }) => merged(below, fields), {});
     return Object.entries(config).flatMap(([field, value]): readonly SpecFinding[] => {
