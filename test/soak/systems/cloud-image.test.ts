@@ -105,7 +105,8 @@ describe('a worker from a cloud image', () => {
 
   it('passes verify, and has nothing left to do', async () => {
     // verify judges one moment, and the pods start slowly.
-    await on('cp-1', `${KUBECTL} -n kube-system rollout status deployments,daemonsets --timeout=10m`);
+    const kubectl = `${KUBECTL} -n kube-system`;
+    await on('cp-1', `${kubectl} get deploy,ds -o name | xargs -n 1 ${kubectl} rollout status --timeout=10m`);
     await succeeds('verify');
     expect(await succeeds('os', 'update', 'w-1', '--yes')).toContain('nothing to do');
     expect(JSON.parse(await succeeds('plan', '--source', 'go', '-o', 'json'))).toMatchObject({ steps: [] });
