@@ -48,7 +48,8 @@ async function main(): Promise<void> {
 function oneOf<T extends string>(variable: string, value: string, choices: readonly T[]): T {
   const chosen = choices.find((choice) => choice === value);
   if (chosen !== undefined) return chosen;
-  throw new AppError('usage', `${variable} cannot be "${value}"`, { hint: `write one of: ${choices.join(', ')}` });
+  const problem = value === '' ? 'is missing' : `cannot be "${value}"`;
+  throw new AppError('usage', `${variable} ${problem}`, { hint: `write one of: ${choices.join(', ')}` });
 }
 
 async function runAndRecord(name: string, life: Life): Promise<void> {

@@ -188,13 +188,13 @@ export const problemCodes = {
 
   'renewal-days-invalid': form(
     'is not a number of days from 30 to 300',
-    'kubeadm issues certificates for one year, and kubewright verify reports those with less than 30 days left',
+    'certificates last one year by default, and kubewright verify reports those with less than 30 days left',
     'a whole number from 30 to 300',
   ),
   'lifetime-days-invalid': form(
-    'is not a lifetime of certificates',
+    'is not a lifetime from 60 to 3650 days',
     'a new certificate must not be due again soon, and the CAs are valid for ten years',
-    'a whole number of days from twice certificateRenewalDays to 3650',
+    'a whole number from 60 to 3650, and at least twice certificateRenewalDays',
   ),
   'hours-invalid': form('is not a number of hours', 'snapshots have a fixed interval', 'a whole number from 1 to 168'),
   'bucket-invalid': form(

@@ -113,6 +113,14 @@ describe.each([github, gitlab])('the jobs for $name', (platform) => {
   });
 });
 
+describe('with the public key as the secret', () => {
+  const { run } = pipeline(github, { ...project, keyFile: `${project.keyFile}.pub` });
+
+  it('a job names the secret and its form', async () => {
+    expect(await run('drift')).toMatchObject(rejection('CLUSTER_SSH_KEY must contain only the base64 of a private'));
+  });
+});
+
 describe('on GitHub, where all writers can edit a comment', () => {
   const { forge, run } = pipeline(github, project);
 

@@ -4,7 +4,7 @@
 set -euo pipefail
 source ci/forge.sh
 
-request=${1:?} head=${2:?} artifact=${3:?}
+request=${1:?REQUEST is missing} head=${2:?HEAD_COMMIT is missing} artifact=${3:?ARTIFACT_ID is missing}
 digest=$(sha256sum plan.json | cut -d ' ' -f 1)
 
 # kubewright leaves 5,000 of the 65,536 characters of a comment. As one line of JSON, no word can end its code block.

@@ -41,6 +41,10 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^(coredns|dns_min)_replicas$/, 'Kubespray uses dns_min_replicas with its autoscaler, and coredns_replicas without'],
   [/^kube_vip_/, 'import takes from kube-vip only an address for the API. For services, use spec.addons.loadBalancer'],
   [/^auto_renew_certificates/, "a new cluster gets kubewright's timer, and adopt replaces Kubespray's by it"],
+  [
+    /^kube_cert_validity_period$/,
+    'adopt reads it from the cluster. For a new one, set spec.controlPlane.certificateLifetimeDays',
+  ],
   [/ipv6|^ip6$|dual_stack/, 'kubewright takes it only for a cluster with IPv4 and IPv6'],
   [/^kube_proxy_(mode|strict_arp|scheduler|remove)$/, 'it has no effect with this mode of kube-proxy'],
   [
