@@ -1,4 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -14,6 +15,7 @@ import { contextOf } from '../../model/cluster.ts';
 import { ADOPTION_DIR } from '../../shell/adoption-paths.ts';
 import { PIDS_SHELL } from '../../shell/pod-processes.ts';
 import { RUN_LOCK, STATE_DIR, UPGRADE_DIR } from '../../shell/remote-paths.ts';
+import { sha256 } from '../../util/sha256.ts';
 import { clusterOf, plainEntry } from '../testing/any-cluster.ts';
 import { renewalTimerFiles } from './renewal-timer.ts';
 import { constant } from '../../model/scope.ts';
@@ -23,13 +25,20 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const cluster = clusterOf(plainEntry);
 const wide = { ...cluster.wide, keyType: 'RSA-3072', validityPeriod: constant('4800h0m0s') } as const;
-const script = renewalTimerFiles(contextOf({ ...cluster, wide }, cluster.nodes[0]!))[0]!.text;
+const files = renewalTimerFiles(contextOf({ ...cluster, wide }, cluster.nodes[0]!));
+const script = files[0]!.text;
 const SERVED = ['apiserver', 'etcd/server', 'etcd/peer'].map((name) => `${PKI_DIR}/${name}.crt`);
 const REQUEST = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=a -days'.split(' ');
 const validFor = (days: number): string =>
   execFileSync('openssl', [...REQUEST, `${days}`], { encoding: 'utf8', stdio: 'pipe' });
 const [DUE, NEW] = [validFor(59), validFor(61)];
 const login = (certificate: string): string => `    client-certificate-data: ${btoa(certificate)}\n`;
+
+/** `openssl req` cannot set the start before 3.4. The script checks no signature. */
+function startingIn2049(certificate: string): string {
+  const bytes = new X509Certificate(certificate).raw.toString('latin1').replace(/\d{12}Z/, '490101000000Z');
+  return new X509Certificate(Buffer.from(bytes, 'latin1')).toString();
+}
 
 let machine: string;
 const at = (path: string): string => join(machine, path);
@@ -91,6 +100,27 @@ it('renews under the next lock, restarts only the readers of kubeconfigs, and th
   expect(run()).toMatchObject({ status: 0, result: 'not-due', renewedAt: first.renewedAt });
   expect(read('stopped')).toBe('kube-vip\nkube-controller-manager\nkube-scheduler\n');
   expect(lock()).toMatchObject({ token: 5, isHeld: false });
+});
+
+it('renews a certificate that is not valid yet', () => {
+  write(ADMIN_CONF, login(startingIn2049(NEW)));
+  expect(run()).toMatchObject({ status: 0, result: 'renewed' });
+});
+
+it('works with the date of uutils, which cannot read the dates of openssl', () => {
+  standIn('date', 'case $* in *-f* | *GMT*) exit 1 ;; esac; PATH=${PATH#*:} exec date "$@"');
+  expect([run().result, run().result]).toEqual(['renewed', 'not-due']);
+});
+
+it('installs the same bytes as running clusters have', () => {
+  expect(
+    Object.fromEntries(files.map(({ path, mode, text }) => [path, `${mode} ${sha256(text).slice(0, 16)}`])),
+    'Running clusters would get a plan. After a release, keep the old text, or add a default for the new one',
+  ).toEqual({
+    '/usr/local/lib/kubewright/renew-certificates': '755 82a8d0415dc68a74',
+    '/etc/systemd/system/kubewright-certificate-renewal.service': '644 e02a8b8198be2fea',
+    '/etc/systemd/system/kubewright-certificate-renewal.timer': '644 654646f785ebc787',
+  });
 });
 
 it.each([

@@ -52,14 +52,18 @@ finish() {
   exit 0
 }`;
 
-/** `are_valid DAYS FILE...`: now, and for that long. A clock that was ahead leaves certificates that start later. */
+/**
+ * `are_valid DAYS FILE...`: now, and for that long. A clock that was ahead leaves certificates that start later.
+ * openssl compares the times, because the `date` of uutils cannot read its dates.
+ */
 const ARE_VALID = `${CERTIFICATE_IN}
 are_valid() {
-  now=$(date +%s); least=$((now + $1 * 86400)); shift
+  seconds=$(($1 * 86400)); copy=$KW_IN/certificate; shift
   for file; do
     [ -e "$file" ] || continue
-    certificate_in "$file" | openssl x509 -noout -dates | cut -d = -f 2 | date -f - +%s |
-      { read -r from && read -r to && [ "$from" -le "$now" ] && [ "$to" -gt "$least" ]; } || return 1
+    certificate_in "$file" > "$copy"
+    openssl x509 -noout -checkend "$seconds" -in "$copy" > /dev/null || return 1
+    ! openssl verify -partial_chain -trusted "$copy" "$copy" 2>&1 | grep -q 'not yet valid' || return 1
   done
 }`;
 
