@@ -103,6 +103,9 @@ Releases and sizes:
     long: [releases/first-release]
   - what: Up to eight nodes, or five control planes
     long: [nodes/growth]
+  - what: SSH to 250 machines, also through a bastion
+    simulated: [scripts/bench/ssh-scale.ts, test/protocol/many-hosts.test.ts]
+    note: Only `apply --check`, against network namespaces with a real sshd.
   - what: Larger clusters
     simulated: [scripts/bench/plan-size.ts]
     note: Labs of 12 and 13 nodes deploy, but fail `verify` on a host with 2 cores.
