@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { clusterText } from '../src/spec/testing/cluster-texts.ts';
 import { bundle } from './bundle.js';
 import { runCounted, type CountedRun } from './testing/run-counted.ts';
@@ -9,6 +9,9 @@ import { runCounted, type CountedRun } from './testing/run-counted.ts';
 const ROOT = join(import.meta.dirname, '..');
 const BUNDLES_MS = 120_000;
 const REJECTING_SSH = '#!/bin/sh\necho "Permission denied (publickey)." >&2\nexit 255\n';
+
+// Counting every call slows the program down.
+vi.setConfig({ testTimeout: 120_000 });
 
 describe.each([
   ['a checkout', 'bundle'],

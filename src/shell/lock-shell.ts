@@ -1,5 +1,6 @@
 /** `kw_lock_line`: prints `TOKEN RUN UNTIL` of the lock in `$STATE`, or nothing. */
-export const READ_LOCK = `kw_lock_line() { sed -n 's/^{"token":\\([0-9]*\\),"runId":"\\([^"]*\\)","until":\\([0-9]*\\),.*$/\\1 \\2 \\3/p' \
+export const READ_LOCK = `kw_lock_line() { \
+sed -n 's/^{"token":\\([0-9]*\\),"runId":"\\([^"]*\\)","until":\\([0-9]*\\),.*$/\\1 \\2 \\3/p' \
 "$STATE/lock.json" 2>/dev/null; }`;
 
 /**
