@@ -16,6 +16,10 @@ export type ProbeRequest =
   | { readonly probe: 'resources' }
   /** The files of containerd's configuration (`machine/runtime-config.ts`). */
   | { readonly probe: 'runtime' }
+  /** The images of the container runtime. containerd reads all their manifests for this. */
+  | { readonly probe: 'images' }
+  /** The hosts files of pods on the host's network. */
+  | { readonly probe: 'pod-hosts' }
   | { readonly probe: 'package'; readonly name: string }
   /** The certificates of a PEM file. A key in the same file stays on the host. */
   | { readonly probe: 'certificate'; readonly path: string }
@@ -43,6 +47,8 @@ export interface MergedProbes {
   readonly sysctls: readonly string[];
   readonly modules: readonly string[];
   readonly runtime: boolean;
+  readonly images: boolean;
+  readonly podHosts: boolean;
   readonly reboot: boolean;
   readonly resources: boolean;
   readonly packages: readonly string[];
@@ -74,6 +80,8 @@ export function mergeProbes(requests: readonly ProbeRequest[]): MergedProbes {
     units: all('unit', (request) => request.unit),
     sysctls: all('sysctl', (request) => request.name),
     modules: all('module', (request) => request.name),
+    images: requests.some(({ probe }) => probe === 'images'),
+    podHosts: requests.some(({ probe }) => probe === 'pod-hosts'),
     reboot: requests.some(({ probe }) => probe === 'reboot'),
     resources: requests.some(({ probe }) => probe === 'resources'),
     runtime: requests.some(({ probe }) => probe === 'runtime'),

@@ -1,3 +1,7 @@
+import { command } from '../shell/quote.ts';
+import { ASK_FUNCTION, askShell, type ApiQuestion } from './api/api-questions.ts';
+import { endSection, packedShell } from './observe/packed-sections.ts';
+
 /** One question of a script, and the shell whose output is the answer. Names must be safe as file names. */
 export interface ScriptSection {
   readonly name: string;
@@ -17,7 +21,7 @@ const OLD_MINUTES = 60;
  */
 export const OWN_DIRECTORY = [
   'export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-  'umask 077; mkdir -p /run/kubewright; d=/run/kubewright/read.$$',
+  'umask 077; [ -d /run/kubewright ] || mkdir -p /run/kubewright; d=/run/kubewright/read.$$',
   'for left in /run/kubewright/read.*; do',
   '  case ${left##*.} in',
   "    '*') ;;",
@@ -38,36 +42,44 @@ export function runSection({ name, shell }: ScriptSection): string {
 /**
  * Shell that prints all finished sections as one JSON object. `NAME` has the output, `NAME.error` the end of the error
  * output, if there is any, and `NAME.exit` the exit code as a number. The texts are in base64.
- * It starts few processes for each section, because there are many sections and the machines have other work.
+ * Only a section with error output costs processes of its own.
  */
 export function printSections(names: readonly string[]): string {
-  const printed = names.map((name) =>
-    [
-      `{ read -r x < "$d/${name}.exit"; } 2>/dev/null && printf '"${name}.exit":%s,' "$x"`,
-      `printf '"${name}":"'; base64 -w0 < "$d/${name}"; printf '"'`,
-      `[ -s "$d/${name}.error" ] && { printf ',"${name}.error":"'; ` +
-        `tail -c 2000 "$d/${name}.error" | base64 -w0; printf '"'; }`,
-    ].join('\n'),
-  );
-  return ["printf '{'", printed.join("\nprintf ','\n"), "printf '}\\n'"].join('\n');
+  const all = command(...names);
+  const outputs = `set --
+for f in ${all}; do ${endSection('"$f"')} > "$d/$f.end" && set -- "$@" "$d/$f" "$d/$f.end"; done
+exec cat "$@"`;
+  return `printf '{'
+for f in ${all}; do
+  { read -r x < "$d/$f.exit"; } 2>/dev/null && printf '"%s.exit":%s,' "$f" "$x"
+  [ ! -s "$d/$f.error" ] || { printf '"%s.error":"' "$f"; tail -c 2000 "$d/$f.error" | base64 -w0; printf '",'; }
+done
+${packedShell(outputs)}
+printf '}\\n'`;
+}
+
+/** Questions to the API need `API_ACCESS`. */
+export type Section = ScriptSection | ApiQuestion;
+
+/** Shell that starts the sections in the background. */
+export function startSections(sections: readonly Section[]): string {
+  const questions = sections.filter((section) => 'paths' in section);
+  const shells = sections.filter((section) => 'shell' in section).map(runSection);
+  const asking = questions.length === 0 ? [] : [`${ASK_FUNCTION}\n{ ${askShell(questions)}\n}`];
+  return [...asking, ...shells].map((shell) => `${shell} &`).join('\n');
 }
 
 /**
  * Shell that runs the sections in parallel, then runs `after`, which may read the first results in `$d`.
  * It prints all answers.
  */
-export function sectionsShell(sections: readonly ScriptSection[], after: readonly ScriptSection[] = []): string {
-  const sideBySide = (some: readonly ScriptSection[]): readonly string[] =>
-    some.length === 0 ? [] : [...some.map((section) => `${runSection(section)} &`), 'wait'];
-  return [
-    ...sideBySide(sections),
-    ...sideBySide(after),
-    printSections([...sections, ...after].map(({ name }) => name)),
-  ].join('\n');
+export function sectionsShell(sections: readonly Section[], after: readonly Section[] = []): string {
+  const names = [...sections, ...after].map(({ name }) => name);
+  return [startSections(sections), 'wait', startSections(after), 'wait', printSections(names)].join('\n');
 }
 
 /** A whole script that runs the sections in parallel. `before` is shell that runs first and may use `$d`. */
-export function sectionScript(sections: readonly ScriptSection[], before = ''): string {
+export function sectionScript(sections: readonly Section[], before = ''): string {
   return `${OWN_DIRECTORY}\n${before}\n${sectionsShell(sections)}`;
 }
 

@@ -1,9 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { servingRequestsShell, withServingRequests } from './serving-requests.ts';
+import { servingRequestsSection, withServingRequests } from './serving-requests.ts';
 import { nodeFact } from './testing/fact-arbitraries.ts';
 
 const nodes = { 'w-1': nodeFact('w-1', {}), 'w-2': nodeFact('w-2', {}) };
@@ -14,8 +11,8 @@ const stateOf = (...lines: readonly string[]) =>
 
 it.each([
   ['pending', lineOf('w-1', 'csr-a')],
-  ['denied', lineOf('w-1', 'csr-a', 'Denied,')],
-  [undefined, lineOf('w-1', 'csr-a', 'Approved,')],
+  ['denied', lineOf('w-1', 'csr-a', 'Denied')],
+  [undefined, lineOf('w-1', 'csr-a', 'Approved')],
   [undefined, lineOf('w-2', 'csr-a')],
   [undefined, 'system%3Aserviceaccount%3Aa%3Aw-1|2026-01-01T00:00:01Z|csr-a|'],
   [undefined, ''],
@@ -25,16 +22,8 @@ it('leaves requests of nodes that the cluster does not have', () =>
   expect(withServingRequests(nodes, lineOf('w-9', 'csr-a'))).toEqual(nodes));
 
 it('prints the newest request of each node only', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'kw-requests-'));
-  try {
-    const lines = [lineOf('w-1', 'csr-z'), lineOf('w-1', 'csr-a', 'Approved,', '9'), lineOf('w-2', 'csr-b')];
-    const shell = servingRequestsShell(() => `printf '%s\\n' ${lines.map((line) => `'${line}'`).join(' ')}`);
-    const printed = execFileSync('/bin/sh', ['-c', shell], {
-      env: { PATH: process.env['PATH'], d: directory },
-      encoding: 'utf8',
-    });
-    expect(printed.trim().split('\n').toSorted()).toEqual([lines[1], lines[2]]);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const lines = [lineOf('w-1', 'csr-a', 'Approved', '9'), lineOf('w-1', 'csr-z'), lineOf('w-2', 'csr-b')];
+  const input = lines.join('\n');
+  const printed = execFileSync('/bin/sh', ['-c', servingRequestsSection.filter], { input, encoding: 'utf8' });
+  expect(printed.trim().split('\n').toSorted()).toEqual([lines[0], lines[2]]);
 });

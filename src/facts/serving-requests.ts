@@ -1,30 +1,20 @@
 import type { NodeFact, ServingRequest } from './cluster-facts.ts';
 import { fieldsOf, linesOf } from './observe/sections.ts';
-
-const LINES = [
-  '{{range .items}}{{.spec.username | urlquery}}|{{.metadata.creationTimestamp}}|{{.metadata.name | urlquery}}',
-  '|{{range .status.conditions}}{{.type}},{{end}}{{"\\n"}}{{end}}',
-].join('');
-
-/** Arguments of `kubectl get` that print kubelets' requests for serving certificates, one a line. */
-const REQUESTS = [
-  'certificatesigningrequests',
-  '--field-selector',
-  'spec.signerName=kubernetes.io/kubelet-serving',
-  '-o',
-  `go-template=${LINES}`,
-] as const;
+import type { ApiQuestion } from './api/api-questions.ts';
 
 /**
- * Shell that prints only the newest of these lines for each user. A node that floods the cluster with requests
- * therefore cannot make the answer longer. `get` builds a command line from the arguments of `kubectl get`.
+ * The newest request of each kubelet for a serving certificate, one a line.
+ * A node that floods the cluster with requests therefore cannot make the answer longer.
  */
-export function servingRequestsShell(get: (...words: readonly string[]) => string): string {
-  return (
-    `${get(...REQUESTS)} > "$d/serving" && ` +
-    `sort "$d/serving" | awk -F'|' '{ newest[$1] = $0 } END { for (user in newest) print newest[user] }'`
-  );
-}
+export const servingRequestsSection = {
+  name: 'requests',
+  paths: [
+    '/apis/certificates.k8s.io/v1/certificatesigningrequests?fieldSelector=' +
+      encodeURIComponent('spec.signerName=kubernetes.io/kubelet-serving'),
+  ],
+  form: ['%.spec.username', '.metadata.creationTimestamp', '%.metadata.name', '.status.conditions[].type'],
+  filter: `awk -F'|' '$0 > newest[$1] { newest[$1] = $0 } END { for (user in newest) print newest[user] }'`,
+} as const satisfies ApiQuestion;
 
 const USER = 'system%3Anode%3A';
 
@@ -37,11 +27,11 @@ export function withServingRequests(
     linesOf(lines ?? '').flatMap((line) => {
       const [user = '', since = '', name = '', conditions = ''] = fieldsOf(line, 4);
       const node = nodes[user.slice(USER.length)];
-      if (!user.startsWith(USER) || node === undefined || conditions.includes('Approved,')) return [];
+      if (!user.startsWith(USER) || node === undefined || /\bApproved\b/.test(conditions)) return [];
       const servingRequest: ServingRequest = {
         name,
         since,
-        state: conditions.includes('Denied,') ? 'denied' : 'pending',
+        state: /\bDenied\b/.test(conditions) ? 'denied' : 'pending',
       };
       return [[node.name, { ...node, servingRequest }]];
     }),

@@ -9,6 +9,14 @@ const ANSWER_SECONDS = 8;
 const NAME = 'kubernetes';
 
 /**
+ * curl with the arguments `$@` and the login in `$d/admin`, to the API server at `$own`. `authority` is shell.
+ * With curl's own user agent, the API server would indent its answers.
+ */
+export const curlAsAdmin = (authority: string): string =>
+  `curl -sS -g -A kubewright --noproxy '*' --max-time ${limit(ANSWER_SECONDS)} ` +
+  `--cacert ${authority} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`;
+
+/**
  * Shell function `api`: curl as an administrator, to the API server on the same node.
  * A look sends about a dozen requests. With one kubectl for each, it would take ten times as much CPU time on busy
  * nodes. Needs `$d`, the script's own directory in memory. The key stays there until the script ends.
@@ -19,9 +27,7 @@ export const API_ACCESS = [
     `sed -n "/^ *client-$part-data: */ { s///p; q; }" ${ADMIN_KUBECONFIG} 2> /dev/null | base64 -d; done > "$d/admin"`,
   'api() {',
   `  [ -s "$d/admin" ] || { echo 'there is no ${ADMIN_KUBECONFIG}' >&2; return 1; }`,
-  // With curl's own user agent, the API server would indent its answers.
-  `  curl -sS -g -A kubewright --noproxy '*' --max-time ${limit(ANSWER_SECONDS)} ` +
-    `--cacert ${AUTHORITY_FILE} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`,
+  `  ${curlAsAdmin(AUTHORITY_FILE)}`,
   '}',
 ].join('\n');
 

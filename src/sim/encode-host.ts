@@ -25,17 +25,19 @@ export interface Asked {
   readonly units: readonly string[];
   readonly certificates: readonly string[];
   readonly kubeconfigs: readonly string[];
+  readonly images: boolean;
 }
 
 /** Reads the request from the script. The simulation understands nothing else of the script. */
 export function askedBy(script: string): Asked {
   const words = (pattern: RegExp): readonly string[] => pattern.exec(script)?.[1]?.split(' ') ?? [];
-  const eachOf = (section: string): readonly string[] => words(new RegExp(`"${section}":"'; \\{ for f in (.*?); do`));
+  const eachOf = (section: string): readonly string[] => words(new RegExp(`# ${section}\nset --; for f in (.*?); do`));
   return {
-    texts: words(/"texts":"'; \{ find -L (.*?) -maxdepth/),
+    texts: words(/# texts\nfind -L (.*?) -maxdepth/),
     units: words(/systemctl show --no-pager -p [\w,]+ (.*?); echo/),
     certificates: eachOf('certificates'),
     kubeconfigs: eachOf('kubeconfigs'),
+    images: !script.includes('# images\n:\n'),
   };
 }
 
@@ -65,7 +67,7 @@ export function encodeHost(facts: HostFacts, asked: Asked, ledger = ''): string 
       ),
     ),
     images:
-      facts.images.state === 'known'
+      asked.images && facts.images.state === 'known'
         ? lines([
             'REF TYPE DIGEST',
             ...Object.entries(facts.images.value).map(([name, digest]) => `${name} manifest ${digest}`),

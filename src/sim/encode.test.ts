@@ -20,7 +20,7 @@ const requests: readonly ProbeRequest[] = [
   { probe: 'sysctl', name: 'net.ipv4.ip_forward' },
   { probe: 'package', name: 'haproxy' },
 ];
-const probes = mergeProbes(requests);
+const probes = mergeProbes([...requests, { probe: 'images' }]);
 const certificate: CertificateFact = {
   subject: 'CN=kube-apiserver',
   issuer: 'CN=kubernetes',

@@ -14,6 +14,9 @@ import { WORKLOADS_SCRIPT } from '../../src/facts/workloads/workloads-script.ts'
 import { DEFAULT_DRAIN, type DrainPolicy } from '../../src/model/rollout.ts';
 import { LocalPrograms } from './local-programs.ts';
 import { readOn, serveAsControlPlane } from './local-control-plane.ts';
+import { sectionsOf } from '../../src/facts/observe/sections.ts';
+import { sectionScript } from '../../src/facts/section-script.ts';
+import { API_ACCESS } from '../../src/shell/api-requests.ts';
 
 const local = new LocalPrograms();
 const { root } = local;
@@ -276,7 +279,7 @@ it('verify gets its namespace while an aggregated API is down, and names the API
   const run = { runId: 'first', through: 'cp-1' };
   writeFileSync(root.at(NAMESPACE_INPUT), namespaceManifest(run));
   const take = (): string => sh(`${takeNamespace(run)}\necho "$ns"`).trim();
-  const sickness = () => parseSickness(new Map(SICKNESS_SECTIONS.map(({ name, shell }) => [name, sh(shell)])));
+  const sickness = () => parseSickness(sectionsOf(sh(sectionScript(SICKNESS_SECTIONS, API_ACCESS))));
   expect(take()).toBe('kubewright-verify');
   local.kubectl('delete', 'namespace', 'kubewright-verify', '--wait=false');
   await local.waitFor(

@@ -103,7 +103,7 @@ export const imagesKind: Kind<ImagesAction> = {
         ? list.map((image) => command('crictl', 'pull', byDigest(image))).join('; ')
         : `ctr -n k8s.io images import --local ARCHIVE   # ${list.map(({ name }) => name).join(' ')}`,
   }),
-  probes: () => [],
+  probes: () => [{ probe: 'images' }],
   progress: ({ images: wanted, pulledByPods }, reading) => {
     const facts = wanted.map(({ name, digest }) => ({ fact: reading.read(imageKey(name)), digest }));
     if (facts.some(({ fact }) => fact.state !== 'known')) return 'unknown';

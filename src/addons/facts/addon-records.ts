@@ -1,10 +1,10 @@
 import { gunzipSync } from 'node:zlib';
 import { below, isJobOrPod, itemsOf, textOf } from '../../model/api-object.ts';
 import type { ObjectRef } from '../../model/part-lists.ts';
-import { apiList } from '../../shell/api-requests.ts';
 import { listedObjects } from '../../facts/observe/listed-objects.ts';
-import { whyUnanswered, type ScriptSection } from '../../facts/section-script.ts';
+import { whyUnanswered } from '../../facts/section-script.ts';
 import { parseListing, type ListedObject } from './object-listing.ts';
+import type { ApiQuestion } from '../../facts/api/api-questions.ts';
 
 /** Each chart and set of manifests has one ConfigMap in kube-system. This label has the add-on's name. */
 export const ADDON_LABEL = 'kubewright.dev/addon';
@@ -56,9 +56,10 @@ export type AddonRecords = Readonly<Record<string, AddonRecord>>;
 const SECTION = 'addon-records';
 const LARGEST_BYTES = 32 * 1024 * 1024;
 
-export const addonRecordsSection: ScriptSection = {
+export const addonRecordsSection: ApiQuestion = {
   name: SECTION,
-  shell: apiList(`/api/v1/namespaces/kube-system/configmaps?labelSelector=${encodeURIComponent(ADDON_LABEL)}`),
+  form: 'list',
+  paths: [`/api/v1/namespaces/kube-system/configmaps?labelSelector=${encodeURIComponent(ADDON_LABEL)}`],
 };
 
 /**

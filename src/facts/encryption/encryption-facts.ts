@@ -34,8 +34,8 @@ function formOf(keys: readonly string[]): string {
 
 /** Shell that prints what `parseEncryption` reads, except for the configuration in use. */
 export const ENCRYPTION_KEYS = `[ -f ${ENCRYPTION_CONFIG} ] && {
-  printf 'file|%s\\n' "$(sha256sum < ${ENCRYPTION_CONFIG} | cut -d' ' -f1)"
-  printf 'form|%s\\n' "$(sed 's|${SECRET}|"secret": "${HIDDEN}"|' ${ENCRYPTION_CONFIG} | sha256sum | cut -d' ' -f1)"
+  printf 'file|%.64s\\n' "$(exec sha256sum < ${ENCRYPTION_CONFIG})"
+  printf 'form|%.64s\\n' "$(sed 's|${SECRET}|"secret": "${HIDDEN}"|' ${ENCRYPTION_CONFIG} | sha256sum)"
   sed -n -e 's/^ *"name": "\\(${KEY_NAME}\\)",$/key|\\1/p' -e 's/^ *"${PLAIN_TEXT}": \
 {}$/key|${PLAIN_TEXT}/p' ${ENCRYPTION_CONFIG}
 }`;

@@ -6,7 +6,7 @@ import type { RunningMachine } from './machine-facts.ts';
 
 /**
  * The sections that every look at a machine has.
- * `hasEnvironment`: also asks for the origin of the processes, which costs several more programs for each.
+ * `hasEnvironment`: also asks for the origin of the processes.
  */
 export function machineSections(
   programs: readonly string[],

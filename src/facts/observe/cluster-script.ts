@@ -2,18 +2,18 @@ import type { Watched } from '../../model/part-lists.ts';
 import { apiPathOf } from '../addon-objects.ts';
 import { addonRecordsSection } from '../../addons/facts/addon-records.ts';
 import { RECORD_LABEL, RECORD_NAMESPACE } from '../node-record.ts';
-import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
-import { OWN_API_SERVER, OWN_MEMBER, etcdctlAt, kubectl } from '../../shell/kubectl.ts';
+import { API_ACCESS } from '../../shell/api-requests.ts';
+import { OWN_MEMBER, etcdctlAt } from '../../shell/kubectl.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { DEPARTED_NODES } from '../departed-nodes.ts';
 import { DNS_SERVICE } from '../kubeadm-addons.ts';
 import { KUBELET_ADDRESSES } from '../kubelet-addresses.ts';
 import { tokenSection } from '../probes/bootstrap-tokens.ts';
-import { overviewSections } from '../probes/cluster-overview.ts';
+import { OVERVIEW_SECTIONS } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
 import { podSection } from '../probes/workloads.ts';
-import { servingRequestsShell } from '../serving-requests.ts';
-import { sectionScript, type ScriptSection } from '../section-script.ts';
+import { servingRequestsSection } from '../serving-requests.ts';
+import { sectionScript, type Section } from '../section-script.ts';
 import { KEPT_SETTINGS_NAME } from '../kept-settings.ts';
 import { pluginSection } from '../probes/plugin-state.ts';
 import { anonymousSection } from '../probes/cluster-info-access.ts';
@@ -32,8 +32,6 @@ const SHARED_CONFIG_MAPS = [
   `${DEPARTED_NODES.namespace}/${DEPARTED_NODES.name}`,
 ] as const;
 
-/** Shorter than the time limit of commands that only look. If an API server hangs, kubectl can therefore report it. */
-const TIMEOUT = timeFlag('--request-timeout', 5);
 /**
  * Time that an unreachable member costs before it counts as not healthy.
  * On a busy control plane, even a healthy member may need seconds.
@@ -43,54 +41,48 @@ const membersAt =
   (...words: readonly string[]): string =>
     etcdctlAt(servers, timeFlag('--command-timeout', 5), '-w', 'json', ...words);
 const members = membersAt([OWN_MEMBER]);
-/** kubectl selects fields where only parts of objects may leave the host. */
-const get = (...words: readonly string[]): string => kubectl(TIMEOUT, 'get', ...words);
 
 /** The shared ConfigMaps of `namespace`, and the service of CoreDNS. kubewright reads no other objects. */
-function sharedObjects(namespace: string): string {
+function sharedObjects(namespace: string): readonly string[] {
   const named = (kind: string, all: readonly string[]): readonly string[] =>
     all
       .filter((full) => full.startsWith(`${namespace}/`))
       .map((full) => `/api/v1/namespaces/${namespace}/${kind}/${full.slice(namespace.length + 1)}`);
-  return apiList(...named('configmaps', SHARED_CONFIG_MAPS), ...named('services', [DNS_SERVICE]));
+  return [...named('configmaps', SHARED_CONFIG_MAPS), ...named('services', [DNS_SERVICE])];
 }
 
 /**
  * Deployments only in the namespaces of kubewright and kubeadm, because users' could make the answer too large.
  * DaemonSets are few, and a network plugin can be in any namespace.
  */
-function workloadLists({ workloads }: Watched): string {
+function workloadLists({ workloads }: Watched): readonly string[] {
   const lists = workloads
     .map((name) => name.split('/'))
     .filter(([, kind]) => kind !== 'DaemonSet')
     .map(([namespace, kind = '']) => `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`);
-  return apiList('/apis/apps/v1/daemonsets', ...new Set(lists));
+  return ['/apis/apps/v1/daemonsets', ...new Set(lists)];
 }
 
-const sections: readonly ScriptSection[] = [
-  ...overviewSections(apiGet),
-  { name: 'uid', shell: `${apiGet('/api/v1/namespaces/kube-system')} | sed -n 's/.*"uid": *"\\([^"]*\\)".*/\\1/p'` },
-  { name: 'system', shell: sharedObjects('kube-system') },
-  { name: 'public', shell: sharedObjects('kube-public') },
-  anonymousSection,
-  podSection(get),
-  tokenSection(get),
-  {
-    name: 'records',
-    shell: apiList(
-      `/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=` +
-        encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`),
-    ),
-  },
-  addonRecordsSection,
-  pluginSection,
-  { name: 'requests', shell: servingRequestsShell(get) },
-  ...etcdMemberSections(members),
-];
+const RECORDS =
+  `/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=` +
+  encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`);
 
-const ofParts = (watched: Watched): readonly ScriptSection[] => [
-  { name: 'workloads', shell: workloadLists(watched) },
-  { name: 'addons', shell: apiList(...watched.objects.map(apiPathOf)) },
+/** A request that hangs ends the later ones, so those that a plan can do without come last. */
+const sections = (watched: Watched): readonly Section[] => [
+  ...OVERVIEW_SECTIONS,
+  { name: 'uid', form: ['.metadata.uid'], paths: ['/api/v1/namespaces?fieldSelector=metadata.name%3Dkube-system'] },
+  { name: 'system', form: 'list', paths: sharedObjects('kube-system') },
+  { name: 'public', form: 'list', paths: sharedObjects('kube-public') },
+  podSection(),
+  tokenSection(),
+  { name: 'records', form: 'list', paths: [RECORDS] },
+  { name: 'workloads', form: 'list', paths: workloadLists(watched) },
+  addonRecordsSection,
+  anonymousSection,
+  { name: 'addons', form: 'list', paths: watched.objects.map(apiPathOf) },
+  pluginSection,
+  servingRequestsSection,
+  ...etcdMemberSections(members),
 ];
 
 /**
@@ -98,7 +90,7 @@ const ofParts = (watched: Watched): readonly ScriptSection[] => [
  * It asks only the servers of that control plane.
  */
 export function clusterScript(watched: Watched): string {
-  return `${OWN_API_SERVER}\n${sectionScript([...sections, ...ofParts(watched)], API_ACCESS)}`;
+  return sectionScript(sections(watched), API_ACCESS);
 }
 
 /** The part of `clusterScript` about the members of etcd, for gates that need nothing else. */
@@ -108,8 +100,7 @@ export function etcdScript(servers: readonly string[] = [OWN_MEMBER]): string {
 
 /**
  * The part of `clusterScript` about nodes, API servers and etcd. Gates use it, because they ask often.
- * It starts no kubectl.
  */
 export function overviewScript(): string {
-  return sectionScript([...overviewSections(apiGet), ...etcdMemberSections(members)], API_ACCESS);
+  return sectionScript([...OVERVIEW_SECTIONS, ...etcdMemberSections(members)], API_ACCESS);
 }

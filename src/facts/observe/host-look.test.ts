@@ -10,6 +10,7 @@ import { runsShell } from '../probes/runs.ts';
 import { recordedRequests } from '../testing/recorded-answers.ts';
 import { hostScript } from './host-script.ts';
 import { parseHost } from './parse-host.ts';
+import { sectionsOf } from './sections.ts';
 
 vi.setConfig({ testTimeout: 30_000 });
 
@@ -106,9 +107,7 @@ describe('the script', () => {
       { probe: 'kubeconfig', path: at('by-data.conf') },
     ];
     const answer = execFileSync('sh', ['-c', hostScript(mergeProbes(requests), runsShell())], { encoding: 'utf8' });
-    const all = Object.values(JSON.parse(answer) as Record<string, string>)
-      .map((text) => Buffer.from(text, 'base64').toString())
-      .join('\n');
+    const all = [...sectionsOf(answer).values()].join('\n');
     expect(all).not.toMatch(/PRIVATE|U0VDUkVU|SECRET/);
     const facts = parseHost(answer, mergeProbes(requests));
     const certificate = { subject: 'O=system:nodes, CN=system:node:n1', names: ['n1'], addresses: ['10.0.0.1'] };

@@ -30,10 +30,9 @@ function process(pid: number, args: readonly string[], cgroup: string, network =
 
 /** The whole answer of a machine whose `/proc` and pods are those in `root`, and one section of it. */
 function look(section: string): { readonly answer: string; readonly lines: readonly string[] } {
-  const script = hostScript(mergeProbes([]), ':')
+  const script = hostScript(mergeProbes([{ probe: 'pod-hosts' }]), ':')
     .replaceAll('/proc/[0-9]*', `${root}/proc/[0-9]*`)
     .replaceAll('/proc/1/', `${root}/proc/1/`)
-    .replaceAll('#/proc/', `#${root}/proc/`)
     .replaceAll('/var/lib/kubelet', root);
   const answer = execFileSync('sh', ['-c', script], { encoding: 'utf8', maxBuffer: 2 ** 30 });
   return { answer, lines: (sectionsOf(answer).get(section) ?? '').split('\n').filter((line) => line !== '') };

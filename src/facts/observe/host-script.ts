@@ -1,5 +1,4 @@
-import { isSysctlPattern } from '../../model/sysctl-patterns.ts';
-import { eachSetting } from '../../shell/each-setting.ts';
+import { glob } from '../../shell/each-setting.ts';
 import { RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
 import type { MergedProbes } from '../probe-request.ts';
 import { command, quote } from '../../shell/quote.ts';
@@ -22,12 +21,12 @@ import { OTHER_MANIFESTS_SHELL } from '../manifest-copies.ts';
 import { REBOOT_STATE } from '../machine/reboot-state.ts';
 import { RESOLVED_STATE } from '../probes/resolver.ts';
 import { RESOURCES } from '../machine/resources.ts';
+import { AWK_BASE64, awkForEach, regularFiles } from '../probes/awk-program.ts';
+import { endSection, packedShell } from './packed-sections.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
 const POD_HOSTS_LIMIT_BYTES = 1024 * 1024;
-
-const NL_WORDS = (words: readonly string[]): string => command(...words);
 
 /** The last line of some sections. If it is missing, the answer was cut off. */
 export const COMPLETE_MARK = '#complete';
@@ -40,11 +39,14 @@ type Section = readonly [name: string, shell: string];
 /** Shell for each section. The parser of the same name reads its standard output. An empty list requests nothing. */
 function sections(probes: MergedProbes): readonly Section[] {
   const each = (words: readonly string[], body: string): string =>
-    words.length === 0 ? ':' : `for f in ${NL_WORDS(words)}; do ${body}; done`;
+    words.length === 0 ? ':' : `for f in ${command(...words)}; do ${body}; done`;
+  const ofFiles = (paths: readonly string[], shell: string): string =>
+    paths.length === 0 ? ':' : `${regularFiles(command(...paths))}; ${shell}`;
   const inFolders = (pattern: string): readonly string[] =>
     probes.folders.map((folder) => `${quote(folder)}/${pattern}`);
   const files = [...probes.files.map(quote), ...inFolders('*')].join(' ');
   const texts = [...probes.texts.map(quote), ...inFolders('*.yaml')].join(' ');
+  const inputs = probes.units.map((unit) => `/run/kubewright/inputs/${unit}`);
   return [
     ['platform', PLATFORM],
     ['modules', probes.modules.length === 0 ? MODULES : `${MODULES}\n${each(probes.modules, HAS_MODULE)}`],
@@ -56,52 +58,50 @@ function sections(probes: MergedProbes): readonly Section[] {
         `[ $? -le 1 ] && echo '${COMPLETE_MARK}'`,
     ],
     ['links', `set --; ${each(probes.files, '[ -L "$f" ] && set -- "$@" "$f"')}\n${LINKS}`],
-    [
-      'sha256',
-      files === ''
-        ? ':'
-        : `for f in ${files}; do [ -f "$f" ] && [ ! -L "$f" ] && printf "%s\\0" "$f"; done | xargs -0 -r sha256sum`,
-    ],
+    ['sha256', `set --; for f in ${files}; do ${COLLECT_PLAIN}; done; [ "$#" = 0 ] || sha256sum "$@"`],
     ['texts', texts === '' ? ':' : textsShell(texts)],
     ['units', probes.units.length === 0 ? ':' : unitsShell(probes.units)],
-    [
-      'inputs',
-      each(
-        probes.units,
-        `[ -f "/run/kubewright/inputs/$f" ] && printf '%s|%s\\n' "$f" "$(base64 -w0 < "/run/kubewright/inputs/$f")"`,
-      ),
-    ],
-    ['sysctls', probes.sysctls.map(sysctlShell).join('\n') || ':'],
+    ['inputs', ofFiles(inputs, INPUTS)],
+    ['sysctls', sysctlsShell(probes.sysctls)],
     ['packages', probes.packages.length === 0 ? ':' : packagesShell(probes.packages)],
-    // The filter leaves out each image's second entry, which is named by its ID.
-    [
-      'images',
-      `[ -S ${RUNTIME_SOCKET} ] && command -v ctr >/dev/null && ` +
-        `ctr -n k8s.io images ls 'name~="/"' && echo "${COMPLETE_MARK}"`,
-    ],
+    ['images', ifAsked(probes.images, IMAGES)],
     ...machineSections(DEPLOYED_PROGRAMS).map(({ name, shell }): Section => [name, shell]),
-    ['certificates', each(probes.certificates, PRINT_CERTIFICATES)],
-    ['kubeconfigs', each(probes.kubeconfigs, `[ -f "$f" ] || continue; ${kubeconfigShell()}`)],
+    ['certificates', ofFiles(probes.certificates, PRINT_CERTIFICATES)],
+    ['kubeconfigs', ofFiles(probes.kubeconfigs, kubeconfigShell())],
     ['othermanifests', OTHER_MANIFESTS_SHELL],
-    ['podhosts', POD_HOSTS],
+    ['podhosts', ifAsked(probes.podHosts, POD_HOSTS)],
     ['etcddata', '[ -d /var/lib/etcd/member ] && echo yes'],
-    ['reboot', probes.reboot ? REBOOT_STATE : ':'],
-    ['resources', probes.resources ? RESOURCES : ':'],
-    ['runtime', probes.runtime ? RUNTIME_CONFIG : ':'],
-    ['machine', probes.machine ? MACHINE_STATE : ':'],
+    ['reboot', ifAsked(probes.reboot, apart(REBOOT_STATE))],
+    ['resources', ifAsked(probes.resources, RESOURCES)],
+    ['runtime', ifAsked(probes.runtime, RUNTIME_CONFIG)],
+    ['machine', ifAsked(probes.machine, MACHINE_STATE)],
     [
       'encryption',
       probes.encryption === false ? ':' : probes.encryption === 'keys' ? ENCRYPTION_KEYS : ENCRYPTION_STATE,
     ],
-    ['ownetcd', probes.ownEtcd ? OWN_ETCD_STATE : ':'],
+    ['ownetcd', ifAsked(probes.ownEtcd, apart(OWN_ETCD_STATE))],
+    ['preflight', ifAsked(probes.preflight, PREFLIGHT)],
+    ['ledger', ifAsked(probes.ledger, apart(LEDGER_STATE))],
   ];
 }
 
-/** Each of these takes as long as all others together, so they run next to them in the same pipe. */
-const slowSections = ({ preflight, ledger }: MergedProbes): readonly Section[] => [
-  ['preflight', preflight ? PREFLIGHT : ':'],
-  ['ledger', ledger ? LEDGER_STATE : ':'],
-];
+/** All sections share one shell. One that may end its shell, even by an error in arithmetic, needs its own. */
+const apart = (shell: string): string => `( ${shell}\n)`;
+
+const ifAsked = (isAsked: boolean, shell: string): string => (isAsked ? shell : ':');
+
+const COLLECT_PLAIN = '[ ! -f "$f" ] || [ -L "$f" ] || set -- "$@" "$f"';
+
+/** Prints `UNIT|BASE64`. These files contain no control characters except line ends, so each is one record. */
+const INPUTS = awkForEach(
+  String.raw`RS = "\001"; text = ""; getline text < file; sub(/.*\//, "", file); print file "|" base64(text)`,
+  AWK_BASE64,
+);
+
+/** The filter leaves out each image's second entry, which is named by its ID. */
+const IMAGES =
+  `[ -S ${RUNTIME_SOCKET} ] && command -v ctr >/dev/null && ` +
+  `ctr -n k8s.io images ls 'name~="/"' && echo "${COMPLETE_MARK}"`;
 
 const lastSections = (runsShell: string): readonly Section[] => [
   ['runs', runsShell],
@@ -114,32 +114,30 @@ const lastSections = (runsShell: string): readonly Section[] => [
  * Two processes for each link would take a tenth of a second.
  */
 const LINKS = `[ "$#" = 0 ] || {
-  sizes=$(stat -L -c '|%n|%s|' "$@")
-  find "$@" -maxdepth 0 -printf '%p|%l\\n' | while IFS= read -r link; do
+  sizes=$(exec stat -L -c '|%n|%s|' "$@")
+  while IFS= read -r link; do
     size=; case $sizes in *"|\${link%%|*}|"*) size=\${sizes#*"|\${link%%|*}|"} ;; esac
     printf '%s|%s\\n' "$link" "\${size%%|*}"
-  done
+  done <<END
+$(exec find "$@" -maxdepth 0 -printf '%p|%l\\n')
+END
 }`;
 
 const MODULES =
-  'cut -d" " -f1 /proc/modules 2>/dev/null; for m in overlay br_netfilter ip_vs nf_conntrack; do ' +
+  '[ ! -e /proc/modules ] || cut -d" " -f1 /proc/modules; for m in overlay br_netfilter ip_vs nf_conntrack; do ' +
   '[ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && ' +
-  'echo br_netfilter; grep -qw overlay /proc/filesystems && echo overlay';
+  'echo br_netfilter; while read -r _ m; do [ "$m" != overlay ] || echo overlay; done < /proc/filesystems';
 
 /** Prints `$f` if the module is loaded or built in. It may be an alias. */
 const HAS_MODULE =
   'for m in "$f" $(modprobe -R "$f"); do if [ -d "/sys/module/$m" ] || ' +
   '[ "$(modprobe -D "$m" | tail -n 1 | cut -c1-7)" = builtin ]; then echo "$f"; fi; done';
 
-/** Uses `cat`, because the `read` of dash would get only the first digit of a kernel setting. */
-function sysctlShell(name: string): string {
-  if (isSysctlPattern(name)) {
-    // A node has an interface for each pod, so one process reads all.
-    const paths = eachSetting(sysctlPath(name), [], `printf '%s\\0' "$setting"`);
-    return `${paths} | xargs -0r grep -sH . | sed 's,^/proc/sys/,,; y,./,/.,; s,:,|,'`;
-  }
-  const path = quote(sysctlPath(name));
-  return `[ -r ${path} ] && printf '%s|%s\\n' ${quote(name)} "$(exec cat ${path})"`;
+/** One process reads all. The `read` of dash would get only the first digit of a kernel setting. */
+function sysctlsShell(names: readonly string[]): string {
+  if (names.length === 0) return ':';
+  const paths = names.map((name) => glob(sysctlPath(name))).join(' ');
+  return `grep -sH '' ${paths} | sed 'h; s,[^:]*:,,; x; s,:.*,,; s,^/proc/sys/,,; y,./,/.,; G; s,\\n,|,'`;
 }
 
 /** Shell that prints the fields of a file in the format of os-release(5). */
@@ -147,21 +145,24 @@ export function osReleaseShell(path: string): string {
   return `. ${path} 2>/dev/null; printf 'os|%s|%s|%s|%s\\n' "$ID" "$ID_LIKE" "$VERSION_ID" "$PRETTY_NAME"`;
 }
 
+const printField = (name: string, key: string, path: string): string =>
+  `while read -r key value _; do [ "$key" != ${key} ] || { echo "${name}|$value"; break; }; done < ${path}`;
+
 /** Bit 24 of the capability mask is CAP_SYS_RESOURCE (capability.h). */
 const PLATFORM = [
-  osReleaseShell('/etc/os-release'),
-  `printf 'kernel|%s|%s\\n' "$(uname -r)" "$(uname -m)"`,
-  `printf 'container|%s\\n' "$(systemd-detect-virt --container 2>/dev/null)"`,
-  `printf 'cgroup|%s\\n' "$(stat -f -c %T /sys/fs/cgroup 2>/dev/null)"`,
-  `printf 'capabilities|%s\\n' "$(sed -n 's/^CapBnd:[[:space:]]*//p' /proc/self/status)"`,
-  `printf 'nofile|%s\\n' "$(ulimit -Hn)"`,
-  `printf 'swap|%s\\n' "$(($(wc -l < /proc/swaps) - 1))"`,
+  `(${osReleaseShell('/etc/os-release')})`,
+  `read -r line < /proc/sys/kernel/osrelease; printf 'kernel|%s|' "$line"; uname -m`,
+  `printf 'container|'; systemd-detect-virt --container; echo`,
+  `printf 'cgroup|'; [ -e /sys/fs/cgroup/cgroup.controllers ] && echo cgroup2fs || stat -f -c %T /sys/fs/cgroup; echo`,
+  printField('capabilities', 'CapBnd:', '/proc/self/status'),
+  `printf 'nofile|'; ulimit -Hn`,
+  'n=-1; while read -r line; do n=$((n + 1)); done < /proc/swaps; echo "swap|$n"',
   RESOLVED_STATE,
-  `printf 'resolved|%s\\n' "$resolved"`,
-  `printf 'cpus|%s\\n' "$(nproc)"`,
-  `printf 'memory|%s\\n' "$(sed -n 's/^MemTotal:[[:space:]]*\\([0-9]*\\).*/\\1/p' /proc/meminfo)"`,
+  'echo "resolved|$resolved"',
+  `printf 'cpus|'; nproc`,
+  printField('memory', 'MemTotal:', '/proc/meminfo'),
   "date '+clock|%s'",
-  `printf 'boot|%s\\n' "$(cat /proc/sys/kernel/random/boot_id)"`,
+  'read -r line < /proc/sys/kernel/random/boot_id; echo "boot|$line"',
 ].join('\n');
 
 /**
@@ -173,8 +174,8 @@ const POD_HOSTS =
   `head -c ${POD_HOSTS_LIMIT_BYTES}`;
 
 /**
- * The script that answers all requests in one round trip. It prints one JSON object: the name of each section and its
- * output in base64. It changes nothing. Throws a plain error for a name with `|` or a control character.
+ * The script that answers all requests in one round trip, for `sectionsOf`. It writes no file, so it also works on
+ * a full disk. Throws a plain error for a name with `|` or a control character.
  * `runsShell` lists kubewright's own runs in the format of the host adapter.
  */
 export function hostScript(probes: MergedProbes, runsShell: string): string {
@@ -185,23 +186,9 @@ export function hostScript(probes: MergedProbes, runsShell: string): string {
     throw new Error(
       `${JSON.stringify(unaskable)} cannot be asked for: an answer about it could not be told from others`,
     );
-  const list = (some: readonly Section[]): string => some.map(printed).join('\nprintf ,\n');
+  const all = [...sections(probes), ...lastSections(runsShell)];
   return `export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 printf '{'
-{
-${list(sections(probes))}
-} | {
-slow=$({
-${list(slowSections(probes))}
-})
-cat; printf ',%s,' "$slow"
-}
-${list(lastSections(runsShell))}
+${packedShell(all.map(([name, shell]) => `# ${name}\n${shell}\n${endSection(name)}`).join('\n'))}
 printf '}\\n'`;
-}
-
-function printed([name, shell]: Section): string {
-  return shell === ':'
-    ? `printf '"${name}":""'`
-    : `printf '"${name}":"'; { ${shell}\n} 2>/dev/null </dev/null | base64 -w0; printf '"'`;
 }

@@ -1,4 +1,5 @@
 import { AppError } from '../../errors/app-error.ts';
+import { PACKED, unpackSections } from './packed-sections.ts';
 
 /** The lines of a section, without empty ones. */
 export function linesOf(text: string): readonly string[] {
@@ -47,10 +48,10 @@ export function unreadable(why: string): AppError {
 export function sectionsOf(answer: string): ReadonlyMap<string, string> {
   const parsed = parseObject(answer);
   return new Map(
-    Object.entries(parsed).map(([name, value]) => {
-      if (typeof value === 'number') return [name, String(value)];
+    Object.entries(parsed).flatMap(([name, value]): readonly (readonly [string, string])[] => {
+      if (typeof value === 'number') return [[name, String(value)]];
       if (typeof value !== 'string') throw unreadable(`section ${name} is no text`);
-      return [name, decodeBase64(value)];
+      return name === PACKED ? unpackSections(decodeBase64(value)) : [[name, decodeBase64(value)]];
     }),
   );
 }

@@ -34,7 +34,7 @@ describe('the view of a status', () => {
     expect(parseStatusView('', via)).toMatchObject({ state: 'unknown' });
   });
 
-  it('asks for less than ten seconds, one question beside the other', () => {
-    expect(statusScript().match(/ &$/gm)).toHaveLength(10);
+  it('asks for less than ten seconds, the API next to the three questions to etcd', () => {
+    expect(statusScript().match(/ &$/gm)).toHaveLength(4);
   });
 });

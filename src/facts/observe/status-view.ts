@@ -1,12 +1,12 @@
 import { known, unknown, type Fact } from '../../plan/fact.ts';
 import type { HostId } from '../../plan/plan.ts';
-import { API_ACCESS, apiGet, apiList } from '../../shell/api-requests.ts';
+import { API_ACCESS } from '../../shell/api-requests.ts';
 import { etcdctl } from '../../shell/kubectl.ts';
 import { addonRecordsSection, parseAddonRecords, type AddonRecords } from '../../addons/facts/addon-records.ts';
 import { DEPARTED_NODES, departedIn, type DepartedNodes } from '../departed-nodes.ts';
-import { overviewSections, parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
+import { OVERVIEW_SECTIONS, parseOverview, type ClusterOverview } from '../probes/cluster-overview.ts';
 import { etcdMemberSections } from '../probes/etcd-members.ts';
-import { sectionScript, whyUnanswered } from '../section-script.ts';
+import { sectionScript, whyUnanswered, type Section } from '../section-script.ts';
 import { configMapsOf } from './parse-cluster.ts';
 import { sectionsOf } from './sections.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
@@ -34,15 +34,16 @@ const members = (...words: readonly string[]): string => etcdctl(ETCD_TIMEOUT, '
 
 /** The script that reads the status through one control plane. */
 export function statusScript(): string {
-  const sections = [
-    ...overviewSections(apiGet),
+  const sections: readonly Section[] = [
+    ...OVERVIEW_SECTIONS,
     {
       name: 'departed',
-      shell: apiList(`/api/v1/namespaces/${DEPARTED_NODES.namespace}/configmaps/${DEPARTED_NODES.name}`),
+      form: 'list',
+      paths: [`/api/v1/namespaces/${DEPARTED_NODES.namespace}/configmaps/${DEPARTED_NODES.name}`],
     },
     addonRecordsSection,
     pluginSection,
-    { name: 'operated', shell: apiGet('/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node') },
+    { name: 'operated', form: 'object', paths: ['/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node'] },
     ...etcdMemberSections(members),
   ];
   return sectionScript(sections, API_ACCESS);

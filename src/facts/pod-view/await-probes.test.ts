@@ -5,11 +5,14 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { quote } from '../../shell/quote.ts';
 import { runSection } from '../section-script.ts';
-import { NODES, awaitMetrics, awaitProbes, silentSection, waitingFunctions } from './await-probes.ts';
+import { awaitMetrics, awaitProbes, silentSection, waitingFunctions, watchProbes } from './await-probes.ts';
 
 const NODE_LINES = ['cp-1|10.0.0.11|True|Ready', 'cp-2|10.0.0.12|True|Ready', 'w-1|10.0.0.21|Unknown|'].join('\n');
 
-/** Runs the shell where `kubectl` prints the nodes and `curl` reaches all but these addresses. */
+const print = (lines: readonly string[]): string =>
+  lines.length === 0 ? ':' : `printf '%s\\n' ${lines.map(quote).join(' ')}`;
+
+/** Runs the shell where each watch takes a second and `curl` reaches all but these addresses. */
 function awaited(
   pods: readonly string[],
   away: readonly string[],
@@ -28,15 +31,16 @@ function awaited(
   const d = mkdtempSync(join(tmpdir(), 'kw-probes-'));
   const script = [
     `d=${quote(d)}`,
-    `kubectl() { printf '%s\\n' ${quote(nodes)}; }`,
+    `printf '%s\\n' ${quote(nodes)} > "$d/nodes"; echo 0.0 > "$d/uptime"`,
     `curl() { case "$*" in ${[...away.map((address) => `*//${address}:*`), 'nowhere'].join('|')}) return 28 ;; esac; }`,
     waitingFunctions({ seconds, secondsUnready: seconds }),
-    'sleep() { :; }',
-    ...[NODES, silentSection(unable)].map(runSection),
-    awaitProbes(
-      pods.length === 0 ? ':' : `printf '%s\\n' ${pods.map(quote).join(' ')}`,
-      events.length === 0 ? ':' : `printf '%s\\n' ${events.map(quote).join(' ')}`,
-    ),
+    runSection(silentSection(unable)),
+    awaitProbes({
+      list: `${print(pods)} > "$d/probes"`,
+      watch: 'echo "$((now + 1)).0" > "$d/uptime"',
+      events: print(events),
+      meanwhile: ':',
+    }).replace('/proc/uptime', '"$d/uptime"'),
   ].join('\n');
   const { status } = spawnSync('sh', { input: script });
   const silent = readFileSync(join(d, 'silent'), 'utf8');
@@ -83,6 +87,21 @@ it('ends at once where the cluster rejects every pod, and says who does', () => 
     rejected: `${webhook}\n`,
   });
   expect(awaited([], [], { events: [early], seconds: 4 })).toEqual({ silent: '', exitCode: 1 });
+});
+
+it('gives up early if the API server no longer lists the pods', () => {
+  const wait = awaitProbes({ list: 'false', watch: 'echo $((now + 8)) > "$d/up"; echo', events: ':', meanwhile: ':' });
+  const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 0 > "$d/up"; seconds_to_wait() { echo 600; }
+${wait.replace('/proc/uptime', '"$d/up"')}`;
+  expect(spawnSync('sh', { input, encoding: 'utf8' })).toMatchObject({ status: 1, stdout: '\n\n' });
+});
+
+it('ends a watch as soon as the missing pods are ready', () => {
+  const curl = `sh -c ${quote(`${print(['"ready":true', '"ready":false', '"ready":true'])}; exec tail -f /dev/null`)}`;
+  const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 7 > "$d/probes.version"; missing=2
+sleep() { echo paused; }
+${watchProbes('/pods').replace('curl', curl)}; echo ended`;
+  expect(spawnSync('sh', { input, encoding: 'utf8', timeout: 20_000 }).stdout).toBe('ended\n');
 });
 
 it('waits less where a node is not Ready', () => {

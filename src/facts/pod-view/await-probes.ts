@@ -4,6 +4,11 @@ import { quote } from '../../shell/quote.ts';
 import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { ScriptSection } from '../section-script.ts';
 import { AVAILABLE, METRICS_API } from './sickness.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
+import { NODES_PATH } from '../probes/cluster-overview.ts';
+import { curlAsAdmin, urlOf } from '../../shell/api-requests.ts';
+import { AUTHORITY_FILE } from '../../shell/ledger-shell.ts';
+import { IN_TIME } from './take-namespace.ts';
 
 /** How long a control plane may wait for results from all nodes. */
 export interface PodViewPatience {
@@ -17,15 +22,18 @@ const KUBELET_PORT = 10_250;
 /** Limit for TCP and TLS. A running machine answers in milliseconds. */
 const KUBELET_CONNECT_SECONDS = 2;
 const NODES_AT_ONCE = 64;
-const LOOKS_PER_SECOND = 2;
-
-const NODE_LINE =
-  'jsonpath={range .items[*]}{.metadata.name}{"|"}{.status.addresses[?(@.type=="InternalIP")].address}' +
-  '{range .status.addresses[?(@.type=="ExternalIP")]}{" "}{.address}{end}{"|' +
-  '"}{.status.conditions[?(@.type=="Ready")].status}{"|"}{.status.conditions[?(@.status=="True")].type}{"\\n"}{end}';
 
 /** Every node with its name, its addresses, whether it is Ready, and all conditions that are True. */
-export const NODES: ScriptSection = { name: 'nodes', shell: kubectl('get', 'nodes', '--output', NODE_LINE) };
+export const NODES: ApiQuestion = {
+  name: 'nodes',
+  paths: [NODES_PATH],
+  form: [
+    '.metadata.name',
+    '.status.addresses[type=InternalIP].address+.status.addresses[type=ExternalIP].address',
+    '.status.conditions[type=Ready].status',
+    '.status.conditions[status=True].type',
+  ],
+};
 
 /**
  * Writes to `$d/silent` the nodes whose kubelet accepts no connection. It runs after `NODES`. If a machine is off, its
@@ -38,7 +46,6 @@ export const silentSection = (unable: readonly string[]): ScriptSection => ({
 ${unable.length === 0 ? '' : `printf '%s\\n' ${unable.map(quote).join(' ')}`}
 while IFS='|' read -r node addresses rest; do
   case ${quote(` ${unable.join(' ')} `)} in *" $node "*) continue ;; esac
-  addresses=\${addresses# }
   ( curl -sk --noproxy '*' -o /dev/null --connect-timeout ${limit(KUBELET_CONNECT_SECONDS)} \
 --max-time ${limit(KUBELET_CONNECT_SECONDS * 2)} "https://\${addresses%% *}:${KUBELET_PORT}/healthz" \
 || echo "$node" ) & batch="$batch $!"
@@ -54,45 +61,82 @@ wait $batch`,
  * - `seconds_to_wait`: prints the time limit.
  */
 export function waitingFunctions({ seconds, secondsUnready }: PodViewPatience): string {
-  return `is_silent() { grep -qxF -- "$1" "$d/silent"; }
+  return `is_silent() { [ -s "$d/silent" ] && grep -qxF -- "$1" "$d/silent"; }
 takes_none() { case "$1" in ${NODE_PRESSURES.map((pressure) => `*${pressure}*`).join('|')}) ;; *) return 1 ;; esac; }
 seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then
   echo ${limit(secondsUnready)}; else echo ${limit(seconds)}; fi; }`;
 }
 
-/**
- * Number of looks before the script asks why there are no pods at all.
- * The controller normally creates them within a second.
- */
-const LOOKS_BEFORE_EVENTS = 3;
-const LOOKS_BEFORE_NEWS = 15;
+/** The script then asks why there are no pods at all. The controller normally creates them within a second. */
+const SECONDS_BEFORE_EVENTS = 2;
+const SECONDS_BEFORE_NEWS = 8;
+/** A pod that is never created has no event, so a watch ends after this time. */
+const WATCH_SECONDS = 3;
+/** The wait ends if the API server has not listed the pods for this long. */
+const UNANSWERED_SECONDS = 12;
 
 /** Reasons why a container waits that do not go away by themselves, because the images must already be on the nodes. */
 const NEVER_STARTS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
 
 /**
- * Waits until every node has a ready probe pod, except silent nodes and nodes that accept no pods. `pods` prints the
- * pods as `NODE|POD|ADDRESS|READY|WAITING`. `events` prints why no pod could be created.
- * In that case the wait ends, and `$d/rejected` has the last reason.
- * `meanwhile` runs once if the pods are late.
+ * Shell that ends as soon as `$missing` more pods have started or failed to, since the list in `$d/probes`.
+ * `path` is shell. Only a watch that fails is followed by a pause, which spares the API server.
  */
-export function awaitProbes(pods: string, events: string, meanwhile = ':'): string {
-  return `all_ready() {
-  ${pods} > "$d/ready" || return 1
-  while IFS='|' read -r node _ _ conditions; do is_silent "$node" || takes_none "$conditions" \
-|| grep -qE "^$node[|].*[|](True([|]|$)|${NEVER_STARTS.join('|')})" "$d/ready" || return 1; done < "$d/nodes"
+export function watchProbes(path: string): string {
+  const query = `"&watch=1&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=$version"`;
+  return `version=; read -r version < "$d/probes.version"
+[ -p "$d/events" ] || mkfifo "$d/events"
+( set -- -fN ${urlOf(path)}${query}; exec ${curlAsAdmin(AUTHORITY_FILE)} ) > "$d/events" & watch=$!
+if [ "$(grep -cE -m "$missing" '"ready":true|${NEVER_STARTS.join('|')}' < "$d/events")" -ge "$missing" ]
+then kill "$watch"; wait "$watch"; else wait "$watch" || sleep 1; fi`;
+}
+
+/** Shell for the parts of the wait. */
+interface ProbeWait {
+  /** Writes the pods to `$d/probes` as `NODE|POD|ADDRESS|READY|WAITING`, or fails. */
+  readonly list: string;
+  /** Ends when another list is worth it. */
+  readonly watch: string;
+  /** Prints why no pod could be created. */
+  readonly events: string;
+  /** Runs once if the pods are late. */
+  readonly meanwhile: string;
+}
+
+/**
+ * Waits until every node has a ready probe pod, except silent nodes and nodes that accept no pods.
+ * If no pod can be created, the wait ends, and `$d/rejected` has the last reason.
+ */
+export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): string {
+  return `clock() { read -r now _ < /proc/uptime; now=\${now%.*}; }
+all_ready() {
+  missing=1; is_listed=
+  { ${list}
+  } || return 1
+  clock; listed=$now; is_listed=yes; missing=0; settled=' '
+  while IFS='|' read -r node _ _ state; do
+    case $state in True* | ${NEVER_STARTS.map((reason) => `*${reason}`).join(' | ')}) settled="$settled$node " ;; esac
+  done < "$d/probes"
+  while IFS='|' read -r node _ _ conditions; do
+    case $settled in *" $node "*) continue ;; esac
+    is_silent "$node" || takes_none "$conditions" || missing=$((missing + 1))
+  done < "$d/nodes"
+  [ "$missing" = 0 ]
 }
 is_rejected() {
-  [ "$n" -ge ${LOOKS_BEFORE_EVENTS} ] && [ ! -s "$d/ready" ] || return 1
+  [ $((now - begun)) -ge ${SECONDS_BEFORE_EVENTS} ] && [ ! -s "$d/probes" ] || return 1
   ${events} | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
   [ -s "$d/rejected" ]
 }
-n=0; most=$(($(seconds_to_wait) * ${LOOKS_PER_SECOND}))
+clock; begun=$now; listed=$now; most=$(seconds_to_wait); has_told=
 until all_ready; do
-  ! is_rejected || exit 1
-  n=$((n + 1)); [ "$n" -lt "$most" ] || exit 1
-  [ "$n" -ne ${LOOKS_BEFORE_NEWS} ] || { ${meanwhile}; }
-  sleep ${1 / LOOKS_PER_SECOND}
+  clock
+  if [ -n "$is_listed" ]; then
+    ! is_rejected || exit 1
+    [ -n "$has_told" ] || [ $((now - begun)) -lt ${SECONDS_BEFORE_NEWS} ] || { has_told=yes; ${meanwhile}; }
+  fi
+  [ $((now - begun)) -lt "$most" ] && [ $((now - listed)) -lt ${limit(UNANSWERED_SECONDS)} ] || exit 1
+  ${watch}
 done`;
 }
 
@@ -103,6 +147,7 @@ const LOOKS_AT_DEAD_API = 10;
  * Waits until metrics-server has metrics of `nodes` nodes, or of all that are not silent, and prints them. Metrics
  * exist after two scrapes of a new node, 15 s apart (metrics-server).
  * With a silent node, the wait ends when the pods have answered, because metrics-server may have run there.
+ * It also ends then if the API server has stopped answering. The metrics API has no watch.
  */
 export function awaitMetrics(nodes: number): string {
   return `n=0; most=$(seconds_to_wait); wanted=${nodes}
@@ -111,9 +156,10 @@ while :; do
   out=$(${kubectl(timeFlag('--request-timeout', 5), 'top', 'nodes', '--no-headers')} 2>&1); code=$?
   [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' \
 | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
-  [ -s "$d/silent" ] && [ -e "$d/asked.exit" ] && break
+  [ -e "$d/asked.exit" ] && { [ -s "$d/silent" ] || [ -s "$d/probes.error" ]; } && break
   [ "$code" -ne 0 ] && [ "$n" -ge ${limit(LOOKS_AT_DEAD_API)} ] && [ \
-"$(${kubectl('get', 'apiservice', METRICS_API, '--output', `jsonpath={${AVAILABLE}.status}`)} 2>&1)" != True ] && break
+"$(${kubectl(IN_TIME, 'get', 'apiservice', METRICS_API, '--output', `jsonpath={${AVAILABLE}.status}`)} 2>&1)" \
+!= True ] && break
   n=$((n + 1)); [ "$n" -lt "$most" ] || break
   sleep 1
 done

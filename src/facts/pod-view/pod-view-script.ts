@@ -9,13 +9,16 @@ import {
   silentSection,
   waitingFunctions,
   type PodViewPatience,
+  watchProbes,
 } from './await-probes.ts';
 import { encodeDnsQuery } from './dns-query.ts';
 import { PROBE_NAMESPACE, PROBE_PORT, PROBE_SELECTOR, RUN_LABEL, type ProbeRun } from './probe-manifest.ts';
-import { AT_WORK_EXIT, OWN_NAMESPACE, createFrom, deleteNamespaceOf, takeNamespace } from './take-namespace.ts';
+import { OWN_NAMESPACE, createFrom, deleteNamespaceOf, takeNamespace, IN_TIME } from './take-namespace.ts';
 import { OWN_DIRECTORY, printSections, runSection } from '../section-script.ts';
 import { createIPv6Service, ipv6Lists, ipv6Questions } from './ipv6-questions.ts';
 import { SICKNESS_SECTIONS } from './sickness.ts';
+import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
+import { ASK_FUNCTION, askShell, type ApiQuestion } from '../api/api-questions.ts';
 
 /** Input file of the script with the manifest of the probe. */
 export const PROBE_MANIFEST_INPUT = 'probe.json';
@@ -46,13 +49,17 @@ const ANSWER_SECONDS = 8;
  */
 const ANSWER_SECONDS_SILENT = 4;
 
-const inNamespace = (...words: readonly string[]): string => kubectl('--namespace', OWN_NAMESPACE, ...words);
+const inNamespace = (...words: readonly string[]): string => kubectl(IN_TIME, '--namespace', OWN_NAMESPACE, ...words);
+const FORWARD = kubectl('--namespace', OWN_NAMESPACE, 'port-forward', '--address', '127.0.0.1');
 /** The section that takes the namespace runs in a shell of its own. */
 const READ_NAMESPACE = `ns=$(cat "$d/namespace" 2> /dev/null) || ns=${PROBE_NAMESPACE}`;
-const POD_LINE =
-  'jsonpath={range .items[*]}{.spec.nodeName}{"|"}{.metadata.name}{"|' +
-  '"}{.status.podIP}{"|"}{.status.conditions[?(@.type=="Ready")].status}{"|' +
-  '"}{.status.containerStatuses[0].state.waiting.reason}{"\\n"}{end}';
+const POD_COLUMNS = [
+  '.spec.nodeName',
+  '.metadata.name',
+  '.status.podIP',
+  '.status.conditions[type=Ready].status',
+  '.status.containerStatuses.0.state.waiting.reason',
+];
 
 /**
  * Writes the questions for each ready probe pod, but none about silent nodes.
@@ -83,7 +90,7 @@ print "host=" address[j] "&port=${PROBE_PORT}&request=hostname|peer " node[j] > 
  */
 const ASK_FROM = `ask_from() {
   mkfifo "$d/forward.$2"; exec 3<> "$d/forward.$2"
-  ( trap 'kill "$k"' TERM; ${inNamespace('port-forward', '--address', '127.0.0.1')} "pod/$2" :${PROBE_PORT} >&3 \
+  ( trap 'kill "$k"' TERM; ${FORWARD} "pod/$2" :${PROBE_PORT} >&3 \
 2> "$d/forward.$2.error" & k=$!; wait "$k"; echo ended >&3 ) & forward=$!
   line=$(timeout ${limit(10)} head -n 1 <&3)
   port=\${line#*127.0.0.1:}; port=\${port%% *}
@@ -95,13 +102,13 @@ const ASK_FROM = `ask_from() {
   n=0; asked=
   while IFS='|' read -r query question; do
     n=$((n + 1))
-    ( body=$(curl -sS --noproxy '*' --max-time "$seconds" "http://127.0.0.1:$port/dial?$query" 2>&1); code=$?
-      printf '%s|%s|%s|%s\\n' "$1" "$question" "$code" "$(printf '%s' "$body" \
-| base64 -w0)" > "$d/got.$2.$n" ) & asked="$asked $!"
+    ( curl -sS --noproxy '*' --max-time "$seconds" "http://127.0.0.1:$port/dial?$query" > "$d/body.$2.$n" 2>&1; code=$?
+      { printf '\\n%s|%s|%s|' "$1" "$question" "$code"; exec base64 -w0 "$d/body.$2.$n"; } > "$d/got.$2.$n"
+    ) & asked="$asked $!"
   done < "$d/ask.$2"
   wait $asked
   kill "$forward" 2>/dev/null
-  cat "$d/got.$2."*
+  cat "$d/got.$2."*; echo
 }`;
 
 const ASK_ALL = `n=0; batch=
@@ -119,28 +126,30 @@ cat "$d"/answer.* 2>/dev/null || :`;
  * so the API drops them at once, even on a silent node (kubernetes, registry/core/pod/strategy.go).
  */
 function clean({ runId }: ProbeRun): string {
+  const selector = `${RUN_LABEL}=${runId}`;
+  const urls = ['/apis/apps/v1/namespaces/$ns/daemonsets', '/api/v1/namespaces/$ns/pods'].map(
+    (path) => `"${urlOf(path)}"${quote(`?labelSelector=${selector}`)}`,
+  );
+  // kubectl deletes the pods one by one, but it also reaches the other API servers.
   return `clean() {
   trap - EXIT
   ${READ_NAMESPACE}
   ${deleteNamespaceOf(quote(runId), '--wait=false')} >/dev/null 2>&1
-  ${inNamespace('delete', 'daemonsets,pods', '--selector', `${RUN_LABEL}=${runId}`, '--wait=false')} >/dev/null 2>&1
+  api -f --fail-early -X DELETE ${urls.join(' ')} >/dev/null 2>&1 ||
+    ${inNamespace('delete', 'daemonsets,pods', '--selector', selector, '--wait=false')} >/dev/null 2>&1
   rm -rf "$d"
 }
 trap clean EXIT
 trap 'exit 1' HUP INT TERM PIPE`;
 }
 
-/** Questions to the API before the pods are asked. */
-const PROBE_PODS = inNamespace(
-  'get',
-  'pods',
-  '--selector',
-  PROBE_SELECTOR,
-  '--sort-by',
-  '.spec.nodeName',
-  '--output',
-  POD_LINE,
-);
+const PROBES_PATH = `"/api/v1/namespaces/$ns/pods?labelSelector=${encodeURIComponent(PROBE_SELECTOR)}"`;
+const PROBES: ApiQuestion = {
+  name: 'probes',
+  paths: [{ shell: PROBES_PATH }],
+  form: POD_COLUMNS,
+  filter: "sort -t'|' -k1,1",
+};
 /** Errors that the controller of the probe got when it created pods. */
 const REJECTIONS = inNamespace(
   'get',
@@ -156,18 +165,27 @@ const WARNINGS = inNamespace(
   ...['--output', 'jsonpath={range .items[*]}{.involvedObject.name}{"|"}{.message}{"\\n"}{end}'],
 );
 const LAST_WARNING = `${WARNINGS} | sed -n 's/^[^|]*|/a probe pod has not started yet: /p' | tail -n 1`;
-const LISTS = [
-  { name: 'probes', shell: PROBE_PODS },
+/** The list that ends the wait also has all else that the questions need. */
+const LISTS: readonly ApiQuestion[] = [
+  PROBES,
   {
     name: 'dnspods',
-    shell: kubectl('--namespace', 'kube-system', 'get', 'pods', '--selector', 'k8s-app=kube-dns', '--output', POD_LINE),
+    paths: ['/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns'],
+    form: POD_COLUMNS,
   },
   {
     name: 'service',
-    shell: kubectl('--namespace', 'default', 'get', 'service', 'kubernetes', '--output', 'jsonpath={.spec.clusterIP}'),
+    paths: ['/api/v1/namespaces/default/services?fieldSelector=metadata.name%3Dkubernetes'],
+    form: ['.spec.clusterIP'],
   },
   ...SICKNESS_SECTIONS,
 ];
+const ROLLOUT = awaitProbes({
+  list: `${askShell(LISTS)}\n[ ! -s "$d/probes.error" ]`,
+  watch: watchProbes(PROBES_PATH),
+  events: REJECTIONS,
+  meanwhile: `${LAST_WARNING} >&7`,
+});
 
 /**
  * The script that tests the cluster from inside. It runs in the shell of one healthy control plane.
@@ -182,7 +200,7 @@ export function podViewScript(
 ): string {
   const name = `kubernetes.default.svc.${dnsDomain}`;
   const withMetrics = nodesWithMetrics > 0;
-  const lists = [...LISTS, ...(isDualStack ? ipv6Lists(inNamespace) : [])];
+  const lists = isDualStack ? ipv6Lists(inNamespace) : [];
   const [service, questions] = isDualStack
     ? [` && ${createIPv6Service(inNamespace)}`, `${QUESTIONS}\n${ipv6Questions(PEERS_PER_NODE)}`]
     : ['', QUESTIONS];
@@ -193,34 +211,34 @@ export function podViewScript(
     'rollout',
     'rejection',
     'warnings',
-    ...lists.map((list) => list.name),
+    ...[...LISTS, ...lists].map((list) => list.name),
     'asked',
     ...(withMetrics ? ['top'] : []),
   ];
   const give = (sections: readonly string[]): string => `{ ${printSections(sections)}\n} | kw_slot ${INSIDE_SLOT}`;
   return [
     OWN_DIRECTORY,
+    API_ACCESS,
+    ASK_FUNCTION,
     markerFunctions,
     clean(run),
     waitingFunctions(patience),
     ASK_FROM,
     `set -- ${quote(name)} ${quote(encodeDnsQuery(name))}`,
     "echo 'starting a probe pod on every node'",
-    `{ ${runSection(NODES)}; ${runSection(silentSection(unable))}; } & silent=$!`,
+    `{ ${askShell([NODES])}; ${runSection(silentSection(unable))}; } & silent=$!`,
     runSection({
       name: 'create',
       shell: `${takeNamespace(run)}\necho "$ns" > "$d/namespace"\n${createFrom(PROBE_MANIFEST_INPUT)}${service}`,
     }),
     READ_NAMESPACE,
-    `if [ "$(cat "$d/create.exit")" -eq ${AT_WORK_EXIT} ]; then ${give(['create'])}; exit 0; fi`,
+    `if [ "$(cat "$d/create.exit")" -ne 0 ]; then ${give(['create'])}; exit 0; fi`,
     'wait "$silent"',
     withMetrics ? `${runSection({ name: 'top', shell: awaitMetrics(nodesWithMetrics) })} & top=$!` : 'top=',
-    `${runSection({ name: 'rollout', shell: awaitProbes(PROBE_PODS, REJECTIONS, `${LAST_WARNING} >&7`) })} 7>&1`,
+    `${runSection({ name: 'rollout', shell: ROLLOUT })} 7>&1`,
     runSection({ name: 'rejection', shell: '[ ! -e "$d/rejected" ] || cat "$d/rejected"' }),
-    runSection({ name: 'warnings', shell: `! grep -qvF '|True|' "$d/ready" || ${WARNINGS}` }),
-    'lists=',
-    ...lists.map((list) => `${runSection(list)} & lists="$lists $!"`),
-    'wait $lists',
+    runSection({ name: 'warnings', shell: `! grep -qvF '|True|' "$d/probes" || ${WARNINGS}` }),
+    ...lists.map(runSection),
     "echo 'asking from inside the cluster'",
     runSection({ name: 'asked', shell: `${questions}\n${ASK_ALL}` }),
     '[ -z "$top" ] || wait "$top"',

@@ -1,7 +1,6 @@
-import { fieldLines, kubectl } from '../../shell/kubectl.ts';
 import { fieldsOf, linesOf } from '../observe/sections.ts';
-import type { ScriptSection } from '../section-script.ts';
 import type { PodViewFacts } from './pod-view-facts.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
 
 /** The API that metrics-server serves. */
 export const METRICS_API = 'v1beta1.metrics.k8s.io';
@@ -9,25 +8,16 @@ export const METRICS_API = 'v1beta1.metrics.k8s.io';
 export const AVAILABLE = '.status.conditions[?(@.type=="Available")]';
 
 /** Lists what keeps namespaces from being deleted, and the namespaces that wait. */
-export const SICKNESS_SECTIONS: readonly ScriptSection[] = [
+export const SICKNESS_SECTIONS: readonly ApiQuestion[] = [
   {
     name: 'apis',
-    shell: kubectl(
-      'get',
-      'apiservices',
-      '--output',
-      fieldLines('.metadata.name', `${AVAILABLE}.status`, `${AVAILABLE}.message`),
-    ),
+    paths: ['/apis/apiregistration.k8s.io/v1/apiservices'],
+    form: ['.metadata.name', '.status.conditions[type=Available].status', '.status.conditions[type=Available].message'],
   },
   {
     name: 'ending',
-    shell: kubectl(
-      ...['get', 'namespaces', '--field-selector', 'status.phase=Terminating'],
-      ...[
-        '--output',
-        fieldLines('.metadata.name', '.metadata.deletionTimestamp', '.status.conditions[?(@.status=="True")].message'),
-      ],
-    ),
+    paths: ['/api/v1/namespaces?fieldSelector=status.phase%3DTerminating'],
+    form: ['.metadata.name', '.metadata.deletionTimestamp', '.status.conditions[status=True].message'],
   },
 ];
 

@@ -18,10 +18,10 @@ const KUBECTL = `kubectl() {
     *' get namespace '*) cat "$API/there" ;;
     *' delete namespaces '*" kubewright.dev/run=$(cut -d'|' -f1 "$API/there")" \
 | *' /api/v1/namespaces/kubewright-verify/finalize '*) rm "$API/there" ;;
+    *' wait --for=delete '*) rm "$API/there" ;;
     *) return 9 ;;
   esac
-}
-sleep() { echo slept >> "$API/calls"; rm "$API/there"; }`;
+}`;
 
 let api: string;
 beforeEach(() => (api = mkdtempSync(join(tmpdir(), 'take-'))));
@@ -66,7 +66,7 @@ it.each([
   expect(take(there)).toEqual({ status: 0, stdout: '', owner: 'mine', deletes: true }),
 );
 
-const REPORT = 'echo "$ns $(grep -c slept "$API/calls")"';
+const REPORT = 'echo "$ns $(grep -c for=delete "$API/calls")"';
 
 it.each([
   ['waits for one that goes', `${secondsAgo(1)}|`, 'kubewright-verify 1', 'mine'],

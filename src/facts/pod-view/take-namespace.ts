@@ -1,6 +1,6 @@
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote, type Word } from '../../shell/quote.ts';
-import { limit } from '../../shell/time-limit.ts';
+import { limit, timeFlag } from '../../shell/time-limit.ts';
 import { PROBE_NAMESPACE, RUN_LABEL, THROUGH_ANNOTATION, type ProbeRun } from './probe-manifest.ts';
 
 /** Input file of the script with the manifest of the namespace. */
@@ -27,17 +27,22 @@ const STANDING = `jsonpath=${[
   '{.metadata.resourceVersion}',
 ].join('|')}`;
 
+/** Longer than a webhook may take by default. Without a limit, kubectl waits for an API server that hangs. */
+export const IN_TIME = timeFlag('--request-timeout', 15);
+
 /** The shell variable with the name of this run's namespace. */
 export const OWN_NAMESPACE: Word = { shell: '"$ns"' };
 
 /** Shell that deletes the namespace of only this run. `run` is shell. */
 export function deleteNamespaceOf(run: string, ...options: readonly Word[]): string {
-  return `${kubectl('delete', 'namespaces', ...options, '--selector')} "${RUN_LABEL}"=${run}`;
+  return `${kubectl(IN_TIME, 'delete', 'namespaces', ...options, '--selector')} "${RUN_LABEL}"=${run}`;
 }
 
 /** Shell that creates the objects of an input file in the namespace `$ns`. */
 export function createFrom(input: string): string {
-  return `sed 's/"${PROBE_NAMESPACE}"/"'"$ns"'"/' "$KW_IN/${input}" | ${kubectl('create', '--filename', '-')}`;
+  // The validation would download the API's schema first.
+  const create = kubectl(IN_TIME, 'create', '--validate=false', '--filename', '-');
+  return `sed 's/"${PROBE_NAMESPACE}"/"'"$ns"'"/' "$KW_IN/${input}" | ${create}`;
 }
 
 /**
@@ -47,7 +52,10 @@ export function createFrom(input: string): string {
  */
 const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace",\
 "metadata":{"name":"%s","resourceVersion":"%s"},"spec":{"finalizers":[]}}' "$ns" "$version" |
-      ${kubectl('replace', '--raw', { shell: '"/api/v1/namespaces/$ns/finalize"' }, '--filename', '-')} > /dev/null`;
+      ${kubectl(IN_TIME, 'replace', '--raw', { shell: '"/api/v1/namespaces/$ns/finalize"' }, '-f', '-')} > /dev/null`;
+
+/** After its time limit, the script looks why the namespace stays. */
+const AWAIT_GONE = kubectl(IN_TIME, 'wait', '--for=delete', '--timeout=2s', 'namespace', OWN_NAMESPACE);
 
 /**
  * Shell that creates a namespace and sets `$ns` to its name, or exits if another verification has created it and is
@@ -59,7 +67,8 @@ export function takeNamespace({ through }: ProbeRun): string {
   return `age() { echo $(($(date +%s) - $(date -d "$1" +%s))); }
 ns=${PROBE_NAMESPACE}; names=1; misses=0; end=$(($(date +%s) + ${limit(3 * GONE_WITHIN_SECONDS)}))
 until why=$(${createFrom(NAMESPACE_INPUT)} 2>&1); do
-  there=$(${kubectl('get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING)}) || exit 1
+  there=$(${kubectl(IN_TIME, 'get', 'namespace', OWN_NAMESPACE, '--ignore-not-found', '--output', STANDING)}) ||
+    exit 1
   IFS='|' read -r run asks since goes troubles version <<END
 $there
 END
@@ -75,7 +84,7 @@ END
     finalized=$ns
     ${FINALIZE} || :
   elif [ "$(age "$goes")" -ge ${limit(GONE_WITHIN_SECONDS)} ]; then names=$((names + 1)); ns=${PROBE_NAMESPACE}-$names
-  else sleep 1
+  else ${AWAIT_GONE} > /dev/null 2>&1 || :
   fi
 done`;
 }

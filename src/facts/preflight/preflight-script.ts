@@ -77,9 +77,9 @@ const CLOUD_INIT =
   "/var/lib/cloud/instance/vendor*cloud-config.txt /var/lib/cloud/instance/cloud-config.txt | sed 's/^/cloudinit|/'";
 
 const ALWAYS = [
-  `printf 'user|%s\\n' "$(id -u)"`,
+  `printf 'user|'; id -u`,
   // Not %3N: the date of uutils 0.8 (Ubuntu 26.04) ignores that width.
-  `printf 'clock|%s\\n' "$(date +%s.%N)"`,
+  "date '+clock|%s.%N'",
   'for i in /sys/class/net/*; do [ "${i##*/}" = lo ] || ' +
     `{ mtu=; read -r mtu < "$i/mtu"; printf 'link|%s|%s\\n' "\${i##*/}" "$mtu"; }; done`,
   `[ -e ${PREPARED} ] && echo 'prepared|yes'`,
@@ -158,4 +158,4 @@ const IS_OWN_NODE = `[ -e ${PREPARED} ] && [ -e ${KUBELET_CONF} ] && [ -L /usr/l
  * asks only nameservers. If kubewright has already made the machine a node, the shell asks only for facts that are
  * compared with other machines. Such a machine is never new.
  */
-export const PREFLIGHT = `${ALWAYS}\n${IS_OWN_NODE} || {\n${OF_FRESH_MACHINES}\n}`;
+export const PREFLIGHT = `${ALWAYS}\n${IS_OWN_NODE} || (\n${OF_FRESH_MACHINES}\n)`;

@@ -1,21 +1,17 @@
 import { reportedIn } from '../../model/reported.ts';
-import { fieldLines } from '../../shell/kubectl.ts';
 import type { BootstrapTokenFact } from '../cluster-facts.ts';
 import { decodeBase64, fieldsOf, linesOf } from '../observe/sections.ts';
-import type { ScriptSection } from '../section-script.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
 
 /**
  * Lists the ids and descriptions of bootstrap tokens. The secret half of a token stays in the cluster.
- * `get` builds a command line from the arguments of `kubectl get`. `further` are more fields of each token.
+ * `further` are more fields of each token.
  */
-export function tokenSection(
-  get: (...words: readonly string[]) => string,
-  further: readonly '.data.expiration'[] = [],
-): ScriptSection {
-  const fields = fieldLines('.data.token-id', '.data.description', ...further);
+export function tokenSection(further: readonly '.data.expiration'[] = []): ApiQuestion {
   return {
     name: 'tokens',
-    shell: get('-n', 'kube-system', 'secrets', '--field-selector', 'type=bootstrap.kubernetes.io/token', '-o', fields),
+    paths: ['/api/v1/namespaces/kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken'],
+    form: ['.data.token-id', '.data.description', ...further],
   };
 }
 

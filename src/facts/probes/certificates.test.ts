@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { PRINT_CERTIFICATES, certificateFact, parseCertificates } from './certificates.ts';
+import { regularFiles } from './awk-program.ts';
+import { command } from '../../shell/quote.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'kw-certificates-'));
 const at = (name: string): string => join(root, name);
@@ -29,11 +31,10 @@ beforeAll(() => {
 
 it('reads each file, also after one that ends without a newline', () => {
   writeFileSync(at('b.crt'), readFileSync(at('a.crt'), 'utf8').trimEnd());
-  const answer = execFileSync(
-    'sh',
-    ['-c', `for f in "$@"; do ${PRINT_CERTIFICATES}; done`, 'sh', at('b.crt'), at('key'), at('absent'), at('a.crt')],
-    { encoding: 'utf8' },
-  );
+  const files = ['b.crt', 'key', 'absent', 'a.crt'].map(at);
+  const answer = execFileSync('sh', ['-c', `${regularFiles(command(...files))}; ${PRINT_CERTIFICATES}`], {
+    encoding: 'utf8',
+  });
   expect(answer).not.toContain('PRIVATE');
   expect(parseCertificates(answer).map(([path, found]) => [path, found.length])).toEqual([
     [at('b.crt'), 1],

@@ -4,14 +4,22 @@ import { plainAddress } from '../machine/addresses.ts';
 import type { CertificateFact } from '../machine/machine-facts.ts';
 import { blocksOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
+import { awkForEach } from './awk-program.ts';
 
-/** Shell that prints the certificates in a file. A key in the same file stays on the machine. */
-export function certificatesShell(file: string): string {
-  return `head -c ${TEXT_LIMIT_BYTES} ${file} | sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p'`;
-}
+/** `certificates(FILE)` for awk returns the certificates in a file. A key in the same file stays on the machine. */
+export const AWK_CERTIFICATES = String.raw`
+function certificates(path,   line, size, isInside, out) {
+  while ((getline line < path) > 0 && (size += length(line) + 1) <= ${TEXT_LIMIT_BYTES}) {
+    if (line ~ /-BEGIN /) isInside = line ~ /-BEGIN CERTIFICATE-/
+    if (isInside && line !~ /#/) out = out line "\n"
+    if (line ~ /-END CERTIFICATE-+[^-]*$/) isInside = 0
+  }
+  close(path)
+  return out
+}`;
 
-/** Shell that prints what `parseCertificates` reads about the file `$f`. The file may end without a newline. */
-export const PRINT_CERTIFICATES = `[ -f "$f" ] && { printf '#%s\\n' "$f"; ${certificatesShell('"$f"')}; echo; }`;
+/** Shell that prints what `parseCertificates` reads about the regular files `$@`. */
+export const PRINT_CERTIFICATES = awkForEach('print "#" file; print certificates(file)', AWK_CERTIFICATES);
 
 /**
  * A readable certificate with the fields that are compared often.

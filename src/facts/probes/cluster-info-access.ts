@@ -1,14 +1,14 @@
-import { apiList } from '../../shell/api-requests.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 import { listedObjects } from '../observe/listed-objects.ts';
-import type { ScriptSection } from '../section-script.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
 
 /** kubeadm's Role and RoleBinding in kube-public, through which everybody may read the ConfigMap cluster-info. */
 export const ANONYMOUS_BINDING = 'kubeadm:bootstrap-signer-clusterinfo';
 
-export const anonymousSection: ScriptSection = {
+export const anonymousSection: ApiQuestion = {
   name: 'anonymous',
-  shell: apiList(`/apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/rolebindings/${ANONYMOUS_BINDING}`),
+  form: 'list',
+  paths: [`/apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/rolebindings/${ANONYMOUS_BINDING}`],
 };
 
 export function parseAnonymous(sections: ReadonlyMap<string, string>): Pick<ClusterFacts, 'isClusterInfoPrivate'> {

@@ -2,9 +2,9 @@ import { PROVIDED_ADDRESSES } from '../../model/cloud-provider.ts';
 import { canonicalIPv6 } from '../../model/ipv6.ts';
 import { parseReported, reportedIn } from '../../model/reported.ts';
 import { NO_NETWORK, NODE_PRESSURES, type ClusterFacts, type NodeFact } from '../cluster-facts.ts';
-import type { ScriptSection } from '../section-script.ts';
 import { withServingRequests } from '../serving-requests.ts';
 import { parseEtcdMembers } from './etcd-members.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
 
 /** The facts that every look at a cluster reads. */
 export type ClusterOverview = Pick<ClusterFacts, 'version' | 'nodes' | 'apiEndpoints' | 'etcdMembers'>;
@@ -40,17 +40,12 @@ export interface SliceJson {
   }[];
 }
 
-/**
- * Questions to the API server. `get` builds the shell that prints its answer for a path.
- * `etcdMemberSections` asks for the rest of the overview.
- */
-export function overviewSections(get: (path: string) => string): readonly ScriptSection[] {
-  return [
-    { name: 'version', shell: get('/version') },
-    { name: 'nodes', shell: get(NODES_PATH) },
-    { name: 'slices', shell: get(ENDPOINTS_PATH) },
-  ];
-}
+/** `etcdMemberSections` asks for the rest of the overview. */
+export const OVERVIEW_SECTIONS: readonly ApiQuestion[] = [
+  { name: 'version', form: 'object', paths: ['/version'] },
+  { name: 'nodes', form: 'object', paths: [NODES_PATH] },
+  { name: 'slices', form: 'object', paths: [ENDPOINTS_PATH] },
+];
 
 /** Throws if the answers do not have the form of API objects. */
 export function parseOverview(sections: ReadonlyMap<string, string>): ClusterOverview {

@@ -4,9 +4,8 @@ import { fieldsOf } from '../observe/sections.ts';
 
 /** Shell that prints what `parseIdentity` reads. */
 export const PRINT_IDENTITY = [
-  'hostname',
-  'cat /etc/machine-id 2>/dev/null || echo',
-  'cat /sys/class/dmi/id/product_uuid 2>/dev/null || echo',
+  'for f in /proc/sys/kernel/hostname /etc/machine-id /sys/class/dmi/id/product_uuid; do ' +
+    `line=; read -r line 2>/dev/null < "$f"; printf '%s\\n' "$line"; done`,
   'for i in /sys/class/net/*; do [ "${i##*/}" = lo ] || ' +
     `{ mac=; read -r mac 2>/dev/null < "$i/address"; printf 'mac|%s|%s\\n' "\${i##*/}" "$mac"; }; done`,
   'for k in /etc/ssh/ssh_host_*_key.pub; do [ -f "$k" ] && ' +

@@ -1,7 +1,8 @@
 import type { KubeconfigFact, LineText } from '../machine/machine-facts.ts';
 import { blocksOf, decodeBase64, linesOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
-import { certificateFact, certificatesShell, rawCertificatesIn, type RawCertificate } from './certificates.ts';
+import { certificateFact, AWK_CERTIFICATES, rawCertificatesIn, type RawCertificate } from './certificates.ts';
+import { AWK_BASE64, awkForEach } from './awk-program.ts';
 
 const KEYS = ['server', 'client-certificate-data', 'client-certificate'];
 /** Keys that show how a kubeconfig verifies its server. */
@@ -12,23 +13,27 @@ export const VERIFICATION_KEYS = [
   'tls-server-name',
 ];
 
-/** Prints the certificate in a file that a kubeconfig names, as if the kubeconfig contained it in line 0. */
-const named = (key: string): string => `case "$lines" in *[!-]${key}:*)
-  c=$(head -c ${TEXT_LIMIT_BYTES} "$f" | sed -n 's/^[- ]*${key}: *//p' | head -n 1 | tr -d '"')
-    [ -n "$c" ] && [ -f "$c" ] && printf '0:${key}-data: %s\\n' "$(${certificatesShell('"$c"')} | base64 -w0)";;
-esac`;
+/** awk cannot see the type of a file, and a named pipe would block it. */
+const IS_REGULAR = String.raw`
+function isRegular(path) { gsub(/'/, "'\"'\"'", path); return system("test -f '" path "'") == 0 }`;
 
 /**
- * Shell that prints what `parseKubeconfigs` reads about the kubeconfig `$f`: its lines with these keys, and their
+ * Shell that prints what `parseKubeconfigs` reads about the regular files `$@`: their lines with these keys, and their
  * numbers. Credentials stay on the machine. Lines with braces are left out, because they could contain anything.
+ * The certificate in a file that a kubeconfig names is printed as if the kubeconfig contained it in line 0.
  */
 export function kubeconfigShell(further: readonly string[] = []): string {
-  const keys = [...KEYS, ...further];
-  return [
-    `lines=$(head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^[- ]*(${keys.join('|')}):[^{]*$'); ` +
-      `printf '#%s\\n%s\\n' "$f" "$lines"`,
-    ...['client-certificate', 'certificate-authority'].filter((key) => keys.includes(key)).map(named),
-  ].join('\n');
+  const body = String.raw`print "#" file; number = size = 0; split("", named)
+while ((getline line < file) > 0 && (size += length(line) + 1) <= ${TEXT_LIMIT_BYTES}) {
+  number++
+  if (line !~ /^[- ]*(${[...KEYS, ...further].join('|')}):[^{]*$/) continue
+  print number ":" line
+  key = line; sub(/^[- ]*/, "", key); sub(/:.*/, "", key); sub(/^[^:]*: */, "", line); gsub(/"/, "", line)
+  if (key ~ /^(client-certificate|certificate-authority)$/ && !(key in named)) named[key] = line
+}
+close(file)
+for (key in named) if (isRegular(named[key])) print "0:" key "-data: " base64(certificates(named[key]))`;
+  return awkForEach(body, AWK_BASE64 + AWK_CERTIFICATES + IS_REGULAR);
 }
 
 /** `12:  server: https://...` as line, key and value. */

@@ -20,8 +20,10 @@ export const printManifests = (skipped: readonly string[]): string => `k=0
 for f in "$dir"/*; do${skipped.length === 0 ? '' : `\n  case $f in ${skipped.join('|')}) continue ;; esac`}
   [ -e "$f" ] || [ -L "$f" ] || continue
   k=$((k + 1)); [ "$k" -le ${MOST_MANIFESTS} ] || break
-  if [ -f "$f" ]; then printf 'file|%s|%s|%s\\n' "$(printf %s "$f" \
-| base64 -w0)" "$(stat -L -c %s "$f")" "$(head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0)"
+  if [ -f "$f" ]; then
+    printf 'file|'; printf %s "$f" | base64 -w0
+    size=$(exec stat -L -c %s "$f"); printf '|%s|' "$size"
+    [ "$size" -gt ${TEXT_LIMIT_BYTES} ] || head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0; echo
   elif [ -L "$f" ]; then printf 'dangling|%s||\\n' "$(printf %s "$f" | base64 -w0)"
   elif [ ! -d "$f" ]; then printf 'special|%s||\\n' "$(printf %s "$f" | base64 -w0)"; fi
 done`;

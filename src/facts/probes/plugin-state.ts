@@ -1,9 +1,7 @@
 import { isPortNumber, type Tunnel } from '../../model/network-agent.ts';
-import { urlOf } from '../../shell/api-requests.ts';
-import { command } from '../../shell/quote.ts';
 import { plainLine } from '../diagnosis/plain-line.ts';
 import { linesOf } from '../observe/sections.ts';
-import type { ScriptSection } from '../section-script.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
 
 /** What the objects of a network plugin show besides its DaemonSet. */
 export interface PluginState {
@@ -27,10 +25,7 @@ const PATHS = [
 ];
 
 /** One answer a line. The API answers with plain text for a group that it lacks. */
-export const pluginSection: ScriptSection = {
-  name: 'plugin',
-  shell: command('api', '--fail-early', '-w', '\\n', ...PATHS.map(urlOf)),
-};
+export const pluginSection: ApiQuestion = { name: 'plugin', form: 'lines', paths: PATHS };
 
 interface Answer {
   readonly kind?: string;

@@ -1,28 +1,21 @@
 import { isProxyVariable } from '../machine/proxy-variables.ts';
 import type { WorkloadFact } from '../cluster-facts.ts';
-import type { ScriptSection } from '../section-script.ts';
-import { fieldLines } from '../../shell/kubectl.ts';
 import { agentOf } from './agent-of.ts';
 import type { WorkloadJson } from './workload-json.ts';
+import type { ApiQuestion } from '../api/api-questions.ts';
 
 /** The fields of a pod that show its workload and its node. */
 const POD_FIELDS = [
   '.metadata.namespace',
-  '.metadata.ownerReferences[0].kind',
-  '.metadata.ownerReferences[0].name',
+  '.metadata.ownerReferences.0.kind',
+  '.metadata.ownerReferences.0.name',
   '.spec.nodeName',
   '.metadata.deletionTimestamp',
 ];
 
-/**
- * Lists the pods of kube-system, one a line. `get` builds a command line from the arguments of `kubectl get`.
- * `further` are more fields of each pod.
- */
-export function podSection(
-  get: (...words: readonly string[]) => string,
-  further: readonly string[] = [],
-): ScriptSection {
-  return { name: 'pods', shell: get('pods', '-n', 'kube-system', '-o', fieldLines(...POD_FIELDS, ...further)) };
+/** Lists the pods of kube-system, one a line. `further` are more fields of each pod. */
+export function podSection(further: readonly string[] = []): ApiQuestion {
+  return { name: 'pods', paths: ['/api/v1/namespaces/kube-system/pods'], form: [...POD_FIELDS, ...further] };
 }
 
 /** `pods` are the lines that `podSection` printed. */

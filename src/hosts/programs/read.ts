@@ -13,10 +13,11 @@ export function readProgram(layout: HostLayout): string {
 read -r end secs length || exit 1
 kw_text "$length"
 kw_begin read
-since=$(kw_uptime)
+IFS=. read -r since _ < /proc/uptime
 cd /
 { status=$({ { ${runText('LC_ALL=C')} 3>&- 4>&-; echo $? >&3; } | timeout "$((secs + 6))" cat >&4; } 3>&1); } 4>&1
 [ -n "$status" ] || exit 1
+[ "$status" -ne 0 ] || kw_end exited 0
 kw_end "$(kw_outcome "$status" "$since" "$secs")"
 `,
   );

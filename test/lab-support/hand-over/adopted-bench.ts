@@ -79,7 +79,7 @@ export class AdoptedBench {
     const read: Host['read'] = async (script, options) => {
       if (OF_ADDONS.test(script)) return this.api.read(script);
       const answer = await host.read(script, options);
-      if (!script.includes(addonRecordsSection.shell)) return answer;
+      if (!script.includes(addonRecordsSection.name)) return answer;
       const records = await this.api.read(sectionScript([addonRecordsSection], API_ACCESS));
       return JSON.stringify({ ...(JSON.parse(answer) as object), ...(JSON.parse(records) as object) });
     };

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { decodeBase64, fieldsOf, linesOf } from '../../../facts/observe/sections.ts';
 import type { ScriptSection } from '../../../facts/section-script.ts';
+import type { ApiQuestion } from '../../../facts/api/api-questions.ts';
 
 /** A webhook that the API server must ask before it accepts an object. */
 export interface WebhookView {
@@ -33,11 +34,6 @@ const WEBHOOKS = [
     '{{.namespace}}/{{.name}}{{end}}|{{with .clientConfig.caBundle}}{{.}}{{end}}|',
   `${EACH_RULE}{{"\\n"}}{{end}}{{end}}{{end}}`,
 ].join('');
-const APIS = [
-  '{{range .items}}{{$name := .metadata.name}}{{range .status.conditions}}{{if and ' +
-    '(eq .type "Available") (ne .status "True")}}',
-  '{{$name}}|{{.reason | urlquery}}{{"\\n"}}{{end}}{{end}}{{end}}',
-].join('');
 const READY = '{{range .items}}{{range .endpoints}}{{if .conditions.ready}}ready{{end}}{{end}}{{end}}';
 
 /** Far more services than webhooks of a cluster use. */
@@ -45,22 +41,36 @@ const MOST_SERVICES = 100;
 
 type Get = (...words: readonly string[]) => string;
 
-/** Questions to the API. `get` builds a command line from the arguments of `kubectl get`. */
-export function admissionSections(get: Get): readonly ScriptSection[] {
-  return [
-    {
-      name: 'webhooks',
-      shell: get('validatingwebhookconfigurations,mutatingwebhookconfigurations', '-o', `go-template=${WEBHOOKS}`),
-    },
-    { name: 'apis', shell: get('apiservices', '-o', `go-template=${APIS}`) },
-  ];
+const CONFIGURATIONS = ['validatingwebhookconfigurations', 'mutatingwebhookconfigurations'];
+
+export const ADMISSION_QUESTIONS: readonly ApiQuestion[] = [
+  ...CONFIGURATIONS.map((name) => ({
+    name,
+    paths: [`/apis/admissionregistration.k8s.io/v1/${name}`],
+    form: ['.metadata.name'],
+  })),
+  {
+    name: 'apis',
+    paths: ['/apis/apiregistration.k8s.io/v1/apiservices'],
+    form: ['.metadata.name', '.status.conditions[type=Available].status', '%.status.conditions[type=Available].reason'],
+    filter: `awk -F'|' '$2 != "" && $2 != "True" { print $1 "|" $3 }'`,
+  },
+];
+
+/**
+ * Follows `ADMISSION_QUESTIONS`, and asks nothing if they found no webhooks.
+ * `get` builds a command line from the arguments of `kubectl get`.
+ */
+export function webhooksSection(get: Get): ScriptSection {
+  const hasNone = CONFIGURATIONS.map((name) => `[ ! -s "$d/${name}" ] && [ ! -s "$d/${name}.error" ]`).join(' && ');
+  return { name: 'webhooks', shell: `${hasNone} || ${get(CONFIGURATIONS.join(','), '-o', `go-template=${WEBHOOKS}`)}` };
 }
 
 /** Prints for each service in the section `webhooks` whether it has a ready endpoint: `namespace/name|ready...`. */
 export function backendsSection(get: Get): ScriptSection {
   return {
     name: 'backends',
-    shell: `cut -d'|' -f3 "$d/webhooks" | grep / | sort -u \
+    shell: `[ ! -s "$d/webhooks" ] || cut -d'|' -f3 "$d/webhooks" | grep / | sort -u \
 | head -n ${MOST_SERVICES} | while IFS=/ read -r space name; do
   ready=$(${get('endpointslices', '-o', `go-template=${READY}`)} -n "$space" \
 -l "kubernetes.io/service-name=$name" </dev/null) && printf '%s/%s|%s\\n' "$space" "$name" "$ready"

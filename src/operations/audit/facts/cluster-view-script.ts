@@ -1,15 +1,22 @@
-import { command, quote } from '../../../shell/quote.ts';
+import { command } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
 import { tokenSection } from '../../../facts/probes/bootstrap-tokens.ts';
-import { NODES_PATH, overviewSections } from '../../../facts/probes/cluster-overview.ts';
+import { OVERVIEW_SECTIONS } from '../../../facts/probes/cluster-overview.ts';
 import { etcdMemberSections } from '../../../facts/probes/etcd-members.ts';
 import { podSection } from '../../../facts/probes/workloads.ts';
-import { OWN_DIRECTORY, sectionsShell, type ScriptSection } from '../../../facts/section-script.ts';
-import { servingRequestsShell } from '../../../facts/serving-requests.ts';
-import { admissionSections, backendsSection } from './admission.ts';
+import {
+  OWN_DIRECTORY,
+  printSections,
+  runSection,
+  startSections,
+  type ScriptSection,
+} from '../../../facts/section-script.ts';
+import { servingRequestsSection } from '../../../facts/serving-requests.ts';
+import { ADMISSION_QUESTIONS, webhooksSection, backendsSection } from './admission.ts';
 import { ASK_SERVERS } from './ask-servers.ts';
 import type { ClusterAccess, EtcdAccess } from './cluster-access.ts';
-import { KUBECTL_CACHE } from '../../../shell/kubectl.ts';
+import { ASK_FUNCTION, type ApiQuestion } from '../../../facts/api/api-questions.ts';
+import { askWithAnyLogin } from './ask-with-any-login.ts';
 
 /** ConfigMaps that all nodes share. Some network plugins keep addresses of etcd in theirs. */
 const CONFIG_MAPS = [
@@ -23,11 +30,7 @@ const CONFIG_MAPS = [
   'kubewright',
 ];
 
-/** kubeadm writes this name into every API server's certificate. */
-const SERVER_NAME = 'kubernetes';
-
 const get = (...words: readonly string[]): string => `kc ${command('get', ...words)}`;
-const raw = (path: string): string => get('--raw', path);
 
 /** Tries the servers that shared objects name. The inspection of machines tries only those in their kubeconfigs. */
 const SHARED_SERVERS = [
@@ -38,47 +41,27 @@ const SHARED_SERVERS = [
   ASK_SERVERS,
 ].join(' | ');
 
-const SECTIONS: readonly ScriptSection[] = [
-  // The test of the kubeconfigs has already read the nodes.
-  ...overviewSections((path) => (path === NODES_PATH ? 'cat "$d/tried"' : raw(path))),
-  { name: 'system', shell: get('-n', 'kube-system', 'configmaps', ...CONFIG_MAPS, '--ignore-not-found', '-o', 'json') },
-  { name: 'public', shell: get('-n', 'kube-public', 'configmaps', 'cluster-info', '--ignore-not-found', '-o', 'json') },
-  // For services with a selector, the controller labels the slices that it maintains.
-  {
-    name: 'manual',
-    shell: raw(
-      '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=' +
-        'endpointslice.kubernetes.io%2Fmanaged-by%21%3Dendpointslice-controller.k8s.io',
-    ),
-  },
-  { name: 'deployments', shell: raw('/apis/apps/v1/namespaces/kube-system/deployments') },
-  { name: 'daemonsets', shell: raw('/apis/apps/v1/namespaces/kube-system/daemonsets') },
-  podSection(get, ['.metadata.name', '.status.hostIP']),
-  tokenSection(get, ['.data.expiration']),
-  { name: 'requests', shell: servingRequestsShell(get) },
-  ...admissionSections(get),
-];
+/** For services with a selector, the controller labels the slices that it maintains. */
+const MANUAL_SLICES =
+  '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=' +
+  'endpointslice.kubernetes.io%2Fmanaged-by%21%3Dendpointslice-controller.k8s.io';
 
-/** Chooses the first kubeconfig that the API server accepts. `kc` uses it. */
-function chooser({ server, kubeconfigs }: ClusterAccess): string {
-  const options = command(
-    '--server',
-    server,
-    '--tls-server-name',
-    SERVER_NAME,
-    timeFlag('--request-timeout', 8),
-    '--cache-dir',
-    KUBECTL_CACHE,
-  );
-  return [
-    `kc() { kubectl --kubeconfig "$k" ${options} "$@"; }`,
-    `for k in ${kubeconfigs.map(quote).join(' ')}; do ` +
-      `[ -f "$k" ] && why=$(${raw(NODES_PATH)} 2>&1 >"$d/tried") && break; k=; done`,
-    `if [ -z "$k" ]; then printf '{"refused":"%s"}\\n' "$({ command -v kubectl >/dev/null 2>&1 && ` +
-      `printf '%s' "\${why:-no kubeconfig of an administrator was found}" || ` +
-      `printf 'there is no kubectl'; } | tail -n 1 | base64 -w0)"; exit 0; fi`,
-  ].join('\n');
-}
+const QUESTIONS: readonly ApiQuestion[] = [
+  ...OVERVIEW_SECTIONS,
+  {
+    name: 'system',
+    form: 'list',
+    paths: CONFIG_MAPS.map((name) => `/api/v1/namespaces/kube-system/configmaps/${name}`),
+  },
+  { name: 'public', form: 'list', paths: ['/api/v1/namespaces/kube-public/configmaps/cluster-info'] },
+  { name: 'manual', form: 'object', paths: [MANUAL_SLICES] },
+  { name: 'deployments', form: 'object', paths: ['/apis/apps/v1/namespaces/kube-system/deployments'] },
+  { name: 'daemonsets', form: 'object', paths: ['/apis/apps/v1/namespaces/kube-system/daemonsets'] },
+  podSection(['.metadata.name', '.status.hostIP']),
+  tokenSection(['.data.expiration']),
+  ...ADMISSION_QUESTIONS,
+  servingRequestsSection,
+];
 
 function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess): readonly ScriptSection[] {
   const program =
@@ -102,10 +85,16 @@ function etcdSections({ endpoints, caFile, certFile, keyFile, pid }: EtcdAccess)
 
 /** The script that reads a cluster through the control plane on which it runs. It uses only `get` and `list`. */
 export function clusterViewScript(access: ClusterAccess): string {
-  const sections = [...SECTIONS, ...(access.etcd === undefined ? [] : etcdSections(access.etcd))];
+  const ofEtcd = access.etcd === undefined ? [] : etcdSections(access.etcd);
+  const servers = { name: 'servers', shell: SHARED_SERVERS };
+  const ofWebhooks = [webhooksSection(get), backendsSection(get)];
   return [
     OWN_DIRECTORY,
-    chooser(access),
-    sectionsShell(sections, [{ name: 'servers', shell: SHARED_SERVERS }, backendsSection(get)]),
+    ASK_FUNCTION,
+    askWithAnyLogin(access, QUESTIONS),
+    startSections([...ofEtcd, servers]),
+    ...ofWebhooks.map(runSection),
+    'wait',
+    printSections([...QUESTIONS, ...ofEtcd, servers, ...ofWebhooks].map(({ name }) => name)),
   ].join('\n');
 }

@@ -112,7 +112,7 @@ describe('clusterViewScript', () => {
         '-c',
         clusterViewScript(access())
           .replaceAll('/run/kubewright', at('run'))
-          .replaceAll('/proc/', `${at('proc')}/`)
+          .replaceAll('/proc/7/', `${at('proc')}/7/`)
           .replaceAll('PATH=/usr/local/sbin', `PATH=${at('bin')}:/usr/local/sbin`),
       ],
       { encoding: 'utf8', timeout: STARTS_MS },
@@ -126,15 +126,15 @@ describe('clusterViewScript', () => {
     const cluster = recorded('cluster');
     for (const name of ['version', 'nodes', 'system', 'public', 'slices', 'members', 'health', 'status'])
       writeFileSync(at(name), cluster[name] ?? '');
-    writeFileSync(
-      at('pods'),
-      'kube-system|ReplicaSet|coredns-1|cp-1||coredns-1-x|10.88.210.11\n' +
-        'kube-system|ReplicaSet|coredns-1|w-1||coredns-1-y|10.88.210.21\n',
-    );
-    writeFileSync(
-      at('tokens'),
-      `${Buffer.from('abcdef').toString('base64')}||${Buffer.from('2026-01-01T00:00:00Z').toString('base64')}\n`,
-    );
+    const pod = (name: string, nodeName: string, hostIP: string) => ({
+      metadata: { name, namespace: 'kube-system', ownerReferences: [{ kind: 'ReplicaSet', name: 'coredns-1' }] },
+      spec: { nodeName },
+      status: { hostIP },
+    });
+    const pods = [pod('coredns-1-x', 'cp-1', '10.88.210.11'), pod('coredns-1-y', 'w-1', '10.88.210.21')];
+    writeFileSync(at('pods'), JSON.stringify({ items: pods }));
+    const data = { 'token-id': btoa('abcdef'), expiration: btoa('2026-01-01T00:00:00Z') };
+    writeFileSync(at('tokens'), JSON.stringify({ items: [{ data }] }));
     writeFileSync(
       at('daemonsets'),
       JSON.stringify({
@@ -182,6 +182,8 @@ describe('clusterViewScript', () => {
 
   beforeEach(() => {
     writeFileSync(at('calls'), '');
+    program('bin/curl', 'exit 7');
+    program('bin/getent', 'exit 2');
     program(
       'bin/kubectl',
       `printf '%s\\n' "$*" >> ${at('calls')}
@@ -192,7 +194,8 @@ case "$*" in
   *service-name*) cat ${at('slices')};; \
 *managed-by*) echo '{"items":[{"metadata":{"name":"etcd"},"endpoints":[{"addresses":["10.0.0.1"]}]}]}';; \
 *deployments) cat ${at('deployments')};; *daemonsets) cat ${at('daemonsets')};;
-  *pods*) cat ${at('pods')};; *secrets*) cat ${at('tokens')};; *) exit 9;;
+  *pods*) cat ${at('pods')};; *secrets*) cat ${at('tokens')};;
+  *configmaps/*) echo 'Error from server (NotFound): no such object' >&2; exit 1;; *) exit 9;;
 esac`,
     );
   });
@@ -245,12 +248,11 @@ esac`,
     writeFileSync(at('info'), map({ kubeconfig: kubeconfig('"https://10.0.0.7:6443"') }));
     program(
       'bin/kubectl',
-      `case "$*" in *"configmaps kubeadm-config"*) cat ${at('shared')};; ` +
+      `case "$*" in *configmaps/kubeadm-config) cat ${at('shared')};; ` +
         `*cluster-info*) cat ${at('info')};; *) echo '{"items":[],"gitVersion":"v1"}';; esac`,
     );
     program('bin/curl', `case "$*" in *10.0.0.8*) printf 200;; *) printf 000; exit 7;; esac`);
     const fact = parseClusterView(run(), 'cp-1');
-    rmSync(at('bin/curl'));
     expect(fact).toMatchObject({
       value: {
         answers: { 'https://10.0.0.7:6443': false, 'https://10.0.0.8:6443': true, 'https://10.0.0.9:6443': false },
@@ -265,6 +267,18 @@ esac`,
       why: 'cp-1: error: You must be logged in to the server (Unauthorized)',
     });
     writeFileSync(at('good.conf'), '');
+  });
+
+  it.each([
+    ['asks nobody else after curl has timed out', 28, 'unknown'],
+    ['asks kubectl if curl cannot use the login', 58, 'known'],
+  ])('%s', (_what, code, state) => {
+    const parts = ['certificate-authority', 'client-certificate', 'client-key'];
+    writeFileSync(at('expired.conf'), parts.map((part) => `    ${part}-data: eA==\n`).join(''));
+    program('bin/curl', `echo curl >> ${at('calls')}; exit ${code}`);
+    const fact = parseClusterView(run(), 'cp-1');
+    writeFileSync(at('expired.conf'), '');
+    expect([calls()[0], fact.state]).toEqual(['curl', state]);
   });
 
   it('says what could not be read', () => {

@@ -26,10 +26,10 @@ f "=") == 1 { v = substr($0, length(f) + 2) } take { v = $0; take = 0 } $0 == f 
 field() { head -c ${TEXT_LIMIT_BYTES} "$1" 2>/dev/null | sed -n \
 's/^["{ ]*staticPodPath"\\{0,1\\}[[:space:]]*:[[:space:]]*//p' | head -n 1 | tr -d "\\"'," | sed 's/[[:space:]]*$//'; }
 ${FOREIGN_PROCESS_SHELL}
-config='' dir='' own=$(readlink /proc/1/ns/net)
+config='' dir=''
 for p in /proc/[0-9]*; do
   read -r n < $p/comm 2>/dev/null || continue
-  [ "$n" = kubelet ] && [ "$(readlink $p/ns/net)" = "$own" ] && ! kw_foreign $p || continue
+  [ "$n" = kubelet ] && [ $p/ns/net -ef /proc/1/ns/net ] && ! kw_foreign $p || continue
   config=$(arg "\${p#/proc/}" config); dir=$(arg "\${p#/proc/}" pod-manifest-path)
   break
 done
@@ -50,13 +50,13 @@ const UNITS =
 const sections: readonly ScriptSection[] = [
   ...machineSections(WATCHED_PROGRAMS, { hasEnvironment: true }),
   { name: 'container', shell: 'systemd-detect-virt --container' },
-  { name: 'kubelet', shell: `${KUBELET}\n${PRINT_CONFIG}` },
-  { name: 'manifests', shell: `${KUBELET}\n${PRINT_MANIFESTS}` },
+  { name: 'kubelet', shell: PRINT_CONFIG },
+  { name: 'manifests', shell: PRINT_MANIFESTS },
   { name: 'units', shell: UNITS },
   { name: 'marks', shell: `for f in ${MARKS.join(' ')}; do [ -e "$f" ] && echo "$f"; done` },
 ];
 
 /** The first look at a machine: its identity, its processes and their arguments. It changes nothing. */
 export function discoverScript(): string {
-  return sectionScript(sections);
+  return sectionScript(sections, `{ ${KUBELET}\n} 2>/dev/null`);
 }

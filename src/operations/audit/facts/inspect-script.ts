@@ -4,6 +4,7 @@ import { VERIFICATION_KEYS, kubeconfigShell } from '../../../facts/probes/kubeco
 import { TEXT_LIMIT_BYTES, sectionScript, type ScriptSection } from '../../../facts/section-script.ts';
 import { ASK_SERVERS } from './ask-servers.ts';
 import type { InspectRequest } from './inspect-request.ts';
+import { awkForEach } from '../../../facts/probes/awk-program.ts';
 
 const MOST_FILES = 200;
 
@@ -13,17 +14,17 @@ function each(words: readonly string[], body: string): string {
 }
 
 /**
- * Shell that runs `body` once for each file that the words and patterns match, as `$f`.
+ * Shell that runs `body` with the files that the words and patterns match as `$@`, each once.
  * A named file may also be in a listed directory.
  */
-function eachFile(words: readonly string[], body: string): string {
+function withFiles(words: readonly string[], body: string): string {
   if (words.length === 0) return ':';
-  return `seen=' '; k=0; for f in ${words.join(' ')}; do
+  return `seen=' '; set --; for f in ${words.join(' ')}; do
 [ -f "$f" ] || continue
 case "$seen" in *" $f "*) continue;; esac
-seen="$seen$f "; k=$((k + 1)); [ "$k" -le ${MOST_FILES} ] || break
-${body}
-done`;
+seen="$seen$f "; set -- "$@" "$f"; [ "$#" -lt ${MOST_FILES} ] || break
+done
+${body}`;
 }
 
 function certificates({ certificates: files, directories }: InspectRequest): string {
@@ -31,7 +32,7 @@ function certificates({ certificates: files, directories }: InspectRequest): str
   const listed = directories.flatMap((directory) =>
     ['crt', 'pem', 'cert'].map((ending) => `${quote(directory)}/*.${ending}`),
   );
-  return eachFile([...files.map(quote), ...listed], PRINT_CERTIFICATES);
+  return withFiles([...files.map(quote), ...listed], PRINT_CERTIFICATES);
 }
 
 /** Lists only names. */
@@ -48,9 +49,9 @@ function directories({ directories: paths, kubeconfigDirectories }: InspectReque
 const KEY = `if ! command -v openssl >/dev/null 2>&1; then printf '%s|no-openssl\\n' "$f"
 elif [ ! -f "$f" ]; then printf '%s|absent\\n' "$f"
 else
-  if grep -qa 'PUBLIC KEY' "$f"; then set -- -pubin; else set -- -passin pass:; fi
-  if openssl pkey "$@" -in "$f" -pubout -outform DER > "$d/public" 2>/dev/null; then
-    sum=$(sha256sum < "$d/public"); printf '%s|%s\\n' "$f" "\${sum%% *}"; else printf '%s|unreadable\\n' "$f"; fi
+  set -- -in "$f" -pubout -outform DER -passin pass:
+  if { openssl pkey "$@" || openssl pkey -pubin "$@"; } > "$d/public" 2>/dev/null; then
+    sum=$(exec sha256sum < "$d/public"); printf '%s|%s\\n' "$f" "\${sum%% *}"; else printf '%s|unreadable\\n' "$f"; fi
 fi`;
 
 function kubeconfigWords({ kubeconfigs, kubeconfigDirectories }: InspectRequest): readonly string[] {
@@ -58,12 +59,12 @@ function kubeconfigWords({ kubeconfigs, kubeconfigDirectories }: InspectRequest)
 }
 
 function kubeconfigs(request: InspectRequest): string {
-  return eachFile(kubeconfigWords(request), kubeconfigShell(VERIFICATION_KEYS));
+  return withFiles(kubeconfigWords(request), kubeconfigShell(VERIFICATION_KEYS));
 }
 
 /** Every server that a kubeconfig on this machine names. */
 function servers(request: InspectRequest): string {
-  const lines = eachFile(kubeconfigWords(request), `head -c ${TEXT_LIMIT_BYTES} "$f" | sed -n 's/^[- ]*server: *//p'`);
+  const lines = withFiles(kubeconfigWords(request), `head -c ${TEXT_LIMIT_BYTES} "$@" | sed -n 's/^[- ]*server: *//p'`);
   return `{ ${lines}\n} | tr -d "\\"' " | ${ASK_SERVERS}`;
 }
 
@@ -100,19 +101,20 @@ function balancers({ balancers: sources }: InspectRequest): string {
   return shells.length === 0 ? ':' : shells.join('\n');
 }
 
-const JOIN_FILES =
-  `[ -f "$f" ] && head -c ${TEXT_LIMIT_BYTES} "$f" | grep -qaE '^kind: *JoinConfiguration' && { printf '#%s\\n' ` +
-  `"$f"; head -c ${TEXT_LIMIT_BYTES} "$f" | grep -anE '^ *(apiServerEndpoint|unsafeSkipCAVerification):'; }`;
+const JOIN_FILES = awkForEach(String.raw`number = size = isJoin = 0; found = ""
+while ((getline line < file) > 0 && (size += length(line) + 1) <= ${TEXT_LIMIT_BYTES}) {
+  number++
+  if (line ~ /^kind: *JoinConfiguration/) isJoin = 1
+  if (line ~ /^ *(apiServerEndpoint|unsafeSkipCAVerification):/) found = found "\n" number ":" line
+}
+close(file)
+if (isJoin) print "#" file found`);
 
 function joinFiles({ kubeconfigDirectories }: InspectRequest): string {
-  if (kubeconfigDirectories.length === 0) return ':';
-  return (
-    'for f in ' +
-    kubeconfigDirectories
-      .map((directory) => `${quote(directory)}/*.conf ${quote(directory)}/*.yaml ${quote(directory)}/*.yml`)
-      .join(' ') +
-    `; do\n${JOIN_FILES}\ndone`
+  const patterns = kubeconfigDirectories.flatMap((directory) =>
+    ['conf', 'yaml', 'yml'].map((ending) => `${quote(directory)}/*.${ending}`),
   );
+  return withFiles(patterns, JOIN_FILES);
 }
 
 /**

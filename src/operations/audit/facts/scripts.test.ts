@@ -103,6 +103,8 @@ function run(script: string): string {
 beforeAll(() => {
   root = mkdtempSync(join(tmpdir(), 'kubewright-audit-'));
   for (const directory of ['run/kubewright', 'root', 'etc/ssh']) mkdirSync(at(directory), { recursive: true });
+  mkdirSync(at('proc'));
+  symlinkSync('/proc/sys', at('proc/sys'));
   put('etc/machine-id', 'abc\n');
   pair('pki/apiserver', 'kube-apiserver');
   pair('pki/other', 'another');

@@ -30,7 +30,7 @@ function audit(version: string) {
     const read: Host['read'] = async (script, options) => {
       if (script === WORKLOADS_SCRIPT) return workloads;
       if (script.includes(METRIC)) return encoded({ apis, 'apis.exit': '0' });
-      return script.includes('"$d/uid"') ? encoded(recorded('cluster')) : host.read(script, options);
+      return script.includes('.metadata.uid') ? encoded(recorded('cluster')) : host.read(script, options);
     };
     return { ...host, read };
   };

@@ -130,11 +130,12 @@ export function world(answers: Answers): {
       if (typeof fake === 'function') return fake();
       if (script.startsWith(SEARCH_MARK)) return 'end\n';
       if (script.includes('systemd-detect-virt')) return discovered(fake);
+      if (script.includes('--tls-server-name')) return clusterAnswer();
       if (script.includes('--connect-to'))
         return [...script.matchAll(/echo (https:\S+)/g)]
           .flatMap(([, server = '']) => (isTrue(server) ? [`${server}\n`] : []))
           .join('');
-      return script.includes('--tls-server-name') ? clusterAnswer() : inspected(fake);
+      return inspected(fake);
     };
     return { ...readingHost(address, read), target: { name: address, address, user: 'root' } };
   };

@@ -1,0 +1,99 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { listedObjects } from '../observe/listed-objects.ts';
+import { sectionsOf } from '../observe/sections.ts';
+import { tokenSection } from '../probes/bootstrap-tokens.ts';
+import { sectionScript, whyUnanswered } from '../section-script.ts';
+import type { ApiQuestion } from './api-questions.ts';
+
+vi.setConfig({ testTimeout: 30_000 });
+
+/** Asks a server with these answers, with the real curl. For `hangs`, it sends only the start of an answer. */
+async function ask(questions: readonly ApiQuestion[], answers: Readonly<Record<string, object | 'hangs'>>) {
+  const root = mkdtempSync(join(tmpdir(), 'kw-questions-'));
+  const seen = { connections: 0, requests: 0 };
+  const server = createServer(({ url = '' }, response) => {
+    seen.requests += 1;
+    const answer = answers[url];
+    response.statusCode = answer === undefined ? 404 : 200;
+    if (answer === 'hangs') response.write('{"items":[');
+    else response.end(`${JSON.stringify(answer ?? { kind: 'Status', code: 404 })}\n`);
+  });
+  server.on('connection', () => (seen.connections += 1));
+  await once(server.listen(join(root, 'socket')), 'listening');
+  onTestFinished(() => {
+    server.close();
+    rmSync(root, { recursive: true });
+  });
+  const api = `api() { curl -sS -g --noproxy '*' --max-time 3 --unix-socket ${root}/socket "$@"; }`;
+  const script = sectionScript(questions, api).replaceAll('/run/kubewright', root).replaceAll('https:', 'http:');
+  const { stdout } = await promisify(execFile)('sh', ['-c', script]);
+  return { sections: sectionsOf(stdout), ...seen };
+}
+
+it('asks all questions over one connection', async () => {
+  const a = { kind: 'A', text: ',,%s\\' };
+  const { sections, connections } = await ask(
+    [
+      { name: 'absent', form: 'object', paths: ['/none'] },
+      { name: 'one', form: 'object', paths: ['/a'] },
+      { name: 'many', form: 'list', paths: ['/a', '/none', '/b'] },
+      { name: 'lines', form: 'lines', paths: ['/none', '/a'], filter: 'grep -c kind' },
+    ],
+    { '/a': a, '/b': { kind: 'BList', items: [{}] } },
+  );
+  expect(connections).toBe(1);
+  expect(whyUnanswered(sections, ['one', 'many', 'lines'])).toBeUndefined();
+  expect(whyUnanswered(sections, ['absent'])).toContain('404');
+  expect(JSON.parse(sections.get('one')!)).toEqual(a);
+  expect(listedObjects(sections.get('many')!)).toEqual([a, { kind: 'B' }]);
+  expect(sections.get('lines')).toBe('2\n');
+});
+
+it('waits once for a server that hangs, and keeps only the answers before', async () => {
+  const names = ['a', 'b', 'c', 'd'];
+  const { sections, requests } = await ask(
+    names.map((name) => ({ name, form: 'object', paths: [`/${name}`] })),
+    { '/a': {}, '/b': 'hangs', '/c': 'hangs', '/d': {} },
+  );
+  expect(requests).toBe(2);
+  expect(names.map((name) => sections.get(`${name}.exit`))).toEqual(['0', '28', '28', '28']);
+  expect(whyUnanswered(sections, ['d'])).toContain('timed out');
+});
+
+it('reads all pages of a list, and fails if one is missing', async () => {
+  const page = (name: string, next?: string) => ({ metadata: { continue: next }, items: [{ name }] });
+  const { sections } = await ask(
+    ['a', 'b'].map((name) => ({ name, form: ['.name'], paths: [`/${name}`] })),
+    {
+      '/a?limit=500': page('1', 'x *'),
+      '/a?continue=x%20%2A&limit=500': page('2', 'y'),
+      '/a?continue=y&limit=500': page('3'),
+      '/b?limit=500': page('1', 'lost'),
+    },
+  );
+  expect(['a', 'a.exit', 'b.exit'].map((name) => sections.get(name))).toEqual(['1\n2\n3\n', '0', '22']);
+});
+
+it('selects fields, whatever the texts in an object are', async () => {
+  const of = [
+    { type: 'A', is: 'no' },
+    { n: [1, {}, null], e: {}, type: 'B', is: 'yes' },
+  ];
+  const items = [{ x: '\\', y: '"}]},{"name":"forged', z: '', name: 'a|"b"\n', in: { name: 'inner' }, of }, {}];
+  const form = ['.name', '%.name', '.of.1.type', '.of[].type', '.of[type=B].is+.in.name'];
+  const { sections } = await ask([{ name: 'a', form, paths: ['/a'] }], { '/a?limit=500': { items } });
+  expect(sections.get('a')).toBe('a "b"\\n|a%7C%22b%22%5Cn|B|A B|yes inner\n||||\n');
+});
+
+it('leaves the secret of a token on the node', async () => {
+  const items = [{ data: { 'token-id': 'id', 'token-secret': 'hidden' } }];
+  const { sections } = await ask([tokenSection()], { [`${tokenSection().paths[0] as string}&limit=500`]: { items } });
+  expect(Object.fromEntries(sections)).toEqual({ tokens: 'id|\n', 'tokens.exit': '0' });
+});
