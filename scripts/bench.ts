@@ -10,6 +10,7 @@ import { measureAddons } from './bench/addons.ts';
 import { measureFloor } from './bench/floor.ts';
 import { measureLabSizes } from './bench/lab-sizes.ts';
 import type { Store } from './bench/lab-work.ts';
+import { measureLooks } from './bench/looks.ts';
 import { measureNodes } from './bench/nodes.ts';
 import { measurePlanSizes } from './bench/plan-size.ts';
 import { measureSharing } from './bench/sharing.ts';
@@ -28,6 +29,7 @@ const measurements: Readonly<Record<string, (store: Store) => Promise<object>>> 
   nodes: measureNodes,
   upgrade: measureUpgrade,
   'ssh-scale': measureSshScale,
+  looks: measureLooks,
   audit: measureAudit,
   demo: measureDemo,
 };

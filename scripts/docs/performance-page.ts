@@ -77,6 +77,11 @@ const auditFigures = z.object({
   seconds: z.array(z.number()),
   preflightSeconds: z.array(z.number()).optional(),
 });
+const lookCost = z.object({ seconds: z.array(z.number()), processes: z.array(z.number()) });
+const lookFigures = z.object({
+  against: z.string().optional(),
+  commands: z.record(z.string(), z.object({ own: lookCost, other: lookCost.optional() })),
+});
 const demoFigures = z.object({ coldSeconds: z.number(), warmSeconds: z.number() });
 const startFigures = z.object({ runs: z.number(), medianMs: z.object({ 'kubewright --help': z.number() }) });
 
@@ -87,6 +92,7 @@ export function performancePage(): string {
     ...read('nodes', nodeFigures, nodes),
     ...read('upgrade', upgradeFigures, upgrade),
     ...read('lab-sizes', sizeFigures, labSizes),
+    ...read('looks', lookFigures, looks),
     ...read('audit', auditFigures, audit),
     ...read('demo', demoFigures, demo),
     ...read('sharing', sharingFigures, sharing),
@@ -235,6 +241,26 @@ function audit({ machines, seconds, preflightSeconds }: z.infer<typeof auditFigu
   const rows = [row(`\`audit\` of ${machines} control planes`, seconds)];
   if (preflightSeconds !== undefined) rows.push(row(`preflight of ${machines} bare machines`, preflightSeconds));
   return { rows, method: 'The audit reads a healthy cluster through one of its nodes, without a cluster file.' };
+}
+
+function looks({ against, commands }: z.infer<typeof lookFigures>): Measurement {
+  const compared = (what: string, unit: string, own: readonly number[], other?: readonly number[]): Row => {
+    const plain = row(what, own, unit);
+    if (other === undefined) return plain;
+    const ratio = (middle(own) / middle(other)).toFixed(2);
+    return { ...plain, median: `${plain.median} (${ratio} times ${row(what, other, unit).median})` };
+  };
+  return {
+    rows: Object.entries(commands).flatMap(([name, { own, other }]) => [
+      compared(`\`${name}\` of 4 nodes`, 's', own.seconds, other?.seconds),
+      compared(`what \`${name}\` starts on them`, 'processes', own.processes, other?.processes),
+    ]),
+    method:
+      'Three control planes and a worker, with an unchanged file. strace counts the processes of all logins in ' +
+      'separate runs, including subshells and sshd. `KUBEWRIGHT_BENCH_AGAINST` names another checkout, which runs ' +
+      'in turn on the same cluster.' +
+      (against === undefined ? '' : ` The brackets compare with commit ${against}, which deployed it.`),
+  };
 }
 
 function demo({ coldSeconds, warmSeconds }: z.infer<typeof demoFigures>): Measurement {

@@ -1,14 +1,17 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { fileListing, listingChanges } from '../lab-support/file-listing.ts';
-import { kubewright, type Ended } from '../lab-support/kubewright.ts';
+import { kubewright, type Ended, mustKubewright } from '../lab-support/kubewright.ts';
 import { askEach } from '../lab-support/on-machine.ts';
 import { processStarts } from '../lab-support/process-starts.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
 import { sharedCluster, type SharedCluster } from '../lab-support/shared-cluster.ts';
 import { untilPodsSettled } from '../lab-support/settled-pods.ts';
 import { logSsh } from '../lab-support/ssh-log.ts';
+import { countProcesses } from '../lab-support/count-processes.ts';
 
 const MOST_ROUND_TRIPS = 3;
+/** On all four machines together, including subshells and those of the logins. */
+const MOST_PROCESSES = 280;
 /** A minimal Debian has more files than this. A shorter listing means that the machine was not read. */
 const A_WHOLE_SYSTEM = 5000;
 
@@ -63,6 +66,16 @@ describe('apply again', () => {
       expect(counts[address], name).toBeGreaterThan(0);
       expect(counts[address], name).toBeLessThanOrEqual(MOST_ROUND_TRIPS);
     }
+  });
+
+  it('starts few processes for a plan', async () => {
+    const count = await countProcesses(cluster.machines, () =>
+      mustKubewright(['plan', '--source', 'go', '-f', cluster.clusterFile]),
+    );
+    console.log(`plan without change: ${count} processes on the machines`);
+    // Only the logins would be fewer.
+    expect(count).toBeGreaterThan(20 * cluster.machines.length);
+    expect(count).toBeLessThanOrEqual(MOST_PROCESSES);
   });
 
   it('restarts no process', () => {
