@@ -69,9 +69,7 @@ describe('apply again', () => {
   });
 
   it('starts few processes for a plan', async () => {
-    const count = await countProcesses(cluster.machines, () =>
-      mustKubewright(['plan', '--source', 'go', '-f', cluster.clusterFile]),
-    );
+    const count = await countProcesses(cluster.machines, () => mustKubewright(['plan', '-f', cluster.clusterFile]));
     console.log(`plan without change: ${count} processes on the machines`);
     // Only the logins would be fewer.
     expect(count).toBeGreaterThan(20 * cluster.machines.length);
