@@ -90,6 +90,8 @@ describe('a worker from a cloud image', () => {
 
   it('joins with the older kernel of its image', async () => {
     await on('w-1', `echo 'deb [trusted=yes] ${server.url}/updates ./' > /etc/apt/sources.list`);
+    // This source lacks the packages that the kernel recommends, so apt would keep it back.
+    await on('w-1', "echo 'APT::Install-Recommends false;' > /etc/apt/apt.conf.d/90test");
     await writeClusterFile(LAB.name, clusterFile, {}, { addons: {} });
     await succeeds('apply', '--yes', '--no-verify', '--source', 'go');
     const kernel = await on('w-1', 'uname -r');
