@@ -9,7 +9,8 @@ import { FakeRoot } from '../../actions/testing/run-compiled.ts';
 it('reads what apt would install, also after an interrupted installation', () => {
   const answer = `#dead Failed to fetch https://ops:hunter22@mirror/./Packages  File not found
 The following packages have been kept back:
-  kw-held
+  kw-held kw-blocked
+  kw-kernel
 Inst kw-new (1 localhost [all])
 Inst libc6:i386 [1] (1:2~rc1 localhost [i386]) []
 Conf kw-new (1 localhost [all])
@@ -17,7 +18,8 @@ Conf libc6:i386 (1:2~rc1 localhost [i386])
 Conf kw-unpacked (2 localhost [all])
 #complete
 `;
-  const { packages, deadSources } = parseOsUpdates('apt', answer);
+  const { packages, deadSources, keptBack } = parseOsUpdates('apt', answer);
+  expect(keptBack).toEqual(['kw-held', 'kw-blocked', 'kw-kernel']);
   expect(packages).toEqual([
     { name: 'kw-new', to: '1' },
     { name: 'libc6:i386', from: '1', to: '1:2~rc1' },
@@ -52,6 +54,7 @@ Operation aborted.
 #complete
 `;
   expect(parseOsUpdates('dnf', answer)).toMatchObject({
+    keptBack: [],
     rebooters: ['kured'],
     packages: [
       { name: 'kernel-core.noarch', from: '1-1.el9', to: '2-1.el9' },

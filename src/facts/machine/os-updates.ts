@@ -19,6 +19,8 @@ export interface PackageUpdate {
 export interface OsUpdates {
   readonly manager: PackageManager;
   readonly packages: readonly PackageUpdate[];
+  /** Packages with a newer version that apt does not install. */
+  readonly keptBack: readonly string[];
   /** Messages about sources that did not answer. The list may then be incomplete. */
   readonly deadSources: readonly string[];
   /** Programs that reboot the machine by themselves. */
@@ -82,9 +84,15 @@ export function parseOsUpdates(manager: PackageManager, answer: string): OsUpdat
   return {
     manager,
     packages,
+    keptBack: keptBackIn(answer),
     deadSources: marked('dead').slice(0, 5).map(plainLine),
     rebooters: marked('rebooter').slice(0, 5).map(plainLine),
   };
+}
+
+function keptBackIn(answer: string): readonly string[] {
+  const [, names = ''] = /^The following packages have been kept back:\n((?: .*\n)+)/m.exec(answer) ?? [];
+  return names.split(/\s+/).filter((name) => NAME.test(name));
 }
 
 /**

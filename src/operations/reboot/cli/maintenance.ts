@@ -73,7 +73,7 @@ export async function update(this: CliContext, flags: UpdateFlags, ...names: rea
   await takeTurns(
     this,
     flags,
-    { command, goal: 'the nodes have the newest packages of their mirrors', next },
+    { command, goal: 'the nodes have all updates that they can install', next },
     { choice, reboots: flags.reboot ? 'needed' : 'never', updates: true },
   );
 }

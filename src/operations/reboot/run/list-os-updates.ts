@@ -35,8 +35,19 @@ export async function listOsUpdates(
     const nodes = [...updates].flatMap(([name, { rebooters }]) => (rebooters.includes(program) ? [name] : []));
     context.onProgress(`warning: ${program} may reboot ${nameRanges(nodes)} by itself, while another node is down`);
   }
+  reportKeptBack(updates, context);
   judgeSources(updates, context);
   return updates;
+}
+
+/** Nodes with the same packages share a line. */
+function reportKeptBack(updates: ReadonlyMap<string, OsUpdates>, { onProgress }: SettleContext): void {
+  const lists = [...updates].map(([name, { keptBack }]) => ({ name, list: keptBack.join(', ') }));
+  for (const list of new Set(lists.map((each) => each.list))) {
+    if (list === '') continue;
+    const nodes = nameRanges(lists.filter((each) => each.list === list).map(({ name }) => name));
+    onProgress(`warning: on ${nodes}, apt keeps these back because of a hold or their dependencies: ${list}`);
+  }
 }
 
 async function updatesOf(
