@@ -256,6 +256,7 @@ function looks({ against, commands }: z.infer<typeof lookFigures>): Measurement 
       compared(`what \`${name}\` starts on them`, 'processes', own.processes, other?.processes),
     ]),
     method:
+      'The host had other work, and the newer plan had three steps. ' +
       'Three control planes and a worker, with an unchanged file. strace counts the processes of all logins in ' +
       'separate runs, including subshells and sshd. `KUBEWRIGHT_BENCH_AGAINST` names another checkout, which runs ' +
       'in turn on the same cluster.' +

@@ -79,7 +79,7 @@ Installation:
   - what: The scripts of the example workflows
     long: [workflows/examples]
     simulated: [test/tooling/workflows.test.ts]
-    note: One node, outside the image, with imitations of both APIs.
+    note: One node, outside the image, with imitations of both APIs that were not compared with the real ones.
   - what: The example workflows on GitHub and GitLab
     note: actionlint accepts those for GitHub.
   - what: The repository's workflows for tests, releases and nightly runs
@@ -281,7 +281,6 @@ Data and keys:
     long: [keys/certificates]
   - what: The timer that renews certificates
     long: [keys/renewal-timer]
-    byHand: true
     note: With a shortened schedule. Adoption with a timer is only simulated.
   - what: Replacement of CAs and keys
     long: [keys/ca-rotation, keys/service-account-key, keys/encryption-key]
@@ -337,7 +336,7 @@ Clusters of other tools:
     long: [adopt/real-kubespray]
     byHand: true
     simulated: [src/operations/adopt/run/hardened-life.test.ts, test/soak/charts/hand-over-calico.test.ts]
-    note: Stage by stage, not in one run. Reboots [lose requests](hand-over.md#before-you-reboot) with Kubespray's settings.
+    note: Stage by stage, not in one run. With Kubespray's settings, reboots [lose requests and briefly bypass policies](hand-over.md#before-you-reboot). No reboot has run with both advised settings.
   - what: Adoption with ipvs, a DNS cache, kube-vip or a load balancer
     simulated: [src/operations/adopt/run/adoption.test.ts, src/operations/adopt/run/adoption-variants.test.ts]
   - what: Hand-over of the DNS cache and autoscaler, and of Calico with BGP, Typha or its API server
