@@ -25,6 +25,7 @@ import { TOKEN_DESCRIPTION } from './tokens.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { AWAIT_SIGNATURE } from './await-signature-shell.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
@@ -291,7 +292,7 @@ export const kubeadmJoinKind: Kind<KubeadmJoinAction> = {
   disrupts: ({ role }) => (role === 'control-plane' ? ['membership'] : []),
   probes: () => joinProbes,
   progress: ({ node, role }, reading) => progressOf[joinState(node, role, reading)],
-  script: (action) => kubeadmScript('join', action.config, { meanwhile: nextToJoin(action) }),
+  script: (action) => kubeadmScript('join', action.config, { meanwhile: [...nextToJoin(action), AWAIT_SIGNATURE] }),
   startsPods: true,
   predict: ({ node, role }, view) => ({
     ...withHost(view, (facts) => joinedHost(facts, role)),
