@@ -8,6 +8,8 @@ import { inputWords, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
 import { healthShell, type ComponentHealth } from './component-health.ts';
 import { PUT_BACK_SHELL } from './put-back.ts';
+import { podLabelShell } from './mirror-pods-shell.ts';
+import { wakePodShell } from './wake-pod-shell.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
 
 /**
@@ -75,11 +77,13 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
       command('kw_expect', action.path, action.was.sha256),
       PUT_BACK_SHELL,
       ...watchShell(action),
+      `mirror_pod=$(${podLabelShell('name', action.component)})`,
       `${command('kw_change', action.path)} ${inputWords([action.content])}`,
       `end=$(($(date +%s) + ${limit(HEALTHY_SECONDS)}))`,
       FREE_ETCD_SHELL,
       'until is_started && is_healthy; do',
       ...(action.component === 'etcd' ? ['  kw_free_etcd'] : []),
+      `  ${wakePodShell(action.component, { shell: '"$mirror_pod"' })}`,
       `  if [ "$(date +%s)" -ge "$end" ] || [ "$(gone | wc -l)" -ge ${MOST_ENDS} ]; then`,
       "    printf '%s\\n' " +
         quote(

@@ -164,13 +164,13 @@ const NEW_SERVER =
  * Upgrades with a kubeadm that ends after three rounds of the watching loop, and returns the changes of pods.
  * The arguments are branches of a `case`. Those of kubectl apply only until then.
  */
-function changesOfPods(crictl: string, kubectl: string): readonly string[] {
+function changesOfPods(crictl: string, kubectl: string, pods = upgrade.pods): readonly string[] {
   const ended = root.at('ended');
   root.standIn('sleep', `[ "$(grep -c '^sleep 1' ${root.at('calls')})" -lt 3 ] || touch ${ended}`);
   root.standIn('kubeadm', `timeout 40 sh -c 'until [ -e ${ended} ]; do /bin/sleep 0.02; done'`);
   root.standIn('crictl', `[ -e ${ended} ] || case "$*" in ${crictl} esac`);
   root.standIn('kubectl', `[ -e ${ended} ] || case "$*" in ${kubectl} esac; echo '"gitVersion": "v1.37.2"'`);
-  expect(run({ ...upgrade, isFirst: false })).toMatchObject({ exitCode: 0 });
+  expect(run({ ...upgrade, isFirst: false, pods })).toMatchObject({ exitCode: 0 });
   return root.calls().flatMap((call) => /(?<=kube-system )(?:annotate|patch) .*/.exec(call) ?? []);
 }
 
@@ -186,4 +186,11 @@ it.each([
   ['is not the one that answers', NEW_SERVER, `*/version) echo '"gitVersion": "v1.37.1"'; exit ;;`],
 ])('lets kubeadm wait while the new API server %s', (_why, crictl, kubectl) => {
   expect(changesOfPods(crictl, kubectl)).toEqual([]);
+});
+
+it.each([0, 1])('wakes the kubelet while no scheduler runs, and ignores exit code %i', (status) => {
+  writeFileSync(root.at(MANIFESTS, 'kube-scheduler.yaml'), 'old');
+  const pods = [...upgrade.pods, { name: 'kube-scheduler', image: 'kube-scheduler:new', health } as const];
+  const changes = changesOfPods('', `*annotate*) exit ${status} ;;`, pods).map((call) => call.replace(/=\d+$/, ''));
+  expect([...new Set(changes)]).toEqual(['annotate --overwrite pod kube-scheduler-cp-1 kubewright.dev/woken']);
 });

@@ -10,6 +10,7 @@ import { withCluster, withHost } from '../predict.ts';
 import { healthShell } from './component-health.ts';
 import { CLEAN_ENVIRONMENT } from './kubeadm.ts';
 import { FREE_ETCD_SHELL } from './etcd-start-shell.ts';
+import { wakePodShell } from './wake-pod-shell.ts';
 import { mirrorPodsShell } from './mirror-pods-shell.ts';
 import { nodeWorksShell } from './node-works-shell.ts';
 import { READY_SECONDS, proofShell, watchShell, type UpgradedPod } from './upgrade-proof-shell.ts';
@@ -185,6 +186,7 @@ function podsShell(action: KubeadmUpgradedAction): string {
         `  ${watchShell(pod)}; if kw_crashes; then kill "$upgrader" || :; ` +
         `wait "$upgrader" 2> /dev/null || :; ${REMOVE_COPIES}; kw_restore; fi\n  kw_report_pods`,
     ),
+    ...action.pods.map(({ name }) => `  ${wakePodShell(name, `${name}-${action.node}`)}`),
     '  sleep 1',
     'done',
     'wait "$upgrader"',

@@ -6,6 +6,12 @@ import { readyShell, type UpgradedPod } from './upgrade-proof-shell.ts';
 const inSystem = (...words: readonly Word[]): string =>
   kubectl(timeFlag('--request-timeout', 5), '-n', 'kube-system', ...words);
 
+/** Shell that prints a field of the pod in which this component runs, or nothing. `filters` are flags of crictl. */
+export function podLabelShell(field: 'uid' | 'name', component: string, ...filters: readonly string[]): string {
+  const containers = command('crictl', 'ps', '-o', 'json', '--name', `^${component}$`, ...filters);
+  return `${containers} | sed -n 's/.*"io.kubernetes.pod.${field}": *"\\([^"]*\\)".*/\\1/p' | head -n 1`;
+}
+
 /**
  * Defines `kw_report_pods`, for the loop that watches `kubeadm upgrade`. It never fails: kubeadm then waits for the
  * kubelet, as it does without it.
@@ -16,10 +22,9 @@ const inSystem = (...words: readonly Word[]): string =>
  * The kubelet still replaces the mirror pod, because it compares `config.mirror` (`IsMirrorPodOf`).
  */
 export function mirrorPodsShell(node: string, version: string, server: UpgradedPod): string {
-  const containers = command('crictl', 'ps', '-o', 'json', '--name', `^${server.name}$`, '--image', server.image);
   return `is_reported=
 kw_report_server() {
-  pod_hash=$(${containers} | sed -n 's/.*"io.kubernetes.pod.uid": *"\\([0-9a-f]*\\)".*/\\1/p' | head -n 1)
+  pod_hash=$(${podLabelShell('uid', server.name, '--image', server.image)})
   [ -n "$pod_hash" ] && ${readyShell(server, version)} || return 0
   is_reported=yes
   ${inSystem('annotate', '--overwrite', 'pod', `${server.name}-${node}`)} "kubernetes.io/config.hash=$pod_hash"

@@ -1,0 +1,21 @@
+import { kubectl } from '../../shell/kubectl.ts';
+import { quote, type Word } from '../../shell/quote.ts';
+import { timeFlag } from '../../shell/time-limit.ts';
+
+/** While etcd or the API server is down, no change in the API reaches their kubelet. */
+const CAN_BE_WOKEN = ['kube-controller-manager', 'kube-scheduler'];
+
+/**
+ * Shell for loops that wait while a component gets another manifest. It never fails.
+ *
+ * The kubelet finds the old pod still running, and tries the new one again only after 10 to 15 s (`allowPodStart` in
+ * pod_workers.go). Any change of the mirror pod makes it try at once. It then replaces that pod, with the annotation.
+ */
+export function wakePodShell(component: string, mirrorPod: Word): string {
+  if (!CAN_BE_WOKEN.includes(component)) return ':';
+  const annotate = kubectl(
+    ...[timeFlag('--request-timeout', 2), '-n', 'kube-system', 'annotate', '--overwrite'],
+    ...['pod', mirrorPod, { shell: '"kubewright.dev/woken=$(date +%s)"' }],
+  );
+  return `[ -n "$(kw_pids ${quote(component)})" ] || ${annotate} > /dev/null 2>&1 || :`;
+}
