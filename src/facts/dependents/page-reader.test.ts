@@ -5,7 +5,14 @@ import { PAGE_READER, wantedWords } from './page-reader.ts';
 const ADDRESS = '10.0.0.1';
 
 function read(input: string, address = ADDRESS) {
-  const variables = ['-v', `wanted=${wantedWords([address])}`, '-v', 'tokenFile=/dev/stderr'];
+  const variables = [
+    '-v',
+    `wanted=${wantedWords([address])}`,
+    '-v',
+    'tokenFile=/dev/stderr',
+    '-v',
+    'listFile=/dev/null',
+  ];
   return spawnSync('awk', [...variables, PAGE_READER], { input, encoding: 'utf8' });
 }
 
@@ -53,8 +60,8 @@ it('names variables, and leaves out status, copies, exceptions of proxies and po
   expect(hitsIn('Pod', items)).toEqual(['bare spec.containers[agent].args[1] spec.containers[agent].env[HOST].value']);
 });
 
-it('takes the token from the list and not from an object, and fails for half a page', () => {
+it('takes the token from the list and not from an object, and gives none for half a page', () => {
   const page = JSON.stringify({ metadata: { continue: 'next' }, items: [{ metadata: { continue: 'no' } }] });
   expect(read(page).stderr).toBe('next\n');
-  expect([read(page.slice(0, -1)).status, read('').status]).toEqual([1, 1]);
+  expect([read(page.slice(0, -1)).stderr, read('').stderr]).toEqual(['', '']);
 });

@@ -77,6 +77,10 @@ function report(   a, name, owner, what, isStatic) {
     if (hits[a] && !(isStatic && own["status.hostIP"] == address[a]))
       print "hit\t" address[a] "\t" list "\t" what "\t" own["metadata.namespace"] "\t" name fields[a]
 }
+function endPage() {
+  print token > tokenFile
+  token = kind = ""; list = lists[++page]
+}
 function structure(text,   i, n, c) {
   # The stored version needs no webhook that converts it.
   if (depth == 6 && key[4] == "versions") {
@@ -92,13 +96,15 @@ function structure(text,   i, n, c) {
     else if (c == "}" || c == "]") {
       key[depth--] = ""
       if (depth == 2) { report(); split("", own); split("", hits); split("", fields); split("", last) }
-      if (depth == 0) isWhole = 1
+      if (depth == 0) endPage()
     }
   }
 }`;
 
 const MAIN = String.raw`
 BEGIN {
+  while ((getline list < listFile) > 0) lists[++pages] = list
+  list = lists[page = 1]
   RS = "\""
   BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
   COPIES = "last-applied|^kapp[.]k14s[.]io/original|^kubewright[.]dev/|^cni[.]projectcalico[.]org/"
@@ -118,13 +124,13 @@ BEGIN {
   if (depth > 2 && size > 4) search($0, !isKey)
   # After an odd number of backslashes, the quote is a part of the text.
   for (inText = 0; size > 0 && substr($0, size, 1) == "\\"; size--) inText = !inText
-}
-END { if (!isWhole) exit 1; print token > tokenFile }`;
+}`;
 
 /**
- * An awk program that reads one page of a list as a stream of JSON, split at its quotes. Nodes have no other parser in
+ * An awk program that reads pages of lists as a stream of JSON, split at its quotes. Nodes have no other parser in
  * common. It prints names and never a value. For CustomResourceDefinitions, it prints the paths of their lists.
- * Variables: `wanted` from `wantedWords`, the path of the `list`, and `tokenFile` for the token of the next page.
+ * Variables: `wanted` from `wantedWords`, and two files with a line for each page. `listFile` has the path of its list.
+ * `tokenFile` gets the token for the next page, once the page is complete.
  */
 export const PAGE_READER = [MATCHING, FIELDS, OBJECTS, MAIN].join('');
 

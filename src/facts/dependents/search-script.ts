@@ -7,7 +7,7 @@ import {
   PLUGIN_NAMESPACES,
 } from './searched-lists.ts';
 import { OWN_DIRECTORY } from '../section-script.ts';
-import { apiAccessAt } from '../../shell/api-requests.ts';
+import { apiAccessAt, urlOf } from '../../shell/api-requests.ts';
 import { command, quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 
@@ -23,20 +23,43 @@ const RETRIES = `--retry 10 --retry-max-time ${limit(PAGE_SECONDS / 2)}`;
 /** Keeps the answer small in a cluster of any size. */
 const MOST_HITS = 1000;
 
-/** Pages go through a pipe, so no Secret is ever in a file. Arguments: path, label selector, field selector. */
-const PAGES = String.raw`pages() {
-  next=
-  while :; do
-    api -f -G ${RETRIES} --max-time ${limit(PAGE_SECONDS)} --data-urlencode "continue=$next" \
-      --data-urlencode "labelSelector=$2" --data-urlencode "fieldSelector=$3" \
-      "https://kubernetes$1?limit=${PAGE}" 2> "$d/error" |
-      awk -v wanted="$wanted" -v list="$1" -v tokenFile="$d/next" "$reader" || return 1
-    read -r next < "$d/next"
-    [ -n "$next" ] || return 0
+/**
+ * `search FAILURE PATH?QUERY...` asks for the first pages of all lists over one connection, then for the second ones.
+ * Pages go through a pipe, so no Secret is ever in a file. A list without a complete answer gets a line that starts
+ * with FAILURE. After `failed`, the search ends. Tokens are in base64 for URLs (apiserver, storage/continue.go).
+ */
+const SEARCH = `search() {
+  failure=$1; shift
+  while [ "$#" -gt 0 ]; do
+    urls=; more=; : > "$d/tokens"
+    for page; do urls="$urls ${urlOf('$page')}"; echo "\${page%%[?]*}"; done > "$d/lists"
+    api -f --fail-early ${RETRIES} --max-time ${limit(PAGE_SECONDS)} $urls 2> "$d/error" |
+      awk -v wanted="$wanted" -v listFile="$d/lists" -v tokenFile="$d/tokens" "$reader"
+    while read -r token; do
+      [ -z "$token" ] || more="$more \${1%&continue=*}&continue=$token"
+      shift
+    done < "$d/tokens"
+    if [ "$#" -gt 0 ]; then
+      printf '%s\\t%s\\t%s\\n' "$failure" "\${1%%[?]*}" "$(tail -n 1 "$d/error")"
+      [ "$failure" != failed ] || exit
+      shift
+    fi
+    set -- "$@" $more
   done
-}
-tell() { printf '%s\t%s\t%s\n' "$1" "$2" "$(tail -n 1 "$d/error")"; }
-must() { pages "$@" || { tell failed "$1"; exit; }; }`;
+}`;
+
+const queryOf = (labels: readonly string[] = [], fields: readonly string[] = []): string =>
+  `?limit=${PAGE}&labelSelector=${encodeURIComponent(labels.join())}` +
+  `&fieldSelector=${encodeURIComponent(fields.join())}`;
+
+/** The reader prints the paths of the custom lists. Any other line reports that their definitions are unread. */
+const CUSTOM_LISTS = `${command('search', 'unread', DEFINITIONS + queryOf())} > "$d/custom"
+grep -v '^/' "$d/custom"
+set --
+for path in $(grep -Ev ${quote(['^[^/]', ...SKIPPED_CUSTOM_LISTS].join('|'))} "$d/custom"); do
+  set -- "$@" "$path"${quote(queryOf([CUSTOM_LABELS]))}
+done
+search unread "$@"`;
 
 /** The cluster's own objects count apart, so that many applications cannot hide a hit in the network plugin. */
 const BOUND = String.raw`
@@ -55,13 +78,10 @@ export function searchScript(addresses: readonly string[], server?: string): str
     apiAccessAt(server),
     `wanted=${quote(wantedWords(addresses))}`,
     `reader=${quote(PAGE_READER)}`,
-    PAGES,
-    '{',
-    ...BUILT_IN_LISTS.map(({ path, labels = [], fields = [] }) => command('must', path, labels.join(), fields.join())),
-    `pages ${DEFINITIONS} '' '' > "$d/custom" || tell unread ${DEFINITIONS}`,
-    `grep -Ev ${quote(SKIPPED_CUSTOM_LISTS.join('|'))} "$d/custom" | while read -r path; do`,
-    `  pages "$path" ${quote(CUSTOM_LABELS)} '' || tell unread "$path"`,
-    'done',
+    SEARCH,
+    '{ set -f',
+    command('search', 'failed', ...BUILT_IN_LISTS.map(({ path, labels, fields }) => path + queryOf(labels, fields))),
+    CUSTOM_LISTS,
     'echo end',
     `} | ${command('awk', '-F', '\\t', BOUND)}`,
   ].join('\n');
