@@ -16,13 +16,19 @@ export const curlAsAdmin = (authority: string): string =>
   `curl -sS -g -A kubewright --noproxy '*' --max-time ${limit(ANSWER_SECONDS)} ` +
   `--cacert ${authority} --cert "$d/admin" --connect-to "${NAME}:443:$own" "$@"`;
 
+const takeServerOf = (...kubeconfigs: readonly string[]): string =>
+  `own=$(exec sed -n '/^ *server: *https:../ { s///p; q; }' ${kubeconfigs.join(' ')} 2> /dev/null)`;
+
+/** Shell after which `api` asks the cluster's endpoint, as kubectl does. It then reaches the other API servers. */
+export const USE_ENDPOINT = takeServerOf(ADMIN_KUBECONFIG);
+
 /**
  * Shell function `api`: curl as an administrator, to the API server on the same node.
  * A look sends about a dozen requests. With one kubectl for each, it would take ten times as much CPU time on busy
  * nodes. Needs `$d`, the script's own directory in memory. The key stays there until the script ends.
  */
 export const API_ACCESS = [
-  `own=$(exec sed -n '/^ *server: *https:../ { s///p; q; }' ${CONTROLLER_KUBECONFIG} ${ADMIN_KUBECONFIG} 2> /dev/null)`,
+  takeServerOf(CONTROLLER_KUBECONFIG, ADMIN_KUBECONFIG),
   'for part in certificate key; do ' +
     `sed -n "/^ *client-$part-data: */ { s///p; q; }" ${ADMIN_KUBECONFIG} 2> /dev/null | base64 -d; done > "$d/admin"`,
   'api() {',

@@ -96,6 +96,15 @@ ${wait.replace('/proc/uptime', '"$d/up"')}`;
   expect(spawnSync('sh', { input, encoding: 'utf8' })).toMatchObject({ status: 1, stdout: '\n\n' });
 });
 
+it('asks the endpoint once its own API server has failed', () => {
+  const wait = awaitProbes({ list: 'echo "$own"; [ "$own" = api:7443 ]', watch: ':', events: ':', meanwhile: ':' });
+  const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; seconds_to_wait() { echo 3; }; own=10.0.0.11:6443
+: > "$d/nodes" > "$d/probes"; echo '    server: https://api:7443' > "$d/admin.conf"
+${wait.replace('/etc/kubernetes/', '"$d"/')}`;
+  const stdout = '10.0.0.11:6443\napi:7443\n';
+  expect(spawnSync('sh', { input, encoding: 'utf8' })).toMatchObject({ status: 0, stdout });
+});
+
 it('ends a watch as soon as the missing pods are ready', () => {
   const curl = `sh -c ${quote(`${print(['"ready":true', '"ready":false', '"ready":true'])}; exec tail -f /dev/null`)}`;
   const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 7 > "$d/probes.version"; missing=2

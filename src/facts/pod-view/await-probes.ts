@@ -6,7 +6,7 @@ import type { ScriptSection } from '../section-script.ts';
 import { AVAILABLE, METRICS_API } from './sickness.ts';
 import type { ApiQuestion } from '../api/api-questions.ts';
 import { NODES_PATH } from '../probes/cluster-overview.ts';
-import { curlAsAdmin, urlOf } from '../../shell/api-requests.ts';
+import { USE_ENDPOINT, curlAsAdmin, urlOf } from '../../shell/api-requests.ts';
 import { AUTHORITY_FILE } from '../../shell/ledger-shell.ts';
 import { IN_TIME } from './take-namespace.ts';
 
@@ -72,7 +72,7 @@ const SECONDS_BEFORE_EVENTS = 2;
 const SECONDS_BEFORE_NEWS = 8;
 /** A pod that is never created has no event, so a watch ends after this time. */
 const WATCH_SECONDS = 3;
-/** The wait ends if the API server has not listed the pods for this long. */
+/** The wait ends if no API server has listed the pods for this long. */
 const UNANSWERED_SECONDS = 12;
 
 /** Reasons why a container waits that do not go away by themselves, because the images must already be on the nodes. */
@@ -112,7 +112,7 @@ export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): stri
 all_ready() {
   missing=1; is_listed=
   { ${list}
-  } || return 1
+  } || { ${USE_ENDPOINT}; return 1; }
   clock; listed=$now; is_listed=yes; missing=0; settled=' '
   while IFS='|' read -r node _ _ state; do
     case $state in True* | ${NEVER_STARTS.map((reason) => `*${reason}`).join(' | ')}) settled="$settled$node " ;; esac
