@@ -40,7 +40,7 @@ export function withConfiguredVersion(
  * A manifest of kubeadm has one container, so it has one image.
  * Planners ask too often for a YAML parser, which takes more than a millisecond.
  */
-const IMAGE = /(?:^|[{,])[ -]*"?image"?: *"?([^\s",}]+)/m;
+const IMAGE = /(?:^|[{,])[ -]*"?image"?: *["']?([^\s"',}]+)/m;
 
 /** The image in the manifest of a static pod. Empty if the text has none. */
 export function imageIn(manifest: string): string {

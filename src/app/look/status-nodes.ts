@@ -3,7 +3,7 @@ import type { NodeFact } from '../../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import { CONTROL_PLANE_COMPONENTS, manifestPath } from '../../facts/kubernetes-paths.ts';
 import { hostOfNode } from '../../facts/observed.ts';
-import { parseManifest } from '../../facts/probes/manifests.ts';
+import { imageIn } from '../../facts/node-versions.ts';
 import type { ProbeRequest } from '../../facts/probe-request.ts';
 import type { Role } from '../../model/cluster.ts';
 import { FAILED_UPLOAD, LAST_SNAPSHOT, LAST_UPLOAD } from '../../shell/remote-paths.ts';
@@ -168,7 +168,7 @@ export function returnedStatus({ name, address, host }: ReturnedMachine, now: Da
 
 function staticPods(host: HostFacts): readonly Component[] {
   return CONTROL_PLANE_COMPONENTS.map((name) =>
-    component(name, tagOf(manifestPath(name), host.files[manifestPath(name)]), isRunning(host, name)),
+    component(name, tagOf(host.files[manifestPath(name)]), isRunning(host, name)),
   );
 }
 
@@ -195,10 +195,9 @@ function isRunning(host: HostFacts | undefined, process: string): boolean | null
 }
 
 /** Tag of the image in a manifest. Undefined if it cannot be read. */
-function tagOf(path: string, file: FileFact | undefined): string | undefined {
+function tagOf(file: FileFact | undefined): string | undefined {
   if (file?.type !== 'file' || file.text === undefined) return undefined;
-  const manifest = parseManifest(path, file.text);
-  return manifest.type === 'pod' ? /:([\w.-]+)(@.*)?$/.exec(manifest.image)?.[1] : undefined;
+  return /:([\w.-]+)(@.*)?$/.exec(imageIn(file.text))?.[1];
 }
 
 function firstToExpire(host: HostFacts, role: Role, now: Date): StatusNodeJson['firstToExpire'] {

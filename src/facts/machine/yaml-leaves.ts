@@ -1,4 +1,5 @@
 import { LineCounter, isAlias, isMap, isPair, isScalar, isSeq, parseDocument, type Document, type Node } from 'yaml';
+import { keepRecent } from '../../util/keep-recent.ts';
 
 /** One value of a YAML text. */
 export interface YamlLeaf {
@@ -18,11 +19,18 @@ export type YamlLeaves = { readonly leaves: readonly YamlLeaf[] } | { readonly w
 const MOST_VALUES = 20_000;
 const MOST_DEPTH = 50;
 
+/** Many nodes have the same texts, and several rules read each. */
+const recent = keepRecent<YamlLeaves>(50);
+
 /**
  * The values of a YAML text with their lines, or the reason why it has none: it is broken, expands without end, or has
  * several documents. With `first`, only the first document counts.
  */
 export function yamlLeaves(text: string, documents: 'one' | 'first' = 'one'): YamlLeaves {
+  return recent(`${documents}\n${text}`, () => parseLeaves(text, documents));
+}
+
+function parseLeaves(text: string, documents: 'one' | 'first'): YamlLeaves {
   try {
     const lines = new LineCounter();
     // With 'silent', the parser ignores the documents after the first without a warning.

@@ -105,8 +105,8 @@ const IMAGES =
 
 const lastSections = (runsShell: string): readonly Section[] => [
   ['runs', runsShell],
-  // The host's own clock decides about the expiry.
-  ['lock', 'cat /var/lib/kubewright/lock.json 2>/dev/null && date +%s'],
+  // The host's own clock decides about the expiry. The section `platform` has read it.
+  ['lock', `IFS= read -r line < /var/lib/kubewright/lock.json && printf '%s\\n' "$line" "$kw_now"`],
 ];
 
 /**
@@ -151,7 +151,9 @@ const printField = (name: string, key: string, path: string): string =>
 /** Bit 24 of the capability mask is CAP_SYS_RESOURCE (capability.h). */
 const PLATFORM = [
   `(${osReleaseShell('/etc/os-release')})`,
-  `read -r line < /proc/sys/kernel/osrelease; printf 'kernel|%s|' "$line"; uname -m`,
+  `read -r line < /proc/sys/kernel/osrelease; printf 'kernel|%s|' "$line"`,
+  // The file exists since Linux 6.1.
+  'read -r line < /proc/sys/kernel/arch && echo "$line" || uname -m',
   `printf 'container|'; systemd-detect-virt --container; echo`,
   `printf 'cgroup|'; [ -e /sys/fs/cgroup/cgroup.controllers ] && echo cgroup2fs || stat -f -c %T /sys/fs/cgroup; echo`,
   printField('capabilities', 'CapBnd:', '/proc/self/status'),
@@ -161,7 +163,7 @@ const PLATFORM = [
   'echo "resolved|$resolved"',
   `printf 'cpus|'; nproc`,
   printField('memory', 'MemTotal:', '/proc/meminfo'),
-  "date '+clock|%s'",
+  'kw_now=$(exec date +%s); echo "clock|$kw_now"',
   'read -r line < /proc/sys/kernel/random/boot_id; echo "boot|$line"',
 ].join('\n');
 

@@ -77,7 +77,7 @@ const CLOUD_INIT =
   "/var/lib/cloud/instance/vendor*cloud-config.txt /var/lib/cloud/instance/cloud-config.txt | sed 's/^/cloudinit|/'";
 
 const ALWAYS = [
-  `printf 'user|'; id -u`,
+  'while read -r key _ effective _; do [ "$key" != Uid: ] || echo "user|$effective"; done < /proc/self/status',
   // Not %3N: the date of uutils 0.8 (Ubuntu 26.04) ignores that width.
   "date '+clock|%s.%N'",
   'for i in /sys/class/net/*; do [ "${i##*/}" = lo ] || ' +
