@@ -3,8 +3,9 @@ import { ADMIN_KUBECONFIG, CONTROLLER_KUBECONFIG } from './kubectl.ts';
 import { command, quote } from './quote.ts';
 import { limit } from './time-limit.ts';
 
-/** Shorter than the time limit of commands that only look. If an API server hangs, curl can therefore report it. */
+/** Shorter than the time limit of a look, except in `status`. If an API server hangs, curl can therefore report it. */
 const ANSWER_SECONDS = 8;
+export const CURL_TIMED_OUT = 28;
 /** A name in every API server's certificate (kubeadm, phases/certs). */
 const NAME = 'kubernetes';
 

@@ -14,15 +14,25 @@ import type { ApiQuestion } from './api-questions.ts';
 
 vi.setConfig({ testTimeout: 30_000 });
 
-/** Asks a server with these answers, with the real curl. For `hangs`, it sends only the start of an answer. */
-async function ask(questions: readonly ApiQuestion[], answers: Readonly<Record<string, object | 'hangs'>>) {
+/**
+ * Asks a server with these answers, with the real curl. For `hangs`, it sends only the start of an answer.
+ * Other texts are sent as they are. `busy` is how often a path first gets the status 429.
+ */
+async function ask(
+  questions: readonly ApiQuestion[],
+  answers: Readonly<Record<string, object | string>>,
+  busy: Record<string, number> = {},
+) {
   const root = mkdtempSync(join(tmpdir(), 'kw-questions-'));
   const seen = { connections: 0, requests: 0 };
   const server = createServer(({ url = '' }, response) => {
     seen.requests += 1;
     const answer = answers[url];
     response.statusCode = answer === undefined ? 404 : 200;
-    if (answer === 'hangs') response.write('{"items":[');
+    busy[url] = (busy[url] ?? 0) - 1;
+    if (busy[url] >= 0) response.writeHead(429).end('Too many requests, please try again later.');
+    else if (answer === 'hangs') response.write('{"items":[');
+    else if (typeof answer === 'string') response.end(answer);
     else response.end(`${JSON.stringify(answer ?? { kind: 'Status', code: 404 })}\n`);
   });
   server.on('connection', () => (seen.connections += 1));
@@ -33,8 +43,8 @@ async function ask(questions: readonly ApiQuestion[], answers: Readonly<Record<s
   });
   const api = `api() { curl -sS -g --noproxy '*' --max-time 3 --unix-socket ${root}/socket "$@"; }`;
   const script = sectionScript(questions, api).replaceAll('/run/kubewright', root).replaceAll('https:', 'http:');
-  const { stdout } = await promisify(execFile)('sh', ['-c', script]);
-  return { sections: sectionsOf(stdout), ...seen };
+  const { stdout, stderr } = await promisify(execFile)('sh', ['-c', `sleep() { echo "$1" >&2; }\n${script}`]);
+  return { sections: sectionsOf(stdout), pauses: stderr, ...seen };
 }
 
 it('asks all questions over one connection', async () => {
@@ -65,6 +75,42 @@ it('waits once for a server that hangs, and keeps only the answers before', asyn
   expect(requests).toBe(2);
   expect(names.map((name) => sections.get(`${name}.exit`))).toEqual(['0', '28', '28', '28']);
   expect(whyUnanswered(sections, ['d'])).toContain('timed out');
+});
+
+it('continues after one slow request to a server that works, but not after a second', async () => {
+  const paths = { a: ['/ok', '/ok'], b: ['/slow', '/ok'], c: ['/ok', '/ok'], d: ['/slow'], e: ['/ok'] };
+  const { sections } = await ask(
+    Object.entries(paths).map(([name, some]) => ({ name, form: 'list', paths: some })),
+    { '/ok': {}, '/slow': 'hangs' },
+  );
+  expect(Object.keys(paths).map((name) => sections.get(`${name}.exit`))).toEqual(['0', '28', '0', '28', '28']);
+  expect(listedObjects(sections.get('c')!)).toEqual([{}, {}]);
+});
+
+it('asks a busy server again after a pause, three times at most', async () => {
+  const { sections, pauses } = await ask(
+    [
+      { name: 'one', form: 'object', paths: ['/a'] },
+      { name: 'many', form: 'list', paths: ['/b', '/c'] },
+      { name: 'rows', form: ['.name'], paths: ['/d'] },
+      { name: 'never', form: 'object', paths: ['/e'] },
+    ],
+    {
+      ...{ '/a': {}, '/b': { kind: 'B' }, '/c': { kind: 'C' } },
+      '/d?limit=500': { metadata: { continue: 'x' }, items: [{ name: '1' }] },
+      '/d?continue=x&limit=500': { items: [{ name: '2' }] },
+    },
+    { '/a': 1, '/c': 3, '/d?continue=x&limit=500': 1, '/e': 4 },
+  );
+  expect(whyUnanswered(sections, ['one', 'many', 'rows'])).toBeUndefined();
+  expect([sections.get('one'), sections.get('rows'), pauses]).toEqual(['{}\n', '1\n2\n', '1\n1\n1\n']);
+  expect(listedObjects(sections.get('many')!)).toEqual([{ kind: 'B' }, { kind: 'C' }]);
+  expect(whyUnanswered(sections, ['never'])).toContain('429');
+});
+
+it.each(['', '{"items":[{"name":"1"},'])('does not take %j for a whole list', async (text) => {
+  const { sections } = await ask([{ name: 'a', form: ['.name'], paths: ['/a'] }], { '/a?limit=500': text });
+  expect(whyUnanswered(sections, ['a'])).toBe('the API server sent an incomplete list');
 });
 
 it('reads all pages of a list, and fails if one is missing', async () => {

@@ -1,4 +1,4 @@
-import { urlOf } from '../../shell/api-requests.ts';
+import { CURL_TIMED_OUT, urlOf } from '../../shell/api-requests.ts';
 import { command, quote, type Word } from '../../shell/quote.ts';
 import { LIST_ROWS } from './list-rows.ts';
 
@@ -20,11 +20,32 @@ export interface ApiQuestion {
 /** Items in a page, as in kubectl. Only one page of each list is in the node's memory. */
 const PAGE = 500;
 
+/** An API server answers with 429 while it is overloaded, or fills its caches after a start. */
+const RETRIES = 3;
+/** Exit code of `SORT_ANSWERS` if it repeats a question for that reason. */
+const BUSY_EXIT = 75;
+
 /**
- * Turns the bodies into sections, and prints the requests for further pages. Its input has a line `STATUS [COMPLAINT]`
- * for each request that was sent. If the client failed, the last of them is incomplete.
+ * `chooseRepeats()` for awk puts the names of the questions that are asked again into `again`.
+ * After a timeout, these are the later ones, if the server works. One answer does not show that, because `/version`
+ * needs no etcd.
  */
-const SORT_ANSWERS = String.raw`${LIST_ROWS}
+const CHOOSE_REPEATS = `
+function chooseRepeats(   n) {
+  if (retries == 0 || (failed && (failed != ${CURL_TIMED_OUT} || answered < 2))) return
+  for (n = 1; n <= requests; n++) {
+    if (status[n] == 429) isBusy = 1
+    if (status[n] == 429 || (failed && n > answered)) again[asked[n * 3 - 2]] = 1
+  }
+  if (failed) delete again[asked[answered * 3 + 1]]
+}`;
+
+/**
+ * Turns the bodies into sections, and prints the requests that remain. Its input has a line `STATUS [COMPLAINT]`
+ * for each request that was sent. If the client failed, the last of them is incomplete.
+ * A list gets its exit code only with its last page.
+ */
+const SORT_ANSWERS = String.raw`${LIST_ROWS}${CHOOSE_REPEATS}
 function copy(file, out,   piece, comma) {
   RS = ","
   while ((getline piece < file) > 0) { printf "%s%s", comma, piece >> out; comma = "," }
@@ -35,8 +56,11 @@ BEGIN {
   while ((getline line) > 0) status[++answered] = line
   while ((getline line < failure) > 0) if (complaint !~ /^curl: /) complaint = line
   if (failed) answered--
-  for (n = 1; n * 3 <= split(ENVIRON["asked"], asked, " "); n++) {
+  requests = split(ENVIRON["asked"], asked, " ") / 3
+  chooseRepeats()
+  for (n = 1; n <= requests; n++) {
     name = asked[n * 3 - 2]; form = asked[n * 3 - 1]; url = asked[n * 3]; out = d "/" name; body = out "." n
+    if (name in again) { print name, form, url; continue }
     if (!(out in exits)) { exits[out] = 0; if (form == "list") printf "{\"items\":[" >> out }
     if (n > answered) fail(out, failed ? failed : 1, complaint)
     else if (status[n] ~ / /) fail(out, 1, substr(status[n], 5))
@@ -44,21 +68,25 @@ BEGIN {
     else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
     else if (status[n] != 200) fail(out, 22, "curl: (22) The requested URL returned error: " status[n])
     else if (form != "object") {
-      rows(body, form, out); printf "" > body
+      if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
+      printf "" > body
       print encoded(head["resourceVersion"]) > (out ".version")
+      if (head["continue"] == "") continue
+      delete exits[out]
       sub(/[?&]continue=.*/, "", url)
-      if (head["continue"] != "") print name, form, url (url ~ /[?]/ ? "&" : "?") "continue=" encoded(head["continue"])
+      print name, form, url (url ~ /[?]/ ? "&" : "?") "continue=" encoded(head["continue"])
     }
   }
   for (out in exits) print exits[out] > (out ".exit")
+  if (isBusy) exit ${BUSY_EXIT}
 }`;
 
 /**
- * Shell function `kw_ask NAME FORM PATH...`, which needs `api`. The requests follow one another, and the first one
- * without an answer ends all. An API server that hangs therefore costs one time limit, however many questions remain.
+ * Shell function `kw_ask NAME FORM PATH...`, which needs `api`. The requests follow one another.
+ * An API server that hangs costs one time limit, however many questions remain, or two if it stops in the middle.
  */
 export const ASK_FUNCTION = `kw_ask() {
-  set -f; asked=$*; batch=$d/$1
+  set -f; asked=$*; batch=$d/$1; retries=${RETRIES}
   while [ -n "$asked" ]; do
     set -- $asked; requests=$(($# / 3)); request=0
     while [ "$request" -lt "$requests" ]; do
@@ -72,8 +100,10 @@ export const ASK_FUNCTION = `kw_ask() {
       shift 3; set -- "$@" -o "$body" "$url"
     done
     api --fail-early -w '%{http_code}\\n' "$@" > "$batch.statuses" 2> "$batch.failure" < /dev/null; failed=$?
-    asked=$(export asked; exec awk -v d="$d" -v failed="$failed" -v failure="$batch.failure" \
+    asked=$(export asked; exec awk -v d="$d" -v failed="$failed" -v failure="$batch.failure" -v retries="$retries" \
 ${quote(SORT_ANSWERS)} < "$batch.statuses")
+    [ "$?" != ${BUSY_EXIT} ] || { retries=$((retries - 1)); sleep 1; }
+    [ "$failed" = 0 ] || retries=0
   done
   set +f
 }`;

@@ -1,6 +1,7 @@
 /**
  * `rows(FILE, COLUMNS, OUT)` for awk appends one line for each item of a JSON list, and leaves the list's metadata in
- * `head`. It reads from quote to quote, so its time is linear. It reads only strings.
+ * `head`. It returns whether the list was complete.
+ * It reads from quote to quote, so its time is linear. It reads only strings.
  *
  * `|` separates the columns. Several values of a column are separated by blanks. A column has these forms:
  * - `.spec.nodeName` or `.metadata.ownerReferences.0.kind`: one field
@@ -61,4 +62,5 @@ function rows(file, columns, out,   piece, text, depth, key, path, isList, at, s
     text = text piece
   }
   close(file)
+  return depth == 0 && (1 in key)
 }`;

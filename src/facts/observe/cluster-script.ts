@@ -67,7 +67,7 @@ const RECORDS =
   `/api/v1/namespaces/${RECORD_NAMESPACE}/configmaps?labelSelector=` +
   encodeURIComponent(`${RECORD_LABEL.key}=${RECORD_LABEL.value}`);
 
-/** A request that hangs ends the later ones, so those that a plan can do without come last. */
+/** Requests that hang can end the later ones, so those that a plan can do without come last. */
 const sections = (watched: Watched): readonly Section[] => [
   ...OVERVIEW_SECTIONS,
   { name: 'uid', form: ['.metadata.uid'], paths: ['/api/v1/namespaces?fieldSelector=metadata.name%3Dkube-system'] },

@@ -1,5 +1,5 @@
 import { askShell, type ApiQuestion } from '../../../facts/api/api-questions.ts';
-import { curlAsAdmin, urlOf } from '../../../shell/api-requests.ts';
+import { CURL_TIMED_OUT, curlAsAdmin, urlOf } from '../../../shell/api-requests.ts';
 import { KUBECTL_CACHE } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
@@ -7,7 +7,6 @@ import type { ClusterAccess } from './cluster-access.ts';
 
 /** kubeadm writes this name into every API server's certificate. */
 const SERVER_NAME = 'kubernetes';
-const CURL_TIMED_OUT = 28;
 
 /** curl can use the kubeconfig `$k` if that contains exactly one CA, certificate and key, as kubeadm's do. */
 const TAKE_LOGIN = `embedded() {
