@@ -3,6 +3,7 @@ import { isProxyVariable, withoutCredentials } from '../machine/proxy-variables.
 import { yamlLeaves, type YamlLeaf } from '../machine/yaml-leaves.ts';
 import { decodeBase64, fieldsOf, linesOf } from '../observe/sections.ts';
 import { TEXT_LIMIT_BYTES } from '../section-script.ts';
+import { AWK_BASE64, awkForEach } from './awk-program.ts';
 
 /**
  * kubeadm's annotation for the local endpoint of `init` or `join`
@@ -15,18 +16,24 @@ const MOST_MANIFESTS = 100;
 /**
  * Shell that prints what `parseManifests` reads about the directory `$dir`.
  * The kubelet ignores names with a leading dot, and so does the pattern.
+ * The content does not pass awk, because older versions of mawk lose NUL bytes.
  */
-export const printManifests = (skipped: readonly string[]): string => `k=0
+export const printManifests = (skipped: readonly string[]): string => `set --
 for f in "$dir"/*; do${skipped.length === 0 ? '' : `\n  case $f in ${skipped.join('|')}) continue ;; esac`}
   [ -e "$f" ] || [ -L "$f" ] || continue
-  k=$((k + 1)); [ "$k" -le ${MOST_MANIFESTS} ] || break
-  if [ -f "$f" ]; then
-    printf 'file|'; printf %s "$f" | base64 -w0
-    size=$(exec stat -L -c %s "$f"); printf '|%s|' "$size"
-    [ "$size" -gt ${TEXT_LIMIT_BYTES} ] || head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0; echo
-  elif [ -L "$f" ]; then printf 'dangling|%s||\\n' "$(printf %s "$f" | base64 -w0)"
-  elif [ ! -d "$f" ]; then printf 'special|%s||\\n' "$(printf %s "$f" | base64 -w0)"; fi
-done`;
+  set -- "$@" "$f"; [ "$#" -lt ${MOST_MANIFESTS} ] || break
+done
+[ "$#" = 0 ] || {
+  sizes=$(exec stat -L -c '%n/%s/' "$@" 2> /dev/null)
+  for encoded in $(${awkForEach('print base64(file)', AWK_BASE64)}); do
+    f=$1; shift
+    if [ -f "$f" ]; then
+      size=\${sizes#*"$f/"}; size=\${size%%/*}; printf 'file|%s|%s|' "$encoded" "$size"
+      [ "$size" -gt ${TEXT_LIMIT_BYTES} ] || head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0; echo
+    elif [ -L "$f" ]; then echo "dangling|$encoded||"
+    elif [ ! -d "$f" ]; then echo "special|$encoded||"; fi
+  done
+}`;
 
 export const PRINT_MANIFESTS = printManifests([]);
 

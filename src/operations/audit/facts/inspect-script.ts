@@ -1,4 +1,4 @@
-import { quote } from '../../../shell/quote.ts';
+import { command, quote } from '../../../shell/quote.ts';
 import { PRINT_CERTIFICATES } from '../../../facts/probes/certificates.ts';
 import { VERIFICATION_KEYS, kubeconfigShell } from '../../../facts/probes/kubeconfigs.ts';
 import { TEXT_LIMIT_BYTES, sectionScript, type ScriptSection } from '../../../facts/section-script.ts';
@@ -7,6 +7,7 @@ import type { InspectRequest } from './inspect-request.ts';
 import { awkForEach } from '../../../facts/probes/awk-program.ts';
 
 const MOST_FILES = 200;
+const LARGEST_DIGESTED_BYTES = 1024 * 1024;
 
 /** Shell that runs `body` for each word, which is `$f`. It does nothing for an empty list. */
 function each(words: readonly string[], body: string): string {
@@ -45,14 +46,21 @@ function directories({ directories: paths, kubeconfigDirectories }: InspectReque
   );
 }
 
-/** openssl reads the key on the machine and prints only its public half, for the digest. */
+/** openssl takes one key at a time. It writes only the public half, whose file is added to `$@`. */
 const KEY = `if ! command -v openssl >/dev/null 2>&1; then printf '%s|no-openssl\\n' "$f"
 elif [ ! -f "$f" ]; then printf '%s|absent\\n' "$f"
-else
-  set -- -in "$f" -pubout -outform DER -passin pass:
-  if { openssl pkey "$@" || openssl pkey -pubin "$@"; } > "$d/public" 2>/dev/null; then
-    sum=$(exec sha256sum < "$d/public"); printf '%s|%s\\n' "$f" "\${sum%% *}"; else printf '%s|unreadable\\n' "$f"; fi
-fi`;
+elif { public_half || public_half -pubin; } > "$d/public.$#" 2>/dev/null; then
+  printf '%s\\n' "$f" > "$d/public.$#.path"; set -- "$@" "$d/public.$#"
+else printf '%s|unreadable\\n' "$f"; fi`;
+
+function keys(request: InspectRequest): string {
+  return `public_half() { openssl pkey "$@" -in "$f" -pubout -outform DER -passin pass:; }
+set --
+${each(request.keys, KEY)}
+[ "$#" = 0 ] || sha256sum "$@" | while read -r sum half; do
+  IFS= read -r f < "$half.path"; printf '%s|%s\\n' "$f" "$sum"
+done`;
+}
 
 function kubeconfigWords({ kubeconfigs, kubeconfigDirectories }: InspectRequest): readonly string[] {
   return [...kubeconfigs.map(quote), ...kubeconfigDirectories.map((directory) => `${quote(directory)}/*.conf`)];
@@ -74,13 +82,13 @@ function files({ files: paths, digests }: InspectRequest): string {
     'if [ -f "$f" ]; then echo "file|$f"; elif [ -d "$f" ]; then ' +
       'echo "directory|$f"; elif [ -e "$f" ]; then echo "other|$f"; fi',
   );
-  const printDigests = each(
-    digests,
-    '[ -f "$f" ] && [ "$(stat -L -c %s "$f")" -le 1048576 ] && ' +
-      `printf 'digest|%s|%s\\n' "$f" "$(sha256sum < "$f" | cut -c1-64)"`,
-  );
-  return `${kinds}\n${printDigests}`;
+  return digests.length === 0 ? kinds : `${kinds}\n${printDigests(digests)}`;
 }
+
+/** sha256sum doubles the backslashes of a name, and then starts its line with one. */
+const printDigests = (paths: readonly string[]): string =>
+  `find -L ${command(...paths)} -maxdepth 0 -type f ! -size +${LARGEST_DIGESTED_BYTES}c -exec sha256sum {} + ` +
+  String.raw`2>/dev/null | sed -E '/^\\/ { s/^.//; s/\\\\/\\/g; }; s/^(.{64})  (.*)/digest|\2|\1/'`;
 
 function environmentFiles(request: InspectRequest): string {
   return each(
@@ -125,7 +133,7 @@ export function inspectScript(request: InspectRequest): string {
   const sections: readonly ScriptSection[] = [
     { name: 'certificates', shell: certificates(request) },
     { name: 'directories', shell: directories(request) },
-    { name: 'keys', shell: each(request.keys, KEY) },
+    { name: 'keys', shell: keys(request) },
     { name: 'kubeconfigs', shell: kubeconfigs(request) },
     { name: 'servers', shell: servers(request) },
     { name: 'files', shell: files(request) },
