@@ -29,10 +29,10 @@ afterEach(() => rmSync(api, { recursive: true }));
 
 const secondsAgo = (seconds: number): string => new Date(Date.now() - seconds * 1000).toISOString();
 
-function take(there?: string, then = '') {
+function take(there?: string, then = '', standIns = KUBECTL) {
   writeFileSync(join(api, NAMESPACE_INPUT), namespaceManifest({ runId: 'mine', through: 'cp-1' }));
   if (there !== undefined) writeFileSync(join(api, 'there'), there);
-  const script = `${KUBECTL}\n${takeNamespace({ runId: 'mine', through: 'cp-1' })}\n${then}`;
+  const script = `${standIns}\n${takeNamespace({ runId: 'mine', through: 'cp-1' })}\n${then}`;
   const { status, stdout } = spawnSync('sh', ['-c', script], {
     env: { PATH: process.env['PATH'], API: api, NOW: secondsAgo(0), KW_IN: api },
     encoding: 'utf8',
@@ -89,3 +89,10 @@ it.each([
     owner,
   }),
 );
+
+it('pauses if the wait for a namespace fails', () => {
+  const standIns = `${KUBECTL.replace(/.*--for=delete.*/, '')}\nsleep() { rm "$API/there"; }`;
+  expect(take(`other|cp-2|${secondsAgo(40)}|${secondsAgo(1)}||7`, REPORT, standIns).stdout).toBe(
+    'kubewright-verify 1\n',
+  );
+});

@@ -54,7 +54,7 @@ const FINALIZE = `printf '{"apiVersion":"v1","kind":"Namespace",\
 "metadata":{"name":"%s","resourceVersion":"%s"},"spec":{"finalizers":[]}}' "$ns" "$version" |
       ${kubectl(IN_TIME, 'replace', '--raw', { shell: '"/api/v1/namespaces/$ns/finalize"' }, '-f', '-')} > /dev/null`;
 
-/** After its time limit, the script looks why the namespace stays. */
+/** After its time limit, the script looks why the namespace stays. It may also fail at once, so a pause follows. */
 const AWAIT_GONE = kubectl(IN_TIME, 'wait', '--for=delete', '--timeout=2s', 'namespace', OWN_NAMESPACE);
 
 /**
@@ -84,7 +84,7 @@ END
     finalized=$ns
     ${FINALIZE} || :
   elif [ "$(age "$goes")" -ge ${limit(GONE_WITHIN_SECONDS)} ]; then names=$((names + 1)); ns=${PROBE_NAMESPACE}-$names
-  else ${AWAIT_GONE} > /dev/null 2>&1 || :
+  else ${AWAIT_GONE} > /dev/null 2>&1 || sleep 1
   fi
 done`;
 }
