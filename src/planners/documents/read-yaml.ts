@@ -1,27 +1,20 @@
 import { parse } from 'yaml';
+import { keepRecent } from '../../util/keep-recent.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/**
- * Number of parsed texts that are kept. A plan reads the same few texts many times, and parsing is most of its work.
- */
-const KEPT = 100;
-const recent = new Map<string, unknown>();
+/** A plan reads the same few texts many times, and parsing is most of its work. */
+const recent = keepRecent<unknown>(100);
 
 /**
  * Parses a YAML or JSON text of a node or of the cluster.
  * Returns undefined if it cannot be read, so that one broken text does not block the plan for other nodes.
  */
 export function readYaml(text: string): unknown {
-  if (recent.has(text)) return recent.get(text);
-  const value = frozen(parsed(text));
-  const [oldest] = recent.keys();
-  if (recent.size >= KEPT && oldest !== undefined) recent.delete(oldest);
-  recent.set(text, value);
-  return value;
+  return recent(text, () => parsed(text));
 }
 
-/** Freezes the value, because several readers share it. */
+/** Freezes the value, because several readers share it. Throws for binary data, and if it contains itself. */
 function frozen(value: unknown): unknown {
   if (typeof value === 'object' && value !== null) for (const item of Object.values(Object.freeze(value))) frozen(item);
   return value;
@@ -29,7 +22,7 @@ function frozen(value: unknown): unknown {
 
 function parsed(text: string): unknown {
   try {
-    return parse(text, { logLevel: 'error' }) as unknown;
+    return frozen(parse(text, { logLevel: 'error' }));
   } catch {
     // The caller reports that the text cannot be read.
     return undefined;
