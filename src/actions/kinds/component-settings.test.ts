@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -49,12 +49,12 @@ function kubelet(isFit: boolean): void {
   );
 }
 
-const settings = (): Planned<Action> => ({
+const settings = (component = NAME): Planned<Action> => ({
   role: 'goal',
   action: {
     ...{
       kind: 'component-settings',
-      component: NAME,
+      component,
       path: root.at('pod.yaml'),
       content: { text: sha256(NEW) },
       was: { sha256: sha256(OLD), text: OLD },
@@ -79,4 +79,23 @@ it('puts the old manifest back where the component does not start, and says why'
   const { exitCode, output } = run();
   expect([exitCode, output.join('\n')]).toEqual([1, expect.stringContaining('unknown flag: --x')]);
   expect(readFileSync(root.at('pod.yaml'), 'utf8')).toBe(OLD);
+});
+
+it.each([
+  ['kube-scheduler', ['annotate --overwrite pod old-pod kubewright.dev/woken']],
+  ['kube-apiserver', []],
+])('while no %s runs, wakes the kubelet with %j', (component, expected) => {
+  root.hidesProcesses();
+  mkdirSync(root.at('proc/self/ns'), { recursive: true });
+  symlinkSync('net:[1]', root.at('proc/self/ns/net'));
+  root.standIn('kubectl', 'case "$*" in *annotate*) exit 1 ;; esac');
+  // The old container, which has the name of the pod, ends with its manifest.
+  root.standIn(
+    'crictl',
+    `case "$*" in *json*) grep -q old ${root.at('pod.yaml')} && echo '"io.kubernetes.pod.name": "old-pod",' ;; ` +
+      '*Exited*) echo a1 a2 ;; esac',
+  );
+  const { output } = root.run([settings(component)], { [sha256(NEW)]: NEW });
+  expect(root.calls().flatMap((call) => /annotate .*(?==\d+$)/.exec(call) ?? [])).toEqual(expected);
+  expect(output.join()).toContain('restored the old ones');
 });
