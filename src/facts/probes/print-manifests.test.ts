@@ -19,5 +19,5 @@ it('reads the names and the sizes of all manifests with one program each', () =>
     { path: join(dir, 'b*'), type: 'pod' },
     { path: join(dir, 'ü\\n=\n'), type: 'pod' },
   ]);
-  expect(stderr.match(/ (awk|stat) /g)).toEqual([' stat ', ' awk ']);
+  expect(stderr.match(/(?<=^\++ (exec )?)(awk|stat)/gm)).toEqual(['stat', 'awk']);
 });
