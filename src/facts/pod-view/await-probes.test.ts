@@ -96,11 +96,12 @@ ${wait.replace('/proc/uptime', '"$d/up"')}`;
   expect(spawnSync('sh', { input, encoding: 'utf8' })).toMatchObject({ status: 1, stdout: '\n\n' });
 });
 
-it('asks the endpoint once its own API server has failed', () => {
-  const wait = awaitProbes({ list: 'echo "$own"; [ "$own" = api:7443 ]', watch: ':', events: ':', meanwhile: ':' });
-  const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; seconds_to_wait() { echo 3; }; own=10.0.0.11:6443
-: > "$d/nodes" > "$d/probes"; echo '    server: https://api:7443' > "$d/admin.conf"
-${wait.replace('/etc/kubernetes/', '"$d"/')}`;
+it.each([0, 16])('asks the endpoint if its own API server fails after %i s', (seconds) => {
+  const list = `echo ${seconds} > "$d/up"; echo "$own"; [ "$own" = api:7443 ]`;
+  const wait = awaitProbes({ list, watch: 'exit 9', events: ':', meanwhile: ':' });
+  const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; seconds_to_wait() { echo 60; }; own=10.0.0.11:6443
+: > "$d/nodes" > "$d/probes"; echo 0 > "$d/up"; echo '    server: https://api:7443' > "$d/admin.conf"
+${wait.replace('/etc/kubernetes/', '"$d"/').replace('/proc/uptime', '"$d/up"')}`;
   const stdout = '10.0.0.11:6443\napi:7443\n';
   expect(spawnSync('sh', { input, encoding: 'utf8' })).toMatchObject({ status: 0, stdout });
 });

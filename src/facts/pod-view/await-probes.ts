@@ -106,13 +106,18 @@ interface ProbeWait {
 /**
  * Waits until every node has a ready probe pod, except silent nodes and nodes that accept no pods.
  * If no pod can be created, the wait ends, and `$d/rejected` has the last reason.
+ * After a list has failed, the endpoint gets its own time, because a server that hangs has used up the first.
  */
 export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): string {
   return `clock() { read -r now _ < /proc/uptime; now=\${now%.*}; }
 all_ready() {
   missing=1; is_listed=
   { ${list}
-  } || { ${USE_ENDPOINT}; return 1; }
+  } || {
+    [ -z "$uses_endpoint" ] || return 1
+    uses_endpoint=yes; ${USE_ENDPOINT}
+    clock; listed=$now; all_ready; return
+  }
   clock; listed=$now; is_listed=yes; missing=0; settled=' '
   while IFS='|' read -r node _ _ state; do
     case $state in True* | ${NEVER_STARTS.map((reason) => `*${reason}`).join(' | ')}) settled="$settled$node " ;; esac
@@ -128,7 +133,7 @@ is_rejected() {
   ${events} | grep -v 'error looking up service account' | tail -n 1 > "$d/rejected"
   [ -s "$d/rejected" ]
 }
-clock; begun=$now; listed=$now; most=$(seconds_to_wait); has_told=
+clock; begun=$now; listed=$now; most=$(seconds_to_wait); has_told=; uses_endpoint=
 until all_ready; do
   clock
   if [ -n "$is_listed" ]; then
