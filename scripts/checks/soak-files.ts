@@ -31,6 +31,7 @@ export const NEEDS: Readonly<Record<string, Needs>> = {
   'interruptions/killed-join': { sharedCluster: true },
   'network/firewalled-ipvs': { vm: true },
   'network/ipvs': { vm: true },
+  'outages/hung-api-server': { sharedCluster: true },
   'outages/power-cut': { sharedCluster: true },
   'releases/catalogue': { releases: knownVersions() },
   'releases/first-release': { releases: ['1.36.8'] },

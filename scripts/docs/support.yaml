@@ -236,6 +236,8 @@ Build and change a cluster:
     simulated: [src/facts/machine/os-updates.test.ts]
   - what: Repair of damage
     long: [outages/damage]
+  - what: Checks while an API server hangs
+    long: [outages/hung-api-server]
   - what: Reset
     long: [reset/four-machines]
   - what: The page and bug reports

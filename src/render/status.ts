@@ -65,11 +65,20 @@ function headOf({ cluster, time, kubernetes, via, endpoint, nodes, timedOut }: S
     via === null
       ? paint.yellow(timedOut?.hidesCluster === true ? `no answer within ${timedOut.seconds} s` : silent)
       : `Kubernetes ${kubernetes ?? ''}, reported by ${via}`;
-  const servers = via === null ? '' : `; API servers: ${endpoint.apiServers.join(', ') || paint.red('none')}`;
+  const servers = via === null ? '' : `; API servers: ${serverWords(endpoint, nodes, paint)}`;
   return (
     `cluster ${paint.bold(cluster)} at ${time}: ${seen}\n` +
     `endpoint ${endpoint.server}${servers}\n${outsideLines(endpoint, paint)}`
   );
+}
+
+/** An API server that hangs still has its process, but leaves the service `kubernetes`. */
+function serverWords({ apiServers }: StatusJson['endpoint'], nodes: StatusJson['nodes'], paint: Paint): string {
+  const missing = nodes
+    .filter(({ components }) => components.some(({ name, running }) => name === 'kube-apiserver' && running === true))
+    .flatMap(({ name }) => (apiServers.includes(name) ? [] : [name]));
+  const others = missing.length === 0 ? '' : paint.red(` (running, but not in service: ${missing.join(', ')})`);
+  return `${apiServers.join(', ') || paint.red('none')}${others}`;
 }
 
 function outsideLines({ virtualAddress, external }: StatusJson['endpoint'], paint: Paint): string {

@@ -55,7 +55,7 @@ export const kubeVipRunningKind: MeansKind<KubeVipRunningAction> = {
   words: () => 'wait until kube-vip runs',
   details: () => ({}),
   probes: () => [],
-  advice: () => 'check spec.endpoint.kubeVip, and that the node can pull its image. Then run the command again',
+  advice: () => 'check spec.endpoint.kubeVip, and that the node can pull its image',
   lasts: () => ({ usualSeconds: STEADY_SECONDS, mostSeconds: STARTED_SECONDS }),
   onlyWaits: true,
   script: ({ settings }) => ({

@@ -267,6 +267,13 @@ describe('status', () => {
 describe('in words', () => {
   const words = (status: StatusJson): string => renderStatus(status, paintFor(false));
 
+  it('an API server that runs, but has left the service', () => {
+    const status = statusWith(withImages.snapshot);
+    expect(words({ ...status, endpoint: { ...status.endpoint, apiServers: ['cp-1', 'cp-3'] } })).toContain(
+      'API servers: cp-1, cp-3 (running, but not in service: cp-2)\n',
+    );
+  });
+
   it('a whole cluster', () => {
     expect(words(statusWith(withImages.snapshot))).toMatchInlineSnapshot(`
       "cluster demo at 2026-06-01T00:00:00.000Z: Kubernetes v1.36.3, reported by cp-1

@@ -9,3 +9,11 @@ it("leaves out kubewright's copies of ConfigMaps, and keeps those of people", ()
     value: { mentions: [{ name: 'coredns-before-upgrade' }] },
   });
 });
+
+it.each([
+  [429, true],
+  [403, false],
+])('names conversion webhooks after status %i: %s', (status, isNamed) => {
+  const answer = `unread\t/apis/x.io/v2/bs\tcurl: (22) The requested URL returned error: ${status}\nend`;
+  expect(JSON.stringify(parseSearch(answer, [])).includes('conversion webhook')).toBe(isNamed);
+});

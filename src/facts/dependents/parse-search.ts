@@ -70,9 +70,13 @@ export function parseSearch(answer: string, addresses: readonly string[]): Fact<
     mentions,
     more: Object.fromEntries(rowsOf('more').map(([address = '', number]) => [address, Number(number) || 0])),
     staticPods: pods.filter((pod) => !isOwn(pod)),
-    unread: failuresOf('unread'),
+    unread: failuresOf('unread').map(({ list, why }) => ({ list, why: withLikelyCause(why) })),
   });
 }
+
+/** The API server cannot fill its cache of a kind whose objects it cannot convert. */
+const withLikelyCause = (why: string): string =>
+  /error: (429|500)\b/.test(why) ? `${why}. If this kind has a conversion webhook, check that it runs` : why;
 
 function mentionOf([
   address = '',

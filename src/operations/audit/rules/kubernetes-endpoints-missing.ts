@@ -11,7 +11,7 @@ export const kubernetesEndpointsMissing = defineAuditRule({
   title: 'a running API server is missing from the service kubernetes',
   why: 'pods do not reach it. If the others fail, pods lose the API although this one runs',
   fix:
-    'check in its log (crictl logs of kube-apiserver) whether it reaches etcd. ' +
+    'check in its log (crictl logs of kube-apiserver) whether it hangs, and whether it reaches etcd. ' +
     'Check also its --advertise-address and --endpoint-reconciler-type',
   judge: (view) => {
     const { cluster } = view;
