@@ -1,7 +1,8 @@
-import type { ClusterFacts, EtcdMemberFact } from '../facts/cluster-facts.ts';
+import type { ClusterFacts, EtcdMemberFact, NodeFact } from '../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../facts/host-facts.ts';
 import type { View } from '../facts/snapshot.ts';
 import { known } from '../plan/fact.ts';
+import { recordWith } from '../util/record-with.ts';
 
 /** The view with changed facts of its host. An unknown host stays unknown. */
 export function withHost(view: View, change: (host: HostFacts) => Partial<HostFacts>): View {
@@ -19,6 +20,14 @@ export function withCluster(view: View, change: (cluster: ClusterFacts) => Parti
   return view.cluster.state === 'known'
     ? { ...view, cluster: known({ ...view.cluster.value, ...change(view.cluster.value) }) }
     : view;
+}
+
+/** The view with a changed Node object, if that exists. Its cost does not depend on the number of nodes. */
+export function withNode(view: View, name: string, change: (node: NodeFact) => NodeFact): View {
+  return withCluster(view, ({ nodes }) => {
+    const now = nodes[name];
+    return now === undefined ? {} : { nodes: recordWith(nodes, name, change(now)) };
+  });
 }
 
 export function withMembers(view: View, change: (member: EtcdMemberFact) => EtcdMemberFact): View {

@@ -9,7 +9,7 @@ import {
 } from '../../facts/schedulable.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withNode } from '../predict.ts';
 
 /** Whether a control plane takes applications and traffic of load balancers. Pods that run there stay in both cases. */
 export interface ControlPlaneSchedulableAction {
@@ -68,10 +68,5 @@ export const controlPlaneSchedulableKind: Kind<ControlPlaneSchedulableAction> = 
   },
   script: (action) => ({ shell: commands(action).join('\n'), inputs: [] }),
   predict: (action, view) =>
-    withCluster(view, ({ nodes }) => {
-      const now = nodes[action.node];
-      return now === undefined || isAsWanted(action, now)
-        ? {}
-        : { nodes: { ...nodes, [action.node]: changed(action, now) } };
-    }),
+    withNode(view, action.node, (now) => (isAsWanted(action, now) ? now : changed(action, now))),
 };

@@ -6,6 +6,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 import { taintId, taintWord } from './node-settings.ts';
+import { recordWith } from '../../util/record-with.ts';
 
 /**
  * The cluster records these labels and taints for a node that will join under this name.
@@ -113,7 +114,11 @@ export const settingsBackKind: Kind<SettingsBackAction> = {
       if (now === undefined) return {};
       const others = now.taints.filter((taint) => !taints.map(taintId).includes(taintId(taint)));
       return {
-        nodes: { ...nodes, [node]: { ...now, labels: { ...now.labels, ...labels }, taints: [...others, ...taints] } },
+        nodes: recordWith(nodes, node, {
+          ...now,
+          labels: { ...now.labels, ...labels },
+          taints: [...others, ...taints],
+        }),
         ...(kept !== undefined && {
           configMaps: {
             ...configMaps,

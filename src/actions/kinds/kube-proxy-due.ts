@@ -4,7 +4,7 @@ import { SWITCH_DUE_ANNOTATION, isSwitchDue } from '../../facts/kube-proxy-state
 import type { KubeProxyMode } from '../../model/kube-proxy-mode.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withCluster, withNode } from '../predict.ts';
 
 /**
  * Every node has the mark that it must still change to this mode of kube-proxy.
@@ -68,10 +68,8 @@ export const kubeProxySwitchedKind: Kind<KubeProxySwitchedAction> = {
   },
   script: (action) => ({ shell: unmark(action), inputs: [] }),
   predict: ({ node }, view) =>
-    withCluster(view, ({ nodes }) => {
-      const now = nodes[node];
-      if (now === undefined) return {};
+    withNode(view, node, (now) => {
       const { [SWITCH_DUE_ANNOTATION]: _mark, ...annotations } = now.annotations;
-      return { nodes: { ...nodes, [node]: { ...now, annotations } } };
+      return { ...now, annotations };
     }),
 };

@@ -30,6 +30,7 @@ import { repeatJoin } from './repeat-join-shell.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import { CALICO_ROUTES_AWAY } from './plugin-leftovers.ts';
 import { unpackImagesShell } from './unpack-images-shell.ts';
+import { recordWith } from '../../util/record-with.ts';
 
 /** Shell that unpacks images next to `kubeadm join`, which mostly waits. The action waits for the end. */
 function unpackMeanwhile(images: readonly string[]): string {
@@ -202,7 +203,7 @@ function joinedHost({ files, units }: HostFacts, role: 'control-plane' | 'worker
 }
 
 function joinedCluster(cluster: ClusterFacts, node: string, role: 'control-plane' | 'worker'): ClusterFacts {
-  const nodes = { ...cluster.nodes, [node]: nodeAfter(node, role === 'control-plane') };
+  const nodes = recordWith(cluster.nodes, node, nodeAfter(node, role === 'control-plane'));
   const workloads = withoutPodsOfNewNode(cluster.workloads);
   if (role === 'worker' || cluster.etcdMembers.state !== 'known') return { ...cluster, nodes, workloads };
   const member = {

@@ -2,7 +2,7 @@ import { kubeletVersionKey } from '../../facts/node-versions.ts';
 import { quote } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withNode } from '../predict.ts';
 import { askAsKubelet } from '../kubelet-kubectl.ts';
 
 /**
@@ -62,9 +62,5 @@ export const kubeletVersionKind: Kind<KubeletVersionAction> = {
     ].join('\n'),
     inputs: [],
   }),
-  predict: ({ node, version }, view) =>
-    withCluster(view, ({ nodes }) => {
-      const now = nodes[node];
-      return now === undefined ? {} : { nodes: { ...nodes, [node]: { ...now, kubeletVersion: version } } };
-    }),
+  predict: ({ node, version }, view) => withNode(view, node, (now) => ({ ...now, kubeletVersion: version })),
 };

@@ -10,6 +10,7 @@ import { AWAIT_COREDNS } from '../../addons/actions/addon-rollouts-shell.ts';
 import { DEFAULT_DRAIN } from '../../model/rollout.ts';
 import { DELETE_SECONDS, drainCommand, evictShell, type Eviction } from './evict-shell.ts';
 import { TELL, awaitDetached } from './node-pods-shell.ts';
+import { recordWith } from '../../util/record-with.ts';
 
 /** Evicts the pods of workloads from a node within their disruption budgets, and waits for their volumes to detach. */
 export interface NodeDrainedAction extends Eviction {
@@ -40,11 +41,14 @@ export function withDrained(view: View, node: string, closed: (now: NodeFact) =>
     if (now === undefined) return {};
     const moved = Object.entries(workloads).map(
       ([name, fact]) =>
-        [name, !isDrained(now) && fact.podNodes.includes(node) ? { ...fact, isRolledOut: false } : fact] as const,
+        [
+          name,
+          fact.isRolledOut && !isDrained(now) && fact.podNodes.includes(node) ? { ...fact, isRolledOut: false } : fact,
+        ] as const,
     );
     const annotations = isDrained(now) ? now.annotations : { ...now.annotations, [DRAINED_ANNOTATION]: 'true' };
     return {
-      nodes: { ...nodes, [node]: { ...now, annotations, ...closed(now) } },
+      nodes: recordWith(nodes, node, { ...now, annotations, ...closed(now) }),
       workloads: Object.fromEntries(moved),
     };
   });

@@ -5,7 +5,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withNode } from '../predict.ts';
 
 /** The cloud controller has initialised the Node. Until then, it is Ready, but takes no ordinary pods. */
 export interface NodeInitializedAction {
@@ -46,15 +46,8 @@ export const nodeInitializedKind: Kind<NodeInitializedAction> = {
   onlyWaits: true,
   script: (action) => ({ shell: waitShell(action), inputs: [] }),
   predict: ({ node, addresses }, view) =>
-    withCluster(view, ({ nodes }) => {
-      const now = nodes[node];
-      if (now === undefined) return {};
+    withNode(view, node, (now) => {
       const taints = now.taints.filter(({ key }) => key !== UNINITIALIZED_TAINT);
-      return {
-        nodes: {
-          ...nodes,
-          [node]: { ...now, taints, internalIPs: now.internalIPs.length > 0 ? now.internalIPs : addresses },
-        },
-      };
+      return { ...now, taints, internalIPs: now.internalIPs.length > 0 ? now.internalIPs : addresses };
     }),
 };

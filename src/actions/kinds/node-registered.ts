@@ -2,7 +2,7 @@ import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withCluster, withNode } from '../predict.ts';
 import { kubeletKubectl } from '../kubelet-kubectl.ts';
 
 /** The node has its Node object again. A kubelet registers only when it starts (kubernetes 71398). */
@@ -121,13 +121,12 @@ export const controlPlaneMarkedKind: Kind<ControlPlaneMarkedAction> = {
   },
   script: ({ node }) => ({ shell: markCommands(node), inputs: [] }),
   predict: ({ node }, view) =>
-    withCluster(view, ({ nodes }) => {
-      const now = nodes[node];
-      if (now === undefined || now.isControlPlane) return {};
+    withNode(view, node, (now) => {
+      if (now.isControlPlane) return now;
       const taints = [
         ...now.taints.filter(({ key }) => key !== CONTROL_PLANE),
         { key: CONTROL_PLANE, value: '', effect: 'NoSchedule' },
       ];
-      return { nodes: { ...nodes, [node]: { ...now, isControlPlane: true, taints } } };
+      return { ...now, isControlPlane: true, taints };
     }),
 };

@@ -2,7 +2,7 @@ import { DRAINED_ANNOTATION, OUT_OF_SERVICE } from '../../facts/cluster-facts.ts
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withNode } from '../predict.ts';
 import { markShell, readMarkShell } from './node-drained.ts';
 
 /** A node that was about to leave stays and accepts pods again. If a person cordoned it before, it stays cordoned. */
@@ -33,19 +33,12 @@ export const nodeReturnedKind: Kind<NodeReturnedAction> = {
     inputs: [],
   }),
   predict: ({ node }, view) =>
-    withCluster(view, ({ nodes }) => {
-      const now = nodes[node];
-      if (now === undefined) return {};
+    withNode(view, node, (now) => {
       const annotations = Object.fromEntries(
         Object.entries(now.annotations).filter(([name]) => name !== DRAINED_ANNOTATION),
       );
       const { isCordoned: _cordon, ...open } = now;
       const kept = now.annotations[DRAINED_ANNOTATION] === 'cordoned-before' ? now : open;
-      return {
-        nodes: {
-          ...nodes,
-          [node]: { ...kept, annotations, taints: now.taints.filter(({ key }) => key !== OUT_OF_SERVICE) },
-        },
-      };
+      return { ...kept, annotations, taints: now.taints.filter(({ key }) => key !== OUT_OF_SERVICE) };
     }),
 };

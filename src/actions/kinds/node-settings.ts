@@ -16,7 +16,7 @@ import { command } from '../../shell/quote.ts';
 import { canonicalJson } from '../../util/canonical-json.ts';
 import { count } from '../../util/count.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withNode } from '../predict.ts';
 
 export interface NodeTaint {
   readonly key: string;
@@ -138,10 +138,8 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
   },
   script: (action) => ({ shell: commands(action).join('\n'), inputs: [] }),
   predict: (action, view) =>
-    withCluster(view, ({ nodes }) => {
-      const { node, labels, taints } = action;
-      const now = nodes[node];
-      if (now === undefined) return {};
+    withNode(view, action.node, (now) => {
+      const { labels, taints } = action;
       const kept = Object.entries(now.labels).filter(([key]) => !action.dropLabels.includes(key));
       const replaced = new Set([...taints.map(taintId), ...action.dropTaints]);
       const keptTaints = now.taints.filter((taint) => !replaced.has(taintId(taint)));
@@ -149,14 +147,13 @@ export const nodeSettingsKind: Kind<NodeSettingsAction> = {
       const annotations = Object.fromEntries(Object.entries(now.annotations).filter(([name]) => !old.has(name)));
       const { record: _before, ...rest } = now;
       const record = recordOfAction(action);
-      const after = {
+      return {
         ...rest,
         labels: { ...Object.fromEntries(kept), ...labels },
         taints: [...keptTaints, ...taints],
         annotations,
         ...(record !== undefined && { record }),
       };
-      return { nodes: { ...nodes, [node]: after } };
     }),
 };
 

@@ -6,7 +6,7 @@ import { ADMIN_KUBECONFIG, kubectl, KUBECTL_CACHE } from '../../shell/kubectl.ts
 import { command } from '../../shell/quote.ts';
 import { limit } from '../../shell/time-limit.ts';
 import type { MeansKind, Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withNode } from '../predict.ts';
 
 /** A command of `spec.rollout` for the turn of a node. */
 export interface UserCommandAction extends RolloutCommand {
@@ -68,11 +68,9 @@ export const commandsDueKind: Kind<CommandsDueAction> = {
   },
   script: (action) => ({ shell: annotate(action), inputs: [] }),
   predict: ({ node, isDue }, view) =>
-    withCluster(view, ({ nodes }) => {
-      const now = nodes[node];
-      if (now === undefined) return {};
+    withNode(view, node, (now) => {
       const { [COMMANDS_DUE_ANNOTATION]: _mark, ...others } = now.annotations;
       const annotations = isDue ? { ...others, [COMMANDS_DUE_ANNOTATION]: 'true' } : others;
-      return { nodes: { ...nodes, [node]: { ...now, annotations } } };
+      return { ...now, annotations };
     }),
 };

@@ -3,7 +3,7 @@ import { kubectl } from '../../shell/kubectl.ts';
 import type { Word } from '../../shell/quote.ts';
 import { limit, timeFlag } from '../../shell/time-limit.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster } from '../predict.ts';
+import { withCluster, withNode } from '../predict.ts';
 
 /** Nodes that must be Ready. This is a goal, because a cluster with a node that is not Ready is not as desired. */
 export interface NodesReadyAction {
@@ -46,14 +46,7 @@ export const nodesReadyKind: Kind<NodesReadyAction> = {
     inputs: [],
   }),
   predict: ({ nodes: wanted }, view) =>
-    withCluster(view, ({ nodes }) => ({
-      nodes: {
-        ...nodes,
-        ...Object.fromEntries(
-          wanted.flatMap((name) => (nodes[name] === undefined ? [] : [[name, { ...nodes[name], isReady: true }]])),
-        ),
-      },
-    })),
+    wanted.reduce((before, name) => withNode(before, name, (now) => ({ ...now, isReady: true })), view),
 };
 
 /** Splits `namespace/Kind/name` into the namespace and `kind/name`, as kubectl needs them. */

@@ -1,0 +1,45 @@
+import { isProxy } from 'node:util/types';
+import { expect, it, vi } from 'vitest';
+import { BoundKind } from '../../src/actions/kinds.ts';
+import { defaultVersion } from '../../src/catalogue/catalogue.ts';
+import type { Snapshot, View } from '../../src/facts/snapshot.ts';
+import type { Cluster } from '../../src/model/cluster.ts';
+import { planDeploy } from '../../src/planners/deploy/plan-deploy.ts';
+import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.ts';
+import { neverJoined, runningSnapshot } from '../../src/planners/testing/running.ts';
+import { withVersion } from '../../src/planners/testing/with-version.ts';
+import { clusterOf } from './large-cluster.ts';
+
+const EARLIER_MINOR = `1.${Number(defaultVersion.split('.')[1]) - 1}.0`;
+
+const withoutWorkers = (cluster: Cluster): Snapshot =>
+  cluster.nodes
+    .filter(({ role }) => role === 'worker')
+    .reduce((snapshot, { name }) => neverJoined(snapshot, cluster, name), runningSnapshot(cluster));
+
+const beforeUpgrade = (cluster: Cluster): Snapshot => withVersion(runningSnapshot(cluster), EARLIER_MINOR);
+
+/** How often a plan copies or lists all predicted Node objects. Counters of calls miss that, because V8 does the work. */
+function passesOverNodes(cluster: Cluster, snapshot: Snapshot, lastStep: string): number {
+  using predictions = vi.spyOn(BoundKind.prototype, 'predict');
+  using listings = vi.spyOn(Reflect, 'ownKeys');
+  const { plan } = planDeploy(inputFor(cluster, snapshot));
+  const listed = listings.mock.calls.length;
+  expect(plan.steps.map(({ id }) => id)).toContain(lastStep);
+  const records = predictions.mock.results
+    .map(({ value }) => (value as View).cluster)
+    .flatMap((fact) => (fact.state === 'known' ? [fact.value.nodes] : []));
+  return listed + new Set(records.filter((nodes) => !isProxy(nodes))).size;
+}
+
+it.each([
+  ['a new cluster', bareMachines, 'join'],
+  ['new workers', withoutWorkers, 'join'],
+  ['an upgrade', beforeUpgrade, 'drain'],
+])('the plan for %s does not go through all nodes for each node', (_name, snapshotOf, step) => {
+  const [small, large] = [8, 24].map((size) => {
+    const cluster = clusterOf(size);
+    return passesOverNodes(cluster, snapshotOf(cluster), `n-${size}/${step}`);
+  });
+  expect(large).toBe(small);
+});
