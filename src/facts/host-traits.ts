@@ -1,6 +1,7 @@
 import { known, type FactKey } from '../plan/fact.ts';
 import type { HostFacts, PlatformFacts } from './host-facts.ts';
 import type { View } from './snapshot.ts';
+import { keepLast } from '../util/keep-last.ts';
 
 /** The properties of a host that decide its settings. They do not change between two looks. */
 export interface HostTraits {
@@ -53,10 +54,12 @@ function traitsOf({ platform, sysctls }: HostFacts, sysctlNames: readonly string
   };
 }
 
+const sharedTraits = keepLast(traitsOf);
+
 export function traitsKey(sysctlNames: readonly string[]): FactKey<View, HostTraits> {
   return {
     key: 'what the host is',
-    pick: ({ host }) => (host.state === 'known' ? known(traitsOf(host.value, sysctlNames)) : host),
+    pick: ({ host }) => (host.state === 'known' ? known(sharedTraits(host.value, sysctlNames)) : host),
     show: ({ platform: { osId, osVersion, container, cgroup, isSwapOn } }) =>
       `${osId} ${osVersion}, container ${container}, cgroup ${cgroup}, swap ${isSwapOn ? 'on' : 'off'}`,
   };

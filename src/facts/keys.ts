@@ -90,12 +90,13 @@ export const modulesKey: FactKey<View, readonly string[]> = hostKey(
  * If the runtime does not answer, it counts as having no images.
  * The step that starts it comes first, and a second import is harmless.
  */
-export const imageKey = (name: string): FactKey<View, string | undefined> =>
+export const imageKey = sharedByKey((name: string): FactKey<View, string | undefined> =>
   hostKey(
     `image ${name}`,
     ({ images }) => known(images.state === 'known' ? images.value[name] : undefined),
     (digest) => digest ?? 'absent',
-  );
+  ),
+);
 
 /** The whole ledger, because every line affects a decision. */
 export const ledgerKey: FactKey<View, LedgerFacts> = hostKey(

@@ -5,6 +5,7 @@ import { parseManifest } from '../probes/manifests.ts';
 import { flagPairs } from './flag-pairs.ts';
 import type { KubeletConfigFact, MachineFacts, ManifestFact } from './machine-facts.ts';
 import { yamlLeaves } from './yaml-leaves.ts';
+import { keepLast } from '../../util/keep-last.ts';
 
 /**
  * A machine with the files that its kubelet reads. An audit finds them on the machine, and has them as `manifests` and
@@ -38,6 +39,8 @@ export function parseKubeletConfig(path: string, text: string): Fact<KubeletConf
   });
 }
 
+const sharedConfig = keepLast(parseKubeletConfig);
+
 /**
  * A field of the kubelet's configuration, such as `authentication.x509.clientCAFile`.
  * Undefined if it is not set, or if the file was not read.
@@ -45,7 +48,7 @@ export function parseKubeletConfig(path: string, text: string): Fact<KubeletConf
 export function kubeletField(source: KubeletSource, field: string): string | undefined {
   const path = kubeletConfigPath(source);
   const text = source.files?.[path]?.text;
-  const config = source.kubeletConfig ?? (text === undefined ? undefined : parseKubeletConfig(path, text));
+  const config = source.kubeletConfig ?? (text === undefined ? undefined : sharedConfig(path, text));
   return config?.state === 'known' ? config.value.fields[field]?.text : undefined;
 }
 

@@ -22,11 +22,25 @@ import { parseRuntimeConfig } from '../machine/runtime-config.ts';
 import { parseManifestCopies } from '../manifest-copies.ts';
 import { parseRebootState } from '../machine/reboot-state.ts';
 import { parseResources } from '../machine/resources.ts';
+import { keepLast } from '../../util/keep-last.ts';
 
+const ABSENT: FileFact = { type: 'absent' };
 const KIBIBYTE = 1024;
 /** How stat shows cgroup2 if it does not know the name (statfs(2)). */
 const CGROUP2_MAGIC = '63677270';
 const CAP_SYS_RESOURCE_BIT = 24n;
+
+/** Parsers of sections that are usually the same as on the previous node. */
+const shared = {
+  stats: keepLast(parseStats),
+  links: keepLast(rowsOf),
+  sysctls: keepLast((text: string, names: readonly string[]) => withAll(names, parsePairs(text))),
+  packages: keepLast((text: string, names: readonly string[]) => withAll(names, parsePackages(text))),
+  images: keepLast(parseImages),
+  runtime: keepLast(parseRuntimeConfig),
+  encryption: keepLast(parseEncryption),
+  ownEtcd: keepLast(parseOwnEtcd),
+};
 
 /** Facts of a host from the answer of `hostScript` to the same requests. `ownMs` is the workstation's time. */
 export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity): HostFacts {
@@ -46,12 +60,9 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
     platform,
     files: parseFiles(probes, { stat: of('stat'), links: of('links'), digests: of('sha256'), texts: of('texts') }),
     units: parseUnits(of('units'), of('inputs')),
-    sysctls: { ...Object.fromEntries(probes.sysctls.map((name) => [name, undefined])), ...parsePairs(of('sysctls')) },
-    packages: {
-      ...Object.fromEntries(probes.packages.map((name) => [name, undefined])),
-      ...parsePackages(of('packages')),
-    },
-    images: parseImages(of('images')),
+    sysctls: shared.sysctls(of('sysctls'), probes.sysctls),
+    packages: shared.packages(of('packages'), probes.packages),
+    images: shared.images(of('images')),
     certificates: Object.fromEntries(
       parseCertificates(of('certificates')).flatMap(([path, [first]]) =>
         first === undefined ? [] : [[path, certificateFact(first, nowMs)]],
@@ -71,10 +82,10 @@ export function parseHost(answer: string, probes: MergedProbes, ownMs = Infinity
     ...(probes.ledger && { ledger: parseLedger(of('ledger')) }),
     ...(probes.reboot && { reboot: parseRebootState(sections.get('reboot') ?? '') }),
     ...(probes.resources && parseResources(sections.get('resources'))),
-    ...(probes.runtime && { runtime: parseRuntimeConfig(sections.get('runtime') ?? '') }),
+    ...(probes.runtime && { runtime: shared.runtime(sections.get('runtime') ?? '') }),
     ...(probes.machine && { machine: parseMachineState(of('machine')) }),
-    ...(probes.encryption !== false && { encryption: parseEncryption(of('encryption')) }),
-    ...(probes.ownEtcd && { ownEtcd: parseOwnEtcd(of('ownetcd')) }),
+    ...(probes.encryption !== false && { encryption: shared.encryption(of('encryption')) }),
+    ...(probes.ownEtcd && { ownEtcd: shared.ownEtcd(of('ownetcd')) }),
   };
 }
 
@@ -84,8 +95,24 @@ function parsePairs(text: string): Readonly<Record<string, string>> {
   return Object.fromEntries(linesOf(text).map((line) => fieldsOf(line, 2) as [string, string]));
 }
 
+/** Adds the names that were asked for and not found. */
+function withAll<T>(
+  names: readonly string[],
+  found: Readonly<Record<string, T>>,
+): Readonly<Record<string, T | undefined>> {
+  return { ...Object.fromEntries(names.map((name) => [name, undefined])), ...found };
+}
+
+type Rows = ReadonlyMap<string, readonly string[]>;
+
+/** The further fields of each line, by its first one. */
+function rowsOf(text: string): Rows {
+  const rows = linesOf(text).map((line) => line.split('|'));
+  return new Map(rows.map((fields) => [fields[0] ?? '', fields.slice(1)]));
+}
+
 function parsePlatform(text: string, modules: string): PlatformFacts {
-  const entries = new Map(linesOf(text).map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const));
+  const entries = rowsOf(text);
   const first = (name: string): string => entries.get(name)?.[0] ?? '';
   const needed = (name: string, form: RegExp): string => {
     if (!form.test(first(name))) throw unreadable(`it says ${JSON.stringify(first(name))} of ${name}`);
@@ -126,28 +153,40 @@ interface FileSections {
   readonly texts: string;
 }
 
-function parseFiles(
-  { files, folders, texts: wanted }: MergedProbes,
-  sections: FileSections,
-): Readonly<Record<string, FileFact>> {
-  const lines = linesOf(sections.stat);
-  if (lines.at(-1) !== COMPLETE_MARK) throw unreadable('its list of files ends early');
-  const stats = new Map(lines.map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const));
-  const links = new Map(
-    linesOf(sections.links).map((line) => [line.split('|')[0] ?? '', line.split('|').slice(1)] as const),
-  );
+function parseFiles(probes: MergedProbes, sections: FileSections): Readonly<Record<string, FileFact>> {
+  const { stats, paths, empty } = shared.stats(sections.stat, probes);
+  const links = shared.links(sections.links);
   const digests = new Map(linesOf(sections.digests).map((line) => [line.slice(66), line.slice(0, 64)] as const));
-  const empty = wanted.filter((path) => stats.get(path)?.[1] === '0').map((path) => [path, ''] as const);
-  const texts = new Map([...empty, ...parseTexts(sections.texts)]);
+  const texts = parseTexts(sections.texts);
+  const facts: Record<string, FileFact> = {};
+  for (const path of paths) {
+    const text = texts.get(path) ?? (empty.has(path) ? '' : undefined);
+    const fact = fileFact(stats.get(path), links.get(path), digests.get(path), text);
+    if (fact !== undefined) facts[path] = fact;
+  }
+  return facts;
+}
+
+interface FileList {
+  readonly stats: Rows;
+  /** The requested files, and those in the requested folders. */
+  readonly paths: ReadonlySet<string>;
+  /** Files whose requested text is empty. The answer has no record of these texts. */
+  readonly empty: ReadonlySet<string>;
+}
+
+function parseStats(text: string, { files, folders, texts }: MergedProbes): FileList {
+  if (linesOf(text).at(-1) !== COMPLETE_MARK) throw unreadable('its list of files ends early');
+  const stats = rowsOf(text);
   const isListed = (path: string): boolean =>
     folders.some(
       (folder) => path.startsWith(`${folder}/`) && /^[\w-][\w.-]{0,99}$/.test(path.slice(folder.length + 1)),
     );
-  const paths = [...new Set([...files, ...[...stats.keys()].filter(isListed)])];
-  const facts = paths.map(
-    (path) => [path, fileFact(stats.get(path), links.get(path), digests.get(path), texts.get(path))] as const,
-  );
-  return Object.fromEntries(facts.flatMap(([path, fact]) => (fact === undefined ? [] : [[path, fact]])));
+  return {
+    stats,
+    paths: new Set([...files, ...[...stats.keys()].filter(isListed)]),
+    empty: new Set(texts.filter((path) => stats.get(path)?.[1] === '0')),
+  };
 }
 
 /**
@@ -161,7 +200,7 @@ function fileFact(
   text: string | undefined,
 ): FileFact | undefined {
   if (link !== undefined) return linkFact(link);
-  if (stat === undefined) return { type: 'absent' };
+  if (stat === undefined) return ABSENT;
   const [kind = '', size = '0', mode = '', owner = ''] = stat;
   if (kind === 'directory') return { type: 'directory', mode, owner };
   if (digest === undefined) return undefined;
@@ -171,12 +210,14 @@ function fileFact(
     sizeBytes: Number(size),
     mode,
     owner,
-    ...(text !== undefined && { text: wholeText(text, digest) }),
+    ...(text !== undefined && { text: wholeText(text, Number(size), digest) }),
   };
 }
 
-/** The answer does not show whether a text ends with NUL. Its digest does. */
-const wholeText = (text: string, digest: string): string => (sha256(`${text}\0`) === digest ? `${text}\0` : text);
+/** The answer does not show whether a text ends with NUL. Its size and digest do. */
+function wholeText(text: string, sizeBytes: number, digest: string): string {
+  return Buffer.byteLength(text) !== sizeBytes && sha256(`${text}\0`) === digest ? `${text}\0` : text;
+}
 
 /**
  * A link's target may contain `|`. The last field is the size of the file behind the link.

@@ -25,8 +25,11 @@ export function unitBlocks(
   text: string,
 ): readonly { readonly id: string; readonly values: (property: string) => readonly string[] }[] {
   return text.split('\n\n').flatMap((block) => {
-    const values = (property: string): readonly string[] =>
-      linesOf(block).flatMap((line) => (line.startsWith(`${property}=`) ? [line.slice(property.length + 1)] : []));
+    const lines = linesOf(block);
+    const values = (property: string): readonly string[] => {
+      const start = `${property}=`;
+      return lines.filter((line) => line.startsWith(start)).map((line) => line.slice(start.length));
+    };
     const [id] = values('Id');
     return id === undefined ? [] : [{ id, values }];
   });

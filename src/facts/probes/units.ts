@@ -37,12 +37,10 @@ export function parseUnits(text: string, inputs: string): Readonly<Record<string
       const known = first('UnitFileState');
       const recorded = started.get(id);
       const fact: UnitFact = {
-        ...{
-          load: first('LoadState'),
-          active: first('ActiveState'),
-          enabled: LINKED.includes(known) ? (linked.get(id) ?? known) : known,
-          mainPid: Number(first('MainPID')),
-        },
+        load: first('LoadState'),
+        active: first('ActiveState'),
+        enabled: LINKED.includes(known) ? (linked.get(id) ?? known) : known,
+        mainPid: Number(first('MainPID')),
         ...(recorded !== undefined && { startedWith: decodeBase64(recorded) }),
       };
       return [id, fact];

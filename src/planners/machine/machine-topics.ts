@@ -1,4 +1,5 @@
 import type { Action, ActionKind } from '../../actions/action.ts';
+import { sharedByKey } from '../../util/shared-by-key.ts';
 
 const RUNTIME = 'the container runtime';
 const KERNEL = 'kernel settings';
@@ -29,11 +30,13 @@ const OF_KINDS: Readonly<Partial<Record<ActionKind, string>>> = {
   'swap-off': 'swap',
 };
 
+const topicOfName = sharedByKey((name) => TOPICS.find(([pattern]) => pattern.test(name))?.[1] ?? OTHER);
+
 /** The part of a machine that an action of its preparation changes. */
 function topicOf(action: Action): string {
   const unit = action.kind === 'unit' || action.kind === 'unit-absent' ? action.unit : '';
   const name = 'path' in action ? action.path : unit;
-  return OF_KINDS[action.kind] ?? TOPICS.find(([pattern]) => pattern.test(name))?.[1] ?? OTHER;
+  return OF_KINDS[action.kind] ?? topicOfName(name);
 }
 
 /** Whether the action can keep new pods from starting. */

@@ -59,10 +59,11 @@ export function kubeletPrograms(planning: Planning, context: NodeContext): reado
 
 function installer(planning: Planning, context: NodeContext, directory: string): (name: string) => Planned<Action> {
   const artifacts = artifactsOf(planning, context);
-  const refs = [...programsFor(planning, 'control-plane'), ...CNI_PLUGINS].flatMap((name) => artifacts.get(name) ?? []);
+  const refs = () =>
+    [...programsFor(planning, 'control-plane'), ...CNI_PLUGINS].flatMap((name) => artifacts.get(name) ?? []);
   return (name) => {
     const ref = artifactRef(artifacts, name);
-    const fetch = context.wide.pull && fetchOf(ref, refs, context);
+    const fetch = context.wide.pull && fetchOf(ref, refs(), context);
     return goal({
       kind: 'program',
       path: `${directory}/${ref.fileName}`,
