@@ -24,7 +24,9 @@ it('verify asks its pods although its API server hangs while they start, and sta
   const frozen = [...states].flatMap(([name, state]) => (state.includes('stopped') ? [name] : []));
   expect(frozen).toHaveLength(1);
   const { unknown } = JSON.parse(stdout) as ReportJson;
-  expect(unknown.filter(({ why }) => /probe pod|inside the cluster/.test(why))).toEqual([]);
+  // The kubelet of that node talks only to the frozen server, so it cannot report its own pod.
+  const ofOthers = unknown.filter(({ node }) => node !== frozen[0]);
+  expect(ofOthers.filter(({ why }) => /probe pod|inside the cluster/.test(why))).toEqual([]);
   await expect
     .poll(async () => (await kubewright(['status', '-f', clusterFile])).stdout, { timeout: 40_000 })
     .toContain(`(running, but not in service: ${frozen[0]})`);
