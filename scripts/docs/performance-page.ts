@@ -108,7 +108,8 @@ export function performancePage(): string {
   return `${[
     '# Performance',
     'Generated from `bench/results/` by `make generate`: do not edit.',
-    'A result of several runs is their median. A result of one run says nothing about the spread.',
+    'A ratio against a script is the median of the ratios of the rounds. ' +
+      'A result of several runs is their median. A result of one run says nothing about the spread.',
     table,
     '## Method',
     '`make bench` measures on a host with 2 cores, which also runs all lab machines. ' +
@@ -256,11 +257,12 @@ function looks({ against, commands }: z.infer<typeof lookFigures>): Measurement 
       compared(`what \`${name}\` starts on them`, 'processes', own.processes, other?.processes),
     ]),
     method:
-      'The host had other work, and the newer plan had three steps. ' +
       'Three control planes and a worker, with an unchanged file. strace counts the processes of all logins in ' +
       'separate runs, including subshells and sshd. `KUBEWRIGHT_BENCH_AGAINST` names another checkout, which runs ' +
       'in turn on the same cluster.' +
-      (against === undefined ? '' : ` The brackets compare with commit ${against}, which deployed it.`),
+      (against === undefined
+        ? ''
+        : ` The brackets compare with commit ${against}, which deployed it. The newer plan thus lists updates.`),
   };
 }
 
