@@ -19,7 +19,7 @@ const withoutWorkers = (cluster: Cluster): Snapshot =>
 
 const beforeUpgrade = (cluster: Cluster): Snapshot => withVersion(runningSnapshot(cluster), EARLIER_MINOR);
 
-/** How often a plan copies or lists all predicted Node objects. Counters of calls miss that, because V8 does the work. */
+/** How often a plan copies or lists all predicted Node objects. Counters of calls miss that work of V8. */
 function passesOverNodes(cluster: Cluster, snapshot: Snapshot, lastStep: string): number {
   using predictions = vi.spyOn(BoundKind.prototype, 'predict');
   using listings = vi.spyOn(Reflect, 'ownKeys');
