@@ -109,9 +109,23 @@ ${wait.replace('/etc/kubernetes/', '"$d"/').replace('/proc/uptime', '"$d/up"')}`
 it('ends a watch as soon as the missing pods are ready', () => {
   const curl = `sh -c ${quote(`${print(['"ready":true', '"ready":false', '"ready":true'])}; exec tail -f /dev/null`)}`;
   const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 7 > "$d/probes.version"; missing=2
-sleep() { echo paused; }
+sleep() { echo paused; }; clock() { now=0; }
 ${watchProbes('/pods').replace('curl', curl)}; echo ended`;
   expect(spawnSync('sh', { input, encoding: 'utf8', timeout: 20_000 }).stdout).toBe('ended\n');
+});
+
+it.each([
+  ['pauses after a watch that the server ends at once', 0, 'paused\npaused\npaused\n'],
+  ['does not pause after a watch that ran its time', 3, ''],
+])('%s', (_, seconds, stdout) => {
+  const curl = `sh -c 'echo $(($(cat "$0/up") + ${seconds})) > "$0/up"' "$d"`;
+  const watch = watchProbes('/pods').replace('curl', () => curl);
+  const wait = awaitProbes({ list: ': > "$d/probes"', watch, events: ':', meanwhile: ':' });
+  const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 0 > "$d/up"; echo 7 > "$d/probes.version"
+echo 'w-1|10.0.0.21|True|Ready' > "$d/nodes"; ${waitingFunctions({ seconds: 3, secondsUnready: 3 })}
+sleep() { echo paused; echo $((now + 1)) > "$d/up"; }
+${wait}`.replaceAll('/proc/uptime', '"$d/up"');
+  expect(spawnSync('sh', { input, encoding: 'utf8', timeout: 10_000 })).toMatchObject({ status: 1, stdout });
 });
 
 it('waits less where a node is not Ready', () => {
@@ -125,14 +139,14 @@ it('waits less where a node is not Ready', () => {
   expect([seconds(NODE_LINES), seconds('cp-1|10.0.0.11|True|Ready')]).toEqual(['15\n', '60\n']);
 });
 
-/** Number of questions until the wait for the metrics of three nodes ends. It asks at most five times. */
-function questionsFor(top: readonly string[], silent: string): number {
+/** Number of questions until the wait for the metrics of three nodes ends. It ends after four seconds. */
+function questionsFor(top: readonly string[], silent: string, answerSeconds = 0): number {
   const script = [
     `d=$(mktemp -d); trap 'wc -l < "$d/calls"; rm -rf "$d"' EXIT; printf %s ${quote(silent)} > "$d/silent"`,
     `printf '%s\\n' ${quote(NODE_LINES)} > "$d/nodes"`,
-    `kubectl() { echo >> "$d/calls"; printf '%s\\n' ${top.map(quote).join(' ')}; }`,
-    'sleep() { :; }; seconds_to_wait() { echo 5; }',
-    `{ ${awaitMetrics(3)}; } > /dev/null`,
+    `kubectl() { echo >> "$d/calls"; sleep ${answerSeconds}; printf '%s\\n' ${top.map(quote).join(' ')}; }`,
+    'echo 0 > "$d/up"; sleep() { echo $(($(cat "$d/up") + $1)) > "$d/up"; }; seconds_to_wait() { echo 4; }',
+    `{ ${awaitMetrics(3).replace('/proc/uptime', '"$d/up"')}; } > /dev/null`,
   ];
   return Number(execFileSync('sh', { input: script.join('\n'), encoding: 'utf8' }));
 }
@@ -149,3 +163,6 @@ it.each([
   ],
   ['a silent node has old ones, and another node has none', ['cp-1  9m', 'cp-2  <unknown>', 'w-1  9m'], 'w-1\n', 5],
 ])('the wait for metrics if %s', (_, top, silent, questions) => expect(questionsFor(top, silent)).toBe(questions));
+
+it('counts slow answers against the time limit of the wait for metrics', () =>
+  expect(questionsFor(['cp-1  9m'], '', 5)).toBe(1));

@@ -67,6 +67,9 @@ seconds_to_wait() { if grep -qv '|True|' "$d/nodes"; then
   echo ${limit(secondsUnready)}; else echo ${limit(seconds)}; fi; }`;
 }
 
+/** Shell function `clock`: sets `$now` to whole seconds, without a process. */
+const CLOCK = `clock() { read -r now _ < /proc/uptime; now=\${now%.*}; }`;
+
 /** The script then asks why there are no pods at all. The controller normally creates them within a second. */
 const SECONDS_BEFORE_EVENTS = 2;
 const SECONDS_BEFORE_NEWS = 8;
@@ -80,15 +83,18 @@ const NEVER_STARTS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', '
 
 /**
  * Shell that ends as soon as `$missing` more pods have started or failed to, since the list in `$d/probes`.
- * `path` is shell. Only a watch that fails is followed by a pause, which spares the API server.
+ * `path` is shell. It runs within `awaitProbes`. A server can end a watch at once, also with the status 200, such as
+ * for a version that is too old. Only such a watch is followed by a pause, which spares the API server.
  */
 export function watchProbes(path: string): string {
   const query = `"&watch=1&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=$version"`;
   return `version=; read -r version < "$d/probes.version"
 [ -p "$d/events" ] || mkfifo "$d/events"
+clock; watched=$now
 ( set -- -fN ${urlOf(path)}${query}; exec ${curlAsAdmin(AUTHORITY_FILE)} ) > "$d/events" & watch=$!
 if [ "$(grep -cE -m "$missing" '"ready":true|${NEVER_STARTS.join('|')}' < "$d/events")" -ge "$missing" ]
-then kill "$watch"; wait "$watch"; else wait "$watch" || sleep 1; fi`;
+then kill "$watch"; wait "$watch"
+else wait "$watch"; clock; [ $((now - watched)) -ge ${WATCH_SECONDS} ] || sleep 1; fi`;
 }
 
 /** Shell for the parts of the wait. */
@@ -109,7 +115,7 @@ interface ProbeWait {
  * After a list has failed, the endpoint gets its own time, because a server that hangs has used up the first.
  */
 export function awaitProbes({ list, watch, events, meanwhile }: ProbeWait): string {
-  return `clock() { read -r now _ < /proc/uptime; now=\${now%.*}; }
+  return `${CLOCK}
 all_ready() {
   missing=1; is_listed=
   { ${list}
@@ -145,8 +151,8 @@ until all_ready; do
 done`;
 }
 
-/** The API of a metrics-server that has just become ready answers within these. */
-const LOOKS_AT_DEAD_API = 10;
+/** The API of a metrics-server that has just become ready answers within this time. */
+const DEAD_API_SECONDS = 15;
 
 /**
  * Waits until metrics-server has metrics of `nodes` nodes, or of all that are not silent, and prints them. Metrics
@@ -155,17 +161,19 @@ const LOOKS_AT_DEAD_API = 10;
  * It also ends then if the API server has stopped answering. The metrics API has no watch.
  */
 export function awaitMetrics(nodes: number): string {
-  return `n=0; most=$(seconds_to_wait); wanted=${nodes}
+  return `${CLOCK}
+clock; begun=$now; most=$(seconds_to_wait); wanted=${nodes}
 [ ! -s "$d/silent" ] || wanted=$(cut -d'|' -f1 "$d/nodes" | grep -cvxFf "$d/silent")
 while :; do
   out=$(${kubectl(timeFlag('--request-timeout', 5), 'top', 'nodes', '--no-headers')} 2>&1); code=$?
   [ "$code" -eq 0 ] && [ "$(printf '%s\\n' "$out" | sed '/<unknown>/d; s/ .*//' \
 | grep -cvxFf "$d/silent")" -ge "$wanted" ] && break
   [ -e "$d/asked.exit" ] && { [ -s "$d/silent" ] || [ -s "$d/probes.error" ]; } && break
-  [ "$code" -ne 0 ] && [ "$n" -ge ${limit(LOOKS_AT_DEAD_API)} ] && [ \
+  clock
+  [ "$code" -ne 0 ] && [ $((now - begun)) -ge ${limit(DEAD_API_SECONDS)} ] && [ \
 "$(${kubectl(IN_TIME, 'get', 'apiservice', METRICS_API, '--output', `jsonpath={${AVAILABLE}.status}`)} 2>&1)" \
 != True ] && break
-  n=$((n + 1)); [ "$n" -lt "$most" ] || break
+  [ $((now - begun)) -lt "$most" ] || break
   sleep 1
 done
 printf '%s\\n' "$out"; [ "$code" -eq 0 ] || { printf '%s\\n' "$out" >&2; exit "$code"; }`;
