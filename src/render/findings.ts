@@ -83,12 +83,13 @@ export function byNode(
   );
 }
 
+const reasonOf = ({ node, what, why, advice }: UnknownJson): readonly unknown[] | undefined =>
+  node === undefined ? undefined : [what, why, advice];
+
 /** Everything that could not be seen, as lines under a title. Empty if there is nothing. */
 export function unknownBlock(unknown: readonly UnknownJson[], paint: Paint): readonly (readonly string[])[] {
   if (unknown.length === 0) return [];
-  const lines = groupsOf(unknown, ({ node, what, why, advice }) =>
-    node === undefined ? undefined : [what, why, advice],
-  ).flatMap((group) => {
+  const lines = groupsOf(unknown, reasonOf).flatMap((group) => {
     const [{ what, why, advice = [] }] = group;
     const nodes = nodesOf(group);
     return [`  ${nodes === '' ? '' : `${nodes}: `}${what}: ${why}`, ...advice.map((line) => `    ${line}`)];
@@ -96,11 +97,18 @@ export function unknownBlock(unknown: readonly UnknownJson[], paint: Paint): rea
   return [[paint.yellow('could not be checked'), ...lines]];
 }
 
+/** Counts each node's finding, as JSON and other messages do. If the text groups them, it adds the number of groups. */
 export function sumUp({ ok, findings, unknown }: ReportJson, paint: Paint): string {
   const counts = severities.flatMap((severity) => {
-    const number = findings.filter((finding) => finding.severity === severity).length;
-    return number === 0 ? [] : [count(number, severity)];
+    const found = findings.filter((finding) => finding.severity === severity);
+    return found.length === 0 ? [] : [`${count(found.length, severity)}${shownAs(found, headOf)}`];
   });
-  const words = [...counts, ...(unknown.length === 0 ? [] : [`${unknown.length} could not be checked`])].join(', ');
+  const unseen = unknown.length === 0 ? [] : [`${unknown.length} could not be checked${shownAs(unknown, reasonOf)}`];
+  const words = [...counts, ...unseen].join(', ');
   return `${ok ? paint.green('ok') : paint.red('not ok')}: ${words === '' ? 'nothing found' : words}`;
+}
+
+function shownAs<T>(entries: readonly T[], keyOf: (entry: T) => readonly unknown[] | undefined): string {
+  const shown = groupsOf(entries, keyOf).length;
+  return shown === entries.length ? '' : ` (shown as ${shown})`;
 }
