@@ -95,3 +95,16 @@ it('takes no other program for its own whose name begins with the same 15 letter
   expect(wanted.slice(0, 15)).toBe(other.slice(0, 15));
   expect(run(pod({ component: wanted }))).toMatchObject({ exitCode: 1 });
 });
+
+it.each([
+  ['kube-scheduler', 0, ['kube-scheduler-cp-1']],
+  ['kube-controller-manager', 1, ['kube-controller-manager-cp-1']],
+  ['kube-apiserver', 0, []],
+])('wakes the kubelet if that helps while no %s runs, and ignores exit code %i', (component, status, pods) => {
+  root.standIn('crictl', `echo '"io.kubernetes.pod.name": "${component}-cp-1",'`);
+  root.standIn('kubectl', `exit ${status}`);
+  root.standIn('date', `n=$(cat ${root.at('now')} 2>/dev/null || echo 0); echo $((n + 100)) | tee ${root.at('now')}`);
+  expect(run(pod({ component })).output).toContainEqual(expect.stringContaining('timed out waiting'));
+  const woken = root.calls().flatMap((call) => /annotate --overwrite pod (\S+) kubewright/.exec(call)?.[1] ?? []);
+  expect([...new Set(woken)]).toEqual(pods);
+});

@@ -5,6 +5,8 @@ import { command, quote } from '../../shell/quote.ts';
 import { restartOf } from '../disruption.ts';
 import { inputWords, type Kind } from '../kind.ts';
 import { withFile, withHost } from '../predict.ts';
+import { podLabelShell } from './mirror-pods-shell.ts';
+import { canBeWoken, wakePodShell } from './wake-pod-shell.ts';
 
 /** The manifest of a static pod, and a process that was started with it. */
 export interface StaticPodAction {
@@ -47,18 +49,24 @@ function placeKilling(action: StaticPodAction): readonly string[] {
   ];
 }
 
-/** `started`: a process runs with these flags. Without flags, it must be a new process. */
+/**
+ * `started`: a process runs with these flags. Without flags, it must be a new process. If none runs, it wakes the
+ * kubelet. A node of another tool may lack crictl or admin.conf, and then only waits longer.
+ */
 function startedShell(component: string, flags: readonly string[]): string {
   const checks = flags.map(
     (flag) => `tr '\\0' '\\n' < "/proc/$p/cmdline" 2>/dev/null | grep -qxF -e ${quote(flag)} || continue`,
   );
   const isNew = flags.length > 0 ? [] : [`case " $old " in *" $p "*) continue;; esac`];
   return [
+    ...(canBeWoken(component) ? [`mirror_pod=$({ ${podLabelShell('name', component)}; } 2> /dev/null)`] : []),
     `started() { for p in $(kw_pids ${quote(component)}); do`,
     ...isNew,
     ...checks,
     'return 0',
-    'done; return 1; }',
+    'done',
+    wakePodShell(component, { shell: '"$mirror_pod"' }),
+    'return 1; }',
   ].join('\n');
 }
 

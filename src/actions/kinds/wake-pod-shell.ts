@@ -5,6 +5,8 @@ import { timeFlag } from '../../shell/time-limit.ts';
 /** While etcd or the API server is down, no change in the API reaches their kubelet. */
 const CAN_BE_WOKEN = ['kube-controller-manager', 'kube-scheduler'];
 
+export const canBeWoken = (component: string): boolean => CAN_BE_WOKEN.includes(component);
+
 /**
  * Shell for loops that wait while a component gets another manifest. It never fails.
  *
@@ -12,7 +14,7 @@ const CAN_BE_WOKEN = ['kube-controller-manager', 'kube-scheduler'];
  * pod_workers.go). Any change of the mirror pod makes it try at once. It then replaces that pod, with the annotation.
  */
 export function wakePodShell(component: string, mirrorPod: Word): string {
-  if (!CAN_BE_WOKEN.includes(component)) return ':';
+  if (!canBeWoken(component)) return ':';
   const annotate = kubectl(
     ...[timeFlag('--request-timeout', 2), '-n', 'kube-system', 'annotate', '--overwrite'],
     ...['pod', mirrorPod, { shell: '"kubewright.dev/woken=$(date +%s)"' }],
