@@ -1,6 +1,7 @@
 import { printEncryption } from '../facts/encryption/encryption-facts.ts';
 import { printOwnEtcd } from '../facts/own-etcd/own-etcd.ts';
 import { printTexts } from '../facts/probes/file-texts.ts';
+import { manifestsAnswer } from '../facts/probes/manifests.ts';
 import { COMPLETE_MARK } from '../facts/observe/host-script.ts';
 import type { FileFact, HostFacts, LockFact, PlatformFacts, RunFact, UnitFact } from '../facts/host-facts.ts';
 import type { CertificateFact, KubeconfigFact } from '../facts/machine/machine-facts.ts';
@@ -119,7 +120,7 @@ function fileSections(facts: HostFacts, asked: Asked): Readonly<Record<string, s
         file.type === 'file' && file.text !== undefined && isAsked(path) ? [[path, file.text] as const] : [],
       ),
     ),
-    othermanifests: lines(files.flatMap(([path, file]) => otherManifest(path, file))),
+    othermanifests: manifestsAnswer(files.flatMap(([path, file]) => otherManifest(path, file))),
   };
 }
 
@@ -222,9 +223,9 @@ function lock({ token, runId, owner, since, expires, isHeld }: LockFact): string
   ]);
 }
 
-function otherManifest(path: string, file: FileFact): readonly string[] {
+function otherManifest(path: string, file: FileFact): Parameters<typeof manifestsAnswer>[0] {
   const isOther =
     path.startsWith(`${MANIFESTS_DIR}/`) &&
     !CONTROL_PLANE_COMPONENTS.some((component) => path === manifestPath(component));
-  return isOther && file.type === 'file' ? [`file|${base64(path)}|${file.sizeBytes}|${base64(file.text ?? '')}`] : [];
+  return isOther && file.type === 'file' ? [{ path, sizeBytes: file.sizeBytes, text: file.text ?? '' }] : [];
 }

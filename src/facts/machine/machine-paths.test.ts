@@ -4,6 +4,7 @@ import { parseDiscovered } from '../../operations/audit/facts/parse-discovered.t
 import { bareHost } from '../bare-host.ts';
 import { parseHost } from '../observe/parse-host.ts';
 import { mergeProbes } from '../probe-request.ts';
+import { manifestsAnswer } from '../probes/manifests.ts';
 import { encoded, recorded, recordedRequests } from '../testing/recorded-answers.ts';
 import { componentOf, settingOf } from './components.ts';
 import { pathsOf } from './machine-paths.ts';
@@ -21,7 +22,7 @@ describe('a machine with its own paths, whose etcd does not run', () => {
       container: '',
       processes: `${processes}|kubelet.service|`,
       kubelet: `${CONFIG}|${config.length}|${base64(config)}`,
-      manifests: `file|${base64(MANIFEST)}|${manifest.length}|${base64(manifest)}`,
+      manifests: manifestsAnswer([{ path: MANIFEST, sizeBytes: manifest.length, text: manifest }]),
       marks: '',
     }),
   );

@@ -1,4 +1,5 @@
 import { linesOf } from '../observe/sections.ts';
+import { awkForEach, regularFiles } from '../probes/awk-program.ts';
 
 export const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
 /** containerd reads these files in the order of their names, and later ones have precedence. */
@@ -18,10 +19,10 @@ export interface RuntimeFile {
 }
 
 /** Shell that prints `#PATH` for each file, followed by its table headers and the lines that set a `root`. */
-export const RUNTIME_CONFIG = `for f in ${CONTAINERD_CONFIG} ${DROP_INS_DIR}/*.toml; do
-  [ ! -f "$f" ] || { printf '#%s\\n' "$f"
-    grep -E '^[[:space:]]*(\\[[^],]*\\]+[[:space:]]*(#.*)?$|root[[:space:]]*=)' "$f"; }
-done`;
+export const RUNTIME_CONFIG = `${regularFiles(`${CONTAINERD_CONFIG} ${DROP_INS_DIR}/*.toml`)}
+${awkForEach(String.raw`print "#" file
+while ((getline line < file) > 0) if (line ~ /^[ \t]*(\[[^],]*\]+[ \t\r]*(#.*)?$|root[ \t]*=)/) print line
+close(file)`)}`;
 
 const RUNTIME_TABLE = /^\s*\[.*\.containerd\.runtimes\.["']?([\w-]+)/;
 const ROOT = /^\s*root\s*=\s*["'](\/[^"']*)["']/;

@@ -22,7 +22,7 @@ import { REBOOT_STATE } from '../machine/reboot-state.ts';
 import { RESOLVED_STATE } from '../probes/resolver.ts';
 import { RESOURCES } from '../machine/resources.ts';
 import { AWK_BASE64, awkForEach, regularFiles } from '../probes/awk-program.ts';
-import { endSection, packedShell } from './packed-sections.ts';
+import { apart, packedScript } from './packed-sections.ts';
 
 /** First line of the hosts file that the kubelet writes for a pod on the host's network (kubelet_pods.go). */
 export const HOST_NETWORK_HEADER = '# Kubernetes-managed hosts file (host network)';
@@ -85,9 +85,6 @@ function sections(probes: MergedProbes): readonly Section[] {
   ];
 }
 
-/** All sections share one shell. One that may end its shell, even by an error in arithmetic, needs its own. */
-const apart = (shell: string): string => `( ${shell}\n)`;
-
 const ifAsked = (isAsked: boolean, shell: string): string => (isAsked ? shell : ':');
 
 const COLLECT_PLAIN = '[ ! -f "$f" ] || [ -L "$f" ] || set -- "$@" "$f"';
@@ -128,10 +125,11 @@ const MODULES =
   '[ -d /sys/module/$m ] && echo $m; done; [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] && ' +
   'echo br_netfilter; while read -r _ m; do [ "$m" != overlay ] || echo overlay; done < /proc/filesystems';
 
-/** Prints `$f` if the module is loaded or built in. It may be an alias. */
-const HAS_MODULE =
-  'for m in "$f" $(modprobe -R "$f"); do if [ -d "/sys/module/$m" ] || ' +
-  '[ "$(modprobe -D "$m" | tail -n 1 | cut -c1-7)" = builtin ]; then echo "$f"; fi; done';
+/** Prints `$f` if the module is loaded or built in. It may be an alias. A loaded module needs no program. */
+const HAS_MODULE = `if [ -d "/sys/module/$f" ]; then echo "$f"; continue; fi
+for m in "$f" $(modprobe -R "$f"); do
+  if [ -d "/sys/module/$m" ] || [ "$(modprobe -D "$m" | tail -n 1 | cut -c1-7)" = builtin ]; then echo "$f"; fi
+done`;
 
 /** One process reads all. The `read` of dash would get only the first digit of a kernel setting. */
 function sysctlsShell(names: readonly string[]): string {
@@ -172,7 +170,8 @@ const PLATFORM = [
  * A pod can write anything into its own file, so the total size is limited.
  */
 const POD_HOSTS =
-  `${KUBELET_DATA_SHELL}; ${textsShell('"$kw_kubelet_data"/pods/*/etc-hosts', HOST_NETWORK_HEADER)} | ` +
+  `${KUBELET_DATA_SHELL}; ` +
+  `${textsShell('"$kw_kubelet_data"/pods/*/etc-hosts', { containing: HOST_NETWORK_HEADER })} | ` +
   `head -c ${POD_HOSTS_LIMIT_BYTES}`;
 
 /**
@@ -188,9 +187,5 @@ export function hostScript(probes: MergedProbes, runsShell: string): string {
     throw new Error(
       `${JSON.stringify(unaskable)} cannot be asked for: an answer about it could not be told from others`,
     );
-  const all = [...sections(probes), ...lastSections(runsShell)];
-  return `export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-printf '{'
-${packedShell(all.map(([name, shell]) => `# ${name}\n${shell}\n${endSection(name)}`).join('\n'))}
-printf '}\\n'`;
+  return packedScript([...sections(probes), ...lastSections(runsShell)]);
 }

@@ -18,6 +18,20 @@ ${body}
 printf '"'`;
 }
 
+/** All sections share one shell. One that may end its shell, even by an error in arithmetic, needs its own. */
+export const apart = (shell: string): string => `( ${shell}\n)`;
+
+/**
+ * A whole script that runs the sections one after another, for `sectionsOf`. They must not change the options or the
+ * folder of their shell. It writes no file, and keeps no errors or exit codes.
+ */
+export function packedScript(sections: readonly (readonly [name: string, shell: string])[]): string {
+  return `export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+printf '{'
+${packedShell(sections.map(([name, shell]) => `# ${name}\n${shell}\n${endSection(name)}`).join('\n'))}
+printf '}\\n'`;
+}
+
 /** A name follows its section, so a section that was cut off is left out. */
 export function unpackSections(packed: string): readonly (readonly [name: string, text: string])[] {
   const [, mark] = /^([0-9a-f-]{36})\n/.exec(packed) ?? [];

@@ -13,6 +13,14 @@ export function awkForEach(body: string, functions = ''): string {
 export const regularFiles = (words: string): string =>
   `set --; for f in ${words}; do [ ! -f "$f" ] || set -- "$@" "$f"; done`;
 
+/** awk that runs `body` for each `line` in the first bytes of `file`, with its `number`. */
+export const awkEachLine = (limitBytes: number, body: string): string => `number = 0; left = ${limitBytes}
+while (left > 0 && (getline line < file) > 0) {
+  number++; line = substr(line, 1, left); left -= length(line) + 1
+  ${body}
+}
+close(file)`;
+
 /** `base64(TEXT)` for awk. It is only for short texts, where it costs less than a process. */
 export const AWK_BASE64 = `
 function base64(text,   out, size, at, bits) {

@@ -5,10 +5,12 @@ import { TEXT_LIMIT_BYTES } from '../section-script.ts';
  * Shell that prints the short ones of `files`, which are words of the shell, with two processes for all. With
  * `containing`, it prints only texts with these characters. grep ends a record at NUL and prints the path before each
  * record. So no content can pass for that of another file. An empty file has no record.
+ * `listing` is a format of find, which it prints first for each regular file of any size.
  */
-export function textsShell(files: string, containing = ''): string {
+export function textsShell(files: string, { containing = '', listing = '' } = {}): string {
+  const list = listing === '' ? '' : `-printf ${quote(listing)} `;
   return (
-    `find -L ${files} -maxdepth 0 -type f -size -${TEXT_LIMIT_BYTES + 1}c ` +
+    `find -L ${files} -maxdepth 0 -type f ${list}-size -${TEXT_LIMIT_BYTES + 1}c ` +
     `-exec grep -aHZzF -e ${quote(containing)} {} +`
   );
 }

@@ -13,9 +13,21 @@ export const VERIFICATION_KEYS = [
   'tls-server-name',
 ];
 
-/** awk cannot see the type of a file, and a named pipe would block it. */
-const IS_REGULAR = String.raw`
-function isRegular(path) { gsub(/'/, "'\"'\"'", path); return system("test -f '" path "'") == 0 }`;
+/** PATH_MAX. A longer text, or one with NUL, is no path, and could spoil the tests of the others. */
+const LONGEST_PATH = 4096;
+
+/**
+ * Prints `block` of each kubeconfig, with the certificates in the files that it names.
+ * awk cannot see the type of a file, and a named pipe would block it. So one shell tests all named files.
+ */
+const PRINT_BLOCKS = String.raw`
+function quoted(word) { gsub(/'/, "'\"'\"'", word); return "'" word "'" }
+function printBlocks(   n, tests) {
+  for (n = 1; n <= names; n++) tests = tests "[ ! -f " quoted(namedPath[n]) " ] || echo " n "\n"
+  while (names > 0 && (tests | getline n) > 0)
+    block[namedIn[n]] = block[namedIn[n]] "\n0:" namedKey[n] "-data: " base64(certificates(namedPath[n]))
+  for (n = 1; n < ARGC; n++) print block[n]
+}`;
 
 /**
  * Shell that prints what `parseKubeconfigs` reads about the regular files `$@`: their lines with these keys, and their
@@ -23,17 +35,19 @@ function isRegular(path) { gsub(/'/, "'\"'\"'", path); return system("test -f '"
  * The certificate in a file that a kubeconfig names is printed as if the kubeconfig contained it in line 0.
  */
 export function kubeconfigShell(further: readonly string[] = []): string {
-  const body = String.raw`print "#" file; number = size = 0; split("", named)
+  const body = String.raw`block[arg] = "#" file; number = size = 0; split("", seen)
 while ((getline line < file) > 0 && (size += length(line) + 1) <= ${TEXT_LIMIT_BYTES}) {
   number++
   if (line !~ /^[- ]*(${[...KEYS, ...further].join('|')}):[^{]*$/) continue
-  print number ":" line
+  block[arg] = block[arg] "\n" number ":" line
   key = line; sub(/^[- ]*/, "", key); sub(/:.*/, "", key); sub(/^[^:]*: */, "", line); gsub(/"/, "", line)
-  if (key ~ /^(client-certificate|certificate-authority)$/ && !(key in named)) named[key] = line
+  if (key !~ /^(client-certificate|certificate-authority)$/ || seen[key]++) continue
+  if (length(line) > ${LONGEST_PATH} || line ~ /[^\001-\377]/) continue
+  namedIn[++names] = arg; namedKey[names] = key; namedPath[names] = line
 }
 close(file)
-for (key in named) if (isRegular(named[key])) print "0:" key "-data: " base64(certificates(named[key]))`;
-  return awkForEach(body, AWK_BASE64 + AWK_CERTIFICATES + IS_REGULAR);
+if (arg == ARGC - 1) printBlocks()`;
+  return awkForEach(body, AWK_BASE64 + AWK_CERTIFICATES + PRINT_BLOCKS);
 }
 
 /** `12:  server: https://...` as line, key and value. */

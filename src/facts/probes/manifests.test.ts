@@ -52,7 +52,7 @@ describe('the address that kubeadm noted for an API server', () => {
       why: 'it contains no pod',
     });
     const printed = (sizeBytes: number, bytes: Buffer): ManifestFact | undefined =>
-      parseManifests(`file|${Buffer.from('/x').toString('base64')}|${sizeBytes}|${bytes.toString('base64')}\n`)[0];
+      parseManifests(btoa(`\0file|${sizeBytes}|/x\0/x\0${bytes.toString('latin1')}\0`))[0];
     expect(printed(5_000_000, Buffer.from(text))).toMatchObject({
       path: '/x',
       type: 'broken',

@@ -1,9 +1,9 @@
+import { compareStrings } from '../../util/canonical-json.ts';
 import type { HostPath, LineSetting, LineText, ManifestFact } from '../machine/machine-facts.ts';
 import { isProxyVariable, withoutCredentials } from '../machine/proxy-variables.ts';
 import { yamlLeaves, type YamlLeaf } from '../machine/yaml-leaves.ts';
-import { decodeBase64, fieldsOf, linesOf } from '../observe/sections.ts';
-import { TEXT_LIMIT_BYTES } from '../section-script.ts';
-import { AWK_BASE64, awkForEach } from './awk-program.ts';
+import { fieldsOf } from '../observe/sections.ts';
+import { parseTexts, printTexts, textsShell } from './file-texts.ts';
 
 /**
  * kubeadm's annotation for the local endpoint of `init` or `join`
@@ -13,10 +13,13 @@ const ADVERTISED_ENDPOINT = 'kubeadm.kubernetes.io/kube-apiserver.advertise-addr
 
 const MOST_MANIFESTS = 100;
 
+/** No file has this path. Its records in the answer are the entries of the directory, as `KIND|SIZE|PATH`. */
+const LISTING = '';
+
 /**
- * Shell that prints what `parseManifests` reads about the directory `$dir`.
+ * Shell that prints what `parseManifests` reads about the directory `$dir`, with three programs for all files.
  * The kubelet ignores names with a leading dot, and so does the pattern.
- * The content does not pass awk, because older versions of mawk lose NUL bytes.
+ * The answer is in base64, because a file may not be UTF-8 text.
  */
 export const printManifests = (skipped: readonly string[]): string => `set --
 for f in "$dir"/*; do${skipped.length === 0 ? '' : `\n  case $f in ${skipped.join('|')}) continue ;; esac`}
@@ -24,32 +27,46 @@ for f in "$dir"/*; do${skipped.length === 0 ? '' : `\n  case $f in ${skipped.joi
   set -- "$@" "$f"; [ "$#" -lt ${MOST_MANIFESTS} ] || break
 done
 [ "$#" = 0 ] || {
-  sizes=$(exec stat -L -c '%n/%s/' "$@" 2> /dev/null)
-  for encoded in $(${awkForEach('print base64(file)', AWK_BASE64)}); do
-    f=$1; shift
-    if [ -f "$f" ]; then
-      size=\${sizes#*"$f/"}; size=\${size%%/*}; printf 'file|%s|%s|' "$encoded" "$size"
-      [ "$size" -gt ${TEXT_LIMIT_BYTES} ] || head -c ${TEXT_LIMIT_BYTES} "$f" | base64 -w0; echo
-    elif [ -L "$f" ]; then echo "dangling|$encoded||"
-    elif [ ! -d "$f" ]; then echo "special|$encoded||"; fi
+  for f; do
+    if [ -f "$f" ]; then continue
+    elif [ -L "$f" ]; then printf '\\000dangling||%s\\000' "$f"
+    elif [ ! -d "$f" ]; then printf '\\000special||%s\\000' "$f"; fi
   done
-}`;
+  exec ${textsShell('"$@"', { listing: String.raw`\000file|%s|%p\000` })}
+} | base64 -w0`;
 
 export const PRINT_MANIFESTS = printManifests([]);
 
-/** The manifests of static pods. If the kubelet cannot use a file, its fact has the reason. */
-export function parseManifests(text: string): readonly ManifestFact[] {
-  return linesOf(text).map((line) => {
-    const [kind = '', encodedPath = '', size = '', content = ''] = fieldsOf(line, 4);
-    const path = decodeBase64(encodedPath);
+/** The answer of `printManifests` for these regular files. */
+export function manifestsAnswer(
+  files: readonly { readonly path: string; readonly sizeBytes: number; readonly text: string }[],
+): string {
+  const listing = files.map(({ path, sizeBytes }) => [LISTING, `file|${sizeBytes}|${path}`] as const);
+  const texts = files.map(({ path, text }) => [path, text] as const);
+  return Buffer.from(printTexts([...listing, ...texts])).toString('base64');
+}
+
+/** The manifests of static pods, sorted by path. If the kubelet cannot use a file, its fact has the reason. */
+export function parseManifests(answer: string): readonly ManifestFact[] {
+  // In latin1, each byte is one character.
+  const texts = parseTexts(Buffer.from(answer, 'base64').toString('latin1'));
+  const entries = (texts.get(LISTING)?.split('\0') ?? []).map((entry) => fieldsOf(entry, 3));
+  entries.sort((a, b) => compareStrings(a[2] ?? '', b[2] ?? ''));
+  return entries.map(([kind = '', size = '', name = '']) => {
+    const path = Buffer.from(name, 'latin1').toString('utf8');
     const broken = (why: string): ManifestFact => ({ path, type: 'broken', why });
     if (kind === 'dangling') return broken('it is not a link to a regular file');
     if (kind !== 'file') return broken('it is not a regular file');
-    const bytes = Buffer.from(content, 'base64');
+    const bytes = bytesOf(texts.get(name), Number(size));
     if (bytes.length < Number(size)) return broken(`it has ${size} bytes, which is too large for a manifest`);
     const manifest = utf8Of(bytes);
     return manifest === undefined ? broken('it is not UTF-8 text') : parseManifest(path, manifest);
   });
+}
+
+/** grep takes a NUL at the end of a file for the end of its last record. Only the size shows that it was there. */
+function bytesOf(text: string | undefined, sizeBytes: number): Buffer {
+  return Buffer.from(text?.length === sizeBytes - 1 ? `${text}\0` : (text ?? ''), 'latin1');
 }
 
 /** Reads the text of one manifest. */
