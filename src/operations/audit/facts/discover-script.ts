@@ -1,7 +1,9 @@
 import { FOREIGN_PROCESS_SHELL } from '../../../shell/pod-processes.ts';
 import { KUBELET_CONFIG, MANIFESTS_DIR } from '../../../facts/kubernetes-paths.ts';
 import { PRINT_MANIFESTS } from '../../../facts/probes/manifests.ts';
-import { TEXT_LIMIT_BYTES, sectionScript, type ScriptSection } from '../../../facts/section-script.ts';
+import { apart, packedScript } from '../../../facts/observe/packed-sections.ts';
+import { awkEachLine, awkForEach } from '../../../facts/probes/awk-program.ts';
+import { TEXT_LIMIT_BYTES } from '../../../facts/section-script.ts';
 import { WATCHED_PROGRAMS } from '../../../facts/machine/programs.ts';
 import { machineSections } from '../../../facts/machine/running-machine.ts';
 
@@ -17,24 +19,31 @@ const MARKS = [
   '/etc/rancher/rke2',
 ];
 
-/**
- * Finds the same paths as `machine/kubelet-files.ts`, on the machine, which saves a round trip.
- * `arg PID NAME`: the last value of `--NAME=V` or `--NAME V`.
- */
-const KUBELET = `arg() { tr '\\0' '\\n' < "/proc/$1/cmdline" 2>/dev/null | awk -v f="--$2" 'index($0, \
-f "=") == 1 { v = substr($0, length(f) + 2) } take { v = $0; take = 0 } $0 == f { take = 1 } END { print v }'; }
-field() { head -c ${TEXT_LIMIT_BYTES} "$1" 2>/dev/null | sed -n \
-'s/^["{ ]*staticPodPath"\\{0,1\\}[[:space:]]*:[[:space:]]*//p' | head -n 1 | tr -d "\\"'," | sed 's/[[:space:]]*$//'; }
-${FOREIGN_PROCESS_SHELL}
+/** Reads one argument a line, and prints `config:VALUE` and `dir:VALUE`, with the last value of each flag. */
+const PATH_FLAGS = `awk '{ flag = $0; sub(/=.*/, "", flag); value[before] = $0; before = $0 }
+flag != $0 { value[flag] = substr($0, length(flag) + 2) }
+END { print "config:" value["--config"]; print "dir:" value["--pod-manifest-path"] }'`;
+
+const STATIC_POD_PATH = awkForEach(
+  awkEachLine(
+    TEXT_LIMIT_BYTES,
+    String.raw`if (!sub(/^["{ ]*staticPodPath"?[ \t]*:[ \t]*/, "", line)) continue
+  gsub(/["',]/, "", line); sub(/[ \t\r]+$/, "", line); print line; break`,
+  ),
+);
+
+/** Sets `$config` and `$dir` to the same paths as `machine/kubelet-files.ts`, which saves a round trip. */
+const KUBELET = `${FOREIGN_PROCESS_SHELL}
 config='' dir=''
 for p in /proc/[0-9]*; do
-  read -r n < $p/comm 2>/dev/null || continue
+  read -r n < $p/comm || continue
   [ "$n" = kubelet ] && [ $p/ns/net -ef /proc/1/ns/net ] && ! kw_foreign $p || continue
-  config=$(arg "\${p#/proc/}" config); dir=$(arg "\${p#/proc/}" pod-manifest-path)
+  flags=$(tr '\\0' '\\n' < $p/cmdline | ${PATH_FLAGS})
+  config=\${flags%%'\n'dir:*}; config=\${config#config:}; dir=\${flags#*'\n'dir:}
   break
 done
 [ -n "$config" ] || config=${KUBELET_CONFIG}
-[ -n "$dir" ] || dir=$(field "$config")
+[ -n "$dir" ] || [ ! -f "$config" ] || { set -- "$config"; dir=$(${STATIC_POD_PATH}); }
 [ -n "$dir" ] || dir=${MANIFESTS_DIR}`;
 
 const PRINT_CONFIG =
@@ -42,21 +51,22 @@ const PRINT_CONFIG =
   `-c ${TEXT_LIMIT_BYTES} "$config" | base64 -w0)"`;
 
 /** Units of the components' processes, and the usual names for components that do not run. */
-const UNITS =
-  "systemctl show --no-pager -p Id,EnvironmentFiles,IPAddressAllow $({ printf '%s\\n' kubelet.service " +
-  "etcd.service containerd.service; sed -n 's#.*/\\([^/]*\\.service\\)$#\\1#p' /proc/[0-9]*/cgroup 2>/dev/null | " +
-  "grep -E '^(kubelet|etcd|containerd|crio|docker)'; } | sort -u) 2>/dev/null";
-
-const sections: readonly ScriptSection[] = [
-  ...machineSections(WATCHED_PROGRAMS, { hasEnvironment: true }),
-  { name: 'container', shell: 'systemd-detect-virt --container' },
-  { name: 'kubelet', shell: PRINT_CONFIG },
-  { name: 'manifests', shell: PRINT_MANIFESTS },
-  { name: 'units', shell: UNITS },
-  { name: 'marks', shell: `for f in ${MARKS.join(' ')}; do [ -e "$f" ] && echo "$f"; done` },
-];
+const UNITS = String.raw`systemctl show --no-pager -p Id,EnvironmentFiles,IPAddressAllow $({
+  printf '%s\n' kubelet.service etcd.service containerd.service
+  exec sed -En 's#.*/((kubelet|etcd|containerd|crio|docker)[^/]*\.service)$#\1#p' /proc/[0-9]*/cgroup
+} | sort -u)`;
 
 /** The first look at a machine: its identity, its processes and their arguments. It changes nothing. */
 export function discoverScript(): string {
-  return sectionScript(sections, `{ ${KUBELET}\n} 2>/dev/null`);
+  return packedScript([
+    // If the processes cannot be read, the audit still has the manifests.
+    ...machineSections(WATCHED_PROGRAMS, { hasEnvironment: true }).map(
+      ({ name, shell }) => [name, name === 'processes' ? apart(shell) : shell] as const,
+    ),
+    ['container', 'systemd-detect-virt --container'],
+    ['kubelet', `${KUBELET}\n${PRINT_CONFIG}`],
+    ['manifests', PRINT_MANIFESTS],
+    ['units', UNITS],
+    ['marks', `for f in ${MARKS.join(' ')}; do [ -e "$f" ] && echo "$f"; done`],
+  ]);
 }

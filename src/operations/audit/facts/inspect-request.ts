@@ -11,7 +11,7 @@ export interface InspectRequest {
   readonly certificates: readonly string[];
   /** Directories of those certificates. The audit also reads the other certificates in them. */
   readonly directories: readonly string[];
-  /** Private and public keys. Only the digest of the public half leaves the machine. */
+  /** Private and public keys. Only the public half leaves the machine. */
   readonly keys: readonly string[];
   readonly kubeconfigs: readonly string[];
   /** Directories of kubeconfigs. Administrators' kubeconfigs are in the same directories as those of the components. */

@@ -1,10 +1,11 @@
 import { command, quote } from '../../../shell/quote.ts';
 import { PRINT_CERTIFICATES } from '../../../facts/probes/certificates.ts';
 import { VERIFICATION_KEYS, kubeconfigShell } from '../../../facts/probes/kubeconfigs.ts';
-import { TEXT_LIMIT_BYTES, sectionScript, type ScriptSection } from '../../../facts/section-script.ts';
+import { packedScript } from '../../../facts/observe/packed-sections.ts';
+import { TEXT_LIMIT_BYTES } from '../../../facts/section-script.ts';
 import { ASK_SERVERS } from './ask-servers.ts';
 import type { InspectRequest } from './inspect-request.ts';
-import { awkForEach } from '../../../facts/probes/awk-program.ts';
+import { awkEachLine, awkForEach, regularFiles } from '../../../facts/probes/awk-program.ts';
 
 const MOST_FILES = 200;
 const LARGEST_DIGESTED_BYTES = 1024 * 1024;
@@ -41,25 +42,21 @@ function directories({ directories: paths, kubeconfigDirectories }: InspectReque
   const all = [...new Set([...paths, ...kubeconfigDirectories])];
   return each(
     all,
-    '[ -d "$f" ] && for g in "$f"/*; do [ -e "$g" ] && ' +
-      `printf '%s|%s\\n' "$f" "\${g##*/}"; done | head -n ${MOST_FILES}`,
+    `n=0; for g in "$f"/*; do
+  [ -e "$g" ] || continue
+  printf '%s|%s\\n' "$f" "\${g##*/}"; n=$((n + 1)); [ "$n" -lt ${MOST_FILES} ] || break
+done`,
   );
 }
 
-/** openssl takes one key at a time. It writes only the public half, whose file is added to `$@`. */
-const KEY = `if ! command -v openssl >/dev/null 2>&1; then printf '%s|no-openssl\\n' "$f"
-elif [ ! -f "$f" ]; then printf '%s|absent\\n' "$f"
-elif { public_half || public_half -pubin; } > "$d/public.$#" 2>/dev/null; then
-  printf '%s\\n' "$f" > "$d/public.$#.path"; set -- "$@" "$d/public.$#"
-else printf '%s|unreadable\\n' "$f"; fi`;
+/** openssl takes one key at a time. It writes only the public half. */
+const KEY = `printf '#%s\\n' "$f"
+if ! command -v openssl > /dev/null; then echo no-openssl
+elif [ ! -f "$f" ]; then echo absent
+else public_half || public_half -pubin || echo unreadable; fi`;
 
 function keys(request: InspectRequest): string {
-  return `public_half() { openssl pkey "$@" -in "$f" -pubout -outform DER -passin pass:; }
-set --
-${each(request.keys, KEY)}
-[ "$#" = 0 ] || sha256sum "$@" | while read -r sum half; do
-  IFS= read -r f < "$half.path"; printf '%s|%s\\n' "$f" "$sum"
-done`;
+  return `public_half() { openssl pkey "$@" -in "$f" -pubout -passin pass:; }\n${each(request.keys, KEY)}`;
 }
 
 function kubeconfigWords({ kubeconfigs, kubeconfigDirectories }: InspectRequest): readonly string[] {
@@ -70,10 +67,13 @@ function kubeconfigs(request: InspectRequest): string {
   return withFiles(kubeconfigWords(request), kubeconfigShell(VERIFICATION_KEYS));
 }
 
+const SERVER_LINES = awkForEach(
+  awkEachLine(TEXT_LIMIT_BYTES, `if (sub(/^[- ]*server:/, "", line)) { gsub(/["' ]/, "", line); print line }`),
+);
+
 /** Every server that a kubeconfig on this machine names. */
 function servers(request: InspectRequest): string {
-  const lines = withFiles(kubeconfigWords(request), `head -c ${TEXT_LIMIT_BYTES} "$@" | sed -n 's/^[- ]*server: *//p'`);
-  return `{ ${lines}\n} | tr -d "\\"' " | ${ASK_SERVERS}`;
+  return `{ ${withFiles(kubeconfigWords(request), SERVER_LINES)}\n} | ${ASK_SERVERS}`;
 }
 
 function files({ files: paths, digests }: InspectRequest): string {
@@ -90,23 +90,33 @@ const printDigests = (paths: readonly string[]): string =>
   `find -L ${command(...paths)} -maxdepth 0 -type f ! -size +${LARGEST_DIGESTED_BYTES}c -exec sha256sum {} + ` +
   String.raw`2>/dev/null | sed -E '/^\\/ { s/^.//; s/\\\\/\\/g; }; s/^(.{64})  (.*)/digest|\2|\1/'`;
 
-function environmentFiles(request: InspectRequest): string {
-  return each(
-    request.environmentFiles,
-    `[ -f "$f" ] && { printf '#%s\\n' "$f"; head -c ${TEXT_LIMIT_BYTES} "$f" | ` +
-      "grep -anE '^(export )?ETCD_[A-Z0-9_]+=' | grep -avE ':(export )?ETCD_[A-Z_]*(PASSWORD|USER)'; }",
-  );
+const ETCD_VARIABLES = awkForEach(
+  `print "#" file\n${awkEachLine(
+    TEXT_LIMIT_BYTES,
+    `line = number ":" line
+  if (line ~ /^[0-9]+:(export )?ETCD_[A-Z0-9_]+=/ && line !~ /:(export )?ETCD_[A-Z_]*(PASSWORD|USER)/) print line`,
+  )}`,
+);
+
+function environmentFiles({ environmentFiles: paths }: InspectRequest): string {
+  return paths.length === 0 ? ':' : `${regularFiles(command(...paths))}; ${ETCD_VARIABLES}`;
 }
+
+/** The title of each file comes before it in `$@`. */
+const UPSTREAMS = awkForEach(
+  `print "#" file; file = ARGV[++arg]\n${awkEachLine(
+    TEXT_LIMIT_BYTES,
+    String.raw`if (line ~ /^[ \t]*server[ \t]+[^ ]/) { gsub(/[ \t\r]+/, " ", line); print number ":" line }`,
+  )}`,
+);
 
 /** Upstreams of a balancer. The file is read through the process, which may run in a container. */
 function balancers({ balancers: sources }: InspectRequest): string {
-  const shells = sources.map(
+  const collect = sources.map(
     ({ program, pid, path }) =>
-      `f=/proc/${pid}/root${quote(path)}; [ -f "$f" ] && ` +
-      `{ printf '#%s|%s\\n' ${quote(program)} ${quote(path)}; head -c ${TEXT_LIMIT_BYTES} "$f" | ` +
-      "grep -anE '^[[:space:]]*server[[:space:]]+[^ ]+' | sed 's/[[:space:]]\\{1,\\}/ /g'; }",
+      `f=/proc/${pid}/root${quote(path)}; [ ! -f "$f" ] || set -- "$@" ${quote(`${program}|${path}`)} "$f"`,
   );
-  return shells.length === 0 ? ':' : shells.join('\n');
+  return ['set --', ...collect, UPSTREAMS].join('\n');
 }
 
 const JOIN_FILES = awkForEach(String.raw`number = size = isJoin = 0; found = ""
@@ -130,16 +140,15 @@ function joinFiles({ kubeconfigDirectories }: InspectRequest): string {
  * It changes nothing, and no private key leaves the machine.
  */
 export function inspectScript(request: InspectRequest): string {
-  const sections: readonly ScriptSection[] = [
-    { name: 'certificates', shell: certificates(request) },
-    { name: 'directories', shell: directories(request) },
-    { name: 'keys', shell: keys(request) },
-    { name: 'kubeconfigs', shell: kubeconfigs(request) },
-    { name: 'servers', shell: servers(request) },
-    { name: 'files', shell: files(request) },
-    { name: 'environment', shell: environmentFiles(request) },
-    { name: 'balancers', shell: balancers(request) },
-    { name: 'joins', shell: joinFiles(request) },
-  ];
-  return sectionScript(sections);
+  return packedScript([
+    ['certificates', certificates(request)],
+    ['directories', directories(request)],
+    ['keys', keys(request)],
+    ['kubeconfigs', kubeconfigs(request)],
+    ['servers', servers(request)],
+    ['files', files(request)],
+    ['environment', environmentFiles(request)],
+    ['balancers', balancers(request)],
+    ['joins', joinFiles(request)],
+  ]);
 }

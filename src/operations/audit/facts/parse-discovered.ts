@@ -11,18 +11,23 @@ export type Discovered = Pick<AuditFacts, keyof RunningMachine | 'manifests' | '
 
 /** Facts from the answer to `discoverScript`. Throws a plain error if the text is not such an answer. */
 export function parseDiscovered(answer: string): Discovered {
-  const sections = sectionsOf(answer);
-  const of = (name: string): string => {
-    const text = sections.get(name);
-    if (text === undefined) throw new Error(`the answer has no section ${name}`);
-    return text;
-  };
+  const of = sectionReader(answer);
   return {
     ...parseRunningMachine(of, of('container').trim() || 'none'),
     manifests: parseManifests(of('manifests')),
     kubeletConfig: kubeletConfigOf(of('kubelet')),
     units: Object.fromEntries(unitBlocks(of('units')).map(({ id, values }) => [id, unitSettings(values)])),
     marks: linesOf(of('marks')),
+  };
+}
+
+/** Returns sections by name. Throws for a missing one, because an answer that was cut off must not look empty. */
+export function sectionReader(answer: string): (name: string) => string {
+  const sections = sectionsOf(answer);
+  return (name) => {
+    const text = sections.get(name);
+    if (text === undefined) throw new Error(`the answer has no section ${name}`);
+    return text;
   };
 }
 

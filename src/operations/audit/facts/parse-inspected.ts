@@ -1,20 +1,20 @@
+import { createHash } from 'node:crypto';
 import { known, unknown, type Fact } from '../../../plan/fact.ts';
 import type { LineSetting, LineText } from '../../../facts/machine/machine-facts.ts';
-import { blocksOf, fieldsOf, linesOf, sectionsOf } from '../../../facts/observe/sections.ts';
+import { blocksOf, fieldsOf, linesOf } from '../../../facts/observe/sections.ts';
 import { parseCertificates, type RawCertificate } from '../../../facts/probes/certificates.ts';
 import { keyedLine, kubeconfigFact, parseKubeconfigs, type RawKubeconfig } from '../../../facts/probes/kubeconfigs.ts';
-import { answersOf } from './ask-servers.ts';
+import { answersOf, namesOf } from './ask-servers.ts';
 import type { InspectRequest } from './inspect-request.ts';
 import type { AuditFacts, BalancerFact, JoinFileFact, KubeconfigView, PathFact } from './audit-facts.ts';
 import { distinctCertificates, machineCertificate } from './machine-certificates.ts';
-import type { Discovered } from './parse-discovered.ts';
+import { sectionReader, type Discovered } from './parse-discovered.ts';
 
 type Inspected = Omit<AuditFacts, keyof Discovered>;
 
 /** Facts from the answer to `inspectScript`. Throws a plain error if the text is not such an answer. */
 export function parseInspected(answer: string, request: InspectRequest): Inspected {
-  const sections = sectionsOf(answer);
-  const of = (name: string): string => sections.get(name) ?? '';
+  const of = sectionReader(answer);
   const pems = parseCertificates(of('certificates'));
   const rawKubeconfigs = parseKubeconfigs(of('kubeconfigs'));
   const authorities = distinctCertificates([
@@ -27,7 +27,7 @@ export function parseInspected(answer: string, request: InspectRequest): Inspect
       pems.flatMap(([path, [first]]) => (first === undefined ? [] : [[path, machineCertificate(first, authorities)]])),
     ),
     directories: listings(linesOf(of('directories'))),
-    publicKeys: Object.fromEntries(linesOf(of('keys')).map(publicKeyEntry)),
+    publicKeys: Object.fromEntries(blocksOf(of('keys')).map(publicKeyEntry)),
     kubeconfigs: Object.fromEntries(rawKubeconfigs.map(([path, raw]) => [path, kubeconfigView(raw, authorities)])),
     files: pathFacts(request.files, linesOf(of('files'))),
     environmentFiles: Object.fromEntries(
@@ -35,11 +35,7 @@ export function parseInspected(answer: string, request: InspectRequest): Inspect
     ),
     balancers: blocksOf(of('balancers')).map(balancerOf),
     joinFiles: blocksOf(of('joins')).map(joinFileOf),
-    names: Object.fromEntries(
-      servers.flatMap(([kind, name = '', found = '']) =>
-        kind === 'name' ? [[name, found.split(' ').filter((word) => word !== '')]] : [],
-      ),
-    ),
+    names: namesOf(servers),
     answers: answersOf(servers),
   };
 }
@@ -71,9 +67,12 @@ const KEY_WORDS: Readonly<Record<string, string>> = {
   'no-openssl': 'the machine has no openssl, which kubewright needs to read it',
 };
 
-function publicKeyEntry(line: string): readonly [string, Fact<string>] {
-  const [path = '', digest = ''] = fieldsOf(line, 2);
-  return [path, /^[0-9a-f]{64}$/.test(digest) ? known(digest) : unknown(KEY_WORDS[digest] ?? 'its answer is invalid')];
+const PUBLIC_KEY = /^-----BEGIN PUBLIC KEY-----\n([A-Za-z0-9+/=\n]+)-----END PUBLIC KEY-----\n$/;
+
+function publicKeyEntry([path, block]: readonly [string, string]): readonly [string, Fact<string>] {
+  const [, encoded] = PUBLIC_KEY.exec(block) ?? [];
+  if (encoded === undefined) return [path, unknown(KEY_WORDS[block.trim()] ?? 'its answer is invalid')];
+  return [path, known(createHash('sha256').update(Buffer.from(encoded, 'base64')).digest('hex'))];
 }
 
 function pathFacts(paths: readonly string[], lines: readonly string[]): Readonly<Record<string, PathFact>> {
