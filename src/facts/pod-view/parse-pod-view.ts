@@ -3,6 +3,7 @@ import { decodeBase64, fieldsOf, linesOf, sectionsOf } from '../observe/sections
 import { countDnsAnswers } from './dns-query.ts';
 import type { PodAnswer, PodViewFacts, PodQuestion, MetricsFact, PodFact } from './pod-view-facts.ts';
 import { sectionAnswer } from '../section-script.ts';
+import { NEEDED_LISTS } from './pod-view-script.ts';
 import { AT_WORK_EXIT } from './take-namespace.ts';
 import { parseSickness } from './sickness.ts';
 
@@ -18,9 +19,7 @@ interface DialReply {
 /** Reads the control plane's answer to `podViewScript`. Unknown if the probe could not be set up. */
 export function parsePodView(answer: string): Fact<PodViewFacts> {
   const sections = sectionsOf(answer);
-  const failed = ['create', 'probes', 'dnspods', 'service'].find(
-    (name) => sectionAnswer(sections, name)?.exitCode !== 0,
-  );
+  const failed = ['create', ...NEEDED_LISTS].find((name) => sectionAnswer(sections, name)?.exitCode !== 0);
   if (failed !== undefined)
     return unknown(
       `the probe pods could not be created or found: ${sectionAnswer(sections, failed)?.complaint ?? failed}`,

@@ -17,7 +17,7 @@ import { OWN_NAMESPACE, createFrom, deleteNamespaceOf, takeNamespace, IN_TIME } 
 import { OWN_DIRECTORY, printSections, runSection } from '../section-script.ts';
 import { createIPv6Service, ipv6Lists, ipv6Questions } from './ipv6-questions.ts';
 import { SICKNESS_SECTIONS } from './sickness.ts';
-import { API_ACCESS, urlOf } from '../../shell/api-requests.ts';
+import { API_ACCESS, USE_ENDPOINT, urlOf } from '../../shell/api-requests.ts';
 import { ASK_FUNCTION, askShell, type ApiQuestion } from '../api/api-questions.ts';
 
 /** Input file of the script with the manifest of the probe. */
@@ -180,8 +180,19 @@ const LISTS: readonly ApiQuestion[] = [
   },
   ...SICKNESS_SECTIONS,
 ];
+
+/** The view is unknown without these lists. If the node's own API server fails for one, the endpoint is asked. */
+export const NEEDED_LISTS: readonly string[] = [NODES.name, PROBES.name, 'dnspods', 'service'];
+
+/** Shell that fails if a needed list has no answer. */
+function askForNeeded(questions: readonly ApiQuestion[]): string {
+  const needed = questions.filter(({ name }) => NEEDED_LISTS.includes(name));
+  return `${askShell(questions)}\n${needed.map(({ name }) => `[ ! -s "$d/${name}.error" ]`).join(' && ')}`;
+}
+
+const ASK_NODES = `{ ${askForNeeded([NODES])}; } || { ${USE_ENDPOINT}; ${askShell([NODES])}; }`;
 const ROLLOUT = awaitProbes({
-  list: `${askShell(LISTS)}\n[ ! -s "$d/probes.error" ]`,
+  list: askForNeeded(LISTS),
   watch: watchProbes(PROBES_PATH),
   events: REJECTIONS,
   meanwhile: `${LAST_WARNING} >&7`,
@@ -226,7 +237,7 @@ export function podViewScript(
     ASK_FROM,
     `set -- ${quote(name)} ${quote(encodeDnsQuery(name))}`,
     "echo 'starting a probe pod on every node'",
-    `{ ${askShell([NODES])}; ${runSection(silentSection(unable))}; } & silent=$!`,
+    `{ ${ASK_NODES}; ${runSection(silentSection(unable))}; } & silent=$!`,
     runSection({
       name: 'create',
       shell: `${takeNamespace(run)}\necho "$ns" > "$d/namespace"\n${createFrom(PROBE_MANIFEST_INPUT)}${service}`,
