@@ -108,6 +108,11 @@ it('asks a busy server again after a pause, three times at most', async () => {
   expect(whyUnanswered(sections, ['never'])).toContain('429');
 });
 
+it.each(['list', 'lines'] as const)('does not take the answer of a busy server for the form %s', async (form) => {
+  const { sections } = await ask([{ name: 'a', form, paths: ['/a', '/b'] }], { '/a': {}, '/b': {} }, { '/a': 4 });
+  expect(whyUnanswered(sections, ['a'])).toContain('429');
+});
+
 it.each(['', '{"items":[{"name":"1"},'])('does not take %j for a whole list', async (text) => {
   const { sections } = await ask([{ name: 'a', form: ['.name'], paths: ['/a'] }], { '/a?limit=500': text });
   expect(whyUnanswered(sections, ['a'])).toBe('the API server sent an incomplete list');

@@ -9,7 +9,7 @@ export interface ApiQuestion {
   /**
    * - `object`: the answer for the only path. It fails if there is nothing at the path.
    * - `list`: all answers, in the form that `listedObjects` reads.
-   * - `lines`: one answer a line, whatever its status.
+   * - `lines`: one answer a line, whatever its status, except 429.
    * - columns (see `LIST_ROWS`): one line for each item of the only path. Other fields stay on the node.
    */
   readonly form: 'object' | 'list' | 'lines' | readonly string[];
@@ -52,6 +52,7 @@ function copy(file, out,   piece, comma) {
   close(file)
 }
 function fail(out, code, why) { exits[out] = code; print why > (out ".error") }
+function refused(out, code) { fail(out, 22, "curl: (22) The requested URL returned error: " code) }
 BEGIN {
   while ((getline line) > 0) status[++answered] = line
   while ((getline line < failure) > 0) if (complaint !~ /^curl: /) complaint = line
@@ -64,9 +65,10 @@ BEGIN {
     if (!(out in exits)) { exits[out] = 0; if (form == "list") printf "{\"items\":[" >> out }
     if (n > answered) fail(out, failed ? failed : 1, complaint)
     else if (status[n] ~ / /) fail(out, 1, substr(status[n], 5))
+    else if (status[n] == 429) refused(out, 429)
     else if (form == "lines") { copy(body, out); print "" >> out }
     else if (form == "list") { copy(body, out); printf "%s", (asked[n * 3 + 1] == name ? "," : "]}") >> out }
-    else if (status[n] != 200) fail(out, 22, "curl: (22) The requested URL returned error: " status[n])
+    else if (status[n] != 200) refused(out, status[n])
     else if (form != "object") {
       if (!rows(body, form, out)) { fail(out, 1, "the API server sent an incomplete list"); continue }
       printf "" > body
