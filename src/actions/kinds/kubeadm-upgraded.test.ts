@@ -194,3 +194,20 @@ it.each([0, 1])('wakes the kubelet while no scheduler runs, and ignores exit cod
   const changes = changesOfPods('', `*annotate*) exit ${status} ;;`, pods).map((call) => call.replace(/=\d+$/, ''));
   expect([...new Set(changes)]).toEqual(['annotate --overwrite pod kube-scheduler-cp-1 kubewright.dev/woken']);
 });
+
+it('deletes the mirror pod that got the hash of an API server which then crashed', () => {
+  const reported = root.at('reported');
+  const isOld = `grep -q old ${root.at(MANIFESTS)}/kube-apiserver.yaml`;
+  root.standIn('kubeadm', `echo new > ${root.at(MANIFESTS)}/kube-apiserver.yaml; exec /bin/sleep 50`);
+  root.standIn('crictl', `case "$*" in ${NEW_SERVER} *) [ ! -e ${reported} ] || echo c$$ ;; esac`);
+  root.standIn(
+    'kubectl',
+    `${NODE_WORKS}; ${NO_LEASES}; [ ! -e ${reported} ] || ${isOld} || exit 1\n` +
+      `case "$*" in *annotate*) touch ${reported} ;; esac; echo '"gitVersion": "v1.37.2"'`,
+  );
+  expect([run().exitCode, manifest('kube-apiserver')]).toEqual([1, 'old kube-apiserver']);
+  expect(root.calls().flatMap((call) => /(?<=kube-system )(?:annotate|delete) .*/.exec(call) ?? [])).toEqual([
+    'annotate --overwrite pod kube-apiserver-cp-1 kubernetes.io/config.hash=0a1b',
+    'delete pod kube-apiserver-cp-1 --wait=false',
+  ]);
+});

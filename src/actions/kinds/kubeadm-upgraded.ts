@@ -149,6 +149,7 @@ function restoreShell({ node, version, pods }: KubeadmUpgradedAction): string {
       : [
           `is_ready() { ${healthShell(server)}; }; ` +
             `kw_until ${READY_SECONDS} 'the old API server to be ready again' is_ready`,
+          'kw_withdraw_report',
         ]),
     `rm -rf ${UPGRADE_DIR}`,
     // The kubelet reports only to its own API server, so the node may be NotReady by now.

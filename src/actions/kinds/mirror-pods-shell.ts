@@ -20,14 +20,19 @@ export function podLabelShell(field: 'uid' | 'name', component: string, ...filte
  * cannot replace that pod while the server is down, and tries again only after the startup probe, some 20 s later.
  * So this writes the hash once the new server is ready. The hash is the uid of the static pod (kubelet/config).
  * The kubelet still replaces the mirror pod, because it compares `config.mirror` (`IsMirrorPodOf`).
+ *
+ * `kw_withdraw_report` is for a put-back. The kubelet would keep the old mirror pod with the new hash, and the next
+ * upgrade would wait in vain for another one. The kubelet creates a deleted mirror pod again.
  */
 export function mirrorPodsShell(node: string, version: string, server: UpgradedPod): string {
+  const pod = `${server.name}-${node}`;
   return `is_reported=
 kw_report_server() {
   pod_hash=$(${podLabelShell('uid', server.name, '--image', server.image)})
   [ -n "$pod_hash" ] && ${readyShell(server, version)} || return 0
   is_reported=yes
-  ${inSystem('annotate', '--overwrite', 'pod', `${server.name}-${node}`)} "kubernetes.io/config.hash=$pod_hash"
+  ${inSystem('annotate', '--overwrite', 'pod', pod)} "kubernetes.io/config.hash=$pod_hash"
 }
-kw_report_pods() { [ -n "$is_reported" ] || kw_report_server > /dev/null 2>&1 || :; }`;
+kw_report_pods() { [ -n "$is_reported" ] || kw_report_server > /dev/null 2>&1 || :; }
+kw_withdraw_report() { [ -z "$is_reported" ] || ${inSystem('delete', 'pod', pod, '--wait=false')} > /dev/null || :; }`;
 }
