@@ -65,7 +65,7 @@ export const componentSettingsKind: Kind<ComponentSettingsAction> = {
     file: { path, mode: 'same mode', owner: 'same owner', content: [content], before: was.text },
     restarts: component,
   }),
-  advice: ({ component }) => `check the settings of ${component} in the cluster file`,
+  advice: ({ component }) => `fix what ${component} reports, or its settings if you changed them in the cluster file`,
   disrupts: ({ component }) => restartOf(component),
   probes: ({ path }) => [{ probe: 'file', path, text: true }],
   progress: ({ path, content }, reading) => {
