@@ -4,6 +4,7 @@ import { megabytes } from '../util/megabytes.ts';
 import { formatAge } from './duration.ts';
 import { nodeStateWords } from './node-state.ts';
 import type { Paint } from './paint.ts';
+import { serversOutOfService } from './servers-out-of-service.ts';
 import { renderTable } from './table.ts';
 
 const COMPONENTS = [
@@ -72,11 +73,8 @@ function headOf({ cluster, time, kubernetes, via, endpoint, nodes, timedOut }: S
   );
 }
 
-/** An API server that hangs still has its process, but leaves the service `kubernetes`. */
 function serverWords({ apiServers }: StatusJson['endpoint'], nodes: StatusJson['nodes'], paint: Paint): string {
-  const missing = nodes
-    .filter(({ components }) => components.some(({ name, running }) => name === 'kube-apiserver' && running === true))
-    .flatMap(({ name }) => (apiServers.includes(name) ? [] : [name]));
+  const missing = serversOutOfService(apiServers, nodes);
   const others = missing.length === 0 ? '' : paint.red(` (running, but not in service: ${missing.join(', ')})`);
   return `${apiServers.join(', ') || paint.red('none')}${others}`;
 }
