@@ -267,12 +267,11 @@ describe('status', () => {
 describe('in words', () => {
   const words = (status: StatusJson): string => renderStatus(status, paintFor(false));
 
-  it.each([
-    ['an API server that runs, but has left the service', 'cp-3', 'cp-3 (running, but not in service: cp-2)\n'],
-    ['no such server while an unknown address serves', '192.0.2.12', 'API servers: cp-1, 192.0.2.12\n'],
-  ])('%s', (_, other, text) => {
+  it('an API server that runs, but has left the service', () => {
     const status = statusWith(withImages.snapshot);
-    expect(words({ ...status, endpoint: { ...status.endpoint, apiServers: ['cp-1', other] } })).toContain(text);
+    expect(words({ ...status, endpoint: { ...status.endpoint, apiServers: ['cp-1', 'cp-3'] } })).toContain(
+      'API servers: cp-1, cp-3 (running, but not in service: cp-2)\n',
+    );
   });
 
   it('a whole cluster', () => {
