@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { recordWith } from './record-with.ts';
+import { recordWith, recordWithout } from './record-with.ts';
 
 type Entries = Readonly<Record<string, object>>;
 
@@ -17,6 +17,30 @@ it('reads like a copy, in whatever order versions are changed and read', () => {
         const [actual, wanted] = pairs[read % pairs.length]!;
         expect([key in actual, actual[key]]).toEqual([key in wanted, wanted[key]]);
         expect(JSON.stringify(actual)).toBe(JSON.stringify(wanted));
+      }
+    }),
+  );
+});
+
+it('reads like a copy after removals too, and keeps the order of each version', () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.nat(), anyKey, fc.boolean()), { size: 'medium' }), (changes) => {
+      const first = { a: {}, b: {}, c: {} };
+      const made: { record: Entries; copy: Entries; keys: string[] }[] = [
+        { record: first, copy: first, keys: Object.keys(first) },
+      ];
+      for (const [changed, key, isRemoved] of changes) {
+        const before = made[changed % made.length]!;
+        const value = { number: made.length };
+        const others = Object.fromEntries(Object.entries(before.copy).filter(([other]) => other !== key));
+        const record = isRemoved ? recordWithout(before.record, key) : recordWith(before.record, key, value);
+        const copy: Entries = isRemoved ? others : { ...others, [key]: value };
+        expect([key in record, record[key]]).toEqual([key in copy, copy[key]]);
+        made.push({ record, copy, keys: Object.keys(record) });
+      }
+      for (const { record, copy, keys } of made) {
+        expect(new Map(Object.entries(record))).toEqual(new Map(Object.entries(copy)));
+        expect(Reflect.ownKeys(record)).toEqual(keys);
       }
     }),
   );

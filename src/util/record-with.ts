@@ -12,6 +12,9 @@ interface Difference {
   readonly value: unknown;
 }
 
+/** The value of a removed key. The key keeps its place, because earlier versions must keep their order. */
+const REMOVED = Symbol('removed');
+
 const versions = new WeakMap<object, Version>();
 
 /**
@@ -24,21 +27,39 @@ export function recordWith<T extends object>(
   key: string,
   value: T,
 ): Readonly<Record<string, T>> {
+  return nextVersion(record, key, value);
+}
+
+/** Like `recordWith`, but removes the key. If the key comes back, it has its former place. */
+export function recordWithout<T>(record: Readonly<Record<string, T>>, key: string): Readonly<Record<string, T>> {
+  return nextVersion(record, key, REMOVED);
+}
+
+function nextVersion<R extends Entries>(record: R, key: string, value: unknown): R {
   const from = versions.get(record) ?? { state: { entries: { ...record } } };
   const version: Version = { state: { from, key, value } };
   const changed = new Proxy(version, AS_RECORD);
   versions.set(changed, version);
-  return changed as object as Record<string, T>;
+  return changed as object as R;
 }
 
 const AS_RECORD: ProxyHandler<Version> = {
-  get: (version, key): unknown => Reflect.get(entriesOf(version), key),
-  has: (version, key) => key in entriesOf(version),
-  ownKeys: (version) => Reflect.ownKeys(entriesOf(version)),
-  getOwnPropertyDescriptor: (version, key) => Reflect.getOwnPropertyDescriptor(entriesOf(version), key),
+  get: (version, key): unknown => Reflect.get(entriesFor(version, key), key),
+  has: (version, key) => key in entriesFor(version, key),
+  ownKeys: (version) => {
+    const entries = entriesOf(version);
+    return Reflect.ownKeys(entries).filter((key) => Reflect.get(entries, key) !== REMOVED);
+  },
+  getOwnPropertyDescriptor: (version, key) => Reflect.getOwnPropertyDescriptor(entriesFor(version, key), key),
   defineProperty: () => false,
   deleteProperty: () => false,
 };
+
+/** The object that answers questions about this key. */
+function entriesFor(version: Version, key: string | symbol): Entries {
+  const entries = entriesOf(version);
+  return Reflect.get(entries, key) === REMOVED ? {} : entries;
+}
 
 /** Moves the entries to this version, and reverses the differences on the way. */
 function entriesOf(wanted: Version): Entries {

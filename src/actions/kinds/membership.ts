@@ -1,6 +1,7 @@
 import { clusterKey } from '../../facts/keys.ts';
 import { etcdctl, kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { recordWithout } from '../../util/record-with.ts';
 import { DRIFTED_EXIT, type Kind } from '../kind.ts';
 import { withCluster } from '../predict.ts';
 
@@ -83,8 +84,5 @@ export const nodeAbsentKind: Kind<NodeAbsentAction> = {
     return fact.value ? 'absent' : 'done';
   },
   script: ({ node }) => ({ shell: kubectl('delete', 'node', node, '--ignore-not-found'), inputs: [] }),
-  predict: ({ node }, view) =>
-    withCluster(view, ({ nodes }) => ({
-      nodes: Object.fromEntries(Object.entries(nodes).filter(([name]) => name !== node)),
-    })),
+  predict: ({ node }, view) => withCluster(view, ({ nodes }) => ({ nodes: recordWithout(nodes, node) })),
 };

@@ -1,6 +1,8 @@
+import type { NodeFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
+import { recordWith } from '../../util/record-with.ts';
 import type { Kind } from '../kind.ts';
 import { withCluster, withNode } from '../predict.ts';
 import { kubeletKubectl } from '../kubelet-kubectl.ts';
@@ -81,23 +83,20 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   }),
   startsPods: true,
   predict: ({ node }, view) =>
-    withCluster(view, ({ nodes }) => ({
-      nodes: {
-        [node]: {
-          name: node,
-          isReady: false,
-          isControlPlane: false,
-          internalIPs: [],
-          labels: {},
-          annotations: {},
-          taints: [],
-          podCIDR: '',
-          kubeletVersion: '',
-        },
-        ...nodes,
-      },
-    })),
+    withCluster(view, ({ nodes }) => ({ nodes: recordWith(nodes, node, nodes[node] ?? newNode(node)) })),
 };
+
+const newNode = (name: string): NodeFact => ({
+  name,
+  isReady: false,
+  isControlPlane: false,
+  internalIPs: [],
+  labels: {},
+  annotations: {},
+  taints: [],
+  podCIDR: '',
+  kubeletVersion: '',
+});
 
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
 const NO_BALANCER = 'node.kubernetes.io/exclude-from-external-load-balancers';

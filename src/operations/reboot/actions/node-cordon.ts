@@ -1,7 +1,7 @@
 import { clusterKey } from '../../../facts/keys.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import type { Kind } from '../../../actions/kind.ts';
-import { withCluster } from '../../../actions/predict.ts';
+import { withNode } from '../../../actions/predict.ts';
 
 /** A node takes new pods or not, because a person has asked for that. No later run changes it. */
 export interface NodeCordonAction {
@@ -29,9 +29,5 @@ export const nodeCordonKind: Kind<NodeCordonAction> = {
   },
   script: (action) => ({ shell: commandOf(action), inputs: [] }),
   predict: ({ node, isCordoned }, view) =>
-    withCluster(view, ({ nodes }) => {
-      if (nodes[node] === undefined) return {};
-      const { isCordoned: _earlier, ...open } = nodes[node];
-      return { nodes: { ...nodes, [node]: { ...open, ...(isCordoned && { isCordoned }) } } };
-    }),
+    withNode(view, node, ({ isCordoned: _earlier, ...open }) => ({ ...open, ...(isCordoned && { isCordoned }) })),
 };

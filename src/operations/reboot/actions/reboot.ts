@@ -1,10 +1,11 @@
+import type { NodeFact } from '../../../facts/cluster-facts.ts';
 import { REBOOTING, REBOOT_ANNOTATION, REBOOT_REASONS } from '../../../facts/machine/reboot-state.ts';
 import { kubectl } from '../../../shell/kubectl.ts';
 import { command, quote } from '../../../shell/quote.ts';
 import { nameRanges } from '../../../util/name-ranges.ts';
 import { OWN_WORDS } from '../../../util/own-words.ts';
 import type { MeansKind } from '../../../actions/kind.ts';
-import { withCluster } from '../../../actions/predict.ts';
+import { withNode } from '../../../actions/predict.ts';
 import { TELL } from '../../../actions/kinds/node-pods-shell.ts';
 import { askAsKubelet } from '../../../actions/kubelet-kubectl.ts';
 
@@ -126,19 +127,11 @@ export const rebootsNotedKind: MeansKind<RebootsNotedAction> = {
     ].join('\n'),
     inputs: [],
   }),
-  predict: ({ nodes: noted }, view) =>
-    withCluster(view, ({ nodes }) => {
-      const changed = noted.flatMap(({ node, bootId }) => {
-        const now = nodes[node];
-        if (now === undefined) return [];
-        const { [REBOOT_ANNOTATION]: _earlier, ...others } = now.annotations;
-        return [
-          [
-            node,
-            { ...now, annotations: { ...others, ...(bootId !== undefined && { [REBOOT_ANNOTATION]: bootId }) } },
-          ] as const,
-        ];
-      });
-      return { nodes: { ...nodes, ...Object.fromEntries(changed) } };
-    }),
+  predict: ({ nodes }, view) =>
+    nodes.reduce((before, { node, bootId }) => withNode(before, node, (now) => withBootId(now, bootId)), view),
 };
+
+function withBootId(node: NodeFact, bootId: string | undefined): NodeFact {
+  const { [REBOOT_ANNOTATION]: _earlier, ...others } = node.annotations;
+  return { ...node, annotations: { ...others, ...(bootId !== undefined && { [REBOOT_ANNOTATION]: bootId }) } };
+}
