@@ -5,7 +5,7 @@ import type { Planned } from '../../plan/plan.ts';
 import { after, type DraftNeed, type StepHandle } from '../board/step-handle.ts';
 import type { DraftBoard } from '../board/draft-board.ts';
 import { CONTROL_PLANES, means } from '../board/step-types.ts';
-import { foundNetworkOf } from '../../facts/found-network.ts';
+import { networkAgentsOf } from '../../facts/network-agents.ts';
 
 const PODS_SECONDS = 180;
 /** With the user's own network plugin, a new node must pull its images first. */
@@ -46,8 +46,10 @@ export function awaitNetworkPods(node: string, found: readonly string[]): Planne
 }
 
 /** The DaemonSets of the cluster's network plugins and DNS caches. */
-export const agentNames = (board: DraftBoard): readonly string[] =>
-  foundNetworkOf(board.peek())?.agents.map(({ workload }) => workload) ?? [];
+export function agentNames(board: DraftBoard): readonly string[] {
+  const cluster = board.peek();
+  return cluster.state === 'known' ? networkAgentsOf(cluster.value).map(({ workload }) => workload) : [];
+}
 
 /**
  * Offers the steps that wait until new nodes can take pods. They are not a part of the drain, because a script

@@ -103,6 +103,8 @@ interface RemovalOrder extends RemovalBasis {
   /** Pods move earlier than the rest. Default: `needs`. */
   readonly beforeDrain?: readonly DraftNeed[];
   readonly takers?: PodTakers;
+  /** A step of `beforeDrain` has already waited for the takers. */
+  readonly areTakersAwaited?: boolean;
 }
 
 /** The step that removes a member, and the address that etcd had for it. */
@@ -148,12 +150,12 @@ function planDrain(
   board: DraftBoard,
   { node, hostId, health }: Removal,
   needs: readonly DraftNeed[],
-  { takers = NO_TAKERS, rules, notes }: RemovalOrder,
+  { takers = NO_TAKERS, areTakersAwaited = false, rules, notes }: RemovalOrder,
 ): StepHandle {
   // Ceph's `noout` would keep the data of this node from being copied to others.
   if ((rules.commands?.beforeDrain.length ?? 0) > 0)
     notes.risks.push(`spec.rollout.beforeDrain does not run for ${node}, because it leaves the cluster`);
-  const takersReady = [...needs, ...awaitTakers(board, node, takers, needs)];
+  const takersReady = areTakersAwaited ? needs : [...needs, ...awaitTakers(board, node, takers, needs)];
   // The conditions may not hold because of this node, if it is sick or an earlier run has begun to drain it.
   const conditions = conditionsDraft(rules, `${node}/conditions-for-removal`, node);
   const isAwaited =
@@ -225,17 +227,28 @@ interface RemovalsOrder extends RemovalBasis {
   readonly takers?: PodTakers;
 }
 
-/** Drafts removals one after another. Pods move as soon as all new nodes can take them. */
+/**
+ * Drafts removals one after another. Pods move as soon as all new nodes can take them.
+ * A removal does not repeat the needs of an earlier one, because these may name a step of each node.
+ */
 export function planRemovals(
   board: DraftBoard,
   removals: readonly Removal[],
   { needs, proxies, ...order }: RemovalsOrder,
 ): readonly RemovalSteps[] {
   const turns = new Turns(board);
+  let open = { needs, proxies };
+  let areTakersAwaited = false;
   return removals.map((removal) => {
-    const beforeDrain = [...needs, ...turns.needs()];
-    const steps = planRemoval(board, removal, { ...order, needs: [...beforeDrain, ...after(...proxies)], beforeDrain });
+    const beforeDrain = [...open.needs, ...turns.needs()];
+    const beforeRest = [...beforeDrain, ...after(...open.proxies)];
+    const cluster = board.peek();
+    const isReady = cluster.state === 'known' && cluster.value.nodes[removal.node]?.isReady === true;
+    const steps = planRemoval(board, removal, { ...order, needs: beforeRest, beforeDrain, areTakersAwaited });
     turns.waitFor(steps.forgotten);
+    if (isPlanned(steps.forgotten)) open = { needs: [], proxies: [] };
+    // Only the drain of a Ready node waits for the takers. The next removal follows it through the other two steps.
+    areTakersAwaited ||= isReady && [steps.drain, steps.reset, steps.forgotten].every(isPlanned);
     return steps;
   });
 }
