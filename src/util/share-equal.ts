@@ -7,9 +7,13 @@ type Tree = Record<string, unknown>;
 export function shareEqual<T>(value: T, model: unknown): T {
   // Equal texts may still be two copies.
   if (Object.is(value, model)) return model as T;
+  if (typeof value === 'string') return detached(value) as T;
   if (Array.isArray(value)) return Array.isArray(model) ? (shareItems(value, model) as T) : value;
   return isTree(value) && isTree(model) ? (shareFields(value, model) as T) : value;
 }
+
+/** In V8, a part of a text keeps the whole text in memory, such as the answer of a node. This copy does not. */
+const detached = (text: string): string => ` ${text}`.slice(1);
 
 function shareItems(list: readonly unknown[], model: readonly unknown[]): readonly unknown[] {
   const items = list.map((item, index) => shareEqual(item, model[index]));

@@ -6,7 +6,7 @@ import { parseHost } from '../../facts/observe/parse-host.ts';
 import type { ClusterFacts, EtcdMemberFact } from '../../facts/cluster-facts.ts';
 import { CONTROL_PLANE_TRACES } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
-import { mergeProbes, type MergedProbes, type ProbeRequest } from '../../facts/probe-request.ts';
+import { mergeProbes, type ProbeRequest } from '../../facts/probe-request.ts';
 import { runsShell } from '../../facts/probes/runs.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import type { Host } from '../../hosts/host.ts';
@@ -37,17 +37,11 @@ export async function observeFleet(
 ): Promise<Snapshot> {
   // Merged once for all hosts, because a plan for many machines repeats the same requests many times.
   const look = lookFor([...requests, ...CONTROL_PLANE_TRACES]);
-  // Most facts are the same on all nodes.
-  let previous: Fact<HostFacts> | undefined;
   return lookAtFleet({
     ...options,
     fleet,
     signal,
-    readHost: async (_hostId, host, stop) => {
-      const facts = await readHost(host, look, stop);
-      previous = shareEqual(facts, previous);
-      return previous;
-    },
+    readHost: (_hostId, host, stop) => readHost(host, look, stop),
     readCluster,
   });
 }
@@ -62,23 +56,29 @@ export function observeHost(
 }
 
 interface Look {
-  readonly probes: MergedProbes;
   readonly script: string;
+  readonly parse: (answer: string) => HostFacts;
 }
 
 function lookFor(requests: readonly ProbeRequest[]): Look {
   const probes = mergeProbes(requests);
-  return { probes, script: hostScript(probes, runsShell()) };
+  // Most facts are the same on all nodes.
+  let previous: HostFacts | undefined;
+  const parse = (answer: string): HostFacts => {
+    previous = shareEqual(parseHost(answer, probes, Date.now()), previous);
+    return previous;
+  };
+  return { script: hostScript(probes, runsShell()), parse };
 }
 
-async function readHost(host: Host, { probes, script }: Look, signal: AbortSignal): Promise<Fact<HostFacts>> {
+async function readHost(host: Host, { script, parse }: Look, signal: AbortSignal): Promise<Fact<HostFacts>> {
   try {
     let fromMs = Date.now();
     // The wait for a connection would hide a wrong clock of the machine.
     const onSent = (): void => void (fromMs = Date.now());
     const answer = await host.read(script, { signal, timeoutMs: HOST_TIMEOUT_MS, onSent });
     return known({
-      ...readable(host, () => parseHost(answer, probes, Date.now())),
+      ...readable(host, () => parse(answer)),
       lookedAt: { fromMs, untilMs: Date.now() },
     });
   } catch (error) {
