@@ -14,14 +14,18 @@ const PATTERN = `n-${CONTROL_PLANES + 1}`;
 const PER_BLOCK = 250;
 
 /** The simulated machines of a cluster from `clusterOf`, on which nothing is left to do. */
-export async function deployedFleet(cluster: Cluster): Promise<Fleet> {
+export async function deployedWorld(cluster: Cluster): Promise<SimWorld> {
   const first = clusterOf(CONTROL_PLANES + 1);
   const small = new SimWorld(first, new VirtualClock());
   await applyOn(small, loadedOf(first));
   const world = growWorld(small, cluster, PATTERN);
   // The cluster does not list the addresses of the copies yet.
   await applyOn(world, loadedOf(cluster));
-  return new SimOperator(world).fleet;
+  return world;
+}
+
+export async function deployedFleet(cluster: Cluster): Promise<Fleet> {
+  return new SimOperator(await deployedWorld(cluster)).fleet;
 }
 
 /** Machines that create their answers only once, so that kubewright is measured and not the simulation. */
@@ -41,8 +45,8 @@ export function remembering(fleet: Fleet): Fleet {
   );
 }
 
-/** A cluster with three control planes. */
-export function clusterOf(size: number, version = defaultVersion): Cluster {
+/** A cluster with three control planes. `settings` are further keys of `spec`. */
+export function clusterOf(size: number, version = defaultVersion, settings: object = {}): Cluster {
   const nodes = Array.from({ length: size }, (_, index) => ({
     name: `n-${index + 1}`,
     address:
@@ -54,7 +58,12 @@ export function clusterOf(size: number, version = defaultVersion): Cluster {
     apiVersion: 'kubewright.dev/v1alpha1',
     kind: 'Cluster',
     metadata: { name: 'large' },
-    spec: { kubernetes: { version }, network: { podCIDR: '10.0.0.0/10', serviceCIDR: '10.128.0.0/16' }, nodes },
+    spec: {
+      kubernetes: { version },
+      network: { podCIDR: '10.0.0.0/10', serviceCIDR: '10.128.0.0/16' },
+      nodes,
+      ...settings,
+    },
   };
   const loaded = loadCluster(stringify(file), 'cluster.yaml', { minors, home: '/' });
   if (!loaded.ok) throw new Error(loaded.problems.map(({ message }) => message).join('; '));

@@ -10,7 +10,8 @@ import { departing } from '../../src/planners/testing/departing.ts';
 import { bareMachines, inputFor } from '../../src/planners/testing/deploy-input.ts';
 import { neverJoined, runningSnapshot } from '../../src/planners/testing/running.ts';
 import { withVersion } from '../../src/planners/testing/with-version.ts';
-import { clusterOf } from './large-cluster.ts';
+import { applyOn, loadedOf } from '../../src/sim/deployment.ts';
+import { clusterOf, deployedWorld } from './large-cluster.ts';
 
 const EARLIER_MINOR = `1.${Number(defaultVersion.split('.')[1]) - 1}.0`;
 
@@ -67,4 +68,29 @@ it('each replaced worker adds the same number of needs to a plan', () => {
     return planDeploy(inputFor(cluster, beforeReplacement(cluster))).plan.steps.flatMap(({ needs }) => needs).length;
   });
   expect(large - medium).toBe(medium - small);
+});
+
+const IN_HALVES = { rollout: { workers: { maxUnavailable: '50%' } } };
+/** Half of its workers are more than `MOST_SHARED_NEEDS`. */
+const WITH_LARGE_HALVES = 72;
+
+it('each worker adds the same number of needs to an upgrade in batches by percentage', () => {
+  const [small = 0, medium = 0, large = 0] = [0, 8, 16].map((more) => {
+    const cluster = clusterOf(WITH_LARGE_HALVES + more, defaultVersion, IN_HALVES);
+    return planDeploy(inputFor(cluster, beforeUpgrade(cluster))).plan.steps.flatMap(({ needs }) => needs).length;
+  });
+  expect(large - medium).toBe(medium - small);
+});
+
+it('a run starts a large batch only after all of the one before', { timeout: 120_000 }, async () => {
+  const world = await deployedWorld(clusterOf(WITH_LARGE_HALVES));
+  const { records, outcome } = await applyOn(world, loadedOf(clusterOf(WITH_LARGE_HALVES, '1.36.8', IN_HALVES)));
+  expect(outcome).toMatchObject({ result: 'succeeded' });
+  const turns = records.flatMap((event) => {
+    if (event.type === 'step.started' && event.step.endsWith('/upgrade-kubelet')) return 'k';
+    return event.type === 'step.finished' && event.step.startsWith('cluster/barrier') ? '|' : [];
+  });
+  const batches = turns.join('').split('|');
+  // 69 workers, of which 34 may be unavailable. The control planes come before the first batch.
+  expect(batches.slice(-3).map(({ length }) => length)).toEqual([3 + 34, 34, 1]);
 });

@@ -54,7 +54,7 @@ export interface Step<A, G> {
    * Steps with a word in common never run at the same time.
    */
   readonly takesDown?: readonly string[];
-  /** Checked on fresh facts right before the step. A step without actions is a proof: it only checks its gates. */
+  /** Checked on fresh facts right before the step. A step without actions only checks its gates, if any. */
   readonly gates: readonly G[];
   readonly actions: readonly Planned<A>[];
 }

@@ -122,11 +122,9 @@ function workRows(steps: readonly PlanStepJson[], members: ReadonlySet<string>):
   return rows;
 }
 
-/** Whether a step only helps or proves other steps, and has no lasting effect. */
-function isHelper({ actions, gates = [] }: PlanStepJson): boolean {
-  return actions.length === 0
-    ? gates.length > 0
-    : actions.every(({ role, kind }) => (role === 'means' && !LASTING.has(kind)) || PASSING.has(kind));
+/** Whether a step only helps, proves or awaits other steps, and has no lasting effect. */
+function isHelper({ actions }: PlanStepJson): boolean {
+  return actions.every(({ role, kind }) => (role === 'means' && !LASTING.has(kind)) || PASSING.has(kind));
 }
 
 /** On a new node everything changes, so its changes are not listed. Paths of files belong to the details. */

@@ -9,7 +9,7 @@ import { collectTexts } from '../../plan/texts.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { waitsFor } from '../../plan/waits-for.ts';
 import { guardOf } from './disruption-guard.ts';
-import type { DraftNeed, StepHandle } from './step-handle.ts';
+import { isPlanned, type DraftNeed, type StepHandle } from './step-handle.ts';
 import type { DeployPlan, DeployStep, Draft, Reach } from './step-types.ts';
 
 /**
@@ -23,6 +23,9 @@ export interface RefusedStep {
   /** Nobody knows whether the step is needed, and another refused step has the same cause. Users need not see it. */
   readonly isImplied?: true;
 }
+
+/** If many steps need more than this many others, they wait for a barrier instead. */
+export const MOST_SHARED_NEEDS = 32;
 
 /**
  * Planners add their drafts here, in the order of their needs. A draft becomes a step if one of its goals is not met on
@@ -44,6 +47,7 @@ export class DraftBoard {
   /** The last step that takes down each thing. */
   readonly #lastDown = new Map<string, string>();
   #held: readonly DraftNeed[] = [];
+  #barriers = 0;
 
   constructor(observed: Snapshot) {
     this.#observed = observed;
@@ -126,7 +130,29 @@ export class DraftBoard {
 
   /** Lets all later drafts wait for these steps. */
   hold(needs: readonly DraftNeed[]): void {
-    this.#held = [...this.#held, ...needs];
+    this.#held = [...this.#held, ...this.shared(needs)];
+  }
+
+  /**
+   * The same order, for needs that many drafts get. Otherwise the plan would list each pair of steps.
+   * A long list of planned steps becomes one barrier: a step that only waits for them, where the last of them runs.
+   */
+  shared(needs: readonly DraftNeed[]): readonly DraftNeed[] {
+    const isGathered = ({ step, when }: DraftNeed): boolean => when === 'succeeded' && isPlanned(step);
+    const gathered = needs.filter(isGathered);
+    const last = this.#steps.get(gathered.at(-1)?.step.id ?? '');
+    if (last === undefined || gathered.length <= MOST_SHARED_NEEDS) return needs;
+    this.#barriers += 1;
+    const reach = this.#reaches.get(last.id);
+    const barrier = this.addMeans({
+      id: `cluster/barrier-${this.#barriers}`,
+      title: `wait for ${gathered.length} earlier steps`,
+      on: last.on as Draft['on'],
+      needs: gathered,
+      ...(reach !== undefined && { reach }),
+      actions: [],
+    });
+    return [{ step: barrier, when: 'succeeded' }, ...needs.filter((need) => !isGathered(need))];
   }
 
   /** Facts after the steps so far. */

@@ -3,7 +3,8 @@ import type { Disruption } from '../../actions/disruption.ts';
 import { bareSnapshot } from '../../facts/bare-host.ts';
 import { parseReported } from '../../model/reported.ts';
 import { toHostId } from '../../plan/plan.ts';
-import { DraftBoard } from './draft-board.ts';
+import { DraftBoard, MOST_SHARED_NEEDS } from './draft-board.ts';
+import { finished } from './step-handle.ts';
 import { means, type Draft } from './step-types.ts';
 import { Turns } from './turns.ts';
 
@@ -70,4 +71,32 @@ it('a batch counts only items with steps, and waits for all of the previous one'
   turns.inBatches(['a', 'idle', 'b', 'c'], 2, (item, own) => void (item === 'idle' || own.addMeans(on(item))));
   expect(outline(board)).toEqual(['a', 'b', 'c < a < b']);
   expect(turns.last().map(({ id }) => id)).toEqual(['c']);
+});
+
+describe('large batches', () => {
+  const size = MOST_SHARED_NEEDS + 1;
+  const items = Array.from({ length: size + 2 }, (_, index) => `w-${index}`);
+
+  it('wait for each other through one barrier', () => {
+    const board = newBoard();
+    new Turns(board).inBatches(items, size, (item, own) => void own.addMeans(on(item)));
+    expect(outline(board).slice(size)).toEqual([
+      ['cluster/barrier-1', ...items.slice(0, size)].join(' < '),
+      ...items.slice(size).map((item) => `${item} < cluster/barrier-1`),
+    ]);
+  });
+
+  it('still follow no refused step', () => {
+    const board = newBoard();
+    new Turns(board).inBatches(items, size + 1, (item, own) =>
+      item === 'w-0' ? void own.refuse(item, toHostId(item), 'unreachable') : void own.addMeans(on(item)),
+    );
+    expect(board.refused().at(-1)).toMatchObject({ id: items.at(-1), why: 'needs w-0, which is skipped' });
+  });
+
+  it('leave the needs of a step that cleans up as they are', () => {
+    const board = newBoard();
+    const needs = finished(...items.map((item) => board.addMeans(on(item))));
+    expect(board.shared(needs)).toEqual(needs);
+  });
 });

@@ -66,13 +66,16 @@ export class Turns {
    */
   inBatches<T>(items: readonly T[], atOnce: number, plan: (item: T, turns: Turns) => void): void {
     let batch: (readonly StepHandle[])[] = [];
+    let needs: readonly DraftNeed[] | undefined;
     for (const item of items) {
-      const own = new Turns(this.#board, { needs: this.needs() });
+      needs ??= this.#board.shared(this.needs());
+      const own = new Turns(this.#board, { needs });
       plan(item, own);
       if (own.last().length > 0) batch.push(own.last());
       if (batch.length < atOnce) continue;
       this.waitFor(...batch.flat());
       batch = [];
+      needs = undefined;
     }
     this.waitFor(...batch.flat());
   }

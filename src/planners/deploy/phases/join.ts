@@ -80,9 +80,10 @@ export function join(
     });
   };
   const workers = joining.filter((context) => !isControlPlane(context));
+  const ofWorkers = workers.length > 1 ? planning.board.shared(shared) : shared;
   const joins = [
     ...byNode(joining.filter(isControlPlane), (context) => plan(context, turns, [token, authority, keys])),
-    ...byNode(workers, (context) => plan(context, new Turns(planning.board, { needs: shared }), [token, authority])),
+    ...byNode(workers, (context) => plan(context, new Turns(planning.board, { needs: ofWorkers }), [token, authority])),
     ...byNode(unseen, (context) => refuseJoin(planning, context, prepared.get(context.node.name)?.machine)),
   ];
   return {

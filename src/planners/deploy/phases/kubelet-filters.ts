@@ -38,6 +38,7 @@ export function narrowKubeletFilters(
   { prepared, removed }: Reached<'prepared' | 'removed'>,
 ): object {
   if (planning.wide.kubeletFilter === undefined) return {};
+  const gone = planning.board.shared(after(...removed.map(({ forgotten }) => forgotten)));
   for (const context of concerned.filter((each) => isReachedMember(planning, each))) {
     const { name } = context.node;
     planning.board.add({
@@ -45,7 +46,7 @@ export function narrowKubeletFilters(
       title: 'admit only the allowed addresses to the kubelet',
       reach: 'all',
       on: { hostId: hostIdOfNode(context) },
-      needs: after(prepared.get(name)?.machine, ...removed.map(({ forgotten }) => forgotten)),
+      needs: [...after(prepared.get(name)?.machine), ...gone],
       actions: [...exactFilter(planning, context), RELOAD],
     });
   }
