@@ -169,7 +169,8 @@ function ratioRow<Key extends string>(
   script: Key,
 ): Row {
   const ratio = medianRatio<Key | 'applySeconds'>(rounds, 'applySeconds', script);
-  return { what, median: `${ratio.toFixed(2)} times`, runs: rounds.length };
+  const each = rounds.map((round) => (round.applySeconds / round[script]).toFixed(2));
+  return { what, median: `${ratio.toFixed(2)} times (rounds: ${each.join(', ')})`, runs: rounds.length };
 }
 
 function column<Key extends string>(rounds: readonly Readonly<Record<Key, number>>[], key: Key): readonly number[] {
