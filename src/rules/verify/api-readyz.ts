@@ -50,6 +50,14 @@ function judgeApi(controlPlane: ExpectedNode, input: VerifyInput): readonly Verd
   ];
 }
 
+/** Control planes whose API server fails for most hosts. Other rules leave out what follows from that. */
+export function downServers(input: VerifyInput): readonly string[] {
+  const askers = hostsSeen(input);
+  const answersAbout = (name: string): readonly { readonly isRight: boolean }[] =>
+    askers.flatMap(([, { apis }]) => (apis[name]?.state === 'known' ? [{ isRight: apis[name].value.isReady }] : []));
+  return controlPlanesOf(input.expected).flatMap(({ name }) => (failsForMost(answersAbout(name)) ? [name] : []));
+}
+
 /**
  * Every node gets `/readyz` from every API server at its own address.
  * The CA of the cluster and the endpoint's name are verified.

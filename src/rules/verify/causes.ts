@@ -5,6 +5,7 @@ import { apiReadyz } from './api-readyz.ts';
 import { etcdAlarm } from './etcd-alarm.ts';
 import { etcdHealth } from './etcd-health.ts';
 import { kubeletCertificate } from './kubelet-certificate.ts';
+import { manifestIdentity } from './manifest-identity.ts';
 import { networkPolicies } from './network-policies.ts';
 import { nodeMetrics } from './node-metrics.ts';
 import { nodePressure } from './node-pressure.ts';
@@ -73,6 +74,8 @@ const CAUSES: readonly Cause[] = [
   },
   { rule: certificateNotYetValid, symptoms: [nodeReady, nodeMetrics], keepsPods: true },
   { rule: nodePressure, symptoms: [networkPolicies, podNotStarted, neededDiskFull], keepsPods: true },
+  { rule: manifestIdentity, symptoms: [] },
+  { rule: apiReadyz, symptoms: [] },
   { rule: nodeReady, symptoms: [nodeMetrics, networkPolicies, replicasSpread, podNotStarted], keepsPods: true },
   { rule: podNotStarted, symptoms: [], keepsPods: true },
 ];
@@ -80,27 +83,37 @@ const CAUSES: readonly Cause[] = [
 /** Rules that find fault with a control plane whose machine is lost. */
 const OF_LOST_MACHINE: readonly VerifyRule[] = [apiReadyz, apiEndpointOfNode, etcdHealth];
 
+/** The kubelet of a control plane talks only to its own API server, so it can report neither its node nor a pod. */
+const OF_DOWN_SERVER: readonly VerifyRule[] = [apiEndpointOfNode, nodeReady, podNotStarted];
+
+/** Names of nodes. */
+interface Nodes {
+  readonly all?: readonly string[];
+  /** The result of `lostNodes`. */
+  readonly lost?: readonly string[];
+  /** The result of `downServers`. */
+  readonly down?: readonly string[];
+  /** The result of `bareNodes`. */
+  readonly bare?: readonly string[];
+}
+
 const isAmong = (rules: readonly VerifyRule[], code: string): boolean => rules.some((rule) => rule.code === code);
 
-/**
- * Removes findings and unknown facts that only follow from another finding. `lost`: the result of `lostNodes`.
- * `nodes`: all nodes of the cluster. `bare`: the result of `bareNodes`.
- */
+/** Removes findings and unknown facts that only follow from another finding. */
 export function withoutSymptoms(
   results: readonly Judged[],
-  lost: readonly string[] = [],
-  nodes: readonly string[] = [],
-  bare: readonly string[] = [],
+  { all = [], lost = [], down = [], bare = [] }: Nodes = {},
 ): readonly RuleResult[] {
   const ofLost = lost.map((node): Found => ({ rule: nodeReady, symptoms: OF_LOST_MACHINE, node }));
+  const ofDown = down.map((node): Found => ({ rule: apiReadyz, symptoms: OF_DOWN_SERVER, keepsPods: true, node }));
   const ofRules = results.flatMap(({ code, findings }) => {
     const cause = CAUSES.find(({ rule }) => rule.code === code);
     if (cause === undefined) return [];
     // A cause on every node also explains findings about the whole cluster.
-    const isEverywhere = nodes.length > 0 && nodes.every((name) => findings.some(({ node }) => node === name));
+    const isEverywhere = all.length > 0 && all.every((name) => findings.some(({ node }) => node === name));
     return findings.map(({ node }) => ({ ...cause, node: isEverywhere ? undefined : node }));
   });
-  const found = [...ofRules, ...ofLost];
+  const found = [...ofRules, ...ofLost, ...ofDown];
   const isExplained = (node: string | undefined, causes: readonly Found[]): boolean =>
     causes.some((cause) => cause.node === undefined || cause.node === node);
   // Nothing else explains a lost machine, and this finding replaces all others about it.

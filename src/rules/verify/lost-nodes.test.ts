@@ -65,18 +65,10 @@ it('a control plane without power is one finding, with both ways out', () =>
     },
   ]));
 
-it('the other findings stay if the machine answers', () => {
+it('the API server is the cause if the machine answers', () => {
   const input = withoutPower();
   const codes = codesOf({ ...input, snapshot: { ...input.snapshot, hosts: healthyInput.snapshot.hosts } });
-  expect(codes).toEqual([
-    'api-endpoint-missing',
-    'api-not-ready',
-    'etcd-health',
-    'network-policies',
-    'node-not-ready',
-    'proxy-upstreams',
-    'replicas-spread',
-  ]);
+  expect(codes).toEqual(['api-not-ready', 'etcd-health', 'network-policies', 'replicas-spread']);
 });
 
 it('a machine that refuses sudo is not lost', () => {
@@ -94,7 +86,7 @@ it('an alarm of etcd does not hide a lost machine', () => {
       unknown: [],
     },
   ];
-  expect(withoutSymptoms(results as never, ['cp-2']).flatMap(({ findings }) => findings)).toEqual([
+  expect(withoutSymptoms(results as never, { lost: ['cp-2'] }).flatMap(({ findings }) => findings)).toEqual([
     { code: 'etcd-alarm' },
     { code: 'node-not-ready', node: 'cp-2' },
   ]);

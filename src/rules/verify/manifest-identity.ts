@@ -7,6 +7,11 @@ import type { ExpectedNode } from './expected-cluster.ts';
 import { defineIdentityRule, onHost, othersOf } from './identity-rule.ts';
 import type { IdentityInput } from './verify-input.ts';
 
+const MISSING = {
+  title: 'the manifest of a static pod is missing',
+  fix: 'run kubewright apply, which writes it again',
+};
+
 function judgeManifest(
   component: IdentityComponent,
   file: FileFact | undefined,
@@ -17,8 +22,8 @@ function judgeManifest(
   const on: Omit<Complaint, 'evidence'> = { node: node.name };
   if (file === undefined || (file.type === 'file' && file.text === undefined))
     return [{ node: node.name, what: path, why: 'its text was not read' }];
-  if (file.type !== 'file')
-    return complainOf([`${path} is ${file.type === 'absent' ? 'absent' : `a ${file.type}`}`], on);
+  if (file.type === 'absent') return complainOf([`${path} is absent`], { ...on, ...MISSING });
+  if (file.type !== 'file') return complainOf([`${path} is a ${file.type}`], on);
   const manifest = parseManifest(path, file.text ?? '');
   if (manifest.type === 'broken') return complainOf([`${path} contains no pod`], on);
   const args = manifest.args.map(({ text }) => text);
@@ -34,7 +39,7 @@ export const manifestIdentity = defineIdentityRule({
   severity: 'error',
   title: "a static pod manifest does not have the node's identity",
   why:
-    "the component starts with another node's address or name, " +
+    "the component does not start, or it starts with another node's address or name, " +
     'so clients do not reach its API server or etcd member. If that other node is removed, clients of this one fail',
   fix:
     'run kubewright apply, which restores the flags of static pods. ' +

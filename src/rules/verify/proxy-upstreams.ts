@@ -1,5 +1,6 @@
 import type { ProxyFact, UpstreamFact } from '../../facts/pod-view/reach-facts.ts';
 import { complainOf, defineRule, judgeSeen, type Verdict } from '../rule.ts';
+import { downServers } from './api-readyz.ts';
 import { controlPlanesOf } from './expected-cluster.ts';
 import { reachOf } from './evidence/reach-of-hosts.ts';
 import { lostNodes } from './lost-nodes.ts';
@@ -33,16 +34,20 @@ function judgeStale(
   });
 }
 
-function judgeProxy(node: string, proxy: ProxyFact, input: VerifyInput): readonly Verdict[] {
+/** `down`: control planes that other rules report. */
+function judgeProxy(
+  node: string,
+  proxy: ProxyFact,
+  names: readonly string[],
+  down: readonly string[],
+): readonly Verdict[] {
   if (!proxy.answers)
     return complainOf([`kubewright-api-proxy.service: ${proxy.why}`], {
       node,
       title: 'the API proxy of the node does not answer',
     });
-  const names = controlPlanesOf(input.expected).map(({ name }) => name);
-  const lost = lostNodes(input);
   return [
-    ...names.filter((name) => !lost.includes(name)).flatMap((name) => judgeUpstream(node, name, proxy.upstreams)),
+    ...names.filter((name) => !down.includes(name)).flatMap((name) => judgeUpstream(node, name, proxy.upstreams)),
     ...judgeStale(node, names, proxy.upstreams),
   ];
 }
@@ -58,10 +63,13 @@ export const proxyUpstreams: VerifyRule = defineRule({
   fix:
     'run kubewright apply, which corrects the settings of the proxy and starts it. ' +
     'If the finding stays, run systemctl status kubewright-api-proxy on the node',
-  judge: (input: VerifyInput) =>
-    input.expected.nodes.flatMap(({ name }) =>
+  judge: (input: VerifyInput) => {
+    const names = controlPlanesOf(input.expected).map(({ name }) => name);
+    const down = [...lostNodes(input), ...downServers(input)];
+    return input.expected.nodes.flatMap(({ name }) =>
       judgeSeen(reachOf(input, name), { node: name, what: 'what it reaches of the API' }, (reach) =>
-        judgeSeen(reach.proxy, { node: name, what: WHAT }, (proxy) => judgeProxy(name, proxy, input)),
+        judgeSeen(reach.proxy, { node: name, what: WHAT }, (proxy) => judgeProxy(name, proxy, names, down)),
       ),
-    ),
+    );
+  },
 });

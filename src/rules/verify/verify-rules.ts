@@ -6,7 +6,7 @@ import { addonUnhealthy, presetBroken, imageNotBundled } from './addon-health.ts
 import { addonMissing } from './addon-missing.ts';
 import { apiEndpointOfNode } from './api-endpoint-of-node.ts';
 import { apiEndpoints } from './api-endpoints.ts';
-import { apiReadyz } from './api-readyz.ts';
+import { apiReadyz, downServers } from './api-readyz.ts';
 import { withoutSymptoms } from './causes.ts';
 import { certificateExpiry } from './certificate-expiry.ts';
 import { dnsSettings } from './dns-settings.ts';
@@ -128,9 +128,12 @@ export function verifyFindings(input: VerifyInput): RuleResult {
   return mergeResults(
     withoutSymptoms(
       verifyRules.map((rule) => ({ code: rule.code, ...rule.check(input) })),
-      lostNodes(input),
-      input.expected.nodes.map(({ name }) => name),
-      bareNodes(input),
+      {
+        all: input.expected.nodes.map(({ name }) => name),
+        lost: lostNodes(input),
+        down: downServers(input),
+        bare: bareNodes(input),
+      },
     ),
   );
 }
