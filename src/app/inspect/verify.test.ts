@@ -4,7 +4,7 @@ import { AppError } from '../../errors/app-error.ts';
 import { readinessScript } from '../../facts/observe/readiness-script.ts';
 import { printTexts } from '../../facts/probes/file-texts.ts';
 import { encoded, recorded } from '../../facts/testing/recorded-answers.ts';
-import { encodeAnswer, podViewWell } from '../../facts/pod-view/testing/recorded-pod-view.ts';
+import { encodeAnswer, podViewWell, reachRecorded } from '../../facts/pod-view/testing/recorded-pod-view.ts';
 import type { Host, HostRunEvent, RunRequest } from '../../hosts/host.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { observePodView } from '../look/observe-pod-view.ts';
@@ -215,4 +215,28 @@ it('reports what the machines show while the probe pods wait', async () => {
     onEarlyFindings: (findings) => order.push(...findings.map(({ code }) => code)),
   });
   expect(order.slice(0, order.indexOf('pods'))).toContain('process-identity');
+});
+
+it.each([
+  ['names an API server that fails while its probe pod starts', '|False', ['api-not-ready']],
+  ['looks only once if all probe pods are ready', '10.77.0.11|True', []],
+])('%s', async (_, pod, codes) => {
+  let reach = reachRecorded;
+  const host: Host = {
+    ...readingHost('cp-1', (script) => {
+      if (script === readinessScript(undefined)) return 'ok';
+      return script.includes('show stat') ? encodeAnswer(reach) : encoded(recorded('control-plane'));
+    }),
+    run: async function* () {
+      await new Promise((resolve) => setImmediate(resolve));
+      reach = { ...reachRecorded, 'api.cp-1.exit': '28\n', 'api.cp-1.error': 'curl: (28) timed out' };
+      const answer = encodeAnswer(podViewWell, { probes: `cp-1|probe-aaaa1|${pod}\n` });
+      yield { type: 'slot.provided', slot: 'inside', bytes: Buffer.from(answer) };
+      yield { type: 'exited', exitCode: 0 };
+    },
+  };
+  const fleet = new Map([[toHostId('cp-1'), host]]);
+  const { findings } = await verifyCluster({ cluster: demoCluster, fleet, signal: new AbortController().signal });
+  const ofServer = findings.filter(({ code, node }) => code === 'api-not-ready' && node === 'cp-1');
+  expect(ofServer.map(({ code }) => code)).toEqual(codes);
 });

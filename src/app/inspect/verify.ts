@@ -4,6 +4,7 @@ import { reportJson, type ReportJson } from '../../contract/report.ts';
 import { compareAuthorities, controlPlaneIds } from '../../facts/decisions/control-plane-authorities.ts';
 import type { HostFacts } from '../../facts/host-facts.ts';
 import { manifestPath } from '../../facts/kubernetes-paths.ts';
+import { hostOfNode } from '../../facts/observed.ts';
 import { imageIn, imageVersion } from '../../facts/node-versions.ts';
 import type { PodViewPatience } from '../../facts/pod-view/await-probes.ts';
 import type { PodViewFacts } from '../../facts/pod-view/pod-view-facts.ts';
@@ -16,6 +17,7 @@ import { splitWords } from '../../rules/evidence/control-plane-doubts.ts';
 import { controlPlanesOf, expectedOf, type ExpectedCluster } from '../../rules/verify/expected-cluster.ts';
 import { rankOf } from '../../rules/verify/causes.ts';
 import { stoppedServices } from '../../rules/verify/service-stopped.ts';
+import type { VerifyInput } from '../../rules/verify/verify-input.ts';
 import { verifyFindings, verifyProbes } from '../../rules/verify/verify-rules.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { count } from '../../util/count.ts';
@@ -79,13 +81,6 @@ export async function verifyCluster({
 }: VerifyRequest): Promise<ReportJson> {
   const expected = expectedOf(cluster);
   onProgress(`looking at ${count(fleet.size, 'machine')} and the cluster`);
-  const targets = {
-    endpointHost: expected.endpoint.host,
-    apiPort: API_SERVER_PORT,
-    virtualAddress: expected.virtualAddress,
-    controlPlanes: controlPlanesOf(expected),
-  };
-  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected)];
   const controlPlanes = controlPlaneIds(expected.nodes);
   const apiServers = new ChannelOf<HostId>();
   const unable = new Set<string>();
@@ -98,12 +93,7 @@ export async function verifyCluster({
     apiServers.push(hostId);
   };
   const request = { cluster, fleet, signal, onProgress, unable, versions };
-  const fromOutside = Promise.all([
-    observeFleet(fleet, probes, { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress }).finally(() =>
-      apiServers.end(),
-    ),
-    observeReach(fleet, targets, signal),
-  ]).then(([snapshot, reach]) => ({ expected, snapshot, reach, parts: partListsOf(cluster, snapshot) }));
+  const fromOutside = observeFromOutside(request, expected, { onHost, onHostsSeen: () => apiServers.end() });
   const fromPods = withPods ? observeFromPods(request, expected, apiServers) : Promise.resolve(undefined);
   const early = await Promise.race([fromOutside, fromPods.then(() => undefined)]);
   if (early !== undefined && versions.size > 0)
@@ -114,11 +104,53 @@ export async function verifyCluster({
   const seen = nodesSeen(expected, snapshot.hosts);
   if (seen !== undefined && !seen.some(holdsMember)) throw noCluster(seen.length);
   const addons = await addonFacts(request, snapshot, podView.state === 'known');
-  const { findings, unknown: unseen } = verifyFindings({ ...addons, ...outside, podView, now: new Date() });
+  const report = reportOf({ ...addons, ...outside, podView, now: new Date() }, fleet);
+  if (!hasUnexplainedPods(report, podView, snapshot)) return report;
+  // The cause may have begun during the wait, such as an API server that failed.
+  onProgress('looking at the machines again, because a probe pod did not start');
+  return reportOf({ ...addons, ...(await observeFromOutside(request, expected)), podView, now: new Date() }, fleet);
+}
+
+function reportOf(input: VerifyInput, fleet: Fleet): ReportJson {
+  const { findings, unknown: unseen } = verifyFindings(input);
   const inFleet = unseen.filter(
     ({ node, why }) => why !== NO_PODS && (node === undefined || fleet.has(toHostId(node))),
   );
-  return reportJson(findings, withAdvice(inFleet, snapshot.hosts), rankOf);
+  return reportJson(findings, withAdvice(inFleet, input.snapshot.hosts), rankOf);
+}
+
+/** Whether a probe pod is not ready, although its machine has answered and no finding explains it. */
+function hasUnexplainedPods(report: ReportJson, podView: Fact<PodViewFacts>, snapshot: Snapshot): boolean {
+  const pods = podView.state === 'known' ? podView.value.probePods : [];
+  const unseen = new Set(report.unknown.map(({ node }) => node));
+  return pods.some(({ node, isReady }) => !isReady && unseen.has(node) && hostOfNode(snapshot, node).state === 'known');
+}
+
+interface HostListener {
+  readonly onHost?: (hostId: HostId, fact: Fact<HostFacts>) => void;
+  readonly onHostsSeen?: () => void;
+}
+
+/** Looks at the machines and the cluster, and asks each machine what it reaches of the API. */
+async function observeFromOutside(
+  { cluster, fleet, signal, onProgress }: PodsRequest,
+  expected: ExpectedCluster,
+  { onHost = () => undefined, onHostsSeen }: HostListener = {},
+): Promise<Pick<VerifyInput, 'expected' | 'reach' | 'parts'> & { readonly snapshot: Snapshot }> {
+  const probes = [...roles.flatMap((role) => verifyProbes({ role })), ...nodeSettingsProbes(expected)];
+  const controlPlanes = controlPlaneIds(expected.nodes);
+  const targets = {
+    endpointHost: expected.endpoint.host,
+    apiPort: API_SERVER_PORT,
+    virtualAddress: expected.virtualAddress,
+    controlPlanes: controlPlanesOf(expected),
+  };
+  const look = { signal, controlPlanes, headStartMs: HEAD_START_MS, onHost, onProgress };
+  const [snapshot, reach] = await Promise.all([
+    observeFleet(fleet, probes, look).finally(onHostsSeen),
+    observeReach(fleet, targets, signal),
+  ]);
+  return { expected, snapshot, reach, parts: partListsOf(cluster, snapshot) };
 }
 
 async function addonFacts(

@@ -11,7 +11,7 @@ pidof kube-apiserver | { read -r p; kill -STOP $$p; }'`;
 const THAW = `systemctl stop freezer || :; kill -CONT $(pidof kube-apiserver)
 curl -fsk --retry 60 --retry-delay 1 --retry-all-errors https://127.0.0.1:6443/readyz`;
 
-it('verify asks its pods although its API server hangs while they start, and status names that server', async () => {
+it('verify asks its pods although its API server hangs while they start, and it and status name that server', async () => {
   const { machines, clusterFile } = sharedCluster();
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const onEach = (script: string) => askEach(controlPlanes, (machine) => read(machine, script));
@@ -23,10 +23,10 @@ it('verify asks its pods although its API server hangs while they start, and sta
   const states = await onEach('grep ^State /proc/$(pidof kube-apiserver)/status');
   const frozen = [...states].flatMap(([name, state]) => (state.includes('stopped') ? [name] : []));
   expect(frozen).toHaveLength(1);
-  const { unknown } = JSON.parse(stdout) as ReportJson;
+  const { findings, unknown } = JSON.parse(stdout) as ReportJson;
   // The kubelet of that node talks only to the frozen server, so it cannot report its own pod.
-  const ofOthers = unknown.filter(({ node }) => node !== frozen[0]);
-  expect(ofOthers.filter(({ why }) => /probe pod|inside the cluster/.test(why))).toEqual([]);
+  expect(findings).toContainEqual(expect.objectContaining({ code: 'api-not-ready', node: frozen[0] }));
+  expect(unknown.filter(({ why }) => /probe pod|inside the cluster/.test(why))).toEqual([]);
   await expect
     .poll(async () => (await kubewright(['status', '-f', clusterFile])).stdout, { timeout: 40_000 })
     .toContain(`(running, but not in service: ${frozen[0]})`);
