@@ -1,10 +1,8 @@
-import { hostOfServer } from '../../../facts/machine/addresses.ts';
 import { valueOf } from '../../../facts/machine/components.ts';
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import { componentOn } from './evidence/machine.ts';
-import { valuesOf } from './evidence/shared-documents.ts';
-import { KUBEADM } from '../../../facts/shared-names.ts';
+import { isEtcdStacked, labelOfWorkerFix, looksLikeWorker, memberOn } from './evidence/membership.ts';
 
 /** With stacked etcd, every control plane has a member. With external etcd, none needs one. */
 export const controlPlaneWithoutMember = defineAuditRule({
@@ -16,16 +14,12 @@ export const controlPlaneWithoutMember = defineAuditRule({
     'and etcd tolerates fewer failures than the number of control planes suggests',
   fix: 'drain the node, remove it from the cluster, wipe /var/lib/etcd there, and join it again as a control plane',
   judge: (view) => {
-    const isStacked = valuesOf(view, KUBEADM).some(({ path }) => path.startsWith('etcd.local'));
     const { members } = view;
-    if (!isStacked || members === undefined) return [];
+    if (!isEtcdStacked(view) || members === undefined) return [];
     return view.controlPlanes.flatMap((machine) => {
       const name = valueOf(componentOn(machine, 'etcd'), 'name') ?? machine.name;
       const addresses = [...machine.addresses, ...(machine.node?.internalIPs ?? [])];
-      const isMember = members.some(
-        (member) => member.name === name || member.peerURLs.some((url) => addresses.includes(hostOfServer(url))),
-      );
-      return machine.node === undefined || isMember
+      return machine.node === undefined || memberOn(view, machine) !== undefined
         ? []
         : complainOf(
             [
@@ -34,6 +28,7 @@ export const controlPlaneWithoutMember = defineAuditRule({
             ],
             {
               node: machine.name,
+              ...(looksLikeWorker(view, machine) && { fix: labelOfWorkerFix(machine) }),
             },
           );
     });

@@ -27,6 +27,10 @@ function strangers(view: AuditView): readonly EtcdMemberFact[] {
   );
 }
 
+const STILL_RUNS =
+  'find the machine of this member. If its Node object was deleted by mistake, restart the kubelet there. ' +
+  'The member still votes, so take it out of etcd only if the machine must leave';
+
 export const etcdMemberWithoutNode = defineAuditRule({
   code: 'etcd-member-without-node',
   severity: 'error',
@@ -46,6 +50,7 @@ export const etcdMemberWithoutNode = defineAuditRule({
             ],
             {
               severity: isHealthy ? 'warning' : 'error',
+              ...(isHealthy && { fix: STILL_RUNS }),
             },
           ),
         )

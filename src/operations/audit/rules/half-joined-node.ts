@@ -1,57 +1,99 @@
 import { settingOf } from '../../../facts/machine/components.ts';
-import { complainOf, type Complaint } from '../../../rules/rule.ts';
+import { manifestsPath } from '../../../facts/machine/kubelet-files.ts';
+import type { Complaint } from '../../../rules/rule.ts';
+import type { AuditFacts } from '../facts/audit-facts.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
+import { applyFirst } from './evidence/apply-first.ts';
 import { componentOn, seenMachines, type Machine } from './evidence/machine.ts';
 import { usedKubeconfigs } from './evidence/kubeconfigs-of-machines.ts';
+import { CONTROL_PLANE_LABEL, labelOfWorkerFix, lacksVote, looksLikeWorker, memberOn } from './evidence/membership.ts';
 
+/** A full member that has lost one thing looks similar. It gets that thing back, and must not be told to leave. */
 export const halfJoinedNode = defineAuditRule({
   code: 'half-joined-node',
   severity: 'error',
   title: 'a machine joined or left the cluster only halfway',
   why:
     'the machine and the cluster disagree about whether it is a node or a control plane. ' +
-    'The next join of the machine fails because of the leftovers',
+    'It does not do the work that the cluster expects, and a new join fails because of its files',
   fix:
-    'remove the leftovers in the cluster: the member with etcdctl, then the Node object. ' +
+    'if the machine has only lost a manifest, a label or its Node object, restore that. ' +
+    'Only if its join or removal was interrupted: remove its etcd member if it has one, then the Node object. ' +
     'Run kubeadm reset on the machine with --skip-phases=remove-etcd-member, and join it again',
-  judge: (view) => (view.cluster === undefined ? [] : seenMachines(view).flatMap((machine) => judge(view, machine))),
+  judge: (view) =>
+    view.cluster === undefined
+      ? []
+      : seenMachines(view).flatMap((machine) =>
+          judge(view, machine).map((complaint) => ({ ...complaint, node: machine.name })),
+        ),
 });
 
-function judge(view: AuditView, machine: Machine): readonly Complaint[] {
-  const on = { node: machine.name };
-  const apiServer = componentOn(machine, 'kube-apiserver');
-  const kubelet = componentOn(machine, 'kubelet');
-  if (machine.node === undefined)
-    return complainOf(
-      kubelet === undefined && apiServer === undefined
-        ? []
-        : [
-            `${[kubelet?.name, apiServer?.name].filter((name) => name !== undefined).join(' and ')} ` +
-              'of this cluster on a machine without a Node object',
-          ],
-      on,
-    );
-  const evidence = [
-    ...(apiServer !== undefined && !machine.node.isControlPlane
-      ? ['a kube-apiserver runs on the machine, but the Node object has no label node-role.kubernetes.io/control-plane']
-      : []),
-    ...(apiServer === undefined && machine.node.isControlPlane
-      ? ['the Node object has the label of a control plane, but no kube-apiserver runs on the machine']
-      : []),
+function judge(view: AuditView, machine: Machine & { readonly facts: AuditFacts }): readonly Complaint[] {
+  if (machine.node === undefined) return withoutNode(view, machine);
+  const hasApiServer = componentOn(machine, 'kube-apiserver') !== undefined;
+  return [
+    ...(hasApiServer && !machine.node.isControlPlane ? [withoutLabel(view, machine)] : []),
+    ...(!hasApiServer && machine.node.isControlPlane ? [withoutApiServer(view, machine)] : []),
     ...bootstrapLeft(view, machine),
   ];
-  return complainOf(evidence, on);
+}
+
+function withoutNode(view: AuditView, machine: Machine): readonly Complaint[] {
+  const apiServer = componentOn(machine, 'kube-apiserver');
+  const names = [componentOn(machine, 'kubelet'), apiServer].flatMap((component) => component?.name ?? []);
+  if (names.length === 0) return [];
+  const evidence = [`${names.join(' and ')} of this cluster on a machine without a Node object`];
+  if (apiServer !== undefined && lacksVote(view, machine)) return [{ evidence }];
+  const restart =
+    'run systemctl restart kubelet on the machine, so that it registers again. Then restore its labels and taints';
+  const register = applyFirst(view, 'registers the nodes of the cluster file again', restart);
+  const fix = `${register}. If you removed the node on purpose, finish its removal instead`;
+  return [{ evidence, title: 'a machine of the cluster has no Node object', fix }];
+}
+
+function withoutLabel(view: AuditView, machine: Machine): Complaint {
+  const evidence = [`a kube-apiserver runs on the machine, but the Node object has no label ${CONTROL_PLANE_LABEL}`];
+  if (lacksVote(view, machine)) return { evidence };
+  return {
+    evidence,
+    title: 'a control plane does not have its label',
+    fix:
+      `if it is a control plane, run kubectl label node ${machine.name} ${CONTROL_PLANE_LABEL}= ` +
+      'and check its taints',
+  };
+}
+
+function withoutApiServer(view: AuditView, machine: Machine & { readonly facts: AuditFacts }): Complaint {
+  const evidence = ['the Node object has the label of a control plane, but no kube-apiserver runs on the machine'];
+  if (looksLikeWorker(view, machine))
+    return { evidence, title: 'a node has only the label of a control plane', fix: labelOfWorkerFix(machine) };
+  if (lacksVote(view, machine)) return { evidence };
+  const directory = manifestsPath(machine.facts);
+  const byHand =
+    `put kube-apiserver.yaml back into ${directory}. ` +
+    'Without a copy, run kubeadm init phase control-plane apiserver --config FILE on the machine. ' +
+    "FILE needs the ClusterConfiguration of kubeadm-config, and an InitConfiguration with this node's address " +
+    'and patches';
+  return {
+    evidence: [...evidence, `${directory} has no valid manifest of kube-apiserver`],
+    title: 'a control plane has lost the manifest of its API server',
+    fix: applyFirst(view, 'writes a missing manifest again', byHand),
+  };
 }
 
 /** kubeadm removes its bootstrap kubeconfig at the end of a join. */
-function bootstrapLeft(view: AuditView, machine: Machine): readonly string[] {
+function bootstrapLeft(view: AuditView, machine: Machine): readonly Complaint[] {
   const path = settingOf(componentOn(machine, 'kubelet'), 'bootstrap-kubeconfig')?.value;
   const all = usedKubeconfigs(view).filter((each) => each.machine.name === machine.name);
   const hasOwn = all.some(
     ({ path: other, use, view: { server } }) => use === 'kubelet' && other !== path && server !== '',
   );
-  return all.some((each) => each.path === path) && !hasOwn
-    ? [`${path ?? ''} exists, but the kubelet has no kubeconfig of its own`]
-    : [];
+  if (hasOwn || !all.some((each) => each.path === path)) return [];
+  const evidence = [`${path ?? ''} exists, but the kubelet has no kubeconfig of its own`];
+  if (memberOn(view, machine)?.isLearner !== false) return [{ evidence }];
+  const fix =
+    'read journalctl -u kubelet. Restore the kubeconfig of the kubelet, ' +
+    `or write a valid token from kubeadm token create into ${path ?? ''}`;
+  return [{ evidence, fix }];
 }

@@ -14,8 +14,9 @@ export const sameEtcdIdentity = defineAuditRule({
     'etcd identifies members by these values. ' +
     'It mistakes one member for the other, and one of them does not start after its next restart',
   fix:
-    'remove one of the two members with etcdctl member remove, ' +
-    'delete its data, and add it again with its own name and URL',
+    'give each member its own --name and --initial-advertise-peer-urls, and restart only one at a time. ' +
+    'If etcd lists a wrong peer URL, correct it with etcdctl member update. ' +
+    "Replace a member only if its data is a copy of another member's",
   judge: (view) => {
     const listed = listedTwice(view);
     // Do not report the same problem a second time from the processes.
