@@ -90,10 +90,20 @@ export interface StaticPod {
   /** Only proxy variables, without credentials. */
   readonly environment: readonly LineSetting[];
   readonly hostPaths: readonly HostPath[];
+  /** Of the first container. Absent if it has none. */
+  readonly probes?: readonly HttpProbe[];
   /**
    * `host:port` of this machine's API server as kubeadm wrote it into the manifest. Extra arguments do not change it.
    */
   readonly advertisedEndpoint?: string;
+}
+
+export interface HttpProbe {
+  /** Such as `startupProbe`. */
+  readonly name: string;
+  /** Empty if the kubelet asks the address of the pod. */
+  readonly host: string;
+  readonly line: number;
 }
 
 export interface HostPath {

@@ -1,5 +1,5 @@
 import { compareStrings } from '../../util/canonical-json.ts';
-import type { HostPath, LineSetting, LineText, ManifestFact } from '../machine/machine-facts.ts';
+import type { HostPath, HttpProbe, LineSetting, LineText, ManifestFact } from '../machine/machine-facts.ts';
 import { isProxyVariable, withoutCredentials } from '../machine/proxy-variables.ts';
 import { yamlLeaves, type YamlLeaf } from '../machine/yaml-leaves.ts';
 import { fieldsOf } from '../observe/sections.ts';
@@ -79,6 +79,7 @@ export function parseManifest(path: string, text: string): ManifestFact {
   if (valueOf(leaves, 'kind') !== 'Pod') return broken('it contains no pod');
   const args = containerWords(leaves);
   const advertisedEndpoint = valueOf(leaves, `metadata.annotations.${ADVERTISED_ENDPOINT}`);
+  const probes = probesOf(leaves);
   const program = args[0]?.text.split('/').at(-1);
   return {
     path,
@@ -89,6 +90,7 @@ export function parseManifest(path: string, text: string): ManifestFact {
     args,
     environment: environmentOf(leaves),
     hostPaths: hostPathsOf(leaves),
+    ...(probes.length > 0 && { probes }),
     ...(advertisedEndpoint !== '' && { advertisedEndpoint }),
   };
 }
@@ -118,6 +120,15 @@ function environmentOf(leaves: readonly YamlLeaf[]): readonly LineSetting[] {
     return prefix !== undefined && isProxyVariable(value)
       ? [{ name: value, value: withoutCredentials(valueOf(leaves, `${prefix}.value`)), line }]
       : [];
+  });
+}
+
+function probesOf(leaves: readonly YamlLeaf[]): readonly HttpProbe[] {
+  return ['livenessProbe', 'readinessProbe', 'startupProbe'].flatMap((name) => {
+    const prefix = `spec.containers.0.${name}.httpGet.`;
+    const host = leaves.find(({ path }) => path === `${prefix}host`);
+    const place = host ?? leaves.find(({ path }) => path.startsWith(prefix));
+    return place === undefined ? [] : [{ name, host: host?.value ?? '', line: place.line }];
   });
 }
 

@@ -3,6 +3,7 @@ import { classifyFlag } from '../../../model/flag-table.ts';
 import { complainOf } from '../../../rules/rule.ts';
 import { defineAuditRule } from './audit-rule.ts';
 import type { AuditView } from './audit-view.ts';
+import { isManaged, RESTORES_FLAGS } from './evidence/apply-first.ts';
 import { componentOn } from './evidence/machine.ts';
 
 type StaticComponent = Exclude<ComponentName, 'kubelet' | 'kube-proxy'>;
@@ -11,6 +12,15 @@ const COMPONENTS: readonly StaticComponent[] = ['kube-apiserver', 'kube-controll
 /** Flags that other rules judge. */
 const TOLD_ELSEWHERE: ReadonlySet<string> = new Set(['etcd-servers', 'initial-cluster', 'initial-cluster-state']);
 
+const BY_HAND =
+  'decide which value is right. ' +
+  'Write it into extraArgs of the ConfigMap kube-system/kubeadm-config and into the manifests that lack it';
+
+/** `apply` would undo manual edits. */
+const IN_THE_FILE =
+  `run kubewright apply, which ${RESTORES_FLAGS}. To keep a value, write it into that file first. ` +
+  'If the file gives the nodes different values, make them equal there';
+
 export const manifestsDiffer = defineAuditRule({
   code: 'manifests-differ',
   severity: 'warning',
@@ -18,10 +28,11 @@ export const manifestsDiffer = defineAuditRule({
   why:
     'the cluster behaves differently, depending on the control plane that answers or leads. ' +
     'Faults come and go with the leader, and an upgrade overwrites manual changes',
-  fix:
-    'decide which value is right. ' +
-    'Write it into extraArgs of the ConfigMap kube-system/kubeadm-config and into the manifests that lack it',
-  judge: (view) => COMPONENTS.flatMap((component) => complainOf(differences(view, component))),
+  fix: BY_HAND,
+  judge: (view) => {
+    const fix = isManaged(view) ? IN_THE_FILE : BY_HAND;
+    return COMPONENTS.flatMap((component) => complainOf(differences(view, component), { fix }));
+  },
 });
 
 function differences(view: AuditView, component: StaticComponent): readonly string[] {

@@ -1,14 +1,14 @@
 import { defineAuditRule } from './audit-rule.ts';
 import { complainOfLeak, leakedArgs } from './evidence/shared-args-of-one-node.ts';
 
-/** Other API servers cannot listen on that address. */
+/** Other control planes cannot listen on that address. */
 export const sharedBindAddress = defineAuditRule({
   code: 'shared-bind-address',
   severity: 'warning',
   title: "kubeadm-config gives one machine's bind-address to every control plane",
   why:
     'other machines cannot bind that address. ' +
-    'On the next control plane that joins or is upgraded, the API server does not start',
+    'On the next control plane that joins or is upgraded, the component with this flag does not start',
   fix:
     'remove the flag from extraArgs in the ConfigMap kube-system/kubeadm-config. ' +
     'If one node needs it, set it only there, with a kubeadm patch',

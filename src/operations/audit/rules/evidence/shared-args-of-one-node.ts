@@ -55,28 +55,43 @@ export function complainOfLeak(view: AuditView, leak: SharedLeak): Complaint {
     severity,
     ...(running.length === 0
       ? { repair: { kind: 'own-flag' as const, component, flag, shared: [place], nodes: [] } }
-      : {
-          fix: [
-            `remove ${place.path} from ${place.key} in the ConfigMap ${place.configMap}`,
-            ...running.map((words) => `${words}, and wait until it is healthy before the next machine`),
-          ].join('; '),
-        }),
+      : { fix: manualFix(leak, running) }),
   };
+}
+
+function manualFix({ component, flag, value, place }: SharedLeak, running: readonly UsedValue[]): string {
+  const nodes = running.map(({ node }) => node).join(' and ');
+  const list = place.path.replace(/\.extraArgs\..*$/, '.extraArgs');
+  const steps = [
+    `Remove the whole entry ${flag} from ${list} in ${place.key} of the ConfigMap ${place.configMap}`,
+    ...running.map(
+      ({ node, where }) =>
+        `remove --${flag}=${value} from ${component} on ${node} (${where}), ` +
+        'and wait until it is healthy before the next machine',
+    ),
+  ];
+  return (
+    `audit --fix cannot repair this, because ${nodes} already ${running.length === 1 ? 'has' : 'have'} the value ` +
+    `and the right one is unknown. ${steps.join('; ')}`
+  );
+}
+
+interface UsedValue {
+  readonly node: string;
+  readonly where: string;
 }
 
 /**
  * Control planes that run with another machine's value.
  * After it is removed from shared state, nothing else shows that it is still in use there.
  */
-function runningWith(view: AuditView, { component, flag, value }: SharedLeak): readonly string[] {
+function runningWith(view: AuditView, { component, flag, value }: SharedLeak): readonly UsedValue[] {
   if (component === 'kubelet') return [];
   return view.controlPlanes.flatMap((machine) => {
     const setting = settingOf(componentOn(machine, component), flag);
     const isOwn = value
       .split(',')
       .every((part) => machine.addresses.includes(hostOfServer(part)) || hostOfServer(part) === machine.name);
-    return setting?.value === value && !isOwn
-      ? [`remove --${flag}=${value} from ${component} on ${machine.name} (${setting.where})`]
-      : [];
+    return setting?.value === value && !isOwn ? [{ node: machine.name, where: setting.where }] : [];
   });
 }
