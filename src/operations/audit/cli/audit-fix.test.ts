@@ -30,7 +30,10 @@ function repairing({ steps = twoSteps, refused = [], left = auditReportJson([], 
   const world = plannedWorld({ steps });
   const planned = {
     report: auditReportJson([finding], []),
-    byHand: [{ code: 'etcd-even-members', steps: ['add a member'] }],
+    byHand: [
+      { code: 'etcd-even-members', steps: ['add a member'] },
+      ...['cp-2', 'cp-3'].map((node) => ({ code: 'manifest-not-running', node, steps: ['read the log'] })),
+    ],
     json: planJson({ cluster: 'demo', desired: 'd', basis: [], steps, texts: {} }),
     refused,
     fleet: new Map(),
@@ -79,6 +82,22 @@ describe('audit --fix', () => {
     ])
       expect(stdout).toContain(part);
     expect(world.log).toEqual([['plan', [], false], 'closed']);
+  });
+
+  it('names equal manual steps once, with their nodes', async () => {
+    const { stdout } = await run(repairing(), '--dry-run');
+    expect(stdout.match(/^.*read the log$/gm)).toEqual(['  manifest-not-running on cp-2, cp-3: read the log']);
+  });
+
+  it('without steps says everything once, and adds the notices', async () => {
+    const notice = { ...finding, code: 'join-file-left', severity: 'notice' as const };
+    const { stdout, exitCode } = await run(repairing({ steps: [], left: auditReportJson([finding, notice], []) }));
+    expect(stdout.match(/^(nothing to do|findings after|(error|notice) {2}\S+)/gm)).toEqual([
+      'error  shared-advertise-address',
+      'nothing to do',
+      'notice  join-file-left',
+    ]);
+    expect(exitCode).toBe(7);
   });
 
   it('with --dry-run -o json gives the plan', async () => {

@@ -1,9 +1,11 @@
 import type { OpenAudit } from '../../../app/fleet/open-named-hosts.ts';
 import type { PlannedRepair } from '../run/repair-cluster.ts';
 import type { PlanJson } from '../../../contract/plan.ts';
-import type { ReportJson, ReportSeverity } from '../../../contract/report.ts';
+import type { FindingJson, ReportJson, ReportSeverity } from '../../../contract/report.ts';
 import { AppError } from '../../../errors/app-error.ts';
 import { exitCodes } from '../../../errors/codes.ts';
+import { findingLines, groupsOf, headOf, sumUp } from '../../../render/findings.ts';
+import { nameRanges } from '../../../util/name-ranges.ts';
 import { harmlessValue } from '../../../render/harmless.ts';
 import { renderPlan } from '../../../render/plan.ts';
 import { visibleJson } from '../../../util/hidden-characters.ts';
@@ -13,7 +15,7 @@ import { exitCodeOfFindings } from '../../../cli/failures/exit-code.ts';
 import { say, show, type Words } from '../../../cli/terminal.ts';
 import { invocationOf, type RunFlags } from '../../../cli/run/invocation.ts';
 import type { Paint } from '../../../render/paint.ts';
-import { renderAudit } from './render-audit.ts';
+import { forPeople, renderAudit } from './render-audit.ts';
 
 export interface FixFlags extends Omit<RunFlags, 'allow'> {
   readonly failOn: ReportSeverity;
@@ -44,52 +46,78 @@ export async function auditFix(
   const invocation = await invocationOf(context, flags);
   if (invocation === undefined) return;
   const request = { reach, only, signal: interruption.signal, onProgress: (line: string): void => say(terminal, line) };
+  let shown: ReportJson | undefined;
   const outcome = await carryOut<PlannedRepair>(context, invocation, {
     // The audit finds the machines, and the plan names them.
     fleet: new Map(),
     operation: { command: COMMAND, plan: () => planClusterRepair({ ...request, purpose: invocation.purpose }) },
     wording: {
       again,
-      preview: wordsOf,
-      proposal: wordsOf,
+      preview: (planned) => wordsOf(planned, { hasPlan: true }),
+      proposal: (planned) => {
+        shown = planned.report;
+        // Without steps, the closing line says that there is nothing to do.
+        return wordsOf(planned, { hasPlan: planned.json.steps.length > 0 });
+      },
       notes: ({ byHand }) =>
-        terminal.format === 'json' ? byHand.map(({ code, steps }) => `manual steps: ${code}: ${steps.join('; ')}`) : [],
+        terminal.format === 'json' ? byHandLines(byHand).map((line) => `manual steps: ${line}`) : [],
       unasked: () => ({ command: COMMAND, hint: previewFirst(again) }),
       closing: () => ({ goal: GOAL, next: [] }),
     },
   });
   if (outcome?.exitCode !== exitCodes.ok) return;
   const left = await auditCluster(request);
-  tellLeft(context, left);
+  tellLeft(context, left, outcome.stepsRun === 0 ? shown : undefined);
   exitWith(context, exitCodeOfFindings(left, flags.failOn));
 }
 
 /** The findings, the manual steps and the plan. */
-function wordsOf({ report, byHand, ownValues }: PlannedRepair): Words<PlanJson> {
+function wordsOf(
+  { report, byHand, ownValues }: PlannedRepair,
+  { hasPlan }: { readonly hasPlan: boolean },
+): Words<PlanJson> {
   const found = harmlessValue({ report, byHand });
   return (plan, paint) =>
     [
       renderAudit(found.report, paint),
       renderByHand(found.byHand, paint),
-      renderPlan(plan, { paint, nothing: GOAL, ownValues }),
+      hasPlan ? renderPlan(plan, { paint, nothing: GOAL, ownValues }) : '',
     ]
       .filter((block) => block !== '')
       .join('\n');
 }
 
-/** Shows the findings that are left. In JSON, they are the last line, after the events of the run. */
-function tellLeft({ terminal }: CliContext, report: ReportJson): void {
+/**
+ * Shows the findings that are left. In JSON, they are the last line, after the events of the run.
+ * `shown`: the report that the user has just seen, if no step has run since.
+ */
+function tellLeft({ terminal }: CliContext, report: ReportJson, shown: ReportJson | undefined): void {
   if (terminal.format === 'json') terminal.stdout.write(`${visibleJson(report)}\n`);
+  else if (shown !== undefined) show(terminal, { report, shown }, renderFurther);
   else show(terminal, report, (value, paint) => `\nfindings after the repair:\n\n${renderAudit(value, paint)}`);
 }
 
+/** Findings that the first report did not have, usually notices. They can decide the exit code. */
+function renderFurther({ report, shown }: Record<'report' | 'shown', ReportJson>, paint: Paint): string {
+  const keyOf = ({ severity, code, node, title }: FindingJson): string => JSON.stringify([severity, code, node, title]);
+  const known = new Set(shown.findings.map(keyOf));
+  const further = report.findings.filter((finding) => !known.has(keyOf(finding)));
+  if (further.length === 0) return '';
+  const blocks = groupsOf(further, headOf).map((group) => findingLines(group, paint).join('\n'));
+  return `\n${['other findings:', ...blocks, sumUp(forPeople(report), paint)].join('\n\n')}\n`;
+}
+
 /** The manual steps that a plan of repairs leaves to the user. Empty if there are none, else ends with a newline. */
-function renderByHand(
-  byHand: readonly { readonly code: string; readonly steps: readonly string[] }[],
-  paint: Paint,
-): string {
+function renderByHand(byHand: PlannedRepair['byHand'], paint: Paint): string {
   if (byHand.length === 0) return '';
-  return (
-    `${paint.bold('manual steps')}\n` + byHand.map(({ code, steps }) => `  ${code}: ${steps.join('; ')}\n`).join('')
-  );
+  return `${[paint.bold('manual steps'), ...byHandLines(byHand)].join('\n  ')}\n`;
+}
+
+/** Equal steps appear once, with their nodes. */
+function byHandLines(byHand: PlannedRepair['byHand']): readonly string[] {
+  return groupsOf(byHand, ({ code, steps }) => [code, steps]).map((group) => {
+    const [{ code, steps }] = group;
+    const nodes = nameRanges([...new Set(group.flatMap(({ node }) => node ?? []))]);
+    return `${code}${nodes === '' ? '' : ` on ${nodes}`}: ${steps.join('; ')}`;
+  });
 }

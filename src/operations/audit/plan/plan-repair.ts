@@ -82,5 +82,7 @@ function draftRepair({ findings, view, snapshot }: RepairInput): RepairPlanning 
 }
 
 function handwork(findings: readonly Finding[]): readonly ByHand[] {
-  return findings.flatMap(({ code, fix, repair }) => (repair === undefined ? [{ code, steps: [fix] }] : []));
+  return findings.flatMap(({ code, node, fix, repair }) =>
+    repair === undefined ? [{ code, ...(node !== undefined && { node }), steps: [fix] }] : [],
+  );
 }

@@ -15,6 +15,8 @@ import type { DraftBoard } from '../../../planners/board/draft-board.ts';
 /** A finding that is not repaired here, with instructions for a person. */
 export interface ByHand {
   readonly code: string;
+  /** The node of the finding, if it has one. */
+  readonly node?: string;
   readonly steps: readonly string[];
 }
 
