@@ -67,7 +67,7 @@ it('shows the gravest first, then what is not known, then the sum', () => {
           no route to host
           next: look at its network
 
-      not ok: 1 error, 2 warnings (shown as 1), 1 could not be checked
+      not ok: 1 error, 1 warning on 2 nodes, 1 could not be checked
       "
     `);
 });
@@ -107,7 +107,7 @@ it('tells once what was found on several nodes, and of each what is its own', ()
     could not be checked
       cp-1, cp-2: product_uuid: it is the host's
 
-    not ok: 6 notices (shown as 2), 2 could not be checked (shown as 1)
+    not ok: 2 notices on 4 nodes, 1 could not be checked on 2 nodes
     "
   `);
 });
@@ -116,12 +116,14 @@ it('is one line when all is well', () => {
   expect(renderReport(reportJson([], []), paint)).toBe('ok: nothing found\n');
 });
 
-it('says so if it shows the findings of several nodes as one', () => {
+it('counts a finding of several nodes once, and counts its nodes', () => {
   const shared = { ...finding, code: 'token-endless', severity: 'warning' as const, title: 'a token never expires' };
   const findings = ['cp-1', 'cp-2'].map((node) => ({ ...shared, node }));
   const text = renderReport(reportJson(findings, []), paint);
-  expect(text.match(/^(warning|ok).*/gm)).toEqual([
-    'warning  token-endless  cp-1, cp-2',
-    'ok: 2 warnings (shown as 1)',
-  ]);
+  expect(text.match(/^(warning|ok).*/gm)).toEqual(['warning  token-endless  cp-1, cp-2', 'ok: 1 warning on 2 nodes']);
+  const { code, severity, title, evidence, why, fix } = shared;
+  const ofCluster = { code, severity, title, evidence, why, fix };
+  expect(renderReport(reportJson([...findings, ofCluster], []), paint)).toContain(
+    'ok: 1 warning on 2 nodes, 1 other warning\n',
+  );
 });

@@ -97,18 +97,28 @@ export function unknownBlock(unknown: readonly UnknownJson[], paint: Paint): rea
   return [[paint.yellow('could not be checked'), ...lines]];
 }
 
-/** Counts each node's finding, as JSON and other messages do. If the text groups them, it adds the number of groups. */
+/** Counts findings as the report shows them: one that several nodes share counts once. */
 export function sumUp({ ok, findings, unknown }: ReportJson, paint: Paint): string {
   const counts = severities.flatMap((severity) => {
     const found = findings.filter((finding) => finding.severity === severity);
-    return found.length === 0 ? [] : [`${count(found.length, severity)}${shownAs(found, headOf)}`];
+    return countsOf(found, headOf, (number, other) => count(number, `${other}${severity}`));
   });
-  const unseen = unknown.length === 0 ? [] : [`${unknown.length} could not be checked${shownAs(unknown, reasonOf)}`];
+  const unseen = countsOf(unknown, reasonOf, (number, other) => `${number} ${other}could not be checked`);
   const words = [...counts, ...unseen].join(', ');
   return `${ok ? paint.green('ok') : paint.red('not ok')}: ${words === '' ? 'nothing found' : words}`;
 }
 
-function shownAs<T>(entries: readonly T[], keyOf: (entry: T) => readonly unknown[] | undefined): string {
-  const shown = groupsOf(entries, keyOf).length;
-  return shown === entries.length ? '' : ` (shown as ${shown})`;
+/** `2 warnings`. If entries are grouped: `1 warning on 2 nodes`, and `1 other warning` for those without a node. */
+function countsOf<T extends { readonly node?: string | undefined }>(
+  entries: readonly T[],
+  keyOf: (entry: T) => readonly unknown[] | undefined,
+  words: (number: number, other: '' | 'other ') => string,
+): readonly string[] {
+  if (entries.length === 0) return [];
+  const ofNodes = entries.filter(({ node }) => node !== undefined);
+  const groups = groupsOf(ofNodes, keyOf).length;
+  if (groups === ofNodes.length) return [words(entries.length, '')];
+  const nodes = new Set(ofNodes.map(({ node }) => node)).size;
+  const others = entries.length - ofNodes.length;
+  return [`${words(groups, '')} on ${count(nodes, 'node')}`, ...(others === 0 ? [] : [words(others, 'other ')])];
 }
