@@ -1,4 +1,4 @@
-import { parseDocument } from 'yaml';
+import { isMap, parseDocument } from 'yaml';
 import { kubeProxyModes, type KubeProxyMode } from '../model/kube-proxy-mode.ts';
 import type { ClusterFacts, NodeFact } from './cluster-facts.ts';
 import { clusterKey } from './keys.ts';
@@ -27,11 +27,13 @@ export function kubeProxyField({ configMaps }: Pick<ClusterFacts, 'configMaps'>,
 /**
  * The mode in which new pods of kube-proxy start.
  * Undefined if somebody has deleted kube-proxy or its configuration, or if a plan has yet to create them.
+ * Also undefined if the configuration cannot be read, because a guess would start a change of the mode.
  */
 export function configuredMode(cluster: Pick<ClusterFacts, 'configMaps' | 'workloads'>): KubeProxyMode | undefined {
   if (!(workload in cluster.workloads)) return isKubeProxyDisabled(cluster) ? 'none' : undefined;
-  if (cluster.configMaps[configMap]?.['config.conf'] === undefined) return undefined;
-  const written = kubeProxyField(cluster, 'mode');
+  const document = parseDocument(cluster.configMaps[configMap]?.['config.conf'] ?? '');
+  if (document.errors.length > 0 || !isMap(document.contents)) return undefined;
+  const written = document.get('mode');
   return kubeProxyModes.find((mode) => mode !== 'none' && mode === written) ?? 'iptables';
 }
 

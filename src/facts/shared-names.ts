@@ -11,3 +11,10 @@ export interface SharedName {
   readonly configMap: string;
   readonly key: string;
 }
+
+/** Names an entry that cannot be read, and the repair. */
+export function unreadableWords({ configMap, key }: SharedName): string {
+  const [namespace = '', name = ''] = configMap.split('/');
+  const edit = `kubectl -n ${namespace} edit configmap ${name}`;
+  return `${key} cannot be read. Compare it with a backup and correct it: ${edit}`;
+}

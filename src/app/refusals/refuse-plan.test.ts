@@ -77,6 +77,19 @@ describe('a plan', () => {
     );
   });
 
+  it('does not blame the file for a broken object, with which it cannot be compared', () => {
+    const broken = { where: 'kube-system/kubeadm-config', why: 'it cannot be read', isBroken: true } as const;
+    const unsupported = [broken, { where: 'spec.endpoint', why: 'it never changes' }];
+    expect(() => refuseWhatCannotBe(loaded, running, { unsupported, unobserved: undefined })).toThrow(
+      expect.objectContaining({
+        code: 'refused',
+        message: 'the ConfigMap kube-system/kubeadm-config is missing or cannot be read; nothing was changed',
+        details: ['kube-system/kubeadm-config: it cannot be read', 'spec.endpoint: it never changes'],
+        hint: 'repair the ConfigMap in the cluster, then run the command again',
+      }) as Error,
+    );
+  });
+
   it('says how to go on where every machine was seen', () =>
     expect(refusalOf(dark, 'cp-1 has a control plane, but no API server answers')).toMatchObject({
       details: ['no control plane answered'],

@@ -61,6 +61,8 @@ export interface SettingChange {
   readonly found: unknown;
   /** Why it cannot change. Without it, the change is still rejected unless a planner claims the field. */
   readonly why?: string;
+  /** `field` is an object in the cluster. The file is not at fault. */
+  readonly isBroken?: true;
 }
 
 /** A change that no planner supports, as text. Nothing may run while there are any. */
@@ -70,6 +72,8 @@ export interface Unsupported {
   readonly why: string;
   /** The command-line option that allows it anyway. */
   readonly option?: string;
+  /** `where` is a ConfigMap that is missing or cannot be read. */
+  readonly isBroken?: true;
 }
 
 /** Settings that a planner carries out. A path that ends with a dot stands for all fields below it. */
@@ -104,7 +108,11 @@ export function rejectionOf(change: Change): Unsupported | undefined {
   if (change.change === 'setting')
     return change.why === undefined && isClaimed(change.field)
       ? undefined
-      : { where: change.field, why: change.why ?? 'kubewright cannot change it on a running cluster' };
+      : {
+          where: change.field,
+          why: change.why ?? 'kubewright cannot change it on a running cluster',
+          ...(change.isBroken && { isBroken: true }),
+        };
   const why = whyNot(change);
   return why === undefined ? undefined : { where: `node ${change.node}`, why };
 }

@@ -17,6 +17,7 @@ import { nodeChanges, nodesOfBeginning } from './node-changes.ts';
 import { sansOfNodes } from './sans-of-nodes.ts';
 import { versionChange } from './version-change.ts';
 import { configuredModeKey } from '../../facts/kube-proxy-state.ts';
+import { unreadableWords } from '../../facts/shared-names.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import { rangesOf } from '../../model/dual-stack.ts';
 import { NODE_MASK_FLAG, NODE_IPV6_MASK_FLAG } from '../documents/default-flags.ts';
@@ -52,13 +53,11 @@ export function listChanges(
 }
 
 function unreadable({ configMap, entry }: { readonly configMap: string; readonly entry: string }): ClusterChange {
-  const [namespace = '', name = ''] = configMap.split('/');
-  return setting(
-    configMap,
-    'readable',
-    undefined,
-    `${entry} cannot be read. Compare it with a backup and correct it: kubectl -n ${namespace} edit configmap ${name}`,
-  );
+  return broken(configMap, 'readable', unreadableWords({ configMap, key: entry }));
+}
+
+function broken(configMap: string, wanted: string, why: string): ClusterChange {
+  return { change: 'setting', field: configMap, wanted, found: undefined, why, isBroken: true };
 }
 
 const presenceKey = clusterKey(
@@ -71,11 +70,11 @@ function configurationChanges(wide: ClusterWide, board: DraftBoard): readonly Cl
   const now = heldConfiguration(board);
   if (board.read(undefined, presenceKey) === false)
     return [
-      setting(
+      broken(
         'kube-system/kubeadm-config',
         'present',
-        undefined,
-        'it is missing. kubewright, kubeadm upgrade and every join need it',
+        'it is missing. kubewright, kubeadm upgrade and every join need it. ' +
+          'Create it from a backup, or with kubeadm init phase upload-config kubeadm --config FILE',
       ),
     ];
   if (now === undefined) return [];

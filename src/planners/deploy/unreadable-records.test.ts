@@ -37,8 +37,40 @@ describe('an entry of the cluster that cannot be read is named, and nothing runs
     ['kube-system/kubewright', 'applied.json', '{"networkPlugin":"flannel"}'],
   ])('%s, %s: %j', (configMap, entry, text) => {
     const { unsupported } = plan(withEntry(configMap, entry, text));
-    expect(unsupported).toEqual([{ where: configMap, why: expect.stringContaining(`${entry} cannot be read`) }]);
+    expect(unsupported).toEqual([
+      { where: configMap, why: expect.stringContaining(`${entry} cannot be read`), isBroken: true },
+    ]);
   });
+});
+
+it('a missing kubeadm-config is a broken object, and says how to get it back', () => {
+  const { unsupported } = plan(
+    withCluster(running, ({ configMaps }) => ({
+      configMaps: Object.fromEntries(Object.entries(configMaps).filter(([name]) => !name.endsWith('/kubeadm-config'))),
+    })),
+  );
+  expect(unsupported).toMatchObject([{ why: expect.stringContaining('upload-config'), isBroken: true }]);
+});
+
+describe.each([
+  ['kube-system/kubelet-config', 'kubelet', 'cluster/kubelet-settings'],
+  ['kube-system/kube-proxy', 'config.conf', 'cluster/kube-proxy-settings'],
+])('the plan names %s if it cannot be read, and skips its step', (configMap, entry, id) => {
+  it.each(['a: b: c\n d', 'only words'])('%j', (text) => {
+    const answer = plan(withEntry(configMap, entry, text));
+    expect(answer.unsupported).toEqual([]);
+    expect(answer.refused).toMatchObject([
+      { id, why: expect.stringContaining(`${configMap}: ${entry} cannot be read`) },
+    ]);
+  });
+});
+
+it.each(['nftables', 'ipvs'] as const)('a broken kube-proxy configuration is no change to the mode %s', (mode) => {
+  const wanted = { ...cluster, wide: { ...cluster.wide, kubeProxyMode: mode } };
+  const answer = planDeploy(inputFor(wanted, withEntry('kube-system/kube-proxy', 'config.conf', 'a: b: c\n d')));
+  expect(answer.unsupported).toEqual([]);
+  expect(answer.changes).not.toContainEqual(expect.objectContaining({ field: 'spec.kubeProxy.mode' }));
+  expect(answer.plan.steps.filter(({ id }) => id.includes('kube-proxy'))).toEqual([]);
 });
 
 it.each([

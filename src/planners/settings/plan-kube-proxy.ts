@@ -11,7 +11,7 @@ import { restartDigest, restartOfWorkload } from './restart-workload.ts';
 import type { Planning } from '../planning/planning.ts';
 import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
-import { documentChange } from './plan-shared-document.ts';
+import { documentChange, whyUnreadable } from './plan-shared-document.ts';
 import type { SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
 import { configuredModeKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
@@ -34,6 +34,11 @@ const notReadyKey = clusterKey(
 export function planKubeProxySettings(planning: Planning, needs: readonly DraftNeed[]): void {
   const { board, wide } = planning;
   if (wide.kubeProxyMode === 'none' || isSwitching(planning)) return;
+  const why = whyUnreadable(planning, KUBE_PROXY);
+  if (why !== undefined) {
+    board.refuse(SETTINGS_STEP, undefined, why);
+    return;
+  }
   const { document, change } = kubeProxyChange(planning);
   if (change === undefined && board.read(undefined, restartDueKey) !== true) return;
   const away = board.read(undefined, notReadyKey) ?? [];

@@ -23,7 +23,7 @@ import { planCertificateRenewal } from './plan-certificate-renewal.ts';
 import { planComponents } from './plan-components.ts';
 import { planKubeProxySettings } from './plan-kube-proxy.ts';
 import { planKubelets } from './plan-kubelets.ts';
-import { documentChange, type WantedDocument } from './plan-shared-document.ts';
+import { documentChange, whyUnreadable, type WantedDocument } from './plan-shared-document.ts';
 import { planOldFiles } from '../machine/control-plane-files.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 
@@ -102,6 +102,9 @@ function planDocument(
   wanted: WantedDocument,
   draft: Pick<Draft, 'id' | 'title' | 'needs'>,
 ): SomeStep {
+  // Joins and upgrades wait for this step. kubeadm would fail in them, because it reads the document.
+  const why = whyUnreadable(planning, wanted.name);
+  if (why !== undefined) return planning.board.refuse(draft.id, undefined, why);
   const change = documentChange(planning, wanted);
   return change && planning.board.add({ ...draft, on: { anyOf: CONTROL_PLANES }, actions: [goal(change)] });
 }

@@ -1,7 +1,7 @@
 import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
 import { sharedEntryOf, type SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
 import type { SharedDocument } from '../../model/scope.ts';
-import type { SharedName } from '../../facts/shared-names.ts';
+import { unreadableWords, type SharedName } from '../../facts/shared-names.ts';
 import { isFields, readYaml, type Fields } from '../documents/read-yaml.ts';
 import { sharedText } from '../documents/shared-text.ts';
 import type { Planning } from '../planning/planning.ts';
@@ -30,4 +30,12 @@ export function documentChange(
   return sharedEntryOf({ configMap: name.configMap, key: name.key, text: sharedText(document) }, was, (text) =>
     board.texts.add(text),
   );
+}
+
+/** Why a document cannot be compared with the file. Undefined if it can, or if it does not exist. */
+export function whyUnreadable({ board }: Planning, name: SharedName): string | undefined {
+  const text = board.read(undefined, configMapEntryKey(name.configMap, name.key));
+  return text === undefined || isFields(readYaml(text))
+    ? undefined
+    : `ConfigMap ${name.configMap}: ${unreadableWords(name)}`;
 }

@@ -1,8 +1,10 @@
 import { configuredModeKey } from '../../../facts/kube-proxy-state.ts';
+import { KUBE_PROXY } from '../../../facts/shared-names.ts';
 import { after, ofNodes, unrefused } from '../../board/step-handle.ts';
 import { NO_IPSET, modeRisks } from '../../settings/kube-proxy-risks.ts';
 import { planKubeProxyMode } from '../../settings/plan-kube-proxy-mode.ts';
 import { isSwitching } from '../../settings/plan-kube-proxy.ts';
+import { whyUnreadable } from '../../settings/plan-shared-document.ts';
 import type { Deployment } from '../deployment.ts';
 import type { Reached } from '../milestones.ts';
 
@@ -24,7 +26,9 @@ export function switchKubeProxy(
   const { board, wide, release } = planning;
   const from = board.read(undefined, configuredModeKey);
   const getsImage = from !== 'ipvs' || upgrade !== undefined;
-  if (wide.kubeProxyMode === 'ipvs' && getsImage && release.imageSet !== 'published')
+  const lacksIpset = wide.kubeProxyMode === 'ipvs' && getsImage && release.imageSet !== 'published';
+  // A broken configuration does not show whether the cluster has that mode already.
+  if (lacksIpset && (upgrade !== undefined || whyUnreadable(planning, KUBE_PROXY) === undefined))
     notes.refused.push({ where: 'spec.kubeProxy.mode', why: NO_IPSET });
   if (!isSwitching(planning)) return { settings };
   if (from !== undefined) notes.risks.push(...modeRisks(from, wide));
