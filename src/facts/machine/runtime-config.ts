@@ -1,5 +1,6 @@
 import { linesOf } from '../observe/sections.ts';
 import { awkForEach, regularFiles } from '../probes/awk-program.ts';
+import { AWK_TOML } from './toml-lines.ts';
 
 export const CONTAINERD_CONFIG = '/etc/containerd/config.toml';
 /** containerd reads these files in the order of their names, and later ones have precedence. */
@@ -16,14 +17,32 @@ export interface RuntimeFile {
   /** The data folder, if the file sets it. */
   readonly root?: string;
   readonly runtimes: readonly string[];
+  /** `SystemdCgroup` of runc, if the file sets it. */
+  readonly hasSystemdCgroup?: boolean;
+  /** The number of the first line that is certainly no TOML. */
+  readonly invalidLine?: number;
 }
 
-/** Shell that prints `#PATH` for each file, followed by its table headers and the lines that set a `root`. */
-export const RUNTIME_CONFIG = `${regularFiles(`${CONTAINERD_CONFIG} ${DROP_INS_DIR}/*.toml`)}
-${awkForEach(String.raw`print "#" file
-while ((getline line < file) > 0) if (line ~ /^[ \t]*(\[[^],]*\]+[ \t\r]*(#.*)?$|root[ \t]*=)/) print line
-close(file)`)}`;
+const READ_FILE = String.raw`print "#" file
+quotes = ""; depth = number = start = invalid = 0
+while ((getline line < file) > 0) {
+  number++; if (quotes == "" && depth == 0) start = number
+  if (!invalid && !isToml(line)) invalid = number
+  if (line ~ /^[ \t]*(\[[^],]*\]+[ \t\r]*(#.*)?$|root[ \t]*=)/) print line
+  if (match(line, /^[ \t]*SystemdCgroup[ \t]*=[ \t]*(true|false)/)) print substr(line, 1, RLENGTH)
+}
+if (invalid || quotes != "" || depth > 0) print "!" (invalid ? invalid : start)
+close(file)`;
 
+/**
+ * Shell that prints `#PATH` for each file, followed by its table headers and the lines that set `root` or
+ * `SystemdCgroup`. `!NUMBER` names a line that is no TOML.
+ */
+export const RUNTIME_CONFIG = `${regularFiles(`${CONTAINERD_CONFIG} ${DROP_INS_DIR}/*.toml`)}
+${awkForEach(READ_FILE, AWK_TOML)}`;
+
+const RUNC_OPTIONS = /^\s*\[.*\.containerd\.runtimes\.["']?runc["']?\.options\s*\]/;
+const SYSTEMD_CGROUP = /^\s*SystemdCgroup\s*=\s*(true|false)/;
 const RUNTIME_TABLE = /^\s*\[.*\.containerd\.runtimes\.["']?([\w-]+)/;
 const ROOT = /^\s*root\s*=\s*["'](\/[^"']*)["']/;
 
@@ -44,11 +63,22 @@ export function runtimeFile(path: string, lines: readonly string[]): RuntimeFile
   const [root] = lines
     .slice(0, firstTable === -1 ? undefined : firstTable)
     .flatMap((line) => ROOT.exec(line)?.[1]?.replace(/(.)\/+$/, '$1') ?? []);
+  const [invalidLine] = lines.flatMap((line) => /^!(\d+)$/.exec(line)?.[1] ?? []);
+  const hasSystemdCgroup = systemdCgroupOf(lines);
   return {
     path,
+    ...(invalidLine !== undefined && { invalidLine: Number(invalidLine) }),
+    ...(hasSystemdCgroup !== undefined && { hasSystemdCgroup }),
     ...(root !== undefined && { root }),
     runtimes: [...new Set(lines.flatMap((line) => RUNTIME_TABLE.exec(line)?.[1] ?? []))],
   };
+}
+
+function systemdCgroupOf(lines: readonly string[]): boolean | undefined {
+  const table = lines.findIndex((line) => RUNC_OPTIONS.test(line));
+  const next = lines.slice(table + 1).find((line) => /^\s*\[/.test(line) || SYSTEMD_CGROUP.test(line));
+  const value = table === -1 ? undefined : SYSTEMD_CGROUP.exec(next ?? '')?.[1];
+  return value === undefined ? undefined : value === 'true';
 }
 
 /** The facts of a host. */

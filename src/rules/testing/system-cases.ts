@@ -113,6 +113,14 @@ export const systemPreflightCases: readonly PreflightCase[] = [
     'default runtime nvida',
   ],
   [
+    'a drop-in that is no TOML',
+    member([{ path: '/etc/containerd/conf.d/50.toml', runtimes: [], invalidLine: 2 }]),
+    'runtime-undefined',
+    'warning',
+    'w-1',
+    'line 2 of /etc/containerd/conf.d/50.toml',
+  ],
+  [
     'another data folder',
     member([{ path: CONTAINERD_CONFIG, runtimes: [] }], { containerdDataDir: '/data/containerd' }),
     'data-folder-changed',
