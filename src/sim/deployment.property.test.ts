@@ -127,7 +127,7 @@ describe('a defect is noticed', () => {
             (start) => `${start}    - name: advertise-address\n      value: ${address}\n`,
           ),
         ),
-      'has settings or certificates of another node',
+      'kube-apiserver --advertise-address is ',
     ],
     [
       "a node's name in every kubelet's patch",

@@ -17,6 +17,7 @@ import { removableVerdict, sparedVerdict } from './quorum-verdicts.ts';
 import { readyVerdict } from './ready-verdict.ts';
 import { judgeConditions } from './judge-conditions.ts';
 import { rebootedVerdict } from './rebooted-verdict.ts';
+import { count } from '../../util/count.ts';
 import { NOT_RUNNING } from '../../rules/verify/process-identity.ts';
 
 const closed = (why: string, details: readonly string[] = []): GateVerdict => ({
@@ -166,9 +167,8 @@ async function judgeIdentity(
   const evidence = findings.flatMap((finding) => finding.evidence);
   if (evidence.every((line) => line.endsWith(NOT_RUNNING)))
     return closed(`${evidence.join(' and ')} on ${node}`, details);
-  return closed(
-    `${node} has settings or certificates of another node: ` +
-      [...findings.map(({ title }) => title), ...unknown.map(({ what }) => what)].join('; '),
-    details,
-  );
+  // Most findings go away by themselves soon after a join, so the line has only the facts. The details judge them.
+  const [first = '', ...others] = evidence;
+  const more = others.length === 0 ? '' : `, and ${count(others.length, 'other problem')}`;
+  return closed(`${node} has not passed its checks yet: ${first}${more}`, details);
 }
