@@ -1,4 +1,4 @@
-import type { PlanStepJson } from '../contract/plan.ts';
+import type { PlanJson, PlanStepJson } from '../contract/plan.ts';
 
 /** A node, or "any of a pool", with its steps in the order of the plan. */
 export interface Place {
@@ -9,15 +9,32 @@ export interface Place {
 }
 
 /** The places where a plan's steps run, in the order in which the plan first names them. */
-export function placesOf(steps: readonly PlanStepJson[]): readonly Place[] {
+export function placesOf({ steps, changes = [] }: Pick<PlanJson, 'steps' | 'changes'>): readonly Place[] {
+  const workers = workersOf(changes);
   const places = new Map<string, Place>();
   for (const step of steps) {
     const place =
-      'lane' in step.on ? { label: step.on.lane, node: step.on.lane } : { label: `any of ${step.on.anyOf}` };
+      'lane' in step.on ? { label: step.on.lane, node: step.on.lane } : { label: poolLabel(step.on.anyOf, workers) };
     const before = places.get(place.label)?.steps ?? [];
     places.set(place.label, { ...place, steps: [...before, step] });
   }
   return [...places.values()];
+}
+
+/** Workers that join or leave. One that joins again may have two names. */
+function workersOf(changes: NonNullable<PlanJson['changes']>): ReadonlySet<string> {
+  return new Set(
+    changes.flatMap((change) => {
+      if (!('role' in change) || change.role !== 'worker') return [];
+      return 'to' in change ? [change.node, change.to] : [change.node];
+    }),
+  );
+}
+
+/** A pool leaves out the node that its steps change, also a worker. That stays in the JSON, for reviewed plans. */
+function poolLabel(pool: string, workers: ReadonlySet<string>): string {
+  const [whole = pool, leftOut = ''] = pool.split(' but ');
+  return `any of ${workers.has(leftOut) ? whole : pool}`;
 }
 
 /**

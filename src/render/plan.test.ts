@@ -157,3 +157,16 @@ it.each([
 it('says so when there is nothing to do', () => {
   expect(show([])).toBe('nothing to do: 0 steps, the cluster matches the cluster file\n');
 });
+
+it.each([
+  ['worker', ['any of control-planes']],
+  ['control-plane', ['any of control-planes', 'any of control-planes but n-1']],
+] as const)('names a %s that leaves only if the pool has it', (role, headings) => {
+  const steps = [
+    step('cluster/record', { on: { anyOf: 'control-planes' } }),
+    step('n-1/drain', { on: { anyOf: 'control-planes but n-1' } }),
+  ];
+  const plan = planJson({ cluster: 'demo', desired: '', basis: [], steps, texts: {} });
+  const text = renderPlan({ ...plan, changes: [{ change: 'leaves', node: 'n-1', role }] }, { paint });
+  expect(text.match(/^any of .*/gm)).toEqual(headings);
+});

@@ -30,7 +30,7 @@ export function renderPlan(
   plan: PlanJson,
   { paint, ownValues = {}, nothing = 'the cluster matches the cluster file', isPartial = false }: PlanView,
 ): string {
-  const groups = groupEqual(placesOf(plan.steps), (place) => blockLines(place, plan, paint).join('\n'), ownValues);
+  const groups = groupEqual(placesOf(plan), (place) => blockLines(place, plan, paint).join('\n'), ownValues);
   const blocks = groups.map((group) => [heading(group, paint), ...blockLines(group[0], plan, paint)].join('\n'));
   const last = [
     summary(plan, isPartial ? 'for the part of the cluster that could be checked' : nothing),

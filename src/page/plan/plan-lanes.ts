@@ -20,7 +20,7 @@ export function lanesOf({ plan, ownValues }: PlanReport): readonly Lane[] {
     steps
       .flatMap(({ title, why, gates = [], actions }) => [title, why, ...gates, ...actions.flatMap(actionWords)])
       .join('\n');
-  return groupEqual(placesOf(plan.steps), show, ownValues);
+  return groupEqual(placesOf(plan), show, ownValues);
 }
 
 /**
