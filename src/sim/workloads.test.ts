@@ -116,6 +116,18 @@ it('the plan shows what moves and what is lost, as text and as Markdown', async 
   );
 });
 
+it('the removal of all workers names the pods that the taint keeps off the control planes', async () => {
+  const taints = [{ key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }];
+  const world = running({
+    nodes: [nodeJson('cp-1', { spec: { taints } }), nodeJson('w-1'), nodeJson('w-2')],
+    pods: [podJson('web-1', 'w-1'), podJson('web-2', 'w-2')],
+  });
+  const { json } = await planOn(world, fileWith({ nodes: entry.nodes.slice(0, 1) }));
+  const summary = renderSummary(json, { paint: paintFor(false), members: ['w-1', 'w-2'] });
+  expect(summary).toMatch(/nowhere to go +pod shop\/web-1 on w-1: .*taint node-role.*control-plane.*It stays Pending/);
+  expect(summary).toContain('pod shop/web-2 on w-2');
+});
+
 it('a removal waits for a budget that an interrupted run has used up, but not for one that others have', async () => {
   const world = running({ ...primary, budgets: [budgetJson('primary', [1, 1, 2])] });
   expect((await planOn(world, fileWith(WITHOUT))).json.allow).toContain('blocked-drain=w-1');
