@@ -106,13 +106,15 @@ it('names a runtime in the main file before it goes', async () => {
   expect((await planOn(world, fileWith(RUNTIME))).json.allow).toEqual([]);
 });
 
-it('warns of a drop-in that turns the cgroups of systemd off, unless a later one turns them on', async () => {
+it('names a drop-in that turns the cgroups of systemd off, unless a later one turns them on', async () => {
   const world = running();
   const table = "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]";
   world.machine('w-1').write('/etc/containerd/conf.d/50.toml', `${table}\nSystemdCgroup = false\n`);
-  expect((await planOn(world, plain)).json.allow).toEqual(['runtime-undefined=w-1']);
-  world.machine('w-1').write('/etc/containerd/conf.d/60.toml', `${table}\nSystemdCgroup = true\n`);
   expect((await planOn(world, plain)).json.allow).toEqual([]);
+  expect(world.said.splice(0).join('\n')).toContain('preflight has 1 notice');
+  world.machine('w-1').write('/etc/containerd/conf.d/60.toml', `${table}\nSystemdCgroup = true\n`);
+  await planOn(world, plain);
+  expect(world.said.join('\n')).not.toContain('notice');
 });
 
 it('warns of a default runtime that neither the file nor a drop-in defines', async () => {

@@ -10,6 +10,7 @@ const DEFAULT_RUNTIME = /^default_runtime_name = "(.+)"$/m;
 export const runtimeUndefined = definePreflightRule({
   code: 'runtime-undefined',
   severity: 'warning',
+  grades: 'another cgroup driver is a notice',
   title: 'the default runtime of containerd is not defined, or a drop-in breaks it',
   why: 'after its next start, containerd does not serve the kubelet as it should. A run may stop at this node',
   fix:
@@ -43,10 +44,12 @@ function judgeDropIns(dropIns: readonly RuntimeFile[]): readonly Complaint[] {
   const last = dropIns.findLast(({ hasSystemdCgroup }) => hasSystemdCgroup !== undefined);
   const driver =
     last?.hasSystemdCgroup === false
-      ? [`${last.path} sets SystemdCgroup = false for runc, but the kubelet uses the cgroup driver systemd`]
+      ? [`${last.path} sets SystemdCgroup = false for runc, but kubewright configures the cgroup driver systemd`]
       : [];
-  return complainOf([...invalid, ...driver], {
-    title: 'a drop-in breaks the configuration of containerd',
-    fix: 'correct or remove the file, and check the result with containerd config dump',
-  });
+  const fix = 'correct or remove the file, and check the result with containerd config dump';
+  return [
+    ...complainOf(invalid, { title: 'a drop-in breaks the configuration of containerd', fix }),
+    // The kubelet asks containerd for the driver, so such a node can work.
+    ...complainOf(driver, { severity: 'notice', title: 'a drop-in changes the cgroup driver of containerd', fix }),
+  ];
 }

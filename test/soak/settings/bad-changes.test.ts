@@ -157,7 +157,7 @@ for i in $(seq 100); do ${KUBECTL} create configmap big-$i --from-file=/run/big 
   expect((await ask(named('cp-1'), fill, { deadlineMs: 300_000 })).stderr).toContain('database space exceeded');
   const { exitCode, said } = await apply({ ...MOVED, ...withQuota(10 * QUOTA_BYTES) });
   expect(said).toContain('etcd has the alarm NOSPACE');
-  expect(said).not.toContain('of another node');
+  expect(said).not.toContain('has not passed its checks');
   expect(exitCode).toBe(0);
   await read(named('cp-2'), `${KUBECTL} create configmap accepted`);
 });
