@@ -1,8 +1,9 @@
-import { isMap, parseDocument } from 'yaml';
+import { parseDocument } from 'yaml';
 import { kubeProxyModes, type KubeProxyMode } from '../model/kube-proxy-mode.ts';
 import type { ClusterFacts, NodeFact } from './cluster-facts.ts';
 import { clusterKey } from './keys.ts';
 import { KUBEADM_ADDONS } from './kubeadm-addons.ts';
+import { lenientDocument } from './lenient-document.ts';
 
 const { workload, configMap } = KUBEADM_ADDONS['kube-proxy'];
 
@@ -31,13 +32,19 @@ export function kubeProxyField({ configMaps }: Pick<ClusterFacts, 'configMaps'>,
  */
 export function configuredMode(cluster: Pick<ClusterFacts, 'configMaps' | 'workloads'>): KubeProxyMode | undefined {
   if (!(workload in cluster.workloads)) return isKubeProxyDisabled(cluster) ? 'none' : undefined;
-  const document = parseDocument(cluster.configMaps[configMap]?.['config.conf'] ?? '');
-  if (document.errors.length > 0 || !isMap(document.contents)) return undefined;
+  const document = lenientDocument(cluster.configMaps[configMap]?.['config.conf'] ?? '');
+  if (document === undefined) return undefined;
   const written = document.get('mode');
   return kubeProxyModes.find((mode) => mode !== 'none' && mode === written) ?? 'iptables';
 }
 
 export const configuredModeKey = clusterKey('mode of kube-proxy', configuredMode, (mode) => mode ?? 'unknown');
+
+export const kubeProxyPresenceKey = clusterKey(
+  `presence of ${workload}`,
+  ({ workloads }) => workload in workloads,
+  String,
+);
 
 export const switchDueKey = clusterKey(
   'nodes that must change the mode of kube-proxy',

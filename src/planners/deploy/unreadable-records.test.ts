@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { SWITCH_DUE_ANNOTATION } from '../../facts/kube-proxy-state.ts';
+import { KUBE_PROXY_WORKLOAD } from '../../facts/shared-names.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
 import { foreign } from '../../model/foreign.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
@@ -79,4 +81,29 @@ it.each([
 ])('a patch file of %s that cannot be read keeps no plan from being made', (_, node, path) => {
   for (const text of ['a: b: c\n d', 'only words', '7', '[null]'])
     expect(() => plan(withFiles(running, node, { [path]: patchFile(text) }))).not.toThrow();
+});
+
+it.each(['kind: A\nkind: A\n', 'kind: A\n---\n'])('skips nothing for %j, which kubeadm reads', (text) => {
+  expect(plan(withEntry('kube-system/kubelet-config', 'kubelet', text)).refused).toEqual([]);
+  expect(plan(withEntry('kube-system/kube-proxy', 'config.conf', text)).refused).toEqual([]);
+});
+
+describe('while kube-proxy runs with a broken configuration', () => {
+  const broken = withCluster(withEntry('kube-system/kube-proxy', 'config.conf', 'a: b: c\n d'), ({ workloads }) => ({
+    workloads: { ...workloads, [KUBE_PROXY_WORKLOAD]: Object.values(workloads)[0]! },
+  }));
+
+  it('an unfinished change of its mode waits, and no node loses its rules', () => {
+    const annotations = { [SWITCH_DUE_ANNOTATION]: 'iptables' };
+    const answer = plan(
+      withCluster(broken, ({ nodes }) => ({ nodes: { ...nodes, 'w-1': { ...nodes['w-1']!, annotations } } })),
+    );
+    expect(answer.plan.steps.filter(({ id }) => id.includes('kube-proxy'))).toEqual([]);
+    expect(answer.refused).toMatchObject([{ why: expect.stringContaining('config.conf cannot be read') }]);
+  });
+
+  it('the file can still remove it', () => {
+    const answer = planDeploy(inputFor({ ...cluster, wide: { ...cluster.wide, kubeProxyMode: 'none' } }, broken));
+    expect(answer.plan.steps.map(({ title }) => title)).toContain('remove kube-proxy');
+  });
 });

@@ -1,6 +1,5 @@
 import type { Action } from '../../actions/action.ts';
-import { clusterKey } from '../../facts/keys.ts';
-import { configuredModeKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
+import { configuredModeKey, kubeProxyPresenceKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
 import type { NodeContext } from '../../model/cluster.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
@@ -22,12 +21,6 @@ const OTHER_OBJECTS = [
   'rolebinding/kube-proxy',
   'clusterrolebinding/kubeadm:node-proxier',
 ];
-
-const presenceKey = clusterKey(
-  `presence of ${KUBE_PROXY_WORKLOAD}`,
-  ({ workloads }) => KUBE_PROXY_WORKLOAD in workloads,
-  String,
-);
 
 interface ModeChange {
   /** Nodes of the cluster that stay. */
@@ -80,7 +73,7 @@ export function planKubeProxyMode(planning: Planning, { members, groups, needs }
 /** Other settings change with the mode, also in a run that continues an interrupted one. */
 function sharedChange(planning: Planning): Planned<Action> | undefined {
   const { board, wide } = planning;
-  if (board.read(undefined, presenceKey) !== true) return undefined;
+  if (board.read(undefined, kubeProxyPresenceKey) !== true) return undefined;
   if (wide.kubeProxyMode === 'none')
     return goal({ kind: 'objects-absent', title: 'kube-proxy', workload: KUBE_PROXY_WORKLOAD, others: OTHER_OBJECTS });
   const { change } = kubeProxyChange(planning);

@@ -13,7 +13,7 @@ import { CONTROL_PLANES, goal } from '../board/step-types.ts';
 import { kubeProxyZeros } from './kube-proxy-zeros.ts';
 import { documentChange, whyUnreadable } from './plan-shared-document.ts';
 import type { SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
-import { configuredModeKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
+import { configuredModeKey, kubeProxyPresenceKey, switchDueKey } from '../../facts/kube-proxy-state.ts';
 import { kubeProxyModeOf } from '../../model/kube-proxy-mode.ts';
 
 const SETTINGS_STEP = 'cluster/kube-proxy-settings';
@@ -85,7 +85,11 @@ export function kubeProxyChange(planning: Planning): {
 /**
  * Whether the mode changes, or an earlier run has not finished that. The pods must then not restart without a drain.
  */
-export function isSwitching({ board, wide, parts }: Planning): boolean {
+export function isSwitching(planning: Planning): boolean {
+  const { board, wide, parts } = planning;
+  // No new pod would start with such a configuration. Only a removal does not need it.
+  if (whyUnreadable(planning, KUBE_PROXY) !== undefined && board.read(undefined, kubeProxyPresenceKey) === true)
+    return wide.kubeProxyMode === 'none';
   const found = board.read(undefined, configuredModeKey);
   // The user has replaced kube-proxy, and the file does not ask for one.
   if (found === 'none' && wide.kubeProxyMode === undefined && parts.kubeProxy.owner === 'user') return false;

@@ -1,5 +1,6 @@
 import { configMapEntryKey } from '../../actions/kinds/config-map-entry.ts';
 import { sharedEntryOf, type SharedEntryAction } from '../../actions/kinds/shared-entry.ts';
+import { lenientDocument } from '../../facts/lenient-document.ts';
 import type { SharedDocument } from '../../model/scope.ts';
 import { unreadableWords, type SharedName } from '../../facts/shared-names.ts';
 import { isFields, readYaml, type Fields } from '../documents/read-yaml.ts';
@@ -32,10 +33,10 @@ export function documentChange(
   );
 }
 
-/** Why a document cannot be compared with the file. Undefined if it can, or if it does not exist. */
+/** Why Kubernetes cannot read a document. Undefined if it can, or if it does not exist. */
 export function whyUnreadable({ board }: Planning, name: SharedName): string | undefined {
   const text = board.read(undefined, configMapEntryKey(name.configMap, name.key));
-  return text === undefined || isFields(readYaml(text))
+  return text === undefined || isFields(readYaml(text)) || lenientDocument(text) !== undefined
     ? undefined
     : `ConfigMap ${name.configMap}: ${unreadableWords(name)}`;
 }
