@@ -52,6 +52,8 @@ it.each([
   '[ plugins."a]#".\'b\' ] # [\n"a b".c-d = \'hidden\\\'\ne = "hidden\\"#["',
   '[[a]]\nb = [\n  "hidden", # ]\n  [1, 2],\n  { c = true },\n]\nd = { e = [-1.5, inf] }',
   'a = """\nhidden \\""" [\n""""\nb = \'\'\'\nhidden\\\'\'\'\nc = """hidden"""',
+  'b = ["""a""", \'c:\\\', "d"]',
+  '[a] # hidden\nb = [\n["hidden"]\n]',
   'a = 1979-05-27 07:32:00Z\nb = +1\nc = false\nd = nan\ne = ""\nf = \'\'',
 ])('takes %j for TOML', (text) => {
   expect(() => parse(text)).not.toThrow();

@@ -28,7 +28,8 @@ quotes = ""; depth = number = start = invalid = 0
 while ((getline line < file) > 0) {
   number++; if (quotes == "" && depth == 0) start = number
   if (!invalid && !isToml(line)) invalid = number
-  if (line ~ /^[ \t]*(\[[^],]*\]+[ \t\r]*(#.*)?$|root[ \t]*=)/) print line
+  if (start != number) continue
+  if (match(line, /^[ \t]*(\[[^],]*\]+|root[ \t]*=[ \t]*["'][^"']*["'])/)) print substr(line, 1, RLENGTH)
   if (match(line, /^[ \t]*SystemdCgroup[ \t]*=[ \t]*(true|false)/)) print substr(line, 1, RLENGTH)
 }
 if (invalid || quotes != "" || depth > 0) print "!" (invalid ? invalid : start)

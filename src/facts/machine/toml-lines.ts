@@ -5,11 +5,11 @@
  * still open, and must be reset for each file. `bare` replaces each string by `@`, and drops the comment.
  */
 export const AWK_TOML = String.raw`
-function bare(text,   out, at) {
+function bare(text,   out, at, masked) {
   while (text != "") {
     if (quotes != "") {
-      if (quotes ~ /"/) gsub(/\\./, "", text)
-      if (!(at = index(text, quotes))) break
+      masked = text; if (quotes ~ /"/) gsub(/\\./, "__", masked)
+      if (!(at = index(masked, quotes))) break
       text = substr(text, at); sub(/^("+|'+)/, "", text); quotes = ""; continue
     }
     if (text ~ /^#/) break
