@@ -65,6 +65,7 @@ describe('the probes of a component', () => {
     [undefined, '127.0.0.1'],
     [CP_1, CP_1],
     [CP_1, undefined],
+    [CP_1, '203.0.113.7'],
   ])('reach it if it listens on %s and their host is %s', (bound, host) =>
     expect(findingsOf(scheduler('cp-1', bound, host))).toEqual([]),
   );
@@ -80,6 +81,12 @@ describe("a component with another machine's bind-address", () => {
     const [finding] = findingsOf(...changes);
     expect(finding?.evidence.join('\n')).toMatch(/yaml:\d+: --bind-address=10\.88\.210\.11, the address of cp-1/);
     expect(finding?.fix).toMatch(/^set --bind-address in .*kube-scheduler\.yaml/);
+  });
+
+  it('is not claimed if the addresses of the machine are unknown', () => {
+    const unseen: Change = (draft) => void (on(draft, 'cp-2').addresses = []);
+    const findings = findingsOf(scheduler('cp-2', '10.88.210.12', '10.88.210.12'), stopped, unseen);
+    expect(findings.find(({ code }) => code === 'manifest-not-running')?.title).toContain('does not run');
   });
 
   it('is left to apply if kubewright manages the cluster', () =>

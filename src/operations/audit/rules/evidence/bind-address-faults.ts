@@ -26,7 +26,8 @@ export function bindFaultOf(
   });
   // With ip_nonlocal_bind, a healthy component may listen on a virtual address that another machine holds.
   if (process !== undefined && missing.length === 0) return undefined;
-  if (!isNeutralHost(bound) && machine.facts?.addresses.some(({ address }) => address === bound) === false) {
+  const own = machine.facts?.addresses ?? [];
+  if (!isNeutralHost(bound) && own.length > 0 && !own.some(({ address }) => address === bound)) {
     const owner = machines.find(({ addresses }) => addresses.includes(bound));
     return {
       title: 'a component must listen on an address that its machine does not have',
@@ -47,9 +48,15 @@ function isOneAddress({ value }: Setting): boolean {
   return isAddress(value) && answersAt(value) === value;
 }
 
-/** The address that a probe asks, if it is certainly not `bound`. Without a host, the kubelet asks the node's. */
-function askedInstead({ node }: Machine, { host }: HttpProbe, bound: string): string | undefined {
-  if (host !== '') return isAddress(host) && plainAddress(answersAt(host)) !== bound ? host : undefined;
+/**
+ * The address that a probe asks, if it certainly does not lead to `bound`. One outside the machine may, through NAT.
+ * Without a host, the kubelet asks the node's address.
+ */
+function askedInstead({ node, addresses }: Machine, { host }: HttpProbe, bound: string): string | undefined {
+  if (host !== '') {
+    const asked = isAddress(host) ? plainAddress(answersAt(host)) : bound;
+    return asked !== bound && (isNeutralHost(asked) || addresses.includes(asked)) ? host : undefined;
+  }
   const own = node?.internalIPs ?? [];
   return own.length === 0 || own.map(plainAddress).includes(bound) ? undefined : `the node's address ${own[0] ?? ''}`;
 }
