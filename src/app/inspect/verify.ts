@@ -108,8 +108,13 @@ export async function verifyCluster({
   if (!hasUnexplainedPods(report, podView, snapshot)) return report;
   // The cause may have begun during the wait, such as an API server that failed.
   onProgress('looking at the machines again, because a probe pod did not start');
-  return reportOf({ ...addons, ...(await observeFromOutside(request, expected)), podView, now: new Date() }, fleet);
+  const again = await observeFromOutside(request, expected);
+  const later = reportOf({ ...addons, ...again, podView, now: new Date() }, fleet);
+  // A look that reaches less must not take back what the first one has found.
+  return hasErrors(report) && !hasErrors(later) ? report : later;
 }
+
+const hasErrors = ({ findings }: ReportJson): boolean => findings.some(({ severity }) => severity === 'error');
 
 function reportOf(input: VerifyInput, fleet: Fleet): ReportJson {
   const { findings, unknown: unseen } = verifyFindings(input);
