@@ -59,7 +59,7 @@ export function renderSummary(plan: PlanJson, { paint, ...view }: SummaryView): 
 export function renderOutline({ cluster, steps, workloads = [] }: PlanJson, paint: Paint): string {
   if (steps.length === 0) return '';
   const nodesOf = new Map<string, string[]>();
-  for (const { title, on } of steps)
+  for (const { title, on } of steps.filter((step) => !isBarrier(step)))
     nodesOf.set(title, [...(nodesOf.get(title) ?? []), ...('lane' in on ? [on.lane] : [])]);
   const rounds = [...nodesOf].map(([title, nodes]) => ({
     label: nodes.length === 0 ? THE_CLUSTER : nameRanges([...new Set(nodes)]),
@@ -68,6 +68,8 @@ export function renderOutline({ cluster, steps, workloads = [] }: PlanJson, pain
   const rows = [...rounds, ...restartRows(steps, new Set([...nodesOf.values()].flat())), ...workloadRows(workloads)];
   return [`cluster ${cluster}: ${sizeOf(steps)}. --dry-run shows the details`, ...rowLines(rows, paint), ''].join('\n');
 }
+
+const isBarrier = ({ actions, gates = [] }: PlanStepJson): boolean => actions.length + gates.length === 0;
 
 function rowLines(rows: readonly Row[], paint: Paint): readonly string[] {
   const width = Math.min(LONGEST_LABEL, Math.max(...rows.map(({ label }) => label.length)));
