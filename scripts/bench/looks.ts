@@ -14,7 +14,7 @@ import { runTimed } from './run-timed.ts';
 const LAB: TestLab = { name: 'kwlooks', subnet: '10.88.145.0/24', controlPlanes: 3, workers: 1 };
 
 const COMMANDS = {
-  plan: ['plan', '--source', 'go'],
+  plan: ['plan', '--source', 'go', '--exit-code'],
   status: ['status'],
   audit: ['audit'],
   verify: ['verify'],
@@ -31,7 +31,7 @@ const toolOf = (checkout: string): string => resolve(checkout, 'bin/kubewright')
 
 /**
  * The time of the commands that only look, and their processes on the nodes. `KUBEWRIGHT_BENCH_AGAINST` names an older
- * checkout to compare with. That one deploys the cluster, so the newer one plans only updates of its own files.
+ * checkout to compare with, which deploys the cluster. Their files on the nodes differ, so each applies before it plans.
  */
 export async function measureLooks(): Promise<object> {
   const against = process.env['KUBEWRIGHT_BENCH_AGAINST'] || undefined;
@@ -43,10 +43,17 @@ export async function measureLooks(): Promise<object> {
     await clearLab(LAB);
     const machines = await raiseLab(LAB);
     await writeClusterFile(LAB.name, file);
-    await runTimed(toolOf(against ?? ROOT), ['apply', '--yes', '--source', 'go', '-f', file]).seconds;
+    const apply = (checkout: string, ...flags: readonly string[]): Promise<unknown> =>
+      runTimed(toolOf(checkout), ['apply', '--yes', '--source', 'go', '-f', file, ...flags]).seconds;
+    await apply(against ?? ROOT);
+    const prepare = async (name: string, checkout: string): Promise<void> => {
+      if (name === 'plan') await apply(checkout, '--no-verify');
+      // Otherwise, a verification would wait for the namespace of the one before.
+      await askEach(machines.slice(0, 1), (machine) => read(machine, AWAIT_CLEANUP));
+    };
     const commands: Record<string, object> = {};
     for (const [name, words] of Object.entries(COMMANDS)) {
-      const [own, other] = await inTurn(checkouts, [...words, '-f', file], machines);
+      const [own, other] = await inTurn(checkouts, [...words, '-f', file], machines, (each) => prepare(name, each));
       commands[name] = { own, other };
     }
     return { against: commit, commands };
@@ -61,17 +68,16 @@ async function inTurn(
   checkouts: readonly string[],
   words: readonly string[],
   machines: readonly Machine[],
+  prepare: (checkout: string) => Promise<void>,
 ): Promise<readonly Figures[]> {
   const figures = new Map<string, Figures>(checkouts.map((checkout) => [checkout, { seconds: [], processes: [] }]));
   const turns = Array.from({ length: ROUNDS }, () => [...figures]).flat();
-  // Otherwise, a verification would wait for the namespace of the one before.
-  const settle = (): Promise<unknown> => askEach(machines.slice(0, 1), (machine) => read(machine, AWAIT_CLEANUP));
   for (const [checkout, { processes }] of turns) {
-    await settle();
+    await prepare(checkout);
     processes.push(await countProcesses(machines, () => runTimed(toolOf(checkout), words).seconds));
   }
   for (const [checkout, { seconds }] of turns) {
-    await settle();
+    await prepare(checkout);
     seconds.push(Number((await runTimed(toolOf(checkout), words).seconds).toFixed(2)));
   }
   return [...figures.values()];

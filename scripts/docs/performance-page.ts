@@ -263,7 +263,7 @@ function looks({ against, commands }: z.infer<typeof lookFigures>): Measurement 
       'in turn on the same cluster.' +
       (against === undefined
         ? ''
-        : ` The brackets compare with commit ${against}, which deployed it. The newer plan thus lists updates.`),
+        : ` The brackets compare with commit ${against}. Each version applies the file before its \`plan\`.`),
   };
 }
 
