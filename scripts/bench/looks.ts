@@ -31,7 +31,8 @@ const toolOf = (checkout: string): string => resolve(checkout, 'bin/kubewright')
 
 /**
  * The time of the commands that only look, and their processes on the nodes. `KUBEWRIGHT_BENCH_AGAINST` names an older
- * checkout to compare with, which deploys the cluster. Their files on the nodes differ, so each applies before it plans.
+ * checkout to compare with, which deploys the cluster.
+ * Their files on the nodes differ, so each applies before it plans.
  */
 export async function measureLooks(): Promise<object> {
   const against = process.env['KUBEWRIGHT_BENCH_AGAINST'] || undefined;

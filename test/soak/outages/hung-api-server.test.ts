@@ -11,7 +11,7 @@ pidof kube-apiserver | { read -r p; kill -STOP $$p; }'`;
 const THAW = `systemctl stop freezer || :; kill -CONT $(pidof kube-apiserver)
 curl -fsk --retry 60 --retry-delay 1 --retry-all-errors https://127.0.0.1:6443/readyz`;
 
-it('verify asks its pods although its API server hangs while they start, and it and status name that server', async () => {
+it('verify asks its pods although its API server hangs while they start. It and status name that server', async () => {
   const { machines, clusterFile } = sharedCluster();
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const onEach = (script: string) => askEach(controlPlanes, (machine) => read(machine, script));
