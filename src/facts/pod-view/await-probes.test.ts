@@ -109,7 +109,7 @@ ${wait.replace('/etc/kubernetes/', '"$d"/').replace('/proc/uptime', '"$d/up"')}`
 it('ends a watch as soon as the missing pods are ready', () => {
   const curl = `sh -c ${quote(`${print(['"ready":true', '"ready":false', '"ready":true'])}; exec tail -f /dev/null`)}`;
   const input = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; echo 7 > "$d/probes.version"; missing=2
-sleep() { echo paused; }; clock() { now=0; }
+sleep() { echo paused; }
 ${watchProbes('/pods').replace('curl', curl)}; echo ended`;
   expect(spawnSync('sh', { input, encoding: 'utf8', timeout: 20_000 }).stdout).toBe('ended\n');
 });

@@ -83,12 +83,13 @@ const NEVER_STARTS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', '
 
 /**
  * Shell that ends as soon as `$missing` more pods have started or failed to, since the list in `$d/probes`.
- * `path` is shell. It runs within `awaitProbes`. A server can end a watch at once, also with the status 200, such as
- * for a version that is too old. Only such a watch is followed by a pause, which spares the API server.
+ * `path` is shell. A server can end a watch at once, also with the status 200, such as for a version that is too old.
+ * Only such a watch is followed by a pause, which spares the API server.
  */
 export function watchProbes(path: string): string {
   const query = `"&watch=1&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=$version"`;
-  return `version=; read -r version < "$d/probes.version"
+  return `${CLOCK}
+version=; read -r version < "$d/probes.version"
 [ -p "$d/events" ] || mkfifo "$d/events"
 clock; watched=$now
 ( set -- -fN ${urlOf(path)}${query}; exec ${curlAsAdmin(AUTHORITY_FILE)} ) > "$d/events" & watch=$!
