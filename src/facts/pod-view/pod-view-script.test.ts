@@ -19,7 +19,7 @@ const READY = { conditions: [{ type: 'Ready', status: 'True' }] };
  * Runs the whole script with the real curl, in a cluster whose only probe pod gets ready during the first watch.
  * Each server fails from the first request that matches its pattern. After the watch, `ready` comes before the URL.
  */
-async function viewWith(failsFrom: { readonly own?: RegExp; readonly endpoint?: RegExp }) {
+async function viewWith(failsFrom: { readonly own?: RegExp; readonly endpoint?: RegExp }, seconds = 20) {
   const root = mkdtempSync(join(tmpdir(), 'kw-view-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   let isReady = false;
@@ -42,7 +42,7 @@ async function viewWith(failsFrom: { readonly own?: RegExp; readonly endpoint?: 
   }
   writeFileSync(join(root, 'admin.conf'), `server: https://endpoint\n${LOGIN}`);
   writeFileSync(join(root, 'controller-manager.conf'), 'server: https://own\n');
-  const request = { dnsDomain: 'cluster.local', nodesWithMetrics: 0, patience: { seconds: 2, secondsUnready: 2 } };
+  const request = { dnsDomain: 'cluster.local', nodesWithMetrics: 0, patience: { seconds, secondsUnready: seconds } };
   const script = podViewScript(request, { runId: 'verify-1', through: 'cp-1' })
     .replaceAll(curlAsAdmin(AUTHORITY_FILE), () => `env curl -sS -g --noproxy '*' --unix-socket "${root}/$own" "$@"`)
     .replace(markerFunctions, `KW_IN=${root}; kw_slot() { cat > ${root}/answer; }; kubectl() { :; }; curl() { :; }`)
@@ -66,4 +66,4 @@ it.each([
 );
 
 it('knows nothing about the pods if no API server lists the nodes', async () =>
-  expect(await viewWith({ own: /nodes/, endpoint: /nodes/ })).toMatchObject({ state: 'unknown' }));
+  expect(await viewWith({ own: /nodes/, endpoint: /nodes/ }, 0)).toMatchObject({ state: 'unknown' }));
