@@ -30,6 +30,21 @@ export function withNode(view: View, name: string, change: (node: NodeFact) => N
   });
 }
 
+/** A Node object that a step creates. Only a later look shows its other fields. */
+export function predictedNode(name: string, { isControlPlane }: Pick<NodeFact, 'isControlPlane'>): NodeFact {
+  return {
+    name,
+    isReady: false,
+    isControlPlane,
+    internalIPs: [],
+    labels: {},
+    annotations: {},
+    taints: [],
+    podCIDR: '',
+    kubeletVersion: '',
+  };
+}
+
 export function withMembers(view: View, change: (member: EtcdMemberFact) => EtcdMemberFact): View {
   return withCluster(view, ({ etcdMembers }) =>
     etcdMembers.state === 'known' ? { etcdMembers: known(etcdMembers.value.map(change)) } : {},

@@ -1,5 +1,5 @@
 import { CLUSTER_LINKS, RUNTIME_SOCKET } from '../../shell/ledger-shell.ts';
-import type { ClusterFacts, NodeFact } from '../../facts/cluster-facts.ts';
+import type { ClusterFacts } from '../../facts/cluster-facts.ts';
 import type { FileFact, HostFacts } from '../../facts/host-facts.ts';
 import { hostTraces, initState, joinProbes, joinState, type JoinState } from '../../facts/join-state.ts';
 import { KUBELET_SERVING_CERTIFICATE } from '../../facts/kubelet-addresses.ts';
@@ -24,7 +24,7 @@ import { command, quote } from '../../shell/quote.ts';
 import { TOKEN_DESCRIPTION } from './tokens.ts';
 import { INIT_MARK, JOIN_MARK } from '../../shell/remote-paths.ts';
 import { DRIFTED_EXIT, inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
-import { withHost } from '../predict.ts';
+import { predictedNode, withHost } from '../predict.ts';
 import { AWAIT_SIGNATURE } from './await-signature-shell.ts';
 import { repeatJoin } from './repeat-join-shell.ts';
 import { timeFlag } from '../../shell/time-limit.ts';
@@ -172,20 +172,6 @@ function filesAfter(role: 'control-plane' | 'worker', files: HostFacts['files'])
   };
 }
 
-function nodeAfter(node: string, isControlPlane: boolean): NodeFact {
-  return {
-    name: node,
-    isReady: false,
-    isControlPlane,
-    internalIPs: [],
-    labels: {},
-    annotations: {},
-    taints: [],
-    podCIDR: '',
-    kubeletVersion: '',
-  };
-}
-
 function joinedHost({ files, units }: HostFacts, role: 'control-plane' | 'worker'): Partial<HostFacts> {
   const kubelet = {
     load: 'loaded',
@@ -203,7 +189,7 @@ function joinedHost({ files, units }: HostFacts, role: 'control-plane' | 'worker
 }
 
 function joinedCluster(cluster: ClusterFacts, node: string, role: 'control-plane' | 'worker'): ClusterFacts {
-  const nodes = recordWith(cluster.nodes, node, nodeAfter(node, role === 'control-plane'));
+  const nodes = recordWith(cluster.nodes, node, predictedNode(node, { isControlPlane: role === 'control-plane' }));
   const workloads = withoutPodsOfNewNode(cluster.workloads);
   if (role === 'worker' || cluster.etcdMembers.state !== 'known') return { ...cluster, nodes, workloads };
   const member = {

@@ -1,10 +1,9 @@
-import type { NodeFact } from '../../facts/cluster-facts.ts';
 import { clusterKey } from '../../facts/keys.ts';
 import { kubectl } from '../../shell/kubectl.ts';
 import { quote } from '../../shell/quote.ts';
 import { recordWith } from '../../util/record-with.ts';
 import type { Kind } from '../kind.ts';
-import { withCluster, withNode } from '../predict.ts';
+import { predictedNode, withCluster, withNode } from '../predict.ts';
 import { kubeletKubectl } from '../kubelet-kubectl.ts';
 
 /** The node has its Node object again. A kubelet registers only when it starts (kubernetes 71398). */
@@ -83,20 +82,10 @@ export const nodeRegisteredKind: Kind<NodeRegisteredAction> = {
   }),
   startsPods: true,
   predict: ({ node }, view) =>
-    withCluster(view, ({ nodes }) => ({ nodes: recordWith(nodes, node, nodes[node] ?? newNode(node)) })),
+    withCluster(view, ({ nodes }) => ({
+      nodes: recordWith(nodes, node, nodes[node] ?? predictedNode(node, { isControlPlane: false })),
+    })),
 };
-
-const newNode = (name: string): NodeFact => ({
-  name,
-  isReady: false,
-  isControlPlane: false,
-  internalIPs: [],
-  labels: {},
-  annotations: {},
-  taints: [],
-  podCIDR: '',
-  kubeletVersion: '',
-});
 
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
 const NO_BALANCER = 'node.kubernetes.io/exclude-from-external-load-balancers';

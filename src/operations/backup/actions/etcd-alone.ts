@@ -7,7 +7,7 @@ import { command, quote } from '../../../shell/quote.ts';
 import { STILL_CONTROL_PLANE } from '../../../shell/still-control-plane.ts';
 import { timeFlag } from '../../../shell/time-limit.ts';
 import type { Kind } from '../../../actions/kind.ts';
-import { withHost } from '../../../actions/predict.ts';
+import { predictedNode, withHost } from '../../../actions/predict.ts';
 
 /**
  * The etcd member on this machine is the only one of its cluster, with all data that it had.
@@ -129,19 +129,7 @@ const membersAfter = (name: string): Pick<ClusterFacts, 'etcdMembers'> => ({
 
 /** The cluster that answers again, with the objects that later steps of the plan change. */
 function clusterAfter(node: string, others: readonly string[]): ClusterFacts {
-  const nodes = [node, ...others].map((name) => ({
-    ...{
-      name,
-      isReady: false,
-      isControlPlane: true,
-      internalIPs: [],
-      labels: {},
-      annotations: {},
-      taints: [],
-      podCIDR: '',
-      kubeletVersion: '',
-    },
-  }));
+  const nodes = [node, ...others].map((name) => predictedNode(name, { isControlPlane: true }));
   return {
     ...{
       via: toHostId(node),
