@@ -240,3 +240,29 @@ it.each([
   const ofServer = findings.filter(({ code, node }) => code === 'api-not-ready' && node === 'cp-1');
   expect(ofServer.map(({ code }) => code)).toEqual(codes);
 });
+
+it('keeps the errors of the first look if the second one reaches no machine', async () => {
+  let isGone = false;
+  const host: Host = {
+    ...readingHost('cp-1', (script) => {
+      if (isGone) throw new AppError('host-unreachable', 'cp-1 does not answer');
+      return script === readinessScript(undefined) ? 'ok' : encoded(recorded('control-plane'));
+    }),
+    run: async function* () {
+      await new Promise((resolve) => setImmediate(resolve));
+      isGone = true;
+      const answer = encodeAnswer(podViewWell, { probes: 'cp-1|probe-aaaa1||False\n' });
+      yield { type: 'slot.provided', slot: 'inside', bytes: Buffer.from(answer) };
+      yield { type: 'exited', exitCode: 0 };
+    },
+  };
+  const lines: string[] = [];
+  const { findings } = await verifyCluster({
+    cluster: demoCluster,
+    fleet: new Map([[toHostId('cp-1'), host]]),
+    signal: new AbortController().signal,
+    onProgress: (line) => lines.push(line),
+  });
+  expect(lines.join('\n')).toContain('looking at the machines again');
+  expect(findings.map(({ code }) => code)).toContain('process-identity');
+});

@@ -109,12 +109,18 @@ export async function verifyCluster({
   // The cause may have begun during the wait, such as an API server that failed.
   onProgress('looking at the machines again, because a probe pod did not start');
   const again = await observeFromOutside(request, expected);
-  const later = reportOf({ ...addons, ...again, podView, now: new Date() }, fleet);
-  // A look that reaches less must not take back what the first one has found.
-  return hasErrors(report) && !hasErrors(later) ? report : later;
+  const latest = { ...again, snapshot: withEarlierFacts(again.snapshot, snapshot) };
+  return reportOf({ ...addons, ...latest, podView, now: new Date() }, fleet);
 }
 
-const hasErrors = ({ findings }: ReportJson): boolean => findings.some(({ severity }) => severity === 'error');
+/** A look that reaches less must not take back what an earlier one has found. */
+function withEarlierFacts({ hosts, cluster }: Snapshot, earlier: Snapshot): Snapshot {
+  const seen = Object.entries(hosts).filter(([, fact]) => fact.state === 'known');
+  return {
+    hosts: { ...earlier.hosts, ...Object.fromEntries(seen) },
+    cluster: cluster.state === 'known' ? cluster : earlier.cluster,
+  };
+}
 
 function reportOf(input: VerifyInput, fleet: Fleet): ReportJson {
   const { findings, unknown: unseen } = verifyFindings(input);
