@@ -103,6 +103,7 @@ import { backupKinds } from '../operations/backup/kinds.ts';
 import { keysKinds } from '../operations/keys/kinds.ts';
 import { rebootKinds } from '../operations/reboot/kinds.ts';
 import { podStartsKind, podTriedKind } from './kinds/pod-starts.ts';
+import { changeKeptKind, loginCheckedKind, wayBackArmedKind } from './kinds/way-back.ts';
 import { etcdAlarmAbsentKind } from './kinds/etcd-alarm-absent.ts';
 import { authorsRecordedKind } from './kinds/authors-recorded.ts';
 import {
@@ -151,6 +152,9 @@ export const registry = {
   'component-running': componentRunningKind,
   'pod-starts': podStartsKind,
   'pod-tried': podTriedKind,
+  'way-back-armed': wayBackArmedKind,
+  'login-checked': loginCheckedKind,
+  'change-kept': changeKeptKind,
   'pods-kept': podsKeptKind,
   'pods-noted': podsNotedKind,
   'settings-back': settingsBackKind,

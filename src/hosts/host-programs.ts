@@ -5,6 +5,7 @@ import { fetchProgram } from './programs/fetch.ts';
 import { followProgram } from './programs/follow.ts';
 import { lockProgram, unlockProgram } from './programs/lock.ts';
 import { readProgram } from './programs/read.ts';
+import { reportLoginProgram } from './programs/report-login.ts';
 import { runnerProgram } from './programs/runner.ts';
 import { shareProgram, unshareProgram } from './programs/share.ts';
 import { startProgram } from './programs/start.ts';
@@ -17,6 +18,7 @@ export interface HostPrograms {
   /** The program of the transient unit. `start` writes it into the run's directory. */
   readonly runner: string;
   readonly follow: string;
+  readonly reportLogin: string;
   readonly attached: string;
   readonly upload: string;
   readonly download: string;
@@ -33,6 +35,7 @@ export function hostPrograms(layout: HostLayout): HostPrograms {
     start: startProgram(layout),
     runner: runnerProgram(layout),
     follow: followProgram(layout),
+    reportLogin: reportLoginProgram(layout),
     attached: attachedProgram(layout),
     upload: uploadProgram(layout),
     download: downloadProgram(layout),

@@ -51,6 +51,12 @@ export interface Fence {
   readonly token: number;
 }
 
+/** Names the detached script of a step on a host. */
+export interface RunName {
+  readonly runId: string;
+  readonly stepId: string;
+}
+
 /** Everything that one step does on one host, as one script. */
 export interface RunRequest {
   readonly fence: Fence;
@@ -175,7 +181,12 @@ export interface Host {
    */
   run(request: RunRequest, signal: AbortSignal): AsyncIterable<HostRunEvent>;
   /** Follows a detached run on the host from its first line. The run may be active, or finished and still stored. */
-  follow(run: { readonly runId: string; readonly stepId: string }, signal: AbortSignal): AsyncIterable<HostRunEvent>;
+  follow(run: RunName, signal: AbortSignal): AsyncIterable<HostRunEvent>;
+  /**
+   * Opens a new connection next to the shared one, becomes root, and gives the running script the result
+   * (`shell/login-mark.ts`). Throws the error of the login.
+   */
+  logInAgain(run: RunName, signal: AbortSignal): Promise<void>;
   /**
    * Stores the blob on the host. Continues a partial upload, verifies the digest on the host,
    * and sends nothing that is already there.

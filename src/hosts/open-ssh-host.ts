@@ -2,6 +2,7 @@ import { downloadFile } from './download-host.ts';
 import type { Host } from './host.ts';
 import type { HostPrograms } from './host-programs.ts';
 import { lockHost, unlockHost } from './lock-host.ts';
+import { logInAgain } from './new-login.ts';
 import type { Patience } from './patience.ts';
 import { readHost } from './read-host.ts';
 import { attachedFrame, followFrame, startFrame } from './run-frames.ts';
@@ -55,6 +56,7 @@ export function openSshHost(link: SshLink, programs: HostPrograms, patience: Pat
         { link, stepId, reconnectMs, hungMs: followMs, start: undefined, follow: followFrame(programs, runId, stepId) },
         signal,
       ),
+    logInAgain: (run, signal) => logInAgain(link, programs.reportLogin, run, signal),
     upload: (blob, options) => uploadBlob({ ...options, link, blob, patience, program: programs.upload }),
     share: (request, signal) => openShare(caller, request, signal),
     unshare: (runId, signal) => closeShare(caller, runId, signal),

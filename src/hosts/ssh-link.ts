@@ -67,11 +67,22 @@ export class SshLink implements Connection {
   #route: Route | undefined;
   #closed = false;
 
-  constructor(target: HostTarget, settings: LinkSettings) {
+  constructor(target: HostTarget, settings: LinkSettings, keys = new HostKeys(target, settings.socketPath)) {
     this.target = target;
     this.#settings = settings;
-    this.keys = new HostKeys(target, settings.socketPath);
+    this.keys = keys;
     this.#idle = new IdleSessions(settings.patience.idleMs);
+  }
+
+  /** A link that shares no connection or session with this one. It is outside the pool's limit. */
+  another(): SshLink {
+    const link = new SshLink(
+      this.target,
+      { ...this.#settings, socketPath: `${this.#settings.socketPath}.0` },
+      this.keys,
+    );
+    this.#settings.pool.exempt(link);
+    return link;
   }
 
   /**

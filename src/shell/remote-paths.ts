@@ -65,3 +65,8 @@ export const UPGRADE_DIR = `${STATE_DIR}/upgrade`;
 
 /** The node has started pods before its upgrade, and none since. Users often reboot such a node before the next run. */
 export const UPGRADE_UNPROVEN = `${STATE_DIR}/upgrade-unproven`;
+
+/** What a step needs to undo its change, until it keeps the change. A unit undoes it after a reboot. */
+export const WAY_BACK_DIR = `${STATE_DIR}/way-back`;
+export const WAY_BACK_UNIT = '/etc/systemd/system/kubewright-way-back.service';
+export const WAY_BACK_LINK = '/etc/systemd/system/multi-user.target.wants/kubewright-way-back.service';

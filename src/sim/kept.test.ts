@@ -48,7 +48,15 @@ describe('settings of kubelets', () => {
   it('go to one worker first, whose step fails if it loses pods', async () => {
     const steps = await stepsOf(running(), changed({ kubelet: { maxPods: 50 } }));
     const [first, ...others] = steps.filter(({ id }) => /^w-\d\/kubelet$/.test(id));
-    expect(kindsOf(first)).toEqual(['pods-noted', 'pod-tried', 'kubelet-settings', 'pod-starts', 'pods-kept']);
+    expect(kindsOf(first)).toEqual([
+      'pods-noted',
+      'pod-tried',
+      'way-back-armed',
+      'kubelet-settings',
+      'pod-starts',
+      'change-kept',
+      'pods-kept',
+    ]);
     expect(steps.find(({ id }) => id.endsWith('/kubelet'))).toBe(first);
     const last = steps.findLast(({ id }) => /^cp-\d\/kubelet$/.test(id))?.id;
     expect(others.map(({ needs }) => needs)).toEqual([2, 3].map(() => [{ step: last, when: 'succeeded' }]));

@@ -166,10 +166,10 @@ it('writes a file, does not lose a failed restart, and gives the earlier text ba
   const before = world.machine('w-1').text(CHRONY);
   await applyOn(world, wanted);
   expect(world.machine('w-1').text(CHRONY)).toBe(before);
-  // A node that started no pod before does not go back.
+  // A node that started no pod before goes back too.
   world.obstacleToPods = () => 'no sandbox';
   expect((await applyOn(world, wanted)).outcome?.failed.map(({ step }) => step)).toEqual(['w-1/prepare']);
-  expect(worker.text(CHRONY)).toBe('pool old');
+  expect([world.machine('w-1').has(CHRONY), worker.text(CHRONY)]).toEqual([false, 'pool old']);
   const [again] = (await planOn(world, wanted)).plan.steps;
   expect(again?.actions.map(({ action }) => action.kind)).toContain('units-restarted');
   world.obstacleTo = () => undefined;

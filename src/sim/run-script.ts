@@ -53,8 +53,8 @@ async function runActions(
     if (error instanceof JobDied) return;
     if (!(error instanceof ScriptFailed)) throw error;
     job.emit({ type: 'output', index: undefined, line: error.message });
-    if (work.undo !== undefined) {
-      work.undo();
+    if (machine.wayBack !== undefined) {
+      machine.goBack();
       settleWorld(world);
     }
     job.end(error.exitCode);

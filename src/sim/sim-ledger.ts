@@ -16,7 +16,7 @@ export interface LedgerChange {
  * content. Before the first change of all, it records the state of the machine.
  */
 export function noteChange(machine: SimMachine, { path, what, sha256 = '' }: LedgerChange): void {
-  if (machine.ledger.lines.length === 0) machine.ledger = { ...machine.ledger, lines: preflightOf(machine) };
+  noteGround(machine);
   const { lines } = machine.ledger;
   const own = lines.filter((line) => line.path === path);
   if (own.some((line) => line.what === what && line.sha256 === sha256)) return;
@@ -27,6 +27,11 @@ export function noteChange(machine: SimMachine, { path, what, sha256 = '' }: Led
     ...machine.ledger,
     lines: [...lines, { path, what, sha256, existed: before.existed, backup: before.backup, was: before.was }],
   };
+}
+
+/** `kw_ground`. */
+export function noteGround(machine: SimMachine): void {
+  if (machine.ledger.lines.length === 0) machine.ledger = { ...machine.ledger, lines: preflightOf(machine) };
 }
 
 /** `kw_claim`: records the cluster of the machine. If the CA is gone, its old record stays. */

@@ -71,6 +71,10 @@ export class SimMachine {
   /** The run for which this machine shares files, and the copies that it keeps. */
   sharing: { readonly runId: string; readonly copies: Set<string> } | undefined;
   jobs: readonly SimJob[] = [];
+  /** Undoes the change of the running script. It survives a power failure. */
+  wayBack: ((machine: SimMachine) => void) | undefined;
+  /** What the workstation has reported to the running script. */
+  newLogin: 'yes' | 'no' | undefined;
   lock: (Omit<LockFact, 'isHeld'> & { readonly untilMs: number }) | undefined;
   #boots = 1;
   #pids = 100;
@@ -283,6 +287,11 @@ export class SimMachine {
     this.versions = { ...this.versions, [path]: was.version };
   }
 
+  goBack(): void {
+    this.wayBack?.(this);
+    this.wayBack = undefined;
+  }
+
   /** Restarts the unit's process. Its `ExecStartPre` records the current inputs. */
   start(unit: string): void {
     const now = this.facts.units[unit] ?? STOPPED;
@@ -312,7 +321,7 @@ export class SimMachine {
   /** Simulates a power failure. Running scripts stop, and the memory is lost. */
   cut(): void {
     this.isUp = false;
-    this.sharing = undefined;
+    this.sharing = this.newLogin = undefined;
     this.memory = AT_BOOT;
     this.emptyDirectory('/run');
     this.set(SYSCTLS);
@@ -325,6 +334,7 @@ export class SimMachine {
   boot(): void {
     this.isUp = true;
     this.#boots += 1;
+    this.goBack();
     for (const path of this.paths('/run/kubewright/')) this.remove(path);
     this.facts = { ...this.facts, platform: { ...this.facts.platform, bootId: `${this.name}-${this.#boots}` } };
     const settings = this.paths('/etc/sysctl.d/').flatMap((path) => [...this.text(path).matchAll(/^(\S+) = (.*)$/gm)]);
@@ -351,8 +361,8 @@ export class SimMachine {
 
   /** Copies the state of another machine with the same name. */
   becomeCopyOf(other: SimMachine): void {
-    const { facts, etcdMemberId, replica, versions, directories, ledger } = other;
-    Object.assign(this, { facts, etcdMemberId, replica, versions, directories, ledger });
+    const { facts, etcdMemberId, replica, versions, directories, ledger, wayBack } = other;
+    Object.assign(this, { facts, etcdMemberId, replica, versions, directories, ledger, wayBack });
     const { served, hasRegistered, kubeletVersion, memory, jobs, lock } = other;
     Object.assign(this, { served, hasRegistered, kubeletVersion, memory, jobs, lock });
     for (const digest of other.blobs) this.blobs.add(digest);

@@ -109,6 +109,12 @@ export class SimOperator {
       ),
       run: (request) => (meter.sent(sizeOf(request)), this.#run(machine, request)),
       follow: (run) => this.#follow(machine, run),
+      logInAgain: async () => {
+        await this.#reach(machine);
+        const obstacle = this.#world.obstacleToLogin(machine);
+        machine.newLogin = obstacle === undefined ? 'yes' : 'no';
+        if (obstacle !== undefined) throw new AppError('host-unreachable', obstacle);
+      },
       upload: async ({ sha256 }, { onKept }) => {
         meter.sent(PROGRAMS.upload.length);
         await this.#reach(machine);

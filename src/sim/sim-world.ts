@@ -61,6 +61,8 @@ export class SimWorld {
   operatorComplaint: string | undefined;
   /** Returns why no new pod starts on a machine whose services run. */
   obstacleToPods: (machine: SimMachine) => string | undefined = () => undefined;
+  /** Returns why a machine rejects a new SSH login. Open connections continue. */
+  obstacleToLogin: (machine: SimMachine) => string | undefined = () => undefined;
   /** The members that the etcd of a node lists when an upgrade asks it. */
   listedBy: (node: string, members: readonly SimMember[]) => readonly SimMember[] = (_node, members) => members;
   /** What the API lists for the judgement of drains. Steps do not change it. */

@@ -1,6 +1,9 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
 import { TRIAL_MANIFEST } from '../actions/kinds/trial-pod-shell.ts';
 import type { WayBack } from '../actions/kinds/way-back-shell.ts';
+import { KUBELET_UNIT } from '../planners/files/kubelet.ts';
+import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
+import { noteGround } from './sim-ledger.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { ScriptFailed, type Effect, type Work } from './work.ts';
 import { UPGRADE_UNPROVEN } from '../shell/remote-paths.ts';
@@ -16,29 +19,49 @@ async function tryPod(work: Work): Promise<string | undefined> {
   return obstacleOn(work);
 }
 
-function wayBack(machine: SimMachine, { paths, sysctls, unit }: WayBack): () => void {
-  const { facts, versions } = machine;
+const passed = new WeakSet<Work>();
+const REPORT_PAUSES = 10;
+
+function wayBack(machine: SimMachine, { paths, sysctls }: WayBack): (same: SimMachine) => void {
+  const { facts, versions, ledger } = machine;
   const files = Object.fromEntries(paths.map((path) => [path, machine.file(path)]));
-  return () => {
-    machine.put(files);
-    machine.versions = versions;
-    machine.set(Object.fromEntries(Object.entries(facts.sysctls).filter(([name]) => sysctls.includes(name))));
-    if (machine.facts.units[unit]?.mainPid !== facts.units[unit]?.mainPid) machine.start(unit);
+  const isCovered = ({ path }: { readonly path: string }): boolean => paths.includes(path);
+  return (same) => {
+    same.put(files);
+    same.versions = versions;
+    same.set(Object.fromEntries(Object.entries(facts.sysctls).filter(([name]) => sysctls.includes(name))));
+    const lines = [...same.ledger.lines.filter((line) => !isCovered(line)), ...ledger.lines.filter(isCovered)];
+    same.ledger = { ...same.ledger, lines };
+    for (const unit of [CONTAINERD_UNIT, KUBELET_UNIT]) {
+      if (same.facts.units[unit]?.mainPid === facts.units[unit]?.mainPid || !same.isRunning(unit)) continue;
+      if (facts.units[unit]?.active === 'active') same.start(unit);
+      else same.stop(unit);
+    }
   };
 }
 
-/** Effects of the trials of a new pod around a change. */
+/** Effects of the trials around a change. */
 export const trialEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
-  'pod-tried': async ({ back }, work) => {
+  'pod-tried': async ({ isUpgrade }, work) => {
     if ((await tryPod(work)) !== undefined) return;
-    if (back === undefined) work.machine.write(UPGRADE_UNPROVEN, '');
-    else work.undo = wayBack(work.machine, back);
+    if (isUpgrade === true) work.machine.write(UPGRADE_UNPROVEN, '');
+    else passed.add(work);
   },
   'pod-starts': async ({ isUpgrade }, work) => {
-    const hasPassed = isUpgrade === true ? work.machine.has(UPGRADE_UNPROVEN) : work.undo !== undefined;
+    const hasPassed = isUpgrade === true ? work.machine.has(UPGRADE_UNPROVEN) : passed.has(work);
     const obstacle = hasPassed ? await tryPod(work) : undefined;
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
     if (isUpgrade === true) work.machine.remove(UPGRADE_UNPROVEN);
-    work.undo = undefined;
+  },
+  'way-back-armed': ({ back }, { machine }) => {
+    noteGround(machine);
+    machine.wayBack = wayBack(machine, back);
+  },
+  'change-kept': (_action, { machine }) => void (machine.wayBack = undefined),
+  'login-checked': async (_action, { machine, pause }) => {
+    for (let round = 0; round < REPORT_PAUSES && machine.newLogin === undefined; round += 1) await pause();
+    const { newLogin } = machine;
+    machine.newLogin = undefined;
+    if (newLogin !== 'yes') throw new ScriptFailed('timed out waiting for: a new SSH login');
   },
 };

@@ -12,8 +12,6 @@ export interface Work {
   readonly provide: (slot: Slot, text: string) => void;
   /** Lets time pass. The power may fail meanwhile, and then nothing after it happens. */
   readonly pause: () => Promise<void>;
-  /** Runs if the script fails. */
-  undo?: (() => void) | undefined;
 }
 
 /** Ends a script with this exit code. */

@@ -25,6 +25,8 @@ export interface SshTestServer {
   cut(): void;
   /** Runs this instead of every command, as `command=` in authorized_keys has it. */
   force(command: string): void;
+  /** Rejects the key from now on. Open connections continue. */
+  rejectLogins(): void;
   /** Drops this number of next connections. */
   refuse(count: number): void;
   /** Drops connections if more than this number are still logging in, like sshd (MaxStartups). */
@@ -59,12 +61,14 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
     mostLogins: Number.POSITIVE_INFINITY,
     dropped: 0,
     forced: undefined as string | undefined,
+    isRejecting: false,
   };
   const delays = new Map<LoginPart, number>();
   const after: After = (part, act) =>
     delays.has(part) ? AbortSignal.timeout(delays.get(part)!).addEventListener('abort', act) : act();
   const server = new ssh2.Server({ hostKeys: [options.hostKey] }, (client) => {
     state.connections += 1;
+    if (state.isRejecting) return void rejectAll(client);
     accept(client, options, after, (command) => {
       commands.push(command);
       return state.forced ?? command;
@@ -103,6 +107,7 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
     forwarded,
     cut: () => sockets.forEach((socket) => socket.destroy()),
     force: (command) => void (state.forced = command),
+    rejectLogins: () => void (state.isRejecting = true),
     refuse: (count) => void (state.refusals = count),
     limitLogins: (count) => void (state.mostLogins = count),
     dropped: () => state.dropped,
@@ -115,6 +120,9 @@ export async function startSshTestServer(options: SshTestServerOptions): Promise
   };
   return handle;
 }
+
+const rejectAll = (client: Connection): Connection =>
+  client.on('error', () => undefined).on('authentication', (context) => context.reject(['publickey']));
 
 function once(act: () => void): () => void {
   let isDone = false;

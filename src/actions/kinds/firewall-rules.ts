@@ -28,8 +28,11 @@ import { withHost } from '../predict.ts';
  * Changes kubewright's rules in a running firewall. ufw stores them itself. firewalld gets them at boot from the files
  * of its policies, which come first in the step.
  */
-export interface FirewallRulesAction {
+export interface FirewallRulesAction extends FirewallChange {
   readonly kind: 'firewall-rules';
+}
+
+export interface FirewallChange {
   readonly firewall: Firewall;
   readonly add: readonly FirewallRule[];
   readonly remove: readonly FirewallRule[];
@@ -123,7 +126,7 @@ function firewalldCommands(verb: 'add' | 'remove', rules: readonly FirewallRule[
 const podRanges = (rules: readonly FirewallRule[]): readonly string[] =>
   partsOf(rules).flatMap((rule) => (rule.chain === 'forward' && rule.side === 'from' ? [rule.range] : []));
 
-function commandsOf({ firewall, add, remove }: FirewallRulesAction): readonly string[] {
+export function firewallCommands({ firewall, add, remove }: FirewallChange): readonly string[] {
   if (firewall === 'firewalld')
     return [
       ...firewalldCommands('add', add),
@@ -147,7 +150,7 @@ export const firewallRulesKind: Kind<FirewallRulesAction> = {
       ...(action.firewall === 'firewalld'
         ? ['firewall-cmd --reload   # only if it has not loaded the policies yet']
         : []),
-      ...commandsOf(action),
+      ...firewallCommands(action),
     ].join('\n'),
   }),
   probes: () => [{ probe: 'machine' }],
@@ -162,7 +165,7 @@ export const firewallRulesKind: Kind<FirewallRulesAction> = {
       recordState(action.firewall),
       // firewalld makes new policies only at a reload. Later changes do without it.
       ...(action.firewall === 'firewalld' ? [`${HAS_POLICIES} || ${RELOAD_FIREWALLD}`] : []),
-      ...commandsOf(action),
+      ...firewallCommands(action),
       ...(action.firewall === 'ufw' ? partsOf(action.add).map(ufwCheck) : []),
     ].join('\n'),
     inputs: [],

@@ -16,7 +16,7 @@ function prepare(from: string, to: string, node = '110 Ready') {
   const [setting, file, manifests] = [root.at('proc/sys/net/a'), root.at('file'), root.at('etc/kubernetes/manifests')];
   writeFileSync(setting, `${from}\n`);
   writeFileSync(file, 'old');
-  for (const name of ['systemctl', 'sleep', 'chown']) root.standIn(name);
+  for (const name of ['systemctl', 'systemd-run', 'sleep', 'chown']) root.standIn(name);
   root.standIn('date', `echo $((40 * $(grep -c ^date ${root.at('calls')})))`);
   root.standIn('kubectl', `case "$*" in *'get node'*) echo ${node} ;; *) echo pod/a; echo pod/b ;; esac`);
   root.standIn('crictl', `[ -e ${manifests}/*.json ] && ! grep -q bad ${setting} && echo id`);
@@ -25,14 +25,16 @@ function prepare(from: string, to: string, node = '110 Ready') {
   const expire = `kill -ALRM "$(cat ${root.at('timer')})"; exec tail -f /dev/null`;
   if (to === 'bad and slow') root.standIn('journalctl', expire);
   const actions: readonly Action[] = [
+    { kind: 'pod-tried', ...TRIAL },
     {
-      kind: 'pod-tried',
+      kind: 'way-back-armed',
       ...TRIAL,
-      back: { paths: [file], sysctls: ['net.*'], others: ['chrony'], unit: 'containerd.service', states: [] },
+      back: { paths: [file], sysctls: ['net.*'], units: ['chrony'], states: [], firewalls: [] },
     },
     { kind: 'absent', path: file, because: '', secret: false },
     { kind: 'sysctl', name: 'net.a', value: to },
     { kind: 'pod-starts', ...TRIAL, keys: [] },
+    { kind: 'change-kept' },
   ];
   return { root, manifests, planned: actions.map((action) => ({ role: 'means', action }) as const) };
 }

@@ -4,23 +4,18 @@ import { OWN_WARNING } from '../../util/own-words.ts';
 import type { Kind, MeansKind } from '../kind.ts';
 import { withFile } from '../predict.ts';
 import { TRIAL_MANIFEST, TRIAL_SECONDS, trialPodShell } from './trial-pod-shell.ts';
-import { keepShell, restoreShell, type WayBack } from './way-back-shell.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
-interface Trial {
+export interface Trial {
   readonly node: string;
   /** The pause image. */
   readonly image: string;
 }
 
-/**
- * Tries a new pod before a change. If it starts, every failure up to the step's `PodStartsAction` takes the way back.
- * If not, the step goes on with a warning, because the change may be the repair.
- */
+/** Tries a new pod before a change. If none starts, the step goes on with a warning: the change may be the repair. */
 export interface PodTriedAction extends Trial {
   readonly kind: 'pod-tried';
-  /** Absent in an upgrade. */
-  readonly back?: WayBack;
+  readonly isUpgrade?: true;
 }
 
 /** A node that has started a pod before a change still starts one. As a goal: no earlier trial is unfinished. */
@@ -31,7 +26,6 @@ export interface PodStartsAction extends Trial {
   readonly isUpgrade?: true;
 }
 
-export const UNDONE = 'kubewright has undone the change';
 const PASSED = '"$KW_IN/pod-started"';
 /** A node that an earlier step has restarted may need a moment. */
 const SETTLED_SECONDS = 10;
@@ -40,17 +34,15 @@ const LASTS = { usualSeconds: 4, mostSeconds: 2 * TRIAL_SECONDS };
 const takesPods = (seconds: number): string => `kw_pause=1 kw_until ${seconds} 'the node' takes_pods > /dev/null`;
 const say = (words: string): string => `printf '%s: %s\\n' ${quote(words)} "$why"`;
 
-function goBackShell({ node, image }: Trial, back: WayBack): string {
-  const restored = `${UNDONE} on ${node}`;
-  return `[ -e ${PASSED} ] || exit 0
-rm -f ${TRIAL_MANIFEST}
-${restoreShell(back)}
-${trialPodShell(node, image)}
-if [ -n "$unrestored" ]; then printf 'kubewright could not restore:%s\\n' "$unrestored"
-elif [ -n "\${kw_is_ending:-}" ]; then printf '%s\\n' ${quote(restored)}
+const markOf = (isUpgrade: true | undefined): string => (isUpgrade === true ? UPGRADE_UNPROVEN : PASSED);
+
+/** Prints `words` after a way back. If a pod started before the change, it adds whether one starts again. */
+export function triedAgainShell({ node, image }: Trial, words: string): string {
+  return `${trialPodShell(node, image)}
+if [ ! -e ${PASSED} ] || [ -n "\${kw_is_ending:-}" ]; then printf '%s\\n' ${quote(words)}
 elif ${takesPods(TRIAL_SECONDS)} && has_room && starts_pod; then
-  printf '%s\\n' ${quote(`${restored}, which starts pods again`)}
-else ${say(`${restored}, but no new pod starts there`)}; fi`;
+  printf '%s\\n' ${quote(`${words}, which starts pods again`)}
+else ${say(`${words}, but no new pod starts there`)}; fi`;
 }
 
 export const podTriedKind: MeansKind<PodTriedAction> = {
@@ -58,14 +50,13 @@ export const podTriedKind: MeansKind<PodTriedAction> = {
   details: () => ({}),
   probes: () => [],
   lasts: () => LASTS,
-  script: ({ node, image, back }) => ({
+  script: ({ node, image, isUpgrade }) => ({
     shell: `${trialPodShell(node, image)}
 rm -f ${TRIAL_MANIFEST}
 if ${takesPods(SETTLED_SECONDS)} && has_room && starts_pod; then
-${back === undefined ? `: > ${UPGRADE_UNPROVEN}` : `${keepShell(back)}\n: > ${PASSED}`}
+: > ${markOf(isUpgrade)}
 else ${say(`${OWN_WARNING}${node} starts no new pod even before the change`)}; fi`,
     inputs: [],
-    ...(back !== undefined && { undo: goBackShell({ node, image }, back) }),
   }),
 };
 
@@ -83,7 +74,7 @@ export const podStartsKind: Kind<PodStartsAction> = {
   },
   lasts: () => LASTS,
   script: ({ node, image, isUpgrade }) => {
-    const mark = isUpgrade === true ? UPGRADE_UNPROVEN : PASSED;
+    const mark = markOf(isUpgrade);
     // A kubelet of another version may restart the network plugin.
     return {
       shell: `[ -e ${mark} ] || exit 0

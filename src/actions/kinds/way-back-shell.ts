@@ -1,6 +1,20 @@
-import { glob } from '../../shell/each-setting.ts';
+import { NODE_SERVICES } from '../../facts/node-services.ts';
 import { sysctlPath } from '../../model/node-system.ts';
+import { EARLIER_LEDGER } from '../../shell/adoption-paths.ts';
+import { glob } from '../../shell/each-setting.ts';
+import { hostLayout } from '../../shell/host-layout.ts';
 import { command, quote } from '../../shell/quote.ts';
+import {
+  BACKUP_DIR,
+  KEPT_DIR,
+  LEDGER,
+  STATE_DIR,
+  WAY_BACK_DIR,
+  WAY_BACK_LINK,
+  WAY_BACK_UNIT,
+} from '../../shell/remote-paths.ts';
+import { DRIFTED_EXIT } from '../kind.ts';
+import { firewallCommands, type FirewallChange } from './firewall-rules.ts';
 import { withoutStates, type KubeletState } from './kubelet-settings.ts';
 
 /** What a step changes on a node, and restores if the change fails. */
@@ -8,60 +22,149 @@ export interface WayBack {
   /** Files, and links to programs. */
   readonly paths: readonly string[];
   readonly sysctls: readonly string[];
-  /** The service that reads the files. */
-  readonly unit: string;
-  /** The units of `os.files`. Those that ran before restart too, and the others stop. */
-  readonly others?: readonly string[];
+  /** The units of `os.files`. Those that ran before restart, and the others stop. */
+  readonly units: readonly string[];
   readonly states: readonly KubeletState[];
+  readonly firewalls: readonly FirewallChange[];
 }
 
-const copyOf = (index: number): string => `"$KW_IN/kept-file-${index}"`;
-const VALUES = '"$KW_IN/kept-values"';
-const RUNNING = '"$KW_IN/kept-units"';
-/** systemd finishes the job by itself if the step has no time left. */
+/** While this file exists, the change is not kept. Only `settle` removes it. */
+export const ARMED = `${WAY_BACK_DIR}/armed`;
+/** The program that ends a way back. It undoes the change, unless its argument is `keep`. */
+export const SETTLE = `${WAY_BACK_DIR}/settle`;
+
+const SERVICES = [NODE_SERVICES.containerd, NODE_SERVICES.kubelet];
+/** systemd finishes the job by itself if the step has no time left, or the machine boots. */
 const NO_WAIT = '${kw_is_ending:+--no-block}';
-const startOf = (unit: string): string => command('systemctl', 'show', '-p', 'InvocationID', '--value', unit);
+const START_OF = `start_of() { systemctl show -p InvocationID,ActiveState "$1" | sort | tr '\\n' ' '; }`;
 
-/** The copies last as long as the step. */
-export function keepShell({ paths, sysctls, unit, others = [] }: WayBack): string {
-  return [
-    'keep() { if [ -e "$1" ] || [ -L "$1" ]; then cp -a "$1" "$2"; fi; }',
-    `keep_values() { for path; do ! value=$(cat "$path" 2> /dev/null) || printf '%s %s\\n' "$path" "$value"; done; }`,
-    ...paths.map((path, index) => `keep ${quote(path)} ${copyOf(index)}`),
-    `keep_values ${sysctls.map(sysctlPath).map(glob).join(' ')} > ${VALUES}`,
-    ...others.map(quote).map((other) => `! systemctl is-active -q ${other} || echo ${other} >> ${RUNNING}`),
-    `${startOf(unit)} > "$KW_IN/kept-start"`,
-  ].join('\n');
-}
+/** It runs before the network and the kernel's settings are set up, so that the machine boots with its old files. */
+const UNIT = `# Written by kubewright.
+[Unit]
+Description=Undo an unfinished change of kubewright
+DefaultDependencies=no
+ConditionPathExists=${SETTLE}
+After=local-fs.target
+Wants=network-pre.target
+Before=network-pre.target systemd-sysctl.service sysinit.target
 
-const RESTORE = `restore() {
-  if [ ! -e "$2" ] && [ ! -L "$2" ]; then rm -f "$1"; return; fi
-  beside=\${1%/*}/.\${1##*/}.kubewright-new
-  rm -f "$beside"; cp -a "$2" "$beside" && mv -fT "$beside" "$1"
-}
-unrestored=
-while read -r path value; do
-  [ ! -e "$path" ] || [ "$(cat "$path")" = "$value" ] || printf '%s\\n' "$value" > "$path" \
-|| unrestored="$unrestored $path"
-done < ${VALUES}`;
+[Service]
+Type=oneshot
+Environment=kw_is_ending=yes
+ExecStart=/bin/sh ${SETTLE}
+TimeoutStartSec=120
+`;
 
 /**
- * Restores as much as it can, and lists the rest in `$unrestored`.
- * The service restarts only if the step has restarted or stopped it.
+ * - `restore PATH NUMBER`: only a mark says that the file was absent, so a lost copy deletes nothing.
+ * - `restore_unit UNIT`: a unit of the type `oneshot` applies a file by running, so it runs again.
+ * - `restore_ledger`: the paths get the lines that they had before the step.
  */
-export function restoreShell({ paths, unit, states, others = [] }: WayBack): string {
-  const asBefore = (other: string): string =>
-    `if grep -qsxF ${other} ${RUNNING}; then systemctl reset-failed ${other}; systemctl restart ` +
-    `${NO_WAIT} ${other} || unrestored="$unrestored "${other}; else systemctl stop ${NO_WAIT} ${other}; fi`;
+const RESTORE = `${START_OF}
+restore() {
+  if [ -e "absent-$2" ]; then rm -f "$1"; return; fi
+  beside=\${1%/*}/.\${1##*/}.kubewright-new
+  rm -f "$beside"; cp -a "file-$2" "$beside" && mv -fT "$beside" "$1" || { rm -f "$beside"; return 1; }
+}
+restore_unit() {
+  if grep -qE '=(inactive|failed) ' "start-$1" && [ "$(systemctl show -p Type --value "$1")" != oneshot ]; then
+    systemctl stop ${NO_WAIT} "$1" 2> /dev/null; return 0; fi
+  systemctl reset-failed "$1" 2> /dev/null; systemctl restart ${NO_WAIT} "$1"
+}
+has_restarted() { [ "$(start_of "$1")" != "$(cat "start-$1")" ]; }
+restore_values() {
+  while read -r path value; do
+    [ ! -e "$path" ] || [ "$(cat "$path")" = "$value" ] || printf '%s\\n' "$value" > "$path" || lost="$lost $path"
+  done < values
+}
+restore_ledger() {
+  (umask 077; { grep -avF -f subjects ${LEDGER}; [ "$?" != 2 ] && cat lines; } > ${LEDGER}.new) &&
+    sync -d ${LEDGER}.new && mv -f ${LEDGER}.new ${LEDGER}
+}`;
+
+/** Restores as much as it can, and lists the rest in `$lost`. A service restarts only if the step has restarted it. */
+function undoLines({ paths, units, states, firewalls }: WayBack): readonly string[] {
+  const asBefore = (unit: string): string => `restore_unit ${quote(unit)} || lost="$lost "${quote(unit)}`;
   return [
-    RESTORE,
-    ...paths.map(quote).map((path, index) => `restore ${path} ${copyOf(index)} || unrestored="$unrestored "${path}`),
+    'restore_values',
+    ...paths.map(quote).map((path, index) => `restore ${path} ${index} || lost="$lost "${path}`),
+    // A file that keeps the new content also keeps its record.
+    `[ -n "$lost" ] || restore_ledger || lost=' ${LEDGER}'`,
+    ...firewalls
+      .flatMap(({ firewall, add, remove }) => firewallCommands({ firewall, add: remove, remove: add }))
+      .map((line) => `{ ${line}; } > /dev/null 2>&1`),
     'systemctl daemon-reload',
-    ...others.map(quote).map(asBefore),
-    `if [ "$(${startOf(unit)})" != "$(cat "$KW_IN/kept-start")" ] || ! systemctl is-active -q ${quote(unit)}; then`,
+    ...units.map(asBefore),
+    `! has_restarted ${NODE_SERVICES.containerd} || ${asBefore(NODE_SERVICES.containerd)}`,
+    `if has_restarted ${NODE_SERVICES.kubelet}; then`,
     ...withoutStates(states),
-    command('systemctl', 'reset-failed', unit),
-    `systemctl restart ${NO_WAIT} ${quote(unit)}`,
+    asBefore(NODE_SERVICES.kubelet),
     'fi',
-  ].join('\n');
+  ];
+}
+
+/** The files are on the disk before their copies are deleted. The copies of what it cannot restore stay. */
+function settleProgram(back: WayBack): string {
+  const folders = back.paths.map((path) => path.slice(0, path.lastIndexOf('/')) || '/');
+  return `# Written by kubewright.
+export PATH=${hostLayout.path}
+${RESTORE}
+undo() {
+${undoLines(back).join('\n')}
+}
+exec 7< ${STATE_DIR}; flock 7
+lost=
+if [ -e ${ARMED} ] && cd ${WAY_BACK_DIR}; then
+  [ "\${1:-}" = keep ] || undo
+  ${command('sync', STATE_DIR, ...back.paths, ...new Set(folders))} 2> /dev/null
+  rm ${ARMED} && sync ${WAY_BACK_DIR} || exit 1
+elif [ "\${1:-}" = keep ]; then exit 1
+fi
+cd /
+rm -f ${WAY_BACK_LINK} ${WAY_BACK_UNIT}
+if [ -n "$lost" ]; then
+  kept=${KEPT_DIR}/way-back-$(date +%s)
+  (umask 077; mkdir -p ${KEPT_DIR}) && mv -T ${WAY_BACK_DIR} "$kept"
+  printf 'kubewright could not restore:%s. The earlier files are in %s\\n' "$lost" "$kept"
+  exit 1
+fi
+rm -rf ${WAY_BACK_DIR}
+for copy in ${BACKUP_DIR}/*; do
+  [ ! -e ${LEDGER} ] || grep -qsaF "\\"backup\\":\\"\${copy##*/}\\"" ${LEDGER} ${EARLIER_LEDGER} || rm -f "$copy"
+done
+`;
+}
+
+const KEEP = `${START_OF}
+keep() { if [ -e "$1" ] || [ -L "$1" ]; then cp -a "$1" "file-$2"; else : > "absent-$2"; fi; }
+keep_values() { for path; do ! value=$(cat "$path" 2> /dev/null) || printf '%s %s\\n' "$path" "$value"; done; }`;
+
+/**
+ * Each script holds the node's lock for scripts. So this unit runs when the step has ended, however that happened,
+ * and never during a step.
+ */
+const WATCH = command(
+  ...['systemd-run', '--quiet', '--collect', '--description=Undo an unfinished change of kubewright'],
+  ...['flock', `${hostLayout.runDir}/lock`, '/bin/sh', '-c', `[ ! -e ${SETTLE} ] || exec /bin/sh ${SETTLE}`],
+);
+
+/** Writes everything for the way back to the disk. What cleans up comes first, and `ARMED` last. */
+export function armShell(back: WayBack): string {
+  const { paths, sysctls, units } = back;
+  return `${KEEP}
+if [ -e ${ARMED} ]; then sh ${SETTLE}; echo 'the files of an unfinished earlier step'; exit ${DRIFTED_EXIT}; fi
+kw_ground; kw_whole_lines
+rm -rf ${WAY_BACK_DIR}; mkdir -m 700 ${WAY_BACK_DIR}; cd ${WAY_BACK_DIR}
+printf %s ${quote(settleProgram(back))} > settle
+${WATCH}
+printf %s ${quote(UNIT)} > "$KW_IN/new"; kw_replace ${WAY_BACK_UNIT} 644 root:root
+mkdir -p "$(dirname ${WAY_BACK_LINK})"; ln -sfn ${WAY_BACK_UNIT} ${WAY_BACK_LINK}
+${paths.map((path, index) => `keep ${quote(path)} ${index}`).join('\n')}
+keep_values ${sysctls.map(sysctlPath).map(glob).join(' ')} > values
+for unit in ${command(...SERVICES, ...units)}; do start_of "$unit" > "start-$unit"; done
+for path in ${command(...paths)}; do printf '{"path":"%s",\\n' "$path"; done > subjects
+grep -aF -f subjects ${LEDGER} > lines || [ "$?" = 1 ]
+sync ${STATE_DIR} ${WAY_BACK_UNIT} "$(dirname ${WAY_BACK_UNIT})" "$(dirname ${WAY_BACK_LINK})"
+find . ! -type l -exec sync {} +
+: > ${ARMED}; sync ${ARMED} .`;
 }

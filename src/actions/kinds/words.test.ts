@@ -301,6 +301,9 @@ it('shows of each action what it runs, restarts and writes', () => {
     authors-recorded
     etcd-alarm-absent | etcdctl alarm disarm
     pod-tried
+    login-checked
+    change-kept
+    way-back-armed
     pod-starts
     pods-noted
     settings-back | kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/kubewright/kubectl-cache label node w-1 --overwrite disk=ssd

@@ -1,29 +1,32 @@
 import fc from 'fast-check';
 import { node, path } from './any-values.ts';
 
+const image = fc.constant('registry.k8s.io/pause:3.10');
+
 /** Any fields of the kinds that accompany a change of settings. */
 export const anyChangeFields = {
   'authors-recorded': fc.record({ entries: fc.subarray(['author-0123', 'author-4567']) }),
   'pod-starts': fc.record(
     {
       node,
-      image: fc.constant('registry.k8s.io/pause:3.10'),
+      image,
       keys: fc.constant([]),
       isUpgrade: fc.constant(true as const),
     },
     { requiredKeys: ['node', 'image', 'keys'] },
   ),
-  'pod-tried': fc.record(
-    {
-      node,
-      image: fc.constant('registry.k8s.io/pause:3.10'),
-      back: fc.record({
-        paths: fc.array(path, { maxLength: 2 }),
-        sysctls: fc.subarray(['vm.swappiness']),
-        unit: fc.constant('kubelet.service'),
-        states: fc.subarray(['cpu_manager_state' as const]),
-      }),
-    },
-    { requiredKeys: ['node', 'image'] },
-  ),
+  'pod-tried': fc.record({ node, image, isUpgrade: fc.constant(true as const) }, { requiredKeys: ['node', 'image'] }),
+  'way-back-armed': fc.record({
+    node,
+    image,
+    back: fc.record({
+      paths: fc.array(path, { maxLength: 2 }),
+      sysctls: fc.subarray(['vm.swappiness']),
+      units: fc.subarray(['chrony.service']),
+      states: fc.subarray(['cpu_manager_state' as const]),
+      firewalls: fc.constant([]),
+    }),
+  }),
+  'login-checked': fc.constant({}),
+  'change-kept': fc.constant({}),
 };

@@ -25,7 +25,10 @@ export function refuseUnreviewed(plan: PlanJson, reviewed: PlanJson): void {
 const formerId = ({ id }: PlanStepJson): string => id.replace(/\/forget-join$/, '/forget');
 
 /** These belong to the change that they accompany. Plans of earlier versions have only that change. */
-const IMPLIED: ReadonlySet<string> = new Set(['etcd-handed-over', 'pod-tried', 'pod-starts', 'authors-recorded']);
+const IMPLIED: ReadonlySet<string> = new Set([
+  ...['etcd-handed-over', 'pod-tried', 'pod-starts', 'authors-recorded'],
+  ...['way-back-armed', 'login-checked', 'change-kept'],
+]);
 
 function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): readonly string[] {
   // A proof changes nothing, so it needs no review.

@@ -13,7 +13,8 @@ import type { FileExchange } from '../sharing/file-exchange.ts';
 import { ChannelOf } from '../../util/channel.ts';
 import { OWN_WORDS, PODS_STAY } from '../../util/own-words.ts';
 import { failedChange } from './failed-change.ts';
-import { UNDONE } from '../../actions/kinds/pod-starts.ts';
+import { UNDONE } from '../../actions/kinds/way-back.ts';
+import { LoginCheck } from './login-check.ts';
 
 /**
  * Time for a step, in addition to the waits that its actions declare.
@@ -66,7 +67,8 @@ export async function* runStepOn(
   });
   const tail: string[] = [];
   let current = -1;
-  for await (const event of world.host.run(requestOf(step, world, run), run.signal)) {
+  await using login = new LoginCheck(host, step, run);
+  for await (const event of login.watch(host.run(requestOf(step, world, run), run.signal))) {
     switch (event.type) {
       case 'action.started':
         current = event.index;
@@ -84,7 +86,8 @@ export async function* runStepOn(
         yield acceptSlot(hostId, step, event);
         break;
       case 'exited':
-        if (event.exitCode !== 0) throw failure(hostId, step, { index: current, exitCode: event.exitCode, tail });
+        if (event.exitCode === 0) break;
+        throw (await login.failure(tail)) ?? failure(hostId, step, { index: current, exitCode: event.exitCode, tail });
     }
   }
 }

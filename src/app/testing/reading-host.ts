@@ -11,6 +11,7 @@ export function readingHost(name: string, answer: (script: string) => string): H
     traffic: () => ({ roundTrips: 0, bytesSent: 0, bytesReceived: 0 }),
     read: (script) => Promise.resolve(script).then(answer),
     run: refuse,
+    logInAgain: refuse,
     follow: refuse,
     upload: refuse,
     share: refuse,

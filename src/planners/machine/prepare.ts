@@ -24,7 +24,9 @@ import { goal } from '../board/step-types.ts';
 import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts';
 import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
 import { concernsPods, updateTitle } from './machine-topics.ts';
-import { canariesOf, hasTrace, isOpenOn, provingPods } from './proving-pods.ts';
+import { canariesOf, hasTrace, oneOfEachPool, provingPods } from './proving-pods.ts';
+import { checksLogin, keepingLogin, withLoginCheck } from './keeping-login.ts';
+import { isOpenOn, type Actions } from './way-back.ts';
 import { USER_FILE_LIST } from '../../facts/machine/user-file-list.ts';
 import { firstImages } from './first-images.ts';
 import { alwaysPulls, podImages } from './always-pulled.ts';
@@ -41,6 +43,7 @@ export interface Preparation {
  * Drafts what every host needs before kubeadm. Hosts do not wait for each other, except for control planes of a running
  * cluster. A change of the runtime or the kernel goes to one worker of each pool, then to the control planes, then
  * to the other workers in batches.
+ * So does a change that can lock kubewright out, and one new machine of each pool gets that before the others.
  * If such a change fails on one node, it does not reach the later ones.
  * `creator` is the node on which `kubeadm init` will run.
  */
@@ -63,16 +66,22 @@ export function planPrepares(
     const unpacked = awaitsInit ? firstImages(planning) : [];
     prepared.set(context.node.name, draftPrepare(planning, context, turns, { actions, needs, unpacked }));
   };
-  const risky = new Set(contexts.filter((context) => work.get(context)?.isRisky));
+  const isMember = (context: NodeContext): boolean => joinStateOf(planning, context) === 'joined';
+  const tried = contexts.filter((context) => work.get(context)?.isRisky);
+  const risky = new Set(tried.filter(isMember));
   const canaries = canariesOf(planning, [...risky]);
   const first = new Turns(planning.board);
   for (const context of canaries) plan(context, first);
 
+  const firstNew = new Turns(planning.board, { needs: first.needs() });
+  for (const context of oneOfEachPool(tried.filter((each) => !isMember(each)))) plan(context, firstNew);
+
   const controlPlanes = joinedControlPlanes(planning, contexts);
   const turns = new Turns(planning.board, { controlPlanes: servingNodes(controlPlanes) });
-  for (const context of contexts) {
+  for (const context of contexts.filter(({ node }) => !prepared.has(node.name))) {
     // Repairs of members do not wait for the trial.
-    const needs = risky.has(context) || joinStateOf(planning, context) !== 'joined' ? first.needs() : [];
+    const ofMember = risky.has(context) ? first.needs() : [];
+    const needs = isMember(context) ? ofMember : firstNew.needs();
     if (controlPlanes.includes(context)) plan(context, turns, needs);
     else if (!risky.has(context)) plan(context, new Turns(planning.board), needs);
   }
@@ -90,31 +99,36 @@ const BATCHES = 10;
 
 interface MachineWork {
   readonly actions: ActionsOrObstacle;
-  /** The runtime or the kernel of a node with running containers changes. */
+  /** The runtime or the kernel of a node with running containers changes, or kubewright can lose its login. */
   readonly isRisky: boolean;
 }
 
-/** A stopped runtime is repaired at once, without a trial. */
 function workOn(planning: Planning, context: NodeContext): MachineWork {
-  const { board, leftOut, machineKeys } = planning;
-  const { name } = context.node;
   const actions = actionsOrObstacle(planning, context);
-  const plain = { actions, isRisky: false };
-  if (typeof actions === 'string' || leftOut.has(name) || joinStateOf(planning, context) !== 'joined') return plain;
-  if (board.read(hostIdOfNode(context), unitKey(CONTAINERD_UNIT))?.active !== 'active') return plain;
+  if (typeof actions === 'string' || planning.leftOut.has(context.node.name)) return { actions, isRisky: false };
+  const tried = withTrial(planning, context, withLoginCheck(planning, context, actions));
+  if (tried !== undefined) return { actions: tried, isRisky: true };
+  const guarded = keepingLogin(planning, context, actions);
+  return { actions: guarded, isRisky: checksLogin(guarded) };
+}
+
+/** Undefined if no change concerns the pods of a member. A stopped runtime is repaired at once, without a trial. */
+function withTrial(planning: Planning, context: NodeContext, actions: Actions): Actions | undefined {
+  const { board, machineKeys } = planning;
+  if (joinStateOf(planning, context) !== 'joined') return undefined;
+  if (board.read(hostIdOfNode(context), unitKey(CONTAINERD_UNIT))?.active !== 'active') return undefined;
   const start = actions.findIndex(({ action }) => concernsPods(action) && isOpenOn(planning, context, action));
-  if (start < 0 && !hasTrace(planning, context, TRIAL_MANIFEST)) return plain;
-  const end = actions.findLastIndex(({ action }) => concernsPods(action)) + 1;
+  if (start < 0 && !hasTrace(planning, context, TRIAL_MANIFEST)) return undefined;
+  const end = actions.findLastIndex(({ action }) => concernsPods(action) || action.kind === 'login-checked') + 1;
   const earlier = actions.slice(0, start < 0 ? end : start);
   const hasFiles = actions.some(
     ({ action }) => 'path' in action && action.path === USER_FILE_LIST && isOpenOn(planning, context, action),
   );
   const change = {
     actions: actions.slice(earlier.length, end),
-    keys: [...new Set([...(machineKeys?.get(name) ?? []), ...(hasFiles ? ['os.files'] : [])])],
-    unit: CONTAINERD_UNIT,
+    keys: [...new Set([...(machineKeys?.get(context.node.name) ?? []), ...(hasFiles ? ['os.files'] : [])])],
   };
-  return { actions: [...earlier, ...provingPods(planning, context, change), ...actions.slice(end)], isRisky: true };
+  return [...earlier, ...provingPods(planning, context, change), ...actions.slice(end)];
 }
 
 /**
@@ -122,7 +136,9 @@ function workOn(planning: Planning, context: NodeContext): MachineWork {
  * endpoint name and images.
  */
 export function planPrepare(planning: Planning, context: NodeContext, turns: Turns): Preparation {
-  return draftPrepare(planning, context, turns, { actions: actionsOrObstacle(planning, context), needs: [] });
+  const actions = actionsOrObstacle(planning, context);
+  const guarded = typeof actions === 'string' ? actions : keepingLogin(planning, context, actions);
+  return draftPrepare(planning, context, turns, { actions: guarded, needs: [] });
 }
 
 interface Preparing {

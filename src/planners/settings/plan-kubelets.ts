@@ -24,7 +24,8 @@ import type { RolloutGroup } from '../../model/rollout.ts';
 import { rollOut } from '../drains/roll-out.ts';
 import { keepingPods, kubeletsAtOnce } from '../nodes/keeping-pods.ts';
 import { FIELDS_OF_POLICIES, drainNeedOf, type DrainNeed } from './drained-fields.ts';
-import { canariesOf, isOpenOn, isReady, provingPods } from '../machine/proving-pods.ts';
+import { canariesOf, isReady, provingPods } from '../machine/proving-pods.ts';
+import { isOpenOn } from '../machine/way-back.ts';
 
 const kubeletStep = (node: string): string => `${node}/kubelet`;
 
@@ -135,9 +136,7 @@ function restartWith(
   const actions = [...changes, goal(unit)];
   const keys = change?.fields.map((field) => `kubelet.config.${field}`) ?? [];
   if (flags !== undefined) keys.push('kubelet.extraArgs');
-  const proven = runsKubelet(planning, context)
-    ? provingPods(planning, context, { actions, keys, unit: KUBELET_UNIT })
-    : actions;
+  const proven = runsKubelet(planning, context) ? provingPods(planning, context, { actions, keys }) : actions;
   return { title, actions: keepingPods(context.node.name, proven) };
 }
 

@@ -17,7 +17,8 @@ import { keepingPods } from '../nodes/keeping-pods.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Planned } from '../../plan/plan.ts';
-import { hasTrace, provingPods, isOpenOn } from '../machine/proving-pods.ts';
+import { hasTrace, provingPods } from '../machine/proving-pods.ts';
+import { isOpenOn } from '../machine/way-back.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
 /**
@@ -59,7 +60,7 @@ export function planOpenTrial(planning: Planning, context: NodeContext, needs: D
     title: 'start a pod after the upgrade',
     on: { hostId: hostIdOfNode(context) },
     needs,
-    actions: provingPods(planning, context, { actions: [], keys: [] }),
+    actions: provingPods(planning, context, { actions: [], keys: [], ofUpgrade: [] }),
   });
 }
 
@@ -71,7 +72,7 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
   // The containers of static pods may start again too.
   const disrupts: readonly Disruption[] = role === 'control-plane' ? ['etcd'] : [];
   const proving = (actions: readonly Planned<Action>[]): readonly Planned<Action>[] =>
-    provingPods(planning, context, { actions, keys: [] });
+    provingPods(planning, context, { actions, keys: [], ofUpgrade: [] });
   const runtime = runtimeActions(planning, context);
   // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
   turns.add({

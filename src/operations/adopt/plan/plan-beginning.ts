@@ -23,6 +23,7 @@ import type { AdoptedNode, Adoption } from './adoption.ts';
 import { serversOf } from '../../../adoptable/plan/etcd-move.ts';
 import { balancersOf, getsEtcdPod, hasEtcdUnit } from '../../../adoptable/plan/found-cluster.ts';
 import { isOfKubelet } from '../../../adoptable/plan/kubelet-paths.ts';
+import { checksLogin, keepingLogin } from '../../../planners/machine/keeping-login.ts';
 import { planEtcdCertificates } from './plan-etcd-certificates.ts';
 import { adoptedFolders } from './data-folders.ts';
 
@@ -49,7 +50,11 @@ export function machineGoals({ planning }: Adoption, { context }: AdoptedNode): 
 export function planBeginning(adoption: Adoption): readonly StepHandle[] {
   const { planning, cluster, nodes, controlPlanes } = adoption;
   const { board } = planning;
-  const machines = nodes.map((node) => ({ name: node.found.name, ...planMachine(adoption, node) }));
+  const machines: (MachineSteps & { readonly name: string })[] = [];
+  for (const node of nodes) {
+    const first = machines.find(({ isRisky }) => isRisky)?.machine;
+    machines.push({ name: node.found.name, ...planMachine(adoption, node, first) });
+  }
   const certificates = planEtcdCertificates(adoption, new Map(machines.map(({ name, machine }) => [name, machine])));
   const prepared = [...machines.flatMap(({ machine, images }) => [machine, images]), ...certificates];
   const first = controlPlanes.find(({ found }) => found.etcd !== 'joins') ?? controlPlanes[0];
@@ -85,26 +90,33 @@ export function planBeginning(adoption: Adoption): readonly StepHandle[] {
   ];
 }
 
-function planMachine(
-  adoption: Adoption,
-  node: AdoptedNode,
-): { readonly machine: StepHandle; readonly images: StepHandle } {
+interface MachineSteps {
+  readonly machine: StepHandle;
+  readonly images: StepHandle;
+  /** The step can lock kubewright out, so the machines after the first such one wait for it. */
+  readonly isRisky: boolean;
+}
+
+function planMachine(adoption: Adoption, node: AdoptedNode, first: StepHandle | undefined): MachineSteps {
   const { planning } = adoption;
   const { context, found } = node;
   const on = { hostId: hostIdOfNode(context) };
   const own = machineGoals(adoption, node).flatMap((each) =>
     isOfKubelet(each) ? [] : [withAdoptedHosts(planning, node, each)],
   );
-  const actions = [recordGoal(adoption, node), ...adoptedFolders(node), ...own, ...keyGoals(adoption, node)];
+  const guarded = keepingLogin(planning, context, own);
+  const actions = [recordGoal(adoption, node), ...adoptedFolders(node), ...guarded, ...keyGoals(adoption, node)];
   const machine = planning.board.add({
     id: `${found.name}/prepare`,
     title: 'record the old layout, and prepare the machine',
     on,
+    needs: after(first),
     actions,
   });
   const images = [...imageActions(planning, context), ...laterEtcd(adoption, node)];
   return {
     machine,
+    isRisky: checksLogin(guarded),
     images: planning.board.add({
       id: `${found.name}/images`,
       title: 'import images',

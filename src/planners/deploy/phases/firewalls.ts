@@ -1,6 +1,10 @@
 import type { NodeContext, Role } from '../../../model/cluster.ts';
 import type { FirewallRule } from '../../../model/firewall-rules.ts';
-import { after, isPlanned } from '../../board/step-handle.ts';
+import type { HostId } from '../../../plan/plan.ts';
+import { after, isPlanned, type SomeStep, type StepHandle } from '../../board/step-handle.ts';
+import type { Draft } from '../../board/step-types.ts';
+import { keepingLogin } from '../../machine/keeping-login.ts';
+import type { Actions } from '../../machine/way-back.ts';
 import { wantedRules, ruleActions } from '../../machine/firewall-actions.ts';
 import { joinStateOf, hostIdOfNode, type Planning } from '../../planning/planning.ts';
 import type { Deployment } from '../deployment.ts';
@@ -27,24 +31,38 @@ export function openFirewalls({ planning, staying, leaving }: Deployment): Reach
   const members = staying.filter(
     (context) => joinStateOf(planning, context) === 'joined' && !planning.leftOut.has(context.node.name),
   );
-  const steps = [
-    ...members.map(
-      (context) =>
-        ({ node: context.node.name, role: context.node.role, hostId: hostIdOfNode(context), change: 'open' }) as const,
-    ),
-    ...working.map(({ node, role, hostId }) => ({ node, role, hostId, change: 'lend' }) as const),
-  ].map(({ node, role, hostId, change }) => {
-    const step = board.add({
-      id: `${node}/firewall`,
-      title: 'admit the nodes in the firewall',
-      on: { hostId },
-      actions: ruleActions(planning, hostId, rules[role], change),
-    });
-    return { node, step };
+  const draftOf = (node: string, hostId: HostId, actions: Actions): Draft => ({
+    id: `${node}/firewall`,
+    title: 'admit the nodes in the firewall',
+    on: { hostId },
+    actions,
   });
-  const planned = steps.filter(({ step }) => isPlanned(step));
-  board.hold(after(...planned.map(({ step }) => step)));
-  return { firewalls: new Map(planned.map(({ node, step }) => [node, step])) };
+  const add = oneFirst(planning);
+  const steps = [
+    ...members.map((context) => {
+      const { name, role } = context.node;
+      const hostId = hostIdOfNode(context);
+      return [name, add(context, draftOf(name, hostId, ruleActions(planning, hostId, rules[role], 'open')))] as const;
+    }),
+    ...working.map(
+      ({ node, role, hostId }) =>
+        [node, board.add(draftOf(node, hostId, ruleActions(planning, hostId, rules[role], 'lend')))] as const,
+    ),
+  ];
+  const firewalls = new Map(steps.filter(([, step]) => isPlanned(step)));
+  board.hold(after(...firewalls.values()));
+  return { firewalls };
+}
+
+/** Adds changes of firewalls, each with a new login. The others wait for the first one that has something to do. */
+function oneFirst(planning: Planning): (context: NodeContext, draft: Draft) => StepHandle {
+  let first: SomeStep;
+  return (context, { needs = [], actions, ...draft }) => {
+    const guarded = keepingLogin(planning, context, actions);
+    const step = planning.board.add({ ...draft, needs: [...needs, ...after(first)], actions: guarded });
+    if (isPlanned(step)) first ??= step;
+    return step;
+  };
 }
 
 /**
@@ -56,10 +74,11 @@ export function closeFirewalls(
 ): object {
   const rules = rulesByRole(planning, concerned);
   if (rules === undefined) return {};
+  const add = oneFirst(planning);
   for (const context of concerned) {
     const { name, role } = context.node;
     const hostId = hostIdOfNode(context);
-    planning.board.add({
+    add(context, {
       id: `${name}/firewall-close`,
       title: 'remove old rules from the firewall',
       // The other nodes have such rules too.

@@ -24,7 +24,7 @@ import type { Reached } from '../milestones.ts';
 import { hostIdOfNode, isControlPlane, type Planning } from '../../planning/planning.ts';
 import type { Removal } from '../../changes/departures.ts';
 import { Turns } from '../../board/turns.ts';
-import { isOpenOn } from '../../machine/proving-pods.ts';
+import { isOpenOn } from '../../machine/way-back.ts';
 import { formerAddresses, planFormerNames } from '../../settings/plan-serving-certificate.ts';
 import { endKubeVip, kubeVipEnd } from './end-kube-vip.ts';
 

@@ -1,0 +1,60 @@
+import { LOGIN_MARK, LOGIN_SECONDS } from '../../shell/login-mark.ts';
+import { quote } from '../../shell/quote.ts';
+import type { MeansKind } from '../kind.ts';
+import { triedAgainShell, type Trial } from './pod-starts.ts';
+import { TRIAL_MANIFEST } from './trial-pod-shell.ts';
+import { ARMED, SETTLE, armShell, type WayBack } from './way-back-shell.ts';
+
+/**
+ * From here to the step's `ChangeKeptAction`, the node undoes the change by itself: if an action fails, if the script
+ * is killed, and at the next boot. Only the script decides which of the two happens.
+ */
+export interface WayBackArmedAction extends Trial {
+  readonly kind: 'way-back-armed';
+  readonly back: WayBack;
+}
+
+export interface ChangeKeptAction {
+  readonly kind: 'change-kept';
+}
+
+/** Waits until the workstation has opened a new SSH connection to the node, and has become root. */
+export interface LoginCheckedAction {
+  readonly kind: 'login-checked';
+}
+
+export const UNDONE = 'kubewright has undone the change';
+
+export const wayBackArmedKind: MeansKind<WayBackArmedAction> = {
+  words: ({ node }) => `prepare ${node} to undo the change by itself`,
+  details: () => ({}),
+  probes: () => [],
+  script: ({ node, image, back }) => ({
+    shell: armShell(back),
+    inputs: [],
+    undo: `[ -e ${ARMED} ] || exit 0
+rm -f ${TRIAL_MANIFEST}
+kw_is_ending=\${kw_is_ending:-} sh ${SETTLE} || exit 0
+${triedAgainShell({ node, image }, `${UNDONE} on ${node}`)}`,
+  }),
+};
+
+export const changeKeptKind: MeansKind<ChangeKeptAction> = {
+  words: () => 'keep the change',
+  details: () => ({}),
+  probes: () => [],
+  script: () => ({ shell: `sh ${SETTLE} keep`, inputs: [] }),
+};
+
+const MARK = `"$KW_IN/${LOGIN_MARK}"`;
+
+export const loginCheckedKind: MeansKind<LoginCheckedAction> = {
+  words: () => 'check that a new SSH login works',
+  details: () => ({}),
+  probes: () => [],
+  lasts: () => ({ usualSeconds: 1, mostSeconds: LOGIN_SECONDS }),
+  script: () => ({
+    shell: `kw_pause=0.1 kw_until ${LOGIN_SECONDS} ${quote('a new SSH login')} test -s ${MARK}\ngrep -qx yes ${MARK}`,
+    inputs: [],
+  }),
+};
