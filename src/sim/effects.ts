@@ -33,7 +33,7 @@ import type { SimWorld } from './sim-world.ts';
 import { setAsideEffects } from './set-aside-effects.ts';
 import { expectNewServers, upgradeEffects } from './upgrade-effects.ts';
 import { ScriptFailed, textOf, type Effect, type Work } from './work.ts';
-import { systemEffects } from './system-effects.ts';
+import { obstacleToStart, systemEffects } from './system-effects.ts';
 import { rebootEffects } from '../operations/reboot/testing/reboot-effects.ts';
 import { adoptionEffects } from '../operations/adopt/testing/adoption-effects.ts';
 import { renewalEffects } from '../operations/keys/testing/renewal-effects.ts';
@@ -115,6 +115,8 @@ const effects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
     asPredicted({ ...action, want: 'enabled' }, work);
     await work.pause();
     if (action.want === 'running') work.machine.start(action.unit);
+    const obstacle = action.staysUp === true ? obstacleToStart(work, action.unit) : undefined;
+    if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
   'kubeadm-init': (action, work) =>
     kubeadm(work, INIT_MARK, {

@@ -1,10 +1,17 @@
 import type { ActionByKind, ActionKind } from '../actions/action.ts';
-import { OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
+import { DROP_INS_DIR, OWN_DROP_IN } from '../facts/machine/runtime-config.ts';
 import { sysctlPath } from '../model/node-system.ts';
 import { sysctlsUnder, coversSysctl } from '../model/sysctl-patterns.ts';
 import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
 import { noteChange, noteDirectory } from './sim-ledger.ts';
-import { ScriptFailed, textOf, type Effect } from './work.ts';
+import { ScriptFailed, textOf, type Effect, type Work } from './work.ts';
+
+/** Why a service rejects the drop-ins that it has just read. */
+export function obstacleToStart({ world, machine }: Work, unit: string): string | undefined {
+  const own = unit === CONTAINERD_UNIT ? `${DROP_INS_DIR}/` : '/etc/default/kubelet';
+  const paths = [own, `/etc/systemd/system/${unit}.d/`].flatMap((prefix) => machine.paths(prefix));
+  return world.obstacleTo(paths.map((path) => machine.text(path)).join('\n'));
+}
 
 /** Effects of the settings of a node's system. */
 export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K]> } = {
@@ -14,11 +21,11 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     machine.makeDirectory(path);
   },
   'runtime-restarted': async ({ before }, work) => {
-    const { machine, world } = work;
+    const { machine } = work;
     noteChange(machine, { path: CONTAINERD_UNIT, what: 'unit' });
     machine.enable(CONTAINERD_UNIT);
     await work.pause();
-    const obstacle = world.obstacleTo(machine.text(OWN_DROP_IN));
+    const obstacle = obstacleToStart(work, CONTAINERD_UNIT);
     if (obstacle !== undefined && before === 'absent') machine.remove(OWN_DROP_IN);
     if (obstacle !== undefined && typeof before === 'object')
       machine.write(OWN_DROP_IN, textOf([before], work), { mode: '644' });

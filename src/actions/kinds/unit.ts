@@ -7,6 +7,7 @@ import type { Reading } from '../../plan/fact.ts';
 import { command, quote } from '../../shell/quote.ts';
 import type { Kind, Progress } from '../kind.ts';
 import { withHost } from '../predict.ts';
+import { STAYS_UP_SHELL } from './stays-up-shell.ts';
 import { KUBELET_CONF } from '../../facts/kubernetes-paths.ts';
 
 /**
@@ -19,6 +20,8 @@ export interface UnitAction {
   readonly want: 'running' | 'enabled';
   readonly inputs: readonly string[];
   readonly onChange: 'restart' | 'reload';
+  /** The action fails if the process ends right after its start. */
+  readonly staysUp?: true;
 }
 
 /** Whether the process was started with the current inputs. Inputs that an earlier step will write count as new. */
@@ -103,6 +106,7 @@ export const unitKind: Kind<UnitAction> = {
               `{ systemctl status --no-pager -n 20 ${action.unit}; exit 1; }`,
           ]
         : []),
+      ...(action.staysUp === true ? [STAYS_UP_SHELL, command('stays_up', action.unit)] : []),
     ].join('\n'),
     inputs: [],
   }),

@@ -4,6 +4,7 @@ import { limit } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 import { GIVE_BACK_SHELL } from './given-back.ts';
+import { STAYS_UP_SHELL } from './stays-up-shell.ts';
 
 /** Gives a path what it had before kubewright wrote there. Only the ledger knows that. Changes of others stay. */
 export interface FileRestoredAction {
@@ -65,6 +66,7 @@ export const unitsRestartedKind: MeansKind<UnitsRestartedAction> = {
       RESTART,
       ...ifRunning.map((unit) => command('restart_or_stop', unit)),
       ...units.map((unit) => command('restart', 'restart', unit)),
+      ...(units.length === 0 ? [] : [STAYS_UP_SHELL, command('stays_up', ...units)]),
     ].join('\n'),
     inputs: [],
   }),

@@ -1,3 +1,4 @@
+import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import type { PodStartsAction } from '../../actions/kinds/pod-starts.ts';
 import { AppError } from '../../errors/app-error.ts';
@@ -5,23 +6,28 @@ import { NODE_SERVICES } from '../../facts/node-services.ts';
 import type { DeployStep } from '../../planners/board/step-types.ts';
 
 /**
- * The error of a change after which containerd or a new pod does not start. Undefined for other failures.
+ * The error of a change after which containerd, the kubelet or a new pod does not start. Undefined for other failures.
  * The node may have its earlier state back, so a look at it would find wrong causes.
  */
 export function failedChange({ actions }: DeployStep, index: number, details: readonly string[]): AppError | undefined {
   const [failed, ...later] = actions.slice(index).map(({ action }) => action);
   const proof = [failed, ...later].find((action) => action?.kind === 'pod-starts');
   if (index < 0 || failed === undefined || proof === undefined) return undefined;
-  const isOfRuntime = kindOf(failed).details().restarts === NODE_SERVICES.containerd;
-  if (failed !== proof && !isOfRuntime) return undefined;
+  const service = serviceOf(failed);
+  if (failed !== proof && service === undefined) return undefined;
   const { node, keys } = proof;
-  const result = `${isOfRuntime ? 'containerd does not work' : 'no new pod starts'} on ${node} after the change`;
+  const result = `${service === undefined ? 'no new pod starts' : `${service} does not work`} on ${node} after the change`;
   return new AppError('step-failed', keys.length === 0 ? result : `${keys.join(', ')}: ${result}`, {
     retry: 'safe',
     details,
     hint: `${adviceOf(proof)}, then run the command again`,
     found: { code: 'change-stops-pods', node },
   });
+}
+
+function serviceOf(action: Action): string | undefined {
+  if (action.kind === 'unit' && action.unit === NODE_SERVICES.kubelet && action.staysUp === true) return 'the kubelet';
+  return kindOf(action).details().restarts === NODE_SERVICES.containerd ? 'containerd' : undefined;
 }
 
 function adviceOf({ node, keys, isUpgrade }: PodStartsAction): string {

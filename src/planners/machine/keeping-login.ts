@@ -52,7 +52,7 @@ export function keepingLogin(planning: Planning, context: NodeContext, actions: 
   const covered = lockingOut(planning, context, actions).filter(({ action }) => action.kind !== 'packages');
   const start = checked.findIndex((planned) => covered.includes(planned));
   if (start < 0) return checked;
-  const end = checked.findLastIndex(isCheck) + 1;
+  const end = checked.findLastIndex((planned) => isCheck(planned) || planned.action.kind === 'runtime-restarted') + 1;
   const guarded = withWayBack(planning, context, checked.slice(start, end), covered);
   return [...checked.slice(0, start), ...guarded, ...checked.slice(end)];
 }

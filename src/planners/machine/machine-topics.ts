@@ -4,6 +4,7 @@ import { sharedByKey } from '../../util/shared-by-key.ts';
 const RUNTIME = 'the container runtime';
 const KERNEL = 'kernel settings';
 const FILES = 'os.files';
+const KUBELET = "the kubelet's service";
 const OTHER = "kubewright's files and services";
 
 /** By the path of a file, or the name of a unit. The first match counts. */
@@ -13,7 +14,7 @@ const TOPICS: readonly (readonly [RegExp, string])[] = [
   [/containerd|\/runc$|^\/opt\/cni\//, RUNTIME],
   [/^\/etc\/(sysctl|modules-load)\.d\//, KERNEL],
   [/^\/usr\/local\/bin\//, 'programs'],
-  [/kubelet\.service/, "the kubelet's service"],
+  [/kubelet\.service/, KUBELET],
   [/\/patches\//, "the node's settings for kubeadm"],
   [/snapshot|upload/, 'snapshots of etcd'],
   [/renew-certificates|certificate-renewal/, 'the timer for certificates'],
@@ -41,6 +42,8 @@ function topicOf(action: Action): string {
 
 /** Whether the action can keep new pods from starting. */
 export const concernsPods = (action: Action): boolean => [RUNTIME, KERNEL, FILES].includes(topicOf(action));
+
+export const concernsKubelet = (action: Action): boolean => topicOf(action) === KUBELET;
 
 /** The title of the step that changes the machine of a member. */
 export function updateTitle(goals: readonly Action[]): string {

@@ -27,7 +27,7 @@ import { registryActions } from './registry-actions.ts';
 import { artifactsOf, joinStateOf, hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
 import { snapshotActions } from './snapshot-actions.ts';
 import { runsOtherKubelet } from '../planning/other-versions.ts';
-import { goal } from '../board/step-types.ts';
+import { goal, means } from '../board/step-types.ts';
 import { firewallActions } from './firewall-actions.ts';
 import { kernelActions } from './machine-actions.ts';
 import { filesInUse } from './control-plane-files.ts';
@@ -38,7 +38,8 @@ import { programActions, runtimePrograms } from './program-actions.ts';
 import { agentActions } from './agent-actions.ts';
 import { userFileActions, fileConflict } from './user-files.ts';
 import { needrestartActions } from './needrestart-actions.ts';
-import { kubeletSlices } from './reserved-cgroups.ts';
+import { kubeletSlices, runtimeSlice } from './reserved-cgroups.ts';
+import { outdatedBy, restartedKubelet } from './read-at-start.ts';
 import { exactFilter } from './kubelet-filter.ts';
 import { RENEWAL_TIMER } from '../../facts/renewal-timer.ts';
 import { renewalTimerFiles } from '../files/renewal-timer.ts';
@@ -71,13 +72,17 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   const isRuntimeKept = keepsRuntime(planning, context);
   const joinState = joinStateOf(planning, context);
   const isMember = joinState === 'joined';
+  const userFiles = userFileActions(planning, context);
+  const outdated = outdatedBy(planning, context, [...userFiles, ...ownDropIns(planning, context, isRuntimeKept)]);
+  // In an adoption, the kubelet restarts in a step of its own.
+  const restartsKubelet = outdated.kubelet && isMember && planning.isAdopting !== true;
   const actions: Planned<Action>[] = [];
 
   actions.push(...needrestartActions(planning, context));
   if (joinState === 'absent') actions.push(...leftoverActions(planning, context));
   actions.push(packagesGoal(planning, context, machine, isMember));
   actions.push(...extraPackages(context, family), ...keepalivedActions(context, family));
-  actions.push(...userFileActions(planning, context));
+  actions.push(...userFiles);
   actions.push(...kernelActions(planning, context, traits));
   // Members get their rules in a step before all joins.
   if (!isMember) actions.push(...firewallActions(planning, context));
@@ -87,9 +92,11 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   actions.push(...programActions(planning, context, isRuntimeKept));
   if (!isRuntimeKept) actions.push(...runtimeSettings(planning, context, traits));
   actions.push(proxyGoal(planning, context, CONTAINERD_UNIT), ...registryActions(planning, context));
-  if (!isRuntimeKept) actions.push(runningRuntime(planning, context));
+  if (!isRuntimeKept) actions.push(runningRuntime(planning, context, outdated.runtime));
+  else if (outdated.runtime) actions.push(means({ kind: 'runtime-restarted', inputs: [] }));
 
-  actions.push(...kubeletActions(planning, context, family));
+  actions.push(...kubeletActions(planning, context, family, restartsKubelet));
+  if (restartsKubelet) actions.push(restartedKubelet(planning, context));
   actions.push(...filesForKubeadm(planning, context, traits));
   // Members get these in the step that reloads their proxy. Control planes then do not wait for each other.
   if (!isMember) actions.push(...fileGoals(planning, context, apiProxyFiles(apiProxyOf(context))));
@@ -100,6 +107,16 @@ function prepareActions(planning: Planning, context: NodeContext, machine: Machi
   actions.push(...shutdownActions(planning, context));
   actions.push(...snapshotActions(planning, context));
   return fileConflict(context, actions) ?? actions;
+}
+
+/** kubewright's optional drop-ins for containerd and the kubelet. Those of an adoption repeat what the node has. */
+function ownDropIns(planning: Planning, context: NodeContext, isRuntimeKept: boolean): readonly Planned<Action>[] {
+  if (planning.isAdopting === true) return [];
+  return [
+    ...[CONTAINERD_UNIT, KUBELET_UNIT].map((unit) => proxyGoal(planning, context, unit)),
+    ...(isRuntimeKept ? [] : runtimeSlice(planning, context)),
+    ...kubeletSlices(planning, context),
+  ];
 }
 
 function fileGoals(planning: Planning, context: NodeContext, files: readonly NodeFile[]): readonly Planned<Action>[] {
@@ -122,8 +139,11 @@ function kubeletActions(
   planning: Planning,
   context: NodeContext,
   family: DistributionFamily,
+  isRestarted: boolean,
 ): readonly Planned<Action>[] {
-  const waitsForTurn = kubeletFlagsChange(planning, context) !== undefined;
+  // A restart within the trial takes new flags along, because the old ones may name a file that is gone.
+  const takesFlags = isRestarted && !runsOtherKubelet(planning, context);
+  const waitsForTurn = !takesFlags && kubeletFlagsChange(planning, context) !== undefined;
   const files = kubeletFiles(context, family, planning.defaults).filter(
     ({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN,
   );

@@ -23,7 +23,9 @@ import { needsEtcdBridge } from '../planning/needs-etcd-bridge.ts';
 import { goal } from '../board/step-types.ts';
 import { actionsOrObstacle, type ActionsOrObstacle } from './prepare-actions.ts';
 import { TRIAL_MANIFEST } from '../../actions/kinds/trial-pod-shell.ts';
-import { concernsPods, updateTitle } from './machine-topics.ts';
+import { KUBELET_UNIT } from '../files/kubelet.ts';
+import { keepingPods } from './keeping-pods.ts';
+import { concernsKubelet, concernsPods, updateTitle } from './machine-topics.ts';
 import { canariesOf, hasTrace, oneOfEachPool, provingPods } from './proving-pods.ts';
 import { checksLogin, keepingLogin, withLoginCheck } from './keeping-login.ts';
 import { isOpenOn, type Actions } from './way-back.ts';
@@ -117,9 +119,13 @@ function withTrial(planning: Planning, context: NodeContext, actions: Actions): 
   const { board, machineKeys } = planning;
   if (joinStateOf(planning, context) !== 'joined') return undefined;
   if (board.read(hostIdOfNode(context), unitKey(CONTAINERD_UNIT))?.active !== 'active') return undefined;
-  const start = actions.findIndex(({ action }) => concernsPods(action) && isOpenOn(planning, context, action));
+  const restartsKubelet = actions.some(
+    ({ action }) => action.kind === 'unit' && action.unit === KUBELET_UNIT && action.want === 'running',
+  );
+  const isTried = (action: Action): boolean => concernsPods(action) || (restartsKubelet && concernsKubelet(action));
+  const start = actions.findIndex(({ action }) => isTried(action) && isOpenOn(planning, context, action));
   if (start < 0 && !hasTrace(planning, context, TRIAL_MANIFEST)) return undefined;
-  const end = actions.findLastIndex(({ action }) => concernsPods(action) || action.kind === 'login-checked') + 1;
+  const end = actions.findLastIndex(({ action }) => isTried(action) || action.kind === 'login-checked') + 1;
   const earlier = actions.slice(0, start < 0 ? end : start);
   const hasFiles = actions.some(
     ({ action }) => 'path' in action && action.path === USER_FILE_LIST && isOpenOn(planning, context, action),
@@ -128,7 +134,8 @@ function withTrial(planning: Planning, context: NodeContext, actions: Actions): 
     actions: actions.slice(earlier.length, end),
     keys: [...new Set([...(machineKeys?.get(context.node.name) ?? []), ...(hasFiles ? ['os.files'] : [])])],
   };
-  return [...earlier, ...provingPods(planning, context, change), ...actions.slice(end)];
+  const proven = provingPods(planning, context, change);
+  return [...earlier, ...(restartsKubelet ? keepingPods(context.node.name, proven) : proven), ...actions.slice(end)];
 }
 
 /**

@@ -1,7 +1,13 @@
 import type { Action } from '../../actions/action.ts';
 import type { HostTraits } from '../../facts/host-traits.ts';
 import { fileKey, platformKey } from '../../facts/keys.ts';
-import { CONTAINERD_CONFIG, OWN_DROP_IN, foreignDropIns, runtimeRootOf } from '../../facts/machine/runtime-config.ts';
+import {
+  CONTAINERD_CONFIG,
+  DROP_INS_DIR,
+  OWN_DROP_IN,
+  foreignDropIns,
+  runtimeRootOf,
+} from '../../facts/machine/runtime-config.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { sha256 } from '../../util/sha256.ts';
@@ -11,6 +17,7 @@ import { hostIdOfNode, joinStateOf, type Planning } from '../planning/planning.t
 import { CONTAINERD_UNIT, containerdInputs, runtimeFiles, withoutImports } from '../files/runtime.ts';
 import { fileOfNode } from './file-of-node.ts';
 import { optionalFile } from './system-actions.ts';
+import { outdate } from './read-at-start.ts';
 import { runtimeSlice } from './reserved-cgroups.ts';
 
 const foreignKey = platformKey(
@@ -48,22 +55,23 @@ export function runtimeSettings(
 }
 
 function hasDropIns({ board }: Planning, context: NodeContext): boolean {
-  return (
-    systemOf(context.node).containerdConfig !== undefined || board.read(hostIdOfNode(context), foreignKey) === true
-  );
+  const { containerdConfig, files = [] } = systemOf(context.node);
+  if (containerdConfig !== undefined || files.some(({ path }) => path.startsWith(`${DROP_INS_DIR}/`))) return true;
+  return board.read(hostIdOfNode(context), foreignKey) === true;
 }
 
 /**
  * containerd runs with its current files. With settings that kubewright does not know,
- * it must also prove that it works.
+ * it must also prove that it works. `isOutdated`: the step changes another file that it reads.
  */
-export function runningRuntime(planning: Planning, context: NodeContext): Planned<Action> {
+export function runningRuntime(planning: Planning, context: NodeContext, isOutdated = false): Planned<Action> {
   const { board, wide } = planning;
   const hostId = hostIdOfNode(context);
   const system = systemOf(context.node);
   const inputs = containerdInputs({ ...wide, system });
   const now = board.read(hostId, fileKey(OWN_DROP_IN));
-  if (now?.type !== 'file' && !hasDropIns(planning, context))
+  if (isOutdated) outdate(planning, context, CONTAINERD_UNIT);
+  if (now?.type !== 'file' && !isOutdated && !hasDropIns(planning, context))
     return goal({ kind: 'unit', unit: CONTAINERD_UNIT, want: 'running', inputs, onChange: 'restart' });
   const isJoined = joinStateOf(planning, context) === 'joined';
   const text = now?.type === 'file' ? now.text : undefined;

@@ -72,12 +72,19 @@ function shownWrite({ board }: Planning, context: NodeContext, { path, mode, own
   return isOpen ? action : { ...action, was: { sha256: now.sha256 } };
 }
 
+/** sshd reads these only at its start. Without a restart, a new login would not meet the change. */
+const OF_SSHD = /^\/etc\/(ssh\/sshd_config|(default|sysconfig)\/sshd?$|systemd\/system\/sshd?\.service)/;
+const SSHD_UNITS = ['ssh.service', 'sshd.service'];
+
 function restartsFor(changing: readonly ListedFile[], gone: readonly ListedFile[]): readonly Planned<Action>[] {
   const unitsOf = (files: readonly ListedFile[]): readonly string[] => [
     ...new Set(files.flatMap(({ restart }) => restart ?? [])),
   ];
   const units = unitsOf(changing);
-  const ifRunning = unitsOf(gone).filter((unit) => !units.includes(unit));
+  const ofSshd = [...changing, ...gone].some(({ path, restart }) => OF_SSHD.test(path) && restart === undefined);
+  const ifRunning = [...new Set([...unitsOf(gone), ...(ofSshd ? SSHD_UNITS : [])])].filter(
+    (unit) => !units.includes(unit),
+  );
   const hasUnitFiles = [...changing, ...gone].some(({ path }) => path.includes('/systemd/system/'));
   return units.length + ifRunning.length > 0 || hasUnitFiles
     ? [means({ kind: 'units-restarted', units, ifRunning })]

@@ -22,7 +22,7 @@ import { kubeletZeros } from './kubelet-zeros.ts';
 import { mergePatch } from './merge-patch.ts';
 import type { RolloutGroup } from '../../model/rollout.ts';
 import { rollOut } from '../drains/roll-out.ts';
-import { keepingPods, kubeletsAtOnce } from '../nodes/keeping-pods.ts';
+import { keepingPods, kubeletsAtOnce } from '../machine/keeping-pods.ts';
 import { FIELDS_OF_POLICIES, drainNeedOf, type DrainNeed } from './drained-fields.ts';
 import { canariesOf, isReady, provingPods } from '../machine/proving-pods.ts';
 import { isOpenOn } from '../machine/way-back.ts';

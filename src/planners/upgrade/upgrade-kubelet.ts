@@ -13,7 +13,7 @@ import type { SomeStep } from '../board/step-handle.ts';
 import { settingsReader } from '../settings/plan-kubelets.ts';
 import { runsOtherKubelet, hasOtherVersion } from '../planning/other-versions.ts';
 import { upgradeContent, upgradeProof } from './upgrade-control-plane.ts';
-import { keepingPods } from '../nodes/keeping-pods.ts';
+import { keepingPods } from '../machine/keeping-pods.ts';
 import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Planned } from '../../plan/plan.ts';

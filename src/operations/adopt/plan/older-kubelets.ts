@@ -4,7 +4,7 @@ import { isBefore } from '../../../model/kubernetes-version.ts';
 import type { Planned } from '../../../plan/plan.ts';
 import { RUNTIME_SOCKET } from '../../../shell/ledger-shell.ts';
 import { means } from '../../../planners/board/step-types.ts';
-import { keepingPods } from '../../../planners/nodes/keeping-pods.ts';
+import { keepingPods } from '../../../planners/machine/keeping-pods.ts';
 import { pausesReadiness } from '../../../adoptable/plan/wanted-kubelet.ts';
 
 /**

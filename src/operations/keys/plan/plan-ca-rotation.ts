@@ -8,7 +8,7 @@ import type { Cluster, NodeContext } from '../../../model/cluster.ts';
 import { slotId, type Planned, type Slot } from '../../../plan/plan.ts';
 import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { Turns } from '../../../planners/board/turns.ts';
-import { keepingPods, oneWorkerFirst } from '../../../planners/nodes/keeping-pods.ts';
+import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-pods.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { API_PROXY_CA, API_PROXY_UNIT } from '../../../planners/files/api-proxy.ts';
 import { hostIdOfNode, servingNodes } from '../../../planners/planning/planning.ts';

@@ -10,7 +10,7 @@ import { after, type StepHandle } from '../../../planners/board/step-handle.ts';
 import { Turns } from '../../../planners/board/turns.ts';
 import { DraftBoard } from '../../../planners/board/draft-board.ts';
 import { hostIdOfNode, isControlPlane, servingNodes, apiServerOf } from '../../../planners/planning/planning.ts';
-import { keepingPods, oneWorkerFirst } from '../../../planners/nodes/keeping-pods.ts';
+import { keepingPods, oneWorkerFirst } from '../../../planners/machine/keeping-pods.ts';
 import { componentsToRestart } from '../../../planners/settings/plan-certificate-renewal.ts';
 import { podsProof, servingProof } from '../../../planners/settings/plan-components.ts';
 import { CONTROL_PLANES, means, type DeployPlan } from '../../../planners/board/step-types.ts';
