@@ -82,7 +82,7 @@ import { upgradeProvenKind } from './kinds/upgrade-proven.ts';
 import { unitAbsentKind } from './kinds/unit-absent.ts';
 import { unitKind } from './kinds/unit.ts';
 import { userCommandKind, commandsDueKind } from './kinds/user-command.ts';
-import { fileRestoredKind, unitsRestartedKind } from './kinds/user-files.ts';
+import { fileRecordedKind, fileRestoredKind, unitsRestartedKind } from './kinds/user-files.ts';
 import { nodesReadyKind, rolledOutKind } from './kinds/wait.ts';
 import { workloadRestartedKind } from './kinds/workload-restarted.ts';
 import { firewallRulesKind } from './kinds/firewall-rules.ts';
@@ -228,6 +228,7 @@ export const registry = {
   selinux: selinuxKind,
   'swap-off': swapOffKind,
   sysctl: sysctlKind,
+  'file-recorded': fileRecordedKind,
   'file-restored': fileRestoredKind,
   'units-restarted': unitsRestartedKind,
   'sysctl-restored': sysctlRestoredKind,

@@ -22,8 +22,9 @@ export interface NodeSystem {
 /** An entry of `os.files`. */
 export interface UserFile {
   readonly path: string;
-  readonly mode: string;
-  readonly owner: string;
+  /** Without these, a file that exists keeps its own. */
+  readonly mode?: string;
+  readonly owner?: string;
   /** Planners never see the text of a secret, only its key in `Cluster.userFiles`. */
   readonly content: { readonly text: string } | { readonly secret: string };
   /** The unit that restarts after a change. */

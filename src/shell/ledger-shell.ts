@@ -170,7 +170,8 @@ const CHECKED = '"$KW_IN/ledger-checked"';
  * for a path, so it does not grow with runs. Each line is on the disk before the change that it describes.
  * - `kw_ledger PATH WHAT [SHA256]`: records that `reset` must undo this change. The line says what will be at the path.
  *   The first line for a path also says what was there. That is a file's digest, mode and owner, a link's target, a
- *   unit's state, or a kernel setting's value. The ledger keeps a copy of the old file, except for a `secret`.
+ *   unit's state, or a kernel setting's value. The ledger keeps a copy of the old file. For a `secret`, it does so
+ *   only with `$kw_keeps_secret`, and names the copy after its sealed digest.
  * - `kw_json TEXT`: sets `$json` to the text as it stands between the quotes of a line.
  * - `kw_seal FILE`: the digest to record for a secret.
  * - `kw_mkdir DIRECTORY`: makes a directory and its parents, and records each.
@@ -201,7 +202,7 @@ kw_seal() {
   kw_sealed "$1"
 }
 kw_keep() {
-  backup=$(kw_sha "$1")
+  backup=$2
   cp -p "$1" "${BACKUP_DIR}/$backup.new"; sync "${BACKUP_DIR}/$backup.new"
   mv -f "${BACKUP_DIR}/$backup.new" "${BACKUP_DIR}/$backup"
 }
@@ -241,7 +242,8 @@ kw_before() {
       if [ -L "$1" ]; then existed=true; was="link $(readlink "$1")"
       elif [ -f "$1" ]; then
         existed=true; was="file $(stat -c '%a %U:%G' "$1")"
-        [ "$2" = secret ] || kw_keep "$1"
+        if [ "$2" != secret ]; then kw_keep "$1" "$(kw_sha "$1")"
+        elif [ -n "\${kw_keeps_secret:-}" ]; then kw_keep "$1" "$(kw_seal "$1")"; fi
       elif [ -d "$1" ]; then existed=true; was=directory
       fi ;;
   esac

@@ -4,6 +4,7 @@ import { sysctlPath } from '../model/node-system.ts';
 import { sysctlsUnder, coversSysctl } from '../model/sysctl-patterns.ts';
 import { CONTAINERD_UNIT } from '../planners/files/runtime.ts';
 import { noteChange, noteDirectory } from './sim-ledger.ts';
+import type { SimMachine } from './sim-machine.ts';
 import { ScriptFailed, textOf, type Effect, type Work } from './work.ts';
 
 /** Why a service rejects the drop-ins that it has just read. */
@@ -11,6 +12,10 @@ export function obstacleToStart({ world, machine }: Work, unit: string): string 
   const own = unit === CONTAINERD_UNIT ? `${DROP_INS_DIR}/` : '/etc/default/kubelet';
   const paths = [own, `/etc/systemd/system/${unit}.d/`].flatMap((prefix) => machine.paths(prefix));
   return world.obstacleTo(paths.map((path) => machine.text(path)).join('\n'));
+}
+
+function forget(machine: SimMachine, path: string): void {
+  machine.ledger = { ...machine.ledger, lines: machine.ledger.lines.filter((line) => line.path !== path) };
 }
 
 /** Effects of the settings of a node's system. */
@@ -32,9 +37,14 @@ export const systemEffects: { readonly [K in ActionKind]?: Effect<ActionByKind[K
     machine.start(CONTAINERD_UNIT);
     if (obstacle !== undefined) throw new ScriptFailed(obstacle);
   },
+  'file-recorded': ({ path }, { machine }) => {
+    forget(machine, path);
+    noteChange(machine, { path, what: 'file' });
+  },
   'file-restored': ({ path }, { machine }) => {
     const [now, lines] = [machine.file(path), machine.ledger.lines.filter((line) => line.path === path)];
-    if (now.type !== 'file' || !lines.some(({ sha256 }) => sha256 === now.sha256)) return;
+    forget(machine, path);
+    if (now.type === 'file' && !lines.some(({ sha256 }) => sha256 === now.sha256)) return;
     const copy = machine.ledger.copies[lines[0]?.backup ?? ''];
     if (copy !== undefined) machine.put({ [path]: copy });
     else if (lines[0]?.existed === false) machine.remove(path);

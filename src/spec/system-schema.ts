@@ -38,10 +38,13 @@ const userFile = z.strictObject({
     .string(NO_MODE)
     .regex(/^0?[4-7][0-7]{2}$/, NO_MODE)
     .optional()
-    .describe('permissions, in quotes. The default is "644", and "600" for a secret'),
+    .describe(
+      'permissions, in quotes. Without it, an existing file keeps its own. A new one gets "644", and a secret "600"',
+    ),
   owner: form('os-file-owner-invalid', /^[a-z_][\w-]*:[a-z_][\w-]*$/i)
-    .default('root:root')
-    .describe('names of the user and the group'),
+    .optional()
+    .meta({ default: 'root:root' })
+    .describe('names of the user and the group. Without it, an existing file keeps its own'),
   restart: form('unit-invalid', UNIT_NAME)
     .optional()
     .describe('unit of systemd that restarts after the file has changed'),

@@ -4,7 +4,7 @@ import type { View } from '../../facts/snapshot.ts';
 import type { Reading } from '../../plan/fact.ts';
 import type { FileFact } from '../../facts/host-facts.ts';
 import type { Content } from '../../plan/plan.ts';
-import { command, quote } from '../../shell/quote.ts';
+import { command, quote, type Word } from '../../shell/quote.ts';
 import { inputWords, inputsOf, type Kind, type Progress } from '../kind.ts';
 import { withFile } from '../predict.ts';
 
@@ -39,6 +39,8 @@ export interface FileAction {
   readonly replaces?: string;
   /** A package of the same step may bring a file at this path, which is then no drift. */
   readonly followsPackages?: true;
+  /** A regular file at the path keeps these. `mode` and `owner` then say what the plan saw, or apply to a new file. */
+  readonly keeps?: readonly ('mode' | 'owner')[];
 }
 
 /**
@@ -81,6 +83,15 @@ function hiddenProgress(action: FileAction, { isAsWanted }: HiddenWas, reading: 
   return isAsWanted || fact.value ? 'done' : 'absent';
 }
 
+/** Numbers, because the owner of a file may have no name on the machine. */
+function wordOf(action: FileAction, field: 'mode' | 'owner', format: string): Word {
+  if (action.keeps?.includes(field) !== true) return action[field];
+  const [path, planned] = [quote(action.path), quote(action[field])];
+  return {
+    shell: `"$(if [ -f ${path} ] && [ ! -L ${path} ]; then stat -c ${format} ${path}; else echo ${planned}; fi)"`,
+  };
+}
+
 export const fileKind: Kind<FileAction> = {
   words: ({ path, was }) => `write ${path}${'link' in was ? ` in place of the link to ${was.link}` : ''}`,
   details: ({ path, mode, owner, content, was, replaces }) => ({
@@ -107,7 +118,9 @@ export const fileKind: Kind<FileAction> = {
       ? 'done'
       : 'absent';
   },
-  script: ({ path, mode, owner, content, was, followsPackages }) => {
+  script: (action) => {
+    const { path, content, was, followsPackages } = action;
+    const [mode, owner] = [wordOf(action, 'mode', '%a'), wordOf(action, 'owner', '%u:%g')];
     const gathered = `cat ${inputWords(content)} > "$KW_IN/new"`;
     const shell =
       'hidden' in was

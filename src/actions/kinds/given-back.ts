@@ -33,8 +33,11 @@ const backupOf = ({ backup }: LedgerItem): string => `${BACKUP_DIR}/${backup}`;
 export const GIVE_BACK_SHELL = `
 kw_copy_back() {
   beside=$(dirname "$1")/.$(basename "$1").kubewright-new
-  mkdir -p "$(dirname "$1")"; cp -p "$2" "$beside"; chown "$4" "$beside"
-  chmod "$3" "$beside"; mv -f "$beside" "$1"; kw_label "$1"
+  mkdir -p "$(dirname "$1")"
+  # An owner without a name on this machine has only the numbers of the copy.
+  cp -p "$2" "$beside" && { chown "$4" "$beside" 2> /dev/null || chown --reference="$2" "$beside"; } &&
+    chmod "$3" "$beside" && mv -fT "$beside" "$1" || { rm -f "$beside"; exit 1; }
+  kw_label "$1"
 }
 kw_link_back() {
   mkdir -p "$(dirname "$1")"; ln -sfn "$2" "$1.kubewright-new"; mv -fT "$1.kubewright-new" "$1"

@@ -16,7 +16,7 @@ it.each([
   ['a new file', undefined, 'plain', undefined],
   ['a file that a package has brought', 'old', 'plain', 'old'],
   ['a new secret', undefined, 'secret', undefined],
-  ['a secret in the place of a file', 'old', 'secret', 'new'],
+  ['a secret of kubewright 0.3.0, which kept no copy', 'old', 'secret', 'new'],
   ['a file that somebody has edited', 'old', 'edited', 'edited'],
 ] as const)('takes back %s', (_what, before, form, after) => {
   const path = root.at('own.conf');
@@ -27,7 +27,8 @@ it.each([
   if (form === 'edited') writeFileSync(path, 'edited');
   const notice: unknown = expect.stringContaining('stays as it is');
   const output = after === before ? [] : [notice];
-  for (const _round of [1, 2]) expect(run({ kind: 'file-restored', path })).toMatchObject({ exitCode: 0, output });
+  expect(run({ kind: 'file-restored', path })).toMatchObject({ exitCode: 0, output });
+  expect(run({ kind: 'file-restored', path })).toMatchObject({ exitCode: 0, output: [] });
   expect(existsSync(path) ? root.read('own.conf') : undefined).toBe(after);
 });
 

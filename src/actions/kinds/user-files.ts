@@ -1,12 +1,20 @@
 import { quote, command } from '../../shell/quote.ts';
-import { LEDGER, BACKUP_DIR } from '../../shell/remote-paths.ts';
+import { LEDGER, BACKUP_DIR, KEPT_DIR } from '../../shell/remote-paths.ts';
 import { limit } from '../../shell/time-limit.ts';
 import { OWN_WARNING } from '../../util/own-words.ts';
 import type { MeansKind } from '../kind.ts';
 import { GIVE_BACK_SHELL } from './given-back.ts';
 import { STAYS_UP_SHELL } from './stays-up-shell.ts';
 
-/** Gives a path what it had before kubewright wrote there. Only the ledger knows that. Changes of others stay. */
+/** Starts the ledger's record of a new entry of `os.files`, with a copy of the file that is there now. */
+export interface FileRecordedAction {
+  readonly kind: 'file-recorded';
+  readonly path: string;
+  /** The file may have a secret too, so its copy is not named after its plain digest. */
+  readonly isSecret: boolean;
+}
+
+/** Gives a path what it had before its entry, and ends its record in the ledger. Changes of others stay. */
 export interface FileRestoredAction {
   readonly kind: 'file-restored';
   readonly path: string;
@@ -20,28 +28,52 @@ export interface UnitsRestartedAction {
   readonly ifRunning: readonly string[];
 }
 
-const RESTORE = `kw_json "$path"; about="{\\"path\\":\\"$json\\","
-first=$(grep -aF -m 1 "$about" ${LEDGER}) || exit 0
-field() { printf '%s\\n' "$first" | sed -n "s/.*\\"$1\\":\\"\\([^\\"]*\\)\\".*/\\1/p"; }
-has_written() { kw_has "$about\\"what\\":\\"$1\\",\\"sha256\\":\\"$2\\""; }
-stays() { printf '${OWN_WARNING}%s stays as it is, because %s\\n' "$path" "$1"; exit 0; }
+/** `forget` ends the record of `$path`. The way back removes the copies that no line names any more. */
+const FORGET = `kw_ground; kw_whole_lines
+kw_json "$path"; about="{\\"path\\":\\"$json\\","
+forget() {
+  (umask 077; grep -avF "$about" ${LEDGER} > ${LEDGER}.new || [ "$?" = 1 ])
+  sync -d ${LEDGER}.new; mv -f ${LEDGER}.new ${LEDGER}
+}`;
+
+export const fileRecordedKind: MeansKind<FileRecordedAction> = {
+  words: ({ path }) => `keep a copy of ${path}, if it exists`,
+  details: () => ({}),
+  probes: () => [],
+  // kubewright 0.3.0 kept the record of an entry after its removal.
+  script: ({ path, isSecret }) => ({
+    shell: `path=${quote(path)}\n${FORGET}\nforget\nkw_keeps_secret=yes\nkw_ledger "$path" ${isSecret ? 'secret' : 'file'}`,
+    inputs: [],
+  }),
+};
+
+const RESTORE = `first=$(grep -aF "$about" ${LEDGER} | grep -a -m 1 '"run":"[^"]*"}$') || exit 0
+field() { printf '%s\\n' "$first" | sed -nE 's/.*"'"$1"'":"(([^"\\\\]|\\\\.)*)".*/\\1/p' | sed 's/\\\\\\(.\\)/\\1/g'; }
 was=$(field was); backup=$(field backup)
-[ -f "$path" ] && [ ! -L "$path" ] || exit 0
-now=$(kw_sha "$path")
-[ "$now" = "$backup" ] || has_written file "$now" || has_written secret "$(kw_seal "$path")" \
-|| stays 'somebody else has changed it'
-case $was in
+is_known() { [ "$2" = "$backup" ] || kw_has "$about\\"what\\":\\"$1\\",\\"sha256\\":\\"$2\\""; }
+is_ours() {
+  if [ -L "$path" ]; then [ "link $(readlink "$path")" = "$was" ]; return; fi
+  [ -e "$path" ] || return 0
+  [ -f "$path" ] && { is_known file "$(kw_sha "$path")" || is_known secret "$(kw_seal "$path")"; }
+}
+stays() { printf '${OWN_WARNING}%s stays as it is, because %s\\n' "$path" "$1"; }
+if is_ours; then case $was in
   '') rm -f -- "$path" ;;
   link\\ *) kw_link_back "$path" "\${was#link }" ;;
-  *) [ -n "$backup" ] || stays 'kubewright keeps no copy of a file that a secret replaces'
-    kw_copy_back "$path" "${BACKUP_DIR}/$backup" \${was#file } ;;
-esac`;
+  *) if [ -n "$backup" ]; then kw_copy_back "$path" "${BACKUP_DIR}/$backup" \${was#file }
+    else stays 'kubewright has no copy of the earlier file'; fi ;;
+esac
+elif [ -n "$backup" ]; then
+  (umask 077; mkdir -p ${KEPT_DIR}); cp -p "${BACKUP_DIR}/$backup" ${KEPT_DIR}/
+  stays "somebody else has changed it. The earlier file is ${KEPT_DIR}/$backup"
+else stays 'somebody else has changed it'; fi
+forget`;
 
 export const fileRestoredKind: MeansKind<FileRestoredAction> = {
   words: ({ path }) => `remove ${path}, or give it its earlier content back`,
   details: () => ({}),
   probes: () => [],
-  script: ({ path }) => ({ shell: `${GIVE_BACK_SHELL}\npath=${quote(path)}\n${RESTORE}`, inputs: [] }),
+  script: ({ path }) => ({ shell: `${GIVE_BACK_SHELL}\npath=${quote(path)}\n${FORGET}\n${RESTORE}`, inputs: [] }),
 };
 
 const RESTART = `restart() {

@@ -353,6 +353,7 @@ it('shows of each action what it runs, restarts and writes', () => {
     kube-vip-running
     data-folder
     runtime-restarted | systemctl restart containerd.service | restarts containerd.service
+    file-recorded
     file-restored
     units-restarted | restarts chrony.service
     sysctl-restored

@@ -337,6 +337,7 @@ export const actionExamples: readonly Action[] = [
   { kind: 'kube-vip-running', settings: 'a1' },
   { kind: 'data-folder', path: '/data/containerd' },
   { kind: 'runtime-restarted', inputs: ['/etc/containerd/config.toml'], before: 'absent' },
+  { kind: 'file-recorded', path: '/etc/motd', isSecret: false },
   { kind: 'file-restored', path: '/etc/motd' },
   { kind: 'units-restarted', units: ['chrony.service'], ifRunning: [] },
   { kind: 'sysctl-restored', name: 'vm.max_map_count' },

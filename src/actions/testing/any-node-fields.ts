@@ -11,6 +11,7 @@ export const anyNodeFields = {
     timeoutSeconds: fc.nat(600),
   }),
   'commands-due': fc.record({ node, isDue: fc.boolean() }),
+  'file-recorded': fc.record({ path: word, isSecret: fc.boolean() }),
   'file-restored': fc.record({ path: word }),
   'units-restarted': fc.record({ units: fc.array(word), ifRunning: fc.array(word) }),
   'cluster-info-access': fc.record({ isPrivate: fc.boolean() }),

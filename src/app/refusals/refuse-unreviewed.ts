@@ -27,7 +27,7 @@ const formerId = ({ id }: PlanStepJson): string => id.replace(/\/forget-join$/, 
 /** These belong to the change that they accompany. Plans of earlier versions have only that change. */
 const IMPLIED: ReadonlySet<string> = new Set([
   ...['etcd-handed-over', 'pod-tried', 'pod-starts', 'authors-recorded'],
-  ...['way-back-armed', 'login-checked', 'change-kept'],
+  ...['way-back-armed', 'login-checked', 'change-kept', 'file-recorded'],
 ]);
 
 function unreviewedIn(step: PlanStepJson, reviewed: PlanStepJson | undefined): readonly string[] {

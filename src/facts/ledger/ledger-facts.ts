@@ -158,7 +158,7 @@ export function isAsBefore(item: LedgerItem): boolean {
 
 function isFileAsBefore({ what, existed, was, now, backup, digest }: LedgerItem): boolean {
   // There is neither a copy nor a digest of the earlier content, so this cannot be known.
-  if (what === 'secret' && existed) return false;
+  if (what === 'secret' && existed && backup === '') return false;
   return existed ? now === was && (backup === '' || digest === backup) : now === 'absent';
 }
 

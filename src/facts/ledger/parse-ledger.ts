@@ -93,7 +93,9 @@ function itemOf(
   const [first] = entries;
   const state = first && now.get(first.path);
   if (first === undefined || state === undefined) return [];
-  const { path, what, existed, backup, was } = first;
+  const { path, existed, backup, was } = first;
+  // The node seals the digest of a file as soon as one line calls it a secret.
+  const what = first.what === 'file' && entries.some((line) => line.what === 'secret') ? 'secret' : first.what;
   const written = entries.map(({ sha256 }) => sha256).filter((digest) => digest !== '');
   return [
     {

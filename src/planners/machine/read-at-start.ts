@@ -34,9 +34,9 @@ export function outdatedBy(
   context: NodeContext,
   actions: Actions,
 ): { readonly runtime: boolean; readonly kubelet: boolean } {
-  const paths = actions.flatMap(({ action }) =>
-    'path' in action && !READ_LATER.test(action.path) && isOpenOn(planning, context, action) ? action.path : [],
-  );
+  const paths = actions
+    .filter(({ action }) => action.kind !== 'file-recorded' && isOpenOn(planning, context, action))
+    .flatMap(({ action }) => ('path' in action && !READ_LATER.test(action.path) ? action.path : []));
   if (paths.length === 0) return { runtime: false, kubelet: false };
   const { node, wide } = context;
   const { files = [], containerdConfig = '' } = systemOf(node);

@@ -1,7 +1,7 @@
 import type { Action } from '../../actions/action.ts';
 import { kindOf } from '../../actions/kinds.ts';
 import { fileAction, type FileAction } from '../../actions/kinds/file.ts';
-import { fileKey } from '../../facts/keys.ts';
+import { fileKey, platformKey } from '../../facts/keys.ts';
 import { shownText } from '../../facts/machine/credentials.ts';
 import { USER_FILE_LIST, parseFileList, printFileList, type ListedFile } from '../../facts/machine/user-file-list.ts';
 import { systemOf, type NodeContext } from '../../model/cluster.ts';
@@ -35,7 +35,9 @@ export function userFileActions(planning: Planning, context: NodeContext): reado
   const wanted = files.map((file) => {
     const before = listed.find(({ path }) => path === file.path);
     const isSecret = 'secret' in file.content || before?.isSecret === true;
-    const action = isSecret ? hiddenWrite(planning, context, file) : shownWrite(planning, context, file);
+    const { keeps, ...access } = accessOf(planning, context, file);
+    const write = (isSecret ? hiddenWrite : shownWrite)(planning, context, { ...file, ...access });
+    const action = keeps.length === 0 ? write : { ...write, keeps };
     const isChanging = before?.isChanging === true || kindOf(action).progress(board.reading(hostId)) !== 'done';
     return { path: file.path, restart: file.restart, isSecret, isChanging, action };
   });
@@ -44,22 +46,44 @@ export function userFileActions(planning: Planning, context: NodeContext): reado
     .map((file) => ({ ...file, isChanging: true }));
   if (wanted.length + gone.length === 0) return [];
   const during = printFileList([...wanted, ...gone]);
+  const added = wanted.filter(({ path }) => listed.every((file) => file.path !== path));
   const changing = wanted.filter(({ isChanging }) => isChanging);
   return [
     goal(fileOfNode(planning, context, { path: USER_FILE_LIST, mode: '644', text: during })),
     ...gone.map(({ path }) => means({ kind: 'file-restored', path })),
+    ...added.map(({ path, isSecret }) => means({ kind: 'file-recorded', path, isSecret })),
     ...wanted.map(({ action }) => goal(action)),
     ...restartsFor(changing, gone),
     goal(finalList(planning, wanted, during)),
   ];
 }
 
-function hiddenWrite(planning: Planning, context: NodeContext, { path, mode, owner, content }: UserFile): FileAction {
+type Access = Required<Pick<FileAction, 'mode' | 'owner' | 'keeps'>>;
+type Target = UserFile & Omit<Access, 'keeps'>;
+
+/** A secret does not keep a mode that lets everybody on the node read it. */
+function accessOf({ board }: Planning, context: NodeContext, { path, mode, owner, content }: UserFile): Access {
+  if (mode !== undefined && owner !== undefined) return { mode, owner, keeps: [] };
+  // The plan stores what it reads, so this leaves out the digest of the file.
+  const key = platformKey(`the mode and owner of ${path}`, ({ files }) => {
+    const now = files[path];
+    return now?.type === 'file' ? `${now.mode} ${now.owner}` : '';
+  });
+  const [, modeNow, ownerNow = 'root:root'] = /^(\d+) (.*)$/.exec(board.read(hostIdOfNode(context), key) ?? '') ?? [];
+  const keepsMode = mode === undefined && ('text' in content || modeNow?.endsWith('0') === true);
+  return {
+    mode: mode ?? (keepsMode ? (modeNow ?? '644') : '600'),
+    owner: owner ?? ownerNow,
+    keeps: [...(keepsMode ? ['mode' as const] : []), ...(owner === undefined ? ['owner' as const] : [])],
+  };
+}
+
+function hiddenWrite(planning: Planning, context: NodeContext, { path, mode, owner, content }: Target): FileAction {
   const part = 'secret' in content ? userFileSlot(content.secret) : content.text;
   return secretFile(planning, hostIdOfNode(context), { path, mode, owner }, [part]);
 }
 
-function shownWrite({ board }: Planning, context: NodeContext, { path, mode, owner, content }: UserFile): FileAction {
+function shownWrite({ board }: Planning, context: NodeContext, { path, mode, owner, content }: Target): FileAction {
   const now = board.read(hostIdOfNode(context), fileKey(path));
   const action = fileAction(
     { path, mode, owner, content: board.texts.contentOf('text' in content ? content.text : '') },
@@ -108,7 +132,7 @@ function finalList({ board }: Planning, files: readonly ListedFile[], before: st
 /** Why the machine cannot be prepared, if a file of the user has the path of one of kubewright's. */
 export function fileConflict({ node }: NodeContext, actions: readonly Planned<Action>[]): string | undefined {
   const writersOf = (path: string): number =>
-    actions.filter(({ action }) => 'path' in action && action.path === path).length;
+    actions.filter(({ role, action }) => role === 'goal' && 'path' in action && action.path === path).length;
   const taken = systemOf(node).files?.find(({ path }) => writersOf(path) > 1);
   return taken && `os.files has ${taken.path}, which kubewright writes itself. Remove that entry`;
 }

@@ -32,7 +32,7 @@ export function isEdited(item: LedgerItem): boolean {
 }
 
 /** A secret of others that was there before. It has no backup. */
-const isLost = (item: LedgerItem): boolean => item.what === 'secret' && item.existed && !isAsBefore(item);
+const isLost = ({ what, existed, backup }: LedgerItem): boolean => what === 'secret' && existed && backup === '';
 
 /** A kernel setting that came later with its module. It disappears with the module. */
 const isNew = (item: LedgerItem): boolean => formOf(item) === 'setting' && !item.existed;

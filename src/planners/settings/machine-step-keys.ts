@@ -53,7 +53,7 @@ function textAt({ facts }: Machine, path: string): string {
 const exists = ({ facts }: Machine, path: string): boolean => (facts.files[path]?.type ?? 'absent') !== 'absent';
 
 const actionAt = ({ actions }: Machine, path: string): Action | undefined =>
-  actions.find((action) => 'path' in action && action.path === path);
+  actions.findLast((action) => 'path' in action && action.path === path);
 
 function hiddenFile(machine: Machine, key: string, path: string): Keys {
   const action = actionAt(machine, path);
@@ -71,7 +71,7 @@ function userFileKeys(machine: Machine, { path, mode, owner, restart, content }:
   const hasNewText = actionAt(machine, path) !== undefined && !machine.isContent([part], now.sha256);
   return [
     ...(hasNewText ? [hiddenChange(`${key}.${field}`, true, true)] : []),
-    ...differences(below(key, found), below(key, { mode, owner, restart })),
+    ...differences(below(key, found), below(key, { mode: mode ?? now.mode, owner: owner ?? now.owner, restart })),
   ];
 }
 

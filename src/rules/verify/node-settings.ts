@@ -69,9 +69,10 @@ function fileDifferences({ path, mode, owner, content }: UserFile, { files }: Ho
   const found = files[path];
   if (found?.type !== 'file') return [`${path} is missing`];
   if ('text' in content && found.sha256 !== sha256(content.text)) return [`${path} has another text`];
-  return found.mode === mode && found.owner === owner
-    ? []
-    : [`${path} does not have the mode ${mode} and the owner ${owner}`];
+  return [
+    ...(mode === undefined || found.mode === mode ? [] : [`${path} does not have the mode ${mode}`]),
+    ...(owner === undefined || found.owner === owner ? [] : [`${path} does not have the owner ${owner}`]),
+  ];
 }
 
 function missingCas({ registryCas = {} }: ExpectedCluster, { files }: HostFacts): readonly string[] {

@@ -36,8 +36,8 @@ export function withUserFiles(
   const filesOf = ({ os }: Pick<NodeEntry, 'os'>, level: string, under: DocumentPath): readonly UserFile[] =>
     Object.entries(os?.files ?? {}).map(([path, written]) => ({
       path,
-      mode: written.mode?.slice(-3) ?? (written.secret === undefined ? '644' : '600'),
-      owner: written.owner,
+      ...(written.mode !== undefined && { mode: written.mode.slice(-3) }),
+      ...(written.owner !== undefined && { owner: written.owner }),
       content: contentOf(found, written, `${path} of ${level}`, ['spec', ...under, 'os', 'files', path]),
       ...(written.restart !== undefined && { restart: written.restart }),
     }));

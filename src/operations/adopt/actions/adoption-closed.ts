@@ -15,6 +15,7 @@ import {
   ETCD_UNIT,
 } from '../../../shell/adoption-paths.ts';
 import { command } from '../../../shell/quote.ts';
+import { USER_FILE_LIST } from '../../../facts/machine/user-file-list.ts';
 import { BACKUP_DIR, BLOB_DIR, INPUTS_DIR, LEDGER, SALT } from '../../../shell/remote-paths.ts';
 import type { Kind } from '../../../actions/kind.ts';
 import { withFile } from '../../../actions/predict.ts';
@@ -69,9 +70,10 @@ if [ -z "$(find /lib/systemd/system /usr/lib/systemd/system -name ${ETCD_UNIT} 2
 /**
  * Writes the ledger again as if the machine had been bare. A later removal then deletes the old files with the new
  * ones, and starts no old unit. Files that kubewright only edits keep their earlier state.
- * So does a containerd that Docker uses too.
+ * So do the entries of `os.files`, and a containerd that Docker uses too.
  */
 const claimShell = (otherDns: readonly string[]): string => `shared=
+users=$(sed -n 's|^\\(/[^ #]*\\) .*|\\\\#"path":"\\1"#b|p' ${USER_FILE_LIST} 2> /dev/null) || :
 if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else kw_ledger containerd.service unit; fi
 {
   [ ! -f ${EARLIER_LEDGER} ] || cat ${EARLIER_LEDGER}
@@ -80,7 +82,7 @@ if [ -e /run/docker.sock ]; then shared='/"path":"[^"]*containerd[^"]*"/b'; else
   export KW_DNS="$(${clusterDnsIn(KUBELET_CONFIG, otherDns)} 2> /dev/null)"
   named=$(${FILES_WITH_CLUSTER_DNS})
   [ -z "$KW_DNS" ] || [ -z "$named" ] || kw_line '${MACHINE_STATES.resolver.path}' resolver '' true '' "$KW_DNS"
-} | sed -E -e "$shared" -e '\\#"path":"/etc/(hosts|cloud/[^"]*)"#b' \\
+} | sed -E -e "$shared" -e "$users" -e '\\#"path":"/etc/(hosts|cloud/[^"]*)"#b' \\
   -e '/"what":"tree"/s/"was":"[0-9]+ ([0-7]+ [^ "]+)[^"]*"/"was":"0 \\1"/' \\
   -e '/"what":"(file|program|removed|secret)"/s/"existed":true,\
 "backup":"[0-9a-f]*","was":"[^"]*"/"existed":false,"backup":"","was":""/' \\
