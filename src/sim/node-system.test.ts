@@ -211,6 +211,26 @@ it('gives flags to one kubelet after another, and takes back those that it rejec
   expect(changed()).toEqual([]);
 });
 
+it('gives flags to each kubelet in its turn of an upgrade, and takes them back with the program', async () => {
+  const world = running();
+  const wanted = fileWith('kubelet: { extraArgs: { vmodule: "a=1" } }', undefined, '1.36.8');
+  const changed = new Set<string>();
+  world.onMoment = (machine) => void (machine.text(KUBELET_DROP_IN).includes('--vmodule') && changed.add(machine.name));
+  world.obstacleTo = rejecting('--vmodule');
+  expect((await applyOn(world, wanted)).outcome?.failed).toMatchObject([
+    {
+      step: 'cp-1/upgrade-kubelet',
+      error: { message: expect.stringMatching(/^kubelet.extraArgs: the kubelet does not/) },
+    },
+  ]);
+  expect([...changed]).toEqual(['cp-1']);
+  expect(world.machine('cp-1').text(KUBELET_DROP_IN)).not.toContain('--vmodule');
+  expect(world.machine('cp-1').kubeletVersion).toBe('v1.36.3');
+  world.obstacleTo = () => undefined;
+  expect(await goOn(world, wanted)).toEqual([]);
+  expect(changed.size).toBe(3);
+});
+
 it('sets a pattern for all interfaces but those with an entry of their own', async () => {
   const world = running();
   const names = ['eth0', 'eth1'].map((link) => `net.ipv4.conf.${link}.rp_filter`);

@@ -22,7 +22,7 @@ import { CONTAINERD_UNIT } from '../files/runtime.ts';
 import { proxyDropIn, proxyFile } from '../files/outbound-proxy.ts';
 import { SHUTDOWN_INPUTS, SHUTDOWN_UNIT, shutdownFiles } from '../files/shutdown.ts';
 import { HOSTS_FILE, kernelFiles, recorderFile, wantedModules, wantedSysctls } from '../files/system.ts';
-import { kubeletFlagsChange } from './kubelet-flags.ts';
+import { newFlags } from './kubelet-flags.ts';
 import { registryActions } from './registry-actions.ts';
 import { artifactsOf, joinStateOf, hostIdOfNode, traitsOf, type Planning } from '../planning/planning.ts';
 import { snapshotActions } from './snapshot-actions.ts';
@@ -143,7 +143,7 @@ function kubeletActions(
 ): readonly Planned<Action>[] {
   // A restart within the trial takes new flags along, because the old ones may name a file that is gone.
   const takesFlags = isRestarted && !runsOtherKubelet(planning, context);
-  const waitsForTurn = !takesFlags && kubeletFlagsChange(planning, context) !== undefined;
+  const waitsForTurn = !takesFlags && newFlags(planning, context) !== undefined;
   const files = kubeletFiles(context, family, planning.defaults).filter(
     ({ path }) => !waitsForTurn || path !== KUBELET_DROP_IN,
   );

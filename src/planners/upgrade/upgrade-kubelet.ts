@@ -18,7 +18,8 @@ import { hasForeignRuntime } from '../machine/foreign-runtime.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Planned } from '../../plan/plan.ts';
 import { hasTrace, provingPods } from '../machine/proving-pods.ts';
-import { isOpenOn } from '../machine/way-back.ts';
+import { flagsOfUpgrade } from '../machine/kubelet-flags.ts';
+import { isOpenOn, type Actions } from '../machine/way-back.ts';
 import { UPGRADE_UNPROVEN } from '../../shell/remote-paths.ts';
 
 /**
@@ -71,8 +72,7 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
   const version = `v${wide.kubernetesVersion}`;
   // The containers of static pods may start again too.
   const disrupts: readonly Disruption[] = role === 'control-plane' ? ['etcd'] : [];
-  const proving = (actions: readonly Planned<Action>[]): readonly Planned<Action>[] =>
-    provingPods(planning, context, { actions, keys: [], ofUpgrade: [] });
+  const proving = (actions: Actions): Actions => provingPods(planning, context, { actions, keys: [], ofUpgrade: [] });
   const runtime = runtimeActions(planning, context);
   // This comes first, because only an old kubelet shows the next run that the node's turn is not over.
   turns.add({
@@ -83,28 +83,35 @@ function upgradeKubelet(planning: Planning, context: NodeContext, turns: Turns):
     actions: runtime.some(({ action }) => isOpenOn(planning, context, action)) ? proving(runtime) : runtime,
   });
   // After a failed trial, only the trial is left.
-  const kubelet = runsOtherKubelet(planning, context) ? kubeletActions(planning, context, version) : [];
+  const kubelet = runsOtherKubelet(planning, context) ? kubeletActions(planning, context, version) : undefined;
   turns.add({
     id: `${name}/upgrade-kubelet`,
     title: `upgrade the kubelet to ${version}`,
     on: { hostId: hostIdOfNode(context) },
     disrupts,
-    actions: kubelet.length === 0 ? proving([]) : keepingPods(name, proving(kubelet)),
+    actions: kubelet ?? proving([]),
   });
 }
 
-function kubeletActions(planning: Planning, context: NodeContext, version: string): readonly Planned<Action>[] {
+function kubeletActions(planning: Planning, context: NodeContext, version: string): Actions {
   const { name, role } = context.node;
   const actions: Planned<Action>[] = [];
   if (role === 'worker')
     actions.push(means({ kind: 'kubelet-prepared', node: name, config: upgradeContent(planning, context) }));
-  actions.push(...kubeletPrograms(planning, context));
+  const [programs, flags] = [kubeletPrograms(planning, context), flagsOfUpgrade(planning, context)];
+  actions.push(...programs, ...flags);
   // An earlier run has upgraded this control plane, and the file has changed since.
   // The new kubelet may not start with the old settings.
   if (role === 'control-plane') actions.push(...settingsReader(planning)(context));
   const inputs = kubeletInputs(planning.wide);
-  actions.push(goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart' }));
+  const proof = flags.length > 0 && { staysUp: true as const };
+  actions.push(goal({ kind: 'unit', unit: KUBELET_UNIT, want: 'running', inputs, onChange: 'restart', ...proof }));
   actions.push(goal({ kind: 'kubelet-version', node: name, version }));
   if (role === 'control-plane') actions.push(upgradeProof(planning, context));
-  return actions;
+  // New flags go back together with the program, because each version may know only its own.
+  const back =
+    flags.length === 0
+      ? { keys: [], ofUpgrade: [] }
+      : { keys: ['kubelet.extraArgs'], ofUpgrade: [...programs, ...flags] };
+  return keepingPods(name, provingPods(planning, context, { actions, ...back }));
 }

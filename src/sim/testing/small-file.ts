@@ -7,8 +7,16 @@ export const workerLine = (number: number, rest = 'labels: {}'): string =>
   `{ name: w-${number}, address: 10.0.0.2${number}, role: worker, ${rest} }`;
 
 /** A valid file with these lines under `spec`. By default, it has one control plane and two workers. */
-export function fileWith(spec = 'ssh: {}', nodes = [controlPlane(1), workerLine(1), workerLine(2)]): LoadedCluster {
-  const result = loadCluster(clusterText({ spec, nodes }), 'cluster.yaml', loadOptions);
+export function fileWith(
+  spec = 'ssh: {}',
+  nodes = [controlPlane(1), workerLine(1), workerLine(2)],
+  version?: string,
+): LoadedCluster {
+  const result = loadCluster(
+    clusterText({ spec, nodes, ...(version !== undefined && { version }) }),
+    'cluster.yaml',
+    loadOptions,
+  );
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return loadedOf(result.cluster);
 }
