@@ -204,6 +204,10 @@ Build and change a cluster:
     long: [settings/changes, settings/cpu-policy]
   - what: Undo a change after which no pod starts
     long: [settings/bad-changes]
+  - what: Undo a file that closes the login, cuts the network or breaks the kubelet
+    long: [settings/lock-out]
+  - what: Undo a rule of the firewall that closes the login, or flags of the kubelet in an upgrade
+    simulated: [src/actions/kinds/way-back.test.ts, src/sim/node-system.test.ts]
   - what: Change the virtual address, raise the quota of a full etcd
     long: [settings/bad-changes]
   - what: Stop an upgrade after which no pod starts
