@@ -79,7 +79,7 @@ Installation:
   - what: The scripts of the example workflows
     long: [workflows/examples]
     simulated: [test/tooling/workflows.test.ts]
-    note: One node, outside the image, with imitations of both APIs that were not compared with the real ones.
+    note: One node, outside the image, with imitations of both APIs. They follow GitHub's OpenAPI description and GitLab's source, not recorded answers.
   - what: The example workflows on GitHub and GitLab
     note: actionlint accepts those for GitHub.
   - what: The repository's workflows for tests, releases and nightly runs

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runProgram } from '../../src/process/run-program.ts';
 import { scratchDirectory } from '../lab-support/scratch-directory.ts';
-import type { Request } from '../lab-support/workflows/forge.ts';
+import type { Request, Run } from '../lab-support/workflows/forge.ts';
 import { github } from '../lab-support/workflows/github.ts';
 import { gitlab } from '../lab-support/workflows/gitlab.ts';
 import { WORKFLOWS, pipeline } from '../lab-support/workflows/pipeline.ts';
@@ -26,10 +26,18 @@ function givePlan(text: string, allow: readonly string[] = []): void {
   for (const name of ['given.json', 'later.json']) write(name, JSON.stringify({ steps: [text], allow }));
 }
 
+const hunk = (...lines: readonly string[]): string => ['@@ -1 +1 @@', ...lines].join('\n');
+
+const applied = (text: string, flag = ''): RegExp =>
+  new RegExp(`^apply --yes --plan plan.json ${flag} ?--file cluster.yaml\n{"steps":\\["${text}"`);
+
+const NO_PLAN = 'the last plan of the request failed, is for another commit, or was made after the merge';
+
 const rejection = (why: string) => ({ exitCode: 1, stdout: '', stderr: expect.stringContaining(why) as unknown });
 
 beforeAll(async () => {
   writeFileSync(join(repository, 'kubewright'), STAND_IN, { mode: 0o755 });
+  writeFileSync(join(repository, 'sleep'), '#!/bin/sh', { mode: 0o755 });
   write('cluster.lock', '');
   await runProgram('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', project.keyFile]);
 });
@@ -45,31 +53,52 @@ it('shellcheck accepts the scripts', async () => {
 describe.each([github, gitlab])('the jobs for $name', (platform) => {
   const { forge, run } = pipeline(platform, project);
 
+  const changeLastRun = (change: Partial<Run>) => forge.runs.push({ ...forge.runs.pop()!, ...change });
+
   async function planned(text = 'a plan', allow: readonly string[] = [], request = forge.open()): Promise<Request> {
     givePlan(text, allow);
     expect(await run('plan', request)).toMatchObject({ exitCode: 0, stderr: '' });
     return request;
   }
 
-  it('apply the last plan before the merge with its words of --allow, among many comments', async () => {
-    const request = await planned('earlier');
-    const discuss = () => Array.from({ length: 110 }, () => forge.comment(request, request.comments[0]!.body));
-    discuss();
-    await planned('reviewed', ['remove=w-1', 'swap-on'], request);
-    discuss();
+  it('apply the last plan with the words that the request adds, among many files', async () => {
+    const others = Array.from({ length: 110 }, (_, index) => [`${index}/allow.txt`, hunk('+data-loss')] as const);
+    const diff = hunk('+# w-1 is sold', '+remove=w-1\r', '+', '-swap-on # May', '+ swap-on # June', '+disk-slow');
+    const request = await planned('earlier', [], forge.open({ ...Object.fromEntries(others), 'allow.txt': diff }));
+    forge.merge(await planned('reviewed', ['remove=w-1', 'swap-on'], request));
+    expect((await run('apply')).stdout).toMatch(applied('reviewed', '--allow=remove=w-1,swap-on,disk-slow'));
+  });
+
+  it.each([
+    ['not in the diff', {}],
+    ['on a line that stays', { 'allow.txt': hunk(' data-loss', '+# again') }],
+    ['on a line that only gets its end', { 'allow.txt': hunk('-data-loss', '\\ No newline', '+data-loss\r') }],
+    ['in a diff that is too long for the API', { 'allow.txt': '' }],
+  ])('fail, and grant nothing, if a word is %s', async (_where, diffs) => {
+    const request = forge.open(diffs);
+    givePlan('a plan', ['data-loss']);
+    expect(await run('plan', request)).toMatchObject(rejection('a new # comment.\ndata-loss\n'));
+    expect(request.comments[0]).toContain('["data-loss"]');
+    forge.merge(await planned('a plan', [], request));
+    expect((await run('apply')).stdout).toMatch(applied('a plan'));
+  });
+
+  it('ignore the comment and the plan of another workflow', async () => {
+    const request = await planned('reviewed');
+    const id = forge.newId();
+    forge.runs.push({ id, name: 'other', request, head: request.head, hasPassed: true, at: forge.now() });
+    forge.artifacts.set(id, '{"steps":["other"],"allow":["data-loss"]}');
+    request.comments.push(request.comments[0]!.replace('reviewed', 'other'));
     forge.merge(request);
-    await planned('too late', [], request);
-    expect((await run('apply')).stdout).toBe(
-      'apply --yes --plan plan.json --allow=remove=w-1,swap-on --file cluster.yaml\n' +
-        '{"steps":["reviewed"],"allow":["remove=w-1","swap-on"]}',
-    );
+    expect((await run('apply')).stdout).toMatch(applied('reviewed'));
   });
 
   it('post the longest plan unchanged, and keep words of --allow in their block', async () => {
-    const text = '"$(echo a)" `echo b` \\n %s\nEND\n'.padEnd(60_600, '€');
-    const { comments } = await planned(text, Array<string>(1000).fill('a\n```\n/close'));
-    expect(comments[0]!.body.endsWith(`\n\n${text}`)).toBe(true);
-    expect(comments[0]!.body).toMatch(/```text\n\["a.*\n```\n\nThe list continues/);
+    const [text, request] = ['"$(echo a)" `echo b` \\n %s\nEND\n'.padEnd(60_600, '€'), forge.open()];
+    givePlan(text, Array<string>(1000).fill('a\n```\n/close'));
+    await run('plan', request);
+    expect(request.comments[0]!.endsWith(`\n\n${text}`)).toBe(true);
+    expect(request.comments[0]).toMatch(/```text\n\["a.*\n```\n\nThe list continues/);
   });
 
   it('post nothing if the cluster changes during the plan', async () => {
@@ -85,6 +114,39 @@ describe.each([github, gitlab])('the jobs for $name', (platform) => {
     expect((await run('plan', forge.open())).exitCode).toBe(22);
   });
 
+  it('wait for a request that the API lists late', async () => {
+    forge.merge(await planned());
+    forge.lateAnswers = 12;
+    expect((await run('apply')).stdout).toMatch(applied('a plan'));
+  });
+
+  it('take no older plan if the last one failed', async () => {
+    const request = await planned();
+    givePlan('a later plan', ['data-loss']);
+    await run('plan', request);
+    forge.merge(request);
+    expect(await run('apply')).toMatchObject(rejection(NO_PLAN));
+  });
+
+  it('reject a plan that was made after the merge', async () => {
+    const request = await planned();
+    forge.merge(request);
+    await planned('too late', [], request);
+    expect(await run('apply')).toMatchObject(rejection(NO_PLAN));
+  });
+
+  it('reject the plan of a fork', async () => {
+    forge.merge(await planned());
+    changeLastRun({ isOfFork: true });
+    expect(await run('apply')).toMatchObject({ stdout: '' });
+  });
+
+  it('accept a plan that ran on a temporary merge', async () => {
+    forge.merge(await planned());
+    changeLastRun({ isOfMergedResult: true });
+    expect((await run('apply')).stdout).toMatch(applied('a plan'));
+  });
+
   it('reject a push without a merge', async () => {
     forge.tip = (await planned()).head;
     expect(await run('apply')).toMatchObject(rejection('no merged request'));
@@ -94,13 +156,11 @@ describe.each([github, gitlab])('the jobs for $name', (platform) => {
     const request = await planned();
     request.head = forge.newCommit();
     forge.merge(request);
-    expect(await run('apply')).toMatchObject(rejection('had no plan'));
+    expect(await run('apply')).toMatchObject(rejection(NO_PLAN));
   });
 
-  it('reject an artifact that has changed or expired', async () => {
+  it('reject an artifact that has expired', async () => {
     forge.merge(await planned());
-    for (const id of forge.artifacts.keys()) forge.artifacts.set(id, '{"steps":[],"allow":[]}');
-    expect(await run('apply')).toMatchObject(rejection('not the one of the comment'));
     forge.artifacts.clear();
     expect(await run('apply')).toMatchObject(rejection('may have expired'));
   });
@@ -118,18 +178,5 @@ describe('with the public key as the secret', () => {
 
   it('a job names the secret and its form', async () => {
     expect(await run('drift')).toMatchObject(rejection('CLUSTER_SSH_KEY must contain only the base64 of a private'));
-  });
-});
-
-describe('on GitHub, where all writers can edit a comment', () => {
-  const { forge, run } = pipeline(github, project);
-
-  it('an edited comment does not count', async () => {
-    const request = forge.open();
-    givePlan('a plan');
-    await run('plan', request);
-    request.comments[0]!.updatedAt = forge.now();
-    forge.merge(request);
-    expect(await run('apply')).toMatchObject(rejection('had no plan'));
   });
 });

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Writes plan.json: the last plan that the request of this commit showed before its merge.
+# Writes two files for apply.sh, from the request that was merged as this commit:
+# plan.json from the job `plan` of its last commit, and allowed.json from its diff.
 set -euo pipefail
 source ci/forge.sh
 
@@ -9,18 +10,22 @@ reject() {
   exit 1
 }
 
+# The API can list the request later than this job starts.
+for ((waited = 0; ; waited += 5)); do
+  request=$(merged_requests | jq --slurp 'max_by(.mergedAt)')
+  [[ $request == null ]] || break
+  ((waited < 60)) || reject 'this commit is from no merged request'
+  sleep 5
+done
+number=$(jq .number <<<"$request")
+
 # A repeated old job would otherwise undo later merges.
 tip=$(branch_tip)
 [[ $tip == "$commit" ]] || reject "$branch has a newer commit"
 
-request=$(merged_requests | jq --slurp 'max_by(.mergedAt)')
-[[ $request != null ]] || reject 'this commit is from no merged request'
+plan=$(last_plan "$number" "$(jq --raw-output .head <<<"$request")" |
+  jq --argjson request "$request" 'select(.madeAt <= $request.mergedAt) | .id')
+[[ -n $plan ]] || reject 'the last plan of the request failed, is for another commit, or was made after the merge'
 
-marker=$(own_comments "$(jq .number <<<"$request")" | jq --slurp --raw-output --argjson request "$request" '
-  map(select(.writtenAt <= $request.mergedAt and (.body | startswith("<!-- kubewright-plan \($request.head) "))))
-  | max_by(.id) | .body // empty | split("\n")[0]')
-[[ $marker =~ \ ([0-9]+)\ ([0-9a-f]{64})\ --\>$ ]] || reject 'the last commit of the request had no plan at the merge'
-artifact=${BASH_REMATCH[1]} digest=${BASH_REMATCH[2]}
-
-download_plan "$artifact" || reject 'the plan cannot be downloaded, and may have expired'
-sha256sum --check --status <<<"$digest  plan.json" || reject 'the stored plan is not the one of the comment'
+download_plan "$plan" || reject 'the plan cannot be downloaded, and may have expired'
+allowed_words "$number" >allowed.json

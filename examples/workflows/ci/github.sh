@@ -19,10 +19,19 @@ merged_requests() {
     select(.merged_at != null and .base.ref == $branch) | {number, head: .head.sha, mergedAt: .merged_at}'
 }
 
-# Everybody with write access can edit the comments of others, so edited ones do not count.
-own_comments() {
-  api_items "issues/$1/comments" | jq '
-    select(.user.login == "github-actions[bot]" and .updated_at == .created_at) | {id, body, writtenAt: .created_at}'
+changed_files() {
+  api_items "pulls/$1/files" | jq '{path: .filename, diff: .patch}'
+}
+
+# A fork brings its own plan.yml, so its runs do not count.
+last_plan() {
+  local run
+  run=$(api_items actions/workflows/plan.yml/runs .workflow_runs --data "event=pull_request&head_sha=$2" |
+    jq --slurp 'map(select(.head_repository.id == .repository.id)) | max_by(.run_started_at)
+      | select(.conclusion == "success")') || return
+  [[ -n $run ]] || return 0
+  api_items "actions/runs/$(jq .id <<<"$run")/artifacts" .artifacts |
+    jq --argjson run "$run" 'select(.name == "plan-\($run.run_attempt)") | {id, madeAt: .created_at}'
 }
 
 download_plan() {

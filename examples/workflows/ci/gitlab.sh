@@ -17,14 +17,23 @@ branch_tip() {
 
 merged_requests() {
   api_items "$project/repository/commits/$commit/merge_requests" | jq --arg branch "$branch" '
-    select(.state == "merged" and .target_branch == $branch) | {number: .iid, head: .sha, mergedAt: .merged_at}'
+    select(.merged_at != null and .target_branch == $branch) | {number: .iid, head: .sha, mergedAt: .merged_at}'
 }
 
-own_comments() {
-  local user
-  user=$(api user | jq .id) || return
-  api_items "$project/merge_requests/$1/notes" | jq --argjson user "$user" '
-    select(.author.id == $user) | {id, body, writtenAt: .created_at}'
+changed_files() {
+  api_items "$project/merge_requests/$1/diffs" | jq '{path: .new_path, diff}'
+}
+
+# A pipeline for merged results runs on a temporary merge, whose second parent is the head of the request.
+last_plan() {
+  local pipeline
+  pipeline=$(api_items "$project/merge_requests/$1/pipelines" |
+    jq --slurp 'map(select(.source == "merge_request_event").id) | max // empty') || return
+  [[ -n $pipeline ]] || return 0
+  api_items "$project/pipelines/$pipeline/jobs" | jq --arg head "$2" '
+    select(.name == "plan" and .status == "success")
+    | select((if .ref | endswith("/merge") then .commit.parent_ids[1] else .commit.id end) == $head)
+    | {id, madeAt: .finished_at}'
 }
 
 download_plan() {

@@ -7,6 +7,7 @@ on:
 permissions:
   actions: read
   contents: read
+  packages: read
   pull-requests: read
 
 concurrency:

@@ -1,3 +1,4 @@
+# ci/github.sh finds this workflow by its file name, plan.yml.
 name: Plan
 
 # Never use pull_request_target here. It would give the key to pull requests from forks.
@@ -7,6 +8,7 @@ on:
 
 permissions:
   contents: read
+  packages: read
   pull-requests: write
 
 # A plan changes nothing. In the group "cluster", it would cancel an apply that waits.
@@ -15,6 +17,14 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  # GitHub counts a skipped job as passed, so a fork needs a job that fails.
+  no-fork:
+    if: github.event.pull_request.head.repo.full_name != github.repository
+    runs-on: ubuntu-latest
+    permissions: {}
+    steps:
+      - run: echo 'A fork gets no plan. Read the change, and push it to a branch of this repository.' >&2; exit 1
+
   plan:
     if: github.event.pull_request.head.repo.full_name == github.repository
     runs-on: [self-hosted, linux]
@@ -34,14 +44,12 @@ jobs:
         env:
           CLUSTER_SSH_KEY: ${{ secrets.CLUSTER_SSH_KEY }}
       - uses: actions/upload-artifact@v6
-        id: upload
         with:
           name: plan-${{ github.run_attempt }}
           path: plan.json
           retention-days: 30
-      - run: ci/comment.sh "$REQUEST" "$HEAD" "$ARTIFACT"
+      - run: ci/comment.sh "$REQUEST" "$HEAD"
         env:
           FORGE_TOKEN: ${{ github.token }}
           REQUEST: ${{ github.event.pull_request.number }}
           HEAD: ${{ github.event.pull_request.head.sha }}
-          ARTIFACT: ${{ steps.upload.outputs.artifact-id }}

@@ -13,12 +13,12 @@ plan:
   rules:
     - if: $CI_MERGE_REQUEST_SOURCE_PROJECT_ID != $CI_MERGE_REQUEST_PROJECT_ID
       when: never
-    - if: $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == $CI_DEFAULT_BRANCH
-  resource_group: cluster
+    # The protected runner takes no other job, so it would wait until GitLab drops it.
+    - if: $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == $CI_DEFAULT_BRANCH && $CI_COMMIT_REF_PROTECTED == "true"
   script:
     - ci/plan.sh
     # In a pipeline for merged results, CI_COMMIT_SHA is a temporary commit.
-    - ci/comment.sh "$CI_MERGE_REQUEST_IID" "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-$CI_COMMIT_SHA}" "$CI_JOB_ID"
+    - ci/comment.sh "$CI_MERGE_REQUEST_IID" "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-$CI_COMMIT_SHA}"
   artifacts:
     paths: [plan.json]
     expire_in: 30 days

@@ -11,8 +11,6 @@ type JobName = 'plan' | 'apply' | 'drift' | 'os-update';
 
 export interface Job {
   readonly name: JobName;
-  /** Also the ID of its artifact. */
-  readonly id: number;
   readonly url: string;
   readonly key: string;
   readonly commit: string;
@@ -26,7 +24,7 @@ export type Step =
 export interface Platform {
   readonly name: string;
   readonly routes: readonly Route[];
-  /** Reads the steps from the example's YAML. Triggers, rules, permissions and images are not interpreted. */
+  /** Reads the steps from the example's YAML. Triggers, rules and images are not interpreted. */
   readonly stepsOf: (job: Job) => readonly Step[];
 }
 
@@ -57,13 +55,16 @@ export function pipeline({ routes, stepsOf }: Platform, { repository, keyFile, b
     cpSync(repository, cwd, { recursive: true });
     cpSync(join(WORKFLOWS, 'ci'), join(cwd, 'ci'), { recursive: true });
     const [commit, request] = typeof at === 'string' ? [at, undefined] : [at.head, at];
-    const job = { name, id: forge.newId(), url: forge.url, key: readFileSync(keyFile, 'base64'), commit, request };
+    const id = forge.newId();
+    const job = { name, url: forge.url, key: readFileSync(keyFile, 'base64'), commit, request };
     let last: Ended | undefined;
     for (const step of stepsOf(job)) {
-      if ('upload' in step) forge.artifacts.set(job.id, readFileSync(join(cwd, step.upload), 'utf8'));
+      if ('upload' in step) forge.artifacts.set(id, readFileSync(join(cwd, step.upload), 'utf8'));
       else last = await start('sh', ['-ec', step.run], { cwd, env: { ...ofRunner, ...step.env } }).ended;
       if (last?.exitCode !== 0) break;
     }
+    if (request !== undefined)
+      forge.runs.push({ id, name, request, head: commit, hasPassed: last?.exitCode === 0, at: forge.now() });
     return last!;
   };
   return { forge, run };

@@ -22,12 +22,18 @@ async function expectExit(job: Promise<Ended>, expected: number): Promise<string
   return stderr + stdout;
 }
 
-/** Returns the comment. */
+/** Adds the words that the job asks for, as the author of a request does. Returns the first comment. */
 async function reviewAndMerge({ forge, run }: Pipeline): Promise<string> {
-  const request = forge.open();
-  await expectExit(run('plan', request), 0);
+  const diffs: Record<string, string> = {};
+  const request = forge.open(diffs);
+  const { exitCode, stderr } = await run('plan', request);
+  if (exitCode !== 0) {
+    const [, words = ''] = stderr.split('give it a new # comment.\n');
+    diffs['allow.txt'] = words.replaceAll(/^(?=.)/gm, '+');
+    await expectExit(run('plan', request), 0);
+  }
   forge.merge(request);
-  return request.comments[0]!.body;
+  return request.comments[0]!;
 }
 
 describe('a cluster that only the example workflows change', () => {
@@ -77,7 +83,7 @@ describe('a cluster that only the example workflows change', () => {
     expect(await note()).toBe('');
   });
 
-  it('is built by the next request, whose comment shows the warning', async () => {
+  it('is built by the next request, once it adds the word of the warning', async () => {
     expect(await reviewAndMerge(onGitHub)).toContain('"kubelet-flags-left=cp-1"');
     await expectExit(onGitHub.run('apply'), 0);
     expect(await note()).toBe('first');
