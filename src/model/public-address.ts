@@ -11,6 +11,11 @@ export function isPrivateAddress(address: string): boolean {
   return isIPv4Address(address) && isIn(PRIVATE, address);
 }
 
+/** Whether a machine has only public addresses, but should have a private one. Some clouds attach it after the boot. */
+export function lacksPrivateNetwork(wanted: string, present: readonly string[]): boolean {
+  return isPrivateAddress(wanted) && present.some(isPublicAddress) && !present.some(isPrivateAddress);
+}
+
 /** Whether the internet may reach it. For IPv6, that is 2000::/3 without the range for examples. */
 export function isPublicAddress(address: string): boolean {
   return isIPv4Address(address)

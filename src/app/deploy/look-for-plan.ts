@@ -76,7 +76,8 @@ export async function lookAgain(before: BeforeLook, context: PlanContext): Promi
   const { restoring = NO_RESTORE } = context;
   const probes = [...deployProbes(input), ...preflightProbes, ...creatorProbes];
   const looking = { ...context, fleet: looked, controlPlanes: controlPlaneIds(cluster.nodes) };
-  const seen = await observeBooted(cluster.nodes, () => observeStarted(probes, looking), looking);
+  const machines = cluster.nodes.map(({ name, role, address }) => ({ name, role, address: address.openFor(name) }));
+  const seen = await observeBooted(machines, () => observeStarted(probes, looking), looking);
   if (concernsOthers(before, seen, context))
     return lookAgain({ ...before, looked: context.fleet, fleet: context.fleet }, context);
   refuseDisputed(cluster.nodes, seen);

@@ -3,7 +3,7 @@ import { AppError } from '../../errors/app-error.ts';
 import type { Snapshot } from '../../facts/snapshot.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { healthyInput } from '../../rules/testing/healthy-snapshot.ts';
-import { preflightNodes, withFact, withPreflight } from '../../rules/testing/preflight-bare.ts';
+import { preflightNodes, withFact, withMachine, withPreflight } from '../../rules/testing/preflight-bare.ts';
 import { PREVIEW } from '../consents/purpose.ts';
 import { readingHost } from '../testing/reading-host.ts';
 import { observeBooted, type BootContext } from './observe-booted.ts';
@@ -51,6 +51,20 @@ it('follows a machine through its first boot and a reboot, and looks again', asy
       'waiting up to 173 s for SSH on w-1',
     ],
   });
+});
+
+it('waits for a private network that comes after the boot, and then leaves it to preflight', async () => {
+  const onlyPublic = '2: eth0    inet 203.0.113.7/32 scope global';
+  const both = `${onlyPublic}\n3: enp7s0    inet 10.0.0.21/32 scope global`;
+  const { snapshot } = withMachine('w-1', () => ({
+    addresses: [{ interface: 'eth0', address: '203.0.113.7', prefixLength: 32 }],
+  }));
+  expect(await wait(['', onlyPublic, both], {}, snapshot)).toEqual({
+    looks: 2,
+    seconds: 14,
+    lines: ['waiting up to 180 s for a private address on w-1'],
+  });
+  expect(await wait([SILENT, onlyPublic])).toMatchObject({ looks: 2, seconds: 182 });
 });
 
 it('ends at its limits, and at a rejected login', async () => {

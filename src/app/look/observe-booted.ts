@@ -4,6 +4,7 @@ import { hostOf, type Snapshot } from '../../facts/snapshot.ts';
 import { standingOf } from '../../facts/standing.ts';
 import { scaled } from '../../hosts/timeout-factor.ts';
 import type { Role } from '../../model/cluster.ts';
+import { lacksPrivateNetwork } from '../../model/public-address.ts';
 import { toHostId } from '../../plan/plan.ts';
 import { nameRanges } from '../../util/name-ranges.ts';
 import { pause, type PollClock } from '../../util/poll.ts';
@@ -15,6 +16,7 @@ const [SILENT_MS, WORKING_MS] = [180_000, 900_000];
 const EVERY_MS = 7000;
 const REPEAT_LINE_MS = 30_000;
 const ANSWER_MS = 30_000;
+const ADDRESS = 'a private address';
 
 export interface BootContext extends SettleContext {
   /** How long a run waits for new machines, in seconds. 0: not at all. */
@@ -22,18 +24,21 @@ export interface BootContext extends SettleContext {
   readonly clock?: PollClock;
 }
 
-type Nodes = readonly { readonly name: string; readonly role: Role }[];
+type Nodes = readonly { readonly name: string; readonly address: string; readonly role: Role }[];
 
 interface Booting {
   readonly name: string;
-  readonly awaits: BootWork | 'SSH';
-  /** When it last answered, from the start of the wait. */
+  readonly address: string;
+  readonly awaits: BootWork | 'SSH' | typeof ADDRESS;
+  /** When it last reported work, from the start of the wait. */
   readonly heardMs: number;
 }
 
+const isWorking = ({ awaits }: Booting): boolean => awaits !== 'SSH' && awaits !== ADDRESS;
+
 /**
  * Looks. If new machines are still booting, waits for them and looks again. A plan that is only shown does not wait.
- * Preflight reports machines that stay silent. Throws `host-unreachable` for those that stay busy.
+ * Preflight reports machines that stay silent or get no address. Throws `host-unreachable` for those that stay busy.
  */
 export async function observeBooted(
   nodes: Nodes,
@@ -56,14 +61,17 @@ function bootingMachines(nodes: Nodes, snapshot: Snapshot): readonly Booting[] {
   const { cluster } = snapshot;
   if (cluster.state !== 'known' && nodes.some((node) => standingOf(node, snapshot) === 'ours')) return [];
   const booting: Booting[] = [];
-  for (const { name } of nodes) {
+  for (const { name, address } of nodes) {
     const host = hostOf(snapshot, toHostId(name));
+    const isNew = cluster.state !== 'known' || !Object.hasOwn(cluster.value.nodes, name);
     if (host.state === 'known') {
-      const awaits = host.value.preflight?.bootWork;
-      if (awaits !== undefined) booting.push({ name, awaits, heardMs: 0 });
-    } else if (cluster.state !== 'known' || !Object.hasOwn(cluster.value.nodes, name)) {
+      const present = host.value.addresses.map((each) => each.address);
+      const isUnattached = isNew && lacksPrivateNetwork(address, present);
+      const awaits = host.value.preflight?.bootWork ?? (isUnattached ? ADDRESS : undefined);
+      if (awaits !== undefined) booting.push({ name, address, awaits, heardMs: 0 });
+    } else if (isNew) {
       if (host.mayPass !== true) return [];
-      booting.push({ name, awaits: 'SSH', heardMs: 0 });
+      booting.push({ name, address, awaits: 'SSH', heardMs: 0 });
     }
   }
   return booting;
@@ -73,15 +81,15 @@ async function awaitBoot(first: readonly Booting[], context: BootContext): Promi
   const { bootTimeout, onProgress } = context;
   const now = (): number => (context.clock ?? performance).now();
   const limitOf = (defaultMs: number): number => (bootTimeout === undefined ? scaled(defaultMs) : bootTimeout * 1000);
-  const endOf = ({ awaits, heardMs }: Booting): number =>
-    Math.min(limitOf(WORKING_MS), awaits === 'SSH' ? heardMs + limitOf(SILENT_MS) : Infinity);
+  const endOf = (machine: Booting): number =>
+    Math.min(limitOf(WORKING_MS), isWorking(machine) ? Infinity : machine.heardMs + limitOf(SILENT_MS));
   const startMs = now();
   let booting = first;
   let said = { words: '', atMs: 0 };
   while (booting.length > 0) {
     const atMs = now() - startMs;
     const late = booting.filter((machine) => atMs >= endOf(machine));
-    if (late.some(({ awaits }) => awaits !== 'SSH')) throw stillBooting(late, atMs);
+    if (late.some(isWorking)) throw stillBooting(late, atMs);
     if (late.length > 0) return onProgress(`gave up on ${wordsOf(late)}. To wait longer, pass --boot-timeout`);
     const words = wordsOf(booting);
     if (words !== said.words || atMs - said.atMs >= REPEAT_LINE_MS) {
@@ -102,9 +110,12 @@ async function askAgain(
   { fleet, signal }: BootContext,
 ): Promise<Booting | 'booted' | 'failed'> {
   try {
-    const answer = await fleet.get(toHostId(machine.name))?.read(FIRST_BOOT, { signal, timeoutMs: ANSWER_MS });
-    const awaits = parseFirstBoot(answer ?? '').bootWork;
-    return awaits === undefined ? 'booted' : { ...machine, awaits, heardMs };
+    const script = `${FIRST_BOOT}\nip -4 -o address show || true`;
+    const answer = (await fleet.get(toHostId(machine.name))?.read(script, { signal, timeoutMs: ANSWER_MS })) ?? '';
+    const awaits = parseFirstBoot(answer).bootWork;
+    if (awaits !== undefined) return { ...machine, awaits, heardMs };
+    const present = answer.match(/(?<= inet )[\d.]+/g) ?? [];
+    return lacksPrivateNetwork(machine.address, present) ? { ...machine, awaits: ADDRESS } : 'booted';
   } catch (error) {
     if (signal.aborted || !(error instanceof AppError)) throw error;
     // A reboot may also kill the script.

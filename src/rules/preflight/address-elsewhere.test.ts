@@ -13,3 +13,8 @@ it.each([
 ])('names ssh.host if the file has only the %s address of a machine', (_which, input) => {
   expect(preflightFindings(input).findings[0]?.fix).toContain('ssh.host');
 });
+
+it('does not advise the public address of a machine whose private network is missing', () => {
+  const addresses = [{ interface: 'eth0', address: '203.0.113.7', prefixLength: 32 }];
+  expect(preflightFindings(withMachine('w-1', () => ({ addresses }))).findings[0]?.fix).toMatch(/^attach the machine/);
+});

@@ -1,3 +1,4 @@
+import { lacksPrivateNetwork } from '../../model/public-address.ts';
 import { defineMachineRule } from './preflight-rule.ts';
 
 export const addressElsewhere = defineMachineRule({
@@ -8,8 +9,11 @@ export const addressElsewhere = defineMachineRule({
   fix:
     'write an address of the machine into spec.nodes[].address. ' +
     'If SSH needs the present one, move it to ssh.host of the node',
-  judgeMachine: ({ node, host: { addresses } }) =>
-    addresses.some(({ address }) => address === node.address)
-      ? []
-      : [`${node.address} is not among ${addresses.map(({ address }) => address).join(', ') || 'its addresses'}`],
+  judgeMachine: ({ node, host: { addresses } }) => {
+    const present = addresses.map(({ address }) => address);
+    if (present.includes(node.address)) return [];
+    const seen = `${node.address} is not among ${present.join(', ') || 'its addresses'}`;
+    const fix = 'attach the machine to its private network, and configure that interface';
+    return lacksPrivateNetwork(node.address, present) ? [{ evidence: [seen], fix }] : [seen];
+  },
 });
