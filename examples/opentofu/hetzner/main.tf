@@ -6,13 +6,14 @@ terraform {
   }
 }
 
+# A server needs at least 2 cores and 4 GB. A new type powers it off, so drain the node, and change one at a time.
 variable "nodes" {
-  type = map(object({ address = string, role = string, labels = optional(map(string)) }))
+  type = map(object({ address = string, role = string, server_type = string, labels = optional(map(string)) }))
   default = {
-    cp-1 = { address = "10.0.0.11", role = "control-plane" }
-    cp-2 = { address = "10.0.0.12", role = "control-plane" }
-    cp-3 = { address = "10.0.0.13", role = "control-plane" }
-    w-1  = { address = "10.0.0.21", role = "worker" }
+    cp-1 = { address = "10.0.0.11", role = "control-plane", server_type = "cx23" }
+    cp-2 = { address = "10.0.0.12", role = "control-plane", server_type = "cx23" }
+    cp-3 = { address = "10.0.0.13", role = "control-plane", server_type = "cx23" }
+    w-1  = { address = "10.0.0.21", role = "worker", server_type = "cx23" }
   }
 }
 
@@ -22,24 +23,14 @@ variable "leaving" {
   default     = []
 }
 
-variable "public_key_file" {
-  type    = string
-  default = "~/.ssh/id_ed25519.pub"
-}
-
-variable "server_type" {
-  description = "A type with at least 2 cores and 4 GB."
-  type        = string
+variable "ssh_keys" {
+  description = "Names of SSH keys that the Hetzner project already has."
+  type        = list(string)
 }
 
 variable "workstations" {
   description = "Address ranges that may reach SSH and the API."
   type        = list(string)
-}
-
-resource "hcloud_ssh_key" "admin" {
-  name       = "kubewright"
-  public_key = file(pathexpand(var.public_key_file))
 }
 
 resource "hcloud_network" "cluster" {
@@ -71,10 +62,10 @@ resource "hcloud_firewall" "nodes" {
 resource "hcloud_server" "node" {
   for_each     = var.nodes
   name         = each.key
-  server_type  = var.server_type
+  server_type  = each.value.server_type
   image        = "debian-12"
   location     = "fsn1"
-  ssh_keys     = [hcloud_ssh_key.admin.id]
+  ssh_keys     = var.ssh_keys
   firewall_ids = [hcloud_firewall.nodes.id]
   network {
     network_id = hcloud_network_subnet.nodes.network_id
@@ -89,7 +80,15 @@ resource "hcloud_server" "node" {
 
 output "kubewright_nodes" {
   value = [
-    for name, node in var.nodes : merge(node, { name = name, ssh = { host = hcloud_server.node[name].ipv4_address } })
+    for name, node in var.nodes : {
+      name    = name
+      address = node.address
+      role    = node.role
+      labels  = node.labels
+      ssh     = { host = hcloud_server.node[name].ipv4_address }
+      # Hetzner's cloud controller adds this address to the Node.
+      extraAddresses = [hcloud_server.node[name].ipv4_address]
+    }
     if !contains(var.leaving, name)
   ]
 }

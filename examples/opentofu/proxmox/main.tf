@@ -3,17 +3,20 @@
 
 terraform {
   required_providers {
-    proxmox = { source = "bpg/proxmox", version = "~> 0.70" }
+    proxmox = { source = "bpg/proxmox", version = "~> 0.73" }
   }
 }
 
+# After a change of cores or memory, restart that machine in Proxmox. Drain its node first.
 variable "nodes" {
-  type = map(object({ address = string, role = string, labels = optional(map(string)) }))
+  type = map(object({
+    address = string, role = string, cores = number, memory = number, labels = optional(map(string))
+  }))
   default = {
-    cp-1 = { address = "192.168.1.11", role = "control-plane" }
-    cp-2 = { address = "192.168.1.12", role = "control-plane" }
-    cp-3 = { address = "192.168.1.13", role = "control-plane" }
-    w-1  = { address = "192.168.1.21", role = "worker" }
+    cp-1 = { address = "192.168.1.11", role = "control-plane", cores = 2, memory = 4096 }
+    cp-2 = { address = "192.168.1.12", role = "control-plane", cores = 2, memory = 4096 }
+    cp-3 = { address = "192.168.1.13", role = "control-plane", cores = 2, memory = 4096 }
+    w-1  = { address = "192.168.1.21", role = "worker", cores = 2, memory = 4096 }
   }
 }
 
@@ -33,22 +36,36 @@ variable "template_id" {
   type        = number
 }
 
+variable "host" {
+  description = "The Proxmox host that has the template, such as pve."
+  type        = string
+}
+
+variable "datastore" {
+  description = "The store for the disks of cloud-init, such as local-lvm."
+  type        = string
+}
+
 resource "proxmox_virtual_environment_vm" "node" {
-  for_each        = var.nodes
-  name            = each.key
-  node_name       = "pve"
-  stop_on_destroy = true
+  for_each            = var.nodes
+  name                = each.key
+  node_name           = var.host
+  stop_on_destroy     = true
+  reboot_after_update = false
   clone {
     vm_id = var.template_id
+    # Parallel clones can time out.
+    retries = 3
   }
   cpu {
-    cores = 2
+    cores = each.value.cores
     type  = "host"
   }
   memory {
-    dedicated = 4096
+    dedicated = each.value.memory
   }
   initialization {
+    datastore_id = var.datastore
     ip_config {
       ipv4 {
         address = "${each.value.address}/24"
@@ -68,7 +85,7 @@ resource "proxmox_virtual_environment_vm" "node" {
 
 output "kubewright_nodes" {
   value = [
-    for name, node in var.nodes : merge(node, { name = name })
+    for name, node in var.nodes : { name = name, address = node.address, role = node.role, labels = node.labels }
     if !contains(var.leaving, name)
   ]
 }
