@@ -43,6 +43,7 @@ export function parsePreflight(text: string): PreflightFacts | undefined {
     firewalls: of('firewall'),
     packetChains: parsePacketFilter(of('chain'), of('packet')),
     isSelinuxEnforcing: of('selinux')[0] === '1',
+    ...(says('fapolicyd') && { hasFapolicyd: true }),
     cloudSetupUnits: of('cloudsetup'),
     runtimeFiles: of('runtime'),
     nameservers: words('nameserver'),

@@ -76,6 +76,8 @@ export interface PreflightFacts extends FirstBoot {
   /** Chains that decide about incoming and forwarded packets. */
   readonly packetChains: readonly PacketChain[];
   readonly isSelinuxEnforcing: boolean;
+  /** fapolicyd runs. Its default rules let only programs from RPM packages start. */
+  readonly hasFapolicyd?: true;
   /** Enabled units of NetworkManager's nm-cloud-setup. */
   readonly cloudSetupUnits: readonly string[];
   /** Program and configuration of a containerd that was installed by hand. */

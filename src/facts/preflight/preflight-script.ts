@@ -140,6 +140,7 @@ const OF_FRESH_MACHINES = [
   PACKET_FILTER,
   LEFTOVERS,
   `printf 'selinux|%s\\n' "$(cat /sys/fs/selinux/enforce 2>/dev/null)"`,
+  `! systemctl is-active -q fapolicyd.service || echo 'fapolicyd|yes'`,
   'for u in nm-cloud-setup.service nm-cloud-setup.timer; do ' +
     '[ "$(systemctl is-enabled "$u")" != enabled ] || echo "cloudsetup|$u"; done',
   OWN_RUNTIME,

@@ -14,7 +14,7 @@ const UUTILS_DATE = `printf '%s\\n' "\${1#+}" | sed 's/%s/1795613769/; s/%[1-9]N
 
 /** ufw.service is active whether ufw is on or off. */
 const SYSTEMCTL =
-  `case "$*" in 'is-active -q ufw.service') ;; ` +
+  `case "$*" in 'is-active -q ufw.service' | 'is-active -q fapolicyd.service') ;; ` +
   "'is-enabled nm-cloud-setup.timer') echo enabled ;; *) exit 1 ;; esac";
 
 /** Runs the real script with these files in place of this machine's. */
@@ -46,7 +46,7 @@ it('reads a stock Ubuntu: the clock of uutils, and ufw that is off', () =>
     runtimeFiles: [],
   }));
 
-it('finds ufw that is on, nm-cloud-setup, and a containerd from its archive, with bash as the shell', () =>
+it('finds ufw that is on, nm-cloud-setup, fapolicyd, and a containerd from its archive, with bash as the shell', () =>
   expect(
     factsWith('bash', {
       '/etc/ufw/ufw.conf': 'ENABLED=yes\n',
@@ -56,5 +56,6 @@ it('finds ufw that is on, nm-cloud-setup, and a containerd from its archive, wit
   ).toMatchObject({
     firewalls: ['ufw.service'],
     cloudSetupUnits: ['nm-cloud-setup.timer'],
+    hasFapolicyd: true,
     runtimeFiles: ['/usr/local/bin/containerd', '/etc/containerd/config.toml'],
   }));

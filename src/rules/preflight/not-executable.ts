@@ -10,10 +10,11 @@ const WITH_PROGRAMS = ['/opt', '/opt/cni', '/opt/cni/bin', '/usr/local', '/usr/l
 export const notExecutable = defineMachineRule({
   code: 'not-executable',
   severity: 'error',
+  grades: 'an active fapolicyd is a warning, because its rules may permit the programs',
   title: 'programs cannot start from directories that kubewright uses',
   why: 'containerd, the kubelet and network plugins are there, and fail with "permission denied"',
-  fix: 'mount the file system without noexec',
-  judgeMachine: ({ preflight: { places } }) => {
+  fix: 'mount the file system without noexec, or let fapolicyd permit the programs',
+  judgeMachine: ({ preflight: { places, hasFapolicyd } }) => {
     const mountPoints = [
       ...new Set(
         places
@@ -21,7 +22,7 @@ export const notExecutable = defineMachineRule({
           .map(({ mountPoint }) => mountPoint),
       ),
     ];
-    return complainOf(
+    const mounts = complainOf(
       mountPoints.map((mountPoint) => `${mountPoint} is mounted with noexec`),
       {
         fix:
@@ -29,5 +30,11 @@ export const notExecutable = defineMachineRule({
           'and change /etc/fstab',
       },
     );
+    const denials = complainOf(hasFapolicyd === true ? ['fapolicyd.service is active'] : [], {
+      severity: 'warning',
+      title: "fapolicyd's default rules deny programs that come from no package",
+      fix: 'run systemctl disable --now fapolicyd, or add rules for /usr/local, /opt/cni and containers',
+    });
+    return [...mounts, ...denials];
   },
 });

@@ -285,6 +285,7 @@ export const preflightCases: readonly PreflightCase[] = [
     'chain input of nftables table inet filter drops by default',
   ],
   ['SELinux', withPreflight('w-1', ['selinux|', 'selinux|1']), 'selinux-enforcing', 'error', 'w-1', 'says 1'],
+  ['fapolicyd', withPreflight('w-1', ['', 'fapolicyd|yes']), 'not-executable', 'warning', 'w-1', 'fapolicyd'],
   [
     'nm-cloud-setup',
     withPreflight('w-1', ['', 'cloudsetup|nm-cloud-setup.timer']),
