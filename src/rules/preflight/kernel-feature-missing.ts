@@ -24,7 +24,8 @@ export const kernelFeatureMissing = defineMachineRule({
     const fix =
       extra === undefined
         ? family?.remedies.fullKernel
-        : `set spec.machines.kernelModules: install, or run dnf install ${extra}. Neither needs a reboot`;
+        : `set spec.machines.kernelModules: install, or run dnf install ${extra}. ` +
+          'If the package sources no longer have it, update the kernel and reboot first';
     const evidence = missing.map(
       (name) => `${name} is neither built in nor available as a module: ${needed[name] ?? ''}`,
     );
