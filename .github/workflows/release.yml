@@ -16,7 +16,8 @@ jobs:
     timeout-minutes: 20
     strategy:
       matrix:
-        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel]
+        # Node does not support single executables on Intel Macs.
+        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15]
     steps:
       - uses: actions/checkout@v5
         with:
