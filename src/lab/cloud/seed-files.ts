@@ -31,10 +31,10 @@ export function seedFiles(seed: Seed): Readonly<Record<string, string>> {
   };
 }
 
-function ethernetOf({ device, address, gateway, ipv6 }: MachineLink): object {
+function ethernetOf({ address, gateway, ipv6 }: MachineLink): object {
   return {
+    // With `set-name`, Ubuntu 26.04 can fail to rename the interface, and then has no address (cloud-init 6887).
     match: { macaddress: macOf(address) },
-    'set-name': device,
     addresses: [`${address}/24`, ...(ipv6 === undefined ? [] : [`${ipv6.address}/64`])],
     // Older releases of cloud-init do not know netplan's `to: default`.
     routes: [{ to: '0.0.0.0/0', via: gateway }, ...(ipv6 === undefined ? [] : [{ to: '::/0', via: ipv6.gateway }])],
